@@ -48,18 +48,27 @@ export interface NodeSettings extends Omit<SettingFields, 'logLevel'> {
   readonly data: string;
   readonly store: string;
   readonly listen: readonly string[];
-  /** Number of data partitions for a new cluster. An existing cluster refuses a number other than its own. */
+  /**
+   * Number of data partitions for a new cluster. An existing cluster refuses a number other than
+   * its own.
+   */
   readonly partitions: number | undefined;
   /** Writes an admin's token into the data folder, so that local commands need no password. */
   readonly localAdmin: boolean;
   readonly registration: 'open' | 'closed';
   readonly logLevel: string;
   readonly insecure: boolean;
-  /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */
+  /**
+   * Certificate and key for addresses with TLS, and the CA certificate that local clients should
+   * trust.
+   */
   readonly tls?: TlsFiles | undefined;
   /** Undefined for a standalone node. */
   readonly cluster?: ClusterSettings | undefined;
-  /** Checkpoint intervals and the length of the kept history. Tests and benchmarks make them smaller. */
+  /**
+   * Checkpoint intervals and the length of the kept history. Tests and benchmarks make them
+   * smaller.
+   */
   readonly maintenance?: MaintenanceSettings | undefined;
   /** The cost of new password hashes. Only tests lower it: `serve` has no such setting. */
   readonly hashCost?: HashCost | undefined;
@@ -73,9 +82,9 @@ const waitingMs = 5_000;
 const recordFailureTimeoutMs = 3_000;
 
 /**
- * Starts a node and resolves when it serves. A new cluster first waits for the expected number of nodes. Rejects with
- * an error whose message is meant for the operator, or with the reason of `signal`. Tests pass a faulty `storage` to
- * replace the store of the settings.
+ * Starts a node and resolves when it serves. A new cluster first waits for the expected number of
+ * nodes. Rejects with an error whose message is meant for the operator, or with the reason of
+ * `signal`. Tests pass a faulty `storage` to replace the store of the settings.
  */
 export function startNode(
   settings: NodeSettings,
@@ -88,8 +97,15 @@ export function startNode(
   });
 }
 
-/** Whether a node of a cluster starts again after this error: its records are in doubt, or its file is damaged. */
-function isCurable(error: unknown, { cluster, store }: NodeSettings, storage: StorageAdapter | undefined): boolean {
+/**
+ * Whether a node of a cluster starts again after this error: its records are in doubt, or its file
+ * is damaged.
+ */
+function isCurable(
+  error: unknown,
+  { cluster, store }: NodeSettings,
+  storage: StorageAdapter | undefined,
+): boolean {
   const ownsFile = cluster !== undefined && storage === undefined && store.startsWith('sqlite:');
   return error instanceof RecordsDistrusted || (ownsFile && isDamagedFile(error));
 }
@@ -140,19 +156,31 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   const loaders = settings.listen.map((address) => findListener(address, plugins));
   const loadListeners = () => Promise.all(loaders.map((load) => load()));
   // Loading blocks the process, and a cluster node must answer its peers once it has joined.
-  if (settings.cluster !== undefined) await loadListeners();
+  if (settings.cluster !== undefined) {
+    await loadListeners();
+  }
   const files = readFiles(settings);
   await prepareDataFolder(settings.data);
   const onOutage = (reason: string) => log.info({ reason }, 'waiting for the database');
   const usedStorage = storage ?? openStorage(settings.store, { ...settings, onOutage });
-  const guarded = { ...settings, isAlone: settings.cluster === undefined, accepted: settings.acceptStorage, log };
+  const guarded = {
+    ...settings,
+    isAlone: settings.cluster === undefined,
+    accepted: settings.acceptStorage,
+    log,
+  };
   // A store in memory needs no guard.
-  const guard = usedStorage.supports.durable ? new StoreGuard({ ...guarded, readStorageId }) : undefined;
+  const guard = usedStorage.supports.durable
+    ? new StoreGuard({ ...guarded, readStorageId })
+    : undefined;
   await guard?.admit();
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const onFailure = (error: Error) => {
-    if (isCurable(error, settings, storage)) log.warn({ reason: error.message }, 'the node starts again');
-    else log.fatal({ err: error }, 'the node cannot go on');
+    if (isCurable(error, settings, storage)) {
+      log.warn({ reason: error.message }, 'the node starts again');
+    } else {
+      log.fatal({ err: error }, 'the node cannot go on');
+    }
     recordFailure(guard, clock, error).then(() => fail(error));
   };
   // Filled when the listeners are open.
@@ -173,8 +201,11 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     () => runtime.figures,
     (query) => queueFigures(runtime, max, query),
   );
-  const { events, eventsSaved } = await openEventLog(settings, clock, ({ level, code, text, facts }) =>
-    log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
+  const { events, eventsSaved } = await openEventLog(
+    settings,
+    clock,
+    ({ level, code, text, facts }) =>
+      log[level]({ event: code, ...facts, help: `docs/${eventHelp(code)}` }, text),
   );
   const certificates = new CertificateRenewal(log, (code, facts) => events.note(code, facts));
   const runtime: NodeRuntime = new NodeRuntime({
@@ -183,29 +214,61 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     events,
     name: settings.node,
     about: () => ({ address: addresses[0] ?? '', version, startedAt }),
-    ...(await openCoordination(settings, { log, clock, onFailure, about, certificates, guard, waitingPages })),
+    ...(await openCoordination(settings, {
+      log,
+      clock,
+      onFailure,
+      about,
+      certificates,
+      guard,
+      waitingPages,
+    })),
     acceptAlone: guard?.acceptAlone,
     isStoreAccepted: guard?.isAccepted,
     storage: usedStorage,
     clock,
     maxFeatureLevel: settings.maxFeatureLevel,
     maintenance: settings.maintenance ?? maintenanceDefaults,
-    newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
+    newCluster: () => ({
+      id: randomUUID(),
+      partitions: initialPartitions(settings),
+      leaseSecret: randomBytes(16),
+    }),
     onFailure,
   });
   const charts = await keepCharts(runtime, clock, settings.data);
   const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, charts };
   const watches = startWatches(settings, services);
-  return { ...services, ...watches, settings, files, loadListeners, failed, version, addresses, eventsSaved };
+  return {
+    ...services,
+    ...watches,
+    settings,
+    files,
+    loadListeners,
+    failed,
+    version,
+    addresses,
+    eventsSaved,
+  };
 }
 
-type Watched = Pick<Tools, 'clock' | 'log' | 'certificates'> & { runtime: NodeRuntime; metrics: NodeMetrics };
+type Watched = Pick<Tools, 'clock' | 'log' | 'certificates'> & {
+  runtime: NodeRuntime;
+  metrics: NodeMetrics;
+};
 
-/** Starts to watch the clock, the node's health, the plugins, the log, and the ends of certificates and tokens. */
-function startWatches({ plugins = [] }: NodeSettings, { clock, log, certificates, runtime, metrics }: Watched) {
+/**
+ * Starts to watch the clock, the node's health, the plugins, the log, and the ends of certificates
+ * and tokens.
+ */
+function startWatches(
+  { plugins = [] }: NodeSettings,
+  { clock, log, certificates, runtime, metrics }: Watched,
+) {
   const expiries = new ExpiryWatch(clock, runtime.events);
   expiries.certificates = () => certificates.inUse;
-  // This check comes before the start, because a cluster node with an ended certificate never serves.
+  // This check comes before the start, because a cluster node with an ended certificate never
+  // serves.
   expiries.check();
   metrics.health = { logOutput: stderrOutput(), expiries };
   const stops = [
@@ -215,14 +278,22 @@ function startWatches({ plugins = [] }: NodeSettings, { clock, log, certificates
     expiries.close,
   ];
   const stopWatching = () => {
-    for (const stop of stops) stop();
+    for (const stop of stops) {
+      stop();
+    }
   };
   return { expiries, stopWatching };
 }
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
-function recordFailure(guard: StoreGuard | undefined, clock: NodeClock, error: unknown): Promise<unknown> {
-  if (guard === undefined) return Promise.resolve();
+function recordFailure(
+  guard: StoreGuard | undefined,
+  clock: NodeClock,
+  error: unknown,
+): Promise<unknown> {
+  if (guard === undefined) {
+    return Promise.resolve();
+  }
   return withinTime(afterOn(clock), recordFailureTimeoutMs, guard.failed(error));
 }
 
@@ -230,7 +301,10 @@ interface Tools {
   readonly log: Logger;
   readonly clock: NodeClock;
   readonly onFailure: (error: Error) => void;
-  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'>;
+  readonly about: Pick<
+    GrpcPeerOptions,
+    'clusterId' | 'timelineId' | 'freeBytes' | 'reach' | 'health'
+  >;
   readonly guard: StoreGuard | undefined;
   readonly waitingPages: WaitingPages;
   readonly certificates: CertificateRenewal;
@@ -244,7 +318,9 @@ async function openCoordination(
   { log, clock, onFailure, about, certificates, guard, waitingPages }: Tools,
 ): Promise<Pick<RuntimeOptions, 'coordinator' | 'cluster'>> {
   const { node, cluster, insecure } = settings;
-  if (cluster === undefined) return { coordinator: coordinateAlone };
+  if (cluster === undefined) {
+    return { coordinator: coordinateAlone };
+  }
   const { peerListen, peerAdvertise, zone, secret, expectNodes, copies, minInSync, tls } = cluster;
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
@@ -264,11 +340,16 @@ async function openCoordination(
   });
   if (tls !== undefined) {
     const files = { 'peer-cert': tls.cert, 'peer-ca': tls.ca };
-    certificates.add({ key: tls.key, certificates: files, reload: () => network.renewTls(readPeerTls(tls)) });
+    certificates.add({
+      key: tls.key,
+      certificates: files,
+      reload: () => network.renewTls(readPeerTls(tls)),
+    });
   }
   log.info({ address: network.address }, 'other nodes reach this one');
   return {
-    coordinator: () => new ZooKeeperCoordinator({ ...place, node, zone, secret, onFailure, watchesEnsemble: true }),
+    coordinator: () =>
+      new ZooKeeperCoordinator({ ...place, node, zone, secret, onFailure, watchesEnsemble: true }),
     cluster: {
       network,
       clock,
@@ -278,14 +359,27 @@ async function openCoordination(
       forgetFailure: guard?.forgetFailure,
       onWaiting: waitingPages.show,
       given: cluster.given,
-      keepAside: (storage, partitions) => keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
-      newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
+      keepAside: (storage, partitions) =>
+        keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
+      newCluster: () => ({
+        id: randomUUID(),
+        partitions: initialPartitions(settings),
+        copies,
+        minInSync,
+      }),
     },
   };
 }
 
 /** Starts the runtime, and logs every few seconds what it is waiting for. */
-async function startRuntime({ settings, clock, guard, runtime, log, failed }: NodeParts): Promise<void> {
+async function startRuntime({
+  settings,
+  clock,
+  guard,
+  runtime,
+  log,
+  failed,
+}: NodeParts): Promise<void> {
   const stopLogging = clock.every(waitingMs, () => log.info(waitingFor(settings, runtime)));
   try {
     await Promise.race([runtime.start(), failed.then((error) => Promise.reject(error))]);
@@ -298,7 +392,9 @@ async function startRuntime({ settings, clock, guard, runtime, log, failed }: No
 
 /** The number of partitions never changes, because it decides where each queue is stored. */
 function refuseOtherPartitions(wanted: number | undefined, actual: number): void {
-  if (wanted === undefined || wanted === actual) return;
+  if (wanted === undefined || wanted === actual) {
+    return;
+  }
   throw new StorageError(
     'invalid',
     `There are ${actual} partitions, not ${wanted}: their number is fixed at the first start, so leave --partitions out.`,
@@ -306,45 +402,88 @@ function refuseOtherPartitions(wanted: number | undefined, actual: number): void
 }
 
 function waitingFor({ cluster, store }: NodeSettings, { membership }: NodeRuntime): string {
-  if (cluster === undefined) return `starting: reading the ${store.split(':')[0]} store`;
-  if (membership.admission?.waiting !== undefined) return membership.admission.waiting;
+  if (cluster === undefined) {
+    return `starting: reading the ${store.split(':')[0]} store`;
+  }
+  if (membership.admission?.waiting !== undefined) {
+    return membership.admission.waiting;
+  }
   if (membership.clusterIdentity !== undefined) {
     return 'waiting for the catalog; if all its in-sync copies are lost, run chasqui cluster recover';
   }
   const { size } = membership.nodes;
   // With enough nodes the cluster exists already, and this node has not read it yet.
-  if (size === 0 || size >= cluster.expectNodes) return `waiting for ${cluster.coordinator}`;
+  if (size === 0 || size >= cluster.expectNodes) {
+    return `waiting for ${cluster.coordinator}`;
+  }
   return `waiting for nodes: ${size} of the ${cluster.expectNodes} that a new cluster needs are running`;
 }
 
 /** Stops waiting for `work` when `signal` aborts. The work itself continues. */
 function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promise<T> {
-  if (signal === undefined) return work;
+  if (signal === undefined) {
+    return work;
+  }
   const aborted = new Promise<never>((_, reject) => {
-    if (signal.aborted) reject(signal.reason);
+    if (signal.aborted) {
+      reject(signal.reason);
+    }
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
   return Promise.race([work, aborted]);
 }
 
 async function serve(node: NodeParts): Promise<RunningNode> {
-  const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
-  const { data, registration, rateLimit, hashCost, insecure, tls, trustedProxies, allowedOrigins } = settings;
+  const {
+    settings,
+    clock,
+    guard,
+    runtime,
+    metrics,
+    certificates,
+    log,
+    failed,
+    version,
+    addresses,
+  } = node;
+  const { data, registration, rateLimit, hashCost, insecure, tls, trustedProxies, allowedOrigins } =
+    settings;
   const { httpKeepAliveMs, sqsAnonymousUser } = settings;
   const edge = { insecure, tls, trustedProxies, allowedOrigins, httpKeepAliveMs, sqsAnonymousUser };
-  const auth = await openAuth(runtime, { registration, rateLimit, hashCost, clock, log }, node.files.adminPassword);
+  const auth = await openAuth(
+    runtime,
+    { registration, rateLimit, hashCost, clock, log },
+    node.files.adminPassword,
+  );
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const webhookGuard = new AddressGuard(settings.webhookAllow);
   const router = new NodeRouter(runtime, storageKind, webhookGuard);
-  const time = { now: () => clock.now(), earliest: () => clock.earliest(), steady: () => clock.steady() };
+  const time = {
+    now: () => clock.now(),
+    earliest: () => clock.earliest(),
+    steady: () => clock.steady(),
+  };
   const context = { router, auth, log, ...time, version, metrics, ...edge };
-  const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
-  const admission = { admitsUnknownUsers: settings.mqttUnknownUsers === 'anonymous', clientCa: settings.mqttClientCa };
-  const mqttContext = { ...context, ...admission, counts: metrics.mqtt, anonymousUser, anonymousOrigins, settings };
+  const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } =
+    settings;
+  const admission = {
+    admitsUnknownUsers: settings.mqttUnknownUsers === 'anonymous',
+    clientCa: settings.mqttClientCa,
+  };
+  const mqttContext = {
+    ...context,
+    ...admission,
+    counts: metrics.mqtt,
+    anonymousUser,
+    anonymousOrigins,
+    settings,
+  };
   router.sessions.log.expiryMsMax = settings.mqttSessionExpiryMax ?? Number.POSITIVE_INFINITY;
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
-  if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);
+  if (settings.localAdmin) {
+    await keepAdminToken(auth, runtime, data, log);
+  }
   await node.waitingPages.close();
   const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
@@ -373,7 +512,9 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     certificates.close();
     metrics.close();
     // A leftover file is harmless: readers see that its process is gone.
-    await removeNodeFiles(data).catch((error) => log.warn({ err: error }, 'node.json was left behind'));
+    await removeNodeFiles(data).catch((error) =>
+      log.warn({ err: error }, 'node.json was left behind'),
+    );
     await Promise.all([...open, webhooks].map((part) => part.close(closeDeadlineMs)));
     await runtime.close().catch(async (error) => {
       await recordFailure(guard, clock, error);
@@ -382,7 +523,9 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     node.stopWatching();
     await Promise.all([node.eventsSaved(), node.charts.close()]);
     // The store may have failed during the stop. Waits until that is recorded.
-    if (runtime.hasFailed) await failed;
+    if (runtime.hasFailed) {
+      await failed;
+    }
     log.info('stopped');
   };
   return {

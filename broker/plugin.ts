@@ -13,11 +13,20 @@ export * as checksums from '../storage-adapters/row-checksum.ts';
 export type * from '../storage-adapters/storage-adapter.ts';
 export { StorageError } from '../storage-adapters/storage-adapter.ts';
 export { BrokerError } from './core/broker-error.ts';
-export type { Destination, Message, ReceiveOptions, Settlement, Source } from './plugins/session.ts';
+export type {
+  Destination,
+  Message,
+  ReceiveOptions,
+  Settlement,
+  Source,
+} from './plugins/session.ts';
 export type { Delivery, Receipt } from './router/messages/message-types.ts';
 export type { Credentials, ListenerContext, OpenListener, Session };
 
-/** The newest version of the plugin contract that this node supports. It also supports all earlier versions. */
+/**
+ * The newest version of the plugin contract that this node supports. It also supports all earlier
+ * versions.
+ */
 export const contractVersion = 2;
 
 /** The services that a node gives to a listener plugin. */

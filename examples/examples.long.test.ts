@@ -15,14 +15,25 @@ const fileOf = (name: string): string => join(import.meta.dirname, name, `${name
 
 testExamples('examples', fileOf);
 
-/** Runs an example on the Node that started npm, as a reader does. That Node may be older than the broker's. */
-function run(name: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<{ stdout: string }> {
+/**
+ * Runs an example on the Node that started npm, as a reader does. That Node may be older than the
+ * broker's.
+ */
+function run(
+  name: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<{ stdout: string }> {
   const node = process.env.npm_node_execpath ?? process.execPath;
   return promisify(execFile)(node, [fileOf(name), ...args], { env, timeout: longPatienceMs });
 }
 
 /** Runs an example until it fails, and returns its complaint. */
-function complaintOf(name: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<string> {
+function complaintOf(
+  name: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<string> {
   return run(name, args, env).then(
     () => 'it did not fail',
     ({ stderr }: { stderr: string }) => stderr,
@@ -30,7 +41,8 @@ function complaintOf(name: string, args: readonly string[], env: NodeJS.ProcessE
 }
 
 /** The tutorial's test covers a device that works. */
-const complaintOfDevice = (url: string, token: string) => complaintOf('device', [url], { DEVICE_TOKEN: token });
+const complaintOfDevice = (url: string, token: string) =>
+  complaintOf('device', [url], { DEVICE_TOKEN: token });
 
 test('each receiver may start first, and outlives a message that is not an order', () =>
   withNode(async ({ url, tokenOf }) => {
@@ -44,12 +56,17 @@ test('each receiver may start first, and outlives a message that is not an order
         (one) => void one.kill(9),
       );
       let output = '';
-      for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
-      return (text: string) => waitUntil(`${name} says ${text}`, () => output.includes(text), { seen: () => output });
+      for (const stream of [child.stdout, child.stderr]) {
+        stream.on('data', (text) => (output += text));
+      }
+      return (text: string) =>
+        waitUntil(`${name} says ${text}`, () => output.includes(text), { seen: () => output });
     };
     const sendTo = async (queue: string, ...payloads: unknown[]) => {
       await waitUntil(`${queue} exists`, () => client.queues.info(queue));
-      for (const payload of payloads) await client.queue(queue).send({ payload });
+      for (const payload of payloads) {
+        await client.queue(queue).send({ payload });
+      }
     };
     const order = { order: 7, amount: 1, account: 'ana' };
 
@@ -83,10 +100,21 @@ test("the examples run on the reader's own Node", () =>
 
 test('an example without its settings says in one line what to set', () =>
   withTemporaryFolder(async (HOME) => {
-    for (const name of ['producer', 'consumer', 'worker', 'dead-letters', 'publisher', 'subscriber', 'events']) {
+    for (const name of [
+      'producer',
+      'consumer',
+      'worker',
+      'dead-letters',
+      'publisher',
+      'subscriber',
+      'events',
+    ]) {
       assert.match(await complaintOf(name, [], { HOME }), /^.*CHASQUI_(URL|TOKEN).*\n$/, name);
     }
-    assert.match(await complaintOf('shop', [], { HOME, SERVICES_URL: 'x' }), /^.*set WAREHOUSE_SECRET.*\n$/);
+    assert.match(
+      await complaintOf('shop', [], { HOME, SERVICES_URL: 'x' }),
+      /^.*set WAREHOUSE_SECRET.*\n$/,
+    );
   }));
 
 test('the device says what is wrong with its address or its token', () =>
@@ -105,7 +133,11 @@ test('the device says what is wrong with its address or its token', () =>
     const [rest, mqtt] = node.addresses as [string, string];
     try {
       await using client = await connect({ nodes: rest, token: await adminToken(rest, data) });
-      const { token } = await client.tokens.create({ name: 'lamp', pattern: 'home', rights: ['publish'] });
+      const { token } = await client.tokens.create({
+        name: 'lamp',
+        pattern: 'home',
+        rights: ['publish'],
+      });
       assert.match(await complaintOfDevice(mqtt, ''), 'Set DEVICE_TOKEN');
       assert.match(await complaintOfDevice(rest, token), 'is not an address like mqtt://');
       assert.match(await complaintOfDevice(mqtt, 'mistyped'), 'refused the login');

@@ -22,14 +22,19 @@ async function build(cwd: string): Promise<void> {
   const npm = (...args: string[]) =>
     run('npm', args, { cwd }).catch(({ stdout, stderr }) => assert.unreachable(stdout + stderr));
   await npm('install', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund');
-  await symlink(join(root, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'));
+  await symlink(
+    join(root, 'node_modules/chasqui-client'),
+    join(cwd, 'node_modules/chasqui-client'),
+  );
   await npm('run', 'build');
 }
 
 async function start(cwd: string, env: NodeJS.ProcessEnv) {
   const child = spawn(process.execPath, ['dist/main.js'], { cwd, env });
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (text) => (output += text));
+  }
   const says = (pattern: RegExp) =>
     waitUntil(`the application says ${pattern}`, () => pattern.exec(output)?.[0], {
       ...slowly,
@@ -41,8 +46,16 @@ async function start(cwd: string, env: NodeJS.ProcessEnv) {
     kill();
     throw error;
   });
-  const call = async (method: string, id: string, body?: object): Promise<Record<string, unknown>> => {
-    const answer = await fetch(`${url}/jobs/${id}`, { method, headers, body: body ? JSON.stringify(body) : null });
+  const call = async (
+    method: string,
+    id: string,
+    body?: object,
+  ): Promise<Record<string, unknown>> => {
+    const answer = await fetch(`${url}/jobs/${id}`, {
+      method,
+      headers,
+      body: body ? JSON.stringify(body) : null,
+    });
     return Object(await answer.json());
   };
   return { url, child, ended, says, call, [Symbol.dispose]: kill };
@@ -52,9 +65,16 @@ test('the NestJS application reports on its jobs, and loses none when it is stop
   withTemporaryFolder(async (folder) => {
     await build(folder);
     await withNode(async (node) => {
-      const env = { ...process.env, PORT: '0', CHASQUI_URL: node.url, CHASQUI_TOKEN: await node.tokenOf('ada') };
+      const env = {
+        ...process.env,
+        PORT: '0',
+        CHASQUI_URL: node.url,
+        CHASQUI_TOKEN: await node.tokenOf('ada'),
+      };
       const refused = { cwd: folder, env: { ...env, CHASQUI_TOKEN: 'wrong' } };
-      const { code, stdout, stderr } = await run(process.execPath, ['dist/main.js'], refused).catch((error) => error);
+      const { code, stdout, stderr } = await run(process.execPath, ['dist/main.js'], refused).catch(
+        (error) => error,
+      );
       assert.is(code, 1);
       assert.match(stderr, /^\w+: .*token.*\n$/i);
       assert.not.match(stdout, /^\s+at /m);
@@ -62,10 +82,17 @@ test('the NestJS application reports on its jobs, and loses none when it is stop
       using old = await start(folder, env);
       assert.is((await old.call('GET', 'unknown')).statusCode, 404);
       assert.equal(await old.call('PUT', 'running', { pages: 30 }), { alreadyStarted: false });
-      await waitUntil('the job runs', async () => (await old.call('GET', 'running')).state !== 'ready');
+      await waitUntil(
+        'the job runs',
+        async () => (await old.call('GET', 'running')).state !== 'ready',
+      );
 
       // The request has begun before the signal, and its body arrives after the worker has stopped.
-      const options = { method: 'PUT', headers: { ...headers, expect: '100-continue' }, agent: false };
+      const options = {
+        method: 'PUT',
+        headers: { ...headers, expect: '100-continue' },
+        agent: false,
+      };
       const late = request(`${old.url}/jobs/late`, options);
       await once(late, 'continue');
       old.child.kill('SIGTERM');
@@ -76,11 +103,17 @@ test('the NestJS application reports on its jobs, and loses none when it is stop
 
       using next = await start(folder, env);
       assert.equal(await next.call('GET', 'running'), { state: 'acked', result: 'running.pdf' });
-      await waitUntil('the late job is done', async () => (await next.call('GET', 'late')).result === 'late.pdf');
+      await waitUntil(
+        'the late job is done',
+        async () => (await next.call('GET', 'late')).result === 'late.pdf',
+      );
 
       await next.call('PUT', 'endless', { pages: 1_000_000 });
       assert.equal(await next.call('PUT', 'endless', { pages: 1 }), { alreadyStarted: true });
-      await waitUntil('the job shows its progress', async () => (await next.call('GET', 'endless')).progress);
+      await waitUntil(
+        'the job shows its progress',
+        async () => (await next.call('GET', 'endless')).progress,
+      );
       assert.equal(await next.call('DELETE', 'endless'), { cancelled: true });
       assert.equal(await next.call('GET', 'endless'), { state: 'dropped' });
     });

@@ -34,7 +34,10 @@ test('the ten-line listener of the guide sends datagrams to a queue', () =>
       await client.queues.create({ name: 'logs' });
       await using socket = createSocket('udp4');
       socket.send('hello', Number(new URL(node.addresses[1]!).port), '127.0.0.1');
-      await waitUntil('the message arrives', async () => (await client.queues.info('logs')).counts.ready === 1);
+      await waitUntil(
+        'the message arrives',
+        async () => (await client.queues.info('logs')).counts.ready === 1,
+      );
     } finally {
       await node.close();
     }
@@ -62,12 +65,24 @@ test('the commands of the guide start a node with that listener, and receive a d
 
 test('the store test of the guide runs with the packed package and no other dependency', () =>
   withTemporaryFolder(async (folder) => {
-    const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd: folder, encoding: 'utf8' });
+    const run = (command: string, ...args: string[]) =>
+      execFileSync(command, args, { cwd: folder, encoding: 'utf8' });
     // Packs a copy without scripts, because they would rebuild dist/ while other tests use it.
     const manifest = { ...JSON.parse(readFileSync('package.json', 'utf8')), scripts: {} };
-    cpSync('dist', join(folder, 'copy/dist'), { recursive: true, filter: (path) => !/\.(map|ts)$/.test(path) });
+    cpSync('dist', join(folder, 'copy/dist'), {
+      recursive: true,
+      filter: (path) => !/\.(map|ts)$/.test(path),
+    });
     writeFileSync(join(folder, 'copy/package.json'), JSON.stringify(manifest));
-    const archive = run('npm', 'pack', './copy', '--silent', '--offline', '--cache', 'cache').trim();
+    const archive = run(
+      'npm',
+      'pack',
+      './copy',
+      '--silent',
+      '--offline',
+      '--cache',
+      'cache',
+    ).trim();
     mkdirSync(join(folder, 'node_modules/chasqui'), { recursive: true });
     run('tar', '-xzf', archive, '-C', 'node_modules/chasqui', '--strip-components=1');
     cpSync('examples/custom-store', folder, { recursive: true });

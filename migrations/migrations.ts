@@ -9,16 +9,25 @@ export interface Migration {
 /** The database that a migration runs on, for the few places where their schemas differ. */
 type DatabaseKind = 'sqlite' | 'postgres' | 'mysql';
 
-const kinds: Readonly<Record<string, DatabaseKind>> = { 'better-sqlite3': 'sqlite', pg: 'postgres', mysql2: 'mysql' };
+const kinds: Readonly<Record<string, DatabaseKind>> = {
+  'better-sqlite3': 'sqlite',
+  pg: 'postgres',
+  mysql2: 'mysql',
+};
 
 export function databaseKind(knex: Knex): DatabaseKind {
   return kinds[(knex.client as { config: { client: string } }).config.client]!;
 }
 
 /**
- * Creates a table. MySQL needs an engine with transactions and a case-sensitive collation. All stored names are ASCII.
+ * Creates a table. MySQL needs an engine with transactions and a case-sensitive collation. All
+ * stored names are ASCII.
  */
-async function createTable(knex: Knex, name: string, build: (table: Knex.CreateTableBuilder) => void): Promise<void> {
+async function createTable(
+  knex: Knex,
+  name: string,
+  build: (table: Knex.CreateTableBuilder) => void,
+): Promise<void> {
   await knex.schema.createTable(name, (table) => {
     if (databaseKind(knex) === 'mysql') {
       table.engine('InnoDB');
@@ -35,13 +44,14 @@ function bytesColumn(knex: Knex, table: Knex.CreateTableBuilder, name: string): 
 }
 
 /**
- * Creates the tables of a store. Names avoid SQL keywords (offset, group, partition), so they need no quotes.
+ * Creates the tables of a store. Names avoid SQL keywords (offset, group, partition), so they need
+ * no quotes.
  *
- * Every table has a primary key, because MySQL may require one (`sql_require_primary_key`). Older stores keep their
- * unique indexes on the same columns: no query names an index.
+ * Every table has a primary key, because MySQL may require one (`sql_require_primary_key`). Older
+ * stores keep their unique indexes on the same columns: no query names an index.
  *
- * SQLite appends log rows at the end of the table and keeps the key in a separate index. That measured 1.4 to 1.8 times
- * as fast as a table clustered on the key.
+ * SQLite appends log rows at the end of the table and keeps the key in a separate index. That
+ * measured 1.4 to 1.8 times as fast as a table clustered on the key.
  */
 const createLog: Migration = {
   name: '0001-create-log',
@@ -50,8 +60,11 @@ const createLog: Migration = {
       table.integer('id').primary().notNullable();
       table.string('storage_id', 64).notNullable();
       table.bigInteger('boot_sequence').notNullable();
-      // The number of the last transaction tells whether an unanswered commit happened. SQLite always answers.
-      if (databaseKind(knex) !== 'sqlite') table.bigInteger('last_write').notNullable().defaultTo(0);
+      // The number of the last transaction tells whether an unanswered commit happened. SQLite
+      // always answers.
+      if (databaseKind(knex) !== 'sqlite') {
+        table.bigInteger('last_write').notNullable().defaultTo(0);
+      }
     });
     await createTable(knex, 'partitions', (table) => {
       table.integer('partition_id').primary().notNullable();
@@ -76,17 +89,21 @@ const createLog: Migration = {
       bytesColumn(knex, table, 'bodies').notNullable();
       table.primary(['partition_id', 'last_offset']);
     });
-    if (databaseKind(knex) === 'postgres') await keepSegmentsInTheirPages(knex);
+    if (databaseKind(knex) === 'postgres') {
+      await keepSegmentsInTheirPages(knex);
+    }
     await createCheckpointTables(knex);
   },
 };
 
 /**
- * Stops PostgreSQL from compressing values over 2 KB and moving them to a TOAST table. Two uncompressed segments fill
- * one page.
+ * Stops PostgreSQL from compressing values over 2 KB and moving them to a TOAST table. Two
+ * uncompressed segments fill one page.
  */
 async function keepSegmentsInTheirPages(knex: Knex): Promise<void> {
-  await knex.raw('alter table log_segments alter heads set storage external, alter bodies set storage external');
+  await knex.raw(
+    'alter table log_segments alter heads set storage external, alter bodies set storage external',
+  );
   await knex.raw('alter table log_segments set (toast_tuple_target = 8160)');
 }
 
@@ -114,13 +131,24 @@ async function createCheckpointTables(knex: Knex): Promise<void> {
     table.bigInteger('checkpoint_offset').notNullable();
     table.bigInteger('from_offset').notNullable();
     bytesColumn(knex, table, 'offsets').notNullable();
-    // last_offset is part of the key, so the index alone finds a group's first block that is still needed.
-    table.primary(['partition_id', 'group_id', 'lane', 'first_offset', 'checkpoint_offset', 'last_offset']);
+    // last_offset is part of the key, so the index alone finds a group's first block that is still
+    // needed.
+    table.primary([
+      'partition_id',
+      'group_id',
+      'lane',
+      'first_offset',
+      'checkpoint_offset',
+      'last_offset',
+    ]);
     table.index(['partition_id', 'checkpoint_offset'], 'index_blocks_by_checkpoint');
   });
 }
 
-/** The checksum column of each table: a crc32 (storage-adapters/row-checksum.ts), null in older rows. */
+/**
+ * The checksum column of each table: a crc32 (storage-adapters/row-checksum.ts), null in older
+ * rows.
+ */
 const columns = {
   partitions: 'crc',
   log_segments: 'heads_crc',
@@ -140,7 +168,10 @@ const addChecksums: Migration = {
   },
 };
 
-/** Adds the list of processes that opened the store (storage-adapters/known-boots.ts). It starts empty. */
+/**
+ * Adds the list of processes that opened the store (storage-adapters/known-boots.ts). It starts
+ * empty.
+ */
 const rememberBoots: Migration = {
   name: '0003-remember-boots',
   async up(knex: Knex): Promise<void> {
@@ -152,8 +183,8 @@ const rememberBoots: Migration = {
 };
 
 /**
- * All migrations in order. They only go forward: add new ones at the end. A new migration must be safe to run twice,
- * because a killed process leaves it half done in MySQL.
+ * All migrations in order. They only go forward: add new ones at the end. A new migration must be
+ * safe to run twice, because a killed process leaves it half done in MySQL.
  */
 export const migrations: readonly Migration[] = [createLog, addChecksums, rememberBoots];
 

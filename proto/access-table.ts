@@ -5,26 +5,51 @@ export type Right = (typeof rights)[number];
 export interface AccessRule {
   /** The action, as `docs/access.md` names it. */
   readonly title: string;
-  /** The users who may perform the action without a grant. On a private resource, `everyone` is owner and admins. */
+  /**
+   * The users who may perform the action without a grant. On a private resource, `everyone` is
+   * owner and admins.
+   */
   readonly who: 'everyone' | 'owner' | 'admin';
-  /** The right that a grant or token must carry to permit the action. If absent, no grant or token permits it. */
+  /**
+   * The right that a grant or token must carry to permit the action. If absent, no grant or token
+   * permits it.
+   */
   readonly right?: Right | 'any';
 }
 
-/** The permission rules for each action. The broker enforces them, `docs/access.md` shows them, a test tries each. */
+/**
+ * The permission rules for each action. The broker enforces them, `docs/access.md` shows them, a
+ * test tries each.
+ */
 export const accessTable = {
-  see: { title: 'see a queue, topic or subscription, with its options and counts', who: 'everyone', right: 'any' },
+  see: {
+    title: 'see a queue, topic or subscription, with its options and counts',
+    who: 'everyone',
+    right: 'any',
+  },
   send: { title: 'send messages', who: 'everyone', right: 'publish' },
   receive: { title: 'receive messages', who: 'everyone', right: 'consume' },
   settle: { title: 'settle messages', who: 'everyone', right: 'consume' },
-  browse: { title: 'browse stored messages; subscribe to a topic', who: 'everyone', right: 'consume' },
+  browse: {
+    title: 'browse stored messages; subscribe to a topic',
+    who: 'everyone',
+    right: 'consume',
+  },
   watch: { title: 'watch the feed of new messages', who: 'everyone', right: 'watch' },
   create: { title: 'create a queue, topic or subscription', who: 'everyone', right: 'admin' },
   alter: { title: 'change options', who: 'owner', right: 'admin' },
   pause: { title: 'pause and resume', who: 'owner', right: 'admin' },
   purge: { title: 'purge messages', who: 'owner', right: 'admin' },
-  seek: { title: 'move a subscription to another position in its topic', who: 'owner', right: 'admin' },
-  redrive: { title: 'redrive dead letters; retry messages, or take them back', who: 'owner', right: 'admin' },
+  seek: {
+    title: 'move a subscription to another position in its topic',
+    who: 'owner',
+    right: 'admin',
+  },
+  redrive: {
+    title: 'redrive dead letters; retry messages, or take them back',
+    who: 'owner',
+    right: 'admin',
+  },
   deleteMessage: {
     title: 'delete or postpone messages; by a search, also needs the right to browse',
     who: 'owner',
@@ -37,7 +62,10 @@ export const accessTable = {
   changePassword: { title: 'change your own password', who: 'everyone' },
   seeOwnQuotas: { title: 'see your own quotas and usage', who: 'everyone' },
   manageOwnClients: { title: 'list, disconnect and delete your own MQTT clients', who: 'everyone' },
-  manageClients: { title: 'list, disconnect and delete the MQTT clients of other users', who: 'admin' },
+  manageClients: {
+    title: 'list, disconnect and delete the MQTT clients of other users',
+    who: 'admin',
+  },
   manageGrants: { title: 'see, give and remove any grant', who: 'admin' },
   manageUsers: { title: 'list and change users; hand over what they own', who: 'admin' },
   manageNodes: {
@@ -52,5 +80,8 @@ export type Action = keyof typeof accessTable;
 const isAboutThings = ({ who, right }: AccessRule) => right !== undefined || who === 'owner';
 /** The rights and actions that `access explain` takes. */
 export const explainedActions = [
-  ...new Set([...rights, ...(Object.keys(accessTable) as Action[]).filter((name) => isAboutThings(accessTable[name]))]),
+  ...new Set([
+    ...rights,
+    ...(Object.keys(accessTable) as Action[]).filter((name) => isAboutThings(accessTable[name])),
+  ]),
 ];

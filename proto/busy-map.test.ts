@@ -11,9 +11,17 @@ test('a busy map has the entries of a Map, in the same order', () => {
     const busy = new BusyMap();
     const plain = new Map();
     for (const [index, [isSet, key]] of changes.entries()) {
-      if (isSet) for (const map of [busy, plain]) map.set(key, index);
-      else assert.is(busy.delete(key), plain.delete(key));
-      assert.equal([busy.size, busy.has(key), busy.get(key)], [plain.size, plain.has(key), plain.get(key)]);
+      if (isSet) {
+        for (const map of [busy, plain]) {
+          map.set(key, index);
+        }
+      } else {
+        assert.is(busy.delete(key), plain.delete(key));
+      }
+      assert.equal(
+        [busy.size, busy.has(key), busy.get(key)],
+        [plain.size, plain.has(key), plain.get(key)],
+      );
     }
     assert.equal([...busy], [...plain]);
   });
@@ -39,7 +47,10 @@ test('entries that pass through a busy map do not pile up in the old generation'
     console.log(JSON.stringify({ busy: growthOf(new BusyMap()), plain: growthOf(new Map()) }));`;
   const flags = ['--expose-gc', '--input-type=module', '--eval', program];
   const { busy, plain } = JSON.parse(execFileSync(process.execPath, flags, { encoding: 'utf8' }));
-  assert.ok(busy < plain / 4, `${busy} bytes, and ${plain} with a Map. If a Map keeps none, delete BusyMap.`);
+  assert.ok(
+    busy < plain / 4,
+    `${busy} bytes, and ${plain} with a Map. If a Map keeps none, delete BusyMap.`,
+  );
 });
 
 test.run();

@@ -18,7 +18,10 @@ async function loadWithoutBuffer(): Promise<typeof withBuffer> {
 test('text and bytes convert the same with and without Buffer', async () => {
   const web = await loadWithoutBuffer();
   assert.not(Buffer.isBuffer(web.encodeUtf8('a')));
-  const texts = fc.oneof(fc.string({ unit: anyCharacter }), fc.constantFrom('\ufeffmarked', 'half \ud83d'));
+  const texts = fc.oneof(
+    fc.string({ unit: anyCharacter }),
+    fc.constantFrom('\ufeffmarked', 'half \ud83d'),
+  );
   fc.assert(
     fc.property(texts, fc.uint8Array({ minLength: 1 }), (text, whole) => {
       const bytes = whole.subarray(1);
@@ -39,7 +42,9 @@ test('text and bytes convert the same with and without Buffer', async () => {
 test('random ids differ, and have 22 characters that are safe in a URL', () => {
   const ids = new Set(Array.from({ length: 100 }, withBuffer.randomId));
   assert.is(ids.size, 100);
-  for (const id of ids) assert.match(id, /^[\w-]{22}$/);
+  for (const id of ids) {
+    assert.match(id, /^[\w-]{22}$/);
+  }
 });
 
 test.run();

@@ -4,7 +4,10 @@ import { errorCatalogue, isErrorCode } from './error-catalogue.ts';
 
 const kinds = Object.entries(errorCatalogue);
 
-/** Exit codes that go with an HTTP status; scripts and REST clients must come to the same conclusion. */
+/**
+ * Exit codes that go with an HTTP status; scripts and REST clients must come to the same
+ * conclusion.
+ */
 const exitsOfStatus: Readonly<Record<number, readonly number[]>> = {
   400: [2],
   401: [5],
@@ -24,11 +27,15 @@ const exitsOfStatus: Readonly<Record<number, readonly number[]>> = {
 };
 
 test('codes are snake_case', () => {
-  for (const [code] of kinds) assert.match(code, /^[a-z]+(_[a-z]+)*$/);
+  for (const [code] of kinds) {
+    assert.match(code, /^[a-z]+(_[a-z]+)*$/);
+  }
 });
 
 test('a sentence begins with a capital, ends with a full stop and is one line', () => {
-  for (const [code, { sentence }] of kinds) assert.match(sentence, /^[A-Z][^\n]+\.$/, `${code}: ${sentence}`);
+  for (const [code, { sentence }] of kinds) {
+    assert.match(sentence, /^[A-Z][^\n]+\.$/, `${code}: ${sentence}`);
+  }
 });
 
 test('no two codes share a sentence', () => {
@@ -37,12 +44,17 @@ test('no two codes share a sentence', () => {
 
 test('HTTP status and exit code tell the same story', () => {
   for (const [code, { status, exit }] of kinds) {
-    assert.ok(exitsOfStatus[status]?.includes(exit), `${code}: status ${status} with exit code ${exit}`);
+    assert.ok(
+      exitsOfStatus[status]?.includes(exit),
+      `${code}: status ${status} with exit code ${exit}`,
+    );
   }
 });
 
 test('exactly the temporary errors are retryable', () => {
-  for (const [code, { status, retryable }] of kinds) assert.is(retryable, [408, 429, 503, 504].includes(status), code);
+  for (const [code, { status, retryable }] of kinds) {
+    assert.is(retryable, [408, 429, 503, 504].includes(status), code);
+  }
 });
 
 test('isErrorCode knows the catalogue and nothing that objects inherit', () => {

@@ -17,14 +17,20 @@ const kind = (status: number, exit: number, sentence: string, retryable = false)
 });
 
 /**
- * Every error a client can meet: its stable code, HTTP status, exit code and sentence. Codes are the contract; sentences
- * may be improved, and `detail` in an answer says more about the one case at hand.
- * Exit codes: 1 failure, 2 usage, 3 partly done, 4 not found, 5 not allowed, 6 conflict, 7 unreachable, 8 nothing in time, 9 refused for now.
+ * Every error a client can meet: its stable code, HTTP status, exit code and sentence. Codes are
+ * the contract; sentences may be improved, and `detail` in an answer says more about the one case
+ * at hand.
+ * Exit codes: 1 failure, 2 usage, 3 partly done, 4 not found, 5 not allowed, 6 conflict, 7
+ * unreachable, 8 nothing in time, 9 refused for now.
  */
 export const errorCatalogue = {
   invalid_json: kind(400, 2, 'The body is not valid JSON.'),
   invalid_request: kind(400, 2, 'A field of the request is not valid.'),
-  invalid_name: kind(400, 2, 'A name has 1 to 128 characters of A-Z a-z 0-9 . _ -, and `.` and `..` are not names.'),
+  invalid_name: kind(
+    400,
+    2,
+    'A name has 1 to 128 characters of A-Z a-z 0-9 . _ -, and `.` and `..` are not names.',
+  ),
   invalid_address: kind(
     400,
     2,
@@ -35,7 +41,11 @@ export const errorCatalogue = {
     2,
     'A filter begins with a topic or a wildcard, and has up to 128 levels between slashes; * or + alone stand for one level, # for any number of them.',
   ),
-  invalid_search: kind(400, 2, 'The search is invalid. `chasqui queue browse --help` lists the terms.'),
+  invalid_search: kind(
+    400,
+    2,
+    'The search is invalid. `chasqui queue browse --help` lists the terms.',
+  ),
   invalid_start: kind(
     400,
     2,
@@ -43,7 +53,11 @@ export const errorCatalogue = {
   ),
   invalid_options: kind(400, 2, 'These options are not valid.'),
   invalid_cron: kind(400, 2, 'The cron expression is not valid.'),
-  invalid_timezone: kind(400, 2, 'The time zone is not known; use an IANA name such as America/Lima or UTC.'),
+  invalid_timezone: kind(
+    400,
+    2,
+    'The time zone is not known; use an IANA name such as America/Lima or UTC.',
+  ),
   forbidden_address: kind(
     400,
     2,
@@ -58,13 +72,25 @@ export const errorCatalogue = {
   ),
   weak_password: kind(400, 2, 'A password has 8 to 1024 bytes.'),
   unauthenticated: kind(401, 5, 'Log in first: the call needs a valid access token.'),
-  token_expired: kind(401, 5, 'The token has expired. Log in again, or create a new token if it is for a program.'),
-  invalid_token: kind(401, 5, 'The access token is not one that this cluster signed, or its session has ended.'),
+  token_expired: kind(
+    401,
+    5,
+    'The token has expired. Log in again, or create a new token if it is for a program.',
+  ),
+  invalid_token: kind(
+    401,
+    5,
+    'The access token is not one that this cluster signed, or its session has ended.',
+  ),
   invalid_credentials: kind(401, 5, 'The user name or the password is wrong.'),
   invalid_refresh_token: kind(401, 5, 'The refresh token is not valid any more; log in again.'),
   forbidden: kind(403, 5, 'Only the owner or an admin may do this.'),
   registration_closed: kind(403, 5, 'Registration is closed; ask an admin for an account.'),
-  route_not_found: kind(404, 4, 'This path does not exist; /docs and /openapi.json list all paths.'),
+  route_not_found: kind(
+    404,
+    4,
+    'This path does not exist; /docs and /openapi.json list all paths.',
+  ),
   queue_not_found: kind(404, 4, 'There is no queue of this name.'),
   topic_not_found: kind(404, 4, 'There is no topic of this name.'),
   subscription_not_found: kind(404, 4, 'There is no subscription of this name.'),
@@ -79,7 +105,11 @@ export const errorCatalogue = {
   request_timeout: kind(408, 8, 'The request did not arrive in full in time; try again.', true),
   queue_exists: kind(409, 6, 'A queue of this name exists already.'),
   topic_exists: kind(409, 6, 'A topic of this name exists already.'),
-  subscription_exists: kind(409, 6, 'A subscription of this name exists already, with another filter or start.'),
+  subscription_exists: kind(
+    409,
+    6,
+    'A subscription of this name exists already, with another filter or start.',
+  ),
   schedule_exists: kind(409, 6, 'A schedule of this name exists already.'),
   seek_in_progress: kind(
     409,
@@ -88,8 +118,16 @@ export const errorCatalogue = {
   ),
   topic_in_use: kind(409, 6, 'Subscriptions still read this topic; delete them first.'),
   node_alone: kind(409, 6, 'The node is alone: no other node could take over its partitions.'),
-  not_in_sync: kind(409, 6, 'The node cannot lead the partition: it is draining, or its copy is not in sync.'),
-  upgrade_needed: kind(409, 6, 'This needs a higher feature level than the cluster has; upgrade all its nodes first.'),
+  not_in_sync: kind(
+    409,
+    6,
+    'The node cannot lead the partition: it is draining, or its copy is not in sync.',
+  ),
+  upgrade_needed: kind(
+    409,
+    6,
+    'This needs a higher feature level than the cluster has; upgrade all its nodes first.',
+  ),
   queue_not_empty: kind(409, 6, 'The queue still holds messages.'),
   user_in_use: kind(409, 6, 'The user still owns something; hand it over or delete it first.'),
   user_exists: kind(409, 6, 'A user of this name exists already.'),
@@ -100,7 +138,11 @@ export const errorCatalogue = {
   ),
   not_leased: kind(409, 6, 'No consumer holds the message, or not in this attempt.'),
   not_dead: kind(409, 6, 'The message is not a dead letter.'),
-  not_acked: kind(409, 6, 'The message was not acked: it became a dead letter, expired or was dropped.'),
+  not_acked: kind(
+    409,
+    6,
+    'The message was not acked: it became a dead letter, expired or was dropped.',
+  ),
   idempotency_key_reused: kind(409, 6, 'The Idempotency-Key was used before for another message.'),
   sequence_early: kind(
     409,
@@ -108,16 +150,32 @@ export const errorCatalogue = {
     'An earlier request of this producer has not arrived. Nothing was stored: repeat the open requests, oldest first.',
   ),
   sequence_gap: kind(409, 6, 'The producer left out a sequence number.'),
-  sequence_stale: kind(409, 6, 'The sequence number is too old: the broker no longer remembers it.'),
+  sequence_stale: kind(
+    409,
+    6,
+    'The sequence number is too old: the broker no longer remembers it.',
+  ),
   unknown_producer: kind(
     409,
     6,
     'The broker does not know this producer any more; use a new producer id and start at sequence 0.',
   ),
   message_gone: kind(410, 4, 'The message is finished, and is too old to be in the history.'),
-  result_gone: kind(410, 4, 'The message is finished, and its outcome and result are too old to be in the history.'),
-  result_too_large: kind(413, 2, 'A result has at most 64 KiB. Store larger data elsewhere and return its address.'),
-  payload_too_large: kind(413, 2, 'The message is larger than 4 MiB or than the maxBytes of its queue.'),
+  result_gone: kind(
+    410,
+    4,
+    'The message is finished, and its outcome and result are too old to be in the history.',
+  ),
+  result_too_large: kind(
+    413,
+    2,
+    'A result has at most 64 KiB. Store larger data elsewhere and return its address.',
+  ),
+  payload_too_large: kind(
+    413,
+    2,
+    'The message is larger than 4 MiB or than the maxBytes of its queue.',
+  ),
   batch_too_large: kind(413, 2, 'A batch has at most 500 messages and 8 MiB.'),
   body_too_large: kind(413, 2, 'The request body is too large for this call.'),
   unsupported_media_type: kind(415, 2, 'Send the body as application/json.'),
@@ -126,7 +184,12 @@ export const errorCatalogue = {
     2,
     'A request may have at most 200 headers. Together with the request line, they may have at most 16 KiB.',
   ),
-  too_many_requests: kind(429, 9, 'Too many requests; try again after the time in Retry-After.', true),
+  too_many_requests: kind(
+    429,
+    9,
+    'Too many requests; try again after the time in Retry-After.',
+    true,
+  ),
   queue_full: kind(
     429,
     9,
@@ -135,9 +198,23 @@ export const errorCatalogue = {
   ),
   quota_exceeded: kind(429, 9, "A user's quota is full.", true),
   limit_reached: kind(429, 9, 'A limit is reached; `detail` names it.', true),
-  internal: kind(500, 1, 'The broker failed; search its log for this request id to find the reason.'),
-  partition_unavailable: kind(503, 9, 'The partition has no leader at the moment; try again.', true),
-  catalog_unavailable: kind(503, 9, 'The node cannot fetch the latest definitions at the moment; try again.', true),
+  internal: kind(
+    500,
+    1,
+    'The broker failed; search its log for this request id to find the reason.',
+  ),
+  partition_unavailable: kind(
+    503,
+    9,
+    'The partition has no leader at the moment; try again.',
+    true,
+  ),
+  catalog_unavailable: kind(
+    503,
+    9,
+    'The node cannot fetch the latest definitions at the moment; try again.',
+    true,
+  ),
   outcome_unknown: kind(
     503,
     9,
@@ -150,9 +227,19 @@ export const errorCatalogue = {
     'Too few copies of the partition are available to store a message safely. Receiving still works. Try again.',
     true,
   ),
-  storage_full: kind(503, 9, 'The disk of the node is full; messages can still be received and settled.', true),
+  storage_full: kind(
+    503,
+    9,
+    'The disk of the node is full; messages can still be received and settled.',
+    true,
+  ),
   storage_failed: kind(503, 9, 'The storage of the node failed and it is stopping.', true),
-  shutting_down: kind(503, 9, 'The node is shutting down or not ready; use another or try again.', true),
+  shutting_down: kind(
+    503,
+    9,
+    'The node is shutting down or not ready; use another or try again.',
+    true,
+  ),
   unreachable: kind(503, 7, 'No node could be reached.', true),
   timed_out: kind(504, 8, 'The answer did not come in time.', true),
 } as const satisfies Record<string, ErrorKind>;

@@ -1,13 +1,17 @@
 interface EventKind {
   /** Level of the event in the node's log. */
   readonly level: 'info' | 'warn' | 'error';
-  /** The message for the operator: the event and its consequence. Names in braces are placeholders for values. */
+  /**
+   * The message for the operator: the event and its consequence. Names in braces are placeholders
+   * for values.
+   */
   readonly text: string;
 }
 
 /**
- * Every event that a node reports to its operators: in its log, at `GET /v1/cluster/events` and by `chasqui cluster events`.
- * Codes and names of facts are the contract; texts may be improved. To report one, call `EventLog.note` with its code and facts.
+ * Every event that a node reports to its operators: in its log, at `GET /v1/cluster/events` and by
+ * `chasqui cluster events`. Codes and names of facts are the contract; texts may be improved. To
+ * report one, call `EventLog.note` with its code and facts.
  */
 export const eventTable = {
   coordinator_away: {
@@ -44,7 +48,10 @@ export const eventTable = {
     level: 'warn',
     text: 'Internal fault: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',
   },
-  log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
+  log_cut: {
+    level: 'warn',
+    text: 'This node dropped {entries} entries of partition {partition}: {reason}.',
+  },
   node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },
   store_set_aside: {
     level: 'warn',
@@ -96,15 +103,27 @@ export const eventTable = {
     level: 'error',
     text: 'Partitions that refuse sends: {partitions}. Too few of their copies answer. Messages in them can still be received.',
   },
-  sends_accepted: { level: 'info', text: 'All partitions that this node leads accept sends again.' },
-  sends_moved: { level: 'info', text: 'This node no longer leads the partitions that refused sends.' },
-  store_away: { level: 'error', text: 'The store does not answer. Sends and settlements wait for it.' },
+  sends_accepted: {
+    level: 'info',
+    text: 'All partitions that this node leads accept sends again.',
+  },
+  sends_moved: {
+    level: 'info',
+    text: 'This node no longer leads the partitions that refused sends.',
+  },
+  store_away: {
+    level: 'error',
+    text: 'The store does not answer. Sends and settlements wait for it.',
+  },
   store_back: { level: 'info', text: 'The store answers again, after {seconds} s.' },
   disk_full: {
     level: 'error',
     text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and copies with free space take over as leaders. Receiving still works.',
   },
-  disk_largest_part: { level: 'warn', text: 'The largest part of the store is {filler}, with {usedMiB} MiB.' },
+  disk_largest_part: {
+    level: 'warn',
+    text: 'The largest part of the store is {filler}, with {usedMiB} MiB.',
+  },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   history_trimmed_early: {
     level: 'info',
@@ -131,12 +150,24 @@ export const eventTable = {
   deleted: { level: 'info', text: '{by} deleted the {kind} {name}.' },
   purged: { level: 'info', text: '{by} purged the {kind} {name}.' },
   message_deleted: { level: 'info', text: '{by} deleted a message of the {kind} {name}.' },
-  matches_deleted: { level: 'info', text: '{by} deleted the matches of a search in the {kind} {name}.' },
-  postponed: { level: 'info', text: '{by} postponed the matches of a search in the {kind} {name}.' },
-  postponed_retried: { level: 'info', text: '{by} made the postponed messages of the {kind} {name} ready.' },
+  matches_deleted: {
+    level: 'info',
+    text: '{by} deleted the matches of a search in the {kind} {name}.',
+  },
+  postponed: {
+    level: 'info',
+    text: '{by} postponed the matches of a search in the {kind} {name}.',
+  },
+  postponed_retried: {
+    level: 'info',
+    text: '{by} made the postponed messages of the {kind} {name} ready.',
+  },
   topic_created: { level: 'info', text: 'The topic {name} was created automatically for {user}.' },
   settings_changed: { level: 'info', text: '{user} set {changes}.' },
-  schedule_skipped: { level: 'warn', text: 'The schedule {name} sent nothing to the queue {queue}: {reason}.' },
+  schedule_skipped: {
+    level: 'warn',
+    text: 'The schedule {name} sent nothing to the queue {queue}: {reason}.',
+  },
   webhooks_limited: {
     level: 'warn',
     text: 'Webhooks wait for a connection: this node allows {max} connections for all webhooks. Look for targets that do not answer, or raise --webhook-connections.',
@@ -149,19 +180,31 @@ export const eventTable = {
     level: 'warn',
     text: 'The clock of this machine was set {change}. This node keeps its time for now. It adopts the new time after a minute. A node of a cluster does so only if most machines agree. If the clock is wrong, correct it.',
   },
-  clock_followed: { level: 'info', text: 'This node follows the clock of its machine, which was set {change}.' },
-  clock_restored: { level: 'info', text: 'The clock of this machine shows the time of this node again.' },
+  clock_followed: {
+    level: 'info',
+    text: 'This node follows the clock of its machine, which was set {change}.',
+  },
+  clock_restored: {
+    level: 'info',
+    text: 'The clock of this machine shows the time of this node again.',
+  },
   clock_off: {
     level: 'error',
     text: 'The clock of this machine is {gap}. This node uses the time of the other nodes instead. Correct the clock.',
   },
-  clock_right: { level: 'info', text: 'The clock of this machine agrees with the other nodes again.' },
+  clock_right: {
+    level: 'info',
+    text: 'The clock of this machine agrees with the other nodes again.',
+  },
   clock_disputed: {
     level: 'error',
     text: 'The clocks of {nodes} differ by {gap}, and no majority shows which is right. Messages come due and expire up to that much late. Correct the wrong clock, or start the other nodes.',
   },
   clock_undisputed: { level: 'info', text: 'This node knows again which time is right.' },
-  certificate_renewed: { level: 'info', text: 'The new certificate {file} is in use. It is valid until {validTo}.' },
+  certificate_renewed: {
+    level: 'info',
+    text: 'The new certificate {file} is in use. It is valid until {validTo}.',
+  },
   certificate_refused: {
     level: 'error',
     text: 'The new certificate {file} cannot be used: {reason}. The old one stays in use.',
@@ -196,8 +239,20 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'a-partition-has-no-copy-left': ['partitions_revived'],
   'a-node-returns-after-a-revival': ['copies_set_aside'],
   'a-store-is-damaged': ['store_set_aside'],
-  'sends-are-refused': ['sends_refused', 'sends_accepted', 'sends_moved', 'leaders_missing', 'leaders_complete'],
-  'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
+  'sends-are-refused': [
+    'sends_refused',
+    'sends_accepted',
+    'sends_moved',
+    'leaders_missing',
+    'leaders_complete',
+  ],
+  'copies-are-missing': [
+    'node_catching_up',
+    'node_in_sync',
+    'copies_moving',
+    'copies_moved',
+    'copies_fetched',
+  ],
   'mqtt-publishes-are-dropped': ['publish_dropped'],
   'dead-letters-pile-up': ['dead_letters'],
   'a-schedule-sends-nothing': ['schedule_skipped'],
@@ -223,19 +278,36 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
-  if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
-  if (code === 'moved_letters_wait') return 'queues.md#moved-dead-letters-after-a-restore';
-  if (code === 'topic_created') return 'topics.md#automatic-topics';
-  if (code === 'history_trimmed_early') return 'production.md#keep-finished-messages-longer';
-  if (code === 'settings_changed' || code === 'option_ignored') return 'cluster.md#settings';
-  if (['deleted', 'purged', 'message_deleted', 'matches_deleted'].includes(code))
+  if (code === 'signing_key_replaced') {
+    return 'secrets.md#replace-the-signing-key';
+  }
+  if (code === 'moved_letters_wait') {
+    return 'queues.md#moved-dead-letters-after-a-restore';
+  }
+  if (code === 'topic_created') {
+    return 'topics.md#automatic-topics';
+  }
+  if (code === 'history_trimmed_early') {
+    return 'production.md#keep-finished-messages-longer';
+  }
+  if (code === 'settings_changed' || code === 'option_ignored') {
+    return 'cluster.md#settings';
+  }
+  if (['deleted', 'purged', 'message_deleted', 'matches_deleted'].includes(code)) {
     return 'cluster.md#who-deleted-or-purged';
-  if (code === 'postponed' || code === 'postponed_retried') return 'queues.md#let-the-others-through';
-  const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));
+  }
+  if (code === 'postponed' || code === 'postponed_retried') {
+    return 'queues.md#let-the-others-through';
+  }
+  const section = Object.keys(helpSections).find((name) =>
+    helpSections[name]!.includes(code as EventCode),
+  );
   return section && `troubleshooting.md#${section}`;
 }
 
-type NamesIn<Text extends string> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never;
+type NamesIn<Text extends string> = Text extends `${string}{${infer Name}}${infer Rest}`
+  ? Name | NamesIn<Rest>
+  : never;
 
 /** The values for the `{name}` placeholders in an operator event's message. */
 export type EventFacts<Code extends EventCode> = Readonly<

@@ -1,7 +1,10 @@
 /** The limits and defaults that the broker, the SDK and the OpenAPI document share. */
 export const limits = {
   nameLengthMax: 128,
-  /** The pattern of valid names. It excludes `.` and `..`, because URL parsers treat them as path steps. */
+  /**
+   * The pattern of valid names. It excludes `.` and `..`, because URL parsers treat them as path
+   * steps.
+   */
   namePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._-]{1,128}$',
   /** The pattern of the names of existing topics: a valid name, or the reserved topic of MQTT. */
   topicPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{1,128}|@mqtt)$',
@@ -51,14 +54,17 @@ export const limits = {
   reasonBytesMax: 1024,
   waitMsMax: 60_000,
   /**
-   * The default long-poll duration. It stays below proxies' idle timeouts: 15 s (Envoy), 50 s (HAProxy on Debian) or a
-   * minute.
+   * The default long-poll duration. It stays below proxies' idle timeouts: 15 s (Envoy), 50 s
+   * (HAProxy on Debian) or a minute.
    */
   waitMsDefault: 10_000,
   leaseMsDefault: 30_000,
   leaseMsMin: 1_000,
   leaseMsMax: 12 * 3600_000,
-  /** How long a lease outlasts its revoked token, if its user has another token that could extend it. */
+  /**
+   * How long a lease outlasts its revoked token, if its user has another token that could extend
+   * it.
+   */
   tokenHandOverMs: 60_000,
   lateAfterMsDefault: 60_000,
   delayMsMax: 366 * 24 * 3600_000,
@@ -77,7 +83,10 @@ export const limits = {
   progressBytesMax: 1024,
   /** The SDK reports progress, and asks for it, at most once in this time. */
   progressEveryMs: 250,
-  /** Message ids in one call that waits for their ends. The next limit is for all such calls of a partition. */
+  /**
+   * Message ids in one call that waits for their ends. The next limit is for all such calls of a
+   * partition.
+   */
   endsPerCallMax: 500,
   awaitedMax: 100_000,
   pageLimitDefault: 100,
@@ -93,19 +102,27 @@ export const limits = {
   /** The ids in one page of matches, and in one call that deletes them. */
   matchesMax: 10_000,
   postponeMsDefault: 3_600_000,
-  /** The causes that the broker lists by default, and the queues and subscriptions that it lists for each. */
+  /**
+   * The causes that the broker lists by default, and the queues and subscriptions that it lists for
+   * each.
+   */
   causesListed: 20,
   affectedListed: 10,
   /** The queues with only a few retries that the list of causes searches for a sick worker. */
   suspectsSearched: 10,
-  /** The failed messages of one partition whose errors are read to count causes. More are sampled. */
+  /**
+   * The failed messages of one partition whose errors are read to count causes. More are sampled.
+   */
   errorsCountedMax: 5_000,
   partitionsDefault: 32,
   /** How many of the busiest queues and subscriptions have metrics of their own. */
   queueMetricsDefault: 300,
   queueMetricsMax: 5_000,
   partitionsMax: 1000,
-  /** Messages awaiting redelivery, per queue or subscription. No message is dropped silently at the limit. */
+  /**
+   * Messages awaiting redelivery, per queue or subscription. No message is dropped silently at the
+   * limit.
+   */
   returnedMax: 1_000_000,
   scheduledMax: 1_000_000,
   /** Messages with an individual time to live, per queue or subscription. */
@@ -118,38 +135,65 @@ export const limits = {
   priorityMax: 9,
   /** While lower priorities wait, they get one in this many deliveries. */
   lowPriorityEvery: 20,
-  /** Messages with a priority or their own retry options, per queue or subscription. With key order or fair turns: all. */
+  /**
+   * Messages with a priority or their own retry options, per queue or subscription. With key order
+   * or fair turns: all.
+   */
   indexedMax: 3_000_000,
-  /** Messages that a leader makes ready, expires or drops in one step, before it yields to other work. */
+  /**
+   * Messages that a leader makes ready, expires or drops in one step, before it yields to other
+   * work.
+   */
   sliceMax: 1_000,
   /** Leases per partition that survive a planned leader change. */
   handedOverMax: 100_000,
   waitersPerGroupMax: 10_000,
-  /** Producers that a partition remembers for deduplication. The oldest are evicted, as are keys and ids below. */
+  /**
+   * Producers that a partition remembers for deduplication. The oldest are evicted, as are keys and
+   * ids below.
+   */
   producersMax: 10_000,
   oneShotKeysMax: 20_000,
   runsPerProducerMax: 64,
-  /** The bytes of a partition's senders, and of its keys of each kind. More than `partitions` share the same sum. */
+  /**
+   * The bytes of a partition's senders, and of its keys of each kind. More than `partitions` share
+   * the same sum.
+   */
   senderBytes: { producers: 2.5 * 1024 * 1024, keys: 5 * 1024 * 1024, partitions: 32 },
   /** Unanswered send requests of one producer. */
   openRequestsMax: 8,
-  /** How long a send request waits for an earlier one of its producer, and how many may wait in one partition. */
+  /**
+   * How long a send request waits for an earlier one of its producer, and how many may wait in one
+   * partition.
+   */
   earlyRequestMs: 1_000,
   earlyRequestsMax: 1_000,
   dedupIdsMax: 50_000,
   /** The most jobs of a partition whose `maxDelayMs` its leader remembers. */
   longestWaitsMax: 50_000,
-  /** The polled jobs that a partition's leader remembers beyond the history, and the size of their messages. */
+  /**
+   * The polled jobs that a partition's leader remembers beyond the history, and the size of their
+   * messages.
+   */
   polledJobs: { max: 1_000, bytesMax: 512 * 1024 },
-  /** The memory in which a partition's leader notes the dedup ids that `find` has read. An id takes four bytes. */
+  /**
+   * The memory in which a partition's leader notes the dedup ids that `find` has read. An id takes
+   * four bytes.
+   */
   historyIdBytesMax: 2 * 1024 * 1024,
-  /** A partition packs its dedup ids once it has `from`. Then `max` replaces `dedupIdsMax`: 48 MiB at most. */
+  /**
+   * A partition packs its dedup ids once it has `from`. Then `max` replaces `dedupIdsMax`: 48 MiB
+   * at most.
+   */
   packedDedupIds: { from: 1_000, max: 2 ** 20 },
   /** Bytes appended and not yet durable, per node; beyond it sends are refused with Retry-After. */
   inFlightBytesMax: 64 * 1024 * 1024,
   /** Uncommitted bytes per partition, so that a slow partition cannot use up `inFlightBytesMax`. */
   unconfirmedBytesMax: 32 * 1024 * 1024,
-  /** Sends are refused below this much free disk space. The rest is for settlements, which also write to the log. */
+  /**
+   * Sends are refused below this much free disk space. The rest is for settlements, which also
+   * write to the log.
+   */
   freeBytesReserve: 64 * 1024 * 1024,
   accessTokenMs: 15 * 60_000,
   refreshTokenMs: 30 * 24 * 3600_000,
@@ -162,7 +206,10 @@ export const limits = {
   grantsPerUserMax: 1_000,
   /** The address grants that one owner may give. Admins have no such limit. */
   addressGrantsPerOwnerMax: 10_000,
-  /** Feeds (live, non-consuming message views) per user. Readers of the same queue or filter share a feed. */
+  /**
+   * Feeds (live, non-consuming message views) per user. Readers of the same queue or filter share a
+   * feed.
+   */
   feedsPerUserMax: 100,
   feedsMax: 1_000,
   /** Long polls that may wait on one live message feed. */
@@ -174,11 +221,17 @@ export const limits = {
   /** Messages buffered per live message feed. Beyond this, the oldest are dropped and counted. */
   feedMessagesMax: 5_000,
   feedBytesMax: 4 * 1024 * 1024,
-  /** Bytes buffered for all live message feeds of a node. Beyond this, the least recently polled one is emptied. */
+  /**
+   * Bytes buffered for all live message feeds of a node. Beyond this, the least recently polled one
+   * is emptied.
+   */
   feedsBytesMax: 128 * 1024 * 1024,
   /** Messages per response when polling a live message feed. */
   feedPageMax: 1_000,
-  /** The most receivers that the explanation of a route lists, and the most MQTT connections that it examines. */
+  /**
+   * The most receivers that the explanation of a route lists, and the most MQTT connections that it
+   * examines.
+   */
   explainedReceiversMax: 200,
   explainedConnectionsMax: 2_000,
   /** Open server-sent event streams per user. The next limit is per node. */
@@ -186,12 +239,21 @@ export const limits = {
   streamsMax: 10_000,
   /** The default limit of unacknowledged messages per server-sent event stream. */
   streamInFlightDefault: 20,
-  /** The heartbeat interval of an idle stream. It keeps proxies from closing the stream, and detects lost readers. */
+  /**
+   * The heartbeat interval of an idle stream. It keeps proxies from closing the stream, and detects
+   * lost readers.
+   */
   streamHeartbeatMs: 15_000,
-  /** If a streaming consumer stalls this long, its unsent messages are requeued. `streamStallMs` disconnects it. */
+  /**
+   * If a streaming consumer stalls this long, its unsent messages are requeued. `streamStallMs`
+   * disconnects it.
+   */
   streamPatienceMs: 1_000,
   streamStallMs: 60_000,
-  /** How long a stream with `ack=true` delays its automatic ack, so a reconnecting consumer can get a message again. */
+  /**
+   * How long a stream with `ack=true` delays its automatic ack, so a reconnecting consumer can get
+   * a message again.
+   */
   streamAckMs: 1_000,
   /** Bytes of a node's MQTT messages that wait for slow clients, and that wait for their commit. */
   mqttQueuedBytesMax: 256 * 1024 * 1024,
@@ -205,38 +267,70 @@ export const limits = {
   routesPerFilterMax: 50,
   /** The grants and own private topics that a `$share` group with a leading wildcard follows. */
   shareRoutesMax: 1_000,
-  /** Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every publish work. */
+  /**
+   * Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every
+   * publish work.
+   */
   wildcardSessionsMax: 1_000,
-  /** Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest are dropped. */
+  /**
+   * Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest
+   * are dropped.
+   */
   inboxMessagesMax: 10_000,
-  /** The higher limit of waiting messages while the session's client is connected, so that it survives a burst. */
+  /**
+   * The higher limit of waiting messages while the session's client is connected, so that it
+   * survives a burst.
+   */
   connectedInboxMessagesMax: 250_000,
   inboxBytesMax: 256 * 1024 * 1024,
-  /** Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an equal share. */
+  /**
+   * Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an
+   * equal share.
+   */
   partitionInboxMessagesMax: 2_000_000,
   webhookUrlLengthMax: 2_000,
-  /** The headers of a webhook together. The encoded headers of a message have the same limit in a request. */
+  /**
+   * The headers of a webhook together. The encoded headers of a message have the same limit in a
+   * request.
+   */
   webhookHeaderBytesMax: 4 * 1024,
-  /** Open requests of one webhook. The last limit is for the sum over all webhooks of the cluster. */
+  /**
+   * Open requests of one webhook. The last limit is for the sum over all webhooks of the cluster.
+   */
   webhookConcurrencyDefault: 4,
   webhookConcurrencyMax: 100,
   webhookRequestsMax: 10_000,
-  /** A node's webhooks may by default use a quarter of its open files, but no more connections than this. */
+  /**
+   * A node's webhooks may by default use a quarter of its open files, but no more connections than
+   * this.
+   */
   webhookConnectionsDefaultMax: 2_048,
   /** A webhook's connection is closed when a response is longer than this. */
   webhookResponseBytesMax: 64 * 1024,
   usersMax: 100_000,
   queuesMax: 100_000,
   topicsMax: 100_000,
-  /** No topic is created automatically once the cluster has this many topics. The rest of `topicsMax` is for people. */
+  /**
+   * No topic is created automatically once the cluster has this many topics. The rest of
+   * `topicsMax` is for people.
+   */
   automaticTopicsMax: 50_000,
-  /** The catalog remembers this many names of deleted private topics. Every copy must use the same number. */
+  /**
+   * The catalog remembers this many names of deleted private topics. Every copy must use the same
+   * number.
+   */
   deletedTopicsMax: 50_000,
-  /** The settings of a closed broker name this many public queues, and as many topics and subscriptions. */
+  /**
+   * The settings of a closed broker name this many public queues, and as many topics and
+   * subscriptions.
+   */
   publicNamesMax: 100,
   /** An empty automatic topic without subscriptions is removed this long after its last message. */
   automaticTopicIdleMs: 24 * 3600_000,
-  /** Addresses with a retained message, per topic and partition. The next limit is for the length of these addresses. */
+  /**
+   * Addresses with a retained message, per topic and partition. The next limit is for the length of
+   * these addresses.
+   */
   retainedMax: 1_000_000,
   retainedIndexBytesMax: 128 * 1024 * 1024,
   subscriptionsMax: 100_000,
@@ -244,7 +338,10 @@ export const limits = {
   /** The payload of a schedule's message. Every node keeps it in memory. */
   schedulePayloadBytesMax: 16 * 1024,
   scheduleEveryMsMin: 1_000,
-  /** A run of a schedule that is later than this counts as missed. It is much longer than a failover. */
+  /**
+   * A run of a schedule that is later than this counts as missed. It is much longer than a
+   * failover.
+   */
   scheduleLateMsMax: 60_000,
   topicPartitionsMax: 256,
   historyMsDefault: 3600_000,

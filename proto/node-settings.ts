@@ -1,22 +1,34 @@
-// The settings of a node. A row gives the flag of `serve` and `up`, the variable `CHASQUI_NODE_…`, the line of
-// docs/commands.md#settings-of-a-node, the field of `NodeSettings`, and the argument with which `up` starts a node.
+// The settings of a node. A row gives the flag of `serve` and `up`, the variable `CHASQUI_NODE_…`,
+// the line of docs/commands.md#settings-of-a-node, the field of `NodeSettings`, and the argument
+// with which `up` starts a node.
 import { limits } from './limits.ts';
 
 /** The headings of settings in `--help`, in their order. */
-export const settingHeadings = ['MQTT', 'Webhooks', 'Access and TLS', 'Storage', 'Cluster', 'Advanced'] as const;
+export const settingHeadings = [
+  'MQTT',
+  'Webhooks',
+  'Access and TLS',
+  'Storage',
+  'Cluster',
+  'Advanced',
+] as const;
 
 interface SettingBase {
   readonly help: string;
   /** The heading above the flag. The settings that a newcomer needs have none. */
   readonly heading?: (typeof settingHeadings)[number];
   /**
-   * The field of `NodeSettings`, if it differs from the row's name. A path such as `tls.cert` means a part that
-   * tui/commands/serve/ checks and builds as a whole. With `false`, only the command line reads the setting.
+   * The field of `NodeSettings`, if it differs from the row's name. A path such as `tls.cert` means
+   * a part that tui/commands/serve/ checks and builds as a whole. With `false`, only the command
+   * line reads the setting.
    */
   readonly field?: string | false;
 }
 
-/** One setting. `placeholder` names the value in `--help`, and in a `file` a leading `~` means the home folder. */
+/**
+ * One setting. `placeholder` names the value in `--help`, and in a `file` a leading `~` means the
+ * home folder.
+ */
 export type SettingSpec = SettingBase &
   (
     | { readonly type: 'flag' }
@@ -26,13 +38,20 @@ export type SettingSpec = SettingBase &
     | { readonly type: 'list'; readonly placeholder: string; readonly items?: ListItem }
   );
 
-/** The form of a list's items: an IP address or range, an exact origin, or any URL of a web site. */
+/**
+ * The form of a list's items: an IP address or range, an exact origin, or any URL of a web site.
+ */
 export type ListItem = 'range' | 'origin' | 'site';
 export type SettingTable = Readonly<Record<string, SettingSpec>>;
 
 /** The address that a node listens on by default. */
 export const defaultUrl = 'http://127.0.0.1:7470';
-export const clusterDefaults = { peerListen: '127.0.0.1:7471', expectNodes: 3, copies: 3, minInSync: 2 };
+export const clusterDefaults = {
+  peerListen: '127.0.0.1:7471',
+  expectNodes: 3,
+  copies: 3,
+  minInSync: 2,
+};
 
 /** The settings that say where a node keeps its data. */
 export const storeSettingTable = {
@@ -325,12 +344,18 @@ export const settingTable = {
     heading: 'Storage',
     help: 'Start although the store has failed, is empty or belongs to a cluster; the node prints the code when it refuses to start',
   },
-  insecure: { type: 'flag', heading: 'Access and TLS', help: 'Listen without TLS on an address that others can reach' },
+  insecure: {
+    type: 'flag',
+    heading: 'Access and TLS',
+    help: 'Listen without TLS on an address that others can reach',
+  },
   ...clusterSettingTable,
 } as const satisfies SettingTable;
 
 /** The value of a setting. Durations are milliseconds. */
-export type SettingValue<S extends SettingSpec> = S extends { readonly choices: readonly (infer Choice)[] }
+export type SettingValue<S extends SettingSpec> = S extends {
+  readonly choices: readonly (infer Choice)[];
+}
   ? Choice | undefined
   : OtherValues[Exclude<S['type'], 'choice'>];
 
@@ -343,11 +368,16 @@ interface OtherValues {
 }
 
 type Rows = typeof settingTable;
-type FieldOf<Name extends keyof Rows> = Rows[Name] extends { readonly field: infer Field extends string | false }
+type FieldOf<Name extends keyof Rows> = Rows[Name] extends {
+  readonly field: infer Field extends string | false;
+}
   ? Field
   : Name;
 
 /** The fields of `NodeSettings` that hold the value of one row each. */
 export type SettingFields = {
-  readonly [Name in keyof Rows as Exclude<FieldOf<Name>, false | `${string}.${string}`>]?: SettingValue<Rows[Name]>;
+  readonly [Name in keyof Rows as Exclude<
+    FieldOf<Name>,
+    false | `${string}.${string}`
+  >]?: SettingValue<Rows[Name]>;
 };

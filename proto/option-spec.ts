@@ -1,4 +1,5 @@
-// The facts that a row in a table of options can hold. The tables are in options.ts, schedule-options.ts and quotas.ts.
+// The facts that a row in a table of options can hold. The tables are in options.ts,
+// schedule-options.ts and quotas.ts.
 
 /** The headings of options in `--help` and in forms, in their order. */
 export const optionHeadings = ['Expiry', 'Retries', 'Limits', 'Order', 'Webhook'] as const;
@@ -11,7 +12,10 @@ interface OptionBase {
   readonly summary: string;
   /** The option's longer description, for `--help` and the reference pages. */
   readonly details?: string;
-  /** The option's display name in forms and `info` output, if it differs from its flag. See `labelLengthMax`. */
+  /**
+   * The option's display name in forms and `info` output, if it differs from its flag. See
+   * `labelLengthMax`.
+   */
   readonly label?: string;
   /** The heading above the option. Options without one come first. */
   readonly heading?: (typeof optionHeadings)[number];
@@ -25,7 +29,10 @@ interface OptionBase {
   readonly placeholder?: string;
   /** Help text that explains what setting the option to 0 means. */
   readonly zero?: string;
-  /** The value that removes the option, if 0 has another meaning. On the command line it is the word `default`. */
+  /**
+   * The value that removes the option, if 0 has another meaning. On the command line it is the word
+   * `default`.
+   */
   readonly unset?: number;
   /** The option has no effect unless one of these is set. */
   readonly needs?: readonly string[];
@@ -35,19 +42,28 @@ interface OptionBase {
   readonly level?: number;
   /** The option can be chosen only at creation. */
   readonly fixed?: true;
-  /** Only a queue can choose the option. A subscription always has this value, and its forms leave the option out. */
+  /**
+   * Only a queue can choose the option. A subscription always has this value, and its forms leave
+   * the option out.
+   */
   readonly subscriptionValue?: string | number | boolean;
-  /** A subscription that reads several partitions cannot have the option, because each would enforce it separately. */
+  /**
+   * A subscription that reads several partitions cannot have the option, because each would enforce
+   * it separately.
+   */
   readonly singlePartition?: true;
-  /** The option stays as it is if a definitions file leaves it out. Other options return to their default. */
+  /**
+   * The option stays as it is if a definitions file leaves it out. Other options return to their
+   * default.
+   */
   readonly keptIfAbsent?: true;
   /** The option can be set, but no response contains it. */
   readonly secret?: true;
 }
 
 /**
- * The type, default and help of a queue, topic or message option. Durations are milliseconds, sizes are bytes. An
- * option without a default is absent until it is set.
+ * The type, default and help of a queue, topic or message option. Durations are milliseconds, sizes
+ * are bytes. An option without a default is absent until it is set.
  */
 export type OptionSpec = OptionBase &
   (
@@ -57,18 +73,34 @@ export type OptionSpec = OptionBase &
         readonly max: number;
         readonly default?: number;
       }
-    | { readonly type: 'text'; readonly min?: number; readonly max: number; readonly default?: never }
+    | {
+        readonly type: 'text';
+        readonly min?: number;
+        readonly max: number;
+        readonly default?: never;
+      }
     | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default?: string }
     | { readonly type: 'boolean'; readonly default: boolean }
     | { readonly type: 'headers'; readonly max?: number; readonly default?: never }
   );
 
-/** Options by their name in REST and the SDK. The flag is that name without `Ms`: `dedupWindowMs` is `--dedup-window`. */
+/**
+ * Options by their name in REST and the SDK. The flag is that name without `Ms`: `dedupWindowMs` is
+ * `--dedup-window`.
+ */
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
-/** An option's summary and default as one line of help. `format` writes a value as a user would type it. */
-export function optionHint({ summary, zero, default: value }: OptionSpec, format: (value: unknown) => string): string {
-  if (value === undefined) return summary;
+/**
+ * An option's summary and default as one line of help. `format` writes a value as a user would type
+ * it.
+ */
+export function optionHint(
+  { summary, zero, default: value }: OptionSpec,
+  format: (value: unknown) => string,
+): string {
+  if (value === undefined) {
+    return summary;
+  }
   const zeroNote = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
   return `${summary}; default ${format(value)}${zeroNote}`;
 }

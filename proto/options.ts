@@ -1,6 +1,7 @@
-// The options of queues, subscriptions, topics and messages. Types, REST schemas, log decoding, command-line flags, form
-// fields and docs/commands.md#options are derived from these tables. A stored option also needs a field of its name in log.proto.
-// The tables are plain data because the SDK and the command line load them.
+// The options of queues, subscriptions, topics and messages. Types, REST schemas, log decoding,
+// command-line flags, form fields and docs/commands.md#options are derived from these tables. A
+// stored option also needs a field of its name in log.proto. The tables are plain data because the
+// SDK and the command line load them.
 import { limits } from './limits.ts';
 import type { OptionSpec, OptionTable } from './option-spec.ts';
 
@@ -76,7 +77,8 @@ export const groupOptions = {
     zero: 'never',
     heading: 'Expiry',
     summary: 'Messages expire at this age',
-    details: 'The age counts from the send, or from the last redrive. A change applies to the waiting messages too',
+    details:
+      'The age counts from the send, or from the last redrive. A change applies to the waiting messages too',
   },
   expiredTo: {
     type: 'choice',
@@ -103,7 +105,8 @@ export const groupOptions = {
     placeholder: 'queue',
     heading: 'Retries',
     summary: 'Move dead letters to this queue',
-    details: 'The queue must exist. Added headers say why each message failed. An empty text turns the moving off',
+    details:
+      'The queue must exist. Added headers say why each message failed. An empty text turns the moving off',
   },
   dedupWindowMs: {
     type: 'duration',
@@ -237,7 +240,8 @@ export const groupOptions = {
     keptIfAbsent: true, // No export could restore its secret.
     heading: 'Webhook',
     summary: 'Push each message to this URL by POST',
-    details: 'Needs a webhook secret. The lease time is the timeout of a request. An empty text removes the webhook',
+    details:
+      'Needs a webhook secret. The lease time is the timeout of a request. An empty text removes the webhook',
   },
   webhookSecret: {
     type: 'text',
@@ -282,7 +286,10 @@ export function withImpliedOptions<Given extends object>(given: Given): Given {
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Applies changes to labels. The result is sorted by name and has no empty values, so equal labels give equal JSON. */
+/**
+ * Applies changes to labels. The result is sorted by name and has no empty values, so equal labels
+ * give equal JSON.
+ */
 export function mergeLabels(labels: Labels | undefined, changes?: Labels): Labels {
   const entries = Object.entries({ ...labels, ...changes }).filter(([, value]) => value !== '');
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -290,16 +297,24 @@ export function mergeLabels(labels: Labels | undefined, changes?: Labels): Label
 
 /** The beginning of the labels that keep SQS attributes without an effect, such as `Policy`. */
 export const noEffectPrefix = 'sqs.no-effect.';
-/** The label that keeps a RedrivePolicy's ARN as it was given, because Terraform waits until it reads that back. */
+/**
+ * The label that keeps a RedrivePolicy's ARN as it was given, because Terraform waits until it
+ * reads that back.
+ */
 export const arnLabel = 'sqs.deadLetterTargetArn';
 
 /** The beginning of the names of the headers that `deadTo` adds to a dead letter. */
 export const deadHeaderPrefix = 'chasqui-dead-';
 
-/** The names of all queues that dead letters can reach from a queue or subscription with these options. */
+/**
+ * The names of all queues that dead letters can reach from a queue or subscription with these
+ * options.
+ */
 export function deadChainOf(options: DeadTo, optionsOf: (queue: string) => DeadTo): Set<unknown> {
   const chain = new Set(options?.deadTo ? [options.deadTo] : []);
-  for (const name of chain) chain.add(optionsOf(String(name))?.deadTo || name);
+  for (const name of chain) {
+    chain.add(optionsOf(String(name))?.deadTo || name);
+  }
   return chain;
 }
 type DeadTo = { readonly deadTo?: unknown } | undefined;
@@ -327,7 +342,8 @@ export const changeableTopicOptions = {
     default: 0,
     zero: 'never',
     summary: 'Messages expire at this age',
-    details: 'The limit also applies in the subscriptions of the topic. A change affects new messages only',
+    details:
+      'The limit also applies in the subscriptions of the topic. A change affects new messages only',
   },
   description,
 } as const satisfies OptionTable;
@@ -376,7 +392,8 @@ export const deliveryOptions = {
   retryDelayMs: {
     ...retryPauses.retryDelayMs,
     min: 1,
-    details: 'Replaces the retry delay, its maximum and its jitter that are set for the queue or subscription',
+    details:
+      'Replaces the retry delay, its maximum and its jitter that are set for the queue or subscription',
   },
 } as const satisfies OptionTable;
 
@@ -390,7 +407,12 @@ export const messageOptions = {
     details:
       'A topic keeps messages of one key in order. Without a key, the address chooses the partition, but is not a key. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
   },
-  delayMs: { type: 'duration', min: 0, max: limits.delayMsMax, summary: 'Deliver the message only after this time' },
+  delayMs: {
+    type: 'duration',
+    min: 0,
+    max: limits.delayMsMax,
+    summary: 'Deliver the message only after this time',
+  },
   ttlMs: {
     ...timeToLive,
     min: 1,
@@ -408,7 +430,8 @@ export const messageOptions = {
     max: limits.contentTypeLengthMax,
     placeholder: 'type',
     summary: 'Media type of the payload, such as text/csv',
-    details: 'The default depends on the payload: application/json for JSON, application/octet-stream for bytes',
+    details:
+      'The default depends on the payload: application/json for JSON, application/octet-stream for bytes',
   },
   dedupId: {
     type: 'text',
@@ -454,7 +477,9 @@ export const topicMessageOptions = {
   },
 } as const satisfies OptionTable;
 
-export type OptionValue<S extends OptionSpec> = S extends { readonly choices: readonly (infer Choice)[] }
+export type OptionValue<S extends OptionSpec> = S extends {
+  readonly choices: readonly (infer Choice)[];
+}
   ? Choice
   : S['type'] extends keyof OtherValues
     ? OtherValues[S['type']]
@@ -462,9 +487,13 @@ export type OptionValue<S extends OptionSpec> = S extends { readonly choices: re
 type OtherValues = { text: string; boolean: boolean; headers: Record<string, string> };
 
 /** The names of the options that have a default. */
-export type AlwaysSet<T> = { [K in keyof T]: T[K] extends { readonly default: unknown } ? K : never }[keyof T];
+export type AlwaysSet<T> = {
+  [K in keyof T]: T[K] extends { readonly default: unknown } ? K : never;
+}[keyof T];
 export type OptionPatch<T extends OptionTable> = { readonly [K in keyof T]?: OptionValue<T[K]> };
-export type OptionValues<T extends OptionTable> = OptionPatch<T> & { readonly [K in AlwaysSet<T>]: OptionValue<T[K]> };
+export type OptionValues<T extends OptionTable> = OptionPatch<T> & {
+  readonly [K in AlwaysSet<T>]: OptionValue<T[K]>;
+};
 
 export type GroupOptions = OptionValues<typeof groupOptions>;
 export type TopicOptions = OptionValues<typeof topicOptions>;
@@ -474,14 +503,27 @@ export type MessageOptions = {
 
 export type DeliveryOptions = Pick<MessageOptions, keyof typeof deliveryOptions>;
 
-/** Picks a message's priority and retry options. Undefined if it has none, which must be cheap to find out. */
+/**
+ * Picks a message's priority and retry options. Undefined if it has none, which must be cheap to
+ * find out.
+ */
 export function deliveryOptionsOf(message: DeliveryOptions): DeliveryOptions | undefined {
   const { priority, maxAttempts, retryDelayMs, retryMaxDelayMs, retryJitter } = message;
-  if ((priority ?? maxAttempts ?? retryDelayMs ?? retryMaxDelayMs ?? retryJitter) === undefined) return undefined;
-  return { priority, maxAttempts, retryDelayMs, retryMaxDelayMs, retryJitter } satisfies Required<DeliveryOptions>;
+  if ((priority ?? maxAttempts ?? retryDelayMs ?? retryMaxDelayMs ?? retryJitter) === undefined) {
+    return undefined;
+  }
+  return {
+    priority,
+    maxAttempts,
+    retryDelayMs,
+    retryMaxDelayMs,
+    retryJitter,
+  } satisfies Required<DeliveryOptions>;
 }
 
-/** Builds an object with one property for each option. Options that map to `undefined` are left out. */
+/**
+ * Builds an object with one property for each option. Options that map to `undefined` are left out.
+ */
 export function mapOptions<V>(
   table: OptionTable,
   map: (spec: OptionSpec, name: string) => V | undefined,
@@ -491,18 +533,27 @@ export function mapOptions<V>(
 }
 
 /** The options in `given`, completed with the defaults. */
-export function withDefaults<T extends OptionTable>(table: T, given: OptionPatch<T> = {}): OptionValues<T> {
+export function withDefaults<T extends OptionTable>(
+  table: T,
+  given: OptionPatch<T> = {},
+): OptionValues<T> {
   return mapOptions(table, (spec, name) => given[name] ?? spec.default) as OptionValues<T>;
 }
 
-/** Reads options from a log entry. Protobuf omits 0 and false, so a missing field means that value and not the default. */
+/**
+ * Reads options from a log entry. Protobuf omits 0 and false, so a missing field means that value
+ * and not the default.
+ */
 export function decodeOptions<T extends OptionTable>(
   table: T,
   stored: { readonly [K in keyof T]?: unknown } | null | undefined,
 ): OptionValues<T> {
-  const zeroOf = (spec: OptionSpec) => (spec.default === undefined ? undefined : spec.type === 'boolean' ? false : 0);
+  const zeroOf = (spec: OptionSpec) =>
+    spec.default === undefined ? undefined : spec.type === 'boolean' ? false : 0;
   const decode = (spec: OptionSpec, value: unknown) => {
-    if (spec.unset === undefined) return value || zeroOf(spec);
+    if (spec.unset === undefined) {
+      return value || zeroOf(spec);
+    }
     return value === null || value === spec.unset ? undefined : value;
   };
   return mapOptions(table, (spec, name) => decode(spec, stored?.[name])) as OptionValues<T>;

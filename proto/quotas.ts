@@ -1,15 +1,31 @@
-// The quotas of a user. REST schemas, command-line flags, forms and definitions files are derived from this table.
-// A quota also needs a field of its name in `Quotas` of log.proto.
+// The quotas of a user. REST schemas, command-line flags, forms and definitions files are derived
+// from this table. A quota also needs a field of its name in `Quotas` of log.proto.
 import type { OptionTable } from './option-spec.ts';
 import type { OptionPatch } from './options.ts';
 
-const count = { type: 'integer', min: 0, max: 1_000_000_000, zero: 'no limit', everyday: true } as const;
+const count = {
+  type: 'integer',
+  min: 0,
+  max: 1_000_000_000,
+  zero: 'no limit',
+  everyday: true,
+} as const;
 
 export const quotaOptions = {
-  maxBytes: { ...count, type: 'size', max: 2 ** 50, label: 'bytes', summary: 'Bytes of stored messages' },
+  maxBytes: {
+    ...count,
+    type: 'size',
+    max: 2 ** 50,
+    label: 'bytes',
+    summary: 'Bytes of stored messages',
+  },
   maxQueues: { ...count, label: 'queues', summary: 'Queues, topics and subscriptions together' },
   maxSchedules: { ...count, label: 'schedules', summary: 'Schedules' },
-  maxWebhookRequests: { ...count, label: 'webhook requests', summary: 'Total concurrency of webhooks' },
+  maxWebhookRequests: {
+    ...count,
+    label: 'webhook requests',
+    summary: 'Total concurrency of webhooks',
+  },
   maxConnections: { ...count, label: 'connections', summary: 'MQTT connections on each node' },
 } as const satisfies OptionTable;
 
@@ -29,7 +45,8 @@ export const quotaSettings = {
     everyday: true,
     label: 'MQTT 5 when full',
     summary: 'Answer 0x97, or delay the ack',
-    details: 'This is what an MQTT 5 publish gets at a full quota of bytes. The default for a new quota is refuse',
+    details:
+      'This is what an MQTT 5 publish gets at a full quota of bytes. The default for a new quota is refuse',
   },
 } as const satisfies OptionTable;
 export type QuotaSettings = OptionPatch<typeof quotaSettings>;
@@ -40,9 +57,15 @@ export const quotaNames = Object.keys(quotaOptions) as QuotaName[];
 export const storedKinds = {
   messages: { words: 'the backlog', wayOut: 'Ack, purge or delete messages' },
   dead: { words: 'the dead letters', wayOut: 'Redrive or purge them' },
-  retention: { words: 'the retention', wayOut: 'Acks do not free it. Lower its --retention or --retention-bytes' },
+  retention: {
+    words: 'the retention',
+    wayOut: 'Acks do not free it. Lower its --retention or --retention-bytes',
+  },
   retained: { words: 'the retained messages', wayOut: 'Clear some with an empty retained message' },
-  sessions: { words: 'the waiting messages', wayOut: 'Connect the MQTT client, or run chasqui client rm' },
+  sessions: {
+    words: 'the waiting messages',
+    wayOut: 'Connect the MQTT client, or run chasqui client rm',
+  },
 } as const;
 export type StoredKind = keyof typeof storedKinds;
 
@@ -57,7 +80,9 @@ export interface Filler {
 
 /** Names what fills a quota: `the retention of the topic cam`. */
 export function fillerText(filler: Filler | undefined): string {
-  if (filler === undefined) return 'stored messages';
+  if (filler === undefined) {
+    return 'stored messages';
+  }
   const { stored, kind, name } = filler;
   return `${storedKinds[stored].words} of ${name === undefined ? `a private ${kind}` : `the ${kind} ${name}`}`;
 }

@@ -1,9 +1,17 @@
-type RetryPauses = { readonly [K in 'retryDelayMs' | 'retryMaxDelayMs' | 'retryJitter']?: number | null };
+type RetryPauses = {
+  readonly [K in 'retryDelayMs' | 'retryMaxDelayMs' | 'retryJitter']?: number | null;
+};
 
 /** Explains why retry options contradict each other. Undefined if they do not. */
-export function retryContradiction({ retryDelayMs, retryMaxDelayMs, retryJitter }: RetryPauses): string | undefined {
+export function retryContradiction({
+  retryDelayMs,
+  retryMaxDelayMs,
+  retryJitter,
+}: RetryPauses): string | undefined {
   if (!retryDelayMs) {
-    return retryMaxDelayMs || retryJitter ? 'retryMaxDelayMs and retryJitter need a retryDelayMs.' : undefined;
+    return retryMaxDelayMs || retryJitter
+      ? 'retryMaxDelayMs and retryJitter need a retryDelayMs.'
+      : undefined;
   }
   return retryMaxDelayMs && retryMaxDelayMs < retryDelayMs
     ? 'retryMaxDelayMs must be at least retryDelayMs.'

@@ -1,4 +1,5 @@
-// The options of schedules. As with proto/options.ts, types, REST schemas, flags and form fields are derived from them.
+// The options of schedules. As with proto/options.ts, types, REST schemas, flags and form fields
+// are derived from them.
 import { limits } from './limits.ts';
 import type { OptionTable } from './option-spec.ts';
 import { messageOptions } from './options.ts';
@@ -11,7 +12,8 @@ export const scheduleOptions = {
     placeholder: 'expression',
     everyday: true,
     summary: 'When to send, such as 0 3 * * *',
-    details: 'The fields are minute, hour, day of month, month and day of week. A sixth field in front is the second',
+    details:
+      'The fields are minute, hour, day of month, month and day of week. A sixth field in front is the second',
   },
   timezone: {
     type: 'text',
@@ -46,7 +48,10 @@ export const scheduleOptions = {
 } as const satisfies OptionTable;
 
 const { dedupId: _, ...repeatable } = messageOptions;
-/** The options of a schedule's message. It has no dedup id, because each run would be a duplicate of the first. */
+/**
+ * The options of a schedule's message. It has no dedup id, because each run would be a duplicate of
+ * the first.
+ */
 export const scheduleMessageOptions = repeatable;
 
 /** The headers that tell a consumer which schedule sent a message, and for which time. */
@@ -70,8 +75,11 @@ const skipTexts: Readonly<Record<string, string>> = {
 
 export const skipReasons = Object.keys(skipTexts);
 
-/** Whether a run that fails with this error code is skipped. After other errors it is tried again. */
+/**
+ * Whether a run that fails with this error code is skipped. After other errors it is tried again.
+ */
 export const isSkipReason = (code: string): boolean => Object.hasOwn(skipTexts, code);
 
 /** Explains why a run was skipped, as the end of a sentence. */
-export const skipText = (reason: string): string => (isSkipReason(reason) ? skipTexts[reason]! : reason);
+export const skipText = (reason: string): string =>
+  isSkipReason(reason) ? skipTexts[reason]! : reason;

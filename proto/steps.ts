@@ -1,6 +1,6 @@
 /**
- * Long work without I/O, as a generator. It yields after each short step, so that a node can let other work run, and
- * returns its result.
+ * Long work without I/O, as a generator. It yields after each short step, so that a node can let
+ * other work run, and returns its result.
  */
 export type Steps<Result> = Generator<void, Result, void>;
 
@@ -8,6 +8,8 @@ export type Steps<Result> = Generator<void, Result, void>;
 export function finishAtOnce<Result>(steps: Steps<Result>): Result {
   for (;;) {
     const step = steps.next();
-    if (step.done) return step.value;
+    if (step.done) {
+      return step.value;
+    }
   }
 }

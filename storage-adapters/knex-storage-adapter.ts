@@ -32,22 +32,29 @@ import {
 } from './storage-adapter.ts';
 
 /**
- * The adapter's life cycle: closed → opening → open → closing → closed. Only `open` accepts calls. After a call ends in
- * `failed`, or a write finds corruption, the contents are unknown and all calls fail until it is closed.
+ * The adapter's life cycle: closed → opening → open → closing → closed. Only `open` accepts calls.
+ * After a call ends in `failed`, or a write finds corruption, the contents are unknown and all
+ * calls fail until it is closed.
  */
 type Phase = 'closed' | 'opening' | 'open' | 'closing';
 
 const fatalForWrites = ['failed', 'doubtful', 'corrupt'] as const;
-/** The read errors that make the whole store unusable. Corruption is not one: other rows may still be readable. */
+/**
+ * The read errors that make the whole store unusable. Corruption is not one: other rows may still
+ * be readable.
+ */
 const fatalForReads = ['failed', 'doubtful'] as const;
 
-/** A store in an SQL database. Knex builds its `statements/`, the `queries/` combine them, and the dialect runs them. */
+/**
+ * A store in an SQL database. Knex builds its `statements/`, the `queries/` combine them, and the
+ * dialect runs them.
+ */
 export class KnexStorageAdapter implements StorageAdapter {
   readonly supports: StorageAdapter['supports'];
   readonly #dialect: Dialect;
   /**
-   * Memory that appends share with the dialect's thread. A new buffer for each append would keep the garbage collectors
-   * of both threads busy. Undefined while an append uses it.
+   * Memory that appends share with the dialect's thread. A new buffer for each append would keep
+   * the garbage collectors of both threads busy. Undefined while an append uses it.
    */
   #room: SharedArrayBuffer | undefined;
   #phase: Phase = 'closed';
@@ -62,7 +69,9 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async open(): Promise<StorageIdentity> {
-    if (this.#phase !== 'closed') throw invalid('the store is already open');
+    if (this.#phase !== 'closed') {
+      throw invalid('the store is already open');
+    }
     this.#phase = 'opening';
     this.#failure = undefined;
     const opening = this.#dialect.open();
@@ -78,7 +87,9 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async close(): Promise<void> {
-    if (this.#phase === 'opening') await this.#transition;
+    if (this.#phase === 'opening') {
+      await this.#transition;
+    }
     if (this.#phase === 'open') {
       this.#phase = 'closing';
       this.#transition = Promise.allSettled(this.#calls.values()).then(async () => {
@@ -105,7 +116,9 @@ export class KnexStorageAdapter implements StorageAdapter {
   }
 
   async append(batches: readonly AppendBatch[]): Promise<void> {
-    for (const batch of batches) checkBatch(batch);
+    for (const batch of batches) {
+      checkBatch(batch);
+    }
     const room = this.#room;
     const packed = packBatches(batches, room);
     const { buffer } = packed.bytes;
@@ -127,13 +140,22 @@ export class KnexStorageAdapter implements StorageAdapter {
     return this.#read({ kind: 'range', partition, from, until, limit });
   }
 
-  async readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]> {
+  async readOffsets(
+    partition: number,
+    offsets: readonly number[],
+    limit: ReadLimit,
+  ): Promise<LogRow[]> {
     checkAscending(offsets);
     checkLimit(limit);
     return this.#read({ kind: 'offsets', partition, offsets, limit });
   }
 
-  async readStreams(partition: number, from: number, until: number, rows: number): Promise<ReadResult<'streams'>> {
+  async readStreams(
+    partition: number,
+    from: number,
+    until: number,
+    rows: number,
+  ): Promise<ReadResult<'streams'>> {
     checkRange(from, until);
     checkLimit({ rows, bytes: 0 });
     return this.#read({ kind: 'streams', partition, from, until, rows });
@@ -152,11 +174,20 @@ export class KnexStorageAdapter implements StorageAdapter {
     await this.#write({ kind: 'completeCheckpoint', partition, offset, header });
   }
 
-  async loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined> {
+  async loadCheckpoint(
+    partition: number,
+    which: 'newest' | 'previous',
+  ): Promise<Checkpoint | undefined> {
     return this.#read({ kind: 'checkpoint', partition, which });
   }
 
-  async readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]> {
+  async readBlocks(
+    partition: number,
+    group: number,
+    lane: number,
+    from: number,
+    limit: number,
+  ): Promise<IndexBlock[]> {
     checkInteger('from', from);
     checkLimit({ rows: limit, bytes: 0 });
     return this.#read({ kind: 'blocks', partition, group, lane, from, limit });
@@ -206,32 +237,50 @@ export class KnexStorageAdapter implements StorageAdapter {
     return this.#call(() => this.#dialect.stats());
   }
 
-  #read<Kind extends ReadKind>(operation: ReadOperation & { kind: Kind }): Promise<ReadResult<Kind>> {
-    return this.#call(() => this.#dialect.read(operation) as Promise<ReadResult<Kind>>, fatalForReads);
+  #read<Kind extends ReadKind>(
+    operation: ReadOperation & { kind: Kind },
+  ): Promise<ReadResult<Kind>> {
+    return this.#call(
+      () => this.#dialect.read(operation) as Promise<ReadResult<Kind>>,
+      fatalForReads,
+    );
   }
 
   /**
-   * Runs a store write. A long one takes several transactions, and other writes may run between them. The buffers in
-   * `transfer` may be moved to a worker thread.
+   * Runs a store write. A long one takes several transactions, and other writes may run between
+   * them. The buffers in `transfer` may be moved to a worker thread.
    */
   #write(operation: WriteOperation, transfer: readonly ArrayBuffer[] = []): Promise<void> {
-    if ('partition' in operation) checkPartition(operation.partition);
+    if ('partition' in operation) {
+      checkPartition(operation.partition);
+    }
     return this.#call(async () => {
       let rest = await this.#dialect.write(operation, transfer);
-      while (rest !== undefined) rest = await this.#dialect.write(rest, []);
+      while (rest !== undefined) {
+        rest = await this.#dialect.write(rest, []);
+      }
     }, fatalForWrites);
   }
 
   /** Runs a call on the open store. After an error with a `fatal` code, all later calls fail. */
-  async #call<Result>(action: () => Promise<Result>, fatal: readonly StorageErrorCode[] = []): Promise<Result> {
-    if (this.#phase !== 'open') throw new StorageError('closed', 'the store is not open');
-    if (this.#failure !== undefined) throw new StorageError('failed', this.#failure.message, this.#failure);
+  async #call<Result>(
+    action: () => Promise<Result>,
+    fatal: readonly StorageErrorCode[] = [],
+  ): Promise<Result> {
+    if (this.#phase !== 'open') {
+      throw new StorageError('closed', 'the store is not open');
+    }
+    if (this.#failure !== undefined) {
+      throw new StorageError('failed', this.#failure.message, this.#failure);
+    }
     const call = action();
     this.#calls.set(call, call);
     try {
       return await call;
     } catch (error) {
-      if (error instanceof StorageError && fatal.includes(error.code)) this.#failure ??= error;
+      if (error instanceof StorageError && fatal.includes(error.code)) {
+        this.#failure ??= error;
+      }
       throw error;
     } finally {
       this.#calls.delete(call);

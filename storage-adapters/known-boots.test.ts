@@ -5,7 +5,9 @@ import { bootsMax, withBoot } from './known-boots.ts';
 /** The boot names after `registered`, followed by `times` processes that never registered. */
 function openedAfter(registered: readonly string[], times: number): readonly string[] {
   let boots = registered;
-  for (let i = 0; i < times; i++) boots = withBoot(boots, `unregistered ${i}`);
+  for (let i = 0; i < times; i++) {
+    boots = withBoot(boots, `unregistered ${i}`);
+  }
   return boots;
 }
 

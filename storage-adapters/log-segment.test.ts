@@ -1,7 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleBatch, sampleRows } from './conformance/sample-rows.ts';
-import { headsChecksum, type LogSegment, OpenSegment, packBatchSegments, packedSize, packRows } from './log-segment.ts';
+import {
+  headsChecksum,
+  type LogSegment,
+  OpenSegment,
+  packBatchSegments,
+  packedSize,
+  packRows,
+} from './log-segment.ts';
 import type { LogRow } from './storage-adapter.ts';
 
 function rowsOf(segments: readonly LogSegment[]): LogRow[] {
@@ -18,11 +25,15 @@ test('entries are packed until a page is full, and come out as they went in', ()
   const batch = sampleBatch(sample);
   const segments = packBatchSegments(batch, new Uint8Array(packedSize(batch.entries)), 0);
   assert.equal(rowsOf(segments), sampleRows(sample));
-  assert.ok(segments.slice(0, -1).every((segment) => sizeOf(segment) > 3_700 && sizeOf(segment) <= 4_000));
+  assert.ok(
+    segments.slice(0, -1).every((segment) => sizeOf(segment) > 3_700 && sizeOf(segment) <= 4_000),
+  );
 });
 
 test('a large entry has a segment of its own', () => {
-  const rows = [100, 50_000, 100, 3_990, 100].flatMap((size, i) => sampleRows({ partition: 1, from: i, size }));
+  const rows = [100, 50_000, 100, 3_990, 100].flatMap((size, i) =>
+    sampleRows({ partition: 1, from: i, size }),
+  );
   const segments = packRows(rows);
   assert.equal(
     segments.map(({ firstOffset, lastOffset }) => [firstOffset, lastOffset]),
@@ -39,7 +50,11 @@ test('a segment holds entries of one leader epoch, and offsets that are not too 
   ];
   const segments = packRows(rows);
   assert.equal(
-    segments.map(({ firstOffset, lastOffset, leaderEpoch }) => [firstOffset, lastOffset, leaderEpoch]),
+    segments.map(({ firstOffset, lastOffset, leaderEpoch }) => [
+      firstOffset,
+      lastOffset,
+      leaderEpoch,
+    ]),
     [
       [0, 1, 1],
       [2, 3, 2],

@@ -3,13 +3,14 @@ import { entryMismatch, rowChecksum, type StoredChecksum } from './row-checksum.
 import { type AppendBatch, type LogRow, StorageError } from './storage-adapter.ts';
 
 /**
- * One row of the log table: neighbouring entries of one partition and leader epoch. It holds as many as fill a database
- * page, or a single larger entry. Commits, sequential reads and pruning are several times cheaper than with one row per
- * entry, and reading one entry still costs one page. Offsets ascend. Pruning rewrites a segment that keeps some
- * entries, which leaves gaps.
+ * One row of the log table: neighbouring entries of one partition and leader epoch. It holds as
+ * many as fill a database page, or a single larger entry. Commits, sequential reads and pruning are
+ * several times cheaper than with one row per entry, and reading one entry still costs one page.
+ * Offsets ascend. Pruning rewrites a segment that keeps some entries, which leaves gaps.
  *
- * `heads` has 20 bytes per entry, little-endian: u32 offset − firstOffset, u32 body length, u32 crc, f64 stream.
- * `bodies` has the concatenated bodies. They are separate columns, so a scan of the heads reads no body.
+ * `heads` has 20 bytes per entry, little-endian: u32 offset − firstOffset, u32 body length, u32
+ * crc, f64 stream. `bodies` has the concatenated bodies. They are separate columns, so a scan of
+ * the heads reads no body.
  */
 export interface LogSegment extends SegmentHeads {
   readonly bodies: Uint8Array;
@@ -22,7 +23,10 @@ export interface SegmentHeads {
   readonly heads: Uint8Array;
 }
 
-/** The entry headers of a stored log segment, read without the bodies. `headsCrc` is their stored checksum. */
+/**
+ * The entry headers of a stored log segment, read without the bodies. `headsCrc` is their stored
+ * checksum.
+ */
 export interface StoredHeads extends SegmentHeads {
   readonly partition: number;
   readonly headsCrc: StoredChecksum;
@@ -30,7 +34,10 @@ export interface StoredHeads extends SegmentHeads {
 
 export interface StoredSegment extends LogSegment, StoredHeads {}
 
-/** The largest segment that fits into a page of 4,096 bytes with its row header, without overflow pages. */
+/**
+ * The largest segment that fits into a page of 4,096 bytes with its row header, without overflow
+ * pages.
+ */
 const segmentBytesMax = 4000;
 const headBytes = 20;
 const stepMax = 2 ** 32 - 1;
@@ -42,9 +49,19 @@ export function headsChecksum(partition: number, segment: SegmentHeads): number 
 }
 
 /** Splits a batch into segments and writes their bytes into `target` at `position`. */
-export function packBatchSegments(batch: AppendBatch, target: Uint8Array, position: number): LogSegment[] {
+export function packBatchSegments(
+  batch: AppendBatch,
+  target: Uint8Array,
+  position: number,
+): LogSegment[] {
   const { baseOffset, leaderEpoch, streams, crcs, entries } = batch;
-  const columns = { streams, crcs, entries, offsetAt: (i: number) => baseOffset + i, epochAt: () => leaderEpoch };
+  const columns = {
+    streams,
+    crcs,
+    entries,
+    offsetAt: (i: number) => baseOffset + i,
+    epochAt: () => leaderEpoch,
+  };
   return packSegments(columns, target, position);
 }
 
@@ -61,7 +78,10 @@ export function packRows(rows: readonly LogRow[]): LogSegment[] {
   return packSegments(columns, new Uint8Array(packedSize(entries)), 0);
 }
 
-/** Indexed access to a log segment's entry headers. Throws `corrupt` if its checksum or its lengths are wrong. */
+/**
+ * Indexed access to a log segment's entry headers. Throws `corrupt` if its checksum or its lengths
+ * are wrong.
+ */
 export class OpenHeads {
   readonly partition: number;
   readonly count: number;
@@ -71,13 +91,19 @@ export class OpenHeads {
 
   constructor(stored: StoredHeads) {
     const { partition, firstOffset, lastOffset, leaderEpoch, heads, headsCrc } = stored;
-    if (headsCrc !== null && headsChecksum(partition, stored) !== headsCrc) throw damaged(stored);
+    if (headsCrc !== null && headsChecksum(partition, stored) !== headsCrc) {
+      throw damaged(stored);
+    }
     this.partition = partition;
     this.count = heads.length / headBytes;
     this.leaderEpoch = leaderEpoch;
     this.view = new DataView(heads.buffer, heads.byteOffset, heads.byteLength);
     this.#firstOffset = firstOffset;
-    if (!Number.isInteger(this.count) || this.count === 0 || this.offsetAt(this.count - 1) !== lastOffset) {
+    if (
+      !Number.isInteger(this.count) ||
+      this.count === 0 ||
+      this.offsetAt(this.count - 1) !== lastOffset
+    ) {
       throw damaged(stored);
     }
   }
@@ -104,8 +130,11 @@ export class OpenHeads {
     let high = this.count;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.offsetAt(middle) < offset) low = middle + 1;
-      else high = middle;
+      if (this.offsetAt(middle) < offset) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return low;
   }
@@ -113,21 +142,30 @@ export class OpenHeads {
 
 export class OpenSegment extends OpenHeads {
   readonly #bodies: Uint8Array;
-  /** The byte position of each entry's body in the log segment, followed by the end of the last body. */
+  /**
+   * The byte position of each entry's body in the log segment, followed by the end of the last
+   * body.
+   */
   readonly #starts: Uint32Array;
 
   constructor(segment: StoredSegment) {
     super(segment);
     this.#bodies = segment.bodies;
     this.#starts = new Uint32Array(this.count + 1);
-    for (let i = 0; i < this.count; i++) this.#starts[i + 1] = this.#starts[i]! + this.lengthAt(i);
-    if (this.#starts[this.count] !== segment.bodies.length) throw damaged(segment);
+    for (let i = 0; i < this.count; i++) {
+      this.#starts[i + 1] = this.#starts[i]! + this.lengthAt(i);
+    }
+    if (this.#starts[this.count] !== segment.bodies.length) {
+      throw damaged(segment);
+    }
   }
 
   /** Returns entry `i`. Throws `corrupt` if its bytes do not match their checksum. */
   verifiedRow(i: number): LogRow {
     const row = this.row(i);
-    if (crc32(row.bytes) !== row.crc) throw entryMismatch(this.partition, row.offset);
+    if (crc32(row.bytes) !== row.crc) {
+      throw entryMismatch(this.partition, row.offset);
+    }
     return row;
   }
 
@@ -168,8 +206,12 @@ function cutAfter({ entries, offsetAt, epochAt }: Columns, first: number): numbe
   while (next < entries.length) {
     bytes += headBytes + entries[next]!.length;
     const fits =
-      bytes <= segmentBytesMax && epochAt(next) === epochAt(first) && offsetAt(next) - offsetAt(first) <= stepMax;
-    if (!fits) break;
+      bytes <= segmentBytesMax &&
+      epochAt(next) === epochAt(first) &&
+      offsetAt(next) - offsetAt(first) <= stepMax;
+    if (!fits) {
+      break;
+    }
     next += 1;
   }
   return next;
@@ -218,11 +260,14 @@ function damaged({ partition, lastOffset }: StoredHeads): StorageError {
   );
 }
 
-/** Batches as numbers and one buffer, for another thread. Sending an object per segment costs more than storing it. */
+/**
+ * Batches as numbers and one buffer, for another thread. Sending an object per segment costs more
+ * than storing it.
+ */
 export interface PackedBatches {
   /**
-   * Per batch: partition, base offset, leader epoch, entry count, segment count. Then per segment: first offset, last
-   * offset, size of the heads, size of the bodies.
+   * Per batch: partition, base offset, leader epoch, entry count, segment count. Then per segment:
+   * first offset, last offset, size of the heads, size of the bodies.
    */
   readonly numbers: readonly number[];
   /** The entry headers and bodies of all log segments, concatenated. */
@@ -238,9 +283,15 @@ export interface PackedBatch {
 }
 
 /** Packs batches into the start of `room` if they fit, and otherwise into a new buffer. */
-export function packBatches(batches: readonly AppendBatch[], room?: SharedArrayBuffer): PackedBatches {
+export function packBatches(
+  batches: readonly AppendBatch[],
+  room?: SharedArrayBuffer,
+): PackedBatches {
   const size = batches.reduce((sum, { entries }) => sum + packedSize(entries), 0);
-  const bytes = room !== undefined && size <= room.byteLength ? new Uint8Array(room, 0, size) : new Uint8Array(size);
+  const bytes =
+    room !== undefined && size <= room.byteLength
+      ? new Uint8Array(room, 0, size)
+      : new Uint8Array(size);
   const numbers: number[] = [];
   let position = 0;
   for (const batch of batches) {
@@ -270,7 +321,11 @@ export function unpackBatches({ numbers, bytes }: PackedBatches): PackedBatch[] 
     for (let left = take(); left > 0; left--) {
       const place = { firstOffset: take(), lastOffset: take(), leaderEpoch: batch.leaderEpoch };
       const lengths = { heads: take(), bodies: take() };
-      segments.push({ ...place, heads: takeBytes(lengths.heads), bodies: takeBytes(lengths.bodies) });
+      segments.push({
+        ...place,
+        heads: takeBytes(lengths.heads),
+        bodies: takeBytes(lengths.bodies),
+      });
     }
     batches.push({ ...batch, segments });
   }

@@ -74,8 +74,8 @@ interface MemoryPartition {
 }
 
 /**
- * The in-memory reference implementation of a store. Its data survives `close` but not the process. Each operation
- * takes effect synchronously, so calls apply in call order.
+ * The in-memory reference implementation of a store. Its data survives `close` but not the process.
+ * Each operation takes effect synchronously, so calls apply in call order.
  */
 export class MemoryStorageAdapter implements StorageAdapter {
   readonly supports = { durable: false, freeBytes: false, exactBytes: true } as const;
@@ -86,13 +86,22 @@ export class MemoryStorageAdapter implements StorageAdapter {
   #isOpen = false;
 
   async open(): Promise<StorageIdentity> {
-    if (this.#isOpen) throw invalid('the store is already open');
+    if (this.#isOpen) {
+      throw invalid('the store is already open');
+    }
     this.#isOpen = true;
     this.#bootSequence += 1;
     this.#boots = withBoot(this.#boots, randomUUID());
-    for (const partition of this.#partitions.values()) dropUnfinished(partition);
+    for (const partition of this.#partitions.values()) {
+      dropUnfinished(partition);
+    }
     const partitions = partitionStates([...this.#partitions.values()].map(({ record }) => record));
-    return { storageId: this.#storageId, bootSequence: this.#bootSequence, boots: this.#boots, partitions };
+    return {
+      storageId: this.#storageId,
+      bootSequence: this.#bootSequence,
+      boots: this.#boots,
+      partitions,
+    };
   }
 
   async close(): Promise<void> {
@@ -122,15 +131,21 @@ export class MemoryStorageAdapter implements StorageAdapter {
       const record = next.get(batch.partition) ?? this.#find(batch.partition).record;
       next.set(batch.partition, afterAppend(record, { ...batch, count: batch.entries.length }));
     }
-    for (const record of next.values()) this.#keep(this.#find(record.partition), record);
-    for (const batch of batches) pushRows(this.#find(batch.partition).rows, batch);
+    for (const record of next.values()) {
+      this.#keep(this.#find(record.partition), record);
+    }
+    for (const batch of batches) {
+      pushRows(this.#find(batch.partition).rows, batch);
+    }
   }
 
   async truncate(partition: number, end: number): Promise<void> {
     const found = this.#openPartition(partition);
     const abandoned = found.record.unfinished !== undefined;
     this.#keep(found, afterTruncate(found.record, end));
-    found.rows.length = abandoned ? 0 : Math.min(found.rows.length, indexOf(found.rows, found.record.end));
+    found.rows.length = abandoned
+      ? 0
+      : Math.min(found.rows.length, indexOf(found.rows, found.record.end));
     dropIncompleteCheckpoints(found, found.record.pendingCheckpoint);
   }
 
@@ -139,7 +154,11 @@ export class MemoryStorageAdapter implements StorageAdapter {
     return bounded(partition, this.#range(partition, from, until, limit.rows), limit);
   }
 
-  async readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]> {
+  async readOffsets(
+    partition: number,
+    offsets: readonly number[],
+    limit: ReadLimit,
+  ): Promise<LogRow[]> {
     checkAscending(offsets);
     checkLimit(limit);
     const rows = this.#readable(partition);
@@ -155,7 +174,10 @@ export class MemoryStorageAdapter implements StorageAdapter {
     rows: number,
   ): Promise<{ offset: number; stream: number }[]> {
     checkLimit({ rows, bytes: 0 });
-    return this.#range(partition, from, until, rows).map(({ offset, stream }) => ({ offset, stream }));
+    return this.#range(partition, from, until, rows).map(({ offset, stream }) => ({
+      offset,
+      stream,
+    }));
   }
 
   async saveCheckpointSlice(
@@ -168,13 +190,21 @@ export class MemoryStorageAdapter implements StorageAdapter {
     this.#keep(found, afterCheckpointSlice(found.record, offset));
     dropIncompleteCheckpoints(found, offset);
     for (const part of parts) {
-      const again = found.parts.findIndex((saved) => saved.group === part.group && saved.checkpoint === offset);
-      if (again >= 0) found.parts.splice(again, 1);
+      const again = found.parts.findIndex(
+        (saved) => saved.group === part.group && saved.checkpoint === offset,
+      );
+      if (again >= 0) {
+        found.parts.splice(again, 1);
+      }
       found.parts.push(savedPart(partition, offset, part));
     }
     for (const block of blocks) {
-      const again = found.blocks.findIndex((saved) => saved.checkpoint === offset && isSameBlock(saved.block, block));
-      if (again >= 0) found.blocks.splice(again, 1);
+      const again = found.blocks.findIndex(
+        (saved) => saved.checkpoint === offset && isSameBlock(saved.block, block),
+      );
+      if (again >= 0) {
+        found.blocks.splice(again, 1);
+      }
       found.blocks.push(savedBlock(partition, offset, block));
     }
   }
@@ -188,47 +218,77 @@ export class MemoryStorageAdapter implements StorageAdapter {
     dropSuperseded(found);
   }
 
-  async loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined> {
+  async loadCheckpoint(
+    partition: number,
+    which: 'newest' | 'previous',
+  ): Promise<Checkpoint | undefined> {
     const { record, headers, parts } = this.#openPartition(partition);
     const offset = which === 'newest' ? record.newestCheckpoint : record.previousCheckpoint;
     const saved = offset === undefined ? undefined : headers.get(offset);
-    if (offset === undefined || saved === undefined) return undefined;
+    if (offset === undefined || saved === undefined) {
+      return undefined;
+    }
     verifyHeader({ partition, checkpoint: offset }, saved.header, saved.crc);
     const newest = new Map<number, SavedPart>();
     for (const part of parts) {
       const other = newest.get(part.group);
-      if (part.checkpoint <= offset && part.checkpoint >= (other?.checkpoint ?? 0)) newest.set(part.group, part);
+      if (part.checkpoint <= offset && part.checkpoint >= (other?.checkpoint ?? 0)) {
+        newest.set(part.group, part);
+      }
     }
     const alive = [...newest.values()].sort((a, b) => a.group - b.group);
-    for (const { checkpoint, crc, ...part } of alive) verifyPart({ partition, checkpoint }, part, crc);
-    const loaded = alive.flatMap(({ group, state }) => (state === undefined ? [] : [{ group, state }]));
+    for (const { checkpoint, crc, ...part } of alive) {
+      verifyPart({ partition, checkpoint }, part, crc);
+    }
+    const loaded = alive.flatMap(({ group, state }) =>
+      state === undefined ? [] : [{ group, state }],
+    );
     return { offset, header: saved.header, parts: loaded };
   }
 
-  async readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]> {
+  async readBlocks(
+    partition: number,
+    group: number,
+    lane: number,
+    from: number,
+    limit: number,
+  ): Promise<IndexBlock[]> {
     checkInteger('from', from);
     checkLimit({ rows: limit, bytes: 0 });
     const { record, blocks } = this.#openPartition(partition);
     const found = blocks
       .filter(({ checkpoint }) => checkpoint <= (record.newestCheckpoint ?? -1))
-      .filter(({ block }) => block.group === group && block.lane === lane && block.lastOffset >= from)
+      .filter(
+        ({ block }) => block.group === group && block.lane === lane && block.lastOffset >= from,
+      )
       .sort((a, b) => a.block.firstOffset - b.block.firstOffset)
       .slice(0, limit);
-    for (const { block, crc } of found) verifyBlock(partition, block, crc);
+    for (const { block, crc } of found) {
+      verifyBlock(partition, block, crc);
+    }
     return found.map(({ block }) => block);
   }
 
   async prune(partition: number, slice: PruneSlice): Promise<void> {
     const found = this.#openPartition(partition);
     const record = afterPrune(found.record, slice);
-    const isComplete = ({ checkpoint }: SavedBlock) => checkpoint <= (record.newestCheckpoint ?? -1);
+    const isComplete = ({ checkpoint }: SavedBlock) =>
+      checkpoint <= (record.newestCheckpoint ?? -1);
     const blocks = found.blocks.filter(
-      (saved) => !(isComplete(saved) && slice.blocksRemoved.some((removed) => isSameBlock(saved.block, removed))),
+      (saved) =>
+        !(
+          isComplete(saved) &&
+          slice.blocksRemoved.some((removed) => isSameBlock(saved.block, removed))
+        ),
     );
     for (const rewritten of slice.blocksRewritten) {
-      const place = blocks.findIndex((saved) => isComplete(saved) && isSameBlock(saved.block, rewritten));
+      const place = blocks.findIndex(
+        (saved) => isComplete(saved) && isSameBlock(saved.block, rewritten),
+      );
       const old = blocks[place];
-      if (old === undefined) throw invalid(`no index block begins at ${rewritten.firstOffset}`);
+      if (old === undefined) {
+        throw invalid(`no index block begins at ${rewritten.firstOffset}`);
+      }
       blocks[place] = savedBlock(partition, old.checkpoint, rewritten.block);
     }
     const pruned = new Set(slice.rows);
@@ -249,7 +309,9 @@ export class MemoryStorageAdapter implements StorageAdapter {
   async installRows(partition: number, rows: readonly LogRow[]): Promise<void> {
     const found = this.#openPartition(partition);
     this.#keep(found, afterInstallRows(found.record, rows));
-    for (const row of rows) found.rows.push({ ...row, bytes: copyOf(row.bytes) });
+    for (const row of rows) {
+      found.rows.push({ ...row, bytes: copyOf(row.bytes) });
+    }
   }
 
   async finishInstall(
@@ -263,7 +325,10 @@ export class MemoryStorageAdapter implements StorageAdapter {
     const complete = indexOf(found.rows, manifest.end) - retained.length;
     const installed = { retained: addRows(noRows, retained), complete };
     this.#keep(found, afterFinishInstall(found.record, manifest, checkpoint, installed));
-    found.headers.set(checkpoint.offset, savedHeader(partition, checkpoint.offset, checkpoint.header));
+    found.headers.set(
+      checkpoint.offset,
+      savedHeader(partition, checkpoint.offset, checkpoint.header),
+    );
     found.parts = checkpoint.parts.map((part) => savedPart(partition, checkpoint.offset, part));
     found.blocks = blocks.map((block) => savedBlock(partition, checkpoint.offset, block));
   }
@@ -278,9 +343,15 @@ export class MemoryStorageAdapter implements StorageAdapter {
     this.#refuseUnlessOpen();
     let bytes = 0;
     for (const { rows } of this.#partitions.values()) {
-      for (const row of rows) bytes += row.bytes.length;
+      for (const row of rows) {
+        bytes += row.bytes.length;
+      }
     }
-    return { bytes, freeBytes: undefined, durability: { store: 'memory: lost when the process ends' } };
+    return {
+      bytes,
+      freeBytes: undefined,
+      durability: { store: 'memory: lost when the process ends' },
+    };
   }
 
   /** Returns a closed copy of this store. Tests use it as a backup. */
@@ -290,26 +361,38 @@ export class MemoryStorageAdapter implements StorageAdapter {
     copy.#bootSequence = this.#bootSequence;
     copy.#boots = this.#boots;
     for (const [partition, { record, rows, headers, parts, blocks }] of this.#partitions) {
-      const copied = { record, rows: [...rows], headers: new Map(headers), parts: [...parts], blocks: [...blocks] };
+      const copied = {
+        record,
+        rows: [...rows],
+        headers: new Map(headers),
+        parts: [...parts],
+        blocks: [...blocks],
+      };
       copy.#partitions.set(partition, copied);
     }
     return copy;
   }
 
   /**
-   * Simulates a bad disk in tests: flips a bit wherever exactly these bytes are stored. Returns the number of places.
+   * Simulates a bad disk in tests: flips a bit wherever exactly these bytes are stored. Returns the
+   * number of places.
    */
   flipBit(bytes: Uint8Array): number {
     let count = 0;
     const flipped = (stored: Uint8Array): Uint8Array => {
-      if (stored.length === 0 || !Buffer.from(stored).equals(bytes)) return stored;
+      if (stored.length === 0 || !Buffer.from(stored).equals(bytes)) {
+        return stored;
+      }
       count += 1;
       const middle = stored.length >> 1;
       return copyOf(stored).with(middle, stored[middle]! ^ 4);
     };
     for (const found of this.#partitions.values()) {
       found.rows = found.rows.map((row) => ({ ...row, bytes: flipped(row.bytes) }));
-      found.parts = found.parts.map((part) => ({ ...part, state: part.state && flipped(part.state) }));
+      found.parts = found.parts.map((part) => ({
+        ...part,
+        state: part.state && flipped(part.state),
+      }));
       found.blocks = found.blocks.map((saved) => ({
         ...saved,
         block: { ...saved.block, offsets: flipped(saved.block.offsets) },
@@ -322,7 +405,9 @@ export class MemoryStorageAdapter implements StorageAdapter {
   }
 
   #refuseUnlessOpen(): void {
-    if (!this.#isOpen) throw new StorageError('closed', 'the store is not open');
+    if (!this.#isOpen) {
+      throw new StorageError('closed', 'the store is not open');
+    }
   }
 
   #openPartition(partition: number): MemoryPartition {
@@ -360,14 +445,17 @@ function emptied(record: PartitionRecord): MemoryPartition {
 
 /** Drops an unfinished snapshot or checkpoint, as a restart does. */
 function dropUnfinished(partition: MemoryPartition): void {
-  if (partition.record.unfinished !== undefined) Object.assign(partition, emptied(afterRemoval(partition.record)));
+  if (partition.record.unfinished !== undefined) {
+    Object.assign(partition, emptied(afterRemoval(partition.record)));
+  }
   dropIncompleteCheckpoints(partition, undefined);
   partition.record = { ...partition.record, pendingCheckpoint: undefined };
 }
 
 function dropIncompleteCheckpoints(partition: MemoryPartition, except: number | undefined): void {
   const newest = partition.record.newestCheckpoint ?? -1;
-  const isKept = ({ checkpoint }: { checkpoint: number }) => checkpoint <= newest || checkpoint === except;
+  const isKept = ({ checkpoint }: { checkpoint: number }) =>
+    checkpoint <= newest || checkpoint === except;
   partition.parts = partition.parts.filter(isKept);
   partition.blocks = partition.blocks.filter(isKept);
 }
@@ -376,24 +464,40 @@ function dropIncompleteCheckpoints(partition: MemoryPartition, except: number | 
 function dropSuperseded(partition: MemoryPartition): void {
   const { newestCheckpoint = -1, previousCheckpoint = -1 } = partition.record;
   for (const offset of partition.headers.keys()) {
-    if (offset < previousCheckpoint) partition.headers.delete(offset);
+    if (offset < previousCheckpoint) {
+      partition.headers.delete(offset);
+    }
   }
   const isReplaced = (part: SavedPart) =>
     partition.parts.some(
       (other) =>
-        other.group === part.group && other.checkpoint > part.checkpoint && other.checkpoint <= previousCheckpoint,
+        other.group === part.group &&
+        other.checkpoint > part.checkpoint &&
+        other.checkpoint <= previousCheckpoint,
     );
-  const isOldTombstone = (part: SavedPart) => part.state === undefined && part.checkpoint <= previousCheckpoint;
+  const isOldTombstone = (part: SavedPart) =>
+    part.state === undefined && part.checkpoint <= previousCheckpoint;
   partition.parts = partition.parts.filter((part) => !isReplaced(part) && !isOldTombstone(part));
   const latest = partition.blocks.filter(({ checkpoint }) => checkpoint === newestCheckpoint);
   partition.blocks = partition.blocks.filter(
-    (saved) => saved.checkpoint === newestCheckpoint || !latest.some(({ block }) => isSameBlock(saved.block, block)),
+    (saved) =>
+      saved.checkpoint === newestCheckpoint ||
+      !latest.some(({ block }) => isSameBlock(saved.block, block)),
   );
 }
 
-function pushRows(rows: LogRow[], { baseOffset, leaderEpoch, streams, entries, crcs }: AppendBatch): void {
+function pushRows(
+  rows: LogRow[],
+  { baseOffset, leaderEpoch, streams, entries, crcs }: AppendBatch,
+): void {
   for (const [i, bytes] of entries.entries()) {
-    rows.push({ offset: baseOffset + i, leaderEpoch, stream: streams[i]!, crc: crcs[i]!, bytes: copyOf(bytes) });
+    rows.push({
+      offset: baseOffset + i,
+      leaderEpoch,
+      stream: streams[i]!,
+      crc: crcs[i]!,
+      bytes: copyOf(bytes),
+    });
   }
 }
 
@@ -403,8 +507,11 @@ function indexOf(rows: readonly LogRow[], offset: number): number {
   let high = rows.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (rows[middle]!.offset < offset) low = middle + 1;
-    else high = middle;
+    if (rows[middle]!.offset < offset) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }
@@ -413,10 +520,14 @@ function bounded(partition: number, rows: readonly LogRow[], limit: ReadLimit): 
   const result: LogRow[] = [];
   let bytes = 0;
   for (const row of rows) {
-    if (crc32(row.bytes) !== row.crc) throw entryMismatch(partition, row.offset);
+    if (crc32(row.bytes) !== row.crc) {
+      throw entryMismatch(partition, row.offset);
+    }
     result.push(row);
     bytes += row.bytes.length;
-    if (result.length >= limit.rows || bytes >= limit.bytes) break;
+    if (result.length >= limit.rows || bytes >= limit.bytes) {
+      break;
+    }
   }
   return result;
 }
@@ -431,7 +542,12 @@ function savedHeader(partition: number, checkpoint: number, header: Uint8Array):
 
 function savedPart(partition: number, checkpoint: number, part: CheckpointPart): SavedPart {
   const { group, state } = part;
-  return { group, state: state && copyOf(state), checkpoint, crc: partChecksum({ partition, checkpoint }, part) };
+  return {
+    group,
+    state: state && copyOf(state),
+    checkpoint,
+    crc: partChecksum({ partition, checkpoint }, part),
+  };
 }
 
 function savedBlock(partition: number, checkpoint: number, block: IndexBlock): SavedBlock {

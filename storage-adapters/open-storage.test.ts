@@ -32,14 +32,19 @@ test('the scheme picks the adapter', async () => {
 test('another scheme is refused, naming those there are and never a password', () => {
   const message = refusal('oracle://chasqui:secret@db/store');
   const known = 'memory:, sqlite:, postgres:, postgresql:, mysql:, mariadb:';
-  assert.is(message, `there is no store of the kind "oracle:"; a store begins with one of ${known} or needs --plugin`);
-  for (const url of ['', 'store.db', 'constructor:', '__proto__:', 'SQLITE:x'])
+  assert.is(
+    message,
+    `there is no store of the kind "oracle:"; a store begins with one of ${known} or needs --plugin`,
+  );
+  for (const url of ['', 'store.db', 'constructor:', '__proto__:', 'SQLITE:x']) {
     assert.match(refusal(url), 'no store of');
+  }
 });
 
 test('a path that names no file is refused', () => {
-  for (const url of ['sqlite:', 'sqlite:folder/', 'sqlite:a\0b'])
+  for (const url of ['sqlite:', 'sqlite:folder/', 'sqlite:a\0b']) {
     assert.match(refusal(url), 'needs the path of a file');
+  }
   assert.match(refusal('sqlite::memory:'), 'say "memory:"');
   assert.match(refusal('memory:x'), 'takes nothing after it');
 });

@@ -24,8 +24,9 @@ const schemes: Record<string, Create> = {
 };
 
 /**
- * Creates an adapter, not yet opened, for `sqlite:PATH`, `postgres://USER:PASSWORD@HOST/DATABASE`, `mysql://…` or
- * `memory:`. Relative paths start at the working directory. Throws `invalid` for other URLs.
+ * Creates an adapter, not yet opened, for `sqlite:PATH`, `postgres://USER:PASSWORD@HOST/DATABASE`,
+ * `mysql://…` or `memory:`. Relative paths start at the working directory. Throws `invalid` for
+ * other URLs.
  */
 export function openStorage(url: string, options: StorageOptions = {}): StorageAdapter {
   const scheme = url.slice(0, url.indexOf(':') + 1);
@@ -33,7 +34,9 @@ export function openStorage(url: string, options: StorageOptions = {}): StorageA
   if (create === undefined) {
     const known = Object.keys(schemes).join(', ');
     // Name only the scheme: the URL may contain a password.
-    throw invalid(`there is no store of the kind "${scheme}"; a store begins with one of ${known} or needs --plugin`);
+    throw invalid(
+      `there is no store of the kind "${scheme}"; a store begins with one of ${known} or needs --plugin`,
+    );
   }
   return create(url.slice(scheme.length), options);
 }
@@ -43,10 +46,13 @@ export function addStoreKind(scheme: string, create: (url: string) => StorageAda
   schemes[`${scheme}:`] = (rest) => create(`${scheme}:${rest}`);
 }
 
-export const isKnownStore = (url: string): boolean => Object.keys(schemes).some((scheme) => url.startsWith(scheme));
+export const isKnownStore = (url: string): boolean =>
+  Object.keys(schemes).some((scheme) => url.startsWith(scheme));
 
 function openMemory(rest: string): StorageAdapter {
-  if (rest !== '') throw invalid(`"memory:" takes nothing after it, not "${rest}"`);
+  if (rest !== '') {
+    throw invalid(`"memory:" takes nothing after it, not "${rest}"`);
+  }
   return new MemoryStorageAdapter();
 }
 
@@ -54,12 +60,20 @@ function openSqlite(path: string, { mustExist, readOnly }: StorageOptions): Stor
   if (path === '' || path.endsWith('/') || path.includes('\0')) {
     throw invalid(`"sqlite:" needs the path of a file after it, not "${path}"`);
   }
-  if (path === ':memory:') throw invalid('for a store in memory say "memory:"');
-  if (mustExist) requireDatabase(path);
+  if (path === ':memory:') {
+    throw invalid('for a store in memory say "memory:"');
+  }
+  if (mustExist) {
+    requireDatabase(path);
+  }
   return new KnexStorageAdapter(readOnly ? new ReadOnlySqlite(path) : new SqliteDialect(path));
 }
 
-function inServer(scheme: string, port: number, Server: new (address: ServerAddress) => DatabaseServer): Create {
+function inServer(
+  scheme: string,
+  port: number,
+  Server: new (address: ServerAddress) => DatabaseServer,
+): Create {
   return (rest, options) => {
     const server = new Server(parseServerAddress(scheme, rest, port));
     return new KnexStorageAdapter(new ServerDialect(server, options));

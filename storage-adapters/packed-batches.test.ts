@@ -12,11 +12,20 @@ test('batches come out of their two buffers as they went in', () => {
   const batches = unpackBatches(structuredClone(packBatches(samples.map(sampleBatch))));
   assert.equal(
     batches.map(({ segments, ...place }) => place),
-    samples.map(({ partition, from, count, leaderEpoch }) => ({ partition, baseOffset: from, count, leaderEpoch })),
+    samples.map(({ partition, from, count, leaderEpoch }) => ({
+      partition,
+      baseOffset: from,
+      count,
+      leaderEpoch,
+    })),
   );
   const rows = batches.map(({ segments }) =>
     segments.flatMap((segment) => {
-      const open = new OpenSegment({ ...segment, partition: 1, headsCrc: headsChecksum(1, segment) });
+      const open = new OpenSegment({
+        ...segment,
+        partition: 1,
+        headsCrc: headsChecksum(1, segment),
+      });
       return Array.from({ length: open.count }, (_, i) => open.verifiedRow(i));
     }),
   );
@@ -27,7 +36,9 @@ test('the buffers are not shared, so they can be transferred', () => {
   const batches = samples.map(sampleBatch);
   const { bytes } = packBatches(batches);
   assert.is(bytes.length, bytes.buffer.byteLength);
-  assert.ok(batches.every(({ entries }) => entries.every((entry) => entry.buffer !== bytes.buffer)));
+  assert.ok(
+    batches.every(({ entries }) => entries.every((entry) => entry.buffer !== bytes.buffer)),
+  );
 });
 
 test.run();

@@ -11,18 +11,26 @@ import type {
 import { StorageError } from './storage-adapter.ts';
 
 /**
- * A partition's metadata in a store: log offsets, epochs, checkpoints and unfinished work. The pure `after…` functions
- * return it as it is after an operation, or throw `invalid`. Adapters keep the result once committed.
+ * A partition's metadata in a store: log offsets, epochs, checkpoints and unfinished work. The pure
+ * `after…` functions return it as it is after an operation, or throw `invalid`. Adapters keep the
+ * result once committed.
  *
- * Invariant: floor (end of the pruned range) ≤ newest checkpoint ≤ log end. Without a checkpoint the floor is 0.
+ * Invariant: floor (end of the pruned range) ≤ newest checkpoint ≤ log end. Without a checkpoint
+ * the floor is 0.
  */
 export interface PartitionRecord extends PartitionState {
-  /** The snapshot installation or removal in progress. The partition counts as empty and takes only snapshot rows. */
+  /**
+   * The snapshot installation or removal in progress. The partition counts as empty and takes only
+   * snapshot rows.
+   */
   readonly unfinished: 'installation' | 'removal' | undefined;
   /** Offset of the newest complete checkpoint. */
   readonly newestCheckpoint: number | undefined;
   readonly previousCheckpoint: number | undefined;
-  /** The log offset of the one partly saved checkpoint, if any. It is always above the newest complete one. */
+  /**
+   * The log offset of the one partly saved checkpoint, if any. It is always above the newest
+   * complete one.
+   */
   readonly pendingCheckpoint: number | undefined;
   /** The number of log entries received so far for the snapshot that is being installed. */
   readonly installedRows: number;
@@ -45,27 +53,41 @@ export function emptyPartition(partition: number): PartitionRecord {
   };
 }
 
-/** The partitions that `open` reports: all that have entries or a leader epoch, in ascending order. */
+/**
+ * The partitions that `open` reports: all that have entries or a leader epoch, in ascending order.
+ */
 export function partitionStates(records: Iterable<PartitionRecord>): PartitionState[] {
   return [...records]
     .filter(({ end, currentEpoch }) => end > 0 || currentEpoch > 0)
-    .map(({ partition, floor, end, currentEpoch, epochs }) => ({ partition, floor, end, currentEpoch, epochs }))
+    .map(({ partition, floor, end, currentEpoch, epochs }) => ({
+      partition,
+      floor,
+      end,
+      currentEpoch,
+      epochs,
+    }))
     .sort((a, b) => a.partition - b.partition);
 }
 
-export type BatchPlace = Pick<AppendBatch, 'baseOffset' | 'leaderEpoch'> & { readonly count: number };
+export type BatchPlace = Pick<AppendBatch, 'baseOffset' | 'leaderEpoch'> & {
+  readonly count: number;
+};
 
 export function afterAppend(record: PartitionRecord, batch: BatchPlace): PartitionRecord {
   const { partition, end, currentEpoch } = record;
   refuseUnfinished(record);
   if (batch.baseOffset !== end) {
-    throw invalid(`partition ${partition} ends at ${end}; a batch that begins at ${batch.baseOffset} does not fit`);
+    throw invalid(
+      `partition ${partition} ends at ${end}; a batch that begins at ${batch.baseOffset} does not fit`,
+    );
   }
-  // Compare with the last entry, not with currentEpoch: a follower that truncated its entries of epoch 3 may then
-  // receive entries of epoch 2.
+  // Compare with the last entry, not with currentEpoch: a follower that truncated its entries of
+  // epoch 3 may then receive entries of epoch 2.
   const last = record.epochs.at(-1)?.leaderEpoch ?? -1;
   if (batch.leaderEpoch < last && batch.count > 0) {
-    throw invalid(`leader epochs ascend; ${batch.leaderEpoch} cannot follow ${last} in partition ${partition}`);
+    throw invalid(
+      `leader epochs ascend; ${batch.leaderEpoch} cannot follow ${last} in partition ${partition}`,
+    );
   }
   return {
     ...record,
@@ -81,11 +103,19 @@ export function afterAppend(record: PartitionRecord, batch: BatchPlace): Partiti
 export function afterTruncate(record: PartitionRecord, end: number): PartitionRecord {
   checkInteger('end', end);
   // Truncating to 0 cancels a snapshot installation.
-  if (record.unfinished === 'installation' && end === 0) return afterRemoval(record);
+  if (record.unfinished === 'installation' && end === 0) {
+    return afterRemoval(record);
+  }
   refuseUnfinished(record);
   const kept = Math.max(record.floor, record.newestCheckpoint ?? 0);
-  if (end < kept) throw invalid(`partition ${record.partition} cannot be cut at ${end}: below ${kept} it is committed`);
-  if (end >= record.end) return record;
+  if (end < kept) {
+    throw invalid(
+      `partition ${record.partition} cannot be cut at ${end}: below ${kept} it is committed`,
+    );
+  }
+  if (end >= record.end) {
+    return record;
+  }
   return {
     ...record,
     end,
@@ -120,18 +150,25 @@ export function afterPrune(record: PartitionRecord, slice: PruneSlice): Partitio
   refuseUnfinished(record);
   const floor = slice.floor ?? record.floor;
   checkInteger('floor', floor);
-  if (floor < record.floor) throw invalid(`the floor of partition ${record.partition} never falls`);
+  if (floor < record.floor) {
+    throw invalid(`the floor of partition ${record.partition} never falls`);
+  }
   if (floor > (record.newestCheckpoint ?? 0)) {
     throw invalid(`the floor of partition ${record.partition} cannot pass its newest checkpoint`);
   }
   for (const offset of slice.rows) {
     checkInteger('offset', offset);
-    if (offset >= floor) throw invalid(`offset ${offset} of partition ${record.partition} is not below the floor`);
+    if (offset >= floor) {
+      throw invalid(`offset ${offset} of partition ${record.partition} is not below the floor`);
+    }
   }
   return { ...record, floor };
 }
 
-/** A partition's metadata after its data is deleted. The leader epoch stays, to keep refusing older leaders. */
+/**
+ * A partition's metadata after its data is deleted. The leader epoch stays, to keep refusing older
+ * leaders.
+ */
 export function afterRemoval({ partition, currentEpoch }: PartitionRecord): PartitionRecord {
   return { ...emptyPartition(partition), currentEpoch };
 }
@@ -144,15 +181,22 @@ export function afterBeginInstall(record: PartitionRecord): PartitionRecord {
   return { ...afterRemoval(record), unfinished: 'installation' };
 }
 
-export function afterInstallRows(record: PartitionRecord, rows: readonly LogRow[]): PartitionRecord {
+export function afterInstallRows(
+  record: PartitionRecord,
+  rows: readonly LogRow[],
+): PartitionRecord {
   refuseUnlessInstalling(record);
   let installedEnd = record.installedEnd;
   for (const row of rows) {
     checkInteger('offset', row.offset);
     checkInteger('leaderEpoch', row.leaderEpoch);
     checkInteger('stream', row.stream);
-    if (row.offset < installedEnd) throw invalid(`snapshot rows ascend; ${row.offset} comes after ${installedEnd - 1}`);
-    if (crc32(row.bytes) !== row.crc) throw invalid(`snapshot row ${row.offset} does not match its checksum`);
+    if (row.offset < installedEnd) {
+      throw invalid(`snapshot rows ascend; ${row.offset} comes after ${installedEnd - 1}`);
+    }
+    if (crc32(row.bytes) !== row.crc) {
+      throw invalid(`snapshot row ${row.offset} does not match its checksum`);
+    }
     installedEnd = row.offset + 1;
   }
   return { ...record, installedEnd, installedRows: record.installedRows + rows.length };
@@ -179,7 +223,11 @@ export function afterFinishInstall(
     found.retained.checksum === checksum &&
     found.complete === manifest.end - manifest.floor &&
     found.retained.rows + found.complete === record.installedRows;
-  if (!fits) throw invalid(`the rows received for partition ${record.partition} do not match the snapshot's manifest`);
+  if (!fits) {
+    throw invalid(
+      `the rows received for partition ${record.partition} do not match the snapshot's manifest`,
+    );
+  }
   return {
     ...emptyPartition(record.partition),
     floor: manifest.floor,
@@ -211,20 +259,26 @@ export function checkRange(from: number, until: number): void {
 export function checkLimit(limit: ReadLimit): void {
   checkInteger('limit.rows', limit.rows);
   checkInteger('limit.bytes', limit.bytes);
-  if (limit.rows === 0) throw invalid('limit.rows must be at least 1');
+  if (limit.rows === 0) {
+    throw invalid('limit.rows must be at least 1');
+  }
 }
 
 export function checkAscending(offsets: readonly number[]): void {
   let previous = -1;
   for (const offset of offsets) {
     checkInteger('offset', offset);
-    if (offset <= previous) throw invalid('offsets must ascend');
+    if (offset <= previous) {
+      throw invalid('offsets must ascend');
+    }
     previous = offset;
   }
 }
 
 export function checkInteger(name: string, value: number): void {
-  if (!Number.isSafeInteger(value) || value < 0) throw invalid(`${name} must be a whole number, not ${value}`);
+  if (!Number.isSafeInteger(value) || value < 0) {
+    throw invalid(`${name} must be a whole number, not ${value}`);
+  }
 }
 
 export function invalid(message: string): StorageError {
@@ -242,11 +296,16 @@ export function checkManifest(manifest: SnapshotManifest, checkpoint: Checkpoint
 }
 
 function refuseUnfinished({ partition, unfinished }: PartitionRecord): void {
-  if (unfinished === 'installation') throw invalid(`a snapshot is being installed in partition ${partition}`);
-  if (unfinished === 'removal') throw invalid(`partition ${partition} is being removed`);
+  if (unfinished === 'installation') {
+    throw invalid(`a snapshot is being installed in partition ${partition}`);
+  }
+  if (unfinished === 'removal') {
+    throw invalid(`partition ${partition} is being removed`);
+  }
 }
 
 function refuseUnlessInstalling(record: PartitionRecord): void {
-  if (record.unfinished !== 'installation')
+  if (record.unfinished !== 'installation') {
     throw invalid(`no snapshot is being installed in partition ${record.partition}`);
+  }
 }

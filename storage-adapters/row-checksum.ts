@@ -2,8 +2,9 @@ import { crc32 } from 'node:zlib';
 import { type CheckpointPart, type IndexBlock, StorageError } from './storage-adapter.ts';
 
 /**
- * The checksum that an adapter stores with a row and verifies on each read, so that a flipped bit cannot become wrong
- * state. Log entries bring their own crc. Null marks a row from before checksums, which is accepted.
+ * The checksum that an adapter stores with a row and verifies on each read, so that a flipped bit
+ * cannot become wrong state. Log entries bring their own crc. Null marks a row from before
+ * checksums, which is accepted.
  */
 export type StoredChecksum = number | null;
 
@@ -17,16 +18,27 @@ interface CheckpointPlace {
 export function rowChecksum(numbers: readonly number[], bytes: Uint8Array): number {
   const numberBytes = Buffer.allocUnsafe(numbers.length * 8);
   let end = 0;
-  for (const number of numbers) end = numberBytes.writeDoubleLE(number, end);
+  for (const number of numbers) {
+    end = numberBytes.writeDoubleLE(number, end);
+  }
   return crc32(bytes, crc32(numberBytes));
 }
 
-export function headerChecksum({ partition, checkpoint }: CheckpointPlace, header: Uint8Array): number {
+export function headerChecksum(
+  { partition, checkpoint }: CheckpointPlace,
+  header: Uint8Array,
+): number {
   return rowChecksum([partition, checkpoint], header);
 }
 
-export function partChecksum({ partition, checkpoint }: CheckpointPlace, { group, state }: CheckpointPart): number {
-  return rowChecksum([partition, checkpoint, group, state === undefined ? 0 : 1], state ?? new Uint8Array(0));
+export function partChecksum(
+  { partition, checkpoint }: CheckpointPlace,
+  { group, state }: CheckpointPart,
+): number {
+  return rowChecksum(
+    [partition, checkpoint, group, state === undefined ? 0 : 1],
+    state ?? new Uint8Array(0),
+  );
 }
 
 export function blockChecksum(partition: number, block: IndexBlock): number {
@@ -34,24 +46,42 @@ export function blockChecksum(partition: number, block: IndexBlock): number {
   return rowChecksum([partition, group, lane, from, firstOffset, lastOffset], offsets);
 }
 
-export function verifyHeader(place: CheckpointPlace, header: Uint8Array, stored: StoredChecksum): void {
-  if (stored === null || headerChecksum(place, header) === stored) return;
+export function verifyHeader(
+  place: CheckpointPlace,
+  header: Uint8Array,
+  stored: StoredChecksum,
+): void {
+  if (stored === null || headerChecksum(place, header) === stored) {
+    return;
+  }
   throw mismatch(`the checkpoint at offset ${place.checkpoint} of partition ${place.partition}`);
 }
 
 /**
- * Verifies the checksum of a queue's or subscription's checkpointed state, or throws `corrupt`. `place` is the
- * checkpoint that saved the state, which may be older than the one being loaded.
+ * Verifies the checksum of a queue's or subscription's checkpointed state, or throws `corrupt`.
+ * `place` is the checkpoint that saved the state, which may be older than the one being loaded.
  */
-export function verifyPart(place: CheckpointPlace, part: CheckpointPart, stored: StoredChecksum): void {
-  if (stored === null || partChecksum(place, part) === stored) return;
+export function verifyPart(
+  place: CheckpointPlace,
+  part: CheckpointPart,
+  stored: StoredChecksum,
+): void {
+  if (stored === null || partChecksum(place, part) === stored) {
+    return;
+  }
   const { partition, checkpoint } = place;
-  throw mismatch(`group ${part.group} in the checkpoint at offset ${checkpoint} of partition ${partition}`);
+  throw mismatch(
+    `group ${part.group} in the checkpoint at offset ${checkpoint} of partition ${partition}`,
+  );
 }
 
 export function verifyBlock(partition: number, block: IndexBlock, stored: StoredChecksum): void {
-  if (stored === null || blockChecksum(partition, block) === stored) return;
-  throw mismatch(`the index block of group ${block.group} at offset ${block.firstOffset} of partition ${partition}`);
+  if (stored === null || blockChecksum(partition, block) === stored) {
+    return;
+  }
+  throw mismatch(
+    `the index block of group ${block.group} at offset ${block.firstOffset} of partition ${partition}`,
+  );
 }
 
 export function entryMismatch(partition: number, offset: number): StorageError {

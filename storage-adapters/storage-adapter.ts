@@ -3,8 +3,10 @@
  *
  * - `offset`: a position in a partition's log.
  * - `end`: the offset after the last entry.
- * - `floor`: the log is complete from this offset on. Below it only *retained rows* remain: messages still needed.
- * - `stream`: the id of the queue or topic that a message belongs to, or 0 for entries that are not messages.
+ * - `floor`: the log is complete from this offset on. Below it only *retained rows* remain:
+ *   messages still needed.
+ * - `stream`: the id of the queue or topic that a message belongs to, or 0 for entries that are not
+ *   messages.
  */
 
 export interface LogRow {
@@ -17,8 +19,8 @@ export interface LogRow {
 }
 
 /**
- * Consecutive entries of one partition. `baseOffset` must be the partition's end. A batch without entries only stores
- * its leader epoch.
+ * Consecutive entries of one partition. `baseOffset` must be the partition's end. A batch without
+ * entries only stores its leader epoch.
  */
 export interface AppendBatch {
   readonly partition: number;
@@ -46,19 +48,25 @@ export interface ReadLimit {
   readonly bytes: number;
 }
 
-/** The checkpointed delivery state of a queue or subscription. An undefined `state` means that it was deleted. */
+/**
+ * The checkpointed delivery state of a queue or subscription. An undefined `state` means that it
+ * was deleted.
+ */
 export interface CheckpointPart {
   readonly group: number;
   readonly state: Uint8Array | undefined;
 }
 
-/** One block of the index that lists a queue's or subscription's message offsets, ascending. Saved with checkpoints. */
+/**
+ * One block of the index that lists a queue's or subscription's message offsets, ascending. Saved
+ * with checkpoints.
+ */
 export interface IndexBlock {
   readonly group: number;
   readonly lane: number;
   /**
-   * The start of the log range that this index block covers: one past the previous message of the same queue or
-   * subscription, or 0 if there is none.
+   * The start of the log range that this index block covers: one past the previous message of the
+   * same queue or subscription, or 0 if there is none.
    */
   readonly from: number;
   readonly firstOffset: number;
@@ -74,14 +82,21 @@ export interface Checkpoint {
 }
 
 export interface StorageIdentity {
-  /** A random id, created with the store. A new id tells the cluster that acknowledged writes may be gone. */
+  /**
+   * A random id, created with the store. A new id tells the cluster that acknowledged writes may be
+   * gone.
+   */
   readonly storageId: string;
-  /** Counts the calls of `open`. Every write checks it, so only the process that opened the store last can write. */
+  /**
+   * Counts the calls of `open`. Every write checks it, so only the process that opened the store
+   * last can write.
+   */
   readonly bootSequence: number;
   /**
-   * A random id for each process that opened the store since `forgetOlderBoots`, oldest first, ending with this one.
-   * The cluster recognises a restored backup by them, which a start counter alone cannot ensure. `open` adds the id
-   * with `withBoot`, in the transaction that raises `bootSequence`. Stores from older versions start with none.
+   * A random id for each process that opened the store since `forgetOlderBoots`, oldest first,
+   * ending with this one. The cluster recognises a restored backup by them, which a start counter
+   * alone cannot ensure. `open` adds the id with `withBoot`, in the transaction that raises
+   * `bootSequence`. Stores from older versions start with none.
    */
   readonly boots: readonly string[];
   readonly partitions: readonly PartitionState[];
@@ -89,9 +104,15 @@ export interface StorageIdentity {
 
 export interface StorageStats {
   readonly bytes: number;
-  /** Free space on the disk plus free space inside the store's files. Undefined if the store cannot tell. */
+  /**
+   * Free space on the disk plus free space inside the store's files. Undefined if the store cannot
+   * tell.
+   */
   readonly freeBytes: number | undefined;
-  /** The durability settings in force, such as `{ journal_mode: 'wal', synchronous: 'FULL' }`. Reports show them. */
+  /**
+   * The durability settings in force, such as `{ journal_mode: 'wal', synchronous: 'FULL' }`.
+   * Reports show them.
+   */
   readonly durability: Readonly<Record<string, string>>;
 }
 
@@ -100,61 +121,81 @@ export interface SnapshotManifest {
   readonly end: number;
   readonly currentEpoch: number;
   readonly epochs: PartitionState['epochs'];
-  /** A summary of the entries left in the pruned part of the log. The snapshot's receiver verifies it. */
+  /**
+   * A summary of the entries left in the pruned part of the log. The snapshot's receiver verifies
+   * it.
+   */
   readonly retained: { readonly rows: number; readonly bytes: number; readonly checksum: number };
 }
 
 /**
- * The contract between a node and its store. The memory adapter is the reference, and `conformance/` has the tests.
+ * The contract between a node and its store. The memory adapter is the reference, and
+ * `conformance/` has the tests.
  *
- * Every write is durable when it resolves. Only a store that cannot crash without its node may leave checkpoints and
- * pruning to the next other write. A power cut may then take them back, but only whole and the newest first.
+ * Every write is durable when it resolves. Only a store that cannot crash without its node may
+ * leave checkpoints and pruning to the next other write. A power cut may then take them back, but
+ * only whole and the newest first.
  */
 export interface StorageAdapter {
   readonly supports: {
     readonly durable: boolean;
     /** Whether `stats` reports free space. Database servers do not tell their clients. */
     readonly freeBytes: boolean;
-    /** Whether `stats().bytes` changes with each write. MySQL updates its sizes only now and then. */
+    /**
+     * Whether `stats().bytes` changes with each write. MySQL updates its sizes only now and then.
+     */
     readonly exactBytes: boolean;
   };
 
-  /** Opens or creates the store, runs migrations, takes the exclusive lock. Fails with `in_use`, `newer_schema`, `weak_durability`, `corrupt`. */
+  /**
+   * Opens or creates the store, runs migrations, takes the exclusive lock. Fails with `in_use`,
+   * `newer_schema`, `weak_durability`, `corrupt`.
+   */
   open(): Promise<StorageIdentity>;
   /** Closes the store and keeps all completed writes. Idempotent. */
   close(): Promise<void>;
   /**
-   * Durably gives the store a new random id and returns it. Everything else stays, also the boot sequence. The cluster
-   * then no longer relies on writes that were acknowledged under the old id.
+   * Durably gives the store a new random id and returns it. Everything else stays, also the boot
+   * sequence. The cluster then no longer relies on writes that were acknowledged under the old id.
    */
   renewStorageId(): Promise<string>;
   /**
-   * Durably forgets the ids of earlier processes that opened the store. Idempotent. Call it only after this process has
-   * registered with the coordinator, which until then knows the store by an earlier id.
+   * Durably forgets the ids of earlier processes that opened the store. Idempotent. Call it only
+   * after this process has registered with the coordinator, which until then knows the store by an
+   * earlier id.
    */
   forgetOlderBoots(): Promise<void>;
-  /** Reads a partition's state as `open` would report it now. Used when a node hosts the partition again. */
+  /**
+   * Reads a partition's state as `open` would report it now. Used when a node hosts the partition
+   * again.
+   */
   readState(partition: number): Promise<PartitionState | undefined>;
 
   /**
-   * Appends all batches in one transaction, which is durable when it resolves. Overlapping calls commit in call order.
-   * Rejects with `full` (nothing was written), or `failed` or `doubtful` (outcome unknown: the node must stop). A batch
-   * raises the partition's current epoch to its own. Entries with a higher epoch than the log's last one also add that
-   * epoch to the epoch history.
+   * Appends all batches in one transaction, which is durable when it resolves. Overlapping calls
+   * commit in call order. Rejects with `full` (nothing was written), or `failed` or `doubtful`
+   * (outcome unknown: the node must stop). A batch raises the partition's current epoch to its own.
+   * Entries with a higher epoch than the log's last one also add that epoch to the epoch history.
    */
   append(batches: readonly AppendBatch[]): Promise<void>;
   /**
-   * Durably deletes all log entries from offset `end` on, and the epochs that start there, in one transaction. Fails
-   * with `invalid` below a complete checkpoint or in the pruned range. During a snapshot installation, `end` 0 cancels
-   * it and leaves the partition empty.
+   * Durably deletes all log entries from offset `end` on, and the epochs that start there, in one
+   * transaction. Fails with `invalid` below a complete checkpoint or in the pruned range. During a
+   * snapshot installation, `end` 0 cancels it and leaves the partition empty.
    */
   truncate(partition: number, end: number): Promise<void>;
 
   /** Reads the rows of [from, until) in order, up to the limit. */
   read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]>;
-  /** Reads the rows at these ascending offsets and skips missing ones. After the limit the caller asks for the rest. */
+  /**
+   * Reads the rows at these ascending offsets and skips missing ones. After the limit the caller
+   * asks for the rest.
+   */
   readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]>;
-  /** Reads the offset and the queue or topic id of at most `rows` log entries in [from, until), without bodies. */
+  /**
+   * Reads the offset and the queue or topic id of at most `rows` log entries in [from, until),
+   * without bodies.
+   */
   readStreams(
     partition: number,
     from: number,
@@ -163,8 +204,9 @@ export interface StorageAdapter {
   ): Promise<{ offset: number; stream: number }[]>;
 
   /**
-   * Saves one batch of a checkpoint's data. `offset` must be above the newest complete checkpoint and at most the log
-   * end. It has no effect until `completeCheckpoint`. An incomplete checkpoint at another offset is dropped.
+   * Saves one batch of a checkpoint's data. `offset` must be above the newest complete checkpoint
+   * and at most the log end. It has no effect until `completeCheckpoint`. An incomplete checkpoint
+   * at another offset is dropped.
    */
   saveCheckpointSlice(
     partition: number,
@@ -172,32 +214,51 @@ export interface StorageAdapter {
     parts: readonly CheckpointPart[],
     blocks: readonly IndexBlock[],
   ): Promise<void>;
-  /** Makes the checkpoint valid and deletes data that the last two checkpoints do not need, in one transaction. */
+  /**
+   * Makes the checkpoint valid and deletes data that the last two checkpoints do not need, in one
+   * transaction.
+   */
   completeCheckpoint(partition: number, offset: number, header: Uint8Array): Promise<void>;
   /** The newest complete checkpoint, or the one before it. */
   loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined>;
   /**
-   * Reads up to `limit` blocks of the message offset index of a queue or subscription (`group`) and priority (`lane`),
-   * with `lastOffset` ≥ `from`, ascending. Blocks of incomplete checkpoints are left out.
+   * Reads up to `limit` blocks of the message offset index of a queue or subscription (`group`) and
+   * priority (`lane`), with `lastOffset` ≥ `from`, ascending. Blocks of incomplete checkpoints are
+   * left out.
    */
-  readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]>;
+  readBlocks(
+    partition: number,
+    group: number,
+    lane: number,
+    from: number,
+    limit: number,
+  ): Promise<IndexBlock[]>;
   /**
-   * Deletes log entries, deletes or rewrites index blocks, and raises the floor (the offset from which the log has no
-   * gaps). Large entries take several transactions. The floor cannot pass the newest complete checkpoint, and the
-   * entries must be below the floor. Missing entries and blocks are skipped. Rewriting a missing block is `invalid`.
+   * Deletes log entries, deletes or rewrites index blocks, and raises the floor (the offset from
+   * which the log has no gaps). Large entries take several transactions. The floor cannot pass the
+   * newest complete checkpoint, and the entries must be below the floor. Missing entries and blocks
+   * are skipped. Rewriting a missing block is `invalid`.
    */
   prune(partition: number, slice: PruneSlice): Promise<void>;
 
-  /** Reads the entries left in the pruned part of the log, ascending from `from`, to build a snapshot. */
+  /**
+   * Reads the entries left in the pruned part of the log, ascending from `from`, to build a
+   * snapshot.
+   */
   readRetained(partition: number, from: number, limit: ReadLimit): Promise<LogRow[]>;
-  /** Empties a partition to install a snapshot. It counts as empty until `finishInstall`, even after a restart. */
+  /**
+   * Empties a partition to install a snapshot. It counts as empty until `finishInstall`, even after
+   * a restart.
+   */
   beginInstall(partition: number): Promise<void>;
-  /** Stores the next log entries of an incoming snapshot. Offsets must ascend and crcs must match. */
+  /**
+   * Stores the next log entries of an incoming snapshot. Offsets must ascend and crcs must match.
+   */
   installRows(partition: number, rows: readonly LogRow[]): Promise<void>;
   /**
-   * Completes a snapshot installation in one transaction: verifies the entries against the manifest, and stores
-   * checkpoint and epochs. On a mismatch it fails with `invalid` and the installation stays unfinished. Requires
-   * `manifest.floor` ≤ checkpoint offset ≤ `manifest.end`.
+   * Completes a snapshot installation in one transaction: verifies the entries against the
+   * manifest, and stores checkpoint and epochs. On a mismatch it fails with `invalid` and the
+   * installation stays unfinished. Requires `manifest.floor` ≤ checkpoint offset ≤ `manifest.end`.
    */
   finishInstall(
     partition: number,
@@ -207,9 +268,9 @@ export interface StorageAdapter {
   ): Promise<void>;
 
   /**
-   * Deletes everything of a partition except its current epoch, in several transactions. The partition counts as empty
-   * from the first one on, and a restart finishes the removal. Meanwhile writes to it are `invalid`. Idempotent. Also
-   * cancels a snapshot installation.
+   * Deletes everything of a partition except its current epoch, in several transactions. The
+   * partition counts as empty from the first one on, and a restart finishes the removal. Meanwhile
+   * writes to it are `invalid`. Idempotent. Also cancels a snapshot installation.
    */
   removePartition(partition: number): Promise<void>;
 
@@ -218,8 +279,15 @@ export interface StorageAdapter {
 
 export interface PruneSlice {
   readonly rows: readonly number[];
-  readonly blocksRemoved: readonly { readonly group: number; readonly lane: number; readonly firstOffset: number }[];
-  /** Replacements for stored blocks of the message offset index, each with the key of the block that it replaces. */
+  readonly blocksRemoved: readonly {
+    readonly group: number;
+    readonly lane: number;
+    readonly firstOffset: number;
+  }[];
+  /**
+   * Replacements for stored blocks of the message offset index, each with the key of the block that
+   * it replaces.
+   */
   readonly blocksRewritten: readonly {
     readonly group: number;
     readonly lane: number;
@@ -241,11 +309,14 @@ export type StorageErrorCode =
   | 'invalid';
 
 /**
- * An error of a store. The message is one sentence for the operator. The code tells the node what to do:
+ * An error of a store. The message is one sentence for the operator. The code tells the node what
+ * to do:
  * - `full`: the write was rolled back, and the node goes on.
  * - `failed`: the node must stop.
- * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only copy it restarts only when told to.
- * - `corrupt`: data does not match its checksum and is never returned. The message names partition and offset.
+ * - `doubtful`: the disk failed, usually an fsync. The node stops. With the only copy it restarts
+ *   only when told to.
+ * - `corrupt`: data does not match its checksum and is never returned. The message names partition
+ *   and offset.
  */
 export class StorageError extends Error {
   readonly code: StorageErrorCode;

@@ -3,7 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 
 type Program = typeof import('./run-cli.ts');
 
-/** The origin of each line of a bundled file: an index into `sources` and a line number, or 0 if it has none. */
+/**
+ * The origin of each line of a bundled file: an index into `sources` and a line number, or 0 if it
+ * has none.
+ */
 interface LineTable {
   readonly sources: readonly string[];
   readonly lines: readonly ([source: number, line: number] | 0)[];
@@ -13,24 +16,37 @@ const folder = new URL('../bundle/program/', import.meta.url);
 const entry = new URL('run-cli.js', folder);
 const tables = new Map<string, LineTable>();
 
-/** Loads the bundle. Undefined where the source runs without a build, and while coverage is measured. */
+/**
+ * Loads the bundle. Undefined where the source runs without a build, and while coverage is
+ * measured.
+ */
 export async function loadBundle(): Promise<Program | undefined> {
-  if (!existsSync(entry) || process.env.NODE_V8_COVERAGE) return undefined;
+  if (!existsSync(entry) || process.env.NODE_V8_COVERAGE) {
+    return undefined;
+  }
   nameOriginsInStackTraces();
   return import(entry.href);
 }
 
-/** Makes stack traces name the original file and line. Node's own source maps would be read at every start. */
+/**
+ * Makes stack traces name the original file and line. Node's own source maps would be read at every
+ * start.
+ */
 function nameOriginsInStackTraces(): void {
   const format = Error.prepareStackTrace;
   const places = new RegExp(`${folder.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`, 'g');
   Error.prepareStackTrace = (error, calls) =>
-    String(format(error, calls)).replace(places, (place, file, line) => originOf(file, Number(line)) ?? place);
+    String(format(error, calls)).replace(
+      places,
+      (place, file, line) => originOf(file, Number(line)) ?? place,
+    );
 }
 
 function originOf(file: string, line: number): string | undefined {
   try {
-    if (!tables.has(file)) tables.set(file, JSON.parse(readFileSync(new URL(`${file}.lines`, folder), 'utf8')));
+    if (!tables.has(file)) {
+      tables.set(file, JSON.parse(readFileSync(new URL(`${file}.lines`, folder), 'utf8')));
+    }
   } catch {
     return undefined; // An upgrade has replaced the bundle under this process.
   }

@@ -1,5 +1,6 @@
-// Importing this file makes Node keep compiled code between runs, which shortens the start of each command.
-// Node's default folder is in /tmp, where another user could have created it and filled it with their own code.
+// Importing this file makes Node keep compiled code between runs, which shortens the start of each
+// command. Node's default folder is in /tmp, where another user could have created it and filled it
+// with their own code.
 import { enableCompileCache } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 
@@ -8,4 +9,6 @@ const folder = join(XDG_CACHE_HOME || join(HOME, '.cache'), 'chasqui');
 
 /** The folder of the cache. Undefined for a user without a home. */
 export const compileCache = isAbsolute(folder) ? folder : undefined;
-if (compileCache !== undefined) enableCompileCache(compileCache);
+if (compileCache !== undefined) {
+  enableCompileCache(compileCache);
+}

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// The first file. It loads no package before Node's version is known, because native modules silently crash an old Node.
+// The first file. It loads no package before Node's version is known, because native modules
+// silently crash an old Node.
 const { isNewEnough, lacksIcuData } = await import('./commands/shell/second-node.ts');
 
 // Before the branch, because an old Node stays in the process list as the parent of the newer one.
@@ -10,7 +11,9 @@ const isService = process.argv[2] === 'serve';
 if (isNewEnough && (isService || !lacksIcuData)) {
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
   // A service may have no home folder, and it starts too rarely to gain anything.
-  if (!isService) await import('./compile-cache.ts');
+  if (!isService) {
+    await import('./compile-cache.ts');
+  }
   const { loadBundle } = await import('./bundled-program.ts');
   const { main } = (await loadBundle()) ?? (await import('./run-cli.ts'));
   await main();

@@ -9,7 +9,10 @@ import { followFirstNode } from './commands/shell/second-node.ts';
 import { ClosedPipe, hasScreen, type Shell } from './commands/shell/shell.ts';
 import { safeLines } from './text/safe-text.ts';
 
-/** Parses a command line, runs the command and prints its output. Returns the exit code and never rejects. */
+/**
+ * Parses a command line, runs the command and prints its output. Returns the exit code and never
+ * rejects.
+ */
 export async function runCli(argv: readonly string[], shell: Shell): Promise<number> {
   // `chasqui` alone is the screen for a person and help for a script.
   const wanted = argv.length === 0 && hasScreen(shell) ? ['ui'] : argv;
@@ -19,27 +22,43 @@ export async function runCli(argv: readonly string[], shell: Shell): Promise<num
       const { runCommand } = await import('./commands/run-command.ts');
       return await runCommand(parsed, shell);
     }
-    if (parsed.exitCode === 0) await shell.writeOut(safeLines(parsed.text));
-    else shell.writeError(safeLines(parsed.text));
+    if (parsed.exitCode === 0) {
+      await shell.writeOut(safeLines(parsed.text));
+    } else {
+      shell.writeError(safeLines(parsed.text));
+    }
     return parsed.exitCode;
   } catch (error) {
-    if (error instanceof ClosedPipe) return 0;
+    if (error instanceof ClosedPipe) {
+      return 0;
+    }
     return reportError(error, shell, argv.includes('--json'));
   }
 }
 
-/** Parses the command line, loading only the commands that `argv` names. Help and usage errors may need more. */
+/**
+ * Parses the command line, loading only the commands that `argv` names. Help and usage errors may
+ * need more.
+ */
 async function parse(argv: readonly string[], columns: number): Promise<Parsed> {
   const version = packageVersion();
-  if (['--version', '-V', 'version'].includes(argv[0] ?? ''))
+  if (['--version', '-V', 'version'].includes(argv[0] ?? '')) {
     return { kind: 'help', text: `${version}\n`, exitCode: 0 };
+  }
   const { parseArguments } = await import('./commands/parse-arguments.ts');
   const named = await loadCommands(argv);
   try {
-    const parsed = named.length === 0 ? undefined : parseArguments(argv, { version, nouns, commands: named }, columns);
-    if (parsed?.kind === 'run') return parsed;
+    const parsed =
+      named.length === 0
+        ? undefined
+        : parseArguments(argv, { version, nouns, commands: named }, columns);
+    if (parsed?.kind === 'run') {
+      return parsed;
+    }
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
+    if (!(error instanceof CommandError)) {
+      throw error;
+    }
   }
   return parseArguments(
     argv,
@@ -54,13 +73,19 @@ export async function main(): Promise<void> {
   process.exit(await runCli(process.argv.slice(2), processShell()));
 }
 
-/** Reads the version from our package.json, whether this file runs compiled (`dist/tui`) or from source (`tui`). */
+/**
+ * Reads the version from our package.json, whether this file runs compiled (`dist/tui`) or from
+ * source (`tui`).
+ */
 export function packageVersion(): string {
   for (let folder = import.meta.dirname; ; folder = dirname(folder)) {
     try {
-      return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string }).version;
+      return (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { version: string })
+        .version;
     } catch (error) {
-      if (folder === dirname(folder)) throw error;
+      if (folder === dirname(folder)) {
+        throw error;
+      }
     }
   }
 }

@@ -7,9 +7,12 @@ import { isNewEnough, secondNode } from './commands/shell/second-node.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 
-/** Runs this program again on a newer Node, with the same arguments. This file must work on Node 18. */
+/**
+ * Runs this program again on a newer Node, with the same arguments. This file must work on Node 18.
+ */
 export function runWithNewerNode(): void {
-  const node = process.env[secondNode] === undefined ? (findInstalledNode() ?? downloadNode()) : undefined;
+  const node =
+    process.env[secondNode] === undefined ? (findInstalledNode() ?? downloadNode()) : undefined;
   if (node === undefined) {
     const problem = isNewEnough
       ? 'Chasqui needs a Node with full ICU, which your system may offer as the package nodejs-full-i18n.'
@@ -23,15 +26,22 @@ export function runWithNewerNode(): void {
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
     env: { ...process.env, [secondNode]: process.versions.node },
   });
-  for (const signal of signals) process.on(signal, () => child.kill(signal));
+  for (const signal of signals) {
+    process.on(signal, () => child.kill(signal));
+  }
   child.once('error', (error) => {
     process.stderr.write(`chasqui: ${node} could not be started: ${error.message} (failure)\n`);
     process.exitCode = 1;
   });
   child.once('exit', (code, signal) => {
-    for (const one of signals) process.removeAllListeners(one);
-    if (signal === null) process.exitCode = code ?? 1;
-    else process.kill(process.pid, signal);
+    for (const one of signals) {
+      process.removeAllListeners(one);
+    }
+    if (signal === null) {
+      process.exitCode = code ?? 1;
+    } else {
+      process.kill(process.pid, signal);
+    }
   });
 }
 
@@ -40,7 +50,9 @@ function parentFolders(folder = dirname(fileURLToPath(import.meta.url))): string
   return folder === dirname(folder) ? [folder] : [folder, ...parentFolders(dirname(folder))];
 }
 
-/** The folder of the clone or the package, then that of the project that has installed the package. */
+/**
+ * The folder of the clone or the package, then that of the project that has installed the package.
+ */
 function projectFolders(): [own: string, project?: string] {
   const own = parentFolders().find((folder) => existsSync(join(folder, 'package.json')))!;
   return basename(dirname(own)) === 'node_modules' ? [own, dirname(dirname(own))] : [own];
@@ -52,16 +64,23 @@ function findInstalledNode(): string | undefined {
     .find((node) => existsSync(node) && realpathSync(node) !== process.execPath);
 }
 
-/** Gets a Node for an installed package, once. It goes into the user's cache, because root may own the package. */
+/**
+ * Gets a Node for an installed package, once. It goes into the user's cache, because root may own
+ * the package.
+ */
 function downloadNode(): string | undefined {
   const [own, project] = projectFolders();
-  if (project === undefined) return undefined;
+  if (project === undefined) {
+    return undefined;
+  }
   const version = JSON.parse(readFileSync(join(own, 'package.json'), 'utf8')).devDependencies.node;
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
   const folder = resolve(cache, 'chasqui', `node-${version}-${process.platform}-${process.arch}`);
   const node = join(folder, 'bin', 'node');
   const script = join(own, 'deploy', 'build', 'download-node.cjs');
-  if (!existsSync(node)) spawnSync(process.execPath, [script, folder], { stdio: ['ignore', 2, 2] });
+  if (!existsSync(node)) {
+    spawnSync(process.execPath, [script, folder], { stdio: ['ignore', 2, 2] });
+  }
   return existsSync(node) ? node : undefined;
 }
 

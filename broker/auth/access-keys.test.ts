@@ -9,7 +9,13 @@ test('every node computes the same key until its token expires, and a log-in ses
     catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
     await auth.ensureAdmin('correct horse');
     const admin = auth.verify((await auth.logIn('admin', 'correct horse')).accessToken);
-    const wanted = { name: 'app', pattern: '*', rights: ['consume'], lifetimeMs: 60_000, sqs: true } as const;
+    const wanted = {
+      name: 'app',
+      pattern: '*',
+      rights: ['consume'],
+      lifetimeMs: 60_000,
+      sqs: true,
+    } as const;
     const { accessKeyId, secretAccessKey } = await auth.serviceTokens.create(admin, wanted);
     const { accessKeys } = otherNode();
     const found = (await accessKeys.find(accessKeyId!))!;

@@ -6,7 +6,10 @@ import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
 
-/** A service token in the form that AWS clients take. Nothing of it is stored: every node can compute it. */
+/**
+ * A service token in the form that AWS clients take. Nothing of it is stored: every node can
+ * compute it.
+ */
 export interface AccessKey {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -15,7 +18,10 @@ export interface AccessKey {
 export interface FoundKey extends AccessKey {
   /** The key's user. It proves nothing about a caller until the signature is checked. */
   readonly user: string;
-  /** Returns the key's user and rights, and counts one call. Call it only after the signature is checked. */
+  /**
+   * Returns the key's user and rights, and counts one call. Call it only after the signature is
+   * checked.
+   */
   identify(): Identity;
 }
 
@@ -29,7 +35,10 @@ export function accessKeyOf(catalog: CatalogWriter, tokenId: string): AccessKey 
 export class AccessKeys {
   readonly #env: AuthEnvironment;
   readonly #identify: (claims: AccessClaims) => Identity;
-  /** The keys by the catalog's record of their token. A replacement of the signing key removes these records. */
+  /**
+   * The keys by the catalog's record of their token. A replacement of the signing key removes these
+   * records.
+   */
   readonly #known = new WeakMap<object, FoundKey>();
 
   constructor(env: AuthEnvironment, identify: (claims: AccessClaims) => Identity) {
@@ -37,13 +46,20 @@ export class AccessKeys {
     this.#identify = identify;
   }
 
-  /** Returns undefined if the id does not have the form of a key. Rejects if its token is unknown or has expired. */
+  /**
+   * Returns undefined if the id does not have the form of a key. Rejects if its token is unknown or
+   * has expired.
+   */
   async find(accessKeyId: string): Promise<FoundKey | undefined> {
     const sessionId = tokenIdIn(accessKeyId);
-    if (sessionId === undefined) return undefined;
+    if (sessionId === undefined) {
+      return undefined;
+    }
     const { catalog, clock } = this.#env;
     // Another node may have created the token a moment ago.
-    if (catalog.fold.sessions.get(sessionId) === undefined) await catalog.catchUp();
+    if (catalog.fold.sessions.get(sessionId) === undefined) {
+      await catalog.catchUp();
+    }
     const session = catalog.fold.sessions.get(sessionId);
     if (session?.token === undefined || !endsWithKey(session)) {
       const detail =
@@ -51,7 +67,9 @@ export class AccessKeys {
       throw new BrokerError('invalid_token', { detail });
     }
     const { user, expiresAt } = session;
-    if (expiresAt <= clock.now()) throw new BrokerError('token_expired');
+    if (expiresAt <= clock.now()) {
+      throw new BrokerError('token_expired');
+    }
     const claims = { user, sessionId, expiresAt, keyId: keyIdInUse(catalog) };
     const key = this.#known.get(session) ?? {
       ...accessKeyOf(catalog, sessionId),

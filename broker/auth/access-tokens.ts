@@ -11,24 +11,32 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { SigningKeyRecord } from '../core/catalog/catalog-record.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 
-/** The content of an access token. It holds no rights: they are looked up at each check, so changes apply at once. */
+/**
+ * The content of an access token. It holds no rights: they are looked up at each check, so changes
+ * apply at once.
+ */
 export interface AccessClaims {
   readonly user: string;
   readonly sessionId: string;
   /** Milliseconds since 1970, rounded down to a whole second. */
   readonly expiresAt: number;
   /**
-   * A fingerprint of the user's password hash, so that a password change ends the log-in. Set only for sessions that
-   * are not stored.
+   * A fingerprint of the user's password hash, so that a password change ends the log-in. Set only
+   * for sessions that are not stored.
    */
   readonly passwordMark?: string | undefined;
-  /** The signing key that vouches for these claims. Absent for a short token and for a connection with a password. */
+  /**
+   * The signing key that vouches for these claims. Absent for a short token and for a connection
+   * with a password.
+   */
   readonly keyId?: string | undefined;
 }
 
 /** Whether a signing key has been replaced. False for claims that depend on no key. */
-export const isKeyReplaced = ({ fold }: Pick<CatalogWriter, 'fold'>, keyId: string | undefined): boolean =>
-  keyId !== undefined && !fold.hasSigningKey(keyId);
+export const isKeyReplaced = (
+  { fold }: Pick<CatalogWriter, 'fold'>,
+  keyId: string | undefined,
+): boolean => keyId !== undefined && !fold.hasSigningKey(keyId);
 
 export const keyReplacedError = (): BrokerError =>
   new BrokerError('invalid_token', {
@@ -45,14 +53,17 @@ const tokenLengthMax = 2048;
 const cachedTokens = 4096;
 
 /**
- * Matches a short service token, for devices that cannot hold a JWT: `cq_`, the token's id, then its secret. The broker
- * stores only the secret's hash.
+ * Matches a short service token, for devices that cannot hold a JWT: `cq_`, the token's id, then
+ * its secret. The broker stores only the secret's hash.
  */
 const shortTokenPattern = /^cq_([\w-]{22})([\w-]{22})$/;
 
 export const formatShortToken = (id: string, secret: string): string => `cq_${id}${secret}`;
 
-/** Whether a text looks like an access token. MQTT clients send passwords and tokens in the same field. */
+/**
+ * Whether a text looks like an access token. MQTT clients send passwords and tokens in the same
+ * field.
+ */
 export const isToken = (text: string): boolean =>
   shortTokenPattern.test(text) || /^eyJ[\w-]+\.[\w-]+\.[\w-]{86}$/.test(text);
 
@@ -60,12 +71,18 @@ export function hashSecret(secret: string): Uint8Array {
   return createHash('sha256').update(secret).digest();
 }
 
-/** Signs access tokens with the cluster's newest key. Verifies each token with the key that its header names. */
+/**
+ * Signs access tokens with the cluster's newest key. Verifies each token with the key that its
+ * header names.
+ */
 export class AccessTokens {
   readonly #env: AuthEnvironment;
   readonly #signers = new Map<string, (payload: object) => string>();
   readonly #verifiers = new Map<string, (token: string) => Payload>();
-  /** Tokens with a valid signature, oldest first. The library's own cache would hash the token at each call. */
+  /**
+   * Tokens with a valid signature, oldest first. The library's own cache would hash the token at
+   * each call.
+   */
   readonly #verified = new Map<string, Payload>();
 
   constructor(env: AuthEnvironment) {
@@ -74,35 +91,61 @@ export class AccessTokens {
 
   issue({ user, sessionId, expiresAt, passwordMark }: AccessClaims): string {
     const mark = passwordMark === undefined ? {} : { pwm: passwordMark };
-    return this.#signer()({ sub: user, sid: sessionId, exp: Math.floor(expiresAt / 1000), ...mark });
+    return this.#signer()({
+      sub: user,
+      sid: sessionId,
+      exp: Math.floor(expiresAt / 1000),
+      ...mark,
+    });
   }
 
-  /** Checks signature, issuer, audience and time. @throws BrokerError `token_expired`, `invalid_token` */
+  /**
+   * Checks signature, issuer, audience and time. @throws BrokerError `token_expired`,
+   * `invalid_token`
+   */
   verify(token: string): AccessClaims {
-    if (token.length > tokenLengthMax) throw new BrokerError('invalid_token');
+    if (token.length > tokenLengthMax) {
+      throw new BrokerError('invalid_token');
+    }
     const { sub, sid, exp, nbf, pwm, kid } =
       this.#verified.get(token) ?? this.#lookUpShort(token) ?? this.#checkSignature(token);
     const keyId = kid as string | undefined;
     // The caches outlive a key.
-    if (isKeyReplaced(this.#env.catalog, keyId)) throw keyReplacedError();
+    if (isKeyReplaced(this.#env.catalog, keyId)) {
+      throw keyReplacedError();
+    }
     if (typeof sub !== 'string' || typeof sid !== 'string' || !Number.isSafeInteger(exp)) {
       throw new BrokerError('invalid_token');
     }
     const now = this.#env.clock.now();
     const expiresAt = (exp as number) * 1000;
-    if (nbf !== undefined && !(typeof nbf === 'number' && nbf * 1000 <= now)) throw new BrokerError('invalid_token');
-    if (expiresAt <= now) throw new BrokerError('token_expired');
-    return { user: sub, sessionId: sid, expiresAt, passwordMark: typeof pwm === 'string' ? pwm : undefined, keyId };
+    if (nbf !== undefined && !(typeof nbf === 'number' && nbf * 1000 <= now)) {
+      throw new BrokerError('invalid_token');
+    }
+    if (expiresAt <= now) {
+      throw new BrokerError('token_expired');
+    }
+    return {
+      user: sub,
+      sessionId: sid,
+      expiresAt,
+      passwordMark: typeof pwm === 'string' ? pwm : undefined,
+      keyId,
+    };
   }
 
   /**
-   * Whether a refused token could be valid once this node has the latest catalog. Another node may have just created
-   * its key, session or user.
+   * Whether a refused token could be valid once this node has the latest catalog. Another node may
+   * have just created its key, session or user.
    */
   mayBeNew(token: string): boolean {
-    if (shortTokenPattern.test(token)) return true;
+    if (shortTokenPattern.test(token)) {
+      return true;
+    }
     try {
-      if (this.#env.catalog.fold.hasSigningKey(keyIdOf(token))) this.verify(token);
+      if (this.#env.catalog.fold.hasSigningKey(keyIdOf(token))) {
+        this.verify(token);
+      }
       return token.length <= tokenLengthMax;
     } catch {
       return false;
@@ -110,15 +153,19 @@ export class AccessTokens {
   }
 
   /**
-   * Checks the secret of a short service token (`cq_…`) and returns its user, id and expiry as JWT claims. Returns
-   * undefined for other tokens, and throws `invalid_token` for a wrong or revoked one.
+   * Checks the secret of a short service token (`cq_…`) and returns its user, id and expiry as JWT
+   * claims. Returns undefined for other tokens, and throws `invalid_token` for a wrong or revoked
+   * one.
    */
   #lookUpShort(token: string): Payload | undefined {
     const [, sid, secret] = shortTokenPattern.exec(token) ?? [];
-    if (sid === undefined) return undefined;
+    if (sid === undefined) {
+      return undefined;
+    }
     const session = this.#env.catalog.fold.sessions.get(sid);
-    if (!session?.token || !timingSafeEqual(hashSecret(secret!), session.refreshHash))
+    if (!session?.token || !timingSafeEqual(hashSecret(secret!), session.refreshHash)) {
       throw new BrokerError('invalid_token');
+    }
     return { sub: session.user, sid, exp: session.expiresAt / 1000 };
   }
 
@@ -127,7 +174,9 @@ export class AccessTokens {
     const verifier = this.#verifier(kid);
     try {
       const payload = { ...verifier(token), kid };
-      if (this.#verified.size >= cachedTokens) this.#verified.delete(this.#verified.keys().next().value!);
+      if (this.#verified.size >= cachedTokens) {
+        this.#verified.delete(this.#verified.keys().next().value!);
+      }
       this.#verified.set(token, payload);
       return payload;
     } catch (cause) {
@@ -137,9 +186,13 @@ export class AccessTokens {
 
   #signer(): (payload: object) => string {
     const key = this.#env.catalog.fold.signingKeys().at(-1);
-    if (key === undefined) throw noSigningKey();
+    if (key === undefined) {
+      throw noSigningKey();
+    }
     const known = this.#signers.get(key.id);
-    if (known) return known;
+    if (known) {
+      return known;
+    }
     const signer = createSigner({
       key: privateKeyPem(key),
       algorithm: signingAlgorithm,
@@ -154,17 +207,24 @@ export class AccessTokens {
 
   #verifier(keyId: string): (token: string) => Payload {
     const known = this.#verifiers.get(keyId);
-    if (known) return known;
+    if (known) {
+      return known;
+    }
     const key = this.#env.catalog.fold.signingKeys().find(({ id }) => id === keyId);
-    if (key === undefined) throw keyReplacedError();
-    if (key.algorithm !== signingAlgorithm) throw new BrokerError('invalid_token');
+    if (key === undefined) {
+      throw keyReplacedError();
+    }
+    if (key.algorithm !== signingAlgorithm) {
+      throw new BrokerError('invalid_token');
+    }
     const verifier = createVerifier({
       key: publicKeyPem(key),
       algorithms: [signingAlgorithm],
       allowedIss: issuer,
       allowedAud: this.#audience(),
       requiredClaims: ['iss', 'aud', 'sub', 'sid', 'exp'],
-      // `verify` checks the times against the node's clock. The cache then holds only signature results.
+      // `verify` checks the times against the node's clock. The cache then holds only signature
+      // results.
       ignoreExpiration: true,
       ignoreNotBefore: true,
     });
@@ -172,10 +232,14 @@ export class AccessTokens {
     return verifier;
   }
 
-  /** The JWT audience of access tokens. It is the cluster id, so that no other cluster accepts them. */
+  /**
+   * The JWT audience of access tokens. It is the cluster id, so that no other cluster accepts them.
+   */
   #audience(): string {
     const { cluster } = this.#env.catalog.fold;
-    if (cluster === undefined) throw noSigningKey();
+    if (cluster === undefined) {
+      throw noSigningKey();
+    }
     return cluster.id;
   }
 }
@@ -183,8 +247,12 @@ export class AccessTokens {
 /** The key id that the token's header names; throws `invalid_token` when there is none. */
 function keyIdOf(token: string): string {
   try {
-    const header = JSON.parse(Buffer.from(token.slice(0, token.indexOf('.')), 'base64url').toString());
-    if (typeof header?.kid === 'string') return header.kid;
+    const header = JSON.parse(
+      Buffer.from(token.slice(0, token.indexOf('.')), 'base64url').toString(),
+    );
+    if (typeof header?.kid === 'string') {
+      return header.kid;
+    }
   } catch {
     // not JSON: refused below like any other header
   }
@@ -194,8 +262,14 @@ function keyIdOf(token: string): string {
 /** The only signature algorithm that a node uses or accepts. */
 const signingAlgorithm = 'EdDSA';
 
-/** Creates a signing key. With `replaces`, the id of the key in use, the new key becomes the only one. */
-export async function createSigningKey({ catalog, clock, random }: AuthEnvironment, replaces?: string): Promise<void> {
+/**
+ * Creates a signing key. With `replaces`, the id of the key in use, the new key becomes the only
+ * one.
+ */
+export async function createSigningKey(
+  { catalog, clock, random }: AuthEnvironment,
+  replaces?: string,
+): Promise<void> {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   await catalog.append({
     signingKeyDefined: {
@@ -210,16 +284,20 @@ export async function createSigningKey({ catalog, clock, random }: AuthEnvironme
 }
 
 /** The key from which rotated refresh tokens are derived. */
-export const refreshKey = (catalog: CatalogWriter): Uint8Array => derivedKey(catalog, 'chasqui refresh token');
+export const refreshKey = (catalog: CatalogWriter): Uint8Array =>
+  derivedKey(catalog, 'chasqui refresh token');
 
 /** The id of the signing key that `derivedKey` uses. It changes only when the key is replaced. */
-export const keyIdInUse = ({ fold }: CatalogWriter): string | undefined => fold.signingKeys()[0]?.id;
+export const keyIdInUse = ({ fold }: CatalogWriter): string | undefined =>
+  fold.signingKeys()[0]?.id;
 
 /** A secret key for one purpose, the same at every node of the cluster. */
 export function derivedKey(catalog: CatalogWriter, purpose: string): Uint8Array {
   // The oldest signing key is used, because nodes of a new cluster may each add one.
   const [oldest] = catalog.fold.signingKeys();
-  if (oldest === undefined) throw noSigningKey();
+  if (oldest === undefined) {
+    throw noSigningKey();
+  }
   return new Uint8Array(hkdfSync('sha256', oldest.privateKey, '', purpose, 32));
 }
 

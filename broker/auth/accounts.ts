@@ -11,20 +11,26 @@ import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
 import { type Allowance, networkOf, Throttle } from './throttle.ts';
 
 /**
- * The limit on wrong passwords, for each pair of user and network. A limit per user would let anyone lock a user out.
- * Successful log-ins do not count.
+ * The limit on wrong passwords, for each pair of user and network. A limit per user would let
+ * anyone lock a user out. Successful log-ins do not count.
  */
 export const passwordAttempts: Allowance = {
   atOnce: 10,
   recoveryMs: 6_000,
   detail: 'Too many wrong passwords for this user from your address; try again later.',
 };
-/** The limit on log lines about failed log-ins from one network. Without it a stranger could fill the disk. */
+/**
+ * The limit on log lines about failed log-ins from one network. Without it a stranger could fill
+ * the disk.
+ */
 const failureLines: Allowance = { atOnce: 20, recoveryMs: 6_000, detail: '' };
 const localAdmin = 'admin';
 const ignoredPassword =
   '--admin-password-file is ignored: an admin exists, and this is not the password of the user admin. To set it, start with --local-admin, then run chasqui login --data FOLDER and chasqui user passwd';
-/** User names that nobody may register: `me` stands for the caller in queries, and the node itself creates `admin`. */
+/**
+ * User names that nobody may register: `me` stands for the caller in queries, and the node itself
+ * creates `admin`.
+ */
 const reservedNames: ReadonlySet<string> = new Set(['me', localAdmin]);
 const namePattern = new RegExp(limits.usernamePattern);
 
@@ -32,7 +38,10 @@ interface AccountDependencies {
   readonly env: AuthEnvironment;
   readonly hasher: PasswordHasher;
   readonly steadyClock: { now(): number };
-  /** A lock for each user name, so that no other change comes between checking a user and writing it. */
+  /**
+   * A lock for each user name, so that no other change comes between checking a user and writing
+   * it.
+   */
   readonly perUser: JobsInOrder;
 }
 
@@ -48,7 +57,10 @@ export interface PasswordAttempt {
   readonly password: string;
   /** The client's address. */
   readonly from: string;
-  /** Whether this node's user data was just brought up to date, so that the password check need not do it again. */
+  /**
+   * Whether this node's user data was just brought up to date, so that the password check need not
+   * do it again.
+   */
   readonly isCaughtUp?: boolean;
   /** Whether the log-in comes over MQTT, where an imported password may be short. */
   readonly isDevice?: boolean;
@@ -80,24 +92,34 @@ export class Accounts {
   async importUser(name: string, mosquittoHash: string): Promise<UserRecord> {
     assertName(name);
     assertFree(this.#deps.env.catalog.fold, name);
-    return this.#create({ name, passwordHash: await this.#deps.hasher.wrap(mosquittoHash), admin: false });
+    return this.#create({
+      name,
+      passwordHash: await this.#deps.hasher.wrap(mosquittoHash),
+      admin: false,
+    });
   }
 
   /**
-   * Returns the user if the password is right. An unknown user, a disabled user and a wrong password all take the same
-   * time and throw `invalid_credentials`. Too many failures throw `too_many_requests`.
+   * Returns the user if the password is right. An unknown user, a disabled user and a wrong
+   * password all take the same time and throw `invalid_credentials`. Too many failures throw
+   * `too_many_requests`.
    */
   async checkPassword(credentials: PasswordAttempt): Promise<UserRecord> {
     const { name, password, from, isCaughtUp } = credentials;
     const { env, hasher } = this.#deps;
     // Refuses oversized input without hashing it. The answer is the same for every name.
-    if (Buffer.byteLength(password) > limits.passwordBytesMax) throw new BrokerError('invalid_credentials');
+    if (Buffer.byteLength(password) > limits.passwordBytesMax) {
+      throw new BrokerError('invalid_credentials');
+    }
     const network = networkOf(from);
     const attempts = this.#attemptsKey(credentials);
     const check = () => this.#attempts.check(attempts);
     check();
-    // Always catches up, so that an unknown name takes as long as a known one. If that fails, the local copy decides.
-    if (!isCaughtUp) await env.catalog.catchUp().catch(() => undefined);
+    // Always catches up, so that an unknown name takes as long as a known one. If that fails, the
+    // local copy decides.
+    if (!isCaughtUp) {
+      await env.catalog.catchUp().catch(() => undefined);
+    }
     const user = env.catalog.fold.users.find(name);
     const matches = await hasher.matches(password, user?.passwordHash, { from: network, check });
     if (!matches || user === undefined || user.disabled || isTooWeak(user, credentials)) {
@@ -108,7 +130,10 @@ export class Accounts {
     return user;
   }
 
-  /** Throws `too_many_requests` while the client's network has tried too many wrong passwords for this user. */
+  /**
+   * Throws `too_many_requests` while the client's network has tried too many wrong passwords for
+   * this user.
+   */
   mustNotBeThrottled(credentials: PasswordAttempt): void {
     this.#attempts.check(this.#attemptsKey(credentials));
   }
@@ -121,14 +146,16 @@ export class Accounts {
   /** Checks the password of a log-in, and logs a failure. */
   async logIn(credentials: PasswordAttempt): Promise<UserRecord> {
     return this.checkPassword(credentials).catch((error) => {
-      if (error instanceof BrokerError && error.code === 'invalid_credentials') this.#logFailure(credentials);
+      if (error instanceof BrokerError && error.code === 'invalid_credentials') {
+        this.#logFailure(credentials);
+      }
       throw error;
     });
   }
 
   /**
-   * Writes a rate-limited audit line for a failed log-in. It leaves out unknown user names, because people sometimes
-   * type their password as the name.
+   * Writes a rate-limited audit line for a failed log-in. It leaves out unknown user names, because
+   * people sometimes type their password as the name.
    */
   #logFailure({ name, from }: PasswordAttempt): void {
     const { catalog, log } = this.#deps.env;
@@ -138,7 +165,10 @@ export class Accounts {
       return;
     }
     const notLogged = this.#unloggedFailures || undefined;
-    log.warn({ audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, notLogged }, 'audit');
+    log.warn(
+      { audit: 'logIn', on: catalog.fold.users.find(name)?.name, from, status: 401, notLogged },
+      'audit',
+    );
     this.#unloggedFailures = 0;
     this.#failureLines.count(network);
   }
@@ -148,13 +178,16 @@ export class Accounts {
     const { catalog } = this.#deps.env;
     await catalog.catchUp();
     const user = catalog.fold.users.find(name);
-    if (user === undefined) throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
+    if (user === undefined) {
+      throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
+    }
     return user;
   }
 
   /**
-   * Changes a user's password, flags or quotas. The callback `before` runs first, under the same lock, to end sessions or to
-   * throw. So a change that fails halfway logs out too many sessions, never too few.
+   * Changes a user's password, flags or quotas. The callback `before` runs first, under the same
+   * lock, to end sessions or to throw. So a change that fails halfway logs out too many sessions,
+   * never too few.
    */
   async alter(
     { id, name }: UserRecord,
@@ -162,40 +195,66 @@ export class Accounts {
     before?: () => Promise<void> | undefined,
   ): Promise<UserRecord> {
     const { env, hasher, perUser } = this.#deps;
-    if (password !== undefined) assertStrong(password);
+    if (password !== undefined) {
+      assertStrong(password);
+    }
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
-      // Quotas have an entry of their own, so that they neither undo nor lose against a change at another node.
+      // Quotas have an entry of their own, so that they neither undo nor lose against a change at
+      // another node.
       const known = env.catalog.fold.user(name);
-      if (known === undefined || known.deleted) throw deletedError(name);
+      if (known === undefined || known.deleted) {
+        throw deletedError(name);
+      }
       if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
         const quotas = withDefaultRefusal(settings, known, env.catalog.fold.featureLevel);
         await env.catalog.append({ userDefined: { id, name, quotas } });
       }
       const user = env.catalog.fold.user(name)!;
-      if ((passwordHash ?? admin ?? disabled) === undefined) return user;
+      if ((passwordHash ?? admin ?? disabled) === undefined) {
+        return user;
+      }
       const flags = { admin: admin ?? user.admin, disabled: disabled ?? user.disabled };
       const changed = { id, name, passwordHash: passwordHash ?? user.passwordHash, ...flags };
-      await Promise.all([before?.(), env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } })]);
+      await Promise.all([
+        before?.(),
+        env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } }),
+      ]);
       return env.catalog.fold.user(name)!;
     });
   }
 
-  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
+  /**
+   * Returns the name of an admin. If there is none, creates `admin` with this password or a random
+   * one.
+   */
   async ensureAdmin(password?: string): Promise<string> {
     const { env, hasher } = this.#deps;
-    if (password !== undefined) assertStrong(password);
+    if (password !== undefined) {
+      assertStrong(password);
+    }
     const { users } = env.catalog.fold;
     const admin = [...users.values()].find((user) => user.admin && !user.disabled);
     const local = users.get(localAdmin);
     const attempt = { from: '', check: () => {} };
-    if (admin && password !== undefined && !(await hasher.matches(password, local?.passwordHash, attempt))) {
+    if (
+      admin &&
+      password !== undefined &&
+      !(await hasher.matches(password, local?.passwordHash, attempt))
+    ) {
       env.log.warn({ help: 'docs/troubleshooting.md#a-forgotten-admin-password' }, ignoredPassword);
     }
-    if (admin) return admin.name;
+    if (admin) {
+      return admin.name;
+    }
     // Admins may have disabled each other at the same moment.
-    if (local?.deleted) await env.catalog.append({ userRemoved: { id: local.id, name: local.name, freesName: true } });
-    else if (local) return (await this.alter(local, { admin: true, disabled: false, password })).name;
+    if (local?.deleted) {
+      await env.catalog.append({
+        userRemoved: { id: local.id, name: local.name, freesName: true },
+      });
+    } else if (local) {
+      return (await this.alter(local, { admin: true, disabled: false, password })).name;
+    }
     const passwordHash = await hasher.hash(password ?? randomText(env, 32));
     return (await this.#create({ name: localAdmin, passwordHash, admin: true })).name;
   }
@@ -213,30 +272,47 @@ export class Accounts {
       const id = await env.catalog.append({ userDefined: { ...user, createdAt: env.clock.now() } });
       const created = fold.user(user.name);
       // Another node created a user of this name first.
-      if (created?.id !== id) throw new BrokerError('user_exists');
+      if (created?.id !== id) {
+        throw new BrokerError('user_exists');
+      }
       return created;
     });
   }
 }
 
-/** Throws `invalid_credentials` if the user was disabled or got a new password after `checked` was read. */
+/**
+ * Throws `invalid_credentials` if the user was disabled or got a new password after `checked` was
+ * read.
+ */
 export function assertUnchanged(fold: CatalogFold, checked: UserRecord): void {
   const user = fold.user(checked.name);
-  const unchanged = user?.id === checked.id && !user.disabled && user.passwordHash === checked.passwordHash;
-  if (!unchanged) throw new BrokerError('invalid_credentials');
+  const unchanged =
+    user?.id === checked.id && !user.disabled && user.passwordHash === checked.passwordHash;
+  if (!unchanged) {
+    throw new BrokerError('invalid_credentials');
+  }
 }
 
-/** Whether an imported password is too short for this log-in. Other passwords were checked when they were set. */
+/**
+ * Whether an imported password is too short for this log-in. Other passwords were checked when they
+ * were set.
+ */
 function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: PasswordAttempt): boolean {
-  if (!passwordHash.startsWith(wrappedHashPrefix)) return false;
+  if (!passwordHash.startsWith(wrappedHashPrefix)) {
+    return false;
+  }
   // PBKDF2 ignores zero bytes at the end, so they could make any password long enough.
   return password.includes('\0') || (isDevice ? password === '' : !fitsPasswordLimits(password));
 }
 
 function assertFree(fold: CatalogFold, name: string): void {
   const taken = fold.users.taken(name);
-  if (taken === undefined) return;
-  const detail = fold.user(taken)?.deleted ? reservedText(taken) : `There is a user named ${taken}.`;
+  if (taken === undefined) {
+    return;
+  }
+  const detail = fold.user(taken)?.deleted
+    ? reservedText(taken)
+    : `There is a user named ${taken}.`;
   throw new BrokerError('user_exists', { detail });
 }
 
@@ -244,16 +320,22 @@ const reservedText = (name: string) =>
   `The user ${name} is deleted, and the name stays reserved. An admin frees it with: chasqui user free ${name}`;
 
 /** The refusal of a change to a deleted user. */
-export const deletedError = (name: string) => new BrokerError('user_not_found', { detail: reservedText(name) });
+export const deletedError = (name: string) =>
+  new BrokerError('user_not_found', { detail: reservedText(name) });
 
 function assertName(name: string): void {
   if (!namePattern.test(name)) {
-    throw new BrokerError('invalid_name', { detail: 'A user name is 1 to 64 characters of A-Z a-z 0-9 . _ @ : -' });
+    throw new BrokerError('invalid_name', {
+      detail: 'A user name is 1 to 64 characters of A-Z a-z 0-9 . _ @ : -',
+    });
   }
-  if (reservedNames.has(name.toLowerCase()))
+  if (reservedNames.has(name.toLowerCase())) {
     throw new BrokerError('user_exists', { detail: `The user name "${name}" is reserved.` });
+  }
 }
 
 export function assertStrong(password: string): void {
-  if (!fitsPasswordLimits(password)) throw new BrokerError('weak_password');
+  if (!fitsPasswordLimits(password)) {
+    throw new BrokerError('weak_password');
+  }
 }

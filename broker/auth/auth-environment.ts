@@ -6,13 +6,20 @@ import type { After, Clock } from '../runtime/time/clock.ts';
 export interface CatalogWriter {
   readonly fold: CatalogFold;
   /**
-   * Appends an entry to the catalog and sets its `timestamp`. Resolves with the offset once it is committed and applied
-   * here. After `outcome_unknown` it may still commit. Overlapping calls append in call order.
+   * Appends an entry to the catalog and sets its `timestamp`. Resolves with the offset once it is
+   * committed and applied here. After `outcome_unknown` it may still commit. Overlapping calls
+   * append in call order.
    */
   append(entry: IEntry): Promise<number>;
-  /** Resolves when this node has applied all catalog entries committed so far. Rejects with `catalog_unavailable`. */
+  /**
+   * Resolves when this node has applied all catalog entries committed so far. Rejects with
+   * `catalog_unavailable`.
+   */
   catchUp(): Promise<void>;
-  /** Resolves when the partitions that this node leads know the catalog's definitions. Absent without partitions. */
+  /**
+   * Resolves when the partitions that this node leads know the catalog's definitions. Absent
+   * without partitions.
+   */
   propagate?(): Promise<void>;
 }
 

@@ -40,44 +40,56 @@ export interface Auth {
   /** Creates a user with a password hash of Mosquitto. Only admins may call it. */
   importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView>;
   /**
-   * Opens a session. A wrong password and an unknown user get the same answer after the same time. `from` is the
-   * client's address: wrong passwords slow down only that address.
+   * Opens a session. A wrong password and an unknown user get the same answer after the same time.
+   * `from` is the client's address: wrong passwords slow down only that address.
    */
   logIn(username: string, password: string, from?: string): Promise<IssuedTokens>;
-  /** Exchanges a refresh token for new tokens. The old one stays valid for `limits.refreshGraceMs`. */
+  /**
+   * Exchanges a refresh token for new tokens. The old one stays valid for `limits.refreshGraceMs`.
+   */
   refresh(refreshToken: string): Promise<IssuedTokens>;
   logOut(identity: Identity): Promise<void>;
   /**
    * Changes the caller's password and ends the user's other sessions. Service tokens stay.
    * An admin may leave out the current password.
    */
-  changePassword(identity: Identity, currentPassword: string | undefined, newPassword: string): Promise<void>;
+  changePassword(
+    identity: Identity,
+    currentPassword: string | undefined,
+    newPassword: string,
+  ): Promise<void>;
   /** Checks the token's signature and expiry, its session and user, and the user's rate limit. */
   verify(accessToken: string): Identity;
   /**
-   * Fetches the latest catalog and verifies an access token again. Call it after `invalid_token`: another node may have
-   * just issued the token.
+   * Fetches the latest catalog and verifies an access token again. Call it after `invalid_token`:
+   * another node may have just issued the token.
    */
   verifyAnew(accessToken: string): Promise<Identity>;
   user(identity: Identity): UserView;
   /** Lists users by name: the deleted ones, or else the others. Only admins may call it. */
   listUsers(by: Actor, query: ListNames, deleted?: boolean): ListPage<UserView>;
   /**
-   * Changes a user. Only admins may call it, and they cannot demote or disable themselves. Disabling another user or
-   * resetting the password ends that user's sessions and tokens.
+   * Changes a user. Only admins may call it, and they cannot demote or disable themselves.
+   * Disabling another user or resetting the password ends that user's sessions and tokens.
    */
   alterUser(by: Actor, username: string, change: UserChange): Promise<AlteredUser>;
-  /** Deletes another user, who must own nothing. The name stays reserved. Only admins may call it. */
+  /**
+   * Deletes another user, who must own nothing. The name stays reserved. Only admins may call it.
+   */
   removeUser(by: Actor, username: string, endClient: EndClient): Promise<RemovedUser>;
   /** Lets the name of a deleted user be taken again. Only admins may call it. */
   freeName(by: Actor, username: string): Promise<void>;
   /** Gives a user's queues, topics and subscriptions to another user. Only admins may call it. */
   handOver(by: Actor, username: string, handover: Handover): Promise<HandoverCounts>;
-  /** Replaces the key that signs tokens. All log-in sessions and signed tokens end. Only admins may call it. */
+  /**
+   * Replaces the key that signs tokens. All log-in sessions and signed tokens end. Only admins may
+   * call it.
+   */
   replaceSigningKey(by: Identity): Promise<KeyReplacement>;
   /**
-   * Calls `listener` once when the session ends, or soon if it has ended. A replacement of the signing key counts as an
-   * end, unless `holder` shows that the caller used no signed token. Returns a function that unsubscribes.
+   * Calls `listener` once when the session ends, or soon if it has ended. A replacement of the
+   * signing key counts as an end, unless `holder` shows that the caller used no signed token.
+   * Returns a function that unsubscribes.
    */
   onSessionEnd(sessionId: string, listener: () => void, holder?: Identity): () => void;
 }

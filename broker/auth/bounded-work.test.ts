@@ -34,7 +34,9 @@ test('jobs above the limit wait in order, and a full queue refuses more', async 
   end(2);
   await turnOfTheLoop();
   assert.equal(begun, [1, 2, 3]);
-  for (const id of [1, 3]) end(id);
+  for (const id of [1, 3]) {
+    end(id);
+  }
   await turnOfTheLoop();
   end(4);
   assert.equal(await Promise.all(results), [1, 2, 3, 4]);

@@ -12,7 +12,10 @@ interface Waiting {
   readonly begin: () => void;
 }
 
-/** Runs `atOnce` jobs at a time and queues `waitingMax` more. Refuses the rest with `too_many_requests`. */
+/**
+ * Runs `atOnce` jobs at a time and queues `waitingMax` more. Refuses the rest with
+ * `too_many_requests`.
+ */
 export class BoundedWork {
   readonly #bounds: Bounds;
   readonly #waiting: Waiting[] = [];
@@ -23,18 +26,27 @@ export class BoundedWork {
   }
 
   async run<T>(by: string, work: () => Promise<T>): Promise<T> {
-    if (this.#running < this.#bounds.atOnce) this.#running++;
-    else await this.#place(by);
+    if (this.#running < this.#bounds.atOnce) {
+      this.#running++;
+    } else {
+      await this.#place(by);
+    }
     try {
       return await work();
     } finally {
       const next = this.#waiting.shift();
-      if (next) next.begin();
-      else this.#running--;
+      if (next) {
+        next.begin();
+      } else {
+        this.#running--;
+      }
     }
   }
 
-  /** Queues a job of caller `by` until a slot is free, first come first served. Rejects if the queue is full. */
+  /**
+   * Queues a job of caller `by` until a slot is free, first come first served. Rejects if the queue
+   * is full.
+   */
   async #place(by: string): Promise<void> {
     const { waitingMax, waitingPerCallerMax } = this.#bounds;
     const ofOne = this.#waiting.filter((waiting) => waiting.by === by).length;

@@ -18,14 +18,18 @@ test('a connection outlives an access token, but an expired token opens none', (
   withAna(async ({ auth, clock }, token) => {
     const connections = [await auth.connect(ana), await auth.connect({ token })];
     clock.time += 10 * limits.accessTokenMs;
-    for (const connection of connections) assert.is(connection.identify().user, 'ana');
+    for (const connection of connections) {
+      assert.is(connection.identify().user, 'ana');
+    }
     assert.is(await refusalOf(() => auth.connect({ token })), 'token_expired');
   }));
 
 test('many connections of one user evict neither each other nor a session', () =>
   withAna(async ({ auth }, token) => {
     const first = await auth.connect(ana);
-    for (let i = 0; i <= limits.sessionsPerUserMax; i++) await auth.connect(ana);
+    for (let i = 0; i <= limits.sessionsPerUserMax; i++) {
+      await auth.connect(ana);
+    }
     assert.is(first.identify().user, auth.verify(token).user);
   }));
 
@@ -52,7 +56,11 @@ test('a connection keeps the scope and the expiry of a service token, also one f
   withAna(async ({ auth, clock, laggingNode }, _, identity) => {
     const other = laggingNode();
     const scope = { pattern: 'logs', rights: ['publish'] } as const;
-    const { token } = await auth.serviceTokens.create(identity, { name: 'ci', lifetimeMs: 60_000, ...scope });
+    const { token } = await auth.serviceTokens.create(identity, {
+      name: 'ci',
+      lifetimeMs: 60_000,
+      ...scope,
+    });
     const connection = await other.auth.connect({ token });
     assert.equal(connection.identify().scope, scope);
     clock.time += 60_000;

@@ -20,7 +20,12 @@ test('a registered user can log in, and the first user is not an admin', () =>
 
 test('the rate limit refuses one user for a moment, and no other user', async () => {
   const clock = { time: 1_000_000, now: () => clock.time, steady: () => clock.time };
-  const auth = createAuth({ catalog: new MemoryCatalog(), clock, registration: 'open', rateLimit: 3 });
+  const auth = createAuth({
+    catalog: new MemoryCatalog(),
+    clock,
+    registration: 'open',
+    rateLimit: 3,
+  });
   await auth.ensureSigningKey();
   const tokens: string[] = [];
   for (const name of ['ada', 'bob']) {
@@ -28,7 +33,9 @@ test('the rate limit refuses one user for a moment, and no other user', async ()
     tokens.push((await auth.logIn(name, password)).accessToken);
   }
   const [ada, bob] = tokens as [string, string];
-  for (let call = 0; call < 3; call++) auth.verify(ada);
+  for (let call = 0; call < 3; call++) {
+    auth.verify(ada);
+  }
   const refused = await refusal(() => auth.verify(ada));
   assert.equal([refused.code, refused.retryAfterMs], ['too_many_requests', 333]);
   auth.verify(bob);
@@ -38,7 +45,11 @@ test('the rate limit refuses one user for a moment, and no other user', async ()
 
 test('a password is stored as an argon2id hash with its own salt', async () => {
   const catalog = new MemoryCatalog();
-  const auth = createAuth({ catalog, clock: { now: () => 0, steady: () => 0 }, registration: 'open' });
+  const auth = createAuth({
+    catalog,
+    clock: { now: () => 0, steady: () => 0 },
+    registration: 'open',
+  });
   await auth.ensureSigningKey();
   await auth.register('ada', password);
   await auth.register('bob', password);
@@ -68,7 +79,9 @@ test('a wrong password, an unknown user and a disabled one get the same answer a
       answers.push({ code, message, detail, retryAfterMs, hashes: hashed.splice(0) });
       assert.equal(answers.at(-1)?.hashes, [tried]);
     }
-    for (const answer of answers) assert.equal({ ...answer, hashes: [] }, { ...answers[0], hashes: [] });
+    for (const answer of answers) {
+      assert.equal({ ...answer, hashes: [] }, { ...answers[0], hashes: [] });
+    }
     assert.is(answers[0]?.code, 'invalid_credentials');
   }));
 
@@ -81,8 +94,14 @@ test('a password beyond 1024 bytes is refused before any hash', () =>
     assert.is(await refusalOf(() => auth.logIn('ada', long)), 'invalid_credentials');
     assert.is(await refusalOf(() => auth.logIn('nobody', long)), 'invalid_credentials');
     const identity = auth.verify((await auth.openSessionFor('ada')).accessToken);
-    assert.is(await refusalOf(() => auth.changePassword(identity, long, password)), 'invalid_credentials');
-    assert.is(await refusalOf(() => auth.changePassword(identity, 'x'.repeat(1024), long)), 'weak_password');
+    assert.is(
+      await refusalOf(() => auth.changePassword(identity, long, password)),
+      'invalid_credentials',
+    );
+    assert.is(
+      await refusalOf(() => auth.changePassword(identity, 'x'.repeat(1024), long)),
+      'weak_password',
+    );
     assert.equal(hashed, []);
     await auth.logIn('ada', 'x'.repeat(1024));
   }));
@@ -91,7 +110,15 @@ test('invalid, reserved and taken names and short passwords are refused before a
   withAuth(async ({ auth, hashed }) => {
     await auth.register('ada', password);
     hashed.length = 0;
-    for (const name of ['', '../x', 'a b', 'a\0', 'ä', 'ada\n', 'x'.repeat(limits.usernameLengthMax + 1)]) {
+    for (const name of [
+      '',
+      '../x',
+      'a b',
+      'a\0',
+      'ä',
+      'ada\n',
+      'x'.repeat(limits.usernameLengthMax + 1),
+    ]) {
       assert.is(await refusalOf(() => auth.register(name, password)), 'invalid_name', name);
     }
     for (const name of ['ada', 'ADA', 'me', 'Me', 'admin', 'Admin']) {
@@ -133,9 +160,13 @@ test('of two registrations on two nodes the one that the log orders first wins, 
   withAuth(async ({ auth, catalog, otherNode }) => {
     const release = catalog.hold();
     const first = auth.register('ada', 'first password');
-    while (catalog.uncommitted < 1) await turnOfTheLoop();
+    while (catalog.uncommitted < 1) {
+      await turnOfTheLoop();
+    }
     const second = refusalOf(() => otherNode().register('ada', 'second password'));
-    while (catalog.uncommitted < 2) await turnOfTheLoop();
+    while (catalog.uncommitted < 2) {
+      await turnOfTheLoop();
+    }
     release();
     assert.is((await first).username, 'ada');
     assert.is(await second, 'user_exists');
@@ -170,7 +201,9 @@ test('after ten wrong passwords a name waits, known or not, and the right passwo
   withAuth(async ({ auth, clock, hashed }) => {
     await auth.register('ada', password);
     for (const name of ['ada', 'nobody']) {
-      for (let count = 0; count < 10; count++) await refusalOf(() => auth.logIn(name, 'wrong'));
+      for (let count = 0; count < 10; count++) {
+        await refusalOf(() => auth.logIn(name, 'wrong'));
+      }
       hashed.length = 0;
       const { code, retryAfterMs } = await refusal(() => auth.logIn(name, password));
       assert.equal({ code, retryAfterMs }, { code: 'too_many_requests', retryAfterMs: 6000 });
@@ -185,12 +218,16 @@ test('a right password resets the throttle, unless the user is disabled', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.register('ada', password);
     for (let round = 0; round < 3; round++) {
-      for (let count = 0; count < 9; count++) await refusalOf(() => auth.logIn('ada', 'wrong'));
+      for (let count = 0; count < 9; count++) {
+        await refusalOf(() => auth.logIn('ada', 'wrong'));
+      }
       await auth.logIn('ada', password);
     }
     const { id, passwordHash } = catalog.fold.user('ada') ?? { id: 0, passwordHash: '' };
     catalog.commitNow({ userDefined: { id, name: 'ada', passwordHash, disabled: true } });
-    for (let count = 0; count < 10; count++) await refusalOf(() => auth.logIn('ada', password));
+    for (let count = 0; count < 10; count++) {
+      await refusalOf(() => auth.logIn('ada', password));
+    }
     assert.is(await refusalOf(() => auth.logIn('ada', password)), 'too_many_requests');
   }));
 
@@ -198,11 +235,17 @@ test('wrong passwords slow down only their own address', () =>
   withAuth(async ({ auth }) => {
     await auth.register('ada', password);
     const { accessToken } = await auth.logIn('ada', password, '192.0.2.1');
-    const tries = Array.from({ length: 30 }, () => refusalOf(() => auth.logIn('ada', 'wrong', '2001:db8::1')));
-    const tried = (await Promise.all(tries)).filter((code) => code === 'invalid_credentials').length;
+    const tries = Array.from({ length: 30 }, () =>
+      refusalOf(() => auth.logIn('ada', 'wrong', '2001:db8::1')),
+    );
+    const tried = (await Promise.all(tries)).filter(
+      (code) => code === 'invalid_credentials',
+    ).length;
     // Two are hashed at a time, so a few begin before the tenth has failed.
     assert.ok(tried >= 10 && tried <= 13, `${tried} were tried at once`);
-    const { code, retryAfterMs = 0 } = await refusal(() => auth.logIn('ada', password, '2001:db8::2'));
+    const { code, retryAfterMs = 0 } = await refusal(() =>
+      auth.logIn('ada', password, '2001:db8::2'),
+    );
     assert.is(code, 'too_many_requests');
     assert.ok(retryAfterMs <= 24_000, `${retryAfterMs} ms`);
     await auth.logIn('ada', password, '192.0.2.1');
@@ -220,7 +263,10 @@ test('a flood of log-ins from one address does not block other addresses', async
       const others = Array.from({ length: 16 }, logIn('192.0.2.2'));
       await turnOfTheLoop();
       gate.resolve(new Uint8Array(32));
-      assert.is((await Promise.all(flood)).filter((code) => code === 'invalid_credentials').length, 18);
+      assert.is(
+        (await Promise.all(flood)).filter((code) => code === 'invalid_credentials').length,
+        18,
+      );
       assert.equal([...new Set(await Promise.all(others))], ['invalid_credentials']);
     },
     { derive: () => gate.promise },
@@ -264,7 +310,10 @@ test('a new password counts from now on, and ends every session but the one that
     auth.verify(mine.accessToken);
     await auth.refresh(mine.refreshToken ?? '');
     assert.is(await refusalOf(() => auth.verify(other.accessToken)), 'invalid_token');
-    assert.is(await refusalOf(() => auth.refresh(other.refreshToken ?? '')), 'invalid_refresh_token');
+    assert.is(
+      await refusalOf(() => auth.refresh(other.refreshToken ?? '')),
+      'invalid_refresh_token',
+    );
     assert.is(await refusalOf(() => auth.logIn('ada', password)), 'invalid_credentials');
     await auth.logIn('ada', 'another horse');
   }));
@@ -274,11 +323,20 @@ test('a password change needs the current password and a valid new one, and coun
     await auth.register('ada', password);
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);
     const before = catalog.fold.user('ada');
-    assert.is(await refusalOf(() => auth.changePassword(identity, password, 'short')), 'weak_password');
+    assert.is(
+      await refusalOf(() => auth.changePassword(identity, password, 'short')),
+      'weak_password',
+    );
     for (let count = 0; count < 10; count++) {
-      assert.is(await refusalOf(() => auth.changePassword(identity, 'wrong', 'another horse')), 'invalid_credentials');
+      assert.is(
+        await refusalOf(() => auth.changePassword(identity, 'wrong', 'another horse')),
+        'invalid_credentials',
+      );
     }
-    assert.is(await refusalOf(() => auth.changePassword(identity, password, 'another horse')), 'too_many_requests');
+    assert.is(
+      await refusalOf(() => auth.changePassword(identity, password, 'another horse')),
+      'too_many_requests',
+    );
     assert.is(catalog.fold.user('ada'), before);
   }));
 
@@ -305,7 +363,9 @@ test('a log-in whose password is changed under way opens no session', () =>
     const identity = auth.verify((await auth.logIn('ada', password)).accessToken);
     const release = catalog.hold();
     const changed = auth.changePassword(identity, password, 'another horse');
-    while (catalog.uncommitted < 1) await turnOfTheLoop();
+    while (catalog.uncommitted < 1) {
+      await turnOfTheLoop();
+    }
     const late = refusalOf(() => auth.logIn('ada', password));
     await turnOfTheLoop();
     release();
@@ -357,7 +417,12 @@ test('the signing key is made once', () =>
 test('before the cluster has a signing key a log-in is refused for now', async () => {
   const catalog = new MemoryCatalog();
   const derive = async () => new Uint8Array(32);
-  const auth = createAuth({ catalog, clock: { now: () => 0, steady: () => 0 }, registration: 'open', derive });
+  const auth = createAuth({
+    catalog,
+    clock: { now: () => 0, steady: () => 0 },
+    registration: 'open',
+    derive,
+  });
   await auth.register('ada', password);
   assert.is(await refusalOf(() => auth.logIn('ada', password)), 'partition_unavailable');
 });
@@ -366,19 +431,27 @@ test('an admin lists users, disables one, whose sessions end, and gives another 
   withAuth(async ({ auth }) => {
     await auth.ensureAdmin('admin password');
     const root = auth.verify((await auth.logIn('admin', 'admin password')).accessToken);
-    for (const name of ['ada', 'bob']) await auth.register(name, password);
+    for (const name of ['ada', 'bob']) {
+      await auth.register(name, password);
+    }
     const { accessToken } = await auth.logIn('ada', password);
     const ada = auth.verify(accessToken);
     const page = auth.listUsers(root, { limit: 2 });
     assert.equal(
-      [...page.items, ...auth.listUsers(root, { limit: 2, cursor: page.cursor! }).items].map((user) => user.username),
+      [...page.items, ...auth.listUsers(root, { limit: 2, cursor: page.cursor! }).items].map(
+        (user) => user.username,
+      ),
       ['ada', 'admin', 'bob'],
     );
     assert.is((await auth.alterUser(root, 'ada', { disabled: true })).disabled, true);
     assert.is(await refusalOf(() => auth.verify(accessToken)), 'invalid_token');
     assert.is(await refusalOf(() => auth.logIn('ada', password)), 'invalid_credentials');
     await auth.alterUser(root, 'ada', { disabled: false, password: 'another password' });
-    assert.is(await refusalOf(() => auth.verify(accessToken)), 'invalid_token', 'the session is over');
+    assert.is(
+      await refusalOf(() => auth.verify(accessToken)),
+      'invalid_token',
+      'the session is over',
+    );
     await auth.logIn('ada', 'another password');
 
     for (const call of [
@@ -391,14 +464,19 @@ test('an admin lists users, disables one, whose sessions end, and gives another 
       assert.is(await refusalOf(call), 'forbidden');
     }
     assert.is(await refusalOf(() => auth.alterUser(root, 'eve', {})), 'user_not_found');
-    assert.is(await refusalOf(() => auth.alterUser(root, 'bob', { password: 'short' })), 'weak_password');
+    assert.is(
+      await refusalOf(() => auth.alterUser(root, 'bob', { password: 'short' })),
+      'weak_password',
+    );
   }));
 
 test('where admins have disabled each other, the owner of the machine is admin again', () =>
   withAuth(async ({ auth, catalog }) => {
     await auth.ensureAdmin();
     const { id, passwordHash } = catalog.fold.user('admin')!;
-    catalog.commitNow({ userDefined: { id, name: 'admin', passwordHash, admin: true, disabled: true } });
+    catalog.commitNow({
+      userDefined: { id, name: 'admin', passwordHash, admin: true, disabled: true },
+    });
     assert.is(await auth.ensureAdmin(), 'admin');
     assert.is(auth.verify((await auth.openSessionFor('admin')).accessToken).admin, true);
   }));

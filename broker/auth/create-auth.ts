@@ -22,16 +22,31 @@ import {
   keyIdInUse,
   keyReplacedError,
 } from './access-tokens.ts';
-import { Accounts, assertStrong, assertUnchanged, type PasswordAttempt as PasswordCredentials } from './accounts.ts';
+import {
+  Accounts,
+  assertStrong,
+  assertUnchanged,
+  type PasswordAttempt as PasswordCredentials,
+} from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
-import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
+import {
+  type AuthEnvironment,
+  type AuthLog,
+  type CatalogWriter,
+  randomText,
+} from './auth-environment.ts';
 import { affectedOf, dependingOn } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
 import { JobsInOrder } from './jobs-in-order.ts';
 import { KnownUser } from './known-user.ts';
-import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
+import {
+  isUnrecorded,
+  LiveSessions,
+  passwordMarkOf,
+  unrecordedSessionId,
+} from './live-sessions.ts';
 import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
 import { NeededTokens } from './needed-tokens.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
@@ -41,7 +56,10 @@ import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
 import { type Allowance, Throttle } from './throttle.ts';
 
-/** Ownership changes written per batch when a user's resources go to another user. Other writes fit in between. */
+/**
+ * Ownership changes written per batch when a user's resources go to another user. Other writes fit
+ * in between.
+ */
 const handoverBatchSize = 200;
 const forever = Number.POSITIVE_INFINITY;
 
@@ -64,8 +82,14 @@ export interface AuthOptions {
   readonly hashCost?: HashCost | undefined;
 }
 
-/** A password or a token. `from` is the client's address: wrong passwords slow down only that address. */
-export type Credentials = ({ readonly username: string; readonly password: string } | { readonly token: string }) & {
+/**
+ * A password or a token. `from` is the client's address: wrong passwords slow down only that
+ * address.
+ */
+export type Credentials = (
+  | { readonly username: string; readonly password: string }
+  | { readonly token: string }
+) & {
   readonly from?: string | undefined;
 };
 
@@ -95,7 +119,8 @@ export class NodeAuth implements Auth {
     const { after = systemAfter, random = randomBytes, log = silent, derive = argon2id } = tools;
     const env = { catalog, clock, after, random, log };
     const steadyClock = { now: () => clock.steady() };
-    this.#calls = rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
+    this.#calls =
+      rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
     const perUser = new JobsInOrder();
     this.#env = env;
     this.#registration = registration;
@@ -121,8 +146,9 @@ export class NodeAuth implements Auth {
   }
 
   async register(username: string, password: string, by?: Actor): Promise<UserView> {
-    if (this.#registration === 'closed' && !(by && may(by, 'manageUsers')))
+    if (this.#registration === 'closed' && !(by && may(by, 'manageUsers'))) {
       throw new BrokerError('registration_closed');
+    }
     return viewOf(await this.#accounts.register(username, password));
   }
 
@@ -136,33 +162,60 @@ export class NodeAuth implements Auth {
   }
 
   async connect(credentials: Credentials): Promise<LoggedInConnection> {
-    if ('token' in credentials) return this.#connectByToken(credentials.token);
+    if ('token' in credentials) {
+      return this.#connectByToken(credentials.token);
+    }
     const { username: name, password, from = '' } = credentials;
     return this.#connectUser(await this.#accounts.logIn({ name, password, from }));
   }
 
-  /** Logs in an MQTT client, whose password may be a token. `hasLeft` tells whether it has stopped waiting. */
-  async connectDevice(credentials: PasswordCredentials, hasLeft: () => boolean): Promise<LoggedInConnection> {
-    if (isToken(credentials.password)) return this.#connectByToken(credentials.password);
-    if (credentials.name.length > limits.usernameLengthMax) throw new BrokerError('invalid_credentials');
+  /**
+   * Logs in an MQTT client, whose password may be a token. `hasLeft` tells whether it has stopped
+   * waiting.
+   */
+  async connectDevice(
+    credentials: PasswordCredentials,
+    hasLeft: () => boolean,
+  ): Promise<LoggedInConnection> {
+    if (isToken(credentials.password)) {
+      return this.#connectByToken(credentials.password);
+    }
+    if (credentials.name.length > limits.usernameLengthMax) {
+      throw new BrokerError('invalid_credentials');
+    }
     return this.#connectUser(await this.devices.logIn(credentials, hasLeft));
   }
 
-  /** Logs in a client without a password: as the anonymous user, or by its certificate. `role` is for the refusal. */
+  /**
+   * Logs in a client without a password: as the anonymous user, or by its certificate. `role` is
+   * for the refusal.
+   */
   connectAs(username: string, role: string): LoggedInConnection {
     const user = this.#env.catalog.fold.users.find(username);
-    if (user?.disabled === false) return this.#connectUser(user);
-    throw new BrokerError('forbidden', { detail: `The user ${role}, ${username}, is missing or disabled.` });
+    if (user?.disabled === false) {
+      return this.#connectUser(user);
+    }
+    throw new BrokerError('forbidden', {
+      detail: `The user ${role}, ${username}, is missing or disabled.`,
+    });
   }
 
   async #connectByToken(token: string): Promise<LoggedInConnection> {
     // Another node may have issued the token a moment ago.
-    if (this.#tokens.mayBeNew(token)) await this.#env.catalog.catchUp().catch(() => undefined);
+    if (this.#tokens.mayBeNew(token)) {
+      await this.#env.catalog.catchUp().catch(() => undefined);
+    }
     const claims = this.#tokens.verify(token);
     const refusal = this.#refusalOf(claims);
-    if (refusal !== undefined) throw refusal;
-    const endsWithToken = this.#identify(claims).token !== undefined || isUnrecorded(claims.sessionId);
-    return new LoggedInConnection(this.#connections, endsWithToken ? claims : { ...claims, expiresAt: forever });
+    if (refusal !== undefined) {
+      throw refusal;
+    }
+    const endsWithToken =
+      this.#identify(claims).token !== undefined || isUnrecorded(claims.sessionId);
+    return new LoggedInConnection(
+      this.#connections,
+      endsWithToken ? claims : { ...claims, expiresAt: forever },
+    );
   }
 
   #connectUser(user: UserRecord): LoggedInConnection {
@@ -181,18 +234,30 @@ export class NodeAuth implements Auth {
   }
 
   async logOut(identity: Identity): Promise<void> {
-    const detail = 'A token for programs cannot log out. Its user can delete it with chasqui token rm.';
-    if (identity.token) throw new BrokerError('forbidden', { detail });
+    const detail =
+      'A token for programs cannot log out. Its user can delete it with chasqui token rm.';
+    if (identity.token) {
+      throw new BrokerError('forbidden', { detail });
+    }
     return this.#sessions.end(identity);
   }
 
-  async changePassword(identity: Identity, currentPassword: string | undefined, newPassword: string): Promise<void> {
+  async changePassword(
+    identity: Identity,
+    currentPassword: string | undefined,
+    newPassword: string,
+  ): Promise<void> {
     mustBeAllowed(identity, 'changePassword');
     assertStrong(newPassword);
-    // An admin can reset any password anyway, and nobody knows the password of a node's first admin.
+    // An admin can reset any password anyway, and nobody knows the password of a node's first
+    // admin.
     const skipsCheck = !currentPassword && may(identity, 'manageUsers');
     // Throttled by session, so that a stranger's wrong passwords do not block the change.
-    const attempt = { name: identity.user, password: currentPassword ?? '', from: identity.sessionId };
+    const attempt = {
+      name: identity.user,
+      password: currentPassword ?? '',
+      from: identity.sessionId,
+    };
     const user = skipsCheck ? this.#userOf(identity) : await this.#accounts.checkPassword(attempt);
     await this.#accounts.alter(user, { password: newPassword }, () => {
       assertUnchanged(this.#env.catalog.fold, user);
@@ -206,29 +271,45 @@ export class NodeAuth implements Auth {
 
   #identifyIfLive(claims: AccessClaims): Identity {
     const refusal = this.#refusalOf(claims);
-    if (refusal !== undefined) throw refusal;
+    if (refusal !== undefined) {
+      throw refusal;
+    }
     this.#calls?.take(claims.user);
     return this.#identify(claims);
   }
 
-  /** Returns `invalid_token` with the reason if the access token's session has ended, or else undefined. */
+  /**
+   * Returns `invalid_token` with the reason if the access token's session has ended, or else
+   * undefined.
+   */
   #refusalOf(claims: AccessClaims): BrokerError | undefined {
-    if (isKeyReplaced(this.#env.catalog, claims.keyId)) return keyReplacedError();
+    if (isKeyReplaced(this.#env.catalog, claims.keyId)) {
+      return keyReplacedError();
+    }
     const user = this.#env.catalog.fold.user(claims.user);
-    if (user && this.#live.covers(claims, user)) return undefined;
-    return new BrokerError('invalid_token', { detail: this.#live.whyEnded(claims.sessionId, user) });
+    if (user && this.#live.covers(claims, user)) {
+      return undefined;
+    }
+    return new BrokerError('invalid_token', {
+      detail: this.#live.whyEnded(claims.sessionId, user),
+    });
   }
 
   #identify(claims: AccessClaims): Identity {
     const { catalog } = this.#env;
     const session = catalog.fold.sessions.get(claims.sessionId);
-    if (session?.token !== undefined) this.#neededTokens.used(session);
-    else if (session !== undefined) this.#sessions.used(session);
+    if (session?.token !== undefined) {
+      this.#neededTokens.used(session);
+    } else if (session !== undefined) {
+      this.#sessions.used(session);
+    }
     return new KnownUser(catalog, session, claims);
   }
 
   async verifyAnew(accessToken: string): Promise<Identity> {
-    if (!this.#tokens.mayBeNew(accessToken)) throw new BrokerError('invalid_token');
+    if (!this.#tokens.mayBeNew(accessToken)) {
+      throw new BrokerError('invalid_token');
+    }
     await this.#env.catalog.catchUp();
     return this.verify(accessToken);
   }
@@ -240,26 +321,46 @@ export class NodeAuth implements Auth {
   listUsers(by: Actor, query: ListNames, deleted = false): ListPage<UserView> {
     mustBeAllowed(by, 'manageUsers');
     const isWanted = (user: UserRecord) => (user.deleted ?? false) === deleted;
-    const { items, ...page } = pageOfNames<UserRecord>(this.#env.catalog.fold.users, query, isWanted);
+    const { items, ...page } = pageOfNames<UserRecord>(
+      this.#env.catalog.fold.users,
+      query,
+      isWanted,
+    );
     return { ...page, items: items.map(viewOf) };
   }
 
-  async alterUser(by: Actor & Partial<Identity>, username: string, change: UserChange): Promise<AlteredUser> {
+  async alterUser(
+    by: Actor & Partial<Identity>,
+    username: string,
+    change: UserChange,
+  ): Promise<AlteredUser> {
     mustBeAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     const { name } = user;
-    if (change.disabled || change.admin === false) mustBeAnother(by, user);
+    if (change.disabled || change.admin === false) {
+      mustBeAnother(by, user);
+    }
     const { catalog, clock } = this.#env;
     const tokens = this.#tokensOf(name);
     const depending = dependingOn(catalog.fold, name);
     const altered = await this.#accounts.alter(user, change, () => {
-      if (change.disabled) return this.#sessions.endAll(name, 'disabled');
-      if (change.password === undefined) return undefined;
+      if (change.disabled) {
+        return this.#sessions.endAll(name, 'disabled');
+      }
+      if (change.password === undefined) {
+        return undefined;
+      }
       return this.#sessions.endAll(name, by.user === name ? 'newPassword' : 'reset', by.sessionId);
     });
     this.catalogChanged();
-    const affected = affectedOf(catalog.fold, depending, clock.now()).filter(({ stopped }) => stopped);
-    return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name), ...(affected.length > 0 && { affected }) };
+    const affected = affectedOf(catalog.fold, depending, clock.now()).filter(
+      ({ stopped }) => stopped,
+    );
+    return {
+      ...viewOf(altered),
+      endedTokens: tokens - this.#tokensOf(name),
+      ...(affected.length > 0 && { affected }),
+    };
   }
 
   async removeUser(by: Actor, username: string, endClient: EndClient): Promise<RemovedUser> {
@@ -276,7 +377,11 @@ export class NodeAuth implements Auth {
     await freeName(this.#env, await this.#accounts.find(username));
   }
 
-  async handOver(by: Actor, username: string, { to, pattern = '*', kind: only }: Handover): Promise<HandoverCounts> {
+  async handOver(
+    by: Actor,
+    username: string,
+    { to, pattern = '*', kind: only }: Handover,
+  ): Promise<HandoverCounts> {
     mustBeAllowed(by, 'manageUsers');
     const { catalog, clock } = this.#env;
     const from = await this.#accounts.find(username);
@@ -290,9 +395,15 @@ export class NodeAuth implements Auth {
       ({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind),
     );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
-    for (const { kind } of owned) counts[`${kind}s`] = (counts[`${kind}s`] ?? 0) + 1;
+    for (const { kind } of owned) {
+      counts[`${kind}s`] = (counts[`${kind}s`] ?? 0) + 1;
+    }
     for (let at = 0; at < owned.length; at += handoverBatchSize) {
-      await Promise.all(owned.slice(at, at + handoverBatchSize).map(({ id }) => this.#changeOwner(id, successor.name)));
+      await Promise.all(
+        owned
+          .slice(at, at + handoverBatchSize)
+          .map(({ id }) => this.#changeOwner(id, successor.name)),
+      );
     }
     await catalog.propagate?.();
     const handed = owned.flatMap(({ id }) => catalog.fold.definitionById(id) ?? []);
@@ -303,7 +414,9 @@ export class NodeAuth implements Auth {
   async #changeOwner(id: number, owner: string): Promise<void> {
     const { catalog } = this.#env;
     // A webhook from an older store would otherwise go on with the rights of the new owner.
-    while (ownerAsSetter(catalog.fold, id)) await catalog.append(ownerAsSetter(catalog.fold, id)!);
+    while (ownerAsSetter(catalog.fold, id)) {
+      await catalog.append(ownerAsSetter(catalog.fold, id)!);
+    }
     await catalog.append({ ownerChanged: { id, owner } });
   }
 
@@ -317,12 +430,17 @@ export class NodeAuth implements Auth {
     return this.#live.onEnd(sessionId, listener, holder);
   }
 
-  /** Calls `listener` with the id of the new key whenever this node learns that the signing key was replaced. */
+  /**
+   * Calls `listener` with the id of the new key whenever this node learns that the signing key was
+   * replaced.
+   */
   onKeyReplaced(listener: (keyId: string) => void): void {
     const { catalog } = this.#env;
     let known = keyIdInUse(catalog);
     this.#keyWatchers.push(() => {
-      if (!isKeyReplaced(catalog, known)) return;
+      if (!isKeyReplaced(catalog, known)) {
+        return;
+      }
       known = keyIdInUse(catalog);
       listener(known!);
     });
@@ -330,10 +448,15 @@ export class NodeAuth implements Auth {
 
   /** Creates the cluster's signing key if there is none. Must run before the first log-in. */
   async ensureSigningKey(): Promise<void> {
-    if (this.#env.catalog.fold.signingKeys().length === 0) await createSigningKey(this.#env);
+    if (this.#env.catalog.fold.signingKeys().length === 0) {
+      await createSigningKey(this.#env);
+    }
   }
 
-  /** Returns the name of an admin. If there is none, creates `admin` with this password or a random one. */
+  /**
+   * Returns the name of an admin. If there is none, creates `admin` with this password or a random
+   * one.
+   */
   ensureAdmin(password?: string): Promise<string> {
     return this.#accounts.ensureAdmin(password);
   }
@@ -341,16 +464,23 @@ export class NodeAuth implements Auth {
   /** Opens a session without a password, for `--local-admin`. Its refresh token is reusable. */
   async openSessionFor(username: string): Promise<IssuedTokens> {
     const user = this.#env.catalog.fold.user(username);
-    if (!user || user.disabled) throw new BrokerError('invalid_credentials');
+    if (!user || user.disabled) {
+      throw new BrokerError('invalid_credentials');
+    }
     return this.#sessions.openForMachine(user);
   }
 
-  /** Lists the service tokens that something depends on. An open connection uses its token even while it is idle. */
+  /**
+   * Lists the service tokens that something depends on. An open connection uses its token even
+   * while it is idle.
+   */
   neededTokens(): ExpiringToken[] {
     const { catalog, clock } = this.#env;
     for (const { sessionId } of this.#connections.open) {
       const session = catalog.fold.sessions.get(sessionId);
-      if (session?.token !== undefined) this.#neededTokens.used(session);
+      if (session?.token !== undefined) {
+        this.#neededTokens.used(session);
+      }
     }
     return this.#neededTokens.list(clock.now());
   }
@@ -360,27 +490,41 @@ export class NodeAuth implements Auth {
     return this.#sessions.removeExpired();
   }
 
-  /** Ends the open calls and connections of revoked log-in sessions. Call it when users or sessions have changed. */
+  /**
+   * Ends the open calls and connections of revoked log-in sessions. Call it when users or sessions
+   * have changed.
+   */
   catalogChanged(): void {
     this.#live.notifyEnded();
-    for (const connection of this.#connections.open) connection.isValid();
-    for (const watch of this.#keyWatchers) watch();
+    for (const connection of this.#connections.open) {
+      connection.isValid();
+    }
+    for (const watch of this.#keyWatchers) {
+      watch();
+    }
   }
 
   #tokensOf(user: string): number {
-    return this.#env.catalog.fold.sessions.of(user).filter(({ token }) => token !== undefined).length;
+    return this.#env.catalog.fold.sessions.of(user).filter(({ token }) => token !== undefined)
+      .length;
   }
 
   #userOf({ user }: Identity): UserRecord {
     const record = this.#env.catalog.fold.user(user);
-    if (!record || record.disabled) throw new BrokerError('invalid_token');
+    if (!record || record.disabled) {
+      throw new BrokerError('invalid_token');
+    }
     return record;
   }
 }
 
 function mustBeAnother(by: Actor, { name }: UserRecord): void {
-  if (by.user !== name) return;
-  throw new BrokerError('forbidden', { detail: 'Another admin must do this: nobody locks themselves out.' });
+  if (by.user !== name) {
+    return;
+  }
+  throw new BrokerError('forbidden', {
+    detail: 'Another admin must do this: nobody locks themselves out.',
+  });
 }
 
 /** A rate limit that allows a burst of one second's calls. */

@@ -5,14 +5,30 @@ import { ordersOf, type StandingOrder } from '../core/catalog/standing-orders.ts
 import { webhookStop } from '../core/catalog/webhook-rights.ts';
 import { destinationOf } from '../core/schedules/schedule-rights.ts';
 
-/** Describes the webhooks and schedules among these definitions, for the answer to a change of a user. */
-export function affectedOf(catalog: CatalogFold, records: readonly DefinitionRecord[], now: number): Affected[] {
+/**
+ * Describes the webhooks and schedules among these definitions, for the answer to a change of a
+ * user.
+ */
+export function affectedOf(
+  catalog: CatalogFold,
+  records: readonly DefinitionRecord[],
+  now: number,
+): Affected[] {
   return records.flatMap((record): Affected[] => {
     const { kind, name } = record;
     if (kind === 'schedule') {
-      return [{ kind, name, target: record.queue, stopped: destinationOf(catalog, record, now).reason !== '' }];
+      return [
+        {
+          kind,
+          name,
+          target: record.queue,
+          stopped: destinationOf(catalog, record, now).reason !== '',
+        },
+      ];
     }
-    if (kind === 'topic' || !record.options.webhook) return [];
+    if (kind === 'topic' || !record.options.webhook) {
+      return [];
+    }
     const target = new URL(record.options.webhook.url).origin;
     return [{ kind, name, target, stopped: webhookStop(catalog, record, now) !== undefined }];
   });
@@ -20,10 +36,17 @@ export function affectedOf(catalog: CatalogFold, records: readonly DefinitionRec
 
 /** The definitions with a standing order that runs on this user's rights. */
 export const setUpBy = (catalog: CatalogFold, user: string): DefinitionRecord[] =>
-  [...catalog.definitions()].filter((record) => ordersOf(catalog, record).some(({ setBy }) => setBy === user));
+  [...catalog.definitions()].filter((record) =>
+    ordersOf(catalog, record).some(({ setBy }) => setBy === user),
+  );
 
-/** The definitions that depend on a user: as their owner, or through a webhook or schedule that the user set up. */
+/**
+ * The definitions that depend on a user: as their owner, or through a webhook or schedule that the
+ * user set up.
+ */
 export function dependingOn(catalog: CatalogFold, user: string): DefinitionRecord[] {
   const isOwn = ({ use, setBy }: StandingOrder) => use !== 'dead_to' && setBy === user;
-  return [...catalog.definitions()].filter((record) => record.owner === user || ordersOf(catalog, record).some(isOwn));
+  return [...catalog.definitions()].filter(
+    (record) => record.owner === user || ordersOf(catalog, record).some(isOwn),
+  );
 }

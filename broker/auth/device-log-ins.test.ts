@@ -30,12 +30,18 @@ test('a thousand devices of one user cost at most two hashes, until the account 
 
 test('devices with their own passwords all get in, and a REST log-in goes before them', () =>
   withAna(async ({ auth, hashed }) => {
-    for (let index = 0; index < 200; index++) await auth.register(`device${index}`, `password ${index}`);
+    for (let index = 0; index < 200; index++) {
+      await auth.register(`device${index}`, `password ${index}`);
+    }
     hashed.length = 0;
-    const device = (index: number) => logIn(auth, `password ${index}`, `10.0.0.${index}`, `device${index}`);
+    const device = (index: number) =>
+      logIn(auth, `password ${index}`, `10.0.0.${index}`, `device${index}`);
     await times(
       200,
-      (index) => (index === 0 ? device(0).then(() => auth.logIn('ana', right)) : device(index)) as Promise<unknown>,
+      (index) =>
+        (index === 0
+          ? device(0).then(() => auth.logIn('ana', right))
+          : device(index)) as Promise<unknown>,
     );
     assert.ok(hashed.indexOf(right) < 10);
   }));
@@ -44,13 +50,17 @@ test('a device that repeats a wrong password locks nobody out, but guessing is t
   withAna(async ({ auth }) => {
     await times(50, () => refusalOf(() => logIn(auth, 'an old password')));
     await logIn(auth, right);
-    const codes = await times(50, (index) => refusalOf(() => logIn(auth, index === 49 ? right : `guess ${index}`)));
+    const codes = await times(50, (index) =>
+      refusalOf(() => logIn(auth, index === 49 ? right : `guess ${index}`)),
+    );
     assert.is(codes.at(-1), 'too_many_requests');
   }));
 
 test('the password of a device that has left is not hashed', () =>
   withAna(async ({ auth, hashed }) => {
-    await refusalOf(() => auth.connectDevice({ name: 'ana', password: right, from: '' }, () => true));
+    await refusalOf(() =>
+      auth.connectDevice({ name: 'ana', password: right, from: '' }, () => true),
+    );
     assert.equal(hashed, []);
   }));
 
@@ -58,13 +68,25 @@ test('a short token works at once on another node and for REST, only with its se
   withAna(async ({ auth, catalog, laggingNode, clock }) => {
     const other = laggingNode().auth;
     const identity = auth.verify((await auth.logIn('ana', right)).accessToken);
-    const request = { name: 'lamp', pattern: 'home', rights: ['publish'], lifetimeMs: 60_000, short: true } as const;
-    assert.is(await refusalOf(() => auth.serviceTokens.create(identity, request)), 'upgrade_needed');
+    const request = {
+      name: 'lamp',
+      pattern: 'home',
+      rights: ['publish'],
+      lifetimeMs: 60_000,
+      short: true,
+    } as const;
+    assert.is(
+      await refusalOf(() => auth.serviceTokens.create(identity, request)),
+      'upgrade_needed',
+    );
     catalog.commitNow({ featureLevelRaised: { level: 3 } });
     const { token } = await auth.serviceTokens.create(identity, request);
     assert.is((await logIn(other, token)).user, 'ana');
     assert.is(auth.verify(token).scope?.pattern, 'home');
-    assert.is(await refusalOf(() => logIn(auth, token.slice(0, 25).padEnd(47, 'A'))), 'invalid_token');
+    assert.is(
+      await refusalOf(() => logIn(auth, token.slice(0, 25).padEnd(47, 'A'))),
+      'invalid_token',
+    );
     clock.time += 60_000;
     assert.is(await refusalOf(() => logIn(auth, token)), 'token_expired');
   }));

@@ -6,21 +6,25 @@ import type { AuthEnvironment } from './auth-environment.ts';
 import { JobsInOrder } from './jobs-in-order.ts';
 import { networkOf } from './throttle.ts';
 
-/** The most MQTT passwords queued for hashing at a time. It is low so that devices cannot hold up REST log-ins. */
+/**
+ * The most MQTT passwords queued for hashing at a time. It is low so that devices cannot hold up
+ * REST log-ins.
+ */
 const lanes = 2;
 const verdictsMax = 200_000;
 
 /**
- * Checks the passwords of devices, which come by the thousand after a restart. They wait in a queue of their own instead of
- * being refused, and each password is hashed only once.
+ * Checks the passwords of devices, which come by the thousand after a restart. They wait in a queue
+ * of their own instead of being refused, and each password is hashed only once.
  */
 export class DeviceLogIns {
   readonly #env: AuthEnvironment;
   readonly #accounts: Accounts;
   #key: Uint8Array | undefined;
   /**
-   * Caches whether a password was right, by an HMAC of password and account. Wrong ones are cached too, so that a
-   * device that repeats an old password does not use up the log-in attempts of others at its address.
+   * Caches whether a password was right, by an HMAC of password and account. Wrong ones are cached
+   * too, so that a device that repeats an old password does not use up the log-in attempts of
+   * others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
   readonly #turns = new JobsInOrder();
@@ -31,56 +35,85 @@ export class DeviceLogIns {
     this.#accounts = accounts;
   }
 
-  /** Checks a device's password and returns its user. Skips the hashing if `hasLeft` says that the device has gone. */
+  /**
+   * Checks a device's password and returns its user. Skips the hashing if `hasLeft` says that the
+   * device has gone.
+   */
   logIn(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
     const turns = this.#turns;
     const network = networkOf(credentials.from);
     const check = async () => this.#recall(credentials) ?? this.#hash(credentials, hasLeft);
-    // One attempt at a time, so that each wrong guess is counted before the next is compared with a remembered password.
+    // One attempt at a time, so that each wrong guess is counted before the next is compared with a
+    // remembered password.
     return turns.run(`user ${network} ${credentials.name.toLowerCase()}`, async () => {
       const user = this.#recall(credentials);
-      if (user !== undefined) return user;
+      if (user !== undefined) {
+        return user;
+      }
       await this.#env.catalog.catchUp().catch(() => undefined);
       // Each network has one place in the lanes, so that no network keeps the others waiting.
-      return turns.run(`network ${network}`, () => turns.run(`lane ${this.#checks++ % lanes}`, check));
+      return turns.run(`network ${network}`, () =>
+        turns.run(`lane ${this.#checks++ % lanes}`, check),
+      );
     });
   }
 
   /** Whether a user has this name. Looks for a missing name again in the up-to-date catalog. */
   async knows(name: string): Promise<boolean> {
     const { catalog } = this.#env;
-    if (catalog.fold.users.taken(name) === undefined) await catalog.catchUp().catch(() => undefined);
+    if (catalog.fold.users.taken(name) === undefined) {
+      await catalog.catchUp().catch(() => undefined);
+    }
     return catalog.fold.users.taken(name) !== undefined;
   }
 
-  /** Whether credentials name no user and hold no token. A password that begins like a token counts as a damaged one. */
+  /**
+   * Whether credentials name no user and hold no token. A password that begins like a token counts
+   * as a damaged one.
+   */
   async isStranger({ name, password }: PasswordAttempt): Promise<boolean> {
     return !/^\s*(cq_|eyJ)/.test(password) && !(await this.knows(name));
   }
 
-  /** Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined if not cached. */
+  /**
+   * Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined
+   * if not cached.
+   */
   #recall(credentials: PasswordAttempt): UserRecord | undefined {
     this.#accounts.mustNotBeThrottled(credentials);
     const isRight = this.#verdicts.get(this.#digestOf(credentials));
-    if (isRight === false) throw new BrokerError('invalid_credentials');
+    if (isRight === false) {
+      throw new BrokerError('invalid_credentials');
+    }
     return isRight && this.#env.catalog.fold.users.find(credentials.name);
   }
 
   async #hash(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
-    if (hasLeft()) throw new BrokerError('timed_out', { detail: 'The client left before its password was checked.' });
+    if (hasLeft()) {
+      throw new BrokerError('timed_out', {
+        detail: 'The client left before its password was checked.',
+      });
+    }
     const digest = this.#digestOf(credentials);
-    if (this.#verdicts.size >= verdictsMax) this.#verdicts.delete(this.#verdicts.keys().next().value!);
+    if (this.#verdicts.size >= verdictsMax) {
+      this.#verdicts.delete(this.#verdicts.keys().next().value!);
+    }
     try {
       const user = await this.#accounts.logIn({ ...credentials, isCaughtUp: true, isDevice: true });
       this.#verdicts.set(digest, true);
       return user;
     } catch (error) {
-      if (error instanceof BrokerError && error.code === 'invalid_credentials') this.#verdicts.set(digest, false);
+      if (error instanceof BrokerError && error.code === 'invalid_credentials') {
+        this.#verdicts.set(digest, false);
+      }
       throw error;
     }
   }
 
-  /** The cache key of a password check. It changes when the user is created, is disabled or gets a new password. */
+  /**
+   * The cache key of a password check. It changes when the user is created, is disabled or gets a
+   * new password.
+   */
   #digestOf({ name, password }: PasswordAttempt): string {
     const user = this.#env.catalog.fold.users.find(name);
     this.#key ??= this.#env.random(32);

@@ -18,8 +18,9 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Issues and checks tickets, which stand in for an access token in the URL of one feed's event stream. A ticket holds
- * the token's claims, encrypted with a key of the cluster. Nothing is stored, so any node accepts it, also after a restart.
+ * Issues and checks tickets, which stand in for an access token in the URL of one feed's event
+ * stream. A ticket holds the token's claims, encrypted with a key of the cluster. Nothing is
+ * stored, so any node accepts it, also after a restart.
  */
 export class FeedTickets {
   readonly #env: AuthEnvironment;
@@ -32,40 +33,67 @@ export class FeedTickets {
   }
 
   /** Issues a ticket. It gives no right: the holder's rights are checked when the feed is read. */
-  issue({ user, sessionId, expiresAt: tokenEnd, isKeyReplaced }: Identity, feed: FeedOf): FeedTicket {
-    if (isKeyReplaced) throw keyReplacedError();
+  issue(
+    { user, sessionId, expiresAt: tokenEnd, isKeyReplaced }: Identity,
+    feed: FeedOf,
+  ): FeedTicket {
+    if (isKeyReplaced) {
+      throw keyReplacedError();
+    }
     const { catalog, clock, random } = this.#env;
-    const passwordMark = isUnrecorded(sessionId) ? passwordMarkOf(catalog.fold.user(user)!) : undefined;
+    const passwordMark = isUnrecorded(sessionId)
+      ? passwordMarkOf(catalog.fold.user(user)!)
+      : undefined;
     const claims: AccessClaims = { user, sessionId, expiresAt: tokenEnd, passwordMark };
     const expiresAt = Math.min(clock.now() + limits.feedTicketMs, tokenEnd);
     const nonce = random(nonceBytes);
     const writer = createCipheriv(cipher, this.#key(), nonce).setAAD(nameOf(feed));
-    const sealed = [nonce, writer.update(JSON.stringify([expiresAt, claims])), writer.final(), writer.getAuthTag()];
+    const sealed = [
+      nonce,
+      writer.update(JSON.stringify([expiresAt, claims])),
+      writer.final(),
+      writer.getAuthTag(),
+    ];
     return { ticket: Buffer.concat(sealed).toString('base64url'), expiresAt };
   }
 
-  /** Returns the holder of a ticket for this feed. @throws BrokerError `invalid_token`, `token_expired` */
+  /**
+   * Returns the holder of a ticket for this feed. @throws BrokerError `invalid_token`,
+   * `token_expired`
+   */
   async verify(ticket: string, feed: FeedOf): Promise<Identity> {
     const { catalog, clock } = this.#env;
     const sealed = Buffer.from(ticket, 'base64url');
     // Another node may have replaced the signing key a moment ago.
-    if (!this.#decrypt(sealed, feed)) await catalog.catchUp().catch(() => undefined);
+    if (!this.#decrypt(sealed, feed)) {
+      await catalog.catchUp().catch(() => undefined);
+    }
     const [expiresAt, claims] = this.#decrypt(sealed, feed) ?? refuseTicket();
     const keyId = keyIdInUse(catalog);
-    if (expiresAt <= clock.now())
-      throw new BrokerError('token_expired', { detail: 'The ticket has expired: ask for a new one.' });
+    if (expiresAt <= clock.now()) {
+      throw new BrokerError('token_expired', {
+        detail: 'The ticket has expired: ask for a new one.',
+      });
+    }
     // Another node may have created the session a moment ago.
-    if (!isUnrecorded(claims.sessionId) && !catalog.fold.sessions.get(claims.sessionId)) await catalog.catchUp();
+    if (!isUnrecorded(claims.sessionId) && !catalog.fold.sessions.get(claims.sessionId)) {
+      await catalog.catchUp();
+    }
     return this.#identify({ ...claims, keyId });
   }
 
   #decrypt(sealed: Buffer, feed: FeedOf): [expiresAt: number, claims: AccessClaims] | undefined {
     const key = this.#key();
     try {
-      const reader = createDecipheriv(cipher, key, sealed.subarray(0, nonceBytes), { authTagLength: tagBytes });
+      const reader = createDecipheriv(cipher, key, sealed.subarray(0, nonceBytes), {
+        authTagLength: tagBytes,
+      });
       reader.setAAD(nameOf(feed)).setAuthTag(sealed.subarray(-tagBytes));
       return JSON.parse(
-        Buffer.concat([reader.update(sealed.subarray(nonceBytes, -tagBytes)), reader.final()]).toString(),
+        Buffer.concat([
+          reader.update(sealed.subarray(nonceBytes, -tagBytes)),
+          reader.final(),
+        ]).toString(),
       );
     } catch {
       return undefined;

@@ -14,7 +14,14 @@ import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog
 import { revocationOf } from '../core/catalog/complete-entry.ts';
 import { topicToBe } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
-import { type AccessGrant, type Actor, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
+import {
+  type AccessGrant,
+  type Actor,
+  isNamedBy,
+  may,
+  type Right,
+  refusalOf,
+} from '../core/catalog/may.ts';
 import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
@@ -41,7 +48,10 @@ export class Grants {
     this.#env = env;
   }
 
-  /** Lists access grants. Users see their own, owners see the grants on their resources, and admins see all. */
+  /**
+   * Lists access grants. Users see their own, owners see the grants on their resources, and admins
+   * see all.
+   */
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
     const { fold } = this.#env.catalog;
     const user = username && (fold.users.find(username)?.name ?? username);
@@ -50,31 +60,46 @@ export class Grants {
     // The first owner of a name keeps seeing its grants when somebody else creates a namesake.
     const oldest = Math.min(...records.map(({ id }) => id));
     const isFirst = mayManageAll(fold, by, name ?? '', oldest);
-    if (!seesAll && !isFirst) mustShare(fold, by, name ?? '');
+    if (!seesAll && !isFirst) {
+      mustShare(fold, by, name ?? '');
+    }
     const isWanted = ({ pattern, owner }: GrantRecord) =>
-      (seesAll || (owner ? owner === by.user : isFirst)) && (name === undefined || appliesTo(pattern, name));
+      (seesAll || (owner ? owner === by.user : isFirst)) &&
+      (name === undefined || appliesTo(pattern, name));
     const prefix = user === undefined ? '' : grantName(user, '');
     const { items, cursor } = pageOfNames<GrantRecord>(fold.grants, { ...query, prefix }, isWanted);
     return { items: items.map(viewOf), cursor };
   }
 
   /**
-   * Grants rights to a user, or to every user. It replaces the grants for the same user and pattern that the caller may
-   * revoke. An admin may name the `owner` to whose things the grant is limited.
+   * Grants rights to a user, or to every user. It replaces the grants for the same user and pattern
+   * that the caller may revoke. An admin may name the `owner` to whose things the grant is limited.
    */
-  async put(by: Actor, wanted: string, pattern: string, rights: readonly Right[], owner?: string): Promise<GrantView> {
+  async put(
+    by: Actor,
+    wanted: string,
+    pattern: string,
+    rights: readonly Right[],
+    owner?: string,
+  ): Promise<GrantView> {
     const { catalog, clock } = this.#env;
     checkPattern(pattern, rights);
     await catalog.catchUp();
     const { fold } = catalog;
     const isAdmin = may(by, 'manageGrants');
-    if (!isAdmin) mustShare(fold, by, pattern);
+    if (!isAdmin) {
+      mustShare(fold, by, pattern);
+    }
     const user = wanted === everyUser ? wanted : nameOfUser(fold, wanted);
     const named = owner && nameOfUser(fold, owner);
-    if (named && named !== by.user && !isAdmin) throw refusalOf(by, 'manageGrants');
+    if (named && named !== by.user && !isAdmin) {
+      throw refusalOf(by, 'manageGrants');
+    }
     const bound = named || (!isAdmin && fold.featureLevel >= teamsFeatureLevel && by.user);
     const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
-    if (fold.grants.get(grantName(user, pattern, grant.owner)) === undefined) mustHaveRoom(fold, grant);
+    if (fold.grants.get(grantName(user, pattern, grant.owner)) === undefined) {
+      mustHaveRoom(fold, grant);
+    }
     const replaced = revocable(fold, by, user, pattern).filter(
       (old) => old.owner !== grant.owner && !(named && old.owner),
     );
@@ -92,9 +117,12 @@ export class Grants {
     const { fold } = catalog;
     const user = fold.users.find(username)?.name ?? username;
     const grants = revocable(fold, by, user, pattern);
-    if (grants.length === 0 && !may(by, 'manageGrants')) mustShare(fold, by, pattern);
-    if (grants.length === 0 && fold.grants.get(grantName(user, pattern)) !== undefined)
+    if (grants.length === 0 && !may(by, 'manageGrants')) {
+      mustShare(fold, by, pattern);
+    }
+    if (grants.length === 0 && fold.grants.get(grantName(user, pattern)) !== undefined) {
       throw refusalOf(by, 'manageGrants');
+    }
     await Promise.all(grants.map((grant) => catalog.append(revocationOf(grant))));
   }
 
@@ -109,37 +137,56 @@ export class Grants {
 /** Throws `invalid_request` unless a grant or a token may have this pattern with these rights. */
 export function checkPattern(pattern: string, rights: readonly Right[]): void {
   const needsName = isAddressPattern(pattern) && rights.includes('admin');
-  const detail = patternFault(pattern) ?? (needsName && 'The right admin needs a name or a prefix, not an address.');
-  if (detail) throw new BrokerError('invalid_request', { detail });
+  const detail =
+    patternFault(pattern) ??
+    (needsName && 'The right admin needs a name or a prefix, not an address.');
+  if (detail) {
+    throw new BrokerError('invalid_request', { detail });
+  }
 }
 
 function nameOfUser(fold: CatalogFold, wanted: string): string {
   const user = fold.users.find(wanted);
-  if (user === undefined) throw new BrokerError('user_not_found');
-  if (user.deleted) throw deletedError(user.name);
+  if (user === undefined) {
+    throw new BrokerError('user_not_found');
+  }
+  if (user.deleted) {
+    throw deletedError(user.name);
+  }
   return user.name;
 }
 
 /** Throws `forbidden` unless the caller may give rights to own things with this pattern. */
 function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
-  if (mayShare(fold, by, pattern)) return;
-  if (pattern === '' || by.scope !== undefined) throw refusalOf(by, 'manageGrants');
+  if (mayShare(fold, by, pattern)) {
+    return;
+  }
+  if (pattern === '' || by.scope !== undefined) {
+    throw refusalOf(by, 'manageGrants');
+  }
   const detail =
     'Ask an admin. You manage grants only for the exact names that you own, and for addresses in your topics.';
   throw new BrokerError('forbidden', { detail });
 }
 
-/** Whether the caller owns everything that a pattern named at the catalog offset `upTo`, or that it names now. */
+/**
+ * Whether the caller owns everything that a pattern named at the catalog offset `upTo`, or that it
+ * names now.
+ */
 function mayManageAll(fold: CatalogFold, by: Actor, pattern: string, upTo: number): boolean {
   const records = fold.namedBy(pattern);
   const older = records.filter(({ id }) => id <= upTo);
   return mayShareAll(fold, by, records) || mayShareAll(fold, by, older);
 }
 
-/** The grants for a user and a pattern that the caller may revoke. A newer namesake does not stop an owner. */
+/**
+ * The grants for a user and a pattern that the caller may revoke. A newer namesake does not stop an
+ * owner.
+ */
 function revocable(fold: CatalogFold, by: Actor, user: string, pattern: string): GrantRecord[] {
   const mayRevoke = ({ id, owner }: GrantRecord) =>
-    may(by, 'manageGrants') || (owner ? owner === by.user && !by.scope : mayManageAll(fold, by, pattern, id));
+    may(by, 'manageGrants') ||
+    (owner ? owner === by.user && !by.scope : mayManageAll(fold, by, pattern, id));
   return fold.grants.givenTo(user).filter((grant) => grant.pattern === pattern && mayRevoke(grant));
 }
 
@@ -153,37 +200,67 @@ function mustHaveRoom(
     const detail = `A user has at most ${grantsPerUserMax} grants (grantsPerUserMax); a pattern may end with * or #.`;
     throw new BrokerError('limit_reached', { detail });
   }
-  if (!owner || !isAddressPattern(pattern)) return;
+  if (!owner || !isAddressPattern(pattern)) {
+    return;
+  }
   const given = grants.sorted().filter((grant) => isOwn(grant) && isAddressPattern(grant.pattern));
-  if (given.length < addressGrantsPerOwnerMax) return;
+  if (given.length < addressGrantsPerOwnerMax) {
+    return;
+  }
   const detail = `An owner gives at most ${addressGrantsPerOwnerMax} address grants (addressGrantsPerOwnerMax). One grant for the user * with %u can replace many.`;
   throw new BrokerError('limit_reached', { detail });
 }
 
 /** Whether a grant's pattern matches a name, or any address of the topic of that name. */
 function appliesTo(pattern: string, name: string): boolean {
-  return isAddressPattern(pattern) ? (topicOfPattern(pattern) ?? name) === name : isNamedBy(pattern, name);
+  return isAddressPattern(pattern)
+    ? (topicOfPattern(pattern) ?? name) === name
+    : isNamedBy(pattern, name);
 }
 
-/** Warns of a grant that changes nothing, because every user may use its public queue or topic anyway. */
+/**
+ * Warns of a grant that changes nothing, because every user may use its public queue or topic
+ * anyway.
+ */
 function warningOf(fold: CatalogFold, { pattern, owner }: AccessGrant): string | undefined {
   const name = nameOfPattern(pattern);
-  const records = fold.namedBy(pattern).filter((record) => record.owner === (owner ?? record.owner));
+  const records = fold
+    .namedBy(pattern)
+    .filter((record) => record.owner === (owner ?? record.owner));
   const [record] = records;
-  if (records.some(({ options }) => options.private)) return undefined;
+  if (records.some(({ options }) => options.private)) {
+    return undefined;
+  }
   const create = `chasqui topic create ${name} --private yes`;
   if (record === undefined) {
-    if (topicToBe(fold, name).options.private || !isAddressPattern(pattern)) return undefined;
-    if (topicOfPattern(pattern))
+    if (topicToBe(fold, name).options.private || !isAddressPattern(pattern)) {
+      return undefined;
+    }
+    if (topicOfPattern(pattern)) {
       return `The topic ${name} would be public, and a grant keeps nobody out. Run: ${create}`;
+    }
     return 'A grant keeps nobody out of a public topic. To make new topics private, run: chasqui cluster settings --closed yes';
   }
   const update = `chasqui ${record.kind === 'queue' ? 'queue' : 'sub'} update ${name} --private yes`;
-  const cure = record.kind !== 'topic' ? update : record.automatic ? create : `chasqui topic rm ${name} && ${create}`;
-  const loss = record.kind === 'topic' && !record.automatic ? ' It cannot become private with its messages.' : '';
+  const cure =
+    record.kind !== 'topic'
+      ? update
+      : record.automatic
+        ? create
+        : `chasqui topic rm ${name} && ${create}`;
+  const loss =
+    record.kind === 'topic' && !record.automatic
+      ? ' It cannot become private with its messages.'
+      : '';
   return `The ${record.kind} ${name} is public, and a grant keeps nobody out.${loss} Run: ${cure}`;
 }
 
-function viewOf({ user, pattern, rights, createdAt, owner }: Omit<GrantRecord, 'kind' | 'id' | 'name'>): GrantView {
+function viewOf({
+  user,
+  pattern,
+  rights,
+  createdAt,
+  owner,
+}: Omit<GrantRecord, 'kind' | 'id' | 'name'>): GrantView {
   return { username: user, pattern, rights, createdAt, ...(owner && { owner }) };
 }

@@ -1,4 +1,7 @@
-/** Runs jobs with the same key one at a time, in call order. Jobs with different keys run concurrently. */
+/**
+ * Runs jobs with the same key one at a time, in call order. Jobs with different keys run
+ * concurrently.
+ */
 export class JobsInOrder {
   readonly #last = new Map<string, Promise<unknown>>();
 
@@ -9,7 +12,9 @@ export class JobsInOrder {
     try {
       return await result;
     } finally {
-      if (this.#last.get(key) === result) this.#last.delete(key);
+      if (this.#last.get(key) === result) {
+        this.#last.delete(key);
+      }
     }
   }
 }

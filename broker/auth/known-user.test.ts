@@ -6,7 +6,9 @@ import { MemoryCatalog } from './test/memory-catalog.ts';
 test('grants and admin rights are looked up in the catalog that the node has now, even after a snapshot replaced it', () => {
   const before = new MemoryCatalog();
   const after = new MemoryCatalog();
-  const grant = (pattern: string) => ({ grantDefined: { user: 'ana', grant: { pattern, rights: ['consume'] } } });
+  const grant = (pattern: string) => ({
+    grantDefined: { user: 'ana', grant: { pattern, rights: ['consume'] } },
+  });
   const user = (admin: boolean) => ({ userDefined: { name: 'ana', passwordHash: '', admin } });
   before.commitNow(user(true));
   after.commitNow(user(false));

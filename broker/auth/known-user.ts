@@ -6,15 +6,18 @@ import type { CatalogWriter } from './auth-environment.ts';
 /** The holder of a valid access token. */
 export interface Identity extends Actor {
   readonly sessionId: string;
-  /** Expiry time of the access token, in ms since 1970. Long-polls end then with an empty answer. */
+  /**
+   * Expiry time of the access token, in ms since 1970. Long-polls end then with an empty answer.
+   */
   readonly expiresAt: number;
   /** Whether the key that signed the access token has been replaced since the token was checked. */
   readonly isKeyReplaced?: boolean;
 }
 
 /**
- * An authenticated user. Its rights are looked up in the current catalog at each use, so a revoked right also affects
- * open long-polls and streams. No definition is cached, because a snapshot can replace it.
+ * An authenticated user. Its rights are looked up in the current catalog at each use, so a revoked
+ * right also affects open long-polls and streams. No definition is cached, because a snapshot can
+ * replace it.
  */
 export class KnownUser implements Identity {
   readonly user: string;
@@ -26,8 +29,15 @@ export class KnownUser implements Identity {
   readonly #catalog: Pick<CatalogWriter, 'fold'>;
   readonly #keyId: string | undefined;
 
-  /** Creates the identity of a token's holder. `session` is undefined when the catalog could not store the log-in. */
-  constructor(catalog: Pick<CatalogWriter, 'fold'>, session: SessionRecord | undefined, token: AccessClaims) {
+  /**
+   * Creates the identity of a token's holder. `session` is undefined when the catalog could not
+   * store the log-in.
+   */
+  constructor(
+    catalog: Pick<CatalogWriter, 'fold'>,
+    session: SessionRecord | undefined,
+    token: AccessClaims,
+  ) {
     this.#catalog = catalog;
     this.#keyId = token.keyId;
     this.user = token.user;
@@ -37,7 +47,10 @@ export class KnownUser implements Identity {
     this.token = session?.token && { id: session.id, name: session.token.name };
   }
 
-  /** Whether the caller has admin rights. Never true for a service token, even if an admin created it. */
+  /**
+   * Whether the caller has admin rights. Never true for a service token, even if an admin created
+   * it.
+   */
   get admin(): boolean {
     return this.scope === undefined && this.#isAdmin;
   }

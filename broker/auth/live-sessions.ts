@@ -14,7 +14,8 @@ const endReasons = {
   newPassword: 'The session ended because the password was changed.',
   reset: 'The session ended because an admin set a new password.',
   surplus: `The session ended because the user has logged in ${limits.sessionsPerUserMax} times since it was last used.`,
-  reused: 'The session ended because an old refresh token was used again: somebody else may have copied it.',
+  reused:
+    'The session ended because an old refresh token was used again: somebody else may have copied it.',
   disabled: 'The session ended because the user was disabled.',
   expired: 'The session has expired.',
   tokenRemoved: 'The token was deleted.',
@@ -28,13 +29,19 @@ const unknownReason =
  * Knows which log-in sessions are valid, ends them, and notifies listeners.
  *
  * A recorded session is valid while the catalog has it and its user is enabled. An unrecorded one
- * belongs to a connection, or to a log-in while the catalog could not commit. It ends when its token expires, or when
- * its user is disabled, changes the password or logs out at this node.
+ * belongs to a connection, or to a log-in while the catalog could not commit. It ends when its
+ * token expires, or when its user is disabled, changes the password or logs out at this node.
  */
 export class LiveSessions {
   readonly #env: AuthEnvironment;
-  readonly #listeners = new Map<string, Set<{ readonly call: () => void; readonly hasLostKey: () => boolean }>>();
-  /** Logged-out sessions that the catalog never stored: session id → expiry time of the access token. */
+  readonly #listeners = new Map<
+    string,
+    Set<{ readonly call: () => void; readonly hasLostKey: () => boolean }>
+  >();
+  /**
+   * Logged-out sessions that the catalog never stored: session id → expiry time of the access
+   * token.
+   */
   readonly #loggedOut = new Map<string, number>();
 
   /** Why each recently ended log-in session ended, by session id, oldest first. */
@@ -45,7 +52,9 @@ export class LiveSessions {
   }
 
   lives(sessionId: string): boolean {
-    if (isUnrecorded(sessionId)) return !this.#loggedOut.has(sessionId);
+    if (isUnrecorded(sessionId)) {
+      return !this.#loggedOut.has(sessionId);
+    }
     const { fold } = this.#env.catalog;
     const session = fold.sessions.get(sessionId);
     return session !== undefined && fold.user(session.user)?.disabled === false;
@@ -53,29 +62,49 @@ export class LiveSessions {
 
   /** Whether these claims belong to a valid session of `user`. */
   covers({ sessionId, passwordMark }: AccessClaims, user: UserRecord): boolean {
-    if (user.disabled || !this.lives(sessionId)) return false;
-    if (isUnrecorded(sessionId)) return passwordMark === passwordMarkOf(user);
+    if (user.disabled || !this.lives(sessionId)) {
+      return false;
+    }
+    if (isUnrecorded(sessionId)) {
+      return passwordMark === passwordMarkOf(user);
+    }
     return this.#env.catalog.fold.sessions.get(sessionId)?.user === user.name;
   }
 
-  /** Ends log-in sessions cluster-wide. The removals are submitted at once, ahead of the caller's next write. */
-  async end(sessions: readonly { readonly id: string }[], reason: keyof typeof endReasons): Promise<void> {
+  /**
+   * Ends log-in sessions cluster-wide. The removals are submitted at once, ahead of the caller's
+   * next write.
+   */
+  async end(
+    sessions: readonly { readonly id: string }[],
+    reason: keyof typeof endReasons,
+  ): Promise<void> {
     for (const { id } of sessions) {
       this.#reasons.set(id, endReasons[reason]);
-      if (this.#reasons.size > reasonsMax) this.#reasons.delete(this.#reasons.keys().next().value as string);
+      if (this.#reasons.size > reasonsMax) {
+        this.#reasons.delete(this.#reasons.keys().next().value as string);
+      }
     }
-    await Promise.all(sessions.map(({ id }) => this.#env.catalog.append({ sessionRemoved: { id } })));
+    await Promise.all(
+      sessions.map(({ id }) => this.#env.catalog.append({ sessionRemoved: { id } })),
+    );
     this.notifyEnded();
   }
 
   whyEnded(sessionId: string, user: UserRecord | undefined): string {
-    if (user?.deleted) return 'The user is deleted.';
+    if (user?.deleted) {
+      return 'The user is deleted.';
+    }
     return user?.disabled ? disabled : (this.#reasons.get(sessionId) ?? unknownReason);
   }
 
   logOutUnrecorded(sessionId: string, tokenExpiresAt: number): void {
     const now = this.#env.clock.now();
-    for (const [id, expiresAt] of this.#loggedOut) if (expiresAt <= now) this.#loggedOut.delete(id);
+    for (const [id, expiresAt] of this.#loggedOut) {
+      if (expiresAt <= now) {
+        this.#loggedOut.delete(id);
+      }
+    }
     this.#loggedOut.set(sessionId, tokenExpiresAt);
     this.notifyEnded();
   }
@@ -84,25 +113,38 @@ export class LiveSessions {
   onEnd(sessionId: string, call: () => void, holder?: Identity): () => void {
     const { catalog } = this.#env;
     const keyId = holder ? undefined : keyIdInUse(catalog);
-    const listener = { call, hasLostKey: () => holder?.isKeyReplaced ?? isKeyReplaced(catalog, keyId) };
+    const listener = {
+      call,
+      hasLostKey: () => holder?.isKeyReplaced ?? isKeyReplaced(catalog, keyId),
+    };
     const listeners = this.#listeners.get(sessionId) ?? new Set();
     this.#listeners.set(sessionId, listeners.add(listener));
-    if (!this.lives(sessionId) || listener.hasLostKey()) queueMicrotask(() => this.notifyEnded());
+    if (!this.lives(sessionId) || listener.hasLostKey()) {
+      queueMicrotask(() => this.notifyEnded());
+    }
     return () => {
       const left = this.#listeners.get(sessionId);
       left?.delete(listener);
-      if (left?.size === 0) this.#listeners.delete(sessionId);
+      if (left?.size === 0) {
+        this.#listeners.delete(sessionId);
+      }
     };
   }
 
-  /** Calls the listeners of all sessions that have ended, and those whose signing key was replaced. */
+  /**
+   * Calls the listeners of all sessions that have ended, and those whose signing key was replaced.
+   */
   notifyEnded(): void {
     for (const [sessionId, listeners] of this.#listeners) {
       const lives = this.lives(sessionId);
       for (const listener of listeners) {
-        if (lives && !listener.hasLostKey()) continue;
+        if (lives && !listener.hasLostKey()) {
+          continue;
+        }
         listeners.delete(listener);
-        if (listeners.size === 0) this.#listeners.delete(sessionId);
+        if (listeners.size === 0) {
+          this.#listeners.delete(sessionId);
+        }
         listener.call();
       }
     }
@@ -111,17 +153,25 @@ export class LiveSessions {
 
 export const unrecordedSessionId = (randomText: string) => unrecordedPrefix + randomText;
 /**
- * Whether this is the id of a log-in session that the catalog does not store, for example because it took no writes at
- * log-in. Such ids begin with `unrecorded.`. Ids of stored sessions cannot: they are base64url, which has no dot.
+ * Whether this is the id of a log-in session that the catalog does not store, for example because
+ * it took no writes at log-in. Such ids begin with `unrecorded.`. Ids of stored sessions cannot:
+ * they are base64url, which has no dot.
  */
 export const isUnrecorded = (sessionId: string) => sessionId.startsWith(unrecordedPrefix);
 
-/** Caches each user's password fingerprint, because every change of rights rechecks all open connections. */
+/**
+ * Caches each user's password fingerprint, because every change of rights rechecks all open
+ * connections.
+ */
 const passwordMarks = new WeakMap<UserRecord, string>();
 
 /** A short hash that changes with the password and reveals nothing about it. */
 export function passwordMarkOf(user: UserRecord): string {
-  if (!passwordMarks.has(user))
-    passwordMarks.set(user, createHash('sha256').update(user.passwordHash).digest('base64url').slice(0, 22));
+  if (!passwordMarks.has(user)) {
+    passwordMarks.set(
+      user,
+      createHash('sha256').update(user.passwordHash).digest('base64url').slice(0, 22),
+    );
+  }
   return passwordMarks.get(user)!;
 }

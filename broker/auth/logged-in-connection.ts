@@ -17,8 +17,8 @@ export interface ConnectionHost {
 const closed = new BrokerError('unauthenticated', { detail: 'The session is closed.' });
 
 /**
- * The log-in of a long-lived connection, which needs no refresh. It ends when the user is disabled, or when the
- * password, session or service token used to log in stops being valid.
+ * The log-in of a long-lived connection, which needs no refresh. It ends when the user is disabled,
+ * or when the password, session or service token used to log in stops being valid.
  */
 export class LoggedInConnection {
   readonly #host: ConnectionHost;
@@ -45,8 +45,8 @@ export class LoggedInConnection {
   }
 
   /**
-   * Returns the connection's user and rights for one broker operation, and counts that operation against the user's
-   * rate limit. Throws if the connection is no longer logged in.
+   * Returns the connection's user and rights for one broker operation, and counts that operation
+   * against the user's rate limit. Throws if the connection is no longer logged in.
    */
   readonly identify = (): Identity => {
     const identity = this.identity();
@@ -56,20 +56,27 @@ export class LoggedInConnection {
 
   /** Like `identify`, but not counted against the rate limit. */
   identity(): Identity {
-    if (!this.isValid()) throw this.signal.reason;
+    if (!this.isValid()) {
+      throw this.signal.reason;
+    }
     return this.#host.identify(this.#claims);
   }
 
   /**
-   * Waits until the user's rate limit allows one operation, and counts it. The wait ends early with the log-in, or if
-   * `hasLeft` says so. Connects have an allowance of their own, because waiting publishers take every free call.
+   * Waits until the user's rate limit allows one operation, and counts it. The wait ends early with
+   * the log-in, or if `hasLeft` says so. Connects have an allowance of their own, because waiting
+   * publishers take every free call.
    */
   async waitForTurn(kind: 'publish' | 'connect', hasLeft?: () => boolean): Promise<void> {
     const { calls } = this.#host;
-    if (calls === undefined) return;
+    if (calls === undefined) {
+      return;
+    }
     const key = kind === 'connect' ? `${this.user}/connect` : this.user;
     while (calls.waitMs(key) > 0) {
-      if (this.signal.aborted || hasLeft?.()) return;
+      if (this.signal.aborted || hasLeft?.()) {
+        return;
+      }
       await pause(calls.waitMs(key), undefined, { signal: this.signal }).catch(() => undefined);
     }
     calls.count(key);
@@ -78,7 +85,9 @@ export class LoggedInConnection {
   /** Checks the log-in again, and ends it if it is no longer valid. */
   isValid(): boolean {
     const refusal = this.#host.refusalOf(this.#claims);
-    if (refusal !== undefined) this.close(refusal);
+    if (refusal !== undefined) {
+      this.close(refusal);
+    }
     return !this.signal.aborted;
   }
 

@@ -11,12 +11,19 @@ test('a token is needed for 8 days after a call, also with its SQS key, and whil
     catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
     const admin = auth.verify((await auth.openSessionFor(await auth.ensureAdmin())).accessToken);
     const create = (name: string, days = 90) =>
-      auth.serviceTokens.create(admin, { name, pattern: '*', rights: ['publish'], lifetimeMs: days * dayMs });
+      auth.serviceTokens.create(admin, {
+        name,
+        pattern: '*',
+        rights: ['publish'],
+        lifetimeMs: days * dayMs,
+      });
     const needed = () => auth.neededTokens().map(({ named }) => named?.name);
     await create('unused');
     auth.verify((await create('for one job', 1)).token);
     auth.verify((await create('caller')).token);
-    const key = await auth.accessKeys.find(accessKeyOf(catalog, (await create('key')).id).accessKeyId);
+    const key = await auth.accessKeys.find(
+      accessKeyOf(catalog, (await create('key')).id).accessKeyId,
+    );
     key!.identify();
     const device = await create('device');
     await auth.connect(device);
@@ -31,21 +38,38 @@ test('the expired key of a RedrivePolicy stays without rights or warnings, until
   for (const how of ['removal', 'replacement', 'reset', 'disabling']) {
     await withAuth(async ({ auth, catalog, clock }) => {
       catalog.commitNow({ featureLevelRaised: { level: sqsRulesFeatureLevel } });
-      const logIn = async (name: string) => auth.verify((await auth.openSessionFor(name)).accessToken);
+      const logIn = async (name: string) =>
+        auth.verify((await auth.openSessionFor(name)).accessToken);
       await auth.register('ana', 'correct horse battery');
-      const wanted = { name: 'key', pattern: '*', rights: ['admin' as const], lifetimeMs: dayMs, sqs: true };
+      const wanted = {
+        name: 'key',
+        pattern: '*',
+        rights: ['admin' as const],
+        lifetimeMs: dayMs,
+        sqs: true,
+      };
       const key = await auth.serviceTokens.create(await logIn('ana'), wanted);
       const deadRoute = { setBy: 'ana', token: key.id, isSqsPolicy: true };
-      catalog.commitNow({ groupDefined: { name: 'jobs', owner: 'ana', options: { deadTo: 'failed', deadRoute } } });
+      catalog.commitNow({
+        groupDefined: { name: 'jobs', owner: 'ana', options: { deadTo: 'failed', deadRoute } },
+      });
       clock.time += 2 * dayMs;
       await auth.removeExpiredSessions();
       assert.equal([catalog.fold.sessions.get(key.id)?.id, auth.neededTokens()], [key.id, []]);
       assert.is(await refusalOf(() => auth.accessKeys.find(key.accessKeyId!)), 'token_expired');
       assert.is(await refusalOf(() => auth.verify(key.token)), 'token_expired');
       const admin = await logIn(await auth.ensureAdmin());
-      if (how === 'removal') await auth.serviceTokens.remove(await logIn('ana'), key.id);
-      else if (how === 'replacement') assert.is((await auth.replaceSigningKey(admin)).endedTokens[0]?.id, key.id);
-      else await auth.alterUser(admin, 'ana', how === 'reset' ? { password: 'another long one' } : { disabled: true });
+      if (how === 'removal') {
+        await auth.serviceTokens.remove(await logIn('ana'), key.id);
+      } else if (how === 'replacement') {
+        assert.is((await auth.replaceSigningKey(admin)).endedTokens[0]?.id, key.id);
+      } else {
+        await auth.alterUser(
+          admin,
+          'ana',
+          how === 'reset' ? { password: 'another long one' } : { disabled: true },
+        );
+      }
       assert.is(catalog.fold.sessions.get(key.id), undefined, how);
     });
   }

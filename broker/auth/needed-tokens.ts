@@ -4,13 +4,22 @@ import { ordersOf } from '../core/catalog/standing-orders.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 
 const dayMs = 24 * 3_600_000;
-/** A client counts as depending on its token for this long after a call, so that a weekly job counts all week. */
+/**
+ * A client counts as depending on its token for this long after a call, so that a weekly job counts
+ * all week.
+ */
 const inUseMs = 8 * dayMs;
 
-/** Knows which service tokens something depends on: webhooks, schedules, `deadTo`, and the clients of this node. */
+/**
+ * Knows which service tokens something depends on: webhooks, schedules, `deadTo`, and the clients
+ * of this node.
+ */
 export class NeededTokens {
   readonly #catalog: { readonly fold: CatalogFold };
-  /** Token id → the time of its last use, as `list` noticed it. 0 for a use since then, which saves reading the clock. */
+  /**
+   * Token id → the time of its last use, as `list` noticed it. 0 for a use since then, which saves
+   * reading the clock.
+   */
   readonly #usedAt = new Map<string, number>();
 
   constructor(catalog: { readonly fold: CatalogFold }) {
@@ -20,10 +29,15 @@ export class NeededTokens {
   /** Records a client's use of a token or of its SQS key. */
   used({ id, createdAt, expiresAt }: SessionRecord): void {
     // A token for a day or less is made for one job, and is meant to end.
-    if (expiresAt - createdAt > dayMs) this.#usedAt.set(id, 0);
+    if (expiresAt - createdAt > dayMs) {
+      this.#usedAt.set(id, 0);
+    }
   }
 
-  /** Lists each token once for each thing that depends on it. Also forgets the tokens that clients no longer use. */
+  /**
+   * Lists each token once for each thing that depends on it. Also forgets the tokens that clients
+   * no longer use.
+   */
   list(now: number): ExpiringToken[] {
     const { fold } = this.#catalog;
     const needed: ExpiringToken[] = [];
@@ -33,11 +47,18 @@ export class NeededTokens {
       const { createdAt = 0, expiresAt: endsAt = 0 } = session ?? {};
       needed.push({ id, use, dependent, named, endsAt, lifetimeMs: endsAt - createdAt });
     };
-    for (const record of fold.definitions()) addTokensOf(fold, record, add);
+    for (const record of fold.definitions()) {
+      addTokensOf(fold, record, add);
+    }
     for (const [id, usedAt] of this.#usedAt) {
-      if (usedAt === 0) this.#usedAt.set(id, now);
-      if (fold.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) add(id, 'client', 'a client');
-      else this.#usedAt.delete(id);
+      if (usedAt === 0) {
+        this.#usedAt.set(id, now);
+      }
+      if (fold.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) {
+        add(id, 'client', 'a client');
+      } else {
+        this.#usedAt.delete(id);
+      }
     }
     return needed;
   }
@@ -49,9 +70,13 @@ type AddToken = (id: string, use: string, dependent: string) => void;
 
 /** Calls `add` for each token with whose rights a definition works. */
 function addTokensOf(catalog: CatalogFold, record: DefinitionRecord, add: AddToken): void {
-  if (record.kind === 'schedule' && record.paused) return;
+  if (record.kind === 'schedule' && record.paused) {
+    return;
+  }
   for (const { use, token, survivesExpiry } of ordersOf(catalog, record)) {
-    if (token === undefined || (survivesExpiry && catalog.sessions.get(token))) continue;
+    if (token === undefined || (survivesExpiry && catalog.sessions.get(token))) {
+      continue;
+    }
     add(token, use, `${orderNames[use]}the ${record.kind} ${record.name}`);
   }
 }

@@ -28,7 +28,11 @@ test('a password change keeps service tokens, and ends other sessions', () =>
     const own = await logIn('ada');
     const other = await logIn('ada');
     // Plugins rely on the return type.
-    await (auth.changePassword(auth.verify(own), password, 'another horse') satisfies Promise<void>);
+    await (auth.changePassword(
+      auth.verify(own),
+      password,
+      'another horse',
+    ) satisfies Promise<void>);
     assert.is(auth.serviceTokens.list(auth.verify(own)).length, 1);
     auth.verify(own);
     auth.verify(program);
@@ -41,7 +45,10 @@ test('a reset by an admin ends all sessions and tokens of the user, and says how
     const admin = auth.verify((await auth.openSessionFor('admin')).accessToken);
     assert.is((await auth.alterUser(admin, 'ada', { password: 'another horse' })).endedTokens, 1);
     for (const token of [session, program]) {
-      assert.match((await refusal(() => auth.verify(token))).detail ?? '', /admin set a new password/);
+      assert.match(
+        (await refusal(() => auth.verify(token))).detail ?? '',
+        /admin set a new password/,
+      );
     }
   }));
 
@@ -54,7 +61,10 @@ test('the first admin sets a password without an old one, and the session of the
     await auth.alterUser(await local(), 'admin', { password: 'another horse' });
     assert.is((await local()).user, 'admin');
     const ada = auth.verify(await logIn('ada'));
-    assert.is(await refusalOf(() => auth.changePassword(ada, undefined, 'another horse')), 'invalid_credentials');
+    assert.is(
+      await refusalOf(() => auth.changePassword(ada, undefined, 'another horse')),
+      'invalid_credentials',
+    );
   }));
 
 test('the session of the machine ends when its user is disabled', () =>

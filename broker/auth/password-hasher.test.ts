@@ -6,7 +6,10 @@ import { refusalOf } from './test/with-auth.ts';
 
 /** A fast replacement for argon2id. */
 const cheap: DeriveKey = async (password, salt) =>
-  Uint8Array.from({ length: 32 }, (_, index) => (password[index] ?? 0) ^ (salt[index % salt.length] ?? 0));
+  Uint8Array.from(
+    { length: 32 },
+    (_, index) => (password[index] ?? 0) ^ (salt[index % salt.length] ?? 0),
+  );
 
 const attempt = { from: '192.0.2.1', check: () => {} };
 
@@ -20,7 +23,8 @@ test('a password is kept as a PHC string of argon2id, and only that password fit
 
 test('the hash matches the reference implementation and uses the cost in the PHC string', async () => {
   // From the tests of the reference implementation.
-  const reference = '$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4';
+  const reference =
+    '$argon2id$v=19$m=256,t=2,p=1$c29tZXNhbHQ$nf65EOgLrQMR/uIPnA4rEsF5h7TKyQwu9U1bMCHGi/4';
   const hasher = new PasswordHasher(randomBytes, argon2id);
   assert.is(await hasher.matches('password', reference, attempt), true);
   assert.is(await hasher.matches('Password', reference, attempt), false);
@@ -60,7 +64,10 @@ test('two hashes run at a time, 32 wait, the next is refused', async () => {
   const others = Array.from({ length: 16 }, () => hasher.matches('password', undefined, attempt));
   hashes.push(...others);
   assert.is(await refusalOf(() => hasher.hash('password')), 'too_many_requests');
-  assert.is(await refusalOf(() => hasher.matches('password', undefined, attempt)), 'too_many_requests');
+  assert.is(
+    await refusalOf(() => hasher.matches('password', undefined, attempt)),
+    'too_many_requests',
+  );
   gate.resolve();
   assert.is((await Promise.all(hashes)).length, 34);
   assert.is(most, 2);
@@ -75,7 +82,9 @@ test('a password has 8 to 1024 bytes, not characters', () => {
     ['x'.repeat(1025), false],
     ['é'.repeat(513), false],
   ];
-  for (const [password, fits] of expected) assert.is(fitsPasswordLimits(password), fits, password.slice(0, 10));
+  for (const [password, fits] of expected) {
+    assert.is(fitsPasswordLimits(password), fits, password.slice(0, 10));
+  }
 });
 
 test.run();

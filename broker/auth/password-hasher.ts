@@ -12,25 +12,37 @@ export interface HashCost {
 }
 
 /** Hashes a password into 32 bytes. */
-export type DeriveKey = (password: Uint8Array, salt: Uint8Array, cost: HashCost) => Promise<Uint8Array>;
+export type DeriveKey = (
+  password: Uint8Array,
+  salt: Uint8Array,
+  cost: HashCost,
+) => Promise<Uint8Array>;
 
 /**
- * The argon2id cost that OWASP recommends: 50 to 90 ms on one core. It uses no more memory than that, because two
- * hashes at a time share the process with the broker.
+ * The argon2id cost that OWASP recommends: 50 to 90 ms on one core. It uses no more memory than
+ * that, because two hashes at a time share the process with the broker.
  */
 const defaultCost: HashCost = { memoryKib: 19 * 1024, passes: 2, parallelism: 1 };
 const saltBytes = 16;
 const keyBytes = 32;
-/** Concurrency and queue limits of password hashing. The last job of a full queue finishes after about 1.5 s. */
+/**
+ * Concurrency and queue limits of password hashing. The last job of a full queue finishes after
+ * about 1.5 s.
+ */
 const bounds = { atOnce: 2, waitingMax: 32, waitingPerCallerMax: 16 };
-/** The shared caller name under which new passwords queue for hashing, so together they get one caller's quota. */
+/**
+ * The shared caller name under which new passwords queue for hashing, so together they get one
+ * caller's quota.
+ */
 const newPasswords = 'new passwords';
 
 /** One log-in attempt. */
 export interface Attempt {
   /** The client's network. */
   readonly from: string;
-  /** Runs just before the password is hashed. Throws if the client was throttled while it waited. */
+  /**
+   * Runs just before the password is hashed. Throws if the client was throttled while it waited.
+   */
   readonly check: () => void;
 }
 
@@ -38,14 +50,24 @@ const deriveAsync = promisify(argon2);
 const pbkdf2Async = promisify(pbkdf2);
 
 export const argon2id: DeriveKey = (message, nonce, { memoryKib, passes, parallelism }) =>
-  deriveAsync('argon2id', { message, nonce, memory: memoryKib, passes, parallelism, tagLength: keyBytes });
+  deriveAsync('argon2id', {
+    message,
+    nonce,
+    memory: memoryKib,
+    passes,
+    parallelism,
+    tagLength: keyBytes,
+  });
 
 export function fitsPasswordLimits(password: string): boolean {
   const bytes = Buffer.byteLength(password);
   return bytes >= limits.passwordBytesMin && bytes <= limits.passwordBytesMax;
 }
 
-/** Hashes passwords with argon2id, at most two at a time; beyond a short queue it refuses with `too_many_requests`. */
+/**
+ * Hashes passwords with argon2id, at most two at a time; beyond a short queue it refuses with
+ * `too_many_requests`.
+ */
 export class PasswordHasher {
   readonly #derive: DeriveKey;
   readonly #cost: HashCost;
@@ -66,7 +88,10 @@ export class PasswordHasher {
     return this.#hashBytes(bytesOf(password));
   }
 
-  /** Hashes the digest of a valid Mosquitto hash, so that a stolen store holds no hash that is quick to guess. */
+  /**
+   * Hashes the digest of a valid Mosquitto hash, so that a stolen store holds no hash that is quick
+   * to guess.
+   */
   async wrap(mosquittoHash: string): Promise<string> {
     const at = mosquittoHash.lastIndexOf('$');
     const phc = await this.#hashBytes(Buffer.from(mosquittoHash.slice(at + 1), 'base64'));
@@ -79,13 +104,21 @@ export class PasswordHasher {
     return formatPhc({ cost: this.#cost, salt, key });
   }
 
-  /** Whether the password matches the PHC string. An unknown or deleted user has none: that takes as long, and never matches. */
-  async matches(password: string, phc: string | undefined, { from, check }: Attempt): Promise<boolean> {
+  /**
+   * Whether the password matches the PHC string. An unknown or deleted user has none: that takes as
+   * long, and never matches.
+   */
+  async matches(
+    password: string,
+    phc: string | undefined,
+    { from, check }: Attempt,
+  ): Promise<boolean> {
     const [, recipe, own = phc || this.#nobody] = wrappedPattern.exec(phc ?? '') ?? [];
     const stored = parsePhc(own);
     const key = await this.#work.run(from, async () => {
       check();
-      const bytes = recipe === undefined ? bytesOf(password) : await mosquittoDigest(password, recipe);
+      const bytes =
+        recipe === undefined ? bytesOf(password) : await mosquittoDigest(password, recipe);
       return this.#derive(bytes, stored.salt, stored.cost);
     });
     return timingSafeEqual(key, stored.key) && Boolean(phc);
@@ -101,7 +134,9 @@ const wrappedPattern = new RegExp(`^\\${wrappedHashPrefix}\\$(.+)(\\$argon2id\\$
 async function mosquittoDigest(password: string, recipe: string): Promise<Uint8Array> {
   const parts = recipe.split('$');
   const salt = Buffer.from(parts.at(-1)!, 'base64');
-  if (parts[0] === '6') return createHash('sha512').update(password).update(salt).digest();
+  if (parts[0] === '6') {
+    return createHash('sha512').update(password).update(salt).digest();
+  }
   return pbkdf2Async(password, salt, Number(parts[1]), 64, 'sha512');
 }
 
@@ -117,12 +152,17 @@ function formatPhc({ cost: { memoryKib, passes, parallelism }, salt, key }: PhcP
   return `$argon2id$v=19$m=${memoryKib},t=${passes},p=${parallelism}$${base64(salt)}$${base64(key)}`;
 }
 
-const phcPattern = /^\$argon2id\$v=19\$m=(\d+),t=(\d+),p=(\d+)\$([A-Za-z0-9+/]+)\$([A-Za-z0-9+/]+)$/;
+const phcPattern =
+  /^\$argon2id\$v=19\$m=(\d+),t=(\d+),p=(\d+)\$([A-Za-z0-9+/]+)\$([A-Za-z0-9+/]+)$/;
 
 function parsePhc(phc: string): PhcParts {
   const match = phcPattern.exec(phc);
   assert(match !== null, 'a password hash in the catalog is no PHC string of argon2id');
-  const [memoryKib, passes, parallelism] = match.slice(1, 4).map(Number) as [number, number, number];
+  const [memoryKib, passes, parallelism] = match.slice(1, 4).map(Number) as [
+    number,
+    number,
+    number,
+  ];
   const [salt, key] = match.slice(4).map((text) => Buffer.from(text, 'base64')) as [Buffer, Buffer];
   return { cost: { memoryKib, passes, parallelism }, salt, key };
 }

@@ -13,12 +13,17 @@ test('a user who owns something, and the caller, cannot be deleted', () =>
   withBrokerEdge(async ({ as }) => {
     const alice = await as('alice');
     const boss = await as('admin');
-    for (const name of 'abcdefg') await alice('POST', '/v1/queues', { json: { name } });
+    for (const name of 'abcdefg') {
+      await alice('POST', '/v1/queues', { json: { name } });
+    }
     const { body } = await boss('DELETE', '/v1/users/alice');
     assert.is(body.code, 'user_in_use');
     assert.match(body.detail, /the queue e and 2 more\. .* chasqui user handover alice SUCCESSOR/);
     assert.is((await alice('GET', '/v1/me')).status, 200);
-    assert.match((await boss('DELETE', '/v1/users/admin')).body.detail, 'Another admin must do this');
+    assert.match(
+      (await boss('DELETE', '/v1/users/admin')).body.detail,
+      'Another admin must do this',
+    );
     await boss('POST', '/v1/users/alice/handover', { json: { to: 'admin' } });
     assert.is((await boss('DELETE', '/v1/users/Alice')).body.username, 'alice');
   }));
@@ -29,11 +34,17 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
     const boss = await as('admin');
     const register = () => call('POST', '/v1/users', { json: { username: 'Alice', password } });
     const names = async (query: string) =>
-      (await boss('GET', `/v1/users${query}`)).body.users.map((user: { username: string }) => user.username);
+      (await boss('GET', `/v1/users${query}`)).body.users.map(
+        (user: { username: string }) => user.username,
+      );
     await boss('PUT', '/v1/grants/alice/bills', { json: { rights: ['consume'] } });
-    const { token } = (await alice('POST', '/v1/tokens', { json: { name: 'ci', pattern: '*', rights: ['publish'] } }))
-      .body;
-    assert.match((await boss('DELETE', '/v1/users/alice/reservation')).body.detail, 'alice is not deleted');
+    const { token } = (
+      await alice('POST', '/v1/tokens', { json: { name: 'ci', pattern: '*', rights: ['publish'] } })
+    ).body;
+    assert.match(
+      (await boss('DELETE', '/v1/users/alice/reservation')).body.detail,
+      'alice is not deleted',
+    );
 
     const { body } = await boss('DELETE', '/v1/users/alice');
     assert.equal(body, { username: 'alice', endedTokens: 1, endedGrants: 1, endedClients: 0 });
@@ -51,7 +62,10 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
 
     clock.tick(freeAfterMs);
     assert.is((await boss('DELETE', '/v1/users/alice/reservation')).status, 204);
-    assert.is((await call('POST', '/v1/users', { json: { username: 'alice', password } })).status, 201);
+    assert.is(
+      (await call('POST', '/v1/users', { json: { username: 'alice', password } })).status,
+      201,
+    );
     assert.equal((await boss('GET', '/v1/grants?username=alice')).body.grants, []);
     assert.equal(
       [(await alice('GET', '/v1/me')).status, (await call('GET', '/v1/queues', { token })).status],
@@ -68,7 +82,10 @@ test('a name is not freed while a dead-letter target would run on the rights of 
     await boss('POST', '/v1/users/alice/handover', { json: { to: 'admin' } });
     await boss('DELETE', '/v1/users/alice');
     clock.tick(freeAfterMs);
-    assert.match((await boss('DELETE', '/v1/users/alice/reservation')).body.detail, 'target of the queue jobs');
+    assert.match(
+      (await boss('DELETE', '/v1/users/alice/reservation')).body.detail,
+      'target of the queue jobs',
+    );
     await boss('PATCH', '/v1/queues/jobs', { json: { deadTo: 'failed' } });
     assert.is((await boss('DELETE', '/v1/users/alice/reservation')).status, 204);
   }));
@@ -79,7 +96,12 @@ test("deleting a device's user publishes its will and ends its session", () =>
     await node.call('POST', '/users', { username: 'bob', password });
     const reader = await node.connect({ username: 'bob', password: Buffer.from(password) });
     await reader.subscribe('home/status');
-    const will = { topic: 'home/status', payload: Buffer.from('offline'), qos: 1, retain: true } as const;
+    const will = {
+      topic: 'home/status',
+      payload: Buffer.from('offline'),
+      qos: 1,
+      retain: true,
+    } as const;
     const lamp = { clientId: 'lamp', clean: false, properties: { sessionExpiryInterval: 3_600 } };
     await (await node.connect({ ...lamp, will })).subscribe('home/commands');
     assert.is((await node.call('DELETE', '/users/ana')).endedClients, 1);
@@ -92,12 +114,24 @@ test("deleting a device's user publishes its will and ends its session", () =>
 
 test('neither the topic of a will nor the session of a late device keeps a deleted name in use', () =>
   withMqttNode({}, async (node) => {
-    const will = { topic: 'fresh/status', payload: Buffer.from('offline'), qos: 1, retain: true } as const;
+    const will = {
+      topic: 'fresh/status',
+      payload: Buffer.from('offline'),
+      qos: 1,
+      retain: true,
+    } as const;
     await node.connect({ clientId: 'lamp', will });
     await node.call('DELETE', '/users/ana');
     assert.is((await node.call('GET', '/retained?filter=fresh/status')).messages.length, 1);
     const { catalog } = node.router.sessions.log;
-    const late = { user: 'ana', client: 'late', node: 'gone', process: 'gone', serial: 1, expiryMs: 3_600_000 };
+    const late = {
+      user: 'ana',
+      client: 'late',
+      node: 'gone',
+      process: 'gone',
+      serial: 1,
+      expiryMs: 3_600_000,
+    };
     await node.router.sessions.log.attach(late, () => false);
     await waitUntil('the session has ended', () => catalog.clients.size === 0);
     await node.call('DELETE', '/users/ana/reservation');

@@ -17,12 +17,16 @@ const endingMax = 200;
 /** The most names that a refusal lists. */
 const listedMax = 5;
 /**
- * The least age of a deletion before the name is freed. An account counts as the sender of messages from `agreeMs` before
- * its creation, and the clocks may differ by `agreeMs` too. One more second covers sends that were under way.
+ * The least age of a deletion before the name is freed. An account counts as the sender of messages
+ * from `agreeMs` before its creation, and the clocks may differ by `agreeMs` too. One more second
+ * covers sends that were under way.
  */
 export const freeAfterMs = 2 * agreeMs + 1_000;
 
-/** The steady time at which this process deleted a user. Other deletions count as having just happened. */
+/**
+ * The steady time at which this process deleted a user. Other deletions count as having just
+ * happened.
+ */
 const deletedAt = new WeakMap<UserRecord, number>();
 
 /** Deletes a user who owns nothing. The name stays reserved. `by` is the admin who does it. */
@@ -37,7 +41,9 @@ export async function removeUser(
   const { id, name } = user;
   mustOwnNothing(env, name);
   // The append would refuse this too, but only after the MQTT sessions have ended.
-  if (fold.featureLevel < userRemovalFeatureLevel) throw new BrokerError('upgrade_needed');
+  if (fold.featureLevel < userRemovalFeatureLevel) {
+    throw new BrokerError('upgrade_needed');
+  }
   const depending = dependingOn(fold, name);
   const clients = clientsOf(fold, name);
   const ended = {
@@ -47,28 +53,47 @@ export async function removeUser(
   };
   // The wills go first, while the user still has the right to publish them.
   for (let at = 0; at < clients.length; at += endingMax) {
-    await Promise.all(clients.slice(at, at + endingMax).map(({ client }) => endClient(name, client).catch(ignoreGone)));
+    await Promise.all(
+      clients
+        .slice(at, at + endingMax)
+        .map(({ client }) => endClient(name, client).catch(ignoreGone)),
+    );
   }
   await catalog.append({ userRemoved: { id, name } });
-  if (fold.user(name)?.disabled === false)
-    throw new BrokerError('forbidden', { detail: `${name} is the last admin. Promote another user first.` });
+  if (fold.user(name)?.disabled === false) {
+    throw new BrokerError('forbidden', {
+      detail: `${name} is the last admin. Promote another user first.`,
+    });
+  }
   // A will may have created a topic.
-  for (const owned of ownedBy(fold, name)) await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
+  for (const owned of ownedBy(fold, name)) {
+    await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
+  }
   await catalog.propagate?.();
   const reserved = fold.user(name);
-  if (reserved) deletedAt.set(reserved, clock.steady());
+  if (reserved) {
+    deletedAt.set(reserved, clock.steady());
+  }
   const affected = affectedOf(fold, depending, clock.now());
   return { username: name, ...ended, ...(affected.length > 0 && { affected }) };
 }
 
-/** Makes the name of a deleted user free. Nothing may still name the user, because a new user would inherit it. */
+/**
+ * Makes the name of a deleted user free. Nothing may still name the user, because a new user would
+ * inherit it.
+ */
 export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<void> {
   const { id, name, deleted } = user;
-  if (!deleted)
-    throw new BrokerError('user_exists', { detail: `${name} is not deleted. First run: chasqui user rm ${name}` });
+  if (!deleted) {
+    throw new BrokerError('user_exists', {
+      detail: `${name} is not deleted. First run: chasqui user rm ${name}`,
+    });
+  }
   const now = env.clock.steady();
   const waitMs = (deletedAt.get(user) ?? now) + freeAfterMs - now;
-  if (waitMs > 0) await pause(env.after, waitMs);
+  if (waitMs > 0) {
+    await pause(env.after, waitMs);
+  }
   mustOwnNothing(env, name);
   const setUp = setUpBy(env.catalog.fold, name);
   if (setUp.length > 0) {
@@ -80,22 +105,31 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
 
 /** The definitions that a user owns. An automatic topic counts for its first user. */
 export function ownedBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
-  return [...catalog.definitions()].filter((one) => ('firstUser' in one ? one.firstUser : one.owner) === user);
+  return [...catalog.definitions()].filter(
+    (one) => ('firstUser' in one ? one.firstUser : one.owner) === user,
+  );
 }
 
 function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {
   const owned = ownedBy(catalog.fold, name);
-  if (owned.length === 0) return;
+  if (owned.length === 0) {
+    return;
+  }
   const detail = `${name} owns ${listOf(owned)}. Delete that first, or run: chasqui user handover ${name} SUCCESSOR`;
   throw new BrokerError('user_in_use', { detail });
 }
 
 function listOf(records: readonly DefinitionRecord[]): string {
   const listed = records.slice(0, listedMax).map(({ kind, name }) => `the ${kind} ${name}`);
-  return listed.join(', ') + (records.length > listedMax ? ` and ${records.length - listedMax} more` : '');
+  return (
+    listed.join(', ') +
+    (records.length > listedMax ? ` and ${records.length - listedMax} more` : '')
+  );
 }
 
 /** Ignores the refusal for a session that has just ended by itself. */
 function ignoreGone(error: unknown): void {
-  if (!(error instanceof BrokerError && error.code === 'client_not_found')) throw error;
+  if (!(error instanceof BrokerError && error.code === 'client_not_found')) {
+    throw error;
+  }
 }

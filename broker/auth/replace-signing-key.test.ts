@@ -8,13 +8,22 @@ import { type AuthRig, refusal, refusalOf, withAuth } from './test/with-auth.ts'
 const password = 'correct horse';
 const feed = { queue: 'orders' };
 
-/** Adds an admin with one service token of each form. The `older` ones are from before the form was stored. */
+/**
+ * Adds an admin with one service token of each form. The `older` ones are from before the form was
+ * stored.
+ */
 async function populate({ auth, catalog }: AuthRig) {
   await auth.ensureAdmin(password);
   const session = await auth.logIn('admin', password);
   const admin = auth.verify(session.accessToken);
   const create = (name: string, short: boolean) =>
-    auth.serviceTokens.create(admin, { name, short, pattern: '*', rights: ['consume'], lifetimeMs: 600_000 });
+    auth.serviceTokens.create(admin, {
+      name,
+      short,
+      pattern: '*',
+      rights: ['consume'],
+      lifetimeMs: 600_000,
+    });
   catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel - 1 } });
   const olderSigned = await create('older-signed', false);
   const olderShort = await create('older-short', true);
@@ -31,26 +40,38 @@ test('a new key ends sessions, signed tokens and tickets at every node, also tho
   withAdmin(async ({ auth, otherNode, admin, session, signed, olderSigned, short }) => {
     const nodes = [auth, otherNode()];
     const tokens = [session.accessToken, signed.token, olderSigned.token];
-    for (const node of nodes) for (const token of tokens) node.verify(token);
+    for (const node of nodes) {
+      for (const token of tokens) {
+        node.verify(token);
+      }
+    }
     const { ticket } = auth.feedTickets.issue(auth.verify(short.token), feed);
     await auth.replaceSigningKey(admin);
     for (const node of [...nodes, otherNode()]) {
-      for (const token of tokens) assert.match((await refusal(() => node.verifyAnew(token))).message, 'was replaced');
-      assert.is(await refusalOf(() => node.refresh(session.refreshToken!)), 'invalid_refresh_token');
+      for (const token of tokens) {
+        assert.match((await refusal(() => node.verifyAnew(token))).message, 'was replaced');
+      }
+      assert.is(
+        await refusalOf(() => node.refresh(session.refreshToken!)),
+        'invalid_refresh_token',
+      );
       assert.is(await refusalOf(() => node.feedTickets.verify(ticket, feed)), 'invalid_token');
     }
   }));
 
 test('passwords and short tokens go on, and the answer lists each token by its fate', () =>
   withAdmin(async ({ auth, admin, short, olderShort }) => {
-    const { endedSessions, endedTokens, keptTokens, olderTokens } = await auth.replaceSigningKey(admin);
+    const { endedSessions, endedTokens, keptTokens, olderTokens } =
+      await auth.replaceSigningKey(admin);
     assert.is(endedSessions, 1);
     assert.equal(keptTokens, [{ id: short.id, username: 'admin', name: 'short' }]);
     assert.equal(
       [...endedTokens, ...olderTokens].map(({ name }) => name),
       ['signed', 'older-signed', 'older-short'],
     );
-    for (const { token } of [short, olderShort]) auth.verify(token);
+    for (const { token } of [short, olderShort]) {
+      auth.verify(token);
+    }
     const again = auth.verify((await auth.logIn('admin', password)).accessToken);
     assert.equal(
       auth.serviceTokens.list(again).map(({ name }) => name),
@@ -77,9 +98,14 @@ test('connections and waiting calls end if the old key signed their token, even 
     const logIns = [...tokens.map((token) => ({ token })), { username: 'admin', password }];
     const connections = await Promise.all(logIns.map((credentials) => auth.connect(credentials)));
     const { ticket } = auth.feedTickets.issue(auth.verify(short.token), feed);
-    const holders = [...tokens.map((token) => auth.verify(token)), await auth.feedTickets.verify(ticket, feed)];
+    const holders = [
+      ...tokens.map((token) => auth.verify(token)),
+      await auth.feedTickets.verify(ticket, feed),
+    ];
     const ended = new Set<number | string>();
-    for (const [at, holder] of holders.entries()) auth.onSessionEnd(holder.sessionId, () => ended.add(at), holder);
+    for (const [at, holder] of holders.entries()) {
+      auth.onSessionEnd(holder.sessionId, () => ended.add(at), holder);
+    }
     auth.onSessionEnd(short.id, () => ended.add('unknown holder'));
     await auth.replaceSigningKey(admin);
     assert.equal(
@@ -103,7 +129,10 @@ test('knowing the id of a short token or of a local session is not enough to end
   withAdmin(async ({ auth, short }) => {
     const local = (await auth.openSessionFor('admin')).refreshToken!;
     for (const id of [short.id, local.split('.')[0]]) {
-      assert.is(await refusalOf(() => auth.refresh(`${id}.${'x'.repeat(43)}`)), 'invalid_refresh_token');
+      assert.is(
+        await refusalOf(() => auth.refresh(`${id}.${'x'.repeat(43)}`)),
+        'invalid_refresh_token',
+      );
     }
     auth.verify(short.token);
     await auth.refresh(local);
@@ -112,7 +141,9 @@ test('knowing the id of a short token or of a local session is not enough to end
 test('two replacements at once both succeed, and leave one new key', () =>
   withAdmin(async ({ auth, otherNode, catalog, admin }) => {
     const [old] = catalog.fold.signingKeys();
-    const [first, second] = await Promise.all([auth, otherNode()].map((node) => node.replaceSigningKey(admin)));
+    const [first, second] = await Promise.all(
+      [auth, otherNode()].map((node) => node.replaceSigningKey(admin)),
+    );
     assert.equal(first, second);
     assert.is(catalog.fold.signingKeys().length, 1);
     assert.not.ok(catalog.fold.hasSigningKey(old!.id));
@@ -125,7 +156,10 @@ test('a node that lags accepts the tokens and tickets of the new key', () =>
     await auth.replaceSigningKey(admin);
     const { accessToken } = await auth.logIn('admin', password);
     await first.auth.verifyAnew(accessToken);
-    await second.auth.feedTickets.verify(auth.feedTickets.issue(auth.verify(accessToken), feed).ticket, feed);
+    await second.auth.feedTickets.verify(
+      auth.feedTickets.issue(auth.verify(accessToken), feed).ticket,
+      feed,
+    );
   }));
 
 test.run();

@@ -7,21 +7,28 @@ import type { AuthEnvironment } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
 
 /**
- * Replaces the signing key, and reports what has ended. If two calls race, the catalog takes the first new key. Both
- * succeed, because the key that they knew is gone.
+ * Replaces the signing key, and reports what has ended. If two calls race, the catalog takes the
+ * first new key. Both succeed, because the key that they knew is gone.
  */
-export async function replaceSigningKey(env: AuthEnvironment, by: Identity): Promise<KeyReplacement> {
+export async function replaceSigningKey(
+  env: AuthEnvironment,
+  by: Identity,
+): Promise<KeyReplacement> {
   mustBeAllowed(by, 'manageNodes');
   const { catalog, clock } = env;
   await catalog.catchUp();
-  if (by.isKeyReplaced) throw keyReplacedError();
+  if (by.isKeyReplaced) {
+    throw keyReplacedError();
+  }
   const kept = tokensOfPolicies(catalog.fold);
   const sessions = [...catalog.fold.sessions.values()].filter(
     ({ id, expiresAt }) => expiresAt > clock.now() || kept.has(id),
   );
   await createSigningKey(env, keyIdInUse(catalog));
   const tokens = (isListed: (session: SessionRecord) => boolean) =>
-    sessions.filter(isListed).flatMap(({ id, user, token }) => (token ? { id, username: user, name: token.name } : []));
+    sessions
+      .filter(isListed)
+      .flatMap(({ id, user, token }) => (token ? { id, username: user, name: token.name } : []));
   return {
     endedSessions: sessions.filter(({ token }) => token === undefined).length,
     endedTokens: tokens(endsWithKey),

@@ -1,5 +1,9 @@
 import { limits } from '../../proto/limits.ts';
-import { keyReplacementFeatureLevel, mqttFeatureLevel, sqsFormFeatureLevel } from '../../proto/log/feature-level.ts';
+import {
+  keyReplacementFeatureLevel,
+  mqttFeatureLevel,
+  sqsFormFeatureLevel,
+} from '../../proto/log/feature-level.ts';
 import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
@@ -31,8 +35,9 @@ export interface NewServiceToken extends AccessGrant {
 type CreatedToken = ServiceTokenView & Partial<AccessKey> & { readonly token: string };
 
 /**
- * Manages service tokens: credentials for programs, limited to a scope and never refreshed. A token acts as its creator
- * until it expires or is deleted. It survives a password change, but not a reset by an admin.
+ * Manages service tokens: credentials for programs, limited to a scope and never refreshed. A token
+ * acts as its creator until it expires or is deleted. It survives a password change, but not a
+ * reset by an admin.
  */
 export class ServiceTokens {
   readonly #deps: SessionDependencies;
@@ -48,7 +53,8 @@ export class ServiceTokens {
     const { name, pattern, rights, lifetimeMs } = request;
     checkPattern(pattern, rights);
     if (request.short && request.sqs) {
-      const detail = 'A short token outlives the signing key, and an SQS key does not. Create two tokens.';
+      const detail =
+        'A short token outlives the signing key, and an SQS key does not. Create two tokens.';
       throw new BrokerError('invalid_options', { detail });
     }
     if (request.sqs && env.catalog.fold.featureLevel < keyReplacementFeatureLevel) {
@@ -72,12 +78,19 @@ export class ServiceTokens {
       const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
       const storesForm = env.catalog.fold.featureLevel >= keyReplacementFeatureLevel;
-      const signed = request.sqs && env.catalog.fold.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
+      const signed =
+        request.sqs && env.catalog.fold.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
       const form = storesForm && { form: request.short ? 'short' : signed };
-      await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form } });
+      await env.catalog.append({
+        sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form },
+      });
       // A caller with the old key must not get a token that outlives the replacement.
-      if (by.isKeyReplaced) await live.end([{ id }], 'tokenRemoved');
-      if (!live.lives(id)) throw new BrokerError('invalid_token');
+      if (by.isKeyReplaced) {
+        await live.end([{ id }], 'tokenRemoved');
+      }
+      if (!live.lives(id)) {
+        throw new BrokerError('invalid_token');
+      }
       const token = request.short
         ? formatShortToken(id, secret)
         : tokens.issue({ user: by.user, sessionId: id, expiresAt });
@@ -107,12 +120,16 @@ export class ServiceTokens {
     await env.catalog.catchUp();
     const session = env.catalog.fold.sessions.get(tokenIdIn(id) ?? id);
     const isOwn = session?.token !== undefined && session.user === by.user;
-    if (!isOwn) throw new BrokerError('token_not_found');
+    if (!isOwn) {
+      throw new BrokerError('token_not_found');
+    }
     await live.end([session], 'tokenRemoved');
   }
 }
 
 function viewOf({ id, token, form, createdAt, expiresAt }: SessionRecord): ServiceTokenView[] {
   const key = form === 'sqs' && { accessKeyId: accessKeyIdOf(id) };
-  return token === undefined ? [] : [{ id, name: token.name, ...token.scope, createdAt, expiresAt, ...key }];
+  return token === undefined
+    ? []
+    : [{ id, name: token.name, ...token.scope, createdAt, expiresAt, ...key }];
 }

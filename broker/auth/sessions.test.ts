@@ -34,7 +34,10 @@ test('a refresh gives another refresh token and an access token of the same sess
     assert.is.not(refreshed.refreshToken, tokens.refreshToken);
     assert.is(refreshed.expiresAt, clock.time + 15 * minute);
     const before = auth.verify(tokens.accessToken);
-    assert.equal({ ...auth.verify(refreshed.accessToken) }, { ...before, expiresAt: refreshed.expiresAt });
+    assert.equal(
+      { ...auth.verify(refreshed.accessToken) },
+      { ...before, expiresAt: refreshed.expiresAt },
+    );
   }));
 
 test('the secret of a refresh token is nowhere in the catalog, only its sha-256', () =>
@@ -65,8 +68,15 @@ test('the grace is counted from the rotation, not from the last use', () =>
     clock.time += limits.refreshGraceMs - 1;
     await rotate(tokens.refreshToken);
     clock.time += 1;
-    assert.is(await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')), 'invalid_refresh_token');
-    assert.is(await refusalOf(() => auth.refresh(second)), 'invalid_refresh_token', 'and the session is over');
+    assert.is(
+      await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')),
+      'invalid_refresh_token',
+    );
+    assert.is(
+      await refusalOf(() => auth.refresh(second)),
+      'invalid_refresh_token',
+      'and the session is over',
+    );
   }));
 
 test('an older generation ends the session at once, even within 60 seconds, and says so in the log', () =>
@@ -76,20 +86,43 @@ test('an older generation ends the session at once, even within 60 seconds, and 
     const { accessToken } = await auth.refresh(third);
     let ended = 0;
     auth.onSessionEnd(auth.verify(accessToken).sessionId, () => ended++);
-    assert.is(await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')), 'invalid_refresh_token');
+    assert.is(
+      await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')),
+      'invalid_refresh_token',
+    );
     assert.is(await refusalOf(() => auth.verify(accessToken)), 'invalid_token');
     assert.is(await refusalOf(() => auth.refresh(third)), 'invalid_refresh_token');
     assert.equal(catalog.fold.sessions.of('ada'), []);
     assert.is(ended, 1);
-    assert.equal(warnings, ['an old refresh token was used again: its session is ended {"user":"ada"}']);
+    assert.equal(warnings, [
+      'an old refresh token was used again: its session is ended {"user":"ada"}',
+    ]);
   }));
 
 test('a malformed or unknown refresh token ends no session', () =>
   withSession(async ({ auth, tokens, rotate }) => {
     const [id, secret] = (tokens.refreshToken ?? '').split('.') as [string, string];
-    const wrong = ['', '.', id, `${id}.`, `${id}.x`, `${id}.${secret}x`, `${secret}.${id}`, ` ${tokens.refreshToken}`];
-    for (const token of [...wrong, `${'A'.repeat(22)}.${secret}`, 'x'.repeat(100_000), tokens.accessToken]) {
-      assert.is(await refusalOf(() => auth.refresh(token)), 'invalid_refresh_token', token.slice(0, 80));
+    const wrong = [
+      '',
+      '.',
+      id,
+      `${id}.`,
+      `${id}.x`,
+      `${id}.${secret}x`,
+      `${secret}.${id}`,
+      ` ${tokens.refreshToken}`,
+    ];
+    for (const token of [
+      ...wrong,
+      `${'A'.repeat(22)}.${secret}`,
+      'x'.repeat(100_000),
+      tokens.accessToken,
+    ]) {
+      assert.is(
+        await refusalOf(() => auth.refresh(token)),
+        'invalid_refresh_token',
+        token.slice(0, 80),
+      );
     }
     await rotate(tokens.refreshToken);
   }));
@@ -136,7 +169,10 @@ test('a log-out invalidates both tokens at once, and no other session', () =>
     const other = await auth.logIn('ada', password);
     await auth.logOut(auth.verify(tokens.accessToken));
     assert.is(await refusalOf(() => auth.verify(tokens.accessToken)), 'invalid_token');
-    assert.is(await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')), 'invalid_refresh_token');
+    assert.is(
+      await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')),
+      'invalid_refresh_token',
+    );
     auth.verify(other.accessToken);
   }));
 
@@ -165,7 +201,9 @@ test('a user keeps the 100 sessions used last: one that is refreshed outlives ne
     };
     const second = await open();
     const third = await open();
-    for (let count = 3; count < limits.sessionsPerUserMax; count++) await open();
+    for (let count = 3; count < limits.sessionsPerUserMax; count++) {
+      await open();
+    }
     clock.time += 1;
     await rotate(tokens.refreshToken);
     let ended = 0;
@@ -181,7 +219,9 @@ test('a user keeps the 100 sessions used last: one that is refreshed outlives ne
 
 test('many log-ins at once never leave more sessions than a user may have', () =>
   withSession(async ({ auth, catalog }) => {
-    for (let count = 1; count < limits.sessionsPerUserMax; count++) await auth.logIn('ada', password);
+    for (let count = 1; count < limits.sessionsPerUserMax; count++) {
+      await auth.logIn('ada', password);
+    }
     await Promise.all(Array.from({ length: 12 }, () => auth.logIn('ada', password)));
     assert.is(catalog.fold.sessions.of('ada').length, limits.sessionsPerUserMax);
   }));
@@ -195,7 +235,9 @@ test('the token of a machine opens a session at each use, on any node, and outli
     const second = await otherNode().refresh(refreshToken);
     assert.is.not(auth.verify(second.accessToken).sessionId, refreshToken.split('.')[0]);
     assert.is.not(second.refreshToken, refreshToken);
-    for (let count = 0; count < limits.sessionsPerUserMax; count++) await auth.refresh(refreshToken);
+    for (let count = 0; count < limits.sessionsPerUserMax; count++) {
+      await auth.refresh(refreshToken);
+    }
     assert.is(catalog.fold.sessions.of('ada').length, limits.sessionsPerUserMax + 1);
     assert.is(auth.verify((await auth.refresh(refreshToken)).accessToken).user, 'ada');
     assert.equal(warnings, []);
@@ -209,7 +251,10 @@ test('the token of a machine is good as long as its node runs, also after a new 
       await auth.removeExpiredSessions();
     }
     const { accessToken } = await auth.refresh(refreshToken);
-    assert.is(await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')), 'invalid_refresh_token');
+    assert.is(
+      await refusalOf(() => auth.refresh(tokens.refreshToken ?? '')),
+      'invalid_refresh_token',
+    );
     await auth.changePassword(auth.verify(accessToken), password, 'another horse');
     await auth.refresh(refreshToken);
   }));
@@ -236,8 +281,14 @@ test('a session in use outlives a burst of log-ins at its own node, and the one 
       await auth.logIn('ada', password);
       auth.verify(tokens.accessToken);
     }
-    for (const ended of [() => auth.verify(idle.accessToken), () => auth.refresh(idle.refreshToken ?? '')]) {
-      assert.match((await refusal(ended)).detail ?? '', /logged in 100 times since it was last used/);
+    for (const ended of [
+      () => auth.verify(idle.accessToken),
+      () => auth.refresh(idle.refreshToken ?? ''),
+    ]) {
+      assert.match(
+        (await refusal(ended)).detail ?? '',
+        /logged in 100 times since it was last used/,
+      );
     }
   }));
 
@@ -285,7 +336,12 @@ test('a listener is called when another node ends the session', () =>
     assert.is(ended, 1);
   }));
 
-const cannotCommit = ['partition_unavailable', 'storage_full', 'outcome_unknown', 'timed_out'] as const;
+const cannotCommit = [
+  'partition_unavailable',
+  'storage_full',
+  'outcome_unknown',
+  'timed_out',
+] as const;
 for (const code of cannotCommit) {
   test(`${code}: a log-in still gives a short access token, without refresh token`, () =>
     withSession(async ({ auth, catalog, clock, warnings }) => {
@@ -349,7 +405,11 @@ test('an unrecorded token can be logged out where it was used', () =>
     assert.is(await refusalOf(() => auth.verify(token)), 'invalid_token');
     clock.time += minute;
     await auth.logOut(auth.verify(other));
-    assert.is(await refusalOf(() => auth.verify(token)), 'invalid_token', 'a later log-out does not bring it back');
+    assert.is(
+      await refusalOf(() => auth.verify(token)),
+      'invalid_token',
+      'a later log-out does not bring it back',
+    );
   }));
 
 test('a refresh that cannot be recorded still gives an access token, and the refresh token stays as it was', () =>

@@ -10,21 +10,30 @@ import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { JobsInOrder } from './jobs-in-order.ts';
 import type { Identity } from './known-user.ts';
-import { isUnrecorded, type LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
+import {
+  isUnrecorded,
+  type LiveSessions,
+  passwordMarkOf,
+  unrecordedSessionId,
+} from './live-sessions.ts';
 
 /**
- * Lifetime of a token whose session could not be recorded. It is short because other nodes never learn of a log-out.
+ * Lifetime of a token whose session could not be recorded. It is short because other nodes never
+ * learn of a log-out.
  */
 const unrecordedTokenMs = 5 * 60_000;
 const expiredPerSweep = 500;
-/** The session count per user from which last use is tracked, to evict the least recently used session at the limit. */
+/**
+ * The session count per user from which last use is tracked, to evict the least recently used
+ * session at the limit.
+ */
 const crowded = limits.sessionsPerUserMax / 2;
 
 export interface IssuedTokens {
   readonly accessToken: string;
   /**
-   * The token that renews the access token. Absent only while the catalog cannot commit: a log-in then gives only a
-   * short-lived access token, and a refresh leaves the old refresh token valid.
+   * The token that renews the access token. Absent only while the catalog cannot commit: a log-in
+   * then gives only a short-lived access token, and a refresh leaves the old refresh token valid.
    */
   readonly refreshToken: string | undefined;
   readonly expiresAt: number;
@@ -34,15 +43,19 @@ export interface SessionDependencies {
   readonly env: AuthEnvironment;
   readonly tokens: AccessTokens;
   readonly live: LiveSessions;
-  /** A lock for each user name, so that no other change comes between checking a user's sessions and writing them. */
+  /**
+   * A lock for each user name, so that no other change comes between checking a user's sessions and
+   * writing them.
+   */
   readonly perUser: JobsInOrder;
 }
 
 /**
  * Opens, refreshes and ends sessions.
  *
- * A refresh token rotates at each use. The previous token stays valid for `limits.refreshGraceMs` and gets the same
- * successor. An older token ends the session, because somebody must have copied it.
+ * A refresh token rotates at each use. The previous token stays valid for `limits.refreshGraceMs`
+ * and gets the same successor. An older token ends the session, because somebody must have copied
+ * it.
  */
 export class Sessions {
   readonly #deps: SessionDependencies;
@@ -58,13 +71,17 @@ export class Sessions {
   }
 
   /**
-   * Opens a session after a password check. Above `limits.sessionsPerUserMax`, the least recently used session ends.
+   * Opens a session after a password check. Above `limits.sessionsPerUserMax`, the least recently
+   * used session ends.
    */
   open(user: UserRecord): Promise<IssuedTokens> {
     return this.#open(user, randomText(this.#deps.env, 16));
   }
 
-  /** Opens a passwordless session for local commands. Its refresh token is reusable and valid while this node runs. */
+  /**
+   * Opens a passwordless session for local commands. Its refresh token is reusable and valid while
+   * this node runs.
+   */
   openForMachine(user: UserRecord): Promise<IssuedTokens> {
     const id = machineSessionId(randomText(this.#deps.env, 16));
     this.#machine.add(id);
@@ -77,8 +94,13 @@ export class Sessions {
     try {
       await perUser.run(user.name, () => this.#record(user, sessionId, secret));
     } catch (error) {
-      if (!(isRefused(error) || isUnknown(error))) throw error;
-      env.log.warn({ user: user.name, code: error.code }, 'log-in without a session: the catalog cannot commit');
+      if (!(isRefused(error) || isUnknown(error))) {
+        throw error;
+      }
+      env.log.warn(
+        { user: user.name, code: error.code },
+        'log-in without a session: the catalog cannot commit',
+      );
       return this.#issueUnrecorded(user);
     }
     return this.#issue(user.name, sessionId, secret);
@@ -87,23 +109,35 @@ export class Sessions {
   async refresh(refreshToken: string): Promise<IssuedTokens> {
     const { env, live } = this.#deps;
     const [, sessionId, secret] = refreshTokenPattern.exec(refreshToken) ?? [];
-    if (sessionId === undefined || secret === undefined) throw invalidRefreshToken();
+    if (sessionId === undefined || secret === undefined) {
+      throw invalidRefreshToken();
+    }
     const hash = hashSecret(secret);
     const successor = nextSecret(refreshKey(env.catalog), secret);
     const known = env.catalog.fold.sessions.get(sessionId);
     const isCurrent = known !== undefined && timingSafeEqual(hash, known.refreshHash);
     // Another node may have opened the session or rotated its token. That must not count as reuse.
-    if (!isCurrent) await env.catalog.catchUp();
+    if (!isCurrent) {
+      await env.catalog.catchUp();
+    }
     const session = this.#livingSession(sessionId);
     if (timingSafeEqual(hash, session.refreshHash)) {
       return isMachineSession(session.id)
         ? this.open(env.catalog.fold.user(session.user)!)
         : this.#rotate(session, hash, successor);
     }
-    if (this.#isInGrace(session, hash)) return this.#issue(session.user, sessionId, successor);
-    // These secrets never rotate, so a wrong one is no sign of theft. Every backup has the ids of their sessions.
-    if (session.token !== undefined || isMachineSession(sessionId)) throw invalidRefreshToken();
-    env.log.warn({ user: session.user }, 'an old refresh token was used again: its session is ended');
+    if (this.#isInGrace(session, hash)) {
+      return this.#issue(session.user, sessionId, successor);
+    }
+    // These secrets never rotate, so a wrong one is no sign of theft. Every backup has the ids of
+    // their sessions.
+    if (session.token !== undefined || isMachineSession(sessionId)) {
+      throw invalidRefreshToken();
+    }
+    env.log.warn(
+      { user: session.user },
+      'an old refresh token was used again: its session is ended',
+    );
     await live.end([session], 'reused');
     throw invalidRefreshToken(live.whyEnded(sessionId, undefined));
   }
@@ -111,27 +145,38 @@ export class Sessions {
   #livingSession(id: string): SessionRecord {
     const { env, live } = this.#deps;
     const session = env.catalog.fold.sessions.get(id);
-    if (session && live.lives(id) && session.expiresAt > env.clock.now()) return session;
+    if (session && live.lives(id) && session.expiresAt > env.clock.now()) {
+      return session;
+    }
     throw invalidRefreshToken(live.whyEnded(id, session && env.catalog.fold.user(session.user)));
   }
 
   /** Marks a log-in session as recently used, so that newer log-ins do not evict it. */
   used(session: SessionRecord): void {
-    // Writes at most once per grace period, because the write invalidates the previous refresh token.
+    // Writes at most once per grace period, because the write invalidates the previous refresh
+    // token.
     const { catalog, clock } = this.#deps.env;
-    if (session.token !== undefined || catalog.fold.sessions.countOf(session.user) < crowded) return;
+    if (session.token !== undefined || catalog.fold.sessions.countOf(session.user) < crowded) {
+      return;
+    }
     const now = clock.now();
-    const isKnown = Math.max(session.rotatedAt, this.#recordedAt.get(session) ?? 0) + limits.refreshGraceMs > now;
+    const isKnown =
+      Math.max(session.rotatedAt, this.#recordedAt.get(session) ?? 0) + limits.refreshGraceMs > now;
     this.#usedAt.set(session, now);
-    if (isKnown) return;
+    if (isKnown) {
+      return;
+    }
     this.#recordedAt.set(session, now);
     catalog.append(usedSession(session, { rotatedAt: now })).catch(() => undefined);
   }
 
   async end({ sessionId, expiresAt }: Identity): Promise<void> {
     const { env, live } = this.#deps;
-    if (isUnrecorded(sessionId)) live.logOutUnrecorded(sessionId, expiresAt);
-    else if (env.catalog.fold.sessions.get(sessionId)) await live.end([{ id: sessionId }], 'loggedOut');
+    if (isUnrecorded(sessionId)) {
+      live.logOutUnrecorded(sessionId, expiresAt);
+    } else if (env.catalog.fold.sessions.get(sessionId)) {
+      await live.end([{ id: sessionId }], 'loggedOut');
+    }
   }
 
   /** Removes one batch of expired sessions and returns their number. */
@@ -153,21 +198,31 @@ export class Sessions {
     const { catalog } = this.#deps.env;
     for (const id of this.#machine) {
       const session = catalog.fold.sessions.get(id);
-      if (session === undefined) this.#machine.delete(id);
-      else if (session.expiresAt < now + limits.refreshTokenMs / 2) {
-        await catalog.append(usedSession(session, { rotatedAt: now, expiresAt: now + limits.refreshTokenMs }));
+      if (session === undefined) {
+        this.#machine.delete(id);
+      } else if (session.expiresAt < now + limits.refreshTokenMs / 2) {
+        await catalog.append(
+          usedSession(session, { rotatedAt: now, expiresAt: now + limits.refreshTokenMs }),
+        );
       }
     }
   }
 
   /**
-   * Ends a user's sessions, except `keptId`. Service tokens survive the user's own password change. Passwordless
-   * sessions of local commands end only when the user is disabled. The caller must hold the user's lock in `perUser`.
+   * Ends a user's sessions, except `keptId`. Service tokens survive the user's own password change.
+   * Passwordless sessions of local commands end only when the user is disabled. The caller must
+   * hold the user's lock in `perUser`.
    */
-  endAll(user: string, reason: 'newPassword' | 'reset' | 'disabled', keptId?: string): Promise<void> {
+  endAll(
+    user: string,
+    reason: 'newPassword' | 'reset' | 'disabled',
+    keptId?: string,
+  ): Promise<void> {
     const { env, live } = this.#deps;
     const ends = ({ id, token }: SessionRecord) => {
-      if (isMachineSession(id)) return reason === 'disabled';
+      if (isMachineSession(id)) {
+        return reason === 'disabled';
+      }
       return token === undefined ? id !== keptId : reason !== 'newPassword';
     };
     return live.end(env.catalog.fold.sessions.of(user).filter(ends), reason);
@@ -181,23 +236,31 @@ export class Sessions {
     const refreshHash = hashSecret(secret);
     const opened = { id, user: user.name, refreshHash, createdAt: now, rotatedAt: now, expiresAt };
     const surplus = this.#surplusOf(user.name, isMachineSession(id));
-    await Promise.all([live.end(surplus, 'surplus'), env.catalog.append({ sessionDefined: opened })]);
+    await Promise.all([
+      live.end(surplus, 'surplus'),
+      env.catalog.append({ sessionDefined: opened }),
+    ]);
   }
 
   /**
-   * Returns the user's least recently used sessions that must end to make room for a new one. `ofMachine` selects the
-   * passwordless sessions of local commands, which are counted separately.
+   * Returns the user's least recently used sessions that must end to make room for a new one.
+   * `ofMachine` selects the passwordless sessions of local commands, which are counted separately.
    */
   #surplusOf(user: string, ofMachine: boolean): SessionRecord[] {
     const sessions = this.#deps.env.catalog.fold.sessions
       .of(user)
       .filter(({ id, token }) => token === undefined && isMachineSession(id) === ofMachine);
     const surplus = Math.max(0, sessions.length + 1 - limits.sessionsPerUserMax);
-    const usedAt = (session: SessionRecord) => Math.max(session.rotatedAt, this.#usedAt.get(session) ?? 0);
+    const usedAt = (session: SessionRecord) =>
+      Math.max(session.rotatedAt, this.#usedAt.get(session) ?? 0);
     return sessions.toSorted((a, b) => usedAt(a) - usedAt(b)).slice(0, surplus);
   }
 
-  async #rotate(session: SessionRecord, previousHash: Uint8Array, successor: string): Promise<IssuedTokens> {
+  async #rotate(
+    session: SessionRecord,
+    previousHash: Uint8Array,
+    successor: string,
+  ): Promise<IssuedTokens> {
     const { env, live } = this.#deps;
     const { id, user, createdAt } = session;
     const rotatedAt = env.clock.now();
@@ -208,18 +271,24 @@ export class Sessions {
         sessionDefined: { id, user, refreshHash, previousHash, rotatedAt, expiresAt, createdAt },
       });
     } catch (error) {
-      // After a refusal the client's token is still current. After an unknown outcome the client retries, and the same
-      // token gives the same successor.
-      if (!isRefused(error)) throw error;
+      // After a refusal the client's token is still current. After an unknown outcome the client
+      // retries, and the same token gives the same successor.
+      if (!isRefused(error)) {
+        throw error;
+      }
       return this.#issue(user, id, undefined);
     }
     // The fold ignores the rotation if the session ended in the meantime.
-    if (!live.lives(id)) throw invalidRefreshToken();
+    if (!live.lives(id)) {
+      throw invalidRefreshToken();
+    }
     return this.#issue(user, id, successor);
   }
 
   #isInGrace({ previousHash, rotatedAt }: SessionRecord, hash: Uint8Array): boolean {
-    if (previousHash.length !== hash.length || !timingSafeEqual(previousHash, hash)) return false;
+    if (previousHash.length !== hash.length || !timingSafeEqual(previousHash, hash)) {
+      return false;
+    }
     return this.#deps.env.clock.now() < rotatedAt + limits.refreshGraceMs;
   }
 
@@ -253,46 +322,69 @@ const refusals: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Builds the catalog entry that updates a session's last use and expiry. The entry has no effect if the refresh token
- * has rotated meanwhile.
+ * Builds the catalog entry that updates a session's last use and expiry. The entry has no effect if
+ * the refresh token has rotated meanwhile.
  */
 function usedSession(
   session: SessionRecord,
   times: { readonly rotatedAt: number; readonly expiresAt?: number },
 ): IEntry {
   const { id, user, refreshHash, createdAt, expiresAt } = session;
-  return { sessionDefined: { id, user, refreshHash, previousHash: refreshHash, createdAt, expiresAt, ...times } };
+  return {
+    sessionDefined: {
+      id,
+      user,
+      refreshHash,
+      previousHash: refreshHash,
+      createdAt,
+      expiresAt,
+      ...times,
+    },
+  };
 }
 
-const invalidRefreshToken = (detail?: string) => new BrokerError('invalid_refresh_token', detail ? { detail } : {});
+const invalidRefreshToken = (detail?: string) =>
+  new BrokerError('invalid_refresh_token', detail ? { detail } : {});
 
-/** Whether the error means that a catalog write was refused, and will certainly never take effect. */
+/**
+ * Whether the error means that a catalog write was refused, and will certainly never take effect.
+ */
 function isRefused(error: unknown): error is BrokerError {
   return error instanceof BrokerError && refusals.has(error.code);
 }
 
 function isUnknown(error: unknown): error is BrokerError {
-  return error instanceof BrokerError && (error.code === 'outcome_unknown' || error.code === 'timed_out');
+  return (
+    error instanceof BrokerError && (error.code === 'outcome_unknown' || error.code === 'timed_out')
+  );
 }
 
-/** The id prefix of passwordless sessions for local commands. A random id is very unlikely to begin with it. */
+/**
+ * The id prefix of passwordless sessions for local commands. A random id is very unlikely to begin
+ * with it.
+ */
 const machinePrefix = 'machine-';
 
 /**
- * Whether this is a passwordless session, shared by everyone who can read the node's data folder. Many commands read
- * its refresh token from a file there, so that token does not rotate: each use opens a new session.
+ * Whether this is a passwordless session, shared by everyone who can read the node's data folder.
+ * Many commands read its refresh token from a file there, so that token does not rotate: each use
+ * opens a new session.
  */
 const isMachineSession = (sessionId: string): boolean => sessionId.startsWith(machinePrefix);
 
-/** Builds the id of a passwordless session for local commands, with the length of an ordinary session id. */
-const machineSessionId = (random: string): string => machinePrefix + random.slice(machinePrefix.length);
+/**
+ * Builds the id of a passwordless session for local commands, with the length of an ordinary
+ * session id.
+ */
+const machineSessionId = (random: string): string =>
+  machinePrefix + random.slice(machinePrefix.length);
 
 /**
  * A refresh token is `<session id>.<secret>`. The catalog stores the SHA-256 of the secret.
  *
- * The first secret is random. Each later one is a MAC of the previous one, under a key that only the cluster has. A
- * token that is sent twice in the grace period (two windows, a lost answer, two nodes) therefore gets the same
- * successor. A thief cannot compute the successor.
+ * The first secret is random. Each later one is a MAC of the previous one, under a key that only
+ * the cluster has. A token that is sent twice in the grace period (two windows, a lost answer, two
+ * nodes) therefore gets the same successor. A thief cannot compute the successor.
  */
 const refreshTokenPattern = /^([A-Za-z0-9_-]{22})\.([A-Za-z0-9_-]{43})$/;
 

@@ -8,7 +8,9 @@ function throttleAt(time: number) {
   const clock = { time, now: () => clock.time };
   const throttle = new Throttle(clock, passwordAttempts);
   const fail = (name: string, times: number) => {
-    for (let count = 0; count < times; count++) throttle.count(name);
+    for (let count = 0; count < times; count++) {
+      throttle.count(name);
+    }
   };
   return { clock, throttle, fail };
 }
@@ -45,7 +47,9 @@ test('only 10,000 names are remembered: those touched longest ago are forgotten'
   const { throttle, fail } = throttleAt(0);
   fail('first', 10);
   fail('second', 10);
-  for (let count = 0; count < 9_998; count++) throttle.count(`name-${count}`);
+  for (let count = 0; count < 9_998; count++) {
+    throttle.count(`name-${count}`);
+  }
   throttle.count('first');
   throttle.count('one more');
   assert.is((await refusal(() => throttle.check('first'))).code, 'too_many_requests');
@@ -53,7 +57,12 @@ test('only 10,000 names are remembered: those touched longest ago are forgotten'
 });
 
 test('IPv6 addresses of one /64 are one network, however they are written', () => {
-  for (const address of ['2001:db8::1', '2001:db8::ffff:2', '2001:0DB8:0:0:1:2:3:4', '2001:db8:0:0::']) {
+  for (const address of [
+    '2001:db8::1',
+    '2001:db8::ffff:2',
+    '2001:0DB8:0:0:1:2:3:4',
+    '2001:db8:0:0::',
+  ]) {
     assert.is(networkOf(address), '2001:db8:0:0', address);
   }
   assert.is(networkOf('2001:db8:0:1::1'), '2001:db8:0:1');

@@ -24,7 +24,9 @@ test('a watch token reads the feeds that its pattern names, and no stored messag
     const ann = await as('ann');
     await ann('POST', '/v1/topics', { json: { name: 'sales', private: true } });
     const statusesOf = async (pattern: string) => {
-      const { token } = (await ann('POST', '/v1/tokens', { json: { name: 't', pattern, rights: ['watch'] } })).body;
+      const { token } = (
+        await ann('POST', '/v1/tokens', { json: { name: 't', pattern, rights: ['watch'] } })
+      ).body;
       const paths = [
         'feed?topic=sales',
         'feed?filter=sales/eu',
@@ -32,9 +34,12 @@ test('a watch token reads the feeds that its pattern names, and no stored messag
         'retained?filter=%23',
         'topics/sales/messages',
       ];
-      return Promise.all(paths.map(async (path) => (await call('GET', `/v1/${path}`, { token })).status));
+      return Promise.all(
+        paths.map(async (path) => (await call('GET', `/v1/${path}`, { token })).status),
+      );
     };
-    const { token } = (await ann('POST', '/v1/tokens', { json: { name: 't', rights: ['watch'] } })).body;
+    const { token } = (await ann('POST', '/v1/tokens', { json: { name: 't', rights: ['watch'] } }))
+      .body;
     const refused = await call('GET', '/v1/topics/sales/messages', { token });
     assert.is(refused.body.detail, 'This token lacks the right consume.');
     assert.equal(await statusesOf('*'), [200, 200, 200, 403, 403]);

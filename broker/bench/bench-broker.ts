@@ -22,7 +22,11 @@ export class BenchProcess {
   readonly #environment: NodeJS.ProcessEnv;
   #child!: ChildProcess;
 
-  constructor(settings: NodeSettings, heapMegabytes?: number, environmentOf?: Scale['environmentOf']) {
+  constructor(
+    settings: NodeSettings,
+    heapMegabytes?: number,
+    environmentOf?: Scale['environmentOf'],
+  ) {
     this.#settings = settings;
     this.#environment = { ...process.env, ...environmentOf?.(settings.node) };
     this.#execArgv = heapMegabytes === undefined ? [] : [`--max-old-space-size=${heapMegabytes}`];
@@ -48,7 +52,9 @@ export class BenchProcess {
       stdio: ['ignore', 2, 2, 'ipc'],
     });
     const [url] = await Promise.race([once(this.#child, 'message'), once(this.#child, 'exit')]);
-    if (typeof url !== 'string') throw new Error(`the node ended with code ${url}`);
+    if (typeof url !== 'string') {
+      throw new Error(`the node ended with code ${url}`);
+    }
     this.#settings = { ...this.#settings, listen: this.#settings.listen.with(0, url) };
   }
 
@@ -63,7 +69,9 @@ export class BenchProcess {
   }
 
   async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) {
+      return;
+    }
     this.#child.kill(signal);
     await once(this.#child, 'exit');
   }
@@ -91,8 +99,11 @@ export async function openSession(nodes: readonly string[], ca?: string) {
   await using anonymous = await connect({ nodes, ca });
   await anonymous.users.register(account);
   // A login gives no refresh token until the catalog of a new cluster can commit.
-  const logIn = () => anonymous.sessions.logIn(account).then((tokens) => tokens.refreshToken !== undefined && tokens);
-  const { refreshToken, accessToken } = await waitUntil('a session is stored', logIn, { everyMs: 1_000 });
+  const logIn = () =>
+    anonymous.sessions.logIn(account).then((tokens) => tokens.refreshToken !== undefined && tokens);
+  const { refreshToken, accessToken } = await waitUntil('a session is stored', logIn, {
+    everyMs: 1_000,
+  });
   return { client: await connect({ nodes, refreshToken, ca }), token: accessToken };
 }
 
@@ -101,7 +112,10 @@ export type BenchBroker = Awaited<ReturnType<typeof startBroker>>;
 /** The queue that every benchmarked broker has from its start. */
 export const queue = 'orders';
 
-/** Starts one process for each of `nodes`, and a client. Disposing of the result ends them and removes their data. */
+/**
+ * Starts one process for each of `nodes`, and a client. Disposing of the result ends them and
+ * removes their data.
+ */
 export async function startBroker(
   { profileFolder, heapMegabytes, environmentOf }: Scale,
   nodes: readonly Partial<NodeSettings>[] = [{}],
@@ -113,16 +127,28 @@ export async function startBroker(
   stack.defer(remove);
   const processes = nodes.map(
     (changes) =>
-      new BenchProcess(nodeSettings(join(folder, changes.node ?? ''), changes), heapMegabytes, environmentOf),
+      new BenchProcess(
+        nodeSettings(join(folder, changes.node ?? ''), changes),
+        heapMegabytes,
+        environmentOf,
+      ),
   );
-  for (const node of processes) stack.defer(() => node.end('SIGKILL'));
+  for (const node of processes) {
+    stack.defer(() => node.end('SIGKILL'));
+  }
   await Promise.all(processes.map((node) => node.start()));
   const session = await openSession(processes.map(({ url }) => url));
   const { storage } = await inSync(stack.use(session.client));
   const durability = { store: storage.kind, ...storage.durability };
   await createQueues(session.client, [queue]);
   const { url } = processes[0]!;
-  return Object.assign(stack.move(), session, { url, processes, folder, profileFolder, durability });
+  return Object.assign(stack.move(), session, {
+    url,
+    processes,
+    folder,
+    profileFolder,
+    durability,
+  });
 }
 
 /** The MQTT address of a single node, whose second address it must be. */
@@ -140,8 +166,8 @@ export function inSync(client: Chasqui): Promise<Cluster> {
 }
 
 /**
- * Starts nodes that confirm with two of three copies: three, or one for each of `zones`. `name` is the path in ZooKeeper
- * and must be new.
+ * Starts nodes that confirm with two of three copies: three, or one for each of `zones`. `name` is
+ * the path in ZooKeeper and must be new.
  */
 export function startCluster(
   scale: Scale,
@@ -151,8 +177,19 @@ export function startCluster(
   zones: readonly string[] = [],
 ) {
   const expectNodes = zones.length || 3;
-  const peers = { peerListen: '127.0.0.1:0', peerAdvertise: undefined, secret: 'only for measuring', tls: undefined };
-  const cluster = { ...peers, coordinator: ensemble.url(`/${name}`), expectNodes, copies: 3, minInSync: 2 };
+  const peers = {
+    peerListen: '127.0.0.1:0',
+    peerAdvertise: undefined,
+    secret: 'only for measuring',
+    tls: undefined,
+  };
+  const cluster = {
+    ...peers,
+    coordinator: ensemble.url(`/${name}`),
+    expectNodes,
+    copies: 3,
+    minInSync: 2,
+  };
   // At any other log level the nodes would report each node that the bench kills.
   const shared = { partitions: partitions ?? limits.partitionsDefault, logLevel: 'fatal' };
   const settings = Array.from({ length: expectNodes }, (_, index) => {
@@ -161,11 +198,17 @@ export function startCluster(
   return startBroker(scale, settings);
 }
 
-/** Runs ZooKeeper with Debian's tick time, because the session timeout is part of what is measured. */
-export function withBenchZooKeeper<T>(body: (ensemble: ZooKeeperEnsemble) => Promise<T>): Promise<T> {
+/**
+ * Runs ZooKeeper with Debian's tick time, because the session timeout is part of what is measured.
+ */
+export function withBenchZooKeeper<T>(
+  body: (ensemble: ZooKeeperEnsemble) => Promise<T>,
+): Promise<T> {
   return withZooKeeper({ tickMs: 2_000 }, async (ensemble) => {
     using _kill = atExit(() => {
-      for (const server of ensemble.servers) server.killNow();
+      for (const server of ensemble.servers) {
+        server.killNow();
+      }
     });
     return await body(ensemble);
   });
@@ -173,7 +216,9 @@ export function withBenchZooKeeper<T>(body: (ensemble: ZooKeeperEnsemble) => Pro
 
 const cleanUps = new Set<() => void>();
 process.once('exit', () => {
-  for (const cleanUp of [...cleanUps].reverse()) cleanUp();
+  for (const cleanUp of [...cleanUps].reverse()) {
+    cleanUp();
+  }
 });
 
 /** Runs `cleanUp` if the process exits before the result is disposed of. The newest runs first. */

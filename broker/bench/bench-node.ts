@@ -1,4 +1,5 @@
-// The program of a node under measurement. It takes its settings as JSON and sends its address when it serves.
+// The program of a node under measurement. It takes its settings as JSON and sends its address when
+// it serves.
 import { Session } from 'node:inspector/promises';
 import { type NodeSettings, startNode, tuneCollector } from '../main.ts';
 import { startProfile, timeTurns } from './measure.ts';

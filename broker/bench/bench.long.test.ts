@@ -12,7 +12,9 @@ import { reportAnswer } from './report.ts';
 import { chasqui } from './steady/contenders.ts';
 import { compareSteady } from './steady.bench.ts';
 
-const test = testUnless(existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here');
+const test = testUnless(
+  existsSync('/proc/self/schedstat') ? undefined : 'no /proc/PID/task/TID/schedstat here',
+);
 
 /** A scale that runs every line of a benchmark, but is far too small for real figures. */
 const tinyScale: Scale = {
@@ -34,7 +36,9 @@ for (const question of [send, receive]) {
       const figures = [perSecond, clientMicros, nodeMicros.main, nodeMicros.writer];
       assert.ok(Math.min(...figures) > 0, `${work}: ${figures}`);
     }
-    for (const { what, value } of answer.findings) assert.ok(Number.isFinite(value), `${what}: ${value}`);
+    for (const { what, value } of answer.findings) {
+      assert.ok(Number.isFinite(value), `${what}: ${value}`);
+    }
     assert.is(answer.durability.synchronous, 'FULL');
     assert.match(reportAnswer(question.name, answer), answer.findings[0]!.what);
   });
@@ -44,7 +48,9 @@ test('the benchmark steady fills every row for Chasqui', async () => {
   const ours = { name: 'Chasqui', start: chasqui(tinyScale, startBroker) };
   const { table } = await compareSteady([ours], tinyScale, { hasBacklog: true });
   assert.is(table!.length, 22);
-  for (const [title, cell] of table!.slice(1)) assert.match(cell!, /^(?:-?\d|falls behind)/, `${title}: ${cell}`);
+  for (const [title, cell] of table!.slice(1)) {
+    assert.match(cell!, /^(?:-?\d|falls behind)/, `${title}: ${cell}`);
+  }
 });
 
 test('the benchmark matches postpones, readies and deletes four fifths of the messages', async () => {
@@ -54,12 +60,16 @@ test('the benchmark matches postpones, readies and deletes four fifths of the me
 
 test('the benchmark failures times a comparison that finds the planted value', async () => {
   const { findings, remarks } = await failures.answer(tinyScale);
-  for (const { what, value } of findings) assert.ok(value > 0, `${what}: ${value}`);
+  for (const { what, value } of findings) {
+    assert.ok(value > 0, `${what}: ${value}`);
+  }
   assert.match(remarks![0]!, 'have currency JPY');
 });
 
 test('the benchmark causes times a chasqui why that names every affected queue', async () => {
-  for (const { what, value } of (await causes.answer(tinyScale)).findings) assert.ok(value > 0, `${what}: ${value}`);
+  for (const { what, value } of (await causes.answer(tinyScale)).findings) {
+    assert.ok(value > 0, `${what}: ${value}`);
+  }
 });
 
 test('the benchmark limits reports the CPU time and the memory of each heavy request', async () => {
@@ -67,7 +77,9 @@ test('the benchmark limits reports the CPU time and the memory of each heavy req
   const lines = table!.slice(1);
   assert.not.match(remarks!.join(), 'got no message');
   assert.ok(lines.length > 12);
-  for (const [what, ...cells] of lines) assert.match(cells.join(' '), /^[\d.]+ s \d+ ms [1-9]\d+ MB$/, what);
+  for (const [what, ...cells] of lines) {
+    assert.match(cells.join(' '), /^[\d.]+ s \d+ ms [1-9]\d+ MB$/, what);
+  }
 });
 
 test.run();

@@ -101,10 +101,13 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
     });
     const usual = values.cluster ? clusterQuestions : questions;
     const known = values.cluster ? clusterQuestions : [...questions, ...longQuestions];
-    const asked = positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
+    const asked =
+      positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
     const only = values.only === undefined ? undefined : new RegExp(values.only);
     const unbuilt = values.against?.find((folder) => !existsSync(starterIn(folder)));
-    if (unbuilt !== undefined) throw new Error(`${unbuilt} is not a built checkout. Run npm run build in it.`);
+    if (unbuilt !== undefined) {
+      throw new Error(`${unbuilt} is not a built checkout. Run npm run build in it.`);
+    }
     const scale = {
       ...fullScale,
       only,
@@ -113,7 +116,9 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
       against: values.against,
       profileFolder: values.profile,
     };
-    if (asked.length >= positionals.length && scale.seconds > 0 && scale.peerRounds >= 1) return { asked, scale };
+    if (asked.length >= positionals.length && scale.seconds > 0 && scale.peerRounds >= 1) {
+      return { asked, scale };
+    }
   } catch (error) {
     console.error((error as Error).message);
   }

@@ -4,7 +4,13 @@ import type { Cluster } from '../../proto/http/cluster.ts';
 import { queuePaths } from '../../proto/http/paths.ts';
 import { connect } from '../../tui/client/client.ts';
 import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
-import { type BenchBroker, inSync, queue, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import {
+  type BenchBroker,
+  inSync,
+  queue,
+  startCluster,
+  withBenchZooKeeper,
+} from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
 import { measureCuts } from './measure-cuts.ts';
@@ -18,7 +24,11 @@ export const copies: Question = {
   answer: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
-      const { send, receive, single, rows } = await compareTraffic([{ ...cluster, title: '3 nodes' }], queue, scale);
+      const { send, receive, single, rows } = await compareTraffic(
+        [{ ...cluster, title: '3 nodes' }],
+        queue,
+        scale,
+      );
       const findings: Finding[] = [
         { what: 'send', value: send[0]!.perSecond, unit: '/s', atLeast: 22_000 },
         { what: 'receive + ack', value: receive[0]!.perSecond, unit: '/s', atLeast: 50_000 },
@@ -36,21 +46,34 @@ export const forward: Question = {
       await using cluster = await startCluster(scale, ensemble, 'three');
       const { client, token, processes } = cluster;
       const { partition } = await client.queues.info(queue);
-      const { leader } = (await client.cluster()).partitions.find((each) => each.partition === partition)!;
+      const { leader } = (await client.cluster()).partitions.find(
+        (each) => each.partition === partition,
+      )!;
       const through = async (title: string, leads: boolean) => {
         const { url } = processes.find(({ name }) => (name === leader) === leads)!;
-        return { ...cluster, title, client: cluster.use(await connect({ nodes: url, token, learnNodes: false })) };
+        return {
+          ...cluster,
+          title,
+          client: cluster.use(await connect({ nodes: url, token, learnNodes: false })),
+        };
       };
       const sides = [await through('by the leader', true), await through('by another node', false)];
       const { send, rows } = await compareTraffic(sides, queue, scale);
       const value = send[1]!.perSecond / send[0]!.perSecond;
-      const ratio: Finding = { what: 'send, another node : leader', value, unit: '×', atLeast: 0.7 };
+      const ratio: Finding = {
+        what: 'send, another node : leader',
+        value,
+        unit: '×',
+        atLeast: 0.7,
+      };
       return { rows, findings: [ratio], durability: cluster.durability };
     }),
 };
 
 const failoverPartitions = 12;
-/** Target outages in seconds. For a frozen node it is a ZooKeeper session timeout plus one second. */
+/**
+ * Target outages in seconds. For a frozen node it is a ZooKeeper session timeout plus one second.
+ */
 const targets = { killed: 3, frozen: 11 };
 /** The bench fails if a partition refuses sends for this long. */
 const timeoutMs = 30_000;
@@ -66,14 +89,24 @@ const isController: Failure['isVictim'] = ({ name }, { controller }) => name ===
 const isFirstOtherNode: Failure['isVictim'] = (node, cluster) =>
   node === cluster.nodes.find((other) => !isController(other, cluster));
 
-/** A killed node's connections close at once, those of a frozen node stay open. A controller must be replaced first. */
+/**
+ * A killed node's connections close at once, those of a frozen node stay open. A controller must be
+ * replaced first.
+ */
 const failures = (['killed', 'frozen'] as const).flatMap((how): Failure[] => [
   { who: 'a node', how, isVictim: isFirstOtherNode },
   { who: 'the controller', how, isVictim: isController },
-  { who: 'a zone with two of five nodes', how, zones: ['a', 'a', 'b', 'b', 'c'], isVictim: isInLostZone },
+  {
+    who: 'a zone with two of five nodes',
+    how,
+    zones: ['a', 'a', 'b', 'b', 'c'],
+    isVictim: isInLostZone,
+  },
 ]);
 
-/** Chooses a zone of two nodes: that of the controller, unless the controller is alone in its zone. */
+/**
+ * Chooses a zone of two nodes: that of the controller, unless the controller is alone in its zone.
+ */
 function isInLostZone({ zone }: Cluster['nodes'][number], cluster: Cluster): boolean {
   const controller = cluster.nodes.find((node) => isController(node, cluster))!;
   return zone === (controller.zone === 'b' ? 'b' : 'a');
@@ -96,10 +129,18 @@ function failProcesses(scale: Scale): Promise<Answer> {
     for (const [index, failure] of failures.entries()) {
       const { who, how, zones } = failure;
       const title = `${who} ${how}`;
-      if (scale.only?.test(title) === false) continue;
+      if (scale.only?.test(title) === false) {
+        continue;
+      }
       scale.note(title);
       // A new cluster each time, so that every node leads its share.
-      await using cluster = await startCluster(scale, ensemble, `failure${index}-`, failoverPartitions, zones);
+      await using cluster = await startCluster(
+        scale,
+        ensemble,
+        `failure${index}-`,
+        failoverPartitions,
+        zones,
+      );
       durability = cluster.durability;
       const value = median(await measureOutages(cluster, failure));
       findings.push({ what: `${title}: median outage`, value, unit: 's', atMost: targets[how] });
@@ -110,28 +151,42 @@ function failProcesses(scale: Scale): Promise<Answer> {
 }
 
 /**
- * Makes nodes fail and sends single messages to the partitions that they led, through the other nodes. Returns the
- * outages in seconds. An outage ends when a message that was sent after the failure is confirmed.
+ * Makes nodes fail and sends single messages to the partitions that they led, through the other
+ * nodes. Returns the outages in seconds. An outage ends when a message that was sent after the
+ * failure is confirmed.
  */
 async function measureOutages(cluster: BenchBroker, { isVictim, how }: Failure) {
   const queues = await queuePerPartition(cluster);
   const map = await inSync(cluster.client);
   const victims = map.nodes.filter((node) => isVictim(node, map)).map(({ name }) => name);
-  const urls = cluster.processes.filter(({ name }) => !victims.includes(name)).map(({ url }) => url);
+  const urls = cluster.processes
+    .filter(({ name }) => !victims.includes(name))
+    .map(({ url }) => url);
   const sendUntilConfirmed = async (queue: string): Promise<number> => {
     const since = performance.now();
-    for (let turn = 0; !(await sendOnce(urls[turn % urls.length]!, queue, cluster.token).catch(() => false)); turn++) {
-      if (performance.now() - since > timeoutMs) throw new Error(`${queue} refused sends for ${timeoutMs} ms`);
+    for (
+      let turn = 0;
+      !(await sendOnce(urls[turn % urls.length]!, queue, cluster.token).catch(() => false));
+      turn++
+    ) {
+      if (performance.now() - since > timeoutMs) {
+        throw new Error(`${queue} refused sends for ${timeoutMs} ms`);
+      }
       await sleep(10);
     }
     return (performance.now() - since) / 1000;
   };
   await Promise.all([...queues.values()].map(sendUntilConfirmed));
   for (const victim of cluster.processes.filter(({ name }) => victims.includes(name))) {
-    if (how === 'frozen') victim.freeze();
-    else void victim.end('SIGKILL');
+    if (how === 'frozen') {
+      victim.freeze();
+    } else {
+      void victim.end('SIGKILL');
+    }
   }
-  const led = map.partitions.filter(({ partition, leader }) => victims.includes(leader) && queues.has(partition));
+  const led = map.partitions.filter(
+    ({ partition, leader }) => victims.includes(leader) && queues.has(partition),
+  );
   return Promise.all(led.map(({ partition }) => sendUntilConfirmed(queues.get(partition)!)));
 }
 
@@ -169,9 +224,18 @@ export const partitions: Question = {
       const most = await observe(ensemble, scale.partitions, scale);
       const eachCosts = (most.idle - least.idle) / (scale.partitions - few);
       const findings: Finding[] = [
-        { what: `${scale.partitions} partitions, from start to serving`, value: most.startSeconds, unit: 's' },
+        {
+          what: `${scale.partitions} partitions, from start to serving`,
+          value: most.startSeconds,
+          unit: 's',
+        },
         { what: 'after a restart', value: most.restartSeconds, unit: 's', atMost: 5 },
-        { what: 'an idle partition, all three copies', value: eachCosts, unit: '% of a core', atMost: 0.01 },
+        {
+          what: 'an idle partition, all three copies',
+          value: eachCosts,
+          unit: '% of a core',
+          atMost: 0.01,
+        },
       ];
       return { rows: [], findings, durability: most.durability };
     }),
@@ -187,10 +251,18 @@ async function observe(ensemble: ZooKeeperEnsemble, partitions: number, scale: S
   const stoppedAt = performance.now();
   await Promise.all(cluster.processes.map((node) => node.start()));
   await inSync(cluster.client);
-  return { startSeconds, restartSeconds: (performance.now() - stoppedAt) / 1000, idle, durability: cluster.durability };
+  return {
+    startSeconds,
+    restartSeconds: (performance.now() - stoppedAt) / 1000,
+    idle,
+    durability: cluster.durability,
+  };
 }
 
-/** The idle load in % of a core. It is the lowest of several rounds, because new nodes are still busy at first. */
+/**
+ * The idle load in % of a core. It is the lowest of several rounds, because new nodes are still
+ * busy at first.
+ */
 async function idleLoad({ processes }: BenchBroker, seconds: number): Promise<number> {
   const used = () => sumTimes(readThreadTimes(processes.map(({ pid }) => pid)));
   let least = Number.POSITIVE_INFINITY;

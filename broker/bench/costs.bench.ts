@@ -22,7 +22,9 @@ async function medianMs(times: number, work: () => unknown): Promise<number> {
 
 async function call({ url, token }: BenchBroker, path: string, body?: string): Promise<void> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  await (await fetch(url + path, body === undefined ? { headers } : { method: 'POST', headers, body })).text();
+  await (
+    await fetch(url + path, body === undefined ? { headers } : { method: 'POST', headers, body })
+  ).text();
 }
 
 async function commandStart(): Promise<Finding> {
@@ -36,7 +38,12 @@ async function bodies(node: BenchBroker): Promise<Finding[]> {
   const usual = await sendMs(ordinaryBody);
   const findings: Finding[] = [];
   for (const [name, body] of Object.entries(costlyBodies)) {
-    findings.push({ what: `${name} : an ordinary body`, value: (await sendMs(body)) / usual, unit: '×', atMost: 15 });
+    findings.push({
+      what: `${name} : an ordinary body`,
+      value: (await sendMs(body)) / usual,
+      unit: '×',
+      atMost: 15,
+    });
   }
   return findings;
 }
@@ -46,12 +53,26 @@ async function besideSlowClients(node: BenchBroker): Promise<Finding> {
   const usual = await callMs();
   const { hostname, port } = new URL(node.url);
   const head = `POST ${queuePaths.messages(queue)} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer ${node.token}\r\n`;
-  const unfinished = [head, `${head}Content-Type: application/json\r\nContent-Length: 1000\r\n\r\n `];
-  const sockets = Array.from({ length: slowClients }, () => connect(Number(port), hostname).on('error', () => {}));
-  for (const [index, socket] of sockets.entries()) socket.write(unfinished[index % 2]!);
+  const unfinished = [
+    head,
+    `${head}Content-Type: application/json\r\nContent-Length: 1000\r\n\r\n `,
+  ];
+  const sockets = Array.from({ length: slowClients }, () =>
+    connect(Number(port), hostname).on('error', () => {}),
+  );
+  for (const [index, socket] of sockets.entries()) {
+    socket.write(unfinished[index % 2]!);
+  }
   const value = (await callMs()) / usual;
-  for (const socket of sockets) socket.destroy();
-  return { what: `a call beside ${slowClients} unfinished requests : alone`, value, unit: '×', atMost: 10 };
+  for (const socket of sockets) {
+    socket.destroy();
+  }
+  return {
+    what: `a call beside ${slowClients} unfinished requests : alone`,
+    value,
+    unit: '×',
+    atMost: 10,
+  };
 }
 
 export const costs: Question = {

@@ -6,7 +6,9 @@ const atOnce = 64;
 export async function createQueues(client: Chasqui, names: readonly string[]): Promise<void> {
   const left = names.values();
   const lane = async () => {
-    for (const name of left) await create(client, name);
+    for (const name of left) {
+      await create(client, name);
+    }
   };
   await Promise.all(Array.from({ length: atOnce }, lane));
 }
@@ -19,8 +21,12 @@ async function create(client: Chasqui, name: string): Promise<void> {
       return;
     } catch (error) {
       const code = error instanceof ChasquiError ? error.code : undefined;
-      if (code === 'queue_exists' && tries > 1) return;
-      if (code !== 'outcome_unknown' || tries === 10) throw error;
+      if (code === 'queue_exists' && tries > 1) {
+        return;
+      }
+      if (code !== 'outcome_unknown' || tries === 10) {
+        throw error;
+      }
     }
   }
 }

@@ -6,9 +6,20 @@ import { type CutFigures, judgeCut } from './cut-figures.ts';
 /** Judges a cut of 20 s in which a worker succeeds each second, except between two times. */
 function judge([from, to]: [number, number], changes: Partial<CutFigures> = {}, row = {}) {
   const worker = new Progress('workers', 'a worker');
-  for (let second = 0; second < 20; second++) if (second <= from || second >= to) worker.succeeded(second * 1_000);
+  for (let second = 0; second < 20; second++) {
+    if (second <= from || second >= to) {
+      worker.succeeded(second * 1_000);
+    }
+  }
   const period = { from: 0, to: 20_000 };
-  const usual = { period, elections: 1, newLeadersAt: 3_000, tokenMs: 0, tokenNode: 'n1', remark: undefined };
+  const usual = {
+    period,
+    elections: 1,
+    newLeadersAt: 3_000,
+    tokenMs: 0,
+    tokenNode: 'n1',
+    remark: undefined,
+  };
   return judgeCut({ title: 'cut', ...row }, { ...usual, progress: [worker], ...changes });
 }
 
@@ -20,15 +31,22 @@ test('a row shows when the last pause ended, and meets its aim within 5 s of the
 test('a client that still waits at the end, or after 15 s, misses the aim even without new leaders', () => {
   assert.equal(judge([2, 99], { newLeadersAt: undefined }).cells.slice(1, 3), ['-', '>20.0']);
   assert.equal(
-    [judge([2, 15], { newLeadersAt: undefined }).isMet, judge([2, 16], { newLeadersAt: 14_000 }).isMet],
+    [
+      judge([2, 15], { newLeadersAt: undefined }).isMet,
+      judge([2, 16], { newLeadersAt: 14_000 }).isMet,
+    ],
     [true, false],
   );
 });
 
 test('a token that works too long, an unconfirmed revocation and a needless election miss the aim', () => {
-  assert.equal(judge([0, 0], { tokenMs: 10_001 }).remarks, ['cut: The revoked token worked too long at n1.']);
+  assert.equal(judge([0, 0], { tokenMs: 10_001 }).remarks, [
+    'cut: The revoked token worked too long at n1.',
+  ]);
   assert.equal(judge([0, 0], { tokenMs: undefined }).cells.slice(-3), ['?', '1', 'missed']);
-  assert.equal(judge([0, 0], {}, { keepsLeaders: true }).remarks, ['cut: It must cause no election.']);
+  assert.equal(judge([0, 0], {}, { keepsLeaders: true }).remarks, [
+    'cut: It must cause no election.',
+  ]);
 });
 
 test.run();

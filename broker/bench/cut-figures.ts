@@ -13,7 +13,9 @@ export interface CutFigures {
   readonly progress: readonly Progress[];
   readonly elections: number;
   readonly newLeadersAt: number | undefined;
-  /** How long a token worked after its revocation. Undefined if no node confirmed the revocation. */
+  /**
+   * How long a token worked after its revocation. Undefined if no node confirmed the revocation.
+   */
   readonly tokenMs: number | undefined;
   /** The last node that accepted the token. */
   readonly tokenNode: string;
@@ -30,35 +32,54 @@ export const cutLegend = [
 ];
 
 /** Formats the row of one cut. Its remarks name each aim that it missed. */
-export function judgeCut({ title, keepsLeaders }: Pick<CutRow, 'title' | 'keepsLeaders'>, figures: CutFigures) {
+export function judgeCut(
+  { title, keepsLeaders }: Pick<CutRow, 'title' | 'keepsLeaders'>,
+  figures: CutFigures,
+) {
   const { period, progress, elections, newLeadersAt, tokenMs, tokenNode, remark } = figures;
-  const deadline = Math.min(period.from + aimMs.afterCut, (newLeadersAt ?? period.to) + aimMs.afterLeaders);
+  const deadline = Math.min(
+    period.from + aimMs.afterCut,
+    (newLeadersAt ?? period.to) + aimMs.afterLeaders,
+  );
   const misses: string[] = [];
   const waits = clientKinds.map((kind) => {
     const last = lastPause(
       progress.filter((one) => one.kind === kind),
       period,
     );
-    if (last === undefined) return '0';
+    if (last === undefined) {
+      return '0';
+    }
     const begun = seconds(last.from - period.from);
     const ended = seconds(last.to - period.from);
-    if (last.to > deadline) misses.push(`No success from ${begun} to ${ended} s for ${last.client.describe(last)}.`);
+    if (last.to > deadline) {
+      misses.push(`No success from ${begun} to ${ended} s for ${last.client.describe(last)}.`);
+    }
     return last.to === period.to ? `>${ended}` : ended;
   });
-  if (tokenMs === undefined) misses.push('No node confirmed the revocation.');
-  else if (tokenMs > revokedWithinMs) misses.push(`The revoked token worked too long at ${tokenNode}.`);
-  if (keepsLeaders && elections > 0) misses.push('It must cause no election.');
+  if (tokenMs === undefined) {
+    misses.push('No node confirmed the revocation.');
+  } else if (tokenMs > revokedWithinMs) {
+    misses.push(`The revoked token worked too long at ${tokenNode}.`);
+  }
+  if (keepsLeaders && elections > 0) {
+    misses.push('It must cause no election.');
+  }
   const isMet = misses.length === 0;
   const leaders = newLeadersAt === undefined ? '-' : seconds(newLeadersAt - period.from);
   const token = tokenMs === undefined ? '?' : seconds(tokenMs);
   const cells = [title, leaders, ...waits, token, `${elections}`, isMet ? 'met' : 'missed'];
-  const remarks = [...misses, ...(typeof remark === 'string' ? [remark] : [])].map((text) => `${title}: ${text}`);
+  const remarks = [...misses, ...(typeof remark === 'string' ? [remark] : [])].map(
+    (text) => `${title}: ${text}`,
+  );
   return { cells, remarks, isMet };
 }
 
 /** The pause that ended last, among all pauses of these clients. */
 function lastPause(clients: readonly Progress[], period: Period) {
-  const pauses = clients.flatMap((client) => client.pausesIn(period).map((pause) => ({ ...pause, client })));
+  const pauses = clients.flatMap((client) =>
+    client.pausesIn(period).map((pause) => ({ ...pause, client })),
+  );
   return pauses
     .filter(({ from, to }) => to - from > pauseMs)
     .sort((a, b) => a.to - b.to)

@@ -4,8 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../../tui/client/client.ts';
 import { type CutName, cuts, type Target } from '../test/faults/cluster/cuts.ts';
 
-/** The nodes that a row can choose. The last two say what the ZooKeeper server on the node's machine does. */
-export type Role = 'leader of the catalog' | 'other node' | 'beside the leader' | 'beside a follower';
+/**
+ * The nodes that a row can choose. The last two say what the ZooKeeper server on the node's machine
+ * does.
+ */
+export type Role =
+  | 'leader of the catalog'
+  | 'other node'
+  | 'beside the leader'
+  | 'beside a follower';
 
 /** A target, and the means to send to it. */
 export interface BenchTarget extends Target {
@@ -50,7 +57,10 @@ function slowRow(title: string, queue: 'ledQueue' | 'followedQueue'): CutRow {
     const speedUp = target.network.slowDown(target.node.name, 8);
     const sending = sendLarge(target, target[queue]);
     return async () => {
-      const remark = await Promise.race([sending, sleep(0, 'The message was not confirmed while the link was slow.')]);
+      const remark = await Promise.race([
+        sending,
+        sleep(0, 'The message was not confirmed while the link was slow.'),
+      ]);
       speedUp();
       await sending;
       return remark;

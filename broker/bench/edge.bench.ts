@@ -5,7 +5,12 @@ import Fastify, { type FastifyInstance } from 'fastify';
 import { buildApp } from '../listeners/http/app.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
 import { unheardMetrics } from '../test/rig/unheard-metrics.ts';
-import { accessToken, alice, type RouterScript, scriptedRouter } from '../test/rig/with-http-edge.ts';
+import {
+  accessToken,
+  alice,
+  type RouterScript,
+  scriptedRouter,
+} from '../test/rig/with-http-edge.ts';
 import type { Finding, Question } from './question.ts';
 
 const batch = 500;
@@ -29,21 +34,32 @@ const deliveries: Delivery[] = Array.from({ length: batch }, (_, n) => ({
 
 const router: RouterScript = {
   send: async (_actor, messages) =>
-    messages.map((_, offset) => ({ id: `7-${offset}`, partition: 7, offset, copies: 1, duplicate: false })),
+    messages.map((_, offset) => ({
+      id: `7-${offset}`,
+      partition: 7,
+      offset,
+      copies: 1,
+      duplicate: false,
+    })),
   receive: async () => deliveries,
 };
 
-/** The baseline: plain Fastify, which discards parsed bodies and serialises the same deliveries itself. */
+/**
+ * The baseline: plain Fastify, which discards parsed bodies and serialises the same deliveries
+ * itself.
+ */
 function plainApp(): FastifyInstance {
   const app = Fastify({ bodyLimit: 16 * 1024 * 1024 });
   app.post('/v1/queues/q/messages', async () => ({}));
   app.post('/v1/queues/q/receive', async () => ({
-    messages: deliveries.map(({ payload: stored, publishedAt, leaseUntil, headers, key, ...rest }) => ({
-      ...rest,
-      publishedAt: new Date(publishedAt).toISOString(),
-      leaseUntil: new Date(leaseUntil).toISOString(),
-      payload: JSON.parse(Buffer.from(stored).toString()),
-    })),
+    messages: deliveries.map(
+      ({ payload: stored, publishedAt, leaseUntil, headers, key, ...rest }) => ({
+        ...rest,
+        publishedAt: new Date(publishedAt).toISOString(),
+        leaseUntil: new Date(leaseUntil).toISOString(),
+        payload: JSON.parse(Buffer.from(stored).toString()),
+      }),
+    ),
   }));
   return app;
 }
@@ -76,7 +92,9 @@ const client = `
   });
 `;
 
-async function withClient(body: (call: (url: string, text: string, calls: number) => Promise<void>) => Promise<void>) {
+async function withClient(
+  body: (call: (url: string, text: string, calls: number) => Promise<void>) => Promise<void>,
+) {
   const worker = new Worker(client, { eval: true });
   const headers = { authorization: `Bearer ${accessToken}`, 'content-type': 'application/json' };
   try {
@@ -94,11 +112,16 @@ async function withClient(body: (call: (url: string, text: string, calls: number
   }
 }
 
-/** Measures the server's CPU time per call for each app, in µs. Rounds alternate between the apps, and the best counts. */
+/**
+ * Measures the server's CPU time per call for each app, in µs. Rounds alternate between the apps,
+ * and the best counts.
+ */
 async function compare(path: string, text: string): Promise<{ edge: number; plain: number }> {
   const apps = { edge: edgeApp(), plain: plainApp() };
   const best = { edge: Number.POSITIVE_INFINITY, plain: Number.POSITIVE_INFINITY };
-  for (const app of Object.values(apps)) await app.listen({ host: '127.0.0.1', port: 0 });
+  for (const app of Object.values(apps)) {
+    await app.listen({ host: '127.0.0.1', port: 0 });
+  }
   try {
     await withClient(async (call) => {
       for (let round = 0; round < 12; round++) {
@@ -112,7 +135,9 @@ async function compare(path: string, text: string): Promise<{ edge: number; plai
       }
     });
   } finally {
-    for (const app of Object.values(apps)) await app.close();
+    for (const app of Object.values(apps)) {
+      await app.close();
+    }
   }
   return best;
 }

@@ -18,14 +18,24 @@ interface Workload {
 const currencyOf = (n: number): string => (n % 3 === 1 ? 'EUR' : 'JPY');
 
 /** Sends payments, rejects those in yen and acks the others. */
-async function failPayments({ client }: BenchBroker, queue: string, { deadLetters, batch, filler }: Workload) {
+async function failPayments(
+  { client }: BenchBroker,
+  queue: string,
+  { deadLetters, batch, filler }: Workload,
+) {
   const { messages } = client;
   for (let from = 0; from < 1.5 * deadLetters; from += batch) {
-    const payloads = Array.from({ length: batch }, (_, n) => ({ currency: currencyOf(from + n), ...filler }));
+    const payloads = Array.from({ length: batch }, (_, n) => ({
+      currency: currencyOf(from + n),
+      ...filler,
+    }));
     await messages.send(payloads.map((payload) => ({ queue, payload })));
     const received = await messages.receive(queue, { max: batch });
     const { JPY = [], EUR = [] } = Object.groupBy(received, (_, n) => currencyOf(from + n));
-    const reject = JPY.map(({ lease, id }) => ({ lease, reason: `the amount of ${id} is not valid` }));
+    const reject = JPY.map(({ lease, id }) => ({
+      lease,
+      reason: `the amount of ${id} is not valid`,
+    }));
     await messages.settle(queue, { ack: EUR.map(({ lease }) => lease), reject });
   }
 }
@@ -54,7 +64,11 @@ async function measure(scale: Scale, workload: Workload) {
   const longestTurn = Number(await node.processes[0]!.ask('longestTurn'));
   const findings: Finding[] = [
     { what: `${what}: slowest call`, value: Math.max(...times), unit: 'ms', atMost: 1_000 },
-    { what: `${what}: most CPU time of the node for a call`, value: Math.max(...cpuTimes), unit: 'ms' },
+    {
+      what: `${what}: most CPU time of the node for a call`,
+      value: Math.max(...cpuTimes),
+      unit: 'ms',
+    },
     { what: `${what}: longest turn`, value: longestTurn, unit: 'ms', atMost: 50 },
   ];
   return { findings, remarks: [...remarks], durability: node.durability };
@@ -62,7 +76,9 @@ async function measure(scale: Scale, workload: Workload) {
 
 async function answer(scale: Scale): Promise<Answer> {
   const item = { sku: 'a-1000', count: 2, note: 'x'.repeat(60) };
-  const items = new Array(Math.floor((limits.payloadBytesMax - 100) / (JSON.stringify(item).length + 1))).fill(item);
+  const items = new Array(
+    Math.floor((limits.payloadBytesMax - 100) / (JSON.stringify(item).length + 1)),
+  ).fill(item);
   const small = await measure(scale, {
     what: `${scale.backlog} dead letters`,
     deadLetters: scale.backlog,

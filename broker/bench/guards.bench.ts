@@ -25,26 +25,35 @@ interface Guarded {
 type Work = (guarded: Guarded) => Promise<Done>;
 
 const sendOne = JSON.stringify({ messages: [{ payload: textPayload }] });
-const sendMany = JSON.stringify({ messages: Array.from({ length: many }, () => ({ payload: textPayload })) });
+const sendMany = JSON.stringify({
+  messages: Array.from({ length: many }, () => ({ payload: textPayload })),
+});
 const receiveMany = JSON.stringify({ max: many, waitMs: 0 });
 
 const works: Readonly<Record<string, Work>> = {
   'one message a call': async ({ call }) => {
-    for (let sent = 0; sent < single; sent++) await call(queuePaths.messages(queue), sendOne);
+    for (let sent = 0; sent < single; sent++) {
+      await call(queuePaths.messages(queue), sendOne);
+    }
     return { messages: single };
   },
   'send, receive and ack 500 a call': async ({ call }) => {
     await call(queuePaths.messages(queue), sendMany);
-    const { messages } = (await call(queuePaths.receive(queue), receiveMany)) as { messages: { lease: string }[] };
-    await call(queuePaths.settle(queue), JSON.stringify({ ack: messages.map(({ lease }) => lease) }));
+    const { messages } = (await call(queuePaths.receive(queue), receiveMany)) as {
+      messages: { lease: string }[];
+    };
+    await call(
+      queuePaths.settle(queue),
+      JSON.stringify({ ack: messages.map(({ lease }) => lease) }),
+    );
     return { messages: messages.length };
   },
 };
 
 /**
- * All nodes run in one process, so they share compiled code and garbage collection. They take short turns, and each
- * turn is compared with that of the plain node, so other load affects both. A second plain node shows the precision of
- * the measurement.
+ * All nodes run in one process, so they share compiled code and garbage collection. They take short
+ * turns, and each turn is compared with that of the plain node, so other load affects both. A
+ * second plain node shows the precision of the measurement.
  */
 async function answer(scale: Scale): Promise<Answer> {
   await using node = await startBroker({ ...scale, profileFolder: undefined });
@@ -70,7 +79,12 @@ async function answer(scale: Scale): Promise<Answer> {
 
 async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
   const { folder } = node;
-  const made = makeDevCertificates({ folder, nodes: ['bench'], hosts: ['127.0.0.1'], now: Date.now() });
+  const made = makeDevCertificates({
+    folder,
+    nodes: ['bench'],
+    hosts: ['127.0.0.1'],
+    now: Date.now(),
+  });
   const tls = { ...made.nodes.get('bench')!, ca: made.ca };
   const others: Readonly<Record<string, Partial<NodeSettings>>> = {
     'the same again': {},
@@ -80,7 +94,10 @@ async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
   const kinds = [connected(node, 'in the clear', node.url, node.token)];
   for (const [name, options] of Object.entries(others)) {
     const ca = options.tls && readFileSync(made.ca, 'utf8');
-    const url = await node.processes[0]!.ask('startBeside', nodeSettings(join(folder, name), options));
+    const url = await node.processes[0]!.ask(
+      'startBeside',
+      nodeSettings(join(folder, name), options),
+    );
     const { client, token } = await openSession([url], ca);
     await createQueues(client, [queue]);
     await client.close();
@@ -89,39 +106,70 @@ async function startKinds(node: BenchBroker): Promise<readonly Guarded[]> {
   return kinds;
 }
 
-function connected(node: BenchBroker, name: string, url: string, token: string, ca?: string): Guarded {
+function connected(
+  node: BenchBroker,
+  name: string,
+  url: string,
+  token: string,
+  ca?: string,
+): Guarded {
   const pool = new Pool(url, { connections: 1, connect: ca === undefined ? {} : { ca } });
   node.defer(() => pool.close());
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   const call = async (path: string, body: string) => {
     const answered = await pool.request({ method: 'POST', path, headers, body });
-    if (answered.statusCode >= 300) throw new Error(`${path}: ${answered.statusCode} ${await answered.body.text()}`);
+    if (answered.statusCode >= 300) {
+      throw new Error(`${path}: ${answered.statusCode} ${await answered.body.text()}`);
+    }
     return answered.body.json();
   };
   return { name, call };
 }
 
-/** Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up first. */
-async function takeTurns(node: BenchBroker, kinds: readonly Guarded[], what: string, turns: number): Promise<Row[][]> {
+/**
+ * Measures each node turn by turn, in alternating order. An extra tenth of the turns warms up
+ * first.
+ */
+async function takeTurns(
+  node: BenchBroker,
+  kinds: readonly Guarded[],
+  what: string,
+  turns: number,
+): Promise<Row[][]> {
   const rows = kinds.map((): Row[] => []);
   for (let turn = -Math.ceil(turns / 10); turn < turns; turn++) {
     const order = [...kinds.entries()];
     for (const [index, kind] of turn % 2 === 0 ? order : order.reverse()) {
       const row = await measure(node, `${kind.name}: ${what}`, () => works[what]!(kind));
-      if (turn >= 0) rows[index]!.push(row);
+      if (turn >= 0) {
+        rows[index]!.push(row);
+      }
     }
   }
   return rows;
 }
 
-/** Compares the CPU time of the main thread only. Storage does the same work for all nodes and would add noise. */
-function compared(kinds: readonly Guarded[], [plain, ...others]: readonly Row[][], what: string): Finding[] {
+/**
+ * Compares the CPU time of the main thread only. Storage does the same work for all nodes and would
+ * add noise.
+ */
+function compared(
+  kinds: readonly Guarded[],
+  [plain, ...others]: readonly Row[][],
+  what: string,
+): Finding[] {
   const whole = sumTimes(median(plain!, cpuOf).nodeMicros);
   return others.map((rows, index) => {
     const { name } = kinds[index + 1]!;
-    const more = rows.map(({ nodeMicros }, turn) => nodeMicros.main - plain![turn]!.nodeMicros.main);
+    const more = rows.map(
+      ({ nodeMicros }, turn) => nodeMicros.main - plain![turn]!.nodeMicros.main,
+    );
     const value = 1 + median(more) / whole;
-    const finding = { what: `${name}, ${what}: the node's CPU, with : without`, value, unit: '×' } as const;
+    const finding = {
+      what: `${name}, ${what}: the node's CPU, with : without`,
+      value,
+      unit: '×',
+    } as const;
     // Only the rate limit has a target. Encryption may cost CPU.
     return name.startsWith('a limit') ? { ...finding, atMost: 1.05 } : finding;
   });

@@ -15,17 +15,31 @@ export const idle: Question = {
   async answer({ seconds }) {
     using data = mkdtempDisposableSync(join(tmpdir(), 'chasqui-'));
     const since = performance.now();
-    const args = ['serve', '--data', data.path, '--listen', 'http://127.0.0.1:0', '--stop-with-parent'];
+    const args = [
+      'serve',
+      '--data',
+      data.path,
+      '--listen',
+      'http://127.0.0.1:0',
+      '--stop-with-parent',
+    ];
     const node = fork(program, args, { execArgv: [], stdio: 'ignore' });
     const ended = once(node, 'exit');
     await using _node = { [Symbol.asyncDispose]: async () => void (node.kill() && (await ended)) };
     await Promise.race([once(node, 'message'), ended]);
-    const findings: Finding[] = [{ what: 'start', value: performance.now() - since, unit: 'ms', atMost: 2_000 }];
+    const findings: Finding[] = [
+      { what: 'start', value: performance.now() - since, unit: 'ms', atMost: 2_000 },
+    ];
     await pause(seconds * 1_000);
     const before = sumTimes(readThreadTimes([node.pid!]));
     await pause(seconds * 5_000);
     const percent = (sumTimes(readThreadTimes([node.pid!])) - before) / (seconds * 50_000);
-    findings.push({ what: 'resident memory', value: readKilobytes(node.pid!), unit: 'KB', atMost: 130 * 1024 });
+    findings.push({
+      what: 'resident memory',
+      value: readKilobytes(node.pid!),
+      unit: 'KB',
+      atMost: 130 * 1024,
+    });
     findings.push({ what: 'CPU', value: percent, unit: '% of a core', atMost: 0.3 });
     return { rows: [], findings, durability: { store: 'sqlite' } };
   },

@@ -17,7 +17,10 @@ interface Leadership {
   readonly at: number;
 }
 
-/** Reads the leaders of some partitions from ZooKeeper. A node would tell them late, because it waits for a silent peer. */
+/**
+ * Reads the leaders of some partitions from ZooKeeper. A node would tell them late, because it
+ * waits for a silent peer.
+ */
 export class LeaderWatch implements Disposable {
   readonly #server: ZooKeeperServer;
   readonly #seen: ReadonlyMap<number, Leadership[]>;
@@ -33,7 +36,9 @@ export class LeaderWatch implements Disposable {
 
   /** Waits until the present leaders are known. */
   async ready(): Promise<void> {
-    await waitUntil('the leaders are known', () => [...this.#seen.values()].every(({ length }) => length > 0));
+    await waitUntil('the leaders are known', () =>
+      [...this.#seen.values()].every(({ length }) => length > 0),
+    );
   }
 
   /** The greatest number of elections that one partition has had. */
@@ -41,7 +46,9 @@ export class LeaderWatch implements Disposable {
     return Math.max(...[...this.#seen.values()].map(({ length }) => length - 1));
   }
 
-  /** The time at which the last of the partitions that changed their leader got its first new one. */
+  /**
+   * The time at which the last of the partitions that changed their leader got its first new one.
+   */
   get newLeadersAt(): number | undefined {
     const times = [...this.#seen.values()].flatMap(
       (seen) => seen.find(({ leader }) => leader !== seen[0]!.leader)?.at ?? [],
@@ -61,7 +68,9 @@ export class LeaderWatch implements Disposable {
       timeoutMs: 10_000,
       heartbeatPath: clusterPath,
       hear: (news) => {
-        if (news === 'expired') this.#session = this.#connect();
+        if (news === 'expired') {
+          this.#session = this.#connect();
+        }
       },
     });
   }
@@ -69,9 +78,13 @@ export class LeaderWatch implements Disposable {
   async #read(partition: number): Promise<void> {
     const path = paths.partition(partition);
     const znode = await this.#session.read(path).catch(() => undefined);
-    if (znode === undefined) return;
+    if (znode === undefined) {
+      return;
+    }
     const { leader, leaderEpoch } = decodeRecord(path, znode.data);
     const seen = this.#seen.get(partition)!;
-    if (leader && leaderEpoch !== seen.at(-1)?.leaderEpoch) seen.push({ leader, leaderEpoch, at: now() });
+    if (leader && leaderEpoch !== seen.at(-1)?.leaderEpoch) {
+      seen.push({ leader, leaderEpoch, at: now() });
+    }
   }
 }

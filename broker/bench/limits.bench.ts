@@ -1,4 +1,11 @@
-import { type BenchBroker, inSync, queue, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import {
+  type BenchBroker,
+  inSync,
+  queue,
+  startBroker,
+  startCluster,
+  withBenchZooKeeper,
+} from './bench-broker.ts';
 import { cases, largest } from './limits/cases.ts';
 import { type Cost, Trial } from './limits/trial.ts';
 import type { Answer, Question } from './question.ts';
@@ -7,7 +14,11 @@ import { keepSending } from './traffic.ts';
 const heapMegabytes = 256;
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
 
-function answerOf(costs: readonly Cost[], durability: Answer['durability'], more: readonly string[] = []): Answer {
+function answerOf(
+  costs: readonly Cost[],
+  durability: Answer['durability'],
+  more: readonly string[] = [],
+): Answer {
   const lines = costs.map(({ what, cpuMs, longestTurnMs, peakBytes }) => [
     what,
     `${(cpuMs / 1_000).toFixed(2)} s`,
@@ -15,7 +26,10 @@ function answerOf(costs: readonly Cost[], durability: Answer['durability'], more
     `${Math.round(peakBytes / 1e6)} MB`,
   ]);
   const table = [['what', 'CPU', 'longest turn', 'peak memory'], ...lines];
-  const remarks = [`Each heap is limited to ${heapMegabytes} MB. The longest turn is CPU time.`, ...more];
+  const remarks = [
+    `Each heap is limited to ${heapMegabytes} MB. The longest turn is CPU time.`,
+    ...more,
+  ];
   return { rows: [], findings: [], table, remarks, durability };
 }
 
@@ -24,7 +38,9 @@ export const atTheLimits: Question = {
   asks: 'What do the heaviest requests cost a node with a small heap?',
   async answer(scale) {
     const idle = (trial: Trial) => trial.measure('no request', async () => {});
-    const chosen = Object.entries({ idle, ...cases }).filter(([name]) => scale.only?.test(name) !== false);
+    const chosen = Object.entries({ idle, ...cases }).filter(
+      ([name]) => scale.only?.test(name) !== false,
+    );
     const costs: Cost[] = [];
     const remarks: string[] = [];
     let durability = {};
@@ -43,7 +59,9 @@ export const atTheLimits: Question = {
 /** The leader of the queue, and one of its followers. */
 async function rolesIn({ client, processes }: BenchBroker) {
   const { partition } = await client.queues.info(queue);
-  const name = (await client.cluster()).partitions.find((one) => one.partition === partition)!.leader;
+  const name = (await client.cluster()).partitions.find(
+    (one) => one.partition === partition,
+  )!.leader;
   return {
     leader: processes.find((node) => node.name === name)!,
     follower: processes.findLast((node) => node.name !== name)!,
@@ -72,7 +90,10 @@ export const clusterAtTheLimits: Question = {
         new Map([[`a follower catches up with ${count} more, on the leader`, leader]]),
         async () => {
           await follower.start();
-          const stop = await trial.startMeter(`a follower catches up with ${count} more, on itself`, follower);
+          const stop = await trial.startMeter(
+            `a follower catches up with ${count} more, on itself`,
+            follower,
+          );
           await inSync(cluster.client);
           trial.costs.push(await stop());
         },

@@ -12,9 +12,15 @@ const isMatch = (n: number) => n % 5 > 0;
 async function sendBuilds({ client }: BenchBroker, count: number, delayMs?: number): Promise<void> {
   await createQueues(client, ['builds']);
   for (let from = 0; from < count; from += limits.batchMessagesMax) {
-    const numbers = Array.from({ length: Math.min(limits.batchMessagesMax, count - from) }, (_, n) => from + n);
+    const numbers = Array.from(
+      { length: Math.min(limits.batchMessagesMax, count - from) },
+      (_, n) => from + n,
+    );
     const builds = numbers.map((n) => {
-      const payload = { project: isMatch(n) ? 88213 : n % 1_000, commit: n.toString(16).padStart(40, 'a') };
+      const payload = {
+        project: isMatch(n) ? 88213 : n % 1_000,
+        commit: n.toString(16).padStart(40, 'a'),
+      };
       return { queue: 'builds', payload, ...(isMatch(n) && delayMs && { delayMs }) };
     });
     await client.messages.send(builds);
@@ -27,7 +33,10 @@ async function memoryOf({ processes }: BenchBroker): Promise<number> {
   return (heapUsed + arrayBuffers) / 1024;
 }
 
-/** Times a command, which returns the number of messages that it has changed. That must be the number of matches. */
+/**
+ * Times a command, which returns the number of messages that it has changed. That must be the
+ * number of matches.
+ */
 async function timed(
   { processes }: BenchBroker,
   { backlog }: Scale,
@@ -41,11 +50,18 @@ async function timed(
   const since = performance.now();
   const count = await run();
   const seconds = (performance.now() - since) / 1_000;
-  if (count !== backlog - Math.ceil(backlog / 5)) throw new Error(`${what} has changed ${count} messages`);
+  if (count !== backlog - Math.ceil(backlog / 5)) {
+    throw new Error(`${what} has changed ${count} messages`);
+  }
   return [
     { what: `${what}: time`, value: seconds, unit: 's', atMost: 60 },
     { what: `${what}: CPU time of the node`, value: cpuSeconds() - cpuBefore, unit: 's' },
-    { what: `${what}: longest turn`, value: Number(await node.ask('longestTurn')), unit: 'ms', atMost: 50 },
+    {
+      what: `${what}: longest turn`,
+      value: Number(await node.ask('longestTurn')),
+      unit: 'ms',
+      atMost: 50,
+    },
   ];
 }
 
@@ -70,7 +86,12 @@ async function answer(scale: Scale): Promise<Answer> {
   findings.push(
     { what: 'memory with the matches delayed', value: delayed, unit: 'KB' },
     { what: 'memory with the matches postponed', value: await memoryOf(node), unit: 'KB' },
-    ...(await timed(node, scale, 'retry --postponed', async () => (await queue.retry({ postponed: true })).retried)),
+    ...(await timed(
+      node,
+      scale,
+      'retry --postponed',
+      async () => (await queue.retry({ postponed: true })).retried,
+    )),
     ...(await timed(node, scale, 'delete --search', async () => {
       return (await queue.deleteMatches(await queue.countMatches(search))).deleted;
     })),

@@ -7,7 +7,12 @@ import { serverBeside } from '../test/faults/cluster/cuts.ts';
 import { FaultCluster } from '../test/faults/cluster/fault-cluster.ts';
 import type { ServedNode } from '../test/faults/cluster/served-node.ts';
 import { deviceTimes } from '../test/faults/programs/devices.ts';
-import { createResources, nameIn, Programs, type Resources } from '../test/faults/programs/programs.ts';
+import {
+  createResources,
+  nameIn,
+  Programs,
+  type Resources,
+} from '../test/faults/programs/programs.ts';
 import { RevokedToken, revokedWithinMs } from '../test/faults/programs/revoked-token.ts';
 import { missingNetworkNamespaces } from '../test/rig/network-namespaces.ts';
 import { longPatienceMs, patienceMs, slowly, waitUntil } from '../test/rig/wait-until.ts';
@@ -18,7 +23,10 @@ import type { Answer, Scale } from './question.ts';
 
 const partitions = limits.partitionsDefault;
 const sendEveryMs = 500;
-/** A cut lasts at least as long as its aim allows. It ends at the latest after `longest`, even if clients still wait. */
+/**
+ * A cut lasts at least as long as its aim allows. It ends at the latest after `longest`, even if
+ * clients still wait.
+ */
 const cutMs = { shortest: 16_000, longest: 30_000 };
 
 /** A cluster, and the resources in which each of its nodes leads one queue and one topic. */
@@ -29,34 +37,64 @@ interface Bed {
   readonly led: ReadonlyMap<string, number>;
 }
 
-/** Cuts the links of a cluster in network namespaces in one way after another, and measures how long its clients wait. */
-export async function measureCuts(scale: Scale): Promise<Required<Pick<Answer, 'table' | 'remarks' | 'durability'>>> {
+/**
+ * Cuts the links of a cluster in network namespaces in one way after another, and measures how long
+ * its clients wait.
+ */
+export async function measureCuts(
+  scale: Scale,
+): Promise<Required<Pick<Answer, 'table' | 'remarks' | 'durability'>>> {
   const rows = cutRows.filter(({ title }) => scale.only?.test(title) ?? true);
-  if (rows.length === 0) return { table: [], remarks: [], durability: {} };
+  if (rows.length === 0) {
+    return { table: [], remarks: [], durability: {} };
+  }
   const missing = missingNetworkNamespaces();
-  if (missing !== undefined) return { table: [], remarks: [`No link was cut: ${missing}.`], durability: {} };
+  if (missing !== undefined) {
+    return { table: [], remarks: [`No link was cut: ${missing}.`], durability: {} };
+  }
   const results: Awaited<ReturnType<typeof measureRow>>[] = [];
-  for (const row of rows) results.push(await measureRow(row, scale));
+  for (const row of rows) {
+    results.push(await measureRow(row, scale));
+  }
   const remarks = [
     ...cutLegend,
     `The devices have a keep-alive of ${deviceTimes.keepalive} s.`,
     ...results.flatMap((result) => result.remarks),
   ];
-  return { table: [cutHeadings, ...results.map(({ cells }) => cells)], remarks, durability: results[0]!.durability };
+  return {
+    table: [cutHeadings, ...results.map(({ cells }) => cells)],
+    remarks,
+    durability: results[0]!.durability,
+  };
 }
 
-/** Measures one row on a new cluster, because earlier elections would delay the next ones. Keeps the logs of a miss. */
+/**
+ * Measures one row on a new cluster, because earlier elections would delay the next ones. Keeps the
+ * logs of a miss.
+ */
 async function measureRow(row: CutRow, scale: Scale) {
-  const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions, databases: false };
+  const shape = {
+    nodes: 3,
+    more: 0,
+    hasNetwork: true,
+    hasSmallDisk: false,
+    partitions,
+    databases: false,
+  };
   const cluster = new FaultCluster(shape, scale.note);
   let keepsLogs = true;
   try {
     await cluster.start();
     const { storage } = await statusOf(cluster);
-    const { cells, remarks, isMet } = judgeCut(row, await measureCut(await prepare(cluster), row, scale));
+    const { cells, remarks, isMet } = judgeCut(
+      row,
+      await measureCut(await prepare(cluster), row, scale),
+    );
     scale.note(cells.join('  '));
     keepsLogs = !isMet;
-    if (keepsLogs) remarks.push(`${row.title}: The logs are in ${cluster.folder}.`);
+    if (keepsLogs) {
+      remarks.push(`${row.title}: The logs are in ${cluster.folder}.`);
+    }
     return { cells, remarks, durability: { store: storage.kind, ...storage.durability } };
   } finally {
     await cluster.close(keepsLogs);
@@ -72,7 +110,12 @@ async function prepare(cluster: FaultCluster): Promise<Bed> {
   const resources = await createResources(cluster.client, [...led.values()], partitions);
   for (const partition of led.values()) {
     const body = { name: largeQueue(partition) };
-    await cluster.client.insist({ method: 'POST', path: queuePaths.all, body, timeoutMs: longPatienceMs });
+    await cluster.client.insist({
+      method: 'POST',
+      path: queuePaths.all,
+      body,
+      timeoutMs: longPatienceMs,
+    });
   }
   return { cluster, resources, led };
 }
@@ -86,14 +129,23 @@ async function settle({ cluster, led }: Bed): Promise<void> {
   const leadsItsOwn = async () => {
     const { partitions: all } = await statusOf(cluster);
     const misplaced = [...led].filter(([name, partition]) => all[partition]!.leader !== name);
-    for (const [name, partition] of misplaced) await cluster.client.moveLeader(partition, name);
+    for (const [name, partition] of misplaced) {
+      await cluster.client.moveLeader(partition, name);
+    }
     return misplaced.length === 0;
   };
   await waitUntil('each node leads its partition', leadsItsOwn, { ...slowly, everyMs: 200 });
 }
 
-/** Chooses the node of a row. Its first peer is the leader of the catalog, unless it leads the catalog itself. */
-async function targetOf({ cluster, resources, led }: Bed, role: Role, scale: Scale): Promise<BenchTarget> {
+/**
+ * Chooses the node of a row. Its first peer is the leader of the catalog, unless it leads the
+ * catalog itself.
+ */
+async function targetOf(
+  { cluster, resources, led }: Bed,
+  role: Role,
+  scale: Scale,
+): Promise<BenchTarget> {
   const { partitions: all, controller } = await statusOf(cluster);
   const leadsCatalog = ({ name }: ServedNode) => name === all[0]!.leader;
   const zookeeperLeader = await cluster.zookeeper.leader();
@@ -105,12 +157,20 @@ async function targetOf({ cluster, resources, led }: Bed, role: Role, scale: Sca
   };
   const node = cluster.nodes.find(roles[role])!;
   const others = cluster.nodes.filter((other) => other !== node);
-  const peers = others.sort((a, b) => Number(leadsCatalog(b)) - Number(leadsCatalog(a))).map(({ name }) => name);
-  // The catalog stays with its leader, instead of returning to an earlier one in the middle of the cut.
+  const peers = others
+    .sort((a, b) => Number(leadsCatalog(b)) - Number(leadsCatalog(a)))
+    .map(({ name }) => name);
+  // The catalog stays with its leader, instead of returning to an earlier one in the middle of the
+  // cut.
   await cluster.client.moveLeader(0, all[0]!.leader);
   const time = new Date().toISOString();
-  scale.note(`${time}: cutting ${node.name}; ${all[0]!.leader} leads the catalog, and ${controller} is the controller`);
-  const queues = { ledQueue: largeQueue(led.get(node.name)!), followedQueue: largeQueue(led.get(peers[0]!)!) };
+  scale.note(
+    `${time}: cutting ${node.name}; ${all[0]!.leader} leads the catalog, and ${controller} is the controller`,
+  );
+  const queues = {
+    ledQueue: largeQueue(led.get(node.name)!),
+    followedQueue: largeQueue(led.get(peers[0]!)!),
+  };
   return { cluster, network: cluster.network!, node, peers, token: resources.token, ...queues };
 }
 
@@ -132,11 +192,21 @@ async function measureCut(bed: Bed, row: CutRow, scale: Scale): Promise<CutFigur
     now() - from > cutMs.shortest &&
     now() - (token.revokedAt ?? now()) > revokedWithinMs + pauseMs &&
     programs.idleSince(now() - 2 * sendEveryMs).length === 0;
-  while (!isOver() && now() - from < cutMs.longest) await sleep(100);
+  while (!isOver() && now() - from < cutMs.longest) {
+    await sleep(100);
+  }
   const { elections, newLeadersAt } = leaders;
   const period = { from, to: now() };
   const { workedMs: tokenMs, lastAccepted } = token;
   const remark = await end();
   const { progress } = programs;
-  return { period, progress, elections, newLeadersAt, tokenMs, tokenNode: lastAccepted.node, remark };
+  return {
+    period,
+    progress,
+    elections,
+    newLeadersAt,
+    tokenMs,
+    tokenNode: lastAccepted.node,
+    remark,
+  };
 }

@@ -14,7 +14,11 @@ type Percentiles = Pick<Row, 'p50Ms' | 'p99Ms'>;
 
 /** Latencies in constant memory, to three digits. */
 export class Latency {
-  readonly #histogram: RecordableHistogram = createHistogram({ lowest: 1, highest: 60_000_000, figures: 3 });
+  readonly #histogram: RecordableHistogram = createHistogram({
+    lowest: 1,
+    highest: 60_000_000,
+    figures: 3,
+  });
 
   /** Records the time elapsed since the `performance.now()` value `since`. */
   add(since: number): void {
@@ -38,17 +42,25 @@ export interface Measured {
 }
 
 /**
- * Runs `body` and measures its speed and cost. This process counts as the client. With a profile folder it also writes
- * CPU profiles, which makes the figures worse.
+ * Runs `body` and measures its speed and cost. This process counts as the client. With a profile
+ * folder it also writes CPU profiles, which makes the figures worse.
  */
-export async function measure(nodes: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
+export async function measure(
+  nodes: Measured,
+  work: string,
+  body: () => Promise<Done>,
+): Promise<Row> {
   const { processes, profileFolder: folder } = nodes;
-  if (folder === undefined) return row(nodes, work, body);
+  if (folder === undefined) {
+    return row(nodes, work, body);
+  }
   const stopProfile = await startProfile();
   await Promise.all(processes.map((node) => node.ask('startProfile')));
   const measured = await row(nodes, work, body);
   const profiles = new Map([['client', await stopProfile()]]);
-  for (const node of processes) profiles.set(node.name, await node.ask('stopProfile'));
+  for (const node of processes) {
+    profiles.set(node.name, await node.ask('stopProfile'));
+  }
   mkdirSync(folder, { recursive: true });
   for (const [side, profile] of profiles) {
     writeFileSync(join(folder, `${work.replaceAll(/\W+/g, '-')}.${side}.cpuprofile`), profile);
@@ -63,7 +75,8 @@ async function row({ processes }: Measured, work: string, body: () => Promise<Do
   const { messages, latency } = await body();
   const seconds = (performance.now() - since) / 1000;
   const after = { nodes: readServerTimes(pids), client: readThreadTimes([process.pid]) };
-  const micros = (thread: keyof ThreadTimes) => (after.nodes[thread] - before.nodes[thread]) / messages;
+  const micros = (thread: keyof ThreadTimes) =>
+    (after.nodes[thread] - before.nodes[thread]) / messages;
   return {
     work,
     perSecond: messages / seconds,
@@ -73,7 +86,10 @@ async function row({ processes }: Measured, work: string, body: () => Promise<Do
   };
 }
 
-/** Starts profiling the main thread. The returned function stops it and gives the text of a `.cpuprofile` file. */
+/**
+ * Starts profiling the main thread. The returned function stops it and gives the text of a
+ * `.cpuprofile` file.
+ */
 export async function startProfile(): Promise<() => Promise<string>> {
   const session = new Session();
   session.connect();
@@ -96,22 +112,32 @@ export function readThreadTimes(pids: readonly number[]): ThreadTimes {
   for (const pid of pids) {
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
       // The first number in `schedstat` is the CPU time in ns.
-      times[roleOf(pid, thread)] += Number.parseFloat(readQuietly(`/proc/${pid}/task/${thread}/schedstat`)) / 1000;
+      times[roleOf(pid, thread)] +=
+        Number.parseFloat(readQuietly(`/proc/${pid}/task/${thread}/schedstat`)) / 1000;
     }
   }
   return times;
 }
 
-/** Reads the CPU time of servers. Their child processes count as `others`: PostgreSQL has one for each connection. */
+/**
+ * Reads the CPU time of servers. Their child processes count as `others`: PostgreSQL has one for
+ * each connection.
+ */
 function readServerTimes(pids: readonly number[]): ThreadTimes {
   const times = readThreadTimes(pids);
-  return { ...times, others: pids.reduce((sum, pid) => sum + readChildrenMicros(pid), times.others) };
+  return {
+    ...times,
+    others: pids.reduce((sum, pid) => sum + readChildrenMicros(pid), times.others),
+  };
 }
 
 function readChildrenMicros(pid: number): number {
   const children = readQuietly(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [];
-  const running = children.map((child) => Number.parseFloat(readQuietly(`/proc/${child}/schedstat`)) / 1000);
-  // The fields 16 and 17 of `stat` have the time of the children that have ended, in ticks of 10 ms.
+  const running = children.map(
+    (child) => Number.parseFloat(readQuietly(`/proc/${child}/schedstat`)) / 1000,
+  );
+  // The fields 16 and 17 of `stat` have the time of the children that have ended, in ticks of 10
+  // ms.
   const fields = readQuietly(`/proc/${pid}/stat`)
     .replace(/^.*\) /, '')
     .split(' ');
@@ -129,11 +155,18 @@ export function sumTimes({ main, writer, others }: ThreadTimes): number {
 }
 
 function roleOf(pid: number, thread: string): keyof ThreadTimes {
-  if (Number(thread) === pid) return 'main';
-  return readQuietly(`/proc/${pid}/task/${thread}/comm`).startsWith('sqlite-writer') ? 'writer' : 'others';
+  if (Number(thread) === pid) {
+    return 'main';
+  }
+  return readQuietly(`/proc/${pid}/task/${thread}/comm`).startsWith('sqlite-writer')
+    ? 'writer'
+    : 'others';
 }
 
-/** Reads a file of a thread that may have ended meanwhile. The little time that it used is then lost. */
+/**
+ * Reads a file of a thread that may have ended meanwhile. The little time that it used is then
+ * lost.
+ */
 function readQuietly(path: string): string {
   try {
     return readFileSync(path, 'latin1');
@@ -142,7 +175,10 @@ function readQuietly(path: string): string {
   }
 }
 
-/** Times the turns of the event loop in CPU time, which other programs do not change. The result returns the longest, in ms. */
+/**
+ * Times the turns of the event loop in CPU time, which other programs do not change. The result
+ * returns the longest, in ms.
+ */
 export function timeTurns(): () => number {
   let last = process.threadCpuUsage();
   let longestMicros = 0;

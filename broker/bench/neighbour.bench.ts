@@ -45,9 +45,16 @@ const works: readonly Work[] = [
   { name: 'nothing', run: (_, { seconds }) => pause(seconds * 2_000) },
   largeBatches('of text', (bytes) => 'x'.repeat(bytes)),
   largeBatches('of small objects', (bytes) =>
-    Array.from({ length: Math.floor(bytes / JSON.stringify(objectPayload).length) }, () => objectPayload),
+    Array.from(
+      { length: Math.floor(bytes / JSON.stringify(objectPayload).length) },
+      () => objectPayload,
+    ),
   ),
-  { name: 'deleting a queue of large messages', prepare: fillWithLarge, run: deleteAndWaitForSpace },
+  {
+    name: 'deleting a queue of large messages',
+    prepare: fillWithLarge,
+    run: deleteAndWaitForSpace,
+  },
   sameInstant('due', 'scheduled', (at) => ({ deliverAt: new Date(at).toISOString() })),
   sameInstant('expiring', 'ready', (at) => ({ ttlMs: Math.max(1, at - Date.now()) })),
 ];
@@ -86,23 +93,36 @@ function largeBatches(kind: string, payloadOf: (bytes: number) => unknown): Work
     run: async ({ client }, { seconds }) => {
       const payload = payloadOf(Math.floor((limits.batchBytesMax * 0.99) / count));
       const body = bodyOf(Array.from({ length: count }, () => ({ payload })));
-      for (const until = performance.now() + seconds * 5_000; performance.now() < until; ) await send(client, body);
+      for (const until = performance.now() + seconds * 5_000; performance.now() < until; ) {
+        await send(client, body);
+      }
     },
   };
 }
 
-/** A backlog of messages that are all due, or all expire, at one instant. Until then they count as `state`. */
-function sameInstant(what: string, state: 'scheduled' | 'ready', fieldsAt: (at: number) => object): Work {
+/**
+ * A backlog of messages that are all due, or all expire, at one instant. Until then they count as
+ * `state`.
+ */
+function sameInstant(
+  what: string,
+  state: 'scheduled' | 'ready',
+  fieldsAt: (at: number) => object,
+): Work {
   return {
     name: `a backlog ${what} at one instant`,
     prepare: async ({ client }, { backlog }) => {
       const batches = Math.ceil(backlog / limits.batchMessagesMax);
-      // The whole backlog must be sent before the instant. If the machine is too slow, try again with a later one.
+      // The whole backlog must be sent before the instant. If the machine is too slow, try again
+      // with a later one.
       for (let leadMs = 3_000 + backlog / 25; ; leadMs *= 2) {
         const at = Date.now() + leadMs;
-        const batch = () => Array(limits.batchMessagesMax).fill({ payload: textPayload, ...fieldsAt(at) });
+        const batch = () =>
+          Array(limits.batchMessagesMax).fill({ payload: textPayload, ...fieldsAt(at) });
         await fill(batches, () => send(client, bodyOf(batch())));
-        if (Date.now() < at) return pause(Math.max(0, at - Date.now() - 1_000));
+        if (Date.now() < at) {
+          return pause(Math.max(0, at - Date.now() - 1_000));
+        }
         await client.queues.purge(busy);
       }
     },
@@ -122,7 +142,10 @@ async function fillWithLarge({ client }: BenchBroker, { backlog }: Scale): Promi
 async function deleteAndWaitForSpace(node: BenchBroker): Promise<void> {
   const before = usedBytes(node);
   await node.client.queues.remove(busy);
-  await waitUntil('the disk space is free', () => usedBytes(node) < before / 5, { deadlineMs, everyMs: 200 });
+  await waitUntil('the disk space is free', () => usedBytes(node) < before / 5, {
+    deadlineMs,
+    everyMs: 200,
+  });
 }
 
 /** Size of the data file without its free pages. */
@@ -135,7 +158,9 @@ function usedBytes({ folder }: BenchBroker): number {
 async function fill(batches: number, sendBatch: () => Promise<void>): Promise<void> {
   let left = batches;
   const lane = async () => {
-    while (left-- > 0) await sendBatch();
+    while (left-- > 0) {
+      await sendBatch();
+    }
   };
   await Promise.all(Array.from({ length: fillersAtOnce }, lane));
 }
@@ -144,9 +169,14 @@ const bodyOf = (messages: readonly object[]) =>
   JSON.stringify({ messages: messages.map((message) => ({ queue: busy, ...message })) });
 
 async function send(client: Chasqui, body: string): Promise<void> {
-  const { results } = await client.messages.sendText(body, { repeatable: false, timeoutMs: 60_000 });
+  const { results } = await client.messages.sendText(body, {
+    repeatable: false,
+    timeoutMs: 60_000,
+  });
   const refused = results.find((result) => 'error' in result);
-  if (refused !== undefined) throw new Error(`a message was refused: ${JSON.stringify(refused)}`);
+  if (refused !== undefined) {
+    throw new Error(`a message was refused: ${JSON.stringify(refused)}`);
+  }
 }
 
 export const neighbour: Question = {

@@ -4,7 +4,15 @@ import { queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { measure } from './measure.ts';
 import type { Finding, Question, Row } from './question.ts';
-import { compareTraffic, drain, inFlight, max, messagesPerSecond, type SendPlan, sendMany } from './traffic.ts';
+import {
+  compareTraffic,
+  drain,
+  inFlight,
+  max,
+  messagesPerSecond,
+  type SendPlan,
+  sendMany,
+} from './traffic.ts';
 
 export const send: Question = {
   name: 'send',
@@ -13,7 +21,9 @@ export const send: Question = {
     const { seconds, queues, warmUp, note } = scale;
     await using node = await startBroker(scale);
     const sends = (work: string, plan: Partial<SendPlan>) =>
-      measure(node, work, () => sendMany(node.client, { queues: [queue], inFlight, seconds, ...plan }));
+      measure(node, work, () =>
+        sendMany(node.client, { queues: [queue], inFlight, seconds, ...plan }),
+      );
     const many = Array.from({ length: queues }, (_, index) => `many-${index}`);
     note(`creating ${queues} queues`);
     await createQueues(node.client, many);
@@ -25,7 +35,12 @@ export const send: Question = {
     const single = await sends('send one at a time', { inFlight: 1, seconds: seconds / 2 });
     const findings: Finding[] = [
       { what: `send, ${inFlight} in flight`, value: toOne.perSecond, unit: '/s', atLeast: 40_000 },
-      { what: `over ${queues} queues : one queue`, value: toMany.perSecond / toOne.perSecond, unit: '×', atLeast: 0.9 },
+      {
+        what: `over ${queues} queues : one queue`,
+        value: toMany.perSecond / toOne.perSecond,
+        unit: '×',
+        atLeast: 0.9,
+      },
       { what: 'send one at a time, p50', value: single.p50Ms!, unit: 'ms', atMost: 1 },
     ];
     return { rows: [toOne, toMany, single], findings, durability: node.durability };
@@ -63,14 +78,24 @@ export const stores: Question = {
       await using node = await startBroker(scale, [settings]);
       const measured = await compareTraffic([{ ...node, title }], queue, { ...scale, rounds: 1 });
       rows.push(...measured.rows);
-      findings.push({ what: `send, ${title}`, value: measured.send[0]!.perSecond, unit: '/s', atLeast: 25_000 });
+      findings.push({
+        what: `send, ${title}`,
+        value: measured.send[0]!.perSecond,
+        unit: '/s',
+        atLeast: 25_000,
+      });
       for (const [name, value] of Object.entries(node.durability)) {
         durability[name] = name in durability ? `${durability[name]}, ${value}` : value;
       }
     };
     await measureStore('sqlite', {});
-    for (const [title, withServer] of Object.entries({ postgres: withPostgres, mysql: withMariadb })) {
-      await withServer(async (server) => measureStore(title, { store: server.url(await server.createDatabase()) }));
+    for (const [title, withServer] of Object.entries({
+      postgres: withPostgres,
+      mysql: withMariadb,
+    })) {
+      await withServer(async (server) =>
+        measureStore(title, { store: server.url(await server.createDatabase()) }),
+      );
     }
     return { rows, findings, durability };
   },

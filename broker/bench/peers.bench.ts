@@ -13,7 +13,11 @@ export const peers: Question = {
   async answer(scale) {
     await using node = await startBroker(scale);
     const checkouts = (scale.against ?? []).map((folder) => otherCheckout(folder, scale));
-    return await compare(node, [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, nats, mosquitto], scale);
+    return await compare(
+      node,
+      [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, nats, mosquitto],
+      scale,
+    );
   },
 };
 
@@ -28,8 +32,15 @@ export const clusterPeers: Question = {
     }),
 };
 
-/** Measures Chasqui and the installed rivals in turns. Rows and ratios are the medians of the rounds. */
-async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Scale): Promise<Answer> {
+/**
+ * Measures Chasqui and the installed rivals in turns. Rows and ratios are the medians of the
+ * rounds.
+ */
+async function compare(
+  chasqui: BenchBroker,
+  rivals: readonly Rival[],
+  scale: Scale,
+): Promise<Answer> {
   await using stack = new AsyncDisposableStack();
   const isChosen = (name: string) => scale.only?.test(name) !== false;
   const sides = new Map<string, Side>();
@@ -37,19 +48,27 @@ async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Sc
   const rounds = new Map([firstSends, ...works].map((work) => [work, new Map<string, Row[]>()]));
   const run = async (work: Work, name: string, side: Side, counts = true) => {
     const title = `${work.title}, ${name}`;
-    if ((work.needs && side[work.needs] === undefined) || !isChosen(title)) return;
+    if ((work.needs && side[work.needs] === undefined) || !isChosen(title)) {
+      return;
+    }
     const row = await work.run(side, title, scale.seconds);
-    if (counts) rounds.get(work)!.set(name, [...(rounds.get(work)!.get(name) ?? []), row]);
+    if (counts) {
+      rounds.get(work)!.set(name, [...(rounds.get(work)!.get(name) ?? []), row]);
+    }
   };
   const add = async (name: string, calls: Calls, { processes, profileFolder }: Measured) => {
     const side = { ...calls, processes, profileFolder, producers: [] as Send[] };
     await run(firstSends, name, side);
-    while (calls.openProducer && side.producers.length < producerCount) side.producers.push(await calls.openProducer());
+    while (calls.openProducer && side.producers.length < producerCount) {
+      side.producers.push(await calls.openProducer());
+    }
     sides.set(name, side);
   };
   await add('Chasqui', chasquiCalls(chasqui, stack), chasqui);
   const remarks: string[] = [];
-  for (const rival of rivals.filter(({ name }) => works.some(({ title }) => isChosen(`${title}, ${name}`)))) {
+  for (const rival of rivals.filter(({ name }) =>
+    works.some(({ title }) => isChosen(`${title}, ${name}`)),
+  )) {
     if (findProgram(rival.program) === undefined) {
       remarks.push(`${rival.name} is not installed. On Debian: apt-get install ${rival.package}`);
       continue;
@@ -63,7 +82,11 @@ async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Sc
     scale.note(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
     // Every other round is reversed, because a broker that still tidies up slows down the next one.
     const order = round % 2 === 0 ? [...sides].reverse() : [...sides];
-    for (const work of works) for (const [name, side] of order) await run(work, name, side, round > 0);
+    for (const work of works) {
+      for (const [name, side] of order) {
+        await run(work, name, side, round > 0);
+      }
+    }
   }
   const rows = [...rounds].flatMap(([work, bySide]) =>
     [...bySide.values()].map((own) => median(own, (row) => speedOf(row, work))),
@@ -77,8 +100,15 @@ const speedOf = (row: Row, { isTimed }: Work): number => (isTimed ? 1 / row.p50M
 function ratiosOf(work: Work, bySide: ReadonlyMap<string, readonly Row[]>): Finding[] {
   const ours = bySide.get('Chasqui');
   return [...bySide].slice(ours ? 1 : bySide.size).map(([name, theirs]) => {
-    const value = median(ours!.map((row, round) => speedOf(row, work) / speedOf(theirs[round]!, work)));
+    const value = median(
+      ours!.map((row, round) => speedOf(row, work) / speedOf(theirs[round]!, work)),
+    );
     const atLeast = work.aims[name];
-    return { what: `${work.title}, Chasqui's speed : ${name}'s`, value, unit: '×', ...(atLeast && { atLeast }) };
+    return {
+      what: `${work.title}, Chasqui's speed : ${name}'s`,
+      value,
+      unit: '×',
+      ...(atLeast && { atLeast }),
+    };
   });
 }

@@ -6,7 +6,10 @@ export interface Scale {
   readonly rounds: number;
   /** The number of rounds in `peers` and `steady`. */
   readonly peerRounds: number;
-  /** The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes `limits`. */
+  /**
+   * The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes
+   * `limits`.
+   */
   readonly queues: number;
   /** The number of partitions of the large cluster in `partitions`. */
   readonly partitions: number;
@@ -14,7 +17,10 @@ export interface Scale {
   readonly backlog: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
-  /** Chooses the rows of `peers`, `steady` and `failover` by their titles, and the cases of `limits` by their names. */
+  /**
+   * Chooses the rows of `peers`, `steady` and `failover` by their titles, and the cases of `limits`
+   * by their names.
+   */
   readonly only?: RegExp | undefined;
   /** The folders of other built checkouts that `peers` and `steady` measure too. */
   readonly against?: readonly string[] | undefined;

@@ -15,12 +15,23 @@ const columns: readonly Column[] = [
 ];
 
 /** Formats an answer. The four columns on the right are µs of CPU per message. */
-export function reportAnswer(title: string, { rows, findings, table = [], remarks = [] }: Answer): string {
+export function reportAnswer(
+  title: string,
+  { rows, findings, table = [], remarks = [] }: Answer,
+): string {
   const lines = [title];
-  if (rows.length > 0) lines.push('', ...aligned(cellsOf(rows)));
-  if (findings.length > 0) lines.push('', ...findings.map(findingLine));
-  if (table.length > 0) lines.push('', ...aligned(table));
-  if (remarks.length > 0) lines.push('', ...remarks.map((remark) => `  ${remark}`));
+  if (rows.length > 0) {
+    lines.push('', ...aligned(cellsOf(rows)));
+  }
+  if (findings.length > 0) {
+    lines.push('', ...findings.map(findingLine));
+  }
+  if (table.length > 0) {
+    lines.push('', ...aligned(table));
+  }
+  if (remarks.length > 0) {
+    lines.push('', ...remarks.map((remark) => `  ${remark}`));
+  }
   return `${lines.join('\n')}\n`;
 }
 
@@ -29,7 +40,9 @@ export function reportConditions(
   { weak, ...durability }: Readonly<Record<string, string>>,
   fileSystem: string,
 ): string {
-  const settings = Object.entries({ ...durability, fileSystem }).map(([name, value]) => `${name}=${value}`);
+  const settings = Object.entries({ ...durability, fileSystem }).map(
+    ([name, value]) => `${name}=${value}`,
+  );
   const [{ model = 'unknown processor' } = {}] = cpus();
   return [
     `Messages have 256 bytes unless a row or remark gives a size. Node and client share ${cpus().length} × ${model}, Node ${process.versions.node}`,
@@ -40,7 +53,10 @@ export function reportConditions(
 }
 
 function cellsOf(rows: readonly Row[]): string[][] {
-  return [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cell]) => cell(row)))];
+  return [
+    columns.map(([title]) => title),
+    ...rows.map((row) => columns.map(([, cell]) => cell(row))),
+  ];
 }
 
 function aligned(cells: readonly (readonly string[])[]): string[] {
@@ -52,8 +68,13 @@ function aligned(cells: readonly (readonly string[])[]): string[] {
 
 function findingLine({ what, value, unit, atLeast, atMost }: Finding): string {
   const figure = unit === '/s' ? `${whole(value)}/s` : `${short(value)} ${unit}`;
-  if (atLeast === undefined && atMost === undefined) return `  ${what}: ${figure}`;
-  const aim = atLeast === undefined ? `≤ ${atMost!.toLocaleString('en')}` : `≥ ${atLeast.toLocaleString('en')}`;
+  if (atLeast === undefined && atMost === undefined) {
+    return `  ${what}: ${figure}`;
+  }
+  const aim =
+    atLeast === undefined
+      ? `≤ ${atMost!.toLocaleString('en')}`
+      : `≥ ${atLeast.toLocaleString('en')}`;
   const isMet = value >= (atLeast ?? value) && value <= (atMost ?? value);
   return `  ${what}: ${figure} (aim ${aim}: ${isMet ? 'met' : 'missed'})`;
 }
@@ -63,6 +84,8 @@ export function whole(value: number): string {
 }
 
 export function short(value: number): string {
-  if (value !== 0 && Math.abs(value) < 0.1) return value.toFixed(3);
+  if (value !== 0 && Math.abs(value) < 0.1) {
+    return value.toFixed(3);
+  }
   return Math.abs(value) < 10 ? value.toFixed(2) : value.toFixed(1);
 }

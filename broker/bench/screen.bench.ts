@@ -11,7 +11,10 @@ type Screen = Awaited<ReturnType<typeof openScreen>>;
 
 const queuesText = /▸[^\n]*q-000077[\s\S]*╭ q-000077/;
 
-/** One round of keys, each with the text that shows its result. Steps without a name only lead to the next. */
+/**
+ * One round of keys, each with the text that shows its result. Steps without a name only lead to
+ * the next.
+ */
 const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])[] = [
   ['j', 'j', / 2 of /],
   ['PgDn', '\x1b[6~', / \d\d of /],
@@ -37,23 +40,35 @@ const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])
   ['1, to the queues', '1', queuesText],
 ];
 
-async function keyFindings(screen: Screen, pids: readonly number[], rounds: number): Promise<Finding[]> {
+async function keyFindings(
+  screen: Screen,
+  pids: readonly number[],
+  rounds: number,
+): Promise<Finding[]> {
   const samples: { name: string; ms: number; cpuMs: number }[] = [];
   for (let round = 0; round < rounds; round++) {
     for (const [name, keys, expected] of steps) {
       await pause(100);
-      if (name !== '' && expected?.test(screen.shown()))
+      if (name !== '' && expected?.test(screen.shown())) {
         throw new Error(`The result of "${name}" shows before its key.`);
+      }
       const before = readThreadTimes(pids).main;
       const ms = await screen.press(keys, expected);
-      if (name !== '') samples.push({ name, ms, cpuMs: (readThreadTimes(pids).main - before) / 1000 });
+      if (name !== '') {
+        samples.push({ name, ms, cpuMs: (readThreadTimes(pids).main - before) / 1000 });
+      }
     }
   }
-  const p95 = (values: number[]) => values.sort((a, b) => a - b)[Math.ceil(0.95 * values.length) - 1]!;
+  const p95 = (values: number[]) =>
+    values.sort((a, b) => a - b)[Math.ceil(0.95 * values.length) - 1]!;
   return [['all keys', samples] as const, ...Map.groupBy(samples, ({ name }) => name)].flatMap(
     ([name, own]): Finding[] => [
       { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 60 },
-      { what: `${name}: p95 of the CPU of screen and node`, value: p95(own.map(({ cpuMs }) => cpuMs)), unit: 'ms' },
+      {
+        what: `${name}: p95 of the CPU of screen and node`,
+        value: p95(own.map(({ cpuMs }) => cpuMs)),
+        unit: 'ms',
+      },
     ],
   );
 }
@@ -63,10 +78,15 @@ async function runTraffic({ client: { messages } }: BenchBroker, seconds: number
   const since = performance.now();
   for (let sent = 0; sent < seconds * 1_000; sent += 100) {
     await messages.send(
-      Array.from({ length: 100 }, (_, n) => ({ queue, payload: { order: sent + n, customer: 'Ada' } })),
+      Array.from({ length: 100 }, (_, n) => ({
+        queue,
+        payload: { order: sent + n, customer: 'Ada' },
+      })),
     );
     await pause(Math.max(0, since + sent + 100 - performance.now()));
-    await messages.settle(queue, { ack: (await messages.receive(queue, { max: 100 })).map(({ lease }) => lease) });
+    await messages.settle(queue, {
+      ack: (await messages.receive(queue, { max: 100 })).map(({ lease }) => lease),
+    });
   }
 }
 
@@ -93,7 +113,11 @@ async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]>
   return findings;
 }
 
-async function loadFindings(screen: Screen, node: BenchBroker, seconds: number): Promise<Finding[]> {
+async function loadFindings(
+  screen: Screen,
+  node: BenchBroker,
+  seconds: number,
+): Promise<Finding[]> {
   const memory = () => Number(readFileSync(`/proc/${screen.pid}/statm`, 'latin1').split(' ')[1]);
   const findings: Finding[] = [];
   const places = [
@@ -125,7 +149,9 @@ async function failQueues({ client }: BenchBroker, names: readonly string[]): Pr
       delayMs: 3_600_000,
     });
   };
-  for (let from = 0; from < names.length; from += 50) await Promise.all(names.slice(from, from + 50).map(fail));
+  for (let from = 0; from < names.length; from += 50) {
+    await Promise.all(names.slice(from, from + 50).map(fail));
+  }
 }
 
 async function answer(scale: Scale): Promise<Answer> {
@@ -135,8 +161,11 @@ async function answer(scale: Scale): Promise<Answer> {
   const names = Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`);
   await createQueues(node.client, names);
   await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
-  await node.client.messages.send(Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })));
-  await pause(4_000 * scale.seconds); // The node is still busy with the checkpoints of the new queues.
+  await node.client.messages.send(
+    Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })),
+  );
+  // The node is still busy with the checkpoints of the new queues.
+  await pause(4_000 * scale.seconds);
   using screen = await openScreen(node, 'queues');
   await screen.press('', /▸[^\n]*q-000077/);
   scale.note('measuring');

@@ -18,34 +18,55 @@ const manySends = 200;
 const fewSends = 5;
 
 /** Slows the disk of a queue's follower, and in another cluster that of its leader. */
-export async function measureSlowDisks(scale: Scale, ensemble: ZooKeeperEnsemble): Promise<Finding[]> {
+export async function measureSlowDisks(
+  scale: Scale,
+  ensemble: ZooKeeperEnsemble,
+): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const role of ['follower', 'leader'] as const) {
     const title = `a slow ${role}`;
-    if (scale.only?.test(title) === false) continue;
+    if (scale.only?.test(title) === false) {
+      continue;
+    }
     const missing = missingSlowDisks();
     scale.note(missing === undefined ? title : `without ${title}: ${missing}`);
-    if (missing !== undefined) continue;
+    if (missing !== undefined) {
+      continue;
+    }
     const { seconds, factor } = await withTemporaryFolder(async (folder) => {
       const disks = new Map<string, SlowDisk>();
       const environmentOf = (node: string) => {
         disks.set(node, new SlowDisk(join(folder, node)));
         return disks.get(node)!.environment;
       };
-      await using cluster = await startCluster({ ...scale, environmentOf }, ensemble, `slow-${role}`);
+      await using cluster = await startCluster(
+        { ...scale, environmentOf },
+        ensemble,
+        `slow-${role}`,
+      );
       return await measureSlowness(cluster, disks.get(await nodeIn(role, cluster))!);
     });
     findings.push(
-      { what: `${title}: until sends are fast again`, value: seconds, unit: 's', atMost: aim.seconds },
+      {
+        what: `${title}: until sends are fast again`,
+        value: seconds,
+        unit: 's',
+        atMost: aim.seconds,
+      },
       { what: `${title}: a send then : before`, value: factor, unit: '×', atMost: aim.factor },
     );
   }
   return findings;
 }
 
-async function nodeIn(role: 'follower' | 'leader', { client, processes }: BenchBroker): Promise<string> {
+async function nodeIn(
+  role: 'follower' | 'leader',
+  { client, processes }: BenchBroker,
+): Promise<string> {
   const { partition } = await client.queues.info(queue);
-  const { leader } = (await inSync(client)).partitions.find((each) => each.partition === partition)!;
+  const { leader } = (await inSync(client)).partitions.find(
+    (each) => each.partition === partition,
+  )!;
   return processes.find(({ name }) => (name === leader) === (role === 'leader'))!.name;
 }
 
@@ -58,7 +79,9 @@ async function measureSlowness({ client }: BenchBroker, disk: SlowDisk) {
   };
   const medianOfMany = async () => {
     const times: number[] = [];
-    while (times.length < manySends) times.push(await timeSend());
+    while (times.length < manySends) {
+      times.push(await timeSend());
+    }
     return median(times);
   };
   await medianOfMany(); // Warms the nodes up.
@@ -67,7 +90,9 @@ async function measureSlowness({ client }: BenchBroker, disk: SlowDisk) {
   const slowedAt = performance.now();
   const times: number[] = [];
   while (times.length < fewSends || median(times.slice(-fewSends)) > aim.factor * usualMs) {
-    if (performance.now() - slowedAt > timeoutMs) throw new Error(`sends are still slow after ${timeoutMs} ms`);
+    if (performance.now() - slowedAt > timeoutMs) {
+      throw new Error(`sends are still slow after ${timeoutMs} ms`);
+    }
     times.push(await timeSend());
   }
   const seconds = (performance.now() - slowedAt) / 1000;

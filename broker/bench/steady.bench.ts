@@ -4,7 +4,13 @@ import { whole } from './report.ts';
 import { loadStarter, nameOfCheckout } from './rivals/chasqui.ts';
 import { findProgram } from './rivals/rival.ts';
 import { BacklogRows } from './steady/backlog-rows.ts';
-import { bullMq, type Contender, chasqui, rabbitMq, type StartContender } from './steady/contenders.ts';
+import {
+  bullMq,
+  type Contender,
+  chasqui,
+  rabbitMq,
+  type StartContender,
+} from './steady/contenders.ts';
 import { Figures } from './steady/figures.ts';
 import { measureRates } from './steady/rate-rows.ts';
 
@@ -22,7 +28,10 @@ export const steady: Question = {
     const entrants: Entrant[] = [{ name: 'Chasqui', start: chasqui(scale, startBroker) }];
     for (const folder of scale.against ?? []) {
       const starter = await loadStarter(folder);
-      entrants.push({ name: nameOfCheckout(folder), start: chasqui(scale, starter.startBroker, folder) });
+      entrants.push({
+        name: nameOfCheckout(folder),
+        start: chasqui(scale, starter.startBroker, folder),
+      });
     }
     entrants.push({ name: 'RabbitMQ', start: rabbitMq(1), program: 'rabbitmq-server' });
     entrants.push({ name: 'BullMQ', start: bullMq, program: 'redis-server' });
@@ -35,13 +44,19 @@ export const clusterSteady: Question = {
   asks: 'Latency at a fixed rate and on slow disks, on three nodes of Chasqui and three of RabbitMQ',
   answer: (scale) =>
     withBenchZooKeeper((ensemble) => {
-      const ours = { name: 'Chasqui', start: chasqui(scale, (slowed) => startCluster(slowed, ensemble, 'three')) };
+      const ours = {
+        name: 'Chasqui',
+        start: chasqui(scale, (slowed) => startCluster(slowed, ensemble, 'three')),
+      };
       const theirs = { name: 'RabbitMQ', start: rabbitMq(3), program: 'rabbitmq-server' };
       return compareSteady([ours, theirs], scale, { hasBacklog: false });
     }),
 };
 
-/** Starts the installed brokers, and measures the rows that `--only` asks for. The first broker is Chasqui. */
+/**
+ * Starts the installed brokers, and measures the rows that `--only` asks for. The first broker is
+ * Chasqui.
+ */
 export async function compareSteady(
   entrants: readonly Entrant[],
   scale: Scale,
@@ -53,14 +68,21 @@ export async function compareSteady(
   ];
   const contenders: Contender[] = [];
   for (const { name, start, program } of entrants) {
-    if (program !== undefined && findProgram(program) === undefined) remarks.push(`${name} needs ${program} in PATH.`);
-    else contenders.push({ name, ...(await start(stack)) });
+    if (program !== undefined && findProgram(program) === undefined) {
+      remarks.push(`${name} needs ${program} in PATH.`);
+    } else {
+      contenders.push({ name, ...(await start(stack)) });
+    }
   }
   const figures = new Figures(scale.only);
   await measureRates(contenders, scale, figures);
   if (hasBacklog) {
-    remarks.push(`The backlog has ${whole(scale.backlog)} messages. The sends beside it go to another queue.`);
-    for (const broker of contenders) await new BacklogRows(broker, scale, figures).measure();
+    remarks.push(
+      `The backlog has ${whole(scale.backlog)} messages. The sends beside it go to another queue.`,
+    );
+    for (const broker of contenders) {
+      await new BacklogRows(broker, scale, figures).measure();
+    }
   }
   const table = figures.table(contenders.map(({ name }) => name));
   return { rows: [], findings: [], table, remarks, durability: contenders[0]!.durability! };

@@ -1,14 +1,25 @@
-// The share of a node's CPU time that goes to measuring waits and run times. Two builds differ by more than that from
-// run to run, so the measuring is timed alone, and set against the node's time for whole jobs.
+// The share of a node's CPU time that goes to measuring waits and run times. Two builds differ by
+// more than that from run to run, so the measuring is timed alone, and set against the node's time
+// for whole jobs.
 import { Timings } from '../core/diagnosis/timings.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { readThreadTimes, sumTimes } from './measure.ts';
 import type { Finding, Question, Scale } from './question.ts';
 
-const workers = Array.from({ length: 32 }, (_, n) => ({ user: 'bench', consumer: 'bench', process: `web-${n}:4127` }));
+const workers = Array.from({ length: 32 }, (_, n) => ({
+  user: 'bench',
+  consumer: 'bench',
+  process: `web-${n}:4127`,
+}));
 
-/** The node's CPU time for one message that is sent, received and acked in batches of a size, in µs. */
-async function jobMicros({ client, processes }: BenchBroker, batch: number, scale: Scale): Promise<number> {
+/**
+ * The node's CPU time for one message that is sent, received and acked in batches of a size, in µs.
+ */
+async function jobMicros(
+  { client, processes }: BenchBroker,
+  batch: number,
+  scale: Scale,
+): Promise<number> {
   const messages = Array.from({ length: batch }, () => ({ queue, payload: 1 }));
   const runFor = async (seconds: number) => {
     let count = 0;
@@ -17,7 +28,9 @@ async function jobMicros({ client, processes }: BenchBroker, batch: number, scal
       do {
         await client.messages.send(messages);
         const received = await client.messages.receive(queue, { max: batch });
-        if (received.length > 0) await client.messages.settle(queue, { ack: received.map(({ lease }) => lease) });
+        if (received.length > 0) {
+          await client.messages.settle(queue, { ack: received.map(({ lease }) => lease) });
+        }
         count += received.length;
       } while (performance.now() < until);
     };
@@ -31,16 +44,23 @@ async function jobMicros({ client, processes }: BenchBroker, batch: number, scal
   return (nodeMicros() - before) / count;
 }
 
-/** The CPU time of a leader's timings for one such message, in µs. The workers take turns, which is the costly case. */
+/**
+ * The CPU time of a leader's timings for one such message, in µs. The workers take turns, which is
+ * the costly case.
+ */
 function timingMicros(batch: number, count: number): number {
   const timings = new Timings();
   const before = process.cpuUsage();
   for (let now = 0; now < count / batch; now++) {
     const lease = { ...workers[now % workers.length]!, grantedAt: now };
-    for (let n = 0; n < batch; n++) timings.of(1)?.arrived(1, n > 0, now);
+    for (let n = 0; n < batch; n++) {
+      timings.of(1)?.arrived(1, n > 0, now);
+    }
     timings.of(1)?.heard(lease, now);
     const own = timings.leased(1, lease, 0, now);
-    for (let n = 0; n < batch; n++) own.started(1);
+    for (let n = 0; n < batch; n++) {
+      own.started(1);
+    }
     timings.of(1)?.heard(workers[(now + 1) % workers.length]!, now);
     for (let n = 0; n < batch; n++) {
       own.heard(lease, now);
@@ -58,8 +78,14 @@ export const timings: Question = {
     await using node = await startBroker(scale);
     const findings: Finding[] = [];
     for (const batch of [1, 100]) {
-      const value = timingMicros(batch, 200_000 * scale.seconds) / (await jobMicros(node, batch, scale));
-      findings.push({ what: `timings : whole job, in batches of ${batch}`, value: 100 * value, unit: '%', atMost: 3 });
+      const value =
+        timingMicros(batch, 200_000 * scale.seconds) / (await jobMicros(node, batch, scale));
+      findings.push({
+        what: `timings : whole job, in batches of ${batch}`,
+        value: 100 * value,
+        unit: '%',
+        atMost: 3,
+      });
     }
     return { rows: [], findings, durability: node.durability };
   },

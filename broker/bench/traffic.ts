@@ -2,7 +2,8 @@ import type { Chasqui } from '../../tui/client/client.ts';
 import { type Done, Latency, type Measured, measure } from './measure.ts';
 import type { Row, Scale } from './question.ts';
 
-const words = 'the messenger runs from post to post and hands the knots on before the light is gone ';
+const words =
+  'the messenger runs from post to post and hands the knots on before the light is gone ';
 /** A JSON text of 256 bytes. */
 export const textPayload = words.repeat(3).slice(0, 254);
 
@@ -17,7 +18,10 @@ export interface SendPlan {
 /** Keeps `inFlight` sends running, to the queues in turn. Resolves when all are confirmed. */
 export function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
   const targets = plan.queues.map((name) => client.queue(name));
-  return keepSending((index) => targets[index % targets.length]!.send({ payload: textPayload }), plan);
+  return keepSending(
+    (index) => targets[index % targets.length]!.send({ payload: textPayload }),
+    plan,
+  );
 }
 
 /** Keeps `inFlight` calls of `send` running. Resolves when all have ended. */
@@ -30,7 +34,11 @@ export async function keepSending(
   const deadline = performance.now() + seconds * 1000;
   let sent = 0;
   const lane = async (_: unknown, own: number) => {
-    for (let since = performance.now(); sent < messages && since < deadline; since = performance.now()) {
+    for (
+      let since = performance.now();
+      sent < messages && since < deadline;
+      since = performance.now()
+    ) {
       await send(sent++, own);
       latency.add(since);
     }
@@ -39,13 +47,23 @@ export async function keepSending(
   return { messages: sent, latency: latency.percentiles() };
 }
 
-/** Receives and acks `messages` messages with plain REST calls. Each consumer acks one batch while it fetches the next. */
-export async function drain(client: Chasqui, queue: string, messages: number, count = consumers): Promise<Done> {
+/**
+ * Receives and acks `messages` messages with plain REST calls. Each consumer acks one batch while
+ * it fetches the next.
+ */
+export async function drain(
+  client: Chasqui,
+  queue: string,
+  messages: number,
+  count = consumers,
+): Promise<Done> {
   const latency = new Latency();
   let wanted = messages;
   let acked = 0;
   const ack = async (deliveries: readonly { lease: string }[], since: number) => {
-    const { results } = await client.messages.settle(queue, { ack: deliveries.map(({ lease }) => lease) });
+    const { results } = await client.messages.settle(queue, {
+      ack: deliveries.map(({ lease }) => lease),
+    });
     latency.add(since);
     acked += results.filter((result) => 'outcome' in result).length;
   };
@@ -56,7 +74,9 @@ export async function drain(client: Chasqui, queue: string, messages: number, co
       wanted -= asked;
       const since = performance.now();
       const deliveries = await client.messages.receive(queue, { max: asked, waitMs: 5_000 });
-      if (deliveries.length === 0) throw new Error(`${queue} is empty while ${wanted + asked} were still wanted`);
+      if (deliveries.length === 0) {
+        throw new Error(`${queue} is empty while ${wanted + asked} were still wanted`);
+      }
       wanted += asked - deliveries.length;
       await acking;
       acking = ack(deliveries, since);
@@ -64,7 +84,9 @@ export async function drain(client: Chasqui, queue: string, messages: number, co
     await acking;
   };
   await Promise.all(Array.from({ length: count }, consumer));
-  if (acked !== messages) throw new Error(`${acked} of ${messages} messages were acked`);
+  if (acked !== messages) {
+    throw new Error(`${acked} of ${messages} messages were acked`);
+  }
   return { messages, latency: latency.percentiles() };
 }
 
@@ -80,10 +102,20 @@ export interface Contender extends Measured {
   readonly client: Chasqui;
 }
 
-/** Measures the same traffic on each contender, which must have the queue. Each result has one row per contender. */
-export async function compareTraffic(contenders: readonly Contender[], queue: string, scale: Scale) {
+/**
+ * Measures the same traffic on each contender, which must have the queue. Each result has one row
+ * per contender.
+ */
+export async function compareTraffic(
+  contenders: readonly Contender[],
+  queue: string,
+  scale: Scale,
+) {
   const { seconds, rounds, warmUp, note } = scale;
-  /** Measures the contenders in turns and keeps each one's best round, because other load only makes rounds worse. */
+  /**
+   * Measures the contenders in turns and keeps each one's best round, because other load only makes
+   * rounds worse.
+   */
   const inTurn = async (work: string, body: (client: Chasqui) => Promise<Done>) => {
     const best: Row[] = [];
     for (let round = 0; round < rounds; round++) {
@@ -91,7 +123,9 @@ export async function compareTraffic(contenders: readonly Contender[], queue: st
         const title = `${work}, ${contender.title}`;
         note(title);
         const row = await measure(contender, title, () => body(contender.client));
-        if (row.perSecond > (best[index]?.perSecond ?? 0)) best[index] = row;
+        if (row.perSecond > (best[index]?.perSecond ?? 0)) {
+          best[index] = row;
+        }
       }
     }
     return best;
@@ -104,7 +138,9 @@ export async function compareTraffic(contenders: readonly Contender[], queue: st
   const single = await inTurn('send one at a time', (client) =>
     sendMany(client, { queues: [queue], inFlight: 1, seconds: seconds / 2 }),
   );
-  for (const { client } of contenders) await client.queues.purge(queue);
+  for (const { client } of contenders) {
+    await client.queues.purge(queue);
+  }
   const messages = Math.round(messagesPerSecond * seconds);
   const send = await inTurn(`send, ${inFlight} in flight`, (client) =>
     sendMany(client, { queues: [queue], inFlight, messages }),

@@ -1,4 +1,5 @@
-// Measures the memory of a partition's leader with a million waiting messages or keys. Run it with `node --expose-gc`.
+// Measures the memory of a partition's leader with a million waiting messages or keys. Run it with
+// `node --expose-gc`.
 import type { IMessage } from '../../proto/log/log-messages.ts';
 import { GroupFold } from '../core/groups/group-fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
@@ -9,24 +10,35 @@ const now = Date.now();
 
 function usedMiB(): number {
   // The second collection waits until the first has freed its array buffers.
-  for (const _ of [1, 2]) globalThis.gc!();
+  for (const _ of [1, 2]) {
+    globalThis.gc!();
+  }
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return (heapUsed + arrayBuffers) / 2 ** 20;
 }
 
-function measure(name: string, ordered: string, count: number, fieldsOf: (index: number) => IMessage): void {
+function measure(
+  name: string,
+  ordered: string,
+  count: number,
+  fieldsOf: (index: number) => IMessage,
+): void {
   const before = usedMiB();
   const fold = new GroupFold();
   const payloads = [100, 300, 900].map((size) => new Uint8Array(size));
   fold.apply(0, { groupDefined: { id: 1, options: { ordered } } });
   for (let index = 0; index < count; index++) {
-    fold.apply(index + 1, { message: { stream: 1, payload: payloads[index % 3]!, ...fieldsOf(index) } });
+    fold.apply(index + 1, {
+      message: { stream: 1, payload: payloads[index % 3]!, ...fieldsOf(index) },
+    });
   }
   fold.endFlush(fold.beginFlush());
   const leader = new QueuePartition(new PartitionLog(fold));
   leader.becomeLeader(now);
   const used = (usedMiB() - before).toFixed(0);
-  const parts = fold.takeDirtyParts().flatMap(({ group, state }) => (state ? [{ group, state }] : []));
+  const parts = fold
+    .takeDirtyParts()
+    .flatMap(({ group, state }) => (state ? [{ group, state }] : []));
   const since = process.cpuUsage();
   new GroupFold().restore(fold.header(), parts);
   const restoreSeconds = (process.cpuUsage(since).user / 1e6).toFixed(1);
@@ -36,10 +48,16 @@ function measure(name: string, ordered: string, count: number, fieldsOf: (index:
   process.stdout.write(`${name}: ${used} MiB, ${timer}, restored in ${restoreSeconds} s of CPU\n`);
 }
 
-const keyed = (index: number) => ({ key: 'k', keyHash: Math.imul(index % million, 0x85ebca6b) >>> 0 });
+const keyed = (index: number) => ({
+  key: 'k',
+  keyHash: Math.imul(index % million, 0x85ebca6b) >>> 0,
+});
 const delayed = (index: number) => ({ dueAt: now + 3_600_000 + index });
 
 measure('a million blocked keys with two messages each', 'key', 2 * million, keyed);
 measure('a million scheduled messages', '', million, delayed);
-measure('a million scheduled messages with keys', 'key', million, (index) => ({ ...keyed(index), ...delayed(index) }));
+measure('a million scheduled messages with keys', 'key', million, (index) => ({
+  ...keyed(index),
+  ...delayed(index),
+}));
 measure('a million messages with priorities', '', million, (index) => ({ lane: 1 + (index % 9) }));

@@ -1,5 +1,9 @@
 import { Controller } from '../core/controller/controller.ts';
-import type { ControllerSettings, Decision, NodeReport } from '../core/controller/controller-view.ts';
+import type {
+  ControllerSettings,
+  Decision,
+  NodeReport,
+} from '../core/controller/controller-view.ts';
 import { ControllerWatch } from '../core/controller/controller-watch.ts';
 import { peerGroups, type Zones, zonesOf } from '../core/controller/zones.ts';
 import type { VersionedRecord } from '../core/replica/partition-record.ts';
@@ -17,9 +21,14 @@ export interface ControllerDriverOptions {
   readonly coordinator: Coordinator;
   readonly cluster: ClusterRecord;
   readonly settings?: ControllerSettings | undefined;
-  /** Asks a partition's outgoing leader to log its consumers' leases. Calls `goOn` when done, or after a timeout. */
+  /**
+   * Asks a partition's outgoing leader to log its consumers' leases. Calls `goOn` when done, or
+   * after a timeout.
+   */
   readonly handOver?: (decision: Decision, goOn: () => void) => void;
-  /** Whether this node may take the role from a controller that it cannot reach. Default: always. */
+  /**
+   * Whether this node may take the role from a controller that it cannot reach. Default: always.
+   */
   readonly mayReplace?: (controller: string) => boolean;
   /** Returns the cluster's feature level. Default: the first. */
   readonly featureLevel?: () => number;
@@ -29,21 +38,33 @@ export interface ControllerDriverOptions {
 interface OwnSeat {
   readonly controller: Controller;
   readonly controllerEpoch: number;
-  /** True once the new controller has read the leader and replicas of every partition, and may decide. */
+  /**
+   * True once the new controller has read the leader and replicas of every partition, and may
+   * decide.
+   */
   isReady: boolean;
   firstRecords?: ReadonlyMap<number, VersionedRecord>;
-  /** Partitions whose proposed change of leader or replicas the coordinator has not answered yet. */
+  /**
+   * Partitions whose proposed change of leader or replicas the coordinator has not answered yet.
+   */
   readonly asked: Set<number>;
 }
 
-/** For this long after a change in the cluster, the controller checks leaders and replicas at every timer tick. */
+/**
+ * For this long after a change in the cluster, the controller checks leaders and replicas at every
+ * timer tick.
+ */
 const busyMs = 10_000;
-/** Interval between the controller's checks while nothing changes. An idle cluster should cost almost no CPU. */
+/**
+ * Interval between the controller's checks while nothing changes. An idle cluster should cost
+ * almost no CPU.
+ */
 const calmMs = 1_000;
 
 /**
- * Runs the `Controller`, which assigns leaders and replicas, while this node has that role (the "seat") and the
- * coordinator answers. On other nodes it only waits to replace a controller that is unreachable or slow.
+ * Runs the `Controller`, which assigns leaders and replicas, while this node has that role (the
+ * "seat") and the coordinator answers. On other nodes it only waits to replace a controller that is
+ * unreachable or slow.
  */
 export class ControllerDriver {
   readonly #options: ControllerDriverOptions;
@@ -54,7 +75,9 @@ export class ControllerDriver {
   #nodes: RegisteredNodes = new Map();
   #zones: Zones = new Map();
   #occupied: ControllerSeat | undefined;
-  /** The state of this node's term as cluster controller. Undefined while it is not the controller. */
+  /**
+   * The state of this node's term as cluster controller. Undefined while it is not the controller.
+   */
   #seat: OwnSeat | undefined;
   /** The current time, as passed with the last timer tick or coordinator event. */
   #now = 0;
@@ -70,7 +93,10 @@ export class ControllerDriver {
     return this.#seat !== undefined;
   }
 
-  /** Each partition's leader and replicas; undefined unless this node is the controller and has read them. */
+  /**
+   * Each partition's leader and replicas; undefined unless this node is the controller and has read
+   * them.
+   */
   get records(): ReadonlyMap<number, VersionedRecord> | undefined {
     return this.#seat?.isReady ? this.#seat.controller.records : undefined;
   }
@@ -81,8 +107,8 @@ export class ControllerDriver {
   }
 
   /**
-   * Sets `incarnation`, the id under which this process joined the cluster, so that it can recognise its own election
-   * as controller. Call it after the first registration only.
+   * Sets `incarnation`, the id under which this process joined the cluster, so that it can
+   * recognise its own election as controller. Call it after the first registration only.
    */
   registered(incarnation: string, now: number): void {
     this.#now = now;
@@ -129,99 +155,163 @@ export class ControllerDriver {
   }
 
   reported(node: string, report: NodeReport): void {
-    if (reportsTrouble(report)) this.#changedAt = report.at;
+    if (reportsTrouble(report)) {
+      this.#changedAt = report.at;
+    }
     this.#seat?.controller.reported(node, report);
   }
 
-  /** Proposes the leader and replica changes that are due. Call it periodically and after coordinator events. */
+  /**
+   * Proposes the leader and replica changes that are due. Call it periodically and after
+   * coordinator events.
+   */
   tick(now: number, slowNodes: ReadonlySet<string> = new Set()): void {
     this.#now = now;
     const seat = this.#seat;
-    if (!this.#isReachable) return;
+    if (!this.#isReachable) {
+      return;
+    }
     if (seat === undefined) {
       this.#replaceLost(now);
       this.#relieveSlow(slowNodes, now);
     }
-    if (!seat?.isReady) return;
-    if (now - this.#changedAt > busyMs && now - this.#decidedAt < calmMs) return;
+    if (!seat?.isReady) {
+      return;
+    }
+    if (now - this.#changedAt > busyMs && now - this.#decidedAt < calmMs) {
+      return;
+    }
     this.#decidedAt = now;
     const { handOver, featureLevel } = this.#options;
     for (const decision of seat.controller.decide(now, featureLevel?.())) {
       this.#changedAt = now;
-      if (seat.asked.has(decision.partition)) continue;
+      if (seat.asked.has(decision.partition)) {
+        continue;
+      }
       seat.asked.add(decision.partition);
-      if (decision.handsOver === undefined || handOver === undefined) this.#propose(seat, decision);
-      else handOver(decision, () => this.#propose(seat, decision));
+      if (decision.handsOver === undefined || handOver === undefined) {
+        this.#propose(seat, decision);
+      } else {
+        handOver(decision, () => this.#propose(seat, decision));
+      }
     }
   }
 
   #replaceLost(now: number): void {
     const controller = this.#occupied;
-    if (controller === undefined || !this.#nodes.has(controller.node)) return;
-    if (this.#options.mayReplace?.(controller.node) === false) return;
-    const [self = ''] = [...this.#nodes].find(([, { incarnation }]) => incarnation === this.#incarnation) ?? [];
+    if (controller === undefined || !this.#nodes.has(controller.node)) {
+      return;
+    }
+    if (this.#options.mayReplace?.(controller.node) === false) {
+      return;
+    }
+    const [self = ''] =
+      [...this.#nodes].find(([, { incarnation }]) => incarnation === this.#incarnation) ?? [];
     const others = peerGroups(self, [...this.#nodes.keys()], this.#zones);
-    if (this.#watch.shouldReplace(controller.node, others, now))
+    if (this.#watch.shouldReplace(controller.node, others, now)) {
       this.#options.coordinator.replaceController(controller.controllerEpoch);
+    }
   }
 
-  /** Takes the role from a controller whose store is slow, unless this node's is too (docs/replication.md, rule 50). */
+  /**
+   * Takes the role from a controller whose store is slow, unless this node's is too
+   * (docs/replication.md, rule 50).
+   */
   #relieveSlow(slowNodes: ReadonlySet<string>, now: number): void {
     const controller = this.#occupied;
-    if (controller === undefined || !slowNodes.has(controller.node)) return;
-    const isSlowToo = [...slowNodes].some((node) => this.#nodes.get(node)?.incarnation === this.#incarnation);
-    if (isSlowToo || !this.#watch.shouldRelieve(controller.node, now)) return;
+    if (controller === undefined || !slowNodes.has(controller.node)) {
+      return;
+    }
+    const isSlowToo = [...slowNodes].some(
+      (node) => this.#nodes.get(node)?.incarnation === this.#incarnation,
+    );
+    if (isSlowToo || !this.#watch.shouldRelieve(controller.node, now)) {
+      return;
+    }
     this.#options.coordinator.replaceController(controller.controllerEpoch);
   }
 
   #session(state: SessionState): void {
     this.#isReachable = state === 'reachable';
-    if (state === 'expired') this.#seat = undefined;
-    if (state === 'reachable' && this.#seat?.isReady === false) this.#readAll(this.#seat);
+    if (state === 'expired') {
+      this.#seat = undefined;
+    }
+    if (state === 'reachable' && this.#seat?.isReady === false) {
+      this.#readAll(this.#seat);
+    }
   }
 
   #lookForSeat(): void {
     const occupied = this.#occupied;
     const isMine = occupied !== undefined && occupied.incarnation === this.#incarnation;
-    if (isMine && this.#seat?.controllerEpoch === occupied.controllerEpoch) return;
+    if (isMine && this.#seat?.controllerEpoch === occupied.controllerEpoch) {
+      return;
+    }
     this.#seat = undefined;
-    if (!isMine) return;
+    if (!isMine) {
+      return;
+    }
     const { coordinator, settings } = this.#options;
     const cluster = this.#cluster;
     const { controllerEpoch, incarnation } = occupied;
     const controller = new Controller(`${incarnation}:${controllerEpoch}`, cluster, settings);
     this.#seat = { controller, controllerEpoch, isReady: false, asked: new Set() };
     controller.nodesRead(this.#nodes, this.#zones, this.#now);
-    for (let partition = 0; partition <= cluster.partitions; partition++) coordinator.watch(partition);
+    for (let partition = 0; partition <= cluster.partitions; partition++) {
+      coordinator.watch(partition);
+    }
     this.#readAll(this.#seat);
   }
 
-  /** Loads each partition's leader and replicas before the controller decides: an unread one would look missing. */
+  /**
+   * Loads each partition's leader and replicas before the controller decides: an unread one would
+   * look missing.
+   */
   #readAll(seat: OwnSeat): void {
     this.#options.coordinator.readAll((records) => {
-      for (const [partition, versioned] of records) seat.controller.recordRead(partition, versioned, this.#now);
+      for (const [partition, versioned] of records) {
+        seat.controller.recordRead(partition, versioned, this.#now);
+      }
       seat.isReady = true;
       seat.firstRecords ??= records;
     });
   }
 
-  /** Asks the coordinator to store a partition's new leader or replicas. Fails if the controller was replaced. */
+  /**
+   * Asks the coordinator to store a partition's new leader or replicas. Fails if the controller was
+   * replaced.
+   */
   #propose({ controller, controllerEpoch, asked }: OwnSeat, decision: Decision): void {
     const { partition, proposal } = decision;
     const { coordinator, decided } = this.#options;
     const learn = (versioned: VersionedRecord | undefined) => {
-      if (versioned !== undefined) controller.recordRead(partition, versioned, this.#now);
+      if (versioned !== undefined) {
+        controller.recordRead(partition, versioned, this.#now);
+      }
     };
     const answer = (outcome: ProposalOutcome) => {
       asked.delete(partition);
-      if (outcome === 'done') learn({ version: proposal.version + 1, record: proposal.record });
-      else coordinator.read(partition, true, learn);
+      if (outcome === 'done') {
+        learn({ version: proposal.version + 1, record: proposal.record });
+      } else {
+        coordinator.read(partition, true, learn);
+      }
     };
     decided?.(decision);
     coordinator.propose(partition, proposal, answer, controllerEpoch);
   }
 }
 
-function reportsTrouble({ unreachable, cannotCommit, mustNotLead, isClockOff, isFull }: NodeReport): boolean {
-  return [unreachable, cannotCommit, mustNotLead].some((set) => set?.size) || isClockOff === true || isFull === true;
+function reportsTrouble({
+  unreachable,
+  cannotCommit,
+  mustNotLead,
+  isClockOff,
+  isFull,
+}: NodeReport): boolean {
+  return (
+    [unreachable, cannotCommit, mustNotLead].some((set) => set?.size) ||
+    isClockOff === true ||
+    isFull === true
+  );
 }

@@ -1,4 +1,8 @@
-import type { Announcement, CoordinatorView, RecoveryRequest } from '../core/recovery/judge-store.ts';
+import type {
+  Announcement,
+  CoordinatorView,
+  RecoveryRequest,
+} from '../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../core/recovery/store-report.ts';
 import type { ClusterRecord, Timeline } from '../core/recovery/timeline.ts';
@@ -10,7 +14,10 @@ export type { ClusterRecord };
 
 /** A running broker process that has registered as a member of the cluster. */
 export interface RegisteredNode {
-  /** The unique id of one process in one coordinator session: `<storageId>-<bootSequence>-<session number>`. */
+  /**
+   * The unique id of one process in one coordinator session:
+   * `<storageId>-<bootSequence>-<session number>`.
+   */
   readonly incarnation: string;
   readonly storageId: string;
   /** Address for connections from other nodes. */
@@ -26,7 +33,10 @@ export type RegisteredNodes = ReadonlyMap<string, RegisteredNode>;
 /** The nodes that are not registered now, but once were, or were missing at a recovery. */
 export type AbsentNodes = ReadonlyMap<string, Pick<RegisteredNode, 'isDraining' | 'zone'>>;
 
-/** The node that is the controller. There is one at a time, and each successor has a higher `controllerEpoch`. */
+/**
+ * The node that is the controller. There is one at a time, and each successor has a higher
+ * `controllerEpoch`.
+ */
 export interface ControllerSeat {
   readonly node: string;
   readonly incarnation: string;
@@ -36,41 +46,62 @@ export interface ControllerSeat {
 export type RegistrationOutcome =
   | { readonly type: 'registered'; readonly incarnation: string }
   /**
-   * Registration was refused, because the node's store may have lost acknowledged entries. The node must save a new
-   * storage id and register the store as a new one.
+   * Registration was refused, because the node's store may have lost acknowledged entries. The node
+   * must save a new storage id and register the store as a new one.
    */
   | { readonly type: 'newStorageId'; readonly reason: string }
-  /** Registration was refused: a running process with another store has this node name. Try again later. */
+  /**
+   * Registration was refused: a running process with another store has this node name. Try again
+   * later.
+   */
   | { readonly type: 'taken'; readonly by: RegisteredNode }
-  /** Registration was refused without any change: the store belongs to the named node and holds its replicas. */
+  /**
+   * Registration was refused without any change: the store belongs to the named node and holds its
+   * replicas.
+   */
   | { readonly type: 'foreignStore'; readonly node: string };
 
 /**
- * State of the session with the coordinator. `suspended`: no answer for a while, so the session may have ended
- * unnoticed. `expired`: the session and its registration are gone. A new session starts automatically, and the
- * `registered` event then comes before `reachable`.
+ * State of the session with the coordinator. `suspended`: no answer for a while, so the session may
+ * have ended unnoticed. `expired`: the session and its registration are gone. A new session starts
+ * automatically, and the `registered` event then comes before `reachable`.
  */
 export type SessionState = 'reachable' | 'suspended' | 'expired';
 
 /**
- * A change at the coordinator. Events may be slightly stale. Quick changes may be merged, but the last one always
- * arrives.
+ * A change at the coordinator. Events may be slightly stale. Quick changes may be merged, but the
+ * last one always arrives.
  */
 export type CoordinatorEvent =
   | { readonly type: 'session'; readonly state: SessionState }
-  /** This process has rejoined in a new coordinator session, with the id `incarnation`. It is not the controller. */
+  /**
+   * This process has rejoined in a new coordinator session, with the id `incarnation`. It is not
+   * the controller.
+   */
   | { readonly type: 'registered'; readonly incarnation: string }
-  /** This process must stop: another process has registered under its name, or its store was marked as failed. */
+  /**
+   * This process must stop: another process has registered under its name, or its store was marked
+   * as failed.
+   */
   | { readonly type: 'superseded'; readonly reason: string }
-  /** The guard has refused the coordinator's state after a reconnect. The coordinator is not used any more. */
+  /**
+   * The guard has refused the coordinator's state after a reconnect. The coordinator is not used
+   * any more.
+   */
   | { readonly type: 'distrusted' }
   /** The cluster's settings. Sent after its copies were raised, and at other times too. */
   | { readonly type: 'cluster'; readonly cluster: ClusterRecord }
   /** A recovery was requested, carried out or cancelled. */
   | { readonly type: 'recovery' }
-  /** A watched partition's leader and replicas. Sent when the watch starts, after each change and after a reconnect. */
+  /**
+   * A watched partition's leader and replicas. Sent when the watch starts, after each change and
+   * after a reconnect.
+   */
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
-  /** The event that partitions were created or replicas moved. The node must re-read which partitions it hosts. */
+  /**
+   * The event that partitions were created or replicas moved. The node must re-read which
+   * partitions it hosts.
+   */
   | { readonly type: 'placement' }
   | { readonly type: 'nodes'; readonly nodes: RegisteredNodes; readonly absent?: AbsentNodes }
   /** The controller has changed. While there is none, every registered node tries to become it. */
@@ -87,43 +118,66 @@ export interface CoordinatorServer {
 export type OnOutcome = (outcome: ProposalOutcome) => void;
 
 /**
- * The coordination service of a cluster, such as ZooKeeper. It stores the live nodes and each partition's leader and
- * replicas, with compare-and-set. Answers and events are asynchronous and ordered. None arrives after `close`.
+ * The coordination service of a cluster, such as ZooKeeper. It stores the live nodes and each
+ * partition's leader and replicas, with compare-and-set. Answers and events are asynchronous and
+ * ordered. None arrives after `close`.
  *
- * While the coordinator is unreachable, `read` and `readAll` may never answer. The events `record`, `nodes`,
- * `cluster`, `controller` and `placement` are repeated when it is back. Every other callback is called exactly once.
+ * While the coordinator is unreachable, `read` and `readAll` may never answer. The events `record`,
+ * `nodes`, `cluster`, `controller` and `placement` are repeated when it is back. Every other
+ * callback is called exactly once.
  */
 export interface Coordinator {
   /** Undefined for a single node, whose records cannot be lost. */
   readonly recovery?: RecoveryCalls;
-  /** The coordinator's servers as this node sees them. Undefined unless there are several, and they were checked. */
+  /**
+   * The coordinator's servers as this node sees them. Undefined unless there are several, and they
+   * were checked.
+   */
   readonly servers?: readonly CoordinatorServer[] | undefined;
 
-  /** Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other method. */
+  /**
+   * Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other
+   * method.
+   */
   open(hear: (event: CoordinatorEvent) => void): void;
-  /** Ends the coordinator session, so that other nodes see this node leave without waiting for a timeout. */
+  /**
+   * Ends the coordinator session, so that other nodes see this node leave without waiting for a
+   * timeout.
+   */
   close(): void;
 
   /**
-   * Registers this node as a live cluster member at `address`, unless its store may have lost data. Retries until
-   * answered, and again in each new coordinator session. Replaces any earlier process of this store, which is dead.
+   * Registers this node as a live cluster member at `address`, unless its store may have lost data.
+   * Retries until answered, and again in each new coordinator session. Replaces any earlier process
+   * of this store, which is dead.
    */
-  register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void;
-  /** Marks a store as failed for good, and retries until that succeeds. The process stops afterwards. */
+  register(
+    store: StoreIdentity,
+    address: string,
+    answer: (outcome: RegistrationOutcome) => void,
+  ): void;
+  /**
+   * Marks a store as failed for good, and retries until that succeeds. The process stops
+   * afterwards.
+   */
   poison(storageId: string, answer: () => void): void;
-  /** Starts or cancels moving a node's leaders and replicas to other nodes. The setting survives restarts. */
+  /**
+   * Starts or cancels moving a node's leaders and replicas to other nodes. The setting survives
+   * restarts.
+   */
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void;
   /**
-   * Locks out nodes whose release does not support feature level `level`: they cannot join, and running ones stop. The
-   * level never falls. A single node's coordinator omits this method.
+   * Locks out nodes whose release does not support feature level `level`: they cannot join, and
+   * running ones stop. The level never falls. A single node's coordinator omits this method.
    */
   fenceOlderNodes?(level: number, answer: OnOutcome): void;
 
   /** Reads the cluster's settings, and retries until it gets an answer. */
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
-   * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each partition's leader and
-   * replicas if this node already has data, and `timeline` names that data. Otherwise the controller assigns them.
+   * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each
+   * partition's leader and replicas if this node already has data, and `timeline` names that data.
+   * Otherwise the controller assigns them.
    */
   createCluster(
     cluster: ClusterRecord,
@@ -132,58 +186,88 @@ export interface Coordinator {
     timeline?: Timeline,
   ): void;
   /**
-   * Raises the copies in the cluster's settings, by `withCopies`. The answer is `done` if they are at least that many
-   * afterwards. A single node's coordinator omits this method.
+   * Raises the copies in the cluster's settings, by `withCopies`. The answer is `done` if they are
+   * at least that many afterwards. A single node's coordinator omits this method.
    */
   raiseCopies?(copies: number, answer: OnOutcome): void;
 
   /**
-   * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does nothing if the
-   * controller has already changed. The `controller` event shows the result.
+   * Makes this node the controller in place of the one of this epoch, whose later writes fail. Does
+   * nothing if the controller has already changed. The `controller` event shows the result.
    */
   replaceController(controllerEpoch: number): void;
 
-  /** Subscribes to changes of a partition's leader and replicas (`record` events). A second call has no effect. */
+  /**
+   * Subscribes to changes of a partition's leader and replicas (`record` events). A second call has
+   * no effect.
+   */
   watch(partition: number): void;
-  /** Reads a partition's leader and replicas; undefined if none are stored. `isCurrent` rules out a stale result. */
-  read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void;
+  /**
+   * Reads a partition's leader and replicas; undefined if none are stored. `isCurrent` rules out a
+   * stale result.
+   */
+  read(
+    partition: number,
+    isCurrent: boolean,
+    answer: (versioned: VersionedRecord | undefined) => void,
+  ): void;
   /** Reads the leader and replicas of every partition. The result may be stale. */
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void;
   /**
-   * Changes a partition's leader and replicas by compare-and-set. The stored version must equal `proposal.version` (0:
-   * none yet), the processes in `proposal.alive` must be registered, and `controllerEpoch`, if given, must be current.
-   * `answer` gets `done`, `refused` or `unknown`.
+   * Changes a partition's leader and replicas by compare-and-set. The stored version must equal
+   * `proposal.version` (0: none yet), the processes in `proposal.alive` must be registered, and
+   * `controllerEpoch`, if given, must be current. `answer` gets `done`, `refused` or `unknown`.
    */
   propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void;
   /**
-   * Checks that the record of a partition's leader and replicas had this version at some moment during the call.
-   * Answers false if that is unknown.
+   * Checks that the record of a partition's leader and replicas had this version at some moment
+   * during the call. Answers false if that is unknown.
    */
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void;
 }
 
-/** Begins a check of the coordinator's state, before that is read. The returned function says whether to trust it. */
+/**
+ * Begins a check of the coordinator's state, before that is read. The returned function says
+ * whether to trust it.
+ */
 export type CoordinatorGuard = () => (view: CoordinatorView) => boolean;
 
-/** The calls that notice and repair a loss of the coordinator's data (docs/replication.md, rules 31 to 39). */
+/**
+ * The calls that notice and repair a loss of the coordinator's data (docs/replication.md, rules 31
+ * to 39).
+ */
 export interface RecoveryCalls {
   /** Reads the coordinator's whole state, and retries until it gets an answer. */
   inspect(answer: (view: CoordinatorView) => void): void;
   /** Sets the check that runs after each reconnect, before any other use of the coordinator. */
   guard(guard: CoordinatorGuard): void;
-  /** Raises this node's stamp, if this process is registered. Answers with the new value, or undefined if unknown. */
+  /**
+   * Raises this node's stamp, if this process is registered. Answers with the new value, or
+   * undefined if unknown.
+   */
   stamp(answer: (stamp: number | undefined) => void): void;
-  /** Publishes this node's announcement and report until its session ends. Without an announcement, removes both. */
-  announce(announcement: Announcement | undefined, report: StoreReport | undefined, answer: OnOutcome): void;
+  /**
+   * Publishes this node's announcement and report until its session ends. Without an announcement,
+   * removes both.
+   */
+  announce(
+    announcement: Announcement | undefined,
+    report: StoreReport | undefined,
+    answer: OnOutcome,
+  ): void;
 
-  /** Publishes an operator's request until this session ends. It replaces the request of any other session. */
+  /**
+   * Publishes an operator's request until this session ends. It replaces the request of any other
+   * session.
+   */
   request(request: RecoveryRequest, answer: OnOutcome): void;
   /** Reads the reports that answer a request, and retries until it gets an answer. */
   readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
   /**
-   * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. It
-   * locks out releases that do not check the timeline. A recovery of the whole cluster also ends all registrations,
-   * and adds the nodes that it expects to the absent ones.
+   * Atomically writes a recovery and ends its request. It is refused if the request is gone or a
+   * record has changed. It locks out releases that do not check the timeline. A recovery of the
+   * whole cluster also ends all registrations, and adds the nodes that it expects to the absent
+   * ones.
    */
   recover(change: RecoveryChange, answer: OnOutcome): void;
 }

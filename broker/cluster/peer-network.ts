@@ -14,8 +14,8 @@ import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
 
 /**
- * Asks another node for newly published messages, without consuming them. Exactly one of `queue`, `subscription`,
- * `topic` and `filter` is set.
+ * Asks another node for newly published messages, without consuming them. Exactly one of `queue`,
+ * `subscription`, `topic` and `filter` is set.
  */
 export interface PeerFeedQuery {
   readonly queue?: string | undefined;
@@ -26,37 +26,65 @@ export interface PeerFeedQuery {
   readonly waitMs: number;
 }
 
-/** An MQTT client that has connected to a node: its `user/client`, its network address and the time in ms. */
+/**
+ * An MQTT client that has connected to a node: its `user/client`, its network address and the time
+ * in ms.
+ */
 export interface NewConnection {
   readonly name: string;
   readonly from: string;
   readonly at: number;
-  /** The client's token, if it has one. The answer lists the positions of the connections whose token was refused. */
+  /**
+   * The client's token, if it has one. The answer lists the positions of the connections whose
+   * token was refused.
+   */
   readonly claimant?: Actor | undefined;
 }
 
-/** Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to close them. */
+/**
+ * Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to
+ * close them.
+ */
 export type ClientsQuestion =
-  | { readonly what: 'names'; readonly user: string | undefined; readonly receives?: string | undefined }
+  | {
+      readonly what: 'names';
+      readonly user: string | undefined;
+      readonly receives?: string | undefined;
+    }
   /** An older node takes this for `facts`, and so answers nothing. */
-  | { readonly what: 'deliveries'; readonly user: string | undefined; readonly names: []; readonly span: TrafficSpan }
+  | {
+      readonly what: 'deliveries';
+      readonly user: string | undefined;
+      readonly names: [];
+      readonly span: TrafficSpan;
+    }
   | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };
 
 /**
- * A call from one node to another. Calls and answers are plain data, and their property names are part of the wire
- * format.
+ * A call from one node to another. Calls and answers are plain data, and their property names are
+ * part of the wire format.
  */
 export type PeerCall =
   /** Forwards a request, such as a publish or an ack, to a partition's leader on another node. */
-  | { readonly type: 'request'; readonly partition: number; readonly input: Requests<PartitionInput> }
+  | {
+      readonly type: 'request';
+      readonly partition: number;
+      readonly input: Requests<PartitionInput>;
+    }
   /** Forwards a read-only query to a partition's leader. */
   | { readonly type: 'query'; readonly partition: number; readonly query: PartitionQuery }
   /** Asks the leader of the catalog to append an entry. The answer is its offset. */
   | { readonly type: 'appendToCatalog'; readonly entry: IEntry }
-  /** Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last offset. */
+  /**
+   * Asks the catalog's leader to append encoded entries about MQTT sessions. The answer is the last
+   * offset.
+   */
   | { readonly type: 'appendClientEntries'; readonly entries: readonly Uint8Array[] }
   | { readonly type: 'clients'; readonly question: ClientsQuestion }
-  /** Tells a node that these MQTT clients have connected elsewhere, so that it closes their old connections. */
+  /**
+   * Tells a node that these MQTT clients have connected elsewhere, so that it closes their old
+   * connections.
+   */
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
@@ -66,12 +94,16 @@ export type PeerCall =
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
   /** Sends a node's periodic health report to the cluster controller. */
   | { readonly type: 'report'; readonly report: NodeReport }
-  /** Asks a node for its status. With `events`, the answer includes its operational events after that position. */
+  /**
+   * Asks a node for its status. With `events`, the answer includes its operational events after
+   * that position.
+   */
   | { readonly type: 'describe'; readonly events?: EventPosition }
   /** Tells a node that the caller stops on purpose. */
   | { readonly type: 'stopping' }
   /**
-   * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid at that node only.
+   * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid
+   * at that node only.
    */
   | { readonly type: 'feed'; readonly actor: Actor; readonly query: PeerFeedQuery }
   /** Asks a leader to write its leases to the log before a planned leader change. */
@@ -81,14 +113,23 @@ export type PeerAnswer = PeerReply | object | number | undefined;
 
 /** A node's handlers for incoming peer traffic. */
 export interface PeerEnd {
-  /** Handles a replication message. Messages arrive in order, or are lost together with the connection. */
+  /**
+   * Handles a replication message. Messages arrive in order, or are lost together with the
+   * connection.
+   */
   receive(from: string, partition: number, message: PeerMessage): void;
   connected(node: string): void;
-  /** Called when the replication stream to `node` has ended. Messages in flight may be lost in both directions. */
+  /**
+   * Called when the replication stream to `node` has ended. Messages in flight may be lost in both
+   * directions.
+   */
   disconnected(node: string): void;
   /** Called repeatedly while a long message occupies the replication stream to `node`. */
   busy?(node: string): void;
-  /** Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller stops waiting. */
+  /**
+   * Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller
+   * stops waiting.
+   */
   answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   /** Streams a snapshot for a follower that is too far behind to catch up from the log. */
   snapshot(partition: number): AsyncIterable<SnapshotChunk>;
@@ -101,7 +142,10 @@ export class PeerUnreachable extends Error {
   readonly wasHeard: boolean;
 
   constructor(node: string, wasHeard: boolean, cause?: unknown) {
-    super(`Node ${node} ${wasHeard ? 'did not answer' : 'cannot be reached'}.`, cause === undefined ? {} : { cause });
+    super(
+      `Node ${node} ${wasHeard ? 'did not answer' : 'cannot be reached'}.`,
+      cause === undefined ? {} : { cause },
+    );
     this.wasHeard = wasHeard;
   }
 }
@@ -114,21 +158,35 @@ export interface PeerVitals extends PeerClock, HeardPeer, Heartbeat {
   readonly pace?: StorePace | undefined;
 }
 
-/** The connections between the nodes of a cluster, seen from one of them. Nodes are known by their names. */
+/**
+ * The connections between the nodes of a cluster, seen from one of them. Nodes are known by their
+ * names.
+ */
 export interface PeerNetwork {
   /** The last heartbeat of each connected node. */
   readonly vitals: ReadonlyMap<string, PeerVitals>;
   open(end: PeerEnd): void;
-  /** Stops all traffic with other nodes. Resolves when the answers to finished calls have been sent. */
+  /**
+   * Stops all traffic with other nodes. Resolves when the answers to finished calls have been sent.
+   */
   close(): Promise<void>;
   /** Sets the peers, as a map from node name to address. */
   know(nodes: ReadonlyMap<string, string>): void;
-  /** Sends a replication message on the stream that all partitions share. Drops it if there is no connection. */
+  /**
+   * Sends a replication message on the stream that all partitions share. Drops it if there is no
+   * connection.
+   */
   send(to: string, partition: number, message: PeerMessage): void;
-  /** Calls another node and returns its answer. Rejects with that node's `BrokerError`, or with `PeerUnreachable`. */
+  /**
+   * Calls another node and returns its answer. Rejects with that node's `BrokerError`, or with
+   * `PeerUnreachable`.
+   */
   call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer>;
   /** Fetches a snapshot of a partition. Throws `PeerUnreachable` if the transfer breaks. */
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk>;
-  /** Whether another process answers at `address` under this node's name, in the given cluster and timeline. */
+  /**
+   * Whether another process answers at `address` under this node's name, in the given cluster and
+   * timeline.
+   */
   hasTwinAt?(address: string, clusterId: string, timelineId: string): Promise<boolean>;
 }

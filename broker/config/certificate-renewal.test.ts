@@ -18,14 +18,18 @@ interface Rig {
 /** Watches a certificate whose reload fails when its key file says "rubbish". */
 function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const { cert, key } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() }).nodes.get('n1')!;
+    const { cert, key } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() }).nodes.get(
+      'n1',
+    )!;
     const logged: string[] = [];
     const log = { info: (text: string) => logged.push(text) };
     const renewal = new CertificateRenewal(log as never, (code) => logged.push(code), lookMs);
     const taken: string[] = [];
     const reload = () => {
       const text = readFileSync(key, 'utf8');
-      if (text === 'rubbish') throw new TypeError('rubbish');
+      if (text === 'rubbish') {
+        throw new TypeError('rubbish');
+      }
       taken.push(text);
     };
     try {
@@ -68,9 +72,17 @@ test('a changed CA file is reported with its own name', () =>
     const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const { cert, key } = nodes.get('n1')!;
     const reported: unknown[] = [];
-    const renewal = new CertificateRenewal({} as never, (_, facts) => reported.push(Reflect.get(facts, 'file')), 20);
+    const renewal = new CertificateRenewal(
+      {} as never,
+      (_, facts) => reported.push(Reflect.get(facts, 'file')),
+      20,
+    );
     const pem = readFileSync(ca);
-    renewal.add({ key, certificates: { 'tls-cert': cert, 'mqtt-client-ca': ca }, reload: () => {} });
+    renewal.add({
+      key,
+      certificates: { 'tls-cert': cert, 'mqtt-client-ca': ca },
+      reload: () => {},
+    });
     await waitUntil('it is reported', () => {
       writeFileSync(ca, pem);
       return reported.length > 0;

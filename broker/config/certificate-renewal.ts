@@ -7,9 +7,14 @@ import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
 export interface Renewable {
   readonly key: string;
-  /** The files with certificates, by the names of their options. The first is the node's own, the others are CAs. */
+  /**
+   * The files with certificates, by the names of their options. The first is the node's own, the
+   * others are CAs.
+   */
   readonly certificates: Readonly<Record<string, string | undefined>>;
-  /** Loads the files for new connections. Throws if they are invalid, and the old certificate stays. */
+  /**
+   * Loads the files for new connections. Throws if they are invalid, and the old certificate stays.
+   */
   readonly reload: () => void;
 }
 
@@ -18,7 +23,11 @@ export class CertificateRenewal {
   readonly #log: Pick<Logger, 'info'>;
   readonly #note: NoteEvent;
   readonly #pollMs: number;
-  readonly #watched: { readonly file: string; readonly renew: () => void; readonly isOwn: boolean }[] = [];
+  readonly #watched: {
+    readonly file: string;
+    readonly renew: () => void;
+    readonly isOwn: boolean;
+  }[] = [];
   readonly #inUse = new Map<string, readonly ExpiringCertificate[]>();
 
   constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
@@ -27,12 +36,19 @@ export class CertificateRenewal {
     this.#pollMs = pollMs;
   }
 
-  /** Reloads a certificate whenever one of its files changes, and reports that file. A half-written pair of files is refused. */
+  /**
+   * Reloads a certificate whenever one of its files changes, and reports that file. A half-written
+   * pair of files is refused.
+   */
   add({ key, certificates, reload }: Renewable): void {
     const files = [...Object.values(certificates), key].filter((file) => file !== undefined);
     const cert = files[0]!;
     const readEnds = () => {
-      for (const [use, file] of Object.entries(certificates)) if (file) this.#inUse.set(use, certificatesIn(file, use));
+      for (const [use, file] of Object.entries(certificates)) {
+        if (file) {
+          this.#inUse.set(use, certificatesIn(file, use));
+        }
+      }
     };
     readEnds();
     const renewerOf = (file: string) => () => {
@@ -60,20 +76,34 @@ export class CertificateRenewal {
 
   /** Reloads all certificates now, changed or not. */
   renewAll(): void {
-    if (this.#watched.length === 0) this.#log.info('there is no certificate to read again');
-    for (const { renew, isOwn } of this.#watched) if (isOwn) renew();
+    if (this.#watched.length === 0) {
+      this.#log.info('there is no certificate to read again');
+    }
+    for (const { renew, isOwn } of this.#watched) {
+      if (isOwn) {
+        renew();
+      }
+    }
   }
 
   close(): void {
-    for (const { file, renew } of this.#watched) unwatchFile(file, renew);
+    for (const { file, renew } of this.#watched) {
+      unwatchFile(file, renew);
+    }
     this.#watched.length = 0;
   }
 }
 
-/** Reads all certificates of a PEM file: a chain, or several CAs. TLS itself decides whether the file is usable. */
+/**
+ * Reads all certificates of a PEM file: a chain, or several CAs. TLS itself decides whether the
+ * file is usable.
+ */
 function certificatesIn(file: string, use: string): ExpiringCertificate[] {
   try {
-    const blocks = textOf(readFileSync(file)).match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g) ?? [];
+    const blocks =
+      textOf(readFileSync(file)).match(
+        /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g,
+      ) ?? [];
     return blocks.map((pem) => {
       const { subject = '', validToDate } = new X509Certificate(pem);
       return { use, file, subject: subject.replaceAll('\n', ', '), endsAt: validToDate.getTime() };

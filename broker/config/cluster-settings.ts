@@ -16,7 +16,9 @@ export interface ClusterSettings {
   readonly copies: number;
   /** Copies that must have a message before it is confirmed. */
   readonly minInSync: number;
-  /** The values of the two settings above that the operator gave. An existing cluster ignores them. */
+  /**
+   * The values of the two settings above that the operator gave. An existing cluster ignores them.
+   */
   readonly given?: { readonly copies: number | undefined; readonly minInSync: number | undefined };
   /** PEM files. Without them the nodes do not encrypt their connections. */
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;

@@ -14,7 +14,10 @@ export class BrokerError extends Error {
   readonly retryAfterMs: number | undefined;
 
   constructor(code: ErrorCode, options: BrokerErrorOptions = {}) {
-    super(options.detail ?? errorCatalogue[code].sentence, options.cause === undefined ? {} : { cause: options.cause });
+    super(
+      options.detail ?? errorCatalogue[code].sentence,
+      options.cause === undefined ? {} : { cause: options.cause },
+    );
     this.name = 'BrokerError';
     this.code = code;
     this.detail = options.detail;

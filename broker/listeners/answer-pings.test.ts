@@ -9,9 +9,13 @@ test('a client that does not read gets 16 pongs, and the pong of its latest ping
     pongs.push(String(data));
     unsent.push(done);
   });
-  for (let ping = 1; ping <= 1_000; ping++) answer(Buffer.from(String(ping)));
+  for (let ping = 1; ping <= 1_000; ping++) {
+    answer(Buffer.from(String(ping)));
+  }
   assert.is(pongs.length, 16);
-  for (const done of unsent) done();
+  for (const done of unsent) {
+    done();
+  }
   assert.equal(pongs.slice(15), ['16', '1000']);
 });
 

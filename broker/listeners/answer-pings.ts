@@ -1,11 +1,17 @@
-/** The most pongs of a WebSocket that wait to be written. Each takes far more memory than its two bytes. */
+/**
+ * The most pongs of a WebSocket that wait to be written. Each takes far more memory than its two
+ * bytes.
+ */
 const unsentPongsMax = 16;
 
 /**
- * Returns a function that answers a WebSocket's pings. For a client that does not read, it keeps only the latest ping,
- * as RFC 6455 allows. `writePong` must call `done` when the pong is written, or cannot be.
+ * Returns a function that answers a WebSocket's pings. For a client that does not read, it keeps
+ * only the latest ping, as RFC 6455 allows. `writePong` must call `done` when the pong is written,
+ * or cannot be.
  */
-export function answerPings(writePong: (data: Buffer, done: () => void) => void): (data: Buffer) => void {
+export function answerPings(
+  writePong: (data: Buffer, done: () => void) => void,
+): (data: Buffer) => void {
   let unsent = 0;
   let latest: Buffer | undefined;
   const answer = (data: Buffer) => {
@@ -18,7 +24,9 @@ export function answerPings(writePong: (data: Buffer, done: () => void) => void)
     unsent += 1;
     writePong(data, () => {
       unsent -= 1;
-      if (latest) answer(latest);
+      if (latest) {
+        answer(latest);
+      }
     });
   };
   return answer;

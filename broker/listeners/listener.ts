@@ -17,9 +17,15 @@ export interface ListenerContext {
   readonly router: Router;
   readonly auth: Auth;
   readonly log: Logger;
-  /** The node's date, in ms since 1970. Due times, signatures, tokens and `Date` headers use it, not the machine's. */
+  /**
+   * The node's date, in ms since 1970. Due times, signatures, tokens and `Date` headers use it, not
+   * the machine's.
+   */
   readonly now?: () => number;
-  /** The latest date that has certainly passed. It is before `now` while the node's clock is not confirmed. */
+  /**
+   * The latest date that has certainly passed. It is before `now` while the node's clock is not
+   * confirmed.
+   */
   readonly earliest?: () => number;
   /** A monotonic clock for durations, in ms. */
   readonly steady?: () => number;
@@ -45,11 +51,14 @@ export interface OpenListener {
   /** The URL for clients, with the actual port: `http://127.0.0.1:7470`. */
   readonly address: string;
   /**
-   * Stops accepting calls, ends long-polls with an empty answer and lets other calls finish. Cuts connections that are
-   * still open after `deadlineMs`. Resolves when no connection is left.
+   * Stops accepting calls, ends long-polls with an empty answer and lets other calls finish. Cuts
+   * connections that are still open after `deadlineMs`. Resolves when no connection is left.
    */
   close(deadlineMs: number): Promise<void>;
-  /** Reloads the certificate for new connections. Throws if the files are invalid, and the old certificate stays. */
+  /**
+   * Reloads the certificate for new connections. Throws if the files are invalid, and the old
+   * certificate stays.
+   */
   renewTls?(): void;
 }
 
@@ -73,7 +82,11 @@ export class ListenError extends Error {
   override readonly name = 'ListenError';
   readonly reason: ListenErrorReason;
 
-  constructor(reason: ListenErrorReason, message: string, options: { readonly cause?: unknown } = {}) {
+  constructor(
+    reason: ListenErrorReason,
+    message: string,
+    options: { readonly cause?: unknown } = {},
+  ) {
     super(message, options);
     this.reason = reason;
   }

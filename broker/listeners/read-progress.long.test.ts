@@ -12,12 +12,22 @@ const tls = { ciphers: 'PSK+HIGH', maxVersion: 'TLSv1.2' } as const;
 const host = '127.0.0.1';
 
 const ways = {
-  plain: { event: 'connection', serve: () => createServer(), open: (port: number) => connect(port, host) },
+  plain: {
+    event: 'connection',
+    serve: () => createServer(),
+    open: (port: number) => connect(port, host),
+  },
   TLS: {
     event: 'secureConnection',
     serve: () => createSecureServer({ ...tls, pskCallback: () => sharedKey.psk }),
     open: (port: number) =>
-      connectSecurely({ ...tls, host, port, pskCallback: () => sharedKey, checkServerIdentity: () => undefined }),
+      connectSecurely({
+        ...tls,
+        host,
+        port,
+        pskCallback: () => sharedKey,
+        checkServerIdentity: () => undefined,
+      }),
   },
 };
 

@@ -1,14 +1,17 @@
 // Tells a client that reads slowly from one that has stopped.
 //
-// The plain sign of a reader is that the operating system takes more bytes from the node. But Linux gives a socket a
-// buffer of up to 4 MiB, and asks for more only when a third of it is free. At 50 kB/s that takes half a minute.
-// So a shrinking buffer counts as progress too.
+// The plain sign of a reader is that the operating system takes more bytes from the node. But Linux
+// gives a socket a buffer of up to 4 MiB, and asks for more only when a third of it is free. At 50
+// kB/s that takes half a minute. So a shrinking buffer counts as progress too.
 import { sendQueueOf } from './send-queues.ts';
 
 /** How long a client may read nothing while others wait for the memory that it holds. */
 export const readPatienceMs = 10_000;
 
-/** The part of Node's handle that counts a socket's bytes. A TLS handle has the TCP handle as its `_parent`. */
+/**
+ * The part of Node's handle that counts a socket's bytes. A TLS handle has the TCP handle as its
+ * `_parent`.
+ */
 interface Handle {
   readonly _parent?: Handle;
   readonly fd?: number;
@@ -22,8 +25,9 @@ function tcpHandleOf(socket: object): Handle {
 }
 
 /**
- * The bytes that the operating system has taken from a socket, or NaN if that is unknown. The public counters move
- * only when a whole write has ended, so they cannot tell a slow reader of a large message from one that has stopped.
+ * The bytes that the operating system has taken from a socket, or NaN if that is unknown. The
+ * public counters move only when a whole write has ended, so they cannot tell a slow reader of a
+ * large message from one that has stopped.
  */
 export function bytesTaken(socket: object): number {
   const { bytesWritten = Number.NaN, writeQueueSize = Number.NaN } = tcpHandleOf(socket);
@@ -44,21 +48,31 @@ export class ReadProgress {
     this.#socket = socket;
   }
 
-  /** Whether the client has had bytes to read for `readPatienceMs`, and has read none. Call it regularly. */
+  /**
+   * Whether the client has had bytes to read for `readPatienceMs`, and has read none. Call it
+   * regularly.
+   */
   isStalled(now: number, hasUnsent: boolean): boolean {
     const taken = hasUnsent ? bytesTaken(this.#socket) : Number.NaN;
     const hasTaken = taken !== this.#taken;
     this.#taken = taken;
-    if (hasTaken) this.#takenAt = now;
+    if (hasTaken) {
+      this.#takenAt = now;
+    }
     const isDraining = hasUnsent && this.isDraining(now);
     return !isDraining && now - this.#takenAt >= readPatienceMs;
   }
 
-  /** Whether the system's buffer has shrunk within `readPatienceMs`, or is not watched for that long. Call it regularly. */
+  /**
+   * Whether the system's buffer has shrunk within `readPatienceMs`, or is not watched for that
+   * long. Call it regularly.
+   */
   isDraining(now: number): boolean {
     const queued = sendQueueOf(tcpHandleOf(this.#socket).fd);
     const isNewWatch = now - this.#lookedAt > readPatienceMs;
-    if (isNewWatch || queued < this.#queued) this.#drainedAt = now;
+    if (isNewWatch || queued < this.#queued) {
+      this.#drainedAt = now;
+    }
     this.#queued = queued;
     this.#lookedAt = now;
     return now - this.#drainedAt < readPatienceMs;

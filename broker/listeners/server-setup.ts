@@ -27,12 +27,20 @@ interface ListenAddress {
 }
 
 function isLoopback(host: string): boolean {
-  if (isIPv4(host)) return host.startsWith('127.');
+  if (isIPv4(host)) {
+    return host.startsWith('127.');
+  }
   return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
-/** Parses a `--listen` URL. Throws if it has more than a host and a port, or would expose passwords to the network. */
-export function toListenAddress(url: URL, { insecure }: { readonly insecure: boolean }): ListenAddress {
+/**
+ * Parses a `--listen` URL. Throws if it has more than a host and a port, or would expose passwords
+ * to the network.
+ */
+export function toListenAddress(
+  url: URL,
+  { insecure }: { readonly insecure: boolean },
+): ListenAddress {
   const bare =
     url.host !== '' &&
     url.pathname.length <= 1 &&
@@ -40,7 +48,12 @@ export function toListenAddress(url: URL, { insecure }: { readonly insecure: boo
     url.hash === '' &&
     url.username === '' &&
     url.password === '';
-  if (!bare) throw new ListenError('bad_url', `A listen address has a host and a port, nothing else: not ${url.href}`);
+  if (!bare) {
+    throw new ListenError(
+      'bad_url',
+      `A listen address has a host and a port, nothing else: not ${url.href}`,
+    );
+  }
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const scheme = url.protocol.slice(0, -1);
   const isClear = ['http', 'mqtt', 'ws', 'sqs'].includes(scheme);
@@ -55,28 +68,38 @@ export function toListenAddress(url: URL, { insecure }: { readonly insecure: boo
 }
 
 /**
- * Reads the certificate, its key, and the only CAs that may sign client certificates. Throws `bad_certificate` if a file
- * is unreadable or the key does not match.
+ * Reads the certificate, its key, and the only CAs that may sign client certificates. Throws
+ * `bad_certificate` if a file is unreadable or the key does not match.
  */
 export function readServerTls(files: TlsFiles, clientCa?: string): SecureContextOptions {
   const ca = clientCa && readPem('--mqtt-client-ca', clientCa, trustingIntermediates).parsed;
   const cert = readPem('--tls-cert', files.cert, (pem) => new X509Certificate(pem));
   const key = readPem('--tls-key', files.key, createPrivateKey);
-  if (cert.parsed.checkPrivateKey(key.parsed)) return { ca, cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
-  throw new ListenError('bad_certificate', `The key in ${files.key} is not that of the certificate in ${files.cert}.`);
+  if (cert.parsed.checkPrivateKey(key.parsed)) {
+    return { ca, cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
+  }
+  throw new ListenError(
+    'bad_certificate',
+    `The key in ${files.key} is not that of the certificate in ${files.cert}.`,
+  );
 }
 
 /** OpenSSL's addition to a certificate that says "trusted for TLS clients". */
 const clientTrust = Buffer.from('300c300a06082b06010505070302', 'hex');
 
-/** Marks each intermediate CA whose issuer is not in the file as trusted. Without the mark, OpenSSL trusts only roots. */
+/**
+ * Marks each intermediate CA whose issuer is not in the file as trusted. Without the mark, OpenSSL
+ * trusts only roots.
+ */
 function trustingIntermediates(pem: string): string {
   new X509Certificate(pem);
   const plain = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
   const all = (pem.match(plain) ?? []).map((block) => new X509Certificate(block));
   return pem.replace(plain, (block) => {
     const certificate = new X509Certificate(block);
-    if (!certificate.ca || all.some((issuer) => certificate.checkIssued(issuer))) return block;
+    if (!certificate.ca || all.some((issuer) => certificate.checkIssued(issuer))) {
+      return block;
+    }
     const lines = Buffer.concat([certificate.raw, clientTrust])
       .toString('base64')
       .replace(/.{1,64}/g, '$&\n');
@@ -92,11 +115,16 @@ function readPem<T>(option: string, file: string, parse: (pem: string) => T) {
     const { code, message } = cause as NodeJS.ErrnoException;
     const isNoPem = code === 'ERR_OSSL_PEM_NO_START_LINE' || code === 'ERR_OSSL_UNSUPPORTED';
     const reason = `${option} ${file}: ${isNoPem ? 'it must be PEM text, which begins with -----BEGIN' : message}`;
-    throw new ListenError('bad_certificate', `TLS needs a certificate and its key: ${reason}.`, { cause });
+    throw new ListenError('bad_certificate', `TLS needs a certificate and its key: ${reason}.`, {
+      cause,
+    });
   }
 }
 
-export function toListenError(cause: NodeJS.ErrnoException, { host, port }: ListenAddress): unknown {
+export function toListenError(
+  cause: NodeJS.ErrnoException,
+  { host, port }: ListenAddress,
+): unknown {
   const where = `${host}:${port}`;
   switch (cause.code) {
     case 'EADDRINUSE':
@@ -106,10 +134,14 @@ export function toListenError(cause: NodeJS.ErrnoException, { host, port }: List
         { cause },
       );
     case 'EACCES':
-      return new ListenError('address_unavailable', `This user may not listen on ${where}.`, { cause });
+      return new ListenError('address_unavailable', `This user may not listen on ${where}.`, {
+        cause,
+      });
     case 'EADDRNOTAVAIL':
     case 'ENOTFOUND':
-      return new ListenError('address_unavailable', `This machine has no address ${host}.`, { cause });
+      return new ListenError('address_unavailable', `This machine has no address ${host}.`, {
+        cause,
+      });
     default:
       return cause;
   }
@@ -122,8 +154,13 @@ export function addressOf(server: Server, { protocol }: URL): string {
 }
 
 /** Returns the node's certificate files, or throws if it has none. */
-export function requireTls({ protocol, host }: URL, { tls }: Pick<ListenerContext, 'tls'>): TlsFiles {
-  if (tls !== undefined) return tls;
+export function requireTls(
+  { protocol, host }: URL,
+  { tls }: Pick<ListenerContext, 'tls'>,
+): TlsFiles {
+  if (tls !== undefined) {
+    return tls;
+  }
   throw new ListenError(
     'bad_certificate',
     `${protocol}//${host} needs a certificate: add --tls-cert FILE and --tls-key FILE.`,
@@ -131,8 +168,8 @@ export function requireTls({ protocol, host }: URL, { tls }: Pick<ListenerContex
 }
 
 /**
- * Returns a class of HTTP responses whose `Date` header has the node's time. Node would write the machine's time, and
- * clients such as AWS's SDK set their own clock by that header.
+ * Returns a class of HTTP responses whose `Date` header has the node's time. Node would write the
+ * machine's time, and clients such as AWS's SDK set their own clock by that header.
  */
 export function datedResponses(now: () => number = Date.now): typeof ServerResponse {
   let second = 0;

@@ -13,16 +13,23 @@ const dayMs = 24 * 3_600_000;
 const webhookSecret = `whsec_${Buffer.alloc(32, 1).toString('base64')}`;
 
 /** Reads the series of an expiry metric without a token, as a map from the use to the end in ms. */
-async function endsOf(address: string, kind: 'certificate' | 'token'): Promise<Record<string, number>> {
+async function endsOf(
+  address: string,
+  kind: 'certificate' | 'token',
+): Promise<Record<string, number>> {
   const page = await (await fetch(`${address}/metrics`)).text();
   assert.not.match(page, /secret-/);
-  const series = page.matchAll(new RegExp(`^chasqui_${kind}_expiry_time_seconds{use="(.+)"} (\\d+)$`, 'gm'));
+  const series = page.matchAll(
+    new RegExp(`^chasqui_${kind}_expiry_time_seconds{use="(.+)"} (\\d+)$`, 'gm'),
+  );
   return Object.fromEntries([...series].map(([, use, seconds]) => [use, Number(seconds) * 1_000]));
 }
 
 /** The texts of the events that a stopped node has saved. */
 function eventsOf(data: string, wanted: string): string[] {
-  const events: { code: string; text: string }[] = JSON.parse(readFileSync(join(data, 'events.json'), 'utf8'));
+  const events: { code: string; text: string }[] = JSON.parse(
+    readFileSync(join(data, 'events.json'), 'utf8'),
+  );
   return events.filter(({ code }) => code === wanted).map(({ text }) => text);
 }
 
@@ -30,7 +37,12 @@ test('each certificate file shows its earliest end, a near end is an event, and 
   withTemporaryFolder(async (data) => {
     const make = (name: string, daysAgo: number) => {
       const folder = join(data, name);
-      const made = makeDevCertificates({ folder, nodes: ['n1'], devices: ['d'], now: Date.now() - daysAgo * dayMs });
+      const made = makeDevCertificates({
+        folder,
+        nodes: ['n1'],
+        devices: ['d'],
+        now: Date.now() - daysAgo * dayMs,
+      });
       return { ...made.nodes.get('n1')!, ca: made.ca, deviceCa: made.deviceCa! };
     };
     const endOf = (file: string) => new X509Certificate(readFileSync(file)).validToDate.getTime();
@@ -39,7 +51,9 @@ test('each certificate file shows its earliest end, a near end is an event, and 
     const oldEnd = endOf(old.cert);
     appendFileSync(renewed.deviceCa, `\n${readFileSync(old.deviceCa)}`);
     const listen = ['http', 'https', 'mqtts', 'sqss'].map((scheme) => `${scheme}://127.0.0.1:0`);
-    const node = await startNode(testNodeSettings(data, { listen, tls: old, mqttClientCa: renewed.deviceCa }));
+    const node = await startNode(
+      testNodeSettings(data, { listen, tls: old, mqttClientCa: renewed.deviceCa }),
+    );
     try {
       const ends = () => endsOf(node.addresses[0]!, 'certificate');
       const authorities = { 'tls-ca': endOf(old.ca), 'mqtt-client-ca': endOf(old.deviceCa) };
@@ -54,22 +68,37 @@ test('each certificate file shows its earliest end, a near end is an event, and 
     }
     const events = eventsOf(data, 'certificate_expires').filter((text) => text.includes(old.cert));
     assert.is(events.length, 1);
-    assert.match(events[0]!, `in ${old.cert} is valid only until ${new Date(oldEnd).toISOString()}.`);
+    assert.match(
+      events[0]!,
+      `in ${old.cert} is valid only until ${new Date(oldEnd).toISOString()}.`,
+    );
   }));
 
 test('the token of a webhook, a schedule and --dead-to shows its end without any name, and is an event', () =>
   withNode({ webhookAllow: ['127.0.0.1'] }, async ({ address, token: login, data, running }) => {
     await using user = await connect({ nodes: address, token: login });
     const wanted = { name: 'secret-token', pattern: '*', lifetimeMs: 20 * dayMs };
-    const { token, expiresAt } = await user.tokens.create({ ...wanted, rights: ['admin', 'publish', 'consume'] });
+    const { token, expiresAt } = await user.tokens.create({
+      ...wanted,
+      rights: ['admin', 'publish', 'consume'],
+    });
     await user.queues.create({ name: 'secret-a', private: true, webhook: address, webhookSecret });
     await user.queues.create({ name: 'secret-b', private: true });
     assert.equal(await endsOf(address, 'token'), {});
     await using program = await connect({ nodes: address, token });
     await program.queues.update('secret-a', { webhook: `${address}/other`, deadTo: 'secret-b' });
-    await program.schedules.create('secret-c', { queue: 'secret-b', everyMs: dayMs, message: { payload: 1 } });
+    await program.schedules.create('secret-c', {
+      queue: 'secret-b',
+      everyMs: dayMs,
+      message: { payload: 1 },
+    });
     const end = new Date(expiresAt).getTime();
-    assert.equal(await endsOf(address, 'token'), { webhook: end, dead_to: end, schedule: end, client: end });
+    assert.equal(await endsOf(address, 'token'), {
+      webhook: end,
+      dead_to: end,
+      schedule: end,
+      client: end,
+    });
     const short = await user.tokens.create({
       ...wanted,
       name: 'secret-short',
@@ -77,7 +106,11 @@ test('the token of a webhook, a schedule and --dead-to shows its end without any
       rights: ['admin', 'publish'],
     });
     await using job = await connect({ nodes: address, token: short.token });
-    await job.schedules.create('secret-d', { queue: 'secret-b', everyMs: dayMs, message: { payload: 1 } });
+    await job.schedules.create('secret-d', {
+      queue: 'secret-b',
+      everyMs: dayMs,
+      message: { payload: 1 },
+    });
     await running.close();
     await (await startNode(testNodeSettings(data))).close();
     assert.match(

@@ -14,13 +14,18 @@ export class Series {
 
   observe(value: number): void {
     let bucket = 0;
-    while (bucket < this.#bounds.length && value > this.#bounds[bucket]!) bucket += 1;
+    while (bucket < this.#bounds.length && value > this.#bounds[bucket]!) {
+      bucket += 1;
+    }
     this.counts[bucket]! += 1;
     this.sum += value;
   }
 }
 
-/** A histogram for the Prometheus client's registry. The library's own takes a twentieth of the time of a send. */
+/**
+ * A histogram for the Prometheus client's registry. The library's own takes a twentieth of the time
+ * of a send.
+ */
 export class Histogram {
   readonly name: string;
   readonly #metric: Metric;
@@ -33,7 +38,9 @@ export class Histogram {
 
   /** Returns the series with these values of the labels, which have spaces between them. */
   of(values = ''): Series {
-    if (!this.#series.has(values)) this.#series.set(values, new Series(this.#metric.buckets!));
+    if (!this.#series.has(values)) {
+      this.#series.set(values, new Series(this.#metric.buckets!));
+    }
     return this.#series.get(values)!;
   }
 
@@ -45,7 +52,8 @@ export class Histogram {
       const line = (suffix: string, value: number, le?: object) => {
         return { metricName: `${this.name}_${suffix}`, labels: { ...le, ...labels }, value };
       };
-      const upTo = (last: number) => counts.slice(0, last + 1).reduce((total, count) => total + count);
+      const upTo = (last: number) =>
+        counts.slice(0, last + 1).reduce((total, count) => total + count);
       const lines = counts.map((_, at) => line('bucket', upTo(at), { le: buckets[at] ?? '+Inf' }));
       return [...lines, line('sum', sum), line('count', upTo(buckets.length))];
     });

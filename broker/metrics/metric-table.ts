@@ -8,8 +8,9 @@ export interface Metric {
 }
 
 /**
- * The metrics of a whole node. Each node counts only the partitions that it leads, so the sum over all nodes covers the
- * cluster. Labels contain no queue or user names, because reading them needs no token.
+ * The metrics of a whole node. Each node counts only the partitions that it leads, so the sum over
+ * all nodes covers the cluster. Labels contain no queue or user names, because reading them needs
+ * no token.
  */
 export const nodeMetricTable = {
   chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
@@ -50,25 +51,41 @@ export const nodeMetricTable = {
     help: 'Users whose quota of bytes is full. The label says what takes the most space: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
   },
-  chasqui_messages: { type: 'gauge', help: 'Unsettled messages and dead letters.', labels: ['state'] },
+  chasqui_messages: {
+    type: 'gauge',
+    help: 'Unsettled messages and dead letters.',
+    labels: ['state'],
+  },
   chasqui_messages_accepted_total: {
     type: 'counter',
     help: 'Accepted messages. A topic message counts once, however many subscriptions it reaches.',
   },
-  chasqui_messages_delivered_total: { type: 'counter', help: 'Deliveries to consumers, including redeliveries.' },
-  chasqui_messages_redelivered_total: { type: 'counter', help: 'Deliveries of messages that were delivered before.' },
+  chasqui_messages_delivered_total: {
+    type: 'counter',
+    help: 'Deliveries to consumers, including redeliveries.',
+  },
+  chasqui_messages_redelivered_total: {
+    type: 'counter',
+    help: 'Deliveries of messages that were delivered before.',
+  },
   chasqui_messages_acked_total: { type: 'counter', help: 'Messages that were acked.' },
   chasqui_messages_failed_total: {
     type: 'counter',
     help: 'Messages that became dead letters, expired or were dropped. Purges and deletions do not count.',
     labels: ['outcome'],
   },
-  chasqui_dedup_ids_forgotten_total: { type: 'counter', help: 'Dedup ids that a full partition forgot too early.' },
+  chasqui_dedup_ids_forgotten_total: {
+    type: 'counter',
+    help: 'Dedup ids that a full partition forgot too early.',
+  },
   chasqui_history_early_trims_total: {
     type: 'counter',
     help: 'Trims that deleted finished messages and results before their time, because the history or the disk was full.',
   },
-  chasqui_schedule_runs_sent_total: { type: 'counter', help: 'Due runs of schedules that sent their message.' },
+  chasqui_schedule_runs_sent_total: {
+    type: 'counter',
+    help: 'Due runs of schedules that sent their message.',
+  },
   chasqui_schedule_runs_skipped_total: {
     type: 'counter',
     help: 'Due runs of schedules that sent nothing, by reason.',
@@ -92,7 +109,10 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: 'The limit on the connections of webhooks: --webhook-connections.',
   },
-  chasqui_webhooks_waiting: { type: 'gauge', help: 'Webhooks that wait because of the limit on connections.' },
+  chasqui_webhooks_waiting: {
+    type: 'gauge',
+    help: 'Webhooks that wait because of the limit on connections.',
+  },
   chasqui_fold_entries: {
     type: 'gauge',
     help: 'Records in memory for all copies of partitions on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
@@ -112,8 +132,14 @@ export const nodeMetricTable = {
     help: 'Size of a store transaction.',
     buckets: [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 8_388_608],
   },
-  chasqui_journal_bytes_total: { type: 'counter', help: 'Bytes of log entries submitted to the store.' },
-  chasqui_journal_waiting_bytes: { type: 'gauge', help: 'Bytes of log entries that are not on disk yet.' },
+  chasqui_journal_bytes_total: {
+    type: 'counter',
+    help: 'Bytes of log entries submitted to the store.',
+  },
+  chasqui_journal_waiting_bytes: {
+    type: 'gauge',
+    help: 'Bytes of log entries that are not on disk yet.',
+  },
   chasqui_storage_bytes: { type: 'gauge', help: 'Size of the store.' },
   chasqui_storage_free_bytes: {
     type: 'gauge',
@@ -136,9 +162,21 @@ export const nodeMetricTable = {
     labels: ['code'],
   },
   chasqui_mqtt_connections: { type: 'gauge', help: 'Logged-in MQTT clients on this node.' },
-  chasqui_mqtt_packets_total: { type: 'counter', help: 'MQTT packets, in and out.', labels: ['direction'] },
-  chasqui_mqtt_messages_total: { type: 'counter', help: 'MQTT PUBLISH packets, in and out.', labels: ['direction'] },
-  chasqui_mqtt_bytes_total: { type: 'counter', help: 'Bytes of MQTT packets, in and out.', labels: ['direction'] },
+  chasqui_mqtt_packets_total: {
+    type: 'counter',
+    help: 'MQTT packets, in and out.',
+    labels: ['direction'],
+  },
+  chasqui_mqtt_messages_total: {
+    type: 'counter',
+    help: 'MQTT PUBLISH packets, in and out.',
+    labels: ['direction'],
+  },
+  chasqui_mqtt_bytes_total: {
+    type: 'counter',
+    help: 'Bytes of MQTT packets, in and out.',
+    labels: ['direction'],
+  },
   chasqui_mqtt_waiting_bytes: {
     type: 'gauge',
     help: 'Bytes of MQTT messages that wait for their commit (in) or for a slow client (out).',
@@ -184,12 +222,18 @@ export const nodeMetricTable = {
   },
   process_resident_memory_bytes: { type: 'gauge', help: 'Resident memory of the process.' },
   process_cpu_seconds_total: { type: 'counter', help: 'CPU time of all threads of the process.' },
-  process_start_time_seconds: { type: 'gauge', help: 'Start time of the process, in seconds since 1970.' },
+  process_start_time_seconds: {
+    type: 'gauge',
+    help: 'Start time of the process, in seconds since 1970.',
+  },
 } as const satisfies Readonly<Record<string, Metric>>;
 
 const groupLabels = ['kind', 'name'] as const;
 
-/** The metrics of each queue and subscription. Groups that the caller may not see are summed under `kind="private"`. */
+/**
+ * The metrics of each queue and subscription. Groups that the caller may not see are summed under
+ * `kind="private"`.
+ */
 export const queueMetricTable = {
   chasqui_queue_messages: {
     type: 'gauge',

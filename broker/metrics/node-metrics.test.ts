@@ -9,23 +9,38 @@ import { nodeMetricTable, queueMetricTable } from './metric-table.ts';
 async function scrape(address: string): Promise<Map<string, number>> {
   const answer = await fetch(`${address}/metrics`);
   assert.match(answer.headers.get('content-type')!, /^text\/plain/);
-  const lines = (await answer.text()).split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+  const lines = (await answer.text())
+    .split('\n')
+    .filter((line) => line !== '' && !line.startsWith('#'));
   return new Map(
-    lines.map((line) => [line.slice(0, line.lastIndexOf(' ')), Number(line.slice(line.lastIndexOf(' ')))]),
+    lines.map((line) => [
+      line.slice(0, line.lastIndexOf(' ')),
+      Number(line.slice(line.lastIndexOf(' '))),
+    ]),
   );
 }
 
 test('a node counts accepted, acked and dead messages, and hides the name of a private queue', () =>
   withNode({}, async ({ address, token }) => {
-    const call = async (method: string, path: string, body: object): Promise<Record<string, never[]>> => {
+    const call = async (
+      method: string,
+      path: string,
+      body: object,
+    ): Promise<Record<string, never[]>> => {
       const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
       return (
         await fetch(`${address}/v1/queues${path}`, { method, headers, body: JSON.stringify(body) })
       ).json() as never;
     };
     await call('POST', '', { name: 'secret-orders', private: true });
-    await call('POST', '/secret-orders/messages', { messages: [1, 2, 3, 4].map((payload) => ({ payload })) });
-    const { messages } = await call('POST', '/secret-orders/receive', { max: 3, waitMs: 0, leaseMs: 3_600_000 });
+    await call('POST', '/secret-orders/messages', {
+      messages: [1, 2, 3, 4].map((payload) => ({ payload })),
+    });
+    const { messages } = await call('POST', '/secret-orders/receive', {
+      max: 3,
+      waitMs: 0,
+      leaseMs: 3_600_000,
+    });
     const [acked, rejected] = messages!.map(({ lease }) => lease);
     await call('POST', '/secret-orders/settle', { ack: [acked], reject: [{ lease: rejected }] });
     await call('POST', '/secret-orders/settle', { ack: [acked, 'nonsense'] });
@@ -57,7 +72,10 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
       'chasqui_fold_entries{kind="exceptions"}': 1,
       'chasqui_http_request_seconds_count{method="POST",route="/v1/queues/:name/messages",status="201"}': 1,
     };
-    assert.equal(Object.fromEntries(Object.keys(shown).map((name) => [name, found.get(name)])), shown);
+    assert.equal(
+      Object.fromEntries(Object.keys(shown).map((name) => [name, found.get(name)])),
+      shown,
+    );
     for (const name of [
       'chasqui_journal_write_seconds_count',
       'chasqui_journal_write_bytes_sum',
@@ -77,7 +95,9 @@ test('the dashboard and the alerts use only metrics that exist', () => {
   for (const file of ['deploy/grafana.json', 'deploy/alerts.yaml']) {
     const asked = readFileSync(file, 'utf8').match(/\b(?:chasqui|process)_\w+/g)!;
     assert.ok(asked.length > 5, file);
-    for (const name of asked) assert.ok(known.has(name.replace(/_(?:bucket|sum|count)$/, '')), `${file}: ${name}`);
+    for (const name of asked) {
+      assert.ok(known.has(name.replace(/_(?:bucket|sum|count)$/, '')), `${file}: ${name}`);
+    }
   }
   assert.is(JSON.parse(readFileSync('deploy/grafana.json', 'utf8')).title, 'Chasqui');
 });

@@ -8,8 +8,12 @@ import { Histogram } from './histogram.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
-/** Loads one class of the Prometheus client. Its entry would load 3 MB of code that a node does not use. */
-const load = <Class>(name: string): Class => createRequire(import.meta.url)(`@prometheus-io/client/lib/${name}.js`);
+/**
+ * Loads one class of the Prometheus client. Its entry would load 3 MB of code that a node does not
+ * use.
+ */
+const load = <Class>(name: string): Class =>
+  createRequire(import.meta.url)(`@prometheus-io/client/lib/${name}.js`);
 const MetricRegistry = load<typeof Prometheus.Registry>('registry');
 const metricClasses = {
   counter: load<typeof Prometheus.Counter>('counter'),
@@ -31,7 +35,9 @@ function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry)
         ? new Histogram(name, metric)
         : new metricClasses[type]({ name, help, labelNames, registers: [] });
     // The library starts a gauge without labels at 0, which would show an unknown value as zero.
-    if (type === 'gauge') (created as Gauge).remove({});
+    if (type === 'gauge') {
+      (created as Gauge).remove({});
+    }
     registry.registerMetric(created as Counter);
     return [name, created];
   });
@@ -58,7 +64,10 @@ export class NodeMetrics {
   webhooks: WebhookFigures | undefined;
   /** The quotas of users. Undefined until the node serves. */
   quotas: { readonly fullCounts: object } | undefined;
-  /** The node's log output, and its watch over certificates and tokens. Undefined until the node is assembled. */
+  /**
+   * The node's log output, and its watch over certificates and tokens. Undefined until the node is
+   * assembled.
+   */
   health: HealthFigures | undefined;
   readonly #registry = new MetricRegistry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
@@ -66,10 +75,16 @@ export class NodeMetrics {
   readonly #writeBytes = this.#metrics.chasqui_journal_write_bytes.of();
   readonly #figures: () => NodeFigures;
   readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>;
-  /** Measures the event loop's delay. It starts with the first scrape, because measuring keeps waking an idle process. */
+  /**
+   * Measures the event loop's delay. It starts with the first scrape, because measuring keeps
+   * waking an idle process.
+   */
   #delay: ReturnType<typeof monitorEventLoopDelay> | undefined;
 
-  constructor(figures: () => NodeFigures, queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>) {
+  constructor(
+    figures: () => NodeFigures,
+    queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>,
+  ) {
     this.#figures = figures;
     this.#queues = queues;
   }
@@ -93,14 +108,21 @@ export class NodeMetrics {
   }
 
   /** Renders all metrics in the Prometheus text format. */
-  async page(query: QueueMetricsQuery = {}): Promise<{ readonly contentType: string; readonly text: string }> {
+  async page(
+    query: QueueMetricsQuery = {},
+  ): Promise<{ readonly contentType: string; readonly text: string }> {
     const queues = await queueMetricsText(await this.#queues(query));
     const figures = this.#figures();
     this.#updateNode(figures);
     this.#updateMqtt(figures);
-    if (this.health !== undefined) this.#updateHealth(this.health);
+    if (this.health !== undefined) {
+      this.#updateHealth(this.health);
+    }
     this.#updateProcess();
-    return { contentType: this.#registry.contentType, text: `${await this.#registry.metrics()}${queues}` };
+    return {
+      contentType: this.#registry.contentType,
+      text: `${await this.#registry.metrics()}${queues}`,
+    };
   }
 
   close(): void {
@@ -113,12 +135,19 @@ export class NodeMetrics {
     metrics.chasqui_ready.set(Number(figures.isReady));
     metrics.chasqui_coordinator_reachable.set(Number(figures.isCoordinatorReachable));
     const up = figures.coordinatorServers.filter(({ isUp }) => isUp).length;
-    setByLabel(metrics.chasqui_coordinator_servers, 'state', { up, down: figures.coordinatorServers.length - up });
+    setByLabel(metrics.chasqui_coordinator_servers, 'state', {
+      up,
+      down: figures.coordinatorServers.length - up,
+    });
     metrics.chasqui_broken_links.set(figures.brokenLinks);
     metrics.chasqui_sick_nodes.reset();
-    for (const { node, kind, peer = '', peers = peer } of figures.sicknesses)
+    for (const { node, kind, peer = '', peers = peer } of figures.sicknesses) {
       metrics.chasqui_sick_nodes.set({ node, problem: kind, peer: peers }, 1);
-    setByLabel(metrics.chasqui_partitions, 'role', { leader: figures.led, follower: figures.followed });
+    }
+    setByLabel(metrics.chasqui_partitions, 'role', {
+      leader: figures.led,
+      follower: figures.followed,
+    });
     metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
     setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);
     setByLabel(metrics.chasqui_quotas_full, 'stored', this.quotas?.fullCounts ?? {});
@@ -155,7 +184,10 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_mqtt_messages_total, 'direction', counts.messages);
     setByLabel(metrics.chasqui_mqtt_bytes_total, 'direction', counts.bytes);
     setByLabel(metrics.chasqui_mqtt_waiting_bytes, 'direction', counts.waitingBytes);
-    setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', { ...counts.dropped, session_full: sessionDrops });
+    setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', {
+      ...counts.dropped,
+      session_full: sessionDrops,
+    });
     setTotal(metrics.chasqui_mqtt_takeovers_total, counts.takeovers);
     setByLabel(metrics.chasqui_mqtt_connections_closed_total, 'reason', counts.closed);
   }
@@ -181,7 +213,9 @@ export class NodeMetrics {
     }
     for (const quantile of [0.5, 0.99, 1]) {
       const late = this.#delay.percentile(quantile * 100) / 1e9 - delayResolutionMs / 1000;
-      if (this.#delay.count > 0) metrics.chasqui_event_loop_delay_seconds.set({ quantile }, Math.max(0, late));
+      if (this.#delay.count > 0) {
+        metrics.chasqui_event_loop_delay_seconds.set({ quantile }, Math.max(0, late));
+      }
     }
     this.#delay.reset();
   }
@@ -189,8 +223,11 @@ export class NodeMetrics {
 
 /** Sets a gauge, or leaves it out of the page while its value is unknown. */
 function setIfKnown(gauge: Gauge, value: number | undefined): void {
-  if (value === undefined) gauge.remove({});
-  else gauge.set(value);
+  if (value === undefined) {
+    gauge.remove({});
+  } else {
+    gauge.set(value);
+  }
 }
 
 /** Sets a counter to a total that is counted elsewhere. */
@@ -202,26 +239,47 @@ function setTotal(counter: Counter, total: number): void {
 /** Sets one series per entry of `values`, with the entry's key as the value of `label`. */
 function setByLabel(metric: Counter | Gauge, label: string, values: object): void {
   metric.reset();
-  for (const [key, value] of Object.entries(values)) metric.inc({ [label]: key }, value);
+  for (const [key, value] of Object.entries(values)) {
+    metric.inc({ [label]: key }, value);
+  }
 }
 
-/** Renders the metrics of single queues. Each scrape gets a new registry, because callers may see different queues. */
+/**
+ * Renders the metrics of single queues. Each scrape gets a new registry, because callers may see
+ * different queues.
+ */
 export async function queueMetricsText(queues: readonly QueueFigures[]): Promise<string> {
-  if (queues.length === 0) return '';
+  if (queues.length === 0) {
+    return '';
+  }
   const registry = new MetricRegistry();
   const metrics = createMetrics(queueMetricTable, registry);
-  for (const { kind, name, messages, retrying, consumers, oldestAgeSeconds, wait, runSeconds, totals } of queues) {
+  for (const {
+    kind,
+    name,
+    messages,
+    retrying,
+    consumers,
+    oldestAgeSeconds,
+    wait,
+    runSeconds,
+    totals,
+  } of queues) {
     const labels = { kind, name };
-    const setIfKnown = (gauge: Gauge, value: number | undefined) => value !== undefined && gauge.set(labels, value);
-    for (const [state, count] of Object.entries(messages))
+    const setIfKnown = (gauge: Gauge, value: number | undefined) =>
+      value !== undefined && gauge.set(labels, value);
+    for (const [state, count] of Object.entries(messages)) {
       metrics.chasqui_queue_messages.set({ ...labels, state }, count);
+    }
     setIfKnown(metrics.chasqui_queue_messages_retrying, retrying);
     setIfKnown(metrics.chasqui_queue_consumers, consumers);
     setIfKnown(metrics.chasqui_queue_oldest_message_age_seconds, oldestAgeSeconds);
     setIfKnown(metrics.chasqui_queue_wait_seconds, wait?.seconds);
     setIfKnown(metrics.chasqui_queue_late, wait && Number(wait.isLate));
     setIfKnown(metrics.chasqui_queue_run_seconds, runSeconds);
-    if (totals === undefined) continue;
+    if (totals === undefined) {
+      continue;
+    }
     metrics.chasqui_queue_messages_accepted_total.inc(labels, totals.accepted);
     metrics.chasqui_queue_messages_acked_total.inc(labels, totals.acked);
   }

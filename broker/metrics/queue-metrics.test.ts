@@ -10,24 +10,43 @@ interface Caller {
   readonly token: string;
 }
 
-async function call({ address, token }: Caller, path: string, body: object, method = 'POST'): Promise<Answer> {
+async function call(
+  { address, token }: Caller,
+  path: string,
+  body: object,
+  method = 'POST',
+): Promise<Answer> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  const answer = await fetch(`${address}/v1${path}`, { method, headers, body: JSON.stringify(body) });
+  const answer = await fetch(`${address}/v1${path}`, {
+    method,
+    headers,
+    body: JSON.stringify(body),
+  });
   assert.ok(answer.ok, `${path}: ${answer.status}`);
   return answer.status === 204 ? {} : ((await answer.json()) as Answer);
 }
 
 const send = (caller: Caller, queue: string, count: number): Promise<Answer> =>
-  call(caller, `/queues/${queue}/messages`, { messages: Array.from({ length: count }, (_, payload) => ({ payload })) });
+  call(caller, `/queues/${queue}/messages`, {
+    messages: Array.from({ length: count }, (_, payload) => ({ payload })),
+  });
 
 /** The metrics of queues and subscriptions. */
-async function scrape(address: string, { query = '', authorization = '' } = {}): Promise<Map<string, number>> {
+async function scrape(
+  address: string,
+  { query = '', authorization = '' } = {},
+): Promise<Map<string, number>> {
   const headers = authorization === '' ? {} : { authorization };
   const answer = await fetch(`${address}/metrics${query}`, { headers });
   assert.is(answer.status, 200);
-  const lines = (await answer.text()).split('\n').filter((line) => line.startsWith('chasqui_queue_'));
+  const lines = (await answer.text())
+    .split('\n')
+    .filter((line) => line.startsWith('chasqui_queue_'));
   return new Map(
-    lines.map((line) => [line.slice('chasqui_queue_'.length, line.lastIndexOf(' ')), Number(line.split(' ').at(-1))]),
+    lines.map((line) => [
+      line.slice('chasqui_queue_'.length, line.lastIndexOf(' ')),
+      Number(line.split(' ').at(-1)),
+    ]),
   );
 }
 
@@ -41,7 +60,11 @@ test('each queue and subscription has its depth by state, its consumers and what
     await call(node, '/subscriptions/readers', { filter: 'news/#' }, 'PUT');
     await send(node, 'bills', 5);
     await call(node, '/topics/news/messages', { messages: [{ payload: 1 }, { payload: 2 }] });
-    const { messages } = await call(node, '/queues/bills/receive', { max: 3, waitMs: 0, leaseMs: 3_600_000 });
+    const { messages } = await call(node, '/queues/bills/receive', {
+      max: 3,
+      waitMs: 0,
+      leaseMs: 3_600_000,
+    });
     const [acked, dead] = (messages as unknown as { lease: string }[]).map(({ lease }) => lease);
     await call(node, '/queues/bills/settle', { ack: [acked], reject: [{ lease: dead }] });
 
@@ -58,7 +81,10 @@ test('each queue and subscription has its depth by state, its consumers and what
       'consumers{kind="subscription",name="readers"}': 0,
       'messages_accepted_total{kind="subscription",name="readers"}': 2,
     };
-    assert.equal(Object.fromEntries(Object.keys(expected).map((line) => [line, found.get(line)])), expected);
+    assert.equal(
+      Object.fromEntries(Object.keys(expected).map((line) => [line, found.get(line)])),
+      expected,
+    );
     const age = found.get('oldest_message_age_seconds{kind="queue",name="bills"}')!;
     assert.ok(age >= 0 && age < 600, `${age} s`);
   }));
@@ -81,14 +107,18 @@ test('private queues are named only for a token that may see them, and added up 
 
 test('an invalid token is refused, and a password for a proxy is ignored', () =>
   withNode({}, async ({ address }) => {
-    const answer = await fetch(`${address}/metrics`, { headers: { authorization: 'Bearer nonsense' } });
+    const answer = await fetch(`${address}/metrics`, {
+      headers: { authorization: 'Bearer nonsense' },
+    });
     assert.is(answer.status, 401);
     assert.ok((await scrape(address, { authorization: 'Basic bTpt' })).size > 0);
   }));
 
 test('beyond the busiest queues, only unconsumed and wanted ones have metrics', () =>
   withNode({ queueMetrics: 1 }, async (node) => {
-    for (const name of ['busy', 'idle', 'unconsumed', 'wanted']) await call(node, '/queues', { name });
+    for (const name of ['busy', 'idle', 'unconsumed', 'wanted']) {
+      await call(node, '/queues', { name });
+    }
     await send(node, 'unconsumed', 1);
     await send(node, 'busy', 50);
     const { messages } = await call(node, '/queues/busy/receive', { max: 50, waitMs: 0 });
@@ -109,16 +139,26 @@ test('with a limit of 0 no queue has metrics', () =>
 
 test('quotes, backslashes and line ends in a name are escaped', async () => {
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
-  const text = await queueMetricsText([{ kind: 'queue', name: 'a"b\\c\nd', messages, consumers: 1 }]);
-  assert.ok(text.split('\n').includes('chasqui_queue_consumers{kind="queue",name="a\\"b\\\\c\\nd"} 1'), text);
+  const text = await queueMetricsText([
+    { kind: 'queue', name: 'a"b\\c\nd', messages, consumers: 1 },
+  ]);
+  assert.ok(
+    text.split('\n').includes('chasqui_queue_consumers{kind="queue",name="a\\"b\\\\c\\nd"} 1'),
+    text,
+  );
 });
 
 test('messages that wait for a retry have their own metric, which leaves out delayed ones', () =>
   withNode({}, async (node) => {
     await call(node, '/queues', { name: 'bills' });
-    await call(node, '/queues/bills/messages', { messages: [{ payload: 1 }, { payload: 2, delayMs: 3_600_000 }] });
+    await call(node, '/queues/bills/messages', {
+      messages: [{ payload: 1 }, { payload: 2, delayMs: 3_600_000 }],
+    });
     const { messages } = await call(node, '/queues/bills/receive', {});
-    const nack = (messages as unknown as { lease: string }[]).map(({ lease }) => ({ lease, delayMs: 3_600_000 }));
+    const nack = (messages as unknown as { lease: string }[]).map(({ lease }) => ({
+      lease,
+      delayMs: 3_600_000,
+    }));
     await call(node, '/queues/bills/settle', { nack });
     const found = await scrape(node.address);
     assert.is(found.get('messages_retrying{kind="queue",name="bills"}'), 1);

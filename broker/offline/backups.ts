@@ -1,6 +1,9 @@
 import { chownSync, existsSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialects/back-up-sqlite.ts';
+import {
+  type BackupOptions,
+  backUpSqlite,
+} from '../../storage-adapters/dialects/back-up-sqlite.ts';
 import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
@@ -8,11 +11,16 @@ import { forgetStore } from '../runtime/store/store-file.ts';
 import { firstNotePartition, markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
 
-/** A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone. */
+/**
+ * A copy of a member's store is marked as a backup: no cluster relies on it, and it may start
+ * alone.
+ */
 const backupEdit = (now: number | undefined) => ({
   from: firstNotePartition,
   run: (draft: string) =>
-    withExistingStore(`sqlite:${draft}`, (storage, identity) => markAsBackup(storage, identity, now)),
+    withExistingStore(`sqlite:${draft}`, (storage, identity) =>
+      markAsBackup(storage, identity, now),
+    ),
 });
 
 /** A restored store is also marked as gone back in time. */
@@ -26,15 +34,25 @@ const restoreEdit = {
 };
 
 const inDatabase = (advice: string) =>
-  invalid(`The store is in a database server: ${advice}. See docs/databases.md#back-up-and-restore.`);
+  invalid(
+    `The store is in a database server: ${advice}. See docs/databases.md#back-up-and-restore.`,
+  );
 
 /**
- * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
- * store is missing or is in a database server, which has its own backup tools. A member's backup gets the date `now`.
+ * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects
+ * with `invalid` if the store is missing or is in a database server, which has its own backup
+ * tools. A member's backup gets the date `now`.
  */
-export async function backUpStore(store: string, to: string, options: BackupOptions, now?: Date): Promise<number> {
+export async function backUpStore(
+  store: string,
+  to: string,
+  options: BackupOptions,
+  now?: Date,
+): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];
-  if (file === undefined) throw inDatabase('back it up with pg_dump, mysqldump or mariadb-dump');
+  if (file === undefined) {
+    throw inDatabase('back it up with pg_dump, mysqldump or mariadb-dump');
+  }
   await backUpSqlite(file, to, { ...options, edit: backupEdit(now?.getTime()) });
   return statSync(to).size;
 }
@@ -53,8 +71,8 @@ interface RestoreOptions extends BackupOptions {
 }
 
 /**
- * Replaces the store of a stopped node with a backup. The old store is renamed together with its write-ahead log, which
- * SQLite would otherwise apply to the backup. Rejects with `StorageError`.
+ * Replaces the store of a stopped node with a backup. The old store is renamed together with its
+ * write-ahead log, which SQLite would otherwise apply to the backup. Rejects with `StorageError`.
  */
 export async function restoreStore(
   backup: string,
@@ -62,7 +80,9 @@ export async function restoreStore(
   { data, now, ...options }: RestoreOptions,
 ): Promise<RestoredStore> {
   if (!store.startsWith('sqlite:')) {
-    throw inDatabase('copy the backup there with chasqui storage copy, or load a dump; then run chasqui storage renew');
+    throw inDatabase(
+      'copy the backup there with chasqui storage copy, or load a dump; then run chasqui storage renew',
+    );
   }
   const path = resolve(store.slice('sqlite:'.length));
   await prepareDataFolder(dirname(path));
@@ -76,7 +96,9 @@ export async function restoreStore(
     renameSync(draft, path);
     await forgetStore(data);
     syncFolder(dirname(path));
-    if (existsSync(data)) syncFolder(data);
+    if (existsSync(data)) {
+      syncFolder(data);
+    }
     return { bytes: statSync(path).size, before };
   } finally {
     lock.close();
@@ -84,8 +106,8 @@ export async function restoreStore(
 }
 
 /**
- * Renames the store of a stopped node, so that the node starts empty. Returns the new path, or undefined if there is no
- * store. Rejects with `StorageError`.
+ * Renames the store of a stopped node, so that the node starts empty. Returns the new path, or
+ * undefined if there is no store. Rejects with `StorageError`.
  */
 export async function setStoreAside(
   store: string,
@@ -95,7 +117,9 @@ export async function setStoreAside(
     throw inDatabase('keep that database, and give the node an empty one with --store');
   }
   const path = resolve(store.slice('sqlite:'.length));
-  if (!existsSync(path)) return undefined;
+  if (!existsSync(path)) {
+    return undefined;
+  }
   const lock = takeLock(path);
   try {
     giveToOwner(dirname(path), [`${path}.lock`]);
@@ -108,19 +132,33 @@ export async function setStoreAside(
   }
 }
 
-/** Gives the files to the folder's owner, because root may restore for a service that runs as another user. */
+/**
+ * Gives the files to the folder's owner, because root may restore for a service that runs as
+ * another user.
+ */
 function giveToOwner(folder: string, files: readonly string[]): void {
-  if (process.getuid?.() !== 0) return;
+  if (process.getuid?.() !== 0) {
+    return;
+  }
   const { uid, gid } = statSync(folder);
-  for (const file of files) chownSync(file, uid, gid);
+  for (const file of files) {
+    chownSync(file, uid, gid);
+  }
 }
 
-/** Renames a database, then its log. The other order could leave a database that looks complete but is not. */
+/**
+ * Renames a database, then its log. The other order could leave a database that looks complete but
+ * is not.
+ */
 function setAside(path: string, label: string, now: Date): string | undefined {
   const name = `${path}.${label}-${now.toISOString().replace(/[-:]|\.\d+/g, '')}`;
   let to = name;
-  for (let number = 2; existsSync(to); number++) to = `${name}-${number}`;
+  for (let number = 2; existsSync(to); number++) {
+    to = `${name}-${number}`;
+  }
   const parts = ['', '-wal', '-shm'].filter((part) => existsSync(`${path}${part}`));
-  for (const part of parts) renameSync(`${path}${part}`, `${to}${part}`);
+  for (const part of parts) {
+    renameSync(`${path}${part}`, `${to}${part}`);
+  }
   return parts.length === 0 ? undefined : to;
 }

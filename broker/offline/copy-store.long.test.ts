@@ -13,10 +13,16 @@ import { type VerifiedPartition, verifyStore } from './verify-store.ts';
 
 const patient: CopyOptions = { signal: new AbortController().signal, onProgress: () => {} };
 
-/** Provides a stopped node's store, with a pruned log, waiting messages and dead letters, and a URL to copy it to. */
+/**
+ * Provides a stopped node's store, with a pruned log, waiting messages and dead letters, and a URL
+ * to copy it to.
+ */
 function withStores(body: (from: string, to: string) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [string, string];
+    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [
+      string,
+      string,
+    ];
     await withRuntime(makeHistory, { storage: openStorage(from), maintenance });
     await body(from, to);
   });
@@ -39,7 +45,9 @@ async function verified(store: string): Promise<VerifiedPartition[]> {
 /** Flips one bit of a stored message. */
 function damageOne(file: string): void {
   const database = new Database(file);
-  const row = database.prepare('select rowid, bodies from log_segments where partition_id > 0 limit 1').get();
+  const row = database
+    .prepare('select rowid, bodies from log_segments where partition_id > 0 limit 1')
+    .get();
   const { rowid, bodies } = row as { rowid: number; bodies: Buffer };
   bodies[bodies.length - 1]! ^= 4;
   database.prepare('update log_segments set bodies = ? where rowid = ?').run(bodies, rowid);
@@ -68,7 +76,10 @@ test('no node starts on an interrupted copy, and the next attempt completes it',
     const stop = new AbortController();
     const onProgress = (done: number) => done === 2 && stop.abort();
     await refusal(copyStore(from, to, { signal: stop.signal, onProgress }));
-    assert.match(await refusal(withRuntime(contents, { storage: openStorage(to) })), /a copy that was not finished/);
+    assert.match(
+      await refusal(withRuntime(contents, { storage: openStorage(to) })),
+      /a copy that was not finished/,
+    );
     await copyStore(from, to, patient);
     assert.equal((await verified(to)).length, 4);
     assert.match(await refusal(copyStore(from, to, patient)), /name an empty one/);
@@ -78,7 +89,10 @@ test('copying a missing store fails and creates nothing', () =>
   withTemporaryFolder(async (folder) => {
     const from = join(folder, 'from');
     const to = join(folder, 'to');
-    assert.match(await refusal(copyStore(`sqlite:${from}`, `sqlite:${to}`, patient)), /There is no store at/);
+    assert.match(
+      await refusal(copyStore(`sqlite:${from}`, `sqlite:${to}`, patient)),
+      /There is no store at/,
+    );
     assert.equal([existsSync(from), existsSync(to)], [false, false]);
   }));
 

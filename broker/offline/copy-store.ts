@@ -28,9 +28,9 @@ export interface CopyOptions {
 }
 
 /**
- * Copies the store of a stopped node into an empty store of any kind, then reads the copy back to compare. An
- * interrupted copy has no catalog, so no node starts on it, and the next attempt empties it first. Rejects with
- * `invalid` if the target already holds a node's data.
+ * Copies the store of a stopped node into an empty store of any kind, then reads the copy back to
+ * compare. An interrupted copy has no catalog, so no node starts on it, and the next attempt
+ * empties it first. Rejects with `invalid` if the target already holds a node's data.
  */
 export function copyStore(from: string, to: string, options: CopyOptions): Promise<CopiedStore> {
   const { signal, onProgress } = options;
@@ -47,7 +47,11 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
         total = { ...total, rows: total.rows + copied.rows, bytes: total.bytes + copied.bytes };
         onProgress(index + 1, inOrder.length, total.rows);
       }
-      return { partitions: replicasOf({ partitions }).length, rows: total.rows, bytes: total.bytes };
+      return {
+        partitions: replicasOf({ partitions }).length,
+        rows: total.rows,
+        bytes: total.bytes,
+      };
     } finally {
       await target.close();
     }
@@ -56,9 +60,14 @@ export function copyStore(from: string, to: string, options: CopyOptions): Promi
 
 async function empty(target: StorageAdapter, partitions: readonly PartitionState[]): Promise<void> {
   if (partitions.some(({ partition, end }) => partition === catalogPartition && end > 0)) {
-    throw new StorageError('invalid', 'The store to copy to holds the data of a node already: name an empty one.');
+    throw new StorageError(
+      'invalid',
+      'The store to copy to holds the data of a node already: name an empty one.',
+    );
   }
-  for (const { partition } of partitions) await target.removePartition(partition);
+  for (const { partition } of partitions) {
+    await target.removePartition(partition);
+  }
 }
 
 /** Copies one partition into a store that lacks it, and reads the copy back to compare. */
@@ -72,7 +81,9 @@ export async function copyPartition(
   const checkpoint = await source.loadCheckpoint(partition, 'newest');
   let sum = noRows;
   let retained = noRows;
-  if (checkpoint !== undefined) await target.beginInstall(partition);
+  if (checkpoint !== undefined) {
+    await target.beginInstall(partition);
+  }
   for await (const rows of storedRows(source, state)) {
     signal?.throwIfAborted();
     sum = addRows(sum, rows);
@@ -80,14 +91,28 @@ export async function copyPartition(
       retained,
       rows.filter(({ offset }) => offset < floor),
     );
-    if (checkpoint !== undefined) await target.installRows(partition, rows);
-    else await target.append(toBatches(rows, rows[0]!.offset).map((batch) => ({ ...batch, partition })));
+    if (checkpoint !== undefined) {
+      await target.installRows(partition, rows);
+    } else {
+      await target.append(
+        toBatches(rows, rows[0]!.offset).map((batch) => ({ ...batch, partition })),
+      );
+    }
   }
   if (checkpoint !== undefined) {
     const fold = groupsAt(partition, checkpoint);
     const blocks: IndexBlock[] = [];
-    if (fold) for await (const some of storedBlocks(source, partition, fold, checkpoint.offset)) blocks.push(...some);
-    await target.finishInstall(partition, { floor, end, currentEpoch, epochs, retained }, checkpoint, blocks);
+    if (fold) {
+      for await (const some of storedBlocks(source, partition, fold, checkpoint.offset)) {
+        blocks.push(...some);
+      }
+    }
+    await target.finishInstall(
+      partition,
+      { floor, end, currentEpoch, epochs, retained },
+      checkpoint,
+      blocks,
+    );
   } else if (currentEpoch > (epochs.at(-1)?.leaderEpoch ?? 0)) {
     const nothing = { streams: [], entries: [], crcs: [] };
     await target.append([{ ...nothing, partition, baseOffset: end, leaderEpoch: currentEpoch }]);
@@ -96,9 +121,17 @@ export async function copyPartition(
   return sum;
 }
 
-async function compare(target: StorageAdapter, state: PartitionState, expected: RowSum): Promise<void> {
+async function compare(
+  target: StorageAdapter,
+  state: PartitionState,
+  expected: RowSum,
+): Promise<void> {
   let found = noRows;
-  for await (const rows of storedRows(target, state)) found = addRows(found, rows);
+  for await (const rows of storedRows(target, state)) {
+    found = addRows(found, rows);
+  }
   const isSame = found.rows === expected.rows && found.checksum === expected.checksum;
-  if (!isSame) throw new StorageError('corrupt', `Partition ${state.partition} is not the same in the copy.`);
+  if (!isSame) {
+    throw new StorageError('corrupt', `Partition ${state.partition} is not the same in the copy.`);
+  }
 }

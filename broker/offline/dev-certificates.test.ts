@@ -8,7 +8,8 @@ import { makeDevCertificates } from './dev-certificates.ts';
 
 const now = Date.parse('2026-05-01T12:00:00Z');
 const read = (path: string) => readFileSync(path, 'utf8');
-const contents = (folder: string) => readdirSync(folder).map((name) => [name, read(`${folder}/${name}`)]);
+const contents = (folder: string) =>
+  readdirSync(folder).map((name) => [name, read(`${folder}/${name}`)]);
 
 test('a certificate names its node, is signed by the authority and good for both sides of a connection', () =>
   withTemporaryFolder(async (folder) => {
@@ -41,7 +42,11 @@ test("valid files are kept, and a new node's certificate has the same CA", () =>
     assert.equal(contents(folder), before);
     const { made, nodes, ca } = makeDevCertificates({ folder, nodes: ['a', 'c'], now });
     assert.equal(made, [nodes.get('c')!.key, nodes.get('c')!.cert]);
-    assert.ok(new X509Certificate(read(nodes.get('c')!.cert)).verify(new X509Certificate(read(ca)).publicKey));
+    assert.ok(
+      new X509Certificate(read(nodes.get('c')!.cert)).verify(
+        new X509Certificate(read(ca)).publicKey,
+      ),
+    );
   }));
 
 test('a certificate that is damaged, from another CA or about to expire is replaced', () =>
@@ -55,7 +60,11 @@ test('a certificate that is damaged, from another CA or about to expire is repla
     assert.equal(repaired.made, [a.key, a.cert, b.key, b.cert]);
     const later = makeDevCertificates({ folder, nodes: ['a'], now: now + 340 * 24 * 3600_000 });
     assert.equal(later.made, [a.key, a.cert]);
-    const muchLater = makeDevCertificates({ folder, nodes: ['a'], now: now + 3_640 * 24 * 3600_000 });
+    const muchLater = makeDevCertificates({
+      folder,
+      nodes: ['a'],
+      now: now + 3_640 * 24 * 3600_000,
+    });
     assert.is(muchLater.made.length, 4);
   }));
 
@@ -64,7 +73,10 @@ test('a certificate lists its hosts, and adding a host replaces it', () =>
     const make = (...hosts: string[]) => makeDevCertificates({ folder, nodes: ['a'], hosts, now });
     const { nodes } = make('broker.example', '10.0.0.1', 'fd00::1');
     const certificate = new X509Certificate(read(nodes.get('a')!.cert));
-    assert.match(certificate.subjectAltName!, 'URI:chasqui://node/a, DNS:broker.example, IP Address:10.0.0.1');
+    assert.match(
+      certificate.subjectAltName!,
+      'URI:chasqui://node/a, DNS:broker.example, IP Address:10.0.0.1',
+    );
     assert.is(certificate.checkIP('fd00::1'), 'fd00::1');
     assert.equal(make('fd00::1', 'broker.example').made, []);
     assert.equal(make().made, []);

@@ -1,4 +1,10 @@
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  X509Certificate,
+} from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -41,9 +47,17 @@ const caDays = 3_650;
 const leafDays = 365;
 /** A certificate that expires within this many days is renewed. */
 const renewDays = 30;
-/** The kinds of certificates. Devices have a CA of their own, so that no node trusts a device as another node. */
+/**
+ * The kinds of certificates. Devices have a CA of their own, so that no node trusts a device as
+ * another node.
+ */
 const kinds = {
-  node: { ca: 'ca', authority: 'Chasqui development CA', pattern: limits.namePattern, uriOf: nodeUri },
+  node: {
+    ca: 'ca',
+    authority: 'Chasqui development CA',
+    pattern: limits.namePattern,
+    uriOf: nodeUri,
+  },
   device: {
     ca: 'client-ca',
     authority: 'Chasqui development CA for devices',
@@ -54,44 +68,75 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 /**
- * Creates a CA and one certificate per node or device in a folder, readable by the owner only. Valid files are kept, so calling
- * it again adds nodes. This is for development: the keys of a real cluster should not share a folder.
+ * Creates a CA and one certificate per node or device in a folder, readable by the owner only.
+ * Valid files are kept, so calling it again adds nodes. This is for development: the keys of a real
+ * cluster should not share a folder.
  */
 export function makeDevCertificates(options: DevCertificateOptions): DevCertificates {
   const { folder, nodes, devices = [], hosts = [] } = options;
-  for (const node of nodes) checkName('node', node);
-  for (const user of devices) checkName('device', user);
-  for (const host of hosts) checkHost(host);
+  for (const node of nodes) {
+    checkName('node', node);
+  }
+  for (const user of devices) {
+    checkName('device', user);
+  }
+  for (const host of hosts) {
+    checkHost(host);
+  }
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { ca, files, made } = makeKind('node', nodes, options);
-  const own = devices.length === 0 ? undefined : makeKind('device', devices, { ...options, hosts: [] });
-  return { ca, nodes: files, deviceCa: own?.ca, devices: own?.files ?? new Map(), made: made.concat(own?.made ?? []) };
+  const own =
+    devices.length === 0 ? undefined : makeKind('device', devices, { ...options, hosts: [] });
+  return {
+    ca,
+    nodes: files,
+    deviceCa: own?.ca,
+    devices: own?.files ?? new Map(),
+    made: made.concat(own?.made ?? []),
+  };
 }
 
 /** Creates the CA of one kind, and a certificate for each subject. */
-function makeKind(kind: Kind, subjects: readonly string[], { folder, hosts = [], now }: DevCertificateOptions) {
+function makeKind(
+  kind: Kind,
+  subjects: readonly string[],
+  { folder, hosts = [], now }: DevCertificateOptions,
+) {
   const { ca, authority, uriOf } = kinds[kind];
   const made: string[] = [];
-  const filesOf = (name: string) => ({ cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key.pem`) });
+  const filesOf = (name: string) => ({
+    cert: join(folder, `${name}.pem`),
+    key: join(folder, `${name}.key.pem`),
+  });
   const caFiles = filesOf(ca);
-  /** Creates and writes a certificate with a new key. Without `issuerKey` it is a self-signed CA. */
+  /**
+   * Creates and writes a certificate with a new key. Without `issuerKey` it is a self-signed CA.
+   */
   const issue = (files: CertificateFiles, subject: string, issuerKey?: KeyObject): KeyObject => {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
     const names = { subject, issuer: authority, uri: issuerKey && uriOf(subject), hosts };
     const period = validity(now, issuerKey === undefined ? caDays : leafDays);
     // The key is written first, so that no certificate exists without its key.
     writeWhole(files.key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
-    writeWhole(files.cert, signCertificate({ ...names, ...period, publicKey, issuerKey: issuerKey ?? privateKey }));
+    writeWhole(
+      files.cert,
+      signCertificate({ ...names, ...period, publicKey, issuerKey: issuerKey ?? privateKey }),
+    );
     made.push(files.key, files.cert);
     return privateKey;
   };
-  const caKey = existingKey(caFiles, (certificate) => isGood(certificate, now)) ?? issue(caFiles, authority);
+  const caKey =
+    existingKey(caFiles, (certificate) => isGood(certificate, now)) ?? issue(caFiles, authority);
   const files = subjects.map((subject): [string, CertificateFiles] => {
     // Windows allows no colon in the name of a file.
     const names = filesOf(`${kind}-${subject.replaceAll(':', '%3A')}`);
     const isOurs = (found: X509Certificate) =>
-      isGood(found, now) && found.verify(createPublicKey(caKey)) && namesAll(found, uriOf(subject), hosts);
-    if (existingKey(names, isOurs) === undefined) issue(names, subject, caKey);
+      isGood(found, now) &&
+      found.verify(createPublicKey(caKey)) &&
+      namesAll(found, uriOf(subject), hosts);
+    if (existingKey(names, isOurs) === undefined) {
+      issue(names, subject, caKey);
+    }
     return [subject, names];
   });
   return { ca: caFiles.cert, files: new Map(files), made };
@@ -99,14 +144,23 @@ function makeKind(kind: Kind, subjects: readonly string[], { folder, hosts = [],
 
 /** Checks the name of a node or a device, which becomes part of file names. */
 function checkName(kind: Kind, name: string): void {
-  if (new RegExp(kinds[kind].pattern).test(name)) return;
-  throw new BrokerError('invalid_name', { detail: `A ${kind} cannot be called ${JSON.stringify(name)}.` });
+  if (new RegExp(kinds[kind].pattern).test(name)) {
+    return;
+  }
+  throw new BrokerError('invalid_name', {
+    detail: `A ${kind} cannot be called ${JSON.stringify(name)}.`,
+  });
 }
 
 /** Checks a host name or IP address. Wildcards are refused, because they identify no node. */
 function checkHost(host: string): void {
   const label = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
-  if (isIP(host) !== 0 || (host.length <= 253 && new RegExp(`^${label}(?:\\.${label})*$`).test(host))) return;
+  if (
+    isIP(host) !== 0 ||
+    (host.length <= 253 && new RegExp(`^${label}(?:\\.${label})*$`).test(host))
+  ) {
+    return;
+  }
   throw new BrokerError('invalid_name', {
     detail: `${JSON.stringify(host)} is neither the name of a host nor an address.`,
   });
@@ -114,19 +168,28 @@ function checkHost(host: string): void {
 
 function namesAll(certificate: X509Certificate, uri: string, hosts: readonly string[]): boolean {
   const names = certificate.subjectAltName?.split(', ') ?? [];
-  const isNamed = (host: string) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host));
+  const isNamed = (host: string) =>
+    isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host);
   return names.includes(`URI:${uri}`) && hosts.every((host) => isNamed(host) !== undefined);
 }
 
-/** Reads the key of a certificate. Undefined if the files are missing, unreadable, mismatched or not wanted. */
+/**
+ * Reads the key of a certificate. Undefined if the files are missing, unreadable, mismatched or not
+ * wanted.
+ */
 function existingKey(
   { cert, key }: CertificateFiles,
   isWanted: (found: X509Certificate) => boolean,
 ): KeyObject | undefined {
   try {
     const read = (file: string) => textOf(readFileSync(file));
-    const found = { certificate: new X509Certificate(read(cert)), key: createPrivateKey(read(key)) };
-    return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate) ? found.key : undefined;
+    const found = {
+      certificate: new X509Certificate(read(cert)),
+      key: createPrivateKey(read(key)),
+    };
+    return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate)
+      ? found.key
+      : undefined;
   } catch {
     return undefined;
   }
@@ -136,7 +199,10 @@ function isGood({ validTo, validFrom }: X509Certificate, now: number): boolean {
   return Date.parse(validFrom) <= now && Date.parse(validTo) > now + renewDays * dayMs;
 }
 
-/** The validity period, in whole seconds. It starts an hour ago, to allow for clocks that are behind. */
+/**
+ * The validity period, in whole seconds. It starts an hour ago, to allow for clocks that are
+ * behind.
+ */
 function validity(now: number, days: number): { notBefore: Date; notAfter: Date } {
   const second = Math.floor(now / 1000) * 1000;
   return { notBefore: new Date(second - 3600_000), notAfter: new Date(second + days * dayMs) };

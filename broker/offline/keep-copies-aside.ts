@@ -7,8 +7,9 @@ import { type StorageAdapter, StorageError } from '../../storage-adapters/storag
 import { copyPartition } from './copy-store.ts';
 
 /**
- * Copies the catalog and some partitions of an open store into a new SQLite file in the folder `data`, and returns its
- * path. A single node can start on that file. It appears only when it is complete and synced.
+ * Copies the catalog and some partitions of an open store into a new SQLite file in the folder
+ * `data`, and returns its path. A single node can start on that file. It appears only when it is
+ * complete and synced.
  */
 export async function keepCopiesAside(
   source: StorageAdapter,
@@ -17,16 +18,22 @@ export async function keepCopiesAside(
   now: Date,
 ): Promise<string> {
   const file = resolve(data, `old-copies-${now.toISOString().replace(/[-:]|\.\d+/g, '')}.db`);
-  if (existsSync(file)) throw new StorageError('invalid', `There is a file at ${file} already.`);
+  if (existsSync(file)) {
+    throw new StorageError('invalid', `There is a file at ${file} already.`);
+  }
   const draft = resolve(data, 'old-copies.unfinished');
   const removeDraft = () => {
-    for (const part of ['', '-wal', '-shm', '.lock']) rmSync(`${draft}${part}`, { force: true });
+    for (const part of ['', '-wal', '-shm', '.lock']) {
+      rmSync(`${draft}${part}`, { force: true });
+    }
   };
   removeDraft(); // A killed node may have left one.
   try {
     await writeCopies(source, [catalogPartition, ...partitions], draft);
     // SQLite keeps its log beside the file if it could not merge it, as on a full disk.
-    if (existsSync(`${draft}-wal`)) throw new StorageError('full', `${draft} could not be completed.`);
+    if (existsSync(`${draft}-wal`)) {
+      throw new StorageError('full', `${draft} could not be completed.`);
+    }
     renameSync(draft, file);
     syncFolder(data);
   } finally {
@@ -35,13 +42,19 @@ export async function keepCopiesAside(
   return file;
 }
 
-async function writeCopies(source: StorageAdapter, partitions: readonly number[], path: string): Promise<void> {
+async function writeCopies(
+  source: StorageAdapter,
+  partitions: readonly number[],
+  path: string,
+): Promise<void> {
   const target = openStorage(`sqlite:${path}`);
   await target.open();
   try {
     for (const partition of partitions) {
       const state = await source.readState(partition);
-      if (state !== undefined) await copyPartition(source, target, state);
+      if (state !== undefined) {
+        await copyPartition(source, target, state);
+      }
     }
   } finally {
     await target.close();

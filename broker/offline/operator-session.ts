@@ -5,7 +5,11 @@ import { ZooKeeperCoordinator } from '../cluster/zookeeper/zookeeper-coordinator
 import type { CoordinatorView } from '../core/recovery/judge-store.ts';
 import type { RecoveryPlan } from '../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../core/recovery/survey-stores.ts';
-import { carryOut, prepareRecovery, type RecoveryOptions } from '../runtime/recovery/recover-cluster.ts';
+import {
+  carryOut,
+  prepareRecovery,
+  type RecoveryOptions,
+} from '../runtime/recovery/recover-cluster.ts';
 import { systemAfter, withinTime } from '../runtime/time/clock.ts';
 
 export type { RecoveryPlan };
@@ -15,21 +19,39 @@ const answerMs = 15_000;
 /** How long it waits for the ZooKeeper that the stores remember, which is often gone. */
 const elsewhereMs = 5_000;
 
-type PlanOptions = Pick<RecoveryOptions, 'nodes' | 'copies' | 'minInSync' | 'partitions' | 'waitMs' | 'say'>;
+type PlanOptions = Pick<
+  RecoveryOptions,
+  'nodes' | 'copies' | 'minInSync' | 'partitions' | 'waitMs' | 'say'
+>;
 
-/** Opens a ZooKeeper session that does not register as a node. Its calls reject when `signal` aborts. */
-export function openOperatorSession(place: string, secret: string, signal: AbortSignal | undefined) {
+/**
+ * Opens a ZooKeeper session that does not register as a node. Its calls reject when `signal`
+ * aborts.
+ */
+export function openOperatorSession(
+  place: string,
+  secret: string,
+  signal: AbortSignal | undefined,
+) {
   const ended = Promise.withResolvers<never>();
   ended.promise.catch(() => {});
   const abort = () => ended.reject(signal?.reason);
   signal?.addEventListener('abort', abort);
-  if (signal?.aborted) abort();
-  const options = { ...parseZooKeeperUrl(place), node: 'operator', secret, onFailure: ended.reject };
+  if (signal?.aborted) {
+    abort();
+  }
+  const options = {
+    ...parseZooKeeperUrl(place),
+    node: 'operator',
+    secret,
+    onFailure: ended.reject,
+  };
   const coordinator = new ZooKeeperCoordinator(options);
   coordinator.open(() => {});
   const calls = coordinator.recovery;
   const unlessEnded = <T>(work: Promise<T>) => Promise.race([work, ended.promise]);
-  const inspect = () => unlessEnded(new Promise<CoordinatorView>((resolve) => calls.inspect(resolve)));
+  const inspect = () =>
+    unlessEnded(new Promise<CoordinatorView>((resolve) => calls.inspect(resolve)));
   const inspectWithin = (ms: number) => withinTime(systemAfter, ms, inspect());
   const inspectAt = async (other: string): Promise<CoordinatorView | undefined> => {
     using session = openOperatorSession(other, secret, signal);
@@ -41,9 +63,20 @@ export function openOperatorSession(place: string, secret: string, signal: Abort
     /** Collects the nodes' reports, and returns the plan. Undefined if nothing is lost. */
     async plan(given: PlanOptions): Promise<RecoveryPlan | undefined> {
       if ((await inspectWithin(answerMs)) === undefined) {
-        throw new RecoveryRefusal(`ZooKeeper does not answer at ${place}. Start it, or correct --coordinator.`);
+        throw new RecoveryRefusal(
+          `ZooKeeper does not answer at ${place}. Start it, or correct --coordinator.`,
+        );
       }
-      return unlessEnded(prepareRecovery({ ...given, id: randomUUID(), place, calls, after: systemAfter, inspectAt }));
+      return unlessEnded(
+        prepareRecovery({
+          ...given,
+          id: randomUUID(),
+          place,
+          calls,
+          after: systemAfter,
+          inspectAt,
+        }),
+      );
     },
     carryOut: (plan: RecoveryPlan) => unlessEnded(carryOut(plan, calls)),
     [Symbol.dispose]() {
@@ -54,5 +87,8 @@ export function openOperatorSession(place: string, secret: string, signal: Abort
 }
 
 /** Replaces the secret of a stopped cluster in ZooKeeper, and returns the number of znodes. */
-export const replaceClusterSecret = (place: string, oldSecret: string, secret: string): Promise<number> =>
-  replaceSecret(parseZooKeeperUrl(place), oldSecret, secret);
+export const replaceClusterSecret = (
+  place: string,
+  oldSecret: string,
+  secret: string,
+): Promise<number> => replaceSecret(parseZooKeeperUrl(place), oldSecret, secret);

@@ -1,4 +1,11 @@
-import { createHash, createPublicKey, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
+import {
+  createHash,
+  createPublicKey,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from 'node:crypto';
 import { isIP } from 'node:net';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as x509 from '@peculiar/asn1-x509';
@@ -20,7 +27,9 @@ export interface CertificateRequest {
 const ecdsaWithSha256 = '1.2.840.10045.4.3.2';
 const commonName = '2.5.4.3';
 
-/** Creates a PEM certificate signed with ECDSA. Node can read certificates but cannot create them. */
+/**
+ * Creates a PEM certificate signed with ECDSA. Node can read certificates but cannot create them.
+ */
 export function signCertificate(request: CertificateRequest): string {
   const algorithm = new x509.AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
   const tbsCertificate = new x509.TBSCertificate({
@@ -35,7 +44,11 @@ export function signCertificate(request: CertificateRequest): string {
   });
   const signed = Buffer.from(AsnConvert.serialize(tbsCertificate));
   const signatureValue = toArrayBuffer(sign('sha256', signed, request.issuerKey));
-  const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm: algorithm, signatureValue });
+  const certificate = new x509.Certificate({
+    tbsCertificate,
+    signatureAlgorithm: algorithm,
+    signatureValue,
+  });
   return new X509Certificate(Buffer.from(AsnConvert.serialize(certificate))).toString();
 }
 
@@ -50,34 +63,55 @@ function extensionsOf({ uri, hosts, publicKey, issuerKey }: CertificateRequest):
   const isAuthority = uri === undefined;
   const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags;
   const usage = isAuthority ? keyCertSign | cRLSign : digitalSignature;
-  const constraints = new x509.BasicConstraints(isAuthority ? { cA: true, pathLenConstraint: 0 } : { cA: false });
+  const constraints = new x509.BasicConstraints(
+    isAuthority ? { cA: true, pathLenConstraint: 0 } : { cA: false },
+  );
   const issuer = new x509.KeyIdentifier(keyIdentifier(createPublicKey(issuerKey)));
   const common = [
     extension(x509.id_ce_basicConstraints, constraints, true),
     extension(x509.id_ce_keyUsage, new x509.KeyUsage(usage), true),
-    extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyIdentifier(publicKey))),
-    extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier({ keyIdentifier: issuer })),
+    extension(
+      x509.id_ce_subjectKeyIdentifier,
+      new x509.SubjectKeyIdentifier(keyIdentifier(publicKey)),
+    ),
+    extension(
+      x509.id_ce_authorityKeyIdentifier,
+      new x509.AuthorityKeyIdentifier({ keyIdentifier: issuer }),
+    ),
   ];
-  if (isAuthority) return common;
+  if (isAuthority) {
+    return common;
+  }
   const names = new x509.SubjectAlternativeName([
     new x509.GeneralName({ uniformResourceIdentifier: uri }),
-    ...hosts.map((host) => new x509.GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host })),
+    ...hosts.map(
+      (host) => new x509.GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }),
+    ),
   ]);
   return [
     ...common,
-    extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth])),
+    extension(
+      x509.id_ce_extKeyUsage,
+      new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth]),
+    ),
     extension(x509.id_ce_subjectAltName, names),
   ];
 }
 
 function extension(extnID: string, value: unknown, critical = false): x509.Extension {
-  return new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(value)) });
+  return new x509.Extension({
+    extnID,
+    critical,
+    extnValue: new OctetString(AsnConvert.serialize(value)),
+  });
 }
 
 function nameOf(common: string): x509.Name {
   const value = new x509.AttributeValue({ utf8String: common });
   return new x509.Name([
-    new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: commonName, value })]),
+    new x509.RelativeDistinguishedName([
+      new x509.AttributeTypeAndValue({ type: commonName, value }),
+    ]),
   ]);
 }
 

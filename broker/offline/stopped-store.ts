@@ -8,10 +8,14 @@ import { markAsGoneBack, replicasOf } from '../runtime/store/store-notes.ts';
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
 
 /**
- * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
- * Rejects with `StorageError`, for example `in_use` while a node runs.
+ * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a
+ * node refuses that. Rejects with `StorageError`, for example `in_use` while a node runs.
  */
-export async function withExistingStore<T>(url: string, body: StoreUse<T>, { readOnly = false } = {}): Promise<T> {
+export async function withExistingStore<T>(
+  url: string,
+  body: StoreUse<T>,
+  { readOnly = false } = {},
+): Promise<T> {
   const storage = openStorage(url, { mustExist: true, acceptWeakDurability: true, readOnly });
   const identity = await storage.open();
   try {
@@ -21,7 +25,10 @@ export async function withExistingStore<T>(url: string, body: StoreUse<T>, { rea
   }
 }
 
-/** Like `withExistingStore`, but the store stays unchanged. It may be a backup in a read-only folder. */
+/**
+ * Like `withExistingStore`, but the store stays unchanged. It may be a backup in a read-only
+ * folder.
+ */
 export function readStoppedStore<T>(url: string, body: StoreUse<T>): Promise<T> {
   return withExistingStore(url, body, { readOnly: true });
 }
@@ -34,7 +41,9 @@ export function readStorageId(url: string): Promise<string | undefined> {
 /** Rejects with `invalid` if the node of a data folder has left this store for a copy. */
 export async function refuseOutdatedStore(store: string, data: string): Promise<void> {
   const moved = await findMove(store, data, readStorageId);
-  if (moved === undefined) return;
+  if (moved === undefined) {
+    return;
+  }
   throw invalid(
     `${moved.reason}. Name the new store with --store URL or --config FILE. To go back to the old one, start the node on it once with --accept-storage ${moved.code}.`,
   );
@@ -44,7 +53,9 @@ export async function refuseOutdatedStore(store: string, data: string): Promise<
 export async function requireDefaultStore(store: string, data: string): Promise<void> {
   await refuseOutdatedStore(store, data);
   const other = await otherStoreOf(store, data);
-  if (other === undefined) return;
+  if (other === undefined) {
+    return;
+  }
   throw invalid(
     `The node of ${data} last used the store ${other}. Add its settings file with --config FILE, or name the store with --store URL.`,
   );
@@ -78,8 +89,8 @@ export interface RenewedStore {
 }
 
 /**
- * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. A single node
- * begins a new timeline on it. The node must be stopped. Rejects with `StorageError`.
+ * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. A
+ * single node begins a new timeline on it. The node must be stopped. Rejects with `StorageError`.
  */
 export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, identity) => {

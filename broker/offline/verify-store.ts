@@ -28,8 +28,9 @@ export interface VerifiedPartition {
 }
 
 /**
- * Verifies the checksum of every row in a stopped node's store. Also replays each log from the previous checkpoint, or
- * from its start, to its end. Changes nothing. Rejects with `StorageError` if the store cannot be read at all.
+ * Verifies the checksum of every row in a stopped node's store. Also replays each log from the
+ * previous checkpoint, or from its start, to its end. Changes nothing. Rejects with `StorageError`
+ * if the store cannot be read at all.
  */
 export function verifyStore(
   url: string,
@@ -38,17 +39,26 @@ export function verifyStore(
 ): Promise<void> {
   return readStoppedStore(url, async (storage, identity) => {
     const partitions = replicasOf(identity);
-    for (const state of partitions) onPartition(await verify(storage, state, signal), partitions.length);
+    for (const state of partitions) {
+      onPartition(await verify(storage, state, signal), partitions.length);
+    }
   });
 }
 
-/** The recorded failure that keeps the node of this data folder from starting, with its code for `--accept-storage`. */
+/**
+ * The recorded failure that keeps the node of this data folder from starting, with its code for
+ * `--accept-storage`.
+ */
 export async function failureOf(store: string, data: string) {
   const { failure, code } = (await noteOf(store, data)) ?? {};
   return failure === undefined || code === undefined ? undefined : { reason: failure, code };
 }
 
-async function verify(storage: StorageAdapter, state: PartitionState, signal: AbortSignal): Promise<VerifiedPartition> {
+async function verify(
+  storage: StorageAdapter,
+  state: PartitionState,
+  signal: AbortSignal,
+): Promise<VerifiedPartition> {
   const { partition } = state;
   let sum = noRows;
   let replayed: number | undefined;
@@ -61,27 +71,40 @@ async function verify(storage: StorageAdapter, state: PartitionState, signal: Ab
     replayed = await replay(storage, state, signal);
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof StorageError && error.code !== 'corrupt') throw error;
+    if (error instanceof StorageError && error.code !== 'corrupt') {
+      throw error;
+    }
     const { message } = error as Error;
     damage =
-      error instanceof StorageError ? message : `The log of partition ${partition} cannot be replayed: ${message}`;
+      error instanceof StorageError
+        ? message
+        : `The log of partition ${partition} cannot be replayed: ${message}`;
   }
   return { partition, rows: sum.rows, bytes: sum.bytes, replayed, damage };
 }
 
 /**
- * Loads a partition as a starting node does, and returns the number of replayed entries. If the entries before the
- * newest checkpoint are still there, they must give the state of that checkpoint.
+ * Loads a partition as a starting node does, and returns the number of replayed entries. If the
+ * entries before the newest checkpoint are still there, they must give the state of that
+ * checkpoint.
  */
-async function replay(storage: StorageAdapter, state: PartitionState, signal: AbortSignal): Promise<number> {
+async function replay(
+  storage: StorageAdapter,
+  state: PartitionState,
+  signal: AbortSignal,
+): Promise<number> {
   const { partition, floor, end } = state;
   const replayUntil = async (log: PartitionLog<Fold>, until: number) => {
     const from = log.highWatermark;
     for await (const rows of storedLog(storage, partition, from, until)) {
       signal.throwIfAborted();
-      for (const { offset, bytes } of rows) log.replay(offset, bytes);
+      for (const { offset, bytes } of rows) {
+        log.replay(offset, bytes);
+      }
     }
-    if (log.highWatermark < until) fail(`the entry at ${log.highWatermark} is missing`);
+    if (log.highWatermark < until) {
+      fail(`the entry at ${log.highWatermark} is missing`);
+    }
     return until - from;
   };
   const newest = logAt(partition, await storage.loadCheckpoint(partition, 'newest'));
@@ -98,13 +121,20 @@ async function replay(storage: StorageAdapter, state: PartitionState, signal: Ab
     }
   }
   // Reading an index block verifies its checksum.
-  if (fold instanceof GroupFold)
-    for await (const _ of storedBlocks(storage, partition, fold, offset)) signal.throwIfAborted();
+  if (fold instanceof GroupFold) {
+    for await (const _ of storedBlocks(storage, partition, fold, offset)) {
+      signal.throwIfAborted();
+    }
+  }
   return replayed + (await replayUntil(newest, end));
 }
 
 function logAt(partition: number, checkpoint: Checkpoint | undefined): PartitionLog<Fold> {
-  const log = new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
-  if (checkpoint !== undefined) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  const log = new PartitionLog<Fold>(
+    partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+  );
+  if (checkpoint !== undefined) {
+    log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  }
   return log;
 }

@@ -20,16 +20,27 @@ const withPlugin = (source: string, body: (file: string, folder: string) => Prom
   });
 
 const never = 'new Promise(() => {})';
-const listener = (body: string) => `export default { socket: 'listener', scheme: 'x', create() { ${body} } };`;
+const listener = (body: string) =>
+  `export default { socket: 'listener', scheme: 'x', create() { ${body} } };`;
 
 const assertRefused = (source: string, problem: string) =>
   withPlugin(source, async (file, folder) => {
-    const start = startNode(testNodeSettings(folder, { plugins: [file], listen: ['x://here'], store: 'memory:' }));
-    assert.match(await start.then((node) => node.close().then(String), String), `The plugin ${file} ${problem}`);
+    const start = startNode(
+      testNodeSettings(folder, { plugins: [file], listen: ['x://here'], store: 'memory:' }),
+    );
+    assert.match(
+      await start.then((node) => node.close().then(String), String),
+      `The plugin ${file} ${problem}`,
+    );
   });
 
 /** Runs a node in its own process and sends it `signal` once it serves. */
-const assertEnds = (source: string, signal: NodeJS.Signals, exitCode: number, line: (file: string) => string) =>
+const assertEnds = (
+  source: string,
+  signal: NodeJS.Signals,
+  exitCode: number,
+  line: (file: string) => string,
+) =>
   withPlugin(source, async (file, folder) => {
     const node = spawnChasqui([
       'serve',
@@ -56,8 +67,14 @@ test('an unusable plugin stops the start with an error that names its file', asy
   await assertRefused("import './missing.mjs';", 'cannot be loaded');
   await assertRefused('throw null;', 'cannot be loaded: null');
   await assertRefused("export default { socket: 'shelf' };", 'exports no { socket');
-  await assertRefused("export default { socket: 'store', scheme: 'x:', create() {} };", 'needs a scheme');
-  await assertRefused('export default { contract: 3 };', 'needs contract version 3. This node supports 1 to 2');
+  await assertRefused(
+    "export default { socket: 'store', scheme: 'x:', create() {} };",
+    'needs a scheme',
+  );
+  await assertRefused(
+    'export default { contract: 3 };',
+    'needs contract version 3. This node supports 1 to 2',
+  );
   await assertRefused(listener("throw new Error('no port')"), 'cannot listen on x://here: no port');
   await assertRefused(listener('return {}'), 'must return { address, close }');
 });
@@ -73,9 +90,21 @@ test('a plugin that never answers blocks neither the start nor the stop', async 
 
 test('the log names the plugin when an uncaught error ends the node', async () => {
   const failing = (code: string) =>
-    listener(`process.on('SIGUSR2', () => { ${code} }); return { address: 'x://here', close() {} }`);
-  await assertEnds(failing("throw new Error('late')"), 'SIGUSR2', 1, (file) => `${file} threw an uncaught error`);
-  await assertEnds(failing("Promise.reject('late')"), 'SIGUSR2', 1, (file) => `may come from the plugin ${file}`);
+    listener(
+      `process.on('SIGUSR2', () => { ${code} }); return { address: 'x://here', close() {} }`,
+    );
+  await assertEnds(
+    failing("throw new Error('late')"),
+    'SIGUSR2',
+    1,
+    (file) => `${file} threw an uncaught error`,
+  );
+  await assertEnds(
+    failing("Promise.reject('late')"),
+    'SIGUSR2',
+    1,
+    (file) => `may come from the plugin ${file}`,
+  );
 });
 
 const fullStore = `import { MemoryStorageAdapter, StorageError } from 'chasqui/plugin';
@@ -89,14 +118,20 @@ test("a plugin gets the node's own module instead of an installed copy, and its 
     const copy = join(folder, 'node_modules/chasqui');
     mkdirSync(copy, { recursive: true });
     writeFileSync(join(copy, 'package.json'), '{ "exports": { "./plugin": "./plugin.mjs" } }');
-    writeFileSync(join(copy, 'plugin.mjs'), 'export class StorageError {}; export class MemoryStorageAdapter {};');
+    writeFileSync(
+      join(copy, 'plugin.mjs'),
+      'export class StorageError {}; export class MemoryStorageAdapter {};',
+    );
     await loadPlugins([file]);
     const error = await openStorage('full:')
       .append([])
       .catch((error) => error);
     assert.instance(error, StorageError);
     assert.instance(error.cause, StorageError);
-    assert.equal([error.code, error.message], ['full', `The plugin ${file} failed in append(): no space`]);
+    assert.equal(
+      [error.code, error.message],
+      ['full', `The plugin ${file} failed in append(): no space`],
+    );
   }));
 
 test("the storage commands work on a plugin's store", () =>
@@ -106,7 +141,9 @@ test("the storage commands work on a plugin's store", () =>
     const plugin = join(folder, 'custom-store.ts');
     const store = `log:${join(folder, 'log')}`;
     const storage = async (exitCode: number, args: string[], env = {}) => {
-      const command = spawnChasqui(['storage', ...args, '--data', folder, '--config', 'none'], { env });
+      const command = spawnChasqui(['storage', ...args, '--data', folder, '--config', 'none'], {
+        env,
+      });
       assert.is(await command.ended, exitCode, command.err());
       return command.out() + command.err();
     };

@@ -30,42 +30,67 @@ export interface PluginListener {
   open(url: URL, context: NodeContext): Promise<OpenListener>;
 }
 
-/** Loads plugin files. Adds their stores to `openStorage` and returns their listeners. Rejects with `PluginError`. */
+/**
+ * Loads plugin files. Adds their stores to `openStorage` and returns their listeners. Rejects with
+ * `PluginError`.
+ */
 export async function loadPlugins(files: readonly string[]): Promise<PluginListener[]> {
   const listeners: PluginListener[] = [];
   for (const file of files) {
     const plugin = await importPlugin(file);
-    if (plugin.socket === 'listener') listeners.push(guardListener(file, plugin));
-    else addStoreKind(plugin.scheme, (url) => guardStore(file, () => plugin.create(url)));
+    if (plugin.socket === 'listener') {
+      listeners.push(guardListener(file, plugin));
+    } else {
+      addStoreKind(plugin.scheme, (url) => guardStore(file, () => plugin.create(url)));
+    }
   }
   return listeners;
 }
 
-/** Loads plugins only if one of these stores needs them, so that a broken plugin cannot block the repair of another store. */
-export async function loadStorePlugins(files: readonly string[], stores: readonly string[]): Promise<void> {
-  if (!stores.every(isKnownStore)) await loadPlugins(files);
+/**
+ * Loads plugins only if one of these stores needs them, so that a broken plugin cannot block the
+ * repair of another store.
+ */
+export async function loadStorePlugins(
+  files: readonly string[],
+  stores: readonly string[],
+): Promise<void> {
+  if (!stores.every(isKnownStore)) {
+    await loadPlugins(files);
+  }
 }
 
 /**
- * Logs which plugin threw an uncaught error. The process still ends, because its state is unknown. Returns a function that
- * stops watching.
+ * Logs which plugin threw an uncaught error. The process still ends, because its state is unknown.
+ * Returns a function that stops watching.
  */
 export function reportPluginCrashes(files: readonly string[], log: Logger): () => void {
   const paths = files.map((file) => realpathSync(file));
   const report = (err: unknown) => {
     const stack = (err as Error | undefined)?.stack ?? '';
-    const thrower = paths.find((path) => stack.includes(path) || stack.includes(pathToFileURL(path).href));
-    if (thrower !== undefined) log.fatal({ err }, `The plugin ${thrower} threw an uncaught error. The node stops.`);
-    else log.fatal({ err }, `An uncaught error stops the node. It may come from the plugin ${paths.join(' or ')}.`);
+    const thrower = paths.find(
+      (path) => stack.includes(path) || stack.includes(pathToFileURL(path).href),
+    );
+    if (thrower !== undefined) {
+      log.fatal({ err }, `The plugin ${thrower} threw an uncaught error. The node stops.`);
+    } else {
+      log.fatal(
+        { err },
+        `An uncaught error stops the node. It may come from the plugin ${paths.join(' or ')}.`,
+      );
+    }
   };
-  if (files.length > 0) process.on('uncaughtExceptionMonitor', report);
+  if (files.length > 0) {
+    process.on('uncaughtExceptionMonitor', report);
+  }
   return () => process.off('uncaughtExceptionMonitor', report);
 }
 
 let hooks: ModuleHooks | undefined;
 
 async function importPlugin(file: string): Promise<Plugin> {
-  // Every plugin gets the node's own module. The error classes of a second copy would fail the node's `instanceof` checks.
+  // Every plugin gets the node's own module. The error classes of a second copy would fail the
+  // node's `instanceof` checks.
   const path = `../plugin${extname(import.meta.filename)}`;
   // In the bundle, only `import.meta.resolve` leads to the bundled module.
   const own = { url: import.meta.resolve(path), shortCircuit: true };
@@ -77,27 +102,53 @@ async function importPlugin(file: string): Promise<Plugin> {
       return resolved.url === unbundled ? own : resolved;
     },
   });
-  const loaded = await callPlugin(file, 'cannot be loaded', deadlineMs, () => import(pathToFileURL(file).href));
+  const loaded = await callPlugin(
+    file,
+    'cannot be loaded',
+    deadlineMs,
+    () => import(pathToFileURL(file).href),
+  );
   const { socket, scheme, create, contract = 1 } = (loaded.default ?? {}) as Partial<Plugin>;
   if (!Number.isInteger(contract) || contract < 1 || contract > contractVersion) {
     const supported = `This node supports 1 to ${contractVersion}: upgrade Chasqui, or use an older plugin.`;
     throw new PluginError(file, `needs contract version ${JSON.stringify(contract)}. ${supported}`);
   }
   const isPlugin = (socket === 'store' || socket === 'listener') && typeof create === 'function';
-  if (isPlugin && /^[a-z][a-z0-9+.-]*$/.test(scheme ?? '')) return loaded.default;
-  if (isPlugin) throw new PluginError(file, "needs a scheme in lower case and without a colon, such as 'stomp'.");
-  throw new PluginError(file, "exports no { socket: 'store' or 'listener', scheme, create } as its default.");
+  if (isPlugin && /^[a-z][a-z0-9+.-]*$/.test(scheme ?? '')) {
+    return loaded.default;
+  }
+  if (isPlugin) {
+    throw new PluginError(
+      file,
+      "needs a scheme in lower case and without a colon, such as 'stomp'.",
+    );
+  }
+  throw new PluginError(
+    file,
+    "exports no { socket: 'store' or 'listener', scheme, create } as its default.",
+  );
 }
 
-/** Wraps a listener plugin with deadlines and gives it `logIn`. A failed `close` is only logged, so the node still stops cleanly. */
-function guardListener(file: string, plugin: Extract<Plugin, { socket: 'listener' }>): PluginListener {
+/**
+ * Wraps a listener plugin with deadlines and gives it `logIn`. A failed `close` is only logged, so
+ * the node still stops cleanly.
+ */
+function guardListener(
+  file: string,
+  plugin: Extract<Plugin, { socket: 'listener' }>,
+): PluginListener {
   const open: PluginListener['open'] = async (url, node) => {
     const closing = new AbortController();
     const context = { ...node, log: node.log.child({ plugin: file }) };
     const logIn = (credentials: Credentials) => openSession(context, credentials, closing.signal);
     const router = guardRouter(node.router, plugin.contract ?? 1);
     const create = () => plugin.create(url, { ...context, router, logIn });
-    const listener = await callPlugin(file, `cannot listen on ${url.protocol}//${url.host}`, deadlineMs, create);
+    const listener = await callPlugin(
+      file,
+      `cannot listen on ${url.protocol}//${url.host}`,
+      deadlineMs,
+      create,
+    );
     if (typeof listener?.address !== 'string' || typeof listener.close !== 'function') {
       throw new PluginError(file, 'must return { address, close } from create().');
     }
@@ -112,24 +163,41 @@ function guardListener(file: string, plugin: Extract<Plugin, { socket: 'listener
   return { scheme: plugin.scheme, open };
 }
 
-/** Wraps the router so that each call needs an identity from auth. Contract version 1 also allowed a plain `{ user, admin }`. */
+/**
+ * Wraps the router so that each call needs an identity from auth. Contract version 1 also allowed a
+ * plain `{ user, admin }`.
+ */
 function guardRouter<T extends object>(router: T, contract: number): T {
   return new Proxy(router, {
     get(_, name) {
       const member: unknown = Reflect.get(router, name);
-      if (typeof member === 'object' && member !== null) return guardRouter(member, contract);
-      if (typeof member !== 'function') return member;
-      if (name === 'notReadyReason' || name === 'warning') return member.bind(router);
+      if (typeof member === 'object' && member !== null) {
+        return guardRouter(member, contract);
+      }
+      if (typeof member !== 'function') {
+        return member;
+      }
+      if (name === 'notReadyReason' || name === 'warning') {
+        return member.bind(router);
+      }
       return async (actor?: { readonly user?: unknown }, ...args: unknown[]) => {
-        const isAccepted = actor instanceof KnownUser || (contract === 1 && typeof actor?.user === 'string');
-        if (isAccepted) return member.call(router, actor, ...args);
-        throw new BrokerError('unauthenticated', { detail: 'The first argument must come from auth.verify().' });
+        const isAccepted =
+          actor instanceof KnownUser || (contract === 1 && typeof actor?.user === 'string');
+        if (isAccepted) {
+          return member.call(router, actor, ...args);
+        }
+        throw new BrokerError('unauthenticated', {
+          detail: 'The first argument must come from auth.verify().',
+        });
       };
     },
   });
 }
 
-/** Wraps a plugin's store so that its errors name the plugin. `open` has no deadline: a large store may need long to recover. */
+/**
+ * Wraps a plugin's store so that its errors name the plugin. `open` has no deadline: a large store
+ * may need long to recover.
+ */
 function guardStore(file: string, create: () => StorageAdapter): StorageAdapter {
   const guard = (method: string, call: () => unknown) => {
     const fail = (error: unknown) => {
@@ -144,11 +212,16 @@ function guardStore(file: string, create: () => StorageAdapter): StorageAdapter 
   };
   const store = guard('create', create) as StorageAdapter;
   if (typeof store?.open !== 'function' || store.supports === undefined) {
-    throw new PluginError(file, 'must return a StorageAdapter from create(), with `supports` and without a promise.');
+    throw new PluginError(
+      file,
+      'must return a StorageAdapter from create(), with `supports` and without a promise.',
+    );
   }
   return new Proxy({} as StorageAdapter, {
     get(_, name: keyof StorageAdapter) {
-      if (name === 'close') return () => callPlugin(file, 'did not close', deadlineMs, () => store.close());
+      if (name === 'close') {
+        return () => callPlugin(file, 'did not close', deadlineMs, () => store.close());
+      }
       const member: unknown = store[name];
       return typeof member === 'function'
         ? (...args: unknown[]) => guard(name, () => member.apply(store, args))
@@ -158,18 +231,28 @@ function guardStore(file: string, create: () => StorageAdapter): StorageAdapter 
 }
 
 /** Runs plugin code with a deadline. Every error names the plugin and the `problem`. */
-async function callPlugin<T>(file: string, problem: string, ms: number, call: () => Promise<T>): Promise<T> {
+async function callPlugin<T>(
+  file: string,
+  problem: string,
+  ms: number,
+  call: () => Promise<T>,
+): Promise<T> {
   try {
     // The list tells a result of undefined from a timeout.
     const results = await withinTime(systemAfter, ms, Promise.all([call()]));
-    if (results !== undefined) return results[0];
+    if (results !== undefined) {
+      return results[0];
+    }
   } catch (error) {
     throw blame(file, problem, error);
   }
   throw blame(file, problem, `no answer within ${ms / 1000} s.`);
 }
 
-/** Adds the plugin's file to an error. A `StorageError` keeps its code. It is known by name, because a bundle has its own class. */
+/**
+ * Adds the plugin's file to an error. A `StorageError` keeps its code. It is known by name, because
+ * a bundle has its own class.
+ */
 function blame(file: string, problem: string, error: unknown): Error {
   const { name, code, message = String(error) } = Object(error) as StorageError;
   const blamed = new PluginError(file, `${problem}: ${message}`, error);

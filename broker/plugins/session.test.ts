@@ -12,19 +12,28 @@ import { openSession } from './session.ts';
 
 const orders = { queue: 'orders' };
 
-/** Starts a node with a plugin that gives its context to the test, logs in, and creates the queue `orders`. */
-const withSession = (body: (session: Session, node: PluginContext & TestNode) => Promise<void>, contract = 2) =>
+/**
+ * Starts a node with a plugin that gives its context to the test, logs in, and creates the queue
+ * `orders`.
+ */
+const withSession = (
+  body: (session: Session, node: PluginContext & TestNode) => Promise<void>,
+  contract = 2,
+) =>
   withTemporaryFolder((folder) => {
     const file = join(folder, 'plugin.mjs');
     const create = "(_, given) => { context = given; return { address: 'x://here', close() {} }; }";
     const plugin = `{ contract: ${contract}, socket: 'listener', scheme: 'x', create: ${create} }`;
     writeFileSync(file, `export let context; export default ${plugin};`);
-    return withNode({ plugins: [file], listen: ['http://127.0.0.1:0', 'x://here'], store: 'memory:' }, async (node) => {
-      const { context } = (await import(file)) as { context: PluginContext };
-      const session = await context.logIn({ token: node.token });
-      await session.create(orders);
-      await body(session, { ...context, ...node });
-    });
+    return withNode(
+      { plugins: [file], listen: ['http://127.0.0.1:0', 'x://here'], store: 'memory:' },
+      async (node) => {
+        const { context } = (await import(file)) as { context: PluginContext };
+        const session = await context.logIn({ token: node.token });
+        await session.create(orders);
+        await body(session, { ...context, ...node });
+      },
+    );
   });
 
 test('a session creates, sends, receives, settles and gets, for queues and for topics', () =>
@@ -38,7 +47,10 @@ test('a session creates, sends, receives, settles and gets, for queues and for t
     for (const [to, from] of routes) {
       const { id } = await session.send(to, { payload: 'hello', headers: { 'x-trace': '1' } });
       const message = (await session.receive(from, { waitMs: 30_000 }))[0]!;
-      assert.equal([message.id, message.publishedBy, `${Buffer.from(message.payload)}`], [id, session.user, 'hello']);
+      assert.equal(
+        [message.id, message.publishedBy, `${Buffer.from(message.payload)}`],
+        [id, session.user, 'hello'],
+      );
       assert.is(JSON.stringify(message.headers), '[{"name":"x-trace","value":"1"}]');
       assert.equal(await session.settle(from, { ack: [message.lease] }), [{ outcome: 'acked' }]);
     }
@@ -69,8 +81,14 @@ test('input that REST refuses is refused with a code, and nothing is stored', ()
       assert.is(await refusalOf(call), 'invalid_request', String(call));
     }
     assert.is(await refusalOf(() => session.create({ queue: 'a b' })), 'invalid_name');
-    assert.is(await refusalOf(() => session.create({ subscription: 's' }, {} as never)), 'invalid_filter');
-    assert.is(await refusalOf(() => session.send({ queue: 'none' }, { payload: 'x' })), 'queue_not_found');
+    assert.is(
+      await refusalOf(() => session.create({ subscription: 's' }, {} as never)),
+      'invalid_filter',
+    );
+    assert.is(
+      await refusalOf(() => session.send({ queue: 'none' }, { payload: 'x' })),
+      'queue_not_found',
+    );
     assert.is(await refusalOf(() => logIn({ token: undefined } as never)), 'unauthenticated');
     assert.is((await session.get(orders)).counts.accepted, 0);
   }));
@@ -79,12 +97,18 @@ test('the router refuses an identity that auth did not make, except under contra
   const madeUp = { user: 'admin', admin: true };
   await withSession(async (_, { router }) => {
     assert.is(await refusalOf(() => router.getQueue(madeUp, 'orders')), 'unauthenticated');
-    assert.is(await refusalOf(() => router.queues.purge(madeUp, 'orders', 'all')), 'unauthenticated');
+    assert.is(
+      await refusalOf(() => router.queues.purge(madeUp, 'orders', 'all')),
+      'unauthenticated',
+    );
     assert.is(router.notReadyReason(), undefined);
   });
   await withSession(async (_, { router }) => {
     assert.is((await router.getQueue(madeUp, 'orders')).name, 'orders');
-    assert.is(await refusalOf(() => router.createQueue({ user: 7 } as never, 'q', {})), 'unauthenticated');
+    assert.is(
+      await refusalOf(() => router.createQueue({ user: 7 } as never, 'q', {})),
+      'unauthenticated',
+    );
   }, 1);
 });
 
@@ -92,7 +116,9 @@ test('a waiting receive ends when its user is disabled, its session closes or th
   withSession(async (disabled, { address, adminToken: token, logIn, running }) => {
     const closed = await logIn({ token });
     const stopped = await logIn({ token });
-    const waits = [disabled, closed, stopped].map((session) => session.receive(orders, { waitMs: 3_600_000 }));
+    const waits = [disabled, closed, stopped].map((session) =>
+      session.receive(orders, { waitMs: 3_600_000 }),
+    );
     await using admin = await connect({ nodes: address, token });
     await admin.users.update(disabled.user, { disabled: true });
     assert.equal(await waits[0], []);
@@ -111,7 +137,10 @@ test('the audit log shows neither the secret of a webhook nor the path of its UR
     const createQueue = async () => ({});
     const context = { router: { createQueue, memory: new NodeMemory() }, auth, log };
     const session = await openSession(context as never, { token }, new AbortController().signal);
-    await session.create({ queue: 'q' }, { webhook: 'https://shop.example/token', webhookSecret: 'whsec_1' });
+    await session.create(
+      { queue: 'q' },
+      { webhook: 'https://shop.example/token', webhookSecret: 'whsec_1' },
+    );
     assert.equal(changes, [{ webhook: 'https://shop.example', webhookSecret: 'changed' }]);
   }));
 
@@ -121,7 +150,10 @@ test('sessions and their waiting receives count in the budget of connections', (
     const context = { router: { memory }, auth, log: { info() {} } };
     const logIn = () => openSession(context as never, { token }, new AbortController().signal);
     const session = await logIn();
-    const rest = memory.connections.hold(session.user, Math.floor(memory.connections.roomOf(session.user)));
+    const rest = memory.connections.hold(
+      session.user,
+      Math.floor(memory.connections.roomOf(session.user)),
+    );
     assert.is(await refusalOf(logIn), 'too_many_requests');
     assert.is(await refusalOf(() => session.receive(orders, { waitMs: 1 })), 'too_many_requests');
     rest[Symbol.dispose]();

@@ -37,16 +37,26 @@ export interface Message extends DeliveryOptions {
   readonly replace?: boolean | undefined;
   /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number | undefined;
-  /** For a topic: keeps the message as the latest of its address. An empty payload clears the address. */
+  /**
+   * For a topic: keeps the message as the latest of its address. An empty payload clears the
+   * address.
+   */
   readonly retain?: boolean | undefined;
 }
 
-/** By default, `receive` returns at most one message and does not wait. `signal` cancels the wait. */
-export type ReceiveOptions = Partial<api.ReceiveRequest> & { readonly signal?: AbortSignal | undefined };
+/**
+ * By default, `receive` returns at most one message and does not wait. `signal` cancels the wait.
+ */
+export type ReceiveOptions = Partial<api.ReceiveRequest> & {
+  readonly signal?: AbortSignal | undefined;
+};
 
 export type NodeContext = ListenerContext & { readonly auth: NodeAuth };
 
-/** The heap that a session and a waiting receive take, roughly. Both count in the budget `connections`. */
+/**
+ * The heap that a session and a waiting receive take, roughly. Both count in the budget
+ * `connections`.
+ */
 const heapBytes = { session: 4_000, receive: 8_000 };
 
 /** Logs a client of a plugin in. `closing` aborts when the plugin's listener closes. */
@@ -58,7 +68,9 @@ export async function openSession(
   const { token, username, password, from } = Object(credentials);
   const given = typeof token === 'string' ? { token } : { username, password };
   if (Object.values(given).some((value) => typeof value !== 'string')) {
-    throw new BrokerError('unauthenticated', { detail: 'Log in with { username, password } or { token }.' });
+    throw new BrokerError('unauthenticated', {
+      detail: 'Log in with { username, password } or { token }.',
+    });
   }
   const connection = await context.auth.connect({ ...given, from });
   const { connections } = context.router.memory;
@@ -71,12 +83,15 @@ export async function openSession(
 }
 
 /**
- * A logged-in client of a listener plugin. Each call has the input checks, rights and rate limit of the REST API, and
- * rejects with `BrokerError`. A session needs no refresh.
+ * A logged-in client of a listener plugin. Each call has the input checks, rights and rate limit of
+ * the REST API, and rejects with `BrokerError`. A session needs no refresh.
  */
 export class Session {
   readonly user: string;
-  /** Aborts when the session ends, for example after a password change. The reason is a `BrokerError`. */
+  /**
+   * Aborts when the session ends, for example after a password change. The reason is a
+   * `BrokerError`.
+   */
   readonly signal: AbortSignal;
   readonly #router: Router;
   readonly #log: NodeContext['log'];
@@ -98,14 +113,28 @@ export class Session {
   /** Resolves when the message is stored durably. Concurrent sends share one write to the disk. */
   async send(to: Destination, message: Message): Promise<api.Receipt> {
     const [kind, name] = parseTarget(to, 'queue', 'topic');
-    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId, replace, retain } = message ?? {};
+    const {
+      payload,
+      contentType,
+      headers = [],
+      key = '',
+      dueAt = 0,
+      ttlMs,
+      dedupId,
+      replace,
+      retain,
+    } = message ?? {};
     const isText = typeof payload === 'string';
     const isRecord = Object.prototype.toString.call(headers) === '[object Object]';
     const outgoing = {
-      ...(kind === 'queue' ? { queue: name } : { queue: '', topic: { name, path: Object(to).path ?? '' } }),
+      ...(kind === 'queue'
+        ? { queue: name }
+        : { queue: '', topic: { name, path: Object(to).path ?? '' } }),
       payload: isText ? Buffer.from(payload) : payload,
       contentType: contentType ?? (isText ? 'text/plain' : 'application/octet-stream'),
-      headers: isRecord ? Object.entries(headers).map(([name, value]) => ({ name, value })) : headers,
+      headers: isRecord
+        ? Object.entries(headers).map(([name, value]) => ({ name, value }))
+        : headers,
       key,
       dueAt,
       ttlMs,
@@ -116,33 +145,64 @@ export class Session {
       ...deliveryOptionsOf(message ?? {}),
     } as api.MessageToSend;
     const result = (await this.#router.send(this.#connection.identify(), [outgoing], {}))[0]!;
-    if (!('error' in result)) return result;
+    if (!('error' in result)) {
+      return result;
+    }
     const { code, detail, retryAfterMs } = result.error;
-    throw new BrokerError(code, { ...(detail && { detail }), ...(retryAfterMs && { retryAfterMs }) });
+    throw new BrokerError(code, {
+      ...(detail && { detail }),
+      ...(retryAfterMs && { retryAfterMs }),
+    });
   }
 
-  /** Leases messages. A wait ends early, without messages, when the session ends, the listener closes or the node is cut off. */
-  async receive(from: Source, { signal, ...options }: ReceiveOptions = {}): Promise<readonly api.Delivery[]> {
+  /**
+   * Leases messages. A wait ends early, without messages, when the session ends, the listener
+   * closes or the node is cut off.
+   */
+  async receive(
+    from: Source,
+    { signal, ...options }: ReceiveOptions = {},
+  ): Promise<readonly api.Delivery[]> {
     const [calls, name] = this.#groupOf(from);
     const identity = this.#connection.identify();
-    if (this.#closing.aborted) throw new BrokerError('shutting_down');
-    using _memory = this.#router.memory.connections.hold(this.user, heapBytes.receive, 'too_many_requests');
+    if (this.#closing.aborted) {
+      throw new BrokerError('shutting_down');
+    }
+    using _memory = this.#router.memory.connections.hold(
+      this.user,
+      heapBytes.receive,
+      'too_many_requests',
+    );
     const cutOff = new AbortController();
     const unsubscribe = this.#router.contact.onCutOff(() => cutOff.abort());
-    const cancelled = AbortSignal.any([this.signal, this.#closing, cutOff.signal, signal ?? this.signal]);
+    const cancelled = AbortSignal.any([
+      this.signal,
+      this.#closing,
+      cutOff.signal,
+      signal ?? this.signal,
+    ]);
     const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: this.user, ...options };
     const deliveries = await calls.receive(identity, name, request, cancelled).finally(unsubscribe);
-    if (deliveries.length === 0 || (this.#connection.isValid() && !cancelled.aborted)) return deliveries;
-    // The client never gets these messages, so they must not lose an attempt. If the release fails, the leases expire.
+    if (deliveries.length === 0 || (this.#connection.isValid() && !cancelled.aborted)) {
+      return deliveries;
+    }
+    // The client never gets these messages, so they must not lose an attempt. If the release fails,
+    // the leases expire.
     const release = deliveries.map(({ lease }) => lease);
     await calls.settle(identity, name, { ...noLeases, release }).catch(() => undefined);
     return [];
   }
 
-  /** Returns one result per lease, in the order ack, nack, reject, extend, release. A refused lease has an `error`. */
+  /**
+   * Returns one result per lease, in the order ack, nack, reject, extend, release. A refused lease
+   * has an `error`.
+   */
   async settle(from: Source, leases: Settlement): Promise<readonly api.SettleResult[]> {
     const [calls, name] = this.#groupOf(from);
-    return calls.settle(this.#connection.identify(), name, { ...noLeases, ...leases } as api.SettleRequest);
+    return calls.settle(this.#connection.identify(), name, {
+      ...noLeases,
+      ...leases,
+    } as api.SettleRequest);
   }
 
   /** Creates a queue, topic or subscription that the session's user owns. */
@@ -154,9 +214,13 @@ export class Session {
     const identity = this.#connection.identify();
     const { filter, start = 'latest', ...rest } = options as SubscriptionOptions;
     let view: View;
-    if (kind === 'queue') view = await this.#router.createQueue(identity, name, options);
-    else if (kind === 'topic') view = await this.#router.topics.create(identity, name, options);
-    else ({ view } = await this.#router.subscriptions.put(identity, name, { filter, start }, rest));
+    if (kind === 'queue') {
+      view = await this.#router.createQueue(identity, name, options);
+    } else if (kind === 'topic') {
+      view = await this.#router.topics.create(identity, name, options);
+    } else {
+      ({ view } = await this.#router.subscriptions.put(identity, name, { filter, start }, rest));
+    }
     const by = { by: identity.user, token: identity.token?.name, tokenId: identity.token?.id };
     // The router has refused unknown options.
     const change = auditedFields(options, Object.keys(options));
@@ -171,10 +235,15 @@ export class Session {
   async get(target: Target): Promise<View> {
     const [kind, name] = parseTarget(target, 'queue', 'topic', 'subscription');
     const identity = this.#connection.identify();
-    return kind === 'queue' ? this.#router.getQueue(identity, name) : this.#router[`${kind}s`].get(identity, name);
+    return kind === 'queue'
+      ? this.#router.getQueue(identity, name)
+      : this.#router[`${kind}s`].get(identity, name);
   }
 
-  /** Ends the session and its waiting receives. Call it when the client disconnects: the node keeps the session until then. */
+  /**
+   * Ends the session and its waiting receives. Call it when the client disconnects: the node keeps
+   * the session until then.
+   */
   close(): void {
     this.#memory[Symbol.dispose]();
     this.#connection.close();
@@ -192,7 +261,9 @@ const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
 function parseTarget<Kind extends string>(target: Target, ...kinds: Kind[]): [Kind, name: string] {
   const names = Object(target) as Record<Kind, string>;
   const [kind, second] = kinds.filter((kind) => typeof names[kind] === 'string');
-  if (kind !== undefined && second === undefined) return [kind, names[kind]];
+  if (kind !== undefined && second === undefined) {
+    return [kind, names[kind]];
+  }
   const detail = `The first argument must be ${kinds.map((kind) => `{ ${kind}: NAME }`).join(' or ')}.`;
   throw new BrokerError('invalid_request', { detail });
 }

@@ -102,28 +102,35 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
   }
 }
 
-const limitOf = (input: InputOf<'receive' | 'settle'>) => ({ ignoresMaxAttempts: input.ignoresMaxAttempts || null });
+const limitOf = (input: InputOf<'receive' | 'settle'>) => ({
+  ignoresMaxAttempts: input.ignoresMaxAttempts || null,
+});
 
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }, index) => ({
-      message: encoded[index]!,
-      sequence,
-      ...(ttlMs !== undefined && { ttlMs }),
-      ...(replace && { replace }),
-      ...(ownFrom && { ownFrom }),
-      ...(maxDelayMs && { maxDelayMs }),
-      ...(passesQuota && { passesQuota }),
-      ...(keepsKeyOrder && { keepsKeyOrder }),
-    })),
+    messages: messages.map(
+      ({ sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }, index) => ({
+        message: encoded[index]!,
+        sequence,
+        ...(ttlMs !== undefined && { ttlMs }),
+        ...(replace && { replace }),
+        ...(ownFrom && { ownFrom }),
+        ...(maxDelayMs && { maxDelayMs }),
+        ...(passesQuota && { passesQuota }),
+        ...(keepsKeyOrder && { keepsKeyOrder }),
+      }),
+    ),
     ...(producer !== undefined && { producer }),
   };
 }
 
 function toItem({ claim, action }: SettleItem): ISettleItem {
   if (action.kind === 'ack' && action.result) {
-    return { claim: claim ?? null, ack: { contentType: action.result.contentType, result: action.result.payload } };
+    return {
+      claim: claim ?? null,
+      ack: { contentType: action.result.contentType, result: action.result.payload },
+    };
   }
   return { claim: claim ?? null, [action.kind]: action };
 }
@@ -134,30 +141,59 @@ export function decodeCall(bytes: Uint8Array): PeerCall {
 }
 
 function toCall(call: ICallRequest): PeerCall {
-  const { request, query, appendToCatalog, catalogEnd, obey, report, handOver, describe, feed } = call;
-  if (request) return { type: 'request', partition: numberOf(request.partition), input: toInput(request) };
+  const { request, query, appendToCatalog, catalogEnd, obey, report, handOver, describe, feed } =
+    call;
+  if (request) {
+    return { type: 'request', partition: numberOf(request.partition), input: toInput(request) };
+  }
   if (query) {
     const asked = recordOf<PartitionQuery>(decodePlain(query.query ?? new Uint8Array()));
     return { type: 'query', partition: numberOf(query.partition), query: asked };
   }
-  if (report) return { type: 'report', report: checked<NodeReport>(decodePlain(report), reportFields) };
-  if (appendToCatalog) return { type: 'appendToCatalog', entry: Entry.decode(appendToCatalog) };
-  if (catalogEnd) return { type: 'catalogEnd' };
-  if (call.ping) return { type: 'ping' };
-  if (obey) return { type: 'obey', ...scalarsOf(obey) };
-  if (handOver) return { type: 'handOver', partition: numberOf(handOver.partition) };
-  if (describe?.callerStops) return { type: 'stopping' };
+  if (report) {
+    return { type: 'report', report: checked<NodeReport>(decodePlain(report), reportFields) };
+  }
+  if (appendToCatalog) {
+    return { type: 'appendToCatalog', entry: Entry.decode(appendToCatalog) };
+  }
+  if (catalogEnd) {
+    return { type: 'catalogEnd' };
+  }
+  if (call.ping) {
+    return { type: 'ping' };
+  }
+  if (obey) {
+    return { type: 'obey', ...scalarsOf(obey) };
+  }
+  if (handOver) {
+    return { type: 'handOver', partition: numberOf(handOver.partition) };
+  }
+  if (describe?.callerStops) {
+    return { type: 'stopping' };
+  }
   if (describe) {
     const { events } = describe;
-    return { type: 'describe', ...(events?.length && { events: recordOf<EventPosition>(decodePlain(events)) }) };
+    return {
+      type: 'describe',
+      ...(events?.length && { events: recordOf<EventPosition>(decodePlain(events)) }),
+    };
   }
-  if (feed) return { type: 'feed', ...recordOf<Omit<Extract<PeerCall, { type: 'feed' }>, 'type'>>(decodePlain(feed)) };
+  if (feed) {
+    return {
+      type: 'feed',
+      ...recordOf<Omit<Extract<PeerCall, { type: 'feed' }>, 'type'>>(decodePlain(feed)),
+    };
+  }
   return toSessionCall(call);
 }
 
 function toSessionCall({ appendClientEntries, takeOver, clients }: ICallRequest): PeerCall {
-  if (clients)
-    return checked({ type: 'clients', question: decodePlain(clients) }, { question: having({ what: isText }) });
+  if (clients) {
+    return checked(
+      { type: 'clients', question: decodePlain(clients) },
+      { question: having({ what: isText }) },
+    );
+  }
   if (appendClientEntries) {
     const entries = decodePlain(appendClientEntries);
     return checked(
@@ -176,19 +212,29 @@ function toSessionCall({ appendClientEntries, takeOver, clients }: ICallRequest)
 }
 
 function toInput({ publish, receive, settle, other }: IPartitionRequest): Input {
-  if (publish) return fromPublish(publish);
-  if (receive) return fromReceive(receive);
-  if (settle) return fromSettle(settle);
-  if (other) return toPlainInput(decodePlain(other));
+  if (publish) {
+    return fromPublish(publish);
+  }
+  if (receive) {
+    return fromReceive(receive);
+  }
+  if (settle) {
+    return fromSettle(settle);
+  }
+  if (other) {
+    return toPlainInput(decodePlain(other));
+  }
   throw new Malformed('Unknown kind of request.');
 }
 
 /**
- * Casts a value from another node after checking only that it is an object. Use it only for read-only calls, where
- * invalid input can change nothing.
+ * Casts a value from another node after checking only that it is an object. Use it only for
+ * read-only calls, where invalid input can change nothing.
  */
 function recordOf<T extends object>(value: unknown): T {
-  if (typeof value !== 'object' || value === null) throw new Malformed('An object is missing.');
+  if (typeof value !== 'object' || value === null) {
+    throw new Malformed('An object is missing.');
+  }
   return value as T;
 }
 
@@ -196,7 +242,16 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }): PublishMessage => ({
+      ({
+        message,
+        sequence,
+        ttlMs,
+        replace,
+        ownFrom,
+        maxDelayMs,
+        passesQuota,
+        keepsKeyOrder,
+      }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
@@ -226,7 +281,12 @@ function fromReceive(receive: IReceive): InputOf<'receive'> {
     ...(receive.hasReserved && { hasReserved: true }),
     ...(retries && { retries: retries as InputOf<'receive'>['retries'] }),
   };
-  return { type: 'receive', ...fields, leaseMs: receive.leaseMs ?? undefined, token: receive.token || undefined };
+  return {
+    type: 'receive',
+    ...fields,
+    leaseMs: receive.leaseMs ?? undefined,
+    token: receive.token || undefined,
+  };
 }
 
 function fromSettle({ group, items, by, late, ignoresMaxAttempts }: ISettle): InputOf<'settle'> {
@@ -246,19 +306,33 @@ function fromItem(item: ISettleItem): SettleItem {
 
 function toAction({ ack, nack, reject, extend, release }: ISettleItem): SettleAction {
   if (ack?.contentType) {
-    return { kind: 'ack', result: { contentType: ack.contentType, payload: ack.result ?? new Uint8Array() } };
+    return {
+      kind: 'ack',
+      result: { contentType: ack.contentType, payload: ack.result ?? new Uint8Array() },
+    };
   }
-  if (ack) return { kind: 'ack' };
+  if (ack) {
+    return { kind: 'ack' };
+  }
   if (nack) {
     const { delayMs, error, temporary } = nack;
-    return { kind: 'nack', delayMs: numberOf(delayMs), error: error ?? '', ...(temporary && { temporary }) };
+    return {
+      kind: 'nack',
+      delayMs: numberOf(delayMs),
+      error: error ?? '',
+      ...(temporary && { temporary }),
+    };
   }
-  if (reject) return { kind: 'reject', reason: reject.reason ?? '' };
+  if (reject) {
+    return { kind: 'reject', reason: reject.reason ?? '' };
+  }
   if (extend) {
     const { leaseMs, progress } = extend;
     return { kind: 'extend', leaseMs: numberOf(leaseMs), ...(progress && { progress }) };
   }
-  if (release) return { kind: 'release' };
+  if (release) {
+    return { kind: 'release' };
+  }
   throw new Malformed('Unknown kind of settlement.');
 }
 
@@ -275,10 +349,15 @@ function fromClaim(claim: ILeaseClaim): LeaseClaim {
   };
 }
 
-/** The requests forwarded to a partition's leader that have no protobuf schema and travel in a schemaless encoding. */
+/**
+ * The requests forwarded to a partition's leader that have no protobuf schema and travel in a
+ * schemaless encoding.
+ */
 type PlainInput = Exclude<
   Input,
-  | { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule' }
+  | {
+      type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule';
+    }
   | { type: 'dropMoved' | 'movedAgain' }
 >;
 
@@ -287,7 +366,8 @@ const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as num
 const isNumber: Check = (value) => typeof value === 'number' && !Number.isNaN(value);
 const isText: Check = (value) => typeof value === 'string';
 const isMaybeTrue: Check = (value) => value === undefined || typeof value === 'boolean';
-const areOffsets: Check = (value) => value === undefined || (Array.isArray(value) && value.every(isNatural));
+const areOffsets: Check = (value) =>
+  value === undefined || (Array.isArray(value) && value.every(isNatural));
 const isPacketId: Check = (value) => isNatural(value) && (value as number) <= 0xffff;
 
 function listOf(fits: Check): Check {
@@ -303,7 +383,9 @@ const isInboxChange = having({
   session: isNatural,
   epoch: isNatural,
   sequence: isNatural,
-  sent: listOf(having({ offset: isNatural, packetId: isPacketId, qos: (qos) => qos === 1 || qos === 2 })),
+  sent: listOf(
+    having({ offset: isNatural, packetId: isPacketId, qos: (qos) => qos === 1 || qos === 2 }),
+  ),
   acked: listOf(isNatural),
   completed: listOf(isPacketId),
   released: listOf(isPacketId),
@@ -313,8 +395,9 @@ const isInboxChange = having({
 type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 
 /**
- * Field validators for each kind of forwarded request. A leader writes these fields to its log unchanged, and an entry
- * that cannot be encoded or decoded would stop every replica. So even a peer's requests are checked.
+ * Field validators for each kind of forwarded request. A leader writes these fields to its log
+ * unchanged, and an entry that cannot be encoded or decoded would stop every replica. So even a
+ * peer's requests are checked.
  */
 const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
   purgeTopic: { topic: isNatural, by: isText },
@@ -322,10 +405,26 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   handOver: { stop: (value) => value === undefined, max: (value) => value === undefined },
   changeInboxes: { changes: listOf(isInboxChange) },
   pollInboxes: { from: isNatural },
-  purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },
+  purge: {
+    group: isNatural,
+    scope: (value) => ['waiting', 'dead', 'all'].includes(value as string),
+    by: isText,
+  },
   redrive: { group: isNatural, offsets: areOffsets, by: isText, keepsAttempts: isMaybeTrue },
-  retry: { group: isNatural, offsets: areOffsets, delayed: (value) => typeof value === 'boolean', by: isText },
-  postpone: { group: isNatural, search: isText, rate: isText, partitions: isNatural, forMs: isNatural, by: isText },
+  retry: {
+    group: isNatural,
+    offsets: areOffsets,
+    delayed: (value) => typeof value === 'boolean',
+    by: isText,
+  },
+  postpone: {
+    group: isNatural,
+    search: isText,
+    rate: isText,
+    partitions: isNatural,
+    forMs: isNatural,
+    by: isText,
+  },
   retryPostponed: { group: isNatural, by: isText },
   deleteMessages: {
     group: isNatural,
@@ -368,7 +467,10 @@ const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   mustNotLead: (value) => value === undefined || value instanceof Set,
 };
 
-/** Validates a request that another node forwarded, such as a purge or seek. Throws `Malformed` if it is invalid. */
+/**
+ * Validates a request that another node forwarded, such as a purge or seek. Throws `Malformed` if
+ * it is invalid.
+ */
 function toPlainInput(value: unknown): Input {
   const type = fieldOf(value, 'type');
   if (typeof type !== 'string' || !Object.hasOwn(requests, type)) {
@@ -377,18 +479,27 @@ function toPlainInput(value: unknown): Input {
   return checked<Input>(value, requests[type as PlainInput['type']]);
 }
 
-const fieldOf = (value: unknown, name: string): unknown => (value as Readonly<Record<string, unknown>> | null)?.[name];
+const fieldOf = (value: unknown, name: string): unknown =>
+  (value as Readonly<Record<string, unknown>> | null)?.[name];
 
-/** Returns a value from another node after validating each of its `fields`. Throws `Malformed` if one is invalid. */
+/**
+ * Returns a value from another node after validating each of its `fields`. Throws `Malformed` if
+ * one is invalid.
+ */
 function checked<T>(value: unknown, fields: Readonly<Record<string, Check>>): T {
   const wrong = Object.entries(fields).find(([name, fits]) => !fits(fieldOf(value, name)));
-  if (wrong !== undefined) throw new Malformed(`The field ${wrong[0]} is invalid.`);
+  if (wrong !== undefined) {
+    throw new Malformed(`The field ${wrong[0]} is invalid.`);
+  }
   return value as T;
 }
 
 type Grants = Extract<PeerReply, { type: 'received' }>['grants'];
 
-/** Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a partition's leader. */
+/**
+ * Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a
+ * partition's leader.
+ */
 export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
   const message = isReply ? toReply(answer as PeerReply) : { plain: encodePlain(answer) };
   return encodeReusing((writer) => CallAnswer.encode(message, writer));
@@ -399,7 +510,11 @@ export function encodeError(error: BrokerError): Uint8Array {
 }
 
 export function toCallError({ code, detail, retryAfterMs }: BrokerError): ICallError {
-  return { code, ...(detail !== undefined && { detail }), ...(retryAfterMs !== undefined && { retryAfterMs }) };
+  return {
+    code,
+    ...(detail !== undefined && { detail }),
+    ...(retryAfterMs !== undefined && { retryAfterMs }),
+  };
 }
 
 function toReply(reply: PeerReply): ICallAnswer {
@@ -407,7 +522,9 @@ function toReply(reply: PeerReply): ICallAnswer {
     case 'published':
       return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };
     case 'received':
-      return { received: { grants: reply.grants.map(toGrant), neededBytes: reply.neededBytes ?? null } };
+      return {
+        received: { grants: reply.grants.map(toGrant), neededBytes: reply.neededBytes ?? null },
+      };
     case 'settled':
       return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
     default:
@@ -416,15 +533,31 @@ function toReply(reply: PeerReply): ICallAnswer {
 }
 
 function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: IRefused } {
-  if (!('refused' in outcome)) return outcome;
+  if (!('refused' in outcome)) {
+    return outcome;
+  }
   const { refused: code, detail } = outcome;
   return { refused: { code, ...(detail !== undefined && { detail }) } };
 }
 
-function toGrant({ lease, message, publishedAt, isAlone, revivedAt, takenBack }: Grants[number]): IGrant {
+function toGrant({
+  lease,
+  message,
+  publishedAt,
+  isAlone,
+  revivedAt,
+  takenBack,
+}: Grants[number]): IGrant {
   const { consumer, user, isReturned, deadline, settling } = lease;
   return {
-    lease: { claim: lease, consumer, user, isReturned, deadline, ...(settling !== undefined && { settling }) },
+    lease: {
+      claim: lease,
+      consumer,
+      user,
+      isReturned,
+      deadline,
+      ...(settling !== undefined && { settling }),
+    },
     message,
     publishedAt,
     ...(isAlone && { isAlone }),
@@ -433,8 +566,13 @@ function toGrant({ lease, message, publishedAt, isAlone, revivedAt, takenBack }:
   };
 }
 
-/** Decodes another node's answer to a call: a value or an error. Throws `Malformed` if the bytes are invalid. */
-export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
+/**
+ * Decodes another node's answer to a call: a value or an error. Throws `Malformed` if the bytes are
+ * invalid.
+ */
+export function decodeAnswer(
+  bytes: Uint8Array,
+): { readonly value: PeerAnswer } | { readonly error: BrokerError } {
   return decoded(() => {
     const answer: ICallAnswer = CallAnswer.decode(bytes);
     return answer.error ? { error: fromCallError(answer.error) } : { value: toValue(answer) };
@@ -442,40 +580,81 @@ export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } 
 }
 
 function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnswer {
-  if (received?.neededBytes) return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
-  if (received) return { type: 'received', grants: (received.grants ?? []).map(fromGrant) };
-  if (settled) return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };
+  if (received?.neededBytes) {
+    return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
+  }
+  if (received) {
+    return { type: 'received', grants: (received.grants ?? []).map(fromGrant) };
+  }
+  if (settled) {
+    return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };
+  }
   if (published) {
     const { outcomes, copies } = published;
-    return { type: 'published', outcomes: (outcomes ?? []).map(fromPublished), copies: numberOf(copies) };
+    return {
+      type: 'published',
+      outcomes: (outcomes ?? []).map(fromPublished),
+      copies: numberOf(copies),
+    };
   }
-  if (plain) return decodePlain(plain) as PeerAnswer;
+  if (plain) {
+    return decodePlain(plain) as PeerAnswer;
+  }
   throw new Malformed('Unknown kind of answer.');
 }
 
-function fromPublished({ offset, duplicate, repeated, mark, refused }: IPublishOutcome): PublishOutcome {
-  if (refused) return fromRefused(refused);
-  const accepted = { offset: numberOf(offset), duplicate: duplicate ?? false, ...(repeated && { repeated }) };
+function fromPublished({
+  offset,
+  duplicate,
+  repeated,
+  mark,
+  refused,
+}: IPublishOutcome): PublishOutcome {
+  if (refused) {
+    return fromRefused(refused);
+  }
+  const accepted = {
+    offset: numberOf(offset),
+    duplicate: duplicate ?? false,
+    ...(repeated && { repeated }),
+  };
   return mark ? { ...accepted, mark: numberOf(mark) } : accepted;
 }
 
 const outcomes = ['acked', 'returned', 'dead', 'released'] as const;
 
 function fromSettled({ outcome, leaseUntil, delayMs, refused }: ISettleOutcome): SettleOutcome {
-  if (refused) return fromRefused(refused);
-  if (outcome === 'extended') return { outcome, leaseUntil: numberOf(leaseUntil) };
+  if (refused) {
+    return fromRefused(refused);
+  }
+  if (outcome === 'extended') {
+    return { outcome, leaseUntil: numberOf(leaseUntil) };
+  }
   const known = outcomes.find((name) => name === outcome);
-  if (known === undefined) throw new Malformed('Unknown outcome.');
-  return known === 'returned' && delayMs ? { outcome: known, delayMs: numberOf(delayMs) } : { outcome: known };
+  if (known === undefined) {
+    throw new Malformed('Unknown outcome.');
+  }
+  return known === 'returned' && delayMs
+    ? { outcome: known, delayMs: numberOf(delayMs) }
+    : { outcome: known };
 }
 
 function fromRefused({ code, detail }: IRefused): Refused {
   const named = code ?? '';
-  if (!isErrorCode(named)) return { refused: 'internal', detail: `The other node refused: ${named}.` };
+  if (!isErrorCode(named)) {
+    return { refused: 'internal', detail: `The other node refused: ${named}.` };
+  }
   return { refused: named, ...(detail !== null && detail !== undefined && { detail }) };
 }
 
-function fromGrant({ lease, message, publishedAt, isAlone, revivedAt, takenBack }: IGrant): Grants[number] {
+function fromGrant({
+  lease,
+  message,
+  publishedAt,
+  isAlone,
+  revivedAt,
+  takenBack,
+}: IGrant): Grants[number] {
   const { claim, consumer, user, isReturned, deadline, settling } = lease ?? {};
   return {
     lease: {
@@ -484,7 +663,9 @@ function fromGrant({ lease, message, publishedAt, isAlone, revivedAt, takenBack 
       user: user ?? '',
       isReturned: isReturned ?? false,
       deadline: numberOf(deadline),
-      settling: settling ? { action: settling.action ?? '', entryOffset: numberOf(settling.entryOffset) } : undefined,
+      settling: settling
+        ? { action: settling.action ?? '', entryOffset: numberOf(settling.entryOffset) }
+        : undefined,
     },
     message: message ?? new Uint8Array(),
     publishedAt: numberOf(publishedAt),
@@ -497,5 +678,8 @@ function fromGrant({ lease, message, publishedAt, isAlone, revivedAt, takenBack 
 export function fromCallError(error: ICallError): BrokerError {
   const { refused, ...detail } = fromRefused(error);
   const { retryAfterMs } = error;
-  return new BrokerError(refused, { ...detail, ...(typeof retryAfterMs === 'number' && { retryAfterMs }) });
+  return new BrokerError(refused, {
+    ...detail,
+    ...(typeof retryAfterMs === 'number' && { retryAfterMs }),
+  });
 }

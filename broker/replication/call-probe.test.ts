@@ -19,7 +19,10 @@ test('a peer whose port drops all packets is heard but not callable, until the p
       await waitUntil('b cannot call a', () => isCallable() === false);
       assert.not.ok(b.heard.includes('disconnected a'));
       a.proxy.requests = 'pass';
-      await waitUntil('b can call a again', async () => isCallable() === true && (await call()) === 0);
+      await waitUntil(
+        'b can call a again',
+        async () => isCallable() === true && (await call()) === 0,
+      );
     },
     () => ({ reach, settings }),
   ));
@@ -28,7 +31,9 @@ test('a peer of an older release is never pinged', () =>
   withPeers(
     async ({ a, b }) => {
       const pinged: string[] = [];
-      for (const peer of [a, b]) peer.answer = async (from) => pinged.push(from);
+      for (const peer of [a, b]) {
+        peer.answer = async (from) => pinged.push(from);
+      }
       await waitUntil('a has pinged b several times', () => pinged.length >= 3);
       assert.equal([...new Set(pinged)], ['a']);
     },

@@ -2,22 +2,31 @@ import { PeerUnreachable } from '../cluster/peer-network.ts';
 import { type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
 
 /**
- * Finds out whether calls to a peer work. Its heartbeats do not show that, because either node may have opened their
- * stream: a firewall can close one node's port, and leave the stream alive.
+ * Finds out whether calls to a peer work. Its heartbeats do not show that, because either node may
+ * have opened their stream: a firewall can close one node's port, and leave the stream alive.
  */
 export class CallProbe {
   isCallable = true;
   readonly #calls: OutgoingCalls;
-  /** The pings have their own connection, so that they never wait behind a large message on a slow link. */
+  /**
+   * The pings have their own connection, so that they never wait behind a large message on a slow
+   * link.
+   */
   readonly #pings: OutgoingCalls;
   readonly #missedMax: number;
   readonly #stopTimer: () => void;
-  /** Intervals since the last answer. Counting ticks keeps a pause of this process from looking like a closed port. */
+  /**
+   * Intervals since the last answer. Counting ticks keeps a pause of this process from looking like
+   * a closed port.
+   */
   #missed = 0;
   #isWaiting = false;
   #isClosed = false;
 
-  /** Starts to probe. `calls` carries the real calls: the probe keeps it connected, and fails it with the peer. */
+  /**
+   * Starts to probe. `calls` carries the real calls: the probe keeps it connected, and fails it
+   * with the peer.
+   */
   constructor(target: PeerTarget, tools: LinkTools, calls: OutgoingCalls) {
     this.#calls = calls;
     this.#pings = new OutgoingCalls(target, tools, () => {});
@@ -34,22 +43,31 @@ export class CallProbe {
   #tick(): void {
     this.#missed += 1;
     // A connection that drops all packets would notice the link's return only much later.
-    if (this.#missed % this.#missedMax === 0) this.#pings.abandon();
+    if (this.#missed % this.#missedMax === 0) {
+      this.#pings.abandon();
+    }
     if (this.#missed === this.#missedMax) {
       this.isCallable = false;
       this.#calls.abandon(true);
     }
-    if (!this.#isWaiting) void this.#probe();
+    if (!this.#isWaiting) {
+      void this.#probe();
+    }
   }
 
   async #probe(): Promise<void> {
     this.#isWaiting = true;
-    const isAnswered = await Promise.all([this.#pings.call({ type: 'ping' }, undefined), this.#calls.connect()]).then(
+    const isAnswered = await Promise.all([
+      this.#pings.call({ type: 'ping' }, undefined),
+      this.#calls.connect(),
+    ]).then(
       () => true,
       (error) => !(error instanceof PeerUnreachable),
     );
     this.#isWaiting = false;
-    if (!isAnswered || this.#isClosed) return;
+    if (!isAnswered || this.#isClosed) {
+      return;
+    }
     this.#missed = 0;
     this.isCallable = true;
     this.#calls.resume();

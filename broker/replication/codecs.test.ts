@@ -22,8 +22,13 @@ test('replication messages arrive unchanged and in order', () => {
   const messages = fc.array(fc.tuple(fc.nat(1_000), peerMessage), { maxLength: 5 });
   fc.assert(
     fc.property(messages, (sent) => {
-      const bytes = Buffer.concat(sent.map(([partition, message]) => encodeMessage(partition, message)));
-      const received = decodeFrame(bytes).messages.map(({ partition, message }) => [partition, message]);
+      const bytes = Buffer.concat(
+        sent.map(([partition, message]) => encodeMessage(partition, message)),
+      );
+      const received = decodeFrame(bytes).messages.map(({ partition, message }) => [
+        partition,
+        message,
+      ]);
       same(received, sent);
     }),
     runs,
@@ -36,8 +41,12 @@ test('the bytes of entries are not copied when they are decoded', () => {
   const append = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch], highWatermark: 1 };
   const bytes = Buffer.from(encodeMessage(3, { type: 'append', append }));
   const [decoded] = decodeFrame(bytes).messages;
-  if (decoded?.message.type !== 'append') return assert.unreachable();
-  for (const entry of decoded.message.append.batches[0]!.entries) assert.is(entry.buffer, bytes.buffer);
+  if (decoded?.message.type !== 'append') {
+    return assert.unreachable();
+  }
+  for (const entry of decoded.message.append.batches[0]!.entries) {
+    assert.is(entry.buffer, bytes.buffer);
+  }
 });
 
 test('plain data arrives unchanged, including undefined, maps and sets', () => {
@@ -45,7 +54,15 @@ test('plain data arrives unchanged, including undefined, maps and sets', () => {
     fc.property(plain, (value) => same(decodePlain(encodePlain(value)), value)),
     runs,
   );
-  for (const number of [-0, 0, -1, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY, Number.MIN_VALUE]) {
+  for (const number of [
+    -0,
+    0,
+    -1,
+    2 ** 53,
+    Number.NaN,
+    Number.POSITIVE_INFINITY,
+    Number.MIN_VALUE,
+  ]) {
     assert.ok(Object.is(decodePlain(encodePlain(number)), number), String(number));
   }
   assert.ok(Object.hasOwn(decodePlain(encodePlain({ absent: undefined })) as object, 'absent'));
@@ -56,7 +73,9 @@ test('the sender refuses values that are not plain data', () => {
     assert.throws(() => encodePlain({ value }), /cannot travel/);
   }
   let deep: unknown = 0;
-  for (let level = 0; level < 40; level++) deep = [deep];
+  for (let level = 0; level < 40; level++) {
+    deep = [deep];
+  }
   assert.throws(() => encodePlain(deep), /cannot travel/);
 });
 
@@ -74,8 +93,13 @@ test('every call arrives as it was', () => {
     fc.property(peerCall, (call) => same(decodeCall(encodeCall(call)), call)),
     runs,
   );
-  const entry = Entry.decode(Entry.encode({ timestamp: 7, sessionRemoved: { id: 'gone' } }).finish());
-  same(decodeCall(encodeCall({ type: 'appendToCatalog', entry })), { type: 'appendToCatalog', entry });
+  const entry = Entry.decode(
+    Entry.encode({ timestamp: 7, sessionRemoved: { id: 'gone' } }).finish(),
+  );
+  same(decodeCall(encodeCall({ type: 'appendToCatalog', entry })), {
+    type: 'appendToCatalog',
+    entry,
+  });
 });
 
 test('every answer arrives as it was', () => {
@@ -84,15 +108,24 @@ test('every answer arrives as it was', () => {
     runs,
   );
   fc.assert(
-    fc.property(plain, (value) => same(decodeAnswer(encodeAnswer(value as object, false)), { value })),
+    fc.property(plain, (value) =>
+      same(decodeAnswer(encodeAnswer(value as object, false)), { value }),
+    ),
     runs,
   );
 });
 
 test('an error arrives with its code, detail and retry time', () => {
-  for (const options of [{}, { detail: 'Föö.' }, { retryAfterMs: 12.5 }, { detail: '', retryAfterMs: 0 }]) {
+  for (const options of [
+    {},
+    { detail: 'Föö.' },
+    { retryAfterMs: 12.5 },
+    { detail: '', retryAfterMs: 0 },
+  ]) {
     const answer = decodeAnswer(encodeError(new BrokerError('queue_full', options)));
-    if (!('error' in answer)) return assert.unreachable();
+    if (!('error' in answer)) {
+      return assert.unreachable();
+    }
     const { code, detail, retryAfterMs } = answer.error;
     assert.equal(
       { code, detail, retryAfterMs },
@@ -109,8 +142,14 @@ test('every chunk of a snapshot arrives as it was, a large checkpoint in pieces'
     fc.property(snapshotChunk, (chunk) => same(arrive(encodeChunk(chunk)), [chunk])),
     runs,
   );
-  const parts = Array.from({ length: 20 }, (_, group) => ({ group, state: new Uint8Array(100_000).fill(group) }));
-  const checkpoint = { type: 'checkpoint', checkpoint: { offset: 1, header: new Uint8Array(3), parts } } as const;
+  const parts = Array.from({ length: 20 }, (_, group) => ({
+    group,
+    state: new Uint8Array(100_000).fill(group),
+  }));
+  const checkpoint = {
+    type: 'checkpoint',
+    checkpoint: { offset: 1, header: new Uint8Array(3), parts },
+  } as const;
   const pieces = [...encodeChunk(checkpoint)];
   assert.ok(pieces.length > 5);
   assert.ok(pieces.every(({ length }) => length < 300_000));
@@ -148,9 +187,15 @@ test('undecodable bytes always cause a known kind of error', () => {
   const damaged = fc.tuple(peerCall, peerMessage, reply, fc.nat(), fc.nat(255));
   fc.assert(
     fc.property(damaged, ([call, message, answer, place, byte]) => {
-      for (const whole of [encodeCall(call), encodeMessage(1, message), encodeAnswer(answer, true)]) {
+      for (const whole of [
+        encodeCall(call),
+        encodeMessage(1, message),
+        encodeAnswer(answer, true),
+      ]) {
         const bytes = Buffer.from(whole);
-        if (bytes.length === 0) continue;
+        if (bytes.length === 0) {
+          continue;
+        }
         attempt(bytes.subarray(0, place % bytes.length));
         bytes[place % bytes.length] = byte;
         attempt(bytes);
@@ -161,7 +206,8 @@ test('undecodable bytes always cause a known kind of error', () => {
 });
 
 test('numbers that are no safe integers, and columns of different lengths, are refused', () => {
-  const frame = (append: object) => Buffer.from(Frame.encode({ messages: [{ partition: 1, append }] }).finish());
+  const frame = (append: object) =>
+    Buffer.from(Frame.encode({ messages: [{ partition: 1, append }] }).finish());
   assert.throws(() => decodeFrame(frame({ base: 2 ** 60 })), isMalformed);
   const entries = [new Uint8Array(1)];
   for (const columns of [
@@ -172,7 +218,10 @@ test('numbers that are no safe integers, and columns of different lengths, are r
   ]) {
     assert.throws(() => decodeFrame(frame({ batches: [columns] })), isMalformed);
   }
-  assert.throws(() => decodeFrame(Buffer.from(Frame.encode({ messages: [{ partition: 1 }] }).finish())), isMalformed);
+  assert.throws(
+    () => decodeFrame(Buffer.from(Frame.encode({ messages: [{ partition: 1 }] }).finish())),
+    isMalformed,
+  );
 });
 
 test.run();

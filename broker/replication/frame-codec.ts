@@ -20,7 +20,10 @@ export interface Vitals extends ToldClocks {
   readonly isReceiving?: boolean | undefined;
 }
 
-/** Encodes a replication message as a frame. Concatenated frames decode as one frame with all their messages. */
+/**
+ * Encodes a replication message as a frame. Concatenated frames decode as one frame with all their
+ * messages.
+ */
 export function encodeMessage(partition: number, message: PeerMessage): Uint8Array {
   const frame = { messages: [toPartitionMessage(partition, message)] };
   return encodeReusing((writer) => Frame.encode(frame, writer));
@@ -33,17 +36,24 @@ export function encodeHeartbeat(vitals: Vitals): Uint8Array {
 
 /** Splits a long frame into frames that carry at most `bytesMax` of it each. */
 export function* encodeParts(frame: Uint8Array, bytesMax: number): Generator<Uint8Array> {
-  for (const part of partsOf(frame, bytesMax)) yield Frame.encode({ part }).finish();
+  for (const part of partsOf(frame, bytesMax)) {
+    yield Frame.encode({ part }).finish();
+  }
 }
 
-/** Splits bytes into parts of at most `bytesMax`, without copying. `PartJoiner` reassembles them. */
+/**
+ * Splits bytes into parts of at most `bytesMax`, without copying. `PartJoiner` reassembles them.
+ */
 export function* partsOf(whole: Uint8Array, bytesMax: number) {
   for (let from = 0; from < whole.length; from += bytesMax) {
     yield { bytes: whole.subarray(from, from + bytesMax), isLast: from + bytesMax >= whole.length };
   }
 }
 
-/** Decodes a frame of the replication stream, or throws `Malformed`. Its log entries share memory with `bytes`. */
+/**
+ * Decodes a frame of the replication stream, or throws `Malformed`. Its log entries share memory
+ * with `bytes`.
+ */
 export function decodeFrame(bytes: Uint8Array) {
   return decoded(() => {
     const reader = protobuf.Reader.create(bytes);
@@ -55,7 +65,9 @@ export function decodeFrame(bytes: Uint8Array) {
         message: toPeerMessage(message),
       })),
       heartbeat: heartbeat ? toVitals(heartbeat) : undefined,
-      part: part ? { bytes: part.bytes ?? new Uint8Array(), isLast: part.isLast ?? false } : undefined,
+      part: part
+        ? { bytes: part.bytes ?? new Uint8Array(), isLast: part.isLast ?? false }
+        : undefined,
     };
   });
 }
@@ -99,15 +111,18 @@ export class PartJoiner {
   }
 
   /**
-   * Buffers the next part of a split message, and returns the whole message after the last part. Throws `Malformed` if
-   * the message grows too large.
+   * Buffers the next part of a split message, and returns the whole message after the last part.
+   * Throws `Malformed` if the message grows too large.
    */
   add(part: Uint8Array, isLast: boolean): Uint8Array | undefined {
     this.#bytes += part.length;
-    if (this.#bytes > this.#bytesMax)
+    if (this.#bytes > this.#bytesMax) {
       throw new Malformed(`A message sent in parts is longer than ${this.#bytesMax} bytes.`);
+    }
     this.#parts.push(part);
-    if (!isLast) return undefined;
+    if (!isLast) {
+      return undefined;
+    }
     const parts = this.#parts.splice(0);
     this.#bytes = 0;
     return parts.length === 1 ? parts[0] : Buffer.concat(parts);
@@ -128,16 +143,35 @@ function toPartitionMessage(partition: number, message: PeerMessage): IPartition
 }
 
 /** The replication message types that hold only numbers and strings, the most frequent first. */
-const flatTypes = ['acked', 'confirm', 'confirmed', 'matched', 'tooFarBehind', 'lostData', 'fenced'] as const;
+const flatTypes = [
+  'acked',
+  'confirm',
+  'confirmed',
+  'matched',
+  'tooFarBehind',
+  'lostData',
+  'fenced',
+] as const;
 
-/** Converts a replication message from its protobuf form. Its log entries share memory with the received bytes. */
+/**
+ * Converts a replication message from its protobuf form. Its log entries share memory with the
+ * received bytes.
+ */
 function toPeerMessage(message: IPartitionMessage): PeerMessage {
   const { append, hello } = message;
-  if (append)
-    return { type: 'append', append: { ...scalarsOf(append), batches: (append.batches ?? []).map(toRowBatch) } };
-  if (hello) return { type: 'hello', ...scalarsOf(hello), starts: (hello.starts ?? []).map(scalarsOf) };
+  if (append) {
+    return {
+      type: 'append',
+      append: { ...scalarsOf(append), batches: (append.batches ?? []).map(toRowBatch) },
+    };
+  }
+  if (hello) {
+    return { type: 'hello', ...scalarsOf(hello), starts: (hello.starts ?? []).map(scalarsOf) };
+  }
   const type = flatTypes.find((known) => message[known]);
-  if (type === undefined) throw new Malformed('Unknown kind of replication message.');
+  if (type === undefined) {
+    throw new Malformed('Unknown kind of replication message.');
+  }
   return { type, ...scalarsOf(message[type]!) } as PeerMessage;
 }
 

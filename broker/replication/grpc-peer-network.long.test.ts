@@ -9,7 +9,15 @@ import { decodeAnswer } from './call-codec.ts';
 import { encodeMessage } from './frame-codec.ts';
 import type { PeerRefusal } from './peer-identity.ts';
 import { withRawPeer } from './test/raw-peer.ts';
-import { after, introduceAll, type Peers, startPeer, stopPeer, type TestPeer, withPeers } from './test/with-peers.ts';
+import {
+  after,
+  introduceAll,
+  type Peers,
+  startPeer,
+  stopPeer,
+  type TestPeer,
+  withPeers,
+} from './test/with-peers.ts';
 
 const question: PeerCall = { type: 'catalogEnd' };
 const never = () => new Promise<never>(() => {});
@@ -38,15 +46,30 @@ const times = ({ heard }: TestPeer, line: string) => heard.filter((other) => oth
 const connected = ({ a, b }: Peers) =>
   until('both are connected', () => times(a!, 'connected b') > 0 && times(b!, 'connected a') > 0);
 const disconnected = ({ a, b }: Peers) =>
-  until('both are disconnected', () => times(a!, 'disconnected b') > 0 && times(b!, 'disconnected a') > 0);
+  until(
+    'both are disconnected',
+    () => times(a!, 'disconnected b') > 0 && times(b!, 'disconnected a') > 0,
+  );
 const connectedAgain = ({ a, b }: Peers) =>
-  until('both are connected again', () => times(a!, 'connected b') > 1 && times(b!, 'connected a') > 1);
+  until(
+    'both are connected again',
+    () => times(a!, 'connected b') > 1 && times(b!, 'connected a') > 1,
+  );
 
 const errorsOf = ({ logged }: TestPeer) => logged.filter(({ level }) => level === 'error');
 
 function append(bytes: number, highWatermark = 0): PeerMessage {
-  const batch = { baseOffset: 1, leaderEpoch: 1, streams: [1], entries: [new Uint8Array(bytes).fill(7)], crcs: [1] };
-  return { type: 'append', append: { leaderEpoch: 1, base: 1, previousEpoch: 0, batches: [batch], highWatermark } };
+  const batch = {
+    baseOffset: 1,
+    leaderEpoch: 1,
+    streams: [1],
+    entries: [new Uint8Array(bytes).fill(7)],
+    crcs: [1],
+  };
+  return {
+    type: 'append',
+    append: { leaderEpoch: 1, base: 1, previousEpoch: 0, batches: [batch], highWatermark },
+  };
 }
 
 test('a connection that is reset is noticed without a heartbeat, by both, and made anew', () =>
@@ -106,7 +129,10 @@ test('the stream to a peer that reads nothing is restarted before too much is bu
         await new Promise((resolve) => setImmediate(resolve));
         assert.ok(sent < 64 * 1024 * 1024, 'the bound holds');
       }
-      assert.match(a.logged.find(({ message }) => message.includes('lost'))!.fields.why as string, /overfull/);
+      assert.match(
+        a.logged.find(({ message }) => message.includes('lost'))!.fields.why as string,
+        /overfull/,
+      );
       b.proxy.requests = 'pass';
       await connectedAgain(peers);
       a.network.send('b', 5, { type: 'fenced', leaderEpoch: 1 });
@@ -121,9 +147,13 @@ test('a message of many megabytes arrives whole, in its place, and heartbeats go
     await connected(peers);
     const lengths: number[] = [];
     b.receive = (_from, _partition, message) => {
-      if (message.type === 'append') lengths.push(message.append.batches[0]!.entries[0]!.length);
+      if (message.type === 'append') {
+        lengths.push(message.append.batches[0]!.entries[0]!.length);
+      }
     };
-    for (const bytes of [10, 12_000_000, 20, 9_000_000, 30]) a.network.send('b', 1, append(bytes));
+    for (const bytes of [10, 12_000_000, 20, 9_000_000, 30]) {
+      a.network.send('b', 1, append(bytes));
+    }
     await until('all arrive', () => lengths.length === 5);
     assert.equal(lengths, [10, 12_000_000, 20, 9_000_000, 30]);
     assert.is(times(a, 'disconnected b'), 0);
@@ -138,7 +168,10 @@ test('a node that starts again is connected again, and knows nothing of before',
     const b = await startPeer('b');
     try {
       introduceAll({ a, b });
-      await until('a is connected again', () => times(a, 'connected b') === 2 && times(b, 'connected a') === 1);
+      await until(
+        'a is connected again',
+        () => times(a, 'connected b') === 2 && times(b, 'connected a') === 1,
+      );
     } finally {
       await stopPeer(b);
     }
@@ -162,7 +195,10 @@ test('nodes exchange their clocks and free disk space', () =>
       const { a, b } = peers;
       await connected(peers);
       await until('a heard', () => a.network.vitals.get('b')?.freeBytes === 77);
-      await until('b heard', () => Math.abs((b.network.vitals.get('a')?.clock ?? 0) - Date.now()) < 60_000);
+      await until(
+        'b heard',
+        () => Math.abs((b.network.vitals.get('a')?.clock ?? 0) - Date.now()) < 60_000,
+      );
       b.network.close();
       await until('a knows', () => times(a, 'disconnected b') > 0);
       assert.is(a.network.vitals.size, 0);
@@ -192,7 +228,8 @@ test('a call that times out may have been received', () =>
 test('a forwarded receive times out a little after its own wait', () =>
   withPeers(
     async ({ a, b }) => {
-      b.answer = () => new Promise((resolve) => after(300, () => resolve({ type: 'received', grants: [] })));
+      b.answer = () =>
+        new Promise((resolve) => after(300, () => resolve({ type: 'received', grants: [] })));
       const input = {
         type: 'receive',
         group: 1,
@@ -234,10 +271,16 @@ test('too many open calls are refused, by the caller or by the peer', () =>
       )) as BrokerError;
       assert.is(error.code, 'too_many_requests');
       assert.type(error.retryAfterMs, 'number');
-      await withRawPeer({ node: 'b', address: b.network.address }, { node: 'a', address: '' }, async ({ ask }) => {
-        const refused = (await failureOf(ask(Buffer.from([0x22, 0])))) as { metadata: { get(key: string): string[] } };
-        assert.equal(refused.metadata.get('chasqui-refused'), ['too_many_calls']);
-      });
+      await withRawPeer(
+        { node: 'b', address: b.network.address },
+        { node: 'a', address: '' },
+        async ({ ask }) => {
+          const refused = (await failureOf(ask(Buffer.from([0x22, 0])))) as {
+            metadata: { get(key: string): string[] };
+          };
+          assert.equal(refused.metadata.get('chasqui-refused'), ['too_many_calls']);
+        },
+      );
     },
     () => ({ settings: { callsPerPeerMax: 2 } }),
   ));
@@ -260,7 +303,9 @@ test('a reader that stops for a while holds the sender of a snapshot up', () =>
     let made = 0;
     b.snapshot = async function* () {
       for (; made < 400; made++) {
-        const rows = [{ offset: made, leaderEpoch: 1, stream: 0, crc: 0, bytes: new Uint8Array(100_000) }];
+        const rows = [
+          { offset: made, leaderEpoch: 1, stream: 0, crc: 0, bytes: new Uint8Array(100_000) },
+        ];
         yield { type: 'rows', rows };
       }
     };
@@ -271,7 +316,9 @@ test('a reader that stops for a while holds the sender of a snapshot up', () =>
     await waitUntil('nothing more is made', isAtRest, { everyMs: 100 });
     assert.ok(made < 300, `${made} chunks were made for a reader of one`);
     let read = 1;
-    while (!(await chunks.next()).done) read += 1;
+    while (!(await chunks.next()).done) {
+      read += 1;
+    }
     assert.is(read, 400);
   }));
 
@@ -286,7 +333,8 @@ test("a snapshot ends with the sender's refusal, or with an internal error if th
         throw thrown;
       };
       const read = async () => {
-        for await (const _chunk of a.network.snapshot('b', 1));
+        for await (const _chunk of a.network.snapshot('b', 1)) {
+        }
       };
       assert.is(((await failureOf(read())) as BrokerError).code, code);
     }
@@ -300,7 +348,8 @@ test('a snapshot fails when no data arrives', () =>
         await never();
       };
       const read = async () => {
-        for await (const _chunk of a.network.snapshot('b', 1));
+        for await (const _chunk of a.network.snapshot('b', 1)) {
+        }
       };
       assert.ok(((await failureOf(read())) as PeerUnreachable).wasHeard);
     },
@@ -347,7 +396,9 @@ test("a wrong node at a peer's address is refused", () =>
     const { a, b } = peers;
     await connected(peers);
     a.network.know(new Map([['bee', b.network.address]]));
-    await until('a says so', () => errorsOf(a).some(({ fields }) => fields.reason === 'wrong_node'));
+    await until('a says so', () =>
+      errorsOf(a).some(({ fields }) => fields.reason === 'wrong_node'),
+    );
     assert.not(a.heard.includes('connected bee'));
     assert.not(((await failureOf(a.network.call('bee', question))) as PeerUnreachable).wasHeard);
   }));
@@ -364,11 +415,15 @@ test('a stream of a node that is not known, or has another address, is refused u
         assert.not(isWelcome());
       });
     }
-    await withRawPeer(target, { node: 'a', address: '127.0.0.1:9' }, async ({ isWelcome, write }) => {
-      await until('it is welcome', isWelcome);
-      write(encodeMessage(3, { type: 'fenced', leaderEpoch: 1 }));
-      await until('it is heard', () => b.heard.includes('a 3 fenced'));
-    });
+    await withRawPeer(
+      target,
+      { node: 'a', address: '127.0.0.1:9' },
+      async ({ isWelcome, write }) => {
+        await until('it is welcome', isWelcome);
+        write(encodeMessage(3, { type: 'fenced', leaderEpoch: 1 }));
+        await until('it is heard', () => b.heard.includes('a 3 fenced'));
+      },
+    );
   } finally {
     await stopPeer(b);
   }
@@ -402,9 +457,15 @@ test('a peer with another protocol version or without an introduction is refused
       ['2', 'Node a speaks protocol version 2, and node b speaks 1.'],
       [undefined, 'Node a speaks protocol version none, and node b speaks 1.'],
     ] as const) {
-      const alter = (introduction: { set(key: string, value: string): void; remove(key: string): void }) => {
-        if (value === undefined) introduction.remove('chasqui-protocol');
-        else introduction.set('chasqui-protocol', value);
+      const alter = (introduction: {
+        set(key: string, value: string): void;
+        remove(key: string): void;
+      }) => {
+        if (value === undefined) {
+          introduction.remove('chasqui-protocol');
+        } else {
+          introduction.set('chasqui-protocol', value);
+        }
       };
       await withRawPeer(target, { node: 'a', address: '', alter }, async ({ ended, ask }) => {
         await until('it is refused', () => ended() !== undefined);

@@ -29,7 +29,10 @@ export interface GrpcPeerOptions {
   readonly listen: string;
   /** The address at which other nodes reach this node, if it differs from the listen address. */
   readonly advertise?: string | undefined;
-  /** Certificates for mutual TLS. Without them only loopback addresses are allowed, unless `insecure` is set. */
+  /**
+   * Certificates for mutual TLS. Without them only loopback addresses are allowed, unless
+   * `insecure` is set.
+   */
   readonly tls?: PeerTls | undefined;
   readonly insecure?: boolean;
   /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
@@ -50,18 +53,25 @@ export interface GrpcPeerOptions {
   readonly settings?: Partial<PeerSettings>;
 }
 
-/** How long a starting node waits for an answer of the process that is still registered under its name. */
+/**
+ * How long a starting node waits for an answer of the process that is still registered under its
+ * name.
+ */
 const twinMs = 5_000;
 
 /**
- * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream, opened by the node
- * whose name sorts first, so both directions are up or down together. Remote calls use one more connection in each
- * direction, and so do the pings that test them. Each snapshot transfer has its own connection.
+ * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream,
+ * opened by the node whose name sorts first, so both directions are up or down together. Remote
+ * calls use one more connection in each direction, and so do the pings that test them. Each
+ * snapshot transfer has its own connection.
  */
 export class GrpcPeerNetwork implements PeerNetwork {
   /** The address at which other nodes reach this node. */
   readonly address: string;
-  /** The `HOST:PORT` on which this node listens for other nodes, with the actual port if port 0 was requested. */
+  /**
+   * The `HOST:PORT` on which this node listens for other nodes, with the actual port if port 0 was
+   * requested.
+   */
   readonly listening: string;
   readonly #tools: LinkTools;
   readonly #log: GrpcPeerOptions['log'];
@@ -72,15 +82,19 @@ export class GrpcPeerNetwork implements PeerNetwork {
   #known: ReadonlyMap<string, string> = new Map();
   #end: PeerEnd | undefined;
 
-  /** Starts the gRPC server for other nodes, and resolves when they can connect. Rejects with `PeerNetworkError`. */
+  /**
+   * Starts the gRPC server for other nodes, and resolves when they can connect. Rejects with
+   * `PeerNetworkError`.
+   */
   static async listen(options: GrpcPeerOptions): Promise<GrpcPeerNetwork> {
     const { node, listen, advertise, tls, insecure = false, clock, freeBytes, reach } = options;
     const settings = { ...peerSettings, ...options.settings };
     const wanted = parsePeerAddress(listen);
     const credentials = new PeerCredentials(node, tls, insecure);
     credentials.allow(wanted.host);
-    if (advertise !== undefined) parsePeerAddress(advertise);
-    else if (wanted.host === '0.0.0.0' || wanted.host === '::') {
+    if (advertise !== undefined) {
+      parsePeerAddress(advertise);
+    } else if (wanted.host === '0.0.0.0' || wanted.host === '::') {
       // A wildcard host cannot be advertised. Port 0 is fine: the real port is advertised.
       const text = `Other nodes cannot connect to ${wanted.host}: give this node's address with --peer-advertise.`;
       throw new PeerNetworkError('bad_address', text);
@@ -102,7 +116,12 @@ export class GrpcPeerNetwork implements PeerNetwork {
     return new GrpcPeerNetwork(listening, { ...tools, identity, credentials }, server, options.log);
   }
 
-  private constructor(listening: string, tools: LinkTools, server: PeerServer, log: GrpcPeerOptions['log']) {
+  private constructor(
+    listening: string,
+    tools: LinkTools,
+    server: PeerServer,
+    log: GrpcPeerOptions['log'],
+  ) {
     this.listening = listening;
     this.#tools = tools;
     this.address = tools.identity.address;
@@ -111,7 +130,9 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   get vitals(): ReadonlyMap<string, PeerVitals> {
-    const said = [...this.#links].flatMap(([node, { vitals }]) => (vitals ? [[node, vitals] as const] : []));
+    const said = [...this.#links].flatMap(([node, { vitals }]) =>
+      vitals ? [[node, vitals] as const] : [],
+    );
     return new Map(said);
   }
 
@@ -122,13 +143,15 @@ export class GrpcPeerNetwork implements PeerNetwork {
       end,
       opened: (from, address, begin) => this.#accept(from, address, begin),
       refused: (refusal) => this.#refused(refusal),
-      failed: (from, error) => this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
+      failed: (from, error) =>
+        this.#log.error({ err: error, peer: from }, 'failed to answer a call of another node'),
     });
     this.know(this.#known);
   }
 
   /**
-   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones if they are invalid.
+   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones
+   * if they are invalid.
    */
   renewTls(tls: PeerTls): void {
     this.#tools.credentials.renew(tls);
@@ -136,21 +159,29 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   async close(): Promise<void> {
     this.#end = undefined;
-    for (const link of this.#links.values()) link.close();
+    for (const link of this.#links.values()) {
+      link.close();
+    }
     this.#links.clear();
     await this.#server.close();
   }
 
   know(nodes: ReadonlyMap<string, string>): void {
     this.#known = nodes;
-    if (this.#end === undefined) return;
+    if (this.#end === undefined) {
+      return;
+    }
     for (const [node, link] of this.#links) {
-      if (nodes.get(node) === link.address) continue;
+      if (nodes.get(node) === link.address) {
+        continue;
+      }
       this.#links.delete(node);
       link.close();
     }
     for (const [node, address] of nodes) {
-      if (node !== this.#tools.identity.node && !this.#links.has(node)) this.#begin(node, address);
+      if (node !== this.#tools.identity.node && !this.#links.has(node)) {
+        this.#begin(node, address);
+      }
     }
   }
 
@@ -159,7 +190,10 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
-    return this.#links.get(to)?.calls.call(call, signal) ?? Promise.reject(new PeerUnreachable(to, false));
+    return (
+      this.#links.get(to)?.calls.call(call, signal) ??
+      Promise.reject(new PeerUnreachable(to, false))
+    );
   }
 
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk> {
@@ -167,10 +201,18 @@ export class GrpcPeerNetwork implements PeerNetwork {
   }
 
   async hasTwinAt(address: string, clusterId: string, timelineId: string): Promise<boolean> {
-    const identity = { ...this.#tools.identity, clusterId: () => clusterId, timelineId: () => timelineId };
+    const identity = {
+      ...this.#tools.identity,
+      clusterId: () => clusterId,
+      timelineId: () => timelineId,
+    };
     // A dead process refuses the connection at once. A busy one gets the whole time.
     const settings = { ...this.#tools.settings, connectMs: twinMs };
-    const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity, settings }, () => {});
+    const calls = new OutgoingCalls(
+      { node: identity.node, address },
+      { ...this.#tools, identity, settings },
+      () => {},
+    );
     const asked = calls.call({ type: 'describe' }, undefined).then(Boolean, () => false);
     const isThere = await withinTime(this.#tools.after, twinMs, asked);
     calls.close();
@@ -180,14 +222,22 @@ export class GrpcPeerNetwork implements PeerNetwork {
   #begin(node: string, address: string): void {
     const { peersMax } = this.#tools.settings;
     if (this.#links.size >= peersMax) {
-      this.#logOnce('too many', node, `There are more than ${peersMax} nodes: node ${node} is ignored.`);
+      this.#logOnce(
+        'too many',
+        node,
+        `There are more than ${peersMax} nodes: node ${node} is ignored.`,
+      );
       return;
     }
     const link = new PeerLink({ node, address }, this.#tools, {
       receive: (partition, message) => this.#end?.receive(node, partition, message),
       connected: () => {
         // The next outage of this peer is logged again.
-        for (const key of this.#refusals) if (key.startsWith(`unreachable ${node} `)) this.#refusals.delete(key);
+        for (const key of this.#refusals) {
+          if (key.startsWith(`unreachable ${node} `)) {
+            this.#refusals.delete(key);
+          }
+        }
         this.#log.info({ peer: node }, 'connected to node');
         this.#end?.connected(node);
       },
@@ -198,7 +248,8 @@ export class GrpcPeerNetwork implements PeerNetwork {
       },
       busy: () => this.#end?.busy?.(node),
       refused: (refusal) => this.#refused(refusal),
-      unreachable: (why) => this.#logOnce('unreachable', node, `Node ${node} cannot be reached at ${address}: ${why}`),
+      unreachable: (why) =>
+        this.#logOnce('unreachable', node, `Node ${node} cannot be reached at ${address}: ${why}`),
     });
     this.#links.set(node, link);
     link.begin();
@@ -208,20 +259,29 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const link = this.#links.get(from);
     const { node } = this.#tools.identity;
     if (link === undefined || link.address !== address || link.isOpener) {
-      throw new PeerRefusal('unknown_peer', `Node ${from} at ${address} is not known to node ${node}.`);
+      throw new PeerRefusal(
+        'unknown_peer',
+        `Node ${from} at ${address} is not known to node ${node}.`,
+      );
     }
     link.opened(begin);
   }
 
   #refused(refusal: PeerRefusal): void {
-    if (!refusal.isTemporary) this.#logOnce(refusal.reason, '', refusal.message);
+    if (!refusal.isTemporary) {
+      this.#logOnce(refusal.reason, '', refusal.message);
+    }
   }
 
   /** Logs a problem in connecting with another node only once, because nodes retry constantly. */
   #logOnce(reason: string, peer: string, message: string): void {
     const key = `${reason} ${peer} ${message.slice(0, 200)}`;
-    if (this.#refusals.has(key)) return;
-    if (this.#refusals.size >= 1_000) this.#refusals.clear();
+    if (this.#refusals.has(key)) {
+      return;
+    }
+    if (this.#refusals.size >= 1_000) {
+      this.#refusals.clear();
+    }
     this.#refusals.add(key);
     this.#log.error({ reason }, message);
   }

@@ -8,12 +8,21 @@ import { PeerUnreachable } from '../cluster/peer-network.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { startPeer, stopPeer, type TestPeer } from './test/with-peers.ts';
 
-const program = fileURLToPath(new URL(`./test/peer-program${import.meta.url.slice(-3)}`, import.meta.url));
+const program = fileURLToPath(
+  new URL(`./test/peer-program${import.meta.url.slice(-3)}`, import.meta.url),
+);
 
-/** Connects node a in this process to node b in a child process. Heartbeats are too rare to reveal a failure. */
-async function withPeerProcess(body: (a: TestPeer, process: ChildProcess) => Promise<void>): Promise<void> {
+/**
+ * Connects node a in this process to node b in a child process. Heartbeats are too rare to reveal a
+ * failure.
+ */
+async function withPeerProcess(
+  body: (a: TestPeer, process: ChildProcess) => Promise<void>,
+): Promise<void> {
   const a = await startPeer('a', { settings: { heartbeatMs: 60_000 } });
-  const child = spawn(process.execPath, [program, a.network.address], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [program, a.network.address], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   try {
     const [address] = (await once(createInterface(child.stdout), 'line')) as [string];
     a.network.know(new Map([['b', address]]));

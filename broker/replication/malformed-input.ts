@@ -3,10 +3,15 @@ export class Malformed extends Error {
   override readonly name = 'Malformed';
 }
 
-/** Returns a decoded protobuf number, or 0 if it is absent. Throws `Malformed` unless it is a safe integer. */
+/**
+ * Returns a decoded protobuf number, or 0 if it is absent. Throws `Malformed` unless it is a safe
+ * integer.
+ */
 export function numberOf(value: number | null | undefined): number {
   const number = value ?? 0;
-  if (!Number.isSafeInteger(number)) throw new Malformed('A number is beyond the safe integers.');
+  if (!Number.isSafeInteger(number)) {
+    throw new Malformed('A number is beyond the safe integers.');
+  }
   return number;
 }
 
@@ -17,18 +22,23 @@ type Scalars<Message> = {
 };
 
 /**
- * Copies the numbers, strings and bytes of a decoded protobuf message into a plain object, with defaults. Absent
- * `optional` fields stay absent.
+ * Copies the numbers, strings and bytes of a decoded protobuf message into a plain object, with
+ * defaults. Absent `optional` fields stay absent.
  */
 export function scalarsOf<Message extends object>(message: Message): Scalars<Message> {
   const scalars: Record<string, unknown> = {};
   // `for … in` also visits the prototype, which holds the defaults.
   for (const field in message) {
     // protobufjs adds `_name` beside each optional field.
-    if (field.startsWith('_')) continue;
+    if (field.startsWith('_')) {
+      continue;
+    }
     const value = message[field];
-    if (typeof value === 'number') scalars[field] = numberOf(value);
-    else if (typeof value === 'string' || value instanceof Uint8Array) scalars[field] = value;
+    if (typeof value === 'number') {
+      scalars[field] = numberOf(value);
+    } else if (typeof value === 'string' || value instanceof Uint8Array) {
+      scalars[field] = value;
+    }
   }
   return scalars as Scalars<Message>;
 }
@@ -38,7 +48,9 @@ export function decoded<T>(decode: () => T): T {
   try {
     return decode();
   } catch (error) {
-    if (error instanceof Malformed) throw error;
+    if (error instanceof Malformed) {
+      throw error;
+    }
     throw new Malformed(error instanceof Error ? error.message : String(error), { cause: error });
   }
 }

@@ -39,8 +39,8 @@ export interface LinkTools extends StreamTools {
 const againMs = 100;
 
 /**
- * A gRPC connection to another node, opened on demand. Calls start only once it is established, so a failure to connect
- * proves that the node received nothing.
+ * A gRPC connection to another node, opened on demand. Calls start only once it is established, so
+ * a failure to connect proves that the node received nothing.
  */
 class PeerChannel {
   readonly #target: PeerTarget;
@@ -58,7 +58,9 @@ class PeerChannel {
   /** The gRPC client for the peer; undefined unless its connection is established now. */
   get connected(): Client | undefined {
     const client = this.#client;
-    return client?.getChannel().getConnectivityState(false) === connectivityState.READY ? client : undefined;
+    return client?.getChannel().getConnectivityState(false) === connectivityState.READY
+      ? client
+      : undefined;
   }
 
   /** Connects to another node, or rejects with `PeerUnreachable`. */
@@ -88,26 +90,42 @@ class PeerChannel {
     } catch (cause) {
       throw new PeerUnreachable(node, false, cause);
     }
-    if (this.#isClosed || performance.now() - this.#failedAt < againMs) throw new PeerUnreachable(node, false);
+    if (this.#isClosed || performance.now() - this.#failedAt < againMs) {
+      throw new PeerUnreachable(node, false);
+    }
     this.discard();
     const client = new Client(address, credentials.channelTo(node), clientOptions(settings));
     this.#client = client;
-    if ((await isReady(client, clock.machineNow() + settings.connectMs)) && this.#client === client) return client;
+    if (
+      (await isReady(client, clock.machineNow() + settings.connectMs)) &&
+      this.#client === client
+    ) {
+      return client;
+    }
     this.#failedAt = performance.now();
     client.close();
     throw new PeerUnreachable(node, false);
   }
 }
 
-/** Waits until the client is connected. Resolves with false at the first failure or at `deadline` (machine's clock). */
+/**
+ * Waits until the client is connected. Resolves with false at the first failure or at `deadline`
+ * (machine's clock).
+ */
 function isReady(client: Client, deadline: number): Promise<boolean> {
   const channel = client.getChannel();
   return new Promise((resolve) => {
     const look = (late?: Error) => {
-      if (late !== undefined) return resolve(false);
+      if (late !== undefined) {
+        return resolve(false);
+      }
       const state = channel.getConnectivityState(true);
-      if (state === connectivityState.READY) return resolve(true);
-      if (state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) return resolve(false);
+      if (state === connectivityState.READY) {
+        return resolve(true);
+      }
+      if (state === connectivityState.TRANSIENT_FAILURE || state === connectivityState.SHUTDOWN) {
+        return resolve(false);
+      }
       channel.watchConnectivityState(state, deadline, look);
     };
     look();
@@ -125,8 +143,8 @@ export class OutgoingCalls {
   readonly #underWay = new Set<ClientUnaryCall>();
   #count = 0;
   /**
-   * Whether the peer's heartbeats or answers have stopped, so calls must fail fast. A frozen node still accepts connections, so
-   * each call would wait for its timeout.
+   * Whether the peer's heartbeats or answers have stopped, so calls must fail fast. A frozen node
+   * still accepts connections, so each call would wait for its timeout.
    */
   #isSilent = false;
 
@@ -140,7 +158,9 @@ export class OutgoingCalls {
   /** Calls the peer and returns its answer. Rejects at once if too many calls to it are open. */
   async call(call: PeerCall, signal: AbortSignal | undefined): Promise<PeerAnswer> {
     const { callsPerPeerMax } = this.#tools.settings;
-    if (this.#count >= callsPerPeerMax) throw tooMany(this.#target.node, callsPerPeerMax);
+    if (this.#count >= callsPerPeerMax) {
+      throw tooMany(this.#target.node, callsPerPeerMax);
+    }
     this.#count += 1;
     try {
       return await this.#call(call, signal);
@@ -155,17 +175,22 @@ export class OutgoingCalls {
   }
 
   /**
-   * Fails the unanswered calls to a disconnected peer, after a grace period. `isSilent`: its heartbeats stopped, so
-   * client requests for it fail at once until it reconnects.
+   * Fails the unanswered calls to a disconnected peer, after a grace period. `isSilent`: its
+   * heartbeats stopped, so client requests for it fail at once until it reconnects.
    */
   abandon(isSilent = false): void {
-    // A stopping node sends its answers before it ends the stream, but on another connection, so they may still come.
+    // A stopping node sends its answers before it ends the stream, but on another connection, so
+    // they may still come.
     this.#isSilent = isSilent;
     this.#channel.discard();
     const left = [...this.#underWay];
-    if (left.length === 0) return;
+    if (left.length === 0) {
+      return;
+    }
     this.#tools.after(this.#tools.settings.partingMs, () => {
-      for (const call of left) call.cancel();
+      for (const call of left) {
+        call.cancel();
+      }
     });
   }
 
@@ -174,7 +199,9 @@ export class OutgoingCalls {
     this.#isSilent = false;
   }
 
-  /** Closes the connection to the peer for good. Unanswered calls fail after a short grace period. */
+  /**
+   * Closes the connection to the peer for good. Unanswered calls fail after a short grace period.
+   */
   close(): void {
     this.#channel.close();
     this.abandon(this.#isSilent);
@@ -184,28 +211,56 @@ export class OutgoingCalls {
     const bytes = asBuffer(encodeCall(call));
     const { callBytesMax } = this.#tools.settings;
     if (bytes.length > callBytesMax) {
-      throw new BrokerError('body_too_large', { detail: `A call between nodes has at most ${callBytesMax} bytes.` });
+      throw new BrokerError('body_too_large', {
+        detail: `A call between nodes has at most ${callBytesMax} bytes.`,
+      });
     }
     // Calls for clients fail at once. The client retries, and another node may lead by then.
-    const isForClient = ['request', 'query', 'appendClientEntries', 'takeOver', 'clients'].includes(call.type);
-    if (this.#isSilent && isForClient) throw new PeerUnreachable(this.#target.node, false);
+    const isForClient = ['request', 'query', 'appendClientEntries', 'takeOver', 'clients'].includes(
+      call.type,
+    );
+    if (this.#isSilent && isForClient) {
+      throw new PeerUnreachable(this.#target.node, false);
+    }
     const client = this.#channel.connected ?? (await this.#channel.connect());
     return this.#valueOf(await this.#ask(client, bytes, deadlineOf(call, this.#tools), signal));
   }
 
-  #ask(client: Client, bytes: Buffer, deadline: number, signal: AbortSignal | undefined): Promise<Buffer> {
+  #ask(
+    client: Client,
+    bytes: Buffer,
+    deadline: number,
+    signal: AbortSignal | undefined,
+  ): Promise<Buffer> {
     const { identity, after, settings } = this.#tools;
     const { ask, askWhileWanted } = peerService;
     const introduction = introduce(identity, this.#target.node);
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
-    const settle: Settle = (error, answer) => (error === null ? resolve(answer!) : reject(this.#errorOf(error)));
+    const settle: Settle = (error, answer) =>
+      error === null ? resolve(answer!) : reject(this.#errorOf(error));
     if (signal === undefined) {
-      const call = client.makeUnaryRequest(ask.path, raw, raw, bytes, introduction, { deadline }, settle);
+      const call = client.makeUnaryRequest(
+        ask.path,
+        raw,
+        raw,
+        bytes,
+        introduction,
+        { deadline },
+        settle,
+      );
       return this.#track(call, promise);
     }
-    const call = client.makeClientStreamRequest(askWhileWanted.path, raw, raw, introduction, { deadline }, settle);
+    const call = client.makeClientStreamRequest(
+      askWhileWanted.path,
+      raw,
+      raw,
+      introduction,
+      { deadline },
+      settle,
+    );
     let stopTimer = () => {};
-    // Only this side of the call is closed. Cancelling it would lose the messages that the peer has leased meanwhile.
+    // Only this side of the call is closed. Cancelling it would lose the messages that the peer has
+    // leased meanwhile.
     const withdraw = () => {
       call.end();
       stopTimer = after(settings.lateAnswerMs, () => call.cancel());
@@ -213,8 +268,11 @@ export class OutgoingCalls {
     // `settle` gets the same error.
     call.on('error', () => {});
     call.write(bytes);
-    if (signal.aborted) withdraw();
-    else signal.addEventListener('abort', withdraw, { once: true });
+    if (signal.aborted) {
+      withdraw();
+    } else {
+      signal.addEventListener('abort', withdraw, { once: true });
+    }
     return this.#track(call, promise).finally(() => {
       stopTimer();
       signal.removeEventListener('abort', withdraw);
@@ -229,10 +287,14 @@ export class OutgoingCalls {
   #valueOf(bytes: Buffer): PeerAnswer {
     try {
       const answer = decodeAnswer(bytes);
-      if ('error' in answer) throw answer.error;
+      if ('error' in answer) {
+        throw answer.error;
+      }
       return answer.value;
     } catch (error) {
-      if (!(error instanceof Malformed)) throw error;
+      if (!(error instanceof Malformed)) {
+        throw error;
+      }
       throw new PeerUnreachable(this.#target.node, true, error);
     }
   }
@@ -240,16 +302,25 @@ export class OutgoingCalls {
   #errorOf(error: ServiceError): Error {
     const { node } = this.#target;
     const refusal = refusalIn(error);
-    if (refusal === undefined) return new PeerUnreachable(node, !isTurnedAway(error), error);
-    if (refusal.reason === 'too_many_calls') return tooMany(node, this.#tools.settings.callsPerPeerMax);
+    if (refusal === undefined) {
+      return new PeerUnreachable(node, !isTurnedAway(error), error);
+    }
+    if (refusal.reason === 'too_many_calls') {
+      return tooMany(node, this.#tools.settings.callsPerPeerMax);
+    }
     this.#refused(refusal);
     return new PeerUnreachable(node, false, refusal);
   }
 }
 
-/** Whether a stopping server refused the HTTP/2 stream. The call was then not processed (RFC 9113, section 8.7). */
+/**
+ * Whether a stopping server refused the HTTP/2 stream. The call was then not processed (RFC 9113,
+ * section 8.7).
+ */
 function isTurnedAway({ code, details }: ServiceError): boolean {
-  return code === status.UNAVAILABLE && /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(details);
+  return (
+    code === status.UNAVAILABLE && /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(details)
+  );
 }
 
 function tooMany(node: string, max: number): BrokerError {
@@ -257,14 +328,25 @@ function tooMany(node: string, max: number): BrokerError {
   return new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
 }
 
-/** Returns the gRPC deadline for a call to another node, by the system clock. A long-poll's includes its wait time. */
-function deadlineOf(call: PeerCall, { settings: { callMs, receiveMarginMs }, clock }: LinkTools): number {
-  if (call.type === 'query' && call.query.type === 'ends') return clock.machineNow() + call.query.waitMs + callMs;
+/**
+ * Returns the gRPC deadline for a call to another node, by the system clock. A long-poll's includes
+ * its wait time.
+ */
+function deadlineOf(
+  call: PeerCall,
+  { settings: { callMs, receiveMarginMs }, clock }: LinkTools,
+): number {
+  if (call.type === 'query' && call.query.type === 'ends') {
+    return clock.machineNow() + call.query.waitMs + callMs;
+  }
   const isReceive = call.type === 'request' && call.input.type === 'receive';
   return clock.machineNow() + (isReceive ? call.input.waitMs + receiveMarginMs : callMs);
 }
 
-/** Fetches a partition's snapshot from another node over its own connection, so no other traffic waits behind it. */
+/**
+ * Fetches a partition's snapshot from another node over its own connection, so no other traffic
+ * waits behind it.
+ */
 export async function* fetchSnapshot(
   target: PeerTarget,
   partition: number,
@@ -275,14 +357,24 @@ export async function* fetchSnapshot(
   const channel = new PeerChannel(target, tools);
   using _closing = addAbortListener(abandoned, () => channel.close());
   try {
-    if (abandoned.aborted) throw new PeerUnreachable(node, false);
+    if (abandoned.aborted) {
+      throw new PeerUnreachable(node, false);
+    }
     const client = await channel.connect();
     const request = asBuffer(SnapshotRequest.encode({ partition }).finish());
     const introduction = introduce(tools.identity, node);
-    const call = client.makeServerStreamRequest(peerService.snapshot.path, raw, raw, request, introduction);
+    const call = client.makeServerStreamRequest(
+      peerService.snapshot.path,
+      raw,
+      raw,
+      request,
+      introduction,
+    );
     yield* chunksOf(call, abandoned, tools);
   } catch (error) {
-    if (error instanceof PeerUnreachable || error instanceof BrokerError) throw error;
+    if (error instanceof PeerUnreachable || error instanceof BrokerError) {
+      throw error;
+    }
     throw new PeerUnreachable(node, true, error);
   } finally {
     channel.close();
@@ -311,11 +403,15 @@ async function* chunksOf(
     for (;;) {
       const stopTimer = after(settings.snapshotIdleMs, cancel);
       const next = await parts.next().finally(stopTimer);
-      if (next.done) break;
+      if (next.done) {
+        break;
+      }
       const { bytes, isLast } = decoded(() => Part.decode(next.value));
       const piece = joiner.add(bytes, isLast);
       const chunk = piece && decoder.decode(piece);
-      if (chunk !== undefined) yield chunk;
+      if (chunk !== undefined) {
+        yield chunk;
+      }
     }
     await over;
   } finally {

@@ -8,11 +8,15 @@ export interface PeerAddress {
 
 /** Parses `HOST:PORT` or `[IPv6]:PORT`. Throws `PeerNetworkError`. */
 export function parsePeerAddress(text: string): PeerAddress {
-  const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text) ?? [];
+  const [, bracketed, plain, digits] =
+    /^(?:\[([^\]]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits);
   if (host === undefined || port > 65_535 || (bracketed !== undefined && !isIPv6(bracketed))) {
-    throw new PeerNetworkError('bad_address', `The address of a node is HOST:PORT, as in 10.0.0.1:7471: not ${text}`);
+    throw new PeerNetworkError(
+      'bad_address',
+      `The address of a node is HOST:PORT, as in 10.0.0.1:7471: not ${text}`,
+    );
   }
   return { host, port };
 }
@@ -22,11 +26,18 @@ export function formatPeerAddress({ host, port }: PeerAddress): string {
 }
 
 export function isLoopback(host: string): boolean {
-  if (isIPv4(host)) return host.startsWith('127.');
+  if (isIPv4(host)) {
+    return host.startsWith('127.');
+  }
   return isIPv6(host) ? host === '::1' : host === 'localhost';
 }
 
-type Reason = 'bad_address' | 'cleartext' | 'bad_certificate' | 'address_in_use' | 'address_unavailable';
+type Reason =
+  | 'bad_address'
+  | 'cleartext'
+  | 'bad_certificate'
+  | 'address_in_use'
+  | 'address_unavailable';
 
 /** Why a node cannot take part in the network of a cluster, as one sentence for the operator. */
 export class PeerNetworkError extends Error {

@@ -4,7 +4,10 @@ import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { nodeUri } from '../../proto/text/node-uri.ts';
 import { isLoopback, PeerNetworkError } from './peer-address.ts';
 
-/** The PEM texts for mutual TLS between nodes. The certificate must name its node as `URI:chasqui://node/NAME`. */
+/**
+ * The PEM texts for mutual TLS between nodes. The certificate must name its node as
+ * `URI:chasqui://node/NAME`.
+ */
 export interface PeerTls {
   readonly ca: string;
   readonly cert: string;
@@ -12,8 +15,8 @@ export interface PeerTls {
 }
 
 /**
- * Whether a TLS certificate's subject alternative names (`names`) include the URI that identifies `node`. IP addresses
- * and host names do not count.
+ * Whether a TLS certificate's subject alternative names (`names`) include the URI that identifies
+ * `node`. IP addresses and host names do not count.
  */
 export function isCertificateOf(node: string, names: string | undefined): boolean {
   // Node puts a name in quotes if it contains a comma.
@@ -30,8 +33,8 @@ export class PeerCredentials {
   #context: ReturnType<typeof createSecureContext> | undefined;
 
   /**
-   * Sets up mutual TLS between nodes, or plaintext without `tls`. Throws `PeerNetworkError` for invalid certificates.
-   * `insecure` allows plaintext on addresses other than loopback.
+   * Sets up mutual TLS between nodes, or plaintext without `tls`. Throws `PeerNetworkError` for
+   * invalid certificates. `insecure` allows plaintext on addresses other than loopback.
    */
   constructor(node: string, tls: PeerTls | undefined, insecure: boolean) {
     this.#node = node;
@@ -45,7 +48,8 @@ export class PeerCredentials {
   }
 
   /**
-   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones if they are invalid.
+   * Uses new certificates for future connections. Throws `PeerNetworkError` and keeps the old ones
+   * if they are invalid.
    */
   renew(tls: PeerTls): void {
     this.#checkOwn(tls);
@@ -59,7 +63,9 @@ export class PeerCredentials {
 
   /** Throws `PeerNetworkError` if traffic with this host would cross the network unencrypted. */
   allow(host: string): void {
-    if (this.isSecure || this.#insecure || isLoopback(host)) return;
+    if (this.isSecure || this.#insecure || isLoopback(host)) {
+      return;
+    }
     throw new PeerNetworkError(
       'cleartext',
       `${host} is not a loopback address, and nodes do not talk in the clear there: give them certificates, or --insecure to do it anyway.`,
@@ -67,15 +73,23 @@ export class PeerCredentials {
   }
 
   /**
-   * Returns the credentials for a connection to `node`. Calls `refused` if the peer's certificate names another node.
+   * Returns the credentials for a connection to `node`. Calls `refused` if the peer's certificate
+   * names another node.
    */
   channelTo(node: string, refused?: () => void): ChannelCredentials {
-    if (this.#context === undefined) return ChannelCredentials.createInsecure();
+    if (this.#context === undefined) {
+      return ChannelCredentials.createInsecure();
+    }
     return ChannelCredentials.createFromSecureContext(this.#context, {
       checkServerIdentity: (_host, { subjectaltname }) => {
-        if (isCertificateOf(node, subjectaltname)) return undefined;
+        if (isCertificateOf(node, subjectaltname)) {
+          return undefined;
+        }
         refused?.();
-        return new PeerNetworkError('bad_certificate', `The certificate does not name node ${node}.`);
+        return new PeerNetworkError(
+          'bad_certificate',
+          `The certificate does not name node ${node}.`,
+        );
       },
     });
   }
@@ -86,11 +100,17 @@ export class PeerCredentials {
       own = new X509Certificate(cert);
       createSecureContext({ cert, key });
     } catch (cause) {
-      throw new PeerNetworkError('bad_certificate', 'The certificate of this node cannot be used with its key.', {
-        cause,
-      });
+      throw new PeerNetworkError(
+        'bad_certificate',
+        'The certificate of this node cannot be used with its key.',
+        {
+          cause,
+        },
+      );
     }
-    if (isCertificateOf(this.#node, own.subjectAltName)) return;
+    if (isCertificateOf(this.#node, own.subjectAltName)) {
+      return;
+    }
     const wanted = `URI:${nodeUri(this.#node)}`;
     throw new PeerNetworkError(
       'bad_certificate',
@@ -99,7 +119,10 @@ export class PeerCredentials {
   }
 }
 
-/** Provides the gRPC server with its certificate and authority. A renewal keeps existing connections open. */
+/**
+ * Provides the gRPC server with its certificate and authority. A renewal keeps existing connections
+ * open.
+ */
 class RenewableIdentity extends ServerCredentials {
   constructor() {
     super({ requestCert: true, rejectUnauthorized: true });

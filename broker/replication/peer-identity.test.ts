@@ -1,9 +1,22 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Caller, checkWelcome, identify, introduce, type PeerIdentity, PeerRefusal } from './peer-identity.ts';
+import {
+  type Caller,
+  checkWelcome,
+  identify,
+  introduce,
+  type PeerIdentity,
+  PeerRefusal,
+} from './peer-identity.ts';
 
 function peer(node: string, history: string): PeerIdentity {
-  return { node, address: `${node}:7001`, clusterId: () => 'c1', timelineId: () => history, isSecure: false };
+  return {
+    node,
+    address: `${node}:7001`,
+    clusterId: () => 'c1',
+    timelineId: () => history,
+    isSecure: false,
+  };
 }
 
 const isOtherHistory = (error: unknown) =>
@@ -14,7 +27,10 @@ const isOtherHistory = (error: unknown) =>
 test('nodes of one history accept each other', () => {
   for (const history of ['', 'h1']) {
     const metadata = introduce(peer('a', history), 'b');
-    assert.equal(identify({ metadata } as Caller, peer('b', history)), { from: 'a', address: 'a:7001' });
+    assert.equal(identify({ metadata } as Caller, peer('b', history)), {
+      from: 'a',
+      address: 'a:7001',
+    });
     assert.not.throws(() => checkWelcome(metadata, peer('b', history), 'a'));
   }
 });

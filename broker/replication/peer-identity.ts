@@ -1,9 +1,15 @@
-import { Metadata, type ServerUnaryCall, type ServiceError, type StatusObject, status } from '@grpc/grpc-js';
+import {
+  Metadata,
+  type ServerUnaryCall,
+  type ServiceError,
+  type StatusObject,
+  status,
+} from '@grpc/grpc-js';
 import { isCertificateOf } from './peer-credentials.ts';
 
 /**
- * Version of the protocol between nodes. Raising it breaks rolling upgrades, because different versions refuse each
- * other. Gate new features on the cluster's feature level instead.
+ * Version of the protocol between nodes. Raising it breaks rolling upgrades, because different
+ * versions refuse each other. Gate new features on the cluster's feature level instead.
  */
 const protocolVersion = '1';
 
@@ -29,10 +35,19 @@ export interface PeerIdentity {
   readonly isSecure: boolean;
 }
 
-export type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext' | 'getPeer'>;
+export type Caller = Pick<
+  ServerUnaryCall<Buffer, Buffer>,
+  'metadata' | 'getAuthContext' | 'getPeer'
+>;
 
-/** Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender and recipient. */
-export function introduce({ node, address, clusterId, timelineId }: PeerIdentity, to: string): Metadata {
+/**
+ * Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender
+ * and recipient.
+ */
+export function introduce(
+  { node, address, clusterId, timelineId }: PeerIdentity,
+  to: string,
+): Metadata {
   const metadata = new Metadata();
   metadata.set(keys.protocol, protocolVersion);
   metadata.set(keys.cluster, encodeURIComponent(clusterId() ?? ''));
@@ -43,12 +58,21 @@ export function introduce({ node, address, clusterId, timelineId }: PeerIdentity
   return metadata;
 }
 
-/** Checks a caller's metadata and certificate, and returns its name and address. Throws `PeerRefusal`. */
-export function identify(caller: Caller, me: PeerIdentity): { readonly from: string; readonly address: string } {
+/**
+ * Checks a caller's metadata and certificate, and returns its name and address. Throws
+ * `PeerRefusal`.
+ */
+export function identify(
+  caller: Caller,
+  me: PeerIdentity,
+): { readonly from: string; readonly address: string } {
   const { metadata } = caller;
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
-  if (me.isSecure && !isCertificateOf(from, caller.getAuthContext().sslPeerCertificate?.subjectaltname)) {
+  if (
+    me.isSecure &&
+    !isCertificateOf(from, caller.getAuthContext().sslPeerCertificate?.subjectaltname)
+  ) {
     throw new PeerRefusal(
       'wrong_certificate',
       `A peer claims to be node ${from} but has no certificate for that name.`,
@@ -61,11 +85,16 @@ export function identify(caller: Caller, me: PeerIdentity): { readonly from: str
 export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: string): void {
   const from = textOf(metadata, keys.from);
   checkTerms(metadata, me, from);
-  if (from !== expected)
+  if (from !== expected) {
     throw new PeerRefusal('wrong_node', `Node ${from} answers at the address of node ${expected}.`);
+  }
 }
 
-function checkTerms(metadata: Metadata, { node, clusterId, timelineId }: PeerIdentity, from: string): void {
+function checkTerms(
+  metadata: Metadata,
+  { node, clusterId, timelineId }: PeerIdentity,
+  from: string,
+): void {
   const protocol = textOf(metadata, keys.protocol);
   if (protocol !== protocolVersion) {
     const theirs = protocol === '' ? 'none' : protocol;
@@ -81,14 +110,25 @@ function checkTerms(metadata: Metadata, { node, clusterId, timelineId }: PeerIde
     );
   }
   if (theirs !== mine) {
-    throw new PeerRefusal('wrong_cluster', `Node ${from} belongs to cluster ${theirs}, and node ${node} to ${mine}.`);
+    throw new PeerRefusal(
+      'wrong_cluster',
+      `Node ${from} belongs to cluster ${theirs}, and node ${node} to ${mine}.`,
+    );
   }
   // An older release names no timeline. It cannot register with a recovered cluster.
-  if (metadata.get(keys.history).length > 0 && textOf(metadata, keys.history) !== (timelineId?.() ?? '')) {
-    throw new PeerRefusal('wrong_cluster', `Nodes ${from} and ${node} differ by a recovery of their cluster.`);
+  if (
+    metadata.get(keys.history).length > 0 &&
+    textOf(metadata, keys.history) !== (timelineId?.() ?? '')
+  ) {
+    throw new PeerRefusal(
+      'wrong_cluster',
+      `Nodes ${from} and ${node} differ by a recovery of their cluster.`,
+    );
   }
   const to = textOf(metadata, keys.to);
-  if (to !== node) throw new PeerRefusal('wrong_node', `Node ${from} looks for node ${to}, and this is ${node}.`);
+  if (to !== node) {
+    throw new PeerRefusal('wrong_node', `Node ${from} looks for node ${to}, and this is ${node}.`);
+  }
 }
 
 function textOf(metadata: Metadata, key: string): string {
@@ -100,7 +140,10 @@ function textOf(metadata: Metadata, key: string): string {
   }
 }
 
-/** Reasons for which a node refuses a peer: first the configuration errors, then the temporary conditions. */
+/**
+ * Reasons for which a node refuses a peer: first the configuration errors, then the temporary
+ * conditions.
+ */
 const reasons = [
   'unknown_protocol',
   'wrong_cluster',
@@ -113,7 +156,9 @@ const reasons = [
 ] as const;
 type PeerRefusalReason = (typeof reasons)[number];
 
-/** The error when a node refuses another node's call or stream. Nothing of the call was executed. */
+/**
+ * The error when a node refuses another node's call or stream. Nothing of the call was executed.
+ */
 export class PeerRefusal extends Error {
   override readonly name = 'PeerRefusal';
   readonly reason: PeerRefusalReason;
@@ -124,7 +169,8 @@ export class PeerRefusal extends Error {
   }
 
   /**
-   * Whether the refusal ends by itself: a node does not know its cluster yet, or has not seen the peer's registration.
+   * Whether the refusal ends by itself: a node does not know its cluster yet, or has not seen the
+   * peer's registration.
    */
   get isTemporary(): boolean {
     return this.reason === 'not_ready' || this.reason === 'unknown_peer';

@@ -20,7 +20,9 @@ export interface LinkOwner {
   unreachable(why: string): void;
 }
 
-/** This node's connection to one peer at one address: the replication stream and the remote calls. */
+/**
+ * This node's connection to one peer at one address: the replication stream and the remote calls.
+ */
 export class PeerLink {
   readonly address: string;
   readonly calls: OutgoingCalls;
@@ -32,7 +34,9 @@ export class PeerLink {
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
-  /** Cancels the running attempt to open a replication stream, or the pause before the next attempt. */
+  /**
+   * Cancels the running attempt to open a replication stream, or the pause before the next attempt.
+   */
   #cancel = () => {};
   #failures = 0;
   /** When the current replication stream to the peer was opened, by the monotonic clock. */
@@ -54,20 +58,38 @@ export class PeerLink {
     return this.#heard && { ...this.#heard, isCallable: this.#probe?.isCallable ?? true };
   }
 
-  /** Fetches a partition's snapshot from the peer. The transfer fails if the replication stream to that peer ends. */
+  /**
+   * Fetches a partition's snapshot from the peer. The transfer fails if the replication stream to
+   * that peer ends.
+   */
   snapshot(partition: number): AsyncIterable<SnapshotChunk> {
     return fetchSnapshot(this.#target, partition, this.#abandoned.signal, this.#tools);
   }
 
-  /** Opens the replication stream, unless that is the peer's job. Reconnects with backoff until closed. */
+  /**
+   * Opens the replication stream, unless that is the peer's job. Reconnects with backoff until
+   * closed.
+   */
   begin(): void {
-    if (!this.isOpener) return;
+    if (!this.isOpener) {
+      return;
+    }
     const tools = this.#tools;
     try {
-      if (tools.identity.clusterId() === undefined) this.#retry(tools.settings.soonMsMax);
-      else this.#cancel = openStream(this.#target, tools, (begin) => this.opened(begin), this.#attemptEnded);
+      if (tools.identity.clusterId() === undefined) {
+        this.#retry(tools.settings.soonMsMax);
+      } else {
+        this.#cancel = openStream(
+          this.#target,
+          tools,
+          (begin) => this.opened(begin),
+          this.#attemptEnded,
+        );
+      }
     } catch (error) {
-      if (!(error instanceof PeerNetworkError)) throw error;
+      if (!(error instanceof PeerNetworkError)) {
+        throw error;
+      }
       this.#attemptEnded(new PeerRefusal('cleartext', error.message));
     }
   }
@@ -99,20 +121,36 @@ export class PeerLink {
     this.calls.close();
   }
 
-  #takeHeartbeat({ clock, machineClock, isConfirmed, freeBytes, reach, pace, health }: Vitals): void {
+  #takeHeartbeat({
+    clock,
+    machineClock,
+    isConfirmed,
+    freeBytes,
+    reach,
+    pace,
+    health,
+  }: Vitals): void {
     const heardAt = this.#tools.clock.steady();
     this.#heard = { clock, machineClock, isConfirmed, freeBytes, reach, pace, health, heardAt };
     // An older release would log each ping as an error.
-    if (reach !== undefined) this.#probe ??= new CallProbe(this.#target, this.#tools, this.calls);
+    if (reach !== undefined) {
+      this.#probe ??= new CallProbe(this.#target, this.#tools, this.calls);
+    }
   }
 
   readonly #attemptEnded = (why: AttemptEnd): void => {
-    if (this.#isClosed) return;
-    if (why instanceof PeerRefusal) this.#owner.refused(why);
-    else if (why !== undefined) this.#owner.unreachable(why);
+    if (this.#isClosed) {
+      return;
+    }
+    if (why instanceof PeerRefusal) {
+      this.#owner.refused(why);
+    } else if (why !== undefined) {
+      this.#owner.unreachable(why);
+    }
     const { retryMsMin, retryMsMax, soonMsMax } = this.#tools.settings;
     // A stream that ends right after opening counts as a failure.
-    const hasLasted = this.#openedAt !== undefined && this.#tools.clock.steady() - this.#openedAt > retryMsMax;
+    const hasLasted =
+      this.#openedAt !== undefined && this.#tools.clock.steady() - this.#openedAt > retryMsMax;
     this.#failures = hasLasted ? 0 : this.#failures + 1;
     this.#openedAt = undefined;
     const most = why instanceof PeerRefusal && why.isTemporary ? soonMsMax : retryMsMax;
@@ -135,12 +173,16 @@ export class PeerLink {
   }
 }
 
-/** Why an attempt to open a replication stream failed; undefined if the stream opened and ended later. */
+/**
+ * Why an attempt to open a replication stream failed; undefined if the stream opened and ended
+ * later.
+ */
 type AttemptEnd = PeerRefusal | string | undefined;
 
 /**
- * Tries once to open a replication stream to a peer, on its own connection. Returns a function that cancels the attempt
- * or ends the stream. Throws `PeerNetworkError` if the address needs TLS and no certificates are configured.
+ * Tries once to open a replication stream to a peer, on its own connection. Returns a function that
+ * cancels the attempt or ends the stream. Throws `PeerNetworkError` if the address needs TLS and no
+ * certificates are configured.
  */
 function openStream(
   { node, address }: PeerTarget,
@@ -158,10 +200,17 @@ function openStream(
     wrongCertificate = new PeerRefusal('wrong_certificate', text);
   });
   const client = new Client(address, channel, clientOptions(settings));
-  const call = client.makeBidiStreamRequest(peerService.exchange.path, raw, raw, introduce(identity, node));
+  const call = client.makeBidiStreamRequest(
+    peerService.exchange.path,
+    raw,
+    raw,
+    introduce(identity, node),
+  );
   const stopTimer = after(settings.connectMs, () => end('The handshake timed out.'));
   const end = (why?: AttemptEnd) => {
-    if (isOver) return;
+    if (isOver) {
+      return;
+    }
     isOver = true;
     stopTimer();
     call.cancel();
@@ -170,12 +219,16 @@ function openStream(
     ended(stream === undefined ? (why ?? 'The other node ended the stream.') : undefined);
   };
   call.on('metadata', (metadata: Metadata) => {
-    if (isOver) return;
+    if (isOver) {
+      return;
+    }
     stopTimer();
     try {
       checkWelcome(metadata, identity, node);
     } catch (error) {
-      if (!(error instanceof PeerRefusal)) throw error;
+      if (!(error instanceof PeerRefusal)) {
+        throw error;
+      }
       return end(error);
     }
     opened((owner) => {
@@ -184,7 +237,9 @@ function openStream(
     });
   });
   call.on('data', (bytes: Buffer) => stream?.take(bytes));
-  call.on('error', (error: ServiceError) => end(refusalIn(error) ?? wrongCertificate ?? error.message));
+  call.on('error', (error: ServiceError) =>
+    end(refusalIn(error) ?? wrongCertificate ?? error.message),
+  );
   call.on('end', () => end());
   return end;
 }

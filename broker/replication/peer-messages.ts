@@ -1,7 +1,8 @@
 import '../../proto/log/protobuf-setup.ts';
 import { chasqui } from '../../proto/generated/peer.js';
 
-export const { Frame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } = chasqui.peer.v1;
+export const { Frame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } =
+  chasqui.peer.v1;
 export type Frame = chasqui.peer.v1.Frame;
 export type IHeartbeat = chasqui.peer.v1.IHeartbeat;
 export type IPartitionMessage = chasqui.peer.v1.IPartitionMessage;

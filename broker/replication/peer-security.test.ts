@@ -22,14 +22,20 @@ const failureOf = (promise: Promise<unknown>) =>
     (error: unknown) => error,
   );
 
-async function assertRefused(start: Promise<TestPeer>, reason: PeerNetworkError['reason']): Promise<void> {
+async function assertRefused(
+  start: Promise<TestPeer>,
+  reason: PeerNetworkError['reason'],
+): Promise<void> {
   const error = await failureOf(start.then(stopPeer));
   assert.instance(error, PeerNetworkError);
   assert.is((error as PeerNetworkError).reason, reason);
 }
 
 /** Creates certificates for these nodes from one authority. */
-const withCertificates = (nodes: readonly string[], body: (tlsOf: (node: string) => PeerTls) => Promise<void>) =>
+const withCertificates = (
+  nodes: readonly string[],
+  body: (tlsOf: (node: string) => PeerTls) => Promise<void>,
+) =>
   withTemporaryFolder(async (folder) => {
     const made = makeDevCertificates({ folder, nodes, now: Date.now() });
     await body((node) => {
@@ -43,7 +49,10 @@ test('nodes with certificates of one authority talk to each other', () =>
   withCertificates(['a', 'b'], (tlsOf) =>
     withPeers(
       async ({ a, b }) => {
-        await until('both are connected', () => a.heard.includes('connected b') && b.heard.includes('connected a'));
+        await until(
+          'both are connected',
+          () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+        );
         b.answer = (from) => Promise.resolve(from.length);
         assert.is(await a.network.call('b', question), 1);
         assert.is(await b.network.call('a', question), 0);
@@ -51,7 +60,9 @@ test('nodes with certificates of one authority talk to each other', () =>
           yield { type: 'rows', rows: [] };
         };
         let chunks = 0;
-        for await (const _chunk of a.network.snapshot('b', 1)) chunks += 1;
+        for await (const _chunk of a.network.snapshot('b', 1)) {
+          chunks += 1;
+        }
         assert.is(chunks, 1);
       },
       (node) => ({ tls: tlsOf(node) }),
@@ -61,8 +72,13 @@ test('nodes with certificates of one authority talk to each other', () =>
 test('a TLS session between nodes is never resumed, so each connection has its certificate checked', () =>
   withCertificates(['a', 'b'], async (tlsOf) => {
     const b = await startPeer('b', { tls: tlsOf('b') });
-    const options = { ...parsePeerAddress(b.network.address), ...tlsOf('a'), ALPNProtocols: ['h2'] };
-    const open = (session?: Buffer) => connectTls({ ...options, session, checkServerIdentity: () => undefined });
+    const options = {
+      ...parsePeerAddress(b.network.address),
+      ...tlsOf('a'),
+      ALPNProtocols: ['h2'],
+    };
+    const open = (session?: Buffer) =>
+      connectTls({ ...options, session, checkServerIdentity: () => undefined });
     try {
       const first = open();
       const [session] = await once(first.resume(), 'session');
@@ -82,9 +98,14 @@ test('a node is not believed to be another one than its certificate names', () =
     const b = await startPeer('b', { tls: tlsOf('b') });
     const c = await startPeer('c', { tls: tlsOf('c') });
     try {
-      // Node c answers at the addresses of a and z. That covers calls in one direction and the stream in the other.
-      b.network.know(new Map([...'abz'].map((node) => [node, (node === 'b' ? b : c).network.address])));
-      await until('b says so', () => errorsOf(b).some(({ fields }) => fields.reason === 'wrong_certificate'));
+      // Node c answers at the addresses of a and z. That covers calls in one direction and the
+      // stream in the other.
+      b.network.know(
+        new Map([...'abz'].map((node) => [node, (node === 'b' ? b : c).network.address])),
+      );
+      await until('b says so', () =>
+        errorsOf(b).some(({ fields }) => fields.reason === 'wrong_certificate'),
+      );
       assert.not(((await failureOf(b.network.call('a', question))) as PeerUnreachable).wasHeard);
       assert.equal(b.heard, []);
     } finally {
@@ -99,12 +120,18 @@ test('the certificate of one node cannot be used under another name', () =>
     try {
       b.network.know(new Map([['a', '127.0.0.1:9']]));
       const target = { node: 'b', address: b.network.address };
-      await withRawPeer(target, { node: 'a', address: '127.0.0.1:9', tls: tlsOf('c') }, async ({ ended, ask }) => {
-        await until('the stream is refused', () => ended() !== undefined);
-        assert.equal(ended()!.metadata.get('chasqui-refused'), ['wrong_certificate']);
-        const refused = (await failureOf(ask(Buffer.alloc(0)))) as { metadata: { get(key: string): string[] } };
-        assert.equal(refused.metadata.get('chasqui-refused'), ['wrong_certificate']);
-      });
+      await withRawPeer(
+        target,
+        { node: 'a', address: '127.0.0.1:9', tls: tlsOf('c') },
+        async ({ ended, ask }) => {
+          await until('the stream is refused', () => ended() !== undefined);
+          assert.equal(ended()!.metadata.get('chasqui-refused'), ['wrong_certificate']);
+          const refused = (await failureOf(ask(Buffer.alloc(0)))) as {
+            metadata: { get(key: string): string[] };
+          };
+          assert.equal(refused.metadata.get('chasqui-refused'), ['wrong_certificate']);
+        },
+      );
       assert.equal(
         errorsOf(b).map(({ message }) => message),
         ['A peer claims to be node a but has no certificate for that name.'],
@@ -123,12 +150,16 @@ test("a peer without a certificate from the cluster's authority is refused", () 
       try {
         for (const a of [clear, foreign]) {
           introduceAll({ a, b });
-          await until('a says that it cannot', () => errorsOf(a).some(({ fields }) => fields.reason === 'unreachable'));
+          await until('a says that it cannot', () =>
+            errorsOf(a).some(({ fields }) => fields.reason === 'unreachable'),
+          );
           assert.instance(await failureOf(a.network.call('b', question)), PeerUnreachable);
         }
         assert.equal(b.heard, []);
       } finally {
-        for (const peer of [b, clear, foreign]) await stopPeer(peer);
+        for (const peer of [b, clear, foreign]) {
+          await stopPeer(peer);
+        }
       }
     }),
   ));
@@ -138,7 +169,10 @@ test('certificates of another authority are taken over while nodes talk, and old
     withCertificates(['a', 'b'], (newOf) =>
       withPeers(
         async ({ a, b }) => {
-          await until('both are connected', () => a.heard.includes('connected b') && b.heard.includes('connected a'));
+          await until(
+            'both are connected',
+            () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+          );
           a.answer = b.answer = () => Promise.resolve(1);
           assert.throws(() => a.network.renewTls(newOf('b')), /does not name this node, a/);
           a.network.renewTls(newOf('a'));
@@ -160,8 +194,14 @@ test('certificates of another authority are taken over while nodes talk, and old
 test('a node whose own certificate is of another one, or does not fit its key, does not start', () =>
   withCertificates(['a', 'b'], async (tlsOf) => {
     await assertRefused(startPeer('c', { tls: tlsOf('a') }), 'bad_certificate');
-    await assertRefused(startPeer('a', { tls: { ...tlsOf('a'), key: tlsOf('b').key } }), 'bad_certificate');
-    await assertRefused(startPeer('a', { tls: { ...tlsOf('a'), cert: 'rubbish' } }), 'bad_certificate');
+    await assertRefused(
+      startPeer('a', { tls: { ...tlsOf('a'), key: tlsOf('b').key } }),
+      'bad_certificate',
+    );
+    await assertRefused(
+      startPeer('a', { tls: { ...tlsOf('a'), cert: 'rubbish' } }),
+      'bad_certificate',
+    );
   }));
 
 test('nodes talk in the clear on loopback addresses only, unless that is wanted', async () => {
@@ -192,10 +232,20 @@ test('an address that is taken, wrong or reachable by nobody is an error that sa
   } finally {
     other.close();
   }
-  for (const listen of ['127.0.0.1', 'http://127.0.0.1:1', '127.0.0.1:70000', ':1', '::1:7471', '[x]:1']) {
+  for (const listen of [
+    '127.0.0.1',
+    'http://127.0.0.1:1',
+    '127.0.0.1:70000',
+    ':1',
+    '::1:7471',
+    '[x]:1',
+  ]) {
     await assertRefused(startPeer('a', { listen }), 'bad_address');
   }
-  await assertRefused(startPeer('a', { listen: '0.0.0.0:0', insecure: true, advertise: undefined }), 'bad_address');
+  await assertRefused(
+    startPeer('a', { listen: '0.0.0.0:0', insecure: true, advertise: undefined }),
+    'bad_address',
+  );
   await assertRefused(startPeer('a', { advertise: 'nowhere' }), 'bad_address');
 });
 
@@ -212,7 +262,9 @@ test('an unused connection does not delay shutdown', async () => {
 test('addresses are hosts and ports, and some are loopback', () => {
   assert.equal(parsePeerAddress('[::1]:7471'), { host: '::1', port: 7471 });
   assert.equal(parsePeerAddress('node-1.example:0'), { host: 'node-1.example', port: 0 });
-  for (const host of ['127.0.0.1', '127.9.9.9', '::1', 'localhost']) assert.ok(isLoopback(host), host);
+  for (const host of ['127.0.0.1', '127.9.9.9', '::1', 'localhost']) {
+    assert.ok(isLoopback(host), host);
+  }
   for (const host of ['10.0.0.1', '::', '0.0.0.0', '127.0.0.1.example', 'localhost.example']) {
     assert.not(isLoopback(host), host);
   }

@@ -17,7 +17,14 @@ import { partsOf } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
-import { type Caller, identify, introduce, type PeerIdentity, PeerRefusal, toStatus } from './peer-identity.ts';
+import {
+  type Caller,
+  identify,
+  introduce,
+  type PeerIdentity,
+  PeerRefusal,
+  toStatus,
+} from './peer-identity.ts';
 import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamTools } from './peer-stream.ts';
@@ -30,7 +37,9 @@ export interface PeerServerOwner {
   opened(from: string, address: string, begin: BeginStream): void;
   /** Called when this node has refused another node's call, for example for a wrong certificate. */
   refused(refusal: PeerRefusal): void;
-  /** Reports an unexpected error in answering a peer. The peer only gets the error code `internal`. */
+  /**
+   * Reports an unexpected error in answering a peer. The peer only gets the error code `internal`.
+   */
   failed(from: string, error: unknown): void;
 }
 
@@ -47,11 +56,14 @@ export class PeerServer {
   /** The running snapshot transfers, each with the name of the node that receives it. */
   readonly #snapshots = new Map<SnapshotCall, string>();
   /**
-   * Accepts TCP connections for the gRPC server, to limit their number and to close the ones that make no call in time.
-   * gRPC does neither, so a client without a certificate could use up the node's file descriptors.
+   * Accepts TCP connections for the gRPC server, to limit their number and to close the ones that
+   * make no call in time. gRPC does neither, so a client without a certificate could use up the
+   * node's file descriptors.
    */
   readonly #tcp = createServer({ noDelay: true });
-  /** Accepted connections that have made no gRPC call yet, by remote address. A timer closes each. */
+  /**
+   * Accepted connections that have made no gRPC call yet, by remote address. A timer closes each.
+   */
   readonly #unused = new Map<string, { readonly socket: Socket; readonly stopTimer: () => void }>();
   #owner: PeerServerOwner | undefined;
   #isClosed = false;
@@ -64,10 +76,15 @@ export class PeerServer {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => this.#exchange(call),
       ask: (call: ServerUnaryCall<Buffer, Buffer>, answer: sendUnaryData<Buffer>) =>
         this.#answer(call, call.request, answer, (abort) => call.on('cancelled', abort)),
-      askWhileWanted: (call: ServerReadableStream<Buffer, Buffer>, answer: sendUnaryData<Buffer>) => {
+      askWhileWanted: (
+        call: ServerReadableStream<Buffer, Buffer>,
+        answer: sendUnaryData<Buffer>,
+      ) => {
         call.on('error', () => {});
         call.once('data', (bytes: Buffer) => {
-          this.#answer(call, bytes, answer, (abort) => call.on('cancelled', abort).on('end', abort));
+          this.#answer(call, bytes, answer, (abort) =>
+            call.on('cancelled', abort).on('end', abort),
+          );
         });
       },
       snapshot: (call: SnapshotCall) => void this.#snapshot(call),
@@ -78,13 +95,19 @@ export class PeerServer {
     this.#tcp.on('error', () => {});
     this.#tcp.on('connection', (socket) => {
       const peer = `${socket.remoteAddress}:${socket.remotePort}`;
-      this.#unused.set(peer, { socket, stopTimer: tools.after(tools.settings.introductionMs, () => socket.destroy()) });
+      this.#unused.set(peer, {
+        socket,
+        stopTimer: tools.after(tools.settings.introductionMs, () => socket.destroy()),
+      });
       socket.once('close', () => this.#markUsed(peer));
       connections.injectConnection(socket);
     });
   }
 
-  /** Starts listening for other nodes, and resolves with the bound TCP port. Rejects with `PeerNetworkError`. */
+  /**
+   * Starts listening for other nodes, and resolves with the bound TCP port. Rejects with
+   * `PeerNetworkError`.
+   */
   async listen(address: PeerAddress): Promise<number> {
     try {
       await once(this.#tcp.listen(address), 'listening');
@@ -104,15 +127,24 @@ export class PeerServer {
 
   /** Aborts the open calls of a peer whose connection is lost. */
   abandon(from: string): void {
-    for (const controller of this.#calls.get(from) ?? []) controller.abort();
+    for (const controller of this.#calls.get(from) ?? []) {
+      controller.abort();
+    }
   }
 
-  /** Stops the gRPC server: refuses new calls, briefly lets finished answers go out, then closes all connections. */
+  /**
+   * Stops the gRPC server: refuses new calls, briefly lets finished answers go out, then closes all
+   * connections.
+   */
   async close(): Promise<void> {
-    for (const from of this.#calls.keys()) this.abandon(from);
+    for (const from of this.#calls.keys()) {
+      this.abandon(from);
+    }
     this.#isClosed = true;
     this.#tcp.close();
-    for (const { socket } of this.#unused.values()) socket.destroy();
+    for (const { socket } of this.#unused.values()) {
+      socket.destroy();
+    }
     const { after, settings } = this.#tools;
     const { promise, resolve } = Promise.withResolvers<void>();
     const stopTimer = after(settings.partingMs, resolve);
@@ -121,7 +153,10 @@ export class PeerServer {
     this.#server.forceShutdown();
   }
 
-  /** Cancels the timer that closes a new connection unless a gRPC call arrives. `peer` is its remote `address:port`. */
+  /**
+   * Cancels the timer that closes a new connection unless a gRPC call arrives. `peer` is its remote
+   * `address:port`.
+   */
   #markUsed(peer: string): void {
     // With TLS, a call proves that the client has a certificate.
     this.#unused.get(peer)?.stopTimer();
@@ -130,14 +165,23 @@ export class PeerServer {
 
   /** Authenticates the calling node, and returns its name and address. Throws `PeerRefusal`. */
   #admit(caller: Caller): ReturnType<typeof identify> {
-    if (this.#unused.size > 0) this.#markUsed(caller.getPeer());
-    if (this.#owner !== undefined && !this.#isClosed) return identify(caller, this.#owner.identity);
+    if (this.#unused.size > 0) {
+      this.#markUsed(caller.getPeer());
+    }
+    if (this.#owner !== undefined && !this.#isClosed) {
+      return identify(caller, this.#owner.identity);
+    }
     throw new PeerRefusal('not_ready', 'The node is not ready yet, or does not run any more.');
   }
 
-  /** Returns the gRPC status that ends a failed call. A `PeerRefusal` is also reported for this node's log. */
+  /**
+   * Returns the gRPC status that ends a failed call. A `PeerRefusal` is also reported for this
+   * node's log.
+   */
   #refuse(error: unknown) {
-    if (!(error instanceof PeerRefusal)) return { code: status.INTERNAL, details: (error as Error).message };
+    if (!(error instanceof PeerRefusal)) {
+      return { code: status.INTERNAL, details: (error as Error).message };
+    }
     this.#owner?.refused(error);
     return toStatus(error);
   }
@@ -146,7 +190,9 @@ export class PeerServer {
     // An `error` event without a listener would end the process.
     call.on('error', () => {});
     const close = () => {
-      if (!call.cancelled) call.emit('error', { code: status.ABORTED, details: 'The stream is over.' });
+      if (!call.cancelled) {
+        call.emit('error', { code: status.ABORTED, details: 'The stream is over.' });
+      }
     };
     try {
       const { from, address } = this.#admit(call);
@@ -163,7 +209,12 @@ export class PeerServer {
     }
   }
 
-  #answer(caller: Caller, bytes: Buffer, answer: sendUnaryData<Buffer>, onEnd: (abort: () => void) => void): void {
+  #answer(
+    caller: Caller,
+    bytes: Buffer,
+    answer: sendUnaryData<Buffer>,
+    onEnd: (abort: () => void) => void,
+  ): void {
     try {
       const { from } = this.#admit(caller);
       const controller = new AbortController();
@@ -172,32 +223,55 @@ export class PeerServer {
         .finally(() => open.delete(controller))
         .then((encoded) => answer(null, asBuffer(encoded)));
       onEnd(() => {
-        if (open.has(controller)) controller.abort();
+        if (open.has(controller)) {
+          controller.abort();
+        }
       });
     } catch (error) {
       answer(this.#refuse(error));
     }
   }
 
-  /** Returns the abort controllers of the unanswered calls from node `from`. Throws `PeerRefusal` at their limit. */
+  /**
+   * Returns the abort controllers of the unanswered calls from node `from`. Throws `PeerRefusal` at
+   * their limit.
+   */
   #openCallsOf(from: string): Set<AbortController> {
     const { peersMax, callsPerPeerMax } = this.#tools.settings;
     const calls = this.#calls;
     if (!calls.has(from) && calls.size >= peersMax) {
-      for (const [peer, { size }] of calls) if (size === 0) calls.delete(peer);
-      if (calls.size >= peersMax) throw new PeerRefusal('too_many_calls', `More than ${peersMax} nodes ask at once.`);
+      for (const [peer, { size }] of calls) {
+        if (size === 0) {
+          calls.delete(peer);
+        }
+      }
+      if (calls.size >= peersMax) {
+        throw new PeerRefusal('too_many_calls', `More than ${peersMax} nodes ask at once.`);
+      }
     }
-    if (!calls.has(from)) calls.set(from, new Set());
+    if (!calls.has(from)) {
+      calls.set(from, new Set());
+    }
     const open = calls.get(from)!;
-    if (open.size < callsPerPeerMax) return open;
-    throw new PeerRefusal('too_many_calls', `Node ${from} has more than ${callsPerPeerMax} open calls.`);
+    if (open.size < callsPerPeerMax) {
+      return open;
+    }
+    throw new PeerRefusal(
+      'too_many_calls',
+      `Node ${from} has more than ${callsPerPeerMax} open calls.`,
+    );
   }
 
   async #encodedAnswer(from: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     try {
       const call = decodeCall(bytes);
-      const encoded = encodeAnswer(await this.#owner!.end.answer(from, call, signal), call.type === 'request');
-      if (encoded.length <= this.#tools.settings.callBytesMax) return encoded;
+      const encoded = encodeAnswer(
+        await this.#owner!.end.answer(from, call, signal),
+        call.type === 'request',
+      );
+      if (encoded.length <= this.#tools.settings.callBytesMax) {
+        return encoded;
+      }
       const detail = `The answer of the other node is too large: ${encoded.length} bytes.`;
       return encodeError(new BrokerError('limit_reached', { detail }));
     } catch (error) {
@@ -205,9 +279,14 @@ export class PeerServer {
     }
   }
 
-  /** Returns the error to send to node `from`. An unexpected error is logged here, and sent as `internal`. */
+  /**
+   * Returns the error to send to node `from`. An unexpected error is logged here, and sent as
+   * `internal`.
+   */
   #errorFor(from: string, error: unknown, text: string): BrokerError {
-    if (error instanceof BrokerError) return error;
+    if (error instanceof BrokerError) {
+      return error;
+    }
     this.#owner!.failed(from, error);
     const detail = error instanceof Malformed ? `The call cannot be read: ${error.message}` : text;
     return new BrokerError('internal', { detail });
@@ -218,8 +297,13 @@ export class PeerServer {
     try {
       const { from } = this.#admit(call);
       const { snapshotsPerPeerMax } = this.#tools.settings;
-      if ([...this.#snapshots.values()].filter((node) => node === from).length >= snapshotsPerPeerMax) {
-        throw new PeerRefusal('too_many_calls', `Node ${from} reads ${snapshotsPerPeerMax} snapshots already.`);
+      if (
+        [...this.#snapshots.values()].filter((node) => node === from).length >= snapshotsPerPeerMax
+      ) {
+        throw new PeerRefusal(
+          'too_many_calls',
+          `Node ${from} reads ${snapshotsPerPeerMax} snapshots already.`,
+        );
       }
       this.#snapshots.set(call, from);
       await this.#sendSnapshot(call, from, SnapshotRequest.decode(call.request).partition);
@@ -230,24 +314,37 @@ export class PeerServer {
     }
   }
 
-  /** Streams a partition's snapshot to another node, with backpressure. Stops when that node cancels. */
+  /**
+   * Streams a partition's snapshot to another node, with backpressure. Stops when that node
+   * cancels.
+   */
   async #sendSnapshot(call: SnapshotCall, from: string, partition: number): Promise<void> {
     const gone = new Promise<void>((resolve) => call.once('cancelled', () => resolve()));
     const drained = () => new Promise((resolve) => call.once('drain', resolve));
     const send = async (piece: Uint8Array) => {
       for (const part of partsOf(piece, this.#tools.settings.pieceBytesMax)) {
-        if (call.cancelled) return;
-        if (!call.write(asBuffer(Part.encode(part).finish()))) await Promise.race([drained(), gone]);
+        if (call.cancelled) {
+          return;
+        }
+        if (!call.write(asBuffer(Part.encode(part).finish()))) {
+          await Promise.race([drained(), gone]);
+        }
       }
     };
     const chunks = this.#owner!.end.snapshot(partition);
     try {
       for await (const chunk of chunks) {
-        for (const piece of encodeChunk(chunk)) await send(piece);
-        if (call.cancelled) return;
+        for (const piece of encodeChunk(chunk)) {
+          await send(piece);
+        }
+        if (call.cancelled) {
+          return;
+        }
       }
     } catch (error) {
-      await send(encodeGivenUp(this.#errorFor(from, error, 'The node that sends the snapshot failed.')));
+      await send(
+        encodeGivenUp(this.#errorFor(from, error, 'The node that sends the snapshot failed.')),
+      );
     }
     call.end();
   }

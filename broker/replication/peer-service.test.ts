@@ -8,8 +8,14 @@ test("the server's flow-control window is megabytes, for each stream and for the
   const peer = await startPeer('a');
   const session = connect(`http://${peer.network.listening}`);
   try {
-    await waitUntil('a stream may send so much', () => session.remoteSettings?.initialWindowSize === windowBytes);
-    await waitUntil('the connection may, too', () => session.state.remoteWindowSize === windowBytes);
+    await waitUntil(
+      'a stream may send so much',
+      () => session.remoteSettings?.initialWindowSize === windowBytes,
+    );
+    await waitUntil(
+      'the connection may, too',
+      () => session.state.remoteWindowSize === windowBytes,
+    );
   } finally {
     session.destroy();
     await stopPeer(peer);

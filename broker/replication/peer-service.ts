@@ -14,12 +14,16 @@ import type { PeerSettings } from './peer-settings.ts';
 setLogVerbosity(logVerbosity.NONE);
 
 /**
- * A gRPC serializer that passes bytes through. Callers do their own encoding, so that they can handle decoding errors
- * and check sizes before sending.
+ * A gRPC serializer that passes bytes through. Callers do their own encoding, so that they can
+ * handle decoding errors and check sizes before sending.
  */
 export const raw = (bytes: Buffer): Buffer => bytes;
 
-const method = (name: string, requestStream: boolean, responseStream: boolean): MethodDefinition<Buffer, Buffer> => ({
+const method = (
+  name: string,
+  requestStream: boolean,
+  responseStream: boolean,
+): MethodDefinition<Buffer, Buffer> => ({
   path: `/chasqui.peer.v1.Peer/${name}`,
   requestStream,
   responseStream,
@@ -33,19 +37,26 @@ export const peerService = {
   /** The replication stream between two nodes, for all partitions. */
   exchange: method('Exchange', true, true),
   ask: method('Ask', false, false),
-  /** A gRPC request whose caller can stop the wait: it closes its side of the call, and still gets the answer. */
+  /**
+   * A gRPC request whose caller can stop the wait: it closes its side of the call, and still gets
+   * the answer.
+   */
   askWhileWanted: method('AskWhileWanted', true, false),
   snapshot: method('Snapshot', false, true),
 } satisfies ServiceDefinition;
 
 /**
- * Returns the bytes as a `Buffer` without copying. The protobuf encoder makes buffers, but types them as `Uint8Array`.
+ * Returns the bytes as a `Buffer` without copying. The protobuf encoder makes buffers, but types
+ * them as `Uint8Array`.
  */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
-/** HTTP/2 flow-control window. The default of 64 KiB per round trip is too slow between distant nodes. */
+/**
+ * HTTP/2 flow-control window. The default of 64 KiB per round trip is too slow between distant
+ * nodes.
+ */
 export const windowBytes = 4 * 1024 * 1024;
 
 function commonOptions({ callBytesMax, keepaliveAnswerMs }: PeerSettings): ChannelOptions {
@@ -60,7 +71,10 @@ function commonOptions({ callBytesMax, keepaliveAnswerMs }: PeerSettings): Chann
 }
 
 export function serverOptions(settings: PeerSettings): ChannelOptions {
-  return { ...commonOptions(settings), 'grpc.max_concurrent_streams': settings.callsPerPeerMax + 16 };
+  return {
+    ...commonOptions(settings),
+    'grpc.max_concurrent_streams': settings.callsPerPeerMax + 16,
+  };
 }
 
 export function clientOptions(settings: PeerSettings): ChannelOptions {
@@ -70,8 +84,8 @@ export function clientOptions(settings: PeerSettings): ChannelOptions {
     // Each client gets its own connection, and ignores proxy variables.
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_http_proxy': 0,
-    // TLS would otherwise send the address as server name, and Node refuses IP addresses there. The peer is verified by
-    // its node name.
+    // TLS would otherwise send the address as server name, and Node refuses IP addresses there. The
+    // peer is verified by its node name.
     'grpc.ssl_target_name_override': 'node.chasqui',
     'grpc.service_config_disable_resolution': 1,
     // A hidden retry would make it impossible to say that a call was not received.
@@ -80,14 +94,17 @@ export function clientOptions(settings: PeerSettings): ChannelOptions {
   };
 }
 
-/** The private method with which gRPC creates its HTTP/2 server. There is no public way to reach that server. */
+/**
+ * The private method with which gRPC creates its HTTP/2 server. There is no public way to reach
+ * that server.
+ */
 interface Http2Maker {
   createHttp2Server(credentials: ServerCredentials): Http2Server;
 }
 
 /**
- * Sets the flow-control window of future incoming connections. grpc-js applies `grpc-node.flow_control_window` only to
- * clients.
+ * Sets the flow-control window of future incoming connections. grpc-js applies
+ * `grpc-node.flow_control_window` only to clients.
  */
 export function raiseWindow(server: Server): void {
   const maker = server as unknown as Http2Maker;

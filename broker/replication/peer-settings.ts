@@ -15,37 +15,52 @@ export const peerSettings = {
   keepaliveAnswerMs: 5_000,
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
   connectMs: 1_500,
-  /** First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to half of it off. */
+  /**
+   * First pause before reconnecting to a peer. It doubles up to `retryMsMax`; jitter takes up to
+   * half of it off.
+   */
   retryMsMin: 50,
   retryMsMax: 1_000,
   /** Longest pause between connection attempts while this node or the peer is not ready yet. */
   soonMsMax: 100,
   /**
-   * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is restarted. It equals the
-   * most that a node may have appended and not yet synced. With less, a follower that catches up (8 MiB per partition
-   * at once) would cause restart after restart.
+   * Limit of the bytes that wait to be sent to one peer. Above it the replication stream is
+   * restarted. It equals the most that a node may have appended and not yet synced. With less, a
+   * follower that catches up (8 MiB per partition at once) would cause restart after restart.
    */
   bufferedBytesMax: limits.inFlightBytesMax,
-  /** Limit of the replication bytes queued inside gRPC. The rest is held back, so that heartbeats can overtake it. */
+  /**
+   * Limit of the replication bytes queued inside gRPC. The rest is held back, so that heartbeats
+   * can overtake it.
+   */
   writtenBytesMax: 1024 * 1024,
-  /** Short replication messages are joined up to this size. A longer message is split into parts. */
+  /**
+   * Short replication messages are joined up to this size. A longer message is split into parts.
+   */
   pieceBytesMax: 256 * 1024,
   /**
-   * The least size of those parts. Each counts as a heartbeat, so a slow link is not taken for a dead one. A part must
-   * pass well within the heartbeats' timeout, also while the connections to several peers compete for the link.
+   * The least size of those parts. Each counts as a heartbeat, so a slow link is not taken for a
+   * dead one. A part must pass well within the heartbeats' timeout, also while the connections to
+   * several peers compete for the link.
    */
   partBytesMin: 16 * 1024,
   /**
-   * Small parts cost CPU time, so parts grow on a link that has proved fast: to this share of the bytes that it took in
-   * the last heartbeat interval, and at most to `pieceBytesMax`.
+   * Small parts cost CPU time, so parts grow on a link that has proved fast: to this share of the
+   * bytes that it took in the last heartbeat interval, and at most to `pieceBytesMax`.
    */
   partShare: 1 / 16,
   /** Size limit of a replication message after its pieces are reassembled. */
   messageBytesMax: 32 * 1024 * 1024,
-  /** Size limit of a request or response between nodes. The largest batch of messages fits, with its headers. */
+  /**
+   * Size limit of a request or response between nodes. The largest batch of messages fits, with its
+   * headers.
+   */
   callBytesMax: 16 * 1024 * 1024,
   callMs: 30_000,
-  /** A receive request forwarded to another node times out this long after its long-poll time has passed. */
+  /**
+   * A receive request forwarded to another node times out this long after its long-poll time has
+   * passed.
+   */
   receiveMarginMs: 10_000,
   /** How long a cancelled call to another node still accepts its answer. */
   lateAnswerMs: 2_000,
@@ -59,8 +74,14 @@ export const peerSettings = {
   /** Size limit of one piece of a snapshot. The state of a single queue can be large. */
   snapshotPieceBytesMax: 256 * 1024 * 1024,
   peersMax: 64,
-  /** Limit of incoming connections. Each peer needs one each for the stream, calls and pings, and one per snapshot. */
+  /**
+   * Limit of incoming connections. Each peer needs one each for the stream, calls and pings, and
+   * one per snapshot.
+   */
   connectionsMax: 1_000,
-  /** A new connection from another node is closed unless its first gRPC call arrives within this time. */
+  /**
+   * A new connection from another node is closed unless its first gRPC call arrives within this
+   * time.
+   */
   introductionMs: 5_000,
 };

@@ -19,7 +19,10 @@ const vitals: Vitals = {
   machineClock: 3,
   freeBytes: 2,
   reach: { catalogEnd: 4, heard: ['n2', 'n3'], uncallable: ['n3'] },
-  health: { runningMs: 5, problems: [{ kind: 'link_flaps', peer: 'n3', outages: 3, lostMs: 9, withinMs: 15 }] },
+  health: {
+    runningMs: 5,
+    problems: [{ kind: 'link_flaps', peer: 'n3', outages: 3, lostMs: 9, withinMs: 15 }],
+  },
 };
 
 interface Side {
@@ -89,8 +92,17 @@ async function deliver(from: Side, to: Side): Promise<void> {
 }
 
 function append(bytes: number): PeerMessage {
-  const batch = { baseOffset: 1, leaderEpoch: 1, streams: [1], entries: [new Uint8Array(bytes).fill(7)], crcs: [1] };
-  return { type: 'append', append: { leaderEpoch: 1, base: 1, previousEpoch: 0, batches: [batch], highWatermark: 0 } };
+  const batch = {
+    baseOffset: 1,
+    leaderEpoch: 1,
+    streams: [1],
+    entries: [new Uint8Array(bytes).fill(7)],
+    crcs: [1],
+  };
+  return {
+    type: 'append',
+    append: { leaderEpoch: 1, base: 1, previousEpoch: 0, batches: [batch], highWatermark: 0 },
+  };
 }
 
 test('each side sends a heartbeat at once', async () => {
@@ -104,8 +116,13 @@ test('small messages that are sent together travel together, in order', async ()
   const a = side();
   const b = side();
   await deliver(a, b);
-  const sent = Array.from({ length: 20 }, (_, round): PeerMessage => ({ type: 'confirm', leaderEpoch: 1, round }));
-  for (const [partition, message] of sent.entries()) a.stream.send(partition, message);
+  const sent = Array.from(
+    { length: 20 },
+    (_, round): PeerMessage => ({ type: 'confirm', leaderEpoch: 1, round }),
+  );
+  for (const [partition, message] of sent.entries()) {
+    a.stream.send(partition, message);
+  }
   await turn();
   assert.is(a.onTheWay.length, 1);
   await deliver(a, b);
@@ -116,7 +133,9 @@ test('a long message is sent in parts and arrives whole, between others', async 
   const a = side();
   const b = side();
   const sent = [append(10), append(4_500), append(20), append(2_500), append(30)];
-  for (const message of sent) a.stream.send(1, message);
+  for (const message of sent) {
+    a.stream.send(1, message);
+  }
   await turn();
   assert.ok(a.onTheWay.every(({ bytes }) => bytes.length < settings.pieceBytesMax + 20));
   await deliver(a, b);
@@ -174,7 +193,9 @@ test('a heartbeat overtakes queued messages', async () => {
   const b = side();
   const wasOnTheWay = a.onTheWay.splice(0);
   a.beat();
-  for (const { bytes } of wasOnTheWay.slice(0, 2)) b.stream.take(bytes);
+  for (const { bytes } of wasOnTheWay.slice(0, 2)) {
+    b.stream.take(bytes);
+  }
   wasOnTheWay[0]!.taken();
   wasOnTheWay[1]!.taken();
   const before = b.vitals.length;
@@ -188,7 +209,9 @@ test('heartbeats that cannot be sent do not pile up', async () => {
   await turn();
   const written = a.onTheWay.length;
   a.stream.take(Buffer.alloc(0));
-  for (let round = 0; round < 5; round++) a.beat();
+  for (let round = 0; round < 5; round++) {
+    a.beat();
+  }
   assert.is(a.onTheWay.length, written);
 });
 
@@ -203,7 +226,10 @@ test('both written and queued bytes are limited when the connection is stuck', a
   assert.equal(a.ends, ['overfull']);
   assert.ok(a.isClosed);
   const written = a.onTheWay.reduce((sum, { bytes }) => sum + bytes.length, 0);
-  assert.ok(written < settings.writtenBytesMax + settings.pieceBytesMax + 20, `${written} bytes written`);
+  assert.ok(
+    written < settings.writtenBytesMax + settings.pieceBytesMax + 20,
+    `${written} bytes written`,
+  );
   assert.ok(largest <= settings.bufferedBytesMax + 600, `${largest} bytes buffered`);
 });
 
@@ -219,10 +245,14 @@ test('a single message may exceed the buffer limit', async () => {
 test('a stream ends after five missed heartbeats, and any data counts as a heartbeat', async () => {
   const a = side();
   const b = side();
-  for (let round = 0; round < 5; round++) a.beat();
+  for (let round = 0; round < 5; round++) {
+    a.beat();
+  }
   b.stream.send(1, { type: 'fenced', leaderEpoch: 1 });
   await deliver(b, a);
-  for (let round = 0; round < 5; round++) a.beat();
+  for (let round = 0; round < 5; round++) {
+    a.beat();
+  }
   assert.equal(a.ends, []);
   a.beat();
   assert.equal(a.ends, ['silent']);

@@ -1,6 +1,13 @@
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import { decodeFrame, encodeHeartbeat, encodeMessage, encodeParts, PartJoiner, type Vitals } from './frame-codec.ts';
+import {
+  decodeFrame,
+  encodeHeartbeat,
+  encodeMessage,
+  encodeParts,
+  PartJoiner,
+  type Vitals,
+} from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
@@ -30,9 +37,15 @@ export interface StreamWire {
 export interface StreamOwner {
   receive(partition: number, message: PeerMessage): void;
   heard(vitals: Vitals): void;
-  /** Called at each heartbeat while a long frame travels in either direction. Other messages wait behind it. */
+  /**
+   * Called at each heartbeat while a long frame travels in either direction. Other messages wait
+   * behind it.
+   */
   busy(): void;
-  /** Called once when the replication stream ends, with the reason. No callback follows. `detail` is for the log. */
+  /**
+   * Called once when the replication stream ends, with the reason. No callback follows. `detail` is
+   * for the log.
+   */
   over(end: StreamEnd, detail: string | undefined): void;
 }
 
@@ -47,8 +60,8 @@ export interface StreamTools {
 }
 
 /**
- * An open replication stream between two nodes: ordered messages and heartbeats. It joins small frames and splits long
- * ones. Heartbeats overtake queued frames.
+ * An open replication stream between two nodes: ordered messages and heartbeats. It joins small
+ * frames and splits long ones. Heartbeats overtake queued frames.
  */
 export class PeerStream {
   readonly #wire: StreamWire;
@@ -57,8 +70,8 @@ export class PeerStream {
   readonly #joiner: PartJoiner;
   readonly #stopHeartbeats: () => void;
   /**
-   * Heartbeat intervals since data last arrived from the peer. Counting ticks instead of time keeps a pause of this
-   * process from looking like a dead peer.
+   * Heartbeat intervals since data last arrived from the peer. Counting ticks instead of time keeps
+   * a pause of this process from looking like a dead peer.
    */
   #missed = 0;
   #isOver = false;
@@ -71,7 +84,10 @@ export class PeerStream {
   #heartbeat: Uint8Array | undefined;
   /** Bytes that were handed to the connection, and that it has not accepted yet. */
   #writtenBytes = 0;
-  /** Bytes that the connection has accepted in the current heartbeat interval, and in the one before. */
+  /**
+   * Bytes that the connection has accepted in the current heartbeat interval, and in the one
+   * before.
+   */
   #taken = { current: 0, last: 0 };
 
   constructor(wire: StreamWire, owner: StreamOwner, tools: StreamTools) {
@@ -84,14 +100,21 @@ export class PeerStream {
     this.#sayAlive();
   }
 
-  /** Bytes that wait to be sent to the peer, apart from the rest of one frame that is being sent in parts. */
+  /**
+   * Bytes that wait to be sent to the peer, apart from the rest of one frame that is being sent in
+   * parts.
+   */
   get bufferedBytes(): number {
     return this.#waitingBytes + this.#writtenBytes;
   }
 
-  /** Queues a replication message for the peer. Queued messages are sent together in a microtask. */
+  /**
+   * Queues a replication message for the peer. Queued messages are sent together in a microtask.
+   */
   send(partition: number, message: PeerMessage): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     const bytes = this.bufferedBytes;
     if (bytes > this.#tools.settings.bufferedBytesMax) {
       // The sender is in the middle of a step, so it is notified asynchronously.
@@ -100,29 +123,41 @@ export class PeerStream {
       return;
     }
     const frame = encodeMessage(partition, message);
-    if (this.#frames.length === 0) queueMicrotask(() => this.#flush());
+    if (this.#frames.length === 0) {
+      queueMicrotask(() => this.#flush());
+    }
     this.#frames.push(frame);
     this.#waitingBytes += frame.length;
   }
 
-  /** Handles a frame from the peer, which also proves that it is alive. An invalid frame ends the stream. */
+  /**
+   * Handles a frame from the peer, which also proves that it is alive. An invalid frame ends the
+   * stream.
+   */
   take(bytes: Uint8Array): void {
     this.#missed = 0;
     try {
       this.#takeFrame(bytes);
     } catch (error) {
-      if (!(error instanceof Malformed)) throw error;
+      if (!(error instanceof Malformed)) {
+        throw error;
+      }
       this.end('malformed', error.message);
     }
   }
 
   end(end: StreamEnd, detail?: string): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     this.#close();
     this.#owner.over(end, detail);
   }
 
-  /** Stops sending to the peer and drops unsent frames. That is safe: both nodes learn that their stream has ended. */
+  /**
+   * Stops sending to the peer and drops unsent frames. That is safe: both nodes learn that their
+   * stream has ended.
+   */
   #close(): void {
     this.#isOver = true;
     this.#stopHeartbeats();
@@ -135,35 +170,55 @@ export class PeerStream {
     const { missedHeartbeatsMax, heartbeatMs } = this.#tools.settings;
     this.#missed += 1;
     this.#taken = { current: 0, last: this.#taken.current };
-    if (this.#missed > missedHeartbeatsMax)
+    if (this.#missed > missedHeartbeatsMax) {
       this.end('silent', `Nothing came for ${missedHeartbeatsMax * heartbeatMs} ms.`);
-    else this.#sayAlive();
-    if (!this.#isOver && this.#joiner.isJoining) this.#owner.busy();
+    } else {
+      this.#sayAlive();
+    }
+    if (!this.#isOver && this.#joiner.isJoining) {
+      this.#owner.busy();
+    }
   }
 
   #sayAlive(): void {
-    this.#heartbeat = encodeHeartbeat({ ...this.#tools.vitals(), isReceiving: this.#joiner.isJoining });
+    this.#heartbeat = encodeHeartbeat({
+      ...this.#tools.vitals(),
+      isReceiving: this.#joiner.isJoining,
+    });
     this.#flush();
   }
 
   #takeFrame(bytes: Uint8Array): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     const { messages, heartbeat, part } = decodeFrame(bytes);
-    if (heartbeat !== undefined) this.#owner.heard(heartbeat);
-    if (heartbeat?.isReceiving) this.#owner.busy();
+    if (heartbeat !== undefined) {
+      this.#owner.heard(heartbeat);
+    }
+    if (heartbeat?.isReceiving) {
+      this.#owner.busy();
+    }
     for (const { partition, message } of messages) {
-      if (this.#isOver) return;
+      if (this.#isOver) {
+        return;
+      }
       this.#owner.receive(partition, message);
     }
     const whole = part && this.#joiner.add(part.bytes, part.isLast);
-    if (whole !== undefined) this.#takeFrame(whole);
+    if (whole !== undefined) {
+      this.#takeFrame(whole);
+    }
   }
 
   #flush(): void {
     while (!this.#isOver && this.#writtenBytes < this.#tools.settings.writtenBytesMax) {
-      const next: Uint8Array | undefined = this.#heartbeat ?? this.#parts?.next().value ?? this.#nextFrame();
+      const next: Uint8Array | undefined =
+        this.#heartbeat ?? this.#parts?.next().value ?? this.#nextFrame();
       this.#heartbeat = undefined;
-      if (next === undefined) return;
+      if (next === undefined) {
+        return;
+      }
       this.#writtenBytes += next.length;
       this.#wire.write(asBuffer(next), () => {
         this.#writtenBytes -= next.length;
@@ -173,10 +228,15 @@ export class PeerStream {
     }
   }
 
-  /** Takes the next bytes from the send queue: several short frames joined, or the first part of a long frame. */
+  /**
+   * Takes the next bytes from the send queue: several short frames joined, or the first part of a
+   * long frame.
+   */
   #nextFrame(): Uint8Array | undefined {
     const first = this.#frames[0];
-    if (first === undefined) return undefined;
+    if (first === undefined) {
+      return undefined;
+    }
     const { pieceBytesMax, partBytesMin, partShare } = this.#tools.settings;
     let count = 1;
     let bytes = first.length;
@@ -185,7 +245,9 @@ export class PeerStream {
     }
     const together = this.#frames.splice(0, count);
     this.#waitingBytes -= bytes;
-    if (bytes <= pieceBytesMax) return count === 1 ? first : Buffer.concat(together, bytes);
+    if (bytes <= pieceBytesMax) {
+      return count === 1 ? first : Buffer.concat(together, bytes);
+    }
     const partBytes = Math.max(partBytesMin, Math.floor(this.#taken.last * partShare));
     this.#parts = encodeParts(first, Math.min(partBytes, pieceBytesMax));
     return this.#parts.next().value;

@@ -3,8 +3,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import { Malformed, numberOf } from './malformed-input.ts';
 
 /**
- * Encodes undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each after a tag byte.
- * Used for calls that are too rare to have their own protobuf messages.
+ * Encodes undefined, null, booleans, numbers, strings, bytes, arrays, objects, maps and sets, each
+ * after a tag byte. Used for calls that are too rare to have their own protobuf messages.
  */
 export function encodePlain(value: unknown): Uint8Array {
   const writer = protobuf.Writer.create();
@@ -12,11 +12,16 @@ export function encodePlain(value: unknown): Uint8Array {
   return writer.finish();
 }
 
-/** Decodes the schemaless binary encoding used between nodes, or throws. Byte arrays share memory with `bytes`. */
+/**
+ * Decodes the schemaless binary encoding used between nodes, or throws. Byte arrays share memory
+ * with `bytes`.
+ */
 export function decodePlain(bytes: Uint8Array): unknown {
   const reader = protobuf.Reader.create(bytes);
   const value = read(reader, 0);
-  if (reader.pos !== reader.len) throw new Malformed('Plain data has trailing bytes.');
+  if (reader.pos !== reader.len) {
+    throw new Malformed('Plain data has trailing bytes.');
+  }
   return value;
 }
 
@@ -39,32 +44,47 @@ const tag = {
 } as const;
 
 function write(writer: protobuf.Writer, value: unknown, depth: number): void {
-  if (value === undefined) writer.uint32(tag.undefined);
-  else if (value === null) writer.uint32(tag.null);
-  else if (typeof value === 'boolean') writer.uint32(value ? tag.true : tag.false);
-  else if (typeof value === 'string') writer.uint32(tag.string).string(value);
-  else if (typeof value === 'object') writeObject(writer, value, depth);
-  else if (typeof value !== 'number') throw cannotTravel(`A ${typeof value}`);
-  else if (Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0)) writer.uint32(tag.natural).uint64(value);
-  else writer.uint32(tag.number).double(value);
+  if (value === undefined) {
+    writer.uint32(tag.undefined);
+  } else if (value === null) {
+    writer.uint32(tag.null);
+  } else if (typeof value === 'boolean') {
+    writer.uint32(value ? tag.true : tag.false);
+  } else if (typeof value === 'string') {
+    writer.uint32(tag.string).string(value);
+  } else if (typeof value === 'object') {
+    writeObject(writer, value, depth);
+  } else if (typeof value !== 'number') {
+    throw cannotTravel(`A ${typeof value}`);
+  } else if (Number.isSafeInteger(value) && value >= 0 && !Object.is(value, -0)) {
+    writer.uint32(tag.natural).uint64(value);
+  } else {
+    writer.uint32(tag.number).double(value);
+  }
 }
 
 function writeObject(writer: protobuf.Writer, value: object, depth: number): void {
-  if (depth >= depthMax) throw cannotTravel('Data nested this deeply');
+  if (depth >= depthMax) {
+    throw cannotTravel('Data nested this deeply');
+  }
   const within = depth + 1;
   if (value instanceof Uint8Array) {
     writer.uint32(tag.bytes).bytes(value);
   } else if (Array.isArray(value) || value instanceof Set) {
     const items = [...value];
     writer.uint32(value instanceof Set ? tag.set : tag.array).uint32(items.length);
-    for (const item of items) write(writer, item, within);
+    for (const item of items) {
+      write(writer, item, within);
+    }
   } else if (value instanceof Map) {
     writer.uint32(tag.map).uint32(value.size);
     for (const [key, held] of value) {
       write(writer, key, within);
       write(writer, held, within);
     }
-  } else writeRecord(writer, value, within);
+  } else {
+    writeRecord(writer, value, within);
+  }
 }
 
 function writeRecord(writer: protobuf.Writer, value: object, within: number): void {
@@ -80,13 +100,17 @@ function writeRecord(writer: protobuf.Writer, value: object, within: number): vo
   }
 }
 
-/** The error for a value that cannot be serialised for another node, which is a bug of the sender. */
+/**
+ * The error for a value that cannot be serialised for another node, which is a bug of the sender.
+ */
 function cannotTravel(what: string): BrokerError {
   return new BrokerError('internal', { detail: `${what} cannot travel between nodes.` });
 }
 
 function read(reader: protobuf.Reader, depth: number): unknown {
-  if (depth > depthMax) throw new Malformed('Plain data is nested too deeply.');
+  if (depth > depthMax) {
+    throw new Malformed('Plain data is nested too deeply.');
+  }
   const item = () => read(reader, depth + 1);
   switch (reader.uint32()) {
     case tag.undefined:
@@ -122,13 +146,17 @@ function read(reader: protobuf.Reader, depth: number): unknown {
 function readList<T>(reader: protobuf.Reader, readItem: () => T): T[] {
   // The count comes from the peer, so no memory is allocated for it in advance.
   const items: T[] = [];
-  for (let left = reader.uint32(); left > 0; left--) items.push(readItem());
+  for (let left = reader.uint32(); left > 0; left--) {
+    items.push(readItem());
+  }
   return items;
 }
 
 function readName(reader: protobuf.Reader): string {
   const name = reader.string();
   // Code that copies this field by assignment would set a prototype.
-  if (name === '__proto__') throw new Malformed('No field has the name __proto__.');
+  if (name === '__proto__') {
+    throw new Malformed('No field has the name __proto__.');
+  }
   return name;
 }

@@ -6,24 +6,40 @@ import { Directory } from './directory.ts';
 const ann = { user: 'ann', admin: false };
 const codeOf = (error: BrokerError) => error.code;
 
-/** A directory in which `orders` has the first id. Each catch-up moves on to the next id, and fails if there is none. */
+/**
+ * A directory in which `orders` has the first id. Each catch-up moves on to the next id, and fails
+ * if there is none.
+ */
 function directoryWith(...ids: (number | undefined)[]): Directory {
-  const get = (name: string) => ids[0] && { kind: 'queue', name, id: ids[0], owner: 'ann', options: {} };
+  const get = (name: string) =>
+    ids[0] && { kind: 'queue', name, id: ids[0], owner: 'ann', options: {} };
   const catchUp = async () => {
-    if (ids.length === 1) throw new BrokerError('catalog_unavailable');
+    if (ids.length === 1) {
+      throw new BrokerError('catalog_unavailable');
+    }
     ids.shift();
   };
   const catalog = { log: { fold: { queues: { get } } } };
   const reach = { mustBeInContact: () => {} };
-  return new Directory({ cluster: { partitions: 1 }, catalog, reach, sharedCatalog: { catchUp } } as never);
+  return new Directory({
+    cluster: { partitions: 1 },
+    catalog,
+    reach,
+    sharedCatalog: { catchUp },
+  } as never);
 }
 
-/** Uses `orders`, whose partition knows only the id 7. Returns the outcome, then the ids that were tried. */
+/**
+ * Uses `orders`, whose partition knows only the id 7. Returns the outcome, then the ids that were
+ * tried.
+ */
 async function use(directory: Directory): Promise<unknown[]> {
   const tried: number[] = [];
   const using = directory.use(ann, 'browse', 'queue', 'orders', async ({ record }) => {
     tried.push(record.id);
-    if (record.id !== 7) throw new BrokerError('queue_not_found');
+    if (record.id !== 7) {
+      throw new BrokerError('queue_not_found');
+    }
     return 'done';
   });
   return [await using.catch(codeOf), ...tried];
@@ -43,8 +59,9 @@ test('a node that cannot catch up says so instead of refusing, and other errors 
     directoryWith(7)
       .retryIfOutdated(() => Promise.reject(new BrokerError(code)))
       .catch(codeOf);
-  for (const code of ['queue_not_found', 'queue_exists', 'forbidden'] as const)
+  for (const code of ['queue_not_found', 'queue_exists', 'forbidden'] as const) {
     assert.is(await failWith(code), 'catalog_unavailable');
+  }
   assert.is(await failWith('shutting_down'), 'shutting_down');
 });
 

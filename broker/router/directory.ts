@@ -4,11 +4,20 @@ import type { IEntry } from '../../proto/log/log-messages.ts';
 import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
-import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import type {
+  QueueRecord,
+  SubscriptionRecord,
+  TopicRecord,
+} from '../core/catalog/catalog-record.ts';
 import { mustTakeName } from '../core/catalog/creation.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
-import { allowed, isShownTo, mayCreate, withTopicPrivacy } from '../core/catalog/resource-access.ts';
+import {
+  allowed,
+  isShownTo,
+  mayCreate,
+  withTopicPrivacy,
+} from '../core/catalog/resource-access.ts';
 import { growthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
@@ -32,18 +41,32 @@ export type RecordOf<K extends Kind> = Records[K];
 export const isInternalUser = (user: string): boolean => user.startsWith('$');
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
-const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];
-/** Errors that a stale catalog can cause: another node may have created or deleted the name, or granted a right. */
-const outdatedCodes: readonly ErrorCode[] = [...unknownNameCodes, 'forbidden', 'queue_exists', 'topic_exists'];
+const unknownNameCodes: readonly ErrorCode[] = [
+  'queue_not_found',
+  'topic_not_found',
+  'subscription_not_found',
+];
+/**
+ * Errors that a stale catalog can cause: another node may have created or deleted the name, or
+ * granted a right.
+ */
+const outdatedCodes: readonly ErrorCode[] = [
+  ...unknownNameCodes,
+  'forbidden',
+  'queue_exists',
+  'topic_exists',
+];
 
-const mayBeOutdated = (error: unknown): boolean => error instanceof BrokerError && outdatedCodes.includes(error.code);
+const mayBeOutdated = (error: unknown): boolean =>
+  error instanceof BrokerError && outdatedCodes.includes(error.code);
 export const isUnknownName = (code: ErrorCode): boolean => unknownNameCodes.includes(code);
 export const isNotFound = (error: unknown): error is BrokerError =>
   error instanceof BrokerError && isUnknownName(error.code);
 
 /**
- * Finds queues, topics and subscriptions by name, and changes their definitions. It reads this node's copy of the
- * catalog, and catches up with the leader when needed. Lists and statistics may be stale.
+ * Finds queues, topics and subscriptions by name, and changes their definitions. It reads this
+ * node's copy of the catalog, and catches up with the leader when needed. Lists and statistics may
+ * be stale.
  */
 export class Directory {
   readonly runtime: NodeRuntime;
@@ -67,20 +90,26 @@ export class Directory {
   }
 
   /**
-   * Runs `attempt`. If a stale catalog can explain its failure, updates this node's catalog and runs it once more. So a
-   * queue created on one node works on all nodes at once. Rejects with `catalog_unavailable` if the update fails.
+   * Runs `attempt`. If a stale catalog can explain its failure, updates this node's catalog and
+   * runs it once more. So a queue created on one node works on all nodes at once. Rejects with
+   * `catalog_unavailable` if the update fails.
    */
   async retryIfOutdated<T>(attempt: (isCaughtUp: boolean) => T | Promise<T>): Promise<T> {
     try {
       return await attempt(false);
     } catch (error) {
-      if (!mayBeOutdated(error)) throw error;
+      if (!mayBeOutdated(error)) {
+        throw error;
+      }
     }
     await this.catchUp();
     return attempt(true);
   }
 
-  /** Waits until this node's catalog is current. Call it first where stale data would do harm without an error. */
+  /**
+   * Waits until this node's catalog is current. Call it first where stale data would do harm
+   * without an error.
+   */
   catchUp(): Promise<void> {
     return this.runtime.sharedCatalog.catchUp();
   }
@@ -89,40 +118,64 @@ export class Directory {
   mustServe(): void {
     this.runtime.reach.mustBeInContact();
     const reason = this.runtime.notServing;
-    if (reason === undefined) return;
-    if (this.runtime.hasFailed) throw new BrokerError('storage_failed');
-    throw new BrokerError('shutting_down', { detail: `${reason[0]!.toUpperCase()}${reason.slice(1)}.` });
+    if (reason === undefined) {
+      return;
+    }
+    if (this.runtime.hasFailed) {
+      throw new BrokerError('storage_failed');
+    }
+    throw new BrokerError('shutting_down', {
+      detail: `${reason[0]!.toUpperCase()}${reason.slice(1)}.`,
+    });
   }
 
   records<K extends Kind>(kind: K): NamedRecords<RecordOf<K>> {
     return this.catalog[plurals[kind]] as NamedRecords<RecordOf<K>>;
   }
 
-  /** Returns a list query with its `owner` filter spelled as that user registered, because user names ignore case. */
+  /**
+   * Returns a list query with its `owner` filter spelled as that user registered, because user
+   * names ignore case.
+   */
   resolveOwner<Q extends ListNames>(query: Q): Q {
     const user = this.catalog.users.find(query.owner ?? '');
     return user === undefined ? query : { ...query, owner: user.name };
   }
 
-  /** Looks up a queue, topic or subscription locally. Throws if it is unknown or the actor may not do `action`. */
+  /**
+   * Looks up a queue, topic or subscription locally. Throws if it is unknown or the actor may not
+   * do `action`.
+   */
   find<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): RecordOf<K> {
     this.mustServe();
     const record = this.records(kind).get(name);
-    if (record === undefined) throw new BrokerError(`${kind}_not_found`);
-    if (action === 'see' && this.#isShownAsMember(actor, record)) return withTopicPrivacy(this.catalog, record);
+    if (record === undefined) {
+      throw new BrokerError(`${kind}_not_found`);
+    }
+    if (action === 'see' && this.#isShownAsMember(actor, record)) {
+      return withTopicPrivacy(this.catalog, record);
+    }
     return allowed(this.catalog, actor, action, record);
   }
 
-  /** Whether the actor sees a private `$share` group as its maker does, because it is a member too. */
+  /**
+   * Whether the actor sees a private `$share` group as its maker does, because it is a member too.
+   */
   #isShownAsMember(actor: Actor, record: RecordOf<Kind>): boolean {
-    if (record.kind !== 'subscription' || !record.maker) return false;
+    if (record.kind !== 'subscription' || !record.maker) {
+      return false;
+    }
     const isShown = isShownTo(this.catalog, actor);
-    return !isShown(record) && isShown({ ...record, maker: actor.user }) && this.isShareMember(record, actor.user);
+    return (
+      !isShown(record) &&
+      isShown({ ...record, maker: actor.user }) &&
+      this.isShareMember(record, actor.user)
+    );
   }
 
   /**
-   * Finds a queue, topic or subscription by name, checks the caller's rights and runs a callback on its partitions. The
-   * callback runs a second time only if the name was deleted and created again.
+   * Finds a queue, topic or subscription by name, checks the caller's rights and runs a callback on
+   * its partitions. The callback runs a second time only if the name was deleted and created again.
    */
   async use<K extends Kind, T>(
     actor: Actor,
@@ -137,25 +190,38 @@ export class Directory {
       tried = this.#target(actor, action, kind, name);
       return await work(tried);
     } catch (error) {
-      if (!mayBeOutdated(error)) throw error;
+      if (!mayBeOutdated(error)) {
+        throw error;
+      }
       failure = error;
     }
     await this.catchUp();
     const target = this.#target(actor, action, kind, name);
     try {
-      if (target.record.id === tried?.record.id) throw failure;
+      if (target.record.id === tried?.record.id) {
+        throw failure;
+      }
       return await work(target);
     } catch (error) {
-      if (!isNotFound(error)) throw error;
+      if (!isNotFound(error)) {
+        throw error;
+      }
       // A partition cannot tell the kind of an unknown id, nor whether it is new or deleted.
       throw target.isDefined() ? beingCreated(kind) : new BrokerError(`${kind}_not_found`);
     }
   }
 
-  #target<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): Target<RecordOf<K>> {
+  #target<K extends Kind>(
+    actor: Actor,
+    action: Action,
+    kind: K,
+    name: string,
+  ): Target<RecordOf<K>> {
     const record = this.find(actor, action, kind, name);
     const ports = this.ports.ofRecord(record);
-    if (ports.length === 0) throw beingCreated(kind);
+    if (ports.length === 0) {
+      throw beingCreated(kind);
+    }
     return new Target(record, ports, () => this.records(kind).get(name)?.id === record.id);
   }
 
@@ -167,9 +233,13 @@ export class Directory {
     viewsOf: (records: RecordOf<K>[]) => Promise<V[]>,
   ): Promise<V> {
     return this.retryIfOutdated(async (isCaughtUp) => {
-      const [view] = await viewsOf([seenBy(this.runtime, actor, this.find(actor, 'see', kind, name))]);
+      const [view] = await viewsOf([
+        seenBy(this.runtime, actor, this.find(actor, 'see', kind, name)),
+      ]);
       // A definition that was deleted through another node also looks pending.
-      if (view!.pending && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
+      if (view!.pending && !isCaughtUp) {
+        throw new BrokerError(`${kind}_not_found`);
+      }
       return view!;
     });
   }
@@ -177,24 +247,41 @@ export class Directory {
   /** Rejects unless the actor may create a queue, topic or subscription of this name now. */
   async mustBeCreatable(actor: Actor, kind: Kind, name: string): Promise<void> {
     this.mustServe();
-    if (kind !== 'topic' || name !== reservedTopic) checkName(name);
+    if (kind !== 'topic' || name !== reservedTopic) {
+      checkName(name);
+    }
     // The broker may just have been closed through another node.
     await this.catchUp();
     mayCreate(actor, name);
     const existing = this.records(kind).get(name);
     const isTaken = existing !== undefined && !('automatic' in existing);
     // "Create if it does not exist" needs no grant for a resource that the actor can use.
-    if (!isTaken || !isShownTo(this.catalog, actor)(existing)) mustTakeName(this.catalog, actor, name);
-    if (isTaken) throw new BrokerError(`${kind}_exists`);
-    if (existing !== undefined) return;
+    if (!isTaken || !isShownTo(this.catalog, actor)(existing)) {
+      mustTakeName(this.catalog, actor, name);
+    }
+    if (isTaken) {
+      throw new BrokerError(`${kind}_exists`);
+    }
+    if (existing !== undefined) {
+      return;
+    }
     const limit = `${kind}sMax` as const;
-    if (this.records(kind).size < limits[limit]) return;
-    throw new BrokerError('limit_reached', { detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).` });
+    if (this.records(kind).size < limits[limit]) {
+      return;
+    }
+    throw new BrokerError('limit_reached', {
+      detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).`,
+    });
   }
 
-  /** Returns the options of a new resource. On a closed broker it is private, unless its creator says otherwise. */
+  /**
+   * Returns the options of a new resource. On a closed broker it is private, unless its creator
+   * says otherwise.
+   */
   withDefaultPrivacy<O extends { readonly private?: boolean | undefined }>(given: O): O {
-    return this.catalog.settings.closed && given?.private === undefined ? { ...given, private: true } : given;
+    return this.catalog.settings.closed && given?.private === undefined
+      ? { ...given, private: true }
+      : given;
   }
 
   /** Reports who deleted, purged or postponed something, as an event of the cluster. */
@@ -204,15 +291,18 @@ export class Directory {
     this.runtime.events.note(code, facts);
   }
 
-  /** Appends an entry to the catalog. Resolves with its offset when it is committed and this node has it. */
+  /**
+   * Appends an entry to the catalog. Resolves with its offset when it is committed and this node
+   * has it.
+   */
   async append(entry: IEntry): Promise<number> {
     using _growth = this.runtime.memory.definitions.hold(...growthOf(this.catalog, entry));
     return await this.runtime.sharedCatalog.append(entry);
   }
 
   /**
-   * Waits until the partitions of a queue, topic or subscription have applied a change to its definition. If this
-   * rejects, they still apply the change later.
+   * Waits until the partitions of a queue, topic or subscription have applied a change to its
+   * definition. If this rejects, they still apply the change later.
    */
   async propagate(
     record: RecordOf<Kind>,
@@ -222,18 +312,24 @@ export class Directory {
     await Promise.all(ports.map((port) => port.applyCatalog(offset)));
   }
 
-  /** Creates a queue, topic or subscription by appending `entry` to the catalog, and returns its definition. */
+  /**
+   * Creates a queue, topic or subscription by appending `entry` to the catalog, and returns its
+   * definition.
+   */
   async create<K extends Kind>(kind: K, name: string, entry: IEntry): Promise<RecordOf<K>> {
     const id = await this.append(entry);
     const record = this.records(kind).get(name);
     // Another creation of the same name came first in the log.
-    if (record?.id !== id) throw new BrokerError(`${kind}_exists`);
+    if (record?.id !== id) {
+      throw new BrokerError(`${kind}_exists`);
+    }
     return record;
   }
 
   /**
-   * Announces a new queue, topic or subscription to its partitions, and returns its settings and statistics. Returns
-   * undefined if they are unavailable: after an error the client would retry the creation and be told that it exists.
+   * Announces a new queue, topic or subscription to its partitions, and returns its settings and
+   * statistics. Returns undefined if they are unavailable: after an error the client would retry
+   * the creation and be told that it exists.
    */
   async viewCreated<R extends RecordOf<Kind>, V>(
     record: R,
@@ -243,12 +339,17 @@ export class Directory {
       await this.propagate(record);
       return (await viewsOf(this.ports, [record]))[0];
     } catch (error) {
-      if (error instanceof BrokerError) return undefined;
+      if (error instanceof BrokerError) {
+        return undefined;
+      }
       throw error;
     }
   }
 
-  /** Changes the settings of a queue, topic or subscription, and waits until its partitions have the change. */
+  /**
+   * Changes the settings of a queue, topic or subscription, and waits until its partitions have the
+   * change.
+   */
   async alter<K extends Kind>(
     actor: Actor,
     action: Action,
@@ -262,17 +363,24 @@ export class Directory {
     const entry = entryFor(before);
     const offset = await this.append(entry);
     const record = this.records(kind).get(name);
-    if (record?.id !== before.id) throw new BrokerError(`${kind}_not_found`);
-    // A conditional entry is ignored if another change came first. Each round, one of the writers succeeds.
-    const isOvertaken = record.catalogOffset !== offset && record.catalogOffset !== before.catalogOffset;
-    if (entry.groupDefined?.ifDefinedAt && isOvertaken) return this.alter(actor, action, kind, name, entryFor);
+    if (record?.id !== before.id) {
+      throw new BrokerError(`${kind}_not_found`);
+    }
+    // A conditional entry is ignored if another change came first. Each round, one of the writers
+    // succeeds.
+    const isOvertaken =
+      record.catalogOffset !== offset && record.catalogOffset !== before.catalogOffset;
+    if (entry.groupDefined?.ifDefinedAt && isOvertaken) {
+      return this.alter(actor, action, kind, name, entryFor);
+    }
     await this.propagate(record);
     return seenBy(this.runtime, actor, record);
   }
 
   /**
-   * Deletes a queue, topic or subscription. A callback logs the deletion and returns its offset. Rejects with
-   * `outcome_unknown` if a partition is unavailable: consumers that already wait there may still get messages.
+   * Deletes a queue, topic or subscription. A callback logs the deletion and returns its offset.
+   * Rejects with `outcome_unknown` if a partition is unavailable: consumers that already wait there
+   * may still get messages.
    */
   async remove<K extends Kind>(
     actor: Actor,
@@ -284,28 +392,47 @@ export class Directory {
     const record = this.find(actor, 'delete', kind, name);
     const ports = this.ports.ofRecord(record);
     const offset = await appendRemoval(record);
-    if (!isInternalUser(actor.user)) this.noteLoss('deleted', actor, record);
+    if (!isInternalUser(actor.user)) {
+      this.noteLoss('deleted', actor, record);
+    }
     await this.propagate(record, offset, ports).catch((error: unknown) => {
-      if (!(error instanceof BrokerError)) throw error;
+      if (!(error instanceof BrokerError)) {
+        throw error;
+      }
       const detail = `The name is free, but its partitions have not applied the deletion yet: ${error.detail ?? error.code}`;
       throw new BrokerError('outcome_unknown', { detail });
     });
   }
 }
 
-type UserDeed = 'deleted' | 'purged' | 'message_deleted' | 'matches_deleted' | 'postponed' | 'postponed_retried';
+type UserDeed =
+  | 'deleted'
+  | 'purged'
+  | 'message_deleted'
+  | 'matches_deleted'
+  | 'postponed'
+  | 'postponed_retried';
 
 function beingCreated(kind: Kind): BrokerError {
-  return new BrokerError('partition_unavailable', { detail: `The ${kind} is being created.`, retryAfterMs: 100 });
+  return new BrokerError('partition_unavailable', {
+    detail: `The ${kind} is being created.`,
+    retryAfterMs: 100,
+  });
 }
 
-/** The queue, subscription or topic that a call is for: its definition and the handles for calling its partitions. */
+/**
+ * The queue, subscription or topic that a call is for: its definition and the handles for calling
+ * its partitions.
+ */
 export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   readonly record: R;
   readonly ports: readonly PartitionPort[];
   readonly isDefined: () => boolean;
 
-  /** Pairs a queue, topic or subscription with handles on its partitions. `isDefined` tells whether it still exists. */
+  /**
+   * Pairs a queue, topic or subscription with handles on its partitions. `isDefined` tells whether
+   * it still exists.
+   */
   constructor(record: R, ports: readonly PartitionPort[], isDefined: () => boolean) {
     this.record = record;
     this.ports = ports;
@@ -317,43 +444,58 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   }
 
   /**
-   * Awaits a partition's answer. Turns "not found" into undefined if the queue, topic or subscription does exist,
-   * because the partition may not have its definition yet.
+   * Awaits a partition's answer. Turns "not found" into undefined if the queue, topic or
+   * subscription does exist, because the partition may not have its definition yet.
    */
   async skipUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;
     } catch (error) {
-      if (isNotFound(error) && this.isDefined()) return undefined;
+      if (isNotFound(error) && this.isDefined()) {
+        return undefined;
+      }
       throw error;
     }
   }
 
   /**
-   * Asks the partitions of a queue, topic or subscription in parallel, and skips any that does not know it. Rejects
-   * with "not found" if none does.
+   * Asks the partitions of a queue, topic or subscription in parallel, and skips any that does not
+   * know it. Rejects with "not found" if none does.
    */
   async askAll<T>(ask: (port: PartitionPort) => Promise<T>, ports = this.ports): Promise<T[]> {
     const answers = await Promise.all(ports.map((port) => this.skipUnknown(ask(port))));
     const known = answers.filter((answer) => answer !== undefined);
-    if (known.length === 0 && answers.length > 0) throw new BrokerError(`${this.record.kind}_not_found`);
+    if (known.length === 0 && answers.length > 0) {
+      throw new BrokerError(`${this.record.kind}_not_found`);
+    }
     return known;
   }
 
-  /** Sends a request, such as a purge, to each partition in `ports`. Returns the total number of affected messages. */
-  async sumCounts(request: (port: PartitionPort) => Promise<ReplyValue>, ports = this.ports): Promise<number> {
-    const replies = await this.askAll(async (port) => expectReply('done', await request(port)), ports);
+  /**
+   * Sends a request, such as a purge, to each partition in `ports`. Returns the total number of
+   * affected messages.
+   */
+  async sumCounts(
+    request: (port: PartitionPort) => Promise<ReplyValue>,
+    ports = this.ports,
+  ): Promise<number> {
+    const replies = await this.askAll(
+      async (port) => expectReply('done', await request(port)),
+      ports,
+    );
     return replies.reduce((total, { count }) => total + count, 0);
   }
 
   /**
-   * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it before answering from the
-   * local catalog alone, which may be stale.
+   * Rejects with "not found" if no partition knows this queue, topic or subscription. Call it
+   * before answering from the local catalog alone, which may be stale.
    */
   async mustExist(): Promise<void> {
     const { kind, id } = this.record;
     const type = kind === 'topic' ? 'topics' : 'groups';
     const parts = await Promise.all(this.ports.map((port) => port.query({ type, ids: [id] })));
-    if (parts.flat().length === 0) throw new BrokerError(`${kind}_not_found`);
+    if (parts.flat().length === 0) {
+      throw new BrokerError(`${kind}_not_found`);
+    }
   }
 }

@@ -70,9 +70,13 @@ for (const [field, values] of Object.entries(badFields)) {
 
 test('a batch has the size limits and the identity rules of REST', () =>
   withQueue(async (router) => {
-    const send = (messages: unknown, identity = {}) => router.send(ann, untyped(messages), identity);
+    const send = (messages: unknown, identity = {}) =>
+      router.send(ann, untyped(messages), identity);
     await assertRefused(send(Array(501).fill(good)), 'batch_too_large');
-    await assertRefused(send(Array(9).fill({ queue: 'orders', payload: Buffer.alloc(2 ** 20) })), 'batch_too_large');
+    await assertRefused(
+      send(Array(9).fill({ queue: 'orders', payload: Buffer.alloc(2 ** 20) })),
+      'batch_too_large',
+    );
     await assertRefused(send(good), 'messages is not a list');
     await assertRefused(send([null]), 'messages/0/payload');
     await assertRefused(send([good], { producerId: 7 }), 'producerId is not text');
@@ -83,7 +87,8 @@ test('a payload that its sender overwrites after the call arrives unchanged', ()
   withQueue(async (router) => {
     const payload = Buffer.from('[1]');
     const receiving = router.queues.receive(ann, 'orders', untyped({ waitMs: 1000 }), signal);
-    // The unknown queue makes the router catch up first, so the batch is encoded after the call returns.
+    // The unknown queue makes the router catch up first, so the batch is encoded after the call
+    // returns.
     const unknown = { ...good, queue: 'unknown' };
     const sending = router.send(ann, untyped([{ ...good, payload }, unknown]), {});
     payload.fill('{');
@@ -93,7 +98,9 @@ test('a payload that its sender overwrites after the call arrives unchanged', ()
 
 test('nothing is created under a name that REST cannot address', () =>
   withQueue(async (router) => {
-    for (const name of ['a b', '', '..', 'a/b', 'a\n', 'x'.repeat(129), 7, undefined].map(untyped)) {
+    for (const name of ['a b', '', '..', 'a/b', 'a\n', 'x'.repeat(129), 7, undefined].map(
+      untyped,
+    )) {
       await assertRefused(router.createQueue(ann, name, {}), 'invalid_name');
       await assertRefused(router.topics.create(ann, name, {}), 'invalid_name');
       await assertRefused(router.subscriptions.put(ann, name, { filter: '#' }, {}), 'invalid_name');
@@ -120,15 +127,31 @@ test('invalid options are refused by name, and undefined ones keep their default
       await assertRefused(subscriptions.put(ann, 'new', { filter: '#' }, options), expected);
       await assertRefused(subscriptions.update(ann, 'all', options), expected);
     }
-    await assertRefused(topics.update(ann, 'shop', untyped({ private: true })), 'private is not a known field');
-    assert.is((await router.createQueue(ann, 'new', untyped({ maxAttempts: undefined }))).options.maxAttempts, 5);
+    await assertRefused(
+      topics.update(ann, 'shop', untyped({ private: true })),
+      'private is not a known field',
+    );
+    assert.is(
+      (await router.createQueue(ann, 'new', untyped({ maxAttempts: undefined }))).options
+        .maxAttempts,
+      5,
+    );
   }));
 
 test('a subscription neither starts at nor seeks to an invalid position', () =>
   withQueue(async ({ subscriptions }) => {
     await subscriptions.put(ann, 'all', { filter: '#' }, {});
-    for (const start of ['first', { time: Number.NaN }, { time: '1' }, { offsets: { 1: -1 } }, {}].map(untyped)) {
-      await assertRefused(subscriptions.put(ann, 'new', { filter: '#', start }, {}), 'invalid_start');
+    for (const start of [
+      'first',
+      { time: Number.NaN },
+      { time: '1' },
+      { offsets: { 1: -1 } },
+      {},
+    ].map(untyped)) {
+      await assertRefused(
+        subscriptions.put(ann, 'new', { filter: '#', start }, {}),
+        'invalid_start',
+      );
       await assertRefused(subscriptions.seek(ann, 'all', start), 'invalid_start');
     }
   }));
@@ -137,15 +160,26 @@ test('invalid arguments of receive, settle, purge and redrive leave the message 
   withQueue(async (router) => {
     const { queues } = router;
     await router.send(ann, untyped([good]), {});
-    for (const request of [{ max: 0 }, { waitMs: Number.NaN }, { leaseMs: 1e18 }, { consumer: 7 }].map(untyped)) {
-      await assertRefused(queues.receive(ann, 'orders', request, signal), `invalid_request ${Object.keys(request)}`);
+    for (const request of [
+      { max: 0 },
+      { waitMs: Number.NaN },
+      { leaseMs: 1e18 },
+      { consumer: 7 },
+    ].map(untyped)) {
+      await assertRefused(
+        queues.receive(ann, 'orders', request, signal),
+        `invalid_request ${Object.keys(request)}`,
+      );
     }
     const { lease } = (await queues.receive(ann, 'orders', untyped({}), signal))[0]!;
     const settle = (request: object) => queues.settle(ann, 'orders', untyped(request));
     await assertRefused(settle({ ack: lease }), 'ack is not a list');
     await assertRefused(settle({ nack: [{ lease, delayMs: Number.NaN }] }), 'nack/0/delayMs');
     await assertRefused(settle({ nack: [{ lease, error: new Error('failed') }] }), 'nack/0/error');
-    await assertRefused(settle({ reject: [{ lease, reason: 'é'.repeat(513) }] }), 'reject/0/reason');
+    await assertRefused(
+      settle({ reject: [{ lease, reason: 'é'.repeat(513) }] }),
+      'reject/0/reason',
+    );
     await assertRefused(settle({ extend: [{ lease, leaseMs: -1 }] }), 'extend/0/leaseMs');
     await assertRefused(queues.purge(ann, 'orders', untyped('ded')), 'scope');
     await assertRefused(queues.redrive(ann, 'orders', untyped('1-1')), 'ids');

@@ -1,5 +1,6 @@
-// The router checks all input that it stores or passes to a partition, so every protocol has the same rules.
-// Types are checked too: a plugin may be plain JavaScript, and a value that cannot be encoded would stop the node.
+// The router checks all input that it stores or passes to a partition, so every protocol has the
+// same rules. Types are checked too: a plugin may be plain JavaScript, and a value that cannot be
+// encoded would stop the node.
 
 import { isUtf8 } from 'node:buffer';
 import { Check, Compile, Errors, type Validator, type XSchema } from 'typebox/schema';
@@ -30,33 +31,47 @@ export class InvalidFields extends BrokerError {
   }
 }
 
-export const invalidField = (path: string, message: string): InvalidFields => new InvalidFields([{ path, message }]);
+export const invalidField = (path: string, message: string): InvalidFields =>
+  new InvalidFields([{ path, message }]);
 
 /** Checks the name for a new queue, topic or subscription. */
 export function checkName(name: string): void {
-  if (!Check(QueueName, name)) throw new BrokerError('invalid_name');
+  if (!Check(QueueName, name)) {
+    throw new BrokerError('invalid_name');
+  }
 }
 
-/** Compiled schemas. Interpreting a schema would add about 30 µs to every receive and settle call. */
+/**
+ * Compiled schemas. Interpreting a schema would add about 30 µs to every receive and settle call.
+ */
 const validators = new Map<XSchema, Validator>();
 
 function fitsSchema(schema: XSchema, value: object): boolean {
-  if (!validators.has(schema)) validators.set(schema, Compile(schema));
+  if (!validators.has(schema)) {
+    validators.set(schema, Compile(schema));
+  }
   return validators.get(schema)!.Check(value);
 }
 
 /**
- * Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would override
- * defaults when merged.
+ * Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which
+ * would override defaults when merged.
  */
 export function checkFields<T extends object>(schema: XSchema, fields: T): T {
   const given: Record<string, unknown> = {};
   for (const [path, value] of Object.entries(fields ?? {})) {
-    const fault = path === '__proto__' ? 'is not a known field' : isString(value) && textFault(value);
-    if (fault) throw invalidField(path, fault);
-    if (value !== undefined) given[path] = value;
+    const fault =
+      path === '__proto__' ? 'is not a known field' : isString(value) && textFault(value);
+    if (fault) {
+      throw invalidField(path, fault);
+    }
+    if (value !== undefined) {
+      given[path] = value;
+    }
   }
-  if (fitsSchema(schema, given)) return given as T;
+  if (fitsSchema(schema, given)) {
+    return given as T;
+  }
   const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
   throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
 }
@@ -67,20 +82,25 @@ const schemaFaults: Readonly<Record<string, string>> = {
 };
 
 /**
- * Validates a consumer's request for messages, fills in defaults and caps the number of messages. `user` is the default
- * consumer name.
+ * Validates a consumer's request for messages, fills in defaults and caps the number of messages.
+ * `user` is the default consumer name.
  */
 export function checkReceive(request: api.ReceiveRequest, user: string): api.ReceiveRequest {
   // Other protocols may wait longer than a REST call, or ask for more messages.
   const { max = 1, waitMs = 0, leaseMs, consumer, hiddenRoutes, process, retries } = request ?? {};
-  if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalidField('waitMs', 'is not a number of 0 or more');
+  if (typeof waitMs !== 'number' || !(waitMs >= 0)) {
+    throw invalidField('waitMs', 'is not a number of 0 or more');
+  }
   const name = isString(consumer) ? consumer.toWellFormed() : consumer;
   const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: name || user };
-  if (!fitsSchema(ReceiveRequest, checked)) checkFields(ReceiveRequest, checked);
+  if (!fitsSchema(ReceiveRequest, checked)) {
+    checkFields(ReceiveRequest, checked);
+  }
   return {
     ...checked,
     waitMs,
-    ...(isString(process) && process !== '' && { process: process.slice(0, limits.consumerLengthMax).toWellFormed() }),
+    ...(isString(process) &&
+      process !== '' && { process: process.slice(0, limits.consumerLengthMax).toWellFormed() }),
     ...(isString(hiddenRoutes) && { hiddenRoutes }),
     ...((retries === 'last' || retries === 'never') && { retries }),
     ...(request?.outlivesNode === true && { outlivesNode: true }),
@@ -88,40 +108,75 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
   };
 }
 
-/** Validates a request to ack, nack, reject, extend or release leased messages, and fills in its defaults. */
-export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>): api.SettleRequest {
-  const { ack = [], nack = [], reject = [], extend = [], release = [], ackWithResult, late } = request ?? {};
-  // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
+/**
+ * Validates a request to ack, nack, reject, extend or release leased messages, and fills in its
+ * defaults.
+ */
+export function checkSettle(
+  request: SettleRequest | Partial<api.SettleRequest>,
+): api.SettleRequest {
+  const {
+    ack = [],
+    nack = [],
+    reject = [],
+    extend = [],
+    release = [],
+    ackWithResult,
+    late,
+  } = request ?? {};
+  // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with
+  // `stale_lease`.
   checkLeases('ack', ack);
   checkLeases('release', release);
-  if (isEmptyList(nack) && isEmptyList(reject) && isEmptyList(extend) && (ackWithResult ?? late) === undefined)
+  if (
+    isEmptyList(nack) &&
+    isEmptyList(reject) &&
+    isEmptyList(extend) &&
+    (ackWithResult ?? late) === undefined
+  ) {
     return { ack, nack, reject, extend, release };
+  }
   checkFields(SettleRequest, { nack, reject, extend, late });
   const issues: Issue[] = [];
   const checkReason = (path: string, text = '') => {
     const message = textFault(text, limits.reasonBytesMax);
-    if (message !== undefined) issues.push({ path, message });
+    if (message !== undefined) {
+      issues.push({ path, message });
+    }
     return text;
   };
   const nacks = nack.map(({ lease, delayMs = 0, error, temporary }, index) => {
-    return { lease, delayMs, error: checkReason(`nack/${index}/error`, error), ...(temporary && { temporary }) };
+    return {
+      lease,
+      delayMs,
+      error: checkReason(`nack/${index}/error`, error),
+      ...(temporary && { temporary }),
+    };
   });
   const rejects = reject.map(({ lease, reason }, index) => {
     return { lease, reason: checkReason(`reject/${index}/reason`, reason) };
   });
   issues.push(...extend.flatMap(extensionIssues));
-  if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
+  if (issues.length > 0) {
+    throw new InvalidFields(issues.slice(0, issuesMax));
+  }
   const optional = { ...(ackWithResult && { ackWithResult }), ...(late && { late }) };
   return { ack, nack: nacks, reject: rejects, extend, release, ...optional };
 }
 
-const isEmptyList = (list: unknown): list is readonly [] => Array.isArray(list) && list.length === 0;
+const isEmptyList = (list: unknown): list is readonly [] =>
+  Array.isArray(list) && list.length === 0;
 
 function checkLeases(path: string, leases: readonly string[]): void {
-  if (!Array.isArray(leases) || !leases.every(isString)) throw invalidField(path, 'is not a list of leases');
+  if (!Array.isArray(leases) || !leases.every(isString)) {
+    throw invalidField(path, 'is not a list of leases');
+  }
 }
 
-/** Validates the fields that deduplicate a retried publish: producer id, sequence numbers and idempotency key. */
+/**
+ * Validates the fields that deduplicate a retried publish: producer id, sequence numbers and
+ * idempotency key.
+ */
 export function checkSendIdentity(
   { producerId, idempotencyKey, decidedBelow }: api.SendIdentity,
   messages: readonly { readonly sequence?: number | undefined }[],
@@ -129,24 +184,37 @@ export function checkSendIdentity(
   const issues: Issue[] = [];
   const isNumbered = producerId !== undefined;
   const fault = idFault(producerId, limits.producerIdLengthMax);
-  if (fault !== undefined) issues.push({ path: 'producerId', message: fault });
+  if (fault !== undefined) {
+    issues.push({ path: 'producerId', message: fault });
+  }
   if (idempotencyKey !== undefined && (isNumbered || !isIdempotencyKey(idempotencyKey))) {
-    const message = isNumbered ? 'does not go with producerId' : 'is not 1 to 128 printable ASCII characters';
+    const message = isNumbered
+      ? 'does not go with producerId'
+      : 'is not 1 to 128 printable ASCII characters';
     issues.push({ path: 'idempotencyKey', message });
   }
   const undecided = decidedBelow === undefined ? undefined : decidedFault(decidedBelow, isNumbered);
-  if (undecided !== undefined) issues.push({ path: 'decidedBelow', message: undecided });
+  if (undecided !== undefined) {
+    issues.push({ path: 'decidedBelow', message: undecided });
+  }
   const message = isNumbered ? 'is needed with producerId' : 'needs producerId';
   for (const [index, { sequence }] of messages.entries()) {
-    if ((sequence !== undefined) !== isNumbered) issues.push({ path: `messages/${index}/sequence`, message });
+    if ((sequence !== undefined) !== isNumbered) {
+      issues.push({ path: `messages/${index}/sequence`, message });
+    }
   }
-  if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
+  if (issues.length > 0) {
+    throw new InvalidFields(issues.slice(0, issuesMax));
+  }
 }
 
-const sequenceFault = (value: number | undefined): Fault => integerFault(value, 0, Number.MAX_SAFE_INTEGER);
+const sequenceFault = (value: number | undefined): Fault =>
+  integerFault(value, 0, Number.MAX_SAFE_INTEGER);
 
 function decidedFault(decidedBelow: Readonly<Record<number, number>>, hasProducer: boolean): Fault {
-  if (!hasProducer) return 'needs producerId';
+  if (!hasProducer) {
+    return 'needs producerId';
+  }
   return Object.values(decidedBelow ?? [-1]).some(sequenceFault)
     ? 'is not a sequence number for each partition'
     : undefined;
@@ -158,8 +226,9 @@ type Message = api.MessageToSend;
 const isChecked = Symbol();
 
 /**
- * Collects and validates the messages of one publish request, so that one error can list all invalid fields. A finished
- * batch is not validated again when it is sent, so no payload is parsed twice.
+ * Collects and validates the messages of one publish request, so that one error can list all
+ * invalid fields. A finished batch is not validated again when it is sent, so no payload is parsed
+ * twice.
  */
 export class MessageBatch {
   readonly issues: Issue[] = [];
@@ -168,15 +237,18 @@ export class MessageBatch {
   readonly #fieldNames: Readonly<Record<string, string>>;
   #bytes = 0;
 
-  /** Starts an empty batch of messages to validate. `fieldNames` gives the protocol's own field names, for errors. */
+  /**
+   * Starts an empty batch of messages to validate. `fieldNames` gives the protocol's own field
+   * names, for errors.
+   */
   constructor(now: number, fieldNames: Readonly<Record<string, string>> = {}) {
     this.#now = now;
     this.#fieldNames = fieldNames;
   }
 
   /**
-   * Validates message number `index` of a publish request, and adds it to the batch if it is valid. `isParsed` skips
-   * the payload check, for a caller that has done it.
+   * Validates message number `index` of a publish request, and adds it to the batch if it is valid.
+   * `isParsed` skips the payload check, for a caller that has done it.
    */
   add(index: number, message: Message, isParsed = false): void {
     const { contentType, payload } = message;
@@ -190,19 +262,36 @@ export class MessageBatch {
     this.#report(index, 'sequence', sequenceFault(message.sequence));
     this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
     this.#report(index, 'queue', destinationFault(message));
-    if (deliveryOptionsOf(message) !== undefined) this.#checkDeliveryOptions(index, message);
-    if (message.replace !== undefined) this.#report(index, 'replace', replaceFault(message));
-    if (message.maxDelayMs !== undefined) this.#report(index, 'maxDelayMs', maxDelayFault(message));
-    if (message.retain !== undefined) this.#report(index, 'retain', retainFault(message));
-    if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
-    if (this.issues.length === before) this.#keep(message);
+    if (deliveryOptionsOf(message) !== undefined) {
+      this.#checkDeliveryOptions(index, message);
+    }
+    if (message.replace !== undefined) {
+      this.#report(index, 'replace', replaceFault(message));
+    }
+    if (message.maxDelayMs !== undefined) {
+      this.#report(index, 'maxDelayMs', maxDelayFault(message));
+    }
+    if (message.retain !== undefined) {
+      this.#report(index, 'retain', retainFault(message));
+    }
+    if (this.issues.length === before && !isParsed) {
+      this.#report(index, 'payload', payloadFault(payload, contentType));
+    }
+    if (this.issues.length === before) {
+      this.#keep(message);
+    }
   }
 
-  /** Adds messages that differ from `first` only by their checked payloads, and by the next sequence numbers. */
+  /**
+   * Adds messages that differ from `first` only by their checked payloads, and by the next sequence
+   * numbers.
+   */
   addSimilar(index: number, first: Message, payloads: readonly Uint8Array[]): void {
     let { sequence } = first;
     for (const payload of payloads) {
-      if (sequence !== undefined) sequence += 1;
+      if (sequence !== undefined) {
+        sequence += 1;
+      }
       this.#keep({ ...first, payload, sequence });
     }
     this.#report(index, 'sequence', sequenceFault(sequence));
@@ -210,18 +299,25 @@ export class MessageBatch {
 
   #keep(message: Message): void {
     const { payload } = message;
-    // The partition refuses an oversized message on its own, because that message must use up its sequence number.
-    if (payload.length <= limits.payloadBytesMax) this.#bytes += payload.length;
-    if (this.#bytes > limits.batchBytesMax) throw new BrokerError('batch_too_large');
+    // The partition refuses an oversized message on its own, because that message must use up its
+    // sequence number.
+    if (payload.length <= limits.payloadBytesMax) {
+      this.#bytes += payload.length;
+    }
+    if (this.#bytes > limits.batchBytesMax) {
+      throw new BrokerError('batch_too_large');
+    }
     this.#messages.push(message);
   }
 
   /**
-   * Returns the validated messages of a publish request. Throws if any was invalid, because leaving it out would make a
-   * gap in the producer's sequence numbers.
+   * Returns the validated messages of a publish request. Throws if any was invalid, because leaving
+   * it out would make a gap in the producer's sequence numbers.
    */
   finish(): readonly Message[] {
-    if (this.issues.length > 0) throw new InvalidFields(this.issues);
+    if (this.issues.length > 0) {
+      throw new InvalidFields(this.issues);
+    }
     this.#messages[isChecked] = true;
     return this.#messages;
   }
@@ -233,24 +329,45 @@ export class MessageBatch {
   }
 
   #report(index: number, field: string, message: Fault): void {
-    if (message === undefined) return;
+    if (message === undefined) {
+      return;
+    }
     this.issues.push({ path: `messages/${index}/${this.#fieldNames[field] ?? field}`, message });
   }
 }
 
-/** Validates the messages and deduplication ids of a publish request. Returns the messages to store. */
-export function checkSend(messages: readonly Message[], identity: api.SendIdentity, now: number): readonly Message[] {
-  if (!Array.isArray(messages)) throw invalidField('messages', 'is not a list');
-  if (isChecked in messages) return messages;
-  if (messages.length > limits.batchMessagesMax) throw new BrokerError('batch_too_large');
+/**
+ * Validates the messages and deduplication ids of a publish request. Returns the messages to store.
+ */
+export function checkSend(
+  messages: readonly Message[],
+  identity: api.SendIdentity,
+  now: number,
+): readonly Message[] {
+  if (!Array.isArray(messages)) {
+    throw invalidField('messages', 'is not a list');
+  }
+  if (isChecked in messages) {
+    return messages;
+  }
+  if (messages.length > limits.batchMessagesMax) {
+    throw new BrokerError('batch_too_large');
+  }
   const copies = Array.from(messages, (message) => copyWithDefaults(message ?? {}));
   checkSendIdentity(identity, copies);
   const batch = new MessageBatch(now);
-  for (const [index, message] of copies.entries()) if (batch.issues.length < issuesMax) batch.add(index, message);
+  for (const [index, message] of copies.entries()) {
+    if (batch.issues.length < issuesMax) {
+      batch.add(index, message);
+    }
+  }
   return batch.finish();
 }
 
-/** Copies a message and fills in its defaults. A plugin that sent it may reuse its buffers after validation. */
+/**
+ * Copies a message and fills in its defaults. A plugin that sent it may reuse its buffers after
+ * validation.
+ */
 function copyWithDefaults({
   queue = '',
   key = '',
@@ -280,16 +397,25 @@ type Fault = string | undefined;
 const isString = (value: unknown): value is string => typeof value === 'string';
 
 function textFault(text: string, bytesMax = Number.POSITIVE_INFINITY): Fault {
-  if (!isString(text)) return 'is not text';
+  if (!isString(text)) {
+    return 'is not text';
+  }
   // A UTF-16 unit takes at most three bytes, so short texts need no counting.
-  if (text.length * 3 > bytesMax && Buffer.byteLength(text) > bytesMax) return `has more than ${bytesMax} bytes`;
+  if (text.length * 3 > bytesMax && Buffer.byteLength(text) > bytesMax) {
+    return `has more than ${bytesMax} bytes`;
+  }
   // Encoding would silently replace a lone surrogate.
   return text.isWellFormed() ? undefined : 'has half of a surrogate pair, which has no UTF-8';
 }
 
-/** Returns why an optional id is invalid, or undefined. `lengthMax` counts code points, as JSON Schema does. */
+/**
+ * Returns why an optional id is invalid, or undefined. `lengthMax` counts code points, as JSON
+ * Schema does.
+ */
 function idFault(id: string | undefined, lengthMax: number): Fault {
-  if (id === undefined) return undefined;
+  if (id === undefined) {
+    return undefined;
+  }
   const fits = isString(id) && id !== '' && (id.length <= lengthMax || [...id].length <= lengthMax);
   return fits ? textFault(id) : `is not text of 1 to ${lengthMax} characters`;
 }
@@ -302,9 +428,13 @@ function integerFault(value: number | undefined, min: number, max: number): Faul
   return fits ? undefined : `is not an integer from ${min} to ${max}`;
 }
 
-function extensionIssues({ leaseMs, progress }: api.SettleRequest['extend'][number], index: number): Issue[] {
+function extensionIssues(
+  { leaseMs, progress }: api.SettleRequest['extend'][number],
+  index: number,
+): Issue[] {
   const path = `extend/${index}/${progress === undefined ? 'leaseMs' : 'progress'}`;
-  const message = progress === undefined ? leaseMs === undefined && 'is required' : progressFault(progress);
+  const message =
+    progress === undefined ? leaseMs === undefined && 'is required' : progressFault(progress);
   return message ? [{ path, message }] : [];
 }
 
@@ -318,12 +448,18 @@ function progressFault(progress: unknown): Fault {
 }
 
 function dueFault(dueAt: number, now: number): Fault {
-  return integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days';
+  return (
+    integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days'
+  );
 }
 
 function replaceFault({ replace, topic, dedupId }: Message): Fault {
-  if (typeof replace !== 'boolean') return 'is not true or false';
-  if (replace && topic !== undefined) return 'goes with a queue';
+  if (typeof replace !== 'boolean') {
+    return 'is not true or false';
+  }
+  if (replace && topic !== undefined) {
+    return 'goes with a queue';
+  }
   return replace && dedupId === undefined ? 'needs a dedupId' : undefined;
 }
 
@@ -332,15 +468,26 @@ function maxDelayFault({ replace, maxDelayMs }: Message): Fault {
 }
 
 function retainFault({ retain, topic, key, dueAt }: Message): Fault {
-  if (typeof retain !== 'boolean') return 'is not true or false';
-  if (retain && topic === undefined) return 'goes with a topic';
+  if (typeof retain !== 'boolean') {
+    return 'is not true or false';
+  }
+  if (retain && topic === undefined) {
+    return 'goes with a topic';
+  }
   // A key would choose the partition, and the address would have a retained message in each.
-  if (retain && key !== '') return 'does not go with a key';
+  if (retain && key !== '') {
+    return 'does not go with a key';
+  }
   return retain && dueAt > 0 ? 'does not go with a delay' : undefined;
 }
 
-/** Describes the first invalid field of a single message, for a protocol that refuses messages one by one. */
-export function contentFault(message: Pick<Message, 'payload' | 'contentType' | 'headers' | 'dedupId'>): Fault {
+/**
+ * Describes the first invalid field of a single message, for a protocol that refuses messages one
+ * by one.
+ */
+export function contentFault(
+  message: Pick<Message, 'payload' | 'contentType' | 'headers' | 'dedupId'>,
+): Fault {
   const named = (field: string, fault: Fault) => fault && `${field} ${fault}.`;
   return (
     named('contentType', contentTypeFault(message.contentType)) ??
@@ -351,7 +498,8 @@ export function contentFault(message: Pick<Message, 'payload' | 'contentType' | 
 }
 
 function destinationFault({ queue, topic }: Message): Fault {
-  const fits = topic === undefined ? isString(queue) : isString(topic?.name) && isString(topic.path);
+  const fits =
+    topic === undefined ? isString(queue) : isString(topic?.name) && isString(topic.path);
   return fits ? undefined : 'must be a name, or topic must be { name, path }';
 }
 
@@ -360,39 +508,62 @@ const controlCharacter = /[\0-\x1f\x7f]/;
 const headerNameLengthMax = 256;
 
 function headerFault(name: string, value: string): Fault {
-  if (!isString(name) || name === '' || name.length > headerNameLengthMax)
+  if (!isString(name) || name === '' || name.length > headerNameLengthMax) {
     return `has a name that is not 1 to ${headerNameLengthMax} characters long`;
-  if (controlCharacter.test(name)) return 'has a control character in a name';
-  if (!isString(value)) return `has a value that is not text (${name})`;
+  }
+  if (controlCharacter.test(name)) {
+    return 'has a control character in a name';
+  }
+  if (!isString(value)) {
+    return `has a value that is not text (${name})`;
+  }
   return textFault(name) ?? textFault(value);
 }
 
 export function headersFault(headers: Message['headers']): Fault {
-  if (!Array.isArray(headers)) return 'is not a list of { name, value }';
-  if (headers.length > limits.headersMax) return `has more than ${limits.headersMax} entries`;
+  if (!Array.isArray(headers)) {
+    return 'is not a list of { name, value }';
+  }
+  if (headers.length > limits.headersMax) {
+    return `has more than ${limits.headersMax} entries`;
+  }
   let bytes = 0;
   for (const header of headers) {
     const fault = headerFault(header.name, header.value);
-    if (fault !== undefined) return fault;
-    if (headers.find(({ name }) => name === header.name) !== header) return `has the name ${header.name} twice`;
+    if (fault !== undefined) {
+      return fault;
+    }
+    if (headers.find(({ name }) => name === header.name) !== header) {
+      return `has the name ${header.name} twice`;
+    }
     bytes += Buffer.byteLength(header.name) + Buffer.byteLength(header.value);
   }
-  return bytes > limits.headerBytesMax ? `have more than ${limits.headerBytesMax} bytes together` : undefined;
+  return bytes > limits.headerBytesMax
+    ? `have more than ${limits.headerBytesMax} bytes together`
+    : undefined;
 }
 
 const mediaType = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?:\s*;[\x20-\x7e]*)?$/;
 
 export function contentTypeFault(type: string): Fault {
-  if (type === 'application/json') return undefined;
+  if (type === 'application/json') {
+    return undefined;
+  }
   const fits = isString(type) && type.length <= limits.contentTypeLengthMax && mediaType.test(type);
   return fits ? undefined : 'is not a media type such as text/plain';
 }
 
 /** Returns why a payload does not fit its content type, or undefined. */
 export function payloadFault(payload: Uint8Array, contentType: string): Fault {
-  if (!Buffer.isBuffer(payload)) return 'is not a Uint8Array or a Buffer';
-  if (!isJsonContent(contentType)) return undefined;
-  if (isNestedDeeper(payload, limits.jsonDepthMax)) return 'is nested too deeply';
+  if (!Buffer.isBuffer(payload)) {
+    return 'is not a Uint8Array or a Buffer';
+  }
+  if (!isJsonContent(contentType)) {
+    return undefined;
+  }
+  if (isNestedDeeper(payload, limits.jsonDepthMax)) {
+    return 'is nested too deeply';
+  }
   return isJsonText(payload) ? undefined : `is not JSON, which ${contentType} says`;
 }
 

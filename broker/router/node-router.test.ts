@@ -13,7 +13,11 @@ const bob = { user: 'bob', admin: false };
 const forever = new AbortController().signal;
 const nothing: SettleRequest = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
-const message = (queue: string, text: string, more: Partial<MessageToSend> = {}): MessageToSend => ({
+const message = (
+  queue: string,
+  text: string,
+  more: Partial<MessageToSend> = {},
+): MessageToSend => ({
   queue,
   payload: Buffer.from(text),
   contentType: 'text/plain',
@@ -38,7 +42,12 @@ async function send({ router }: RuntimeRig, queue: string, ...texts: string[]): 
   });
 }
 
-const receive = ({ router }: RuntimeRig, queue: string, max = 1, waitMs = 0): Promise<readonly Delivery[]> =>
+const receive = (
+  { router }: RuntimeRig,
+  queue: string,
+  max = 1,
+  waitMs = 0,
+): Promise<readonly Delivery[]> =>
   router.queues.receive(bob, queue, { max, waitMs, leaseMs: undefined, consumer: 'c' }, forever);
 
 test('a creation is answered when the partition has the queue, which accepts messages at once', () =>
@@ -61,10 +70,20 @@ test('messages are received in order and gone once they are acked', () =>
     });
     assert.equal(results, [{ outcome: 'acked' }, { outcome: 'acked' }]);
     const { counts } = await rig.router.getQueue(ann, 'orders');
-    assert.equal(counts, { accepted: 3, ready: 1, leased: 0, scheduled: 0, acked: 2, dead: 0, expired: 0, dropped: 0 });
-    assert.equal(await rig.router.queues.settle(bob, 'orders', { ...nothing, ack: [deliveries[0]!.lease] }), [
-      { error: { code: 'stale_lease', detail: undefined, retryAfterMs: undefined } },
-    ]);
+    assert.equal(counts, {
+      accepted: 3,
+      ready: 1,
+      leased: 0,
+      scheduled: 0,
+      acked: 2,
+      dead: 0,
+      expired: 0,
+      dropped: 0,
+    });
+    assert.equal(
+      await rig.router.queues.settle(bob, 'orders', { ...nothing, ack: [deliveries[0]!.lease] }),
+      [{ error: { code: 'stale_lease', detail: undefined, retryAfterMs: undefined } }],
+    );
   }));
 
 test('a waiting consumer gets a later message', () =>
@@ -88,10 +107,14 @@ test('a receive without a wait still gets messages that must be read from the st
     async (rig) => {
       await rig.router.createQueue(ann, 'orders', {});
       await send(rig, 'orders', ...Array.from({ length: 20 }, (_, i) => `m${i}`));
-      const { log } = rig.runtime.runner(partitionOfQueue('orders', rig.runtime.cluster.partitions))!;
+      const { log } = rig.runtime.runner(
+        partitionOfQueue('orders', rig.runtime.cluster.partitions),
+      )!;
       const { id } = await rig.router.getQueue(ann, 'orders');
       rig.clock.tick(50);
-      for (let turn = 0; log.fold.matches.storedUntil(id) === 0 && turn < 1_000; turn++) await Promise.resolve();
+      for (let turn = 0; log.fold.matches.storedUntil(id) === 0 && turn < 1_000; turn++) {
+        await Promise.resolve();
+      }
       assert.ok(log.fold.matches.storedUntil(id) > 0, 'the backlog is in index blocks');
       const received = receive(rig, 'orders', 1);
       rig.clock.tick(100); // The wait ends before the read does.
@@ -110,7 +133,8 @@ test('a lease that runs out returns the message with one more attempt, and the l
     rig.clock.tick(1_300);
     assert.is((await waiting)[0]?.attempt, 2);
     rig.clock.tick(1_300);
-    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: '' } }); // All earlier entries are committed now.
+    // All earlier entries are committed now.
+    await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: '' } });
     const dead = await rig.router.queues.browse(ann, 'orders', { state: 'dead', limit: 10 });
     assert.equal(
       dead.items.map(({ id, attempts, reason }) => ({ id, attempts, reason })),
@@ -124,7 +148,12 @@ test('nack with a delay schedules, reject buries, release counts no attempt, ext
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
     await send(rig, 'orders', 'nack', 'reject', 'release', 'extend');
-    const [a, b, c, d] = (await receive(rig, 'orders', 4)) as [Delivery, Delivery, Delivery, Delivery];
+    const [a, b, c, d] = (await receive(rig, 'orders', 4)) as [
+      Delivery,
+      Delivery,
+      Delivery,
+      Delivery,
+    ];
     const results = await rig.router.queues.settle(bob, 'orders', {
       ...nothing,
       nack: [{ lease: a.lease, delayMs: 5_000, error: 'busy' }],
@@ -137,7 +166,16 @@ test('nack with a delay schedules, reject buries, release counts no attempt, ext
       ['returned', 'dead', 'extended', 'released'],
     );
     const { counts } = await rig.router.getQueue(ann, 'orders');
-    assert.equal(counts, { accepted: 4, ready: 1, leased: 1, scheduled: 1, acked: 0, dead: 1, expired: 0, dropped: 0 });
+    assert.equal(counts, {
+      accepted: 4,
+      ready: 1,
+      leased: 1,
+      scheduled: 1,
+      acked: 0,
+      dead: 1,
+      expired: 0,
+      dropped: 0,
+    });
     const again = await receive(rig, 'orders', 4);
     assert.equal(
       again.map((delivery) => [textOf(delivery), delivery.attempt]),
@@ -154,9 +192,16 @@ test('nack with a delay schedules, reject buries, release counts no attempt, ext
 test('a retry with the same identity finds its first try', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
-    const batch = [message('orders', 'a', { sequence: 0 }), message('orders', 'b', { sequence: 1 })];
-    const first = (await rig.router.send(ann, batch, { producerId: 'producer-producer' })) as Receipt[];
-    const second = (await rig.router.send(ann, batch, { producerId: 'producer-producer' })) as Receipt[];
+    const batch = [
+      message('orders', 'a', { sequence: 0 }),
+      message('orders', 'b', { sequence: 1 }),
+    ];
+    const first = (await rig.router.send(ann, batch, {
+      producerId: 'producer-producer',
+    })) as Receipt[];
+    const second = (await rig.router.send(ann, batch, {
+      producerId: 'producer-producer',
+    })) as Receipt[];
     assert.equal(
       second.map(({ id, duplicate }) => [id, duplicate]),
       first.map(({ id }) => [id, true]),
@@ -175,12 +220,16 @@ test('a message that is too large is refused alone, whatever identity its batch 
     const large = 'x'.repeat(limits.payloadBytesMax + 1);
     for (const identity of [{}, { producerId: 'producer-producer' }, { idempotencyKey: 'k' }]) {
       const numbered = (from: number, ...texts: string[]) =>
-        texts.map((text, index) => message('orders', text, 'producerId' in identity ? { sequence: from + index } : {}));
+        texts.map((text, index) =>
+          message('orders', text, 'producerId' in identity ? { sequence: from + index } : {}),
+        );
       const batch = numbered(0, 'a', large, 'largest'.padEnd(limits.payloadBytesMax));
       const [first, refused, last] = await rig.router.send(ann, batch, identity);
       assert.ok('id' in first! && 'id' in last!, JSON.stringify([first, last]));
       assert.is('error' in refused! && refused.error.code, 'payload_too_large');
-      if (!('producerId' in identity)) continue;
+      if (!('producerId' in identity)) {
+        continue;
+      }
       const [next] = await rig.router.send(ann, numbered(3, 'b'), identity);
       assert.ok('id' in next!, 'its number is used up');
     }
@@ -190,7 +239,9 @@ test('below feature level 6, a message over 1 MiB is refused alone, with the rea
   withRuntime(
     async ({ router }) => {
       await router.createQueue(ann, 'orders', {});
-      const batch = [1, 0].map((more) => message('orders', 'x'.repeat(limits.earlierPayloadBytesMax + more)));
+      const batch = [1, 0].map((more) =>
+        message('orders', 'x'.repeat(limits.earlierPayloadBytesMax + more)),
+      );
       const [refused, largest] = await router.send(ann, batch);
       assert.match(JSON.stringify(refused), /payload_too_large.*Over 1 MiB needs feature level 6/);
       assert.ok('id' in largest!);
@@ -212,13 +263,20 @@ test('only the owner or an admin changes a queue', () =>
 test('only an admin gives a partition another leader, and a node alone has no other', () =>
   withRuntime(async ({ router }) => {
     assert.is(await refusalOf(router.moveLeader(ann, 1, 'n2')), 'forbidden');
-    assert.is(await refusalOf(router.moveLeader({ user: 'ann', admin: true }, 1, 'n2')), 'node_alone');
+    assert.is(
+      await refusalOf(router.moveLeader({ user: 'ann', admin: true }, 1, 'n2')),
+      'node_alone',
+    );
   }));
 
 test('everything that was answered is there after a restart, through checkpoints, pruning and replay', async () => {
   const storage = new MemoryStorageAdapter();
   const clock = new TestClock();
-  const maintenance = { checkpointEntries: 5, checkpointMs: 0, history: { bytes: 400, ms: 3_600_000 } };
+  const maintenance = {
+    checkpointEntries: 5,
+    checkpointMs: 0,
+    history: { bytes: 400, ms: 3_600_000 },
+  };
   const options = { storage, clock, maintenance };
   const before = await withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', {});
@@ -307,7 +365,8 @@ test('with an Idempotency-Key, creating or deleting a topic between tries does n
   withRuntime(async (rig) => {
     const { topics } = rig.router;
     const all = { partitions: rig.runtime.cluster.partitions };
-    const to = (name: string, text: string) => message('', text, { topic: { name, path: '' }, key: 'k' });
+    const to = (name: string, text: string) =>
+      message('', text, { topic: { name, path: '' }, key: 'k' });
     const batch = [to('late', 'a'), to('there', 'b'), to('late', 'c'), to('there', 'd')];
     const sendAgain = () => rig.router.send(ann, batch, { idempotencyKey: 'k' });
     await topics.create(ann, 'there', all);
@@ -331,7 +390,9 @@ test('with an Idempotency-Key, creating or deleting a topic between tries does n
   }));
 
 async function microtasks(count: number): Promise<void> {
-  for (let done = 0; done < count; done++) await Promise.resolve();
+  for (let done = 0; done < count; done++) {
+    await Promise.resolve();
+  }
 }
 
 test('statistics wait for the next change, and no longer than they were asked to', () =>
@@ -342,7 +403,10 @@ test('statistics wait for the next change, and no longer than they were asked to
     const { cursor } = await router.stats(ann, { ...query, cursor: undefined }, forever);
     const later = (signal: AbortSignal) => {
       const answer = router.stats(ann, { ...query, cursor }, signal);
-      return { answer, isPending: () => Promise.race([answer.then(() => false), microtasks(50).then(() => true)]) };
+      return {
+        answer,
+        isPending: () => Promise.race([answer.then(() => false), microtasks(50).then(() => true)]),
+      };
     };
 
     const timed = later(forever);

@@ -30,7 +30,13 @@ import { optionsUpdate, RoutedGroups } from './groups/routed-groups.ts';
 import { RoutedSubscriptions } from './groups/routed-subscriptions.ts';
 import { SqsDeliveries } from './groups/sqs-deliveries.ts';
 import { checkSend } from './input-checks.ts';
-import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
+import type {
+  ListPage,
+  ListRequest,
+  OverviewCalls,
+  StatsQuery,
+  StatsView,
+} from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
 import { Overview } from './lists/overview.ts';
 import { statistics } from './lists/statistics.ts';
@@ -57,7 +63,10 @@ import { AutomaticTopics } from './topics/automatic-topics.ts';
 import { RoutedTopics } from './topics/routed-topics.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
-/** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
+/**
+ * The router of one node. It passes each call to the leaders of the partitions involved, on this
+ * node or another.
+ */
 export class NodeRouter implements Router {
   readonly #runtime: NodeRuntime;
   readonly #directory: Directory;
@@ -79,13 +88,18 @@ export class NodeRouter implements Router {
   readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
 
-  /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
+  /**
+   * Creates the node's request router. `storageKind` is the store's URL scheme, shown in the
+   * cluster status.
+   */
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
     this.#runtime = runtime;
     this.memory = runtime.memory;
     this.contact = runtime.reach;
     this.#directory = new Directory(runtime);
-    if (webhookGuard) this.#directory.webhookGuard = webhookGuard;
+    if (webhookGuard) {
+      this.#directory.webhookGuard = webhookGuard;
+    }
     this.#storageKind = storageKind;
     this.#automatic = new AutomaticTopics(this.#directory);
     this.mqttTopics = new MqttTopics(this.#directory, this.#automatic);
@@ -97,7 +111,11 @@ export class NodeRouter implements Router {
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.shareGroups = new ShareGroups(this.#directory, this.subscriptions);
     this.#directory.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
-    this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.shareGroups, this.mqttTopics);
+    this.sharedSubscriptions = new SharedSubscriptions(
+      this.#directory,
+      this.shareGroups,
+      this.mqttTopics,
+    );
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
     this.overview = new Overview(this.#directory, (actor, cursor) => this.events(actor, cursor));
@@ -112,25 +130,39 @@ export class NodeRouter implements Router {
     });
   }
 
-  async createQueue(actor: Actor, name: string, patch: GroupPatch, isSqs?: boolean): Promise<QueueView> {
+  async createQueue(
+    actor: Actor,
+    name: string,
+    patch: GroupPatch,
+    isSqs?: boolean,
+  ): Promise<QueueView> {
     const directory = this.#directory;
     await directory.mustBeCreatable(actor, 'queue', name);
     const options = toGroupOptions('queue', directory.withDefaultPrivacy(patch));
     const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
     const groupDefined = withCheckedTargets(directory, actor, defined, patch, { isSqs });
     const record = await directory.create('queue', name, { groupDefined });
-    return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
+    return (
+      (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, [])
+    );
   }
 
   getQueue(actor: Actor, name: string): Promise<QueueView> {
-    return this.#directory.view(actor, 'queue', name, (records) => groupViews(this.#directory.ports, records, true));
+    return this.#directory.view(actor, 'queue', name, (records) =>
+      groupViews(this.#directory.ports, records, true),
+    );
   }
 
   listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>> {
     return listPage(this.#directory, actor, 'queue', query);
   }
 
-  async updateQueue(actor: Actor, name: string, patch: GroupPatch, isSqs?: boolean): Promise<QueueView> {
+  async updateQueue(
+    actor: Actor,
+    name: string,
+    patch: GroupPatch,
+    isSqs?: boolean,
+  ): Promise<QueueView> {
     const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
       optionsUpdate(this.#directory, actor, before, patch, isSqs),
     );
@@ -160,13 +192,17 @@ export class NodeRouter implements Router {
     if (identity.decidedBelow && featureLevel.current < openRequestsFeatureLevel) {
       await featureLevel.ensure(openRequestsFeatureLevel);
     }
-    if (checked.some(deliveryOptionsOf)) await featureLevel.ensure(deliveryOptions.priority.level);
+    if (checked.some(deliveryOptionsOf)) {
+      await featureLevel.ensure(deliveryOptions.priority.level);
+    }
     if (checked.some(({ replace }) => replace)) {
       const hasMaxDelay = checked.some(({ maxDelayMs }) => maxDelayMs);
       await featureLevel.ensure(queueMessageOptions[hasMaxDelay ? 'maxDelayMs' : 'replace'].level);
     }
     for (const { topic } of checked) {
-      if (topic && this.#automatic.awaits(actor, topic)) await this.#automatic.ensure(actor, topic.name, 'send');
+      if (topic && this.#automatic.awaits(actor, topic)) {
+        await this.#automatic.ensure(actor, topic.name, 'send');
+      }
     }
     return await sendMessages(this.#directory, actor, checked, identity);
   }
@@ -186,7 +222,11 @@ export class NodeRouter implements Router {
   }
 
   correct(actor: Actor, correction: Correction) {
-    const [message] = checkSend([correction.message], { idempotencyKey: correction.idempotencyKey }, this.#runtime.now);
+    const [message] = checkSend(
+      [correction.message],
+      { idempotencyKey: correction.idempotencyKey },
+      this.#runtime.now,
+    );
     return correctMessage(this.#directory, actor, { ...correction, message: message! });
   }
 
@@ -208,19 +248,30 @@ export class NodeRouter implements Router {
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {
     this.#directory.mustServe();
-    return statistics(this.#directory, actor, query, signal).then((stats) => this.clients.withDeliveries(actor, stats));
+    return statistics(this.#directory, actor, query, signal).then((stats) =>
+      this.clients.withDeliveries(actor, stats),
+    );
   }
 
   async feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
     this.#directory.mustServe();
     const { name: own, after, membership } = this.#runtime;
-    const others = membership.isAlone ? undefined : [...membership.nodes.keys()].filter((node) => node !== own);
+    const others = membership.isAlone
+      ? undefined
+      : [...membership.nodes.keys()].filter((node) => node !== own);
     const ask: FeedNodes['ask'] = async (node, query, signal) => {
-      if (node === own) return pollFeed(this.#directory, actor, query, signal);
+      if (node === own) {
+        return pollFeed(this.#directory, actor, query, signal);
+      }
       const call = { type: 'feed', actor: plainActor(actor), query } as const;
       return (await membership.calls.ask(node, call, signal)) as FeedView;
     };
-    return checkedAgain(this.#directory, actor, query, await gatherFeed({ own, others, ask, after }, query, signal));
+    return checkedAgain(
+      this.#directory,
+      actor,
+      query,
+      await gatherFeed({ own, others, ask, after }, query, signal),
+    );
   }
 
   latest(actor: Actor, query: LatestQuery, signal?: AbortSignal) {
@@ -250,8 +301,13 @@ export class NodeRouter implements Router {
     mustBeAllowed(actor, 'manageNodes');
     const { name, events, membership } = this.#runtime;
     const ask: EventSources['ask'] = async (node, position) =>
-      node === name ? events.since(position) : (await membership.calls.describe(node, position))?.events;
-    return gatherEvents({ nodes: membership.isAlone ? [name] : [...membership.nodes.keys()], ask }, cursor);
+      node === name
+        ? events.since(position)
+        : (await membership.calls.describe(node, position))?.events;
+    return gatherEvents(
+      { nodes: membership.isAlone ? [name] : [...membership.nodes.keys()], ask },
+      cursor,
+    );
   }
 
   async setDraining(actor: Actor, node: string, isDraining: boolean): Promise<void> {
@@ -274,20 +330,40 @@ export class NodeRouter implements Router {
   }
 }
 
-/** Deletes a queue only if it is empty, on behalf of user `by`. Returns the deletion's offset in the catalog. */
-async function removeIfEmpty(directory: Directory, record: QueueRecord, by: string): Promise<number> {
-  // The queue is first sealed against new messages. Redefining it ends the seal, so the removal only counts if the
-  // definition is unchanged.
+/**
+ * Deletes a queue only if it is empty, on behalf of user `by`. Returns the deletion's offset in the
+ * catalog.
+ */
+async function removeIfEmpty(
+  directory: Directory,
+  record: QueueRecord,
+  by: string,
+): Promise<number> {
+  // The queue is first sealed against new messages. Redefining it ends the seal, so the removal
+  // only counts if the definition is unchanged.
   const { id, catalogOffset: definedAt } = record;
   // The partition must have the definition that the seal names.
   await directory.propagate(record);
-  expectReply('done', await directory.ports.ofQueue(record).request({ type: 'seal', group: id, definedAt }));
-  const unseal = async () => directory.propagate(record, await directory.append(definedAnew(record)));
-  const offset = await directory.append({ groupRemoved: { id, by, ifDefinedAt: definedAt } }).catch((error) => {
-    // The seal stays if the removal may still happen. The partition's leader ends any seal that stays too long.
-    if (error instanceof BrokerError && error.code !== 'outcome_unknown') unseal().catch(() => undefined);
-    throw error;
+  expectReply(
+    'done',
+    await directory.ports.ofQueue(record).request({ type: 'seal', group: id, definedAt }),
+  );
+  const unseal = async () =>
+    directory.propagate(record, await directory.append(definedAnew(record)));
+  const offset = await directory
+    .append({ groupRemoved: { id, by, ifDefinedAt: definedAt } })
+    .catch((error) => {
+      // The seal stays if the removal may still happen. The partition's leader ends any seal that
+      // stays too long.
+      if (error instanceof BrokerError && error.code !== 'outcome_unknown') {
+        unseal().catch(() => undefined);
+      }
+      throw error;
+    });
+  if (directory.catalog.groupById(id) === undefined) {
+    return offset;
+  }
+  throw new BrokerError('partition_unavailable', {
+    detail: 'The queue was altered while it was being deleted.',
   });
-  if (directory.catalog.groupById(id) === undefined) return offset;
-  throw new BrokerError('partition_unavailable', { detail: 'The queue was altered while it was being deleted.' });
 }

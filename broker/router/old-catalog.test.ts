@@ -18,13 +18,16 @@ const start = { from: { offset: 0 }, order: 'oldest', filter: undefined, limit: 
 function copyOf(catalog: CatalogFold): CatalogFold {
   const copied = <R extends { readonly name: string }>(records: NamedRecords<R>) => {
     const copy = new NamedRecords<R>();
-    for (const record of records.values()) copy.set(record);
+    for (const record of records.values()) {
+      copy.set(record);
+    }
     return copy;
   };
   const queues = copied(catalog.queues);
   const subscriptions = copied(catalog.subscriptions);
   const topics = copied(catalog.topics);
-  const groupById = (id: number) => [...queues.values(), ...subscriptions.values()].find((group) => group.id === id);
+  const groupById = (id: number) =>
+    [...queues.values(), ...subscriptions.values()].find((group) => group.id === id);
   const topicById = (id: number) => [...topics.values()].find((topic) => topic.id === id);
   const { quotaIndex, settings, deletedTopics } = catalog;
   return {
@@ -46,10 +49,17 @@ function secondNode({ runtime }: RuntimeRig) {
     log.fold = runtime.catalog.log.fold;
   };
   const append = (entry: IEntry) => runtime.sharedCatalog.append(entry).finally(catchUp);
-  return new NodeRouter(override(runtime, { catalog: { log }, sharedCatalog: { catchUp, append } }), 'memory');
+  return new NodeRouter(
+    override(runtime, { catalog: { log }, sharedCatalog: { catchUp, append } }),
+    'memory',
+  );
 }
 
-async function send({ router }: RuntimeRig, to: Pick<MessageToSend, 'queue' | 'topic'>, ...texts: string[]) {
+async function send(
+  { router }: RuntimeRig,
+  to: Pick<MessageToSend, 'queue' | 'topic'>,
+  ...texts: string[]
+) {
   const more = { contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
   const messages = texts.map((text) => ({ ...to, payload: Buffer.from(text), key: text, ...more }));
   const results = await router.send(ann, messages, {});
@@ -61,8 +71,13 @@ const news = { queue: '', topic: { name: 'news', path: '' } };
 const textsOf = ({ items }: { readonly items: readonly { readonly payload: Uint8Array }[] }) =>
   items.map(({ payload }) => Buffer.from(payload).toString()).sort();
 
-/** Deletes the topic `news` and creates it again with three partitions. The second node knows only the old one. */
-function withRenewedTopic(use: (rig: RuntimeRig, second: NodeRouter) => Promise<void>): Promise<void> {
+/**
+ * Deletes the topic `news` and creates it again with three partitions. The second node knows only
+ * the old one.
+ */
+function withRenewedTopic(
+  use: (rig: RuntimeRig, second: NodeRouter) => Promise<void>,
+): Promise<void> {
   return withRuntime(async (rig) => {
     const { topics } = rig.router;
     await topics.create(ann, 'news', {});
@@ -77,14 +92,23 @@ function withRenewedTopic(use: (rig: RuntimeRig, second: NodeRouter) => Promise<
 
 test('a node with an old catalog reads the current topic', async () => {
   const all = ['a', 'b', 'c', 'd', 'e'];
-  await withRenewedTopic(async (_, second) => assert.equal(textsOf(await second.topics.read(ann, 'news', start)), all));
+  await withRenewedTopic(async (_, second) =>
+    assert.equal(textsOf(await second.topics.read(ann, 'news', start)), all),
+  );
   await withRenewedTopic(async (_, second) => {
-    assert.equal(textsOf(await second.topics.read(ann, 'news', { ...start, order: 'newest' })), all);
+    assert.equal(
+      textsOf(await second.topics.read(ann, 'news', { ...start, order: 'newest' })),
+      all,
+    );
   });
   await withRenewedTopic(async ({ router }, second) => {
     const { items, cursor } = await router.topics.read(ann, 'news', { ...start, limit: 4 });
     const rest = await second.topics.read(ann, 'news', { ...start, cursor: cursor! });
-    assert.equal([...textsOf({ items }), ...textsOf(rest)].sort(), all, 'a page that another node began');
+    assert.equal(
+      [...textsOf({ items }), ...textsOf(rest)].sort(),
+      all,
+      'a page that another node began',
+    );
   });
 });
 
@@ -124,20 +148,31 @@ test('a topic that is being created is not reported missing, and its ready parti
     const topicDefined = { name: 'news', owner: 'ann', createdAt: 1, partitions: 3, options };
     const offset = await rig.runtime.sharedCatalog.append({ topicDefined });
     assert.is(await refusalOf(topics.read(ann, 'news', start)), 'partition_unavailable');
-    assert.is(await refusalOf(topics.read(ann, 'news', { ...start, order: 'newest' })), 'partition_unavailable');
+    assert.is(
+      await refusalOf(topics.read(ann, 'news', { ...start, order: 'newest' })),
+      'partition_unavailable',
+    );
     assert.is(await refusalOf(topics.purge(ann, 'news')), 'partition_unavailable');
     assert.is((await topics.get(ann, 'news')).pending, true);
     await definitions.applyCatalog([...queueRunners][1]!, offset);
-    assert.equal(await topics.read(ann, 'news', start), { items: [], looked: undefined, cursor: undefined });
+    assert.equal(await topics.read(ann, 'news', start), {
+      items: [],
+      looked: undefined,
+      cursor: undefined,
+    });
     assert.equal(await topics.purge(ann, 'news'), { dropped: 0 });
   }));
 
 /**
- * Deletes the queue `orders` and the subscription `all` and creates them again. The second node knows only the old
- * ones.
+ * Deletes the queue `orders` and the subscription `all` and creates them again. The second node
+ * knows only the old ones.
  */
 function withRenewedGroups(
-  use: (rig: RuntimeRig, second: NodeRouter, ids: Record<'orders' | 'all', string>) => Promise<void>,
+  use: (
+    rig: RuntimeRig,
+    second: NodeRouter,
+    ids: Record<'orders' | 'all', string>,
+  ) => Promise<void>,
 ): Promise<void> {
   return withRuntime(async (rig) => {
     const { router } = rig;
@@ -153,7 +188,9 @@ function withRenewedGroups(
     await router.deleteQueue(ann, 'orders', { ifEmpty: false });
     await make(3);
     const [one] = await send(rig, { queue: 'orders' }, 'a');
-    const [other] = (await send(rig, news, 'a', 'b', 'c')).filter(({ partition }) => partition !== one!.partition);
+    const [other] = (await send(rig, news, 'a', 'b', 'c')).filter(
+      ({ partition }) => partition !== one!.partition,
+    );
     await use(rig, second, { orders: one!.id, all: other!.id });
   });
 }
@@ -161,7 +198,11 @@ function withRenewedGroups(
 test('calls through a node with an old catalog reach the current group', async () => {
   const ready = { state: 'ready', limit: 10 } as const;
   const begin = { offsets: { 1: 0, 2: 0, 3: 0 } };
-  const calls: [string, (second: NodeRouter, ids: Record<'orders' | 'all', string>) => Promise<unknown>, unknown][] = [
+  const calls: [
+    string,
+    (second: NodeRouter, ids: Record<'orders' | 'all', string>) => Promise<unknown>,
+    unknown,
+  ][] = [
     ['browse', async ({ queues }) => textsOf(await queues.browse(ann, 'orders', ready)), ['a']],
     [
       'browse all',
@@ -172,9 +213,17 @@ test('calls through a node with an old catalog reach the current group', async (
     ['purge all', ({ subscriptions }) => subscriptions.purge(ann, 'all', 'all'), { dropped: 3 }],
     ['redrive', ({ queues }) => queues.redrive(ann, 'orders', undefined), { redriven: 0 }],
     ['delete', ({ queues }, { orders }) => queues.deleteMessage(ann, 'orders', orders), undefined],
-    ['delete all', ({ subscriptions }, { all }) => subscriptions.deleteMessage(ann, 'all', all), undefined],
+    [
+      'delete all',
+      ({ subscriptions }, { all }) => subscriptions.deleteMessage(ann, 'all', all),
+      undefined,
+    ],
     ['consumers', ({ subscriptions }) => subscriptions.consumers(ann, 'all'), []],
-    ['seek', ({ subscriptions }) => subscriptions.seek(ann, 'all', 'latest'), { dropped: 3, again: 0, seeking: false }],
+    [
+      'seek',
+      ({ subscriptions }) => subscriptions.seek(ann, 'all', 'latest'),
+      { dropped: 3, again: 0, seeking: false },
+    ],
     [
       'seek back',
       ({ subscriptions }) => subscriptions.seek(ann, 'all', begin),
@@ -182,7 +231,9 @@ test('calls through a node with an old catalog reach the current group', async (
     ],
   ];
   for (const [what, call, answer] of calls) {
-    await withRenewedGroups(async (_, second, ids) => assert.equal(await call(second, ids), answer, what));
+    await withRenewedGroups(async (_, second, ids) =>
+      assert.equal(await call(second, ids), answer, what),
+    );
   }
 });
 
@@ -190,7 +241,10 @@ test('a node with an old catalog shows the current group of a name', () =>
   withRenewedGroups(async (rig) => {
     const { router } = rig;
     const old = secondNode(rig);
-    const before = [await router.getQueue(ann, 'orders'), await router.subscriptions.get(ann, 'all')];
+    const before = [
+      await router.getQueue(ann, 'orders'),
+      await router.subscriptions.get(ann, 'all'),
+    ];
     await router.deleteQueue(ann, 'orders', { ifEmpty: false });
     assert.is(await refusalOf(old.getQueue(ann, 'orders')), 'queue_not_found');
     const older = secondNode(rig);

@@ -9,7 +9,10 @@ import type { MessageToSend } from './messages/message-types.ts';
 import { ann, ben, passUntil, publish, withLimits } from './test/mqtt-calls.ts';
 
 const root = { user: 'root', admin: true };
-const granted = (actor: Actor, pattern: string, ...rights: Right[]) => ({ ...actor, grants: [{ pattern, rights }] });
+const granted = (actor: Actor, pattern: string, ...rights: Right[]) => ({
+  ...actor,
+  grants: [{ pattern, rights }],
+});
 const tokenOf = (actor: Actor, ...rights: Right[]) => ({
   ...actor,
   scope: { pattern: '*', rights },
@@ -21,30 +24,46 @@ const close = ({ router }: RuntimeRig, closed = true) => router.updateSettings(r
 /** Describes a topic as its privacy, its owner and its first user. */
 function stateOf(rig: RuntimeRig, name: string): string {
   const topic = catalogOf(rig).topics.get(name);
-  if (topic === undefined) return 'missing';
+  if (topic === undefined) {
+    return 'missing';
+  }
   return `${topic.options.private ? 'private' : 'public'} ${topic.owner || '-'} ${topic.firstUser ?? '-'}`;
 }
 
 test('only a logged-in admin changes settings, and two changes at once both hold', () =>
   withRuntime(async ({ router }) => {
-    for (const actor of [ann, tokenOf(root, 'admin')])
+    for (const actor of [ann, tokenOf(root, 'admin')]) {
       assert.is(await refusalOf(router.updateSettings(actor, { closed: true })), 'forbidden');
-    assert.is(await refusalOf(router.updateSettings(root, { close: true } as never)), 'invalid_request');
-    await Promise.all([{ closed: true }, { dropsAbsentQos0: true }].map((one) => router.updateSettings(root, one)));
+    }
+    assert.is(
+      await refusalOf(router.updateSettings(root, { close: true } as never)),
+      'invalid_request',
+    );
+    await Promise.all(
+      [{ closed: true }, { dropsAbsentQos0: true }].map((one) => router.updateSettings(root, one)),
+    );
     const { closed, dropsAbsentQos0 } = await router.settings(ann);
     assert.equal([closed, dropsAbsentQos0], [true, true]);
     const opened = await router.updateSettings(root, { closed: false });
-    assert.equal([opened.closed, opened.dropsAbsentQos0, opened.stillPublic], [false, true, undefined]);
+    assert.equal(
+      [opened.closed, opened.dropsAbsentQos0, opened.stillPublic],
+      [false, true, undefined],
+    );
   }));
 
 test('closing lists what stays public, up to a limit, and a token sees only its own names', () =>
   withRuntime(async (rig) => {
-    for (const name of ['a', 'b', 'c', 'd']) await rig.router.createQueue(ann, name, { private: name === 'a' });
+    for (const name of ['a', 'b', 'c', 'd']) {
+      await rig.router.createQueue(ann, name, { private: name === 'a' });
+    }
     await withLimits({ publicNamesMax: 2 }, async () => {
       assert.equal((await close(rig)).stillPublic?.queues, { count: 3, names: ['b', 'c'] });
     });
     const token = { ...ann, scope: { pattern: 'd', rights: ['watch'] } } as const;
-    assert.equal((await rig.router.settings(token)).stillPublic?.queues, { count: 1, names: ['d'] });
+    assert.equal((await rig.router.settings(token)).stillPublic?.queues, {
+      count: 1,
+      names: ['d'],
+    });
   }));
 
 test('on a closed broker a user creates only granted names, and they are private unless they say otherwise', () =>
@@ -64,15 +83,27 @@ test('on a closed broker a user creates only granted names, and they are private
       message: { payload: Buffer.from('1'), headers: [], contentType: 'text/plain' },
     } as never;
     for (const actor of [ann, granted(ann, '*', 'publish', 'consume'), member]) {
-      for (const create of creations(actor, 'other')) assert.is(await refusalOf(create()), 'forbidden');
+      for (const create of creations(actor, 'other')) {
+        assert.is(await refusalOf(create()), 'forbidden');
+      }
       assert.is(await refusalOf(router.schedules.create(actor, 'other', schedule)), 'forbidden');
-      assert.not((await router.overview.rights(actor, { name: 'other' })).actions.includes('create'));
+      assert.not(
+        (await router.overview.rights(actor, { name: 'other' })).actions.includes('create'),
+      );
     }
-    assert.ok((await router.overview.rights(member, { name: 'team.a' })).actions.includes('create'));
+    assert.ok(
+      (await router.overview.rights(member, { name: 'team.a' })).actions.includes('create'),
+    );
     await router.schedules.create(member, 'team.a', schedule);
-    for (const create of creations(member, 'team.a')) assert.is((await create()).options.private, true);
-    for (const create of creations(member, 'team.b', { private: false })) assert.not((await create()).options.private);
-    assert.not((await router.subscriptions.put(member, 'team.b', { filter: '#' }, {})).view.options.private);
+    for (const create of creations(member, 'team.a')) {
+      assert.is((await create()).options.private, true);
+    }
+    for (const create of creations(member, 'team.b', { private: false })) {
+      assert.not((await create()).options.private);
+    }
+    assert.not(
+      (await router.subscriptions.put(member, 'team.b', { filter: '#' }, {})).view.options.private,
+    );
     assert.is(await refusalOf(router.createQueue(ann, 'old', {})), 'queue_exists');
   }));
 
@@ -86,7 +117,9 @@ test('on a closed broker a publish creates a private topic, for its creator or f
     assert.is(await refusalOf(rig.router.explainRoute(ann, { address: '@mqtt//a' })), 'forbidden');
     await mqttTopics.prepare(device, 'fleet/#');
     assert.is(stateOf(rig, 'fleet'), 'missing');
-    for (const line of ['own=1', 'own=2']) assert.equal(await publish(rig, [line], {}, creator), ['ok']);
+    for (const line of ['own=1', 'own=2']) {
+      assert.equal(await publish(rig, [line], {}, creator), ['ok']);
+    }
     assert.equal(await publish(rig, ['fleet=1'], {}, device), ['ok']);
     assert.equal(await publish(rig, ['/a=1'], {}, root), ['ok']);
     const states = () => ['own', 'fleet', '@mqtt'].map((name) => stateOf(rig, name));
@@ -101,14 +134,22 @@ test('on a closed broker a publish creates a private topic, for its creator or f
 test('only the first publisher or an admin adopts a topic, even if a subscriber came earlier', () =>
   withRuntime(async (rig) => {
     const { topics, mqttTopics } = rig.router;
-    for (const name of ['mqtt', 'rest']) await mqttTopics.prepare(ben, `${name}/#`);
-    await Promise.all([mqttTopics.prepare(ben, 'raced'), publish(rig, ['mqtt=1', 'raced=1', 'plain=1'])]);
+    for (const name of ['mqtt', 'rest']) {
+      await mqttTopics.prepare(ben, `${name}/#`);
+    }
+    await Promise.all([
+      mqttTopics.prepare(ben, 'raced'),
+      publish(rig, ['mqtt=1', 'raced=1', 'plain=1']),
+    ]);
     const message = { topic: { name: 'rest', path: '' }, payload: Buffer.from('1') as Uint8Array };
     await rig.router.send(ann, [message as MessageToSend]);
     for (const name of ['mqtt', 'rest', 'raced', 'plain']) {
       await publish(rig, [`${name}=2`], {}, ben);
       assert.is(await refusalOf(topics.create(ben, name, { private: true })), 'forbidden', name);
-      assert.is((await topics.update(granted(ben, '*', 'admin'), name, { ttlMs: 5_000 })).options.ttlMs, 5_000);
+      assert.is(
+        (await topics.update(granted(ben, '*', 'admin'), name, { ttlMs: 5_000 })).options.ttlMs,
+        5_000,
+      );
       assert.is(stateOf(rig, name), 'public - ann');
       assert.is((await topics.create(ann, name, {})).kept, 2);
     }
@@ -117,7 +158,9 @@ test('only the first publisher or an admin adopts a topic, even if a subscriber 
 test('only an admin adopts an automatic topic of an older store, or the reserved topic', () =>
   withRuntime(async (rig) => {
     const { topics } = rig.router;
-    await rig.runtime.sharedCatalog.append({ topicDefined: { name: 'old', partitions: 1, automatic: true } });
+    await rig.runtime.sharedCatalog.append({
+      topicDefined: { name: 'old', partitions: 1, automatic: true },
+    });
     await publish(rig, ['old=1', '/a=1']);
     assert.is(await refusalOf(topics.create(root, '@mqtt', { partitions: 2 })), 'invalid_request');
     assert.is(await refusalOf(rig.router.createQueue(root, '@mqtt', {})), 'invalid_name');
@@ -151,7 +194,12 @@ test('a deleted private topic stays private across a restart, until somebody cre
     assert.equal(await publish(rig, ['secret=1', 'open=1']), ['forbidden', 'ok']);
     assert.equal(await publish(rig, ['secret=1'], {}, granted(ann, 'secret', 'publish')), ['ok']);
     assert.is(stateOf(rig, 'secret'), 'private - ann');
-    await passUntil(rig, 'the idle topic is removed', () => stateOf(rig, 'secret') === 'missing', 3_600_000);
+    await passUntil(
+      rig,
+      'the idle topic is removed',
+      () => stateOf(rig, 'secret') === 'missing',
+      3_600_000,
+    );
     assert.equal(await publish(rig, ['secret=1']), ['forbidden']);
     await rig.router.topics.create(ann, 'secret', {});
     await rig.router.topics.delete(ann, 'secret');
@@ -168,11 +216,14 @@ test('a checkpoint keeps the newest names of deleted private topics, and no publ
       fold.apply(2 * index + 1, { topicDefined: { name, options: { private: true } } });
       fold.apply(2 * index + 2, { topicRemoved: { id: 2 * index + 1, keepsPrivate: true } });
     }
-    const parts = fold.takeDirtyParts().flatMap(({ group, state }) => (state ? { group, state } : []));
+    const parts = fold
+      .takeDirtyParts()
+      .flatMap(({ group, state }) => (state ? { group, state } : []));
     restored.restore(fold.header(), parts);
     assert.is(restored.hash(), fold.hash());
-    for (const [index, name] of ['a', 'b', 'c'].entries())
+    for (const [index, name] of ['a', 'b', 'c'].entries()) {
       restored.apply(7 + index, { topicDefined: { name, automatic: true } });
+    }
     assert.is(Array.from(restored.topics.values(), ({ name }) => name).join(), 'a');
   }));
 
@@ -180,7 +231,9 @@ test('a subscription whose owner lost the right to read is deleted with the priv
   withRuntime(async (rig) => {
     const { topics, subscriptions } = rig.router;
     const grant = (...rights: Right[]) =>
-      rig.runtime.sharedCatalog.append({ grantDefined: { user: 'ben', grant: { pattern: 'pay', rights } } });
+      rig.runtime.sharedCatalog.append({
+        grantDefined: { user: 'ben', grant: { pattern: 'pay', rights } },
+      });
     await topics.create(ann, 'pay', { private: true });
     await grant('consume');
     await subscriptions.put(granted(ben, 'pay', 'consume'), 'his', { filter: 'pay/#' }, {});
@@ -226,8 +279,9 @@ test('events say who deleted or purged, and many of them push out no other event
       'root purged the topic t.',
       'root deleted the topic t.',
     ]);
-    for (let count = 0; count < 1_000; count++)
+    for (let count = 0; count < 1_000; count++) {
       rig.runtime.events.note('purged', { by: 'ben', kind: 'queue', name: 'x' });
+    }
     assert.ok((await texts()).includes('root deleted the topic t.'));
   }));
 

@@ -11,8 +11,18 @@ test('every partition query is answered with plain data that can be sent to anot
   withRuntime(async ({ router, runtime }) => {
     const { id: topic, partitions } = await router.topics.create(ann, 'news', { partitions: 1 });
     const { view } = await router.subscriptions.put(ann, 'all', { filter: 'news/#' }, {});
-    const more = { contentType: 'text/plain', headers: [{ name: 'a', value: 'b' }], key: 'k', dueAt: 0 };
-    const message = { queue: '', payload: Buffer.from('x'), ...more, topic: { name: 'news', path: 'of/today' } };
+    const more = {
+      contentType: 'text/plain',
+      headers: [{ name: 'a', value: 'b' }],
+      key: 'k',
+      dueAt: 0,
+    };
+    const message = {
+      queue: '',
+      payload: Buffer.from('x'),
+      ...more,
+      topic: { name: 'news', path: 'of/today' },
+    };
     const [receipt] = await router.send(ann, [{ ...message, sequence: undefined }], {});
     const offset = 'offset' in receipt! ? receipt.offset : Number.NaN;
     const group = view.id;
@@ -20,7 +30,14 @@ test('every partition query is answered with plain data that can be sent to anot
     const forever = new AbortController().signal;
     const receive = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'c' };
     assert.is((await router.subscriptions.receive(ann, 'all', receive, forever)).length, 1);
-    const ranking = { by: 'rate', order: 'asc', shownTo: ann, owner: undefined, prefix: '', match: undefined } as const;
+    const ranking = {
+      by: 'rate',
+      order: 'asc',
+      shownTo: ann,
+      owner: undefined,
+      prefix: '',
+      match: undefined,
+    } as const;
     const wish = { topic, since: 0, filter: 'news/of/+' };
     const until = { rows: 5, looks: 5, bytes: 5_000 };
     const queries: readonly PartitionQuery[] = [
@@ -37,9 +54,12 @@ test('every partition query is answered with plain data that can be sent to anot
       { type: 'topicPage', ...wish, from: 0, until },
       { type: 'newest', ...wish, limit: 5 },
     ];
-    // Both answers are copied, because a copy turns the `Buffer` of a cached entry into plain bytes.
+    // Both answers are copied, because a copy turns the `Buffer` of a cached entry into plain
+    // bytes.
     const answerTo = async (query: PartitionQuery) => copyOf(await port.query(query));
-    for (const query of queries) assert.equal(await answerTo(query), await answerTo(query), query.type);
+    for (const query of queries) {
+      assert.equal(await answerTo(query), await answerTo(query), query.type);
+    }
   }));
 
 test.run();

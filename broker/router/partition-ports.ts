@@ -13,8 +13,8 @@ import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
 import type { AnswerOf, PartitionQuery } from '../runtime/queries/partition-query.ts';
 
 /**
- * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on another node.
- * Nothing is copied if this node leads.
+ * Sends requests and queries to a partition's leader. They are plain data, so the leader may be on
+ * another node. Nothing is copied if this node leads.
  */
 export class PartitionPort {
   readonly partition: number;
@@ -36,47 +36,74 @@ export class PartitionPort {
 
   /** Whether this node knows of no leader for the partition. */
   get lacksLeader(): boolean {
-    return this.#ledHere() === undefined && this.#runtime.membership.leaders.of(this.partition) === undefined;
+    return (
+      this.#ledHere() === undefined &&
+      this.#runtime.membership.leaders.of(this.partition) === undefined
+    );
   }
 
   /**
-   * Sends a request to the partition's leader. Never rejects: a refusal is a reply. `onStart` gets a function that
-   * cancels a `receive`, possibly before this returns.
+   * Sends a request to the partition's leader. Never rejects: a refusal is a reply. `onStart` gets
+   * a function that cancels a `receive`, possibly before this returns.
    */
-  request(input: Requests<PartitionInput>, onStart?: (cancel: () => void) => void): Promise<ReplyValue> {
+  request(
+    input: Requests<PartitionInput>,
+    onStart?: (cancel: () => void) => void,
+  ): Promise<ReplyValue> {
     const runner = this.#ledHere();
-    if (runner === undefined) return this.#requestElsewhere(input, onStart);
-    if (input.type === 'publish') return publishInParts(runner, input);
-    if (onStart === undefined || input.type !== 'receive') return runner.request(input);
+    if (runner === undefined) {
+      return this.#requestElsewhere(input, onStart);
+    }
+    if (input.type === 'publish') {
+      return publishInParts(runner, input);
+    }
+    if (onStart === undefined || input.type !== 'receive') {
+      return runner.request(input);
+    }
     const { group } = input;
-    return runner.request(input, (id) => onStart(() => runner.tell({ type: 'cancelReceive', id, group })));
+    return runner.request(input, (id) =>
+      onStart(() => runner.tell({ type: 'cancelReceive', id, group })),
+    );
   }
 
   async query<Q extends PartitionQuery>(query: Q, signal?: AbortSignal): Promise<AnswerOf<Q>> {
     const runner = this.#ledHere();
-    if (runner !== undefined) return this.#runtime.query(runner, query, signal);
-    return (await this.#ask({ type: 'query', partition: this.partition, query }, signal)) as AnswerOf<Q>;
+    if (runner !== undefined) {
+      return this.#runtime.query(runner, query, signal);
+    }
+    return (await this.#ask(
+      { type: 'query', partition: this.partition, query },
+      signal,
+    )) as AnswerOf<Q>;
   }
 
   /**
-   * Whether the queue or subscription with id `group` is known to have no ready message in this partition. Always false
-   * if another node leads the partition.
+   * Whether the queue or subscription with id `group` is known to have no ready message in this
+   * partition. Always false if another node leads the partition.
    */
   isEmpty(group: number): boolean {
     const found = this.#ledHere()?.log.fold.groups.get(group);
     return found !== undefined && found.live === found.scheduled.count;
   }
 
-  /** Waits until the partition has applied the catalog up to this offset. If this fails, it catches up later. */
+  /**
+   * Waits until the partition has applied the catalog up to this offset. If this fails, it catches
+   * up later.
+   */
   async applyCatalog(catalogOffset: number): Promise<void> {
     const runner = this.#ledHere();
-    if (runner !== undefined) await this.#runtime.definitions.applyCatalog(runner, catalogOffset);
-    else await this.#ask({ type: 'obey', partition: this.partition, catalogOffset });
+    if (runner !== undefined) {
+      await this.#runtime.definitions.applyCatalog(runner, catalogOffset);
+    } else {
+      await this.#ask({ type: 'obey', partition: this.partition, catalogOffset });
+    }
   }
 
   #ledHere(): QueueRunner | undefined {
     const runner = this.#runtime.runner(this.partition);
-    return runner !== undefined && (runner.isServing || this.#runtime.membership.isAlone) ? runner : undefined;
+    return runner !== undefined && (runner.isServing || this.#runtime.membership.isAlone)
+      ? runner
+      : undefined;
   }
 
   async #requestElsewhere(
@@ -87,8 +114,14 @@ export class PartitionPort {
       const call = { type: 'request', partition: this.partition, input } as const;
       return unpackReply((await this.#ask(call, cancelSignal(onStart))) as PeerReply);
     } catch (error) {
-      if (!(error instanceof BrokerError)) throw error;
-      return { type: 'refused', refused: error.code, ...(error.detail !== undefined && { detail: error.detail }) };
+      if (!(error instanceof BrokerError)) {
+        throw error;
+      }
+      return {
+        type: 'refused',
+        refused: error.code,
+        ...(error.detail !== undefined && { detail: error.detail }),
+      };
     }
   }
 
@@ -98,25 +131,37 @@ export class PartitionPort {
 }
 
 /**
- * Creates the abort signal for a call to another node, and passes `onStart` the function that aborts it. Undefined
- * without `onStart`, because a call that cannot be cancelled is cheaper.
+ * Creates the abort signal for a call to another node, and passes `onStart` the function that
+ * aborts it. Undefined without `onStart`, because a call that cannot be cancelled is cheaper.
  */
-function cancelSignal(onStart: ((cancel: () => void) => void) | undefined): AbortSignal | undefined {
-  if (onStart === undefined) return undefined;
+function cancelSignal(
+  onStart: ((cancel: () => void) => void) | undefined,
+): AbortSignal | undefined {
+  if (onStart === undefined) {
+    return undefined;
+  }
   const controller = new AbortController();
   onStart(() => controller.abort());
   return controller.signal;
 }
 
-/** The handles for calling each data partition's leader, found by message id, queue, topic or subscription. */
+/**
+ * The handles for calling each data partition's leader, found by message id, queue, topic or
+ * subscription.
+ */
 export class PartitionPorts {
   readonly all: readonly PartitionPort[];
   readonly #runtime: NodeRuntime;
-  /** Caches the handle on each queue's partition, so that its name is not hashed for every message. */
+  /**
+   * Caches the handle on each queue's partition, so that its name is not hashed for every message.
+   */
   readonly #ofQueue = new WeakMap<GroupRecord, PartitionPort>();
 
   constructor(runtime: NodeRuntime) {
-    this.all = Array.from({ length: runtime.cluster.partitions }, (_, index) => new PartitionPort(index + 1, runtime));
+    this.all = Array.from(
+      { length: runtime.cluster.partitions },
+      (_, index) => new PartitionPort(index + 1, runtime),
+    );
     this.#runtime = runtime;
   }
 
@@ -124,11 +169,16 @@ export class PartitionPorts {
     return this.all[partition - 1];
   }
 
-  /** Resolves a message id to a partition handle and an offset. Throws `invalid_message_id` or `message_not_found`. */
+  /**
+   * Resolves a message id to a partition handle and an offset. Throws `invalid_message_id` or
+   * `message_not_found`.
+   */
   ofMessage(id: string): { readonly port: PartitionPort; readonly offset: number } {
     const { partition, offset } = parseMessageId(id);
     const port = this.of(partition);
-    if (port === undefined) throw new BrokerError('message_not_found');
+    if (port === undefined) {
+      throw new BrokerError('message_not_found');
+    }
     return { port, offset };
   }
 
@@ -147,27 +197,45 @@ export class PartitionPorts {
   }
 
   /**
-   * The handles on the partitions of a queue, topic or subscription, in the topic's partition order. Empty for a
-   * subscription whose topic was deleted.
+   * The handles on the partitions of a queue, topic or subscription, in the topic's partition
+   * order. Empty for a subscription whose topic was deleted.
    */
   ofRecord(record: GroupRecord | TopicRecord): readonly PartitionPort[] {
-    if (record.kind === 'queue') return [this.ofQueue(record)];
-    const places = placesOf(record, (name) => this.#runtime.catalog.log.fold.topics.get(name), this.all.length);
+    if (record.kind === 'queue') {
+      return [this.ofQueue(record)];
+    }
+    const places = placesOf(
+      record,
+      (name) => this.#runtime.catalog.log.fold.topics.get(name),
+      this.all.length,
+    );
     return places.map((partition) => this.of(partition)!);
   }
 }
 
-/** Copies a caller's user name and rights into a plain object, because class instances cannot be sent to a peer. */
+/**
+ * Copies a caller's user name and rights into a plain object, because class instances cannot be
+ * sent to a peer.
+ */
 export function plainActor({ user, admin, grants, scope }: Actor): Actor {
   return { user, admin, grants, scope };
 }
 
-/** Returns a partition leader's reply if it has the expected type. Throws a refusal as a `BrokerError`. */
+/**
+ * Returns a partition leader's reply if it has the expected type. Throws a refusal as a
+ * `BrokerError`.
+ */
 export function expectReply<T extends ReplyValue['type']>(
   type: T,
   reply: ReplyValue,
 ): Extract<ReplyValue, { type: T }> {
-  if (reply.type === type) return reply as Extract<ReplyValue, { type: T }>;
-  if (reply.type === 'refused') throw new BrokerError(reply.refused, reply.detail ? { detail: reply.detail } : {});
-  throw new BrokerError('internal', { detail: `Expected a reply of type ${type}, got ${reply.type}.` });
+  if (reply.type === type) {
+    return reply as Extract<ReplyValue, { type: T }>;
+  }
+  if (reply.type === 'refused') {
+    throw new BrokerError(reply.refused, reply.detail ? { detail: reply.detail } : {});
+  }
+  throw new BrokerError('internal', {
+    detail: `Expected a reply of type ${type}, got ${reply.type}.`,
+  });
 }

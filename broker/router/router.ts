@@ -12,11 +12,22 @@ import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './feed/feed-
 import type { GroupCalls, SubscriptionCalls } from './groups/group-types.ts';
 import type { QueueDefinitions } from './groups/queue-definitions.ts';
 import type { SqsDeliveries } from './groups/sqs-deliveries.ts';
-import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
+import type {
+  ListPage,
+  ListRequest,
+  OverviewCalls,
+  StatsQuery,
+  StatsView,
+} from './lists/list-types.ts';
 import type { QueueView } from './lists/view-types.ts';
 import type { Corrected, Correction } from './messages/correct-message.ts';
 import type { FoundJob } from './messages/jobs-by-id.ts';
-import type { MessageStatus, MessageToSend, SendIdentity, SendResult } from './messages/message-types.ts';
+import type {
+  MessageStatus,
+  MessageToSend,
+  SendIdentity,
+  SendResult,
+} from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { ClientCalls } from './mqtt/client-types.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';
@@ -24,8 +35,8 @@ import type { ScheduleCalls } from './schedules/schedule-types.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
 /**
- * The broker's interface for listeners. Methods check their input and reject with `BrokerError`. For valid input,
- * `send` and `settle` return one result per item.
+ * The broker's interface for listeners. Methods check their input and reject with `BrokerError`.
+ * For valid input, `send` and `settle` return one result per item.
  */
 export interface Router {
   readonly queues: GroupCalls;
@@ -41,16 +52,34 @@ export interface Router {
   readonly quotas: QuotaCalls;
 
   /** Creates a queue. With `isSqs`, here and in `updateQueue`, a `deadTo` is a RedrivePolicy. */
-  createQueue(actor: Actor, name: string, options: Partial<GroupOptions>, isSqs?: boolean): Promise<QueueView>;
+  createQueue(
+    actor: Actor,
+    name: string,
+    options: Partial<GroupOptions>,
+    isSqs?: boolean,
+  ): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;
   listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>>;
-  updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>, isSqs?: boolean): Promise<QueueView>;
+  updateQueue(
+    actor: Actor,
+    name: string,
+    options: Partial<GroupOptions>,
+    isSqs?: boolean,
+  ): Promise<QueueView>;
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 
-  /** Publishes messages and returns one result for each, in order. One malformed message rejects the whole call. */
-  send(actor: Actor, messages: readonly MessageToSend[], identity: SendIdentity): Promise<readonly SendResult[]>;
   /**
-   * Returns a message and its state in each queue or subscription. `history` adds its past, as far as the log has it.
+   * Publishes messages and returns one result for each, in order. One malformed message rejects the
+   * whole call.
+   */
+  send(
+    actor: Actor,
+    messages: readonly MessageToSend[],
+    identity: SendIdentity,
+  ): Promise<readonly SendResult[]>;
+  /**
+   * Returns a message and its state in each queue or subscription. `history` adds its past, as far
+   * as the log has it.
    */
   messageStatus(
     actor: Actor,
@@ -60,8 +89,16 @@ export interface Router {
   ): Promise<MessageStatus>;
   /** Tells how messages of queues have ended. If none has, waits for one until `signal` aborts. */
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends>;
-  /** The newest job with a dedup id. Undefined if the history has none, or if the actor may not read its result. */
-  findJob(actor: Actor, queue: string, dedupId: string, signal?: AbortSignal): Promise<FoundJob | undefined>;
+  /**
+   * The newest job with a dedup id. Undefined if the history has none, or if the actor may not read
+   * its result.
+   */
+  findJob(
+    actor: Actor,
+    queue: string,
+    dedupId: string,
+    signal?: AbortSignal,
+  ): Promise<FoundJob | undefined>;
   /** Replaces a waiting message or a dead letter of the queue `correction.message.queue`. */
   correct(actor: Actor, correction: Correction): Promise<Corrected>;
   cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
@@ -77,11 +114,19 @@ export interface Router {
   settings(actor: Actor): Promise<ClusterSettings>;
   /** Changes the given settings of the whole cluster. For admins. */
   updateSettings(actor: Actor, patch: ClusterSettingsPatch): Promise<ClusterSettings>;
-  /** Returns the merged event logs of all nodes that answer, starting after the cursor. For admins. */
+  /**
+   * Returns the merged event logs of all nodes that answer, starting after the cursor. For admins.
+   */
   events(actor: Actor, cursor: string | undefined): Promise<EventsView>;
-  /** Starts or cancels draining a node: its leaderships move away first, its replicas later. For admins. */
+  /**
+   * Starts or cancels draining a node: its leaderships move away first, its replicas later. For
+   * admins.
+   */
   setDraining(actor: Actor, node: string, isDraining: boolean): Promise<void>;
-  /** Makes `node` the leader of a partition. To keep the balance, another partition may move the other way. For admins. */
+  /**
+   * Makes `node` the leader of a partition. To keep the balance, another partition may move the
+   * other way. For admins.
+   */
   moveLeader(actor: Actor, partition: number, node: string): Promise<void>;
   /** The reason why the node is not ready, or undefined if it is. */
   notReadyReason(): string | undefined;

@@ -16,11 +16,18 @@ function heldBatches() {
   };
   const finish = async (error?: Error) => {
     await nextTurn();
-    if (error === undefined) running.resolve();
-    else running.reject(error);
+    if (error === undefined) {
+      running.resolve();
+    } else {
+      running.reject(error);
+    }
     await nextTurn();
   };
-  return { batched: new BatchedTask(work, { itemsMax: 3, bytesMax: 10, defer: queueMicrotask }), batches, finish };
+  return {
+    batched: new BatchedTask(work, { itemsMax: 3, bytesMax: 10, defer: queueMicrotask }),
+    batches,
+    finish,
+  };
 }
 
 test('items that arrive during a run share the next batch, and each gets its own result', async () => {
@@ -41,7 +48,9 @@ test('a batch keeps to its limits, and an oversized item goes alone', async () =
   for (const [item, bytes] of Object.entries({ a: 1, b: 1, c: 1, d: 5, e: 5, f: 1, g: 11, h: 1 })) {
     batched.push(item, bytes);
   }
-  for (let round = 0; round < 5; round++) await finish();
+  for (let round = 0; round < 5; round++) {
+    await finish();
+  }
   assert.equal(batches, ['abc', 'de', 'f', 'g', 'h']);
 });
 
@@ -56,7 +65,9 @@ test('a failed batch rejects its own items, and the next batch still runs', asyn
 
 test('only items that are in no batch yet can be removed', async () => {
   const { batched, batches, finish } = heldBatches();
-  for (const item of 'abcdef') batched.push(item, 0);
+  for (const item of 'abcdef') {
+    batched.push(item, 0);
+  }
   await nextTurn();
   const removed = batched.remove((item) => 'be'.includes(item));
   await finish();

@@ -7,16 +7,26 @@ interface BatchRules {
 }
 
 /** These limits keep a batch small enough for a call to another node. */
-const defaultRules: BatchRules = { itemsMax: 1_000, bytesMax: 4 * 1024 * 1024, defer: (run) => queueMicrotask(run) };
+const defaultRules: BatchRules = {
+  itemsMax: 1_000,
+  bytesMax: 4 * 1024 * 1024,
+  defer: (run) => queueMicrotask(run),
+};
 
-/** Runs a task for the items of many callers, one batch at a time. Items that arrive during a run share the next one. */
+/**
+ * Runs a task for the items of many callers, one batch at a time. Items that arrive during a run
+ * share the next one.
+ */
 export class BatchedTask<Item, Result> {
   readonly #work: (items: Item[]) => Promise<readonly Result[]>;
   readonly #rules: BatchRules;
   #waiting: { item: Item; bytes: number; result: PromiseWithResolvers<Result> | undefined }[] = [];
   #isRunning = false;
 
-  /** `work` processes one batch and returns a result for each item. If it rejects, the whole batch fails. */
+  /**
+   * `work` processes one batch and returns a result for each item. If it rejects, the whole batch
+   * fails.
+   */
   constructor(work: (items: Item[]) => Promise<readonly Result[]>, rules = defaultRules) {
     this.#work = work;
     this.#rules = rules;
@@ -32,11 +42,16 @@ export class BatchedTask<Item, Result> {
   /** Like `add`, without the cost of a promise. A failed batch is then an unhandled rejection. */
   push(item: Item, bytes: number, result?: PromiseWithResolvers<Result>): void {
     this.#waiting.push({ item, bytes, result });
-    if (!this.#isRunning) this.#rules.defer(() => this.#run());
+    if (!this.#isRunning) {
+      this.#rules.defer(() => this.#run());
+    }
     this.#isRunning = true;
   }
 
-  /** Removes and returns the matching items that are in no batch yet. Only for items that came by `push`. */
+  /**
+   * Removes and returns the matching items that are in no batch yet. Only for items that came by
+   * `push`.
+   */
   remove(matches: (item: Item) => boolean): Item[] {
     const removed = this.#waiting.map(({ item }) => item).filter(matches);
     this.#waiting = this.#waiting.filter(({ item }) => !matches(item));
@@ -48,10 +63,14 @@ export class BatchedTask<Item, Result> {
       const batch = this.#take();
       try {
         const results = await this.#work(batch.map(({ item }) => item));
-        for (let index = 0; index < batch.length; index++) batch[index]!.result?.resolve(results[index]!);
+        for (let index = 0; index < batch.length; index++) {
+          batch[index]!.result?.resolve(results[index]!);
+        }
       } catch (error) {
         // An item without a promise gets one here, so that the error is not lost.
-        for (const { result = Promise.withResolvers() } of batch) result.reject(error);
+        for (const { result = Promise.withResolvers() } of batch) {
+          result.reject(error);
+        }
       }
     }
     this.#isRunning = false;

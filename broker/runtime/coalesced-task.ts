@@ -1,4 +1,7 @@
-/** Runs a task for many callers, one run at a time. Callers that arrive during a run share the next one. */
+/**
+ * Runs a task for many callers, one run at a time. Callers that arrive during a run share the next
+ * one.
+ */
 export class CoalescedTask<T> {
   readonly #work: () => Promise<T>;
   #running: Promise<unknown> | undefined;
@@ -10,7 +13,9 @@ export class CoalescedTask<T> {
 
   /** Resolves with the result of a run that begins after this call. */
   run(): Promise<T> {
-    if (this.#running === undefined) return this.#begin();
+    if (this.#running === undefined) {
+      return this.#begin();
+    }
     this.#next ??= this.#running.then(() => this.#begin());
     return this.#next;
   }
@@ -21,7 +26,9 @@ export class CoalescedTask<T> {
     const running = result
       .catch(() => undefined)
       .then(() => {
-        if (this.#running === running) this.#running = undefined;
+        if (this.#running === running) {
+          this.#running = undefined;
+        }
       });
     this.#running = running;
     return result;

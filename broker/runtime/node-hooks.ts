@@ -3,8 +3,8 @@ import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-n
 import type { QueueRunner } from './partition/partition-runner.ts';
 
 /**
- * All calls that the runtime makes into the router and the webhooks, which it may not import. They start after the
- * runtime, so a hook is undefined until its owner calls `NodeRuntime.addHooks`.
+ * All calls that the runtime makes into the router and the webhooks, which it may not import. They
+ * start after the runtime, so a hook is undefined until its owner calls `NodeRuntime.addHooks`.
  */
 export interface NodeHooks {
   /** Answers another node's read of a live feed, after checking the reader's rights. */
@@ -17,9 +17,14 @@ export interface NodeHooks {
   tickSessions?(): void;
   /** Counts the stored bytes for quotas. It is called at each tick while the node serves. */
   tickQuotas?(): void;
-  /** Moves dead letters to the queues that `deadTo` names. It is called at each tick for each partition led here. */
+  /**
+   * Moves dead letters to the queues that `deadTo` names. It is called at each tick for each
+   * partition led here.
+   */
   moveDeadLetters?(runner: QueueRunner): void;
-  /** Called when a replica has loaded a checkpoint or snapshot, before it applies further entries. */
+  /**
+   * Called when a replica has loaded a checkpoint or snapshot, before it applies further entries.
+   */
   partitionLoaded?(partition: number): void;
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;

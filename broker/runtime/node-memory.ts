@@ -1,27 +1,32 @@
-// How the memory budgets work together. docs/memory.md lists them, and what each listener keeps in them.
+// How the memory budgets work together. docs/memory.md lists them, and what each listener keeps in
+// them.
 //
-// The problem. A client can make a node hold memory at little cost to itself: it opens connections, begins uploads, or
-// asks for large messages and does not read them. Limits for each connection do not help, because it can open thousands.
-// One limit for the whole node does not help either, because the client would use it up, and all others would be refused.
+// The problem. A client can make a node hold memory at little cost to itself: it opens connections,
+// begins uploads, or asks for large messages and does not read them. Limits for each connection do
+// not help, because it can open thousands. One limit for the whole node does not help either,
+// because the client would use it up, and all others would be refused.
 //
-// So each kind of memory has a budget, and each byte in it counts for a user. A user may take three quarters of what the
-// other users have left free. Some room therefore always remains for the next user. Callers without a token count as one
-// user, whose name is empty.
+// So each kind of memory has a budget, and each byte in it counts for a user. A user may take three
+// quarters of what the other users have left free. Some room therefore always remains for the next
+// user. Callers without a token count as one user, whose name is empty.
 //
-// A budget allocates nothing. It is a sum, and the code that holds the memory reports to it: through a `Holding`, or a
-// `Reservation` if it can wait. Both are disposed when the call or the connection ends. Most sizes are estimates.
+// A budget allocates nothing. It is a sum, and the code that holds the memory reports to it:
+// through a `Holding`, or a `Reservation` if it can wait. Both are disposed when the call or the
+// connection ends. Most sizes are estimates.
 //
 // A full share has one of three effects:
 //
-// 1. Memory that a client asks for is refused before it is taken: connections, definitions, uploads. The client gets an
-//    error that names the budget.
-// 2. Messages on their way out wait on disk. A receive reserves room in `answers` before its leases start, and waits in
-//    line if there is none. MQTT does the same with `outgoing`. Buffers such as `queued` and `feeds` just keep less.
-// 3. Replies can be neither refused nor delayed, because their call has had its effect. They count without a check. The
-//    node instead stops reading from a connection whose replies pile up, and closes it if they go far beyond the share.
+// 1. Memory that a client asks for is refused before it is taken: connections, definitions,
+//    uploads. The client gets an error that names the budget.
+// 2. Messages on their way out wait on disk. A receive reserves room in `answers` before its leases
+//    start, and waits in line if there is none. MQTT does the same with `outgoing`. Buffers such as
+//    `queued` and `feeds` just keep less.
+// 3. Replies can be neither refused nor delayed, because their call has had its effect. They count
+//    without a check. The node instead stops reading from a connection whose replies pile up, and
+//    closes it if they go far beyond the share.
 //
-// Waiting helps only if memory comes back. So while `answers` or `outgoing` is short, the node closes the connections
-// that have read nothing for ten seconds. A slow reader stays.
+// Waiting helps only if memory comes back. So while `answers` or `outgoing` is short, the node
+// closes the connections that have read nothing for ten seconds. A slow reader stays.
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -36,7 +41,10 @@ import { WaitingBudget } from './waiting-budget.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;
-/** The budget `messages` applies while more than `full` of the heap is in use, to a user who has more than `share` of it. */
+/**
+ * The budget `messages` applies while more than `full` of the heap is in use, to a user who has
+ * more than `share` of it.
+ */
 const pressure = { full: 0.6, share: 0.1 };
 /** The heap of a message that waits in an MQTT session, roughly. */
 const waitingBytes = 30;
@@ -52,14 +60,27 @@ const waysOut = {
 };
 
 /** Creates a budget that is a part of this process's heap limit, but has at most `bytesMax`. */
-function partOfHeap(name: string, part: number, bytesMax = Number.POSITIVE_INFINITY, stored?: () => Tally): Budget {
+function partOfHeap(
+  name: string,
+  part: number,
+  bytesMax = Number.POSITIVE_INFINITY,
+  stored?: () => Tally,
+): Budget {
   return new Budget(name, Math.min(getHeapStatistics().heap_size_limit * part, bytesMax), stored);
 }
 
-/** The budgets for the memory that users can make a node hold. Those from `uploads` on count mostly payloads, which lie outside the heap. */
+/**
+ * The budgets for the memory that users can make a node hold. Those from `uploads` on count mostly
+ * payloads, which lie outside the heap.
+ */
 export class NodeMemory {
   readonly connections = partOfHeap('connections', 0.3);
-  readonly definitions = partOfHeap('definitions', 0.2, undefined, () => this.#catalog?.().bytes ?? new Tally());
+  readonly definitions = partOfHeap(
+    'definitions',
+    0.2,
+    undefined,
+    () => this.#catalog?.().bytes ?? new Tally(),
+  );
   readonly retained = partOfHeap('retained', 0.08, undefined, () => this.#retained);
   readonly addresses = partOfHeap('addresses', 0.1);
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
@@ -73,7 +94,9 @@ export class NodeMemory {
   #retained = new Tally();
   #measureAt = 0;
   #weighAt = 0;
-  /** The users who may not send, or not receive, because they hold too much of a nearly full heap. */
+  /**
+   * The users who may not send, or not receive, because they hold too much of a nearly full heap.
+   */
   #overdrawn: Partial<Record<keyof typeof waysOut, string | undefined>> = {};
 
   constructor(catalog?: () => CatalogFold, after: After = systemAfter) {
@@ -91,14 +114,21 @@ export class NodeMemory {
 
   /** Throws `too_many_requests` if the user may not send or receive, having used up `messages`. */
   mustHaveRoom(user: string, use: keyof typeof waysOut): void {
-    if (this.#overdrawn[use] !== user) return;
+    if (this.#overdrawn[use] !== user) {
+      return;
+    }
     const detail = `The user's share of the node's memory budget "messages" is used up. ${waysOut[use]}`;
     throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
   }
 
-  /** Sums the indexes of retained messages by the topics' owners, and tells each index which topics may grow. */
+  /**
+   * Sums the indexes of retained messages by the topics' owners, and tells each index which topics
+   * may grow.
+   */
   tick(partitions: readonly Partition[], now: number): void {
-    if (now < this.#measureAt) return;
+    if (now < this.#measureAt) {
+      return;
+    }
     this.#measureAt = now + measureMs;
     this.answers.tick(now);
     const { connections, definitions, uploads, outgoing, answers } = this;
@@ -106,31 +136,46 @@ export class NodeMemory {
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
     this.#retained = new Tally();
     for (const { retained } of partitions.map(({ log }) => log.fold)) {
-      for (const [topic, bytes] of retained.sizes()) this.#retained.add(ownerOf(topic), bytes);
+      for (const [topic, bytes] of retained.sizes()) {
+        this.#retained.add(ownerOf(topic), bytes);
+      }
       retained.mayGrow = (topic) => this.#mayRetainMore(ownerOf(topic));
     }
-    if (now >= this.#weighAt) this.#weigh(partitions, now);
+    if (now >= this.#weighAt) {
+      this.#weigh(partitions, now);
+    }
   }
 
   #mayRetainMore(user: string): boolean {
-    if (this.retained.hasRoom(user)) return true;
+    if (this.retained.hasRoom(user)) {
+      return true;
+    }
     this.retained.refused = { user, bytes: 0 };
     return false;
   }
 
-  /** Finds the users who hold the most of the state that grows with messages. It costs nothing while the heap has room. */
+  /**
+   * Finds the users who hold the most of the state that grows with messages. It costs nothing while
+   * the heap has room.
+   */
   #weigh(partitions: readonly Partition[], now: number): void {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     this.#overdrawn = {};
-    if (used < limit * pressure.full) return;
+    if (used < limit * pressure.full) {
+      return;
+    }
     this.#weighAt = now + 4 * measureMs;
     const sent = new Tally();
     const leased = new Tally();
     for (const { log, machine } of partitions) {
-      for (const { session, waiting } of log.fold.inboxes.bySession.values())
+      for (const { session, waiting } of log.fold.inboxes.bySession.values()) {
         sent.add(this.#catalog?.().clientById(session)?.user ?? '', waitingBytes * waiting.count);
+      }
       machine?.addLeaseBytesTo(leased);
     }
-    this.#overdrawn = { send: sent.largest(limit * pressure.share), receive: leased.largest(limit * pressure.share) };
+    this.#overdrawn = {
+      send: sent.largest(limit * pressure.share),
+      receive: leased.largest(limit * pressure.share),
+    };
   }
 }

@@ -3,7 +3,12 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
 import { Entry } from '../../proto/log/log-messages.ts';
 import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
-import { type AppendBatch, type LogRow, type ReadLimit, StorageError } from '../../storage-adapters/storage-adapter.ts';
+import {
+  type AppendBatch,
+  type LogRow,
+  type ReadLimit,
+  StorageError,
+} from '../../storage-adapters/storage-adapter.ts';
 import type { MessageToSend } from '../router/messages/message-types.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { CapriciousStorage } from './test/capricious-storage.ts';
@@ -32,17 +37,29 @@ class UncheckpointedStorage extends CapriciousStorage {
     throw new StorageError('full', 'no room');
   }
 
-  override async read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]> {
-    if (partition > 0) await this.replays;
+  override async read(
+    partition: number,
+    from: number,
+    until: number,
+    limit: ReadLimit,
+  ): Promise<LogRow[]> {
+    if (partition > 0) {
+      await this.replays;
+    }
     return super.read(partition, from, until, limit);
   }
 
   override async append(batches: readonly AppendBatch[]): Promise<void> {
     const isOfDefinitions = batches.some(
-      ({ partition, entries }) => partition > 0 && entries.some((bytes) => Entry.decode(bytes).groupDefined),
+      ({ partition, entries }) =>
+        partition > 0 && entries.some((bytes) => Entry.decode(bytes).groupDefined),
     );
-    if (batches.some(({ partition }) => partition >= this.roomBelow)) throw new StorageError('full', 'no room');
-    if (this.definesNothing && isOfDefinitions) throw new StorageError('failed', 'the disk is broken');
+    if (batches.some(({ partition }) => partition >= this.roomBelow)) {
+      throw new StorageError('full', 'no room');
+    }
+    if (this.definesNothing && isOfDefinitions) {
+      throw new StorageError('failed', 'the disk is broken');
+    }
     return super.append(batches);
   }
 }
@@ -72,7 +89,12 @@ test('a read in progress when the node stops does not fail the node', () => {
       await router.send(owner, [message('orders', 'a')], {});
       const letGo = storage.holdReads();
       const request = { max: 1, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
-      const receiving = router.queues.receive(owner, 'orders', request, new AbortController().signal);
+      const receiving = router.queues.receive(
+        owner,
+        'orders',
+        request,
+        new AbortController().signal,
+      );
       await runtime.close();
       letGo();
       assert.equal(await receiving, []);
@@ -114,7 +136,10 @@ test('a query is refused if another leader takes over during its read', () => {
       const runner = runtime.runner(partitions[0]!)!;
       const { version, record } = runner.leading!.view;
       // The new leader may now truncate or replace this log.
-      const versioned = { version: version + 1, record: { ...record, leader: 'other', leaderEpoch: 9 } };
+      const versioned = {
+        version: version + 1,
+        record: { ...record, leader: 'other', leaderEpoch: 9 },
+      };
       runner.tellReplica({ type: 'record', versioned, isCurrent: true });
       letGo();
       assert.is.not(await refused, 'none');
@@ -191,7 +216,12 @@ test('a nearly full disk refuses sends but not settlements, until there is space
       const refused = await send();
       assert.is('error' in refused && refused.error.code, 'storage_full');
       const request = { max: 1, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
-      const [delivery] = await router.queues.receive(owner, 'orders', request, new AbortController().signal);
+      const [delivery] = await router.queues.receive(
+        owner,
+        'orders',
+        request,
+        new AbortController().signal,
+      );
       const settle = { ack: [delivery!.lease], nack: [], reject: [], extend: [], release: [] };
       assert.equal(await router.queues.settle(owner, 'orders', settle), [{ outcome: 'acked' }]);
       await tickWith(limits.freeBytesReserve);
@@ -223,9 +253,13 @@ test('a queue deleted on a full disk is removed once there is space', () => {
   return withRuntime(
     async ({ router, runtime, clock }) => {
       const { id } = await router.createQueue(owner, 'orders', {});
-      const { groups } = runtime.runner(partitionOfQueue('orders', runtime.cluster.partitions))!.log.fold;
+      const { groups } = runtime.runner(partitionOfQueue('orders', runtime.cluster.partitions))!.log
+        .fold;
       storage.isFull = true;
-      assert.is(await refusalOf(router.deleteQueue(owner, 'orders', { ifEmpty: false })), 'outcome_unknown');
+      assert.is(
+        await refusalOf(router.deleteQueue(owner, 'orders', { ifEmpty: false })),
+        'outcome_unknown',
+      );
       storage.isFull = false;
       assert.ok(groups.has(id));
       clock.tick(1_000);
@@ -243,11 +277,17 @@ test('a leader that is elected again confirms the requests of its old epoch, in 
       await router.createQueue(owner, 'orders', {});
       const letGo = storage.holdAppends();
       const sending = router.send(owner, [message('orders', 'a')], {});
-      const creating = runtime.catalog.request({ type: 'append', entry: { userDefined: { name: 'ann' } } });
+      const creating = runtime.catalog.request({
+        type: 'append',
+        entry: { userDefined: { name: 'ann' } },
+      });
       await settled();
       for (const runner of [runtime.catalog, ...runtime.queueRunners]) {
         const { version, record } = runner.leading!.view;
-        const versioned = { version: version + 1, record: { ...record, leaderEpoch: record.leaderEpoch + 1 } };
+        const versioned = {
+          version: version + 1,
+          record: { ...record, leaderEpoch: record.leaderEpoch + 1 },
+        };
         runner.tellReplica({ type: 'record', versioned, isCurrent: true });
       }
       letGo();

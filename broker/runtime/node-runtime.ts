@@ -23,7 +23,11 @@ import { partitionFigures, refusingSends } from './figures/node-figures.ts';
 import { answerPeer } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
-import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
+import {
+  describeNode,
+  type NodeAbout,
+  type NodeDescription,
+} from './membership/node-description.ts';
 import type { Reach } from './membership/reach.ts';
 import { NodeHealth } from './node-health/node-health.ts';
 import type { NodeHooks } from './node-hooks.ts';
@@ -61,7 +65,10 @@ export interface RuntimeOptions extends NodeBasics {
   readonly onFailure: (error: Error) => void;
   /** The log of events for operators. Defaults to a new one. */
   readonly events?: EventLog;
-  /** Returns the total time that the node's thread has spent working. Without it, the thread counts as idle. */
+  /**
+   * Returns the total time that the node's thread has spent working. Without it, the thread counts
+   * as idle.
+   */
   readonly busyMs?: () => number;
   /** Reports the duration and size of each group commit to the store, for metrics. */
   readonly onJournalWritten?: ((seconds: number, bytes: number) => void) | undefined;
@@ -118,12 +125,16 @@ export class NodeRuntime {
     this.#eventWatch = new EventWatch(name, this.events);
     this.#activityWatch = new ActivityWatch(this.events);
     this.feeds = new FeedHub(clock, this.memory.feeds, (input) => {
-      for (const runner of this.#hosted.data) runner.tell(input);
+      for (const runner of this.#hosted.data) {
+        runner.tell(input);
+      }
     });
     this.#earlyTrims = new EarlyTrims(this.events);
     this.#maintenance = new Maintenance(storage, clock, options.maintenance, {
-      // The catalog may be stale on a cut-off node, and empty during a snapshot. Its limits might then delete too much.
-      limits: () => (this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits),
+      // The catalog may be stale on a cut-off node, and empty during a snapshot. Its limits might
+      // then delete too much.
+      limits: () =>
+        this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits,
       trimmedEarly: (trim) => this.#earlyTrims.note(trim, this.steadyNow),
     });
     const onFailure = (error: Error) => this.#fail(error);
@@ -167,7 +178,10 @@ export class NodeRuntime {
     });
   }
 
-  /** Opens the store, joins the cluster and recovers the partitions. Rejects with `StorageError` or `BrokerError`. */
+  /**
+   * Opens the store, joins the cluster and recovers the partitions. Rejects with `StorageError` or
+   * `BrokerError`.
+   */
   async start(): Promise<void> {
     const { storage } = this.#options;
     const identity = await storage.open();
@@ -199,9 +213,17 @@ export class NodeRuntime {
 
   get description(): NodeDescription {
     const featureLevel = this.featureLevel.offered;
-    const reach = { isCutOff: this.reach.isCutOff, unreachable: this.health.unexplained(this.reach.unreachable()) };
+    const reach = {
+      isCutOff: this.reach.isCutOff,
+      unreachable: this.health.unexplained(this.reach.unreachable()),
+    };
     const room = { freeBytes: this.freeBytes, usedUpBudgets: this.memory.usedUp };
-    return describeNode(this.#hosted, { ...this.#options.about(), ...reach, ...room, featureLevel });
+    return describeNode(this.#hosted, {
+      ...this.#options.about(),
+      ...reach,
+      ...room,
+      featureLevel,
+    });
   }
 
   get figures() {
@@ -229,7 +251,10 @@ export class NodeRuntime {
       findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
       freeBytes: this.freeBytes,
       clockAheadMs: this.membership.clocks.wrong.get(this.name),
-      refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
+      refusing:
+        this.#state === 'serving'
+          ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies
+          : 0,
       isLeader: this.#hosted.data.some(({ leading }) => leading !== undefined),
       fetched: this.#hosted.fetched,
       fetching: this.#hosted.fetching,
@@ -248,7 +273,9 @@ export class NodeRuntime {
     return this.#cluster!;
   }
 
-  /** The age and size of each data partition's history: an admin's settings, or else the defaults. */
+  /**
+   * The age and size of each data partition's history: an admin's settings, or else the defaults.
+   */
   get historyLimits(): HistoryLimits {
     const { historyMs, historyBytes } = this.catalog.log.fold.settings;
     const { ms, bytes } = this.#options.maintenance.history;
@@ -267,7 +294,9 @@ export class NodeRuntime {
     return this.#options.storage;
   }
 
-  /** The store's last measured size and free space, cached so that callers never wait for the store. */
+  /**
+   * The store's last measured size and free space, cached so that callers never wait for the store.
+   */
   get storageStats(): StorageStats {
     return this.#spaceWatch.stats;
   }
@@ -287,7 +316,10 @@ export class NodeRuntime {
     return this.#options.clock.now();
   }
 
-  /** The latest date that has certainly passed. It is before `now` while the node's clock is not confirmed. */
+  /**
+   * The latest date that has certainly passed. It is before `now` while the node's clock is not
+   * confirmed.
+   */
   get earliest(): number {
     return this.#options.clock.earliest();
   }
@@ -313,21 +345,32 @@ export class NodeRuntime {
   }
 
   /**
-   * Answers a query about a partition that this node leads. Rejects with `BrokerError` or `StorageError`. Damage found
-   * in the store stops a cluster node. A standalone node goes on with the readable data.
+   * Answers a query about a partition that this node leads. Rejects with `BrokerError` or
+   * `StorageError`. Damage found in the store stops a cluster node. A standalone node goes on with
+   * the readable data.
    */
-  async query<Q extends PartitionQuery>(runner: QueueRunner, query: Q, signal?: AbortSignal): Promise<AnswerOf<Q>> {
+  async query<Q extends PartitionQuery>(
+    runner: QueueRunner,
+    query: Q,
+    signal?: AbortSignal,
+  ): Promise<AnswerOf<Q>> {
     const { machine } = runner;
     const { isAlone } = this.membership;
     try {
       const answer = await answerQuery(querySourceOf(runner, this, signal), query);
-      if (runner.machine === machine) return answer;
+      if (runner.machine === machine) {
+        return answer;
+      }
     } catch (error) {
       const isClosed = error instanceof StorageError && error.code === 'closed';
-      if (!isAlone && isLossOfStore(error)) this.#fail(error);
-      else if (runner.machine === machine && !isClosed) throw error;
+      if (!isAlone && isLossOfStore(error)) {
+        this.#fail(error);
+      } else if (runner.machine === machine && !isClosed) {
+        throw error;
+      }
     }
-    // The node lost the leadership or is stopping, so the log may have been truncated or replaced during the read.
+    // The node lost the leadership or is stopping, so the log may have been truncated or replaced
+    // during the read.
     throw new BrokerError(isAlone ? 'shutting_down' : 'partition_unavailable');
   }
 
@@ -342,12 +385,17 @@ export class NodeRuntime {
     try {
       yield* this.#hosted.snapshot(partition);
     } catch (error) {
-      if (isLossOfStore(error)) this.#fail(error);
+      if (isLossOfStore(error)) {
+        this.#fail(error);
+      }
       throw error;
     }
   }
 
-  /** Calls back once, when any partition changes or the node stops. Returns a function that cancels the wait. */
+  /**
+   * Calls back once, when any partition changes or the node stops. Returns a function that cancels
+   * the wait.
+   */
   onChange(callback: () => void): () => void {
     this.#watchers.add(callback);
     return () => this.#watchers.delete(callback);
@@ -359,11 +407,19 @@ export class NodeRuntime {
     if (this.#state !== 'failed') {
       this.#state = 'stopping';
       const { isAlone, calls, nodes } = this.membership;
-      if (isAlone) saveLeases(this, this.#hosted);
-      else await Promise.all([calls.announceStop(nodes.keys()), stepDownEverywhere(this, this.#hosted)]);
+      if (isAlone) {
+        saveLeases(this, this.#hosted);
+      } else {
+        await Promise.all([
+          calls.announceStop(nodes.keys()),
+          stepDownEverywhere(this, this.#hosted),
+        ]);
+      }
       // Finish the pending writes first. Refusing them would make their senders send again.
       await this.#journal.drained();
-      for (const runner of this.#hosted.all) runner.retire('shutting_down');
+      for (const runner of this.#hosted.all) {
+        runner.retire('shutting_down');
+      }
       this.#changed();
       this.feeds.closeAll();
       // Leave the cluster first, so that other nodes lead while the last checkpoint is written.
@@ -372,7 +428,9 @@ export class NodeRuntime {
       await noted;
       await this.#maintenance.finish().catch(ignoreFullDisk);
       await left;
-    } else await this.membership.close();
+    } else {
+      await this.membership.close();
+    }
     await this.#options.storage.close();
   }
 
@@ -403,7 +461,9 @@ export class NodeRuntime {
     const { steadyNow } = this;
     this.reach.look();
     this.membership.clocks.look();
-    for (const runner of this.#hosted.all) runner.tick(steadyNow);
+    for (const runner of this.#hosted.all) {
+      runner.tick(steadyNow);
+    }
     this.membership.tick(steadyNow, this.#spaceWatch.isFull);
     this.#eventWatch.tick(
       steadyNow,
@@ -411,14 +471,18 @@ export class NodeRuntime {
       () => this.membership.clusterState,
       (peer) => this.reach.mayBlameNetworkFor(peer),
     );
-    if (this.#state !== 'serving') return;
+    if (this.#state !== 'serving') {
+      return;
+    }
     this.lostRights.tick(this.#hosted.data);
     this.#maintenance
       .run()
       .catch(ignoreFullDisk)
       .catch((error) => this.#fail(error));
     this.#checkDiskSpace().catch((error) => {
-      if (this.#state === 'serving') this.#fail(error);
+      if (this.#state === 'serving') {
+        this.#fail(error);
+      }
     });
     this.definitions.tick(steadyNow);
     this.memory.tick(this.#hosted.data, steadyNow);
@@ -430,12 +494,21 @@ export class NodeRuntime {
     this.feeds.tick();
     this.hooks.tickSessions?.();
     this.hooks.tickQuotas?.();
-    for (const runner of this.#hosted.data) if (runner.isServing) this.hooks.moveDeadLetters?.(runner);
+    for (const runner of this.#hosted.data) {
+      if (runner.isServing) {
+        this.hooks.moveDeadLetters?.(runner);
+      }
+    }
   }
 
-  /** Whether nothing is due before the next tick of a resting node. A cluster node never rests: it sends heartbeats. */
+  /**
+   * Whether nothing is due before the next tick of a resting node. A cluster node never rests: it
+   * sends heartbeats.
+   */
   #mayRest(): boolean {
-    if (!this.membership.isAlone || this.#state !== 'serving' || this.inFlightBytes > 0) return false;
+    if (!this.membership.isAlone || this.#state !== 'serving' || this.inFlightBytes > 0) {
+      return false;
+    }
     const until = this.now + restMs;
     const isIdle = ({ machine, log }: QueueRunner) =>
       Math.min(machine?.nextDeadline ?? 0, log.fold.schedules.earliest) > until;
@@ -444,27 +517,40 @@ export class NodeRuntime {
 
   async #checkDiskSpace(): Promise<void> {
     const freeBytes = await this.#spaceWatch.measure(this.steadyNow);
-    if (freeBytes === undefined) return;
+    if (freeBytes === undefined) {
+      return;
+    }
     this.#maintenance.isLowOnSpace = freeBytes < 2 * limits.freeBytesReserve;
     for (const runner of this.#hosted.data) {
-      runner.tell({ type: 'room', freeBytes: this.membership.roomFor(runner.partition, freeBytes) });
+      runner.tell({
+        type: 'room',
+        freeBytes: this.membership.roomFor(runner.partition, freeBytes),
+      });
     }
   }
 
   #changed(): void {
     this.version += 1;
     this.definitions.catalogMoved();
-    this.membership.leaders.stirred((partition) => this.#hosted.runnerOf(partition)?.isServing === true);
+    this.membership.leaders.stirred(
+      (partition) => this.#hosted.runnerOf(partition)?.isServing === true,
+    );
     if (this.#watchers.size > 0) {
       const watchers = [...this.#watchers];
       this.#watchers.clear();
-      for (const watcher of watchers) watcher();
+      for (const watcher of watchers) {
+        watcher();
+      }
     }
-    if (this.#state === 'starting') this.#startup.createCluster();
+    if (this.#state === 'starting') {
+      this.#startup.createCluster();
+    }
   }
 
   #fail(error: Error): void {
-    if (this.#state === 'failed') return;
+    if (this.#state === 'failed') {
+      return;
+    }
     this.#failure = error;
     this.#abort();
     this.#recordFailure(error).then(() => this.#options.onFailure(error));
@@ -475,20 +561,24 @@ export class NodeRuntime {
     this.#ticker.stop();
     const later = this.#failure instanceof RecordsDistrusted ? 'shutting_down' : 'storage_failed';
     // Pending writes may or may not be on disk. Only an idempotent retry can find out.
-    for (const runner of this.#hosted.all) runner.close('outcome_unknown', later);
+    for (const runner of this.#hosted.all) {
+      runner.close('outcome_unknown', later);
+    }
     this.#changed();
     this.feeds.closeAll();
   }
 
   /**
-   * Prepares for exit after a fatal error. A store that lost data is marked as failed at the coordinator. A store that
-   * contradicts the cluster saves its records and commit positions, so that the next process judges alike (rules 4 and 12).
+   * Prepares for exit after a fatal error. A store that lost data is marked as failed at the
+   * coordinator. A store that contradicts the cluster saves its records and commit positions, so
+   * that the next process judges alike (rules 4 and 12).
    */
   #recordFailure(error: unknown): Promise<void> {
     const { membership } = this;
     const isQuarantine = error instanceof ReplicaTrouble && error.kind === 'quarantine';
-    if (!membership.isAlone && isLossOfStore(error)) this.#failureRecorded ??= membership.poison();
-    else if (isQuarantine || error instanceof RecordsDistrusted) {
+    if (!membership.isAlone && isLossOfStore(error)) {
+      this.#failureRecorded ??= membership.poison();
+    } else if (isQuarantine || error instanceof RecordsDistrusted) {
       // No checkpoint: it would wait for a running snapshot, and hold up a recovery.
       this.#failureRecorded ??= membership.admission?.flush().catch(() => {});
     }

@@ -24,7 +24,10 @@ interface StartupTools {
   changed(): void;
 }
 
-/** The steps between joining the cluster and serving: opens the partitions, and creates the cluster if it is new. */
+/**
+ * The steps between joining the cluster and serving: opens the partitions, and creates the cluster
+ * if it is new.
+ */
 export class Startup {
   readonly #node: StartingNode;
   readonly #tools: StartupTools;
@@ -37,15 +40,20 @@ export class Startup {
     this.#tools = tools;
   }
 
-  /** Opens the catalog, and then the data partitions. A standalone node also waits until it leads them all. */
+  /**
+   * Opens the catalog, and then the data partitions. A standalone node also waits until it leads
+   * them all.
+   */
   async openPartitions(): Promise<void> {
     const { membership, featureLevel, definitions } = this.#node;
     const { hosted } = this.#tools;
     await membership.replicas.openCatalog();
-    // A standalone node has the whole catalog once it leads it. A cluster node catches up when it meets an unknown
-    // name.
+    // A standalone node has the whole catalog once it leads it. A cluster node catches up when it
+    // meets an unknown name.
     const { isAlone } = membership;
-    await this.#until(() => this.#node.cluster !== undefined && (!isAlone || hosted.catalog.isServing));
+    await this.#until(
+      () => this.#node.cluster !== undefined && (!isAlone || hosted.catalog.isServing),
+    );
     await membership.replicas.openPlaced();
     if (isAlone) {
       await this.#until(() => hosted.data.every(({ isServing }) => isServing));
@@ -57,9 +65,14 @@ export class Startup {
   /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
   createCluster(): void {
     const { catalog } = this.#tools.hosted;
-    if (!catalog.isServing || catalog.log.fold.cluster !== undefined || this.#isCreatingCluster) return;
+    if (!catalog.isServing || catalog.log.fold.cluster !== undefined || this.#isCreatingCluster) {
+      return;
+    }
     this.#isCreatingCluster = true;
-    const clusterDefined = { ...this.#tools.newCluster(), ...this.#node.membership.clusterIdentity };
+    const clusterDefined = {
+      ...this.#tools.newCluster(),
+      ...this.#node.membership.clusterIdentity,
+    };
     catalog.request({ type: 'append', entry: { clusterDefined } }).then(() => {
       this.#isCreatingCluster = false;
     });
@@ -67,21 +80,32 @@ export class Startup {
 
   /** Fails the start of a standalone node whose disk is full, instead of waiting for space. */
   diskIsFull(): void {
-    if (!this.#node.membership.isAlone || !this.#tools.isStarting()) return;
-    this.#refusal = new StorageError('full', 'The disk is full, so the node cannot start. Free some space.');
+    if (!this.#node.membership.isAlone || !this.#tools.isStarting()) {
+      return;
+    }
+    this.#refusal = new StorageError(
+      'full',
+      'The disk is full, so the node cannot start. Free some space.',
+    );
     this.#tools.changed();
   }
 
   /** Throws if the node has failed or was stopped during its start. */
   mustBeStarting(): void {
-    if (!this.#tools.isStarting()) throw new BrokerError('storage_failed');
+    if (!this.#tools.isStarting()) {
+      throw new BrokerError('storage_failed');
+    }
   }
 
-  /** Waits until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops. */
+  /**
+   * Waits until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops.
+   */
   async #until(isDone: () => boolean): Promise<void> {
     while (!isDone()) {
       this.mustBeStarting();
-      if (this.#refusal !== undefined) throw this.#refusal;
+      if (this.#refusal !== undefined) {
+        throw this.#refusal;
+      }
       await new Promise<void>((resolve) => this.#node.onChange(resolve));
     }
     this.#refusal = undefined;

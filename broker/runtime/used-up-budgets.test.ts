@@ -16,7 +16,10 @@ test('a budget is used up from a refusal until the call would fit, and for ten s
   assert.equal([namesAt(1_000), namesAt(600_000)], ['definitions', 'definitions']);
   assert.throws(() => held.take(100));
   held[Symbol.dispose]();
-  assert.equal([namesAt(601_000), namesAt(610_000), namesAt(611_000)], ['definitions', 'definitions', '']);
+  assert.equal(
+    [namesAt(601_000), namesAt(610_000), namesAt(611_000)],
+    ['definitions', 'definitions', ''],
+  );
 });
 
 test.run();

@@ -27,7 +27,9 @@ test('waiting calls get room in their order, and only as many as fit', async () 
   assert.equal(sizes(), [2, 2, 0]);
   rooms[0]![Symbol.dispose]();
   assert.equal(await Promise.all(waits), [true, true, true]);
-  for (const room of rooms) room[Symbol.dispose]();
+  for (const room of rooms) {
+    room[Symbol.dispose]();
+  }
   assert.equal([budget.total, budget.isAwaited], [0, false]);
 });
 
@@ -36,7 +38,9 @@ test("small answers and other users' answers pass a user's line, and small ones 
   assert.is(budget.open('ana').reserve(megabyte), 0);
   assert.is(budget.open('ben').reserve(megabyte), megabyte);
   let count = 0;
-  while (count < 10_000 && budget.open('ana').reserve(60_000) > 0) count += 1;
+  while (count < 10_000 && budget.open('ana').reserve(60_000) > 0) {
+    count += 1;
+  }
   assert.ok(count > 100 && count < 1_000, `${count} answers`);
 });
 
@@ -56,8 +60,9 @@ test('messages of one size fit into the free room, however many polls at other n
   const budget = new WaitingBudget('answers', 100 * megabyte, afterOn(new TestClock()));
   const offers = Array.from({ length: 1_000 }, () => budget.open('ana').offer());
   assert.is(budget.total, 0);
-  for (const size of [100_000, megabyte, 4 * megabyte])
+  for (const size of [100_000, megabyte, 4 * megabyte]) {
     assert.ok(offers.filter((offer) => offer >= size).length * size <= budget.roomOf('ana'));
+  }
 });
 
 test.run();

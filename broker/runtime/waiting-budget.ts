@@ -2,7 +2,8 @@ import type { Room } from '../core/dispatch/lease.ts';
 import { Budget } from '../core/memory/budget.ts';
 import { type After, withinTime } from './time/clock.ts';
 
-// In this file, "room" is free memory in a user's share of a budget. node-memory.ts explains the budgets as a whole.
+// In this file, "room" is free memory in a user's share of a budget. node-memory.ts explains the
+// budgets as a whole.
 
 /** Small answers may exceed a user's share by `reserve`, so that they pass large ones that wait. */
 const small = { bytes: 64 * 1024, reserve: 32 * 1024 * 1024 };
@@ -20,7 +21,10 @@ interface Wait {
   admit(): void;
 }
 
-/** A budget for bytes that are on their way to clients. Calls wait for its room in turn, each user in a line. */
+/**
+ * A budget for bytes that are on their way to clients. Calls wait for its room in turn, each user
+ * in a line.
+ */
 export class WaitingBudget extends Budget {
   readonly readers = new Set<AnswerReader>();
   /** The number of this node's receives that wait at a leader on another node. */
@@ -43,7 +47,10 @@ export class WaitingBudget extends Budget {
     return new Reservation(this, user);
   }
 
-  /** Whether the user may take more bytes. Any room is enough, so that an answer larger than the share gets through. */
+  /**
+   * Whether the user may take more bytes. Any room is enough, so that an answer larger than the
+   * share gets through.
+   */
   admits(user: string, bytes: number): boolean {
     return bytes <= small.bytes ? !this.isOverdrawn(user) : this.hasRoom(user, 1);
   }
@@ -55,10 +62,15 @@ export class WaitingBudget extends Budget {
 
   override add(user: string, bytes: number): void {
     super.add(user, bytes);
-    if (bytes < 0 && this.isAwaited) this.#admitWaiting();
+    if (bytes < 0 && this.isAwaited) {
+      this.#admitWaiting();
+    }
   }
 
-  /** Calls `wait.admit` when it is the turn of the wait. Resolves with undefined if the time is up or `signal` aborts. */
+  /**
+   * Calls `wait.admit` when it is the turn of the wait. Resolves with undefined if the time is up
+   * or `signal` aborts.
+   */
   inLine(user: string, wait: Wait, waitMs: number, signal: AbortSignal): Promise<true | undefined> {
     const join = (answer: (isAdmitted: true) => void) => {
       const admit = () => {
@@ -75,14 +87,20 @@ export class WaitingBudget extends Budget {
 
   /** Closes the connections that read nothing, while their memory is needed. */
   tick(now: number): void {
-    if (!this.isAwaited && !this.isShort) return;
-    for (const reader of this.readers) reader.closeIfStalled(now);
+    if (!this.isAwaited && !this.isShort) {
+      return;
+    }
+    for (const reader of this.readers) {
+      reader.closeIfStalled(now);
+    }
   }
 
   #admitWaiting(): void {
     for (const [user, line] of this.#lines) {
       for (const wait of line) {
-        if (!this.admits(user, wait.bytes)) break;
+        if (!this.admits(user, wait.bytes)) {
+          break;
+        }
         wait.admit();
       }
     }
@@ -119,32 +137,39 @@ export class Reservation implements Room, Disposable {
 
   reserve(bytes: number): number {
     const more = bytes - this.#bytes;
-    if (more <= 0 || this.#budget.admits(this.#user, more)) this.resize(Math.max(bytes, this.#awaited));
+    if (more <= 0 || this.#budget.admits(this.#user, more)) {
+      this.resize(Math.max(bytes, this.#awaited));
+    }
     return this.#bytes;
   }
 
   /** Sets the size without a check, for bytes that exist already. */
   resize(bytes: number): void {
     const more = bytes - this.#bytes;
-    if (more === 0 || this.#isDisposed) return;
+    if (more === 0 || this.#isDisposed) {
+      return;
+    }
     this.#bytes = bytes;
     this.#budget.add(this.#user, more);
   }
 
   /**
-   * Reserves bytes, and waits for them up to `waitMs` if necessary. Resolves with false if `signal` aborts first.
-   * Rejects with `too_many_requests` when the time is up.
+   * Reserves bytes, and waits for them up to `waitMs` if necessary. Resolves with false if `signal`
+   * aborts first. Rejects with `too_many_requests` when the time is up.
    */
   async wait(bytes: number, signal: AbortSignal, waitMs = roomWaitMs): Promise<boolean> {
     const admit = () => {
       this.#awaited = bytes;
       this.resize(bytes);
     };
-    if (this.reserve(bytes) >= bytes) admit();
-    else {
+    if (this.reserve(bytes) >= bytes) {
+      admit();
+    } else {
       this.onWait?.();
       const isAdmitted = await this.#budget.inLine(this.#user, { bytes, admit }, waitMs, signal);
-      if (!isAdmitted && !signal.aborted) throw this.#budget.refuse(this.#user, 1, 'too_many_requests');
+      if (!isAdmitted && !signal.aborted) {
+        throw this.#budget.refuse(this.#user, 1, 'too_many_requests');
+      }
     }
     return !signal.aborted;
   }
@@ -152,11 +177,12 @@ export class Reservation implements Room, Disposable {
   /**
    * Returns the most bytes that a leader on another node may send for this receive.
    *
-   * That leader cannot reserve memory here when it picks a message. Nor can the receive reserve memory beforehand,
-   * because thousands of receives may wait for a long time and get nothing. So the free memory is only offered, and
-   * divided among the receives that wait at other nodes: the first is offered all of it, the second half, the third a
-   * third. If one message then goes to all of them, only those with a large enough offer get it, and together they fit.
-   * The others are told its size, reserve that much, and ask again.
+   * That leader cannot reserve memory here when it picks a message. Nor can the receive reserve
+   * memory beforehand, because thousands of receives may wait for a long time and get nothing. So
+   * the free memory is only offered, and divided among the receives that wait at other nodes: the
+   * first is offered all of it, the second half, the third a third. If one message then goes to all
+   * of them, only those with a large enough offer get it, and together they fit. The others are
+   * told its size, reserve that much, and ask again.
    */
   offer(): number {
     this.#isForwarded = true;
@@ -167,7 +193,9 @@ export class Reservation implements Room, Disposable {
 
   [Symbol.dispose](): void {
     this.resize(0);
-    if (this.#isForwarded && !this.#isDisposed) this.#budget.forwarded -= 1;
+    if (this.#isForwarded && !this.#isDisposed) {
+      this.#budget.forwarded -= 1;
+    }
     this.#isDisposed = true;
   }
 }

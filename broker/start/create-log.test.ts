@@ -8,7 +8,10 @@ function lineOf(write: (log: Logger) => void) {
   const lines: string[] = [];
   write(createLog('n1', 'info', { write: (line) => void lines.push(line) }));
   const text = lines.join('');
-  assert.ok(Buffer.byteLength(text) <= lineBytesMax, `the line has ${Buffer.byteLength(text)} bytes`);
+  assert.ok(
+    Buffer.byteLength(text) <= lineBytesMax,
+    `the line has ${Buffer.byteLength(text)} bytes`,
+  );
   return JSON.parse(text);
 }
 
@@ -42,12 +45,17 @@ test('direction marks and C1 controls are escaped, in values, names and the fiel
     .info({ [text]: text }, text);
   assert.match(line, /^[ -~]+\n$/);
   assert.is(JSON.parse(line)[text], text);
-  assert.is(lineOf((log) => log.info({ list: Array(9).fill(text.repeat(2_000)) }, 'kept')).msg, 'kept');
+  assert.is(
+    lineOf((log) => log.info({ list: Array(9).fill(text.repeat(2_000)) }, 'kept')).msg,
+    'kept',
+  );
 });
 
 test('a line with a huge or deep value is cut, stays JSON, and keeps its message', () => {
   let deep: unknown = 1;
-  for (let depth = 0; depth < 100_000; depth++) deep = { deep };
+  for (let depth = 0; depth < 100_000; depth++) {
+    deep = { deep };
+  }
   const values = {
     text: huge,
     escaped: Array(100).fill('\u0001😀'.repeat(10_000)),

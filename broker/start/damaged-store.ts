@@ -15,15 +15,23 @@ interface DamagedNode {
 
 const lookMs = 500;
 
-/** Whether SQLite itself finds a node's file damaged, so that replacing single partitions does not help. */
+/**
+ * Whether SQLite itself finds a node's file damaged, so that replacing single partitions does not
+ * help.
+ */
 export function isDamagedFile(error: unknown): boolean {
-  if (!(error instanceof StorageError)) return false;
-  return (error.code === 'corrupt' && /\(SQLITE_(CORRUPT|NOTADB)/.test(error.message)) || isDamagedFile(error.cause);
+  if (!(error instanceof StorageError)) {
+    return false;
+  }
+  return (
+    (error.code === 'corrupt' && /\(SQLITE_(CORRUPT|NOTADB)/.test(error.message)) ||
+    isDamagedFile(error.cause)
+  );
 }
 
 /**
- * Waits until other nodes lead every partition, then renames the damaged file and returns its new path. The node can
- * then start empty. `onWaiting` gets the reason for each wait.
+ * Waits until other nodes lead every partition, then renames the damaged file and returns its new
+ * path. The node can then start empty. `onWaiting` gets the reason for each wait.
  */
 export async function setDamagedStoreAside(
   { node, data, store, cluster }: DamagedNode,
@@ -37,9 +45,14 @@ export async function setDamagedStoreAside(
   const known = await noteOf(store, data);
   for (let said = false; ; said = true) {
     const view = await session.inspect();
-    const isSameCluster = view.cluster !== undefined && view.cluster.id === (known?.cluster ?? view.cluster.id);
-    if (isSameCluster && isServedWithout(node, view)) break;
-    if (!said) onWaiting(damageText(store, cluster!.coordinator));
+    const isSameCluster =
+      view.cluster !== undefined && view.cluster.id === (known?.cluster ?? view.cluster.id);
+    if (isSameCluster && isServedWithout(node, view)) {
+      break;
+    }
+    if (!said) {
+      onWaiting(damageText(store, cluster!.coordinator));
+    }
     await setTimeout(lookMs, undefined, signal && { signal });
   }
   return setStoreAside(store, { data, now: new Date(clock.now()), label: 'damaged' });
@@ -48,7 +61,9 @@ export async function setDamagedStoreAside(
 function isServedWithout(node: string, { records, nodes }: CoordinatorView): boolean {
   return [...records.values()].every(({ record: { leader = node, inSync } }) => {
     const storageId = nodes.get(leader)?.storageId;
-    return leader !== node && storageId !== undefined && isMember(inSync, { node: leader, storageId });
+    return (
+      leader !== node && storageId !== undefined && isMember(inSync, { node: leader, storageId })
+    );
   });
 }
 

@@ -29,14 +29,21 @@ class Run {
   }
 }
 
-/** Keeps a node whose starts are the given runs. A start that still waits rejects when its signal aborts. */
+/**
+ * Keeps a node whose starts are the given runs. A start that still waits rejects when its signal
+ * aborts.
+ */
 function keep(runs: readonly Run[], listen: string[] = [], signal?: AbortSignal) {
   const starts: { listen: readonly string[]; after: unknown; openRuns: number }[] = [];
   const kept = keepNode(listen, signal, {
     isCurable: (error) => error instanceof Curable,
     start(listen, stop, after) {
       const { started } = runs[starts.length]!;
-      starts.push({ listen, after, openRuns: runs.slice(0, starts.length).filter((run) => !run.isClosed).length });
+      starts.push({
+        listen,
+        after,
+        openRuns: runs.slice(0, starts.length).filter((run) => !run.isClosed).length,
+      });
       stop?.addEventListener('abort', () => started.reject(stop.reason));
       return started.promise;
     },
@@ -99,7 +106,11 @@ test('the next run listens on the ports that the system chose for the first', as
   const { first, starts } = await running(listen, actual);
   first.failure.resolve(new Curable());
   await settled();
-  assert.equal(starts[1]!.listen, ['http://127.0.0.1:7000', 'mqtt://127.0.0.1:4002', 'http://127.0.0.1:4001/']);
+  assert.equal(starts[1]!.listen, [
+    'http://127.0.0.1:7000',
+    'mqtt://127.0.0.1:4002',
+    'http://127.0.0.1:4001/',
+  ]);
 });
 
 test('the node fails with the first error that is not curable', async () => {

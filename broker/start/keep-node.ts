@@ -3,11 +3,17 @@ import type { Router } from '../router/router.ts';
 export interface RunningNode {
   /** The URLs that the node listens on, with the actual ports. */
   readonly addresses: readonly string[];
-  /** Direct access to the broker, for code in the same process. A node that rejoins its cluster gets a new one. */
+  /**
+   * Direct access to the broker, for code in the same process. A node that rejoins its cluster gets
+   * a new one.
+   */
   readonly router: Router;
   /** Stops the node: ends long-polls, finishes pending writes and closes the store. Idempotent. */
   close(): Promise<void>;
-  /** Reloads the certificates now and logs the result. They are also reloaded when their files change. */
+  /**
+   * Reloads the certificates now and logs the result. They are also reloaded when their files
+   * change.
+   */
   renewCertificates(): void;
   /** Resolves after a fatal error. The node then answers nothing and must be closed. */
   readonly failed: Promise<Error>;
@@ -17,17 +23,32 @@ interface Restarts {
   /** Whether the node starts again after this error, instead of ending. */
   isCurable(error: unknown): boolean;
   /** Starts the node at these addresses. `after` is the error that ended its last run. */
-  start(listen: readonly string[], signal: AbortSignal | undefined, after: unknown): Promise<RunningNode>;
+  start(
+    listen: readonly string[],
+    signal: AbortSignal | undefined,
+    after: unknown,
+  ): Promise<RunningNode>;
 }
 
-/** Starts a node, and starts it again in this process after each curable error, at the same addresses. */
-export async function keepNode(listen: readonly string[], signal: AbortSignal | undefined, restarts: Restarts) {
-  const start = async (...[addresses, stop, first]: Parameters<Restarts['start']>): Promise<RunningNode> => {
+/**
+ * Starts a node, and starts it again in this process after each curable error, at the same
+ * addresses.
+ */
+export async function keepNode(
+  listen: readonly string[],
+  signal: AbortSignal | undefined,
+  restarts: Restarts,
+) {
+  const start = async (
+    ...[addresses, stop, first]: Parameters<Restarts['start']>
+  ): Promise<RunningNode> => {
     for (let after = first; ; ) {
       try {
         return await restarts.start(addresses, stop, after);
       } catch (error) {
-        if (stop?.aborted || !restarts.isCurable(error)) throw error;
+        if (stop?.aborted || !restarts.isCurable(error)) {
+          throw error;
+        }
         after = error;
       }
     }
@@ -42,10 +63,14 @@ export async function keepNode(listen: readonly string[], signal: AbortSignal | 
   const failure = async (): Promise<Error> => {
     for (;;) {
       const error = await node.failed;
-      if (closing.signal.aborted || !restarts.isCurable(error)) return error;
+      if (closing.signal.aborted || !restarts.isCurable(error)) {
+        return error;
+      }
       restarting = restart(error).catch((refusal: Error) => refusal);
       const refusal = (await restarting) as Error | undefined;
-      if (refusal !== undefined) return closing.signal.aborted ? new Promise(() => {}) : refusal;
+      if (refusal !== undefined) {
+        return closing.signal.aborted ? new Promise(() => {}) : refusal;
+      }
     }
   };
   return {
@@ -72,7 +97,9 @@ function withPorts(listen: readonly string[], actual: readonly string[]): string
     const url = new URL(address);
     const index = open.findIndex(({ protocol }) => protocol === url.protocol);
     const [opened] = index < 0 ? [] : open.splice(index, 1);
-    if (url.port === '0' && opened !== undefined) url.port = opened.port;
+    if (url.port === '0' && opened !== undefined) {
+      url.port = opened.port;
+    }
     return url.port === new URL(address).port ? address : url.href;
   });
 }

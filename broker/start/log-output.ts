@@ -9,7 +9,10 @@ const retryMs = 50;
 const exitMs = 1_000;
 const newline = 0x0a;
 
-/** Writes log lines to a file descriptor without ever waiting for it. Lines that it does not take are dropped. */
+/**
+ * Writes log lines to a file descriptor without ever waiting for it. Lines that it does not take
+ * are dropped.
+ */
 export class LogOutput {
   droppedLines = 0;
   readonly #fd: number;
@@ -25,9 +28,14 @@ export class LogOutput {
   }
 
   write(line: string): void {
-    if (this.#waiting.length + line.length > waitingMax) this.droppedLines += 1;
-    else this.#waiting += line;
-    if (this.#state === 'idle') this.#writeNext();
+    if (this.#waiting.length + line.length > waitingMax) {
+      this.droppedLines += 1;
+    } else {
+      this.#waiting += line;
+    }
+    if (this.#state === 'idle') {
+      this.#writeNext();
+    }
   }
 
   /** Writes the waiting lines before the process exits. It blocks for at most `exitMs`. */
@@ -35,11 +43,16 @@ export class LogOutput {
     // A write that has begun finishes in its own thread.
     const begun = this.#state === 'writing' ? [] : [this.#unwritten];
     let bytes = Buffer.concat([...begun, Buffer.from(this.#waiting)]);
-    for (const giveUpAt = performance.now() + exitMs; bytes.length > 0 && performance.now() < giveUpAt; ) {
+    for (
+      const giveUpAt = performance.now() + exitMs;
+      bytes.length > 0 && performance.now() < giveUpAt;
+    ) {
       try {
         bytes = bytes.subarray(writeSync(this.#fd, bytes));
       } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return;
+        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') {
+          return;
+        }
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, retryMs);
       }
     }
@@ -48,7 +61,9 @@ export class LogOutput {
   #writeNext(): void {
     this.#state = 'idle';
     if (this.#unwritten.length === 0) {
-      if (this.#waiting === '') return;
+      if (this.#waiting === '') {
+        return;
+      }
       // A full disk may have cut the last line. The next one must not be joined to it.
       this.#unwritten = Buffer.from(this.#isInLine ? `\n${this.#waiting}` : this.#waiting);
       this.#waiting = '';
@@ -65,8 +80,11 @@ export class LogOutput {
     }
     const bytes = this.#unwritten;
     // A newline at the start ends a line that was counted before, or that lacks nothing else.
-    if (error) this.droppedLines += bytes.subarray(1).filter((byte) => byte === newline).length;
-    else if (count > 0) this.#isInLine = bytes[count - 1] !== newline;
+    if (error) {
+      this.droppedLines += bytes.subarray(1).filter((byte) => byte === newline).length;
+    } else if (count > 0) {
+      this.#isInLine = bytes[count - 1] !== newline;
+    }
     this.#unwritten = bytes.subarray(error ? bytes.length : count);
     this.#writeNext();
   }
@@ -76,7 +94,9 @@ let stderr: LogOutput | undefined;
 
 /** The log output of this process. */
 export function stderrOutput(): LogOutput {
-  if (stderr !== undefined) return stderr;
+  if (stderr !== undefined) {
+    return stderr;
+  }
   const output = new LogOutput(openStderr());
   process.on('exit', () => output.flush());
   stderr = output;
@@ -84,13 +104,16 @@ export function stderrOutput(): LogOutput {
 }
 
 /**
- * Returns a descriptor for stderr whose writes do not block, because a blocked write would keep the process from
- * exiting. Pipes and terminals are opened again where that is possible: other processes share and change their mode.
+ * Returns a descriptor for stderr whose writes do not block, because a blocked write would keep the
+ * process from exiting. Pipes and terminals are opened again where that is possible: other
+ * processes share and change their mode.
  */
 function openStderr(): number {
   try {
     const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;
-    if (fstatSync(2).isFIFO() || isatty(2)) return openSync('/proc/self/fd/2', O_WRONLY | O_NONBLOCK | O_NOCTTY);
+    if (fstatSync(2).isFIFO() || isatty(2)) {
+      return openSync('/proc/self/fd/2', O_WRONLY | O_NONBLOCK | O_NOCTTY);
+    }
   } catch {
     // The system has no /proc, or the pipe belongs to another user or has no reader.
   }

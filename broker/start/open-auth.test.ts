@@ -19,7 +19,9 @@ test('a node has written admin.token before its first listener opens', () =>
   withTemporaryFolder(async (data) => {
     const plugin = join(data, 'probe.mjs');
     writeFileSync(plugin, listenerThatReads(join(data, 'admin.token')));
-    const node = await startNode(testNodeSettings(data, { plugins: [plugin], listen: ['probe://127.0.0.1:0'] }));
+    const node = await startNode(
+      testNodeSettings(data, { plugins: [plugin], listen: ['probe://127.0.0.1:0'] }),
+    );
     await node.close();
   }));
 
@@ -30,18 +32,23 @@ test("a node whose store fails at any write of its start ends with the store's e
       const storage = new MemoryStorageAdapter();
       const append = storage.append.bind(storage);
       let writes = 0;
-      storage.append = (batches) => (writes++ < goodWrites ? append(batches) : Promise.reject(broken));
+      storage.append = (batches) =>
+        writes++ < goodWrites ? append(batches) : Promise.reject(broken);
       const node = await startNode(testNodeSettings(data, { partitions: 1 }), storage);
       await node.close().catch(() => {}); // The stop writes too.
     }).then(() => 'started', String);
   const ends: string[] = [];
-  while (ends.at(-1) !== 'started' && ends.length < 50) ends.push(await startWith(ends.length));
+  while (ends.at(-1) !== 'started' && ends.length < 50) {
+    ends.push(await startWith(ends.length));
+  }
   assert.equal([...new Set(ends)], [String(broken), 'started']);
 });
 
 test('an admin password is reported as ignored only if it differs from the stored one', () =>
   withAuth(async ({ auth, warnings }) => {
-    for (const password of ['the first one', 'the first one', undefined]) await auth.ensureAdmin(password);
+    for (const password of ['the first one', 'the first one', undefined]) {
+      await auth.ensureAdmin(password);
+    }
     assert.equal(warnings, []);
     await auth.ensureAdmin('another one');
     assert.match(String(warnings), /--admin-password-file is ignored.*--local-admin/);

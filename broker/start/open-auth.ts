@@ -20,8 +20,15 @@ const housekeepingMs = 3_600_000;
 
 type AuthSettings = Omit<AuthOptions, 'catalog'>;
 
-/** Creates auth. Resolves when users can log in. `adminPassword` is used only if no admin exists yet. */
-export async function openAuth(runtime: NodeRuntime, settings: AuthSettings, adminPassword?: string) {
+/**
+ * Creates auth. Resolves when users can log in. `adminPassword` is used only if no admin exists
+ * yet.
+ */
+export async function openAuth(
+  runtime: NodeRuntime,
+  settings: AuthSettings,
+  adminPassword?: string,
+) {
   const catalog: CatalogWriter = {
     // A getter, because a snapshot can replace the fold.
     get fold() {
@@ -34,34 +41,54 @@ export async function openAuth(runtime: NodeRuntime, settings: AuthSettings, adm
   const auth = createAuth({ ...settings, catalog });
   runtime.lostRights.onChange = () => auth.catalogChanged();
   await retryUntilCommitted(runtime, async () => {
-    if (catalog.fold.signingKeys().length === 0) await catalog.catchUp();
+    if (catalog.fold.signingKeys().length === 0) {
+      await catalog.catchUp();
+    }
     await auth.ensureSigningKey();
   });
   auth.onKeyReplaced((key) => runtime.events.note('signing_key_replaced', { key }, key));
-  if (adminPassword !== undefined) await retryUntilCommitted(runtime, () => auth.ensureAdmin(adminPassword));
+  if (adminPassword !== undefined) {
+    await retryUntilCommitted(runtime, () => auth.ensureAdmin(adminPassword));
+  }
   return auth;
 }
 
-/** Retries `work` until the catalog commits. In a starting cluster it may have no leader or too few replicas. */
+/**
+ * Retries `work` until the catalog commits. In a starting cluster it may have no leader or too few
+ * replicas.
+ */
 async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await work();
     } catch (error) {
       const isTemporary = error instanceof BrokerError && temporaryErrors.has(error.code);
-      if (runtime.membership.isAlone || runtime.hasFailed || !isTemporary) throw error;
+      if (runtime.membership.isAlone || runtime.hasFailed || !isTemporary) {
+        throw error;
+      }
     }
     await pause(runtime.after, retryMs);
   }
 }
 
-/** Writes `admin.token` for `--local-admin`, and again whenever a new signing key ends its session. */
-export function keepAdminToken(auth: NodeAuth, runtime: NodeRuntime, data: string, log: Logger): Promise<void> {
+/**
+ * Writes `admin.token` for `--local-admin`, and again whenever a new signing key ends its session.
+ */
+export function keepAdminToken(
+  auth: NodeAuth,
+  runtime: NodeRuntime,
+  data: string,
+  log: Logger,
+): Promise<void> {
   const writing = new CoalescedTask(async () =>
     writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime)),
   );
   auth.onKeyReplaced(() => {
-    writing.run().catch((err) => log.error({ err }, 'admin.token was not renewed: restart the node to get a new one'));
+    writing
+      .run()
+      .catch((err) =>
+        log.error({ err }, 'admin.token was not renewed: restart the node to get a new one'),
+      );
   });
   return writing.run();
 }
@@ -69,14 +96,20 @@ export function keepAdminToken(auth: NodeAuth, runtime: NodeRuntime, data: strin
 function localAdminToken(auth: NodeAuth, runtime: NodeRuntime): Promise<string> {
   return retryUntilCommitted(runtime, async () => {
     const { refreshToken } = await auth.openSessionFor(await auth.ensureAdmin());
-    if (refreshToken !== undefined) return refreshToken;
-    throw new BrokerError('catalog_unavailable', { detail: 'The catalog could not record the local session.' });
+    if (refreshToken !== undefined) {
+      return refreshToken;
+    }
+    throw new BrokerError('catalog_unavailable', {
+      detail: 'The catalog could not record the local session.',
+    });
   });
 }
 
 /** Removes expired sessions every hour. Returns a function that stops it. */
 export function removeExpiredSessions(auth: NodeAuth, clock: Clock, log: Logger): () => void {
   return clock.every(housekeepingMs, () => {
-    auth.removeExpiredSessions().catch((error) => log.warn({ err: error }, 'expired sessions were not removed'));
+    auth
+      .removeExpiredSessions()
+      .catch((error) => log.warn({ err: error }, 'expired sessions were not removed'));
   });
 }

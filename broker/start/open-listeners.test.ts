@@ -7,7 +7,9 @@ import { withTemporaryFolder } from '../test/rig/temporary-folder.ts';
 
 const main = new URL(`../main${extname(import.meta.filename)}`, import.meta.url);
 
-/** A program that starts and stops a node, and prints the modules that its main thread has loaded. */
+/**
+ * A program that starts and stops a node, and prints the modules that its main thread has loaded.
+ */
 const program = `
   const loaded = [];
   require('node:module').registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
@@ -17,8 +19,11 @@ const program = `
     console.log(JSON.stringify(loaded));
   });`;
 
-const unusedPackages = 'ws|@grpc|node-zookeeper-client|pg|mysql2|knex|@fastify/swagger|yaml|@peculiar|@opentelemetry';
-const unused = new RegExp(`/listeners/mqtt/|/node_modules/(${unusedPackages})/|/fast-json-stringify/index`);
+const unusedPackages =
+  'ws|@grpc|node-zookeeper-client|pg|mysql2|knex|@fastify/swagger|yaml|@peculiar|@opentelemetry';
+const unused = new RegExp(
+  `/listeners/mqtt/|/node_modules/(${unusedPackages})/|/fast-json-stringify/index`,
+);
 
 test('a node that serves only REST loads no code for MQTT, clusters, database servers or the API page', () =>
   withTemporaryFolder(async (folder) => {

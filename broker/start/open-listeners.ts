@@ -6,7 +6,10 @@ import type { PluginListener } from '../plugins/load-plugins.ts';
 import type { NodeContext } from '../plugins/session.ts';
 
 /** Opens the listener for one address. `mqtt` returns the service that all MQTT listeners share. */
-type OpenAddress = (context: NodeContext, mqtt: (Service: typeof MqttService) => MqttService) => Promise<OpenListener>;
+type OpenAddress = (
+  context: NodeContext,
+  mqtt: (Service: typeof MqttService) => MqttService,
+) => Promise<OpenListener>;
 /** Loads the code of a listener. A node loads only the protocols that it serves. */
 export type ListenerLoader = () => Promise<OpenAddress>;
 
@@ -20,16 +23,27 @@ export function findListener(address: string, plugins: readonly PluginListener[]
   const url = URL.parse(address);
   if (url !== null) {
     const scheme = url.protocol.slice(0, -1);
-    if (httpSchemes.includes(scheme)) return () => loadHttp(url);
+    if (httpSchemes.includes(scheme)) {
+      return () => loadHttp(url);
+    }
     // A plugin for a scheme of MQTT or SQS replaces the built-in listener.
     const plugin = plugins.find((plugin) => plugin.scheme === scheme);
-    if (plugin !== undefined) return async () => (context) => plugin.open(url, context);
-    if (mqttSchemes.includes(scheme)) return () => loadMqtt(url);
-    if (sqsSchemes.includes(scheme)) return () => loadSqs(url);
+    if (plugin !== undefined) {
+      return async () => (context) => plugin.open(url, context);
+    }
+    if (mqttSchemes.includes(scheme)) {
+      return () => loadMqtt(url);
+    }
+    if (sqsSchemes.includes(scheme)) {
+      return () => loadSqs(url);
+    }
   }
   const schemes = [...httpSchemes, ...plugins.map(({ scheme }) => scheme), ...otherSchemes];
   const known = schemes.map((scheme) => `${scheme}://`).join(', ');
-  throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
+  throw new ListenError(
+    'bad_url',
+    `No listener speaks "${address}"; an address begins with one of ${known}`,
+  );
 }
 
 async function loadHttp(url: URL): Promise<OpenAddress> {
@@ -67,8 +81,14 @@ export async function openListeners(
       const listener = await open(context, mqtt);
       listeners.push(listener);
       const reload = listener.renewTls?.bind(listener);
-      if (reload === undefined || tls === undefined) continue;
-      const files = { 'tls-cert': tls.cert, 'tls-ca': tls.ca, 'mqtt-client-ca': mqttContext.clientCa };
+      if (reload === undefined || tls === undefined) {
+        continue;
+      }
+      const files = {
+        'tls-cert': tls.cert,
+        'tls-ca': tls.ca,
+        'mqtt-client-ca': mqttContext.clientCa,
+      };
       certificates.add({ key: tls.key, certificates: files, reload });
     }
   } catch (error) {
@@ -76,6 +96,7 @@ export async function openListeners(
     throw error;
   }
   // Commands and other nodes take the first address for the REST API.
-  const isOther = ({ address }: OpenListener) => Number(otherSchemes.includes(address.split(':')[0]!));
+  const isOther = ({ address }: OpenListener) =>
+    Number(otherSchemes.includes(address.split(':')[0]!));
   return listeners.sort((a, b) => isOther(a) - isOther(b));
 }

@@ -11,15 +11,24 @@ interface FileSettings {
   readonly cluster?: ClusterSettings | undefined;
 }
 
-/** Reads the files before the node creates anything, so that a typo leaves nothing behind. @throws SettingError */
+/**
+ * Reads the files before the node creates anything, so that a typo leaves nothing behind. @throws
+ * SettingError
+ */
 export function readFiles({ adminPasswordFile: file, tls, cluster }: FileSettings) {
-  if (cluster?.tls !== undefined) readPeerTls(cluster.tls);
+  if (cluster?.tls !== undefined) {
+    readPeerTls(cluster.tls);
+  }
   const option = 'admin-password-file';
-  const adminPassword = file === undefined ? undefined : readSettingFile(option, file, exactTextOf).trim();
+  const adminPassword =
+    file === undefined ? undefined : readSettingFile(option, file, exactTextOf).trim();
   if (file !== undefined && !fitsPasswordLimits(adminPassword ?? '')) {
     throw new SettingError(option, file, errorCatalogue.weak_password.sentence);
   }
-  return { adminPassword, ca: tls?.ca === undefined ? undefined : readSettingFile('tls-ca', tls.ca) };
+  return {
+    adminPassword,
+    ca: tls?.ca === undefined ? undefined : readSettingFile('tls-ca', tls.ca),
+  };
 }
 
 export function readPeerTls({ ca, cert, key }: NonNullable<ClusterSettings['tls']>): PeerTls {
@@ -54,6 +63,8 @@ function readSettingFile(option: string, file: string, decode = textOf): string 
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new SettingError(option, file, `${reasons[code] ?? message}.`);
   }
-  if (text.includes('\0')) throw new SettingError(option, file, notText);
+  if (text.includes('\0')) {
+    throw new SettingError(option, file, notText);
+  }
   return text;
 }

@@ -2,19 +2,32 @@ import { execFileSync } from 'node:child_process';
 import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
 
-const test = testUnless(Number.parseInt(process.versions.v8, 10) < 14 ? 'the flags need V8 14' : undefined);
+const test = testUnless(
+  Number.parseInt(process.versions.v8, 10) < 14 ? 'the flags need V8 14' : undefined,
+);
 
-/** Runs a program in a new process, and returns the number that it prints. `fill` takes mebibytes of heap. */
+/**
+ * Runs a program in a new process, and returns the number that it prints. `fill` takes mebibytes of
+ * heap.
+ */
 function numberFrom(program: string, ...flags: string[]): number {
   const start = `
     import { GCProfiler, getHeapStatistics } from 'node:v8';
     import { tuneCollector } from ${JSON.stringify(import.meta.resolve('./tune-collector.js'))};
     const fill = (length) => Array.from({ length }, () => new Array(128 * 1024).fill(1));`;
   const args = [...flags, '--input-type=module', '-e', start + program];
-  return Number(execFileSync(process.execPath, args, { encoding: 'utf8', env: { ...process.env, FORCE_COLOR: '0' } }));
+  return Number(
+    execFileSync(process.execPath, args, {
+      encoding: 'utf8',
+      env: { ...process.env, FORCE_COLOR: '0' },
+    }),
+  );
 }
 
-/** Counts the full collections while 600 payloads of a mebibyte pass a node whose heap grew to `live` mebibytes. */
+/**
+ * Counts the full collections while 600 payloads of a mebibyte pass a node whose heap grew to
+ * `live` mebibytes.
+ */
 function collectionsWith({ live, limit }: { live: number; limit: number }): number {
   const program = `
     tuneCollector({ cluster: {} });

@@ -2,7 +2,9 @@ import type { Logger } from 'pino';
 import { openWaitingPage } from '../listeners/http/waiting-page.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
 
-type PageSettings = Pick<ListenerContext, 'insecure' | 'tls' | 'now'> & { readonly listen: readonly string[] };
+type PageSettings = Pick<ListenerContext, 'insecure' | 'tls' | 'now'> & {
+  readonly listen: readonly string[];
+};
 
 /** Shows at the node's REST addresses why it waits, until the real listeners take over. */
 export class WaitingPages {

@@ -40,7 +40,10 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
     assert.is(begun().length, 1);
   }));
 
-/** Runs the installation in an empty folder, on a machine that claims to have these properties of `process`. */
+/**
+ * Runs the installation in an empty folder, on a machine that claims to have these properties of
+ * `process`.
+ */
 function installOn(folder: string, machine: object, npm = 'process.exit(1)', before = '') {
   copyFileSync('package-lock.json', join(folder, 'package-lock.json'));
   writeFileSync(join(folder, 'npm.cjs'), npm);
@@ -54,9 +57,15 @@ function installOn(folder: string, machine: object, npm = 'process.exit(1)', bef
 test('Windows, and an old Node on a platform without a download, are refused first and in one sentence', () =>
   withTemporaryFolder(async (folder) => {
     const onWindows = installOn(folder, { platform: 'win32' });
-    assert.match(onWindows.stderr, /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/);
+    assert.match(
+      onWindows.stderr,
+      /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/,
+    );
     const onOldNode = installOn(folder, { arch: 'arm', versions: { node: '20.18.1' } });
-    assert.match(onOldNode.stderr, /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/);
+    assert.match(
+      onOldNode.stderr,
+      /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/,
+    );
     assert.equal([onWindows.status, onOldNode.status], [1, 1]);
   }));
 
@@ -64,15 +73,26 @@ test('a glibc that is too old for SQLite is named first', () =>
   withTemporaryFolder(async (folder) => {
     const report = `process.report.getReport = () => ({ header: { glibcVersionRuntime: '2.4' } })`;
     const { stderr } = installOn(folder, {}, undefined, report);
-    assert.match(stderr, /^chasqui: SQLite needs glibc 2.34, and this system has 2.4: run the broker in the container/);
+    assert.match(
+      stderr,
+      /^chasqui: SQLite needs glibc 2.34, and this system has 2.4: run the broker in the container/,
+    );
   }));
 
 test('a command on a Node without ICU data looks for another Node, and says so if there is none', () => {
   const smallIcu = `Object.defineProperty(process, 'config', { value: { variables: { icu_small: true } } });
     Intl.Collator.supportedLocalesOf = () => []`;
-  const args = ['--import', `data:text/javascript,${encodeURIComponent(smallIcu)}`, 'dist/tui/main.js', '--version'];
+  const args = [
+    '--import',
+    `data:text/javascript,${encodeURIComponent(smallIcu)}`,
+    'dist/tui/main.js',
+    '--version',
+  ];
   const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };
-  assert.match(spawnSync(process.execPath, args, { env, encoding: 'utf8' }).stderr, 'needs a Node with full ICU');
+  assert.match(
+    spawnSync(process.execPath, args, { env, encoding: 'utf8' }).stderr,
+    'needs a Node with full ICU',
+  );
 });
 
 test('a download of Node with a wrong checksum is not unpacked', () =>
@@ -94,7 +114,13 @@ test('no script of the package starts npm, whose Node an installation may delete
 
 test('a checkout with the settings of Git for Windows keeps the line ends of the launcher', () =>
   withTemporaryFolder(async (folder) => {
-    execFileSync('git', ['-c', 'core.autocrlf=true', 'checkout-index', `--prefix=${folder}/`, 'chasqui']);
+    execFileSync('git', [
+      '-c',
+      'core.autocrlf=true',
+      'checkout-index',
+      `--prefix=${folder}/`,
+      'chasqui',
+    ]);
     assert.match(readFileSync(join(folder, 'chasqui'), 'utf8'), /^#!\/bin\/sh\n[^\r]+$/);
   }));
 

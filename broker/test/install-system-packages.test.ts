@@ -3,7 +3,12 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isOnPath } from '../../tui/commands/up/cluster/install-debian-packages.ts';
-import { installCommands, installMissingPackages, missingPackages, systemPackages } from './install-system-packages.ts';
+import {
+  installCommands,
+  installMissingPackages,
+  missingPackages,
+  systemPackages,
+} from './install-system-packages.ts';
 import { withTemporaryFolder } from './rig/temporary-folder.ts';
 
 const terminalTest = 'tui/test/terminal.long.test.ts';
@@ -47,7 +52,10 @@ async function withBareMachine(
 test('the packages that the selected files need are installed after one update, and no service starts', () =>
   withBareMachine(({ policyFile, asked, said, install }) => {
     install([terminalTest]);
-    assert.equal(asked, ['update, services off', 'install --yes --no-install-recommends tmux, services off']);
+    assert.equal(asked, [
+      'update, services off',
+      'install --yes --no-install-recommends tmux, services off',
+    ]);
     assert.match(said.join('\n'), /installing tmux with apt-get/);
     assert.not(existsSync(policyFile));
   }));
@@ -59,7 +67,9 @@ test('a ZooKeeper test also installs Java', () =>
   }));
 
 test('a package that Debian lacks is installed from conda-forge into its own folder', () => {
-  const commands = installCommands(systemPackages.filter((entry) => /mysql-server|tmux/.test(entry.package)));
+  const commands = installCommands(
+    systemPackages.filter((entry) => /mysql-server|tmux/.test(entry.package)),
+  );
   assert.equal(commands, [
     'apt-get install tmux',
     'micromamba create --yes --prefix /opt/chasqui-test/mysql --channel conda-forge mysql-server=8.4',

@@ -11,7 +11,10 @@ import {
 
 interface SystemPackage {
   readonly package: string;
-  /** The command that installs the package into a folder of its own, without the package's name. Default: apt-get. */
+  /**
+   * The command that installs the package into a folder of its own, without the package's name.
+   * Default: apt-get.
+   */
   readonly installer?: readonly string[];
   /** A program on the PATH, or a file, that exists once the package is installed. */
   readonly brings: { readonly command: string } | { readonly file: string };
@@ -26,7 +29,8 @@ const zookeeperTests =
 const mariadbTests = /(?:mariadb|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
 const mysqlTests = /(?:dialects\/mysql|integration\/databases|incidents|on-screen)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
-const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
+const postgresTests =
+  /(?:postgres|pgbouncer|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
@@ -92,7 +96,15 @@ export const systemPackages: readonly SystemPackage[] = [
   },
   {
     package: 'mysql-server=8.4',
-    installer: ['micromamba', 'create', '--yes', '--prefix', mysqlFolder, '--channel', 'conda-forge'],
+    installer: [
+      'micromamba',
+      'create',
+      '--yes',
+      '--prefix',
+      mysqlFolder,
+      '--channel',
+      'conda-forge',
+    ],
     brings: { file: join(mysqlFolder, 'bin/mysqld') },
     neededBy: mysqlTests,
     why: 'the tests of stores run it',
@@ -105,14 +117,30 @@ export const systemPackages: readonly SystemPackage[] = [
   },
   {
     package: 'mysql-client=8.4',
-    installer: ['micromamba', 'create', '--yes', '--prefix', mysqlClientFolder, '--channel', 'conda-forge'],
+    installer: [
+      'micromamba',
+      'create',
+      '--yes',
+      '--prefix',
+      mysqlClientFolder,
+      '--channel',
+      'conda-forge',
+    ],
     brings: { file: join(mysqlClientFolder, 'bin/mysqldump') },
     neededBy: /databases-restore/,
     why: 'it backs up and restores a store',
   },
   {
     package: 'prometheus=2.34',
-    installer: ['micromamba', 'create', '--yes', '--prefix', prometheusFolder, '--channel', 'conda-forge'],
+    installer: [
+      'micromamba',
+      'create',
+      '--yes',
+      '--prefix',
+      prometheusFolder,
+      '--channel',
+      'conda-forge',
+    ],
     brings: { file: join(prometheusFolder, 'bin/prometheus') },
     neededBy: /incidents\.long\.test\.ts$/,
     why: 'it evaluates the alert rules',
@@ -188,18 +216,39 @@ export const systemPackages: readonly SystemPackage[] = [
     neededBy: /sqs\/clients/,
     why: 'it is an SQS client of a node',
   },
-  { package: 'golang-go', brings: { command: 'go' }, neededBy: /python-and-go/, why: 'it runs a sample of the manual' },
+  {
+    package: 'golang-go',
+    brings: { command: 'go' },
+    neededBy: /python-and-go/,
+    why: 'it runs a sample of the manual',
+  },
   {
     // It needs the programming interface of TypeScript 5.
     package: '@hey-api/openapi-ts@0.99.0',
-    installer: ['npm', 'install', '--prefix', generatorFolder, '--ignore-scripts', '--no-audit', 'typescript@5.9.3'],
+    installer: [
+      'npm',
+      'install',
+      '--prefix',
+      generatorFolder,
+      '--ignore-scripts',
+      '--no-audit',
+      'typescript@5.9.3',
+    ],
     brings: { file: clientGenerator },
     neededBy: /generated-client/,
     why: 'it generates a client from the OpenAPI document',
   },
   {
     package: 'node-red@5.0.7',
-    installer: ['npm', 'install', '--prefix', nodeRedFolder, '--ignore-scripts', '--no-audit', '--omit=optional'],
+    installer: [
+      'npm',
+      'install',
+      '--prefix',
+      nodeRedFolder,
+      '--ignore-scripts',
+      '--no-audit',
+      '--omit=optional',
+    ],
     brings: { file: nodeRedProgram },
     neededBy: /mqtt\/snippets/,
     why: 'it is an MQTT client of a node',
@@ -237,7 +286,9 @@ export const systemPackages: readonly SystemPackage[] = [
   },
   {
     package: 'libfaketime',
-    brings: { file: `/usr/lib/${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu/faketime` },
+    brings: {
+      file: `/usr/lib/${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu/faketime`,
+    },
     neededBy: /clock-set\.long\.test\.ts$/,
     why: 'a node is given another date by it',
   },
@@ -250,12 +301,16 @@ export function isThere({ brings }: SystemPackage): boolean {
 
 /** Packages that these test files need and the machine lacks. */
 export function missingPackages(sources: readonly string[]): SystemPackage[] {
-  return systemPackages.filter((entry) => sources.some((source) => entry.neededBy.test(source)) && !isThere(entry));
+  return systemPackages.filter(
+    (entry) => sources.some((source) => entry.neededBy.test(source)) && !isThere(entry),
+  );
 }
 
 /** Shell commands that install the packages. */
 export function installCommands(entries: readonly SystemPackage[]): string[] {
-  const debian = entries.filter(({ installer }) => installer === undefined).map((entry) => entry.package);
+  const debian = entries
+    .filter(({ installer }) => installer === undefined)
+    .map((entry) => entry.package);
   const apart = entries.filter(({ installer }) => installer !== undefined);
   return [
     ...(debian.length === 0 ? [] : [`apt-get install ${debian.join(' ')}`]),
@@ -278,34 +333,49 @@ const thisMachine: Machine = {
 };
 
 function run([program, ...args]: readonly string[]): boolean {
-  const { status, stdout, stderr, error } = spawnSync(program!, args, { encoding: 'utf8', timeout: 300_000 });
-  if (status !== 0) console.log(error?.message ?? `${stdout}${stderr}`.trimEnd());
+  const { status, stdout, stderr, error } = spawnSync(program!, args, {
+    encoding: 'utf8',
+    timeout: 300_000,
+  });
+  if (status !== 0) {
+    console.log(error?.message ?? `${stdout}${stderr}`.trimEnd());
+  }
   return status === 0;
 }
 
 /**
- * Installs the programs that these test files need, if `mayInstall` allows it. Otherwise it lists them, with the command that
- * installs them.
+ * Installs the programs that these test files need, if `mayInstall` allows it. Otherwise it lists
+ * them, with the command that installs them.
  */
 export function installMissingPackages(sources: readonly string[], machine = thisMachine): void {
   const missing = missingPackages(sources);
-  if (missing.length === 0) return;
+  if (missing.length === 0) {
+    return;
+  }
   if (!machine.canInstall) {
     machine.say('These programs are missing, so the tests that need them are skipped:');
-    for (const { package: name, why } of missing) machine.say(`  ${name.padEnd(22)} ${why}`);
-    machine.say('As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full');
+    for (const { package: name, why } of missing) {
+      machine.say(`  ${name.padEnd(22)} ${why}`);
+    }
+    machine.say(
+      'As root on Debian, this command installs them first: CHASQUI_INSTALL=yes npm run test:full',
+    );
     return;
   }
   for (const { package: name, why, installer } of missing) {
     const how = installer?.[0] ?? 'apt-get';
     machine.say(`installing ${name} with ${how} (${why})`);
   }
-  const names = missing.filter(({ installer }) => installer === undefined).map((entry) => entry.package);
+  const names = missing
+    .filter(({ installer }) => installer === undefined)
+    .map((entry) => entry.package);
   if (names.length > 0 && !installDebianPackages(names, machine)) {
     machine.say('apt-get failed; the tests that need it are skipped');
   }
   for (const { package: name, installer } of missing) {
-    if (installer === undefined || machine.run([...installer, name])) continue;
+    if (installer === undefined || machine.run([...installer, name])) {
+      continue;
+    }
     machine.say(`${installer[0]} failed; the tests that need ${name} are skipped`);
   }
 }

@@ -28,7 +28,9 @@ interface Repository {
 
 const runner = resolve('dist/broker/test/run-tests.js');
 
-async function withRepository(body: (repository: Repository) => void | Promise<void>): Promise<void> {
+async function withRepository(
+  body: (repository: Repository) => void | Promise<void>,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'run-tests-'));
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
@@ -41,7 +43,10 @@ async function withRepository(body: (repository: Repository) => void | Promise<v
       folder,
       add(name, program) {
         write(`proto/${name}`, '');
-        write(`dist/proto/${name.replace(/\.tsx?$/, '.js')}`, `import { test } from 'uvu';\n${program}\ntest.run();\n`);
+        write(
+          `dist/proto/${name.replace(/\.tsx?$/, '.js')}`,
+          `import { test } from 'uvu';\n${program}\ntest.run();\n`,
+        );
       },
       addSourceOnly(name) {
         write(`proto/${name}`, '');
@@ -55,7 +60,10 @@ async function withRepository(body: (repository: Repository) => void | Promise<v
           stdio: ['ignore', output, 'ignore'],
         });
         closeSync(output);
-        return { lines: readFileSync(join(folder, 'output'), 'utf8').trimEnd().split('\n'), status };
+        return {
+          lines: readFileSync(join(folder, 'output'), 'utf8').trimEnd().split('\n'),
+          status,
+        };
       },
     });
   } finally {
@@ -156,12 +164,18 @@ test('neighbours share a process, but no settings, and those after a failure get
     add('c.test.ts', noting(''));
     const { lines, status } = run();
     assert.equal([lines.at(-1), status], ['4 passed, 1 failed, 0 skipped', 1]);
-    assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*from proto\/a.test.ts on\)/);
+    assert.match(
+      lines.join('\n'),
+      /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*from proto\/a.test.ts on\)/,
+    );
     const [a, b, c] = readFileSync(join(folder, 'notes'), 'utf8')
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    assert.equal([a.pid === b.pid, b.pid === c.pid, a.HOME === b.HOME, b.LEAK], [true, false, false, 'x']);
+    assert.equal(
+      [a.pid === b.pid, b.pid === c.pid, a.HOME === b.HOME, b.LEAK],
+      [true, false, false, 'x'],
+    );
   }));
 
 test('a file that crashes or is missing is named, and its neighbours still run', () =>
@@ -187,11 +201,19 @@ test('a plain run says how many long files it has left out', () =>
 test('the file that was slowest starts first', () =>
   withRepository(({ add, folder, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.
-    for (const name of 'abcdefgh') add(`${name}.long.test.ts`, waitingFor(`fs.existsSync('started')`));
-    add('z.long.test.ts', `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`);
+    for (const name of 'abcdefgh') {
+      add(`${name}.long.test.ts`, waitingFor(`fs.existsSync('started')`));
+    }
+    add(
+      'z.long.test.ts',
+      `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`,
+    );
     const durations = join(folder, 'broker/test/runner/durations.json');
     mkdirSync(dirname(durations), { recursive: true });
-    writeFileSync(durations, JSON.stringify({ 'proto/z.long.test.ts': 60, 'proto/gone.test.ts': 90 }));
+    writeFileSync(
+      durations,
+      JSON.stringify({ 'proto/z.long.test.ts': 60, 'proto/gone.test.ts': 90 }),
+    );
     assert.is(run(['--full', '--save-durations']).status, 0);
     assert.not.match(readFileSync(durations, 'utf8'), 'gone');
   }));
@@ -200,11 +222,13 @@ test('with --watch a changed source is built and tested again, and a failed buil
   withRepository(async ({ add, folder }) => {
     add('a.test.ts', failing);
     mkdirSync(join(folder, 'deploy/build'), { recursive: true });
-    const setBuild = (program: string) => writeFileSync(join(folder, 'deploy/build/build.cjs'), program);
+    const setBuild = (program: string) =>
+      writeFileSync(join(folder, 'deploy/build/build.cjs'), program);
     const run = spawn(process.execPath, [runner, '--watch'], { cwd: folder });
     let output = '';
     run.stdout.on('data', (text) => (output += text));
-    const printed = (what: RegExp) => waitUntil(`it prints ${what}`, () => what.test(output), { seen: () => output });
+    const printed = (what: RegExp) =>
+      waitUntil(`it prints ${what}`, () => what.test(output), { seen: () => output });
     await printed(/0 passed, 1 failed.*\n.*waiting for changes/);
     setBuild(`console.log('type error'); process.exit(1);`);
     add('a.test.ts', passing);

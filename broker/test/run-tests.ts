@@ -23,34 +23,58 @@ import {
 } from './runner/test-report.ts';
 import { runOnEachChange } from './runner/watch-sources.ts';
 
-/** A file that runs for longer counts as hung. The limits are far above the usual times, for busy machines. */
+/**
+ * A file that runs for longer counts as hung. The limits are far above the usual times, for busy
+ * machines.
+ */
 const limitMsOf = ({ isLong }: TestFile) => (isLong ? 1_800_000 : 6 * patienceMs);
 
-/** Tests draw with the build of React that users get, which takes half the CPU. Long tests start the program, which chooses it itself. */
+/**
+ * Tests draw with the build of React that users get, which takes half the CPU. Long tests start the
+ * program, which chooses it itself.
+ */
 const quickVariables = { NODE_ENV: 'production' };
 
 const runsCluster = ({ source, isLong }: TestFile) =>
   isLong && /\bzookeeperPackages\b/.test(readFileSync(source, 'utf8'));
 
 function networkOf({ program, isLong }: TestFile): Job['network'] {
-  if (!isLong) return undefined;
-  if (importsFile(program, 'broker/test/rig/network-namespaces.ts')) return 'changes';
+  if (!isLong) {
+    return undefined;
+  }
+  if (importsFile(program, 'broker/test/rig/network-namespaces.ts')) {
+    return 'changes';
+  }
   return importsFile(program, 'broker/test/rig/with-browser.ts') ? 'steady' : undefined;
 }
 
-async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
+async function runFiles(
+  files: readonly TestFile[],
+  compileCache: string,
+  signal: AbortSignal,
+): Promise<NamedResult[]> {
   const results: NamedResult[] = [];
   const run = async (group: readonly TestFile[]): Promise<void> => {
-    if (signal.aborted || group.length === 0) return;
+    if (signal.aborted || group.length === 0) {
+      return;
+    }
     const programs = group.map(({ program }) => program);
     const first = group[0]!;
     const onResult = ({ failure, ...counts }: FileResult, index: number) => {
       const hint = index === 0 ? '' : ` (in one process with the files from ${first.source} on)`;
       results.push({ source: group[index]!.source, ...counts, failure: failure && failure + hint });
-      if (!signal.aborted) console.log(describeResult(results.at(-1)!));
+      if (!signal.aborted) {
+        console.log(describeResult(results.at(-1)!));
+      }
     };
     const variables = first.isLong ? {} : quickVariables;
-    const ran = await runTestFiles(programs, { limitMs: limitMsOf(first), compileCache, signal, variables, onResult });
+    const ran = await runTestFiles(programs, {
+      limitMs: limitMsOf(first),
+      compileCache,
+      signal,
+      variables,
+      onResult,
+    });
     // The files after a failed one have not started. They get a clean process.
     return run(group.slice(ran.length));
   };
@@ -60,30 +84,46 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
     network: networkOf(group[0]!),
     run: () => run(group),
   }));
-  // Three files for two cores, because files also wait for disks and timeouts. With more, nodes get so little CPU that
-  // their peers and clients may take them for dead.
+  // Three files for two cores, because files also wait for disks and timeouts. With more, nodes get
+  // so little CPU that their peers and clients may take them for dead.
   const cores = Math.min(availableParallelism(), 4);
   const runAll = () => runPool(jobs, { jobs: Math.ceil(1.5 * cores), clusters: cores });
-  const isSharing = jobs.filter(({ isCluster }) => isCluster).length > 1 && !missingPackage(...zookeeperPackages);
+  const isSharing =
+    jobs.filter(({ isCluster }) => isCluster).length > 1 && !missingPackage(...zookeeperPackages);
   await (isSharing ? shareZooKeeper(runAll) : runAll());
   return results;
 }
 
-async function runAndReport(request: Request, compileCache: string, signal: AbortSignal): Promise<void> {
+async function runAndReport(
+  request: Request,
+  compileCache: string,
+  signal: AbortSignal,
+): Promise<void> {
   const startedAt = performance.now();
   const files = listTestFiles('.');
   const results = await runFiles(selectFiles(files, request), compileCache, signal);
-  if (signal.aborted) return;
-  if (request.saveDurations) saveDurations(results);
+  if (signal.aborted) {
+    return;
+  }
+  if (request.saveDurations) {
+    saveDurations(results);
+  }
   const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
-  for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);
-  if (isPlainRun(request)) console.log(describeLongFiles(files));
+  for (const line of [...describeFailures(results), ...describeSkips(results)]) {
+    console.log(line);
+  }
+  if (isPlainRun(request)) {
+    console.log(describeLongFiles(files));
+  }
   console.log(`--    took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   console.log(describeTotals(totals));
   process.exitCode = totals.failed > 0 ? 1 : 0;
 }
 
-/** Returns a signal that aborts on Ctrl-C or a kill. The terminal does not reach the children: each has its own process group. */
+/**
+ * Returns a signal that aborts on Ctrl-C or a kill. The terminal does not reach the children: each
+ * has its own process group.
+ */
 function abortOnSignals(): AbortSignal {
   const controller = new AbortController();
   for (const [name, exitCode] of [
@@ -110,7 +150,8 @@ async function main(): Promise<void> {
   installMissingPackages(files.filter(({ isLong }) => isLong).map(({ source }) => source));
   const signal = abortOnSignals();
   await withTemporaryFolder((folder) => {
-    const run = (until: AbortSignal) => runAndReport(request, process.env.NODE_COMPILE_CACHE ?? folder, until);
+    const run = (until: AbortSignal) =>
+      runAndReport(request, process.env.NODE_COMPILE_CACHE ?? folder, until);
     return request.watch ? runOnEachChange(run, signal) : run(signal);
   });
 }

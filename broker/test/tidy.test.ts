@@ -51,22 +51,53 @@ test('an import that crosses a wall is found, in whatever form it is written', (
 });
 
 test('an import that the table allows is not found', () => {
-  assert.equal(importsOf('broker/core/groups/group.ts', `import { limits } from '../../../proto/limits.ts';`), []);
-  assert.equal(importsOf('broker/core/groups/group.ts', `// import knex from 'knex';\n/** like import('knex') */`), []);
-  assert.equal(importsOf('tui/commands/serve/serve.ts', `await import('../../../broker/main.ts');`), []);
-  assert.equal(importsOf('broker/listeners/http/app.ts', `import type { Router } from '../../router/router.ts';`), []);
+  assert.equal(
+    importsOf('broker/core/groups/group.ts', `import { limits } from '../../../proto/limits.ts';`),
+    [],
+  );
+  assert.equal(
+    importsOf(
+      'broker/core/groups/group.ts',
+      `// import knex from 'knex';\n/** like import('knex') */`,
+    ),
+    [],
+  );
+  assert.equal(
+    importsOf('tui/commands/serve/serve.ts', `await import('../../../broker/main.ts');`),
+    [],
+  );
+  assert.equal(
+    importsOf(
+      'broker/listeners/http/app.ts',
+      `import type { Router } from '../../router/router.ts';`,
+    ),
+    [],
+  );
 });
 
 test('the way of an import matters: dynamic or erased only where the table says so', () => {
-  assert.is(importsOf('tui/commands/serve/serve.ts', `import { startNode } from '../../../broker/main.ts';`).length, 1);
-  assert.is(importsOf('tui/commands/queues/send.ts', `await import('../../../broker/main.ts');`).length, 1);
-  assert.is(importsOf('broker/listeners/http/app.ts', `import { Router } from '../../router/router.ts';`).length, 1);
+  assert.is(
+    importsOf('tui/commands/serve/serve.ts', `import { startNode } from '../../../broker/main.ts';`)
+      .length,
+    1,
+  );
+  assert.is(
+    importsOf('tui/commands/queues/send.ts', `await import('../../../broker/main.ts');`).length,
+    1,
+  );
+  assert.is(
+    importsOf('broker/listeners/http/app.ts', `import { Router } from '../../router/router.ts';`)
+      .length,
+    1,
+  );
   assert.is(importsOf('somewhere/else.ts', '').length, 1);
 });
 
 test('the SDK loads no package but undici', () => {
   const entry = 'tui/client/client.ts';
-  if (!existsSync(entry)) return;
+  if (!existsSync(entry)) {
+    return;
+  }
   expectNone([...reachablePackages(sources, entry)].filter((name) => name !== 'undici'));
 });
 
@@ -81,8 +112,13 @@ test('the internal entry of the SDK loads no package', () => {
 });
 
 test('commands and screen reach the SDK only through its entries, and the screen reaches commands only as verbs', () => {
-  const refused = (path: string, target: string) => importsOf(path, `import { x } from '../../${target}';`).length;
-  for (const path of ['tui/commands/queues/x.ts', 'tui/screen/lists/x.ts', 'tui/operations/demo/x.ts']) {
+  const refused = (path: string, target: string) =>
+    importsOf(path, `import { x } from '../../${target}';`).length;
+  for (const path of [
+    'tui/commands/queues/x.ts',
+    'tui/screen/lists/x.ts',
+    'tui/operations/demo/x.ts',
+  ]) {
     assert.is(refused(path, 'client/client.ts') + refused(path, 'client/internal.ts'), 0, path);
     assert.is(refused(path, 'client/transport/timers.ts'), 1, path);
     assert.is(importsOf(path, `await import('../../client/receive/worker.ts');`).length, 1, path);
@@ -93,7 +129,9 @@ test('commands and screen reach the SDK only through its entries, and the screen
 });
 
 test('the command line loads neither React nor Ink before a screen is wanted', () => {
-  const commands = sources.filter(({ path }) => /^tui\/(commands\/|main\.ts|run-cli\.ts)/.test(path) && !isTest(path));
+  const commands = sources.filter(
+    ({ path }) => /^tui\/(commands\/|main\.ts|run-cli\.ts)/.test(path) && !isTest(path),
+  );
   expectNone(
     commands.flatMap(({ path }) =>
       [...reachablePackages(sources, path)]
@@ -105,8 +143,14 @@ test('the command line loads neither React nor Ink before a screen is wanted', (
 
 test('what a file loads is followed through our own files', () => {
   const tree: Source[] = [
-    { path: 'tui/a.ts', text: `import { b } from './b.ts';\nimport type { z } from './erased.ts';` },
-    { path: 'tui/b.ts', text: `import './a.ts';\nimport { c } from './deep/c.ts';\nawait import('./later.ts');` },
+    {
+      path: 'tui/a.ts',
+      text: `import { b } from './b.ts';\nimport type { z } from './erased.ts';`,
+    },
+    {
+      path: 'tui/b.ts',
+      text: `import './a.ts';\nimport { c } from './deep/c.ts';\nawait import('./later.ts');`,
+    },
     { path: 'tui/deep/c.ts', text: `import { x } from '@scope/package/part';` },
     { path: 'tui/later.ts', text: `import 'ink';` },
     { path: 'tui/erased.ts', text: `import 'react';` },
@@ -125,11 +169,15 @@ test('run-time code uses nothing that is only there for development', () => {
     const { dependencies, devDependencies } = packageFor(path);
     for (const { specifier, kind } of readImports(text)) {
       const name = packageOf(specifier);
-      if (name === undefined || name === 'chasqui' || name === 'chasqui-client') continue;
-      if (ships(path) && kind !== 'type' && devDependencies[name] !== undefined)
+      if (name === undefined || name === 'chasqui' || name === 'chasqui-client') {
+        continue;
+      }
+      if (ships(path) && kind !== 'type' && devDependencies[name] !== undefined) {
         findings.push(`${path}: ${name} is for development`);
-      if (dependencies[name] === undefined && devDependencies[name] === undefined)
+      }
+      if (dependencies[name] === undefined && devDependencies[name] === undefined) {
         findings.push(`${path}: ${name} is not in package.json`);
+      }
     }
   }
   expectNone(findings);
@@ -145,10 +193,19 @@ test('a source that breaks a rule of the house is found', () => {
     { path: 'storage-adapters/x.ts', text: `throw new TypeError('no code');` },
     { path: 'broker/auth/tests.ts', text: `throw new Error('no code');` },
     { path: 'broker/router/x.ts', text: 'const until = Date.now() + 10;' },
-    { path: 'tui/x.test.ts', text: 'await new Promise((done) => setTimeout(done, 10));\ntest.run();' },
-    { path: 'tui/x.test.ts', text: `import { setTimeout as pause } from 'node:timers/promises';\ntest.run();` },
+    {
+      path: 'tui/x.test.ts',
+      text: 'await new Promise((done) => setTimeout(done, 10));\ntest.run();',
+    },
+    {
+      path: 'tui/x.test.ts',
+      text: `import { setTimeout as pause } from 'node:timers/promises';\ntest.run();`,
+    },
     { path: 'tui/x.test.ts', text: `test.only('a', () => {});\ntest.run();` },
-    { path: 'tui/x.test.ts', text: `const test = testUnless(missingPackage('tmux'));\ntest.run();` },
+    {
+      path: 'tui/x.test.ts',
+      text: `const test = testUnless(missingPackage('tmux'));\ntest.run();`,
+    },
     { path: 'tui/x.test.ts', text: `test.before(() => {});\ntest.run();` },
     { path: 'tui/x.test.ts', text: `test('a', () => {});` },
     { path: 'tui/x.ts', text: '// see /home/someone/notes' },
@@ -157,9 +214,14 @@ test('a source that breaks a rule of the house is found', () => {
     { path: 'tui/client/index.ts', text: '' },
     { path: 'broker/lease-manager.test.ts', text: 'test.run();' },
   ];
-  for (const source of broken) assert.is(findBrokenRules(source).length, 1, `${source.path}: ${source.text}`);
+  for (const source of broken) {
+    assert.is(findBrokenRules(source).length, 1, `${source.path}: ${source.text}`);
+  }
   assert.equal(
-    findBrokenRules({ path: 'broker/x.ts', text: `// never throw new Error('x')\nthrow new BrokerError('x');` }),
+    findBrokenRules({
+      path: 'broker/x.ts',
+      text: `// never throw new Error('x')\nthrow new BrokerError('x');`,
+    }),
     [],
   );
 });
@@ -183,13 +245,16 @@ test('no file has more than 500 lines, apart from comments and tables', () => {
 test('comments and tables do not count as lines of a file, but functions and classes do', () => {
   const comments = '/**\n * A comment.\n */\n// Another.\n';
   const tables = `export const rows: Row[] = [\n  { a: 1 },\n];\nconst words = {\n  a: 'b',\n} as const;\n`;
-  const code = 'const f = () => {\n  // Why.\n  work();\n};\nclass A {\n  rows = [\n    1,\n  ];\n}\n';
+  const code =
+    'const f = () => {\n  // Why.\n  work();\n};\nclass A {\n  rows = [\n    1,\n  ];\n}\n';
   assert.is(countedLines(comments + tables + code), 8);
 });
 
 test('every path that ARCHITECTURE.md or the import rules name exists', () => {
   const described = readFileSync('ARCHITECTURE.md', 'utf8').match(/(?<=`)[\w-]+\/[\w/.-]*(?=`)/g)!;
-  const ruled = rooms.flatMap(({ at, ours }) => [...at, ...ours]).map((path) => path.replace(/^\w+:/, ''));
+  const ruled = rooms
+    .flatMap(({ at, ours }) => [...at, ...ours])
+    .map((path) => path.replace(/^\w+:/, ''));
   expectNone([...described, ...ruled].filter((path) => !existsSync(path)));
 });
 
@@ -210,7 +275,10 @@ test('a long function is found in each form it can be written', () => {
     assert.is(findLongFunctions({ path: 'x.ts', text }, 6).length, 1, text);
     assert.is(findLongFunctions({ path: 'x.ts', text }, 10).length, 0, text);
   }
-  assert.equal(findLongFunctions({ path: 'x.ts', text: `if (\n  a &&\n  b\n) {\n${body('')}}\n` }, 3), []);
+  assert.equal(
+    findLongFunctions({ path: 'x.ts', text: `if (\n  a &&\n  b\n) {\n${body('')}}\n` }, 3),
+    [],
+  );
   assert.equal(findLongFunctions({ path: 'x.ts', text: `interface A {\n${body('')}}\n` }, 3), []);
 });
 
@@ -262,7 +330,9 @@ test('the repository has the agreed top-level folders and no others', () => {
     '.github',
   ];
   const listed = execFileSync('git', ['ls-files', '-z'], { encoding: 'utf8' }).split('\0');
-  const folders = new Set(listed.filter((path) => path.includes('/')).map((path) => path.split('/')[0]!));
+  const folders = new Set(
+    listed.filter((path) => path.includes('/')).map((path) => path.split('/')[0]!),
+  );
   assert.ok(folders.has('broker'), 'git lists the files');
   expectNone([...folders].filter((folder) => !agreed.includes(folder)));
 });

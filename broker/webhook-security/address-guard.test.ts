@@ -37,19 +37,25 @@ test('a URL is refused however it spells a forbidden address', () => {
     hosts.filter((host) => !strict.refuses(new URL(`http://${host}:8080/`))),
     [],
   );
-  for (const host of ['shop.example', 'localhost.example', '11.0.0.1', '[2a00::1]'])
+  for (const host of ['shop.example', 'localhost.example', '11.0.0.1', '[2a00::1]']) {
     assert.not(strict.refuses(new URL(`https://${host}/`)), host);
+  }
 });
 
 test('the setting allows its addresses and ranges, and no others', () => {
   const guard = new AddressGuard(['10.1.0.0/16', '127.0.0.1', 'fd00::/8']);
-  const addresses = words('10.1.2.3 ::ffff:10.1.2.3 127.0.0.1 fd00::1 10.2.0.1 127.0.0.2 ::1 169.254.169.254');
+  const addresses = words(
+    '10.1.2.3 ::ffff:10.1.2.3 127.0.0.1 fd00::1 10.2.0.1 127.0.0.2 ::1 169.254.169.254',
+  );
   assert.equal(
     addresses.filter((address) => guard.allows(address)),
     addresses.slice(0, 4),
   );
   assert.not(guard.refuses(new URL('http://localhost/')));
-  assert.not(new AddressGuard(['::/0']).allows('::ffff:127.0.0.1'), 'an IPv6 range holds no IPv4 address');
+  assert.not(
+    new AddressGuard(['::/0']).allows('::ffff:127.0.0.1'),
+    'an IPv6 range holds no IPv4 address',
+  );
 });
 
 test.run();

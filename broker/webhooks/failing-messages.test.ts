@@ -16,7 +16,11 @@ const ana = { user: 'ana', admin: false };
 const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promise<void>) =>
   withRuntime(async ({ runtime, clock }) => {
     const router = new NodeRouter(runtime, 'memory', new AddressGuard(['127.0.0.1']));
-    await router.createQueue(ana, 'q', { webhook: 'http://127.0.0.1:1/', webhookSecret: secret, ...options });
+    await router.createQueue(ana, 'q', {
+      webhook: 'http://127.0.0.1:1/',
+      webhookSecret: secret,
+      ...options,
+    });
     const pool = new SlotPool(100, () => runtime.steadyNow);
     const post: WebhookClient['post'] = ({ body, timeoutMs }) => {
       const answer = scene.answer(String(Buffer.from(body)));
@@ -35,24 +39,38 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
     };
     const start = () => new Pusher(runtime.catalog.log.fold.queues.get('q')!, tools);
     let pusher: Pusher | undefined;
-    const message = { queue: 'q', contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+    const message = {
+      queue: 'q',
+      contentType: 'text/plain',
+      headers: [],
+      dueAt: 0,
+      sequence: undefined,
+    };
     const scene: Simulated = {
       answer: (text) => (text.startsWith('bad') ? hang : { status: 200 }),
       downMs: 0,
       send: (texts) =>
         router.send(
           ana,
-          texts.map((text, at) => ({ ...message, payload: Buffer.from(text), key: `${text}${at}` })),
+          texts.map((text, at) => ({
+            ...message,
+            payload: Buffer.from(text),
+            key: `${text}${at}`,
+          })),
           {},
         ),
       async run(ms, isDone = () => false) {
         pusher ??= start();
         for (let passed = 0; ; passed += stepMs) {
           const { counts } = await router.getQueue(ana, 'q');
-          if (passed >= ms || isDone(counts)) return counts;
+          if (passed >= ms || isDone(counts)) {
+            return counts;
+          }
           await finishPendingWork();
           clock.tick(stepMs);
-          if (pusher.symptoms.webhookDown) scene.downMs += stepMs;
+          if (pusher.symptoms.webhookDown) {
+            scene.downMs += stepMs;
+          }
         }
       },
       async restart() {
@@ -66,9 +84,13 @@ const withSimulatedTarget = (options: object, body: (scene: Simulated) => Promis
     await scene.restart();
   });
 
-/** Lets the node write its entries and answer its calls, which takes some turns of the event loop. */
+/**
+ * Lets the node write its entries and answer its calls, which takes some turns of the event loop.
+ */
 async function finishPendingWork(): Promise<void> {
-  for (let turns = 0; turns < 5; turns++) await new Promise(setImmediate);
+  for (let turns = 0; turns < 5; turns++) {
+    await new Promise(setImmediate);
+  }
 }
 
 const stepMs = 1_000;

@@ -23,9 +23,13 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
           maxAttempts: 1,
           leaseMs: 3_600_000,
         };
-        const { partition } = (await rig.call('n1', 'POST', '/v1/queues', { name: 'q', ...options })).body;
+        const { partition } = (
+          await rig.call('n1', 'POST', '/v1/queues', { name: 'q', ...options })
+        ).body;
         const pusherSeenBy = async (node: string): Promise<string> =>
-          (await rig.call(node, 'GET', '/v1/queues/q/consumers')).body.consumers[0].consumer.replace('webhook@', '');
+          (
+            await rig.call(node, 'GET', '/v1/queues/q/consumers')
+          ).body.consumers[0].consumer.replace('webhook@', '');
         const first = await waitUntil('a pusher waits', () => pusherSeenBy('n1'));
         const [second, third] = names.filter((name) => name !== first) as [string, string];
         target.answer = () => undefined;
@@ -33,7 +37,9 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
         await rig.call(third, 'POST', '/v1/queues/q/messages', { messages });
         await target.received(2);
 
-        const moved = await rig.call(third, 'PUT', `/v1/cluster/partitions/${partition}/leader`, { node: second });
+        const moved = await rig.call(third, 'PUT', `/v1/cluster/partitions/${partition}/leader`, {
+          node: second,
+        });
         assert.ok(moved.status < 300, JSON.stringify(moved));
         await target.received(4);
         assert.equal([await pusherSeenBy(third), target.mostOpen], [second, 2]);
@@ -41,8 +47,12 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
         target.answer = () => 503;
         await rig.nodes.get(second)!.kill('SIGKILL');
         for (const node of [first, third]) {
-          const causeAt = async () => (await rig.call(node, 'GET', '/v1/queues/q/why')).body[0].cause;
-          await waitUntil(`${node} says that the target is down`, async () => (await causeAt()) === 'webhook_down');
+          const causeAt = async () =>
+            (await rig.call(node, 'GET', '/v1/queues/q/why')).body[0].cause;
+          await waitUntil(
+            `${node} says that the target is down`,
+            async () => (await causeAt()) === 'webhook_down',
+          );
         }
         target.answer = () => 200;
         const countsOf = async () => (await rig.call(third, 'GET', '/v1/queues/q')).body.counts;
@@ -69,14 +79,19 @@ test('a cut-off node pushes no webhook, although it has the only copy, and goes 
         // One message becomes due every 600 ms, for ten minutes.
         await client
           .queue(name)
-          .send(Array.from({ length: 1_000 }, (_, payload) => ({ payload, delayMs: payload * 600 })));
+          .send(
+            Array.from({ length: 1_000 }, (_, payload) => ({ payload, delayMs: payload * 600 })),
+          );
         await target.received(1);
 
         link!.state = 'blackHole';
         await operator.node(struck).waits(/cut off/);
         const headers = { authorization: `Bearer ${stage.token.token}` };
-        const metrics = async () => (await fetch(`${urlOf(stage.ports, 'http')}/metrics`, { headers })).text();
-        await waitUntil('the pusher stops', async () => /^chasqui_webhooks\S*"working"\S* 0$/m.test(await metrics()));
+        const metrics = async () =>
+          (await fetch(`${urlOf(stage.ports, 'http')}/metrics`, { headers })).text();
+        await waitUntil('the pusher stops', async () =>
+          /^chasqui_webhooks\S*"working"\S* 0$/m.test(await metrics()),
+        );
         const pushed = target.requests.length;
 
         link!.state = 'pass';

@@ -13,18 +13,40 @@ import { Webhooks } from './webhooks.ts';
 const ana = { user: 'ana', admin: false };
 const leaseMs = 10_000;
 
-/** Runs a test in which two messages were pushed, and the target has not answered. Each message has one attempt. */
-const withOpenRequests = (body: (rig: RuntimeRig, target: Target, webhooks: Webhooks) => Promise<void>) =>
+/**
+ * Runs a test in which two messages were pushed, and the target has not answered. Each message has
+ * one attempt.
+ */
+const withOpenRequests = (
+  body: (rig: RuntimeRig, target: Target, webhooks: Webhooks) => Promise<void>,
+) =>
   withTarget((target) =>
     withRuntime(async (rig) => {
       const { runtime, clock } = rig;
       const guard = new AddressGuard(['127.0.0.1']);
       const router = new NodeRouter(runtime, 'memory', guard);
       target.answer = () => undefined;
-      await router.createQueue(ana, 'q', { webhook: target.url, webhookSecret: secret, leaseMs, maxAttempts: 1 });
-      const message = { queue: 'q', payload: Buffer.from('1'), contentType: 'text/plain', headers: [], key: '' };
+      await router.createQueue(ana, 'q', {
+        webhook: target.url,
+        webhookSecret: secret,
+        leaseMs,
+        maxAttempts: 1,
+      });
+      const message = {
+        queue: 'q',
+        payload: Buffer.from('1'),
+        contentType: 'text/plain',
+        headers: [],
+        key: '',
+      };
       await router.send(ana, Array(2).fill({ ...message, dueAt: 0 }));
-      const webhooks = new Webhooks({ runtime, router, guard, clock, log: pino({ enabled: false }) });
+      const webhooks = new Webhooks({
+        runtime,
+        router,
+        guard,
+        clock,
+        log: pino({ enabled: false }),
+      });
       clock.tick(100);
       await target.received(2);
       await body({ ...rig, router }, target, webhooks);
@@ -102,16 +124,33 @@ const withQueue = (options: object, body: (scene: Scene) => Promise<void>) =>
         leaseMs: 3_600_000,
         ...options,
       });
-      const webhooks = new Webhooks({ runtime, router, guard, clock, log: pino({ enabled: false }) });
-      const message = { queue: 'q', contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+      const webhooks = new Webhooks({
+        runtime,
+        router,
+        guard,
+        clock,
+        log: pino({ enabled: false }),
+      });
+      const message = {
+        queue: 'q',
+        contentType: 'text/plain',
+        headers: [],
+        dueAt: 0,
+        sequence: undefined,
+      };
       await body({
         target,
-        send: (text, key = '') => router.send(ana, [{ ...message, payload: Buffer.from(text), key }]),
+        send: (text, key = '') =>
+          router.send(ana, [{ ...message, payload: Buffer.from(text), key }]),
         async until(state, count) {
           await waitUntil(`${count} messages are ${state}`, async () => {
             const { counts } = await router.getQueue(ana, 'q');
-            if (counts[state] >= count) return true;
-            if (counts.leased === 0) clock.tick(250);
+            if (counts[state] >= count) {
+              return true;
+            }
+            if (counts.leased === 0) {
+              clock.tick(250);
+            }
             return false;
           });
         },
@@ -131,16 +170,21 @@ interface Scene {
 
 for (const [status, limit] of [[410], [502], [503], [503, { maxLeased: 1 }]] as const) {
   test(`a message that alone gets ${status} dies and frees its key${limit ? ', also with a limit' : ''}`, () =>
-    withQueue({ webhookConcurrency: 1, maxAttempts: 2, retryDelayMs: 100, ordered: 'key', ...limit }, async (scene) => {
-      scene.target.answer = ({ body }) => (String(body) === 'a1' ? status : 200);
-      for (const text of ['a1', 'a2', 'b1', 'c1']) await scene.send(text, text[0]);
-      await scene.until('acked', 3);
-      await scene.until('dead', 1);
-      assert.equal(
-        scene.target.bodies.filter((text) => text !== 'a1'),
-        ['b1', 'c1', 'a2'],
-      );
-    }));
+    withQueue(
+      { webhookConcurrency: 1, maxAttempts: 2, retryDelayMs: 100, ordered: 'key', ...limit },
+      async (scene) => {
+        scene.target.answer = ({ body }) => (String(body) === 'a1' ? status : 200);
+        for (const text of ['a1', 'a2', 'b1', 'c1']) {
+          await scene.send(text, text[0]);
+        }
+        await scene.until('acked', 3);
+        await scene.until('dead', 1);
+        assert.equal(
+          scene.target.bodies.filter((text) => text !== 'a1'),
+          ['b1', 'c1', 'a2'],
+        );
+      },
+    ));
 }
 
 test('the pause after a refusal does not use up the rate', () =>

@@ -25,7 +25,10 @@ interface PusherTools {
   readonly client: WebhookClient;
   readonly pool: SlotPool;
   readonly log: Logger;
-  /** A signal that ends the retries of settlements when the node stops. A change of leader does not end them. */
+  /**
+   * A signal that ends the retries of settlements when the node stops. A change of leader does not
+   * end them.
+   */
   readonly stopping: AbortSignal;
   /** The node's counts of finished requests, for metrics. */
   readonly requests: { succeeded: number; failed: number };
@@ -34,14 +37,23 @@ interface PusherTools {
 }
 
 const consumerPrefix = 'webhook@';
-/** The time to settle a message after its request timed out. A lease is this much longer than the timeout. */
+/**
+ * The time to settle a message after its request timed out. A lease is this much longer than the
+ * timeout.
+ */
 const settleMs = 5_000;
-/** How long a stopping pusher waits for open requests. Then it cancels them and releases their messages. */
+/**
+ * How long a stopping pusher waits for open requests. Then it cancels them and releases their
+ * messages.
+ */
 export const finishMs = 4_000;
 /** The pause before a refused call to the broker is repeated. */
 const retryMs = 500;
 
-/** Pushes one queue or subscription to its webhook. It is an ordinary consumer with the rights of the owner. */
+/**
+ * Pushes one queue or subscription to its webhook. It is an ordinary consumer with the rights of
+ * the owner.
+ */
 export class Pusher {
   readonly #tools: PusherTools;
   readonly #consumer: string;
@@ -54,13 +66,19 @@ export class Pusher {
   #record: GroupRecord;
   /** This webhook's identity in the pool. A new owner gets a new one. */
   #holder: SlotHolder;
-  /** Whether messages are waiting for slots of the pool. The next receive then takes its slots first. */
+  /**
+   * Whether messages are waiting for slots of the pool. The next receive then takes its slots
+   * first.
+   */
   #takesSlotsFirst = false;
   #health = new TargetHealth();
   /** Ends the current wait, for messages or for the end of a pause. */
   #wait = new AbortController();
   #onRequestEnd = () => {};
-  /** The number of messages that the pusher of another node still holds. Undefined until it is known. */
+  /**
+   * The number of messages that the pusher of another node still holds. Undefined until it is
+   * known.
+   */
   #heldElsewhere: number | undefined;
   #isStopping = false;
 
@@ -77,17 +95,30 @@ export class Pusher {
   get symptoms(): Symptoms {
     const { options } = this.#record;
     const webhookStopped = this.#whyStopped();
-    if (webhookStopped) return { webhookStopped };
+    if (webhookStopped) {
+      return { webhookStopped };
+    }
     const { outage } = this.#health;
-    if (outage) return { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } };
+    if (outage) {
+      return { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } };
+    }
     const { pool, runtime } = this.#tools;
-    return pool.holdsBack(this.#holder) ? { webhookWaiting: { node: runtime.name, max: pool.max } } : {};
+    return pool.holdsBack(this.#holder)
+      ? { webhookWaiting: { node: runtime.name, max: pool.max } }
+      : {};
   }
 
-  /** Applies a changed definition. The change may have fixed the webhook, so a target that is down is tried at once. */
+  /**
+   * Applies a changed definition. The change may have fixed the webhook, so a target that is down
+   * is tried at once.
+   */
   update(record: GroupRecord): void {
-    if (record.catalogOffset === this.#record.catalogOffset) return;
-    if (record.owner !== this.#holder.owner) this.#holder = { owner: record.owner };
+    if (record.catalogOffset === this.#record.catalogOffset) {
+      return;
+    }
+    if (record.owner !== this.#holder.owner) {
+      this.#holder = { owner: record.owner };
+    }
     this.#record = record;
     this.#health = new TargetHealth();
     this.#wait.abort();
@@ -105,7 +136,9 @@ export class Pusher {
     while (!this.#isStopping) {
       this.#wait = new AbortController();
       await this.#step().catch((error) => {
-        if (!(error instanceof BrokerError)) this.#logFault(error);
+        if (!(error instanceof BrokerError)) {
+          this.#logFault(error);
+        }
         return this.#pause(retryMs);
       });
     }
@@ -116,23 +149,43 @@ export class Pusher {
   async #step(): Promise<void> {
     const { runtime, pool } = this.#tools;
     const record = this.#record;
-    if (this.#whyStopped()) return this.#pause(retryMs);
+    if (this.#whyStopped()) {
+      return this.#pause(retryMs);
+    }
     const actor = storedActor(runtime.catalog.log.fold, record.owner, undefined)!;
-    if (this.#heldElsewhere !== 0) await this.#countHeldElsewhere(actor);
-    const max = Math.min(this.#requestsAllowed(), this.#placesForRetries() || Number.POSITIVE_INFINITY);
+    if (this.#heldElsewhere !== 0) {
+      await this.#countHeldElsewhere(actor);
+    }
+    const max = Math.min(
+      this.#requestsAllowed(),
+      this.#placesForRetries() || Number.POSITIVE_INFINITY,
+    );
     const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
-    if (max === 0) return this.#pause(Math.max(pauseMs, 0) || retryMs);
+    if (max === 0) {
+      return this.#pause(Math.max(pauseMs, 0) || retryMs);
+    }
     const source = this.#sourceOf(actor, record);
     // An idle webhook holds no slot. Otherwise many idle ones would use up the pool.
-    if (!this.#takesSlotsFirst) return this.#receive(source, record, [], { max, waitMs: limits.waitMsMax });
-    // A rate may make the next message due later. Giving it back for lack of a slot would waste its turn.
+    if (!this.#takesSlotsFirst) {
+      return this.#receive(source, record, [], { max, waitMs: limits.waitMsMax });
+    }
+    // A rate may make the next message due later. Giving it back for lack of a slot would waste its
+    // turn.
     const hasRate = Boolean(record.options.rate);
     const slots = await pool.take(this.#holder, hasRate ? 1 : max, this.#wait.signal);
-    if (slots.length === 0) return;
-    return this.#receive(source, record, slots, { max: slots.length, waitMs: hasRate ? limits.waitMsMax : 0 });
+    if (slots.length === 0) {
+      return;
+    }
+    return this.#receive(source, record, slots, {
+      max: slots.length,
+      waitMs: hasRate ? limits.waitMsMax : 0,
+    });
   }
 
-  /** Receives messages and pushes them, using `slots` first. A message that gets no slot is released at once. */
+  /**
+   * Receives messages and pushes them, using `slots` first. A message that gets no slot is released
+   * at once.
+   */
   async #receive(
     source: GroupConsumer,
     record: GroupRecord,
@@ -148,35 +201,62 @@ export class Pusher {
     let mustPause: boolean;
     try {
       left.push(...(await this.#nextMessages(source, request)));
-      if (skipped > 0) left.unshift(...left.splice(skipped % left.length, 1));
+      if (skipped > 0) {
+        left.unshift(...left.splice(skipped % left.length, 1));
+      }
       // The target, the definition or the rights may have changed during the wait.
-      const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
+      const isCurrent =
+        runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =
-        isCurrent && !this.#isStopping && !this.#whyStopped() ? Math.min(left.length, this.#requestsAllowed()) : 0;
+        isCurrent && !this.#isStopping && !this.#whyStopped()
+          ? Math.min(left.length, this.#requestsAllowed())
+          : 0;
       // A stopping partition returns no messages at once. Without a pause, the loop would spin.
-      mustPause = left.length === 0 ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs : count < left.length;
+      mustPause =
+        left.length === 0
+          ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs
+          : count < left.length;
       const hasBacklog = this.#takesSlotsFirst && left.length >= asked.max;
       slots.push(...pool.takeFree(this.#holder, count - slots.length));
       this.#takesSlotsFirst = hasBacklog || slots.length < count;
-      for (const slot of slots.splice(0, count)) void this.#start(source, left.shift()!, slot, leaseMs - settleMs);
+      for (const slot of slots.splice(0, count)) {
+        void this.#start(source, left.shift()!, slot, leaseMs - settleMs);
+      }
     } finally {
-      for (const slot of slots) pool.giveBack(slot);
+      for (const slot of slots) {
+        pool.giveBack(slot);
+      }
     }
     await source.release(left);
-    if (mustPause) await this.#pause(retryMs);
+    if (mustPause) {
+      await this.#pause(retryMs);
+    }
   }
 
-  /** Leases the next messages. Retries come first, unless they could keep untried messages from the target. */
-  async #nextMessages(source: GroupConsumer, request: ReceiveRequest): Promise<readonly Delivery[]> {
+  /**
+   * Leases the next messages. Retries come first, unless they could keep untried messages from the
+   * target.
+   */
+  async #nextMessages(
+    source: GroupConsumer,
+    request: ReceiveRequest,
+  ): Promise<readonly Delivery[]> {
     const { signal } = this.#wait;
-    if (this.#placesForRetries() === 0) return source.receive({ ...request, retries: 'never' }, signal);
-    if (!this.#health.prefersUntried(this.#tools.runtime.steadyNow)) return source.receive(request, signal);
+    if (this.#placesForRetries() === 0) {
+      return source.receive({ ...request, retries: 'never' }, signal);
+    }
+    if (!this.#health.prefersUntried(this.#tools.runtime.steadyNow)) {
+      return source.receive(request, signal);
+    }
     // A subscription may have its retries in one partition, and its untried messages in another.
     const untried = await source.receive({ ...request, waitMs: 0, retries: 'never' }, signal);
     return untried.length > 0 ? untried : source.receive({ ...request, retries: 'last' }, signal);
   }
 
-  /** The number of further retries that may start. Messages on which the target hangs get half of the concurrency. */
+  /**
+   * The number of further retries that may start. Messages on which the target hangs get half of
+   * the concurrency.
+   */
   #placesForRetries(): number {
     const half = Math.ceil(concurrencyOf(this.#record.options.webhook) / 2);
     return Math.max(0, half - this.#openHanging);
@@ -187,7 +267,10 @@ export class Pusher {
     return webhookStop(catalog.log.fold, this.#record, now);
   }
 
-  /** Counts the open requests of the previous pusher, so that a leader change cannot exceed the concurrency. */
+  /**
+   * Counts the open requests of the previous pusher, so that a leader change cannot exceed the
+   * concurrency.
+   */
   async #countHeldElsewhere(actor: Actor): Promise<void> {
     const consumers = await this.#tools.calls.consumers(actor, this.#record.name);
     this.#heldElsewhere = consumers
@@ -198,26 +281,46 @@ export class Pusher {
   /** The number of requests that may start now. */
   #requestsAllowed(): number {
     const { takesOneRequest, resumeAt } = this.#health;
-    if (this.#tools.runtime.steadyNow < resumeAt) return 0;
+    if (this.#tools.runtime.steadyNow < resumeAt) {
+      return 0;
+    }
     const most = concurrencyOf(this.#record.options.webhook) - (this.#heldElsewhere ?? 0);
     return Math.max(0, (takesOneRequest ? Math.min(most, 1) : most) - this.#openRequests.size);
   }
 
   /** Pushes a message in the background. It counts towards the concurrency until it is settled. */
-  async #start(source: GroupConsumer, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+  async #start(
+    source: GroupConsumer,
+    delivery: Delivery,
+    slot: Slot,
+    timeoutMs: number,
+  ): Promise<void> {
     const mayHang = this.#health.mayHang(delivery);
-    if (mayHang) this.#openHanging += 1;
-    const request = this.#push(source, delivery, slot, timeoutMs).catch((error) => this.#logFault(error));
+    if (mayHang) {
+      this.#openHanging += 1;
+    }
+    const request = this.#push(source, delivery, slot, timeoutMs).catch((error) =>
+      this.#logFault(error),
+    );
     this.#openRequests.add(request);
     await request;
     this.#openRequests.delete(request);
     // A receive that waits only for untried messages must end, because a retry may start now.
-    if (mayHang && this.#placesForRetries() === 0) this.#wait.abort();
-    if (mayHang) this.#openHanging -= 1;
+    if (mayHang && this.#placesForRetries() === 0) {
+      this.#wait.abort();
+    }
+    if (mayHang) {
+      this.#openHanging -= 1;
+    }
     this.#onRequestEnd();
   }
 
-  async #push(source: GroupConsumer, delivery: Delivery, slot: Slot, timeoutMs: number): Promise<void> {
+  async #push(
+    source: GroupConsumer,
+    delivery: Delivery,
+    slot: Slot,
+    timeoutMs: number,
+  ): Promise<void> {
     const { runtime, log, requests, onOutOfFiles } = this.#tools;
     const { kind, name, options } = this.#record;
     const health = this.#health;
@@ -226,21 +329,38 @@ export class Pusher {
       isLimited: Boolean(options.rate || options.maxLeased || options.maxLeasedPerKey),
     };
     const answer = await this.#post(delivery, slot, timeoutMs);
-    if (answer === undefined) return source.release([delivery]);
+    if (answer === undefined) {
+      return source.release([delivery]);
+    }
     const before = health.outage;
     const settlement = health.judge(delivery, answer, runtime, request);
     // A receive that still waits would take messages during the pause, and use up the rate.
-    if (runtime.steadyNow < health.resumeAt) this.#wait.abort();
-    if ('isOutOfFiles' in answer) onOutOfFiles();
-    else requests[settlement.ack ? 'succeeded' : 'failed']++;
+    if (runtime.steadyNow < health.resumeAt) {
+      this.#wait.abort();
+    }
+    if ('isOutOfFiles' in answer) {
+      onOutOfFiles();
+    } else {
+      requests[settlement.ack ? 'succeeded' : 'failed']++;
+    }
     const facts = { [kind]: name, host: new URL(options.webhook!.url).host };
-    if (health.outage && !before) log.warn({ ...facts, reason: health.outage.error }, 'a webhook is down');
-    if (before && !health.outage) log.info(facts, 'a webhook works again');
+    if (health.outage && !before) {
+      log.warn({ ...facts, reason: health.outage.error }, 'a webhook is down');
+    }
+    if (before && !health.outage) {
+      log.info(facts, 'a webhook works again');
+    }
     await source.settle(settlement);
   }
 
-  /** Sends the request, and then gives its slot back. Undefined if a stop or the pool cancelled it. */
-  async #post(delivery: Delivery, slot: Slot, timeoutMs: number): Promise<TargetAnswer | undefined> {
+  /**
+   * Sends the request, and then gives its slot back. Undefined if a stop or the pool cancelled it.
+   */
+  async #post(
+    delivery: Delivery,
+    slot: Slot,
+    timeoutMs: number,
+  ): Promise<TargetAnswer | undefined> {
     const { runtime, client, pool } = this.#tools;
     const cancelled = new AbortController();
     const cancel = () => cancelled.abort();
@@ -249,9 +369,20 @@ export class Pusher {
     try {
       const webhook = this.#record.options.webhook!;
       const url = new URL(webhook.url);
-      const headers = requestHeaders(this.#record, delivery, { cluster: runtime.cluster.id, now: runtime.now });
-      const answer = await client.post({ url, headers, body: delivery.payload, timeoutMs, signal: cancelled.signal });
-      if ('body' in answer) return { ...answer, body: refusalText(answer.body!, webhook) };
+      const headers = requestHeaders(this.#record, delivery, {
+        cluster: runtime.cluster.id,
+        now: runtime.now,
+      });
+      const answer = await client.post({
+        url,
+        headers,
+        body: delivery.payload,
+        timeoutMs,
+        signal: cancelled.signal,
+      });
+      if ('body' in answer) {
+        return { ...answer, body: refusalText(answer.body!, webhook) };
+      }
       return cancelled.signal.aborted && 'error' in answer ? undefined : answer;
     } finally {
       this.#cancel.signal.removeEventListener('abort', cancel);
@@ -262,7 +393,11 @@ export class Pusher {
   /** Creates the owner's consumer. It retries a settlement for as long as a lease lasts. */
   #sourceOf(owner: Actor, { name, options }: GroupRecord): GroupConsumer {
     const { runtime, calls, log, stopping } = this.#tools;
-    const time = { steady: () => runtime.steadyNow, after: runtime.after, retryForMs: options.leaseMs + settleMs };
+    const time = {
+      steady: () => runtime.steadyNow,
+      after: runtime.after,
+      retryForMs: options.leaseMs + settleMs,
+    };
     return new GroupConsumer(owner, name, { ...time, calls, log, stopping });
   }
 
@@ -275,6 +410,9 @@ export class Pusher {
   }
 
   #logFault(err: unknown): void {
-    this.#tools.log.error({ err, [this.#record.kind]: this.#record.name }, 'a webhook failed inside the node');
+    this.#tools.log.error(
+      { err, [this.#record.kind]: this.#record.name },
+      'a webhook failed inside the node',
+    );
   }
 }

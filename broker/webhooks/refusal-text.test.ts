@@ -9,7 +9,8 @@ const headers = [
   { name: 'X-Key', value: 'id=7;key=0123456789abcdef;v=1' },
   { name: 'X-Version', value: '2' },
 ];
-const textOf = (body: string) => refusalText(body, { url: 'http://127.0.0.1/in/pathtoken123?a=1', secret, headers });
+const textOf = (body: string) =>
+  refusalText(body, { url: 'http://127.0.0.1/in/pathtoken123?a=1', secret, headers });
 
 test('a refusal becomes one escaped line that fits into an error', () => {
   assert.is(textOf(' no\r\n\torder \u001b[2J\u202e 2 '), 'no order \\u001b[2J\\u202e 2');
@@ -21,7 +22,10 @@ test('a refusal becomes one escaped line that fits into an error', () => {
 
 test('a refusal does not repeat a header, the secret or the path, even where it is cut', () => {
   assert.is(textOf('"Bearer s3cr3t" s3cr3t 0123456789abcdef'), '"***" *** ***');
-  assert.is(textOf(`Cannot POST /in/pathtoken123, expected ${secret}`), 'Cannot POST /in/***, expected ***');
+  assert.is(
+    textOf(`Cannot POST /in/pathtoken123, expected ${secret}`),
+    'Cannot POST /in/***, expected ***',
+  );
   assert.not.match(textOf(`${'x'.repeat(192)}0123456789abcdef`), '0123');
 });
 

@@ -1,12 +1,26 @@
 import { escapeBare } from '../../proto/text/escape-bare.ts';
 import type { Webhook } from '../core/groups/group-options.ts';
 
-/** Returns the start of a refusal's body as one escaped line. It hides the secrets, which targets often repeat. */
-export function refusalText(body: string, { url, secret, headers = [] }: Webhook, lengthMax = 200): string {
+/**
+ * Returns the start of a refusal's body as one escaped line. It hides the secrets, which targets
+ * often repeat.
+ */
+export function refusalText(
+  body: string,
+  { url, secret, headers = [] }: Webhook,
+  lengthMax = 200,
+): string {
   const { pathname, search } = new URL(url);
   const secrets = [secret, pathname + search, ...headers.map(({ value }) => value)];
-  const parts = secrets.flatMap((one) => [one, one.split(' ').at(-1)!, ...(one.match(/[\w-]{8,}/g) ?? [])]);
-  const hidden = parts.reduce((text, part) => (part.length < 4 ? text : text.replaceAll(part, '***')), body);
+  const parts = secrets.flatMap((one) => [
+    one,
+    one.split(' ').at(-1)!,
+    ...(one.match(/[\w-]{8,}/g) ?? []),
+  ]);
+  const hidden = parts.reduce(
+    (text, part) => (part.length < 4 ? text : text.replaceAll(part, '***')),
+    body,
+  );
   const line = escapeBare(hidden.replace(/\s+/g, ' ').trim());
   return line.length > lengthMax ? `${line.slice(0, lengthMax).toWellFormed()}…` : line;
 }

@@ -8,10 +8,20 @@ type Given = Parameters<typeof requestHeaders>;
 
 const payload = Buffer.from('hello');
 
-function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', mark = 0, attempt = 1, headers = [] as object[] }) {
+function headersOf({
+  cluster = 'aaaaaaaa',
+  group = 1,
+  id = '3-7',
+  mark = 0,
+  attempt = 1,
+  headers = [] as object[],
+}) {
   const record = { id: group, kind: 'subscription', name: 's', options: { webhook: { secret } } };
   const delivery = { id, mark, attempt, contentType: 'text/plain', key: '', headers, payload };
-  return requestHeaders(record as Given[0], delivery as unknown as Given[1], { cluster, now: Date.now() });
+  return requestHeaders(record as Given[0], delivery as unknown as Given[1], {
+    cluster,
+    now: Date.now(),
+  });
 }
 
 test('a retry keeps its webhook id, and another message, subscription or cluster has its own', () => {
@@ -30,11 +40,21 @@ test('the mark of a message makes its webhook id unique, and a message without o
 test("a message's valid trace becomes the trace of its request", () => {
   const parent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
   const sent = (own: Record<string, string>) => {
-    const all = headersOf({ headers: Object.entries(own).map(([name, value]) => ({ name, value })) });
+    const all = headersOf({
+      headers: Object.entries(own).map(([name, value]) => ({ name, value })),
+    });
     return [all.traceparent, all.tracestate, all.baggage];
   };
-  assert.equal(sent({ traceparent: parent, tracestate: 'a=1', baggage: 'b=2' }), [parent, 'a=1', 'b=2']);
-  assert.equal(sent({ traceparent: parent, tracestate: 'a=1\r\nx: y', baggage: 'ñ' }), [parent, undefined, undefined]);
+  assert.equal(sent({ traceparent: parent, tracestate: 'a=1', baggage: 'b=2' }), [
+    parent,
+    'a=1',
+    'b=2',
+  ]);
+  assert.equal(sent({ traceparent: parent, tracestate: 'a=1\r\nx: y', baggage: 'ñ' }), [
+    parent,
+    undefined,
+    undefined,
+  ]);
   assert.equal(sent({ traceparent: 'none', tracestate: 'a=1' }), [undefined, undefined, undefined]);
 });
 

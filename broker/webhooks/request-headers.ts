@@ -4,15 +4,20 @@ import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
 import { signatureHeaders } from '../webhook-security/signature.ts';
 
-/** Builds the headers of the request that pushes a message. Text from the sender is percent-encoded. */
+/**
+ * Builds the headers of the request that pushes a message. Text from the sender is percent-encoded.
+ */
 export function requestHeaders(
   { id: group, kind, name, options }: GroupRecord,
   { id, mark, attempt, contentType, key, address, headers, payload }: Delivery,
   { cluster, now }: { readonly cluster: string; readonly now: number },
 ): Record<string, string> {
-  // Targets drop requests with a repeated id. The message id is not unique across subscriptions, clusters or restores.
+  // Targets drop requests with a repeated id. The message id is not unique across subscriptions,
+  // clusters or restores.
   const webhookId = `msg_${cluster.slice(0, 8)}_${group}_${id}${mark ? `_${mark.toString(16)}` : ''}`;
-  const encoded = new URLSearchParams(headers.map(({ name, value }): [string, string] => [name, value])).toString();
+  const encoded = new URLSearchParams(
+    headers.map(({ name, value }): [string, string] => [name, value]),
+  ).toString();
   const fits = encoded.length <= limits.webhookHeaderBytesMax;
   const trace = traceHeadersOf((wanted) => headers.find(({ name }) => name === wanted)?.value);
   return {
@@ -25,7 +30,10 @@ export function requestHeaders(
     'chasqui-message-id': id,
     'chasqui-attempt': String(attempt),
     ...(key !== '' && { 'chasqui-key': encodeURIComponent(key) }),
-    ...(address !== undefined && { 'chasqui-address': address.split('/').map(encodeURIComponent).join('/') }),
-    ...(encoded !== '' && (fits ? { 'chasqui-headers': encoded } : { 'chasqui-headers-omitted': 'true' })),
+    ...(address !== undefined && {
+      'chasqui-address': address.split('/').map(encodeURIComponent).join('/'),
+    }),
+    ...(encoded !== '' &&
+      (fits ? { 'chasqui-headers': encoded } : { 'chasqui-headers-omitted': 'true' })),
   };
 }

@@ -1,4 +1,5 @@
-// Webhooks across a restart of the node's process, and what its log shows. Every URL here leads to a server of the test.
+// Webhooks across a restart of the node's process, and what its log shows. Every URL here leads to
+// a server of the test.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ChasquiError, connect } from '../../tui/client/client.ts';
@@ -20,8 +21,12 @@ test('a restart checks the address again, and the secret appears nowhere', () =>
       const down = await causeAppears(client, 'webhook_down');
       assert.match(down.sentence, '--webhook-allow');
       const info = await client.queues.update('q', { maxAttempts: 9 });
-      assert.equal([info.counts.acked, info.options.webhook, target.bodies], [1, target.url, ['0']]);
-      const shown = JSON.stringify([down, info, await client.queues.list({ why: true })]) + node.output;
+      assert.equal(
+        [info.counts.acked, info.options.webhook, target.bodies],
+        [1, target.url, ['0']],
+      );
+      const shown =
+        JSON.stringify([down, info, await client.queues.list({ why: true })]) + node.output;
       assert.match(shown, 'a webhook is down');
       assert.not(shown.includes(secret.slice(6, 30)));
       assert.not(node.output.includes('/hook'), 'the path of a URL may be a token');
@@ -33,10 +38,15 @@ test('wrong headers are refused, the right ones survive a restart, and none appe
     withNodeProcess({ ...allowing, logLevel: 'debug' }, async (node) => {
       await using client = await connect({ nodes: [node.address], token: node.token });
       const hook = { webhook: target.url, webhookSecret: secret };
-      const reserved = 'Host Content-Length content-type Transfer-Encoding TE Expect Webhook-Id Chasqui-Key'.split(' ');
+      const reserved =
+        'Host Content-Length content-type Transfer-Encoding TE Expect Webhook-Id Chasqui-Key'.split(
+          ' ',
+        );
       const wrong = [
         ...reserved.map((name) => ({ [name]: token })),
-        ...['', ' ', `${token}\r\nA: 1`, `${token}é`, token.repeat(400), [token]].map((A) => ({ A })),
+        ...['', ' ', `${token}\r\nA: 1`, `${token}é`, token.repeat(400), [token]].map((A) => ({
+          A,
+        })),
         { [`Bearer ${token}`]: '1' },
         { a: token, A: token },
         `Authorization: ${token}`,
@@ -57,7 +67,11 @@ test('wrong headers are refused, the right ones survive a restart, and none appe
       await node.restart();
       await client.topic('t').publish('', { payload: 1 });
       assert.is((await target.received(1))[0]!.headers.authorization, `Bearer ${token}`);
-      shown.push(await client.subscriptions.list({ why: true }), await client.definitions.export(), node.output);
+      shown.push(
+        await client.subscriptions.list({ why: true }),
+        await client.definitions.export(),
+        node.output,
+      );
       assert.not.match(JSON.stringify(shown), token);
     }),
   ));

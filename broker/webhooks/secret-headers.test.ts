@@ -1,4 +1,5 @@
-// The headers of a webhook, and the secrets of a definitions file. Every URL here leads to a server of the test.
+// The headers of a webhook, and the secrets of a definitions file. Every URL here leads to a server
+// of the test.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
@@ -44,8 +45,14 @@ test('headers come from options or a file, stay through other changes, and are r
     await run(`${create} --webhook-header @${file} --webhook-header X-More:1`);
     await run('queue update q --lease 1m');
     const first = await pushed();
-    assert.equal([first.authorization, first['x-shop'], first['x-more']], ['Basic a:b==', '7', '1']);
-    assert.equal((await run('queue update q --webhook-header X-Shop=8')).rows[0].webhookHeaderNames, ['X-Shop']);
+    assert.equal(
+      [first.authorization, first['x-shop'], first['x-more']],
+      ['Basic a:b==', '7', '1'],
+    );
+    assert.equal(
+      (await run('queue update q --webhook-header X-Shop=8')).rows[0].webhookHeaderNames,
+      ['X-Shop'],
+    );
     const second = await pushed();
     assert.equal([second.authorization, second['x-shop']], [undefined, '8']);
     await run('queue update q --webhook-header none');
@@ -60,14 +67,24 @@ test('a new URL never gets the old headers, and new headers need the rights of t
     const asBob = (command: string) => run(`${command} --context bob`);
     await run('grant add bob q --admin');
     assert.is((await asBob('queue info q')).rows[0].webhookHeaderNames, undefined);
-    assert.match((await asBob('queue update q --webhook-header Authorization=bob')).err, 'forbidden');
+    assert.match(
+      (await asBob('queue update q --webhook-header Authorization=bob')).err,
+      'forbidden',
+    );
     await run('grant add bob q --admin --consume');
-    assert.match((await asBob(`queue update q --webhook ${target.url}/bob`)).err, 'must be given again for a new URL');
+    assert.match(
+      (await asBob(`queue update q --webhook ${target.url}/bob`)).err,
+      'must be given again for a new URL',
+    );
     assert.is((await pushed()).authorization, token);
-    assert.is((await asBob('queue update q --webhook-header Authorization=bob')).rows[0].webhookSetBy, 'bob');
+    assert.is(
+      (await asBob('queue update q --webhook-header Authorization=bob')).rows[0].webhookSetBy,
+      'bob',
+    );
     await run('grant add bob q --consume');
     assert.is(
-      (await run(`queue update q --webhook-header Authorization=${token}`)).rows[0].webhookStopped.setBy,
+      (await run(`queue update q --webhook-header Authorization=${token}`)).rows[0].webhookStopped
+        .setBy,
       'bob',
     );
     await run(`queue update q --webhook ${target.url}/new --webhook-header none`);
@@ -76,13 +93,17 @@ test('a new URL never gets the old headers, and new headers need the rights of t
 
 test("a refusal's body is shown to the readers of the message, without the headers that it repeats", () =>
   withScene(async ({ run, create, pushed, target }) => {
-    target.answer = ({ headers, response }) => void response.writeHead(401).end(`bad\n${headers.authorization}\u001b`);
+    target.answer = ({ headers, response }) =>
+      void response.writeHead(401).end(`bad\n${headers.authorization}\u001b`);
     await run(`${create} --private yes --webhook-header Authorization=${token}`);
     await run('grant add bob q --publish');
     await pushed();
     const lastError = async (user: string) =>
       (await run(`queue why q --context ${user}`)).out.match(/"error":("[^"]*")/)?.[1];
-    assert.is(JSON.parse(await waitUntil('the message is dead', () => lastError('ana'))), 'HTTP 401: bad ***\\u001b');
+    assert.is(
+      JSON.parse(await waitUntil('the message is dead', () => lastError('ana'))),
+      'HTTP 401: bad ***\\u001b',
+    );
     assert.is(await lastError('bob'), undefined);
   }));
 
@@ -98,7 +119,10 @@ test('headers need feature level 5', () =>
 test('a form hides the headers, also in its command line', () => {
   const verb = verbs['queue update'];
   assert.is(verb.fields.find(({ name }) => name === 'webhookHeader')?.kind, 'secret');
-  const { shellText } = verb.prepare({ name: 'q', webhookHeader: `Authorization: Bearer ${token}` });
+  const { shellText } = verb.prepare({
+    name: 'q',
+    webhookHeader: `Authorization: Bearer ${token}`,
+  });
   assert.match(shellText, /^chasqui queue update q --webhook-header '?…'?$/);
 });
 
@@ -118,10 +142,20 @@ test('a definitions file takes secrets from variables, and only secrets', () =>
     const apply = (stdin: string, variables: object = env) =>
       run('defs apply -', { stdin, env: { ...variables }, ...terminal });
     const file = fileWith(target.url, bearer);
-    for (const TOKEN of [undefined, ''])
-      assert.match((await apply(file, { ...env, TOKEN })).err, /stdin:8: webhookHeaders needs the variable TOKEN/);
-    assert.match((await apply(file.replace('TOKEN', 'TOKEN:-x'))).err, /stdin:8: .*NAME. for a variable/);
-    assert.match((await apply(file.replace('X-Price', 'Host'))).err, /stdin:7: webhookHeaders cannot have host/);
+    for (const TOKEN of [undefined, '']) {
+      assert.match(
+        (await apply(file, { ...env, TOKEN })).err,
+        /stdin:8: webhookHeaders needs the variable TOKEN/,
+      );
+    }
+    assert.match(
+      (await apply(file.replace('TOKEN', 'TOKEN:-x'))).err,
+      /stdin:8: .*NAME. for a variable/,
+    );
+    assert.match(
+      (await apply(file.replace('X-Price', 'Host'))).err,
+      /stdin:7: webhookHeaders cannot have host/,
+    );
     assert.equal((await run('queue ls')).rows, []);
     const { out } = await apply(file);
     assert.match(out, 'webhookHeaders: "(secret)"');
@@ -130,8 +164,9 @@ test('a definitions file takes secrets from variables, and only secrets', () =>
     assert.equal([headers.authorization, headers['x-price']], [`Bearer ${token}`, `$5 \${X}`]);
     assert.is(new Webhook(secret).verify('1', headers), 1);
     assert.is((await run('queue info first')).rows[0].options.description, `costs $5 or \${PRICE}`);
-    for (const same of [file, fileWith(target.url, ''), (await run('defs export')).out])
+    for (const same of [file, fileWith(target.url, ''), (await run('defs export')).out]) {
       assert.is((await apply(same)).err, 'Nothing to change.\n');
+    }
   }));
 
 test('a definitions file adds and removes headers, and must repeat them for a new URL', () =>
@@ -141,7 +176,10 @@ test('a definitions file adds and removes headers, and must repeat them for a ne
     await apply('', '');
     await apply('', bearer);
     assert.is((await pushed()).authorization, `Bearer ${token}`);
-    assert.match((await apply('/new', '')).err, /Nothing was changed.*A new URL does not get the old webhookHeaders/);
+    assert.match(
+      (await apply('/new', '')).err,
+      /Nothing was changed.*A new URL does not get the old webhookHeaders/,
+    );
     assert.is((await apply('/new', bearer)).err, '1 updated.\n');
     assert.is((await pushed()).authorization, `Bearer ${token}`);
     await apply('/new', 'webhookHeaders: {}');

@@ -1,4 +1,5 @@
-// A webhook lives on the rights of the user who set its URL. Every URL here leads to a server of the test.
+// A webhook lives on the rights of the user who set its URL. Every URL here leads to a server of
+// the test.
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -29,17 +30,26 @@ const withScene = (body: (scene: Scene) => Promise<void>, settings = {}) =>
           const { out, err } = await run(`${command} --context admin`, { ...terminal, stdin });
           return out + err;
         };
-        await body({ run, admin, target, hook: `--webhook ${target.url} --webhook-secret ${secret}` });
+        await body({
+          run,
+          admin,
+          target,
+          hook: `--webhook ${target.url} --webhook-secret ${secret}`,
+        });
       },
       { webhookAllow: ['127.0.0.1'], ...settings },
     ),
   );
 
-/** Sends a message, and checks that it stays ready because the webhook is stopped for this reason. */
+/**
+ * Sends a message, and checks that it stays ready because the webhook is stopped for this reason.
+ */
 async function assertStopped({ admin, target }: Scene, reason: RegExp): Promise<void> {
   const pushed = target.requests.length;
   await admin('queue send q 1');
-  await waitUntil('the verdict names the reason', async () => reason.test(await admin('queue why q')));
+  await waitUntil('the verdict names the reason', async () =>
+    reason.test(await admin('queue why q')),
+  );
   await waitUntil('the webhook has left', async () =>
     /ready +1\n[\s\S]*consumers +0/.test(await admin('queue info q')),
   );
@@ -66,8 +76,14 @@ test('a webhook stops when the user who set it loses a right, and setting the UR
     await assertPushed(scene, 1);
     await run('grant add bob q --consume');
     await run('queue update q --lease 1m');
-    await assertStopped(scene, /bob set its URL, and is disabled or has lost the right.* set it again/);
-    assert.match(await admin('user disable bob'), /The webhook of queue q \(to http:\/\/[\d.:]+\) is stopped/);
+    await assertStopped(
+      scene,
+      /bob set its URL, and is disabled or has lost the right.* set it again/,
+    );
+    assert.match(
+      await admin('user disable bob'),
+      /The webhook of queue q \(to http:\/\/[\d.:]+\) is stopped/,
+    );
     assert.is((await run(`queue update q --webhook ${target.url}`)).rows[0].webhookSetBy, 'ana');
     await assertPushed(scene, 2);
   }));
@@ -88,11 +104,20 @@ test("a hand-over lists a leaver's webhook and leaves it stopped, until the succ
     const { run, admin, hook } = scene;
     await run(`queue update q ${hook}`);
     await run('schedule create poll --queue q --cron @yearly 1');
-    assert.match(await admin('user disable ana'), /queue q .* is stopped.*\nSchedule poll \(to q\) is stopped/);
-    assert.match(await admin('user handover ana bob'), /queue q .* is stopped.*\nSchedule poll \(to q\) goes on/);
+    assert.match(
+      await admin('user disable ana'),
+      /queue q .* is stopped.*\nSchedule poll \(to q\) is stopped/,
+    );
+    assert.match(
+      await admin('user handover ana bob'),
+      /queue q .* is stopped.*\nSchedule poll \(to q\) goes on/,
+    );
     await assertStopped(scene, /ana set its URL/);
     const { out: stdin } = await run('defs export --context bob');
-    assert.match((await run('defs apply - --context bob', { ...terminal, stdin })).out, 'set again, to take it over');
+    assert.match(
+      (await run('defs apply - --context bob', { ...terminal, stdin })).out,
+      'set again, to take it over',
+    );
     await assertPushed(scene, 1);
     assert.is((await run('defs apply - --context bob', { stdin })).err, 'Nothing to change.\n');
   }));
@@ -127,16 +152,27 @@ test('only a caller who may set the URL sees its path', () =>
     await run('topic create t');
     await run(`sub create s t/# ${hook}`);
     const short = target.url.replace('/hook', '/…');
-    const reads = ['queue info q', 'queue ls', 'queue ls --why', 'sub info s', 'sub ls', 'stats q', 'defs export'];
+    const reads = [
+      'queue info q',
+      'queue ls',
+      'queue ls --why',
+      'sub info s',
+      'sub ls',
+      'stats q',
+      'defs export',
+    ];
     for (const right of ['--watch', '--consume', '--admin']) {
       const [{ token }] = (await run(`token create t ${right} --json`)).rows;
-      const changes = right === '--admin' ? ['queue update q --lease 1m', 'sub update s --lease 1m'] : [];
+      const changes =
+        right === '--admin' ? ['queue update q --lease 1m', 'sub update s --lease 1m'] : [];
       for (const command of [...reads, ...changes]) {
         const { out } = await run(`${command} --token ${token}`);
         assert.ok(out.includes(short) && !out.includes('/hook'), `${command} ${right}: ${out}`);
       }
     }
-    for (const command of reads) assert.match((await run(command)).out, target.url);
+    for (const command of reads) {
+      assert.match((await run(command)).out, target.url);
+    }
     assert.match((await run(`queue update q --webhook ${short}`)).err, 'is a shortened URL');
   }));
 
@@ -152,9 +188,15 @@ test('a webhook from an older store counts as set by its owner, also after a han
     const options = { ...runtime.catalog.log.fold.queues.get('model')!.options, webhook: stored };
     await runtime.sharedCatalog.append({ groupDefined: { name: 'q', owner: 'leo', options } });
     await admin('PATCH', '/v1/users/leo', { json: { disabled: true } });
-    const { affected } = (await admin('POST', '/v1/users/leo/handover', { json: { to: 'bob' } })).body;
-    assert.equal(affected, [{ kind: 'queue', name: 'q', target: 'http://127.0.0.1:1', stopped: true }]);
-    assert.equal((await bob('GET', '/v1/queues/q')).body.webhookStopped, { owner: 'bob', setBy: 'leo' });
+    const { affected } = (await admin('POST', '/v1/users/leo/handover', { json: { to: 'bob' } }))
+      .body;
+    assert.equal(affected, [
+      { kind: 'queue', name: 'q', target: 'http://127.0.0.1:1', stopped: true },
+    ]);
+    assert.equal((await bob('GET', '/v1/queues/q')).body.webhookStopped, {
+      owner: 'bob',
+      setBy: 'leo',
+    });
   }));
 
 test('a webhook stops at the moment when its token expires', () =>

@@ -5,7 +5,10 @@ import { defaultSlots, type Slot, SlotPool } from './slot-pool.ts';
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const { signal } = new AbortController();
 
-/** A pool on a manual clock. Its webhooks want to keep their whole concurrency open, and no request ends by itself. */
+/**
+ * A pool on a manual clock. Its webhooks want to keep their whole concurrency open, and no request
+ * ends by itself.
+ */
 function poolOf(max: number) {
   let now = 0;
   const pool = new SlotPool(max, () => now);
@@ -18,10 +21,16 @@ function poolOf(max: number) {
       queueMicrotask(ask);
     }
     async function ask(): Promise<void> {
-      if (isAsking) return;
+      if (isAsking) {
+        return;
+      }
       isAsking = true;
       while (own.open.size < concurrency) {
-        for (const slot of await pool.take(own, concurrency - own.open.size, new AbortController().signal)) {
+        for (const slot of await pool.take(
+          own,
+          concurrency - own.open.size,
+          new AbortController().signal,
+        )) {
           const cancel = () => {
             own.cancelled += 1;
             queueMicrotask(() => end(slot));
@@ -49,7 +58,8 @@ function poolOf(max: number) {
 }
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);
-const times = <T>(count: number, create: (index: number) => T) => Array.from({ length: count }, (_, at) => create(at));
+const times = <T>(count: number, create: (index: number) => T) =>
+  Array.from({ length: count }, (_, at) => create(at));
 
 test('the default limit is a quarter of the open files, up to 2,048', () => {
   const withFiles = (soft: number) =>
@@ -75,7 +85,9 @@ test('hanging webhooks leave a reserve, from which another webhook is served at 
   times(11, () => webhook('ana', 100));
   await pass(30_000);
   assert.equal([pool.used, pool.waiting], [224, 11]);
-  for (const owner of ['ben', 'ana']) assert.is(pool.takeFree({ owner }, 4).length, 4, owner);
+  for (const owner of ['ben', 'ana']) {
+    assert.is(pool.takeFree({ owner }, 4).length, 4, owner);
+  }
 });
 
 test('users get equal parts, whoever came first and however many webhooks they have', async () => {

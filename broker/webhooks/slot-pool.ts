@@ -4,17 +4,28 @@ import { limits } from '../../proto/limits.ts';
 
 /** The most that the number of open requests grows between two ticks. */
 const growthMax = 25;
-/** The interval between two searches for requests to cancel, and the most requests that one search cancels. */
+/**
+ * The interval between two searches for requests to cancel, and the most requests that one search
+ * cancels.
+ */
 const reclaimEveryMs = 1_000;
 const reclaimedMax = 25;
-/** The age from which a request may be cancelled for a user or webhook that has at least two slots fewer. */
+/**
+ * The age from which a request may be cancelled for a user or webhook that has at least two slots
+ * fewer.
+ */
 const protectedMs = 5_000;
-/** The age from which a request may be cancelled for a user or webhook without a slot, so that they take turns. */
+/**
+ * The age from which a request may be cancelled for a user or webhook without a slot, so that they
+ * take turns.
+ */
 const turnMs = 60_000;
 /** A webhook is quick if its last request ended within this time. */
 const quickMs = 1_000;
 
-/** The default limit: a quarter of the files that the process may open. Only Linux has this file. */
+/**
+ * The default limit: a quarter of the files that the process may open. Only Linux has this file.
+ */
 export function defaultSlots(readLimits = () => readFileSync('/proc/self/limits', 'utf8')): number {
   let files = 1_024;
   try {
@@ -33,7 +44,10 @@ export interface SlotHolder {
 /** The right to have one request open. */
 export interface Slot {
   readonly share: Share;
-  /** The open request and its monotonic start time. Undefined while the holder still fetches a message. */
+  /**
+   * The open request and its monotonic start time. Undefined while the holder still fetches a
+   * message.
+   */
   request?: { readonly startedAt: number; cancel(): void };
 }
 
@@ -62,7 +76,10 @@ const byHeld = (a: Share, b: Share): number => a.user.held - b.user.held || a.he
 /** Hands out slots: first to the user with the fewest, and there to the webhook with the fewest. */
 export class SlotPool {
   readonly max: number;
-  /** The slots that every webhook may use. The rest is a reserve for webhooks that have less than an equal part. */
+  /**
+   * The slots that every webhook may use. The rest is a reserve for webhooks that have less than an
+   * equal part.
+   */
   readonly #common: number;
   readonly #now: () => number;
   /** The slots in use, oldest first. */
@@ -86,7 +103,9 @@ export class SlotPool {
     return this.#slots.size;
   }
 
-  /** The number of webhooks that wait because of the limit. A wait for the next tick does not count. */
+  /**
+   * The number of webhooks that wait because of the limit. A wait for the next tick does not count.
+   */
   get waiting(): number {
     return [...this.#wishes.keys()].filter((share) => !this.#mayTake(share)).length;
   }
@@ -97,9 +116,13 @@ export class SlotPool {
     return share !== undefined && this.#wishes.has(share) && !this.#mayTake(share);
   }
 
-  /** Waits for at least one slot, and takes up to `count`. Returns none if `signal` aborts first. */
+  /**
+   * Waits for at least one slot, and takes up to `count`. Returns none if `signal` aborts first.
+   */
   take(holder: SlotHolder, count: number, signal: AbortSignal): Promise<Slot[]> {
-    if (signal.aborted) return Promise.resolve([]);
+    if (signal.aborted) {
+      return Promise.resolve([]);
+    }
     const share = this.#shareOf(holder);
     return new Promise((resolve) => {
       const giveUp = () => grant([]);
@@ -115,40 +138,59 @@ export class SlotPool {
     });
   }
 
-  /** Takes up to `count` slots without waiting. Webhooks that wait have already been offered the free ones. */
+  /**
+   * Takes up to `count` slots without waiting. Webhooks that wait have already been offered the
+   * free ones.
+   */
   takeFree(holder: SlotHolder, count: number): Slot[] {
     const share = this.#shareOf(holder);
     const slots: Slot[] = [];
-    while (slots.length < count && this.used < this.#ceiling && this.#mayTake(share)) slots.push(this.#add(share));
+    while (slots.length < count && this.used < this.#ceiling && this.#mayTake(share)) {
+      slots.push(this.#add(share));
+    }
     this.#forgetIfIdle(share);
     return slots;
   }
 
   /** Returns a slot. Does nothing if its request was cancelled for another webhook. */
   giveBack(slot: Slot): void {
-    if (!this.#slots.delete(slot)) return;
+    if (!this.#slots.delete(slot)) {
+      return;
+    }
     const { share, request } = slot;
-    if (request && this.#now() - request.startedAt < quickMs) this.#quick.add(share.holder);
-    else if (request) this.#quick.delete(share.holder);
+    if (request && this.#now() - request.startedAt < quickMs) {
+      this.#quick.add(share.holder);
+    } else if (request) {
+      this.#quick.delete(share.holder);
+    }
     share.held -= 1;
     share.user.held -= 1;
     this.#forgetIfIdle(share);
     this.#serve();
   }
 
-  /** Allows more requests, and cancels long ones that keep others from their part. Call it at a fixed interval. */
+  /**
+   * Allows more requests, and cancels long ones that keep others from their part. Call it at a
+   * fixed interval.
+   */
   tick(): void {
     this.#ceiling = this.used + growthMax;
     this.#serve();
-    if (this.#now() < this.#reclaimAt) return;
+    if (this.#now() < this.#reclaimAt) {
+      return;
+    }
     this.#reclaimAt = this.#now() + reclaimEveryMs;
     this.#reclaim();
   }
 
   #mayTake({ holder, user, held }: Share): boolean {
-    if (this.used < this.#common) return true;
+    if (this.used < this.#common) {
+      return true;
+    }
     const equalPart = this.#common / this.#users.size / user.shares;
-    return this.used < this.max && (held + 1 <= equalPart || (held === 0 && this.#quick.has(holder)));
+    return (
+      this.used < this.max && (held + 1 <= equalPart || (held === 0 && this.#quick.has(holder)))
+    );
   }
 
   /** Hands out the free slots one by one, each to the waiting webhook with the best claim. */
@@ -158,23 +200,33 @@ export class SlotPool {
       let next: Share | undefined;
       for (const [share, { count }] of this.#wishes) {
         const isBetter = next === undefined || byHeld(share, next) < 0;
-        if (isBetter && this.#mayTake(share) && granted.get(share)?.length !== count) next = share;
+        if (isBetter && this.#mayTake(share) && granted.get(share)?.length !== count) {
+          next = share;
+        }
       }
-      if (next === undefined) break;
+      if (next === undefined) {
+        break;
+      }
       granted.set(next, [...(granted.get(next) ?? []), this.#add(next)]);
     }
-    for (const [share, slots] of granted) this.#wishes.get(share)!.grant(slots);
+    for (const [share, slots] of granted) {
+      this.#wishes.get(share)!.grant(slots);
+    }
   }
 
   #reclaim(): void {
     let cancelled = 0;
-    /** Users whose webhook with the best claim found no request to cancel. Their other webhooks would find none. */
+    /**
+     * Users whose webhook with the best claim found no request to cancel. Their other webhooks
+     * would find none.
+     */
     const refused = new Set<User>();
     for (const share of [...this.#wishes.keys()].sort(byHeld)) {
       while (cancelled < reclaimedMax && !refused.has(share.user) && this.holdsBack(share.holder)) {
         const slot = this.#slotToCancelFor(share);
-        if (slot === undefined) refused.add(share.user);
-        else {
+        if (slot === undefined) {
+          refused.add(share.user);
+        } else {
           cancelled += 1;
           slot.request!.cancel();
           this.giveBack(slot);
@@ -183,17 +235,26 @@ export class SlotPool {
     }
   }
 
-  /** Finds the oldest request of the user and webhook with the most slots, among those that must yield to `waiter`. */
+  /**
+   * Finds the oldest request of the user and webhook with the most slots, among those that must
+   * yield to `waiter`.
+   */
   #slotToCancelFor(waiter: Share): Slot | undefined {
     const now = this.#now();
     let found: Slot | undefined;
     for (const slot of this.#slots) {
       const { share, request } = slot;
-      if (request === undefined || (found !== undefined && byHeld(share, found.share) <= 0)) continue;
+      if (request === undefined || (found !== undefined && byHeld(share, found.share) <= 0)) {
+        continue;
+      }
       const [theirs, own] =
-        share.user === waiter.user ? [share.held, waiter.held] : [share.user.held, waiter.user.held];
+        share.user === waiter.user
+          ? [share.held, waiter.held]
+          : [share.user.held, waiter.user.held];
       const age = now - request.startedAt;
-      if ((theirs >= own + 2 && age >= protectedMs) || (own === 0 && age >= turnMs)) found = slot;
+      if ((theirs >= own + 2 && age >= protectedMs) || (own === 0 && age >= turnMs)) {
+        found = slot;
+      }
     }
     return found;
   }
@@ -208,7 +269,9 @@ export class SlotPool {
 
   #shareOf(holder: SlotHolder): Share {
     const known = this.#shares.get(holder);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      return known;
+    }
     const user = this.#users.get(holder.owner) ?? { name: holder.owner, held: 0, shares: 0 };
     const share = { holder, user, held: 0 };
     user.shares += 1;
@@ -218,9 +281,13 @@ export class SlotPool {
   }
 
   #forgetIfIdle(share: Share): void {
-    if (share.held > 0 || this.#wishes.has(share)) return;
+    if (share.held > 0 || this.#wishes.has(share)) {
+      return;
+    }
     this.#shares.delete(share.holder);
     share.user.shares -= 1;
-    if (share.user.shares === 0) this.#users.delete(share.user.name);
+    if (share.user.shares === 0) {
+      this.#users.delete(share.user.name);
+    }
   }
 }

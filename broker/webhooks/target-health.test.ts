@@ -13,7 +13,9 @@ test('a target that takes no requests costs no attempt, and is tried after pause
     const health = new TargetHealth();
     const times = Array.from({ length: 6 }, () => {
       const at = health.resumeAt;
-      for (const id of ['a', 'b']) assert.equal(judge(health, id, answer, at), { release: [id] });
+      for (const id of ['a', 'b']) {
+        assert.equal(judge(health, id, answer, at), { release: [id] });
+      }
       return health.resumeAt;
     });
     assert.equal(times, [1_000, 3_000, 7_000, 15_000, 25_000, 35_000]);
@@ -24,7 +26,14 @@ test('a target that takes no requests costs no attempt, and is tried after pause
 });
 
 test('Retry-After sets the pause, as seconds or as a date, up to an hour', () => {
-  const headers = ['120', new Date(start + 90_000).toUTCString(), '9'.repeat(400), 'soon', '-5', '0'];
+  const headers = [
+    '120',
+    new Date(start + 90_000).toUTCString(),
+    '9'.repeat(400),
+    'soon',
+    '-5',
+    '0',
+  ];
   const pauses = headers.map((retryAfter) => {
     const health = new TargetHealth();
     judge(health, 'a', { status: 429, retryAfter });
@@ -45,7 +54,13 @@ test('a failed message waits for its retry pause, or for Retry-After if that is 
 
 test('a message that keeps failing uses its attempts, the next ones are spared once, and five mean an outage', () => {
   const timeout = { error: 'no answer in time', wasConnected: true };
-  for (const answer of [{ status: 500 }, { status: 401 }, { status: 404 }, { status: 301 }, timeout]) {
+  for (const answer of [
+    { status: 500 },
+    { status: 401 },
+    { status: 404 },
+    { status: 301 },
+    timeout,
+  ]) {
     const health = new TargetHealth();
     const isFree = (id: string) => judge(health, id, answer).nack![0]!.temporary === true;
     assert.equal([...'aaaaaabcdbcd'].filter(isFree), [...'bcd']);
@@ -58,8 +73,11 @@ test('a message that keeps failing uses its attempts, the next ones are spared o
 
 test('messages that the target calls bad never mean an outage', () => {
   const health = new TargetHealth();
-  for (const status of [422, 431])
-    for (const id of 'abcdefgh') assert.not(judge(health, id, { status }).nack![0]!.temporary);
+  for (const status of [422, 431]) {
+    for (const id of 'abcdefgh') {
+      assert.not(judge(health, id, { status }).nack![0]!.temporary);
+    }
+  }
   assert.is(health.outage, undefined);
 });
 
@@ -68,7 +86,9 @@ test('a hundred messages that always fail do not keep a good one from its turn',
   const dueAt = new Array<number>(101).fill(0);
   for (let requests = 0, ms = 0; ; requests++, ms = health.resumeAt) {
     const next = dueAt.findIndex((due) => due <= ms);
-    if (next === 100) break;
+    if (next === 100) {
+      break;
+    }
     assert.ok(requests < 1_000, 'the good message was never tried');
     dueAt[next] = ms + judge(health, String(next), { status: 504 }, ms).nack![0]!.delayMs;
   }
@@ -76,20 +96,38 @@ test('a hundred messages that always fail do not keep a good one from its turn',
 
 const outageStatuses = [410, 429, 502, 503, 504, 521, 530];
 
-/** Pushes `count` messages, one at a time, for an hour. Returns the attempts that each has used, and the acked ones. */
-function pushForAnHour(count: number, statusOf: (message: number, ms: number) => number, isLimited = false) {
+/**
+ * Pushes `count` messages, one at a time, for an hour. Returns the attempts that each has used, and
+ * the acked ones.
+ */
+function pushForAnHour(
+  count: number,
+  statusOf: (message: number, ms: number) => number,
+  isLimited = false,
+) {
   const health = new TargetHealth();
   const messages = Array.from({ length: count }, (_, id) => ({ id, dueAt: 0, used: 0 }));
   const acked: number[] = [];
   for (let ms = 0; ms < 3_600_000; ms = Math.max(ms + 250, health.resumeAt)) {
     const ready = messages.filter(({ dueAt, used }) => dueAt <= ms && used < 5);
     const next = ready[health.skipped % ready.length];
-    if (next === undefined) continue;
+    if (next === undefined) {
+      continue;
+    }
     const pushed = { id: String(next.id), lease: '', attempt: next.used + 1 };
     const answer = { status: statusOf(next.id, ms) };
-    const { ack, nack } = health.judge(pushed, answer, { now: start + ms, steadyNow: ms }, { isLimited });
-    if (ack) acked.push(next.id);
-    if (nack && !nack[0]!.temporary) next.used++;
+    const { ack, nack } = health.judge(
+      pushed,
+      answer,
+      { now: start + ms, steadyNow: ms },
+      { isLimited },
+    );
+    if (ack) {
+      acked.push(next.id);
+    }
+    if (nack && !nack[0]!.temporary) {
+      next.used++;
+    }
     next.dueAt = ack ? Number.POSITIVE_INFINITY : ms + (nack?.[0]?.delayMs ?? 0);
   }
   return { used: messages.map(({ used }) => used), acked };
@@ -112,8 +150,9 @@ test('one message that always gets the status of an outage lets the others pass,
 });
 
 test('twenty such messages in a row do not stop the ones behind them', () => {
-  for (const status of outageStatuses)
+  for (const status of outageStatuses) {
     assert.is(pushForAnHour(30, (id) => (id < 20 ? status : 200)).acked.length, 10, `${status}`);
+  }
 });
 
 test('an outage costs no attempt, however few messages wait, and also if the target works for moments', () => {
@@ -124,7 +163,9 @@ test('an outage costs no attempt, however few messages wait, and also if the tar
     }
     let acceptedAt = 0;
     const oneIn30s = (_: number, ms: number) => {
-      if (ms < acceptedAt + 30_000) return status;
+      if (ms < acceptedAt + 30_000) {
+        return status;
+      }
       acceptedAt = ms;
       return 200;
     };
@@ -135,22 +176,33 @@ test('an outage costs no attempt, however few messages wait, and also if the tar
 test('a request that was already open at a refusal does not show that the target works', () => {
   const health = new TargetHealth();
   judge(health, 'a', { status: 503 }, 10);
-  health.judge({ id: 'b', lease: 'b', attempt: 1 }, { status: 200 }, { now: start, steadyNow: 20 }, { sentAt: 5 });
-  for (const ms of [10_000, 20_000]) assert.equal(judge(health, 'a', { status: 503 }, ms), { release: ['a'] });
+  health.judge(
+    { id: 'b', lease: 'b', attempt: 1 },
+    { status: 200 },
+    { now: start, steadyNow: 20 },
+    { sentAt: 5 },
+  );
+  for (const ms of [10_000, 20_000]) {
+    assert.equal(judge(health, 'a', { status: 503 }, ms), { release: ['a'] });
+  }
 });
 
 test('a redriven message is not blamed for the next outage', () => {
   const health = new TargetHealth();
   judge(health, 'a', { status: 503 });
   judge(health, 'b', { status: 200 }, 1_000);
-  const isFree = (ms: number) => judge(health, 'a', { status: 503 }, ms).nack![0]!.temporary === true;
+  const isFree = (ms: number) =>
+    judge(health, 'a', { status: 503 }, ms).nack![0]!.temporary === true;
   assert.equal([10_000, 20_000].map(isFree), [true, false]);
   assert.equal(judge(health, 'a', { status: 503 }, 30_000), { release: ['a'] });
 });
 
 test("the body of a refusal is in the message's error, and not in the outage", () => {
   const health = new TargetHealth();
-  assert.is(judge(health, 'a', { status: 502, body: 'no order 7' }).nack![0]!.error, 'HTTP 502: no order 7');
+  assert.is(
+    judge(health, 'a', { status: 502, body: 'no order 7' }).nack![0]!.error,
+    'HTTP 502: no order 7',
+  );
   assert.is(health.outage?.error, 'HTTP 502');
 });
 

@@ -1,18 +1,22 @@
-// Decides what an answer means for the message and for the target. docs/queue-rules.md has the rules as a table.
+// Decides what an answer means for the message and for the target. docs/queue-rules.md has the
+// rules as a table.
 //
-// A failed request has one of two causes: the target is down, or the target cannot handle this one message. The first
-// must cost no attempt. The second must cost one, and must not stop the other messages.
+// A failed request has one of two causes: the target is down, or the target cannot handle this one
+// message. The first must cost no attempt. The second must cost one, and must not stop the other
+// messages.
 //
-// Counting every failure would turn the backlog into dead letters during an outage. Calling the target down after a few
-// failures in a row would let a few bad messages stop all good ones. A single failure looks the same in both cases, so
-// the other requests decide:
+// Counting every failure would turn the backlog into dead letters during an outage. Calling the
+// target down after a few failures in a row would let a few bad messages stop all good ones. A
+// single failure looks the same in both cases, so the other requests decide:
 //
-// - A message is a *suspect* if it has failed, and the target has accepted a later request. Its further failures use
-//   its attempts, and are no sign of an outage.
-// - The failures of all other messages are signs of an outage. During an outage, no failure uses an attempt.
-// - After a failure, the next request takes a message that was never tried. One success ends the outage.
-// - If a message succeeds after a failure, the target itself was at fault. The messages that failed in the same streak
-//   are then no suspects.
+// - A message is a *suspect* if it has failed, and the target has accepted a later request. Its
+//   further failures use its attempts, and are no sign of an outage.
+// - The failures of all other messages are signs of an outage. During an outage, no failure uses an
+//   attempt.
+// - After a failure, the next request takes a message that was never tried. One success ends the
+//   outage.
+// - If a message succeeds after a failure, the target itself was at fault. The messages that failed
+//   in the same streak are then no suspects.
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
 import { type TargetAnswer, timeoutText } from './webhook-client.ts';
@@ -21,26 +25,40 @@ import { type TargetAnswer, timeoutText } from './webhook-client.ts';
 const badMessageStatuses = [400, 409, 413, 415, 422, 431];
 /** Statuses with which the target usually refuses every message for now. */
 const unavailableStatuses = [410, 429, 503];
-/** All statuses of an outage. The added ones come from a proxy whose server failed, from 520 on from Cloudflare. */
+/**
+ * All statuses of an outage. The added ones come from a proxy whose server failed, from 520 on from
+ * Cloudflare.
+ */
 const outageStatuses = [...unavailableStatuses, 502, 504, 520, 521, 522, 523, 524, 525, 526, 530];
-/** The number of different messages that must fail in a row, with other errors, before the target counts as down. */
+/**
+ * The number of different messages that must fail in a row, with other errors, before the target
+ * counts as down.
+ */
 const failedMessagesMax = 5;
 /** The most ready messages that take turns while a target is down. */
 const probedMax = 100;
 /** The most failed messages that are remembered. */
 const rememberedMax = 1_000;
-/** A request that fails after this time counts as hanging, like one that times out. A proxy may end it first. */
+/**
+ * A request that fails after this time counts as hanging, like one that times out. A proxy may end
+ * it first.
+ */
 const hangMs = 10_000;
 
 /** The pause between two requests to a target that is down. It doubles each time. */
 const probePauseMs = { first: 1_000, max: 10_000 };
-/** The pause after a failed attempt, if neither the message nor its queue has a retry delay. It doubles each time. */
+/**
+ * The pause after a failed attempt, if neither the message nor its queue has a retry delay. It
+ * doubles each time.
+ */
 const retryPauseMs = { first: 5_000, max: 600_000 };
 const delayMsMax = 3_600_000;
 
 /** The pause that a `Retry-After` header asks for, in ms. 0 if it is missing or invalid. */
 function retryAfterMs(header: string | undefined, now: number): number {
-  if (header === undefined) return 0;
+  if (header === undefined) {
+    return 0;
+  }
   const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now;
   return ms > 0 ? Math.min(Math.ceil(ms), delayMsMax) : 0;
 }
@@ -57,7 +75,10 @@ type Pushed = Pick<Delivery, 'id' | 'lease' | 'attempt' | 'retryPauseMs'>;
 interface Failure {
   /** The HTTP status, or 0 without an answer. */
   readonly status: number;
-  /** The error without the response's body. The body may quote the message, so logs and other users must not see it. */
+  /**
+   * The error without the response's body. The body may quote the message, so logs and other users
+   * must not see it.
+   */
   readonly cause: string;
   readonly error: string;
   /** The pause that `Retry-After` asks for. */
@@ -78,11 +99,17 @@ interface Streak {
 
 /** The memory of a message that has failed. */
 interface FailedMessage {
-  /** The message is a suspect once the target accepts a request that was sent after this monotonic time. */
+  /**
+   * The message is a suspect once the target accepts a request that was sent after this monotonic
+   * time.
+   */
   readonly suspectFrom: number;
   /** The streak of its first failure. */
   readonly streak: Pick<Streak, 'wasTargetsFault'>;
-  /** Whether it got a status of an outage. Such refusals and other failures are not held against each other. */
+  /**
+   * Whether it got a status of an outage. Such refusals and other failures are not held against
+   * each other.
+   */
   readonly wasRefused: boolean;
   /** The number of its next attempt. */
   attempt: number;
@@ -94,25 +121,42 @@ interface FailedMessage {
 
 const newStreak = (): Streak => ({ failed: new Set(), signs: 0, wasTargetsFault: false });
 
-/** Adds a failure. Returns whether its message is new to the streak, and the number of signs from other messages. */
+/**
+ * Adds a failure. Returns whether its message is new to the streak, and the number of signs from
+ * other messages.
+ */
 function addToStreak(streak: Streak, id: string, isSign: boolean) {
   const joinsStreak = !streak.failed.has(id);
-  if (streak.failed.size < rememberedMax) streak.failed.add(id);
-  if (joinsStreak && isSign) streak.signs += 1;
+  if (streak.failed.size < rememberedMax) {
+    streak.failed.add(id);
+  }
+  if (joinsStreak && isSign) {
+    streak.signs += 1;
+  }
   return { joinsStreak, otherSigns: streak.signs - Number(isSign) };
 }
 
-/** Tracks whether a webhook's target is down, and which messages are to blame for their own failures. */
+/**
+ * Tracks whether a webhook's target is down, and which messages are to blame for their own
+ * failures.
+ */
 export class TargetHealth {
-  /** The start date and the latest error of the current outage. Undefined while the target works. */
+  /**
+   * The start date and the latest error of the current outage. Undefined while the target works.
+   */
   outage: { readonly since: number; readonly error: string } | undefined;
   /** The monotonic time before which no request may start. */
   resumeAt = 0;
-  /** The number of ready messages that the next request passes over, because one of them may cause the outage. */
+  /**
+   * The number of ready messages that the next request passes over, because one of them may cause
+   * the outage.
+   */
   skipped = 0;
   /** The latest request that ended, if it failed. */
   #lastFailure: { readonly hasHung: boolean; readonly keptPlace: boolean } | undefined;
-  /** The monotonic time until which untried messages come first, to make up for a retry that hung. */
+  /**
+   * The monotonic time until which untried messages come first, to make up for a retry that hung.
+   */
   #untriedUntil = 0;
   #pauses = 0;
   #streak = newStreak();
@@ -120,15 +164,21 @@ export class TargetHealth {
   /** The monotonic time at which the newest accepted request was sent. */
   #acceptedAt = Number.NEGATIVE_INFINITY;
 
-  /** Whether the target gets one request at a time. Hanging requests are slow enough, and need no such limit. */
+  /**
+   * Whether the target gets one request at a time. Hanging requests are slow enough, and need no
+   * such limit.
+   */
   get takesOneRequest(): boolean {
     return this.outage !== undefined && !this.#lastFailure?.hasHung;
   }
 
   /** Whether the next request should take a message that was never tried. */
   prefersUntried(steadyNow: number): boolean {
-    // A message that kept its place looks untried to the queue. `skipped` gets past such messages instead.
-    if (this.#lastFailure) return !this.#lastFailure.keptPlace;
+    // A message that kept its place looks untried to the queue. `skipped` gets past such messages
+    // instead.
+    if (this.#lastFailure) {
+      return !this.#lastFailure.keptPlace;
+    }
     return steadyNow < this.#untriedUntil;
   }
 
@@ -138,7 +188,10 @@ export class TargetHealth {
     return known ? known.hasHung && !known.streak.wasTargetsFault : attempt > 1;
   }
 
-  /** Records the answer to a delivery, and returns how to settle it. With `isLimited`, no message can be passed over. */
+  /**
+   * Records the answer to a delivery, and returns how to settle it. With `isLimited`, no message
+   * can be passed over.
+   */
   judge(
     delivery: Pushed,
     answer: TargetAnswer,
@@ -156,17 +209,25 @@ export class TargetHealth {
       this.#accepted(id, sentAt);
       return { ack: [lease] };
     }
-    const { error: cause, wasConnected } = 'error' in answer ? answer : { error: `HTTP ${status}`, wasConnected: true };
+    const { error: cause, wasConnected } =
+      'error' in answer ? answer : { error: `HTTP ${status}`, wasConnected: true };
     const error = body ? `${cause}: ${body}` : cause;
     const askedMs = retryAfterMs(retryAfter, at.now);
-    if (!wasConnected) return this.#keepPlace(lease, cause, askedMs, at, 0);
+    if (!wasConnected) {
+      return this.#keepPlace(lease, cause, askedMs, at, 0);
+    }
     if (badMessageStatuses.includes(status)) {
       this.#works();
       return { nack: [{ lease, delayMs: Math.max(askedMs, retryPauseOf(delivery)), error }] };
     }
     const wasSlow = cause === timeoutText || at.steadyNow - sentAt >= hangMs;
     const hasHung = wasSlow && !unavailableStatuses.includes(status);
-    return this.#failed(delivery, { status, cause, error, askedMs, sentAt, hasHung }, at, isLimited);
+    return this.#failed(
+      delivery,
+      { status, cause, error, askedMs, sentAt, hasHung },
+      at,
+      isLimited,
+    );
   }
 
   /** Settles a failure that may be the fault of the message or of the target. */
@@ -177,14 +238,24 @@ export class TargetHealth {
     const isProbe = this.outage !== undefined && sentAt >= this.resumeAt;
     const mustMakeWay = isProbe && (isLimited || status === 410);
     const keepsPlace = isDown && unavailableStatuses.includes(status) && !mustMakeWay;
-    if (!keepsPlace) return this.#nack(delivery, message, failure, isDown, at);
-    return this.#keepPlace(delivery.lease, cause, askedMs, at, isProbe ? (this.skipped + 1) % probedMax : 0);
+    if (!keepsPlace) {
+      return this.#nack(delivery, message, failure, isDown, at);
+    }
+    return this.#keepPlace(
+      delivery.lease,
+      cause,
+      askedMs,
+      at,
+      isProbe ? (this.skipped + 1) % probedMax : 0,
+    );
   }
 
   #accepted(id: string, sentAt: number): void {
     this.#acceptedAt = Math.max(this.#acceptedAt, sentAt);
     const known = this.#messages.get(id);
-    if (known) known.streak.wasTargetsFault = true;
+    if (known) {
+      known.streak.wasTargetsFault = true;
+    }
     this.#messages.delete(id);
   }
 
@@ -193,76 +264,134 @@ export class TargetHealth {
   }
 
   /** Adds a failure to the memory of its message. */
-  #remember({ id, attempt }: Pushed, { status, sentAt, hasHung }: Failure, { steadyNow }: Moment): FailedMessage {
+  #remember(
+    { id, attempt }: Pushed,
+    { status, sentAt, hasHung }: Failure,
+    { steadyNow }: Moment,
+  ): FailedMessage {
     const wasRefused = outageStatuses.includes(status);
     let message = this.#messages.get(id);
     // A redrive lowers the attempt, and gives the message a new start.
-    if (!message || attempt < message.attempt || message.wasRefused !== wasRefused || message.streak.wasTargetsFault) {
-      // A target that sheds load accepts some requests while it refuses others. So only later requests count.
+    if (
+      !message ||
+      attempt < message.attempt ||
+      message.wasRefused !== wasRefused ||
+      message.streak.wasTargetsFault
+    ) {
+      // A target that sheds load accepts some requests while it refuses others. So only later
+      // requests count.
       let suspectFrom = unavailableStatuses.includes(status) ? steadyNow : sentAt;
       // The message has lost attempts before a restart, or under another leader.
-      if (!message && attempt > 1 && !wasRefused) suspectFrom = Number.NEGATIVE_INFINITY;
-      message = { suspectFrom, streak: this.#streak, wasRefused, attempt, failures: 0, repeats: 0, hasHung };
+      if (!message && attempt > 1 && !wasRefused) {
+        suspectFrom = Number.NEGATIVE_INFINITY;
+      }
+      message = {
+        suspectFrom,
+        streak: this.#streak,
+        wasRefused,
+        attempt,
+        failures: 0,
+        repeats: 0,
+        hasHung,
+      };
       this.#messages.set(id, message);
-      if (this.#messages.size > rememberedMax) this.#messages.delete(this.#messages.keys().next().value!);
+      if (this.#messages.size > rememberedMax) {
+        this.#messages.delete(this.#messages.keys().next().value!);
+      }
     }
     message.failures += 1;
     message.hasHung = hasHung;
     const isRetry = attempt > 1 || message.failures > 1;
-    if (hasHung && isRetry) this.#untriedUntil = steadyNow + (steadyNow - sentAt);
+    if (hasHung && isRetry) {
+      this.#untriedUntil = steadyNow + (steadyNow - sentAt);
+    }
     return message;
   }
 
   /** Pauses the target, and returns the message to its place in the queue. */
-  #keepPlace(lease: string, cause: string, askedMs: number, at: Moment, skipped: number): Settlement {
+  #keepPlace(
+    lease: string,
+    cause: string,
+    askedMs: number,
+    at: Moment,
+    skipped: number,
+  ): Settlement {
     this.#lastFailure = { hasHung: false, keptPlace: true };
     this.skipped = skipped;
     this.#pause(cause, askedMs, at);
     return { release: [lease] };
   }
 
-  #nack(delivery: Pushed, message: FailedMessage, failure: Failure, isDown: boolean, at: Moment): Settlement {
+  #nack(
+    delivery: Pushed,
+    message: FailedMessage,
+    failure: Failure,
+    isDown: boolean,
+    at: Moment,
+  ): Settlement {
     const { id, lease } = delivery;
     const { status, cause, error, askedMs, hasHung } = failure;
     const streak = this.#streak;
     this.#lastFailure = { hasHung, keptPlace: false };
     this.skipped = 0;
-    // With these statuses the target itself says that it is unavailable, so they count even for a suspect.
+    // With these statuses the target itself says that it is unavailable, so they count even for a
+    // suspect.
     const isSign = !this.#isSuspect(message) || unavailableStatuses.includes(status);
     const { joinsStreak, otherSigns } = addToStreak(streak, id, isSign);
     if (isDown || streak.signs >= failedMessagesMax) {
       const since = this.#pause(cause, askedMs, at);
-      // A message that fails again is delayed for as long as the outage has lasted, so that all messages get a turn.
+      // A message that fails again is delayed for as long as the outage has lasted, so that all
+      // messages get a turn.
       const outageMs = message.failures > 1 ? Math.max(0, Math.ceil(at.now - since)) : 0;
       const delayMs = Math.min(delayMsMax, outageMs + 2 * probePauseMs.first);
       return { nack: [{ lease, delayMs, error, temporary: true }] };
     }
-    // Another message has just failed too, so an outage may be starting. This failure uses no attempt, but the next does.
+    // Another message has just failed too, so an outage may be starting. This failure uses no
+    // attempt, but the next does.
     const isFirstFailure = message.failures === 1 && delivery.attempt === 1;
     const othersFailed = isFirstFailure ? streak.failed.size > 1 : otherSigns > 0;
     let isSpared = joinsStreak && othersFailed;
     let pauseMs = retryPauseOf(delivery);
     if (message.wasRefused) {
       isSpared = this.#sparesRefusal(message, status, at) || otherSigns > 0;
-      if (isSpared) pauseMs = Math.min(pauseMs, retryPauseMs.first);
+      if (isSpared) {
+        pauseMs = Math.min(pauseMs, retryPauseMs.first);
+      }
     }
-    if (!isSpared) message.attempt = delivery.attempt + 1;
-    return { nack: [{ lease, delayMs: Math.max(askedMs, pauseMs), error, ...(isSpared && { temporary: true }) }] };
+    if (!isSpared) {
+      message.attempt = delivery.attempt + 1;
+    }
+    return {
+      nack: [
+        { lease, delayMs: Math.max(askedMs, pauseMs), error, ...(isSpared && { temporary: true }) },
+      ],
+    };
   }
 
-  /** Counts a suspect's refusal with a status of an outage, and returns whether it may be the target's fault. */
+  /**
+   * Counts a suspect's refusal with a status of an outage, and returns whether it may be the
+   * target's fault.
+   */
   #sparesRefusal(message: FailedMessage, status: number, { steadyNow }: Moment): boolean {
     message.repeats += 1;
-    // A first repeat may begin another outage. A target that limits its load refuses requests right after a pause.
-    return message.repeats === 1 || status === 429 || steadyNow < this.resumeAt + 2 * probePauseMs.first;
+    // A first repeat may begin another outage. A target that limits its load refuses requests right
+    // after a pause.
+    return (
+      message.repeats === 1 || status === 429 || steadyNow < this.resumeAt + 2 * probePauseMs.first
+    );
   }
 
-  /** Ends an outage. The current pause goes on, because the success of an older request does not cancel `Retry-After`. */
+  /**
+   * Ends an outage. The current pause goes on, because the success of an older request does not
+   * cancel `Retry-After`.
+   */
   #works(): void {
     this.outage = undefined;
     this.#pauses = 0;
     this.skipped = 0;
-    if (this.#lastFailure === undefined) return;
+    if (this.#lastFailure === undefined) {
+      return;
+    }
     this.#lastFailure = undefined;
     // The failed messages keep the streak in memory, but need none of its ids.
     this.#streak.failed.clear();
@@ -273,7 +402,10 @@ export class TargetHealth {
   #pause(error: string, askedMs: number, { now, steadyNow }: Moment): number {
     this.outage = { since: this.outage?.since ?? now, error };
     // Requests that fail together cause one pause.
-    const ownMs = steadyNow < this.resumeAt ? 0 : backoffMs(probePauseMs.first, this.#pauses++, probePauseMs.max);
+    const ownMs =
+      steadyNow < this.resumeAt
+        ? 0
+        : backoffMs(probePauseMs.first, this.#pauses++, probePauseMs.max);
     this.resumeAt = Math.max(this.resumeAt, steadyNow + (askedMs || ownMs));
     return this.outage.since;
   }

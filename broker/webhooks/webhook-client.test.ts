@@ -1,4 +1,5 @@
-// Every URL and every DNS answer here leads to a server of the test, so a broken guard reaches nothing else.
+// Every URL and every DNS answer here leads to a server of the test, so a broken guard reaches
+// nothing else.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { test } from 'uvu';
@@ -9,7 +10,10 @@ import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { withTarget } from './test/with-target.ts';
 import { WebhookClient } from './webhook-client.ts';
 
-const forbidden = { error: 'its address is not public, and --webhook-allow does not list it', wasConnected: false };
+const forbidden = {
+  error: 'its address is not public, and --webhook-allow does not list it',
+  wasConnected: false,
+};
 
 /** A client whose DNS answers and whose timeout are in the hands of the test. */
 function clientAllowing(...allowed: string[]) {
@@ -36,8 +40,9 @@ function clientAllowing(...allowed: string[]) {
 test('a forbidden address gets no connection, whether the URL or DNS names it', () =>
   withTarget(async (target) => {
     const { world, post } = clientAllowing();
-    for (const host of ['127.0.0.1', '0x7f.1', '2130706433', '[::ffff:127.0.0.1]', 'localhost'])
+    for (const host of ['127.0.0.1', '0x7f.1', '2130706433', '[::ffff:127.0.0.1]', 'localhost']) {
       assert.equal(await post(`http://${host}:${target.port}/`), forbidden, host);
+    }
     world.dns = ['::ffff:127.0.0.1'];
     assert.equal(await post(`https://localhost:${target.port}/`), forbidden);
     assert.is(target.connections, 0);
@@ -45,30 +50,36 @@ test('a forbidden address gets no connection, whether the URL or DNS names it', 
 
 const onLinux = testUnless(lacksLinux('the address 127.0.0.2'));
 
-onLinux('each connection uses the one DNS answer that was checked, also after the answer has changed', () =>
-  withTarget((allowed) =>
-    withTarget(
-      async (inner) => {
-        const { world, post } = clientAllowing('127.0.0.1');
-        const url = `http://localhost:${allowed.port}/`;
-        allowed.answer = ({ response }) => void response.writeHead(200, { connection: 'close' }).end();
-        world.dns = ['127.0.0.2', '127.0.0.1'];
-        assert.equal(await post(url), { status: 200, retryAfter: undefined });
-        world.dns = ['127.0.0.2'];
-        assert.equal(await post(url), forbidden);
-        assert.equal([world.lookups, allowed.connections, inner.connections], [2, 1, 0]);
-      },
-      '127.0.0.2',
-      allowed.port,
+onLinux(
+  'each connection uses the one DNS answer that was checked, also after the answer has changed',
+  () =>
+    withTarget((allowed) =>
+      withTarget(
+        async (inner) => {
+          const { world, post } = clientAllowing('127.0.0.1');
+          const url = `http://localhost:${allowed.port}/`;
+          allowed.answer = ({ response }) =>
+            void response.writeHead(200, { connection: 'close' }).end();
+          world.dns = ['127.0.0.2', '127.0.0.1'];
+          assert.equal(await post(url), { status: 200, retryAfter: undefined });
+          world.dns = ['127.0.0.2'];
+          assert.equal(await post(url), forbidden);
+          assert.equal([world.lookups, allowed.connections, inner.connections], [2, 1, 0]);
+        },
+        '127.0.0.2',
+        allowed.port,
+      ),
     ),
-  ),
 );
 
 test('a redirect is not followed', () =>
   withTarget((target) =>
     withTarget(async (other) => {
       target.answer = ({ response }) => void response.writeHead(307, { location: other.url }).end();
-      assert.equal(await clientAllowing('127.0.0.1').post(target.url), { status: 307, retryAfter: undefined });
+      assert.equal(await clientAllowing('127.0.0.1').post(target.url), {
+        status: 307,
+        retryAfter: undefined,
+      });
       assert.is(other.connections, 0);
     }),
   ));
@@ -87,17 +98,24 @@ test('an endless response is cut off, and its status counts', () =>
       response.on('close', stop);
       return undefined;
     };
-    assert.equal(await clientAllowing('127.0.0.1').post(target.url), { status: 200, retryAfter: undefined });
+    assert.equal(await clientAllowing('127.0.0.1').post(target.url), {
+      status: 200,
+      retryAfter: undefined,
+    });
   }));
 
 test('a request is repeated once if the target closes a connection that was kept open', () =>
   withTarget(async (target) => {
     const { post } = clientAllowing('127.0.0.1');
     await post(target.url);
-    target.answer = ({ response }) => (target.requests.length === 2 ? void response.destroy() : 200);
+    target.answer = ({ response }) =>
+      target.requests.length === 2 ? void response.destroy() : 200;
     assert.equal(await post(target.url), { status: 200, retryAfter: undefined });
     target.answer = ({ response }) => void response.destroy();
-    assert.equal(await post(target.url), { error: 'connection closed without an answer', wasConnected: true });
+    assert.equal(await post(target.url), {
+      error: 'connection closed without an answer',
+      wasConnected: true,
+    });
     assert.is(target.requests.length, 5);
   }));
 

@@ -21,7 +21,10 @@ interface Post {
   readonly signal: AbortSignal;
 }
 
-/** The result of a request. `error` never contains the URL or text from the target. `body` is a refusal's start. */
+/**
+ * The result of a request. `error` never contains the URL or text from the target. `body` is a
+ * refusal's start.
+ */
 export type TargetAnswer =
   | { readonly status: number; readonly retryAfter?: string | undefined; readonly body?: string }
   | { readonly error: string; readonly wasConnected: boolean }
@@ -30,7 +33,10 @@ export type TargetAnswer =
 
 /** An idle connection is closed after this time. Many servers close theirs after 5 s. */
 const idleMs = 4_000;
-/** The part of a refusal's body that is kept. It has room for a whole repeated secret, which can then be hidden. */
+/**
+ * The part of a refusal's body that is kept. It has room for a whole repeated secret, which can
+ * then be hidden.
+ */
 const keptBytesMax = 2 * limits.webhookHeaderBytesMax;
 
 export const timeoutText = 'no answer in time';
@@ -47,17 +53,25 @@ const errorWith = (code: string) => Object.assign(new Error(code), { code });
 const failure = (code: string, wasConnected: boolean): TargetAnswer =>
   isOutOfFiles(code) ? { isOutOfFiles: true } : { error: errorTexts[code] ?? code, wasConnected };
 
-/** The error of opening a file, if the node has none left. The system's resolver then says that a name is unknown. */
+/**
+ * The error of opening a file, if the node has none left. The system's resolver then says that a
+ * name is unknown.
+ */
 function outOfFiles(): Error | undefined {
   try {
     closeSync(openSync(devNull, 'r'));
   } catch (error) {
-    if (isOutOfFiles((error as NodeJS.ErrnoException).code)) return error as Error;
+    if (isOutOfFiles((error as NodeJS.ErrnoException).code)) {
+      return error as Error;
+    }
   }
   return undefined;
 }
 
-/** Sends the requests of webhooks. It connects only to addresses that the guard allows, and follows no redirect. */
+/**
+ * Sends the requests of webhooks. It connects only to addresses that the guard allows, and follows
+ * no redirect.
+ */
 export class WebhookClient {
   readonly #guard: AddressGuard;
   readonly #after: After;
@@ -66,7 +80,10 @@ export class WebhookClient {
   /** The open connections, including idle ones. */
   readonly #connections = new Set<Duplex>();
 
-  /** The caller keeps its open requests within `connectionsMax`. The client closes idle connections to make room. */
+  /**
+   * The caller keeps its open requests within `connectionsMax`. The client closes idle connections
+   * to make room.
+   */
   constructor(
     guard: AddressGuard,
     after: After,
@@ -76,7 +93,8 @@ export class WebhookClient {
     this.#guard = guard;
     this.#after = after;
     this.#connectionsMax = connectionsMax;
-    // The socket connects to exactly the checked addresses, so a second DNS answer cannot change them.
+    // The socket connects to exactly the checked addresses, so a second DNS answer cannot change
+    // them.
     const checkedLookup: LookupFunction = (hostname, _options, done) => {
       resolve(hostname).then(
         (found) => {
@@ -86,9 +104,16 @@ export class WebhookClient {
         (error) => done(outOfFiles() ?? error, []),
       );
     };
-    const options = { keepAlive: true, timeout: idleMs, autoSelectFamily: true, lookup: checkedLookup };
+    const options = {
+      keepAlive: true,
+      timeout: idleMs,
+      autoSelectFamily: true,
+      lookup: checkedLookup,
+    };
     this.#agents = { http: new http.Agent(options), https: new https.Agent(options) };
-    for (const agent of Object.values(this.#agents)) this.#limitConnections(agent);
+    for (const agent of Object.values(this.#agents)) {
+      this.#limitConnections(agent);
+    }
   }
 
   get connections(): number {
@@ -99,14 +124,18 @@ export class WebhookClient {
   async post(post: Post): Promise<TargetAnswer> {
     // Node.js does not look up a host that is an IP address.
     const address = addressIn(post.url);
-    if (address !== undefined && !this.#guard.allows(address)) return failure('FORBIDDEN_ADDRESS', false);
+    if (address !== undefined && !this.#guard.allows(address)) {
+      return failure('FORBIDDEN_ADDRESS', false);
+    }
     let request: http.ClientRequest;
     const stopTimer = this.#after(post.timeoutMs, () => request.destroy(errorWith('TIMEOUT')));
     try {
       request = this.#open(post);
       const answer = await exchange(request, post.body);
       // The target may have closed an idle connection at the moment when it was reused.
-      if (!request.reusedSocket || !('error' in answer) || answer.error !== errorTexts.ECONNRESET) return answer;
+      if (!request.reusedSocket || !('error' in answer) || answer.error !== errorTexts.ECONNRESET) {
+        return answer;
+      }
       request = this.#open(post);
       return await exchange(request, post.body);
     } finally {
@@ -115,13 +144,17 @@ export class WebhookClient {
   }
 
   close(): void {
-    for (const agent of Object.values(this.#agents)) agent.destroy();
+    for (const agent of Object.values(this.#agents)) {
+      agent.destroy();
+    }
   }
 
   #limitConnections(agent: http.Agent): void {
     const connect = agent.createConnection.bind(agent);
     agent.createConnection = (...given) => {
-      if (this.#connections.size >= this.#connectionsMax) this.#makeRoom();
+      if (this.#connections.size >= this.#connectionsMax) {
+        this.#makeRoom();
+      }
       const socket = connect(...given)!;
       this.#connections.add(socket);
       return socket.once('close', () => this.#connections.delete(socket));
@@ -130,9 +163,14 @@ export class WebhookClient {
 
   /** Closes an idle connection, unless another connection is closing already. */
   #makeRoom(): void {
-    const idle = () => Object.values(this.#agents).flatMap(({ freeSockets }) => Object.values(freeSockets).flat());
-    const socket = [...this.#connections].find(({ destroyed }) => destroyed) ?? idle().find((one) => !one!.destroyed);
-    if (socket !== undefined) this.#connections.delete(socket.destroy());
+    const idle = () =>
+      Object.values(this.#agents).flatMap(({ freeSockets }) => Object.values(freeSockets).flat());
+    const socket =
+      [...this.#connections].find(({ destroyed }) => destroyed) ??
+      idle().find((one) => !one!.destroyed);
+    if (socket !== undefined) {
+      this.#connections.delete(socket.destroy());
+    }
   }
 
   #open({ url, headers, signal }: Post): http.ClientRequest {
@@ -143,14 +181,19 @@ export class WebhookClient {
   }
 }
 
-/** Sends the body, and resolves when the request has ended. The status counts even if the response is cut off. */
+/**
+ * Sends the body, and resolves when the request has ended. The status counts even if the response
+ * is cut off.
+ */
 async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<TargetAnswer> {
   let answer: TargetAnswer | undefined;
   let wasConnected = false;
   const kept: Buffer[] = [];
   request.on('socket', (socket) => {
     wasConnected = request.reusedSocket;
-    if (wasConnected) return;
+    if (wasConnected) {
+      return;
+    }
     socket.once(request.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
       wasConnected = true;
     });
@@ -162,12 +205,19 @@ async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<
     answer = { status: response.statusCode!, retryAfter: response.headers['retry-after'] };
     let bytes = 0;
     response.on('data', (chunk: Buffer) => {
-      if (response.statusCode! >= 300 && bytes < keptBytesMax) kept.push(chunk.subarray(0, keptBytesMax - bytes));
+      if (response.statusCode! >= 300 && bytes < keptBytesMax) {
+        kept.push(chunk.subarray(0, keptBytesMax - bytes));
+      }
       bytes += chunk.length;
-      if (bytes > limits.webhookResponseBytesMax) request.destroy();
+      if (bytes > limits.webhookResponseBytesMax) {
+        request.destroy();
+      }
     });
   });
   request.end(body);
   await new Promise((resolve) => request.on('close', resolve));
-  return { ...(answer ?? failure('ECONNRESET', wasConnected)), ...(kept[0] && { body: String(Buffer.concat(kept)) }) };
+  return {
+    ...(answer ?? failure('ECONNRESET', wasConnected)),
+    ...(kept[0] && { body: String(Buffer.concat(kept)) }),
+  };
 }

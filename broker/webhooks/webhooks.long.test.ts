@@ -18,23 +18,45 @@ import {
 } from './test/with-scene.ts';
 import { otherSecret, secret } from './test/with-target.ts';
 
-async function asAdmin({ address, adminToken }: TestNode, method: string, path: string, body: object) {
+async function asAdmin(
+  { address, adminToken }: TestNode,
+  method: string,
+  path: string,
+  body: object,
+) {
   const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/json' };
-  const response = await fetch(`${address}${path}`, { method, headers, body: JSON.stringify(body) });
+  const response = await fetch(`${address}${path}`, {
+    method,
+    headers,
+    body: JSON.stringify(body),
+  });
   assert.ok(response.ok, await response.text());
 }
 
 test('a message is pushed byte for byte, with a signature for each secret, and 2xx acks it', () =>
   withScene(async ({ client, target }) => {
-    await client.queues.create({ name: 'q', webhook: `${target.url}?a=1`, webhookSecret: `${secret} ${otherSecret}` });
+    await client.queues.create({
+      name: 'q',
+      webhook: `${target.url}?a=1`,
+      webhookSecret: `${secret} ${otherSecret}`,
+    });
     const payload = Buffer.from([0, 255, 128]);
-    const { id } = await client.queue('q').send({ payload, key: 'año 1', headers: { 'a b': 'ü&' } });
+    const { id } = await client
+      .queue('q')
+      .send({ payload, key: 'año 1', headers: { 'a b': 'ü&' } });
     const { path, headers, body } = (await target.received(1))[0]!;
-    for (const one of [secret, otherSecret]) new Webhook(one).verify(body, headers, { jsonParse: false });
+    for (const one of [secret, otherSecret]) {
+      new Webhook(one).verify(body, headers, { jsonParse: false });
+    }
     assert.throws(() => new Webhook(secret).verify('other', headers, { jsonParse: false }));
-    assert.equal([path, body, headers['content-type']], ['/hook?a=1', payload, 'application/octet-stream']);
     assert.equal(
-      ['queue', 'message-id', 'attempt', 'key', 'headers'].map((name) => headers[`chasqui-${name}`]),
+      [path, body, headers['content-type']],
+      ['/hook?a=1', payload, 'application/octet-stream'],
+    );
+    assert.equal(
+      ['queue', 'message-id', 'attempt', 'key', 'headers'].map(
+        (name) => headers[`chasqui-${name}`],
+      ),
       ['q', id, '1', 'a%C3%B1o%201', 'a+b=%C3%BC%26'],
     );
     await countsReach(client, 'acked', 1);
@@ -61,7 +83,10 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
     target.answer = ({ response }) => void response.writeHead(503, { 'retry-after': '2' }).end();
     await fillQueue(scene, 30, { maxAttempts: 1, webhookConcurrency: 1 });
     const { sentence } = await causeAppears(client, 'webhook_down');
-    assert.match(sentence, new RegExp(`^Webhook down: HTTP 503\\. \\d+ waiting for 127.0.0.1:${target.port}`));
+    assert.match(
+      sentence,
+      new RegExp(`^Webhook down: HTTP 503\\. \\d+ waiting for 127.0.0.1:${target.port}`),
+    );
     const metrics = async () => (await fetch(`${node.address}/metrics`)).text();
     assert.match(await metrics(), 'chasqui_webhooks{state="down"} 1\n');
     target.answer = () => 200;
@@ -78,7 +103,10 @@ test('a target that answers 500 to everything gets one request at a time, and th
     target.answer = () => 500;
     await fillQueue(scene, 30, { maxAttempts: 1, retryDelayMs: hour });
     await causeAppears(client, 'webhook_down');
-    await waitUntil('no request is open', async () => (await client.queues.info('q')).counts.leased === 0);
+    await waitUntil(
+      'no request is open',
+      async () => (await client.queues.info('q')).counts.leased === 0,
+    );
     target.answer = () => undefined;
     await waitUntil('the target is tried again', () => target.open.length > 0);
     const { counts } = await client.queues.info('q');
@@ -90,13 +118,22 @@ test('a target that answers 500 to everything gets one request at a time, and th
 test('a subscription over several partitions keeps to its concurrency', () =>
   withScene(async ({ client, target }) => {
     await client.topics.create({ name: 't', partitions: 4 });
-    await client.subscription('s').put({ filter: 't/#', ...hookTo(target), webhookConcurrency: 3, leaseMs: hour });
+    await client
+      .subscription('s')
+      .put({ filter: 't/#', ...hookTo(target), webhookConcurrency: 3, leaseMs: hour });
     target.answer = () => undefined;
-    await Promise.all([...Array(12).keys()].map((n) => client.topic('t').publish(`é/${n}`, { payload: n })));
-    for (let done = 0; done < 12; done++) (await target.received(Math.min(done + 3, 12)))[done]!.response.end();
+    await Promise.all(
+      [...Array(12).keys()].map((n) => client.topic('t').publish(`é/${n}`, { payload: n })),
+    );
+    for (let done = 0; done < 12; done++) {
+      (await target.received(Math.min(done + 3, 12)))[done]!.response.end();
+    }
     assert.equal([target.mostOpen, new Set(target.bodies).size], [3, 12]);
     const { headers, body } = target.requests[0]!;
-    assert.equal([headers['chasqui-subscription'], headers['chasqui-address']], ['s', `t/%C3%A9/${body}`]);
+    assert.equal(
+      [headers['chasqui-subscription'], headers['chasqui-address']],
+      ['s', `t/%C3%A9/${body}`],
+    );
   }));
 
 test('the push follows a changed URL, and ends when the webhook is removed', () =>
@@ -123,7 +160,10 @@ test('the push stops while the owner is disabled', () =>
     await asAdmin(node, 'PATCH', '/v1/users/ana', { disabled: true });
     await admin.queue('q').send({ payload: 1 });
     assert.equal((await causeAppears(admin, 'webhook_stopped')).facts, { owner: 'ana' });
-    await waitUntil('the webhook has left', async () => (await admin.queues.info('q')).consumers === 0);
+    await waitUntil(
+      'the webhook has left',
+      async () => (await admin.queues.info('q')).consumers === 0,
+    );
     assert.equal(target.bodies, ['0']);
     await asAdmin(node, 'PATCH', '/v1/users/ana', { disabled: false });
     await countsReach(admin, 'acked', 2);
@@ -139,8 +179,14 @@ test('the push of a private topic stops when the owner loses the right to read i
     await target.received(1);
     await admin.grants.remove('ana', 't');
     await admin.topic('t').publish('a', { payload: 1 });
-    await waitUntil('the webhook has left', async () => (await admin.subscriptions.info('s')).consumers === 0);
-    assert.equal([(await admin.subscriptions.why('s'))[0]!.cause, target.bodies], ['webhook_stopped', ['0']]);
+    await waitUntil(
+      'the webhook has left',
+      async () => (await admin.subscriptions.info('s')).consumers === 0,
+    );
+    assert.equal(
+      [(await admin.subscriptions.why('s'))[0]!.cause, target.bodies],
+      ['webhook_stopped', ['0']],
+    );
   }));
 
 test('a token that may change options but not consume cannot set a URL', () =>
@@ -155,7 +201,10 @@ test('a token that may change options but not consume cannot set a URL', () =>
 
 test('wrong webhook options are refused, each with its code', () =>
   withScene(async ({ client, target }) => {
-    const local = (host: string) => ({ ...hookTo(target), webhook: `http://${host}:${target.port}/` });
+    const local = (host: string) => ({
+      ...hookTo(target),
+      webhook: `http://${host}:${target.port}/`,
+    });
     const cases: [Partial<GroupOptions>, string][] = [
       ...['127.0.0.1', '0x7f.1', '[::ffff:7f00:1]', 'localhost'].map((host): [object, string] => [
         local(host),
@@ -178,13 +227,18 @@ test('wrong webhook options are refused, each with its code', () =>
         client.queues.update('old', options),
         client.subscription('s').put({ filter: '#', ...options }),
       ];
-      assert.equal(await Promise.all(calls.map(codeOf)), [code, code, code], JSON.stringify(options));
+      assert.equal(
+        await Promise.all(calls.map(codeOf)),
+        [code, code, code],
+        JSON.stringify(options),
+      );
     }
   }, {}));
 
 test('the webhooks of a cluster share a limit on their concurrency', () =>
   withScene(async ({ client, target }) => {
-    const create = (n: number) => client.queues.create({ name: `q${n}`, ...hookTo(target), webhookConcurrency: 100 });
+    const create = (n: number) =>
+      client.queues.create({ name: `q${n}`, ...hookTo(target), webhookConcurrency: 100 });
     await Promise.all([...Array(100).keys()].map(create));
     assert.is(await codeOf(create(100)), 'limit_reached');
   }));

@@ -20,14 +20,18 @@ interface NodeParts {
 }
 
 const tickMs = 100;
-/** The most pushers that start in one tick. Each reads messages at once, which would hold up the node's clients. */
+/**
+ * The most pushers that start in one tick. Each reads messages at once, which would hold up the
+ * node's clients.
+ */
 const startsMax = 50;
 /** The shortest time between two events about the same shortage. */
 const reportEveryMs = 600_000;
 
 /**
- * Starts and stops the pushers of this node. A webhook has one pusher in the cluster, on the leader of one of its
- * partitions. So its concurrency needs no agreement between nodes, and it moves with the leader.
+ * Starts and stops the pushers of this node. A webhook has one pusher in the cluster, on the leader
+ * of one of its partitions. So its concurrency needs no agreement between nodes, and it moves with
+ * the leader.
  */
 export class Webhooks {
   /** The number of finished requests since the node started. */
@@ -43,11 +47,17 @@ export class Webhooks {
   /** All queues and subscriptions of the cluster that have a webhook, by id. */
   readonly #records = new Map<number, GroupRecord>();
   readonly #pushers = new Map<number, Pusher>();
-  /** The pushers that are finishing their requests, by id. A new pusher for the same id starts afterwards. */
+  /**
+   * The pushers that are finishing their requests, by id. A new pusher for the same id starts
+   * afterwards.
+   */
   readonly #stopping = new Map<number, Promise<void>>();
   /** The catalog offset up to which `#records` is current. */
   #readUpTo: number | undefined;
-  /** The result of `#leaderOf` for each partition at the last assignment of pushers. Undefined forces a new one. */
+  /**
+   * The result of `#leaderOf` for each partition at the last assignment of pushers. Undefined
+   * forces a new one.
+   */
   #leaders: readonly unknown[] | undefined;
 
   constructor(node: NodeParts) {
@@ -62,20 +72,27 @@ export class Webhooks {
   /** The number of this node's pushers in each state. */
   get states() {
     const states = { working: 0, down: 0, stopped: 0 };
-    for (const { symptoms } of this.#pushers.values())
+    for (const { symptoms } of this.#pushers.values()) {
       states[symptoms.webhookStopped ? 'stopped' : symptoms.webhookDown ? 'down' : 'working']++;
+    }
     return states;
   }
 
   /** The open connections, their limit, and the number of webhooks that wait because of it. */
   get load() {
-    return { connections: this.#client.connections, max: this.#pool.max, waiting: this.#pool.waiting };
+    return {
+      connections: this.#client.connections,
+      max: this.#pool.max,
+      waiting: this.#pool.waiting,
+    };
   }
 
   /** Stops all pushers. Open requests get a few seconds to end. */
   async close(): Promise<void> {
     this.#stopTicking();
-    for (const id of this.#pushers.keys()) this.#stop(id);
+    for (const id of this.#pushers.keys()) {
+      this.#stop(id);
+    }
     const stopTimer = this.#node.runtime.after(finishMs, () => this.#closed.abort());
     await Promise.all(this.#stopping.values()).finally(stopTimer);
     this.#client.close();
@@ -88,44 +105,68 @@ export class Webhooks {
   #tick(): void {
     this.#readCatalog();
     if (this.#records.size + this.#pushers.size === 0) {
-      if (!this.#node.runtime.membership.isAlone) return;
+      if (!this.#node.runtime.membership.isAlone) {
+        return;
+      }
       // Without webhooks, a standalone node needs no timer until something changes.
       this.#stopTicking();
       this.#stopTicking = this.#node.runtime.onChange(() => this.#startTicking());
       return;
     }
     this.#pool.tick();
-    if (this.#pool.waiting > 0) this.#report('webhooks_limited');
+    if (this.#pool.waiting > 0) {
+      this.#report('webhooks_limited');
+    }
     const leaders = this.#ports.all.map(({ partition }) => this.#leaderOf(partition));
-    if (this.#leaders?.every((leader, index) => leader === leaders[index])) return;
+    if (this.#leaders?.every((leader, index) => leader === leaders[index])) {
+      return;
+    }
     this.#leaders = leaders;
-    for (const id of this.#pushers.keys()) if (!this.#records.has(id)) this.#stop(id);
+    for (const id of this.#pushers.keys()) {
+      if (!this.#records.has(id)) {
+        this.#stop(id);
+      }
+    }
     const pushersMax = this.#pushers.size + startsMax;
     for (const record of this.#records.values()) {
-      if (this.#pushers.size < pushersMax || this.#pushers.has(record.id)) this.#assign(record);
-      else this.#leaders = undefined;
+      if (this.#pushers.size < pushersMax || this.#pushers.has(record.id)) {
+        this.#assign(record);
+      } else {
+        this.#leaders = undefined;
+      }
     }
   }
 
   #report(code: 'webhooks_limited' | 'webhooks_out_of_files'): void {
     const { runtime } = this.#node;
-    if (runtime.steadyNow < this.#quietUntil[code]) return;
+    if (runtime.steadyNow < this.#quietUntil[code]) {
+      return;
+    }
     this.#quietUntil[code] = runtime.steadyNow + reportEveryMs;
     runtime.events.note(code, { max: this.#pool.max });
   }
 
   #readCatalog(): void {
     const { fold, highWatermark } = this.#node.runtime.catalog.log;
-    if (this.#readUpTo === highWatermark - 1) return;
+    if (this.#readUpTo === highWatermark - 1) {
+      return;
+    }
     const changes = this.#readUpTo === undefined ? undefined : fold.changesSince(this.#readUpTo);
     this.#readUpTo = highWatermark - 1;
-    if (changes === undefined) this.#records.clear();
+    if (changes === undefined) {
+      this.#records.clear();
+    }
     for (const { id } of changes ?? fold.definitions()) {
       const record = fold.groupById(id);
-      if (record?.options.webhook) this.#records.set(id, record);
-      else this.#records.delete(id);
+      if (record?.options.webhook) {
+        this.#records.set(id, record);
+      } else {
+        this.#records.delete(id);
+      }
     }
-    if (changes?.length !== 0) this.#leaders = undefined;
+    if (changes?.length !== 0) {
+      this.#leaders = undefined;
+    }
   }
 
   /** The state of a partition's leader, if this node is that leader and is not cut off. */
@@ -135,7 +176,10 @@ export class Webhooks {
     return runner?.isServing && !runtime.reach.isCutOff ? runner.machine : undefined;
   }
 
-  /** Starts, updates or stops the pusher of a queue or subscription, depending on its partition's leader. */
+  /**
+   * Starts, updates or stops the pusher of a queue or subscription, depending on its partition's
+   * leader.
+   */
   #assign(record: GroupRecord): void {
     const { runtime, router, log } = this.#node;
     const { id, kind } = record;
@@ -164,7 +208,9 @@ export class Webhooks {
 
   #stop(id: number): void {
     const stopped = this.#pushers.get(id)?.stop();
-    if (stopped === undefined) return;
+    if (stopped === undefined) {
+      return;
+    }
     this.#pushers.delete(id);
     const forget = () => {
       this.#stopping.delete(id);

@@ -1,14 +1,26 @@
-// Compiles the SDK and `chasqui/testing` into dist/cjs/, for Jest and other programs that cannot load ES modules.
+// Compiles the SDK and `chasqui/testing` into dist/cjs/, for Jest and other programs that cannot
+// load ES modules.
 const { execFileSync } = require('node:child_process');
 const { writeFileSync } = require('node:fs');
 const { buildSync } = require('esbuild');
 
-const options = ['--project', 'deploy/build/tsconfig.commonjs.json', '--outDir', 'dist/cjs', '--sourceMap', 'false'];
-execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...options], { stdio: 'inherit' });
+const options = [
+  '--project',
+  'deploy/build/tsconfig.commonjs.json',
+  '--outDir',
+  'dist/cjs',
+  '--sourceMap',
+  'false',
+];
+execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...options], {
+  stdio: 'inherit',
+});
 writeFileSync('dist/cjs/package.json', '{ "type": "commonjs" }\n');
 
-// The test broker is found through `import.meta`, which CommonJS lacks. Unlike tsc, esbuild can give it a value.
-const moduleUrl = "require('node:url').pathToFileURL(__dirname + '/../../../tui/testing/testing.js')";
+// The test broker is found through `import.meta`, which CommonJS lacks. Unlike tsc, esbuild can
+// give it a value.
+const moduleUrl =
+  "require('node:url').pathToFileURL(__dirname + '/../../../tui/testing/testing.js')";
 buildSync({
   entryPoints: ['dist/tui/testing/testing.js'],
   outfile: 'dist/cjs/tui/testing/testing.js',

@@ -1,15 +1,21 @@
-// Joins the compiled program and its libraries into dist/bundle/. That saves a third of a start, because finding and
-// linking a thousand modules is slow. tui/bundled-program.ts loads the result.
+// Joins the compiled program and its libraries into dist/bundle/. That saves a third of a start,
+// because finding and linking a thousand modules is slow. tui/bundled-program.ts loads the result.
 const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { SourceMap } = require('node:module');
 const { dirname, relative, resolve, sep } = require('node:path');
 const { build } = require('esbuild');
 
 const folder = resolve('dist/bundle');
-/** The folder of all files but the plugins' entry. From here, broker/plugins/load-plugins.ts finds `../plugin.js`. */
+/**
+ * The folder of all files but the plugins' entry. From here, broker/plugins/load-plugins.ts finds
+ * `../plugin.js`.
+ */
 const programFolder = resolve(folder, 'program');
 
-/** Libraries that stay in node_modules: they are native, read files beside them, or are loaded only later. */
+/**
+ * Libraries that stay in node_modules: they are native, read files beside them, or are loaded only
+ * later.
+ */
 const external = [
   'better-sqlite3',
   'knex',
@@ -23,27 +29,39 @@ const external = [
 ];
 
 /**
- * Makes `import.meta` name a module's own file in dist/, so that the module finds the files beside it.
+ * Makes `import.meta` name a module's own file in dist/, so that the module finds the files beside
+ * it.
  * @type {import('esbuild').Plugin}
  */
 const ownPaths = {
   name: 'own-paths',
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, ({ path }) => {
-      if (!path.startsWith(dirname(folder) + sep)) return undefined;
+      if (!path.startsWith(dirname(folder) + sep)) {
+        return undefined;
+      }
       const url = `new URL(${JSON.stringify(relative(programFolder, path))}, import.meta.url)`;
       const filename = `require('node:url').fileURLToPath(${url})`;
       /** @type {Record<string, string>} */
-      const values = { url: `${url}.href`, filename, dirname: `require('node:path').dirname(${filename})` };
+      const values = {
+        url: `${url}.href`,
+        filename,
+        dirname: `require('node:path').dirname(${filename})`,
+      };
       const text = readFileSync(path, 'utf8');
-      return { contents: text.replace(/import\.meta\.(url|filename|dirname)/g, (_, name) => String(values[name])) };
+      return {
+        contents: text.replace(/import\.meta\.(url|filename|dirname)/g, (_, name) =>
+          String(values[name]),
+        ),
+      };
     });
   },
 };
 
 /**
- * Replaces undici's entry with the parts that the SDK uses. The whole entry also loads `fetch`, WebSockets, caches and
- * mocks, which takes a fifth of a command's time. The build fails if the SDK imports a name that is missing here.
+ * Replaces undici's entry with the parts that the SDK uses. The whole entry also loads `fetch`,
+ * WebSockets, caches and mocks, which takes a fifth of a command's time. The build fails if the SDK
+ * imports a name that is missing here.
  * @type {import('esbuild').Plugin}
  */
 const smallUndici = {
@@ -61,8 +79,8 @@ const smallUndici = {
 };
 
 /**
- * Turns imports of Node's own modules into calls, on the same lines. An import reads every export of the module, and so
- * loads all that Node would load on demand: `node:http` even loads `fetch`.
+ * Turns imports of Node's own modules into calls, on the same lines. An import reads every export
+ * of the module, and so loads all that Node would load on demand: `node:http` even loads `fetch`.
  * @param {string} text
  */
 function withLazyBuiltins(text) {
@@ -76,8 +94,9 @@ function withLazyBuiltins(text) {
 }
 
 /**
- * Blanks each import of a chunk that takes no name from it, if an earlier import has already loaded that chunk. esbuild
- * lists all indirect imports in each entry, and Node resolves every one of them again.
+ * Blanks each import of a chunk that takes no name from it, if an earlier import has already loaded
+ * that chunk. esbuild lists all indirect imports in each entry, and Node resolves every one of them
+ * again.
  * @param {string} text
  * @param {(chunk: string) => string} textOf
  */
@@ -86,12 +105,18 @@ function withoutRepeatedImports(text, textOf) {
   const loaded = new Set();
   /** @param {string} chunk */
   const load = (chunk) => {
-    if (loaded.has(chunk)) return;
+    if (loaded.has(chunk)) {
+      return;
+    }
     loaded.add(chunk);
-    for (const [, , next] of textOf(chunk).matchAll(imports)) load(String(next));
+    for (const [, , next] of textOf(chunk).matchAll(imports)) {
+      load(String(next));
+    }
   };
   return text.replace(imports, (line, start, chunk) => {
-    if (start === 'import ' && loaded.has(chunk)) return '';
+    if (start === 'import ' && loaded.has(chunk)) {
+      return '';
+    }
     load(chunk);
     return line;
   });
@@ -108,7 +133,9 @@ function lineTable(text, map) {
   const entries = new SourceMap(map);
   const lines = text.split('\n').map((line, number) => {
     const entry = entries.findEntry(number, line.search(/\S|$/));
-    if (!('generatedLine' in entry) || entry.generatedLine !== number) return 0;
+    if (!('generatedLine' in entry) || entry.generatedLine !== number) {
+      return 0;
+    }
     return [indexes.get(entry.originalSource), entry.originalLine + 1];
   });
   return { sources, lines };
@@ -129,12 +156,15 @@ async function bundle() {
     splitting: true,
     format: 'esm',
     platform: 'node',
-    // Resolves packages as Node does. `npm start` does not install the files that only bundlers would choose.
+    // Resolves packages as Node does. `npm start` does not install the files that only bundlers
+    // would choose.
     conditions: [],
     external,
     plugins: [ownPaths, smallUndici],
     // CommonJS libraries need `require` for Node's own modules.
-    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    banner: {
+      js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);",
+    },
     sourcemap: 'external',
     sourcesContent: false,
     logLevel: 'warning',
@@ -149,11 +179,16 @@ async function bundle() {
   /** @param {string} chunk */
   const textOf = (chunk) => String(texts.get(resolve(programFolder, chunk)));
   for (const [path, bundled] of texts) {
-    if (path.endsWith('.map')) continue;
+    if (path.endsWith('.map')) {
+      continue;
+    }
     const text = withLazyBuiltins(withoutRepeatedImports(bundled, textOf));
     const file = resolve(draft, relative(folder, path));
     writeFileSync(file, text);
-    writeFileSync(`${file}.lines`, JSON.stringify(lineTable(text, JSON.parse(String(texts.get(`${path}.map`))))));
+    writeFileSync(
+      `${file}.lines`,
+      JSON.stringify(lineTable(text, JSON.parse(String(texts.get(`${path}.map`))))),
+    );
   }
   rmSync(folder, { recursive: true, force: true });
   renameSync(draft, folder);

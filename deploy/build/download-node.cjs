@@ -1,5 +1,6 @@
-// Downloads Node from the npm registry: for `npm start`, for a release, and for an installed package on an old Node.
-// The package runs this file as a program, with the folder for Node as its argument.
+// Downloads Node from the npm registry: for `npm start`, for a release, and for an installed
+// package on an old Node. The package runs this file as a program, with the folder for Node as its
+// argument.
 const { execFile, spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } = require('node:fs');
@@ -16,34 +17,50 @@ const { runNpm, withRetry } = require('./run-npm.cjs');
  * @param {string[]} [npm] The command of npm, if this script does not run under npm.
  */
 async function downloadNode(folder, platform, signal, npm) {
-  if (!nodePackages[platform]) throw new Error(`there is no download of Node for ${platform}`);
+  if (!nodePackages[platform]) {
+    throw new Error(`there is no download of Node for ${platform}`);
+  }
   const { name, integrity } = nodePackages[platform];
   const tarball = join(folder, `${name}-${nodeVersion}.tgz`);
   mkdirSync(folder, { recursive: true });
-  await withRetry(() => runNpm(['pack', `${name}@${nodeVersion}`, '--pack-destination', folder], { signal, npm }));
-  if (`sha512-${createHash('sha512').update(readFileSync(tarball)).digest('base64')}` !== integrity) {
+  await withRetry(() =>
+    runNpm(['pack', `${name}@${nodeVersion}`, '--pack-destination', folder], { signal, npm }),
+  );
+  if (
+    `sha512-${createHash('sha512').update(readFileSync(tarball)).digest('base64')}` !== integrity
+  ) {
     rmSync(tarball);
-    throw new Error(`${name}@${nodeVersion} has a wrong checksum, so your registry does not serve the original`);
+    throw new Error(
+      `${name}@${nodeVersion} has a wrong checksum, so your registry does not serve the original`,
+    );
   }
   const files = ['package/bin/node', 'package/LICENSE'];
-  await promisify(execFile)('tar', ['-xzf', tarball, '-C', folder, '--strip-components=1', ...files], { signal });
+  await promisify(execFile)(
+    'tar',
+    ['-xzf', tarball, '-C', folder, '--strip-components=1', ...files],
+    { signal },
+  );
   rmSync(tarball);
 }
 
 /**
- * Stops with advice if this Node lacks libatomic. Node 20 runs without it, and small Linux systems omit it.
+ * Stops with advice if this Node lacks libatomic. Node 20 runs without it, and small Linux systems
+ * omit it.
  * @param {string} node
  */
 function checkLibatomic(node) {
   const { stderr } = spawnSync(node, ['--version'], { encoding: 'utf8' });
-  if (!stderr?.includes('libatomic.so.1')) return;
+  if (!stderr?.includes('libatomic.so.1')) {
+    return;
+  }
   const advice = 'Run apt install libatomic1 or dnf install libatomic, then start again.';
   console.error(`chasqui: Node ${nodeVersion} needs a library. ${advice}`);
   process.exit(1);
 }
 
 /**
- * Downloads into another folder first, so that `folder` is never half filled. Commands may start at once.
+ * Downloads into another folder first, so that `folder` is never half filled. Commands may start at
+ * once.
  * @param {string} folder
  */
 async function downloadForPackage(folder) {
@@ -52,21 +69,28 @@ async function downloadForPackage(folder) {
   const problem = `Node ${machine.node} ${machine.hasSmallIcu ? 'has only a small ICU' : 'is too old'}.`;
   console.error(`chasqui: ${problem} Downloading Node ${nodeVersion} into ${folder} (once) …`);
   const stop = new AbortController();
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stop.abort());
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(name, () => stop.abort());
+  }
   mkdirSync(dirname(folder), { recursive: true });
   const draft = mkdtempSync(`${folder}.part-`);
   process.once('exit', () => rmSync(draft, { recursive: true, force: true }));
-  // All projects share this Node, so the .npmrc of the current project must not choose where it comes from.
+  // All projects share this Node, so the .npmrc of the current project must not choose where it
+  // comes from.
   process.chdir(dirname(folder));
   await downloadNode(draft, machine.platform, stop.signal, ['npm']);
   checkLibatomic(join(draft, 'bin/node'));
-  if (existsSync(join(folder, 'bin/node'))) return;
+  if (existsSync(join(folder, 'bin/node'))) {
+    return;
+  }
   renameSync(draft, folder);
 }
 
 if (require.main === module) {
   downloadForPackage(String(process.argv[2])).catch((error) => {
-    console.error(`chasqui: the download failed: ${error.message}. It needs npm and the npm registry.`);
+    console.error(
+      `chasqui: the download failed: ${error.message}. It needs npm and the npm registry.`,
+    );
     process.exit(1);
   });
 }

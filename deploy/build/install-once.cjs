@@ -20,13 +20,18 @@ const fullStamp = 'node_modules/.installed-lock';
 const runtimeStamp = 'node_modules/.installed-runtime';
 const machine = thisMachine();
 const { platform } = machine;
-const wanted = createHash('sha256').update(readFileSync('package-lock.json')).update(platform).digest('hex');
+const wanted = createHash('sha256')
+  .update(readFileSync('package-lock.json'))
+  .update(platform)
+  .digest('hex');
 /** @param {string} stamp */
 const isCurrent = (stamp) => existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted;
 
 const stop = new AbortController();
 const { signal } = stop;
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stop.abort());
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  process.on(name, () => stop.abort());
+}
 
 const clearLine = process.stderr.isTTY ? '\r\x1b[K' : '';
 const seconds = () => `${Math.round(process.uptime())} s`;
@@ -36,7 +41,8 @@ const say = (text) => process.stderr.write(`${clearLine}chasqui: ${text}\n`);
  * Shows a line that the next one replaces. A log file gets none of these.
  * @param {string} text
  */
-const showProgress = (text) => clearLine && process.stderr.write(`${clearLine}chasqui: ${text} (${seconds()}) `);
+const showProgress = (text) =>
+  clearLine && process.stderr.write(`${clearLine}chasqui: ${text} (${seconds()}) `);
 
 async function installEverything() {
   say('installing all dependencies, with the tools for tests (once) …');
@@ -49,21 +55,36 @@ async function installEverything() {
   writeFileSync(fullStamp, wanted);
 }
 
-/** Installs into another folder first, so that an interrupted run leaves no half-filled node_modules. */
+/**
+ * Installs into another folder first, so that an interrupted run leaves no half-filled
+ * node_modules.
+ */
 async function installRuntime() {
-  // If node_modules has a Node, this script runs on it, and its version says nothing about the system's.
+  // If node_modules has a Node, this script runs on it, and its version says nothing about the
+  // system's.
   const needsNode = needsDownload(machine) || existsSync('node_modules/node/bin/node');
   const draft = 'dist/.install';
-  say(`downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`);
+  say(
+    `downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`,
+  );
   rmSync(draft, { recursive: true, force: true });
   /** @type {(done: number, total: number) => void} */
   const onProgress = (done, total) => showProgress(`${done} of ${total} libraries`);
   const tools = ['typescript', 'protobufjs-cli', 'esbuild', scalar];
   const results = await Promise.allSettled([
-    needsNode && downloadNode(join(draft, 'node'), platform, signal).then(() => say(`Node is ready (${seconds()})`)),
-    installPackages(draft, { tools, signal, onProgress }).then(() => say(`the libraries are ready (${seconds()})`)),
+    needsNode &&
+      downloadNode(join(draft, 'node'), platform, signal).then(() =>
+        say(`Node is ready (${seconds()})`),
+      ),
+    installPackages(draft, { tools, signal, onProgress }).then(() =>
+      say(`the libraries are ready (${seconds()})`),
+    ),
   ]);
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  for (const result of results) {
+    if (result.status === 'rejected') {
+      throw result.reason;
+    }
+  }
   keepOnlyPlatform(draft, platform);
   if (needsNode) {
     renameSync(join(draft, 'node'), join(draft, 'node_modules/node'));
@@ -79,16 +100,26 @@ async function installRuntime() {
 async function main() {
   exitUnlessSupported(machine);
   warnOfOldGlibc(machine);
-  if (isCurrent(fullStamp)) return;
+  if (isCurrent(fullStamp)) {
+    return;
+  }
   const hasTestTools = existsSync('node_modules/@biomejs') && !existsSync(runtimeStamp);
   const mode = process.argv[2];
-  if (mode === '--unless-installed' && hasTestTools) return;
-  if (mode !== '--runtime' || hasTestTools) await installEverything();
-  else if (!isCurrent(runtimeStamp) || needsDownload(machine)) await installRuntime();
+  if (mode === '--unless-installed' && hasTestTools) {
+    return;
+  }
+  if (mode !== '--runtime' || hasTestTools) {
+    await installEverything();
+  } else if (!isCurrent(runtimeStamp) || needsDownload(machine)) {
+    await installRuntime();
+  }
 }
 
 main().catch((error) => {
-  if (signal.aborted) say('installing was stopped; the next start begins it anew.');
-  else say(`installing failed: ${error.message}. The first start needs the npm registry.`);
+  if (signal.aborted) {
+    say('installing was stopped; the next start begins it anew.');
+  } else {
+    say(`installing failed: ${error.message}. The first start needs the npm registry.`);
+  }
   process.exit(signal.aborted ? 130 : 1);
 });

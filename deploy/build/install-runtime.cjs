@@ -1,8 +1,17 @@
-// Installs only the files that a running broker needs: for `npm start`, and for the archives of `npm run release`.
-// npm installs them into a folder of this script's own, from a reduced copy of the lock file. On its own, npm would
-// download 100 MB instead of 40, and leave 190 MB instead of 105.
+// Installs only the files that a running broker needs: for `npm start`, and for the archives of
+// `npm run release`. npm installs them into a folder of this script's own, from a reduced copy of
+// the lock file. On its own, npm would download 100 MB instead of 40, and leave 190 MB instead
+// of 105.
 const { execFileSync } = require('node:child_process');
-const { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
+const {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} = require('node:fs');
 const { join } = require('node:path');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
@@ -25,7 +34,10 @@ const { runNpm, withRetry } = require('./run-npm.cjs');
 /** @type {{ packages: Record<string, Locked> }} */
 const { packages: locked } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
 
-/** Dependencies of our dependencies that Chasqui never loads. The release tests would notice a wrong entry. */
+/**
+ * Dependencies of our dependencies that Chasqui never loads. The release tests would notice a wrong
+ * entry.
+ */
 const neverLoaded = new Set([
   '@grpc/proto-loader', // We generate the code for our messages.
   'jsdoc', // pbjs needs it only for type declarations.
@@ -54,8 +66,12 @@ const sdkTypes = /^(?:@types\/node|@typescript|typebox|undici|undici-types)\/.*\
  */
 function locate(from, name) {
   const path = `${from}${from === '' ? '' : '/'}node_modules/${name}`;
-  if (path in locked) return path;
-  return from === '' ? undefined : locate(from.slice(0, Math.max(0, from.lastIndexOf('/node_modules/'))), name);
+  if (path in locked) {
+    return path;
+  }
+  return from === ''
+    ? undefined
+    : locate(from.slice(0, Math.max(0, from.lastIndexOf('/node_modules/'))), name);
 }
 
 /**
@@ -64,18 +80,33 @@ function locate(from, name) {
  */
 function reduceLock(tools) {
   const { name, version, dependencies, devDependencies = {} } = locked[''] ?? {};
-  const wanted = { ...dependencies, ...Object.fromEntries(tools.map((tool) => [tool, String(devDependencies[tool])])) };
+  const wanted = {
+    ...dependencies,
+    ...Object.fromEntries(tools.map((tool) => [tool, String(devDependencies[tool])])),
+  };
   /** @type {Record<string, Locked>} */
   const packages = {};
   /** @type {(path: string, entry: Locked) => void} */
-  const add = (path, { dev, devOptional, inBundle, peerDependencies = {}, peerDependenciesMeta, ...entry }) => {
-    const peers = Object.entries(peerDependencies).filter(([peer]) => !peerDependenciesMeta?.[peer]?.optional);
-    const declared = path.endsWith(scalar) ? [] : [...Object.entries(entry.dependencies ?? {}), ...peers];
+  const add = (
+    path,
+    { dev, devOptional, inBundle, peerDependencies = {}, peerDependenciesMeta, ...entry },
+  ) => {
+    const peers = Object.entries(peerDependencies).filter(
+      ([peer]) => !peerDependenciesMeta?.[peer]?.optional,
+    );
+    const declared = path.endsWith(scalar)
+      ? []
+      : [...Object.entries(entry.dependencies ?? {}), ...peers];
     const needed = declared.filter(([one]) => !neverLoaded.has(one));
     packages[path] = { ...entry, dependencies: Object.fromEntries(needed) };
-    for (const one of Object.keys({ ...packages[path].dependencies, ...entry.optionalDependencies })) {
+    for (const one of Object.keys({
+      ...packages[path].dependencies,
+      ...entry.optionalDependencies,
+    })) {
       const found = locate(path, one);
-      if (found !== undefined && !(found in packages)) add(found, locked[found] ?? {});
+      if (found !== undefined && !(found in packages)) {
+        add(found, locked[found] ?? {});
+      }
     }
   };
   add('', { name, version, dependencies: wanted });
@@ -83,12 +114,15 @@ function reduceLock(tools) {
 }
 
 /**
- * Adds each package's usual address in the user's registry. Without it, npm first downloads a list of all versions.
+ * Adds each package's usual address in the user's registry. Without it, npm first downloads a list
+ * of all versions.
  * @param {Record<string, Locked>} packages
  */
 function withAddresses(packages) {
   const ask = [String(process.env.npm_execpath), 'config', 'get', 'registry'];
-  const registry = execFileSync(process.execPath, ask, { encoding: 'utf8' }).trim().replace(/\/$/, '');
+  const registry = execFileSync(process.execPath, ask, { encoding: 'utf8' })
+    .trim()
+    .replace(/\/$/, '');
   const entries = Object.entries(packages).map(([path, entry]) => {
     const name = entry.name ?? path.replace(/.*node_modules\//, '');
     const resolved = `${registry}/${name}/-/${name.split('/').pop()}-${entry.version}.tgz`;
@@ -102,21 +136,26 @@ function removeFiles(folder, isUnused, prefix = '') {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const file = join(folder, entry.name);
     const path = prefix + entry.name;
-    if (isUnused(path)) rmSync(file, { recursive: true });
-    else if (entry.isDirectory()) removeFiles(file, isUnused, entry.name === 'node_modules' ? '' : `${path}/`);
+    if (isUnused(path)) {
+      rmSync(file, { recursive: true });
+    } else if (entry.isDirectory()) {
+      removeFiles(file, isUnused, entry.name === 'node_modules' ? '' : `${path}/`);
+    }
   }
 }
 
 /**
- * Installs the runtime dependencies into `folder`/node_modules, in their locked versions and without unused files.
- * `tools` are further packages for the build. `onProgress` gets the number of unpacked packages, and their total.
+ * Installs the runtime dependencies into `folder`/node_modules, in their locked versions and
+ * without unused files. `tools` are further packages for the build. `onProgress` gets the number of
+ * unpacked packages, and their total.
  * @param {string} folder
  * @param {{ tools?: string[], signal?: AbortSignal, onProgress?: (done: number, total: number) => void }} options
  */
 async function installPackages(folder, { tools = [], signal, onProgress } = {}) {
   const packages = reduceLock(tools);
   const paths = Object.keys(packages).filter((path) => path !== '' && !packages[path]?.optional);
-  const countUnpacked = () => paths.filter((path) => existsSync(join(folder, path, 'package.json'))).length;
+  const countUnpacked = () =>
+    paths.filter((path) => existsSync(join(folder, path, 'package.json'))).length;
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), JSON.stringify(packages['']));
   const timer = setInterval(() => onProgress?.(countUnpacked(), paths.length), 250);
@@ -127,7 +166,10 @@ async function installPackages(folder, { tools = [], signal, onProgress } = {}) 
   }).finally(() => clearInterval(timer));
   /** @param {string} path */
   const isKept = (path) => tools.length > 0 && sdkTypes.test(path);
-  removeFiles(join(folder, 'node_modules'), (path) => unused.some((pattern) => pattern.test(path)) && !isKept(path));
+  removeFiles(
+    join(folder, 'node_modules'),
+    (path) => unused.some((pattern) => pattern.test(path)) && !isKept(path),
+  );
   rmSync(join(folder, 'node_modules/.package-lock.json'));
 }
 
@@ -136,7 +178,10 @@ async function installPackages(folder, { tools = [], signal, onProgress } = {}) 
  * @type {(folder: string, platform: string) => void}
  */
 function keepOnlyPlatform(folder, platform) {
-  removeFiles(join(folder, 'node_modules/better-sqlite3/prebuilds'), (file) => file !== `${platform}.node`);
+  removeFiles(
+    join(folder, 'node_modules/better-sqlite3/prebuilds'),
+    (file) => file !== `${platform}.node`,
+  );
 }
 
 /**

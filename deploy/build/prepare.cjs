@@ -1,20 +1,24 @@
-// Builds the program after `npm install` in a clone, and when npm installs the package from a git URL.
+// Builds the program after `npm install` in a clone, and when npm installs the package from a git
+// URL.
 const { spawnSync } = require('node:child_process');
 const { existsSync, mkdirSync, realpathSync, unlinkSync } = require('node:fs');
 const { basename, join } = require('node:path');
 
 /**
- * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a temporary folder and
- * runs `npm install` there, which inherits `-g`. That command installs no dependencies. It replaces the package's
- * folder by a link to the clone, and npm deletes the clone soon after.
+ * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a
+ * temporary folder and runs `npm install` there, which inherits `-g`. That command installs no
+ * dependencies. It replaces the package's folder by a link to the clone, and npm deletes the clone
+ * soon after.
  *
- * The repair needs `bundleDependencies` in package.json. Without it, npm unpacks libraries into the package's folder
- * while that folder is being replaced, and they are lost.
+ * The repair needs `bundleDependencies` in package.json. Without it, npm unpacks libraries into the
+ * package's folder while that folder is being replaced, and they are lost.
  */
 function repairGlobalInstall() {
   const folder = join(process.env.npm_config_global_prefix ?? '', 'lib/node_modules/chasqui');
   const isTemporaryClone = basename(process.cwd()).startsWith('git-clone');
-  if (!isTemporaryClone || !existsSync(folder) || realpathSync(folder) !== process.cwd()) return;
+  if (!isTemporaryClone || !existsSync(folder) || realpathSync(folder) !== process.cwd()) {
+    return;
+  }
   unlinkSync(folder);
   mkdirSync(folder);
   const { npm_config_global, npm_config_location, ...env } = process.env;
@@ -22,8 +26,14 @@ function repairGlobalInstall() {
     stdio: 'inherit',
     env,
   });
-  if (status !== 0) process.exit(status ?? 1);
+  if (status !== 0) {
+    process.exit(status ?? 1);
+  }
 }
 
 repairGlobalInstall();
-if (existsSync('node_modules/typescript')) for (const step of ['./build.cjs', './build-commonjs.cjs']) require(step);
+if (existsSync('node_modules/typescript')) {
+  for (const step of ['./build.cjs', './build-commonjs.cjs']) {
+    require(step);
+  }
+}

@@ -28,9 +28,13 @@ const copiedFiles = [
   'deploy/*.{md,service,env,sh,cfg,json,yaml}',
 ];
 const sourceFiles = '{broker,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
-const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
+const notShipped =
+  /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
 
-/** Builds the folder `chasqui` for each platform once. It has the layout of a clone, so the systemd unit fits both. */
+/**
+ * Builds the folder `chasqui` for each platform once. It has the layout of a clone, so the systemd
+ * unit fits both.
+ */
 export class BrokerFolders {
   readonly #work: string;
   readonly #built = new Map<Platform, Promise<string>>();
@@ -41,7 +45,9 @@ export class BrokerFolders {
   }
 
   of(platform: Platform): Promise<string> {
-    if (!this.#built.has(platform)) this.#built.set(platform, this.#build(platform));
+    if (!this.#built.has(platform)) {
+      this.#built.set(platform, this.#build(platform));
+    }
     return this.#built.get(platform)!;
   }
 
@@ -49,12 +55,20 @@ export class BrokerFolders {
     const folder = join(this.#work, platform, 'chasqui');
     const libraries = join(this.#work, 'libraries');
     this.#libraries ??= installer.installPackages(libraries);
-    await Promise.all([this.#libraries, installer.downloadNode(join(folder, 'node_modules/node'), platform)]);
-    cpSync(join(libraries, 'node_modules'), join(folder, 'node_modules'), { recursive: true, verbatimSymlinks: true });
+    await Promise.all([
+      this.#libraries,
+      installer.downloadNode(join(folder, 'node_modules/node'), platform),
+    ]);
+    cpSync(join(libraries, 'node_modules'), join(folder, 'node_modules'), {
+      recursive: true,
+      verbatimSymlinks: true,
+    });
     installer.keepOnlyPlatform(folder, platform);
     installer.linkNode(folder);
     copyProgram(folder);
-    if (platform.startsWith('linux')) copyGccLibraries(join(folder, 'lib'), platform);
+    if (platform.startsWith('linux')) {
+      copyGccLibraries(join(folder, 'lib'), platform);
+    }
     // The service's user must be able to read the files, whatever the umask of the build was.
     await run('chmod', '-R', 'go+rX,go-w', folder);
     return folder;
@@ -64,9 +78,19 @@ export class BrokerFolders {
 function copyProgram(folder: string): void {
   // Listed by their sources, because dist/ may still contain deleted files.
   const sources = globSync(sourceFiles).filter((path) => !notShipped.test(path));
-  const compiled = [...sources.map((path) => path.replace(/\.tsx?$/, '.js')), ...globSync('proto/generated/*.js')];
-  for (const path of compiled) writeFile(join(folder, 'dist', path), readCompiled(join('dist', path)));
-  for (const path of globSync(copiedFiles)) cpSync(path, join(folder, path));
+  const compiled = [
+    ...sources.map((path) => path.replace(/\.tsx?$/, '.js')),
+    ...globSync('proto/generated/*.js'),
+  ];
+  for (const path of compiled) {
+    writeFile(join(folder, 'dist', path), readCompiled(join('dist', path)));
+  }
+  for (const path of globSync(copiedFiles)) {
+    cpSync(path, join(folder, path));
+  }
   const { version, license, exports } = manifest;
-  writeFile(join(folder, 'package.json'), toJson({ name: 'chasqui', version, license, type: 'module', exports }));
+  writeFile(
+    join(folder, 'package.json'),
+    toJson({ name: 'chasqui', version, license, type: 'module', exports }),
+  );
 }

@@ -8,12 +8,17 @@ const settingsFile = '/etc/chasqui/chasqui.env';
 const readTemplate = (name: string) => readFileSync(`deploy/release/debian/${name}`, 'utf8');
 
 /** Packs the broker's folder as /opt/chasqui, with the command, the service and its settings. */
-export async function packDebian(folder: string, arch: 'x64' | 'arm64', file: string): Promise<void> {
+export async function packDebian(
+  folder: string,
+  arch: 'x64' | 'arm64',
+  file: string,
+): Promise<void> {
   const root = join(dirname(folder), 'debian');
   process.umask(0o022);
   mkdirSync(join(root, 'opt'), { recursive: true });
   await run('cp', '-R', '-P', '-p', folder, join(root, 'opt'));
-  rmSync(join(root, 'opt/chasqui/lib'), { recursive: true }); // The package depends on the system's libraries.
+  // The package depends on the system's libraries.
+  rmSync(join(root, 'opt/chasqui/lib'), { recursive: true });
   mkdirSync(join(root, 'usr/bin'), { recursive: true });
   symlinkSync('/opt/chasqui/chasqui', join(root, 'usr/bin/chasqui'));
   writeFile(join(root, 'usr/lib/systemd/system/chasqui.service'), packageUnit());
@@ -27,18 +32,24 @@ export async function packDebian(folder: string, arch: 'x64' | 'arm64', file: st
     DATE: new Date().toUTCString().replace('GMT', '+0000'),
     SIZE: execFileSync('du', ['-sk', root], { encoding: 'utf8' }).split('\t')[0]!,
   };
-  const filled = (name: string) => readTemplate(name).replace(/@([A-Z]+)@/g, (_, field: string) => fields[field]!);
+  const filled = (name: string) =>
+    readTemplate(name).replace(/@([A-Z]+)@/g, (_, field: string) => fields[field]!);
   writeFile(join(root, 'DEBIAN/control'), filled('control'));
   writeFile(join(root, 'usr/share/doc/chasqui/copyright'), readTemplate('copyright'));
-  writeFileSync(join(root, 'usr/share/doc/chasqui/changelog.gz'), gzipSync(filled('changelog'), { level: 9 }));
-  for (const name of ['postinst', 'prerm', 'postrm']) writeFile(join(root, 'DEBIAN', name), readTemplate(name), 0o755);
+  writeFileSync(
+    join(root, 'usr/share/doc/chasqui/changelog.gz'),
+    gzipSync(filled('changelog'), { level: 9 }),
+  );
+  for (const name of ['postinst', 'prerm', 'postrm']) {
+    writeFile(join(root, 'DEBIAN', name), readTemplate(name), 0o755);
+  }
   const level = process.env.DPKG_DEB_COMPRESSOR_LEVEL ?? '7';
   await run('dpkg-deb', '--root-owner-group', '-Zzstd', `-z${level}`, '--build', root, file);
 }
 
 /**
- * Derives the package's unit from deploy/chasqui.service. It needs no certificates to start, and it runs as a
- * permanent user, whose group can be given files.
+ * Derives the package's unit from deploy/chasqui.service. It needs no certificates to start, and it
+ * runs as a permanent user, whose group can be given files.
  */
 function packageUnit(): string {
   const lines = readFileSync('deploy/chasqui.service', 'utf8').split('\n');

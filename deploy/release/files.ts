@@ -11,7 +11,10 @@ interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
-/** The repository's package.json. A release runs in the repository's folder, as every npm script does. */
+/**
+ * The repository's package.json. A release runs in the repository's folder, as every npm script
+ * does.
+ */
 export const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
 /** Runs a program. If it fails, the error contains its output. */
@@ -36,6 +39,16 @@ export function readCompiled(path: string): string {
 
 /** Writes a .tar.gz that contains `folder`. */
 export function packFolder(folder: string, file: string): Promise<void> {
-  const ownedByRoot = process.platform === 'darwin' ? ['--uid=0', '--gid=0'] : ['--owner=0', '--group=0'];
-  return run('tar', '-czf', file, ...ownedByRoot, '--numeric-owner', '-C', dirname(folder), basename(folder));
+  const ownedByRoot =
+    process.platform === 'darwin' ? ['--uid=0', '--gid=0'] : ['--owner=0', '--group=0'];
+  return run(
+    'tar',
+    '-czf',
+    file,
+    ...ownedByRoot,
+    '--numeric-owner',
+    '-C',
+    dirname(folder),
+    basename(folder),
+  );
 }

@@ -6,23 +6,33 @@ import { writeFile } from './files.ts';
 /** The Debian packages with the libraries that Node needs besides the C library. */
 const packageNames = ['libatomic1', 'libgcc-s1', 'libstdc++6'];
 
-/** Queries Debian's package database. The answer is empty for an unknown package, and on other systems. */
-const query = (...args: string[]): string => spawnSync('dpkg-query', args, { encoding: 'utf8' }).stdout ?? '';
+/**
+ * Queries Debian's package database. The answer is empty for an unknown package, and on other
+ * systems.
+ */
+const query = (...args: string[]): string =>
+  spawnSync('dpkg-query', args, { encoding: 'utf8' }).stdout ?? '';
 
-/** Finds an installed library for a processor, in the native package or in the one for cross compilers. */
+/**
+ * Finds an installed library for a processor, in the native package or in the one for cross
+ * compilers.
+ */
 function findLibrary(name: string, arch: string): { file: string; source: string } | undefined {
   for (const installed of [`${name}:${arch}`, `${name}-${arch}-cross`]) {
     const file = /^\/.*\.so\.\d+$/m.exec(query('--listfiles', installed))?.[0];
     // biome-ignore lint/suspicious/noTemplateCurlyInString: This is the syntax of dpkg-query.
-    const format = '--showformat=${Package} ${Version}, built from ${source:Package} ${source:Version} ${Built-Using}';
-    if (file !== undefined) return { file, source: query('--show', format, installed).trim() };
+    const format =
+      '--showformat=${Package} ${Version}, built from ${source:Package} ${source:Version} ${Built-Using}';
+    if (file !== undefined) {
+      return { file, source: query('--show', format, installed).trim() };
+    }
   }
   return undefined;
 }
 
 /**
- * Copies GCC's runtime libraries from this machine into `folder`, with their licence. Each library gets a folder of its
- * own, so that the launcher can add only the missing ones to the search path.
+ * Copies GCC's runtime libraries from this machine into `folder`, with their licence. Each library
+ * gets a folder of its own, so that the launcher can add only the missing ones to the search path.
  */
 export function copyGccLibraries(folder: string, platform: string): void {
   mkdirSync(folder);
@@ -31,13 +41,17 @@ export function copyGccLibraries(folder: string, platform: string): void {
   const licences = ['/usr/share/doc/libgcc-s1/copyright', '/usr/share/common-licenses/GPL-3'];
   if (libraries.length < packageNames.length || !licences.every(existsSync)) {
     const command = `apt install libatomic1-${arch}-cross libstdc++6-${arch}-cross`;
-    console.error(`The archive for ${platform} gets no libatomic and no libstdc++. To include them: ${command}`);
+    console.error(
+      `The archive for ${platform} gets no libatomic and no libstdc++. To include them: ${command}`,
+    );
     return;
   }
   for (const { file } of libraries) {
     cpSync(realpathSync(file), join(folder, basename(file).split('.')[0]!, basename(file)));
   }
-  for (const file of licences) cpSync(file, join(folder, basename(file)));
+  for (const file of licences) {
+    cpSync(file, join(folder, basename(file)));
+  }
   const lines = [
     'These are unchanged runtime libraries of GCC. Chasqui uses one only if the system lacks it.',
     'Their licence is the GPL 3 with the GCC Runtime Library Exception: see the files copyright and GPL-3.',

@@ -1,4 +1,5 @@
-// `npm run release`: builds the client package, an archive for each platform, and the Debian packages.
+// `npm run release`: builds the client package, an archive for each platform, and the Debian
+// packages.
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -25,19 +26,34 @@ function listPackages(work: string): Package[] {
     name: `chasqui-linux-${arch}.deb`,
     pack: async (file: string) => packDebian(await folders.of(`linux-${arch}`), arch, file),
   }));
-  return [{ name: 'chasqui-client.tgz', pack: (file) => packClient(work, file) }, ...archives, ...debians];
+  return [
+    { name: 'chasqui-client.tgz', pack: (file) => packClient(work, file) },
+    ...archives,
+    ...debians,
+  ];
 }
 
-/** Selects the packages whose names contain one of the words. Without words, selects all that this machine can build. */
+/**
+ * Selects the packages whose names contain one of the words. Without words, selects all that this
+ * machine can build.
+ */
 function selectPackages(all: readonly Package[], words: readonly string[]): Package[] {
   const unknown = words.find((word) => !all.some(({ name }) => name.includes(word)));
   if (unknown !== undefined) {
-    throw new Error(`No package name contains "${unknown}". The names: ${all.map(({ name }) => name).join(', ')}.`);
+    throw new Error(
+      `No package name contains "${unknown}". The names: ${all.map(({ name }) => name).join(', ')}.`,
+    );
   }
-  const selected = all.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
+  const selected = all.filter(
+    ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+  );
   const others = selected.filter(({ name }) => !name.endsWith('.deb'));
-  if (others.length === selected.length || isOnPath('dpkg-deb')) return selected;
-  if (others.length === 0) throw new Error('A .deb needs the program dpkg-deb, which is not installed.');
+  if (others.length === selected.length || isOnPath('dpkg-deb')) {
+    return selected;
+  }
+  if (others.length === 0) {
+    throw new Error('A .deb needs the program dpkg-deb, which is not installed.');
+  }
   console.error('Skipping the .deb files: dpkg-deb is not installed.');
   return others;
 }

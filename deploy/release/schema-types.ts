@@ -1,5 +1,6 @@
-// The part of TypeBox's types that the SDK's declarations use. The client package contains these instead of depending
-// on TypeBox, which is three times as large as undici. A release test checks that both give the same types.
+// The part of TypeBox's types that the SDK's declarations use. The client package contains these
+// instead of depending on TypeBox, which is three times as large as undici. A release test checks
+// that both give the same types.
 
 type Kind<Name> = { '~kind': Name };
 type Optional = { '~optional': true };
@@ -18,7 +19,9 @@ export type TBoolean = Kind<'Boolean'>;
 export type TLiteral<Value> = Kind<'Literal'> & { const: Value };
 export type TArray<Item> = Kind<'Array'> & { items: Item };
 export type TUnion<Members> = Kind<'Union'> & { anyOf: Members };
-export type TRecord<_Pattern, Value> = Kind<'Record'> & { patternProperties: Record<string, Value> };
+export type TRecord<_Pattern, Value> = Kind<'Record'> & {
+  patternProperties: Record<string, Value>;
+};
 export type TObject<Properties> = Kind<'Object'> & { properties: Properties };
 export type TSchemaOptions = object;
 export type TNumberOptions = object;

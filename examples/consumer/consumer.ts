@@ -1,10 +1,11 @@
 /**
- * Receives orders from a queue and acks them one by one, until Ctrl-C or until COUNT were received. The example
- * `producer` sends the orders. Any other message becomes a dead letter.
+ * Receives orders from a queue and acks them one by one, until Ctrl-C or until COUNT were received.
+ * The example `producer` sends the orders. Any other message becomes a dead letter.
  *
  *     node dist/examples/consumer/consumer.js [QUEUE] [COUNT]        default: orders, without end
  *
- * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and CHASQUI_TOKEN.
+ * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
+ * CHASQUI_TOKEN.
  */
 import { ChasquiError, connect, type ReceivedMessage } from 'chasqui-client';
 
@@ -29,7 +30,9 @@ const chasqui = await connect();
 
 // The producer may not have run yet. A token that may only consume cannot create the queue.
 await chasqui.queues.create({ name: queue, maxAttempts: 3 }).catch((error: ChasquiError) => {
-  if (error.code !== 'queue_exists' && error.code !== 'forbidden') throw error;
+  if (error.code !== 'queue_exists' && error.code !== 'forbidden') {
+    throw error;
+  }
 });
 
 let received = 0;
@@ -40,10 +43,14 @@ for await (const message of chasqui.queue(queue).receive({ signal: stop.signal }
     console.log(`message ${message.id} is not an order, and becomes a dead letter`);
     await message.reject('not an order');
   } else {
-    console.log(`order ${order.order} of ${order.amount}, message ${message.id}, attempt ${message.attempt}`);
+    console.log(
+      `order ${order.order} of ${order.amount}, message ${message.id}, attempt ${message.attempt}`,
+    );
     await message.ack();
   }
-  if (++received >= Number(count)) break;
+  if (++received >= Number(count)) {
+    break;
+  }
 }
 console.log(`${received} received`);
 await chasqui.close();

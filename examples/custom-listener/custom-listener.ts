@@ -1,6 +1,6 @@
 /**
- * A custom protocol: lines of text over TCP. If a node is running, stop it with `./chasqui down`. Then start one with
- * this plugin:
+ * A custom protocol: lines of text over TCP. If a node is running, stop it with `./chasqui down`.
+ * Then start one with this plugin:
  *
  *     npm start -- --plugin examples/custom-listener/custom-listener.ts \
  *       --listen http://127.0.0.1:7470 --listen lines://127.0.0.1:7480
@@ -17,9 +17,17 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import { BrokerError, type OpenListener, type Plugin, type PluginContext, type Session } from 'chasqui/plugin';
+import {
+  BrokerError,
+  type OpenListener,
+  type Plugin,
+  type PluginContext,
+  type Session,
+} from 'chasqui/plugin';
 
-const commands: Readonly<Record<string, (session: Session, queue: string, text: string) => Promise<string>>> = {
+const commands: Readonly<
+  Record<string, (session: Session, queue: string, text: string) => Promise<string>>
+> = {
   async put(session, queue, payload) {
     const { id } = await session.send({ queue }, { payload });
     return `ok ${id}`;
@@ -42,17 +50,31 @@ async function serve(socket: Socket, { logIn }: PluginContext): Promise<void> {
     const [command = '', name = '', ...rest] = line.split(' ');
     if (command === 'login') {
       session?.close();
-      session = await logIn({ username: name, password: rest.join(' '), from: socket.remoteAddress });
-      if (socket.destroyed) session.close(); // The client left during the password check.
+      session = await logIn({
+        username: name,
+        password: rest.join(' '),
+        from: socket.remoteAddress,
+      });
+      if (socket.destroyed) {
+        session.close(); // The client left during the password check.
+      }
       return 'ok';
     }
-    if (!Object.hasOwn(commands, command)) return 'login USER PASSWORD | put QUEUE TEXT | get QUEUE | ack QUEUE LEASE';
-    return session === undefined ? 'invalid_token' : commands[command]!(session, name, rest.join(' '));
+    if (!Object.hasOwn(commands, command)) {
+      return 'login USER PASSWORD | put QUEUE TEXT | get QUEUE | ack QUEUE LEASE';
+    }
+    return session === undefined
+      ? 'invalid_token'
+      : commands[command]!(session, name, rest.join(' '));
   };
   for await (const line of createInterface({ input: socket })) {
-    const text = await answer(line).catch((error) => (error instanceof BrokerError ? error.code : 'internal'));
+    const text = await answer(line).catch((error) =>
+      error instanceof BrokerError ? error.code : 'internal',
+    );
     // A client that does not read gets no further answers. They would pile up in the node's memory.
-    if (!socket.write(`${text.replaceAll(/[\r\n]/g, ' ')}\n`)) await once(socket, 'drain');
+    if (!socket.write(`${text.replaceAll(/[\r\n]/g, ' ')}\n`)) {
+      await once(socket, 'drain');
+    }
   }
 }
 
@@ -68,8 +90,13 @@ async function listen(url: URL, context: PluginContext): Promise<OpenListener> {
     address: `lines://${url.hostname}:${(server.address() as AddressInfo).port}`,
     async close(deadlineMs) {
       const closed = once(server.close(), 'close');
-      for (const socket of sockets) socket.end();
-      const timer = setTimeout(() => sockets.forEach((socket) => void socket.destroy()), deadlineMs);
+      for (const socket of sockets) {
+        socket.end();
+      }
+      const timer = setTimeout(
+        () => sockets.forEach((socket) => void socket.destroy()),
+        deadlineMs,
+      );
       await closed.finally(() => clearTimeout(timer));
     },
   };

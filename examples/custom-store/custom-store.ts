@@ -1,10 +1,12 @@
 /**
- * A custom store for Linux and macOS. It appends each change to a file before confirming it, and replays the file at the start.
- * Give the node its own data folder, because a folder belongs to one store:
+ * A custom store for Linux and macOS. It appends each change to a file before confirming it, and
+ * replays the file at the start. Give the node its own data folder, because a folder belongs to one
+ * store:
  *
  *     npm start -- --plugin examples/custom-store/custom-store.ts --data ~/log-node --store log:$HOME/log-node/log
  *
- * `MemoryStorageAdapter` holds the data and checks the calls. The file only grows: a real store would compact it.
+ * `MemoryStorageAdapter` holds the data and checks the calls. The file only grows: a real store
+ * would compact it.
  */
 import { randomUUID } from 'node:crypto';
 import { constants, type FileHandle, mkdir, open } from 'node:fs/promises';
@@ -55,13 +57,19 @@ export class LogStore implements StorageAdapter {
 
   open(): Promise<StorageIdentity> {
     return this.#enqueue(async () => {
-      if (this.#file !== undefined) throw new StorageError('invalid', 'the store is already open');
+      if (this.#file !== undefined) {
+        throw new StorageError('invalid', 'the store is already open');
+      }
       await mkdir(this.#folder, { recursive: true });
       this.#lock = await lock(this.#folder);
       this.#file = await open(join(this.#folder, 'changes.log'), 'a+');
       await this.#replay(await this.#file.readFile());
       const { bootSequence, boots, storageId } = this.#identity;
-      const identity = { storageId, bootSequence: bootSequence + 1, boots: withBoot(boots, randomUUID()) };
+      const identity = {
+        storageId,
+        bootSequence: bootSequence + 1,
+        boots: withBoot(boots, randomUUID()),
+      };
       const { partitions } = await this.#memory.open();
       await this.#write(['opened', identity]);
       this.#identity = identity;
@@ -102,18 +110,23 @@ export class LogStore implements StorageAdapter {
   readStreams: StorageAdapter['readStreams'] = (...args) => this.#memory.readStreams(...args);
   readRetained: StorageAdapter['readRetained'] = (...args) => this.#memory.readRetained(...args);
   readBlocks: StorageAdapter['readBlocks'] = (...args) => this.#memory.readBlocks(...args);
-  loadCheckpoint: StorageAdapter['loadCheckpoint'] = (...args) => this.#memory.loadCheckpoint(...args);
+  loadCheckpoint: StorageAdapter['loadCheckpoint'] = (...args) =>
+    this.#memory.loadCheckpoint(...args);
 
   async stats() {
     await this.#memory.stats(); // Refuses when the store is closed.
     return { bytes: this.#bytes, freeBytes: undefined, durability: { fdatasync: 'on' } };
   }
 
-  /** Builds a method that applies a change in memory, then writes it to the file. A refused change is not written. */
+  /**
+   * Builds a method that applies a change in memory, then writes it to the file. A refused change
+   * is not written.
+   */
   #logged<C extends Change>(name: C): StorageAdapter[C] {
     return ((...args: unknown[]) => {
       const done = apply(this.#memory, name, args);
-      const entry = frame([name, ...args]); // Encodes now, because the caller may reuse its buffers.
+      // Encodes now, because the caller may reuse its buffers.
+      const entry = frame([name, ...args]);
       done.catch(() => {});
       return this.#enqueue(() => done.then(() => this.#write(entry)));
     }) as StorageAdapter[C];
@@ -134,7 +147,11 @@ export class LogStore implements StorageAdapter {
       this.#bytes += bytes.length;
     } catch (error) {
       // The state of the disk is unknown now, so the node must stop.
-      throw new StorageError('doubtful', `${this.#folder} cannot be written: ${(error as Error).message}`, error);
+      throw new StorageError(
+        'doubtful',
+        `${this.#folder} cannot be written: ${(error as Error).message}`,
+        error,
+      );
     }
   }
 
@@ -144,22 +161,32 @@ export class LogStore implements StorageAdapter {
     while (this.#bytes + headBytes <= log.length) {
       const from = this.#bytes + headBytes;
       const until = from + log.readUInt32LE(this.#bytes);
-      if (until > log.length) break;
+      if (until > log.length) {
+        break;
+      }
       const bytes = log.subarray(from, until);
       if (crc32(bytes) !== log.readUInt32LE(this.#bytes + 4)) {
-        throw new StorageError('corrupt', `${this.#folder} is damaged at byte ${from} of changes.log`);
+        throw new StorageError(
+          'corrupt',
+          `${this.#folder} is damaged at byte ${from} of changes.log`,
+        );
       }
       await this.#redo(deserialize(bytes) as Entry);
       this.#bytes = until;
     }
     await this.#memory.close();
-    await this.#file!.truncate(this.#bytes); // Drops an entry that a crash cut short. It was never confirmed.
+    // Drops an entry that a crash cut short. It was never confirmed.
+    await this.#file!.truncate(this.#bytes);
   }
 
   async #redo([name, ...args]: Entry): Promise<void> {
-    if (name !== 'opened' && name !== 'identity') return apply(this.#memory, name, args);
+    if (name !== 'opened' && name !== 'identity') {
+      return apply(this.#memory, name, args);
+    }
     this.#identity = args[0] as Identity;
-    if (name === 'identity') return;
+    if (name === 'identity') {
+      return;
+    }
     await this.#memory.close();
     await this.#memory.open();
   }
@@ -171,7 +198,11 @@ export class LogStore implements StorageAdapter {
   }
 }
 
-function apply(memory: MemoryStorageAdapter, name: Change, args: readonly unknown[]): Promise<void> {
+function apply(
+  memory: MemoryStorageAdapter,
+  name: Change,
+  args: readonly unknown[],
+): Promise<void> {
   return (memory[name] as (...args: readonly unknown[]) => Promise<void>)(...args);
 }
 
@@ -188,13 +219,18 @@ type Lock = { close(): unknown };
 /** Locks the folder. The system frees the lock when the process ends, even after a crash. */
 function lock(folder: string): Promise<Lock> {
   return new Promise((taken, refused) => {
-    const refuse = () => refused(new StorageError('in_use', `${folder} is in use; stop that node first`));
+    const refuse = () =>
+      refused(new StorageError('in_use', `${folder} is in use; stop that node first`));
     if (process.platform === 'darwin') {
       const exclusiveLock = 0x20; // O_EXLOCK, which Node has no name for
-      open(join(folder, 'lock'), constants.O_CREAT | constants.O_NONBLOCK | exclusiveLock).then(taken, refuse);
+      open(join(folder, 'lock'), constants.O_CREAT | constants.O_NONBLOCK | exclusiveLock).then(
+        taken,
+        refuse,
+      );
     } else {
       const server = createServer().unref().once('error', refuse);
-      server.listen(`\0chasqui-${folder}`, () => taken(server)); // An abstract socket: only Linux has them.
+      // An abstract socket: only Linux has them.
+      server.listen(`\0chasqui-${folder}`, () => taken(server));
     }
   });
 }

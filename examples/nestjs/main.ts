@@ -1,14 +1,16 @@
 /**
- * A NestJS application that makes reports in the background. It needs no table of its own, and a deploy loses no job.
- * With `npm start` running in the clone, start it in a second terminal, and call it from a third:
+ * A NestJS application that makes reports in the background. It needs no table of its own, and a
+ * deploy loses no job. With `npm start` running in the clone, start it in a second terminal, and
+ * call it from a third:
  *
  *     cd examples/nestjs && npm install && npm run build && npm start
  *     curl -X PUT 127.0.0.1:3000/jobs/report-7 --json '{"pages":20}'
  *     curl 127.0.0.1:3000/jobs/report-7
  *     curl -X DELETE 127.0.0.1:3000/jobs/report-7
  *
- * Environment: PORT, CHASQUI_URL and CHASQUI_TOKEN; without the last two, the current context (`chasqui login`).
- * In a copy outside the clone, also install `chasqui-client`, as docs/programs.md says.
+ * Environment: PORT, CHASQUI_URL and CHASQUI_TOKEN; without the last two, the current context
+ * (`chasqui login`). In a copy outside the clone, also install `chasqui-client`, as
+ * docs/programs.md says.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -30,7 +32,13 @@ import {
   Put,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { type Chasqui, ChasquiError, connect, type ReceivedMessage, type WorkerHandle } from 'chasqui-client';
+import {
+  type Chasqui,
+  ChasquiError,
+  connect,
+  type ReceivedMessage,
+  type WorkerHandle,
+} from 'chasqui-client';
 
 interface Report {
   readonly pages: number;
@@ -39,7 +47,10 @@ interface Report {
 const CHASQUI = Symbol('chasqui');
 
 /** Makes a report. The signal ends the work on a job that was cancelled. */
-async function render(job: ReceivedMessage<Report>, { signal }: { signal: AbortSignal }): Promise<string> {
+async function render(
+  job: ReceivedMessage<Report>,
+  { signal }: { signal: AbortSignal },
+): Promise<string> {
   const { pages } = job.json();
   for (let page = 1; page <= pages; page++) {
     await sleep(100, undefined, { signal }); // The real work goes here.
@@ -64,7 +75,10 @@ class Reports implements OnModuleInit, OnModuleDestroy, OnApplicationShutdown {
     this.#worker = this.queue.work(render, { concurrency: 4, results: true });
   }
 
-  /** Lets the running jobs finish. Nest still serves requests after this hook, so the client stays open. */
+  /**
+   * Lets the running jobs finish. Nest still serves requests after this hook, so the client stays
+   * open.
+   */
   async onModuleDestroy(): Promise<void> {
     await this.#worker?.stop();
     this.#log.log('The worker has stopped.');
@@ -83,7 +97,9 @@ class JobsController {
   @Put(':id')
   @HttpCode(202)
   async start(@Param('id') dedupId: string, @Body('pages') pages: number) {
-    if (!Number.isInteger(pages) || pages < 1) throw new BadRequestException('pages must be a whole number above 0.');
+    if (!Number.isInteger(pages) || pages < 1) {
+      throw new BadRequestException('pages must be a whole number above 0.');
+    }
     const { duplicate = false } = await this.reports.queue.send({ payload: { pages }, dedupId });
     return { alreadyStarted: duplicate };
   }
@@ -91,7 +107,9 @@ class JobsController {
   @Get(':id')
   async status(@Param('id') dedupId: string) {
     const job = await this.reports.queue.find(dedupId);
-    if (job === undefined) throw new NotFoundException('There is no such job.');
+    if (job === undefined) {
+      throw new NotFoundException('There is no such job.');
+    }
     return { state: job.state, progress: job.progress, result: job.result };
   }
 
@@ -110,7 +128,10 @@ process.on('uncaughtException', (error) => {
 
 const chasqui = await connect();
 
-@Module({ controllers: [JobsController], providers: [{ provide: CHASQUI, useValue: chasqui }, Reports] })
+@Module({
+  controllers: [JobsController],
+  providers: [{ provide: CHASQUI, useValue: chasqui }, Reports],
+})
 class AppModule {}
 
 const app = await NestFactory.create(AppModule);

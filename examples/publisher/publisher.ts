@@ -1,10 +1,12 @@
 /**
- * Publishes order events to a topic, and creates the topic if needed. The topic keeps them even without subscribers.
- * Every subscription with a matching filter gets them. The events of one order stay in order.
+ * Publishes order events to a topic, and creates the topic if needed. The topic keeps them even
+ * without subscribers. Every subscription with a matching filter gets them. The events of one order
+ * stay in order.
  *
  *     node dist/examples/publisher/publisher.js [TOPIC] [COUNT]      default: orders 10
  *
- * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and CHASQUI_TOKEN.
+ * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
+ * CHASQUI_TOKEN.
  */
 import { ChasquiError, connect } from 'chasqui-client';
 
@@ -21,7 +23,9 @@ const chasqui = await connect();
 try {
   await chasqui.topics.create({ name, partitions: 4 });
 } catch (error) {
-  if (!(error instanceof ChasquiError && error.code === 'topic_exists')) throw error;
+  if (!(error instanceof ChasquiError && error.code === 'topic_exists')) {
+    throw error;
+  }
 }
 
 const topic = chasqui.topic(name);
@@ -30,7 +34,9 @@ await Promise.all(
   orders.flatMap((order) => {
     const region = order % 2 === 0 ? 'eu' : 'us';
     const key = `order-${order}`;
-    return ['created', 'paid'].map((event) => topic.publish(`${region}/${event}`, { payload: { order }, key }));
+    return ['created', 'paid'].map((event) =>
+      topic.publish(`${region}/${event}`, { payload: { order }, key }),
+    );
   }),
 );
 console.log(`${orders.length} orders published`);

@@ -10,14 +10,26 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 
-/** Plays the bank, the mail service and the warehouse. The bank declines 13, and answers when `gate` has resolved. */
+/**
+ * Plays the bank, the mail service and the warehouse. The bank declines 13, and answers when `gate`
+ * has resolved.
+ */
 async function startServices() {
-  const services = { calls: [] as string[], gate: Promise.resolve(), url: '', [Symbol.dispose]: () => server.close() };
+  const services = {
+    calls: [] as string[],
+    gate: Promise.resolve(),
+    url: '',
+    [Symbol.dispose]: () => server.close(),
+  };
   const server = createServer(async (request, response) => {
     const { id, report, amount, text } = (await json(request)) as Record<string, unknown>;
     services.calls.push([request.url, id ?? report, text].join(' ').trim());
-    if (request.url === '/bank') await services.gate;
-    response.writeHead(request.url === '/bank' && amount === 13 ? 402 : 204, { connection: 'close' }).end();
+    if (request.url === '/bank') {
+      await services.gate;
+    }
+    response
+      .writeHead(request.url === '/bank' && amount === 13 ? 402 : 204, { connection: 'close' })
+      .end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   services.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -57,10 +69,14 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
   const exit = once(first, 'exit');
   await pay(1, async () => {
     const progress = async () => {
-      const [payment] = (await broker.client.queue('payments').browse({ state: 'leased' })).messages;
+      const [payment] = (await broker.client.queue('payments').browse({ state: 'leased' }))
+        .messages;
       return (await broker.client.messages.status(payment!.id)).groups[0]!.progress;
     };
-    await waitUntil('the payment shows its progress', async () => (await progress()) === 'waiting for the bank');
+    await waitUntil(
+      'the payment shows its progress',
+      async () => (await progress()) === 'waiting for the bank',
+    );
     const health = () => fetch(`http://127.0.0.1:${port}`, { headers: { connection: 'close' } });
     await waitUntil('one job runs', async () => (await (await health()).text()) === '1 running');
     assert.is((await health()).status, 200);
@@ -71,12 +87,18 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
   await pay(2, async () => {
     await broker.client.queue('orders').send({ payload: { id: 3, account: 'ana', amount: 13 } });
     // A webhook's request that a stop interrupts is sent again, so the restart waits for it.
-    for (const queue of ['orders', 'shipments', 'mails']) await broker.untilEmpty(queue);
+    for (const queue of ['orders', 'shipments', 'mails']) {
+      await broker.untilEmpty(queue);
+    }
     await broker.restart();
   });
   await broker.client.schedules.run('nightly');
-  await waitUntil('the last mail is sent', () => services.calls.includes('/mail 3 Your payment failed'));
-  for (const queue of ['payments', 'unpaid', 'mails', 'shipments', 'reports']) await broker.untilEmpty(queue);
+  await waitUntil('the last mail is sent', () =>
+    services.calls.includes('/mail 3 Your payment failed'),
+  );
+  for (const queue of ['payments', 'unpaid', 'mails', 'shipments', 'reports']) {
+    await broker.untilEmpty(queue);
+  }
 
   assert.equal(
     services.calls.filter((call) => call.startsWith('/bank')),

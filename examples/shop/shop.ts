@@ -1,16 +1,18 @@
 /**
- * The background work of a small shop: orders, payments in order for each account, mails at a limited rate, a nightly
- * report, and a webhook to the warehouse. Any number of these processes may run, and each stops cleanly at SIGTERM.
- * Start it, and place an order in another terminal:
+ * The background work of a small shop: orders, payments in order for each account, mails at a
+ * limited rate, a nightly report, and a webhook to the warehouse. Any number of these processes may
+ * run, and each stops cleanly at SIGTERM. Start it, and place an order in another terminal:
  *
  *     node dist/examples/shop/shop.js
  *     ./chasqui queue send orders '{"id":1,"account":"ana","amount":25}'
  *
- * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and CHASQUI_TOKEN. It only prints its
- * calls, and shipments wait in their queue, unless you set these variables:
+ * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
+ * CHASQUI_TOKEN. It only prints its calls, and shipments wait in their queue, unless you set these
+ * variables:
  *
- * - SERVICES_URL: your HTTP server, which takes POST requests at /bank, /mail, /report and /warehouse. If its address is
- *   not public, the node must allow the webhook: `npm start -- --webhook-allow 127.0.0.1`.
+ * - SERVICES_URL: your HTTP server, which takes POST requests at /bank, /mail, /report and
+ *   /warehouse. If its address is not public, the node must allow the webhook:
+ *   `npm start -- --webhook-allow 127.0.0.1`.
  * - WAREHOUSE_SECRET, which signs the webhook: `whsec_$(head -c 32 /dev/urandom | base64)`.
  * - HEALTH_PORT, if you want a health check.
  */
@@ -23,17 +25,31 @@ interface Order {
   readonly amount: number;
 }
 
-const { SERVICES_URL: services, WAREHOUSE_SECRET: webhookSecret = '', HEALTH_PORT: healthPort } = process.env;
+const {
+  SERVICES_URL: services,
+  WAREHOUSE_SECRET: webhookSecret = '',
+  HEALTH_PORT: healthPort,
+} = process.env;
 if (services && !webhookSecret) {
   console.error('With SERVICES_URL, also set WAREHOUSE_SECRET to a secret like whsec_….');
   process.exit(1);
 }
 
 async function call(service: string, body: object, signal: AbortSignal): Promise<void> {
-  if (!services) return console.log(service, JSON.stringify(body));
-  const { ok, status } = await fetch(`${services}/${service}`, { method: 'POST', body: JSON.stringify(body), signal });
-  if (status === 402) throw new Reject('the card was declined');
-  if (!ok) throw new Error(`${service} answered ${status}`);
+  if (!services) {
+    return console.log(service, JSON.stringify(body));
+  }
+  const { ok, status } = await fetch(`${services}/${service}`, {
+    method: 'POST',
+    body: JSON.stringify(body),
+    signal,
+  });
+  if (status === 402) {
+    throw new Reject('the card was declined');
+  }
+  if (!ok) {
+    throw new Error(`${service} answered ${status}`);
+  }
 }
 
 // An error of Chasqui says what is missing, so it needs no stack.
@@ -76,7 +92,9 @@ const options = { concurrency: 4, timeoutMs: 60_000, stopGraceMs: 20_000, signal
 const workers = [
   chasqui.queue('orders').work(async (message) => {
     const order = orderIn(message);
-    if (order === undefined) throw new Reject('not an order of the shop');
+    if (order === undefined) {
+      throw new Reject('not an order of the shop');
+    }
     // The dedupId makes the send safe to repeat.
     await payments.send({ payload: order, key: order.account, dedupId: message.id });
   }, options),
@@ -96,13 +114,17 @@ const workers = [
 
   mails.work(
     {
-      thanks: (message, { signal }) => call('mail', { ...message.json(), text: 'Thank you' }, signal),
-      declined: (message, { signal }) => call('mail', { ...message.json(), text: 'Your payment failed' }, signal),
+      thanks: (message, { signal }) =>
+        call('mail', { ...message.json(), text: 'Thank you' }, signal),
+      declined: (message, { signal }) =>
+        call('mail', { ...message.json(), text: 'Your payment failed' }, signal),
     },
     options,
   ),
 
-  chasqui.queue('reports').work((message, { signal }) => call('report', { report: message.json() }, signal), options),
+  chasqui
+    .queue('reports')
+    .work((message, { signal }) => call('report', { report: message.json() }, signal), options),
 ];
 
 const health = createServer((_, response) => {
@@ -110,7 +132,9 @@ const health = createServer((_, response) => {
   const running = workers.reduce((sum, worker) => sum + worker.running, 0);
   response.writeHead(isHealthy ? 200 : 503).end(`${running} running`);
 });
-if (healthPort) health.listen(Number(healthPort), '127.0.0.1').unref();
+if (healthPort) {
+  health.listen(Number(healthPort), '127.0.0.1').unref();
+}
 
 await Promise.all(workers);
 await chasqui.close();

@@ -1,11 +1,12 @@
 /**
- * Subscribes to a filter, starting at the oldest message, and acks each message until Ctrl-C. After a restart with the
- * same name it continues where it stopped. Programs that use the same name share the messages. The example `publisher`
- * publishes them.
+ * Subscribes to a filter, starting at the oldest message, and acks each message until Ctrl-C. After
+ * a restart with the same name it continues where it stopped. Programs that use the same name share
+ * the messages. The example `publisher` publishes them.
  *
  *     node dist/examples/subscriber/subscriber.js [NAME] [FILTER]    default: eu-orders 'orders/eu/#'
  *
- * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and CHASQUI_TOKEN.
+ * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
+ * CHASQUI_TOKEN.
  */
 import { ChasquiError, connect, type ReceivedMessage } from 'chasqui-client';
 
@@ -23,11 +24,14 @@ process.on('uncaughtException', (error) => {
 
 const chasqui = await connect();
 
-// A subscription needs its topic, and the publisher may not have run yet. A wildcard stands for any topic.
+// A subscription needs its topic, and the publisher may not have run yet. A wildcard stands for any
+// topic.
 const [topic = ''] = filter.split('/');
 if (!/[*+#]/.test(topic)) {
   await chasqui.topics.create({ name: topic, partitions: 4 }).catch((error: ChasquiError) => {
-    if (error.code !== 'topic_exists' && error.code !== 'forbidden') throw error;
+    if (error.code !== 'topic_exists' && error.code !== 'forbidden') {
+      throw error;
+    }
   });
 }
 

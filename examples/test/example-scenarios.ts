@@ -12,10 +12,11 @@ class RunningExample {
 
   constructor(child: ChildProcess) {
     this.#child = child;
-    for (const stream of [child.stdout!, child.stderr!])
+    for (const stream of [child.stdout!, child.stderr!]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output += text;
       });
+    }
   }
 
   get lines(): string[] {
@@ -33,7 +34,9 @@ class RunningExample {
 
   /** Resolves with the exit code. */
   async end(): Promise<number> {
-    if (this.#child.exitCode === null) await once(this.#child, 'close');
+    if (this.#child.exitCode === null) {
+      await once(this.#child, 'close');
+    }
     return this.#child.exitCode!;
   }
 
@@ -67,7 +70,9 @@ async function withExamples(
     try {
       await action(run, node, token);
     } finally {
-      for (const example of running) example.stop();
+      for (const example of running) {
+        example.stop();
+      }
     }
   }, store);
 }
@@ -83,7 +88,10 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
       assert.is(await consumer.end(), 0, consumer.output);
       assert.equal(
         consumer.lines.map((line) => line.replace(/, message.*, /, ', ')),
-        [...Array.from({ length: 12 }, (_, n) => `order ${n + 1} of ${100 * (n + 1)}, attempt 1`), '12 received'],
+        [
+          ...Array.from({ length: 12 }, (_, n) => `order ${n + 1} of ${100 * (n + 1)}, attempt 1`),
+          '12 received',
+        ],
       );
       await using client = await connect({ nodes: node.url, token });
       const { counts } = await client.queues.info('orders');
@@ -91,7 +99,10 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
       // The others were released, so this is their first attempt, too.
       const second = run('consumer', 'orders');
       await waitUntil('the rest is received', () => second.count(/attempt 1$/) === 3);
-      await waitUntil('all are acked', async () => (await client.queues.info('orders')).counts.acked === 15);
+      await waitUntil(
+        'all are acked',
+        async () => (await client.queues.info('orders')).counts.acked === 15,
+      );
       second.interrupt();
       assert.is(await second.end(), 0, second.output);
       assert.is(second.lines.at(-1), '3 received');
@@ -107,17 +118,25 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
         const acked = async () => (await client.queues.info('orders')).counts.acked;
         await waitUntil('those that wait are acked', async () => (await acked()) === 3);
         await node.restart();
-        await waitUntil('it heard why', () => events.count(/^the stream ended: .*"code":"shutting_down"/) === 1);
+        await waitUntil(
+          'it heard why',
+          () => events.count(/^the stream ended: .*"code":"shutting_down"/) === 1,
+        );
         assert.is(await run('producer', 'orders', '2').end(), 0);
         await waitUntil('those after it are acked', async () => (await acked()) === 5);
-        await waitUntil('each came once', () => events.count(/^order \d+, message \d+-\d+, attempt 1$/) === 5);
+        await waitUntil(
+          'each came once',
+          () => events.count(/^order \d+, message \d+-\d+, attempt 1$/) === 5,
+        );
         events.interrupt();
         assert.is(await events.end(), 0, events.output);
       },
       (folder) => `sqlite:${folder}/chasqui.db`,
     ),
 
-  'the worker pays what it can, tries again what failed, and leaves the rest as dead letters': (fileOf) =>
+  'the worker pays what it can, tries again what failed, and leaves the rest as dead letters': (
+    fileOf,
+  ) =>
     withExamples(fileOf, async (run, node, token) => {
       assert.is(await run('producer', 'orders', '10').end(), 0);
       await using client = await connect({ nodes: node.url, token });
@@ -139,27 +158,37 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
       assert.is(lucky.count(/is paid, attempt 1$/), 9);
     }),
 
-  'two subscribers get what their wildcards match, also what was published before, each message once': (fileOf) =>
-    withExamples(fileOf, async (run, node, token) => {
-      assert.is(await run('publisher', 'orders', '6').end(), 0);
-      const eu = run('subscriber', 'eu', 'orders/eu/#');
-      const created = run('subscriber', 'created', '*/*/created');
-      await waitUntil('each has three orders, or six', () => eu.lines.length === 6 && created.lines.length === 6);
-      const again = run('publisher', 'orders', '2');
-      assert.is(await again.end(), 0, again.output);
-      await using client = await connect({ nodes: node.url, token });
-      for (const name of ['eu', 'created']) {
-        await waitUntil('all is acked', async () => (await client.subscriptions.info(name)).counts.acked === 8);
-      }
-      for (const subscriber of [eu, created]) {
-        subscriber.interrupt();
-        assert.is(await subscriber.end(), 0, subscriber.output);
-      }
-      assert.is(eu.count(/^orders\/eu\/(?:created|paid): order [246]$/), 8);
-      assert.is(created.count(/^orders\/(?:eu|us)\/created: order [1-6]$/), 8);
-      const paid = eu.lines.indexOf('orders/eu/paid: order 4');
-      assert.ok(paid > eu.lines.indexOf('orders/eu/created: order 4'), 'the order of one key is kept');
-    }),
+  'two subscribers get what their wildcards match, also what was published before, each message once':
+    (fileOf) =>
+      withExamples(fileOf, async (run, node, token) => {
+        assert.is(await run('publisher', 'orders', '6').end(), 0);
+        const eu = run('subscriber', 'eu', 'orders/eu/#');
+        const created = run('subscriber', 'created', '*/*/created');
+        await waitUntil(
+          'each has three orders, or six',
+          () => eu.lines.length === 6 && created.lines.length === 6,
+        );
+        const again = run('publisher', 'orders', '2');
+        assert.is(await again.end(), 0, again.output);
+        await using client = await connect({ nodes: node.url, token });
+        for (const name of ['eu', 'created']) {
+          await waitUntil(
+            'all is acked',
+            async () => (await client.subscriptions.info(name)).counts.acked === 8,
+          );
+        }
+        for (const subscriber of [eu, created]) {
+          subscriber.interrupt();
+          assert.is(await subscriber.end(), 0, subscriber.output);
+        }
+        assert.is(eu.count(/^orders\/eu\/(?:created|paid): order [246]$/), 8);
+        assert.is(created.count(/^orders\/(?:eu|us)\/created: order [1-6]$/), 8);
+        const paid = eu.lines.indexOf('orders/eu/paid: order 4');
+        assert.ok(
+          paid > eu.lines.indexOf('orders/eu/created: order 4'),
+          'the order of one key is kept',
+        );
+      }),
 
   'dead letters are repaired, tried again or left, by what is wrong with them': (fileOf) =>
     withExamples(fileOf, async (run, node, token) => {
@@ -207,5 +236,7 @@ const scenarios: Readonly<Record<string, (fileOf: FileOf) => Promise<void>>> = {
 
 /** Registers all scenarios for one set of programs. */
 export function testExamples(title: string, fileOf: FileOf): void {
-  for (const [name, run] of Object.entries(scenarios)) test(`${title}: ${name}`, () => run(fileOf));
+  for (const [name, run] of Object.entries(scenarios)) {
+    test(`${title}: ${name}`, () => run(fileOf));
+  }
 }

@@ -35,10 +35,15 @@ export function testPlugins(title: string, { fileOf, LogStore }: Plugins): void 
         try {
           const [nodes] = node.addresses as [string];
           await using stranger = await connect({ nodes });
-          if (round === 1) await stranger.users.register({ username: 'ada', password: 'correct horse' });
-          token ||= (await stranger.sessions.logIn({ username: 'ada', password: 'correct horse' })).accessToken;
+          if (round === 1) {
+            await stranger.users.register({ username: 'ada', password: 'correct horse' });
+          }
+          token ||= (await stranger.sessions.logIn({ username: 'ada', password: 'correct horse' }))
+            .accessToken;
           await using client = await connect({ nodes, token });
-          if (round === 1) await client.queues.create({ name: 'orders' });
+          if (round === 1) {
+            await client.queues.create({ name: 'orders' });
+          }
           await client.queue('orders').send({ payload: round });
           assert.is((await client.queues.info('orders')).counts.ready, round);
         } finally {

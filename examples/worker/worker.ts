@@ -1,11 +1,12 @@
 /**
- * Handles four orders at a time until Ctrl-C. When the bank fails, the order is retried after a growing delay, and
- * becomes a dead letter after its last attempt. An order above the limit becomes a dead letter at once, as does
- * any other message. The example `producer` sends the orders.
+ * Handles four orders at a time until Ctrl-C. When the bank fails, the order is retried after a
+ * growing delay, and becomes a dead letter after its last attempt. An order above the limit becomes
+ * a dead letter at once, as does any other message. The example `producer` sends the orders.
  *
  *     node dist/examples/worker/worker.js [QUEUE] [FAILURES]         default: orders 0.3 (of 1)
  *
- * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and CHASQUI_TOKEN.
+ * It uses the node that `npm start` runs, or the one in the variables CHASQUI_URL and
+ * CHASQUI_TOKEN.
  */
 import { ChasquiError, connect, type ReceivedMessage, Reject } from 'chasqui-client';
 
@@ -31,14 +32,20 @@ const chasqui = await connect();
 
 // The producer may not have run yet. A token that may only consume cannot create the queue.
 await chasqui.queues.create({ name: queue, maxAttempts: 3 }).catch((error: ChasquiError) => {
-  if (error.code !== 'queue_exists' && error.code !== 'forbidden') throw error;
+  if (error.code !== 'queue_exists' && error.code !== 'forbidden') {
+    throw error;
+  }
 });
 
 await chasqui.queue(queue).work(
   async (message) => {
     const order = orderIn(message);
-    if (order === undefined) throw new Reject(`message ${message.id} is not an order`);
-    if (order.amount > limit) throw new Reject(`order ${order.order} is above the limit of ${limit}`);
+    if (order === undefined) {
+      throw new Reject(`message ${message.id} is not an order`);
+    }
+    if (order.amount > limit) {
+      throw new Reject(`order ${order.order} is above the limit of ${limit}`);
+    }
     await pay(order);
     console.log(`order ${order.order} is paid, attempt ${message.attempt}`);
   },
@@ -46,7 +53,8 @@ await chasqui.queue(queue).work(
     concurrency: 4,
     signal: stop.signal,
     backoff: { baseMs: 200, maxMs: 10_000 },
-    onError: (error, message) => console.log(`attempt ${message.attempt}: ${(error as Error).message}`),
+    onError: (error, message) =>
+      console.log(`attempt ${message.attempt}: ${(error as Error).message}`),
   },
 );
 await chasqui.close();
@@ -54,7 +62,9 @@ console.log('stopped');
 
 /** A bank that fails as often as FAILURES says. */
 async function pay({ order }: Order): Promise<void> {
-  if (Math.random() < Number(failures)) throw new Error(`the bank did not answer for order ${order}`);
+  if (Math.random() < Number(failures)) {
+    throw new Error(`the bank did not answer for order ${order}`);
+  }
 }
 
 /** The order in a message. Undefined if the payload is something else, such as plain text. */

@@ -1,6 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodeFrame, encodeFrame, type Frame, frameKinds, unpackDeliveries } from './call-frames.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  type Frame,
+  frameKinds,
+  unpackDeliveries,
+} from './call-frames.ts';
 import { FrameError, frameOf, MessageReader, opcodes, type Sender } from './call-socket.ts';
 
 /** Reads bytes in chunks of `step`, through one buffer that is overwritten after each chunk. */
@@ -18,31 +24,38 @@ function readAll(sender: Sender, bytes: Buffer, step = bytes.length, bytesMax = 
 }
 
 /** A node's frame with the given first byte. */
-const withFirstByte = (first: number, text: string) => frameOf('node', 0, text, '').fill(first, 0, 1);
+const withFirstByte = (first: number, text: string) =>
+  frameOf('node', 0, text, '').fill(first, 0, 1);
 
 const isFrameError = (error: unknown) => error instanceof FrameError;
 
 test('frames of every size arrive as they were sent, however the bytes are cut', () => {
-  const frames: Frame[] = [0, 1, 2, 3, 116, 117, 118, 65_526, 65_527, 70_001].map((size, place) => ({
-    kind: frameKinds.answer,
-    id: 2 ** 32 - 1 - place,
-    status: 207,
-    head: size === 2 ? { queue: 'año' } : {},
-    body: Buffer.from(Array.from({ length: size }, (_, at) => at * 7)),
-  }));
+  const frames: Frame[] = [0, 1, 2, 3, 116, 117, 118, 65_526, 65_527, 70_001].map(
+    (size, place) => ({
+      kind: frameKinds.answer,
+      id: 2 ** 32 - 1 - place,
+      status: 207,
+      head: size === 2 ? { queue: 'año' } : {},
+      body: Buffer.from(Array.from({ length: size }, (_, at) => at * 7)),
+    }),
+  );
   for (const sender of ['client', 'node'] as const) {
     const encoded = frames.map(({ kind, id, head, body, status }) =>
       encodeFrame(sender, kind, id, head.queue && JSON.stringify(head), body, status),
     );
     for (const step of [1, 3, 11, 1000, 300_000]) {
-      const decoded = readAll(sender, Buffer.concat(encoded), step).map(([, payload]) => decodeFrame(payload));
+      const decoded = readAll(sender, Buffer.concat(encoded), step).map(([, payload]) =>
+        decodeFrame(payload),
+      );
       assert.equal(decoded, frames);
     }
   }
 });
 
 test('a client masks each frame anew', () => {
-  const masks = Array.from({ length: 3_000 }, () => encodeFrame('client', frameKinds.cancel, 1).readUInt32BE(2));
+  const masks = Array.from({ length: 3_000 }, () =>
+    encodeFrame('client', frameKinds.cancel, 1).readUInt32BE(2),
+  );
   assert.ok(new Set(masks).size > 2_990);
 });
 
@@ -74,24 +87,29 @@ test('frames that RFC 6455 forbids are refused, and so are large messages before
     ['node', [withFirstByte(2, 'x'.repeat(150)), withFirstByte(128, 'x'.repeat(51))], 1009],
     ['node', [withFirstByte(2, ''), ...Array(2_000).fill(withFirstByte(0, ''))], 1009],
   ];
-  for (const [sender, frames, status] of refused)
+  for (const [sender, frames, status] of refused) {
     assert.throws(
       () => readAll(sender, Buffer.concat(frames), 5, 200),
       (error: FrameError) => error.status === status,
     );
+  }
 });
 
 test('a message without a whole head of strings is refused', () => {
-  for (const head of ['[]', 'null', '"a"', '{"queue":1}', '{'])
+  for (const head of ['[]', 'null', '"a"', '{"queue":1}', '{']) {
     assert.throws(() => decodeFrame(encodeFrame('node', 1, 1, head).subarray(2)), isFrameError);
+  }
   const whole = encodeFrame('node', 1, 1, '{}').subarray(2);
-  for (let size = 0; size < whole.length; size++)
+  for (let size = 0; size < whole.length; size++) {
     assert.throws(() => decodeFrame(whole.subarray(0, size)), isFrameError);
+  }
 });
 
 test('deliveries get their payloads as bytes', () => {
   const line = '{"messages":[{"key":"ñ","payload":3},{"payload":0},{"payload":1}]}\n';
-  const payloads = unpackDeliveries(Buffer.from(`${line}a\nbc`)).map(({ payload }) => String(payload));
+  const payloads = unpackDeliveries(Buffer.from(`${line}a\nbc`)).map(({ payload }) =>
+    String(payload),
+  );
   assert.equal(payloads, ['a\nb', '', 'c']);
   assert.throws(() => unpackDeliveries(Buffer.from(`${line}abc`)), isFrameError);
 });

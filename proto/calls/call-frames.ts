@@ -1,5 +1,6 @@
 /**
- * The messages of the protocol `chasqui.calls.2`. Each is one binary WebSocket message. Numbers are big-endian.
+ * The messages of the protocol `chasqui.calls.2`. Each is one binary WebSocket message. Numbers are
+ * big-endian.
  *
  * | bytes | field |
  * | --- | --- |
@@ -10,7 +11,8 @@
  * | … | head: a JSON object (`FrameHead`), or nothing |
  * | … | body |
  *
- * Bodies are those of the REST calls, so a call can be repeated there as it is. A refusal's body is a `Problem`.
+ * Bodies are those of the REST calls, so a call can be repeated there as it is. A refusal's body is
+ * a `Problem`.
  */
 
 import type { Delivery } from '../http/messages.ts';
@@ -21,13 +23,22 @@ export const frameKinds = {
   send: 1,
   /** `POST /v1/messages` with a JSON body. */
   sendJson: 2,
-  /** A receive from the head's queue or subscription. `unpackDeliveries` reads an answer with status 200. */
+  /**
+   * A receive from the head's queue or subscription. `unpackDeliveries` reads an answer with
+   * status 200.
+   */
   receive: 3,
   /** A settle at the head's queue or subscription. */
   settle: 4,
-  /** Ends the receive with this id, which is then answered at once. The node releases the messages of that answer. */
+  /**
+   * Ends the receive with this id, which is then answered at once. The node releases the messages
+   * of that answer.
+   */
   cancel: 5,
-  /** The body is the token of all later calls. Until then, the token of the upgrade applies. It has id 0 and no answer. */
+  /**
+   * The body is the token of all later calls. Until then, the token of the upgrade applies. It has
+   * id 0 and no answer.
+   */
   token: 6,
   /** The node answers with the same body and status 200. A client tests its proxies with it. */
   echo: 7,
@@ -35,7 +46,10 @@ export const frameKinds = {
   answer: 8,
   /** A piece of a large answer's body. No other message comes between the pieces of an answer. */
   part: 9,
-  /** The node asks the client to make no further calls on this socket. It has id 0. Open calls are still answered. */
+  /**
+   * The node asks the client to make no further calls on this socket. It has id 0. Open calls are
+   * still answered.
+   */
   retire: 10,
   /** A receive whose answer is the JSON of the REST call. */
   receiveJson: 11,
@@ -79,16 +93,22 @@ export function encodeFrame(
   status = 0,
 ): Buffer {
   const headBytes = head === '' ? 0 : Buffer.byteLength(head);
-  const length = fixedBytes + headBytes + (typeof body === 'string' ? Buffer.byteLength(body) : body.length);
+  const length =
+    fixedBytes + headBytes + (typeof body === 'string' ? Buffer.byteLength(body) : body.length);
   const frame = allocateFrame(sender, opcodes.binary, length);
   const start = frame.length - length;
   frame[start] = kind;
   frame.writeUInt32BE(id, start + 1);
   frame.writeUInt16BE(status, start + 5);
   frame.writeUInt16BE(headBytes, start + 7);
-  if (headBytes > 0) frame.write(head, start + fixedBytes);
-  if (typeof body === 'string') frame.write(body, start + fixedBytes + headBytes);
-  else frame.set(body, start + fixedBytes + headBytes);
+  if (headBytes > 0) {
+    frame.write(head, start + fixedBytes);
+  }
+  if (typeof body === 'string') {
+    frame.write(body, start + fixedBytes + headBytes);
+  } else {
+    frame.set(body, start + fixedBytes + headBytes);
+  }
   return sealFrame(frame, start);
 }
 
@@ -98,12 +118,15 @@ export function encodeFrame(
  */
 export function decodeFrame(message: Buffer): Frame {
   const headEnd = message.length < fixedBytes ? fixedBytes : fixedBytes + message.readUInt16BE(7);
-  if (headEnd > message.length) throw new FrameError('a message is shorter than its head');
+  if (headEnd > message.length) {
+    throw new FrameError('a message is shorter than its head');
+  }
   return {
     kind: message[0]!,
     id: message.readUInt32BE(1),
     status: message.readUInt16BE(5),
-    head: headEnd === fixedBytes ? noHead : parseHead(message.toString('utf8', fixedBytes, headEnd)),
+    head:
+      headEnd === fixedBytes ? noHead : parseHead(message.toString('utf8', fixedBytes, headEnd)),
     body: message.subarray(headEnd),
   };
 }
@@ -111,17 +134,22 @@ export function decodeFrame(message: Buffer): Frame {
 function parseHead(text: string): FrameHead {
   try {
     const head = JSON.parse(text);
-    if (text[0] === '{' && Object.values(head).every((value) => typeof value === 'string')) return head;
+    if (text[0] === '{' && Object.values(head).every((value) => typeof value === 'string')) {
+      return head;
+    }
   } catch {}
   throw new FrameError('a head is not a JSON object of strings');
 }
 
 /** A delivery whose payload is the stored bytes, whatever its content type. */
-export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadText'> & { payload: Buffer };
+export type RawDelivery = Omit<Delivery, 'payload' | 'payloadBase64' | 'payloadText'> & {
+  payload: Buffer;
+};
 
 /**
- * Reads the answer to a receive. Its first line is the JSON of REST's answer, in which each `payload` is a size in
- * bytes. The payloads follow that line, one after the other. In the result they share the memory of `body`.
+ * Reads the answer to a receive. Its first line is the JSON of REST's answer, in which each
+ * `payload` is a size in bytes. The payloads follow that line, one after the other. In the result
+ * they share the memory of `body`.
  */
 export function unpackDeliveries(body: Buffer): RawDelivery[] {
   let at = body.indexOf(10) + 1;
@@ -131,6 +159,8 @@ export function unpackDeliveries(body: Buffer): RawDelivery[] {
     at += message.payload;
     message.payload = body.subarray(start, at);
   }
-  if (at !== body.length) throw new FrameError('the payloads do not fit their sizes');
+  if (at !== body.length) {
+    throw new FrameError('the payloads do not fit their sizes');
+  }
   return messages;
 }

@@ -1,19 +1,29 @@
-// A WebSocket on the REST port that carries the calls send, receive and settle. docs/format.md describes it.
-// This file has its names, its limits and the framing of RFC 6455. call-frames.ts lays out the messages.
+// A WebSocket on the REST port that carries the calls send, receive and settle. docs/format.md
+// describes it. This file has its names, its limits and the framing of RFC 6455. call-frames.ts
+// lays out the messages.
 
 export const callSocket = {
   path: '/v1/socket',
   /** The protocol of call-frames.ts. */
   framesProtocol: 'chasqui.calls.2',
-  /** The response header that lists all protocols of a node, between commas. Nodes before 0.3.0 do not send it. */
+  /**
+   * The response header that lists all protocols of a node, between commas. Nodes before 0.3.0 do
+   * not send it.
+   */
   protocolsHeader: 'chasqui-socket-protocols',
-  /** The size limit of a client's message. A larger call gains nothing from the socket, and uses REST. */
+  /**
+   * The size limit of a client's message. A larger call gains nothing from the socket, and uses
+   * REST.
+   */
   messageBytesMax: 65_535,
   /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
   partBytes: 16_384,
   /** The most calls of a socket whose answer is not written yet. */
   openCallsMax: 256,
-  /** How often a client writes a pong to keep an idle socket open. A node closes a socket on which it reads nothing. */
+  /**
+   * How often a client writes a pong to keep an idle socket open. A node closes a socket on which
+   * it reads nothing.
+   */
   keepAliveMs: 20_000,
 } as const;
 
@@ -23,7 +33,10 @@ interface Hash {
   update(text: string): { digest(encoding: 'base64'): string };
 }
 
-/** The `Sec-WebSocket-Accept` header for a handshake's key. `createHash` is Node's, which a browser cannot import. */
+/**
+ * The `Sec-WebSocket-Accept` header for a handshake's key. `createHash` is Node's, which a browser
+ * cannot import.
+ */
 export function acceptKeyOf(key: string, createHash: (algorithm: string) => Hash): string {
   return createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
 }
@@ -41,22 +54,34 @@ const fragmentOverheadBytes = 100;
 const masks = new Int32Array(1024);
 let masksLeft = 0;
 
-/** Allocates a WebSocket frame and writes its header. The caller fills the last `length` bytes, and calls `sealFrame`. */
+/**
+ * Allocates a WebSocket frame and writes its header. The caller fills the last `length` bytes, and
+ * calls `sealFrame`.
+ */
 export function allocateFrame(sender: Sender, opcode: number, length: number): Buffer {
   const lengthBytes = length < 126 ? 0 : length < 65_536 ? 2 : 8;
   const isMasked = sender === 'client';
   const frame = Buffer.allocUnsafe(2 + lengthBytes + (isMasked ? 4 : 0) + length);
   frame[0] = finalBit | opcode;
-  frame[1] = (isMasked ? maskBit : 0) | (lengthBytes === 0 ? length : lengthBytes === 2 ? 126 : 127);
-  if (lengthBytes === 2) frame.writeUInt16BE(length, 2);
-  if (lengthBytes === 8) frame.writeBigUInt64BE(BigInt(length), 2);
+  frame[1] =
+    (isMasked ? maskBit : 0) | (lengthBytes === 0 ? length : lengthBytes === 2 ? 126 : 127);
+  if (lengthBytes === 2) {
+    frame.writeUInt16BE(length, 2);
+  }
+  if (lengthBytes === 8) {
+    frame.writeBigUInt64BE(BigInt(length), 2);
+  }
   return frame;
 }
 
 /** Masks a client's frame, whose payload begins at `start`. */
 export function sealFrame(frame: Buffer, start: number): Buffer {
-  if (frame[1]! < maskBit) return frame;
-  if (masksLeft === 0) masksLeft = crypto.getRandomValues(masks).length;
+  if (frame[1]! < maskBit) {
+    return frame;
+  }
+  if (masksLeft === 0) {
+    masksLeft = crypto.getRandomValues(masks).length;
+  }
   frame.writeInt32LE(masks[--masksLeft]!, start - 4);
   applyMask(frame, start, frame.length);
   return frame;
@@ -67,18 +92,30 @@ function applyMask(bytes: Buffer, start: number, end: number): void {
   const words = new DataView(bytes.buffer, bytes.byteOffset, end);
   const mask = words.getInt32(start - 4, true);
   let at = start;
-  for (; at + 4 <= end; at += 4) words.setInt32(at, words.getInt32(at, true) ^ mask, true);
-  for (let rest = mask; at < end; at++, rest >>= 8) bytes[at]! ^= rest;
+  for (; at + 4 <= end; at += 4) {
+    words.setInt32(at, words.getInt32(at, true) ^ mask, true);
+  }
+  for (let rest = mask; at < end; at++, rest >>= 8) {
+    bytes[at]! ^= rest;
+  }
 }
 
 /** Builds a WebSocket frame in one buffer. Its payload is `head`, then `body`. */
-export function frameOf(sender: Sender, opcode: number, head: string, body: string | Uint8Array): Buffer {
+export function frameOf(
+  sender: Sender,
+  opcode: number,
+  head: string,
+  body: string | Uint8Array,
+): Buffer {
   const length = Buffer.byteLength(head) + Buffer.byteLength(body);
   const frame = allocateFrame(sender, opcode, length);
   const start = frame.length - length;
   const bodyStart = start + frame.write(head, start);
-  if (typeof body === 'string') frame.write(body, bodyStart);
-  else frame.set(body, bodyStart);
+  if (typeof body === 'string') {
+    frame.write(body, bodyStart);
+  } else {
+    frame.set(body, bodyStart);
+  }
   return sealFrame(frame, start);
 }
 
@@ -104,7 +141,11 @@ export class MessageReader {
   #fragmented: { readonly opcode: number; readonly pieces: Buffer[]; bytes: number } | undefined;
 
   /** `sender` is the other end. A payload may share the memory of the chunk that completed it. */
-  constructor(sender: Sender, bytesMax: number, onMessage: (opcode: number, payload: Buffer) => void) {
+  constructor(
+    sender: Sender,
+    bytesMax: number,
+    onMessage: (opcode: number, payload: Buffer) => void,
+  ) {
     this.#maskBytes = sender === 'client' ? 4 : 0;
     this.#bytesMax = bytesMax;
     this.#onMessage = onMessage;
@@ -117,7 +158,8 @@ export class MessageReader {
   }
 
   /**
-   * Reads the next bytes, and unmasks them in place. It keeps no reference to `chunk`, so the caller may reuse it.
+   * Reads the next bytes, and unmasks them in place. It keeps no reference to `chunk`, so the
+   * caller may reuse it.
    * @throws FrameError
    */
   read(chunk: Buffer): void {
@@ -127,29 +169,44 @@ export class MessageReader {
       const copied = chunk.copy(partial, this.#filled, at);
       at += copied;
       this.#filled += copied;
-      if (this.#filled < partial.length) return;
+      if (this.#filled < partial.length) {
+        return;
+      }
       this.#partial = undefined;
       this.#readFrame(partial, 0);
     }
-    while (at < chunk.length) at = this.#readFrame(chunk, at);
+    while (at < chunk.length) {
+      at = this.#readFrame(chunk, at);
+    }
   }
 
   /** Reads the frame that begins at `at`, or keeps its first bytes. Returns its end. */
   #readFrame(bytes: Buffer, at: number): number {
     const code = (bytes[at + 1] ?? 0) & 127;
     const lengthEnd = at + (code < 126 ? 2 : code === 126 ? 4 : 10);
-    if (lengthEnd > bytes.length) return this.#keep(bytes, at, lengthEnd);
+    if (lengthEnd > bytes.length) {
+      return this.#keep(bytes, at, lengthEnd);
+    }
     let length = code < 126 ? code : 0;
-    for (let place = at + 2; place < lengthEnd; place++) length = length * 256 + bytes[place]!;
+    for (let place = at + 2; place < lengthEnd; place++) {
+      length = length * 256 + bytes[place]!;
+    }
     const first = bytes[at]!;
     this.#check(first, bytes[at + 1]! >= maskBit, length);
     const start = lengthEnd + this.#maskBytes;
     const end = start + length;
-    if (end > bytes.length) return this.#keep(bytes, at, end);
-    if (this.#maskBytes > 0) applyMask(bytes, start, end);
+    if (end > bytes.length) {
+      return this.#keep(bytes, at, end);
+    }
+    if (this.#maskBytes > 0) {
+      applyMask(bytes, start, end);
+    }
     const opcode = first & 15;
-    if (first >= finalBit && opcode !== opcodes.continuation) this.#onMessage(opcode, bytes.subarray(start, end));
-    else this.#addFragment(first, bytes.subarray(start, end));
+    if (first >= finalBit && opcode !== opcodes.continuation) {
+      this.#onMessage(opcode, bytes.subarray(start, end));
+    } else {
+      this.#addFragment(first, bytes.subarray(start, end));
+    }
     return end;
   }
 
@@ -163,18 +220,27 @@ export class MessageReader {
     const opcode = first & 127; // The reserved bits count too: no extension is agreed.
     const isControl = opcode >= opcodes.close && opcode <= opcodes.pong;
     const isInOrder = (opcode === opcodes.continuation) === (this.#fragmented !== undefined);
-    const isValid = isControl ? first >= finalBit && length <= controlBytesMax : opcode <= opcodes.binary && isInOrder;
-    if (!isValid || isMasked !== this.#maskBytes > 0) throw new FrameError('malformed WebSocket frame');
-    if (!isControl && length + (this.#fragmented?.bytes ?? 0) > this.#bytesMax)
+    const isValid = isControl
+      ? first >= finalBit && length <= controlBytesMax
+      : opcode <= opcodes.binary && isInOrder;
+    if (!isValid || isMasked !== this.#maskBytes > 0) {
+      throw new FrameError('malformed WebSocket frame');
+    }
+    if (!isControl && length + (this.#fragmented?.bytes ?? 0) > this.#bytesMax) {
       throw new FrameError(`a message is larger than ${this.#bytesMax} bytes`, 1009);
+    }
   }
 
   #addFragment(first: number, payload: Buffer): void {
     this.#fragmented ??= { opcode: first & 15, pieces: [], bytes: 0 };
     const { opcode, pieces } = this.#fragmented;
     this.#fragmented.bytes += payload.length;
-    if (pieces.push(Buffer.from(payload)) > fragmentsMax) throw new FrameError('too many fragments', 1009);
-    if (first < finalBit) return;
+    if (pieces.push(Buffer.from(payload)) > fragmentsMax) {
+      throw new FrameError('too many fragments', 1009);
+    }
+    if (first < finalBit) {
+      return;
+    }
     this.#fragmented = undefined;
     this.#onMessage(opcode, Buffer.concat(pieces));
   }

@@ -10,10 +10,15 @@ export interface Named {
   readonly name: string;
 }
 
-/** The advice for a finding, or for one of its errors. A cause that only a newer node knows has none. */
+/**
+ * The advice for a finding, or for one of its errors. A cause that only a newer node knows has
+ * none.
+ */
 export function adviceOf(reason: Reason, { noun, name }: Named, failure?: FailureCause): Advice {
   const own = (verb: string, ...rest: string[]): Command => [noun, verb, name, ...rest];
-  const advice = rowOf(reason.cause)?.advise({ facts: reason.facts, reason, failure, own }) ?? { text: '' };
+  const advice = rowOf(reason.cause)?.advise({ facts: reason.facts, reason, failure, own }) ?? {
+    text: '',
+  };
   // The messages that a comparison has counted are the first thing to look at.
   const [look, alsoLook] = (reason.findings ?? []).flatMap(({ state, search }) =>
     search === undefined ? [] : [own('browse', '--state', state, '--search', search)],
@@ -30,11 +35,13 @@ export const generalAdvice = (cause: string, facts: Reason['facts'] = {}): Advic
 
 /** The lines below the sentence of a finding, or of one of its errors. */
 export function findingsOf(reason: Reason, failure?: FailureCause): string[] {
-  if (failure === undefined)
+  if (failure === undefined) {
     return [...(reason.details ?? []), ...(reason.findings ?? []).map(({ sentence }) => sentence)];
+  }
   const sentences = [...failure.shared, ...failure.workers].map(({ sentence }) => sentence);
   return failure.note ? [...sentences, failure.note] : sentences;
 }
 
 /** Joins the advice with a step that must wait until the advice was followed. */
-export const followedBy = (text: string, step: string): string => `${text.replace(/\.$/, '')}, then: ${step}`;
+export const followedBy = (text: string, step: string): string =>
+  `${text.replace(/\.$/, '')}, then: ${step}`;

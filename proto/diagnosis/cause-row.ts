@@ -1,9 +1,10 @@
 // The shape of a row in the tables of causes.
 //
-// A row holds all that Chasqui knows about one cause. A node runs its rule, removes the facts that the caller may not
-// see, and only then writes its words. So a private fact cannot reach a sentence by mistake. Commands and screen call
-// the row's advice with the facts that they got, so they all give the same advice. The reference page is made from the
-// rows too. The rows are in queue-failures.ts, queue-warnings.ts, node-causes.ts and sick-nodes.ts.
+// A row holds all that Chasqui knows about one cause. A node runs its rule, removes the facts that
+// the caller may not see, and only then writes its words. So a private fact cannot reach a sentence
+// by mistake. Commands and screen call the row's advice with the facts that they got, so they all
+// give the same advice. The reference page is made from the rows too. The rows are in
+// queue-failures.ts, queue-warnings.ts, node-causes.ts and sick-nodes.ts.
 
 import type { FailureCause } from './failure-causes.ts';
 import type { Health } from './health.ts';
@@ -20,34 +21,52 @@ export interface Reason {
   readonly sentence: string;
   /** The sentences that follow the first one. */
   readonly details?: string[];
-  /** For `failing` and `dead_letters`, if a comparison was asked for: the failures by cause, the commonest first. */
+  /**
+   * For `failing` and `dead_letters`, if a comparison was asked for: the failures by cause, the
+   * commonest first.
+   */
   readonly causes?: readonly FailureCause[];
-  /** For the worst reason of a wait, if a comparison was asked for: the messages that explain it. */
+  /**
+   * For the worst reason of a wait, if a comparison was asked for: the messages that explain it.
+   */
   readonly findings?: readonly WaitFinding[];
 }
 
 /** The weight of a finding. It decides the order, the sign and the colour. */
 export type Severity = 'failure' | 'warning' | 'fine';
 
-/** The facts that a rule has found. Their names are part of the contract. An undefined fact is left out. */
+/**
+ * The facts that a rule has found. Their names are part of the contract. An undefined fact is left
+ * out.
+ */
 export type Facts = Readonly<Record<string, string | number | undefined>>;
 
 /**
- * Says who may see each fact. Everyone who sees the cause sees a public fact. Every other fact is private: it needs the
- * right to read the queue's messages, or for a cause of the broker an admin.
+ * Says who may see each fact. Everyone who sees the cause sees a public fact. Every other fact is
+ * private: it needs the right to read the queue's messages, or for a cause of the broker an admin.
  */
 type Visibility<Found> = { readonly [Name in keyof Found]-?: 'public' | 'private' };
 
 /** The facts as any caller gets them: the private ones may be missing. */
 type Shown<Found, Visible> = Partial<Found> & {
-  readonly [Name in keyof Found as Visible[Name & keyof Visible] extends 'public' ? Name : never]: Found[Name];
+  readonly [Name in keyof Found as Visible[Name & keyof Visible] extends 'public'
+    ? Name
+    : never]: Found[Name];
 };
 
 /** The words of a command line, without `chasqui`. */
 export type Command = readonly string[];
 
 /** A key of the screen, by its name in the table of keys. 4 opens the view of the cluster. */
-export type CauseKey = 'options' | 'resume' | 'retry' | 'release' | 'deadLetters' | 'postpone' | 'undoPostpone' | 4;
+export type CauseKey =
+  | 'options'
+  | 'resume'
+  | 'retry'
+  | 'release'
+  | 'deadLetters'
+  | 'postpone'
+  | 'undoPostpone'
+  | 4;
 
 /** The way out of a cause. */
 export interface Advice {
@@ -55,7 +74,10 @@ export interface Advice {
   readonly look?: Command | undefined;
   /** A second command that only looks. */
   readonly alsoLook?: Command;
-  /** The advice for a person, as whole sentences. Before a repair that is not safe, it says what must be done first. */
+  /**
+   * The advice for a person, as whole sentences. Before a repair that is not safe, it says what
+   * must be done first.
+   */
   readonly text: string;
   readonly repair?: Repair | undefined;
   /** The key that helps, and its effect. */
@@ -65,9 +87,15 @@ export interface Advice {
 /** A command that changes something. */
 interface Repair {
   readonly command: Command;
-  /** True only with evidence that the command makes nothing worse, even if nobody has mended anything. */
+  /**
+   * True only with evidence that the command makes nothing worse, even if nobody has mended
+   * anything.
+   */
   readonly isSafe: boolean;
-  /** Whether the JSON field `command` has the repair. Scripts run that field, so it must never begin to change things. */
+  /**
+   * Whether the JSON field `command` has the repair. Scripts run that field, so it must never begin
+   * to change things.
+   */
   readonly isForScripts?: boolean;
 }
 
@@ -88,7 +116,10 @@ export interface Figures extends Pick<Health, 'now' | 'counts' | 'rates' | 'opti
   readonly ageMs: number | undefined;
 }
 
-/** A cause's heading in the list of the broker's causes. Queues with the same `kind` and `names` share one. */
+/**
+ * A cause's heading in the list of the broker's causes. Queues with the same `kind` and `names`
+ * share one.
+ */
 export interface Heading {
   readonly title: string;
   readonly kind?: string;
@@ -120,14 +151,24 @@ export interface QueueRow<Found = Facts, Visible = Visibility<Facts>, Cause = st
   readonly edge?: 'in' | 'dead';
   /** The state of the message that home shows as an example. Default: `ready`. */
   readonly example?: 'leased' | 'blocking' | 'dead';
-  /** The lack from which the cause follows. The list of the broker's causes then blames the nodes that explain it. */
+  /**
+   * The lack from which the cause follows. The list of the broker's causes then blames the nodes
+   * that explain it.
+   */
   lacks?(facts: Shown<Found, Visible>): 'copies' | 'disk' | 'speed' | undefined;
-  /** Whether a sick node that delays the queue would explain the finding. The verdict then names that node instead. */
+  /**
+   * Whether a sick node that delays the queue would explain the finding. The verdict then names
+   * that node instead.
+   */
   mayFollowFrom?(sickness: Sickness, facts: Found): boolean;
 }
 
 /** Checks a row's words and advice against the facts that its rule finds. */
-export const queueRow = <const Cause extends string, Found extends Facts, const Visible extends Visibility<Found>>(
+export const queueRow = <
+  const Cause extends string,
+  Found extends Facts,
+  const Visible extends Visibility<Found>,
+>(
   row: QueueRow<Found, Visible, Cause>,
 ) => row as unknown as QueueRow<Facts, Visibility<Facts>, Cause>;
 
@@ -181,15 +222,22 @@ export interface NodeRow<Found = Facts, Visible = Visibility<Facts>> {
 }
 
 /** Checks a row's words and advice against the facts that its rule finds. */
-export const nodeRow = <Found extends Facts, const Visible extends Visibility<Found>>(row: NodeRow<Found, Visible>) =>
-  row as unknown as NodeRow;
+export const nodeRow = <Found extends Facts, const Visible extends Visibility<Found>>(
+  row: NodeRow<Found, Visible>,
+) => row as unknown as NodeRow;
 
 /** Returns the facts that a caller may see. */
-export function shownFacts(row: QueueRow | NodeRow, found: Facts, maySeePrivate: boolean): Reason['facts'] {
+export function shownFacts(
+  row: QueueRow | NodeRow,
+  found: Facts,
+  maySeePrivate: boolean,
+): Reason['facts'] {
   const shown: Record<string, string | number> = {};
   for (const name in found) {
     const value = found[name];
-    if (value !== undefined && (maySeePrivate || row.facts[name] === 'public')) shown[name] = value;
+    if (value !== undefined && (maySeePrivate || row.facts[name] === 'public')) {
+      shown[name] = value;
+    }
   }
   return shown;
 }

@@ -4,8 +4,11 @@ import { ageWords, countWords, rateWords, runTimeWords } from './words.ts';
 /** Says what changed and when, and what did not. Empty if the facts have no comparison. */
 export function changeLines(facts: Readonly<Record<string, unknown>>, now: number): string[] {
   const changes = changesIn(facts);
-  if (changes === undefined) return [];
-  const { arrivalsBefore, arrivalsAfter, runMsBefore, runMsAfter, workersBefore, workersAfter } = changes;
+  if (changes === undefined) {
+    return [];
+  }
+  const { arrivalsBefore, arrivalsAfter, runMsBefore, runMsAfter, workersBefore, workersAfter } =
+    changes;
   const figures = [
     {
       name: 'arrivals',
@@ -32,13 +35,18 @@ export function changeLines(facts: Readonly<Record<string, unknown>>, now: numbe
 }
 
 function sameText(names: readonly string[]): string {
-  const list = names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+  const list =
+    names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
   return `${list} ${list === 'run time' ? 'is' : 'are'} as before.`;
 }
 
 /** A rate in a unit in which a slow queue does not look stopped. */
 function slowRateWords(perSecond: number): string {
-  if (perSecond === 0 || perSecond >= 0.1) return rateWords(perSecond);
+  if (perSecond === 0 || perSecond >= 0.1) {
+    return rateWords(perSecond);
+  }
   const perMinute = 60 * perSecond;
-  return perMinute >= 1 ? `${Number(perMinute.toFixed(1))}/m` : `${Number((60 * perMinute).toFixed(1))}/h`;
+  return perMinute >= 1
+    ? `${Number(perMinute.toFixed(1))}/m`
+    : `${Number((60 * perMinute).toFixed(1))}/h`;
 }

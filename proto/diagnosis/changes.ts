@@ -1,6 +1,9 @@
 // What changed in a queue or subscription that is late. The fields are facts of its findings.
 
-/** Arrivals, run time and workers, before and after the trouble began. A date (RFC 3339) is set only for a change. */
+/**
+ * Arrivals, run time and workers, before and after the trouble began. A date (RFC 3339) is set only
+ * for a change.
+ */
 export type Changes = {
   /** Messages per second. */
   readonly arrivalsBefore: number;
@@ -15,7 +18,10 @@ export type Changes = {
   readonly workersFellAt?: string | undefined;
 };
 
-/** The changes among the facts of a finding. Undefined if its leader knows no earlier time to compare with. */
+/**
+ * The changes among the facts of a finding. Undefined if its leader knows no earlier time to
+ * compare with.
+ */
 export function changesIn(facts: Readonly<Record<string, unknown>>): Changes | undefined {
   return facts.arrivalsBefore === undefined ? undefined : (facts as Changes);
 }

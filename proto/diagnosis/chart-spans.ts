@@ -1,4 +1,6 @@
-/** The periods that chart data can cover: so many steps of so many seconds. The finest comes first. */
+/**
+ * The periods that chart data can cover: so many steps of so many seconds. The finest comes first.
+ */
 export const chartSpans = {
   '2m': { steps: 120, stepSeconds: 1 },
   '1h': { steps: 120, stepSeconds: 30 },

@@ -4,14 +4,21 @@ import { causeIdOf, commonestError, errorLine } from './error-pattern.ts';
 
 test('errors of one pattern count together, and have # only where they differ', () => {
   const hosts = [2, 4, 2].map((host) => `no route to 10.0.3.${host}:5432 for order #7`);
-  assert.is(commonestError(['timeout', 'timeout', ...hosts]), 'no route to 10.0.3.#:5432 for order #7');
+  assert.is(
+    commonestError(['timeout', 'timeout', ...hosts]),
+    'no route to 10.0.3.#:5432 for order #7',
+  );
   assert.is(commonestError(['HTTP 500', 'HTTP 503', 'HTTP 503']), 'HTTP 503');
-  assert.is(commonestError(['ENOTFOUND hooks.a.test', 'ENOTFOUND hooks.b.test']), 'ENOTFOUND hooks.#.test');
+  assert.is(
+    commonestError(['ENOTFOUND hooks.a.test', 'ENOTFOUND hooks.b.test']),
+    'ENOTFOUND hooks.#.test',
+  );
   assert.is(commonestError([]), undefined);
 });
 
 test('errors that differ only in ids, numbers or addresses have one cause', () => {
-  const tail = 'could not be stored, because the table of the orders is locked by another transaction of the shop';
+  const tail =
+    'could not be stored, because the table of the orders is locked by another transaction of the shop';
   for (const [one, other] of [
     ['order 421 not found', 'order 550 not found'],
     ['amount 12.50 is not valid', 'amount -1,200 is not valid'],
@@ -29,8 +36,9 @@ test('errors that differ only in ids, numbers or addresses have one cause', () =
     ['certificate of acme.com has expired.', 'certificate of www.globex.org has expired.'],
     ['job 7f3a9c2e-1b4d-4e8a-9c3f-aa12bc34de56 failed\n at a()', 'job 17 failed\n at b()'],
     [`order 7 ${tail}`, `order 7000000 ${tail}`],
-  ] as const)
+  ] as const) {
     assert.is(causeIdOf(one), causeIdOf(other), one);
+  }
 });
 
 test('status codes and words keep causes apart', () => {
@@ -49,8 +57,9 @@ test('status codes and words keep causes apart', () => {
     ['java.net.SocketException', 'java.io.SocketException'],
     ['user.company is required', 'user.network is required'],
     ['items.0.price is required', 'items.0.name is required'],
-  ] as const)
+  ] as const) {
     assert.is.not(causeIdOf(one), causeIdOf(other), one);
+  }
 });
 
 const traceback = (exception: string, call = 'charge') =>
@@ -69,10 +78,19 @@ test('the last exception of a Python traceback decides its cause', () => {
 });
 
 test('a traceback whose exception was cut off has the cause of its last whole frame', () => {
-  const deep = traceback(`${'  File "db.py", line 31, in connect\n    retry()\n'.repeat(30)}TimeoutError`);
-  for (let length = 980; length <= 1_024; length++)
-    assert.is(errorLine(deep.slice(0, length)), 'Traceback, cut off after File "db.py", line 31, in connect');
-  assert.is(errorLine('Traceback (most recent call last):\n  Fi'), 'Traceback (most recent call last):');
+  const deep = traceback(
+    `${'  File "db.py", line 31, in connect\n    retry()\n'.repeat(30)}TimeoutError`,
+  );
+  for (let length = 980; length <= 1_024; length++) {
+    assert.is(
+      errorLine(deep.slice(0, length)),
+      'Traceback, cut off after File "db.py", line 31, in connect',
+    );
+  }
+  assert.is(
+    errorLine('Traceback (most recent call last):\n  Fi'),
+    'Traceback (most recent call last):',
+  );
 });
 
 test.run();

@@ -1,13 +1,17 @@
-// The one grouping of failures. Errors that differ only in ids, numbers or addresses have one cause. Status codes,
-// such as 421 and 550, stay apart.
+// The one grouping of failures. Errors that differ only in ids, numbers or addresses have one
+// cause. Status codes, such as 421 and 550, stay apart.
 import { limits } from '../limits.ts';
 
 const url = String.raw`\b[a-z]+://[^\s"'<>)]*[\w/#]`;
 const mailAddress = String.raw`(?<![\w.+-])[\w.+-]+@[\w.-]*\w`;
 const dottedName = String.raw`(?<![\w.-])[a-z][\w-]*(?:\.[\w-]+)+`;
-const hostWord = 'ENOTFOUND|EAI_AGAIN|ECONN[A-Z]{5,7}|host(?: ?name)?|HostException|lookup|resolve|connect to';
+const hostWord =
+  'ENOTFOUND|EAI_AGAIN|ECONN[A-Z]{5,7}|host(?: ?name)?|HostException|lookup|resolve|connect to';
 const topLevel = String.raw`\.(?:com|net|org|io|test|internal|local)`;
-/** A name with dots may also be a field or a class. A host has a port, a word that announces it, or a usual ending. */
+/**
+ * A name with dots may also be a field or a class. A host has a port, a word that announces it, or
+ * a usual ending.
+ */
 const host = [
   String.raw`${dottedName}:\d+`,
   `(?<=(?:${hostWord})[ :="']{1,3})${dottedName}`,
@@ -21,7 +25,10 @@ const statusVerb = '(?:answered|replied|responded|returned)(?: with)?|failed wit
 const protocolWord = String.raw`\b(?:https?(?:/[\d.]+)?|smtp|ftp|status|(?:status_?)?code)`;
 const statusWord = String.raw`(?:${protocolWord}|\b(?:error|response|${statusVerb}))`;
 const unit = String.raw`(?:ms|s|seconds|bytes|rows|items|records|errors|warnings|of)\b`;
-/** A status code follows a word that announces it, or begins a clause: `HTTP 503`, `failed: 550 no such user`. */
+/**
+ * A status code follows a word that announces it, or begins a clause: `HTTP 503`,
+ * `failed: 550 no such user`.
+ */
 const codeWithoutUnit = String.raw`(?:${statusWord}[ :="(]{1,3}\d{3}\b|(?:^|: )[45]\d\d(?=[ -]))(?! ${unit})`;
 /** `HTTP 500 errors` and `too many 503 error responses` count nothing. */
 const status = String.raw`${codeWithoutUnit}|${protocolWord} \d{3}(?= errors)|\b[45]\d\d(?= error responses)`;
@@ -40,7 +47,10 @@ function lineOf(text: string, length: number): string {
 }
 
 const traceback = 'Traceback (most recent call last):';
-/** The exception of a Python traceback is the first line without an indent. Its message may have more lines. */
+/**
+ * The exception of a Python traceback is the first line without an indent. Its message may have
+ * more lines.
+ */
 const exceptionLine = /^\S.*/m;
 const wholeFrameLine = /(?<=^ +)File .*(?=[\r\n])/gm;
 
@@ -51,11 +61,13 @@ export function exceptionIn(text: string): string | undefined {
 }
 
 /**
- * Skips the frames of a Python traceback, up to the last exception that the limit of an error has not cut off. If there
- * is none, the last frame stands for it. Other errors stay as they are.
+ * Skips the frames of a Python traceback, up to the last exception that the limit of an error has
+ * not cut off. If there is none, the last frame stands for it. Other errors stay as they are.
  */
 export function withoutFrames(error: string): string {
-  if (!error.trimStart().startsWith(traceback)) return error;
+  if (!error.trimStart().startsWith(traceback)) {
+    return error;
+  }
   const kept = error.slice(0, limits.reasonBytesMax);
   const frame = kept.split(traceback).at(-1)?.match(wholeFrameLine)?.at(-1);
   return exceptionIn(kept) ?? (frame ? `Traceback, cut off after ${frame}` : error);
@@ -70,21 +82,31 @@ export function firstLine(text: string): string {
 /** The line that describes an error, shortened for a sentence. */
 export const errorLine = (error: string): string => firstLine(withoutFrames(error));
 
-/** The line that describes an error, with `#` for each id, number and address. It is equal for errors of one cause. */
+/**
+ * The line that describes an error, with `#` for each id, number and address. It is equal for
+ * errors of one cause.
+ */
 export function errorPattern(error: string): string {
   const line = lineOf(withoutFrames(error), lengthMax.examined);
-  return line.replace(statusOrVariable, (all, variable) => (variable ? '#' : all)).slice(0, lengthMax.pattern);
+  return line
+    .replace(statusOrVariable, (all, variable) => (variable ? '#' : all))
+    .slice(0, lengthMax.pattern);
 }
 
 /** The id of an error's cause: eight hexadecimal digits, the FNV-1a hash of its pattern. */
 export function causeIdOf(error: string): string {
   const pattern = errorPattern(error);
   let hash = 0x811c9dc5;
-  for (let at = 0; at < pattern.length; at++) hash = Math.imul(hash ^ pattern.charCodeAt(at), 0x01000193);
+  for (let at = 0; at < pattern.length; at++) {
+    hash = Math.imul(hash ^ pattern.charCodeAt(at), 0x01000193);
+  }
   return (hash >>> 0).toString(16).padStart(8, '0');
 }
 
-/** One text for two errors of the same pattern. It has `#` where they differ: `no route to 10.0.3.#`. */
+/**
+ * One text for two errors of the same pattern. It has `#` where they differ:
+ * `no route to 10.0.3.#`.
+ */
 export function mergeErrors(one: string, other: string): string {
   const others = other.matchAll(statusOrVariable);
   return one.replace(statusOrVariable, (part) => mergeParts(part, others.next().value?.[0] ?? ''));
@@ -93,7 +115,9 @@ export function mergeErrors(one: string, other: string): string {
 function mergeParts(one: string, other: string): string {
   const pieces = one.split(/([.:/])/);
   const others = other.split(/([.:/])/);
-  if (pieces.length !== others.length) return '#';
+  if (pieces.length !== others.length) {
+    return '#';
+  }
   return pieces.map((piece, at) => (piece === others[at] ? piece : '#')).join('');
 }
 
@@ -113,7 +137,9 @@ export function groupByCause<T>(items: Iterable<T>, errorOf: (item: T) => string
     const error = errorLine(text);
     const group = groups.get(id) ?? { id, error, items: [] };
     groups.set(id, group);
-    if (group.error !== error) group.error = mergeErrors(group.error, error);
+    if (group.error !== error) {
+      group.error = mergeErrors(group.error, error);
+    }
     group.items.push(item);
   }
   return [...groups.values()].sort((a, b) => b.items.length - a.items.length);

@@ -17,27 +17,37 @@ const sumOf = <Item>(items: readonly Item[], amountOf: (item: Item) => number): 
 export const isExpiry = (error: string | undefined): boolean =>
   error === 'lease_expired' || error === expiryErrorOf(sqsConsumerPrefix);
 
-/** The number of recent attempts that failed or were acked. An older leader reports only the rates of five seconds. */
+/**
+ * The number of recent attempts that failed or were acked. An older leader reports only the rates
+ * of five seconds.
+ */
 const recentCount = ({ tries = [] }: Symptoms, name: 'failed' | 'acked'): number =>
   sumOf(tries, (one) => one.recent?.[name] ?? 5 * one[name]);
 
-/** The share of the recent attempts that failed, in percent. NaN if the leaders have seen no attempt. */
+/**
+ * The share of the recent attempts that failed, in percent. NaN if the leaders have seen no
+ * attempt.
+ */
 export function failedPercent(symptoms: Symptoms): number {
   const failed = recentCount(symptoms, 'failed');
   return Math.round((100 * failed) / (failed + recentCount(symptoms, 'acked')));
 }
 
 /**
- * Whether failed messages wait, and too many attempts fail. In a quiet queue, a few failures count if they outnumber the
- * acks. A single one counts only if no message was ever acked.
+ * Whether failed messages wait, and too many attempts fail. In a quiet queue, a few failures count
+ * if they outnumber the acks. A single one counts only if no message was ever acked.
  */
 export function isFailing({ retrying = 0, symptoms }: Health): boolean {
   const { tries = [] } = symptoms;
   const percent = failedPercent(symptoms);
   const isWaiting = retrying > 0 || (percent >= 0 && tries.some(({ isReturned }) => isReturned));
-  if (!isWaiting || percent < failingMin.percent) return false;
+  if (!isWaiting || percent < failingMin.percent) {
+    return false;
+  }
   const failures = Math.max(retrying, Math.round(recentCount(symptoms, 'failed')));
-  if (failures >= failingMin.failures || !tries.some(({ hasAcked }) => hasAcked)) return true;
+  if (failures >= failingMin.failures || !tries.some(({ hasAcked }) => hasAcked)) {
+    return true;
+  }
   return failures > 1 && failures > Math.round(recentCount(symptoms, 'acked'));
 }
 
@@ -45,15 +55,22 @@ export function isFailing({ retrying = 0, symptoms }: Health): boolean {
 export function lateAcksOf({ symptoms }: Health) {
   const { lateAcks = [] } = symptoms;
   const count = sumOf(lateAcks, (one) => one.count);
-  if (count < lateAcksMin || failedPercent(symptoms) < failingMin.percent) return undefined;
-  const { runMs, leaseMs } = lateAcks.reduce((one, other) => (other.runMs > one.runMs ? other : one));
+  if (count < lateAcksMin || failedPercent(symptoms) < failingMin.percent) {
+    return undefined;
+  }
+  const { runMs, leaseMs } = lateAcks.reduce((one, other) =>
+    other.runMs > one.runMs ? other : one,
+  );
   return { lateAcks: count, runMs: Math.round(runMs), leaseMs: Math.round(leaseMs) };
 }
 
 /** The dead letters that have left by `deadTo`. */
 export const movedCount = ({ moved = [] }: Symptoms): number => sumOf(moved, ({ count }) => count);
 
-/** The commonest error of so many dead letters. If some have another error, also its share, and the newest error. */
+/**
+ * The commonest error of so many dead letters. If some have another error, also its share, and the
+ * newest error.
+ */
 export function deadErrorOf({ lastDead, deadErrors = [] }: Symptoms, dead: number) {
   const causes = groupByCause(deadErrors, ({ error }) => error)
     .map(({ id, error, items }) => ({ id, error, count: sumOf(items, ({ count }) => count) }))
@@ -61,9 +78,13 @@ export function deadErrorOf({ lastDead, deadErrors = [] }: Symptoms, dead: numbe
   const [commonest] = causes;
   const newest = lastDead?.error || undefined;
   // An older leader reports only the newest error.
-  if (commonest === undefined) return dead === 1 ? { error: newest } : { lastError: newest };
+  if (commonest === undefined) {
+    return dead === 1 ? { error: newest } : { lastError: newest };
+  }
   const lastError = newest && causeIdOf(newest) !== commonest.id ? newest : undefined;
-  if (causes.length === 1 && lastError === undefined) return { error: commonest.error };
+  if (causes.length === 1 && lastError === undefined) {
+    return { error: commonest.error };
+  }
   const errorPercent = Math.max(1, Math.min(99, Math.round((100 * commonest.count) / dead)));
   return { error: commonest.error, errorPercent, lastError };
 }

@@ -1,5 +1,6 @@
-// The advice for messages that have failed. A retry or a redrive costs each message an attempt, and may crash a worker
-// again. So it is the next step only with evidence that it will work now. Otherwise the advice names what to mend first.
+// The advice for messages that have failed. A retry or a redrive costs each message an attempt, and
+// may crash a worker again. So it is the next step only with evidence that it will work now.
+// Otherwise the advice names what to mend first.
 
 import { deadHeaderPrefix } from '../options.ts';
 import { searchTerm, termsOf } from '../text/search-term.ts';
@@ -14,17 +15,26 @@ const states = {
 
 type State = keyof typeof states;
 
-/** Advises on the messages that wait for a retry or on the dead letters: on those of one error, if it is given. */
+/**
+ * Advises on the messages that wait for a retry or on the dead letters: on those of one error, if
+ * it is given.
+ */
 export function adviseOnFailures(state: State, asked: Asked): Advice {
   const { facts, failure, own } = asked;
   const { verb, again, key } = states[state];
-  // A failed message without a retry delay is ready again at once. Then none can be shown or retried.
-  if ((failure?.count ?? facts[state]) === 0) return { look: own('consumers', '--workers'), text: toMend(asked) };
-  if (typeof facts.deadTo === 'string') return adviseOnMoved(facts.deadTo, asked);
+  // A failed message without a retry delay is ready again at once. Then none can be shown or
+  // retried.
+  if ((failure?.count ?? facts[state]) === 0) {
+    return { look: own('consumers', '--workers'), text: toMend(asked) };
+  }
+  if (typeof facts.deadTo === 'string') {
+    return adviseOnMoved(facts.deadTo, asked);
+  }
   const look = firstLook(state, asked);
   const command = own(verb, ...searchOfError(asked));
-  if (!failure?.succeedsAgain || sickWorkers(failure).length > 0)
+  if (!failure?.succeedsAgain || sickWorkers(failure).length > 0) {
     return { look, text: toMend(asked), repair: { command, isSafe: false }, key };
+  }
   const text = `Messages like these now succeed. ${again}`;
   return { look, text, repair: { command, isSafe: true, isForScripts: true }, key };
 }
@@ -36,7 +46,10 @@ const sickWorkers = (failure: FailureCause | undefined): string[] =>
 function adviseOnMoved(target: string, asked: Asked): Advice {
   const { failure, own } = asked;
   const [noun, , name = ''] = own('info');
-  const source = searchTerm({ header: deadHeaderPrefix + (noun === 'queue' ? 'queue' : 'subscription') }, name);
+  const source = searchTerm(
+    { header: deadHeaderPrefix + (noun === 'queue' ? 'queue' : 'subscription') },
+    name,
+  );
   // A moved letter has another sender, and no address.
   const isKept = (search: string) =>
     !termsOf(search).some(({ field }) => /^(exact\.)?(sender|address)$/.test(field ?? ''));
@@ -44,20 +57,27 @@ function adviseOnMoved(target: string, asked: Asked): Advice {
   const search = [source, shared?.search ?? searchOfError(asked)[1]].filter(Boolean).join(' ');
   const look = ['queue', 'browse', target, '--search', search];
   const isMended = failure?.succeedsAgain && sickWorkers(failure).length === 0;
-  const text = isMended ? `Messages like these now succeed. Check that ${target} has no others.` : toMend(asked);
+  const text = isMended
+    ? `Messages like these now succeed. Check that ${target} has no others.`
+    : toMend(asked);
   // The command moves all messages of the target, whatever their source and their error.
   return {
     look,
     text,
-    repair: noun === 'queue' ? { command: ['queue', 'move', target, name], isSafe: false } : undefined,
+    repair:
+      noun === 'queue' ? { command: ['queue', 'move', target, name], isSafe: false } : undefined,
   };
 }
 
 function toMend({ facts, failure }: Asked): string {
   const sick = sickWorkers(failure);
-  if (sick.length > 0) return `Stop or repair ${sick.join(' and ')}.`;
+  if (sick.length > 0) {
+    return `Stop or repair ${sick.join(' and ')}.`;
+  }
   if (isExpiry(failure?.error ?? facts.error?.toString())) {
-    if (facts.lateAcks) return 'Raise the lease first.';
+    if (facts.lateAcks) {
+      return 'Raise the lease first.';
+    }
     return 'The workers crashed, hung or gave no answer. Find out from their logs whether these messages cause that.';
   }
   return failure?.shared.length ? 'Make the workers accept such messages.' : 'Fix the fault first.';
@@ -66,13 +86,22 @@ function toMend({ facts, failure }: Asked): string {
 function firstLook(state: State, asked: Asked): Command {
   const { failure, own } = asked;
   const shared = failure?.shared[0];
-  if (shared) return own('browse', '--state', state, '--search', shared.search);
-  if (sickWorkers(failure).length > 0) return own('consumers', '--workers');
+  if (shared) {
+    return own('browse', '--state', state, '--search', shared.search);
+  }
+  if (sickWorkers(failure).length > 0) {
+    return own('consumers', '--workers');
+  }
   return own('browse', '--state', state, ...searchOfError(asked));
 }
 
-/** The options that select the messages of one error. None are needed if all messages have that error. */
+/**
+ * The options that select the messages of one error. None are needed if all messages have that
+ * error.
+ */
 function searchOfError({ reason, failure }: Asked): string[] {
-  if (failure === undefined || (reason.causes?.length === 1 && !failure.isEstimate)) return [];
+  if (failure === undefined || (reason.causes?.length === 1 && !failure.isEstimate)) {
+    return [];
+  }
   return ['--search', `cause:${failure.id}`];
 }

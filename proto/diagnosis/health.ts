@@ -1,11 +1,15 @@
-// The facts by which a queue or subscription is judged. Its leaders report them, and `healthOf` puts them together.
+// The facts by which a queue or subscription is judged. Its leaders report them, and `healthOf`
+// puts them together.
 
 import type { Filler } from '../quotas.ts';
 import type { Changes } from './changes.ts';
 import { type Contact, mergeContacts, mergeWaiting, type Waiting } from './lateness.ts';
 import type { Sickness } from './node-problems.ts';
 
-/** Signs of trouble that the counts do not show. Each comes from one partition. Times are ms since 1970. */
+/**
+ * Signs of trouble that the counts do not show. Each comes from one partition. Times are ms
+ * since 1970.
+ */
 export interface Symptoms {
   /** `elected` is a node that is up, but cannot begin to lead before enough copies answer. */
   noLeader?: { readonly partition: number; readonly elected?: string };
@@ -14,51 +18,88 @@ export interface Symptoms {
   /** A sick node for which the partition's sends and acks wait. */
   sickness?: Sickness;
   full?: Fullness & { readonly since?: number | undefined };
-  /** The full quota of the owner, or of the owner of a subscription's topic. The asked node adds it. */
+  /**
+   * The full quota of the owner, or of the owner of a subscription's topic. The asked node adds it.
+   */
   quotaFull?: FullQuota | undefined;
   webhookStopped?: WebhookStop;
   /** The webhook's target fails. `error` describes the latest failure. */
   webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
   webhookWaiting?: { readonly node: string; readonly max: number };
-  /** The oldest lease. `hiddenMs` is an SQS worker's visibility timeout, which is also its only way to pause a retry. */
-  held?: { readonly consumer: string; readonly message: string; readonly since: number; readonly hiddenMs?: number };
-  /** The workers that hold messages, by id. They stand apart, because an older node shows `held` to every caller. */
+  /**
+   * The oldest lease. `hiddenMs` is an SQS worker's visibility timeout, which is also its only way
+   * to pause a retry.
+   */
+  held?: {
+    readonly consumer: string;
+    readonly message: string;
+    readonly since: number;
+    readonly hiddenMs?: number;
+  };
+  /**
+   * The workers that hold messages, by id. They stand apart, because an older node shows `held` to
+   * every caller.
+   */
   holders?: Readonly<Record<string, string>>;
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
-  /** A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are ready. */
+  /**
+   * A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are
+   * ready.
+   */
   fullKey?: { readonly message: string; readonly max: number; readonly hasIdleConsumers?: boolean };
   /** The message that holds back the most messages of its key, while consumers wait for work. */
   hotKey?: { readonly message: string; readonly blocks: number } | undefined;
-  /** The keys of these three messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
+  /**
+   * The keys of these three messages, by id. They stand apart, because an older node shows
+   * `blocked` to every caller.
+   */
   keys?: Readonly<Record<string, string>>;
   /** The attempts in each partition. */
   tries?: readonly Tries[];
-  /** For each partition: the acks that came after their leases had run out, and the times of the slowest such job. */
-  lateAcks?: readonly { readonly count: number; readonly runMs: number; readonly leaseMs: number }[];
+  /**
+   * For each partition: the acks that came after their leases had run out, and the times of the
+   * slowest such job.
+   */
+  lateAcks?: readonly {
+    readonly count: number;
+    readonly runMs: number;
+    readonly leaseMs: number;
+  }[];
   rateUsedUp?: true;
-  postponeRule?: Readonly<Record<'search' | 'rate' | 'by', string> & Record<'since' | 'until', number>>;
+  postponeRule?: Readonly<
+    Record<'search' | 'rate' | 'by', string> & Record<'since' | 'until', number>
+  >;
   /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
   forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
   /** The newest dead letter. */
   lastDead?: { readonly since: number; readonly error: string };
-  /** The commonest errors of each partition's dead letters. The counts are fractions if they come from a sample. */
+  /**
+   * The commonest errors of each partition's dead letters. The counts are fractions if they come
+   * from a sample.
+   */
   deadErrors?: readonly { readonly error: string; readonly count: number }[];
   /** For each partition: the dead letters that have left for the queue that `deadTo` names. */
   moved?: readonly { readonly target: string; readonly count: number }[];
   /** The oldest message is a dead letter that has moved here. */
   holdsDeadLetters?: true;
-  /** Dead letters cannot move to the queue that `deadTo` names. `reason` is a code such as `queue_full`. */
+  /**
+   * Dead letters cannot move to the queue that `deadTo` names. `reason` is a code such as
+   * `queue_full`.
+   */
   notMoved?: { readonly target: string; readonly reason: string };
   lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
   /** Set if messages are ready. Releases before 0.5.0 omit it, so their queues are never late. */
   waiting?: Waiting | undefined;
   contact?: Contact | undefined;
-  /** What changed when the backlog piled up, and since the oldest lease began. The asked node adds both. */
+  /**
+   * What changed when the backlog piled up, and since the oldest lease began. The asked node adds
+   * both.
+   */
   changes?: Changes | undefined;
   changesSinceHeld?: Changes | undefined;
 }
@@ -76,12 +117,20 @@ interface Tries {
   readonly errors: readonly string[];
 }
 
-/** The reason why a webhook pushes nothing. Without `setBy`, the owner may not receive the messages. */
-export type WebhookStop = { readonly owner: string; readonly setBy?: string; readonly endedToken?: string };
+/**
+ * The reason why a webhook pushes nothing. Without `setBy`, the owner may not receive the messages.
+ */
+export type WebhookStop = {
+  readonly owner: string;
+  readonly setBy?: string;
+  readonly endedToken?: string;
+};
 
 /** A user's full quota of bytes. */
 export interface FullQuota {
-  /** Set if the quota pays for this `$share` group: the messages that the group has dropped so far. */
+  /**
+   * Set if the quota pays for this `$share` group: the messages that the group has dropped so far.
+   */
   readonly dropped?: number;
   readonly user: string;
   readonly max: number;
@@ -112,7 +161,10 @@ interface Judged {
   readonly isSubscription: boolean;
 }
 
-/** The report of one partition's leader on a queue or subscription. An older release omits the optional fields. */
+/**
+ * The report of one partition's leader on a queue or subscription. An older release omits the
+ * optional fields.
+ */
 export interface HealthReport {
   readonly counts: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly retrying?: number | undefined;
@@ -141,12 +193,24 @@ export interface Health {
   readonly symptoms: Symptoms;
 }
 
-/** Puts the reports of all partitions together. Every verdict, search and ranking gets its facts from here. */
-export function healthOf({ options, isSubscription }: Judged, reports: readonly HealthReport[], now: number): Health {
-  const sum = (figure: (report: HealthReport) => number) => reports.reduce((total, one) => total + figure(one), 0);
-  const rate = (name: keyof Health['rates']) => Math.round(100 * sum((report) => report[name])) / 100;
+/**
+ * Puts the reports of all partitions together. Every verdict, search and ranking gets its facts
+ * from here.
+ */
+export function healthOf(
+  { options, isSubscription }: Judged,
+  reports: readonly HealthReport[],
+  now: number,
+): Health {
+  const sum = (figure: (report: HealthReport) => number) =>
+    reports.reduce((total, one) => total + figure(one), 0);
+  const rate = (name: keyof Health['rates']) =>
+    Math.round(100 * sum((report) => report[name])) / 100;
   const retrying = sum((report) => report.retrying ?? Number.NaN);
-  const oldestAt = reports.reduce((oldest, report) => Math.min(oldest, report.oldestAt ?? Infinity), Infinity);
+  const oldestAt = reports.reduce(
+    (oldest, report) => Math.min(oldest, report.oldestAt ?? Infinity),
+    Infinity,
+  );
   return {
     now,
     counts: {
@@ -161,23 +225,32 @@ export function healthOf({ options, isSubscription }: Judged, reports: readonly 
     isSubscription,
     // A consumer that uses several partitions counts once.
     consumers:
-      reports.length === 1 ? reports[0]!.consumers.length : new Set(reports.flatMap((one) => one.consumers)).size,
+      reports.length === 1
+        ? reports[0]!.consumers.length
+        : new Set(reports.flatMap((one) => one.consumers)).size,
     paused: options.paused,
     oldestAt: oldestAt < Infinity ? oldestAt : undefined,
-    symptoms: mergeSymptoms(reports.map((report) => report.symptoms ?? guessSymptoms(options, report))),
+    symptoms: mergeSymptoms(
+      reports.map((report) => report.symptoms ?? guessSymptoms(options, report)),
+    ),
   };
 }
 
 function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
-  if (all.length === 1) return all[0]!;
+  if (all.length === 1) {
+    return all[0]!;
+  }
   const symptoms: Symptoms = Object.assign({}, ...all);
   // The oldest lease counts, and the newest of the other times.
   for (const name of ['held', 'lastDead', 'lastSend', 'lastAck'] as const) {
     const found = all.flatMap((one) => one[name] ?? []).sort((a, b) => a.since - b.since);
-    if (found.length > 1) Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
+    if (found.length > 1) {
+      Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
+    }
   }
-  for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved'] as const)
+  for (const name of ['tries', 'lateAcks', 'deadErrors', 'moved'] as const) {
     Object.assign(symptoms, { [name]: all.flatMap((one): readonly unknown[] => one[name] ?? []) });
+  }
   symptoms.hotKey = all.find((one) => one.hotKey)?.hotKey;
   symptoms.waiting = mergeWaiting(all.flatMap((one) => one.waiting ?? []));
   symptoms.contact = mergeContacts(all.flatMap((one) => one.contact ?? []));
@@ -186,24 +259,37 @@ function mergeSymptoms(all: readonly Symptoms[]): Symptoms {
   return symptoms;
 }
 
-/** Infers from the counts whether a partition is full, for a leader that is too old to report symptoms. */
+/**
+ * Infers from the counts whether a partition is full, for a leader that is too old to report
+ * symptoms.
+ */
 function guessSymptoms(options: Settings, { counts, bytes }: HealthReport): Symptoms {
   const full = fullness(options, counts.ready + counts.leased + counts.scheduled, bytes);
   return full ? { full } : {};
 }
 
-/** The limit that one more message of average size would exceed. `count` and `bytes` are those of one partition. */
+/**
+ * The limit that one more message of average size would exceed. `count` and `bytes` are those of
+ * one partition.
+ */
 export function fullness(
   { maxLength, maxBytes }: Record<Fullness['limit'], number>,
   count: number,
   bytes: number,
 ): Fullness | undefined {
-  if (maxLength > 0 && count >= maxLength) return { limit: 'maxLength', used: count, max: maxLength };
-  if (maxBytes > 0 && bytes + bytes / count > maxBytes) return { limit: 'maxBytes', used: bytes, max: maxBytes };
+  if (maxLength > 0 && count >= maxLength) {
+    return { limit: 'maxLength', used: count, max: maxLength };
+  }
+  if (maxBytes > 0 && bytes + bytes / count > maxBytes) {
+    return { limit: 'maxBytes', used: bytes, max: maxBytes };
+  }
   return undefined;
 }
 
-/** A consumer that polls is invisible between its calls, so an ack counts as a consumer for this long. */
+/**
+ * A consumer that polls is invisible between its calls, so an ack counts as a consumer for this
+ * long.
+ */
 const consumerGraceMs = 5_000;
 
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>

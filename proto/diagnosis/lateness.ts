@@ -3,9 +3,15 @@ import { limits } from '../limits.ts';
 
 /** How long the ready messages of a group wait. Times are ms since 1970. */
 export interface Waiting {
-  /** When the oldest ready message became ready. If the leader does not know, it is the latest possible time. */
+  /**
+   * When the oldest ready message became ready. If the leader does not know, it is the latest
+   * possible time.
+   */
   readonly since: number;
-  /** The wait of a new message at the present pace. Absent if the pace is not known, or if it could overtake others. */
+  /**
+   * The wait of a new message at the present pace. Absent if the pace is not known, or if it could
+   * overtake others.
+   */
   readonly newWaitMs?: number | undefined;
   /** Whether messages still arrive. */
   readonly isArriving: boolean;
@@ -25,7 +31,9 @@ export interface Contact {
 
 /** The waits of several partitions as one. */
 export function mergeWaiting(parts: readonly Waiting[]): Waiting | undefined {
-  if (parts.length <= 1) return parts[0];
+  if (parts.length <= 1) {
+    return parts[0];
+  }
   const newWaits = parts.flatMap(({ newWaitMs }) => newWaitMs ?? []);
   return {
     since: Math.min(...parts.map(({ since }) => since)),
@@ -36,9 +44,15 @@ export function mergeWaiting(parts: readonly Waiting[]): Waiting | undefined {
 }
 
 export function mergeContacts(parts: readonly Contact[]): Contact | undefined {
-  if (parts.length <= 1) return parts[0];
+  if (parts.length <= 1) {
+    return parts[0];
+  }
   const largest = (field: keyof Contact) => Math.max(...parts.map((part) => part[field]));
-  return { since: largest('since'), silentMs: largest('silentMs'), longestRunMs: largest('longestRunMs') };
+  return {
+    since: largest('since'),
+    silentMs: largest('silentMs'),
+    longestRunMs: largest('longestRunMs'),
+  };
 }
 
 export const isSilent = (contact: Contact | undefined, now: number): boolean =>
@@ -52,8 +66,8 @@ export type Lateness = {
 };
 
 /**
- * Judges the wait of a group. `chosenMs` is its option `lateAfterMs`. Without that option, a backlog is not late if
- * nobody consumes it, or if it drains while nothing else arrives.
+ * Judges the wait of a group. `chosenMs` is its option `lateAfterMs`. Without that option, a
+ * backlog is not late if nobody consumes it, or if it drains while nothing else arrives.
  */
 export function latenessOf(
   waiting: Waiting | undefined,
@@ -62,10 +76,16 @@ export function latenessOf(
   now: number,
 ): Lateness | undefined {
   const lateAfterMs = chosenMs ?? limits.lateAfterMsDefault;
-  if (waiting === undefined || lateAfterMs === 0) return undefined;
+  if (waiting === undefined || lateAfterMs === 0) {
+    return undefined;
+  }
   const { since, newWaitMs, isArriving, isDraining } = waiting;
   const isCatchingUp = isDraining && !isArriving;
-  if (chosenMs === undefined && (!isConsumed || isCatchingUp)) return undefined;
+  if (chosenMs === undefined && (!isConsumed || isCatchingUp)) {
+    return undefined;
+  }
   const waitedMs = Math.max(0, now - since);
-  return Math.max(waitedMs, newWaitMs ?? 0) > lateAfterMs ? { lateAfterMs, waitedMs, newWaitMs } : undefined;
+  return Math.max(waitedMs, newWaitMs ?? 0) > lateAfterMs
+    ? { lateAfterMs, waitedMs, newWaitMs }
+    : undefined;
 }

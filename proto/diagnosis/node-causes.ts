@@ -1,4 +1,5 @@
-// The causes that lie in nodes, links, disks, memory and ZooKeeper. The worst comes first. cause-row.ts explains a row.
+// The causes that lie in nodes, links, disks, memory and ZooKeeper. The worst comes first.
+// cause-row.ts explains a row.
 
 import { lacksDiskSpace } from '../limits.ts';
 import { type Advice, type ClusterHealth, type Facts, type NodeRow, nodeRow } from './cause-row.ts';
@@ -10,22 +11,39 @@ import { countWords } from './words.ts';
 type ClusterNode = ClusterHealth['nodes'][number];
 
 export const makeRoomOnDisk: Advice = {
-  ...checkNodes('Enlarge the disk, or consume or purge a backlog. The events name the largest one.'),
+  ...checkNodes(
+    'Enlarge the disk, or consume or purge a backlog. The events name the largest one.',
+  ),
   alsoLook: ['cluster', 'events'],
 };
 
-/** The nodes that run, and are not cut off. A node that drops out again and again counts, because it has its own cause. */
-function servingNodes({ node, nodes, coordinatorReachable, bridged }: ClusterHealth): ClusterNode[] {
-  const running = nodes.filter(({ name, live, intermittent }) => live || intermittent || bridged.includes(name));
+/**
+ * The nodes that run, and are not cut off. A node that drops out again and again counts, because it
+ * has its own cause.
+ */
+function servingNodes({
+  node,
+  nodes,
+  coordinatorReachable,
+  bridged,
+}: ClusterHealth): ClusterNode[] {
+  const running = nodes.filter(
+    ({ name, live, intermittent }) => live || intermittent || bridged.includes(name),
+  );
   const unsteady = unsteadyNodes(nodes);
-  // A node whose peers have all died is cut off too. Its network is not at fault while it reaches ZooKeeper.
+  // A node whose peers have all died is cut off too. Its network is not at fault while it reaches
+  // ZooKeeper.
   const isSurvivor = running.length === 1 && running[0]!.name === node && coordinatorReachable;
-  return isSurvivor ? running : running.filter(({ name, cutOff }) => !cutOff || unsteady.includes(name));
+  return isSurvivor
+    ? running
+    : running.filter(({ name, cutOff }) => !cutOff || unsteady.includes(name));
 }
 
 function absentNodes(cluster: ClusterHealth, isMeant: (node: ClusterNode) => boolean | undefined) {
   const serving = servingNodes(cluster);
-  return cluster.nodes.filter((node) => !serving.includes(node) && isMeant(node)).map(({ name }) => ({ node: name }));
+  return cluster.nodes
+    .filter((node) => !serving.includes(node) && isMeant(node))
+    .map(({ name }) => ({ node: name }));
 }
 
 /** A node keeps its id when it turns out to be cut off or stopped. */
@@ -34,7 +52,8 @@ const absenceOf = ({ node }: { node: string }): string => `node ${node}`;
 function brokenLinks(cluster: ClusterHealth) {
   const serving = servingNodes(cluster);
   const cannotReach = (from: ClusterNode, to: ClusterNode) =>
-    from.unreachable?.includes(to.name) || (from.name === cluster.node && !to.live && !to.intermittent);
+    from.unreachable?.includes(to.name) ||
+    (from.name === cluster.node && !to.live && !to.intermittent);
   const links = serving.flatMap((one, index) =>
     serving
       .slice(index + 1)
@@ -56,7 +75,8 @@ export const nodeRows: readonly NodeRow[] = [
     identity: (facts) => absenceOf(facts),
     title: ({ node, waiting }) =>
       waiting ? `${node} runs, but has not joined the cluster` : `${node} does not answer`,
-    advise: ({ waiting }) => checkNodes(waiting ?? 'Start the node. If it runs, repair the network of its machine.'),
+    advise: ({ waiting }) =>
+      checkNodes(waiting ?? 'Start the node. If it runs, repair the network of its machine.'),
     breaks: 'node',
   }),
   nodeRow({
@@ -101,7 +121,9 @@ export const nodeRows: readonly NodeRow[] = [
     find: brokenLinks,
     facts: { node: 'public', peer: 'public', peers: 'public' },
     title: ({ node, peer, peers }) =>
-      peers ? `The links from ${node} to ${peers} are broken` : `The link between ${node} and ${peer} is broken`,
+      peers
+        ? `The links from ${node} to ${peers} are broken`
+        : `The link between ${node} and ${peer} is broken`,
     advise({ peers }) {
       const broken = peers ? 'the network of its machine' : 'the route between the two nodes';
       return checkNodes(`Repair ${broken}, and check that no firewall closes the peer port.`);
@@ -119,33 +141,45 @@ export const nodeRows: readonly NodeRow[] = [
       coordinatorReachable,
       coordinatorServers = [],
     }): { node?: string; down?: number; servers?: number }[] {
-      if (unsteadyNodes(nodes).includes(node)) return [];
-      if (!coordinatorReachable) return [{ node }];
+      if (unsteadyNodes(nodes).includes(node)) {
+        return [];
+      }
+      if (!coordinatorReachable) {
+        return [{ node }];
+      }
       const down = coordinatorServers.filter(({ up }) => !up).length;
       return down === 0 ? [] : [{ down, servers: coordinatorServers.length }];
     },
     facts: { node: 'public', down: 'public', servers: 'public' },
     title({ node, down, servers }) {
-      if (down === undefined) return `${node} cannot reach ZooKeeper`;
+      if (down === undefined) {
+        return `${node} cannot reach ZooKeeper`;
+      }
       return `${down} of ${servers} ZooKeeper servers ${down === 1 ? 'is' : 'are'} down`;
     },
-    advise: () => checkNodes('Start the ZooKeeper servers that are down, and check the network to them.'),
+    advise: () =>
+      checkNodes('Start the ZooKeeper servers that are down, and check the network to them.'),
     breaks: 'network',
   }),
   nodeRow({
     cause: 'memory_used_up',
     severity: 'warning',
-    meaning: "A node refuses some calls of a user, because the user's share of a memory budget is used up.",
+    meaning:
+      "A node refuses some calls of a user, because the user's share of a memory budget is used up.",
     find: ({ nodes }) =>
-      nodes.flatMap(({ name, usedUpBudgets = [] }) => usedUpBudgets.map((budget) => ({ node: name, budget }))),
+      nodes.flatMap(({ name, usedUpBudgets = [] }) =>
+        usedUpBudgets.map((budget) => ({ node: name, budget })),
+      ),
     facts: { node: 'public', budget: 'public' },
     identity: ({ node, budget }) => `memory ${node} ${budget}`,
-    title: ({ node, budget }) => `A user's share of the memory budget "${budget}" of ${node} is used up`,
+    title: ({ node, budget }) =>
+      `A user's share of the memory budget "${budget}" of ${node} is used up`,
     advise: ({ budget }) => checkNodes(wayOutOf(budget)),
   }),
 ];
 
-export const nodeRowOf = (cause: string): NodeRow | undefined => nodeRows.find((row) => row.cause === cause);
+export const nodeRowOf = (cause: string): NodeRow | undefined =>
+  nodeRows.find((row) => row.cause === cause);
 
 /** A cause of the broker at one place. */
 export interface FoundCause {
@@ -157,7 +191,10 @@ export interface FoundCause {
   readonly missingCopies: number;
 }
 
-/** Finds all causes in a view of a cluster. Each missing copy is put under the worst cause that explains it. */
+/**
+ * Finds all causes in a view of a cluster. Each missing copy is put under the worst cause that
+ * explains it.
+ */
 export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
   const causes = nodeRows.flatMap((row) =>
     row.find(cluster).map((facts) => ({ row, facts, nodes: nodesIn(facts), missingCopies: 0 })),
@@ -165,24 +202,39 @@ export function findNodeCauses(cluster: ClusterHealth): FoundCause[] {
   const serving = servingNodes(cluster).map(({ name }) => name);
   for (const { leader, replicas, inSync } of cluster.partitions) {
     const missing = replicas.filter((node) => !inSync.includes(node) || !serving.includes(node));
-    const blamed = new Set(missing.map((node) => causes.find((cause) => keepsOut(cause, node, leader))));
-    for (const cause of blamed) if (cause) cause.missingCopies += 1;
+    const blamed = new Set(
+      missing.map((node) => causes.find((cause) => keepsOut(cause, node, leader))),
+    );
+    for (const cause of blamed) {
+      if (cause) {
+        cause.missingCopies += 1;
+      }
+    }
   }
   return causes;
 }
 
-const nodesIn = (facts: Facts): string[] => (facts.node === undefined ? [] : sickNodesOf(facts as { node: string }));
+const nodesIn = (facts: Facts): string[] =>
+  facts.node === undefined ? [] : sickNodesOf(facts as { node: string });
 
-/** Whether a cause keeps the copy on `node` from following its leader. A single link must lie between the two. */
+/**
+ * Whether a cause keeps the copy on `node` from following its leader. A single link must lie
+ * between the two.
+ */
 function keepsOut({ row, nodes }: FoundCause, node: string, leader: string): boolean {
-  if (row.breaks === undefined || row.cause === 'coordinator' || !nodes.includes(node)) return false;
+  if (row.breaks === undefined || row.cause === 'coordinator' || !nodes.includes(node)) {
+    return false;
+  }
   return nodes.length === 1 || nodes.includes(leader);
 }
 
 /** The sentences below the title of a cause, from the facts that the caller may see. */
 export function detailsOf({ row, facts, missingCopies }: FoundCause): string[] {
   const details = row.details?.(facts) ?? [];
-  if (missingCopies === 0) return details;
-  const partitions = missingCopies === 1 ? '1 partition is' : `${countWords(missingCopies)} partitions are`;
+  if (missingCopies === 0) {
+    return details;
+  }
+  const partitions =
+    missingCopies === 1 ? '1 partition is' : `${countWords(missingCopies)} partitions are`;
   return [...details, `${partitions} missing a copy because of this.`];
 }

@@ -1,11 +1,20 @@
 // The problems of a node that still runs: its store, its clock, its pauses and its links.
 //
-// Each node finds its own problems, and sends them with its heartbeats. So every node knows all of them, also while a
-// sick node is silent. `sicknessesOf` turns these reports into the list that causes, status and metrics share.
+// Each node finds its own problems, and sends them with its heartbeats. So every node knows all of
+// them, also while a sick node is silent. `sicknessesOf` turns these reports into the list that
+// causes, status and metrics share.
 
-export type ProblemKind = 'store_hung' | 'node_pauses' | 'link_flaps' | 'store_slow' | 'clock_wrong' | 'clocks_differ';
+export type ProblemKind =
+  | 'store_hung'
+  | 'node_pauses'
+  | 'link_flaps'
+  | 'store_slow'
+  | 'clock_wrong'
+  | 'clocks_differ';
 
-/** A problem that a node has found in itself, or in one of its links. Each kind has its own figures. */
+/**
+ * A problem that a node has found in itself, or in one of its links. Each kind has its own figures.
+ */
 export type NodeProblem = {
   /** A `ProblemKind`. Newer nodes may know more. */
   readonly kind: string;
@@ -14,7 +23,9 @@ export type NodeProblem = {
   /** The usual time of a write on this node, and on the others. */
   readonly writeMs?: number;
   readonly othersMs?: number;
-  /** Set if the store is fast again: the time until the node's copies return to the in-sync sets. */
+  /**
+   * Set if the store is fast again: the time until the node's copies return to the in-sync sets.
+   */
   readonly returnsInMs?: number;
   /** How far the clock is ahead of most nodes. Negative if it is behind. */
   readonly aheadMs?: number;
@@ -22,13 +33,19 @@ export type NodeProblem = {
   readonly apartMs?: number;
   /** The node at the other end of the link, or the node whose clock differs. */
   readonly peer?: string;
-  /** The latest pauses or link outages: their number, their total time, and the time from the first to the last. */
+  /**
+   * The latest pauses or link outages: their number, their total time, and the time from the first
+   * to the last.
+   */
   readonly outages?: number;
   readonly lostMs?: number;
   readonly withinMs?: number;
 };
 
-/** A problem with the node in which it lies. `peers` lists the other ends if several links of that node fail. */
+/**
+ * A problem with the node in which it lies. `peers` lists the other ends if several links of that
+ * node fail.
+ */
 export type Sickness = NodeProblem & { readonly node: string; readonly peers?: string };
 
 export interface ReportingNode {
@@ -38,7 +55,9 @@ export interface ReportingNode {
 
 /** Lists the problems of all nodes. A link is listed once, although both of its ends report it. */
 export function sicknessesOf(nodes: readonly ReportingNode[]): Sickness[] {
-  const all = nodes.flatMap(({ name, problems = [] }) => problems.map((problem) => ({ ...problem, node: name })));
+  const all = nodes.flatMap(({ name, problems = [] }) =>
+    problems.map((problem) => ({ ...problem, node: name })),
+  );
   const ofNodes = all.filter(({ peer }) => peer === undefined);
   const ofPairs = all.filter((problem): problem is Sickness & Link => problem.peer !== undefined);
   const byKind = [...Map.groupBy(ofPairs, ({ kind }) => kind).values()];
@@ -47,44 +66,69 @@ export function sicknessesOf(nodes: readonly ReportingNode[]): Sickness[] {
 
 type Link = { readonly node: string; readonly peer: string };
 
-/** Merges the failing links that share a node, because one bad machine explains them all. That node becomes `node`. */
-export function byCommonNode<Found extends Link>(links: readonly Found[]): (Found & { peers?: string })[] {
+/**
+ * Merges the failing links that share a node, because one bad machine explains them all. That node
+ * becomes `node`.
+ */
+export function byCommonNode<Found extends Link>(
+  links: readonly Found[],
+): (Found & { peers?: string })[] {
   const peersOf = (name: string) => {
-    const ends = links.filter((link) => touches(link, name)).flatMap(({ node, peer }) => [node, peer]);
+    const ends = links
+      .filter((link) => touches(link, name))
+      .flatMap(({ node, peer }) => [node, peer]);
     return [...new Set(ends)].filter((end) => end !== name).sort();
   };
   const names = links.flatMap(({ node, peer }) => [node, peer]).sort();
   const [node] = names.sort((a, b) => peersOf(b).length - peersOf(a).length);
-  if (node === undefined) return [];
+  if (node === undefined) {
+    return [];
+  }
   const peers = peersOf(node);
   const first = links.find((link) => touches(link, node))!;
-  const merged = { ...first, node, peer: peers[0]!, ...(peers.length > 1 && { peers: listWords(peers) }) };
+  const merged = {
+    ...first,
+    node,
+    peer: peers[0]!,
+    ...(peers.length > 1 && { peers: listWords(peers) }),
+  };
   return [merged, ...byCommonNode(links.filter((link) => !touches(link, node)))];
 }
 
 const touches = ({ node, peer }: Link, name: string): boolean => node === name || peer === name;
 
-const listWords = (names: readonly string[]): string => `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+const listWords = (names: readonly string[]): string =>
+  `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-/** The nodes in which a sickness lies. If several links of one node fail, their other ends are innocent. */
+/**
+ * The nodes in which a sickness lies. If several links of one node fail, their other ends are
+ * innocent.
+ */
 export const sickNodesOf = ({ node, peer, peers }: Omit<Sickness, 'kind'>): string[] =>
   peer === undefined || peers !== undefined ? [node] : [node, peer];
 
 /**
- * The nodes that drop out again and again, because they pause or several of their links fail. Such a node is also cut
- * off from time to time, and loses ZooKeeper. These are no causes of their own.
+ * The nodes that drop out again and again, because they pause or several of their links fail. Such
+ * a node is also cut off from time to time, and loses ZooKeeper. These are no causes of their own.
  */
 export function unsteadyNodes(nodes: readonly ReportingNode[]): string[] {
-  const isUnsteady = ({ kind, peers }: Sickness) => kind === 'node_pauses' || (kind === 'link_flaps' && peers);
+  const isUnsteady = ({ kind, peers }: Sickness) =>
+    kind === 'node_pauses' || (kind === 'link_flaps' && peers);
   return sicknessesOf(nodes)
     .filter(isUnsteady)
     .map(({ node }) => node);
 }
 
 /** Whether the sends and acks of a partition wait because of a sickness. */
-export function isDelayedBy(sickness: Sickness, replicas: readonly string[], inSync: readonly string[]): boolean {
+export function isDelayedBy(
+  sickness: Sickness,
+  replicas: readonly string[],
+  inSync: readonly string[],
+): boolean {
   const { kind, node, returnsInMs } = sickness;
-  if (kind === 'store_hung' || kind === 'store_slow') return inSync.includes(node) && returnsInMs === undefined;
+  if (kind === 'store_hung' || kind === 'store_slow') {
+    return inSync.includes(node) && returnsInMs === undefined;
+  }
   // Such a node leaves the in-sync set at each outage, but it soon returns.
   const isIntermittent = kind === 'node_pauses' || kind === 'link_flaps';
   return isIntermittent && sickNodesOf(sickness).every((name) => replicas.includes(name));

@@ -1,5 +1,5 @@
-// The failures of a queue or subscription: messages are refused, or their delivery fails. The worst comes first.
-// cause-row.ts explains a row.
+// The failures of a queue or subscription: messages are refused, or their delivery fails. The worst
+// comes first. cause-row.ts explains a row.
 
 import { limits } from '../limits.ts';
 import { fillerText } from '../quotas.ts';
@@ -18,25 +18,43 @@ import {
 import { adviseOnFailures } from './failure-advice.ts';
 import { makeRoomOnDisk } from './node-causes.ts';
 import { checkNodes } from './sick-nodes.ts';
-import { ageWords, countWords, deadLetterWords, errorWords, fullQuotaText, webhookStopText } from './words.ts';
+import {
+  ageWords,
+  countWords,
+  deadLetterWords,
+  errorWords,
+  fullQuotaText,
+  webhookStopText,
+} from './words.ts';
 
-/** A time with a tenth of a second, because two times that differ by less than a second may stand side by side. */
-const secondsWords = (ms: number): string => (ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : ageWords(ms));
+/**
+ * A time with a tenth of a second, because two times that differ by less than a second may stand
+ * side by side.
+ */
+const secondsWords = (ms: number): string =>
+  ms < 600_000 ? `${Math.round(ms / 100) / 10}s` : ageWords(ms);
 
-type Full = { since: number | undefined; facts: { limit: string; used?: number; max?: number; overflow?: string } };
+type Full = {
+  since: number | undefined;
+  facts: { limit: string; used?: number; max?: number; overflow?: string };
+};
 
 export const failureRows = [
   queueRow({
     cause: 'no_leader',
-    meaning: 'No leader of the partition answers within 3 s. `elected` names a leader that waits for copies.',
+    meaning:
+      'No leader of the partition answers within 3 s. `elected` names a leader that waits for copies.',
     find: ({ symptoms: { noLeader } }) => noLeader && { facts: { ...noLeader } },
     facts: { partition: 'public', elected: 'public' },
     sentence({ partition, elected }) {
-      if (elected) return `No leader yet: ${elected} is elected, but partition ${partition} has too few copies.`;
+      if (elected) {
+        return `No leader yet: ${elected} is elected, but partition ${partition} has too few copies.`;
+      }
       return `No leader: partition ${partition} cannot accept or deliver messages.`;
     },
     title: 'No leader',
-    advise: () => checkNodes('Wait a few seconds for the election. If it takes longer, check the nodes.'),
+    advise: () =>
+      checkNodes('Wait a few seconds for the election. If it takes longer, check the nodes.'),
     edge: 'in',
     lacks: () => 'copies',
   }),
@@ -58,24 +76,36 @@ export const failureRows = [
     meaning: "The disk is full, or a message of average size would exceed the queue's limit.",
     since: 'the last accepted message, or the full disk',
     find({ symptoms: { diskFull, full }, options, isSubscription }): Full | undefined {
-      if (diskFull) return { since: diskFull.since, facts: { limit: 'disk' } };
-      if (full === undefined) return undefined;
+      if (diskFull) {
+        return { since: diskFull.since, facts: { limit: 'disk' } };
+      }
+      if (full === undefined) {
+        return undefined;
+      }
       const { since, limit, used, max } = full;
       const overflow = isSubscription || options.dropOldest ? 'drop-oldest' : 'reject';
       return { since, facts: { limit, used, max, overflow } };
     },
     facts: { limit: 'public', used: 'public', max: 'public', overflow: 'public' },
     sentence({ limit, used = 0, max = 0, overflow }) {
-      if (limit === 'disk') return 'Full disk: refuses new messages.';
+      if (limit === 'disk') {
+        return 'Full disk: refuses new messages.';
+      }
       const amount = `${countWords(used)} of ${countWords(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
       return `Full: ${amount}, ${overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages'}.`;
     },
     title: 'Full',
-    heading: ({ limit }) => (limit === 'disk' ? { kind: 'disk_full', title: 'A disk is full' } : undefined),
+    heading: ({ limit }) =>
+      limit === 'disk' ? { kind: 'disk_full', title: 'A disk is full' } : undefined,
     advise({ facts: { limit, used = 0, max = 0 }, own }) {
-      if (limit === 'disk') return makeRoomOnDisk;
+      if (limit === 'disk') {
+        return makeRoomOnDisk;
+      }
       const isBytes = limit === 'maxBytes';
-      const doubled = Math.min(2 * Math.max(max, used), isBytes ? limits.maxBytesMax : limits.maxLengthMax);
+      const doubled = Math.min(
+        2 * Math.max(max, used),
+        isBytes ? limits.maxBytesMax : limits.maxLengthMax,
+      );
       const command = own('update', isBytes ? '--max-bytes' : '--max-length', String(doubled));
       return {
         look: own('info'),
@@ -89,14 +119,26 @@ export const failureRows = [
   }),
   queueRow({
     cause: 'quota_full',
-    meaning: "The [quota](quotas.md) of the queue's or the topic's owner is full. `--sort trouble` ignores this cause.",
+    meaning:
+      "The [quota](quotas.md) of the queue's or the topic's owner is full. `--sort trouble` ignores this cause.",
     since: 'the full quota',
     find({ symptoms: { quotaFull } }) {
-      if (quotaFull === undefined) return undefined;
+      if (quotaFull === undefined) {
+        return undefined;
+      }
       const { since, user, max, filler, dropped } = quotaFull;
-      return { since, facts: { user, max, stored: filler?.stored, largest: fillerText(filler), dropped } };
+      return {
+        since,
+        facts: { user, max, stored: filler?.stored, largest: fillerText(filler), dropped },
+      };
     },
-    facts: { user: 'public', max: 'public', stored: 'public', largest: 'public', dropped: 'public' },
+    facts: {
+      user: 'public',
+      max: 'public',
+      stored: 'public',
+      largest: 'public',
+      dropped: 'public',
+    },
     sentence: ({ user, largest, dropped }) => fullQuotaText(user, largest, dropped),
     title: 'A quota is full',
     heading: ({ user }) => ({ title: `The quota of ${user} is full`, names: { user } }),
@@ -123,20 +165,28 @@ export const failureRows = [
     meaning: "The webhook's [target is down](#while-the-target-is-down).",
     since: 'the start of the outage',
     find: ({ symptoms: { webhookDown: down, changes }, counts: { ready } }) =>
-      down && { since: down.since, facts: { host: down.host, error: down.error, ready, ...changes } },
+      down && {
+        since: down.since,
+        facts: { host: down.host, error: down.error, ready, ...changes },
+      },
     facts: { host: 'public', error: 'public', ready: 'public', ...changeFacts },
     countedBy: 'ready',
-    sentence: ({ host, error, ready }) => `Webhook down: ${error}. ${countWords(ready)} waiting for ${host}.`,
+    sentence: ({ host, error, ready }) =>
+      `Webhook down: ${error}. ${countWords(ready)} waiting for ${host}.`,
     title: 'A webhook target is down',
     heading: ({ host }) => ({ title: `The webhook target ${host} is down`, names: { host } }),
-    advise: ({ own }) => ({ look: own('info'), text: 'Repair the target. Delivery then continues by itself.' }),
+    advise: ({ own }) => ({
+      look: own('info'),
+      text: 'Repair the target. Delivery then continues by itself.',
+    }),
   }),
   queueRow({
     cause: 'dead_not_moved',
     meaning: 'Dead letters [cannot be moved](#when-dead-letters-cannot-be-moved).',
     find: ({ symptoms: { notMoved } }) => notMoved && { facts: { ...notMoved } },
     facts: { target: 'public', reason: 'public' },
-    sentence: ({ target, reason }) => `Dead letters cannot move to ${target}: ${reason.replaceAll('_', ' ')}.`,
+    sentence: ({ target, reason }) =>
+      `Dead letters cannot move to ${target}: ${reason.replaceAll('_', ' ')}.`,
     title: 'Dead letters cannot move',
     advise: ({ facts: { target, reason }, own }) => ({
       look: own('info'),
@@ -152,7 +202,8 @@ export const failureRows = [
   }),
   queueRow({
     cause: 'lease_too_short',
-    meaning: 'Leases run out, and their acks or SQS deletes come afterwards. `runMs` is the slowest of these jobs.',
+    meaning:
+      'Leases run out, and their acks or SQS deletes come afterwards. `runMs` is the slowest of these jobs.',
     find(health) {
       const facts = lateAcksOf(health);
       return facts && { facts };
@@ -179,12 +230,24 @@ export const failureRows = [
     meaning:
       'Failed messages wait, and 10 % of the [recent attempts](#samples-and-counts) failed. `error` is the commonest among 20 messages.',
     find(health) {
-      if (!isFailing(health)) return undefined;
+      if (!isFailing(health)) {
+        return undefined;
+      }
       const { retrying = 0, symptoms } = health;
       const percent = failedPercent(symptoms);
-      const error = commonestError(symptoms.tries?.flatMap((one) => one.errors).filter(Boolean) ?? []);
-      if (isExpiry(error) && lateAcksOf(health)) return undefined;
-      return { facts: { retrying, failedPercent: percent >= 0 ? percent : undefined, error: error || undefined } };
+      const error = commonestError(
+        symptoms.tries?.flatMap((one) => one.errors).filter(Boolean) ?? [],
+      );
+      if (isExpiry(error) && lateAcksOf(health)) {
+        return undefined;
+      }
+      return {
+        facts: {
+          retrying,
+          failedPercent: percent >= 0 ? percent : undefined,
+          error: error || undefined,
+        },
+      };
     },
     facts: { retrying: 'public', failedPercent: 'public', error: 'private' },
     countedBy: 'retrying',
@@ -208,12 +271,17 @@ export const failureRows = [
       const { counts, symptoms, now } = health;
       const moved = movedCount(symptoms);
       const dead = counts.dead + moved;
-      if (dead === 0) return undefined;
+      if (dead === 0) {
+        return undefined;
+      }
       const since = symptoms.lastDead?.since;
       const ageMs = now - (since ?? now);
       const { error, errorPercent, lastError } = deadErrorOf(symptoms, dead);
       const left = { moved: moved || undefined, deadTo: symptoms.moved?.[0]?.target };
-      const notes = { ageMs: ageMs >= recentDeadMs ? ageMs : undefined, lateAcks: lateAcksOf(health)?.lateAcks };
+      const notes = {
+        ageMs: ageMs >= recentDeadMs ? ageMs : undefined,
+        lateAcks: lateAcksOf(health)?.lateAcks,
+      };
       return { since, facts: { dead, error, errorPercent, lastError, ...left, ...notes } };
     },
     facts: {

@@ -1,5 +1,5 @@
-// The findings about the pace of a queue or subscription: it is late, it falls behind, it waits for a node, or it keeps up.
-// cause-row.ts explains a row.
+// The findings about the pace of a queue or subscription: it is late, it falls behind, it waits for
+// a node, or it keeps up. cause-row.ts explains a row.
 
 import { type Advice, type Asked, queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
@@ -14,16 +14,24 @@ const sendingMs = 5_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
 
-const hasBacklog = ({ counts: { ready }, rates }: Pick<Health, 'counts' | 'rates'>, blocked = 0): boolean =>
-  ready - blocked >= backlogMin.messages && ready - blocked > backlogMin.seconds * rates.outPerSecond;
+const hasBacklog = (
+  { counts: { ready }, rates }: Pick<Health, 'counts' | 'rates'>,
+  blocked = 0,
+): boolean =>
+  ready - blocked >= backlogMin.messages &&
+  ready - blocked > backlogMin.seconds * rates.outPerSecond;
 
 /** Names the options that limit delivery, because more consumers would then not help. */
 function limitNote(options: Health['options']): string {
-  const set = [options.rate, options.maxLeased && `${countWords(options.maxLeased)} at once`].filter(Boolean);
+  const set = [
+    options.rate,
+    options.maxLeased && `${countWords(options.maxLeased)} at once`,
+  ].filter(Boolean);
   return set.length === 0 ? '' : `, limited to ${set.join(' and ')}`;
 }
 
-const isConsumed = (health: Health): boolean => hasConsumers(health) || health.options.webhook !== undefined;
+const isConsumed = (health: Health): boolean =>
+  hasConsumers(health) || health.options.webhook !== undefined;
 
 /** Whether a queue or subscription is late, whatever the reason. */
 export function lateness(health: Health): Lateness | undefined {
@@ -31,19 +39,31 @@ export function lateness(health: Health): Lateness | undefined {
   return latenessOf(symptoms.waiting, options.lateAfterMs, isConsumed(health), now);
 }
 
-/** The early warning: messages arrive faster than they leave. An owner who has set `lateAfterMs` does not get it. */
+/**
+ * The early warning: messages arrive faster than they leave. An owner who has set `lateAfterMs`
+ * does not get it.
+ */
 function isFallingBehind(health: Health): boolean {
   const { rates, symptoms, options, now } = health;
-  if (options.lateAfterMs !== undefined || rates.inPerSecond < rates.outPerSecond + 0.1) return false;
+  if (options.lateAfterMs !== undefined || rates.inPerSecond < rates.outPerSecond + 0.1) {
+    return false;
+  }
   // The rate of a burst that has ended takes half a minute to fade.
-  if (now - (symptoms.lastSend?.since ?? now) >= sendingMs) return false;
+  if (now - (symptoms.lastSend?.since ?? now) >= sendingMs) {
+    return false;
+  }
   return hasBacklog(health, symptoms.blocked?.blocks) && hasConsumers(health);
 }
 
-/** Whether another finding names the reason for the wait: a pause, a rate, a key or a webhook that cannot push. */
+/**
+ * Whether another finding names the reason for the wait: a pause, a rate, a key or a webhook that
+ * cannot push.
+ */
 function isExplained(health: Health): boolean {
   const { rateUsedUp, fullKey, blocked, hotKey, webhookDown, webhookStopped } = health.symptoms;
-  if (health.paused || rateUsedUp || webhookDown || webhookStopped || fullKey?.hasIdleConsumers) return true;
+  if (health.paused || rateUsedUp || webhookDown || webhookStopped || fullKey?.hasIdleConsumers) {
+    return true;
+  }
   return blocked !== undefined && (hotKey !== undefined || !hasBacklog(health, blocked.blocks));
 }
 
@@ -55,7 +75,9 @@ export const fallingBehind = queueRow({
   find(health) {
     const { counts, rates, symptoms } = health;
     const late = lateness(health);
-    if ((!late && !isFallingBehind(health)) || isExplained(health)) return undefined;
+    if ((!late && !isFallingBehind(health)) || isExplained(health)) {
+      return undefined;
+    }
     const { hotKey, keys, waiting, changes } = symptoms;
     const key = hotKey && { ...hotKey, key: keys?.[hotKey.message] || undefined };
     const nobody = isConsumed(health) ? undefined : { consumers: 0 };
@@ -76,9 +98,14 @@ export const fallingBehind = queueRow({
     key: 'private',
   },
   countedBy: 'ready',
-  sentence({ ready, inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 }, { options }) {
+  sentence(
+    { ready, inPerSecond, outPerSecond, lateAfterMs, waitedMs = 0, newWaitMs = 0 },
+    { options },
+  ) {
     const out = `out ${rateWords(outPerSecond)}${limitNote(options)}`;
-    if (lateAfterMs === undefined) return `Falling behind: in ${rateWords(inPerSecond)}, ${out}.`;
+    if (lateAfterMs === undefined) {
+      return `Falling behind: in ${rateWords(inPerSecond)}, ${out}.`;
+    }
     const wait =
       waitedMs > lateAfterMs
         ? `the oldest message has waited ${ageWords(waitedMs)}`
@@ -87,7 +114,9 @@ export const fallingBehind = queueRow({
   },
   details(facts, { now }) {
     const { blocks, key, message } = facts;
-    if (blocks === undefined) return changeLines(facts, now);
+    if (blocks === undefined) {
+      return changeLines(facts, now);
+    }
     const whose = key ? `the key "${key}"` : `the key of ${message}`;
     return [
       `Workers are idle, while ${countWords(blocks)} messages of ${whose} wait their turn.`,
@@ -95,7 +124,8 @@ export const fallingBehind = queueRow({
     ];
   },
   title: 'Falling behind',
-  heading: ({ lateAfterMs }) => (lateAfterMs === undefined ? undefined : { title: 'Late', names: { state: 'late' } }),
+  heading: ({ lateAfterMs }) =>
+    lateAfterMs === undefined ? undefined : { title: 'Late', names: { state: 'late' } },
   advise: (asked) => withPostponeOffer(adviseOnWait(asked), asked),
   mayFollowFrom: () => true,
 });
@@ -106,10 +136,14 @@ export const waitsForNode = queueRow({
     'Sends and acks wait for a [sick node](how-why-works.md#sick-nodes). `problem` is the `kind` of its cause. The findings that may follow from it are left out, and `ready` is set if the queue falls behind.',
   find(health) {
     const { sickness } = health.symptoms;
-    if (sickness === undefined) return undefined;
+    if (sickness === undefined) {
+      return undefined;
+    }
     const { kind: problem, node, peer, peers } = sickness;
     const isStuck = problem === 'store_hung' || fallingBehind.find(health) !== undefined;
-    return { facts: { problem, node, peer, peers, ready: isStuck ? health.counts.ready : undefined } };
+    return {
+      facts: { problem, node, peer, peers, ready: isStuck ? health.counts.ready : undefined },
+    };
   },
   facts: { problem: 'public', node: 'public', peer: 'public', peers: 'public', ready: 'public' },
   countedBy: 'ready',
@@ -118,27 +152,44 @@ export const waitsForNode = queueRow({
     return `${reason}, so sends and acks are delayed.${facts.ready ? ` ${countWords(facts.ready)} waiting.` : ''}`;
   },
   title: 'A sick node delays sends and acks',
-  advise: ({ facts }) => sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
+  advise: ({ facts }) =>
+    sicknessRowOf(facts.problem)?.advise(facts) ?? checkNodes('Repair the node.'),
   edge: 'in',
   lacks: () => 'speed',
 });
 
-/** More workers are advised only if the run time is known not to have risen. Otherwise they may overload a database. */
+/**
+ * More workers are advised only if the run time is known not to have risen. Otherwise they may
+ * overload a database.
+ */
 function adviseOnWait({ facts, own }: Asked): Advice {
   const changes = changesIn(facts);
   if (changes?.runTimeRoseAt) {
-    const text = 'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
+    const text =
+      'Find out why the jobs take longer. Check the services that they call, and the latest deploy.';
     return { look: own('browse', '--state', 'leased'), text };
   }
   if (facts.blocks !== undefined) {
-    const text = 'The messages of one key run one at a time. Spread them over more keys, or make their jobs faster.';
+    const text =
+      'The messages of one key run one at a time. Spread them over more keys, or make their jobs faster.';
     return { look: own('browse', '--state', 'blocking'), text };
   }
-  if (changes?.workersFellAt)
-    return { look: own('consumers'), text: 'Find out why workers have left, and start them again.' };
-  if (facts.consumers === 0) return { look: own('consumers'), text: 'Start the workers.' };
-  const add = changes ? 'Add consumers.' : 'Check that the jobs take no longer than usual, and then add consumers.';
-  return { look: own('consumers'), text: `${add} If an option limits delivery, raise that limit instead.` };
+  if (changes?.workersFellAt) {
+    return {
+      look: own('consumers'),
+      text: 'Find out why workers have left, and start them again.',
+    };
+  }
+  if (facts.consumers === 0) {
+    return { look: own('consumers'), text: 'Start the workers.' };
+  }
+  const add = changes
+    ? 'Add consumers.'
+    : 'Check that the jobs take no longer than usual, and then add consumers.';
+  return {
+    look: own('consumers'),
+    text: `${add} If an option limits delivery, raise that limit instead.`,
+  };
 }
 
 /** The finding about a queue or subscription that has no problem. */
@@ -149,8 +200,12 @@ export const keepingUp = queueRow({
   facts: { ready: 'public', inPerSecond: 'public', outPerSecond: 'public' },
   isHarmless: () => true,
   sentence({ ready, outPerSecond }, queue) {
-    if (queue.paused) return 'Paused, nothing waiting.';
-    if (!hasBacklog(queue)) return 'Keeps up.';
+    if (queue.paused) {
+      return 'Paused, nothing waiting.';
+    }
+    if (!hasBacklog(queue)) {
+      return 'Keeps up.';
+    }
     return `Catching up: ${countWords(ready)} waiting, out ${rateWords(outPerSecond)}${limitNote(queue.options)}.`;
   },
   title: 'Keeps up',

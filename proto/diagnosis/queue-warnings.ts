@@ -1,5 +1,5 @@
-// The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes first.
-// cause-row.ts explains a row.
+// The warnings about a queue or subscription: messages wait, or a limit is reached. The worst comes
+// first. cause-row.ts explains a row.
 
 import { queueRow } from './cause-row.ts';
 import { changeLines } from './change-lines.ts';
@@ -44,7 +44,10 @@ export const warningRows = [
     sentence: ({ node, max, ready }) =>
       `Webhook waits for a connection: all webhooks of ${node} share ${countWords(max)}. ${countWords(ready)} waiting.`,
     title: 'Webhooks wait for a connection',
-    advise: () => ({ look: ['cluster', 'events'], text: 'Repair the slow targets, or raise --webhook-connections.' }),
+    advise: () => ({
+      look: ['cluster', 'events'],
+      text: 'Repair the slow targets, or raise --webhook-connections.',
+    }),
   }),
   queueRow({
     cause: 'dead_letters_wait',
@@ -53,9 +56,20 @@ export const warningRows = [
     since: 'the oldest message',
     find(health) {
       const { counts, options, oldestAt, symptoms } = health;
-      if (!symptoms.holdsDeadLetters || counts.ready === 0 || hasConsumers(health) || options.webhook) return undefined;
-      // Only a leader that has seen the letters move reports them. After a restart, this queue must do that.
-      return { since: oldestAt, facts: { ready: counts.ready, arrivedAt: symptoms.lastSend?.since } };
+      if (
+        !symptoms.holdsDeadLetters ||
+        counts.ready === 0 ||
+        hasConsumers(health) ||
+        options.webhook
+      ) {
+        return undefined;
+      }
+      // Only a leader that has seen the letters move reports them. After a restart, this queue must
+      // do that.
+      return {
+        since: oldestAt,
+        facts: { ready: counts.ready, arrivedAt: symptoms.lastSend?.since },
+      };
     },
     facts: { ready: 'public', arrivedAt: 'public' },
     isHarmless: ({ arrivedAt }) => arrivedAt !== undefined,
@@ -74,10 +88,15 @@ export const warningRows = [
     since: 'the oldest message',
     find(health) {
       const { counts, options, oldestAt, symptoms, now } = health;
-      if (symptoms.holdsDeadLetters) return undefined;
-      if (counts.ready === 0 || hasConsumers(health) || options.webhook !== undefined) return undefined;
+      if (symptoms.holdsDeadLetters) {
+        return undefined;
+      }
+      if (counts.ready === 0 || hasConsumers(health) || options.webhook !== undefined) {
+        return undefined;
+      }
       const { ready, leased } = counts;
-      const silence = leased && symptoms.contact ? { leased, silentMs: now - symptoms.contact.since } : undefined;
+      const silence =
+        leased && symptoms.contact ? { leased, silentMs: now - symptoms.contact.since } : undefined;
       return { since: oldestAt, facts: { ready, ...silence } };
     },
     facts: { ready: 'public', leased: 'public', silentMs: 'public' },
@@ -85,13 +104,19 @@ export const warningRows = [
     sentence: ({ ready }, { ageMs }) =>
       `No consumers, ${countWords(ready)} waiting${ageMs === undefined ? '' : `, oldest ${ageWords(ageMs)}`}.`,
     details({ leased, silentMs }) {
-      if (leased === undefined) return [];
+      if (leased === undefined) {
+        return [];
+      }
       const messages = leased === 1 ? '1 message is' : `${countWords(leased)} messages are`;
-      return [`${messages} leased, but no worker has polled or settled for ${ageWords(silentMs!)}.`];
+      return [
+        `${messages} leased, but no worker has polled or settled for ${ageWords(silentMs!)}.`,
+      ];
     },
     title: 'No consumers',
     advise({ facts: { leased }, own }) {
-      if (leased === undefined) return { look: own('info'), text: 'Start the workers.' };
+      if (leased === undefined) {
+        return { look: own('info'), text: 'Start the workers.' };
+      }
       const text =
         'Start the workers, or find out why they hang. The leased messages return when their leases end, or when you take them back.';
       return { look: own('browse', '--state', 'leased'), text };
@@ -104,9 +129,16 @@ export const warningRows = [
       'A sender waits for a ready message, while others are leased and none was acked for 5 s. The workers are slow, or their [jobs wait for other jobs](results.md#flows).',
     since: 'the oldest delivery',
     find({ symptoms: { awaited, held, lastAck, rateUsedUp }, paused, now }) {
-      if (!awaited || !held || paused || rateUsedUp) return undefined;
-      if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) return undefined;
-      return { since: held.since, facts: { awaited: awaited.message, consumer: held.consumer, message: held.message } };
+      if (!awaited || !held || paused || rateUsedUp) {
+        return undefined;
+      }
+      if (now - Math.max(held.since, lastAck?.since ?? 0) < deadlockMs) {
+        return undefined;
+      }
+      return {
+        since: held.since,
+        facts: { awaited: awaited.message, consumer: held.consumer, message: held.message },
+      };
     },
     facts: { awaited: 'public', consumer: 'public', message: 'public' },
     sentence: ({ awaited, message }, { ageMs }) =>
@@ -127,11 +159,20 @@ export const warningRows = [
     find({ symptoms: { held, holders, contact, changesSinceHeld }, options, now }) {
       const longestRunMs = contact?.longestRunMs || undefined;
       const usualMs = Math.max(options.leaseMs, held?.hiddenMs ?? 0, longestRunMs ?? 0);
-      if (!held || now - held.since <= 2 * usualMs) return undefined;
+      if (!held || now - held.since <= 2 * usualMs) {
+        return undefined;
+      }
       const { since, consumer, message, hiddenMs } = held;
       return {
         since,
-        facts: { consumer, message, worker: holders?.[message], hiddenMs, longestRunMs, ...changesSinceHeld },
+        facts: {
+          consumer,
+          message,
+          worker: holders?.[message],
+          hiddenMs,
+          longestRunMs,
+          ...changesSinceHeld,
+        },
       };
     },
     facts: {
@@ -145,7 +186,9 @@ export const warningRows = [
     sentence: ({ worker, consumer, message }, { ageMs }) =>
       `${worker ?? consumer} has held ${message} for ${ageWords(ageMs!)}.`,
     details(facts, { now }) {
-      const usual = facts.longestRunMs ? [`The longest recent job took ${runTimeWords(facts.longestRunMs)}.`] : [];
+      const usual = facts.longestRunMs
+        ? [`The longest recent job took ${runTimeWords(facts.longestRunMs)}.`]
+        : [];
       return [...usual, ...changeLines(facts, now)];
     },
     title: 'A worker holds a message too long',
@@ -181,7 +224,9 @@ export const warningRows = [
     cause: 'key_at_limit',
     meaning: 'A key has reached `--max-leased-per-key`, and has more ready messages.',
     find({ symptoms: { fullKey, keys, changes }, paused }) {
-      if (!fullKey || paused) return undefined;
+      if (!fullKey || paused) {
+        return undefined;
+      }
       const { message, max } = fullKey;
       return { facts: { message, max, key: keys?.[message] || undefined, ...changes } };
     },
@@ -193,7 +238,11 @@ export const warningRows = [
     advise: ({ facts: { max }, own }) => ({
       look: own('browse', '--state', 'leased'),
       text: 'Wait, or check that more jobs of one key may run at once.',
-      repair: { command: own('update', '--max-leased-per-key', String(2 * max)), isSafe: false, isForScripts: true },
+      repair: {
+        command: own('update', '--max-leased-per-key', String(2 * max)),
+        isSafe: false,
+        isForScripts: true,
+      },
       key: ['options', 'raises the limit'],
     }),
     mayFollowFrom: hangs,
@@ -202,13 +251,19 @@ export const warningRows = [
     cause: 'rate_limited',
     meaning: 'Messages are ready, but the queue has reached its `--rate`.',
     find: ({ symptoms, counts: { ready }, paused, options: { rate = '' } }) =>
-      symptoms.rateUsedUp && ready > 0 && !paused ? { facts: { ready, rate, ...symptoms.changes } } : undefined,
+      symptoms.rateUsedUp && ready > 0 && !paused
+        ? { facts: { ready, rate, ...symptoms.changes } }
+        : undefined,
     facts: { ready: 'public', rate: 'public', ...changeFacts },
     countedBy: 'ready',
     sentence: ({ ready, rate }) => `Rate limit ${rate} is used up, ${countWords(ready)} waiting.`,
     details: (facts, { now }) => changeLines(facts, now),
     title: 'Rate limit used up',
-    advise: ({ own }) => ({ look: own('info'), text: 'Wait, or raise the rate.', key: ['options', 'sets the rate'] }),
+    advise: ({ own }) => ({
+      look: own('info'),
+      text: 'Wait, or raise the rate.',
+      key: ['options', 'sets the rate'],
+    }),
   }),
   fallingBehind,
   queueRow({
@@ -220,7 +275,11 @@ export const warningRows = [
     facts: { partition: 'public', earlyMs: 'public' },
     sentence: ({ earlyMs }) => `Too many dedup ids: they are forgotten ${ageWords(earlyMs)} early.`,
     title: 'Too many dedup ids',
-    advise: ({ own }) => ({ look: own('info'), text: 'Shorten --dedup-window.', key: ['options', 'sets the window'] }),
+    advise: ({ own }) => ({
+      look: own('info'),
+      text: 'Shorten --dedup-window.',
+      key: ['options', 'sets the window'],
+    }),
     edge: 'in',
   }),
 ];

@@ -1,5 +1,5 @@
-// The causes that lie in a node that still runs. node-problems.ts says where their facts come from, and cause-row.ts
-// explains a row.
+// The causes that lie in a node that still runs. node-problems.ts says where their facts come from,
+// and cause-row.ts explains a row.
 
 import { type Advice, type ClusterHealth, type NodeRow, nodeRow } from './cause-row.ts';
 import { type ProblemKind, type Sickness, sickNodesOf, sicknessesOf } from './node-problems.ts';
@@ -13,7 +13,11 @@ export const checkNodes = (text: string): Advice => ({
 });
 
 /** Finds the sicknesses of one kind, with the named figures as their facts. */
-function findAll<Figure extends keyof Sickness>(kind: ProblemKind, cluster: ClusterHealth, figures: readonly Figure[]) {
+function findAll<Figure extends keyof Sickness>(
+  kind: ProblemKind,
+  cluster: ClusterHealth,
+  figures: readonly Figure[],
+) {
   const found = sicknessesOf(cluster.nodes).filter((sickness) => sickness.kind === kind);
   return found.map((sickness) => {
     const facts = Object.fromEntries(figures.map((name) => [name, sickness[name]]));
@@ -21,30 +25,52 @@ function findAll<Figure extends keyof Sickness>(kind: ProblemKind, cluster: Clus
   });
 }
 
-/** Adds the fact `spare` if every partition would still accept sends, with two copies, once the node has stopped. */
+/**
+ * Adds the fact `spare` if every partition would still accept sends, with two copies, once the node
+ * has stopped.
+ */
 function withSpare<Found extends Omit<Sickness, 'kind'>>(
   found: Found,
   cluster: ClusterHealth,
 ): Found & { spare?: string } {
   const { nodes, partitions, coordinatorReachable } = cluster;
-  const others = nodes.filter(({ name, live, intermittent }) => name !== found.node && (live || intermittent));
+  const others = nodes.filter(
+    ({ name, live, intermittent }) => name !== found.node && (live || intermittent),
+  );
   const isSpare = partitions.every(({ replicas, inSync, minInSync }) => {
     const left = others.filter(({ name }) => replicas.includes(name));
     // The copy at the other end of a failing link returns as soon as the node has stopped.
-    const complete = left.filter(({ name }) => inSync.includes(name) || sickNodesOf(found).includes(name));
-    return complete.length >= Math.max(2, minInSync) && left.some(({ name }) => inSync.includes(name));
+    const complete = left.filter(
+      ({ name }) => inSync.includes(name) || sickNodesOf(found).includes(name),
+    );
+    return (
+      complete.length >= Math.max(2, minInSync) && left.some(({ name }) => inSync.includes(name))
+    );
   });
   const sicknesses = sicknessesOf(nodes).length;
-  return isSpare && coordinatorReachable && sicknesses === 1 ? { ...found, spare: found.node } : found;
+  return isSpare && coordinatorReachable && sicknesses === 1
+    ? { ...found, spare: found.node }
+    : found;
 }
 
 const stopAdvice = (spare: string | undefined): string =>
-  spare === undefined ? '' : ` If that takes time, stop ${spare}: the other nodes are faster without it.`;
+  spare === undefined
+    ? ''
+    : ` If that takes time, stop ${spare}: the other nodes are faster without it.`;
 
 const outageFigures = ['outages', 'lostMs', 'withinMs'] as const;
-const outageFacts = { outages: 'public', lostMs: 'public', withinMs: 'public', spare: 'public' } as const;
+const outageFacts = {
+  outages: 'public',
+  lostMs: 'public',
+  withinMs: 'public',
+  spare: 'public',
+} as const;
 
-function outageWords({ outages, lostMs = 0, withinMs = 0 }: Pick<Sickness, (typeof outageFigures)[number]>): string {
+function outageWords({
+  outages,
+  lostMs = 0,
+  withinMs = 0,
+}: Pick<Sickness, (typeof outageFigures)[number]>): string {
   return `${outages} times within ${runTimeWords(withinMs)}, for ${runTimeWords(lostMs)} in total`;
 }
 
@@ -55,42 +81,55 @@ export const sicknessRows: readonly NodeRow[] = [
   nodeRow({
     cause: 'store_hung',
     severity: 'failure',
-    meaning: "A node's [store](troubleshooting.md#the-store-is-slow-or-away) has not answered for 5 s.",
+    meaning:
+      "A node's [store](troubleshooting.md#the-store-is-slow-or-away) has not answered for 5 s.",
     find: (cluster) => findAll('store_hung', cluster, ['waitedMs']),
     facts: { node: 'public', waitedMs: 'public' },
     identity: ({ node }) => storeOf(node),
     title: ({ node }) => `The store of ${node} hangs`,
     state: 'store hangs',
     details: ({ waitedMs = 0 }) => [`It has not answered for ${runTimeWords(waitedMs)}.`],
-    advise: () => checkNodes("Repair the node's disk or database server. The node then continues by itself."),
+    advise: () =>
+      checkNodes("Repair the node's disk or database server. The node then continues by itself."),
     breaks: 'node',
   }),
   nodeRow({
     cause: 'node_pauses',
     severity: 'failure',
-    meaning: "A node's process [stands still again and again](troubleshooting.md#a-node-keeps-pausing).",
-    find: (cluster) => findAll('node_pauses', cluster, outageFigures).map((found) => withSpare(found, cluster)),
+    meaning:
+      "A node's process [stands still again and again](troubleshooting.md#a-node-keeps-pausing).",
+    find: (cluster) =>
+      findAll('node_pauses', cluster, outageFigures).map((found) => withSpare(found, cluster)),
     facts: { node: 'public', ...outageFacts },
     title: ({ node }) => `${node} keeps pausing`,
     state: 'pausing',
     details: (facts) => [`Its process stood still ${outageWords(facts)}.`],
     advise: ({ spare }) =>
-      checkNodes(`Check its machine for swapping, a CPU limit or an overloaded host.${stopAdvice(spare)}`),
+      checkNodes(
+        `Check its machine for swapping, a CPU limit or an overloaded host.${stopAdvice(spare)}`,
+      ),
     breaks: 'node',
   }),
   nodeRow({
     cause: 'link_flaps',
     severity: 'failure',
-    meaning: 'A link between two nodes [fails again and again](troubleshooting.md#a-link-comes-and-goes).',
+    meaning:
+      'A link between two nodes [fails again and again](troubleshooting.md#a-link-comes-and-goes).',
     find: (cluster) =>
-      findAll('link_flaps', cluster, ['peer', 'peers', ...outageFigures]).map((found) => withSpare(found, cluster)),
+      findAll('link_flaps', cluster, ['peer', 'peers', ...outageFigures]).map((found) =>
+        withSpare(found, cluster),
+      ),
     facts: { node: 'public', peer: 'public', peers: 'public', ...outageFacts },
     title: ({ node, peer, peers }) =>
-      peers ? `The links from ${node} to ${peers} come and go` : `The link between ${node} and ${peer} comes and goes`,
+      peers
+        ? `The links from ${node} to ${peers} come and go`
+        : `The link between ${node} and ${peer} comes and goes`,
     state: 'flaky link',
     details: (facts) => [`${facts.peers ? 'One of them' : 'It'} was down ${outageWords(facts)}.`],
     advise({ peers, spare }) {
-      const repair = peers ? 'Repair the network of its machine.' : 'Repair the route between the two nodes.';
+      const repair = peers
+        ? 'Repair the network of its machine.'
+        : 'Repair the route between the two nodes.';
       return checkNodes(repair + stopAdvice(spare));
     },
     breaks: 'network',
@@ -103,24 +142,36 @@ export const sicknessRows: readonly NodeRow[] = [
     find: (cluster) => findAll('store_slow', cluster, ['writeMs', 'othersMs', 'returnsInMs']),
     facts: { node: 'public', writeMs: 'public', othersMs: 'public', returnsInMs: 'public' },
     identity: ({ node }) => storeOf(node),
-    title: ({ node, returnsInMs }) => `The store of ${node} ${returnsInMs === undefined ? 'is' : 'was'} slow`,
+    title: ({ node, returnsInMs }) =>
+      `The store of ${node} ${returnsInMs === undefined ? 'is' : 'was'} slow`,
     state: 'slow store',
     details({ writeMs = 0, othersMs, returnsInMs }) {
-      if (returnsInMs !== undefined)
-        return [`It is fast again. If it stays fast, its copies count again in ${runTimeWords(returnsInMs)}.`];
-      const others = othersMs === undefined ? '' : `, and ${runTimeWords(Math.max(1, othersMs))} on the other nodes`;
+      if (returnsInMs !== undefined) {
+        return [
+          `It is fast again. If it stays fast, its copies count again in ${runTimeWords(returnsInMs)}.`,
+        ];
+      }
+      const others =
+        othersMs === undefined
+          ? ''
+          : `, and ${runTimeWords(Math.max(1, othersMs))} on the other nodes`;
       return [`A write takes ${runTimeWords(writeMs)}${others}.`];
     },
     advise({ returnsInMs }) {
-      if (returnsInMs !== undefined) return checkNodes('Wait, and stop no other node until then.');
-      return checkNodes("Take other load off the node's disk or database server, or replace it with a faster one.");
+      if (returnsInMs !== undefined) {
+        return checkNodes('Wait, and stop no other node until then.');
+      }
+      return checkNodes(
+        "Take other load off the node's disk or database server, or replace it with a faster one.",
+      );
     },
     breaks: 'node',
   }),
   nodeRow({
     cause: 'clock_wrong',
     severity: 'warning',
-    meaning: "A node's [clock](troubleshooting.md#the-clock-is-wrong) differs from that of most nodes.",
+    meaning:
+      "A node's [clock](troubleshooting.md#the-clock-is-wrong) differs from that of most nodes.",
     find: (cluster) => findAll('clock_wrong', cluster, ['aheadMs']),
     facts: { node: 'public', aheadMs: 'public' },
     title: ({ node }) => `The clock of ${node} is wrong`,
@@ -128,7 +179,8 @@ export const sicknessRows: readonly NodeRow[] = [
     details: ({ aheadMs = 0 }) => [
       `It is ${skewWords(Math.abs(aheadMs))} ${aheadMs < 0 ? 'behind' : 'ahead of'} the other nodes.`,
     ],
-    advise: () => checkNodes('Set the clock of its machine, and turn on NTP. The node needs no restart.'),
+    advise: () =>
+      checkNodes('Set the clock of its machine, and turn on NTP. The node needs no restart.'),
   }),
   nodeRow({
     cause: 'clocks_differ',
@@ -138,7 +190,8 @@ export const sicknessRows: readonly NodeRow[] = [
     find: (cluster) => findAll('clocks_differ', cluster, ['peer', 'peers', 'apartMs']),
     facts: { node: 'public', peer: 'public', peers: 'public', apartMs: 'public' },
     identity: () => 'clocks',
-    title: ({ node, peer, peers }) => `The clocks of ${node}${peers ? `, ${peers}` : ` and ${peer}`} differ`,
+    title: ({ node, peer, peers }) =>
+      `The clocks of ${node}${peers ? `, ${peers}` : ` and ${peer}`} differ`,
     state: 'clock gap',
     details: ({ apartMs = 0 }) => [
       `They are ${skewWords(apartMs)} apart, so delayed messages and expiry may be that much too late.`,
@@ -147,8 +200,12 @@ export const sicknessRows: readonly NodeRow[] = [
   }),
 ];
 
-/** A difference of clocks. It is measured a little short, and an hour must not read as 59 minutes. */
-const skewWords = (ms: number): string => runTimeWords(ms < 120_000 ? ms : Math.round(ms / 60_000) * 60_000);
+/**
+ * A difference of clocks. It is measured a little short, and an hour must not read as 59 minutes.
+ */
+const skewWords = (ms: number): string =>
+  runTimeWords(ms < 120_000 ? ms : Math.round(ms / 60_000) * 60_000);
 
 /** The row of a sickness. Undefined for a kind that only a newer node knows. */
-export const sicknessRowOf = (kind: string): NodeRow | undefined => sicknessRows.find((row) => row.cause === kind);
+export const sicknessRowOf = (kind: string): NodeRow | undefined =>
+  sicknessRows.find((row) => row.cause === kind);

@@ -3,10 +3,17 @@ import * as assert from 'uvu/assert';
 import type { Symptoms } from './health.ts';
 import { verdict } from './verdict.ts';
 
-/** Returns the causes of a queue that has consumers, and gets messages faster than they ack them. */
+/**
+ * Returns the causes of a queue that has consumers, and gets messages faster than they ack them.
+ */
 function causesWith(symptoms: Symptoms): string[] {
   const rates = { inPerSecond: 40, outPerSecond: 4 };
-  const queue = { counts: { ready: 200, dead: 0 }, options: { leaseMs: 30_000 }, consumers: 1, paused: false };
+  const queue = {
+    counts: { ready: 200, dead: 0 },
+    options: { leaseMs: 30_000 },
+    consumers: 1,
+    paused: false,
+  };
   return verdict({ ...queue, now: 0, rates, symptoms }, true).map(({ cause }) => cause);
 }
 
@@ -14,18 +21,32 @@ test('a backlog that more consumers would not shrink does not count as falling b
   const blocking = (blocks: number) => ({ blocked: { message: '1-1', attempts: 1, blocks } });
   assert.equal(causesWith(blocking(5)), ['blocked_key', 'falling_behind']);
   assert.equal(causesWith(blocking(197)), ['blocked_key']);
-  assert.equal(causesWith({ webhookDown: { host: 'shop.example', error: 'HTTP 503', since: 0 } }), ['webhook_down']);
+  assert.equal(causesWith({ webhookDown: { host: 'shop.example', error: 'HTTP 503', since: 0 } }), [
+    'webhook_down',
+  ]);
 });
 
 test('a sick node replaces the findings that may follow from it, and leaves the others', () => {
   const held = { consumer: 'ana', message: '1-1', since: -100_000 };
-  const failing = (error: string) => ({ tries: [{ failed: 5, acked: 5, isReturned: true, errors: [error] }] });
+  const failing = (error: string) => ({
+    tries: [{ failed: 5, acked: 5, isReturned: true, errors: [error] }],
+  });
   const slow = { kind: 'store_slow', node: 'n3' };
   const hung = { kind: 'store_hung', node: 'n3' };
-  assert.equal(causesWith({ held, ...failing('lease_expired') }), ['failing', 'held_too_long', 'falling_behind']);
+  assert.equal(causesWith({ held, ...failing('lease_expired') }), [
+    'failing',
+    'held_too_long',
+    'falling_behind',
+  ]);
   assert.equal(causesWith({ held, ...failing('lease_expired'), sickness: hung }), ['sick_node']);
-  assert.equal(causesWith({ held, ...failing('lease_expired'), sickness: slow }), ['sick_node', 'held_too_long']);
-  assert.equal(causesWith({ ...failing('no such order'), sickness: hung }), ['failing', 'sick_node']);
+  assert.equal(causesWith({ held, ...failing('lease_expired'), sickness: slow }), [
+    'sick_node',
+    'held_too_long',
+  ]);
+  assert.equal(causesWith({ ...failing('no such order'), sickness: hung }), [
+    'failing',
+    'sick_node',
+  ]);
 });
 
 test.run();

@@ -1,6 +1,12 @@
 // Judges a queue or subscription by the rows of its causes.
 
-import { type Figures, type QueueRow, type Reason, type Severity, shownFacts } from './cause-row.ts';
+import {
+  type Figures,
+  type QueueRow,
+  type Reason,
+  type Severity,
+  shownFacts,
+} from './cause-row.ts';
 import { listedCausesMax } from './failure-causes.ts';
 import type { Health } from './health.ts';
 import { postponedRow } from './postponing.ts';
@@ -24,19 +30,29 @@ export const causes: readonly string[] = queueRows.map(({ cause }) => cause);
 /** The row of a cause. Undefined for a cause that only a newer node knows. */
 export const rowOf = (cause: string): QueueRow | undefined => queueRows[causes.indexOf(cause)];
 
-/** All findings, worst first. Never empty. They have private facts only for a caller who may read the messages. */
+/**
+ * All findings, worst first. Never empty. They have private facts only for a caller who may read
+ * the messages.
+ */
 export function verdict(health: Health, mayRead: boolean): Reason[] {
   const problems: Reason[] = [];
   const harmless: Reason[] = [];
   for (const row of problemRows) {
     const reason = reasonOf(row, health, mayRead);
-    if (reason) (row.isHarmless?.(reason.facts) ? harmless : problems).push(reason);
+    if (reason) {
+      (row.isHarmless?.(reason.facts) ? harmless : problems).push(reason);
+    }
   }
-  if (problems.length === 0) problems.push(reasonOf(keepingUp, health, mayRead)!);
+  if (problems.length === 0) {
+    problems.push(reasonOf(keepingUp, health, mayRead)!);
+  }
   return [...problems, ...harmless];
 }
 
-/** Applies the rule of a row. A finding that may follow from a sick node is left out, because it would blame others. */
+/**
+ * Applies the rule of a row. A finding that may follow from a sick node is left out, because it
+ * would blame others.
+ */
 function findingOf(row: QueueRow, health: Health): ReturnType<QueueRow['find']> {
   const found = row.find(health);
   const { sickness } = health.symptoms;
@@ -45,42 +61,67 @@ function findingOf(row: QueueRow, health: Health): ReturnType<QueueRow['find']> 
 
 function reasonOf(row: QueueRow, health: Health, mayRead: boolean): Reason | undefined {
   const found = findingOf(row, health);
-  if (found === undefined) return undefined;
+  if (found === undefined) {
+    return undefined;
+  }
   const { since } = found;
   const { now, counts, rates, options, paused } = health;
-  const queue = { now, counts, rates, options, paused, ageMs: since === undefined ? undefined : now - since };
+  const queue = {
+    now,
+    counts,
+    rates,
+    options,
+    paused,
+    ageMs: since === undefined ? undefined : now - since,
+  };
   const facts = shownFacts(row, found.facts, mayRead);
   const sentence = row.sentence(facts, queue);
-  const reason = { cause: row.cause, since: since === undefined ? null : instantOf(since), facts, sentence };
+  const reason = {
+    cause: row.cause,
+    since: since === undefined ? null : instantOf(since),
+    facts,
+    sentence,
+  };
   const details = row.details?.(facts, queue);
   return details?.length ? { ...reason, details } : reason;
 }
 
 /**
- * Gives a finding the count of its comparison. That was read a moment later than the verdict, and messages may have
- * failed meanwhile. An estimate does not replace an exact count.
+ * Gives a finding the count of its comparison. That was read a moment later than the verdict, and
+ * messages may have failed meanwhile. An estimate does not replace an exact count.
  */
 export function recounted(reason: Reason, queue: Figures): Reason {
   const { causes: failures = [] } = reason;
   const row = rowOf(reason.cause)!;
   const sum = failures.reduce((total, { count }) => total + count, 0);
-  if (row.countedBy === undefined || sum === 0 || failures.some(({ isEstimate }) => isEstimate)) return reason;
+  if (row.countedBy === undefined || sum === 0 || failures.some(({ isEstimate }) => isEstimate)) {
+    return reason;
+  }
   const before = Number(reason.facts[row.countedBy]);
   const count = failures.length < listedCausesMax ? sum : Math.max(sum, before);
-  if (count === before) return reason;
+  if (count === before) {
+    return reason;
+  }
   const facts = { ...reason.facts, [row.countedBy]: count };
   return { ...reason, facts, sentence: row.sentence(facts, queue) };
 }
 
 /** The severity of a finding. A cause from a newer node is a warning. */
 export function severityOf({ cause, facts }: Reason): Severity {
-  if (rowOf(cause)?.isHarmless?.(facts)) return 'fine';
+  if (rowOf(cause)?.isHarmless?.(facts)) {
+    return 'fine';
+  }
   return failureRows.some((row) => row.cause === cause) ? 'failure' : 'warning';
 }
 
-/** The place of a finding among all, from 0 for the worst. A cause from a newer node is the last warning. */
+/**
+ * The place of a finding among all, from 0 for the worst. A cause from a newer node is the last
+ * warning.
+ */
 export function rankOf(reason: Reason): number {
-  if (severityOf(reason) === 'fine') return causes.length;
+  if (severityOf(reason) === 'fine') {
+    return causes.length;
+  }
   return causes.includes(reason.cause) ? causes.indexOf(reason.cause) : problemRows.length;
 }
 
@@ -98,9 +139,14 @@ export function troubleScore(health: Health, backlog: number): number {
   return (worst < 0 ? 0 : problemRows.length - worst) * 2 ** 40 + backlog;
 }
 
-/** 2 for a failure, 1 for a warning, and otherwise 0. A list in this order stands still while messages come and go. */
+/**
+ * 2 for a failure, 1 for a warning, and otherwise 0. A list in this order stands still while
+ * messages come and go.
+ */
 export function severityScore(health: Health): number {
   const worst = worstProblem(health);
-  if (worst < 0) return 0;
+  if (worst < 0) {
+    return 0;
+  }
   return worst < failureRows.length ? 2 : 1;
 }

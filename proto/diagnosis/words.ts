@@ -10,8 +10,12 @@ const reasonWords = new Map([
   ['rejected', 'rejected without a reason'],
 ]);
 
-/** A consumer's error without its full stop. If there was none, the broker's code for the failure is put in words. */
-export const errorWords = (error: string): string => reasonWords.get(error) ?? error.replace(/\.$/, '');
+/**
+ * A consumer's error without its full stop. If there was none, the broker's code for the failure is
+ * put in words.
+ */
+export const errorWords = (error: string): string =>
+  reasonWords.get(error) ?? error.replace(/\.$/, '');
 
 export const instantOf = (ms: number): string => new Date(ms).toISOString();
 
@@ -32,24 +36,34 @@ export function ageWords(ms: number): string {
 
 /** A waiting time or run time in one unit: `30ms`, `1.5s`, `25s`, `6m`. */
 export function runTimeWords(ms: number): string {
-  if (ms < 1_000) return `${Math.round(ms)}ms`;
-  if (ms < 10_000) return `${Math.round(ms / 100) / 10}s`;
+  if (ms < 1_000) {
+    return `${Math.round(ms)}ms`;
+  }
+  if (ms < 10_000) {
+    return `${Math.round(ms / 100) / 10}s`;
+  }
   return ms < 120_000 ? `${Math.round(ms / 1_000)}s` : ageWords(ms);
 }
 
 /** Explains a stopped webhook and names the way out, as the end of a sentence. */
 export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): string {
-  if (setBy === undefined) return `the owner ${owner} is disabled or may not read the messages.`;
+  if (setBy === undefined) {
+    return `the owner ${owner} is disabled or may not read the messages.`;
+  }
   const cause = endedToken
     ? ' with a token that was deleted or has expired'
     : ', and is disabled or has lost the right';
   return `${setBy} set its URL${cause}. Check the URL, and set it again with --webhook.`;
 }
 
-/** Explains a full quota. `largest` describes its largest part. With `dropped`, the quota pays for a `$share` group. */
+/**
+ * Explains a full quota. `largest` describes its largest part. With `dropped`, the quota pays for a
+ * `$share` group.
+ */
 export function fullQuotaText(user: string, largest: string, dropped?: number): string {
-  if (dropped !== undefined)
+  if (dropped !== undefined) {
     return `Full quota: ${user} pays for this group, and no member has room. It drops its oldest messages: ${dropped} so far.`;
+  }
   return `Full quota: the queues and topics of ${user} take no new messages. Largest part: ${largest}.`;
 }
 
@@ -58,8 +72,15 @@ export const deadLetterWords = (dead: number, movedTo?: string): string =>
   `${countWords(dead)} dead letter${dead === 1 ? '' : 's'}${movedTo ? ` moved to ${movedTo}` : ''}`;
 
 /** Counts the messages of one error in one queue or subscription. */
-export function failedCountText(retrying: number, dead: number, isSampled: boolean, movedTo?: string): string {
-  if (retrying + dead === 0) return 'Failed messages are ready again.';
+export function failedCountText(
+  retrying: number,
+  dead: number,
+  isSampled: boolean,
+  movedTo?: string,
+): string {
+  if (retrying + dead === 0) {
+    return 'Failed messages are ready again.';
+  }
   const amounts = [
     retrying > 0 && `${countWords(retrying)} waiting for a retry`,
     dead > 0 && deadLetterWords(dead, movedTo),

@@ -16,4 +16,5 @@ export const isNamed = ({ user, consumer }: WorkerIdentity): boolean => consumer
 export const workerName = (worker: WorkerIdentity): string =>
   isNamed(worker) ? worker.consumer : (worker.process ?? worker.consumer);
 
-export const hostOf = ({ process }: WorkerIdentity): string | undefined => process?.replace(/:\d+$/, '');
+export const hostOf = ({ process }: WorkerIdentity): string | undefined =>
+  process?.replace(/:\d+$/, '');

@@ -1,7 +1,16 @@
 import { type Static, Type } from 'typebox';
 import { explainedActions, rights } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { component, exact, Instant, oneOf, optionalInteger, optionalString, PageQuery, QueueName } from './shared.ts';
+import {
+  component,
+  exact,
+  Instant,
+  oneOf,
+  optionalInteger,
+  optionalString,
+  PageQuery,
+  QueueName,
+} from './shared.ts';
 import { Username } from './users.ts';
 
 /** Selects queues, topics and subscriptions by name, or a part of a topic by address. */
@@ -29,7 +38,10 @@ const Rights = Type.Array(oneOf(rights), {
 export const GrantParams = exact({ username: Grantee, pattern: Pattern });
 export const GrantRequest = component('GrantRequest', {
   rights: Rights,
-  owner: Type.Optional({ ...Username, description: `${owner}. Default: you, or nobody if you are an admin` }),
+  owner: Type.Optional({
+    ...Username,
+    description: `${owner}. Default: you, or nobody if you are an admin`,
+  }),
 });
 export type GrantRequest = Static<typeof GrantRequest>;
 export const Grant = component('Grant', {
@@ -38,10 +50,15 @@ export const Grant = component('Grant', {
   rights: Rights,
   createdAt: Instant,
   owner: optionalString({ description: owner }),
-  warning: optionalString({ description: 'Only in the answer to a new grant: why it keeps nobody out, and the cure' }),
+  warning: optionalString({
+    description: 'Only in the answer to a new grant: why it keeps nobody out, and the cure',
+  }),
 });
 export type Grant = Static<typeof Grant>;
-export const GrantPage = component('GrantPage', { grants: Type.Array(Type.Ref('Grant')), cursor: optionalString() });
+export const GrantPage = component('GrantPage', {
+  grants: Type.Array(Type.Ref('Grant')),
+  cursor: optionalString(),
+});
 export type GrantPage = { grants: Grant[]; cursor?: string };
 export const ListGrantsQuery = exact({
   username: Type.Optional(Grantee),
@@ -63,7 +80,10 @@ export const AccessQuery = exact({
     description: 'The name of a queue, topic or subscription, an address, or an MQTT filter',
     examples: ['fleet/ann/position'],
   }),
-  client: optionalString({ maxLength: 256, description: 'The MQTT client id, for grants with `%c`' }),
+  client: optionalString({
+    maxLength: 256,
+    description: 'The MQTT client id, for grants with `%c`',
+  }),
 });
 export type AccessQuery = Static<typeof AccessQuery>;
 const AccessDecision = exact({
@@ -81,7 +101,8 @@ export const AccessExplanation = component('AccessExplanation', {
   username: Type.String(),
   action: Type.String(),
   decisions: Type.Array(AccessDecision, {
-    description: 'One for each queue, topic and subscription of the name. If there is none, one without `kind`',
+    description:
+      'One for each queue, topic and subscription of the name. If there is none, one without `kind`',
   }),
 });
 export type AccessExplanation = Static<typeof AccessExplanation>;
@@ -94,28 +115,42 @@ const serviceToken = {
   createdAt: Instant,
   expiresAt: Instant,
   accessKeyId: Type.Optional(
-    Type.String({ description: 'Only with `sqs`. Lists lack it for keys from before feature level 6' }),
+    Type.String({
+      description: 'Only with `sqs`. Lists lack it for keys from before feature level 6',
+    }),
   ),
 };
 export const ServiceToken = component('ServiceToken', serviceToken);
 export type ServiceToken = Static<typeof ServiceToken>;
-export const ServiceTokenList = component('ServiceTokenList', { tokens: Type.Array(Type.Ref('ServiceToken')) });
+export const ServiceTokenList = component('ServiceTokenList', {
+  tokens: Type.Array(Type.Ref('ServiceToken')),
+});
 export type ServiceTokenList = { tokens: ServiceToken[] };
 export const NewServiceToken = component('NewServiceToken', {
   ...serviceToken,
   token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
-  secretAccessKey: Type.Optional(Type.String({ description: 'Only with `sqs`. It is shown only once' })),
+  secretAccessKey: Type.Optional(
+    Type.String({ description: 'Only with `sqs`. It is shown only once' }),
+  ),
 });
 export type NewServiceToken = Static<typeof NewServiceToken>;
 export const CreateServiceToken = component('CreateServiceToken', {
   name: Type.String({ pattern: limits.namePattern, description: 'The purpose of the token' }),
   pattern: Type.Optional({ ...Pattern, default: '*' }),
   rights: Rights,
-  lifetimeMs: optionalInteger({ minimum: 60_000, maximum: limits.serviceTokenMsMax, description: 'Default 90 days' }),
+  lifetimeMs: optionalInteger({
+    minimum: 60_000,
+    maximum: limits.serviceTokenMsMax,
+    description: 'Default 90 days',
+  }),
   short: Type.Optional(
-    Type.Boolean({ description: 'Makes a token of 47 characters, for MQTT devices with little memory' }),
+    Type.Boolean({
+      description: 'Makes a token of 47 characters, for MQTT devices with little memory',
+    }),
   ),
-  sqs: Type.Optional(Type.Boolean({ description: 'Also returns the token as an access key for SQS clients' })),
+  sqs: Type.Optional(
+    Type.Boolean({ description: 'Also returns the token as an access key for SQS clients' }),
+  ),
 });
 export type CreateServiceToken = Static<typeof CreateServiceToken>;
 export const ServiceTokenParams = exact({

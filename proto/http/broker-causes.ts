@@ -1,19 +1,34 @@
 import { type Static, Type } from 'typebox';
 import { nodeRows } from '../diagnosis/node-causes.ts';
 import { limits } from '../limits.ts';
-import { Counter, component, exact, optionalBoolean, optionalInteger, optionalString } from './shared.ts';
+import {
+  Counter,
+  component,
+  exact,
+  optionalBoolean,
+  optionalInteger,
+  optionalString,
+} from './shared.ts';
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
 
-const Severity = Type.Union([Type.Literal('failure'), Type.Literal('warning'), Type.Literal('fine')], {
-  description: 'Dead letters that are older than an hour, and a few retries in a working queue, are `fine`',
-});
+const Severity = Type.Union(
+  [Type.Literal('failure'), Type.Literal('warning'), Type.Literal('fine')],
+  {
+    description:
+      'Dead letters that are older than an hour, and a few retries in a working queue, are `fine`',
+  },
+);
 
 const messageCounts = {
-  messages: optionalCount('The messages that the cause concerns. Absent if their number is unknown'),
+  messages: optionalCount(
+    'The messages that the cause concerns. Absent if their number is unknown',
+  ),
   retrying: optionalCount('For an error: the messages that wait for a retry'),
-  lastAttempt: optionalCount('For an error: the part of `retrying` whose next attempt is the last one'),
+  lastAttempt: optionalCount(
+    'For an error: the part of `retrying` whose next attempt is the last one',
+  ),
   dead: optionalCount('For an error: the dead letters'),
   estimated: optionalBoolean({ description: 'true: the counts of messages come from a sample' }),
 };
@@ -22,26 +37,34 @@ export const AffectedGroup = component('AffectedGroup', {
   kind: Type.Union([Type.Literal('queue'), Type.Literal('subscription')]),
   name: Type.String(),
   severity: Severity,
-  problem: Type.String({ description: 'The `cause` of the finding in its own verdict, such as `no_leader`' }),
+  problem: Type.String({
+    description: 'The `cause` of the finding in its own verdict, such as `no_leader`',
+  }),
   sentence: Type.String({ description: 'The effect of the cause on this queue or subscription' }),
   paused: Type.Boolean(),
   mayChange: Type.Boolean({ description: 'You may retry, redrive, pause and resume it' }),
   movedTo: optionalString({
-    description: 'The queue to which its dead letters have moved. They count in `messages`, not in `dead`',
+    description:
+      'The queue to which its dead letters have moved. They count in `messages`, not in `dead`',
   }),
   ...messageCounts,
 });
 export type AffectedGroup = Static<typeof AffectedGroup>;
 
 export const BrokerCause = component('BrokerCause', {
-  id: Type.String({ description: 'The same on every node and at any time. `cause:ID` finds the messages of an error' }),
+  id: Type.String({
+    description:
+      'The same on every node and at any time. `cause:ID` finds the messages of an error',
+  }),
   kind: Type.String({
     description: `error, ${nodeRows.map(({ cause }) => cause).join(', ')}, or a \`cause\` of a verdict. More may be added`,
   }),
   severity: Severity,
   title: Type.String({ description: 'The cause in a few words, without counts' }),
   details: Type.Optional(
-    Type.Array(Type.String(), { description: 'For a node or a link: what was measured, and the missing copies' }),
+    Type.Array(Type.String(), {
+      description: 'For a node or a link: what was measured, and the missing copies',
+    }),
   ),
   advice: Type.String({ description: 'The way out, for a person' }),
   facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
@@ -51,15 +74,24 @@ export const BrokerCause = component('BrokerCause', {
   queues: count('All affected queues, listed or not'),
   subscriptions: count('All affected subscriptions, listed or not'),
   ...messageCounts,
-  affected: Type.Array(Type.Unsafe<AffectedGroup>(Type.Ref('AffectedGroup')), { description: 'The worst first' }),
+  affected: Type.Array(Type.Unsafe<AffectedGroup>(Type.Ref('AffectedGroup')), {
+    description: 'The worst first',
+  }),
 });
 export type BrokerCause = Static<typeof BrokerCause>;
 
 export const BrokerCauses = component('BrokerCauses', {
-  causes: Type.Array(Type.Unsafe<BrokerCause>(Type.Ref('BrokerCause')), { description: 'The worst first' }),
+  causes: Type.Array(Type.Unsafe<BrokerCause>(Type.Ref('BrokerCause')), {
+    description: 'The worst first',
+  }),
   total: count('All causes, listed or not'),
-  sampled: count('The queues and subscriptions with too many errors to read them all. A rare cause may be missing'),
-  missingPartitions: { ...Counter, description: 'The partitions that did not answer. Their messages are not counted' },
+  sampled: count(
+    'The queues and subscriptions with too many errors to read them all. A rare cause may be missing',
+  ),
+  missingPartitions: {
+    ...Counter,
+    description: 'The partitions that did not answer. Their messages are not counted',
+  },
 });
 export type BrokerCauses = Static<typeof BrokerCauses>;
 
@@ -70,7 +102,8 @@ export const BrokerCausesQuery = exact({
     examples: ['5f3a9c1e'],
   }),
   nodesOnly: optionalBoolean({
-    description: 'true: list only nodes, links and disks, and ask no partition. A cut-off node answers this too',
+    description:
+      'true: list only nodes, links and disks, and ask no partition. A cut-off node answers this too',
   }),
   limit: optionalInteger({
     minimum: 1,

@@ -18,7 +18,12 @@ const nameLengthMax = 1024;
 
 export const ClientParams = exact({
   username: Username,
-  client: Type.String({ minLength: 1, maxLength: nameLengthMax, description: 'The client id', examples: ['lamp'] }),
+  client: Type.String({
+    minLength: 1,
+    maxLength: nameLengthMax,
+    description: 'The client id',
+    examples: ['lamp'],
+  }),
 });
 
 export const ListClientsQuery = exact({
@@ -26,13 +31,22 @@ export const ListClientsQuery = exact({
     maxLength: limits.usernameLengthMax,
     description: '`me` or a user name. Default: all users for an admin, otherwise `me`',
   }),
-  client: optionalString({ maxLength: nameLengthMax, description: 'Only clients with exactly this id' }),
-  connected: optionalBoolean({ description: 'true: only connected clients; false: only the others' }),
+  client: optionalString({
+    maxLength: nameLengthMax,
+    description: 'Only clients with exactly this id',
+  }),
+  connected: optionalBoolean({
+    description: 'true: only connected clients; false: only the others',
+  }),
   receives: optionalString({
     maxLength: limits.addressBytesMax,
-    description: 'Only clients whose filters and rights cover this address. `TOPIC/#` means any address of the topic',
+    description:
+      'Only clients whose filters and rights cover this address. `TOPIC/#` means any address of the topic',
   }),
-  search: optionalString({ maxLength: 256, description: 'Words that must all be in `user/client`; ! negates one' }),
+  search: optionalString({
+    maxLength: 256,
+    description: 'Words that must all be in `user/client`; ! negates one',
+  }),
   ...PageQuery,
   part: ListQuery.part,
   around: optionalString({
@@ -55,25 +69,38 @@ export const MqttClient = component('MqttClient', {
   connectedAt: Type.Optional(Instant),
   disconnectedAt: Type.Optional(Instant),
   persistent: Type.Boolean({ description: 'Whether the session outlives the connection' }),
-  expiresAt: optionalString({ format: 'date-time', description: 'When the session of a disconnected client ends' }),
+  expiresAt: optionalString({
+    format: 'date-time',
+    description: 'When the session of a disconnected client ends',
+  }),
   will: optionalString({ description: 'The topic name of its will' }),
   filters: Type.Array(exact({ filter: Type.String(), qos: Counter })),
   received: optionalInteger({ description: 'Messages from the client on this connection' }),
   sent: optionalInteger({ description: 'Messages to the client on this connection' }),
-  inFlight: { ...Counter, description: 'Messages that were sent to the client and are not acknowledged' },
+  inFlight: {
+    ...Counter,
+    description: 'Messages that were sent to the client and are not acknowledged',
+  },
   waiting: { ...Counter, description: 'Messages that wait to be sent' },
-  waitingForQuota: Type.Optional({ ...Counter, description: 'Its own messages that wait for room in a quota' }),
+  waitingForQuota: Type.Optional({
+    ...Counter,
+    description: 'Its own messages that wait for room in a quota',
+  }),
   dropped: Counter,
   problems: Type.Array(exact({ at: Instant, count: Counter, text: Type.String() }), {
     description: 'The latest refusals, drops and takeovers on this connection',
   }),
-  why: Type.Array(Type.String(), { description: 'Sentences that explain why the client may get no messages' }),
+  why: Type.Array(Type.String(), {
+    description: 'Sentences that explain why the client may get no messages',
+  }),
 });
 export type MqttClient = Static<typeof MqttClient>;
 
 export const MqttClientPage = component('MqttClientPage', {
   clients: Type.Array(Type.Ref('MqttClient')),
-  downNodes: Type.Array(Type.String(), { description: 'Nodes that did not answer. Their clients may be missing' }),
+  downNodes: Type.Array(Type.String(), {
+    description: 'Nodes that did not answer. Their clients may be missing',
+  }),
   ...ListPlace,
 });
 export type MqttClientPage = { clients: MqttClient[]; downNodes: string[] } & ListPlace;

@@ -7,13 +7,18 @@ const optionalCount = (description: string) => optionalInteger({ minimum: 0, des
 
 const NodeProblem = exact({
   kind: Type.String({
-    description: 'store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ. More may be added',
+    description:
+      'store_hung, store_slow, node_pauses, link_flaps, clock_wrong or clocks_differ. More may be added',
   }),
-  peer: optionalString({ description: 'The other end of the link, or the node whose clock differs' }),
+  peer: optionalString({
+    description: 'The other end of the link, or the node whose clock differs',
+  }),
   waitedMs: optionalCount('The time for which the store has not answered'),
   writeMs: optionalCount('The usual time of a write'),
   othersMs: optionalCount('The usual time of a write on the other nodes'),
-  returnsInMs: optionalCount('Set if the store is fast again: the time until its copies are in sync again'),
+  returnsInMs: optionalCount(
+    'Set if the store is fast again: the time until its copies are in sync again',
+  ),
   aheadMs: optionalInteger({ description: 'How far the clock is ahead. Negative if it is behind' }),
   apartMs: optionalCount('The difference between the two clocks'),
   outages: optionalCount('The number of the latest pauses, or outages of the link'),
@@ -26,12 +31,16 @@ export const Cluster = component('Cluster', {
   node: optionalString({ description: 'The node whose view this is. Absent from older nodes' }),
   coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
   coordinatorReachable: Type.Boolean({
-    description: 'While it is unreachable, a partition refuses sends if a node with one of its copies fails',
+    description:
+      'While it is unreachable, a partition refuses sends if a node with one of its copies fails',
   }),
   coordinatorServers: Type.Optional(
-    Type.Array(exact({ address: optionalString({ description: 'Only for admins' }), up: Type.Boolean() }), {
-      description: 'The servers of ZooKeeper, if there are several. Absent from older nodes',
-    }),
+    Type.Array(
+      exact({ address: optionalString({ description: 'Only for admins' }), up: Type.Boolean() }),
+      {
+        description: 'The servers of ZooKeeper, if there are several. Absent from older nodes',
+      },
+    ),
   ),
   controller: optionalString({ description: 'The node that elects leaders and places copies' }),
   featureLevel: optionalInteger({
@@ -45,7 +54,10 @@ export const Cluster = component('Cluster', {
     description:
       'Copies that each partition should have. A node that is down counts until it is drained. Absent from older nodes',
   }),
-  underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
+  underReplicated: Type.Integer({
+    minimum: 0,
+    description: 'Partitions that lack a copy in sync, or a leader',
+  }),
   refusingSends: optionalInteger({
     minimum: 0,
     description:
@@ -54,32 +66,52 @@ export const Cluster = component('Cluster', {
   nodes: Type.Array(
     exact({
       name: Type.String(),
-      address: Type.String({ description: 'The last known URL for clients; empty if none is known' }),
+      address: Type.String({
+        description: 'The last known URL for clients; empty if none is known',
+      }),
       version: Type.String(),
-      zone: optionalString({ description: 'Its `--zone`, or its last one while it is down; absent if it has none' }),
+      zone: optionalString({
+        description: 'Its `--zone`, or its last one while it is down; absent if it has none',
+      }),
       featureLevel: optionalInteger({
         minimum: 1,
         description: 'The highest feature level that the node offers; absent while it is down',
       }),
       startedAt: Type.Optional(Instant),
       live: Type.Boolean({ description: 'It answers the node whose view this is' }),
-      stopped: Type.Optional(Type.Boolean({ description: 'It is not live, and has announced that it stops' })),
-      cutOff: Type.Optional(Type.Boolean({ description: 'It reports that it is cut off, and serves no clients' })),
+      stopped: Type.Optional(
+        Type.Boolean({ description: 'It is not live, and has announced that it stops' }),
+      ),
+      cutOff: Type.Optional(
+        Type.Boolean({ description: 'It reports that it is cut off, and serves no clients' }),
+      ),
       unreachable: Type.Optional(
-        Type.Array(Type.String(), { description: 'The nodes that it cannot hear or call, by its own report' }),
+        Type.Array(Type.String(), {
+          description: 'The nodes that it cannot hear or call, by its own report',
+        }),
       ),
       draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
       leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
       replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
-      freeBytes: optionalInteger({ minimum: 0, description: 'Free space in its store; absent if unknown' }),
+      freeBytes: optionalInteger({
+        minimum: 0,
+        description: 'Free space in its store; absent if unknown',
+      }),
       usedUpBudgets: Type.Optional(
-        Type.Array(Type.String(), { description: 'Its memory budgets that refuse calls; absent if there are none' }),
+        Type.Array(Type.String(), {
+          description: 'Its memory budgets that refuse calls; absent if there are none',
+        }),
       ),
       problems: Type.Optional(
-        Type.Array(NodeProblem, { description: 'Its store, clock, pauses and links, if they are a problem' }),
+        Type.Array(NodeProblem, {
+          description: 'Its store, clock, pauses and links, if they are a problem',
+        }),
       ),
       intermittent: Type.Optional(
-        Type.Boolean({ description: 'It is not live, but repeated pauses or a link that comes and goes explain that' }),
+        Type.Boolean({
+          description:
+            'It is not live, but repeated pauses or a link that comes and goes explain that',
+        }),
       ),
     }),
     {
@@ -96,11 +128,16 @@ export const Cluster = component('Cluster', {
         exact({
           node: Type.String(),
           inSync: Type.Boolean(),
-          lag: optionalInteger({ minimum: 0, description: 'Entries that the copy lags behind; absent if unknown' }),
+          lag: optionalInteger({
+            minimum: 0,
+            description: 'Entries that the copy lags behind; absent if unknown',
+          }),
         }),
       ),
       target: Type.Optional(
-        Type.Array(Type.String(), { description: 'The nodes that will have its copies after the running move' }),
+        Type.Array(Type.String(), {
+          description: 'The nodes that will have its copies after the running move',
+        }),
       ),
       minInSync: Counter,
       tooFewCopies: Type.Optional(
@@ -114,9 +151,12 @@ export const Cluster = component('Cluster', {
     kind: Type.String(),
     bytes: Counter,
     freeBytes: Type.Optional(Counter),
-    full: Type.Boolean({ description: 'Sends are refused with storage_full. The remaining space is kept for acks' }),
+    full: Type.Boolean({
+      description: 'Sends are refused with storage_full. The remaining space is kept for acks',
+    }),
     durability: Type.Record(Type.String(), Type.String(), {
-      description: 'Durability settings of the store; "weak" lists the settings that may lose confirmed messages',
+      description:
+        'Durability settings of the store; "weak" lists the settings that may lose confirmed messages',
     }),
   }),
 });
@@ -126,19 +166,23 @@ const settings = {
   closed: Type.Boolean({
     description: 'New queues, topics and subscriptions are private, and creating one needs a grant',
   }),
-  dropsAbsentQos0: Type.Boolean({ description: 'The session of an absent MQTT client keeps no QoS 0 messages' }),
+  dropsAbsentQos0: Type.Boolean({
+    description: 'The session of an absent MQTT client keeps no QoS 0 messages',
+  }),
   historyMs: Type.Optional(
     Type.Integer({
       minimum: limits.historyMsMin,
       maximum: limits.historyMsMax,
-      description: 'How long finished messages and their results are kept. A change needs feature level 7',
+      description:
+        'How long finished messages and their results are kept. A change needs feature level 7',
     }),
   ),
   historyBytes: Type.Optional(
     Type.Integer({
       minimum: limits.historyBytesMin,
       maximum: limits.historyBytesMax,
-      description: 'The most bytes of finished messages and results in each partition. A change needs feature level 7',
+      description:
+        'The most bytes of finished messages and results in each partition. A change needs feature level 7',
     }),
   ),
   copies: optionalInteger({
@@ -148,7 +192,10 @@ const settings = {
       'The copies of each partition. The number can only rise, up to the number of running nodes. A change needs feature level 8',
   }),
 };
-const names = exact({ count: Counter, names: Type.Array(Type.String(), { maxItems: limits.publicNamesMax }) });
+const names = exact({
+  count: Counter,
+  names: Type.Array(Type.String(), { maxItems: limits.publicNamesMax }),
+});
 
 export const ClusterSettings = component('ClusterSettings', {
   ...settings,
@@ -163,7 +210,10 @@ export const ClusterSettings = component('ClusterSettings', {
   }),
 });
 export type ClusterSettings = Static<typeof ClusterSettings>;
-export const ClusterSettingsPatch = component('ClusterSettingsPatch', Type.Partial(exact(settings)).properties);
+export const ClusterSettingsPatch = component(
+  'ClusterSettingsPatch',
+  Type.Partial(exact(settings)).properties,
+);
 export type ClusterSettingsPatch = Static<typeof ClusterSettingsPatch>;
 
 export const NodeName = Type.String({
@@ -203,11 +253,18 @@ export const ClusterEvents = component('ClusterEvents', {
 export type ClusterEvents = Static<typeof ClusterEvents>;
 
 const tokenList = (description: string) =>
-  Type.Array(exact({ id: Type.String(), username: Type.String(), name: Type.String() }), { description });
+  Type.Array(exact({ id: Type.String(), username: Type.String(), name: Type.String() }), {
+    description,
+  });
 
 export const KeyReplacement = component('KeyReplacement', {
-  endedSessions: Type.Integer({ minimum: 0, description: 'Log-in sessions that have ended, with that of the caller' }),
-  endedTokens: tokenList('Signed service tokens. They are deleted, and their users must create new ones'),
+  endedSessions: Type.Integer({
+    minimum: 0,
+    description: 'Log-in sessions that have ended, with that of the caller',
+  }),
+  endedTokens: tokenList(
+    'Signed service tokens. They are deleted, and their users must create new ones',
+  ),
   keptTokens: tokenList('Short service tokens. They still work'),
   olderTokens: tokenList(
     'Service tokens from before feature level 5, whose form is not stored. They stay listed, but only those that begin with `cq_` still work',

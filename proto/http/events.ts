@@ -5,7 +5,9 @@ import { exact, optionalBoolean, optionalInteger, optionalString } from './share
 
 /** `GET /v1/queues/{queue}/events` */
 export const EventsQuery = exact({
-  ack: optionalBoolean({ description: 'true: delivered messages are acked without a settle call. Default false' }),
+  ack: optionalBoolean({
+    description: 'true: delivered messages are acked without a settle call. Default false',
+  }),
   max: optionalInteger({
     minimum: 1,
     maximum: limits.receiveMax,

@@ -3,7 +3,11 @@ import { limits } from '../limits.ts';
 import { component, exact, oneOf, optionalInteger, optionalString } from './shared.ts';
 
 export const ExplainQuery = exact({
-  address: Type.String({ minLength: 1, maxLength: limits.addressBytesMax, examples: ['shop/eu/created'] }),
+  address: Type.String({
+    minLength: 1,
+    maxLength: limits.addressBytesMax,
+    examples: ['shop/eu/created'],
+  }),
   key: optionalString({
     maxLength: limits.keyBytesMax,
     description: 'The key of the message. It chooses the partition',
@@ -13,14 +17,21 @@ export type ExplainQuery = Static<typeof ExplainQuery>;
 
 const Receiver = exact({
   kind: oneOf(['subscription', 'client']),
-  name: Type.String({ description: 'The name of the subscription, or `user/client` of the MQTT client' }),
-  filter: Type.String({ description: "The subscription's filter, or the client's filter that comes closest" }),
+  name: Type.String({
+    description: 'The name of the subscription, or `user/client` of the MQTT client',
+  }),
+  filter: Type.String({
+    description: "The subscription's filter, or the client's filter that comes closest",
+  }),
   gets: Type.Boolean({ description: 'Whether it gets the message, if the message is accepted' }),
   cause: Type.String({
     description:
       'With `gets`: matches, paused, full, stored, shared. Without: filter_differs, private_topic, forbidden, not_connected. Later versions may add causes',
   }),
-  level: optionalInteger({ minimum: 1, description: 'The first level at which the filter differs. The topic is 1' }),
+  level: optionalInteger({
+    minimum: 1,
+    description: 'The first level at which the filter differs. The topic is 1',
+  }),
   sentence: Type.String(),
 });
 export type Receiver = Static<typeof Receiver>;

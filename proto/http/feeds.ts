@@ -38,7 +38,11 @@ export const FeedQuery = exact({
     maxLength: feedCursorMax,
     description: 'The cursor of the last response. Without it, the feed starts now',
   }),
-  waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0; for a stream: no limit' }),
+  waitMs: optionalInteger({
+    minimum: 0,
+    maximum: limits.waitMsMax,
+    description: 'default 0; for a stream: no limit',
+  }),
   payloadText: PayloadText,
   ticket: optionalString({ maxLength: 1024, description: 'For a stream, instead of the token' }),
 });
@@ -47,7 +51,8 @@ export type FeedQuery = Static<typeof FeedQuery>;
 export const FeedHeaders = Type.Object({
   'last-event-id': optionalString({
     maxLength: feedCursorMax,
-    description: 'When a stream reconnects, the id of the last event that the client received. It overrides `cursor`',
+    description:
+      'When a stream reconnects, the id of the last event that the client received. It overrides `cursor`',
   }),
 });
 
@@ -56,7 +61,9 @@ export const FeedTicketRequest = component('FeedTicketRequest', feedName);
 export type FeedTicketRequest = Static<typeof FeedTicketRequest>;
 
 export const FeedTicket = component('FeedTicket', {
-  ticket: Type.String({ description: 'Put it into the query of `GET /v1/feed`. It needs no escaping' }),
+  ticket: Type.String({
+    description: 'Put it into the query of `GET /v1/feed`. It needs no escaping',
+  }),
   expiresAt: Instant,
 });
 export type FeedTicket = Static<typeof FeedTicket>;
@@ -73,11 +80,13 @@ export const FeedPage = component('FeedPage', {
   cursor: Type.String(),
   dropped: {
     ...Counter,
-    description: 'Messages that were skipped since the last poll, because they arrived faster than they were fetched',
+    description:
+      'Messages that were skipped since the last poll, because they arrived faster than they were fetched',
   },
   gap: Type.Optional(
     Type.Literal(true, {
-      description: 'The cursor has expired. An unknown number of messages is missing before `messages`',
+      description:
+        'The cursor has expired. An unknown number of messages is missing before `messages`',
     }),
   ),
 });
@@ -86,11 +95,20 @@ export type FeedPage = { messages: FeedMessage[]; cursor: string; dropped: numbe
 /** `GET /v1/feed/latest` */
 export const LatestQuery = exact({
   ...sourceName,
-  since: Type.Optional({ ...Instant, description: 'Leaves out the messages that were sent before this time' }),
-  limit: optionalInteger({ minimum: 1, maximum: limits.browsePayloadsMax, description: 'default 20' }),
+  since: Type.Optional({
+    ...Instant,
+    description: 'Leaves out the messages that were sent before this time',
+  }),
+  limit: optionalInteger({
+    minimum: 1,
+    maximum: limits.browsePayloadsMax,
+    description: 'default 20',
+  }),
   payloadText: PayloadText,
 });
 export type LatestQuery = Static<typeof LatestQuery>;
 
-export const LatestMessages = component('LatestMessages', { messages: Type.Array(Type.Ref('FeedMessage')) });
+export const LatestMessages = component('LatestMessages', {
+  messages: Type.Array(Type.Ref('FeedMessage')),
+});
 export type LatestMessages = { messages: FeedMessage[] };

@@ -16,7 +16,9 @@ export const FinishedMessage = component('FinishedMessage', {
     format: 'date-time',
     description: 'When the message ended. Absent if a purge, a seek or a newer message dropped it',
   }),
-  resultContentType: optionalString({ description: 'The media type of the result. Absent if there is no result' }),
+  resultContentType: optionalString({
+    description: 'The media type of the result. Absent if there is no result',
+  }),
   resultBase64: optionalString({ description: 'The bytes of the result' }),
 });
 export type FinishedMessage = Static<typeof FinishedMessage>;
@@ -24,6 +26,14 @@ export type FinishedMessage = Static<typeof FinishedMessage>;
 export const FinishedPage = component('FinishedPage', {
   ...BrowsePage.properties,
   messages: Type.Array(Type.Ref('FinishedMessage')),
-  since: { ...Instant, description: 'How far back the history goes. Messages that were sent earlier may be missing' },
+  since: {
+    ...Instant,
+    description: 'How far back the history goes. Messages that were sent earlier may be missing',
+  },
 });
-export type FinishedPage = { messages: FinishedMessage[]; looked?: number; cursor?: string; since: string };
+export type FinishedPage = {
+  messages: FinishedMessage[];
+  looked?: number;
+  cursor?: string;
+  since: string;
+};

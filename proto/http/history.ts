@@ -3,7 +3,9 @@ import { spanNames } from '../diagnosis/chart-spans.ts';
 import { Counter, countList, exact, Instant, oneOf } from './shared.ts';
 
 export const HistoryQuery = exact({
-  span: Type.Optional(oneOf(spanNames, 'The last 2m in seconds (default), 1h in half minutes, or 1d in ten minutes')),
+  span: Type.Optional(
+    oneOf(spanNames, 'The last 2m in seconds (default), 1h in half minutes, or 1d in ten minutes'),
+  ),
 });
 export type HistoryQuery = Static<typeof HistoryQuery>;
 
@@ -24,8 +26,12 @@ export const History = Type.Object(
   {
     from: Instant,
     until: Instant,
-    stepSeconds: Type.Integer({ description: 'The length of a step. The last step ends early, at `until`' }),
-    backlog: countList('Ready, leased and scheduled messages at the end of each step. null: unknown, in all lists'),
+    stepSeconds: Type.Integer({
+      description: 'The length of a step. The last step ends early, at `until`',
+    }),
+    backlog: countList(
+      'Ready, leased and scheduled messages at the end of each step. null: unknown, in all lists',
+    ),
     in: countList('Messages accepted in each step'),
     done: countList('Messages acked in each step'),
     failed: countList('Attempts that failed in each step'),
@@ -35,21 +41,33 @@ export const History = Type.Object(
       ),
     ),
     runMs: Type.Optional(
-      countList('The mean run time of the attempts that ended in each step. null: none, or unknown'),
+      countList(
+        'The mean run time of the attempts that ended in each step. null: none, or unknown',
+      ),
     ),
     marks: Type.Array(
       exact({
         at: Instant,
-        what: Type.String({ description: 'failing, paused, resumed, purged, redriven, moved, down, stopped or up' }),
-        kind: Type.String({ description: 'queue, subscription, topic or node. Only admins get the marks of nodes' }),
+        what: Type.String({
+          description: 'failing, paused, resumed, purged, redriven, moved, down, stopped or up',
+        }),
+        kind: Type.String({
+          description: 'queue, subscription, topic or node. Only admins get the marks of nodes',
+        }),
         name: Type.String(),
       }),
       { description: 'The newest events of the period, oldest first. More kinds may be added' },
     ),
-    errors: Type.Array(exact({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }), {
-      description: 'Failed attempts of the last day by cause, the most common first. Only if you may read the messages',
+    errors: Type.Array(
+      exact({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }),
+      {
+        description:
+          'Failed attempts of the last day by cause, the most common first. Only if you may read the messages',
+      },
+    ),
+    missingPartitions: Type.Integer({
+      description: 'Partitions without a leader, so that figures may be missing',
     }),
-    missingPartitions: Type.Integer({ description: 'Partitions without a leader, so that figures may be missing' }),
   },
   { additionalProperties: false, examples: [example] },
 );

@@ -3,20 +3,30 @@ import { limits } from '../limits.ts';
 import { MessageEnd } from './results.ts';
 import { Counter, component, exact, Instant, oneOf, optionalBoolean } from './shared.ts';
 
-const dedupId = Type.String({ minLength: 1, maxLength: limits.dedupIdLengthMax, examples: ['remind-42'] });
+const dedupId = Type.String({
+  minLength: 1,
+  maxLength: limits.dedupIdLengthMax,
+  examples: ['remind-42'],
+});
 
 /** `GET /v1/queues/{name}/job` */
 export const JobQuery = exact({
   dedupId,
-  base64: optionalBoolean({ description: 'true: JSON and text results also come as `resultBase64`' }),
+  base64: optionalBoolean({
+    description: 'true: JSON and text results also come as `resultBase64`',
+  }),
 });
 
 export const Job = component('Job', {
   ...MessageEnd.properties,
   state: oneOf(['ready', 'scheduled', 'leased', 'acked', 'dead', 'expired', 'dropped']),
-  attempts: Type.Optional(Type.Integer({ ...Counter, description: 'The failed attempts of an unfinished job' })),
+  attempts: Type.Optional(
+    Type.Integer({ ...Counter, description: 'The failed attempts of an unfinished job' }),
+  ),
   dueAt: Type.Optional(Instant),
-  progress: Type.Optional(Type.Unknown({ description: 'The progress that its worker reported last' })),
+  progress: Type.Optional(
+    Type.Unknown({ description: 'The progress that its worker reported last' }),
+  ),
 });
 export type Job = Static<typeof Job>;
 
@@ -29,7 +39,9 @@ export const CancelResult = component('CancelResult', {
   cancelled: Type.Array(
     exact({
       id: Type.String(),
-      wasLeased: Type.Boolean({ description: 'Its worker may still finish the job, but cannot ack it' }),
+      wasLeased: Type.Boolean({
+        description: 'Its worker may still finish the job, but cannot ack it',
+      }),
     }),
     { description: 'Empty if no unfinished job had the id' },
   ),

@@ -28,7 +28,10 @@ export type MatchesQuery = Static<typeof MatchesQuery>;
 export const MatchesPage = component('MatchesPage', {
   ids: Type.Array(Type.String()),
   looked: { ...Counter, description: 'The number of messages that were examined for this page' },
-  newestAt: Type.Optional({ ...Instant, description: 'When the newest of these messages was published' }),
+  newestAt: Type.Optional({
+    ...Instant,
+    description: 'When the newest of these messages was published',
+  }),
   cursor: optionalString(),
 });
 export type MatchesPage = Static<typeof MatchesPage>;
@@ -36,7 +39,11 @@ export type MatchesPage = Static<typeof MatchesPage>;
 export const DeleteMatchesRequest = component('DeleteMatchesRequest', {
   state: oneOf(states),
   search: SearchQuery,
-  ids: Type.Array(Type.String(), { minItems: 1, maxItems: limits.matchesMax, description: 'From a page of matches' }),
+  ids: Type.Array(Type.String(), {
+    minItems: 1,
+    maxItems: limits.matchesMax,
+    description: 'From a page of matches',
+  }),
   newestAt: { ...Instant, description: 'From that page. Messages that were published later stay' },
 });
 export type DeleteMatchesRequest = Static<typeof DeleteMatchesRequest>;
@@ -44,7 +51,9 @@ export const DeleteMatchesResult = component('DeleteMatchesResult', { deleted: C
 
 export const PostponeRequest = component('PostponeRequest', {
   search: SearchQuery,
-  rate: optionalString({ description: `Matches run at ${rateRule}. Default: they wait until the rule ends` }),
+  rate: optionalString({
+    description: `Matches run at ${rateRule}. Default: they wait until the rule ends`,
+  }),
   forMs: optionalInteger({
     minimum: 1,
     maximum: limits.delayMsMax,
@@ -62,7 +71,10 @@ export const shownRule = {
 };
 
 export const Postponement = component('Postponement', {
-  postponed: { ...Counter, description: 'The messages that are postponed now, also by earlier rules' },
+  postponed: {
+    ...Counter,
+    description: 'The messages that are postponed now, also by earlier rules',
+  },
   ready: Counter,
   rule: Type.Optional(
     exact({
@@ -70,9 +82,17 @@ export const Postponement = component('Postponement', {
       search: Type.String(),
       count: { ...Counter, description: 'The messages that this rule has postponed so far' },
       lastDueAt: Type.Optional({ ...Instant, description: 'When the last of them is due' }),
-      caughtUp: Type.Boolean({ description: 'true: all messages that are older than the rule were tested' }),
-      leftExpiring: { ...Counter, description: 'Matches that stay ready, because they or their key would expire' },
-      leftOverLimit: { ...Counter, description: 'Matches that stay ready, because too many messages are scheduled' },
+      caughtUp: Type.Boolean({
+        description: 'true: all messages that are older than the rule were tested',
+      }),
+      leftExpiring: {
+        ...Counter,
+        description: 'Matches that stay ready, because they or their key would expire',
+      },
+      leftOverLimit: {
+        ...Counter,
+        description: 'Matches that stay ready, because too many messages are scheduled',
+      },
     }),
   ),
 });

@@ -21,7 +21,9 @@ import {
 } from './shared.ts';
 
 const outgoing = {
-  payload: Type.Optional(Type.Unknown({ description: 'Any JSON value; or payloadBase64 for bytes' })),
+  payload: Type.Optional(
+    Type.Unknown({ description: 'Any JSON value; or payloadBase64 for bytes' }),
+  ),
   payloadBase64: optionalString({ description: 'Bytes; exactly one of payload and payloadBase64' }),
   ...optionInputs(messageOptions),
   deliverAt: Type.Optional(Instant),
@@ -32,7 +34,11 @@ const outgoing = {
   }),
 };
 const batch = {
-  producerId: optionalString({ minLength: 16, maxLength: limits.producerIdLengthMax, pattern: '^[A-Za-z0-9_-]+$' }),
+  producerId: optionalString({
+    minLength: 16,
+    maxLength: limits.producerIdLengthMax,
+    pattern: '^[A-Za-z0-9_-]+$',
+  }),
   decidedBelow: Type.Optional(
     Type.Record(
       Type.String({ pattern: '^[1-9][0-9]{0,3}$' }),
@@ -50,13 +56,20 @@ const queueFields = optionInputs(queueMessageOptions);
 
 /** `POST /v1/queues/{queue}/messages` */
 export const SendToQueue = component('SendToQueue', {
-  messages: Type.Array(exact({ ...outgoing, ...queueFields }), { minItems: 1, maxItems: limits.batchMessagesMax }),
+  messages: Type.Array(exact({ ...outgoing, ...queueFields }), {
+    minItems: 1,
+    maxItems: limits.batchMessagesMax,
+  }),
   ...batch,
 });
 const { dedupId: _dedupId, sequence: _sequence, ...correctable } = outgoing;
 /** `POST /v1/queues/{queue}/messages/{id}/correct` */
 export const CorrectRequest = component('CorrectRequest', {
-  messages: Type.Array(exact(correctable), { minItems: 1, maxItems: 1, description: 'The corrected message' }),
+  messages: Type.Array(exact(correctable), {
+    minItems: 1,
+    maxItems: 1,
+    description: 'The corrected message',
+  }),
 });
 export type CorrectionJson = Static<typeof CorrectRequest>['messages'][number];
 export const CorrectResult = component('CorrectResult', {
@@ -85,16 +98,25 @@ const place = {
 };
 /** `POST /v1/topics/{topic}/messages` */
 export const PublishToTopic = component('PublishToTopic', {
-  messages: Type.Array(exact({ ...place, ...outgoing }), { minItems: 1, maxItems: limits.batchMessagesMax }),
+  messages: Type.Array(exact({ ...place, ...outgoing }), {
+    minItems: 1,
+    maxItems: limits.batchMessagesMax,
+  }),
   ...batch,
 });
 /**
- * `POST /v1/messages`: one batch for any number of queues and topics. With 10,000 queues, a call per queue would be a
- * request per message, and HTTP would limit the throughput.
+ * `POST /v1/messages`: one batch for any number of queues and topics. With 10,000 queues, a call
+ * per queue would be a request per message, and HTTP would limit the throughput.
  */
 export const SendMessages = component('SendMessages', {
   messages: Type.Array(
-    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(TopicName), ...place, ...outgoing, ...queueFields }),
+    exact({
+      queue: Type.Optional(QueueName),
+      topic: Type.Optional(TopicName),
+      ...place,
+      ...outgoing,
+      ...queueFields,
+    }),
     {
       minItems: 1,
       maxItems: limits.batchMessagesMax,
@@ -112,7 +134,8 @@ export const Receipt = component('Receipt', {
   offset: Counter,
   copies: Counter,
   duplicate: optionalBoolean({
-    description: 'true: nothing was stored, and `id` is the earlier message with the same dedup id or of the same send',
+    description:
+      'true: nothing was stored, and `id` is the earlier message with the same dedup id or of the same send',
   }),
   repeated: optionalBoolean({
     description:
@@ -122,12 +145,23 @@ export const Receipt = component('Receipt', {
 export type Receipt = Static<typeof Receipt>;
 export const Refused = component('Refused', { error: Type.Ref('ItemError') });
 export type Refused = { error: { code: string; detail?: string; retryAfterMs?: number } };
-/** Status 201 if all messages were accepted, 207 if some were. If none was, the response is a Problem with `results`. */
+/**
+ * Status 201 if all messages were accepted, 207 if some were. If none was, the response is a
+ * Problem with `results`.
+ */
 export const SendResults = component('SendResults', {
   results: Type.Array(Type.Union([Type.Ref('Receipt'), Type.Ref('Refused')])),
 });
-/** The receipts of `count` neighbouring messages of a packed batch. They are stored at consecutive offsets. */
-export const ReceiptRun = exact({ partition: Counter, offset: Counter, copies: Counter, count: Counter });
+/**
+ * The receipts of `count` neighbouring messages of a packed batch. They are stored at consecutive
+ * offsets.
+ */
+export const ReceiptRun = exact({
+  partition: Counter,
+  offset: Counter,
+  copies: Counter,
+  count: Counter,
+});
 export type ReceiptRun = Static<typeof ReceiptRun>;
 export const PackedResults = exact({
   results: Type.Array(Type.Union([ReceiptRun, Type.Ref('Receipt'), Type.Ref('Refused')])),
@@ -167,14 +201,17 @@ export const Delivery = component('Delivery', {
   lease: Type.String(),
   attempt: Type.Integer({ minimum: 1 }),
   leaseUntil: Instant,
-  lastAttempt: optionalBoolean({ description: 'true: if this attempt fails, the message becomes a dead letter' }),
+  lastAttempt: optionalBoolean({
+    description: 'true: if this attempt fails, the message becomes a dead letter',
+  }),
   alone: optionalBoolean({
     description:
       'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',
   }),
   retryPauseMs: optionalInteger({
     minimum: 1,
-    description: 'With a retry delay: the pause that follows if the lease expires, or a nack has no delayMs',
+    description:
+      'With a retry delay: the pause that follows if the lease expires, or a nack has no delayMs',
   }),
   takenBack: optionalInteger({
     minimum: 1,
@@ -195,7 +232,9 @@ const leases = <T extends Parameters<typeof Type.Array>[0]>(item: T) =>
 /** An ack that carries a result. */
 export const AckWithResult = exact({
   lease,
-  result: Type.Optional(Type.Unknown({ description: 'Any JSON value, or text with a contentType that is not JSON' })),
+  result: Type.Optional(
+    Type.Unknown({ description: 'Any JSON value, or text with a contentType that is not JSON' }),
+  ),
   resultBase64: optionalString({ description: 'Bytes; exactly one of result and resultBase64' }),
   contentType: optionalString({
     maxLength: limits.contentTypeLengthMax,
@@ -241,18 +280,30 @@ export const SettleRequest = exact(
         'true: an ack or extend also counts after its lease ran out, if the message is ready or waits for its retry and was not delivered since',
     }),
   },
-  { $id: 'SettleRequest', description: 'release gives a message back unhandled: no attempt is counted.' },
+  {
+    $id: 'SettleRequest',
+    description: 'release gives a message back unhandled: no attempt is counted.',
+  },
 );
 export type SettleRequest = Static<typeof SettleRequest>;
 export const Settled = component('Settled', {
   outcome: oneOf(['acked', 'returned', 'dead', 'released', 'extended']),
   leaseUntil: Type.Optional(Instant),
-  delayMs: optionalInteger({ minimum: 1, description: 'After a temporary nack: the pause before the next delivery' }),
+  delayMs: optionalInteger({
+    minimum: 1,
+    description: 'After a temporary nack: the pause before the next delivery',
+  }),
 });
 export type Settled = Static<typeof Settled>;
-export const SettleRefused = component('SettleRefused', { lease: Type.String(), error: Type.Ref('ItemError') });
+export const SettleRefused = component('SettleRefused', {
+  lease: Type.String(),
+  error: Type.Ref('ItemError'),
+});
 export type SettleRefused = { lease: string; error: { code: string; detail?: string } };
-/** One outcome per lease, in the order of the fields of `SettleRequest`. The status is 200 even if some are stale. */
+/**
+ * One outcome per lease, in the order of the fields of `SettleRequest`. The status is 200 even if
+ * some are stale.
+ */
 export const SettleResults = component('SettleResults', {
   results: Type.Array(Type.Union([Type.Ref('Settled'), Type.Ref('SettleRefused')])),
 });
@@ -260,7 +311,10 @@ export type SettleResults = { results: (Settled | SettleRefused)[] };
 
 /** A message's place among the messages of its key, or of its unique id. */
 const keyOrder = {
-  blocks: optionalInteger({ minimum: 1, description: 'With key order: the number of messages that wait for this one' }),
+  blocks: optionalInteger({
+    minimum: 1,
+    description: 'With key order: the number of messages that wait for this one',
+  }),
   blockedBy: optionalString({
     description:
       "With key order: the id of the key's first message, if this one waits for it. After `replace`: the leased message that it follows",
@@ -274,11 +328,16 @@ const keyOrder = {
 const browseStates = ['ready', 'leased', 'scheduled', 'dead'] as const;
 export const BrowseState = oneOf(browseStates);
 export type BrowseState = Static<typeof BrowseState>;
-const IsPostponed = optionalBoolean({ description: 'true: the message is scheduled because it was postponed' });
+const IsPostponed = optionalBoolean({
+  description: 'true: the message is scheduled because it was postponed',
+});
 
 export const BrowseQuery = exact({
   state: Type.Optional(
-    oneOf([...browseStates, 'blocking', 'retrying'], 'blocking: holds back others of its key; retrying: failed'),
+    oneOf(
+      [...browseStates, 'blocking', 'retrying'],
+      'blocking: holds back others of its key; retrying: failed',
+    ),
   ),
   search: Type.Optional(SearchQuery),
   payloadText: PayloadText,
@@ -313,7 +372,8 @@ export const RedriveResult = component('RedriveResult', {
   redriven: Counter,
   withoutId: optionalInteger({
     minimum: 1,
-    description: 'The unique jobs among them that run without their dedup id, because another job holds it',
+    description:
+      'The unique jobs among them that run without their dedup id, because another job holds it',
   }),
 });
 export type RedriveResult = Static<typeof RedriveResult>;
@@ -322,14 +382,22 @@ export const RetryRequest = component('RetryRequest', {
   ...RedriveRequest.properties,
   delayed: optionalBoolean({ description: 'true: also messages that were sent with a delay' }),
 });
-export type RetryRequest = { readonly ids?: readonly string[] | undefined; readonly delayed?: boolean | undefined };
+export type RetryRequest = {
+  readonly ids?: readonly string[] | undefined;
+  readonly delayed?: boolean | undefined;
+};
 export const RetryResult = component('RetryResult', { retried: Counter });
 
 export const TakeBackRequest = component('TakeBackRequest', {
-  attempt: optionalInteger({ minimum: 1, description: 'Takes the message back only if this attempt still runs' }),
+  attempt: optionalInteger({
+    minimum: 1,
+    description: 'Takes the message back only if this attempt still runs',
+  }),
 });
 export const TakeBackResult = component('TakeBackResult', {
-  consumer: Type.String({ description: 'The consumer that held the message. It may still finish its work' }),
+  consumer: Type.String({
+    description: 'The consumer that held the message. It may still finish its work',
+  }),
   attempt: Type.Integer({ minimum: 1, description: 'The attempt that counts as failed' }),
   state: oneOf(
     ['ready', 'scheduled', 'dead', 'expired', 'dropped'],
@@ -352,7 +420,10 @@ const event = exact({
   error: optionalString({ description: 'The error text from the consumer' }),
   dueAt: Type.Optional(Instant),
   movedTo: Type.Optional(
-    exact({ queue: Type.String(), id: Type.String() }, { description: 'The copy of a dead letter that has moved' }),
+    exact(
+      { queue: Type.String(), id: Type.String() },
+      { description: 'The copy of a dead letter that has moved' },
+    ),
   ),
 });
 
@@ -366,28 +437,44 @@ export type MessageStatusQuery = Static<typeof MessageStatusQuery>;
 export const MessageStatus = component('MessageStatus', {
   ...MessageFields,
   uuid: optionalString({
-    description: 'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
+    description:
+      'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
   }),
   dedupId: optionalString({
-    description: 'In a queue with `dedupUntil: end`, it is empty if the message has none. Absent before release 0.4.0',
+    description:
+      'In a queue with `dedupUntil: end`, it is empty if the message has none. Absent before release 0.4.0',
   }),
   groups: Type.Array(
     exact({
       kind: oneOf(['queue', 'subscription']),
       name: Type.String(),
-      state: Type.Union([BrowseState, Type.Literal('acked'), Type.Literal('expired'), Type.Literal('dropped')]),
+      state: Type.Union([
+        BrowseState,
+        Type.Literal('acked'),
+        Type.Literal('expired'),
+        Type.Literal('dropped'),
+      ]),
       reason: optionalString(),
       attempts: Counter,
       dueAt: Type.Optional(Instant),
       postponed: IsPostponed,
-      expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
+      expiresAt: optionalString({
+        format: 'date-time',
+        description: 'When the waiting message expires',
+      }),
       leaseUntil: Type.Optional(Instant),
       consumer: optionalString({ description: 'The consumer that holds the lease' }),
-      lastAttempt: optionalBoolean({ description: 'If this lease fails, the message becomes a dead letter' }),
-      progress: Type.Optional(Type.Unknown({ description: 'The progress that this consumer reported last' })),
+      lastAttempt: optionalBoolean({
+        description: 'If this lease fails, the message becomes a dead letter',
+      }),
+      progress: Type.Optional(
+        Type.Unknown({ description: 'The progress that this consumer reported last' }),
+      ),
       ...keyOrder,
       events: Type.Optional(
-        Type.Array(event, { description: 'With `history=true`: what has happened to the message, oldest event first' }),
+        Type.Array(event, {
+          description: 'With `history=true`: what has happened to the message, oldest event first',
+        }),
       ),
       eventsMissing: optionalBoolean({
         description: 'Events may be missing, because the log was trimmed or is too long to search',

@@ -1,4 +1,7 @@
-/** Server and SDK share these paths. They are separate from the schemas because the SDK loads no schema library. */
+/**
+ * Server and SDK share these paths. They are separate from the schemas because the SDK loads no
+ * schema library.
+ */
 const segment = encodeURIComponent;
 
 export const userPaths = {
@@ -17,7 +20,8 @@ export const userPaths = {
 export const accessPaths = {
   explain: '/v1/access',
   grants: '/v1/grants',
-  grant: (username: string, pattern: string) => `/v1/grants/${segment(username)}/${segment(pattern)}`,
+  grant: (username: string, pattern: string) =>
+    `/v1/grants/${segment(username)}/${segment(pattern)}`,
   tokens: '/v1/tokens',
   token: (id: string) => `/v1/tokens/${segment(id)}`,
 } as const;
@@ -57,7 +61,8 @@ export const queuePaths = {
   ...groupPaths('/v1/queues'),
   job: (name: string) => `/v1/queues/${segment(name)}/job`,
   cancel: (name: string) => `/v1/queues/${segment(name)}/cancel`,
-  correct: (name: string, id: string) => `/v1/queues/${segment(name)}/messages/${segment(id)}/correct`,
+  correct: (name: string, id: string) =>
+    `/v1/queues/${segment(name)}/messages/${segment(id)}/correct`,
 } as const;
 export const subscriptionPaths = {
   ...groupPaths('/v1/subscriptions'),
@@ -82,7 +87,8 @@ export const schedulePaths = {
   run: (name: string) => `/v1/schedules/${segment(name)}/run`,
 } as const;
 
-const clientPath = (username: string, client: string) => `/v1/clients/${segment(username)}/${segment(client)}`;
+const clientPath = (username: string, client: string) =>
+  `/v1/clients/${segment(username)}/${segment(client)}`;
 export const clientPaths = {
   all: '/v1/clients',
   one: clientPath,
@@ -101,11 +107,18 @@ export const pollPaths = { one: (id: string) => `/v1/polls/${segment(id)}` } as 
 /** The request header that gives a receive call its id for `pollPaths`. */
 export const pollHeader = 'chasqui-poll';
 
-/** The response header by which a node says that every node of its cluster takes the field `process` in a receive. */
+/**
+ * The response header by which a node says that every node of its cluster takes the field `process`
+ * in a receive.
+ */
 export const takesProcessHeader = { name: 'chasqui-takes', value: 'process' } as const;
 
 export const statsPaths = { stats: '/v1/stats', history: '/v1/history', why: '/v1/why' } as const;
-export const feedPaths = { feed: '/v1/feed', latest: '/v1/feed/latest', tickets: '/v1/feed/tickets' } as const;
+export const feedPaths = {
+  feed: '/v1/feed',
+  latest: '/v1/feed/latest',
+  tickets: '/v1/feed/tickets',
+} as const;
 
 export const clusterPaths = {
   cluster: '/v1/cluster',

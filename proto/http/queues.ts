@@ -24,7 +24,10 @@ import {
 
 export const QueueOptionsPatch = component('QueueOptionsPatch', optionInputs(groupOptions));
 export type QueueOptionsPatch = Static<typeof QueueOptionsPatch>;
-export const CreateQueue = component('CreateQueue', { name: QueueName, ...optionInputs(groupOptions) });
+export const CreateQueue = component('CreateQueue', {
+  name: QueueName,
+  ...optionInputs(groupOptions),
+});
 export type CreateQueue = Static<typeof CreateQueue>;
 
 export const Counts = exact(
@@ -46,14 +49,26 @@ export const Verdict = Type.Array(
     cause: Type.String({
       description: `${causes.join(', ')}. More may be added`,
     }),
-    since: Type.Unsafe<string | null>({ type: ['string', 'null'], description: 'An instant, or null if unknown' }),
+    since: Type.Unsafe<string | null>({
+      type: ['string', 'null'],
+      description: 'An instant, or null if unknown',
+    }),
     facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()])),
     sentence: Type.String(),
-    details: Type.Optional(Type.Array(Type.String(), { description: 'The sentences that follow the first one' })),
+    details: Type.Optional(
+      Type.Array(Type.String(), { description: 'The sentences that follow the first one' }),
+    ),
   }),
   {
     examples: [
-      [{ cause: 'paused', since: '2030-01-31T12:00:00.000Z', facts: { ready: 9 }, sentence: 'Paused, 9 waiting.' }],
+      [
+        {
+          cause: 'paused',
+          since: '2030-01-31T12:00:00.000Z',
+          facts: { ready: 9 },
+          sentence: 'Paused, 9 waiting.',
+        },
+      ],
     ],
   },
 );
@@ -65,40 +80,62 @@ export const groupView = {
   owner: Type.String(),
   createdAt: Instant,
   counts: Counts,
-  retrying: Type.Optional({ ...Counter, description: 'The part of `counts.scheduled` that waits for a retry' }),
-  postponed: Type.Optional({ ...Counter, description: 'The part of `counts.scheduled` that was postponed' }),
-  postponeRule: Type.Optional(exact(shownRule, { description: 'Its search is at `GET …/postponement`' })),
+  retrying: Type.Optional({
+    ...Counter,
+    description: 'The part of `counts.scheduled` that waits for a retry',
+  }),
+  postponed: Type.Optional({
+    ...Counter,
+    description: 'The part of `counts.scheduled` that was postponed',
+  }),
+  postponeRule: Type.Optional(
+    exact(shownRule, { description: 'Its search is at `GET …/postponement`' }),
+  ),
   bytes: Counter,
   rates: exact({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
   sendToAck: Type.Optional(
-    exact({ medianMs: Counter, p99Ms: Counter }, { description: 'The time from send to ack of recent messages' }),
+    exact(
+      { medianMs: Counter, p99Ms: Counter },
+      { description: 'The time from send to ack of recent messages' },
+    ),
   ),
   consumers: Counter,
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
   webhookSetBy: optionalString({ description: 'The user who set the URL of the webhook' }),
-  tokenOutdated: optionalBoolean({ description: 'true: the webhook stops with your older token. Set its URL again' }),
+  tokenOutdated: optionalBoolean({
+    description: 'true: the webhook stops with your older token. Set its URL again',
+  }),
   deadToOutdated: optionalBoolean({
     description: 'true: `deadTo` has stopped, or stops with your older token. Set it again',
   }),
-  webhookHeaderNames: Type.Optional(Type.Array(Type.String(), { description: 'Only if you may set the webhook' })),
+  webhookHeaderNames: Type.Optional(
+    Type.Array(Type.String(), { description: 'Only if you may set the webhook' }),
+  ),
   webhookStopped: Type.Optional(
     exact(
       { owner: Type.String(), setBy: optionalString(), endedToken: optionalString() },
-      { description: 'The webhook pushes nothing, because `setBy` or else `owner` lacks the right' },
+      {
+        description: 'The webhook pushes nothing, because `setBy` or else `owner` lacks the right',
+      },
     ),
   ),
   why: Type.Optional(Verdict),
   traffic: Type.Optional(Traffic),
   oldestAt: Type.Optional({
     ...Instant,
-    description: 'When the oldest unsettled message was published. Lists include it only with `oldest=true`',
+    description:
+      'When the oldest unsettled message was published. Lists include it only with `oldest=true`',
   }),
   readySince: Type.Optional({
     ...Instant,
-    description: 'When the oldest ready message became ready. It comes with `oldestAt`, if a message is ready',
+    description:
+      'When the oldest ready message became ready. It comes with `oldestAt`, if a message is ready',
   }),
-  meanRunMs: Type.Optional({ ...Counter, description: 'The mean time from a delivery to its end, of the latest jobs' }),
+  meanRunMs: Type.Optional({
+    ...Counter,
+    description: 'The mean time from a delivery to its end, of the latest jobs',
+  }),
 };
 
 export const Queue = component('Queue', {
@@ -121,23 +158,34 @@ export const listGroupsQuery = {
     description:
       'true: include `why` and `oldestAt`, and answer even if partitions have no leader. `search`, `seconds`, `sort=trouble` and `sort=severity` imply it',
   }),
-  oldest: optionalBoolean({ description: 'true: include `oldestAt`. The node may have to read messages for it' }),
+  oldest: optionalBoolean({
+    description: 'true: include `oldestAt`. The node may have to read messages for it',
+  }),
 };
 
 export const ListQueuesQuery = exact({
-  owner: optionalString({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' }),
+  owner: optionalString({
+    maxLength: limits.usernameLengthMax,
+    description: '`me` or a user name',
+  }),
   prefix: optionalString({ maxLength: limits.nameLengthMax }),
   ...listGroupsQuery,
   ...ListQuery,
 });
 export type ListQueuesQuery = Static<typeof ListQueuesQuery>;
-export const QueuePage = component('QueuePage', { queues: Type.Array(Type.Ref('Queue')), ...ListPlace });
+export const QueuePage = component('QueuePage', {
+  queues: Type.Array(Type.Ref('Queue')),
+  ...ListPlace,
+});
 export type QueuePage = { queues: Queue[] } & ListPlace;
 
 export const DeleteQueueQuery = exact({ ifEmpty: optionalBoolean() });
 export const PurgeRequest = component('PurgeRequest', {
   scope: Type.Optional(
-    oneOf(['waiting', 'dead', 'all'], 'waiting (default): ready, leased and scheduled; dead: dead letters'),
+    oneOf(
+      ['waiting', 'dead', 'all'],
+      'waiting (default): ready, leased and scheduled; dead: dead letters',
+    ),
   ),
 });
 export type PurgeRequest = Static<typeof PurgeRequest>;
@@ -147,7 +195,10 @@ export type PurgeResult = Static<typeof PurgeResult>;
 const attemptCounts = {
   acks: Counter,
   failures: { ...Counter, description: 'Failed attempts, including leases that ran out' },
-  meanRunMs: optionalInteger({ minimum: 0, description: 'The mean time from a delivery to its end' }),
+  meanRunMs: optionalInteger({
+    minimum: 0,
+    description: 'The mean time from a delivery to its end',
+  }),
   since: { ...Instant, description: 'When the counts began. They are in the memory of the leader' },
 };
 
@@ -166,17 +217,23 @@ export const Consumer = component('Consumer', {
   ),
 });
 export type Consumer = Static<typeof Consumer>;
-export const ConsumerList = component('ConsumerList', { consumers: Type.Array(Type.Ref('Consumer')) });
+export const ConsumerList = component('ConsumerList', {
+  consumers: Type.Array(Type.Ref('Consumer')),
+});
 export type ConsumerList = { consumers: Consumer[] };
 
 export const WorkerInfo = component('WorkerInfo', {
-  name: Type.String({ description: 'The name that the program chose, or else `process`, or else the user' }),
+  name: Type.String({
+    description: 'The name that the program chose, or else `process`, or else the user',
+  }),
   consumer: Type.String(),
   user: Type.String(),
   process: optionalString({ description: 'host:pid' }),
   ...attemptCounts,
   lastAt: { ...Instant, description: 'The end of the last attempt, or now if there was none' },
-  hasLeft: Type.Boolean({ description: 'The worker does not wait, holds no lease, and has ended no attempt for 5 s' }),
+  hasLeft: Type.Boolean({
+    description: 'The worker does not wait, holds no lease, and has ended no attempt for 5 s',
+  }),
 });
 export type WorkerInfo = Static<typeof WorkerInfo>;
 export const WorkerList = component('WorkerList', { workers: Type.Array(Type.Ref('WorkerInfo')) });
@@ -185,7 +242,10 @@ export type WorkerList = { workers: WorkerInfo[] };
 export const StatsQuery = exact({
   scope: Type.Optional(oneOf(['top', 'names'])),
   names: Type.Optional(
-    Type.Array(QueueName, { maxItems: limits.pageLimitMax, description: 'repeatable; with scope=names' }),
+    Type.Array(QueueName, {
+      maxItems: limits.pageLimitMax,
+      description: 'repeatable; with scope=names',
+    }),
   ),
   limit: optionalInteger({ minimum: 1, maximum: limits.pageLimitMax }),
   cursor: optionalString({ maxLength: 512 }),
@@ -202,14 +262,19 @@ export const Stats = component('Stats', {
     dead: Type.Integer({ minimum: 0, description: 'Dead letters of all queues and subscriptions' }),
     inPerSecond: Type.Number(),
     outPerSecond: Type.Number(),
-    redeliveredPerSecond: Type.Number({ description: 'Deliveries of messages that had been delivered before' }),
+    redeliveredPerSecond: Type.Number({
+      description: 'Deliveries of messages that had been delivered before',
+    }),
     rssBytes: Counter,
     topics: optionalInteger({ description: 'With `seconds`' }),
     subscriptions: optionalInteger({ description: 'With `seconds`' }),
-    missingPartitions: optionalInteger({ description: 'With `seconds`: leaderless partitions, which the totals omit' }),
+    missingPartitions: optionalInteger({
+      description: 'With `seconds`: leaderless partitions, which the totals omit',
+    }),
     fullQuotas: Type.Optional(
       Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
-        description: 'Full quotas of bytes: your own, and for an admin up to 100. Absent if there are none',
+        description:
+          'Full quotas of bytes: your own, and for an admin up to 100. Absent if there are none',
       }),
     ),
     droppedPublishes: Type.Optional(
@@ -219,7 +284,10 @@ export const Stats = component('Stats', {
       }),
     ),
     traffic: Type.Optional(Traffic),
-    programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
+    programs: optionalInteger({
+      minimum: 0,
+      description: 'Programs that use this node, besides the caller',
+    }),
   }),
   queues: Type.Array(Type.Ref('Queue')),
 });

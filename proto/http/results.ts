@@ -1,10 +1,19 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { component, exact, oneOf, optionalBoolean, optionalInteger, optionalString } from './shared.ts';
+import {
+  component,
+  exact,
+  oneOf,
+  optionalBoolean,
+  optionalInteger,
+  optionalString,
+} from './shared.ts';
 
 const waiting = {
   waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
-  base64: optionalBoolean({ description: 'true: JSON and text results also come as `resultBase64`' }),
+  base64: optionalBoolean({
+    description: 'true: JSON and text results also come as `resultBase64`',
+  }),
 };
 
 /** `GET /v1/messages/{id}/end` */
@@ -15,7 +24,8 @@ export const EndsRequest = component('EndsRequest', {
   ids: Type.Array(Type.String({ maxLength: 32 }), {
     minItems: 1,
     maxItems: limits.endsPerCallMax,
-    description: 'Ids of one partition, which is the number before the dash. All messages of a queue share it',
+    description:
+      'Ids of one partition, which is the number before the dash. All messages of a queue share it',
   }),
   ...waiting,
   waiter: optionalString({
@@ -32,13 +42,20 @@ export const MessageEnd = component('MessageEnd', {
   state: oneOf(['acked', 'dead', 'expired', 'dropped']),
   reason: optionalString({ description: 'Why the message became a dead letter or was dropped' }),
   error: optionalString({ description: "The last consumer's error text, for a dead letter" }),
-  contentType: optionalString({ description: 'The media type of the result. Absent if there is no result' }),
-  result: Type.Optional(Type.Unknown({ description: 'A JSON result, or the text of a `text/…` result' })),
+  contentType: optionalString({
+    description: 'The media type of the result. Absent if there is no result',
+  }),
+  result: Type.Optional(
+    Type.Unknown({ description: 'A JSON result, or the text of a `text/…` result' }),
+  ),
   resultBase64: optionalString({ description: 'Any other result' }),
 });
 export type MessageEnd = Static<typeof MessageEnd>;
 
-/** Messages that are in neither list have not ended, or did not fit into the answer. Ask for them again. */
+/**
+ * Messages that are in neither list have not ended, or did not fit into the answer. Ask for them
+ * again.
+ */
 export const MessageEnds = component('MessageEnds', {
   ends: Type.Array(Type.Ref('MessageEnd')),
   refused: Type.Array(exact({ id: Type.String(), error: Type.Ref('ItemError') })),
@@ -50,7 +67,8 @@ export const MessageEnds = component('MessageEnds', {
   ),
   progress: Type.Optional(
     Type.Record(Type.String(), Type.Unknown(), {
-      description: 'The last progress of the leased messages, by id. A new progress does not end the wait',
+      description:
+        'The last progress of the leased messages, by id. A new progress does not end the wait',
     }),
   ),
 });

@@ -15,11 +15,16 @@ import { type AlwaysSet, deliveryOptions, mapOptions, type OptionValue } from '.
 import { listSearchHelp, trafficSecondsMax } from '../text/list-search.ts';
 
 /** An object schema that refuses unknown fields. Every body, query and response uses it. */
-export const exact = <P extends TProperties>(properties: P, options: { $id?: string; description?: string } = {}) =>
-  Type.Object(properties, { additionalProperties: false, ...options });
+export const exact = <P extends TProperties>(
+  properties: P,
+  options: { $id?: string; description?: string } = {},
+) => Type.Object(properties, { additionalProperties: false, ...options });
 
-/** An exact object that the OpenAPI document lists as a component. `Type.Ref` finds it by its name. */
-export const component = <P extends TProperties>(name: string, properties: P) => exact(properties, { $id: name });
+/**
+ * An exact object that the OpenAPI document lists as a component. `Type.Ref` finds it by its name.
+ */
+export const component = <P extends TProperties>(name: string, properties: P) =>
+  exact(properties, { $id: name });
 
 export const optionalString = (options?: TStringOptions) => Type.Optional(Type.String(options));
 export const optionalInteger = (options?: TNumberOptions) => Type.Optional(Type.Integer(options));
@@ -36,18 +41,26 @@ export const optionInputs = <T extends OptionTable>(table: T) =>
 /** The response fields for a table of options. Options with a default are always present. */
 export const optionOutputs = <T extends OptionTable>(table: T) =>
   mapOptions(table, (spec) => {
-    if (spec.secret) return undefined;
+    if (spec.secret) {
+      return undefined;
+    }
     return spec.default === undefined ? Type.Optional(optionSchema(spec)) : optionSchema(spec);
   }) as {
     -readonly [K in keyof T]: K extends AlwaysSet<T> ? SchemaOf<T[K]> : TOptional<SchemaOf<T[K]>>;
   };
 
-/** Mentions the default in the text only: a validator would fill the `default` keyword into a PATCH. */
+/**
+ * Mentions the default in the text only: a validator would fill the `default` keyword into a PATCH.
+ */
 function optionSchema(spec: OptionSpec): TSchema {
   const description = optionHelp(spec, String);
   switch (spec.type) {
     case 'text':
-      return Type.String({ ...(spec.min && { minLength: spec.min }), maxLength: spec.max, description });
+      return Type.String({
+        ...(spec.min && { minLength: spec.min }),
+        maxLength: spec.max,
+        description,
+      });
     case 'choice':
       return oneOf(spec.choices, description);
     case 'boolean':
@@ -63,9 +76,15 @@ function optionSchema(spec: OptionSpec): TSchema {
 }
 
 /** A string that is one of `words`. */
-export function oneOf<const Word extends string>(words: readonly Word[], description?: string): TUnsafe<Word> {
+export function oneOf<const Word extends string>(
+  words: readonly Word[],
+  description?: string,
+): TUnsafe<Word> {
   const literals = words.map((word) => Type.Literal(word));
-  return Type.Union(literals, description === undefined ? {} : { description }) as TSchema as TUnsafe<Word>;
+  return Type.Union(
+    literals,
+    description === undefined ? {} : { description },
+  ) as TSchema as TUnsafe<Word>;
 }
 
 export const QueueName = Type.String({
@@ -75,7 +94,8 @@ export const QueueName = Type.String({
 });
 export const TopicName = Type.String({
   pattern: limits.topicPattern,
-  description: '1 to 128 of A-Z a-z 0-9 . _ -, or @mqtt, which holds the MQTT topic names that begin otherwise',
+  description:
+    '1 to 128 of A-Z a-z 0-9 . _ -, or @mqtt, which holds the MQTT topic names that begin otherwise',
   examples: ['orders'],
 });
 export const Instant = Type.String({ format: 'date-time', description: 'RFC 3339, UTC' });
@@ -97,7 +117,10 @@ export type Problem = Static<typeof Problem>;
 
 export const ItemError = exact(
   { code: Type.String(), detail: optionalString(), retryAfterMs: optionalInteger() },
-  { $id: 'ItemError', description: 'Why this one item was refused; the codes are those of the error catalogue.' },
+  {
+    $id: 'ItemError',
+    description: 'Why this one item was refused; the codes are those of the error catalogue.',
+  },
 );
 export type ItemError = Static<typeof ItemError>;
 
@@ -115,7 +138,10 @@ export const ListQuery = {
     examples: ['^eu.*paid'],
   }),
   part: Type.Optional(
-    oneOf(['first', 'last'], 'Instead of a cursor: the first or last page, with `start` and `total`'),
+    oneOf(
+      ['first', 'last'],
+      'Instead of a cursor: the first or last page, with `start` and `total`',
+    ),
   ),
   around: optionalString({
     maxLength: limits.nameLengthMax,
@@ -127,8 +153,14 @@ export const ListQuery = {
 /** The response fields that give a page's position in its list. */
 export const ListPlace = {
   cursor: optionalString(),
-  start: optionalInteger({ minimum: 0, description: 'The number of items before this page; with `part` and `around`' }),
-  total: optionalInteger({ minimum: 0, description: 'The number of items in all pages; with `part` and `around`' }),
+  start: optionalInteger({
+    minimum: 0,
+    description: 'The number of items before this page; with `part` and `around`',
+  }),
+  total: optionalInteger({
+    minimum: 0,
+    description: 'The number of items in all pages; with `part` and `around`',
+  }),
 };
 export interface ListPlace {
   cursor?: string;
@@ -154,16 +186,23 @@ export const PayloadText = optionalBoolean({
     'true: text comes as `payloadText` instead of `payloadBase64`, which is then for bytes that are not UTF-8',
 });
 
-/** The fields of every message in a response. Exactly one of `payload`, `payloadBase64` and `payloadText` is present. */
+/**
+ * The fields of every message in a response. Exactly one of `payload`, `payloadBase64` and
+ * `payloadText` is present.
+ */
 export const MessageFields = {
   id: Type.String({ description: '<partition>-<offset>' }),
   publishedAt: Instant,
   publishedBy: Type.String(),
   contentType: Type.String(),
   key: optionalString(),
-  dedupId: optionalString({ description: 'The dedup id that the message was sent with. Absent before release 0.4.0' }),
+  dedupId: optionalString({
+    description: 'The dedup id that the message was sent with. Absent before release 0.4.0',
+  }),
   address: optionalString({ description: 'The topic and path, for messages of topics' }),
-  retain: optionalBoolean({ description: 'true: it was published as the retained message of its address' }),
+  retain: optionalBoolean({
+    description: 'true: it was published as the retained message of its address',
+  }),
   client: optionalString({ description: 'The client id of an MQTT publisher' }),
   ...optionOutputs(deliveryOptions),
   headers: Type.Optional(Type.Record(Type.String(), Type.String())),
@@ -186,7 +225,11 @@ export const overviewQuery = {
 export const countList = (description: string) =>
   Type.Array(Type.Unsafe<number | null>({ type: ['integer', 'null'] }), { description });
 export const Traffic = exact(
-  { until: Instant, in: countList('Accepted messages'), out: countList('Acked messages; empty for a topic') },
+  {
+    until: Instant,
+    in: countList('Accepted messages'),
+    out: countList('Acked messages; empty for a topic'),
+  },
   {
     description:
       'A count for each second before `until`, oldest first. null: unknown, as while a partition has no leader',

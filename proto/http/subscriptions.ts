@@ -2,7 +2,15 @@ import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
 import { groupOptions } from '../options.ts';
 import { groupView, listGroupsQuery } from './queues.ts';
-import { Counter, component, exact, Instant, ListPlace, optionInputs, optionOutputs } from './shared.ts';
+import {
+  Counter,
+  component,
+  exact,
+  Instant,
+  ListPlace,
+  optionInputs,
+  optionOutputs,
+} from './shared.ts';
 import { listNamesQuery } from './topics.ts';
 
 export const SubscriptionStart = Type.Union(
@@ -10,7 +18,11 @@ export const SubscriptionStart = Type.Union(
     Type.Literal('latest'),
     Type.Literal('earliest'),
     exact({ time: Instant }),
-    exact({ offsets: Type.Record(Type.String({ pattern: '^[1-9][0-9]{0,6}$' }), Counter, { maxProperties: 1000 }) }),
+    exact({
+      offsets: Type.Record(Type.String({ pattern: '^[1-9][0-9]{0,6}$' }), Counter, {
+        maxProperties: 1000,
+      }),
+    }),
   ],
   {
     description:
@@ -23,13 +35,17 @@ export const PutSubscription = component('PutSubscription', {
   filter: Type.String({
     minLength: 1,
     maxLength: limits.addressBytesMax,
-    description: 'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
+    description:
+      'Levels between slashes; `*` or `+`: exactly one level, `#`: any number of them. Never changes',
   }),
   start: Type.Optional(SubscriptionStart),
   ...optionInputs(groupOptions),
 });
 export type PutSubscription = Static<typeof PutSubscription>;
-export const SubscriptionOptionsPatch = component('SubscriptionOptionsPatch', optionInputs(groupOptions));
+export const SubscriptionOptionsPatch = component(
+  'SubscriptionOptionsPatch',
+  optionInputs(groupOptions),
+);
 export type SubscriptionOptionsPatch = Static<typeof SubscriptionOptionsPatch>;
 
 export const Subscription = component('Subscription', {
@@ -54,7 +70,12 @@ export const SeekRequest = component('SeekRequest', { to: SubscriptionStart });
 export type SeekRequest = Static<typeof SeekRequest>;
 export const SeekResult = component('SeekResult', {
   dropped: Counter,
-  again: Type.Integer({ minimum: 0, description: 'Messages that had ended and are delivered again' }),
-  seeking: Type.Boolean({ description: 'The seek is not finished. It continues as consumers settle messages' }),
+  again: Type.Integer({
+    minimum: 0,
+    description: 'Messages that had ended and are delivered again',
+  }),
+  seeking: Type.Boolean({
+    description: 'The seek is not finished. It continues as consumers settle messages',
+  }),
 });
 export type SeekResult = Static<typeof SeekResult>;

@@ -25,9 +25,15 @@ import {
   Traffic,
 } from './shared.ts';
 
-export const TopicOptionsPatch = component('TopicOptionsPatch', optionInputs(changeableTopicOptions));
+export const TopicOptionsPatch = component(
+  'TopicOptionsPatch',
+  optionInputs(changeableTopicOptions),
+);
 export type TopicOptionsPatch = Static<typeof TopicOptionsPatch>;
-export const CreateTopic = component('CreateTopic', { name: TopicName, ...optionInputs(newTopicOptions) });
+export const CreateTopic = component('CreateTopic', {
+  name: TopicName,
+  ...optionInputs(newTopicOptions),
+});
 export type CreateTopic = Static<typeof CreateTopic>;
 
 export const Topic = component('Topic', {
@@ -40,20 +46,30 @@ export const Topic = component('Topic', {
   accepted: { ...Counter, description: 'Messages that were ever published' },
   kept: { ...Counter, description: 'The number of messages within the retention' },
   bytes: { ...Counter, description: 'Their size' },
-  retained: optionalInteger({ minimum: 1, description: 'The number of addresses that have a retained message' }),
+  retained: optionalInteger({
+    minimum: 1,
+    description: 'The number of addresses that have a retained message',
+  }),
   automatic: optionalBoolean({
-    description: 'true: an MQTT client created it. Its first user or an admin adopts it by creating or changing it',
+    description:
+      'true: an MQTT client created it. Its first user or an admin adopts it by creating or changing it',
   }),
   inPerSecond: Type.Number(),
   pending: Type.Boolean(),
   traffic: Type.Optional(Traffic),
 });
 export type Topic = Static<typeof Topic>;
-export const TopicPage = component('TopicPage', { topics: Type.Array(Type.Ref('Topic')), ...ListPlace });
+export const TopicPage = component('TopicPage', {
+  topics: Type.Array(Type.Ref('Topic')),
+  ...ListPlace,
+});
 export type TopicPage = { topics: Topic[] } & ListPlace;
 
 export const listNamesQuery = {
-  owner: optionalString({ maxLength: limits.usernameLengthMax, description: '`me` or a user name' }),
+  owner: optionalString({
+    maxLength: limits.usernameLengthMax,
+    description: '`me` or a user name',
+  }),
   prefix: optionalString({ maxLength: limits.nameLengthMax }),
   ...ListQuery,
 };
@@ -104,16 +120,27 @@ export const TopicMessages = component('TopicMessages', {
 });
 export type TopicMessages = { messages: TopicMessage[]; looked?: number; cursor?: string };
 
-const address = (description: string) => Type.String({ minLength: 1, maxLength: limits.addressBytesMax, description });
+const address = (description: string) =>
+  Type.String({ minLength: 1, maxLength: limits.addressBytesMax, description });
 const branches = (description: string) =>
   Type.Optional(Type.Array(address(description), { maxItems: limits.pageLimitDefault }));
 export const AddressesQuery = exact({
   under: Type.Optional(address('Only this topic or address, and the addresses below it')),
-  search: optionalString({ maxLength: 256, description: 'Words that must all be in the address; ! negates one' }),
-  openUpTo: optionalInteger({ minimum: 0, description: 'Closes branches with more addresses, except a sole top row' }),
+  search: optionalString({
+    maxLength: 256,
+    description: 'Words that must all be in the address; ! negates one',
+  }),
+  openUpTo: optionalInteger({
+    minimum: 0,
+    description: 'Closes branches with more addresses, except a sole top row',
+  }),
   open: branches('A branch that is open in spite of `openUpTo`'),
   closed: branches('A branch that is closed'),
-  values: optionalInteger({ minimum: 1, maximum: limits.addressValuesMax, description: 'Messages per row; default 1' }),
+  values: optionalInteger({
+    minimum: 1,
+    maximum: limits.addressValuesMax,
+    description: 'Messages per row; default 1',
+  }),
   limit: PageQuery.limit,
   cursor: Type.Optional(address('The `cursor` of the previous page')),
   part: ListQuery.part,
@@ -127,13 +154,19 @@ const AddressRow = exact({
   name: Type.String({ description: 'The levels of the address below its branch' }),
   depth: Counter,
   open: optionalBoolean({ description: 'Only for a branch: whether its rows follow' }),
-  addresses: { ...Counter, description: 'The addresses at and below this row. `lastAt` and the rate cover them too' },
+  addresses: {
+    ...Counter,
+    description: 'The addresses at and below this row. `lastAt` and the rate cover them too',
+  },
   lastAt: Type.Optional(Instant),
   inPerSecond: Type.Number({ description: 'An average over about a minute' }),
   retained: Type.Boolean({ description: 'Whether the address has a retained message' }),
-  values: Type.Array(exact({ id, publishedAt, publishedBy, client, size: Counter, payloadBase64 }), {
-    description: 'The latest messages of this address, newest first',
-  }),
+  values: Type.Array(
+    exact({ id, publishedAt, publishedBy, client, size: Counter, payloadBase64 }),
+    {
+      description: 'The latest messages of this address, newest first',
+    },
+  ),
 });
 export type AddressRow = Static<typeof AddressRow>;
 export const AddressPage = component('AddressPage', {
@@ -142,6 +175,8 @@ export const AddressPage = component('AddressPage', {
   total: Counter,
   cursor: ListPlace.cursor,
   addresses: { ...Counter, description: 'The number of addresses in the whole tree' },
-  incomplete: Type.Optional(oneOf(['reading', 'unavailable', 'memory'], 'Why addresses may be missing or out of date')),
+  incomplete: Type.Optional(
+    oneOf(['reading', 'unavailable', 'memory'], 'Why addresses may be missing or out of date'),
+  ),
 });
 export type AddressPage = Static<typeof AddressPage>;

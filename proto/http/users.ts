@@ -26,7 +26,10 @@ export type Credentials = Static<typeof Credentials>;
 
 export const ImportedUser = component('ImportedUser', {
   username: Username,
-  passwordHash: Type.String({ pattern: mosquittoHashPattern, description: `It must be ${mosquittoHashRule}` }),
+  passwordHash: Type.String({
+    pattern: mosquittoHashPattern,
+    description: `It must be ${mosquittoHashRule}`,
+  }),
 });
 export type ImportedUser = Static<typeof ImportedUser>;
 
@@ -35,7 +38,9 @@ const user = {
   username: Type.String(),
   admin: Type.Boolean(),
   disabled: Type.Boolean({ description: 'The user cannot log in or use tokens' }),
-  deleted: optionalBoolean({ description: 'true: the user is deleted, and only the name is reserved' }),
+  deleted: optionalBoolean({
+    description: 'true: the user is deleted, and only the name is reserved',
+  }),
   createdAt: Instant,
   ...quotas,
 };
@@ -48,18 +53,31 @@ const filledBy = Type.Array(
     bytes: Type.Integer(),
     kind: oneOf(['queue', 'subscription', 'topic', 'session']),
     name: Type.String({
-      description: 'The queue, subscription, topic or MQTT session that has the most of these bytes',
+      description:
+        'The queue, subscription, topic or MQTT session that has the most of these bytes',
     }),
   }),
-  { description: 'With `used`, if the user has a quota of bytes: its use by kind, the largest first' },
+  {
+    description:
+      'With `used`, if the user has a quota of bytes: its use by kind, the largest first',
+  },
 );
-export const User = component('User', { ...user, used: Type.Optional(used), filledBy: Type.Optional(filledBy) });
+export const User = component('User', {
+  ...user,
+  used: Type.Optional(used),
+  filledBy: Type.Optional(filledBy),
+});
 export type User = Static<typeof User>;
 
 const Affected = exact({
-  kind: oneOf(['queue', 'subscription', 'schedule'], 'A schedule, or the kind that has the webhook'),
+  kind: oneOf(
+    ['queue', 'subscription', 'schedule'],
+    'A schedule, or the kind that has the webhook',
+  ),
   name: Type.String(),
-  target: Type.String({ description: "The origin of the webhook's URL, or the queue of the schedule" }),
+  target: Type.String({
+    description: "The origin of the webhook's URL, or the queue of the schedule",
+  }),
   stopped: Type.Boolean(),
 });
 export type Affected = Static<typeof Affected>;
@@ -67,8 +85,13 @@ const affected = (description: string) => Type.Optional(Type.Array(Affected, { d
 
 export const AlteredUser = component('AlteredUser', {
   ...user,
-  endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that the change has revoked' }),
-  affected: affected('The stopped webhooks and schedules that depend on the user. Absent if there are none'),
+  endedTokens: Type.Integer({
+    minimum: 0,
+    description: 'Tokens for programs that the change has revoked',
+  }),
+  affected: affected(
+    'The stopped webhooks and schedules that depend on the user. Absent if there are none',
+  ),
 });
 export type AlteredUser = Static<typeof AlteredUser>;
 
@@ -77,10 +100,18 @@ export const RemovedUser = Type.Object(
     username: Type.String(),
     endedTokens: Type.Integer({ minimum: 0 }),
     endedGrants: Type.Integer({ minimum: 0 }),
-    endedClients: Type.Integer({ minimum: 0, description: 'MQTT sessions that were persistent or had a will' }),
-    affected: affected('The webhooks and schedules that stopped with the user. Absent if there are none'),
+    endedClients: Type.Integer({
+      minimum: 0,
+      description: 'MQTT sessions that were persistent or had a will',
+    }),
+    affected: affected(
+      'The webhooks and schedules that stopped with the user. Absent if there are none',
+    ),
   },
-  { additionalProperties: false, examples: [{ username: 'ann', endedTokens: 1, endedGrants: 2, endedClients: 0 }] },
+  {
+    additionalProperties: false,
+    examples: [{ username: 'ann', endedTokens: 1, endedGrants: 2, endedClients: 0 }],
+  },
 );
 export type RemovedUser = Static<typeof RemovedUser>;
 
@@ -92,20 +123,30 @@ export const Tokens = component('Tokens', {
 });
 export type Tokens = Static<typeof Tokens>;
 
-export const RefreshRequest = component('RefreshRequest', { refreshToken: Type.String({ maxLength: 512 }) });
+export const RefreshRequest = component('RefreshRequest', {
+  refreshToken: Type.String({ maxLength: 512 }),
+});
 export const PasswordChange = component('PasswordChange', {
-  currentPassword: optionalString({ maxLength: limits.passwordBytesMax, description: 'An admin may leave it out' }),
+  currentPassword: optionalString({
+    maxLength: limits.passwordBytesMax,
+    description: 'An admin may leave it out',
+  }),
   newPassword: Type.String({ maxLength: limits.passwordBytesMax }),
 });
 export type PasswordChange = Static<typeof PasswordChange>;
 
-export const UserPage = component('UserPage', { users: Type.Array(Type.Ref('User')), ...ListPlace });
+export const UserPage = component('UserPage', {
+  users: Type.Array(Type.Ref('User')),
+  ...ListPlace,
+});
 export type UserPage = { users: User[] } & ListPlace;
 
 export const ListUsersQuery = exact({
   prefix: optionalString({ maxLength: 64 }),
   used: optionalBoolean({ description: 'Adds the use of each quota' }),
-  deleted: optionalBoolean({ description: 'Lists the deleted users, whose names are reserved, instead of the others' }),
+  deleted: optionalBoolean({
+    description: 'Lists the deleted users, whose names are reserved, instead of the others',
+  }),
   ...ListQuery,
 });
 export type ListUsersQuery = Static<typeof ListUsersQuery>;
@@ -126,9 +167,15 @@ export type UserPatch = Static<typeof UserPatch>;
 export const Handover = Type.Object(
   {
     to: { ...Username, description: 'The new owner' },
-    pattern: optionalString({ pattern: limits.grantPattern, description: 'A name, or a prefix and `*`. Default: all' }),
+    pattern: optionalString({
+      pattern: limits.grantPattern,
+      description: 'A name, or a prefix and `*`. Default: all',
+    }),
     kind: Type.Optional(
-      oneOf(['queue', 'subscription', 'topic', 'schedule'], 'Hands over only this kind. Default: all'),
+      oneOf(
+        ['queue', 'subscription', 'topic', 'schedule'],
+        'Hands over only this kind. Default: all',
+      ),
     ),
   },
   { additionalProperties: false, examples: [{ to: 'bob', pattern: 'bills*' }] },
@@ -141,7 +188,9 @@ export const HandoverCounts = Type.Object(
     topics: Type.Integer(),
     subscriptions: Type.Integer(),
     schedules: Type.Optional(Type.Integer()),
-    affected: affected('The webhooks and schedules that changed their owner. Absent if there are none'),
+    affected: affected(
+      'The webhooks and schedules that changed their owner. Absent if there are none',
+    ),
   },
   { additionalProperties: false, examples: [{ queues: 2, topics: 0, subscriptions: 1 }] },
 );
@@ -151,15 +200,26 @@ export const RightsQuery = exact({
   kind: Type.Optional(oneOf(['queue', 'subscription', 'topic'])),
   name: Type.Optional(TopicName),
 });
-export type RightsQuery = { [Key in 'kind' | 'name']?: Static<typeof RightsQuery>[Key] | undefined };
+export type RightsQuery = {
+  [Key in 'kind' | 'name']?: Static<typeof RightsQuery>[Key] | undefined;
+};
 
 export const Rights = Type.Object(
   {
-    actions: Type.Array(Type.String(), { description: `Some of: ${Object.keys(accessTable).join(', ')}` }),
-    owner: optionalString({ description: 'The owner of the queue, subscription or topic, if you may see it' }),
+    actions: Type.Array(Type.String(), {
+      description: `Some of: ${Object.keys(accessTable).join(', ')}`,
+    }),
+    owner: optionalString({
+      description: 'The owner of the queue, subscription or topic, if you may see it',
+    }),
     token: optionalString({ description: 'The name of the service token that limits your rights' }),
-    closed: Type.Optional(Type.Boolean({ description: 'true: the broker is closed, and creating needs a grant' })),
+    closed: Type.Optional(
+      Type.Boolean({ description: 'true: the broker is closed, and creating needs a grant' }),
+    ),
   },
-  { additionalProperties: false, examples: [{ actions: ['see', 'send', 'receive'], owner: 'ann' }] },
+  {
+    additionalProperties: false,
+    examples: [{ actions: ['see', 'send', 'receive'], owner: 'ann' }],
+  },
 );
 export type Rights = Static<typeof Rights>;

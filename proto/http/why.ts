@@ -12,7 +12,9 @@ export const WhyQuery = exact({
 export type WhyQuery = Static<typeof WhyQuery>;
 
 const SharedValue = exact({
-  search: Type.String({ description: 'The search that selects the failed messages with this value' }),
+  search: Type.String({
+    description: 'The search that selects the failed messages with this value',
+  }),
   failed: { ...Counter, description: 'The compared failed messages that have it' },
   acked: { ...Counter, description: 'The compared successes that have it' },
   sentence: Type.String(),
@@ -37,17 +39,21 @@ const FailureCause = exact({
   sentence: Type.String(),
   compared: exact({ failed: Counter, acked: Counter, isSample: Type.Boolean() }),
   shared: Type.Array(SharedValue, { description: 'Empty if chance would explain every pattern' }),
-  workers: Type.Array(SickWorker, { description: 'The workers that failed far more often than the others' }),
+  workers: Type.Array(SickWorker, {
+    description: 'The workers that failed far more often than the others',
+  }),
   succeedsAgain: Type.Optional(
     Type.Boolean({
-      description: 'true: there is evidence that a retry or a redrive of these messages would succeed now',
+      description:
+        'true: there is evidence that a retry or a redrive of these messages would succeed now',
     }),
   ),
   note: optionalString({ description: 'A remark on a comparison without a result' }),
 });
 
 const causes = Type.Array(FailureCause, {
-  description: 'The commonest causes. Absent without the right to read the messages, and below feature level 7',
+  description:
+    'The commonest causes. Absent without the right to read the messages, and below feature level 7',
 });
 
 const WaitFinding = exact({
@@ -56,7 +62,9 @@ const WaitFinding = exact({
       'flood or slow: `search` selects the culprits. worker: the slow jobs are those of one worker or host. alike: no kind of message explains the change. uncompared: there was nothing to compare with. More may be added',
   }),
   state: Type.String({ description: 'The state of the counted messages: ready or leased' }),
-  search: optionalString({ description: 'The search that selects the messages which the sentence names' }),
+  search: optionalString({
+    description: 'The search that selects the messages which the sentence names',
+  }),
   having: Type.Optional({ ...Counter, description: 'The counted messages that match `search`' }),
   of: { ...Counter, description: 'The counted messages' },
   isSample: Type.Boolean({ description: 'false: all messages in the state were counted' }),
@@ -67,10 +75,15 @@ const WaitFinding = exact({
 });
 
 const findings = Type.Array(WaitFinding, {
-  description: 'The strongest first. Absent without the right to read the messages, and below feature level 8',
+  description:
+    'The strongest first. Absent without the right to read the messages, and below feature level 8',
 });
 
 export const ComparedVerdict = {
   ...Verdict,
-  items: exact({ ...Verdict.items.properties, causes: Type.Optional(causes), findings: Type.Optional(findings) }),
+  items: exact({
+    ...Verdict.items.properties,
+    causes: Type.Optional(causes),
+    findings: Type.Optional(findings),
+  }),
 };

@@ -9,7 +9,10 @@ test('a kept entry pins no unrelated memory', () => {
     kept.push(...encodeEntries([{ timestamp, message: { payload: Buffer.from('hello') } }]));
     Buffer.allocUnsafe(10_000);
   }
-  const memory = [...new Set(kept.map(({ buffer }) => buffer))].reduce((sum, { byteLength }) => sum + byteLength, 0);
+  const memory = [...new Set(kept.map(({ buffer }) => buffer))].reduce(
+    (sum, { byteLength }) => sum + byteLength,
+    0,
+  );
   assert.ok(memory <= 2 * 64 * 1024, `${memory} bytes`);
   assert.equal(
     kept.map((entry) => Entry.decode(entry).timestamp),
@@ -18,7 +21,12 @@ test('a kept entry pins no unrelated memory', () => {
 });
 
 test('entries have the bytes that the generated encoder writes', () => {
-  const message = { stream: 7, payload: Buffer.alloc(300, 1), key: 'größe', headers: [{ name: 'a', value: 'b' }] };
+  const message = {
+    stream: 7,
+    payload: Buffer.alloc(300, 1),
+    key: 'größe',
+    headers: [{ name: 'a', value: 'b' }],
+  };
   const entries = [
     { timestamp: 1_800_000_000_000, message },
     { message },

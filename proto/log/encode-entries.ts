@@ -8,24 +8,38 @@ const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;
 
-/** Encodes log entries as protobuf into one shared buffer. Keeping the results pins no unrelated memory. */
+/**
+ * Encodes log entries as protobuf into one shared buffer. Keeping the results pins no unrelated
+ * memory.
+ */
 export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
   return encodeEach(entries, encodeEntry, allocate);
 }
 
-/** Writes the same bytes as `Entry.encode`. For a message, it does not look for the entry's other kinds. */
+/**
+ * Writes the same bytes as `Entry.encode`. For a message, it does not look for the entry's other
+ * kinds.
+ */
 function encodeEntry(entry: IEntry, writer: protobuf.Writer): void {
   const { timestamp, message } = entry;
-  if (!message || !timestamp) Entry.encode(entry, writer);
-  else Message.encode(message, writer.uint32(timestampTag).uint64(timestamp).uint32(messageTag).fork()).ldelim();
+  if (!message || !timestamp) {
+    Entry.encode(entry, writer);
+  } else {
+    Message.encode(
+      message,
+      writer.uint32(timestampTag).uint64(timestamp).uint32(messageTag).fork(),
+    ).ldelim();
+  }
 }
 
 /**
- * Allocates from slabs that hold only entries, which are freed in order. With Node's shared pool, each kept entry would
- * pin unrelated data (measured: 2 KiB for an entry of 60 bytes).
+ * Allocates from slabs that hold only entries, which are freed in order. With Node's shared pool,
+ * each kept entry would pin unrelated data (measured: 2 KiB for an entry of 60 bytes).
  */
 function allocate(size: number): Buffer {
-  if (size > slabBytes / 4) return Buffer.allocUnsafeSlow(size);
+  if (size > slabBytes / 4) {
+    return Buffer.allocUnsafeSlow(size);
+  }
   if (used + size > slab.length) {
     slab = Buffer.allocUnsafeSlow(slabBytes);
     used = 0;
@@ -34,14 +48,19 @@ function allocate(size: number): Buffer {
   return slab.subarray(used - size, used);
 }
 
-/** The shared protobuf writer is discarded after encoding more than this, to free its large buffer. */
+/**
+ * The shared protobuf writer is discarded after encoding more than this, to free its large buffer.
+ */
 const keptBytesMax = 2 * 1024 * 1024;
 
 type Allocate = (size: number) => Uint8Array;
 
 let writer = protobuf.Writer.create();
 
-/** Encodes with a shared protobuf writer and returns a copy, in one allocation. `write` must not re-enter this. */
+/**
+ * Encodes with a shared protobuf writer and returns a copy, in one allocation. `write` must not
+ * re-enter this.
+ */
 export function encodeReusing(
   write: (writer: protobuf.Writer) => void,
   allocate: Allocate = Buffer.allocUnsafe,
@@ -51,11 +70,16 @@ export function encodeReusing(
   const written = writer.finish(true);
   const bytes = allocate(written.length);
   bytes.set(written);
-  if (bytes.length > keptBytesMax) writer = protobuf.Writer.create();
+  if (bytes.length > keptBytesMax) {
+    writer = protobuf.Writer.create();
+  }
   return bytes;
 }
 
-/** Encodes items into one buffer: one allocation per batch instead of three per item, which took a third of the time. */
+/**
+ * Encodes items into one buffer: one allocation per batch instead of three per item, which took a
+ * third of the time.
+ */
 export function encodeEach<T>(
   items: readonly T[],
   encode: (item: T, writer: protobuf.Writer) => unknown,
@@ -71,11 +95,19 @@ export function encodeEach<T>(
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }
 
-/** The id of the queue or topic of an encoded message, or 0 for another entry. Much cheaper than decoding the entry. */
+/**
+ * The id of the queue or topic of an encoded message, or 0 for another entry. Much cheaper than
+ * decoding the entry.
+ */
 export function streamOfEntry(bytes: Uint8Array): number {
   const reader = protobuf.Reader.create(bytes);
-  // Fields are written in the order of their numbers: `timestamp` (1), `message` (3), and in that `stream` (1).
-  if (bytes[0] === timestampTag) reader.skip(1).skip();
-  if (reader.uint32() >>> 3 !== 3) return 0;
+  // Fields are written in the order of their numbers: `timestamp` (1), `message` (3), and in that
+  // `stream` (1).
+  if (bytes[0] === timestampTag) {
+    reader.skip(1).skip();
+  }
+  if (reader.uint32() >>> 3 !== 3) {
+    return 0;
+  }
   return Number(reader.skip().skip(1).uint64());
 }

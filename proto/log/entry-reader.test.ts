@@ -14,7 +14,9 @@ test('a string decodes correctly whatever the cache holds', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(text, number), { maxLength: 20 }), (written) => {
       const writer = protobuf.Writer.create();
-      for (const [word, value] of written) writer.string(word).uint64(value);
+      for (const [word, value] of written) {
+        writer.string(word).uint64(value);
+      }
       const reader = new EntryReader(writer.finish());
       assert.equal(
         written.map(() => [reader.stringVerify(), reader.uint64()]),
@@ -26,7 +28,8 @@ test('a string decodes correctly whatever the cache holds', () => {
 });
 
 test('invalid UTF-8 is refused, even if a cached string has the same character codes', () => {
-  const read = (bytes: Uint8Array) => new EntryReader(Buffer.from([bytes.length, ...bytes])).stringVerify();
+  const read = (bytes: Uint8Array) =>
+    new EntryReader(Buffer.from([bytes.length, ...bytes])).stringVerify();
   for (let code = 0x80; code < 0x100; code++) {
     const text = `${String.fromCharCode(code)}a`;
     assert.is(read(Buffer.from(text)), text);

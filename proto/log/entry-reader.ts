@@ -4,10 +4,16 @@ import protobuf from 'protobufjs/minimal.js';
 const wordLengthMax = 64;
 const slotsMax = 256;
 
-/** A cache of decoded strings, one per hash slot. ASCII only, so that characters can be compared with bytes. */
+/**
+ * A cache of decoded strings, one per hash slot. ASCII only, so that characters can be compared
+ * with bytes.
+ */
 const words = new Array<string>(slotsMax).fill('');
 
-/** A reader that caches decoded strings. Most strings in a log repeat: content types, users and producers. */
+/**
+ * A reader that caches decoded strings. Most strings in a log repeat: content types, users and
+ * producers.
+ */
 export class EntryReader extends protobuf.Reader {
   override stringVerify(): string {
     const before = this.pos;
@@ -21,7 +27,9 @@ export class EntryReader extends protobuf.Reader {
     }
     this.pos = before;
     const text = super.stringVerify();
-    if (isWord && text.length === length) words[slot] = text;
+    if (isWord && text.length === length) {
+      words[slot] = text;
+    }
     return text;
   }
 }
@@ -31,7 +39,13 @@ function slotOf(bytes: Uint8Array, start: number, length: number): number {
 }
 
 function isAt(bytes: Uint8Array, start: number, length: number, word: string): boolean {
-  if (word.length !== length) return false;
-  for (let i = 0; i < length; i++) if (word.charCodeAt(i) !== bytes[start + i]) return false;
+  if (word.length !== length) {
+    return false;
+  }
+  for (let i = 0; i < length; i++) {
+    if (word.charCodeAt(i) !== bytes[start + i]) {
+      return false;
+    }
+  }
   return true;
 }

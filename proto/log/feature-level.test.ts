@@ -120,7 +120,12 @@ test('the samples have every option of queues that came after level 1', () => {
 });
 
 test('an option that is turned off needs no level', () => {
-  assert.is(levelNeededBy({ groupDefined: { options: { dedupUntil: '', rate: '', maxLeased: 0 }, routes: [] } }), 1);
+  assert.is(
+    levelNeededBy({
+      groupDefined: { options: { dedupUntil: '', rate: '', maxLeased: 0 }, routes: [] },
+    }),
+    1,
+  );
 });
 
 test.run();

@@ -7,40 +7,64 @@ import { hasFreePeriod } from '../text/typed-rate.ts';
 import type { IEntry } from './log-messages.ts';
 
 /**
- * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
- * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
- * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md#feature-levels`.
+ * The highest feature level that this release understands. A level is a set of entry kinds and
+ * fields in the log. Nothing of a level is written before the cluster is at that level: an older
+ * node would stop at a new kind, or drop a new field. Raise this number when a release adds a kind
+ * or a field, and describe the level in `docs/upgrading.md#feature-levels`.
  */
 export const supportedFeatureLevel = 9;
 
-/** The feature level that MQTT needs. It adds retained messages, automatic topics and client sessions. */
+/**
+ * The feature level that MQTT needs. It adds retained messages, automatic topics and client
+ * sessions.
+ */
 export const mqttFeatureLevel = 3;
 
 /** The feature level that results of messages, and waiting for them, need. */
 export const resultsFeatureLevel = 4;
-/** The feature level from which a producer may have several open requests, and send them as packed batches. */
+/**
+ * The feature level from which a producer may have several open requests, and send them as packed
+ * batches.
+ */
 export const openRequestsFeatureLevel = 4;
 
-/** The feature level from which the signing key can be replaced, and a service token records its form. */
+/**
+ * The feature level from which the signing key can be replaced, and a service token records its
+ * form.
+ */
 export const keyReplacementFeatureLevel = 5;
-/** The feature level of the first release that checks a cluster's timeline. Older ones cannot join after a recovery. */
+/**
+ * The feature level of the first release that checks a cluster's timeline. Older ones cannot join
+ * after a recovery.
+ */
 export const recoveryFeatureLevel = 5;
 /** The feature level from which a partition may pack its dedup ids, and so remember a million. */
 export const packedDedupFeatureLevel = 5;
-/** The feature level of address grants, quotas, cluster settings, and rights that belong to a thing and not its name. */
+/**
+ * The feature level of address grants, quotas, cluster settings, and rights that belong to a thing
+ * and not its name.
+ */
 export const teamsFeatureLevel = 5;
 /** The feature level of late acks, and of leases that keep their time across a stop. */
 export const leasesFeatureLevel = 5;
-/** The feature level from which every leader can list retrying messages and make them ready early. */
+/**
+ * The feature level from which every leader can list retrying messages and make them ready early.
+ */
 export const retryFeatureLevel = 5;
 /** The feature level from which every leader answers the queries of the address tree. */
 export const addressTreeFeatureLevel = 5;
 
-/** The feature level from which each message has a mark, and the log keeps the copies of moved dead letters. */
+/**
+ * The feature level from which each message has a mark, and the log keeps the copies of moved dead
+ * letters.
+ */
 export const marksFeatureLevel = 6;
 /** The feature level from which every leader lists its latest messages. */
 export const latestFeatureLevel = 6;
-/** The feature level from which a `$share` group has a maker and routes, and a route may name topics by a prefix. */
+/**
+ * The feature level from which a `$share` group has a maker and routes, and a route may name topics
+ * by a prefix.
+ */
 export const sharesFeatureLevel = 6;
 /** The feature level from which every leader keeps a consumer's progress with its lease. */
 export const progressFeatureLevel = 6;
@@ -48,7 +72,10 @@ export const progressFeatureLevel = 6;
 export const userRemovalFeatureLevel = 6;
 /** The feature level of passwords from Mosquitto, and of user names with a colon. */
 export const importFeatureLevel = 6;
-/** The feature level from which SQS deletes count after any end of a lease, and redrive policies outlive their keys. */
+/**
+ * The feature level from which SQS deletes count after any end of a lease, and redrive policies
+ * outlive their keys.
+ */
 export const sqsRulesFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
 export const quotaRefusalFeatureLevel = 6;
@@ -57,37 +84,68 @@ export const sqsFormFeatureLevel = 6;
 
 /** The feature level from which a message can be taken back from its worker. */
 export const takeBackFeatureLevel = 7;
-/** The feature level from which a checkpoint stores many delayed messages or dead letters in blocks. */
+/**
+ * The feature level from which a checkpoint stores many delayed messages or dead letters in blocks.
+ */
 export const exceptionPartsFeatureLevel = 7;
-/** The feature level from which a log entry limits the bytes of a partition's senders and idempotency keys. */
+/**
+ * The feature level from which a log entry limits the bytes of a partition's senders and
+ * idempotency keys.
+ */
 export const senderRuleFeatureLevel = 7;
-/** The feature level from which every leader samples failures for a comparison, and counts attempts by worker. */
+/**
+ * The feature level from which every leader samples failures for a comparison, and counts attempts
+ * by worker.
+ */
 export const comparisonFeatureLevel = 7;
 /** The feature level from which every leader finds and cancels a job by its dedup id. */
 export const jobsByIdFeatureLevel = 7;
 /** The feature level from which every leader lists finished messages. */
 export const finishedFeatureLevel = 7;
-/** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */
+/**
+ * The feature level from which every node accepts an SQS receipt handle that ends with the offset
+ * of a redrive.
+ */
 export const longHandlesFeatureLevel = 7;
-/** The feature level from which a `$share` group takes the topics that only some of its members may read. */
+/**
+ * The feature level from which a `$share` group takes the topics that only some of its members may
+ * read.
+ */
 export const mixedSharesFeatureLevel = 7;
-/** The feature level from which every leader finds the unique jobs that are older than a user's account. */
+/**
+ * The feature level from which every leader finds the unique jobs that are older than a user's
+ * account.
+ */
 export const accountAgeFeatureLevel = 7;
 
 /** The feature level from which every leader can deliver untried messages before retries. */
 export const untriedFeatureLevel = 8;
-/** The feature level from which every leader postpones, lists and deletes the matches of a search. */
+/**
+ * The feature level from which every leader postpones, lists and deletes the matches of a search.
+ */
 export const matchesFeatureLevel = 8;
-/** The feature level from which a message follows its queue's present time to live, and dead letters can expire. */
+/**
+ * The feature level from which a message follows its queue's present time to live, and dead letters
+ * can expire.
+ */
 export const lifetimesFeatureLevel = 8;
-/** The feature level from which a message is corrected in one entry, and a repair gives a unique job its id back. */
+/**
+ * The feature level from which a message is corrected in one entry, and a repair gives a unique job
+ * its id back.
+ */
 export const repairsFeatureLevel = 8;
 
-/** The feature level from which every controller knows zones, so that copies may move into different ones. */
+/**
+ * The feature level from which every controller knows zones, so that copies may move into different
+ * ones.
+ */
 export const zonesFeatureLevel = 8;
 /** The feature level from which every node notices that the number of copies was raised. */
 export const moreCopiesFeatureLevel = 8;
-/** The feature level from which a node passes a peer's report on, and every controller knows whose report it is. */
+/**
+ * The feature level from which a node passes a peer's report on, and every controller knows whose
+ * report it is.
+ */
 export const relayedReportsFeatureLevel = 8;
 
 /** The level at which every leader knows the search terms `size:` and `exact.`, and ranges. */
@@ -115,7 +173,10 @@ const grantOf = (entry: IEntry) => entry.grantDefined?.grant ?? entry.sessionDef
 const webhookOf = (entry: IEntry) => entry.groupDefined?.options?.webhook;
 
 /** Makes one rule for each option, with the level that its row names. */
-function rulesOfOptions(table: OptionTable, definition: 'groupDefined' | 'topicDefined'): LevelRule[] {
+function rulesOfOptions(
+  table: OptionTable,
+  definition: 'groupDefined' | 'topicDefined',
+): LevelRule[] {
   return Object.entries(table).map(([name, { level = firstFeatureLevel }]) => ({
     level,
     applies: (entry) => Reflect.get(entry[definition]?.options ?? {}, name),
@@ -137,8 +198,14 @@ const levelRules: readonly LevelRule[] = [
   { level: 5, applies: (entry) => entry.signingKeyDefined?.replaces || entry.sessionDefined?.form },
   { level: 5, applies: (entry) => entry.settingsDefined || entry.userDefined?.quotas },
   { level: 5, applies: (entry) => isAddressPattern(grantOf(entry)?.pattern ?? '') },
-  { level: 5, applies: (entry) => entry.grantDefined?.owner || entry.grantDefined?.user === everyUser },
-  { level: 5, applies: (entry) => entry.topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate },
+  {
+    level: 5,
+    applies: (entry) => entry.grantDefined?.owner || entry.grantDefined?.user === everyUser,
+  },
+  {
+    level: 5,
+    applies: (entry) => entry.topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate,
+  },
   { level: 5, applies: (entry) => entry.scheduleDefined?.queueId || entry.scheduleDefined?.token },
   { level: 5, applies: (entry) => entry.scheduleDefined?.skipOverlap },
   { level: 5, applies: (entry) => webhookOf(entry)?.setBy || webhookOf(entry)?.headers?.length },
@@ -154,12 +221,18 @@ const levelRules: readonly LevelRule[] = [
   { level: 6, applies: (entry) => entry.userDefined?.name?.includes(':') },
   { level: 6, applies: (entry) => entry.userDefined?.passwordHash?.startsWith(wrappedHashPrefix) },
 
-  { level: 7, applies: (entry) => entry.settingsDefined?.historyMs || entry.settingsDefined?.historyBytes },
+  {
+    level: 7,
+    applies: (entry) => entry.settingsDefined?.historyMs || entry.settingsDefined?.historyBytes,
+  },
 
   { level: 8, applies: (entry) => entry.groupDefined?.options?.lateAfterMs === 0 },
 ];
 
-/** The feature level that the cluster must have before its catalog takes this entry: the highest among its fields. */
+/**
+ * The feature level that the cluster must have before its catalog takes this entry: the highest
+ * among its fields.
+ */
 export function levelNeededBy(entry: IEntry): number {
   const levels = levelRules.filter((rule) => rule.applies(entry)).map((rule) => rule.level);
   return Math.max(firstFeatureLevel, ...levels);

@@ -7,8 +7,16 @@ export const Entry = {
   encode: chasqui.v1.Entry.encode,
   decode: (bytes: Uint8Array) => chasqui.v1.Entry.decode(new EntryReader(bytes)),
 };
-export const { Message, Outcome, PurgeScope, GroupState, TopicState, PartState, GroupFoldState, ReplicaState } =
-  chasqui.v1;
+export const {
+  Message,
+  Outcome,
+  PurgeScope,
+  GroupState,
+  TopicState,
+  PartState,
+  GroupFoldState,
+  ReplicaState,
+} = chasqui.v1;
 export type Entry = chasqui.v1.Entry;
 export type IEntry = chasqui.v1.IEntry;
 export type IMessage = chasqui.v1.IMessage;

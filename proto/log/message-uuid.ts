@@ -1,6 +1,6 @@
-// A message's UUID has version 8, and holds its partition and offset. Those repeat after a restore and in other
-// brokers, so it also holds the message's mark: a random number that is stored with it. Messages from before feature
-// level 6 have no mark, and keep their own form.
+// A message's UUID has version 8, and holds its partition and offset. Those repeat after a restore
+// and in other brokers, so it also holds the message's mark: a random number that is stored with
+// it. Messages from before feature level 6 have no mark, and keep their own form.
 
 const markedForm = /^([\da-f]{8})-([\da-f]{4})-8([\da-f]{3})-9([\da-f]{3})-([\da-f]{12})$/i;
 const unmarkedForm = /^([\da-f]{8})-0000-8000-8([\da-f]{3})-([\da-f]{12})$/i;
@@ -12,13 +12,16 @@ const fromHex = (...parts: string[]) => Number.parseInt(parts.join(''), 16);
 export function toMessageUuid(id: string, mark = 0): string {
   const [partition, offset] = id.split('-').map(Number);
   const end = toHex(offset!, 15).replace(/^.{3}/, '$&-');
-  if (mark === 0) return `${toHex(partition!, 8)}-0000-8000-8${end}`;
+  if (mark === 0) {
+    return `${toHex(partition!, 8)}-0000-8000-8${end}`;
+  }
   return `${toHex(mark, 12).replace(/^.{8}/, '$&-')}-8${toHex(partition!, 3)}-9${end}`;
 }
 
 /** Converts such a UUID back to the message id. Any other text stays as it is. */
 export function fromMessageUuid(text: string): string {
-  const [partition, ...offset] = markedForm.exec(text)?.slice(3) ?? unmarkedForm.exec(text)?.slice(1) ?? [];
+  const [partition, ...offset] =
+    markedForm.exec(text)?.slice(3) ?? unmarkedForm.exec(text)?.slice(1) ?? [];
   return partition === undefined ? text : `${fromHex(partition)}-${fromHex(...offset)}`;
 }
 

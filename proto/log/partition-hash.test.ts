@@ -1,6 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hashText, partitionOfQueue, partitionOfTopicMessage, partitionsOfTopic } from './partition-hash.ts';
+import {
+  hashText,
+  partitionOfQueue,
+  partitionOfTopicMessage,
+  partitionsOfTopic,
+} from './partition-hash.ts';
 
 /** Computed apart from this code (from the published definitions of FNV-1a and fmix32). */
 const vectors: readonly {
@@ -21,7 +26,9 @@ const vectors: readonly {
 ];
 
 test('the hash of each test vector is what it always was', () => {
-  for (const { text, hash } of vectors) assert.is(hashText(text), hash, JSON.stringify(text));
+  for (const { text, hash } of vectors) {
+    assert.is(hashText(text), hash, JSON.stringify(text));
+  }
 });
 
 test('a queue lives in the partition of its test vector', () => {
@@ -33,9 +40,13 @@ test('a queue lives in the partition of its test vector', () => {
 
 test('no queue lives in the catalog, and numbered names spread evenly', () => {
   const counts = new Array<number>(33).fill(0);
-  for (let n = 0; n < 32_000; n += 1) counts[partitionOfQueue(`queue-${n}`, 32)]! += 1;
+  for (let n = 0; n < 32_000; n += 1) {
+    counts[partitionOfQueue(`queue-${n}`, 32)]! += 1;
+  }
   assert.is(counts[0], 0);
-  for (const count of counts.slice(1)) assert.ok(count > 850 && count < 1_150, `${count} of about 1,000`);
+  for (const count of counts.slice(1)) {
+    assert.ok(count > 850 && count < 1_150, `${count} of about 1,000`);
+  }
 });
 
 test('a message of a topic goes to one of its partitions, by its key, whatever their number', () => {

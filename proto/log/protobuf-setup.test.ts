@@ -3,8 +3,9 @@ import * as assert from 'uvu/assert';
 import { Entry } from './log-messages.ts';
 
 test('a 64-bit field is decoded to a plain number', () => {
-  for (const timestamp of [300, 2 ** 32, Number.MAX_SAFE_INTEGER])
+  for (const timestamp of [300, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
     assert.is(Entry.decode(Entry.encode({ timestamp }).finish()).timestamp, timestamp);
+  }
 });
 
 test('an entry with half of a surrogate pair can still be read', () => {

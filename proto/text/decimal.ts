@@ -8,20 +8,31 @@ export interface Decimal {
 
 /** Reads a number such as `-12.50` or `1e400`. Undefined for any other text. */
 export function decimalOf(text: string): Decimal | undefined {
-  const [, minus, whole, fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
-  if (whole === undefined) return undefined;
+  const [, minus, whole, fraction = '', power = '0'] =
+    /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(text) ?? [];
+  if (whole === undefined) {
+    return undefined;
+  }
   const all = whole + fraction;
   const start = all.search(/[1-9]/);
-  if (start < 0) return { sign: 0, digits: '', exponent: 0 };
+  if (start < 0) {
+    return { sign: 0, digits: '', exponent: 0 };
+  }
   const end = all.search(/[1-9]0*$/) + 1;
-  return { sign: minus ? -1 : 1, digits: all.slice(start, end), exponent: whole.length - start + Number(power) };
+  return {
+    sign: minus ? -1 : 1,
+    digits: all.slice(start, end),
+    exponent: whole.length - start + Number(power),
+  };
 }
 
 export const orderOfTexts = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
 /** Negative if `a` is less than `b`, 0 if they are equal, and positive if it is greater. */
 export function orderOfDecimals(a: Decimal, b: Decimal): number {
-  if (a.sign !== b.sign) return a.sign - b.sign;
+  if (a.sign !== b.sign) {
+    return a.sign - b.sign;
+  }
   return a.sign * (a.exponent - b.exponent || orderOfTexts(a.digits, b.digits));
 }
 
@@ -30,11 +41,19 @@ const zerosMax = 20;
 
 /** Writes a number. Equal numbers get the same text, however they were written. */
 export function decimalText({ sign, digits, exponent }: Decimal): string {
-  if (sign === 0) return '0';
+  if (sign === 0) {
+    return '0';
+  }
   const minus = sign < 0 ? '-' : '';
   const zerosAfter = exponent - digits.length;
-  if (zerosAfter > zerosMax || -exponent > zerosMax) return `${minus}${digits}e${zerosAfter}`;
-  if (zerosAfter >= 0) return `${minus}${digits}${'0'.repeat(zerosAfter)}`;
-  if (exponent <= 0) return `${minus}0.${'0'.repeat(-exponent)}${digits}`;
+  if (zerosAfter > zerosMax || -exponent > zerosMax) {
+    return `${minus}${digits}e${zerosAfter}`;
+  }
+  if (zerosAfter >= 0) {
+    return `${minus}${digits}${'0'.repeat(zerosAfter)}`;
+  }
+  if (exponent <= 0) {
+    return `${minus}0.${'0'.repeat(-exponent)}${digits}`;
+  }
   return `${minus}${digits.slice(0, exponent)}.${digits.slice(exponent)}`;
 }

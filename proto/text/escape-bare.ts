@@ -1,8 +1,9 @@
 /**
- * Characters that JSON does not escape but that can mislead a terminal or a reader: DEL, C1, separators, bidi and
- * invisible characters.
+ * Characters that JSON does not escape but that can mislead a terminal or a reader: DEL, C1,
+ * separators, bidi and invisible characters.
  */
-const bare = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\u200b\u2060-\u206f\ufeff\ufff9-\ufffb\u{e0000}-\u{e007f}]/gu;
+const bare =
+  /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\u200b\u2060-\u206f\ufeff\ufff9-\ufffb\u{e0000}-\u{e007f}]/gu;
 
 function escapeUnits(character: string): string {
   let escaped = '';
@@ -12,5 +13,8 @@ function escapeUnits(character: string): string {
   return escaped;
 }
 
-/** Escapes the characters in JSON text that are unsafe on a terminal. The parsed value stays the same. */
+/**
+ * Escapes the characters in JSON text that are unsafe on a terminal. The parsed value stays the
+ * same.
+ */
 export const escapeBare = (json: string): string => json.replace(bare, escapeUnits);

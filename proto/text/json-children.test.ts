@@ -6,7 +6,10 @@ import { childrenOf } from './json-children.ts';
 import { stepBytes } from './json-reader.ts';
 
 const parsedChildren = (text: string, max: number) =>
-  finishAtOnce(childrenOf(Buffer.from(text), max)).map(([name, value]) => [name, JSON.parse(`${Buffer.from(value)}`)]);
+  finishAtOnce(childrenOf(Buffer.from(text), max)).map(([name, value]) => [
+    name,
+    JSON.parse(`${Buffer.from(value)}`),
+  ]);
 
 test('the children are the first fields or items that JSON.parse finds', () => {
   const parent = fc.oneof(fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue()));

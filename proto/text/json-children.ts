@@ -1,4 +1,5 @@
-// Splits valid JSON into its fields or items. It checks nothing, which makes it several times as fast as `JsonReader`.
+// Splits valid JSON into its fields or items. It checks nothing, which makes it several times as
+// fast as `JsonReader`.
 import type { Steps } from '../steps.ts';
 import { stepBytes, stringText } from './json-reader.ts';
 import { trimmedJson } from './json-text.ts';
@@ -18,12 +19,20 @@ interface Scan {
   /** The number of inner lists and objects that are open. */
   depth: number;
   isInString: boolean;
-  /** The positions of its own brackets, commas and colons. The names and values lie between them. */
+  /**
+   * The positions of its own brackets, commas and colons. The names and values lie between them.
+   */
   readonly marks: number[];
 }
 
-/** The first `max` fields of an object, or items of a list. An item has the name `*`, and a very long name may be cut. */
-export function* childrenOf(json: Uint8Array, max: number): Steps<[name: string, value: Uint8Array][]> {
+/**
+ * The first `max` fields of an object, or items of a list. An item has the name `*`, and a very
+ * long name may be cut.
+ */
+export function* childrenOf(
+  json: Uint8Array,
+  max: number,
+): Steps<[name: string, value: Uint8Array][]> {
   const isList = json[0] === openList;
   const partsOfChild = isList ? 1 : 2;
   const marks = [0];
@@ -37,7 +46,9 @@ export function* childrenOf(json: Uint8Array, max: number): Steps<[name: string,
   const children: [string, Uint8Array][] = [];
   for (let index = 0; index + partsOfChild < marks.length; index += partsOfChild) {
     const value = partAt(index + partsOfChild - 1);
-    if (value.length > 0) children.push([isList ? '*' : stringText(partAt(index), stepBytes), value]);
+    if (value.length > 0) {
+      children.push([isList ? '*' : stringText(partAt(index), stepBytes), value]);
+    }
   }
   return children;
 }
@@ -46,9 +57,13 @@ function scanOneStep(json: Uint8Array, scan: Scan, marksMax: number): void {
   const until = Math.min(json.length, scan.at + stepBytes);
   while (scan.at < until && scan.marks.length < marksMax) {
     const byte = json[scan.at]!;
-    if (byte === quote) scan.isInString = !scan.isInString;
-    else if (byte === backslash) scan.at += 1;
-    else if (!scan.isInString) passByte(byte, scan);
+    if (byte === quote) {
+      scan.isInString = !scan.isInString;
+    } else if (byte === backslash) {
+      scan.at += 1;
+    } else if (!scan.isInString) {
+      passByte(byte, scan);
+    }
     scan.at += 1;
   }
 }
@@ -56,7 +71,11 @@ function scanOneStep(json: Uint8Array, scan: Scan, marksMax: number): void {
 /** Notes a byte that is outside of all strings. */
 function passByte(byte: number, scan: Scan): void {
   const isClosing = byte === closeList || byte === closeObject;
-  if (scan.depth === 0 && (isClosing || byte === comma || byte === colon)) scan.marks.push(scan.at);
-  else if (isClosing) scan.depth -= 1;
-  else if (byte === openList || byte === openObject) scan.depth += 1;
+  if (scan.depth === 0 && (isClosing || byte === comma || byte === colon)) {
+    scan.marks.push(scan.at);
+  } else if (isClosing) {
+    scan.depth -= 1;
+  } else if (byte === openList || byte === openObject) {
+    scan.depth += 1;
+  }
 }

@@ -20,7 +20,9 @@ test('only white space changes: digits, escapes and repeated names stay', () => 
     prettyJson('{"id":1688888483063664642, "id":1.10,"a":"\\u0061 /"}'),
     '{\n  "id": 1688888483063664642,\n  "id": 1.10,\n  "a": "\\u0061 /"\n}',
   );
-  fc.assert(fc.property(jsonText, (json) => assert.is(compactJson(prettyJson(json)), compactJson(json))));
+  fc.assert(
+    fc.property(jsonText, (json) => assert.is(compactJson(prettyJson(json)), compactJson(json))),
+  );
 });
 
 test('values below the wanted depth are shown as their size', () => {

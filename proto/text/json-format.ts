@@ -2,11 +2,14 @@ import { encodeUtf8 } from '../bytes.ts';
 import { tokensOf } from './json-text.ts';
 
 /**
- * Formats JSON text by changing only white space. Parsing it would round long numbers, drop repeated names and change
- * escapes.
+ * Formats JSON text by changing only white space. Parsing it would round long numbers, drop
+ * repeated names and change escapes.
  */
 
-/** Replaces line breaks with spaces. In valid JSON they occur only between tokens, so the meaning stays. */
+/**
+ * Replaces line breaks with spaces. In valid JSON they occur only between tokens, so the meaning
+ * stays.
+ */
 export function onOneLine(json: string): string {
   return json.replace(/[\r\n]/g, ' ');
 }
@@ -28,42 +31,64 @@ export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): stri
   for (let at = 0; at < tokens.length; at++) {
     const token = tokens[at]!;
     if (isOpening(token) && !isClosing(tokens[at + 1])) {
-      if (level < depth) text += token + lineBreak(++level);
-      else {
+      if (level < depth) {
+        text += token + lineBreak(++level);
+      } else {
         const { end, size } = measure(tokens, at);
         text += `${token}…${size}${tokens[end]}`;
         at = end;
       }
-    } else if (isOpening(token)) text += token + tokens[++at];
-    else if (isClosing(token)) text += lineBreak(--level) + token;
-    else if (token === ',') text += token + lineBreak(level);
-    else text += token === ':' ? ': ' : token;
+    } else if (isOpening(token)) {
+      text += token + tokens[++at];
+    } else if (isClosing(token)) {
+      text += lineBreak(--level) + token;
+    } else if (token === ',') {
+      text += token + lineBreak(level);
+    } else {
+      text += token === ':' ? ': ' : token;
+    }
   }
   return text;
 }
 
 /** The end and the number of members of the array or object that begins at `start`. */
-function measure(tokens: readonly string[], start: number): { readonly end: number; readonly size: number } {
+function measure(
+  tokens: readonly string[],
+  start: number,
+): { readonly end: number; readonly size: number } {
   let end = start;
   let size = 1;
   let depth = 0;
   for (; end < tokens.length; end++) {
     const token = tokens[end];
-    if (isOpening(token)) depth += 1;
-    else if (isClosing(token) && --depth === 0) break;
-    else if (token === ',' && depth === 1) size += 1;
+    if (isOpening(token)) {
+      depth += 1;
+    } else if (isClosing(token) && --depth === 0) {
+      break;
+    } else if (token === ',' && depth === 1) {
+      size += 1;
+    }
   }
   return { end, size };
 }
 
-/** The value of JSON text; integers that a number cannot hold exactly become `bigint`. @throws SyntaxError */
+/**
+ * The value of JSON text; integers that a number cannot hold exactly become `bigint`. @throws
+ * SyntaxError
+ */
 export function parseWithBigints(json: string): unknown {
   const value = JSON.parse(json);
-  if (!/\d{16}/.test(json)) return value;
-  // Node 20 does not tell a reviver how a number was written: long integers go through the parser as strings with a mark.
+  if (!/\d{16}/.test(json)) {
+    return value;
+  }
+  // Node 20 does not tell a reviver how a number was written: long integers go through the parser
+  // as strings with a mark.
   const mark = `bigint ${Math.random()} `;
-  const isLong = (token: string): boolean => /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
-  const marked = [...tokensOf(encodeUtf8(json))].map((token) => (isLong(token) ? `"${mark}${token}"` : token));
+  const isLong = (token: string): boolean =>
+    /^-?\d{16,}$/.test(token) && !Number.isSafeInteger(Number(token));
+  const marked = [...tokensOf(encodeUtf8(json))].map((token) =>
+    isLong(token) ? `"${mark}${token}"` : token,
+  );
   return JSON.parse(marked.join(''), (_name, each) =>
     typeof each === 'string' && each.startsWith(mark) ? BigInt(each.slice(mark.length)) : each,
   );

@@ -17,14 +17,23 @@ function check(text: string): void {
 }
 
 test('the reader accepts the texts that JSON.parse accepts, and no others', () => {
-  const part = fc.constantFrom(...'[]{},:"\\ \n\u0001-+.eE01u', '"a"', 'true', 'nul', '\\u00e9', '');
+  const part = fc.constantFrom(
+    ...'[]{},:"\\ \n\u0001-+.eE01u',
+    '"a"',
+    'true',
+    'nul',
+    '\\u00e9',
+    '',
+  );
   const damaged = fc.tuple(jsonText, fc.nat(), part).map(([text, place, other]) => {
     const at = place % text.length;
     return text.slice(0, at) + other + text.slice(at + 1);
   });
   const texts = fc.oneof(jsonText, damaged, fc.string({ unit: part, maxLength: 6 }));
   fc.assert(fc.property(texts, check), { seed: Number(process.env.SEED ?? 1), numRuns: 3_000 });
-  for (const text of ['[1,]', '{"a":1,}', '[1}', '01', '1.', '1e', '1 2', '[]]', '\ufeff1']) check(text);
+  for (const text of ['[1,]', '{"a":1,}', '[1}', '01', '1.', '1e', '1 2', '[]]', '\ufeff1']) {
+    check(text);
+  }
   for (let length = stepBytes - 12; length <= stepBytes; length++) {
     check(`{"${'a'.repeat(length)}\\u00e9":"\\""}`);
     check(`["${'a'.repeat(length)}\\u00e",1]`);

@@ -19,18 +19,20 @@ const zero = 0x30;
 const letterU = 0x75;
 const space = 0x20;
 
-export const isOpening = (byte: number | undefined): boolean => byte === openList || byte === openObject;
+export const isOpening = (byte: number | undefined): boolean =>
+  byte === openList || byte === openObject;
 const isClosing = (byte: number): boolean => byte === closeList || byte === closeObject;
-const isSpace = (byte: number): boolean => byte === space || byte === 0x0a || byte === 0x0d || byte === 0x09;
+const isSpace = (byte: number): boolean =>
+  byte === space || byte === 0x0a || byte === 0x0d || byte === 0x09;
 const isDigit = (byte: number): boolean => byte >= zero && byte <= zero + 9;
 
 /** The part of the grammar that comes next. `nothing` follows a fault. */
 type Expected = 'value' | 'restOfValue' | 'name' | 'restOfName' | 'colon' | 'comma' | 'nothing';
 
 /**
- * Visits the values of a JSON text in their order, and checks the text as `JSON.parse` would. It builds no values, so
- * a list of two million items takes no more memory than a short one. It stops for a pause after every `stepBytes`,
- * even inside a string.
+ * Visits the values of a JSON text in their order, and checks the text as `JSON.parse` would. It
+ * builds no values, so a list of two million items takes no more memory than a short one. It stops
+ * for a pause after every `stepBytes`, even inside a string.
  */
 export class JsonReader {
   /** Whether the reader has stopped for a pause, and not at a value. */
@@ -40,7 +42,10 @@ export class JsonReader {
   start = 0;
   /** The end of the current value. For a list or object, the end of its opening bracket. */
   end = 0;
-  /** The range of the current field's name, with its quotation marks. It means nothing for an item of a list. */
+  /**
+   * The range of the current field's name, with its quotation marks. It means nothing for an item
+   * of a list.
+   */
   nameStart = 0;
   nameEnd = 0;
   readonly #json: Uint8Array;
@@ -62,12 +67,18 @@ export class JsonReader {
     return this.#expected === 'comma' && this.#openCount === 0;
   }
 
-  /** Moves to the next value or pause. Returns false at the end of the text, or at its first fault. */
+  /**
+   * Moves to the next value or pause. Returns false at the end of the text, or at its first fault.
+   */
   next(): boolean {
     while (this.#at < this.#json.length && this.#expected !== 'nothing') {
       this.isPause = this.#at >= this.#pauseAt;
-      if (this.isPause) this.#pauseAt = this.#at + stepBytes;
-      if (this.isPause || this.#read()) return true;
+      if (this.isPause) {
+        this.#pauseAt = this.#at + stepBytes;
+      }
+      if (this.isPause || this.#read()) {
+        return true;
+      }
     }
     return false;
   }
@@ -75,12 +86,20 @@ export class JsonReader {
   /** Reads a little further. Returns true if that led to a value. */
   #read(): boolean {
     const expected = this.#expected;
-    if (expected === 'restOfValue' || expected === 'restOfName') return this.#readInString();
+    if (expected === 'restOfValue' || expected === 'restOfName') {
+      return this.#readInString();
+    }
     const byte = this.#json[this.#at++]!;
-    if (isSpace(byte)) return false;
-    if (isClosing(byte)) this.#close(byte);
-    else if (expected === 'value') return this.#beginValue(byte);
-    else this.#passMark(byte);
+    if (isSpace(byte)) {
+      return false;
+    }
+    if (isClosing(byte)) {
+      this.#close(byte);
+    } else if (expected === 'value') {
+      return this.#beginValue(byte);
+    } else {
+      this.#passMark(byte);
+    }
     return false;
   }
 
@@ -92,10 +111,13 @@ export class JsonReader {
       this.#expected = 'restOfValue';
       return false;
     }
-    if (isOpening(byte)) this.#open(byte);
-    else {
+    if (isOpening(byte)) {
+      this.#open(byte);
+    } else {
       const end =
-        byte === minus || isDigit(byte) ? endOfNumber(this.#json, this.start) : endOfWord(this.#json, this.start);
+        byte === minus || isDigit(byte)
+          ? endOfNumber(this.#json, this.start)
+          : endOfWord(this.#json, this.start);
       this.#expected = end < 0 ? 'nothing' : 'comma';
       this.#at = end;
     }
@@ -103,15 +125,21 @@ export class JsonReader {
     return this.#expected !== 'nothing';
   }
 
-  /** Reads on to the closing quotation mark, or to the next pause. Returns true at the end of a value. */
+  /**
+   * Reads on to the closing quotation mark, or to the next pause. Returns true at the end of a
+   * value.
+   */
   #readInString(): boolean {
     const until = Math.min(this.#json.length, this.#pauseAt);
     const at = endOfCharacters(this.#json, this.#at, until);
     this.#at = at;
-    if (at >= until) return false;
+    if (at >= until) {
+      return false;
+    }
     this.#at += 1;
-    if (this.#json[at] !== quote) this.#expected = 'nothing';
-    else if (this.#expected === 'restOfName') {
+    if (this.#json[at] !== quote) {
+      this.#expected = 'nothing';
+    } else if (this.#expected === 'restOfName') {
       this.nameEnd = this.#at;
       this.#expected = 'colon';
     } else {
@@ -125,12 +153,16 @@ export class JsonReader {
   #passMark(byte: number): void {
     const expected = this.#expected;
     this.#mayClose = false;
-    if (expected === 'colon' && byte === colon) this.#expected = 'value';
-    else if (expected === 'comma' && byte === comma && this.#openCount > 0) this.#expectChild();
-    else if (expected === 'name' && byte === quote) {
+    if (expected === 'colon' && byte === colon) {
+      this.#expected = 'value';
+    } else if (expected === 'comma' && byte === comma && this.#openCount > 0) {
+      this.#expectChild();
+    } else if (expected === 'name' && byte === quote) {
       this.nameStart = this.#at - 1;
       this.#expected = 'restOfName';
-    } else this.#expected = 'nothing';
+    } else {
+      this.#expected = 'nothing';
+    }
   }
 
   #open(bracket: number): void {
@@ -156,11 +188,18 @@ export class JsonReader {
 /** Whether these bytes are valid JSON. */
 export function* isJsonInSteps(json: Uint8Array): Steps<boolean> {
   const reader = new JsonReader(json);
-  while (reader.next()) if (reader.isPause) yield;
+  while (reader.next()) {
+    if (reader.isPause) {
+      yield;
+    }
+  }
   return reader.isValid;
 }
 
-/** The first `bytesMax` bytes of the list or object at the start of `json`, without the white space between its parts. */
+/**
+ * The first `bytesMax` bytes of the list or object at the start of `json`, without the white space
+ * between its parts.
+ */
 export function compactBeginning(json: Uint8Array, bytesMax: number): Uint8Array {
   const kept: number[] = [];
   let depth = 0;
@@ -170,27 +209,43 @@ export function compactBeginning(json: Uint8Array, bytesMax: number): Uint8Array
     const end = byte === quote ? endOfCharacters(json, at + 1, until) + 1 : at + 1;
     kept.push(...json.subarray(at, end));
     depth += Number(isOpening(byte)) - Number(isClosing(byte));
-    if (depth === 0) break;
+    if (depth === 0) {
+      break;
+    }
     at = afterSpace(json, end);
   }
   return Uint8Array.from(kept);
 }
 
-/** The text of a valid JSON string. One with escapes is cut after about `bytesMax` bytes, because they are slow to read. */
+/**
+ * The text of a valid JSON string. One with escapes is cut after about `bytesMax` bytes, because
+ * they are slow to read.
+ */
 export function stringText(json: Uint8Array, bytesMax = json.length): string {
-  if (!json.includes(backslash)) return decodeUtf8(json, 1, json.length - 1);
-  if (json.length <= bytesMax) return JSON.parse(decodeUtf8(json));
+  if (!json.includes(backslash)) {
+    return decodeUtf8(json, 1, json.length - 1);
+  }
+  if (json.length <= bytesMax) {
+    return JSON.parse(decodeUtf8(json));
+  }
   return JSON.parse(`${decodeUtf8(json, 0, endOfCharacters(json, 1, bytesMax))}…"`);
 }
 
-/** Passes the characters of a string, until its closing quotation mark, a fault, or the first character from `until` on. */
+/**
+ * Passes the characters of a string, until its closing quotation mark, a fault, or the first
+ * character from `until` on.
+ */
 function endOfCharacters(json: Uint8Array, start: number, until: number): number {
   let at = start;
   while (at < until) {
     const byte = json[at]!;
-    if (byte === quote || byte < space) break;
+    if (byte === quote || byte < space) {
+      break;
+    }
     const length = byte === backslash ? lengthOfEscape(json, at) : 1;
-    if (length === 0) break;
+    if (length === 0) {
+      break;
+    }
     at += length;
   }
   return at;
@@ -206,8 +261,14 @@ const exponentMarks = byteSet('eE');
 
 /** The length of the escape whose backslash is at `start`, or 0 if it is invalid. */
 function lengthOfEscape(json: Uint8Array, start: number): number {
-  if (json[start + 1] !== letterU) return shortEscapes.has(json[start + 1]) ? 2 : 0;
-  for (let at = start + 2; at < start + 6; at++) if (!hexDigits.has(json[at])) return 0;
+  if (json[start + 1] !== letterU) {
+    return shortEscapes.has(json[start + 1]) ? 2 : 0;
+  }
+  for (let at = start + 2; at < start + 6; at++) {
+    if (!hexDigits.has(json[at])) {
+      return 0;
+    }
+  }
   return 6;
 }
 
@@ -215,20 +276,30 @@ function lengthOfEscape(json: Uint8Array, start: number): number {
 function endOfNumber(json: Uint8Array, start: number): number {
   let at = json[start] === minus ? start + 1 : start;
   at = json[at] === zero ? at + 1 : endOfDigits(json, at);
-  if (at >= 0 && json[at] === point) at = endOfDigits(json, at + 1);
-  if (at >= 0 && exponentMarks.has(json[at])) at = endOfDigits(json, signs.has(json[at + 1]) ? at + 2 : at + 1);
+  if (at >= 0 && json[at] === point) {
+    at = endOfDigits(json, at + 1);
+  }
+  if (at >= 0 && exponentMarks.has(json[at])) {
+    at = endOfDigits(json, signs.has(json[at + 1]) ? at + 2 : at + 1);
+  }
   return at;
 }
 
 function endOfDigits(json: Uint8Array, start: number): number {
   let at = start;
-  while (at < json.length && isDigit(json[at]!)) at += 1;
+  while (at < json.length && isDigit(json[at]!)) {
+    at += 1;
+  }
   return at > start ? at : -1;
 }
 
-const words = ['true', 'false', 'null'].map((word) => Array.from(word, (letter) => letter.charCodeAt(0)));
+const words = ['true', 'false', 'null'].map((word) =>
+  Array.from(word, (letter) => letter.charCodeAt(0)),
+);
 
 function endOfWord(json: Uint8Array, start: number): number {
-  const word = words.find((letters) => letters.every((letter, index) => json[start + index] === letter));
+  const word = words.find((letters) =>
+    letters.every((letter, index) => json[start + index] === letter),
+  );
   return word === undefined ? -1 : start + word.length;
 }

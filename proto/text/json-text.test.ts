@@ -5,7 +5,9 @@ import { anyCharacter } from '../../broker/test/rig/any-character.ts';
 import { findValues, isNestedDeeper } from './json-text.ts';
 
 const depthOf = (value: unknown): number =>
-  typeof value === 'object' && value !== null ? 1 + Math.max(0, ...Object.values(value).map(depthOf)) : 0;
+  typeof value === 'object' && value !== null
+    ? 1 + Math.max(0, ...Object.values(value).map(depthOf))
+    : 0;
 
 /** Text that looks like JSON, or like the end of a string. */
 const trickyText = fc.oneof(
@@ -28,14 +30,20 @@ test('lists and objects count as depth, brackets and quotes in strings do not', 
   fc.assert(
     fc.property(values, fc.integer({ min: depthMax - 5, max: depthMax }), (value, around) => {
       const json = `${'['.repeat(around)}${JSON.stringify(value)}${']'.repeat(around)}`;
-      assert.is(isNestedDeeper(Buffer.from(json), depthMax), around + depthOf(value) > depthMax, json);
+      assert.is(
+        isNestedDeeper(Buffer.from(json), depthMax),
+        around + depthOf(value) > depthMax,
+        json,
+      );
     }),
   );
 });
 
 /** Puts white space between the parts of JSON text. */
 const spaced = (json: string, space: string): string =>
-  json.replace(/"(?:[^"\\]|\\.)*"|[^\s"]/gsu, (part) => (/^[{}[\]:,]$/.test(part) ? `${space}${part}${space}` : part));
+  json.replace(/"(?:[^"\\]|\\.)*"|[^\s"]/gsu, (part) =>
+    /^[{}[\]:,]$/.test(part) ? `${space}${part}${space}` : part,
+  );
 
 const payloadsIn = (json: string) =>
   findValues(Buffer.from(json), ['messages', '*', 'payload'])?.map(
@@ -43,11 +51,16 @@ const payloadsIn = (json: string) =>
   );
 
 test('every value at a path is found with its own text, whatever stands around it', () => {
-  const message = fc.record({ before: values, payload: values, after: values }, { requiredKeys: [] });
+  const message = fc.record(
+    { before: values, payload: values, after: values },
+    { requiredKeys: [] },
+  );
   const space = fc.constantFrom('', ' ', '\r\n\t');
   fc.assert(
     fc.property(fc.array(message, { maxLength: 4 }), values, space, (messages, other, gap) => {
-      const texts = messages.map(({ payload }) => (payload === undefined ? undefined : JSON.stringify(payload)));
+      const texts = messages.map(({ payload }) =>
+        payload === undefined ? undefined : JSON.stringify(payload),
+      );
       const found = payloadsIn(spaced(JSON.stringify({ other, messages, last: other }), gap));
       assert.equal(
         found,
@@ -59,7 +72,10 @@ test('every value at a path is found with its own text, whatever stands around i
 
 test('of repeated names the last one counts, as for the parser, and names may be written with escapes', () => {
   assert.equal(payloadsIn('{"messages":[{"payload":1,"p\\u0061yload":1.10}]}'), ['1.10']);
-  assert.equal(payloadsIn('{"messages":[{"payload":1}],"messages":[{},{"payload":2}]}'), [undefined, '2']);
+  assert.equal(payloadsIn('{"messages":[{"payload":1}],"messages":[{},{"payload":2}]}'), [
+    undefined,
+    '2',
+  ]);
   assert.equal(payloadsIn('{"messages":[{"payload":1}],"messages":7}'), []);
   assert.equal(payloadsIn('[{"messages":[{"payload":1}]}]'), []);
   assert.equal(payloadsIn('{"messages":[{"payload2":1,"payloa":2,"\\":3}]}'), [undefined]);
@@ -73,7 +89,15 @@ test('bytes that are no JSON are read to their end', () => {
     '{"messages":[{]}',
     '{"messages":[,,]}',
   ];
-  for (const text of ['', '"', '"\\', ']'.repeat(5000), `"${'x'.repeat(5000)}`, `"${'\\'.repeat(5000)}`, ...halves]) {
+  for (const text of [
+    '',
+    '"',
+    '"\\',
+    ']'.repeat(5000),
+    `"${'x'.repeat(5000)}`,
+    `"${'\\'.repeat(5000)}`,
+    ...halves,
+  ]) {
     assert.is(isNestedDeeper(Buffer.from(text), 1000), false, text);
     assert.ok(payloadsIn(text) !== undefined, text);
   }

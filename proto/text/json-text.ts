@@ -9,10 +9,11 @@ export interface Span {
 const jsonType = /^application\/(?:json|[^;\s]+\+json)\s*(?:;|$)/i;
 
 /**
- * Whether the content type is `application/json` or `application/…+json`. Only valid JSON in UTF-8 is stored under these
- * types, so a listener can copy such a payload into a JSON answer.
+ * Whether the content type is `application/json` or `application/…+json`. Only valid JSON in UTF-8
+ * is stored under these types, so a listener can copy such a payload into a JSON answer.
  */
-export const isJsonContent = (type: string): boolean => type === 'application/json' || jsonType.test(type);
+export const isJsonContent = (type: string): boolean =>
+  type === 'application/json' || jsonType.test(type);
 
 const quote = 0x22;
 const backslash = 0x5c;
@@ -27,17 +28,29 @@ const space = 0x20;
 /** Up to this many bytes, a loop finds a JSON string's closing quote faster than `indexOf` does. */
 const shortString = 24;
 
-/** The position of the closing quote of the string whose content begins at `start`, or the end of the text. */
+/**
+ * The position of the closing quote of the string whose content begins at `start`, or the end of
+ * the text.
+ */
 function endOfString(json: Uint8Array, start: number): number {
-  // The bytes after an escaped quote go through the loop again, because a call of `indexOf` for each quote is slow.
+  // The bytes after an escaped quote go through the loop again, because a call of `indexOf` for
+  // each quote is slow.
   for (let at = start; ; ) {
     for (const far = at + shortString; at < far; at++) {
-      if (json[at] === quote) return at;
-      if (json[at] === backslash) at += 1;
+      if (json[at] === quote) {
+        return at;
+      }
+      if (json[at] === backslash) {
+        at += 1;
+      }
     }
     const end = json.indexOf(quote, at);
-    if (end < 0) return json.length;
-    if (!isEscaped(json, at, end)) return end;
+    if (end < 0) {
+      return json.length;
+    }
+    if (!isEscaped(json, at, end)) {
+      return end;
+    }
     at = end + 1;
   }
 }
@@ -45,33 +58,46 @@ function endOfString(json: Uint8Array, start: number): number {
 /** Whether an odd number of backslashes comes before `end`. Those before `start` do not count. */
 function isEscaped(json: Uint8Array, start: number, end: number): boolean {
   let escapes = 0;
-  while (end - escapes > start && json[end - escapes - 1] === backslash) escapes += 1;
+  while (end - escapes > start && json[end - escapes - 1] === backslash) {
+    escapes += 1;
+  }
   return escapes % 2 === 1;
 }
 
 /** The first position from `start` on that is not white space. */
 export function afterSpace(json: Uint8Array, start: number): number {
   let at = start;
-  while (json[at]! <= space) at += 1;
+  while (json[at]! <= space) {
+    at += 1;
+  }
   return at;
 }
 
 /**
- * The end of the value that begins at `start`, or -1 if it is nested deeper than `depthMax`. Safe for any input:
- * invalid JSON gives a meaningless result, but no byte is read twice.
+ * The end of the value that begins at `start`, or -1 if it is nested deeper than `depthMax`. Safe
+ * for any input: invalid JSON gives a meaningless result, but no byte is read twice.
  */
 function endOfValue(json: Uint8Array, start: number, depthMax: number): number {
   const first = json[start]!;
-  if (first === quote) return Math.min(endOfString(json, start + 1) + 1, json.length);
+  if (first === quote) {
+    return Math.min(endOfString(json, start + 1) + 1, json.length);
+  }
   // `[` and `{` differ in one bit, as do `]` and `}`.
-  if ((first & 0xdf) !== openList) return endOfWord(json, start);
+  if ((first & 0xdf) !== openList) {
+    return endOfWord(json, start);
+  }
   let depth = 0;
   for (let at = start; at < json.length; at++) {
     const byte = json[at]!;
-    if (byte === quote) at = endOfString(json, at + 1);
-    else if ((byte & 0xdf) === openList) {
-      if (++depth > depthMax) return -1;
-    } else if ((byte & 0xdf) === closeList && --depth === 0) return at + 1;
+    if (byte === quote) {
+      at = endOfString(json, at + 1);
+    } else if ((byte & 0xdf) === openList) {
+      if (++depth > depthMax) {
+        return -1;
+      }
+    } else if ((byte & 0xdf) === closeList && --depth === 0) {
+      return at + 1;
+    }
   }
   return json.length;
 }
@@ -79,11 +105,21 @@ function endOfValue(json: Uint8Array, start: number, depthMax: number): number {
 /** Where a number, `true`, `false` or `null` ends. */
 function endOfWord(json: Uint8Array, start: number): number {
   let at = start;
-  while (at < json.length && json[at]! > space && json[at] !== comma && (json[at]! & 0xdf) !== closeList) at += 1;
+  while (
+    at < json.length &&
+    json[at]! > space &&
+    json[at] !== comma &&
+    (json[at]! & 0xdf) !== closeList
+  ) {
+    at += 1;
+  }
   return at;
 }
 
-/** The parts of valid JSON text, without the white space between them: brackets, colons, commas, and each string, number or word as a whole. */
+/**
+ * The parts of valid JSON text, without the white space between them: brackets, colons, commas, and
+ * each string, number or word as a whole.
+ */
 export function* tokensOf(json: Uint8Array): Generator<string, void, undefined> {
   for (let at = afterSpace(json, 0); at < json.length; ) {
     const end = endOfToken(json, at);
@@ -94,15 +130,23 @@ export function* tokensOf(json: Uint8Array): Generator<string, void, undefined> 
 
 function endOfToken(json: Uint8Array, start: number): number {
   const first = json[start]!;
-  if (first === quote) return endOfString(json, start + 1) + 1;
-  const isMark = first === comma || first === colon || (first & 0xdf) === openList || (first & 0xdf) === closeList;
+  if (first === quote) {
+    return endOfString(json, start + 1) + 1;
+  }
+  const isMark =
+    first === comma ||
+    first === colon ||
+    (first & 0xdf) === openList ||
+    (first & 0xdf) === closeList;
   return isMark ? start + 1 : endOfWord(json, start);
 }
 
 /** JSON text without the white space around it. */
 export function trimmedJson(json: Uint8Array): Uint8Array {
   let end = json.length;
-  while (json[end - 1]! <= space) end -= 1;
+  while (json[end - 1]! <= space) {
+    end -= 1;
+  }
   return json.subarray(afterSpace(json, 0), end);
 }
 
@@ -115,8 +159,11 @@ export function isNestedDeeper(json: Uint8Array, depthMax: number): boolean {
 export function countParts(json: Uint8Array): number {
   let count = 0;
   for (let at = 0; at < json.length; at++) {
-    if (json[at] === quote) at = endOfString(json, at + 1);
-    else if (json[at] === colon || (json[at]! & 0xdf) === openList) count += 1;
+    if (json[at] === quote) {
+      at = endOfString(json, at + 1);
+    } else if (json[at] === colon || (json[at]! & 0xdf) === openList) {
+      count += 1;
+    }
   }
   return count;
 }
@@ -134,16 +181,25 @@ class ValueFinder {
     this.#depthMax = depthMax;
   }
 
-  /** Reads the value at `start`, which is `level` steps down the path. Returns its end, or -1 if it is nested too deeply. */
+  /**
+   * Reads the value at `start`, which is `level` steps down the path. Returns its end, or -1 if it
+   * is nested too deeply.
+   */
   read(start: number, level: number): number {
     const at = afterSpace(this.#json, start);
     const step = this.#path[level];
     if (step !== undefined) {
-      if (step === '*' && this.#json[at] === openList) return this.#readList(at + 1, level);
-      if (this.#json[at] === openObject) return this.#readObject(at + 1, level, step);
+      if (step === '*' && this.#json[at] === openList) {
+        return this.#readList(at + 1, level);
+      }
+      if (this.#json[at] === openObject) {
+        return this.#readObject(at + 1, level, step);
+      }
     }
     const end = endOfValue(this.#json, at, this.#depthMax - level);
-    if (step === undefined) this.found.push({ start: at, end });
+    if (step === undefined) {
+      this.found.push({ start: at, end });
+    }
     return end;
   }
 
@@ -153,10 +209,16 @@ class ValueFinder {
     while (at < json.length && json[at] !== closeList) {
       const before = this.found.length;
       at = this.read(at, level + 1);
-      if (at < 0) return -1;
-      if (this.found.length === before) this.found.push(undefined);
+      if (at < 0) {
+        return -1;
+      }
+      if (this.found.length === before) {
+        this.found.push(undefined);
+      }
       at = afterSpace(json, at);
-      if (json[at] !== comma) break;
+      if (json[at] !== comma) {
+        break;
+      }
       at += 1;
     }
     return json[at] === closeList ? at + 1 : json.length;
@@ -170,33 +232,56 @@ class ValueFinder {
       const end = endOfString(json, at + 1);
       const isWanted = isName(json, at + 1, end, name);
       at = afterSpace(json, end + 1);
-      if (json[at] !== colon) return json.length;
+      if (json[at] !== colon) {
+        return json.length;
+      }
       if (isWanted) {
         // The last of several fields with one name counts, as in JSON.parse.
         this.found.length = before;
         at = this.read(at + 1, level + 1);
-      } else at = endOfValue(json, afterSpace(json, at + 1), this.#depthMax - level - 1);
-      if (at < 0) return -1;
+      } else {
+        at = endOfValue(json, afterSpace(json, at + 1), this.#depthMax - level - 1);
+      }
+      if (at < 0) {
+        return -1;
+      }
       at = afterSpace(json, at);
-      if (json[at] !== comma) break;
+      if (json[at] !== comma) {
+        break;
+      }
       at = afterSpace(json, at + 1);
     }
     return json[at] === closeObject ? at + 1 : json.length;
   }
 }
 
-/** Whether a byte of a JSON string is a whole character, and not part of an escape or of a longer UTF-8 sequence. */
+/**
+ * Whether a byte of a JSON string is a whole character, and not part of an escape or of a longer
+ * UTF-8 sequence.
+ */
 const isPlainLetter = (byte: number): boolean => byte < 0x80 && byte !== backslash;
 
 /** Whether the content of a JSON string, from `start` to `end`, is this name. */
 export function isName(json: Uint8Array, start: number, end: number, name: string): boolean {
   const length = end - start;
   // A character takes at most the six bytes of an escape.
-  if (length < name.length || length > 6 * name.length) return false;
+  if (length < name.length || length > 6 * name.length) {
+    return false;
+  }
   let at = 0;
-  while (at < length && isPlainLetter(json[start + at]!) && json[start + at] === name.charCodeAt(at)) at += 1;
-  if (at === length) return true;
-  if (isPlainLetter(json[start + at]!)) return false;
+  while (
+    at < length &&
+    isPlainLetter(json[start + at]!) &&
+    json[start + at] === name.charCodeAt(at)
+  ) {
+    at += 1;
+  }
+  if (at === length) {
+    return true;
+  }
+  if (isPlainLetter(json[start + at]!)) {
+    return false;
+  }
   try {
     return JSON.parse(decodeUtf8(json, start - 1, end + 1)) === name;
   } catch {
@@ -205,12 +290,12 @@ export function isName(json: Uint8Array, start: number, end: number, name: strin
 }
 
 /**
- * Finds the byte ranges of the values at `path`. Payloads are passed on as these bytes and never re-serialised, because
- * JavaScript rounds long numbers and drops repeated names.
+ * Finds the byte ranges of the values at `path`. Payloads are passed on as these bytes and never
+ * re-serialised, because JavaScript rounds long numbers and drops repeated names.
  *
- * `path` holds field names, and `*` for each array item. An item without the value yields `undefined`, so indices stay
- * aligned. Returns `undefined` if the text is nested deeper than `depthMax`. Invalid JSON is safe, but gives a
- * meaningless result.
+ * `path` holds field names, and `*` for each array item. An item without the value yields
+ * `undefined`, so indices stay aligned. Returns `undefined` if the text is nested deeper than
+ * `depthMax`. Invalid JSON is safe, but gives a meaningless result.
  */
 export function findValues(
   json: Uint8Array,

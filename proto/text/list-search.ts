@@ -10,7 +10,10 @@ export const topicSorts = ['name', 'kept', 'bytes', 'in', 'accepted'] as const;
 export type GroupSort = (typeof groupSorts)[number];
 export type ListSort = GroupSort | (typeof topicSorts)[number];
 
-/** A sort value that is larger for an older message, and 0 without one. Unlike an age, it does not change with time. */
+/**
+ * A sort value that is larger for an older message, and 0 without one. Unlike an age, it does not
+ * change with time.
+ */
 export const oldestScore = (publishedAt: number | undefined): number =>
   publishedAt === undefined ? 0 : 2 ** 48 - publishedAt;
 
@@ -40,7 +43,9 @@ export interface ListSearch {
   hasStates(health: Health): boolean;
 }
 
-/** Parses terms that must all match. A word may be an expression of `nameMatcher`, such as `^eu`. */
+/**
+ * Parses terms that must all match. A word may be an expression of `nameMatcher`, such as `^eu`.
+ */
 export function parseListSearch(text = ''): ListSearch {
   const terms = text.toLowerCase().split(/\s+/).filter(Boolean);
   const testOf = (term: string) => stateTests.get(term.replace(/^!/, ''));
@@ -52,7 +57,8 @@ export function parseListSearch(text = ''): ListSearch {
   const problem =
     terms.length > termsMax
       ? `Use at most ${termsMax} words.`
-      : wrong && `"${wrong}" is neither part of a name nor one of ${[...stateTests.keys()].join(', ')}.`;
+      : wrong &&
+        `"${wrong}" is neither part of a name nor one of ${[...stateTests.keys()].join(', ')}.`;
   return {
     words: words.filter((word) => !word.startsWith('!')),
     states,

@@ -5,7 +5,11 @@ import { nameMatcher } from './name-matcher.ts';
 
 const piece = fc.string({ unit: fc.constantFrom('a', 'b', '.'), maxLength: 3 });
 const way = fc
-  .tuple(fc.constantFrom('', '^'), fc.array(piece, { minLength: 1, maxLength: 4 }), fc.constantFrom('', '$'))
+  .tuple(
+    fc.constantFrom('', '^'),
+    fc.array(piece, { minLength: 1, maxLength: 4 }),
+    fc.constantFrom('', '$'),
+  )
   .map(([begin, pieces, end]) => begin + pieces.join('.*') + end);
 
 test('an expression finds what the regular expression finds', () => {
@@ -16,7 +20,11 @@ test('an expression finds what the regular expression finds', () => {
       (written, name) => {
         // With only name characters it is plain text, and a dot is literal.
         fc.pre(/[*|^$]/.test(written));
-        assert.is(nameMatcher(written)!(name), new RegExp(written, 'i').test(name), `${written} in ${name}`);
+        assert.is(
+          nameMatcher(written)!(name),
+          new RegExp(written, 'i').test(name),
+          `${written} in ${name}`,
+        );
       },
     ),
     { numRuns: 5_000 },
@@ -24,7 +32,8 @@ test('an expression finds what the regular expression finds', () => {
 });
 
 test('a text is found whatever the case; ! finds all others', () => {
-  const found = (written: string) => ['eu.paid', 'EU-paid', 'us.open'].filter(nameMatcher(written)!);
+  const found = (written: string) =>
+    ['eu.paid', 'EU-paid', 'us.open'].filter(nameMatcher(written)!);
   assert.equal(found('eu'), ['eu.paid', 'EU-paid']);
   assert.equal(found('u.P'), ['eu.paid']);
   assert.equal(found('!eu'), ['us.open']);
@@ -36,8 +45,9 @@ test('a text is found whatever the case; ! finds all others', () => {
 });
 
 test('expressions that could be slow are refused', () => {
-  for (const written of ['(a+)+$', 'a+', '[ab]', 'a{3}', 'a*', 'a b', 'a?', '(?=a)'])
+  for (const written of ['(a+)+$', 'a+', '[ab]', 'a{3}', 'a*', 'a b', 'a?', '(?=a)']) {
     assert.is(nameMatcher(written), undefined, written);
+  }
 });
 
 test.run();

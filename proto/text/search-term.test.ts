@@ -5,11 +5,15 @@ import { parseSearch } from '../../broker/core/search/parse-search.ts';
 import type { IMessage } from '../log/log-messages.ts';
 import { meantJsonTerm, searchTerm } from './search-term.ts';
 
-const finds = (term: string, message: IMessage) => parseSearch(term, 0)({ id: '1-1', timestamp: 0, message });
+const finds = (term: string, message: IMessage) =>
+  parseSearch(term, 0)({ id: '1-1', timestamp: 0, message });
 
 const jsonMessage = (value: unknown) => ({ payload: Buffer.from(JSON.stringify(value)) });
 
-/** The start of a term that release 0.3.0 reads as a field, and therefore refuses if it does not know the field. */
+/**
+ * The start of a term that release 0.3.0 reads as a field, and therefore refuses if it does not
+ * know the field.
+ */
 const fieldOfOldRelease = /^!?[a-z]+(?:\.[^\s:"]*)?:/i;
 
 const oddText = fc.string({
@@ -21,7 +25,10 @@ test('a term is as plain as its value allows', () => {
   assert.is(searchTerm({ json: ['customer', 'id'] }, '4711'), 'json.customer.id:4711');
   assert.is(searchTerm({ json: ['currency'] }, '"JPY"'), 'json.currency:JPY');
   assert.is(searchTerm({ json: ['id'] }, '"4711"'), 'json.id:"4711"');
-  assert.is(searchTerm({ json: ['first name', 'a.b'] }, '"A\\nB"'), 'json.first%20name.a%2Eb:"A\\u000aB"');
+  assert.is(
+    searchTerm({ json: ['first name', 'a.b'] }, '"A\\nB"'),
+    'json.first%20name.a%2Eb:"A\\u000aB"',
+  );
   assert.is(searchTerm('name', 'resize'), 'name:resize');
   assert.is(searchTerm({ header: 'type' }, 'a*'), 'header.type:"a*"');
   assert.is(searchTerm('error', 'smtp 421 try later'), 'error:"smtp 421 try later"');
@@ -29,8 +36,21 @@ test('a term is as plain as its value allows', () => {
 
 test('the term for a missing field finds only messages without it', () => {
   const headers = ['chasqui-name', 'type'].map((name) => ({ name, value: 'x' }));
-  const full = { ...jsonMessage({ a: null }), headers, key: 'k', address: 'a/b', publishedBy: 'ana' };
-  for (const field of ['name', 'key', 'address', 'sender', { header: 'type' }, { json: ['a'] }] as const) {
+  const full = {
+    ...jsonMessage({ a: null }),
+    headers,
+    key: 'k',
+    address: 'a/b',
+    publishedBy: 'ana',
+  };
+  for (const field of [
+    'name',
+    'key',
+    'address',
+    'sender',
+    { header: 'type' },
+    { json: ['a'] },
+  ] as const) {
     const term = searchTerm(field, undefined)!;
     assert.equal([finds(term, jsonMessage({})), finds(term, full)], [true, false], term);
   }
@@ -70,7 +90,9 @@ test('other ways to write a field lead to its json term', () => {
     declined: undefined,
     '12:30': undefined,
   };
-  for (const [typed, term] of Object.entries(meant)) assert.is(meantJsonTerm(typed), term, typed);
+  for (const [typed, term] of Object.entries(meant)) {
+    assert.is(meantJsonTerm(typed), term, typed);
+  }
 });
 
 test.run();

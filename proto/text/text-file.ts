@@ -1,4 +1,5 @@
-// Reads text files as editors save them: UTF-8 or UTF-16, with or without a byte order mark, and with any line end.
+// Reads text files as editors save them: UTF-8 or UTF-16, with or without a byte order mark, and
+// with any line end.
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
@@ -11,10 +12,15 @@ const utf16 = {
 export const signatureBytes = 4;
 export const notText = 'This is neither UTF-8 nor UTF-16. Save the file as UTF-8.';
 
-/** Detects the encoding by the byte order mark, or by the zero bytes between the first letters of UTF-16. */
+/**
+ * Detects the encoding by the byte order mark, or by the zero bytes between the first letters of
+ * UTF-16.
+ */
 export function encodingOf(bytes: Uint8Array): Encoding {
   const start = String.fromCharCode(...bytes.subarray(0, signatureBytes));
-  return (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8';
+  return (
+    (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8'
+  );
 }
 
 function decodeStrictly(bytes: Uint8Array): string | undefined {
@@ -32,8 +38,12 @@ export function utf16TextOf(bytes: Uint8Array): string | undefined {
   return /[\0-\x08\x0e-\x1f]/.test(text ?? '') ? undefined : text;
 }
 
-/** The text of a file with its own line ends, which may belong to a secret. An invalid byte becomes U+FFFD. */
-export const exactTextOf = (bytes: Uint8Array): string => utf16TextOf(bytes) ?? new TextDecoder().decode(bytes);
+/**
+ * The text of a file with its own line ends, which may belong to a secret. An invalid byte becomes
+ * U+FFFD.
+ */
+export const exactTextOf = (bytes: Uint8Array): string =>
+  utf16TextOf(bytes) ?? new TextDecoder().decode(bytes);
 
 /** The text of a file, with a line feed for each line end. An invalid byte becomes U+FFFD. */
 export const textOf = (bytes: Uint8Array): string => exactTextOf(bytes).replace(/\r\n?/g, '\n');

@@ -23,8 +23,9 @@ test('other texts and a count of 0 are invalid', () => {
     '/s',
     ' 1/s',
     '9999999999/s',
-  ])
+  ]) {
     assert.is(rateOf(typed), undefined, typed);
+  }
 });
 
 test('a period may be a day, or several units', () => {

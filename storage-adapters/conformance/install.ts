@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import type { Checkpoint, IndexBlock, LogRow, SnapshotManifest, StorageAdapter } from '../storage-adapter.ts';
+import type {
+  Checkpoint,
+  IndexBlock,
+  LogRow,
+  SnapshotManifest,
+  StorageAdapter,
+} from '../storage-adapter.ts';
 import {
   emptySlice,
   fillPartition,
@@ -20,7 +26,10 @@ interface Snapshot {
   readonly blocks: readonly IndexBlock[];
 }
 
-/** A test snapshot: every tenth log entry below offset 200, all of [200, 230), and a checkpoint at 210. */
+/**
+ * A test snapshot: every tenth log entry below offset 200, all of [200, 230), and a checkpoint
+ * at 210.
+ */
 function sampleSnapshot(partition: number): Snapshot {
   const all = sampleRows({ partition, from: 0, count: 230, leaderEpoch: 3 });
   const retained = all.filter(({ offset }) => offset < 200 && offset % 10 === 0);
@@ -48,14 +57,24 @@ function sampleSnapshot(partition: number): Snapshot {
   };
 }
 
-async function install(adapter: StorageAdapter, partition: number, snapshot: Snapshot): Promise<void> {
+async function install(
+  adapter: StorageAdapter,
+  partition: number,
+  snapshot: Snapshot,
+): Promise<void> {
   const { rows, manifest, checkpoint, blocks } = snapshot;
   await adapter.beginInstall(partition);
-  for (let i = 0; i < rows.length; i += 17) await adapter.installRows(partition, rows.slice(i, i + 17));
+  for (let i = 0; i < rows.length; i += 17) {
+    await adapter.installRows(partition, rows.slice(i, i + 17));
+  }
   await adapter.finishInstall(partition, manifest, checkpoint, blocks);
 }
 
-async function assertInstalled(adapter: StorageAdapter, partition: number, snapshot: Snapshot): Promise<void> {
+async function assertInstalled(
+  adapter: StorageAdapter,
+  partition: number,
+  snapshot: Snapshot,
+): Promise<void> {
   const { rows, manifest, checkpoint, blocks } = snapshot;
   assert.deepEqual(plainRows(await adapter.read(partition, 0, 1e9, unlimited)), plainRows(rows));
   const retained = plainRows(await adapter.readRetained(partition, 0, unlimited));
@@ -85,16 +104,19 @@ function registerWhole(suite: Suite): void {
     await assertInstalled(adapter, partition, snapshot);
   });
 
-  suite.testStore('install: state and rows survive a restart, and the log goes on from the end', async (store) => {
-    const snapshot = sampleSnapshot(1);
-    const { floor, end, currentEpoch, epochs } = snapshot.manifest;
-    await install(store.adapter, 1, snapshot);
-    const again = await store.reopen();
-    assert.deepEqual(store.state(1), { partition: 1, floor, end, currentEpoch, epochs });
-    await assertInstalled(again, 1, snapshot);
-    await again.append([sampleBatch({ partition: 1, from: 230, leaderEpoch: 6 })]);
-    await assertCode(again.truncate(1, 209), 'invalid');
-  });
+  suite.testStore(
+    'install: state and rows survive a restart, and the log goes on from the end',
+    async (store) => {
+      const snapshot = sampleSnapshot(1);
+      const { floor, end, currentEpoch, epochs } = snapshot.manifest;
+      await install(store.adapter, 1, snapshot);
+      const again = await store.reopen();
+      assert.deepEqual(store.state(1), { partition: 1, floor, end, currentEpoch, epochs });
+      await assertInstalled(again, 1, snapshot);
+      await again.append([sampleBatch({ partition: 1, from: 230, leaderEpoch: 6 })]);
+      await assertCode(again.truncate(1, 209), 'invalid');
+    },
+  );
 
   suite.test('install: an exported snapshot can be installed', async (adapter, partition) => {
     const source = partition + 1_000_000;
@@ -106,12 +128,20 @@ function registerWhole(suite: Suite): void {
     const sent: LogRow[] = [];
     for (let from = 0; ; from = sent.at(-1)!.offset + 1) {
       const chunk = await adapter.readRetained(source, from, { rows: 7, bytes: 1e9 });
-      if (chunk.length === 0) break;
+      if (chunk.length === 0) {
+        break;
+      }
       await adapter.installRows(partition, chunk);
       sent.push(...chunk);
     }
     const epochs = [{ leaderEpoch: 2, startOffset: 0 }];
-    const manifest = { floor: 400, end: 400, currentEpoch: 2, epochs, retained: retainedSummary(sent) };
+    const manifest = {
+      floor: 400,
+      end: 400,
+      currentEpoch: 2,
+      epochs,
+      retained: retainedSummary(sent),
+    };
     const checkpoint = (await adapter.loadCheckpoint(source, 'newest'))!;
     await adapter.finishInstall(partition, manifest, checkpoint, []);
     assert.equal(sent.length, 45);
@@ -124,9 +154,20 @@ function registerWhole(suite: Suite): void {
 
   suite.test('install: a snapshot of an empty partition', async (adapter, partition) => {
     await fillPartition(adapter, partition);
-    const manifest = { floor: 0, end: 0, currentEpoch: 0, epochs: [], retained: retainedSummary([]) };
+    const manifest = {
+      floor: 0,
+      end: 0,
+      currentEpoch: 0,
+      epochs: [],
+      retained: retainedSummary([]),
+    };
     await adapter.beginInstall(partition);
-    await adapter.finishInstall(partition, manifest, { offset: 0, header: Uint8Array.of(1), parts: [] }, []);
+    await adapter.finishInstall(
+      partition,
+      manifest,
+      { offset: 0, header: Uint8Array.of(1), parts: [] },
+      [],
+    );
     await adapter.append([sampleBatch({ partition, from: 0 })]);
     assert.equal((await adapter.read(partition, 0, 9, unlimited)).length, 1);
   });
@@ -147,7 +188,10 @@ function registerUnfinished(suite: Suite): void {
       assert.deepEqual(await adapter.readBlocks(partition, 1, 0, 0, 9), []);
       assert.equal(await adapter.loadCheckpoint(partition, 'newest'), undefined);
       await assertCode(adapter.append([sampleBatch({ partition, from: 0 })]), 'invalid');
-      await assertCode(adapter.append([sampleBatch({ partition, from: 230, leaderEpoch: 9 })]), 'invalid');
+      await assertCode(
+        adapter.append([sampleBatch({ partition, from: 230, leaderEpoch: 9 })]),
+        'invalid',
+      );
       await assertCode(adapter.truncate(partition, 10), 'invalid');
       await assertCode(adapter.saveCheckpointSlice(partition, 0, [], []), 'invalid');
       await assertCode(adapter.completeCheckpoint(partition, 0, Uint8Array.of(1)), 'invalid');
@@ -155,27 +199,42 @@ function registerUnfinished(suite: Suite): void {
     },
   );
 
-  suite.testStore('install: not finished before a restart, the partition is empty and usable', async (store) => {
-    await fillPartition(store.adapter, 1);
-    await store.adapter.beginInstall(1);
-    await store.adapter.installRows(1, sampleSnapshot(1).rows);
-    const again = await store.reopen();
-    assert.deepEqual(store.state(1), { partition: 1, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
-    await again.truncate(1, 0);
-    assert.deepEqual(await again.readState(1), store.state(1));
-    assert.deepEqual(await again.read(1, 0, 1e9, unlimited), []);
-    await again.append([sampleBatch({ partition: 1, from: 0, count: 3 })]);
-    await store.reopen();
-    assert.equal(store.state(1).end, 3);
-    assert.equal(await store.adapter.loadCheckpoint(1, 'newest'), undefined);
-  });
+  suite.testStore(
+    'install: not finished before a restart, the partition is empty and usable',
+    async (store) => {
+      await fillPartition(store.adapter, 1);
+      await store.adapter.beginInstall(1);
+      await store.adapter.installRows(1, sampleSnapshot(1).rows);
+      const again = await store.reopen();
+      assert.deepEqual(store.state(1), {
+        partition: 1,
+        floor: 0,
+        end: 0,
+        currentEpoch: 2,
+        epochs: [],
+      });
+      await again.truncate(1, 0);
+      assert.deepEqual(await again.readState(1), store.state(1));
+      assert.deepEqual(await again.read(1, 0, 1e9, unlimited), []);
+      await again.append([sampleBatch({ partition: 1, from: 0, count: 3 })]);
+      await store.reopen();
+      assert.equal(store.state(1).end, 3);
+      assert.equal(await store.adapter.loadCheckpoint(1, 'newest'), undefined);
+    },
+  );
 
   suite.test('install: truncating to 0 cancels the installation', async (adapter, partition) => {
     await fillPartition(adapter, partition);
     await adapter.beginInstall(partition);
     await adapter.installRows(partition, sampleSnapshot(partition).rows);
     await adapter.truncate(partition, 0);
-    assert.deepEqual(await adapter.readState(partition), { partition, floor: 0, end: 0, currentEpoch: 2, epochs: [] });
+    assert.deepEqual(await adapter.readState(partition), {
+      partition,
+      floor: 0,
+      end: 0,
+      currentEpoch: 2,
+      epochs: [],
+    });
     await adapter.append([sampleBatch({ partition, from: 0, count: 2 })]);
     assert.equal((await adapter.read(partition, 0, 1e9, unlimited)).length, 2);
   });
@@ -188,11 +247,14 @@ function registerUnfinished(suite: Suite): void {
     await assertInstalled(adapter, partition, snapshot);
   });
 
-  suite.test('install: installRows and finishInstall are invalid before beginInstall', async (adapter, partition) => {
-    const { rows, manifest, checkpoint } = sampleSnapshot(partition);
-    await assertCode(adapter.installRows(partition, rows), 'invalid');
-    await assertCode(adapter.finishInstall(partition, manifest, checkpoint, []), 'invalid');
-  });
+  suite.test(
+    'install: installRows and finishInstall are invalid before beginInstall',
+    async (adapter, partition) => {
+      const { rows, manifest, checkpoint } = sampleSnapshot(partition);
+      await assertCode(adapter.installRows(partition, rows), 'invalid');
+      await assertCode(adapter.finishInstall(partition, manifest, checkpoint, []), 'invalid');
+    },
+  );
 }
 
 function registerMismatch(suite: Suite): void {
@@ -233,13 +295,22 @@ function registerMismatch(suite: Suite): void {
     },
   );
 
-  suite.test('install: a manifest whose numbers contradict each other is invalid', async (adapter, partition) => {
-    const { rows, manifest, checkpoint } = sampleSnapshot(partition);
-    await adapter.beginInstall(partition);
-    await adapter.installRows(partition, rows);
-    for (const offset of [199, 231]) {
-      await assertCode(adapter.finishInstall(partition, manifest, { ...checkpoint, offset }, []), 'invalid');
-    }
-    await assertCode(adapter.finishInstall(partition, { ...manifest, end: -1 }, checkpoint, []), 'invalid');
-  });
+  suite.test(
+    'install: a manifest whose numbers contradict each other is invalid',
+    async (adapter, partition) => {
+      const { rows, manifest, checkpoint } = sampleSnapshot(partition);
+      await adapter.beginInstall(partition);
+      await adapter.installRows(partition, rows);
+      for (const offset of [199, 231]) {
+        await assertCode(
+          adapter.finishInstall(partition, manifest, { ...checkpoint, offset }, []),
+          'invalid',
+        );
+      }
+      await assertCode(
+        adapter.finishInstall(partition, { ...manifest, end: -1 }, checkpoint, []),
+        'invalid',
+      );
+    },
+  );
 }

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { StorageAdapter } from '../storage-adapter.ts';
-import { emptySlice, plainRows, retainedSummary, sampleBatch, sampleRows, unlimited } from './sample-rows.ts';
+import {
+  emptySlice,
+  plainRows,
+  retainedSummary,
+  sampleBatch,
+  sampleRows,
+  unlimited,
+} from './sample-rows.ts';
 import { assertCode, type Suite } from './suite.ts';
 
 /** One call of each operation, with well-formed arguments for an empty partition 1. */
@@ -28,7 +35,13 @@ const operations: Readonly<Record<string, (adapter: StorageAdapter) => Promise<u
   stats: (adapter) => adapter.stats(),
 };
 
-const emptyManifest = { floor: 0, end: 0, currentEpoch: 0, epochs: [], retained: retainedSummary([]) };
+const emptyManifest = {
+  floor: 0,
+  end: 0,
+  currentEpoch: 0,
+  epochs: [],
+  retained: retainedSummary([]),
+};
 const emptyCheckpoint = { offset: 0, header: new Uint8Array(1), parts: [] };
 
 export function registerLifecycle(suite: Suite): void {
@@ -40,14 +53,17 @@ export function registerLifecycle(suite: Suite): void {
 }
 
 function registerClosed(suite: Suite): void {
-  suite.testStore('closed: every operation is refused, before the first open and after close', async (store) => {
-    await store.adapter.close();
-    for (const [name, operation] of Object.entries(operations)) {
-      await assertCode(operation(store.adapter), 'closed').catch((error: Error) =>
-        assert.fail(`${name}: ${error.message}`),
-      );
-    }
-  });
+  suite.testStore(
+    'closed: every operation is refused, before the first open and after close',
+    async (store) => {
+      await store.adapter.close();
+      for (const [name, operation] of Object.entries(operations)) {
+        await assertCode(operation(store.adapter), 'closed').catch((error: Error) =>
+          assert.fail(`${name}: ${error.message}`),
+        );
+      }
+    },
+  );
 
   suite.testStore('closed: closing again, or before opening, does nothing', async (store) => {
     await Promise.all([store.adapter.close(), store.adapter.close()]);
@@ -101,62 +117,83 @@ function registerReopened(suite: Suite): void {
     assert.deepEqual(store.identity.partitions, []);
   });
 
-  suite.testStore('reopened: partitions are reported ascending, with all that was resolved before', async (store) => {
-    await store.adapter.append([30, 4, 12].map((partition) => sampleBatch({ partition, from: 0, count: partition })));
-    await store.reopen();
-    assert.deepEqual(
-      store.identity.partitions.map(({ partition, end }) => [partition, end]),
-      [4, 12, 30].map((partition) => [partition, partition]),
-    );
-    const rows = plainRows(await store.adapter.read(12, 0, 99, unlimited));
-    assert.deepEqual(rows, sampleRows({ partition: 12, from: 0, count: 12 }));
-  });
+  suite.testStore(
+    'reopened: partitions are reported ascending, with all that was resolved before',
+    async (store) => {
+      await store.adapter.append(
+        [30, 4, 12].map((partition) => sampleBatch({ partition, from: 0, count: partition })),
+      );
+      await store.reopen();
+      assert.deepEqual(
+        store.identity.partitions.map(({ partition, end }) => [partition, end]),
+        [4, 12, 30].map((partition) => [partition, partition]),
+      );
+      const rows = plainRows(await store.adapter.read(12, 0, 99, unlimited));
+      assert.deepEqual(rows, sampleRows({ partition: 12, from: 0, count: 12 }));
+    },
+  );
 
-  suite.testStore('reopened: the same adapter may be opened again after close, not while open', async (store) => {
-    await assertCode(store.adapter.open(), 'invalid');
-    await store.adapter.append([sampleBatch({ partition: 1, from: 0 })]);
-    await store.adapter.close();
-    assert.equal((await store.adapter.open()).partitions[0]?.end, 1);
-  });
+  suite.testStore(
+    'reopened: the same adapter may be opened again after close, not while open',
+    async (store) => {
+      await assertCode(store.adapter.open(), 'invalid');
+      await store.adapter.append([sampleBatch({ partition: 1, from: 0 })]);
+      await store.adapter.close();
+      assert.equal((await store.adapter.open()).partitions[0]?.end, 1);
+    },
+  );
 }
 
 function registerIdentity(suite: Suite): void {
-  suite.testStore('identity: a new storage id is kept, and nothing else changes by it', async (store) => {
-    const { storageId } = store.identity;
-    const batch = sampleBatch({ partition: 1, from: 0, count: 5, leaderEpoch: 3 });
-    await store.adapter.append([batch]);
-    const renewed = await store.adapter.renewStorageId();
-    assert.ok(renewed.length > 0 && renewed !== storageId);
-    await store.adapter.append([sampleBatch({ partition: 1, from: 5, leaderEpoch: 3 })]);
-    await store.reopen();
-    assert.equal(store.identity.storageId, renewed);
-    assert.equal(store.identity.bootSequence, 2);
-    const epochs = [{ leaderEpoch: 3, startOffset: 0 }];
-    assert.deepEqual(store.identity.partitions, [{ partition: 1, floor: 0, end: 6, currentEpoch: 3, epochs }]);
-    assert.equal((await store.adapter.read(1, 0, 9, unlimited)).length, 6);
-  });
+  suite.testStore(
+    'identity: a new storage id is kept, and nothing else changes by it',
+    async (store) => {
+      const { storageId } = store.identity;
+      const batch = sampleBatch({ partition: 1, from: 0, count: 5, leaderEpoch: 3 });
+      await store.adapter.append([batch]);
+      const renewed = await store.adapter.renewStorageId();
+      assert.ok(renewed.length > 0 && renewed !== storageId);
+      await store.adapter.append([sampleBatch({ partition: 1, from: 5, leaderEpoch: 3 })]);
+      await store.reopen();
+      assert.equal(store.identity.storageId, renewed);
+      assert.equal(store.identity.bootSequence, 2);
+      const epochs = [{ leaderEpoch: 3, startOffset: 0 }];
+      assert.deepEqual(store.identity.partitions, [
+        { partition: 1, floor: 0, end: 6, currentEpoch: 3, epochs },
+      ]);
+      assert.equal((await store.adapter.read(1, 0, 9, unlimited)).length, 6);
+    },
+  );
 
-  suite.testStore('identity: every renewal gives another id, the last one is kept', async (store) => {
-    const ids = [store.identity.storageId];
-    for (let i = 0; i < 3; i++) ids.push(await store.adapter.renewStorageId());
-    assert.equal(new Set(ids).size, 4);
-    await store.reopen();
-    assert.equal(store.identity.storageId, ids.at(-1));
-  });
+  suite.testStore(
+    'identity: every renewal gives another id, the last one is kept',
+    async (store) => {
+      const ids = [store.identity.storageId];
+      for (let i = 0; i < 3; i++) {
+        ids.push(await store.adapter.renewStorageId());
+      }
+      assert.equal(new Set(ids).size, 4);
+      await store.reopen();
+      assert.equal(store.identity.storageId, ids.at(-1));
+    },
+  );
 }
 
 function registerBoots(suite: Suite): void {
-  suite.testStore('boots: each process that opens the store adds a name of its own', async (store) => {
-    const { boots } = store.identity;
-    assert.equal(boots.length, 1);
-    assert.ok(boots[0]!.length > 0);
-    await store.reopen();
-    assert.deepEqual(store.identity.boots.slice(0, -1), boots);
-    const [, second] = store.identity.boots;
-    await store.reopen();
-    assert.deepEqual(store.identity.boots.slice(0, -1), [...boots, second]);
-    assert.equal(new Set(store.identity.boots).size, 3);
-  });
+  suite.testStore(
+    'boots: each process that opens the store adds a name of its own',
+    async (store) => {
+      const { boots } = store.identity;
+      assert.equal(boots.length, 1);
+      assert.ok(boots[0]!.length > 0);
+      await store.reopen();
+      assert.deepEqual(store.identity.boots.slice(0, -1), boots);
+      const [, second] = store.identity.boots;
+      await store.reopen();
+      assert.deepEqual(store.identity.boots.slice(0, -1), [...boots, second]);
+      assert.equal(new Set(store.identity.boots).size, 3);
+    },
+  );
 
   suite.testStore('boots: all names stay until forgetOlderBoots is called', async (store) => {
     await store.reopen();
@@ -167,18 +204,21 @@ function registerBoots(suite: Suite): void {
     assert.deepEqual(store.identity.boots.slice(0, -1), boots);
   });
 
-  suite.testStore('boots: forgetOlderBoots durably removes earlier names and nothing else', async (store) => {
-    await store.reopen();
-    await store.reopen();
-    const { storageId, boots } = store.identity;
-    await store.adapter.append([sampleBatch({ partition: 1, from: 0, count: 5 })]);
-    await store.adapter.forgetOlderBoots();
-    await store.reopen();
-    assert.deepEqual(store.identity.boots.slice(0, -1), boots.slice(-1));
-    assert.equal(store.identity.storageId, storageId);
-    assert.equal(store.identity.bootSequence, 4);
-    assert.equal(store.state(1).end, 5);
-  });
+  suite.testStore(
+    'boots: forgetOlderBoots durably removes earlier names and nothing else',
+    async (store) => {
+      await store.reopen();
+      await store.reopen();
+      const { storageId, boots } = store.identity;
+      await store.adapter.append([sampleBatch({ partition: 1, from: 0, count: 5 })]);
+      await store.adapter.forgetOlderBoots();
+      await store.reopen();
+      assert.deepEqual(store.identity.boots.slice(0, -1), boots.slice(-1));
+      assert.equal(store.identity.storageId, storageId);
+      assert.equal(store.identity.bootSequence, 4);
+      assert.equal(store.state(1).end, 5);
+    },
+  );
 
   suite.testStore('boots: forgetOlderBoots is idempotent', async (store) => {
     const [mine] = store.identity.boots;
@@ -208,39 +248,48 @@ function registerConcurrent(suite: Suite): void {
         assert.ok(rows.length >= before, `${rows.length} rows, ${before} were resolved`);
         assert.equal(rows.length % 25, 0, 'a batch is there whole or not at all');
         assert.ok(rows.every(({ offset }, i) => offset === i));
-        await turn(); // A store that reads from memory would leave the appends no time for their disk.
+        // A store that reads from memory would leave the appends no time for their disk.
+        await turn();
       }
       await appends;
     },
   );
 
-  suite.test('concurrent: one refused call among others changes nothing for them', async (adapter, partition) => {
-    const outcomes = await Promise.allSettled([
-      adapter.append([sampleBatch({ partition, from: 0, count: 5 })]),
-      adapter.append([sampleBatch({ partition, from: 99 })]),
-      adapter.append([sampleBatch({ partition, from: 5, count: 5 })]),
-      adapter.truncate(partition, 8),
-      adapter.completeCheckpoint(partition, 9, new Uint8Array(1)),
-      adapter.append([sampleBatch({ partition, from: 8 })]),
-    ]);
-    assert.deepEqual(
-      outcomes.map(({ status }) => status),
-      ['fulfilled', 'rejected', 'fulfilled', 'fulfilled', 'rejected', 'fulfilled'],
-    );
-    assert.equal((await adapter.read(partition, 0, 99, unlimited)).length, 9);
-  });
+  suite.test(
+    'concurrent: one refused call among others changes nothing for them',
+    async (adapter, partition) => {
+      const outcomes = await Promise.allSettled([
+        adapter.append([sampleBatch({ partition, from: 0, count: 5 })]),
+        adapter.append([sampleBatch({ partition, from: 99 })]),
+        adapter.append([sampleBatch({ partition, from: 5, count: 5 })]),
+        adapter.truncate(partition, 8),
+        adapter.completeCheckpoint(partition, 9, new Uint8Array(1)),
+        adapter.append([sampleBatch({ partition, from: 8 })]),
+      ]);
+      assert.deepEqual(
+        outcomes.map(({ status }) => status),
+        ['fulfilled', 'rejected', 'fulfilled', 'fulfilled', 'rejected', 'fulfilled'],
+      );
+      assert.equal((await adapter.read(partition, 0, 99, unlimited)).length, 9);
+    },
+  );
 
-  suite.test('concurrent: a whole installation beside appends to another partition', async (adapter, partition) => {
-    const other = partition + 1_000_000;
-    await adapter.append([sampleBatch({ partition, from: 0, count: 3_000, size: 300 })]);
-    await Promise.all([
-      adapter.beginInstall(partition),
-      ...Array.from({ length: 30 }, (_, i) => adapter.append([sampleBatch({ partition: other, from: i })])),
-    ]);
-    assert.equal((await adapter.read(other, 0, 99, unlimited)).length, 30);
-    await adapter.finishInstall(partition, emptyManifest, emptyCheckpoint, []);
-    assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
-  });
+  suite.test(
+    'concurrent: a whole installation beside appends to another partition',
+    async (adapter, partition) => {
+      const other = partition + 1_000_000;
+      await adapter.append([sampleBatch({ partition, from: 0, count: 3_000, size: 300 })]);
+      await Promise.all([
+        adapter.beginInstall(partition),
+        ...Array.from({ length: 30 }, (_, i) =>
+          adapter.append([sampleBatch({ partition: other, from: i })]),
+        ),
+      ]);
+      assert.equal((await adapter.read(other, 0, 99, unlimited)).length, 30);
+      await adapter.finishInstall(partition, emptyManifest, emptyCheckpoint, []);
+      assert.deepEqual(await adapter.read(partition, 0, 1e9, unlimited), []);
+    },
+  );
 }
 
 /** Runs each operation on an empty partition and returns the outcomes. */

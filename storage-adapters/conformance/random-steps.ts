@@ -1,8 +1,24 @@
 import fc from 'fast-check';
-import type { AppendBatch, Checkpoint, IndexBlock, LogRow, StorageAdapter } from '../storage-adapter.ts';
-import { emptySlice, retainedSummary, sampleBlock, sampleBytes, sampleRows, unlimited } from './sample-rows.ts';
+import type {
+  AppendBatch,
+  Checkpoint,
+  IndexBlock,
+  LogRow,
+  StorageAdapter,
+} from '../storage-adapter.ts';
+import {
+  emptySlice,
+  retainedSummary,
+  sampleBlock,
+  sampleBytes,
+  sampleRows,
+  unlimited,
+} from './sample-rows.ts';
 
-/** A randomized test's model of a partition, used to generate calls that are mostly valid, sometimes off by one. */
+/**
+ * A randomized test's model of a partition, used to generate calls that are mostly valid, sometimes
+ * off by one.
+ */
 interface Known {
   end: number;
   floor: number;
@@ -10,7 +26,10 @@ interface Known {
   leaderEpoch: number;
 }
 
-/** One step of a randomized test: a store call, and the update of the test's model if the call succeeds. */
+/**
+ * One step of a randomized test: a store call, and the update of the test's model if the call
+ * succeeds.
+ */
 export interface Step {
   readonly text: string;
   call(adapter: StorageAdapter): Promise<unknown>;
@@ -32,16 +51,31 @@ export class StepMaker {
 
   constructor(basePartition: number) {
     this.#basePartition = basePartition;
-    this.#known = Array.from({ length: partitionCount }, () => ({ end: 0, floor: 0, checkpoint: 0, leaderEpoch: 1 }));
+    this.#known = Array.from({ length: partitionCount }, () => ({
+      end: 0,
+      floor: 0,
+      checkpoint: 0,
+      leaderEpoch: 1,
+    }));
   }
 
   make({ kind, partition, numbers }: Seed): Step {
-    const step = stepKinds[kind](this.#basePartition + partition, this.#known[partition]!, ...numbers);
+    const step = stepKinds[kind](
+      this.#basePartition + partition,
+      this.#known[partition]!,
+      ...numbers,
+    );
     return { ...step, text: `${kind} on ${partition} with ${numbers.join(', ')}` };
   }
 }
 
-type Maker = (partition: number, known: Known, a: number, b: number, c: number) => Omit<Step, 'text'>;
+type Maker = (
+  partition: number,
+  known: Known,
+  a: number,
+  b: number,
+  c: number,
+) => Omit<Step, 'text'>;
 
 /** Turns a random number into a deliberate off-by-one error: usually 0, sometimes 1 or -1. */
 const slip = (n: number): number => (n % 11 === 0 ? 1 : n % 13 === 0 ? -1 : 0);
@@ -52,7 +86,13 @@ const append: Maker = (partition, known, a, b, c) => {
   const count = (a % 60) + 1;
   const leaderEpoch = known.leaderEpoch + (b % 7 === 0 ? 1 : 0) - (b % 29 === 0 ? 2 : 0);
   const from = Math.max(0, known.end + slip(c));
-  const rows = sampleRows({ partition, from, count, leaderEpoch: Math.max(0, leaderEpoch), stream: b });
+  const rows = sampleRows({
+    partition,
+    from,
+    count,
+    leaderEpoch: Math.max(0, leaderEpoch),
+    stream: b,
+  });
   return {
     call: (adapter) => adapter.append([batchOf(partition, rows, c)]),
     succeeded: () => {
@@ -84,16 +124,22 @@ const stepKinds = {
     return {
       call: async (adapter) => {
         await adapter.saveCheckpointSlice(partition, offset, parts, blocks);
-        if (completes) await adapter.completeCheckpoint(partition, offset, sampleBytes(b, c, 10));
+        if (completes) {
+          await adapter.completeCheckpoint(partition, offset, sampleBytes(b, c, 10));
+        }
       },
       succeeded: () => {
-        if (completes) known.checkpoint = offset;
+        if (completes) {
+          known.checkpoint = offset;
+        }
       },
     };
   },
   prune: (partition, known, a, b, c) => {
     const floor = Math.max(0, known.floor + (a % (known.checkpoint - known.floor + 1)) + slip(b));
-    const rows = Array.from({ length: floor }, (_, i) => i).filter((offset) => (offset * (c + 1) + b) % 5 > 0);
+    const rows = Array.from({ length: floor }, (_, i) => i).filter(
+      (offset) => (offset * (c + 1) + b) % 5 > 0,
+    );
     const blocksRemoved = c % 3 === 0 ? [{ group: 1 + (a % 2), lane: 0, firstOffset: b % 40 }] : [];
     return {
       call: (adapter) => adapter.prune(partition, { ...emptySlice, rows, floor, blocksRemoved }),
@@ -111,30 +157,42 @@ const stepKinds = {
   readState: (partition) => ({ call: (adapter) => adapter.readState(partition) }),
   read: (partition, known, a, b, c) => ({
     call: async (adapter) =>
-      plain(await adapter.read(partition, near(a, known.end), near(b, known.end), { rows: c + 1, bytes: c * 30 })),
+      plain(
+        await adapter.read(partition, near(a, known.end), near(b, known.end), {
+          rows: c + 1,
+          bytes: c * 30,
+        }),
+      ),
   }),
   readOffsets: (partition, known, a, b, c) => {
     const offsets = Array.from({ length: b }, (_, i) => near(a, known.end) + i * ((c % 9) + 1));
     return {
-      call: async (adapter) => plain(await adapter.readOffsets(partition, offsets, { rows: a + 1, bytes: c * 99 })),
+      call: async (adapter) =>
+        plain(await adapter.readOffsets(partition, offsets, { rows: a + 1, bytes: c * 99 })),
     };
   },
   readStreams: (partition, known, a, b, c) => ({
-    call: (adapter) => adapter.readStreams(partition, near(a, known.end), near(b, known.end), c + 1),
+    call: (adapter) =>
+      adapter.readStreams(partition, near(a, known.end), near(b, known.end), c + 1),
   }),
   readRetained: (partition, known, a, b) => ({
     call: async (adapter) =>
-      plain(await adapter.readRetained(partition, near(a, known.floor), { rows: b + 1, bytes: 1e9 })),
+      plain(
+        await adapter.readRetained(partition, near(a, known.floor), { rows: b + 1, bytes: 1e9 }),
+      ),
   }),
   readBlocks: (partition, known, a, b, c) => ({
     call: async (adapter) =>
-      (await adapter.readBlocks(partition, 1 + (a % 2), 0, near(b, known.end), (c % 5) + 1)).map((block) => ({
-        ...block,
-        offsets: hex(block.offsets),
-      })),
+      (await adapter.readBlocks(partition, 1 + (a % 2), 0, near(b, known.end), (c % 5) + 1)).map(
+        (block) => ({
+          ...block,
+          offsets: hex(block.offsets),
+        }),
+      ),
   }),
   loadCheckpoint: (partition, _known, a) => ({
-    call: async (adapter) => plainCheckpoint(await adapter.loadCheckpoint(partition, a % 2 ? 'newest' : 'previous')),
+    call: async (adapter) =>
+      plainCheckpoint(await adapter.loadCheckpoint(partition, a % 2 ? 'newest' : 'previous')),
   }),
 } satisfies Record<string, Maker>;
 
@@ -152,10 +210,16 @@ export const seeds: fc.Arbitrary<Seed[]> = fc.array(
 );
 
 /**
- * Builds a test step that installs a snapshot made from the random numbers `a`, `b` and `c`. Some are left unfinished
- * or lack an entry on purpose.
+ * Builds a test step that installs a snapshot made from the random numbers `a`, `b` and `c`. Some
+ * are left unfinished or lack an entry on purpose.
  */
-function installStep(partition: number, known: Known, a: number, b: number, c: number): Omit<Step, 'text'> {
+function installStep(
+  partition: number,
+  known: Known,
+  a: number,
+  b: number,
+  c: number,
+): Omit<Step, 'text'> {
   const floor = a;
   const end = floor + (b % 40);
   const all = sampleRows({ partition, from: 0, count: end, leaderEpoch: 2 });
@@ -167,19 +231,34 @@ function installStep(partition: number, known: Known, a: number, b: number, c: n
     epochs: [{ leaderEpoch: 2, startOffset: 0 }],
     retained: retainedSummary(retained),
   };
-  const checkpoint = { offset: floor + (b % 40 === 0 ? 0 : c % (b % 40)), header: sampleBytes(a, b, 5), parts: [] };
+  const checkpoint = {
+    offset: floor + (b % 40 === 0 ? 0 : c % (b % 40)),
+    header: sampleBytes(a, b, 5),
+    parts: [],
+  };
   const rows = [...retained, ...all.slice(floor)].slice(c % 7 === 0 ? 1 : 0);
   const finishes = c % 5 > 0;
   return {
     call: async (adapter) => {
       await adapter.beginInstall(partition);
       Object.assign(known, { end: 0, floor: 0, checkpoint: 0 });
-      for (let i = 0; i < rows.length; i += 50) await adapter.installRows(partition, rows.slice(i, i + 50));
-      if (finishes) await adapter.finishInstall(partition, manifest, checkpoint, [sampleBlock(1, 0, a)]);
+      for (let i = 0; i < rows.length; i += 50) {
+        await adapter.installRows(partition, rows.slice(i, i + 50));
+      }
+      if (finishes) {
+        await adapter.finishInstall(partition, manifest, checkpoint, [sampleBlock(1, 0, a)]);
+      }
     },
     succeeded: () => {
-      if (!finishes) return;
-      Object.assign(known, { end, floor, checkpoint: checkpoint.offset, leaderEpoch: Math.max(2, known.leaderEpoch) });
+      if (!finishes) {
+        return;
+      }
+      Object.assign(known, {
+        end,
+        floor,
+        checkpoint: checkpoint.offset,
+        leaderEpoch: Math.max(2, known.leaderEpoch),
+      });
     },
   };
 }
@@ -187,7 +266,9 @@ function installStep(partition: number, known: Known, a: number, b: number, c: n
 function batchOf(partition: number, rows: readonly LogRow[], seed: number): AppendBatch {
   const [first] = rows;
   // Now and then an entry that is larger than a segment.
-  const sized = rows.map((row) => (seed % 17 === 0 ? { ...row, ...largeEntry(partition, row.offset) } : row));
+  const sized = rows.map((row) =>
+    seed % 17 === 0 ? { ...row, ...largeEntry(partition, row.offset) } : row,
+  );
   return {
     partition,
     baseOffset: first!.offset,
@@ -203,9 +284,14 @@ function largeEntry(partition: number, offset: number): Pick<LogRow, 'bytes' | '
   return { bytes: row!.bytes, crc: row!.crc };
 }
 
-/** Builds adjacent blocks of the message offset index for two queues, as the broker would write them. */
+/**
+ * Builds adjacent blocks of the message offset index for two queues, as the broker would write
+ * them.
+ */
 function blocksFor(known: Known, offset: number, seed: number): IndexBlock[] {
-  if (offset <= known.checkpoint + 2) return [];
+  if (offset <= known.checkpoint + 2) {
+    return [];
+  }
   return [
     sampleBlock(1, known.checkpoint, offset - 1),
     sampleBlock(1 + (seed % 2), known.checkpoint + 1, offset - 1),
@@ -219,7 +305,9 @@ function plain(rows: readonly LogRow[]) {
 }
 
 function plainCheckpoint(checkpoint: Checkpoint | undefined) {
-  if (checkpoint === undefined) return undefined;
+  if (checkpoint === undefined) {
+    return undefined;
+  }
   const parts = checkpoint.parts.map(({ group, state }) => [group, hex(state)]);
   return { ...checkpoint, header: hex(checkpoint.header), parts };
 }

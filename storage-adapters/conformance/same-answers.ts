@@ -10,7 +10,10 @@ const partitionsOfRun = 3;
 const writeKinds = ['append', 'truncate', 'checkpoint', 'prune', 'install', 'remove'];
 
 interface Options {
-  /** The least number of random sequences of operations. More follow while a kind of write has rarely succeeded. */
+  /**
+   * The least number of random sequences of operations. More follow while a kind of write has
+   * rarely succeeded.
+   */
   readonly runs: number;
   readonly test?: RegisterTest;
 }
@@ -21,18 +24,28 @@ const outcome = (call: Promise<unknown>) =>
     (error: { code: string; message: string }) => ({ code: error.code, message: error.message }),
   );
 
-/** Replaces the random ids of the processes that opened a store by ordinals, so that two stores can be compared. */
+/**
+ * Replaces the random ids of the processes that opened a store by ordinals, so that two stores can
+ * be compared.
+ */
 function placesOf(seen: string[], { boots }: StorageIdentity): number[] {
   return boots.map((name) => (seen.includes(name) ? seen.indexOf(name) : seen.push(name) - 1));
 }
 
-async function assertSameContents(one: StorageAdapter, other: StorageAdapter, base: number): Promise<void> {
+async function assertSameContents(
+  one: StorageAdapter,
+  other: StorageAdapter,
+  base: number,
+): Promise<void> {
   for (let partition = base; partition < base + partitionsOfRun; partition++) {
     assert.equal(await contentsOf(other, partition), await contentsOf(one, partition));
   }
 }
 
-/** Runs random sequences of operations on the store and on the memory adapter, and compares the results. */
+/**
+ * Runs random sequences of operations on the store and on the memory adapter, and compares the
+ * results.
+ */
 export function registerSameAnswers(kind: StoreKind, { runs, test = uvuTest }: Options): void {
   test(`${kind.name}: any sequence of operations gives the same answers, errors and contents as the reference`, () =>
     kind.open(async (data) => {
@@ -60,12 +73,16 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
       const step = maker.make(seed);
       const expected = await outcome(step.call(reference.adapter));
       assert.equal(await outcome(step.call(store.adapter)), expected, step.text);
-      if ('code' in expected) continue;
+      if ('code' in expected) {
+        continue;
+      }
       step.succeeded?.();
       accepted.set(seed.kind, (accepted.get(seed.kind) ?? 0) + 1);
     }
     await assertSameContents(reference.adapter, store.adapter, base);
-    if (!restarts || base % 4 > 0) return;
+    if (!restarts || base % 4 > 0) {
+      return;
+    }
     await Promise.all([reference.reopen(), store.reopen()]);
     assert.equal(store.identity.partitions, reference.identity.partitions);
     const places = placesOf(seen.reference, reference.identity);
@@ -76,7 +93,9 @@ async function compare(reference: OpenStore, store: OpenStore, runs: number): Pr
   let hasFailed = false;
   const property = fc.asyncProperty(seeds, fc.boolean(), async (sequence, restarts) => {
     // After a failure, fast-check shrinks the sequence, and each of these calls must run.
-    if (!hasFailed && passed >= runs && rareKinds().length === 0) return;
+    if (!hasFailed && passed >= runs && rareKinds().length === 0) {
+      return;
+    }
     await compareSequence(sequence, restarts).catch((error) => {
       hasFailed = true;
       throw error;

@@ -65,31 +65,61 @@ export function plainRows(rows: readonly LogRow[]): LogRow[] {
   return rows.map((row) => ({ ...row, bytes: new Uint8Array(row.bytes) }));
 }
 
-export function sampleBlock(group: number, firstOffset: number, lastOffset: number, lane = 0): IndexBlock {
+export function sampleBlock(
+  group: number,
+  firstOffset: number,
+  lastOffset: number,
+  lane = 0,
+): IndexBlock {
   const offsets = sampleBytes(group, firstOffset * 1000 + lastOffset, 9);
-  return { group, lane, from: firstOffset === 0 ? 0 : firstOffset - 1, firstOffset, lastOffset, offsets };
+  return {
+    group,
+    lane,
+    from: firstOffset === 0 ? 0 : firstOffset - 1,
+    firstOffset,
+    lastOffset,
+    offsets,
+  };
 }
 
 export function plainBlocks(blocks: readonly IndexBlock[]): IndexBlock[] {
   return blocks.map((block) => ({ ...block, offsets: new Uint8Array(block.offsets) }));
 }
 
-export const emptySlice: PruneSlice = { rows: [], blocksRemoved: [], blocksRewritten: [], floor: undefined };
+export const emptySlice: PruneSlice = {
+  rows: [],
+  blocksRemoved: [],
+  blocksRewritten: [],
+  floor: undefined,
+};
 
 export function retainedSummary(rows: readonly LogRow[]): SnapshotManifest['retained'] {
   return {
     rows: rows.length,
     bytes: rows.reduce((sum, { bytes }) => sum + bytes.length, 0),
-    checksum: rows.reduce((checksum, { offset, crc }) => retainedChecksum(checksum, offset, crc), 0),
+    checksum: rows.reduce(
+      (checksum, { offset, crc }) => retainedChecksum(checksum, offset, crc),
+      0,
+    ),
   };
 }
 
-/** Fills a partition with all kinds of data: a pruned log, index blocks, two checkpoints and an unfinished third. */
+/**
+ * Fills a partition with all kinds of data: a pruned log, index blocks, two checkpoints and an
+ * unfinished third.
+ */
 export async function fillPartition(adapter: StorageAdapter, partition: number): Promise<void> {
-  await adapter.append([sampleBatch({ partition, from: 0, count: 5_000, leaderEpoch: 2, size: 200 })]);
+  await adapter.append([
+    sampleBatch({ partition, from: 0, count: 5_000, leaderEpoch: 2, size: 200 }),
+  ]);
   for (const checkpoint of [3, 4_000]) {
-    const parts = Array.from({ length: 300 }, (_, group) => ({ group, state: Uint8Array.of(group & 255) }));
-    await adapter.saveCheckpointSlice(partition, checkpoint, parts, [sampleBlock(1, checkpoint - 3, checkpoint)]);
+    const parts = Array.from({ length: 300 }, (_, group) => ({
+      group,
+      state: Uint8Array.of(group & 255),
+    }));
+    await adapter.saveCheckpointSlice(partition, checkpoint, parts, [
+      sampleBlock(1, checkpoint - 3, checkpoint),
+    ]);
     await adapter.completeCheckpoint(partition, checkpoint, Uint8Array.of(1));
   }
   await adapter.prune(partition, { ...emptySlice, rows: [1, 2, 3], floor: 3_000 });

@@ -15,7 +15,10 @@ import { registerTruncate } from './truncate.ts';
 
 export type { StoreData, StoreKind, TestRunner } from './suite.ts';
 
-/** Registers the tests that every store must pass. They run with `node --test`, unless you pass another runner. */
+/**
+ * Registers the tests that every store must pass. They run with `node --test`, unless you pass
+ * another runner.
+ */
 export function testStore(kind: StoreKind, runner: TestRunner = nodeTest): void {
   const suite = new Suite(kind, runner);
   registerLifecycle(suite);

@@ -13,8 +13,8 @@ export interface StoreKind {
   /** Runs `body` with a new, unopened store, then deletes the store. */
   open(body: (data: StoreData) => Promise<void>): Promise<void>;
   /**
-   * When the store detects damage. Default: when the damaged row is read, and other rows stay readable. `at the start`:
-   * `open` fails. `untested` leaves out the damage tests.
+   * When the store detects damage. Default: when the damaged row is read, and other rows stay
+   * readable. `at the start`: `open` fails. `untested` leaves out the damage tests.
    */
   readonly findsDamage?: 'at the start' | 'untested';
 }
@@ -34,7 +34,10 @@ export interface AdapterSource {
 }
 
 export interface StoreData extends AdapterSource {
-  /** Flips one bit wherever the closed store holds exactly these bytes. Returns the number of places. */
+  /**
+   * Flips one bit wherever the closed store holds exactly these bytes. Returns the number of
+   * places.
+   */
   flipBit?(bytes: Uint8Array): Promise<number>;
 }
 
@@ -72,8 +75,8 @@ export class OpenStore {
 }
 
 /**
- * Registers store tests. Most tests share one open store and use separate partitions, because opening a store takes
- * longer than a test.
+ * Registers store tests. Most tests share one open store and use separate partitions, because
+ * opening a store takes longer than a test.
  */
 export class Suite {
   readonly kind: StoreKind;
@@ -90,7 +93,10 @@ export class Suite {
   }
 
   /** Registers a test that gets the shared store and an unused partition. */
-  test(sentence: string, body: (adapter: StorageAdapter, partition: number) => Promise<void>): void {
+  test(
+    sentence: string,
+    body: (adapter: StorageAdapter, partition: number) => Promise<void>,
+  ): void {
     this.#test(`${this.kind.name}: ${sentence}`, async () => {
       this.#shared ??= this.#openShared();
       const { adapter } = await this.#shared;
@@ -99,16 +105,25 @@ export class Suite {
     });
   }
 
-  /** Registers a test that gets its own store. `damage` closes the store, flips a bit of these bytes and reopens it. */
+  /**
+   * Registers a test that gets its own store. `damage` closes the store, flips a bit of these bytes
+   * and reopens it.
+   */
   testStore(
     sentence: string,
-    body: (store: OpenStore, damage: (bytes: Uint8Array) => Promise<StorageAdapter>) => Promise<void>,
+    body: (
+      store: OpenStore,
+      damage: (bytes: Uint8Array) => Promise<StorageAdapter>,
+    ) => Promise<void>,
   ): void {
     this.#test(`${this.kind.name}: ${sentence}`, () =>
       this.kind.open(async (data) => {
         const store = await OpenStore.on(data);
         const flip = async (bytes: Uint8Array) => {
-          assert.ok(data.flipBit, "pass flipBit next to createAdapter, or set findsDamage: 'untested'");
+          assert.ok(
+            data.flipBit,
+            "pass flipBit next to createAdapter, or set findsDamage: 'untested'",
+          );
           assert.ok((await data.flipBit(bytes)) > 0, 'the bytes are in the store');
         };
         try {

@@ -18,7 +18,9 @@ test('a backup has no free pages, and neither it nor a store from an earlier ver
     const path = join(folder, 'store.db');
     const backup = join(folder, 'backup.db');
     const earlier = new Database(path);
-    earlier.exec('pragma auto_vacuum = NONE; create table knex_migrations (id integer); drop table knex_migrations');
+    earlier.exec(
+      'pragma auto_vacuum = NONE; create table knex_migrations (id integer); drop table knex_migrations',
+    );
     earlier.close();
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
@@ -45,7 +47,9 @@ test('a node that starts after a crash tells a backup to end, and waits for that
     const running = openStorage(`sqlite:${before}`);
     await running.open();
     await running.append([sampleBatch({ partition: 1, from: 0 })]);
-    for (const part of ['', '-wal', '.lock']) copyFileSync(`${before}${part}`, `${path}${part}`);
+    for (const part of ['', '-wal', '.lock']) {
+      copyFileSync(`${before}${part}`, `${path}${part}`);
+    }
     await running.close();
 
     const reader = new Database(path);
@@ -72,7 +76,9 @@ test('a backup ends when the write-ahead log has grown too large for the free sp
     // SQLite ignores the zeros, which take no space.
     truncateSync(`${path}-wal`, 2 * diskFreeBytesSync(path) + walFileBytesMax + 1);
     assert.match(await copying.then(String, String), 'would fill its disk');
-    for (const file of [backup, `${backup}.unfinished`]) assert.not(existsSync(file), file);
+    for (const file of [backup, `${backup}.unfinished`]) {
+      assert.not(existsSync(file), file);
+    }
     await backUpSqlite(path, backup, quietly); // A long log that no longer grows is no reason.
     await adapter.append([sampleBatch({ partition: 1, from: 1 })]);
     await adapter.close();
@@ -88,7 +94,9 @@ test('a backup that is given up leaves nothing behind', () =>
     const signal = AbortSignal.abort(new Error('enough'));
     const refused = await backUpSqlite(path, backup, { ...quietly, signal }).then(String, String);
     assert.match(refused, 'enough');
-    for (const file of [backup, `${backup}.unfinished`]) assert.not(existsSync(file), file);
+    for (const file of [backup, `${backup}.unfinished`]) {
+      assert.not(existsSync(file), file);
+    }
   }));
 
 test.run();

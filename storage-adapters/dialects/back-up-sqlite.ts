@@ -27,21 +27,35 @@ export interface BackupOptions {
   readonly signal: AbortSignal;
   /** Reports the pages written so far and the total. */
   readonly onProgress: (done: number, of: number) => void;
-  /** The source is a backup or the store of a stopped node. It stays unchanged, and its folder may be read-only. */
+  /**
+   * The source is a backup or the store of a stopped node. It stays unchanged, and its folder may
+   * be read-only.
+   */
   readonly isSourceStopped?: boolean;
-  /** A change to the copy before it gets its name. It is made only if the copy has a partition of `from` or above. */
+  /**
+   * A change to the copy before it gets its name. It is made only if the copy has a partition of
+   * `from` or above.
+   */
   readonly edit?: { readonly from: number; run(draft: string): Promise<void> };
 }
 
 /**
- * Writes a compact backup of the SQLite database at `path` to the new file `to`, even while a node runs on it. The file
- * appears only when complete and synced. Rejects if aborted, or if a starting node needs the database.
+ * Writes a compact backup of the SQLite database at `path` to the new file `to`, even while a node
+ * runs on it. The file appears only when complete and synced. Rejects if aborted, or if a starting
+ * node needs the database.
  */
-export async function backUpSqlite(path: string, to: string, options: BackupOptions): Promise<void> {
-  if (existsSync(to)) throw new StorageError('invalid', `There is a file at ${to} already; name another one.`);
+export async function backUpSqlite(
+  path: string,
+  to: string,
+  options: BackupOptions,
+): Promise<void> {
+  if (existsSync(to)) {
+    throw new StorageError('invalid', `There is a file at ${to} already; name another one.`);
+  }
   const folder = dirname(to);
-  if (!existsSync(folder))
+  if (!existsSync(folder)) {
     throw new StorageError('invalid', `There is no folder ${folder} to write to: make it first.`);
+  }
   requireDatabase(path);
   options.signal.throwIfAborted();
   using _lock = options.isSourceStopped ? shareLock(path) : undefined;
@@ -49,32 +63,48 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
   try {
     beginDraft(draft);
     await syncWhile(draft, writeDraft(path, draft, options));
-    if (options.edit !== undefined) await editDraft(draft, options.edit);
+    if (options.edit !== undefined) {
+      await editDraft(draft, options.edit);
+    }
     const file = await open(draft, 'r+');
     await file.sync().finally(() => file.close());
     await rename(draft, to);
     syncFolder(folder);
   } finally {
-    for (const rest of ['', '-journal', '-wal', '-shm', '.lock']) await rm(`${draft}${rest}`, { force: true });
+    for (const rest of ['', '-journal', '-wal', '-shm', '.lock']) {
+      await rm(`${draft}${rest}`, { force: true });
+    }
   }
 }
 
 /**
- * Syncs a file again and again while `writing` fills it. One sync of gigabytes at the end would hold up the syncs of a
- * node on the same disk.
+ * Syncs a file again and again while `writing` fills it. One sync of gigabytes at the end would
+ * hold up the syncs of a node on the same disk.
  */
 async function syncWhile(path: string, writing: Promise<void>): Promise<void> {
   let isWriting = true;
   const keepSyncing = async () => {
     await using file = await open(path, 'r+');
-    while (isWriting) await Promise.all([file.datasync(), pause(syncEveryMs)]);
+    while (isWriting) {
+      await Promise.all([file.datasync(), pause(syncEveryMs)]);
+    }
   };
-  const [written, synced] = await Promise.allSettled([writing.finally(() => (isWriting = false)), keepSyncing()]);
-  if (written.status === 'rejected') throw written.reason;
-  if (synced.status === 'rejected') throw sqliteError(synced.reason, path);
+  const [written, synced] = await Promise.allSettled([
+    writing.finally(() => (isWriting = false)),
+    keepSyncing(),
+  ]);
+  if (written.status === 'rejected') {
+    throw written.reason;
+  }
+  if (synced.status === 'rejected') {
+    throw sqliteError(synced.reason, path);
+  }
 }
 
-async function editDraft(draft: string, { from, run }: NonNullable<BackupOptions['edit']>): Promise<void> {
+async function editDraft(
+  draft: string,
+  { from, run }: NonNullable<BackupOptions['edit']>,
+): Promise<void> {
   const query = (sql: string) => {
     const database = new Database(draft, { fileMustExist: true });
     try {
@@ -84,19 +114,28 @@ async function editDraft(draft: string, { from, run }: NonNullable<BackupOptions
     }
   };
   const isStore = query("select 1 from sqlite_master where name = 'partitions'") !== undefined;
-  if (!isStore || query(`select 1 from partitions where partition_id >= ${from}`) === undefined) return;
+  if (!isStore || query(`select 1 from partitions where partition_id >= ${from}`) === undefined) {
+    return;
+  }
   await run(draft);
   // A database with a write-ahead log cannot be read on a read-only disk.
   query('pragma journal_mode = delete');
 }
 
-/** Creates the temporary backup file, owner-only because it will hold password hashes and keys. @throws StorageError */
+/**
+ * Creates the temporary backup file, owner-only because it will hold password hashes and
+ * keys. @throws StorageError
+ */
 function beginDraft(path: string): void {
   try {
     rmSync(path, { force: true }); // A killed backup may have left one.
     closeSync(openSync(path, 'wx', 0o600));
   } catch (error) {
-    throw new StorageError('invalid', `${path} cannot be written: ${(error as Error).message}`, error);
+    throw new StorageError(
+      'invalid',
+      `${path} cannot be written: ${(error as Error).message}`,
+      error,
+    );
   }
 }
 
@@ -107,19 +146,34 @@ async function writeDraft(path: string, draft: string, options: BackupOptions): 
   const logBytesBefore = logBytesOf(path);
   const program = join(import.meta.dirname, `vacuum-into${extname(import.meta.filename)}`);
   const args = [path, draft, isSourceStopped ? 'stopped' : 'running'];
-  const child = fork(program, args, { execArgv: [], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  const child = fork(program, args, {
+    execArgv: [],
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  });
   const ended = once(child, 'exit');
   let failure: unknown;
   child.on('message', (error) => {
-    failure = sqliteError(error, (error as { code?: string }).code === 'SQLITE_FULL' ? draft : path);
+    failure = sqliteError(
+      error,
+      (error as { code?: string }).code === 'SQLITE_FULL' ? draft : path,
+    );
   });
   const look = (): void => {
-    if (signal.aborted) failure = signal.reason;
-    else if (lastStartSignal(path) !== startsBefore) {
-      failure = new StorageError('in_use', 'The backup was ended because a node starts on this store. Run it again.');
-    } else if (hasLogGrownTooLong(path, logBytesBefore)) failure = new StorageError('full', logTooLong);
-    if (failure === undefined) onProgress(Math.min(pages, Math.floor(statSync(draft).size / pageSize)), pages);
-    else child.kill('SIGKILL');
+    if (signal.aborted) {
+      failure = signal.reason;
+    } else if (lastStartSignal(path) !== startsBefore) {
+      failure = new StorageError(
+        'in_use',
+        'The backup was ended because a node starts on this store. Run it again.',
+      );
+    } else if (hasLogGrownTooLong(path, logBytesBefore)) {
+      failure = new StorageError('full', logTooLong);
+    }
+    if (failure === undefined) {
+      onProgress(Math.min(pages, Math.floor(statSync(draft).size / pageSize)), pages);
+    } else {
+      child.kill('SIGKILL');
+    }
   };
   const looking = setInterval(look, lookMs);
   child.once('spawn', look);
@@ -128,8 +182,12 @@ async function writeDraft(path: string, draft: string, options: BackupOptions): 
     clearInterval(looking);
     signal.removeEventListener('abort', look);
   });
-  if (failure !== undefined) throw failure;
-  if (code !== 0) throw new StorageError('failed', 'The process that wrote the backup was ended.');
+  if (failure !== undefined) {
+    throw failure;
+  }
+  if (code !== 0) {
+    throw new StorageError('failed', 'The process that wrote the backup was ended.');
+  }
   onProgress(pages, pages);
 }
 

@@ -5,7 +5,10 @@ import { StorageError, type StorageStats } from '../storage-adapter.ts';
 import type { ServerAddress } from './server-address.ts';
 import { ServerError, serverError } from './server-errors.ts';
 
-/** A statement that takes longer ends the connection: the server or the network is assumed to be down. */
+/**
+ * A statement that takes longer ends the connection: the server or the network is assumed to be
+ * down.
+ */
 export const queryTimeoutMs = 30_000;
 export const connectMs = 10_000;
 
@@ -16,8 +19,8 @@ export interface Outcome {
 }
 
 /**
- * One session with a database server. Calls may overlap and run in call order. They reject with `ServerError` only.
- * Numbers are exact up to 2^53, and bytes come back as they were stored.
+ * One session with a database server. Calls may overlap and run in call order. They reject with
+ * `ServerError` only. Numbers are exact up to 2^53, and bytes come back as they were stored.
  */
 export abstract class ServerConnection {
   /** The database server's id for this connection. */
@@ -43,15 +46,22 @@ export abstract class ServerConnection {
   /** Drops the connection without waiting for running statements. */
   abstract destroy(): void;
 
-  /** Rethrows an error of the driver as a `ServerError`. Drops the connection if the error made it unusable. */
+  /**
+   * Rethrows an error of the driver as a `ServerError`. Drops the connection if the error made it
+   * unusable.
+   */
   protected readonly fail = (cause: unknown): never => {
     const error = serverError(cause, this.#place);
-    if (error.kind === 'lost') this.destroy();
+    if (error.kind === 'lost') {
+      this.destroy();
+    }
     throw error;
   };
 
   protected markLost(): void {
-    if (this.isLost) return;
+    if (this.isLost) {
+      return;
+    }
     this.isLost = true;
     this.onLost();
   }
@@ -60,7 +70,10 @@ export abstract class ServerConnection {
 export interface ServerSettings {
   /** The durability settings that the server reports, by name. */
   readonly durability: StorageStats['durability'];
-  /** Settings that could lose a commit, each with the value that it needs: `fsync is off and must be on`. */
+  /**
+   * Settings that could lose a commit, each with the value that it needs:
+   * `fsync is off and must be on`.
+   */
   readonly weak: readonly string[];
 }
 
@@ -93,14 +106,19 @@ export abstract class DatabaseServer {
 
   /** The Knex configuration for migrations. Their session gets the same settings as all others. */
   get migrations(): Knex.Config {
-    const afterCreate = (session: DriverSession, done: () => void) => session.query(this.setUpSession, done);
+    const afterCreate = (session: DriverSession, done: () => void) =>
+      session.query(this.setUpSession, done);
     return { ...this.knexConfig, pool: { min: 0, max: 1, afterCreate } };
   }
 
   abstract connect(): Promise<ServerConnection>;
 
-  /** Opens a database connection and runs `check` on it. Drops the connection if the check rejects. */
-  async connectChecked(check: (connection: ServerConnection) => Promise<unknown>): Promise<ServerConnection> {
+  /**
+   * Opens a database connection and runs `check` on it. Drops the connection if the check rejects.
+   */
+  async connectChecked(
+    check: (connection: ServerConnection) => Promise<unknown>,
+  ): Promise<ServerConnection> {
     const connection = await this.connect();
     try {
       await check(connection);
@@ -112,20 +130,26 @@ export abstract class DatabaseServer {
   }
 
   /**
-   * Rejects with a StorageError if a connection pooler shares the database session with other clients. The session's
-   * lock would then not keep other nodes out.
+   * Rejects with a StorageError if a connection pooler shares the database session with other
+   * clients. The session's lock would then not keep other nodes out.
    */
   requireOwnSession?(connection: ServerConnection): Promise<void>;
   /**
-   * Reads the database server's durability settings. Rejects with a StorageError if it is too old or cannot store the
-   * largest row, and with a `temporary` ServerError if it is read-only, as during a switch-over.
+   * Reads the database server's durability settings. Rejects with a StorageError if it is too old
+   * or cannot store the largest row, and with a `temporary` ServerError if it is read-only, as
+   * during a switch-over.
    */
   abstract readSettings(connection: ServerConnection): Promise<ServerSettings>;
   /** SQL that selects each table's `name`. */
   abstract readonly tablesQuery: string;
-  /** Tries to lock the database and returns whether it succeeded. The lock lasts until the session ends. */
+  /**
+   * Tries to lock the database and returns whether it succeeded. The lock lasts until the session
+   * ends.
+   */
   abstract takeLock(connection: ServerConnection): Promise<boolean>;
-  /** Kills an earlier database session of this process if it still holds the store's exclusive lock. */
+  /**
+   * Kills an earlier database session of this process if it still holds the store's exclusive lock.
+   */
   abstract endSession(connection: ServerConnection, session: number): Promise<void>;
 
   protected takesNoWrites(why: string): ServerError {

@@ -3,35 +3,50 @@ import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-adapter.ts';
 
 /**
- * Connects to one kind of database, locks it and runs the statements from `queries/` on it. The dialect also converts
- * errors to StorageErrors: only it knows which errors roll a transaction back and which leave its outcome unknown.
+ * Connects to one kind of database, locks it and runs the statements from `queries/` on it. The
+ * dialect also converts errors to StorageErrors: only it knows which errors roll a transaction back
+ * and which leave its outcome unknown.
  */
 export interface Dialect {
   /** Whether this database can report its free space and its exact size. */
   readonly statsKnow: Pick<StorageAdapter['supports'], 'freeBytes' | 'exactBytes'>;
-  /** Memory into which one append at a time may be packed. The dialect no longer reads it once the write has ended. */
+  /**
+   * Memory into which one append at a time may be packed. The dialect no longer reads it once the
+   * write has ended.
+   */
   readonly appendRoom?: SharedArrayBuffer;
-  /** Locks the database, checks durability, migrates, records this start and drops work that a crash interrupted. */
+  /**
+   * Locks the database, checks durability, migrates, records this start and drops work that a crash
+   * interrupted.
+   */
   open(): Promise<StorageIdentity>;
   /** Waits for running calls, then closes the database and releases its exclusive lock. */
   close(): Promise<void>;
   /**
-   * Runs one transaction, which is durable when it resolves, as far as `StorageAdapter` asks for that. Calls commit in
-   * call order. The buffers in `transfer` may be detached. Resolves to the rest of the operation if that needs another
-   * transaction.
+   * Runs one transaction, which is durable when it resolves, as far as `StorageAdapter` asks for
+   * that. Calls commit in call order. The buffers in `transfer` may be detached. Resolves to the
+   * rest of the operation if that needs another transaction.
    */
-  write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined>;
+  write(
+    operation: WriteOperation,
+    transfer: readonly ArrayBuffer[],
+  ): Promise<WriteOperation | undefined>;
   /** Runs a read that sees all writes completed before the call. */
   read(operation: ReadOperation): Promise<ReadResult>;
   stats(): Promise<StorageStats>;
 }
 
 export interface StorageOptions {
-  /** Accepts a database server whose settings may lose confirmed writes. `stats` then reports them. */
+  /**
+   * Accepts a database server whose settings may lose confirmed writes. `stats` then reports them.
+   */
   readonly acceptWeakDurability?: boolean;
   /** Fails with `invalid` instead of creating a new store. */
   readonly mustExist?: boolean;
-  /** Changes nothing in the store, not even its count of starts. Writes fail. Plugins' stores ignore this. */
+  /**
+   * Changes nothing in the store, not even its count of starts. Writes fail. Plugins' stores ignore
+   * this.
+   */
   readonly readOnly?: boolean;
   /** Called once at the start of each outage of the database server. */
   readonly onOutage?: (reason: string) => void;

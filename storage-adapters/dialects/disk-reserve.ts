@@ -6,19 +6,27 @@ const mebibyte = 1024 * 1024;
 /** The smallest reserve. A few starts and a purge take about half of it. */
 const reserveBytesMin = 2 * mebibyte;
 const reserveBytesMax = 8 * mebibyte;
-/** The reserve is given up in steps, because the program that filled the disk may take each freed byte. */
+/**
+ * The reserve is given up in steps, because the program that filled the disk may take each freed
+ * byte.
+ */
 const stepBytes = mebibyte;
 
-/** The reserve of a store: half its size in whole steps, because a small store has little to purge. */
+/**
+ * The reserve of a store: half its size in whole steps, because a small store has little to purge.
+ */
 function reserveBytesFor(storeBytes: number): number {
-  if (storeBytes < reserveBytesMin) return 0;
+  if (storeBytes < reserveBytesMin) {
+    return 0;
+  }
   const halfBytes = Math.floor(storeBytes / 2 / stepBytes) * stepBytes;
   return Math.min(reserveBytesMax, Math.max(reserveBytesMin, halfBytes));
 }
 
 /**
- * The file `PATH.reserve` beside a database. It holds disk space for the day when another program fills the disk: even
- * an ack or a purge must be written before it frees anything. Only the writer thread changes the file.
+ * The file `PATH.reserve` beside a database. It holds disk space for the day when another program
+ * fills the disk: even an ack or a purge must be written before it frees anything. Only the writer
+ * thread changes the file.
  */
 export class DiskReserve {
   readonly #databasePath: string;
@@ -29,7 +37,10 @@ export class DiskReserve {
     this.#path = `${databasePath}.reserve`;
   }
 
-  /** Whether a store of this size, with its write-ahead log, lacks some of its reserve, and the disk can spare that. */
+  /**
+   * Whether a store of this size, with its write-ahead log, lacks some of its reserve, and the disk
+   * can spare that.
+   */
   isDue(storeBytes: number, diskFreeBytes: number): boolean {
     return diskFreeBytes >= 4 * reserveBytesMax && this.size < reserveBytesFor(storeBytes);
   }
@@ -48,7 +59,9 @@ export class DiskReserve {
   release(bytes = stepBytes): boolean {
     try {
       const size = this.size;
-      if (size > 0) truncateSync(this.#path, Math.max(0, size - stepBytes * Math.ceil(bytes / stepBytes)));
+      if (size > 0) {
+        truncateSync(this.#path, Math.max(0, size - stepBytes * Math.ceil(bytes / stepBytes)));
+      }
       return size > 0;
     } catch {
       return false;
@@ -57,7 +70,9 @@ export class DiskReserve {
 
   /** Makes room for the small files that SQLite and the node create at a start. */
   releaseForStart(): void {
-    if (this.size > 0 && diskFreeBytesSync(this.#databasePath) < stepBytes / 2) this.release();
+    if (this.size > 0 && diskFreeBytesSync(this.#databasePath) < stepBytes / 2) {
+      this.release();
+    }
   }
 
   get size(): number {

@@ -1,39 +1,49 @@
 // How a SQLite store gets through a full disk.
 //
-// The problem. The way out of a full disk is to ack or purge messages, but each of these is a write too. Refusing sends
-// while some space is left is not enough, because another program can take that space.
+// The problem. The way out of a full disk is to ack or purge messages, but each of these is a write
+// too. Refusing sends while some space is left is not enough, because another program can take that
+// space.
 //
-// So the store owns some space in advance: a file of up to 8 MiB beside the database (`disk-reserve.ts`). It gives this
-// reserve back to the disk one MiB at a time, because the other program may take each freed byte.
+// So the store owns some space in advance: a file of up to 8 MiB beside the database
+// (`disk-reserve.ts`). It gives this reserve back to the disk one MiB at a time, because the other
+// program may take each freed byte.
 //
-// A reserve alone would be wasted, though. Every write goes to the write-ahead log first, also a purge. SQLite later copies
-// the log into the database file, which grows by the new pages, and only a complete copy lets it use the log again. So on a
-// full disk a copy is a trap: it takes every byte that becomes free, fails, and gains nothing.
+// A reserve alone would be wasted, though. Every write goes to the write-ahead log first, also a
+// purge. SQLite later copies the log into the database file, which grows by the new pages, and only
+// a complete copy lets it use the log again. So on a full disk a copy is a trap: it takes every
+// byte that becomes free, fails, and gains nothing.
 //
 //     write ──▶ write-ahead log ──copy, only if all of it fits──▶ database file
 //                   ▲ grows into the reserve
 //
-// The store therefore copies the log only if all of it fits. Meanwhile the log grows into the reserve, which lasts for a
-// start, for acks and for a purge. The purge frees pages, and shrinking takes them out of the database. They need no copy
-// any more, so the rest fits again.
+// The store therefore copies the log only if all of it fits. Meanwhile the log grows into the
+// reserve, which lasts for a start, for acks and for a purge. The purge frees pages, and shrinking
+// takes them out of the database. They need no copy any more, so the rest fits again.
 //
-// Shrinking writes to the log too. Its usual small steps would use up the reserve, and so would moving pages that the purge
-// is about to free. So on a full disk it waits until enough pages are free, and then takes them out in large steps.
+// Shrinking writes to the log too. Its usual small steps would use up the reserve, and so would
+// moving pages that the purge is about to free. So on a full disk it waits until enough pages are
+// free, and then takes them out in large steps.
 import { type StatsFs, statfsSync, statSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import type { Database as Connection } from 'better-sqlite3';
 
-/** Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is far larger. */
+/**
+ * Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is
+ * far larger.
+ */
 const freeBytesOf = ({ bavail, bsize, frsize = bsize }: StatsFs): number => bavail * frsize;
 
 /** The free space of the disk that holds a file. */
-export const diskFreeBytes = async (path: string): Promise<number> => freeBytesOf(await statfs(path));
+export const diskFreeBytes = async (path: string): Promise<number> =>
+  freeBytesOf(await statfs(path));
 
 export const diskFreeBytesSync = (path: string): number => freeBytesOf(statfsSync(path));
 
 /** The bytes that the disk lacks for a complete copy of the write-ahead log. 0 if the copy fits. */
 export function bytesMissingForCopy(connection: Connection): number {
-  if (connection.memory) return 0;
+  if (connection.memory) {
+    return 0;
+  }
   const pages = Number(connection.pragma('page_count', { simple: true }));
   const pageBytes = Number(connection.pragma('page_size', { simple: true }));
   const growth = pages * pageBytes - statSync(connection.name).size;

@@ -14,7 +14,10 @@ import {
 import { tlsOptions } from './server-address.ts';
 import { serverError } from './server-errors.ts';
 
-/** The server ends a session that is idle for this long. That releases the lock of a node whose machine died. */
+/**
+ * The server ends a session that is idle for this long. That releases the lock of a node whose
+ * machine died.
+ */
 const idleTimeoutSeconds = 60;
 
 /** Marks a parameter as a 64-bit integer. Otherwise the driver sends every number as a float. */
@@ -30,14 +33,21 @@ class MysqlConnection extends ServerConnection {
     super(connection, place, connection.threadId);
     this.#connection = connection;
     this.#asInteger = asInteger;
-    const ping = (): unknown => (this.isLost ? clearInterval(timer) : connection.ping().catch(() => {}));
+    const ping = (): unknown =>
+      this.isLost ? clearInterval(timer) : connection.ping().catch(() => {});
     const timer = setInterval(ping, (idleTimeoutSeconds * 1000) / 3).unref();
   }
 
   async run(sql: string, parameters: readonly SqlValue[]): Promise<Outcome> {
-    const values = parameters.map((value) => (typeof value === 'number' ? this.#asInteger(value) : value)) as never;
-    const [answer] = await this.#send(() => this.#connection.execute({ sql, values, timeout: queryTimeoutMs }));
-    if (!Array.isArray(answer)) return { rows: [], changed: (answer as ResultSetHeader).affectedRows };
+    const values = parameters.map((value) =>
+      typeof value === 'number' ? this.#asInteger(value) : value,
+    ) as never;
+    const [answer] = await this.#send(() =>
+      this.#connection.execute({ sql, values, timeout: queryTimeoutMs }),
+    );
+    if (!Array.isArray(answer)) {
+      return { rows: [], changed: (answer as ResultSetHeader).affectedRows };
+    }
     return { rows: (answer as Record<string, SqlValue>[]).map(withPlainBytes), changed: 0 };
   }
 
@@ -56,8 +66,9 @@ class MysqlConnection extends ServerConnection {
   }
 
   /**
-   * Sends a statement only if those queued before it succeed. After a deadlock or a refused `start transaction` MySQL
-   * has no open transaction, and would commit each remaining statement on its own.
+   * Sends a statement only if those queued before it succeed. After a deadlock or a refused
+   * `start transaction` MySQL has no open transaction, and would commit each remaining statement on
+   * its own.
    */
   async #send<T>(statement: () => Promise<T>): Promise<T> {
     const result = (this.#last ?? Promise.resolve()).then(statement).catch(this.fail);
@@ -65,7 +76,9 @@ class MysqlConnection extends ServerConnection {
     try {
       return await result;
     } finally {
-      if (this.#last === result) this.#last = undefined;
+      if (this.#last === result) {
+        this.#last = undefined;
+      }
     }
   }
 }
@@ -73,14 +86,16 @@ class MysqlConnection extends ServerConnection {
 /** Converts the driver's Buffers to plain Uint8Arrays, as all other stores return. */
 function withPlainBytes(row: Record<string, SqlValue>): SqlRow {
   for (const [name, value] of Object.entries(row)) {
-    if (value instanceof Uint8Array) row[name] = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+    if (value instanceof Uint8Array) {
+      row[name] = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+    }
   }
   return row;
 }
 
 /**
- * The smallest acceptable `max_allowed_packet`. It must fit the largest row: the checkpoint of a queue with millions of
- * individually tracked messages.
+ * The smallest acceptable `max_allowed_packet`. It must fit the largest row: the checkpoint of a
+ * queue with millions of individually tracked messages.
  */
 const packetBytesMin = 64 * 1024 * 1024;
 
@@ -101,15 +116,18 @@ const sessionSettings = [
   `wait_timeout = ${idleTimeoutSeconds}`,
 ];
 /**
- * Settings that only one of the two servers has. The other ignores the versioned comment. Statements get no time limit,
- * and MySQL does not cache table sizes for a day.
+ * Settings that only one of the two servers has. The other ignores the versioned comment.
+ * Statements get no time limit, and MySQL does not cache table sizes for a day.
  */
 const ownSettings = {
   mysql: '/*!80000 , max_execution_time = 0, information_schema_stats_expiry = 0 */',
   mariadb: '/*M! , max_statement_time = 0 */',
 };
 
-/** SQL for the name of the store's exclusive lock. It hashes the database name, as lock names are server-wide. */
+/**
+ * SQL for the name of the store's exclusive lock. It hashes the database name, as lock names are
+ * server-wide.
+ */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
 
 interface Reported {
@@ -131,15 +149,20 @@ export class MysqlServer extends DatabaseServer {
     `set session ${sessionSettings.join(', ')} ${ownSettings.mysql} ${ownSettings.mariadb}`;
   readonly sizeQuery =
     'select sum(data_length + index_length) as "bytes" from information_schema.tables where table_schema = database()';
-  readonly tablesQuery = 'select table_name as "name" from information_schema.tables where table_schema = database()';
+  readonly tablesQuery =
+    'select table_name as "name" from information_schema.tables where table_schema = database()';
 
   protected get knexConfig(): Knex.Config {
-    return { client: 'mysql2', connection: this.#config() as unknown as Knex.MySql2ConnectionConfig };
+    return {
+      client: 'mysql2',
+      connection: this.#config() as unknown as Knex.MySql2ConnectionConfig,
+    };
   }
 
   async connect(): Promise<ServerConnection> {
     const config = this.#config();
-    const { createConnection, TypedParameter } = await import('mysql2/promise'); // Loaded late: most nodes use SQLite.
+    // Loaded late: most nodes use SQLite.
+    const { createConnection, TypedParameter } = await import('mysql2/promise');
     try {
       const connection = await createConnection(config);
       await connection.query(this.setUpSession);
@@ -163,10 +186,16 @@ export class MysqlServer extends DatabaseServer {
     const [major = 0, minor = 0] = version.split('.').map(Number.parseFloat);
     const isMariadb = version.includes('MariaDB');
     const isOld = isMariadb ? major < 10 || (major === 10 && minor < 11) : major < 8;
-    if (isOld) throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
-    if (!isOff(readOnly)) throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
+    if (isOld) {
+      throw this.unfit(`is version ${version}; MySQL 8 or MariaDB 10.11 is needed, or newer`);
+    }
+    if (!isOff(readOnly)) {
+      throw this.takesNoWrites('is read-only, as replicas are; name the primary server');
+    }
     if (packetBytes < packetBytesMin) {
-      throw this.unfit(`has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`);
+      throw this.unfit(
+        `has max_allowed_packet=${packetBytes} and must have ${packetBytesMin} (64M) or more`,
+      );
     }
     return durabilityOf(reported);
   }
@@ -178,14 +207,16 @@ export class MysqlServer extends DatabaseServer {
 
   async endSession(connection: ServerConnection, session: number): Promise<void> {
     const { rows } = await connection.run(`select is_used_lock(${lockName}) as "holder"`, []);
-    if (rows[0]?.holder === session) await connection.command(`kill ${session}`);
+    if (rows[0]?.holder === session) {
+      await connection.command(`kill ${session}`);
+    }
   }
 
   #config(): ConnectionOptions {
     const { host, port, socket, user, password, database } = this.address;
     const ssl = tlsOptions(this.address);
-    // For an IP address the driver checks the certificate against "localhost". Anyone with a certificate for that name
-    // could impersonate the server.
+    // For an IP address the driver checks the certificate against "localhost". Anyone with a
+    // certificate for that name could impersonate the server.
     if (ssl?.rejectUnauthorized === true && isIP(host) !== 0) {
       throw new StorageError(
         'invalid',
@@ -201,25 +232,42 @@ export class MysqlServer extends DatabaseServer {
       connectTimeout: connectMs,
       enableKeepAlive: true,
       ...(socket !== undefined && { socketPath: socket }),
-      // Without TLS, MySQL 8 still requires an encrypted password, so its public key must be fetched.
+      // Without TLS, MySQL 8 still requires an encrypted password, so its public key must be
+      // fetched.
       ...(ssl === undefined && { allowPublicKeyRetrieval: true }),
-      ...(ssl !== undefined && { ssl: { ...ssl, verifyIdentity: ssl.rejectUnauthorized === true } as never }),
+      ...(ssl !== undefined && {
+        ssl: { ...ssl, verifyIdentity: ssl.rejectUnauthorized === true } as never,
+      }),
     };
   }
 }
 
-/** Whether a MySQL setting is off. It may be a number or a word: MariaDB 12 has ON, OFF, NO_LOCK … for `read_only`. */
-const isOff = (value: number | string): boolean => ['0', 'OFF'].includes(String(value).toUpperCase());
+/**
+ * Whether a MySQL setting is off. It may be a number or a word: MariaDB 12 has ON, OFF, NO_LOCK …
+ * for `read_only`.
+ */
+const isOff = (value: number | string): boolean =>
+  ['0', 'OFF'].includes(String(value).toUpperCase());
 
 function durabilityOf(reported: Reported): ServerSettings {
-  const { innodb_flush_log_at_trx_commit: flush, innodb_doublewrite: doublewrite, sync_binlog, logBin } = reported;
+  const {
+    innodb_flush_log_at_trx_commit: flush,
+    innodb_doublewrite: doublewrite,
+    sync_binlog,
+    logBin,
+  } = reported;
   const weak: string[] = [];
   // In MariaDB, 3 is as safe as 1: it only adds another sync.
-  if (flush !== 1 && flush !== 3) weak.push(`innodb_flush_log_at_trx_commit is ${flush} and must be 1`);
-  if (isOff(doublewrite) || doublewrite === 'DETECT_ONLY')
+  if (flush !== 1 && flush !== 3) {
+    weak.push(`innodb_flush_log_at_trx_commit is ${flush} and must be 1`);
+  }
+  if (isOff(doublewrite) || doublewrite === 'DETECT_ONLY') {
     weak.push(`innodb_doublewrite is ${doublewrite} and must be ON`);
+  }
   // After a crash, a commit that is in the InnoDB log but not in the binary log is rolled back.
-  if (!isOff(logBin) && sync_binlog !== 1) weak.push(`sync_binlog is ${sync_binlog} and must be 1`);
+  if (!isOff(logBin) && sync_binlog !== 1) {
+    weak.push(`sync_binlog is ${sync_binlog} and must be 1`);
+  }
   const durability = {
     innodb_flush_log_at_trx_commit: `${flush}`,
     innodb_doublewrite: `${doublewrite}`,

@@ -1,7 +1,10 @@
 import type { ReadKind, ReadResult } from '../queries/read-operation.ts';
 import type { LogRow } from '../storage-adapter.ts';
 
-/** Log rows as two buffers for transfer between threads. One object per row would be far slower to receive. */
+/**
+ * Log rows as two buffers for transfer between threads. One object per row would be far slower to
+ * receive.
+ */
 interface PackedRows {
   /** Five numbers per row: offset, leader epoch, stream, crc, length. */
   readonly numbers: Float64Array<ArrayBuffer>;
@@ -11,26 +14,43 @@ interface PackedRows {
 
 type StreamPlace = ReadResult<'streams'>[number];
 
-const returnsRows = (kind: ReadKind): boolean => kind === 'range' || kind === 'offsets' || kind === 'retained';
+const returnsRows = (kind: ReadKind): boolean =>
+  kind === 'range' || kind === 'offsets' || kind === 'retained';
 
 export function packAnswer(kind: ReadKind, answer: ReadResult): unknown {
-  if (returnsRows(kind)) return packRows(answer as LogRow[]);
-  if (kind !== 'streams') return answer;
-  return Float64Array.from((answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]));
+  if (returnsRows(kind)) {
+    return packRows(answer as LogRow[]);
+  }
+  if (kind !== 'streams') {
+    return answer;
+  }
+  return Float64Array.from(
+    (answer as StreamPlace[]).flatMap(({ offset, stream }) => [offset, stream]),
+  );
 }
 
 export function unpackAnswer(kind: ReadKind, value: unknown): ReadResult {
-  if (returnsRows(kind)) return unpackRows(value as PackedRows);
-  if (kind !== 'streams') return value as ReadResult;
+  if (returnsRows(kind)) {
+    return unpackRows(value as PackedRows);
+  }
+  if (kind !== 'streams') {
+    return value as ReadResult;
+  }
   const numbers = value as Float64Array;
   const places: StreamPlace[] = [];
-  for (let at = 0; at < numbers.length; at += 2) places.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
+  for (let at = 0; at < numbers.length; at += 2) {
+    places.push({ offset: numbers[at]!, stream: numbers[at + 1]! });
+  }
   return places;
 }
 
-/** The buffers in a worker's read result that can be transferred to the main thread without copying. */
+/**
+ * The buffers in a worker's read result that can be transferred to the main thread without copying.
+ */
 export function buffersOf(value: unknown): ArrayBuffer[] {
-  if (value instanceof Float64Array) return [value.buffer as ArrayBuffer];
+  if (value instanceof Float64Array) {
+    return [value.buffer as ArrayBuffer];
+  }
   const { numbers, bytes } = (value ?? {}) as Partial<PackedRows>;
   return numbers && bytes ? [numbers.buffer, bytes.buffer] : [];
 }

@@ -35,7 +35,9 @@ test('a pooler in session mode allows one node at a time and loses nothing', () 
         await adapter.append([sampleBatch({ partition: 1, from: 1 })]);
         assert.is((await adapter.read(1, 0, 9, unlimited)).length, 2);
       });
-      await withStore(url, async (adapter) => assert.is((await adapter.read(1, 0, 9, unlimited)).length, 2));
+      await withStore(url, async (adapter) =>
+        assert.is((await adapter.read(1, 0, 9, unlimited)).length, 2),
+      );
     });
   }));
 

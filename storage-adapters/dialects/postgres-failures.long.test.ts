@@ -12,8 +12,16 @@ registerServerFailures(test, server, {
   oddDefaults: [['-c', 'bytea_output=escape', '-c', 'default_transaction_isolation=serializable']],
   otherCharset: "encoding 'LATIN1' template template0",
   tls: {
-    args: ({ cert, key }) => ['-c', 'ssl=on', '-c', `ssl_cert_file=${cert}`, '-c', `ssl_key_file=${key}`],
-    requireTls: (rig, required) => letIn(rig, ['host postgres', required ? 'hostssl all' : 'host all']),
+    args: ({ cert, key }) => [
+      '-c',
+      'ssl=on',
+      '-c',
+      `ssl_cert_file=${cert}`,
+      '-c',
+      `ssl_key_file=${key}`,
+    ],
+    requireTls: (rig, required) =>
+      letIn(rig, ['host postgres', required ? 'hostssl all' : 'host all']),
     refusal: 'no encryption',
   },
 });

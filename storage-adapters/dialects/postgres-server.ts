@@ -33,8 +33,8 @@ class PostgresConnection extends ServerConnection {
   #plannedAt = performance.now();
 
   /**
-   * Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors, and `session` is the
-   * backend's process id.
+   * Wraps a connected PostgreSQL client in pipeline mode. `place` names the database in errors, and
+   * `session` is the backend's process id.
    */
   constructor(client: Client, place: string, session: number) {
     super(client, place, session);
@@ -47,14 +47,22 @@ class PostgresConnection extends ServerConnection {
     return (this.#client as unknown as { processID: number }).processID !== this.session;
   }
 
-  /** Whether the next transaction runs in the same PostgreSQL session, which a connection pooler may not ensure. */
+  /**
+   * Whether the next transaction runs in the same PostgreSQL session, which a connection pooler may
+   * not ensure.
+   */
   async keepsSession(): Promise<boolean> {
     return (await sessionOf(this.#client)) === this.session;
   }
 
-  /** Sends the statements of one event loop turn in one packet: a system call costs more than a statement. */
+  /**
+   * Sends the statements of one event loop turn in one packet: a system call costs more than a
+   * statement.
+   */
   #gather(): void {
-    if (this.#isGathering) return;
+    if (this.#isGathering) {
+      return;
+    }
     this.#isGathering = true;
     this.#client.connection.stream.cork();
     process.nextTick(() => {
@@ -92,7 +100,10 @@ class PostgresConnection extends ServerConnection {
 
   #prepare(sql: string): { readonly name: string; readonly text: string } {
     let place = 0;
-    const prepared = { name: `q${this.#prepared.size}`, text: sql.replaceAll('?', () => `$${++place}`) };
+    const prepared = {
+      name: `q${this.#prepared.size}`,
+      text: sql.replaceAll('?', () => `$${++place}`),
+    };
     this.#prepared.set(sql, prepared);
     return prepared;
   }
@@ -107,21 +118,28 @@ async function sessionOf(client: Client): Promise<number> {
 
 /** Wraps bytes in a Buffer, because the driver treats other typed arrays as lists. */
 function asParameter(value: SqlValue): string | number | Buffer | null {
-  return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
+  return value instanceof Uint8Array
+    ? Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+    : value;
 }
 
 const oldestVersion = 14;
 
-/** The key of the advisory lock: "chas" and "qui" in ASCII. Each database has its own advisory locks. */
+/**
+ * The key of the advisory lock: "chas" and "qui" in ASCII. Each database has its own advisory
+ * locks.
+ */
 const lockKey = { classid: 0x63686173, objid: 0x717569 };
 
 /**
  * Settings of every session, whatever defaults the server, the database or the user has.
  * - Bytes come as hex, the only form that `parsers` reads.
- * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query has an index.
+ * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query
+ *   has an index.
  * - No JIT: compiling a statement would take a hundred times as long as running it.
  * - A lock timeout turns a forgotten lock into an error, not an endless wait.
- * - No other timeout ends a statement or a session: the writer's session holds the lock of the store.
+ * - No other timeout ends a statement or a session: the writer's session holds the lock of the
+ *   store.
  * - Keepalives release the lock of a dead client within half a minute.
  */
 const sessionSettings = [
@@ -138,8 +156,12 @@ const sessionSettings = [
   'tcp_keepalives_count = 3',
 ];
 
-/** Turns off the time limit of transactions. Servers before version 17 lack that setting, and `set` would fail. */
-const noTransactionTimeout = "select set_config(name, '0', false) from pg_settings where name = 'transaction_timeout'";
+/**
+ * Turns off the time limit of transactions. Servers before version 17 lack that setting, and `set`
+ * would fail.
+ */
+const noTransactionTimeout =
+  "select set_config(name, '0', false) from pg_settings where name = 'transaction_timeout'";
 
 interface Reported {
   readonly version: number;
@@ -154,11 +176,13 @@ export class PostgresServer extends DatabaseServer {
   readonly beginWrite = 'begin isolation level read committed read write';
   readonly beginRead = 'begin isolation level repeatable read read only';
   readonly knowsSize = true;
-  protected readonly setUpSession = [noTransactionTimeout, ...sessionSettings.map((setting) => `set ${setting}`)].join(
-    ';',
-  );
+  protected readonly setUpSession = [
+    noTransactionTimeout,
+    ...sessionSettings.map((setting) => `set ${setting}`),
+  ].join(';');
   readonly sizeQuery = 'select pg_database_size(current_database()) as "bytes"';
-  readonly tablesQuery = 'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
+  readonly tablesQuery =
+    'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
 
   protected get knexConfig(): Knex.Config {
     return { client: 'pg', connection: this.#config() as Knex.PgConnectionConfig };
@@ -185,12 +209,17 @@ export class PostgresServer extends DatabaseServer {
   }
 
   override async requireOwnSession(connection: PostgresConnection): Promise<void> {
-    if (!connection.isPooled) return;
+    if (!connection.isPooled) {
+      return;
+    }
     const isKept = await connection.keepsSession();
     const other = await this.connect();
     await other.close();
-    // A pooler in transaction mode gives the idle session to the next client, so both would see the same id.
-    if (isKept && other.session !== connection.session) return;
+    // A pooler in transaction mode gives the idle session to the next client, so both would see the
+    // same id.
+    if (isKept && other.session !== connection.session) {
+      return;
+    }
     throw this.unfit(
       'is behind a pooler (PgBouncer?) in transaction mode, so the node cannot lock its store; name the address of the server itself, or set pool_mode = session',
     );
@@ -206,16 +235,25 @@ export class PostgresServer extends DatabaseServer {
     );
     const { version, isReplica, readOnly, ...durability } = rows[0] as unknown as Reported;
     const major = Math.floor(version / 10_000);
-    if (major < oldestVersion) throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
-    if (isReplica === 1) throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
-    if (readOnly === 'on') throw this.takesNoWrites('is read-only (default_transaction_read_only is on)');
+    if (major < oldestVersion) {
+      throw this.unfit(`is PostgreSQL ${major}; ${oldestVersion} or newer is needed`);
+    }
+    if (isReplica === 1) {
+      throw this.takesNoWrites('is a replica, which takes no writes; name the primary server');
+    }
+    if (readOnly === 'on') {
+      throw this.takesNoWrites('is read-only (default_transaction_read_only is on)');
+    }
     const weak = Object.entries(durability).filter(([, value]) => value === 'off');
     return { durability, weak: weak.map(([name]) => `${name} is off and must be on`) };
   }
 
   async takeLock(connection: ServerConnection): Promise<boolean> {
     const { classid, objid } = lockKey;
-    const { rows } = await connection.run('select pg_try_advisory_lock(?, ?)::int as "taken"', [classid, objid]);
+    const { rows } = await connection.run('select pg_try_advisory_lock(?, ?)::int as "taken"', [
+      classid,
+      objid,
+    ]);
     return rows[0]?.taken === 1;
   }
 

@@ -5,7 +5,10 @@ const stepBytesMin = 128 * 1024;
 /** A store without an append for this long counts as idle. */
 const idleMs = 200;
 
-/** Sizes the transactions that prune. They are small while appends would wait for them, but stay ahead of those appends. */
+/**
+ * Sizes the transactions that prune. They are small while appends would wait for them, but stay
+ * ahead of those appends.
+ */
 export class PruneSteps {
   #appendedBytes = 0;
   #appendedAt = Number.NEGATIVE_INFINITY;

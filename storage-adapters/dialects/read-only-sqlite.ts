@@ -7,13 +7,22 @@ import { performRead, type ReadOperation, type ReadResult } from '../queries/rea
 import type { StorageIdentity, StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
 import { diskFreeBytes } from './disk-space.ts';
-import { appliedMigrations, openUnchanged, pageSize, shareLock, sqliteError } from './sqlite-connection.ts';
+import {
+  appliedMigrations,
+  openUnchanged,
+  pageSize,
+  shareLock,
+  sqliteError,
+} from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
 /** The settings with which a node writes every SQLite file. */
 const durability = { journal_mode: 'wal', synchronous: 'FULL' };
 
-/** Reads a backup, or the SQLite file of a stopped node. It changes nothing, so the folder may be read-only. */
+/**
+ * Reads a backup, or the SQLite file of a stopped node. It changes nothing, so the folder may be
+ * read-only.
+ */
 export class ReadOnlySqlite implements Dialect {
   readonly statsKnow = { freeBytes: true, exactBytes: true };
   readonly #path: string;

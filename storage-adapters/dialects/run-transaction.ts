@@ -1,23 +1,37 @@
 import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
 import type { ServerConnection } from './database-server.ts';
 
-/** The most rows in one `insert`. Each different row count is another statement that each session must prepare. */
+/**
+ * The most rows in one `insert`. Each different row count is another statement that each session
+ * must prepare.
+ */
 const rowsMax = 64;
 /** The most bytes in one `insert`, unless a single row is larger. Servers limit the packet size. */
 const insertBytesMax = 1024 * 1024;
 
-/** Runs a query on a database server and commits it. `begin` is the SQL that begins the transaction. */
-export async function runTransaction<T>(connection: ServerConnection, begin: string, query: Query<T>): Promise<T> {
+/**
+ * Runs a query on a database server and commits it. `begin` is the SQL that begins the transaction.
+ */
+export async function runTransaction<T>(
+  connection: ServerConnection,
+  begin: string,
+  query: Query<T>,
+): Promise<T> {
   const result = await runUncommitted(connection, begin, query);
   await connection.command('commit');
   return result;
 }
 
 /**
- * Begins a transaction and runs the query in it. Rolls back on failure. Statements that return no rows are pipelined,
- * so a journal batch takes one round trip for each select and one for the commit.
+ * Begins a transaction and runs the query in it. Rolls back on failure. Statements that return no
+ * rows are pipelined, so a journal batch takes one round trip for each select and one for the
+ * commit.
  */
-export async function runUncommitted<T>(connection: ServerConnection, begin: string, query: Query<T>): Promise<T> {
+export async function runUncommitted<T>(
+  connection: ServerConnection,
+  begin: string,
+  query: Query<T>,
+): Promise<T> {
   const sent: Promise<unknown>[] = [];
   const send = (call: Promise<unknown>) => {
     call.catch(() => {}); // Awaited below.
@@ -28,25 +42,38 @@ export async function runUncommitted<T>(connection: ServerConnection, begin: str
     let step = query.next([]);
     while (!step.done) {
       let rows: SqlRow[] = [];
-      if ('insert' in step.value)
-        for (const part of insertions(step.value)) send(connection.run(part.sql, part.values));
-      else if (step.value.returnsRows) ({ rows } = await connection.run(step.value.sql, step.value.values));
-      else send(change(connection, step.value));
+      if ('insert' in step.value) {
+        for (const part of insertions(step.value)) {
+          send(connection.run(part.sql, part.values));
+        }
+      } else if (step.value.returnsRows) {
+        ({ rows } = await connection.run(step.value.sql, step.value.values));
+      } else {
+        send(change(connection, step.value));
+      }
       step = query.next(rows);
     }
     await Promise.all(sent);
     return step.value;
   } catch (error) {
     const outcomes = await Promise.allSettled(sent);
-    if (!connection.isLost) await connection.command('rollback').catch(() => connection.destroy());
-    // Report the first failure. The statements after it fail too, and their errors often arrive earlier.
+    if (!connection.isLost) {
+      await connection.command('rollback').catch(() => connection.destroy());
+    }
+    // Report the first failure. The statements after it fail too, and their errors often arrive
+    // earlier.
     throw outcomes.find((outcome) => outcome.status === 'rejected')?.reason ?? error;
   }
 }
 
-async function change(connection: ServerConnection, { sql, values, unlessChanged }: Statement): Promise<void> {
+async function change(
+  connection: ServerConnection,
+  { sql, values, unlessChanged }: Statement,
+): Promise<void> {
   const { changed } = await connection.run(sql, values);
-  if (changed === 0 && unlessChanged !== undefined) throw unlessChanged();
+  if (changed === 0 && unlessChanged !== undefined) {
+    throw unlessChanged();
+  }
 }
 
 /** Groups the rows into as few `insert` statements as the limits allow. */
@@ -64,11 +91,16 @@ function countThatFits(rows: Insertion['rows'], at: number): number {
   let bytes = bytesOf(rows[at]!);
   for (let count = 1; count < countMax; count++) {
     bytes += bytesOf(rows[at + count]!);
-    if (bytes > insertBytesMax) return count;
+    if (bytes > insertBytesMax) {
+      return count;
+    }
   }
   return countMax;
 }
 
 function bytesOf(row: readonly SqlValue[]): number {
-  return row.reduce((sum: number, value) => sum + (value instanceof Uint8Array ? value.length : 0), 0);
+  return row.reduce(
+    (sum: number, value) => sum + (value instanceof Uint8Array ? value.length : 0),
+    0,
+  );
 }

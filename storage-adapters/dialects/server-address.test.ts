@@ -29,7 +29,10 @@ test('a URL gives user, host and database, and messages omit the user', () => {
     place: 'postgres://127.0.0.1:5432/chasqui',
   });
   assert.is(parse('//ana@[::1]:7/x').host, '::1');
-  assert.is(parse('//ana@localhost/x?socket=/run/postgresql').place, 'postgres:///run/postgresql/x');
+  assert.is(
+    parse('//ana@localhost/x?socket=/run/postgresql').place,
+    'postgres:///run/postgresql/x',
+  );
 });
 
 test('connections to other machines use verified TLS unless the URL says otherwise', () => {
@@ -41,14 +44,28 @@ test('connections to other machines use verified TLS unless the URL says otherwi
 });
 
 test('an invalid URL is refused with an example and without its password', () => {
-  for (const rest of ['', 'db/x', '//', '//db/x', '//ana:secret@db', '//ana:secret@db/', '//ana:secret@db:port/x']) {
+  for (const rest of [
+    '',
+    'db/x',
+    '//',
+    '//db/x',
+    '//ana:secret@db',
+    '//ana:secret@db/',
+    '//ana:secret@db:port/x',
+  ]) {
     const message = refusal(rest);
     assert.match(message, 'write postgres://USER:PASSWORD@HOST:PORT/DATABASE');
     assert.not.match(message, 'secret');
   }
   assert.match(refusal('//ana:100%@db/x'), 'write %25 for it');
-  assert.match(refusal('//ana@db/x?tls=yes'), 'unknown option "tls"; there are socket, sslmode, sslrootcert');
-  assert.match(refusal('//ana@db/x?sslmode=prefer'), 'sslmode is one of disable, require, verify-full');
+  assert.match(
+    refusal('//ana@db/x?tls=yes'),
+    'unknown option "tls"; there are socket, sslmode, sslrootcert',
+  );
+  assert.match(
+    refusal('//ana@db/x?sslmode=prefer'),
+    'sslmode is one of disable, require, verify-full',
+  );
 });
 
 test('a password that is not escaped is refused with what to write, and no piece of it is shown or taken for a host', () => {
@@ -69,7 +86,11 @@ test('a password that is not escaped is refused with what to write, and no piece
     assert.not.match(message, /pie|ce[^/]|12/, password);
   }
   const { host, password } = parse('//ana:pie@ce:x@db.example/chasqui');
-  assert.equal([host, password], ['db.example', 'pie@ce:x'], 'an "@" alone can only be part of the password');
+  assert.equal(
+    [host, password],
+    ['db.example', 'pie@ce:x'],
+    'an "@" alone can only be part of the password',
+  );
   assert.is(parse('//ana:x@db/chasqui?sslrootcert=/etc/a@b.pem').authority, '/etc/a@b.pem');
 });
 

@@ -4,7 +4,10 @@ import { textOf } from '../../proto/text/text-file.ts';
 import { invalid } from '../partition-rules.ts';
 import { StorageError } from '../storage-adapter.ts';
 
-/** Values of `sslmode`: no encryption, encryption only, encryption with a check of the server's certificate. */
+/**
+ * Values of `sslmode`: no encryption, encryption only, encryption with a check of the server's
+ * certificate.
+ */
 const tlsModes = ['disable', 'require', 'verify-full'] as const;
 
 /** The parts of `SCHEME://USER:PASSWORD@HOST:PORT/DATABASE?OPTION=VALUE`. */
@@ -25,15 +28,28 @@ export interface ServerAddress {
 
 const options = ['socket', 'sslmode', 'sslrootcert'];
 
-/** Parses the URL of a database. @throws StorageError `invalid`, whose message never contains the password */
-export function parseServerAddress(scheme: string, rest: string, defaultPort: number): ServerAddress {
+/**
+ * Parses the URL of a database. @throws StorageError `invalid`, whose message never contains the
+ * password
+ */
+export function parseServerAddress(
+  scheme: string,
+  rest: string,
+  defaultPort: number,
+): ServerAddress {
   const example = `write ${scheme}//USER:PASSWORD@HOST:PORT/DATABASE, and in the password %40 for @, %2F for /, %23 for #, %3F for ?, %25 for %`;
-  if (!rest.startsWith('//') || !URL.canParse(scheme + rest)) throw invalid(`the store URL is not valid: ${example}`);
+  if (!rest.startsWith('//') || !URL.canParse(scheme + rest)) {
+    throw invalid(`the store URL is not valid: ${example}`);
+  }
   const url = new URL(scheme + rest);
   const unknown = [...url.searchParams.keys()].find((name) => !options.includes(name));
-  // An unescaped character in the password ends the host part too early. The parsed host or option would then be a
-  // piece of the password.
-  if (rest.includes('#') || url.pathname.includes('@') || (unknown !== undefined && url.search.includes('@'))) {
+  // An unescaped character in the password ends the host part too early. The parsed host or option
+  // would then be a piece of the password.
+  if (
+    rest.includes('#') ||
+    url.pathname.includes('@') ||
+    (unknown !== undefined && url.search.includes('@'))
+  ) {
     throw invalid(`the URL of the store has an unescaped "@", "/", "?" or "#": ${example}`);
   }
   const database = decode(url.pathname.slice(1), example);
@@ -42,7 +58,9 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
     throw invalid(`the URL of the store lacks a user, a host or a database: ${example}`);
   }
   if (unknown !== undefined) {
-    throw invalid(`the URL of the store has an unknown option "${unknown}"; there are ${options.join(', ')}`);
+    throw invalid(
+      `the URL of the store has an unknown option "${unknown}"; there are ${options.join(', ')}`,
+    );
   }
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const port = Number(url.port || defaultPort);
@@ -62,13 +80,17 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
 }
 
 /**
- * Returns the `given` TLS mode, or the default: none for a local database (`staysHere`), and verified TLS for a remote
- * one, because the connection carries passwords and messages.
+ * Returns the `given` TLS mode, or the default: none for a local database (`staysHere`), and
+ * verified TLS for a remote one, because the connection carries passwords and messages.
  */
 function tlsMode(given: string | null, staysHere: boolean): ServerAddress['tls'] {
-  if (given === null) return staysHere ? 'disable' : 'verify-full';
+  if (given === null) {
+    return staysHere ? 'disable' : 'verify-full';
+  }
   const mode = tlsModes.find((known) => known === given);
-  if (mode === undefined) throw invalid(`sslmode is one of ${tlsModes.join(', ')}, not "${given}"`);
+  if (mode === undefined) {
+    throw invalid(`sslmode is one of ${tlsModes.join(', ')}, not "${given}"`);
+  }
   return mode;
 }
 
@@ -84,9 +106,14 @@ function decode(text: string, example: string): string {
   }
 }
 
-/** The driver's TLS options, or undefined without TLS. Throws `invalid` if the CA file cannot be read. */
+/**
+ * The driver's TLS options, or undefined without TLS. Throws `invalid` if the CA file cannot be
+ * read.
+ */
 export function tlsOptions({ tls, authority }: ServerAddress): ConnectionOptions | undefined {
-  if (tls === 'disable') return undefined;
+  if (tls === 'disable') {
+    return undefined;
+  }
   return {
     rejectUnauthorized: tls === 'verify-full',
     ...(authority !== undefined && { ca: readAuthority(authority) }),
@@ -97,6 +124,10 @@ function readAuthority(file: string): string {
   try {
     return textOf(readFileSync(file));
   } catch (error) {
-    throw new StorageError('invalid', `sslrootcert cannot be read: ${(error as Error).message}`, error);
+    throw new StorageError(
+      'invalid',
+      `sslrootcert cannot be read: ${(error as Error).message}`,
+      error,
+    );
   }
 }

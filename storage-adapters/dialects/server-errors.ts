@@ -3,8 +3,10 @@ import { StorageError } from '../storage-adapter.ts';
 
 /**
  * The kind of an error, which says what happened to the transaction:
- * - `lost`: the connection is unusable. The transaction was rolled back, unless it was already committing: then it is unknown.
- * - `temporary`: rolled back, and a retry may succeed (deadlock, lock timeout, too many connections).
+ * - `lost`: the connection is unusable. The transaction was rolled back, unless it was already
+ *   committing: then it is unknown.
+ * - `temporary`: rolled back, and a retry may succeed (deadlock, lock timeout, too many
+ *   connections).
  * - `full`: rolled back, because the disk is full.
  * - `refused`: a retry will not help.
  */
@@ -29,27 +31,49 @@ interface Row {
   readonly mysql: readonly number[];
 }
 
-/** The database error codes that a node can recover from, by cause. All others are treated as permanent. */
+/**
+ * The database error codes that a node can recover from, by cause. All others are treated as
+ * permanent.
+ */
 const rows: Readonly<Record<string, Row>> = {
   'the connection broke': { kind: 'lost', postgres: ['08'], mysql: [1158, 1159, 1160, 1161] },
-  'the server stops or has crashed': { kind: 'lost', postgres: ['57P01', '57P02'], mysql: [1053, 1079] },
+  'the server stops or has crashed': {
+    kind: 'lost',
+    postgres: ['57P01', '57P02'],
+    mysql: [1053, 1079],
+  },
   'an administrator ended the session': { kind: 'lost', postgres: ['57P01'], mysql: [1927] },
-  'the session was idle for too long': { kind: 'lost', postgres: ['57P05', '25P03', '25P04'], mysql: [4031] },
-  // Another server takes the writes soon, or this one does again. Only a new session finds out which.
-  'the server takes no writes now': { kind: 'lost', postgres: ['25006'], mysql: [1047, 1290, 1792, 1836, 3032] },
+  'the session was idle for too long': {
+    kind: 'lost',
+    postgres: ['57P05', '25P03', '25P04'],
+    mysql: [4031],
+  },
+  // Another server takes the writes soon, or this one does again. Only a new session finds out
+  // which.
+  'the server takes no writes now': {
+    kind: 'lost',
+    postgres: ['25006'],
+    mysql: [1047, 1290, 1792, 1836, 3032],
+  },
   'the server starts': { kind: 'temporary', postgres: ['57P03'], mysql: [] },
   'another transaction was in the way': {
     kind: 'temporary',
     postgres: ['40001', '40P01', '55P03'],
     mysql: [1205, 1213, 3101],
   },
-  'the statement was cancelled': { kind: 'temporary', postgres: ['57014'], mysql: [1317, 1969, 3024] },
+  'the statement was cancelled': {
+    kind: 'temporary',
+    postgres: ['57014'],
+    mysql: [1317, 1969, 3024],
+  },
   'too many connections': { kind: 'temporary', postgres: ['53300'], mysql: [1040, 1203, 1226] },
   'the disk is full': { kind: 'full', postgres: ['53100'], mysql: [1021, 1114] },
 };
 
 const kinds: ReadonlyMap<string | number, ServerErrorKind> = new Map(
-  Object.values(rows).flatMap(({ kind, postgres, mysql }) => [...postgres, ...mysql].map((code) => [code, kind])),
+  Object.values(rows).flatMap(({ kind, postgres, mysql }) =>
+    [...postgres, ...mysql].map((code) => [code, kind]),
+  ),
 );
 
 /** Advice to add to a PostgreSQL error message, by SQLSTATE. */
@@ -74,23 +98,39 @@ interface DriverError {
   readonly errno?: number;
 }
 
-/** Classifies an error of the PostgreSQL or MySQL driver. `place` names the database in the message. */
+/**
+ * Classifies an error of the PostgreSQL or MySQL driver. `place` names the database in the message.
+ */
 export function serverError(error: unknown, place: string): ServerError {
-  if (error instanceof ServerError) return error;
+  if (error instanceof ServerError) {
+    return error;
+  }
   const { code = '', message, severity, sqlState, errno = 0 } = error as DriverError;
   const text = message || code;
   const create = (kind: ServerErrorKind | undefined, verb: string, advice: string | undefined) =>
-    new ServerError(kind ?? 'refused', `${place} ${verb}: ${text}${advice ? `; ${advice}` : ''}`, error);
-  if (sqlState !== undefined) return create(kinds.get(errno), 'says', mysqlAdvice[errno]);
-  if (severity !== undefined)
+    new ServerError(
+      kind ?? 'refused',
+      `${place} ${verb}: ${text}${advice ? `; ${advice}` : ''}`,
+      error,
+    );
+  if (sqlState !== undefined) {
+    return create(kinds.get(errno), 'says', mysqlAdvice[errno]);
+  }
+  if (severity !== undefined) {
     return create(kinds.get(code) ?? kinds.get(code.slice(0, 2)), 'says', postgresAdvice[code]);
+  }
   const advice = tlsAdvice(code, text);
   return create(advice === undefined ? 'lost' : 'refused', 'cannot be reached', advice);
 }
 
-/** Advice for a connection error caused by TLS settings. Undefined for other errors, which a retry may fix. */
+/**
+ * Advice for a connection error caused by TLS settings. Undefined for other errors, which a retry
+ * may fix.
+ */
 function tlsAdvice(code: string, message: string): string | undefined {
-  if (/certificate's altnames/.test(message)) return 'name the server in the URL as its certificate does';
+  if (/certificate's altnames/.test(message)) {
+    return 'name the server in the URL as its certificate does';
+  }
   if (/CERT|SIGNATURE|^ERR_(?:TLS|SSL)_/.test(code) || /certificate/.test(message)) {
     return 'name the authority of its certificate with ?sslrootcert=FILE';
   }
@@ -101,30 +141,43 @@ function tlsAdvice(code: string, message: string): string | undefined {
 }
 
 /**
- * How long the node waits for its database: enough for a restart or a planned switch-over. Then the node stops. In a cluster
- * other nodes take over, and a single node is restarted by its supervisor.
+ * How long the node waits for its database: enough for a restart or a planned switch-over. Then the
+ * node stops. In a cluster other nodes take over, and a single node is restarted by its supervisor.
  */
 const retryMs = 30_000;
 const pauseMsMax = 500;
-/** How long database calls must fail to be reported as an outage. A deadlock or one reconnect takes less. */
+/**
+ * How long database calls must fail to be reported as an outage. A deadlock or one reconnect takes
+ * less.
+ */
 const outageMs = 500;
 
 /**
- * Retries temporary database failures. All connections of a store share one instance, so an outage is reported once.
+ * Retries temporary database failures. All connections of a store share one instance, so an outage
+ * is reported once.
  */
 export class Retries {
   readonly #place: string;
   readonly #onOutage: (reason: string) => void;
-  /** Database calls that have been failing long enough to count as an outage, and are still being retried. */
+  /**
+   * Database calls that have been failing long enough to count as an outage, and are still being
+   * retried.
+   */
   readonly #waiting = new Set<() => unknown>();
 
-  /** Sets up retries for the database named `place`. `onOutage` is called once when an outage begins. */
+  /**
+   * Sets up retries for the database named `place`. `onOutage` is called once when an outage
+   * begins.
+   */
   constructor(place: string, onOutage: (reason: string) => void = () => {}) {
     this.#place = place;
     this.#onOutage = onOutage;
   }
 
-  /** Retries `attempt` until it succeeds or the time is up. Then rejects with a StorageError for the last failure. */
+  /**
+   * Retries `attempt` until it succeeds or the time is up. Then rejects with a StorageError for the
+   * last failure.
+   */
   async run<T>(attempt: () => Promise<T>): Promise<T> {
     let failingSince: number | undefined;
     try {
@@ -132,7 +185,9 @@ export class Retries {
         try {
           return await attempt();
         } catch (error) {
-          if (!isRetryable(error)) throw storageError(error);
+          if (!isRetryable(error)) {
+            throw storageError(error);
+          }
           failingSince ??= performance.now();
           this.#judge(attempt, error, performance.now() - failingSince);
         }
@@ -149,8 +204,12 @@ export class Retries {
       const sentence = `${this.#place} did not come back within ${retryMs / 1000} s: ${message}`;
       throw new StorageError('failed', sentence, error);
     }
-    if (failedMs < outageMs || this.#waiting.has(attempt)) return;
-    if (this.#waiting.size === 0) this.#onOutage(message);
+    if (failedMs < outageMs || this.#waiting.has(attempt)) {
+      return;
+    }
+    if (this.#waiting.size === 0) {
+      this.#onOutage(message);
+    }
     this.#waiting.add(attempt);
   }
 }
@@ -160,7 +219,13 @@ function isRetryable(error: unknown): error is ServerError {
 }
 
 export function storageError(error: unknown): StorageError {
-  if (error instanceof StorageError) return error;
+  if (error instanceof StorageError) {
+    return error;
+  }
   const isFull = error instanceof ServerError && error.kind === 'full';
-  return new StorageError(isFull ? 'full' : 'failed', error instanceof Error ? error.message : String(error), error);
+  return new StorageError(
+    isFull ? 'full' : 'failed',
+    error instanceof Error ? error.message : String(error),
+    error,
+  );
 }

@@ -32,8 +32,14 @@ const mysql = {
   },
 };
 
-/** The weak settings or the refusal for a fake server. Real replicas and servers of every version are not available. */
-async function judge({ server, sound }: { server: DatabaseServer; sound: SqlRow }, differs: SqlRow): Promise<string> {
+/**
+ * The weak settings or the refusal for a fake server. Real replicas and servers of every version
+ * are not available.
+ */
+async function judge(
+  { server, sound }: { server: DatabaseServer; sound: SqlRow },
+  differs: SqlRow,
+): Promise<string> {
   const run = async () => ({ rows: [{ ...sound, ...differs }], changed: 0 });
   const settings = server.readSettings({ run } as unknown as ServerConnection);
   return settings.then(({ weak }) => weak.join(', '), String);
@@ -41,8 +47,14 @@ async function judge({ server, sound }: { server: DatabaseServer; sound: SqlRow 
 
 test('a server that is too old, or a replica, is refused with what is needed', async () => {
   assert.is(await judge(postgres, {}), '');
-  assert.match(await judge(postgres, { version: 130_014 }), 'is PostgreSQL 13; 14 or newer is needed');
-  assert.match(await judge(postgres, { isReplica: 1 }), 'is a replica, which takes no writes; name the primary server');
+  assert.match(
+    await judge(postgres, { version: 130_014 }),
+    'is PostgreSQL 13; 14 or newer is needed',
+  );
+  assert.match(
+    await judge(postgres, { isReplica: 1 }),
+    'is a replica, which takes no writes; name the primary server',
+  );
   assert.is(await judge(mysql, {}), '');
   assert.is(await judge(mysql, { version: '8.0.11' }), '');
   const needed = 'MySQL 8 or MariaDB 10.11 is needed, or newer';
@@ -57,21 +69,44 @@ test('a server that is too old, or a replica, is refused with what is needed', a
 });
 
 test('each setting that may lose a commit is named with the value that it needs', async () => {
-  assert.is(await judge(postgres, { full_page_writes: 'off' }), 'full_page_writes is off and must be on');
-  assert.is(await judge(mysql, { innodb_doublewrite: 'OFF' }), 'innodb_doublewrite is OFF and must be ON');
+  assert.is(
+    await judge(postgres, { full_page_writes: 'off' }),
+    'full_page_writes is off and must be on',
+  );
+  assert.is(
+    await judge(mysql, { innodb_doublewrite: 'OFF' }),
+    'innodb_doublewrite is OFF and must be ON',
+  );
   assert.is(await judge(mysql, { sync_binlog: 0 }), 'sync_binlog is 0 and must be 1');
-  assert.is(await judge(mysql, { sync_binlog: 0, logBin: 0 }), '', 'without the log it says nothing');
+  assert.is(
+    await judge(mysql, { sync_binlog: 0, logBin: 0 }),
+    '',
+    'without the log it says nothing',
+  );
   assert.is(await judge(mysql, { innodb_flush_log_at_trx_commit: 3 }), '', 'stricter than 1');
 });
 
 test('temporary and permanent errors are told apart on each server', () => {
-  const kindsOf = (errors: readonly object[]) => errors.map((error) => serverError(error, 'db').kind);
+  const kindsOf = (errors: readonly object[]) =>
+    errors.map((error) => serverError(error, 'db').kind);
   const mysqlKinds = (numbers: readonly number[]) =>
     numbers.map((errno) => serverError({ errno, sqlState: 'HY000', message: '' }, 'db').kind);
-  const [cancelled, stopping, readOnly, unknown] = ['57014', '57P01', '25006', '42P01'].map((code) => ({ code }));
-  const said = [cancelled, stopping, readOnly, unknown].map((error) => ({ ...error, severity: 'ERROR', message: '' }));
+  const [cancelled, stopping, readOnly, unknown] = ['57014', '57P01', '25006', '42P01'].map(
+    (code) => ({ code }),
+  );
+  const said = [cancelled, stopping, readOnly, unknown].map((error) => ({
+    ...error,
+    severity: 'ERROR',
+    message: '',
+  }));
   assert.equal(kindsOf(said), ['temporary', 'lost', 'lost', 'refused']);
-  assert.equal(mysqlKinds([1969, 3024, 1290, 1836, 1064]), ['temporary', 'temporary', 'lost', 'lost', 'refused']);
+  assert.equal(mysqlKinds([1969, 3024, 1290, 1836, 1064]), [
+    'temporary',
+    'temporary',
+    'lost',
+    'lost',
+    'refused',
+  ]);
 });
 
 test.run();

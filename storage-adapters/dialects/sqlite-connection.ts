@@ -1,4 +1,12 @@
-import { closeSync, existsSync, fsyncSync, openSync, realpathSync, statSync, utimesSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  realpathSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { sql } from '../generated/sql.ts';
@@ -6,10 +14,14 @@ import { migrationsTable, requireOwnDatabase } from '../migrate-store.ts';
 import { StorageError } from '../storage-adapter.ts';
 import { bytesMissingForCopy } from './disk-space.ts';
 
-// `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it opens its first file.
+// `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it
+// opens its first file.
 process.env.SQLITE_USE_URI = '1';
 
-/** Pages of 8 KiB would save a third of the CPU for large messages, but each small commit would take 15 to 30 µs longer. */
+/**
+ * Pages of 8 KiB would save a third of the CPU for large messages, but each small commit would take
+ * 15 to 30 µs longer.
+ */
 export const pageSize = 4096;
 
 /** The size to which a longer file of the write-ahead log is cut when the log begins anew. */
@@ -17,7 +29,9 @@ export const walFileBytesMax = 64 * 1024 * 1024;
 /** The most bytes that one such cut removes. */
 const walCutBytesMax = 16 * 1024 * 1024;
 const cacheBytes = 8 * 1024 * 1024;
-/** A reader gains little from its cache, because SQLite empties it after each commit of the writer. */
+/**
+ * A reader gains little from its cache, because SQLite empties it after each commit of the writer.
+ */
 const readerCacheBytes = 1024 * 1024;
 /** How long a connection waits for a lock that another one holds. */
 const busyMs = 5_000;
@@ -26,17 +40,20 @@ export type Durability = Readonly<Record<string, string>>;
 type CopyMode = 'RESTART' | 'TRUNCATE';
 
 /**
- * Configures the writer's connection. Order matters: page size and auto-vacuum must be set before the first table
- * exists, and `synchronous` after WAL mode, which resets it to NORMAL.
+ * Configures the writer's connection. Order matters: page size and auto-vacuum must be set before
+ * the first table exists, and `synchronous` after WAL mode, which resets it to NORMAL.
  */
 export function configureWriter(connection: Connection): Durability {
   connection.pragma(`page_size = ${pageSize}`);
-  if (connection.pragma('page_count', { simple: true }) === 0) connection.pragma('auto_vacuum = INCREMENTAL');
+  if (connection.pragma('page_count', { simple: true }) === 0) {
+    connection.pragma('auto_vacuum = INCREMENTAL');
+  }
   connection.pragma('journal_mode = WAL');
   connection.pragma('synchronous = FULL');
   connection.pragma('fullfsync = ON'); // macOS: fsync alone does not reach the disk
   connection.pragma('checkpoint_fullfsync = ON');
-  connection.pragma('secure_delete = FAST'); // clears a deleted row in a page that is written anyway
+  // clears a deleted row in a page that is written anyway
+  connection.pragma('secure_delete = FAST');
   connection.pragma(`journal_size_limit = ${walFileBytesMax}`);
   connection.pragma('wal_autocheckpoint = 0'); // `wal-copier.ts` copies the log
   connection.pragma(`cache_size = ${-cacheBytes / 1024}`);
@@ -46,14 +63,16 @@ export function configureWriter(connection: Connection): Durability {
 }
 
 /**
- * Checkpoints and truncates the WAL of an earlier process. After a failed fsync its frames are readable but may never
- * reach the disk ("fsyncgate"), so a power cut would lose them and all later ones. On a full disk the WAL stays. A
- * backup that still reads it is asked to stop.
+ * Checkpoints and truncates the WAL of an earlier process. After a failed fsync its frames are
+ * readable but may never reach the disk ("fsyncgate"), so a power cut would lose them and all later
+ * ones. On a full disk the WAL stays. A backup that still reads it is asked to stop.
  */
 function emptyLog(connection: Connection): void {
   connection.pragma('busy_timeout = 500');
   for (let attempt = 0; attempt < 20; attempt++) {
-    if (copyLog(connection, 'TRUNCATE') !== 'busy') return;
+    if (copyLog(connection, 'TRUNCATE') !== 'busy') {
+      return;
+    }
     // Touching the lock file asks a running backup to end.
     const now = new Date();
     utimesSync(`${connection.name}.lock`, now, now);
@@ -61,7 +80,10 @@ function emptyLog(connection: Connection): void {
   throw new StorageError('in_use', `${connection.name} is read by another program; end that first`);
 }
 
-/** The lock file's modification time. A starting node touches the file to ask a running backup to stop. */
+/**
+ * The lock file's modification time. A starting node touches the file to ask a running backup to
+ * stop.
+ */
 export function lastStartSignal(path: string): number | undefined {
   return statSync(`${path}.lock`, { throwIfNoEntry: false })?.mtimeMs;
 }
@@ -71,7 +93,10 @@ export function logBytesOf(path: string): number {
   return statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Whether a write-ahead log is longer than usual, and above half of the free space. Its copy needs as much room again. */
+/**
+ * Whether a write-ahead log is longer than usual, and above half of the free space. Its copy needs
+ * as much room again.
+ */
 export function isLogTooLong(logBytes: number, diskFreeBytes: number): boolean {
   return logBytes > Math.max(walFileBytesMax, diskFreeBytes / 2);
 }
@@ -82,8 +107,9 @@ export function canShrink(connection: Connection): boolean {
 }
 
 /**
- * Runs a transaction, and tries it again if the disk was full: first with an empty write-ahead log, then with each step
- * that `release` gives up of the reserve. `transact` must have changed nothing when it throws `full`.
+ * Runs a transaction, and tries it again if the disk was full: first with an empty write-ahead log,
+ * then with each step that `release` gives up of the reserve. `transact` must have changed nothing
+ * when it throws `full`.
  */
 export function retryOnFullDisk<Result>(
   connection: Connection,
@@ -94,19 +120,30 @@ export function retryOnFullDisk<Result>(
     try {
       return transact();
     } catch (error) {
-      if (!(error instanceof StorageError && error.code === 'full') || !(isFirst || release())) throw error;
+      if (!(error instanceof StorageError && error.code === 'full') || !(isFirst || release())) {
+        throw error;
+      }
     }
     giveUpLog(connection);
   }
 }
 
-/** Copies the write-ahead log and returns its space to the disk, if that is possible now. Returns whether it was. */
+/**
+ * Copies the write-ahead log and returns its space to the disk, if that is possible now. Returns
+ * whether it was.
+ */
 export const giveUpLog = (connection: Connection): boolean => copyLogNow(connection, 'TRUNCATE');
 
-/** Copies the write-ahead log, so that the next commit uses its file from the start, if that is possible now. */
+/**
+ * Copies the write-ahead log, so that the next commit uses its file from the start, if that is
+ * possible now.
+ */
 export function restartLog(connection: Connection): boolean {
-  // That commit also cuts the file, and waits for it. So a file that a backup has made long gets shorter in steps.
-  connection.pragma(`journal_size_limit = ${Math.max(walFileBytesMax, logBytesOf(connection.name) - walCutBytesMax)}`);
+  // That commit also cuts the file, and waits for it. So a file that a backup has made long gets
+  // shorter in steps.
+  connection.pragma(
+    `journal_size_limit = ${Math.max(walFileBytesMax, logBytesOf(connection.name) - walCutBytesMax)}`,
+  );
   return copyLogNow(connection, 'RESTART');
 }
 
@@ -121,13 +158,15 @@ function copyLogNow(connection: Connection, mode: CopyMode): boolean {
 }
 
 /**
- * Closes the writer's connection. The last connection to close copies the write-ahead log, unless it is read-only. So
- * a read-only one stays open meanwhile if the copy would not fit.
+ * Closes the writer's connection. The last connection to close copies the write-ahead log, unless
+ * it is read-only. So a read-only one stays open meanwhile if the copy would not fit.
  */
 export function closeWriter(connection: Connection): void {
   let last: Connection | undefined;
   try {
-    if (bytesMissingForCopy(connection) > 0) last = new Database(connection.name, { readonly: true });
+    if (bytesMissingForCopy(connection) > 0) {
+      last = new Database(connection.name, { readonly: true });
+    }
     last?.pragma('page_count');
   } catch {
     // A store that cannot be read any more must close too.
@@ -136,20 +175,29 @@ export function closeWriter(connection: Connection): void {
   last?.close();
 }
 
-/** Copies the whole write-ahead log, but only if it fits on the disk. `disk-space.ts` explains why. */
+/**
+ * Copies the whole write-ahead log, but only if it fits on the disk. `disk-space.ts` explains why.
+ */
 function copyLog(connection: Connection, mode: CopyMode): 'copied' | 'busy' | 'no room' {
   try {
-    if (bytesMissingForCopy(connection) > 0) return 'no room';
+    if (bytesMissingForCopy(connection) > 0) {
+      return 'no room';
+    }
     const [answer] = connection.pragma(`wal_checkpoint(${mode})`) as { readonly busy: number }[];
     return answer?.busy === 0 ? 'copied' : 'busy';
   } catch (error) {
     const failure = sqliteError(error, connection.name);
-    if (failure.code === 'full') return 'no room';
+    if (failure.code === 'full') {
+      return 'no room';
+    }
     throw failure;
   }
 }
 
-/** Reads the durability settings back. Throws `weak_durability` unless each commit is synced to disk. */
+/**
+ * Reads the durability settings back. Throws `weak_durability` unless each commit is synced to
+ * disk.
+ */
 export function readDurability(connection: Connection): Durability {
   const journalMode = String(connection.pragma('journal_mode', { simple: true })).toLowerCase();
   const synchronous = Number(connection.pragma('synchronous', { simple: true }));
@@ -176,8 +224,9 @@ export function openReader(path: string): Connection {
 }
 
 /**
- * Locks `PATH.lock` until the returned connection closes. The operating system releases the lock when the process dies.
- * It is a separate file because a lock on the database would block this process's own readers.
+ * Locks `PATH.lock` until the returned connection closes. The operating system releases the lock
+ * when the process dies. It is a separate file because a lock on the database would block this
+ * process's own readers.
  */
 export function takeLock(path: string): Connection {
   let lock: Connection | undefined;
@@ -193,8 +242,8 @@ export function takeLock(path: string): Connection {
 }
 
 /**
- * Keeps nodes from starting on a database until the lock is disposed of. Throws `in_use` if a node runs on it. A backup
- * has no lock file, and gets none.
+ * Keeps nodes from starting on a database until the lock is disposed of. Throws `in_use` if a node
+ * runs on it. A backup has no lock file, and gets none.
  */
 export function shareLock(path: string): Disposable {
   let lock: Connection | undefined;
@@ -203,7 +252,9 @@ export function shareLock(path: string): Disposable {
     lock.exec('begin; select 1 from sqlite_master');
   } catch (error) {
     lock?.close();
-    if (isLocked(error)) throw inUse(path);
+    if (isLocked(error)) {
+      throw inUse(path);
+    }
   }
   return { [Symbol.dispose]: () => lock?.close() };
 }
@@ -213,8 +264,8 @@ const inUse = (path: string) =>
   new StorageError('in_use', `${path} is in use by another process; stop that node first`);
 
 /**
- * Opens a database for reading, without changing or creating any file. SQLite's own locks are off, because they need a
- * file beside the database: hold `shareLock` instead.
+ * Opens a database for reading, without changing or creating any file. SQLite's own locks are off,
+ * because they need a file beside the database: hold `shareLock` instead.
  */
 export function openUnchanged(path: string): Connection {
   try {
@@ -232,30 +283,48 @@ export function openUnchanged(path: string): Connection {
 /** The names of the applied migrations. Throws if the file is the database of another program. */
 export function appliedMigrations(connection: Connection, path: string): string[] {
   const readNames = (query: string) => connection.prepare<[], string>(query).pluck().all();
-  const tables = readNames("select name from sqlite_master where type = 'table' and name not glob 'sqlite_*'");
+  const tables = readNames(
+    "select name from sqlite_master where type = 'table' and name not glob 'sqlite_*'",
+  );
   const applied = tables.includes(migrationsTable) ? readNames(sql.readMigrations().sql) : [];
   requireOwnDatabase(tables, applied, path);
   return applied;
 }
 
-/** Converts an error from opening a store. There, a failure to extend the log's index means a full disk and no damage. */
+/**
+ * Converts an error from opening a store. There, a failure to extend the log's index means a full
+ * disk and no damage.
+ */
 export function openingError(error: unknown, path: string): StorageError {
-  const { code } = ((error instanceof StorageError ? error.cause : error) ?? {}) as { code?: string };
+  const { code } = ((error instanceof StorageError ? error.cause : error) ?? {}) as {
+    code?: string;
+  };
   const failure = sqliteError(error, path);
-  if (failure.code !== 'full' && code !== 'SQLITE_IOERR_SHMSIZE' && code !== 'ENOSPC') return failure;
-  return new StorageError('full', `The disk of ${path} is full. Free a few MiB on it, then try again.`, error);
+  if (failure.code !== 'full' && code !== 'SQLITE_IOERR_SHMSIZE' && code !== 'ENOSPC') {
+    return failure;
+  }
+  return new StorageError(
+    'full',
+    `The disk of ${path} is full. Free a few MiB on it, then try again.`,
+    error,
+  );
 }
 
 /**
- * Converts an SQLite error to a StorageError. Only `SQLITE_FULL` is a certain rollback: it occurs before the last frame
- * of the commit is in the log. After an I/O error, especially of fsync, the outcome is unknown.
+ * Converts an SQLite error to a StorageError. Only `SQLITE_FULL` is a certain rollback: it occurs
+ * before the last frame of the commit is in the log. After an I/O error, especially of fsync, the
+ * outcome is unknown.
  */
 export function sqliteError(error: unknown, path: string): StorageError {
-  if (error instanceof StorageError) return error;
+  if (error instanceof StorageError) {
+    return error;
+  }
   const { code, message } = error as { code?: unknown; message?: unknown };
   const name = typeof code === 'string' ? code : '';
   const said = `${String(message)}${name === '' ? '' : ` (${name})`}`;
-  if (name === 'SQLITE_FULL') return new StorageError('full', `no disk space is left for ${path}`, error);
+  if (name === 'SQLITE_FULL') {
+    return new StorageError('full', `no disk space is left for ${path}`, error);
+  }
   if (name.startsWith('SQLITE_CORRUPT') || name === 'SQLITE_NOTADB') {
     return new StorageError('corrupt', `${path} is damaged: ${said}`, error);
   }
@@ -264,12 +333,17 @@ export function sqliteError(error: unknown, path: string): StorageError {
     return new StorageError('failed', `${path} cannot be written: ${advice}`, error);
   }
   const isDoubtful = name.startsWith('SQLITE_IOERR') || name === 'EIO';
-  return new StorageError(isDoubtful ? 'doubtful' : 'failed', `${path} cannot be used: ${said}`, error);
+  return new StorageError(
+    isDoubtful ? 'doubtful' : 'failed',
+    `${path} cannot be used: ${said}`,
+    error,
+  );
 }
 
 /**
- * Whether the file system is read-only, for example after Linux remounted it on an error. SQLite reports that as a
- * plain I/O error. The file is not opened, because closing it would drop SQLite's locks.
+ * Whether the file system is read-only, for example after Linux remounted it on an error. SQLite
+ * reports that as a plain I/O error. The file is not opened, because closing it would drop SQLite's
+ * locks.
  */
 function isReadOnly(path: string): boolean {
   try {
@@ -282,18 +356,24 @@ function isReadOnly(path: string): boolean {
 }
 
 /**
- * Throws `invalid` if SQLite would create a new database at `path`. It does that for an empty file too, and then
- * deletes the write-ahead log, which may be all that is left of the old database.
+ * Throws `invalid` if SQLite would create a new database at `path`. It does that for an empty file
+ * too, and then deletes the write-ahead log, which may be all that is left of the old database.
  */
 export function requireDatabase(path: string): void {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
-  if (size === undefined) throw new StorageError('invalid', `There is no store at ${path}.`);
-  if (size === 0) throw new StorageError('invalid', `There is no store at ${path}: the file is empty.`);
+  if (size === undefined) {
+    throw new StorageError('invalid', `There is no store at ${path}.`);
+  }
+  if (size === 0) {
+    throw new StorageError('invalid', `There is no store at ${path}: the file is empty.`);
+  }
 }
 
 /** Syncs a folder, so that the file names in it survive a power cut. */
 export function syncFolder(folder: string): void {
-  if (process.platform === 'win32') return; // Folders cannot be opened there.
+  if (process.platform === 'win32') {
+    return; // Folders cannot be opened there.
+  }
   const handle = openSync(folder, 'r');
   try {
     fsyncSync(handle);

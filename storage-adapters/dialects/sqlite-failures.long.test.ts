@@ -24,7 +24,10 @@ async function makeStore(path: string): Promise<void> {
   await adapter.close();
 }
 
-async function withOpen(path: string, body: (adapter: StorageAdapter) => Promise<void>): Promise<void> {
+async function withOpen(
+  path: string,
+  body: (adapter: StorageAdapter) => Promise<void>,
+): Promise<void> {
   const adapter = openStorage(`sqlite:${path}`);
   await adapter.open();
   try {
@@ -62,25 +65,37 @@ test('a process whose boot sequence is not the newest can no longer write, and s
       await assertCode(adapter.read(1, 0, 9, unlimited), 'failed');
       await assertCode(adapter.stats(), 'failed');
     });
-    await withOpen(path, async (adapter) => assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1));
+    await withOpen(path, async (adapter) =>
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1),
+    );
   }));
 
 test('a write that the file system refuses is `doubtful`, and everything after it `failed`', () =>
   withPath(async (path) => {
     // A limit on file size is refused with EFBIG, which SQLite reports as it does any I/O error.
-    const child = ChildProgram.start('append-until-failed', [`sqlite:${path}`], "trap '' XFSZ; ulimit -f 3000");
+    const child = ChildProgram.start(
+      'append-until-failed',
+      [`sqlite:${path}`],
+      "trap '' XFSZ; ulimit -f 3000",
+    );
     const [end, ...codes] = await child.ended();
     assert.equal(codes, ['doubtful', 'failed', 'failed']);
     await withOpen(path, async (adapter) => {
       const { length } = await adapter.read(1, 0, 1e9, unlimited);
-      assert.ok(length >= Number(end) && Number(end) > 0, `${end} were confirmed, ${length} are there`);
+      assert.ok(
+        length >= Number(end) && Number(end) > 0,
+        `${end} were confirmed, ${length} are there`,
+      );
     });
   }));
 
 test('a store of a newer version is refused, naming what is unknown', () =>
   withPath(async (path) => {
     await makeStore(path);
-    tamper(path, "insert into knex_migrations (name, batch, migration_time) values ('0999-later', 9, 0)");
+    tamper(
+      path,
+      "insert into knex_migrations (name, batch, migration_time) values ('0999-later', 9, 0)",
+    );
     const adapter = openStorage(`sqlite:${path}`);
     await assertCode(adapter.open(), 'newer_schema');
     assert.match(await refusal(adapter.open()), '0999-later');
@@ -91,7 +106,9 @@ test('a migration lock that a dead process left does not keep a store from openi
   withPath(async (path) => {
     await makeStore(path);
     tamper(path, 'update knex_migrations_lock set is_locked = 1');
-    await withOpen(path, async (adapter) => assert.is((await adapter.read(1, 0, 9, unlimited)).length, 9));
+    await withOpen(path, async (adapter) =>
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 9),
+    );
   }));
 
 test('a database of another program is refused and left alone', () =>
@@ -100,8 +117,14 @@ test('a database of another program is refused and left alone', () =>
     const before = readFileSync(path);
     await assertCode(openStorage(`sqlite:${path}`).open(), 'invalid');
     assert.ok(readFileSync(path).equals(before));
-    tamper(path, "create table knex_migrations (name text); insert into knex_migrations values ('recipes.js')");
-    assert.match(await refusal(openStorage(`sqlite:${path}`).open()), 'is a database of another program');
+    tamper(
+      path,
+      "create table knex_migrations (name text); insert into knex_migrations values ('recipes.js')",
+    );
+    assert.match(
+      await refusal(openStorage(`sqlite:${path}`).open()),
+      'is a database of another program',
+    );
   }));
 
 test('a file that is no database is `corrupt`', () =>
@@ -122,7 +145,9 @@ test('bytes that changed on the disk are `corrupt`, whichever page they are in',
     const { size } = statSync(path);
     const file = openSync(path, 'r+');
     // Damage all pages except those that `open` reads: the schema and the small tables.
-    for (let at = 20 * 4096; at < size; at += 4096) writeSync(file, new Uint8Array(600).fill(0x5a), 0, 600, at + 1_000);
+    for (let at = 20 * 4096; at < size; at += 4096) {
+      writeSync(file, new Uint8Array(600).fill(0x5a), 0, 600, at + 1_000);
+    }
     closeSync(file);
     const adapter = openStorage(`sqlite:${path}`);
     const outcome = await adapter.open().then(
@@ -148,13 +173,18 @@ test('streams, offsets and leader epoch of a segment are protected by a checksum
     ] as const) {
       tamper(path, `update log_segments set ${damage} ${last}`);
       await withOpen(path, async (adapter) => {
-        assert.match(await refusal(adapter.readStreams(1, 1_990, 2_000, 99)), 'offset 1999 of partition 1 is damaged');
+        assert.match(
+          await refusal(adapter.readStreams(1, 1_990, 2_000, 99)),
+          'offset 1999 of partition 1 is damaged',
+        );
         await assertCode(adapter.read(1, 1_999, 2_000, unlimited), 'corrupt');
         await assertCode(adapter.truncate(1, 1_999), 'corrupt');
       });
       tamper(path, `update log_segments set ${repair} ${last}`);
     }
-    await withOpen(path, async (adapter) => assert.is((await adapter.readStreams(1, 1_990, 2_000, 99)).length, 10));
+    await withOpen(path, async (adapter) =>
+      assert.is((await adapter.readStreams(1, 1_990, 2_000, 99)).length, 10),
+    );
   }));
 
 test('a flipped bit in a partition row or its epochs neither empties it nor lowers its epoch', () =>
@@ -193,12 +223,17 @@ test('a store from before there were checksums opens, is read, and has them for 
 test('a store from before boot names opens, and records them from then on', () =>
   withPath(async (path) => {
     await makeStore(path);
-    tamper(path, "drop table boots; delete from knex_migrations where name = '0003-remember-boots'");
+    tamper(
+      path,
+      "drop table boots; delete from knex_migrations where name = '0003-remember-boots'",
+    );
     const [first] = await openOnce(path);
     const boots = await openOnce(path);
     assert.is(boots.length, 2);
     assert.is(boots[0], first);
-    await withOpen(path, async (adapter) => assert.is((await adapter.read(1, 0, 1e9, unlimited)).length, 2_000));
+    await withOpen(path, async (adapter) =>
+      assert.is((await adapter.read(1, 0, 1e9, unlimited)).length, 2_000),
+    );
   }));
 
 test('a store in a restart loop keeps the first and the newest boot names', () =>
@@ -209,14 +244,22 @@ test('a store in a restart loop keeps the first and the newest boot names', () =
     tamper(path, 'update node set boot_sequence = (select max(boot_sequence) from boots)');
     const boots = await openOnce(path);
     assert.is(boots.length, bootsMax);
-    assert.equal([boots[0], boots[1], boots.at(-2)], [first, 'opened 53', `opened ${bootsMax + 50}`]);
+    assert.equal(
+      [boots[0], boots[1], boots.at(-2)],
+      [first, 'opened 53', `opened ${bootsMax + 50}`],
+    );
     const again = await openOnce(path);
     assert.equal(again.slice(0, -1), [first, ...boots.slice(2)]);
   }));
 
 test('a segment whose lengths contradict each other is `corrupt`', () =>
   withPath(async (path) => {
-    for (const damage of ["heads = x'00'", "heads = x''", "bodies = x'00'", 'last_offset = last_offset + 1']) {
+    for (const damage of [
+      "heads = x'00'",
+      "heads = x''",
+      "bodies = x'00'",
+      'last_offset = last_offset + 1',
+    ]) {
       await withTemporaryFolder(async (folder) => {
         const other = join(folder, 'store.db');
         await makeStore(other);
@@ -224,7 +267,9 @@ test('a segment whose lengths contradict each other is `corrupt`', () =>
           other,
           `update log_segments set heads_crc = null, ${damage} where last_offset = (select max(last_offset) from log_segments)`,
         );
-        await withOpen(other, (adapter) => assertCode(adapter.read(1, 1_990, 2_000, unlimited), 'corrupt'));
+        await withOpen(other, (adapter) =>
+          assertCode(adapter.read(1, 1_990, 2_000, unlimited), 'corrupt'),
+        );
       });
     }
     assert.ok(path);

@@ -5,7 +5,13 @@ import * as assert from 'uvu/assert';
 import { missingSmallDisk, resizeDisk, withSmallDisk } from '../../broker/test/rig/small-disk.ts';
 import { testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { emptySlice, plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
+import {
+  emptySlice,
+  plainRows,
+  sampleBatch,
+  sampleRows,
+  unlimited,
+} from '../conformance/sample-rows.ts';
 import { assertCode, OpenStore } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import type { WriteOperation } from '../queries/log-store.ts';
@@ -17,7 +23,9 @@ const withSmallStore = (body: (store: OpenStore, folder: string) => Promise<void
   withSmallDisk('6m', (folder) => withStore(folder, (store) => body(store, folder)));
 
 async function withStore(folder: string, body: (store: OpenStore) => Promise<void>): Promise<void> {
-  const store = await OpenStore.on({ createAdapter: () => openStorage(`sqlite:${join(folder, 'store.db')}`) });
+  const store = await OpenStore.on({
+    createAdapter: () => openStorage(`sqlite:${join(folder, 'store.db')}`),
+  });
   try {
     await body(store);
   } finally {
@@ -34,7 +42,9 @@ async function fillDisk(store: OpenStore): Promise<number> {
       () => undefined,
       (error: { code: string }) => error.code,
     );
-    if (outcome === undefined) continue;
+    if (outcome === undefined) {
+      continue;
+    }
     assert.is(outcome, 'full');
     return end;
   }
@@ -78,7 +88,9 @@ test('a write-ahead log that has taken all free space is used again from its sta
     await gainOfPruning(store);
     await store.reopen();
     resizeDisk(folder, '1536k');
-    for (let from = 0; from < 100; from++) await store.adapter.append([sampleBatch({ partition: 2, from })]);
+    for (let from = 0; from < 100; from++) {
+      await store.adapter.append([sampleBatch({ partition: 2, from })]);
+    }
     assert.is((await store.adapter.readState(2))?.end, 100);
   }));
 
@@ -105,7 +117,10 @@ test('writes queued behind one that hit a full disk fail with it', () =>
         ['full', 'full', 'full'],
       );
     }
-    await store.adapter.append([sampleBatch({ partition: 1, from: 0 }), sampleBatch({ partition: 2, from: 0 })]);
+    await store.adapter.append([
+      sampleBatch({ partition: 1, from: 0 }),
+      sampleBatch({ partition: 2, from: 0 }),
+    ]);
     await store.reopen();
     assert.equal([store.state(1).end, store.state(2).end], [1, 1]);
   }));
@@ -119,7 +134,9 @@ test('a log that a backup has made long returns its space without a further writ
       const batch = sampleBatch({ partition: 1, from: 0, size: 1_000_000 });
       const backup = new Database(path, { readonly: true });
       backup.exec('begin; select count(*) from partitions');
-      for (let baseOffset = 0; baseOffset < 80; baseOffset++) await adapter.append([{ ...batch, baseOffset }]);
+      for (let baseOffset = 0; baseOffset < 80; baseOffset++) {
+        await adapter.append([{ ...batch, baseOffset }]);
+      }
       backup.close();
       await waitUntil('the log is empty', () => adapter.stats().then(() => logBytesOf(path) === 0));
     } finally {
@@ -129,14 +146,19 @@ test('a log that a backup has made long returns its space without a further writ
 
 const freeBytesOf = (disk: string) => statfsSync(disk).bavail * statfsSync(disk).bsize;
 
-/** Leaves a closed store with 50 rows of 1 MB, which are all in its write-ahead log, and fills the rest of the disk. */
+/**
+ * Leaves a closed store with 50 rows of 1 MB, which are all in its write-ahead log, and fills the
+ * rest of the disk.
+ */
 async function strandLog(disk: string, path: string): Promise<void> {
   const adapter = openStorage(`sqlite:${path}`);
   await adapter.open();
   const backup = new Database(path, { readonly: true });
   backup.exec('begin; select count(*) from partitions');
   const batch = sampleBatch({ partition: 1, from: 0, size: 1_000_000 });
-  for (let baseOffset = 0; baseOffset < 50; baseOffset++) await adapter.append([{ ...batch, baseOffset }]);
+  for (let baseOffset = 0; baseOffset < 50; baseOffset++) {
+    await adapter.append([{ ...batch, baseOffset }]);
+  }
   await adapter.completeCheckpoint(1, 50, new Uint8Array(8));
   await adapter.stats(); // The first look fills the reserve.
   await adapter.close();
@@ -153,14 +175,20 @@ for (const floors of [[50], [25, 50], [10, 20, 30, 40, 45, 47, 48, 49, 50]]) {
       try {
         await writer.call('open', [path, new SharedArrayBuffer(0)]);
         for (const [stage, floor] of floors.entries()) {
-          const rows = Array.from({ length: floor }, (_, offset) => offset).slice(floors[stage - 1]);
+          const rows = Array.from({ length: floor }, (_, offset) => offset).slice(
+            floors[stage - 1],
+          );
           let operation: WriteOperation | undefined = {
             kind: 'prune',
             partition: 1,
             slice: { ...emptySlice, rows, floor },
           };
-          while (operation) operation = (await writer.call('write', [operation, 0])).continueWith;
-          for (let pages = 1; pages > 0; ) pages = (await writer.call('releasePages', [100_000])).pages;
+          while (operation) {
+            operation = (await writer.call('write', [operation, 0])).continueWith;
+          }
+          for (let pages = 1; pages > 0; ) {
+            pages = (await writer.call('releasePages', [100_000])).pages;
+          }
         }
         await writer.call('giveUpLog', []);
         assert.ok(freeBytesOf(disk) > 45_000_000);

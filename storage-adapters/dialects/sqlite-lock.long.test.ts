@@ -11,7 +11,10 @@ import { ChildProgram } from '../test/child-program.ts';
 const withUrl = (body: (url: string) => Promise<void>) =>
   withTemporaryFolder((folder) => body(`sqlite:${join(folder, 'store.db')}`));
 
-async function withOpen(url: string, body: (adapter: StorageAdapter, identity: StorageIdentity) => Promise<void>) {
+async function withOpen(
+  url: string,
+  body: (adapter: StorageAdapter, identity: StorageIdentity) => Promise<void>,
+) {
   const adapter = openStorage(url);
   const identity = await adapter.open();
   try {
@@ -25,7 +28,10 @@ test('a second process is refused in one sentence, and the first goes on reading
   withUrl(async (url) => {
     await withOpen(url, async (adapter) => {
       const [refusal] = await ChildProgram.start('hold-store', [url]).ended();
-      assert.match(refusal!, /^in_use: \S+store\.db is in use by another process; stop that node first$/);
+      assert.match(
+        refusal!,
+        /^in_use: \S+store\.db is in use by another process; stop that node first$/,
+      );
       await adapter.append([sampleBatch({ partition: 1, from: 0, count: 3 })]);
       assert.is((await adapter.read(1, 0, 9, unlimited)).length, 3);
     });

@@ -25,16 +25,24 @@ function withPoweredStore<T>(body: (store: Powered) => Promise<T>): Promise<T> {
   return withTemporaryFolder(async (root) => {
     const folder = join(root, 'folder');
     const copy = join(root, 'copy');
-    for (const each of [folder, join(root, 'disk')]) mkdirSync(each);
+    for (const each of [folder, join(root, 'disk')]) {
+      mkdirSync(each);
+    }
     const disk = new SyncedDisk(folder, join(root, 'disk'));
     const inside = join('new', 'deeper', 'store.db');
     const file = join(folder, inside);
     const writer = (environment = {}) =>
-      ChildProgram.start('write-until-killed', [`sqlite:${file}`], exported({ ...disk.environment, ...environment }));
+      ChildProgram.start(
+        'write-until-killed',
+        [`sqlite:${file}`],
+        exported({ ...disk.environment, ...environment }),
+      );
     const verify = (confirmed: number) => {
       rmSync(copy, { recursive: true, force: true });
       cpSync(folder, copy, { recursive: true });
-      return withStore(`sqlite:${join(copy, inside)}`, (store) => verifyKilledStore(store, confirmed));
+      return withStore(`sqlite:${join(copy, inside)}`, (store) =>
+        verifyKilledStore(store, confirmed),
+      );
     };
     return body({ file, disk, writer, verify });
   });
@@ -65,7 +73,9 @@ test(`a power cut while the store is made leaves one that can be opened (SEED=${
   for (const suffix of ['', '-wal']) {
     await withPoweredStore(async ({ file, disk, writer, verify }) => {
       const child = writer();
-      await waitUntil(`the store has its file ${suffix}`, () => existsSync(`${file}${suffix}`), { everyMs: 1 });
+      await waitUntil(`the store has its file ${suffix}`, () => existsSync(`${file}${suffix}`), {
+        everyMs: 1,
+      });
       await child.killHard();
       disk.cut(random);
       await verify(Number(child.lines.at(-1) ?? 0));
@@ -73,10 +83,17 @@ test(`a power cut while the store is made leaves one that can be opened (SEED=${
   }
 });
 
-/** Cuts the power after a checkpoint, a prune and one more write. Returns what is left of the pruned partition. */
+/**
+ * Cuts the power after a checkpoint, a prune and one more write. Returns what is left of the pruned
+ * partition.
+ */
 function cutAfter(write: string) {
   return withPoweredStore(async ({ file, disk }) => {
-    const child = ChildProgram.start('prune-then-write', [`sqlite:${file}`, write], exported(disk.environment));
+    const child = ChildProgram.start(
+      'prune-then-write',
+      [`sqlite:${file}`, write],
+      exported(disk.environment),
+    );
     assert.equal(await child.until(1), ['written']);
     await child.killHard();
     disk.cut();

@@ -5,7 +5,10 @@ import { pageSize, sqliteError } from './sqlite-connection.ts';
 
 /** The length of a step that shrinks the file. */
 export const releaseMs = 3;
-/** The pages of one statement. Their number doubles within a step, because the time for a page varies a hundredfold. */
+/**
+ * The pages of one statement. Their number doubles within a step, because the time for a page
+ * varies a hundredfold.
+ */
 const pagesAtOnce = { first: 4, most: 32 };
 /** The size of a page in the write-ahead log, with its header. */
 const frameBytes = pageSize + 24;
@@ -40,16 +43,18 @@ export class SqliteSession {
   }
 
   /**
-   * Copies as much of the write-ahead log into the database as is possible without blocking others. Returns the bytes
-   * that it had to leave, because a read still needs the pages that they replace, or because the disk has no room.
+   * Copies as much of the write-ahead log into the database as is possible without blocking others.
+   * Returns the bytes that it had to leave, because a read still needs the pages that they replace,
+   * or because the disk has no room.
    */
   copyWal(): number {
     return this.#walCheckpoint(this.bytesMissingForCopy() === 0 ? 'PASSIVE' : 'NOOP').uncopied;
   }
 
   /**
-   * Runs `transact` without syncing its commits. The next synced commit makes them durable too, because it syncs the
-   * same log. A power cut before that loses whole commits, from the newest backwards.
+   * Runs `transact` without syncing its commits. The next synced commit makes them durable too,
+   * because it syncs the same log. A power cut before that loses whole commits, from the newest
+   * backwards.
    */
   unsynced<Result>(transact: () => Result): Result {
     this.#attempt(() => this.#connection.pragma('synchronous = NORMAL'));
@@ -62,7 +67,9 @@ export class SqliteSession {
 
   /** The number of unused pages in the file. SQLite reuses them before the file grows. */
   freePages(): number {
-    return this.#attempt(() => Number(this.#prepare('pragma freelist_count').get()?.freelist_count));
+    return this.#attempt(() =>
+      Number(this.#prepare('pragma freelist_count').get()?.freelist_count),
+    );
   }
 
   bytesMissingForCopy(): number {
@@ -70,11 +77,12 @@ export class SqliteSession {
   }
 
   /**
-   * Shrinks the SQLite file by about `pages` free pages, and returns how many it removed. It stops after `forMs`,
-   * because writes wait meanwhile.
+   * Shrinks the SQLite file by about `pages` free pages, and returns how many it removed. It stops
+   * after `forMs`, because writes wait meanwhile.
    */
   releasePages(pages: number, forMs = releaseMs): number {
-    // A used page at the end of the file is moved first, which takes longer the more free pages there are.
+    // A used page at the end of the file is moved first, which takes longer the more free pages
+    // there are.
     const before = this.freePages();
     const least = before - pages;
     const step = this.#connection.transaction(() => {
@@ -100,7 +108,10 @@ export class SqliteSession {
   #walCheckpoint(mode: 'NOOP' | 'PASSIVE'): WalLength {
     const row = this.#attempt(() => this.#prepare(`pragma wal_checkpoint(${mode})`).get());
     const frames = Math.max(0, Number(row?.log));
-    return { bytes: frames * frameBytes, uncopied: (frames - Math.max(0, Number(row?.checkpointed))) * frameBytes };
+    return {
+      bytes: frames * frameBytes,
+      uncopied: (frames - Math.max(0, Number(row?.checkpointed))) * frameBytes,
+    };
   }
 
   #transaction<Result>(begin: string, query: Query<Result>): Result {
@@ -108,12 +119,16 @@ export class SqliteSession {
       this.#prepare(begin).run();
       try {
         let step = query.next([]);
-        while (!step.done) step = query.next(this.#execute(step.value));
+        while (!step.done) {
+          step = query.next(this.#execute(step.value));
+        }
         this.#prepare('commit').run();
         return step.value;
       } catch (error) {
         // A full disk or an I/O error has already rolled back.
-        if (this.#connection.inTransaction) this.#prepare('rollback').run();
+        if (this.#connection.inTransaction) {
+          this.#prepare('rollback').run();
+        }
         throw error;
       }
     });
@@ -121,21 +136,28 @@ export class SqliteSession {
 
   #execute(statement: Statement | Insertion): SqlRow[] {
     if ('insert' in statement) {
-      for (const row of statement.rows) this.#prepare(statement.insert).run(row as SqlValue[]);
+      for (const row of statement.rows) {
+        this.#prepare(statement.insert).run(row as SqlValue[]);
+      }
       return [];
     }
     const { sql, values, returnsRows, unlessChanged } = statement;
     const prepared = this.#prepare(sql);
-    if (returnsRows) return prepared.all(values as SqlValue[]);
+    if (returnsRows) {
+      return prepared.all(values as SqlValue[]);
+    }
     const { changes } = prepared.run(values as SqlValue[]);
-    if (changes === 0 && unlessChanged !== undefined) throw unlessChanged();
+    if (changes === 0 && unlessChanged !== undefined) {
+      throw unlessChanged();
+    }
     return [];
   }
 
   #prepare(sql: string): Prepared<unknown[], SqlRow> {
     let prepared = this.#prepared.get(sql);
     if (prepared === undefined) {
-      // SQLite plans a statement anew for each value of a bare parameter, which takes longer than running it.
+      // SQLite plans a statement anew for each value of a bare parameter, which takes longer than
+      // running it.
       prepared = this.#connection.prepare<unknown[], SqlRow>(sql.replaceAll('?', '+?'));
       this.#prepared.set(sql, prepared);
     }

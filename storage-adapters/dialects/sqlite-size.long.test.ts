@@ -13,7 +13,9 @@ import { SparePages } from './sqlite.ts';
 import { configureWriter, logBytesOf, pageSize, walFileBytesMax } from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
-async function withOpen(body: (adapter: StorageAdapter, path: string) => Promise<void>): Promise<void> {
+async function withOpen(
+  body: (adapter: StorageAdapter, path: string) => Promise<void>,
+): Promise<void> {
   await withTemporaryFolder(async (folder) => {
     const path = join(folder, 'store.db');
     const adapter = openStorage(`sqlite:${path}`);
@@ -29,7 +31,9 @@ async function withOpen(body: (adapter: StorageAdapter, path: string) => Promise
 test('a full segment lies within its page: there are no overflow pages', () =>
   withOpen(async (adapter, path) => {
     for (const [i, size] of [30, 256, 300, 1_000, 1_900, 3_900].entries()) {
-      await adapter.append([sampleBatch({ partition: 2 ** 20 + i, from: 0, count: 300, size, stream: 2 ** 50 })]);
+      await adapter.append([
+        sampleBatch({ partition: 2 ** 20 + i, from: 0, count: 300, size, stream: 2 ** 50 }),
+      ]);
     }
     const reader = new Database(path, { readonly: true });
     const pages = reader.prepare(
@@ -70,13 +74,22 @@ test('in a steady state with pruning the file stays as it is, and its log is use
     const sizes: number[] = [];
     for (let end = 500; end <= 20_000; end += 500) {
       await adapter.append(
-        partitions.map((partition) => sampleBatch({ partition, from: end - 500, count: 500, size: 1_000 })),
+        partitions.map((partition) =>
+          sampleBatch({ partition, from: end - 500, count: 500, size: 1_000 }),
+        ),
       );
       const floor = Math.max(0, end - window);
       for (const partition of partitions) {
-        await adapter.saveCheckpointSlice(partition, end, [{ group: 1, state: new Uint8Array(5_000) }], []);
+        await adapter.saveCheckpointSlice(
+          partition,
+          end,
+          [{ group: 1, state: new Uint8Array(5_000) }],
+          [],
+        );
         await adapter.completeCheckpoint(partition, end, new Uint8Array(100));
-        const rows = Array.from({ length: 500 }, (_, i) => floor - 500 + i).filter((offset) => offset >= 0);
+        const rows = Array.from({ length: 500 }, (_, i) => floor - 500 + i).filter(
+          (offset) => offset >= 0,
+        );
         await adapter.prune(partition, { ...emptySlice, rows, floor });
       }
       sizes.push(statSync(path).size);
@@ -97,9 +110,15 @@ test('a write-ahead log that a backup has made long gets short again under furth
     await append();
     const backup = new Database(path, { readonly: true });
     backup.exec('begin; select count(*) from partitions');
-    while (logBytesOf(path) < 1.5 * walFileBytesMax) await append();
+    while (logBytesOf(path) < 1.5 * walFileBytesMax) {
+      await append();
+    }
     backup.close();
-    await waitUntil('the log is short', () => append().then(() => logBytesOf(path) <= walFileBytesMax), { everyMs: 0 });
+    await waitUntil(
+      'the log is short',
+      () => append().then(() => logBytesOf(path) <= walFileBytesMax),
+      { everyMs: 0 },
+    );
     assert.is((await adapter.readStreams(1, 0, end, end)).length, end);
   }));
 
@@ -109,7 +128,10 @@ test('pruning takes small steps between appends, keeps ahead of large ones, and 
     steps.appended(appendedBytes, 0);
     return steps.next(ms) / 1024;
   };
-  assert.equal([kibibytesAfter(1024, 1), kibibytesAfter(512 * 1024, 1), kibibytesAfter(0, 500)], [130, 1152, 2048]);
+  assert.equal(
+    [kibibytesAfter(1024, 1), kibibytesAfter(512 * 1024, 1), kibibytesAfter(0, 500)],
+    [130, 1152, 2048],
+  );
 });
 
 test('free pages are given back to the disk step by step, and nothing else changes', () =>
@@ -128,7 +150,9 @@ test('free pages are given back to the disk step by step, and nothing else chang
     const session = new SqliteSession(connection);
     const wanted = session.freePages() - 100;
     let given = 0;
-    for (let step = 1; step > 0 && given < wanted; given += step) step = session.releasePages(wanted - given);
+    for (let step = 1; step > 0 && given < wanted; given += step) {
+      step = session.releasePages(wanted - given);
+    }
     connection.pragma('wal_checkpoint(TRUNCATE)');
     assert.ok(given >= wanted && session.freePages() <= 100, `${given} of ${wanted}`);
     assert.ok(statSync(path).size <= full - wanted * pageSize);

@@ -18,7 +18,9 @@ export class SqliteThread<Api extends Calls> {
     // Tools such as `top` show the thread under this name.
     this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}`, resourceLimits });
     this.worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
-    this.worker.on('messageerror', (error) => this.#end(`the storage thread failed: ${String(error)}`));
+    this.worker.on('messageerror', (error) =>
+      this.#end(`the storage thread failed: ${String(error)}`),
+    );
     this.worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));
     this.worker.on('exit', () => this.#end('the storage thread has ended'));
   }
@@ -28,19 +30,30 @@ export class SqliteThread<Api extends Calls> {
     return this.#pending.length;
   }
 
-  call<Name extends keyof Api>(name: Name, args: Parameters<Api[Name]>, transfer: readonly ArrayBuffer[] = []) {
+  call<Name extends keyof Api>(
+    name: Name,
+    args: Parameters<Api[Name]>,
+    transfer: readonly ArrayBuffer[] = [],
+  ) {
     return new Promise<ReturnType<Api[Name]>>((resolve, reject) => {
-      if (this.#ended) throw new StorageError('failed', 'the storage thread has ended');
+      if (this.#ended) {
+        throw new StorageError('failed', 'the storage thread has ended');
+      }
       this.worker.postMessage([name, args], transfer);
       this.#pending.push((answer) => {
-        if ('value' in answer) resolve(answer.value as ReturnType<Api[Name]>);
-        else reject(new StorageError(answer.code, answer.message));
+        if ('value' in answer) {
+          resolve(answer.value as ReturnType<Api[Name]>);
+        } else {
+          reject(new StorageError(answer.code, answer.message));
+        }
       });
     });
   }
 
   #end(message: string): void {
     this.#ended = true;
-    for (const settle of this.#pending.splice(0)) settle({ code: 'failed', message });
+    for (const settle of this.#pending.splice(0)) {
+      settle({ code: 'failed', message });
+    }
   }
 }

@@ -27,43 +27,72 @@ import {
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
 import { WalRoom } from './wal-room.ts';
 
-/** Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many appends or bytes. */
+/**
+ * Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many
+ * appends or bytes.
+ */
 const unmeasuredMax = { commits: 8, bytes: 64 * 1024 };
-/** The largest append that may use the disk's reserve. Acks and purges are smaller, and a burst of sends is not. */
+/**
+ * The largest append that may use the disk's reserve. Acks and purges are smaller, and a burst of
+ * sends is not.
+ */
 const reservedAppendBytesMax = 64 * 1024;
 
-/** The pages of one step of shrinking on a full disk. They must fit SQLite's cache, or it writes them to the log. */
+/**
+ * The pages of one step of shrinking on a full disk. They must fit SQLite's cache, or it writes
+ * them to the log.
+ */
 const largeStepPages = 1_024;
 /** A step adds to the log itself, so it takes this many more pages than the log's copy lacks. */
 const marginPages = 256;
 
 /**
- * The writes that leave their sync to the next append. Nobody relies on them: if a power cut takes them back, the node
- * replays its log from an earlier checkpoint and prunes again. Every other write is synced before its answer.
+ * The writes that leave their sync to the next append. Nobody relies on them: if a power cut takes
+ * them back, the node replays its log from an earlier checkpoint and prunes again. Every other
+ * write is synced before its answer.
  */
-const unsyncedKinds = new Set<WriteOperation['kind']>(['saveCheckpointSlice', 'completeCheckpoint', 'prune']);
+const unsyncedKinds = new Set<WriteOperation['kind']>([
+  'saveCheckpointSlice',
+  'completeCheckpoint',
+  'prune',
+]);
 
-/** Opens the SQLite file for reading, and returns the functions that the main thread may call on this worker. */
+/**
+ * Opens the SQLite file for reading, and returns the functions that the main thread may call on
+ * this worker.
+ */
 function openForReading(path: string) {
   const connection = openReader(path);
-  return { ...readerCalls(new SqliteSession(connection)), close: (): void => void connection.close() };
+  return {
+    ...readerCalls(new SqliteSession(connection)),
+    close: (): void => void connection.close(),
+  };
 }
 
 function readerCalls(session: SqliteSession) {
   return {
-    read: (operation: ReadOperation) => packAnswer(operation.kind, session.read(performRead(operation))),
+    read: (operation: ReadOperation) =>
+      packAnswer(operation.kind, session.read(performRead(operation))),
     copyWal: () => session.copyWal(),
     walLength: () => session.walLength(),
-    space: () => ({ freePages: session.freePages(), bytesMissingForCopy: session.bytesMissingForCopy() }),
+    space: () => ({
+      freePages: session.freePages(),
+      bytesMissingForCopy: session.bytesMissingForCopy(),
+    }),
   };
 }
 
-/** Locks and migrates the SQLite file, and returns the functions that the main thread may call on this worker. */
+/**
+ * Locks and migrates the SQLite file, and returns the functions that the main thread may call on
+ * this worker.
+ */
 async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
   const lock = takeLock(path);
   let connection: Database | undefined;
   const close = () => {
-    if (connection !== undefined) closeWriter(connection);
+    if (connection !== undefined) {
+      closeWriter(connection);
+    }
     lock.close();
   };
   try {
@@ -71,7 +100,9 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     connection = new Sqlite(path);
     const applied = appliedMigrations(connection, path);
     const durability = configureWriter(connection);
-    if (!isUpToDate(applied)) await migrate(connection);
+    if (!isUpToDate(applied)) {
+      await migrate(connection);
+    }
     const calls = writerCalls(connection, path, appendRoom);
     return { ...calls, durability: () => durability, close };
   } catch (error) {
@@ -80,7 +111,10 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
   }
 }
 
-/** Runs the migrations on the writer's own connection, so that its durability settings apply. Leaves it open. */
+/**
+ * Runs the migrations on the writer's own connection, so that its durability settings apply. Leaves
+ * it open.
+ */
 async function migrate(connection: Database): Promise<void> {
   const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
   const database = knex({
@@ -101,26 +135,44 @@ function mayUseReserve(operation: WriteOperation, appendedBytes: number): boolea
 }
 
 /** Records this start in the store, and drops the work that a crash interrupted. */
-function beginStore(session: SqliteSession, withReserve: <Result>(transact: () => Result) => Result): LogStore {
+function beginStore(
+  session: SqliteSession,
+  withReserve: <Result>(transact: () => Result) => Result,
+): LogStore {
   const node = withReserve(() => session.write(beginBoot(randomUUID(), randomUUID())));
   const store = new LogStore(node, session.read(readPartitions()));
   const dropSlice = () => withReserve(() => session.write(store.dropUnfinished()));
-  for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) store.keep(dropped);
+  for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) {
+    store.keep(dropped);
+  }
   return store;
 }
 
 /**
- * Shrinks a database whose write-ahead log is too long to be copied, and returns the number of released pages.
- * `disk-space.ts` explains why this waits for enough free pages, and takes large steps.
+ * Shrinks a database whose write-ahead log is too long to be copied, and returns the number of
+ * released pages. `disk-space.ts` explains why this waits for enough free pages, and takes large
+ * steps.
  */
-function shrinkUntilLogFits(connection: Database, session: SqliteSession, reserve: DiskReserve): number {
+function shrinkUntilLogFits(
+  connection: Database,
+  session: SqliteSession,
+  reserve: DiskReserve,
+): number {
   const usedBytes = session.bytesMissingForCopy() - session.freePages() * pageSize;
-  // Pages in use may need the reserve twice: when they move within the log, and when they are copied.
-  if (2 * usedBytes > reserve.size) return 0;
+  // Pages in use may need the reserve twice: when they move within the log, and when they are
+  // copied.
+  if (2 * usedBytes > reserve.size) {
+    return 0;
+  }
   const shrink = () => {
     const missingPages = Math.ceil(session.bytesMissingForCopy() / pageSize);
-    if (missingPages === 0) return 0;
-    return session.releasePages(Math.min(missingPages + marginPages, largeStepPages), Number.POSITIVE_INFINITY);
+    if (missingPages === 0) {
+      return 0;
+    }
+    return session.releasePages(
+      Math.min(missingPages + marginPages, largeStepPages),
+      Number.POSITIVE_INFINITY,
+    );
   };
   let released = 0;
   let step: number;
@@ -155,30 +207,47 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
     try {
       return unsyncedKinds.has(operation.kind) ? session.unsynced(commit) : commit();
     } catch (error) {
-      if (!isFull(error) || session.read(store.endsAsKnown())) throw error;
+      if (!isFull(error) || session.read(store.endsAsKnown())) {
+        throw error;
+      }
       throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
     }
   };
-  /** Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen. */
+  /**
+   * Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen.
+   */
   const write = (operation: WriteOperation, fullSeen: number, appendedBytes: number) => {
-    // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
-    if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
-    if (operation.kind === 'append') pruneSteps.appended(appendedBytes, performance.now());
+    // An earlier write hit a full disk after this one was sent. This write may depend on it, so it
+    // fails too.
+    if (fullSeen < fullCount) {
+      throw new StorageError('full', 'an earlier write found the disk full');
+    }
+    if (operation.kind === 'append') {
+      pruneSteps.appended(appendedBytes, performance.now());
+    }
     if (operation.kind === 'prune') {
       // On a full disk, each transaction uses up some of the reserve.
-      store.pruneBytes = session.bytesMissingForCopy() > 0 ? pruneBytesMax : pruneSteps.next(performance.now());
+      store.pruneBytes =
+        session.bytesMissingForCopy() > 0 ? pruneBytesMax : pruneSteps.next(performance.now());
     }
     try {
-      const written = withReserve(() => transact(operation), mayUseReserve(operation, appendedBytes));
+      const written = withReserve(
+        () => transact(operation),
+        mayUseReserve(operation, appendedBytes),
+      );
       store.keep(written);
       return written.continueWith;
     } catch (error) {
-      if (isFull(error)) fullCount += 1;
+      if (isFull(error)) {
+        fullCount += 1;
+      }
       throw error;
     }
   };
   const releasePages = (pages: number) => {
-    if (session.bytesMissingForCopy() > 0) return shrinkUntilLogFits(connection, session, reserve);
+    if (session.bytesMissingForCopy() > 0) {
+      return shrinkUntilLogFits(connection, session, reserve);
+    }
     return withReserve(() => session.releasePages(pages));
   };
   return {
@@ -189,15 +258,25 @@ function writerCalls(connection: Database, path: string, appendRoom: SharedArray
     restartWal: () => restartLog(connection),
     fillReserve: (storeBytes: number) => reserve.fill(storeBytes),
     write: (operation: WriteOperation, fullSeen: number): WriteAnswer => ({
-      continueWith: write(operation, fullSeen, operation.kind === 'append' ? operation.packed.bytes.length : 0),
+      continueWith: write(
+        operation,
+        fullSeen,
+        operation.kind === 'append' ? operation.packed.bytes.length : 0,
+      ),
       wal: measureWal(),
     }),
-    /** Appends the batches in the shared memory. Its arguments are only numbers, which cross threads fastest. */
+    /**
+     * Appends the batches in the shared memory. Its arguments are only numbers, which cross threads
+     * fastest.
+     */
     append(fullSeen: number, size: number, numbers: readonly number[]): WriteAnswer | undefined {
       write({ kind: 'append', packed: { numbers, bytes } }, fullSeen, size);
       unmeasured.bytes += size;
-      const isDue = unmeasured.commits + 1 >= unmeasuredMax.commits || unmeasured.bytes >= unmeasuredMax.bytes;
-      if (isDue) return { wal: measureWal() };
+      const isDue =
+        unmeasured.commits + 1 >= unmeasuredMax.commits || unmeasured.bytes >= unmeasuredMax.bytes;
+      if (isDue) {
+        return { wal: measureWal() };
+      }
       unmeasured.commits += 1;
       return undefined;
     },
@@ -220,18 +299,26 @@ const callsWhileClosed: Calls = {
     calls = workerData === 'writer' ? await openForWriting(path, appendRoom) : openForReading(path);
   },
 };
-/** The functions that the main thread may call on this worker. `open` replaces them with a writer's or reader's. */
+/**
+ * The functions that the main thread may call on this worker. `open` replaces them with a writer's
+ * or reader's.
+ */
 let calls = callsWhileClosed;
 
 async function answer(name: string, args: never[]): Promise<void> {
   try {
     const call = calls[name];
-    if (call === undefined) throw new StorageError('closed', 'the store is not open');
+    if (call === undefined) {
+      throw new StorageError('closed', 'the store is not open');
+    }
     const value = await call(...args);
-    if (name === 'close') calls = callsWhileClosed;
+    if (name === 'close') {
+      calls = callsWhileClosed;
+    }
     parentPort?.postMessage({ value } satisfies Answer, buffersOf(value));
   } catch (error) {
-    const { code, message } = error instanceof StorageError ? error : new StorageError('failed', String(error));
+    const { code, message } =
+      error instanceof StorageError ? error : new StorageError('failed', String(error));
     parentPort?.postMessage({ code, message } satisfies Answer);
   }
 }
@@ -241,5 +328,6 @@ let earlier = Promise.resolve();
 parentPort?.on('message', ([name, args]: [string, never[]]) => {
   earlier = earlier.then(() => answer(name, args));
 });
-// A call that got lost would make every later answer go to the wrong caller, so the thread must end.
+// A call that got lost would make every later answer go to the wrong caller, so the thread must
+// end.
 parentPort?.on('messageerror', () => process.exit(1));

@@ -10,20 +10,33 @@ import type { Dialect } from './dialect.ts';
 import { DiskReserve } from './disk-reserve.ts';
 import { diskFreeBytes } from './disk-space.ts';
 import { unpackAnswer } from './packed-answer.ts';
-import { isLogTooLong, openingError, pageSize, sqliteError, syncFolder } from './sqlite-connection.ts';
+import {
+  isLogTooLong,
+  openingError,
+  pageSize,
+  sqliteError,
+  syncFolder,
+} from './sqlite-connection.ts';
 import { releaseMs } from './sqlite-session.ts';
 import { type Reader, SqliteThread, type Writer } from './sqlite-thread.ts';
 import { WalCopier } from './wal-copier.ts';
 
 const readerCount = 2;
-/** The writer thread serves this many reads itself. A store with little work so saves the readers' 20 MB of memory. */
+/**
+ * The writer thread serves this many reads itself. A store with little work so saves the readers'
+ * 20 MB of memory.
+ */
 const readsOnWriterMax = 200;
 /**
- * The disk space that the write-ahead log needs. Every write passes through the log, which cannot use free pages. So
- * they count as free space only from `least` on, and below `wanted` they are returned to the disk at once.
+ * The disk space that the write-ahead log needs. Every write passes through the log, which cannot
+ * use free pages. So they count as free space only from `least` on, and below `wanted` they are
+ * returned to the disk at once.
  */
 const walRoomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
-/** The pause between two steps of shrinking. It leaves at least half of the time to appends, and nearly all in a flood. */
+/**
+ * The pause between two steps of shrinking. It leaves at least half of the time to appends, and
+ * nearly all in a flood.
+ */
 const releasePauseMs = (appendedBytes: number) => Math.min(50, releaseMs + appendedBytes / 4_096);
 const pruning = {
   /** A deletion counts as running for this long after its last transaction. */
@@ -31,18 +44,24 @@ const pruning = {
   /** The longest time that a step of shrinking waits for a running deletion. */
   waitMsMax: 3_000,
 };
-/** The file is cut after this many released pages (16 MiB). Writes wait for a cut, and longer for a larger one. */
+/**
+ * The file is cut after this many released pages (16 MiB). Writes wait for a cut, and longer for a
+ * larger one.
+ */
 const cutPages = 4_096;
 
 /** How long deleted rows may stay in the file's free pages and in the write-ahead log. */
 const remainsMsDefault = 300_000;
 
-/** The threads of a cleanly closed store. The next store reuses them, because new threads cost about 0.3 s of CPU. */
+/**
+ * The threads of a cleanly closed store. The next store reuses them, because new threads cost about
+ * 0.3 s of CPU.
+ */
 let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undefined;
 
 /**
- * Runs a store on SQLite, with one writer thread and, once it is busy, several reader threads. SQLite blocks its
- * caller, so none of it runs in the main thread.
+ * Runs a store on SQLite, with one writer thread and, once it is busy, several reader threads.
+ * SQLite blocks its caller, so none of it runs in the main thread.
  */
 export class SqliteDialect implements Dialect {
   readonly statsKnow = { freeBytes: true, exactBytes: true };
@@ -50,8 +69,8 @@ export class SqliteDialect implements Dialect {
   readonly appendRoom = new SharedArrayBuffer(3 * 1024 * 1024);
   #path: string;
   /**
-   * The database file, for syncing it. It is open only while this store holds the lock, and closes after the threads,
-   * because closing a file drops all locks that the process has on it.
+   * The database file, for syncing it. It is open only while this store holds the lock, and closes
+   * after the threads, because closing a file drops all locks that the process has on it.
    */
   #file: number | undefined;
   #writer: Writer | undefined;
@@ -77,7 +96,10 @@ export class SqliteDialect implements Dialect {
   #failure: StorageError | undefined;
 
   readonly #remainsMs: number;
-  /** When the remains of deleted rows are cleared, in `performance.now()` ms. Undefined while there are none. */
+  /**
+   * When the remains of deleted rows are cleared, in `performance.now()` ms. Undefined while there
+   * are none.
+   */
   #clearAt: number | undefined;
 
   constructor(path: string, remainsMs = remainsMsDefault) {
@@ -97,7 +119,9 @@ export class SqliteDialect implements Dialect {
     this.#startingReaders = undefined;
     this.#reads = 0;
     idleThreads = undefined;
-    for (const { worker } of [this.#writer, ...this.#readers]) worker.ref();
+    for (const { worker } of [this.#writer, ...this.#readers]) {
+      worker.ref();
+    }
     try {
       await this.#writer.call('open', [this.#path, this.appendRoom]);
       this.#file = openSync(this.#path, 'r+');
@@ -115,44 +139,70 @@ export class SqliteDialect implements Dialect {
     await this.#releasing;
     await this.#walCopier.running;
     await this.#startingReaders;
-    // Close the writer last: it holds the lock, and the last connection copies the log into the database.
-    const closed = await Promise.allSettled(this.#readers.map((reader): unknown => reader.call('close', [])));
+    // Close the writer last: it holds the lock, and the last connection copies the log into the
+    // database.
+    const closed = await Promise.allSettled(
+      this.#readers.map((reader): unknown => reader.call('close', [])),
+    );
     closed.push(...(await Promise.allSettled([this.#writer?.call('close', [])])));
-    if (this.#file !== undefined) closeSync(this.#file);
+    if (this.#file !== undefined) {
+      closeSync(this.#file);
+    }
     this.#file = undefined;
     const writer = this.#writer;
     const readers = this.#readers;
-    if (writer === undefined) return;
+    if (writer === undefined) {
+      return;
+    }
     this.#readers = [];
     this.#writer = undefined;
     const threads = [writer, ...readers];
     const isClean =
-      closed.every(({ status }) => status === 'fulfilled') && threads.every(({ waiting }) => waiting === 0);
+      closed.every(({ status }) => status === 'fulfilled') &&
+      threads.every(({ waiting }) => waiting === 0);
     const keeps = isClean && idleThreads === undefined;
-    if (keeps) idleThreads = { writer, readers };
+    if (keeps) {
+      idleThreads = { writer, readers };
+    }
     await Promise.all(threads.map(({ worker }) => (keeps ? worker.unref() : worker.terminate())));
   }
 
-  async write(operation: WriteOperation, transfer: readonly ArrayBuffer[]): Promise<WriteOperation | undefined> {
+  async write(
+    operation: WriteOperation,
+    transfer: readonly ArrayBuffer[],
+  ): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullSeen;
-    if (operation.kind === 'append') this.#appendedBytes += operation.packed.bytes.length;
-    if (operation.kind === 'prune') this.#prunedAt = performance.now();
+    if (operation.kind === 'append') {
+      this.#appendedBytes += operation.packed.bytes.length;
+    }
+    if (operation.kind === 'prune') {
+      this.#prunedAt = performance.now();
+    }
     try {
       const writer = this.#openWriter();
-      const answer = await (operation.kind === 'append' && operation.packed.bytes.buffer === this.appendRoom
+      const answer = await (operation.kind === 'append' &&
+      operation.packed.bytes.buffer === this.appendRoom
         ? writer.call('append', [fullSeen, operation.packed.bytes.length, operation.packed.numbers])
         : writer.call('write', [operation, fullSeen], transfer));
-      if (operation.kind !== 'append') this.#clearAt ??= performance.now() + this.#remainsMs;
-      if (answer !== undefined) this.#walCopier.copyIfDue(answer.wal);
+      if (operation.kind !== 'append') {
+        this.#clearAt ??= performance.now() + this.#remainsMs;
+      }
+      if (answer !== undefined) {
+        this.#walCopier.copyIfDue(answer.wal);
+      }
       return answer?.continueWith;
     } catch (error) {
-      if (error instanceof StorageError && error.code === 'full') this.#fullSeen = fullSeen + 1;
+      if (error instanceof StorageError && error.code === 'full') {
+        this.#fullSeen = fullSeen + 1;
+      }
       throw error;
     }
   }
 
   async read(operation: ReadOperation): Promise<ReadResult> {
-    if (++this.#reads > readsOnWriterMax) this.#startReaders();
+    if (++this.#reads > readsOnWriterMax) {
+      this.#startReaders();
+    }
     const answer = await this.#idlestReader().call('read', [operation]);
     return unpackAnswer(operation.kind, answer);
   }
@@ -167,39 +217,59 @@ export class SqliteDialect implements Dialect {
       const freeBytes = diskFree + (walRoom >= walRoomBytes.least ? freePages * pageSize : 0);
       const needed = Math.min(freePages, Math.ceil((walRoomBytes.wanted - walRoom) / pageSize));
       const spare = Math.max(needed, this.#sparePages.look(freePages, performance.now()));
-      if (performance.now() >= (this.#clearAt ?? Number.POSITIVE_INFINITY))
+      if (performance.now() >= (this.#clearAt ?? Number.POSITIVE_INFINITY)) {
         this.#releasing ??= this.#clearRemains(freePages);
-      if (spare > 0) this.#releasing ??= this.#releasePages(spare, needed > 0);
-      // A long log gets shorter only under further writes, and a node that is short of space refuses those.
-      if (isLogTooLong(wal.size, diskFree)) this.#releasing ??= this.#releasePages(0, true);
+      }
+      if (spare > 0) {
+        this.#releasing ??= this.#releasePages(spare, needed > 0);
+      }
+      // A long log gets shorter only under further writes, and a node that is short of space
+      // refuses those.
+      if (isLogTooLong(wal.size, diskFree)) {
+        this.#releasing ??= this.#releasePages(0, true);
+      }
       const bytes = file.size + wal.size;
-      if (new DiskReserve(this.#path).isDue(bytes, diskFree)) await this.#openWriter().call('fillReserve', [bytes]);
+      if (new DiskReserve(this.#path).isDue(bytes, diskFree)) {
+        await this.#openWriter().call('fillReserve', [bytes]);
+      }
       return { bytes, freeBytes, durability: this.#durability };
     } catch (error) {
       throw sqliteError(error, this.#path);
     }
   }
 
-  /** Removes the remains of deleted rows: it returns all free pages to the disk, and empties the write-ahead log. */
+  /**
+   * Removes the remains of deleted rows: it returns all free pages to the disk, and empties the
+   * write-ahead log.
+   */
   async #clearRemains(freePages: number): Promise<void> {
     this.#clearAt = undefined;
     await this.#releasePages(freePages, true);
   }
 
-  /** Shrinks the SQLite file by `pages`, in short steps. The more messages arrive, the longer it pauses between them. */
+  /**
+   * Shrinks the SQLite file by `pages`, in short steps. The more messages arrive, the longer it
+   * pauses between them.
+   */
   async #releasePages(pages: number, emptiesLog: boolean): Promise<void> {
     try {
       let uncut = 0;
       for (let left = pages; left > 0 && !this.#isClosing; ) {
         await this.#waitForPruning();
-        if (this.#appendedBytes > 0) await pause(releasePauseMs(this.#appendedBytes));
+        if (this.#appendedBytes > 0) {
+          await pause(releasePauseMs(this.#appendedBytes));
+        }
         this.#appendedBytes = 0;
         const given = await this.#openWriter().call('releasePages', [left]);
-        if (given.pages === 0) break; // An older file without auto-vacuum cannot shrink.
+        if (given.pages === 0) {
+          break; // An older file without auto-vacuum cannot shrink.
+        }
         left -= given.pages;
         uncut += given.pages;
         this.#walCopier.copyIfDue(given.wal);
-        if (uncut < cutPages || left <= 0) continue;
+        if (uncut < cutPages || left <= 0) {
+          continue;
+        }
         uncut = 0;
         await this.#walCopier.copyAll();
       }
@@ -212,33 +282,54 @@ export class SqliteDialect implements Dialect {
     }
   }
 
-  /** Lets a running deletion end. Shrinking would move pages that it is about to free, and each move takes room in the log. */
+  /**
+   * Lets a running deletion end. Shrinking would move pages that it is about to free, and each move
+   * takes room in the log.
+   */
   async #waitForPruning(): Promise<void> {
     const giveUpAt = performance.now() + pruning.waitMsMax;
     const isPruning = () => performance.now() - this.#prunedAt < pruning.gapMs;
-    while (isPruning() && performance.now() < giveUpAt && !this.#isClosing) await pause(pruning.gapMs / 10);
+    while (isPruning() && performance.now() < giveUpAt && !this.#isClosing) {
+      await pause(pruning.gapMs / 10);
+    }
   }
 
   async #emptyLog(): Promise<void> {
     // A reader copies most of the log, so that writes wait only for the rest.
-    if (this.#readers.length > 0) await this.#walCopier.copyOnce();
+    if (this.#readers.length > 0) {
+      await this.#walCopier.copyOnce();
+    }
     const isEmpty = await this.#openWriter().call('giveUpLog', []);
     // A backup may be reading the log.
-    if (!isEmpty) this.#clearAt ??= performance.now() + this.#remainsMs;
+    if (!isEmpty) {
+      this.#clearAt ??= performance.now() + this.#remainsMs;
+    }
   }
 
-  /** Marks the store as failed after a background error. Ignores a full disk, which the next write reports. */
+  /**
+   * Marks the store as failed after a background error. Ignores a full disk, which the next write
+   * reports.
+   */
   #failUnlessFull(error: unknown): void {
-    if (error instanceof StorageError && error.code !== 'full') this.#failure = error;
+    if (error instanceof StorageError && error.code !== 'full') {
+      this.#failure = error;
+    }
   }
 
   #openWriter(): Writer {
-    if (this.#failure !== undefined) throw this.#failure;
-    if (this.#writer === undefined) throw new StorageError('closed', 'the store is not open');
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
+    if (this.#writer === undefined) {
+      throw new StorageError('closed', 'the store is not open');
+    }
     return this.#writer;
   }
 
-  /** Starts the missing reader threads, once. If one cannot open the store, the other threads do its work. */
+  /**
+   * Starts the missing reader threads, once. If one cannot open the store, the other threads do its
+   * work.
+   */
   #startReaders(): Promise<unknown> {
     const start = async () => {
       const reader: Reader = new SqliteThread('reader');
@@ -247,27 +338,35 @@ export class SqliteDialect implements Dialect {
         () => reader.worker.terminate(),
       );
     };
-    this.#startingReaders ??= Promise.allSettled(Array.from({ length: readerCount - this.#readers.length }, start));
+    this.#startingReaders ??= Promise.allSettled(
+      Array.from({ length: readerCount - this.#readers.length }, start),
+    );
     return this.#startingReaders;
   }
 
   #idlestReader(): Reader {
     const writer = this.#openWriter();
-    if (this.#readers.length === 0) return writer;
-    return this.#readers.reduce((idlest, reader) => (reader.waiting < idlest.waiting ? reader : idlest));
+    if (this.#readers.length === 0) {
+      return writer;
+    }
+    return this.#readers.reduce((idlest, reader) =>
+      reader.waiting < idlest.waiting ? reader : idlest,
+    );
   }
 }
 
 /**
- * Creates the SQLite file and its lock file if missing, and returns the database's real path. Only the owner may read
- * them, because the database holds password hashes and signing keys.
+ * Creates the SQLite file and its lock file if missing, and returns the database's real path. Only
+ * the owner may read them, because the database holds password hashes and signing keys.
  */
 function createFiles(path: string): string {
-  // SQLite gives its log the permissions of the database. Existing files are not opened: closing them again would drop
-  // the locks that SQLite holds.
+  // SQLite gives its log the permissions of the database. Existing files are not opened: closing
+  // them again would drop the locks that SQLite holds.
   try {
     mkdirSync(dirname(path), { recursive: true });
-    for (const file of [path, `${path}.lock`]) createFile(file);
+    for (const file of [path, `${path}.lock`]) {
+      createFile(file);
+    }
     syncNames(dirname(path));
     return realpathSync(path);
   } catch (error) {
@@ -279,20 +378,26 @@ function createFile(path: string): void {
   try {
     closeSync(openSync(path, 'wx', 0o600));
   } catch (error) {
-    if ((error as { code?: string }).code !== 'EEXIST') throw error;
+    if ((error as { code?: string }).code !== 'EEXIST') {
+      throw error;
+    }
   }
 }
 
 /**
- * Syncs a folder and all its parents, so that new names survive a power cut. This runs at every start, because the
- * process that created them may have been killed before it synced them.
+ * Syncs a folder and all its parents, so that new names survive a power cut. This runs at every
+ * start, because the process that created them may have been killed before it synced them.
  */
 function syncNames(folder: string): void {
   syncFolder(folder);
   try {
-    for (let at = folder; at !== dirname(at); at = dirname(at)) syncFolder(dirname(at));
+    for (let at = folder; at !== dirname(at); at = dirname(at)) {
+      syncFolder(dirname(at));
+    }
   } catch (error) {
-    if ((error as { code?: string }).code === 'EIO') throw error;
+    if ((error as { code?: string }).code === 'EIO') {
+      throw error;
+    }
     // A parent that cannot be opened or synced is not new.
   }
 }
@@ -302,7 +407,10 @@ const reserve = 16_384;
 /** Pages that stayed free for this long are returned to the file system. */
 const spareMs = 5_000;
 
-/** Decides how many free pages to return to the file system: only those that no write has needed for a while. */
+/**
+ * Decides how many free pages to return to the file system: only those that no write has needed for
+ * a while.
+ */
 export class SparePages {
   /** The counts of the last `spareMs`, and the newest before them. */
   #seen: { readonly free: number; readonly at: number }[] = [];
@@ -311,7 +419,9 @@ export class SparePages {
   look(free: number, now: number): number {
     this.#seen.push({ free, at: now });
     const first = this.#seen.findLastIndex(({ at }) => now - at >= spareMs);
-    if (first < 0) return 0;
+    if (first < 0) {
+      return 0;
+    }
     this.#seen = this.#seen.slice(first);
     const fewest = this.#seen.reduce((least, one) => Math.min(least, one.free), free);
     return Math.max(0, fewest - reserve);

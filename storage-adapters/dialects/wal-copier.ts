@@ -1,16 +1,18 @@
 // How SQLite's write-ahead log stays short without holding up commits.
 //
-// The problem. A commit only appends to the log. Somebody must copy the log into the database, which reads, writes and
-// syncs megabytes. SQLite's own answer does that inside a commit, so every send waits for it. That is turned off here.
+// The problem. A commit only appends to the log. Somebody must copy the log into the database,
+// which reads, writes and syncs megabytes. SQLite's own answer does that inside a commit, so every
+// send waits for it. That is turned off here.
 //
-// A reader thread makes the copy instead, while commits go on. But SQLite uses the log file again only after a copy that
-// no commit has overtaken, and a busy store has no such moment. So once the log is long, the readers copy until little is
-// left, and the writer copies that rest between two commits. SQLite syncs the database only after that last copy. So each
-// earlier copy is synced here, or the writer would wait for all of them.
+// A reader thread makes the copy instead, while commits go on. But SQLite uses the log file again
+// only after a copy that no commit has overtaken, and a busy store has no such moment. So once the
+// log is long, the readers copy until little is left, and the writer copies that rest between two
+// commits. SQLite syncs the database only after that last copy. So each earlier copy is synced
+// here, or the writer would wait for all of them.
 //
-// A backup reads one snapshot for as long as it runs, and nothing newer than that snapshot can be copied. The writer keeps
-// out of it then, or it would get the whole pile when the backup ends. The log grows meanwhile, and `back-up-sqlite.ts`
-// ends a backup before that fills the disk.
+// A backup reads one snapshot for as long as it runs, and nothing newer than that snapshot can be
+// copied. The writer keeps out of it then, or it would get the whole pile when the backup ends. The
+// log grows meanwhile, and `back-up-sqlite.ts` ends a backup before that fills the disk.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WalLength } from './sqlite-session.ts';
 import type { Reader, Writer } from './sqlite-thread.ts';
@@ -21,7 +23,10 @@ const uncopiedBytesDue = 8 * 1024 * 1024;
 const walBytesMax = 32 * 1024 * 1024;
 /** The rest that the readers leave to the writer. */
 const restBytesMax = 512 * 1024;
-/** The most copies of the readers in a row. After them the writer takes any rest, which slows down commits that are too fast. */
+/**
+ * The most copies of the readers in a row. After them the writer takes any rest, which slows down
+ * commits that are too fast.
+ */
 const passesMax = 4;
 /** The pause before the next try while the log cannot be copied. */
 const heldPauseMs = 100;
@@ -46,7 +51,9 @@ export class WalCopier {
 
   /** Takes the length of the log after a commit. */
   copyIfDue({ bytes, uncopied }: WalLength): void {
-    if (uncopied >= uncopiedBytesDue) void this.#start({ toItsEnd: bytes >= walBytesMax });
+    if (uncopied >= uncopiedBytesDue) {
+      void this.#start({ toItsEnd: bytes >= walBytesMax });
+    }
   }
 
   /** Copies the whole log, unless a long read holds it. */
@@ -74,9 +81,15 @@ export class WalCopier {
   async #copy(toItsEnd: boolean): Promise<void> {
     for (let pass = 1; pass <= passesMax; pass++) {
       const { heldBytes, uncopied } = await this.copyOnce();
-      if (heldBytes >= uncopiedBytesDue) return pause(heldPauseMs);
-      if (!toItsEnd) return;
-      if (uncopied <= restBytesMax) break;
+      if (heldBytes >= uncopiedBytesDue) {
+        return pause(heldPauseMs);
+      }
+      if (!toItsEnd) {
+        return;
+      }
+      if (uncopied <= restBytesMax) {
+        break;
+      }
     }
     await this.#threads.writer().call('restartWal', []);
   }

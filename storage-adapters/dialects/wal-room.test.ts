@@ -11,13 +11,22 @@ test('small commits do not make the write-ahead log grow, and survive a crash in
   withTemporaryFolder(async (folder) => {
     const path = join(folder, 'live/store.db');
     const entry = new Uint8Array(100).fill(7);
-    const batch = { partition: 1, leaderEpoch: 1, entries: [entry], streams: [1], crcs: [crc32(entry)] };
+    const batch = {
+      partition: 1,
+      leaderEpoch: 1,
+      entries: [entry],
+      streams: [1],
+      crcs: [crc32(entry)],
+    };
     await withStore(`sqlite:${path}`, async (store) => {
       const sizes: number[] = [];
       for (let baseOffset = 0; baseOffset < 150; baseOffset++) {
         await store.append([{ ...batch, baseOffset }]);
-        // The writer thread adds the zeros after its answer. It refuses this gap only when they are complete.
-        const gap = await store.append([{ ...batch, baseOffset: baseOffset + 2 }]).catch((error) => error);
+        // The writer thread adds the zeros after its answer. It refuses this gap only when they are
+        // complete.
+        const gap = await store
+          .append([{ ...batch, baseOffset: baseOffset + 2 }])
+          .catch((error) => error);
         assert.instance(gap, StorageError);
         sizes.push(statSync(`${path}-wal`).size);
       }

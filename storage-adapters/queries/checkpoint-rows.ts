@@ -19,7 +19,10 @@ import {
 import { readMarks } from './partition-rows.ts';
 import { inLists, type Query, select, selectFirst } from './query.ts';
 
-/** Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one again replaces it. */
+/**
+ * Saves one batch of a checkpoint: queue and subscription states, and index blocks. Saving one
+ * again replaces it.
+ */
 export function* insertSlice(
   partition: number,
   checkpoint: number,
@@ -38,21 +41,44 @@ export function* insertSlice(
   yield* insertBlocks(partition, checkpoint, blocks);
 }
 
-export function* insertHeader(partition: number, checkpoint: number, header: Uint8Array): Query<void> {
-  yield sql.insertHeaders([{ partition, checkpoint, header, crc: headerChecksum({ partition, checkpoint }, header) }]);
+export function* insertHeader(
+  partition: number,
+  checkpoint: number,
+  header: Uint8Array,
+): Query<void> {
+  yield sql.insertHeaders([
+    { partition, checkpoint, header, crc: headerChecksum({ partition, checkpoint }, header) },
+  ]);
 }
 
-/** Deletes the data of checkpoints that were never completed, apart from the one at offset `except`. */
-export function* deleteIncomplete(record: PartitionRecord, except: number | undefined): Query<void> {
-  const after = { partition: record.partition, checkpoint: record.newestCheckpoint ?? -1, except: except ?? -1 };
+/**
+ * Deletes the data of checkpoints that were never completed, apart from the one at offset `except`.
+ */
+export function* deleteIncomplete(
+  record: PartitionRecord,
+  except: number | undefined,
+): Query<void> {
+  const after = {
+    partition: record.partition,
+    checkpoint: record.newestCheckpoint ?? -1,
+    except: except ?? -1,
+  };
   yield sql.deleteIncompleteParts(after);
   yield sql.deleteIncompleteBlocks(after);
 }
 
 /** Deletes the checkpoint data and index blocks that neither of the last two checkpoints needs. */
-export function* deleteSuperseded({ partition, newestCheckpoint, previousCheckpoint }: PartitionRecord): Query<void> {
-  if (newestCheckpoint !== undefined) yield* deleteReplacedBlocks(partition, newestCheckpoint);
-  if (previousCheckpoint === undefined) return;
+export function* deleteSuperseded({
+  partition,
+  newestCheckpoint,
+  previousCheckpoint,
+}: PartitionRecord): Query<void> {
+  if (newestCheckpoint !== undefined) {
+    yield* deleteReplacedBlocks(partition, newestCheckpoint);
+  }
+  if (previousCheckpoint === undefined) {
+    return;
+  }
   const previous = { partition, checkpoint: previousCheckpoint };
   yield sql.deleteHeadersBefore(previous);
   const groups = yield* select<{ group: number }>(sql.readSavedGroups(previous));
@@ -66,11 +92,18 @@ export function* loadCheckpoint(
 ): Query<Checkpoint | undefined> {
   const marks = yield* readMarks(partition);
   const offset = which === 'newest' ? marks?.newestCheckpoint : marks?.previousCheckpoint;
-  if (offset === undefined) return undefined;
+  if (offset === undefined) {
+    return undefined;
+  }
   const key = { partition, checkpoint: offset };
-  const found = yield* selectFirst<{ header: Uint8Array; crc: StoredChecksum }>(sql.readHeader(key));
+  const found = yield* selectFirst<{ header: Uint8Array; crc: StoredChecksum }>(
+    sql.readHeader(key),
+  );
   if (found === undefined) {
-    throw new StorageError('corrupt', `the checkpoint at ${offset} of partition ${partition} is missing`);
+    throw new StorageError(
+      'corrupt',
+      `the checkpoint at ${offset} of partition ${partition} is missing`,
+    );
   }
   verifyHeader(key, found.header, found.crc);
   return { offset, header: found.header, parts: yield* loadParts(partition, offset) };
@@ -106,10 +139,21 @@ function* deleteParts(
 
 type BlockPlace = Pick<IndexBlock, 'group' | 'lane' | 'firstOffset'>;
 
-/** Adds blocks of the message offset index to a checkpoint, replacing its blocks with the same key. */
-function* insertBlocks(partition: number, checkpoint: number, blocks: readonly IndexBlock[]): Query<void> {
+/**
+ * Adds blocks of the message offset index to a checkpoint, replacing its blocks with the same key.
+ */
+function* insertBlocks(
+  partition: number,
+  checkpoint: number,
+  blocks: readonly IndexBlock[],
+): Query<void> {
   yield* deleteBlocks(partition, blocks, 'at', checkpoint);
-  const rowOf = (block: IndexBlock) => ({ ...block, partition, checkpoint, crc: blockChecksum(partition, block) });
+  const rowOf = (block: IndexBlock) => ({
+    ...block,
+    partition,
+    checkpoint,
+    crc: blockChecksum(partition, block),
+  });
   yield sql.insertBlocks(blocks.map(rowOf));
 }
 
@@ -124,7 +168,9 @@ export function* readBlocks(
   { group, lane, from, limit }: { group: number; lane: number; from: number; limit: number },
 ): Query<IndexBlock[]> {
   const newest = (yield* readMarks(partition))?.newestCheckpoint;
-  if (newest === undefined) return [];
+  if (newest === undefined) {
+    return [];
+  }
   const rows = yield* select<IndexBlock & { crc: StoredChecksum }>(
     sql.readBlocks({ partition, group, lane, offset: from, checkpoint: newest, limit }),
   );
@@ -134,12 +180,18 @@ export function* readBlocks(
   });
 }
 
-export function* pruneBlocks(partition: number, newestCheckpoint: number, slice: PruneSlice): Query<void> {
+export function* pruneBlocks(
+  partition: number,
+  newestCheckpoint: number,
+  slice: PruneSlice,
+): Query<void> {
   yield* deleteBlocks(partition, slice.blocksRemoved, 'upTo', newestCheckpoint);
   for (const { group, lane, firstOffset, block } of slice.blocksRewritten) {
     const key = { partition, group, lane, firstOffset, checkpoint: newestCheckpoint };
     const found = yield* selectFirst<{ checkpoint: number }>(sql.readCheckpointOfBlock(key));
-    if (found === undefined) throw invalid(`no index block begins at ${firstOffset}`);
+    if (found === undefined) {
+      throw invalid(`no index block begins at ${firstOffset}`);
+    }
     yield sql.deleteBlock.upTo(key);
     yield* insertBlocks(partition, found.checkpoint, [block]);
   }

@@ -35,7 +35,13 @@ import type {
   SnapshotManifest,
   StorageIdentity,
 } from '../storage-adapter.ts';
-import { deleteIncomplete, deleteSuperseded, insertHeader, insertSlice, pruneBlocks } from './checkpoint-rows.ts';
+import {
+  deleteIncomplete,
+  deleteSuperseded,
+  insertHeader,
+  insertSlice,
+  pruneBlocks,
+} from './checkpoint-rows.ts';
 import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
 import { type Query, selectFirst } from './query.ts';
@@ -62,13 +68,23 @@ export class LogStore {
     return { ...this.#node, partitions: partitionStates(this.#records.values()) };
   }
 
-  /** The statements of one write. `guard` checks that no other process has opened the store since this one. */
-  *write(operation: WriteOperation, guard = guardBootSequence(this.#node.bootSequence)): Query<Written> {
+  /**
+   * The statements of one write. `guard` checks that no other process has opened the store since
+   * this one.
+   */
+  *write(
+    operation: WriteOperation,
+    guard = guardBootSequence(this.#node.bootSequence),
+  ): Query<Written> {
     yield* guard;
-    if (operation.kind === 'append') return yield* append(this.#records, operation.packed);
+    if (operation.kind === 'append') {
+      return yield* append(this.#records, operation.packed);
+    }
     if (operation.kind === 'renewStorageId' || operation.kind === 'forgetOlderBoots') {
       // The newest recorded start is this process, because no older one can write.
-      yield operation.kind === 'forgetOlderBoots' ? sql.deleteOlderBoots() : sql.setStorageId(operation);
+      yield operation.kind === 'forgetOlderBoots'
+        ? sql.deleteOlderBoots()
+        : sql.setStorageId(operation);
       return { records: [] };
     }
     const known = this.#records.get(operation.partition);
@@ -81,29 +97,43 @@ export class LogStore {
     return { records: [record], ...rest };
   }
 
-  /** Updates the cached partition metadata with a write's result. Call it after the transaction has committed. */
+  /**
+   * Updates the cached partition metadata with a write's result. Call it after the transaction has
+   * committed.
+   */
   keep({ records }: Written): void {
-    for (const record of records) this.#records.set(record.partition, record);
+    for (const record of records) {
+      this.#records.set(record.partition, record);
+    }
   }
 
   /** Checks after a rollback that each log still ends where it did before. */
   *endsAsKnown(): Query<boolean> {
     for (const { partition, floor, end, unfinished } of this.#records.values()) {
-      if (unfinished === undefined && Math.max(floor, yield* readLogEnd(partition)) !== end) return false;
+      if (unfinished === undefined && Math.max(floor, yield* readLogEnd(partition)) !== end) {
+        return false;
+      }
     }
     return true;
   }
 
-  /** Deletes one batch of rows left by an interrupted snapshot, removal or checkpoint. Returns undefined when done. */
+  /**
+   * Deletes one batch of rows left by an interrupted snapshot, removal or checkpoint. Returns
+   * undefined when done.
+   */
   *dropUnfinished(guard = guardBootSequence(this.#node.bootSequence)): Query<Written | undefined> {
     yield* guard;
     for (const record of this.#records.values()) {
-      if (record.unfinished === undefined) continue;
+      if (record.unfinished === undefined) {
+        continue;
+      }
       const { record: next } = yield* removeSlice(record);
       yield* savePartition(record, next);
       return { records: [next] };
     }
-    for (const record of this.#records.values()) yield* deleteIncomplete(record, undefined);
+    for (const record of this.#records.values()) {
+      yield* deleteIncomplete(record, undefined);
+    }
     return undefined;
   }
 }
@@ -113,7 +143,10 @@ export type WriteOperation =
   | { readonly kind: 'append'; readonly packed: PackedBatches }
   | NodeOperation
   | OnPartition<'truncate', { end: number }>
-  | OnPartition<'saveCheckpointSlice', { offset: number; parts: readonly CheckpointPart[]; blocks: Blocks }>
+  | OnPartition<
+      'saveCheckpointSlice',
+      { offset: number; parts: readonly CheckpointPart[]; blocks: Blocks }
+    >
   | OnPartition<'completeCheckpoint', { offset: number; header: Uint8Array }>
   | OnPartition<'prune', { slice: PruneSlice }>
   | OnPartition<'beginInstall' | 'continueInstall' | 'removePartition' | 'continueRemoval', object>
@@ -127,7 +160,10 @@ type NodeOperation =
   | { readonly kind: 'renewStorageId'; readonly storageId: string }
   | { readonly kind: 'forgetOlderBoots' };
 type Blocks = readonly IndexBlock[];
-type OnPartition<Kind extends string, Rest> = { readonly kind: Kind; readonly partition: number } & Readonly<Rest>;
+type OnPartition<Kind extends string, Rest> = {
+  readonly kind: Kind;
+  readonly partition: number;
+} & Readonly<Rest>;
 type PartitionOperation = Exclude<WriteOperation, NodeOperation | { kind: 'append' }>;
 
 type PartitionRecords = ReadonlyMap<number, PartitionRecord>;
@@ -148,12 +184,17 @@ function* append(records: PartitionRecords, packed: PackedBatches): Query<Writte
   const batches = unpackBatches(packed);
   const next = new Map<number, PartitionRecord>();
   for (const batch of batches) {
-    const record = next.get(batch.partition) ?? records.get(batch.partition) ?? emptyPartition(batch.partition);
+    const record =
+      next.get(batch.partition) ?? records.get(batch.partition) ?? emptyPartition(batch.partition);
     next.set(batch.partition, afterAppend(record, batch));
   }
-  const rows = batches.flatMap(({ partition, segments }) => segments.map((s) => segmentRow(partition, s)));
+  const rows = batches.flatMap(({ partition, segments }) =>
+    segments.map((s) => segmentRow(partition, s)),
+  );
   yield sql.insertSegments(rows);
-  for (const record of next.values()) yield* savePartition(records.get(record.partition), record);
+  for (const record of next.values()) {
+    yield* savePartition(records.get(record.partition), record);
+  }
   return { records: [...next.values()] };
 }
 
@@ -181,9 +222,13 @@ function* onPartition(
     case 'prune':
       return yield* prune(record, operation.slice, pruneBytes);
     case 'beginInstall':
-      return { record: afterBeginInstall(record), continueWith: { ...operation, kind: 'continueInstall' } };
+      return {
+        record: afterBeginInstall(record),
+        continueWith: { ...operation, kind: 'continueInstall' },
+      };
     case 'continueInstall': {
-      const hasMore = record.unfinished === 'installation' && (yield* deleteSliceOfAll(record.partition));
+      const hasMore =
+        record.unfinished === 'installation' && (yield* deleteSliceOfAll(record.partition));
       return { record, ...(hasMore && { continueWith: operation }) };
     }
     case 'installRows': {
@@ -207,25 +252,39 @@ function* onPartition(
 
 function* truncate(record: PartitionRecord, end: number): Query<PartitionWritten> {
   const next = afterTruncate(record, end);
-  if (record.unfinished !== undefined) return yield* removeSlice(afterBeginRemoval(record));
-  if (end < record.end) yield* deleteFrom(record.partition, end);
-  if (next.pendingCheckpoint !== record.pendingCheckpoint) yield* deleteIncomplete(next, undefined);
+  if (record.unfinished !== undefined) {
+    return yield* removeSlice(afterBeginRemoval(record));
+  }
+  if (end < record.end) {
+    yield* deleteFrom(record.partition, end);
+  }
+  if (next.pendingCheckpoint !== record.pendingCheckpoint) {
+    yield* deleteIncomplete(next, undefined);
+  }
   return { record: next };
 }
 
 function* removeSlice(record: PartitionRecord): Query<PartitionWritten> {
   const { partition } = record;
-  if (yield* deleteSliceOfAll(partition)) return { record, continueWith: { kind: 'continueRemoval', partition } };
+  if (yield* deleteSliceOfAll(partition)) {
+    return { record, continueWith: { kind: 'continueRemoval', partition } };
+  }
   return { record: afterRemoval(record) };
 }
 
 /** Deletes the data of an unfinished checkpoint, unless it is the one at `offset`. */
 function* deleteAbandoned(record: PartitionRecord, offset: number): Query<void> {
   const { pendingCheckpoint } = record;
-  if (pendingCheckpoint !== undefined && pendingCheckpoint !== offset) yield* deleteIncomplete(record, offset);
+  if (pendingCheckpoint !== undefined && pendingCheckpoint !== offset) {
+    yield* deleteIncomplete(record, offset);
+  }
 }
 
-function* prune(record: PartitionRecord, slice: PruneSlice, bytesMax: number): Query<PartitionWritten> {
+function* prune(
+  record: PartitionRecord,
+  slice: PruneSlice,
+  bytesMax: number,
+): Query<PartitionWritten> {
   const next = afterPrune(record, slice);
   const rows = [...Float64Array.from(new Set(slice.rows)).sort()];
   const done = yield* deleteRows(record.partition, rows, bytesMax);
@@ -233,7 +292,10 @@ function* prune(record: PartitionRecord, slice: PruneSlice, bytesMax: number): Q
     // Raise the floor just past the deleted rows, because only rows below the floor may be missing.
     const floor = Math.min(next.floor, Math.max(record.floor, rows[done - 1]! + 1));
     const rest = { ...slice, rows: rows.slice(done) };
-    return { record: { ...record, floor }, continueWith: { kind: 'prune', partition: record.partition, slice: rest } };
+    return {
+      record: { ...record, floor },
+      continueWith: { kind: 'prune', partition: record.partition, slice: rest },
+    };
   }
   yield* pruneBlocks(record.partition, record.newestCheckpoint ?? -1, slice);
   return { record: next };
@@ -245,16 +307,23 @@ function* insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
 
 function* deleteFrom(partition: number, end: number): Query<void> {
   const straddling = yield* selectSegment(partition, end);
-  if (straddling === undefined) return;
+  if (straddling === undefined) {
+    return;
+  }
   yield sql.deleteSegmentsFrom({ partition, offset: end });
   yield* insertKept(straddling, (offset) => offset < end);
 }
 
 /**
- * Deletes the entries at these ascending offsets and skips missing ones. Adjacent segments that become empty are
- * deleted in one statement. Stops after `bytesMax` and returns how many offsets are done.
+ * Deletes the entries at these ascending offsets and skips missing ones. Adjacent segments that
+ * become empty are deleted in one statement. Stops after `bytesMax` and returns how many offsets
+ * are done.
  */
-function* deleteRows(partition: number, offsets: readonly number[], bytesMax: number): Query<number> {
+function* deleteRows(
+  partition: number,
+  offsets: readonly number[],
+  bytesMax: number,
+): Query<number> {
   const doomed = new Set(offsets);
   const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, sql.readHeads);
   /** The last offsets of the adjacent segments that are empty now, and not deleted yet. */
@@ -271,9 +340,13 @@ function* deleteRows(partition: number, offsets: readonly number[], bytesMax: nu
     const open = new OpenHeads(heads);
     const found = countIn(open, doomed);
     bytes += Math.max(segmentBytesMin, bytesIn(open));
-    while (at < offsets.length && offsets[at]! <= lastOffset) at += 1;
+    while (at < offsets.length && offsets[at]! <= lastOffset) {
+      at += 1;
+    }
     if (found === open.count) {
-      if (emptied.at(-1) !== firstOffset - 1) yield* deleteSegments(partition, emptied.splice(0));
+      if (emptied.at(-1) !== firstOffset - 1) {
+        yield* deleteSegments(partition, emptied.splice(0));
+      }
       emptied.push(lastOffset);
     } else if (found > 0) {
       yield* rewriteSegment(partition, lastOffset, (offset) => !doomed.has(offset));
@@ -285,26 +358,44 @@ function* deleteRows(partition: number, offsets: readonly number[], bytesMax: nu
 
 function bytesIn(open: OpenHeads): number {
   let bytes = 0;
-  for (let i = 0; i < open.count; i++) bytes += open.lengthAt(i);
+  for (let i = 0; i < open.count; i++) {
+    bytes += open.lengthAt(i);
+  }
   return bytes;
 }
 
 function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
   let count = 0;
-  for (let i = 0; i < open.count; i++) if (offsets.has(open.offsetAt(i))) count += 1;
+  for (let i = 0; i < open.count; i++) {
+    if (offsets.has(open.offsetAt(i))) {
+      count += 1;
+    }
+  }
   return count;
 }
 
 /** Deletes adjacent log segments, given by their ascending last offsets. */
 function* deleteSegments(partition: number, lastOffsets: readonly number[]): Query<void> {
-  if (lastOffsets.length === 0) return;
-  yield sql.deleteSegmentsBetween({ partition, firstEnd: lastOffsets[0]!, lastEnd: lastOffsets.at(-1)! });
+  if (lastOffsets.length === 0) {
+    return;
+  }
+  yield sql.deleteSegmentsBetween({
+    partition,
+    firstEnd: lastOffsets[0]!,
+    lastEnd: lastOffsets.at(-1)!,
+  });
 }
 
-function* rewriteSegment(partition: number, last: number, isKept: (offset: number) => boolean): Query<void> {
+function* rewriteSegment(
+  partition: number,
+  last: number,
+  isKept: (offset: number) => boolean,
+): Query<void> {
   const segment = yield* selectSegment(partition, last);
   yield* deleteSegments(partition, [last]);
-  if (segment !== undefined) yield* insertKept(segment, isKept);
+  if (segment !== undefined) {
+    yield* insertKept(segment, isKept);
+  }
 }
 
 /** Reinserts the entries of a just deleted log segment for which `isKept` is true. */
@@ -312,7 +403,9 @@ function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean)
   const open = new OpenSegment(segment);
   const rows: LogRow[] = [];
   for (let i = 0; i < open.count; i++) {
-    if (isKept(open.offsetAt(i))) rows.push(open.row(i));
+    if (isKept(open.offsetAt(i))) {
+      rows.push(open.row(i));
+    }
   }
   return insertRows(segment.partition, rows);
 }
@@ -330,13 +423,20 @@ function segmentRow(partition: number, segment: LogSegment): StoredSegment {
   };
 }
 
-/** Table rows deleted per transaction when a partition is emptied. The number is low because rows can be large. */
+/**
+ * Table rows deleted per transaction when a partition is emptied. The number is low because rows
+ * can be large.
+ */
 const rowsPerSlice = 100;
 
-/** Deletes the next batch of rows while a partition is emptied. Returns true if more may be left. */
+/**
+ * Deletes the next batch of rows while a partition is emptied. Returns true if more may be left.
+ */
 function* deleteSliceOfAll(partition: number): Query<boolean> {
   for (const table of sql.emptyTables) {
-    const last = yield* selectFirst<{ value: number }>(table.readValueAfter({ partition, rows: rowsPerSlice }));
+    const last = yield* selectFirst<{ value: number }>(
+      table.readValueAfter({ partition, rows: rowsPerSlice }),
+    );
     if (last === undefined) {
       yield table.deleteAll({ partition });
       continue;

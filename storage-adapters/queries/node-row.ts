@@ -17,40 +17,58 @@ function* readNode(): Query<NodeIdentity | undefined> {
 /** Reads a store's identity without recording a start. */
 export function* readIdentity(): Query<StorageIdentity> {
   const node = yield* readNode();
-  if (node === undefined) throw new StorageError('invalid', 'No node has started on this store yet.');
+  if (node === undefined) {
+    throw new StorageError('invalid', 'No node has started on this store yet.');
+  }
   return { ...node, partitions: partitionStates(yield* readPartitions()) };
 }
 
-/** Records that a process opened the store, and increments the start counter. The first start sets the storage id. */
+/**
+ * Records that a process opened the store, and increments the start counter. The first start sets
+ * the storage id.
+ */
 export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
   const found = yield* readNode();
   const storageId = found?.storageId ?? newStorageId;
   const bootSequence = (found?.bootSequence ?? 0) + 1;
-  if (found) yield sql.setBootSequence({ bootSequence });
-  else yield sql.insertNode([{ storageId }]);
+  if (found) {
+    yield sql.setBootSequence({ bootSequence });
+  } else {
+    yield sql.insertNode([{ storageId }]);
+  }
   const before = found?.boots ?? [];
   const boots = withBoot(before, boot);
   const kept = new Set(boots);
   for (const name of before) {
-    if (!kept.has(name)) yield sql.deleteBoot({ name });
+    if (!kept.has(name)) {
+      yield sql.deleteBoot({ name });
+    }
   }
   yield sql.insertBoots([{ bootSequence, name: boot }]);
   return { storageId, bootSequence, boots };
 }
 
-/** Throws if another process opened the store after this one. Every write checks this, in case the lock was lost. */
+/**
+ * Throws if another process opened the store after this one. Every write checks this, in case the
+ * lock was lost.
+ */
 export function* guardBootSequence(mine: number): Query<void> {
   const found = yield* selectFirst<NodeRow>(sql.readBootSequence());
-  if (found?.bootSequence !== mine) throw openedByAnother();
+  if (found?.bootSequence !== mine) {
+    throw openedByAnother();
+  }
 }
 
 /**
- * Stores a write's sequence number, and fails if another process has opened the store. The row lock blocks concurrent
- * sessions, and the number tells later whether the write committed. Only for database servers: SQLite needs neither,
- * and would write one more page per commit.
+ * Stores a write's sequence number, and fails if another process has opened the store. The row lock
+ * blocks concurrent sessions, and the number tells later whether the write committed. Only for
+ * database servers: SQLite needs neither, and would write one more page per commit.
  */
 export function* numberWrite(bootSequence: number, number: number): Query<void> {
-  yield { ...sql.setLastWrite({ bootSequence, previous: number - 1, next: number }), unlessChanged: openedByAnother };
+  yield {
+    ...sql.setLastWrite({ bootSequence, previous: number - 1, next: number }),
+    unlessChanged: openedByAnother,
+  };
 }
 
 export interface WriteMark {
@@ -63,5 +81,8 @@ export function* readWriteMark(): Query<WriteMark> {
 }
 
 export function openedByAnother(): StorageError {
-  return new StorageError('failed', 'another process has opened this store since; this one may no longer write');
+  return new StorageError(
+    'failed',
+    'another process has opened this store since; this one may no longer write',
+  );
 }

@@ -12,15 +12,21 @@ interface PartitionRow {
   readonly newestCheckpoint: number | null;
   readonly previousCheckpoint: number | null;
   /**
-   * Checksum of a partition's stored metadata. A flipped bit could otherwise empty the partition or lower its epoch.
+   * Checksum of a partition's stored metadata. A flipped bit could otherwise empty the partition or
+   * lower its epoch.
    */
   readonly crc: StoredChecksum;
 }
 
-/** The meanings of 0, 1 and 2 in the column `installing`, which was named before removals existed. */
+/**
+ * The meanings of 0, 1 and 2 in the column `installing`, which was named before removals existed.
+ */
 const unfinishedStates = [undefined, 'installation', 'removal'] as const;
 
-/** Reads the metadata of all stored partitions. Throws `corrupt` for a state that no operation can produce. */
+/**
+ * Reads the metadata of all stored partitions. Throws `corrupt` for a state that no operation can
+ * produce.
+ */
 export function* readPartitions(): Query<PartitionRecord[]> {
   const records: PartitionRecord[] = [];
   for (const row of yield* select<PartitionRow>(sql.readPartitions())) {
@@ -40,10 +46,15 @@ export function* readLogEnd(partition: number): Query<number> {
   return row === undefined ? 0 : row.last + 1;
 }
 
-/** The offset up to which a partition's log is pruned, and the offsets of its last two checkpoints. */
+/**
+ * The offset up to which a partition's log is pruned, and the offsets of its last two checkpoints.
+ */
 type PartitionMarks = Pick<PartitionRecord, 'floor' | 'newestCheckpoint' | 'previousCheckpoint'>;
 
-/** Reads a partition's pruning and checkpoint offsets. Undefined if it is missing, or being installed or removed. */
+/**
+ * Reads a partition's pruning and checkpoint offsets. Undefined if it is missing, or being
+ * installed or removed.
+ */
 export function* readMarks(partition: number): Query<PartitionMarks | undefined> {
   const row = yield* selectFirst<PartitionRow>(sql.readPartition({ partition }));
   return row?.installing === 0 ? marksOf(row) : undefined;
@@ -58,32 +69,54 @@ function marksOf(row: PartitionRow): PartitionMarks {
 }
 
 /** Saves a partition's metadata `next` if it differs from the stored version, `known`. */
-export function* savePartition(known: PartitionRecord | undefined, next: PartitionRecord): Query<void> {
+export function* savePartition(
+  known: PartitionRecord | undefined,
+  next: PartitionRecord,
+): Query<void> {
   // The end offset is not stored, because it follows from the log.
-  if (known !== undefined && !hasChanged(known, next)) return;
+  if (known !== undefined && !hasChanged(known, next)) {
+    return;
+  }
   const row = rowOf(next);
   yield known === undefined ? sql.insertPartitions([row]) : sql.updatePartition(row);
-  if (known?.epochs !== next.epochs) yield* saveEpochs(known?.epochs ?? [], next);
+  if (known?.epochs !== next.epochs) {
+    yield* saveEpochs(known?.epochs ?? [], next);
+  }
 }
 
 function* readRecord(row: PartitionRow): Query<PartitionRecord> {
   const { partition, floor, currentEpoch } = row;
   const empty = emptyPartition(partition);
   const epochs = yield* select<PartitionState['epochs'][number]>(sql.readEpochs({ partition }));
-  if (row.crc !== null && recordChecksum(row, epochs) !== row.crc) throw damaged(partition);
+  if (row.crc !== null && recordChecksum(row, epochs) !== row.crc) {
+    throw damaged(partition);
+  }
   const unfinished = unfinishedStates[row.installing];
-  if (unfinished !== undefined) return { ...empty, currentEpoch, unfinished };
+  if (unfinished !== undefined) {
+    return { ...empty, currentEpoch, unfinished };
+  }
   const end = Math.max(floor, yield* readLogEnd(partition));
   const record = { ...empty, ...marksOf(row), currentEpoch, epochs, end };
-  if (row.installing !== 0 || !isPossible(record)) throw damaged(partition);
+  if (row.installing !== 0 || !isPossible(record)) {
+    throw damaged(partition);
+  }
   return record;
 }
 
 function damaged(partition: number): StorageError {
-  return new StorageError('corrupt', `the state of partition ${partition} contradicts its log or its checksum`);
+  return new StorageError(
+    'corrupt',
+    `the state of partition ${partition} contradicts its log or its checksum`,
+  );
 }
 
-function isPossible({ floor, end, epochs, newestCheckpoint = 0, currentEpoch }: PartitionRecord): boolean {
+function isPossible({
+  floor,
+  end,
+  epochs,
+  newestCheckpoint = 0,
+  currentEpoch,
+}: PartitionRecord): boolean {
   const last = epochs.at(-1);
   return (
     floor <= newestCheckpoint &&
@@ -105,7 +138,14 @@ function hasChanged(a: PartitionRecord, b: PartitionRecord): boolean {
 }
 
 function rowOf(record: PartitionRecord): PartitionRow {
-  const { partition, floor, currentEpoch, unfinished, newestCheckpoint = null, previousCheckpoint = null } = record;
+  const {
+    partition,
+    floor,
+    currentEpoch,
+    unfinished,
+    newestCheckpoint = null,
+    previousCheckpoint = null,
+  } = record;
   const installing = unfinishedStates.indexOf(unfinished);
   const row = { partition, floor, currentEpoch, installing, newestCheckpoint, previousCheckpoint };
   return { ...row, crc: recordChecksum(row, record.epochs) };
@@ -113,15 +153,27 @@ function rowOf(record: PartitionRecord): PartitionRow {
 
 function recordChecksum(row: Omit<PartitionRow, 'crc'>, epochs: PartitionState['epochs']): number {
   const { floor, currentEpoch, installing, newestCheckpoint, previousCheckpoint, partition } = row;
-  const marks = [floor, currentEpoch, installing, newestCheckpoint ?? -1, previousCheckpoint ?? -1, partition];
+  const marks = [
+    floor,
+    currentEpoch,
+    installing,
+    newestCheckpoint ?? -1,
+    previousCheckpoint ?? -1,
+    partition,
+  ];
   const epochStarts = epochs.flatMap(({ leaderEpoch, startOffset }) => [leaderEpoch, startOffset]);
   return rowChecksum([...marks, ...epochStarts], new Uint8Array(0));
 }
 
-function* saveEpochs(known: PartitionRecord['epochs'], { partition, epochs }: PartitionRecord): Query<void> {
+function* saveEpochs(
+  known: PartitionRecord['epochs'],
+  { partition, epochs }: PartitionRecord,
+): Query<void> {
   const kept = new Set(epochs.map(({ leaderEpoch }) => leaderEpoch));
   for (const { leaderEpoch } of known) {
-    if (kept.has(leaderEpoch)) continue;
+    if (kept.has(leaderEpoch)) {
+      continue;
+    }
     yield sql.deleteEpoch({ partition, leaderEpoch });
   }
   const stored = new Set(known.map(({ leaderEpoch }) => leaderEpoch));

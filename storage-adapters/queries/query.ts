@@ -12,7 +12,10 @@ export interface Statement {
   readonly unlessChanged?: () => StorageError;
 }
 
-/** Rows to insert into one table. SQLite inserts them one by one. Servers get many at once, to save round trips. */
+/**
+ * Rows to insert into one table. SQLite inserts them one by one. Servers get many at once, to save
+ * round trips.
+ */
 export interface Insertion {
   /** The SQL that inserts one row. It ends with that row's values in brackets. */
   readonly insert: string;
@@ -20,9 +23,9 @@ export interface Insertion {
 }
 
 /**
- * A generator that yields statements and receives their rows, so one query serves all databases. SQLite runs it
- * synchronously in a worker thread. For a server, statements that return no rows are pipelined, because a round trip
- * costs more than the statement.
+ * A generator that yields statements and receives their rows, so one query serves all databases.
+ * SQLite runs it synchronously in a worker thread. For a server, statements that return no rows are
+ * pipelined, because a round trip costs more than the statement.
  */
 export type Query<Result> = Generator<Statement | Insertion, Result, SqlRow[]>;
 
@@ -34,7 +37,10 @@ export function* selectFirst<Row extends object>(statement: Statement): Query<Ro
   return ((yield statement) as unknown as Row[])[0];
 }
 
-/** The fixed length of an `in (…)` list. Each different length would be another statement to prepare. */
+/**
+ * The fixed length of an `in (…)` list. Each different length would be another statement to
+ * prepare.
+ */
 export const inListLength = 64;
 
 /** Pads the numbers to the length of an `in (…)` list by repeating the last one. */
@@ -44,5 +50,7 @@ export function padInList(numbers: readonly number[]): number[] {
 
 /** Splits the numbers into padded `in (…)` lists. */
 export function* inLists(numbers: readonly number[]): Generator<number[]> {
-  for (let at = 0; at < numbers.length; at += inListLength) yield padInList(numbers.slice(at, at + inListLength));
+  for (let at = 0; at < numbers.length; at += inListLength) {
+    yield padInList(numbers.slice(at, at + inListLength));
+  }
 }

@@ -48,9 +48,21 @@ function runCounting(database: Database.Database, query: Query<unknown>): Asked 
 
 const everyTenth = Array.from({ length: 200 }, (_, i) => 7 + 14 * i);
 const neighbours = Array.from({ length: 500 }, (_, i) => 1_000 + i);
-const cases: readonly { readonly what: string; readonly read: ReadOperation; readonly statementsMax: number }[] = [
-  { what: 'all', read: { kind: 'range', partition: 1, from: 0, until: 1e9, limit: unlimited }, statementsMax: 7 },
-  { what: 'one', read: { kind: 'range', partition: 1, from: 44, until: 45, limit: unlimited }, statementsMax: 2 },
+const cases: readonly {
+  readonly what: string;
+  readonly read: ReadOperation;
+  readonly statementsMax: number;
+}[] = [
+  {
+    what: 'all',
+    read: { kind: 'range', partition: 1, from: 0, until: 1e9, limit: unlimited },
+    statementsMax: 7,
+  },
+  {
+    what: 'one',
+    read: { kind: 'range', partition: 1, from: 44, until: 45, limit: unlimited },
+    statementsMax: 2,
+  },
   {
     what: 'neighbours',
     read: { kind: 'offsets', partition: 1, offsets: neighbours, limit: unlimited },
@@ -75,7 +87,10 @@ for (const { what, read, statementsMax } of cases) {
       const ahead = ask(performReadAhead(read));
       assert.equal(ahead.answer, one.answer);
       assert.ok(ahead.statements <= statementsMax, `${ahead.statements} statements`);
-      assert.ok(ahead.rows <= one.rows + statementsMax, `${ahead.rows} rows in place of ${one.rows}`);
+      assert.ok(
+        ahead.rows <= one.rows + statementsMax,
+        `${ahead.rows} rows in place of ${one.rows}`,
+      );
     }));
 }
 

@@ -19,11 +19,19 @@ const reads = {
 };
 
 export type ReadKind = keyof typeof reads;
-type Fields<Read> = Read extends (partition: number, fields: infer Taken) => unknown ? Taken : never;
-type Operations = { [Kind in ReadKind]: { kind: Kind; partition: number } & Fields<(typeof reads)[Kind]> };
-/** A request to read. Requests and results are plain data, because they may go to another thread. */
+type Fields<Read> = Read extends (partition: number, fields: infer Taken) => unknown
+  ? Taken
+  : never;
+type Operations = {
+  [Kind in ReadKind]: { kind: Kind; partition: number } & Fields<(typeof reads)[Kind]>;
+};
+/**
+ * A request to read. Requests and results are plain data, because they may go to another thread.
+ */
 export type ReadOperation = Operations[ReadKind];
-export type ReadResult<Kind extends ReadKind = ReadKind> = ResultOf<ReturnType<(typeof reads)[Kind]>>;
+export type ReadResult<Kind extends ReadKind = ReadKind> = ResultOf<
+  ReturnType<(typeof reads)[Kind]>
+>;
 type ResultOf<Read> = Read extends Query<infer Result> ? Result : never;
 
 /** The statements of one read transaction. */
@@ -31,13 +39,20 @@ export function performRead(operation: ReadOperation): Query<ReadResult> {
   return reads[operation.kind](operation.partition, operation as never);
 }
 
-/** The statements of one read transaction on a database server. Log segments are prefetched to save round trips. */
+/**
+ * The statements of one read transaction on a database server. Log segments are prefetched to save
+ * round trips.
+ */
 export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
   const { kind, partition } = operation;
-  if (kind !== 'range' && kind !== 'offsets') return performRead(operation);
+  if (kind !== 'range' && kind !== 'offsets') {
+    return performRead(operation);
+  }
   const ahead = new SegmentsAhead(partition, operation);
   const find = (offset: number) => ahead.reaching(offset);
-  return kind === 'range' ? readRange(partition, operation, find) : readOffsets(partition, operation, find);
+  return kind === 'range'
+    ? readRange(partition, operation, find)
+    : readOffsets(partition, operation, find);
 }
 
 type Range = { readonly from: number; readonly until: number };
@@ -47,7 +62,10 @@ export function selectSegment(partition: number, offset: number): Query<StoredSe
   return selectFirst<StoredSegment>(sql.readSegments.first({ partition, offset }));
 }
 
-/** Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte limit. */
+/**
+ * Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte
+ * limit.
+ */
 class BoundedRows {
   readonly rows: LogRow[] = [];
   #bytes = 0;
@@ -58,7 +76,10 @@ class BoundedRows {
   }
 
   get isFull(): boolean {
-    return this.rows.length > 0 && (this.rows.length >= this.#limit.rows || this.#bytes >= this.#limit.bytes);
+    return (
+      this.rows.length > 0 &&
+      (this.rows.length >= this.#limit.rows || this.#bytes >= this.#limit.bytes)
+    );
   }
 
   add(row: LogRow): void {
@@ -67,7 +88,10 @@ class BoundedRows {
   }
 }
 
-/** Finds the segment that contains an offset, or else the next segment. Offsets ascend from call to call. */
+/**
+ * Finds the segment that contains an offset, or else the next segment. Offsets ascend from call to
+ * call.
+ */
 type FindSegment = (offset: number) => Query<StoredSegment | undefined>;
 
 function* readRange(
@@ -76,21 +100,32 @@ function* readRange(
   find: FindSegment = (offset) => selectSegment(partition, offset),
 ): Query<LogRow[]> {
   const result = new BoundedRows(limit);
-  if ((yield* readMarks(partition)) === undefined) return [];
+  if ((yield* readMarks(partition)) === undefined) {
+    return [];
+  }
   for (let next = from; next < until && !result.isFull; ) {
     const segment = yield* find(next);
-    if (segment === undefined) break;
+    if (segment === undefined) {
+      break;
+    }
     const open = new OpenSegment(segment);
     const end = open.indexOf(until);
-    for (let i = open.indexOf(next); i < end && !result.isFull; i++) result.add(open.verifiedRow(i));
+    for (let i = open.indexOf(next); i < end && !result.isFull; i++) {
+      result.add(open.verifiedRow(i));
+    }
     next = segment.lastOffset + 1;
   }
   return result.rows;
 }
 
-function* readRetained(partition: number, { from, limit }: { from: number; limit: ReadLimit }): Query<LogRow[]> {
+function* readRetained(
+  partition: number,
+  { from, limit }: { from: number; limit: ReadLimit },
+): Query<LogRow[]> {
   const marks = yield* readMarks(partition);
-  return marks === undefined ? [] : yield* readRange(partition, { from, until: marks.floor, limit });
+  return marks === undefined
+    ? []
+    : yield* readRange(partition, { from, until: marks.floor, limit });
 }
 
 function* readOffsets(
@@ -99,34 +134,58 @@ function* readOffsets(
   find: FindSegment = (offset) => selectSegment(partition, offset),
 ): Query<LogRow[]> {
   const result = new BoundedRows(limit);
-  if ((yield* readMarks(partition)) === undefined) return [];
+  if ((yield* readMarks(partition)) === undefined) {
+    return [];
+  }
   for (let at = 0; at < offsets.length && !result.isFull; ) {
     const segment = yield* find(offsets[at]!);
-    if (segment === undefined) break;
+    if (segment === undefined) {
+      break;
+    }
     const open = new OpenSegment(segment);
     for (; at < offsets.length && offsets[at]! <= segment.lastOffset && !result.isFull; at++) {
       const i = open.indexOf(offsets[at]!);
-      if (open.offsetAt(i) === offsets[at]) result.add(open.verifiedRow(i));
+      if (open.offsetAt(i) === offsets[at]) {
+        result.add(open.verifiedRow(i));
+      }
     }
   }
   return result.rows;
 }
 
-/** Calls `visit` for the header of each log entry in [from, until), until it returns false. No body is read. */
-function* scanHeads(partition: number, from: number, until: number, visit: (heads: OpenHeads, i: number) => boolean) {
+/**
+ * Calls `visit` for the header of each log entry in [from, until), until it returns false. No body
+ * is read.
+ */
+function* scanHeads(
+  partition: number,
+  from: number,
+  until: number,
+  visit: (heads: OpenHeads, i: number) => boolean,
+) {
   for (let next = from; next < until; ) {
-    const segment = yield* selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset: next }));
-    if (segment === undefined) return;
+    const segment = yield* selectFirst<StoredHeads>(
+      sql.readHeads.first({ partition, offset: next }),
+    );
+    if (segment === undefined) {
+      return;
+    }
     const heads = new OpenHeads(segment);
     const end = heads.indexOf(until);
-    for (let i = heads.indexOf(next); i < end; i++) if (!visit(heads, i)) return;
+    for (let i = heads.indexOf(next); i < end; i++) {
+      if (!visit(heads, i)) {
+        return;
+      }
+    }
     next = segment.lastOffset + 1;
   }
 }
 
 function* readStreams(partition: number, { from, until, rows }: Range & { readonly rows: number }) {
   const result: { offset: number; stream: number }[] = [];
-  if ((yield* readMarks(partition)) === undefined) return result;
+  if ((yield* readMarks(partition)) === undefined) {
+    return result;
+  }
   yield* scanHeads(partition, from, until, (heads, i) => {
     result.push({ offset: heads.offsetAt(i), stream: heads.streamAt(i) });
     return result.length < rows;
@@ -134,7 +193,10 @@ function* readStreams(partition: number, { from, until, rows }: Range & { readon
   return result;
 }
 
-/** Counts and checksums the log entries in [from, until) to verify a snapshot. Bodies were verified on arrival. */
+/**
+ * Counts and checksums the log entries in [from, until) to verify a snapshot. Bodies were verified
+ * on arrival.
+ */
 function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum> {
   const summary = { rows: 0, bytes: 0, checksum: 0 };
   yield* scanHeads(partition, from, until, (open, i) => {
@@ -146,12 +208,18 @@ function* summarizeRows(partition: number, { from, until }: Range): Query<RowSum
   return summary;
 }
 
-/** The target size of one prefetch of log segments, estimated from the largest segment of the last fetch. */
+/**
+ * The target size of one prefetch of log segments, estimated from the largest segment of the last
+ * fetch.
+ */
 const bytesAhead = 512 * 1024;
 
 type Wanted = { readonly offsets: readonly number[] } | { readonly until: number };
 
-/** Prefetches the log segments that a read will need, to save database round trips. The wanted offsets must ascend. */
+/**
+ * Prefetches the log segments that a read will need, to save database round trips. The wanted
+ * offsets must ascend.
+ */
 export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #partition: number;
   readonly #read: typeof sql.readSegments;
@@ -159,7 +227,10 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #until: number;
   #fetched: Row[] = [];
   #atOnce = 4;
-  /** The average number of log offsets that one table row covered in the last query. It sizes the next query. */
+  /**
+   * The average number of log offsets that one table row covered in the last query. It sizes the
+   * next query.
+   */
   #span = 1;
 
   constructor(partition: number, wanted: Wanted, read = sql.readSegments) {
@@ -172,10 +243,15 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     const first = wanted.offsets[0] ?? 0;
     const last = wanted.offsets.at(-1) ?? 0;
     this.#until = last + 1;
-    if (last - first > 2 * wanted.offsets.length) this.#offsets = wanted.offsets;
+    if (last - first > 2 * wanted.offsets.length) {
+      this.#offsets = wanted.offsets;
+    }
   }
 
-  /** Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in ascending order. */
+  /**
+   * Returns the segment that contains `offset`, or the next one. Call it with wanted offsets, in
+   * ascending order.
+   */
   *reaching(offset: number): Query<Row | undefined> {
     const next = this.#fetched.findIndex(({ lastOffset }) => lastOffset >= offset);
     this.#fetched = next < 0 ? yield* this.#fetch(offset) : this.#fetched.slice(next);
@@ -187,7 +263,9 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
       this.#offsets === undefined
         ? yield* this.#fetchRange(offset)
         : yield* this.#fetchScattered(this.#offsets, offset);
-    if (segments.length === 0) return segments;
+    if (segments.length === 0) {
+      return segments;
+    }
     const largest = Math.max(...segments.map(bytesOf));
     this.#atOnce = Math.max(1, Math.min(inListLength, Math.floor(bytesAhead / largest)));
     this.#span = (segments.at(-1)!.lastOffset + 1 - segments[0]!.firstOffset) / segments.length;
@@ -200,16 +278,23 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
     return select<Row>(this.#read.some({ partition: this.#partition, offset, limit }));
   }
 
-  /** Fetches a batch of the log segments that hold the far-apart `offsets`, beginning at `offset`. */
+  /**
+   * Fetches a batch of the log segments that hold the far-apart `offsets`, beginning at `offset`.
+   */
   *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
     const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
     const ends = yield* selectFirst<Record<string, number | null>>(
       sql.readSegmentEnds({ partition: this.#partition, offsets: padInList(wanted) }),
     );
     const found = [...new Set(Object.values(ends ?? {}))].filter((end) => end !== null);
-    if (found.length === 0) return [];
-    const segments = yield* select<Row>(this.#read.endingAt({ partition: this.#partition, ends: padInList(found) }));
-    return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Sorting here is cheaper than `order by`.
+    if (found.length === 0) {
+      return [];
+    }
+    const segments = yield* select<Row>(
+      this.#read.endingAt({ partition: this.#partition, ends: padInList(found) }),
+    );
+    // Sorting here is cheaper than `order by`.
+    return segments.sort((a, b) => a.lastOffset - b.lastOffset);
   }
 }
 

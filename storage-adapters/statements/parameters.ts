@@ -1,5 +1,6 @@
-// Named parameters for Knex's builder. It takes only a number as a limit, so a parameter is a number that no statement
-// has as a constant. Knex then lists these numbers in the order of the statement's placeholders.
+// Named parameters for Knex's builder. It takes only a number as a limit, so a parameter is a
+// number that no statement has as a constant. Knex then lists these numbers in the order of the
+// statement's placeholders.
 
 export interface Parameter {
   readonly name: string;
@@ -19,4 +20,5 @@ export const parameterList = (name: string, length: number): number[] =>
   Array.from({ length }, (_, index) => numberOf({ name, index }));
 
 /** The parameter that a bound value stands for. Undefined for a constant. */
-export const parameterOf = (bound: unknown): Parameter | undefined => parameters[Number(bound) - firstNumber];
+export const parameterOf = (bound: unknown): Parameter | undefined =>
+  parameters[Number(bound) - firstNumber];

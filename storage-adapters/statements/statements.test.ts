@@ -23,7 +23,11 @@ test('a statement has its constants in the SQL, and its parameters in the order 
 
 test('a list fills one placeholder with each item, and an insert has one list of values for each row', () => {
   const groups = padInList([5, 6]);
-  assert.equal(sql.deleteParts.at({ partition: 1, groups, checkpoint: 2 }).values, [1, ...groups, 2]);
+  assert.equal(sql.deleteParts.at({ partition: 1, groups, checkpoint: 2 }).values, [
+    1,
+    ...groups,
+    2,
+  ]);
   assert.equal(sql.insertBoots([1, 2].map((bootSequence) => ({ name: 'a', bootSequence }))).rows, [
     [1, 'a'],
     [2, 'a'],

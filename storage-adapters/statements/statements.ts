@@ -1,10 +1,14 @@
-// The statements of a store, written with Knex's query builder. The build runs the builder and saves the result in
-// generated/sql.ts, because loading Knex would cost each of a node's database threads 20 MB and slow down its start.
+// The statements of a store, written with Knex's query builder. The build runs the builder and
+// saves the result in generated/sql.ts, because loading Knex would cost each of a node's database
+// threads 20 MB and slow down its start.
 import knex from 'knex';
 import { inListLength } from '../queries/query.ts';
 import { parameter, parameterList } from './parameters.ts';
 
-/** The builder. It writes standard SQL, which all three databases accept: MySQL's sessions set `ANSI_QUOTES`. */
+/**
+ * The builder. It writes standard SQL, which all three databases accept: MySQL's sessions set
+ * `ANSI_QUOTES`.
+ */
 const db = knex({ client: 'pg' });
 
 const partition = parameter('partition');
@@ -34,7 +38,9 @@ const nodeStatements = {
   readBoots: db('boots').select('name').orderBy('boot_sequence'),
   insertBoots: db('boots').insert({ boot_sequence: bootSequence, name: parameter('name') }),
   deleteBoot: db('boots').where('name', parameter('name')).delete(),
-  deleteOlderBoots: db('boots').where('boot_sequence', '<', node().select('boot_sequence')).delete(),
+  deleteOlderBoots: db('boots')
+    .where('boot_sequence', '<', node().select('boot_sequence'))
+    .delete(),
 };
 
 const partitionColumns = {
@@ -82,18 +88,27 @@ const headColumns = {
   headsCrc: 'heads_crc',
 };
 
-/** The segment that contains an offset, and all later ones. `first_offset` has no index, so no condition uses it. */
+/**
+ * The segment that contains an offset, and all later ones. `first_offset` has no index, so no
+ * condition uses it.
+ */
 const segmentsFrom = (from: number) => rowsOf('log_segments').where('last_offset', '>=', from);
 
 /** The three ways to read log segments, with these columns. */
 const segmentReads = (columns: Record<string, string>) => ({
   first: segmentsFrom(offset).select(columns).orderBy('last_offset').limit(1),
   some: segmentsFrom(offset).select(columns).orderBy('last_offset').limit(parameter('limit')),
-  endingAt: rowsOf('log_segments').whereIn('last_offset', parameterList('ends', inListLength)).select(columns),
+  endingAt: rowsOf('log_segments')
+    .whereIn('last_offset', parameterList('ends', inListLength))
+    .select(columns),
 });
 
-/** The key of the segment for an offset. With `min()`, PostgreSQL would plan a scan of the small table, and keep it. */
-const segmentEnd = (from: number) => segmentsFrom(from).select('last_offset').orderBy('last_offset').limit(1);
+/**
+ * The key of the segment for an offset. With `min()`, PostgreSQL would plan a scan of the small
+ * table, and keep it.
+ */
+const segmentEnd = (from: number) =>
+  segmentsFrom(from).select('last_offset').orderBy('last_offset').limit(1);
 
 const firstOffset = parameter('firstOffset');
 const lastOffset = parameter('lastOffset');
@@ -102,8 +117,13 @@ const lastOffset = parameter('lastOffset');
 const logStatements = {
   readHeads: segmentReads(headColumns),
   readSegments: segmentReads({ ...headColumns, bodies: 'bodies' }),
-  readSegmentEnds: db.select(parameterList('offsets', inListLength).map((from, i) => segmentEnd(from).as(`end${i}`))),
-  readLastOffset: rowsOf('log_segments').select({ last: 'last_offset' }).orderBy('last_offset', 'desc').limit(1),
+  readSegmentEnds: db.select(
+    parameterList('offsets', inListLength).map((from, i) => segmentEnd(from).as(`end${i}`)),
+  ),
+  readLastOffset: rowsOf('log_segments')
+    .select({ last: 'last_offset' })
+    .orderBy('last_offset', 'desc')
+    .limit(1),
   insertSegments: db('log_segments').insert({
     partition_id: partition,
     first_offset: firstOffset,
@@ -120,8 +140,8 @@ const logStatements = {
 };
 
 /**
- * `checkpoint_offset` as an expression that cannot use the column's index. PostgreSQL would choose that index while
- * tables are small, and later scan a whole checkpoint for each queue.
+ * `checkpoint_offset` as an expression that cannot use the column's index. PostgreSQL would choose
+ * that index while tables are small, and later scan a whole checkpoint for each queue.
  */
 const unindexedCheckpoint = db.raw('?? + 0', ['checkpoint_offset']);
 
@@ -159,7 +179,12 @@ const checkpointStatements = {
   deleteHeadersBefore: rowsOf('checkpoints').where('checkpoint_offset', '<', checkpoint).delete(),
   readSavedGroups: ofCheckpoint('checkpoint_parts').select({ group: 'group_id' }),
   readLatestParts: db({ part: 'checkpoint_parts' })
-    .select({ group: 'part.group_id', state: 'part.state', checkpoint: 'part.checkpoint_offset', crc: 'part.crc' })
+    .select({
+      group: 'part.group_id',
+      state: 'part.state',
+      checkpoint: 'part.checkpoint_offset',
+      crc: 'part.crc',
+    })
     .where('part.partition_id', partition)
     .whereNotNull('part.state')
     .where('part.checkpoint_offset', '=', latestSave)
@@ -185,7 +210,12 @@ const blockVersions = (is: Comparison) =>
 const blockStatements = {
   readBlocks: blocksOfLane()
     .select({ group: 'group_id', lane: 'lane', from: 'from_offset' })
-    .select({ firstOffset: 'first_offset', lastOffset: 'last_offset', offsets: 'offsets', crc: 'crc' })
+    .select({
+      firstOffset: 'first_offset',
+      lastOffset: 'last_offset',
+      offsets: 'offsets',
+      crc: 'crc',
+    })
     .where('last_offset', '>=', offset)
     .where(unindexedCheckpoint, '<=', checkpoint)
     .orderBy('first_offset')
@@ -215,14 +245,24 @@ const blockStatements = {
   deleteIncompleteBlocks: deleteIncomplete('index_blocks'),
 };
 
-/** The statements that delete a partition's rows from a table, some at a time, in the order of `column`. */
+/**
+ * The statements that delete a partition's rows from a table, some at a time, in the order of
+ * `column`.
+ */
 const emptying = (table: string, column: string) => ({
-  readValueAfter: rowsOf(table).select({ value: column }).orderBy(column).limit(1).offset(parameter('rows')),
+  readValueAfter: rowsOf(table)
+    .select({ value: column })
+    .orderBy(column)
+    .limit(1)
+    .offset(parameter('rows')),
   deleteUpTo: rowsOf(table).where(column, '<=', parameter('value')).delete(),
   deleteAll: rowsOf(table).delete(),
 });
 
-/** All statements. Each becomes a function of the same name in generated/sql.ts, which takes its parameters by name. */
+/**
+ * All statements. Each becomes a function of the same name in generated/sql.ts, which takes its
+ * parameters by name.
+ */
 export const statements = {
   ...nodeStatements,
   ...partitionStatements,

@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { openStorage } from '../open-storage.ts';
 import type { StorageError } from '../storage-adapter.ts';
 
-// A program that opens a store, prints `open` or the error, and holds the store until standard input closes.
+// A program that opens a store, prints `open` or the error, and holds the store until standard
+// input closes.
 const adapter = openStorage(process.argv[2]!);
 try {
   await adapter.open();

@@ -56,7 +56,8 @@ function checkpoint(partition: number, offset: number): readonly WriteOperation[
 
 /** Rows that this session has read so far. */
 const rowsRead = {
-  postgres: 'select sum(seq_tup_read + coalesce(idx_tup_fetch, 0))::int as "count" from pg_stat_xact_user_tables',
+  postgres:
+    'select sum(seq_tup_read + coalesce(idx_tup_fetch, 0))::int as "count" from pg_stat_xact_user_tables',
   mysql: readsOfMysql('performance_schema'),
   mariadb: readsOfMysql('information_schema'),
 };
@@ -78,19 +79,29 @@ export function registerLongLog(
   test('a log of a million rows, and many groups, are read and written through indexes: no scan, no sort, no more rows than are wanted', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     const short = 2_000;
-    const append = [sampleBatch({ partition: 1, from: 0 }), sampleBatch({ partition: 2, from: 0, count: short })];
+    const append = [
+      sampleBatch({ partition: 1, from: 0 }),
+      sampleBatch({ partition: 2, from: 0, count: short }),
+    ];
     await withStore(url, (adapter) => adapter.append(append), { acceptWeakDurability: true });
     const scheme = url.slice(0, url.indexOf(':') + 1);
     const rest = url.slice(url.indexOf(':') + 1);
     const databaseServer = new Server(parseServerAddress(scheme, rest, 0));
     const connection = await databaseServer.connect();
     try {
-      const run: Run = (what, query) => runWatched(connection, databaseServer.beginWrite, rowsRead[kind], what, query);
+      const run: Run = (what, query) =>
+        runWatched(connection, databaseServer.beginWrite, rowsRead[kind], what, query);
       // Force the worst case: PostgreSQL keeps the plans that it made while the tables were small.
-      if (scheme !== 'mysql:') await connection.command('set plan_cache_mode = force_generic_plan');
+      if (scheme !== 'mysql:') {
+        await connection.command('set plan_cache_mode = force_generic_plan');
+      }
       await tryAll(run, 2, short);
-      for (const sql of [lengthen, addBlocks, addParts]) await rig.ask(database, sql);
-      if (scheme !== 'mysql:') await connection.command(planAgain);
+      for (const sql of [lengthen, addBlocks, addParts]) {
+        await rig.ask(database, sql);
+      }
+      if (scheme !== 'mysql:') {
+        await connection.command(planAgain);
+      }
       await tryAll(run, 1, length + 1);
     } finally {
       await connection.close();
@@ -98,14 +109,18 @@ export function registerLongLog(
   });
 }
 
-const numbers = 'with recursive numbers (i) as (select 1 union all select i + 1 from numbers where i < 1000)';
+const numbers =
+  'with recursive numbers (i) as (select 1 union all select i + 1 from numbers where i < 1000)';
 
 /** SQL that adds a million rows like the first one. */
 const lengthen = `insert into log_segments (partition_id, first_offset, last_offset, leader_epoch, heads, bodies)
   ${numbers} select 1, 1000 * (a.i - 1) + b.i, 1000 * (a.i - 1) + b.i, 1, heads, bodies
     from log_segments cross join numbers as a cross join numbers as b where partition_id = 1`;
 
-/** A hundred blocks for each of a thousand groups, and as many parts of a checkpoint, each of another group. */
+/**
+ * A hundred blocks for each of a thousand groups, and as many parts of a checkpoint, each of
+ * another group.
+ */
 const addBlocks = `insert into index_blocks
     (partition_id, group_id, lane, first_offset, last_offset, from_offset, offsets, checkpoint_offset)
   ${numbers} select 1, a.i, 0, 5 * b.i, 5 * b.i + 4, 5 * b.i, '', 1
@@ -113,7 +128,10 @@ const addBlocks = `insert into index_blocks
 const addParts = `insert into checkpoint_parts (partition_id, group_id, checkpoint_offset, state)
   ${numbers} select 1, 100 * a.i + b.i, 1, '' from numbers as a cross join numbers as b where b.i <= 100`;
 
-/** Whether a plan scans a large table. For a few rows MySQL and MariaDB rightly scan, and they replan each time. */
+/**
+ * Whether a plan scans a large table. For a few rows MySQL and MariaDB rightly scan, and they
+ * replan each time.
+ */
 function readsAll({ type, rows }: SqlRow): boolean {
   return (type === 'ALL' || type === 'index') && Number(rows) > 1_000;
 }
@@ -121,10 +139,14 @@ function readsAll({ type, rows }: SqlRow): boolean {
 type Run = <Result>(what: string, query: Query<Result>) => Promise<Result>;
 
 async function tryAll(run: Run, partition: number, end: number): Promise<void> {
-  for (const operation of readsOf(partition, end)) await run(operation.kind, performReadAhead(operation));
+  for (const operation of readsOf(partition, end)) {
+    await run(operation.kind, performReadAhead(operation));
+  }
   const node = await run('open', beginBoot(randomUUID(), randomUUID()));
   const store = new LogStore(node, await run('open', readPartitions()));
-  for (const operation of writesTo(partition, end)) store.keep(await run(operation.kind, store.write(operation)));
+  for (const operation of writesTo(partition, end)) {
+    store.keep(await run(operation.kind, store.write(operation)));
+  }
 }
 
 async function runWatched<Result>(
@@ -149,7 +171,10 @@ async function runWatched<Result>(
 function* explained<Result>(query: Query<Result>): Query<Result> {
   let step = query.next([]);
   while (!step.done) {
-    if ('sql' in step.value && /"(log_segments|index_blocks|checkpoint_parts)"/.test(step.value.sql)) {
+    if (
+      'sql' in step.value &&
+      /"(log_segments|index_blocks|checkpoint_parts)"/.test(step.value.sql)
+    ) {
       const { sql, values } = step.value;
       const plan: SqlRow[] = yield { sql: `explain ${sql}`, values, returnsRows: true };
       const text = `${sql}: ${JSON.stringify(plan)}`;

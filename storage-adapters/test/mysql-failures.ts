@@ -40,7 +40,9 @@ export function registerMysqlFailures(
     const url = rig.url(await rig.createDatabase());
     await rig.process.restart(`--${requirePrimaryKey}`);
     try {
-      await withStore(url, async (adapter) => adapter.append([sampleBatch({ partition: 1, from: 0 })]));
+      await withStore(url, async (adapter) =>
+        adapter.append([sampleBatch({ partition: 1, from: 0 })]),
+      );
     } finally {
       await rig.process.restart();
     }
@@ -50,7 +52,10 @@ export function registerMysqlFailures(
     const rig = await server();
     const database = await rig.createDatabase();
     await withStore(rig.url(database), async () => {});
-    await rig.ask(database, 'delete from node; delete from knex_migrations where id > 1; drop table epochs');
+    await rig.ask(
+      database,
+      'delete from node; delete from knex_migrations where id > 1; drop table epochs',
+    );
     await withStore(rig.url(database), async (adapter) => {
       await adapter.append([sampleBatch({ partition: 1, from: 0 })]);
     });
@@ -61,7 +66,10 @@ export function registerMysqlFailures(
     const url = rig.url(await rig.createDatabase());
     await rig.process.restart('--max-allowed-packet=16M');
     try {
-      assert.match(await refusal(url), 'has max_allowed_packet=16777216 and must have 67108864 (64M) or more');
+      assert.match(
+        await refusal(url),
+        'has max_allowed_packet=16777216 and must have 67108864 (64M) or more',
+      );
     } finally {
       await rig.process.restart();
     }
@@ -71,6 +79,8 @@ export function registerMysqlFailures(
       const saved = adapter.saveCheckpointSlice(1, 1, [part], []).then(() => 'saved', String);
       assert.match(await saved, 'raise max_allowed_packet');
     });
-    await withStore(url, async (adapter) => assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1));
+    await withStore(url, async (adapter) =>
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1),
+    );
   });
 }

@@ -2,7 +2,8 @@ import { writeSync } from 'node:fs';
 import { emptySlice, retainedSummary, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 
-// A program that prunes partition 1, makes one more write of the kind that its second argument names, and waits.
+// A program that prunes partition 1, makes one more write of the kind that its second argument
+// names, and waits.
 const adapter = openStorage(process.argv[2]!);
 await adapter.open();
 await adapter.append([1, 2].map((partition) => sampleBatch({ partition, from: 0, count: 10 })));
@@ -18,7 +19,8 @@ const writes: Record<string, () => unknown> = {
   append: () => adapter.append([sampleBatch({ partition: 2, from: 10 })]),
   epoch: () => adapter.append([sampleBatch({ partition: 2, from: 10, count: 0, leaderEpoch: 2 })]),
   truncate: () => adapter.truncate(2, 7),
-  snapshot: () => adapter.finishInstall(3, manifest, { offset: 4, header: Uint8Array.of(1), parts: [] }, []),
+  snapshot: () =>
+    adapter.finishInstall(3, manifest, { offset: 4, header: Uint8Array.of(1), parts: [] }, []),
   removal: () => adapter.removePartition(2),
   storageId: () => adapter.renewStorageId(),
 };

@@ -6,10 +6,15 @@ import type { RegisterTest } from '../conformance/suite.ts';
 import type { TestServer } from './server-stores.ts';
 import { emptyDatabase, withStore } from './with-store.ts';
 
-/** Poll slowly: MySQL and MariaDB refresh their transaction list only after 100 ms without a query. */
+/**
+ * Poll slowly: MySQL and MariaDB refresh their transaction list only after 100 ms without a query.
+ */
 const seldom = { everyMs: 200 };
 
-/** Registers tests in which another client blocks the store. The store must finish its work afterwards. */
+/**
+ * Registers tests in which another client blocks the store. The store must finish its work
+ * afterwards.
+ */
 export function registerContention(test: RegisterTest, server: () => Promise<TestServer>): void {
   test('a lock that somebody holds for longer than a statement waits only delays a write', () =>
     besideAnother(server, async ({ other, adapter, waiting }) => {
@@ -27,11 +32,16 @@ export function registerContention(test: RegisterTest, server: () => Promise<Tes
     besideAnother(server, async ({ other, adapter, waiting }) => {
       await other.ask('begin');
       // Many rows: MariaDB ends the transaction that has changed fewer.
-      const rows = Array.from({ length: 200 }, (_, i) => `(1, ${i + 1}, ${i + 1}, 1, '', '')`).join(', ');
+      const rows = Array.from({ length: 200 }, (_, i) => `(1, ${i + 1}, ${i + 1}, 1, '', '')`).join(
+        ', ',
+      );
       const columns = 'partition_id, first_offset, last_offset, leader_epoch, heads, bodies';
       await other.ask(`insert into log_segments (${columns}) values ${rows}`);
       // The new partition adds statements after the one that fails.
-      const append = adapter.append([sampleBatch({ partition: 1, from: 1 }), sampleBatch({ partition: 2, from: 0 })]);
+      const append = adapter.append([
+        sampleBatch({ partition: 1, from: 1 }),
+        sampleBatch({ partition: 2, from: 0 }),
+      ]);
       await waitUntil('the write waits', waiting, seldom);
       await other.ask('select * from node for update');
       await other.ask('rollback');
@@ -60,7 +70,9 @@ export function registerContention(test: RegisterTest, server: () => Promise<Tes
         const before = proxy.connections;
         const read = adapter.read(1, 0, 9, unlimited); // The first read must open a new session.
         await waitUntil('it was refused twice', () => proxy.connections > before + 2);
-        for (const other of others) await other.end();
+        for (const other of others) {
+          await other.end();
+        }
         assert.is((await read).length, 1);
       });
     });
@@ -76,7 +88,10 @@ interface Contended {
   readonly cancelWaiting: () => Promise<void>;
 }
 
-/** Runs `body` with a second session and a store of one entry. Afterwards the store must have exactly two. */
+/**
+ * Runs `body` with a second session and a store of one entry. Afterwards the store must have
+ * exactly two.
+ */
 async function besideAnother(
   server: () => Promise<TestServer>,
   body: (contended: Contended) => Promise<void>,

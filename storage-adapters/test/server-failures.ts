@@ -23,7 +23,11 @@ export interface ServerTraits {
 }
 
 /** Appends entries while `mishap` runs, then checks that each is stored once and in order. */
-async function appendThrough(adapter: StorageAdapter, partition: number, mishap: () => Promise<void>): Promise<void> {
+async function appendThrough(
+  adapter: StorageAdapter,
+  partition: number,
+  mishap: () => Promise<void>,
+): Promise<void> {
   let end = 0;
   let isOver = false;
   const happened = mishap().finally(() => {
@@ -40,7 +44,11 @@ async function appendThrough(adapter: StorageAdapter, partition: number, mishap:
 }
 
 /** Registers the tests for failures of a database server and of the connection to it. */
-export function registerServerFailures(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits) {
+export function registerServerFailures(
+  test: RegisterTest,
+  server: () => Promise<TestServer>,
+  traits: ServerTraits,
+) {
   registerLostConnections(test, server);
   registerContention(test, server);
   registerOtherNodes(test, server);
@@ -54,7 +62,9 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
     const { url, database, rig } = await emptyDatabase(server);
     await withStore(url, async (adapter) => {
       await appendThrough(adapter, 1, async () => {
-        for (let i = 0; i < 5; i++) await rig.endSessions(database);
+        for (let i = 0; i < 5; i++) {
+          await rig.endSessions(database);
+        }
       });
     });
   });
@@ -78,7 +88,9 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
       async (adapter) => {
         await appendThrough(adapter, 1, async () => {
           await rig.setReadOnly(true);
-          await waitUntil('the outage is told', () => told.length > 0).finally(() => rig.setReadOnly(false));
+          await waitUntil('the outage is told', () => told.length > 0).finally(() =>
+            rig.setReadOnly(false),
+          );
         });
       },
       { onOutage: (reason) => told.push(reason) },
@@ -100,7 +112,9 @@ function registerLostConnections(test: RegisterTest, server: () => Promise<TestS
         for (let answers = 1; answers <= 6; answers++) {
           const before = proxy.connections;
           proxy.cutAfter(answers);
-          while (proxy.connections === before) await append();
+          while (proxy.connections === before) {
+            await append();
+          }
         }
         assert.is((await adapter.read(1, 0, 1e9, unlimited)).length, end);
       });
@@ -121,22 +135,35 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
     const { url } = await emptyDatabase(server);
     const adapters = [openStorage(url), openStorage(url)];
     try {
-      const starts = await Promise.all(adapters.map((adapter) => adapter.open().then(() => 'opened', String)));
-      assert.match(starts.find((start) => start !== 'opened') ?? 'both opened', 'is in use by another node');
+      const starts = await Promise.all(
+        adapters.map((adapter) => adapter.open().then(() => 'opened', String)),
+      );
+      assert.match(
+        starts.find((start) => start !== 'opened') ?? 'both opened',
+        'is in use by another node',
+      );
       await adapters[starts.indexOf('opened')]?.append([sampleBatch({ partition: 1, from: 0 })]);
     } finally {
-      for (const adapter of adapters) await adapter.close();
+      for (const adapter of adapters) {
+        await adapter.close();
+      }
     }
   });
 
   test('a store that a newer program has migrated is refused, and stays as it is', async () => {
     const { url, database, rig } = await emptyDatabase(server);
     await withStore(url, async () => {});
-    const newer = "insert into knex_migrations (name, batch, migration_time) values ('9999-newer', 9, now())";
+    const newer =
+      "insert into knex_migrations (name, batch, migration_time) values ('9999-newer', 9, now())";
     await rig.ask(database, newer);
-    assert.match(await refusal(url), 'written by a newer version of Chasqui (it has the migration "9999-newer")');
+    assert.match(
+      await refusal(url),
+      'written by a newer version of Chasqui (it has the migration "9999-newer")',
+    );
     await rig.ask(database, "delete from knex_migrations where name = '9999-newer'");
-    await withStore(url, async (adapter) => adapter.append([sampleBatch({ partition: 1, from: 0 })]));
+    await withStore(url, async (adapter) =>
+      adapter.append([sampleBatch({ partition: 1, from: 0 })]),
+    );
   });
 
   test('a node that lost the lock to another one can no longer write', async () => {
@@ -147,7 +174,9 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
       await assertCode(adapter.append([sampleBatch({ partition: 1, from: 1 })]), 'failed');
       await assertCode(adapter.read(1, 0, 9, unlimited), 'failed');
     });
-    await withStore(url, async (adapter) => assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1));
+    await withStore(url, async (adapter) =>
+      assert.is((await adapter.read(1, 0, 9, unlimited)).length, 1),
+    );
   });
 
   test('a server that comes back without the last writes it had confirmed is not written to', async () => {
@@ -157,15 +186,25 @@ function registerOtherNodes(test: RegisterTest, server: () => Promise<TestServer
       await rig.ask(database, 'update node set last_write = last_write - 1');
       await rig.endSessions(database);
       const append = adapter.append([sampleBatch({ partition: 1, from: 1 })]);
-      assert.match(await append.then(String, String), 'has lost the last 1 writes that it had confirmed');
+      assert.match(
+        await append.then(String, String),
+        'has lost the last 1 writes that it had confirmed',
+      );
     });
   });
 }
 
-function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits): void {
+function registerRefusals(
+  test: RegisterTest,
+  server: () => Promise<TestServer>,
+  traits: ServerTraits,
+): void {
   test('a user who cannot use the database is told why, and nothing is created', async () => {
     const { url, database, rig } = await emptyDatabase(server);
-    assert.match(await refusal(url.replace('of%20a%20test', 'wrong')), 'the URL of the store has the password');
+    assert.match(
+      await refusal(url.replace('of%20a%20test', 'wrong')),
+      'the URL of the store has the password',
+    );
     assert.match(await refusal(rig.url('store_of_nobody')), /store_of_nobody.*; create it first/);
     assert.match(
       await refusal(rig.url(database, '127.0.0.1:1')),
@@ -186,11 +225,17 @@ function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>,
     try {
       assert.match(await refusal(url), `may lose what it has confirmed: ${says}`);
       const accept = { acceptWeakDurability: true };
-      await withStore(url, async (adapter) => assert.is((await adapter.stats()).durability.weak, says), accept);
+      await withStore(
+        url,
+        async (adapter) => assert.is((await adapter.stats()).durability.weak, says),
+        accept,
+      );
     } finally {
       await rig.process.restart();
     }
-    await withStore(url, async (adapter) => assert.is((await adapter.stats()).durability.weak, undefined));
+    await withStore(url, async (adapter) =>
+      assert.is((await adapter.stats()).durability.weak, undefined),
+    );
   });
 
   test('a server that takes no writes is refused', async () => {
@@ -215,7 +260,11 @@ function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>,
   });
 }
 
-function registerOddDefaults(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits): void {
+function registerOddDefaults(
+  test: RegisterTest,
+  server: () => Promise<TestServer>,
+  traits: ServerTraits,
+): void {
   test("a store is made, written and read back whatever defaults the server's sessions have", async () => {
     for (const args of traits.oddDefaults) {
       const { url, rig } = await emptyDatabase(server);
@@ -224,7 +273,11 @@ function registerOddDefaults(test: RegisterTest, server: () => Promise<TestServe
       try {
         await withStore(url, (adapter) => adapter.append([sampleBatch(rows)]));
         await withStore(url, async (adapter) => {
-          assert.equal(plainRows(await adapter.read(1, 0, 99, unlimited)), sampleRows(rows), args.join(' '));
+          assert.equal(
+            plainRows(await adapter.read(1, 0, 99, unlimited)),
+            sampleRows(rows),
+            args.join(' '),
+          );
         });
       } finally {
         await rig.process.restart();

@@ -1,7 +1,11 @@
 import { test as uvuTest } from 'uvu';
 import type { DatabaseProcess } from '../../broker/test/rig/database-process.ts';
 import { SharedServer } from '../../broker/test/rig/shared-server.ts';
-import { missingPackage, type SkippableTest, testUnless } from '../../broker/test/rig/test-unless.ts';
+import {
+  missingPackage,
+  type SkippableTest,
+  testUnless,
+} from '../../broker/test/rig/test-unless.ts';
 import {
   hastyMysql,
   type MysqlRig,
@@ -41,7 +45,11 @@ export interface TestServer {
   /** Identifies the transaction that waits for a lock, if any. Each retry has a new id. */
   waitingTransaction(database: string): Promise<unknown>;
   /** Flips a bit wherever the column contains these bytes. Returns the number of rows changed. */
-  flipBit(database: string, column: { table: string; name: string }, bytes: Uint8Array): Promise<number>;
+  flipBit(
+    database: string,
+    column: { table: string; name: string },
+    bytes: Uint8Array,
+  ): Promise<number>;
 }
 
 /** The columns that the store protects with checksums. */
@@ -52,7 +60,10 @@ const columns = [
   { table: 'index_blocks', name: 'offsets' },
 ];
 
-/** Provides empty stores. It reuses databases, because emptying one is ten times as fast as creating one. */
+/**
+ * Provides empty stores. It reuses databases, because emptying one is ten times as fast as creating
+ * one.
+ */
 class ServerStores {
   readonly #server: () => Promise<TestServer>;
   readonly #free: string[] = [];
@@ -68,7 +79,9 @@ class ServerStores {
       createAdapter: () => openStorage(server.url(database), { acceptWeakDurability: true }),
       async flipBit(bytes) {
         let count = 0;
-        for (const column of columns) count += await server.flipBit(database, column, bytes);
+        for (const column of columns) {
+          count += await server.flipBit(database, column, bytes);
+        }
         return count;
       },
     });
@@ -90,7 +103,10 @@ interface StoresOfFile extends ServerOfFile<TestServer> {
 
 /** A PostgreSQL server with durable settings. */
 export function postgresServer(args: readonly string[] = []): ServerOfFile<PostgresRig> {
-  return serverOfFile(postgresPackages, new SharedServer<PostgresRig>((body) => withPostgres(body, args)));
+  return serverOfFile(
+    postgresPackages,
+    new SharedServer<PostgresRig>((body) => withPostgres(body, args)),
+  );
 }
 
 const mysqlServers = {
@@ -99,7 +115,10 @@ const mysqlServers = {
 } as const;
 
 /** A MySQL or MariaDB server with durable settings. */
-export function mysqlServer(name: keyof typeof mysqlServers, args: readonly string[] = []): ServerOfFile<MysqlRig> {
+export function mysqlServer(
+  name: keyof typeof mysqlServers,
+  args: readonly string[] = [],
+): ServerOfFile<MysqlRig> {
   const { packages, withServer } = mysqlServers[name];
   return serverOfFile(packages, new SharedServer<MysqlRig>((body) => withServer(body, args)));
 }
@@ -119,7 +138,10 @@ function storesIn(name: string, { server, test }: ServerOfFile<TestServer>): Sto
   return { kind: { name, open: (body) => stores.use(body) }, server, test };
 }
 
-function serverOfFile<Server>(packages: readonly string[], server: SharedServer<Server>): ServerOfFile<Server> {
+function serverOfFile<Server>(
+  packages: readonly string[],
+  server: SharedServer<Server>,
+): ServerOfFile<Server> {
   const test = testUnless(missingPackage(...packages));
   const { run } = test;
   test.run = () => {

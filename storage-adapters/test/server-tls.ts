@@ -1,7 +1,10 @@
 import { chownSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { type CertificateFiles, makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import {
+  type CertificateFiles,
+  makeDevCertificates,
+} from '../../broker/offline/dev-certificates.ts';
 import { serverUser } from '../../broker/test/rig/database-process.ts';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { sampleBatch, unlimited } from '../conformance/sample-rows.ts';
@@ -18,10 +21,17 @@ export interface TlsTraits {
   readonly refusal: string;
 }
 
-export function registerTls(test: RegisterTest, server: () => Promise<TestServer>, traits: TlsTraits): void {
+export function registerTls(
+  test: RegisterTest,
+  server: () => Promise<TestServer>,
+  traits: TlsTraits,
+): void {
   test('a server without TLS is refused when TLS is required', async () => {
     const { url } = await emptyDatabase(server);
-    assert.match(await refusal(`${url}?sslmode=require`), 'add ?sslmode=disable if you trust the network');
+    assert.match(
+      await refusal(`${url}?sslmode=require`),
+      'add ?sslmode=disable if you trust the network',
+    );
   });
 
   test('the connection is encrypted, and the server must match its certificate', async () => {
@@ -36,12 +46,19 @@ export function registerTls(test: RegisterTest, server: () => Promise<TestServer
   });
 }
 
-async function tryCertificates(rig: TestServer, database: string, folder: string, traits: TlsTraits): Promise<void> {
-  const make = (host: string) => makeDevCertificates({ folder, nodes: [host], hosts: [host], now: Date.now() });
+async function tryCertificates(
+  rig: TestServer,
+  database: string,
+  folder: string,
+  traits: TlsTraits,
+): Promise<void> {
+  const make = (host: string) =>
+    makeDevCertificates({ folder, nodes: [host], hosts: [host], now: Date.now() });
   const { ca, nodes } = make('localhost');
   const other = make('db.example');
   giveToServer(folder);
-  const url = (host: string, query: string) => `${rig.url(database, `${host}:${rig.port}`)}?${query}`;
+  const url = (host: string, query: string) =>
+    `${rig.url(database, `${host}:${rig.port}`)}?${query}`;
   const trusted = `sslmode=verify-full&sslrootcert=${ca}`;
   await rig.process.restart(...traits.args(nodes.get('localhost')!));
   for (const [partition, query] of [trusted, 'sslmode=require'].entries()) {
@@ -55,14 +72,24 @@ async function tryCertificates(rig: TestServer, database: string, folder: string
     await refusal(url('localhost', 'sslmode=verify-full')),
     'the authority of its certificate with ?sslrootcert',
   );
-  assert.match(await refusal(url('127.0.0.1', trusted)), /write its name|name the server in the URL as/);
+  assert.match(
+    await refusal(url('127.0.0.1', trusted)),
+    /write its name|name the server in the URL as/,
+  );
   await rig.process.restart(...traits.args(other.nodes.get('db.example')!));
-  assert.match(await refusal(url('localhost', trusted)), 'name the server in the URL as its certificate does');
+  assert.match(
+    await refusal(url('localhost', trusted)),
+    'name the server in the URL as its certificate does',
+  );
 }
 
 /** Gives the files to the server's user. A server refuses a key that others can read. */
 function giveToServer(folder: string): void {
   const { uid, gid } = serverUser;
-  if (uid === undefined) return;
-  for (const name of ['.', ...readdirSync(folder)]) chownSync(join(folder, name), uid, gid);
+  if (uid === undefined) {
+    return;
+  }
+  for (const name of ['.', ...readdirSync(folder)]) {
+    chownSync(join(folder, name), uid, gid);
+  }
 }

@@ -4,7 +4,10 @@ import { OpenStore } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import { keepsRow, partitions, rowSize, rowsPerBatch, stateOf } from './killed-store.ts';
 
-export async function withStore<T>(url: string, body: (store: OpenStore) => Promise<T>): Promise<T> {
+export async function withStore<T>(
+  url: string,
+  body: (store: OpenStore) => Promise<T>,
+): Promise<T> {
   const store = await OpenStore.on({ createAdapter: () => openStorage(url) });
   try {
     return await body(store);
@@ -14,8 +17,8 @@ export async function withStore<T>(url: string, body: (store: OpenStore) => Prom
 }
 
 /**
- * Checks a store after `write-until-killed.ts` was killed: whole batches, exact rows, and a consistent checkpoint in
- * every partition. Returns the end of the logs.
+ * Checks a store after `write-until-killed.ts` was killed: whole batches, exact rows, and a
+ * consistent checkpoint in every partition. Returns the end of the logs.
  */
 export async function verifyKilledStore(store: OpenStore, confirmed: number): Promise<number> {
   const { end } = store.state(1);
@@ -28,9 +31,13 @@ export async function verifyKilledStore(store: OpenStore, confirmed: number): Pr
     const rows = plainRows(await store.adapter.read(partition, 0, 1e9, unlimited));
     assert.equal(
       rows.map(({ offset }) => offset),
-      expected.map(({ offset }) => offset).filter((offset) => offset >= state.floor || keepsRow(offset)),
+      expected
+        .map(({ offset }) => offset)
+        .filter((offset) => offset >= state.floor || keepsRow(offset)),
     );
-    assert.ok(rows.every(({ offset, bytes }) => Buffer.from(bytes).equals(expected[offset]!.bytes)));
+    assert.ok(
+      rows.every(({ offset, bytes }) => Buffer.from(bytes).equals(expected[offset]!.bytes)),
+    );
     await verifyCheckpoint(store, partition);
   }
   return end;
@@ -38,7 +45,9 @@ export async function verifyKilledStore(store: OpenStore, confirmed: number): Pr
 
 async function verifyCheckpoint({ adapter }: OpenStore, partition: number): Promise<void> {
   const checkpoint = await adapter.loadCheckpoint(partition, 'newest');
-  if (checkpoint === undefined) return;
+  if (checkpoint === undefined) {
+    return;
+  }
   const { offset, header, parts } = checkpoint;
   assert.equal(new Uint8Array(header), stateOf(offset));
   assert.equal(

@@ -3,7 +3,8 @@ import { emptySlice, sampleBatch } from '../conformance/sample-rows.ts';
 import { openStorage } from '../open-storage.ts';
 import { keepsRow, partitions, rowSize, rowsPerBatch, stateOf } from './killed-store.ts';
 
-// A program that appends, checkpoints and prunes for ever. It prints the log's end after each durable append.
+// A program that appends, checkpoints and prunes for ever. It prints the log's end after each
+// durable append.
 const adapter = openStorage(process.argv[2]!);
 const { partitions: found } = await adapter.open();
 let end = found[0]?.end ?? 0;
@@ -12,11 +13,15 @@ const floors = new Map(found.map(({ partition, floor }) => [partition, floor]));
 
 for (let round = 0; ; round++) {
   await adapter.append(
-    partitions.map((partition) => sampleBatch({ partition, from: end, count: rowsPerBatch, size: rowSize })),
+    partitions.map((partition) =>
+      sampleBatch({ partition, from: end, count: rowsPerBatch, size: rowSize }),
+    ),
   );
   end += rowsPerBatch;
   writeSync(1, `${end}\n`);
-  if (round % 4 === 3) await checkpointAndPrune();
+  if (round % 4 === 3) {
+    await checkpointAndPrune();
+  }
 }
 
 async function checkpointAndPrune(): Promise<void> {
@@ -26,7 +31,9 @@ async function checkpointAndPrune(): Promise<void> {
     }
     await adapter.completeCheckpoint(partition, end, stateOf(end));
     const floor = floors.get(partition) ?? 0;
-    const rows = Array.from({ length: end - floor }, (_, i) => floor + i).filter((offset) => !keepsRow(offset));
+    const rows = Array.from({ length: end - floor }, (_, i) => floor + i).filter(
+      (offset) => !keepsRow(offset),
+    );
     await adapter.prune(partition, { ...emptySlice, rows, floor: end });
     floors.set(partition, end);
   }

@@ -16,7 +16,9 @@ const test = testUnless(missingPackage('chromium', 'nginx'));
 /** The code blocks of a page of the manual that are in this language. */
 function blocksOf(page: string, language: string): string[] {
   const text = readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
-  return [...text.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map(([, block]) => block!);
+  return [...text.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map(
+    ([, block]) => block!,
+  );
 }
 
 const pages = blocksOf('browser.md', 'html');
@@ -33,7 +35,10 @@ interface Site {
   replaceToken(): Promise<void>;
 }
 
-/** Runs the application's server: the manual's pages at `/0` and `/1`, the SDK, the token and tickets. */
+/**
+ * Runs the application's server: the manual's pages at `/0` and `/1`, the SDK, the token and
+ * tickets.
+ */
 async function withSite(body: (site: Site) => Promise<void>): Promise<void> {
   await using server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -44,24 +49,44 @@ async function withSite(body: (site: Site) => Promise<void>): Promise<void> {
       async (proxy) => {
         await using admin = await connect({ nodes: node.address, token: node.adminToken });
         await admin.queues.create({ name: 'orders', private: true });
-        const newToken = () => admin.tokens.create({ name: 'page', pattern: 'orders', rights: ['watch'] });
+        const newToken = () =>
+          admin.tokens.create({ name: 'page', pattern: 'orders', rights: ['watch'] });
         let token = await newToken();
-        await using watcher = await connect({ nodes: node.address, token: () => token.token, timeoutMs: 1_000 });
+        await using watcher = await connect({
+          nodes: node.address,
+          token: () => token.token,
+          timeoutMs: 1_000,
+        });
         const contentOf = async (path: string): Promise<[type: string, content: string]> => {
-          if (path === '/token.json') return ['application/json', JSON.stringify(token)];
-          if (path === '/ticket')
-            return ['application/json', JSON.stringify(await watcher.feedTicket({ queue: 'orders' }))];
-          if (!path.startsWith(sdkFolder))
-            return ['text/html', pages[Number(path.slice(1))]?.replace(addressInManual, proxy) ?? ''];
+          if (path === '/token.json') {
+            return ['application/json', JSON.stringify(token)];
+          }
+          if (path === '/ticket') {
+            return [
+              'application/json',
+              JSON.stringify(await watcher.feedTicket({ queue: 'orders' })),
+            ];
+          }
+          if (!path.startsWith(sdkFolder)) {
+            return [
+              'text/html',
+              pages[Number(path.slice(1))]?.replace(addressInManual, proxy) ?? '',
+            ];
+          }
           return [
             'text/javascript',
-            await readFile(new URL(`../../${path.slice(sdkFolder.length)}`, import.meta.url), 'utf8'),
+            await readFile(
+              new URL(`../../${path.slice(sdkFolder.length)}`, import.meta.url),
+              'utf8',
+            ),
           ];
         };
         server.on('request', (request, response) =>
           contentOf(request.url!).then(
             ([type, content]) =>
-              response.writeHead(200, { 'content-type': type, 'cache-control': 'max-age=600' }).end(content),
+              response
+                .writeHead(200, { 'content-type': type, 'cache-control': 'max-age=600' })
+                .end(content),
             () => response.writeHead(503).end(),
           ),
         );
@@ -89,7 +114,10 @@ async function assertShown(tabs: readonly Tab[], expected: readonly string[]): P
   }
 }
 
-/** Opens a page in eight tabs. Each must show every order, across the end of the token and a crash of the node. */
+/**
+ * Opens a page in eight tabs. Each must show every order, across the end of the token and a crash
+ * of the node.
+ */
 async function tryPage(tabs: readonly Tab[], { node, admin, replaceToken }: Site): Promise<void> {
   const expected = ['Watching orders.'];
   const sendOrder = async (n: number) => {
@@ -103,9 +131,13 @@ async function tryPage(tabs: readonly Tab[], { node, admin, replaceToken }: Site
   await sendOrder(2);
   await node.kill('SIGKILL');
   // Waits until the page has met the proxy's error.
-  const failures = "performance.getEntriesByType('resource').filter((one) => one.name.includes('/v1/feed')).length";
+  const failures =
+    "performance.getEntriesByType('resource').filter((one) => one.name.includes('/v1/feed')).length";
   const before = Number(await tabs[0]!.evaluate(failures));
-  await waitUntil('a tab has tried again', async () => Number(await tabs[0]!.evaluate(failures)) > before + 1);
+  await waitUntil(
+    'a tab has tried again',
+    async () => Number(await tabs[0]!.evaluate(failures)) > before + 1,
+  );
   await node.restart();
   expected.push('Some orders may be missing.');
   await assertShown(tabs, expected);
@@ -138,9 +170,13 @@ for (const [index, name] of ['the SDK', 'EventSource'].entries()) {
     withSite((site) =>
       withBrowser(async (open) => {
         const tabs: Tab[] = [];
-        while (tabs.length < 8) tabs.push(await open(`${site.url}/${index}`));
+        while (tabs.length < 8) {
+          tabs.push(await open(`${site.url}/${index}`));
+        }
         await tryPage(tabs, site);
-        if (index > 0) return;
+        if (index > 0) {
+          return;
+        }
         assert.equal(await tabs[0]!.evaluate(roundTrip(site.proxy, site.node.token)), [
           '{"ñ":1}',
           [0, 255],

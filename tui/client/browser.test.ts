@@ -13,12 +13,18 @@ test('the browser entry loads only our own files, and uses nothing of Node.js', 
   for (const file of files) {
     const code = withoutComments(readFileSync(new URL(file), 'utf8'));
     for (const { specifier } of readImports(code)) {
-      if (specifier.startsWith('.')) files.add(new URL(specifier, file).href);
-      else offences.push(`${file} imports ${specifier}`);
+      if (specifier.startsWith('.')) {
+        files.add(new URL(specifier, file).href);
+      } else {
+        offences.push(`${file} imports ${specifier}`);
+      }
     }
     // Use these through `globalThis`, with a way to do without. proto/bytes.ts replaces Buffer.
-    for (const [use] of code.matchAll(/(?<![\w.])(?:Buffer\b|process\.\w+|(?:set|clear)Immediate\b)|\.unref\(/g))
+    for (const [use] of code.matchAll(
+      /(?<![\w.])(?:Buffer\b|process\.\w+|(?:set|clear)Immediate\b)|\.unref\(/g,
+    )) {
       offences.push(`${file} uses ${use}`);
+    }
   }
   assert.equal(offences, []);
   assert.ok([...files].some((file) => file.endsWith('/send-lane.js')));
@@ -34,7 +40,9 @@ test('over fetch a producer and a worker exchange JSON and bytes, also across a 
       await Promise.all([restart(), queue.send({ payload: new Uint8Array([104, 105]) })]);
       const done = new AbortController();
       const texts: string[] = [];
-      await queue.work((message) => texts.push(message.text()) === 2 && done.abort(), { signal: done.signal });
+      await queue.work((message) => texts.push(message.text()) === 2 && done.abort(), {
+        signal: done.signal,
+      });
       assert.equal(texts, ['{"ñ":1}', 'hi']);
       assert.is((await queue.info()).counts.acked, 2);
     },
@@ -60,8 +68,14 @@ test('a token function is called once for many calls, and again when its token h
 test('a feed outlasts a failing token function, and ends when the function throws a ChasquiError', () =>
   withNodeAndClient(async (admin, { url }) => {
     await admin.queues.create({ name: 'q' });
-    const failures = [new TypeError('Failed to fetch'), new ChasquiError('unauthenticated', { detail: 'Signed out.' })];
-    await using chasqui = await connect({ nodes: url, token: () => Promise.reject(failures.shift()) });
+    const failures = [
+      new TypeError('Failed to fetch'),
+      new ChasquiError('unauthenticated', { detail: 'Signed out.' }),
+    ];
+    await using chasqui = await connect({
+      nodes: url,
+      token: () => Promise.reject(failures.shift()),
+    });
     assert.is((await rejection(chasqui.queue('q').feed().next())).message, 'Signed out.');
   }));
 
@@ -72,7 +86,9 @@ test('in a page a long wait is split into short polls, so that other tabs get a 
     return Response.json({ cursor: 'changed' });
   };
   for (const isPage of [false, true]) {
-    if (isPage) Object.assign(globalThis, { document: {} });
+    if (isPage) {
+      Object.assign(globalThis, { document: {} });
+    }
     await using chasqui = await connect({ nodes: 'http://a.invalid', fetch });
     Reflect.deleteProperty(globalThis, 'document');
     await chasqui.stats({ cursor: 'old', waitMs: 30_000 });
@@ -82,7 +98,10 @@ test('in a page a long wait is split into short polls, so that other tabs get a 
 
 test('errors over fetch have the codes of the Node.js client', async () => {
   assert.is((await rejection(connect({} as never))).code, 'invalid_request');
-  await using chasqui = await connect({ nodes: `http://127.0.0.1:${(await freePorts(1))[0]}`, token: 't' });
+  await using chasqui = await connect({
+    nodes: `http://127.0.0.1:${(await freePorts(1))[0]}`,
+    token: 't',
+  });
   assert.is((await rejection(chasqui.stats({}, { requestId: 'a\nb' }))).code, 'invalid_request');
   const stop = new AbortController();
   const errors: ChasquiError[] = [];

@@ -1,4 +1,5 @@
-// The entry of the package for browsers, edge runtimes and Bun. It needs `fetch`, and nothing of Node.js.
+// The entry of the package for browsers, edge runtimes and Bun. It needs `fetch`, and nothing of
+// Node.js.
 
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
@@ -11,17 +12,23 @@ export type * from './client.ts';
 export { Chasqui, ChasquiError, Reject };
 
 export interface ConnectOptions extends ClientOptions {
-  /** The address of a node or of its proxy, as `https://HOST:PORT`. With several, the client fails over. */
+  /**
+   * The address of a node or of its proxy, as `https://HOST:PORT`. With several, the client fails
+   * over.
+   */
   readonly nodes: string | readonly string[];
-  /** Whether to use nodes learned from the cluster. Default false, because a page can rarely reach them. */
+  /**
+   * Whether to use nodes learned from the cluster. Default false, because a page can rarely reach
+   * them.
+   */
   readonly learnNodes?: boolean | undefined;
   /** The function that sends the requests. Default: the global `fetch`. */
   readonly fetch?: Fetch | undefined;
 }
 
 /**
- * The longest long-poll of a page. Over HTTP/1.1 a browser opens six connections to a host for all tabs together.
- * Further requests wait until a poll ends.
+ * The longest long-poll of a page. Over HTTP/1.1 a browser opens six connections to a host for all
+ * tabs together. Further requests wait until a poll ends.
  */
 const pagePollMs = 2_000;
 
@@ -31,10 +38,19 @@ const pagePollMs = 2_000;
  */
 export async function connect(options: ConnectOptions): Promise<Chasqui> {
   knownOptions(options, { ...connectUsage, takes: { ...connectUsage.takes, fetch: true } });
-  if (options?.nodes === undefined)
-    throw new ChasquiError('invalid_request', { detail: 'Give `nodes`: the address of a node or of its proxy.' });
+  if (options?.nodes === undefined) {
+    throw new ChasquiError('invalid_request', {
+      detail: 'Give `nodes`: the address of a node or of its proxy.',
+    });
+  }
   const { nodes, learnNodes = false, fetch = globalThis.fetch } = options;
   const isPage = 'document' in globalThis || 'importScripts' in globalThis;
-  const endpoint = { ...fromOptions(nodes, options), longestPollMs: isPage ? pagePollMs : undefined };
-  return createClient(endpoint, ({ origin }) => new FetchPool(origin, fetch), { ...options, learnNodes });
+  const endpoint = {
+    ...fromOptions(nodes, options),
+    longestPollMs: isPage ? pagePollMs : undefined,
+  };
+  return createClient(endpoint, ({ origin }) => new FetchPool(origin, fetch), {
+    ...options,
+    learnNodes,
+  });
 }

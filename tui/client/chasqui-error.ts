@@ -21,9 +21,9 @@ export interface Issue {
 }
 
 /**
- * The error type of the SDK. Most codes come from a node. The client adds `unreachable` (no node could be reached),
- * `timed_out` (no response before the deadline) and `outcome_unknown` (the response was lost, so the call may have
- * taken effect).
+ * The error type of the SDK. Most codes come from a node. The client adds `unreachable` (no node
+ * could be reached), `timed_out` (no response before the deadline) and `outcome_unknown` (the
+ * response was lost, so the call may have taken effect).
  */
 export class ChasquiError extends Error {
   static {
@@ -35,7 +35,10 @@ export class ChasquiError extends Error {
   /** HTTP status of the response. Without a response, the usual status of the code. */
   readonly status: number;
   readonly detail: string | undefined;
-  /** The request that failed (`POST /v1/queues/orders/receive`) or the destination of the message (`queue orders`). */
+  /**
+   * The request that failed (`POST /v1/queues/orders/receive`) or the destination of the message
+   * (`queue orders`).
+   */
   readonly about: string | undefined;
   /** The request's id. Search the node's log for it. */
   readonly requestId: string | undefined;
@@ -49,7 +52,10 @@ export class ChasquiError extends Error {
   readonly results: readonly unknown[] | undefined;
 
   constructor(code: ErrorCode, options: ChasquiErrorOptions = {}) {
-    super(options.detail ?? sentenceOf(code, options), options.cause === undefined ? {} : { cause: options.cause });
+    super(
+      options.detail ?? sentenceOf(code, options),
+      options.cause === undefined ? {} : { cause: options.cause },
+    );
     this.name = 'ChasquiError';
     this.code = code;
     this.status = options.status ?? errorCatalogue[code].status;
@@ -70,7 +76,9 @@ export function shareAcrossCopies(type: { readonly prototype: object }, name: st
   Object.defineProperty(type, Symbol.hasInstance, {
     value(this: object, value: unknown) {
       // A subclass inherits this method, and must still accept only its own instances.
-      if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, value);
+      if (this !== type) {
+        return Function.prototype[Symbol.hasInstance].call(this, value);
+      }
       try {
         return brand in Object(value);
       } catch {
@@ -80,7 +88,9 @@ export function shareAcrossCopies(type: { readonly prototype: object }, name: st
   });
 }
 
-/** The message of an error without a detail: the code's sentence, followed by the invalid fields. */
+/**
+ * The message of an error without a detail: the code's sentence, followed by the invalid fields.
+ */
 function sentenceOf(code: ErrorCode, { issues = [] }: ChasquiErrorOptions): string {
   const fields = issues.map(({ path, message }) => ` ${path.replace(/^\/body\//, '')} ${message}.`);
   return errorCatalogue[code].sentence + fields.join('');
@@ -98,15 +108,17 @@ export function errorOfProblem(status: number, body: Problem, about: string): Ch
     status,
     about,
     requestId: body.requestId,
-    // The Retry-After header is ignored. Every temporary refusal has one for other clients, and it has only whole
-    // seconds.
+    // The Retry-After header is ignored. Every temporary refusal has one for other clients, and it
+    // has only whole seconds.
     retryAfterMs: body.retryAfterMs,
     issues: body.issues,
     results: body.results,
   });
 }
 
-/** Whether the body is an error from a Chasqui node. Proxies and other servers use other formats. */
+/**
+ * Whether the body is an error from a Chasqui node. Proxies and other servers use other formats.
+ */
 export function isProblem(body: unknown): body is Problem {
   const { code, type } = Object(body) as Partial<Problem>;
   return typeof code === 'string' && (isErrorCode(code) || typeof type === 'string');
@@ -121,25 +133,31 @@ export function errorOfItem(error: ItemError, about?: string, requestId?: string
 }
 
 /**
- * Keeps an error code that this client knows. Replaces an unknown one, from a newer node, with `nearest()` and names
- * the original in `detail`.
+ * Keeps an error code that this client knows. Replaces an unknown one, from a newer node, with
+ * `nearest()` and names the original in `detail`.
  */
 function withKnownCode(
   code: string,
   detail: string | undefined,
   nearest: () => ErrorCode,
 ): { code: ErrorCode; detail?: string } {
-  if (isErrorCode(code)) return detail === undefined ? { code } : { code, detail };
+  if (isErrorCode(code)) {
+    return detail === undefined ? { code } : { code, detail };
+  }
   const text = detail ?? 'This client does not know the code; it is older than the node.';
   return { code: nearest(), detail: `${code}: ${text}` };
 }
 
 /**
- * Guesses an error code from the HTTP status when a newer node sent an unknown code. A temporary error must stay
- * retryable, and an unknown code does not tell whether the call took effect.
+ * Guesses an error code from the HTTP status when a newer node sent an unknown code. A temporary
+ * error must stay retryable, and an unknown code does not tell whether the call took effect.
  */
 function codeOfLaterNode(status: number): ErrorCode {
-  if (status === 429) return 'too_many_requests';
-  if (status === 503) return 'outcome_unknown';
+  if (status === 429) {
+    return 'too_many_requests';
+  }
+  if (status === 503) {
+    return 'outcome_unknown';
+  }
   return status >= 500 ? 'internal' : 'invalid_request';
 }

@@ -24,7 +24,10 @@ import { MqttClients } from './resources/mqtt-clients.ts';
 import { QueueClient, type QueueDependencies } from './resources/queue-client.ts';
 import { Queues } from './resources/queues.ts';
 import { Schedules } from './resources/schedules.ts';
-import { SubscriptionClient, type SubscriptionDependencies } from './resources/subscription-client.ts';
+import {
+  SubscriptionClient,
+  type SubscriptionDependencies,
+} from './resources/subscription-client.ts';
 import { Subscriptions } from './resources/subscriptions.ts';
 import { TopicClient, type TopicDependencies } from './resources/topic-client.ts';
 import { Topics } from './resources/topics.ts';
@@ -59,7 +62,10 @@ export class Chasqui implements AsyncDisposable {
   readonly schedules: Schedules;
   readonly messages: Messages;
   readonly definitions = new Definitions(this);
-  /** Name of the saved connection (context) in use. Undefined if options or the environment gave the connection. */
+  /**
+   * Name of the saved connection (context) in use. Undefined if options or the environment gave the
+   * connection.
+   */
   readonly context: string | undefined;
 
   readonly #transport: Transport;
@@ -123,7 +129,9 @@ export class Chasqui implements AsyncDisposable {
     };
   }
 
-  /** Addresses of the nodes in use: first the configured ones, then those learned from the cluster. */
+  /**
+   * Addresses of the nodes in use: first the configured ones, then those learned from the cluster.
+   */
   get nodes(): readonly string[] {
     return this.#transport.urls;
   }
@@ -134,14 +142,18 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Returns a handle for a queue. Makes no request, so you get the error for a missing queue only at the handle's first
-   * call. `queue<Order>(name)` types its payloads. `queue(name, { schema })` also checks them.
+   * Returns a handle for a queue. Makes no request, so you get the error for a missing queue only
+   * at the handle's first call. `queue<Order>(name)` types its payloads. `queue(name, { schema })`
+   * also checks them.
    */
   queue<Input = unknown, Output = Input>(
     name: string,
     options?: HandleOptions<Input, Output>,
   ): QueueClient<Input, Output>;
-  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.queue, chasqui)`. */
+  /**
+   * Returns an untyped handle. Use this form as a callback, as in
+   * `names.map(chasqui.queue, chasqui)`.
+   */
   queue(name: string): QueueClient;
   queue(name: string, options?: HandleOptions): QueueClient {
     return new QueueClient(name, this.#queueParts, PayloadCheck.of('queue', options));
@@ -149,7 +161,10 @@ export class Chasqui implements AsyncDisposable {
 
   /** Returns a handle for a topic. Makes no request. */
   topic<Input = unknown>(name: string, options?: HandleOptions<Input, unknown>): TopicClient<Input>;
-  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.topic, chasqui)`. */
+  /**
+   * Returns an untyped handle. Use this form as a callback, as in
+   * `names.map(chasqui.topic, chasqui)`.
+   */
   topic(name: string): TopicClient;
   topic(name: string, options?: HandleOptions): TopicClient {
     return new TopicClient(name, this.#topicParts, PayloadCheck.of('topic', options));
@@ -160,14 +175,22 @@ export class Chasqui implements AsyncDisposable {
     name: string,
     options?: HandleOptions<Input, Output>,
   ): SubscriptionClient<Input, Output>;
-  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.subscription, chasqui)`. */
+  /**
+   * Returns an untyped handle. Use this form as a callback, as in
+   * `names.map(chasqui.subscription, chasqui)`.
+   */
   subscription(name: string): SubscriptionClient;
   subscription(name: string, options?: HandleOptions): SubscriptionClient {
-    return new SubscriptionClient(name, this.#subscriptionParts, PayloadCheck.of('subscription', options));
+    return new SubscriptionClient(
+      name,
+      this.#subscriptionParts,
+      PayloadCheck.of('subscription', options),
+    );
   }
 
   /**
-   * Watches new messages whose address matches `filter`, without consuming them. Leave the loop to stop.
+   * Watches new messages whose address matches `filter`, without consuming them. Leave the loop to
+   * stop.
    * @throws ChasquiError on a permanent error: `invalid_filter`, `invalid_token`, …
    */
   feed<Payload = unknown>(
@@ -177,14 +200,23 @@ export class Chasqui implements AsyncDisposable {
     return this.#feed({ filter }, options);
   }
 
-  /** Returns the latest messages of all queues and topics, or of one, newest first. They may have been consumed. */
+  /**
+   * Returns the latest messages of all queues and topics, or of one, newest first. They may have
+   * been consumed.
+   */
   latestMessages(query: LatestQuery = {}, options: CallOptions = {}): Promise<LatestMessages> {
-    return this.#calls.ask({ ...options, method: 'GET', path: feedPaths.latest, query, repeatable: true });
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: feedPaths.latest,
+      query,
+      repeatable: true,
+    });
   }
 
   /**
-   * Returns a ticket with which a browser's EventSource opens this feed. The ticket is valid for a minute, and allows
-   * nothing else.
+   * Returns a ticket with which a browser's EventSource opens this feed. The ticket is valid for a
+   * minute, and allows nothing else.
    * @throws ChasquiError `forbidden`, `queue_not_found`, …
    */
   feedTicket(of: FeedOf, options: CallOptions = {}): Promise<FeedTicket> {
@@ -192,21 +224,47 @@ export class Chasqui implements AsyncDisposable {
     return this.#calls.ask({ ...call, body: encodeJson(of) });
   }
 
-  /** Returns rates and depths of queues. With `cursor` and `waitMs`, waits until something changes. */
+  /**
+   * Returns rates and depths of queues. With `cursor` and `waitMs`, waits until something changes.
+   */
   stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<Stats> {
     const call = { ...options, method: 'GET', path: statsPaths.stats, repeatable: true } as const;
-    const callFor = (waitMs: number) => ({ ...call, query: query.waitMs === undefined ? query : { ...query, waitMs } });
-    return this.#calls.poll(query.waitMs ?? 0, callFor, ({ cursor }: Stats) => cursor === query.cursor);
+    const callFor = (waitMs: number) => ({
+      ...call,
+      query: query.waitMs === undefined ? query : { ...query, waitMs },
+    });
+    return this.#calls.poll(
+      query.waitMs ?? 0,
+      callFor,
+      ({ cursor }: Stats) => cursor === query.cursor,
+    );
   }
 
-  /** Fetches the backlog and the counts of the whole broker over time, as far as you may see them. */
+  /**
+   * Fetches the backlog and the counts of the whole broker over time, as far as you may see them.
+   */
   history(query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
-    return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.history, query, repeatable: true });
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: statsPaths.history,
+      query,
+      repeatable: true,
+    });
   }
 
-  /** Lists the causes of the problems in the whole broker, the worst first, as far as you may see them. */
+  /**
+   * Lists the causes of the problems in the whole broker, the worst first, as far as you may see
+   * them.
+   */
   why(query: BrokerCausesQuery = {}, options: CallOptions = {}): Promise<BrokerCauses> {
-    return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.why, query, repeatable: true });
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: statsPaths.why,
+      query,
+      repeatable: true,
+    });
   }
 
   /** Returns the status of the cluster, as the node that answers sees it. */
@@ -214,9 +272,17 @@ export class Chasqui implements AsyncDisposable {
     return this.#discovery.cluster(options);
   }
 
-  /** Asks every known node once for its view of the cluster. Nodes that do not answer in time are left out. */
+  /**
+   * Asks every known node once for its view of the cluster. Nodes that do not answer in time are
+   * left out.
+   */
   async clusterViews(options: CallOptions = {}): Promise<api.Cluster[]> {
-    const call = { ...options, method: 'GET', path: clusterPaths.cluster, repeatable: false } as const;
+    const call = {
+      ...options,
+      method: 'GET',
+      path: clusterPaths.cluster,
+      repeatable: false,
+    } as const;
     const views = await this.#calls.askEach<api.Cluster>({ ...call, resultField: 'nodes' });
     return [...views].map(([url, view]) => {
       // An older node does not say its name.
@@ -225,31 +291,72 @@ export class Chasqui implements AsyncDisposable {
     });
   }
 
-  /** Asks every known node once whether it waits to join its cluster, as after a wrong `--coordinator`, and why. */
+  /**
+   * Asks every known node once whether it waits to join its cluster, as after a wrong
+   * `--coordinator`, and why.
+   */
   async waitingNodes(options: CallOptions = {}): Promise<{ url: string; reason: string }[]> {
     const isAnswer = (body: unknown) => Object(body).waiting === true;
-    const call = { ...options, method: 'GET', path: clusterPaths.readyz, repeatable: false, isAnswer } as const;
+    const call = {
+      ...options,
+      method: 'GET',
+      path: clusterPaths.readyz,
+      repeatable: false,
+      isAnswer,
+    } as const;
     const answers = await this.#calls.askEach<api.Health>(call);
-    return [...answers].flatMap(([url, health]) => (isAnswer(health) ? [{ url, reason: String(health.reason) }] : []));
-  }
-
-  /** Returns the newest cluster events, or all events since `cursor`. For admins. @throws ChasquiError `forbidden` */
-  clusterEvents(query: { readonly cursor?: string } = {}, options: CallOptions = {}): Promise<api.ClusterEvents> {
-    return this.#calls.ask({ ...options, method: 'GET', path: clusterPaths.events, query, repeatable: true });
-  }
-
-  /** Returns the settings of the whole cluster. For a closed broker, it also lists what is still public. */
-  clusterSettings(options: CallOptions = {}): Promise<api.ClusterSettings> {
-    return this.#calls.ask({ ...options, method: 'GET', path: clusterPaths.settings, repeatable: true });
+    return [...answers].flatMap(([url, health]) =>
+      isAnswer(health) ? [{ url, reason: String(health.reason) }] : [],
+    );
   }
 
   /**
-   * Changes the given settings, and keeps the others. For admins. `copies` can only rise, and from three copies on a
-   * `minInSync` of 1 rises to 2. @throws ChasquiError `forbidden`, `invalid_request`, `upgrade_needed`
+   * Returns the newest cluster events, or all events since `cursor`. For admins. @throws
+   * ChasquiError `forbidden`
    */
-  updateClusterSettings(patch: api.ClusterSettingsPatch, options: CallOptions = {}): Promise<api.ClusterSettings> {
+  clusterEvents(
+    query: { readonly cursor?: string } = {},
+    options: CallOptions = {},
+  ): Promise<api.ClusterEvents> {
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: clusterPaths.events,
+      query,
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Returns the settings of the whole cluster. For a closed broker, it also lists what is still
+   * public.
+   */
+  clusterSettings(options: CallOptions = {}): Promise<api.ClusterSettings> {
+    return this.#calls.ask({
+      ...options,
+      method: 'GET',
+      path: clusterPaths.settings,
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Changes the given settings, and keeps the others. For admins. `copies` can only rise, and from
+   * three copies on a `minInSync` of 1 rises to 2. @throws ChasquiError `forbidden`,
+   * `invalid_request`, `upgrade_needed`
+   */
+  updateClusterSettings(
+    patch: api.ClusterSettingsPatch,
+    options: CallOptions = {},
+  ): Promise<api.ClusterSettings> {
     const body = encodeJson(patch);
-    return this.#calls.ask({ ...options, method: 'PATCH', path: clusterPaths.settings, body, repeatable: true });
+    return this.#calls.ask({
+      ...options,
+      method: 'PATCH',
+      path: clusterPaths.settings,
+      body,
+      repeatable: true,
+    });
   }
 
   /**
@@ -257,18 +364,32 @@ export class Chasqui implements AsyncDisposable {
    * @throws ChasquiError `node_not_found`, `node_alone`, `forbidden`
    */
   async drainNode(name: string, options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'POST', path: clusterPaths.drain(name), repeatable: true });
-  }
-
-  /** Cancels a drain: the node gets partition leaderships and replicas again. @throws ChasquiError as `drainNode` */
-  async undrainNode(name: string, options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'DELETE', path: clusterPaths.drain(name), repeatable: true });
+    await this.#calls.call({
+      ...options,
+      method: 'POST',
+      path: clusterPaths.drain(name),
+      repeatable: true,
+    });
   }
 
   /**
-   * Makes a node the leader of a partition. The node needs an in-sync copy. Leaders stay balanced, so the node may lose
-   * another partition.
-   * @throws ChasquiError `not_in_sync`, `partition_not_found`, `node_not_found`, `node_alone`, `forbidden`
+   * Cancels a drain: the node gets partition leaderships and replicas again. @throws ChasquiError
+   * as `drainNode`
+   */
+  async undrainNode(name: string, options: CallOptions = {}): Promise<void> {
+    await this.#calls.call({
+      ...options,
+      method: 'DELETE',
+      path: clusterPaths.drain(name),
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Makes a node the leader of a partition. The node needs an in-sync copy. Leaders stay balanced,
+   * so the node may lose another partition.
+   * @throws ChasquiError `not_in_sync`, `partition_not_found`, `node_not_found`, `node_alone`,
+   * `forbidden`
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
     const path = clusterPaths.leader(partition);
@@ -277,16 +398,22 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Replaces the key that signs tokens. All log-in sessions and signed tokens are revoked, including the session of
-   * this client. For admins.
+   * Replaces the key that signs tokens. All log-in sessions and signed tokens are revoked,
+   * including the session of this client. For admins.
    * @throws ChasquiError `forbidden`, `upgrade_needed`
    */
   replaceSigningKey(options: CallOptions = {}): Promise<api.KeyReplacement> {
-    return this.#calls.ask({ ...options, method: 'POST', path: clusterPaths.replaceKey, repeatable: false });
+    return this.#calls.ask({
+      ...options,
+      method: 'POST',
+      path: clusterPaths.replaceKey,
+      repeatable: false,
+    });
   }
 
   /**
-   * Checks whether a node is ready. Needs no token. A node that is not ready answers `unavailable` with a reason.
+   * Checks whether a node is ready. Needs no token. A node that is not ready answers `unavailable`
+   * with a reason.
    * @throws ChasquiError `unreachable`
    */
   async ready(options: CallOptions = {}): Promise<api.Health> {
@@ -301,8 +428,9 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. Inside a
-   * handler, it only starts these steps and resolves at once, because it would otherwise wait for that handler.
+   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and
+   * disconnects. Inside a handler, it only starts these steps and resolves at once, because it
+   * would otherwise wait for that handler.
    */
   close(): Promise<void> {
     this.#closed ??= this.#leave();
@@ -318,7 +446,9 @@ export class Chasqui implements AsyncDisposable {
     await Promise.all([...this.#receiving.leaving].map((leave) => leave()));
     this.#drained.abort();
     await this.#sender.close();
-    await Promise.all([this.#queueParts, this.#subscriptionParts].map(({ settlers }) => settlers.idle()));
+    await Promise.all(
+      [this.#queueParts, this.#subscriptionParts].map(({ settlers }) => settlers.idle()),
+    );
     await this.#discovery.close();
     await this.#transport.close();
   }

@@ -4,7 +4,11 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 
-export type { FailureCause, SharedValue, SickWorker } from '../../proto/diagnosis/failure-causes.ts';
+export type {
+  FailureCause,
+  SharedValue,
+  SickWorker,
+} from '../../proto/diagnosis/failure-causes.ts';
 export type { Cause, Reason } from '../../proto/diagnosis/verdict.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type {
@@ -16,7 +20,12 @@ export type {
   NewServiceToken,
   ServiceToken,
 } from '../../proto/http/access.ts';
-export type { AffectedGroup, BrokerCause, BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
+export type {
+  AffectedGroup,
+  BrokerCause,
+  BrokerCauses,
+  BrokerCausesQuery,
+} from '../../proto/http/broker-causes.ts';
 export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
 export type {
   Cluster,
@@ -119,7 +128,12 @@ export type { BatchHandler, Handler, WorkOptions } from './receive/worker.ts';
 export type { WorkerHandle, WorkerState } from './receive/worker-handle.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
-export type { CountOptions, DeleteMatchesOptions, Matches, PostponeOptions } from './resources/group-matches.ts';
+export type {
+  CountOptions,
+  DeleteMatchesOptions,
+  Matches,
+  PostponeOptions,
+} from './resources/group-matches.ts';
 export type { RetryOptions } from './resources/group-messages.ts';
 export type { WhyOptions } from './resources/groups.ts';
 export type { SendOptions } from './resources/messages.ts';

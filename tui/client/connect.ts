@@ -1,8 +1,20 @@
 import type { Tokens } from '../../proto/http/users.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type Context, ContextStore, joinAuthorities, readAuthority } from './contexts/context-store.ts';
-import { type ClientOptions, connectUsage, createClient, type Endpoint, fromOptions, toList } from './create-client.ts';
+import {
+  type Context,
+  ContextStore,
+  joinAuthorities,
+  readAuthority,
+} from './contexts/context-store.ts';
+import {
+  type ClientOptions,
+  connectUsage,
+  createClient,
+  type Endpoint,
+  fromOptions,
+  toList,
+} from './create-client.ts';
 import { knownOptions, type Usage } from './known-options.ts';
 import { fixedToken, type HeldTokens, RefreshedToken } from './transport/token-source.ts';
 import { undiciPools } from './transport/undici-pool.ts';
@@ -11,13 +23,13 @@ export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */
   readonly ca?: string | undefined;
   /**
-   * Name of a saved connection (context). It replaces `nodes` and the tokens. If you also give `ca`, the client trusts
-   * both that certificate and the context's.
+   * Name of a saved connection (context). It replaces `nodes` and the tokens. If you also give
+   * `ca`, the client trusts both that certificate and the context's.
    */
   readonly context?: string | undefined;
   /**
-   * With `auto`, the default, the client sends, receives and settles over a WebSocket if the node and every proxy
-   * allow it. `rest` makes every call a plain HTTP request.
+   * With `auto`, the default, the client sends, receives and settles over a WebSocket if the node
+   * and every proxy allow it. `rest` makes every call a plain HTTP request.
    */
   readonly transport?: 'auto' | 'rest' | undefined;
 }
@@ -35,41 +47,57 @@ const usage: Usage<ConnectOptions> = {
 const freshMs = 30_000;
 
 /**
- * Creates a client. Makes no request. The connection comes from the first of these: the options; `CHASQUI_URL`
- * (comma-separated) with `CHASQUI_TOKEN` and `CHASQUI_CA` (a file); the context in `CHASQUI_CONTEXT`; the current
- * context. Without a token, calls are anonymous.
- * @throws (rejects with) ChasquiError `unauthenticated` when there is no context, `invalid_request` when an option is
- * wrong.
+ * Creates a client. Makes no request. The connection comes from the first of these: the options;
+ * `CHASQUI_URL` (comma-separated) with `CHASQUI_TOKEN` and `CHASQUI_CA` (a file); the context in
+ * `CHASQUI_CONTEXT`; the current context. Without a token, calls are anonymous.
+ * @throws (rejects with) ChasquiError `unauthenticated` when there is no context, `invalid_request`
+ * when an option is wrong.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
   options = knownOptions(options, usage);
   const transport = options.transport ?? 'auto';
-  if (transport !== 'auto' && transport !== 'rest')
-    throw new ChasquiError('invalid_request', { detail: "The option `transport` is 'auto' or 'rest'." });
+  if (transport !== 'auto' && transport !== 'rest') {
+    throw new ChasquiError('invalid_request', {
+      detail: "The option `transport` is 'auto' or 'rest'.",
+    });
+  }
   const origin = await originOf(options);
   return createClient(origin, undiciPools(origin.ca, transport), options);
 }
 
 async function originOf(options: ConnectOptions): Promise<Origin> {
   const { CHASQUI_URL, CHASQUI_TOKEN, CHASQUI_CONTEXT, CHASQUI_CA } = process.env;
-  if (options.context !== undefined) return fromContext(options.context, options.ca);
-  if (options.nodes !== undefined) return { ...fromOptions(options.nodes, options), ca: options.ca };
-  if (options.token !== undefined || options.refreshToken !== undefined)
-    throw new ChasquiError('invalid_request', { detail: 'A token needs `nodes`: the addresses it is for.' });
+  if (options.context !== undefined) {
+    return fromContext(options.context, options.ca);
+  }
+  if (options.nodes !== undefined) {
+    return { ...fromOptions(options.nodes, options), ca: options.ca };
+  }
+  if (options.token !== undefined || options.refreshToken !== undefined) {
+    throw new ChasquiError('invalid_request', {
+      detail: 'A token needs `nodes`: the addresses it is for.',
+    });
+  }
   const givenCa = options.ca ?? (CHASQUI_CA ? await readAuthority(CHASQUI_CA) : undefined);
-  if (CHASQUI_URL)
+  if (CHASQUI_URL) {
     return {
       nodes: toList(CHASQUI_URL.split(',')),
       ca: givenCa,
       tokens: () => fixedToken(CHASQUI_TOKEN || undefined),
     };
+  }
   const origin = await fromContext(CHASQUI_CONTEXT || undefined, givenCa);
-  if (!CHASQUI_TOKEN) return origin;
+  if (!CHASQUI_TOKEN) {
+    return origin;
+  }
   const { nodes, learned, ca } = origin;
   return { nodes, learned, ca, tokens: () => fixedToken(CHASQUI_TOKEN) };
 }
 
-async function fromContext(wanted: string | undefined, givenCa: string | undefined): Promise<Origin> {
+async function fromContext(
+  wanted: string | undefined,
+  givenCa: string | undefined,
+): Promise<Origin> {
   const store = new ContextStore();
   const { name, context } = await store.get(wanted);
   const tokens: Origin['tokens'] = (refresh) =>
@@ -78,10 +106,20 @@ async function fromContext(wanted: string | undefined, givenCa: string | undefin
       : new RefreshedToken(context, (refused) => exchange(store, name, refused, refresh));
   const { nodes, learned } = context;
   const ca = joinAuthorities(context.ca, givenCa);
-  return { nodes, learned, ca, name, tokens, onLearned: (urls) => keepLearned(store, name, context, urls) };
+  return {
+    nodes,
+    learned,
+    ca,
+    name,
+    tokens,
+    onLearned: (urls) => keepLearned(store, name, context, urls),
+  };
 }
 
-/** Stores discovered node addresses in a saved connection, unless its configured addresses have changed meanwhile. */
+/**
+ * Stores discovered node addresses in a saved connection, unless its configured addresses have
+ * changed meanwhile.
+ */
 async function keepLearned(
   store: ContextStore,
   name: string,
@@ -90,14 +128,16 @@ async function keepLearned(
 ): Promise<void> {
   await store.change((all) => {
     const context = all.contexts[name];
-    if (context === undefined || context.nodes.join() !== nodes.join()) return all;
+    if (context === undefined || context.nodes.join() !== nodes.join()) {
+      return all;
+    }
     return { ...all, contexts: { ...all.contexts, [name]: { ...context, learned } } };
   });
 }
 
 /**
- * Refreshes a saved connection's tokens under the file lock. A refresh token works once, and another process may have
- * used it already.
+ * Refreshes a saved connection's tokens under the file lock. A refresh token works once, and
+ * another process may have used it already.
  */
 async function exchange(
   store: ContextStore,
@@ -107,17 +147,31 @@ async function exchange(
 ): Promise<HeldTokens> {
   const after = await store.change(async (all) => {
     const context = all.contexts[name];
-    if (context?.refreshToken === undefined)
+    if (context?.refreshToken === undefined) {
       throw new ChasquiError('unauthenticated', {
         detail: `The context ${name} was logged out: run \`chasqui login\`.`,
       });
-    if (context.accessToken !== refused && isFresh(context)) return all;
-    const { accessToken, expiresAt, refreshToken = context.refreshToken } = await refresh(context.refreshToken);
-    return { ...all, contexts: { ...all.contexts, [name]: { ...context, accessToken, expiresAt, refreshToken } } };
+    }
+    if (context.accessToken !== refused && isFresh(context)) {
+      return all;
+    }
+    const {
+      accessToken,
+      expiresAt,
+      refreshToken = context.refreshToken,
+    } = await refresh(context.refreshToken);
+    return {
+      ...all,
+      contexts: { ...all.contexts, [name]: { ...context, accessToken, expiresAt, refreshToken } },
+    };
   });
   return after.contexts[name]!;
 }
 
 function isFresh({ accessToken, expiresAt }: Context): boolean {
-  return accessToken !== undefined && expiresAt !== undefined && Date.parse(expiresAt) - Date.now() > freshMs;
+  return (
+    accessToken !== undefined &&
+    expiresAt !== undefined &&
+    Date.parse(expiresAt) - Date.now() > freshMs
+  );
 }

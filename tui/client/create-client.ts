@@ -21,40 +21,61 @@ import { type Retry, Transport } from './transport/transport.ts';
 /** The options of a client that work in every runtime. */
 export interface ClientOptions {
   /**
-   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others. With several addresses,
-   * the client can start while one of those nodes is down.
+   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others.
+   * With several addresses, the client can start while one of those nodes is down.
    */
   readonly nodes?: string | readonly string[] | undefined;
   /**
-   * Whether to use nodes learned from the cluster. Default true. Set it to false if all traffic must go through a
-   * proxy.
+   * Whether to use nodes learned from the cluster. Default true. Set it to false if all traffic
+   * must go through a proxy.
    */
   readonly learnNodes?: boolean | undefined;
   /**
-   * The access token that authenticates each call, or a function that fetches one. The function is called before the
-   * first call, and again when a node refuses the token.
+   * The access token that authenticates each call, or a function that fetches one. The function is
+   * called before the first call, and again when a node refuses the token.
    */
   readonly token?: string | FetchToken | undefined;
-  /** A refresh token, instead of `token`. The client fetches access tokens and renews them before they expire. */
+  /**
+   * A refresh token, instead of `token`. The client fetches access tokens and renews them before
+   * they expire.
+   */
   readonly refreshToken?: string | undefined;
-  /** Called and awaited after each token rotation. Save the new refresh token: the old one expires soon. */
+  /**
+   * Called and awaited after each token rotation. Save the new refresh token: the old one expires
+   * soon.
+   */
   readonly onTokens?: ((tokens: Tokens) => void | Promise<void>) | undefined;
-  /** Timeout of each call including its retries, in ms. A long-poll's wait is added to it. Default 30 s. */
+  /**
+   * Timeout of each call including its retries, in ms. A long-poll's wait is added to it. Default
+   * 30 s.
+   */
   readonly timeoutMs?: number | undefined;
-  /** Size of the send buffer: the most bytes of messages that await the broker's confirmation. Default 64 MiB. */
+  /**
+   * Size of the send buffer: the most bytes of messages that await the broker's confirmation.
+   * Default 64 MiB.
+   */
   readonly unsentBytesMax?: number | undefined;
-  /** The pauses between retries. Default: from 50 ms up to 5 s. While the cluster changes a leader, at most 2 s. */
+  /**
+   * The pauses between retries. Default: from 50 ms up to 5 s. While the cluster changes a leader,
+   * at most 2 s.
+   */
   readonly backoff?: Backoff | undefined;
-  /** Called before each retry. It may throw to give up a call that the program made. A worker only prints the error. */
+  /**
+   * Called before each retry. It may throw to give up a call that the program made. A worker only
+   * prints the error.
+   */
   readonly onRetry?: ((retry: Retry) => void) | undefined;
   /**
-   * Called when no node has answered for two seconds, and again with `isOver` when one does. Default: prints a line with
-   * `console.warn`.
+   * Called when no node has answered for two seconds, and again with `isOver` when one does.
+   * Default: prints a line with `console.warn`.
    */
   readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
 
-/** The usage of `connect` in every runtime. An address under another name would lead to another broker. */
+/**
+ * The usage of `connect` in every runtime. An address under another name would lead to another
+ * broker.
+ */
 export const connectUsage: Usage<ClientOptions> = {
   call: 'connect(…)',
   takes: {
@@ -69,8 +90,10 @@ export const connectUsage: Usage<ClientOptions> = {
     onRetry: true,
     onOutage: true,
   },
-  instead: (name) => (isAddress(name) ? "connect({ nodes: 'http://HOST:PORT', token })" : undefined),
-  isHarmful: (name, options) => (options.nodes ?? Reflect.get(options, 'context')) === undefined && isAddress(name),
+  instead: (name) =>
+    isAddress(name) ? "connect({ nodes: 'http://HOST:PORT', token })" : undefined,
+  isHarmful: (name, options) =>
+    (options.nodes ?? Reflect.get(options, 'context')) === undefined && isAddress(name),
 };
 const isAddress = (name: string): boolean =>
   /^$|ur[li]|host|^port|node|address|server|endpoint|broker|connection|context/i.test(name);
@@ -79,8 +102,8 @@ const timeoutMsDefault = 30_000;
 const unsentBytesMaxDefault = 64 * 1024 * 1024;
 const backoffDefault: Backoff = { baseMs: 50, maxMs: 5_000 };
 /**
- * Timeout of a token refresh. The refresh locks the file of saved connections, so it must end before other processes
- * treat that lock as abandoned.
+ * Timeout of a token refresh. The refresh locks the file of saved connections, so it must end
+ * before other processes treat that lock as abandoned.
  */
 const refreshTimeoutMs = 15_000;
 
@@ -96,10 +119,19 @@ export interface Endpoint {
   readonly tokens: (refresh: (refreshToken: string) => Promise<Tokens>) => TokenSource;
 }
 
-export function createClient(endpoint: Endpoint, openPool: OpenPool, options: ClientOptions): Chasqui {
+export function createClient(
+  endpoint: Endpoint,
+  openPool: OpenPool,
+  options: ClientOptions,
+): Chasqui {
   const { learnNodes = true } = options;
   const onOutage = options.onOutage ?? undefined;
-  const known = { nodes: endpoint.nodes, learned: learnNodes ? endpoint.learned : [], openPool, onOutage };
+  const known = {
+    nodes: endpoint.nodes,
+    learned: learnNodes ? endpoint.learned : [],
+    openPool,
+    onOutage,
+  };
   const timeoutMs = options.timeoutMs ?? timeoutMsDefault;
   const backoff = options.backoff ?? backoffDefault;
   const transport = new Transport(known, { timeoutMs, backoff, onRetry: options.onRetry });
@@ -114,18 +146,27 @@ export function createClient(endpoint: Endpoint, openPool: OpenPool, options: Cl
   });
 }
 
-export function fromOptions(addresses: string | readonly string[], options: ClientOptions): Endpoint {
+export function fromOptions(
+  addresses: string | readonly string[],
+  options: ClientOptions,
+): Endpoint {
   const { token, refreshToken, onTokens } = options;
   const nodes = toList(addresses);
-  if (token !== undefined && refreshToken !== undefined)
+  if (token !== undefined && refreshToken !== undefined) {
     throw new ChasquiError('invalid_request', { detail: 'Give either `token` or `refreshToken`.' });
-  if (refreshToken !== undefined)
+  }
+  if (refreshToken !== undefined) {
     return { nodes, tokens: (refresh) => refreshedToken(refreshToken, refresh, onTokens) };
-  return { nodes, tokens: () => (typeof token === 'function' ? fetchedToken(token) : fixedToken(token)) };
+  }
+  return {
+    nodes,
+    tokens: () => (typeof token === 'function' ? fetchedToken(token) : fixedToken(token)),
+  };
 }
 
 /**
- * Exchanges a refresh token for new tokens. A retry is safe, because the previous token stays valid for a short time.
+ * Exchanges a refresh token for new tokens. A retry is safe, because the previous token stays valid
+ * for a short time.
  */
 async function refresh(transport: Transport, refreshToken: string): Promise<Tokens> {
   const answer = await transport.call({

@@ -1,8 +1,15 @@
-// The parts of the SDK that commands and screen need beyond `client.ts`. No package exports this entry.
-// It loads no npm package, so a command that talks to no node takes `ChasquiError` and `Reject` from here too.
+// The parts of the SDK that commands and screen need beyond `client.ts`. No package exports this
+// entry.
+// It loads no npm package, so a command that talks to no node takes `ChasquiError` and `Reject`
+// from here too.
 // biome-ignore lint/performance/noBarrelFile: this file is an entry
 export { ChasquiError, type ChasquiErrorOptions } from './chasqui-error.ts';
-export { type ContextColor, type ContextMark, contextColors, markOf } from './contexts/context-mark.ts';
+export {
+  type ContextColor,
+  type ContextMark,
+  contextColors,
+  markOf,
+} from './contexts/context-mark.ts';
 export {
   type Context,
   ContextStore,

@@ -15,7 +15,10 @@ interface Rig {
   restart(): Promise<void>;
 }
 
-function withRestarts(changes: Partial<NodeSettings>, body: (rig: Rig) => Promise<void>): Promise<void> {
+function withRestarts(
+  changes: Partial<NodeSettings>,
+  body: (rig: Rig) => Promise<void>,
+): Promise<void> {
   return withTemporaryFolder(async (data) => {
     let node = await startNode(testNodeSettings(data, changes));
     const address = node.addresses[0]!;
@@ -38,7 +41,9 @@ test('a single node keeps a lease, the order of its key and a rate across two re
   withRestarts({}, async ({ client, restart }) => {
     await client.queues.create({ name: 'jobs', ordered: 'key', leaseMs: 3_600_000, rate: '2/h' });
     const jobs = client.queue('jobs');
-    for (const job of ['a1', 'a2', 'a3']) await jobs.send({ payload: job, key: 'a' });
+    for (const job of ['a1', 'a2', 'a3']) {
+      await jobs.send({ payload: job, key: 'a' });
+    }
     const [first] = await jobs.receiveBatch({ waitMs: 0 });
     for (const _ of [1, 2]) {
       await restart();
@@ -64,7 +69,9 @@ test('a late ack counts, and does not make the other acks of its batch late', ()
   withRestarts({}, async ({ client }) => {
     await client.queues.create({ name: 'jobs', leaseMs: 1_000 });
     const jobs = client.queue('jobs');
-    for (const job of [1, 2, 3, 4]) await jobs.send({ payload: job });
+    for (const job of [1, 2, 3, 4]) {
+      await jobs.send({ payload: job });
+    }
     const messages = await jobs.receiveBatch({ max: 4 });
     await waitUntil('the leases ran out', async () => (await jobs.info()).counts.ready === 4);
     const options = [{ late: true }, {}, { late: true, result: 3 }, { late: false }];

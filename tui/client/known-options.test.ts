@@ -20,25 +20,55 @@ test('an option in the wrong place gets one warning that shows the right call, a
     await queue.send([message, message]);
     const [first, second] = await queue.receiveBatch({ max: 2, requestId: 'known' });
     const calls: [() => unknown, string][] = [
-      [() => queue.send([message, message], any({ delayMs: 5 })), 'Write send({ payload, delayMs }).'],
+      [
+        () => queue.send([message, message], any({ delayMs: 5 })),
+        'Write send({ payload, delayMs }).',
+      ],
       [
         () => queue.send(message, any(aborted)),
         'ignores the AbortSignal in place of its options. Write send(message, {',
       ],
-      [() => topic.publish('', message, any({ key: 'k' })), 'Write publish(path, { payload, key }).'],
-      [() => client.queues.create({ name: 'r' }, any({ maxAttempts: 1 })), 'queues.create({ name, maxAttempts }).'],
-      [() => client.topics.create({ name: 'u' }, any({ ifNotExist: 1 })), 'topics.create({ name }, { ifNotExists, '],
-      [() => client.subscription('s').put({ filter: 't/#' }, any({ leaseMs: 1 })), 'put(name, { filter, leaseMs }).'],
+      [
+        () => topic.publish('', message, any({ key: 'k' })),
+        'Write publish(path, { payload, key }).',
+      ],
+      [
+        () => client.queues.create({ name: 'r' }, any({ maxAttempts: 1 })),
+        'queues.create({ name, maxAttempts }).',
+      ],
+      [
+        () => client.topics.create({ name: 'u' }, any({ ifNotExist: 1 })),
+        'topics.create({ name }, { ifNotExists, ',
+      ],
+      [
+        () => client.subscription('s').put({ filter: 't/#' }, any({ leaseMs: 1 })),
+        'put(name, { filter, leaseMs }).',
+      ],
       [() => client.queue('q', any({ concurrency: 2 })), 'Write queue(name, { schema }).'],
-      [() => queue.receive(any({ signal: aborted, prefetch: 2 })).next(), 'Write receive({ signal, max, '],
-      [() => queue.feed(any({ signal: aborted, from: 0 })).next(), 'feed() ignores the option "from".'],
+      [
+        () => queue.receive(any({ signal: aborted, prefetch: 2 })).next(),
+        'Write receive({ signal, max, ',
+      ],
+      [
+        () => queue.feed(any({ signal: aborted, from: 0 })).next(),
+        'feed() ignores the option "from".',
+      ],
       [() => topic.read(any({ offset: 0 })).next(), 'Write read({ from, '],
       [() => queue.search('', any({ limit: 1 })).next(), 'Write search(text, { state, '],
       [() => first!.json(any({ bigInt: true })), 'Write json({ bigint }).'],
       [() => first!.ack(any({ done: true })), 'Write ack({ result, '],
-      [() => second!.nack(any(new Error('bad'))), 'nack() ignores the Error in place of its options.'],
-      [() => client.messages.ended(first!.id, any({ timeout: 1 })), 'Write ended(id, { signal, timeoutMs'],
-      [() => client.messages.status(first!.id, any({ events: true })), 'Write status(id, { history, '],
+      [
+        () => second!.nack(any(new Error('bad'))),
+        'nack() ignores the Error in place of its options.',
+      ],
+      [
+        () => client.messages.ended(first!.id, any({ timeout: 1 })),
+        'Write ended(id, { signal, timeoutMs',
+      ],
+      [
+        () => client.messages.status(first!.id, any({ events: true })),
+        'Write status(id, { history, ',
+      ],
       [
         () => queue.info(any({ timeout: 1 })),
         'GET /v1/queues/q ignores the option "timeout". Write { signal, timeoutMs',
@@ -57,8 +87,20 @@ test('an option in the wrong place gets one warning that shows the right call, a
 test('an address under another name is refused, because the broker of the environment would get the calls', () =>
   withEnvironment({ CHASQUI_URL: 'http://127.0.0.1:1' }, async () => {
     const url = 'http://127.0.0.1:2';
-    for (const options of [url, [url], new URL(url), { url }, { url, context: undefined }, { host: 'a' }, { port: 2 }])
-      assert.match((await rejection(connect(any(options)))).message, "Write connect({ nodes: 'http://HOST:PORT'");
+    for (const options of [
+      url,
+      [url],
+      new URL(url),
+      { url },
+      { url, context: undefined },
+      { host: 'a' },
+      { port: 2 },
+    ]) {
+      assert.match(
+        (await rejection(connect(any(options)))).message,
+        "Write connect({ nodes: 'http://HOST:PORT'",
+      );
+    }
   }));
 
 test('a call is refused if it would act on all messages instead of the chosen ones', () =>
@@ -77,7 +119,9 @@ test('a call is refused if it would act on all messages instead of the chosen on
       () => client.topic('t').purge(any({ before: 1 })),
       () => client.subscription('s').remove(any({ ifEmpty: true })),
     ];
-    for (const call of calls) assert.match((await rejection(call())).message, /does not take .* Write /, String(call));
+    for (const call of calls) {
+      assert.match((await rejection(call())).message, /does not take .* Write /, String(call));
+    }
     assert.is((await queue.info()).counts.ready, 1);
   }));
 
@@ -99,7 +143,10 @@ test('a refused send has the id of its request, alone and beside accepted ones, 
     const message = { payload: 1 };
     for (let round = 0; round < 20; round++) {
       assert.ok((await rejection(missing.send([message]))).requestId);
-      const [, refused] = await Promise.all([queue.send(message), rejection(missing.send(message))]);
+      const [, refused] = await Promise.all([
+        queue.send(message),
+        rejection(missing.send(message)),
+      ]);
       assert.ok(refused.requestId);
     }
     assert.is((await rejection(missing.send(message, { requestId: 'mine' }))).requestId, 'mine');

@@ -6,7 +6,10 @@ export interface Usage<Options> {
   readonly call: string;
   /** The compiler checks that no option is missing here. */
   readonly takes: Readonly<Record<keyof Options, true>>;
-  /** Returns the right call for an option that belongs elsewhere. The name is empty if the options are no object. */
+  /**
+   * Returns the right call for an option that belongs elsewhere. The name is empty if the options
+   * are no object.
+   */
   readonly instead?: (name: string) => string | undefined;
   /** Whether ignoring this option would do harm. The call is then refused. */
   readonly isHarmful?: (name: string, options: Options) => boolean;
@@ -14,7 +17,9 @@ export interface Usage<Options> {
 
 export const callOptions = { signal: true, timeoutMs: true, requestId: true } as const;
 
-/** The warnings that were printed. Each is printed once, because a call may be made a million times. */
+/**
+ * The warnings that were printed. Each is printed once, because a call may be made a million times.
+ */
 const warnings = new Set<string>();
 const warningsMax = 1_000;
 
@@ -22,17 +27,38 @@ const warningsMax = 1_000;
  * Returns the options that a method knows, and warns about the others.
  * @throws ChasquiError `invalid_request` if ignoring an option would do harm.
  */
-export function knownOptions<Options extends object>(options: Options | undefined, usage: Usage<Options>): Options {
-  if (options === undefined || options === null) return {} as Options;
+export function knownOptions<Options extends object>(
+  options: Options | undefined,
+  usage: Usage<Options>,
+): Options {
+  if (options === undefined || options === null) {
+    return {} as Options;
+  }
   const kind = kindOf(options);
   if (kind !== undefined) {
-    complain(usage, `${kind} in place of its options`, usage.instead?.(''), usage.isHarmful?.('', {} as Options));
+    complain(
+      usage,
+      `${kind} in place of its options`,
+      usage.instead?.(''),
+      usage.isHarmful?.('', {} as Options),
+    );
     return {} as Options;
   }
   let known = options;
   for (const name in options) {
-    if (Object.hasOwn(usage.takes, name) || options[name] === undefined || !Object.hasOwn(options, name)) continue;
-    complain(usage, `the option ${JSON.stringify(name)}`, usage.instead?.(name), usage.isHarmful?.(name, options));
+    if (
+      Object.hasOwn(usage.takes, name) ||
+      options[name] === undefined ||
+      !Object.hasOwn(options, name)
+    ) {
+      continue;
+    }
+    complain(
+      usage,
+      `the option ${JSON.stringify(name)}`,
+      usage.instead?.(name),
+      usage.isHarmful?.(name, options),
+    );
     known = { ...known, [name]: undefined };
   }
   return known;
@@ -40,21 +66,37 @@ export function knownOptions<Options extends object>(options: Options | undefine
 
 /** Describes a value that is no object of options. */
 function kindOf(value: unknown): string | undefined {
-  if (typeof value !== 'object') return `a ${typeof value}`;
-  if (Array.isArray(value)) return 'a list';
-  const [, name] = /^\[object (AbortSignal|URL|Error|Date)\]$/.exec(Object.prototype.toString.call(value)) ?? [];
+  if (typeof value !== 'object') {
+    return `a ${typeof value}`;
+  }
+  if (Array.isArray(value)) {
+    return 'a list';
+  }
+  const [, name] =
+    /^\[object (AbortSignal|URL|Error|Date)\]$/.exec(Object.prototype.toString.call(value)) ?? [];
   return name && `the ${name}`;
 }
 
-function complain<Options>({ call, takes }: Usage<Options>, what: string, right?: string, isHarmful = false): void {
+function complain<Options>(
+  { call, takes }: Usage<Options>,
+  what: string,
+  right?: string,
+  isHarmful = false,
+): void {
   const method = `${call.slice(0, call.indexOf('('))}()`;
   const advice = `Write ${right ?? call.replace('…', `{ ${Object.keys(takes).join(', ')} }`)}.`;
-  if (isHarmful) throw new ChasquiError('invalid_request', { detail: `${method} does not take ${what}. ${advice}` });
+  if (isHarmful) {
+    throw new ChasquiError('invalid_request', {
+      detail: `${method} does not take ${what}. ${advice}`,
+    });
+  }
   warnOnce(`${method} ignores ${what}. ${advice}`);
 }
 
 export function warnOnce(text: string): void {
-  if (warnings.has(text) || warnings.size >= warningsMax) return;
+  if (warnings.has(text) || warnings.size >= warningsMax) {
+    return;
+  }
   warnings.add(text);
   console.warn(`chasqui: ${text}`);
 }

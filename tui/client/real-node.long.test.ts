@@ -19,24 +19,40 @@ const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 test('users register, log in, change their password and log out', () =>
   withNode(async ({ url }) => {
     await using stranger = await connect({ nodes: url });
-    assert.is((await stranger.users.register({ username: 'ada', password: 'first secret' })).username, 'ada');
-    const { accessToken } = await stranger.sessions.logIn({ username: 'ada', password: 'first secret' });
+    assert.is(
+      (await stranger.users.register({ username: 'ada', password: 'first secret' })).username,
+      'ada',
+    );
+    const { accessToken } = await stranger.sessions.logIn({
+      username: 'ada',
+      password: 'first secret',
+    });
     await using ada = await connect({ nodes: url, token: accessToken });
     assert.equal([(await ada.users.me()).username, (await ada.users.me()).admin], ['ada', false]);
-    await ada.users.changePassword({ currentPassword: 'first secret', newPassword: 'second secret' });
-    const { refreshToken } = await stranger.sessions.logIn({ username: 'ada', password: 'second secret' });
+    await ada.users.changePassword({
+      currentPassword: 'first secret',
+      newPassword: 'second secret',
+    });
+    const { refreshToken } = await stranger.sessions.logIn({
+      username: 'ada',
+      password: 'second secret',
+    });
     await using again = await connect({ nodes: url, refreshToken: refreshToken! });
     assert.is((await again.users.me()).username, 'ada');
     await again.sessions.logOut();
     assert.is((await rejection(again.users.me())).code, 'invalid_refresh_token');
     assert.is((await rejection(stranger.users.me())).code, 'unauthenticated');
-    const wrong = await rejection(stranger.sessions.logIn({ username: 'ada', password: 'first secret' }));
+    const wrong = await rejection(
+      stranger.sessions.logIn({ username: 'ada', password: 'first secret' }),
+    );
     assert.equal([wrong.code, wrong.status], ['invalid_credentials', 401]);
   }));
 
 test('queues are created, listed, changed, purged and deleted', () =>
   withNodeAndClient(async (client) => {
-    for (const name of ['a1', 'a2', 'b1']) await client.queues.create({ name });
+    for (const name of ['a1', 'a2', 'b1']) {
+      await client.queues.create({ name });
+    }
     assert.is((await rejection(client.queues.create({ name: 'a1' }))).code, 'queue_exists');
     const page = await client.queues.list({ prefix: 'a', limit: 1 });
     const next = await client.queues.list({ prefix: 'a', limit: 1, cursor: page.cursor! });
@@ -46,7 +62,10 @@ test('queues are created, listed, changed, purged and deleted', () =>
     );
     assert.is((await client.queues.update('a1', { maxAttempts: 2 })).options.maxAttempts, 2);
     await client.queue('a1').send(numbers(3).map((n) => ({ payload: n })));
-    assert.is((await rejection(client.queues.remove('a1', { ifEmpty: true }))).code, 'queue_not_empty');
+    assert.is(
+      (await rejection(client.queues.remove('a1', { ifEmpty: true }))).code,
+      'queue_not_empty',
+    );
     assert.equal(await client.queues.purge('a1'), { dropped: 3 });
     await client.queues.remove('a1');
     assert.is((await rejection(client.queues.info('a1'))).code, 'queue_not_found');
@@ -56,16 +75,26 @@ test('queues are created, listed, changed, purged and deleted', () =>
       stats.queues.map((queue) => queue.name),
       ['b1'],
     );
-    assert.equal([(await client.cluster()).partitionCount, (await client.ready()).status], [8, 'ok']);
+    assert.equal(
+      [(await client.cluster()).partitionCount, (await client.ready()).status],
+      [8, 'ok'],
+    );
   }));
 
 test('a message arrives unchanged, and its status can be read', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
-    const receipt = await jobs.send({ payload: { n: [1, null, 'ä'] }, key: 'k', headers: { a: 'b' } });
+    const receipt = await jobs.send({
+      payload: { n: [1, null, 'ä'] },
+      key: 'k',
+      headers: { a: 'b' },
+    });
     assert.is(receipt.partition, partitionOfQueue('jobs', 8));
-    await jobs.send([{ payload: new Uint8Array([0, 255]) }, { payload: 'plain', contentType: 'text/plain' }]);
+    await jobs.send([
+      { payload: new Uint8Array([0, 255]) },
+      { payload: 'plain', contentType: 'text/plain' },
+    ]);
     const received = await jobs.receiveBatch({ max: 10, consumer: 'me' });
     assert.equal(
       received.map((message) => [message.contentType, message.attempt, message.publishedBy]),
@@ -86,9 +115,17 @@ test('a message arrives unchanged, and its status can be read', () =>
       (await client.queues.consumers('jobs')).map(({ consumer, leased }) => [consumer, leased]),
       [['me', 3]],
     );
-    await Promise.all([json!.ack(), bytes!.reject('broken'), text!.nack({ delayMs: 60_000, error: 'later' })]);
+    await Promise.all([
+      json!.ack(),
+      bytes!.reject('broken'),
+      text!.nack({ delayMs: 60_000, error: 'later' }),
+    ]);
     const stateOf = async (id: string) => (await client.messages.status(id)).groups[0]!.state;
-    assert.equal(await Promise.all(received.map((message) => stateOf(message.id))), ['acked', 'dead', 'scheduled']);
+    assert.equal(await Promise.all(received.map((message) => stateOf(message.id))), [
+      'acked',
+      'dead',
+      'scheduled',
+    ]);
     const dead = await client.messages.browse('jobs', { state: 'dead' });
     assert.equal(
       dead.messages.map(({ id, reason, error }) => [id, reason, error]),
@@ -126,7 +163,8 @@ test('one bad message of a batch is refused alone, by its own code', () =>
 test('a batch under an Idempotency-Key is taken once', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
-    const send = () => client.messages.send([{ queue: 'jobs', payload: 1 }], { idempotencyKey: 'order-42' });
+    const send = () =>
+      client.messages.send([{ queue: 'jobs', payload: 1 }], { idempotencyKey: 'order-42' });
     const [first] = await send();
     assert.equal(await send(), [{ ...first, duplicate: true, repeated: true }]);
     assert.is((await client.queues.info('jobs')).counts.accepted, 1);
@@ -138,7 +176,8 @@ test('a waiting receiver gets a message when it comes; one that went away holds 
     const jobs = client.queue('jobs');
     const aborter = new AbortController();
     const gone = jobs.receive({ signal: aborter.signal }).next();
-    const waits = async () => (await client.queues.consumers('jobs')).some((one) => one.waiting > 0);
+    const waits = async () =>
+      (await client.queues.consumers('jobs')).some((one) => one.waiting > 0);
     await waitUntil('it waits', waits);
     aborter.abort();
     assert.is((await gone).done, true);
@@ -166,8 +205,12 @@ test('work retries with pauses, makes dead letters of what is hopeless, and stop
       (message) => {
         const payload = message.json<string>();
         tried.push(`${payload} ${message.attempt}`);
-        if (payload === 'hopeless') throw new Reject('no use');
-        if (payload === 'bad' || (payload === 'unlucky' && message.attempt === 1)) throw new Error('bad luck');
+        if (payload === 'hopeless') {
+          throw new Reject('no use');
+        }
+        if (payload === 'bad' || (payload === 'unlucky' && message.attempt === 1)) {
+          throw new Error('bad luck');
+        }
       },
       { concurrency: 4, backoff: { baseMs: 10, maxMs: 10 }, signal: aborter.signal },
     );
@@ -178,7 +221,14 @@ test('work retries with pauses, makes dead letters of what is hopeless, and stop
     });
     aborter.abort();
     await work;
-    assert.equal(tried.sort(), ['bad 1', 'bad 2', 'good 1', 'hopeless 1', 'unlucky 1', 'unlucky 2']);
+    assert.equal(tried.sort(), [
+      'bad 1',
+      'bad 2',
+      'good 1',
+      'hopeless 1',
+      'unlucky 1',
+      'unlucky 2',
+    ]);
     const { acked, dead, leased } = await counts();
     assert.equal([acked, dead, leased], [2, 2, 0]);
     const letters = (await client.messages.browse('jobs', { state: 'dead' })).messages;
@@ -215,7 +265,10 @@ test('a handler that takes longer than the lease keeps its message', () =>
       }
       assert.is(handled, 1);
       done.open();
-      await waitUntil('it is acked', async () => (await client.queues.info('jobs')).counts.acked === 1);
+      await waitUntil(
+        'it is acked',
+        async () => (await client.queues.info('jobs')).counts.acked === 1,
+      );
       aborter.abort();
       await work;
     }),
@@ -224,7 +277,9 @@ test('a handler that takes longer than the lease keeps its message', () =>
 test('answers cut off in a storm of sends and acks: every message is there exactly once', () =>
   withNodeAndClient(async (admin, node) => {
     const queues = ['q1', 'q2', 'q3', 'q4', 'q5'];
-    for (const name of queues) await admin.queues.create({ name });
+    for (const name of queues) {
+      await admin.queues.create({ name });
+    }
     const ledger = new StormLedger();
     const token = await node.tokenOf('ada');
     await withProxy(node.url, async (proxy) => {
@@ -245,8 +300,12 @@ test('answers cut off in a storm of sends and acks: every message is there exact
           const n = next++;
           const queue = queues[n % queues.length]!;
           ledger.sending(n, queue);
-          if (n % 60 === 0) proxy.once('cut');
-          if (n % 210 === 0) proxy.cutAll();
+          if (n % 60 === 0) {
+            proxy.once('cut');
+          }
+          if (n % 210 === 0) {
+            proxy.cutAll();
+          }
           const { id } = await client.queue(queue).send({ payload: payloadOf(n) });
           ledger.confirmed(n, id);
         }
@@ -257,8 +316,12 @@ test('answers cut off in a storm of sends and acks: every message is there exact
     for (const queue of queues) {
       for (;;) {
         const messages = await admin.queue(queue).receiveBatch({ max: 500 });
-        if (messages.length === 0) break;
-        for (const message of messages) ledger.delivered(queue, message.id, message.json());
+        if (messages.length === 0) {
+          break;
+        }
+        for (const message of messages) {
+          ledger.delivered(queue, message.id, message.json());
+        }
         await Promise.all(messages.map((message) => message.ack()));
       }
       const { accepted, acked } = (await admin.queues.info(queue)).counts;
@@ -280,19 +343,26 @@ test('senders and a worker go on through restarts of the node, and nothing is lo
       const jobs = client.queue('jobs');
       const times = new Map<number, number>();
       const aborter = new AbortController();
-      const work = jobs.work((message) => void times.set(message.json(), (times.get(message.json()) ?? 0) + 1), {
-        concurrency: 20,
-        waitMs: 1_000,
-        signal: aborter.signal,
-      });
+      const work = jobs.work(
+        (message) => void times.set(message.json(), (times.get(message.json()) ?? 0) + 1),
+        {
+          concurrency: 20,
+          waitMs: 1_000,
+          signal: aborter.signal,
+        },
+      );
       let next = 0;
       let isOver = false;
       const sender = async () => {
-        while (!isOver) await jobs.send({ payload: next++ });
+        while (!isOver) {
+          await jobs.send({ payload: next++ });
+        }
       };
       const senders = numbers(20).map(sender);
       for (const round of [1, 2, 3]) {
-        if (round === 1) await untilOnSocket(() => next, 200);
+        if (round === 1) {
+          await untilOnSocket(() => next, 200);
+        }
         const sent = next;
         await waitUntil(`they send, round ${round}`, () => next > sent + 200);
         await node.restart();

@@ -10,7 +10,10 @@ import type { Chasqui } from './chasqui.ts';
 import { withNodeAndClient } from './test/with-node.ts';
 
 /** A node with the queue `jobs`, while OpenTelemetry's SDK records the spans that end. */
-async function withTracing(action: (client: Chasqui, spans: ReadableSpan[]) => Promise<void>, onEnd = () => {}) {
+async function withTracing(
+  action: (client: Chasqui, spans: ReadableSpan[]) => Promise<void>,
+  onEnd = () => {},
+) {
   const spans: ReadableSpan[] = [];
   const nothing = async () => {};
   const keep = (span: ReadableSpan) => spans.push(span) && onEnd();
@@ -24,7 +27,9 @@ async function withTracing(action: (client: Chasqui, spans: ReadableSpan[]) => P
       await action(client, spans);
     });
   } finally {
-    for (const api of [trace, context, propagation]) api.disable();
+    for (const api of [trace, context, propagation]) {
+      api.disable();
+    }
   }
 }
 
@@ -42,12 +47,18 @@ test('concurrent requests each keep their trace through a shared send, the handl
     await client.topics.create({ name: 'done' });
     await client.subscription('mail').put({ filter: 'done/#' });
     const jobs = client.queue('jobs');
-    const requests = await Promise.all([0, 1].map((payload) => inRequest(() => jobs.send([{ payload }]))));
+    const requests = await Promise.all(
+      [0, 1].map((payload) => inRequest(() => jobs.send([{ payload }]))),
+    );
     const seen: unknown[] = [];
-    void client.subscription('mail').work((message) => (seen[message.json<number>()] = activeTrace()));
+    void client
+      .subscription('mail')
+      .work((message) => (seen[message.json<number>()] = activeTrace()));
     void jobs.work(
       async (message) => {
-        if (message.attempt === 1) throw new Error('bad luck');
+        if (message.attempt === 1) {
+          throw new Error('bad luck');
+        }
         await client.topic('done').publish('', { payload: message.json() });
       },
       { concurrency: 2, backoff: { baseMs: 0, maxMs: 0 }, onError() {} },
@@ -69,7 +80,10 @@ test('concurrent requests each keep their trace through a shared send, the handl
         ],
       );
       assert.equal(
-        tries.map(({ attributes }) => [attributes['messaging.operation.name'], attributes['error.type']]),
+        tries.map(({ attributes }) => [
+          attributes['messaging.operation.name'],
+          attributes['error.type'],
+        ]),
         [
           ['process', 'Error'],
           ['process', undefined],
@@ -104,9 +118,13 @@ test('a trace replaces no header of a message, and is left out where it does not
   withTracing(async (client) => {
     const jobs = client.queue('jobs');
     const own = { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01` };
-    const many = Object.fromEntries(Array.from({ length: limits.headersMax }, (_, n) => [`h${n}`, '']));
+    const many = Object.fromEntries(
+      Array.from({ length: limits.headersMax }, (_, n) => [`h${n}`, '']),
+    );
     const all = [own, many, { large: 'x'.repeat(limits.headerBytesMax - 10) }, { day: 'monday' }];
-    const { traceId, spanId } = await inRequest(() => jobs.send(all.map((headers) => ({ payload: 1, headers }))));
+    const { traceId, spanId } = await inRequest(() =>
+      jobs.send(all.map((headers) => ({ payload: 1, headers }))),
+    );
     await jobs.send({ payload: 1 });
     assert.equal(
       (await jobs.receiveBatch({ max: 5 })).map(({ headers }) => headers),

@@ -1,4 +1,5 @@
-// OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and propagator in a global.
+// OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and
+// propagator in a global.
 import { firstLevel } from '../../proto/text/mqtt-names.ts';
 import { failureText } from './receive/failure-text.ts';
 import type { ReceivedMessage } from './receive/received-message.ts';
@@ -21,7 +22,9 @@ export type TraceHeaders = Readonly<Record<string, string>>;
 
 interface OpenTelemetryApi {
   readonly trace?: {
-    getTracer(name: string): { startSpan(name: string, options: object, parent: TraceContext): TraceSpan };
+    getTracer(name: string): {
+      startSpan(name: string, options: object, parent: TraceContext): TraceSpan;
+    };
   };
   readonly context?: { active(): TraceContext; with<T>(context: TraceContext, action: () => T): T };
   readonly propagation?: {
@@ -42,7 +45,9 @@ const sharedAttributes = {
 const access = { get: Reflect.get, set: Reflect.set, keys: Object.keys };
 const registered = () => (globalThis as { [apiKey]?: OpenTelemetryApi })[apiKey];
 
-/** Ignores an error of the program's propagator or span processor, which must not fail a message. */
+/**
+ * Ignores an error of the program's propagator or span processor, which must not fail a message.
+ */
 function quietly<T>(action: () => T): T | undefined {
   try {
     return action();
@@ -54,7 +59,9 @@ function quietly<T>(action: () => T): T | undefined {
 /** The headers that carry the active trace, such as `traceparent`. Undefined outside a trace. */
 export function traceHeaders(): TraceHeaders | undefined {
   const api = registered();
-  if (api?.context === undefined) return undefined;
+  if (api?.context === undefined) {
+    return undefined;
+  }
   const headers = {};
   quietly(() => api.propagation?.inject(api.context!.active(), headers, access));
   return Object.keys(headers).length > 0 ? headers : undefined;
@@ -68,28 +75,37 @@ export interface JobTrace {
 }
 
 /**
- * Starts a span for each message, in the trace of its sender. Several messages get one more span, which links to
- * theirs. Returns undefined without OpenTelemetry.
+ * Starts a span for each message, in the trace of its sender. Several messages get one more span,
+ * which links to theirs. Returns undefined without OpenTelemetry.
  */
 export function traceJob(messages: readonly ReceivedMessage[]): JobTrace | undefined {
   const api = registered();
   return api && quietly(() => startSpans(api, messages));
 }
 
-/** The attributes that name the queue of messages, or their subscription and their topic, if they share one. */
+/**
+ * The attributes that name the queue of messages, or their subscription and their topic, if they
+ * share one.
+ */
 function destinationOf(messages: readonly ReceivedMessage[]): SpanAttributes {
   const { group, address } = messages[0]!;
-  if (address === undefined) return { 'messaging.destination.name': group };
+  if (address === undefined) {
+    return { 'messaging.destination.name': group };
+  }
   const [topic, other] = new Set(messages.map((message) => firstLevel(message.address!)));
   const subscription = { 'messaging.destination.subscription.name': group };
-  return other === undefined ? { ...subscription, 'messaging.destination.name': topic } : subscription;
+  return other === undefined
+    ? { ...subscription, 'messaging.destination.name': topic }
+    : subscription;
 }
 
 function startSpans(
   { trace, context, propagation }: OpenTelemetryApi,
   messages: readonly ReceivedMessage[],
 ): JobTrace | undefined {
-  if (trace === undefined || context === undefined) return undefined;
+  if (trace === undefined || context === undefined) {
+    return undefined;
+  }
   // The span that was active when the worker started is no parent of its jobs.
   const root = context.active().deleteValue(spanKey);
   const tracer = trace.getTracer('chasqui');
@@ -119,10 +135,15 @@ function startSpans(
     fail(place, error) {
       const { span } = started[place]!;
       span.setStatus({ code: errorStatus, message: failureText(error) });
-      span.setAttribute('error.type', quietly(() => (error instanceof Error ? error.name : undefined)) ?? '_OTHER');
+      span.setAttribute(
+        'error.type',
+        quietly(() => (error instanceof Error ? error.name : undefined)) ?? '_OTHER',
+      );
     },
     end() {
-      for (const { span } of started) quietly(() => span.end());
+      for (const { span } of started) {
+        quietly(() => span.end());
+      }
     },
   };
 }

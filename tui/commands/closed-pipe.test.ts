@@ -4,7 +4,8 @@ import { withCommands } from './test/with-commands.ts';
 
 /** The shell of `COMMAND | head -1`. */
 const head = { readerLeavesAfter: 1 };
-const numbers = (count: number) => Array.from({ length: count }, (_, index) => `${index}\n`).join('');
+const numbers = (count: number) =>
+  Array.from({ length: count }, (_, index) => `${index}\n`).join('');
 
 test('sending and publishing store every line after the reader has left', () =>
   withCommands(async ({ run }) => {
@@ -21,8 +22,13 @@ test('sending and publishing store every line after the reader has left', () =>
 test('deleting messages and applying definitions finish after the reader has left', () =>
   withCommands(async ({ run }) => {
     const definitions = { topics: [{ name: 't' }, { name: 'u' }], queues: [{ name: 'q' }] };
-    assert.is((await run('defs apply -', { ...head, stdin: JSON.stringify(definitions) })).exitCode, 0);
-    const ids = (await run('queue send q --lines -', { stdin: numbers(3) })).rows.map(({ id }) => id);
+    assert.is(
+      (await run('defs apply -', { ...head, stdin: JSON.stringify(definitions) })).exitCode,
+      0,
+    );
+    const ids = (await run('queue send q --lines -', { stdin: numbers(3) })).rows.map(
+      ({ id }) => id,
+    );
     assert.is((await run(['queue', 'delete', 'q', ...ids, '--yes'], head)).exitCode, 0);
     assert.is((await run('queue info q')).rows[0].counts.dropped, 3);
   }));

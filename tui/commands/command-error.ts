@@ -1,6 +1,9 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 
-/** Error codes that only the command line has, with their exit codes. All other codes are in the error catalogue. */
+/**
+ * Error codes that only the command line has, with their exit codes. All other codes are in the
+ * error catalogue.
+ */
 const commandErrors = {
   failure: 1,
   node_failed: 1,
@@ -27,7 +30,8 @@ const commandErrors = {
 
 export type CommandErrorCode = keyof typeof commandErrors;
 /**
- * A command's error code: one of the command line's own, or a broker code for an error detected before a node would.
+ * A command's error code: one of the command line's own, or a broker code for an error detected
+ * before a node would.
  */
 type Code = CommandErrorCode | ErrorCode;
 
@@ -46,6 +50,8 @@ export const usageError = (sentence: string): CommandError => new CommandError('
 
 /** The exit code for an error code. Unknown codes give 1. */
 export function exitCodeOf(code: string): number {
-  if (isErrorCode(code)) return errorCatalogue[code].exit;
+  if (isErrorCode(code)) {
+    return errorCatalogue[code].exit;
+  }
   return Object.hasOwn(commandErrors, code) ? commandErrors[code as CommandErrorCode] : 1;
 }

@@ -22,24 +22,41 @@ export interface CommandContext {
   readonly forced: AbortSignal;
   /** Options to pass to every SDK call, so that an interrupt cancels it. */
   readonly call: CallOptions;
-  /** Opens the client that --url, --token, --context or the environment select. It is closed when the command ends. */
+  /**
+   * Opens the client that --url, --token, --context or the environment select. It is closed when
+   * the command ends.
+   */
   client(): Promise<Chasqui>;
   /** Prints a sentence on stderr, unless --quiet is set. */
   note(sentence: string): void;
-  /** Asks the user to confirm the command, unless --yes is set or the terminal UI has asked. Rejects on no. */
+  /**
+   * Asks the user to confirm the command, unless --yes is set or the terminal UI has asked. Rejects
+   * on no.
+   */
   confirm(): Promise<void>;
-  /** The form's values and a progress callback, if the terminal UI runs the command instead of a shell. */
-  readonly screen?: { readonly values: TypedValues; readonly onProgress: ((progress: Progress) => void) | undefined };
+  /**
+   * The form's values and a progress callback, if the terminal UI runs the command instead of a
+   * shell.
+   */
+  readonly screen?: {
+    readonly values: TypedValues;
+    readonly onProgress: ((progress: Progress) => void) | undefined;
+  };
 }
 
-/** Arguments and options by key, as typed in a form. A flag is `yes` or `no`, and a list has one item per line. */
+/**
+ * Arguments and options by key, as typed in a form. A flag is `yes` or `no`, and a list has one
+ * item per line.
+ */
 export type TypedValues = Readonly<Record<string, string>>;
 
 export interface Progress {
   readonly done: number;
   readonly total: number;
   readonly text: string;
-  /** The ids of the messages that a command has handled since its last progress report, if known. */
+  /**
+   * The ids of the messages that a command has handled since its last progress report, if known.
+   */
   readonly ids?: readonly string[] | undefined;
 }
 
@@ -50,11 +67,19 @@ export interface Need {
   readonly name?: string | undefined;
 }
 
-/** The definition of one `chasqui NOUN VERB`. Help, parsing, completion and the screen's form are derived from it. */
+/**
+ * The definition of one `chasqui NOUN VERB`. Help, parsing, completion and the screen's form are
+ * derived from it.
+ */
 export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
-  /** The words that invoke the command: a noun and a verb such as `queue create`, or a single word. */
+  /**
+   * The words that invoke the command: a noun and a verb such as `queue create`, or a single word.
+   */
   readonly name: string;
-  /** The command's short description in the help's list of commands. It begins with a verb and has no full stop. */
+  /**
+   * The command's short description in the help's list of commands. It begins with a verb and has
+   * no full stop.
+   */
   readonly summary: string;
   /** Further text for the command's help page. */
   readonly details?: string;
@@ -62,33 +87,52 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly options: O;
   /** Examples for the command's help page: complete command lines, as a user would type them. */
   readonly examples: readonly string[];
-  /** Whether the command connects to a node. It then has --url, --token, --context and --timeout. */
+  /**
+   * Whether the command connects to a node. It then has --url, --token, --context and --timeout.
+   */
   readonly client: boolean;
-  /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
+  /**
+   * Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested
+   * work undone.
+   */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
   /**
-   * The command stops when the reader of stdout exits, as with `| head -1`. Only for long output of a command that
-   * leaves no change undone. So does a command that `stopsCleanly`. Any other finishes, and drops its remaining output.
+   * The command stops when the reader of stdout exits, as with `| head -1`. Only for long output of
+   * a command that leaves no change undone. So does a command that `stopsCleanly`. Any other
+   * finishes, and drops its remaining output.
    */
   readonly stopsWithReader?: true;
-  /** The command asks only because it acts on many things. It deletes nothing, so the screen needs no time for undo. */
+  /**
+   * The command asks only because it acts on many things. It deletes nothing, so the screen needs
+   * no time for undo.
+   */
   readonly deletesNothing?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
-  /** Returns the permission that the command needs, to check it before prompting. `args` may still be incomplete. */
+  /**
+   * Returns the permission that the command needs, to check it before prompting. `args` may still
+   * be incomplete.
+   */
   needs?(args: Partial<ArgumentsOf<A>>): Need;
   /**
-   * Returns the command's confirmation prompt. The terminal UI always shows it, a shell only on `context.confirm()`.
+   * Returns the command's confirmation prompt. The terminal UI always shows it, a shell only on
+   * `context.confirm()`.
    */
   question?(invocation: Invocation<A, O>): string | undefined | Promise<string | undefined>;
-  /** Fetches the current values of the settings that the command changes, to prefill its form in the terminal UI. */
+  /**
+   * Fetches the current values of the settings that the command changes, to prefill its form in the
+   * terminal UI.
+   */
   current?(args: ArgumentsOf<A>, context: CommandContext): Promise<TypedValues>;
-  /** Sums up the command's results in one line for the terminal UI. Default: the text of its only result. */
+  /**
+   * Sums up the command's results in one line for the terminal UI. Default: the text of its only
+   * result.
+   */
   sentence?(rows: readonly NoInfer<Row>[], invocation: Omit<Invocation<A, O>, 'context'>): string;
   view(options: ValuesOf<O>, common: CommonValues): View<Row>;
   /**
-   * Runs the command and returns the results to print: one, none or a stream. A result with an `error` counts as
-   * refused.
+   * Runs the command and returns the results to print: one, none or a stream. A result with an
+   * `error` counts as refused.
    */
   run(invocation: Invocation<A, O>): Promise<Row | undefined> | AsyncIterable<Row | Refused>;
 }
@@ -106,7 +150,9 @@ export const optionsOf = (command: AnyCommand): OptionSet => ({
   ...command.options,
 });
 
-/** Splits a command's name: `queue send` → `queue` and `send`. A command of one word has no verb. */
+/**
+ * Splits a command's name: `queue send` → `queue` and `send`. A command of one word has no verb.
+ */
 export const nounAndVerb = ({ name }: AnyCommand): [noun: string, verb: string | undefined] =>
   name.split(' ') as [string, string | undefined];
 
@@ -119,5 +165,7 @@ export async function* rowsOf(
     return;
   }
   const row = await result;
-  if (row !== undefined) yield row;
+  if (row !== undefined) {
+    yield row;
+  }
 }

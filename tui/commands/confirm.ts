@@ -5,54 +5,87 @@ import { CommandError } from './command-error.ts';
 import { type ArgumentSet, flag, type OptionSet } from './option.ts';
 import { canAsk } from './shell/shell.ts';
 
-export const confirmFlag = flag('Do not ask; needed without a terminal', { short: 'y', shellOnly: true });
+export const confirmFlag = flag('Do not ask; needed without a terminal', {
+  short: 'y',
+  shellOnly: true,
+});
 
 /**
- * Asks the user to confirm a command, after checking the user's rights. Without a terminal, requires --yes.
+ * Asks the user to confirm a command, after checking the user's rights. Without a terminal,
+ * requires --yes.
  * @throws CommandError `not_confirmed`, `forbidden`
  */
-export async function confirm(command: AnyCommand, invocation: Invocation<ArgumentSet, OptionSet>): Promise<void> {
+export async function confirm(
+  command: AnyCommand,
+  invocation: Invocation<ArgumentSet, OptionSet>,
+): Promise<void> {
   const { args, options, context } = invocation;
-  if (options.yes) return;
-  if (!canAsk(context.shell)) throw new CommandError('not_confirmed', 'Without a terminal, this needs --yes.');
+  if (options.yes) {
+    return;
+  }
+  if (!canAsk(context.shell)) {
+    throw new CommandError('not_confirmed', 'Without a terminal, this needs --yes.');
+  }
   const question = (await command.question?.(invocation)) ?? `${command.summary}?`;
-  if (command.needs) await mustBeAllowed(command.needs(args), context);
+  if (command.needs) {
+    await mustBeAllowed(command.needs(args), context);
+  }
   const answer = await context.shell.ask(`${safeText(question)} [y/N] `, context.signal);
-  if (!/^y(es)?$/i.test(answer?.trim() ?? '')) throw new CommandError('not_confirmed', 'Nothing was changed.');
+  if (!/^y(es)?$/i.test(answer?.trim() ?? '')) {
+    throw new CommandError('not_confirmed', 'Nothing was changed.');
+  }
 }
 
 const plans = new WeakMap<object, unknown>();
 
 /**
- * Reads the things that a command will act on, once for its `question` and its `run`. A second reading could find
- * things that the user has not seen. Both get the same `args` object, so it is the key.
+ * Reads the things that a command will act on, once for its `question` and its `run`. A second
+ * reading could find things that the user has not seen. Both get the same `args` object, so it is
+ * the key.
  */
 export async function planOnce<Plan>(args: object, read: () => Promise<Plan>): Promise<Plan> {
-  if (!plans.has(args)) plans.set(args, await read());
+  if (!plans.has(args)) {
+    plans.set(args, await read());
+  }
   return plans.get(args) as Plan;
 }
 
 export async function mustBeAllowed(need: Need, context: CommandContext): Promise<void> {
   const refusal = await refusalOf(need, context);
-  if (refusal !== undefined) throw new CommandError('forbidden', refusal);
+  if (refusal !== undefined) {
+    throw new CommandError('forbidden', refusal);
+  }
 }
 
 const rightsTimeoutMs = 1_000;
 
 /**
- * Checks a permission before a command runs, and returns a sentence if the user lacks it. Returns undefined if it is
- * granted or unknown, because the broker checks the real call anyway.
+ * Checks a permission before a command runs, and returns a sentence if the user lacks it. Returns
+ * undefined if it is granted or unknown, because the broker checks the real call anyway.
  */
-export async function refusalOf({ action, kind, name }: Need, context: CommandContext): Promise<string | undefined> {
+export async function refusalOf(
+  { action, kind, name }: Need,
+  context: CommandContext,
+): Promise<string | undefined> {
   const { who, right }: AccessRule = accessTable[action];
   // The name may still be empty in a form.
-  if (!name && (kind !== undefined || who === 'owner')) return undefined;
+  if (!name && (kind !== undefined || who === 'owner')) {
+    return undefined;
+  }
   const { users } = await context.client();
   const call = { ...context.call, timeoutMs: rightsTimeoutMs };
   const rights = await users.rights({ kind, name }, call).catch(() => undefined);
-  if (rights === undefined || rights.actions.includes(action)) return undefined;
-  if (rights.token !== undefined) return `The token ${rights.token} may not do this. Log in as a user.`;
-  if (who === 'admin') return 'Only an admin may do this.';
-  if (right === undefined) return `Only the owner of ${name} or an admin may do this.`;
+  if (rights === undefined || rights.actions.includes(action)) {
+    return undefined;
+  }
+  if (rights.token !== undefined) {
+    return `The token ${rights.token} may not do this. Log in as a user.`;
+  }
+  if (who === 'admin') {
+    return 'Only an admin may do this.';
+  }
+  if (right === undefined) {
+    return `Only the owner of ${name} or an admin may do this.`;
+  }
   return `You lack the ${right} right to ${name}. Ask ${rights.owner ?? 'its owner'} or an admin.`;
 }

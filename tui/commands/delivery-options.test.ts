@@ -18,7 +18,9 @@ test('a blocked key is shown by browse, status and why, and a worker keeps to th
     await using client = await connect();
     const stop = new AbortController();
     const onError = () => queueMicrotask(() => stop.abort());
-    await client.queue('q').work(() => Promise.reject(new Error('down')), { signal: stop.signal, onError });
+    await client
+      .queue('q')
+      .work(() => Promise.reject(new Error('down')), { signal: stop.signal, onError });
     const [blocking, ...more] = (await run('queue browse q --state blocking')).rows;
     assert.equal(
       [blocking.id, blocking.key, blocking.state, blocking.blocks, more],
@@ -26,7 +28,10 @@ test('a blocked key is shown by browse, status and why, and a worker keeps to th
     );
     assert.ok(Date.parse(blocking.dueAt) - Date.parse(blocking.publishedAt) >= 3_600_000);
     const [status] = (await run(`message status ${second.id}`)).rows;
-    assert.equal([status.priority, status.maxAttempts, status.groups[0].blockedBy], [7, 2, first.id]);
+    assert.equal(
+      [status.priority, status.maxAttempts, status.groups[0].blockedBy],
+      [7, 2, first.id],
+    );
     const reason = (await run('queue why q')).rows.find(({ cause }) => cause === 'blocked_key');
     assert.equal(reason.facts, { message: first.id, attempts: 1, blocks: 1, key: 'a' });
     await client.queues.messages.remove('q', first.id);
@@ -47,8 +52,9 @@ test('a subscription keeps key order and priorities for earlier messages, and ag
   withCommands(async ({ run }) => {
     await using client = await connect();
     await run('topic create t');
-    for (const words of ['1 --key a', '2 --key a --priority 9', '3 --key b --priority 5'])
+    for (const words of ['1 --key a', '2 --key a --priority 9', '3 --key b --priority 5']) {
       await run(`topic publish t ${words}`);
+    }
     await run('sub create s t/# --start earliest --ordered key');
     const { messages } = client.subscriptions;
     const next = async () => {
@@ -64,14 +70,19 @@ test('a subscription keeps key order and priorities for earlier messages, and ag
 test('the forms of the screen set and remove limits, which hold over all consumers', () =>
   withCommands(async () => {
     await using client = await connect();
-    const submit = async (name: 'queue create' | 'queue update', changes: Record<string, string>) => {
+    const submit = async (
+      name: 'queue create' | 'queue update',
+      changes: Record<string, string>,
+    ) => {
       const current = await verbs[name].current(client, { name: 'q', queue: 'q' });
       await verbs[name].prepare({ ...current, ...changes }, current).run(client);
     };
     const received = async () =>
       (await client.queues.messages.receive('q', { max: 9 })).map(({ priority }) => priority);
     await submit('queue create', { maxLeased: '2', rate: '3/h', fairBy: 'key' });
-    await Promise.all([1, 2, 3, 4, 5].map((priority) => client.queue('q').send({ payload: 0, priority })));
+    await Promise.all(
+      [1, 2, 3, 4, 5].map((priority) => client.queue('q').send({ payload: 0, priority })),
+    );
     assert.equal([await received(), await received()], [[5, 4], []]);
     await submit('queue update', { maxLeased: '' });
     assert.equal([await received(), await received()], [[3], []]);
@@ -88,7 +99,11 @@ test('contradicting options are invalid_options, and values out of range invalid
     await run('sub create s t/# --ordered key');
     const update = (patch: object) => codeOf(client.queues.update('q', patch));
     const send = (options: object) => codeOf(client.queue('q').send({ payload: 1, ...options }));
-    for (const retry of [{ retryJitter: 5 }, { retryMaxDelayMs: 5 }, { retryDelayMs: 9, retryMaxDelayMs: 5 }]) {
+    for (const retry of [
+      { retryJitter: 5 },
+      { retryMaxDelayMs: 5 },
+      { retryDelayMs: 9, retryMaxDelayMs: 5 },
+    ]) {
       const codes = await Promise.all([update(retry), send(retry), send({})]);
       assert.equal(codes, ['invalid_options', 'invalid_options', 'accepted']);
     }
@@ -101,8 +116,16 @@ test('contradicting options are invalid_options, and values out of range invalid
         assert.match((await run(`${command} ${flags}`)).err, 'invalid_options');
       }
     }
-    const huge = [{ rate: '0/s' }, { rate: '9999999999/s' }, { maxLeased: 1e9 }, { retryDelayMs: 1e30 }];
-    const codes = await Promise.all([...huge.map(update), ...[{ priority: 10 }, { maxAttempts: 1e9 }].map(send)]);
+    const huge = [
+      { rate: '0/s' },
+      { rate: '9999999999/s' },
+      { maxLeased: 1e9 },
+      { retryDelayMs: 1e30 },
+    ];
+    const codes = await Promise.all([
+      ...huge.map(update),
+      ...[{ priority: 10 }, { maxAttempts: 1e9 }].map(send),
+    ]);
     assert.equal([...new Set(codes)], ['invalid_request']);
   }));
 
@@ -120,7 +143,10 @@ test('below feature level 3 the options are refused, and other messages are stil
       }
       await using client = await connect();
       const send = (options: object) => codeOf(client.queue('q').send({ payload: 1, ...options }));
-      assert.equal([await send({ maxAttempts: 2 }), await send({})], ['upgrade_needed', 'accepted']);
+      assert.equal(
+        [await send({ maxAttempts: 2 }), await send({})],
+        ['upgrade_needed', 'accepted'],
+      );
     },
     { maxFeatureLevel: 2 },
   ));

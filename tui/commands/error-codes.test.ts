@@ -26,7 +26,10 @@ function agrees(code: ErrorCode, { exitCode, err }: Ran): void {
   assert.is(report.error.code, code, err);
   assert.is(report.error.exitCode, exit);
   assert.is(exitCode, exit);
-  assert.ok(report.error.message.startsWith(sentence), `${report.error.message} does not begin with: ${sentence}`);
+  assert.ok(
+    report.error.message.startsWith(sentence),
+    `${report.error.message} does not begin with: ${sentence}`,
+  );
 }
 
 type Provoke = (rig: CommandRig) => Promise<Ran>;
@@ -45,7 +48,8 @@ const withSubscription =
     await rig.run('sub create s t/x');
     return provoke(rig);
   };
-const idOfFirst = async ({ run }: CommandRig): Promise<string> => (await run('queue browse q')).rows[0].id;
+const idOfFirst = async ({ run }: CommandRig): Promise<string> =>
+  (await run('queue browse q')).rows[0].id;
 
 /** Codes that a command line can bring about by itself, each against a real node. */
 const provoked: Partial<Record<ErrorCode, Provoke>> = {
@@ -63,10 +67,12 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
   invalid_search: withQueue(({ run }) => run('queue browse q --search colour:red --json')),
   invalid_start: withSubscription(({ run }) => run('sub create new t/x --start 2100-01-01 --json')),
   invalid_message_id: ({ run }) => run('message status x --json'),
-  weak_password: ({ run, url }) => run(`register eve --password-stdin --url ${url} --json`, { stdin: 'short' }),
+  weak_password: ({ run, url }) =>
+    run(`register eve --password-stdin --url ${url} --json`, { stdin: 'short' }),
   unauthenticated: ({ run, url }) => run(`whoami --url ${url} --json`),
   invalid_token: ({ run, url }) => run(`whoami --url ${url} --token nonsense --json`),
-  invalid_credentials: ({ run }) => run('login ana --password-stdin --json', { stdin: 'not the password' }),
+  invalid_credentials: ({ run }) =>
+    run('login ana --password-stdin --json', { stdin: 'not the password' }),
   forbidden: withQueue(({ run }) => run('queue rm q --yes --context bob --json')),
   route_not_found: ({ run, url }) => run(`whoami --url ${url}/elsewhere --token x --json`),
   client_not_found: ({ run }) => run('client info none --json'),
@@ -83,7 +89,8 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
     return run('cluster lead 1 n2 --json');
   },
   queue_not_empty: withQueue(({ run }) => run('queue rm q --yes --if-empty --json')),
-  user_exists: ({ run, url }) => run(`register ana --password-stdin --url ${url} --json`, { stdin: password }),
+  user_exists: ({ run, url }) =>
+    run(`register ana --password-stdin --url ${url} --json`, { stdin: password }),
   stale_lease: withQueue(({ run }) => run('queue ack q nonsense --json')),
   not_leased: withQueue(async (rig) => rig.run(`queue take-back q ${await idOfFirst(rig)} --json`)),
   not_dead: withQueue(async (rig) => rig.run(`queue redrive q ${await idOfFirst(rig)} --json`)),
@@ -91,26 +98,35 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
     await run('queue send q 1 --idempotency-key k');
     return run('queue send q 2 --idempotency-key k --json');
   }),
-  payload_too_large: withQueue(({ run }) => run('queue send q - --json', { stdin: 'x'.repeat(2 ** 22 + 1) })),
+  payload_too_large: withQueue(({ run }) =>
+    run('queue send q - --json', { stdin: 'x'.repeat(2 ** 22 + 1) }),
+  ),
   too_many_requests: async ({ run }) => {
-    const guess = () => run('login ana --password-stdin --timeout 1s --json', { stdin: 'not the password' });
+    const guess = () =>
+      run('login ana --password-stdin --timeout 1s --json', { stdin: 'not the password' });
     for (let tries = 0; tries < 50; tries += 1) {
       const ran = await guess();
-      if (ran.err.includes('too_many_requests')) return ran;
+      if (ran.err.includes('too_many_requests')) {
+        return ran;
+      }
     }
     return guess();
   },
-  unreachable: async () => runUntilError(/unreachable/, `whoami --url ${await closedUrl()} --token x --json`),
+  unreachable: async () =>
+    runUntilError(/unreachable/, `whoami --url ${await closedUrl()} --token x --json`),
 };
 
 for (const [code, provoke] of Object.entries(provoked) as [ErrorCode, Provoke][]) {
-  test(`${code}, brought about by a command`, () => withCommands(async (rig) => agrees(code, await provoke(rig))));
+  test(`${code}, brought about by a command`, () =>
+    withCommands(async (rig) => agrees(code, await provoke(rig))));
 }
 
 test('registration_closed, brought about by a command', () =>
   withCommands(
     async ({ run, url }) => {
-      const ran = await run(`register eve --password-stdin --url ${url} --json`, { stdin: password });
+      const ran = await run(`register eve --password-stdin --url ${url} --json`, {
+        stdin: password,
+      });
       agrees('registration_closed', ran);
     },
     { registration: 'closed' },
@@ -138,11 +154,15 @@ for (const code of codes) {
     const answer = (
       _: unknown,
       response: { writeHead: (status: number, headers: object) => { end: (body: string) => void } },
-    ) => void response.writeHead(status, { 'content-type': 'application/problem+json' }).end(problem);
+    ) =>
+      void response.writeHead(status, { 'content-type': 'application/problem+json' }).end(problem);
     return withServer(answer as never, async (url) => {
       // A read whose outcome is not known has had no effect, so only a write can end so.
       const command = code === 'outcome_unknown' ? 'queue rm q --yes' : 'queue info q';
-      agrees(code, await runUntilError(new RegExp(code), `${command} --url ${url} --token x --json`));
+      agrees(
+        code,
+        await runUntilError(new RegExp(code), `${command} --url ${url} --token x --json`),
+      );
     });
   });
 }
@@ -151,13 +171,20 @@ test('timed_out, when a node does not answer', () =>
   withClock((pass) =>
     withServer(
       () => void pass(200),
-      async (url) => agrees('timed_out', await runCommandLine(`whoami --url ${url} --token x --timeout 200ms --json`)),
+      async (url) =>
+        agrees(
+          'timed_out',
+          await runCommandLine(`whoami --url ${url} --token x --timeout 200ms --json`),
+        ),
     ),
   ));
 
 test('a key that the command itself finds too long has the same code as at a node', () =>
   withCommands(async ({ run }) => {
-    assert.match((await run(`queue send q 1 --key ${'k'.repeat(300)} --json`)).err, '"code":"invalid_request"');
+    assert.match(
+      (await run(`queue send q 1 --key ${'k'.repeat(300)} --json`)).err,
+      '"code":"invalid_request"',
+    );
   }));
 
 test.run();

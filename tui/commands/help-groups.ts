@@ -36,5 +36,7 @@ export function byGroup<T>(groups: Groups, items: readonly T[], wordOf: (item: T
 /** Sorts options by the place of their group in `headings`. Options without a group come first. */
 export function byHeading<S extends OptionSet>(headings: readonly string[], options: S): S {
   const place = ({ group = '' }: OptionSet[string]) => headings.indexOf(group);
-  return Object.fromEntries(Object.entries(options).sort(([, a], [, b]) => place(a) - place(b))) as S;
+  return Object.fromEntries(
+    Object.entries(options).sort(([, a], [, b]) => place(a) - place(b)),
+  ) as S;
 }

@@ -5,7 +5,10 @@ import * as assert from 'uvu/assert';
 import { loadCommands } from './registry.ts';
 import { runCommandLine, withCommands } from './test/with-commands.ts';
 
-/** Clears the screen, sets a title, reverses the text, and asks the terminal to answer as if somebody typed. */
+/**
+ * Clears the screen, sets a title, reverses the text, and asks the terminal to answer as if
+ * somebody typed.
+ */
 const hostile = 'a\u001b[2J\u001b]0;title\u0007\u202eb\u009b6n\r\u0008\u200bz';
 const terminal = { stdout: true, stderr: true };
 /** Characters that a terminal would execute. */
@@ -18,7 +21,9 @@ test('no command passes control characters of other users to a terminal', () =>
     await run('topic create shop');
     await run(['sub', 'create', 'all', 'shop/#']);
     const more = ['--raw', '--key', hostile, '--header', `h=${hostile}`];
-    for (let n = 0; n < 3; n++) await run(['queue', 'send', 'orders', hostile, ...more]);
+    for (let n = 0; n < 3; n++) {
+      await run(['queue', 'send', 'orders', hostile, ...more]);
+    }
     await run(['topic', 'publish', 'shop/a', hostile, ...more]);
     const [taken] = (await run(['queue', 'receive', 'orders', '--consumer', hostile])).rows;
     await run(['queue', 'reject', 'orders', taken.lease, '--reason', hostile]);
@@ -40,7 +45,9 @@ test('no command passes control characters of other users to a terminal', () =>
     for (const look of looks) {
       const { out, err } = await run(look, { terminal });
       assert.not.match(out + err, obeyed, look);
-      if (out.includes('␛[2J')) shown += 1;
+      if (out.includes('␛[2J')) {
+        shown += 1;
+      }
     }
     assert.ok(shown > 5, `${shown} of them showed the text`);
   }));
@@ -49,20 +56,46 @@ test('no command passes control characters of a foreign server to a terminal', a
   const server = createServer((_request, answer) => {
     answer.writeHead(400, { 'content-type': 'application/problem+json' });
     const issues = [{ path: hostile, message: hostile }];
-    answer.end(JSON.stringify({ type: hostile, title: hostile, status: 400, code: hostile, detail: hostile, issues }));
+    answer.end(
+      JSON.stringify({
+        type: hostile,
+        title: hostile,
+        status: 400,
+        code: hostile,
+        detail: hostile,
+        issues,
+      }),
+    );
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   try {
     let said = 0;
     for (const { name, client, arguments: parameters } of await loadCommands()) {
-      if (!client || ['ui', 'demo', 'login', 'logout', 'register', 'completion', 'user passwd'].includes(name))
+      if (
+        !client ||
+        ['ui', 'demo', 'login', 'logout', 'register', 'completion', 'user passwd'].includes(name)
+      ) {
         continue;
-      const values = Object.values(parameters).map(({ arity }) => (arity === 'one' || arity === 'many' ? ['1'] : []));
-      const typed = [...name.split(' '), ...values.flat(), '--url', url, '--token', 'x', '--timeout', '1s'];
+      }
+      const values = Object.values(parameters).map(({ arity }) =>
+        arity === 'one' || arity === 'many' ? ['1'] : [],
+      );
+      const typed = [
+        ...name.split(' '),
+        ...values.flat(),
+        '--url',
+        url,
+        '--token',
+        'x',
+        '--timeout',
+        '1s',
+      ];
       const { out, err } = await runCommandLine([...typed], { terminal, answers: ['yes'] });
       assert.not.match(out + err, obeyed, name);
-      if (err.includes('␛[2J')) said += 1;
+      if (err.includes('␛[2J')) {
+        said += 1;
+      }
     }
     assert.ok(said > 20, `${said} commands told what the node said`);
   } finally {

@@ -10,14 +10,28 @@ import { runCommandLine, runUntilError } from './test/with-commands.ts';
 /** Accepts every login and answers who is logged in. */
 function serve({ path }: Asked): Scripted {
   const expiresAt = new Date(Date.now() + 900_000).toISOString();
-  if (path === clusterPaths.readyz) return { body: { status: 'ok' } };
-  if (path === userPaths.sessions) return { status: 201, body: { accessToken: 'a1', refreshToken: 'r1', expiresAt } };
-  if (path === userPaths.me)
-    return { body: { username: 'eve', admin: false, disabled: false, createdAt: '2026-01-01T00:00:00.000Z' } };
+  if (path === clusterPaths.readyz) {
+    return { body: { status: 'ok' } };
+  }
+  if (path === userPaths.sessions) {
+    return { status: 201, body: { accessToken: 'a1', refreshToken: 'r1', expiresAt } };
+  }
+  if (path === userPaths.me) {
+    return {
+      body: {
+        username: 'eve',
+        admin: false,
+        disabled: false,
+        createdAt: '2026-01-01T00:00:00.000Z',
+      },
+    };
+  }
   return problem('route_not_found');
 }
 
-async function withCommandsOnCluster(action: (rig: ClusterRig & { urls: string[] }) => Promise<void>): Promise<void> {
+async function withCommandsOnCluster(
+  action: (rig: ClusterRig & { urls: string[] }) => Promise<void>,
+): Promise<void> {
   await withTemporaryFolder((folder) =>
     withEnvironment({ CHASQUI_CONFIG_DIR: folder }, () =>
       withCluster(3, serve, (rig) => action({ ...rig, urls: rig.nodes.map(({ url }) => url) })),
@@ -27,7 +41,9 @@ async function withCommandsOnCluster(action: (rig: ClusterRig & { urls: string[]
 
 test('a login learns all nodes, so the first node may go down', () =>
   withCommandsOnCluster(async ({ nodes, urls: [first, ...others] }) => {
-    const login = await runCommandLine(`login eve --password-stdin --url ${first}`, { stdin: 'secret word' });
+    const login = await runCommandLine(`login eve --password-stdin --url ${first}`, {
+      stdin: 'secret word',
+    });
     assert.equal(login.rows[0].nodes, [first, ...others]);
     const [listed] = (await runCommandLine('context ls')).rows;
     assert.equal([listed.nodes, listed.learned], [[first], others]);
@@ -40,7 +56,9 @@ test('logging out and in again keeps what was learned; another address begins an
   withCommandsOnCluster(async ({ nodes, urls: [first, ...others] }) => {
     const context = async () => (await runCommandLine('context ls')).rows[0];
     const login = (where: string) =>
-      runCommandLine(`login eve --password-stdin --context c ${where}`.trim(), { stdin: 'secret word' });
+      runCommandLine(`login eve --password-stdin --context c ${where}`.trim(), {
+        stdin: 'secret word',
+      });
     await login(`--url ${first}`);
     assert.is((await runCommandLine('logout')).exitCode, 0);
     assert.is((await context()).loggedIn, false);
@@ -60,8 +78,9 @@ test('with several addresses, one that is down is skipped silently', () =>
       for (const ran of [
         await runCommandLine('whoami', { env }),
         await runCommandLine(`whoami --url ${first},${second} --token t`),
-      ])
+      ]) {
         assert.equal([ran.exitCode, ran.err], [0, '']);
+      }
     }
   }));
 
@@ -69,9 +88,14 @@ test('when none can be reached the exit code is 7 and each address is named with
   withCommandsOnCluster(async ({ nodes, urls }) => {
     await Promise.all(nodes.map((node) => node.stop()));
     const allRefused = new RegExp(`(connection refused.*){${urls.length}}`);
-    const { exitCode, err } = await runUntilError(allRefused, `whoami --url ${urls.join()} --token t --quiet`);
+    const { exitCode, err } = await runUntilError(
+      allRefused,
+      `whoami --url ${urls.join()} --token t --quiet`,
+    );
     assert.is(exitCode, 7);
-    for (const url of urls) assert.ok(err.includes(`${url}: connection refused`), err);
+    for (const url of urls) {
+      assert.ok(err.includes(`${url}: connection refused`), err);
+    }
   }));
 
 test.run();

@@ -23,7 +23,9 @@ test('--if-not-exists and --if-exists succeed when the first answer is lost', ()
       const token = await adminToken(url, join(folder, 'data'));
       for (const command of commands) {
         const before = lost.size;
-        const { exitCode, err } = await run(`${command} --url ${proxy} --token ${token}`, { stdin: password });
+        const { exitCode, err } = await run(`${command} --url ${proxy} --token ${token}`, {
+          stdin: password,
+        });
         assert.is(exitCode, 0, `${command}: ${err}`);
         assert.ok(lost.size > before, `${command} lost no answer`);
       }

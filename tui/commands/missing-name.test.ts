@@ -4,7 +4,9 @@ import { withCommands } from './test/with-commands.ts';
 
 test('an unknown name is repeated, with a similar one that the user may see', () =>
   withCommands(async ({ run }) => {
-    for (const line of ['queue create orders', 'topic create shop', 'sub create audit shop/#']) await run(line);
+    for (const line of ['queue create orders', 'topic create shop', 'sub create audit shop/#']) {
+      await run(line);
+    }
     await run('queue create wages --private yes');
     for (const [line, sentence] of [
       ['queue send oders 1', 'There is no queue oders. Did you mean orders? `chasqui queue ls`'],
@@ -21,7 +23,10 @@ test('an unknown name is repeated, with a similar one that the user may see', ()
     }
     assert.equal((await run('queue send oders 1')).rows, [{ error: { code: 'queue_not_found' } }]);
     assert.ok(JSON.parse((await run('queue info oders --json')).err).error.requestId);
-    assert.match((await run('sub ls', { terminal: { stdout: true } })).out, /READY +LEASED +SCHEDULED +DEAD/);
+    assert.match(
+      (await run('sub ls', { terminal: { stdout: true } })).out,
+      /READY +LEASED +SCHEDULED +DEAD/,
+    );
   }));
 
 test.run();

@@ -3,21 +3,33 @@ import { liveNames } from './completion/live-names.ts';
 import { isSimilar } from './is-similar.ts';
 
 /**
- * Returns the detail for an error such as `queue_not_found`: the name that the user typed, and a similar one that
- * exists. Undefined with --json, for other errors, and if several arguments could be meant.
+ * Returns the detail for an error such as `queue_not_found`: the name that the user typed, and a
+ * similar one that exists. Undefined with --json, for other errors, and if several arguments could
+ * be meant.
  */
 export async function missingName(
   code: string,
-  { command, args }: { readonly command: AnyCommand; readonly args: Readonly<Record<string, unknown>> },
+  {
+    command,
+    args,
+  }: { readonly command: AnyCommand; readonly args: Readonly<Record<string, unknown>> },
   context: CommandContext,
 ): Promise<string | undefined> {
   const [, word] = /^(queue|topic|subscription|schedule)_not_found$/.exec(code) ?? [];
-  const [found, other] = Object.entries(command.arguments).filter(([, { names }]) => names && word?.startsWith(names));
+  const [found, other] = Object.entries(command.arguments).filter(
+    ([, { names }]) => names && word?.startsWith(names),
+  );
   const typed = found && args[found[0]];
-  if (typeof typed !== 'string' || other !== undefined || context.common.json) return undefined;
+  if (typeof typed !== 'string' || other !== undefined || context.common.json) {
+    return undefined;
+  }
   const [name = ''] = typed.split('/');
   // A list is cut after 100 names, so the second one looks closer to the typed name.
-  const lists = ['', name.slice(0, name.length / 2)].map((prefix) => liveNames(found![1].names!, prefix, context));
-  const meant = (await Promise.all(lists)).flat().find((each) => each !== name && isSimilar(each, name));
+  const lists = ['', name.slice(0, name.length / 2)].map((prefix) =>
+    liveNames(found![1].names!, prefix, context),
+  );
+  const meant = (await Promise.all(lists))
+    .flat()
+    .find((each) => each !== name && isSimilar(each, name));
   return `There is no ${word} ${name}.${meant === undefined ? '' : ` Did you mean ${meant}?`}`;
 }

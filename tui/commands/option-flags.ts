@@ -1,14 +1,36 @@
 // Turns the tables of proto/options.ts into command-line flags, and their values back into text.
 
 import { readFileSync } from 'node:fs';
-import { type OptionSpec, type OptionTable, optionHeadings, optionHelp, optionHint } from '../../proto/option-spec.ts';
+import {
+  type OptionSpec,
+  type OptionTable,
+  optionHeadings,
+  optionHelp,
+  optionHint,
+} from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text/text-file.ts';
-import { flagKey, optionLabel, optionName, typedText, unsetWord, type ValuesByName } from '../text/option-text.ts';
+import {
+  flagKey,
+  optionLabel,
+  optionName,
+  typedText,
+  unsetWord,
+  type ValuesByName,
+} from '../text/option-text.ts';
 import { isJson } from '../text/payload-text.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { byHeading } from './help-groups.ts';
-import { choice, duration, type FormHints, integer, type Option, repeated, size, text } from './option.ts';
+import {
+  choice,
+  duration,
+  type FormHints,
+  integer,
+  type Option,
+  repeated,
+  size,
+  text,
+} from './option.ts';
 import type { TableColumn } from './print/view.ts';
 
 type FlagKey<Name> = Name extends `${infer Key}Ms`
@@ -27,7 +49,10 @@ type Flags<T extends OptionTable> = {
 export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
 
 /** Builds the flags of a table. `isShellOnly` picks further options that forms leave out. */
-export function flagsOf<T extends OptionTable>(table: T, isShellOnly?: (spec: OptionSpec) => boolean): Flags<T> {
+export function flagsOf<T extends OptionTable>(
+  table: T,
+  isShellOnly?: (spec: OptionSpec) => boolean,
+): Flags<T> {
   const flags = Object.entries(table).map(([name, spec]) => [
     flagKey(name),
     { ...flagOf(spec), ...formHints(name, spec), ...(isShellOnly?.(spec) && { shellOnly: true }) },
@@ -36,16 +61,25 @@ export function flagsOf<T extends OptionTable>(table: T, isShellOnly?: (spec: Op
 }
 
 /**
- * Adapts a resource's option flags for its `update` command. The terminal UI's form hides options that cannot change,
- * and an empty value unsets an optional limit.
+ * Adapts a resource's option flags for its `update` command. The terminal UI's form hides options
+ * that cannot change, and an empty value unsets an optional limit.
  */
-export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Option<unknown>>> = flagsOf(table)) {
+export function forUpdate(
+  table: OptionTable,
+  flags: Readonly<Record<string, Option<unknown>>> = flagsOf(table),
+) {
   const changed = Object.entries(table).map(([name, spec]): [string, Option<unknown>] => {
     const flag = flags[flagKey(name)]!;
-    if (spec.fixed) return [flagKey(name), { ...flag, shellOnly: true }];
-    const isRemovable = spec.default === undefined && spec.type !== 'text' && spec.type !== 'headers';
+    if (spec.fixed) {
+      return [flagKey(name), { ...flag, shellOnly: true }];
+    }
+    const isRemovable =
+      spec.default === undefined && spec.type !== 'text' && spec.type !== 'headers';
     const removal = spec.unset === undefined ? '0' : unsetWord;
-    return [flagKey(name), isRemovable ? { ...flag, parse: (typed) => flag.parse(typed || removal) } : flag];
+    return [
+      flagKey(name),
+      isRemovable ? { ...flag, parse: (typed) => flag.parse(typed || removal) } : flag,
+    ];
   });
   return { ...flags, ...Object.fromEntries(changed) };
 }
@@ -73,7 +107,9 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
   switch (spec.type) {
     case 'duration': {
       const time = duration(help, spec);
-      if (spec.unset === undefined) return time;
+      if (spec.unset === undefined) {
+        return time;
+      }
       return { ...time, parse: (typed) => (typed === unsetWord ? spec.unset : time.parse(typed)) };
     }
     case 'size':
@@ -87,19 +123,28 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
       return { ...answer, parse: (typed) => answer.parse(typed) === 'yes' };
     }
     case 'text':
-      if (spec.secret) return { ...text('secret', `${help}. @FILE reads it from a file`), parse: readSecret };
-      return { ...text(spec.placeholder ?? 'text', help), parse: (typed) => checkLength(typed, spec.max) };
+      if (spec.secret) {
+        return { ...text('secret', `${help}. @FILE reads it from a file`), parse: readSecret };
+      }
+      return {
+        ...text(spec.placeholder ?? 'text', help),
+        parse: (typed) => checkLength(typed, spec.max),
+      };
     case 'headers':
-      if (spec.secret)
+      if (spec.secret) {
         return repeated(
           'name:value',
           `${help}. Repeatable. @FILE reads one header from each line of a file. The value none removes all headers`,
         );
+      }
       return repeated('name=value', `${help}; repeatable`);
   }
 }
 
-/** Returns the secret itself, or the content of the file after an `@`. Other users of a machine can see arguments. */
+/**
+ * Returns the secret itself, or the content of the file after an `@`. Other users of a machine can
+ * see arguments.
+ */
 function readSecret(typed: string): string {
   return typed.startsWith('@') ? readSecretFile(typed.slice(1)).trim().replace(/\s+/g, ' ') : typed;
 }
@@ -107,7 +152,9 @@ function readSecret(typed: string): string {
 function readSecretFile(file: string): string {
   try {
     const text = textOf(readFileSync(file));
-    if (text.includes('\0')) throw new Error(`${file}: ${notText}`);
+    if (text.includes('\0')) {
+      throw new Error(`${file}: ${notText}`);
+    }
     return text;
   } catch (error) {
     throw new CommandError('usage', (error as Error).message);
@@ -118,14 +165,20 @@ function readSecretFile(file: string): string {
 function readSecretHeaders(typed: readonly string[]): Record<string, string> | undefined {
   const texts = typed.map((one) => (one.startsWith('@') ? readSecretFile(one.slice(1)) : one));
   const lines = texts.flatMap((text) => (text === 'none' ? [] : (text.match(/\S.*/g) ?? [])));
-  const headers = Object.fromEntries(lines.map((line) => /^(.+?)\s*[:=]\s*(.*?)\s*$/.exec(line)?.slice(1) ?? []));
-  if (Object.values(headers).filter(Boolean).length === lines.length) return typed.length > 0 ? headers : undefined;
+  const headers = Object.fromEntries(
+    lines.map((line) => /^(.+?)\s*[:=]\s*(.*?)\s*$/.exec(line)?.slice(1) ?? []),
+  );
+  if (Object.values(headers).filter(Boolean).length === lines.length) {
+    return typed.length > 0 ? headers : undefined;
+  }
   throw new CommandError('usage', "Write each header as 'Name: value', and each name only once.");
 }
 
 function checkLength(typed: string, max: number): string {
   const { length } = [...typed];
-  if (length > max) throw new CommandError('invalid_request', `At most ${max} characters, not ${length}.`);
+  if (length > max) {
+    throw new CommandError('invalid_request', `At most ${max} characters, not ${length}.`);
+  }
   return typed;
 }
 
@@ -133,13 +186,19 @@ function checkLength(typed: string, max: number): string {
 export function readFlags<T extends OptionTable>(table: T, flags: ValuesByName): OptionPatch<T> {
   return mapOptions(table, ({ type, secret }, name) => {
     const value = flags[flagKey(name)];
-    if (name === 'labels') return parseHeaders((value ?? []) as readonly string[], '--label: ');
-    return type === 'headers' ? (secret ? readSecretHeaders : parseHeaders)(value as readonly string[]) : value;
+    if (name === 'labels') {
+      return parseHeaders((value ?? []) as readonly string[], '--label: ');
+    }
+    return type === 'headers'
+      ? (secret ? readSecretHeaders : parseHeaders)(value as readonly string[])
+      : value;
   }) as OptionPatch<T>;
 }
 
 /** Builds a table column for each resource option that the `ls` commands show. */
-export function optionColumns(table: OptionTable): TableColumn<{ readonly options: ValuesByName }>[] {
+export function optionColumns(
+  table: OptionTable,
+): TableColumn<{ readonly options: ValuesByName }>[] {
   const listed = Object.entries(table).filter(([, spec]) => spec.listed);
   return listed.map(([name, spec]) => ({
     title: optionLabel(name, spec).toUpperCase(),
@@ -149,23 +208,40 @@ export function optionColumns(table: OptionTable): TableColumn<{ readonly option
 }
 
 /** Parses the `name=value` pairs of --header into message headers. @throws CommandError `usage` */
-function parseHeaders(pairs: readonly string[], place = '--header: '): Record<string, string> | undefined {
-  if (pairs.length === 0) return undefined;
+function parseHeaders(
+  pairs: readonly string[],
+  place = '--header: ',
+): Record<string, string> | undefined {
+  if (pairs.length === 0) {
+    return undefined;
+  }
   const headers = new Map<string, string>();
   for (const pair of pairs) {
     const at = pair.indexOf('=');
-    if (at < 1) throw usageError(`${place}"${pair}" is not name=value.`);
+    if (at < 1) {
+      throw usageError(`${place}"${pair}" is not name=value.`);
+    }
     const name = pair.slice(0, at);
-    if (headers.has(name)) throw usageError(`${place}"${name}" is given twice; a message has one value for each name.`);
+    if (headers.has(name)) {
+      throw usageError(`${place}"${name}" is given twice; a message has one value for each name.`);
+    }
     headers.set(name, pair.slice(at + 1));
   }
   return Object.fromEntries(headers);
 }
 
-/** Reads the headers of a form as values of --header. An emptied field gives `''`. @throws CommandError `usage` */
+/**
+ * Reads the headers of a form as values of --header. An emptied field gives `''`. @throws
+ * CommandError `usage`
+ */
 function headerPairs(typed: string): string[] {
-  if (typed === '') return [''];
+  if (typed === '') {
+    return [''];
+  }
   const lines = typed.split('\n').filter((line) => line.trim() !== '');
-  const unquoted = (value: string) => (value.startsWith('"') && isJson(value) ? JSON.parse(value) : value);
-  return Object.entries(parseHeaders(lines, '') ?? {}).map(([name, value]) => `${name.trim()}=${unquoted(value)}`);
+  const unquoted = (value: string) =>
+    value.startsWith('"') && isJson(value) ? JSON.parse(value) : value;
+  return Object.entries(parseHeaders(lines, '') ?? {}).map(
+    ([name, value]) => `${name.trim()}=${unquoted(value)}`,
+  );
 }

@@ -4,7 +4,15 @@ import { parseDuration } from './parse/duration.ts';
 import { parseSize } from './parse/size.ts';
 
 /** The kinds of resources whose names a shell can complete. */
-export const namedThings = ['queue', 'topic', 'sub', 'schedule', 'node', 'user', 'context'] as const;
+export const namedThings = [
+  'queue',
+  'topic',
+  'sub',
+  'schedule',
+  'node',
+  'user',
+  'context',
+] as const;
 export type NamedThing = (typeof namedThings)[number];
 
 /** How an argument or option appears in a form on the screen. */
@@ -23,7 +31,10 @@ export interface FormHints {
   readonly multiline?: boolean;
   /** Whether the form hides the value, in its field and in the equivalent command line. */
   readonly secret?: boolean;
-  /** Whether the option or argument exists only on the command line, with no form field in the terminal UI. */
+  /**
+   * Whether the option or argument exists only on the command line, with no form field in the
+   * terminal UI.
+   */
   readonly shellOnly?: boolean;
   /** Converts the text of the field to values for the command line. @throws CommandError `usage` */
   readonly fromForm?: (typed: string) => string[];
@@ -32,7 +43,10 @@ export interface FormHints {
 /** Defines one `--option` of a command. `V` is the type of its parsed value. */
 export interface Option<V> extends FormHints {
   readonly describe: string;
-  /** The name of the option's value in help, such as `file` in `--ca <file>`. An on/off flag has none. */
+  /**
+   * The name of the option's value in help, such as `file` in `--ca <file>`. An on/off flag has
+   * none.
+   */
   readonly placeholder?: string;
   /** The option's one-letter alias, such as `f` for `-f`. */
   readonly short?: string;
@@ -48,12 +62,17 @@ export interface Option<V> extends FormHints {
 }
 
 export type OptionSet = Readonly<Record<string, Option<unknown>>>;
-export type ValuesOf<S extends OptionSet> = { readonly [K in keyof S]: S[K] extends Option<infer V> ? V : never };
+export type ValuesOf<S extends OptionSet> = {
+  readonly [K in keyof S]: S[K] extends Option<infer V> ? V : never;
+};
 
 type Maybe<V> = Option<V | undefined>;
 const asTyped = (typed: string): string => typed;
 
-export const flag = (describe: string, more: FormHints & { short?: string } = {}): Option<boolean> => ({
+export const flag = (
+  describe: string,
+  more: FormHints & { short?: string } = {},
+): Option<boolean> => ({
   describe,
   absent: false,
   parse: () => true,
@@ -93,7 +112,10 @@ export const size = (describe: string, range: NumberRange = {}): Maybe<number> =
   parse: within(parseSize, sizeText, range),
 });
 
-/** Defines a command-line option that takes an integer of at least `min` and, if given, at most `max`. */
+/**
+ * Defines a command-line option that takes an integer of at least `min` and, if given, at most
+ * `max`.
+ */
 export const integer = (describe: string, min = 1, max?: number): Maybe<number> => ({
   describe,
   placeholder: 'n',
@@ -123,7 +145,9 @@ function within(
 ): (typed: string) => number {
   return (typed) => {
     const value = parse(typed);
-    if (value >= min && value <= max) return value;
+    if (value >= min && value <= max) {
+      return value;
+    }
     throw usageError(`From ${show(min)} to ${show(max)}, not ${typed}.`);
   };
 }
@@ -132,14 +156,18 @@ function integerFrom(min: number, max = Number.MAX_SAFE_INTEGER): (typed: string
   const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`;
   return (typed) => {
     const value = Number(typed);
-    if (/^\d+$/.test(typed) && value >= min && value <= max) return value;
+    if (/^\d+$/.test(typed) && value >= min && value <= max) {
+      return value;
+    }
     throw usageError(`"${typed}" is not a whole number ${range}.`);
   };
 }
 
 function oneOf(choices: readonly string[]): (typed: string) => string {
   return (typed) => {
-    if (choices.includes(typed)) return typed;
+    if (choices.includes(typed)) {
+      return typed;
+    }
     throw usageError(`"${typed}" is none of ${choices.join(', ')}.`);
   };
 }
@@ -163,14 +191,21 @@ export type ArgumentsOf<S extends ArgumentSet> = {
   readonly [K in keyof S]: S[K] extends Argument<infer V> ? V : never;
 };
 
-export const one = (describe: string, names?: NamedThing): Argument<string> => ({ describe, arity: 'one', names });
+export const one = (describe: string, names?: NamedThing): Argument<string> => ({
+  describe,
+  arity: 'one',
+  names,
+});
 export const optional = (describe: string, names?: NamedThing): Argument<string | undefined> => ({
   describe,
   arity: 'optional',
   names,
 });
 /** An argument with one or more values. It must come last. */
-export const many = (describe: string): Argument<readonly string[]> => ({ describe, arity: 'many' });
+export const many = (describe: string): Argument<readonly string[]> => ({
+  describe,
+  arity: 'many',
+});
 /** An argument with zero or more values. It must come last. */
 export const any = (describe: string, names?: NamedThing): Argument<readonly string[]> => ({
   describe,

@@ -2,7 +2,19 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type AnyCommand, defineCommand } from './command.ts';
 import { CommandError } from './command-error.ts';
-import { any, choice, duration, flag, integer, many, one, optional, optionalChoice, repeated, text } from './option.ts';
+import {
+  any,
+  choice,
+  duration,
+  flag,
+  integer,
+  many,
+  one,
+  optional,
+  optionalChoice,
+  repeated,
+  text,
+} from './option.ts';
 import { type Catalogue, parseArguments } from './parse-arguments.ts';
 import { plain } from './print/view.ts';
 
@@ -106,8 +118,14 @@ test('values are parsed by their kind, lists collected', () => {
 
 test('- is an argument, and after -- everything is', () => {
   assert.equal(run('queue', 'send', 'orders', '-').args, { queue: 'orders', payload: '-' });
-  assert.equal(run('queue', 'send', 'orders', '--', '--yes').args, { queue: 'orders', payload: '--yes' });
-  assert.equal(run('queue', 'ack', 'orders', 'a', 'b').args, { queue: 'orders', leases: ['a', 'b'] });
+  assert.equal(run('queue', 'send', 'orders', '--', '--yes').args, {
+    queue: 'orders',
+    payload: '--yes',
+  });
+  assert.equal(run('queue', 'ack', 'orders', 'a', 'b').args, {
+    queue: 'orders',
+    leases: ['a', 'b'],
+  });
   assert.equal(run('completion', 'bash').args, { shell: 'bash', words: [] });
 });
 
@@ -141,7 +159,10 @@ test('a usage error is one sentence that names the option and the help command',
     ['queue send a --delay 5', /^--delay: "5" is not a duration/],
     ['queue send a --delay', /argument missing; see chasqui queue send --help\.$/],
     ['queue snd a', /^Unknown command 'snd' \(Did you mean send\?\); see chasqui queue --help\.$/],
-    ['queue publish a', /^Unknown command 'publish' \(Did you mean send\?\); see chasqui queue --help\.$/],
+    [
+      'queue publish a',
+      /^Unknown command 'publish' \(Did you mean send\?\); see chasqui queue --help\.$/,
+    ],
     ['queue constructor a', /^Unknown command 'constructor'; see chasqui queue --help\.$/],
     ['queu ls', /^Unknown command 'queu' \(Did you mean queue\?\); see chasqui --help\.$/],
     ['send a', /^Unknown command 'send' \(Did you mean queue send\?\); see chasqui --help\.$/],
@@ -149,7 +170,9 @@ test('a usage error is one sentence that names the option and the help command',
     ['queue ack q', /^Missing required argument 'leases'/],
     ['completion bash --url http://x', /^Unknown option '--url'/],
   ];
-  for (const [typed, sentence] of cases) assert.match(refused(...typed.split(' ')), sentence);
+  for (const [typed, sentence] of cases) {
+    assert.match(refused(...typed.split(' ')), sentence);
+  }
 });
 
 test('help and version are printed when asked for; a missing verb is a usage error with help', () => {

@@ -8,7 +8,12 @@ import {
 import { optionName } from '../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
-import { type CommonValues, commonOptions, connectionOptions, outputOptions } from './common-options.ts';
+import {
+  type CommonValues,
+  commonOptions,
+  connectionOptions,
+  outputOptions,
+} from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
 import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
 import type { Argument, Option, OptionSet } from './option.ts';
@@ -40,7 +45,11 @@ export interface Catalogue {
  * Parses the command line into a command with its values, or a help page to print.
  * @throws CommandError `usage` with what is wrong and where to read on.
  */
-export function parseArguments(argv: readonly string[], catalogue: Catalogue, columns: number): Parsed {
+export function parseArguments(
+  argv: readonly string[],
+  catalogue: Catalogue,
+  columns: number,
+): Parsed {
   let parsed: Parsed | undefined;
   let output = '';
   const write = (text: string): void => {
@@ -66,23 +75,36 @@ export function parseArguments(argv: readonly string[], catalogue: Catalogue, co
     const asksForVerb = argv[0] === 'help' && Object.hasOwn(catalogue.nouns, argv[1] ?? '');
     program.parse(asksForVerb ? [...argv.slice(1, 3), '--help'] : argv, { from: 'user' });
   } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode === 0) return { kind: 'help', text: output, exitCode: 0 };
-    if (error.code === 'commander.help') return { kind: 'help', text: output, exitCode: 2 };
+    if (!(error instanceof CommanderError)) {
+      throw error;
+    }
+    if (error.exitCode === 0) {
+      return { kind: 'help', text: output, exitCode: 0 };
+    }
+    if (error.code === 'commander.help') {
+      return { kind: 'help', text: output, exitCode: 2 };
+    }
     throw usageError(sentenceOf(error, argv, namesOf(catalogue)));
   }
   return parsed!;
 }
 
-const namesOf = ({ names, commands }: Catalogue): readonly string[] => names ?? commands.map(({ name }) => name);
+const namesOf = ({ names, commands }: Catalogue): readonly string[] =>
+  names ?? commands.map(({ name }) => name);
 
 function forEachLevel(command: CommanderCommand, visit: (level: CommanderCommand) => void): void {
   visit(command);
-  for (const child of command.commands) forEachLevel(child, visit);
+  for (const child of command.commands) {
+    forEachLevel(child, visit);
+  }
 }
 
 /** Builds the commander program. It calls `onRun` with the chosen command and its values. */
-function buildProgram(catalogue: Catalogue, columns: number, onRun: (run: Parsed) => void): CommanderCommand {
+function buildProgram(
+  catalogue: Catalogue,
+  columns: number,
+  onRun: (run: Parsed) => void,
+): CommanderCommand {
   const program = new CommanderCommand('chasqui')
     .description('A durable message broker: run a node, look at it, send and receive.')
     .version(catalogue.version, '-V, --version', 'Print the version')
@@ -91,33 +113,59 @@ function buildProgram(catalogue: Catalogue, columns: number, onRun: (run: Parsed
     .helpCommand('help [command...]', 'Print help for a command')
     .addHelpText('after', () => `${exitCodesText(columns)}\n${examplesText(firstSteps)}`)
     .enablePositionalOptions();
-  for (const option of toCommander(commonOptions)) program.addOption(option.hideHelp());
+  for (const option of toCommander(commonOptions)) {
+    program.addOption(option.hideHelp());
+  }
   const byNoun = Map.groupBy(catalogue.commands, (command) => nounAndVerb(command)[0]);
   const firstWords = new Set(namesOf(catalogue).map((name) => name.split(' ')[0]!));
   for (const noun of byGroup(commandGroups, [...firstWords], (word) => word)) {
     const commands = byNoun.get(noun) ?? [];
     const about = catalogue.nouns[noun];
-    if (!about && commands.length === 0) continue;
-    const built = about ? buildNoun(noun, commands, onRun).description(about) : buildCommand(commands[0]!, noun, onRun);
+    if (!about && commands.length === 0) {
+      continue;
+    }
+    const built = about
+      ? buildNoun(noun, commands, onRun).description(about)
+      : buildCommand(commands[0]!, noun, onRun);
     program.addCommand(built.helpGroup(`${groupOf(commandGroups, noun)}:`));
   }
   return program;
 }
 
-const firstSteps = ['chasqui up', 'chasqui queue create orders', `chasqui queue send orders '{"n":1}'`];
+const firstSteps = [
+  'chasqui up',
+  'chasqui queue create orders',
+  `chasqui queue send orders '{"n":1}'`,
+];
 
-/** Builds a noun with its verbs. Its help has three examples, from different groups if it has groups. */
-function buildNoun(noun: string, commands: readonly AnyCommand[], onRun: (run: Parsed) => void): CommanderCommand {
+/**
+ * Builds a noun with its verbs. Its help has three examples, from different groups if it has
+ * groups.
+ */
+function buildNoun(
+  noun: string,
+  commands: readonly AnyCommand[],
+  onRun: (run: Parsed) => void,
+): CommanderCommand {
   const groups = ['queue', 'sub', 'topic'].includes(noun) ? verbGroups : {};
   const verbOf = (command: AnyCommand) => nounAndVerb(command)[1]!;
   const sorted = byGroup(groups, commands, verbOf);
-  const built = new CommanderCommand(noun).helpOption('-h, --help', 'Print help').helpCommand(false);
+  const built = new CommanderCommand(noun)
+    .helpOption('-h, --help', 'Print help')
+    .helpCommand(false);
   for (const command of sorted) {
-    const verb = buildCommand(command, verbOf(command), onRun).aliases(verbOf(command) === 'ls' ? ['list'] : []);
+    const verb = buildCommand(command, verbOf(command), onRun).aliases(
+      verbOf(command) === 'ls' ? ['list'] : [],
+    );
     built.addCommand(verb.helpGroup(`${groupOf(groups, verb.name()) ?? 'Commands'}:`));
   }
-  const firsts = [...Map.groupBy(sorted, (command) => groupOf(groups, verbOf(command)) ?? command.name).values()];
-  return built.addHelpText('after', examplesText(firsts.slice(0, 3).flatMap(([first]) => first!.examples.slice(0, 1))));
+  const firsts = [
+    ...Map.groupBy(sorted, (command) => groupOf(groups, verbOf(command)) ?? command.name).values(),
+  ];
+  return built.addHelpText(
+    'after',
+    examplesText(firsts.slice(0, 3).flatMap(([first]) => first!.examples.slice(0, 1))),
+  );
 }
 
 function exitCodesText(columns: number): string {
@@ -125,31 +173,47 @@ function exitCodesText(columns: number): string {
   return `\n${new CommanderHelp().boxWrap(`Exit codes: ${codes.join(', ')}`, columns)}`;
 }
 
-function buildCommand(command: AnyCommand, name: string, onRun: (run: Parsed) => void): CommanderCommand {
+function buildCommand(
+  command: AnyCommand,
+  name: string,
+  onRun: (run: Parsed) => void,
+): CommanderCommand {
   const shared: OptionSet = command.client ? commonOptions : outputOptions;
   const built = new CommanderCommand(name)
     .summary(command.summary)
-    .description(`${command.summary}.${command.details === undefined ? '' : `\n${command.details}`}`)
+    .description(
+      `${command.summary}.${command.details === undefined ? '' : `\n${command.details}`}`,
+    )
     .helpOption('-h, --help', 'Print help')
     .addHelpText('after', () => examplesText(command.examples));
-  for (const argument of Object.entries(command.arguments)) built.addArgument(toArgument(...argument));
-  for (const option of toCommander(command.options)) built.addOption(option);
+  for (const argument of Object.entries(command.arguments)) {
+    built.addArgument(toArgument(...argument));
+  }
+  for (const option of toCommander(command.options)) {
+    built.addOption(option);
+  }
   const own = new Set(Object.keys(command.options));
   for (const [heading, set] of [
     ['Output:', outputOptions],
     ['Connection:', connectionOptions],
   ] as const) {
     const wanted = Object.entries(set).filter(([key]) => key in shared && !own.has(key));
-    for (const option of toCommander(Object.fromEntries(wanted))) built.addOption(option.helpGroup(heading));
+    for (const option of toCommander(Object.fromEntries(wanted))) {
+      built.addOption(option.helpGroup(heading));
+    }
   }
   const parseOptions = built.parseOptions.bind(built);
   built.parseOptions = (words) => parseOptions(withImpliedYes(words, optionsOf(command)));
   return built.action(() => onRun({ kind: 'run', command, ...valuesOf(command, built) }));
 }
 
-const isYesOrNo = (choices: readonly string[] | undefined): boolean => choices?.toSorted().join() === 'no,yes';
+const isYesOrNo = (choices: readonly string[] | undefined): boolean =>
+  choices?.toSorted().join() === 'no,yes';
 
-/** Words that are meant as an answer. A wrong one, such as `false`, must be refused and not become a name. */
+/**
+ * Words that are meant as an answer. A wrong one, such as `false`, must be refused and not become a
+ * name.
+ */
 const answerLike = /^(?:yes|no|y|n|true|false|on|off|0|1|)$/i;
 
 /** Adds `yes` after each option that takes yes or no and has neither, such as `--private`. */
@@ -157,12 +221,17 @@ function withImpliedYes(words: readonly string[], options: OptionSet): string[] 
   const completed = [...words];
   for (let at = 0; at < completed.length && completed[at] !== '--'; at++) {
     const isTyped = ([key, { short }]: [string, Option<unknown>]) =>
-      completed[at] === `--${optionName(key)}` || (short !== undefined && completed[at] === `-${short}`);
+      completed[at] === `--${optionName(key)}` ||
+      (short !== undefined && completed[at] === `-${short}`);
     const [, option] = Object.entries(options).find(isTyped) ?? [];
-    if (option?.placeholder === undefined) continue;
+    if (option?.placeholder === undefined) {
+      continue;
+    }
     at += 1;
     const value = completed[at];
-    if (isYesOrNo(option.choices) && (value === undefined || !answerLike.test(value))) completed.splice(at, 0, 'yes');
+    if (isYesOrNo(option.choices) && (value === undefined || !answerLike.test(value))) {
+      completed.splice(at, 0, 'yes');
+    }
   }
   return completed;
 }
@@ -175,14 +244,24 @@ function valuesOf(
   const args = Object.fromEntries(
     Object.keys(command.arguments).map((key, index) => [key, built.processedArgs[index]]),
   );
-  if (given.json && given.table) throw usageError('Give either --json or --table.');
+  if (given.json && given.table) {
+    throw usageError('Give either --json or --table.');
+  }
   // A command's own option hides a common one: `receive --timeout` is not the request timeout.
-  const foreign = Object.fromEntries(Object.entries(given).filter(([key]) => !(key in command.options)));
-  return { args, options: pick(command.options, given), common: pick(commonOptions, foreign) as CommonValues };
+  const foreign = Object.fromEntries(
+    Object.entries(given).filter(([key]) => !(key in command.options)),
+  );
+  return {
+    args,
+    options: pick(command.options, given),
+    common: pick(commonOptions, foreign) as CommonValues,
+  };
 }
 
 function pick(set: OptionSet, given: Readonly<Record<string, unknown>>): RawValues {
-  return Object.fromEntries(Object.entries(set).map(([key, option]) => [key, given[key] ?? option.absent]));
+  return Object.fromEntries(
+    Object.entries(set).map(([key, option]) => [key, given[key] ?? option.absent]),
+  );
 }
 
 /** Formats an option's syntax for help and parsing, such as `-f, --file <file>`. */
@@ -196,28 +275,40 @@ function toCommander(options: OptionSet): CommanderOption[] {
     const built = new CommanderOption(optionFlags(key, option), describeOption(option));
     // Commander would treat --no-mouse as the opposite of an option --mouse.
     built.negate = false;
-    if (option.group !== undefined) built.helpGroup(`${option.group}:`);
+    if (option.group !== undefined) {
+      built.helpGroup(`${option.group}:`);
+    }
     return option.placeholder === undefined ? built : built.argParser(parserOf(key, option));
   });
 }
 
 /** The help text of an option or argument, with its choices. */
-export const describeOption = ({ describe, choices }: Pick<Option<unknown>, 'describe' | 'choices'>): string =>
+export const describeOption = ({
+  describe,
+  choices,
+}: Pick<Option<unknown>, 'describe' | 'choices'>): string =>
   choices === undefined
     ? describe
     : `${describe} (${choices.join(', ')}${isYesOrNo(choices) ? '; alone it means yes' : ''})`;
 
-function parserOf(key: string, option: Option<unknown>): (typed: string, previous: unknown) => unknown {
+function parserOf(
+  key: string,
+  option: Option<unknown>,
+): (typed: string, previous: unknown) => unknown {
   return (typed, previous) => {
     const value = located(`--${optionName(key)}`, () => option.parse(typed));
-    return option.repeatable === true ? [...((previous as unknown[] | undefined) ?? []), value] : value;
+    return option.repeatable === true
+      ? [...((previous as unknown[] | undefined) ?? []), value]
+      : value;
   };
 }
 
 /** Formats a positional argument for a usage line: `<queue>`, or `[queue...]` for zero or more. */
 export function argumentText(key: string, { arity, names, shownAs }: Argument<unknown>): string {
   const word = shownAs ?? (key === 'name' ? names : undefined) ?? key;
-  return { one: `<${word}>`, optional: `[${word}]`, many: `<${word}...>`, any: `[${word}...]` }[arity];
+  return { one: `<${word}>`, optional: `[${word}]`, many: `<${word}...>`, any: `[${word}...]` }[
+    arity
+  ];
 }
 
 function toArgument(key: string, argument: Argument<unknown>): CommanderArgument {
@@ -231,7 +322,9 @@ function located<T>(place: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof CommandError) throw new CommandError(error.code, `${place}: ${error.message}`);
+    if (error instanceof CommandError) {
+      throw new CommandError(error.code, `${place}: ${error.message}`);
+    }
     throw error;
   }
 }
@@ -239,8 +332,15 @@ function located<T>(place: string, parse: () => T): T {
 const examplesText = (examples: readonly string[]): string =>
   examples.length === 0 ? '' : `\nExamples:\n${examples.map((line) => `  ${line}`).join('\n')}`;
 
-/** Turns an error of the argument parser into one sentence that ends with the matching `--help` command. */
-function sentenceOf(error: CommanderError, argv: readonly string[], names: readonly string[]): string {
+/**
+ * Turns an error of the argument parser into one sentence that ends with the matching `--help`
+ * command.
+ */
+function sentenceOf(
+  error: CommanderError,
+  argv: readonly string[],
+  names: readonly string[],
+): string {
   const message = error.message
     .replace(/^error: /, '')
     .replaceAll('\n', ' ')
@@ -260,9 +360,12 @@ function hintOf(
   [noun = '', verb = '']: readonly string[],
   names: readonly string[],
 ): string {
-  if (code === 'commander.unknownOption' && !/'(?:-[a-z]'|--[a-z][\w-]*['=])/i.test(message))
+  if (code === 'commander.unknownOption' && !/'(?:-[a-z]'|--[a-z][\w-]*['=])/i.test(message)) {
     return ' (write -- before a value that begins with -)';
-  if (code !== 'commander.unknownCommand' && code !== 'commander.missingArgument') return '';
+  }
+  if (code !== 'commander.unknownCommand' && code !== 'commander.missingArgument') {
+    return '';
+  }
   const hint = suggestCommand(noun, verb, names);
   return hint === undefined ? '' : ` (${hint})`;
 }

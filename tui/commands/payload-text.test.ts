@@ -13,7 +13,13 @@ test('typed and file payloads arrive unchanged: hashes, versions, long numbers, 
   withCommands(async ({ run, folder }) => {
     await run('queue create q');
     const file = join(folder, 'payload');
-    const texts = ['6063e25', '12e4567', '1.10', '{"id":1,"id":2}', '{\r\n  "id": 1688888483063664642\r\n}\r\n'];
+    const texts = [
+      '6063e25',
+      '12e4567',
+      '1.10',
+      '{"id":1,"id":2}',
+      '{\r\n  "id": 1688888483063664642\r\n}\r\n',
+    ];
     for (const text of [...texts, ...fc.sample(jsonText, 3)]) {
       await writeFile(file, text);
       for (const send of [
@@ -51,7 +57,10 @@ test('JSON lines have any JSON text on one line, and change nothing else in it',
     await run('queue create q');
     await run('topic create t');
     const texts = fc.sample(jsonText, 60).map((text) => text.replace(/[\u2028\u2029]/g, ''));
-    const messages = texts.map((text) => ({ payload: Buffer.from(text), contentType: 'application/json' }));
+    const messages = texts.map((text) => ({
+      payload: Buffer.from(text),
+      contentType: 'application/json',
+    }));
     await using client = await connect();
     await client.queue('q').send(messages);
     await client.topic('t').publish('', messages);
@@ -59,8 +68,9 @@ test('JSON lines have any JSON text on one line, and change nothing else in it',
       const { out } = await run(`${command} --json`);
       const lines = out.split('\n');
       assert.is(lines.length, texts.length + 1, command);
-      for (const [place, text] of texts.entries())
+      for (const [place, text] of texts.entries()) {
         assert.ok(lines[place]!.includes(`"payload":${onOneLine(text)}`), `${command}: ${text}`);
+      }
     }
   }));
 
@@ -70,7 +80,11 @@ test('a program that works on messages gets the payload as it was sent', () =>
     const text = '{ "id": 1688888483063664642,\n  "price": 1.10 }\n';
     await run(['queue', 'send', 'q', '--', text]);
     const file = join(folder, 'got');
-    assert.is((await run(['queue', 'work', 'q', '--count', '1', '--', 'sh', '-c', `cat > '${file}'`])).exitCode, 0);
+    assert.is(
+      (await run(['queue', 'work', 'q', '--count', '1', '--', 'sh', '-c', `cat > '${file}'`]))
+        .exitCode,
+      0,
+    );
     assert.is(await readFile(file, 'utf8'), text);
   }));
 

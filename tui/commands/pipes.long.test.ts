@@ -40,7 +40,9 @@ test('a loop that ends after 3 of 1,000 messages leaves the others in the queue'
     await fill(rig, 1_000);
     const loop = 'for n in 1 2 3; do read -r line; echo "$line"; done';
     for (const raw of ['', ' --raw']) {
-      const { codes, out } = await piped(`chasqui queue receive q --follow --ack${raw} | { ${loop}; }`);
+      const { codes, out } = await piped(
+        `chasqui queue receive q --follow --ack${raw} | { ${loop}; }`,
+      );
       assert.equal([codes, out.trimEnd().split('\n').length], ['0 0', 3]);
       const { acked, ready, leased } = (await rig.run('queue info q')).rows[0].counts;
       assert.equal([acked + ready, leased], [1_000, 0]);
@@ -91,7 +93,10 @@ test('lines go from one command to the next: receive, ack, send', () =>
       (await rig.run('queue browse r')).rows.map(({ payload }) => payload),
       [1, 2, 3],
     );
-    await waitUntil('all are acked', async () => (await rig.run('queue info q')).rows[0].counts.acked === 3);
+    await waitUntil(
+      'all are acked',
+      async () => (await rig.run('queue info q')).rows[0].counts.acked === 3,
+    );
   }));
 
 test('a signal ends a waiting command and leaves nothing leased; SIGTERM is a clean stop, the others interrupt', () =>
@@ -99,11 +104,18 @@ test('a signal ends a waiting command and leaves nothing leased; SIGTERM is a cl
     await run('queue create q');
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
       const { child, ended, err } = spawnChasqui(['queue', 'receive', 'q', '--follow']);
-      await waitUntil('it waits', async () => (await run('queue consumers q')).rows[0]?.waiting === 1);
+      await waitUntil(
+        'it waits',
+        async () => (await run('queue consumers q')).rows[0]?.waiting === 1,
+      );
       child.kill(signal);
-      const expected = signal === 'SIGTERM' ? [0, ''] : [130, 'chasqui: Interrupted. (interrupted)\n'];
+      const expected =
+        signal === 'SIGTERM' ? [0, ''] : [130, 'chasqui: Interrupted. (interrupted)\n'];
       assert.equal([await ended, err()], expected, signal);
-      await waitUntil('the node knows', async () => (await run('queue consumers q')).rows.length === 0);
+      await waitUntil(
+        'the node knows',
+        async () => (await run('queue consumers q')).rows.length === 0,
+      );
     }
   }));
 

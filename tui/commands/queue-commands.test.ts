@@ -30,7 +30,13 @@ test('a queue is created, listed, shown, changed and deleted', () =>
     const [created] = succeeded(await run(`queue create q ${options}`)).rows;
     const expiry = { ttlMs: 300_000, expiredTo: 'dead' };
     const limit = { maxLength: 1_000, maxBytes: 0, overflow: 'drop-oldest', private: true };
-    assert.equal(created.options, { leaseMs: 90_000, maxAttempts: 3, ...expiry, dedupWindowMs: 300_000, ...limit });
+    assert.equal(created.options, {
+      leaseMs: 90_000,
+      maxAttempts: 3,
+      ...expiry,
+      dedupWindowMs: 300_000,
+      ...limit,
+    });
     assert.is(created.created, true);
     assert.is((await run('queue create q')).exitCode, 6);
     assert.is(succeeded(await run('queue create q --if-not-exists')).rows[0].created, false);
@@ -50,7 +56,9 @@ test('a queue is created, listed, shown, changed and deleted', () =>
     assert.is(succeeded(await run('queue info q')).rows[0].options.leaseMs, 120_000);
     assert.equal(succeeded(await run('queue rm q --yes')).rows, [{ name: 'q', deleted: true }]);
     assert.is((await run('queue rm q --yes')).exitCode, 4);
-    assert.equal(succeeded(await run('queue rm q --yes --if-exists')).rows, [{ name: 'q', deleted: false }]);
+    assert.equal(succeeded(await run('queue rm q --yes --if-exists')).rows, [
+      { name: 'q', deleted: false },
+    ]);
   }));
 
 test('a person sees tables and sentences, a quiet one only the rows', () =>
@@ -61,8 +69,14 @@ test('a person sees tables and sentences, a quiet one only the rows', () =>
     assert.match((await run('queue ls', { terminal })).out, /^NAME +OWNER +READY.*\nq +ana +0 /);
     assert.match((await run('queue ls -q', { terminal })).out, /^q +ana +0 /);
     assert.match((await run('queue info q', { terminal })).out, /^name +q\nowner +ana\n/);
-    assert.is((await run('queue send q hello', { terminal })).out.replace(/\d+-\d+/, 'ID'), 'Sent ID, 1 copy.\n');
-    assert.match((await run('queue browse q', { terminal })).out, /^ID +AGE +ATTEMPTS .*PAYLOAD\n\d+-\d+ .* hello\n$/);
+    assert.is(
+      (await run('queue send q hello', { terminal })).out.replace(/\d+-\d+/, 'ID'),
+      'Sent ID, 1 copy.\n',
+    );
+    assert.match(
+      (await run('queue browse q', { terminal })).out,
+      /^ID +AGE +ATTEMPTS .*PAYLOAD\n\d+-\d+ .* hello\n$/,
+    );
     assert.match(
       (await run('queue receive q --ack', { terminal })).out,
       /^message .*attempt 1\n[\s\S]*payload +hello\n/,
@@ -82,7 +96,10 @@ test('lists say how old the oldest message of each is when they are asked to', (
     const [{ oldestAt }] = succeeded(await run('queue info q')).rows;
     assert.is(succeeded(await run('queue ls --oldest')).rows[0].oldestAt, oldestAt);
     assert.is(succeeded(await run('queue ls')).rows[0].oldestAt, undefined);
-    assert.match((await run('queue ls --oldest', { terminal: person })).out, /OLDEST\nq +ana .* \d+s\n$/);
+    assert.match(
+      (await run('queue ls --oldest', { terminal: person })).out,
+      /OLDEST\nq +ana .* \d+s\n$/,
+    );
     succeeded(await run('queue purge q --yes'));
     assert.match((await run('queue ls --oldest', { terminal: person })).out, / 0\n$/);
   }));
@@ -109,8 +126,25 @@ test('deleting and purging ask at a terminal, say what would be lost, and need -
 test('a payload arrives as what it was sent: JSON, text, bytes; with key, headers and type', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('queue create q'));
-    succeeded(await run(['queue', 'send', 'q', '{"n":[1,null]}', '--key', 'k', '--header', 'a=b=c', '--header', 'x=']));
-    succeeded(await run('queue send q - --content-type image/png', { stdin: Uint8Array.of(0x89, 0x00, 0xff) }));
+    succeeded(
+      await run([
+        'queue',
+        'send',
+        'q',
+        '{"n":[1,null]}',
+        '--key',
+        'k',
+        '--header',
+        'a=b=c',
+        '--header',
+        'x=',
+      ]),
+    );
+    succeeded(
+      await run('queue send q - --content-type image/png', {
+        stdin: Uint8Array.of(0x89, 0x00, 0xff),
+      }),
+    );
     succeeded(await run(['queue', 'send', 'q', 'Grüße\n']));
     succeeded(await run('queue send q 17 --raw'));
     const { rows } = succeeded(await run('queue receive q --count 4'));
@@ -121,10 +155,21 @@ test('a payload arrives as what it was sent: JSON, text, bytes; with key, header
       key,
       headers,
     }));
-    const none = { payload: undefined, payloadBase64: undefined, key: undefined, headers: undefined };
+    const none = {
+      payload: undefined,
+      payloadBase64: undefined,
+      key: undefined,
+      headers: undefined,
+    };
     const plain = 'text/plain; charset=utf-8';
     assert.equal(seen, [
-      { ...none, payload: { n: [1, null] }, contentType: 'application/json', key: 'k', headers: { a: 'b=c', x: '' } },
+      {
+        ...none,
+        payload: { n: [1, null] },
+        contentType: 'application/json',
+        key: 'k',
+        headers: { a: 'b=c', x: '' },
+      },
       { ...none, payloadBase64: 'iQD/', contentType: 'image/png' },
       { ...none, payload: 'Grüße\n', contentType: plain },
       { ...none, payload: '17', contentType: plain },
@@ -136,7 +181,10 @@ test('raw, a payload leaves as the bytes that came', () =>
     succeeded(await run('queue create q'));
     const bytes = Uint8Array.from({ length: 256 }, (_, index) => index);
     succeeded(await run('queue send q -', { stdin: bytes }));
-    assert.is(succeeded(await run('queue receive q --raw --ack')).out, Buffer.from(bytes).toString('latin1'));
+    assert.is(
+      succeeded(await run('queue receive q --raw --ack')).out,
+      Buffer.from(bytes).toString('latin1'),
+    );
     succeeded(await run('queue send q --lines -', { stdin: '1\ntwo\n' }));
     assert.is(succeeded(await run('queue receive q --raw --ack --count 2')).out, '1\ntwo\n');
   }));
@@ -152,7 +200,11 @@ test('under an Idempotency-Key the same send is accepted once, in lines too', ()
     assert.is((await run('queue send q 2 --idempotency-key once')).exitCode, 6);
     const stdin = Array.from({ length: 700 }, (_, index) => `${index}\n`).join('');
     for (let round = 0; round < 2; round += 1) {
-      assert.is(succeeded(await run('queue send q --lines - --idempotency-key many', { stdin })).rows.length, 700);
+      assert.is(
+        succeeded(await run('queue send q --lines - --idempotency-key many', { stdin })).rows
+          .length,
+        700,
+      );
     }
     assert.is((await countsOf(rig)).accepted, 701);
   }));
@@ -161,7 +213,9 @@ test('a second message with the dedup id of another one adds nothing', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('queue create q'));
     const job = succeeded(await run('queue send q 3 --dedup-id job-1 --ttl 5m')).rows[0];
-    assert.equal(succeeded(await run('queue send q 4 --dedup-id job-1')).rows, [{ ...job, duplicate: true }]);
+    assert.equal(succeeded(await run('queue send q 4 --dedup-id job-1')).rows, [
+      { ...job, duplicate: true },
+    ]);
     assert.is((await run('queue send q --lines - --dedup-id job-1', { stdin: '5' })).exitCode, 2);
   }));
 
@@ -193,7 +247,9 @@ test('a receive that finds nothing after a lost answer says that a message may b
     await withLostAnswers(rig.url, async (losing) => {
       // Under two names, the proxy stands for two nodes.
       const nodes = `${losing},${losing.replace('127.0.0.1', 'localhost')}`;
-      const { exitCode, err } = await rig.run(`queue receive q --timeout 50ms --url ${nodes} --token ${token}`);
+      const { exitCode, err } = await rig.run(
+        `queue receive q --timeout 50ms --url ${nodes} --token ${token}`,
+      );
       assert.is(exitCode, 8, err);
       assert.match(err, 'Nothing came within 50ms. An answer was lost.');
     });
@@ -206,14 +262,18 @@ test('received without --ack a message stays leased and is settled by its lease'
     const { run } = rig;
     const leases = succeeded(await run('queue receive q --count 5')).rows.map(({ lease }) => lease);
     assert.is((await countsOf(rig)).leased, 5);
-    const outcomeOf = async (command: string): Promise<string> => succeeded(await run(command)).rows[0].outcome;
+    const outcomeOf = async (command: string): Promise<string> =>
+      succeeded(await run(command)).rows[0].outcome;
     assert.is(await outcomeOf(`queue ack q ${leases[0]}`), 'acked');
     assert.is(await outcomeOf(`queue reject q ${leases[1]} --reason broken`), 'dead');
     assert.is(await outcomeOf(`queue nack q ${leases[2]} --delay 1h --error later`), 'returned');
     assert.is(await outcomeOf(`queue release q ${leases[3]}`), 'released');
     assert.is(await outcomeOf(`queue extend q ${leases[4]} --by 2h`), 'extended');
     const { acked, dead, scheduled, ready, leased } = await countsOf(rig);
-    assert.equal({ acked, dead, scheduled, ready, leased }, { acked: 1, dead: 1, scheduled: 1, ready: 1, leased: 1 });
+    assert.equal(
+      { acked, dead, scheduled, ready, leased },
+      { acked: 1, dead: 1, scheduled: 1, ready: 1, leased: 1 },
+    );
     assert.is(succeeded(await run('queue browse q --state dead')).rows[0].error, 'broken');
     assert.equal(succeeded(await run('queue redrive q')).rows, [{ name: 'q', redriven: 1 }]);
   }));
@@ -222,7 +282,9 @@ test('settling some stale leases is partly done, all of them a conflict', () =>
   withCommands(async (rig) => {
     await fill(rig, 2);
     const { run } = rig;
-    const [first, second] = succeeded(await run('queue receive q --count 2')).rows.map(({ lease }) => lease);
+    const [first, second] = succeeded(await run('queue receive q --count 2')).rows.map(
+      ({ lease }) => lease,
+    );
     succeeded(await run(`queue ack q ${first}`));
     const partly = await run(`queue ack q ${first} ${second}`);
     assert.is(partly.exitCode, 3);
@@ -264,7 +326,9 @@ test('leases on stdin are settled up to the first wrong line, which is named', (
 test('with --ack what was written is acked, and what the reader did not take is given back without an attempt', () =>
   withCommands(async (rig) => {
     await fill(rig, 5);
-    const { exitCode, rows, err } = await rig.run('queue receive q --count 5 --ack', { readerLeavesAfter: 2 });
+    const { exitCode, rows, err } = await rig.run('queue receive q --count 5 --ack', {
+      readerLeavesAfter: 2,
+    });
     assert.is(exitCode, 0);
     assert.is(err, '');
     assert.equal(
@@ -283,7 +347,10 @@ test('lines in a pipe are released if the reader exits, and acked once all are w
   withCommands(async (rig) => {
     await fill(rig, 20);
     const pipe = { pipeBytes: 1_000_000 };
-    const { exitCode } = await rig.run('queue receive q --follow --ack', { ...pipe, readerLeavesAfter: 3 });
+    const { exitCode } = await rig.run('queue receive q --follow --ack', {
+      ...pipe,
+      readerLeavesAfter: 3,
+    });
     assert.is(exitCode, 0);
     const { acked = 0, ready = 0, leased } = await countsOf(rig);
     assert.equal([acked + ready, leased], [20, 0]);
@@ -343,9 +410,13 @@ test('a hostile message is one harmless line of a tail', () =>
     await fill(rig, 0);
     const evil = '\u001b]0;owned\u0007\u001b[2J\u009b31m\r\n\t\u2028\u202e';
     for (const more of [[], ['--json']]) {
-      const { shell, ended } = startCommandLine(['queue', 'tail', 'q', '--count', '2', ...more], { terminal: person });
+      const { shell, ended } = startCommandLine(['queue', 'tail', 'q', '--count', '2', ...more], {
+        terminal: person,
+      });
       await waitUntil('it watches', () => shell.err() === 'Watching q.\n');
-      succeeded(await rig.run(['queue', 'send', 'q', evil, '--key', evil, '--header', `h=${evil.trim()}`]));
+      succeeded(
+        await rig.run(['queue', 'send', 'q', evil, '--key', evil, '--header', `h=${evil.trim()}`]),
+      );
       succeeded(await rig.run(['queue', 'send', 'q', evil, '--raw']));
       const { out } = await ended;
       assert.is(out.split('\n').length, 3, out);
@@ -371,7 +442,10 @@ test('messages are dropped by id, and a status says where each one is', () =>
       succeeded(await run(`message status ${id}`)).rows[0].groups[0].state;
     assert.is(await stateOf(first), 'dropped');
     assert.is(await stateOf(second), 'ready');
-    assert.match((await run(`message status ${second}`, { terminal: person })).out, /^message .*\nqueue q +ready, /);
+    assert.match(
+      (await run(`message status ${second}`, { terminal: person })).out,
+      /^message .*\nqueue q +ready, /,
+    );
   }));
 
 test('browsing shows as many as asked for and says when there are more', () =>
@@ -413,7 +487,10 @@ test('tail shows what comes in, consumes nothing, and ends with an interrupt', (
     assert.is(exitCode, 130);
     assert.is(err, 'Watching q.\nchasqui: Interrupted. (interrupted)\n');
     const [two, three] = rows().map((row) => JSON.parse(row));
-    assert.equal([two.payload, two.key, two.queue, three.contentType], [2, 'k', 'q', 'text/plain; charset=utf-8']);
+    assert.equal(
+      [two.payload, two.key, two.queue, three.contentType],
+      [2, 'k', 'q', 'text/plain; charset=utf-8'],
+    );
     assert.is((await countsOf(rig)).ready, 3);
   }));
 

@@ -11,10 +11,19 @@ import { commandNames, loadCommands, loadCommandsForHelp, nouns } from './regist
 
 const registry = await loadCommands();
 
-/** Parses with only the command that `argv` names, if it names one: a parser of all commands is slow to build. */
+/**
+ * Parses with only the command that `argv` names, if it names one: a parser of all commands is slow
+ * to build.
+ */
 function parse(...argv: string[]): Parsed {
-  const named = registry.filter(({ name }) => name.split(' ').every((word, index) => word === argv[index]));
-  return parseArguments(argv, { version: '0.0.0', commands: named.length > 0 ? named : registry, nouns }, 100);
+  const named = registry.filter(({ name }) =>
+    name.split(' ').every((word, index) => word === argv[index]),
+  );
+  return parseArguments(
+    argv,
+    { version: '0.0.0', commands: named.length > 0 ? named : registry, nouns },
+    100,
+  );
 }
 
 /** The `chasqui` commands of a line, each as a shell would split it. */
@@ -43,7 +52,14 @@ test('every command is registered under its own name', async () => {
 });
 
 test('help loads few commands, and prints the same page as with all of them', async () => {
-  for (const line of ['--help', '--help queue ls', 'cluster', 'help queue send', 'queue list -h', '--json user -h']) {
+  for (const line of [
+    '--help',
+    '--help queue ls',
+    'cluster',
+    'help queue send',
+    'queue list -h',
+    '--json user -h',
+  ]) {
     const argv = line.split(' ');
     const commands = await loadCommandsForHelp(argv);
     assert.ok(commands.length < registry.length / 3, line);
@@ -57,7 +73,9 @@ test('help loads few commands, and prints the same page as with all of them', as
 test('no two commands share a name, and every noun is introduced', () => {
   const names = registry.map(({ name }) => name);
   assert.is(new Set(names).size, names.length);
-  const withVerb = new Set(registry.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])));
+  const withVerb = new Set(
+    registry.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])),
+  );
   assert.equal(new Set(Object.keys(nouns)), withVerb);
 });
 
@@ -102,24 +120,39 @@ test('help names every command, every argument and every option', () => {
   for (const command of registry) {
     const [noun, verb] = nounAndVerb(command);
     assert.match(firstPage, new RegExp(`^  ${noun}\\b`, 'm'));
-    if (verb !== undefined) assert.match(nounPages.get(noun)!, new RegExp(`^  ${verb}\\b`, 'm'));
+    if (verb !== undefined) {
+      assert.match(nounPages.get(noun)!, new RegExp(`^  ${verb}\\b`, 'm'));
+    }
     const own = page(...command.name.split(' '));
-    for (const key of Object.keys(optionsOf(command))) assert.match(own, `--${optionName(key)}`);
-    for (const argument of Object.entries(command.arguments))
+    for (const key of Object.keys(optionsOf(command))) {
+      assert.match(own, `--${optionName(key)}`);
+    }
+    for (const argument of Object.entries(command.arguments)) {
       assert.match(own, new RegExp(`^  ${/\w+/.exec(argumentText(...argument))}\\b`, 'm'));
-    for (const example of command.examples) assert.ok(own.includes(example), example);
+    }
+    for (const example of command.examples) {
+      assert.ok(own.includes(example), example);
+    }
   }
 });
 
 test('help lists commands, verbs and options under headings, and ends with examples', () => {
   const page = (line: string) => (parse(...line.split(' ')) as { text: string }).text;
-  assert.match(page('--help'), /\nStart:\n {2}up .*\nMessages:.*\nWatch:.*\nAccess:.*\nOperate:.*\n {2}chasqui up\n/s);
-  assert.match(page('queue --help'), /\nManage:.*\nSend and receive:.*\nInspect:.*\nSettle:.*\nRepair:.*\nDelete:/s);
+  assert.match(
+    page('--help'),
+    /\nStart:\n {2}up .*\nMessages:.*\nWatch:.*\nAccess:.*\nOperate:.*\n {2}chasqui up\n/s,
+  );
+  assert.match(
+    page('queue --help'),
+    /\nManage:.*\nSend and receive:.*\nInspect:.*\nSettle:.*\nRepair:.*\nDelete:/s,
+  );
   assert.not.match(page('queue --help') + page('sub --help') + page('schedule --help'), '<name>');
   assert.match(page('queue create --help'), /\nWebhook:\n {2}--webhook </);
   const everyday = /\nOptions:(.*?)\n\n/s.exec(page('up --help'))![1]!.match(/^ {2}--\S+/gm);
   assert.equal(everyday?.join(''), '  --data  --config  --listen  --sqs  --nodes');
-  for (const noun of Object.keys(nouns)) assert.match(page(`${noun} --help`), /\nExamples:\n {2}\S/);
+  for (const noun of Object.keys(nouns)) {
+    assert.match(page(`${noun} --help`), /\nExamples:\n {2}\S/);
+  }
 });
 
 test('list is another name for ls, and a synonym is suggested before a similar spelling', () => {
@@ -129,9 +162,13 @@ test('list is another name for ls, and a synonym is suggested before a similar s
 
 test('help speaks only of commands that exist', () => {
   const known = new Set(registry.map(({ name }) => name));
-  const pages = registry.map(({ name }) => (parse(...name.split(' '), '--help') as { text: string }).text);
+  const pages = registry.map(
+    ({ name }) => (parse(...name.split(' '), '--help') as { text: string }).text,
+  );
   for (const page of pages) {
-    for (const [, words] of page.replace(/\s+/g, ' ').matchAll(/(?<![/\w])chasqui ([a-z]+(?: [a-z][a-z-]*)?)/g)) {
+    for (const [, words] of page
+      .replace(/\s+/g, ' ')
+      .matchAll(/(?<![/\w])chasqui ([a-z]+(?: [a-z][a-z-]*)?)/g)) {
       const [noun, verb] = words!.split(' ');
       assert.ok(known.has(noun!) || known.has(`${noun} ${verb}`), words);
     }
@@ -146,7 +183,10 @@ function completionsOf(lines: readonly string[]): string[][] {
       COMPREPLY=(); _chasqui; printf '%s\\n' "\${COMPREPLY[@]}" ==`;
   });
   const program = [bashCompletion(registry), ...calls].join('\n');
-  const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', program], { encoding: 'utf8', cwd: '/' });
+  const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', program], {
+    encoding: 'utf8',
+    cwd: '/',
+  });
   assert.is(stderr, '');
   return stdout.split('==\n').map((answer) => answer.split('\n').filter((word) => word !== ''));
 }
@@ -155,7 +195,15 @@ const completed = (line: string): string[] => completionsOf([line])[0]!;
 
 test('bash completes nouns, verbs, options and choices', () => {
   assert.equal(completed('chasqui que'), ['queue']);
-  assert.equal(completed('chasqui queue re'), ['resume', 'receive', 'reject', 'release', 'redrive', 'retry', 'resend']);
+  assert.equal(completed('chasqui queue re'), [
+    'resume',
+    'receive',
+    'reject',
+    'release',
+    'redrive',
+    'retry',
+    'resend',
+  ]);
   assert.equal(completed('chasqui queue create orders --max'), [
     '--max-attempts',
     '--max-length',
@@ -198,7 +246,9 @@ test('fish has a rule for every command and option', () => {
   for (const command of registry) {
     const [noun, verb] = nounAndVerb(command);
     assert.ok(script.includes(` -a ${verb ?? noun} -d `), command.name);
-    for (const key of Object.keys(optionsOf(command))) assert.ok(script.includes(`-l ${optionName(key)} `), key);
+    for (const key of Object.keys(optionsOf(command))) {
+      assert.ok(script.includes(`-l ${optionName(key)} `), key);
+    }
   }
 });
 

@@ -4,22 +4,31 @@ import type { GroupKind } from './groups/group-kind.ts';
 type Load = () => Promise<AnyCommand>;
 type Loaders = Record<string, Load>;
 
-/** Builds lazy loaders for the commands `chasqui NOUN VERB`, from a module that exports one command per verb. */
+/**
+ * Builds lazy loaders for the commands `chasqui NOUN VERB`, from a module that exports one command
+ * per verb.
+ */
 function from<Verb extends string>(
   noun: string,
   module: () => Promise<Record<NoInfer<Verb>, AnyCommand>>,
   ...verbs: Verb[]
 ): Loaders {
-  return Object.fromEntries(verbs.map((verb) => [`${noun} ${verb}`.trim(), async () => (await module())[verb]]));
+  return Object.fromEntries(
+    verbs.map((verb) => [`${noun} ${verb}`.trim(), async () => (await module())[verb]]),
+  );
 }
 
-/** Returns a function that registers shared commands for one kind: queues, subscriptions or topics. */
+/**
+ * Returns a function that registers shared commands for one kind: queues, subscriptions or topics.
+ */
 function sharedWith<Kind>(noun: string, kind: () => Promise<Kind>) {
   return <Verb extends string>(
     module: () => Promise<Record<NoInfer<Verb>, (kind: Kind) => AnyCommand>>,
     ...verbs: Verb[]
   ): Loaders =>
-    Object.fromEntries(verbs.map((verb) => [`${noun} ${verb}`, async () => (await module())[verb](await kind())]));
+    Object.fromEntries(
+      verbs.map((verb) => [`${noun} ${verb}`, async () => (await module())[verb](await kind())]),
+    );
 }
 
 const resources = () => import('./resource-commands.ts');
@@ -42,7 +51,14 @@ function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
     ...shared(manage, 'purge', 'pause', 'resume'),
     ...shared(() => import('./groups/consumers.ts'), 'consumers'),
     ...shared(() => import('./groups/receive.ts'), 'receive'),
-    ...shared(() => import('./groups/settle-commands.ts'), 'ack', 'nack', 'reject', 'extend', 'release'),
+    ...shared(
+      () => import('./groups/settle-commands.ts'),
+      'ack',
+      'nack',
+      'reject',
+      'extend',
+      'release',
+    ),
     ...shared(() => import('./groups/browse.ts'), 'browse'),
     [`${noun} delete`]: async () => (await manage()).deleteMessages(await kind()),
     ...shared(() => import('./groups/redrive.ts'), 'redrive', 'retry'),
@@ -54,19 +70,36 @@ function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
   };
 }
 
-/** All commands, in the order of the help page. They load on demand, which keeps each start of `chasqui` fast. */
+/**
+ * All commands, in the order of the help page. They load on demand, which keeps each start of
+ * `chasqui` fast.
+ */
 const registry: Readonly<Loaders> = {
   up: async () => (await import('./up/up.ts')).up,
   down: async () => (await import('./up/down.ts')).down,
   serve: async () => (await import('./serve/serve.ts')).serve,
   ui: async () => (await import('./ui/ui.ts')).ui,
-  ...from('', () => import('./session/session-commands.ts'), 'register', 'login', 'logout', 'whoami'),
+  ...from(
+    '',
+    () => import('./session/session-commands.ts'),
+    'register',
+    'login',
+    'logout',
+    'whoami',
+  ),
   ...sharedWith('queue', queueKind)(resources, 'create'),
   ...from('queue', queues, 'send'),
   ...groupCommands('queue', queueKind),
   ...from('queue', () => import('./queues/move.ts'), 'move'),
   ...from('queue', () => import('./queues/job-commands.ts'), 'find', 'cancel'),
-  ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
+  ...sharedWith('topic', async () => (await topics()).topicKind)(
+    resources,
+    'create',
+    'ls',
+    'info',
+    'update',
+    'rm',
+  ),
   'topic history': async () => (await histories()).history((await topics()).topicKind),
   ...from('topic', topics, 'purge', 'publish', 'read', 'latest', 'clear', 'tail'),
   ...from('topic', () => import('./topics/tree.ts'), 'tree'),
@@ -74,11 +107,26 @@ const registry: Readonly<Loaders> = {
   ...groupCommands('sub', async () => (await subs()).subscriptionKind),
   ...from('schedule', schedules, 'create', 'ls', 'info', 'update', 'pause', 'resume', 'run', 'rm'),
   'route explain': async () => (await import('./explain/explain.ts')).explain,
-  ...from('client', () => import('./mqtt/client-commands.ts'), 'ls', 'info', 'disconnect', 'rm', 'prune'),
+  ...from(
+    'client',
+    () => import('./mqtt/client-commands.ts'),
+    'ls',
+    'info',
+    'disconnect',
+    'rm',
+    'prune',
+  ),
   'message status': async () => (await import('./messages/status.ts')).status,
   'message wait': async () => (await import('./messages/wait.ts')).wait,
   why: async () => (await import('./diagnosis/why.ts')).why,
-  ...from('cause', () => import('./diagnosis/cause-commands.ts'), 'retry', 'redrive', 'pause', 'resume'),
+  ...from(
+    'cause',
+    () => import('./diagnosis/cause-commands.ts'),
+    'retry',
+    'redrive',
+    'pause',
+    'resume',
+  ),
   stats: async () => (await import('./stats/stats.ts')).stats,
   history: async () => (await histories()).history(),
   'cluster status': async () => (await import('./cluster/status.ts')).status,
@@ -97,15 +145,35 @@ const registry: Readonly<Loaders> = {
   'storage set-aside': async () => (await import('./storage/set-aside.ts')).setAside,
   'storage renew': async () => (await import('./storage/renew.ts')).renew,
   'cert dev': async () => (await import('./cert/dev.ts')).dev,
-  ...from('user', users, 'ls', 'create', 'disable', 'enable', 'handover', 'promote', 'demote', 'passwd'),
+  ...from(
+    'user',
+    users,
+    'ls',
+    'create',
+    'disable',
+    'enable',
+    'handover',
+    'promote',
+    'demote',
+    'passwd',
+  ),
   ...from('user', users, 'info', 'quota', 'rm', 'free'),
   ...from('grant', () => import('./grant/grant-commands.ts'), 'ls', 'add', 'rm'),
   ...from('access', () => import('./grant/grant-commands.ts'), 'explain'),
   ...from('token', () => import('./token/token-commands.ts'), 'ls', 'create', 'rm'),
   ...from('defs', () => import('./definitions/defs-commands.ts'), 'export', 'diff', 'apply'),
-  ...from('context', () => import('./contexts/context-commands.ts'), 'ls', 'use', 'add', 'mark', 'rm'),
+  ...from(
+    'context',
+    () => import('./contexts/context-commands.ts'),
+    'ls',
+    'use',
+    'add',
+    'mark',
+    'rm',
+  ),
   demo: async () => (await import('./demo/demo.ts')).demo,
-  completion: async () => (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
+  completion: async () =>
+    (await import('./completion/completion.ts')).completionOf(loadCommands, nouns),
 };
 
 /** The description of each command group, such as `queue`, for the top-level help page. */
@@ -134,9 +202,14 @@ export const commandNames: readonly string[] = Object.keys(registry);
 
 const load = (names: readonly string[]) => Promise.all(names.map((name) => registry[name]!()));
 
-/** Imports the CLI commands whose names consist only of these words, or all commands if `words` is omitted. */
+/**
+ * Imports the CLI commands whose names consist only of these words, or all commands if `words` is
+ * omitted.
+ */
 export function loadCommands(words?: readonly string[]): Promise<AnyCommand[]> {
-  if (words === undefined) return load(commandNames);
+  if (words === undefined) {
+    return load(commandNames);
+  }
   return load(commandNames.filter((name) => name.split(' ').every((word) => words.includes(word))));
 }
 
@@ -144,10 +217,14 @@ export function loadCommands(words?: readonly string[]): Promise<AnyCommand[]> {
 export function loadCommandsForHelp(argv: readonly string[]): Promise<AnyCommand[]> {
   const [first = '', second] = argv[0] === 'help' ? argv.slice(1) : argv;
   const named = commandNames.find((name) => name === first || name === `${first} ${second}`);
-  if (named !== undefined) return load([named]);
+  if (named !== undefined) {
+    return load([named]);
+  }
   // The first page lists the commands that have no noun. For a noun, it needs only the description.
   const mayBeFirstPage = !Object.hasOwn(nouns, first);
   return load(
-    commandNames.filter((name) => (name.includes(' ') ? argv.includes(name.split(' ')[0]!) : mayBeFirstPage)),
+    commandNames.filter((name) =>
+      name.includes(' ') ? argv.includes(name.split(' ')[0]!) : mayBeFirstPage,
+    ),
   );
 }

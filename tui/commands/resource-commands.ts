@@ -15,7 +15,15 @@ import { usageError } from './command-error.ts';
 import { namesOptions } from './common-options.ts';
 import { confirmFlag } from './confirm.ts';
 import { noteRemains } from './groups/remains.ts';
-import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
+import {
+  type Argument,
+  choice,
+  flag,
+  integer,
+  type OptionSet,
+  one,
+  text as textOption,
+} from './option.ts';
 import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
 import { type TableView, text } from './print/view.ts';
 
@@ -31,7 +39,10 @@ interface Variant {
   readonly examples?: readonly string[];
 }
 
-/** Describes queues, subscriptions or topics, so that a command that they share is defined only once. */
+/**
+ * Describes queues, subscriptions or topics, so that a command that they share is defined only
+ * once.
+ */
 export interface ResourceKind<View extends Resource = Resource> {
   /** The command word, as in `chasqui sub ls`. */
   readonly noun: 'queue' | 'sub' | 'topic';
@@ -52,7 +63,9 @@ export interface ResourceKind<View extends Resource = Resource> {
     update(name: string, patch: object, call: CallOptions): Promise<View>;
     remove(name: string, call: CallOptions): Promise<void>;
   };
-  /** Returns the table layout with which the `ls` command lists these resources, given its options. */
+  /**
+   * Returns the table layout with which the `ls` command lists these resources, given its options.
+   */
   table(options: Readonly<Record<string, unknown>>): TableView<never>;
   /** Formats one queue, subscription or topic for the `info` command. */
   details(view: View): string;
@@ -68,10 +81,14 @@ export interface Creatable {
 
 type NamedValues = Readonly<Record<string, unknown>>;
 
-const nameArgument = ({ noun, argument }: ResourceKind) => ({ [noun === 'topic' ? 'topic' : 'name']: argument });
+const nameArgument = ({ noun, argument }: ResourceKind) => ({
+  [noun === 'topic' ? 'topic' : 'name']: argument,
+});
 const nameIn = (args: NamedValues): string => (args.topic ?? args.name) as string;
 
-export const ifNotExistsFlag = flag('Succeed if it already exists, whatever its options', { shellOnly: true });
+export const ifNotExistsFlag = flag('Succeed if it already exists, whatever its options', {
+  shellOnly: true,
+});
 export const ifExistsFlag = flag('Succeed if it does not exist', { shellOnly: true });
 
 export const deletedView = (word: string, Word: string) =>
@@ -102,9 +119,14 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
       const calls = (await client())[`${word}s`];
       const create = async () => calls.create({ name, ...readFlags(table, options) }, call);
       try {
-        return { ...(await (options.ifNotExists ? repeatIfLost(create) : create())), created: true };
+        return {
+          ...(await (options.ifNotExists ? repeatIfLost(create) : create())),
+          created: true,
+        };
       } catch (error) {
-        if (!options.ifNotExists || !hasCode(error, `${word}_exists`)) throw error;
+        if (!options.ifNotExists || !hasCode(error, `${word}_exists`)) {
+          throw error;
+        }
         return { ...(await calls.info(name, call)), created: false };
       }
     },
@@ -132,7 +154,10 @@ export const ls = (kind: ResourceKind) =>
     client: true,
     stopsWithReader: true,
     view: kind.table,
-    async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
+    async *run({
+      options: { count = Number.POSITIVE_INFINITY, ...query },
+      context: { client, call },
+    }) {
       const calls = kind.calls(await client());
       yield* pageByPage(count, 'rows', async (page) => {
         const answer = await calls.list({ ...defined(query), ...page }, call);
@@ -169,7 +194,10 @@ export const update = (kind: ResourceKind) =>
     client: true,
     needs: right(kind, 'alter'),
     current: async (args, { client, call }) =>
-      typedValues(kind.update.table, (await kind.calls(await client()).info(nameIn(args), call)).options),
+      typedValues(
+        kind.update.table,
+        (await kind.calls(await client()).info(nameIn(args), call)).options,
+      ),
     view: () =>
       text(
         ({ name, options }: Resource) =>
@@ -177,8 +205,11 @@ export const update = (kind: ResourceKind) =>
       ),
     async run({ args, options, context }) {
       const patch = readFlags(kind.update.table, options);
-      if (Object.keys(patch).length === 0)
-        throw usageError(context.screen ? 'No option was changed.' : 'Name an option to change, such as --ttl.');
+      if (Object.keys(patch).length === 0) {
+        throw usageError(
+          context.screen ? 'No option was changed.' : 'Name an option to change, such as --ttl.',
+        );
+      }
       return kind.calls(await context.client()).update(nameIn(args), patch, context.call);
     },
   });
@@ -190,7 +221,10 @@ export const rm = (kind: ResourceKind) =>
     summary: `Delete the ${kind.word} itself, with its messages`,
     arguments: nameArgument(kind),
     options: { yes: confirmFlag, ifExists: ifExistsFlag, ...kind.rm.options },
-    examples: [`chasqui ${kind.noun} rm ${kind.example}`, `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`],
+    examples: [
+      `chasqui ${kind.noun} rm ${kind.example}`,
+      `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`,
+    ],
     client: true,
     needs: right(kind, 'delete'),
     async question({ args, context: { client, call } }) {
@@ -208,7 +242,9 @@ export const rm = (kind: ResourceKind) =>
         await noteRemains(kind.word, context);
         return { name, deleted: true };
       } catch (error) {
-        if (ifExists && hasCode(error, `${kind.word}_not_found`)) return { name, deleted: false };
+        if (ifExists && hasCode(error, `${kind.word}_not_found`)) {
+          return { name, deleted: false };
+        }
         throw error;
       }
     },

@@ -42,7 +42,10 @@ function start(run: Run, shell: MemoryShell, given: Given = {}): Promise<number>
     view: () => text((row: { readonly id: string }) => `row ${row.id}`),
     run: ({ context }) => run(context) as AsyncIterable<{ readonly id: string }>,
   });
-  return runCommand({ kind: 'run', command, args: {}, options: {}, common: { ...common, ...more } }, shell);
+  return runCommand(
+    { kind: 'run', command, args: {}, options: {}, common: { ...common, ...more } },
+    shell,
+  );
 }
 
 async function* rowsOf(...rows: unknown[]) {
@@ -82,7 +85,10 @@ test('all refused has the exit code of the first, told once', async () => {
   for (const terminal of [person, {}]) {
     const shell = memoryShell({ terminal });
     assert.is(await start(() => rowsOf(gone), shell), 4);
-    assert.is(shell.err(), 'chasqui: 1-3: There is no such message. Not 1-3. (message_not_found)\n');
+    assert.is(
+      shell.err(),
+      'chasqui: 1-3: There is no such message. Not 1-3. (message_not_found)\n',
+    );
   }
 });
 
@@ -120,7 +126,9 @@ test('a reader that leaves ends a reading command with 0, after its own clean-up
 
 test('a command that runs until it is stopped, such as a worker, also stops when its reader exits', async () => {
   async function* rows() {
-    for (let n = 0; n < 100; n++) yield { id: `1-${n}` };
+    for (let n = 0; n < 100; n++) {
+      yield { id: `1-${n}` };
+    }
     assert.unreachable('the command went on');
   }
   assert.is(await start(rows, memoryShell({ readerLeavesAfter: 1 }), { stopsCleanly: true }), 0);
@@ -134,10 +142,14 @@ test('any other command goes on without its reader, and still exits with 3 after
 });
 
 test('the commands that stop with their reader are those that list or follow', async () => {
-  const listsOrFollows = /^(?:stats|cluster (?:events|status)|\w+ (?:ls|browse|read|latest|tree|tail|receive))$/;
+  const listsOrFollows =
+    /^(?:stats|cluster (?:events|status)|\w+ (?:ls|browse|read|latest|tree|tail|receive))$/;
   for (const { name, options, stopsWithReader } of await loadCommands()) {
-    if (stopsWithReader) assert.match(name, listsOrFollows, `${name} must finish its changes`);
-    else assert.not('follow' in options || / tail$/.test(name), `${name} would never end in a pipe`);
+    if (stopsWithReader) {
+      assert.match(name, listsOrFollows, `${name} must finish its changes`);
+    } else {
+      assert.not('follow' in options || / tail$/.test(name), `${name} would never end in a pipe`);
+    }
   }
 });
 
@@ -184,7 +196,9 @@ test('any error after an interrupt is reported as the interrupt', async () => {
   const done = start(
     ({ signal }) =>
       new Promise((_, reject) => {
-        signal.addEventListener('abort', () => reject(new CommandError('failure', 'socket closed')));
+        signal.addEventListener('abort', () =>
+          reject(new CommandError('failure', 'socket closed')),
+        );
       }),
     shell,
   );

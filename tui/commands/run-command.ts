@@ -21,15 +21,19 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
   const { quiet, json } = run.common;
   const interrupts = listenForInterrupts(shell);
   const note = (sentence: string): void => {
-    if (!quiet) shell.writeError(`${safeText(sentence)}\n`);
+    if (!quiet) {
+      shell.writeError(`${safeText(sentence)}\n`);
+    }
   };
   // A command that waits for messages has its own --timeout, or --wait.
   const waits = 'timeout' in run.options || run.options.wait === true;
   let opened: Promise<Chasqui> | undefined;
   let advice: Promise<string | undefined> | undefined;
-  const advise = () => (advice ??= adviseOtherContext(run.common, shell.env).catch(() => undefined));
+  const advise = () =>
+    (advice ??= adviseOtherContext(run.common, shell.env).catch(() => undefined));
   let isRunning = true;
-  const onUnreachable = () => void advise().then((sentence) => sentence && isRunning && note(sentence));
+  const onUnreachable = () =>
+    void advise().then((sentence) => sentence && isRunning && note(sentence));
   const context: CommandContext = {
     shell,
     common: run.common,
@@ -47,8 +51,14 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
       isRunning = false;
       const { code, detail } = error as { code?: CommandError['code']; detail?: string };
       const other = code === 'unreachable' && opened && detail && (await advise());
-      if (other) throw Object.assign(error as Error, { detail: `${detail.replace(/\.$/, '')}. ${other}` });
-      const named = code && !detail && !(error instanceof CommandError) && (await missingName(code, run, context));
+      if (other) {
+        throw Object.assign(error as Error, { detail: `${detail.replace(/\.$/, '')}. ${other}` });
+      }
+      const named =
+        code &&
+        !detail &&
+        !(error instanceof CommandError) &&
+        (await missingName(code, run, context));
       throw named ? new CommandError(code, describeRefusal(code, named).message) : error;
     } finally {
       isRunning = false;
@@ -59,8 +69,12 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
     const tally = await Promise.race([work(), interrupts.forced]);
     return exitCodeOfTally(tally, context);
   } catch (error) {
-    if (error instanceof ClosedPipe) return 0;
-    if (interrupts.isCleanStop() && run.command.stopsCleanly?.(run.options) === true) return 0;
+    if (error instanceof ClosedPipe) {
+      return 0;
+    }
+    if (interrupts.isCleanStop() && run.command.stopsCleanly?.(run.options) === true) {
+      return 0;
+    }
     return reportError(interrupts.first.aborted ? interrupts.first.reason : error, shell, json);
   } finally {
     interrupts.dispose();
@@ -68,8 +82,8 @@ export async function runCommand(run: ParsedCommand, shell: Shell): Promise<numb
 }
 
 /**
- * Listens for Ctrl-C and other stop signals. The first interrupt asks the command to end, the second gives it a moment
- * to tidy up, the third does not wait.
+ * Listens for Ctrl-C and other stop signals. The first interrupt asks the command to end, the
+ * second gives it a moment to tidy up, the third does not wait.
  */
 function listenForInterrupts(shell: Shell) {
   const first = new AbortController();
@@ -81,8 +95,12 @@ function listenForInterrupts(shell: Shell) {
   const stopListening = shell.onInterrupt((signal) => {
     isAskedToStop ||= signal === 'SIGTERM' && !first.signal.aborted;
     const reason = new CommandError('interrupted', 'Interrupted.');
-    if (!first.signal.aborted) return first.abort(reason);
-    if (second.signal.aborted) return reject(reason);
+    if (!first.signal.aborted) {
+      return first.abort(reason);
+    }
+    if (second.signal.aborted) {
+      return reject(reason);
+    }
     second.abort(reason);
     grace = setTimeout(() => reject(reason), graceMs);
   });
@@ -100,7 +118,10 @@ interface Tally {
   readonly firstRefusal: Refused | undefined;
 }
 
-async function printRows({ command, args, options, common }: ParsedCommand, context: CommandContext): Promise<Tally> {
+async function printRows(
+  { command, args, options, common }: ParsedCommand,
+  context: CommandContext,
+): Promise<Tally> {
   const { terminal, writeOut } = context.shell;
   const forPerson = isForPerson(context);
   // A command that runs until it is stopped would otherwise never end in a pipe.
@@ -114,16 +135,22 @@ async function printRows({ command, args, options, common }: ParsedCommand, cont
   let done = 0;
   let refused = 0;
   let firstRefusal: Refused | undefined;
-  // Leaving this loop early, also by a write error, closes the command's generator and runs its cleanup.
+  // Leaving this loop early, also by a write error, closes the command's generator and runs its
+  // cleanup.
   for await (const row of rowsOf(command.run({ args, options, context }))) {
     if (isRefused(row)) {
       refused += 1;
-      const { code, detail = refused === 1 ? await missingName(code, { command, args }, context) : undefined } =
-        row.error;
+      const {
+        code,
+        detail = refused === 1 ? await missingName(code, { command, args }, context) : undefined,
+      } = row.error;
       const named = { ...row, error: { code, detail } };
       firstRefusal ??= named;
-      if (forPerson) reportRefused(named, context.shell, false);
-      else await printer.write(row);
+      if (forPerson) {
+        reportRefused(named, context.shell, false);
+      } else {
+        await printer.write(row);
+      }
     } else {
       done += 1;
       await printer.write(row);
@@ -137,20 +164,26 @@ const isForPerson = ({ shell, common }: CommandContext): boolean =>
   (shell.terminal.stdout || common.table) && !common.json;
 
 function ignoreClosedPipe(error: unknown): void {
-  if (!(error instanceof ClosedPipe)) throw error;
+  if (!(error instanceof ClosedPipe)) {
+    throw error;
+  }
 }
 
 /**
- * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code if all were. Also
- * prints that error, unless it was already shown.
+ * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code
+ * if all were. Also prints that error, unless it was already shown.
  */
 function exitCodeOfTally({ done, refused, firstRefusal }: Tally, context: CommandContext): number {
   const { shell, common } = context;
-  if (firstRefusal === undefined) return 0;
+  if (firstRefusal === undefined) {
+    return 0;
+  }
   if (done > 0) {
     const sentence = `${refused} of ${done + refused} were refused.`;
     return reportError(new CommandError('partly_done', sentence), shell, common.json);
   }
-  if (isForPerson(context)) return exitCodeOf(firstRefusal.error.code);
+  if (isForPerson(context)) {
+    return exitCodeOf(firstRefusal.error.code);
+  }
   return reportRefused(firstRefusal, shell, common.json);
 }

@@ -15,15 +15,20 @@ async function sendLarge({ run }: CommandRig, count: number): Promise<void> {
   succeeded(await run('queue create q'));
   await using chasqui = await connect({ context: 'ana' });
   const payload = Buffer.alloc(1_000_000, 'x');
-  for (let n = 0; n < count; n += 1)
-    await chasqui.queue('q').send({ payload, key: `order-${n}`, headers: { parity: n % 2 ? 'odd' : 'even' } });
+  for (let n = 0; n < count; n += 1) {
+    await chasqui
+      .queue('q')
+      .send({ payload, key: `order-${n}`, headers: { parity: n % 2 ? 'odd' : 'even' } });
+  }
 }
 
 test('a search continues over several calls and shows its progress', () =>
   withCommands(async (rig) => {
     await sendLarge(rig, 30);
     const command = ['queue', 'browse', 'q', '--json', '--search'];
-    const ran = succeeded(await rig.run([...command, 'key:order-2* header.parity:odd !key:order-21'], person));
+    const ran = succeeded(
+      await rig.run([...command, 'key:order-2* header.parity:odd !key:order-21'], person),
+    );
     assert.equal(keysOf(ran), ['order-23', 'order-25', 'order-27', 'order-29']);
     assert.match(ran.err, /█+░+ \d+ % {2}\d+ messages looked at/);
     assert.ok(ran.err.endsWith('\r\u001b[K'), 'the line is gone in the end');
@@ -36,7 +41,9 @@ const person = { terminal: { stderr: true } };
 test('a topic is searched in the same words, and one that cannot be read is refused with its place', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('topic create orders'));
-    for (const city of ['Cusco', 'Lima', 'Quito']) succeeded(await run(`topic publish orders/${city} "${city}"`));
+    for (const city of ['Cusco', 'Lima', 'Quito']) {
+      succeeded(await run(`topic publish orders/${city} "${city}"`));
+    }
     const search = (text: string) => run(['topic', 'read', 'orders', '--json', '--search', text]);
     assert.equal(
       succeeded(await search('!cusco address:orders/*')).rows.map(({ payload }) => payload),
@@ -62,24 +69,36 @@ test('a search that finds nothing suggests the json term, or says that no messag
       await advice('json.id:4711'),
       'No message has the field json.id. The first one has json.order_id, json.name, json.customer.id.\n',
     );
-    for (const search of ['json.order_id:43', 'key:a', 'lima']) assert.is(await advice(search), '', search);
+    for (const search of ['json.order_id:43', 'key:a', 'lima']) {
+      assert.is(await advice(search), '', search);
+    }
     const [{ lease }] = succeeded(await run('queue receive q --json')).rows;
     succeeded(await run(`queue reject q ${lease}`));
     assert.match(await advice('order_id:42', 'queue redrive q'), 'write json.order_id:42\n');
-    assert.is(succeeded(await run('queue redrive q --search json.order_id:42')).rows[0].redriven, 1);
+    assert.is(
+      succeeded(await run('queue redrive q --search json.order_id:42')).rows[0].redriven,
+      1,
+    );
   }));
 
 test('a finished message is found by a field, with its end and its result', () =>
   withCommands(async ({ run }) => {
     succeeded(await run('queue create q'));
-    for (const n of [1, 2, 3]) succeeded(await run(`queue send q {"order":${n}}`));
+    for (const n of [1, 2, 3]) {
+      succeeded(await run(`queue send q {"order":${n}}`));
+    }
     const [{ lease }] = succeeded(await run('queue receive q --json')).rows;
     succeeded(await run(`queue ack q ${lease} --result {"invoice":9007199254740993}`));
     const found = succeeded(await run('queue browse q --state finished --search json.order:1'));
-    assert.match(found.out, /^\{[^\n]*"state":"acked"[^\n]*"result":\{"invoice":9007199254740993\}[^\n]*\n$/);
+    assert.match(
+      found.out,
+      /^\{[^\n]*"state":"acked"[^\n]*"result":\{"invoice":9007199254740993\}[^\n]*\n$/,
+    );
     assert.match(found.err, /The history has the messages sent since \d{4}-/);
     succeeded(await run('queue purge q --yes'));
-    const { out } = await run('queue browse q --state finished', { terminal: { stdout: true, columns: 200 } });
+    const { out } = await run('queue browse q --state finished', {
+      terminal: { stdout: true, columns: 200 },
+    });
     assert.match(
       out,
       /dropped: purged +\{"order":3\}\n.*\n.*acked +\d+s ago +\{"invoice":9007199254740993\} +\{"order":1\}/,

@@ -5,7 +5,14 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../broker/main.ts';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../broker/test/rig/with-node.ts';
-import { closedUrl, password, type Ran, runUntilError, startCommandLine, withCommands } from './test/with-commands.ts';
+import {
+  closedUrl,
+  password,
+  type Ran,
+  runUntilError,
+  startCommandLine,
+  withCommands,
+} from './test/with-commands.ts';
 
 const nowhere = await closedUrl();
 
@@ -22,13 +29,22 @@ test('one registers and logs in at a terminal without the password ever being an
       terminal: person,
       answers: ['secret word', 'secret word'],
     });
-    assert.is((await asked.ended).out, `User eve registered. Log in with: chasqui login eve --url ${url}\n`);
+    assert.is(
+      (await asked.ended).out,
+      `User eve registered. Log in with: chasqui login eve --url ${url}\n`,
+    );
     assert.equal(asked.shell.questions, ['Password: ', 'Password again: ']);
-    const login = startCommandLine(`login --url ${url}`, { terminal: person, answers: ['eve', 'secret word'] });
+    const login = startCommandLine(`login --url ${url}`, {
+      terminal: person,
+      answers: ['eve', 'secret word'],
+    });
     assert.is((await login.ended).exitCode, 0);
     assert.equal(login.shell.questions, ['User: ', 'Password: ']);
     assert.is(succeeded(await run('whoami')).rows[0].username, 'eve');
-    assert.not.match(asked.shell.out() + asked.shell.err() + login.shell.out() + login.shell.err(), /secret/);
+    assert.not.match(
+      asked.shell.out() + asked.shell.err() + login.shell.out() + login.shell.err(),
+      /secret/,
+    );
   }));
 
 test('register --if-not-exists succeeds for an existing user, and keeps the password', () =>
@@ -43,7 +59,8 @@ test('access to the data folder logs in as admin, who can create accounts when r
   withCommands(
     async ({ url, folder, run }) => {
       const data = join(folder, 'data');
-      const register = (user: string) => run(`register ${user} --password-stdin --url ${url}`, { stdin: password });
+      const register = (user: string) =>
+        run(`register ${user} --password-stdin --url ${url}`, { stdin: password });
       assert.is((await register('eve')).exitCode, 5);
       const admin = { username: 'admin', context: 'local', nodes: [url] };
       assert.equal(succeeded(await run(['login', '--data', data])).rows, [admin]);
@@ -52,12 +69,20 @@ test('access to the data folder logs in as admin, who can create accounts when r
       assert.equal(second, [{ ...admin, context: 'second' }]);
       succeeded(await run('logout --context second'));
       succeeded(await run('logout --context local'));
-      assert.equal(succeeded(await run(['login', '--data', data])).rows, [admin], 'after the log-out');
+      assert.equal(
+        succeeded(await run(['login', '--data', data])).rows,
+        [admin],
+        'after the log-out',
+      );
       assert.is((await register('eve')).exitCode, 5, 'the session is not for any address');
       const registered = await run('register eve --password-stdin', { stdin: password });
       assert.is(succeeded(registered).rows[0].admin, false);
       succeeded(await run(`login eve --password-stdin --url ${url}`, { stdin: password }));
-      assert.is((await run('register bob --password-stdin', { stdin: password })).exitCode, 5, 'eve is not an admin');
+      assert.is(
+        (await run('register bob --password-stdin', { stdin: password })).exitCode,
+        5,
+        'eve is not an admin',
+      );
       assert.is((await run(['login', 'eve', '--data', data])).exitCode, 2);
     },
     { registration: 'closed', localAdmin: true },
@@ -66,15 +91,22 @@ test('access to the data folder logs in as admin, who can create accounts when r
 test('login --data leaves the context of another node alone, and takes a free name', () =>
   withCommands(
     async ({ url, folder, run }) => {
-      const logIn = async (data: string) => succeeded(await run(['login', '--data', data])).rows[0].context;
+      const logIn = async (data: string) =>
+        succeeded(await run(['login', '--data', data])).rows[0].context;
       const first = join(folder, 'data');
       assert.is(await logIn(first), 'local');
       const settings = { store: 'memory:', localAdmin: true };
       const second = join(folder, 'second');
       const other = await startNode(testNodeSettings(second, settings));
       try {
-        assert.equal([await logIn(second), await logIn(second), await logIn(first)], ['local-2', 'local-2', 'local']);
-        assert.is(succeeded(await run('whoami --context local-2')).rows[0].nodes[0], other.addresses[0]);
+        assert.equal(
+          [await logIn(second), await logIn(second), await logIn(first)],
+          ['local-2', 'local-2', 'local'],
+        );
+        assert.is(
+          succeeded(await run('whoami --context local-2')).rows[0].nodes[0],
+          other.addresses[0],
+        );
       } finally {
         await other.close();
       }
@@ -119,15 +151,22 @@ test('login --data says so when the data folder may not be read', () =>
     );
   }));
 
-/** Runs `body` without read access to the folder. Root can read everything, so it switches user meanwhile. */
+/**
+ * Runs `body` without read access to the folder. Root can read everything, so it switches user
+ * meanwhile.
+ */
 async function withoutRightTo<T>(folder: string, body: () => Promise<T>): Promise<T> {
   const isRoot = process.getuid!() === 0;
   await chmod(folder, 0);
-  if (isRoot) process.seteuid!(65_534);
+  if (isRoot) {
+    process.seteuid!(65_534);
+  }
   try {
     return await body();
   } finally {
-    if (isRoot) process.seteuid!(0);
+    if (isRoot) {
+      process.seteuid!(0);
+    }
     await chmod(folder, 0o700);
   }
 }
@@ -141,16 +180,27 @@ test('where no node serves there is no session to log in with, and nothing is st
 
 test('two passwords that differ change nothing', () =>
   withCommands(async ({ url, run }) => {
-    const asked = await run(`register eve --url ${url}`, { terminal: person, answers: ['secret word', 'secret wood'] });
+    const asked = await run(`register eve --url ${url}`, {
+      terminal: person,
+      answers: ['secret word', 'secret wood'],
+    });
     assert.is(asked.exitCode, 2);
-    assert.is((await run(`login eve --url ${url} --password-stdin`, { stdin: 'secret word' })).exitCode, 5);
+    assert.is(
+      (await run(`login eve --url ${url} --password-stdin`, { stdin: 'secret word' })).exitCode,
+      5,
+    );
   }));
 
 test('without a terminal a password comes from stdin alone, one line a password', () =>
   withCommands(async ({ run }) => {
-    for (const command of ['register eve', 'login ana', 'user passwd'])
+    for (const command of ['register eve', 'login ana', 'user passwd']) {
       assert.is((await run(command)).exitCode, 2, command);
-    assert.is((await run('login --password-stdin', { stdin: password })).exitCode, 2, 'nobody is named');
+    }
+    assert.is(
+      (await run('login --password-stdin', { stdin: password })).exitCode,
+      2,
+      'nobody is named',
+    );
     assert.is((await run('login ana --password-stdin', { stdin: '' })).exitCode, 2);
     assert.is((await run('login ana --password-stdin', { stdin: 'x'.repeat(5000) })).exitCode, 2);
     succeeded(await run('login ana --password-stdin', { stdin: `${password}\r\n` }));
@@ -163,7 +213,9 @@ test('without a terminal a password comes from stdin alone, one line a password'
 
 test('a changed password is the one that counts', () =>
   withCommands(async ({ run }) => {
-    succeeded(await run('user passwd --password-stdin', { stdin: `${password}\nanother password\n` }));
+    succeeded(
+      await run('user passwd --password-stdin', { stdin: `${password}\nanother password\n` }),
+    );
     succeeded(await run('whoami'));
     assert.is((await run('login ana --password-stdin', { stdin: password })).exitCode, 5);
     succeeded(await run('login ana --password-stdin', { stdin: 'another password' }));
@@ -172,14 +224,19 @@ test('a changed password is the one that counts', () =>
       answers: ['another password', password, password],
     });
     assert.is((await typed.ended).exitCode, 0);
-    assert.equal(typed.shell.questions, ['Current password: ', 'New password: ', 'New password again: ']);
+    assert.equal(typed.shell.questions, [
+      'Current password: ',
+      'New password: ',
+      'New password again: ',
+    ]);
   }));
 
 test('logging out ends the session and keeps the address', () =>
   withCommands(async ({ run, folder }) => {
     const file = join(folder, 'config', 'contexts.json');
-    const token = (JSON.parse(await readFile(file, 'utf8')) as { contexts: { ana: { accessToken: string } } }).contexts
-      .ana.accessToken;
+    const token = (
+      JSON.parse(await readFile(file, 'utf8')) as { contexts: { ana: { accessToken: string } } }
+    ).contexts.ana.accessToken;
     succeeded(await run('whoami', { env: { ...process.env, CHASQUI_TOKEN: token } }));
     assert.equal(succeeded(await run('logout')).rows, [{ context: 'ana' }]);
     assert.is((await run('whoami')).exitCode, 5);
@@ -218,11 +275,15 @@ test('contexts are added, listed, used and forgotten, and their tokens are never
     assert.is(succeeded(await run('whoami')).rows[0].username, 'bob');
     assert.is((await run('context use nobody')).exitCode, 4);
     succeeded(await run('context mark test --color red --protected yes'));
-    assert.equal(succeeded(await run('context mark test --color none')).rows, [{ name: 'test', protected: true }]);
+    assert.equal(succeeded(await run('context mark test --color none')).rows, [
+      { name: 'test', protected: true },
+    ]);
     assert.is((await run('context mark test')).exitCode, 2);
     assert.is((await run('context mark nobody --protected no')).exitCode, 4);
     assert.is((await run('context rm test')).exitCode, 2, 'without --yes');
-    assert.equal(succeeded(await run('context rm test --yes')).rows, [{ name: 'test', removed: true }]);
+    assert.equal(succeeded(await run('context rm test --yes')).rows, [
+      { name: 'test', removed: true },
+    ]);
     assert.is((await run('context rm test --yes')).exitCode, 4);
     succeeded(await run('context rm test --yes --if-exists'));
     assert.is((await stat(join(folder, 'config', 'contexts.json'))).mode & 0o777, 0o600);
@@ -232,7 +293,11 @@ test('where to connect: an option before a variable before the current context',
   withCommands(async ({ run, url }) => {
     const env = { ...process.env, CHASQUI_URL: nowhere };
     assert.is((await runUntilError(/unreachable/, 'whoami', { env })).exitCode, 7);
-    assert.is((await run(`whoami --url ${url}`, { env })).exitCode, 5, 'reached, but without a token');
+    assert.is(
+      (await run(`whoami --url ${url}`, { env })).exitCode,
+      5,
+      'reached, but without a token',
+    );
     assert.is(succeeded(await run('whoami --context bob', { env })).rows[0].username, 'bob');
     const named = { ...process.env, CHASQUI_CONTEXT: 'bob' };
     assert.is(succeeded(await run('whoami', { env: named })).rows[0].username, 'bob');
@@ -242,7 +307,10 @@ test('where to connect: an option before a variable before the current context',
 
 test('a node that cannot be reached is exit code 7, told at the first try', () =>
   withCommands(async () => {
-    const { exitCode, err } = await runUntilError(/again.*unreachable/s, `queue ls --url ${nowhere}`);
+    const { exitCode, err } = await runUntilError(
+      /again.*unreachable/s,
+      `queue ls --url ${nowhere}`,
+    );
     assert.is(exitCode, 7);
     assert.match(
       err,
@@ -265,13 +333,18 @@ test('an admin disables a user, lets them in again with another password, and ma
     async ({ url, folder, run }) => {
       succeeded(await run(['login', '--data', join(folder, 'data')]));
       succeeded(await run('register eve --password-stdin', { stdin: password }));
-      const logIn = (secret: string) => run(`login eve --password-stdin --url ${url} --context eve`, { stdin: secret });
+      const logIn = (secret: string) =>
+        run(`login eve --password-stdin --url ${url} --context eve`, { stdin: secret });
       succeeded(await logIn(password));
       assert.is(succeeded(await run('user disable eve --context local')).rows[0].disabled, true);
       assert.is((await run('whoami --context eve')).exitCode, 5);
       assert.is((await logIn(password)).exitCode, 5);
       succeeded(await run('user enable eve --context local'));
-      succeeded(await run('user passwd eve --password-stdin --context local', { stdin: 'another password' }));
+      succeeded(
+        await run('user passwd eve --password-stdin --context local', {
+          stdin: 'another password',
+        }),
+      );
       succeeded(await logIn('another password'));
       assert.is((await run('user ls --context eve')).exitCode, 5, 'eve is not an admin');
       succeeded(await run('user promote eve --context local'));
@@ -284,7 +357,11 @@ test('an admin disables a user, lets them in again with another password, and ma
         ],
       );
       assert.is(succeeded(await run('user demote eve --context local')).rows[0].admin, false);
-      assert.is((await run('user demote admin --context local')).exitCode, 5, 'nobody demotes themselves');
+      assert.is(
+        (await run('user demote admin --context local')).exitCode,
+        5,
+        'nobody demotes themselves',
+      );
       assert.is((await run('user disable nobody --context local')).exitCode, 4);
     },
     { registration: 'closed', localAdmin: true },
@@ -295,7 +372,9 @@ test('a user uses what is private by a grant, and a program by a token that can 
     async ({ url, folder, run }) => {
       succeeded(await run(['login', '--data', join(folder, 'data')]));
       succeeded(await run('register eve --password-stdin', { stdin: password }));
-      succeeded(await run(`login eve --password-stdin --url ${url} --context eve`, { stdin: password }));
+      succeeded(
+        await run(`login eve --password-stdin --url ${url} --context eve`, { stdin: password }),
+      );
       succeeded(await run('queue create orders.eu --private yes --context local'));
       const eve = (command: string) => run(`${command} --context eve`);
       assert.is((await eve('queue send orders.eu a')).exitCode, 5);
@@ -305,7 +384,8 @@ test('a user uses what is private by a grant, and a program by a token that can 
       assert.equal(succeeded(await eve('grant ls eve')).rows[0].rights, ['publish', 'consume']);
       succeeded(await eve('queue send orders.eu a'));
 
-      const made = succeeded(await eve('token create shop --for orders.* --publish --expires 1h')).rows[0];
+      const made = succeeded(await eve('token create shop --for orders.* --publish --expires 1h'))
+        .rows[0];
       const shop = (command: string) => run(`${command} --url ${url} --token ${made.token}`);
       succeeded(await shop('queue send orders.eu b'));
       assert.is((await shop('queue receive orders.eu')).exitCode, 5);
@@ -322,7 +402,10 @@ test('a user uses what is private by a grant, and a program by a token that can 
 
       succeeded(await run('grant rm eve orders.* --context local'));
       assert.is((await eve('queue send orders.eu d')).exitCode, 5);
-      assert.is(succeeded(await run('queue info orders.eu --context local')).rows[0].counts.ready, 2);
+      assert.is(
+        succeeded(await run('queue info orders.eu --context local')).rows[0].counts.ready,
+        2,
+      );
     },
     { localAdmin: true },
   ));
@@ -342,8 +425,13 @@ test('the first admin has the password of the file, also beyond the machine', ()
 
 test('a password file is read in the encodings that Windows saves', () =>
   withCommands(async ({ run }) => {
-    for (const encoding of ['utf8', 'utf16le'] as const)
-      succeeded(await run('login ana --password-stdin', { stdin: Buffer.from(`\ufeff${password}\r\n`, encoding) }));
+    for (const encoding of ['utf8', 'utf16le'] as const) {
+      succeeded(
+        await run('login ana --password-stdin', {
+          stdin: Buffer.from(`\ufeff${password}\r\n`, encoding),
+        }),
+      );
+    }
   }));
 
 test('a file of contexts that an editor saved with a byte order mark is read', () =>

@@ -53,9 +53,11 @@ test('a payload comes from a pipe without -, but not from an empty one or a term
     await run('queue send q', { stdin: 'hi' });
     await run('queue send q --lines', { stdin: '1\n2\n' });
     await run('queue send q given', { stdin: 'unread' });
-    for (const given of [{}, { stdin: 'typed', terminal: { stdin: true } }])
-      for (const command of ['queue send q', 'queue send q --lines'])
+    for (const given of [{}, { stdin: 'typed', terminal: { stdin: true } }]) {
+      for (const command of ['queue send q', 'queue send q --lines']) {
         assert.is((await run(command, given)).exitCode, 2);
+      }
+    }
     const { rows } = await run('queue browse q');
     assert.equal(
       rows.map(({ payload }) => payload),
@@ -79,11 +81,15 @@ test('--table gives a pipe the whole table, and a terminal cuts a long name to k
 test('--decode shows bytes that are JSON or text as the payload, and leaves other bytes in base64', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');
-    for (const stdin of ['{"id":\n9007199254740993}', 'on', Uint8Array.of(0xff)])
+    for (const stdin of ['{"id":\n9007199254740993}', 'on', Uint8Array.of(0xff)]) {
       await run('queue send q - --content-type application/octet-stream', { stdin });
+    }
     const { out, rows } = await run('queue browse q --decode');
     assert.match(out, /"payload":\{"id": ?9007199254740993\}/);
-    assert.equal([rows[1].payload, rows[1].payloadBase64, rows[2].payloadBase64], ['on', undefined, '/w==']);
+    assert.equal(
+      [rows[1].payload, rows[1].payloadBase64, rows[2].payloadBase64],
+      ['on', undefined, '/w=='],
+    );
     assert.is((await run('queue browse q')).rows[1].payloadBase64, 'b24=');
   }));
 

@@ -50,24 +50,40 @@ const hints: readonly (readonly [typed: RegExp, hint: string])[] = [
   [/^(?:map|top|tui|screen|dashboard)\b/, 'Did you mean ui?'],
 ];
 
-/** Suggests a command for words that name none, such as `queue send` for `send`, or `rm` for `queue delete orders`. */
-export function suggestCommand(noun: string, verb: string, names: readonly string[]): string | undefined {
+/**
+ * Suggests a command for words that name none, such as `queue send` for `send`, or `rm` for
+ * `queue delete orders`.
+ */
+export function suggestCommand(
+  noun: string,
+  verb: string,
+  names: readonly string[],
+): string | undefined {
   const synonym = Object.hasOwn(synonyms, verb) ? synonyms[verb] : undefined;
-  if (synonym !== undefined && names.includes(`${noun} ${synonym}`)) return `Did you mean ${synonym}?`;
+  if (synonym !== undefined && names.includes(`${noun} ${synonym}`)) {
+    return `Did you mean ${synonym}?`;
+  }
   const meant = names.filter((name) => name.endsWith(` ${noun}`));
-  if (meant.length > 0) return `Did you mean ${meant.slice(0, 3).join(', ')}?`;
+  if (meant.length > 0) {
+    return `Did you mean ${meant.slice(0, 3).join(', ')}?`;
+  }
   return hints.find(([typed]) => typed.test(`${noun} ${verb}`))?.[1];
 }
 
 /**
- * Keeps only the good guesses in the argument parser's error message. The parser suggests any word that is half the
- * same, such as `send` for `dead`. A good guess is one typo away, or one word begins with the other.
+ * Keeps only the good guesses in the argument parser's error message. The parser suggests any word
+ * that is half the same, such as `send` for `dead`. A good guess is one typo away, or one word
+ * begins with the other.
  */
 export function withGoodGuesses(message: string): string {
-  return message.replace(/'([^']*)' \(Did you mean (?:one of )?(.*)\?\)$/, (_, typed: string, guesses: string) => {
-    const [word = ''] = typed.split('=');
-    const isGood = (guess: string) => isSimilar(guess, word) || guess.startsWith(word) || word.startsWith(guess);
-    const good = guesses.split(', ').filter(isGood);
-    return good.length === 0 ? `'${typed}'` : `'${typed}' (Did you mean ${good.join(', ')}?)`;
-  });
+  return message.replace(
+    /'([^']*)' \(Did you mean (?:one of )?(.*)\?\)$/,
+    (_, typed: string, guesses: string) => {
+      const [word = ''] = typed.split('=');
+      const isGood = (guess: string) =>
+        isSimilar(guess, word) || guess.startsWith(word) || word.startsWith(guess);
+      const good = guesses.split(', ').filter(isGood);
+      return good.length === 0 ? `'${typed}'` : `'${typed}' (Did you mean ${good.join(', ')}?)`;
+    },
+  );
 }

@@ -13,8 +13,14 @@ import { readSecret } from './serve/cluster-options.ts';
 
 /** A text in each encoding, with and without a byte order mark, and with each line end. */
 function formsOf(text: string): Buffer[] {
-  const texts = ['\n', '\r\n', '\r'].flatMap((end) => ['', '\ufeff'].map((mark) => mark + text.replaceAll('\n', end)));
-  return texts.flatMap((one) => [Buffer.from(one), Buffer.from(one, 'utf16le'), Buffer.from(one, 'utf16le').swap16()]);
+  const texts = ['\n', '\r\n', '\r'].flatMap((end) =>
+    ['', '\ufeff'].map((mark) => mark + text.replaceAll('\n', end)),
+  );
+  return texts.flatMap((one) => [
+    Buffer.from(one),
+    Buffer.from(one, 'utf16le'),
+    Buffer.from(one, 'utf16le').swap16(),
+  ]);
 }
 
 /** Saves a text in each form, and expects `read` to give the same for all. */
@@ -30,7 +36,9 @@ test('certificates and keys are read in each encoding and with each line end', (
   withTemporaryFolder(async (folder) => {
     const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const own = nodes.get('n1')!;
-    const [caText, certText, keyText] = [ca, own.cert, own.key].map((file) => readFileSync(file, 'utf8'));
+    const [caText, certText, keyText] = [ca, own.cert, own.key].map((file) =>
+      readFileSync(file, 'utf8'),
+    );
     await readsAs(caText, caText!, readAuthority);
     await readsAs(caText, caText!, (file) => readServerTls(own, file).ca);
     await readsAs(caText, caText!, (file) => readPeerTls({ ...own, ca: file }).ca);
@@ -39,8 +47,13 @@ test('certificates and keys are read in each encoding and with each line end', (
   }));
 
 test("a password and a webhook's headers are read in each encoding and with each line end", async () => {
-  await readsAs('contraseña', 'contraseña\n', (adminPasswordFile) => readFiles({ adminPasswordFile }).adminPassword);
-  const headersIn = (file: string) => readFlags(groupOptions, { webhookHeader: [`@${file}`] }).webhookHeaders;
+  await readsAs(
+    'contraseña',
+    'contraseña\n',
+    (adminPasswordFile) => readFiles({ adminPasswordFile }).adminPassword,
+  );
+  const headersIn = (file: string) =>
+    readFlags(groupOptions, { webhookHeader: [`@${file}`] }).webhookHeaders;
   await readsAs({ 'X-One': '1', 'X-Two': '2' }, 'X-One: 1\nX-Two: 2\n', headersIn);
 });
 

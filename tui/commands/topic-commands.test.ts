@@ -27,22 +27,38 @@ async function countsOf({ run }: CommandRig): Promise<Record<string, number>> {
 test('a topic is created, listed, shown, changed and deleted', () =>
   withCommands(async ({ run }) => {
     const [created] = succeeded(
-      await run('topic create t --partitions 3 --retention 1h --retention-bytes 100000 --ttl 5m --private yes'),
+      await run(
+        'topic create t --partitions 3 --retention 1h --retention-bytes 100000 --ttl 5m --private yes',
+      ),
     ).rows;
-    assert.equal(created.options, { retentionMs: 3_600_000, retentionBytes: 100_000, ttlMs: 300_000, private: true });
+    assert.equal(created.options, {
+      retentionMs: 3_600_000,
+      retentionBytes: 100_000,
+      ttlMs: 300_000,
+      private: true,
+    });
     assert.equal([created.created, created.partitions.length], [true, 3]);
     assert.is((await run('topic create t')).exitCode, 6);
     assert.is(succeeded(await run('topic create t --if-not-exists')).rows[0].created, false);
     succeeded(await run('topic create s'));
-    const names = async (more = '') => succeeded(await run(`topic ls${more}`)).rows.map(({ name }) => name);
-    assert.equal([await names(), await names(' --count 1'), await names(' --prefix t')], [['s', 't'], ['s'], ['t']]);
-    assert.is(succeeded(await run('topic update t --retention 2h')).rows[0].options.retentionMs, 7_200_000);
+    const names = async (more = '') =>
+      succeeded(await run(`topic ls${more}`)).rows.map(({ name }) => name);
+    assert.equal(
+      [await names(), await names(' --count 1'), await names(' --prefix t')],
+      [['s', 't'], ['s'], ['t']],
+    );
+    assert.is(
+      succeeded(await run('topic update t --retention 2h')).rows[0].options.retentionMs,
+      7_200_000,
+    );
     assert.is((await run('topic update t')).exitCode, 2);
     assert.is(succeeded(await run('topic info t')).rows[0].options.retentionMs, 7_200_000);
     assert.is((await run('topic rm t')).exitCode, 2, 'it needs --yes');
     assert.equal(succeeded(await run('topic rm t --yes')).rows, [{ name: 't', deleted: true }]);
     assert.is((await run('topic rm t --yes')).exitCode, 4);
-    assert.equal(succeeded(await run('topic rm t --yes --if-exists')).rows, [{ name: 't', deleted: false }]);
+    assert.equal(succeeded(await run('topic rm t --yes --if-exists')).rows, [
+      { name: 't', deleted: false },
+    ]);
   }));
 
 test('subscribing to a bare topic name prints a note about paths', () =>
@@ -57,7 +73,18 @@ test('a published message reaches the subscriptions whose filters match its addr
     const { run } = rig;
     await fill(rig, 0);
     succeeded(await run(['sub', 'create', 'created', '*/*/created']));
-    succeeded(await run(['topic', 'publish', 'orders/eu/created', '--key', 'order-42', '{"n":1}', '--header', 'a=b']));
+    succeeded(
+      await run([
+        'topic',
+        'publish',
+        'orders/eu/created',
+        '--key',
+        'order-42',
+        '{"n":1}',
+        '--header',
+        'a=b',
+      ]),
+    );
     succeeded(await run('topic publish orders/us/created 2'));
     succeeded(await run('topic publish orders 3'));
     const [message] = succeeded(await run('sub receive eu --ack')).rows;
@@ -75,7 +102,9 @@ test('a published message reaches the subscriptions whose filters match its addr
     assert.equal(payloads(await run('sub receive created --count 2 --timeout 2m')), [{ n: 1 }, 2]);
     const status = succeeded(await run(`message status ${message.id}`)).rows[0];
     assert.equal(
-      status.groups.map(({ kind, name, state }: Record<string, string>) => `${kind} ${name} ${state}`).sort(),
+      status.groups
+        .map(({ kind, name, state }: Record<string, string>) => `${kind} ${name} ${state}`)
+        .sort(),
       ['subscription created leased', 'subscription eu acked'],
     );
   }));
@@ -91,7 +120,10 @@ test('topic read takes no Unix time for an offset, and shows the same instant as
       assert.is(ran.exitCode, 2);
       assert.match(ran.err, `write --from ${date}; for that offset, --from offset:${typed}.`);
       assert.is(succeeded(await rig.run(`topic read orders --from ${date}`)).rows.length, 2);
-      assert.is(succeeded(await rig.run(`topic read orders --from offset:${typed}`)).rows.length, 0);
+      assert.is(
+        succeeded(await rig.run(`topic read orders --from offset:${typed}`)).rows.length,
+        0,
+      );
     }
     assert.is(succeeded(await rig.run('topic read orders --from 0')).rows.length, 2);
   }));
@@ -101,7 +133,9 @@ test('the lines of a file are published one by one, and under a key of their own
     await fill(rig, 3);
     for (let round = 0; round < 2; round += 1) {
       const given = { stdin: '4\n5\n' };
-      succeeded(await rig.run('topic publish orders/eu/created --lines - --idempotency-key once', given));
+      succeeded(
+        await rig.run('topic publish orders/eu/created --lines - --idempotency-key once', given),
+      );
     }
     assert.equal(payloads(await rig.run('topic read orders')), [1, 2, 3, 4, 5]);
   }));
@@ -112,14 +146,25 @@ test('a topic is read from an offset, a time, by a filter, or from its end', () 
     await fill(rig, 130);
     succeeded(await run('topic publish orders/us/created 131'));
     const some = succeeded(await run('topic read orders'));
-    assert.equal([some.rows.length, some.err], [100, 'There are more; see further with --count or --from.\n']);
+    assert.equal(
+      [some.rows.length, some.err],
+      [100, 'There are more; see further with --count or --from.\n'],
+    );
     const all = succeeded(await run('topic read orders --count 500')).rows;
     assert.is(all.length, 131);
-    assert.equal(payloads(await run(`topic read orders --from ${all[128].offset}`)), [129, 130, 131]);
-    assert.equal(payloads(await run(['topic', 'read', 'orders', '--filter', 'orders/us/#'])), [131]);
+    assert.equal(
+      payloads(await run(`topic read orders --from ${all[128].offset}`)),
+      [129, 130, 131],
+    );
+    assert.equal(
+      payloads(await run(['topic', 'read', 'orders', '--filter', 'orders/us/#'])),
+      [131],
+    );
     assert.is((await run('topic read orders --from 1h --count 500')).rows.length, 131);
     assert.equal(
-      succeeded(await run(`topic read orders --from ${new Date(Date.now() + 60_000).toISOString()}`)).rows,
+      succeeded(
+        await run(`topic read orders --from ${new Date(Date.now() + 60_000).toISOString()}`),
+      ).rows,
       [],
     );
     assert.equal(payloads(await run('topic read orders --newest --count 2')), [131, 130]);
@@ -142,7 +187,9 @@ test('a topic is purged when someone says yes to it, and subscriptions keep what
     assert.is((await yes.ended).out, '3 messages of topic orders deleted.\n');
     assert.equal(payloads(await run('topic read orders')), []);
     assert.equal(payloads(await run('sub receive eu --count 3')), [1, 2, 3]);
-    assert.equal(succeeded(await run('topic purge orders --yes')).rows, [{ name: 'orders', dropped: 0 }]);
+    assert.equal(succeeded(await run('topic purge orders --yes')).rows, [
+      { name: 'orders', dropped: 0 },
+    ]);
     assert.is((await run('topic purge nowhere --yes')).exitCode, 4);
   }));
 
@@ -161,7 +208,11 @@ test('a subscription begins where it is told: with all that topics keep, at a ti
     ] as const) {
       succeeded(await run(`sub create s orders/# --start ${start}`));
       await waitUntil('it is filled', async () => !(await run('sub info s')).rows[0].filling);
-      assert.equal(payloads(await run('sub receive s --count 3 --timeout 0')), [...expected], start);
+      assert.equal(
+        payloads(await run('sub receive s --count 3 --timeout 0')),
+        [...expected],
+        start,
+      );
       succeeded(await run('sub rm s --yes'));
     }
     assert.match((await run(`sub create s orders/# --start ${later}`)).err, /invalid_start/);
@@ -172,9 +223,15 @@ test('a subscription is listed, shown, changed and cancelled; its filter stays w
   withCommands(async (rig) => {
     const { run } = rig;
     await fill(rig, 2);
-    assert.is(succeeded(await run('sub create eu orders/eu/# --lease 1m')).rows[0].options.leaseMs, 60_000);
+    assert.is(
+      succeeded(await run('sub create eu orders/eu/# --lease 1m')).rows[0].options.leaseMs,
+      60_000,
+    );
     assert.is((await run('sub create eu orders/#')).exitCode, 6);
-    assert.is(succeeded(await run('sub create eu orders/# --if-not-exists')).rows[0].filter, 'orders/eu/#');
+    assert.is(
+      succeeded(await run('sub create eu orders/# --if-not-exists')).rows[0].filter,
+      'orders/eu/#',
+    );
     assert.equal(
       succeeded(await run('sub ls --owner me')).rows.map(({ name }) => name),
       ['eu'],
@@ -202,7 +259,8 @@ test('messages of a subscription are settled by their leases, browsed, redriven,
       ['me'],
     );
     const leases = received.rows.map(({ lease }) => lease);
-    const outcomeOf = async (command: string): Promise<string> => succeeded(await run(command)).rows[0].outcome;
+    const outcomeOf = async (command: string): Promise<string> =>
+      succeeded(await run(command)).rows[0].outcome;
     assert.is(await outcomeOf(`sub ack eu ${leases[0]}`), 'acked');
     assert.is(await outcomeOf(`sub reject eu ${leases[1]} --reason broken`), 'dead');
     assert.is(await outcomeOf(`sub nack eu ${leases[2]} --delay 1h`), 'returned');
@@ -214,7 +272,11 @@ test('messages of a subscription are settled by their leases, browsed, redriven,
     succeeded(await run(`sub delete eu ${dead.id} --yes`));
     const { accepted, acked, dropped, scheduled, ready, leased } = await countsOf(rig);
     assert.equal([accepted, acked, dropped, scheduled, ready, leased], [5, 1, 1, 1, 1, 1]);
-    assert.is((await run('sub ack eu -', { stdin: received.out })).exitCode, 3, 'one lease is left');
+    assert.is(
+      (await run('sub ack eu -', { stdin: received.out })).exitCode,
+      3,
+      'one lease is left',
+    );
   }));
 
 test('a subscription is followed, and worked on by a program', () =>
@@ -266,12 +328,24 @@ test('a person sees tables and sentences', () =>
     assert.is(await said('sub ls'), 'There are no subscriptions.\n');
     assert.is(await said('topic create orders'), 'Topic orders created.\n');
     assert.is(await said('sub create eu orders/eu/#'), 'Subscription eu gets orders/eu/#.\n');
-    assert.is((await said('topic publish orders/eu/x hello')).replace(/\d+-\d+/, 'ID'), 'Published ID, 1 copy.\n');
+    assert.is(
+      (await said('topic publish orders/eu/x hello')).replace(/\d+-\d+/, 'ID'),
+      'Published ID, 1 copy.\n',
+    );
     assert.match(await said('topic ls'), /^NAME +OWNER +PARTITIONS.*\norders +ana +1 /);
     assert.match(await said('sub ls'), /^NAME +OWNER +FILTER +READY.*\neu +ana +orders\/eu\/# +1 /);
-    assert.match(await said('topic info orders'), /^name +orders\nowner +ana\n[\s\S]*\nretention +7d\n/);
-    assert.match(await said('topic read orders'), /^ID +AGE .*PAYLOAD\n\d+-\d+ .* orders\/eu\/x .*hello\n$/);
-    assert.match(await said('sub receive eu --ack'), /^message .*attempt 1\n[\s\S]*address +orders\/eu\/x\n/);
+    assert.match(
+      await said('topic info orders'),
+      /^name +orders\nowner +ana\n[\s\S]*\nretention +7d\n/,
+    );
+    assert.match(
+      await said('topic read orders'),
+      /^ID +AGE .*PAYLOAD\n\d+-\d+ .* orders\/eu\/x .*hello\n$/,
+    );
+    assert.match(
+      await said('sub receive eu --ack'),
+      /^message .*attempt 1\n[\s\S]*address +orders\/eu\/x\n/,
+    );
     const no = startCommandLine('topic rm orders', { terminal, answers: ['n'] });
     assert.is((await no.ended).exitCode, 2);
     assert.match(no.shell.questions[0]!, /^Delete topic orders with \d+ B of messages\? /);
@@ -304,7 +378,10 @@ test('a subscription is moved, forwards and back, and says how much', () =>
     ]);
     const back = succeeded(await run('sub seek eu --to earliest --yes', { terminal }));
     assert.is(back.out, 'Subscription eu: 0 messages passed over, 4 delivered again.\n');
-    assert.equal(await countsOf(rig).then(({ accepted, ready, dropped }) => [accepted, ready, dropped]), [8, 4, 4]);
+    assert.equal(
+      await countsOf(rig).then(({ accepted, ready, dropped }) => [accepted, ready, dropped]),
+      [8, 4, 4],
+    );
     assert.is((await run('sub seek eu --yes')).exitCode, 2);
     assert.is((await run('sub seek eu --to latest')).exitCode, 2);
     assert.match((await run('sub seek none --to latest --yes')).err, /subscription_not_found/);
@@ -314,8 +391,9 @@ test('a retained message is published, listed and cleared, also under an MQTT na
   withCommands(async ({ run }) => {
     succeeded(await run('topic create home'));
     succeeded(await run('sub create devices /devices/#'));
-    for (const address of ['home/Living room', '/devices/1'])
+    for (const address of ['home/Living room', '/devices/1']) {
       succeeded(await run(['topic', 'publish', address, '--retain', '21']));
+    }
     const latest = async (filter: string) =>
       succeeded(await run(`topic latest ${filter}`)).rows.map(({ address, payload, retain }) => [
         address,
@@ -335,7 +413,11 @@ test('retained messages and the reserved topic wait for the feature level', () =
   withCommands(
     async ({ run }) => {
       succeeded(await run('topic create home'));
-      for (const command of ['topic publish home --retain 1', 'topic publish /a 1', 'topic latest home']) {
+      for (const command of [
+        'topic publish home --retain 1',
+        'topic publish /a 1',
+        'topic latest home',
+      ]) {
         assert.match((await run(`${command} --json`)).err, 'upgrade_needed', command);
       }
     },

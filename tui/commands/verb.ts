@@ -1,9 +1,16 @@
-// Lets the screen run a command: its arguments and options become a form, and its results a sentence.
+// Lets the screen run a command: its arguments and options become a form, and its results a
+// sentence.
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
 import { optionName } from '../text/option-text.ts';
 import { shellLine } from '../text/shell-line.ts';
-import { type AnyCommand, type CommandContext, type Progress, rowsOf, type TypedValues } from './command.ts';
+import {
+  type AnyCommand,
+  type CommandContext,
+  type Progress,
+  rowsOf,
+  type TypedValues,
+} from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { refusalOf } from './confirm.ts';
 import type { Argument, NamedThing, Option } from './option.ts';
@@ -44,7 +51,10 @@ export interface VerbRunOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** The id under which the node logs the requests. */
   readonly requestId?: string | undefined;
-  /** The name of the saved connection that a login or registration uses. A login by URL is saved under this name. */
+  /**
+   * The name of the saved connection that a login or registration uses. A login by URL is saved
+   * under this name.
+   */
   readonly context?: string | undefined;
   readonly url?: string | undefined;
   /** Path of the CA certificate to trust when connecting to a broker by URL. */
@@ -59,7 +69,9 @@ export interface VerbOutcome {
   readonly complete: boolean;
 }
 
-/** The broker connection for a command. Undefined for commands that need none, such as logging in. */
+/**
+ * The broker connection for a command. Undefined for commands that need none, such as logging in.
+ */
 type Client = Chasqui | undefined;
 type ParsedForm = Record<'args' | 'options', Record<string, unknown>>;
 
@@ -73,7 +85,10 @@ export interface PreparedVerb {
   run(client: Client, options?: VerbRunOptions): Promise<VerbOutcome>;
 }
 
-/** Wraps a CLI command so that the terminal UI can run it from a form. Its texts may hold unescaped user input. */
+/**
+ * Wraps a CLI command so that the terminal UI can run it from a form. Its texts may hold unescaped
+ * user input.
+ */
 export class Verb {
   readonly name: string;
   readonly summary: string;
@@ -87,32 +102,47 @@ export class Verb {
     this.name = command.name;
     this.summary = command.summary;
     this.destroys = 'yes' in command.options && !command.deletesNothing;
-    const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(([, one]) => !one.shellOnly);
+    const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(
+      ([, one]) => !one.shellOnly,
+    );
     this.fields = [
       ...inputs.map((entry) => fieldOf(...entry)),
-      ...Object.entries(command.passwords ?? {}).map((entry): Field => ({ ...fieldOf(...entry), kind: 'secret' })),
+      ...Object.entries(command.passwords ?? {}).map(
+        (entry): Field => ({ ...fieldOf(...entry), kind: 'secret' }),
+      ),
     ];
   }
 
-  /** Returns why the user may not run this command on the resource named in the form's `values`, or undefined. */
+  /**
+   * Returns why the user may not run this command on the resource named in the form's `values`, or
+   * undefined.
+   */
   async refusal(client: Client, values: Values): Promise<string | undefined> {
     const need = this.#command.needs?.(values);
     return need && refusalOf(need, screenContext(client, values));
   }
 
-  /** Returns a form's initial values: the defaults, overridden by `values`, then by the resource's current settings. */
+  /**
+   * Returns a form's initial values: the defaults, overridden by `values`, then by the resource's
+   * current settings.
+   */
   async current(client: Client, values: Values): Promise<Values> {
     const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
     const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
-    const present = isNamed && (await this.#command.current?.(values, screenContext(client, values)));
-    // A closed broker creates private resources. An older node has no settings, and is never closed.
-    const settings = defaults.private && !present ? await client?.clusterSettings().catch(() => undefined) : undefined;
+    const present =
+      isNamed && (await this.#command.current?.(values, screenContext(client, values)));
+    // A closed broker creates private resources. An older node has no settings, and is never
+    // closed.
+    const settings =
+      defaults.private && !present
+        ? await client?.clusterSettings().catch(() => undefined)
+        : undefined;
     return { ...defaults, ...(settings?.closed && { private: 'yes' }), ...values, ...present };
   }
 
   /**
-   * Validates a submitted form and returns the command, ready to run. Fields that still have their initial (`current`)
-   * value are not sent, so they cannot overwrite another user's change.
+   * Validates a submitted form and returns the command, ready to run. Fields that still have their
+   * initial (`current`) value are not sent, so they cannot overwrite another user's change.
    * @throws FieldError
    */
   prepare(values: Values, current: Values = {}): PreparedVerb {
@@ -120,47 +150,76 @@ export class Verb {
     const given = new Map<string, string>();
     for (const { name, label, initial, required } of this.fields) {
       const typed = values[name];
-      if (required && !typed?.trim()) throw new FieldError(name, `${label} is missing.`);
+      if (required && !typed?.trim()) {
+        throw new FieldError(name, `${label} is missing.`);
+      }
       // If the broker has another default, the value must be sent either way.
-      const isDefault = typed === '' || (typed === initial && (current[name] ?? initial) === initial);
+      const isDefault =
+        typed === '' || (typed === initial && (current[name] ?? initial) === initial);
       const isUnchanged = command.current ? typed === (current[name] ?? '') : isDefault;
-      if (typed !== undefined && (required || !isUnchanged)) given.set(name, typed);
+      if (typed !== undefined && (required || !isUnchanged)) {
+        given.set(name, typed);
+      }
     }
     const { shellText, ...parsed } = parseForm(command, given);
-    const ask = async (client: Client) => command.question?.({ ...parsed, context: screenContext(client, values) });
+    const ask = async (client: Client) =>
+      command.question?.({ ...parsed, context: screenContext(client, values) });
     return {
       shellText,
       question: (client) => ask(client).catch(this.#throwWithLabels),
       run: (client, options) =>
-        runOnScreen(command, parsed, screenContext(client, values, options)).catch(this.#throwWithLabels),
+        runOnScreen(command, parsed, screenContext(client, values, options)).catch(
+          this.#throwWithLabels,
+        ),
     };
   }
 
-  /** Throws a command's error again. In a usage error, the label of each field replaces its flag. */
+  /**
+   * Throws a command's error again. In a usage error, the label of each field replaces its flag.
+   */
   readonly #throwWithLabels = (error: unknown): never => {
-    if (!(error instanceof CommandError) || error.code !== 'usage') throw error;
-    const labels = new Map(this.fields.map(({ name, label }) => [`--${optionName(name)}`, `"${label}"`]));
-    throw usageError(error.message.replace(/--[a-z][a-z\d-]*/g, (flag) => labels.get(flag) ?? flag));
+    if (!(error instanceof CommandError) || error.code !== 'usage') {
+      throw error;
+    }
+    const labels = new Map(
+      this.fields.map(({ name, label }) => [`--${optionName(name)}`, `"${label}"`]),
+    );
+    throw usageError(
+      error.message.replace(/--[a-z][a-z\d-]*/g, (flag) => labels.get(flag) ?? flag),
+    );
   };
 }
 
 type CommandInput = Argument<unknown> | Option<unknown>;
 
-const isFlag = (input: CommandInput): boolean => !('arity' in input) && input.placeholder === undefined;
+const isFlag = (input: CommandInput): boolean =>
+  !('arity' in input) && input.placeholder === undefined;
 const isList = (input: CommandInput): boolean =>
   'arity' in input ? input.arity === 'many' || input.arity === 'any' : input.repeatable === true;
 
 function fieldOf(name: string, input: CommandInput): Field {
-  const { label = optionName(name).replaceAll('-', ' '), hint = input.describe, rare = false, names } = input;
+  const {
+    label = optionName(name).replaceAll('-', ' '),
+    hint = input.describe,
+    rare = false,
+    names,
+  } = input;
   const choices = isFlag(input) ? ['no', 'yes'] : input.choices;
   return {
     name,
     label: label[0]!.toUpperCase() + label.slice(1),
     hint,
-    kind: choices ? 'choice' : input.secret ? 'secret' : input.multiline || isList(input) ? 'multiline' : 'text',
+    kind: choices
+      ? 'choice'
+      : input.secret
+        ? 'secret'
+        : input.multiline || isList(input)
+          ? 'multiline'
+          : 'text',
     choices,
     initial: input.initial ?? (isFlag(input) ? 'no' : ''),
-    required: input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),
+    required:
+      input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),
     rare,
     isOption: !('arity' in input),
     group: input.group,
@@ -168,8 +227,14 @@ function fieldOf(name: string, input: CommandInput): Field {
   };
 }
 
-/** Parses a form's fields into a command's arguments and options, and builds the equivalent command line. */
-function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): ParsedForm & { shellText: string } {
+/**
+ * Parses a form's fields into a command's arguments and options, and builds the equivalent command
+ * line.
+ */
+function parseForm(
+  command: AnyCommand,
+  given: ReadonlyMap<string, string>,
+): ParsedForm & { shellText: string } {
   const parsed: ParsedForm = { args: {}, options: {} };
   const positional: string[] = [];
   const flags: string[] = [];
@@ -182,7 +247,9 @@ function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): Par
     const { words, value } = parseField(name, option, given.get(name));
     const flag = `--${optionName(name)}`;
     parsed.options[name] = value ?? option.absent;
-    flags.push(...words.flatMap((word) => (isFlag(option) ? [flag] : [flag, option.secret ? '…' : word])));
+    flags.push(
+      ...words.flatMap((word) => (isFlag(option) ? [flag] : [flag, option.secret ? '…' : word])),
+    );
   }
   const looksLikeOption = positional.some((word) => /^-./s.test(word));
   const words = looksLikeOption ? [...flags, '--', ...positional] : [...positional, ...flags];
@@ -202,39 +269,65 @@ function parseField(name: string, input: CommandInput, typed: string | undefined
 }
 
 function wordsOf(input: CommandInput, typed: string): string[] {
-  if (input.fromForm) return input.fromForm(typed);
-  if (isFlag(input)) return typed === 'yes' ? [typed] : [];
-  if (isList(input)) return typed.trim().split(/[\s,]+/);
+  if (input.fromForm) {
+    return input.fromForm(typed);
+  }
+  if (isFlag(input)) {
+    return typed === 'yes' ? [typed] : [];
+  }
+  if (isList(input)) {
+    return typed.trim().split(/[\s,]+/);
+  }
   return [input.multiline ? typed : typed.trim()];
 }
 
-async function runOnScreen(command: AnyCommand, parsed: ParsedForm, base: CommandContext): Promise<VerbOutcome> {
+async function runOnScreen(
+  command: AnyCommand,
+  parsed: ParsedForm,
+  base: CommandContext,
+): Promise<VerbOutcome> {
   const notes: string[] = [];
   const rows: unknown[] = [];
   const context = { ...base, note: (sentence: string) => void notes.push(sentence) };
   let isFinished = false;
   try {
-    for await (const row of rowsOf(command.run({ ...parsed, context }))) rows.push(row);
+    for await (const row of rowsOf(command.run({ ...parsed, context }))) {
+      rows.push(row);
+    }
     isFinished = true;
   } catch (error) {
-    if (!context.signal.aborted && rows.length + notes.length === 0) throw error;
-    notes.push(context.signal.aborted ? 'Stopped.' : `Then it failed: ${describeError(error).message}`);
+    if (!context.signal.aborted && rows.length + notes.length === 0) {
+      throw error;
+    }
+    notes.push(
+      context.signal.aborted ? 'Stopped.' : `Then it failed: ${describeError(error).message}`,
+    );
   }
   const done = rows.filter((row) => !isRefused(row));
   const refused = rows.find(isRefused);
   if (refused !== undefined) {
     const { code, message } = describeRefusal(refused.error.code, refused.error.detail);
-    if (done.length === 0) throw new CommandError(code as CommandError['code'], message);
-    notes.push(`${rows.length - done.length} of ${rows.length} failed${firstText(refused)}: ${message}`);
+    if (done.length === 0) {
+      throw new CommandError(code as CommandError['code'], message);
+    }
+    notes.push(
+      `${rows.length - done.length} of ${rows.length} failed${firstText(refused)}: ${message}`,
+    );
   }
   const view = command.view(parsed.options, context.common);
-  if (done.length > 0 && view.kind === 'text') notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
+  if (done.length > 0 && view.kind === 'text') {
+    notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
+  }
   return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
 }
 
 const firstText = ({ id }: Refused): string => (id === undefined ? '' : `, first ${id}`);
 
-function screenContext(client: Client, values: Values, options: VerbRunOptions = {}): CommandContext {
+function screenContext(
+  client: Client,
+  values: Values,
+  options: VerbRunOptions = {},
+): CommandContext {
   const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;
   const output = { json: false, table: false, decode: false, quiet: true };
   return {
@@ -244,7 +337,8 @@ function screenContext(client: Client, values: Values, options: VerbRunOptions =
     forced: signal,
     call: { signal, requestId },
     screen: { values, onProgress },
-    client: async () => client ?? Promise.reject(new CommandError('not_logged_in', 'Log in first.')),
+    client: async () =>
+      client ?? Promise.reject(new CommandError('not_logged_in', 'Log in first.')),
     note: () => {},
     confirm: async () => {},
   };
@@ -255,7 +349,14 @@ const silentShell = (): Shell => ({
   env: {},
   // A command reads stdin for the payload `-`. In a form, that payload is meant literally.
   stdin: Readable.from(['-']),
-  terminal: { stdin: false, stdout: false, stderr: false, foreground: false, columns: 80, styled: false },
+  terminal: {
+    stdin: false,
+    stdout: false,
+    stderr: false,
+    foreground: false,
+    columns: 80,
+    styled: false,
+  },
   pipeBytes: 0,
   written: () => 0,
   writeOut: async () => {},

@@ -17,39 +17,59 @@ async function submit(client: Chasqui, name: VerbName, values: Values, changes: 
 }
 
 async function rejectAll(client: Chasqui, noun: 'queue' | 'sub', name: string): Promise<string[]> {
-  const taken = await (noun === 'sub' ? client.subscriptions : client.queues).messages.receive(name, { max: 99 });
-  await submit(client, `${noun} reject`, { name, lease: taken.map(({ lease }) => lease).join('\n') });
+  const taken = await (noun === 'sub' ? client.subscriptions : client.queues).messages.receive(
+    name,
+    { max: 99 },
+  );
+  await submit(client, `${noun} reject`, {
+    name,
+    lease: taken.map(({ lease }) => lease).join('\n'),
+  });
   return taken.map(({ id }) => id);
 }
 
 test('every verb is the command of its name, and a wrong value names its field', () => {
-  for (const [name, verb] of Object.entries(verbs)) assert.is(verb.name, name);
+  for (const [name, verb] of Object.entries(verbs)) {
+    assert.is(verb.name, name);
+  }
   const wrong: [VerbName, Values, string][] = [
     ['queue create', { queue: ' ' }, 'queue'],
     ['queue create', { queue: 'q', lease: 'soon' }, 'lease'],
     ['queue send', { queue: 'q', payload: '1', header: 'a=1\nb' }, 'header'],
     ['sub seek', { name: 's' }, 'to'],
   ];
-  for (const [name, values, field] of wrong)
+  for (const [name, values, field] of wrong) {
     assert.throws(
       () => verbs[name].prepare(values),
       (error: FieldError) => error.field === field,
     );
+  }
 });
 
 test('a form and its shell command send the same bytes, and only changed options are sent', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();
     const made = await submit(client, 'queue create', { queue: 'q' }, { lease: '2m' });
-    assert.equal([made.sentence, made.shellText], ['Queue q created.', 'chasqui queue create q --lease 2m']);
+    assert.equal(
+      [made.sentence, made.shellText],
+      ['Queue q created.', 'chasqui queue create q --lease 2m'],
+    );
     assert.is(
       (await submit(client, 'queue update', { name: 'q' }, { lease: '30s' })).shellText,
       'chasqui queue update q --lease 30s',
     );
     for (const payload of ['{"a":\t"it\'s $HOME"}\n', '--help', '-']) {
-      const { shellText } = await submit(client, 'queue send', { queue: 'q', payload, key: '-k', header: 'a="x\\ny"' });
+      const { shellText } = await submit(client, 'queue send', {
+        queue: 'q',
+        payload,
+        key: '-k',
+        header: 'a="x\\ny"',
+      });
       const script = `chasqui() { printf '%s\\0' "$(cat)" "$@"; }; ${shellText}`;
-      const [stdin = '', ...words] = execFileSync('sh', ['-c', script], { encoding: 'utf8', input: '' })
+      const [stdin = '', ...words] = execFileSync('sh', ['-c', script], {
+        encoding: 'utf8',
+        input: '',
+      })
         .split('\0')
         .slice(0, -1);
       await run(words, { stdin });
@@ -65,7 +85,11 @@ test('a form and its shell command send the same bytes, and only changed options
       '0 messages of queue q deleted.',
     );
     await run('queue send q 1 --max-attempts 2');
-    assert.is(messageValues((await client.messages.receive('q'))[0]!).maxAttempts, '2', 'a copy keeps its options');
+    assert.is(
+      messageValues((await client.messages.receive('q'))[0]!).maxAttempts,
+      '2',
+      'a copy keeps its options',
+    );
     const login = verbs.login.prepare({ username: 'bob', password });
     await login.run(undefined, { context: 'bob' });
     assert.is(login.shellText, 'chasqui login bob');
@@ -78,20 +102,30 @@ test('a missing right is said before any question, in the same words on the scre
     await using bob = await connect({ context: 'bob' });
     const refusal = 'You lack the admin right to q. Ask ana or an admin.';
     assert.is(await verbs['queue rm'].refusal(bob, { name: 'q' }), refusal);
-    const { shell, ended } = startCommandLine('queue rm q --context bob', { terminal: { stdin: true, stderr: true } });
+    const { shell, ended } = startCommandLine('queue rm q --context bob', {
+      terminal: { stdin: true, stderr: true },
+    });
     assert.match((await ended).err, refusal);
     assert.equal(shell.questions, []);
     assert.is(await verbs['cluster drain'].refusal(bob, {}), 'Only an admin may do this.');
     await run('grant add bob q --admin');
     assert.is(await verbs['queue rm'].refusal(bob, { name: 'q' }), undefined);
-    await using program = await connect({ nodes: url, token: (await run('token create ci --consume')).rows[0].token });
-    assert.match((await verbs['queue send'].refusal(program, { queue: 'q' }))!, 'The token ci may not');
+    await using program = await connect({
+      nodes: url,
+      token: (await run('token create ci --consume')).rows[0].token,
+    });
+    assert.match(
+      (await verbs['queue send'].refusal(program, { queue: 'q' }))!,
+      'The token ci may not',
+    );
   }));
 
 test('a dead letter is resent once, and a stopped redrive says how far it came', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();
-    for (const line of ['queue create q', 'topic create t', 'sub create q t/#']) await run(line);
+    for (const line of ['queue create q', 'topic create t', 'sub create q t/#']) {
+      await run(line);
+    }
     for (const [noun, send] of [
       ['queue', 'queue send q'],
       ['sub', 'topic publish t/eu'],
@@ -101,8 +135,16 @@ test('a dead letter is resent once, and a stopped redrive says how far it came',
       const resent = await submit(client, `${noun} resend`, { name: 'q', id: first });
       assert.match(resent.sentence, new RegExp(`^Resent as \\S+, dead letter ${first} deleted.$`));
       assert.is(await resent.run(client).catch(({ code }) => code), 'not_dead');
-      await submit(client, `${noun} resend`, { name: 'q', id: second }, { payload: '[\n 9\n]', key: '', header: '' });
-      const { messages } = await (noun === 'sub' ? client.subscriptions : client.queues).messages.browse('q');
+      await submit(
+        client,
+        `${noun} resend`,
+        { name: 'q', id: second },
+        { payload: '[\n 9\n]', key: '', header: '' },
+      );
+      const { messages } = await (noun === 'sub'
+        ? client.subscriptions
+        : client.queues
+      ).messages.browse('q');
       assert.equal(
         messages.map((one) => [String(payloadBytes(one)), one.key, one.headers?.a]),
         [
@@ -112,29 +154,60 @@ test('a dead letter is resent once, and a stopped redrive says how far it came',
       );
 
       const stop = new AbortController();
-      const redrive = verbs[`${noun} redrive`].prepare({ name: 'q', id: others.join('\n'), rate: '1/h' });
-      const { sentence, complete } = await redrive.run(client, { signal: stop.signal, onProgress: () => stop.abort() });
-      assert.equal([sentence, complete], ['1 dead letter ready again; the others are as they were. Stopped.', false]);
-      const deleted = await submit(client, `${noun} delete`, { name: 'q', id: others.join('\n'), ifDead: 'yes' });
-      assert.match(deleted.sentence, '2 messages deleted. 1 of 3 failed', 'the redriven letter stays');
+      const redrive = verbs[`${noun} redrive`].prepare({
+        name: 'q',
+        id: others.join('\n'),
+        rate: '1/h',
+      });
+      const { sentence, complete } = await redrive.run(client, {
+        signal: stop.signal,
+        onProgress: () => stop.abort(),
+      });
+      assert.equal(
+        [sentence, complete],
+        ['1 dead letter ready again; the others are as they were. Stopped.', false],
+      );
+      const deleted = await submit(client, `${noun} delete`, {
+        name: 'q',
+        id: others.join('\n'),
+        ifDead: 'yes',
+      });
+      assert.match(
+        deleted.sentence,
+        '2 messages deleted. 1 of 3 failed',
+        'the redriven letter stays',
+      );
     }
   }));
 
 test('why prints commands that end the trouble, and lists carry the verdict', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();
-    for (const line of ['create idle', 'create mail --max-length 1', 'send mail 1', 'pause mail'])
+    for (const line of ['create idle', 'create mail --max-length 1', 'send mail 1', 'pause mail']) {
       await run(`queue ${line}`);
-    const { items, total } = await listWindow(client, 'queue', { sort: 'trouble', limit: 1, seconds: 120 });
+    }
+    const { items, total } = await listWindow(client, 'queue', {
+      sort: 'trouble',
+      limit: 1,
+      seconds: 120,
+    });
     assert.equal([total, items[0]!.why[0]!.cause, items[0]!.traffic!.in.length], [2, 'full', 120]);
     assert.is((await totals(client, 60)).traffic!.out.length, 60);
     assert.match(
       (await run('queue ls --why --search is:paused', { terminal: { stdout: true } })).out,
       /WHY\nmail .* full\n$/,
     );
-    const commands = (await run('queue why mail')).rows.map(({ command }) => command.replace('chasqui ', ''));
-    assert.equal(commands, ['queue update mail --max-length 2', 'queue resume mail', 'queue info mail']);
-    for (const command of commands) await run(command);
+    const commands = (await run('queue why mail')).rows.map(({ command }) =>
+      command.replace('chasqui ', ''),
+    );
+    assert.equal(commands, [
+      'queue update mail --max-length 2',
+      'queue resume mail',
+      'queue info mail',
+    ]);
+    for (const command of commands) {
+      await run(command);
+    }
     await run('queue receive mail');
     assert.equal(
       (await client.queue('mail').why()).map(({ cause, since }) => [cause, since]),

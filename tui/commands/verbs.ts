@@ -29,13 +29,25 @@ import { Verb } from './verb.ts';
 // These read and write the values of single verbs, for the screen's forms.
 export { type LoggedIn, messageValues, parseDuration, publishTimeName };
 
-/** Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as `'queue '`. */
-function verbsOf<Prefix extends string, Name extends string>(prefix: Prefix, commands: Record<Name, AnyCommand>) {
-  const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [prefix + name, new Verb(command)]);
+/**
+ * Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as
+ * `'queue '`.
+ */
+function verbsOf<Prefix extends string, Name extends string>(
+  prefix: Prefix,
+  commands: Record<Name, AnyCommand>,
+) {
+  const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [
+    prefix + name,
+    new Verb(command),
+  ]);
   return Object.fromEntries(entries) as Record<`${Prefix}${Name}`, Verb>;
 }
 
-function commandsOf<Kind, Name extends string>(kind: Kind, shared: Record<Name, (kind: NoInfer<Kind>) => AnyCommand>) {
+function commandsOf<Kind, Name extends string>(
+  kind: Kind,
+  shared: Record<Name, (kind: NoInfer<Kind>) => AnyCommand>,
+) {
   const entries = (Object.keys(shared) as Name[]).map((name) => [name, shared[name](kind)]);
   return Object.fromEntries(entries) as Record<Name, AnyCommand>;
 }
@@ -57,8 +69,18 @@ const ofGroups = {
 
 /** The commands that the screen can run, by name. */
 export const verbs = {
-  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send, move, find, cancel }),
-  ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
+  ...verbsOf('queue ', {
+    ...commandsOf(queueKind, { create, ...ofGroups }),
+    send,
+    move,
+    find,
+    cancel,
+  }),
+  ...verbsOf('sub ', {
+    ...commandsOf(sub.subscriptionKind, ofGroups),
+    create: sub.create,
+    seek: sub.seek,
+  }),
   ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
   ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),
   ...verbsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),

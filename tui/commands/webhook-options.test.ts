@@ -9,7 +9,10 @@ import { secret } from '../../broker/webhooks/test/with-target.ts';
 import { withCommands } from './test/with-commands.ts';
 import { verbs } from './verbs.ts';
 
-/** Starts the target from the manual, on a port that the system chooses. The program prints that port first. */
+/**
+ * Starts the target from the manual, on a port that the system chooses. The program prints that
+ * port first.
+ */
 function startDocumentedTarget() {
   const [, program] = /```js\n(.*?);\n```/s.exec(readFileSync('docs/webhooks.md', 'utf8'))!;
   const printPort = ".on('listening', function () { console.log(String(this.address().port)); });";
@@ -32,7 +35,10 @@ test('the target from the manual gets JSON and text, with the secret read from a
         await run(`queue send q ${payload}`);
         assert.match(String((await printed)[0]), payload);
       }
-      await waitUntil('both are acked', async () => (await run('queue info q')).rows[0].counts.acked === 2);
+      await waitUntil(
+        'both are acked',
+        async () => (await run('queue info q')).rows[0].counts.acked === 2,
+      );
     },
     { webhookAllow: ['127.0.0.1'] },
   ));
@@ -40,7 +46,10 @@ test('the target from the manual gets JSON and text, with the secret read from a
 test('a form hides the secret, also in its command line', () => {
   const verb = verbs['queue create'];
   assert.is(verb.fields.find(({ name }) => name === 'webhookSecret')?.kind, 'secret');
-  assert.match(verb.prepare({ queue: 'q', webhookSecret: secret }).shellText, /--webhook-secret '?…'?$/);
+  assert.match(
+    verb.prepare({ queue: 'q', webhookSecret: secret }).shellText,
+    /--webhook-secret '?…'?$/,
+  );
 });
 
 test.run();

@@ -1,4 +1,5 @@
-// The sentences about sick nodes, links and ZooKeeper's servers. `cluster status` and the screen show them.
+// The sentences about sick nodes, links and ZooKeeper's servers. `cluster status` and the screen
+// show them.
 import { unsteadyNodes } from '../../proto/diagnosis/node-problems.ts';
 import type { Cluster } from '../client/client.ts';
 import { sickNodes } from './sick-nodes.ts';
@@ -32,14 +33,21 @@ const listedMax = 8;
 
 /** Lists names as `n1, n2 and n3`. */
 export function listText(names: readonly (string | number)[]): string {
-  const listed = names.length > listedMax ? [...names.slice(0, listedMax), `${names.length - listedMax} more`] : names;
-  return listed.length < 2 ? listed.join() : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`;
+  const listed =
+    names.length > listedMax
+      ? [...names.slice(0, listedMax), `${names.length - listedMax} more`]
+      : names;
+  return listed.length < 2
+    ? listed.join()
+    : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`;
 }
 
 const sorted = (names: readonly string[]): string[] => [...new Set(names)].sort();
 
 export function brokenLinks(views: readonly Cluster[]): Links {
-  const running = new Set(views.flatMap(({ nodes }) => nodes.filter(({ live }) => live).map(({ name }) => name)));
+  const running = new Set(
+    views.flatMap(({ nodes }) => nodes.filter(({ live }) => live).map(({ name }) => name)),
+  );
   const reported = views.flatMap(({ node: viewer = '', nodes }) =>
     nodes.flatMap(({ name, live, intermittent, unreachable = [] }): Link[] =>
       live || intermittent ? unreachable.map((peer) => [name, peer]) : [[viewer, name]],
@@ -48,7 +56,9 @@ export function brokenLinks(views: readonly Cluster[]): Links {
   return { running, broken: reported.filter((link) => link.every((name) => running.has(name))) };
 }
 
-/** Describes the trouble that the `views` show together. `shown` is the view that says who leads. */
+/**
+ * Describes the trouble that the `views` show together. `shown` is the view that says who leads.
+ */
 export function findingsOf(
   shown: Cluster & { nodes: ReportedNode[] },
   views: readonly Cluster[],
@@ -70,16 +80,23 @@ function sickNodeFindings(shown: Cluster): Finding[] {
   });
 }
 
-/** Names the node with the most broken links first, because one broken machine explains all of its links. */
+/**
+ * Names the node with the most broken links first, because one broken machine explains all of its
+ * links.
+ */
 function linkFindings(shown: Cluster, broken: readonly Link[]): Finding[] {
-  const targetsOf = (name: string) => sorted(broken.filter(([from]) => from === name).map(([, to]) => to));
-  const callersOf = (name: string) => sorted(broken.filter(([, to]) => to === name).map(([from]) => from));
+  const targetsOf = (name: string) =>
+    sorted(broken.filter(([from]) => from === name).map(([, to]) => to));
+  const callersOf = (name: string) =>
+    sorted(broken.filter(([, to]) => to === name).map(([from]) => from));
   const peersOf = (name: string) => sorted([...targetsOf(name), ...callersOf(name)]);
   const isCutOff = (name: string) => shown.nodes.some((each) => each.name === name && each.cutOff);
   const [node] = sorted(broken.flat()).sort(
     (a, b) => peersOf(b).length - peersOf(a).length || Number(isCutOff(b)) - Number(isCutOff(a)),
   );
-  if (node === undefined) return [];
+  if (node === undefined) {
+    return [];
+  }
   const targets = targetsOf(node);
   const callers = callersOf(node).filter((name) => !targets.includes(name));
   const clauses = [
@@ -93,66 +110,106 @@ function linkFindings(shown: Cluster, broken: readonly Link[]): Finding[] {
   return [{ kind: 'link', node, text, short, isSevere: true }, ...linkFindings(shown, others)];
 }
 
-/** Says who serves all queues, if that is known and `node` has no part in it. `peers` were named just before. */
-function servingText({ partitions, refusingSends }: Cluster, node: string, peers: readonly string[]): string {
+/**
+ * Says who serves all queues, if that is known and `node` has no part in it. `peers` were named
+ * just before.
+ */
+function servingText(
+  { partitions, refusingSends }: Cluster,
+  node: string,
+  peers: readonly string[],
+): string {
   const leaders = sorted(partitions.map(({ leader }) => leader));
-  if (refusingSends !== 0 || leaders.includes('') || leaders.includes(node)) return '';
-  if (peers.length > 1 && leaders.every((name) => peers.includes(name))) return '; they serve all queues';
+  if (refusingSends !== 0 || leaders.includes('') || leaders.includes(node)) {
+    return '';
+  }
+  if (peers.length > 1 && leaders.every((name) => peers.includes(name))) {
+    return '; they serve all queues';
+  }
   return `; ${listText(leaders)} ${leaders.length === 1 ? 'serves' : 'serve'} all queues`;
 }
 
 function waitingFindings(nodes: readonly ReportedNode[]): Finding[] {
   return nodes.flatMap(({ name, waiting }): Finding[] => {
-    if (waiting === undefined) return [];
+    if (waiting === undefined) {
+      return [];
+    }
     const text = `${name} runs, but has not joined the cluster. ${waiting}`;
     return [{ kind: 'waiting', node: name, text, short: `${name} waiting`, isSevere: true }];
   });
 }
 
-/** Warns if the silent nodes are so many that they, and not the nodes that answer, may be the working cluster. */
+/**
+ * Warns if the silent nodes are so many that they, and not the nodes that answer, may be the
+ * working cluster.
+ */
 function doubtAbout(node: string | undefined, nodes: readonly ReportedNode[]): Finding[] {
   const live = nodes.filter((each) => each.live).map(({ name }) => name);
   const silent = nodes
-    .filter((each) => !each.live && !each.stopped && !each.cutOff && !each.waiting && !each.intermittent)
+    .filter(
+      (each) => !each.live && !each.stopped && !each.cutOff && !each.waiting && !each.intermittent,
+    )
     .map(({ name }) => name);
-  if (silent.length === 0 || silent.length < live.length) return [];
+  if (silent.length === 0 || silent.length < live.length) {
+    return [];
+  }
   const viewer = node ?? listText(live);
   const they = silent.length === 1 ? 'it is' : 'they are';
   const text = `${viewer} cannot reach ${listText(silent)}, nor can this client: ${they} down, or ${viewer} is cut off.`;
-  return [{ kind: 'link', node: viewer, text, short: `only ${listText(live)} answers`, isSevere: false }];
+  return [
+    { kind: 'link', node: viewer, text, short: `only ${listText(live)} answers`, isSevere: false },
+  ];
 }
 
-/** Finds the partitions whose leader some node cannot reach, and that no node with sound links could lead instead. */
+/**
+ * Finds the partitions whose leader some node cannot reach, and that no node with sound links could
+ * lead instead.
+ */
 function strandedPartitions({ nodes, partitions }: Cluster, broken: readonly Link[]): Finding[] {
   // A node that is cut off serves no client, so it does not matter whom it can reach.
   const serving = nodes.filter(({ live, cutOff }) => live && !cutOff).map(({ name }) => name);
   const callersOf = (name: string) =>
-    sorted(broken.filter(([from, to]) => to === name && serving.includes(from)).map(([from]) => from));
+    sorted(
+      broken.filter(([from, to]) => to === name && serving.includes(from)).map(([from]) => from),
+    );
   const couldLead = (name: string) => serving.includes(name) && callersOf(name).length === 0;
   const stranded = partitions.filter(
     ({ leader, replicas }) =>
-      callersOf(leader).length > 0 && !replicas.some(({ node, inSync }) => inSync && couldLead(node)),
+      callersOf(leader).length > 0 &&
+      !replicas.some(({ node, inSync }) => inSync && couldLead(node)),
   );
   return [...Map.groupBy(stranded, ({ leader }) => leader)].map(([leader, led]) => {
     const noun = led.length === 1 ? 'partition' : 'partitions';
     const named = `${noun} ${listText(led.map(({ partition }) => partition))}`;
     const text = `${listText(callersOf(leader))} cannot serve ${named}: the leader is ${leader}, and no other node can take over.`;
-    return { kind: 'partitions', node: leader, text, short: `${led.length} ${noun} out of reach`, isSevere: true };
+    return {
+      kind: 'partitions',
+      node: leader,
+      text,
+      short: `${led.length} ${noun} out of reach`,
+      isSevere: true,
+    };
   });
 }
 
 function coordinatorFindings(shown: Cluster, views: readonly Cluster[]): Finding[] {
   const unsteady = unsteadyNodes(shown.nodes);
-  if (!shown.coordinatorReachable || unsteady.includes(shown.node ?? '')) return [];
+  if (!shown.coordinatorReachable || unsteady.includes(shown.node ?? '')) {
+    return [];
+  }
   const findings = views
-    .filter(({ node = '', coordinatorReachable }) => !coordinatorReachable && !unsteady.includes(node))
+    .filter(
+      ({ node = '', coordinatorReachable }) => !coordinatorReachable && !unsteady.includes(node),
+    )
     .map(({ node = '' }): Finding => {
       const short = `${node} cannot reach ZooKeeper`;
       return { kind: 'coordinator', node, text: `${short}.`, short, isSevere: false };
     });
   const { coordinatorServers: servers = [] } = shown;
   const down = servers.filter(({ up }) => !up);
-  if (down.length === 0) return findings;
+  if (down.length === 0) {
+    return findings;
+  }
   const addresses = down.flatMap(({ address }) => address ?? []);
   const short = `${down.length} of ${servers.length} ZooKeeper servers ${down.length === 1 ? 'is' : 'are'} down`;
   const risk = 2 * (down.length + 1) >= servers.length ? ' ZooKeeper stops if one more fails.' : '';

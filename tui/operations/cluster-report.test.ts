@@ -15,7 +15,10 @@ interface Sight {
   readonly reports?: Readonly<Record<string, Partial<Cluster['nodes'][number]>>>;
 }
 
-function viewOf(node: string, { silent = [], leaders = names, inSync = names, reports = {} }: Sight = {}): Cluster {
+function viewOf(
+  node: string,
+  { silent = [], leaders = names, inSync = names, reports = {} }: Sight = {},
+): Cluster {
   const about = { address: '', version: '1', draining: false, leads: 1, replicas: 3 };
   const replicas = names.map((name) => ({ node: name, inSync: inSync.includes(name) }));
   const log = { leaderEpoch: 1, minInSync: 2, highWatermark: 0, logEnd: 0, replicas };
@@ -30,19 +33,28 @@ function viewOf(node: string, { silent = [], leaders = names, inSync = names, re
     partitionCount: 2,
     underReplicated: 0,
     refusingSends: partitions.filter(({ leader }) => leader === '').length,
-    nodes: names.map((name) => ({ name, live: !silent.includes(name), ...about, ...reports[name] })),
+    nodes: names.map((name) => ({
+      name,
+      live: !silent.includes(name),
+      ...about,
+      ...reports[name],
+    })),
     partitions,
     storage: { kind: 'sqlite', bytes: 0, full: false, durability: {} },
   };
 }
 
-const textsOf = (...views: Cluster[]) => compareViews(views[0]!, views).findings!.map(({ text }) => text);
+const textsOf = (...views: Cluster[]) =>
+  compareViews(views[0]!, views).findings!.map(({ text }) => text);
 const withoutN1 = { silent: ['n1'], leaders: ['n2', 'n3', 'n2'] };
 const alone = viewOf('n1', { silent: ['n2', 'n3'] });
 
 test('a healthy cluster and one with a dead node have no finding, and the first view is shown', () => {
   assert.equal(textsOf(...names.map((name) => viewOf(name))), []);
-  const report = compareViews(viewOf('n3', withoutN1), [viewOf('n2', withoutN1), viewOf('n3', withoutN1)]);
+  const report = compareViews(viewOf('n3', withoutN1), [
+    viewOf('n2', withoutN1),
+    viewOf('n3', withoutN1),
+  ]);
   assert.equal([report.node, report.findings, report.nodes[0]!.cutOff], ['n3', [], undefined]);
 });
 
@@ -67,7 +79,9 @@ test('the others are not said to serve all queues before they lead them all', ()
 });
 
 test('a view that nobody confirms is doubted, unless the silent nodes have announced their stop', () => {
-  assert.equal(textsOf(alone), ['n1 cannot reach n2 and n3, nor can this client: they are down, or n1 is cut off.']);
+  assert.equal(textsOf(alone), [
+    'n1 cannot reach n2 and n3, nor can this client: they are down, or n1 is cut off.',
+  ]);
   const reports = { n2: { stopped: true }, n3: { stopped: true } };
   assert.equal(textsOf(viewOf('n1', { silent: ['n2', 'n3'], reports })), []);
 });
@@ -79,7 +93,10 @@ test('a node that answers is not called stopped, although a peer remembers its s
 
 test('one broken link is shown from the node that reaches both ends', () => {
   const leaders = ['n3', 'n3', 'n3'];
-  const views = [viewOf('n1', { silent: ['n2'], leaders }), viewOf('n2', { silent: ['n1'], leaders })];
+  const views = [
+    viewOf('n1', { silent: ['n2'], leaders }),
+    viewOf('n2', { silent: ['n1'], leaders }),
+  ];
   const report = compareViews(views[0]!, [...views, viewOf('n3', { leaders })]);
   assert.equal(
     [report.node, report.findings!.map(({ text }) => text)],
@@ -101,11 +118,20 @@ test('partitions are named if some node cannot reach their leader, and no other 
 });
 
 test('a lost ZooKeeper server and a node without ZooKeeper are named', () => {
-  const coordinatorServers = [1, 2, 3].map((number) => ({ address: `zk${number}:2181`, up: number !== 2 }));
-  assert.equal(textsOf({ ...viewOf('n1'), coordinatorReachable: false }, { ...viewOf('n2'), coordinatorServers }), [
-    'n1 cannot reach ZooKeeper.',
-    '1 of 3 ZooKeeper servers is down: zk2:2181. ZooKeeper stops if one more fails.',
-  ]);
+  const coordinatorServers = [1, 2, 3].map((number) => ({
+    address: `zk${number}:2181`,
+    up: number !== 2,
+  }));
+  assert.equal(
+    textsOf(
+      { ...viewOf('n1'), coordinatorReachable: false },
+      { ...viewOf('n2'), coordinatorServers },
+    ),
+    [
+      'n1 cannot reach ZooKeeper.',
+      '1 of 3 ZooKeeper servers is down: zk2:2181. ZooKeeper stops if one more fails.',
+    ],
+  );
 });
 
 test('the view of another cluster is ignored', () => {
@@ -113,17 +139,38 @@ test('the view of another cluster is ignored', () => {
 });
 
 test('a node that waits to join is neither stopped nor down, and its own reason is shown', () => {
-  const view = viewOf('n2', { silent: ['n1'], reports: { n1: { address: 'http://one', stopped: true } } });
-  const { nodes, findings } = compareViews(view, [], [{ url: 'http://one', reason: 'No cluster.' }]);
-  assert.equal([nodes[0]!.stopped, nodes[0]!.waiting, nodes[2]!.waiting], [false, 'No cluster.', undefined]);
+  const view = viewOf('n2', {
+    silent: ['n1'],
+    reports: { n1: { address: 'http://one', stopped: true } },
+  });
+  const { nodes, findings } = compareViews(
+    view,
+    [],
+    [{ url: 'http://one', reason: 'No cluster.' }],
+  );
+  assert.equal(
+    [nodes[0]!.stopped, nodes[0]!.waiting, nodes[2]!.waiting],
+    [false, 'No cluster.', undefined],
+  );
   assert.equal(findings![0]!.text, 'n1 runs, but has not joined the cluster. No cluster.');
 });
 
 test('a node that keeps pausing is the only finding, during a pause and directly after it', () => {
   const problems = [{ kind: 'node_pauses', outages: 4, lostMs: 8_000, withinMs: 20_000 }];
-  const during = { ...withoutN1, inSync: ['n2', 'n3'], reports: { n1: { problems, intermittent: true } } };
-  const lostPeers = { n1: { problems, cutOff: true }, n2: { intermittent: true }, n3: { intermittent: true } };
-  const after = { ...viewOf('n1', { silent: ['n2', 'n3'], reports: lostPeers }), coordinatorReachable: false };
+  const during = {
+    ...withoutN1,
+    inSync: ['n2', 'n3'],
+    reports: { n1: { problems, intermittent: true } },
+  };
+  const lostPeers = {
+    n1: { problems, cutOff: true },
+    n2: { intermittent: true },
+    n3: { intermittent: true },
+  };
+  const after = {
+    ...viewOf('n1', { silent: ['n2', 'n3'], reports: lostPeers }),
+    coordinatorReachable: false,
+  };
   const report = compareViews(after, [viewOf('n2', during), viewOf('n3', during)]);
   assert.equal([report.node, report.nodes[0]!.cutOff], ['n2', undefined]);
   assert.equal(

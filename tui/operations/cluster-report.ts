@@ -5,33 +5,56 @@ import { zoneFindings } from './zone-findings.ts';
 
 export type { ReportedNode };
 
-/** The status of a cluster from the node that sees most of it, and what comparing it with the other views shows. */
+/**
+ * The status of a cluster from the node that sees most of it, and what comparing it with the other
+ * views shows.
+ */
 export interface ClusterReport extends Cluster {
   readonly nodes: ReportedNode[];
   readonly findings?: readonly Finding[];
 }
 
-/** The time that the other nodes get for their views. A node itself waits a second for each peer that is silent. */
+/**
+ * The time that the other nodes get for their views. A node itself waits a second for each peer
+ * that is silent.
+ */
 const otherViewsMs = 2_500;
 
-/** Reads the status of the cluster. If it shows any trouble between nodes, asks all other nodes for theirs too. */
-export async function clusterReport(client: Chasqui, call: CallOptions = {}): Promise<ClusterReport> {
+/**
+ * Reads the status of the cluster. If it shows any trouble between nodes, asks all other nodes for
+ * theirs too.
+ */
+export async function clusterReport(
+  client: Chasqui,
+  call: CallOptions = {},
+): Promise<ClusterReport> {
   const first = await client.cluster(call);
-  if (isWhole(first)) return compareViews(first, []);
+  if (isWhole(first)) {
+    return compareViews(first, []);
+  }
   const briefly = { ...call, timeoutMs: otherViewsMs };
-  const [others, waiting] = await Promise.all([client.clusterViews(briefly), client.waitingNodes(briefly)]);
+  const [others, waiting] = await Promise.all([
+    client.clusterViews(briefly),
+    client.waitingNodes(briefly),
+  ]);
   return compareViews(first, others, waiting);
 }
 
-/** Whether a view leaves nothing to ask. An older node does not report whom it cannot reach, so it must be asked. */
+/**
+ * Whether a view leaves nothing to ask. An older node does not report whom it cannot reach, so it
+ * must be asked.
+ */
 function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean {
-  const areLinked = nodes.every(({ live, cutOff, unreachable }) => live && !cutOff && unreachable?.length === 0);
+  const areLinked = nodes.every(
+    ({ live, cutOff, unreachable }) => live && !cutOff && unreachable?.length === 0,
+  );
   return coordinator === 'standalone' || nodes.length === 0 || (coordinatorReachable && areLinked);
 }
 
 /**
- * Builds the report from the first answer and from the `later` ones. A node's later view replaces its first one. The
- * cluster hears nothing of a node that waits, so only the client can tell it from one that is stopped or down.
+ * Builds the report from the first answer and from the `later` ones. A node's later view replaces
+ * its first one. The cluster hears nothing of a node that waits, so only the client can tell it
+ * from one that is stopped or down.
  */
 export function compareViews(
   first: Cluster,
@@ -44,14 +67,18 @@ export function compareViews(
   const links = brokenLinks(views.length > 0 ? views : [first]);
   const unsteady = unsteadyNodes(best.nodes);
   const nodes = best.nodes.map((node) => {
-    if (node.intermittent || unsteady.includes(node.name)) return node;
+    if (node.intermittent || unsteady.includes(node.name)) {
+      return node;
+    }
     const reports = views.flatMap((view) => view.nodes.filter(({ name }) => name === node.name));
     if (links.running.has(node.name)) {
       const isCutOff = !node.live || reports.some(({ cutOff }) => cutOff);
       return isCutOff ? { ...node, stopped: false, cutOff: true } : node;
     }
     const reason = waiting.find(({ url }) => url === node.address)?.reason;
-    if (reason !== undefined) return { ...node, stopped: false, waiting: reason };
+    if (reason !== undefined) {
+      return { ...node, stopped: false, waiting: reason };
+    }
     return reports.some(({ stopped }) => stopped) ? { ...node, stopped: true } : node;
   });
   const shown = { ...best, nodes };
@@ -62,9 +89,12 @@ export function compareViews(
 function widestFirst(a: Cluster, b: Cluster): number {
   const measures = [
     ({ node = '', nodes }: Cluster) => Number(!unsteadyNodes(nodes).includes(node)),
-    ({ node, nodes }: Cluster) => Number(!nodes.some(({ name, cutOff }) => name === node && cutOff)),
+    ({ node, nodes }: Cluster) =>
+      Number(!nodes.some(({ name, cutOff }) => name === node && cutOff)),
     ({ nodes }: Cluster) => nodes.filter(({ live }) => live).length,
     ({ coordinatorReachable }: Cluster) => Number(coordinatorReachable),
   ];
-  return measures.map((measure) => measure(b) - measure(a)).find((difference) => difference !== 0) ?? 0;
+  return (
+    measures.map((measure) => measure(b) - measure(a)).find((difference) => difference !== 0) ?? 0
+  );
 }

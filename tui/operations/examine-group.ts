@@ -1,7 +1,8 @@
 // Adds a queue's own findings to a cause of the broker.
 //
-// The list of causes and a queue's verdict are two readings, and messages fail between them. A pane must not say "33
-// dead letters" above "All 32 have currency JPY". So the verdict replaces all that the list has said about its queue.
+// The list of causes and a queue's verdict are two readings, and messages fail between them. A pane
+// must not say "33 dead letters" above "All 32 have currency JPY". So the verdict replaces all that
+// the list has said about its queue.
 
 import { adviceOf, findingsOf, type Named } from '../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../proto/diagnosis/cause-row.ts';
@@ -23,14 +24,26 @@ export interface Examined {
 export const groupNameOf = ({ kind, name }: Pick<AffectedGroup, 'kind' | 'name'>) =>
   ({ noun: kind === 'queue' ? 'queue' : 'sub', name }) as const satisfies Named;
 
-/** The advice for a cause that lies in the broker. Undefined if it lies in its queues, whose verdicts then advise. */
-export const adviceOfBroker = ({ kind, facts }: BrokerCause): Advice | undefined => nodeRowOf(kind)?.advise(facts);
+/**
+ * The advice for a cause that lies in the broker. Undefined if it lies in its queues, whose
+ * verdicts then advise.
+ */
+export const adviceOfBroker = ({ kind, facts }: BrokerCause): Advice | undefined =>
+  nodeRowOf(kind)?.advise(facts);
 
 /** Finds a cause in the verdict of one of its groups. Undefined if the verdict does not have it. */
-export function examine(cause: BrokerCause, group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
-  if (cause.kind === 'error') return examineError(cause.id, group, reasons);
+export function examine(
+  cause: BrokerCause,
+  group: AffectedGroup,
+  reasons: readonly Reason[],
+): Examined | undefined {
+  if (cause.kind === 'error') {
+    return examineError(cause.id, group, reasons);
+  }
   const reason = reasons.find((each) => each.cause === group.problem);
-  if (reason === undefined) return undefined;
+  if (reason === undefined) {
+    return undefined;
+  }
   const messages = reason.facts[rowOf(reason.cause)?.countedBy ?? ''];
   const isCounted = group.messages !== undefined && typeof messages === 'number';
   return {
@@ -41,13 +54,20 @@ export function examine(cause: BrokerCause, group: AffectedGroup, reasons: reado
   };
 }
 
-function examineError(id: string, group: AffectedGroup, reasons: readonly Reason[]): Examined | undefined {
+function examineError(
+  id: string,
+  group: AffectedGroup,
+  reasons: readonly Reason[],
+): Examined | undefined {
   const found = reasons.flatMap((reason) => {
     const failure = reason.causes?.find((each) => each.id === id);
     return failure ? [{ reason, failure }] : [];
   });
-  if (found.length === 0) return undefined;
-  const countOf = (cause: string) => found.find(({ reason }) => reason.cause === cause)?.failure.count;
+  if (found.length === 0) {
+    return undefined;
+  }
+  const countOf = (cause: string) =>
+    found.find(({ reason }) => reason.cause === cause)?.failure.count;
   // A verdict leaves out a few retries. No finding counts them then.
   const retrying = countOf('failing') ?? group.retrying ?? 0;
   const dead = countOf('dead_letters') ?? group.dead ?? 0;
@@ -70,15 +90,24 @@ function examineError(id: string, group: AffectedGroup, reasons: readonly Reason
 }
 
 /** Replaces some of a cause's groups, by their index, and corrects its totals. */
-export function withExamined(cause: BrokerCause, examined: readonly (Examined | undefined)[]): BrokerCause {
+export function withExamined(
+  cause: BrokerCause,
+  examined: readonly (Examined | undefined)[],
+): BrokerCause {
   const affected = cause.affected.map((group, index) => examined[index]?.group ?? group);
   const corrected = { ...cause, affected };
   for (const field of ['messages', 'retrying', 'lastAttempt', 'dead'] as const) {
-    const sum = (groups: readonly AffectedGroup[]) => groups.reduce((total, group) => total + (group[field] ?? 0), 0);
-    if (cause[field] !== undefined) corrected[field] = cause[field] - sum(cause.affected) + sum(affected);
+    const sum = (groups: readonly AffectedGroup[]) =>
+      groups.reduce((total, group) => total + (group[field] ?? 0), 0);
+    if (cause[field] !== undefined) {
+      corrected[field] = cause[field] - sum(cause.affected) + sum(affected);
+    }
   }
   const isWhole = affected.length === cause.queues + cause.subscriptions;
-  if (affected.some(({ estimated }) => estimated)) corrected.estimated = true;
-  else if (isWhole) delete corrected.estimated;
+  if (affected.some(({ estimated }) => estimated)) {
+    corrected.estimated = true;
+  } else if (isWhole) {
+    delete corrected.estimated;
+  }
   return corrected;
 }

@@ -1,6 +1,12 @@
 import { decodeUtf8 } from '../../proto/bytes.ts';
 import { payloadJson } from '../../proto/text/json-in-base64.ts';
-import { jsonField, jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../proto/text/search-term.ts';
+import {
+  jsonField,
+  jsonPathOf,
+  meantJsonTerm,
+  type Term,
+  termsOf,
+} from '../../proto/text/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../client/internal.ts';
 import { type PageRequest, pageByPage } from './page-by-page.ts';
 
@@ -12,33 +18,49 @@ export type AskPage = (
 const fieldsShownMax = 8;
 
 /**
- * Gives advice after a search has found nothing: the `json.` term that was probably meant, or that no message has the
- * field. It searches again for each field that the terms name, so it can take as long as several searches.
+ * Gives advice after a search has found nothing: the `json.` term that was probably meant, or that
+ * no message has the field. It searches again for each field that the terms name, so it can take as
+ * long as several searches.
  */
 export async function explainNoMatch(search: string, ask: AskPage): Promise<string | undefined> {
   const sample = await firstMessage(ask);
-  if (sample === undefined) return undefined;
+  if (sample === undefined) {
+    return undefined;
+  }
   for (const term of termsOf(search).filter(({ isInverse }) => !isInverse)) {
     const meant = jsonPathOf(term.field) ? term.text : meantJsonTerm(search.slice(term.at));
     const path = jsonPathOf(termsOf(meant ?? '')[0]?.field);
-    if (path === undefined) continue;
-    const hasField = (await firstMessage((page) => ask({ ...page, search: `${jsonField(path)}:*` }))) !== undefined;
-    if (hasField && meant !== term.text) return `For a field of the payload, write ${meant}`;
-    if (!hasField && isAboutPayload(term)) return `No message has the field ${jsonField(path)}. ${fieldsText(sample)}`;
+    if (path === undefined) {
+      continue;
+    }
+    const hasField =
+      (await firstMessage((page) => ask({ ...page, search: `${jsonField(path)}:*` }))) !==
+      undefined;
+    if (hasField && meant !== term.text) {
+      return `For a field of the payload, write ${meant}`;
+    }
+    if (!hasField && isAboutPayload(term)) {
+      return `No message has the field ${jsonField(path)}. ${fieldsText(sample)}`;
+    }
   }
   return undefined;
 }
 
-const isAboutPayload = ({ field }: Term): boolean => field === undefined || jsonPathOf(field) !== undefined;
+const isAboutPayload = ({ field }: Term): boolean =>
+  field === undefined || jsonPathOf(field) !== undefined;
 
 async function firstMessage(ask: AskPage): Promise<PayloadJson | undefined> {
-  for await (const message of pageByPage(1, 'messages', ask)) return message;
+  for await (const message of pageByPage(1, 'messages', ask)) {
+    return message;
+  }
   return undefined;
 }
 
 function fieldsText(message: PayloadJson): string {
   const json = payloadJson(payloadBytes(message));
-  if (json === undefined) return 'The first payload is not JSON.';
+  if (json === undefined) {
+    return 'The first payload is not JSON.';
+  }
   const fields = pathsIn(JSON.parse(decodeUtf8(json)), []).map(jsonField);
   const more = fields.length > fieldsShownMax ? ' and more' : '';
   return `The first one has ${fields.slice(0, fieldsShownMax).join(', ')}${more}.`;
@@ -48,5 +70,7 @@ function fieldsText(message: PayloadJson): string {
 function pathsIn(value: unknown, path: readonly string[]): (readonly string[])[] {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
   const fields = isObject && path.length < 4 ? Object.entries(value) : [];
-  return fields.length === 0 ? [path] : fields.flatMap(([name, inner]) => pathsIn(inner, [...path, name]));
+  return fields.length === 0
+    ? [path]
+    : fields.flatMap(([name, inner]) => pathsIn(inner, [...path, name]));
 }

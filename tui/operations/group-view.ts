@@ -4,4 +4,5 @@ import type { Queue, Subscription } from '../client/client.ts';
 export type GroupView = Queue | Subscription;
 
 /** Counts the messages that are not settled yet. */
-export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;
+export const waitingIn = ({ counts }: GroupView): number =>
+  counts.ready + counts.leased + counts.scheduled;

@@ -1,10 +1,19 @@
-// Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches or traffic.
+// Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches
+// or traffic.
 
 import { fullness, type Health, healthOf } from '../../proto/diagnosis/health.ts';
 import { type Reason, verdict } from '../../proto/diagnosis/verdict.ts';
 import { limits } from '../../proto/limits.ts';
 import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';
-import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic, Traffic } from '../client/client.ts';
+import type {
+  CallOptions,
+  Chasqui,
+  Queue,
+  Stats,
+  Subscription,
+  Topic,
+  Traffic,
+} from '../client/client.ts';
 import { defined } from './defined.ts';
 import { type GroupView, waitingIn } from './group-view.ts';
 import { hasCode } from './has-code.ts';
@@ -21,7 +30,10 @@ export interface WindowQuery {
   readonly order?: 'asc' | 'desc' | undefined;
   readonly limit: number;
   readonly at?: 'first' | 'last' | { readonly around: string } | undefined;
-  /** Adds per-second message counts for this many past seconds to each listed queue, topic or subscription. */
+  /**
+   * Adds per-second message counts for this many past seconds to each listed queue, topic or
+   * subscription.
+   */
   readonly seconds?: number | undefined;
 }
 
@@ -34,7 +46,10 @@ export interface ListWindow<Item> {
 
 const plurals = { queue: 'queues', sub: 'subscriptions', topic: 'topics' } as const;
 
-/** Fetches a searched and sorted page of queues, topics or subscriptions. Rejects with `invalid_search`. */
+/**
+ * Fetches a searched and sorted page of queues, topics or subscriptions. Rejects with
+ * `invalid_search`.
+ */
 export async function listWindow<Noun extends keyof Listed>(
   client: Chasqui,
   noun: Noun,
@@ -53,10 +68,14 @@ export async function listWindow<Noun extends keyof Listed>(
     const page = await list({ ...query, search });
     return { ...page, items: page.items.map(withChartedRates) };
   } catch (error) {
-    if (!hasCode(error, 'invalid_request')) throw error;
+    if (!hasCode(error, 'invalid_request')) {
+      throw error;
+    }
   }
   // Releases before 0.5.0 cannot sort by severity.
-  if (query.sort === 'severity') return await listWindow(client, noun, { ...query, at, search, sort: 'trouble' }, call);
+  if (query.sort === 'severity') {
+    return await listWindow(client, noun, { ...query, at, search, sort: 'trouble' }, call);
+  }
   // An older node searches for one word. Further terms are applied here, to one large page.
   const { words, states, matches, hasStates } = parseListSearch(search);
   const isSimple = states.length === 0 && search.trim().toLowerCase() === (words[0] ?? '');
@@ -65,11 +84,18 @@ export async function listWindow<Noun extends keyof Listed>(
     match: words[0],
     limit: isSimple ? limit : limits.pageLimitMax,
     ...(noun !== 'topic' && { oldest: true }),
-    ...(noun === 'queue' && { sort: sort === 'trouble' || sort === 'oldest' ? 'depth' : sort, order }),
+    ...(noun === 'queue' && {
+      sort: sort === 'trouble' || sort === 'oldest' ? 'depth' : sort,
+      order,
+    }),
   });
   const items = page.items.flatMap((item) => {
-    if (!matches(item.name)) return [];
-    if (noun === 'topic') return [item];
+    if (!matches(item.name)) {
+      return [];
+    }
+    if (noun === 'topic') {
+      return [item];
+    }
     const health = healthFromCounts(item as GroupView);
     return hasStates(health) ? [{ ...item, why: verdict(health, false) }] : [];
   });
@@ -82,36 +108,57 @@ export async function totals(
   seconds: number,
   call: CallOptions = {},
 ): Promise<Stats['node'] & { readonly at: string }> {
-  const { node, at } = await client.stats({ scope: 'names', seconds }, call).catch((error: unknown) => {
-    if (!hasCode(error, 'invalid_request')) throw error;
-    return client.stats({ scope: 'names' }, call);
-  });
+  const { node, at } = await client
+    .stats({ scope: 'names', seconds }, call)
+    .catch((error: unknown) => {
+      if (!hasCode(error, 'invalid_request')) {
+        throw error;
+      }
+      return client.stats({ scope: 'names' }, call);
+    });
   return { ...withChartedRates(node), at };
 }
 
 const rateSeconds = 5;
 
-/** Recomputes an item's message rates from its last seconds of traffic. The node's averages lag long after a burst. */
+/**
+ * Recomputes an item's message rates from its last seconds of traffic. The node's averages lag long
+ * after a burst.
+ */
 function withChartedRates<Item extends { readonly traffic?: Traffic }>(item: Item): Item {
   const recent = (side: 'in' | 'out') =>
     item.traffic?.[side].slice(-rateSeconds).filter((count) => count !== null) ?? [];
   const { length } = recent('in');
-  if (length === 0) return item;
+  if (length === 0) {
+    return item;
+  }
   const mean = (side: 'in' | 'out') => recent(side).reduce((sum, count) => sum + count, 0) / length;
   const rates = { inPerSecond: mean('in'), outPerSecond: mean('out') };
   return { ...item, ...('rates' in item ? { rates } : rates) };
 }
 
 /**
- * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too old to report them.
+ * Estimates the facts for diagnosing a stuck queue or subscription from its counts, for nodes too
+ * old to report them.
  */
 export function healthFromCounts(view: GroupView): Health {
   // Limits apply to each partition.
   const shares = 'partitions' in view ? view.partitions.length : 1;
-  const full = fullness(view.options, Math.ceil(waitingIn(view) / shares), Math.ceil(view.bytes / shares));
+  const full = fullness(
+    view.options,
+    Math.ceil(waitingIn(view) / shares),
+    Math.ceil(view.bytes / shares),
+  );
   const now = Date.now();
-  const symptoms = { ...(full && { full }), ...(view.rates.outPerSecond >= 0.1 && { lastAck: { since: now } }) };
-  const options = { ...view.options, paused: view.paused, dropOldest: view.options.overflow === 'drop-oldest' };
+  const symptoms = {
+    ...(full && { full }),
+    ...(view.rates.outPerSecond >= 0.1 && { lastAck: { since: now } }),
+  };
+  const options = {
+    ...view.options,
+    paused: view.paused,
+    dropOldest: view.options.overflow === 'drop-oldest',
+  };
   const consumers = Array.from({ length: view.consumers }, (_, index) => String(index));
   const oldestAt = view.oldestAt === undefined ? undefined : Date.parse(view.oldestAt);
   const report = { ...view, ...view.rates, consumers, oldestAt, symptoms };

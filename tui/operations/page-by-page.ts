@@ -6,7 +6,9 @@ export interface PageRequest {
 }
 
 /** One page of a listing, with its items in `Field`. */
-export type PageOf<Field extends string> = Record<Field, readonly unknown[]> & { readonly cursor?: string | undefined };
+export type PageOf<Field extends string> = Record<Field, readonly unknown[]> & {
+  readonly cursor?: string | undefined;
+};
 
 /** Yields up to `count` items of a paginated listing. Returns whether there are more. */
 export async function* pageByPage<Field extends string, Page extends PageOf<Field>>(
@@ -18,7 +20,10 @@ export async function* pageByPage<Field extends string, Page extends PageOf<Fiel
   let left = count;
   let cursor: string | undefined;
   do {
-    const page = await ask({ limit: Math.min(left, limitMax), ...(cursor === undefined ? {} : { cursor }) });
+    const page = await ask({
+      limit: Math.min(left, limitMax),
+      ...(cursor === undefined ? {} : { cursor }),
+    });
     yield* page[field] as readonly Page[Field][number][];
     left -= page[field].length;
     cursor = page.cursor;

@@ -22,11 +22,22 @@ export async function listContexts(store: ContextStore): Promise<readonly Listed
   return Object.entries(contexts).map(([name, context]) => {
     const { nodes, learned = [], username, refreshToken, accessToken } = context;
     const loggedIn = (refreshToken ?? accessToken) !== undefined;
-    return { name, current: name === current, nodes, learned, username, loggedIn, ...markOf(context) };
+    return {
+      name,
+      current: name === current,
+      nodes,
+      learned,
+      username,
+      loggedIn,
+      ...markOf(context),
+    };
   });
 }
 
-/** Reads the display colour and delete protection of a saved connection. A connection by URL has neither. */
+/**
+ * Reads the display colour and delete protection of a saved connection. A connection by URL has
+ * neither.
+ */
 export async function markOfContext(name: string): Promise<ContextMark> {
   const { contexts } = await new ContextStore().read();
   return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};

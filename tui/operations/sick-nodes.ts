@@ -1,4 +1,5 @@
-// The words about sick nodes that `cluster status` and the screen show. They come from the rows of `chasqui why`.
+// The words about sick nodes that `cluster status` and the screen show. They come from the rows of
+// `chasqui why`.
 import type { ClusterHealth } from '../../proto/diagnosis/cause-row.ts';
 import { detailsOf, type FoundCause, findNodeCauses } from '../../proto/diagnosis/node-causes.ts';
 import { sicknessRows } from '../../proto/diagnosis/sick-nodes.ts';
@@ -16,7 +17,9 @@ export interface SickNode {
 
 /** Lists the sick nodes of a cluster, the worst first. */
 export function sickNodes(cluster: Cluster): SickNode[] {
-  if (cluster.nodes.every(({ problems }) => problems === undefined)) return [];
+  if (cluster.nodes.every(({ problems }) => problems === undefined)) {
+    return [];
+  }
   const found = findNodeCauses(healthOf(cluster));
   return found.filter(({ row }) => sicknessRows.includes(row)).map(inWords);
 }

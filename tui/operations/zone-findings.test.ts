@@ -3,8 +3,16 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../client/client.ts';
 import { zoneFindings } from './zone-findings.ts';
 
-/** A cluster whose nodes have the zones in `letters`. Each of `placed` has the node numbers of one partition. */
-function clusterOf(letters: string, placed: readonly string[], changes: Partial<Cluster> = {}, minInSync = 2): Cluster {
+/**
+ * A cluster whose nodes have the zones in `letters`. Each of `placed` has the node numbers of one
+ * partition.
+ */
+function clusterOf(
+  letters: string,
+  placed: readonly string[],
+  changes: Partial<Cluster> = {},
+  minInSync = 2,
+): Cluster {
   const about = { version: '1', live: true, draining: false, leads: 1, replicas: 3 };
   const nodes = [...letters].map((zone, index) => {
     return {
@@ -16,7 +24,15 @@ function clusterOf(letters: string, placed: readonly string[], changes: Partial<
   });
   const partitions = placed.map((numbers, partition) => {
     const replicas = [...numbers].map((number) => ({ node: `n${number}`, inSync: true }));
-    return { partition, leader: replicas[0]!.node, leaderEpoch: 1, minInSync, highWatermark: 0, logEnd: 0, replicas };
+    return {
+      partition,
+      leader: replicas[0]!.node,
+      leaderEpoch: 1,
+      minInSync,
+      highWatermark: 0,
+      logEnd: 0,
+      replicas,
+    };
   });
   return {
     id: 'c',
@@ -50,16 +66,28 @@ test('a cluster without zones has no finding, nor has one whose copies survive a
 test('a layout that cannot survive a zone is named with its cure, or with the thing that it waits for', () => {
   const moving = clusterOf('abdcc', crowded);
   assert.is(textOf(moving), `${stops} Copies are moving to other zones.`);
-  assert.is(textOf({ ...moving, featureLevel: 7 }), `${stops} Copies move to other zones at feature level 8.`);
+  assert.is(
+    textOf({ ...moving, featureLevel: 7 }),
+    `${stops} Copies move to other zones at feature level 8.`,
+  );
   const nodes = moving.nodes.map((node) => ({ ...node, live: node.name !== 'n3' }));
   assert.is(textOf({ ...moving, nodes }), `${stops} Copies move to other zones when n3 is back.`);
   const partitions = moving.partitions.map((one) => ({
     ...one,
     replicas: one.replicas.map((copy) => ({ ...copy, inSync: copy.node !== 'n3' })),
   }));
-  assert.is(textOf({ ...moving, partitions }), `${stops} Copies move to other zones when all are in sync.`);
-  assert.match(textOf(clusterOf('aab', ['123', '123'])), /zone a would stop .* Run nodes in three zones, not in 2\.$/);
-  assert.match(textOf(clusterOf('abc', ['123', '123'], {}, 3)), /Add nodes to the smaller zones\.$/);
+  assert.is(
+    textOf({ ...moving, partitions }),
+    `${stops} Copies move to other zones when all are in sync.`,
+  );
+  assert.match(
+    textOf(clusterOf('aab', ['123', '123'])),
+    /zone a would stop .* Run nodes in three zones, not in 2\.$/,
+  );
+  assert.match(
+    textOf(clusterOf('abc', ['123', '123'], {}, 3)),
+    /Add nodes to the smaller zones\.$/,
+  );
   assert.is(
     textOf(clusterOf('abc', ['1', '2', '2'], {}, 1)),
     'Losing zone b would stop 2 partitions, and losing a would stop some too. Raise the copies: chasqui cluster settings --copies 3',
@@ -71,19 +99,28 @@ test('the new copy of a move protects its partition only once it is in sync', ()
   const [catalog, moving] = cluster.partitions;
   const withArrival = (inSync: boolean) => {
     const replicas = moving!.replicas.with(3, { node: 'n4', inSync });
-    return textOf({ ...cluster, partitions: [catalog!, { ...moving!, replicas, target: ['n1', 'n3', 'n4'] }] });
+    return textOf({
+      ...cluster,
+      partitions: [catalog!, { ...moving!, replicas, target: ['n1', 'n3', 'n4'] }],
+    });
   };
   assert.match(withArrival(false), 'Losing zone a would stop 1 partition.');
   assert.is(withArrival(true), '');
 });
 
 test('nodes without a zone are named once another node has one', () => {
-  assert.match(textOf(clusterOf('a--', ['123'])), /^n2 and n3 have no zone, .* Start every node with --zone\.$/);
+  assert.match(
+    textOf(clusterOf('a--', ['123'])),
+    /^n2 and n3 have no zone, .* Start every node with --zone\.$/,
+  );
 });
 
 test('a zone whose machines run most ZooKeeper servers is named, unless their zones are unknown', () => {
   const withServers = (...addresses: (string | undefined)[]) => {
-    const coordinatorServers = addresses.map((address) => ({ ...(address && { address }), up: true }));
+    const coordinatorServers = addresses.map((address) => ({
+      ...(address && { address }),
+      up: true,
+    }));
     return textOf(clusterOf('aabc', ['134'], { coordinatorServers }));
   };
   assert.is(

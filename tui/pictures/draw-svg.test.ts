@@ -28,8 +28,14 @@ test('Braille is drawn as dots, with one line for each run of them', () => {
 
 test('inverse text swaps its colour with the background, dark or light', () => {
   const styled = '\u001b[7mx\u001b[27m\u001b[1;32my';
-  assert.match(draw(styled), /<rect [^>]*fill="#d7dae0".*"#16181d"[^>]*>x<.*"#98c379" font-weight="bold"[^>]*>y</s);
-  assert.match(drawSvg([readCells(styled)], { title: '', isLight: true }), /fill="#000000".*"#ffffff"[^>]*>x</s);
+  assert.match(
+    draw(styled),
+    /<rect [^>]*fill="#d7dae0".*"#16181d"[^>]*>x<.*"#98c379" font-weight="bold"[^>]*>y</s,
+  );
+  assert.match(
+    drawSvg([readCells(styled)], { title: '', isLight: true }),
+    /fill="#000000".*"#ffffff"[^>]*>x</s,
+  );
 });
 
 test('wide characters take two columns', () => {
@@ -37,7 +43,10 @@ test('wide characters take two columns', () => {
 });
 
 test('a moving picture writes a text once for as long as it stays, and shows it only then', () => {
-  const svg = drawSvg(['top\none', 'top\ntwo', 'top\ntwo', 'top\none'].map(readCells), { title: '', frameMs: 100 });
+  const svg = drawSvg(['top\none', 'top\ntwo', 'top\ntwo', 'top\none'].map(readCells), {
+    title: '',
+    frameMs: 100,
+  });
   const shown = [...svg.matchAll(/animation:(f\d) 400ms (\d+)ms.*>(\w+)<\/text>/g)].map((match) =>
     match.slice(1).join(),
   );

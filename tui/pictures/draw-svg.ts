@@ -2,7 +2,10 @@ import { dotsOf } from '../screen/terminal/braille.ts';
 import { graphemes, textWidth } from '../screen/terminal/text-width.ts';
 import type { CellRun, Colour } from './read-cells.ts';
 
-/** The size of a cell in the picture's own units. They keep coordinates whole, and so the file small. */
+/**
+ * The size of a cell in the picture's own units. They keep coordinates whole, and so the file
+ * small.
+ */
 const cell = { width: 12, height: 26 } as const;
 const margin = 18;
 const pixelsPerUnit = 0.7;
@@ -57,16 +60,26 @@ interface PictureOptions {
   readonly frameMs?: number;
 }
 
-/** Converts screens to SVG. Several screens become a moving picture, which stands still if the viewer wishes that. */
-export function drawSvg(frames: readonly CellRun[][][], { title, isLight, frameMs = 500 }: PictureOptions): string {
+/**
+ * Converts screens to SVG. Several screens become a moving picture, which stands still if the
+ * viewer wishes that.
+ */
+export function drawSvg(
+  frames: readonly CellRun[][][],
+  { title, isLight, frameMs = 500 }: PictureOptions,
+): string {
   const width = Math.max(...frames.flat().map(widthOf)) + 2 * margin;
   const height = Math.max(...frames.map(({ length }) => length)) * cell.height + 2 * margin;
   const palette = palettes[isLight ? 'light' : 'dark'];
   const drawRow = (runs: readonly CellRun[], row: number) =>
-    runs.flatMap((run, at) => drawRun(run, margin + widthOf(runs.slice(0, at)), margin + row * cell.height, palette));
+    runs.flatMap((run, at) =>
+      drawRun(run, margin + widthOf(runs.slice(0, at)), margin + row * cell.height, palette),
+    );
   const drawn = frames.map((rows) => rows.flatMap(drawRow));
   const layer = (isBackground: boolean) =>
-    showings(drawn.map((all) => new Set(all.filter((each) => each.startsWith('<rect') === isBackground))));
+    showings(
+      drawn.map((all) => new Set(all.filter((each) => each.startsWith('<rect') === isBackground))),
+    );
   const groups = [...layer(true), ...layer(false)].map(({ from, length, elements }) => {
     const animation = `f${length} ${frames.length * frameMs}ms ${from * frameMs}ms step-end infinite`;
     return `<g${from > 0 ? ' class="later"' : ''} style="animation:${animation}">${elements.join('')}</g>`;
@@ -86,9 +99,13 @@ export function drawSvg(frames: readonly CellRun[][][], { title, isLight, frameM
   ].join('\n');
 }
 
-const widthOf = (runs: readonly CellRun[]): number => cell.width * textWidth(runs.map(({ text }) => text).join(''));
+const widthOf = (runs: readonly CellRun[]): number =>
+  cell.width * textWidth(runs.map(({ text }) => text).join(''));
 
-/** Groups elements by the stretch of frames in which they stay the same, so that each is written once. */
+/**
+ * Groups elements by the stretch of frames in which they stay the same, so that each is written
+ * once.
+ */
 function showings(frames: readonly Set<string>[]) {
   return frames.flatMap((frame, from) => {
     const lengthOf = (element: string): number => {
@@ -96,12 +113,21 @@ function showings(frames: readonly Set<string>[]) {
       return (end < 0 ? frames.length : end) - from;
     };
     const added = [...frame].filter((element) => !frames[from - 1]?.has(element));
-    return [...Map.groupBy(added, lengthOf)].map(([length, elements]) => ({ from, length, elements }));
+    return [...Map.groupBy(added, lengthOf)].map(([length, elements]) => ({
+      from,
+      length,
+      elements,
+    }));
   });
 }
 
-/** The paths that replace borders and bars, because fonts leave gaps between them. Each starts at a cell's top left. */
-const strokes: Readonly<Record<string, readonly [width: number, dx: number, dy: number, path: string]>> = {
+/**
+ * The paths that replace borders and bars, because fonts leave gaps between them. Each starts at a
+ * cell's top left.
+ */
+const strokes: Readonly<
+  Record<string, readonly [width: number, dx: number, dy: number, path: string]>
+> = {
   '─': [1.7, 0, 13, 'h12'],
   '│': [1.7, 6, 0, 'v26'],
   '┃': [4, 6, 0, 'v26'],
@@ -109,7 +135,9 @@ const strokes: Readonly<Record<string, readonly [width: number, dx: number, dy: 
   '╮': [1.7, 0, 13, 'q6 0 6 13'],
   '╰': [1.7, 12, 13, 'q-6 0-6-13'],
   '╯': [1.7, 0, 13, 'q6 0 6-13'],
-  ...Object.fromEntries([...'▁▂▃▄▅▆▇█'].map((bar, index) => [bar, [11, 6, 26, `v-${Math.round(3.25 * (index + 1))}`]])),
+  ...Object.fromEntries(
+    [...'▁▂▃▄▅▆▇█'].map((bar, index) => [bar, [11, 6, 26, `v-${Math.round(3.25 * (index + 1))}`]]),
+  ),
 };
 
 /** The style of Braille. Its paths count in dots, and a dashed line draws a whole row of them. */
@@ -117,12 +145,16 @@ const dotStyle =
   `.dots{transform:translate(${margin}px,${margin + cell.height / 8}px) scale(${cell.width / 2},${cell.height / 4});` +
   'stroke-width:.68;stroke-linecap:round;stroke-dasharray:.01 .99;stroke-dashoffset:.5}';
 
-/** The path of all Braille in a text that begins at this cell. It has one line for each run of dots. */
+/**
+ * The path of all Braille in a text that begins at this cell. It has one line for each run of dots.
+ */
 function dotPath(text: string, column: number, row: number): string {
   const dotRows: string[] = ['', '', '', ''];
   let x = 2 * column;
   for (const each of graphemes(text)) {
-    for (const dot of dotsOf(each) ?? []) dotRows[dot.row] = `${dotRows[dot.row]!.padEnd(x + dot.column)}o`;
+    for (const dot of dotsOf(each) ?? []) {
+      dotRows[dot.row] = `${dotRows[dot.row]!.padEnd(x + dot.column)}o`;
+    }
     x += 2 * textWidth(each);
   }
   const lineOf = (dots: string, y: number): string =>
@@ -132,7 +164,12 @@ function dotPath(text: string, column: number, row: number): string {
   return dotRows.map(lineOf).join('');
 }
 
-function drawRun({ text, style }: CellRun, left: number, top: number, palette: readonly string[]): string[] {
+function drawRun(
+  { text, style }: CellRun,
+  left: number,
+  top: number,
+  palette: readonly string[],
+): string[] {
   const css = (colour: Colour) => (typeof colour === 'number' ? palette[colour + 2] : colour);
   const front = css(style.foreground) ?? palette[1];
   const back = css(style.background);
@@ -144,23 +181,38 @@ function drawRun({ text, style }: CellRun, left: number, top: number, palette: r
     const x = end;
     end += textWidth(piece) * cell.width;
     const [thickness] = strokes[piece[0]!] ?? [];
-    if (thickness) return `<path stroke="${ink}" stroke-width="${thickness}"${faint} d="${pathOf(piece, x, top)}"/>`;
+    if (thickness) {
+      return `<path stroke="${ink}" stroke-width="${thickness}"${faint} d="${pathOf(piece, x, top)}"/>`;
+    }
     const place = `x="${x}" y="${top + 20}"${piece.length > 2 ? ` textLength="${end - x}"` : ''}`;
-    return piece.trim() === '' ? [] : `<text fill="${ink}"${faint}${font} ${place}>${escapeXml(piece)}</text>`;
+    return piece.trim() === ''
+      ? []
+      : `<text fill="${ink}"${faint}${font} ${place}>${escapeXml(piece)}</text>`;
   });
   const dots = dotPath(text, (left - margin) / cell.width, (top - margin) / cell.height);
-  if (dots !== '') drawn.push(`<path class="dots" stroke="${ink}"${faint} d="${dots}"/>`);
-  if (paper) drawn.push(`<rect x="${left}" y="${top}" width="${end - left}" height="${cell.height}" fill="${paper}"/>`);
+  if (dots !== '') {
+    drawn.push(`<path class="dots" stroke="${ink}"${faint} d="${dots}"/>`);
+  }
+  if (paper) {
+    drawn.push(
+      `<rect x="${left}" y="${top}" width="${end - left}" height="${cell.height}" fill="${paper}"/>`,
+    );
+  }
   return drawn;
 }
 
-/** Splits text into words, gaps and rows of shapes. A rare character stands alone, because its font may be wider. */
+/**
+ * Splits text into words, gaps and rows of shapes. A rare character stands alone, because its font
+ * may be wider.
+ */
 function pieces(text: string): string[] {
   const all = [...graphemes(text)];
-  const kindOf = (each: string) => (/^[ -~·]$/.test(each) ? 'text' : (strokes[each]?.[0] ?? Number.NaN));
+  const kindOf = (each: string) =>
+    /^[ -~·]$/.test(each) ? 'text' : (strokes[each]?.[0] ?? Number.NaN);
   const found: string[] = [];
-  for (const [index, each] of all.entries())
+  for (const [index, each] of all.entries()) {
     found.push((index > 0 && kindOf(all[index - 1]!) === kindOf(each) ? found.pop() : '') + each);
+  }
   return found.flatMap((piece) => piece.split(/(^ +| {5,}| +$)/)).filter((piece) => piece !== '');
 }
 

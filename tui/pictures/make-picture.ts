@@ -27,10 +27,15 @@ const [file = isStill ? `${view ?? 'screen'}.svg` : 'tui/pictures/screen.svg'] =
 const bytesMax = 500_000;
 
 function still(): string {
-  if (view === undefined) return readFileSync(0, 'utf8');
+  if (view === undefined) {
+    return readFileSync(0, 'utf8');
+  }
   const words = [main, 'ui', '--snapshot', '--color', '--view', view, '--size', size];
   const env = { ...process.env, COLORFGBG: isLight ? '0;15' : '15;0' };
-  const { status, stdout } = spawnSync(process.execPath, words, { env, stdio: ['ignore', 'pipe', 'inherit'] });
+  const { status, stdout } = spawnSync(process.execPath, words, {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   return status === 0 ? stdout.toString() : process.exit(status ?? 1);
 }
 
@@ -41,5 +46,8 @@ const frames = isStill ? [still()] : await recordStory();
 writeFileSync(file, drawSvg(frames.map(readCells), { title, isLight, frameMs }));
 const { size: bytes } = statSync(file);
 console.log(`wrote ${file}, ${Math.round(bytes / 1_000)} kB`);
-if (bytes > bytesMax)
-  throw new Error(`The picture is larger than ${bytesMax / 1_000} kB. Shorten a scene in story.ts.`);
+if (bytes > bytesMax) {
+  throw new Error(
+    `The picture is larger than ${bytesMax / 1_000} kB. Shorten a scene in story.ts.`,
+  );
+}

@@ -4,7 +4,9 @@ import { readCells } from './read-cells.ts';
 
 test('a style lasts until the next escape sequence, also across rows', () => {
   const rows = readCells('a\u001b[1;31mb\u001b[22mc\nd\u001b[0me\n');
-  const told = rows.map((row) => row.map(({ text, style }) => [text, style.bold, style.foreground]));
+  const told = rows.map((row) =>
+    row.map(({ text, style }) => [text, style.bold, style.foreground]),
+  );
   assert.equal(told, [
     [
       ['a', false, undefined],
@@ -20,7 +22,14 @@ test('a style lasts until the next escape sequence, also across rows', () => {
 
 test('dim, underline, inverse, background and the bright colours are read', () => {
   const [[run] = []] = readCells('\u001b[2;4;7;96;45mx');
-  assert.equal(run?.style, { foreground: 14, background: 5, bold: false, dim: true, underline: true, inverse: true });
+  assert.equal(run?.style, {
+    foreground: 14,
+    background: 5,
+    bold: false,
+    dim: true,
+    underline: true,
+    inverse: true,
+  });
   const [[plain] = []] = readCells('\u001b[2;4;7;96;45m\u001b[mx');
   assert.is(plain?.style.inverse, false);
 });

@@ -29,7 +29,9 @@ const plain: CellStyle = {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these sequences begin with one
 const styling = /\u001b\[([\d;]*)m/;
 
-/** Splits each row of a captured screen into runs of one style. A style continues in the next row. */
+/**
+ * Splits each row of a captured screen into runs of one style. A style continues in the next row.
+ */
 export function readCells(styled: string): CellRun[][] {
   let style = plain;
   return styled
@@ -39,9 +41,14 @@ export function readCells(styled: string): CellRun[][] {
       const runs: CellRun[] = [];
       // Splitting by a group gives text and parameters in turn.
       for (const [index, part] of row.split(styling).entries()) {
-        if (index % 2 === 1)
-          style = (part.match(/[34]8;5;\d+|[34]8;2(;\d+){3}|\d+/g) ?? ['0']).reduce(withParameter, style);
-        else if (part !== '') runs.push({ text: part, style });
+        if (index % 2 === 1) {
+          style = (part.match(/[34]8;5;\d+|[34]8;2(;\d+){3}|\d+/g) ?? ['0']).reduce(
+            withParameter,
+            style,
+          );
+        } else if (part !== '') {
+          runs.push({ text: part, style });
+        }
       }
       return runs;
     });
@@ -60,23 +67,38 @@ const attributes: Readonly<Record<number, Partial<CellStyle>>> = {
   49: { background: undefined },
 };
 
-/** Converts one of the 256 colours: the terminal's sixteen, a cube of six levels, and a ramp of greys. */
+/**
+ * Converts one of the 256 colours: the terminal's sixteen, a cube of six levels, and a ramp of
+ * greys.
+ */
 function indexed(index: number): Colour {
   const level = (step: number) => [0, 95, 135, 175, 215, 255][Math.floor((index - 16) / step) % 6];
-  return index < 16 ? index : `rgb(${[36, 6, 1].map((step) => (index < 232 ? level(step) : 10 * index - 2_312))})`;
+  return index < 16
+    ? index
+    : `rgb(${[36, 6, 1].map((step) => (index < 232 ? level(step) : 10 * index - 2_312))})`;
 }
 
 function withParameter(style: CellStyle, text: string): CellStyle {
   const [parameter = 0, mode, ...rest] = text.split(';').map(Number);
-  if (mode !== undefined)
+  if (mode !== undefined) {
     return {
       ...style,
-      [parameter === 38 ? 'foreground' : 'background']: mode === 5 ? indexed(rest[0]!) : `rgb(${rest})`,
+      [parameter === 38 ? 'foreground' : 'background']:
+        mode === 5 ? indexed(rest[0]!) : `rgb(${rest})`,
     };
+  }
   const within = (from: number): boolean => parameter >= from && parameter < from + 8;
-  if (within(30)) return { ...style, foreground: parameter - 30 };
-  if (within(40)) return { ...style, background: parameter - 40 };
-  if (within(90)) return { ...style, foreground: parameter - 90 + 8 };
-  if (within(100)) return { ...style, background: parameter - 100 + 8 };
+  if (within(30)) {
+    return { ...style, foreground: parameter - 30 };
+  }
+  if (within(40)) {
+    return { ...style, background: parameter - 40 };
+  }
+  if (within(90)) {
+    return { ...style, foreground: parameter - 90 + 8 };
+  }
+  if (within(100)) {
+    return { ...style, background: parameter - 100 + 8 };
+  }
   return { ...style, ...attributes[parameter] };
 }

@@ -1,4 +1,5 @@
-// The story of the README's picture. It follows the demo, makes its three repairs, and then kills a node.
+// The story of the README's picture. It follows the demo, makes its three repairs, and then kills a
+// node.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +14,10 @@ export const frameMs = 500;
 const size = { columns: 120, rows: 40 };
 const patienceMs = 180_000;
 
-/** Runs the demo on a new local cluster, and returns real frames with a caption each. The waits between scenes are cut. */
+/**
+ * Runs the demo on a new local cluster, and returns real frames with a caption each. The waits
+ * between scenes are cut.
+ */
 export async function recordStory(): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
   process.env.CHASQUI_CONFIG_DIR = folder;
@@ -41,7 +45,9 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
     for (let ms = 0; ms < 1_000 * seconds; ms += frameMs) {
       await pause(frameMs - ((Date.now() + 150) % frameMs));
       await terminal.until(/^(?!.*Loading …)/s);
-      frames.push(`${await terminal.styled()}\u001b[0;1;7;36m${` ${caption}`.padEnd(size.columns)}\n`);
+      frames.push(
+        `${await terminal.styled()}\u001b[0;1;7;36m${` ${caption}`.padEnd(size.columns)}\n`,
+      );
     }
   };
   const show = (view: ViewName) => terminal.type(String(views.indexOf(view)));
@@ -76,7 +82,9 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await terminal.until(/Kill it/);
   await film(1.5, 'Kill one of three nodes');
   await terminal.press('Enter');
-  await until('the death of n2', async () => (await chasqui.cluster()).nodes.some(({ live }) => !live));
+  await until('the death of n2', async () =>
+    (await chasqui.cluster()).nodes.some(({ live }) => !live),
+  );
   await film(2.5, 'The other two take over');
   await pause(8_000);
   await show('home');
@@ -88,6 +96,9 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
 /** Waits for a state of the broker. An error counts as "not yet". */
 async function until(what: string, check: () => Promise<boolean>): Promise<void> {
   const isTrue = async () => (await check().catch(() => false)) || undefined;
-  if (!(await pollUntil(isTrue, { deadlineMs: patienceMs, signal: new AbortController().signal })))
+  if (
+    !(await pollUntil(isTrue, { deadlineMs: patienceMs, signal: new AbortController().signal }))
+  ) {
     throw new Error(`Waited in vain for ${what}.`);
+  }
 }

@@ -29,11 +29,16 @@ export interface TmuxTerminal {
   readonly wipe: () => Promise<void>;
   /** The rows that are on the screen now. */
   readonly screen: () => Promise<string>;
-  /** The lines on the screen as a selection copies them: rows that the terminal has wrapped are joined. */
+  /**
+   * The lines on the screen as a selection copies them: rows that the terminal has wrapped are
+   * joined.
+   */
   readonly unwrapped: () => Promise<string>;
   /** The rows on the screen, with their colour sequences. */
   readonly styled: () => Promise<string>;
-  /** Waits until the screen matches, and returns it. The error after a timeout contains the screen. */
+  /**
+   * Waits until the screen matches, and returns it. The error after a timeout contains the screen.
+   */
   readonly until: (what: RegExp, deadlineMs?: number) => Promise<string>;
   /** Evaluates a tmux format, such as `#{alternate_on}`. */
   readonly format: (format: string) => Promise<string>;
@@ -48,9 +53,13 @@ export async function withTmuxTerminal<T>(
 ): Promise<T> {
   count += 1;
   const server = ['-L', `chasqui-${process.pid}-${count}`, '-u', '-f', '/dev/null'];
-  const tmux = async (...args: readonly string[]): Promise<string> => (await run('tmux', [...server, ...args])).stdout;
+  const tmux = async (...args: readonly string[]): Promise<string> =>
+    (await run('tmux', [...server, ...args])).stdout;
   const { columns, rows } = options.size;
-  const env = Object.entries(options.env ?? {}).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
+  const env = Object.entries(options.env ?? {}).flatMap(([name, value]) => [
+    '-e',
+    `${name}=${value}`,
+  ]);
   const size = ['-x', String(columns), '-y', String(rows)];
   const session = ['new-session', '-d', '-s', 'main', ...size, ...env, options.command];
   await tmux(...session, ';', 'set', '-g', 'set-clipboard', 'on');
@@ -82,12 +91,18 @@ function terminalOn(tmux: (...args: readonly string[]) => Promise<string>): Tmux
   };
 }
 
-async function until(screen: () => Promise<string>, what: RegExp, deadlineMs: number): Promise<string> {
+async function until(
+  screen: () => Promise<string>,
+  what: RegExp,
+  deadlineMs: number,
+): Promise<string> {
   const deadline = performance.now() + deadlineMs;
   let shown = '';
   while (performance.now() < deadline) {
     shown = await screen();
-    if (what.test(shown)) return shown;
+    if (what.test(shown)) {
+      return shown;
+    }
     await pause(60);
   }
   throw new Error(`${what} did not come within ${deadlineMs} ms; the screen is\n${shown}`);

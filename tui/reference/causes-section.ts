@@ -6,7 +6,9 @@ import { queueRows } from '../../proto/diagnosis/verdict.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 function factsCell({ facts }: QueueRow | NodeRow): string {
-  const names = Object.keys(facts).map((name) => `${code(name)}${facts[name] === 'public' ? '' : ' (private)'}`);
+  const names = Object.keys(facts).map(
+    (name) => `${code(name)}${facts[name] === 'public' ? '' : ' (private)'}`,
+  );
   return names.join(', ');
 }
 
@@ -18,7 +20,12 @@ export function causesSection(): string {
     factsCell(row),
     prose(generalAdvice(row.cause).text),
   ]);
-  const ofBroker = nodeRows.map((row) => [code(row.cause), row.meaning, factsCell(row), prose(row.advise({}).text)]);
+  const ofBroker = nodeRows.map((row) => [
+    code(row.cause),
+    row.meaning,
+    factsCell(row),
+    prose(row.advise({}).text),
+  ]);
   return page(
     `The table goes from the worst cause to the mildest. The causes down to ${code(failureRows.at(-1)!.cause)} are failures, and the others are warnings.`,
     table(['`cause`', 'meaning', '`since`', '`facts`', 'usual advice'], ofQueues),

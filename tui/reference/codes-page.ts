@@ -1,4 +1,8 @@
-import { type Metric, nodeMetricTable, queueMetricTable } from '../../broker/metrics/metric-table.ts';
+import {
+  type Metric,
+  nodeMetricTable,
+  queueMetricTable,
+} from '../../broker/metrics/metric-table.ts';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { eventHelp, eventTable } from '../../proto/event-table.ts';
 import { code, page, prose, table } from './markdown.ts';
@@ -8,16 +12,19 @@ const opening = page(
   'This page lists the [errors](#errors) that a client can get, the [events](#events) that a node reports, and the [metrics](#metrics) that it serves. It is generated from the code. [Troubleshooting](troubleshooting.md) says what to do about a problem.',
 );
 
-export const codesPage = (): string => [opening, errorsSection(), eventsSection(), metricsSection()].join('\n');
+export const codesPage = (): string =>
+  [opening, errorsSection(), eventsSection(), metricsSection()].join('\n');
 
 function errorsSection(): string {
-  const rows = Object.entries(errorCatalogue).map(([name, { status, exit, retryable, sentence }]) => [
-    code(name),
-    String(status),
-    String(exit),
-    retryable ? 'yes' : '',
-    prose(sentence),
-  ]);
+  const rows = Object.entries(errorCatalogue).map(
+    ([name, { status, exit, retryable, sentence }]) => [
+      code(name),
+      String(status),
+      String(exit),
+      retryable ? 'yes' : '',
+      prose(sentence),
+    ],
+  );
   return page(
     '## Errors',
     'Every error has a stable `code`. You find it in the body of a REST answer (`application/problem+json`), in a `ChasquiError` of the SDK, and on stderr of a command with `--json`. The field `detail` describes the specific case. A *yes* in the column *retry* means that the same request may succeed later.',

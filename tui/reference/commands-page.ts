@@ -10,7 +10,9 @@ import { code, page, prose, sectionLinks, table } from './markdown.ts';
 export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
   const names = commands.map(({ name }) => name);
-  const byNoun = Map.groupBy(names, (name) => (name.includes(' ') ? code(name.split(' ')[0]!) : 'general'));
+  const byNoun = Map.groupBy(names, (name) =>
+    name.includes(' ') ? code(name.split(' ')[0]!) : 'general',
+  );
   return page(
     '# Look up a command, an option or a setting',
     'This page lists every command of `chasqui`, the [options](#options) of queues, topics, messages and schedules, and the [settings of a node](#settings-of-a-node). It is generated from the code. A command prints the same text with `--help`.',
@@ -39,7 +41,11 @@ function commandBlocks(command: AnyCommand): string[] {
     ['```sh', ...examples, '```'].join('\n'),
     ...(parameters.length === 0
       ? []
-      : [parameters.map(([key, one]) => `- ${code(argumentText(key, one))} ${prose(describeOption(one))}`).join('\n')]),
+      : [
+          parameters
+            .map(([key, one]) => `- ${code(argumentText(key, one))} ${prose(describeOption(one))}`)
+            .join('\n'),
+        ]),
     ...optionBlocks(command.options),
   ];
 }
@@ -49,7 +55,9 @@ function optionBlocks(options: OptionSet): string[] {
   const runsNode = Object.keys(nodeOptions).every((key) => key in options);
   const own = Object.entries(options).filter(([key]) => !runsNode || !(key in nodeOptions));
   return [
-    ...(runsNode ? ['This command also takes all [settings of a node](#settings-of-a-node) as options.'] : []),
+    ...(runsNode
+      ? ['This command also takes all [settings of a node](#settings-of-a-node) as options.']
+      : []),
     ...(own.length === 0 ? [] : [optionsTable(Object.fromEntries(own))]),
   ];
 }
@@ -57,5 +65,8 @@ function optionBlocks(options: OptionSet): string[] {
 const optionsTable = (options: OptionSet): string =>
   table(
     ['option', 'what it does'],
-    Object.entries(options).map(([key, option]) => [code(optionFlags(key, option)), prose(describeOption(option))]),
+    Object.entries(options).map(([key, option]) => [
+      code(optionFlags(key, option)),
+      prose(describeOption(option)),
+    ]),
   );

@@ -5,7 +5,9 @@ import * as assert from 'uvu/assert';
 
 const guides =
   'access browser databases definitions install mqtt production programs queues quotas results schedules screen secrets sqs topics webhooks why workers';
-const pages = guides.split(' ').map((name) => ({ name, text: readFileSync(`docs/${name}.md`, 'utf8') }));
+const pages = guides
+  .split(' ')
+  .map((name) => ({ name, text: readFileSync(`docs/${name}.md`, 'utf8') }));
 
 test('a guide has fewer than 2,500 words', () => {
   const tooLong = pages.filter(({ text }) => text.split(/\s+/).length >= 2_500);
@@ -17,7 +19,9 @@ test('a guide has fewer than 2,500 words', () => {
 
 test('a guide names no feature level and no release', () => {
   const dated = /feature level(?:\]\(\S+\))? \d|(?<![\d.])0\.\d\.\d(?!\.?\d)/gi;
-  const found = pages.flatMap(({ name, text }) => (text.match(dated) ?? []).map((words) => `${name}: ${words}`));
+  const found = pages.flatMap(({ name, text }) =>
+    (text.match(dated) ?? []).map((words) => `${name}: ${words}`),
+  );
   assert.equal(found, []);
 });
 

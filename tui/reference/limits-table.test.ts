@@ -1,4 +1,5 @@
-// Compares the limits in docs/concepts.md with the code. The comment at the end of a row names the row's constants.
+// Compares the limits in docs/concepts.md with the code. The comment at the end of a row names the
+// row's constants.
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -37,8 +38,12 @@ const units: Readonly<Record<string, number>> = {
 
 /** The numbers in a text, with sizes in bytes and times in milliseconds. */
 function numbersIn(text: string): number[] {
-  const quantities = text.matchAll(new RegExp(String.raw`(\d[\d,]*)(?: (${Object.keys(units).join('|')}))?`, 'g'));
-  return [...quantities].map(([, digits, unit]) => Number(digits!.replaceAll(',', '')) * (unit ? units[unit]! : 1));
+  const quantities = text.matchAll(
+    new RegExp(String.raw`(\d[\d,]*)(?: (${Object.keys(units).join('|')}))?`, 'g'),
+  );
+  return [...quantities].map(
+    ([, digits, unit]) => Number(digits!.replaceAll(',', '')) * (unit ? units[unit]! : 1),
+  );
 }
 
 const constantAt = (path: string): unknown =>

@@ -1,4 +1,5 @@
-// Checks the links to the manual: in Markdown files, in the program's messages and comments, and in the alert rules.
+// Checks the links to the manual: in Markdown files, in the program's messages and comments, and in
+// the alert rules.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
@@ -13,15 +14,28 @@ function filesIn(folder: string): string[] {
   });
 }
 
-const folders = ['.github', 'broker', 'deploy', 'docs', 'examples', 'migrations', 'proto', 'storage-adapters', 'tui'];
+const folders = [
+  '.github',
+  'broker',
+  'deploy',
+  'docs',
+  'examples',
+  'migrations',
+  'proto',
+  'storage-adapters',
+  'tui',
+];
 const files = [
   ...readdirSync('.').filter((file) => file.endsWith('.md')),
   ...folders.filter(existsSync).flatMap(filesIn),
 ];
 const documents = files.filter((file) => file.endsWith('.md'));
-const sources = files.filter((file) => /\.(tsx?|[cm]?js|json|ya?ml|proto|env|service|sh)$/.test(file));
+const sources = files.filter((file) =>
+  /\.(tsx?|[cm]?js|json|ya?ml|proto|env|service|sh)$/.test(file),
+);
 const read = (file: string): string => readFileSync(file, 'utf8');
-const withoutSamples = (document: string): string => read(document).replace(/^ *```[\s\S]*?^ *```/gm, '');
+const withoutSamples = (document: string): string =>
+  read(document).replace(/^ *```[\s\S]*?^ *```/gm, '');
 
 function anchorsOf(document: string): string[] {
   const headings = withoutSamples(document).match(/(?<=^#+ ).*/gm) ?? [];
@@ -45,12 +59,18 @@ const isSection = (link: string): boolean => link.includes('#') && exists(link);
 /** The targets of a document's links and pictures, from the root of the repository. */
 function linksOf(document: string): string[] {
   const links = withoutSamples(document).matchAll(/\]\((?![a-z]+:)([^)#]*)([^)]*)/g);
-  return [...links].map(([, file, anchor]) => (file ? join(dirname(document), file) : document) + anchor);
+  return [...links].map(
+    ([, file, anchor]) => (file ? join(dirname(document), file) : document) + anchor,
+  );
 }
 
-/** The pages and sections of the manual that a text names. A section may be named without its folder. */
+/**
+ * The pages and sections of the manual that a text names. A section may be named without its
+ * folder.
+ */
 function mentionsIn(text: string): string[] {
-  const mentions = text.match(/\bdocs\/[a-z-]+\.md(?:#[\w-]+)?|(?<![\w/(.-])[a-z-]+\.md#[\w-]+/g) ?? [];
+  const mentions =
+    text.match(/\bdocs\/[a-z-]+\.md(?:#[\w-]+)?|(?<![\w/(.-])[a-z-]+\.md#[\w-]+/g) ?? [];
   return mentions.map((mention) => (mention.startsWith('docs/') ? mention : `docs/${mention}`));
 }
 
@@ -65,22 +85,33 @@ test('every file and heading that a Markdown file links to exists', () => {
 });
 
 test('every page and section that a message, a comment or a document names exists', () => {
-  assertNone([...sources, ...documents], (file) => mentionsIn(read(file)).filter((link) => !exists(link)));
+  assertNone([...sources, ...documents], (file) =>
+    mentionsIn(read(file)).filter((link) => !exists(link)),
+  );
 });
 
 test('no two headings of a page have the same anchor', () => {
   const pages = documents.filter((document) => document !== 'CHANGELOG.md');
-  assertNone(pages, (page) => anchors.get(page)!.filter((anchor, at, all) => all.indexOf(anchor) < at));
+  assertNone(pages, (page) =>
+    anchors.get(page)!.filter((anchor, at, all) => all.indexOf(anchor) < at),
+  );
 });
 
 test("the program's messages link to a section, not to a whole page", () => {
-  const program = sources.filter((file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^tui\/reference\//.test(file));
-  const withoutComments = (file: string): string => read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');
-  assertNone(program, (file) => mentionsIn(withoutComments(file)).filter((link) => !link.includes('#')));
+  const program = sources.filter(
+    (file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^tui\/reference\//.test(file),
+  );
+  const withoutComments = (file: string): string =>
+    read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');
+  assertNone(program, (file) =>
+    mentionsIn(withoutComments(file)).filter((link) => !link.includes('#')),
+  );
 });
 
 test('every event links to a section of the manual', () => {
-  const withoutHelp = Object.keys(eventTable).filter((code) => !isSection(`docs/${eventHelp(code)}`));
+  const withoutHelp = Object.keys(eventTable).filter(
+    (code) => !isSection(`docs/${eventHelp(code)}`),
+  );
   assert.equal(withoutHelp, []);
 });
 

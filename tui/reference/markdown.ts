@@ -1,5 +1,6 @@
 /** Escapes characters that are Markdown syntax or end a table cell. */
-export const prose = (text: string): string => text.replace(/[*|<\\]/g, '\\$&').replaceAll('\n', ' ');
+export const prose = (text: string): string =>
+  text.replace(/[*|<\\]/g, '\\$&').replaceAll('\n', ' ');
 
 export const code = (text: string): string => `\`${text.replaceAll('|', '\\|')}\``;
 
@@ -11,7 +12,9 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
 
 /** Links to the sections of the same page that have these headings. */
 export const sectionLinks = (headings: readonly string[]): string =>
-  headings.map((heading) => `[${heading}](#${heading.toLowerCase().replaceAll(' ', '-')})`).join(', ');
+  headings
+    .map((heading) => `[${heading}](#${heading.toLowerCase().replaceAll(' ', '-')})`)
+    .join(', ');
 
 /** Paragraphs, lists and tables with empty lines between. */
 export const page = (...blocks: readonly string[]): string => `${blocks.join('\n\n')}\n`;

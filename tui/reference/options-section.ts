@@ -43,8 +43,12 @@ function optionRows(options: OptionTable): string {
 }
 
 function valuesOf(spec: OptionSpec): string {
-  if (spec.type === 'text') return `text, length up to ${spec.max}`;
-  if (spec.type === 'headers') return `up to ${spec.max ?? limits.headersMax}`;
+  if (spec.type === 'text') {
+    return `text, length up to ${spec.max}`;
+  }
+  if (spec.type === 'headers') {
+    return `up to ${spec.max ?? limits.headersMax}`;
+  }
   return 'max' in spec
     ? `${typedText(spec, spec.min)} to ${typedText(spec, spec.max)}`
     : flagOf(spec).choices!.join(', ');

@@ -2,7 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { code, page, sectionLinks, table } from './markdown.ts';
 
-/** A function, class, interface or type of the SDK, as the compiler wrote it into a `.d.ts` file. */
+/**
+ * A function, class, interface or type of the SDK, as the compiler wrote it into a `.d.ts` file.
+ */
 interface Declaration {
   readonly file: string;
   readonly comment: string;
@@ -21,7 +23,15 @@ const declarationForm = new RegExp(
 const memberForm = new RegExp(String.raw`^ {4}${comment}(\S[\s\S]*?);\n(?= {4}[^\s}\])]|})`, 'gm');
 const hiddenMember = /^(#private|constructor|protected|static|private|readonly '~)/;
 /** The page begins with these. Every declaration that they mention follows. */
-const entries = ['connect', 'Chasqui', 'QueueClient', 'TopicClient', 'SubscriptionClient', 'ChasquiError', 'Reject'];
+const entries = [
+  'connect',
+  'Chasqui',
+  'QueueClient',
+  'TopicClient',
+  'SubscriptionClient',
+  'ChasquiError',
+  'Reject',
+];
 /** Public types that no declaration mentions. */
 const unmentioned = ['Interruption'];
 
@@ -40,25 +50,39 @@ function proseOf(text = ''): string {
     .replace(/@param (\w+)/g, '`$1`:');
 }
 
-/** Reads the declarations by name. A name has several if a function is overloaded, or if several files declare it. */
+/**
+ * Reads the declarations by name. A name has several if a function is overloaded, or if several
+ * files declare it.
+ */
 function readDeclarations(): Map<string, Declaration[]> {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   const found = new Map<string, Declaration[]>();
   for (const file of files.filter((one) => one.endsWith('.d.ts') && !/test|browser/.test(one))) {
-    for (const [, about, text, kind, name] of readFileSync(join(folder, file), 'utf8').matchAll(declarationForm)) {
-      const bodyStart = kind === 'class' || kind === 'interface' ? text!.search(/ \{\n(?![\s\S]*^\}.)/m) : text!.length;
+    for (const [, about, text, kind, name] of readFileSync(join(folder, file), 'utf8').matchAll(
+      declarationForm,
+    )) {
+      const bodyStart =
+        kind === 'class' || kind === 'interface'
+          ? text!.search(/ \{\n(?![\s\S]*^\}.)/m)
+          : text!.length;
       const members = [...text!.slice(bodyStart).matchAll(memberForm)]
         .map(([, own, member]) => ({ comment: proseOf(own), text: oneLine(member!) }))
         .filter((member) => !hiddenMember.test(member.text));
       const head = oneLine(text!.slice(0, bodyStart));
-      found.set(name!, [...(found.get(name!) ?? []), { file, comment: proseOf(about), head, members }]);
+      found.set(name!, [
+        ...(found.get(name!) ?? []),
+        { file, comment: proseOf(about), head, members },
+      ]);
     }
   }
   return found;
 }
 
 const shorten = (text: string): string =>
-  text.replace(/\breadonly (?=[\w[]+\??:)|(?<=\?: [^;]*) \| undefined(?=$|;)|\bapi\.|import\(".*?"\)\./g, '');
+  text.replace(
+    /\breadonly (?=[\w[]+\??:)|(?<=\?: [^;]*) \| undefined(?=$|;)|\bapi\.|import\(".*?"\)\./g,
+    '',
+  );
 
 export function sdkPage(): string {
   const all = readDeclarations();
@@ -67,12 +91,22 @@ export function sdkPage(): string {
   for (const name of shown) {
     const { file, comment, head, members } = all.get(name)![0]!;
     const namesake = all.get(name)!.find((other) => other.file !== file);
-    if (namesake)
-      throw new Error(`${file} and ${namesake.file} both declare ${name}. Rename the one that is not public.`);
+    if (namesake) {
+      throw new Error(
+        `${file} and ${namesake.file} both declare ${name}. Rename the one that is not public.`,
+      );
+    }
     const words = [head, ...members.map(({ text }) => text)].join(' ').match(/\b[A-Za-z]\w+/g)!;
-    const used = [...new Set(words)].filter((word) => word !== name && all.has(word) && linked.test(word));
-    for (const word of used) shown.add(word);
-    const rows = members.map((member) => [code(shorten(member.text)), member.comment.replaceAll('|', '\\|')]);
+    const used = [...new Set(words)].filter(
+      (word) => word !== name && all.has(word) && linked.test(word),
+    );
+    for (const word of used) {
+      shown.add(word);
+    }
+    const rows = members.map((member) => [
+      code(shorten(member.text)),
+      member.comment.replaceAll('|', '\\|'),
+    ]);
     const links = sectionLinks(used);
     sections.push(
       `## ${name}`,

@@ -4,4 +4,6 @@ import { join } from 'node:path';
 import { referenceFolder, referencePages } from './reference-pages.ts';
 
 mkdirSync(referenceFolder, { recursive: true });
-for (const [file, make] of Object.entries(referencePages)) writeFileSync(join(referenceFolder, file), await make());
+for (const [file, make] of Object.entries(referencePages)) {
+  writeFileSync(join(referenceFolder, file), await make());
+}

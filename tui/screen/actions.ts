@@ -18,16 +18,33 @@ export function actionsHere(screen: Screen, page: Page = screen.page): Action[] 
   const { activity } = screen;
   const inFooter = activity.undoable !== undefined && screen.focused(page)?.edit === undefined;
   const undo: Action = { key: 'undo', label: 'undo', inFooter, run: () => activity.undo() };
-  const common = [undo, ...paneActions(screen, page), ...(page.isDialog ? [] : globalActions(screen, page))];
+  const common = [
+    undo,
+    ...paneActions(screen, page),
+    ...(page.isDialog ? [] : globalActions(screen, page)),
+  ];
   return [
     ...(job?.progress
-      ? [{ key: 'back', label: 'stop', inFooter: true, isInstant: true, run: () => job.stop.abort() } as const]
+      ? [
+          {
+            key: 'back',
+            label: 'stop',
+            inFooter: true,
+            isInstant: true,
+            run: () => job.stop.abort(),
+          } as const,
+        ]
       : []),
     ...(screen.focused(page)?.actions?.() ?? []),
     ...(page.actions?.() ?? []),
     ...common.map((action) => ({ ...action, isInstant: true })),
     // Leaving the alternate screen and returning to it draws everything again.
-    { key: 'redraw', label: 'redraw', isInstant: true, run: () => screen.terminal.lend(async () => {}) },
+    {
+      key: 'redraw',
+      label: 'redraw',
+      isInstant: true,
+      run: () => screen.terminal.lend(async () => {}),
+    },
     { key: 'suspend', label: 'suspend', isInstant: true, run: () => screen.terminal.lend(suspend) },
   ];
 }
@@ -51,7 +68,12 @@ function paneActions(screen: Screen, page: Page): Action[] {
     },
     panes.length > 1 && { key: 'nextPane', label: 'next pane', run: go(1) },
     panes.length > 1 && { key: 'previousPane', label: 'previous pane', run: go(-1) },
-    !page.isDialog && { key: 'zoom', label: isZoomed ? 'shrink pane' : 'enlarge pane', name: 'zoom', run: zoom },
+    !page.isDialog && {
+      key: 'zoom',
+      label: isZoomed ? 'shrink pane' : 'enlarge pane',
+      name: 'zoom',
+      run: zoom,
+    },
   ];
   return actions.filter((action) => action !== false);
 }
@@ -74,7 +96,13 @@ function globalActions(screen: Screen, page: Page): Action[] {
     },
     logOutAction(screen),
     { key: 'refresh', label: 'refresh', run: () => connection.polls.refresh() },
-    { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: () => openHelp(screen, here) },
+    {
+      key: 'help',
+      label: 'all keys',
+      name: 'help',
+      inFooter: true,
+      run: () => openHelp(screen, here),
+    },
     { key: 'quit', label: 'quit', inFooter: true, run: (signal) => quit(screen, signal) },
   ];
 }
@@ -82,18 +110,27 @@ function globalActions(screen: Screen, page: Page): Action[] {
 /** Quits. Asks first if that would stop a broker which programs use. */
 async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
   const { options, terminal } = screen;
-  if (options.startedHere === undefined) return terminal.quit('quit');
+  if (options.startedHere === undefined) {
+    return terminal.quit('quit');
+  }
   const isShown = screen.connection.broker.contextName === options.contextName;
-  const programs = await options.client.stats({ scope: 'names' }, { signal, timeoutMs: 2_000 }).then(
-    ({ node }) => node.programs,
-    (error) => (isLoggedOut(error) ? 'unknown' : isShown ? screen.connection.totals().value?.programs : 0),
-  );
+  const programs = await options.client
+    .stats({ scope: 'names' }, { signal, timeoutMs: 2_000 })
+    .then(
+      ({ node }) => node.programs,
+      (error) =>
+        isLoggedOut(error) ? 'unknown' : isShown ? screen.connection.totals().value?.programs : 0,
+    );
   signal.throwIfAborted();
-  if (!programs) return terminal.quit('quit');
+  if (!programs) {
+    return terminal.quit('quit');
+  }
   const broker = isShown ? 'this broker' : `the broker ${options.contextName}`;
   const who = programs === 'unknown' ? 'Programs may' : counted(programs, 'program');
   const text = `${who} ${programs === 1 ? 'uses' : 'use'} ${broker}.`;
-  if (isTooSmall(screen.size)) throw new Error(`${text} Ctrl-C stops it.`);
+  if (isTooSmall(screen.size)) {
+    throw new Error(`${text} Ctrl-C stops it.`);
+  }
   const keep = {
     label: 'Keep it running',
     note: 'npm start joins it again, and chasqui down stops it.',

@@ -60,7 +60,9 @@ export class Activity {
     return ifRecent(this.#answer);
   }
 
-  /** Whether the answer is a success that has been shown long enough to give way to the demo's line. */
+  /**
+   * Whether the answer is a success that has been shown long enough to give way to the demo's line.
+   */
   get isSuccessRead(): boolean {
     return this.#answer?.report.tone === 'ok' && Date.now() - this.#answer.at > readMs;
   }
@@ -69,10 +71,14 @@ export class Activity {
     return ifRecent(this.#notice);
   }
 
-  /** Answers the user's action in the status line. An answer with a command also goes into the log. */
+  /**
+   * Answers the user's action in the status line. An answer with a command also goes into the log.
+   */
   tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
     this.#answer = { report: { tone, text, ...more }, at: Date.now() };
-    if (more.command !== undefined) this.record(this.#answer.report);
+    if (more.command !== undefined) {
+      this.record(this.#answer.report);
+    }
     this.#onChange();
   }
 
@@ -89,26 +95,43 @@ export class Activity {
 
   /** Removes a refusal or an error from the status line. A success stays for its time. */
   dismiss(): void {
-    if (this.#answer?.report.tone !== 'ok' || this.jobs.length > 0) this.#answer = undefined;
+    if (this.#answer?.report.tone !== 'ok' || this.jobs.length > 0) {
+      this.#answer = undefined;
+    }
   }
 
   /**
-   * Starts a job after `undoMs`. Nothing is sent before then, so undo needs no support in the broker, and a screen that
-   * crashes has deleted nothing. `work` resolves with whether it succeeded.
+   * Starts a job after `undoMs`. Nothing is sent before then, so undo needs no support in the
+   * broker, and a screen that crashes has deleted nothing. `work` resolves with whether it
+   * succeeded.
    */
-  start(command: string, undoMs: number, work: (job: BackgroundJob) => Promise<boolean>): BackgroundJob {
-    if (this.jobs.some((job) => job.command === command)) throw new Error('This is already under way.');
-    if (this.jobs.length >= jobsMax) throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
+  start(
+    command: string,
+    undoMs: number,
+    work: (job: BackgroundJob) => Promise<boolean>,
+  ): BackgroundJob {
+    if (this.jobs.some((job) => job.command === command)) {
+      throw new Error('This is already under way.');
+    }
+    if (this.jobs.length >= jobsMax) {
+      throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
+    }
     const job: BackgroundJob = {
       command,
       stop: new AbortController(),
       dueAt: undoMs > 0 ? Date.now() + undoMs : undefined,
     };
-    if (undoMs === 0) job.progress = { done: 0, total: 0 };
+    if (undoMs === 0) {
+      job.progress = { done: 0, total: 0 };
+    }
     const timer = setTimeout(async () => {
       job.dueAt = undefined;
-      if (undoMs > 0) this.#deletedAt = Date.now();
-      if (!(await work(job)) && undoMs > 0) this.#deletedAt = undefined;
+      if (undoMs > 0) {
+        this.#deletedAt = Date.now();
+      }
+      if (!(await work(job)) && undoMs > 0) {
+        this.#deletedAt = undefined;
+      }
       this.#remove(job);
     }, undoMs);
     job.stop.signal.addEventListener('abort', () => {
@@ -130,22 +153,29 @@ export class Activity {
 
   /** Throws while a job is under way, because a job cannot follow the screen to another session. */
   mustBeIdle(): void {
-    if (this.jobs.length > 0) throw new Error('A job is still under way. Wait for it, or stop it first.');
+    if (this.jobs.length > 0) {
+      throw new Error('A job is still under way. Wait for it, or stop it first.');
+    }
   }
 
   undo(): void {
     const job = this.undoable;
     const seconds = Math.max(1, Math.round((Date.now() - (this.#deletedAt ?? 0)) / 1000));
     job?.stop.abort();
-    if (job !== undefined) this.tell('ok', `Undone. Did not run: ${job.command}`);
-    else this.tell('note', seconds < 600 ? `Too late, deleted ${seconds} s ago.` : 'Nothing to undo.');
+    if (job !== undefined) {
+      this.tell('ok', `Undone. Did not run: ${job.command}`);
+    } else {
+      this.tell('note', seconds < 600 ? `Too late, deleted ${seconds} s ago.` : 'Nothing to undo.');
+    }
   }
 
   /** Stops all jobs, and returns a sentence about each. */
   stopAll(): string[] {
     return this.jobs.map(({ command, dueAt, progress, stop }) => {
       stop.abort();
-      const started = progress?.total ? `Stopped at ${progress.done} of ${progress.total}` : 'Perhaps not done';
+      const started = progress?.total
+        ? `Stopped at ${progress.done} of ${progress.total}`
+        : 'Perhaps not done';
       return `${dueAt === undefined ? started : 'Not done'}, because you quit: ${command}`;
     });
   }
@@ -156,5 +186,7 @@ export class Activity {
   }
 }
 
-const ifRecent = (shown: { report: StatusMessage; at: number } | undefined): StatusMessage | undefined =>
+const ifRecent = (
+  shown: { report: StatusMessage; at: number } | undefined,
+): StatusMessage | undefined =>
   shown !== undefined && Date.now() - shown.at < shownMs ? shown.report : undefined;

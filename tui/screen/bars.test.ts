@@ -58,7 +58,10 @@ test('Ink draws only ASCII where it must, and keeps the borders in place beside 
     const rows = plainText(ui.frame.picture, { colors: 16, isAscii: true }).split('\n');
     assert.not.match(rows.join(''), /[^ -~]/);
     assert.equal(new Set(rows.slice(2, -2).map(({ length }) => length)), new Set([120]));
-    assert.is(ui.text.replaceAll('\u200c', '').normalize('NFKC'), clickableText(ui.frame).normalize('NFKC'));
+    assert.is(
+      ui.text.replaceAll('\u200c', '').normalize('NFKC'),
+      clickableText(ui.frame).normalize('NFKC'),
+    );
   }));
 
 test.run();

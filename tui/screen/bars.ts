@@ -14,7 +14,10 @@ import { clickable, fitLine, type Line, lineWidth, span, spread } from './termin
 import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
 import { clusterProblems } from './views/cluster/problems.ts';
 
-/** The user, the context, its health and the rates. When space is short, the address goes first, then the charts. */
+/**
+ * The user, the context, its health and the rates. When space is short, the address goes first,
+ * then the charts.
+ */
 export function topLine(screen: Screen): Line {
   const { client, connection, options } = screen;
   const { width } = screen.size;
@@ -26,43 +29,71 @@ export function topLine(screen: Screen): Line {
     span(options.isReadOnly ? ' read-only' : isProtected ? ' protected' : '', 'warn'),
   ];
   const { value: totals, error } = connection.totals();
-  const series = totals === undefined || error !== undefined ? [] : inAndOut(totals, totals.traffic);
+  const series =
+    totals === undefined || error !== undefined ? [] : inAndOut(totals, totals.traffic);
   const health = healthLine(connection);
   const short = [...context, ...health];
-  const long = [...context, span(` ${client.answeringNode.replace(/^http:\/\//, '')}`, 'muted'), ...health];
+  const long = [
+    ...context,
+    span(` ${client.answeringNode.replace(/^http:\/\//, '')}`, 'muted'),
+    ...health,
+  ];
   const charts = rateLine(series, width < 100 ? 5 : 8);
   const left = [long, short].find((line) => lineWidth(line) + lineWidth(charts) < width);
   const right = left === undefined ? rateLine(series, 0) : charts;
   return [...fitLine(left ?? short, width - lineWidth(right) - 1), ...right];
 }
 
-/** The user and the context, such as `bob@local`. A context that is named after its user stands alone. */
+/**
+ * The user and the context, such as `bob@local`. A context that is named after its user stands
+ * alone.
+ */
 function whoAndWhere({ client, connection }: Screen): string {
   const { contextName } = connection.broker;
   const { value, error } = connection.totals();
   const hasUser = value !== undefined && !(error !== undefined && isLoggedOut(error));
-  const me = hasUser ? connection.polls.read('me', (call) => client.users.me(call), { everyMs: 5_000 }) : undefined;
+  const me = hasUser
+    ? connection.polls.read('me', (call) => client.users.me(call), { everyMs: 5_000 })
+    : undefined;
   const user = me?.value?.username;
-  if (user === undefined || contextName.split('@')[0] === user) return truncateName(contextName, 32);
+  if (user === undefined || contextName.split('@')[0] === user) {
+    return truncateName(contextName, 32);
+  }
   return `${truncateName(user, 16)}@${truncateName(contextName, 24)}`;
 }
 
 function healthLine(connection: BrokerConnection): Line {
   const { value, error } = connection.totals();
   const cluster = connection.cluster();
-  const all = cluster.value === undefined || cluster.error !== undefined ? [] : clusterProblems(cluster.value);
+  const all =
+    cluster.value === undefined || cluster.error !== undefined
+      ? []
+      : clusterProblems(cluster.value);
   const problems = all.filter(({ isSevere }) => isSevere).map(({ short }) => short);
   const trouble = span(problems.length === 0 ? '' : `  ✖ ${problems.join(', ')}`, 'danger');
-  if (error === undefined)
-    return [value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'), trouble];
-  if (isLoggedOut(error)) return [span('  ✖ not logged in', 'danger')];
+  if (error === undefined) {
+    return [
+      value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'),
+      trouble,
+    ];
+  }
+  if (isLoggedOut(error)) {
+    return [span('  ✖ not logged in', 'danger')];
+  }
   const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
   const age =
-    connection.answeredAt === undefined ? '' : `, data ${shortDurationText(Date.now() - connection.answeredAt)} old`;
+    connection.answeredAt === undefined
+      ? ''
+      : `, data ${shortDurationText(Date.now() - connection.answeredAt)} old`;
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
-function tab(screen: Screen, view: ScreenView, index: number, format?: (count: number) => string): Line {
+function tab(
+  screen: Screen,
+  view: ScreenView,
+  index: number,
+  format?: (count: number) => string,
+): Line {
   const totals = screen.connection.totals().value;
   const count = totals && view.count?.(totals);
   const name = view.tab ?? view.name;
@@ -74,17 +105,29 @@ function tab(screen: Screen, view: ScreenView, index: number, format?: (count: n
   return clickable(line, () => screen.show(view.name));
 }
 
-/** The tabs. A narrow screen leaves out their counts, and then the tabs that are far from the open one. */
+/**
+ * The tabs. A narrow screen leaves out their counts, and then the tabs that are far from the open
+ * one.
+ */
 export function tabsLine(screen: Screen): Line {
   const { views, size } = screen;
   const fits = (line: Line) => lineWidth(line) <= size.width;
-  const tabs = (format?: (count: number) => string) => views.map((view, index) => tab(screen, view, index, format));
-  const whole = [thousandsText, shortText, undefined].map((format) => tabs(format).flat()).find(fits);
-  if (whole !== undefined) return whole;
+  const tabs = (format?: (count: number) => string) =>
+    views.map((view, index) => tab(screen, view, index, format));
+  const whole = [thousandsText, shortText, undefined]
+    .map((format) => tabs(format).flat())
+    .find(fits);
+  if (whole !== undefined) {
+    return whole;
+  }
   const more = (from: number, to: number): Line => {
-    if (from > to) return [];
+    if (from > to) {
+      return [];
+    }
     const keys = span(from === to ? ` ${from}` : ` ${from}-${to}`, 'key');
-    return clickable([keys, span(' more ', 'muted')], () => screen.show(views[from === 0 ? to : from]!.name));
+    return clickable([keys, span(' more ', 'muted')], () =>
+      screen.show(views[from === 0 ? to : from]!.name),
+    );
   };
   const plain = tabs();
   const part = (from: number, end: number): Line => [
@@ -93,7 +136,8 @@ export function tabsLine(screen: Screen): Line {
     ...more(end, views.length - 1),
   ];
   const open = Math.max(0, views.indexOf(screen.view!));
-  // Shows the first tabs, the last tabs, or the tabs up to the open one: the first choice that includes it.
+  // Shows the first tabs, the last tabs, or the tabs up to the open one: the first choice that
+  // includes it.
   const candidates = [
     ...views.map((_, cut) => part(0, Math.max(open + 1, views.length - cut))),
     ...views.map((_, cut) => part(Math.min(open, cut), views.length)),
@@ -104,15 +148,28 @@ export function tabsLine(screen: Screen): Line {
 /** The time at which each report about a missing leader was first drawn. */
 const leaderlessSince = new WeakMap<StatusMessage, number>();
 
-/** Hides a report about a missing leader when all partitions have one again, and the user had time to read it. */
-function unlessHealed(report: StatusMessage | undefined, connection: BrokerConnection): StatusMessage | undefined {
-  if (!report?.text.includes('has no leader')) return report;
-  if (!leaderlessSince.has(report)) leaderlessSince.set(report, connection.now());
+/**
+ * Hides a report about a missing leader when all partitions have one again, and the user had time
+ * to read it.
+ */
+function unlessHealed(
+  report: StatusMessage | undefined,
+  connection: BrokerConnection,
+): StatusMessage | undefined {
+  if (!report?.text.includes('has no leader')) {
+    return report;
+  }
+  if (!leaderlessSince.has(report)) {
+    leaderlessSince.set(report, connection.now());
+  }
   const isHealed = connection.cluster().value?.partitions.every(({ leader }) => leader !== '');
   return isHealed && connection.now() - leaderlessSince.get(report)! > 3_000 ? undefined : report;
 }
 
-/** The most urgent message. A long one takes up to three rows, because its end often names the way out. */
+/**
+ * The most urgent message. A long one takes up to three rows, because its end often names the way
+ * out.
+ */
 export function statusLines(screen: Screen, waiting: number | undefined): Line[] {
   const { activity, connection } = screen;
   const { width } = screen.size;
@@ -132,10 +189,16 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
     },
   ];
   const report = reports.find((each) => !!each);
-  const isFree = reports.every((each) => !each || (each === activity.answer && activity.isSuccessRead));
+  const isFree = reports.every(
+    (each) => !each || (each === activity.answer && activity.isSuccessRead),
+  );
   const story = isFree && screen.keep(demoOf).lines(width);
-  if (story) return story;
-  if (report === undefined) return [[span(` ${screen.startNote ?? ''}`, 'muted')]];
+  if (story) {
+    return story;
+  }
+  if (report === undefined) {
+    return [[span(` ${screen.startNote ?? ''}`, 'muted')]];
+  }
   screen.startNote = undefined;
   const [sign, token] = toneSigns[report.tone];
   const lines = wrapWords(report.text.slice(0, 3 * width), width - 4)
@@ -148,10 +211,15 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
 }
 
 function jobText({ command, dueAt, progress }: BackgroundJob): string {
-  if (dueAt !== undefined)
+  if (dueAt !== undefined) {
     return `In ${Math.max(1, Math.ceil((dueAt - Date.now()) / 1000))} s, unless you press u: ${command}`;
-  if (!progress?.total) return `Running: ${command}`;
-  const bar = '█'.repeat(clamp(Math.round((10 * progress.done) / progress.total), 0, 10)).padEnd(10, '░');
+  }
+  if (!progress?.total) {
+    return `Running: ${command}`;
+  }
+  const bar = '█'
+    .repeat(clamp(Math.round((10 * progress.done) / progress.total), 0, 10))
+    .padEnd(10, '░');
   return `${bar} ${thousandsText(progress.done)} of ${thousandsText(progress.total)}. Esc stops: ${command}`;
 }
 
@@ -167,7 +235,9 @@ export function footerLine(screen: Screen, press: (key: string) => void): Line {
   );
   const { footerKeys = [] } = screen.page;
   const place = (key: Meaning) =>
-    footerKeys.includes(key) ? footerKeys.indexOf(key) : footerKeys.length + 1 + commonKeys.indexOf(key);
+    footerKeys.includes(key)
+      ? footerKeys.indexOf(key)
+      : footerKeys.length + 1 + commonKeys.indexOf(key);
   const items = working
     .filter((action) => action.inFooter || footerKeys.includes(action.key!))
     .filter((action) => working.find(({ key }) => key === action.key) === action)
@@ -179,10 +249,11 @@ export function footerLine(screen: Screen, press: (key: string) => void): Line {
         line: clickable([span(` ${keyLabel(name)}`, 'key'), span(` ${label} `)], () => press(name)),
       };
     });
-  while (lineWidth(items.flatMap(({ line }) => line)) > screen.size.width)
+  while (lineWidth(items.flatMap(({ line }) => line)) > screen.size.width) {
     items.splice(
       items.findLastIndex(({ isKept }) => !isKept),
       1,
     );
+  }
   return items.flatMap(({ line }) => line);
 }

@@ -25,7 +25,9 @@ export interface Broker {
 /** The longest wait for a broker to take back leases and demo queues. */
 const leaveMs = 5_000;
 
-/** The screen's link to one broker. Switching to another context replaces it, and with it all data. */
+/**
+ * The screen's link to one broker. Switching to another context replaces it, and with it all data.
+ */
 export class BrokerConnection {
   readonly broker: Broker;
   readonly polls: Polls;
@@ -42,12 +44,17 @@ export class BrokerConnection {
     this.polls = new Polls(onAnswer);
   }
 
-  /** The time on the node's clock. Ages must be computed from it, because this machine's clock may differ. */
+  /**
+   * The time on the node's clock. Ages must be computed from it, because this machine's clock may
+   * differ.
+   */
   now(): number {
     return Date.now() + this.#clockOffsetMs;
   }
 
-  /** The counts and rates of the whole broker. An error here means that the screen is disconnected. */
+  /**
+   * The counts and rates of the whole broker. An error here means that the screen is disconnected.
+   */
   totals() {
     const { client, logInAsOwner } = this.broker;
     return this.polls.read('totals', async ({ signal }) => {
@@ -55,7 +62,9 @@ export class BrokerConnection {
         () => totals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),
         logInAsOwner,
       );
-      if (node.inPerSecond + node.outPerSecond > 0) this.polls.wake();
+      if (node.inPerSecond + node.outPerSecond > 0) {
+        this.polls.wake();
+      }
       this.answeredAt = Date.now();
       this.#clockOffsetMs = Date.parse(at) - this.answeredAt;
       return node;
@@ -79,12 +88,19 @@ export class BrokerConnection {
   }
 }
 
-/** Makes a call. If the session has ended, logs in as the owner of the local node and calls again. */
-export async function asOwner<T>(call: () => Promise<T>, logIn: Broker['logInAsOwner']): Promise<T> {
+/**
+ * Makes a call. If the session has ended, logs in as the owner of the local node and calls again.
+ */
+export async function asOwner<T>(
+  call: () => Promise<T>,
+  logIn: Broker['logInAsOwner'],
+): Promise<T> {
   try {
     return await call();
   } catch (error) {
-    if (logIn === undefined || !isLoggedOut(error)) throw error;
+    if (logIn === undefined || !isLoggedOut(error)) {
+      throw error;
+    }
     await logIn().catch(() => Promise.reject(error));
     return await call();
   }
@@ -98,7 +114,9 @@ export function isLoggedOut(error: unknown): boolean {
 /** Describes an error in the same words as the commands. */
 export function errorText(error: unknown): string {
   const { code, message } = describeError(error);
-  return code === 'route_not_found' ? 'This node runs an older version without this feature. Upgrade it.' : message;
+  return code === 'route_not_found'
+    ? 'This node runs an older version without this feature. Upgrade it.'
+    : message;
 }
 
 /** The nodes of a local cluster that starts and stops with the terminal UI. */

@@ -25,15 +25,24 @@ class Demo {
 
   /** Starts the demo, or stops it and removes its queues and topics. */
   toggle(signal: AbortSignal): unknown {
-    if (this.#running !== undefined) return this.#stop();
+    if (this.#running !== undefined) {
+      return this.#stop();
+    }
     const text = 'Create the queues and topics named demo.*, and send traffic to them?';
-    const change = { label: 'Start the demo', text, note: 'chasqui demo', run: () => this.#start() };
+    const change = {
+      label: 'Start the demo',
+      text,
+      note: 'chasqui demo',
+      run: () => this.#start(),
+    };
     return askIfProtected(this.#screen, change, signal);
   }
 
   /** The story's latest line, with the key that helps. Undefined while no demo runs. */
   lines(width: number): Line[] | undefined {
-    if (this.#line === undefined) return undefined;
+    if (this.#line === undefined) {
+      return undefined;
+    }
     const { text, isTrouble, cure } = this.#line;
     const label = span(' Demo ', isTrouble ? 'warn' : 'ok');
     const room = width - label.text.length - 1;
@@ -44,18 +53,27 @@ class Demo {
       const isFitting = lineWidth(last) + lineWidth(hint) < room;
       rows.push(...(isFitting ? [[...last, span(' '), ...hint]] : [last, hint]));
     }
-    const lines = rows.map((row, index): Line => [index === 0 ? label : span(' '.repeat(label.text.length)), ...row]);
+    const lines = rows.map(
+      (row, index): Line => [index === 0 ? label : span(' '.repeat(label.text.length)), ...row],
+    );
     return [...lines.slice(0, -1), spread(lines.at(-1)!, [span('T stops it', 'muted')], width - 1)];
   }
 
-  /** The key of a repair, once the selected cause offers it. From anywhere else, the key of home leads to the causes. */
+  /**
+   * The key of a repair, once the selected cause offers it. From anywhere else, the key of home
+   * leads to the causes.
+   */
   #hint({ key, effect }: NonNullable<DemoLine['cure']>): Line {
     const screen = this.#screen;
     const own = span(keysOf(key)[0]!, 'key');
     const pane = screen.focused(screen.pages.findLast(({ isDialog }) => !isDialog));
-    if (!(pane instanceof CauseList)) return [span('Press '), span('0', 'key'), span(', then '), own, span('.')];
+    if (!(pane instanceof CauseList)) {
+      return [span('Press '), span('0', 'key'), span(', then '), own, span('.')];
+    }
     const offered = pane.selected ? repairsOf(screen, pane.selected) : [];
-    return offered.some((action) => action.key === key && !action.refusal) ? [own, span(` ${effect}.`)] : [];
+    return offered.some((action) => action.key === key && !action.refusal)
+      ? [own, span(` ${effect}.`)]
+      : [];
   }
 
   async #start(): Promise<void> {
@@ -67,10 +85,17 @@ class Demo {
       this.#line = line;
       screen.redraw();
     };
-    const ended = runTraffic(client, controller.signal, { mqttAddress: connection.broker.mqttAddress, tell })
+    const ended = runTraffic(client, controller.signal, {
+      mqttAddress: connection.broker.mqttAddress,
+      tell,
+    })
       .finally(() => removeDemoResources(client, created, {}))
       .then(
-        () => activity.tell('ok', `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`),
+        () =>
+          activity.tell(
+            'ok',
+            `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`,
+          ),
         (error: unknown) => activity.tell('error', `Demo stopped: ${errorText(error)}`),
       )
       .finally(() => {

@@ -1,7 +1,23 @@
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
 import type { Screen } from './screen.ts';
-import { type Area, type Box, insideOf, isTooSmall, type Size, smallestSize, withBorder } from './terminal/box.ts';
-import { fitLine, type Line, lineText, lineWidth, overlayLine, paragraph, span } from './terminal/line.ts';
+import {
+  type Area,
+  type Box,
+  insideOf,
+  isTooSmall,
+  type Size,
+  smallestSize,
+  withBorder,
+} from './terminal/box.ts';
+import {
+  fitLine,
+  type Line,
+  lineText,
+  lineWidth,
+  overlayLine,
+  paragraph,
+  span,
+} from './terminal/line.ts';
 
 /** The content of a pane, and its place. */
 export interface DrawnPane extends Box {
@@ -24,11 +40,17 @@ export interface Picture {
 
 export interface Frame {
   readonly picture: Picture;
-  /** The picture as rows of spans, to find the span that a click hits. Ink draws everything that users see. */
+  /**
+   * The picture as rows of spans, to find the span that a click hits. Ink draws everything that
+   * users see.
+   */
   readonly rows: readonly Line[];
   /** The frame for a screen reader: the focused pane, the status and the keys. */
   spoken(): string;
-  /** Changes when a screen reader should speak again. Numbers that change by themselves do not change it. */
+  /**
+   * Changes when a screen reader should speak again. Numbers that change by themselves do not
+   * change it.
+   */
   readonly moment: string;
   /** Whether the focused pane waits for the node. */
   readonly isLoading: boolean;
@@ -45,14 +67,23 @@ interface InputState {
 /** Collects the content of the bars and of the visible panes. */
 export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputState): Frame {
   const { size, pages } = screen;
-  if (isTooSmall(size)) return tooSmallFrame(screen);
+  if (isTooSmall(size)) {
+    return tooSmallFrame(screen);
+  }
   const focused = screen.focused();
   const panes = drawPanes(screen);
   const hasPrompt = panes.some(({ area }) => area.top === size.height - 2);
   const footer = [...(hasPrompt ? [] : statusLines(screen, waiting)), footerLine(screen, press)];
   const { answer, notice } = screen.activity;
   const isLoading = focused?.isLoading?.();
-  const moment = [inputCount, pages.length, isLoading, answer?.text, notice?.text, !screen.connection.totals().error];
+  const moment = [
+    inputCount,
+    pages.length,
+    isLoading,
+    answer?.text,
+    notice?.text,
+    !screen.connection.totals().error,
+  ];
   const picture = { size, header: [topLine(screen), tabsLine(screen)], panes, footer };
   return frameOf(picture, moment.join(), () => spokenText(picture), isLoading);
 }
@@ -61,8 +92,12 @@ function drawPanes(screen: Screen): DrawnPane[] {
   const { pages } = screen;
   const focused = screen.focused();
   const visible = pages.slice(pages.findLastIndex((page) => !page.isDialog));
-  const placed = visible.flatMap((page) => screen.layout(page).map(([pane, area]) => ({ page, pane, area })));
-  const dialog = placed.findIndex(({ page, pane, area }) => pane === focused && page.isDialog && area.height > 1);
+  const placed = visible.flatMap((page) =>
+    screen.layout(page).map(([pane, area]) => ({ page, pane, area })),
+  );
+  const dialog = placed.findIndex(
+    ({ page, pane, area }) => pane === focused && page.isDialog && area.height > 1,
+  );
   return placed.map(({ page, pane, area }, index) => {
     const { isDialog = false } = page;
     // A list keeps its cursor under the prompt of its search, because ↓ moves it.
@@ -75,13 +110,17 @@ function drawPanes(screen: Screen): DrawnPane[] {
 /** The cell of the screen at which typed text appears, if the focused pane has a field. */
 export function textCursorOf(panes: readonly DrawnPane[]): { x: number; y: number } | undefined {
   const pane = panes.find(({ isFocused }) => isFocused);
-  if (pane === undefined) return undefined;
+  if (pane === undefined) {
+    return undefined;
+  }
   const { area, lines } = pane;
   const inside = insideOf(area);
   const border = (area.height - inside.height) / 2;
   for (const [row, line] of lines.slice(0, inside.height).entries()) {
     const index = line.findIndex(({ token }) => token === 'cursor');
-    if (index < 0) continue;
+    if (index < 0) {
+      continue;
+    }
     const column = Math.min(lineWidth(line.slice(0, index)), inside.width - 1);
     return { x: area.left + border + column, y: area.top + border + row };
   }
@@ -113,8 +152,9 @@ function rowsOf({ size: { width, height }, header, panes, footer }: Picture): Li
     const { left, top } = pane.area;
     for (const [row, line] of withBorder(pane, pane.area, pane.isFocused)
       .slice(0, height - top)
-      .entries())
+      .entries()) {
       rows[top + row] = overlayLine(rows[top + row]!, left, line);
+    }
   }
   return [...rows.slice(0, height - footer.length), ...footer.map((line) => fitLine(line, width))];
 }
@@ -122,7 +162,11 @@ function rowsOf({ size: { width, height }, header, panes, footer }: Picture): Li
 function tooSmallFrame({ size, activity }: Screen): Frame {
   const { width, height } = size;
   const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.answer?.text ?? 'q quits'}`;
-  return frameOf({ size, header: paragraph(text, width).slice(0, height), panes: [], footer: [] }, text, () => text);
+  return frameOf(
+    { size, header: paragraph(text, width).slice(0, height), panes: [], footer: [] },
+    text,
+    () => text,
+  );
 }
 
 function spokenText({ panes, footer }: Picture): string {

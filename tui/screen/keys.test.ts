@@ -23,7 +23,11 @@ test('--view knows every tab', () => {
     views.map(({ name }) => name),
     viewNames,
   );
-  for (const { name, tab } of views) if (tab) assert.is(Object(shownNames)[tab], name);
+  for (const { name, tab } of views) {
+    if (tab) {
+      assert.is(Object(shownNames)[tab], name);
+    }
+  }
 });
 
 test('at 80×24 the help shows every working key of a place, in at most four words', () =>
@@ -49,12 +53,15 @@ test('at 80×24 the help shows every working key of a place, in at most four wor
         (action) => typeof action.key === 'string' && !ui.screen.refusalOf(action),
       );
       const help = await ui.press('?');
-      for (const { label } of actions) assert.ok(label.split(' ').length <= 4, label);
-      for (const [key, bound] of Map.groupBy(actions, (action) => action.key))
+      for (const { label } of actions) {
+        assert.ok(label.split(' ').length <= 4, label);
+      }
+      for (const [key, bound] of Map.groupBy(actions, (action) => action.key)) {
         assert.ok(
           bound.some(({ label }) => help.includes(label.slice(0, 14))),
           `${key} after ${place}:\n${help}`,
         );
+      }
       await ui.press('<escape>');
     }
     assert.match(await ui.press('1?shells default'), /▸ U +Make the context the default of shells/);
@@ -66,11 +73,16 @@ test('a key without effect says so, and where it works', () =>
   withScreen({ view: 'events' }, async (ui) => {
     assert.match(await ui.press('c'), 'c does nothing here. It works in the lists of queues (1)');
     assert.match(await ui.press('%'), '% does nothing here. ? shows the keys.');
-    assert.match(await ui.press('в'), 'в does nothing here. The keys are the letters a to z: switch your keyboard');
+    assert.match(
+      await ui.press('в'),
+      'в does nothing here. The keys are the letters a to z: switch your keyboard',
+    );
     const working = actionsHere(ui.screen).map(({ key }) => key);
-    for (const [meaning, { keys }] of Object.entries(keyTable))
-      if (![...working, 'back', 'interrupt'].includes(meaning))
+    for (const [meaning, { keys }] of Object.entries(keyTable)) {
+      if (![...working, 'back', 'interrupt'].includes(meaning)) {
         assert.match(noEffectText(keys[0], false), 'It works', meaning);
+      }
+    }
   }));
 
 test('an arrow whose Esc arrives first moves the cursor, and the form keeps its text', () =>
@@ -78,7 +90,10 @@ test('an arrow whose Esc arrives first moves the cursor, and the form keeps its 
     await ui.press('cordrs');
     ui.session.input(keyEvents('<escape>'));
     assert.not.match(ui.text, 'ordrs', 'Esc does not wait');
-    assert.match(await ui.press('<undo-escape><left><escape><undo-escape><left>e<enter>'), 'Queue orders created.');
+    assert.match(
+      await ui.press('<undo-escape><left><escape><undo-escape><left>e<enter>'),
+      'Queue orders created.',
+    );
   }));
 
 test.run();

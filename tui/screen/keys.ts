@@ -1,8 +1,8 @@
 import { keyLabel } from './terminal/input.ts';
 
 /**
- * The table of keys. An action names a meaning from this table and never a key, so a key means the same in every view.
- * The help and docs/keys.md list the keys in this order.
+ * The table of keys. An action names a meaning from this table and never a key, so a key means the
+ * same in every view. The help and docs/keys.md list the keys in this order.
  */
 export const keyTable = {
   open: { keys: ['enter'], meaning: 'Open the selected row, or confirm' },
@@ -21,7 +21,10 @@ export const keyTable = {
   search: { keys: ['/'], meaning: 'Search the list' },
   nextColumn: { keys: ['>'], meaning: 'Choose the next column of messages, and count its values' },
   previousColumn: { keys: ['<'], meaning: 'Choose the previous column of messages' },
-  filterByCell: { keys: ['='], meaning: 'Show only the messages with the value of the chosen cell' },
+  filterByCell: {
+    keys: ['='],
+    meaning: 'Show only the messages with the value of the chosen cell',
+  },
   sort: { keys: ['s'], meaning: 'Sort the list by a column' },
   history: { keys: ['H'], meaning: 'Chart the last two minutes, hour or day' },
   mark: { keys: [' '], meaning: 'Mark or unmark the row' },
@@ -32,7 +35,10 @@ export const keyTable = {
   options: { keys: ['O'], meaning: 'Change the options of the selected item' },
   delete: { keys: ['d'], meaning: 'Remove, after a question: delete, purge, or drain a node' },
   undo: { keys: ['u'], meaning: 'Undo a deletion within five seconds' },
-  pause: { keys: ['z'], meaning: 'Pause a queue, subscription, schedule or feed, or stop a local node' },
+  pause: {
+    keys: ['z'],
+    meaning: 'Pause a queue, subscription, schedule or feed, or stop a local node',
+  },
   resume: { keys: ['Z'], meaning: 'Resume a queue, subscription, schedule, feed or node' },
   subscribe: { keys: ['S'], meaning: 'Subscribe to the topic' },
   explain: { keys: ['W'], meaning: 'Say who would get a message to an address' },
@@ -45,14 +51,23 @@ export const keyTable = {
   nack: { keys: ['x'], meaning: 'Nack a received message: it is retried' },
   reject: { keys: ['X'], meaning: 'Reject a received message: it becomes a dead letter' },
   extend: { keys: ['e'], meaning: 'Extend the lease of a received message' },
-  release: { keys: ['b'], meaning: 'Give a received message back, or take one back from a hung worker' },
+  release: {
+    keys: ['b'],
+    meaning: 'Give a received message back, or take one back from a hung worker',
+  },
   retry: { keys: ['R'], meaning: 'Retry now: the marked messages, or all of the queue or cause' },
-  postpone: { keys: ['P'], meaning: 'Postpone the matches of a search, so that the others go first' },
+  postpone: {
+    keys: ['P'],
+    meaning: 'Postpone the matches of a search, so that the others go first',
+  },
   undoPostpone: { keys: ['A'], meaning: 'Make the postponed messages ready again' },
   deadLetters: { keys: ['D'], meaning: 'Open the dead letters' },
   redrive: { keys: ['m'], meaning: 'Redrive the selected or marked dead letters' },
   redriveAll: { keys: ['M'], meaning: 'Redrive all listed dead letters' },
-  deleteMatches: { keys: ['ctrl-x'], meaning: 'Delete all messages that match the search, after a question' },
+  deleteMatches: {
+    keys: ['ctrl-x'],
+    meaning: 'Delete all messages that match the search, after a question',
+  },
   resend: { keys: ['E'], meaning: 'Edit the message: replace it, or else send a copy' },
   feed: { keys: ['f'], meaning: 'Watch the live feed' },
   next: { keys: ['n'], meaning: 'Open the next message' },
@@ -82,16 +97,25 @@ export const keyTable = {
 export type Meaning = keyof typeof keyTable | number;
 
 /** The headings of the help, each by the key with which its group starts in the table. */
-const groupStarts = { open: 'Move', search: 'List', create: 'Manage', send: 'Messages', palette: 'Screen' };
+const groupStarts = {
+  open: 'Move',
+  search: 'List',
+  create: 'Manage',
+  send: 'Messages',
+  palette: 'Screen',
+};
 
 export function groupOf(meaning: Meaning): string {
   const names = Object.keys(keyTable);
-  const isBefore = ([start]: [string, string]) => names.indexOf(start) <= names.indexOf(String(meaning));
+  const isBefore = ([start]: [string, string]) =>
+    names.indexOf(start) <= names.indexOf(String(meaning));
   return Object.entries(groupStarts).findLast(isBefore)?.[1] ?? groupStarts.open;
 }
 
 export function keysOf(meaning: Meaning | undefined): readonly string[] {
-  if (meaning === undefined) return [];
+  if (meaning === undefined) {
+    return [];
+  }
   return typeof meaning === 'number' ? [String(meaning)] : keyTable[meaning].keys;
 }
 
@@ -102,7 +126,8 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
   'where there are tabs or columns to choose': ['left', 'right'],
   'where there are several panes': ['nextPane', 'previousPane'],
   'in the lists of queues, topics, subscriptions and MQTT clients': ['sort'],
-  'in the lists of queues (1), topics (2), subscriptions (3), users (5), contexts (6) and schedules (9)': ['create'],
+  'in the lists of queues (1), topics (2), subscriptions (3), users (5), contexts (6) and schedules (9)':
+    ['create'],
   'on a queue, topic, subscription, schedule or context': ['options', 'delete'],
   'on a queue, subscription, schedule or node, and in a feed': ['pause', 'resume'],
   'on a queue (1), a topic (2) or a schedule (9)': ['send'],
@@ -131,8 +156,14 @@ const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
 /** Says that a key has no effect here, and what helps. */
 export function noEffectText(name: string, isDialog: boolean): string {
   const start = `${keyLabel(name)} does nothing here.`;
-  if (isDialog) return `${start} Enter confirms, Esc cancels.`;
-  if (/^(?![a-z])\p{L}/iu.test(name)) return `${start} The keys are the letters a to z: switch your keyboard layout.`;
-  const place = Object.entries(keysByPlace).find(([, meanings]) => meanings.flatMap(keysOf).includes(name))?.[0];
+  if (isDialog) {
+    return `${start} Enter confirms, Esc cancels.`;
+  }
+  if (/^(?![a-z])\p{L}/iu.test(name)) {
+    return `${start} The keys are the letters a to z: switch your keyboard layout.`;
+  }
+  const place = Object.entries(keysByPlace).find(([, meanings]) =>
+    meanings.flatMap(keysOf).includes(name),
+  )?.[0];
   return `${start} ${place === undefined ? '? shows the keys.' : `It works ${place}.`}`;
 }

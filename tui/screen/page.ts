@@ -2,7 +2,10 @@ import type { Meaning } from './keys.ts';
 import type { Area, Box, Size } from './terminal/box.ts';
 import type { TextEdit } from './terminal/text-field.ts';
 
-/** Something that the user can do now. Keys, the footer, the help and `:` are all derived from actions. */
+/**
+ * Something that the user can do now. Keys, the footer, the help and `:` are all derived from
+ * actions.
+ */
 export interface Action {
   readonly key?: Meaning | undefined;
   /** The text in the footer and the help: at most four words, in lower case. */
@@ -14,16 +17,22 @@ export interface Action {
   readonly inFooter?: boolean | undefined;
   /** Whether the action changes the broker. A read-only or disconnected screen refuses it. */
   readonly changes?: boolean;
-  /** Whether the action may run while the pane is loading. Other actions wait, so they never act on old rows. */
+  /**
+   * Whether the action may run while the pane is loading. Other actions wait, so they never act on
+   * old rows.
+   */
   readonly isInstant?: boolean;
   /**
-   * Runs the action. Further keys wait for a returned promise, and Esc aborts `signal`. An error is shown and drops
-   * those keys. A promise of `false` only drops them.
+   * Runs the action. Further keys wait for a returned promise, and Esc aborts `signal`. An error is
+   * shown and drops those keys. A promise of `false` only drops them.
    */
   run(signal: AbortSignal): unknown;
 }
 
-/** A box on the screen. It keeps its own state, and is drawn again after each key and each answer of the node. */
+/**
+ * A box on the screen. It keeps its own state, and is drawn again after each key and each answer of
+ * the node.
+ */
 export interface Pane {
   /** Returns the content for the space inside the border. */
   draw(size: Size, isFocused: boolean): Box;
@@ -32,7 +41,10 @@ export interface Pane {
   /** Receives typed and pasted text. In a pane with this method, letters do not run actions. */
   edit?(edit: TextEdit): void;
   isLoading?(): boolean;
-  /** Ties the cursor to its row, because the user acts on it. Returns false if the cursor has only just jumped there. */
+  /**
+   * Ties the cursor to its row, because the user acts on it. Returns false if the cursor has only
+   * just jumped there.
+   */
   holdCursor?(): boolean;
 }
 
@@ -50,13 +62,22 @@ export interface Page {
   actions?(): readonly Action[];
   /** The pane that has the focus, for a page that moves it by itself until the user has used it. */
   preferredPane?(): Pane | undefined;
-  /** Ties the focus to its pane, because the user acts in it. Returns false if the focus has only just jumped there. */
+  /**
+   * Ties the focus to its pane, because the user acts in it. Returns false if the focus has only
+   * just jumped there.
+   */
   holdFocus?(): boolean;
   /** The keys that start the footer whenever they work, in this order. */
   readonly footerKeys?: readonly Meaning[];
-  /** Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a dialog. */
+  /**
+   * Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a
+   * dialog.
+   */
   readonly isDialog?: boolean;
-  /** Whether letters and Tab do nothing until the page has been drawn. Pasted text then cannot choose an answer. */
+  /**
+   * Whether letters and Tab do nothing until the page has been drawn. Pasted text then cannot
+   * choose an answer.
+   */
   readonly ignoresTypedAhead?: boolean;
   /** Selects the row with this name, for a jump from another view. */
   select?(name: string): void;
@@ -74,17 +95,34 @@ export const pageOf = (pane: Pane): Page => ({ layout: (area) => [[pane, area]] 
 export const place = (panes: readonly Pane[], areas: readonly Area[]): Placed[] =>
   panes.map((pane, index) => [pane, areas[index]!]);
 
-/** Cuts panes that lie side by side to the `needed` rows, if that leaves enough rows for another pane below them. */
-export function withSpare(panes: readonly Placed[], needed: number, spare: Pane | undefined, rowsMin = 10): Placed[] {
+/**
+ * Cuts panes that lie side by side to the `needed` rows, if that leaves enough rows for another
+ * pane below them.
+ */
+export function withSpare(
+  panes: readonly Placed[],
+  needed: number,
+  spare: Pane | undefined,
+  rowsMin = 10,
+): Placed[] {
   const { left, top, height } = panes[0]![1];
-  if (spare === undefined || height - needed < rowsMin) return [...panes];
+  if (spare === undefined || height - needed < rowsMin) {
+    return [...panes];
+  }
   const width = panes.reduce((sum, [, area]) => sum + area.width, 0);
   const cut = panes.map(([pane, area]): Placed => [pane, { ...area, height: needed }]);
   return [...cut, [spare, { left, top: top + needed, width, height: height - needed }]];
 }
 
-/** The actions that move a cursor or scroll. The first and the last row are an infinite distance away. */
-export function moveActions(pageRows: number, move: (by: number) => void, isInstant = (_by: number) => true): Action[] {
+/**
+ * The actions that move a cursor or scroll. The first and the last row are an infinite distance
+ * away.
+ */
+export function moveActions(
+  pageRows: number,
+  move: (by: number) => void,
+  isInstant = (_by: number) => true,
+): Action[] {
   const moves = [
     ['down', 'down', 1],
     ['up', 'up', -1],
@@ -93,5 +131,10 @@ export function moveActions(pageRows: number, move: (by: number) => void, isInst
     ['first', 'first row', -Infinity],
     ['last', 'last row', Infinity],
   ] as const;
-  return moves.map(([key, label, by]) => ({ key, label, isInstant: isInstant(by), run: () => move(by) }));
+  return moves.map(([key, label, by]) => ({
+    key,
+    label,
+    isInstant: isInstant(by),
+    run: () => move(by),
+  }));
 }

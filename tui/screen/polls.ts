@@ -1,4 +1,6 @@
-/** The latest answer to a repeated request. After an error, `value` is still the last good answer. */
+/**
+ * The latest answer to a repeated request. After an error, `value` is still the last good answer.
+ */
 export interface Reading<T> {
   readonly value: T | undefined;
   readonly error?: unknown;
@@ -19,9 +21,15 @@ export type PollFetch<T> = (call: PollCall) => Promise<T>;
 export interface PollOptions {
   /** The interval between requests. The default is one second. */
   readonly everyMs?: number;
-  /** The delay before the first request, so that moving through a list does not fetch details of every row. */
+  /**
+   * The delay before the first request, so that moving through a list does not fetch details of
+   * every row.
+   */
   readonly delayMs?: number;
-  /** If set, the request is repeated only after this value has changed, after an error, or on a refresh. */
+  /**
+   * If set, the request is repeated only after this value has changed, after an error, or on a
+   * refresh.
+   */
   readonly version?: string;
 }
 
@@ -37,15 +45,19 @@ interface Poll {
 }
 
 const timeoutMs = 10_000;
-/** The time without a key or a message after which the screen rests, and the least interval of its polls then. */
+/**
+ * The time without a key or a message after which the screen rests, and the least interval of its
+ * polls then.
+ */
 const restAfterMs = 5_000;
 const restingEveryMs = 2_000;
 /** The delay of the first requests after a rest. The frame for the key comes first. */
 const wakeMs = 100;
 
 /**
- * Keeps the data on the screen current. A pane reads its data while it is drawn. The first read of a key starts a poll,
- * and the first frame that does not read the key ends it. So panes start and stop nothing, and hidden ones cost nothing.
+ * Keeps the data on the screen current. A pane reads its data while it is drawn. The first read of
+ * a key starts a poll, and the first frame that does not read the key ends it. So panes start and
+ * stop nothing, and hidden ones cost nothing.
  */
 export class Polls {
   readonly #polls = new Map<string, Poll>();
@@ -57,7 +69,10 @@ export class Polls {
     this.#onAnswer = onAnswer;
   }
 
-  /** Returns the latest answer. `key` must contain everything that makes the request a different one. */
+  /**
+   * Returns the latest answer. `key` must contain everything that makes the request a different
+   * one.
+   */
   read<T>(key: string, fetch: PollFetch<T>, options: PollOptions = {}): Reading<T> {
     let poll = this.#polls.get(key);
     if (poll === undefined) {
@@ -76,7 +91,9 @@ export class Polls {
 
   /** Notes a key, a message or an error. */
   wake(): void {
-    const sleepers = this.isResting ? [...this.#polls.values()].filter(({ timer }) => timer !== undefined) : [];
+    const sleepers = this.isResting
+      ? [...this.#polls.values()].filter(({ timer }) => timer !== undefined)
+      : [];
     this.#busyAt = Date.now();
     for (const poll of sleepers) {
       clearTimeout(poll.timer);
@@ -85,10 +102,15 @@ export class Polls {
   }
 
   isLoading(keyPrefix = ''): boolean {
-    return [...this.#polls].some(([key, { reading }]) => reading.isLoading && key.startsWith(keyPrefix));
+    return [...this.#polls].some(
+      ([key, { reading }]) => reading.isLoading && key.startsWith(keyPrefix),
+    );
   }
 
-  /** Repeats all requests now. Answers that are on their way are dropped, because they may predate a change. */
+  /**
+   * Repeats all requests now. Answers that are on their way are dropped, because they may predate a
+   * change.
+   */
   refresh(): void {
     for (const poll of this.#polls.values()) {
       cancel(poll);
@@ -99,10 +121,14 @@ export class Polls {
 
   /** Draws a frame, and ends the polls that it did not read. */
   track<T>(draw: () => T): T {
-    for (const poll of this.#polls.values()) poll.isUsed = false;
+    for (const poll of this.#polls.values()) {
+      poll.isUsed = false;
+    }
     const frame = draw();
     for (const [key, poll] of this.#polls) {
-      if (poll.isUsed) continue;
+      if (poll.isUsed) {
+        continue;
+      }
       cancel(poll);
       this.#polls.delete(key);
     }
@@ -111,18 +137,23 @@ export class Polls {
 
   stop(): void {
     this.#isStopped = true;
-    for (const poll of this.#polls.values()) cancel(poll);
+    for (const poll of this.#polls.values()) {
+      cancel(poll);
+    }
   }
 
   #schedule(poll: Poll, ms: number): void {
-    if (!this.#isStopped) poll.timer = setTimeout(() => void this.#run(poll), ms);
+    if (!this.#isStopped) {
+      poll.timer = setTimeout(() => void this.#run(poll), ms);
+    }
   }
 
   async #run(poll: Poll): Promise<void> {
     poll.timer = undefined;
     const { version, everyMs: wantedMs = 1_000 } = poll.options;
     const { value, error, isLoading = false } = poll.reading;
-    const isDue = version === undefined || version !== poll.fetchedVersion || isLoading || error !== undefined;
+    const isDue =
+      version === undefined || version !== poll.fetchedVersion || isLoading || error !== undefined;
     if (isDue) {
       poll.request = new AbortController();
       const { signal } = poll.request;
@@ -130,15 +161,21 @@ export class Polls {
         (answer) => ({ value: answer, isUnasked: !isLoading }),
         (failure: unknown) => ({ value, error: failure }),
       );
-      if (signal.aborted) return;
-      if ('error' in reading) this.wake();
+      if (signal.aborted) {
+        return;
+      }
+      if ('error' in reading) {
+        this.wake();
+      }
       poll.reading = reading;
       poll.fetchedVersion = version;
     }
     const everyMs = this.isResting ? Math.max(wantedMs, restingEveryMs) : wantedMs;
     // All polls run on the same beat, so their answers share one frame.
     this.#schedule(poll, everyMs - (Date.now() % everyMs) + 20);
-    if (isDue) this.#onAnswer(isLoading);
+    if (isDue) {
+      this.#onAnswer(isLoading);
+    }
   }
 }
 

@@ -6,7 +6,8 @@ import { createShop } from './test/shop.ts';
 import { TestScreen, withScreen } from './test/with-screen.ts';
 
 const shop = { view: 'queues', given: createShop };
-const countOf = async (client: Chasqui): Promise<number> => (await client.queues.list()).queues.length;
+const countOf = async (client: Chasqui): Promise<number> =>
+  (await client.queues.list()).queues.length;
 
 test('no letter confirms a deletion, and u or quitting takes it back', () =>
   withScreen({ ...shop, undoMs: 600_000 }, async (ui, client) => {
@@ -17,7 +18,9 @@ test('no letter confirms a deletion, and u or quitting takes it back', () =>
     assert.match(await ui.press('d<escape>u'), 'Undone.');
     assert.match(await ui.press('u'), 'Nothing to undo.');
     await ui.press('d<down><enter>');
-    assert.equal(await ui.session.stop(), ['Not done, because you quit: chasqui queue rm ledger.export']);
+    assert.equal(await ui.session.stop(), [
+      'Not done, because you quit: chasqui queue rm ledger.export',
+    ]);
     assert.is(await countOf(client), 5);
   }));
 
@@ -42,15 +45,20 @@ test('purging is a choice within d, and u after its time only says so', () =>
     await ui.until(/Queue ledger\.export deleted/);
     assert.match(await ui.press('u'), /▸ ! +mail.*Too late, deleted \d+ s ago/s);
     assert.is(await countOf(client), 4);
-    assert.not.match(await ui.press('G<tab>d'), 'Delete queue', 'd among no messages does not delete the queue');
+    assert.not.match(
+      await ui.press('G<tab>d'),
+      'Delete queue',
+      'd among no messages does not delete the queue',
+    );
   }));
 
 test('protected contexts, read-only screens and missing rights stop a deletion early', () =>
   withScreen({ ...shop, mark: { protected: true } }, async (ui, admin, node) => {
     assert.match(await ui.press('d<down><enter>ledger<enter>'), '✖ Type ledger.export to confirm');
     await using reader = new TestScreen(admin, { view: 'queues', isReadOnly: true });
-    for (const keys of ['d', 'c', 'p', 'r', 'z', 'O', 'T', ':topic rm<enter>'])
+    for (const keys of ['d', 'c', 'p', 'r', 'z', 'O', 'T', ':topic rm<enter>']) {
       assert.match(await reader.press(keys), '• This screen is read-only');
+    }
     await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
     await using stranger = new TestScreen(ana, { view: 'queues' });
     assert.match(await stranger.press('d'), /\n ✖ .*ledger\.export/);
@@ -77,7 +85,10 @@ test('the key in a verdict helps, on home and in the list, and a form sends only
 
 test('a form shows an error at its field, keeps a draft, and logs a command with the real characters', () =>
   withScreen({}, async (ui, client) => {
-    assert.match(await ui.press('corders<tab>soon<up><enter>'), /Lease +┃ soon.*"soon" is not a duration/s);
+    assert.match(
+      await ui.press('corders<tab>soon<up><enter>'),
+      /Lease +┃ soon.*"soon" is not a duration/s,
+    );
     await ui.press('<ctrl-u><enter>p');
     assert.equal((await client.queues.info('orders')).options, withDefaults(groupOptions));
     ui.session.input([{ pasted: '{\t"q": "it\'s"}' }]);
@@ -131,8 +142,9 @@ test('a protected context asks before every change, and Enter alone changes noth
 
 test('a payload is not lost when its question is cancelled', () =>
   withScreen({ ...shop, mark: { protected: true } }, async (ui) => {
-    for (const keys of ['pkeep this<enter><escape>', '<enter><enter>', '<enter><down><enter>'])
+    for (const keys of ['pkeep this<enter><escape>', '<enter><enter>', '<enter><down><enter>']) {
       assert.match(await ui.press(keys), /Send to ledger\.export.*┃ keep this/s, keys);
+    }
   }));
 
 test.run();

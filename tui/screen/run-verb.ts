@@ -30,7 +30,10 @@ export interface VerbUse {
   readonly label: string;
   /** The values that the selection supplies. A form does not show their fields. */
   readonly values?: Values;
-  /** Asks for the other values first. `values` are suggestions, and `fields` limits the form to these fields. */
+  /**
+   * Asks for the other values first. `values` are suggestions, and `fields` limits the form to
+   * these fields.
+   */
   readonly form?: {
     readonly title?: string;
     readonly text?: string;
@@ -44,7 +47,9 @@ export interface VerbUse {
   readonly isConfirmed?: boolean;
   /** Runs in the background, with a progress bar. */
   readonly isJob?: boolean;
-  /** Whether the user must type the name. The default is yes for deletions in a protected context. */
+  /**
+   * Whether the user must type the name. The default is yes for deletions in a protected context.
+   */
   readonly isProtected?: boolean;
   onProgress?(progress: Progress): void;
   onDone?(outcome: VerbOutcome, values: Values): unknown;
@@ -55,18 +60,29 @@ export function verbAction(screen: Screen, use: VerbUse & Omit<Action, 'run'>): 
   return { name: use.verb, changes: true, ...use, run: (signal) => runVerb(screen, use, signal) };
 }
 
-/** Returns an action for each option with `word` in its name in an action's form. It opens the form at that field. */
-export function optionActions(screen: Screen, action: Action & Partial<VerbUse>, word: string): Action[] {
+/**
+ * Returns an action for each option with `word` in its name in an action's form. It opens the form
+ * at that field.
+ */
+export function optionActions(
+  screen: Screen,
+  action: Action & Partial<VerbUse>,
+  word: string,
+): Action[] {
   const { verb, form } = action;
   return (verb && form ? fieldsOf({ ...action, verb }) : []).flatMap(({ name, hint, isOption }) => {
     const flag = `--${optionName(name)}`;
     const use = { ...action, verb: verb!, key: undefined, form: { ...form, focus: name } };
-    return isOption && flag.includes(word) ? { ...verbAction(screen, use), name: `${verb} ${flag}`, label: hint } : [];
+    return isOption && flag.includes(word)
+      ? { ...verbAction(screen, use), name: `${verb} ${flag}`, label: hint }
+      : [];
   });
 }
 
 const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
-  verbs[verb].fields.filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true));
+  verbs[verb].fields.filter(
+    ({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true),
+  );
 
 /** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
@@ -75,8 +91,12 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   const known = { ...form?.values, ...given };
   refuseConflict(screen, use.verb, known);
   const refusal = await verb.refusal(screen.client, known);
-  if (refusal !== undefined) throw new Error(refusal);
-  if (form === undefined) return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
+  if (refusal !== undefined) {
+    throw new Error(refusal);
+  }
+  if (form === undefined) {
+    return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
+  }
   const current = await verb.current(screen.client, given);
   signal.throwIfAborted();
   const fields = fieldsOf(use);
@@ -84,44 +104,69 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     const values = { ...current, ...known, ...typed };
     const needsSecret = values.webhook?.trim() && !current.webhook && !values.webhookSecret?.trim();
     const secret = needsSecret ? `whsec_${randomBytes(32).toString('base64')}` : undefined;
-    return { use, values, secret, call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current) };
+    return {
+      use,
+      values,
+      secret,
+      call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current),
+    };
   };
   const keepsDraft = fields.some(({ name }) => name === 'payload');
   openForm(screen, {
     title: form.title ?? verb.summary,
     text: form.text,
     focus: form.focus,
-    fields: fields.flatMap((field) => (field.name === 'password' ? [field, repeatedPassword] : [field])),
+    fields: fields.flatMap((field) =>
+      field.name === 'password' ? [field, repeatedPassword] : [field],
+    ),
     values: { ...current, ...known },
     keepsDraft,
     command: (typed) => prepare(typed).call.shellText,
     preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,
     submit: (typed, submitted) => {
-      if (typed.repeated !== typed.password) throw new FieldError('repeated', 'The two passwords differ.');
-      return confirm(screen, { ...prepare(typed), reopenForm: keepsDraft ? screen.bookmark() : undefined }, submitted);
+      if (typed.repeated !== typed.password) {
+        throw new FieldError('repeated', 'The two passwords differ.');
+      }
+      return confirm(
+        screen,
+        { ...prepare(typed), reopenForm: keepsDraft ? screen.bookmark() : undefined },
+        submitted,
+      );
     },
   });
 }
 
-/** Throws if the verb would delete dead letters that a job is redriving, or send ones that a job is about to delete. */
+/**
+ * Throws if the verb would delete dead letters that a job is redriving, or send ones that a job is
+ * about to delete.
+ */
 function refuseConflict({ activity }: Screen, verb: string, { name, id }: Values): void {
   const [noun] = verb.split(' ');
   const deletes = (each: string) => [`${noun} delete`, `${noun} purge`].includes(each);
   const sends = (each: string) => [`${noun} redrive`, `${noun} resend`].includes(each);
   const idsIn = (text = '') => new Set(text.match(/\S+/g));
   for (const { runs } of activity.jobs) {
-    if (runs === undefined || runs.values.name?.trim() !== name?.trim()) continue;
+    if (runs === undefined || runs.values.name?.trim() !== name?.trim()) {
+      continue;
+    }
     const ours = idsIn(id);
     const theirs = idsIn(runs.values.id);
     // A verb without ids acts on all messages.
-    if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) continue;
-    if (deletes(verb) && sends(runs.verb)) throw new Error('A redrive is running. Wait for it, or stop it with Esc.');
-    if (sends(verb) && deletes(runs.verb))
+    if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) {
+      continue;
+    }
+    if (deletes(verb) && sends(runs.verb)) {
+      throw new Error('A redrive is running. Wait for it, or stop it with Esc.');
+    }
+    if (sends(verb) && deletes(runs.verb)) {
       throw new Error(`A deletion in ${name} is under way. Wait for it, or undo it with u.`);
+    }
   }
 }
 
-const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same password again', { kind: 'secret' });
+const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same password again', {
+  kind: 'secret',
+});
 
 interface Prepared {
   readonly use: VerbUse;
@@ -133,7 +178,10 @@ interface Prepared {
   readonly reopenForm?: (() => void) | undefined;
 }
 
-/** Whether a verb changes the broker's data. The others explain something, or change contexts and sessions. */
+/**
+ * Whether a verb changes the broker's data. The others explain something, or change contexts and
+ * sessions.
+ */
 const changesBroker = (verb: VerbName): boolean => !/^context | explain$|^log(in|out)$/.test(verb);
 
 const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): boolean =>
@@ -143,14 +191,18 @@ const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): bool
 async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Promise<void> {
   const { alternatives = [], isConfirmed, key, label, verb } = first.use;
   const { reopenForm } = first;
-  if (verb === 'topic rm') await refuseIfSubscribed(screen, first.values.topic!.trim(), signal);
+  if (verb === 'topic rm') {
+    await refuseIfSubscribed(screen, first.values.topic!.trim(), signal);
+  }
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
     call: verbs[use.verb].prepare(use.values ?? {}),
   }));
   const choices = [first, ...others];
-  const questions = isConfirmed ? [] : await Promise.all(choices.map(({ call }) => call.question(screen.client)));
+  const questions = isConfirmed
+    ? []
+    : await Promise.all(choices.map(({ call }) => call.question(screen.client)));
   signal.throwIfAborted();
   const answers = choices.map((choice, index) => ({
     label: capitalized(choice.use.label),
@@ -164,21 +216,40 @@ async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Pr
   }));
   if (questions[0] === undefined) {
     const { label: title, run } = answers[0]!;
-    const change = { label: title, text: `Run this command?\n${truncateText(first.call.shellText, 200)}`, run };
+    const change = {
+      label: title,
+      text: `Run this command?\n${truncateText(first.call.shellText, 200)}`,
+      run,
+    };
     const mayAsk = changesBroker(verb) && !needsName(screen, first.use);
-    return void (await (mayAsk ? askIfProtected(screen, change, signal, reopenForm) : change.run(signal)));
+    return void (await (mayAsk
+      ? askIfProtected(screen, change, signal, reopenForm)
+      : change.run(signal)));
   }
   const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
   const isRisky = deletes || key === 'resend' || screen.connection.mark.protected === true;
   const keep = isRisky ? [declining(screen, deletes ? 'Keep' : 'Cancel', reopenForm)] : [];
   const all = [...keep, ...answers];
-  ask(screen, { title: capitalized(label), text: questions[0], answers: all, isRisky, onCancel: reopenForm });
+  ask(screen, {
+    title: capitalized(label),
+    text: questions[0],
+    answers: all,
+    isRisky,
+    onCancel: reopenForm,
+  });
 }
 
 /** Makes the user type the name first, if the verb is protected. */
-async function guard(screen: Screen, prepared: Prepared, question: string, signal: AbortSignal): Promise<void> {
+async function guard(
+  screen: Screen,
+  prepared: Prepared,
+  question: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { use, values, call } = prepared;
-  if (!needsName(screen, use)) return await start(screen, prepared, signal);
+  if (!needsName(screen, use)) {
+    return await start(screen, prepared, signal);
+  }
   const name = values[verbs[use.verb].fields[0]!.name];
   openForm(screen, {
     title: capitalized(use.label),
@@ -186,7 +257,9 @@ async function guard(screen: Screen, prepared: Prepared, question: string, signa
     fields: [formField('name', 'Name', `Type ${name} to confirm.`)],
     command: () => call.shellText,
     submit: (typed, submitted) => {
-      if (typed.name?.trim() !== name) throw new Error(`Type ${name} to confirm, or press Esc.`);
+      if (typed.name?.trim() !== name) {
+        throw new Error(`Type ${name} to confirm, or press Esc.`);
+      }
       return start(screen, prepared, submitted);
     },
   });
@@ -197,29 +270,44 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
   const { use, values, call } = prepared;
   const { destroys } = verbs[use.verb];
   refuseConflict(screen, use.verb, values);
-  if (!destroys && !use.isJob) return await execute(screen, prepared, signal);
-  const started = activity.start(call.shellText, destroys ? (options.undoMs ?? 5_000) : 0, async (job) => {
-    try {
-      await execute(screen, prepared, job.stop.signal, job);
-      return true;
-    } catch (error) {
-      activity.tell(
-        'error',
-        job.stop.signal.aborted ? 'Stopped. The node may have done it already.' : errorText(error),
-      );
-      return false;
-    }
-  });
+  if (!destroys && !use.isJob) {
+    return await execute(screen, prepared, signal);
+  }
+  const started = activity.start(
+    call.shellText,
+    destroys ? (options.undoMs ?? 5_000) : 0,
+    async (job) => {
+      try {
+        await execute(screen, prepared, job.stop.signal, job);
+        return true;
+      } catch (error) {
+        activity.tell(
+          'error',
+          job.stop.signal.aborted
+            ? 'Stopped. The node may have done it already.'
+            : errorText(error),
+        );
+        return false;
+      }
+    },
+  );
   started.runs = { verb: use.verb, values };
 }
 
-async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, job?: BackgroundJob): Promise<void> {
+async function execute(
+  screen: Screen,
+  prepared: Prepared,
+  signal: AbortSignal,
+  job?: BackgroundJob,
+): Promise<void> {
   const { use, values, call, secret } = prepared;
   const { activity, client, connection } = screen;
   const command = call.shellText;
   const requestId = randomUUID();
   const onProgress = (progress: Progress): void => {
-    if (job !== undefined) job.progress = progress;
+    if (job !== undefined) {
+      job.progress = progress;
+    }
     use.onProgress?.(progress);
     screen.redraw();
   };
@@ -228,7 +316,12 @@ async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, 
     .run(client, options)
     .catch((error: unknown) => {
       const report = describeError(error);
-      activity.record({ tone: 'error', text: report.message, command, requestId: report.requestId });
+      activity.record({
+        tone: 'error',
+        text: report.message,
+        command,
+        requestId: report.requestId,
+      });
       throw error;
     })
     // Further actions wait for the fresh rows, so none can act on a row that this call removed.
@@ -238,43 +331,70 @@ async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, 
     command,
     requestId: isLocal ? undefined : requestId,
   });
-  if (screen.connection === connection) await use.onDone?.(outcome, values);
-  if (secret !== undefined) showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);
+  if (screen.connection === connection) {
+    await use.onDone?.(outcome, values);
+  }
+  if (secret !== undefined) {
+    showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);
+  }
 }
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** Throws if the node would refuse to delete the topic. If that is not certain, the node decides later. */
-async function refuseIfSubscribed({ client }: Screen, topic: string, signal: AbortSignal): Promise<void> {
-  const all = await allPages('subscriptions', (page) => client.subscriptions.list(page, { signal }));
+/**
+ * Throws if the node would refuse to delete the topic. If that is not certain, the node decides
+ * later.
+ */
+async function refuseIfSubscribed(
+  { client }: Screen,
+  topic: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const all = await allPages('subscriptions', (page) =>
+    client.subscriptions.list(page, { signal }),
+  );
   const reader = all.find(({ filter }) => filter.split('/', 1)[0] === topic);
-  if (reader === undefined) return;
+  if (reader === undefined) {
+    return;
+  }
   // A subscription whose owner may not read the topic is deleted with it.
   const query = { username: reader.owner, action: 'browse', name: reader.filter } as const;
   const access = await client.grants.explain(query, { signal }).catch(() => undefined);
   const wayOut = 'Delete it first: press 3, then d. :topic purge deletes only the messages.';
-  if (access?.decisions.some(({ allowed }) => allowed))
+  if (access?.decisions.some(({ allowed }) => allowed)) {
     throw new Error(`The subscription ${reader.name} reads ${topic}. ${wayOut}`);
+  }
 }
 
-/** Asks the node for the next runs of the schedule in a form, and formats them in the schedule's time zone. */
+/**
+ * Asks the node for the next runs of the schedule in a form, and formats them in the schedule's
+ * time zone.
+ */
 function nextRuns(screen: Screen, typed: Values, before: Values): Reading<string> {
   // A new interval replaces the old cron expression with its zone, and the other way round.
   const isReplaced = (name: string, by: string) =>
     typed[name] === before[name] && typed[by] && typed[by] !== before[by];
-  const read = (name: string, by: string) => (!isReplaced(name, by) && typed[name]?.trim()) || undefined;
+  const read = (name: string, by: string) =>
+    (!isReplaced(name, by) && typed[name]?.trim()) || undefined;
   const cron = read('cron', 'every');
   const timezone = read('timezone', 'every');
   const every = read('every', 'cron');
-  if (!cron && !every) return { value: 'Fill in Cron or Every to see the next runs.' };
+  if (!cron && !every) {
+    return { value: 'Fill in Cron or Every to see the next runs.' };
+  }
   const fetch = async (call: PollCall) => {
     const timing = defined({ cron, timezone, everyMs: every ? parseDuration(every) : undefined });
     const { nextTimes } = await screen.client.schedules.times(timing, call);
     const timeZone = timezone ?? 'UTC';
     const hasSeconds = nextTimes.some((instant) => !instant.endsWith(':00.000Z'));
     const format = (date: Date, time = date.toLocaleString('sv', { timeZone })) =>
-      hasSeconds ? time : `${date.toLocaleString('en', { timeZone, weekday: 'short' })} ${time.slice(0, -3)}`;
+      hasSeconds
+        ? time
+        : `${date.toLocaleString('en', { timeZone, weekday: 'short' })} ${time.slice(0, -3)}`;
     return `Next runs in ${timeZone}:\n${nextTimes.map((instant) => format(new Date(instant))).join(', ')}`;
   };
-  return screen.read(`next runs ${[cron, timezone, every].join('\n')}`, fetch, { delayMs: 100, everyMs: 5_000 });
+  return screen.read(`next runs ${[cron, timezone, every].join('\n')}`, fetch, {
+    delayMs: 100,
+    everyMs: 5_000,
+  });
 }

@@ -13,8 +13,15 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
     await ui.press('corders<ctrl-j>phello<enter>rapbye<enter>');
     const { ready, acked } = (await client.queues.info('orders')).counts;
     assert.equal([ready, acked], [1, 1]);
-    assert.match(await ui.press('corders<enter>d<enter>'), /┃ orders .*exists.*Keys typed since were dropped/s);
-    assert.match(await ui.press('<alt-z>'), /! Paused +orders/, 'Esc and z arrive together as Alt-Z');
+    assert.match(
+      await ui.press('corders<enter>d<enter>'),
+      /┃ orders .*exists.*Keys typed since were dropped/s,
+    );
+    assert.match(
+      await ui.press('<alt-z>'),
+      /! Paused +orders/,
+      'Esc and z arrive together as Alt-Z',
+    );
     ui.session.input([{ pasted: 'd\rq' }]);
     assert.match(ui.text, 'Pasted text was ignored');
     await ui.press('qZ');
@@ -24,10 +31,19 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
 test('a narrow screen leaves out the counts of the tabs, and then those tabs that are far from the open one', () =>
   withScreen({ given: createShop }, async (ui) => {
     const tabsAt = async (width: number) => (await ui.resize(width, 30)).split('\n')[1]!;
-    assert.match(await tabsAt(120), /^\[0 home\] 1 queues \(5\) {2}2 topics \(1\) {2}3 subs \(2\) .* 9 schedules$/);
-    assert.is(await tabsAt(80), '[0 home] 1 queues  2 topics  3 subs  4 cluster  5 users  6 contexts  7-9 more');
+    assert.match(
+      await tabsAt(120),
+      /^\[0 home\] 1 queues \(5\) {2}2 topics \(1\) {2}3 subs \(2\) .* 9 schedules$/,
+    );
+    assert.is(
+      await tabsAt(80),
+      '[0 home] 1 queues  2 topics  3 subs  4 cluster  5 users  6 contexts  7-9 more',
+    );
     await ui.click('7-9');
-    assert.is(await tabsAt(80), ' 0-3 more  4 cluster  5 users  6 contexts [7 events] 8 mqtt  9 schedules');
+    assert.is(
+      await tabsAt(80),
+      ' 0-3 more  4 cluster  5 users  6 contexts [7 events] 8 mqtt  9 schedules',
+    );
     for (let key = 0; key < 10; key++) {
       await ui.press(String(key));
       assert.match(await tabsAt(60), new RegExp(`\\[${key} \\w+\\]`));
@@ -38,7 +54,9 @@ test('a slow answer is shown as such, and Esc stops waiting for it', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
     client.queues.pause = () => new Promise(() => {});
     ui.session.input(keyEvents('zjj'));
-    await waitUntil('the wait is shown', () => ui.text.includes('Waiting for the node. 2 keys typed ahead.'));
+    await waitUntil('the wait is shown', () =>
+      ui.text.includes('Waiting for the node. 2 keys typed ahead.'),
+    );
     assert.match(await ui.press('<escape>'), /▸ ✖ +ledger.*Stopped waiting/s);
     ui.session.input(keyEvents(`z${'j'.repeat(10_005)}`));
     assert.match(ui.screen.activity.answer!.text, 'Too much was typed ahead.');
@@ -47,7 +65,8 @@ test('a slow answer is shown as such, and Esc stops waiting for it', () =>
 test('a lost node leaves the data on the screen with its age, and its return is noticed', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
     const { stats, cluster } = client;
-    const refuse = () => Promise.reject(new ChasquiError('unreachable', { detail: 'connection reset' }));
+    const refuse = () =>
+      Promise.reject(new ChasquiError('unreachable', { detail: 'connection reset' }));
     Object.assign(client, { stats: refuse, cluster: refuse });
     assert.match(
       await ui.press('<ctrl-r>'),
@@ -84,7 +103,10 @@ test('Ctrl-C warns once about unsent text, and a screen that is too small only q
 
 test('the palette finds commands and names, says why a command cannot run, and remembers', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui) => {
-    assert.match(await ui.press(':resume<enter>'), /▸ queue resume +Z +ledger\.export is not paused/);
+    assert.match(
+      await ui.press(':resume<enter>'),
+      /▸ queue resume +Z +ledger\.export is not paused/,
+    );
     assert.match(await ui.press('<ctrl-u>xyzzy'), 'No command or name matches "xyzzy".');
     assert.match(await ui.press('<ctrl-u>refun<tab>'), '> sub refunds');
     assert.match(await ui.press('<enter>'), /\[3 subs \(2\)\].*▸ +refunds/s);
@@ -97,7 +119,10 @@ test('the palette finds commands and names, says why a command cannot run, and r
 
 test('the screen works without colours and for a screen reader, and escapes what users wrote', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
-    assert.match(ui.frame.spoken(), /Full: 5 of 5.*name ledger\.export, ready 5 of 5.*\nKeys: .*p send/s);
+    assert.match(
+      ui.frame.spoken(),
+      /Full: 5 of 5.*name ledger\.export, ready 5 of 5.*\nKeys: .*p send/s,
+    );
     const { moment } = ui.frame;
     await client.queues.update('ledger.export', { description: '\u001b[31mred' });
     await ui.until(/␛\[31mred/);

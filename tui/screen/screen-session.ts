@@ -31,7 +31,10 @@ const keysWithoutCursor: readonly Action['key'][] = [
 export class ScreenSession {
   readonly screen: Screen;
   readonly #onFrame: (frame: Frame) => void;
-  readonly #clock = setInterval(() => this.screen.connection.polls.isResting || this.#redraw(), 1_000);
+  readonly #clock = setInterval(
+    () => this.screen.connection.polls.isResting || this.#redraw(),
+    1_000,
+  );
   #frame: Frame | undefined;
   #drawnPage: Page | undefined;
   #drawnAt = 0;
@@ -57,9 +60,13 @@ export class ScreenSession {
       this.#isOver = true;
       terminal.quit(reason);
     };
-    this.screen = new Screen(views, options, { ...terminal, quit }, (isUrgent) => this.#redraw(isUrgent));
+    this.screen = new Screen(views, options, { ...terminal, quit }, (isUrgent) =>
+      this.#redraw(isUrgent),
+    );
     this.#onFrame = onFrame;
-    if (options.view === 'flow') openFlow(this.screen);
+    if (options.view === 'flow') {
+      openFlow(this.screen);
+    }
   }
 
   /** Whether all input is handled and everything on the screen is loaded. */
@@ -68,14 +75,19 @@ export class ScreenSession {
   }
 
   input(inputs: readonly Input[]): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     this.screen.connection.polls.wake();
     for (const input of inputs) {
       const name = 'name' in input ? input.name : '';
-      if (name === 'ctrl-c') this.#interrupt();
-      else if (name === 'escape' && this.#isKeptWaiting) this.#stopWaiting();
-      else if (this.#typedAhead.length < typedAheadMax) this.#typedAhead.push(input);
-      else {
+      if (name === 'ctrl-c') {
+        this.#interrupt();
+      } else if (name === 'escape' && this.#isKeptWaiting) {
+        this.#stopWaiting();
+      } else if (this.#typedAhead.length < typedAheadMax) {
+        this.#typedAhead.push(input);
+      } else {
         this.#fail('Too much was typed ahead.');
         break;
       }
@@ -94,14 +106,22 @@ export class ScreenSession {
     this.#clock.refresh();
     const { screen } = this;
     const isStarting = screen.view === undefined;
-    if (isStarting && !screen.connection.totals().isLoading) screen.view = screen.views[0];
-    if (isStarting && screen.connection.totals().error !== undefined) this.#fail('');
+    if (isStarting && !screen.connection.totals().isLoading) {
+      screen.view = screen.views[0];
+    }
+    if (isStarting && screen.connection.totals().error !== undefined) {
+      this.#fail('');
+    }
     this.#handleInput();
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     const waiting = this.#isKeptWaiting ? this.#typedAhead.length : undefined;
     const press = (name: string) => void this.#typedAhead.unshift({ name, text: '' });
     this.#frame = screen.connection.polls.track(() => {
-      for (const view of screen.views) view.watch?.(screen);
+      for (const view of screen.views) {
+        view.watch?.(screen);
+      }
       return drawFrame(screen, { waiting, press, inputCount: this.#inputCount });
     });
     this.#drawnPage = screen.page;
@@ -124,7 +144,9 @@ export class ScreenSession {
   }
 
   #redraw(isUrgent = false): void {
-    if (this.#isOver || (this.#timer !== undefined && !isUrgent)) return;
+    if (this.#isOver || (this.#timer !== undefined && !isUrgent)) {
+      return;
+    }
     clearTimeout(this.#timer);
     const waitMs = Math.max(100, this.#drawnAt + frameMs - performance.now());
     this.#timer = setTimeout(() => this.update(), isUrgent ? 0 : waitMs);
@@ -147,14 +169,24 @@ export class ScreenSession {
   /** Returns false if the input must wait for data. */
   #handle(input: Input): boolean {
     const { screen } = this;
-    if (isTooSmall(screen.size) && !('name' in input && ['q', 'escape', 'ctrl-l', 'ctrl-z'].includes(input.name)))
+    if (
+      isTooSmall(screen.size) &&
+      !('name' in input && ['q', 'escape', 'ctrl-l', 'ctrl-z'].includes(input.name))
+    ) {
       return true;
+    }
     screen.activity.dismiss();
-    if ('name' in input) return this.#press(input);
+    if ('name' in input) {
+      return this.#press(input);
+    }
     const pane = screen.focused();
-    if ('mouse' in input) this.#point(input);
-    else if (pane?.edit) pane.edit({ kind: 'insert', text: input.pasted.replace(/\r\n?/g, '\n') });
-    else screen.activity.tell('note', 'Pasted text was ignored, because no field is open.');
+    if ('mouse' in input) {
+      this.#point(input);
+    } else if (pane?.edit) {
+      pane.edit({ kind: 'insert', text: input.pasted.replace(/\r\n?/g, '\n') });
+    } else {
+      screen.activity.tell('note', 'Pasted text was ignored, because no field is open.');
+    }
     return true;
   }
 
@@ -164,7 +196,9 @@ export class ScreenSession {
       this.#undoEscape();
       return true;
     }
-    if (key.name === 'escape') this.#undoEscape = screen.bookmark();
+    if (key.name === 'escape') {
+      this.#undoEscape = screen.bookmark();
+    }
     const pane = screen.focused();
     const edit = pane?.edit && editOf(key);
     if (edit !== undefined) {
@@ -172,14 +206,23 @@ export class ScreenSession {
       return true;
     }
     const isUnseen = screen.page.ignoresTypedAhead && screen.page !== this.#drawnPage;
-    if (isUnseen && (key.text !== '' || key.name === 'tab')) return true;
+    if (isUnseen && (key.text !== '' || key.name === 'tab')) {
+      return true;
+    }
     const matching = actionsHere(screen).filter((each) => keysOf(each.key).includes(key.name));
     const action = matching.find((each) => screen.refusalOf(each) === undefined) ?? matching[0];
-    if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) return false;
-    if (action !== undefined) this.#run(action);
-    else if (otherReading(key).length > 0) this.#typedAhead.unshift(...otherReading(key));
+    if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) {
+      return false;
+    }
+    if (action !== undefined) {
+      this.#run(action);
+    } else if (otherReading(key).length > 0) {
+      this.#typedAhead.unshift(...otherReading(key));
+    }
     // Esc needs no note, because it has cleared the status line.
-    else if (key.name !== 'escape') screen.activity.tell('note', noEffectText(key.name, screen.page.isDialog === true));
+    else if (key.name !== 'escape') {
+      screen.activity.tell('note', noEffectText(key.name, screen.page.isDialog === true));
+    }
     return true;
   }
 
@@ -187,13 +230,20 @@ export class ScreenSession {
     const { screen } = this;
     const [pane] = screen.layout(screen.page).find(([, area]) => contains(area, column, row)) ?? [];
     const isOnFooter = row === screen.size.height - 1;
-    if (screen.page.isDialog && pane === undefined && !isOnFooter) return;
+    if (screen.page.isDialog && pane === undefined && !isOnFooter) {
+      return;
+    }
     if (pane !== undefined) {
       this.#hold();
       screen.focus(pane);
     }
-    if (mouse === 'click') sliceLine(this.#frame?.rows[row] ?? [], column, column + 1)[0]?.onClick?.();
-    else this.#typedAhead.unshift(...Array(screen.page.isDialog ? 1 : 3).fill({ name: mouse, text: '' }));
+    if (mouse === 'click') {
+      sliceLine(this.#frame?.rows[row] ?? [], column, column + 1)[0]?.onClick?.();
+    } else {
+      this.#typedAhead.unshift(
+        ...Array(screen.page.isDialog ? 1 : 3).fill({ name: mouse, text: '' }),
+      );
+    }
   }
 
   #run(action: Action): void {
@@ -202,16 +252,27 @@ export class ScreenSession {
     const usesCursor = typeof action.key !== 'number' && !keysWithoutCursor.includes(action.key);
     const hasJumped = usesCursor && !this.#hold();
     try {
-      if (hasJumped && action.changes && action.key !== 'create')
-        throw new Error('The cursor has just moved to another row. Check it, and press the key again.');
-      const result = refusal === undefined ? action.run(running.signal) : this.screen.activity.tell('note', refusal);
-      if (result instanceof Promise) void this.#await(result, running);
+      if (hasJumped && action.changes && action.key !== 'create') {
+        throw new Error(
+          'The cursor has just moved to another row. Check it, and press the key again.',
+        );
+      }
+      const result =
+        refusal === undefined
+          ? action.run(running.signal)
+          : this.screen.activity.tell('note', refusal);
+      if (result instanceof Promise) {
+        void this.#await(result, running);
+      }
     } catch (error) {
       this.#fail(errorText(error));
     }
   }
 
-  /** Ties the focus and the cursor to their places. Returns false if one of them has only just jumped there. */
+  /**
+   * Ties the focus and the cursor to their places. Returns false if one of them has only just
+   * jumped there.
+   */
   #hold(): boolean {
     const { screen } = this;
     const wasRowSeen = screen.focused()?.holdCursor?.() ?? true;
@@ -223,16 +284,21 @@ export class ScreenSession {
     const failure = await result.then((value) => (value === false ? '' : undefined), errorText);
     if (this.#running === running) {
       this.#running = undefined;
-      if (failure !== undefined) this.#fail(failure);
+      if (failure !== undefined) {
+        this.#fail(failure);
+      }
     }
     this.#redraw(true);
   }
 
   /** Shows an error, and drops the keys that were typed in expectation of success. */
   #fail(sentence: string): void {
-    const text = `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
+    const text =
+      `${sentence} ${this.#typedAhead.length > 0 ? 'Keys typed since were dropped.' : ''}`.trim();
     this.#typedAhead = [];
-    if (text !== '') this.screen.activity.tell('error', text);
+    if (text !== '') {
+      this.screen.activity.tell('error', text);
+    }
   }
 
   #stopWaiting(): void {
@@ -247,9 +313,11 @@ export class ScreenSession {
 
   #interrupt(): void {
     const { activity, page, terminal } = this.screen;
-    if (activity.running !== undefined) activity.running.stop.abort();
-    else if (this.#isWarnedOfLoss || !page.hasUnsentText?.()) terminal.quit('quit');
-    else {
+    if (activity.running !== undefined) {
+      activity.running.stop.abort();
+    } else if (this.#isWarnedOfLoss || !page.hasUnsentText?.()) {
+      terminal.quit('quit');
+    } else {
       this.#isWarnedOfLoss = true;
       activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
     }
@@ -257,15 +325,19 @@ export class ScreenSession {
 }
 
 function editOf({ name, text }: KeyEvent): TextEdit | undefined {
-  return text === '' ? fieldKeys.find(({ keys }) => keys.includes(name))?.edit : { kind: 'insert', text };
+  return text === ''
+    ? fieldKeys.find(({ keys }) => keys.includes(name))?.edit
+    : { kind: 'insert', text };
 }
 
 /**
- * The keys that send the same bytes as a key without a meaning. Alt-X is Esc and X, typed fast. Ctrl-J is an Enter that
- * was typed before the screen had started.
+ * The keys that send the same bytes as a key without a meaning. Alt-X is Esc and X, typed fast.
+ * Ctrl-J is an Enter that was typed before the screen had started.
  */
 function otherReading({ name }: KeyEvent): KeyEvent[] {
-  if (name === 'ctrl-j') return [{ name: 'enter', text: '' }];
+  if (name === 'ctrl-j') {
+    return [{ name: 'enter', text: '' }];
+  }
   const [, rest] = /^alt-(.+)$/s.exec(name) ?? [];
   return rest === undefined
     ? []

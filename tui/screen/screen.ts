@@ -20,7 +20,10 @@ export interface ScreenView {
   watch?(screen: Screen): void;
   /** Creates the view's page. It lives until the screen connects to another broker. */
   open(screen: Screen): Page;
-  /** The entries that `:` offers in every view for the text typed so far. Their polls have keys that start with `palette`. */
+  /**
+   * The entries that `:` offers in every view for the text typed so far. Their polls have keys that
+   * start with `palette`.
+   */
   commands?(screen: Screen, typed: string): readonly Action[];
 }
 
@@ -55,13 +58,19 @@ export interface ScreenOptions extends Broker {
 /** The largest text that terminals reliably accept for the clipboard. */
 const copyBytesMax = 512 * 1024;
 
-/** The state that all views share: the connection, the open pages, the focus and the user's activity. */
+/**
+ * The state that all views share: the connection, the open pages, the focus and the user's
+ * activity.
+ */
 export class Screen {
   readonly views: readonly ScreenView[];
   readonly options: ScreenOptions;
   readonly terminal: Terminal;
   readonly activity = new Activity(() => this.redraw());
-  /** Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most four times a second. */
+  /**
+   * Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most
+   * four times a second.
+   */
   readonly redraw: (isUrgent?: boolean) => void;
   size: Size = { width: 80, height: 24 };
   /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
@@ -80,7 +89,12 @@ export class Screen {
   readonly #focus = new WeakMap<Page, Pane>();
   #leaving: Promise<unknown> = Promise.resolve();
 
-  constructor(views: readonly ScreenView[], options: ScreenOptions, terminal: Terminal, redraw: Screen['redraw']) {
+  constructor(
+    views: readonly ScreenView[],
+    options: ScreenOptions,
+    terminal: Terminal,
+    redraw: Screen['redraw'],
+  ) {
     this.views = views;
     this.options = options;
     this.terminal = terminal;
@@ -95,14 +109,21 @@ export class Screen {
     return this.connection.broker.client;
   }
 
-  /** Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`. */
+  /**
+   * Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`.
+   */
   read<T>(key: string, fetch: PollFetch<T>, options?: PollOptions): Reading<T> {
     return this.connection.polls.read(key, fetch, options);
   }
 
-  /** Returns state that lasts as long as the connection. `create` runs once, and also identifies the state. */
+  /**
+   * Returns state that lasts as long as the connection. `create` runs once, and also identifies the
+   * state.
+   */
   keep<T>(create: (screen: Screen) => T): T {
-    if (!this.#kept.has(create)) this.#kept.set(create, create(this));
+    if (!this.#kept.has(create)) {
+      this.#kept.set(create, create(this));
+    }
     return this.#kept.get(create) as T;
   }
 
@@ -122,7 +143,9 @@ export class Screen {
     this.view = this.views.find(({ name }) => name === viewName);
     this.#focus.delete(this.page);
     this.page.onShow?.();
-    if (rowName !== undefined) this.page.select?.(rowName);
+    if (rowName !== undefined) {
+      this.page.select?.(rowName);
+    }
   }
 
   /** Opens a page over the current one. Esc closes it. */
@@ -131,18 +154,27 @@ export class Screen {
   }
 
   close(page: Page = this.page): void {
-    if (!this.#opened.includes(page)) return;
+    if (!this.#opened.includes(page)) {
+      return;
+    }
     this.#opened = this.#opened.filter((each) => each !== page);
     page.onClose?.();
   }
 
-  /** Returns a function that comes back to this page and pane. A page that has cleaned up stays closed. */
+  /**
+   * Returns a function that comes back to this page and pane. A page that has cleaned up stays
+   * closed.
+   */
   bookmark(): () => void {
     const { page, zoomed } = this;
     const pane = this.focused();
     return () => {
-      if (!this.pages.includes(page) && page.onClose === undefined) this.open(page);
-      if (pane !== undefined) this.focus(pane);
+      if (!this.pages.includes(page) && page.onClose === undefined) {
+        this.open(page);
+      }
+      if (pane !== undefined) {
+        this.focus(pane);
+      }
       this.zoomed = zoomed;
     };
   }
@@ -167,36 +199,57 @@ export class Screen {
     const wanted = page.preferredPane?.() ?? this.#focus.get(page);
     const panes = this.focusable(page);
     const pane = panes.find((each) => each === wanted) ?? panes[0];
-    if (pane !== undefined) this.#focus.set(page, pane);
+    if (pane !== undefined) {
+      this.#focus.set(page, pane);
+    }
     return pane;
   }
 
   focus(pane: Pane): void {
     const page = this.pages.findLast((each) => this.focusable(each).includes(pane));
-    if (page !== undefined) this.#focus.set(page, pane);
+    if (page !== undefined) {
+      this.#focus.set(page, pane);
+    }
   }
 
   /** The reason why an action cannot run now, if there is one. */
   refusalOf({ changes, refusal }: Action): string | undefined {
-    if (changes && this.options.isReadOnly) return 'This screen is read-only: it was started with --read-only.';
+    if (changes && this.options.isReadOnly) {
+      return 'This screen is read-only: it was started with --read-only.';
+    }
     const { error } = this.connection.totals();
-    if (changes && hasCode(error, 'unreachable')) return errorText(error);
+    if (changes && hasCode(error, 'unreachable')) {
+      return errorText(error);
+    }
     return refusal || undefined;
   }
 
-  /** Puts text on the clipboard. If that may have failed, the answer says so, and offers `otherWay`. */
-  async copy(content: string | Uint8Array, name: string, otherWay = 'hold Shift and select it'): Promise<void> {
+  /**
+   * Puts text on the clipboard. If that may have failed, the answer says so, and offers `otherWay`.
+   */
+  async copy(
+    content: string | Uint8Array,
+    name: string,
+    otherWay = 'hold Shift and select it',
+  ): Promise<void> {
     const bytes = Buffer.from(content);
-    if (bytes.length > copyBytesMax) throw new Error('Too large to copy: the limit is 512 KiB. Save it as a file.');
+    if (bytes.length > copyBytesMax) {
+      throw new Error('Too large to copy: the limit is 512 KiB. Save it as a file.');
+    }
     const result = await this.terminal.copy(bytes);
-    if (result === 'copied') return this.activity.tell('ok', `Copied ${name}.`);
+    if (result === 'copied') {
+      return this.activity.tell('ok', `Copied ${name}.`);
+    }
     const install = result === 'no tool' ? ', or install xclip or wl-clipboard' : '';
-    this.activity.tell('note', `Asked the terminal to copy ${name}. If nothing pastes, ${otherWay}${install}.`);
+    this.activity.tell(
+      'note',
+      `Asked the terminal to copy ${name}. If nothing pastes, ${otherWay}${install}.`,
+    );
   }
 
   /**
-   * Switches to another broker. Only the log is kept, so no key can act on data of the previous one. Resolves when the
-   * previous one has got its messages back.
+   * Switches to another broker. Only the log is kept, so no key can act on data of the previous
+   * one. Resolves when the previous one has got its messages back.
    */
   connect(broker: Broker): Promise<void> {
     const left = this.disconnect(broker.client === this.client);
@@ -213,7 +266,9 @@ export class Screen {
   }
 
   #closeAll(): void {
-    for (const page of this.#opened.toReversed()) this.close(page);
+    for (const page of this.#opened.toReversed()) {
+      this.close(page);
+    }
   }
 }
 

@@ -22,13 +22,18 @@ export async function takeSnapshot(
   hasColor: boolean,
   signal: AbortSignal,
 ): Promise<string> {
-  if (isTooSmall(size)) throw usageError(`The smallest size is ${smallestSize.width}x${smallestSize.height}.`);
+  if (isTooSmall(size)) {
+    throw usageError(`The smallest size is ${smallestSize.width}x${smallestSize.height}.`);
+  }
   const { promise, resolve, reject } = Promise.withResolvers<Frame>();
   const session: ScreenSession = new ScreenSession(views, options, noTerminal, (frame) => {
     const { connection } = session.screen;
     const { error } = options.view === 'cluster' ? connection.cluster() : connection.totals();
-    if (error !== undefined && options.view !== 'contexts') reject(error);
-    else if (session.isSettled) resolve(frame);
+    if (error !== undefined && options.view !== 'contexts') {
+      reject(error);
+    } else if (session.isSettled) {
+      resolve(frame);
+    }
   });
   signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   try {

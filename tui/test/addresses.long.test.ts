@@ -10,16 +10,22 @@ const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
 /** Lets each of 1,000 sensors report once. Nothing is retained. */
 function report(chasqui: Chasqui, round: number) {
-  const reading = (sensor: number) => ({ payload: { temperature: sensor + round / 10, battery: 100 - round } });
+  const reading = (sensor: number) => ({
+    payload: { temperature: sensor + round / 10, battery: 100 - round },
+  });
   const sensors = Array.from({ length: 1_000 }, (_, sensor) => sensor);
-  return Promise.all(sensors.map((at) => chasqui.topic('plant').publish(`sensor-${at}/climate`, reading(at))));
+  return Promise.all(
+    sensors.map((at) => chasqui.topic('plant').publish(`sensor-${at}/climate`, reading(at))),
+  );
 }
 
 test('the keyboard finds what one sensor of 1,000 said last', () =>
   withUp(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     await chasqui.topics.create({ name: 'plant', partitions: 3 });
-    for (const round of [1, 2, 3]) await report(chasqui, round);
+    for (const round of [1, 2, 3]) {
+      await report(chasqui, round);
+    }
     await terminal.type('8');
     await terminal.until(/\[addresses 1,000\]/);
     await terminal.type('/sensor-742\r');
@@ -40,15 +46,21 @@ test('every node of a cluster lists the same addresses, also after a node has di
         const page = await own.topics.addresses({ limit: 500 });
         return page.incomplete === undefined && page.addresses === 1_000 && page;
       });
-      const batteries = rows.slice(1).map(({ values }) => JSON.parse(atob(values[0]!.payloadBase64)).battery);
+      const batteries = rows
+        .slice(1)
+        .map(({ values }) => JSON.parse(atob(values[0]!.payloadBase64)).battery);
       assert.equal(new Set(batteries), new Set([100 - round]));
     };
     await client.topics.create({ name: 'plant', partitions: 6 });
     await report(client, 1);
-    for (const node of ['n1', 'n2', 'n3'] as const) await expectRound(node, 1);
+    for (const node of ['n1', 'n2', 'n3'] as const) {
+      await expectRound(node, 1);
+    }
     await kill('n3');
     await report(client, 2);
-    for (const node of ['n1', 'n2'] as const) await expectRound(node, 2);
+    for (const node of ['n1', 'n2'] as const) {
+      await expectRound(node, 2);
+    }
   }));
 
 test.run();

@@ -11,7 +11,9 @@ test('as a background job, up runs the node without the screen; fg and Ctrl-C en
   withTemporaryFolder(async (folder) => {
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8', PS1: '> ' };
     await withTmuxTerminal({ size: wide, command: 'bash --norc -i', env }, async (terminal) => {
-      await terminal.type(`"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0 &\r`);
+      await terminal.type(
+        `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0 &\r`,
+      );
       await terminal.until(/node +http:\/\/127\.0\.0\.1:\d+$/m);
       assert.not.match(await terminal.until(/^stop /m), '"level":30');
       await terminal.type('clear; jobs\r');

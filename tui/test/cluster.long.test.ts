@@ -55,7 +55,9 @@ async function drainAndCancel(terminal: TmuxTerminal): Promise<void> {
 
 async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTerminal): Promise<void> {
   await kill('n3');
-  const text = await terminal.until(/on 2 nodes, but n3 is down.*n3 +✖ down +(✖ ){9} +· .* 9 missing a copy/s);
+  const text = await terminal.until(
+    /on 2 nodes, but n3 is down.*n3 +✖ down +(✖ ){9} +· .* 9 missing a copy/s,
+  );
   assert.equal(text.match(/(?<=n[12] +● live.*)[■★]/g)?.length, 9);
   assert.match(text, '★ new leader');
   assert.match(text.split('\n')[0]!, 'n3 down');

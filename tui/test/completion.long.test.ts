@@ -15,14 +15,17 @@ const shells = [
   { shell: 'fish', command: 'fish --no-config', load: 'chasqui completion fish | source' },
 ];
 
-for (const { shell, command, load } of shells)
+for (const { shell, command, load } of shells) {
   test(`${shell} completes commands, and the name of a queue that there is`, () =>
     withNode({}, ({ address, token }) =>
       withTemporaryFolder(async (folder) => {
         const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
         const body = JSON.stringify({ name: 'orders-of-today' });
         await fetch(`${address}/v1/queues`, { method: 'POST', headers, body });
-        writeFileSync(`${folder}/chasqui`, `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
+        writeFileSync(
+          `${folder}/chasqui`,
+          `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`,
+        );
         chmodSync(`${folder}/chasqui`, 0o755);
         const env = {
           CHASQUI_URL: address,
@@ -43,11 +46,15 @@ for (const { shell, command, load } of shells)
             const end = `try${++tries}`;
             await terminal.press('C-u');
             await terminal.type(`chasqui queue inf\torde\t${end}`);
-            assert.match(await terminal.until(new RegExp(end)), /chasqui queue info orders-of-today/);
+            assert.match(
+              await terminal.until(new RegExp(end)),
+              /chasqui queue info orders-of-today/,
+            );
             return true;
           });
         });
       }),
     ));
+}
 
 test.run();

@@ -20,7 +20,9 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     await terminal.press('Enter');
     await terminal.until(/\[1 queues.*▸ ✖ +orders/s);
     await terminal.type('D');
-    await terminal.until(/Dead letters of orders.*6 +rejected: card declined.*2 +rejected: no stock/s);
+    await terminal.until(
+      /Dead letters of orders.*6 +rejected: card declined.*2 +rejected: no stock/s,
+    );
     await terminal.type('l\rE');
     await terminal.until(/Edit and resend.*"order": 1001/s);
     await terminal.press('Up', 'Up', 'End', 'Left', 'BSpace', '9', 'Enter');

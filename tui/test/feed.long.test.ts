@@ -14,7 +14,9 @@ test('a feed of a filter counts thousands of messages, holds them in a pause, an
     const messages = orders(2_000);
     for (let sent = 500; sent <= 2_000; sent += 500) {
       await chasqui.topic('shop').publish('eu', messages.slice(sent - 500, sent));
-      await terminal.until(new RegExp(`${sent.toLocaleString('en')} seen, none skipped.*"order": 1499`, 's'));
+      await terminal.until(
+        new RegExp(`${sent.toLocaleString('en')} seen, none skipped.*"order": 1499`, 's'),
+      );
       await terminal.type('z');
       await terminal.until(/‖ paused/);
     }

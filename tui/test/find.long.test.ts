@@ -7,7 +7,9 @@ const test = testUnless(missingPackage('tmux'));
 test('? finds a key by its meaning, and : finds a queue and a command by name', () =>
   withUp(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
-    for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
+    for (const name of ['mail', 'orders', 'payments']) {
+      await chasqui.queues.create({ name });
+    }
     await terminal.type('?dead letter');
     await terminal.until(/M +Redrive all listed dead letters/);
     await terminal.press('Escape');

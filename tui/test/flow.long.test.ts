@@ -16,7 +16,9 @@ test('the user follows a red edge of the map to its error, retries, and sees the
     const stop = new AbortController();
     let isDown = true;
     const pay = async (): Promise<void> => {
-      if (isDown) throw new Error('database is down');
+      if (isDown) {
+        throw new Error('database is down');
+      }
     };
     const working = payments.work(pay, { signal: stop.signal, onError: () => {} });
     try {

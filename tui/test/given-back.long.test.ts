@@ -9,7 +9,16 @@ import { connect } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { isReady, readNote } from '../commands/up/local-node.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { assertGivenBack, main, narrow, processesOf, processOf, quit, wide, withUp } from './with-up.ts';
+import {
+  assertGivenBack,
+  main,
+  narrow,
+  processesOf,
+  processOf,
+  quit,
+  wide,
+  withUp,
+} from './with-up.ts';
 
 const test = testUnless(missingPackage('tmux'));
 const node = process.execPath;
@@ -23,7 +32,10 @@ test('Ctrl-C and SIGTERM close the screen and restore the terminal', async () =>
   await withUp(narrow, async (rig) => {
     process.kill(processOf(rig.folder, 'up'), 'SIGTERM');
     await assertGivenBack(rig);
-    assert.match(await rig.terminal.screen(), /node stopped[\s\S]*chasqui: Interrupted\. [\s\S]*exit code 130/);
+    assert.match(
+      await rig.terminal.screen(),
+      /node stopped[\s\S]*chasqui: Interrupted\. [\s\S]*exit code 130/,
+    );
   });
 });
 
@@ -37,7 +49,13 @@ test('after kill -9 of the screen its node ends too, and a new screen finds the 
     process.kill(processOf(folder, 'up'), 'SIGKILL');
     await waitUntil('the node has ended', () => !processIsAlive(serve));
     assert.not.ok(existsSync(`${folder}/data/node.json`), 'it ended cleanly');
-    const spawned = spawnChasqui(['up', '--data', `${folder}/data`, '--listen', 'http://127.0.0.1:0']);
+    const spawned = spawnChasqui([
+      'up',
+      '--data',
+      `${folder}/data`,
+      '--listen',
+      'http://127.0.0.1:0',
+    ]);
     await waitUntil('another serves', () => spawned.out() !== '' || undefined);
     await using chasqui = await connect({ context: 'local' });
     assert.is((await chasqui.queues.info('orders')).name, 'orders');
@@ -58,7 +76,8 @@ test('a node that dies is started again, and the screen reconnects', () =>
       const node = await readNote(`${folder}/data`);
       return node !== undefined && node.pid !== serve && (await isReady(node.address));
     });
-    // The screen refuses keys while it is disconnected. A new queue shows that it has reached the new process.
+    // The screen refuses keys while it is disconnected. A new queue shows that it has reached the
+    // new process.
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'after-restart' });
     await terminal.until(/● live[\s\S]*after-restart/);
@@ -74,29 +93,34 @@ test('Ctrl-Z gives the terminal to the shell, and fg brings the screen back in t
   withTemporaryFolder(async (folder) => {
     writeFileSync(`${folder}/rc`, "PS1='shell> '\n");
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
-    await withTmuxTerminal({ size: narrow, command: `exec bash --rcfile "${folder}/rc" -i`, env }, async (terminal) => {
-      await terminal.until(/shell>/);
-      // As npm does it: the program is not the leader of its group.
-      await terminal.type(`sh -c '"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0; exit'`);
-      await terminal.press('Enter');
-      await terminal.until(/● live/);
-      await terminal.press('C-z');
-      await terminal.until(/Stopped[\s\S]*shell>/);
-      assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '0 1');
-      await terminal.type('echo a command');
-      await terminal.press('Enter');
-      await terminal.until(/\na command/);
-      await terminal.resize(wide);
-      await terminal.type('fg');
-      await terminal.press('Enter');
-      await terminal.until(/● live[\s\S]*9 schedules[\s\S]*No queues yet/);
-      await terminal.type('c');
-      await terminal.until(/Create a queue/);
-      await terminal.press('Escape');
-      await terminal.until(/ c create /);
-      await quit(terminal);
-      assert.not.match(await terminal.until(/node stopped[\s\S]*shell>/), '[0n');
-    });
+    await withTmuxTerminal(
+      { size: narrow, command: `exec bash --rcfile "${folder}/rc" -i`, env },
+      async (terminal) => {
+        await terminal.until(/shell>/);
+        // As npm does it: the program is not the leader of its group.
+        await terminal.type(
+          `sh -c '"${node}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0; exit'`,
+        );
+        await terminal.press('Enter');
+        await terminal.until(/● live/);
+        await terminal.press('C-z');
+        await terminal.until(/Stopped[\s\S]*shell>/);
+        assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '0 1');
+        await terminal.type('echo a command');
+        await terminal.press('Enter');
+        await terminal.until(/\na command/);
+        await terminal.resize(wide);
+        await terminal.type('fg');
+        await terminal.press('Enter');
+        await terminal.until(/● live[\s\S]*9 schedules[\s\S]*No queues yet/);
+        await terminal.type('c');
+        await terminal.until(/Create a queue/);
+        await terminal.press('Escape');
+        await terminal.until(/ c create /);
+        await quit(terminal);
+        assert.not.match(await terminal.until(/node stopped[\s\S]*shell>/), '[0n');
+      },
+    );
     await waitUntil('no process is left', () => processesOf(folder).length === 0);
   }));
 
@@ -127,7 +151,9 @@ test('after any failure the terminal is restored before the error is printed', (
       );
       assert.is(await terminal.format('#{alternate_on} #{cursor_flag} #{wrap_flag}'), '0 1 1');
       const before = readFileSync(`${folder}/before`, 'utf8');
-      for (const [what] of failures) assert.is(readFileSync(`${folder}/${what}`, 'utf8'), before, what);
+      for (const [what] of failures) {
+        assert.is(readFileSync(`${folder}/${what}`, 'utf8'), before, what);
+      }
     });
   }));
 

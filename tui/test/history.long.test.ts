@@ -20,18 +20,26 @@ const envOf = ({ folder, token }: TestCluster) => ({
   ...(process.env.TZ && { TZ: process.env.TZ }),
 });
 
-function withScreen(cluster: TestCluster, view: string, body: (terminal: TmuxTerminal) => Promise<void>) {
+function withScreen(
+  cluster: TestCluster,
+  view: string,
+  body: (terminal: TmuxTerminal) => Promise<void>,
+) {
   const command = `exec "${process.execPath}" "${main}" ui --view ${view} --url ${cluster.address('n1')}`;
   return withTmuxTerminal({ size: wide, command, env: envOf(cluster) }, body);
 }
 
-const sum = (counts: History['in']) => counts.reduce<number>((total, count) => total + (count ?? 0), 0);
+const sum = (counts: History['in']) =>
+  counts.reduce<number>((total, count) => total + (count ?? 0), 0);
 
 /** Waits until the hour's history, as the leaders know it, has exactly this many messages. */
 function untilCounted(client: Chasqui, count: number): Promise<unknown> {
   const check = async () => {
     const history = await client.history({ span: '1h' });
-    assert.equal([history.missingPartitions, sum(history.in), history.backlog.at(-1)], [0, count, count]);
+    assert.equal(
+      [history.missingPartitions, sum(history.in), history.backlog.at(-1)],
+      [0, count, count],
+    );
     return true;
   };
   return waitUntil('the history has all messages', check, slowly);
@@ -41,12 +49,16 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
   withCluster(async (cluster) => {
     const { client } = cluster;
     const names = [...'abcdefghijkl'];
-    for (const name of names) await client.queues.create({ name });
-    const sendToAll = () => Promise.all(names.map((name) => client.queue(name).send({ payload: 1 })));
+    for (const name of names) {
+      await client.queues.create({ name });
+    }
+    const sendToAll = () =>
+      Promise.all(names.map((name) => client.queue(name).send({ payload: 1 })));
     await withScreen(cluster, 'home', async (terminal) => {
       await sendToAll();
       await terminal.until(/waiting +12 /);
-      // A clean stop writes a checkpoint, so after the kill n3 cannot count the first messages from its log.
+      // A clean stop writes a checkpoint, so after the kill n3 cannot count the first messages from
+      // its log.
       await cluster.kill('n3', 'SIGTERM');
       await terminal.until(/n3 stopped.* ▼|▼ .*n3 stopped/);
       await startAndLead(cluster);
@@ -54,7 +66,8 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
       await terminal.until(/n3 down.* ▼|▼ .*n3 down/);
       await sendToAll();
       await untilCounted(client, 24);
-      // The backlog has no hole after it has risen: the lowest row of its curve has no zero and no unknown time.
+      // The backlog has no hole after it has risen: the lowest row of its curve has no zero and no
+      // unknown time.
       await terminal.until(/waiting +24 [^└]* ·*[⢀⣀]*[^ ⣀·]{2,}└ 0/);
       await startAndLead(cluster);
       await untilCounted(client, 24);
@@ -64,7 +77,9 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
 async function startAndLead({ start, client }: TestCluster): Promise<void> {
   await start('n3');
   const leads = async () =>
-    (await client.cluster()).nodes.some((node) => node.name === 'n3' && node.live && node.leads > 1);
+    (await client.cluster()).nodes.some(
+      (node) => node.name === 'n3' && node.live && node.leads > 1,
+    );
   await waitUntil('n3 leads again', leads, slowly);
 }
 
@@ -73,22 +88,34 @@ test('a screen that opens after an incident and a restart of all nodes shows whe
     const { client } = cluster;
     await client.queues.create({ name: 'payments' });
     const queue = client.queue('payments');
-    for (let order = 0; order < 3; order++) await queue.send({ payload: order });
+    for (let order = 0; order < 3; order++) {
+      await queue.send({ payload: order });
+    }
     let failures = 0;
     const stop = new AbortController();
     const work = queue.work(
       () => {
-        if (failures++ < 3) throw new Error('database is down');
+        if (failures++ < 3) {
+          throw new Error('database is down');
+        }
       },
       { signal: stop.signal, onError: () => {} },
     );
-    await waitUntil('the incident is over', async () => (await queue.info()).counts.acked === 3, slowly);
+    await waitUntil(
+      'the incident is over',
+      async () => (await queue.info()).counts.acked === 3,
+      slowly,
+    );
     stop.abort();
     await work;
-    const began = timeOfDayText(Date.parse((await client.queues.history('payments')).errors[0]!.firstAt));
+    const began = timeOfDayText(
+      Date.parse((await client.queues.history('payments')).errors[0]!.firstAt),
+    );
     const nodes = ['n1', 'n2', 'n3'] as const;
     await Promise.all(nodes.map((name) => cluster.kill(name, 'SIGTERM')));
-    for (const name of nodes) await cluster.start(name);
+    for (const name of nodes) {
+      await cluster.start(name);
+    }
     await waitUntil('n1 serves', () => cluster.address('n1'), slowly);
     await withScreen(cluster, 'queues', async (terminal) => {
       await terminal.until(/╭ payments /);
@@ -96,9 +123,12 @@ test('a screen that opens after an incident and a restart of all nodes shows whe
       await terminal.until(new RegExp(`3× .*database is down.*${began}.*▼.*\\[1h\\]`, 's'));
       await terminal.until(/Keeps up/);
     });
-    const shell = spawnChasqui(['queue', 'history', 'payments', '--json', '--url', cluster.address('n1')], {
-      env: envOf(cluster),
-    });
+    const shell = spawnChasqui(
+      ['queue', 'history', 'payments', '--json', '--url', cluster.address('n1')],
+      {
+        env: envOf(cluster),
+      },
+    );
     await shell.ended;
     const { done, failed, marks }: History = JSON.parse(shell.out());
     assert.equal([sum(done), sum(failed), marks[0]!.what], [3, 3, 'failing']);

@@ -6,13 +6,17 @@ const test = testUnless(missingPackage('tmux'));
 
 test('on home a new user creates a queue and a topic, subscribes, sends, and sees both messages in the feed', () =>
   withUp(narrow, async ({ terminal }) => {
-    await terminal.until(/T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages appear here/s);
+    await terminal.until(
+      /T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages appear here/s,
+    );
     await terminal.type('corders\rpfor the queue\r');
     await terminal.until(/Live feed.*orders +for the queue/s);
     await terminal.type('\tcshop\rSreadings\r');
     await terminal.until(/└ readings/);
     await terminal.type('pfor the topic\r');
-    const home = await terminal.until(/└ readings +1 .*Live feed.*shop +for the topic.*orders +for the queue/s);
+    const home = await terminal.until(
+      /└ readings +1 .*Live feed.*shop +for the topic.*orders +for the queue/s,
+    );
     assert.match(home, '[0 home]');
     await terminal.type('jr');
     await terminal.until(/Received .*for the topic/);

@@ -21,7 +21,9 @@ test('the user sees that a queue fails, reads the error, and retries two message
     const stop = new AbortController();
     let isDown = true;
     const pay = async (): Promise<void> => {
-      if (isDown) throw new Error('database is down');
+      if (isDown) {
+        throw new Error('database is down');
+      }
     };
     const working = payments.work(pay, { signal: stop.signal, onError: () => {} });
     const acked = (count: number) =>
@@ -55,7 +57,8 @@ test('keys stop a node of a local cluster, start it again and kill it, and messa
     const command = `"${process.execPath}" "${main}" up --mqtt-port 0 --nodes 3 --data "${folder}/data"; echo "exit code $?"; cat`;
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
     const processOfN2 = (): number =>
-      (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).serving!.nodes[1]!.pid;
+      (JSON.parse(readFileSync(`${folder}/data/cluster.json`, 'utf8')) as ClusterNote).serving!
+        .nodes[1]!.pid;
     const isSound = /n2 +● live.*✔ all have a leader and their copies/s;
     await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
       await terminal.until(/No queues yet/, longPatienceMs);

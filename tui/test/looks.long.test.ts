@@ -13,17 +13,25 @@ test('a terminal without Unicode gets ASCII, and one that reports a white backgr
   withTemporaryFolder(async (folder) => {
     const up = `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
     const command = `LC_ALL=C TERM=xterm-256color ${up}; echo "exit code $?"; cat`;
-    await withTmuxTerminal({ size: narrow, command, env: { CHASQUI_CONFIG_DIR: folder } }, async (terminal) => {
-      await terminal.until(/\* live/);
-      await terminal.type('corders\r');
-      assert.not.match(await terminal.until(/^ chasqui admin@local [\s\S]*\|> +orders/), /[^\n -~]/);
-      await terminal.type('\u001b]11;rgb:ffff/ffff/ffff\u001b\\');
-      await waitUntil('the selection is light', async () => (await terminal.styled()).includes('48;5;254m'));
-      await terminal.type('y');
-      await terminal.until(/\+ Queues [\s\S]*to copy orders/);
-      await terminal.press('C-c');
-      await terminal.until(/exit code 0/);
-    });
+    await withTmuxTerminal(
+      { size: narrow, command, env: { CHASQUI_CONFIG_DIR: folder } },
+      async (terminal) => {
+        await terminal.until(/\* live/);
+        await terminal.type('corders\r');
+        assert.not.match(
+          await terminal.until(/^ chasqui admin@local [\s\S]*\|> +orders/),
+          /[^\n -~]/,
+        );
+        await terminal.type('\u001b]11;rgb:ffff/ffff/ffff\u001b\\');
+        await waitUntil('the selection is light', async () =>
+          (await terminal.styled()).includes('48;5;254m'),
+        );
+        await terminal.type('y');
+        await terminal.until(/\+ Queues [\s\S]*to copy orders/);
+        await terminal.press('C-c');
+        await terminal.until(/exit code 0/);
+      },
+    );
     await waitUntil('no process is left', () => processesOf(folder).length === 0);
   }));
 
@@ -34,17 +42,20 @@ test('each frame is followed by a request for its receipt, and the last one is e
     // Without `alternate-screen`, tmux behaves like GNU screen.
     const setUp = `tmux set -g alternate-screen off \\; pipe-pane "cat > '${log}'"`;
     const command = `${setUp}; "${process.execPath}" "${program}" http://127.0.0.1:9 never; echo "exit code $?"; cat`;
-    await withTmuxTerminal({ size: narrow, command, env: { LANG: 'C.UTF-8' } }, async (terminal) => {
-      const requests = () => readFileSync(log, 'utf8').split('\u001b[5n').length - 1;
-      await terminal.until(/q quit/);
-      let presses = 0;
-      await waitUntil('three frames have asked for a receipt', async () => {
-        await terminal.press(presses++ % 2 === 0 ? '1' : '2');
-        return requests() > 3;
-      });
-      await terminal.press('C-c');
-      assert.is((await terminal.until(/exit code/)).trim(), 'exit code 0');
-    });
+    await withTmuxTerminal(
+      { size: narrow, command, env: { LANG: 'C.UTF-8' } },
+      async (terminal) => {
+        const requests = () => readFileSync(log, 'utf8').split('\u001b[5n').length - 1;
+        await terminal.until(/q quit/);
+        let presses = 0;
+        await waitUntil('three frames have asked for a receipt', async () => {
+          await terminal.press(presses++ % 2 === 0 ? '1' : '2');
+          return requests() > 3;
+        });
+        await terminal.press('C-c');
+        assert.is((await terminal.until(/exit code/)).trim(), 'exit code 0');
+      },
+    );
   }));
 
 test.run();

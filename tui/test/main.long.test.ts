@@ -9,7 +9,10 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { program, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 
-/** Prints the name of each package that is loaded. In the bundle, a comment names the origin of each part. */
+/**
+ * Prints the name of each package that is loaded. In the bundle, a comment names the origin of each
+ * part.
+ */
 const spy = `data:text/javascript,${encodeURIComponent(`
   import { registerHooks } from 'node:module';
   registerHooks({ load(url, context, next) {
@@ -22,7 +25,10 @@ const spy = `data:text/javascript,${encodeURIComponent(`
 
 function packagesLoadedBy(...args: string[]): Set<string> {
   const env = { ...process.env, CHASQUI_URL: 'http://127.0.0.1:1', CHASQUI_TOKEN: 'x' };
-  const { stderr } = spawnSync(process.execPath, ['--import', spy, program, ...args], { encoding: 'utf8', env });
+  const { stderr } = spawnSync(process.execPath, ['--import', spy, program, ...args], {
+    encoding: 'utf8',
+    env,
+  });
   return new Set([...stderr.matchAll(/^LOADED (.*)$/gm)].map(([, name]) => name!));
 }
 
@@ -35,8 +41,16 @@ test('commands load neither React nor Ink, and the SDK only when they talk to a 
   for (const command of commands) {
     assert.equal(packagesLoadedBy(...command.split(' ')), new Set(['commander']), command);
   }
-  for (const command of ['queue ls --timeout 50ms', 'queue send q 1 --timeout 50ms', 'whoami --timeout 50ms']) {
-    assert.equal(packagesLoadedBy(...command.split(' ')), new Set(['commander', 'undici']), command);
+  for (const command of [
+    'queue ls --timeout 50ms',
+    'queue send q 1 --timeout 50ms',
+    'whoami --timeout 50ms',
+  ]) {
+    assert.equal(
+      packagesLoadedBy(...command.split(' ')),
+      new Set(['commander', 'undici']),
+      command,
+    );
   }
 });
 
@@ -44,12 +58,18 @@ test('in the bundle, a command asks a proxy for a tunnel', async () => {
   const asked = new Set<string | undefined>();
   const proxy = createServer().on('connect', (request, socket) => {
     asked.add(request.url);
-    socket.on('error', () => {}); // Killing the command resets the connection if it has not read the answer yet.
+    // Killing the command resets the connection if it has not read the answer yet.
+    socket.on('error', () => {});
     socket.end('HTTP/1.1 403 Forbidden\r\n\r\n');
   });
   await once(proxy.listen(0, '127.0.0.1'), 'listening');
   const { port } = proxy.address() as AddressInfo;
-  const env = { NODE_USE_ENV_PROXY: '1', https_proxy: `http://127.0.0.1:${port}`, no_proxy: '', CHASQUI_TOKEN: 'x' };
+  const env = {
+    NODE_USE_ENV_PROXY: '1',
+    https_proxy: `http://127.0.0.1:${port}`,
+    no_proxy: '',
+    CHASQUI_TOKEN: 'x',
+  };
   const command = spawnChasqui(['queue', 'ls', '--url', `https://0.0.0.0:${port}`], { env });
   await Promise.race([once(proxy, 'connect'), command.ended]);
   command.child.kill('SIGKILL');
@@ -73,15 +93,28 @@ test('in the bundle, a plugin shares the classes of the node, and stack traces n
         process.exit();
       } };`,
     );
-    const args = ['serve', '--data', join(folder, 'data'), '--plugin', plugin, '--listen', 'probe://127.0.0.1:0'];
-    const { stdout, stderr } = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
+    const args = [
+      'serve',
+      '--data',
+      join(folder, 'data'),
+      '--plugin',
+      plugin,
+      '--listen',
+      'probe://127.0.0.1:0',
+    ];
+    const { stdout, stderr } = spawnSync(process.execPath, [program, ...args], {
+      encoding: 'utf8',
+    });
     assert.match(stdout, 'isShared', stderr);
     const { isShared, stack, entry } = JSON.parse(stdout);
     assert.equal([isShared, entry.endsWith('/dist/bundle/plugin.js')], [true, true]);
     const place = /at create \((.*load-plugins\.[jt]s):(\d+)\)/;
     assert.match(stack, place, stack);
     const [, file, line] = place.exec(stack)!;
-    assert.match(readFileSync(new URL(file!), 'utf8').split('\n')[Number(line) - 1]!, 'plugin.create(url');
+    assert.match(
+      readFileSync(new URL(file!), 'utf8').split('\n')[Number(line) - 1]!,
+      'plugin.create(url',
+    );
   }));
 
 test.run();

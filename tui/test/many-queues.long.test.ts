@@ -16,7 +16,9 @@ test('one queue among 2,000 is found by its trouble, by paging, by a search and 
       chasqui,
       Array.from({ length: count }, (_, index) => nameOf(index)),
     );
-    for (let index = 0; index < 3; index += 1) await chasqui.queue(nameOf(707)).send({ payload: index });
+    for (let index = 0; index < 3; index += 1) {
+      await chasqui.queue(nameOf(707)).send({ payload: index });
+    }
     await terminal.until(/ 1 of 2,000 /);
     await terminal.type('1G');
     await terminal.until(/▸ +q-001999[\s\S]*2,000 of 2,000/);
@@ -24,7 +26,9 @@ test('one queue among 2,000 is found by its trouble, by paging, by a search and 
     await terminal.press(...Array<string>(50).fill('PageUp'), 'y');
     const [, copied] = /to copy q-(\d+)/.exec(await terminal.until(/to copy q-\d{6}/))!;
     assert.ok(Number(copied) < 1_750, copied);
-    await terminal.until(new RegExp(`▸ +q-${copied}[^]* ${(Number(copied) + 1).toLocaleString('en')} of 2,000`));
+    await terminal.until(
+      new RegExp(`▸ +q-${copied}[^]* ${(Number(copied) + 1).toLocaleString('en')} of 2,000`),
+    );
     await terminal.type('g');
     await terminal.until(/▸ +! +q-000707 +3[\s\S]*No consumers, 3 waiting/);
     await terminal.type('/99 19');

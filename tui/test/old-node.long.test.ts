@@ -16,23 +16,35 @@ function findOldNode(): string | undefined {
 }
 
 function majorOf(node: string): number {
-  return Number(spawnSync(node, ['-p', 'process.versions.node'], { encoding: 'utf8' }).stdout.split('.')[0]);
+  return Number(
+    spawnSync(node, ['-p', 'process.versions.node'], { encoding: 'utf8' }).stdout.split('.')[0],
+  );
 }
 
 const oldNode = findOldNode();
 const test = testUnless(oldNode === undefined ? 'no Node older than 24 is on the PATH' : undefined);
 
 /** `serve` begun by the old Node, once it serves. */
-async function withServe(body: (serve: Spawned & { readonly nodePid: number }) => Promise<void>): Promise<void> {
+async function withServe(
+  body: (serve: Spawned & { readonly nodePid: number }) => Promise<void>,
+): Promise<void> {
   await withTemporaryFolder(async (data) => {
-    const serve = spawnChasqui(['serve', '--data', data, '--store', 'memory:', '--listen', 'http://127.0.0.1:0'], {
-      node: oldNode!,
-    });
-    const nodePid = await waitUntil('it serves', () => (JSON.parse(serve.out()) as { pid: number }).pid);
+    const serve = spawnChasqui(
+      ['serve', '--data', data, '--store', 'memory:', '--listen', 'http://127.0.0.1:0'],
+      {
+        node: oldNode!,
+      },
+    );
+    const nodePid = await waitUntil(
+      'it serves',
+      () => (JSON.parse(serve.out()) as { pid: number }).pid,
+    );
     try {
       await body({ ...serve, nodePid });
     } finally {
-      if (processIsAlive(nodePid)) process.kill(nodePid, 'SIGKILL');
+      if (processIsAlive(nodePid)) {
+        process.kill(nodePid, 'SIGKILL');
+      }
     }
   });
 }
@@ -47,7 +59,10 @@ test('an old Node hands over to the one in node_modules, with output, exit code 
 
 test('without a newer one it names the version and the command that helps', () => {
   const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };
-  const { status, stderr, stdout } = spawnSync(oldNode!, [program, 'up'], { encoding: 'utf8', env });
+  const { status, stderr, stdout } = spawnSync(oldNode!, [program, 'up'], {
+    encoding: 'utf8',
+    env,
+  });
   assert.is(status, 1);
   assert.match(
     stderr,
@@ -91,7 +106,9 @@ const oldProgram = `
 test('programs with the SDK run in the old Node itself', () =>
   withNode(async ({ url, tokenOf }) => {
     const env = { ...process.env, CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') };
-    const run = promisify(execFile)(oldNode!, ['--input-type=module', '--eval', oldProgram], { env });
+    const run = promisify(execFile)(oldNode!, ['--input-type=module', '--eval', oldProgram], {
+      env,
+    });
     assert.equal(JSON.parse((await run).stdout), { seen: [0, 1, 2], acked: 2, dead: 1 });
   }));
 

@@ -33,7 +33,9 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
       await terminal.until(/queue orders: ready, not delivered yet/);
       await terminal.type('w');
       await terminal.until(/Saved as/);
-      assert.equal(JSON.parse(readFileSync(`${folder}/message-${id}.json`, 'utf8')), { city: 'Cusco' });
+      assert.equal(JSON.parse(readFileSync(`${folder}/message-${id}.json`, 'utf8')), {
+        city: 'Cusco',
+      });
       await terminal.type('o');
       await terminal.until(/"city": "Cusco"[\s\S]*Return goes on/);
       assert.is(await terminal.format('#{alternate_on}'), '0');
@@ -59,7 +61,9 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
         received.map((message) => message.json()),
         [{ city: 'Lima' }],
       );
-      for (const message of received) await message.ack();
+      for (const message of received) {
+        await message.ack();
+      }
       await terminal.press('C-c');
       await terminal.until(/exit code 0/);
     },
@@ -82,7 +86,8 @@ test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGI
       await terminal.press('Enter');
       await terminal.until(/● live.*Message \d+-\d+/s);
       process.kill(processOf(folder, 'up'), 'SIGINT');
-      // Signals are handled in order, so the new size shows that SIGINT has arrived before the next key.
+      // Signals are handled in order, so the new size shows that SIGINT has arrived before the next
+      // key.
       await terminal.resize({ columns: 120, rows: 40 });
       await terminal.until(/9 schedules|exit code/);
       await terminal.type('w');

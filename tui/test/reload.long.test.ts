@@ -23,13 +23,29 @@ interface Service extends Spawned {
 }
 
 /** `serve` over TLS without a terminal, with the certificate of n1, and that of n2 at hand. */
-function withService(body: (service: Service, other: { cert: string; key: string }) => Promise<void>): Promise<void> {
+function withService(
+  body: (service: Service, other: { cert: string; key: string }) => Promise<void>,
+): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n1', 'n2'], hosts: ['127.0.0.1'], now: Date.now() });
+    const made = makeDevCertificates({
+      folder,
+      nodes: ['n1', 'n2'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
     const ca = readFileSync(made.ca, 'utf8');
     const { cert, key } = made.nodes.get('n1')!;
-    const place = ['--data', join(folder, 'data'), '--store', 'memory:', '--listen', 'https://127.0.0.1:0'];
-    const serve = spawnChasqui(['serve', ...place, '--tls-cert', cert, '--tls-key', key], { detached: true });
+    const place = [
+      '--data',
+      join(folder, 'data'),
+      '--store',
+      'memory:',
+      '--listen',
+      'https://127.0.0.1:0',
+    ];
+    const serve = spawnChasqui(['serve', ...place, '--tls-cert', cert, '--tls-key', key], {
+      detached: true,
+    });
     try {
       const { addresses } = await waitUntil('it serves', () => JSON.parse(serve.out()));
       const port = Number(new URL(addresses[0]).port);
@@ -42,13 +58,20 @@ function withService(body: (service: Service, other: { cert: string; key: string
             return { name: String(socket.getPeerCertificate().subject.CN), socket };
           },
           renew(newCert, newKey) {
-            if (newCert !== undefined) copyFileSync(newCert, cert);
-            if (newKey !== undefined) copyFileSync(newKey, key);
+            if (newCert !== undefined) {
+              copyFileSync(newCert, cert);
+            }
+            if (newKey !== undefined) {
+              copyFileSync(newKey, key);
+            }
           },
           async reload() {
             const before = serve.err().length;
             serve.child.kill('SIGHUP');
-            return waitUntil('the log says something', () => serve.err().slice(before) || undefined);
+            return waitUntil(
+              'the log says something',
+              () => serve.err().slice(before) || undefined,
+            );
           },
         },
         made.nodes.get('n2')!,
@@ -73,7 +96,9 @@ test('at SIGHUP a service shows a renewed certificate at once, and connections s
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
     const [answer] = await once(before.socket, 'data');
     assert.match(String(answer), /^HTTP\/1\.1 200/);
-    for (const { socket } of [before, after]) socket.destroy();
+    for (const { socket } of [before, after]) {
+      socket.destroy();
+    }
   }));
 
 test('a certificate that is of no use is told, and the one before stays', () =>
@@ -91,8 +116,9 @@ test('a certificate that is of no use is told, and the one before stays', () =>
 test('a node ends cleanly with the terminal that it was started in', () =>
   withTemporaryFolder(async (folder) => {
     const serve = `"${process.execPath}" "${main}" serve --data "${folder}/data" --listen http://127.0.0.1:0`;
-    await withTmuxTerminal({ size: narrow, command: `${serve} > "${folder}/log" 2>&1 < /dev/null` }, () =>
-      waitUntil('it serves', () => existsSync(`${folder}/data/node.json`)),
+    await withTmuxTerminal(
+      { size: narrow, command: `${serve} > "${folder}/log" 2>&1 < /dev/null` },
+      () => waitUntil('it serves', () => existsSync(`${folder}/data/node.json`)),
     );
     await waitUntil('it has ended', () => processesOf(folder).length === 0);
     assert.not(existsSync(`${folder}/data/node.json`));

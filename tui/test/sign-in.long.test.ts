@@ -37,19 +37,22 @@ test('a user whose local node is down can connect to another broker', () =>
       const nodes = [`http://127.0.0.1:${(await freePorts(1))[0]}`];
       await new ContextStore(folder).save('local', { nodes }, { makeCurrent: true });
       const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
-      await withTmuxTerminal({ size: narrow, command: `${chasqui} ui; echo left $?; cat`, env }, async (terminal) => {
-        await terminal.until(/Start one here\?/);
-        await terminal.type('n\r');
-        await terminal.until(/✖ disconnected[\s\S]*▸ local/);
-        await terminal.type(`ctest\t${url}\r`);
-        await terminal.until(/✔ Context test added/);
-        await terminal.press('Enter');
-        await terminal.until(/Log in to test/);
-        await terminal.type(`ana\t${password}\r`);
-        await terminal.until(/^ chasqui \w+@test .*● live[\s\S]*No queues yet/);
-        await quit(terminal);
-        await terminal.until(/left 0/);
-      });
+      await withTmuxTerminal(
+        { size: narrow, command: `${chasqui} ui; echo left $?; cat`, env },
+        async (terminal) => {
+          await terminal.until(/Start one here\?/);
+          await terminal.type('n\r');
+          await terminal.until(/✖ disconnected[\s\S]*▸ local/);
+          await terminal.type(`ctest\t${url}\r`);
+          await terminal.until(/✔ Context test added/);
+          await terminal.press('Enter');
+          await terminal.until(/Log in to test/);
+          await terminal.type(`ana\t${password}\r`);
+          await terminal.until(/^ chasqui \w+@test .*● live[\s\S]*No queues yet/);
+          await quit(terminal);
+          await terminal.until(/left 0/);
+        },
+      );
     }),
   ));
 

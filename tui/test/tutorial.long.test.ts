@@ -56,8 +56,9 @@ const defaultAddresses = ['127.0.0.1:7470', '127.0.0.1:1883'];
 const prompt = /exit \d+>\s*$/;
 
 /**
- * Reduces text to its words, without borders and without the values that vary: ids, ages and temperatures.
- * In a busy cluster a third copy may lag, and a send may be confirmed only by its retry. Both count as a normal send.
+ * Reduces text to its words, without borders and without the values that vary: ids, ages and
+ * temperatures. In a busy cluster a third copy may lag, and a send may be confirmed only by its
+ * retry. Both count as a normal send.
  */
 const essence = (text: string): string =>
   text
@@ -72,8 +73,8 @@ const inBackticks = (text = ''): string[] => text.split('`').filter((_, index) =
 /** Waits until a terminal shows these words. The error contains what it showed instead. */
 async function see(terminal: TmuxTerminal, words: string): Promise<void> {
   const isShown = async () => essence(await terminal.screen()).includes(essence(words));
-  await waitUntil(`"${words}" is shown`, isShown, { ...slowly, everyMs: 200 }).catch(async (error: Error) =>
-    assert.unreachable(`${error.message}\n${await terminal.screen()}`),
+  await waitUntil(`"${words}" is shown`, isShown, { ...slowly, everyMs: 200 }).catch(
+    async (error: Error) => assert.unreachable(`${error.message}\n${await terminal.screen()}`),
   );
 }
 
@@ -100,14 +101,31 @@ class Reader {
 
   async follow({ 0: text, groups }: RegExpExecArray): Promise<void> {
     const { language, block, title, picture, file, place, keys, printed, words } = groups!;
-    for (const key of inBackticks(keys)) await this.#press(key);
-    for (const line of inBackticks(printed)) await see(this.#terminal, line);
-    if (place) this.#terminal = this.#terminals[places.indexOf(place.toLowerCase()) % 3]!;
-    if (file) this.#file = file;
-    if (words) await this.#read(words);
-    if (picture) await this.#takePicture(picture, title!);
-    if (language === 'js') writeFileSync(join(this.#clone, this.#file), block!);
-    else if (language) for (const command of readShellBlocks(text)) await this.#run(command);
+    for (const key of inBackticks(keys)) {
+      await this.#press(key);
+    }
+    for (const line of inBackticks(printed)) {
+      await see(this.#terminal, line);
+    }
+    if (place) {
+      this.#terminal = this.#terminals[places.indexOf(place.toLowerCase()) % 3]!;
+    }
+    if (file) {
+      this.#file = file;
+    }
+    if (words) {
+      await this.#read(words);
+    }
+    if (picture) {
+      await this.#takePicture(picture, title!);
+    }
+    if (language === 'js') {
+      writeFileSync(join(this.#clone, this.#file), block!);
+    } else if (language) {
+      for (const command of readShellBlocks(text)) {
+        await this.#run(command);
+      }
+    }
   }
 
   async #read(words: string): Promise<void> {
@@ -117,53 +135,93 @@ class Reader {
 
   async #press(key: string): Promise<void> {
     // The screen refuses a change on a row to which the cursor has only just jumped.
-    await waitUntil('the reader has seen the cursor', () => performance.now() - this.#readAt > reactionMs);
+    await waitUntil(
+      'the reader has seen the cursor',
+      () => performance.now() - this.#readAt > reactionMs,
+    );
     await this.#terminal.press(tmuxKeys[key] ?? key);
-    if (key === 'Ctrl-C') await this.#terminal.until(prompt, longPatienceMs);
+    if (key === 'Ctrl-C') {
+      await this.#terminal.until(prompt, longPatienceMs);
+    }
   }
 
   async #run({ command, expected }: ShellCommand): Promise<void> {
     const terminal = this.#terminal;
-    const typed = this.#addresses.reduce((all, real, at) => all.replace(defaultAddresses[at]!, real), command);
+    const typed = this.#addresses.reduce(
+      (all, real, at) => all.replace(defaultAddresses[at]!, real),
+      command,
+    );
     // A busy machine may need more than the default time limit of a call.
-    const more = /^chasqui (?:queue|topic|sub) /.test(command) ? ` --timeout ${longPatienceMs}ms` : anyPorts[command];
+    const more = /^chasqui (?:queue|topic|sub) /.test(command)
+      ? ` --timeout ${longPatienceMs}ms`
+      : anyPorts[command];
     await terminal.until(prompt);
     const start = `command ${++this.#commands}`; // Tells this output from the one before.
     await terminal.type(`clear; echo ${start}; ${typed}${more ?? ''}\r`);
-    if (command in anyPorts) return await this.#awaitScreen(command);
+    if (command in anyPorts) {
+      return await this.#awaitScreen(command);
+    }
     // The worker and the device go on running.
-    if (command.startsWith('node ')) return await see(terminal, expected.join('\n'));
-    const shown = await terminal.until(new RegExp(`^${start}\n.*${prompt.source}`, 's'), longPatienceMs);
+    if (command.startsWith('node ')) {
+      return await see(terminal, expected.join('\n'));
+    }
+    const shown = await terminal.until(
+      new RegExp(`^${start}\n.*${prompt.source}`, 's'),
+      longPatienceMs,
+    );
     assert.is(essence(shown), essence([start, ...expected, 'exit 0>'].join('\n')), command);
   }
 
   async #awaitScreen(command: string): Promise<void> {
     const isOpen = async () => (await this.#screen.format('#{alternate_on}')) === '1';
     await waitUntil(`${command} opens the screen`, isOpen, slowly);
-    if (command !== 'npm start') return;
-    const read = () => JSON.parse(readFileSync(join(this.#data, 'node.json'), 'utf8')) as { addresses: string[] };
-    this.#addresses = (await waitUntil('the node listens', () => read().addresses)).map((url) => new URL(url).host);
+    if (command !== 'npm start') {
+      return;
+    }
+    const read = () =>
+      JSON.parse(readFileSync(join(this.#data, 'node.json'), 'utf8')) as { addresses: string[] };
+    this.#addresses = (await waitUntil('the node listens', () => read().addresses)).map(
+      (url) => new URL(url).host,
+    );
   }
 
   /** Saves the screen as a picture, with the addresses that a reader's node has. */
   async #takePicture(file: string, title: string): Promise<void> {
-    if (process.env.UPDATE_FRAMES !== '1') return;
+    if (process.env.UPDATE_FRAMES !== '1') {
+      return;
+    }
     const frames = new Set<string>();
-    const isFilled = async () => frames.add(await this.#screen.screen()).size > (file.includes('device') ? 20 : 3);
+    const isFilled = async () =>
+      frames.add(await this.#screen.screen()).size > (file.includes('device') ? 20 : 3);
     await waitUntil('the charts have moved on', isFilled, { ...slowly, everyMs: 1_000 });
     const styled = await this.#screen.styled();
-    const frame = this.#addresses.reduce((all, real, at) => all.replaceAll(real, defaultAddresses[at]!), styled);
+    const frame = this.#addresses.reduce(
+      (all, real, at) => all.replaceAll(real, defaultAddresses[at]!),
+      styled,
+    );
     writeFileSync(join('docs', file), drawSvg([readCells(frame)], { title }));
   }
 }
 
-/** Runs `body` with three shells in the clone. Their `node` is the one that started npm, as a reader's is. */
-function withTerminals(clone: string, home: string, body: (all: TmuxTerminal[]) => Promise<void>): Promise<void> {
+/**
+ * Runs `body` with three shells in the clone. Their `node` is the one that started npm, as a
+ * reader's is.
+ */
+function withTerminals(
+  clone: string,
+  home: string,
+  body: (all: TmuxTerminal[]) => Promise<void>,
+): Promise<void> {
   const path = `${dirname(process.env.npm_node_execpath ?? process.execPath)}:${process.env.PATH}`;
   const env = `HOME='${home}' PATH='${path}' LANG=C.UTF-8 TERM=xterm-256color PS1='exit $?> ' npm_config_update_notifier=false`;
-  const options = { size: { columns: 100, rows: 28 }, command: `cd '${clone}' && exec env -i ${env} bash --norc` };
+  const options = {
+    size: { columns: 100, rows: 28 },
+    command: `cd '${clone}' && exec env -i ${env} bash --norc`,
+  };
   const open = (all: TmuxTerminal[]): Promise<void> =>
-    all.length === 3 ? body(all) : withTmuxTerminal(options, (terminal) => open([...all, terminal]));
+    all.length === 3
+      ? body(all)
+      : withTmuxTerminal(options, (terminal) => open([...all, terminal]));
   return open([]);
 }
 
@@ -185,7 +243,9 @@ test('the tutorial works word for word, and shows what it says', () =>
       try {
         await withTerminals(clone, home, async (terminals) => {
           const reader = new Reader(terminals, clone, join(home, '.local/share/chasqui'));
-          for (const step of page.matchAll(steps)) await reader.follow(step);
+          for (const step of page.matchAll(steps)) {
+            await reader.follow(step);
+          }
         });
       } finally {
         await waitUntil('no process is left', () => processesIn(clone).length === 0, slowly);

@@ -19,20 +19,31 @@ test('a message is sent, received and acked from the keyboard, and the terminal 
     await terminal.type('1corders\rphello\rrapbye\r');
     await terminal.until(/\[ready 1\][\s\S]*bye/);
     await terminal.type('@G');
-    const [, requestId] = /Request (\S+)/.exec(await terminal.until(/Queue orders created\..*\n.*Request /))!;
-    assert.match(readFileSync(join(folder, 'data', 'node.log'), 'utf8'), new RegExp(`createQueue.*"${requestId}"`));
+    const [, requestId] = /Request (\S+)/.exec(
+      await terminal.until(/Queue orders created\..*\n.*Request /),
+    )!;
+    assert.match(
+      readFileSync(join(folder, 'data', 'node.log'), 'utf8'),
+      new RegExp(`createQueue.*"${requestId}"`),
+    );
     await terminal.type(':token create\rshop\t\ty\rw');
     await terminal.until(/Saved as/);
     assert.is(statSync(join(folder, 'shop.token')).mode & 0o777, 0o600);
     await terminal.type('V');
     await terminal.until(/Enter goes back/);
-    assert.is((await terminal.unwrapped()).split('\n')[0], readFileSync(join(folder, 'shop.token'), 'utf8'));
+    assert.is(
+      (await terminal.unwrapped()).split('\n')[0],
+      readFileSync(join(folder, 'shop.token'), 'utf8'),
+    );
     assert.is(await terminal.format('#{alternate_on} #{mouse_any_flag}'), '1 0');
     await terminal.press('Enter');
     await terminal.until(/shown only once/);
     await terminal.press('1', 'd', 'Down', 'Enter', 'q');
     await assertGivenBack(rig);
-    assert.match(await terminal.screen(), /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/);
+    assert.match(
+      await terminal.screen(),
+      /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/,
+    );
   }));
 
 test('home says why a queue is stuck, a click leads to it, and the named key helps', () =>
@@ -42,12 +53,15 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
     await terminal.type('0');
     const paused = /! Paused +mail\.notify/;
     await terminal.until(/! No consumers +2 queues, 1 sub/);
-    const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
+    const row =
+      (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
     await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
     await terminal.until(/▸ ! Paused +mail\.notify/);
     assert.match(await terminal.format('#{pane_title}'), '✖ Full (ledger.export) - chasqui local');
     await terminal.type('\rZy');
-    await terminal.until(/│ ! No consumers, 9 waiting[\s\S]*Asked the terminal to copy mail\.notify/);
+    await terminal.until(
+      /│ ! No consumers, 9 waiting[\s\S]*Asked the terminal to copy mail\.notify/,
+    );
     assert.is(await terminal.format('#{buffer_sample}'), 'mail.notify');
     await quit(terminal);
     await terminal.until(/exit code 0/);
@@ -68,7 +82,10 @@ test('a broker that a program uses can be kept running, until chasqui down stops
     const said = await terminal.until(/To stop it: chasqui down --data [\s\S]*exit code 0/);
     assert.match(said, /The node runs on at http/);
     await client.queue('orders').send({ payload: 1 });
-    await waitUntil('the worker goes on', async () => (await client.queues.info('orders')).counts.acked === 1);
+    await waitUntil(
+      'the worker goes on',
+      async () => (await client.queues.info('orders')).counts.acked === 1,
+    );
     program.abort();
     await working;
     const down = spawnChasqui(['down', '--data', join(folder, 'data')]);
@@ -78,14 +95,19 @@ test('a broker that a program uses can be kept running, until chasqui down stops
 test('after a resize the screen is as if it were drawn anew', () =>
   withUp(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
-    for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
+    for (const name of ['mail', 'orders', 'payments']) {
+      await chasqui.queues.create({ name });
+    }
     await terminal.type('1');
     await terminal.until(/of 3[\s\S]*No message is ready/);
     // Each pattern ends in the last row of its size, so the frame is complete when it matches.
     for (const [size, sign] of [
       [wide, /queues \(3\)[\s\S]*No consumer is connected[\s\S]*y copy .* q quit$/m],
       [{ columns: 50, rows: 12 }, /too small: 50×12[\s\S]*q quits/],
-      [{ columns: 60, rows: 16 }, /● live[\s\S]*No message is ready[\s\S]*^╰─{58}╯\n.*\n.*q quit$/m],
+      [
+        { columns: 60, rows: 16 },
+        /● live[\s\S]*No message is ready[\s\S]*^╰─{58}╯\n.*\n.*q quit$/m,
+      ],
       [narrow, /^╰─{78}╯\n.*\n.*q quit$/m],
     ] as const) {
       await terminal.resize(size);
@@ -98,16 +120,24 @@ test('after a resize the screen is as if it were drawn anew', () =>
         anew = withoutCharts(await terminal.screen());
         return anew === after;
       };
-      await waitUntil('the screen drawn anew is the same', isSame, { deadlineMs: 60_000 }).catch(() => {});
+      await waitUntil('the screen drawn anew is the same', isSame, { deadlineMs: 60_000 }).catch(
+        () => {},
+      );
       assert.is(anew, after);
     }
     await quit(terminal);
     await terminal.until(/exit code/);
   }));
 
-/** Matches only once the charts have their figures. Until then they show a question mark, beside an empty chart. */
+/**
+ * Matches only once the charts have their figures. Until then they show a question mark, beside an
+ * empty chart.
+ */
 const withHistory = ({ source }: RegExp) =>
-  new RegExp(`(?<![\\s\\S])(?![\\s\\S]*(?:waiting|failed) [^\\w\\n]*\\?)[\\s\\S]*?(?:${source})`, 'm');
+  new RegExp(
+    `(?<![\\s\\S])(?![\\s\\S]*(?:waiting|failed) [^\\w\\n]*\\?)[\\s\\S]*?(?:${source})`,
+    'm',
+  );
 
 /** Charts grow and their times move while the test looks. */
 const withoutCharts = (screen: string): string =>
@@ -132,7 +162,10 @@ test("the terminal's cursor stands at the text cursor, where an input method ope
     await terminal.press('Left');
     await untilCursorIsBehind('> xyz');
     await terminal.press('Escape');
-    await waitUntil('the cursor is hidden', async () => (await terminal.format('#{cursor_flag}')) === '0');
+    await waitUntil(
+      'the cursor is hidden',
+      async () => (await terminal.format('#{cursor_flag}')) === '0',
+    );
     await terminal.resize(narrow);
     await terminal.type('1cparcels');
     await untilCursorIsBehind('parcels');
@@ -165,9 +198,12 @@ test('control characters in a message do not reach the terminal', () =>
     await using chasqui = await connect({ context: 'local' });
     await chasqui.queues.create({ name: 'hostile' });
     const payload = '\u001b[?1049l\u001b[2J\u001b]2;owned\u0007\u009b31m\u202e';
-    await chasqui
-      .queue('hostile')
-      .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
+    await chasqui.queue('hostile').send({
+      payload,
+      contentType: 'text/plain',
+      key: '\u001b[8m',
+      headers: { 'x-a': '\u001bc' },
+    });
     await terminal.until(/Live feed.*hostile +1b 5b 3f/s);
     await terminal.type('1');
     await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);

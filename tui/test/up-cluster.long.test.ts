@@ -59,10 +59,15 @@ test('the screen survives a killed node and starts it again, and quitting stops 
     await quit(terminal);
     await terminal.until(/exit code 0/);
     await assertGivenBack(rig);
-    await terminal.until(/n2 is down, the others continue: SIGKILL ended it [\s\S]*to start it again: chasqui serve /);
+    await terminal.until(
+      /n2 is down, the others continue: SIGKILL ended it [\s\S]*to start it again: chasqui serve /,
+    );
     await terminal.until(/3 nodes and ZooKeeper stopped, data kept in/);
-    for (const { name, pid } of [...processes, ...again])
-      if (processIsAlive(pid)) throw new Error(`${name} still runs`);
+    for (const { name, pid } of [...processes, ...again]) {
+      if (processIsAlive(pid)) {
+        throw new Error(`${name} still runs`);
+      }
+    }
   }));
 
 test('Ctrl-C during the start stops the processes that already run', () =>

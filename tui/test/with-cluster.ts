@@ -33,19 +33,31 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
         processes.get(name)?.child.kill(signal);
         await processes.get(name)?.ended;
       };
-      const address = (name: Name): string => addressOf(join(folder, name), processes.get(name)!.pid);
+      const address = (name: Name): string =>
+        addressOf(join(folder, name), processes.get(name)!.pid);
       try {
-        for (const name of names) await start(name);
-        const token = await waitUntil('the cluster serves', () => adminToken(address('n1'), join(folder, 'n1')), {
+        for (const name of names) {
+          await start(name);
+        }
+        const token = await waitUntil(
+          'the cluster serves',
+          () => adminToken(address('n1'), join(folder, 'n1')),
+          {
+            ...slowly,
+            everyMs: 200,
+          },
+        );
+        const nodes = await waitUntil('all nodes serve', () => names.map(address), {
           ...slowly,
           everyMs: 200,
         });
-        const nodes = await waitUntil('all nodes serve', () => names.map(address), { ...slowly, everyMs: 200 });
         await using client = await connect({ nodes, token });
         await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
         await body({ address, token, folder, client, kill, start });
       } catch (error) {
-        for (const [name, { err }] of processes) console.error(`${name} said:\n${err().slice(-4_000)}`);
+        for (const [name, { err }] of processes) {
+          console.error(`${name} said:\n${err().slice(-4_000)}`);
+        }
         throw error;
       } finally {
         await Promise.all(names.map((name) => kill(name)));
@@ -58,20 +70,40 @@ function spawnNode(name: Name, folder: string, coordinator: string): Spawned {
   const data = join(folder, name);
   mkdirSync(data, { recursive: true });
   const places = ['--data', data, '--listen', 'http://127.0.0.1:0', '--peer-listen', '127.0.0.1:0'];
-  const options = ['--coordinator', coordinator, '--partitions', '8', '--local-admin', '--log-level', 'warn'];
-  const env = { CHASQUI_CONFIG_DIR: join(folder, 'config'), CHASQUI_NODE_CLUSTER_SECRET: 'of this test' };
+  const options = [
+    '--coordinator',
+    coordinator,
+    '--partitions',
+    '8',
+    '--local-admin',
+    '--log-level',
+    'warn',
+  ];
+  const env = {
+    CHASQUI_CONFIG_DIR: join(folder, 'config'),
+    CHASQUI_NODE_CLUSTER_SECRET: 'of this test',
+  };
   return spawnChasqui(['serve', '--node', name, ...places, ...options], { env });
 }
 
 /** Reads a node's URL from its data folder. */
 function addressOf(data: string, pid: number): string {
-  const note = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as { address: string; pid: number };
-  if (note.pid !== pid) throw new Error(`${data} belongs to a process that has ended`);
+  const note = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
+    address: string;
+    pid: number;
+  };
+  if (note.pid !== pid) {
+    throw new Error(`${data} belongs to a process that has ended`);
+  }
   return note.address;
 }
 
 async function isSound(client: Chasqui): Promise<boolean> {
   const { nodes, underReplicated } = await client.cluster();
   // Right after the start, some nodes lead no partition yet.
-  return underReplicated === 0 && nodes.length === names.length && nodes.every(({ live, leads }) => live && leads > 0);
+  return (
+    underReplicated === 0 &&
+    nodes.length === names.length &&
+    nodes.every(({ live, leads }) => live && leads > 0)
+  );
 }

@@ -4,7 +4,11 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 
-import { type TerminalSize, type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import {
+  type TerminalSize,
+  type TmuxTerminal,
+  withTmuxTerminal,
+} from '../pictures/tmux-terminal.ts';
 
 const node = process.execPath;
 export const main = join(import.meta.dirname, '../main.js');
@@ -16,14 +20,18 @@ export interface Rig {
   readonly folder: string;
 }
 
-/** Runs `chasqui up` in tmux and a temporary folder. Records the terminal's settings before and after. */
+/**
+ * Runs `chasqui up` in tmux and a temporary folder. Records the terminal's settings before and
+ * after.
+ */
 export async function withUp(
   size: TerminalSize,
   body: (rig: Rig) => Promise<void>,
   envIn: (folder: string) => Readonly<Record<string, string>> = () => ({}),
 ): Promise<void> {
   await withTemporaryFolder(async (folder) => {
-    process.env.CHASQUI_CONFIG_DIR = folder; // So that the SDK of this test finds the context that up makes.
+    // So that the SDK of this test finds the context that up makes.
+    process.env.CHASQUI_CONFIG_DIR = folder;
     const command = [
       `cd "${folder}"`,
       `echo before the screen; stty -a > "${folder}/stty-before"`,
@@ -39,7 +47,10 @@ export async function withUp(
   });
 }
 
-/** Leaves the screen with q, and stops the broker also if programs use it: the test's own client is one. */
+/**
+ * Leaves the screen with q, and stops the broker also if programs use it: the test's own client is
+ * one.
+ */
 export async function quit(terminal: TmuxTerminal): Promise<void> {
   await terminal.type('q');
   await confirmQuit(terminal);
@@ -48,13 +59,17 @@ export async function quit(terminal: TmuxTerminal): Promise<void> {
 /** Waits for the screen to close, and answers "Stop it" if it asks. */
 export async function confirmQuit(terminal: TmuxTerminal): Promise<void> {
   const screen = await terminal.until(/Stop it|stopp(?:ing|ed)|exit code|left \d|shell>/);
-  if (/Stop it/.test(screen)) await terminal.press('Enter');
+  if (/Stop it/.test(screen)) {
+    await terminal.press('Enter');
+  }
 }
 
 /** Processes that were started with this folder in their arguments. */
 export function processesOf(folder: string): string[] {
   return readdirSync('/proc').filter((entry) => {
-    if (!/^\d+$/.test(entry)) return false;
+    if (!/^\d+$/.test(entry)) {
+      return false;
+    }
     try {
       return readFileSync(`/proc/${entry}/cmdline`, 'utf8').includes(`${folder}/data`);
     } catch {
@@ -65,7 +80,8 @@ export function processesOf(folder: string): string[] {
 
 /** The id of the process that runs this command. */
 export function processOf(folder: string, command: 'up' | 'serve'): number {
-  const runs = (pid: string) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`\0${command}\0`);
+  const runs = (pid: string) =>
+    readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`\0${command}\0`);
   return Number(processesOf(folder).find(runs));
 }
 
@@ -76,6 +92,12 @@ export async function assertGivenBack({ terminal, folder }: Rig): Promise<void> 
   await waitUntil('they are complete', () => readFileSync(`${folder}/stty-after`).length > 0);
   assert.match(screen, /before the screen/);
   assert.not.match(screen, /Queues/);
-  assert.is(readFileSync(`${folder}/stty-after`, 'utf8'), readFileSync(`${folder}/stty-before`, 'utf8'));
-  assert.is(await terminal.format('#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{wrap_flag}'), '0 1 0 1');
+  assert.is(
+    readFileSync(`${folder}/stty-after`, 'utf8'),
+    readFileSync(`${folder}/stty-before`, 'utf8'),
+  );
+  assert.is(
+    await terminal.format('#{alternate_on} #{cursor_flag} #{mouse_any_flag} #{wrap_flag}'),
+    '0 1 0 1',
+  );
 }

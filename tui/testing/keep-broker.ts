@@ -1,5 +1,6 @@
-// The program that owns a test broker and its folder. It outlives a killed test process, and then removes both.
-// It prints a line of JSON after each start. A line on its input restarts the broker, and the input's end stops it.
+// The program that owns a test broker and its folder. It outlives a killed test process, and then
+// removes both. It prints a line of JSON after each start. A line on its input restarts the broker,
+// and the input's end stops it.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,10 +18,17 @@ async function keepBroker(): Promise<void> {
   const stop = new AbortController();
   const input = createInterface(process.stdin).on('close', () => stop.abort());
   const restarts = input[Symbol.asyncIterator]();
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => input.close());
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(name, () => input.close());
+  }
   const data = mkdtempSync(join(tmpdir(), 'chasqui-broker-'));
   process.once('exit', () => rmSync(data, { recursive: true, force: true }));
-  const place = { node: 'test', data, store: `sqlite:${join(data, 'chasqui.db')}`, partitions: undefined };
+  const place = {
+    node: 'test',
+    data,
+    store: `sqlite:${join(data, 'chasqui.db')}`,
+    partitions: undefined,
+  };
   const rules = {
     localAdmin: true,
     registration: 'open',
@@ -31,7 +39,12 @@ async function keepBroker(): Promise<void> {
   do {
     const listen: string[] = [node?.address ?? 'http://127.0.0.1:0'];
     node = await startChild({ ...place, ...rules, listen, logLevel: 'warn' }, stop);
-    console.log(JSON.stringify({ url: node.address, refreshToken: readFileSync(join(data, 'admin.token'), 'utf8') }));
+    console.log(
+      JSON.stringify({
+        url: node.address,
+        refreshToken: readFileSync(join(data, 'admin.token'), 'utf8'),
+      }),
+    );
     await restarts.next();
     await node.stop();
   } while (!stop.signal.aborted);
@@ -40,4 +53,6 @@ async function keepBroker(): Promise<void> {
 if (isNewEnough) {
   await keepBroker().catch((error: Error) => console.log(JSON.stringify({ error: error.message })));
   process.exit();
-} else runWithNewerNode();
+} else {
+  runWithNewerNode();
+}

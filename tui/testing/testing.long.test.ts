@@ -10,11 +10,15 @@ import { rejection } from '../client/test/rejection.ts';
 import { withEnvironment } from '../client/test/with-environment.ts';
 import { startTestBroker } from './testing.ts';
 
-const answers = (url: string): Promise<boolean> => fetch(`${url}/healthz`).then(Boolean, () => false);
+const answers = (url: string): Promise<boolean> =>
+  fetch(`${url}/healthz`).then(Boolean, () => false);
 
 test('a test broker waits until a queue is empty, keeps messages across a restart, and leaves nothing behind', () =>
   withTemporaryFolder(async (TMPDIR) => {
-    await using broker = await withEnvironment({ TMPDIR, CHASQUI_NODE_LISTEN: 'wrong' }, startTestBroker);
+    await using broker = await withEnvironment(
+      { TMPDIR, CHASQUI_NODE_LISTEN: 'wrong' },
+      startTestBroker,
+    );
     await using program = await withEnvironment(broker.env, connect);
     await program.queues.create({ name: 'q' });
     await program.queue('q').send([{ payload: 1 }, { payload: 2, delayMs: 3_600_000 }]);
@@ -39,7 +43,10 @@ for (const [how, last] of [
     withTemporaryFolder(async (TMPDIR) => {
       const program = `const { startTestBroker } = await import('${import.meta.resolve('./testing.js')}');
         console.log((await startTestBroker()).url); ${last}`;
-      const child = spawn(process.execPath, ['--eval', program], { env: { ...process.env, TMPDIR }, detached: true });
+      const child = spawn(process.execPath, ['--eval', program], {
+        env: { ...process.env, TMPDIR },
+        detached: true,
+      });
       const [[url]] = await Promise.all([once(child.stdout, 'data'), once(child, 'exit')]);
       await waitUntil('the folder is removed', () => readdirSync(TMPDIR).length === 0);
       assert.not(await answers(String(url).trim()));

@@ -6,12 +6,15 @@ type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'er
 /** Describes an event in a message's history: `attempt 2 failed, given back by ana: no stock`. */
 export function eventText(event: EventFacts): string {
   const { error, movedTo } = event;
-  if (movedTo) return `moved to the queue ${movedTo.queue} as ${movedTo.id}`;
+  if (movedTo) {
+    return `moved to the queue ${movedTo.queue} as ${movedTo.id}`;
+  }
   return `${happened(event)}${error === undefined ? '' : `: ${error}`}`;
 }
 
 function happened({ attempts = 0, by, reason, type }: EventFacts): string {
-  const why = reason === undefined || reason === 'attempts_exhausted' ? '' : `, ${reasonText(reason)}`;
+  const why =
+    reason === undefined || reason === 'attempts_exhausted' ? '' : `, ${reasonText(reason)}`;
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {
     case 'returned':
@@ -24,7 +27,10 @@ function happened({ attempts = 0, by, reason, type }: EventFacts): string {
       return 'delivered again by a seek';
     case 'dead': {
       // The last consumer only nacked the message, so the text must not say that they rejected it.
-      const how = reason === 'attempts_exhausted' && by !== undefined ? `, given back${whose}` : `${why}${whose}`;
+      const how =
+        reason === 'attempts_exhausted' && by !== undefined
+          ? `, given back${whose}`
+          : `${why}${whose}`;
       return `dead letter after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}${how}`;
     }
     case 'dropped':
@@ -37,14 +43,20 @@ function happened({ attempts = 0, by, reason, type }: EventFacts): string {
 }
 
 function returnText(reason: string | undefined, attempts: number, whose: string): string {
-  if (reason === 'resumed') return `attempt ${attempts + 1} resumed late${whose}`;
-  if (reason === 'taken_back') return `attempt ${attempts} taken back${whose}`;
+  if (reason === 'resumed') {
+    return `attempt ${attempts + 1} resumed late${whose}`;
+  }
+  if (reason === 'taken_back') {
+    return `attempt ${attempts} taken back${whose}`;
+  }
   return `attempt ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
 }
 
 /** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
 export function reasonText(reason: string | undefined): string {
-  if (reason === 'taken_back') return 'taken back';
+  if (reason === 'taken_back') {
+    return 'taken back';
+  }
   return reason === 'attempts_exhausted' ? 'no attempts left' : (reason ?? '');
 }
 

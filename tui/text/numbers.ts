@@ -1,14 +1,20 @@
-// Formats counts, rates, sizes, durations and times. The `short…` forms fit the narrow columns of the screen.
+// Formats counts, rates, sizes, durations and times. The `short…` forms fit the narrow columns of
+// the screen.
 
 const nounFor = (count: number, noun: string): string => (count === 1 ? noun : `${noun}s`);
 
 /** Formats a count with its noun: `1 message`, `2004 messages`. */
-export const countText = (count: number, noun: string): string => `${count} ${nounFor(count, noun)}`;
+export const countText = (count: number, noun: string): string =>
+  `${count} ${nounFor(count, noun)}`;
 
 /** Formats a count with commas and its noun: `1 queue`, `2,004 queues`. */
-export const counted = (count: number, noun: string): string => `${thousandsText(count)} ${nounFor(count, noun)}`;
+export const counted = (count: number, noun: string): string =>
+  `${thousandsText(count)} ${nounFor(count, noun)}`;
 
-/** The format with commas. It is created at its first use, because loading a locale slows the start of a command. */
+/**
+ * The format with commas. It is created at its first use, because loading a locale slows the start
+ * of a command.
+ */
 let thousands: Intl.NumberFormat | undefined;
 
 /** Formats a count with commas: `12,345`. */
@@ -42,9 +48,14 @@ export function shortRateText(perSecond: number): string {
   return shortText(perSecond, true).replace(/^0\.0$/, '0');
 }
 
-/** Formats a rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two minutes. */
+/**
+ * Formats a rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two
+ * minutes.
+ */
 export function paceText(perSecond: number): string {
-  if (perSecond >= 0.95) return `${Math.round(perSecond)}/s`;
+  if (perSecond >= 0.95) {
+    return `${Math.round(perSecond)}/s`;
+  }
   return perSecond * 60 < 0.5 ? '' : `${Math.round(perSecond * 60)}/min`;
 }
 
@@ -82,7 +93,9 @@ export function durationText(ms: number): string {
   for (const [unit, size] of durationUnits) {
     const amount = Math.floor(rest / size);
     rest -= amount * size;
-    if (amount > 0) text += `${amount}${unit}`;
+    if (amount > 0) {
+      text += `${amount}${unit}`;
+    }
   }
   return text === '' ? '0s' : text;
 }
@@ -90,9 +103,13 @@ export function durationText(ms: number): string {
 /** Formats a duration in its largest unit that occurs at least twice: `119s`, `3m`, `5h`, `12d`. */
 export function shortDurationText(ms: number): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
-  if (seconds < 120) return `${seconds}s`;
+  if (seconds < 120) {
+    return `${seconds}s`;
+  }
   const minutes = Math.floor(seconds / 60);
-  if (minutes < 120) return `${minutes}m`;
+  if (minutes < 120) {
+    return `${minutes}m`;
+  }
   const hours = Math.floor(minutes / 60);
   return hours < 48 ? `${hours}h` : `${Math.floor(hours / 24)}d`;
 }
@@ -102,7 +119,8 @@ export function timeLeftText(ms: number): string {
   return ms <= 0 ? '0s' : shortDurationText(Math.max(1000, Math.round(ms / 1000) * 1000));
 }
 
-const roughDuration = (ms: number) => (ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms));
+const roughDuration = (ms: number) =>
+  ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms);
 
 /** Formats the time from send to ack: `median 12ms, p99 1.5s`. */
 export const ackTimeText = ({ medianMs, p99Ms }: Record<'medianMs' | 'p99Ms', number>): string =>
@@ -111,14 +129,20 @@ export const ackTimeText = ({ medianMs, p99Ms }: Record<'medianMs' | 'p99Ms', nu
 /** Formats an ISO time. Commands print it unchanged, and the screen shows it relative to now. */
 export type TimeText = (instant: string) => string;
 
-/** Formats the time since an instant for a table, or with `sign` -1 until it. From an hour on, it has no seconds. */
+/**
+ * Formats the time since an instant for a table, or with `sign` -1 until it. From an hour on, it
+ * has no seconds.
+ */
 export function ageText(instant: string | undefined, sign: 1 | -1 = 1): string {
   const ms = Math.max(0, sign * (Date.now() - Date.parse(instant ?? '')));
   const unit = ms < 3600_000 ? 1000 : 60_000;
   return instant === undefined ? '' : durationText(Math.round(ms / unit) * unit);
 }
 
-/** Formats the distance of an ISO time from `now`: `in 5h` or `12s ago`. Less than a second ahead counts as now. */
+/**
+ * Formats the distance of an ISO time from `now`: `in 5h` or `12s ago`. Less than a second ahead
+ * counts as now.
+ */
 export function relativeText(instant: string, now: number): string {
   const ms = Date.parse(instant) - now;
   return ms >= 1_000 ? `in ${shortDurationText(ms)}` : `${shortDurationText(-ms)} ago`;
@@ -130,7 +154,9 @@ export const timeOfDayText = (ms: number): string => new Date(ms).toTimeString()
 /** Formats the local zone, to follow a time or a heading: ` UTC+2`, ` UTC-3:30`. Empty in UTC. */
 export function zoneSuffix(at = new Date()): string {
   const minutesAhead = -at.getTimezoneOffset();
-  if (minutesAhead === 0) return '';
+  if (minutesAhead === 0) {
+    return '';
+  }
   const distance = Math.abs(minutesAhead);
   const minutes = distance % 60 === 0 ? '' : `:${distance % 60}`;
   return ` UTC${minutesAhead > 0 ? '+' : '-'}${Math.floor(distance / 60)}${minutes}`;

@@ -3,9 +3,13 @@ import { bytesText, durationText, sizeText } from './numbers.ts';
 import { safeText } from './safe-text.ts';
 
 /** Converts a camel-case key to its command-line name: `maxAttempts` → `max-attempts`. */
-export const optionName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+export const optionName = (key: string): string =>
+  key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-/** Writes headers for a form, one per line. A value with a line break or a leading quote is written as JSON. */
+/**
+ * Writes headers for a form, one per line. A value with a line break or a leading quote is written
+ * as JSON.
+ */
 export function headerLines(headers: Readonly<Record<string, string>>): string {
   const quoted = (value: string) => (/^"|[\r\n]/.test(value) ? JSON.stringify(value) : value);
   return Object.entries(headers)
@@ -26,22 +30,43 @@ export const unsetWord = 'default';
 /** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
 export function typedText(spec: OptionSpec, value: unknown): string {
   const { type } = spec;
-  if (value === undefined) return type === 'choice' ? spec.choices[0]! : '';
-  if (value === spec.unset) return unsetWord;
-  if (type === 'headers') return headerLines(value as Record<string, string>).replaceAll('\n', ', ');
-  if (type === 'boolean') return value ? 'yes' : 'no';
-  if (type === 'duration' && value !== 0) return durationText(value as number);
+  if (value === undefined) {
+    return type === 'choice' ? spec.choices[0]! : '';
+  }
+  if (value === spec.unset) {
+    return unsetWord;
+  }
+  if (type === 'headers') {
+    return headerLines(value as Record<string, string>).replaceAll('\n', ', ');
+  }
+  if (type === 'boolean') {
+    return value ? 'yes' : 'no';
+  }
+  if (type === 'duration' && value !== 0) {
+    return durationText(value as number);
+  }
   return type === 'size' ? sizeText(value as number) : String(value);
 }
 
-/** Lists a resource's options as labels and values for the `info` commands. Leaves out unused options. */
-export function optionDetails(table: OptionTable, values: ValuesByName): [label: string, text: string][] {
+/**
+ * Lists a resource's options as labels and values for the `info` commands. Leaves out unused
+ * options.
+ */
+export function optionDetails(
+  table: OptionTable,
+  values: ValuesByName,
+): [label: string, text: string][] {
   return Object.entries(table).flatMap(([name, spec]) => {
     const value = values[name];
     const isSet = value !== spec.default || (typeof value === 'number' && value > 0);
-    if (value === undefined || !(spec.needs?.some((other) => values[other]) ?? isSet)) return [];
+    if (value === undefined || !(spec.needs?.some((other) => values[other]) ?? isSet)) {
+      return [];
+    }
     return [
-      [optionLabel(name, spec), spec.type === 'size' ? bytesText(value as number) : safeText(typedText(spec, value))],
+      [
+        optionLabel(name, spec),
+        spec.type === 'size' ? bytesText(value as number) : safeText(typedText(spec, value)),
+      ],
     ];
   });
 }

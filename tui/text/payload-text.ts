@@ -29,15 +29,22 @@ type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
 /** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
 export function payloadText(message: Payload): string {
   const bytes = payloadBytes(message);
-  if (message.payloadBase64 === undefined) return onOneLine(decodeUtf8(bytes));
+  if (message.payloadBase64 === undefined) {
+    return onOneLine(decodeUtf8(bytes));
+  }
   return utf8Of(bytes) ?? `(${bytesText(bytes.length)} of ${message.contentType})`;
 }
 
-/** A payload for a row of a list. JSON in base64 is unwrapped, and a Celery message shows its task and its arguments. */
+/**
+ * A payload for a row of a list. JSON in base64 is unwrapped, and a Celery message shows its task
+ * and its arguments.
+ */
 export function payloadSummary(message: Payload): string {
   const bytes = payloadBytes(message);
   const task = celeryTaskOf(bytes);
-  if (task !== undefined) return `${task.name} ${task.args} ${task.kwargs}`;
+  if (task !== undefined) {
+    return `${task.name} ${task.args} ${task.kwargs}`;
+  }
   const json = unwrappedPayload(bytes);
   return json === undefined ? payloadText(message) : decodeUtf8(json);
 }
@@ -47,7 +54,10 @@ export interface ResultFields {
   readonly resultBase64: string;
 }
 
-/** A result for display: JSON on one line, text without its last line break, and other bytes as their size. */
+/**
+ * A result for display: JSON on one line, text without its last line break, and other bytes as
+ * their size.
+ */
 export function resultText({ resultContentType: contentType, resultBase64 }: ResultFields): string {
   const text = payloadText({ contentType, payloadBase64: resultBase64 }).trimEnd();
   return isJsonContent(contentType) ? onOneLine(text) : text;

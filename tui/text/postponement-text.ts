@@ -9,7 +9,10 @@ export function clockText(instant: string): string {
   return isToday ? time.slice(0, 5) : `${date} ${time.slice(0, 5)}`;
 }
 
-/** A rule of postponement: `json.project:88213 at 5/s, set by ana, until 15:06`. Only readers know its search. */
+/**
+ * A rule of postponement: `json.project:88213 at 5/s, set by ana, until 15:06`. Only readers know
+ * its search.
+ */
 export function ruleText({ search = 'a hidden search', rate, by, until }: Rule): string {
   return `${search}${rate ? ` at ${rate}` : ''}, set by ${by}, until ${clockText(until)}`;
 }

@@ -17,6 +17,7 @@ export function useText(user: User, name: QuotaName): string {
 /** Lists what fills a user's quota of bytes: `the retention: 1.0 GiB, most in the topic cam`. */
 export function fillerLines({ filledBy = [] }: User): string[] {
   return filledBy.map(
-    ({ stored, bytes, kind, name }) => `${storedKinds[stored].words}: ${bytesText(bytes)}, most in the ${kind} ${name}`,
+    ({ stored, bytes, kind, name }) =>
+      `${storedKinds[stored].words}: ${bytesText(bytes)}, most in the ${kind} ${name}`,
   );
 }

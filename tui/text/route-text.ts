@@ -7,11 +7,22 @@ interface ExplanationLine {
 }
 
 /** Lays out an explanation for a terminal or the screen. The texts are not escaped. */
-export function explanationLines({ address, refusal, receivers, notes }: RouteExplanation): ExplanationLine[] {
-  const line = (text: string, tone: ExplanationLine['tone'] = 'plain', indent = 0) => ({ text, tone, indent });
+export function explanationLines({
+  address,
+  refusal,
+  receivers,
+  notes,
+}: RouteExplanation): ExplanationLine[] {
+  const line = (text: string, tone: ExplanationLine['tone'] = 'plain', indent = 0) => ({
+    text,
+    tone,
+    indent,
+  });
   const describe = ({ kind, name, filter, cause, sentence }: Receiver) => [
     line(`${kind === 'client' ? 'MQTT client' : kind} ${name}  ${filter}`, 'plain', 2),
-    ...(cause === 'matches' ? [] : [line(sentence, cause === 'full' || cause === 'paused' ? 'warn' : 'muted', 4)]),
+    ...(cause === 'matches'
+      ? []
+      : [line(sentence, cause === 'full' || cause === 'paused' ? 'warn' : 'muted', 4)]),
   ];
   const section = (title: string, lines: ExplanationLine[]) =>
     lines.length === 0 ? [] : [line(''), line(title, 'title'), ...lines];

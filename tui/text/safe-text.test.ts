@@ -5,8 +5,9 @@ import { anyCharacter } from '../../broker/test/rig/any-character.ts';
 import { safeJson, safeLines, safeText } from './safe-text.ts';
 
 test('ordinary text of any script passes unchanged', () => {
-  for (const text of ['', 'plain ~text~', 'Grüße, 世界, नमस्ते, مرحبا', '👍🏽 🇵🇪', 'e\u0301', '␛'])
+  for (const text of ['', 'plain ~text~', 'Grüße, 世界, नमस्ते, مرحبا', '👍🏽 🇵🇪', 'e\u0301', '␛']) {
     assert.is(safeText(text), text);
+  }
 });
 
 test('C0 controls and DEL become their pictures', () => {
@@ -14,8 +15,11 @@ test('C0 controls and DEL become their pictures', () => {
 });
 
 test('C1 controls, bidi controls, zero-width, invisible and tag characters become visible', () => {
-  for (const code of [0x80, 0x9b, 0x9f, 0xad, 0x61c, 0x200b, 0x200d, 0x202e, 0x2028, 0x2066, 0xfeff, 0xe0041, 0xfffb])
+  for (const code of [
+    0x80, 0x9b, 0x9f, 0xad, 0x61c, 0x200b, 0x200d, 0x202e, 0x2028, 0x2066, 0xfeff, 0xe0041, 0xfffb,
+  ]) {
     assert.is(safeText(`a${String.fromCodePoint(code)}b`), 'a�b', code.toString(16));
+  }
 });
 
 test('lone surrogates become visible and pairs stay', () => {

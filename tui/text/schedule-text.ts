@@ -9,14 +9,21 @@ import { safeText } from './safe-text.ts';
 export const timingText = ({ cron, timezone, everyMs }: Schedule): string =>
   everyMs === undefined ? `${cron} ${timezone}` : `every ${durationText(everyMs)}`;
 
-export function nextText({ paused, stopped, nextAt, pending }: Schedule, timeText: TimeText): string {
-  if (paused || stopped) return paused ? 'paused' : 'stopped';
+export function nextText(
+  { paused, stopped, nextAt, pending }: Schedule,
+  timeText: TimeText,
+): string {
+  if (paused || stopped) {
+    return paused ? 'paused' : 'stopped';
+  }
   return nextAt === undefined ? (pending ? 'unknown' : 'never') : timeText(nextAt);
 }
 
 /** Formats a schedule's last run for a table: its time, and the reason code if it was skipped. */
 export function lastRunText({ lastRun }: Schedule, timeText: TimeText): string {
-  return lastRun === undefined ? '' : timeText(lastRun.at) + (lastRun.skipped ? ` skipped: ${lastRun.skipped}` : '');
+  return lastRun === undefined
+    ? ''
+    : timeText(lastRun.at) + (lastRun.skipped ? ` skipped: ${lastRun.skipped}` : '');
 }
 
 /** Formats a schedule's details as label → lines, for both `schedule info` and the terminal UI. */
@@ -29,10 +36,13 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
     when: timingText(schedule),
     warning: schedule.warning,
     next: nextText(schedule, timeText),
-    stopped: stopped && `${skipText(stopped)}${stopped === 'forbidden' ? '' : '; its owner or an admin can resume it'}`,
+    stopped:
+      stopped &&
+      `${skipText(stopped)}${stopped === 'forbidden' ? '' : '; its owner or an admin can resume it'}`,
     'last run': last && `${timeText(last.at)}${last.dueAt ? '' : ' by hand'}, ${outcome}`,
     runs: `${sent} sent, ${skipped} skipped`,
-    pending: schedule.pending && 'yes, its partition does not answer or lacks the newest definition',
+    pending:
+      schedule.pending && 'yes, its partition does not answer or lacks the newest definition',
     payload: payloadText(message),
     type: contentType !== 'application/json' && contentType,
     options: optionSummary(scheduleMessageOptions, options),
@@ -42,5 +52,7 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
     owner: schedule.owner,
     created: timeText(schedule.createdAt),
   };
-  return Object.fromEntries(Object.entries(facts).map(([label, lines]) => [label, [lines || []].flat().map(safeText)]));
+  return Object.fromEntries(
+    Object.entries(facts).map(([label, lines]) => [label, [lines || []].flat().map(safeText)]),
+  );
 }

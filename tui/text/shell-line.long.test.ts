@@ -6,13 +6,26 @@ import { shellLine } from './shell-line.ts';
 const test = testUnless(missingPackage('zsh', 'fish'));
 
 const signs = ['', '\\', "'", '"', 'n', ' ', '$', '#', '\n'];
-const followed = (starts: readonly string[]) => starts.flatMap((start) => signs.map((sign) => start + sign));
-const words = [...new Set(followed(followed(followed(signs)))), "a\\';echo ran;#", '=ls', '%self', '~', '*', '{a,b}'];
+const followed = (starts: readonly string[]) =>
+  starts.flatMap((start) => signs.map((sign) => start + sign));
+const words = [
+  ...new Set(followed(followed(followed(signs)))),
+  "a\\';echo ran;#",
+  '=ls',
+  '%self',
+  '~',
+  '*',
+  '{a,b}',
+];
 
-for (const [shell, ...flags] of [['sh'], ['bash'], ['zsh', '-f'], ['fish', '--no-config']])
+for (const [shell, ...flags] of [['sh'], ['bash'], ['zsh', '-f'], ['fish', '--no-config']]) {
   test(`${shell} reads each quoted word as it was`, () => {
     const line = shellLine(['printf', '%s|', ...words]);
-    assert.equal(execFileSync(shell!, [...flags, '-c', line], { encoding: 'utf8' }).split('|'), [...words, '']);
+    assert.equal(execFileSync(shell!, [...flags, '-c', line], { encoding: 'utf8' }).split('|'), [
+      ...words,
+      '',
+    ]);
   });
+}
 
 test.run();

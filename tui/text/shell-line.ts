@@ -4,7 +4,10 @@ export const shellLine = (words: readonly string[]): string => words.map(shellWo
 /** A word that needs no quotes. zsh expands a word such as `=ls`, and fish expands `%self`. */
 const plainWord = /^(?![=%])[\w@%+=:,./-]+$/;
 
-/** The characters that must stand outside single quotes. Inside them, fish reads `\'` and `\\` as escapes. */
+/**
+ * The characters that must stand outside single quotes. Inside them, fish reads `\'` and `\\` as
+ * escapes.
+ */
 const outsideQuotes = /'|\\(?=['\\]|$)/g;
 
 /** Quotes a word for sh, bash, zsh and fish. */

@@ -2,25 +2,38 @@ import { decodeUtf8, encodeUtf8 } from '../../proto/bytes.ts';
 import { limits } from '../../proto/limits.ts';
 import { finishAtOnce } from '../../proto/steps.ts';
 import { childrenOf } from '../../proto/text/json-children.ts';
-import { jsonInPayload, jsonInString, payloadJson, unwrappedTokens } from '../../proto/text/json-in-base64.ts';
+import {
+  jsonInPayload,
+  jsonInString,
+  payloadJson,
+  unwrappedTokens,
+} from '../../proto/text/json-in-base64.ts';
 import { openList } from '../../proto/text/json-reader.ts';
 import { findValues, isNestedDeeper, tokensOf } from '../../proto/text/json-text.ts';
 
 /**
- * The JSON of a payload that is base64, with the JSON in its base64 strings unwrapped too. Its paths are those of a
- * search. Undefined for any other payload.
+ * The JSON of a payload that is base64, with the JSON in its base64 strings unwrapped too. Its
+ * paths are those of a search. Undefined for any other payload.
  */
 export function unwrappedPayload(payload: Uint8Array): Uint8Array | undefined {
   const json = jsonInPayload(payload);
   const unwrapped = json && encodeUtf8([...unwrappedTokens(json)].join(''));
-  return unwrapped === undefined || isNestedDeeper(unwrapped, limits.jsonDepthMax) ? undefined : unwrapped;
+  return unwrapped === undefined || isNestedDeeper(unwrapped, limits.jsonDepthMax)
+    ? undefined
+    : unwrapped;
 }
 
-/** The parts of a Celery message that tell one task from another. The rest are some thirty ids and settings. */
+/**
+ * The parts of a Celery message that tell one task from another. The rest are some thirty ids and
+ * settings.
+ */
 export interface CeleryTask {
   /** The task's name, from `headers.task`. */
   readonly name: string;
-  /** The list of positional arguments in `body.0`, and the object of named ones in `body.1`, as JSON text. */
+  /**
+   * The list of positional arguments in `body.0`, and the object of named ones in `body.1`, as JSON
+   * text.
+   */
   readonly args: string;
   readonly kwargs: string;
 }
@@ -28,7 +41,9 @@ export interface CeleryTask {
 /** Reads the task from a payload. Undefined unless it is a Celery message with a JSON body. */
 export function celeryTaskOf(payload: Uint8Array): CeleryTask | undefined {
   const json = payloadJson(payload);
-  if (json === undefined) return undefined;
+  if (json === undefined) {
+    return undefined;
+  }
   const valueAt = (...path: string[]) => {
     const [span] = findValues(json, path) ?? [];
     return span && json.subarray(span.start, span.end);
@@ -36,8 +51,12 @@ export function celeryTaskOf(payload: Uint8Array): CeleryTask | undefined {
   const task = valueAt('headers', 'task');
   const wrappedBody = task && valueAt('body');
   const body = wrappedBody && jsonInString(wrappedBody);
-  if (task === undefined || body?.[0] !== openList) return undefined;
+  if (task === undefined || body?.[0] !== openList) {
+    return undefined;
+  }
   const name: unknown = JSON.parse(decodeUtf8(task));
-  const [args, kwargs] = finishAtOnce(childrenOf(body, 2)).map(([, value]) => [...tokensOf(value)].join(''));
+  const [args, kwargs] = finishAtOnce(childrenOf(body, 2)).map(([, value]) =>
+    [...tokensOf(value)].join(''),
+  );
   return typeof name === 'string' && args && kwargs ? { name, args, kwargs } : undefined;
 }

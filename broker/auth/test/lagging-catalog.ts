@@ -19,7 +19,9 @@ export class LaggingCatalog implements CatalogWriter {
   }
 
   async append(entry: IEntry): Promise<number> {
-    if (this.isAway) throw new BrokerError('catalog_unavailable');
+    if (this.isAway) {
+      throw new BrokerError('catalog_unavailable');
+    }
     const offset = await this.#leader.append(entry);
     this.#follow();
     return offset;
@@ -27,11 +29,15 @@ export class LaggingCatalog implements CatalogWriter {
 
   async catchUp(): Promise<void> {
     this.catchUps += 1;
-    if (this.isAway) throw new BrokerError('catalog_unavailable');
+    if (this.isAway) {
+      throw new BrokerError('catalog_unavailable');
+    }
     this.#follow();
   }
 
   #follow(): void {
-    for (const entry of this.#leader.log.slice(this.#end)) this.fold.apply(this.#end++, entry);
+    for (const entry of this.#leader.log.slice(this.#end)) {
+      this.fold.apply(this.#end++, entry);
+    }
   }
 }

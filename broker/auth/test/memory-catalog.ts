@@ -3,7 +3,10 @@ import type { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogWriter } from '../auth-environment.ts';
 
-/** An in-memory catalog with the real fold. Entries commit in order, one event loop turn after the append. */
+/**
+ * An in-memory catalog with the real fold. Entries commit in order, one event loop turn after the
+ * append.
+ */
 export class MemoryCatalog implements CatalogWriter {
   readonly fold = new CatalogFold();
   readonly log: IEntry[] = [];
@@ -22,7 +25,9 @@ export class MemoryCatalog implements CatalogWriter {
   }
 
   append(entry: IEntry): Promise<number> {
-    if (this.#failure) return Promise.reject(this.#failure);
+    if (this.#failure) {
+      return Promise.reject(this.#failure);
+    }
     const bytes = Entry.encode(entry).finish();
     return new Promise((resolve) => {
       this.#uncommitted.push(() => resolve(this.#apply(Entry.decode(bytes))));
@@ -57,7 +62,9 @@ export class MemoryCatalog implements CatalogWriter {
   }
 
   #commit(): void {
-    for (const commit of this.#uncommitted.splice(0)) commit();
+    for (const commit of this.#uncommitted.splice(0)) {
+      commit();
+    }
   }
 
   #apply(entry: IEntry): number {

@@ -19,7 +19,10 @@ export interface AuthRig {
   readonly laggingNode: () => { readonly auth: NodeAuth; readonly catalog: LaggingCatalog };
 }
 
-/** Auth over a catalog in memory, with a clock that stands still and a cheap stand-in for argon2id that counts its calls. */
+/**
+ * Auth over a catalog in memory, with a clock that stands still and a cheap stand-in for argon2id
+ * that counts its calls.
+ */
 export async function withAuth(
   test: (rig: AuthRig) => Promise<void>,
   options: Partial<Pick<AuthOptions, 'registration' | 'derive'>> = {},
@@ -32,7 +35,10 @@ export async function withAuth(
     hashed.push(Buffer.from(password).toString());
     return createHash('sha256').update(password).update(salt).update(JSON.stringify(cost)).digest();
   };
-  const log = { warn: (details: object, message: string) => warnings.push(`${message} ${JSON.stringify(details)}`) };
+  const log = {
+    warn: (details: object, message: string) =>
+      warnings.push(`${message} ${JSON.stringify(details)}`),
+  };
   const over = (writer: CatalogWriter) =>
     createAuth({ catalog: writer, clock, registration: 'open', log, derive, ...options });
   const node = () => over(catalog);
@@ -54,7 +60,9 @@ export async function refusal(call: () => unknown): Promise<BrokerError> {
   try {
     await call();
   } catch (error) {
-    if (error instanceof BrokerError) return error;
+    if (error instanceof BrokerError) {
+      return error;
+    }
     throw error;
   }
   throw new Error('the call was expected to be refused');

@@ -16,7 +16,10 @@ export interface Cost {
   readonly peakBytes: number;
 }
 
-/** A node counts as quiet when it uses less than `share` of a core for `ms`. A node of a cluster is never quite idle. */
+/**
+ * A node counts as quiet when it uses less than `share` of a core for `ms`. A node of a cluster is
+ * never quite idle.
+ */
 const quiet = { ms: 500, share: 0.1 };
 /** The value of `Scale.queues` at which every count has its full size. */
 const fullSize = 10_000;
@@ -33,7 +36,9 @@ async function untilQuiet(node: BenchProcess): Promise<void> {
   for (;;) {
     const before = cpuMsOf(node);
     await pause(quiet.ms);
-    if (cpuMsOf(node) - before < quiet.ms * quiet.share) return;
+    if (cpuMsOf(node) - before < quiet.ms * quiet.share) {
+      return;
+    }
   }
 }
 
@@ -64,7 +69,10 @@ export class Trial extends DisposableStack {
   }
 
   /** Measures several nodes during one step. Each gets a row with its own title. */
-  async measureOn(nodes: ReadonlyMap<string, BenchProcess>, step: () => Promise<unknown>): Promise<void> {
+  async measureOn(
+    nodes: ReadonlyMap<string, BenchProcess>,
+    step: () => Promise<unknown>,
+  ): Promise<void> {
     await Promise.all([...nodes.values()].map(untilQuiet));
     const meters = await Promise.all([...nodes].map(([what, node]) => this.startMeter(what, node)));
     await step();
@@ -74,7 +82,8 @@ export class Trial extends DisposableStack {
   /** Starts to measure a node. The result waits until the node is quiet, and returns the cost. */
   async startMeter(what: string, node: BenchProcess): Promise<() => Promise<Cost>> {
     this.#scale.note(what);
-    writeFileSync(`/proc/${node.pid}/clear_refs`, '5'); // Linux then forgets the earlier peak of memory.
+    // Linux then forgets the earlier peak of memory.
+    writeFileSync(`/proc/${node.pid}/clear_refs`, '5');
     await node.ask('timeTurns');
     const before = cpuMsOf(node);
     return async () => {
@@ -85,9 +94,17 @@ export class Trial extends DisposableStack {
   }
 
   async connectDevice(options: Partial<IConnectPacket> = {}): Promise<PacketClient> {
-    const device = this.adopt(new PacketClient(mqttUrlOf(this.broker)), ({ socket }) => socket.destroy());
-    await device.connect({ username: 'bench', password: Buffer.from(this.broker.token), ...options });
-    if (device.connack.reasonCode) throw new Error(`CONNECT was refused with ${device.connack.reasonCode}`);
+    const device = this.adopt(new PacketClient(mqttUrlOf(this.broker)), ({ socket }) =>
+      socket.destroy(),
+    );
+    await device.connect({
+      username: 'bench',
+      password: Buffer.from(this.broker.token),
+      ...options,
+    });
+    if (device.connack.reasonCode) {
+      throw new Error(`CONNECT was refused with ${device.connack.reasonCode}`);
+    }
     return device;
   }
 
@@ -95,20 +112,35 @@ export class Trial extends DisposableStack {
   async connectDevices(count: number, filter?: string): Promise<PacketClient[]> {
     const connect = async () => {
       const device = await this.connectDevice();
-      if (filter !== undefined) await subscribe(device, [filter]);
+      if (filter !== undefined) {
+        await subscribe(device, [filter]);
+      }
       return device;
     };
     const devices: PacketClient[] = [];
     while (devices.length < count) {
-      devices.push(...(await Promise.all(times(Math.min(connectsAtOnce, count - devices.length), connect))));
+      devices.push(
+        ...(await Promise.all(times(Math.min(connectsAtOnce, count - devices.length), connect))),
+      );
     }
     return devices;
   }
 
-  /** Makes a REST call on a connection of its own, and does not read the body of the answer. A `body` makes it a POST. */
+  /**
+   * Makes a REST call on a connection of its own, and does not read the body of the answer. A
+   * `body` makes it a POST.
+   */
   call(path: string, body?: object, more: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    const headers = { authorization: `Bearer ${this.broker.token}`, 'content-type': 'application/json', ...more };
-    const call = request(this.broker.url + path, { method: body ? 'POST' : 'GET', headers, agent: false });
+    const headers = {
+      authorization: `Bearer ${this.broker.token}`,
+      'content-type': 'application/json',
+      ...more,
+    };
+    const call = request(this.broker.url + path, {
+      method: body ? 'POST' : 'GET',
+      headers,
+      agent: false,
+    });
     this.defer(() => call.destroy());
     return new Promise((resolve, reject) => {
       call.on('response', resolve).on('error', reject);
@@ -117,9 +149,18 @@ export class Trial extends DisposableStack {
   }
 }
 
-/** Subscribes with one packet. Fails if a filter is refused, because the row would then measure less than it says. */
+/**
+ * Subscribes with one packet. Fails if a filter is refused, because the row would then measure less
+ * than it says.
+ */
 export async function subscribe(device: PacketClient, filters: readonly string[]): Promise<void> {
-  device.send({ cmd: 'subscribe', messageId: 1, subscriptions: filters.map((topic) => ({ topic, qos: 1 })) });
+  device.send({
+    cmd: 'subscribe',
+    messageId: 1,
+    subscriptions: filters.map((topic) => ({ topic, qos: 1 })),
+  });
   const refusal = (await device.take('suback')).granted.find((code) => code !== 1);
-  if (refusal !== undefined) throw new Error(`a filter was refused with ${refusal}`);
+  if (refusal !== undefined) {
+    throw new Error(`a filter was refused with ${refusal}`);
+  }
 }

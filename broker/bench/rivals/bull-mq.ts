@@ -41,7 +41,11 @@ async function callsOf(stack: AsyncDisposableStack, backend: Backend): Promise<C
 }
 
 /** The calls of BullMQ on a queue in Redis. `stack` closes the connections. */
-export function bullMqCalls(stack: AsyncDisposableStack, port: number, queue: string): Promise<Calls> {
+export function bullMqCalls(
+  stack: AsyncDisposableStack,
+  port: number,
+  queue: string,
+): Promise<Calls> {
   const connection = { host, port };
   return callsOf(stack, {
     createQueue: () => new Queue(queue, { connection }),
@@ -64,8 +68,12 @@ async function startPostgres(servers: RivalServers): Promise<string> {
   const shared = new SharedServer<PostgresRig>((body) => withPostgres(body, settings));
   const server = await shared.get();
   servers.defer(async () => {
-    // A closed pool's connections end a moment later. BullMQ would print an error for each that the server ends.
-    await waitUntil('the connections have ended', async () => (await server.ask('postgres', sessions)).length === 0);
+    // A closed pool's connections end a moment later. BullMQ would print an error for each that the
+    // server ends.
+    await waitUntil(
+      'the connections have ended',
+      async () => (await server.ask('postgres', sessions)).length === 0,
+    );
     await shared.end();
   });
   servers.count('postgres', server.process.pid);
@@ -79,7 +87,11 @@ export const bullMqOnPostgres: Rival = {
   package: 'postgresql',
   async start(servers) {
     // The pools keep their connections while the other brokers have their turns.
-    const connection = { connectionString: await startPostgres(servers), migrate: true, idleTimeoutMillis: 0 };
+    const connection = {
+      connectionString: await startPostgres(servers),
+      migrate: true,
+      idleTimeoutMillis: 0,
+    };
     const calls = await callsOf(servers, {
       createQueue: () => new Queue(queue, { connection }, createPostgresBackend),
       createWorker: (handle, concurrency) =>

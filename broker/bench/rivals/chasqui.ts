@@ -1,4 +1,5 @@
-// Chasqui in the comparison. Another commit can be a rival, to show whether a change has made a row slower.
+// Chasqui in the comparison. Another commit can be a rival, to show whether a change has made a row
+// slower.
 import { basename, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
@@ -7,11 +8,21 @@ import type { Scale } from '../question.ts';
 import { drain } from '../traffic.ts';
 import type { Calls, Rival } from './rival.ts';
 
-/** The calls of the SDK on a broker. `connectTo` opens the further clients, and `stack` closes them. */
-export function chasquiCalls(broker: BenchBroker, stack: AsyncDisposableStack, connectTo = connect): Calls {
+/**
+ * The calls of the SDK on a broker. `connectTo` opens the further clients, and `stack` closes them.
+ */
+export function chasquiCalls(
+  broker: BenchBroker,
+  stack: AsyncDisposableStack,
+  connectTo = connect,
+): Calls {
   const { client, processes, token } = broker;
-  const open = async () => stack.use(await connectTo({ nodes: processes.map(({ url }) => url), token }));
-  return { ...queueCalls(client, queue), openProducer: async () => queueCalls(await open(), queue).send };
+  const open = async () =>
+    stack.use(await connectTo({ nodes: processes.map(({ url }) => url), token }));
+  return {
+    ...queueCalls(client, queue),
+    openProducer: async () => queueCalls(await open(), queue).send,
+  };
 }
 
 /** The calls of one client on one queue. */
@@ -30,9 +41,11 @@ export function queueCalls(client: Chasqui, name: string): Calls {
 }
 
 /** The file that a checkout has after `npm run build`, and that starts its node. */
-export const starterIn = (folder: string): string => resolve(folder, 'dist/broker/bench/bench-broker.js');
+export const starterIn = (folder: string): string =>
+  resolve(folder, 'dist/broker/bench/bench-broker.js');
 
-export const loadStarter = (folder: string): Promise<typeof import('../bench-broker.ts')> => load(starterIn(folder));
+export const loadStarter = (folder: string): Promise<typeof import('../bench-broker.ts')> =>
+  load(starterIn(folder));
 
 export const loadSdk = (folder: string): Promise<{ connect: typeof connect }> =>
   load(resolve(folder, 'dist/tui/client/client.js'));
@@ -52,7 +65,9 @@ export function otherCheckout(folder: string, scale: Scale): Rival {
       const starter = await loadStarter(folder);
       const sdk = await loadSdk(folder);
       const broker = servers.use(await starter.startBroker({ ...scale, profileFolder: undefined }));
-      for (const { name, pid } of broker.processes) servers.count(name, pid);
+      for (const { name, pid } of broker.processes) {
+        servers.count(name, pid);
+      }
       return chasquiCalls(broker, servers, sdk.connect);
     },
   };

@@ -21,7 +21,10 @@ export interface WorkerPlan {
 /** The calls of a broker's client, on one queue. */
 export interface Calls {
   readonly send: Send;
-  /** The part of the usual backlog that a slow broker's worker gets, so that its turn does not take minutes. */
+  /**
+   * The part of the usual backlog that a slow broker's worker gets, so that its turn does not take
+   * minutes.
+   */
   readonly backlogShare?: number;
   /** Opens another producer, with a connection of its own. */
   readonly openProducer?: () => Promise<Send>;
@@ -29,7 +32,9 @@ export interface Calls {
   readonly drain?: (count: number) => Promise<unknown>;
   /** Deletes all messages. A client without `drain` needs it. */
   readonly purge?: () => Promise<unknown>;
-  /** Starts a worker that acks each job. Returns a function that stops it, and waits for its acks. */
+  /**
+   * Starts a worker that acks each job. Returns a function that stops it, and waits for its acks.
+   */
   readonly work?: (plan: WorkerPlan) => Promise<() => Promise<unknown>>;
 }
 
@@ -47,14 +52,24 @@ export interface Rival {
   start(servers: RivalServers): Promise<Calls>;
 }
 
-/** Debian's `rabbitmq-server` on the path only starts the system's service, so its real folder comes first. */
-const folders = ['/usr/lib/rabbitmq/bin', ...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
+/**
+ * Debian's `rabbitmq-server` on the path only starts the system's service, so its real folder comes
+ * first.
+ */
+const folders = [
+  '/usr/lib/rabbitmq/bin',
+  ...(process.env.PATH ?? '').split(delimiter),
+  '/usr/sbin',
+];
 
 export function findProgram(name: string): string | undefined {
   return folders.map((folder) => resolve(folder, name)).find((path) => existsSync(path));
 }
 
-/** The server processes of one rival and their temporary folder. Disposing of it kills them and removes the folder. */
+/**
+ * The server processes of one rival and their temporary folder. Disposing of it kills them and
+ * removes the folder.
+ */
 export class RivalServers extends AsyncDisposableStack implements Measured {
   readonly folder = mkdtempSync(join(tmpdir(), 'chasqui-rival-'));
   readonly processes: Measured['processes'][number][] = [];
@@ -70,8 +85,16 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
   }
 
   /** Starts a server, and resolves when its output contains `readyText`. */
-  async run(name: string, args: readonly string[], readyText: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
-    const child = spawn(findProgram(name)!, args, { env: { ...this.#environment, ...env }, cwd: this.folder });
+  async run(
+    name: string,
+    args: readonly string[],
+    readyText: string,
+    env: NodeJS.ProcessEnv = {},
+  ): Promise<void> {
+    const child = spawn(findProgram(name)!, args, {
+      env: { ...this.#environment, ...env },
+      cwd: this.folder,
+    });
     this.#last = { child, runAgain: () => this.run(name, args, readyText, env) };
     this.#cleanUpWith(() => child.kill('SIGKILL'));
     this.count(name, child.pid!);
@@ -83,7 +106,9 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
     }
     const hasStarted = () => output.includes(readyText) || child.exitCode !== null;
     await waitUntil(`${name} is ready`, hasStarted, { ...slowly, seen: () => output });
-    if (child.exitCode !== null) throw new Error(`${name} ended at its start:\n${output}`);
+    if (child.exitCode !== null) {
+      throw new Error(`${name} ended at its start:\n${output}`);
+    }
   }
 
   /** Ends the server that was started last with `kill -9`, and starts it again on its data. */

@@ -1,4 +1,5 @@
-// The other brokers. Each uses its fastest well-known Node client, with the fastest settings that we know.
+// The other brokers. Each uses its fastest well-known Node client, with the fastest settings that
+// we know.
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +14,10 @@ import { consumers, max } from '../traffic.ts';
 import type { Calls, Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
 
 export const host = '127.0.0.1';
-/** The number of unacked messages that a rival may push to its consumer: as many as Chasqui's consumers hold. */
+/**
+ * The number of unacked messages that a rival may push to its consumer: as many as Chasqui's
+ * consumers hold.
+ */
 const prefetch = max * consumers * 2;
 
 /** Starts a Redis that syncs each write before it answers. Returns its port. */
@@ -33,18 +37,27 @@ export const redis: Rival = {
   async start(servers) {
     const port = await startRedis(servers);
     const open = async () =>
-      servers.adopt(await createRedis({ socket: { host, port } }).connect(), (one) => one.destroy());
-    const [first, ...readers] = await Promise.all([open(), ...Array.from({ length: consumers }, open)]);
+      servers.adopt(await createRedis({ socket: { host, port } }).connect(), (one) =>
+        one.destroy(),
+      );
+    const [first, ...readers] = await Promise.all([
+      open(),
+      ...Array.from({ length: consumers }, open),
+    ]);
     await first.xGroupCreate(queue, 'workers', '0', { MKSTREAM: true });
     const read = async (reader: typeof first, options: { COUNT: number; BLOCK?: number }) => {
       const answer = await reader.xReadGroup('workers', 'bench', { key: queue, id: '>' }, options);
-      return (answer as { messages: { id: string }[] }[] | null)?.[0]?.messages.map(({ id }) => id) ?? [];
+      return (
+        (answer as { messages: { id: string }[] }[] | null)?.[0]?.messages.map(({ id }) => id) ?? []
+      );
     };
     const consume = async (reader: typeof first) => {
       for (let acking: Promise<unknown> | undefined; ; ) {
         const ids = await read(reader, { COUNT: max });
         await acking;
-        if (ids.length === 0) return;
+        if (ids.length === 0) {
+          return;
+        }
         acking = reader.xAck(queue, 'workers', ids);
       }
     };
@@ -54,7 +67,9 @@ export const redis: Rival = {
         for (let acking: Promise<unknown> | undefined; !isStopped || void (await acking); ) {
           const ids = await read(readers[0]!, { COUNT: concurrency, BLOCK: 20 });
           ids.forEach(handle);
-          if (ids.length > 0) acking = readers[0]!.xAck(queue, 'workers', ids);
+          if (ids.length > 0) {
+            acking = readers[0]!.xAck(queue, 'workers', ids);
+          }
         }
       })();
       return () => {
@@ -87,7 +102,11 @@ export function rabbitMq(nodes: number): Rival {
 }
 
 /** The calls of amqplib on a quorum queue. `stack` closes the connections. */
-export async function rabbitMqCalls(stack: AsyncDisposableStack, port: number, queue: string): Promise<Calls> {
+export async function rabbitMqCalls(
+  stack: AsyncDisposableStack,
+  port: number,
+  queue: string,
+): Promise<Calls> {
   const open = async () => {
     const connection = await connectAmqp(`amqp://${host}:${port}`, { noDelay: true });
     stack.defer(() => connection.close());
@@ -117,17 +136,30 @@ export async function rabbitMqCalls(stack: AsyncDisposableStack, port: number, q
     const done = Promise.withResolvers<void>();
     let left = count;
     const { consumerTag } = await channel.consume(queue, (message) => {
-      if (--left % max === 0) channel.ack(message!, true);
-      if (left === 0) done.resolve();
+      if (--left % max === 0) {
+        channel.ack(message!, true);
+      }
+      if (left === 0) {
+        done.resolve();
+      }
     });
     await done.promise;
     await channel.cancel(consumerTag);
   };
   const purge = () => channel.purgeQueue(queue);
-  return { send: sendWith(channel), openProducer: async () => sendWith(await open()), drain, purge, work };
+  return {
+    send: sendWith(channel),
+    openProducer: async () => sendWith(await open()),
+    drain,
+    purge,
+    work,
+  };
 }
 
-/** Starts the nodes of a RabbitMQ cluster and their own name server. Returns the AMQP port of the first node. */
+/**
+ * Starts the nodes of a RabbitMQ cluster and their own name server. Returns the AMQP port of the
+ * first node.
+ */
 export async function startRabbitMq(servers: RivalServers, count: number): Promise<number> {
   const [namePort, ...ports] = await freePorts(1 + count * 2);
   const erlang = { HOME: servers.folder, ERL_EPMD_ADDRESS: host, ERL_EPMD_PORT: String(namePort) };
@@ -135,11 +167,16 @@ export async function startRabbitMq(servers: RivalServers, count: number): Promi
   writeFileSync(join(servers.folder, '.erlang.cookie'), randomUUID(), { mode: 0o400 });
   await servers.run('epmd', ['-d'], 'epmd running', erlang);
   const names = Array.from({ length: count }, (_, index) => `rabbit${index}@localhost`);
-  const members = names.map((name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`);
+  const members = names.map(
+    (name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`,
+  );
   // The nodes start together, because a node of RabbitMQ 4 waits for its peers.
   const starts = names.map(async (name, index) => {
     const file = join(servers.folder, `${name}.conf`);
-    const settings = [`listeners.tcp.1 = ${host}:${ports[index]}`, `distribution.listener.interface = ${host}`];
+    const settings = [
+      `listeners.tcp.1 = ${host}:${ports[index]}`,
+      `distribution.listener.interface = ${host}`,
+    ];
     writeFileSync(file, `${[...settings, ...members].join('\n')}\n`);
     await servers.run('rabbitmq-server', [], 'completed with 0 plugins', {
       ...erlang,
@@ -163,19 +200,32 @@ export const nats: Rival = {
   package: 'nats-server',
   async start(servers) {
     const [port] = await freePorts(1);
-    await servers.run(this.program, ['-js', '-sd', '.', '-a', host, '-p', String(port)], 'Server is ready');
+    await servers.run(
+      this.program,
+      ['-js', '-sd', '.', '-a', host, '-p', String(port)],
+      'Server is ready',
+    );
     const connection = await connectNats({ servers: `${host}:${port}` });
     servers.defer(() => connection.close());
     const manager = await jetstreamManager(connection);
     await manager.streams.add({ name: queue, subjects: [queue] });
-    await manager.consumers.add(queue, { durable_name: 'workers', ack_policy: AckPolicy.All, max_ack_pending: -1 });
+    await manager.consumers.add(queue, {
+      durable_name: 'workers',
+      ack_policy: AckPolicy.All,
+      max_ack_pending: -1,
+    });
     const client = jetstream(connection);
     const consumer = await client.consumers.get(queue, 'workers');
     const drain = async (count: number) => {
       for (let left = count; left > 0; ) {
-        for await (const message of await consumer.fetch({ max_messages: Math.min(left, prefetch) })) {
-          if (--left === 0) await message.ackAck();
-          else if (left % max === 0) message.ack();
+        for await (const message of await consumer.fetch({
+          max_messages: Math.min(left, prefetch),
+        })) {
+          if (--left === 0) {
+            await message.ackAck();
+          } else if (left % max === 0) {
+            message.ack();
+          }
         }
       }
     };
@@ -186,8 +236,13 @@ export const nats: Rival = {
 /** Starts Mosquitto, which stores nothing on disk and checks no password. Returns its port. */
 export async function startMosquitto(servers: RivalServers): Promise<number> {
   const [port] = (await freePorts(1)) as [number];
-  // Without TCP_NODELAY, Mosquitto's acks wait 40 ms each round. That would be an unfair comparison.
-  const settings = ['allow_anonymous true', 'max_queued_messages 0', `max_inflight_messages ${prefetch}`];
+  // Without TCP_NODELAY, Mosquitto's acks wait 40 ms each round. That would be an unfair
+  // comparison.
+  const settings = [
+    'allow_anonymous true',
+    'max_queued_messages 0',
+    `max_inflight_messages ${prefetch}`,
+  ];
   const text = [`listener ${port} ${host}`, ...settings, 'set_tcp_nodelay true'].join('\n');
   writeFileSync(join(servers.folder, 'mosquitto.conf'), `${text}\n`);
   await servers.run('mosquitto', ['-c', 'mosquitto.conf'], ' running');
@@ -209,7 +264,9 @@ export const mosquitto: Rival = {
     const drain = async (count: number) => {
       let left = count;
       const done = Promise.withResolvers<void>();
-      subscriber.removeAllListeners('message').on('message', () => --left === 0 && setImmediate(done.resolve));
+      subscriber
+        .removeAllListeners('message')
+        .on('message', () => --left === 0 && setImmediate(done.resolve));
       subscriber.reconnect();
       await done.promise;
       await subscriber.endAsync();

@@ -33,19 +33,28 @@ async function timeSends(side: Side, title: string, sendAll: () => Promise<Done>
 const sends =
   (count: number, payload = textPayload, messages = Number.POSITIVE_INFINITY): Work['run'] =>
   (side, title, seconds) =>
-    timeSends(side, title, () => keepSending(() => side.send(payload), { inFlight: count, seconds, messages }));
+    timeSends(side, title, () =>
+      keepSending(() => side.send(payload), { inFlight: count, seconds, messages }),
+    );
 
-const fill = (side: Side, messages: number) => keepSending(() => side.send(textPayload), { inFlight, messages });
+const fill = (side: Side, messages: number) =>
+  keepSending(() => side.send(textPayload), { inFlight, messages });
 
 /** Measures a worker with an empty handler, until its last ack. `perSecond` sizes the backlog. */
 const jobs =
   (plan: Omit<WorkerPlan, 'handle'>, perSecond: number): Work['run'] =>
   async (side, title, seconds) => {
-    const { messages } = await fill(side, Math.ceil(perSecond * seconds * (side.backlogShare ?? 1)));
+    const { messages } = await fill(
+      side,
+      Math.ceil(perSecond * seconds * (side.backlogShare ?? 1)),
+    );
     return measure(side, title, async () => {
       const done = Promise.withResolvers<void>();
       let left = messages;
-      const stop = await side.work!({ ...plan, handle: () => --left === 0 && setImmediate(done.resolve) });
+      const stop = await side.work!({
+        ...plan,
+        handle: () => --left === 0 && setImmediate(done.resolve),
+      });
       await done.promise.then(stop);
       return { messages };
     });
@@ -86,7 +95,10 @@ export const works: readonly Work[] = [
     aims: { BullMQ: 1, 'BullMQ on PostgreSQL': 1, RabbitMQ: 1 },
     run: (side, title, seconds) =>
       timeSends(side, title, () =>
-        keepSending((_index, lane) => side.producers[lane]!(textPayload), { inFlight: producerCount, seconds }),
+        keepSending((_index, lane) => side.producers[lane]!(textPayload), {
+          inFlight: producerCount,
+          seconds,
+        }),
       ),
   },
   {
@@ -95,7 +107,12 @@ export const works: readonly Work[] = [
     aims: { BullMQ: 1.5, 'BullMQ on PostgreSQL': 1.5 },
     run: jobs({ concurrency: 1, prefetch: 0 }, 2_000),
   },
-  { title: '50 jobs at a time', needs: 'work', aims: {}, run: jobs({ concurrency: 50, prefetch: 0 }, 15_000) },
+  {
+    title: '50 jobs at a time',
+    needs: 'work',
+    aims: {},
+    run: jobs({ concurrency: 50, prefetch: 0 }, 15_000),
+  },
   {
     title: '50 jobs at a time, prefetch 250',
     needs: 'work',
@@ -103,8 +120,19 @@ export const works: readonly Work[] = [
     run: jobs({ concurrency: 50, prefetch: 250 }, 15_000),
   },
   { title: 'one send', isTimed: true, aims: { RabbitMQ: 1 }, run: sends(1) },
-  { title: 'from send to handler', isTimed: true, needs: 'work', aims: { RabbitMQ: 1 }, run: toHandler },
-  { title: '64 KiB, 20 in flight', needs: 'purge', aims: { Redis: 1 }, run: sends(20, largePayload) },
+  {
+    title: 'from send to handler',
+    isTimed: true,
+    needs: 'work',
+    aims: { RabbitMQ: 1 },
+    run: toHandler,
+  },
+  {
+    title: '64 KiB, 20 in flight',
+    needs: 'purge',
+    aims: { Redis: 1 },
+    run: sends(20, largePayload),
+  },
   { title: `${inFlight} in flight`, aims: { Redis: 1 }, run: sends(inFlight) },
   {
     title: 'receive + ack in batches',

@@ -1,4 +1,5 @@
-// The rows of `steady` with a backlog. A neighbour sends to another queue meanwhile, and its latency is measured.
+// The rows of `steady` with a backlog. A neighbour sends to another queue meanwhile, and its
+// latency is measured.
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempDisposableSync, readdirSync, statSync } from 'node:fs';
@@ -24,7 +25,10 @@ const otherProgram = new URL(`./other-program${extname(import.meta.filename)}`, 
 
 const secondsSince = (since: number) => (performance.now() - since) / 1_000;
 
-/** One broker's way through a backlog: it is sent, backed up, looked at, restarted, drained and purged. */
+/**
+ * One broker's way through a backlog: it is sent, backed up, looked at, restarted, drained and
+ * purged.
+ */
 export class BacklogRows {
   readonly #broker: Contender;
   readonly #scale: Scale;
@@ -40,7 +44,9 @@ export class BacklogRows {
   async measure(): Promise<void> {
     const { address, folder } = this.#broker;
     const { seconds, backlog } = this.#scale;
-    if (!this.#figures.wants('backlog', this.#broker)) return;
+    if (!this.#figures.wants('backlog', this.#broker)) {
+      return;
+    }
     await this.#beside('at rest', () => pause(3_000 * seconds));
     const emptyBytes = bytesIn(folder);
     await this.#besideOther('while it is sent', 'sending it', { kind: 'fill', messages: backlog });
@@ -68,7 +74,8 @@ export class BacklogRows {
     const title = `${neighbourPerSecond}/s ${when}: p50 / p99 ms`;
     await using calls = await connectTo(this.#broker.address, queue);
     await withWorker(calls, async (send) => {
-      await sendAtRate(send, neighbourPerSecond, pause(250 * this.#scale.seconds), new Latency()); // Warms the client up.
+      // Warms the client up.
+      await sendAtRate(send, neighbourPerSecond, pause(250 * this.#scale.seconds), new Latency());
       await measure(this.#broker, title, async () => {
         const latency = new Latency();
         const hasKeptUp = await sendAtRate(send, neighbourPerSecond, work(), latency);
@@ -78,7 +85,10 @@ export class BacklogRows {
     });
   }
 
-  /** Connects the other program. The result starts its work, and returns the number of messages that it has done. */
+  /**
+   * Connects the other program. The result starts its work, and returns the number of messages that
+   * it has done.
+   */
   async #prepareOther(work: Omit<OtherWork, 'address' | 'queue'>): Promise<() => Promise<number>> {
     const workerData: OtherWork = { ...work, address: this.#broker.address, queue: backlogQueue };
     const thread = new Worker(otherProgram, { workerData });
@@ -91,7 +101,11 @@ export class BacklogRows {
     };
   }
 
-  async #besideOther(when: string, doing: string, work: Omit<OtherWork, 'address' | 'queue'>): Promise<void> {
+  async #besideOther(
+    when: string,
+    doing: string,
+    work: Omit<OtherWork, 'address' | 'queue'>,
+  ): Promise<void> {
     const runOther = await this.#prepareOther(work);
     await this.#beside(when, async () => {
       const since = performance.now();
@@ -147,11 +161,14 @@ export class BacklogRows {
   async #purge(emptyBytes: number): Promise<void> {
     const { address, folder } = this.#broker;
     const fullBytes = bytesIn(folder);
-    const percentBack = () => (100 * (fullBytes - bytesIn(folder))) / Math.max(1, fullBytes - emptyBytes);
+    const percentBack = () =>
+      (100 * (fullBytes - bytesIn(folder))) / Math.max(1, fullBytes - emptyBytes);
     await using calls = await connectTo(address, backlogQueue);
     const since = performance.now();
     await calls.purge!();
-    while (percentBack() < 90 && secondsSince(since) < 15 * this.#scale.seconds) await pause(250);
+    while (percentBack() < 90 && secondsSince(since) < 15 * this.#scale.seconds) {
+      await pause(250);
+    }
     this.#set(
       'disk space back after a purge',
       `${whole(Math.min(Math.max(0, percentBack()), 100))} % in ${whole(secondsSince(since))} s`,
@@ -162,7 +179,8 @@ export class BacklogRows {
 /** The disk space of the files in a folder. */
 function bytesIn(folder: string): number {
   // A broker may delete a file meanwhile.
-  const blocksOf = (name: string) => statSync(join(folder, name), { throwIfNoEntry: false })?.blocks ?? 0;
+  const blocksOf = (name: string) =>
+    statSync(join(folder, name), { throwIfNoEntry: false })?.blocks ?? 0;
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   return 512 * names.reduce((sum, name) => sum + blocksOf(name), 0);
 }

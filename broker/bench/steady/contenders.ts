@@ -1,4 +1,5 @@
-// The brokers of `steady`. Each has a disk that can be slowed, and an address that another thread can connect to.
+// The brokers of `steady`. Each has a disk that can be slowed, and an address that another thread
+// can connect to.
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +14,12 @@ import { type Calls, RivalServers } from '../rivals/rival.ts';
 import { rabbitMqCalls, startRabbitMq, startRedis } from '../rivals/rivals.ts';
 
 export type Address =
-  | { readonly client: 'chasqui'; readonly nodes: string[]; readonly token: string; readonly checkout?: string }
+  | {
+      readonly client: 'chasqui';
+      readonly nodes: string[];
+      readonly token: string;
+      readonly checkout?: string;
+    }
   | { readonly client: 'rabbitMq' | 'bullMq'; readonly port: number };
 
 /** A running broker. */
@@ -61,9 +67,17 @@ export function chasqui(
     const broker = stack.use(await start({ ...scale, environmentOf: () => disk.environment }));
     const { client, processes, profileFolder, folder, durability } = broker;
     // The token of a session would end before the run does.
-    const { token } = await client.tokens.create({ name: 'steady', rights: ['publish', 'consume', 'admin'] });
+    const { token } = await client.tokens.create({
+      name: 'steady',
+      rights: ['publish', 'consume', 'admin'],
+    });
     const nodes = processes.map(({ url }) => url);
-    const address = { client: 'chasqui', nodes, token, ...(checkout !== undefined && { checkout }) } as const;
+    const address = {
+      client: 'chasqui',
+      nodes,
+      token,
+      ...(checkout !== undefined && { checkout }),
+    } as const;
     const crashAndRestart = async () => {
       await Promise.all(processes.map((node) => node.end('SIGKILL')));
       await Promise.all(processes.map((node) => node.start()));
@@ -72,16 +86,27 @@ export function chasqui(
   };
 }
 
-function rival(client: 'rabbitMq' | 'bullMq', start: (servers: RivalServers) => Promise<number>): StartContender {
+function rival(
+  client: 'rabbitMq' | 'bullMq',
+  start: (servers: RivalServers) => Promise<number>,
+): StartContender {
   return async (stack) => {
     const disk = createDisk(stack);
     const servers = stack.use(new RivalServers(disk.environment));
     const address = { client, port: await start(servers) };
     const { folder, processes, profileFolder } = servers;
-    return { address, disk, folder, processes, profileFolder, crashAndRestart: () => servers.crashAndRestart() };
+    return {
+      address,
+      disk,
+      folder,
+      processes,
+      profileFolder,
+      crashAndRestart: () => servers.crashAndRestart(),
+    };
   };
 }
 
-export const rabbitMq = (nodes: number) => rival('rabbitMq', (servers) => startRabbitMq(servers, nodes));
+export const rabbitMq = (nodes: number) =>
+  rival('rabbitMq', (servers) => startRabbitMq(servers, nodes));
 
 export const bullMq = rival('bullMq', startRedis);

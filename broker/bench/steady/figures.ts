@@ -28,7 +28,10 @@ export class Figures {
   }
 
   table(names: readonly string[]): string[][] {
-    const lines = [...this.#rows].map(([title, cells]) => [title, ...names.map((name) => cells.get(name) ?? '')]);
+    const lines = [...this.#rows].map(([title, cells]) => [
+      title,
+      ...names.map((name) => cells.get(name) ?? ''),
+    ]);
     return [['', ...names], ...lines];
   }
 }

@@ -6,7 +6,8 @@ import type { Calls, Send, WorkerPlan } from '../rivals/rival.ts';
 import { textPayload } from '../traffic.ts';
 
 /** Returns a text whose JSON has this many KiB. */
-export const payloadOf = (kibibytes: number): string => ''.padEnd(kibibytes * 1024 - 2, textPayload);
+export const payloadOf = (kibibytes: number): string =>
+  ''.padEnd(kibibytes * 1024 - 2, textPayload);
 
 export const payload = payloadOf(1);
 
@@ -16,10 +17,16 @@ export const usualWorker = { concurrency: 50, prefetch: 250 };
 const behindSeconds = 2;
 
 /**
- * Sends at a fixed rate until `work` ends, without waiting for answers. A latency counts from the moment when the
- * message was due, so a stall counts for every message that it holds up. Returns false if the broker fell behind.
+ * Sends at a fixed rate until `work` ends, without waiting for answers. A latency counts from the
+ * moment when the message was due, so a stall counts for every message that it holds up. Returns
+ * false if the broker fell behind.
  */
-export async function sendAtRate(send: Send, perSecond: number, work: Promise<unknown>, latency: Latency) {
+export async function sendAtRate(
+  send: Send,
+  perSecond: number,
+  work: Promise<unknown>,
+  latency: Latency,
+) {
   let isWorking = true;
   const ended = work.finally(() => (isWorking = false));
   const open = new Set<Promise<unknown>>();
@@ -40,7 +47,10 @@ export async function sendAtRate(send: Send, perSecond: number, work: Promise<un
   return result;
 }
 
-/** Runs `sendAll` beside a worker with an empty handler. Resolves when the worker has acked all those messages. */
+/**
+ * Runs `sendAll` beside a worker with an empty handler. Resolves when the worker has acked all
+ * those messages.
+ */
 export async function withWorker<Result>(
   calls: Calls,
   sendAll: (send: Send) => Promise<Result>,
@@ -52,7 +62,10 @@ export async function withWorker<Result>(
     unhandled += 1;
     return calls.send(text);
   });
-  await waitUntil('the worker has handled all messages', () => unhandled <= 0, { ...slowly, everyMs: 5 });
+  await waitUntil('the worker has handled all messages', () => unhandled <= 0, {
+    ...slowly,
+    everyMs: 5,
+  });
   await stop();
   return result;
 }

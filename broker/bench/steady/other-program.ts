@@ -1,4 +1,5 @@
-// The program of a thread that fills or drains a queue, so that its work does not delay the sends that are measured.
+// The program of a thread that fills or drains a queue, so that its work does not delay the sends
+// that are measured.
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -26,7 +27,10 @@ async function fill(): Promise<number> {
 async function drain(): Promise<number> {
   const all = Promise.withResolvers<void>();
   let handled = 0;
-  const stop = await calls.work!({ ...usualWorker, handle: () => ++handled === messages && all.resolve() });
+  const stop = await calls.work!({
+    ...usualWorker,
+    handle: () => ++handled === messages && all.resolve(),
+  });
   await Promise.race([all.promise, pause(seconds * 1_000, undefined, { ref: false })]);
   await stop();
   return handled;

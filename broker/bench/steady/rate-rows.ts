@@ -29,14 +29,24 @@ export function memoryText({ processes }: Contender): string {
   return whole(processes.reduce((sum, { pid }) => sum + readKilobytes(pid), 0) / 1_000);
 }
 
-export async function measureRates(contenders: readonly Contender[], scale: Scale, figures: Figures): Promise<void> {
+export async function measureRates(
+  contenders: readonly Contender[],
+  scale: Scale,
+  figures: Figures,
+): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const sides: Side[] = [];
-  for (const one of contenders) sides.push({ ...one, calls: stack.use(await connectTo(one.address, queue)) });
+  for (const one of contenders) {
+    sides.push({ ...one, calls: stack.use(await connectTo(one.address, queue)) });
+  }
   const run = { sides, scale, figures };
-  for (const side of sides) await warmUp(side, scale);
+  for (const side of sides) {
+    await warmUp(side, scale);
+  }
   await measureLatency(run, usualRate, 0);
-  for (const side of sides) figures.set(`memory at ${whole(usualRate)}/s, MB`, side, memoryText(side));
+  for (const side of sides) {
+    figures.set(`memory at ${whole(usualRate)}/s, MB`, side, memoryText(side));
+  }
   await measureLatency(run, usualRate, 2);
   await measureLatency(run, usualRate, 10);
   await measureLatency(run, 10_000, 0);
@@ -46,39 +56,59 @@ export async function measureRates(contenders: readonly Contender[], scale: Scal
   await measureLargeJobs(run, 1_024);
 }
 
-/** Sends enough to compile the code. Chasqui gets more, because it prunes only when its history is full. */
+/**
+ * Sends enough to compile the code. Chasqui gets more, because it prunes only when its history is
+ * full.
+ */
 async function warmUp({ name, address, calls }: Side, scale: Scale): Promise<void> {
   scale.note(`warming up ${name}`);
   const messages = scale.warmUp * (address.client === 'chasqui' ? 1.4 : 0.2);
   const seconds = messages / usualRate;
-  await withWorker(calls, (send) => sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()));
+  await withWorker(calls, (send) =>
+    sendAtRate(send, usualRate, pause(seconds * 1_000), new Latency()),
+  );
 }
 
 /** Runs `turn` for each side that `--only` asks for, round after round. */
-async function inTurns(run: Run, title: string, rounds: number, turn: (side: Side) => Promise<void>): Promise<void> {
+async function inTurns(
+  run: Run,
+  title: string,
+  rounds: number,
+  turn: (side: Side) => Promise<void>,
+): Promise<void> {
   const sides = run.sides.filter((side) => run.figures.wants(title, side));
-  if (sides.length > 0) run.scale.note(title);
+  if (sides.length > 0) {
+    run.scale.note(title);
+  }
   for (let round = 0; round < rounds; round++) {
     // Every other round is reversed, because a broker that still tidies up slows down the next one.
-    for (const side of round % 2 === 0 ? sides : sides.toReversed()) await turn(side);
+    for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
+      await turn(side);
+    }
   }
 }
 
-/** Measures the time until a send is confirmed. The percentiles are those of all rounds together. */
+/**
+ * Measures the time until a send is confirmed. The percentiles are those of all rounds together.
+ */
 async function measureLatency(run: Run, perSecond: number, syncMs: number): Promise<void> {
   const { sides, scale, figures } = run;
   const title = `${whole(perSecond)}/s${syncMs > 0 ? `, syncs ${syncMs} ms slower` : ''}: p50 / p99 ms`;
   const latencies = new Map(sides.map((side) => [side, new Latency()]));
   await inTurns(run, title, scale.peerRounds, async (side) => {
     const latency = latencies.get(side);
-    if (latency === undefined) return;
+    if (latency === undefined) {
+      return;
+    }
     side.disk.delay(syncMs);
     await measure(side, title, async () => {
       const hasKeptUp = await withWorker(side.calls, (send) =>
         sendAtRate(send, perSecond, pause(scale.seconds * 1_000), latency),
       );
       figures.set(title, side, hasKeptUp ? latencyText(latency) : fallsBehind);
-      if (!hasKeptUp) latencies.delete(side);
+      if (!hasKeptUp) {
+        latencies.delete(side);
+      }
       return { messages: perSecond * scale.seconds };
     });
     side.disk.heal();
@@ -90,8 +120,11 @@ async function measureTrickle({ sides, scale, figures }: Run): Promise<void> {
   const title = '10/s: % of a core';
   const perSecond = 10;
   const trickle = (side: Side, seconds: number) =>
-    withWorker(side.calls, (send) => sendAtRate(send, perSecond, pause(seconds * 1_000), new Latency()));
-  const percentOf = ({ nodeMicros: { main, writer, others } }: Row) => ((main + writer + others) * perSecond) / 10_000;
+    withWorker(side.calls, (send) =>
+      sendAtRate(send, perSecond, pause(seconds * 1_000), new Latency()),
+    );
+  const percentOf = ({ nodeMicros: { main, writer, others } }: Row) =>
+    ((main + writer + others) * perSecond) / 10_000;
   const measureOne = async (side: Side) => {
     // The broker first ends its work on the earlier rows.
     await trickle(side, 4 * scale.seconds);
@@ -108,12 +141,19 @@ function measureSingleJobs(run: Run): Promise<void> {
   const title = 'one job at a time, syncs 10 ms slower: jobs/s';
   return inTurns(run, title, 1, async (side) => {
     const { calls, disk } = side;
-    const { messages } = await keepSending(() => calls.send(payload), { inFlight, messages: 100 * run.scale.seconds });
+    const { messages } = await keepSending(() => calls.send(payload), {
+      inFlight,
+      messages: 100 * run.scale.seconds,
+    });
     const done = Promise.withResolvers<void>();
     let left = messages;
     disk.delay(10);
     const { perSecond } = await measure(side, title, async () => {
-      const stop = await calls.work!({ concurrency: 1, prefetch: 0, handle: () => --left === 0 && done.resolve() });
+      const stop = await calls.work!({
+        concurrency: 1,
+        prefetch: 0,
+        handle: () => --left === 0 && done.resolve(),
+      });
       await done.promise.then(stop);
       return { messages };
     });
@@ -129,7 +169,8 @@ function measureLargeJobs(run: Run, kibibytes: number): Promise<void> {
   const plan = { inFlight: 20, seconds: run.scale.seconds };
   const worker = { concurrency: plan.inFlight, prefetch: 0 };
   return inTurns(run, title, 1, async (side) => {
-    const sendAndWork = () => withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
+    const sendAndWork = () =>
+      withWorker(side.calls, (send) => keepSending(() => send(large), plan), worker);
     run.figures.set(title, side, whole((await measure(side, title, sendAndWork)).perSecond));
   });
 }

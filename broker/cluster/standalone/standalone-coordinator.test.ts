@@ -16,7 +16,9 @@ class Rig {
   });
 
   settle(): void {
-    for (let next = this.#planned.shift(); next !== undefined; next = this.#planned.shift()) next();
+    for (let next = this.#planned.shift(); next !== undefined; next = this.#planned.shift()) {
+      next();
+    }
   }
 
   /** Returns a call's answer, and checks that it came asynchronously. */
@@ -30,7 +32,9 @@ class Rig {
   }
 
   record(partition: number): { version: number; record: PartitionRecord } {
-    return this.ask((answer) => this.coordinator.read(partition, true, (versioned) => answer(versioned!)));
+    return this.ask((answer) =>
+      this.coordinator.read(partition, true, (versioned) => answer(versioned!)),
+    );
   }
 }
 
@@ -45,8 +49,9 @@ function registeredRig(): Rig {
 
 test('a node alone leads every partition in a leader epoch above the one in its store', () => {
   const rig = registeredRig();
-  const records = rig.ask((answer: (records: ReadonlyMap<number, { record: PartitionRecord }>) => void) =>
-    rig.coordinator.readAll(answer),
+  const records = rig.ask(
+    (answer: (records: ReadonlyMap<number, { record: PartitionRecord }>) => void) =>
+      rig.coordinator.readAll(answer),
   );
   assert.equal(
     [...records].map(([partition, { record }]) => [partition, record.leader, record.leaderEpoch]),
@@ -101,7 +106,8 @@ test('a proposal with a wrong version, a dead process or a controller epoch is r
   assert.is(outcome(version, ['s-2-1']), 'refused');
   assert.is(outcome(version, [], 1), 'refused');
   assert.is(outcome(version, ['s-3-1']), 'done');
-  const isCurrent = (of: number) => rig.ask((answer) => rig.coordinator.checkVersion(2, of, answer));
+  const isCurrent = (of: number) =>
+    rig.ask((answer) => rig.coordinator.checkVersion(2, of, answer));
   assert.is(isCurrent(version), false);
   assert.is(isCurrent(version + 1), true);
 });

@@ -23,8 +23,9 @@ export interface StandaloneOptions {
 }
 
 /**
- * The in-memory coordinator of a single node, which leads every partition. It derives leader epochs from the store, so
- * it saves nothing. There is no controller: a leader that resigns is elected again at once.
+ * The in-memory coordinator of a single node, which leads every partition. It derives leader epochs
+ * from the store, so it saves nothing. There is no controller: a leader that resigns is elected
+ * again at once.
  */
 export class StandaloneCoordinator implements Coordinator {
   readonly #options: StandaloneOptions;
@@ -59,7 +60,10 @@ export class StandaloneCoordinator implements Coordinator {
     this.#tell({ type: 'nodes', nodes: new Map([[this.#options.node, this.#self]]) });
   }
 
-  /** Only calls `answer`. A single node records that its store has failed locally, not at a coordinator. */
+  /**
+   * Only calls `answer`. A single node records that its store has failed locally, not at a
+   * coordinator.
+   */
   poison(_storageId: string, answer: () => void): void {
     this.#answer(answer);
   }
@@ -70,43 +74,70 @@ export class StandaloneCoordinator implements Coordinator {
 
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void {
     const { partitions } = this.#options;
-    this.#answer(() => answer({ id: 'standalone', partitions: partitions(), copies: 1, minInSync: 1 }));
+    this.#answer(() =>
+      answer({ id: 'standalone', partitions: partitions(), copies: 1, minInSync: 1 }),
+    );
   }
 
-  createCluster(_: ClusterRecord, __: ReadonlyMap<number, PartitionRecord>, answer: OnOutcome): void {
+  createCluster(
+    _: ClusterRecord,
+    __: ReadonlyMap<number, PartitionRecord>,
+    answer: OnOutcome,
+  ): void {
     this.#answer(() => answer('refused'));
   }
 
   replaceController(): void {}
 
   watch(partition: number): void {
-    if (this.#watched.has(partition)) return;
+    if (this.#watched.has(partition)) {
+      return;
+    }
     this.#watched.add(partition);
     this.#tellRecord(partition);
   }
 
-  read(partition: number, _isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
+  read(
+    partition: number,
+    _isCurrent: boolean,
+    answer: (versioned: VersionedRecord | undefined) => void,
+  ): void {
     this.#answer(() => answer(this.#recordOf(partition)));
   }
 
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     this.#answer(() => {
-      const all = Array.from({ length: this.#options.partitions() + 1 }, (_, partition) => partition);
+      const all = Array.from(
+        { length: this.#options.partitions() + 1 },
+        (_, partition) => partition,
+      );
       answer(new Map(all.map((partition) => [partition, this.#recordOf(partition)])));
     });
   }
 
-  propose(partition: number, { version, record, alive }: Proposal, answer: OnOutcome, controllerEpoch?: number): void {
+  propose(
+    partition: number,
+    { version, record, alive }: Proposal,
+    answer: OnOutcome,
+    controllerEpoch?: number,
+  ): void {
     const isAlive = alive.every(
-      ({ node, incarnation }) => node === this.#options.node && incarnation === this.#self?.incarnation,
+      ({ node, incarnation }) =>
+        node === this.#options.node && incarnation === this.#self?.incarnation,
     );
-    if (controllerEpoch !== undefined || !isAlive || this.#recordOf(partition).version !== version) {
+    if (
+      controllerEpoch !== undefined ||
+      !isAlive ||
+      this.#recordOf(partition).version !== version
+    ) {
       this.#answer(() => answer('refused'));
       return;
     }
     this.#change(partition, record);
     this.#answer(() => answer('done'));
-    if (record.leader === undefined) this.#answer(() => this.#electAgain(partition));
+    if (record.leader === undefined) {
+      this.#answer(() => this.#electAgain(partition));
+    }
   }
 
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
@@ -114,10 +145,15 @@ export class StandaloneCoordinator implements Coordinator {
     this.#answer(() => answer(isCurrent));
   }
 
-  /** Returns a partition's leader and replicas. At first this process leads, in the epoch after the stored one. */
+  /**
+   * Returns a partition's leader and replicas. At first this process leads, in the epoch after the
+   * stored one.
+   */
   #recordOf(partition: number): VersionedRecord {
     const known = this.#records.get(partition);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      return known;
+    }
     assert(this.#self !== undefined, 'a record is asked for before the node is registered');
     const { node, storedEpochs } = this.#options;
     const { incarnation, storageId } = this.#self;
@@ -139,21 +175,35 @@ export class StandaloneCoordinator implements Coordinator {
 
   #electAgain(partition: number): void {
     const { record } = this.#recordOf(partition);
-    if (record.leader !== undefined) return;
+    if (record.leader !== undefined) {
+      return;
+    }
     assert(this.#self !== undefined, 'a record without a node');
     const { incarnation } = this.#self;
     const leaderEpoch = record.leaderEpoch + 1;
-    this.#change(partition, { ...record, leader: this.#options.node, leaderIncarnation: incarnation, leaderEpoch });
+    this.#change(partition, {
+      ...record,
+      leader: this.#options.node,
+      leaderIncarnation: incarnation,
+      leaderEpoch,
+    });
   }
 
   #change(partition: number, record: PartitionRecord): void {
     this.#records.set(partition, { version: this.#recordOf(partition).version + 1, record });
-    if (this.#watched.has(partition)) this.#tellRecord(partition);
+    if (this.#watched.has(partition)) {
+      this.#tellRecord(partition);
+    }
   }
 
-  /** Emits an event with a partition's leader and replicas. They are read at delivery, so they are never stale. */
+  /**
+   * Emits an event with a partition's leader and replicas. They are read at delivery, so they are
+   * never stale.
+   */
   #tellRecord(partition: number): void {
-    this.#answer(() => this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }));
+    this.#answer(() =>
+      this.#hear?.({ type: 'record', partition, versioned: this.#recordOf(partition) }),
+    );
   }
 
   #tell(event: CoordinatorEvent): void {
@@ -162,20 +212,24 @@ export class StandaloneCoordinator implements Coordinator {
 
   #answer(happen: () => void): void {
     this.#options.later(() => {
-      if (this.#hear !== undefined) happen();
+      if (this.#hear !== undefined) {
+        happen();
+      }
     });
   }
 }
 
 /**
- * Creates the coordinator of a single node. `partitions` returns the number of data partitions once the catalog is
- * read.
+ * Creates the coordinator of a single node. `partitions` returns the number of data partitions once
+ * the catalog is read.
  */
 export function coordinateAlone(
   node: string,
   identity: StorageIdentity,
   partitions: () => number,
 ): StandaloneCoordinator {
-  const storedEpochs = new Map(identity.partitions.map(({ partition, currentEpoch }) => [partition, currentEpoch]));
+  const storedEpochs = new Map(
+    identity.partitions.map(({ partition, currentEpoch }) => [partition, currentEpoch]),
+  );
   return new StandaloneCoordinator({ node, partitions, storedEpochs, later: queueMicrotask });
 }

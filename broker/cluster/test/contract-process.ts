@@ -46,13 +46,17 @@ export class ContractProcess {
 
   register(store: StoreIdentity): Promise<RegistrationOutcome> {
     const address = `${this.node}:7000`;
-    return this.ask('the registration is answered', (answer) => this.coordinator.register(store, address, answer));
+    return this.ask('the registration is answered', (answer) =>
+      this.coordinator.register(store, address, answer),
+    );
   }
 
   /** Registers with a new store, and resolves with the incarnation. */
   async join(storageId: string = `store-of-${this.node}`): Promise<string> {
     const outcome = await this.register({ storageId, bootSequence: 1, isNew: false });
-    if (outcome.type !== 'registered') throw new Error(`${this.node} is not registered: ${outcome.type}`);
+    if (outcome.type !== 'registered') {
+      throw new Error(`${this.node} is not registered: ${outcome.type}`);
+    }
     return outcome.incarnation;
   }
 
@@ -60,7 +64,10 @@ export class ContractProcess {
     partition: number,
     version: number,
     change: Partial<PartitionRecord>,
-    { alive = {}, controllerEpoch }: { alive?: Record<string, string>; controllerEpoch?: number } = {},
+    {
+      alive = {},
+      controllerEpoch,
+    }: { alive?: Record<string, string>; controllerEpoch?: number } = {},
   ): Promise<ProposalOutcome> {
     const living = Object.entries(alive).map(([node, incarnation]) => ({ node, incarnation }));
     const proposal = { version, record: sampleRecord(change), alive: living };
@@ -70,7 +77,9 @@ export class ContractProcess {
   }
 
   read(partition: number): Promise<VersionedRecord | undefined> {
-    return this.ask('the read is answered', (answer) => this.coordinator.read(partition, true, answer));
+    return this.ask('the read is answered', (answer) =>
+      this.coordinator.read(partition, true, answer),
+    );
   }
 
   readAll(): Promise<ReadonlyMap<number, VersionedRecord>> {
@@ -81,16 +90,25 @@ export class ContractProcess {
     return this.ask('the cluster is read', (answer) => this.coordinator.readCluster(answer));
   }
 
-  create(cluster: ClusterRecord, records: ReadonlyMap<number, PartitionRecord>): Promise<ProposalOutcome> {
-    return this.ask('the cluster is made', (answer) => this.coordinator.createCluster(cluster, records, answer));
+  create(
+    cluster: ClusterRecord,
+    records: ReadonlyMap<number, PartitionRecord>,
+  ): Promise<ProposalOutcome> {
+    return this.ask('the cluster is made', (answer) =>
+      this.coordinator.createCluster(cluster, records, answer),
+    );
   }
 
   checkVersion(partition: number, version: number): Promise<boolean> {
-    return this.ask('it is checked', (answer) => this.coordinator.checkVersion(partition, version, answer));
+    return this.ask('it is checked', (answer) =>
+      this.coordinator.checkVersion(partition, version, answer),
+    );
   }
 
   setDraining(node: string, isDraining: boolean): Promise<ProposalOutcome> {
-    return this.ask('it is said', (answer) => this.coordinator.setDraining(node, isDraining, answer));
+    return this.ask('it is said', (answer) =>
+      this.coordinator.setDraining(node, isDraining, answer),
+    );
   }
 
   told<T extends CoordinatorEvent['type']>(type: T): EventOf<T>[] {

@@ -25,7 +25,8 @@ export function coordinatorContract(test: Test, kind: CoordinatorKind): void {
   for (const [name, body] of sentences()) {
     test(name, () =>
       kind.withCluster((cluster) => {
-        const start = (node: string) => new ContractProcess(node, cluster.connect(node), cluster.until).open();
+        const start = (node: string) =>
+          new ContractProcess(node, cluster.connect(node), cluster.until).open();
         return body({ ...cluster, start });
       }),
     );
@@ -48,7 +49,10 @@ const registration: readonly (readonly [string, Sentence])[] = [
       assert.is(await a.join(), 'store-of-a-1-1');
       await b.join();
       for (const process of [a, b]) {
-        await until('both are seen', () => process.sees('a') !== undefined && process.sees('b') !== undefined);
+        await until(
+          'both are seen',
+          () => process.sees('a') !== undefined && process.sees('b') !== undefined,
+        );
         assert.equal(process.sees('a'), {
           incarnation: 'store-of-a-1-1',
           storageId: 'store-of-a',
@@ -80,15 +84,26 @@ const registration: readonly (readonly [string, Sentence])[] = [
       first.coordinator.close();
       const second = start('a');
       for (const [store, reason] of [
-        [{ storageId: 'other', bootSequence: 9, isNew: false }, /registered with store s, and this is other/],
+        [
+          { storageId: 'other', bootSequence: 9, isNew: false },
+          /registered with store s, and this is other/,
+        ],
         [{ storageId: 's', bootSequence: 3, isNew: false }, /opened 3 times/],
-        [{ storageId: 's', bootSequence: 9, boots: ['x', 'z'], isNew: false }, /knows nothing of process y/],
+        [
+          { storageId: 's', bootSequence: 9, boots: ['x', 'z'], isNew: false },
+          /knows nothing of process y/,
+        ],
       ] as const) {
         const outcome = await second.register(store);
         assert.is(outcome.type, 'newStorageId');
         assert.match(outcome.type === 'newStorageId' ? outcome.reason : '', reason);
       }
-      const outcome = await second.register({ storageId: 's', bootSequence: 4, boots: ['x', 'y', 'z'], isNew: false });
+      const outcome = await second.register({
+        storageId: 's',
+        bootSequence: 4,
+        boots: ['x', 'y', 'z'],
+        isNew: false,
+      });
       assert.equal(outcome, { type: 'registered', incarnation: 's-4-1' });
     },
   ],
@@ -112,7 +127,11 @@ const registration: readonly (readonly [string, Sentence])[] = [
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 3, isNew: false });
       first.coordinator.close();
-      const outcome = await start('a').register({ storageId: 'fresh', bootSequence: 1, isNew: true });
+      const outcome = await start('a').register({
+        storageId: 'fresh',
+        bootSequence: 1,
+        isNew: true,
+      });
       assert.equal(outcome, { type: 'registered', incarnation: 'fresh-1-1' });
     },
   ],
@@ -121,10 +140,15 @@ const registration: readonly (readonly [string, Sentence])[] = [
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
-      await first.ask<void>('it is given up', (answer) => first.coordinator.poison('s', () => answer()));
+      await first.ask<void>('it is given up', (answer) =>
+        first.coordinator.poison('s', () => answer()),
+      );
       first.coordinator.close();
       const outcome = await start('a').register({ storageId: 's', bootSequence: 2, isNew: false });
-      assert.equal(outcome, { type: 'newStorageId', reason: 'the store was given up after its disk failed' });
+      assert.equal(outcome, {
+        type: 'newStorageId',
+        reason: 'the store was given up after its disk failed',
+      });
     },
   ],
   [
@@ -132,7 +156,9 @@ const registration: readonly (readonly [string, Sentence])[] = [
     async ({ start }) => {
       const first = start('a');
       await first.register({ storageId: 's', bootSequence: 1, isNew: false });
-      await first.ask<void>('it is answered', (answer) => first.coordinator.poison('another', () => answer()));
+      await first.ask<void>('it is answered', (answer) =>
+        first.coordinator.poison('another', () => answer()),
+      );
       first.coordinator.close();
       const outcome = await start('a').register({ storageId: 's', bootSequence: 2, isNew: false });
       assert.is(outcome.type, 'registered');
@@ -201,9 +227,14 @@ const changes: readonly (readonly [string, Sentence])[] = [
       await a.join();
       await b.join();
       assert.is(await a.readCluster(), undefined);
-      const records = new Map([0, 1, 2, 3].map((partition) => [partition, sampleRecord({ leaderEpoch: partition })]));
+      const records = new Map(
+        [0, 1, 2, 3].map((partition) => [partition, sampleRecord({ leaderEpoch: partition })]),
+      );
       assert.is(await a.create(sampleCluster, records), 'done');
-      assert.is(await b.create({ ...sampleCluster, id: 'c2' }, new Map([[9, sampleRecord()]])), 'refused');
+      assert.is(
+        await b.create({ ...sampleCluster, id: 'c2' }, new Map([[9, sampleRecord()]])),
+        'refused',
+      );
       assert.equal(await b.readCluster(), sampleCluster);
       const all = await a.readAll();
       assert.equal([...all.keys()].sort(), [0, 1, 2, 3]);
@@ -218,8 +249,10 @@ const changes: readonly (readonly [string, Sentence])[] = [
       const b = start('b');
       await a.join();
       await b.join();
-      const raise = (copies: number) => a.ask('it is raised', (answer) => a.coordinator.raiseCopies!(copies, answer));
-      const hearsOf = (copies: number) => until('b hears of it', () => b.last('cluster')?.cluster.copies === copies);
+      const raise = (copies: number) =>
+        a.ask('it is raised', (answer) => a.coordinator.raiseCopies!(copies, answer));
+      const hearsOf = (copies: number) =>
+        until('b hears of it', () => b.last('cluster')?.cluster.copies === copies);
       assert.is(await raise(2), 'refused');
       await a.create({ ...sampleCluster, copies: 1, minInSync: 1 }, new Map());
       assert.is(await raise(2), 'done');
@@ -251,9 +284,14 @@ const changes: readonly (readonly [string, Sentence])[] = [
       await a.propose(1, 0, {});
       for (const version of [1, 2, 3]) {
         assert.is(await a.propose(1, version, { leaderEpoch: version }), 'done');
-        for (const stale of [0, 1, version]) assert.is(await b.propose(1, stale, { nonce: 'stale' }), 'refused');
+        for (const stale of [0, 1, version]) {
+          assert.is(await b.propose(1, stale, { nonce: 'stale' }), 'refused');
+        }
         assert.is(await b.propose(1, version + 2, { nonce: 'ahead' }), 'refused');
-        assert.equal(await b.read(1), { version: version + 1, record: sampleRecord({ leaderEpoch: version }) });
+        assert.equal(await b.read(1), {
+          version: version + 1,
+          record: sampleRecord({ leaderEpoch: version }),
+        });
       }
     },
   ],
@@ -353,7 +391,10 @@ const news: readonly (readonly [string, Sentence])[] = [
       await a.join();
       await b.join();
       b.coordinator.watch(1);
-      await until('it has heard of both', () => b.sees('a') !== undefined && b.sees('b') !== undefined);
+      await until(
+        'it has heard of both',
+        () => b.sees('a') !== undefined && b.sees('b') !== undefined,
+      );
       assert.equal(b.versions(1), []);
       await a.propose(1, 0, {});
       await until('it is told', () => b.versions(1).length > 0);
@@ -384,12 +425,17 @@ const news: readonly (readonly [string, Sentence])[] = [
     'there is one controller at a time, and each has a higher epoch',
     async ({ start, until }) => {
       const processes = ['a', 'b', 'c'].map(start);
-      for (const process of processes) await process.join();
+      for (const process of processes) {
+        await process.join();
+      }
       let epoch = 0;
       for (let left = processes; left.length > 0; ) {
         const seats = () => left.map((process) => process.last('controller')?.seat);
         await until('all agree on a new seat', () =>
-          seats().every((seat) => seat !== undefined && seat.controllerEpoch > epoch && seat.node === seats()[0]?.node),
+          seats().every(
+            (seat) =>
+              seat !== undefined && seat.controllerEpoch > epoch && seat.node === seats()[0]?.node,
+          ),
         );
         const seat = seats()[0]!;
         epoch = seat.controllerEpoch;
@@ -412,7 +458,9 @@ const news: readonly (readonly [string, Sentence])[] = [
       await c.join();
       const { controllerEpoch } = seatOf(a)!;
       b.coordinator.replaceController(controllerEpoch);
-      for (const each of [a, b, c]) await until('b has it', () => seatOf(each)?.node === 'b');
+      for (const each of [a, b, c]) {
+        await until('b has it', () => seatOf(each)?.node === 'b');
+      }
       assert.is(await a.propose(1, 0, {}, { controllerEpoch }), 'refused');
       c.coordinator.replaceController(controllerEpoch);
       assert.is(await c.propose(1, 0, {}, { controllerEpoch: controllerEpoch + 1 }), 'done');
@@ -460,7 +508,9 @@ const sessions: readonly (readonly [string, Sentence])[] = [
       await until('it is told again', () => a.versions(1).length > 1);
       const after = a.last('registered')!.incarnation;
       assert.is(after, 'store-of-a-1-2');
-      const news = a.events.slice(told).map((event) => (event.type === 'session' ? event.state : event.type));
+      const news = a.events
+        .slice(told)
+        .map((event) => (event.type === 'session' ? event.state : event.type));
       const inOrder = ['expired', 'registered', 'reachable', 'record'];
       assert.equal(
         news.filter((each) => inOrder.includes(each)),

@@ -8,12 +8,18 @@ import type { ZnodePaths } from './znode-paths.ts';
 
 export const nothing = Buffer.alloc(0);
 
-/** Builds the write that tells all nodes that replicas moved. It only triggers watches, so it checks no version. */
+/**
+ * Builds the write that tells all nodes that replicas moved. It only triggers watches, so it checks
+ * no version.
+ */
 export function placementChange(paths: ZnodePaths): ZnodeChange {
   return { type: 'set', path: paths.placement, data: nothing };
 }
 
-/** Builds the ZooKeeper operation that overwrites a znode if it has `version`, or creates it if none is given. */
+/**
+ * Builds the ZooKeeper operation that overwrites a znode if it has `version`, or creates it if none
+ * is given.
+ */
 export function writeChange(path: string, data: Buffer, version?: number): ZnodeChange {
   return version === undefined
     ? { type: 'create', path, data, isEphemeral: false }
@@ -21,7 +27,8 @@ export function writeChange(path: string, data: Buffer, version?: number): Znode
 }
 
 /**
- * Builds the ZooKeeper transaction that changes a partition's leader or replicas. `before` is the old state, if known.
+ * Builds the ZooKeeper transaction that changes a partition's leader or replicas. `before` is the
+ * old state, if known.
  */
 export function proposalChanges(
   paths: ZnodePaths,
@@ -40,12 +47,17 @@ export function proposalChanges(
   const path = paths.partition(partition);
   const data = encode(record);
   changes.push(writeChange(path, data, version === 0 ? undefined : version - 1));
-  if (before === undefined || isPlacedElsewhere(before, record)) changes.push(placementChange(paths));
+  if (before === undefined || isPlacedElsewhere(before, record)) {
+    changes.push(placementChange(paths));
+  }
   return changes;
 }
 
 function isPlacedElsewhere(before: PartitionRecord, after: PartitionRecord): boolean {
-  return before.replicas.join() !== after.replicas.join() || before.target?.join() !== after.target?.join();
+  return (
+    before.replicas.join() !== after.replicas.join() ||
+    before.target?.join() !== after.target?.join()
+  );
 }
 
 export function clusterChanges(
@@ -57,12 +69,17 @@ export function clusterChanges(
   return [
     writeChange(paths.cluster, encode(cluster)),
     ...(timeline === undefined ? [] : [writeChange(paths.history, encode(timeline))]),
-    ...[...records].map(([partition, record]) => writeChange(paths.partition(partition), encode(record))),
+    ...[...records].map(([partition, record]) =>
+      writeChange(paths.partition(partition), encode(record)),
+    ),
     placementChange(paths),
   ];
 }
 
-/** Builds the ZooKeeper transaction that deposes the controller of this epoch. It fails if there is a newer one. */
+/**
+ * Builds the ZooKeeper transaction that deposes the controller of this epoch. It fails if there is
+ * a newer one.
+ */
 export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonly ZnodeChange[] {
   return [
     { type: 'check', path: paths.controllerEpoch, version: controllerEpoch },
@@ -71,8 +88,8 @@ export function seatRemoval(paths: ZnodePaths, controllerEpoch: number): readonl
 }
 
 /**
- * Builds the ZooKeeper transaction that makes the process in `seat` the cluster controller. It fails if another node
- * was faster, or the process is not registered.
+ * Builds the ZooKeeper transaction that makes the process in `seat` the cluster controller. It
+ * fails if another node was faster, or the process is not registered.
  */
 export function seatChanges(paths: ZnodePaths, seat: ControllerSeat): readonly ZnodeChange[] {
   const { node, incarnation, controllerEpoch } = seat;

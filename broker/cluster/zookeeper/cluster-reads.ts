@@ -6,7 +6,10 @@ import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
-/** One broker node's state in ZooKeeper. Its znodes are read separately, so they may be from different moments. */
+/**
+ * One broker node's state in ZooKeeper. Its znodes are read separately, so they may be from
+ * different moments.
+ */
 export interface NodeReading {
   /** Version of the node's persistent znode; undefined if it does not exist. */
   readonly version: number | undefined;
@@ -15,9 +18,16 @@ export interface NodeReading {
 }
 
 /** The content of a node that has no znode yet. */
-export const nothingSaid: NodeContents = { store: undefined, process: undefined, isDraining: false };
+export const nothingSaid: NodeContents = {
+  store: undefined,
+  process: undefined,
+  isDraining: false,
+};
 
-/** Decodes a partition's leader and replicas. The version is the znode's plus 1, because 0 means "not stored yet". */
+/**
+ * Decodes a partition's leader and replicas. The version is the znode's plus 1, because 0 means
+ * "not stored yet".
+ */
 export function versionedRecord(path: string, znode: Znode): VersionedRecord {
   return { version: znode.version + 1, record: decodeRecord(path, znode.data) };
 }
@@ -30,8 +40,12 @@ export async function readOrAwait(
 ): Promise<Znode | undefined> {
   for (;;) {
     const znode = await session.read(path, changed);
-    if (znode !== undefined) return znode;
-    if (!(await session.exists(path, changed))) return undefined;
+    if (znode !== undefined) {
+      return znode;
+    }
+    if (!(await session.exists(path, changed))) {
+      return undefined;
+    }
   }
 }
 
@@ -42,22 +56,35 @@ export async function readNode(
   changed?: () => void,
 ): Promise<NodeReading> {
   const path = paths.node(node);
-  const [znode, incarnations = []] = await Promise.all([session.read(path, changed), session.children(path, changed)]);
+  const [znode, incarnations = []] = await Promise.all([
+    session.read(path, changed),
+    session.children(path, changed),
+  ]);
   const contents = znode === undefined ? nothingSaid : decodeNode(path, znode.data);
   const live = new Map<string, RegisteredNode>();
   await Promise.all(
     incarnations.filter(isSegment).map(async (incarnation) => {
       const livePath = paths.incarnation(node, incarnation);
       const read = await session.read(livePath);
-      if (read === undefined) return;
+      if (read === undefined) {
+        return;
+      }
       const { zone, ...process } = decodeLive(livePath, read.data);
-      live.set(incarnation, { incarnation, ...process, isDraining: contents.isDraining, ...(zone && { zone }) });
+      live.set(incarnation, {
+        incarnation,
+        ...process,
+        isDraining: contents.isDraining,
+        ...(zone && { zone }),
+      });
     }),
   );
   return { version: znode?.version, contents, live };
 }
 
-/** Reads every broker node's state from ZooKeeper. Rejects if this release is too old for the cluster. */
+/**
+ * Reads every broker node's state from ZooKeeper. Rejects if this release is too old for the
+ * cluster.
+ */
 export async function readNodes(
   session: ZooKeeperSession,
   paths: ZnodePaths,
@@ -68,24 +95,38 @@ export async function readNodes(
     session.read(paths.node(levelFence), changed),
   ]);
   const level = Number(fence?.data.toString());
-  if (level > supportedFeatureLevel) throw new ZooKeeperRefusal(levelTooNewText(level));
+  if (level > supportedFeatureLevel) {
+    throw new ZooKeeperRefusal(levelTooNewText(level));
+  }
   const names = children.filter((name) => isSegment(name) && name !== levelFence).sort();
   const readings = await Promise.all(names.map((name) => readNode(session, paths, name, changed)));
   return new Map(names.map((name, index) => [name, readings[index]!]));
 }
 
-/** Picks the newest registration of each live node. Two can appear when a node registers again between two reads. */
+/**
+ * Picks the newest registration of each live node. Two can appear when a node registers again
+ * between two reads.
+ */
 export function registeredNodes(readings: ReadonlyMap<string, NodeReading>): RegisteredNodes {
   const nodes = new Map<string, RegisteredNode>();
   for (const [name, { contents, live }] of readings) {
-    const ofStore = [...live.values()].filter(({ storageId }) => storageId === contents.store?.storageId);
-    const newest = ofStore.sort((a, b) => sessionNumber(a.incarnation) - sessionNumber(b.incarnation)).at(-1);
-    if (newest !== undefined) nodes.set(name, newest);
+    const ofStore = [...live.values()].filter(
+      ({ storageId }) => storageId === contents.store?.storageId,
+    );
+    const newest = ofStore
+      .sort((a, b) => sessionNumber(a.incarnation) - sessionNumber(b.incarnation))
+      .at(-1);
+    if (newest !== undefined) {
+      nodes.set(name, newest);
+    }
   }
   return nodes;
 }
 
-export function absentNodes(readings: ReadonlyMap<string, NodeReading>, registered: RegisteredNodes): AbsentNodes {
+export function absentNodes(
+  readings: ReadonlyMap<string, NodeReading>,
+  registered: RegisteredNodes,
+): AbsentNodes {
   const absent = [...readings].filter(([name]) => !registered.has(name));
   return new Map(
     absent.map(
@@ -116,7 +157,9 @@ export async function readRecords(
     partitions.map(async (partition) => {
       const path = paths.partition(partition);
       const znode = await session.read(path);
-      if (znode !== undefined) records.set(partition, versionedRecord(path, znode));
+      if (znode !== undefined) {
+        records.set(partition, versionedRecord(path, znode));
+      }
     }),
   );
   return records;

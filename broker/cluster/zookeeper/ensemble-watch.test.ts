@@ -24,7 +24,9 @@ test('a server is down if it closes the connection, or says that it has no major
     );
   } finally {
     watch.close();
-    for (const server of servers) server.close();
+    for (const server of servers) {
+      server.close();
+    }
   }
 });
 

@@ -7,8 +7,8 @@ const checkEveryMs = 5_000;
 const answerMs = 3_000;
 
 /**
- * Checks every server of a ZooKeeper ensemble. A session uses only one of them, so it does not notice when the ensemble
- * has lost another one.
+ * Checks every server of a ZooKeeper ensemble. A session uses only one of them, so it does not
+ * notice when the ensemble has lost another one.
  */
 export class EnsembleWatch {
   /** The result of the last check. */
@@ -29,7 +29,9 @@ export class EnsembleWatch {
       return { address, isUp: await isServing(server, signal) };
     });
     this.servers = await Promise.all(checks);
-    if (!signal.aborted) this.#timer = setTimeout(() => void this.start(), checkEveryMs).unref();
+    if (!signal.aborted) {
+      this.#timer = setTimeout(() => void this.start(), checkEveryMs).unref();
+    }
   }
 
   close(): void {

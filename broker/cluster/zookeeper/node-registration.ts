@@ -1,5 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { ownerOfForeignStore, reasonForNewStorageId, type StoreIdentity } from '../../core/replica/store-identity.ts';
+import {
+  ownerOfForeignStore,
+  reasonForNewStorageId,
+  type StoreIdentity,
+} from '../../core/replica/store-identity.ts';
 import type { ControllerSeat, RegistrationOutcome } from '../coordinator.ts';
 import { seatRemoval, writeChange } from './cluster-changes.ts';
 import { type NodeReading, readNode, readNodes } from './cluster-reads.ts';
@@ -26,8 +30,8 @@ export class NodeRegistration {
   readonly #node: string;
   readonly #zone: string | undefined;
   /**
-   * Unique id of this process, stored with its ZooKeeper registration. It lets a retry tell its own earlier write from
-   * that of another process with a copy of the same store.
+   * Unique id of this process, stored with its ZooKeeper registration. It lets a retry tell its own
+   * earlier write from that of another process with a copy of the same store.
    */
   readonly #process = randomUUID();
 
@@ -37,25 +41,43 @@ export class NodeRegistration {
     this.#zone = zone;
   }
 
-  /** Registers this process in ZooKeeper as a live node, for the first time. Safe to repeat after a lost answer. */
-  async register(session: ZooKeeperSession, own: OwnRegistration, incarnation: string): Promise<RegistrationOutcome> {
+  /**
+   * Registers this process in ZooKeeper as a live node, for the first time. Safe to repeat after a
+   * lost answer.
+   */
+  async register(
+    session: ZooKeeperSession,
+    own: OwnRegistration,
+    incarnation: string,
+  ): Promise<RegistrationOutcome> {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
       const { store } = own;
       if (!this.#isOwn(found.contents, store)) {
         const owner = await this.#ownerOf(session, store);
-        if (owner !== undefined) return { type: 'foreignStore', node: owner };
+        if (owner !== undefined) {
+          return { type: 'foreignStore', node: owner };
+        }
         const reason = reasonForNewStorageId(store, found.contents.store);
-        if (reason !== undefined) return { type: 'newStorageId', reason };
+        if (reason !== undefined) {
+          return { type: 'newStorageId', reason };
+        }
         const by = [...found.live.values()].find(({ storageId }) => storageId !== store.storageId);
-        if (by !== undefined) return { type: 'taken', by };
+        if (by !== undefined) {
+          return { type: 'taken', by };
+        }
       }
-      if (await this.#replaceRegistration(session, found, own, incarnation)) return { type: 'registered', incarnation };
+      if (await this.#replaceRegistration(session, found, own, incarnation)) {
+        return { type: 'registered', incarnation };
+      }
     }
     throw tooManyConflicts(this.#paths.node(this.#node));
   }
 
-  /** Registers this process again after its ZooKeeper session expired. Returns a reason if it must stop instead. */
+  /**
+   * Registers this process again after its ZooKeeper session expired. Returns a reason if it must
+   * stop instead.
+   */
   async registerAgain(
     session: ZooKeeperSession,
     own: OwnRegistration,
@@ -64,9 +86,15 @@ export class NodeRegistration {
     for (let tries = 0; tries < triesMax; tries++) {
       const found = await this.#read(session);
       const { contents } = found;
-      if (!this.#isOwn(contents, own.store)) return this.#describeSuccessor(contents);
-      if (contents.store?.isPoisoned) return 'the store was given up';
-      if (await this.#replaceRegistration(session, found, own, incarnation)) return undefined;
+      if (!this.#isOwn(contents, own.store)) {
+        return this.#describeSuccessor(contents);
+      }
+      if (contents.store?.isPoisoned) {
+        return 'the store was given up';
+      }
+      if (await this.#replaceRegistration(session, found, own, incarnation)) {
+        return undefined;
+      }
     }
     throw tooManyConflicts(this.#paths.node(this.#node));
   }
@@ -74,7 +102,9 @@ export class NodeRegistration {
   async poison(session: ZooKeeperSession, storageId: string): Promise<void> {
     await this.#change(session, this.#node, (contents) => {
       const { store } = contents;
-      if (store?.storageId !== storageId || store.isPoisoned) return undefined;
+      if (store?.storageId !== storageId || store.isPoisoned) {
+        return undefined;
+      }
       return { ...contents, store: { ...store, isPoisoned: true } };
     });
   }
@@ -92,13 +122,19 @@ export class NodeRegistration {
   }
 
   #describeSuccessor({ store }: NodeContents): string {
-    if (store === undefined) return `ZooKeeper has lost the registration of ${this.#node}; start the node again`;
+    if (store === undefined) {
+      return `ZooKeeper has lost the registration of ${this.#node}; start the node again`;
+    }
     const { storageId, bootSequence } = store;
     return `another process is registered as ${this.#node}, with store ${storageId} opened ${bootSequence} times`;
   }
 
   #isOwn({ store, process }: NodeContents, { storageId, bootSequence }: StoreIdentity): boolean {
-    return process === this.#process && store?.storageId === storageId && store.bootSequence === bootSequence;
+    return (
+      process === this.#process &&
+      store?.storageId === storageId &&
+      store.bootSequence === bootSequence
+    );
   }
 
   async #read(session: ZooKeeperSession): Promise<Situation> {
@@ -112,8 +148,8 @@ export class NodeRegistration {
   }
 
   /**
-   * Registers this process. Removes older registrations of the node name, and their claim to be the controller: those
-   * processes are dead or about to stop.
+   * Registers this process. Removes older registrations of the node name, and their claim to be the
+   * controller: those processes are dead or about to stop.
    */
   async #replaceRegistration(
     session: ZooKeeperSession,
@@ -121,16 +157,27 @@ export class NodeRegistration {
     { store, address }: OwnRegistration,
     incarnation: string,
   ): Promise<boolean> {
-    if (live.has(incarnation)) return true;
+    if (live.has(incarnation)) {
+      return true;
+    }
     const { storageId, bootSequence, boots } = store;
     const registered = { storageId, bootSequence, boot: boots?.at(-1), isPoisoned: false };
     const zone = this.#zone;
     const entered = { ...contents, store: registered, process: this.#process, zone };
     const changes = [writeChange(this.#paths.node(this.#node), encode(entered), version)];
-    for (const old of live.keys()) changes.push({ type: 'remove', path: this.#paths.incarnation(this.#node, old) });
-    if (seat?.node === this.#node) changes.push(...seatRemoval(this.#paths, seat.controllerEpoch));
+    for (const old of live.keys()) {
+      changes.push({ type: 'remove', path: this.#paths.incarnation(this.#node, old) });
+    }
+    if (seat?.node === this.#node) {
+      changes.push(...seatRemoval(this.#paths, seat.controllerEpoch));
+    }
     const path = this.#paths.incarnation(this.#node, incarnation);
-    changes.push({ type: 'create', path, data: encode({ storageId, address, zone }), isEphemeral: true });
+    changes.push({
+      type: 'create',
+      path,
+      data: encode({ storageId, address, zone }),
+      isEphemeral: true,
+    });
     return (await session.change(changes)) === 'done';
   }
 
@@ -141,15 +188,27 @@ export class NodeRegistration {
   ): Promise<void> {
     for (let tries = 0; tries < triesMax; tries++) {
       const caughtUp = session.catchUp();
-      const [{ version, contents }] = await Promise.all([readNode(session, this.#paths, node), caughtUp]);
+      const [{ version, contents }] = await Promise.all([
+        readNode(session, this.#paths, node),
+        caughtUp,
+      ]);
       const after = change(contents);
-      if (after === undefined) return;
-      if ((await session.change([writeChange(this.#paths.node(node), encode(after), version)])) === 'done') return;
+      if (after === undefined) {
+        return;
+      }
+      if (
+        (await session.change([writeChange(this.#paths.node(node), encode(after), version)])) ===
+        'done'
+      ) {
+        return;
+      }
     }
     throw tooManyConflicts(this.#paths.node(node));
   }
 }
 
 function tooManyConflicts(path: string): ZooKeeperRefusal {
-  return new ZooKeeperRefusal(`the znode ${path} could not be changed, although the change was made ${triesMax} times`);
+  return new ZooKeeperRefusal(
+    `the znode ${path} could not be changed, although the change was made ${triesMax} times`,
+  );
 }

@@ -65,7 +65,9 @@ test('a name that would escape its parent znode is refused', () => {
     ...['stamps', 'recovery', 'waiting', 'reports'].map((name) => `/a/b/${name}`),
   ]);
   assert.is(paths.incarnation('n1', 's-1-1'), '/a/b/nodes/n1/s-1-1');
-  for (const name of ['', '.', '..', 'a/b', 'a\0', 'ä', 'x'.repeat(201)]) assert.throws(() => paths.node(name));
+  for (const name of ['', '.', '..', 'a/b', 'a\0', 'ä', 'x'.repeat(201)]) {
+    assert.throws(() => paths.node(name));
+  }
   assert.throws(() => paths.partition(-1));
   assert.throws(() => znodePaths('/a/'));
 });

@@ -1,6 +1,10 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
-import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import type {
+  Announcement,
+  CoordinatorView,
+  RecoveryRequest,
+} from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline } from '../../core/recovery/timeline.ts';
@@ -8,14 +12,25 @@ import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import { nothing, placementChange, writeChange } from './cluster-changes.ts';
 import { nothingSaid, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import type { ZnodeChange } from './znode.ts';
-import { decodeAnnouncement, decodeCluster, decodeRequest, decodeTimeline, encode } from './znode-contents.ts';
+import {
+  decodeAnnouncement,
+  decodeCluster,
+  decodeRequest,
+  decodeTimeline,
+  encode,
+} from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
-/** A store's report is split into znodes of this size, because ZooKeeper takes at most 1 MiB at once. */
+/**
+ * A store's report is split into znodes of this size, because ZooKeeper takes at most 1 MiB at
+ * once.
+ */
 const reportPartBytes = 512 * 1024;
 
-/** Reads and writes the znodes with which a cluster notices and repairs a loss of ZooKeeper's data. */
+/**
+ * Reads and writes the znodes with which a cluster notices and repairs a loss of ZooKeeper's data.
+ */
 export class RecoveryZnodes {
   readonly #paths: ZnodePaths;
   readonly #node: string;
@@ -28,9 +43,13 @@ export class RecoveryZnodes {
   async inspect(session: ZooKeeperSession): Promise<CoordinatorView> {
     const paths = this.#paths;
     await session.catchUp();
-    // The request is read first: it is there until a recovery is written, so a half-seen recovery is never trusted.
+    // The request is read first: it is there until a recovery is written, so a half-seen recovery
+    // is never trusted.
     const [request] = await readChildren(session, paths.requests);
-    const [cluster, history] = await Promise.all([session.read(paths.cluster), session.read(paths.history)]);
+    const [cluster, history] = await Promise.all([
+      session.read(paths.cluster),
+      session.read(paths.history),
+    ]);
     const [records, nodes, stamps, announcements] = await Promise.all([
       readRecords(session, paths),
       readNodes(session, paths),
@@ -49,12 +68,21 @@ export class RecoveryZnodes {
     };
   }
 
-  /** Raises the node's stamp, which is its znode's version plus 1. Undefined if `incarnation` is not registered. */
+  /**
+   * Raises the node's stamp, which is its znode's version plus 1. Undefined if `incarnation` is not
+   * registered.
+   */
   async stamp(session: ZooKeeperSession, incarnation: string): Promise<number | undefined> {
     const path = `${this.#paths.stamps}/${this.#node}`;
     const before = await session.read(path);
-    const isRegistered = { type: 'check', path: this.#paths.incarnation(this.#node, incarnation) } as const;
-    const outcome = await session.change([isRegistered, writeChange(path, nothing, before?.version)]);
+    const isRegistered = {
+      type: 'check',
+      path: this.#paths.incarnation(this.#node, incarnation),
+    } as const;
+    const outcome = await session.change([
+      isRegistered,
+      writeChange(path, nothing, before?.version),
+    ]);
     return outcome === 'done' ? (before?.version ?? -1) + 2 : undefined;
   }
 
@@ -69,13 +97,27 @@ export class RecoveryZnodes {
     const packed = report === undefined ? nothing : gzipSync(JSON.stringify(report));
     for (let part = 0; part * reportPartBytes < packed.length; part++) {
       const data = packed.subarray(part * reportPartBytes, (part + 1) * reportPartBytes);
-      steps.push([{ type: 'create', path: `${this.#paths.reports}/${this.#node}.${part}`, data, isEphemeral: true }]);
+      steps.push([
+        {
+          type: 'create',
+          path: `${this.#paths.reports}/${this.#node}.${part}`,
+          data,
+          isEphemeral: true,
+        },
+      ]);
     }
-    // The announcement is replaced last and in one step: it says that the report is complete, and must never be absent.
+    // The announcement is replaced last and in one step: it says that the report is complete, and
+    // must never be absent.
     const last = (await session.exists(path)) ? [removal(path)] : [];
-    if (announcement !== undefined) last.push({ type: 'create', path, data: encode(announcement), isEphemeral: true });
+    if (announcement !== undefined) {
+      last.push({ type: 'create', path, data: encode(announcement), isEphemeral: true });
+    }
     steps.push(last);
-    for (const step of steps) if (step.length > 0 && (await session.change(step)) !== 'done') return 'refused';
+    for (const step of steps) {
+      if (step.length > 0 && (await session.change(step)) !== 'done') {
+        return 'refused';
+      }
+    }
     return 'done';
   }
 
@@ -83,7 +125,12 @@ export class RecoveryZnodes {
     const others = await readChildren(session, this.#paths.requests);
     return session.change([
       ...others.map(({ path }): ZnodeChange => ({ type: 'remove', path })),
-      { type: 'create', path: `${this.#paths.requests}/${request.id}`, data: encode(request), isEphemeral: true },
+      {
+        type: 'create',
+        path: `${this.#paths.requests}/${request.id}`,
+        data: encode(request),
+        isEphemeral: true,
+      },
     ]);
   }
 
@@ -91,10 +138,18 @@ export class RecoveryZnodes {
     const reports: StoreReport[] = [];
     for (const { path, data } of await readChildren(session, this.#paths.announcements)) {
       const { node, answered } = decodeAnnouncement(path, data);
-      if (answered !== id) continue;
-      const parts = await Promise.all((await this.#reportParts(session, node)).map((part) => session.read(part)));
+      if (answered !== id) {
+        continue;
+      }
+      const parts = await Promise.all(
+        (await this.#reportParts(session, node)).map((part) => session.read(part)),
+      );
       try {
-        reports.push(JSON.parse(gunzipSync(Buffer.concat(parts.map((part) => part?.data ?? nothing))).toString()));
+        reports.push(
+          JSON.parse(
+            gunzipSync(Buffer.concat(parts.map((part) => part?.data ?? nothing))).toString(),
+          ),
+        );
       } catch {
         // The node has stopped during the read, so it counts as missing.
       }
@@ -111,34 +166,52 @@ export class RecoveryZnodes {
       { type: 'remove', path: `${paths.requests}/${request.id}` },
       await overwrite(paths.history, encode(history)),
       ...[...records].map(([partition, { version, record }]) =>
-        writeChange(paths.partition(partition), encode(record), version === 0 ? undefined : version - 1),
+        writeChange(
+          paths.partition(partition),
+          encode(record),
+          version === 0 ? undefined : version - 1,
+        ),
       ),
       placementChange(paths),
     ];
     if (request.partitions === undefined) {
-      changes.push(await overwrite(paths.cluster, encode(cluster)), ...(await this.#resetNodes(session, expected)));
+      changes.push(
+        await overwrite(paths.cluster, encode(cluster)),
+        ...(await this.#resetNodes(session, expected)),
+      );
     }
     const fence = Number((await session.read(paths.node(levelFence)))?.data.toString() ?? 0);
-    changes.push(await overwrite(paths.node(levelFence), Buffer.from(String(Math.max(fence, recoveryFeatureLevel)))));
+    changes.push(
+      await overwrite(
+        paths.node(levelFence),
+        Buffer.from(String(Math.max(fence, recoveryFeatureLevel))),
+      ),
+    );
     return session.change(changes);
   }
 
   /**
-   * Builds the changes that end every registration and the controller's term, and forget each node's last store. Each
-   * expected node gets a znode, so that the cluster counts it.
+   * Builds the changes that end every registration and the controller's term, and forget each
+   * node's last store. Each expected node gets a znode, so that the cluster counts it.
    */
-  async #resetNodes(session: ZooKeeperSession, expected: readonly string[]): Promise<ZnodeChange[]> {
+  async #resetNodes(
+    session: ZooKeeperSession,
+    expected: readonly string[],
+  ): Promise<ZnodeChange[]> {
     const paths = this.#paths;
     const changes: ZnodeChange[] = [{ type: 'set', path: paths.controllerEpoch, data: nothing }];
-    if (await session.exists(paths.seat)) changes.push({ type: 'remove', path: paths.seat });
+    if (await session.exists(paths.seat)) {
+      changes.push({ type: 'remove', path: paths.seat });
+    }
     const known = await readNodes(session, paths);
     const added = expected.filter((node) => !known.has(node) && isSegment(node));
     changes.push(...added.map((node) => writeChange(paths.node(node), encode(nothingSaid))));
     for (const [node, { version, contents, live }] of known) {
       const forgotten = { ...contents, store: undefined, process: undefined };
       changes.push(writeChange(paths.node(node), encode(forgotten), version));
-      for (const incarnation of live.keys())
+      for (const incarnation of live.keys()) {
         changes.push({ type: 'remove', path: paths.incarnation(node, incarnation) });
+      }
     }
     return changes;
   }
@@ -147,7 +220,9 @@ export class RecoveryZnodes {
   async #reportParts(session: ZooKeeperSession, node: string): Promise<string[]> {
     const names = new Set(await session.children(this.#paths.reports));
     const own = [...names].filter((name) => name.replace(/\.\d+$/, '') === node);
-    return own.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).map((name) => `${this.#paths.reports}/${name}`);
+    return own
+      .sort((a, b) => a.length - b.length || (a < b ? -1 : 1))
+      .map((name) => `${this.#paths.reports}/${name}`);
   }
 }
 

@@ -2,8 +2,8 @@ import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
 
 /**
- * Longest pause before trying the next ZooKeeper server, and after trying all. Jitter keeps nodes from reconnecting
- * together.
+ * Longest pause before trying the next ZooKeeper server, and after trying all. Jitter keeps nodes
+ * from reconnecting together.
  */
 const pauseMs = { next: 50, round: 500 };
 
@@ -35,7 +35,9 @@ export class ServerTurns {
   /** Returns the pause before the next connection attempt. */
   pauseMs(): number {
     const isRoundOver = this.#tried >= this.#servers.length;
-    if (isRoundOver) this.#tried = 0;
+    if (isRoundOver) {
+      this.#tried = 0;
+    }
     return (isRoundOver ? pauseMs.round : pauseMs.next) * (0.2 + 0.8 * this.#random());
   }
 }

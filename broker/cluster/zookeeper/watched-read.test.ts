@@ -23,7 +23,9 @@ function rig() {
 test('changes during a read cause one more read', async () => {
   const { watched, reads, change } = rig();
   watched.refresh();
-  for (let count = 0; count < 5; count++) change();
+  for (let count = 0; count < 5; count++) {
+    change();
+  }
   watched.refresh();
   assert.is(reads.length, 1);
   reads[0]!.resolve();

@@ -1,8 +1,8 @@
 import { inOrder } from './znode.ts';
 
 /**
- * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and may merge quick
- * changes, so everything is read again each time.
+ * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and
+ * may merge quick changes, so everything is read again each time.
  */
 export class WatchedRead {
   readonly #read: (changed: () => void) => Promise<void>;
@@ -11,8 +11,8 @@ export class WatchedRead {
   #isStale = false;
 
   /**
-   * `read` reads znodes and must set watches that call `changed`, which runs it again. `changed` is always the same
-   * function, so repeated reads add no duplicate watches.
+   * `read` reads znodes and must set watches that call `changed`, which runs it again. `changed` is
+   * always the same function, so repeated reads add no duplicate watches.
    */
   constructor(read: (changed: () => void) => Promise<void>, failed: (error: unknown) => void) {
     this.#read = read;
@@ -24,7 +24,9 @@ export class WatchedRead {
   /** Reads the watched znodes again: now, or after the read that is in progress. */
   refresh(): void {
     this.#isStale = true;
-    if (!this.#isReading) void this.#catchUp();
+    if (!this.#isReading) {
+      void this.#catchUp();
+    }
   }
 
   async #catchUp(): Promise<void> {

@@ -2,7 +2,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { sampleCluster, sampleRecord } from '../test/contract-process.ts';
 import { ZooKeeperRefusal } from './znode.ts';
-import { decodeCluster, decodeLive, decodeNode, decodeRecord, decodeSeat, encode } from './znode-contents.ts';
+import {
+  decodeCluster,
+  decodeLive,
+  decodeNode,
+  decodeRecord,
+  decodeSeat,
+  encode,
+} from './znode-contents.ts';
 
 test('znode contents survive encoding and decoding', () => {
   const seat = { node: 'a', incarnation: 's-1-1', controllerEpoch: 7 };
@@ -26,8 +33,14 @@ test('foreign content is refused with the name of the wrong field', () => {
     ['[]', /is not a JSON object/],
     ['null', /is not a JSON object/],
     ['{}', /leaderEpoch in .* is not a whole number/],
-    [JSON.stringify({ ...sampleRecord(), leaderEpoch: -1 }), /leaderEpoch in .* is not a whole number/],
-    [JSON.stringify({ ...sampleRecord(), inSync: [{ node: 'a' }] }), /storageId in inSync .* is not a string/],
+    [
+      JSON.stringify({ ...sampleRecord(), leaderEpoch: -1 }),
+      /leaderEpoch in .* is not a whole number/,
+    ],
+    [
+      JSON.stringify({ ...sampleRecord(), inSync: [{ node: 'a' }] }),
+      /storageId in inSync .* is not a string/,
+    ],
     [JSON.stringify({ ...sampleRecord(), inSync: ['a'] }), /inSync in .* is not a JSON object/],
     [JSON.stringify({ ...sampleRecord(), replicas: 'a' }), /replicas in .* is not a list/],
     [JSON.stringify({ ...sampleRecord(), leader: 5 }), /leader in .* is not a string/],

@@ -1,6 +1,11 @@
 import { assert } from '../../core/assert.ts';
 import type { Announcement, RecoveryRequest, WaitReason } from '../../core/recovery/judge-store.ts';
-import type { CatalogExtension, RecoveredStore, Revival, Timeline } from '../../core/recovery/timeline.ts';
+import type {
+  CatalogExtension,
+  RecoveredStore,
+  Revival,
+  Timeline,
+} from '../../core/recovery/timeline.ts';
 import type { Member, PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
@@ -10,10 +15,16 @@ import { ZooKeeperRefusal } from './znode.ts';
 export interface NodeContents {
   /** The store that the node last registered with; undefined if it never registered. */
   readonly store: RegisteredStore | undefined;
-  /** Random id of the process that last registered as this node. It tells apart processes with copies of one store. */
+  /**
+   * Random id of the process that last registered as this node. It tells apart processes with
+   * copies of one store.
+   */
   readonly process: string | undefined;
   readonly isDraining: boolean;
-  /** The zone that the node last registered with. It counts while the node is down. An older release may erase it. */
+  /**
+   * The zone that the node last registered with. It counts while the node is down. An older release
+   * may erase it.
+   */
   readonly zone?: string | undefined;
 }
 
@@ -24,7 +35,10 @@ export interface LiveContents {
   readonly zone?: string | undefined;
 }
 
-/** Size limit of a znode, far above any real content. The largest is the timeline of a cluster with many partitions. */
+/**
+ * Size limit of a znode, far above any real content. The largest is the timeline of a cluster with
+ * many partitions.
+ */
 const contentsBytesMax = 262_144;
 
 type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
@@ -32,7 +46,10 @@ type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
 export function encode(contents: OfCluster | Timeline | RecoveryRequest | Announcement): Buffer {
   const bytes = Buffer.from(JSON.stringify(contents));
-  assert(bytes.length <= contentsBytesMax, `a znode of ${bytes.length} bytes, more than ${contentsBytesMax}`);
+  assert(
+    bytes.length <= contentsBytesMax,
+    `a znode of ${bytes.length} bytes, more than ${contentsBytesMax}`,
+  );
   return bytes;
 }
 
@@ -42,16 +59,24 @@ type Shape<T> = { readonly [Field in keyof Required<T>]: Reader<T[Field]> };
 
 function readerOf<T>(kind: string, fits: (value: unknown) => boolean): Reader<T> {
   return (value, place) => {
-    if (!fits(value)) throw new ZooKeeperRefusal(`${place} is not ${kind}`);
+    if (!fits(value)) {
+      throw new ZooKeeperRefusal(`${place} is not ${kind}`);
+    }
     return value as T;
   };
 }
 
 const text = readerOf<string>('a string', (value) => typeof value === 'string');
-const count = readerOf<number>('a whole number', (value) => Number.isSafeInteger(value) && Number(value) >= 0);
+const count = readerOf<number>(
+  'a whole number',
+  (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+);
 const flag = readerOf<boolean>('true or false', (value) => typeof value === 'boolean');
 const anyList = readerOf<unknown[]>('a list', Array.isArray);
-const anyObject = readerOf<Record<string, unknown>>('a JSON object', (value) => value?.constructor === Object);
+const anyObject = readerOf<Record<string, unknown>>(
+  'a JSON object',
+  (value) => value?.constructor === Object,
+);
 
 function optional<T>(read: Reader<T>): Reader<T | undefined> {
   return (value, place) => (value === undefined ? undefined : read(value, place));
@@ -61,16 +86,24 @@ function list<T>(read: Reader<T>): Reader<T[]> {
   return (value, place) => anyList(value, place).map((item) => read(item, place));
 }
 
-/** Builds a validator for a JSON object. It ignores fields outside `shape`, because a later release may add some. */
+/**
+ * Builds a validator for a JSON object. It ignores fields outside `shape`, because a later release
+ * may add some.
+ */
 function object<T>(shape: Shape<T>): Reader<T> {
   return (value, place) => {
     const fields = anyObject(value, place);
     const readers = Object.entries<Reader<unknown>>(shape);
-    return Object.fromEntries(readers.map(([name, read]) => [name, read(fields[name], `${name} in ${place}`)])) as T;
+    return Object.fromEntries(
+      readers.map(([name, read]) => [name, read(fields[name], `${name} in ${place}`)]),
+    ) as T;
   };
 }
 
-/** Makes a decoder for one kind of znode. The decoder throws a `ZooKeeperRefusal` that names the wrong field. */
+/**
+ * Makes a decoder for one kind of znode. The decoder throws a `ZooKeeperRefusal` that names the
+ * wrong field.
+ */
 function decoder<T>(shape: Shape<T>): (path: string, data: Buffer) => T {
   return (path, data) => object(shape)(parseJson(data), `the znode ${path}`);
 }
@@ -83,9 +116,22 @@ function parseJson(data: Buffer): unknown {
   }
 }
 
-export const decodeCluster = decoder<ClusterRecord>({ id: text, partitions: count, copies: count, minInSync: count });
-export const decodeSeat = decoder<ControllerSeat>({ node: text, incarnation: text, controllerEpoch: count });
-export const decodeLive = decoder<LiveContents>({ storageId: text, address: text, zone: optional(text) });
+export const decodeCluster = decoder<ClusterRecord>({
+  id: text,
+  partitions: count,
+  copies: count,
+  minInSync: count,
+});
+export const decodeSeat = decoder<ControllerSeat>({
+  node: text,
+  incarnation: text,
+  controllerEpoch: count,
+});
+export const decodeLive = decoder<LiveContents>({
+  storageId: text,
+  address: text,
+  zone: optional(text),
+});
 
 export const decodeRecord = decoder<PartitionRecord>({
   leader: optional(text),
@@ -99,7 +145,12 @@ export const decodeRecord = decoder<PartitionRecord>({
   nonce: text,
 });
 
-const store = object<RegisteredStore>({ storageId: text, bootSequence: count, boot: optional(text), isPoisoned: flag });
+const store = object<RegisteredStore>({
+  storageId: text,
+  bootSequence: count,
+  boot: optional(text),
+  isPoisoned: flag,
+});
 export const decodeNode = decoder<NodeContents>({
   store: optional(store),
   process: optional(text),
@@ -107,7 +158,10 @@ export const decodeNode = decoder<NodeContents>({
   zone: optional(text),
 });
 
-export const decodeRequest = decoder<RecoveryRequest>({ id: text, partitions: optional(list(count)) });
+export const decodeRequest = decoder<RecoveryRequest>({
+  id: text,
+  partitions: optional(list(count)),
+});
 export const decodeAnnouncement = decoder<Announcement>({
   node: text,
   reason: optional(text as Reader<WaitReason>),
@@ -116,7 +170,9 @@ export const decodeAnnouncement = decoder<Announcement>({
 
 const removals = list(object<CatalogExtension['removals'][number]>({ kind: text, id: count }));
 const catalog = optional(object<CatalogExtension>({ end: count, leaderEpoch: count, removals }));
-const logs = list(object<Revival['logs'][number]>({ partition: count, lastEpoch: count, end: count }));
+const logs = list(
+  object<Revival['logs'][number]>({ partition: count, lastEpoch: count, end: count }),
+);
 export const decodeTimeline = decoder<Timeline>({
   id: text,
   recoveries: count,

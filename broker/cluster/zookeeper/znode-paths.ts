@@ -11,19 +11,28 @@ export function isSegment(name: string): boolean {
 export function reasonAgainstPath(path: string): string | undefined {
   const segments = path.split('/').slice(1);
   const bad = segments.find((name) => !isSegment(name));
-  if (bad === '') return `the path "${path}" has an empty part`;
-  if (bad !== undefined) return `"${bad}" in the path may have letters, digits and . _ - only, and is not . or ..`;
-  if (segments[0] === 'zookeeper') return '/zookeeper is reserved for ZooKeeper itself';
+  if (bad === '') {
+    return `the path "${path}" has an empty part`;
+  }
+  if (bad !== undefined) {
+    return `"${bad}" in the path may have letters, digits and . _ - only, and is not . or ..`;
+  }
+  if (segments[0] === 'zookeeper') {
+    return '/zookeeper is reserved for ZooKeeper itself';
+  }
   return undefined;
 }
 
 /**
- * Name of the znode that locks out old releases. It holds the cluster's feature level as a bare number.
+ * Name of the znode that locks out old releases. It holds the cluster's feature level as a bare
+ * number.
  *
- * It sits among the znodes of the broker nodes, which a level 1 release reads before it joins. That release exits if
- * one is not a JSON object, and prints its name as the operator's hint. No real node can have so long a name.
+ * It sits among the znodes of the broker nodes, which a level 1 release reads before it joins. That
+ * release exits if one is not a JSON object, and prints its name as the operator's hint. No real
+ * node can have so long a name.
  */
-export const levelFence = 'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
+export const levelFence =
+  'upgrade-this-node.the-cluster-has-a-feature-level-that-it-does-not-understand';
 
 /** Paths of the znodes of the cluster at `base`. docs/replication.md lists their contents. */
 export function znodePaths(base: string) {
@@ -35,7 +44,10 @@ export function znodePaths(base: string) {
   const ofRecovery = {
     /** One znode for each node, whose version only that node raises. */
     stamps: `${base}/stamps`,
-    /** Ephemeral znodes: the request of a running `cluster recover`, and the nodes' announcements and reports. */
+    /**
+     * Ephemeral znodes: the request of a running `cluster recover`, and the nodes' announcements
+     * and reports.
+     */
     requests: `${base}/recovery`,
     announcements: `${base}/waiting`,
     reports: `${base}/reports`,
@@ -52,16 +64,25 @@ export function znodePaths(base: string) {
     history: `${base}/history`,
     /** Ephemeral znode that names the controller. */
     seat: `${base}/controller`,
-    /** The znode whose version is the controller epoch. Checking it in each write fences off a deposed controller. */
+    /**
+     * The znode whose version is the controller epoch. Checking it in each write fences off a
+     * deposed controller.
+     */
     controllerEpoch: `${base}/controller_epoch`,
-    /** The znode that changes whenever replicas move, so that a node need not watch partitions it does not host. */
+    /**
+     * The znode that changes whenever replicas move, so that a node need not watch partitions it
+     * does not host.
+     */
     placement: `${base}/placement`,
     /** Path of the znode that holds a broker node's persistent state. */
     node: (node: string) => childOf(nodes, node),
     /** Ephemeral znode that exists while this session of the node's process lasts. */
     incarnation: (node: string, incarnation: string) => childOf(childOf(nodes, node), incarnation),
     partition(partition: number): string {
-      assert(Number.isSafeInteger(partition) && partition >= 0, `a partition is called ${partition}`);
+      assert(
+        Number.isSafeInteger(partition) && partition >= 0,
+        `a partition is called ${partition}`,
+      );
       return `${partitions}/${partition}`;
     },
   };

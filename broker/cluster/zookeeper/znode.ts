@@ -4,11 +4,24 @@ export interface Znode {
   readonly version: number;
 }
 
-/** One operation of a ZooKeeper transaction. With `version`, it fails unless the znode has that version. */
+/**
+ * One operation of a ZooKeeper transaction. With `version`, it fails unless the znode has that
+ * version.
+ */
 export type ZnodeChange =
   | { readonly type: 'check'; readonly path: string; readonly version?: number }
-  | { readonly type: 'create'; readonly path: string; readonly data: Buffer; readonly isEphemeral: boolean }
-  | { readonly type: 'set'; readonly path: string; readonly data: Buffer; readonly version?: number }
+  | {
+      readonly type: 'create';
+      readonly path: string;
+      readonly data: Buffer;
+      readonly isEphemeral: boolean;
+    }
+  | {
+      readonly type: 'set';
+      readonly path: string;
+      readonly data: Buffer;
+      readonly version?: number;
+    }
   | { readonly type: 'remove'; readonly path: string; readonly version?: number };
 
 /** A request got no answer. A write may have happened, or may still happen. */
@@ -22,9 +35,10 @@ export class ZooKeeperRefusal extends Error {
 }
 
 /**
- * Runs a ZooKeeper callback in its own turn of the event loop, in arrival order. So all promise continuations of one
- * answer finish before the next answer is seen. Otherwise an old record could be reported after a newer one, and a
- * replica would think that ZooKeeper had lost data. It also keeps exceptions of listeners out of the socket's handler.
+ * Runs a ZooKeeper callback in its own turn of the event loop, in arrival order. So all promise
+ * continuations of one answer finish before the next answer is seen. Otherwise an old record could
+ * be reported after a newer one, and a replica would think that ZooKeeper had lost data. It also
+ * keeps exceptions of listeners out of the socket's handler.
  */
 export function inOrder(happen: () => void): void {
   setImmediate(happen);

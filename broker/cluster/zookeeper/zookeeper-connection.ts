@@ -1,15 +1,29 @@
 import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
-import zookeeper, { type Client, type Event, type Exception, type Stat } from 'node-zookeeper-client';
+import zookeeper, {
+  type Client,
+  type Event,
+  type Exception,
+  type Stat,
+} from 'node-zookeeper-client';
 import { assert } from '../../core/assert.ts';
 import type { ServerAddress } from './parse-zookeeper-url.ts';
-import { inOrder, type Znode, type ZnodeChange, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
+import {
+  inOrder,
+  type Znode,
+  type ZnodeChange,
+  ZooKeeperRefusal,
+  ZooKeeperUnreachable,
+} from './znode.ts';
 
 /** The credentials that resume a ZooKeeper session on a new connection. */
 export interface SessionKey {
   readonly id: Buffer;
   readonly password: Buffer;
-  /** The id of the newest ZooKeeper transaction that the session has seen. A server behind it cannot be used. */
+  /**
+   * The id of the newest ZooKeeper transaction that the session has seen. A server behind it cannot
+   * be used.
+   */
   readonly zxid: Buffer;
 }
 
@@ -22,18 +36,27 @@ export interface ConnectionOptions {
   readonly secret: string;
   readonly oldSecret?: string | undefined;
   opened(): void;
-  /** Called once when the connection ends or fails to open. The outcome of open requests stays unknown. */
+  /**
+   * Called once when the connection ends or fails to open. The outcome of open requests stays
+   * unknown.
+   */
   lost(): void;
   /** Called when ZooKeeper has expired the session. The `lost` callback is called too. */
   expired(): void;
 }
 
-/** Private fields of node-zookeeper-client 1.1.3, used to work around its bugs. This is why its version is pinned. */
+/**
+ * Private fields of node-zookeeper-client 1.1.3, used to work around its bugs. This is why its
+ * version is pinned.
+ */
 interface ConnectionManager {
   xid: number;
   /** The id of the newest ZooKeeper transaction that the client has seen. */
   zxid: Buffer;
-  /** The ZooKeeper library's connect timer. We clear it when the socket closes, because the library does not. */
+  /**
+   * The ZooKeeper library's connect timer. We clear it when the socket closes, because the library
+   * does not.
+   */
   connectTimeoutHandler: NodeJS.Timeout | null;
   pendingBuffer: Buffer | null;
   socket: Socket;
@@ -52,8 +75,8 @@ type Failure = Error | Exception | null;
 const user = 'chasqui';
 const requestsMax = 10_000;
 /**
- * Size limit of a ZooKeeper transaction. The server allows 1 MiB including overhead. Creating 1,000 partitions takes
- * about half of that.
+ * Size limit of a ZooKeeper transaction. The server allows 1 MiB including overhead. Creating 1,000
+ * partitions takes about half of that.
  */
 const changesBytesMax = 768 * 1024;
 /** Size limit of a response from ZooKeeper, well above the server's own limit of 1 MiB. */
@@ -69,11 +92,12 @@ const refusals: readonly number[] = [NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPT
 const faults: readonly number[] = [MARSHALLING_ERROR, UNIMPLEMENTED, BAD_ARGUMENTS, INVALID_ACL];
 
 /**
- * One TCP connection of a ZooKeeper session. It wraps node-zookeeper-client and works around its defects. The client
- * has no TLS, so the network must be trusted.
+ * One TCP connection of a ZooKeeper session. It wraps node-zookeeper-client and works around its
+ * defects. The client has no TLS, so the network must be trusted.
  *
- * Each connection gets a new client object, because the client's own reconnect is broken. It keeps half-read answers,
- * sends queued requests much too late, and restores all watches in one packet that can exceed the size limit.
+ * Each connection gets a new client object, because the client's own reconnect is broken. It keeps
+ * half-read answers, sends queued requests much too late, and restores all watches in one packet
+ * that can exceed the size limit.
  */
 export class ZooKeeperConnection {
   readonly #options: ConnectionOptions;
@@ -91,7 +115,9 @@ export class ZooKeeperConnection {
   constructor(options: ConnectionOptions) {
     this.#options = options;
     const { secret, oldSecret, session, timeoutMs, openMs } = options;
-    this.#acl = [new zookeeper.ACL(zookeeper.Permission.ALL, new zookeeper.Id('digest', digestOf(secret)))];
+    this.#acl = [
+      new zookeeper.ACL(zookeeper.Permission.ALL, new zookeeper.Id('digest', digestOf(secret))),
+    ];
     // The address is a placeholder: `#connect` sets the real one.
     this.#client = zookeeper.createClient('server', {
       sessionTimeout: timeoutMs,
@@ -100,8 +126,14 @@ export class ZooKeeperConnection {
       retries: 0,
       ...(session && { sessionId: session.id, sessionPassword: session.password }),
     } as zookeeper.Option);
-    for (const one of [secret, oldSecret]) if (one) this.#client.addAuthInfo('digest', Buffer.from(`${user}:${one}`));
-    this.#manager = (this.#client as unknown as { connectionManager: ConnectionManager }).connectionManager;
+    for (const one of [secret, oldSecret]) {
+      if (one) {
+        this.#client.addAuthInfo('digest', Buffer.from(`${user}:${one}`));
+      }
+    }
+    this.#manager = (
+      this.#client as unknown as { connectionManager: ConnectionManager }
+    ).connectionManager;
     this.#confirmedAt = performance.now();
     this.#connect();
     // The client has no timeout for the handshake.
@@ -126,33 +158,47 @@ export class ZooKeeperConnection {
     return this.#client.getSessionTimeout();
   }
 
-  /** The credentials for resuming the ZooKeeper session. They stay available after the connection is lost. */
+  /**
+   * The credentials for resuming the ZooKeeper session. They stay available after the connection is
+   * lost.
+   */
   get session(): SessionKey {
     const id = this.#client.getSessionId();
     return { id, password: this.#client.getSessionPassword(), zxid: this.#manager.zxid };
   }
 
   /**
-   * Reads a znode; undefined if it does not exist. `changed` is called once, inside the socket's handler, when the
-   * znode is changed or removed. Passing the same function twice sets one watch.
+   * Reads a znode; undefined if it does not exist. `changed` is called once, inside the socket's
+   * handler, when the znode is changed or removed. Passing the same function twice sets one watch.
    */
   read(path: string, changed?: () => void): Promise<Znode | undefined> {
     return this.#ask(path, (settle, fail) => {
       const answer = (error: Failure, data: Buffer | undefined, stat: Stat) => {
-        if (error === null) settle({ data: data ?? Buffer.alloc(0), version: stat.version });
-        else if (codeOf(error) === NO_NODE) settle(undefined);
-        else fail(error);
+        if (error === null) {
+          settle({ data: data ?? Buffer.alloc(0), version: stat.version });
+        } else if (codeOf(error) === NO_NODE) {
+          settle(undefined);
+        } else {
+          fail(error);
+        }
       };
-      if (changed === undefined) this.#client.getData(path, answer);
-      else this.#client.getData(path, changed, answer);
+      if (changed === undefined) {
+        this.#client.getData(path, answer);
+      } else {
+        this.#client.getData(path, changed, answer);
+      }
     });
   }
 
   exists(path: string, changed?: () => void): Promise<boolean> {
     return this.#ask(path, (settle, fail) => {
-      const answer = (error: Failure, stat: Stat | null) => (error === null ? settle(stat !== null) : fail(error));
-      if (changed === undefined) this.#client.exists(path, answer);
-      else this.#client.exists(path, changed as (event: Event) => void, answer);
+      const answer = (error: Failure, stat: Stat | null) =>
+        error === null ? settle(stat !== null) : fail(error);
+      if (changed === undefined) {
+        this.#client.exists(path, answer);
+      } else {
+        this.#client.exists(path, changed as (event: Event) => void, answer);
+      }
     });
   }
 
@@ -160,33 +206,54 @@ export class ZooKeeperConnection {
   children(path: string, changed?: () => void): Promise<readonly string[] | undefined> {
     return this.#ask(path, (settle, fail) => {
       const answer = (error: Failure, children: string[]) => {
-        if (error === null) settle(children);
-        else if (codeOf(error) === NO_NODE) settle(undefined);
-        else fail(error);
+        if (error === null) {
+          settle(children);
+        } else if (codeOf(error) === NO_NODE) {
+          settle(undefined);
+        } else {
+          fail(error);
+        }
       };
-      if (changed === undefined) this.#client.getChildren(path, answer);
-      else this.#client.getChildren(path, changed, answer);
+      if (changed === undefined) {
+        this.#client.getChildren(path, answer);
+      } else {
+        this.#client.getChildren(path, changed, answer);
+      }
     });
   }
 
   /** Applies the changes in one transaction. `refused` means that certainly none was applied. */
   change(changes: readonly ZnodeChange[]): Promise<'done' | 'refused'> {
     let bytes = 0;
-    for (const change of changes) bytes += change.path.length + ('data' in change ? change.data.length : 0);
-    assert(bytes <= changesBytesMax, `changes of ${bytes} bytes, more than ZooKeeper takes at once`);
+    for (const change of changes) {
+      bytes += change.path.length + ('data' in change ? change.data.length : 0);
+    }
+    assert(
+      bytes <= changesBytesMax,
+      `changes of ${bytes} bytes, more than ZooKeeper takes at once`,
+    );
     return this.#ask(changes.at(-1)!.path, (settle, fail) => {
       const transaction = this.#client.transaction();
-      for (const change of changes) this.#add(transaction, change);
+      for (const change of changes) {
+        this.#add(transaction, change);
+      }
       transaction.commit((error) => {
         // On success the client passes undefined, although its types say null.
-        if (!error) settle('done');
-        else if (refusals.includes(codeOf(error) ?? 0)) settle('refused');
-        else fail(error);
+        if (!error) {
+          settle('done');
+        } else if (refusals.includes(codeOf(error) ?? 0)) {
+          settle('refused');
+        } else {
+          fail(error);
+        }
       });
     });
   }
 
-  /** Makes the connection's secret the only one that opens a znode. Does nothing if the znode is gone. */
+  /**
+   * Makes the connection's secret the only one that opens a znode. Does nothing if the znode is
+   * gone.
+   */
   protect(path: string): Promise<void> {
     return this.#ask(path, (settle, fail) => {
       this.#client.setACL(path, this.#acl, -1, (error) =>
@@ -198,7 +265,8 @@ export class ZooKeeperConnection {
   /** Closes the connection, and ends the ZooKeeper session if the server is reachable. */
   close(): void {
     if (!this.isOpen) {
-      // If it is closed while connecting, the client misreads the handshake and throws out of the socket's handler.
+      // If it is closed while connecting, the client misreads the handshake and throws out of the
+      // socket's handler.
       this.destroy();
       return;
     }
@@ -216,24 +284,31 @@ export class ZooKeeperConnection {
   #connect(): void {
     const manager = this.#manager;
     const { server, session } = this.#options;
-    // The server would count a request with number 0 as open for ever, and could throttle the session.
+    // The server would count a request with number 0 as open for ever, and could throttle the
+    // session.
     manager.xid = 1;
-    if (session !== undefined) manager.zxid = session.zxid;
+    if (session !== undefined) {
+      manager.zxid = session.zxid;
+    }
     manager.findNextServer = (found) => found(server);
     const parse = manager.onSocketData;
     manager.onSocketData = (bytes) => {
       try {
         parse.call(manager, bytes);
-        if ((manager.pendingBuffer?.length ?? 0) > answerBytesMax) this.destroy();
+        if ((manager.pendingBuffer?.length ?? 0) > answerBytesMax) {
+          this.destroy();
+        }
       } catch {
-        // The client throws at unknown error codes, unknown events and data that is not from ZooKeeper.
+        // The client throws at unknown error codes, unknown events and data that is not from
+        // ZooKeeper.
         this.destroy();
       }
     };
     this.#client.once('connected', () => this.#open());
     this.#client.once('expired', () => inOrder(() => this.#options.expired()));
     this.#client.connect();
-    // Disables the client's own reconnect. `ZooKeeperSession` decides what follows a lost connection.
+    // Disables the client's own reconnect. `ZooKeeperSession` decides what follows a lost
+    // connection.
     manager.connect = () => {};
     // Must run before the client's listener, which makes up answers for open requests.
     manager.socket.prependOnceListener('close', () => this.#lose());
@@ -246,23 +321,32 @@ export class ZooKeeperConnection {
   }
 
   #lose(): void {
-    if (this.#isLost) return;
+    if (this.#isLost) {
+      return;
+    }
     this.#isLost = true;
     clearTimeout(this.#openTimer);
     clearTimeout(this.#manager.connectTimeoutHandler ?? undefined);
     // The client would never call back for requests that it has queued but not sent.
-    for (const { fail } of this.#requests) fail(new ZooKeeperUnreachable('the connection to ZooKeeper was lost'));
+    for (const { fail } of this.#requests) {
+      fail(new ZooKeeperUnreachable('the connection to ZooKeeper was lost'));
+    }
     inOrder(() => this.#options.lost());
   }
 
-  /** Sends a ZooKeeper request and tracks it until it is answered. `path` is only for error messages. */
+  /**
+   * Sends a ZooKeeper request and tracks it until it is answered. `path` is only for error
+   * messages.
+   */
   #ask<T>(
     path: string,
     send: (settle: (value: T) => void, fail: (error: NonNullable<Failure>) => void) => void,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (!this.isOpen || this.#requests.size >= requestsMax) {
-        const why = this.isOpen ? 'too many open requests to ZooKeeper' : 'there is no connection to ZooKeeper';
+        const why = this.isOpen
+          ? 'too many open requests to ZooKeeper'
+          : 'there is no connection to ZooKeeper';
         inOrder(() => reject(new ZooKeeperUnreachable(why)));
         return;
       }
@@ -279,14 +363,15 @@ export class ZooKeeperConnection {
   }
 
   /**
-   * Rejects a request. A permanent error becomes `ZooKeeperRefusal`. Any other drops the connection, because a new one
-   * may work.
+   * Rejects a request. A permanent error becomes `ZooKeeperRefusal`. Any other drops the
+   * connection, because a new one may work.
    */
   #fail(request: Request, path: string, error: NonNullable<Failure>): void {
     const why = `${path}: ${(error as Error).message}`;
     const code = codeOf(error);
     if (code === NO_AUTH) {
-      const reason = 'the secret is not that of the cluster, or the znode is not one of the cluster';
+      const reason =
+        'the secret is not that of the cluster, or the znode is not one of the cluster';
       request.fail(new ZooKeeperRefusal(`ZooKeeper does not let this node in (${reason}): ${why}`));
     } else if (code !== undefined && faults.includes(code)) {
       request.fail(new ZooKeeperRefusal(`ZooKeeper cannot do it: ${why}`));
@@ -296,10 +381,17 @@ export class ZooKeeperConnection {
     }
   }
 
-  /** Resolves or rejects a ZooKeeper request by calling `settle`, unless the request has finished already. */
+  /**
+   * Resolves or rejects a ZooKeeper request by calling `settle`, unless the request has finished
+   * already.
+   */
   #end(request: Request, settle: () => void): void {
-    if (!this.#requests.delete(request)) return;
-    if (!this.#isLost) this.#confirmedAt = Math.max(this.#confirmedAt, request.sentAt);
+    if (!this.#requests.delete(request)) {
+      return;
+    }
+    if (!this.#isLost) {
+      this.#confirmedAt = Math.max(this.#confirmedAt, request.sentAt);
+    }
     inOrder(settle);
   }
 
@@ -310,11 +402,17 @@ export class ZooKeeperConnection {
       transaction.create(path, change.data, this.#acl, change.isEphemeral ? EPHEMERAL : PERSISTENT);
       return;
     }
-    if (change.type === 'set') transaction.setData(path, change.data);
-    else transaction[change.type](path);
-    // The client turns version 0 into "any version", so the version is set directly on the operation.
+    if (change.type === 'set') {
+      transaction.setData(path, change.data);
+    } else {
+      transaction[change.type](path);
+    }
+    // The client turns version 0 into "any version", so the version is set directly on the
+    // operation.
     const { ops } = transaction as unknown as { ops: { version: number }[] };
-    if (change.version !== undefined) ops.at(-1)!.version = change.version;
+    if (change.version !== undefined) {
+      ops.at(-1)!.version = change.version;
+    }
   }
 }
 

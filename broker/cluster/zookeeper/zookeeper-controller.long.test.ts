@@ -30,7 +30,9 @@ async function join({ connect, until }: Coordinators, node: string): Promise<Mem
     driver.hear(event, performance.now());
   });
   driver.registered(await process.join(), performance.now());
-  for (const partition of all) process.coordinator.watch(partition);
+  for (const partition of all) {
+    process.coordinator.watch(partition);
+  }
   const timer = setInterval(() => driver.tick(performance.now()), decideMs);
   const stop = () => {
     clearInterval(timer);
@@ -39,14 +41,20 @@ async function join({ connect, until }: Coordinators, node: string): Promise<Mem
   return { process, driver, stop };
 }
 
-async function withMembers(body: (members: Member[], coordinators: Coordinators) => Promise<void>): Promise<void> {
+async function withMembers(
+  body: (members: Member[], coordinators: Coordinators) => Promise<void>,
+): Promise<void> {
   await withCoordinators({}, async (coordinators) => {
     const members: Member[] = [];
     try {
-      for (const node of ['a', 'b', 'c']) members.push(await join(coordinators, node));
+      for (const node of ['a', 'b', 'c']) {
+        members.push(await join(coordinators, node));
+      }
       await body(members, coordinators);
     } finally {
-      for (const member of members) member.stop();
+      for (const member of members) {
+        member.stop();
+      }
     }
   });
 }
@@ -55,7 +63,8 @@ async function withMembers(body: (members: Member[], coordinators: Coordinators)
 const leaders = ({ process }: Member) =>
   all.map(
     (partition) =>
-      process.told('record').findLast((event) => event.partition === partition)?.versioned.record.leader ?? 'nobody',
+      process.told('record').findLast((event) => event.partition === partition)?.versioned.record
+        .leader ?? 'nobody',
   );
 
 test('a cluster is created through ZooKeeper, and a new controller elects the missing leaders', () =>
@@ -80,10 +89,15 @@ test('a cluster is created through ZooKeeper, and a new controller elects the mi
 test('a controller whose session ends decides nothing until it has the seat again, and what it decided stands', () =>
   withMembers(async (members, { until, expire }) => {
     const others = () => members.filter(({ driver }) => !driver.hasSeat);
-    for (const each of members) await until('all partitions are led', () => !leaders(each).includes('nobody'));
+    for (const each of members) {
+      await until('all partitions are led', () => !leaders(each).includes('nobody'));
+    }
     const controller = members.find(({ driver }) => driver.hasSeat)!;
     await expire(controller.process.coordinator);
-    await until('another one has the seat', () => others().includes(controller) && others().length === 2);
+    await until(
+      'another one has the seat',
+      () => others().includes(controller) && others().length === 2,
+    );
     const incarnation = () => controller.process.last('registered')?.incarnation;
     await until('it is back', () => incarnation() !== undefined);
     const { process } = members.find(({ driver }) => driver.hasSeat)!;

@@ -13,8 +13,22 @@ import type {
   RecoveryCalls,
   RegistrationOutcome,
 } from '../coordinator.ts';
-import { clusterChanges, nothing, proposalChanges, seatChanges, seatRemoval, writeChange } from './cluster-changes.ts';
-import { absentNodes, readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
+import {
+  clusterChanges,
+  nothing,
+  proposalChanges,
+  seatChanges,
+  seatRemoval,
+  writeChange,
+} from './cluster-changes.ts';
+import {
+  absentNodes,
+  readNodes,
+  readOrAwait,
+  readRecords,
+  registeredNodes,
+  versionedRecord,
+} from './cluster-reads.ts';
 import { EnsembleWatch } from './ensemble-watch.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
@@ -39,15 +53,19 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
 
 /** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
 export const sessionTimeoutMs = 10_000;
-/** Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper or its client. */
+/**
+ * Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper
+ * or its client.
+ */
 const reconcileMs = 30_000;
 
 /**
- * The cluster coordinator on ZooKeeper. Reads may be stale, so only conditional writes guarantee consistency.
+ * The cluster coordinator on ZooKeeper. Reads may be stale, so only conditional writes guarantee
+ * consistency.
  *
- * It keeps this process registered across ZooKeeper sessions. In a new session it registers again before it emits other
- * events. It watches the cluster's settings, nodes, controller, placement and partition records, and emits an event when
- * one has changed.
+ * It keeps this process registered across ZooKeeper sessions. In a new session it registers again
+ * before it emits other events. It watches the cluster's settings, nodes, controller, placement and
+ * partition records, and emits an event when one has changed.
  */
 export class ZooKeeperCoordinator implements Coordinator {
   readonly #options: ZooKeeperOptions;
@@ -60,7 +78,10 @@ export class ZooKeeperCoordinator implements Coordinator {
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   /** The ZooKeeper watches, by subject: for example the node list or one partition. */
   readonly #watches = new Map<string, WatchedRead>();
-  /** The last reported value of each ZooKeeper watch, so that an unchanged value causes no second event. */
+  /**
+   * The last reported value of each ZooKeeper watch, so that an unchanged value causes no second
+   * event.
+   */
   readonly #told = new Map<string, string | number>();
   /** The current ZooKeeper session. `open` starts the first one. */
   #session!: ZooKeeperSession;
@@ -68,14 +89,20 @@ export class ZooKeeperCoordinator implements Coordinator {
   #registered: OwnRegistration | undefined;
   /** The id under which this process is registered in the current ZooKeeper session. */
   #incarnation: string | undefined;
-  /** Counts ZooKeeper session state changes, so that code can notice a disconnect that happened during an `await`. */
+  /**
+   * Counts ZooKeeper session state changes, so that code can notice a disconnect that happened
+   * during an `await`.
+   */
   #stateChanges = 0;
   #isReady = false;
   #isToldReachable = false;
   /** Callbacks that resume calls to ZooKeeper when it is connected again. */
   readonly #waiting = new Set<() => void>();
   #reconcileTimer: NodeJS.Timeout | undefined;
-  /** Each partition's leader and replicas as last seen, to detect whether a proposed change moves replicas. */
+  /**
+   * Each partition's leader and replicas as last seen, to detect whether a proposed change moves
+   * replicas.
+   */
   readonly #known = new Map<number, VersionedRecord>();
 
   constructor(options: ZooKeeperOptions) {
@@ -99,14 +126,18 @@ export class ZooKeeperCoordinator implements Coordinator {
     },
     stamp: (answer) => {
       const incarnation = this.#isReady ? this.#incarnation : undefined;
-      const stamp = async () => (incarnation ? this.#recovery.stamp(this.#session, incarnation) : undefined);
+      const stamp = async () =>
+        incarnation ? this.#recovery.stamp(this.#session, incarnation) : undefined;
       this.#answer(stamp().catch(this.#failed), (value) => answer(value ?? undefined));
     },
     announce: (announcement, report, answer) =>
       this.#insist((session) => this.#recovery.announce(session, announcement, report), answer),
-    request: (request, answer) => this.#insist((session) => this.#recovery.request(session, request), answer),
-    readReports: (request, answer) => this.#insist((session) => this.#recovery.readReports(session, request), answer),
-    recover: (change, answer) => this.#attempt((session) => this.#recovery.recover(session, change), answer),
+    request: (request, answer) =>
+      this.#insist((session) => this.#recovery.request(session, request), answer),
+    readReports: (request, answer) =>
+      this.#insist((session) => this.#recovery.readReports(session, request), answer),
+    recover: (change, answer) =>
+      this.#attempt((session) => this.#recovery.recover(session, change), answer),
   };
 
   open(hear: (event: CoordinatorEvent) => void): void {
@@ -114,14 +145,33 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#hear = hear;
     this.#session = this.#newSession();
     // The settings come first, so that a new controller has them before it decides.
-    this.#watches.set('cluster', new WatchedRead((changed) => this.#readSettings(changed), this.#failed));
-    this.#watches.set('nodes', new WatchedRead((changed) => this.#readNodes(changed), this.#failed));
-    this.#watches.set('controller', new WatchedRead((changed) => this.#readSeat(changed), this.#failed));
-    this.#watches.set('placement', new WatchedRead((changed) => this.#readPlacement(changed), this.#failed));
-    this.#watches.set('recovery', new WatchedRead((changed) => this.#readRecovery(changed), this.#failed));
-    if (this.#options.watchesEnsemble && this.#options.servers.length > 1) void this.#ensemble.start();
+    this.#watches.set(
+      'cluster',
+      new WatchedRead((changed) => this.#readSettings(changed), this.#failed),
+    );
+    this.#watches.set(
+      'nodes',
+      new WatchedRead((changed) => this.#readNodes(changed), this.#failed),
+    );
+    this.#watches.set(
+      'controller',
+      new WatchedRead((changed) => this.#readSeat(changed), this.#failed),
+    );
+    this.#watches.set(
+      'placement',
+      new WatchedRead((changed) => this.#readPlacement(changed), this.#failed),
+    );
+    this.#watches.set(
+      'recovery',
+      new WatchedRead((changed) => this.#readRecovery(changed), this.#failed),
+    );
+    if (this.#options.watchesEnsemble && this.#options.servers.length > 1) {
+      void this.#ensemble.start();
+    }
     this.#reconcileTimer = setInterval(() => {
-      if (this.#isReady) this.#refreshWatches();
+      if (this.#isReady) {
+        this.#refreshWatches();
+      }
     }, reconcileMs);
   }
 
@@ -133,9 +183,14 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#session?.close();
   }
 
-  register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void {
+  register(
+    store: StoreIdentity,
+    address: string,
+    answer: (outcome: RegistrationOutcome) => void,
+  ): void {
     const own = { store, address };
-    // An answer always belongs to the current session, because an ended session rejects all its open requests.
+    // An answer always belongs to the current session, because an ended session rejects all its
+    // open requests.
     const registered = this.#retry(async (session) => {
       const outcome = await this.#registration.register(session, own, this.#incarnationOf(own));
       if (outcome.type === 'registered') {
@@ -154,7 +209,9 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   setDraining(node: string, isDraining: boolean, answer: OnOutcome): void {
     this.#attempt(async (session) => {
-      if (!isSegment(node)) return 'refused';
+      if (!isSegment(node)) {
+        return 'refused';
+      }
       await this.#registration.setDraining(session, node, isDraining);
       return 'done';
     }, answer);
@@ -167,8 +224,12 @@ export class ZooKeeperCoordinator implements Coordinator {
       // A change is refused when another node has written the fence meanwhile.
       for (let tries = 0; tries < 2; tries++) {
         const fence = await this.#readCurrent(session, path);
-        if (Number(fence?.data.toString()) >= level) return 'done';
-        if ((await session.change([writeChange(path, data, fence?.version)])) === 'done') return 'done';
+        if (Number(fence?.data.toString()) >= level) {
+          return 'done';
+        }
+        if ((await session.change([writeChange(path, data, fence?.version)])) === 'done') {
+          return 'done';
+        }
       }
       return 'refused';
     }, answer);
@@ -189,62 +250,100 @@ export class ZooKeeperCoordinator implements Coordinator {
     answer: OnOutcome,
     timeline?: Timeline,
   ): void {
-    this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records, timeline)), answer);
+    this.#attempt(
+      (session) => session.change(clusterChanges(this.#paths, cluster, records, timeline)),
+      answer,
+    );
   }
 
   raiseCopies(copies: number, answer: OnOutcome): void {
     const path = this.#paths.cluster;
     this.#attempt(async (session) => {
       const znode = await this.#readCurrent(session, path);
-      if (znode === undefined) return 'refused';
+      if (znode === undefined) {
+        return 'refused';
+      }
       const raised = withCopies(decodeCluster(path, znode.data), copies);
       return session.change([writeChange(path, encode(raised), znode.version)]);
     }, answer);
   }
 
   replaceController(controllerEpoch: number): void {
-    if (this.#incarnation === undefined) return;
-    const seat = { node: this.#options.node, incarnation: this.#incarnation, controllerEpoch: controllerEpoch + 1 };
-    const changes = [...seatRemoval(this.#paths, controllerEpoch), ...seatChanges(this.#paths, seat)];
+    if (this.#incarnation === undefined) {
+      return;
+    }
+    const seat = {
+      node: this.#options.node,
+      incarnation: this.#incarnation,
+      controllerEpoch: controllerEpoch + 1,
+    };
+    const changes = [
+      ...seatRemoval(this.#paths, controllerEpoch),
+      ...seatChanges(this.#paths, seat),
+    ];
     this.#session.change(changes).catch(this.#failed);
   }
 
   watch(partition: number): void {
-    if (this.#watches.has(`record ${partition}`)) return;
-    const watched = new WatchedRead((changed) => this.#readRecord(partition, changed), this.#failed);
+    if (this.#watches.has(`record ${partition}`)) {
+      return;
+    }
+    const watched = new WatchedRead(
+      (changed) => this.#readRecord(partition, changed),
+      this.#failed,
+    );
     this.#watches.set(`record ${partition}`, watched);
     watched.refresh();
   }
 
-  read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
+  read(
+    partition: number,
+    isCurrent: boolean,
+    answer: (versioned: VersionedRecord | undefined) => void,
+  ): void {
     const path = this.#paths.partition(partition);
     const read = isCurrent ? this.#readCurrent(this.#session, path) : this.#session.read(path);
-    const versioned = read.then((znode) => znode && this.#learn(partition, versionedRecord(path, znode)));
+    const versioned = read.then(
+      (znode) => znode && this.#learn(partition, versionedRecord(path, znode)),
+    );
     this.#answer(versioned, answer);
   }
 
   readAll(answer: (records: ReadonlyMap<number, VersionedRecord>) => void): void {
     const read = readRecords(this.#session, this.#paths).then((records) => {
-      for (const [partition, versioned] of records) this.#learn(partition, versioned);
+      for (const [partition, versioned] of records) {
+        this.#learn(partition, versioned);
+      }
       return records;
     });
     this.#answer(read, answer);
   }
 
-  propose(partition: number, proposal: Proposal, answer: OnOutcome, controllerEpoch?: number): void {
+  propose(
+    partition: number,
+    proposal: Proposal,
+    answer: OnOutcome,
+    controllerEpoch?: number,
+  ): void {
     const { version, record } = proposal;
     const known = this.#known.get(partition);
     const before = known?.version === version ? known.record : undefined;
     const changes = proposalChanges(this.#paths, partition, proposal, before, controllerEpoch);
     this.#attempt(async (session) => {
       const outcome = await session.change(changes);
-      if (outcome === 'done') this.#learn(partition, { version: version + 1, record });
+      if (outcome === 'done') {
+        this.#learn(partition, { version: version + 1, record });
+      }
       return outcome;
     }, answer);
   }
 
   checkVersion(partition: number, version: number, answer: (isCurrent: boolean) => void): void {
-    const check = { type: 'check', path: this.#paths.partition(partition), version: version - 1 } as const;
+    const check = {
+      type: 'check',
+      path: this.#paths.partition(partition),
+      version: version - 1,
+    } as const;
     // Record version 0 would become znode version -1, which matches any version.
     const isPossible = version > 0;
     this.#attempt(
@@ -253,14 +352,21 @@ export class ZooKeeperCoordinator implements Coordinator {
     );
   }
 
-  /** Runs `work` once ZooKeeper is connected, and runs it again whenever a lost connection makes it fail. */
+  /**
+   * Runs `work` once ZooKeeper is connected, and runs it again whenever a lost connection makes it
+   * fail.
+   */
   async #retry<T>(work: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
     for (;;) {
-      if (!this.#isReady) await new Promise<void>((resolve) => this.#waiting.add(resolve));
+      if (!this.#isReady) {
+        await new Promise<void>((resolve) => this.#waiting.add(resolve));
+      }
       try {
         return await work(this.#session);
       } catch (error) {
-        if (!(error instanceof ZooKeeperUnreachable)) throw error;
+        if (!(error instanceof ZooKeeperUnreachable)) {
+          throw error;
+        }
       }
     }
   }
@@ -270,14 +376,21 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   #refreshWatches(): void {
-    for (const watched of this.#watches.values()) watched.refresh();
+    for (const watched of this.#watches.values()) {
+      watched.refresh();
+    }
   }
 
   async #readSettings(changed: () => void): Promise<void> {
     const path = this.#paths.cluster;
     const znode = await readOrAwait(this.#session, path, changed);
-    if (znode === undefined) return;
-    this.#tellIfNew('cluster', znode.data.toString(), { type: 'cluster', cluster: decodeCluster(path, znode.data) });
+    if (znode === undefined) {
+      return;
+    }
+    this.#tellIfNew('cluster', znode.data.toString(), {
+      type: 'cluster',
+      cluster: decodeCluster(path, znode.data),
+    });
   }
 
   async #readNodes(changed: () => void): Promise<void> {
@@ -285,18 +398,28 @@ export class ZooKeeperCoordinator implements Coordinator {
     const readings = await readNodes(this.#session, this.#paths, changed);
     const nodes = registeredNodes(readings);
     const absent = absentNodes(readings, nodes);
-    this.#tellIfNew('nodes', JSON.stringify([...nodes, ...absent]), { type: 'nodes', nodes, absent });
+    this.#tellIfNew('nodes', JSON.stringify([...nodes, ...absent]), {
+      type: 'nodes',
+      nodes,
+      absent,
+    });
     // A read that began before this process registered proves nothing.
-    if (own === undefined || own !== this.#incarnation || readings.get(this.#options.node)?.live.has(own)) return;
-    // Another process replaced the registration, or an operator deleted it. Registering again in a new session shows
-    // whether this process may continue.
+    if (
+      own === undefined ||
+      own !== this.#incarnation ||
+      readings.get(this.#options.node)?.live.has(own)
+    ) {
+      return;
+    }
+    // Another process replaced the registration, or an operator deleted it. Registering again in a
+    // new session shows whether this process may continue.
     this.#session.close();
     this.#heard('expired');
   }
 
   /**
-   * Reads from ZooKeeper which node is the controller, and tries to become it if there is none. `changed` is called
-   * when the controller changes.
+   * Reads from ZooKeeper which node is the controller, and tries to become it if there is none.
+   * `changed` is called when the controller changes.
    */
   async #readSeat(changed: () => void): Promise<void> {
     const paths = this.#paths;
@@ -305,15 +428,23 @@ export class ZooKeeperCoordinator implements Coordinator {
     const seat = znode && decodeSeat(paths.seat, znode.data);
     this.#tellIfNew('controller', JSON.stringify(seat ?? null), { type: 'controller', seat });
     const incarnation = this.#incarnation;
-    if (seat !== undefined || incarnation === undefined) return;
+    if (seat !== undefined || incarnation === undefined) {
+      return;
+    }
     const epoch = await this.#session.read(paths.controllerEpoch);
-    if (epoch === undefined) return;
-    await this.#session.change(seatChanges(paths, { node, incarnation, controllerEpoch: epoch.version + 1 }));
+    if (epoch === undefined) {
+      return;
+    }
+    await this.#session.change(
+      seatChanges(paths, { node, incarnation, controllerEpoch: epoch.version + 1 }),
+    );
   }
 
   async #readPlacement(changed: () => void): Promise<void> {
     const znode = await readOrAwait(this.#session, this.#paths.placement, changed);
-    if (znode !== undefined) this.#tellIfNew('placement', znode.version, { type: 'placement' });
+    if (znode !== undefined) {
+      this.#tellIfNew('placement', znode.version, { type: 'placement' });
+    }
   }
 
   async #readRecovery(changed: () => void): Promise<void> {
@@ -321,20 +452,29 @@ export class ZooKeeperCoordinator implements Coordinator {
       this.#session.children(this.#paths.requests, changed),
       readOrAwait(this.#session, this.#paths.history, changed),
     ]);
-    if (this.#guard !== undefined)
+    if (this.#guard !== undefined) {
       this.#tellIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
+    }
   }
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {
     const path = this.#paths.partition(partition);
     const znode = await readOrAwait(this.#session, path, changed);
-    if (znode === undefined) return;
+    if (znode === undefined) {
+      return;
+    }
     const versioned = this.#learn(partition, versionedRecord(path, znode));
-    this.#tellIfNew(`record ${partition}`, versioned.version, { type: 'record', partition, versioned });
+    this.#tellIfNew(`record ${partition}`, versioned.version, {
+      type: 'record',
+      partition,
+      versioned,
+    });
   }
 
   #tellIfNew(subject: string, value: string | number, event: CoordinatorEvent): void {
-    if (this.#told.get(subject) === value) return;
+    if (this.#told.get(subject) === value) {
+      return;
+    }
     this.#told.set(subject, value);
     this.#tell(event);
   }
@@ -346,9 +486,17 @@ export class ZooKeeperCoordinator implements Coordinator {
   #newSession(): ZooKeeperSession {
     const { servers, secret, sessionTimeoutMs: timeoutMs = sessionTimeoutMs } = this.#options;
     const hear = (news: SessionNews) => {
-      if (session === this.#session && this.#hear !== undefined) this.#heard(news);
+      if (session === this.#session && this.#hear !== undefined) {
+        this.#heard(news);
+      }
     };
-    const session = new ZooKeeperSession({ servers, secret, timeoutMs, heartbeatPath: this.#paths.base, hear });
+    const session = new ZooKeeperSession({
+      servers,
+      secret,
+      timeoutMs,
+      heartbeatPath: this.#paths.base,
+      hear,
+    });
     return session;
   }
 
@@ -364,13 +512,16 @@ export class ZooKeeperCoordinator implements Coordinator {
       this.#incarnation = undefined;
       this.#sessionNumber += 1;
       this.#session = this.#newSession();
-    } else if (this.#isToldReachable) this.#tell({ type: 'session', state: 'suspended' });
+    } else if (this.#isToldReachable) {
+      this.#tell({ type: 'session', state: 'suspended' });
+    }
     this.#isToldReachable = false;
   }
 
   /**
-   * Sets up a new ZooKeeper connection: creates missing znodes, asks the guard, registers this node again if needed,
-   * and resumes calls and watches. Gives up if the count of session state changes no longer equals `change`.
+   * Sets up a new ZooKeeper connection: creates missing znodes, asks the guard, registers this node
+   * again if needed, and resumes calls and watches. Gives up if the count of session state changes
+   * no longer equals `change`.
    */
   async #becomeReady(change: number): Promise<void> {
     const session = this.#session;
@@ -384,7 +535,9 @@ export class ZooKeeperCoordinator implements Coordinator {
     if (registered !== undefined && this.#incarnation === undefined) {
       const incarnation = this.#incarnationOf(registered);
       const reason = await this.#registration.registerAgain(session, registered, incarnation);
-      if (change !== this.#stateChanges) return;
+      if (change !== this.#stateChanges) {
+        return;
+      }
       if (reason !== undefined) {
         this.#tell({ type: 'superseded', reason });
         return;
@@ -392,11 +545,15 @@ export class ZooKeeperCoordinator implements Coordinator {
       this.#incarnation = incarnation;
       this.#tell({ type: 'registered', incarnation });
     }
-    if (change !== this.#stateChanges) return;
+    if (change !== this.#stateChanges) {
+      return;
+    }
     this.#isReady = true;
     this.#isToldReachable = true;
     this.#tell({ type: 'session', state: 'reachable' });
-    for (const wake of this.#waiting) wake();
+    for (const wake of this.#waiting) {
+      wake();
+    }
     this.#waiting.clear();
     // After a reconnect, all events are emitted again, also for unchanged values.
     this.#told.clear();
@@ -409,22 +566,32 @@ export class ZooKeeperCoordinator implements Coordinator {
     // Later reads must be at least as new as this connection.
     await session.catchUp();
     for (const path of [...folders, controllerEpoch, placement]) {
-      if (await session.exists(path)) continue;
+      if (await session.exists(path)) {
+        continue;
+      }
       const outcome = await session.change([writeChange(path, nothing)]);
       const isThere = outcome === 'done' || (await session.exists(path));
-      if (!isThere) throw new ZooKeeperRefusal(`the znode ${path} cannot be made`);
+      if (!isThere) {
+        throw new ZooKeeperRefusal(`the znode ${path} cannot be made`);
+      }
     }
   }
 
   /** Reads a znode, including every write that ZooKeeper committed before this call. */
-  async #readCurrent(session: ZooKeeperSession, path: string): ReturnType<ZooKeeperSession['read']> {
+  async #readCurrent(
+    session: ZooKeeperSession,
+    path: string,
+  ): ReturnType<ZooKeeperSession['read']> {
     // Both requests are sent at once, so they use the same connection.
     const [, znode] = await Promise.all([session.catchUp(), session.read(path)]);
     return znode;
   }
 
   /** Tries a write once. The outcome is `unknown` if ZooKeeper does not answer. */
-  #attempt(change: (session: ZooKeeperSession) => Promise<ProposalOutcome>, answer: OnOutcome): void {
+  #attempt(
+    change: (session: ZooKeeperSession) => Promise<ProposalOutcome>,
+    answer: OnOutcome,
+  ): void {
     const outcome = change(this.#session).catch((error: unknown): ProposalOutcome => {
       this.#failed(error);
       return 'unknown';
@@ -449,12 +616,16 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   #later(happen: () => void): void {
     inOrder(() => {
-      if (this.#hear !== undefined) happen();
+      if (this.#hear !== undefined) {
+        happen();
+      }
     });
   }
 
   readonly #failed = (error: unknown): void => {
-    if (error instanceof ZooKeeperUnreachable || this.#hear === undefined) return;
+    if (error instanceof ZooKeeperUnreachable || this.#hear === undefined) {
+      return;
+    }
     this.#options.onFailure(error instanceof Error ? error : new Error(String(error)));
   };
 }

@@ -16,7 +16,9 @@ const base = '/chasqui/of-a-test';
 
 const states = (process: ContractProcess) =>
   process.events.flatMap((event) => {
-    if (event.type === 'session') return [event.state];
+    if (event.type === 'session') {
+      return [event.state];
+    }
     return event.type === 'registered' ? [event.type] : [];
   });
 
@@ -49,12 +51,19 @@ test('a session outlives the server that leads', () =>
     b.coordinator.watch(1);
     await (await ensemble.leader()).kill();
     await ensemble.leader();
-    await until('both are reachable', () => [a, b].every((each) => states(each).at(-1) === 'reachable'));
+    await until('both are reachable', () =>
+      [a, b].every((each) => states(each).at(-1) === 'reachable'),
+    );
     // A server may still drop its connections after the election.
-    await waitUntil('a write is answered', async () => (await a.propose(1, 1, {}, { alive })) !== 'unknown');
+    await waitUntil(
+      'a write is answered',
+      async () => (await a.propose(1, 1, {}, { alive })) !== 'unknown',
+    );
     assert.is((await a.read(1))?.version, 2);
     await until('it is told', () => b.versions(1).at(-1) === 2);
-    for (const each of [a, b]) assert.not(states(each).includes('expired'), each.node);
+    for (const each of [a, b]) {
+      assert.not(states(each).includes('expired'), each.node);
+    }
   }));
 
 test('without a quorum outcomes are unknown; afterwards nodes register again and get their watched records', () =>
@@ -77,7 +86,10 @@ test('without a quorum outcomes are unknown; afterwards nodes register again and
     await ensemble.ready();
     await until('both are back', () => [a, b].every((each) => states(each).at(-1) === 'reachable'));
     await until('it is told again', () => b.versions(1).length === 2);
-    assert.is(await a.propose(1, 1, {}, { alive: { a: a.last('registered')!.incarnation } }), 'done');
+    assert.is(
+      await a.propose(1, 1, {}, { alive: { a: a.last('registered')!.incarnation } }),
+      'done',
+    );
     await until('the change is told', () => b.versions(1).at(-1) === 2);
   }));
 
@@ -88,7 +100,9 @@ test('a write with a lost answer has an unknown outcome, and the record is repor
     await a.propose(1, 0, {});
     a.coordinator.watch(1);
     await until('it is told', () => a.versions(1).length === 1);
-    linksOf(a.coordinator)[0]!.loseAnswerTo((request) => request.includes('the nonce of the change'));
+    linksOf(a.coordinator)[0]!.loseAnswerTo((request) =>
+      request.includes('the nonce of the change'),
+    );
     assert.is(await a.propose(1, 1, { nonce: 'the nonce of the change' }), 'unknown');
     await until('it is told', () => a.versions(1).at(-1) === 2);
     assert.is(a.last('record')!.versioned.record.nonce, 'the nonce of the change');
@@ -101,11 +115,21 @@ test('a registration with a lost answer is recognised, and not taken for an olde
     const b = start('b');
     await b.join();
     linksOf(a.coordinator)[0]!.loseAnswerTo((request) => request.includes('/nodes/a/s-7-1'));
-    const outcome = await a.register({ storageId: 's', bootSequence: 7, boots: ['x'], isNew: false });
+    const outcome = await a.register({
+      storageId: 's',
+      bootSequence: 7,
+      boots: ['x'],
+      isNew: false,
+    });
     assert.equal(outcome, { type: 'registered', incarnation: 's-7-1' });
     await until('b sees it', () => b.sees('a')?.incarnation === 's-7-1');
     // The process id tells a copy of the same store from the original.
-    const copy = await start('a').register({ storageId: 's', bootSequence: 7, boots: ['x'], isNew: false });
+    const copy = await start('a').register({
+      storageId: 's',
+      bootSequence: 7,
+      boots: ['x'],
+      isNew: false,
+    });
     assert.is(copy.type, 'newStorageId');
   }));
 
@@ -117,7 +141,9 @@ test('a registration that is lost with its session is done again', () =>
     await until('a is reachable', () => states(a).at(-1) === 'reachable');
     const link = linksOf(a.coordinator)[0]!;
     link.loseAnswerTo((request) => {
-      if (!request.includes('/nodes/a/s-7-1')) return false;
+      if (!request.includes('/nodes/a/s-7-1')) {
+        return false;
+      }
       link.state = 'refuse';
       return true;
     });
@@ -135,7 +161,9 @@ test('a read that must be current is preceded by a transaction', () =>
     const link = linksOf(a.coordinator)[0]!;
     await a.read(7);
     const requests = requestsOf(link.sent);
-    const read = requests.findIndex(({ type, bytes }) => type === readType && bytes.includes('/p/7'));
+    const read = requests.findIndex(
+      ({ type, bytes }) => type === readType && bytes.includes('/p/7'),
+    );
     assert.is(requests[read - 1]?.type, multiType);
   }));
 
@@ -145,10 +173,14 @@ test('a current read at a ZooKeeper follower sees every confirmed write', () =>
     const members = [leader, (leader + 1) % 3, (leader + 2) % 3].map((server, index) => {
       const member = start(`n${index}`);
       const others = linksOf(member.coordinator).filter((_, link) => link !== server);
-      for (const link of others) link.state = 'refuse';
+      for (const link of others) {
+        link.state = 'refuse';
+      }
       return member;
     });
-    for (const member of members) await member.join();
+    for (const member of members) {
+      await member.join();
+    }
     const [writer, ...readers] = members;
     await writer!.propose(1, 0, {});
     await until('it is said', () => writer!.last('nodes')!.nodes.size === 3);
@@ -191,7 +223,10 @@ test('a znode with invalid content is named in the error', () =>
     await withMember(ensemble.servers[0]!.clientPort, [{ type: 'set', path: `${base}/p/1`, data }]);
     a.coordinator.watch(1);
     await until('it fails', () => failures.length > 0);
-    assert.match(failures[0]!.message, /leaderEpoch in the znode \/chasqui\/of-a-test\/p\/1 is not a whole number/);
+    assert.match(
+      failures[0]!.message,
+      /leaderEpoch in the znode \/chasqui\/of-a-test\/p\/1 is not a whole number/,
+    );
     failures.length = 0;
   }));
 
@@ -224,17 +259,24 @@ test('two hundred records can be read and watched', () =>
     const a = start('a');
     await a.join();
     const partitions = Array.from({ length: 201 }, (_, partition) => partition);
-    const records = new Map(partitions.map((partition) => [partition, sampleRecord({ leaderEpoch: partition })]));
+    const records = new Map(
+      partitions.map((partition) => [partition, sampleRecord({ leaderEpoch: partition })]),
+    );
     assert.is(await a.create({ ...sampleCluster, partitions: 200 }, records), 'done');
-    for (const partition of partitions) a.coordinator.watch(partition);
-    await until('all are told', () => partitions.every((partition) => a.versions(partition).length > 0));
+    for (const partition of partitions) {
+      a.coordinator.watch(partition);
+    }
+    await until('all are told', () =>
+      partitions.every((partition) => a.versions(partition).length > 0),
+    );
     assert.equal([...(await a.readAll()).keys()], partitions);
   }));
 
 test('the fence of a later release stops running nodes and refuses new ones, and cannot be lowered', () =>
   withCoordinators({}, async ({ start, until, failures }) => {
     const a = start('a');
-    const fence = (level: number) => new Promise((answer) => a.coordinator.fenceOlderNodes!(level, answer));
+    const fence = (level: number) =>
+      new Promise((answer) => a.coordinator.fenceOlderNodes!(level, answer));
     await a.join();
     assert.is(await fence(supportedFeatureLevel), 'done');
     const b = start('b');
@@ -251,7 +293,9 @@ test('the fence of a later release stops running nodes and refuses new ones, and
     const c = start('c');
     await until('the new node fails', () => failures.length > 0);
     c.coordinator.close();
-    for (const { message } of failures.splice(0)) assert.match(message, /feature level 99.*Upgrade this node/);
+    for (const { message } of failures.splice(0)) {
+      assert.match(message, /feature level 99.*Upgrade this node/);
+    }
   }));
 
 async function refusalOf(asked: Promise<unknown>): Promise<string> {
@@ -261,13 +305,18 @@ async function refusalOf(asked: Promise<unknown>): Promise<string> {
   );
 }
 
-function withStranger<T>(port: number, body: (session: ZooKeeperSession) => Promise<T>): Promise<T> {
+function withStranger<T>(
+  port: number,
+  body: (session: ZooKeeperSession) => Promise<T>,
+): Promise<T> {
   return withSession(port, 'the secret of somebody else', body);
 }
 
 /** Changes znodes with the cluster's secret, as an operator might. */
 async function withMember(port: number, changes: readonly ZnodeChange[]): Promise<void> {
-  const outcome = await withSession(port, 'a secret of this test', (session) => session.change(changes));
+  const outcome = await withSession(port, 'a secret of this test', (session) =>
+    session.change(changes),
+  );
   assert.is(outcome, 'done');
 }
 

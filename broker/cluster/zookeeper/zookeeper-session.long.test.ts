@@ -2,7 +2,13 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';
-import { requestsOf, setWatchesType, withErrorCode, withEventType, zxidOfConnect } from './test/frames.ts';
+import {
+  requestsOf,
+  setWatchesType,
+  withErrorCode,
+  withEventType,
+  zxidOfConnect,
+} from './test/frames.ts';
 import { withSessionRig, zookeeper } from './test/with-session.ts';
 import { ZooKeeperUnreachable } from './znode.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
@@ -12,7 +18,11 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 const shortTimeoutMs = 4_000;
 const path = '/test';
 
-function set(session: ZooKeeperSession, text: string, version?: number): Promise<'done' | 'refused'> {
+function set(
+  session: ZooKeeperSession,
+  text: string,
+  version?: number,
+): Promise<'done' | 'refused'> {
   const change = { type: 'set', path, data: Buffer.from(text) } as const;
   return session.change([version === undefined ? change : { ...change, version }]);
 }
@@ -47,7 +57,12 @@ test('a change of version 0 is refused when the znode has another one', () =>
 test('changes happen together or not at all', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
-    const other = { type: 'create', path: '/other', data: Buffer.from('x'), isEphemeral: false } as const;
+    const other = {
+      type: 'create',
+      path: '/other',
+      data: Buffer.from('x'),
+      isEphemeral: false,
+    } as const;
     assert.is(await session.change([other, { type: 'check', path: '/nobody' }]), 'refused');
     assert.is(await session.exists('/other'), false);
     assert.is(await session.change([other, { type: 'remove', path }]), 'done');
@@ -88,7 +103,11 @@ test('a server that accepts connections but never answers is skipped', () =>
     rig.setLinks('blackHole');
     const session = rig.start();
     await rig.until('it is caught', () => rig.links.some(({ connections }) => connections > 0));
-    for (const link of rig.links) if (link.connections === 0) link.state = 'pass';
+    for (const link of rig.links) {
+      if (link.connections === 0) {
+        link.state = 'pass';
+      }
+    }
     await rig.until('it is reachable', () => session.isReachable);
   }));
 
@@ -120,7 +139,12 @@ test('a request without a connection fails at once and is never sent later', () 
 test('a change whose answer is lost is sent once', () =>
   withSessionRig(async (rig) => {
     const session = await rig.reachable();
-    const created = { type: 'create', path: '/once', data: Buffer.from('x'), isEphemeral: false } as const;
+    const created = {
+      type: 'create',
+      path: '/once',
+      data: Buffer.from('x'),
+      isEphemeral: false,
+    } as const;
     await rig.loseConnection(async () => {
       rig.usedLink.cutNextAnswerAfter(1);
       assert.is(await fate(session.change([created])), 'unknown');
@@ -171,7 +195,9 @@ test('a session that is closed while it connects throws nothing and keeps no con
     assert.equal(rig.news, []);
     const early = rig.start();
     early.close();
-    await rig.until('that one is gone', () => rig.links.every(({ openSockets }) => openSockets === 0));
+    await rig.until('that one is gone', () =>
+      rig.links.every(({ openSockets }) => openSockets === 0),
+    );
   }));
 
 test('an error code that the client does not know costs the connection and not the process', () =>
@@ -219,10 +245,15 @@ test('answers arrive in the order of their requests, of any kind', () =>
     const session = await rig.reachable();
     const order: number[] = [];
     const questions = Array.from({ length: 60 }, (_, index) => async () => {
-      if (index % 4 === 0) await set(session, `${index}`);
-      else if (index % 4 === 1) await session.read(path);
-      else if (index % 4 === 2) await Promise.all([session.catchUp(), session.read(path)]);
-      else await session.children('/').then((names) => Promise.resolve(names).then(() => undefined));
+      if (index % 4 === 0) {
+        await set(session, `${index}`);
+      } else if (index % 4 === 1) {
+        await session.read(path);
+      } else if (index % 4 === 2) {
+        await Promise.all([session.catchUp(), session.read(path)]);
+      } else {
+        await session.children('/').then((names) => Promise.resolve(names).then(() => undefined));
+      }
       order.push(index);
     });
     await Promise.all(questions.map((ask) => ask()));
@@ -245,7 +276,9 @@ test('a watch fires when a znode is changed or created', () =>
     await rig.until('it is told', () => told > 0);
     await set(session, 'two');
     await session.exists('/made', changed);
-    await session.change([{ type: 'create', path: '/made', data: Buffer.from('x'), isEphemeral: false }]);
+    await session.change([
+      { type: 'create', path: '/made', data: Buffer.from('x'), isEphemeral: false },
+    ]);
     await rig.until('the other one is told', () => told === 2);
   }));
 

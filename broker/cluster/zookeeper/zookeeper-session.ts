@@ -4,9 +4,9 @@ import { inOrder, type Znode, type ZnodeChange } from './znode.ts';
 import { type SessionKey, ZooKeeperConnection } from './zookeeper-connection.ts';
 
 /**
- * A new state of the ZooKeeper session. `reachable` comes after each reconnect: earlier requests may be unanswered, and
- * watched znodes must be read again. `suspended`: no connection, or no answer for a third of the timeout. `expired` is
- * final.
+ * A new state of the ZooKeeper session. `reachable` comes after each reconnect: earlier requests
+ * may be unanswered, and watched znodes must be read again. `suspended`: no connection, or no
+ * answer for a third of the timeout. `expired` is final.
  */
 export type SessionNews = 'reachable' | 'suspended' | 'expired';
 
@@ -23,25 +23,27 @@ export interface SessionOptions {
 }
 
 /**
- * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time without an answer until
- * the session is in doubt. `look`: how often the answers are checked.
+ * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time
+ * without an answer until the session is in doubt. `look`: how often the answers are checked.
  */
 const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24 };
 /**
- * The time without an answer until a reconnect, as fractions of the session timeout. A server of an ensemble is left
- * early: its machine may be lost, together with a node whose partitions now wait for an election.
+ * The time without an answer until a reconnect, as fractions of the session timeout. A server of an
+ * ensemble is left early: its machine may be lost, together with a node whose partitions now wait
+ * for an election.
  */
 const silentShares = { onlyServer: 2 / 3, ensemble: 1 / 4 };
 /**
- * Handshake timeouts for a new ZooKeeper session (`first`) and a resumed one (`again`), as fractions of the session
- * timeout. Resuming gets less time, because the session is running out.
+ * Handshake timeouts for a new ZooKeeper session (`first`) and a resumed one (`again`), as
+ * fractions of the session timeout. Resuming gets less time, because the session is running out.
  */
 const openShares = { first: 1 / 2, again: 1 / 6 };
 
 /**
- * One ZooKeeper session, across any number of connections. It expires when the server says so, or after a whole timeout
- * without an answer. We measure that ourselves, because the client never notices a link that drops all packets.
- * Requests on a lost connection reject with `ZooKeeperUnreachable` and are not retried.
+ * One ZooKeeper session, across any number of connections. It expires when the server says so, or
+ * after a whole timeout without an answer. We measure that ourselves, because the client never
+ * notices a link that drops all packets. Requests on a lost connection reject with
+ * `ZooKeeperUnreachable` and are not retried.
  */
 export class ZooKeeperSession {
   readonly #options: SessionOptions;
@@ -101,16 +103,27 @@ export class ZooKeeperSession {
     return this.#connection.protect(path);
   }
 
-  /** Makes later reads on this ZooKeeper connection see all writes committed so far. They need not await it. */
+  /**
+   * Makes later reads on this ZooKeeper connection see all writes committed so far. They need not
+   * await it.
+   */
   catchUp(): Promise<void> {
-    // Every transaction is ordered with all writes, even one that only checks or fails. The client has no `sync`, which
-    // would not help either: it needs no quorum, so a deposed ZooKeeper leader can answer it.
-    return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(() => undefined);
+    // Every transaction is ordered with all writes, even one that only checks or fails. The client
+    // has no `sync`, which would not help either: it needs no quorum, so a deposed ZooKeeper leader
+    // can answer it.
+    return this.change([{ type: 'check', path: this.#options.heartbeatPath }]).then(
+      () => undefined,
+    );
   }
 
-  /** Ends the ZooKeeper session, also at the server if it is reachable. No state change is reported afterwards. */
+  /**
+   * Ends the ZooKeeper session, also at the server if it is reachable. No state change is reported
+   * afterwards.
+   */
   close(): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     this.#stop();
     this.#connection.close();
   }
@@ -133,7 +146,9 @@ export class ZooKeeperSession {
   }
 
   #opened(connection: ZooKeeperConnection): void {
-    if (this.#isOver || !connection.isOpen) return;
+    if (this.#isOver || !connection.isOpen) {
+      return;
+    }
     this.#turns.succeeded();
     this.#timeoutMs = connection.timeoutMs;
     this.#key = connection.session;
@@ -142,48 +157,72 @@ export class ZooKeeperSession {
   }
 
   #lost(connection: ZooKeeperConnection): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     // There is no session to resume before the first handshake.
-    if (this.#key !== undefined) this.#key = newerKey(this.#key, connection.session);
+    if (this.#key !== undefined) {
+      this.#key = newerKey(this.#key, connection.session);
+    }
     this.#setReachable(false);
     this.#nextTimer = setTimeout(() => this.#connect(), this.#turns.pauseMs());
   }
 
-  /** Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered request. */
+  /**
+   * Marks the ZooKeeper session as reachable, suspended or expired, by the age of the last answered
+   * request.
+   */
   #look(): void {
     // Time is measured rather than counted in ticks, because timers can be late.
     const connection = this.#connection;
     const now = performance.now();
-    if (connection.isOpen) this.#watchOver(connection, now);
-    if (this.#key === undefined) return;
+    if (connection.isOpen) {
+      this.#watchOver(connection, now);
+    }
+    if (this.#key === undefined) {
+      return;
+    }
     const silentMs = now - this.#confirmedAt;
-    if (silentMs >= this.#timeoutMs) this.#expire();
-    else if (silentMs > this.#timeoutMs * shares.suspended) this.#setReachable(false);
-    else if (connection.isOpen) this.#setReachable(true);
+    if (silentMs >= this.#timeoutMs) {
+      this.#expire();
+    } else if (silentMs > this.#timeoutMs * shares.suspended) {
+      this.#setReachable(false);
+    } else if (connection.isOpen) {
+      this.#setReachable(true);
+    }
   }
 
   #watchOver(connection: ZooKeeperConnection, now: number): void {
     this.#confirmedAt = Math.max(this.#confirmedAt, connection.confirmedAt);
-    const silentShare = this.#options.servers.length > 1 ? silentShares.ensemble : silentShares.onlyServer;
+    const silentShare =
+      this.#options.servers.length > 1 ? silentShares.ensemble : silentShares.onlyServer;
     if (now - (connection.oldestSentAt ?? now) > this.#timeoutMs * silentShare) {
       connection.destroy();
       return;
     }
-    if (now - this.#askedAt < this.#timeoutMs * shares.heartbeat) return;
+    if (now - this.#askedAt < this.#timeoutMs * shares.heartbeat) {
+      return;
+    }
     this.#askedAt = now;
     connection.exists(this.#options.heartbeatPath).catch(() => {});
   }
 
   #setReachable(isReachable: boolean): void {
-    if (this.#isReachable === isReachable) return;
+    if (this.#isReachable === isReachable) {
+      return;
+    }
     this.#isReachable = isReachable;
     inOrder(() => {
-      if (!this.#isOver) this.#options.hear(isReachable ? 'reachable' : 'suspended');
+      if (!this.#isOver) {
+        this.#options.hear(isReachable ? 'reachable' : 'suspended');
+      }
     });
   }
 
   #expire(): void {
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     this.#stop();
     this.#connection.destroy();
     this.#isReachable = false;
@@ -197,7 +236,10 @@ export class ZooKeeperSession {
   }
 }
 
-/** Returns the ZooKeeper session credentials `known`, with the last seen transaction id of `other` if it is newer. */
+/**
+ * Returns the ZooKeeper session credentials `known`, with the last seen transaction id of `other`
+ * if it is newer.
+ */
 function newerKey(known: SessionKey, other: SessionKey): SessionKey {
   // A connection that failed to open has seen no transaction.
   const isNewer = other.zxid.readBigInt64BE() > known.zxid.readBigInt64BE();

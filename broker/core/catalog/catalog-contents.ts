@@ -1,4 +1,8 @@
-import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import {
+  firstFeatureLevel,
+  levelTooNewText,
+  supportedFeatureLevel,
+} from '../../../proto/log/feature-level.ts';
 import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { assert } from '../assert.ts';
 import { Tally } from '../memory/budget.ts';
@@ -22,7 +26,13 @@ import {
   type TopicRecord,
   type UserRecord,
 } from './catalog-record.ts';
-import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
+import {
+  GrantRecords,
+  IndexedRecords,
+  NamedRecords,
+  SessionRecords,
+  UserRecords,
+} from './named-records.ts';
 import { QuotaIndex } from './quotas.ts';
 
 export interface ClusterIdentity {
@@ -36,8 +46,8 @@ export interface ClusterIdentity {
 export type RemovableRecord = Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord>;
 
 /**
- * The records of the catalog, and the ways to find them: queues, topics, subscriptions, schedules, MQTT clients, users,
- * sessions, grants and signing keys. Only `CatalogFold` changes them.
+ * The records of the catalog, and the ways to find them: queues, topics, subscriptions, schedules,
+ * MQTT clients, users, sessions, grants and signing keys. Only `CatalogFold` changes them.
  */
 export abstract class CatalogContents {
   readonly queues = new NamedRecords<QueueRecord>();
@@ -65,7 +75,9 @@ export abstract class CatalogContents {
     session: this.sessions,
     grant: this.grants,
   };
-  /** All catalog records (queues, users and so on) by the offset of their creation, oldest first. */
+  /**
+   * All catalog records (queues, users and so on) by the offset of their creation, oldest first.
+   */
   protected readonly records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   /** The estimated memory of the records, by user. Not stored. */
@@ -116,9 +128,14 @@ export abstract class CatalogContents {
     return all.filter((record) => record !== undefined);
   }
 
-  /** Lists the queue, topic and subscription that an exact name means, or the topic of an address pattern. */
+  /**
+   * Lists the queue, topic and subscription that an exact name means, or the topic of an address
+   * pattern.
+   */
   namedBy(pattern: string): (GroupRecord | TopicRecord)[] {
-    return this.named(nameOfPattern(pattern)).filter(({ kind }) => kind === 'topic' || !isAddressPattern(pattern));
+    return this.named(nameOfPattern(pattern)).filter(
+      ({ kind }) => kind === 'topic' || !isAddressPattern(pattern),
+    );
   }
 
   /** Iterates over all topics, queues, subscriptions and schedules. */
@@ -155,21 +172,30 @@ export abstract class CatalogContents {
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
       this.featureLevelRecord = record;
-    } else if (record.kind === 'settings') this.settings = record;
-    else if (record.kind === 'signing-key') this.#signingKeys.set(record.id, record);
-    else this.#byKind[record.kind].set(record as never);
+    } else if (record.kind === 'settings') {
+      this.settings = record;
+    } else if (record.kind === 'signing-key') {
+      this.#signingKeys.set(record.id, record);
+    } else {
+      this.#byKind[record.kind].set(record as never);
+    }
   }
 
   protected unindex(record: RemovableRecord): void {
     this.bytes.set(partOf(record), '', 0);
     this.quotaIndex.replace(record, undefined);
     this.records.delete(partOf(record));
-    if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
-    else this.#byKind[record.kind].delete(record as never);
+    if (record.kind === 'signing-key') {
+      this.#signingKeys.delete(record.id);
+    } else {
+      this.#byKind[record.kind].delete(record as never);
+    }
   }
 
   protected clearIndex(): void {
-    for (const index of [...Object.values(this.#byKind), this.records, this.#signingKeys]) index.clear();
+    for (const index of [...Object.values(this.#byKind), this.records, this.#signingKeys]) {
+      index.clear();
+    }
     this.quotaIndex.clear();
     this.bytes = new Tally();
     this.cluster = undefined;

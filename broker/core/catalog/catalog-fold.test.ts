@@ -16,10 +16,23 @@ const user = (name: string, more: NonNullable<IEntry['userDefined']> = {}): IEnt
   userDefined: { name, passwordHash: `$of-${name}`, createdAt: 1, ...more },
 });
 const opened = (id: string, of: string, refresh: number): IEntry => ({
-  sessionDefined: { id, user: of, refreshHash: bytes(refresh), createdAt: 1, rotatedAt: 1, expiresAt: 9 },
+  sessionDefined: {
+    id,
+    user: of,
+    refreshHash: bytes(refresh),
+    createdAt: 1,
+    rotatedAt: 1,
+    expiresAt: 9,
+  },
 });
 const refreshed = (id: string, of: string, previous: number, refresh: number): IEntry => ({
-  sessionDefined: { id, user: of, refreshHash: bytes(refresh), previousHash: bytes(previous), rotatedAt: 2 },
+  sessionDefined: {
+    id,
+    user: of,
+    refreshHash: bytes(refresh),
+    previousHash: bytes(previous),
+    rotatedAt: 2,
+  },
 });
 const ended = (id: string): IEntry => ({ sessionRemoved: { id } });
 
@@ -90,13 +103,22 @@ test('a conditional definition neither undoes a newer one nor restores a deleted
   const again = queue('orders', { id: 1, ifDefinedAt: 1 });
   const altered = { ...options, leaseMs: 7_000 };
   const update = queue('orders', { id: 1, options: altered });
-  assert.is(foldOf({ epochStart: {} }, queue('orders'), again).queues.get('orders')?.catalogOffset, 2);
+  assert.is(
+    foldOf({ epochStart: {} }, queue('orders'), again).queues.get('orders')?.catalogOffset,
+    2,
+  );
   const late = foldOf({ epochStart: {} }, queue('orders'), update, again).queues.get('orders');
   assert.is(late?.catalogOffset, 2);
   assert.is(late?.options.leaseMs, 7_000);
   const removal = { groupRemoved: { id: 1, ifDefinedAt: 1 } };
-  assert.is(foldOf({ epochStart: {} }, queue('orders'), removal, again).queues.get('orders'), undefined);
-  assert.is(foldOf({ epochStart: {} }, queue('orders'), again, removal).queues.get('orders')?.id, 1);
+  assert.is(
+    foldOf({ epochStart: {} }, queue('orders'), removal, again).queues.get('orders'),
+    undefined,
+  );
+  assert.is(
+    foldOf({ epochStart: {} }, queue('orders'), again, removal).queues.get('orders')?.id,
+    1,
+  );
 });
 
 test('a queue removed and created again is another queue, and late changes of the first are void', () => {
@@ -143,9 +165,16 @@ test('queues are iterated in order of creation and their names in code-unit orde
 });
 
 test('a topic with a subscription cannot be removed, and a subscription needs its topic', () => {
-  const topic: IEntry = { topicDefined: { name: 'orders', owner: 'ada', options: {}, createdAt: 1, partitions: 2 } };
+  const topic: IEntry = {
+    topicDefined: { name: 'orders', owner: 'ada', options: {}, createdAt: 1, partitions: 2 },
+  };
   const removed: IEntry = { topicRemoved: { id: 0 } };
-  const fold = foldOf(topic, queue('audit', { filter: 'orders/#' }), queue('all', { filter: '*/new' }), removed);
+  const fold = foldOf(
+    topic,
+    queue('audit', { filter: 'orders/#' }),
+    queue('all', { filter: '*/new' }),
+    removed,
+  );
   assert.is(fold.topics.get('orders')?.partitions, 2);
   fold.apply(4, { groupRemoved: { id: 1 } });
   fold.apply(5, removed);
@@ -156,7 +185,11 @@ test('a topic with a subscription cannot be removed, and a subscription needs it
 });
 
 test('names that mean something to JavaScript are names like any other', () => {
-  const fold = foldOf(queue('__proto__'), user('constructor'), opened('toString', 'constructor', 1));
+  const fold = foldOf(
+    queue('__proto__'),
+    user('constructor'),
+    opened('toString', 'constructor', 1),
+  );
   assert.is(fold.queues.get('__proto__')?.id, 0);
   assert.is(fold.queues.get('hasOwnProperty'), undefined);
   assert.is(fold.user('constructor')?.id, 1);
@@ -235,7 +268,13 @@ test('nobody has a session without being a user', () => {
 
 test('the cluster is defined once, and signing keys are kept oldest first', () => {
   const key = (id: string, first: number): IEntry => ({
-    signingKeyDefined: { id, algorithm: 'EdDSA', privateKey: bytes(first), publicKey: bytes(first), createdAt: 1 },
+    signingKeyDefined: {
+      id,
+      algorithm: 'EdDSA',
+      privateKey: bytes(first),
+      publicKey: bytes(first),
+      createdAt: 1,
+    },
   });
   assert.is(foldOf().cluster, undefined);
   const fold = foldOf(
@@ -257,7 +296,14 @@ test('the cluster is defined once, and signing keys are kept oldest first', () =
 
 test('a replaced signing key leaves the fold and the checkpoint, and a late replacement is ignored', () => {
   const key = (id: string, replaces = ''): IEntry => ({ signingKeyDefined: { id, replaces } });
-  const fold = foldOf(key('a'), key('b'), key('c', 'a'), key('late', 'a'), key('d', 'c'), key('c', 'a'));
+  const fold = foldOf(
+    key('a'),
+    key('b'),
+    key('c', 'a'),
+    key('late', 'a'),
+    key('d', 'c'),
+    key('c', 'a'),
+  );
   assert.equal(
     fold.signingKeys().map(({ id }) => id),
     ['d'],
@@ -297,7 +343,8 @@ test('only changed parts are taken, once, and what was removed has no state', ()
   );
 });
 
-// Uses few names, ids and hashes, so that entries conflict: taken names, changes to deleted records, late refreshes.
+// Uses few names, ids and hashes, so that entries conflict: taken names, changes to deleted
+// records, late refreshes.
 const names = fc.constantFrom('a', 'b', 'Z');
 const small = fc.nat(12);
 const sessions = fc.constantFrom('s1', 's2', 's3');
@@ -309,8 +356,12 @@ const anyEntry: fc.Arbitrary<IEntry> = fc.oneof(
   names.map((name) => queue(name)),
   small.map((id) => ({ groupRemoved: { id } })),
   names.map((name) => user(name)),
-  fc.record({ name: names, id: small, disabled: fc.boolean() }).map((userDefined) => ({ userDefined })),
-  fc.record({ id: sessions, user: names, hash: fc.nat(3) }).map((s) => opened(s.id, s.user, s.hash)),
+  fc
+    .record({ name: names, id: small, disabled: fc.boolean() })
+    .map((userDefined) => ({ userDefined })),
+  fc
+    .record({ id: sessions, user: names, hash: fc.nat(3) })
+    .map((s) => opened(s.id, s.user, s.hash)),
   fc
     .record({ id: sessions, user: names, from: fc.nat(3), to: fc.nat(3) })
     .map((s) => refreshed(s.id, s.user, s.from, s.to)),
@@ -343,8 +394,11 @@ class StoredCheckpoint {
   save(fold: CatalogFold): void {
     this.header = new Uint8Array(fold.header());
     for (const { group, state } of fold.takeDirtyParts()) {
-      if (state) this.parts.set(group, new Uint8Array(state));
-      else this.parts.delete(group);
+      if (state) {
+        this.parts.set(group, new Uint8Array(state));
+      } else {
+        this.parts.delete(group);
+      }
     }
   }
 
@@ -363,34 +417,46 @@ class StoredCheckpoint {
 test('a checkpoint of changed parts and the rest of the log give the fold of the whole log', () => {
   const logged = fc.oneof({ arbitrary: anyEntry, weight: 10 }, fc.constant(raised(2)));
   fc.assert(
-    fc.property(fc.array(logged, { maxLength: 60 }), fc.array(fc.nat(60)), (entries, checkpointsAt) => {
-      const whole = new CatalogFold();
-      let resumed = new CatalogFold();
-      const stored = new StoredCheckpoint();
-      entries.forEach((entry, offset) => {
-        const row = Entry.encode(entry).finish();
-        whole.apply(offset, entry);
-        resumed.apply(offset, Entry.decode(row));
-        if (offset % 3 === 0) resumed.queues.sorted(); // from here on kept sorted
-        if (!checkpointsAt.includes(offset)) return;
-        stored.save(resumed);
-        resumed = stored.load();
-      });
-      assert.equal(everythingOf(resumed), everythingOf(whole));
-      assert.is(resumed.hash(), whole.hash());
-    }),
+    fc.property(
+      fc.array(logged, { maxLength: 60 }),
+      fc.array(fc.nat(60)),
+      (entries, checkpointsAt) => {
+        const whole = new CatalogFold();
+        let resumed = new CatalogFold();
+        const stored = new StoredCheckpoint();
+        entries.forEach((entry, offset) => {
+          const row = Entry.encode(entry).finish();
+          whole.apply(offset, entry);
+          resumed.apply(offset, Entry.decode(row));
+          if (offset % 3 === 0) {
+            resumed.queues.sorted(); // from here on kept sorted
+          }
+          if (!checkpointsAt.includes(offset)) {
+            return;
+          }
+          stored.save(resumed);
+          resumed = stored.load();
+        });
+        assert.equal(everythingOf(resumed), everythingOf(whole));
+        assert.is(resumed.hash(), whole.hash());
+      },
+    ),
     { numRuns: 300 },
   );
 });
 
 test('folds that differ in anything that can be asked have different hashes', () => {
   fc.assert(
-    fc.property(fc.array(anyEntry, { maxLength: 20 }), fc.array(anyEntry, { maxLength: 20 }), (left, right) => {
-      const a = foldOf(...left);
-      const b = foldOf(...right);
-      const same = JSON.stringify(everythingOf(a)) === JSON.stringify(everythingOf(b));
-      assert.is(a.hash() === b.hash(), same);
-    }),
+    fc.property(
+      fc.array(anyEntry, { maxLength: 20 }),
+      fc.array(anyEntry, { maxLength: 20 }),
+      (left, right) => {
+        const a = foldOf(...left);
+        const b = foldOf(...right);
+        const same = JSON.stringify(everythingOf(a)) === JSON.stringify(everythingOf(b));
+        assert.is(a.hash() === b.hash(), same);
+      },
+    ),
   );
 });
 
@@ -404,7 +470,9 @@ test('at most one queue has a name, and every view tells of the same queues', ()
         assert.is(fold.groupById(record.id), record);
         assert.is(fold.queues.get(record.name), record);
       }
-      for (const session of fold.sessions.values()) assert.ok(fold.sessions.of(session.user).includes(session));
+      for (const session of fold.sessions.values()) {
+        assert.ok(fold.sessions.of(session.user).includes(session));
+      }
     }),
   );
 });

@@ -30,30 +30,43 @@ import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
 import { clientsOf, isLastAdmin, reservedName, rightsOf } from './removed-user.ts';
 
-/** How many recent changes of queues, topics and subscriptions are cached, so that partitions catch up cheaply. */
+/**
+ * How many recent changes of queues, topics and subscriptions are cached, so that partitions catch
+ * up cheaply.
+ */
 const recentChangesMax = 8_192;
 
 /**
- * The state of the catalog, computed from its committed entries. This class decides what each entry changes, and writes
- * the checkpoints. `CatalogContents` holds the records.
+ * The state of the catalog, computed from its committed entries. This class decides what each entry
+ * changes, and writes the checkpoints. `CatalogContents` holds the records.
  *
- * Writers check before they append, so two writers can race. The order of the log decides, and the fold ignores the
- * loser. It ignores a creation whose name is taken, a subscription to a deleted topic, and the removal of a topic with
- * subscriptions. It also ignores changes to a record that was deleted, recreated or redefined (`if_defined_at`), and
- * the refresh of a session that has ended or was refreshed already.
+ * Writers check before they append, so two writers can race. The order of the log decides, and the
+ * fold ignores the loser. It ignores a creation whose name is taken, a subscription to a deleted
+ * topic, and the removal of a topic with subscriptions. It also ignores changes to a record that
+ * was deleted, recreated or redefined (`if_defined_at`), and the refresh of a session that has
+ * ended or was refreshed already.
  *
- * A record's id is the offset of its creation, which tells a writer whether it won. An update carries all options. It
- * never changes the name, the owner or the creation time.
+ * A record's id is the offset of its creation, which tells a writer whether it won. An update
+ * carries all options. It never changes the name, the owner or the creation time.
  */
 export class CatalogFold extends CatalogContents implements Fold {
-  /** A cache of which MQTT sessions changed recently, so that partitions can catch up without comparing all. */
+  /**
+   * A cache of which MQTT sessions changed recently, so that partitions can catch up without
+   * comparing all.
+   */
   readonly clientChanges: RecentChanges;
   readonly #dirty = new Set<number>();
   readonly #recent: RecentChanges;
-  /** An object that is replaced whenever a permission may have been revoked. Compare it to detect that. Not stored. */
+  /**
+   * An object that is replaced whenever a permission may have been revoked. Compare it to detect
+   * that. Not stored.
+   */
   rightsMark: object = {};
 
-  /** `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests lower it. */
+  /**
+   * `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests
+   * lower it.
+   */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
     super();
     this.#recent = new RecentChanges(recentMax);
@@ -61,8 +74,8 @@ export class CatalogFold extends CatalogContents implements Fold {
   }
 
   /**
-   * Lists changes of queues, topics and subscriptions after `offset`, oldest first. Undefined if some are no longer
-   * cached.
+   * Lists changes of queues, topics and subscriptions after `offset`, oldest first. Undefined if
+   * some are no longer cached.
    */
   changesSince(offset: number): readonly RecentChange[] | undefined {
     return this.#recent.since(offset);
@@ -77,27 +90,51 @@ export class CatalogFold extends CatalogContents implements Fold {
   apply(offset: number, entry: IEntry): void {
     this.#recent.noteOffset(offset);
     this.clientChanges.noteOffset(offset);
-    if (mayTakeRights(entry)) this.rightsMark = {};
-    if (entry.groupDefined) this.#applyGroup(offset, entry.groupDefined);
-    else if (entry.groupRemoved) this.#removeGroup(offset, entry.groupRemoved);
-    else if (entry.topicDefined) this.#applyTopic(offset, entry.topicDefined);
-    else if (entry.topicRemoved) this.#removeTopic(offset, entry.topicRemoved);
-    else if (entry.ownerChanged) this.#changeOwner(offset, entry.ownerChanged);
-    else if (entry.userDefined) this.#applyUser(offset, entry.userDefined);
-    else if (entry.sessionDefined) this.#applySession(offset, entry.sessionDefined);
-    else if (entry.sessionRemoved) this.#remove(this.sessions.get(entry.sessionRemoved.id!));
-    else if (entry.grantDefined) this.#applyGrant(offset, entry.grantDefined);
-    else if (entry.signingKeyDefined) this.#applySigningKey(offset, entry.signingKeyDefined);
-    else if (entry.clusterDefined) this.#applyCluster(entry.clusterDefined);
-    else if (entry.featureLevelRaised) this.#raiseFeatureLevel(offset, entry.featureLevelRaised);
-    else if (isClientEntry(entry)) this.#replaceClient(offset, clientChangeOf(this, offset, entry));
-    else if (entry.userRemoved) this.#removeUser(offset, entry.userRemoved);
-    else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
-    else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
-    else if (entry.settingsDefined)
+    if (mayTakeRights(entry)) {
+      this.rightsMark = {};
+    }
+    if (entry.groupDefined) {
+      this.#applyGroup(offset, entry.groupDefined);
+    } else if (entry.groupRemoved) {
+      this.#removeGroup(offset, entry.groupRemoved);
+    } else if (entry.topicDefined) {
+      this.#applyTopic(offset, entry.topicDefined);
+    } else if (entry.topicRemoved) {
+      this.#removeTopic(offset, entry.topicRemoved);
+    } else if (entry.ownerChanged) {
+      this.#changeOwner(offset, entry.ownerChanged);
+    } else if (entry.userDefined) {
+      this.#applyUser(offset, entry.userDefined);
+    } else if (entry.sessionDefined) {
+      this.#applySession(offset, entry.sessionDefined);
+    } else if (entry.sessionRemoved) {
+      this.#remove(this.sessions.get(entry.sessionRemoved.id!));
+    } else if (entry.grantDefined) {
+      this.#applyGrant(offset, entry.grantDefined);
+    } else if (entry.signingKeyDefined) {
+      this.#applySigningKey(offset, entry.signingKeyDefined);
+    } else if (entry.clusterDefined) {
+      this.#applyCluster(entry.clusterDefined);
+    } else if (entry.featureLevelRaised) {
+      this.#raiseFeatureLevel(offset, entry.featureLevelRaised);
+    } else if (isClientEntry(entry)) {
+      this.#replaceClient(offset, clientChangeOf(this, offset, entry));
+    } else if (entry.userRemoved) {
+      this.#removeUser(offset, entry.userRemoved);
+    } else if (entry.scheduleDefined) {
+      this.#applySchedule(offset, entry.scheduleDefined);
+    } else if (entry.scheduleRemoved) {
+      this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
+    } else if (entry.settingsDefined) {
       this.#put(settingsOf(entry.settingsDefined, this.settings.id || offset, this.settings));
-    else if (entry.epochStart?.isPadding) this.#forgetChanges();
-    else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
+    } else if (entry.epochStart?.isPadding) {
+      this.#forgetChanges();
+    } else {
+      assert(
+        entry.epochStart != null || entry.trimmed != null,
+        `entry ${offset} has no place in the catalog`,
+      );
+    }
   }
 
   /** Makes each partition compare its definitions with the whole catalog. */
@@ -107,7 +144,9 @@ export class CatalogFold extends CatalogContents implements Fold {
   }
 
   markDirty(parts: Iterable<number>): void {
-    for (const part of parts) this.#dirty.add(part);
+    for (const part of parts) {
+      this.#dirty.add(part);
+    }
   }
 
   takeDirtyParts(): FoldPart[] {
@@ -123,18 +162,26 @@ export class CatalogFold extends CatalogContents implements Fold {
     return Entry.encode(this.cluster ? { clusterDefined: this.cluster } : {}).finish();
   }
 
-  restore(header: Uint8Array, parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>): void {
+  restore(
+    header: Uint8Array,
+    parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>,
+  ): void {
     this.#clear();
     const { clusterDefined } = Entry.decode(header);
-    if (clusterDefined) this.#applyCluster(clusterDefined);
-    for (const { group, state } of [...parts].sort((a, b) => a.group - b.group)) this.index(decodeRecord(group, state));
+    if (clusterDefined) {
+      this.#applyCluster(clusterDefined);
+    }
+    for (const { group, state } of [...parts].sort((a, b) => a.group - b.group)) {
+      this.index(decodeRecord(group, state));
+    }
   }
 
   hash(): number {
     let hash = hashBytes(this.header());
     for (const [part, record] of this.records) {
       const state = encodeRecord(record);
-      // The key and length are included, so that moving bytes from one part to another changes the hash.
+      // The key and length are included, so that moving bytes from one part to another changes the
+      // hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(part, hash)));
     }
     return hash;
@@ -144,7 +191,9 @@ export class CatalogFold extends CatalogContents implements Fold {
     const group = groupOf(definition, definition.id || offset, offset);
     const existing = (group.kind === 'queue' ? this.queues : this.subscriptions).get(group.name);
     if (existing === undefined && group.id === offset) {
-      if (this.#hasItsTopic(group)) this.#define(group);
+      if (this.#hasItsTopic(group)) {
+        this.#define(group);
+      }
     } else if (existing?.id === group.id && isAsExpected(existing, definition)) {
       const { owner, createdAt, filter, start } = existing;
       // An entry without a maker or routes keeps the earlier ones.
@@ -160,7 +209,9 @@ export class CatalogFold extends CatalogContents implements Fold {
   #removeGroup(offset: number, removed: NonNullable<IEntry['groupRemoved']>): void {
     const { id, by } = removed;
     const group = this.groupById(id ?? 0);
-    if (group === undefined || !isAsExpected(group, removed)) return;
+    if (group === undefined || !isAsExpected(group, removed)) {
+      return;
+    }
     this.#remove(group);
     this.#recent.add({ offset, id: group.id, removedBy: by ?? '', removed: group });
   }
@@ -168,12 +219,21 @@ export class CatalogFold extends CatalogContents implements Fold {
   #removeTopic(offset: number, removed: NonNullable<IEntry['topicRemoved']>): void {
     const { id, by } = removed;
     const topic = this.topicById(id ?? 0);
-    if (topic === undefined || !isAsExpected(topic, removed) || this.subscriptionOf(topic.name) !== undefined) return;
+    if (
+      topic === undefined ||
+      !isAsExpected(topic, removed) ||
+      this.subscriptionOf(topic.name) !== undefined
+    ) {
+      return;
+    }
     this.#remove(topic);
     this.#recent.add({ offset, id: topic.id, removedBy: by ?? '' });
-    if (removed.keepsPrivate && topic.options.private)
+    if (removed.keepsPrivate && topic.options.private) {
       this.#put({ kind: 'deleted-topic', id: offset, name: topic.name });
-    if (this.deletedTopics.size > limits.deletedTopicsMax) this.#remove(this.deletedTopics.values().next().value);
+    }
+    if (this.deletedTopics.size > limits.deletedTopicsMax) {
+      this.#remove(this.deletedTopics.values().next().value);
+    }
   }
 
   #applyTopic(offset: number, definition: NonNullable<IEntry['topicDefined']>): void {
@@ -181,7 +241,9 @@ export class CatalogFold extends CatalogContents implements Fold {
     const existing = this.topics.get(topic.name);
     if (existing === undefined && topic.id === offset) {
       const deleted = this.deletedTopics.get(topic.name);
-      if (deleted !== undefined && topic.automatic && !topic.options.private) return;
+      if (deleted !== undefined && topic.automatic && !topic.options.private) {
+        return;
+      }
       this.#remove(deleted);
       this.#define(topic);
     } else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
@@ -194,8 +256,9 @@ export class CatalogFold extends CatalogContents implements Fold {
   #applySchedule(offset: number, definition: NonNullable<IEntry['scheduleDefined']>): void {
     const schedule = scheduleOf(definition, definition.id || offset, offset);
     const existing = this.schedules.get(schedule.name);
-    if (existing === undefined && schedule.id === offset) this.#define(schedule);
-    else if (existing?.id === schedule.id && isAsExpected(existing, definition)) {
+    if (existing === undefined && schedule.id === offset) {
+      this.#define(schedule);
+    } else if (existing?.id === schedule.id && isAsExpected(existing, definition)) {
       const { owner, createdAt, queue } = existing;
       this.#define({ ...schedule, owner, createdAt, queue });
     }
@@ -203,24 +266,33 @@ export class CatalogFold extends CatalogContents implements Fold {
 
   #removeSchedule(offset: number, id: number): void {
     const schedule = this.scheduleById(id);
-    if (schedule === undefined) return;
+    if (schedule === undefined) {
+      return;
+    }
     this.#remove(schedule);
     this.#recent.add({ offset, id, removedBy: '' });
   }
 
   #changeOwner(offset: number, { id, owner }: NonNullable<IEntry['ownerChanged']>): void {
     const record = this.definitionById(id ?? 0);
-    if (record === undefined || !owner) return;
+    if (record === undefined || !owner) {
+      return;
+    }
     const asFirstUser = 'firstUser' in record && { firstUser: owner, owner: record.owner && owner };
     this.#define({ ...record, owner, ...asFirstUser, catalogOffset: offset });
   }
 
-  #replaceClient(offset: number, [before, after]: ReturnType<typeof clientChangeOf> = [undefined, undefined]): void {
+  #replaceClient(
+    offset: number,
+    [before, after]: ReturnType<typeof clientChangeOf> = [undefined, undefined],
+  ): void {
     if (before !== undefined && before.id !== after?.id) {
       this.#remove(before);
       this.clientChanges.add({ offset, id: before.id, removedBy: '' });
     }
-    if (after === undefined) return;
+    if (after === undefined) {
+      return;
+    }
     this.#put(after);
     this.clientChanges.add({
       offset,
@@ -235,7 +307,9 @@ export class CatalogFold extends CatalogContents implements Fold {
     const existing = this.users.get(definition.name ?? '');
     const id = definition.id || offset;
     if (id === offset) {
-      if (existing === undefined) this.#put(userOf(definition, id));
+      if (existing === undefined) {
+        this.#put(userOf(definition, id));
+      }
     } else if (existing?.id === id && !existing.deleted) {
       this.#put(changedUser(existing, definition));
     }
@@ -243,12 +317,21 @@ export class CatalogFold extends CatalogContents implements Fold {
 
   #removeUser(offset: number, { id, name, freesName }: NonNullable<IEntry['userRemoved']>): void {
     const user = this.users.get(name ?? '');
-    if (user === undefined || user.id !== id || isLastAdmin(this, user)) return;
+    if (user === undefined || user.id !== id || isLastAdmin(this, user)) {
+      return;
+    }
     // Freeing the name does this again, for what a racing writer added after the deletion.
-    for (const record of rightsOf(this, user.name)) this.#remove(record);
-    for (const client of clientsOf(this, user.name)) this.#replaceClient(offset, [client, undefined]);
-    if (freesName && user.deleted) this.#remove(user);
-    else this.#put(reservedName(user));
+    for (const record of rightsOf(this, user.name)) {
+      this.#remove(record);
+    }
+    for (const client of clientsOf(this, user.name)) {
+      this.#replaceClient(offset, [client, undefined]);
+    }
+    if (freesName && user.deleted) {
+      this.#remove(user);
+    } else {
+      this.#put(reservedName(user));
+    }
   }
 
   #applySession(offset: number, definition: NonNullable<IEntry['sessionDefined']>): void {
@@ -258,22 +341,34 @@ export class CatalogFold extends CatalogContents implements Fold {
     const isValid = opens
       ? existing === undefined && this.users.get(session.user) !== undefined
       : existing?.user === session.user && equalBytes(existing.refreshHash, session.previousHash);
-    if (isValid) this.#put(session);
+    if (isValid) {
+      this.#put(session);
+    }
   }
 
   #applyGrant(offset: number, definition: NonNullable<IEntry['grantDefined']>): void {
     const { name } = grantOf(definition, offset);
     const existing = this.grants.get(name);
     const grant = grantOf(definition, existing?.id ?? offset);
-    if (grant.rights.length > 0) this.#put(grant);
-    else this.#remove(existing);
+    if (grant.rights.length > 0) {
+      this.#put(grant);
+    } else {
+      this.#remove(existing);
+    }
   }
 
   #applySigningKey(offset: number, definition: NonNullable<IEntry['signingKeyDefined']>): void {
     const { id, replaces } = definition;
-    if (this.hasSigningKey(id ?? '') || (replaces && !this.hasSigningKey(replaces))) return;
+    if (this.hasSigningKey(id ?? '') || (replaces && !this.hasSigningKey(replaces))) {
+      return;
+    }
     if (replaces) {
-      for (const old of [...this.signingKeys(), ...[...this.sessions.values()].filter(endsWithKey)]) this.#remove(old);
+      for (const old of [
+        ...this.signingKeys(),
+        ...[...this.sessions.values()].filter(endsWithKey),
+      ]) {
+        this.#remove(old);
+      }
       this.rightsMark = {};
     }
     this.#put(signingKeyOf(definition, offset));
@@ -288,17 +383,28 @@ export class CatalogFold extends CatalogContents implements Fold {
   }
 
   #raiseFeatureLevel(offset: number, { level }: NonNullable<IEntry['featureLevelRaised']>): void {
-    if (!level || level <= this.featureLevel) return;
-    if (level >= teamsFeatureLevel && this.featureLevel < teamsFeatureLevel) this.#bindGrants();
+    if (!level || level <= this.featureLevel) {
+      return;
+    }
+    if (level >= teamsFeatureLevel && this.featureLevel < teamsFeatureLevel) {
+      this.#bindGrants();
+    }
     this.#put({ kind: 'feature-level', id: this.featureLevelRecord?.id ?? offset, level });
   }
 
-  /** Limits each older grant to the owner who had its name when it was given, unless that owner is an admin. */
+  /**
+   * Limits each older grant to the owner who had its name when it was given, unless that owner is
+   * an admin.
+   */
   #bindGrants(): void {
     for (const grant of [...this.grants.values()]) {
-      const older = this.named(grant.pattern).filter(({ id, owner }) => id < grant.id && owner !== '');
+      const older = this.named(grant.pattern).filter(
+        ({ id, owner }) => id < grant.id && owner !== '',
+      );
       const [owner, second] = new Set(older.map((record) => record.owner));
-      if (owner === undefined || second !== undefined || this.user(owner)?.admin) continue;
+      if (owner === undefined || second !== undefined || this.user(owner)?.admin) {
+        continue;
+      }
       this.grants.delete(grant);
       this.#put(grantOf(grantEntry({ ...grant, owner }).grantDefined, grant.id));
     }
@@ -308,8 +414,12 @@ export class CatalogFold extends CatalogContents implements Fold {
   #define(record: DefinitionRecord): void {
     this.#put(record);
     this.#recent.add({ offset: record.catalogOffset, id: record.id, removedBy: undefined });
-    if (record.kind !== 'topic') return;
-    for (const change of placementsFor(this, record)) this.#replaceClient(record.catalogOffset, change);
+    if (record.kind !== 'topic') {
+      return;
+    }
+    for (const change of placementsFor(this, record)) {
+      this.#replaceClient(record.catalogOffset, change);
+    }
   }
 
   #put(record: CatalogRecord): void {
@@ -318,7 +428,9 @@ export class CatalogFold extends CatalogContents implements Fold {
   }
 
   #remove(record: RemovableRecord | undefined): void {
-    if (record === undefined) return;
+    if (record === undefined) {
+      return;
+    }
     this.#dirty.add(partOf(record));
     this.unindex(record);
   }
@@ -331,4 +443,5 @@ export class CatalogFold extends CatalogContents implements Fold {
   }
 }
 
-const equalBytes = (a: Uint8Array, b: Uint8Array) => a.length === b.length && a.every((byte, at) => byte === b[at]);
+const equalBytes = (a: Uint8Array, b: Uint8Array) =>
+  a.length === b.length && a.every((byte, at) => byte === b[at]);

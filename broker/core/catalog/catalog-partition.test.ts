@@ -48,14 +48,18 @@ class Leader {
 
   #step(input: Parameters<CatalogPartition['step']>[0]): void {
     for (const effect of this.#machine.step(input, 1)) {
-      if (effect.type === 'reply') this.#replies.set(effect.id, effect.value);
+      if (effect.type === 'reply') {
+        this.#replies.set(effect.id, effect.value);
+      }
     }
   }
 }
 
 test('a removal ends the grants for exactly the name, also those that were appended just before it', () => {
   const leader = new Leader();
-  for (const entry of [queue(), grant('bob'), grant('eve', 'bills*')]) leader.append(entry);
+  for (const entry of [queue(), grant('bob'), grant('eve', 'bills*')]) {
+    leader.append(entry);
+  }
   leader.commit();
   leader.append(grant('late'));
   const removal = leader.append({ groupRemoved: { id: 1 } });
@@ -66,7 +70,9 @@ test('a removal ends the grants for exactly the name, also those that were appen
 
 test('a removal that the fold will ignore ends no grants', () => {
   const leader = new Leader();
-  for (const entry of [queue(), grant('bob')]) leader.append(entry);
+  for (const entry of [queue(), grant('bob')]) {
+    leader.append(entry);
+  }
   leader.commit();
   leader.append(queue({ id: 1 }));
   leader.append({ groupRemoved: { id: 1, ifDefinedAt: 1 } });
@@ -94,9 +100,13 @@ for (const { title, stored, uncommitted, granted } of [
 ]) {
   test(`a topic that is being removed ${title}`, () => {
     const leader = new Leader();
-    for (const entry of [topic, grant('bob'), ...stored]) leader.append(entry);
+    for (const entry of [topic, grant('bob'), ...stored]) {
+      leader.append(entry);
+    }
     leader.commit();
-    for (const entry of [uncommitted, { topicRemoved: { id: 1 } }]) leader.append(entry);
+    for (const entry of [uncommitted, { topicRemoved: { id: 1 } }]) {
+      leader.append(entry);
+    }
     leader.commit();
     assert.is(leader.fold.topics.size, granted.length);
     assert.equal(leader.granted, granted);

@@ -10,15 +10,27 @@ import { refuseBeyondQuota } from './quotas.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }
-  | { readonly type: 'appendClientEntries'; readonly id: number; readonly entries: readonly IEntry[] }
+  | {
+      readonly type: 'appendClientEntries';
+      readonly id: number;
+      readonly entries: readonly IEntry[];
+    }
   | InputOf<'committed' | 'notStored' | 'replicas' | 'trim' | 'clockSet' | 'tick'>;
 
-/** The state machine of the catalog's leader. It appends entries in order and replies with each committed offset. */
+/**
+ * The state machine of the catalog's leader. It appends entries in order and replies with each
+ * committed offset.
+ */
 export class CatalogPartition {
   readonly log: PartitionLog<CatalogFold>;
-  /** The epoch in which this leader was elected. Copied from the log, whose epoch may rise before the step-down. */
+  /**
+   * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
+   * the step-down.
+   */
   readonly #leaderEpoch: number;
-  readonly #pending = new PendingOperations((id, value) => this.#effects.push({ type: 'reply', id, value }));
+  readonly #pending = new PendingOperations((id, value) =>
+    this.#effects.push({ type: 'reply', id, value }),
+  );
   readonly nextDeadline = Number.POSITIVE_INFINITY;
   readonly #effects: PartitionEffect[] = [];
   #hasEnoughReplicas = true;
@@ -33,14 +45,20 @@ export class CatalogPartition {
   }
 
   step(input: CatalogInput, now: number, doubtMs = 0): PartitionEffect[] {
-    if (input.type === 'append') this.#append(input.id, input.entry, now);
-    else if (input.type === 'appendClientEntries') this.#appendClientEntries(input.id, input.entries, now, doubtMs);
-    else if (input.type === 'committed') this.#advance(input.end);
-    else if (input.type === 'notStored') {
+    if (input.type === 'append') {
+      this.#append(input.id, input.entry, now);
+    } else if (input.type === 'appendClientEntries') {
+      this.#appendClientEntries(input.id, input.entries, now, doubtMs);
+    } else if (input.type === 'committed') {
+      this.#advance(input.end);
+    } else if (input.type === 'notStored') {
       this.log.truncate(input.from);
       this.#pending.abort(input.from, input.code);
-    } else if (input.type === 'replicas') this.#hasEnoughReplicas = input.areEnough;
-    else if (input.type === 'trim') this.log.append({ timestamp: now, trimmed: { below: input.below } }, 0);
+    } else if (input.type === 'replicas') {
+      this.#hasEnoughReplicas = input.areEnough;
+    } else if (input.type === 'trim') {
+      this.log.append({ timestamp: now, trimmed: { below: input.below } }, 0);
+    }
     const effects = this.#effects.splice(0);
     const batch = this.log.takeBatch();
     return batch === undefined ? effects : [{ type: 'append', batch }, ...effects];
@@ -58,7 +76,9 @@ export class CatalogPartition {
       return;
     }
     const offset = this.log.append({ ...entry, timestamp: now }, 0);
-    for (const one of more) this.log.append({ ...one, timestamp: now }, 0);
+    for (const one of more) {
+      this.log.append({ ...one, timestamp: now }, 0);
+    }
     this.#answerAfterCommit(id, offset, offset);
   }
 
@@ -77,7 +97,10 @@ export class CatalogPartition {
     this.#answerAfterCommit(id, offsets[0]!, offsets.at(-1)!);
   }
 
-  /** Answers request `id` with `offset` once the entries from `first` to the end of the log are committed. */
+  /**
+   * Answers request `id` with `offset` once the entries from `first` to the end of the log are
+   * committed.
+   */
   #answerAfterCommit(id: number, first: number, offset: number): void {
     this.#pending.answer({
       id,
@@ -89,9 +112,16 @@ export class CatalogPartition {
   }
 
   #refusalOf(entry: IEntry): Refused | undefined {
-    if (!this.#hasEnoughReplicas) return { refused: 'not_enough_replicas' };
-    if (isKnownEntry(entry)) return refuseBeyondQuota(this.log.fold, entry, () => this.log.suffix());
-    return { refused: 'catalog_unavailable', detail: 'The node that leads the catalog is of an older version.' };
+    if (!this.#hasEnoughReplicas) {
+      return { refused: 'not_enough_replicas' };
+    }
+    if (isKnownEntry(entry)) {
+      return refuseBeyondQuota(this.log.fold, entry, () => this.log.suffix());
+    }
+    return {
+      refused: 'catalog_unavailable',
+      detail: 'The node that leads the catalog is of an older version.',
+    };
   }
 
   #advance(end: number): void {

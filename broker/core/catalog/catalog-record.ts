@@ -18,16 +18,25 @@ export interface GroupRecord extends DefinitionIdentity {
   readonly start: SubscriptionStart | undefined;
   /** The user who is charged for a `$share` group. */
   readonly maker?: string;
-  /** The filters that a `$share` group collects in place of `filter`, once it has taken a private topic. */
+  /**
+   * The filters that a `$share` group collects in place of `filter`, once it has taken a private
+   * topic.
+   */
   readonly routes?: string[];
 }
 
 /** The start position of a subscription. Only one of the three fields is set. */
 export interface SubscriptionStart {
   readonly earliest: boolean;
-  /** The subscription starts with messages published at or after this time, in ms since 1970. 0 if unset. */
+  /**
+   * The subscription starts with messages published at or after this time, in ms since 1970. 0 if
+   * unset.
+   */
   readonly time: number;
-  /** Where a new subscription starts, as pairs of partition and offset. Other partitions deliver only new messages. */
+  /**
+   * Where a new subscription starts, as pairs of partition and offset. Other partitions deliver
+   * only new messages.
+   */
   readonly offsets: readonly number[];
 }
 
@@ -39,7 +48,10 @@ export interface TopicRecord extends DefinitionIdentity {
   readonly options: TopicOptions;
   /** Number of partitions that hold the topic's messages. It never changes. */
   readonly partitions: number;
-  /** The topic was created by its first use, and nobody has adopted it. Only a private one can have an owner. */
+  /**
+   * The topic was created by its first use, and nobody has adopted it. Only a private one can have
+   * an owner.
+   */
   readonly automatic?: true;
   /** The user who may adopt an automatic topic, besides admins. */
   readonly firstUser?: string;
@@ -48,11 +60,12 @@ export interface TopicRecord extends DefinitionIdentity {
 }
 
 /**
- * The user for whose quotas and memory budgets a definition counts: its owner, an automatic topic's first user, or a
- * `$share` group's maker.
+ * The user for whose quotas and memory budgets a definition counts: its owner, an automatic topic's
+ * first user, or a `$share` group's maker.
  */
-export const payerOf = (record: Partial<Record<'owner' | 'firstUser' | 'maker', string>> | undefined): string =>
-  record?.maker || record?.owner || record?.firstUser || '';
+export const payerOf = (
+  record: Partial<Record<'owner' | 'firstUser' | 'maker', string>> | undefined,
+): string => record?.maker || record?.owner || record?.firstUser || '';
 
 /** The name of a deleted private topic. */
 export interface DeletedTopicRecord {
@@ -69,7 +82,10 @@ export interface UserRecord {
   readonly passwordHash: string;
   readonly admin: boolean;
   readonly disabled: boolean;
-  /** The user is deleted, and this record only keeps the name reserved. A deleted user is also disabled. */
+  /**
+   * The user is deleted, and this record only keeps the name reserved. A deleted user is also
+   * disabled.
+   */
   readonly deleted?: true;
   readonly createdAt: number;
   readonly quotas?: QuotaSettings;
@@ -87,13 +103,21 @@ export interface SessionRecord {
   readonly rotatedAt: number;
   readonly expiresAt: number;
   readonly createdAt: number;
-  /** Name and scope, if the session belongs to a service token. Such a session has no refresh token. */
+  /**
+   * Name and scope, if the session belongs to a service token. Such a session has no refresh token.
+   */
   readonly token: { readonly name: string; readonly scope: AccessGrant } | undefined;
-  /** The form of a service token: `signed`, `short`, or from level 6 `sqs`. Absent in tokens from below level 5. */
+  /**
+   * The form of a service token: `signed`, `short`, or from level 6 `sqs`. Absent in tokens from
+   * below level 5.
+   */
   readonly form?: string;
 }
 
-/** Whether a replacement of the signing key removes this session. A short token does not depend on the key. */
+/**
+ * Whether a replacement of the signing key removes this session. A short token does not depend on
+ * the key.
+ */
 export const endsWithKey = ({ token, form }: SessionRecord): boolean =>
   token === undefined || form === 'signed' || form === 'sqs';
 
@@ -121,8 +145,9 @@ export interface SigningKeyRecord {
 }
 
 /**
- * The cluster's feature level, which says what stored formats nodes may use. Checkpoints store it as its own record: a
- * level 1 release stops at an unknown record, but would ignore an unknown header field.
+ * The cluster's feature level, which says what stored formats nodes may use. Checkpoints store it
+ * as its own record: a level 1 release stops at an unknown record, but would ignore an unknown
+ * header field.
  */
 export interface FeatureLevelRecord {
   readonly kind: 'feature-level';
@@ -163,12 +188,18 @@ export type CatalogRecord =
   | GrantRecord
   | SigningKeyRecord;
 
-/** Copies decoded bytes. They are a view of the whole log row, and would keep that row in memory. */
+/**
+ * Copies decoded bytes. They are a view of the whole log row, and would keep that row in memory.
+ */
 const copyOf = (bytes: Uint8Array | null | undefined) => new Uint8Array(bytes ?? []);
 
 type Definition<K extends keyof IEntry> = NonNullable<IEntry[K]>;
 
-export function groupOf(definition: Definition<'groupDefined'>, id: number, catalogOffset: number): GroupRecord {
+export function groupOf(
+  definition: Definition<'groupDefined'>,
+  id: number,
+  catalogOffset: number,
+): GroupRecord {
   const filter = definition.filter ?? '';
   return {
     kind: filter === '' ? 'queue' : 'subscription',
@@ -182,19 +213,35 @@ export function groupOf(definition: Definition<'groupDefined'>, id: number, cata
 }
 
 function startOf(start: Definition<'groupDefined'>['start']): SubscriptionStart | undefined {
-  if (!start) return undefined;
+  if (!start) {
+    return undefined;
+  }
   return { earliest: start.earliest ?? false, time: start.time ?? 0, offsets: start.offsets ?? [] };
 }
 
 /**
- * Builds a catalog entry that only raises the version of a group. This cancels pending conditional changes, such as a
- * delete-if-empty.
+ * Builds a catalog entry that only raises the version of a group. This cancels pending conditional
+ * changes, such as a delete-if-empty.
  */
-export function definedAnew({ id, name, owner, createdAt, filter, options, catalogOffset }: GroupRecord): IEntry {
-  return { groupDefined: { id, name, owner, createdAt, filter, options, ifDefinedAt: catalogOffset } };
+export function definedAnew({
+  id,
+  name,
+  owner,
+  createdAt,
+  filter,
+  options,
+  catalogOffset,
+}: GroupRecord): IEntry {
+  return {
+    groupDefined: { id, name, owner, createdAt, filter, options, ifDefinedAt: catalogOffset },
+  };
 }
 
-export function topicOf(definition: Definition<'topicDefined'>, id: number, catalogOffset: number): TopicRecord {
+export function topicOf(
+  definition: Definition<'topicDefined'>,
+  id: number,
+  catalogOffset: number,
+): TopicRecord {
   return {
     kind: 'topic',
     ...identityOf(definition, id, catalogOffset),
@@ -231,33 +278,65 @@ export function sessionOf(definition: Definition<'sessionDefined'>, offset: numb
     rotatedAt: definition.rotatedAt ?? 0,
     expiresAt: definition.expiresAt ?? 0,
     createdAt: definition.createdAt ?? 0,
-    token: definition.scope ? { name: definition.name ?? '', scope: grantFrom(definition.scope) } : undefined,
+    token: definition.scope
+      ? { name: definition.name ?? '', scope: grantFrom(definition.scope) }
+      : undefined,
     ...(definition.form && { form: definition.form }),
   };
 }
 
-export function grantOf({ user, grant, createdAt, owner }: Definition<'grantDefined'>, id: number): GrantRecord {
+export function grantOf(
+  { user, grant, createdAt, owner }: Definition<'grantDefined'>,
+  id: number,
+): GrantRecord {
   const { pattern, rights } = grantFrom(grant ?? {});
   const name = grantName(user ?? '', pattern, owner ?? '');
-  const record = { kind: 'grant', id, name, user: user ?? '', pattern, rights, createdAt: createdAt ?? 0 } as const;
+  const record = {
+    kind: 'grant',
+    id,
+    name,
+    user: user ?? '',
+    pattern,
+    rights,
+    createdAt: createdAt ?? 0,
+  } as const;
   return owner ? { ...record, owner } : record;
 }
 
-/** The key of a grant. It is unambiguous because user names contain no `/`, and patterns no line break. */
+/**
+ * The key of a grant. It is unambiguous because user names contain no `/`, and patterns no line
+ * break.
+ */
 export function grantName(user: string, pattern: string, owner = ''): string {
   return `${user}/${pattern}${owner && `\n${owner}`}`;
 }
 
 /** Builds the entry that stores a grant. Without rights it revokes the grant. */
-export function grantEntry({ user, pattern, rights, owner, createdAt }: Omit<GrantRecord, 'kind' | 'id' | 'name'>) {
-  return { grantDefined: { user, grant: { pattern, rights: [...rights] }, createdAt, ...(owner && { owner }) } };
+export function grantEntry({
+  user,
+  pattern,
+  rights,
+  owner,
+  createdAt,
+}: Omit<GrantRecord, 'kind' | 'id' | 'name'>) {
+  return {
+    grantDefined: {
+      user,
+      grant: { pattern, rights: [...rights] },
+      createdAt,
+      ...(owner && { owner }),
+    },
+  };
 }
 
 function grantFrom({ pattern, rights }: IGrant): AccessGrant {
   return { pattern: pattern ?? '', rights: (rights ?? []).filter(isRight) };
 }
 
-export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset: number): SigningKeyRecord {
+export function signingKeyOf(
+  definition: Definition<'signingKeyDefined'>,
+  offset: number,
+): SigningKeyRecord {
   return {
     kind: 'signing-key',
     offset,
@@ -269,7 +348,11 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
   };
 }
 
-export function settingsOf(given: Definition<'settingsDefined'>, id: number, before?: SharedSettings): SettingsRecord {
+export function settingsOf(
+  given: Definition<'settingsDefined'>,
+  id: number,
+  before?: SharedSettings,
+): SettingsRecord {
   const read = (name: 'closed' | 'dropsAbsentQos0') => given[name] ?? before?.[name] ?? false;
   const historyMs = given.historyMs || before?.historyMs;
   const historyBytes = given.historyBytes || before?.historyBytes;
@@ -288,7 +371,10 @@ export function partOf(record: CatalogRecord): number {
   return record.kind === 'session' || record.kind === 'signing-key' ? record.offset : record.id;
 }
 
-/** Encodes a record for a checkpoint as the log entry that would define it, so that both share one format. */
+/**
+ * Encodes a record for a checkpoint as the log entry that would define it, so that both share one
+ * format.
+ */
 export function encodeRecord(record: CatalogRecord): Uint8Array {
   return Entry.encode(entryOf(record)).finish();
 }
@@ -322,7 +408,9 @@ function entryOf(record: CatalogRecord): IEntry {
 }
 
 function sessionEntry({ token, ...record }: SessionRecord): Definition<'sessionDefined'> {
-  if (token === undefined) return record;
+  if (token === undefined) {
+    return record;
+  }
   const { pattern, rights } = token.scope;
   return { ...record, name: token.name, scope: { pattern, rights: [...rights] } };
 }
@@ -333,17 +421,44 @@ function groupEntry({ start, ...record }: GroupRecord): Definition<'groupDefined
 
 export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   const entry = Entry.decode(state);
-  const { groupDefined, topicDefined, userDefined, sessionDefined, signingKeyDefined, grantDefined } = entry;
-  if (groupDefined) return groupOf(groupDefined, part, groupDefined.catalogOffset ?? 0);
-  if (topicDefined) return topicOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
-  if (entry.deletedTopic) return { kind: 'deleted-topic', id: part, name: entry.deletedTopic.name ?? '' };
-  if (entry.scheduleDefined) return scheduleOf(entry.scheduleDefined);
-  if (userDefined) return userOf(userDefined, part);
-  if (sessionDefined) return sessionOf(sessionDefined, part);
-  if (entry.clientState) return clientOf(entry.clientState, part);
-  if (grantDefined) return grantOf(grantDefined, part);
-  if (entry.settingsDefined) return settingsOf(entry.settingsDefined, part);
-  if (entry.featureLevelRaised) return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
+  const {
+    groupDefined,
+    topicDefined,
+    userDefined,
+    sessionDefined,
+    signingKeyDefined,
+    grantDefined,
+  } = entry;
+  if (groupDefined) {
+    return groupOf(groupDefined, part, groupDefined.catalogOffset ?? 0);
+  }
+  if (topicDefined) {
+    return topicOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
+  }
+  if (entry.deletedTopic) {
+    return { kind: 'deleted-topic', id: part, name: entry.deletedTopic.name ?? '' };
+  }
+  if (entry.scheduleDefined) {
+    return scheduleOf(entry.scheduleDefined);
+  }
+  if (userDefined) {
+    return userOf(userDefined, part);
+  }
+  if (sessionDefined) {
+    return sessionOf(sessionDefined, part);
+  }
+  if (entry.clientState) {
+    return clientOf(entry.clientState, part);
+  }
+  if (grantDefined) {
+    return grantOf(grantDefined, part);
+  }
+  if (entry.settingsDefined) {
+    return settingsOf(entry.settingsDefined, part);
+  }
+  if (entry.featureLevelRaised) {
+    return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
+  }
   assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint holds no definition`);
   return signingKeyOf(signingKeyDefined, part);
 }

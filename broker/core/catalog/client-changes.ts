@@ -1,6 +1,13 @@
 // Decides what a catalog entry does to the stored MQTT sessions.
 import type { IEntry } from '../../../proto/log/log-messages.ts';
-import { attached, type ClientRecord, changedFilters, clientName, detached, filterOf } from '../mqtt/client-record.ts';
+import {
+  attached,
+  type ClientRecord,
+  changedFilters,
+  clientName,
+  detached,
+  filterOf,
+} from '../mqtt/client-record.ts';
 import { type ClientRecords, collectsFrom, placed, type Topology } from '../mqtt/client-records.ts';
 import type { TopicRecord } from './catalog-record.ts';
 
@@ -12,31 +19,56 @@ interface Catalog extends Topology {
 /** A session before and after an entry. Undefined stands for no session. */
 type Change = readonly [before: ClientRecord | undefined, after: ClientRecord | undefined];
 
-/** The change that a connect, a disconnect or a change of filters makes. Undefined if the entry is outdated. */
-export function clientChangeOf(catalog: Catalog, offset: number, entry: IEntry): Change | undefined {
+/**
+ * The change that a connect, a disconnect or a change of filters makes. Undefined if the entry is
+ * outdated.
+ */
+export function clientChangeOf(
+  catalog: Catalog,
+  offset: number,
+  entry: IEntry,
+): Change | undefined {
   const { clientAttached, clientDetached, clientSubscribed } = entry;
   const now = entry.timestamp ?? 0;
   if (clientAttached) {
-    const known = catalog.clients.get(clientName(clientAttached.user ?? '', clientAttached.client ?? ''));
+    const known = catalog.clients.get(
+      clientName(clientAttached.user ?? '', clientAttached.client ?? ''),
+    );
     return [known, attached(known, clientAttached, offset, now)];
   }
   const { session, epoch } = (clientDetached ?? clientSubscribed)!;
   const known = catalog.clientById(session ?? 0);
-  if (known === undefined || known.epoch !== epoch) return undefined;
-  if (clientDetached) return [known, detached(known, clientDetached, now)];
-  if (known.version !== (clientSubscribed!.ifVersion ?? 0)) return undefined;
+  if (known === undefined || known.epoch !== epoch) {
+    return undefined;
+  }
+  if (clientDetached) {
+    return [known, detached(known, clientDetached, now)];
+  }
+  if (known.version !== (clientSubscribed!.ifVersion ?? 0)) {
+    return undefined;
+  }
   const added = (clientSubscribed!.added ?? []).map(filterOf);
   const filters = changedFilters(known.filters, added, clientSubscribed!.removed ?? []);
-  if (catalog.clients.exceedsWildcards(known.filters, filters)) return undefined;
+  if (catalog.clients.exceedsWildcards(known.filters, filters)) {
+    return undefined;
+  }
   return [known, placed(catalog, { ...known, filters }, added, offset)];
 }
 
 /**
- * The timestamp for a connect or a disconnect. The fold decides by it whether an absent client's session has expired and
- * its will is due, so an entry about such a client gets only a date that has certainly passed.
+ * The timestamp for a connect or a disconnect. The fold decides by it whether an absent client's
+ * session has expired and its will is due, so an entry about such a client gets only a date that
+ * has certainly passed.
  */
-export function timeOfClientEntry(catalog: Catalog, entry: IEntry, now: number, doubtMs: number): number {
-  if (doubtMs === 0) return now;
+export function timeOfClientEntry(
+  catalog: Catalog,
+  entry: IEntry,
+  now: number,
+  doubtMs: number,
+): number {
+  if (doubtMs === 0) {
+    return now;
+  }
   const { clientAttached, clientDetached } = entry;
   const known = clientAttached
     ? catalog.clients.get(clientName(clientAttached.user ?? '', clientAttached.client ?? ''))
@@ -45,12 +77,19 @@ export function timeOfClientEntry(catalog: Catalog, entry: IEntry, now: number, 
 }
 
 /**
- * Assigns the sessions that already subscribe to a new topic to all of the topic's partitions. Until now, only its first
- * partition collected messages for them.
+ * Assigns the sessions that already subscribe to a new topic to all of the topic's partitions.
+ * Until now, only its first partition collected messages for them.
  */
-export function* placementsFor(catalog: Catalog, { name, partitions, catalogOffset }: TopicRecord): Generator<Change> {
-  if (partitions === 1) return;
+export function* placementsFor(
+  catalog: Catalog,
+  { name, partitions, catalogOffset }: TopicRecord,
+): Generator<Change> {
+  if (partitions === 1) {
+    return;
+  }
   for (const known of catalog.clients.values()) {
-    if (collectsFrom(known.filters, name)) yield [known, placed(catalog, known, known.filters, catalogOffset)];
+    if (collectsFrom(known.filters, name)) {
+      yield [known, placed(catalog, known, known.filters, catalogOffset)];
+    }
   }
 }

@@ -14,37 +14,66 @@ import {
 } from './catalog-record.ts';
 import { markOlderPolicies } from './dead-to-rights.ts';
 
-/** Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. */
-export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry, now: number): readonly IEntry[] | Refused {
-  // These rules run before the append, because nodes of every release must replay the same log alike. They
-  // also read uncommitted entries, because writers at other nodes can race.
+/**
+ * Validates a catalog change. Returns a refusal, or further entries to append with it, such as
+ * revoked grants.
+ */
+export function completeEntry(
+  log: PartitionLog<CatalogFold>,
+  entry: IEntry,
+  now: number,
+): readonly IEntry[] | Refused {
+  // These rules run before the append, because nodes of every release must replay the same log
+  // alike. They also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
-  if (userDefined && !userDefined.id) return refuseTakenName(log, userDefined.name ?? '') ?? [];
+  if (userDefined && !userDefined.id) {
+    return refuseTakenName(log, userDefined.name ?? '') ?? [];
+  }
   // An unused automatic topic comes back with its next message, so its grants stay.
-  if (topicRemoved?.ifDefinedAt) return [];
-  if (groupRemoved || topicRemoved) return endedGrants(log, entry);
-  if (entry.featureLevelRaised) return markOlderPolicies(log.fold, entry.featureLevelRaised.level ?? 0, now);
-  if (entry.ownerChanged) return movedGrants(log, entry.ownerChanged);
+  if (topicRemoved?.ifDefinedAt) {
+    return [];
+  }
+  if (groupRemoved || topicRemoved) {
+    return endedGrants(log, entry);
+  }
+  if (entry.featureLevelRaised) {
+    return markOlderPolicies(log.fold, entry.featureLevelRaised.level ?? 0, now);
+  }
+  if (entry.ownerChanged) {
+    return movedGrants(log, entry.ownerChanged);
+  }
   return refuseSharedName(log, entry.groupDefined ?? entry.topicDefined) ?? [];
 }
 
 /**
- * Refuses to make a queue, topic or subscription private if another owner uses its name too, and a grant applies to that
- * name whatever the owner. Such a grant would open it. The same holds for adopting an automatic topic: its new owner
- * would also gain control of that grant.
+ * Refuses to make a queue, topic or subscription private if another owner uses its name too, and a
+ * grant applies to that name whatever the owner. Such a grant would open it. The same holds for
+ * adopting an automatic topic: its new owner would also gain control of that grant.
  */
-function refuseSharedName(log: PartitionLog<CatalogFold>, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
+function refuseSharedName(
+  log: PartitionLog<CatalogFold>,
+  definition: IEntry['groupDefined'] | IEntry['topicDefined'],
+) {
   const { id, name = '', options } = definition ?? {};
   const { fold } = log;
   const isAdoption = Boolean(definition?.owner) && fold.topicById(id ?? 0)?.automatic;
-  if (!(options?.private || isAdoption) || !name) return undefined;
+  if (!(options?.private || isAdoption) || !name) {
+    return undefined;
+  }
   const appended = log.suffix().map(({ entry }) => entry);
-  if (!grantsFor(fold, appended, name).some(({ pattern, owner }) => pattern === name && !owner)) return undefined;
+  if (!grantsFor(fold, appended, name).some(({ pattern, owner }) => pattern === name && !owner)) {
+    return undefined;
+  }
   const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
   const owner = existing?.owner || definition?.owner;
-  const namesakes = [...fold.named(name), ...createdBy(appended).filter((record) => record.name === name)];
+  const namesakes = [
+    ...fold.named(name),
+    ...createdBy(appended).filter((record) => record.name === name),
+  ];
   const other = namesakes.find((record) => record.owner !== owner && record.owner !== '');
-  if (other === undefined || existing?.options.private) return undefined;
+  if (other === undefined || existing?.options.private) {
+    return undefined;
+  }
   const detail = `${other.owner} has a ${other.kind} with this name, and people have rights to it. They would apply here too: choose another name.`;
   return { refused: 'forbidden', detail } as const;
 }
@@ -57,75 +86,125 @@ function refuseTakenName(log: PartitionLog<CatalogFold>, name: string): Refused 
   return taken ? { refused: 'user_exists', detail: `There is a user named ${taken}.` } : undefined;
 }
 
-/** The entries that revoke the grants for a deleted name. Otherwise they would apply to the next owner of that name. */
+/**
+ * The entries that revoke the grants for a deleted name. Otherwise they would apply to the next
+ * owner of that name.
+ */
 function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly IEntry[] {
   const { fold } = log;
   const id = removal.groupRemoved?.id ?? removal.topicRemoved?.id ?? 0;
   const record = removal.groupRemoved ? fold.groupById(id) : fold.topicById(id);
   const appended = log.suffix().map(({ entry }) => entry);
-  if (record === undefined || isVoid(fold, appended, removal)) return [];
-  // A grant that is older than the record was given for an older namesake. Otherwise any user could end the grants for a
-  // queue by creating and deleting a topic of the same name.
-  const older = fold.named(record.name).filter((other) => other.id < id && !isRemoved(appended, other.id));
+  if (record === undefined || isVoid(fold, appended, removal)) {
+    return [];
+  }
+  // A grant that is older than the record was given for an older namesake. Otherwise any user could
+  // end the grants for a queue by creating and deleting a topic of the same name.
+  const older = fold
+    .named(record.name)
+    .filter((other) => other.id < id && !isRemoved(appended, other.id));
   const ends = (grant: GrantRecord) => {
-    if (grant.owner && grant.owner !== record.owner) return false;
-    if (isAddressPattern(grant.pattern)) return record.kind === 'topic';
+    if (grant.owner && grant.owner !== record.owner) {
+      return false;
+    }
+    if (isAddressPattern(grant.pattern)) {
+      return record.kind === 'topic';
+    }
     return grant.id > id || !older.some(({ owner }) => owner === (grant.owner ?? owner));
   };
   return grantsFor(fold, appended, record.name).filter(ends).map(revocationOf);
 }
 
-/** The entries that move an owner's grants to the next owner of their queue, topic or subscription. */
-function movedGrants(log: PartitionLog<CatalogFold>, { id, owner }: NonNullable<IEntry['ownerChanged']>): IEntry[] {
+/**
+ * The entries that move an owner's grants to the next owner of their queue, topic or subscription.
+ */
+function movedGrants(
+  log: PartitionLog<CatalogFold>,
+  { id, owner }: NonNullable<IEntry['ownerChanged']>,
+): IEntry[] {
   const { fold } = log;
   const record = fold.groupById(id ?? 0) ?? fold.topicById(id ?? 0);
-  if (record === undefined || !owner || owner === record.owner) return [];
+  if (record === undefined || !owner || owner === record.owner) {
+    return [];
+  }
   const appended = log.suffix().map(({ entry }) => entry);
   const stays = (other: GroupRecord | TopicRecord) =>
-    other.owner === record.owner && other !== record && !appended.some((one) => one.ownerChanged?.id === other.id);
+    other.owner === record.owner &&
+    other !== record &&
+    !appended.some((one) => one.ownerChanged?.id === other.id);
   return grantsFor(fold, appended, record.name).flatMap((grant) => {
     const covered = fold.namedBy(grant.pattern);
-    if (grant.owner !== record.owner || !covered.includes(record)) return [];
+    if (grant.owner !== record.owner || !covered.includes(record)) {
+      return [];
+    }
     return [grantEntry({ ...grant, owner }), ...(covered.some(stays) ? [] : [revocationOf(grant)])];
   });
 }
 
-/** The grants for a name and for its addresses, as they will be once the `appended` entries are applied. */
+/**
+ * The grants for a name and for its addresses, as they will be once the `appended` entries are
+ * applied.
+ */
 function grantsFor(fold: CatalogFold, appended: readonly IEntry[], name: string): GrantRecord[] {
   const grants = new Map(fold.grants.withKey(name).map((grant) => [grant.name, grant]));
   for (const { grantDefined } of appended) {
-    if (!grantDefined || nameOfPattern(grantDefined.grant?.pattern ?? '') !== name) continue;
+    if (!grantDefined || nameOfPattern(grantDefined.grant?.pattern ?? '') !== name) {
+      continue;
+    }
     const grant = grantOf(grantDefined, Number.POSITIVE_INFINITY);
     grants.set(grant.name, grant);
   }
   return [...grants.values()].filter(({ rights }) => rights.length > 0);
 }
 
-export const revocationOf = (grant: GrantRecord): IEntry => grantEntry({ ...grant, rights: [], createdAt: 0 });
+export const revocationOf = (grant: GrantRecord): IEntry =>
+  grantEntry({ ...grant, rights: [], createdAt: 0 });
 
-/** Whether a deletion will have no effect, because the queue or subscription has changed or the topic is in use. */
-function isVoid(fold: CatalogFold, appended: readonly IEntry[], { groupRemoved, topicRemoved }: IEntry): boolean {
-  if (topicRemoved) return isSubscribed(fold, appended, fold.topicById(topicRemoved.id ?? 0)?.name ?? '');
+/**
+ * Whether a deletion will have no effect, because the queue or subscription has changed or the
+ * topic is in use.
+ */
+function isVoid(
+  fold: CatalogFold,
+  appended: readonly IEntry[],
+  { groupRemoved, topicRemoved }: IEntry,
+): boolean {
+  if (topicRemoved) {
+    return isSubscribed(fold, appended, fold.topicById(topicRemoved.id ?? 0)?.name ?? '');
+  }
   const { id, ifDefinedAt } = groupRemoved!;
-  if (!ifDefinedAt) return false;
-  const isAltered = appended.some(({ groupDefined, ownerChanged }) => (groupDefined ?? ownerChanged)?.id === id);
+  if (!ifDefinedAt) {
+    return false;
+  }
+  const isAltered = appended.some(
+    ({ groupDefined, ownerChanged }) => (groupDefined ?? ownerChanged)?.id === id,
+  );
   return isAltered || fold.groupById(id ?? 0)?.catalogOffset !== ifDefinedAt;
 }
 
 /** Whether a topic will have a subscription once the `appended` entries are applied. */
-function isSubscribed({ subscriptions }: CatalogFold, appended: readonly IEntry[], topic: string): boolean {
+function isSubscribed(
+  { subscriptions }: CatalogFold,
+  appended: readonly IEntry[],
+  topic: string,
+): boolean {
   const stays = (record: { readonly id: number } | undefined) =>
     record !== undefined && !isRemoved(appended, record.id);
   const created = createdBy(appended).filter(
     (one) => one.kind === 'subscription' && one.filter.split('/')[0] === topic,
   );
-  return subscriptions.withKey(topic).some(stays) || created.some(({ name }) => !stays(subscriptions.get(name)));
+  return (
+    subscriptions.withKey(topic).some(stays) ||
+    created.some(({ name }) => !stays(subscriptions.get(name)))
+  );
 }
 
 /** The queues, topics and subscriptions that these entries ask to create. */
 function createdBy(entries: readonly IEntry[]): (GroupRecord | TopicRecord)[] {
   return entries.flatMap<GroupRecord | TopicRecord>(({ groupDefined, topicDefined }) => {
-    if (groupDefined && !groupDefined.id) return groupOf(groupDefined, 0, 0);
+    if (groupDefined && !groupDefined.id) {
+      return groupOf(groupDefined, 0, 0);
+    }
     return topicDefined && !topicDefined.id ? topicOf(topicDefined, 0, 0) : [];
   });
 }

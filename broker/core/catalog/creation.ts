@@ -6,40 +6,63 @@ import type { CatalogFold } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
 import { type Actor, may, type Thing } from './may.ts';
 
-/** Whether the actor's user is an admin, or has a grant with the `admin` right to this name. Ignores a token's limits. */
+/**
+ * Whether the actor's user is an admin, or has a grant with the `admin` right to this name. Ignores
+ * a token's limits.
+ */
 function controlsName({ user, admin, grants }: Actor, name: string): boolean {
   return may({ user, admin, grants }, 'create', { name, owner: '', options: { private: true } });
 }
 
-/** Whether the actor's user may create something of this name. The limits of a token are checked by `mayCreate`. */
+/**
+ * Whether the actor's user may create something of this name. The limits of a token are checked by
+ * `mayCreate`.
+ */
 export function mayTakeName({ settings }: CatalogFold, actor: Actor, name: string): boolean {
   return name === reservedTopic ? actor.admin : !settings.closed || controlsName(actor, name);
 }
 
 /** Throws `forbidden` unless the actor's user may create something of this name. */
 export function mustTakeName(catalog: CatalogFold, actor: Actor, name: string): void {
-  if (mayTakeName(catalog, actor, name)) return;
+  if (mayTakeName(catalog, actor, name)) {
+    return;
+  }
   const closed = `This broker is closed. To create ${name}, ask an admin for a grant with the admin right to that name.`;
-  throw new BrokerError('forbidden', { detail: name === reservedTopic ? `Only an admin creates ${name}.` : closed });
+  throw new BrokerError('forbidden', {
+    detail: name === reservedTopic ? `Only an admin creates ${name}.` : closed,
+  });
 }
 
 /**
- * The topic of this name. A missing topic counts as it would be created automatically: private on a closed broker, or
- * if a private topic had its name. It then belongs to a `publisher` who controls the name.
+ * The topic of this name. A missing topic counts as it would be created automatically: private on a
+ * closed broker, or if a private topic had its name. It then belongs to a `publisher` who controls
+ * the name.
  */
 export function topicToBe(catalog: CatalogFold, name: string, publisher?: Actor): Thing {
   const topic = catalog.topics.get(name);
-  if (topic !== undefined) return topic;
+  if (topic !== undefined) {
+    return topic;
+  }
   const isPrivate = catalog.settings.closed || catalog.deletedTopics.get(name) !== undefined;
-  const isOwned = isPrivate && publisher !== undefined && name !== reservedTopic && controlsName(publisher, name);
-  return { kind: 'topic', name, owner: isOwned ? publisher.user : '', options: { private: isPrivate } };
+  const isOwned =
+    isPrivate && publisher !== undefined && name !== reservedTopic && controlsName(publisher, name);
+  return {
+    kind: 'topic',
+    name,
+    owner: isOwned ? publisher.user : '',
+    options: { private: isPrivate },
+  };
 }
 
 /**
- * Whether the actor may adopt an automatic topic. Everybody may until the cluster can record first users. A grant to
- * publish to a private topic does not give its first user that right.
+ * Whether the actor may adopt an automatic topic. Everybody may until the cluster can record first
+ * users. A grant to publish to a private topic does not give its first user that right.
  */
-export function mayAdopt({ featureLevel }: CatalogFold, { user, admin }: Actor, topic: TopicRecord): boolean {
+export function mayAdopt(
+  { featureLevel }: CatalogFold,
+  { user, admin }: Actor,
+  topic: TopicRecord,
+): boolean {
   const firstUser = topic.options.private ? topic.owner : topic.firstUser;
   return admin || user === firstUser || featureLevel < teamsFeatureLevel;
 }

@@ -8,67 +8,125 @@ import { isAllowed, storedActor } from './resource-access.ts';
 import { hasTokenEnded, orderOf, replacesToken, setterFault } from './standing-orders.ts';
 import { maySetWebhook } from './webhook-rights.ts';
 
-/** Whether the actor may move dead letters to `target`. That passes messages on, so it needs the rights of a webhook too. */
-const maySetDeadTo = (catalog: CatalogFold, actor: Actor, record: GroupRecord, target: QueueRecord) =>
-  maySetWebhook(catalog, actor, record) && may(actor, 'send', target);
+/**
+ * Whether the actor may move dead letters to `target`. That passes messages on, so it needs the
+ * rights of a webhook too.
+ */
+const maySetDeadTo = (
+  catalog: CatalogFold,
+  actor: Actor,
+  record: GroupRecord,
+  target: QueueRecord,
+) => maySetWebhook(catalog, actor, record) && may(actor, 'send', target);
 
-/** The queue to which a record with `deadTo` moves its dead letters, or the reason why it may not. */
+/**
+ * The queue to which a record with `deadTo` moves its dead letters, or the reason why it may not.
+ */
 export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: number) {
   const { deadTo = '', deadRoute } = record.options;
   const chain = deadChainOf(record.options, (name) => catalog.queues.get(name)?.options);
-  if (record.kind === 'queue' && chain.has(record.name)) return 'cycle';
+  if (record.kind === 'queue' && chain.has(record.name)) {
+    return 'cycle';
+  }
   const target = catalog.queues.get(deadTo);
   // Anybody may take the name of a deleted target.
-  if (!target || (target.id !== deadRoute?.queueId && target.owner !== record.owner)) return 'queue_not_found';
+  if (!target || (target.id !== deadRoute?.queueId && target.owner !== record.owner)) {
+    return 'queue_not_found';
+  }
   const hasRights = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
-  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasRights)) return 'setter_has_no_right';
+  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasRights)) {
+    return 'setter_has_no_right';
+  }
   const owner = storedActor(catalog, record.owner);
-  if (!owner || !isAllowed(catalog, owner, 'receive', record)) return 'owner_may_not_receive';
+  if (!owner || !isAllowed(catalog, owner, 'receive', record)) {
+    return 'owner_may_not_receive';
+  }
   return may(owner, 'send', target) ? target : 'owner_may_not_send';
 }
 
 /**
- * Whether the actor should take a record's `deadTo` over, by setting it again. That ties it to today's queue of the name, so
- * it is never due for a queue that another user has created in place of the target.
+ * Whether the actor should take a record's `deadTo` over, by setting it again. That ties it to
+ * today's queue of the name, so it is never due for a queue that another user has created in place
+ * of the target.
  */
-export function isDeadToOutdated(catalog: CatalogFold, actor: Actor, record: GroupRecord, now: number): boolean {
+export function isDeadToOutdated(
+  catalog: CatalogFold,
+  actor: Actor,
+  record: GroupRecord,
+  now: number,
+): boolean {
   const target = catalog.queues.get(record.options.deadTo ?? '');
-  if (!target || !maySetDeadTo(catalog, actor, record, target)) return false;
+  if (!target || !maySetDeadTo(catalog, actor, record, target)) {
+    return false;
+  }
   const fault = deadTargetOf(catalog, record, now);
-  if (fault === 'queue_not_found') return target.owner === actor.user;
-  if (fault === 'cycle') return false;
-  return fault === 'setter_has_no_right' || replacesToken(catalog, actor, orderOf(catalog, record, 'dead_to'));
+  if (fault === 'queue_not_found') {
+    return target.owner === actor.user;
+  }
+  if (fault === 'cycle') {
+    return false;
+  }
+  return (
+    fault === 'setter_has_no_right' ||
+    replacesToken(catalog, actor, orderOf(catalog, record, 'dead_to'))
+  );
 }
 
-/** Whether a record has a `deadTo` that cannot move letters, because a right or the target is missing. */
+/**
+ * Whether a record has a `deadTo` that cannot move letters, because a right or the target is
+ * missing.
+ */
 export const isDeadToStopped = (catalog: CatalogFold, record: GroupRecord, now: number): boolean =>
   record.options.deadTo !== undefined && typeof deadTargetOf(catalog, record, now) === 'string';
 
-/** Whether SQS deliveries ignore a record's `maxAttempts`: nobody chose it, a RedrivePolicy has stopped, or the target is gone. */
-export function sqsIgnoresMaxAttempts(catalog: CatalogFold, record: GroupRecord, now: number): boolean {
+/**
+ * Whether SQS deliveries ignore a record's `maxAttempts`: nobody chose it, a RedrivePolicy has
+ * stopped, or the target is gone.
+ */
+export function sqsIgnoresMaxAttempts(
+  catalog: CatalogFold,
+  record: GroupRecord,
+  now: number,
+): boolean {
   const { deadTo, deadRoute, hasDefaultAttempts = false } = record.options;
-  if (deadTo === undefined) return hasDefaultAttempts;
+  if (deadTo === undefined) {
+    return hasDefaultAttempts;
+  }
   const target = deadTargetOf(catalog, record, now);
   return deadRoute?.isSqsPolicy ? typeof target === 'string' : target === 'queue_not_found';
 }
 
-/** The ids of the tokens that set a RedrivePolicy. They stay after their expiry, so that they can still be revoked. */
+/**
+ * The ids of the tokens that set a RedrivePolicy. They stay after their expiry, so that they can
+ * still be revoked.
+ */
 export function tokensOfPolicies({ queues }: CatalogFold): ReadonlySet<string> {
   const routes = Array.from(queues.values(), ({ options }) => options.deadRoute);
-  return new Set(routes.flatMap((route) => (route?.isSqsPolicy && route.token ? [route.token] : [])));
+  return new Set(
+    routes.flatMap((route) => (route?.isSqsPolicy && route.token ? [route.token] : [])),
+  );
 }
 
-/** The entries that mark the older redrive policies when the feature level rises. A policy with an expired key stays stopped. */
+/**
+ * The entries that mark the older redrive policies when the feature level rises. A policy with an
+ * expired key stays stopped.
+ */
 export function markOlderPolicies(catalog: CatalogFold, level: number, now: number): IEntry[] {
-  if (catalog.featureLevel >= sqsRulesFeatureLevel || level < sqsRulesFeatureLevel) return [];
+  if (catalog.featureLevel >= sqsRulesFeatureLevel || level < sqsRulesFeatureLevel) {
+    return [];
+  }
   return [...catalog.queues.values()].flatMap((queue) => {
     const { deadTo, deadRoute, labels = '{}' } = queue.options;
-    if (!deadTo || JSON.parse(labels)[arnLabel]?.split(/[/:]/).at(-1) !== deadTo) return [];
+    if (!deadTo || JSON.parse(labels)[arnLabel]?.split(/[/:]/).at(-1) !== deadTo) {
+      return [];
+    }
     const token = deadRoute?.token || undefined;
     const marked = definedAnew({
       ...queue,
       options: { ...queue.options, deadRoute: { ...deadRoute, isSqsPolicy: true } },
     });
-    return hasTokenEnded(catalog, token, now) ? [{ sessionRemoved: { id: token! } }, marked] : marked;
+    return hasTokenEnded(catalog, token, now)
+      ? [{ sessionRemoved: { id: token! } }, marked]
+      : marked;
   });
 }

@@ -19,7 +19,10 @@ interface Leader {
   compared: number;
 }
 
-/** One partition with changing leaders. Each leader has its own copy of the catalog, which may be older or newer. */
+/**
+ * One partition with changing leaders. Each leader has its own copy of the catalog, which may be
+ * older or newer.
+ */
 class Rig {
   readonly entries: IEntry[] = [{ epochStart: {} }];
   readonly #partition = new TestLeader({ isManual: true });
@@ -27,7 +30,9 @@ class Rig {
   readonly #slice: number;
   #leader: Leader;
 
-  /** `recentMax` is the number of changes that a catalog copy remembers. `slice` is the batch size. */
+  /**
+   * `recentMax` is the number of changes that a catalog copy remembers. `slice` is the batch size.
+   */
   constructor(recentMax: number, slice: number) {
     this.#recentMax = recentMax;
     this.#slice = slice;
@@ -44,11 +49,16 @@ class Rig {
 
   catalogAt(end: number, recentMax = this.#recentMax): CatalogFold {
     const fold = new CatalogFold({ recentMax });
-    for (const [offset, entry] of this.entries.slice(0, end).entries()) fold.apply(offset, entry);
+    for (const [offset, entry] of this.entries.slice(0, end).entries()) {
+      fold.apply(offset, entry);
+    }
     return fold;
   }
 
-  /** Another leader, whose copy of the catalog ends at `catalogEnd`. It has the first `kept` uncommitted entries. */
+  /**
+   * Another leader, whose copy of the catalog ends at `catalogEnd`. It has the first `kept`
+   * uncommitted entries.
+   */
   failOver(catalogEnd: number, kept: number, wasRestored: boolean): void {
     this.#partition.restart(kept);
     this.#leader = this.#lead(Math.min(catalogEnd, this.entries.length), wasRestored);
@@ -63,15 +73,26 @@ class Rig {
     }
   }
 
-  /** Passes one batch to the partition. Returns false if there is none, or the previous batch is uncommitted. */
+  /**
+   * Passes one batch to the partition. Returns false if there is none, or the previous batch is
+   * uncommitted.
+   */
   follow(): boolean {
     const since = Math.max(this.#leader.compared, this.fold.catalogApplied);
-    if (this.#leader.catalogEnd <= since + 1 || this.#partition.writes.length > 0) return false;
+    if (this.#leader.catalogEnd <= since + 1 || this.#partition.writes.length > 0) {
+      return false;
+    }
     const catalog = { fold: this.#leader.catalog, highWatermark: this.#leader.catalogEnd };
-    const next = definitionChanges(catalog, { partition, partitions, fold: this.fold, since }, this.#slice);
+    const next = definitionChanges(
+      catalog,
+      { partition, partitions, fold: this.fold, since },
+      this.#slice,
+    );
     assert.ok(next.changes.length <= this.#slice && next.upTo >= since);
     this.apply(next);
-    if (this.#partition.writes.length === 0) this.#leader.compared = Math.max(since, next.upTo);
+    if (this.#partition.writes.length === 0) {
+      this.#leader.compared = Math.max(since, next.upTo);
+    }
     return true;
   }
 
@@ -91,14 +112,20 @@ class Rig {
     return [...catalog.definitions()].filter((record) => record.kind !== 'schedule').filter(isHere);
   }
 
-  /** Asserts that definitions reported as applied are present, and that no removed definition returns. */
+  /**
+   * Asserts that definitions reported as applied are present, and that no removed definition
+   * returns.
+   */
   check(): void {
     const { fold } = this;
     const applied = this.catalogAt(fold.catalogApplied + 1);
     const { newest } = this;
     for (const record of this.own(applied)) {
       const isGone = (newest.groupById(record.id) ?? newest.topicById(record.id)) === undefined;
-      assert.ok(isGone || appliedOffset(fold, record) >= record.catalogOffset, `${record.name} is applied`);
+      assert.ok(
+        isGone || appliedOffset(fold, record) >= record.catalogOffset,
+        `${record.name} is applied`,
+      );
     }
     for (const id of [...fold.groups.keys(), ...fold.topics.keys()]) {
       const isStanding = (applied.groupById(id) ?? applied.topicById(id)) !== undefined;
@@ -109,24 +136,34 @@ class Rig {
       const defined = entry.groupDefined ?? entry.topicDefined;
       assert.not(defined && removed.has(defined.id ?? 0), 'what was removed does not come back');
       const gone = entry.groupRemoved ?? entry.topicRemoved;
-      if (gone) removed.add(gone.id ?? 0);
+      if (gone) {
+        removed.add(gone.id ?? 0);
+      }
     }
   }
 
   /** The last leader has the newest catalog. */
   end(): void {
     this.failOver(this.entries.length, 0, false);
-    while (this.follow()) this.commit();
+    while (this.follow()) {
+      this.commit();
+    }
     const { fold } = this;
-    const known = [...fold.groups.values(), ...fold.topics.values()].map(({ definition }) => definition);
+    const known = [...fold.groups.values(), ...fold.topics.values()].map(
+      ({ definition }) => definition,
+    );
     const wanted = this.own(this.newest);
     assert.equal(known.map(({ id }) => id).sort(), wanted.map(({ id }) => id).sort());
-    for (const record of wanted) assert.is(appliedOffset(fold, record), record.catalogOffset);
+    for (const record of wanted) {
+      assert.is(appliedOffset(fold, record), record.catalogOffset);
+    }
   }
 
   #lead(catalogEnd: number, wasRestored: boolean): Leader {
     const catalog = this.catalogAt(catalogEnd);
-    if (wasRestored) catalog.restore(catalog.header(), new CheckpointParts(this.catalogAt(catalogEnd)).parts);
+    if (wasRestored) {
+      catalog.restore(catalog.header(), new CheckpointParts(this.catalogAt(catalogEnd)).parts);
+    }
     return { catalog, catalogEnd, compared: 0 };
   }
 }
@@ -135,7 +172,11 @@ class CheckpointParts {
   readonly parts: { readonly group: number; readonly state: Uint8Array }[] = [];
 
   constructor(fold: CatalogFold) {
-    for (const { group, state } of fold.takeDirtyParts()) if (state) this.parts.push({ group, state });
+    for (const { group, state } of fold.takeDirtyParts()) {
+      if (state) {
+        this.parts.push({ group, state });
+      }
+    }
   }
 }
 
@@ -152,24 +193,41 @@ function change({ entries, newest }: Rig, kind: string, name: string): void {
   const queue = newest.queues.get(name)?.id ?? 0;
   const reader = newest.subscriptions.get(name)?.id ?? 0;
   const stream = newest.topics.get(name)?.id ?? 0;
-  if (kind === 'queue') entries.push(group(name, { id: queue }));
-  else if (kind === 'topic') entries.push(topic(name, { id: stream }));
-  else if (kind === 'reader') entries.push(group(name, { id: reader, filter: `${name}/#` }));
-  else if (kind === 'watcher') entries.push(group(name, { id: reader, filter: '*/x' }));
-  else if (kind === 'noTopic') entries.push({ topicRemoved: { id: stream } });
-  else entries.push({ groupRemoved: { id: kind === 'noQueue' ? queue : reader } });
+  if (kind === 'queue') {
+    entries.push(group(name, { id: queue }));
+  } else if (kind === 'topic') {
+    entries.push(topic(name, { id: stream }));
+  } else if (kind === 'reader') {
+    entries.push(group(name, { id: reader, filter: `${name}/#` }));
+  } else if (kind === 'watcher') {
+    entries.push(group(name, { id: reader, filter: '*/x' }));
+  } else if (kind === 'noTopic') {
+    entries.push({ topicRemoved: { id: stream } });
+  } else {
+    entries.push({ groupRemoved: { id: kind === 'noQueue' ? queue : reader } });
+  }
 }
 
 const kinds = ['queue', 'topic', 'reader', 'watcher', 'noQueue', 'noReader', 'noTopic'];
 const step = fc.oneof(
-  { weight: 5, arbitrary: fc.record({ kind: fc.constantFrom(...kinds), name: fc.constantFrom(...names) }) },
+  {
+    weight: 5,
+    arbitrary: fc.record({ kind: fc.constantFrom(...kinds), name: fc.constantFrom(...names) }),
+  },
   { weight: 3, arbitrary: fc.constant('follow' as const) },
   { weight: 3, arbitrary: fc.constant('commit' as const) },
   { weight: 2, arbitrary: fc.record({ learn: fc.integer({ min: 1, max: 6 }) }) },
-  { weight: 1, arbitrary: fc.record({ end: fc.nat(40), kept: fc.nat(3), wasRestored: fc.boolean() }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ end: fc.nat(40), kept: fc.nat(3), wasRestored: fc.boolean() }),
+  },
 );
 
-type Example = [recentMax: number, slice: number, steps: (typeof step extends fc.Arbitrary<infer S> ? S : never)[]];
+type Example = [
+  recentMax: number,
+  slice: number,
+  steps: (typeof step extends fc.Arbitrary<infer S> ? S : never)[],
+];
 const failOver = (end: number, kept: number, wasRestored = false) => ({ end, kept, wasRestored });
 const begin = [
   { kind: 'watcher', name: 'a' },
@@ -179,7 +237,15 @@ const begin = [
 const laterThanTheCopy: Example = [
   2,
   100,
-  [...begin, { learn: 2 }, 'follow', failOver(0, 2), failOver(2, 0, true), 'follow', failOver(0, 1)],
+  [
+    ...begin,
+    { learn: 2 },
+    'follow',
+    failOver(0, 2),
+    failOver(2, 0, true),
+    'follow',
+    failOver(0, 1),
+  ],
 ];
 /** A case in which a definition and a removal survive, but the ends of their batches are lost. */
 const removedHalfway: Example = [
@@ -202,17 +268,28 @@ const removedHalfway: Example = [
 test('with any sequence of leaders and catalog copies, the partition ends up matching the catalog', () => {
   const steps = fc.array(step, { maxLength: 80, size: 'max' });
   fc.assert(
-    fc.property(fc.constantFrom(2, 5, 100), fc.constantFrom(1, 2, 100), steps, (recentMax, slice, chosen) => {
-      const rig = new Rig(recentMax, slice);
-      for (const one of chosen) {
-        if (one === 'follow') rig.follow();
-        else if (one === 'commit') rig.commit();
-        else if ('learn' in one) rig.learn(one.learn);
-        else if ('end' in one) rig.failOver(one.end, one.kept, one.wasRestored);
-        else change(rig, one.kind, one.name);
-      }
-      rig.end();
-    }),
+    fc.property(
+      fc.constantFrom(2, 5, 100),
+      fc.constantFrom(1, 2, 100),
+      steps,
+      (recentMax, slice, chosen) => {
+        const rig = new Rig(recentMax, slice);
+        for (const one of chosen) {
+          if (one === 'follow') {
+            rig.follow();
+          } else if (one === 'commit') {
+            rig.commit();
+          } else if ('learn' in one) {
+            rig.learn(one.learn);
+          } else if ('end' in one) {
+            rig.failOver(one.end, one.kept, one.wasRestored);
+          } else {
+            change(rig, one.kind, one.name);
+          }
+        }
+        rig.end();
+      },
+    ),
     { numRuns: 1_000, examples: [laterThanTheCopy, removedHalfway] },
   );
 });
@@ -220,7 +297,8 @@ test('with any sequence of leaders and catalog copies, the partition ends up mat
 test('a leader with an older catalog cannot restore a removed definition', () => {
   const rig = new Rig(100, 100);
   const here = names.find(
-    (name) => placesOf({ kind: 'queue', name } as GroupRecord, () => undefined, partitions)[0] === 1,
+    (name) =>
+      placesOf({ kind: 'queue', name } as GroupRecord, () => undefined, partitions)[0] === 1,
   )!;
   const id = 1;
   rig.entries.push(group(here));
@@ -234,7 +312,10 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
   rig.follow();
   rig.commit();
   assert.not(rig.fold.groups.has(id));
-  rig.apply({ changes: [{ type: 'define', definition: { ...definition, catalogOffset: 2 } }], upTo: 4 });
+  rig.apply({
+    changes: [{ type: 'define', definition: { ...definition, catalogOffset: 2 } }],
+    upTo: 4,
+  });
   rig.commit();
   assert.not(rig.fold.groups.has(id));
   assert.is(rig.fold.catalogApplied, 3, 'nothing was written');
@@ -242,7 +323,9 @@ test('a leader with an older catalog cannot restore a removed definition', () =>
 
 test('a leader looks at recent changes only, where they reach back far enough', () => {
   const rig = new Rig(100, 100);
-  for (const name of names) rig.entries.push(group(name));
+  for (const name of names) {
+    rig.entries.push(group(name));
+  }
   const catalog = rig.newest;
   catalog.definitions = () => {
     throw new Error('all of them were looked at');

@@ -9,19 +9,35 @@ import type { CatalogFold } from './catalog-fold.ts';
 import type { DefinitionRecord as Record, SubscriptionStart } from './catalog-record.ts';
 import { inboxDefinitions } from './inbox-definitions.ts';
 
-/** A queue, topic, subscription or schedule to define or remove. A partition copies it from the catalog into its log. */
+/**
+ * A queue, topic, subscription or schedule to define or remove. A partition copies it from the
+ * catalog into its log.
+ */
 export type DefinitionChange =
   | { readonly type: 'define'; readonly definition: GroupDefinition }
   | { readonly type: 'defineTopic'; readonly definition: TopicDefinition }
   | { readonly type: 'defineSchedule'; readonly definition: ScheduleRecord }
   | { readonly type: 'removeSchedule'; readonly schedule: number; readonly catalogOffset: number }
-  | { readonly type: 'remove'; readonly group: number; readonly catalogOffset: number; readonly by: string }
-  | { readonly type: 'removeTopic'; readonly topic: number; readonly catalogOffset: number; readonly by: string };
+  | {
+      readonly type: 'remove';
+      readonly group: number;
+      readonly catalogOffset: number;
+      readonly by: string;
+    }
+  | {
+      readonly type: 'removeTopic';
+      readonly topic: number;
+      readonly catalogOffset: number;
+      readonly by: string;
+    };
 
 /** A batch of changes that brings a partition up to date with the catalog offset `upTo`. */
 export interface DefinitionChanges {
   readonly changes: readonly DefinitionChange[];
-  /** New, changed and ended MQTT sessions. Applied before topic changes, so a new topic finds its subscribers. */
+  /**
+   * New, changed and ended MQTT sessions. Applied before topic changes, so a new topic finds its
+   * subscribers.
+   */
   readonly inboxes?: readonly IInboxDefined[];
   readonly upTo: number;
 }
@@ -42,10 +58,15 @@ export interface DefinitionTarget {
   readonly since: number;
 }
 
-/** The most catalog changes that a partition applies in one batch, so that it never blocks for long. */
+/**
+ * The most catalog changes that a partition applies in one batch, so that it never blocks for long.
+ */
 const changesMax = 1_000;
 
-/** Computes the next batch of queue, topic and subscription changes that a partition must copy from the catalog. */
+/**
+ * Computes the next batch of queue, topic and subscription changes that a partition must copy from
+ * the catalog.
+ */
 export function definitionChanges(
   copy: CatalogCopy,
   target: DefinitionTarget,
@@ -53,38 +74,53 @@ export function definitionChanges(
 ): DefinitionChanges {
   const inboxes: IInboxDefined[] = [];
   for (const inbox of inboxDefinitions(copy, target.fold.inboxes, target.partition, target.since)) {
-    if (inboxes.length === max) return { changes: [], inboxes, upTo: target.since };
+    if (inboxes.length === max) {
+      return { changes: [], inboxes, upTo: target.since };
+    }
     inboxes.push(inbox);
   }
   return { ...recentChanges(copy, target, max), ...(inboxes.length > 0 && { inboxes }) };
 }
 
-function recentChanges(copy: CatalogCopy, target: DefinitionTarget, max: number): DefinitionChanges {
+function recentChanges(
+  copy: CatalogCopy,
+  target: DefinitionTarget,
+  max: number,
+): DefinitionChanges {
   const { fold: catalog, highWatermark } = copy;
   const recent = catalog.changesSince(target.since);
-  if (recent === undefined) return compareAll(copy, target, max);
-  // Only a complete batch advances the partition to `upTo`. A leader that takes over in the middle repeats the batch.
-  // Each definition is sent in its newest form, at the position of its first change. A partition may therefore be ahead
-  // of `upTo`, but never behind it. If the partition lacks an id at or below `upTo`, that id was removed. This stops a
-  // new leader with an older catalog copy from bringing it back.
+  if (recent === undefined) {
+    return compareAll(copy, target, max);
+  }
+  // Only a complete batch advances the partition to `upTo`. A leader that takes over in the middle
+  // repeats the batch. Each definition is sent in its newest form, at the position of its first
+  // change. A partition may therefore be ahead of `upTo`, but never behind it. If the partition
+  // lacks an id at or below `upTo`, that id was removed. This stops a new leader with an older
+  // catalog copy from bringing it back.
   const changes: DefinitionChange[] = [];
   const seen = new Set<number>();
   for (const { offset, id, removedBy } of recent) {
-    if (changes.length >= max) return { changes, upTo: offset - 1 };
+    if (changes.length >= max) {
+      return { changes, upTo: offset - 1 };
+    }
     const record = catalog.definitionById(id);
     if (record === undefined) {
-      if (removedBy !== undefined) changes.push(...removalsOf([id], target.fold, offset, removedBy));
+      if (removedBy !== undefined) {
+        changes.push(...removalsOf([id], target.fold, offset, removedBy));
+      }
     } else if (!seen.has(id)) {
       seen.add(id);
-      if (isMissing(record, catalog, target)) changes.push(definitionOf(record, target.partition));
+      if (isMissing(record, catalog, target)) {
+        changes.push(definitionOf(record, target.partition));
+      }
     }
   }
   return { changes, upTo: highWatermark - 1 };
 }
 
 /**
- * Finds the changes that a partition lacks by comparing it with the whole catalog. Used when the cache of recent
- * changes does not reach back far enough.
+ * Finds the changes that a partition lacks by comparing it with the whole catalog. Used when the
+ * cache of recent changes does not reach back far enough.
  */
 function compareAll(
   { fold: catalog, highWatermark }: CatalogCopy,
@@ -92,15 +128,18 @@ function compareAll(
   max: number,
 ): DefinitionChanges {
   const { fold, since, partition } = target;
-  // The partition may have ids that are newer than this copy, from an earlier leader's unfinished batch.
+  // The partition may have ids that are newer than this copy, from an earlier leader's unfinished
+  // batch.
   const isGone = (id: number) => id < highWatermark && catalog.definitionById(id) === undefined;
   const ids = [...fold.groups.keys(), ...fold.topics.keys(), ...fold.schedules.byId.keys()];
   const gone = ids.filter(isGone).sort((a, b) => a - b);
   const positionOf = (record: Record) => (appliedOffset(fold, record) < 0 ? record.id : since);
-  const missing = Array.from(catalog.definitions()).filter((record) => isMissing(record, catalog, target));
+  const missing = Array.from(catalog.definitions()).filter((record) =>
+    isMissing(record, catalog, target),
+  );
   missing.sort((a, b) => positionOf(a) - positionOf(b) || a.id - b.id);
-  // Removals come first and do not advance `upTo`, because their offsets are unknown. Updates follow, then new
-  // definitions in order of creation.
+  // Removals come first and do not advance `upTo`, because their offsets are unknown. Updates
+  // follow, then new definitions in order of creation.
   const changes = removalsOf(gone, fold, highWatermark - 1, '');
   const isWhole = changes.length + missing.length <= max;
   const fitting = missing.slice(0, Math.max(0, max - changes.length));
@@ -110,45 +149,91 @@ function compareAll(
 }
 
 /** Builds a removal for each of these queues, topics or subscriptions that the partition has. */
-function removalsOf(ids: readonly number[], fold: GroupFold, catalogOffset: number, by: string): DefinitionChange[] {
+function removalsOf(
+  ids: readonly number[],
+  fold: GroupFold,
+  catalogOffset: number,
+  by: string,
+): DefinitionChange[] {
   return ids.flatMap((id): DefinitionChange[] => {
-    if (fold.groups.has(id)) return [{ type: 'remove', group: id, catalogOffset, by }];
-    if (fold.schedules.byId.has(id)) return [{ type: 'removeSchedule', schedule: id, catalogOffset }];
+    if (fold.groups.has(id)) {
+      return [{ type: 'remove', group: id, catalogOffset, by }];
+    }
+    if (fold.schedules.byId.has(id)) {
+      return [{ type: 'removeSchedule', schedule: id, catalogOffset }];
+    }
     return fold.topics.has(id) ? [{ type: 'removeTopic', topic: id, catalogOffset, by }] : [];
   });
 }
 
-/** Whether a queue, topic or subscription belongs to this partition and is missing or outdated there. */
-function isMissing(record: Record, catalog: CatalogFold, { fold, partition, partitions }: DefinitionTarget): boolean {
-  if (appliedOffset(fold, record) >= record.catalogOffset) return false;
-  if (record.kind === 'schedule') return partitionOfQueue(record.queue, partitions) === partition;
+/**
+ * Whether a queue, topic or subscription belongs to this partition and is missing or outdated
+ * there.
+ */
+function isMissing(
+  record: Record,
+  catalog: CatalogFold,
+  { fold, partition, partitions }: DefinitionTarget,
+): boolean {
+  if (appliedOffset(fold, record) >= record.catalogOffset) {
+    return false;
+  }
+  if (record.kind === 'schedule') {
+    return partitionOfQueue(record.queue, partitions) === partition;
+  }
   return placesOf(record, (name) => catalog.topics.get(name), partitions).includes(partition);
 }
 
-/** The version (catalog offset) of a queue, topic or subscription that a partition has applied, or -1 if none. */
+/**
+ * The version (catalog offset) of a queue, topic or subscription that a partition has applied, or
+ * -1 if none.
+ */
 export function appliedOffset(fold: GroupFold, { kind, id }: Record): number {
-  const known = kind === 'schedule' ? fold.schedules.byId : kind === 'topic' ? fold.topics : fold.groups;
+  const known =
+    kind === 'schedule' ? fold.schedules.byId : kind === 'topic' ? fold.topics : fold.groups;
   return known.get(id)?.definition.catalogOffset ?? -1;
 }
 
 function definitionOf(record: Record, partition: number): DefinitionChange {
-  if (record.kind === 'schedule') return { type: 'defineSchedule', definition: record };
+  if (record.kind === 'schedule') {
+    return { type: 'defineSchedule', definition: record };
+  }
   const common = identityOf(record);
   if (record.kind === 'topic') {
-    const definition: TopicDefinition = { ...common, ...record.options, partitions: record.partitions };
+    const definition: TopicDefinition = {
+      ...common,
+      ...record.options,
+      partitions: record.partitions,
+    };
     return { type: 'defineTopic', definition };
   }
   const fill = record.start && fillOf(record.start, partition);
   const { filter, routes } = record;
-  const definition: GroupDefinition = { ...common, ...record.options, filter, fill, ...(routes && { routes }) };
+  const definition: GroupDefinition = {
+    ...common,
+    ...record.options,
+    filter,
+    fill,
+    ...(routes && { routes }),
+  };
   return { type: 'define', definition };
 }
 
-/** The position from which this partition backfills a new subscription. Undefined: only new messages. */
-export function fillOf({ earliest, time, offsets }: SubscriptionStart, partition: number): GroupDefinition['fill'] {
-  if (earliest || time > 0) return { from: 0, time };
+/**
+ * The position from which this partition backfills a new subscription. Undefined: only new
+ * messages.
+ */
+export function fillOf(
+  { earliest, time, offsets }: SubscriptionStart,
+  partition: number,
+): GroupDefinition['fill'] {
+  if (earliest || time > 0) {
+    return { from: 0, time };
+  }
   for (let pair = 0; pair < offsets.length; pair += 2) {
-    if (offsets[pair] === partition) return { from: offsets[pair + 1]!, time: 0 };
+    if (offsets[pair] === partition) {
+      return { from: offsets[pair + 1]!, time: 0 };
+    }
   }
   return undefined;
 }

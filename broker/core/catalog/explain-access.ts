@@ -1,8 +1,18 @@
 // Explains by which rule a user may do an action. The decision is that of the checks themselves.
-import { type AccessRule, type Action, accessTable, type Right } from '../../../proto/access-table.ts';
+import {
+  type AccessRule,
+  type Action,
+  accessTable,
+  type Right,
+} from '../../../proto/access-table.ts';
 import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../proto/http/access.ts';
 import { isAddressPattern } from '../../../proto/text/address-pattern.ts';
-import { addressOfName, firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/mqtt-names.ts';
+import {
+  addressOfName,
+  firstLevel,
+  nameOfAddress,
+  reservedTopic,
+} from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { coreFilters } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
@@ -13,27 +23,54 @@ import { readableParts } from './readers.ts';
 import { allowed, mayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a right stands for. */
-const actionOfRight: Record<Right, Action> = { publish: 'send', consume: 'receive', admin: 'alter', watch: 'watch' };
+const actionOfRight: Record<Right, Action> = {
+  publish: 'send',
+  consume: 'receive',
+  admin: 'alter',
+  watch: 'watch',
+};
 
 type Verdict = Pick<AccessDecision, 'allowed' | 'rule' | 'sentence'>;
 
 /** Admins ask about any user, owners about their own things, and everybody about themselves. */
-export function explainAccess(catalog: CatalogFold, by: Actor, query: AccessQuery): AccessExplanation {
+export function explainAccess(
+  catalog: CatalogFold,
+  by: Actor,
+  query: AccessQuery,
+): AccessExplanation {
   const action = actionOfRight[query.action as Right] ?? (query.action as Action);
   const user = catalog.users.find(query.username)?.name;
   const address = addressOf(query.name);
   const name = firstLevel(address ?? query.name);
-  const found = action === 'create' ? [] : catalog.named(name).filter(({ kind }) => !address || kind === 'topic');
+  const found =
+    action === 'create'
+      ? []
+      : catalog.named(name).filter(({ kind }) => !address || kind === 'topic');
   const isOpen = user === by.user || may(by, 'manageUsers');
   const records = found.filter((record) => isOpen || may(by, 'share', record as Thing));
-  if (!isOpen && records.length === 0) throw refusalOf(by, 'manageUsers');
-  if (user === undefined) throw new BrokerError('user_not_found');
-  const actor = storedActor(catalog, user, user === by.user ? by.token?.id : undefined, query.client);
+  if (!isOpen && records.length === 0) {
+    throw refusalOf(by, 'manageUsers');
+  }
+  if (user === undefined) {
+    throw new BrokerError('user_not_found');
+  }
+  const actor = storedActor(
+    catalog,
+    user,
+    user === by.user ? by.token?.id : undefined,
+    query.client,
+  );
   const lockedOut = catalog.user(user)?.deleted ? 'deleted' : 'disabled';
   const decide = (record?: GroupRecord | TopicRecord): Verdict => {
-    if (actor === undefined) return no('disabled', `${user} is ${lockedOut}.`);
-    if (action === 'create') return creation(catalog, actor, name);
-    if (record === undefined && !address) return no('not_found', `There is no queue, topic or subscription ${name}.`);
+    if (actor === undefined) {
+      return no('disabled', `${user} is ${lockedOut}.`);
+    }
+    if (action === 'create') {
+      return creation(catalog, actor, name);
+    }
+    if (record === undefined && !address) {
+      return no('not_found', `There is no queue, topic or subscription ${name}.`);
+    }
     const verdict = verdictOf(
       actor,
       action,
@@ -49,28 +86,52 @@ export function explainAccess(catalog: CatalogFold, by: Actor, query: AccessQuer
     return refusal ? no('none', refusal) : verdict;
   };
   const decisions = records.map((record) => ({ kind: record.kind, name, ...decide(record) }));
-  return { username: user, action, decisions: records.length > 0 ? decisions : [{ name, ...decide() }] };
+  return {
+    username: user,
+    action,
+    decisions: records.length > 0 ? decisions : [{ name, ...decide() }],
+  };
 }
 
-/** The address or filter that a question is about. Undefined if it is about a whole queue, topic or subscription. */
+/**
+ * The address or filter that a question is about. Undefined if it is about a whole queue, topic or
+ * subscription.
+ */
 function addressOf(text: string): string | undefined {
-  if (!isAddressPattern(text) && addressOfName(text) === text) return undefined;
-  if (text === reservedTopic) return undefined;
+  if (!isAddressPattern(text) && addressOfName(text) === text) {
+    return undefined;
+  }
+  if (text === reservedTopic) {
+    return undefined;
+  }
   const name = nameOfAddress(text);
-  if (coreFilters(name) !== undefined && !/^[+#]/.test(name)) return addressOfName(name);
+  if (coreFilters(name) !== undefined && !/^[+#]/.test(name)) {
+    return addressOfName(name);
+  }
   throw new BrokerError('invalid_request', {
     detail: 'Give a name, or an address or filter that begins with its topic.',
   });
 }
 
-function verdictOf(actor: Actor, action: Action, thing: Thing, address: string | undefined): Verdict {
+function verdictOf(
+  actor: Actor,
+  action: Action,
+  thing: Thing,
+  address: string | undefined,
+): Verdict {
   const rule = ruleFor(actor, action, thing, address);
-  if (rule === undefined) return denial(actor, action, thing, address);
-  if (!may(actor, action, thing, address))
+  if (rule === undefined) {
+    return denial(actor, action, thing, address);
+  }
+  if (!may(actor, action, thing, address)) {
     return no('token', `The user may, but this token has only ${describe(actor.scope!)}.`);
-  if (rule === 'public') return yes(rule, 'It is public, so every user may.');
-  if (rule === 'owner' || rule === 'admin')
+  }
+  if (rule === 'public') {
+    return yes(rule, 'It is public, so every user may.');
+  }
+  if (rule === 'owner' || rule === 'admin') {
     return yes(rule, `${actor.user} is ${rule === 'owner' ? 'its owner' : 'an admin'}.`);
+  }
   const holder = 'user' in rule && rule.user !== actor.user ? 'every user' : actor.user;
   return yes('grant', `A grant gives ${holder} ${describe(rule)}.`);
 }
@@ -78,24 +139,39 @@ function verdictOf(actor: Actor, action: Action, thing: Thing, address: string |
 function denial(actor: Actor, action: Action, thing: Thing, address: string | undefined): Verdict {
   const { who, right }: AccessRule = accessTable[action];
   const reason = who === 'everyone' ? 'It is private' : 'That is for its owner and admins';
-  if (right === undefined) return no('none', `${reason}. No grant allows it.`);
+  if (right === undefined) {
+    return no('none', `${reason}. No grant allows it.`);
+  }
   const place = address ? ` for ${nameOfAddress(address)}` : '';
-  const sentences = [`${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}${place}.`];
+  const sentences = [
+    `${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}${place}.`,
+  ];
   if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
     const filter = nameOfAddress(address ?? `${thing.name}/#`);
-    const parts = readableParts(actor, right === 'watch' ? right : 'browse', thing, filter).slice(0, 5);
-    if (parts.length > 0) sentences.push(`A single reader gets ${parts.map((part) => part.filter).join(', ')}.`);
+    const parts = readableParts(actor, right === 'watch' ? right : 'browse', thing, filter).slice(
+      0,
+      5,
+    );
+    if (parts.length > 0) {
+      sentences.push(`A single reader gets ${parts.map((part) => part.filter).join(', ')}.`);
+    }
   }
-  if (address && !actor.client && actor.grants?.some(({ pattern }) => pattern.includes('%c')))
+  if (address && !actor.client && actor.grants?.some(({ pattern }) => pattern.includes('%c'))) {
     sentences.push('Grants with %c count only for an MQTT client: name its id.');
+  }
   return no('none', sentences.join(' '));
 }
 
 function creation(catalog: CatalogFold, actor: Actor, name: string): Verdict {
   const refusal =
-    refusalOfCall(() => mayCreate(actor, name)) ?? refusalOfCall(() => mustTakeName(catalog, actor, name));
-  if (refusal) return no('none', refusal);
-  if (!catalog.settings.closed) return yes('public', 'The broker is open, so every user may.');
+    refusalOfCall(() => mayCreate(actor, name)) ??
+    refusalOfCall(() => mustTakeName(catalog, actor, name));
+  if (refusal) {
+    return no('none', refusal);
+  }
+  if (!catalog.settings.closed) {
+    return yes('public', 'The broker is open, so every user may.');
+  }
   return verdictOf(actor, 'create', { name, owner: '', options: { private: true } }, undefined);
 }
 
@@ -105,11 +181,14 @@ function refusalOfCall(check: () => unknown): string | undefined {
     check();
     return undefined;
   } catch (error) {
-    if (error instanceof BrokerError) return error.detail ?? error.message;
+    if (error instanceof BrokerError) {
+      return error.detail ?? error.message;
+    }
     throw error;
   }
 }
 
-const describe = ({ rights, pattern }: NonNullable<Actor['scope']>) => `${rights.join(', ')} for ${pattern}`;
+const describe = ({ rights, pattern }: NonNullable<Actor['scope']>) =>
+  `${rights.join(', ')} for ${pattern}`;
 const yes = (rule: string, sentence: string): Verdict => ({ allowed: true, rule, sentence });
 const no = (rule: string, sentence: string): Verdict => ({ allowed: false, rule, sentence });

@@ -7,8 +7,8 @@ import { type Inboxes, qos0Rules } from '../mqtt/inboxes.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
 /**
- * Yields the log entries that create, update or remove a partition's inboxes (the message queues of MQTT sessions), to
- * match the sessions and settings in the catalog.
+ * Yields the log entries that create, update or remove a partition's inboxes (the message queues of
+ * MQTT sessions), to match the sessions and settings in the catalog.
  */
 export function* inboxDefinitions(
   { fold: catalog, highWatermark }: { readonly fold: CatalogFold; readonly highWatermark: number },
@@ -20,36 +20,72 @@ export function* inboxDefinitions(
   const isNewRule = qos0Rule !== qos0Rules.keep && qos0Rule !== inboxes.qos0Rule;
   let hasInboxes = inboxes.bySession.size > 0;
   const recent = isNewRule && hasInboxes ? undefined : catalog.clientChanges.since(since);
-  const changed = Array.from<{ readonly id: number }, number>(recent ?? catalog.clients.values(), ({ id }) => id);
-  for (const session of new Set([...changed, ...(recent ? inboxes.publishers : inboxes.bySession.keys())])) {
+  const changed = Array.from<{ readonly id: number }, number>(
+    recent ?? catalog.clients.values(),
+    ({ id }) => id,
+  );
+  for (const session of new Set([
+    ...changed,
+    ...(recent ? inboxes.publishers : inboxes.bySession.keys()),
+  ])) {
     const record = catalog.clientById(session);
     const inbox = inboxes.bySession.get(session);
     // A session that is newer than this copy of the catalog has not ended.
-    if (record === undefined && inbox !== undefined && session < highWatermark) yield { session, hasEnded: true };
-    if (!record?.partitions.includes(partition) || !isOutdated(inbox, record, qos0Rule)) continue;
+    if (record === undefined && inbox !== undefined && session < highWatermark) {
+      yield { session, hasEnded: true };
+    }
+    if (!record?.partitions.includes(partition) || !isOutdated(inbox, record, qos0Rule)) {
+      continue;
+    }
     hasInboxes = true;
     yield difference(catalog, record, inbox, partition);
   }
   // The rule comes last, because it needs to know which clients are connected.
-  if (isNewRule && hasInboxes) yield { qos0Rule };
+  if (isNewRule && hasInboxes) {
+    yield { qos0Rule };
+  }
 }
 
 function qos0RuleOf({ featureLevel, settings }: CatalogFold): number {
-  if (featureLevel < teamsFeatureLevel) return qos0Rules.keep;
+  if (featureLevel < teamsFeatureLevel) {
+    return qos0Rules.keep;
+  }
   return settings.dropsAbsentQos0 ? qos0Rules.dropIfAbsent : qos0Rules.dropFirst;
 }
 
-/** Whether an inbox lags behind its record. An inbox does not learn by itself of a new client, or of a dead node. */
+/**
+ * Whether an inbox lags behind its record. An inbox does not learn by itself of a new client, or of
+ * a dead node.
+ */
 function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: number): boolean {
-  if (record.version !== inbox?.version) return record.version > (inbox?.version ?? 0);
-  return qos0Rule === qos0Rules.dropIfAbsent && record.epoch >= inbox.epoch && record.isConnected !== inbox.isConnected;
+  if (record.version !== inbox?.version) {
+    return record.version > (inbox?.version ?? 0);
+  }
+  return (
+    qos0Rule === qos0Rules.dropIfAbsent &&
+    record.epoch >= inbox.epoch &&
+    record.isConnected !== inbox.isConnected
+  );
 }
 
-function difference(catalog: CatalogFold, record: ClientRecord, inbox: Inbox | undefined, partition: number) {
+function difference(
+  catalog: CatalogFold,
+  record: ClientRecord,
+  inbox: Inbox | undefined,
+  partition: number,
+) {
   const known = new Set(inbox?.routes);
   const wanted = new Set(record.filters.flatMap(({ routes }) => routes));
-  const added = [...wanted].filter((route) => !known.has(route) && isPlaceOfRoute(catalog, route, partition));
+  const added = [...wanted].filter(
+    (route) => !known.has(route) && isPlaceOfRoute(catalog, route, partition),
+  );
   const removed = [...known].filter((route) => !wanted.has(route));
   const { id: session, version, epoch, isConnected } = record;
-  return { session, version, added, removed, ...(catalog.settings.dropsAbsentQos0 && { epoch, isConnected }) };
+  return {
+    session,
+    version,
+    added,
+    removed,
+    ...(catalog.settings.dropsAbsentQos0 && { epoch, isConnected }),
+  };
 }

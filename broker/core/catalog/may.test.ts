@@ -63,14 +63,20 @@ for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [Action,
   test(`${action} is permitted to those who are in the table of rights, and to nobody else`, () => {
     const permitted = (thing?: typeof open) =>
       Object.keys(callers).filter((letter) => may(callers[letter]!, action, thing));
-    if (/^(manage|changePassword|seeOwn)/.test(action)) assert.is(permitted().join(''), toOpen);
-    else assert.equal([permitted(open).join(''), permitted(hidden).join('')], [toOpen, toPrivate]);
+    if (/^(manage|changePassword|seeOwn)/.test(action)) {
+      assert.is(permitted().join(''), toOpen);
+    } else {
+      assert.equal([permitted(open).join(''), permitted(hidden).join('')], [toOpen, toPrivate]);
+    }
   });
 }
 
 test('a grant is for its name or, with a star at the end, for every name that begins like it', () => {
-  const maySend = (pattern: string) => may({ ...other, grants: [{ pattern, rights: ['publish'] }] }, 'send', hidden);
-  for (const pattern of ['*', 'orders.*', 'orders.eu*', 'orders.eu']) assert.ok(maySend(pattern), pattern);
+  const maySend = (pattern: string) =>
+    may({ ...other, grants: [{ pattern, rights: ['publish'] }] }, 'send', hidden);
+  for (const pattern of ['*', 'orders.*', 'orders.eu*', 'orders.eu']) {
+    assert.ok(maySend(pattern), pattern);
+  }
   for (const pattern of ['orders', 'orders.e', 'orders.eu.x', 'Orders.*', 'orders.eu.*', '']) {
     assert.not.ok(maySend(pattern), pattern);
   }
@@ -78,7 +84,9 @@ test('a grant is for its name or, with a star at the end, for every name that be
 
 test('a token does nothing outside its pattern, even to things of its owner', () => {
   const token = { ...owner, scope: { ...all, pattern: 'bills.*' } };
-  for (const action of Object.keys(expected) as Action[]) assert.not.ok(may(token, action, open), action);
+  for (const action of Object.keys(expected) as Action[]) {
+    assert.not.ok(may(token, action, open), action);
+  }
 });
 
 test.run();

@@ -1,4 +1,10 @@
-import { type AccessRule, type Action, accessTable, type Right, rights } from '../../../proto/access-table.ts';
+import {
+  type AccessRule,
+  type Action,
+  accessTable,
+  type Right,
+  rights,
+} from '../../../proto/access-table.ts';
 import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
@@ -6,17 +12,27 @@ import { covers, overlap, patternLevels } from './address-grants.ts';
 
 export type { Action, Right } from '../../../proto/access-table.ts';
 
-export const isRight = (text: string): text is Right => (rights as readonly string[]).includes(text);
+export const isRight = (text: string): text is Right =>
+  (rights as readonly string[]).includes(text);
 
-/** Rights to one name, to all names with a prefix (`orders*`), or to a part of a topic (`fleet/%u/#`). */
+/**
+ * Rights to one name, to all names with a prefix (`orders*`), or to a part of a topic
+ * (`fleet/%u/#`).
+ */
 export interface AccessGrant {
   readonly pattern: string;
   readonly rights: readonly Right[];
-  /** The user to whose queues, topics and subscriptions the grant is limited. Absent if an admin gave it. */
+  /**
+   * The user to whose queues, topics and subscriptions the grant is limited. Absent if an admin
+   * gave it.
+   */
   readonly owner?: string;
 }
 
-/** The caller whose permissions are checked. It is read at each check, so a revoked right ends at once. */
+/**
+ * The caller whose permissions are checked. It is read at each check, so a revoked right ends at
+ * once.
+ */
 export interface Actor {
   readonly user: string;
   readonly admin: boolean;
@@ -30,8 +46,8 @@ export interface Actor {
 }
 
 /**
- * The queue or topic on which a permission is checked. The privacy of a subscription depends on its topic: see
- * `resource-access.ts`.
+ * The queue or topic on which a permission is checked. The privacy of a subscription depends on its
+ * topic: see `resource-access.ts`.
  */
 export interface Thing {
   readonly kind?: 'queue' | 'topic';
@@ -41,49 +57,88 @@ export interface Thing {
 }
 
 /** Stands for every public topic, which a filter with a leading wildcard reads. */
-export const publicTopics: Thing = { kind: 'topic', name: '*', owner: '', options: { private: false } };
+export const publicTopics: Thing = {
+  kind: 'topic',
+  name: '*',
+  owner: '',
+  options: { private: false },
+};
 
 /** Stands for the cluster in actions on users, tokens, grants and nodes. */
 const cluster: Thing = { name: '', owner: '', options: { private: false } };
 
 /**
- * Decides by the access table whether the actor may do the action. Every check of rights ends here. `part` is an address
- * or filter, if the action concerns only that part of a topic.
+ * Decides by the access table whether the actor may do the action. Every check of rights ends here.
+ * `part` is an address or filter, if the action concerns only that part of a topic.
  */
 export function may(actor: Actor, action: Action, thing: Thing = cluster, part?: string): boolean {
-  if (actor.scope !== undefined && !gives(actor.scope, actor, action, thing, part)) return false;
+  if (actor.scope !== undefined && !gives(actor.scope, actor, action, thing, part)) {
+    return false;
+  }
   return ruleFor(actor, action, thing, part) !== undefined;
 }
 
 /** The rule or grant that allows the actor's user an action. It ignores the limits of a token. */
 export function ruleFor(actor: Actor, action: Action, thing: Thing, part?: string) {
   const { who }: AccessRule = accessTable[action];
-  if (who === 'everyone' && !thing.options.private) return 'public';
-  if (who !== 'admin' && actor.user === thing.owner) return 'owner';
-  return actor.admin ? 'admin' : actor.grants?.find((grant) => gives(grant, actor, action, thing, part));
+  if (who === 'everyone' && !thing.options.private) {
+    return 'public';
+  }
+  if (who !== 'admin' && actor.user === thing.owner) {
+    return 'owner';
+  }
+  return actor.admin
+    ? 'admin'
+    : actor.grants?.find((grant) => gives(grant, actor, action, thing, part));
 }
 
 /** Throws BrokerError `forbidden` unless the actor may do the action. */
 export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void {
-  if (!may(actor, action, thing)) throw refusalOf(actor, action);
+  if (!may(actor, action, thing)) {
+    throw refusalOf(actor, action);
+  }
 }
 
 export function refusalOf({ scope }: Actor, action: Action): BrokerError {
   const { who, right }: AccessRule = accessTable[action];
-  if (right !== undefined && scope !== undefined && !hasRight(scope, action))
+  if (right !== undefined && scope !== undefined && !hasRight(scope, action)) {
     return new BrokerError('forbidden', { detail: `This token lacks the right ${right}.` });
-  if (right !== undefined) return new BrokerError('forbidden');
-  if (scope !== undefined) return new BrokerError('forbidden', { detail: 'No token may do this: log in as a user.' });
-  return new BrokerError('forbidden', who === 'admin' ? { detail: 'Only an admin may do this.' } : {});
+  }
+  if (right !== undefined) {
+    return new BrokerError('forbidden');
+  }
+  if (scope !== undefined) {
+    return new BrokerError('forbidden', { detail: 'No token may do this: log in as a user.' });
+  }
+  return new BrokerError(
+    'forbidden',
+    who === 'admin' ? { detail: 'Only an admin may do this.' } : {},
+  );
 }
 
-/** Whether a grant, or the scope of a token, covers an action on a thing or on a part of a topic. */
-export function gives(grant: AccessGrant, actor: Actor, action: Action, thing: Thing, part?: string): boolean {
-  if ((grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)) return false;
+/**
+ * Whether a grant, or the scope of a token, covers an action on a thing or on a part of a topic.
+ */
+export function gives(
+  grant: AccessGrant,
+  actor: Actor,
+  action: Action,
+  thing: Thing,
+  part?: string,
+): boolean {
+  if ((grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)) {
+    return false;
+  }
   const pattern = patternLevels(grant);
-  if (pattern === null) return isNamedBy(grant.pattern, thing.name);
-  if (thing.kind !== 'topic') return false;
-  if (action === 'see') return reaches(pattern, actor, thing.name);
+  if (pattern === null) {
+    return isNamedBy(grant.pattern, thing.name);
+  }
+  if (thing.kind !== 'topic') {
+    return false;
+  }
+  if (action === 'see') {
+    return reaches(pattern, actor, thing.name);
+  }
   // A filter with a leading wildcard counts as the whole topic.
   const wanted = part !== undefined && firstLevel(part) === thing.name ? part : `${thing.name}/#`;
   return covers(pattern, actor, thing === publicTopics ? ['#'] : nameOfAddress(wanted).split('/'));
@@ -98,8 +153,12 @@ function reaches([first]: Levels, actor: Actor, topic: string): boolean {
 /** Whether a grant, or the scope of a token, has the right that an action needs. */
 export function hasRight({ rights }: AccessGrant, action: Action): boolean {
   const { right }: AccessRule = accessTable[action];
-  if (right === undefined) return false;
-  return right === 'any' || rights.includes(right) || (right === 'watch' && rights.includes('consume'));
+  if (right === undefined) {
+    return false;
+  }
+  return (
+    right === 'any' || rights.includes(right) || (right === 'watch' && rights.includes('consume'))
+  );
 }
 
 /** Whether a grant's pattern matches this name. */

@@ -5,7 +5,9 @@ import { NamedRecords } from './named-records.ts';
 
 test('records come in the code-unit order of their names, in every locale', () => {
   const records = new NamedRecords();
-  for (const name of ['b', 'a', 'B', 'a-b', 'a.b', '_', '10', '9']) records.set({ name });
+  for (const name of ['b', 'a', 'B', 'a-b', 'a.b', '_', '10', '9']) {
+    records.set({ name });
+  }
   assert.equal(
     records.sorted().map(({ name }) => name),
     ['10', '9', 'B', '_', 'a', 'a-b', 'a.b', 'b'],
@@ -19,21 +21,33 @@ test('records stay sorted through changes before and after the first listing', (
     removes: fc.boolean(),
   });
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), fc.stringMatching(/^[ab._Z0-]{0,3}$/), (steps, from) => {
-      const present = new Map<string, { name: string; version: number }>();
-      const records = new NamedRecords();
-      steps.forEach(({ name, look, removes }, version) => {
-        if (look) records.sorted();
-        const record = { name, version };
-        if (removes && present.has(name)) records.delete(record);
-        else records.set(record);
-        if (removes && present.has(name)) present.delete(name);
-        else present.set(name, record);
-      });
-      const expected = [...present.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
-      assert.equal(records.sorted(), expected);
-      assert.is(records.indexFrom(from), expected.filter(({ name }) => name < from).length);
-    }),
+    fc.property(
+      fc.array(step, { maxLength: 60 }),
+      fc.stringMatching(/^[ab._Z0-]{0,3}$/),
+      (steps, from) => {
+        const present = new Map<string, { name: string; version: number }>();
+        const records = new NamedRecords();
+        steps.forEach(({ name, look, removes }, version) => {
+          if (look) {
+            records.sorted();
+          }
+          const record = { name, version };
+          if (removes && present.has(name)) {
+            records.delete(record);
+          } else {
+            records.set(record);
+          }
+          if (removes && present.has(name)) {
+            present.delete(name);
+          } else {
+            present.set(name, record);
+          }
+        });
+        const expected = [...present.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+        assert.equal(records.sorted(), expected);
+        assert.is(records.indexFrom(from), expected.filter(({ name }) => name < from).length);
+      },
+    ),
   );
 });
 

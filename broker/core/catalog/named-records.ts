@@ -1,12 +1,17 @@
 import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts';
-import { type GrantRecord, grantName, type SessionRecord, type UserRecord } from './catalog-record.ts';
+import {
+  type GrantRecord,
+  grantName,
+  type SessionRecord,
+  type UserRecord,
+} from './catalog-record.ts';
 
 /** The catalog's records of one kind, by name. */
 export class NamedRecords<Record extends { readonly name: string }> {
   readonly #records = new Map<string, Record>();
   /**
-   * The records sorted by name. Built at the first listing, so a replay sorts nothing. A later change shifts the array:
-   * about 20 µs for 100,000 records.
+   * The records sorted by name. Built at the first listing, so a replay sorts nothing. A later
+   * change shifts the array: about 20 µs for 100,000 records.
    */
   #sorted: Record[] | undefined;
 
@@ -23,7 +28,10 @@ export class NamedRecords<Record extends { readonly name: string }> {
     return this.#records.values();
   }
 
-  /** The records by name, in code-unit order, which is the same in every locale. The array is valid until the next change. */
+  /**
+   * The records by name, in code-unit order, which is the same in every locale. The array is valid
+   * until the next change.
+   */
   sorted(): readonly Record[] {
     this.#sorted ??= [...this.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     return this.#sorted;
@@ -36,19 +44,28 @@ export class NamedRecords<Record extends { readonly name: string }> {
     let high = records.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (records[middle]!.name < name) low = middle + 1;
-      else high = middle;
+      if (records[middle]!.name < name) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return low;
   }
 
   set(record: Record): void {
-    this.#sorted?.splice(this.indexFrom(record.name), this.#records.has(record.name) ? 1 : 0, record);
+    this.#sorted?.splice(
+      this.indexFrom(record.name),
+      this.#records.has(record.name) ? 1 : 0,
+      record,
+    );
     this.#records.set(record.name, record);
   }
 
   delete({ name }: Record): void {
-    if (this.#records.delete(name)) this.#sorted?.splice(this.indexFrom(name), 1);
+    if (this.#records.delete(name)) {
+      this.#sorted?.splice(this.indexFrom(name), 1);
+    }
   }
 
   clear(): void {
@@ -58,14 +75,19 @@ export class NamedRecords<Record extends { readonly name: string }> {
 }
 
 /** A secondary index: for each key, the records that have it, in order of creation. */
-class RecordIndex<Record extends { readonly id: number | string }> extends Map<string, Map<Record['id'], Record>> {
+class RecordIndex<Record extends { readonly id: number | string }> extends Map<
+  string,
+  Map<Record['id'], Record>
+> {
   add(key: string, record: Record): void {
     this.set(key, (this.get(key) ?? new Map()).set(record.id, record));
   }
 
   remove(key: string, { id }: Record): void {
     this.get(key)?.delete(id);
-    if (this.get(key)?.size === 0) this.delete(key);
+    if (this.get(key)?.size === 0) {
+      this.delete(key);
+    }
   }
 
   list(key: string): Record[] {
@@ -105,7 +127,10 @@ export class IndexedRecords<
   }
 }
 
-/** The catalog's users, also indexed by lower-case name. An old catalog may have names that differ only by case. */
+/**
+ * The catalog's users, also indexed by lower-case name. An old catalog may have names that differ
+ * only by case.
+ */
 export class UserRecords extends IndexedRecords<UserRecord> {
   constructor() {
     super(({ name }) => name.toLowerCase());
@@ -125,7 +150,9 @@ export class UserRecords extends IndexedRecords<UserRecord> {
 
 /** The catalog's grants. They can be looked up by user, or by the name whose deletion ends them. */
 export class GrantRecords extends IndexedRecords<GrantRecord> {
-  /** Caches the answers of `of` until a grant changes, because rights are checked for every message. */
+  /**
+   * Caches the answers of `of` until a grant changes, because rights are checked for every message.
+   */
   readonly #byUser = new Map<string, readonly GrantRecord[]>();
 
   constructor() {

@@ -24,13 +24,17 @@ class Catalog extends CatalogFold {
 
   /** The quota that refuses the entry, or `none`. */
   refusing(entry: IEntry, ...uncommitted: IEntry[]): string {
-    const refused = refuseBeyondQuota(this, entry, () => uncommitted.map((one) => ({ entry: one })));
+    const refused = refuseBeyondQuota(this, entry, () =>
+      uncommitted.map((one) => ({ entry: one })),
+    );
     return refused?.detail?.split(' ')[2] ?? 'none';
   }
 }
 
 const quotaEntry = (quotas: Quotas): IEntry => ({ userDefined: { id: 1, name: 'ana', quotas } });
-const queue = (name: string, more: object = {}): IEntry => ({ groupDefined: { name, owner: 'ana', ...more } });
+const queue = (name: string, more: object = {}): IEntry => ({
+  groupDefined: { name, owner: 'ana', ...more },
+});
 const hook = (concurrency: number) => ({
   options: { webhook: { url: 'https://a.example', secret: 's', concurrency } },
 });
@@ -40,9 +44,14 @@ test('racing changes of a password and of different quotas keep each other, in a
   const changes = [password, quotaEntry({ maxBytes: 2 ** 40 }), quotaEntry({ maxQueues: 0 })];
   for (const order of [changes, changes.toReversed()]) {
     const catalog = new Catalog({ maxQueues: 1, maxSchedules: 2 });
-    for (const entry of order) catalog.add(entry);
+    for (const entry of order) {
+      catalog.add(entry);
+    }
     const { passwordHash, disabled, quotas } = catalog.user('ana')!;
-    assert.equal([passwordHash, disabled, quotas], ['second', true, { maxBytes: 2 ** 40, maxSchedules: 2 }]);
+    assert.equal(
+      [passwordHash, disabled, quotas],
+      ['second', true, { maxBytes: 2 ** 40, maxSchedules: 2 }],
+    );
   }
   assert.is(levelNeededBy(changes[1]!), teamsFeatureLevel);
 });
@@ -56,7 +65,11 @@ test('a checkpoint restores the quotas and their use', () => {
   restored.restore(catalog.header(), parts);
   assert.is(restored.hash(), catalog.hash());
   assert.equal([...restored.quotaIndex.byteLimits], [['ana', 9]]);
-  assert.equal(restored.quotaIndex.ownedBy('ana'), { maxQueues: 1, maxSchedules: 0, maxWebhookRequests: 3 });
+  assert.equal(restored.quotaIndex.ownedBy('ana'), {
+    maxQueues: 1,
+    maxSchedules: 0,
+    maxWebhookRequests: 3,
+  });
 });
 
 test('uncommitted creations count, and a second creation of the same name does not', () => {
@@ -72,13 +85,18 @@ test('uncommitted creations count, and a second creation of the same name does n
 test('a user above the quota may change and lower a webhook, but not raise it', () => {
   const catalog = new Catalog({ maxWebhookRequests: 2 });
   const id = catalog.add(queue('a', hook(5)));
-  const results = [4, 5, 6].map((concurrency) => catalog.refusing(queue('a', { id, ...hook(concurrency) })));
+  const results = [4, 5, 6].map((concurrency) =>
+    catalog.refusing(queue('a', { id, ...hook(concurrency) })),
+  );
   assert.equal(results, ['none', 'none', 'maxWebhookRequests']);
   assert.is(catalog.refusing(queue('plain')), 'none');
 });
 
 test('an automatic topic counts for its first user, and adopting one counts for the new owner', () => {
-  assert.equal([payerOf({ owner: '', firstUser: 'ana' }), payerOf({ owner: 'ben', firstUser: 'ana' })], ['ana', 'ben']);
+  assert.equal(
+    [payerOf({ owner: '', firstUser: 'ana' }), payerOf({ owner: 'ben', firstUser: 'ana' })],
+    ['ana', 'ben'],
+  );
   const catalog = new Catalog({ maxQueues: 1 });
   catalog.add(queue('a'));
   const id = catalog.add({ topicDefined: { name: 'home', automatic: true } });

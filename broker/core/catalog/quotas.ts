@@ -1,4 +1,5 @@
-// The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and connections.
+// The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and
+// connections.
 import { quotaRefusalFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
@@ -32,23 +33,44 @@ const waysOut: Record<QuotaName, string> = {
 
 /** Builds the refusal of a request that a user's quota does not allow. */
 export function quotaRefusal(user: string, quota: QuotaName, limit: number, filler?: Filler) {
-  const wayOut = filler ? `Largest part: ${fillerText(filler)}. ${storedKinds[filler.stored].wayOut}` : waysOut[quota];
+  const wayOut = filler
+    ? `Largest part: ${fillerText(filler)}. ${storedKinds[filler.stored].wayOut}`
+    : waysOut[quota];
   const detail = `The quota ${quota} of ${user} allows ${limit}. ${wayOut}, or ask an admin to raise the quota with: chasqui user quota ${user}`;
   return { refused: 'quota_exceeded', detail } as const;
 }
 
-/** Applies a logged change to a user. It changes either some quotas or the rest, so racing changes keep each other. */
-export function changedUser(user: UserRecord, change: NonNullable<IEntry['userDefined']>): UserRecord {
-  if (!change.quotas) return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
+/**
+ * Applies a logged change to a user. It changes either some quotas or the rest, so racing changes
+ * keep each other.
+ */
+export function changedUser(
+  user: UserRecord,
+  change: NonNullable<IEntry['userDefined']>,
+): UserRecord {
+  if (!change.quotas) {
+    return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
+  }
   const names = Object.keys(quotaSettings) as (keyof QuotaSettings)[];
-  const quotas = Object.fromEntries(names.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]));
+  const quotas = Object.fromEntries(
+    names.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]),
+  );
   return userOf({ ...user, quotas }, user.id);
 }
 
-/** Completes a change of quotas: a new quota of bytes refuses MQTT 5 messages, unless an admin has chosen otherwise. */
-export function withDefaultRefusal(change: QuotaSettings, { quotas }: UserRecord, featureLevel: number): QuotaSettings {
+/**
+ * Completes a change of quotas: a new quota of bytes refuses MQTT 5 messages, unless an admin has
+ * chosen otherwise.
+ */
+export function withDefaultRefusal(
+  change: QuotaSettings,
+  { quotas }: UserRecord,
+  featureLevel: number,
+): QuotaSettings {
   const isNew = change.maxBytes && !quotas?.maxBytes && !quotas?.mqtt5WhenFull;
-  return isNew && featureLevel >= quotaRefusalFeatureLevel ? { mqtt5WhenFull: 'refuse', ...change } : change;
+  return isNew && featureLevel >= quotaRefusalFeatureLevel
+    ? { mqtt5WhenFull: 'refuse', ...change }
+    : change;
 }
 
 /** A user as clients see it. */
@@ -68,13 +90,21 @@ type Counts = Record<(typeof countedQuotas)[number], number>;
 
 function addTo(counts: Counts, record: DefinitionRecord, sign: number): void {
   counts[record.kind === 'schedule' ? 'maxSchedules' : 'maxQueues'] += sign;
-  if ('filter' in record) counts.maxWebhookRequests += sign * concurrencyOf(record.options.webhook);
+  if ('filter' in record) {
+    counts.maxWebhookRequests += sign * concurrencyOf(record.options.webhook);
+  }
 }
 
-/** An index of the catalog: how much each user owns, and which users have a quota of bytes. It is not stored. */
+/**
+ * An index of the catalog: how much each user owns, and which users have a quota of bytes. It is
+ * not stored.
+ */
 export class QuotaIndex {
   readonly byteLimits = new Map<string, number>();
-  /** The number of each user's topics and subscriptions, for their share of the limits on what MQTT creates. */
+  /**
+   * The number of each user's topics and subscriptions, for their share of the limits on what MQTT
+   * creates.
+   */
   numbers = { topic: new Tally(), subscription: new Tally() };
   readonly #owned = new Map<string, Counts>();
 
@@ -85,11 +115,20 @@ export class QuotaIndex {
 
   /** Notes that a record of the catalog was created, changed or removed. */
   replace(before: CatalogRecord | undefined, after: CatalogRecord | undefined): void {
-    if (before && 'catalogOffset' in before) this.#count(before, -1);
-    if (after && 'catalogOffset' in after) this.#count(after, 1);
-    if (after?.kind !== 'user') return;
-    if (after.quotas?.maxBytes) this.byteLimits.set(after.name, after.quotas.maxBytes);
-    else this.byteLimits.delete(after.name);
+    if (before && 'catalogOffset' in before) {
+      this.#count(before, -1);
+    }
+    if (after && 'catalogOffset' in after) {
+      this.#count(after, 1);
+    }
+    if (after?.kind !== 'user') {
+      return;
+    }
+    if (after.quotas?.maxBytes) {
+      this.byteLimits.set(after.name, after.quotas.maxBytes);
+    } else {
+      this.byteLimits.delete(after.name);
+    }
   }
 
   clear(): void {
@@ -102,29 +141,49 @@ export class QuotaIndex {
     const counts = this.ownedBy(payerOf(record));
     addTo(counts, record, sign);
     this.#owned.set(payerOf(record), counts);
-    if (record.kind === 'topic' || record.kind === 'subscription') this.numbers[record.kind].add(payerOf(record), sign);
+    if (record.kind === 'topic' || record.kind === 'subscription') {
+      this.numbers[record.kind].add(payerOf(record), sign);
+    }
   }
 }
 
-interface QuotaCatalog extends Record<`${DefinitionRecord['kind']}s`, Pick<Map<string, DefinitionRecord>, 'get'>> {
+interface QuotaCatalog
+  extends Record<`${DefinitionRecord['kind']}s`, Pick<Map<string, DefinitionRecord>, 'get'>> {
   readonly quotaIndex: QuotaIndex;
   user(name: string): UserRecord | undefined;
 }
 
 /** The definition that an entry creates or changes, as it is before and after the entry. */
-function changeOf(catalog: QuotaCatalog, { groupDefined: group, topicDefined: topic, scheduleDefined: plan }: IEntry) {
-  const after = group ? groupOf(group, 0, 0) : topic ? topicOf(topic, 0, 0) : plan && scheduleOf(plan);
-  if (!after) return undefined;
+function changeOf(
+  catalog: QuotaCatalog,
+  { groupDefined: group, topicDefined: topic, scheduleDefined: plan }: IEntry,
+) {
+  const after = group
+    ? groupOf(group, 0, 0)
+    : topic
+      ? topicOf(topic, 0, 0)
+      : plan && scheduleOf(plan);
+  if (!after) {
+    return undefined;
+  }
   const before = catalog[`${after.kind}s`].get(after.name);
   // The fold ignores a creation whose name is taken, and a change of a deleted definition.
-  if ((before?.id ?? 0) !== ((group ?? topic ?? plan)!.id ?? 0)) return undefined;
+  if ((before?.id ?? 0) !== ((group ?? topic ?? plan)!.id ?? 0)) {
+    return undefined;
+  }
   const user = before?.owner || payerOf(after);
-  return { key: `${after.kind} ${after.name}`, user, after, before: before && payerOf(before) === user && before };
+  return {
+    key: `${after.kind} ${after.name}`,
+    user,
+    after,
+    before: before && payerOf(before) === user && before,
+  };
 }
 
 /**
- * Refuses a definition that would take its owner beyond a quota. The catalog's leader calls it and also counts its
- * `uncommitted` entries, so racing requests cannot exceed a quota. A change that adds nothing is always allowed.
+ * Refuses a definition that would take its owner beyond a quota. The catalog's leader calls it and
+ * also counts its `uncommitted` entries, so racing requests cannot exceed a quota. A change that
+ * adds nothing is always allowed.
  */
 export function refuseBeyondQuota(
   catalog: QuotaCatalog,
@@ -133,20 +192,28 @@ export function refuseBeyondQuota(
 ) {
   const change = changeOf(catalog, entry);
   const quotas = change && catalog.user(change.user)?.quotas;
-  if (!change || !countedQuotas.some((name) => quotas?.[name])) return undefined;
+  if (!change || !countedQuotas.some((name) => quotas?.[name])) {
+    return undefined;
+  }
   const countsAfter = (changes: readonly (typeof change | undefined)[]) => {
     const counts = catalog.quotaIndex.ownedBy(change.user);
     // Two entries for the same name count once.
     for (const one of new Map(changes.map((each) => [each?.key, each])).values()) {
-      if (one?.user !== change.user) continue;
+      if (one?.user !== change.user) {
+        continue;
+      }
       addTo(counts, one.after, 1);
-      if (one.before) addTo(counts, one.before, -1);
+      if (one.before) {
+        addTo(counts, one.before, -1);
+      }
     }
     return counts;
   };
   const earlier = uncommitted().map((one) => changeOf(catalog, one.entry));
   const before = countsAfter(earlier);
   const after = countsAfter([...earlier, change]);
-  const full = countedQuotas.find((name) => after[name] > Math.max(before[name], quotas![name] ?? after[name]));
+  const full = countedQuotas.find(
+    (name) => after[name] > Math.max(before[name], quotas![name] ?? after[name]),
+  );
   return full && quotaRefusal(change.user, full, quotas![full]!);
 }

@@ -1,5 +1,6 @@
-// The rights of a single reader: an MQTT client, a feed, or a call that reads a topic. Its filter may be wider than its
-// rights, and then it gets the part that they allow. A subscription is shared, so its whole filter must be allowed.
+// The rights of a single reader: an MQTT client, a feed, or a call that reads a topic. Its filter
+// may be wider than its rights, and then it gets the part that they allow. A subscription is
+// shared, so its whole filter must be allowed.
 import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   addressOfName,
@@ -9,11 +10,27 @@ import {
   topicOfMqttFilter,
 } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
-import { anyLevels, coreFilters, evenPrivate, formatLevels, type Levels, oneLevel } from '../routing/filter.ts';
+import {
+  anyLevels,
+  coreFilters,
+  evenPrivate,
+  formatLevels,
+  type Levels,
+  oneLevel,
+} from '../routing/filter.ts';
 import { overlap, patternLevels } from './address-grants.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';
-import { type Actor, gives, hasRight, isNamedBy, may, publicTopics, refusalOf, type Thing } from './may.ts';
+import {
+  type Actor,
+  gives,
+  hasRight,
+  isNamedBy,
+  may,
+  publicTopics,
+  refusalOf,
+  type Thing,
+} from './may.ts';
 
 export type ReadAction = 'browse' | 'watch';
 
@@ -21,47 +38,83 @@ export type ReadAction = 'browse' | 'watch';
 export interface ReadablePart {
   /** An MQTT filter. */
   readonly filter: string;
-  /** Whether an address pattern allows this part, so that a leading wildcard matches it in every private topic. */
+  /**
+   * Whether an address pattern allows this part, so that a leading wildcard matches it in every
+   * private topic.
+   */
   readonly isGranted: boolean;
 }
 
 /**
- * Splits an MQTT filter into the parts that a reader may get. `topic` is undefined for a leading wildcard. The first part
- * then stands for the topics that the reader may read as a whole.
+ * Splits an MQTT filter into the parts that a reader may get. `topic` is undefined for a leading
+ * wildcard. The first part then stands for the topics that the reader may read as a whole.
  */
-export function readableParts(actor: Actor, action: ReadAction, topic: Thing | undefined, filter: string) {
+export function readableParts(
+  actor: Actor,
+  action: ReadAction,
+  topic: Thing | undefined,
+  filter: string,
+) {
   const inScope = withinScope(actor, action, topic ?? publicTopics, filter.split('/'));
-  if (inScope === undefined) return [];
+  if (inScope === undefined) {
+    return [];
+  }
   const whole: ReadablePart = { filter: formatLevels(inScope), isGranted: hasAddressScope(actor) };
-  if (topic && may(actor, action, topic, addressOfName(whole.filter))) return [whole];
+  if (topic && may(actor, action, topic, addressOfName(whole.filter))) {
+    return [whole];
+  }
   const granted = new Set<string>();
   for (const grant of actor.grants ?? []) {
     const isForeign = topic && grant.owner && grant.owner !== topic.owner;
     const pattern = !isForeign && hasRight(grant, action) && patternLevels(grant);
     const part = pattern && overlap(pattern, actor, inScope);
-    if (part) granted.add(formatLevels(part));
+    if (part) {
+      granted.add(formatLevels(part));
+    }
   }
   const parts = Array.from(granted, (one): ReadablePart => ({ filter: one, isGranted: true }));
-  if (topic) return parts;
-  return whole.isGranted || granted.has(whole.filter) ? [{ ...whole, isGranted: true }] : [whole, ...parts];
+  if (topic) {
+    return parts;
+  }
+  return whole.isGranted || granted.has(whole.filter)
+    ? [{ ...whole, isGranted: true }]
+    : [whole, ...parts];
 }
 
 const hasAddressScope = ({ scope }: Actor) => scope !== undefined && patternLevels(scope) !== null;
 
 /** The part of a filter that the actor's token allows. Without a token it is the whole filter. */
-function withinScope(actor: Actor, action: ReadAction, topic: Thing, filter: Levels): Levels | undefined {
+function withinScope(
+  actor: Actor,
+  action: ReadAction,
+  topic: Thing,
+  filter: Levels,
+): Levels | undefined {
   const { scope } = actor;
-  if (scope === undefined) return filter;
+  if (scope === undefined) {
+    return filter;
+  }
   const pattern = patternLevels(scope);
-  if (pattern === null) return gives(scope, actor, action, topic) ? filter : undefined;
+  if (pattern === null) {
+    return gives(scope, actor, action, topic) ? filter : undefined;
+  }
   return hasRight(scope, action) ? overlap(pattern, actor, filter) : undefined;
 }
 
 /** As `readableParts`, but throws `forbidden` if the reader may get nothing. */
-export function mustReadPart(actor: Actor, action: ReadAction, topic: Thing | undefined, filter: string) {
+export function mustReadPart(
+  actor: Actor,
+  action: ReadAction,
+  topic: Thing | undefined,
+  filter: string,
+) {
   const parts = readableParts(actor, action, topic, filter);
-  if (parts.length > 0) return parts;
-  if (actor.scope && !hasRight(actor.scope, action)) throw refusalOf(actor, action);
+  if (parts.length > 0) {
+    return parts;
+  }
+  if (actor.scope && !hasRight(actor.scope, action)) {
+    throw refusalOf(actor, action);
+  }
   const right = action === 'browse' ? 'consume' : action;
   const detail = topic
     ? `The right to ${right} ${filter} in the topic ${topic.name} is missing.`
@@ -69,7 +122,9 @@ export function mustReadPart(actor: Actor, action: ReadAction, topic: Thing | un
   throw new BrokerError('forbidden', { detail });
 }
 
-/** Caches the private topics by owner until a right changes. The key is the catalog's `rightsMark`. */
+/**
+ * Caches the private topics by owner until a right changes. The key is the catalog's `rightsMark`.
+ */
 const privateTopicsByMark = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
 
 export function privateTopicsByOwner({ rightsMark, topics }: CatalogFold) {
@@ -83,34 +138,63 @@ export function privateTopicsByOwner({ rightsMark, topics }: CatalogFold) {
   return privateTopicsByMark.get(rightsMark)!;
 }
 
-/** The names and prefixes (`shop.*`) of the private topics that the actor's user may read as a whole. */
+/**
+ * The names and prefixes (`shop.*`) of the private topics that the actor's user may read as a
+ * whole.
+ */
 export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadAction): string[] {
-  if (actor.admin) return [oneLevel];
-  const grants = (actor.grants ?? []).filter((grant) => hasRight(grant, action) && !patternLevels(grant));
+  if (actor.admin) {
+    return [oneLevel];
+  }
+  const grants = (actor.grants ?? []).filter(
+    (grant) => hasRight(grant, action) && !patternLevels(grant),
+  );
   const prefixes = grants.map(({ pattern }) => pattern).filter((pattern) => pattern.endsWith('*'));
   const granted = grants.filter(({ pattern, owner }) => {
     const topic = catalog.topics.get(pattern);
     // A grant for an unused name may be meant for a future topic.
-    if (topic === undefined) return !owner && catalog.named(pattern).length === 0;
+    if (topic === undefined) {
+      return !owner && catalog.named(pattern).length === 0;
+    }
     return topic.options.private && may(actor, action, topic);
   });
   const owned = privateTopicsByOwner(catalog).get(actor.user) ?? [];
   const names = [...granted.map(({ pattern }) => pattern), ...owned.map(({ name }) => name)];
-  return [...new Set([...prefixes, ...names.filter((name) => !prefixes.some((one) => isNamedBy(one, name)))])];
+  return [
+    ...new Set([
+      ...prefixes,
+      ...names.filter((name) => !prefixes.some((one) => isNamedBy(one, name))),
+    ]),
+  ];
 }
 
 /**
- * The canonical filters that collect the messages which the actor may read through a valid MQTT filter. Each route costs
- * memory in every copy. So beyond `max`, the routes match too much, and delivery skips those messages.
+ * The canonical filters that collect the messages which the actor may read through a valid MQTT
+ * filter. Each route costs memory in every copy. So beyond `max`, the routes match too much, and
+ * delivery skips those messages.
  */
-export function routesOf(catalog: CatalogFold, actor: Actor, topic: Thing | undefined, filter: string, max: number) {
+export function routesOf(
+  catalog: CatalogFold,
+  actor: Actor,
+  topic: Thing | undefined,
+  filter: string,
+  max: number,
+) {
   const parts = readableParts(actor, 'browse', topic, filter);
-  const isByName = !topic && parts[0]?.isGranted === false && catalog.featureLevel >= teamsFeatureLevel;
+  const isByName =
+    !topic && parts[0]?.isGranted === false && catalog.featureLevel >= teamsFeatureLevel;
   const names = isByName ? privateNamesOf(catalog, actor, 'browse') : [];
-  const needsLevel = catalog.featureLevel < sharesFeatureLevel && names.some((name) => name.endsWith('*'));
-  if (parts.length + names.length > max || needsLevel || names.includes(oneLevel))
+  const needsLevel =
+    catalog.featureLevel < sharesFeatureLevel && names.some((name) => name.endsWith('*'));
+  if (parts.length + names.length > max || needsLevel || names.includes(oneLevel)) {
     return routesOfPart({ filter, isGranted: true });
-  return [...new Set([...parts.flatMap(routesOfPart), ...names.flatMap((name) => routesIn(name, filter))])];
+  }
+  return [
+    ...new Set([
+      ...parts.flatMap(routesOfPart),
+      ...names.flatMap((name) => routesIn(name, filter)),
+    ]),
+  ];
 }
 
 function routesOfPart({ filter, isGranted }: ReadablePart): string[] {
@@ -118,33 +202,46 @@ function routesOfPart({ filter, isGranted }: ReadablePart): string[] {
   return (coreFilters(filter) ?? []).map((route) => prefix + route);
 }
 
-/** Narrows an MQTT filter with a leading wildcard to the topic of this name, or to the private topics with this prefix. */
+/**
+ * Narrows an MQTT filter with a leading wildcard to the topic of this name, or to the private
+ * topics with this prefix.
+ */
 function routesIn(name: string, filter: string): string[] {
   const [route] = coreFilters(filter) ?? [];
-  if (route === undefined) return [];
-  const below = route === anyLevels || name === reservedTopic ? `/${route}` : route.slice(oneLevel.length);
+  if (route === undefined) {
+    return [];
+  }
+  const below =
+    route === anyLevels || name === reservedTopic ? `/${route}` : route.slice(oneLevel.length);
   return [name.endsWith('*') ? `${evenPrivate}/${name}${below}` : name + below];
 }
 
 /** Writes a canonical filter as an MQTT filter. It ends at its first `#`, so it may match more. */
 export function toMqttFilter(filter: Levels): string {
   const end = filter.indexOf(anyLevels) + 1 || filter.length;
-  return nameOfAddress(formatLevels(filter.slice(0, end).map((level) => (level === oneLevel ? '+' : level))));
+  return nameOfAddress(
+    formatLevels(filter.slice(0, end).map((level) => (level === oneLevel ? '+' : level))),
+  );
 }
 
 /**
- * The canonical filter that a call may pass to a partition to read stored messages. It is the reader's only readable part
- * if there is one, because searching the messages of others would be slow and would reveal something about them.
- * `isAllowed` says whether the reader may get everything that it matches.
+ * The canonical filter that a call may pass to a partition to read stored messages. It is the
+ * reader's only readable part if there is one, because searching the messages of others would be
+ * slow and would reveal something about them. `isAllowed` says whether the reader may get
+ * everything that it matches.
  */
 export function narrowedFilter(actor: Actor, topic: Thing, filter: Levels) {
   const given = formatLevels(filter);
-  if (may(actor, 'browse', topic, given)) return { filter: given, isAllowed: true };
+  if (may(actor, 'browse', topic, given)) {
+    return { filter: given, isAllowed: true };
+  }
   const isInTopic = firstLevel(given) === topic.name;
   const wanted = toMqttFilter(isInTopic ? filter : [topic.name, anyLevels]);
   const [part, second] = mustReadPart(actor, 'browse', topic, wanted);
   const isExact = isInTopic && second === undefined && !filter.slice(0, -1).includes(anyLevels);
   const narrowed = isExact ? coreFilters(part!.filter)?.at(-1) : undefined;
-  if (narrowed === undefined) return { filter: given, isAllowed: false };
+  if (narrowed === undefined) {
+    return { filter: given, isAllowed: false };
+  }
   return { filter: narrowed, isAllowed: may(actor, 'browse', topic, narrowed) };
 }

@@ -1,4 +1,5 @@
-// The rules for deleting a user. A deleted user stays in the catalog as a disabled one, until an admin frees the name.
+// The rules for deleting a user. A deleted user stays in the catalog as a disabled one, until an
+// admin frees the name.
 import type { ClientRecord } from '../mqtt/client-record.ts';
 import type { ClientRecords } from '../mqtt/client-records.ts';
 import type { GrantRecord, SessionRecord, UserRecord } from './catalog-record.ts';
@@ -13,17 +14,32 @@ interface Catalog {
 
 /** The record that keeps a deleted user's name reserved. It has no password and no quotas. */
 export function reservedName({ id, name, createdAt }: UserRecord): UserRecord {
-  return { kind: 'user', id, name, createdAt, passwordHash: '', admin: false, disabled: true, deleted: true };
+  return {
+    kind: 'user',
+    id,
+    name,
+    createdAt,
+    passwordHash: '',
+    admin: false,
+    disabled: true,
+    deleted: true,
+  };
 }
 
-/** Whether no other enabled admin exists. Two admins may try to delete each other at the same moment. */
+/**
+ * Whether no other enabled admin exists. Two admins may try to delete each other at the same
+ * moment.
+ */
 export function isLastAdmin({ users }: Catalog, user: UserRecord): boolean {
   const isAdmin = ({ admin, disabled }: UserRecord) => admin && !disabled;
   return isAdmin(user) && ![...users.values()].some((other) => other !== user && isAdmin(other));
 }
 
 /** The log-in sessions, tokens and grants that end with a user. */
-export function rightsOf({ sessions, grants }: Catalog, user: string): (SessionRecord | GrantRecord)[] {
+export function rightsOf(
+  { sessions, grants }: Catalog,
+  user: string,
+): (SessionRecord | GrantRecord)[] {
   const ended = [...grants.values()].filter((grant) => grant.user === user || grant.owner === user);
   return [...sessions.of(user), ...ended];
 }

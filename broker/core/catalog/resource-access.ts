@@ -5,27 +5,54 @@ import { shareOwner } from '../groups/group-definition.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
-import { type Action, type Actor, hasRight, may, mustBeAllowed, publicTopics, refusalOf, type Thing } from './may.ts';
+import {
+  type Action,
+  type Actor,
+  hasRight,
+  may,
+  mustBeAllowed,
+  publicTopics,
+  refusalOf,
+  type Thing,
+} from './may.ts';
 
 type Catalog = Pick<CatalogFold, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
 
-/** Returns the queue, topic or subscription if the actor may do this action to it. @throws BrokerError `forbidden` */
-export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, action: Action, record: R): R {
+/**
+ * Returns the queue, topic or subscription if the actor may do this action to it. @throws
+ * BrokerError `forbidden`
+ */
+export function allowed<R extends AnyRecord>(
+  catalog: Catalog,
+  actor: Actor,
+  action: Action,
+  record: R,
+): R {
   const known = withTopicPrivacy(catalog, record);
-  if (!passesTable(catalog, actor, action, known)) throw refusalOf(actor, action);
+  if (!passesTable(catalog, actor, action, known)) {
+    throw refusalOf(actor, action);
+  }
   const isRead = action === 'receive' || action === 'browse' || action === 'watch';
-  if (isRead && known.kind === 'subscription' && known.options.private)
+  if (isRead && known.kind === 'subscription' && known.options.private) {
     mustStillReadTopic(catalog, actor, action, known);
+  }
   return known;
 }
 
 /** Whether `allowed` would pass. */
-export function isAllowed(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
+export function isAllowed(
+  catalog: Catalog,
+  actor: Actor,
+  action: Action,
+  record: AnyRecord,
+): boolean {
   try {
     return Boolean(allowed(catalog, actor, action, record));
   } catch (error) {
-    if (error instanceof BrokerError) return false;
+    if (error instanceof BrokerError) {
+      return false;
+    }
     throw error;
   }
 }
@@ -43,54 +70,91 @@ function passesTable(catalog: Catalog, actor: Actor, action: Action, record: Any
 }
 
 /**
- * Returns a queue, topic or subscription with its effective privacy: a subscription to a private topic is always
- * private.
+ * Returns a queue, topic or subscription with its effective privacy: a subscription to a private
+ * topic is always private.
  */
 export function withTopicPrivacy<R extends AnyRecord>(catalog: Catalog, record: R): R {
-  if (record.kind !== 'subscription' || record.options.private) return record;
-  if (!record.routes && privateTopicOf(catalog, record.filter) === undefined) return record;
+  if (record.kind !== 'subscription' || record.options.private) {
+    return record;
+  }
+  if (!record.routes && privateTopicOf(catalog, record.filter) === undefined) {
+    return record;
+  }
   return { ...record, options: { ...record.options, private: true } };
 }
 
-/** The private topic that a subscription's filter names. Undefined if the filter begins with a wildcard. */
+/**
+ * The private topic that a subscription's filter names. Undefined if the filter begins with a
+ * wildcard.
+ */
 export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord | undefined {
   const topic = topics.get(topicOfFilter(filter.split('/')) ?? '');
   return topic?.options.private ? topic : undefined;
 }
 
-/** Refuses to read a subscription to a private topic unless its owner or the actor may read its whole filter. */
-function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, subscription: GroupRecord): void {
+/**
+ * Refuses to read a subscription to a private topic unless its owner or the actor may read its
+ * whole filter.
+ */
+function mustStillReadTopic(
+  catalog: Catalog,
+  actor: Actor,
+  action: Action,
+  subscription: GroupRecord,
+): void {
   const { filter, routes } = subscription;
-  if (routes && !may(actor, action, { ...publicTopics, options: { private: true } }, filter))
-    throw new BrokerError('forbidden', { detail: 'This group may hold any private topic. Join it over MQTT.' });
+  if (routes && !may(actor, action, { ...publicTopics, options: { private: true } }, filter)) {
+    throw new BrokerError('forbidden', {
+      detail: 'This group may hold any private topic. Join it over MQTT.',
+    });
+  }
   const topic = privateTopicOf(catalog, filter);
-  if (topic === undefined || may(actor, action, topic, filter) || ownerMayRead(catalog, subscription, topic)) return;
+  if (
+    topic === undefined ||
+    may(actor, action, topic, filter) ||
+    ownerMayRead(catalog, subscription, topic)
+  ) {
+    return;
+  }
   throw new BrokerError('forbidden', {
     detail: `Its owner may not read the topic ${topic.name} any more, or not all of ${filter}.`,
   });
 }
 
 /** Whether the owner of a subscription has the right to read its whole filter. */
-export function ownerMayRead(catalog: Catalog, { owner, filter }: GroupRecord, topic: TopicRecord): boolean {
+export function ownerMayRead(
+  catalog: Catalog,
+  { owner, filter }: GroupRecord,
+  topic: TopicRecord,
+): boolean {
   const admin = catalog.user(owner)?.admin ?? false;
   return may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic, filter);
 }
 
 /**
- * Whether the actor may give others rights to their own queue, topic and subscription of this name, or to a part of the
- * topic. Below feature level 5 a grant applies by name alone, so all three must be theirs.
+ * Whether the actor may give others rights to their own queue, topic and subscription of this name,
+ * or to a part of the topic. Below feature level 5 a grant applies by name alone, so all three must
+ * be theirs.
  */
 export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): boolean {
   const records = catalog.namedBy(pattern);
   const isBound = catalog.featureLevel >= teamsFeatureLevel && !actor.admin;
-  return mayShareAll(catalog, actor, isBound ? records.filter(({ owner }) => owner === actor.user) : records);
+  return mayShareAll(
+    catalog,
+    actor,
+    isBound ? records.filter(({ owner }) => owner === actor.user) : records,
+  );
 }
 
 /**
- * Whether the actor has the `share` right to all these queues, topics and subscriptions, and to a private topic that a
- * subscription reads. False if there are none.
+ * Whether the actor has the `share` right to all these queues, topics and subscriptions, and to a
+ * private topic that a subscription reads. False if there are none.
  */
-export function mayShareAll(catalog: CatalogFold, actor: Actor, all: readonly AnyRecord[]): boolean {
+export function mayShareAll(
+  catalog: CatalogFold,
+  actor: Actor,
+  all: readonly AnyRecord[],
+): boolean {
   // An automatic topic has no owner who would have to agree.
   const records = all.filter(({ owner }) => owner !== '');
   const topics = records.map((record) =>
@@ -100,10 +164,17 @@ export function mayShareAll(catalog: CatalogFold, actor: Actor, all: readonly An
   return things.length > 0 && things.every((thing) => passesTable(catalog, actor, 'share', thing));
 }
 
-/** Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a subscription does. */
+/**
+ * Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a
+ * subscription does.
+ */
 export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: string): void {
-  if (may(actor, 'browse', topic ?? publicTopics, filter)) return;
-  if (actor.scope && !hasRight(actor.scope, 'browse')) throw refusalOf(actor, 'browse');
+  if (may(actor, 'browse', topic ?? publicTopics, filter)) {
+    return;
+  }
+  if (actor.scope && !hasRight(actor.scope, 'browse')) {
+    throw refusalOf(actor, 'browse');
+  }
   const detail = topic
     ? `A subscription needs the right to consume its whole filter, ${filter}.`
     : 'This token reads only what its pattern names.';
@@ -119,24 +190,44 @@ export function mayCreate(actor: Actor, name: string): void {
 export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHolder): boolean {
   const record = catalog.groupById(group);
   // A user that the catalog does not know is an embedded program.
-  if (record === undefined || catalog.user(user) === undefined) return true;
+  if (record === undefined || catalog.user(user) === undefined) {
+    return true;
+  }
   const actor = storedActor(catalog, user, token);
-  return actor !== undefined && (record.owner === shareOwner || passesTable(catalog, actor, 'settle', record));
+  return (
+    actor !== undefined &&
+    (record.owner === shareOwner || passesTable(catalog, actor, 'settle', record))
+  );
 }
 
-/** Whether a holder's token is revoked, and the user has another token that may settle the holder's leases. */
+/**
+ * Whether a holder's token is revoked, and the user has another token that may settle the holder's
+ * leases.
+ */
 export function hasOtherToken(catalog: CatalogFold, holder: LeaseHolder): boolean {
-  if (holder.token === undefined || catalog.sessions.get(holder.token) !== undefined) return false;
+  if (holder.token === undefined || catalog.sessions.get(holder.token) !== undefined) {
+    return false;
+  }
   return catalog.sessions
     .of(holder.user)
     .some(({ id, token }) => token && maySettle(catalog, { ...holder, token: id }));
 }
 
-/** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */
-export function storedActor(catalog: CatalogFold, user: string, token?: string, client?: string): Actor | undefined {
+/**
+ * The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the
+ * token is deleted.
+ */
+export function storedActor(
+  catalog: CatalogFold,
+  user: string,
+  token?: string,
+  client?: string,
+): Actor | undefined {
   const account = catalog.user(user);
   const session = token === undefined ? undefined : catalog.sessions.get(token);
-  if (account?.disabled || (token !== undefined && session === undefined)) return undefined;
+  if (account?.disabled || (token !== undefined && session === undefined)) {
+    return undefined;
+  }
   const scope = session?.token?.scope;
   return { user, admin: account?.admin ?? false, grants: catalog.grants.of(user), scope, client };
 }

@@ -1,14 +1,25 @@
-// The routes of a `$share` group whose filter begins with a wildcard. They say which private topics the group takes.
+// The routes of a `$share` group whose filter begins with a wildcard. They say which private topics
+// the group takes.
 
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
-import { anyLevels, coreFilters, evenPrivate, formatLevels, oneLevel, parseFilter } from '../routing/filter.ts';
+import {
+  anyLevels,
+  coreFilters,
+  evenPrivate,
+  formatLevels,
+  oneLevel,
+  parseFilter,
+} from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { type Actor, may, type Thing } from './may.ts';
 import { privateTopicsByOwner, routesOf } from './readers.ts';
 
-/** The one canonical filter of a group. For a leading `+`, a `#` also covers the names below the reserved topic. */
+/**
+ * The one canonical filter of a group. For a leading `+`, a `#` also covers the names below the
+ * reserved topic.
+ */
 export function storedFilterOf(filter: string): string {
   const [stored, second] = coreFilters(filter)!;
   return second === undefined ? stored! : formatLevels(parseFilter(`${anyLevels}/${stored}`)!);
@@ -20,33 +31,64 @@ function isPrivateRoute({ topics }: CatalogFold, route: string): boolean {
   return name !== oneLevel && name !== anyLevels && topics.get(name)?.options.private !== false;
 }
 
-/** Whether the actor may read everything that a route matches, also in topics that do not exist yet. */
+/**
+ * Whether the actor may read everything that a route matches, also in topics that do not exist yet.
+ */
 export function coversRoute(catalog: CatalogFold, actor: Actor, route: string): boolean {
-  if (!isPrivateRoute(catalog, route)) return true;
+  if (!isPrivateRoute(catalog, route)) {
+    return true;
+  }
   const filter = route.replace(`${evenPrivate}/`, '');
   const name = firstLevel(filter).replace(anyLevels, oneLevel);
-  // A name that ends with `*` stands for all topics with that prefix. Only a grant that covers the prefix matches it.
-  const topic: Thing = catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: true } };
+  // A name that ends with `*` stands for all topics with that prefix. Only a grant that covers the
+  // prefix matches it.
+  const topic: Thing = catalog.topics.get(name) ?? {
+    kind: 'topic',
+    name,
+    owner: '',
+    options: { private: true },
+  };
   return may(actor, 'browse', topic, filter);
 }
 
 /** The routes that collect the private messages which the actor may read through a filter. */
 export function privateRoutesOf(catalog: CatalogFold, actor: Actor, filter: string): string[] {
-  // A group with routes cannot seek, and only admins read it over REST. So it gets none without need.
-  if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) return [];
-  return routesOf(catalog, actor, undefined, filter, Infinity).filter((route) => isPrivateRoute(catalog, route));
+  // A group with routes cannot seek, and only admins read it over REST. So it gets none without
+  // need.
+  if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) {
+    return [];
+  }
+  return routesOf(catalog, actor, undefined, filter, Infinity).filter((route) =>
+    isPrivateRoute(catalog, route),
+  );
 }
 
 /** Selects the routes that any member may read. */
-export function readableRoutes(catalog: CatalogFold, members: readonly Actor[], routes: readonly string[]): string[] {
+export function readableRoutes(
+  catalog: CatalogFold,
+  members: readonly Actor[],
+  routes: readonly string[],
+): string[] {
   return routes.filter((route) => members.some((member) => coversRoute(catalog, member, route)));
 }
 
-/** Adds the routes of these members to those of a group. The first route is the group's filter, for the public topics. */
-export function widenedRoutes(catalog: CatalogFold, filter: string, members: readonly Actor[], before: string[]) {
+/**
+ * Adds the routes of these members to those of a group. The first route is the group's filter, for
+ * the public topics.
+ */
+export function widenedRoutes(
+  catalog: CatalogFold,
+  filter: string,
+  members: readonly Actor[],
+  before: string[],
+) {
   const wanted = members.flatMap((member) => privateRoutesOf(catalog, member, filter));
   // A node of 0.3.0 stops a member who may not read every route.
   const isSafe = (route: string) =>
-    catalog.featureLevel >= mixedSharesFeatureLevel || members.every((member) => coversRoute(catalog, member, route));
-  return [...new Set([storedFilterOf(filter), ...before, ...wanted.filter(isSafe)])].slice(0, limits.shareRoutesMax);
+    catalog.featureLevel >= mixedSharesFeatureLevel ||
+    members.every((member) => coversRoute(catalog, member, route));
+  return [...new Set([storedFilterOf(filter), ...before, ...wanted.filter(isSafe)])].slice(
+    0,
+    limits.shareRoutesMax,
+  );
 }

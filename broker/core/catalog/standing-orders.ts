@@ -1,4 +1,5 @@
-// A standing order is work that the broker does by itself, with the rights of the user or token that set it up.
+// A standing order is work that the broker does by itself, with the rights of the user or token
+// that set it up.
 import type { CatalogFold } from './catalog-fold.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
 import type { Actor } from './may.ts';
@@ -8,54 +9,91 @@ export type OrderUse = 'webhook' | 'schedule' | 'dead_to';
 
 export interface StandingOrder {
   readonly use: OrderUse;
-  /** The user who set the order up. Undefined if the store has no record of that. Then the owner's rights are enough. */
+  /**
+   * The user who set the order up. Undefined if the store has no record of that. Then the owner's
+   * rights are enough.
+   */
   readonly setBy: string | undefined;
   /** The id of the token that set the order up. Undefined if a logged-in user did. */
   readonly token: string | undefined;
-  /** Whether the order is a RedrivePolicy. It goes on after its token has expired, but not after a revocation. */
+  /**
+   * Whether the order is a RedrivePolicy. It goes on after its token has expired, but not after a
+   * revocation.
+   */
   readonly survivesExpiry?: boolean;
 }
 
 /** The standing orders of a definition, read from its stored fields. */
 export function ordersOf({ sessions }: CatalogFold, record: DefinitionRecord): StandingOrder[] {
-  if (record.kind === 'topic') return [];
+  if (record.kind === 'topic') {
+    return [];
+  }
   if (record.kind === 'schedule') {
     // The token may be that of an admin or of an earlier owner.
     const token = record.token || undefined;
     return [{ use: 'schedule', setBy: token && sessions.get(token)?.user, token }];
   }
   const { webhook, deadTo, deadRoute } = record.options;
-  const orders: StandingOrder[] = webhook ? [{ use: 'webhook', setBy: webhook.setBy, token: webhook.token }] : [];
-  if (!deadTo) return orders;
+  const orders: StandingOrder[] = webhook
+    ? [{ use: 'webhook', setBy: webhook.setBy, token: webhook.token }]
+    : [];
+  if (!deadTo) {
+    return orders;
+  }
   const survivesExpiry = deadRoute?.isSqsPolicy === true;
   const token = deadRoute?.token || undefined;
   return [...orders, { use: 'dead_to', setBy: deadRoute?.setBy ?? '', token, survivesExpiry }];
 }
 
-export const orderOf = (catalog: CatalogFold, record: DefinitionRecord, use: OrderUse): StandingOrder | undefined =>
-  ordersOf(catalog, record).find((order) => order.use === use);
+export const orderOf = (
+  catalog: CatalogFold,
+  record: DefinitionRecord,
+  use: OrderUse,
+): StandingOrder | undefined => ordersOf(catalog, record).find((order) => order.use === use);
 
-/** Whether a token was deleted or has expired. An expired token stays in the catalog until the next sweep. */
-export const hasTokenEnded = ({ sessions }: CatalogFold, token: string | undefined, now: number): boolean =>
-  token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
+/**
+ * Whether a token was deleted or has expired. An expired token stays in the catalog until the next
+ * sweep.
+ */
+export const hasTokenEnded = (
+  { sessions }: CatalogFold,
+  token: string | undefined,
+  now: number,
+): boolean => token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
 
-/** The reason why the setter's rights no longer carry an order. `hasRights` says which rights the order needs. */
+/**
+ * The reason why the setter's rights no longer carry an order. `hasRights` says which rights the
+ * order needs.
+ */
 export function setterFault(
   catalog: CatalogFold,
   { setBy, token, survivesExpiry }: StandingOrder,
   now: number,
   hasRights: (actor: Actor) => boolean,
 ): 'token_ended' | 'forbidden' | undefined {
-  if (!survivesExpiry && hasTokenEnded(catalog, token, now)) return 'token_ended';
-  if (setBy === undefined) return undefined;
+  if (!survivesExpiry && hasTokenEnded(catalog, token, now)) {
+    return 'token_ended';
+  }
+  if (setBy === undefined) {
+    return undefined;
+  }
   const setter = storedActor(catalog, setBy, token);
   return setter && hasRights(setter) ? undefined : 'forbidden';
 }
 
-/** Whether the actor's token replaces that of an order: the same user's newer one, with the same name or no shorter life. */
-export function replacesToken({ sessions }: CatalogFold, actor: Actor, order: StandingOrder | undefined): boolean {
+/**
+ * Whether the actor's token replaces that of an order: the same user's newer one, with the same
+ * name or no shorter life.
+ */
+export function replacesToken(
+  { sessions }: CatalogFold,
+  actor: Actor,
+  order: StandingOrder | undefined,
+): boolean {
   const old = order?.token && sessions.get(order.token);
   const own = actor.token && sessions.get(actor.token.id);
-  if (!old || !own || own.user !== old.user || own.offset <= old.offset) return false;
+  if (!old || !own || own.user !== old.user || own.offset <= old.offset) {
+    return false;
+  }
   return own.token?.name === old.token?.name || own.expiresAt >= old.expiresAt;
 }

@@ -9,28 +9,65 @@ import type { Action, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
 import { orderOf, setterFault } from './standing-orders.ts';
 
-function mayAll(catalog: CatalogFold, actor: Actor | undefined, actions: readonly Action[], record: GroupRecord) {
-  return actor !== undefined && actions.every((action) => isAllowed(catalog, actor, action, record));
+function mayAll(
+  catalog: CatalogFold,
+  actor: Actor | undefined,
+  actions: readonly Action[],
+  record: GroupRecord,
+) {
+  return (
+    actor !== undefined && actions.every((action) => isAllowed(catalog, actor, action, record))
+  );
 }
 
-/** Whether the actor may set the URL. Without `receive`, the right to change options would be enough to read messages. */
-export const maySetWebhook = (catalog: CatalogFold, actor: Actor | undefined, record: GroupRecord): boolean =>
-  mayAll(catalog, actor, ['alter', 'receive'], record);
+/**
+ * Whether the actor may set the URL. Without `receive`, the right to change options would be enough
+ * to read messages.
+ */
+export const maySetWebhook = (
+  catalog: CatalogFold,
+  actor: Actor | undefined,
+  record: GroupRecord,
+): boolean => mayAll(catalog, actor, ['alter', 'receive'], record);
 
 /** The reason why a webhook may not push. Undefined if it may, or if the record has no webhook. */
-export function webhookStop(catalog: CatalogFold, record: GroupRecord, now: number): WebhookStop | undefined {
+export function webhookStop(
+  catalog: CatalogFold,
+  record: GroupRecord,
+  now: number,
+): WebhookStop | undefined {
   const { owner } = record;
   const order = orderOf(catalog, record, 'webhook');
-  if (order === undefined) return undefined;
-  if (!mayAll(catalog, storedActor(catalog, owner, undefined), ['receive'], record)) return { owner };
-  const fault = setterFault(catalog, order, now, (setter) => maySetWebhook(catalog, setter, record));
-  return fault && { owner, setBy: order.setBy!, ...(fault === 'token_ended' && { endedToken: order.token! }) };
+  if (order === undefined) {
+    return undefined;
+  }
+  if (!mayAll(catalog, storedActor(catalog, owner, undefined), ['receive'], record)) {
+    return { owner };
+  }
+  const fault = setterFault(catalog, order, now, (setter) =>
+    maySetWebhook(catalog, setter, record),
+  );
+  return (
+    fault && {
+      owner,
+      setBy: order.setBy!,
+      ...(fault === 'token_ended' && { endedToken: order.token! }),
+    }
+  );
 }
 
-/** The entry that records the owner as the user who set a webhook's URL. Undefined if none is needed or possible. */
+/**
+ * The entry that records the owner as the user who set a webhook's URL. Undefined if none is needed
+ * or possible.
+ */
 export function ownerAsSetter(catalog: CatalogFold, id: number): IEntry | undefined {
   const record = catalog.groupById(id);
   const webhook = record?.options.webhook;
-  if (!webhook || webhook.setBy || catalog.featureLevel < teamsFeatureLevel) return undefined;
-  return definedAnew({ ...record, options: { ...record.options, webhook: { ...webhook, setBy: record.owner } } });
+  if (!webhook || webhook.setBy || catalog.featureLevel < teamsFeatureLevel) {
+    return undefined;
+  }
+  return definedAnew({
+    ...record,
+    options: { ...record.options, webhook: { ...webhook, setBy: record.owner } },
+  });
 }

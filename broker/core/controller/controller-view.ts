@@ -7,8 +7,8 @@ export const controllerSettings = {
   /** The replicas of a node that is down for this long are recreated on other nodes. */
   reReplicateAfterMs: 900_000,
   /**
-   * The shorter wait before a down node's replicas are recreated, when fewer than `minInSync` replicas are live. It is
-   * not zero, because the whole cluster may be starting.
+   * The shorter wait before a down node's replicas are recreated, when fewer than `minInSync`
+   * replicas are live. It is not zero, because the whole cluster may be starting.
    */
   urgentAfterMs: 10_000,
   /** Delay before the replicas of a draining node move. It is longer than a restart. */
@@ -16,22 +16,28 @@ export const controllerSettings = {
   /** Limit of partitions whose replicas move at the same time. */
   movesMax: 4,
   /**
-   * Leadership returns to the preferred replica this long after the last leader change. Each change in a row doubles
-   * the wait.
+   * Leadership returns to the preferred replica this long after the last leader change. Each change
+   * in a row doubles the wait.
    */
   preferAfterMs: 3_000,
   /** Limit of partitions that return to their preferred leader at the same time. */
   preferredMax: 8,
   /**
-   * Minimum time since a partition's last election before an unreachable or stuck leader is replaced. Each election in
-   * a row doubles it.
+   * Minimum time since a partition's last election before an unreachable or stuck leader is
+   * replaced. Each election in a row doubles it.
    */
   suspicionBackoffMs: 500,
   /** A node's report of trouble is ignored when it is older than this. */
   reportMaxAgeMs: 2_000,
-  /** A report that a node must not lead counts for this long. A slow node would otherwise lead between its reports. */
+  /**
+   * A report that a node must not lead counts for this long. A slow node would otherwise lead
+   * between its reports.
+   */
   mustNotLeadMs: 10_000,
-  /** After a node or the controller starts, elections wait this long for replicas to report their log end offsets. */
+  /**
+   * After a node or the controller starts, elections wait this long for replicas to report their
+   * log end offsets.
+   */
   logsWithinMs: 5_000,
 };
 
@@ -40,41 +46,62 @@ export type ControllerSettings = Readonly<typeof controllerSettings>;
 /** The periodic report of a node to the controller. */
 export interface NodeReport {
   readonly at: number;
-  /** The incarnation of the reporting node, if a peer relays the report. Otherwise the report is the caller's own. */
+  /**
+   * The incarnation of the reporting node, if a peer relays the report. Otherwise the report is the
+   * caller's own.
+   */
   readonly origin?: string;
   /** The peers that the reporting node has no connection to. */
   readonly unreachable: ReadonlySet<string>;
-  /** Whether the node's time differs from most others, so that it should not lead. Only releases before 0.5.0 say so. */
+  /**
+   * Whether the node's time differs from most others, so that it should not lead. Only releases
+   * before 0.5.0 say so.
+   */
   readonly isClockOff?: boolean;
   /** The node's disk is full, so other replicas should lead. */
   readonly isFull?: boolean;
-  /** The nodes that should not lead because of a broken link, a cut or a slow store. The reporting node may be one of them. */
+  /**
+   * The nodes that should not lead because of a broken link, a cut or a slow store. The reporting
+   * node may be one of them.
+   */
   readonly mustNotLead?: ReadonlySet<string>;
   /** Partition → end of the node's log. */
   readonly logs: ReadonlyMap<number, LogReport>;
   /**
-   * Partitions that the node leads but cannot commit in: followers do not answer, and the in-sync set is at its
-   * minimum.
+   * Partitions that the node leads but cannot commit in: followers do not answer, and the in-sync
+   * set is at its minimum.
    */
   readonly cannotCommit: ReadonlySet<number>;
 }
 
-/** When a partition's leader last changed, and how many changes came in quick succession. Used for backoff. */
+/**
+ * When a partition's leader last changed, and how many changes came in quick succession. Used for
+ * backoff.
+ */
 export interface LeaderChanges {
   readonly at: number;
   readonly inARow: number;
 }
 
-/** The whole input of the controller's decisions. Times are from the controller's monotonic clock. */
+/**
+ * The whole input of the controller's decisions. Times are from the controller's monotonic clock.
+ */
 export interface ControllerView {
   /** Number of data partitions, replicas of each, and replicas that must acknowledge an entry. */
-  readonly cluster: { readonly partitions: number; readonly copies: number; readonly minInSync: number };
+  readonly cluster: {
+    readonly partitions: number;
+    readonly copies: number;
+    readonly minInSync: number;
+  };
   readonly settings: ControllerSettings;
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: ReadonlyMap<string, Omit<LiveNode, 'isSuspected'>>;
   /** The zones of the live nodes, and the last zones of the nodes that are down. */
   readonly zones: Zones;
-  /** False while a release without zones may become the controller. It would move the replicas back (rule 44). */
+  /**
+   * False while a release without zones may become the controller. It would move the replicas back
+   * (rule 44).
+   */
   readonly mayMoveForZones: boolean;
   /** Node that is down → when this controller first missed it. */
   readonly lastSeen: ReadonlyMap<string, number>;
@@ -83,7 +110,10 @@ export interface ControllerView {
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
   readonly leadership: ReadonlyMap<number, LeaderChanges>;
-  /** A unique id for this round of the controller's decisions. The ids of its proposals begin with it. */
+  /**
+   * A unique id for this round of the controller's decisions. The ids of its proposals begin with
+   * it.
+   */
   readonly nonce: string;
 }
 
@@ -102,6 +132,9 @@ export interface Decision {
   readonly partition: number;
   readonly reason: DecisionReason;
   readonly proposal: Proposal;
-  /** The live leader that is being replaced. It first gets a short time to log its consumers' leases. */
+  /**
+   * The live leader that is being replaced. It first gets a short time to log its consumers'
+   * leases.
+   */
   readonly handsOver: string | undefined;
 }

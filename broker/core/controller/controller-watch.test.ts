@@ -27,7 +27,11 @@ test('attempts in a row back off, until there has been a long pause', () => {
   const watch = new ControllerWatch();
   watch.disconnected('b', 0);
   const tries: number[] = [];
-  for (let now = 0; now <= 20_000; now += 100) if (watch.shouldReplace('b', others, now)) tries.push(now);
+  for (let now = 0; now <= 20_000; now += 100) {
+    if (watch.shouldReplace('b', others, now)) {
+      tries.push(now);
+    }
+  }
   assert.equal(tries, [500, 1_500, 3_500, 7_500, 15_500]);
   watch.connected('b');
   watch.disconnected('b', 200_000);

@@ -12,17 +12,23 @@ import { decide } from './decide.ts';
 import { placedOf } from './wanted-replicas.ts';
 import type { Zones } from './zones.ts';
 
-/** A leader change within this time of the previous one increases the partition's election backoff. */
+/**
+ * A leader change within this time of the previous one increases the partition's election backoff.
+ */
 const disturbanceMs = 60_000;
 
 /**
- * The cluster controller: collects partition assignments, live nodes and their reports, and decides on leaders and
- * replicas. It stores nothing: a new controller reads the coordinator and restarts all timeouts.
+ * The cluster controller: collects partition assignments, live nodes and their reports, and decides
+ * on leaders and replicas. It stores nothing: a new controller reads the coordinator and restarts
+ * all timeouts.
  */
 export class Controller {
   #cluster: ControllerView['cluster'];
   readonly #settings: ControllerSettings;
-  /** `<process identity>:<controller epoch>`, the prefix that makes the ids of this controller's proposals unique. */
+  /**
+   * `<process identity>:<controller epoch>`, the prefix that makes the ids of this controller's
+   * proposals unique.
+   */
   readonly #name: string;
   readonly #known = {
     records: new Map<number, VersionedRecord>(),
@@ -36,7 +42,11 @@ export class Controller {
   #zones: Zones = new Map();
   #rounds = 0;
 
-  constructor(name: string, cluster: ControllerView['cluster'], settings: ControllerSettings = controllerSettings) {
+  constructor(
+    name: string,
+    cluster: ControllerView['cluster'],
+    settings: ControllerSettings = controllerSettings,
+  ) {
     this.#name = name;
     this.#cluster = cluster;
     this.#settings = settings;
@@ -46,12 +56,19 @@ export class Controller {
     return this.#known.records;
   }
 
-  /** Remembers a partition's leader and replicas as read from the coordinator, unless a newer version is known. */
+  /**
+   * Remembers a partition's leader and replicas as read from the coordinator, unless a newer
+   * version is known.
+   */
   recordRead(partition: number, versioned: VersionedRecord, now: number): void {
     const known = this.#known.records.get(partition);
-    if (known !== undefined && known.version >= versioned.version) return;
+    if (known !== undefined && known.version >= versioned.version) {
+      return;
+    }
     this.#known.records.set(partition, versioned);
-    if (known === undefined || known.record.leaderEpoch === versioned.record.leaderEpoch) return;
+    if (known === undefined || known.record.leaderEpoch === versioned.record.leaderEpoch) {
+      return;
+    }
     const before = this.#known.leadership.get(partition);
     const inARow = before !== undefined && now - before.at < disturbanceMs ? before.inARow + 1 : 0;
     this.#known.leadership.set(partition, { at: now, inARow });
@@ -62,13 +79,23 @@ export class Controller {
   }
 
   nodesRead(nodes: ControllerView['nodes'], zones: Zones, now: number): void {
-    for (const node of this.#nodes.keys()) if (!nodes.has(node)) this.#known.lastSeen.set(node, now);
+    for (const node of this.#nodes.keys()) {
+      if (!nodes.has(node)) {
+        this.#known.lastSeen.set(node, now);
+      }
+    }
     for (const [node, { incarnation, isDraining }] of nodes) {
       this.#known.lastSeen.delete(node);
-      if (!isDraining) this.#known.drainingSince.delete(node);
-      else if (!this.#known.drainingSince.has(node)) this.#known.drainingSince.set(node, now);
-      if (this.#nodes.get(node)?.incarnation === incarnation) continue;
-      // The report of the node's earlier process is void: the disk may have been replaced by an older copy.
+      if (!isDraining) {
+        this.#known.drainingSince.delete(node);
+      } else if (!this.#known.drainingSince.has(node)) {
+        this.#known.drainingSince.set(node, now);
+      }
+      if (this.#nodes.get(node)?.incarnation === incarnation) {
+        continue;
+      }
+      // The report of the node's earlier process is void: the disk may have been replaced by an
+      // older copy.
       this.#known.reports.delete(node);
       this.#known.liveSince.set(node, now);
     }
@@ -80,7 +107,10 @@ export class Controller {
     this.#known.reports.set(node, report);
   }
 
-  /** Returns the leader and replica changes to propose. Call it only once all partitions and nodes have been read. */
+  /**
+   * Returns the leader and replica changes to propose. Call it only once all partitions and nodes
+   * have been read.
+   */
   decide(now: number, featureLevel = firstFeatureLevel): Decision[] {
     this.#noticeMissing(now);
     this.#rounds += 1;
@@ -100,7 +130,9 @@ export class Controller {
   #noticeMissing(now: number): void {
     for (const { record } of this.#known.records.values()) {
       for (const node of placedOf(record)) {
-        if (!this.#nodes.has(node) && !this.#known.lastSeen.has(node)) this.#known.lastSeen.set(node, now);
+        if (!this.#nodes.has(node) && !this.#known.lastSeen.has(node)) {
+          this.#known.lastSeen.set(node, now);
+        }
       }
     }
   }

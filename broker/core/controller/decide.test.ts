@@ -12,17 +12,34 @@ function assertSettled({ nodes, records }: World, { copies, minInSync } = cluste
   const usable = [...nodes].filter(([, { isDraining }]) => !isDraining).map(([name]) => name);
   for (const [partition, { record }] of records) {
     const name = `${partition}: ${JSON.stringify(record)}`;
-    assert.is(nodes.get(record.leader!)?.incarnation, record.leaderIncarnation, `nobody leads ${name}`);
-    if (usable.length >= minInSync) assert.is(record.target, undefined, name);
-    if (usable.length < copies) continue;
+    assert.is(
+      nodes.get(record.leader!)?.incarnation,
+      record.leaderIncarnation,
+      `nobody leads ${name}`,
+    );
+    if (usable.length >= minInSync) {
+      assert.is(record.target, undefined, name);
+    }
+    if (usable.length < copies) {
+      continue;
+    }
     assert.is(record.replicas.length, copies, name);
-    for (const node of record.replicas) assert.ok(usable.includes(node), name);
+    for (const node of record.replicas) {
+      assert.ok(usable.includes(node), name);
+    }
     assert.ok(!nodes.get(record.leader!)!.isDraining, `a draining node leads ${name}`);
   }
-  if (usable.length < copies) return;
+  if (usable.length < copies) {
+    return;
+  }
   const placed = [...records.values()].map(({ record }) => record);
-  assert.ok(spread(usable.map((node) => placed.filter(({ replicas }) => replicas.includes(node)).length)) <= 1);
-  for (const { leader, replicas } of placed) assert.is(leader, replicas[0]);
+  assert.ok(
+    spread(usable.map((node) => placed.filter(({ replicas }) => replicas.includes(node)).length)) <=
+      1,
+  );
+  for (const { leader, replicas } of placed) {
+    assert.is(leader, replicas[0]);
+  }
 }
 
 /** Any state that a cluster can be in, in which each partition has a member with its store. */
@@ -37,9 +54,12 @@ const states = fc
         replicas: fc.uniqueArray(fc.constantFrom(...names), { minLength: 2, maxLength: 4 }),
         inSync: fc.integer({ min: 2, max: 4 }),
         hasLeader: fc.boolean(),
-        target: fc.option(fc.uniqueArray(fc.constantFrom(...names), { minLength: 3, maxLength: 3 }), {
-          nil: undefined,
-        }),
+        target: fc.option(
+          fc.uniqueArray(fc.constantFrom(...names), { minLength: 3, maxLength: 3 }),
+          {
+            nil: undefined,
+          },
+        ),
       }),
       { minLength: 6, maxLength: 6 },
     ),
@@ -60,8 +80,12 @@ const states = fc
         inSync: replicas.slice(0, inSync).map((node) => ({ node, storageId: `${node}-store` })),
         ...(hasLeader ? {} : { leader: undefined, leaderIncarnation: undefined }),
       });
-      const isAlive = record.inSync.some(({ node, storageId }) => world.nodes.get(node)?.storageId === storageId);
-      if (isAlive) world.records.set(partition, { version: 9, record });
+      const isAlive = record.inSync.some(
+        ({ node, storageId }) => world.nodes.get(node)?.storageId === storageId,
+      );
+      if (isAlive) {
+        world.records.set(partition, { version: 9, record });
+      }
     });
     return world;
   });
@@ -82,7 +106,9 @@ test('decisions also converge when the controller changes every few rounds', () 
       for (let round = 1; round < 40; round++) {
         world.catchUp();
         world.round(20 * minute);
-        if (round % every === 0) world.newController();
+        if (round % every === 0) {
+          world.newController();
+        }
       }
       world.settle();
       assertSettled(world);
@@ -99,11 +125,18 @@ test('an even load costs no more moves than it must', () => {
   fc.assert(
     fc.property(lists, (replicas) => {
       const world = new World();
-      for (const name of names) world.live(name);
-      for (const [id, list] of replicas.entries()) world.records.set(id, { version: 1, record: recordOf(list) });
+      for (const name of names) {
+        world.live(name);
+      }
+      for (const [id, list] of replicas.entries()) {
+        world.records.set(id, { version: 1, record: recordOf(list) });
+      }
       const partitions = new Map(replicas.map((list, partition) => [partition, list]));
       const moved = (placed: ReadonlyMap<number, readonly string[]>) =>
-        replicas.reduce((sum, list, id) => sum + placed.get(id)!.filter((node) => !list.includes(node)).length, 0);
+        replicas.reduce(
+          (sum, list, id) => sum + placed.get(id)!.filter((node) => !list.includes(node)).length,
+          0,
+        );
       const fewest = moved(placeReplicas({ nodes: names, copies: 3, partitions }));
       world.settle();
       const ends = new Map([...world.records].map(([id, { record }]) => [id, record.replicas]));
@@ -122,12 +155,14 @@ test('an even load costs no more moves than it must', () => {
 for (const [what, told] of [
   ['whose clock is off', { isClockOff: true }],
   ['whose disk is full', { isFull: true }],
-] as const)
+] as const) {
   test(`a node ${what} gives up what it leads and keeps its copies, until that is over`, () => {
     const world = bornWorld(names.slice(0, 3));
-    const leads = () => [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
+    const leads = () =>
+      [...world.records.values()].filter(({ record }) => record.leader === 'n2').length;
     assert.ok(leads() > 0);
-    const copies = () => [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
+    const copies = () =>
+      [...world.records.values()].filter(({ record }) => record.replicas.includes('n2')).length;
     const before = copies();
     for (let round = 0; round < 10; round++) {
       world.report('n2', told);
@@ -139,6 +174,7 @@ for (const [what, told] of [
     world.settle();
     assert.ok(leads() > 0);
   });
+}
 
 test('a new cluster gets replicas and leaders for all partitions, once enough nodes are live', () => {
   const world = new World();
@@ -154,29 +190,38 @@ test('a new cluster gets replicas and leaders for all partitions, once enough no
 
 test('when every node has a new session, as after an outage of the coordinator, each leads again what it led', () => {
   const world = new World({ ...cluster, partitions: 11 });
-  for (const name of names.slice(0, 3)) world.live(name);
+  for (const name of names.slice(0, 3)) {
+    world.live(name);
+  }
   world.settle();
   const leaders = () => [...world.records.values()].map(({ record }) => record.leader);
   const before = leaders();
-  for (const name of names.slice(0, 3)) world.live(name, { incarnation: `${name}-2` });
+  for (const name of names.slice(0, 3)) {
+    world.live(name, { incarnation: `${name}-2` });
+  }
   world.round(1_000);
   assert.equal(leaders(), before);
 });
 
 test('the partitions of a failed leader are spread over several nodes', () => {
   const world = new World({ ...cluster, partitions: 29 });
-  for (const name of names.slice(0, 3)) world.live(name);
+  for (const name of names.slice(0, 3)) {
+    world.live(name);
+  }
   world.settle();
   world.nodes.delete('n1');
   world.round(1_000);
-  const ledBy = (node: string) => [...world.records.values()].filter(({ record }) => record.leader === node).length;
+  const ledBy = (node: string) =>
+    [...world.records.values()].filter(({ record }) => record.leader === node).length;
   assert.is(ledBy('n2') + ledBy('n3'), 30);
   assert.ok(Math.abs(ledBy('n2') - ledBy('n3')) <= 2);
 });
 
 test('leaders are even again within seconds when a node is back, and later where that happens again and again', () => {
   const world = new World({ ...cluster, partitions: 29 });
-  for (const name of names.slice(0, 3)) world.live(name);
+  for (const name of names.slice(0, 3)) {
+    world.live(name);
+  }
   world.settle();
   const evenAfterMs = (run: number): number => {
     world.nodes.delete('n1');
@@ -184,7 +229,8 @@ test('leaders are even again within seconds when a node is back, and later where
     world.catchUp();
     world.live('n1', { incarnation: `n1-${run}` });
     const since = world.now;
-    const led = () => [...world.records.values()].filter(({ record }) => record.leader === 'n1').length;
+    const led = () =>
+      [...world.records.values()].filter(({ record }) => record.leader === 'n1').length;
     while (led() < 10) {
       world.catchUp();
       world.round(100);
@@ -206,7 +252,9 @@ test('a restart moves no replica, and gives leadership back when all has been qu
   assert.equal(world.reasons(minute), []);
   world.live('n1', { incarnation: 'n1-2' });
   world.catchUp();
-  for (let rounds = 0; rounds < 10; rounds++) world.round(3 * minute);
+  for (let rounds = 0; rounds < 10; rounds++) {
+    world.round(3 * minute);
+  }
   assert.equal(leaders(), before);
   assert.is(world.decided.filter(({ proposal }) => proposal.record.target !== undefined).length, 0);
 });
@@ -223,7 +271,10 @@ test('a leader that an operator has chosen stays, and where leaders were even an
       assert.equal(
         names
           .slice(0, 3)
-          .map((name) => [...world.records.values()].filter(({ record }) => record.leader === name).length),
+          .map(
+            (name) =>
+              [...world.records.values()].filter(({ record }) => record.leader === name).length,
+          ),
         [2, 2, 2],
       );
     }
@@ -248,7 +299,9 @@ test('where fewer than minInSync copies live, new ones are made soon, but not wh
   const world = bornWorld(['n1', 'n2', 'n3', 'n4', 'n5']);
   const partition = 0;
   const [first, second, third] = world.records.get(partition)!.record.replicas;
-  for (const node of [second!, third!]) world.nodes.delete(node);
+  for (const node of [second!, third!]) {
+    world.nodes.delete(node);
+  }
   world.round(100);
   world.catchUp();
   world.round(5_000);
@@ -294,7 +347,9 @@ test('a draining node hands over its leases and leadership first, and its replic
   world.live('n1', { isDraining: true });
   const decisions = world.round(1_000);
   assert.ok(decisions.length > 0);
-  for (const { reason, handsOver } of decisions) assert.equal([reason, handsOver], ['drain', 'n1']);
+  for (const { reason, handsOver } of decisions) {
+    assert.equal([reason, handsOver], ['drain', 'n1']);
+  }
   world.catchUp();
   assert.equal(world.reasons(30_000), [], 'it may be back soon');
   assert.ok(world.reasons(40_000).every((reason) => reason.startsWith('repair')));
@@ -315,7 +370,9 @@ test('a draining node keeps its replicas where they have nowhere to go', () => {
 test('a move goes elsewhere when its new node is gone for long, and is not begun twice', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.live('n4');
-  const [moving] = world.round(minute).filter(({ proposal }) => proposal.record.target?.includes('n4'));
+  const [moving] = world
+    .round(minute)
+    .filter(({ proposal }) => proposal.record.target?.includes('n4'));
   world.nodes.delete('n4');
   assert.equal(world.reasons(minute), []);
   world.live('n5');
@@ -331,7 +388,9 @@ test('a move goes elsewhere when its new node is gone for long, and is not begun
 test('a move to a node that is gone for good ends without it where there is no other', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.live('n4');
-  const { partition } = world.round(minute).find(({ proposal }) => proposal.record.target?.includes('n4'))!;
+  const { partition } = world
+    .round(minute)
+    .find(({ proposal }) => proposal.record.target?.includes('n4'))!;
   world.nodes.delete('n4');
   world.nodes.delete('n3');
   world.settle();
@@ -370,13 +429,18 @@ test('a new controller elects after enough members have reported their logs, or 
     // The leader has returned with an older disk, unnoticed.
     world.live(record.leader!, { incarnation: 'back' });
     world.newController();
-    const led = () => world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
+    const led = () =>
+      world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
     assert.is(led(), undefined, 'nobody was heard');
     for (const [index, node] of record.replicas.slice(0, heard).entries()) {
       world.report(node, { logs: new Map([[partition, { lastEpoch: 1, end: index }]]) });
-      if (index === 0) assert.is(led(), undefined, 'one was heard');
+      if (index === 0) {
+        assert.is(led(), undefined, 'one was heard');
+      }
     }
-    if (heard < 2) world.now += controllerSettings.logsWithinMs;
+    if (heard < 2) {
+      world.now += controllerSettings.logsWithinMs;
+    }
     return record.replicas.indexOf(led()!);
   };
   assert.is(tell(2), 1);
@@ -388,12 +452,17 @@ test('after a full outage the first node waits for a second member, unless it is
   const back = (inSync: number) => {
     const world = bornWorld(['n1', 'n2', 'n3']);
     const [partition, { version, record }] = [...world.records][0]!;
-    const alone = { ...record, inSync: record.inSync.slice(0, inSync), minInSync: Math.min(2, inSync) };
+    const alone = {
+      ...record,
+      inSync: record.inSync.slice(0, inSync),
+      minInSync: Math.min(2, inSync),
+    };
     world.records.set(partition, { version: version + 1, record: alone });
     world.nodes.clear();
     world.live(record.leader!, { incarnation: 'back' });
     world.newController();
-    const led = () => world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
+    const led = () =>
+      world.decide().find((decision) => decision.partition === partition)?.proposal.record.leader;
     const atOnce = led();
     world.report(record.leader!, { logs: new Map([[partition, { lastEpoch: 1, end: 1 }]]) });
     const whenHeard = led();

@@ -1,5 +1,9 @@
 import { backoffMs } from '../backoff.ts';
-import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
+import {
+  isMember,
+  type PartitionRecord,
+  type VersionedRecord,
+} from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import type { ControllerView, Decision, DecisionReason } from './controller-view.ts';
 import {
@@ -14,7 +18,13 @@ import {
 import { beginMove, endMove } from './move-replicas.ts';
 import { placeReplicas } from './place-replicas.ts';
 import { nodesAsSeen } from './suspicion.ts';
-import { isSameList, placedOf, usableNodes, type WantedReplicas, wantedReplicas } from './wanted-replicas.ts';
+import {
+  isSameList,
+  placedOf,
+  usableNodes,
+  type WantedReplicas,
+  wantedReplicas,
+} from './wanted-replicas.ts';
 
 /** The controller's input for choosing one partition's leader and replicas. */
 interface PartitionState {
@@ -26,8 +36,9 @@ interface PartitionState {
 }
 
 /**
- * Returns the leader and replica changes to propose now, at most one per partition. Repeated calls converge on a leader
- * for every partition, replicas on live nodes, and an even load (docs/replication.md, rules 5 to 7, 27 and 43).
+ * Returns the leader and replica changes to propose now, at most one per partition. Repeated calls
+ * converge on a leader for every partition, replicas on live nodes, and an even load
+ * (docs/replication.md, rules 5 to 7, 27 and 43).
  */
 export function decide(view: ControllerView, now: number): Decision[] {
   const decisions = newPartitions(view);
@@ -36,33 +47,54 @@ export function decide(view: ControllerView, now: number): Decision[] {
   for (const [partition, versioned] of [...view.records].sort(([a], [b]) => a - b)) {
     const nodes = nodesAsSeen(view, partition, versioned.record, now);
     const state = { partition, versioned, nodes, nonce: `${view.nonce}:${partition}` };
-    if (mustWaitForReports(view, state, now)) continue;
+    if (mustWaitForReports(view, state, now)) {
+      continue;
+    }
     const decision =
       election(view, state) ??
       moveEnd(state) ??
       move(state, wanted.get(partition), moves < view.settings.movesMax) ??
       raiseMinInSync(view, state);
-    if (decision === undefined) continue;
-    if (decision.proposal.record.target !== undefined && versioned.record.target === undefined) moves += 1;
+    if (decision === undefined) {
+      continue;
+    }
+    if (decision.proposal.record.target !== undefined && versioned.record.target === undefined) {
+      moves += 1;
+    }
     decisions.push(decision);
   }
-  if (decisions.length === 0 && !awaitsFirstReports(view, now)) decisions.push(...preferredElections(view, now));
+  if (decisions.length === 0 && !awaitsFirstReports(view, now)) {
+    decisions.push(...preferredElections(view, now));
+  }
   return decisions;
 }
 
-/** Assigns a leader and replicas to new partitions. All replicas start in sync, because they are all empty. */
+/**
+ * Assigns a leader and replicas to new partitions. All replicas start in sync, because they are all
+ * empty.
+ */
 function newPartitions(view: ControllerView): Decision[] {
   const { partitions, copies, minInSync } = view.cluster;
   const nodes = usableNodes(view);
-  const missing = Array.from({ length: partitions + 1 }, (_, id) => id).filter((id) => !view.records.has(id));
-  if (missing.length === 0 || nodes.length < minInSync) return [];
+  const missing = Array.from({ length: partitions + 1 }, (_, id) => id).filter(
+    (id) => !view.records.has(id),
+  );
+  if (missing.length === 0 || nodes.length < minInSync) {
+    return [];
+  }
   const current = new Map([...view.records].map(([id, { record }]) => [id, placedOf(record)]));
-  for (const id of missing) current.set(id, []);
+  for (const id of missing) {
+    current.set(id, []);
+  }
   const placed = placeReplicas({ nodes, copies, partitions: current, zones: view.zones });
   return missing.map((id) => decisionOf(id, 'creation', firstRecord(view, id, placed.get(id)!)));
 }
 
-function firstRecord({ nodes, cluster, nonce }: ControllerView, partition: number, replicas: string[]): Proposal {
+function firstRecord(
+  { nodes, cluster, nonce }: ControllerView,
+  partition: number,
+  replicas: string[],
+): Proposal {
   const alive = replicas.map((node) => ({ node, incarnation: nodes.get(node)!.incarnation }));
   const record: PartitionRecord = {
     leader: replicas[0],
@@ -78,32 +110,45 @@ function firstRecord({ nodes, cluster, nonce }: ControllerView, partition: numbe
   return { version: 0, record, alive };
 }
 
-function election(view: ControllerView, { partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
+function election(
+  view: ControllerView,
+  { partition, versioned, nodes, nonce }: PartitionState,
+): Decision | undefined {
   // The partition number itself would spread badly: one node often leads every second partition.
   const turn = Math.floor(partition / 2);
   const proposal = electLeader(versioned, nodes, nonce, logsOf(view, partition), turn);
-  if (proposal === undefined) return undefined;
+  if (proposal === undefined) {
+    return undefined;
+  }
   const { leader, leaderIncarnation } = versioned.record;
   const before = leader === undefined ? undefined : nodes.get(leader);
   if (before?.incarnation !== leaderIncarnation || before === undefined) {
     return decisionOf(partition, 'election', proposal);
   }
-  if (before.isSuspected) return decisionOf(partition, 'suspicion', proposal);
+  if (before.isSuspected) {
+    return decisionOf(partition, 'suspicion', proposal);
+  }
   return decisionOf(partition, 'drain', proposal, leader);
 }
 
 /**
- * Whether a leader election must wait for more replicas to report their log ends, after a node or the controller has
- * started (docs/replication.md, rule 6).
+ * Whether a leader election must wait for more replicas to report their log ends, after a node or
+ * the controller has started (docs/replication.md, rule 6).
  */
-function mustWaitForReports(view: ControllerView, { partition, versioned, nodes }: PartitionState, now: number) {
+function mustWaitForReports(
+  view: ControllerView,
+  { partition, versioned, nodes }: PartitionState,
+  now: number,
+) {
   const { record } = versioned;
-  if (record.inSync.length === 1 || !needsLeader(record, nodes)) return false;
+  if (record.inSync.length === 1 || !needsLeader(record, nodes)) {
+    return false;
+  }
   const candidates = candidatesOf(record, nodes).map(({ node }) => node);
   const hasReported = (node: string) => view.reports.get(node)?.logs.has(partition);
   const isNew = (node: string) => now - view.liveSince.get(node)! < view.settings.logsWithinMs;
-  // A candidate may have a rolled-back disk that looks sound to the coordinator. Fewer than `minInSync` disks may be
-  // lost, so the longest of that many logs has every committed entry.
+  // A candidate may have a rolled-back disk that looks sound to the coordinator. Fewer than
+  // `minInSync` disks may be lost, so the longest of that many logs has every committed entry.
   return candidates.filter(hasReported).length < record.minInSync && candidates.some(isNew);
 }
 
@@ -111,20 +156,35 @@ function logsOf({ reports }: ControllerView, partition: number): ReadonlyMap<str
   const logs = new Map<string, LogReport>();
   for (const [node, report] of reports) {
     const log = report.logs.get(partition);
-    if (log !== undefined) logs.set(node, log);
+    if (log !== undefined) {
+      logs.set(node, log);
+    }
   }
   return logs;
 }
 
 function moveEnd({ partition, versioned, nodes, nonce }: PartitionState): Decision | undefined {
   const proposal = endMove(versioned, nodes, nonce);
-  if (proposal === undefined) return undefined;
+  if (proposal === undefined) {
+    return undefined;
+  }
   const { leader } = versioned.record;
-  return decisionOf(partition, 'moved', proposal, proposal.record.leader === leader ? undefined : leader);
+  return decisionOf(
+    partition,
+    'moved',
+    proposal,
+    proposal.record.leader === leader ? undefined : leader,
+  );
 }
 
-function move(state: PartitionState, wanted: WantedReplicas | undefined, mayBegin: boolean): Decision | undefined {
-  if (wanted === undefined) return undefined;
+function move(
+  state: PartitionState,
+  wanted: WantedReplicas | undefined,
+  mayBegin: boolean,
+): Decision | undefined {
+  if (wanted === undefined) {
+    return undefined;
+  }
   const { partition, versioned, nonce } = state;
   const { record } = versioned;
   if (record.target !== undefined) {
@@ -133,30 +193,48 @@ function move(state: PartitionState, wanted: WantedReplicas | undefined, mayBegi
       : undefined;
   }
   if (isSameList([...wanted.replicas].sort(), [...record.replicas].sort())) {
-    const proposal = { ...versioned, record: { ...record, replicas: wanted.replicas, nonce }, alive: [] };
+    const proposal = {
+      ...versioned,
+      record: { ...record, replicas: wanted.replicas, nonce },
+      alive: [],
+    };
     return decisionOf(partition, 'order', proposal);
   }
-  return mayBegin ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce)) : undefined;
+  return mayBegin
+    ? decisionOf(partition, wanted.reason, beginMove(versioned, wanted.replicas, nonce))
+    : undefined;
 }
 
 /**
- * Raises a partition's minimum of in-sync replicas to the cluster's setting, once the partition can lose a member and
- * still have that many (docs/replication.md, rule 47). Never lowers it.
+ * Raises a partition's minimum of in-sync replicas to the cluster's setting, once the partition can
+ * lose a member and still have that many (docs/replication.md, rule 47). Never lowers it.
  */
 function raiseMinInSync(view: ControllerView, state: PartitionState): Decision | undefined {
   const { partition, versioned, nodes, nonce } = state;
   const { record } = versioned;
   const { minInSync } = view.cluster;
-  if (record.minInSyncWanted >= minInSync || record.target !== undefined) return undefined;
+  if (record.minInSyncWanted >= minInSync || record.target !== undefined) {
+    return undefined;
+  }
   const healthy = record.inSync.filter((member) => isHealthy(member, nodes));
-  if (healthy.length <= minInSync) return undefined;
+  if (healthy.length <= minInSync) {
+    return undefined;
+  }
   const raised = { ...record, minInSync, minInSyncWanted: minInSync, nonce };
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
 }
 
-/** Whether a new node or controller has not had its first reports. They may say that a node must not lead. */
-function awaitsFirstReports({ nodes, reports, liveSince, settings }: ControllerView, now: number): boolean {
-  return [...nodes.keys()].some((node) => !reports.has(node) && now - liveSince.get(node)! < settings.logsWithinMs);
+/**
+ * Whether a new node or controller has not had its first reports. They may say that a node must not
+ * lead.
+ */
+function awaitsFirstReports(
+  { nodes, reports, liveSince, settings }: ControllerView,
+  now: number,
+): boolean {
+  return [...nodes.keys()].some(
+    (node) => !reports.has(node) && now - liveSince.get(node)! < settings.logsWithinMs,
+  );
 }
 
 /** Proposes moving the leadership of a few partitions back to their preferred replica. */
@@ -166,24 +244,47 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
     const { record } = versioned;
     const node = record.replicas[0]!;
     const live = view.nodes.get(node);
-    if (node === record.leader || record.leader === undefined || live === undefined) continue;
+    if (node === record.leader || record.leader === undefined || live === undefined) {
+      continue;
+    }
     const { storageId, incarnation } = live;
-    if (!isMember(record.inSync, { node, storageId }) || !isSettled(view, partition, now)) continue;
+    if (!isMember(record.inSync, { node, storageId }) || !isSettled(view, partition, now)) {
+      continue;
+    }
     const { isSuspected, isDraining } = nodesAsSeen(view, partition, record, now).get(node)!;
-    if (isSuspected || isDraining) continue;
+    if (isSuspected || isDraining) {
+      continue;
+    }
     const proposal = leadBy(versioned, { node, incarnation }, `${view.nonce}:${partition}`);
     decisions.push(decisionOf(partition, 'preferred', proposal, record.leader));
-    if (decisions.length === view.settings.preferredMax) break;
+    if (decisions.length === view.settings.preferredMax) {
+      break;
+    }
   }
   return decisions;
 }
 
-/** Whether partition `id` has kept its leader long enough to move to the preferred one. The wait has a backoff. */
-function isSettled({ leadership, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
+/**
+ * Whether partition `id` has kept its leader long enough to move to the preferred one. The wait has
+ * a backoff.
+ */
+function isSettled(
+  { leadership, settings: { preferAfterMs } }: ControllerView,
+  id: number,
+  now: number,
+) {
   const changes = leadership.get(id);
-  return changes === undefined || now - changes.at >= backoffMs(preferAfterMs, changes.inARow, 256 * preferAfterMs);
+  return (
+    changes === undefined ||
+    now - changes.at >= backoffMs(preferAfterMs, changes.inARow, 256 * preferAfterMs)
+  );
 }
 
-function decisionOf(partition: number, reason: DecisionReason, proposal: Proposal, handsOver?: string): Decision {
+function decisionOf(
+  partition: number,
+  reason: DecisionReason,
+  proposal: Proposal,
+  handsOver?: string,
+): Decision {
   return { partition, reason, proposal, handsOver };
 }

@@ -27,8 +27,11 @@ function live(...nodes: string[]): Map<string, LiveNode> {
   return new Map(nodes.map(each));
 }
 
-const elect = (of: PartitionRecord, nodes: Map<string, LiveNode>, reports?: Map<string, LogReport>) =>
-  electLeader({ version: 7, record: of }, nodes, 'new', reports)?.record;
+const elect = (
+  of: PartitionRecord,
+  nodes: Map<string, LiveNode>,
+  reports?: Map<string, LogReport>,
+) => electLeader({ version: 7, record: of }, nodes, 'new', reports)?.record;
 
 test('a leader that lives stays', () => {
   assert.is(elect(record(), live('a', 'b', 'c')), undefined);
@@ -117,7 +120,11 @@ test('a move does not end while a new member is suspected', () => {
 test('a redirected move keeps in-sync replicas and drops those that are still copying', () => {
   const moving = beginMove({ version: 7, record: record() }, ['a', 'd', 'e'], 'm').record;
   const inSync = ['a', 'b', 'd'].map(member);
-  const again = beginMove({ version: 8, record: { ...moving, inSync } }, ['a', 'd', 'f'], 'n').record;
+  const again = beginMove(
+    { version: 8, record: { ...moving, inSync } },
+    ['a', 'd', 'f'],
+    'n',
+  ).record;
   assert.equal(again.replicas, ['a', 'b', 'd', 'f']);
   assert.equal(again.target, ['a', 'd', 'f']);
   assert.equal(again.inSync, inSync);

@@ -19,15 +19,18 @@ export interface LiveNode {
 
 export type LiveNodes = ReadonlyMap<string, LiveNode>;
 
-/** The reported end of a replica's log. Elections prefer the most advanced log, which discards the fewest entries. */
+/**
+ * The reported end of a replica's log. Elections prefer the most advanced log, which discards the
+ * fewest entries.
+ */
 export interface LogReport {
   readonly lastEpoch: number;
   readonly end: number;
 }
 
 /**
- * Proposes the in-sync replica with the most advanced log as leader, or no leader if none is live (docs/replication.md,
- * rules 5 and 6). Returns undefined if nothing needs to change.
+ * Proposes the in-sync replica with the most advanced log as leader, or no leader if none is live
+ * (docs/replication.md, rules 5 and 6). Returns undefined if nothing needs to change.
  */
 export function electLeader(
   { version, record }: VersionedRecord,
@@ -36,15 +39,21 @@ export function electLeader(
   reports: ReadonlyMap<string, LogReport> = new Map(),
   turn = 0,
 ): Proposal | undefined {
-  if (!needsLeader(record, nodes)) return undefined;
+  if (!needsLeader(record, nodes)) {
+    return undefined;
+  }
   const candidates = candidatesOf(record, nodes);
-  // Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn` spreads the
-  // partitions of a failed node.
+  // Among equal logs the preferred replica wins, then the member chosen by `turn`. Varying `turn`
+  // spreads the partitions of a failed node.
   candidates.unshift(...candidates.splice(turn % (candidates.length || 1)));
   const isPreferred = ({ node }: Member) => Number(node === record.replicas[0]);
   candidates.sort((a, b) => isPreferred(b) - isPreferred(a));
-  if (candidates.length === 0) return isGone(record, nodes) ? withoutLeader(version, record, nonce) : undefined;
-  const leader = candidates.reduce((best, candidate) => (isAhead(candidate, best, reports) ? candidate : best));
+  if (candidates.length === 0) {
+    return isGone(record, nodes) ? withoutLeader(version, record, nonce) : undefined;
+  }
+  const leader = candidates.reduce((best, candidate) =>
+    isAhead(candidate, best, reports) ? candidate : best,
+  );
   const { node } = leader;
   const { incarnation } = nodes.get(node)!;
   const sound = { version, record: { ...record, inSync: soundMembers(record, nodes, leader) } };
@@ -53,9 +62,14 @@ export function electLeader(
 
 export function needsLeader(record: PartitionRecord, nodes: LiveNodes): boolean {
   const { leader, inSync } = record;
-  if (leader === undefined || isGone(record, nodes)) return true;
+  if (leader === undefined || isGone(record, nodes)) {
+    return true;
+  }
   const { isSuspected, isDraining } = nodes.get(leader)!;
-  return isSuspected || (isDraining && inSync.some((member) => member.node !== leader && isElectable(member, nodes)));
+  return (
+    isSuspected ||
+    (isDraining && inSync.some((member) => member.node !== leader && isElectable(member, nodes)))
+  );
 }
 
 /** Whether the partition's leader process is no longer registered with the coordinator. */
@@ -63,7 +77,9 @@ function isGone({ leader, leaderIncarnation }: PartitionRecord, nodes: LiveNodes
   return leader !== undefined && nodes.get(leader)?.incarnation !== leaderIncarnation;
 }
 
-/** Returns the in-sync replicas that may lead. A draining node is included only when no other can. */
+/**
+ * Returns the in-sync replicas that may lead. A draining node is included only when no other can.
+ */
 export function candidatesOf({ inSync }: PartitionRecord, nodes: LiveNodes): Member[] {
   const electable = inSync.filter((member) => isElectable(member, nodes));
   return electable.length > 0 ? electable : inSync.filter((member) => isHealthy(member, nodes));
@@ -76,45 +92,74 @@ export function isHealthy({ node, storageId }: Member, nodes: LiveNodes): boolea
 
 function isElectable({ node, storageId }: Member, nodes: LiveNodes): boolean {
   const live = nodes.get(node);
-  return live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected;
+  return (
+    live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected
+  );
 }
 
 /** Returns the in-sync set without failed members, but keeps at least `minInSync`. */
-function soundMembers({ inSync, minInSync }: PartitionRecord, nodes: LiveNodes, leader: Member): Member[] {
+function soundMembers(
+  { inSync, minInSync }: PartitionRecord,
+  nodes: LiveNodes,
+  leader: Member,
+): Member[] {
   const live = inSync.filter((member) => member === leader || isHealthy(member, nodes));
   const gone = inSync.filter((member) => !live.includes(member));
   return [...live, ...gone.slice(0, Math.max(0, minInSync - live.length))];
 }
 
-function isAhead(candidate: Member, best: Member, reports: ReadonlyMap<string, LogReport>): boolean {
+function isAhead(
+  candidate: Member,
+  best: Member,
+  reports: ReadonlyMap<string, LogReport>,
+): boolean {
   const mine = reports.get(candidate.node);
   const others = reports.get(best.node);
-  if (mine === undefined) return false;
+  if (mine === undefined) {
+    return false;
+  }
   return others === undefined || compareLogs(mine, others) > 0;
 }
 
-/** Compares two logs by the epoch of their last entry, then by length. Positive if the first is newer. */
+/**
+ * Compares two logs by the epoch of their last entry, then by length. Positive if the first is
+ * newer.
+ */
 export function compareLogs(one: LogReport, other: LogReport): number {
   return one.lastEpoch - other.lastEpoch || one.end - other.end;
 }
 
 function withoutLeader(version: number, record: PartitionRecord, nonce: string): Proposal {
-  return { version, record: { ...record, leader: undefined, leaderIncarnation: undefined, nonce }, alive: [] };
+  return {
+    version,
+    record: { ...record, leader: undefined, leaderIncarnation: undefined, nonce },
+    alive: [],
+  };
 }
 
 /**
- * Proposes `node` as a partition's leader for the next epoch. It must be in sync, or committed entries could be lost.
- * `nonce` is the proposal's unique id.
+ * Proposes `node` as a partition's leader for the next epoch. It must be in sync, or committed
+ * entries could be lost. `nonce` is the proposal's unique id.
  */
-export function leadBy({ version, record }: VersionedRecord, { node, incarnation }: Liveness, nonce: string): Proposal {
+export function leadBy(
+  { version, record }: VersionedRecord,
+  { node, incarnation }: Liveness,
+  nonce: string,
+): Proposal {
   const leaderEpoch = record.leaderEpoch + 1;
-  const led: PartitionRecord = { ...record, leader: node, leaderIncarnation: incarnation, leaderEpoch, nonce };
+  const led: PartitionRecord = {
+    ...record,
+    leader: node,
+    leaderIncarnation: incarnation,
+    leaderEpoch,
+    nonce,
+  };
   return { version, record: led, alive: [{ node, incarnation }] };
 }
 
 /**
- * Proposes the leader that an operator chose. It also becomes the preferred replica, so the controller does not undo
- * the choice. Returns undefined if the node is draining or not in sync.
+ * Proposes the leader that an operator chose. It also becomes the preferred replica, so the
+ * controller does not undo the choice. Returns undefined if the node is draining or not in sync.
  */
 export function chooseLeader(
   { version, record }: VersionedRecord,
@@ -122,7 +167,9 @@ export function chooseLeader(
   { storageId, incarnation, isDraining }: Omit<LiveNode, 'isSuspected'>,
   nonce: string,
 ): Proposal | undefined {
-  if (isDraining || !isMember(record.inSync, { node, storageId })) return undefined;
+  if (isDraining || !isMember(record.inSync, { node, storageId })) {
+    return undefined;
+  }
   const preferred = (nodes: readonly string[]) =>
     nodes.includes(node) ? [node, ...nodes.filter((other) => other !== node)] : nodes;
   const { replicas, target } = record;

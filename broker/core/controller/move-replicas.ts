@@ -2,29 +2,57 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { Proposal } from '../replica/replica-input.ts';
 import { isHealthy, type LiveNodes, leadBy } from './elect-leader.ts';
 
-/** Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones are in sync. */
-export function beginMove({ version, record }: VersionedRecord, target: readonly string[], nonce: string): Proposal {
+/**
+ * Proposes reassigning a partition to the `target` nodes. The old replicas stay until the new ones
+ * are in sync.
+ */
+export function beginMove(
+  { version, record }: VersionedRecord,
+  target: readonly string[],
+  nonce: string,
+): Proposal {
   const isInSync = (name: string) => record.inSync.some(({ node }) => node === name);
   // Redirecting a running move drops the replicas that are neither in sync nor in the new target.
-  const isKept = (node: string) => record.target === undefined || isInSync(node) || target.includes(node);
+  const isKept = (node: string) =>
+    record.target === undefined || isInSync(node) || target.includes(node);
   const kept = record.replicas.filter(isKept);
   const replicas = [...kept, ...target.filter((node) => !kept.includes(node))];
   return { version, record: { ...record, replicas, target: [...target], nonce }, alive: [] };
 }
 
 /**
- * Proposes finishing a partition's reassignment: removes the old replicas, and replaces the leader if it is one of
- * them. Undefined until all new replicas are in sync (docs/replication.md, rule 27).
+ * Proposes finishing a partition's reassignment: removes the old replicas, and replaces the leader
+ * if it is one of them. Undefined until all new replicas are in sync (docs/replication.md, rule
+ * 27).
  */
-export function endMove({ version, record }: VersionedRecord, nodes: LiveNodes, nonce: string): Proposal | undefined {
+export function endMove(
+  { version, record }: VersionedRecord,
+  nodes: LiveNodes,
+  nonce: string,
+): Proposal | undefined {
   const { target, inSync, minInSync } = record;
-  if (target === undefined) return undefined;
-  const staying = inSync.filter((member) => target.includes(member.node) && isHealthy(member, nodes));
-  if (staying.length < target.length || staying.length < minInSync) return undefined;
+  if (target === undefined) {
+    return undefined;
+  }
+  const staying = inSync.filter(
+    (member) => target.includes(member.node) && isHealthy(member, nodes),
+  );
+  if (staying.length < target.length || staying.length < minInSync) {
+    return undefined;
+  }
   const moved = { ...record, inSync: staying, replicas: [...target], target: undefined, nonce };
   // Each remaining replica must still be alive with its store when the old ones are removed.
   const alive = staying.map(({ node }) => ({ node, incarnation: nodes.get(node)!.incarnation }));
-  if (record.leader !== undefined && target.includes(record.leader)) return { version, record: moved, alive };
+  if (record.leader !== undefined && target.includes(record.leader)) {
+    return { version, record: moved, alive };
+  }
   const node = target.find((name) => !nodes.get(name)!.isDraining) ?? target[0]!;
-  return { ...leadBy({ version, record: moved }, { node, incarnation: nodes.get(node)!.incarnation }, nonce), alive };
+  return {
+    ...leadBy(
+      { version, record: moved },
+      { node, incarnation: nodes.get(node)!.incarnation },
+      nonce,
+    ),
+    alive,
+  };
 }

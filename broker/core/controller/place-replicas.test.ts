@@ -7,9 +7,15 @@ const nodeNames = (count: number) => Array.from({ length: count }, (_, index) =>
 
 /** Random placements, with replicas on live and on removed nodes. */
 const placements = fc
-  .record({ nodes: fc.integer({ min: 1, max: 7 }), gone: fc.nat(2), copies: fc.integer({ min: 1, max: 4 }) })
+  .record({
+    nodes: fc.integer({ min: 1, max: 7 }),
+    gone: fc.nat(2),
+    copies: fc.integer({ min: 1, max: 4 }),
+  })
   .chain(({ nodes, gone, copies }) => {
-    const replicas = fc.uniqueArray(fc.constantFrom(...nodeNames(nodes + gone)), { maxLength: copies });
+    const replicas = fc.uniqueArray(fc.constantFrom(...nodeNames(nodes + gone)), {
+      maxLength: copies,
+    });
     return fc.array(replicas, { maxLength: 24 }).map((lists) => ({
       nodes: nodeNames(nodes),
       copies,
@@ -17,12 +23,19 @@ const placements = fc
     }));
   });
 
-function loadsOf(nodes: readonly string[], placed: ReadonlyMap<number, readonly string[]>): number[] {
-  return nodes.map((node) => [...placed.values()].filter((replicas) => replicas.includes(node)).length);
+function loadsOf(
+  nodes: readonly string[],
+  placed: ReadonlyMap<number, readonly string[]>,
+): number[] {
+  return nodes.map(
+    (node) => [...placed.values()].filter((replicas) => replicas.includes(node)).length,
+  );
 }
 
-const leadsOf = (nodes: readonly string[], placed: ReadonlyMap<number, readonly string[]>): number[] =>
-  nodes.map((node) => [...placed.values()].filter(([first]) => first === node).length);
+const leadsOf = (
+  nodes: readonly string[],
+  placed: ReadonlyMap<number, readonly string[]>,
+): number[] => nodes.map((node) => [...placed.values()].filter(([first]) => first === node).length);
 
 const spread = (numbers: readonly number[]) => Math.max(...numbers) - Math.min(...numbers);
 
@@ -35,7 +48,9 @@ test('every partition has its copies on different nodes that are there, and no n
       for (const replicas of placed.values()) {
         assert.is(new Set(replicas).size, Math.min(copies, nodes.length));
         assert.is(replicas.length, Math.min(copies, nodes.length));
-        for (const node of replicas) assert.ok(nodes.includes(node), node);
+        for (const node of replicas) {
+          assert.ok(nodes.includes(node), node);
+        }
       }
       assert.ok(spread(loadsOf(nodes, placed)) <= 1, `${loadsOf(nodes, placed)}`);
     }),
@@ -44,7 +59,10 @@ test('every partition has its copies on different nodes that are there, and no n
 
 test('without nodes no replica is placed', () => {
   assert.equal(placeReplicas({ nodes: [], copies: 3, partitions: new Map() }), new Map());
-  assert.equal(placeReplicas({ nodes: [], copies: 3, partitions: new Map([[1, ['gone']]]) }), new Map([[1, []]]));
+  assert.equal(
+    placeReplicas({ nodes: [], copies: 3, partitions: new Map([[1, ['gone']]]) }),
+    new Map([[1, []]]),
+  );
 });
 
 test('placing a second time moves nothing', () => {
@@ -61,7 +79,11 @@ const complete = placements.map(({ nodes, copies, partitions }) => {
   const few = nodes.slice(0, Math.max(Math.min(copies, nodes.length), nodes.length - 2));
   const fill = (list: readonly string[]) =>
     [...new Set([...list.filter((node) => few.includes(node)), ...few])].slice(0, copies);
-  return { nodes, copies, partitions: new Map([...partitions].map(([id, list]) => [id, fill(list)])) };
+  return {
+    nodes,
+    copies,
+    partitions: new Map([...partitions].map(([id, list]) => [id, fill(list)])),
+  };
 });
 
 test('where no replica is missing no more of them move than a level placement needs', () => {
@@ -74,7 +96,11 @@ test('where no replica is missing no more of them move than a level placement ne
 });
 
 test('a fourth node gets a quarter of the leaders and replicas', () => {
-  const born = placeReplicas({ nodes: nodeNames(3), copies: 2, partitions: new Map(ids(24).map((id) => [id, []])) });
+  const born = placeReplicas({
+    nodes: nodeNames(3),
+    copies: 2,
+    partitions: new Map(ids(24).map((id) => [id, []])),
+  });
   assert.equal(leadsOf(nodeNames(3), born), [8, 8, 8]);
   const grown = placeReplicas({ nodes: nodeNames(4), copies: 2, partitions: born });
   assert.equal(loadsOf(nodeNames(4), grown), [12, 12, 12, 12]);
@@ -84,19 +110,30 @@ test('a fourth node gets a quarter of the leaders and replicas', () => {
 const ids = (count: number) => Array.from({ length: count }, (_, id) => id);
 const byNumber = (a: number, b: number) => a - b;
 
-function movedOf({ partitions }: Placement, placed: ReadonlyMap<number, readonly string[]>): number {
+function movedOf(
+  { partitions }: Placement,
+  placed: ReadonlyMap<number, readonly string[]>,
+): number {
   let moved = 0;
-  for (const [id, replicas] of placed) moved += replicas.filter((node) => !partitions.get(id)!.includes(node)).length;
+  for (const [id, replicas] of placed) {
+    moved += replicas.filter((node) => !partitions.get(id)!.includes(node)).length;
+  }
   return moved;
 }
 
-/** Counts the replicas above each node's share. Shares differ by one, and the fullest nodes keep the larger shares. */
+/**
+ * Counts the replicas above each node's share. Shares differ by one, and the fullest nodes keep the
+ * larger shares.
+ */
 function fewestMoves({ nodes, copies, partitions }: Placement): number {
   const total = partitions.size * Math.min(copies, nodes.length);
   const loads = loadsOf(nodes, partitions).sort((a, b) => b - a);
   const share = Math.floor(total / nodes.length);
   const larger = total - share * nodes.length;
-  const stays = loads.reduce((sum, load, index) => sum + Math.min(load, index < larger ? share + 1 : share), 0);
+  const stays = loads.reduce(
+    (sum, load, index) => sum + Math.min(load, index < larger ? share + 1 : share),
+    0,
+  );
   return total - stays;
 }
 

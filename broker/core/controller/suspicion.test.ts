@@ -4,7 +4,9 @@ import { bornWorld, minute, names, recordOf, type World } from './test/world.ts'
 
 test('a leader that its members cannot reach is replaced, and is in sync no more', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
-  const led = [...world.records].filter(([, { record }]) => record.leader === 'n1').map(([id]) => id);
+  const led = [...world.records]
+    .filter(([, { record }]) => record.leader === 'n1')
+    .map(([id]) => id);
   world.now += minute;
   world.report('n2', { unreachable: new Set(['n1']) });
   assert.equal(
@@ -41,7 +43,10 @@ test('the reports of an isolated node cause no suspicion', () => {
   assert.equal(world.reasons(), []);
 });
 
-/** Five nodes. The leader n3 of partition 0 has lost both followers, and has removed n2 from the in-sync set. */
+/**
+ * Five nodes. The leader n3 of partition 0 has lost both followers, and has removed n2 from the
+ * in-sync set.
+ */
 function worldWithLonelyLeader(): World {
   const world = bornWorld(names.slice(0, 5));
   const record = recordOf(['n3', 'n1', 'n2']);
@@ -52,19 +57,28 @@ function worldWithLonelyLeader(): World {
   return world;
 }
 
-for (const isReported of [true, false])
+for (const isReported of [true, false]) {
   test(`a leader that lost its followers is replaced by one that others reach, ${isReported ? 'with' : 'without'} their reports`, () => {
     const world = worldWithLonelyLeader();
-    for (const node of ['n4', 'n5']) world.report(node, { mustNotLead: new Set(['n1', 'n2', 'n3']) });
+    for (const node of ['n4', 'n5']) {
+      world.report(node, { mustNotLead: new Set(['n1', 'n2', 'n3']) });
+    }
     // The followers' reports may not arrive if the leader is also the controller.
-    if (isReported) for (const node of ['n1', 'n2']) world.report(node, { unreachable: new Set(['n3']) });
+    if (isReported) {
+      for (const node of ['n1', 'n2']) {
+        world.report(node, { unreachable: new Set(['n3']) });
+      }
+    }
     world.round();
     assert.is(world.records.get(0)!.record.leader, 'n1');
   });
+}
 
 test('a leader that lost its followers stays if no other node reaches them either', () => {
   const world = worldWithLonelyLeader();
-  for (const node of ['n4', 'n5']) world.report(node, { unreachable: new Set(['n1', 'n2']) });
+  for (const node of ['n4', 'n5']) {
+    world.report(node, { unreachable: new Set(['n1', 'n2']) });
+  }
   world.round();
   assert.is(world.records.get(0)!.record.leader, 'n3');
 });
@@ -77,11 +91,15 @@ test('a leader that reports that it cannot commit is replaced, with backoff', ()
   for (const end = world.now + minute; world.now < end; world.now += 250) {
     world.report(leader(), { cannotCommit: new Set([0]), unreachable: new Set(names) });
     world.catchUp();
-    if (world.reasons().includes('suspicion 0')) electedAt.push(world.now);
+    if (world.reasons().includes('suspicion 0')) {
+      electedAt.push(world.now);
+    }
   }
   const waits = electedAt.slice(1).map((at, index) => at - electedAt[index]!);
   assert.ok(waits.length >= 4, `${waits}`);
-  for (let index = 1; index < waits.length; index++) assert.ok(waits[index]! > waits[index - 1]!, `${waits}`);
+  for (let index = 1; index < waits.length; index++) {
+    assert.ok(waits[index]! > waits[index - 1]!, `${waits}`);
+  }
 });
 
 test.run();

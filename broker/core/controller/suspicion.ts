@@ -10,28 +10,44 @@ const longestBackoffMs = 60_000;
 type NamedReport = [node: string, report: NodeReport];
 
 /**
- * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of failure. A node is
- * suspected when no reporting member reaches it, or when it leads and reports that it cannot commit. Reports of an
- * isolated member are ignored. A wrong suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock, a
- * full disk, a slow store or a broken link counts as draining.
+ * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of
+ * failure. A node is suspected when no reporting member reaches it, or when it leads and reports
+ * that it cannot commit. Reports of an isolated member are ignored. A wrong suspicion is safe
+ * (docs/replication.md, rule 7). A node with a wrong clock, a full disk, a slow store or a broken
+ * link counts as draining.
  */
-export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
-  const maySuspect = isCalm(view, partition, now) && !isDeadlockedPair(view, partition, record, now);
-  const isWitness = (report: NamedReport) => !isApartFrom([...view.nodes.keys()], report, view.zones);
+export function nodesAsSeen(
+  view: ControllerView,
+  partition: number,
+  record: PartitionRecord,
+  now: number,
+): LiveNodes {
+  const maySuspect =
+    isCalm(view, partition, now) && !isDeadlockedPair(view, partition, record, now);
+  const isWitness = (report: NamedReport) =>
+    !isApartFrom([...view.nodes.keys()], report, view.zones);
   const reports = maySuspect ? reportsOfMembers(view, record, now) : [];
   const replicas = record.replicas.filter((node) => view.nodes.has(node));
   const witnesses = reports.filter(isWitness);
   const witnessesOf = (node: string): NamedReport[] => {
     const members = witnesses.filter(([from]) => from !== node);
-    if (members.length === 0 || !members.every((report) => isApartFrom(replicas, report, view.zones))) return members;
-    // These members reach most nodes, but not most replicas. The fault may be their own, so all nodes are asked.
+    if (
+      members.length === 0 ||
+      !members.every((report) => isApartFrom(replicas, report, view.zones))
+    ) {
+      return members;
+    }
+    // These members reach most nodes, but not most replicas. The fault may be their own, so all
+    // nodes are asked.
     return freshReports(view, now).filter((report) => report[0] !== node && isWitness(report));
   };
   const asSeen = ([node, live]: [string, Omit<LiveNode, 'isSuspected'>]): [string, LiveNode] => {
     const others = witnessesOf(node);
-    const isUnreachable = others.length > 0 && others.every(([, { unreachable }]) => unreachable.has(node));
+    const isUnreachable =
+      others.length > 0 && others.every(([, { unreachable }]) => unreachable.has(node));
     const isStuck =
-      node === record.leader && reports.some(([from, report]) => from === node && report.cannotCommit.has(partition));
+      node === record.leader &&
+      reports.some(([from, report]) => from === node && report.cannotCommit.has(partition));
     const isDraining = live.isDraining || mustNotLead(view, node, now);
     return [node, { ...live, isDraining, isSuspected: isUnreachable || isStuck }];
   };
@@ -39,40 +55,72 @@ export function nodesAsSeen(view: ControllerView, partition: number, record: Par
 }
 
 /** Whether a node reaches less than half of the others among these nodes, or of their zones. */
-function isApartFrom(nodes: readonly string[], [node, { unreachable }]: NamedReport, zones: Zones): boolean {
+function isApartFrom(
+  nodes: readonly string[],
+  [node, { unreachable }]: NamedReport,
+  zones: Zones,
+): boolean {
   return unreachable.size > 0 && isInMinority(peerGroups(node, nodes, zones), unreachable);
 }
 
 function mustNotLead(view: ControllerView, node: string, now: number): boolean {
   return freshReports(view, now, view.settings.mustNotLeadMs).some(
-    ([from, report]) => report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),
+    ([from, report]) =>
+      report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),
   );
 }
 
 /**
- * Whether the only two nodes cannot reach each other, and an election would not help the partition. It helps only a node
- * that can commit alone, and that has won the catalog: the other node is about to be cut off (rule 42).
+ * Whether the only two nodes cannot reach each other, and an election would not help the partition.
+ * It helps only a node that can commit alone, and that has won the catalog: the other node is about
+ * to be cut off (rule 42).
  */
-function isDeadlockedPair(view: ControllerView, partition: number, record: PartitionRecord, now: number): boolean {
-  if (view.nodes.size !== 2) return false;
-  const [lonely] = freshReports(view, now).find(([, { unreachable }]) => unreachable.size > 0) ?? [];
-  if (lonely === undefined) return false;
+function isDeadlockedPair(
+  view: ControllerView,
+  partition: number,
+  record: PartitionRecord,
+  now: number,
+): boolean {
+  if (view.nodes.size !== 2) {
+    return false;
+  }
+  const [lonely] =
+    freshReports(view, now).find(([, { unreachable }]) => unreachable.size > 0) ?? [];
+  if (lonely === undefined) {
+    return false;
+  }
   const catalog = view.records.get(catalogPartition)?.record;
   return record.minInSync > 1 || (partition !== catalogPartition && catalog?.leader !== lonely);
 }
 
-/** Whether a partition's election backoff is over. Without it, the halves of a split network would lead in turns. */
+/**
+ * Whether a partition's election backoff is over. Without it, the halves of a split network would
+ * lead in turns.
+ */
 function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
   const changes = leadership.get(partition);
-  if (changes === undefined) return true;
-  return now - changes.at >= backoffMs(settings.suspicionBackoffMs, changes.inARow, longestBackoffMs);
+  if (changes === undefined) {
+    return true;
+  }
+  return (
+    now - changes.at >= backoffMs(settings.suspicionBackoffMs, changes.inARow, longestBackoffMs)
+  );
 }
 
-function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): NamedReport[] {
-  const isOfMember = ([node]: NamedReport) => isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
+function reportsOfMembers(
+  view: ControllerView,
+  { inSync }: PartitionRecord,
+  now: number,
+): NamedReport[] {
+  const isOfMember = ([node]: NamedReport) =>
+    isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
   return freshReports(view, now).filter(isOfMember);
 }
 
-function freshReports(view: ControllerView, now: number, ageMs = view.settings.reportMaxAgeMs): NamedReport[] {
+function freshReports(
+  view: ControllerView,
+  now: number,
+  ageMs = view.settings.reportMaxAgeMs,
+): NamedReport[] {
   return [...view.reports].filter(([node, { at }]) => view.nodes.has(node) && now - at <= ageMs);
 }

@@ -11,22 +11,39 @@ const zonesFrom = (letters: string): Map<string, string> =>
   new Map([...letters].flatMap((zone, index) => (zone === '-' ? [] : [[`n${index + 1}`, zone]])));
 const nodesFrom = (letters: string): string[] => [...letters].map((_, index) => `n${index + 1}`);
 
-const layouts = fc.array(fc.constantFrom(...'aabbcd-'), { minLength: 3, maxLength: 8 }).map((all) => all.join(''));
+const layouts = fc
+  .array(fc.constantFrom(...'aabbcd-'), { minLength: 3, maxLength: 8 })
+  .map((all) => all.join(''));
 
 /** Counts the pairs of replicas that share a zone. */
 function sharedPairs(replicas: readonly string[], zones: Zones): number {
   const zoneOf = (node: string) => zones.get(node) ?? node;
-  return replicas.flatMap((a, at) => replicas.slice(at + 1).filter((b) => zoneOf(a) === zoneOf(b))).length;
+  return replicas.flatMap((a, at) => replicas.slice(at + 1).filter((b) => zoneOf(a) === zoneOf(b)))
+    .length;
 }
 
 /** Tries every choice of `copies` nodes, and returns the fewest pairs that share a zone. */
-function fewestSharedPairs(nodes: readonly string[], copies: number, zones: Zones, chosen: string[] = []): number {
-  if (chosen.length === copies) return sharedPairs(chosen, zones);
-  const choices = nodes.map((node, at) => fewestSharedPairs(nodes.slice(at + 1), copies, zones, [...chosen, node]));
+function fewestSharedPairs(
+  nodes: readonly string[],
+  copies: number,
+  zones: Zones,
+  chosen: string[] = [],
+): number {
+  if (chosen.length === copies) {
+    return sharedPairs(chosen, zones);
+  }
+  const choices = nodes.map((node, at) =>
+    fewestSharedPairs(nodes.slice(at + 1), copies, zones, [...chosen, node]),
+  );
   return Math.min(...choices);
 }
 
-function assertSpread(placed: readonly (readonly string[])[], nodes: readonly string[], copies: number, zones: Zones) {
+function assertSpread(
+  placed: readonly (readonly string[])[],
+  nodes: readonly string[],
+  copies: number,
+  zones: Zones,
+) {
   const wanted = Math.min(copies, nodes.length);
   const fewest = fewestSharedPairs(nodes, wanted, zones);
   for (const replicas of placed) {
@@ -40,16 +57,21 @@ function assertSpread(placed: readonly (readonly string[])[], nodes: readonly st
   }
 }
 
-const replicasIn = ({ records }: World) => [...records.values()].map(({ record }) => record.replicas);
+const replicasIn = ({ records }: World) =>
+  [...records.values()].map(({ record }) => record.replicas);
 
 function giveZones(world: World, letters: string): void {
   world.zones.clear();
-  for (const [node, zone] of zonesFrom(letters)) world.zones.set(node, zone);
+  for (const [node, zone] of zonesFrom(letters)) {
+    world.zones.set(node, zone);
+  }
 }
 
 function zonedWorld(letters: string, of = { ...cluster, partitions: 11 }): World {
   const world = new World(of);
-  for (const node of nodesFrom(letters)) world.live(node);
+  for (const node of nodesFrom(letters)) {
+    world.live(node);
+  }
   giveZones(world, letters);
   world.settle();
   return world;
@@ -68,10 +90,12 @@ function copiesMadeBy(world: World, work: () => void): string[] {
 }
 
 test('from any placement, each partition is spread over the zones as far as possible, and then stays', () => {
-  const placements = fc.record({ letters: layouts, copies: fc.integer({ min: 1, max: 5 }) }).chain((shape) => {
-    const replicas = fc.shuffledSubarray([...nodesFrom(shape.letters), 'gone']);
-    return fc.array(replicas, { maxLength: 24 }).map((lists) => ({ ...shape, lists }));
-  });
+  const placements = fc
+    .record({ letters: layouts, copies: fc.integer({ min: 1, max: 5 }) })
+    .chain((shape) => {
+      const replicas = fc.shuffledSubarray([...nodesFrom(shape.letters), 'gone']);
+      return fc.array(replicas, { maxLength: 24 }).map((lists) => ({ ...shape, lists }));
+    });
   fc.assert(
     fc.property(placements, ({ letters, copies, lists }) => {
       const given = { nodes: nodesFrom(letters), copies, zones: zonesFrom(letters) };
@@ -88,7 +112,9 @@ test('a new cluster begins in different zones, at any feature level, and moves n
     fc.property(layouts, (letters) => {
       const world = new World({ ...cluster, partitions: 11 });
       world.featureLevel = 1;
-      for (const node of nodesFrom(letters)) world.live(node);
+      for (const node of nodesFrom(letters)) {
+        world.live(node);
+      }
       giveZones(world, letters);
       world.round();
       assertSpread(replicasIn(world), nodesFrom(letters), 3, world.zones);
@@ -103,7 +129,9 @@ test('a cluster whose nodes get zones spreads its copies by itself, and no copy 
   fc.assert(
     fc.property(layouts, fc.integer({ min: 2, max: 4 }), (letters, copies) => {
       const world = bornWorld(nodesFrom(letters), { partitions: 32, copies, minInSync: 2 });
-      const held = [...world.records].flatMap(([id, { record }]) => record.replicas.map((node) => `${id} ${node}`));
+      const held = [...world.records].flatMap(([id, { record }]) =>
+        record.replicas.map((node) => `${id} ${node}`),
+      );
       giveZones(world, letters);
       const all = [...held, ...copiesMadeBy(world, () => world.settle())];
       assertSpread(replicasIn(world), nodesFrom(letters), copies, world.zones);
@@ -144,8 +172,11 @@ test('the copies of a node that is gone or drained are replaced in the zones tha
       const lost = nodesFrom(letters)[pick % letters.length]!;
       // Only the repair is looked at, so no later move may mend its choice.
       world.featureLevel = zonesFeatureLevel - 1;
-      if (isDrained) world.live(lost, { isDraining: true });
-      else world.nodes.delete(lost);
+      if (isDrained) {
+        world.live(lost, { isDraining: true });
+      } else {
+        world.nodes.delete(lost);
+      }
       world.settle();
       const left = nodesFrom(letters).filter((node) => node !== lost);
       assertSpread(replicasIn(world), left, 3, world.zones);
@@ -156,7 +187,9 @@ test('the copies of a node that is gone or drained are replaced in the zones tha
 
 test('a lost zone moves nothing for 15 minutes; then the others get its copies, and give them back when it returns', () => {
   const world = zonedWorld('aabbc');
-  for (const node of ['n1', 'n2']) world.nodes.delete(node);
+  for (const node of ['n1', 'n2']) {
+    world.nodes.delete(node);
+  }
   const early = copiesMadeBy(world, () => {
     for (let round = 0; round < 14; round++) {
       world.round(minute);
@@ -164,10 +197,14 @@ test('a lost zone moves nothing for 15 minutes; then the others get its copies, 
     }
   });
   assert.equal(early, []);
-  for (const { record } of world.records.values()) assert.is(record.inSync.length, 2);
+  for (const { record } of world.records.values()) {
+    assert.is(record.inSync.length, 2);
+  }
   world.settle();
   assertSpread(replicasIn(world), ['n3', 'n4', 'n5'], 3, world.zones);
-  for (const node of ['n1', 'n2']) world.live(node, { incarnation: `${node}-2` });
+  for (const node of ['n1', 'n2']) {
+    world.live(node, { incarnation: `${node}-2` });
+  }
   world.settle();
   assertSpread(replicasIn(world), names.slice(0, 5), 3, world.zones);
 });
@@ -183,11 +220,16 @@ test('a new copy avoids the zone of a copy whose node is down for a short time',
   }
   const grown = replicasIn(world).filter(({ length }) => length === 3);
   assert.ok(grown.some((replicas) => replicas.includes('n1')));
-  for (const replicas of grown) assert.is(sharedPairs(replicas, world.zones), 0, `${replicas}`);
+  for (const replicas of grown) {
+    assert.is(sharedPairs(replicas, world.zones), 0, `${replicas}`);
+  }
 });
 
 test('raised copies reach every partition, whose minInSync rises to 2 only when it has three in sync', () => {
-  const raises = fc.record({ from: fc.integer({ min: 1, max: 2 }), to: fc.integer({ min: 2, max: 5 }) });
+  const raises = fc.record({
+    from: fc.integer({ min: 1, max: 2 }),
+    to: fc.integer({ min: 2, max: 5 }),
+  });
   fc.assert(
     fc.property(layouts, raises, (letters, { from, to }) => {
       fc.pre(from < to && to <= letters.length);
@@ -202,7 +244,9 @@ test('raised copies reach every partition, whose minInSync rises to 2 only when 
       }
       world.settle();
       assertSpread(replicasIn(world), nodesFrom(letters), to, world.zones);
-      for (const { record } of world.records.values()) assert.is(record.minInSync, to >= 3 ? 2 : 1);
+      for (const { record } of world.records.values()) {
+        assert.is(record.minInSync, to >= 3 ? 2 : 1);
+      }
     }),
     { numRuns: 40 },
   );

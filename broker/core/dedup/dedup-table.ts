@@ -7,8 +7,8 @@ export interface KnownId {
 }
 
 /**
- * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It holds a partition's ids
- * until the switch to `PackedDedupIds`, and a leader's uncommitted ones.
+ * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It holds a
+ * partition's ids until the switch to `PackedDedupIds`, and a leader's uncommitted ones.
  */
 export class DedupTable {
   readonly #known = new Map<string, KnownId>(); // oldest first
@@ -22,13 +22,19 @@ export class DedupTable {
     return this.#known.size;
   }
 
-  /** The offset of the message with this dedup id in a queue or topic (`stream`), while its dedup window lasts. */
+  /**
+   * The offset of the message with this dedup id in a queue or topic (`stream`), while its dedup
+   * window lasts.
+   */
   find(stream: number, id: string, now: number): number | undefined {
     const known = this.#known.get(`${stream}/${id}`);
     return known !== undefined && known.until > now ? known.offset : undefined;
   }
 
-  /** Remembers the dedup id of a message accepted at time `at`, and evicts ids that had expired by then. */
+  /**
+   * Remembers the dedup id of a message accepted at time `at`, and evicts ids that had expired by
+   * then.
+   */
   record({ stream, id, offset, until }: KnownId, at: number): void {
     const key = `${stream}/${id}`;
     this.#known.delete(key);
@@ -39,7 +45,9 @@ export class DedupTable {
   /** Evicts the oldest dedup ids for as long as `isOver` holds. */
   forget(isOver: (oldest: KnownId) => boolean): void {
     for (const [key, known] of this.#known) {
-      if (!isOver(known)) return;
+      if (!isOver(known)) {
+        return;
+      }
       this.#known.delete(key);
     }
   }
@@ -50,6 +58,8 @@ export class DedupTable {
 
   restore(states: readonly KnownId[]): void {
     this.#known.clear();
-    for (const state of states) this.record(state, Number.NEGATIVE_INFINITY);
+    for (const state of states) {
+      this.record(state, Number.NEGATIVE_INFINITY);
+    }
   }
 }

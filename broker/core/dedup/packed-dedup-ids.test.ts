@@ -13,8 +13,12 @@ class Partition {
   #end = 0;
 
   constructor(idsMax?: number, key = 1) {
-    for (const id of [1, 2, 3]) this.define(id, 60_000);
-    if (idsMax) this.apply({ dedupRule: { key: new Uint8Array(32).fill(key), idsMax } });
+    for (const id of [1, 2, 3]) {
+      this.define(id, 60_000);
+    }
+    if (idsMax) {
+      this.apply({ dedupRule: { key: new Uint8Array(32).fill(key), idsMax } });
+    }
   }
 
   get ids() {
@@ -32,11 +36,15 @@ class Partition {
 
   /** Sends the ids from `from` to `to` - 1. */
   send(stream: number, from: number, to: number): void {
-    for (let id = from; id < to; id++) this.apply({ message: { stream, dedupId: `id-${id}` } });
+    for (let id = from; id < to; id++) {
+      this.apply({ message: { stream, dedupId: `id-${id}` } });
+    }
   }
 
   known(stream: number, from: number, to: number): number {
-    const all = Array.from({ length: to - from }, (_, n) => this.ids.find(stream, `id-${from + n}`, this.now));
+    const all = Array.from({ length: to - from }, (_, n) =>
+      this.ids.find(stream, `id-${from + n}`, this.now),
+    );
     return all.filter((offset) => offset !== undefined).length;
   }
 
@@ -44,8 +52,11 @@ class Partition {
   checkpoint(): number {
     let bytes = this.fold.header().length;
     for (const { group, state } of this.fold.takeDirtyParts()) {
-      if (state === undefined) this.#parts.delete(group);
-      else this.#parts.set(group, { group, state });
+      if (state === undefined) {
+        this.#parts.delete(group);
+      } else {
+        this.#parts.set(group, { group, state });
+      }
       bytes += state?.length ?? 0;
     }
     return bytes;
@@ -70,7 +81,10 @@ test('a busy neighbour pushes out no id, and a checkpoint writes only the change
   const partition = new Partition(limits.packedDedupIds.max);
   partition.send(1, 0, 1);
   partition.send(2, 0, 60_000);
-  assert.equal([partition.known(1, 0, 1_000), partition.known(2, 0, 2_000), partition.known(3, 0, 9)], [1, 2_000, 0]);
+  assert.equal(
+    [partition.known(1, 0, 1_000), partition.known(2, 0, 2_000), partition.known(3, 0, 9)],
+    [1, 2_000, 0],
+  );
   assert.ok(partition.ids.memoryBytes < 60_000 * 32);
   partition.checkpoint();
   partition.send(1, 1, 2);
@@ -105,8 +119,14 @@ test('a full partition forgets the oldest ids of its largest queue, whoever send
   partition.send(2, 0, 900);
   partition.restart();
   partition.send(3, 0, 1);
-  assert.equal([partition.known(1, 0, 100), partition.known(2, 0, 113), partition.known(2, 113, 900)], [100, 0, 787]);
-  assert.equal([...partition.ids.cuts], [[2, { at: partition.now, until: partition.now + 60_000 }]]);
+  assert.equal(
+    [partition.known(1, 0, 100), partition.known(2, 0, 113), partition.known(2, 113, 900)],
+    [100, 0, 787],
+  );
+  assert.equal(
+    [...partition.ids.cuts],
+    [[2, { at: partition.now, until: partition.now + 60_000 }]],
+  );
 });
 
 test('a full partition keeps the newest ids after their window was shortened', () => {
@@ -130,10 +150,14 @@ test('of two equally large queues, a copy that restarted cuts the same one', () 
     const partition = new Partition(100);
     partition.send(2, 0, 1);
     partition.now += 30_000;
-    for (const stream of [1, 2]) partition.send(stream, 1, 49);
+    for (const stream of [1, 2]) {
+      partition.send(stream, 1, 49);
+    }
     partition.now += 30_000;
     partition.apply({ dedupRule: {} });
-    if (restarts) partition.restart();
+    if (restarts) {
+      partition.restart();
+    }
     partition.send(3, 0, 5);
     return partition.fold.hash();
   });
@@ -148,7 +172,9 @@ test('a few lasting ids among many expired ones take little memory', () => {
     partition.send(2, id, id + 2);
   }
   partition.now += 10;
-  while (partition.ids.expired(partition.now).next().value) partition.apply({ dedupRule: {} });
+  while (partition.ids.expired(partition.now).next().value) {
+    partition.apply({ dedupRule: {} });
+  }
   assert.is(partition.ids.size, 3_000);
   assert.ok(partition.ids.memoryBytes < 3_000 * 40);
 });
@@ -163,22 +189,33 @@ for (const idsMax of [1_500, 100_000]) {
       const stream = random.between(1, 3);
       const dedupId = `${random.between(0, 3_000)}`;
       const passedMs = random.between(-5, 25);
-      for (const copy of copies) copy.now += passedMs;
+      for (const copy of copies) {
+        copy.now += passedMs;
+      }
       const { now } = copies[0];
       const known = model.get(`${stream} ${dedupId}`);
       const [found, alsoFound] = copies.map(({ ids }) => ids.find(stream, dedupId, now));
       assert.is(found, alsoFound);
-      if (found !== undefined) assert.ok(known?.offset === found && known.until > now);
-      else {
+      if (found !== undefined) {
+        assert.ok(known?.offset === found && known.until > now);
+      } else {
         // The clock also goes back a little, and a dropped id does not return.
         assert.ok(idsMax === 1_500 || (known?.until ?? 0) <= now + 100);
         const [offset] = copies.map((copy) => copy.apply({ message: { stream, dedupId } }));
         model.set(`${stream} ${dedupId}`, { offset: offset!, until: now + windows[stream]! });
       }
-      if (step % 700 === 0) for (const copy of copies) copy.apply({ dedupRule: {} });
-      if (step % 1_000 > 0) continue;
+      if (step % 700 === 0) {
+        for (const copy of copies) {
+          copy.apply({ dedupRule: {} });
+        }
+      }
+      if (step % 1_000 > 0) {
+        continue;
+      }
       windows[stream] = random.pick([500, 20_000, 60_000]);
-      for (const copy of copies) copy.define(stream, windows[stream]!);
+      for (const copy of copies) {
+        copy.define(stream, windows[stream]!);
+      }
       copies[1].restart();
       assert.is(copies[1].fold.hash(), copies[0].fold.hash());
       assert.ok(copies[0].ids.size <= idsMax);

@@ -11,13 +11,17 @@ export interface Run {
 
 export interface Producer {
   readonly fingerprint: number;
-  /** The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty. */
+  /**
+   * The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty.
+   */
   readonly runs: Run[];
   /** The producer may still repeat the sequence numbers from here on, so they are not forgotten. */
   decidedBelow: number;
 }
 
-/** The hash only finds a record, and the id in the record decides. So its keys need not be secret. */
+/**
+ * The hash only finds a record, and the id in the record decides. So its keys need not be secret.
+ */
 const hashKeys: readonly SipKey[] = [
   { k0: [1, 2], k1: [3, 4] },
   { k0: [5, 6], k1: [7, 8] },
@@ -26,7 +30,15 @@ const hashKeys: readonly SipKey[] = [
 const removed = -1;
 
 /** The byte positions within a record. The ranges follow, and then the id's characters. */
-const fields = { hash: 0, decidedBelow: 8, fingerprint: 16, runCount: 20, idLength: 22, charBytes: 24, runs: 25 };
+const fields = {
+  hash: 0,
+  decidedBelow: 8,
+  fingerprint: 16,
+  runCount: 20,
+  idLength: 22,
+  charBytes: 24,
+  runs: 25,
+};
 export const runBytes = 24;
 
 /** Producers in the order in which they were added, in one buffer outside the heap. */
@@ -62,15 +74,23 @@ export class PackedProducers {
 
   /** Removes the producer that was added first, and returns it with its id. */
   takeOldest(): [string, Producer] | undefined {
-    while (this.#start < this.#end && this.#hashAt(this.#start) === removed) this.#start += this.#bytesAt(this.#start);
-    return this.#start < this.#end ? [this.#idAt(this.#start), this.#remove(this.#start)] : undefined;
+    while (this.#start < this.#end && this.#hashAt(this.#start) === removed) {
+      this.#start += this.#bytesAt(this.#start);
+    }
+    return this.#start < this.#end
+      ? [this.#idAt(this.#start), this.#remove(this.#start)]
+      : undefined;
   }
 
   /** Packs many producers at once, oldest first. */
   static of(producers: readonly (readonly [string, Producer])[]): PackedProducers {
     const packed = new PackedProducers();
-    packed.#view = new DataView(new ArrayBuffer(producers.reduce((sum, [id, one]) => sum + bytesOf(id, one), 0)));
-    for (const [id, producer] of producers) packed.#append(id, producer);
+    packed.#view = new DataView(
+      new ArrayBuffer(producers.reduce((sum, [id, one]) => sum + bytesOf(id, one), 0)),
+    );
+    for (const [id, producer] of producers) {
+      packed.#append(id, producer);
+    }
     packed.#buildIndex();
     return packed;
   }
@@ -78,7 +98,9 @@ export class PackedProducers {
   /** Adds a producer that is not here yet. */
   add(id: string, producer: Producer): void {
     const bytes = bytesOf(id, producer);
-    if (this.#end + bytes > this.#view.byteLength) this.#rebuild(bytes);
+    if (this.#end + bytes > this.#view.byteLength) {
+      this.#rebuild(bytes);
+    }
     const at = this.#append(id, producer);
     this.#index.set([this.#hashAt(at), at]);
   }
@@ -102,8 +124,11 @@ export class PackedProducers {
       next += runBytes;
     }
     for (let index = 0; index < id.length; index++) {
-      if (charBytes === 1) view.setUint8(next + index, id.charCodeAt(index));
-      else view.setUint16(next + 2 * index, id.charCodeAt(index));
+      if (charBytes === 1) {
+        view.setUint8(next + index, id.charCodeAt(index));
+      } else {
+        view.setUint16(next + 2 * index, id.charCodeAt(index));
+      }
     }
     this.#end += this.#bytesAt(at);
     this.#liveBytes += this.#bytesAt(at);
@@ -112,15 +137,27 @@ export class PackedProducers {
 
   /** Yields the producers with their ids, oldest first. */
   *[Symbol.iterator](): Generator<[string, Producer]> {
-    for (const at of this.#positions()) yield [this.#idAt(at), this.#producerAt(at)];
+    for (const at of this.#positions()) {
+      yield [this.#idAt(at), this.#producerAt(at)];
+    }
   }
 
   #find(id: string): number | undefined {
-    if (this.size === 0) return undefined;
-    if (this.#hashed.id !== id) this.#hashed = { id, hash: hashOf(id) };
+    if (this.size === 0) {
+      return undefined;
+    }
+    if (this.#hashed.id !== id) {
+      this.#hashed = { id, hash: hashOf(id) };
+    }
     const { hash } = this.#hashed;
-    for (let row = this.#index.lastBefore([hash + 1]); row?.[0] === hash; row = this.#index.lastBefore(row)) {
-      if (this.#idAt(row[1]!) === id) return row[1];
+    for (
+      let row = this.#index.lastBefore([hash + 1]);
+      row?.[0] === hash;
+      row = this.#index.lastBefore(row)
+    ) {
+      if (this.#idAt(row[1]!) === id) {
+        return row[1];
+      }
     }
     return undefined;
   }
@@ -159,7 +196,9 @@ export class PackedProducers {
   #positions(): number[] {
     const positions: number[] = [];
     for (let at = this.#start; at < this.#end; at += this.#bytesAt(at)) {
-      if (this.#hashAt(at) !== removed) positions.push(at);
+      if (this.#hashAt(at) !== removed) {
+        positions.push(at);
+      }
     }
     return positions;
   }
@@ -173,7 +212,8 @@ export class PackedProducers {
   }
 
   #bytesAt(at: number): number {
-    const idBytes = this.#view.getUint16(at + fields.idLength) * this.#view.getUint8(at + fields.charBytes);
+    const idBytes =
+      this.#view.getUint16(at + fields.idLength) * this.#view.getUint8(at + fields.charBytes);
     return this.#idPosition(at) + idBytes - at;
   }
 
@@ -194,7 +234,11 @@ export class PackedProducers {
     const runs: Run[] = [];
     for (let next = at + fields.runs; next < this.#idPosition(at); next += runBytes) {
       const firstSequence = view.getFloat64(next);
-      runs.push({ firstSequence, lastSequence: view.getFloat64(next + 8), firstOffset: view.getFloat64(next + 16) });
+      runs.push({
+        firstSequence,
+        lastSequence: view.getFloat64(next + 8),
+        firstOffset: view.getFloat64(next + 16),
+      });
     }
     const fingerprint = view.getUint32(at + fields.fingerprint);
     return { fingerprint, runs, decidedBelow: view.getFloat64(at + fields.decidedBelow) };
@@ -207,7 +251,8 @@ const charBytesOf = (id: string): number => (/[\u0100-\uffff]/.test(id) ? 2 : 1)
 export const bytesOf = (id: string, { runs }: Producer): number =>
   fields.runs + runs.length * runBytes + id.length * charBytesOf(id);
 
-const indexesBelow = (count: number): Uint32Array => new Uint32Array(count).map((_, index) => index);
+const indexesBelow = (count: number): Uint32Array =>
+  new Uint32Array(count).map((_, index) => index);
 
 /** A hash of 52 bits. */
 function hashOf(id: string): number {

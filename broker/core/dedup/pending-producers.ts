@@ -4,11 +4,15 @@ import { addSequence, KnownProducers, newProducer, recentMaxDefault } from './kn
 import type { Producer } from './packed-producers.ts';
 
 /**
- * A table of producers as the leader sees it: with its uncommitted messages, so that a retry finds an uncommitted first
- * try. Only the producers that wrote last are copied. The others are looked up in the replicated table.
+ * A table of producers as the leader sees it: with its uncommitted messages, so that a retry finds
+ * an uncommitted first try. Only the producers that wrote last are copied. The others are looked up
+ * in the replicated table.
  */
 export class PendingProducers extends KnownProducers {
-  /** Invariant: every producer with an uncommitted message is here. They are in the order of their last write. */
+  /**
+   * Invariant: every producer with an uncommitted message is here. They are in the order of their
+   * last write.
+   */
   readonly #recent = new Map<string, Producer>();
   #newest: Producer | undefined;
   readonly #committed: KnownProducers;
@@ -28,11 +32,15 @@ export class PendingProducers extends KnownProducers {
     const id = message.producer!;
     const known = this.#recent.get(id) ?? copyOf(this.#committed.get(id) ?? newProducer(message));
     addSequence(known, offset, message, limits.runsPerProducerMax);
-    if (known === this.#newest) return;
+    if (known === this.#newest) {
+      return;
+    }
     this.#newest = known;
     this.#recent.delete(id);
     this.#recent.set(id, known);
-    if (this.#recent.size > recentMaxDefault) this.#dropCommitted();
+    if (this.#recent.size > recentMaxDefault) {
+      this.#dropCommitted();
+    }
   }
 
   /** Forgets all uncommitted messages. */
@@ -44,10 +52,15 @@ export class PendingProducers extends KnownProducers {
     for (const [id, { runs }] of this.#recent) {
       const { firstOffset, firstSequence, lastSequence } = runs.at(-1)!;
       const isCommitted = firstOffset + lastSequence - firstSequence < this.#log.highWatermark;
-      if (!isCommitted || this.#recent.size <= recentMaxDefault) return;
+      if (!isCommitted || this.#recent.size <= recentMaxDefault) {
+        return;
+      }
       this.#recent.delete(id);
     }
   }
 }
 
-const copyOf = (producer: Producer): Producer => ({ ...producer, runs: producer.runs.map((run) => ({ ...run })) });
+const copyOf = (producer: Producer): Producer => ({
+  ...producer,
+  runs: producer.runs.map((run) => ({ ...run })),
+});

@@ -10,13 +10,17 @@ import {
 } from './known-producers.ts';
 import { bytesOf, PackedProducers, type Producer, type Run, runBytes } from './packed-producers.ts';
 
-/** Under a limit in bytes, a producer that says which numbers it will not repeat keeps so many of their ranges. */
+/**
+ * Under a limit in bytes, a producer that says which numbers it will not repeat keeps so many of
+ * their ranges.
+ */
 const decidedRunsKept = 4;
 
 /**
- * The producers of a partition's committed messages. The size is limited, and the oldest producer is evicted first. The
- * table is part of the replicated state, so all replicas evict the same. Only the most recent producers take heap. The
- * others are packed, which changes no answer and no checkpoint.
+ * The producers of a partition's committed messages. The size is limited, and the oldest producer
+ * is evicted first. The table is part of the replicated state, so all replicas evict the same. Only
+ * the most recent producers take heap. The others are packed, which changes no answer and no
+ * checkpoint.
  */
 export class ProducerTable extends KnownProducers {
   /** The producers that wrote last, in the order of their last write. */
@@ -29,7 +33,9 @@ export class ProducerTable extends KnownProducers {
   readonly #recentMax: number;
   /** The number of ranges of all producers. */
   #runs = 0;
-  /** The size that all producers would have if they were packed. It is the same on every replica. */
+  /**
+   * The size that all producers would have if they were packed. It is the same on every replica.
+   */
   #bytes = 0;
   #bytesMax: number | undefined;
 
@@ -64,7 +70,8 @@ export class ProducerTable extends KnownProducers {
 
   record(offset: number, message: IMessage): void {
     const id = message.producer!;
-    let known = id === this.#newestId ? this.#newest : (this.#recent.get(id) ?? this.#packed.take(id));
+    let known =
+      id === this.#newestId ? this.#newest : (this.#recent.get(id) ?? this.#packed.take(id));
     if (known === undefined) {
       known = newProducer(message);
       this.#bytes += bytesOf(id, known);
@@ -76,17 +83,24 @@ export class ProducerTable extends KnownProducers {
     }
     const before = known.runs.length;
     const decidedKept = this.#bytesMax === undefined ? limits.runsPerProducerMax : decidedRunsKept;
-    if (!addSequence(known, offset, message, decidedKept)) return;
+    if (!addSequence(known, offset, message, decidedKept)) {
+      return;
+    }
     this.#runs += known.runs.length - before;
     this.#bytes += (known.runs.length - before) * runBytes;
     this.#evict();
   }
 
-  /** Puts a producer at the end of the recent ones, and packs the oldest of them if there are too many. */
+  /**
+   * Puts a producer at the end of the recent ones, and packs the oldest of them if there are too
+   * many.
+   */
   #makeNewest(id: string, producer: Producer): void {
     this.#recent.delete(id);
     this.#recent.set(id, producer);
-    if (this.#recent.size > this.#recentMax) this.#packed.add(...this.#takeOldestRecent());
+    if (this.#recent.size > this.#recentMax) {
+      this.#packed.add(...this.#takeOldestRecent());
+    }
   }
 
   #takeOldestRecent(): [string, Producer] {
@@ -98,7 +112,11 @@ export class ProducerTable extends KnownProducers {
   #evict(): void {
     const runsMax = Math.max(this.#max * limits.runsPerProducerMax, openRunsMax);
     const bytesMax = this.#bytesMax ?? Number.POSITIVE_INFINITY;
-    while (this.size > this.#max || this.#runs > runsMax || (this.#bytes > bytesMax && this.size > 1)) {
+    while (
+      this.size > this.#max ||
+      this.#runs > runsMax ||
+      (this.#bytes > bytesMax && this.size > 1)
+    ) {
       const [id, oldest] = this.#packed.takeOldest() ?? this.#takeOldestRecent();
       this.#runs -= oldest.runs.length;
       this.#bytes -= bytesOf(id, oldest);
@@ -106,23 +124,30 @@ export class ProducerTable extends KnownProducers {
   }
 
   encode(): IProducerState[] {
-    return [...this.#packed, ...this.#recent].map(([producer, { fingerprint, runs, decidedBelow }]) => ({
-      producer,
-      lastSequence: runs.at(-1)!.lastSequence,
-      fingerprint,
-      runs: runs.flatMap((run) => [run.firstSequence, run.lastSequence, run.firstOffset]),
-      ...(decidedBelow !== allDecided && { decidedBelow: decidedBelow + 1 }),
-    }));
+    return [...this.#packed, ...this.#recent].map(
+      ([producer, { fingerprint, runs, decidedBelow }]) => ({
+        producer,
+        lastSequence: runs.at(-1)!.lastSequence,
+        fingerprint,
+        runs: runs.flatMap((run) => [run.firstSequence, run.lastSequence, run.firstOffset]),
+        ...(decidedBelow !== allDecided && { decidedBelow: decidedBelow + 1 }),
+      }),
+    );
   }
 
   restore(states: readonly IProducerState[]): void {
-    const producers = states.map((state): [string, Producer] => [state.producer ?? '', producerOf(state)]);
+    const producers = states.map((state): [string, Producer] => [
+      state.producer ?? '',
+      producerOf(state),
+    ]);
     this.#runs = producers.reduce((sum, [, { runs }]) => sum + runs.length, 0);
     this.#bytes = producers.reduce((sum, [id, producer]) => sum + bytesOf(id, producer), 0);
     const recent = producers.splice(Math.max(0, producers.length - this.#recentMax));
     this.#packed = PackedProducers.of(producers);
     this.#recent.clear();
-    for (const [id, producer] of recent) this.#recent.set(id, producer);
+    for (const [id, producer] of recent) {
+      this.#recent.set(id, producer);
+    }
     this.#newest = undefined;
     this.#newestId = '';
   }

@@ -11,7 +11,10 @@ interface SendersState extends Record<'producers' | 'oneShots' | 'moveKeys', IPr
   senderRule?: ISenderRule | null | undefined;
 }
 
-/** The tables that recognise a retried publish, and answer it. Each kind of sender has its own, so none evicts another. */
+/**
+ * The tables that recognise a retried publish, and answer it. Each kind of sender has its own, so
+ * none evicts another.
+ */
 abstract class Senders<Table extends KnownProducers> {
   abstract readonly producers: Table;
   /** The Idempotency-Keys of users. Below feature level 6, also the keys of moved dead letters. */
@@ -22,15 +25,23 @@ abstract class Senders<Table extends KnownProducers> {
   /** Remembers the mark and the sequence number of a stored message. */
   record(offset: number, message: IMessage): void {
     this.marks.record(offset, message.mark ?? 0);
-    if (!message.producer) return;
-    if (!message.oneShot) this.producers.record(offset, message);
-    else if (message.mark && isMoveKey(message.producer)) this.moveKeys.record(offset, message);
-    else this.oneShots.record(offset, message);
+    if (!message.producer) {
+      return;
+    }
+    if (!message.oneShot) {
+      this.producers.record(offset, message);
+    } else if (message.mark && isMoveKey(message.producer)) {
+      this.moveKeys.record(offset, message);
+    } else {
+      this.oneShots.record(offset, message);
+    }
   }
 
   /** The table that knows this producer, if any does. */
   tableOf({ id, oneShot }: { readonly id: string; readonly oneShot: boolean }): Table {
-    if (!oneShot) return this.producers;
+    if (!oneShot) {
+      return this.producers;
+    }
     return this.moveKeys.fingerprint(id) === undefined ? this.oneShots : this.moveKeys;
   }
 }
@@ -52,7 +63,10 @@ export class SenderTables extends Senders<ProducerTable> {
     return this.producers.packedBytes + this.oneShots.packedBytes + this.moveKeys.packedBytes;
   }
 
-  /** Whether a table has half of the bytes that this rule allows. Smaller tables need no rule in the log. */
+  /**
+   * Whether a table has half of the bytes that this rule allows. Smaller tables need no rule in the
+   * log.
+   */
   needs({ producerBytesMax, keyBytesMax }: ISenderRule): boolean {
     const keyBytes = Math.max(this.oneShots.bytes, this.moveKeys.bytes);
     return 2 * this.producers.bytes >= producerBytesMax! || 2 * keyBytes >= keyBytesMax!;
@@ -61,7 +75,9 @@ export class SenderTables extends Senders<ProducerTable> {
   applyRule({ producerBytesMax, keyBytesMax }: ISenderRule): void {
     this.rule = { producerBytesMax: producerBytesMax!, keyBytesMax: keyBytesMax! };
     this.producers.limitBytes(producerBytesMax!);
-    for (const keys of [this.oneShots, this.moveKeys]) keys.limitBytes(keyBytesMax!);
+    for (const keys of [this.oneShots, this.moveKeys]) {
+      keys.limitBytes(keyBytesMax!);
+    }
   }
 
   encode() {
@@ -79,7 +95,9 @@ export class SenderTables extends Senders<ProducerTable> {
     this.oneShots.restore(oneShots);
     this.moveKeys.restore(moveKeys);
     this.marks.restore(marks);
-    if (senderRule) this.applyRule(senderRule);
+    if (senderRule) {
+      this.applyRule(senderRule);
+    }
   }
 }
 
@@ -100,12 +118,17 @@ export class PendingSenders extends Senders<PendingProducers> {
 
   /** Forgets all uncommitted messages. */
   reset(): void {
-    for (const table of [this.producers, this.oneShots, this.moveKeys]) table.clear();
+    for (const table of [this.producers, this.oneShots, this.moveKeys]) {
+      table.clear();
+    }
     this.marks.restore(this.#committed.marks.encode());
   }
 }
 
-/** The limits in bytes for each partition of a broker. With many partitions, each gets a part of the same sum. */
+/**
+ * The limits in bytes for each partition of a broker. With many partitions, each gets a part of the
+ * same sum.
+ */
 export function senderRuleFor(partitions: number): ISenderRule {
   const part = Math.min(1, limits.senderBytes.partitions / partitions);
   return {

@@ -10,13 +10,17 @@ import {
 } from '../packed/sorted-table.ts';
 import { hashId } from './packed-dedup-ids.ts';
 
-/** The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below packed dedup ids. */
+/**
+ * The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below
+ * packed dedup ids.
+ */
 const firstPart = 2 ** 49;
 const rowWidth = 9;
 
 /**
- * The keys of the hash, which are part of the stored format. They need no secrecy: a sender gains nothing from an id that
- * collides with another, because that sender may also use the other id itself.
+ * The keys of the hash, which are part of the stored format. They need no secrecy: a sender gains
+ * nothing from an id that collides with another, because that sender may also use the other id
+ * itself.
  */
 const keys: readonly SipKey[] = [
   { k0: [1, 2], k1: [3, 4] },
@@ -35,7 +39,8 @@ export interface UniqueIdHolder {
 }
 
 /** The user whose job a message is. A corrected job stays with the user who sent the original. */
-export const jobOwnerOf = ({ jobOwner, publishedBy }: IMessage): string => jobOwner || publishedBy || '';
+export const jobOwnerOf = ({ jobOwner, publishedBy }: IMessage): string =>
+  jobOwner || publishedBy || '';
 
 export const senderOf = (message: IMessage): string => hashOf(jobOwnerOf(message)).join();
 
@@ -48,20 +53,26 @@ const holderIn = (row: TableRow): UniqueIdHolder => ({
 });
 
 /**
- * The dedup ids of the live messages of one queue with `dedupUntil: 'end'`. Part of the replicated state. An id has
- * two holders only if a replacement found the earlier one leased. The replacement waits for the end of that lease.
+ * The dedup ids of the live messages of one queue with `dedupUntil: 'end'`. Part of the replicated
+ * state. An id has two holders only if a replacement found the earlier one leased. The replacement
+ * waits for the end of that lease.
  */
 export class UniqueIds {
   /** The messages whose turn came with the last entry that ended messages of this queue. */
   unblocked: number[] = [];
-  /** Rows of offset, distance to `from`, size, three words of the id's hash, and three of the sender's. */
+  /**
+   * Rows of offset, distance to `from`, size, three words of the id's hash, and three of the
+   * sender's.
+   */
   readonly #rows: SortedTable;
   /** The first word of the id's hash, and the offset. It is rebuilt at a start. */
   readonly #byId = new SortedTable(2);
 
   constructor(observer: BlockObserver, blocks?: readonly TableBlock[]) {
     this.#rows = new SortedTable(rowWidth, 1, observer);
-    if (blocks === undefined) return;
+    if (blocks === undefined) {
+      return;
+    }
     this.#rows.restore(blocks);
     const hashes = this.#rows.column(3);
     const positions = new Uint32Array(this.count).map((_, index) => index);
@@ -91,14 +102,20 @@ export class UniqueIds {
     return this.#rowsOf(hashOf(id)).map(holderIn);
   }
 
-  /** The offset of the earlier message with the same id, if the message at this offset must wait for one. */
+  /**
+   * The offset of the earlier message with the same id, if the message at this offset must wait for
+   * one.
+   */
   blockerOf(offset: number): number | undefined {
     const row = this.#rows.get([offset]);
     const first = row && this.#rowsOf(idIn(row))[0]![0];
     return first === offset ? undefined : first;
   }
 
-  /** The offset of the later message that holds the id of the message at this offset, if there is one. */
+  /**
+   * The offset of the later message that holds the id of the message at this offset, if there is
+   * one.
+   */
   successorOf(offset: number): number | undefined {
     const row = this.#rows.get([offset]);
     const last = row && this.#rowsOf(idIn(row)).at(-1)![0];
@@ -113,11 +130,17 @@ export class UniqueIds {
 
   /** Frees the ids of the messages at offsets [from, to). */
   end(from: number, to: number): void {
-    for (let row = this.#rows.first([from]); row !== undefined && row[0]! < to; row = this.#rows.first([from])) {
+    for (
+      let row = this.#rows.first([from]);
+      row !== undefined && row[0]! < to;
+      row = this.#rows.first([from])
+    ) {
       this.#rows.remove(row);
       this.#byId.remove([row[3]!, row[0]!]);
       const [next] = this.#rowsOf(idIn(row));
-      if (next !== undefined && next[0]! > row[0]!) this.unblocked.push(next[0]!);
+      if (next !== undefined && next[0]! > row[0]!) {
+        this.unblocked.push(next[0]!);
+      }
     }
   }
 
@@ -129,9 +152,13 @@ export class UniqueIds {
   #rowsOf(id: TableRow): TableRow[] {
     const rows: TableRow[] = [];
     for (const [word, offset] of this.#byId.from([id[0]!])) {
-      if (word !== id[0]) break;
+      if (word !== id[0]) {
+        break;
+      }
       const row = this.#rows.get([offset!])!;
-      if (row[4] === id[1] && row[5] === id[2]) rows.push(row);
+      if (row[4] === id[1] && row[5] === id[2]) {
+        rows.push(row);
+      }
     }
     return rows;
   }
@@ -156,6 +183,8 @@ export class UniqueIdTables extends GroupBlocks {
 
   /** Gives restored queues their ids. Call it once all blocks are loaded. */
   attach(owners: ReadonlyMap<number, IdsOwner>): void {
-    for (const [id, blocks] of this.byGroup()) owners.get(id)!.uniqueIds = new UniqueIds(this.observerOf(id), blocks);
+    for (const [id, blocks] of this.byGroup()) {
+      owners.get(id)!.uniqueIds = new UniqueIds(this.observerOf(id), blocks);
+    }
   }
 }

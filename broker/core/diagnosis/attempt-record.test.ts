@@ -9,8 +9,9 @@ const leaseOf = (process: string, more: Partial<Lease> = {}): Lease =>
 
 /** Acks one job in each ms. */
 function work(record: AttemptRecord, group: number, from: number, to: number): void {
-  for (let now = from; now < to; now++)
+  for (let now = from; now < to; now++) {
     record.addAcks(group, [leaseOf('web:1', { group, offset: now, grantedAt: now - 5 })], now);
+  }
 }
 
 test('a busy queue keeps its latest attempts, and a sample of every earlier time', () => {
@@ -19,8 +20,12 @@ test('a busy queue keeps its latest attempts, and a sample of every earlier time
   const attempts = record.of(1);
   assert.ok(attempts.length <= 8 * groupLimits.rounds);
   assert.is(attempts.at(-512)!.offset, 300_000 - 512);
-  for (let from = 0; from < 300_000; from += 60_000)
-    assert.ok(attempts.filter(({ endedAt }) => endedAt >= from && endedAt < from + 60_000).length >= 16, `${from}`);
+  for (let from = 0; from < 300_000; from += 60_000) {
+    assert.ok(
+      attempts.filter(({ endedAt }) => endedAt >= from && endedAt < from + 60_000).length >= 16,
+      `${from}`,
+    );
+  }
   assert.is(record.report(1, [], 300_000).workers[0]!.acks, 300_000);
 });
 
@@ -36,7 +41,9 @@ test('a batch is one attempt, and a lease of an earlier leader is none', () => {
 
 test('a group forgets the workers that were idle longest, and the oldest causes', () => {
   const record = new AttemptRecord();
-  for (let n = 0; n < 600; n++) record.addFailure(leaseOf(`web:${n}`), `no ${'x'.repeat(n % 90)}`, n);
+  for (let n = 0; n < 600; n++) {
+    record.addFailure(leaseOf(`web:${n}`), `no ${'x'.repeat(n % 90)}`, n);
+  }
   const { workers, recent } = record.report(1, [], 600);
   assert.ok(workers.length <= groupLimits.workers);
   assert.equal([workers.at(-1)!.process, recent!.causes.length], ['web:599', groupLimits.causes]);
@@ -45,10 +52,18 @@ test('a group forgets the workers that were idle longest, and the oldest causes'
 
 test('busy groups share the budget of a partition, and very many idle ones are forgotten', () => {
   const record = new AttemptRecord();
-  for (let now = 0; now < 3_000; now++) for (let group = 1; group <= 20; group++) work(record, group, now, now + 1);
+  for (let now = 0; now < 3_000; now++) {
+    for (let group = 1; group <= 20; group++) {
+      work(record, group, now, now + 1);
+    }
+  }
   assert.ok(record.bytes <= attemptBytesMax);
-  for (let group = 1; group <= 20; group++) assert.ok(record.of(group).length >= 64);
-  for (let group = 21; group < 4_000; group++) work(record, group, 3_000, 3_001);
+  for (let group = 1; group <= 20; group++) {
+    assert.ok(record.of(group).length >= 64);
+  }
+  for (let group = 21; group < 4_000; group++) {
+    work(record, group, 3_000, 3_001);
+  }
   assert.ok(record.bytes <= attemptBytesMax);
   assert.equal([record.of(1).length, record.of(3_999).length], [0, 1]);
 });

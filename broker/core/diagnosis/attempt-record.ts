@@ -1,4 +1,5 @@
-// The record of recent attempts. It is in the memory of a partition's leader only, and delivery never uses it.
+// The record of recent attempts. It is in the memory of a partition's leader only, and delivery
+// never uses it.
 import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { recentDeadMs } from '../../../proto/diagnosis/failed-attempts.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
@@ -21,7 +22,10 @@ export type { Attempt };
 /** A leader's copy of one group's record. */
 export interface WorkerReport {
   /** `causes` and `rounds` are always empty. A node of release 0.4.0 needs these fields. */
-  readonly workers: readonly (WorkerTotals & { readonly isConnected: boolean; readonly causes: readonly never[] })[];
+  readonly workers: readonly (WorkerTotals & {
+    readonly isConnected: boolean;
+    readonly causes: readonly never[];
+  })[];
   readonly rounds: readonly never[];
   /** Absent unless it was asked for, and from a node of release 0.4.0. */
   readonly recent?: {
@@ -54,13 +58,17 @@ export class AttemptRecord {
 
   addAcks(group: number, leases: readonly Lease[], now: number): void {
     const own = this.#open(group);
-    for (const lease of leases) own.addAck(lease, now);
+    for (const lease of leases) {
+      own.addAck(lease, now);
+    }
     this.#close(own, now);
   }
 
   /** Records a failed attempt. `text` is the worker's error, or else the broker's reason. */
   addFailure(lease: Lease, text: string, now: number): void {
-    if (text !== this.#lastCause.text) this.#lastCause = { text, id: causeIdOf(text), error: copyOf(errorLine(text)) };
+    if (text !== this.#lastCause.text) {
+      this.#lastCause = { text, id: causeIdOf(text), error: copyOf(errorLine(text)) };
+    }
     const own = this.#open(lease.group);
     own.addFailure(lease, this.#lastCause.id, this.#lastCause.error, now);
     this.#close(own, now);
@@ -69,9 +77,15 @@ export class AttemptRecord {
   /** Notes the acks of a request whose leases have run out, whether or not they are accepted. */
   noteLateAcks(group: number, items: readonly SettleItem[], now: number): void {
     const failed = this.#groups.get(group)?.failed;
-    if (!failed?.awaitsLateAcks) return;
+    if (!failed?.awaitsLateAcks) {
+      return;
+    }
     const own = this.#open(group);
-    for (const { action, claim } of items) if (action.kind === 'ack' && claim) failed.noteLateAck(claim, now);
+    for (const { action, claim } of items) {
+      if (action.kind === 'ack' && claim) {
+        failed.noteLateAck(claim, now);
+      }
+    }
     this.#close(own, now);
   }
 
@@ -83,7 +97,9 @@ export class AttemptRecord {
 
   /** Records dead letters that leave by `deadTo`. */
   addMoved(group: number, letters: readonly Exception[], now: number): void {
-    if (this.movedOf(group, now) === undefined) this.forgetMoved(group);
+    if (this.movedOf(group, now) === undefined) {
+      this.forgetMoved(group);
+    }
     const own = this.#open(group);
     own.lastAt = now;
     own.failed ??= new FailedMessages();
@@ -99,13 +115,18 @@ export class AttemptRecord {
 
   forgetMoved(group: number): void {
     const failed = this.#groups.get(group)?.failed;
-    if (failed === undefined) return;
+    if (failed === undefined) {
+      return;
+    }
     this.#bytes -= failed.bytes;
     failed.moved = undefined;
     this.#bytes += failed.bytes;
   }
 
-  /** The attempts of a group, oldest first. The older ones are a sample, so they give medians but no rates. */
+  /**
+   * The attempts of a group, oldest first. The older ones are a sample, so they give medians but no
+   * rates.
+   */
   of(group: number): Attempt[] {
     return this.#groups.get(group)?.rounds.flat() ?? [];
   }
@@ -126,8 +147,8 @@ export class AttemptRecord {
   }
 
   /**
-   * Copies the record of a group. `connected` are the workers that wait or hold leases. They may have no attempt yet.
-   * `share` is the part of a full record's attempts that is wanted.
+   * Copies the record of a group. `connected` are the workers that wait or hold leases. They may
+   * have no attempt yet. `share` is the part of a full record's attempts that is wanted.
    */
   report(group: number, connected: Iterable<WorkerIdentity>, now: number, share = 1): WorkerReport {
     const own = this.#groups.get(group) ?? new GroupAttempts();
@@ -139,9 +160,12 @@ export class AttemptRecord {
       isConnected: present.delete(key),
     }));
     const none = { since: now, lastAt: now, acks: 0, failures: 0, runMs: 0, causes: [] };
-    for (const { user, consumer, process } of [...present.values()].slice(0, groupLimits.workers))
+    for (const { user, consumer, process } of [...present.values()].slice(0, groupLimits.workers)) {
       workers.push({ ...none, user, consumer, process, isConnected: true });
-    if (share === 0) return { workers, rounds: [] };
+    }
+    if (share === 0) {
+      return { workers, rounds: [] };
+    }
     const indexes = new Map(counted.map(([, worker], index) => [worker, index]));
     const { rounds: chosen, droppedUntil } = own.latest(share);
     const rounds = chosen.map((round) =>
@@ -168,7 +192,9 @@ export class AttemptRecord {
 
   #close(own: GroupAttempts, now: number): void {
     this.#bytes += own.bytes;
-    if (this.#bytes > attemptBytesMax) this.#makeRoom(now);
+    if (this.#bytes > attemptBytesMax) {
+      this.#makeRoom(now);
+    }
   }
 
   #makeRoom(now: number): void {
@@ -187,7 +213,9 @@ export class AttemptRecord {
   /** Forgets groups, the one that was used longest ago first. */
   #forgetWhile(test: (own: GroupAttempts) => boolean): void {
     for (const [group, own] of this.#groups) {
-      if (!test(own)) return;
+      if (!test(own)) {
+        return;
+      }
       this.remove(group);
     }
   }
@@ -200,7 +228,9 @@ function distinctWorkers(all: Iterable<WorkerIdentity>): Map<string, WorkerIdent
   const workers = new Map<string, WorkerIdentity>();
   let last: WorkerIdentity | undefined;
   for (const worker of all) {
-    if (last === undefined || !isSameWorker(last, worker)) workers.set(workerKey(worker), worker);
+    if (last === undefined || !isSameWorker(last, worker)) {
+      workers.set(workerKey(worker), worker);
+    }
     last = worker;
   }
   return workers;

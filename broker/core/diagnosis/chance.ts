@@ -1,8 +1,8 @@
 // The test that keeps the diagnosis silent about patterns that chance would explain.
 
 /**
- * A few outcomes that were close together in time. Failures are compared with successes only within a round, so an
- * outage does not incriminate the values or workers that happened to be there.
+ * A few outcomes that were close together in time. Failures are compared with successes only within
+ * a round, so an outage does not incriminate the values or workers that happened to be there.
  */
 export interface Round {
   readonly outcomes: number;
@@ -15,7 +15,10 @@ export interface Round {
 /** The accepted probability that a queue which fails by chance gets a finding. */
 export const falseAlarmChance = 0.003;
 
-/** The start and the end of an outage each spoil one round. A pattern must show in more rounds than two outages spoil. */
+/**
+ * The start and the end of an outage each spoil one round. A pattern must show in more rounds than
+ * two outages spoil.
+ */
 const roundsMin = 4;
 
 /** Fewer failures than this prove nothing. */
@@ -28,22 +31,28 @@ const isMixed = ({ outcomes, failures, suspects }: Round): boolean =>
   failures > 0 && failures < outcomes && suspects > 0 && suspects < outcomes;
 
 /**
- * The probability that the suspects have at least this many of the failures, if the failures of each round fall at
- * random. This is the exact form of the Cochran-Mantel-Haenszel test. It is 1 if too few rounds allow a comparison.
+ * The probability that the suspects have at least this many of the failures, if the failures of
+ * each round fall at random. This is the exact form of the Cochran-Mantel-Haenszel test. It is 1 if
+ * too few rounds allow a comparison.
  */
 export function chanceOf(rounds: readonly Round[]): number {
   const mixed = rounds.filter(isMixed);
   return mixed.length < roundsMin ? 1 : exactChance(mixed);
 }
 
-/** Fisher's exact test: the probability for one large round. It fits sets that do not mix in time. */
+/**
+ * Fisher's exact test: the probability for one large round. It fits sets that do not mix in time.
+ */
 export const chanceOfTable = (table: Round): number => (isMixed(table) ? exactChance([table]) : 1);
 
 function exactChance(mixed: readonly Round[]): number {
-  // The test counts the failures that the suspects could have had, but did not. That number is small for a real pattern.
+  // The test counts the failures that the suspects could have had, but did not. That number is
+  // small for a real pattern.
   const spared = mixed.reduce((sum, round) => sum + mostOf(round) - round.failedSuspects, 0);
   let chances = [1];
-  for (const round of mixed) chances = convolve(chances, chancesOfSpared(round), spared);
+  for (const round of mixed) {
+    chances = convolve(chances, chancesOfSpared(round), spared);
+  }
   return chances.reduce((sum, chance) => sum + chance, 0);
 }
 
@@ -67,7 +76,10 @@ function chancesOfSpared(round: Round): number[] {
 /** The distribution of the sum of two counts, up to the sum `max`. */
 function convolve(one: readonly number[], other: readonly number[], max: number): number[] {
   const sums = new Array<number>(Math.min(max + 1, one.length + other.length - 1)).fill(0);
-  for (let i = 0; i < one.length; i++)
-    for (let j = 0; j < other.length && i + j <= max; j++) sums[i + j]! += one[i]! * other[j]!;
+  for (let i = 0; i < one.length; i++) {
+    for (let j = 0; j < other.length && i + j <= max; j++) {
+      sums[i + j]! += one[i]! * other[j]!;
+    }
+  }
   return sums;
 }

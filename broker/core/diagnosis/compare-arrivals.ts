@@ -2,7 +2,13 @@
 import type { Steps } from '../../../proto/steps.ts';
 import { failuresMin } from './chance.ts';
 import { type Compared, hasTrait, lacksTrait, shareHaving, valueIn } from './compared-message.ts';
-import { coverageMin, findingsMax, isBeyondChance, suspectTraits, twinsOf } from './suspect-traits.ts';
+import {
+  coverageMin,
+  findingsMax,
+  isBeyondChance,
+  suspectTraits,
+  twinsOf,
+} from './suspect-traits.ts';
 import type { SampledSet, WaitQuestion } from './wait-sample.ts';
 
 export interface Flood {
@@ -13,21 +19,35 @@ export interface Flood {
   readonly sender: string | undefined;
 }
 
-/** `replaced` is a trait that took the place of the earlier messages, so that they are nothing to compare with. */
+/**
+ * `replaced` is a trait that took the place of the earlier messages, so that they are nothing to
+ * compare with.
+ */
 export type ArrivalVerdict =
   | { readonly kind: 'flood'; readonly floods: readonly Flood[] }
   | { readonly kind: 'replaced'; readonly term: string }
   | { readonly kind: 'alike' | 'spread' | 'uncompared' };
 
-/** The arrivals of a culprit must have risen this many times as much as those of the other messages. */
+/**
+ * The arrivals of a culprit must have risen this many times as much as those of the other messages.
+ */
 const contrastMin = 3;
-/** If arrivals exceed the earlier ones by a smaller part, on average since the rise, chance decides the shares of it. */
+/**
+ * If arrivals exceed the earlier ones by a smaller part, on average since the rise, chance decides
+ * the shares of it.
+ */
 const riseMin = 0.2;
 /** The last part of the time before a rise is left out, because the rise is dated only roughly. */
 const marginPart = 0.1;
-/** A flood goes on if it has kept a `share` of its rate in the last `part` of its time, or at least in `ms`. */
+/**
+ * A flood goes on if it has kept a `share` of its rate in the last `part` of its time, or at least
+ * in `ms`.
+ */
 const lately = { share: 0.25, part: 0.1, ms: 5_000 };
-/** The other messages have stopped if the sample should have had `expectedMin` of them, and has less than a `share`. */
+/**
+ * The other messages have stopped if the sample should have had `expectedMin` of them, and has less
+ * than a `share`.
+ */
 const stopped = { expectedMin: 8, share: 0.25 };
 
 type Rise = NonNullable<WaitQuestion['arrivals']> & { readonly now: number };
@@ -43,33 +63,51 @@ export function* compareArrivals(
 ): Steps<ArrivalVerdict> {
   const rates = new Rates(withoutMargin(sampledEarlier, rise), arrivedSet, rise);
   let { earlier, arrived } = rates;
-  if (earlier.length < failuresMin || arrived.length < failuresMin) return { kind: 'uncompared' };
+  if (earlier.length < failuresMin || arrived.length < failuresMin) {
+    return { kind: 'uncompared' };
+  }
   const wholeRise = rates.riseOf(earlier, arrived);
-  if (1_000 * wholeRise < riseMin * rise.before) return { kind: 'alike' };
+  if (1_000 * wholeRise < riseMin * rise.before) {
+    return { kind: 'alike' };
+  }
   const floods: Flood[] = [];
   let replacing: string | undefined;
   let hasShifted = false;
   while (floods.length < findingsMax && earlier.length > 0) {
-    const suspects = (yield* suspectTraits(arrived, earlier, { countMin: failuresMin, isStrong })).filter((suspect) =>
-      isBeyondChance(suspect, arrived, earlier),
-    );
-    const riseOf = (term: string) => rates.riseOf(earlier.filter(hasTrait(term)), arrived.filter(hasTrait(term)));
+    const suspects = (yield* suspectTraits(arrived, earlier, {
+      countMin: failuresMin,
+      isStrong,
+    })).filter((suspect) => isBeyondChance(suspect, arrived, earlier));
+    const riseOf = (term: string) =>
+      rates.riseOf(earlier.filter(hasTrait(term)), arrived.filter(hasTrait(term)));
     const large = suspects.filter(({ term }) => riseOf(term) >= coverageMin * wholeRise);
     const adding = large.filter(({ term }) => !rates.haveOthersStopped(term));
     hasShifted ||= large.length > 0;
     replacing ??= large.find((suspect) => !adding.includes(suspect))?.term;
     const [first] = adding;
-    if (first === undefined) break;
+    if (first === undefined) {
+      break;
+    }
     const { term } = first;
     const having = arrived.filter(hasTrait(term));
     const earlierShare = shareHaving(rates.earlier, term);
     const twins = twinsOf(first, adding, having);
-    floods.push({ term, twins, earlierShare, goesOn: rates.goesOn(term), sender: senderOf(having) });
+    floods.push({
+      term,
+      twins,
+      earlierShare,
+      goesOn: rates.goesOn(term),
+      sender: senderOf(having),
+    });
     earlier = earlier.filter(lacksTrait(term));
     arrived = arrived.filter(lacksTrait(term));
   }
-  if (floods.length > 0 && rates.riseOf(earlier, arrived) < wholeRise / 2) return { kind: 'flood', floods };
-  if (replacing !== undefined) return { kind: 'replaced', term: replacing };
+  if (floods.length > 0 && rates.riseOf(earlier, arrived) < wholeRise / 2) {
+    return { kind: 'flood', floods };
+  }
+  if (replacing !== undefined) {
+    return { kind: 'replaced', term: replacing };
+  }
   return { kind: hasShifted ? 'spread' : 'alike' };
 }
 
@@ -80,7 +118,9 @@ function withoutMargin(earlier: readonly Compared[], { roseAt }: Rise): Compared
 
 /** The user who sent most of the messages. */
 function senderOf(messages: readonly Compared[]): string | undefined {
-  const senders = Map.groupBy(messages, ({ terms }) => [...terms].find((term) => term.startsWith('sender:')));
+  const senders = Map.groupBy(messages, ({ terms }) =>
+    [...terms].find((term) => term.startsWith('sender:')),
+  );
   const [term] = [...senders].find(([, own]) => 2 * own.length > messages.length) ?? [];
   const value = term && valueIn(term);
   return value?.startsWith('"') ? JSON.parse(value) : value;
@@ -101,7 +141,11 @@ class Rates {
     this.#weight = total / messages.length;
   }
 
-  riseOf(earlier: readonly Compared[], arrived: readonly Compared[], forMs = this.#sinceMs): number {
+  riseOf(
+    earlier: readonly Compared[],
+    arrived: readonly Compared[],
+    forMs = this.#sinceMs,
+  ): number {
     return (arrived.length * this.#weight) / forMs - this.#rateOf(earlier);
   }
 
@@ -113,13 +157,19 @@ class Rates {
     return this.riseOf(earlier, latest, latelyMs) >= lately.share * this.riseOf(earlier, arrived);
   }
 
-  /** Whether the messages without a trait stopped while those with it arrived. A new format of all messages looks so. */
+  /**
+   * Whether the messages without a trait stopped while those with it arrived. A new format of all
+   * messages looks so.
+   */
   haveOthersStopped(term: string): boolean {
     const times = this.arrived.filter(hasTrait(term)).map(({ sentAt }) => sentAt);
     const from = Math.min(...times);
     const until = Math.max(...times);
-    const expected = (this.#rateOf(this.earlier.filter(lacksTrait(term))) * (until - from)) / this.#weight;
-    const others = this.arrived.filter(lacksTrait(term)).filter(({ sentAt }) => sentAt >= from && sentAt <= until);
+    const expected =
+      (this.#rateOf(this.earlier.filter(lacksTrait(term))) * (until - from)) / this.#weight;
+    const others = this.arrived
+      .filter(lacksTrait(term))
+      .filter(({ sentAt }) => sentAt >= from && sentAt <= until);
     return expected >= stopped.expectedMin && others.length < stopped.share * expected;
   }
 

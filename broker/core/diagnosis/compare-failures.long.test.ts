@@ -11,19 +11,31 @@ import { traitsOf } from './message-traits.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 import { start } from './test/simulated-queue.ts';
 
-/** A message, and its end: `acked`, `trimmed` for an ack that the history has lost, or the id of its cause. */
+/**
+ * A message, and its end: `acked`, `trimmed` for an ack that the history has lost, or the id of its
+ * cause.
+ */
 type Job = { readonly message: IMessage; readonly end: string };
 type Fields = Record<string, unknown>;
 
-const json = (text: string): IMessage => ({ contentType: 'application/json', payload: Buffer.from(text) });
-const jobOf = (fields: Fields, end: string): Job => ({ message: json(JSON.stringify(fields)), end });
-const times = <T>(length: number, make: (n: number) => T): T[] => Array.from({ length }, (_, n) => make(n));
+const json = (text: string): IMessage => ({
+  contentType: 'application/json',
+  payload: Buffer.from(text),
+});
+const jobOf = (fields: Fields, end: string): Job => ({
+  message: json(JSON.stringify(fields)),
+  end,
+});
+const times = <T>(length: number, make: (n: number) => T): T[] =>
+  Array.from({ length }, (_, n) => make(n));
 
 function causesOf(jobs: readonly Job[], isComplete = true): readonly FailureCause[] {
   const kept = jobs.filter(({ end }) => end !== 'trimmed');
   const messages = kept.map(({ message, end }, index) => {
     const outcome =
-      end === 'acked' ? ({ state: end, cause: undefined } as const) : ({ state: 'dead', cause: end } as const);
+      end === 'acked'
+        ? ({ state: end, cause: undefined } as const)
+        : ({ state: 'dead', cause: end } as const);
     return { ...finishAtOnce(traitsOf(message)), ...outcome, sentAt: start + index };
   });
   const failed = Map.groupBy(
@@ -47,14 +59,19 @@ const searchesOf = (jobs: readonly Job[], id = 'bad'): string[] =>
     .filter((cause) => cause.id === id)
     .flatMap(({ shared }) => shared.map(({ search }) => search.replace(/^cause:\S+ /, '')));
 
-/** Makes payloads with up to `max` fields. Some have two values, some have many, and some have one that nearly all have. */
+/**
+ * Makes payloads with up to `max` fields. Some have two values, some have many, and some have one
+ * that nearly all have.
+ */
 function payloads(random: Random, max = 8): () => Fields {
   const shapes = times(between(random, 2, max), () => ({
     values: between(random, 2, 12),
     skew: between(random, 1, 6),
   }));
   return () =>
-    Object.fromEntries(shapes.map(({ values, skew }, n) => [`f${n}`, Math.floor(values * random() ** skew)]));
+    Object.fromEntries(
+      shapes.map(({ values, skew }, n) => [`f${n}`, Math.floor(values * random() ** skew)]),
+    );
 }
 
 const base64 = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64');
@@ -62,7 +79,9 @@ const base64 = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('
 /** A task as Celery sends it over SQS. */
 const celery = (headers: Fields, kwargs: Fields): IMessage => ({
   contentType: 'text/plain',
-  payload: Buffer.from(base64({ body: base64([[], kwargs, {}]), headers: { lang: 'py', ...headers } })),
+  payload: Buffer.from(
+    base64({ body: base64([[], kwargs, {}]), headers: { lang: 'py', ...headers } }),
+  ),
 });
 
 const byChance = (random: Random, rate: number): string => (random() < rate ? 'bad' : 'acked');
@@ -70,9 +89,12 @@ const byChance = (random: Random, rate: number): string => (random() < rate ? 'b
 const plantings: Record<string, (fields: Fields, isBad: boolean, other: number) => IMessage> = {
   'json.order.currency:JPY': (fields, isBad, other) =>
     json(JSON.stringify({ ...fields, order: { currency: isBad ? 'JPY' : `C${other}` } })),
-  '!json.email:*': (fields, isBad, other) => json(JSON.stringify({ ...fields, ...(!isBad && { email: other }) })),
+  '!json.email:*': (fields, isBad, other) =>
+    json(JSON.stringify({ ...fields, ...(!isBad && { email: other }) })),
   'json.items.*.sku:7': (fields, isBad, other) =>
-    json(JSON.stringify({ ...fields, items: [{ sku: other + 10 }, { sku: isBad ? 7 : 8 + other }] })),
+    json(
+      JSON.stringify({ ...fields, items: [{ sku: other + 10 }, { sku: isBad ? 7 : 8 + other }] }),
+    ),
   'name:resize': (fields, isBad, other) => ({
     ...json(JSON.stringify(fields)),
     headers: [{ name: jobNameHeader, value: isBad ? 'resize' : `job${other}` }],
@@ -81,14 +103,24 @@ const plantings: Record<string, (fields: Fields, isBad: boolean, other: number) 
     ...json(JSON.stringify(fields)),
     headers: [{ name: 'Tenant', value: isBad ? 'acme' : `t${other}` }],
   }),
-  'key:k': (fields, isBad, other) => ({ ...json(JSON.stringify(fields)), key: isBad ? 'k' : `k${other}` }),
-  'address:shop/us': (fields, isBad) => ({ ...json(JSON.stringify(fields)), address: isBad ? 'shop/us' : 'shop/eu' }),
+  'key:k': (fields, isBad, other) => ({
+    ...json(JSON.stringify(fields)),
+    key: isBad ? 'k' : `k${other}`,
+  }),
+  'address:shop/us': (fields, isBad) => ({
+    ...json(JSON.stringify(fields)),
+    address: isBad ? 'shop/us' : 'shop/eu',
+  }),
   'json.headers.task:billing.charge': (fields, isBad, other) =>
     celery({ task: isBad ? 'billing.charge' : `mail.send${other}` }, fields),
-  'json.body.*.tenant:acme': (fields, isBad, other) => celery({}, { ...fields, tenant: isBad ? 'acme' : `t${other}` }),
+  'json.body.*.tenant:acme': (fields, isBad, other) =>
+    celery({}, { ...fields, tenant: isBad ? 'acme' : `t${other}` }),
   'exact.json.id:"4711"': (fields, isBad, other) =>
     json(JSON.stringify({ ...fields, id: isBad ? '4711' : [4711, 4711, 'a', 'b'][other - 1] })),
-  'sender:eve': (fields, isBad) => ({ ...json(JSON.stringify(fields)), publishedBy: isBad ? 'eve' : 'ann' }),
+  'sender:eve': (fields, isBad) => ({
+    ...json(JSON.stringify(fields)),
+    publishedBy: isBad ? 'eve' : 'ann',
+  }),
 };
 
 function plantedQueue(random: Random, plant: (typeof plantings)[string]): Job[] {
@@ -101,14 +133,19 @@ function plantedQueue(random: Random, plant: (typeof plantings)[string]): Job[] 
     const isBad = random() < badShare;
     const end = byChance(random, isBad ? failsIfBad : failsOtherwise);
     jobs.push({ message: plant(fields(), isBad, between(random, 1, 4)), end });
-    if (isBad && end === 'bad') left -= 1;
+    if (isBad && end === 'bad') {
+      left -= 1;
+    }
   }
   return jobs;
 }
 
 test('at least 95 % of the planted patterns that explain 20 failures are found, and nothing else is named', () => {
   for (const [search, plant] of Object.entries(plantings)) {
-    const found = shareOf(40, (random) => searchesOf(plantedQueue(random, plant)).join() === search);
+    const found = shareOf(
+      40,
+      (random) => searchesOf(plantedQueue(random, plant)).join() === search,
+    );
     assert.ok(found >= 0.95, `${search}: ${found}`);
   }
 });
@@ -116,7 +153,10 @@ test('at least 95 % of the planted patterns that explain 20 failures are found, 
 /** Each makes a message from a number between 0 and 1. The messages from 0.8 on fail. */
 const limitedBy: Record<string, (fields: Fields, level: number) => Fields> = {
   'size:>=': (fields, level) => ({ ...fields, text: 'x'.repeat(200 + 5_000 * level) }),
-  'exact.json.order.total:>=': (fields, level) => ({ ...fields, order: { total: Math.round(1e5 * level) / 100 } }),
+  'exact.json.order.total:>=': (fields, level) => ({
+    ...fields,
+    order: { total: Math.round(1e5 * level) / 100 },
+  }),
   'exact.json.stock:<=': (fields, level) => ({ ...fields, stock: Math.round(800 - 1_000 * level) }),
 };
 
@@ -124,11 +164,17 @@ test('at least 95 % of the failures beyond a size or a number are found, and the
   for (const [range, make] of Object.entries(limitedBy)) {
     const found = shareOf(40, (random) => {
       const fields = payloads(random);
-      const jobs = times(150, random).map((level) => jobOf(make(fields(), level), level < 0.8 ? 'acked' : 'bad'));
+      const jobs = times(150, random).map((level) =>
+        jobOf(make(fields(), level), level < 0.8 ? 'acked' : 'bad'),
+      );
       const [search = '', ...more] = searchesOf(jobs);
-      if (!search.startsWith(range) || more.length > 0) return false;
+      if (!search.startsWith(range) || more.length > 0) {
+        return false;
+      }
       const matches = parseSearch(search, 0);
-      return jobs.filter(({ end }) => end === 'bad').every(({ message }) => matches({ id: '', timestamp: 0, message }));
+      return jobs
+        .filter(({ end }) => end === 'bad')
+        .every(({ message }) => matches({ id: '', timestamp: 0, message }));
     });
     assert.ok(found >= 0.95, `${range} ${found}`);
   }
@@ -173,15 +219,25 @@ const innocentQueues: Record<string, (random: Random, fields: () => Fields) => J
   'fields that drift with time': (random, fields) => {
     const peak = between(random, 0, 160);
     return times(160, (n) => {
-      const drifting = { day: Math.floor(n / 40), hour: Math.floor(n / 13), isNew: random() < n / 160 };
-      return jobOf({ ...fields(), ...drifting }, byChance(random, Math.abs(n - peak) < 25 ? 0.8 : 0.03));
+      const drifting = {
+        day: Math.floor(n / 40),
+        hour: Math.floor(n / 13),
+        isNew: random() < n / 160,
+      };
+      return jobOf(
+        { ...fields(), ...drifting },
+        byChance(random, Math.abs(n - peak) < 25 ? 0.8 : 0.03),
+      );
     });
   },
   'a trimmed history': (random, fields) => {
     const kept = between(random, 80, 160);
     return times(160, (n) => {
       const end = byChance(random, 0.25);
-      return jobOf({ ...fields(), version: n < kept ? 1 : 2 }, end === 'acked' && n < kept ? 'trimmed' : end);
+      return jobOf(
+        { ...fields(), version: n < kept ? 1 : 2 },
+        end === 'acked' && n < kept ? 'trimmed' : end,
+      );
     });
   },
   'an outage during a rolling deploy of the senders': (random, fields) =>
@@ -193,13 +249,19 @@ const innocentQueues: Record<string, (random: Random, fields: () => Fields) => J
     const at = between(random, 30, 100);
     return times(160, (n) => {
       const isInFlight = n >= at && n < at + 30;
-      return jobOf({ ...fields(), node: n < at + 30 ? 'n1' : 'n2' }, byChance(random, isInFlight ? 0.9 : 0.02));
+      return jobOf(
+        { ...fields(), node: n < at + 30 ? 'n1' : 'n2' },
+        byChance(random, isInFlight ? 0.9 : 0.02),
+      );
     });
   },
   'a value that always fails, but with another error': (random, fields) =>
     times(160, () => {
       const currency = random() < 0.4 ? 'JPY' : 'EUR';
-      return jobOf({ ...fields(), currency }, random() < 0.25 ? 'bad' : currency === 'JPY' ? 'other error' : 'acked');
+      return jobOf(
+        { ...fields(), currency },
+        random() < 0.25 ? 'bad' : currency === 'JPY' ? 'other error' : 'acked',
+      );
     }),
 };
 
@@ -210,18 +272,26 @@ for (const [name, make] of Object.entries(innocentQueues)) {
   });
 }
 
-const payments = times(128, (n) => jobOf({ n, currency: n % 3 ? 'EUR' : 'JPY' }, n % 3 ? 'acked' : 'bad'));
+const payments = times(128, (n) =>
+  jobOf({ n, currency: n % 3 ? 'EUR' : 'JPY' }, n % 3 ? 'acked' : 'bad'),
+);
 
 test('a finding has both counts, and says "all" only after a full count', () => {
-  const sentenceOf = (isComplete: boolean) => causesOf(payments, isComplete)[0]!.shared[0]!.sentence;
+  const sentenceOf = (isComplete: boolean) =>
+    causesOf(payments, isComplete)[0]!.shared[0]!.sentence;
   assert.is(sentenceOf(true), 'All 43 have currency JPY. None of the 84 that succeeded did.');
-  assert.is(sentenceOf(false), '43 of 43 sampled failures have currency JPY. None of the 84 sampled successes did.');
+  assert.is(
+    sentenceOf(false),
+    '43 of 43 sampled failures have currency JPY. None of the 84 sampled successes did.',
+  );
   assert.is(causesOf(payments, false)[0]!.sentence, 'About 2,200 dead letters: bad.');
 });
 
 test('a finding says so if the type, a size or a number sets the failures apart', () => {
   const sentenceOf = (fieldsOf: (isBad: boolean, n: number) => Fields) => {
-    const jobs = times(90, (n) => jobOf(fieldsOf(n % 3 === 0, (n * 37) % 90), n % 3 ? 'acked' : 'bad'));
+    const jobs = times(90, (n) =>
+      jobOf(fieldsOf(n % 3 === 0, (n * 37) % 90), n % 3 ? 'acked' : 'bad'),
+    );
     return causesOf(jobs)[0]!.shared[0]!.sentence.split('. ')[0];
   };
   const sentences = [
@@ -246,25 +316,33 @@ test('a finding says so if the type, a size or a number sets the failures apart'
 
 test('two bad values of one cause are both named', () => {
   const currencies = ['JPY', 'EUR', 'USD', 'KRW', 'EUR', 'JPY', 'USD', 'EUR'];
-  const jobs = times(160, (n) => jobOf({ c: currencies[n % 8] }, /JPY|KRW/.test(currencies[n % 8]!) ? 'bad' : 'acked'));
+  const jobs = times(160, (n) =>
+    jobOf({ c: currencies[n % 8] }, /JPY|KRW/.test(currencies[n % 8]!) ? 'bad' : 'acked'),
+  );
   assert.equal(searchesOf(jobs), ['json.c:JPY', 'json.c:KRW']);
 });
 
 test('four failures, and a value that nearly all messages have, are no finding', () => {
   assert.equal(searchesOf(payments.slice(0, 12)), []);
-  const jobs = times(300, (n) => jobOf({ plan: n % 10 === 1 ? 'paid' : 'free' }, n % 2 ? 'acked' : 'bad'));
+  const jobs = times(300, (n) =>
+    jobOf({ plan: n % 10 === 1 ? 'paid' : 'free' }, n % 2 ? 'acked' : 'bad'),
+  );
   assert.equal(searchesOf(jobs), []);
 });
 
 test('successes of another time are nothing to compare with', () => {
-  const [cause] = causesOf(times(100, (n) => jobOf({ day: n < 40 ? 1 : 2 }, n < 40 ? 'bad' : 'acked')));
+  const [cause] = causesOf(
+    times(100, (n) => jobOf({ day: n < 40 ? 1 : 2 }, n < 40 ? 'bad' : 'acked')),
+  );
   assert.equal([cause!.shared, cause!.compared.acked], [[], 0]);
   assert.match(cause!.note!, /^All 40 have day 1\. There is nothing to compare with/);
 });
 
 test('a field in the unread part of a payload does not count as missing', () => {
   const wide = Object.fromEntries(times(300, (n) => [`f${n}`, n]));
-  const jobs = times(90, (n) => jobOf({ ...(n % 3 === 0 && wide), email: 'a' }, n % 3 ? 'acked' : 'bad'));
+  const jobs = times(90, (n) =>
+    jobOf({ ...(n % 3 === 0 && wide), email: 'a' }, n % 3 ? 'acked' : 'bad'),
+  );
   assert.not.match(searchesOf(jobs).join(), 'email');
 });
 
@@ -275,19 +353,34 @@ test('a message matches each of its traits as a search, whatever its names and v
     '42',
   ];
   for (const text of texts) {
-    const message = { ...json(text), key: 'a "b"*', address: '$shop/eu', headers: [{ name: 'X-Id', value: '' }] };
+    const message = {
+      ...json(text),
+      key: 'a "b"*',
+      address: '$shop/eu',
+      headers: [{ name: 'X-Id', value: '' }],
+    };
     const terms = finishAtOnce(traitsOf(message)).terms.split('\n');
     assert.ok(terms.length > 4);
-    for (const term of terms) assert.ok(parseSearch(term, 0)({ id: '', timestamp: 0, message }), term);
+    for (const term of terms) {
+      assert.ok(parseSearch(term, 0)({ id: '', timestamp: 0, message }), term);
+    }
   }
-  assert.is(finishAtOnce(traitsOf({ contentType: 'text/plain', payload: Buffer.from('{"a":') })).terms, 'size:5');
+  assert.is(
+    finishAtOnce(traitsOf({ contentType: 'text/plain', payload: Buffer.from('{"a":') })).terms,
+    'size:5',
+  );
 });
 
 test('the chance of a pattern is exact', () => {
   const round = { outcomes: 6, failures: 2, suspects: 2, failedSuspects: 2 };
   const isNear = (chance: number, exact: number) => Math.abs(chance / exact - 1) < 1e-9;
   assert.ok(isNear(chanceOf(times(4, () => round)), 1 / 15 ** 4));
-  assert.ok(isNear(chanceOf([...times(3, () => round), { ...round, failedSuspects: 1 }]), (1 + 4 * 8) / 15 ** 4));
+  assert.ok(
+    isNear(
+      chanceOf([...times(3, () => round), { ...round, failedSuspects: 1 }]),
+      (1 + 4 * 8) / 15 ** 4,
+    ),
+  );
   assert.is(chanceOf(times(3, () => round)), 1);
 });
 

@@ -1,5 +1,9 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { type FailureCause, listedCausesMax, type SharedValue } from '../../../proto/diagnosis/failure-causes.ts';
+import {
+  type FailureCause,
+  listedCausesMax,
+  type SharedValue,
+} from '../../../proto/diagnosis/failure-causes.ts';
 import type { Steps } from '../../../proto/steps.ts';
 import { failuresMin } from './chance.ts';
 import { countHaving, unpack } from './compared-message.ts';
@@ -10,7 +14,9 @@ import { commonTraits } from './suspect-traits.ts';
 
 export type CausesByState = Readonly<Record<FailedState, readonly FailureCause[]>>;
 
-/** The comparison of one cause. Its dead letters and its retrying messages are compared together. */
+/**
+ * The comparison of one cause. Its dead letters and its retrying messages are compared together.
+ */
 interface Comparison {
   readonly period: readonly ComparedMessage[];
   readonly terms: readonly string[];
@@ -18,7 +24,10 @@ interface Comparison {
   readonly common: readonly string[];
 }
 
-/** Groups the failed messages of a queue or subscription by cause, and compares each cause with the successes. */
+/**
+ * Groups the failed messages of a queue or subscription by cause, and compares each cause with the
+ * successes.
+ */
 export function* compareFailures(samples: readonly FailureSample[]): Steps<CausesByState> {
   const causes = mergeCauses(samples.flatMap((sample) => sample.causes));
   const messages = yield* inOrderOfSends(samples);
@@ -28,36 +37,48 @@ export function* compareFailures(samples: readonly FailureSample[]): Steps<Cause
     const period = periodOf(messages, id);
     const terms = yield* sharedTraits(period, id, ids.length);
     const hasSuccess = period.some(({ state }) => state === 'acked');
-    const common = hasSuccess ? [] : yield* commonTraits(period.filter(({ cause }) => cause === id));
+    const common = hasSuccess
+      ? []
+      : yield* commonTraits(period.filter(({ cause }) => cause === id));
     comparisons.set(id, { period, terms, common });
   }
   const hasAllSuccesses = samples.every(({ isComplete }) => isComplete);
   const listOf = (state: FailedState) => {
     const own = causes.filter((cause) => cause.state === state);
     const context = { hasAllSuccesses, isOnlyCause: own.length === 1 };
-    return own.slice(0, listedCausesMax).map((cause) => describe(cause, comparisons.get(cause.id), context));
+    return own
+      .slice(0, listedCausesMax)
+      .map((cause) => describe(cause, comparisons.get(cause.id), context));
   };
   return { dead: listOf('dead'), retrying: listOf('retrying') };
 }
 
 /** Adds up the causes of all partitions. The commonest comes first. */
 function mergeCauses(parts: readonly CausePart[]): CausePart[] {
-  const merged = Array.from(Map.groupBy(parts, ({ state, id }) => `${state} ${id}`).values(), (same) => ({
-    ...same[0]!,
-    error: same.map(({ error }) => error).reduce(mergeErrors),
-    count: Math.round(same.reduce((sum, { count }) => sum + count, 0)),
-    isEstimate: same.some(({ isEstimate }) => isEstimate),
-  }));
+  const merged = Array.from(
+    Map.groupBy(parts, ({ state, id }) => `${state} ${id}`).values(),
+    (same) => ({
+      ...same[0]!,
+      error: same.map(({ error }) => error).reduce(mergeErrors),
+      count: Math.round(same.reduce((sum, { count }) => sum + count, 0)),
+      isEstimate: same.some(({ isEstimate }) => isEstimate),
+    }),
+  );
   return merged.sort((a, b) => b.count - a.count);
 }
 
-/** Merges the samples by time. The messages of one batch have one date, so their partitions take turns. */
+/**
+ * Merges the samples by time. The messages of one batch have one date, so their partitions take
+ * turns.
+ */
 function* inOrderOfSends(samples: readonly FailureSample[]): Steps<ComparedMessage[]> {
   const all: (ComparedMessage & { readonly turn: number })[] = [];
   for (const { messages } of samples) {
     let turn = 0;
     for (const [index, message] of messages.entries()) {
-      if (index % 100 === 0) yield;
+      if (index % 100 === 0) {
+        yield;
+      }
       turn = message.sentAt === messages[index - 1]?.sentAt ? turn + 1 : 0;
       all.push({ ...unpack(message), turn });
     }
@@ -68,7 +89,10 @@ function* inOrderOfSends(samples: readonly FailureSample[]): Steps<ComparedMessa
 function describe(
   cause: CausePart,
   comparison: Comparison | undefined,
-  { hasAllSuccesses, isOnlyCause }: { readonly hasAllSuccesses: boolean; readonly isOnlyCause: boolean },
+  {
+    hasAllSuccesses,
+    isOnlyCause,
+  }: { readonly hasAllSuccesses: boolean; readonly isOnlyCause: boolean },
 ): FailureCause {
   const { id, state, error, count, isEstimate } = cause;
   const { period = [], terms = [], common = [] } = comparison ?? {};
@@ -82,12 +106,18 @@ function describe(
       search: isOnlyCause && !isEstimate ? term : `cause:${id} ${term}`,
       failed: having(failed),
       acked: having(acked),
-      sentence: sharedText(term, { ...failedCount, having: having(failed) }, { ...ackedCount, having: having(acked) }),
+      sentence: sharedText(
+        term,
+        { ...failedCount, having: having(failed) },
+        { ...ackedCount, having: having(acked) },
+      ),
     };
   });
   const needsNote = comparison !== undefined && terms.length === 0 && count >= failuresMin;
   const [first, ...twins] = failed.length > 0 ? common : [];
-  const shares = first && commonText(first, twins, { ...failedCount, having: countHaving(failed, first) }, 'failed');
+  const shares =
+    first &&
+    commonText(first, twins, { ...failedCount, having: countHaving(failed, first) }, 'failed');
   const note = needsNote && [shares, noteText(failedCount, ackedCount)].filter(Boolean).join(' ');
   return {
     id,
@@ -95,7 +125,11 @@ function describe(
     count,
     isEstimate,
     sentence: causeText(cause),
-    compared: { failed: failed.length, acked: acked.length, isSample: !(failedCount.isAll && ackedCount.isAll) },
+    compared: {
+      failed: failed.length,
+      acked: acked.length,
+      isSample: !(failedCount.isAll && ackedCount.isAll),
+    },
     shared: shared.filter((value) => value.failed > 0),
     workers: [],
     ...(note && { note }),

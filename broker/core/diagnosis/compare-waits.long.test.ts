@@ -1,4 +1,5 @@
-// Simulated queues are asked the three questions as a node asks them: is it late, what changed, and who?
+// Simulated queues are asked the three questions as a node asks them: is it late, what changed, and
+// who?
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
@@ -25,10 +26,15 @@ const heldMs = 60_000;
 
 function diagnose(plan: Planned): { queue: SimulatedQueue; findings: WaitFinding[] } {
   const queue = simulate(plan);
-  const { late, ready, changes } = replay(plan, () => true, Number.POSITIVE_INFINITY, queue).at(-1)!;
+  const { late, ready, changes } = replay(plan, () => true, Number.POSITIVE_INFINITY, queue).at(
+    -1,
+  )!;
   const facts = { ...changes } as Reason['facts'];
   const isHeld = queue.running.some(({ leasedAt }) => queue.now - leasedAt > heldMs);
-  const causes = [...(isHeld ? ['held_too_long'] : []), ...(late || ready >= backlogMin ? ['falling_behind'] : [])];
+  const causes = [
+    ...(isHeld ? ['held_too_long'] : []),
+    ...(late || ready >= backlogMin ? ['falling_behind'] : []),
+  ];
   const question = questionOf(causes.map((cause) => ({ cause, facts })));
   return { queue, findings: question ? findingsIn(queue, question) : [] };
 }
@@ -36,7 +42,10 @@ function diagnose(plan: Planned): { queue: SimulatedQueue; findings: WaitFinding
 const accusations = (findings: readonly WaitFinding[]) =>
   findings.filter(({ kind }) => kind === 'flood' || kind === 'slow');
 
-/** Runs each plan, and fails if more than `shareMax` of all runs have a fault. `faultOf` describes a run's fault. */
+/**
+ * Runs each plan, and fails if more than `shareMax` of all runs have a fault. `faultOf` describes a
+ * run's fault.
+ */
 function expectFewFaults<Plan>(
   plans: Record<string, Plan>,
   shareMax: number,
@@ -47,12 +56,17 @@ function expectFewFaults<Plan>(
   for (const [name, plan] of Object.entries(plans)) {
     shareOf(times, (random) => {
       const fault = faultOf(plan, random);
-      if (fault !== undefined) faults.push(`${name}: ${fault}`);
+      if (fault !== undefined) {
+        faults.push(`${name}: ${fault}`);
+      }
       return true;
     });
   }
   const total = times * Object.keys(plans).length;
-  assert.ok(faults.length <= shareMax * total, `${faults.length} of ${total}:\n${faults.join('\n')}\n${repeat}`);
+  assert.ok(
+    faults.length <= shareMax * total,
+    `${faults.length} of ${total}:\n${faults.join('\n')}\n${repeat}`,
+  );
 }
 
 test('at least 95 % of the planted floods and slow jobs are named, and nothing else', () => {
@@ -63,15 +77,25 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
       const mark = marks[between(random, 0, marks.length - 1)]!;
       const { queue, findings } = diagnose(planner(random, mark));
       for (const { search, state, having, isSample } of findings) {
-        if (search === undefined || isSample) continue;
+        if (search === undefined || isSample) {
+          continue;
+        }
         const jobs = state === 'ready' ? queue.ready : queue.running.map(({ job }) => job);
         const matches = parseSearch(search, 0);
-        const selected = jobs.filter((job) => matches({ id: '', timestamp: 0, message: messageOf(job) }));
-        assert.is(selected.length, having, `${search} selects other messages than were counted. ${repeat}`);
+        const selected = jobs.filter((job) =>
+          matches({ id: '', timestamp: 0, message: messageOf(job) }),
+        );
+        assert.is(
+          selected.length,
+          having,
+          `${search} selects other messages than were counted. ${repeat}`,
+        );
       }
       const named = new Set(accusations(findings).map(({ search }) => search));
       const isRight = named.size === 1 && named.has(mark.search);
-      return isRight ? undefined : `${mark.search}: ${findings.map(({ sentence }) => sentence).join(' ')}`;
+      return isRight
+        ? undefined
+        : `${mark.search}: ${findings.map(({ sentence }) => sentence).join(' ')}`;
     },
     2 * runs,
   );
@@ -79,7 +103,11 @@ test('at least 95 % of the planted floods and slow jobs are named, and nothing e
 
 test('a kind of message is accused in at most 1 % of the healthy queues, and of the incidents without a culprit', () => {
   const plans = { ...healthyQueues, ...incidentsWithoutCulprit };
-  expectFewFaults(plans, 0.01, (planner, random) => accusations(diagnose(planner(random)).findings)[0]?.sentence);
+  expectFewFaults(
+    plans,
+    0.01,
+    (planner, random) => accusations(diagnose(planner(random)).findings)[0]?.sentence,
+  );
 });
 
 test('a healthy queue is not accused even if its arrivals and its run time were wrongly taken to have risen', () => {
@@ -87,8 +115,14 @@ test('a healthy queue is not accused even if its arrivals and its run time were 
     const plan = planner(random);
     const queue = simulate(plan);
     const roseAt = plan.changeAt;
-    const before = (1_000 * queue.jobs.filter(({ sentAt }) => sentAt < roseAt).length) / (roseAt - start);
-    const question = { arrivals: { roseAt, before }, runTimeRoseAt: roseAt, isHeld: true, lacksPast: false };
+    const before =
+      (1_000 * queue.jobs.filter(({ sentAt }) => sentAt < roseAt).length) / (roseAt - start);
+    const question = {
+      arrivals: { roseAt, before },
+      runTimeRoseAt: roseAt,
+      isHeld: true,
+      lacksPast: false,
+    };
     return accusations(findingsIn(queue, question))[0]?.sentence;
   };
   expectFewFaults(healthyQueues, 0.01, faultOf, Math.ceil(runs / 4));
@@ -97,7 +131,9 @@ test('a healthy queue is not accused even if its arrivals and its run time were 
 test('if all jobs get slower, the answer says that they did so alike', () => {
   const faultOf = (planner: (random: Random) => Planned, random: Random) => {
     const sentences = diagnose(planner(random)).findings.map(({ sentence }) => sentence);
-    return /^All kinds of jobs have slowed down/.test(sentences.join()) ? undefined : sentences.join();
+    return /^All kinds of jobs have slowed down/.test(sentences.join())
+      ? undefined
+      : sentences.join();
   };
   expectFewFaults({ slower: incidentsWithoutCulprit['all jobs get slower']! }, 0.1, faultOf);
 });

@@ -20,22 +20,36 @@ export function unpack<Sampled extends Traits & { readonly sentAt: number }>(sam
   const numbers = new Map<string, number[]>();
   for (const term of terms) {
     const [, field, number] = numberTerm.exec(term) ?? [];
-    if (field === undefined) continue;
-    if (!numbers.has(field)) numbers.set(field, []);
+    if (field === undefined) {
+      continue;
+    }
+    if (!numbers.has(field)) {
+      numbers.set(field, []);
+    }
     numbers.get(field)!.push(Number(number));
     // One exact size says nothing about a message.
-    if (field === 'size') terms.delete(term);
+    if (field === 'size') {
+      terms.delete(term);
+    }
   }
   return { ...(sampled as Omit<Sampled, 'terms'>), terms, numbers };
 }
 
-/** The test for a term: a value, a field that is present, a range of numbers, or after `!` the opposite. */
+/**
+ * The test for a term: a value, a field that is present, a range of numbers, or after `!` the
+ * opposite.
+ */
 export function hasTrait(term: string): (message: Compared) => boolean {
-  if (term.startsWith('!')) return lacksTrait(term.slice(1));
+  if (term.startsWith('!')) {
+    return lacksTrait(term.slice(1));
+  }
   const [, field, sign, operand] = rangePattern.exec(term) ?? [];
-  if (field === undefined) return ({ terms }) => terms.has(term);
+  if (field === undefined) {
+    return ({ terms }) => terms.has(term);
+  }
   const bound = Number(operand);
-  return ({ numbers }) => numbers.get(field)?.some((one) => (sign === '<' ? one <= bound : one >= bound)) ?? false;
+  return ({ numbers }) =>
+    numbers.get(field)?.some((one) => (sign === '<' ? one <= bound : one >= bound)) ?? false;
 }
 
 export function lacksTrait(term: string): (message: Compared) => boolean {
@@ -51,13 +65,15 @@ export const shareHaving = (messages: readonly Compared[], term: string): number
   countHaving(messages, term) / Math.max(1, messages.length);
 
 /** Whether a term asks only for the presence or the absence of a field. */
-export const isField = (term: string): boolean => term.indexOf(':') === term.length - 2 && term.endsWith('*');
+export const isField = (term: string): boolean =>
+  term.indexOf(':') === term.length - 2 && term.endsWith('*');
 
 /** Whether a term asks for one value. */
 export const isValue = (term: string): boolean => !isField(term) && !rangePattern.test(term);
 
 /** The field of a term, without `!` and `exact.` before it. */
-export const fieldOf = (term: string): string => term.slice(0, term.indexOf(':')).replace(/^!?(?:exact\.)?/, '');
+export const fieldOf = (term: string): string =>
+  term.slice(0, term.indexOf(':')).replace(/^!?(?:exact\.)?/, '');
 
 export const valueIn = (term: string): string => term.slice(term.indexOf(':') + 1);
 
@@ -70,7 +86,9 @@ export function rangeOf(field: string, range: Parameters<typeof rangeTerm>[1]): 
 /** Whether the unread part of a message may match the term. */
 export function isUnknown(message: Compared, term: string): boolean {
   const { terms, unread } = message;
-  if (unread.length === 0 || hasTrait(term.replace(/^!/, ''))(message)) return false;
+  if (unread.length === 0 || hasTrait(term.replace(/^!/, ''))(message)) {
+    return false;
+  }
   const field = fieldOf(term);
   const isRead = terms.has(`${field}:*`) && !field.includes('*') && !unread.includes(field);
   return !isRead && unread.some((outer) => `${field}.`.startsWith(`${outer}.`));

@@ -3,7 +3,10 @@ import type { Lease } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { Exception } from '../groups/exception-set.ts';
 
-/** The acks that came after their leases had run out. The times describe the slowest of these jobs, in ms. */
+/**
+ * The acks that came after their leases had run out. The times describe the slowest of these jobs,
+ * in ms.
+ */
 export interface LateAcks {
   readonly count: number;
   /** The date of the last one. */
@@ -23,7 +26,9 @@ export interface MovedLetters {
 /** The most entries of each table, and the heap that one takes, roughly. */
 const entries = { max: 1_000, bytes: 100 };
 
-/** Late acks are reported for this long after the last one, or for three times the job's run time. */
+/**
+ * Late acks are reported for this long after the last one, or for three times the job's run time.
+ */
 const lateAcksKeptMs = 5 * 60_000;
 
 export const isRecent = ({ lastAt, runMs }: LateAcks, now: number): boolean =>
@@ -35,10 +40,15 @@ export class FailedMessages {
   /** The last cause of each message that was not acked since, by offset. */
   readonly #causes = new Map<number, string>();
   /** The leases that ran out, by nonce. */
-  readonly #expired = new Map<number, { readonly startedAt: number; readonly leaseMs: number; isAcked?: true }>();
+  readonly #expired = new Map<
+    number,
+    { readonly startedAt: number; readonly leaseMs: number; isAcked?: true }
+  >();
 
   get bytes(): number {
-    return entries.bytes * (this.#causes.size + this.#expired.size + (this.moved?.letters.length ?? 0));
+    return (
+      entries.bytes * (this.#causes.size + this.#expired.size + (this.moved?.letters.length ?? 0))
+    );
   }
 
   get awaitsLateAcks(): boolean {
@@ -47,8 +57,15 @@ export class FailedMessages {
 
   add({ offset, nonce, grantedAt, deadline, settling }: Lease, cause: string): void {
     setNewest(this.#causes, offset, cause, entries.max);
-    if (settling?.action !== 'expire' || grantedAt === undefined) return;
-    setNewest(this.#expired, nonce, { startedAt: grantedAt, leaseMs: deadline - grantedAt }, entries.max);
+    if (settling?.action !== 'expire' || grantedAt === undefined) {
+      return;
+    }
+    setNewest(
+      this.#expired,
+      nonce,
+      { startedAt: grantedAt, leaseMs: deadline - grantedAt },
+      entries.max,
+    );
   }
 
   /** Forgets a message that was acked, and returns the cause of its last failure. */
@@ -61,7 +78,9 @@ export class FailedMessages {
   /** Counts an ack, if its lease has run out. */
   noteLateAck({ nonce }: LeaseClaim, now: number): void {
     const expired = this.#expired.get(nonce);
-    if (expired === undefined || expired.isAcked) return;
+    if (expired === undefined || expired.isAcked) {
+      return;
+    }
     expired.isAcked = true;
     const job = { runMs: now - expired.startedAt, leaseMs: expired.leaseMs };
     const earlier = this.lateAcks && isRecent(this.lateAcks, now) ? this.lateAcks : undefined;
@@ -71,8 +90,12 @@ export class FailedMessages {
 
   /** Forgets the late acks if a job was acked in time, although it ran longer than their lease. */
   noteAckInTime({ nonce, grantedAt }: Lease, now: number): void {
-    if (this.lateAcks === undefined || this.#expired.has(nonce)) return;
-    if (now - (grantedAt ?? now) > this.lateAcks.leaseMs) this.lateAcks = undefined;
+    if (this.lateAcks === undefined || this.#expired.has(nonce)) {
+      return;
+    }
+    if (now - (grantedAt ?? now) > this.lateAcks.leaseMs) {
+      this.lateAcks = undefined;
+    }
   }
 
   addMoved(letters: readonly Exception[], now: number): void {
@@ -92,12 +115,19 @@ export class FailedMessages {
   }
 }
 
-export function setNewest<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, max: number): void {
+export function setNewest<Key, Value>(
+  map: Map<Key, Value>,
+  key: Key,
+  value: Value,
+  max: number,
+): void {
   map.delete(key);
   map.set(key, value);
   keepNewest(map, max);
 }
 
 export function keepNewest<Key>(map: Map<Key, unknown>, max: number): void {
-  while (map.size > max) map.delete(map.keys().next().value!);
+  while (map.size > max) {
+    map.delete(map.keys().next().value!);
+  }
 }

@@ -34,9 +34,14 @@ const goldenRatio = (1 + Math.sqrt(5)) / 2;
 /** A number in [0, 1) that looks random. The numbers for successive indexes are far apart. */
 export const scatter = (index: number): number => (index * goldenRatio) % 1;
 
-/** Chooses at most `max` of `count` indexes, ascending. Unequal steps keep a sample from missing every nth message. */
+/**
+ * Chooses at most `max` of `count` indexes, ascending. Unequal steps keep a sample from missing
+ * every nth message.
+ */
 export function spreadIndexes(count: number, max: number): number[] {
-  if (count <= max) return Array.from({ length: count }, (_, index) => index);
+  if (count <= max) {
+    return Array.from({ length: count }, (_, index) => index);
+  }
   const startOf = (part: number) => Math.floor((part * count) / max);
   return Array.from({ length: max }, (_, part) => {
     const width = startOf(part + 1) - startOf(part);

@@ -12,7 +12,9 @@ function isFailingAfter(fails: () => boolean, everyMs: number, batch = 1): boole
     const failed = fails() ? batch : 0;
     share.add(failed, batch - failed, n * everyMs);
   }
-  const tries = [{ failed: 0, acked: 0, recent: share, hasAcked: true, isReturned: false, errors: [] }];
+  const tries = [
+    { failed: 0, acked: 0, recent: share, hasAcked: true, isReturned: false, errors: [] },
+  ];
   return isFailing({ retrying: 50, symptoms: { tries } } as unknown as Health);
 }
 
@@ -22,7 +24,8 @@ for (const [name, everyMs, batch] of [
   ['batches that fail whole', 10, 100],
 ] as const) {
   test(`with ${name}, 3 % of failures are healthy and 25 % are not`, () => {
-    const red = (rate: number) => shareOf(100, (random) => isFailingAfter(() => random() < rate, everyMs, batch));
+    const red = (rate: number) =>
+      shareOf(100, (random) => isFailingAfter(() => random() < rate, everyMs, batch));
     assert.ok(red(0.03) <= 0.01);
     assert.ok(red(0.25) >= 0.99);
   });

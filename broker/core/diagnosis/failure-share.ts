@@ -2,22 +2,29 @@
 const recent = { ms: 5_000, attempts: 100 };
 
 /**
- * Counts the recent failed and acked attempts of a group, with weights that fade. Five seconds alone would make one
- * failure in a quiet queue a large share. A hundred attempts alone would do that to one failed batch in a busy queue.
+ * Counts the recent failed and acked attempts of a group, with weights that fade. Five seconds
+ * alone would make one failure in a quiet queue a large share. A hundred attempts alone would do
+ * that to one failed batch in a busy queue.
  */
 export class FailureShare {
   failed = 0;
   acked: number;
   #lastAt: number;
 
-  /** The share is made at a group's first failure. `acks` and `acksPerSecond` describe the time before it. */
+  /**
+   * The share is made at a group's first failure. `acks` and `acksPerSecond` describe the time
+   * before it.
+   */
   constructor(acks: number, acksPerSecond: number, now: number) {
     this.acked = Math.max(Math.min(acks, recent.attempts), (acksPerSecond * recent.ms) / 1_000);
     this.#lastAt = now;
   }
 
   add(failed: number, acked: number, now: number): void {
-    const age = Math.min(Math.abs(now - this.#lastAt) / recent.ms, (failed + acked) / recent.attempts);
+    const age = Math.min(
+      Math.abs(now - this.#lastAt) / recent.ms,
+      (failed + acked) / recent.attempts,
+    );
     const weight = Math.exp(-age);
     this.failed = weight * this.failed + failed;
     this.acked = weight * this.acked + acked;

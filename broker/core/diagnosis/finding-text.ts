@@ -15,8 +15,12 @@ interface Compared {
 export type Share = Compared & { readonly having: number };
 
 export function causeText({ state, error, count, isEstimate }: Omit<CausePart, 'id'>): string {
-  const amount = isEstimate ? `About ${countWords(Number(count.toPrecision(2)))}` : countWords(count);
-  if (state === 'dead') return `${amount} dead letter${count === 1 ? '' : 's'}: ${errorWords(error)}.`;
+  const amount = isEstimate
+    ? `About ${countWords(Number(count.toPrecision(2)))}`
+    : countWords(count);
+  if (state === 'dead') {
+    return `${amount} dead letter${count === 1 ? '' : 's'}: ${errorWords(error)}.`;
+  }
   return `Failing: ${errorWords(error)}. ${amount} waiting for a retry.`;
 }
 
@@ -27,11 +31,19 @@ export function sharedText(term: string, failed: Share, acked: Share): string {
 }
 
 /** Says how many messages have a trait, and which other values they share. */
-export const commonText = (term: string, twins: readonly string[], share: Share, state: State): string =>
-  `${shareText(term, share, state)}.${twinsText(twins)}`;
+export const commonText = (
+  term: string,
+  twins: readonly string[],
+  share: Share,
+  state: State,
+): string => `${shareText(term, share, state)}.${twinsText(twins)}`;
 
-export function floodText({ term, twins, earlierShare, goesOn, sender }: Flood, ready: Share): string {
-  const now = 2 * ready.having > ready.of ? '' : `Much of the rise came from messages ${withWords(term)}. `;
+export function floodText(
+  { term, twins, earlierShare, goesOn, sender }: Flood,
+  ready: Share,
+): string {
+  const now =
+    2 * ready.having > ready.of ? '' : `Much of the rise came from messages ${withWords(term)}. `;
   const waiting = now ? `They are ${partText(ready, 'ready')}` : shareText(term, ready, 'ready');
   const share = earlierShare === 0 ? 'none' : percentText(earlierShare);
   const earlier = `Before the rise, ${share} ${now ? 'were of this kind' : 'did'}.`;
@@ -41,7 +53,10 @@ export function floodText({ term, twins, earlierShare, goesOn, sender }: Flood, 
   return `${now}${waiting}. ${earlier}${twinsText(twins)} ${state}`;
 }
 
-export function slowText({ term, twins, change, times, areRunning, others }: SlowJobs, leased: Share): string {
+export function slowText(
+  { term, twins, change, times, areRunning, others }: SlowJobs,
+  leased: Share,
+): string {
   const jobs = `Jobs ${isWorker(term) ? `on ${valueIn(term)}` : withWords(term)}`;
   const take = `${areRunning ? 'have run for' : 'take'} ${runTimeWords(times.now)}`;
   const what = {
@@ -55,8 +70,12 @@ export function slowText({ term, twins, change, times, areRunning, others }: Slo
 }
 
 function othersText(others: SlowJobs['others']): string {
-  if (others === 'waiting') return "The other jobs seem to wait behind them in the workers' prefetch.";
-  if (others?.before === undefined) return 'The other jobs are as before.';
+  if (others === 'waiting') {
+    return "The other jobs seem to wait behind them in the workers' prefetch.";
+  }
+  if (others?.before === undefined) {
+    return 'The other jobs are as before.';
+  }
   return `The other jobs take ${runTimeWords(others.now)} instead of ${runTimeWords(others.before)}.`;
 }
 
@@ -78,16 +97,23 @@ export const nobodyText = {
 
 /** The remark on a comparison that found nothing. Undefined after a full count. */
 export function noteText(failed: Compared, acked: Compared): string | undefined {
-  if (acked.of === 0) return 'There is nothing to compare with: no message from that time is known to have succeeded.';
-  if (failed.isAll && acked.isAll) return undefined;
+  if (acked.of === 0) {
+    return 'There is nothing to compare with: no message from that time is known to have succeeded.';
+  }
+  if (failed.isAll && acked.isAll) {
+    return undefined;
+  }
   return `Compared ${failuresText(failed)} with ${successesText(acked)} from the same time.`;
 }
 
-const amountText = ({ of, isAll }: Compared): string => `${countWords(of)}${isAll ? '' : ' sampled'}`;
+const amountText = ({ of, isAll }: Compared): string =>
+  `${countWords(of)}${isAll ? '' : ' sampled'}`;
 
-const failuresText = (failed: Compared): string => `${amountText(failed)} failure${failed.of === 1 ? '' : 's'}`;
+const failuresText = (failed: Compared): string =>
+  `${amountText(failed)} failure${failed.of === 1 ? '' : 's'}`;
 
-const successesText = (acked: Compared): string => `${amountText(acked)} success${acked.of === 1 ? '' : 'es'}`;
+const successesText = (acked: Compared): string =>
+  `${amountText(acked)} success${acked.of === 1 ? '' : 'es'}`;
 
 const nouns = { failed: '', ready: ' waiting messages', leased: ' running jobs' };
 type State = keyof typeof nouns;
@@ -104,19 +130,33 @@ function shareText(term: string, share: Share, state: State): string {
 /** A count among the messages of a state. A sample of waiting messages gives a percentage. */
 function partText(share: Share, state: State): string {
   const { having, of, isAll } = share;
-  if (having === 0 && state === 'ready') return `none of the${isAll ? '' : ' sampled'}${nouns[state]}`;
-  if (isAll && having === of && of === 2 && state !== 'failed') return `both${nouns[state]}`;
-  if (isAll && having === of && of > 1) return `all ${countWords(of)}${nouns[state]}`;
-  if (!isAll && state === 'ready') return `${percentText(having / of)} of the${nouns[state]}`;
-  if (!isAll && state === 'failed') return `${countWords(having)} of ${failuresText(share)}`;
+  if (having === 0 && state === 'ready') {
+    return `none of the${isAll ? '' : ' sampled'}${nouns[state]}`;
+  }
+  if (isAll && having === of && of === 2 && state !== 'failed') {
+    return `both${nouns[state]}`;
+  }
+  if (isAll && having === of && of > 1) {
+    return `all ${countWords(of)}${nouns[state]}`;
+  }
+  if (!isAll && state === 'ready') {
+    return `${percentText(having / of)} of the${nouns[state]}`;
+  }
+  if (!isAll && state === 'failed') {
+    return `${countWords(having)} of ${failuresText(share)}`;
+  }
   return `${countWords(having)} of ${amountText(share)}${nouns[state]}`;
 }
 
 /** A share of a sample, which never claims to be all or none. */
 function percentText(share: number): string {
-  if (share < 0.01) return 'under 1%';
+  if (share < 0.01) {
+    return 'under 1%';
+  }
   return share > 0.99 ? 'over 99%' : `${Math.round(100 * share)}%`;
 }
 
 const twinsText = (twins: readonly string[]): string =>
-  twins.length === 0 ? '' : ` They also share ${twins.map((twin) => traitWords(twin).object).join(' and ')}.`;
+  twins.length === 0
+    ? ''
+    : ` They also share ${twins.map((twin) => traitWords(twin).object).join(' and ')}.`;

@@ -1,8 +1,9 @@
 // The recent attempts of one group in one partition.
 //
-// Attempts are kept in rounds of eight neighbours, because a test may compare only attempts of the same time. A plain
-// ring of them would cover milliseconds of a busy queue. So `thin` keeps three kinds of rounds: the latest, the latest
-// that have both acks and failures, and a sample of the last day that gets sparser with age.
+// Attempts are kept in rounds of eight neighbours, because a test may compare only attempts of the
+// same time. A plain ring of them would cover milliseconds of a busy queue. So `thin` keeps three
+// kinds of rounds: the latest, the latest that have both acks and failures, and a sample of the
+// last day that gets sparser with age.
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
@@ -19,7 +20,10 @@ export interface Attempt<Worker = WorkerIdentity> {
   readonly worker: Worker;
   /** The id of a failure's cause. Undefined for an ack. */
   readonly cause: string | undefined;
-  /** The number of the worker's acked attempts before this one. It shows how many the record has dropped. */
+  /**
+   * The number of the worker's acked attempts before this one. It shows how many the record has
+   * dropped.
+   */
   readonly acksBefore: number;
 }
 
@@ -39,7 +43,9 @@ export interface RecordedCause {
   readonly id: string;
   error: string;
   lastAt: number;
-  /** When a message that had failed with this cause was acked, for the first and for the last time. */
+  /**
+   * When a message that had failed with this cause was acked, for the first and for the last time.
+   */
   succeeded?: { readonly firstAt: number; readonly lastAt: number };
 }
 
@@ -81,18 +87,27 @@ export class GroupAttempts {
 
   get bytes(): number {
     const ofFailures = this.causes.size * bytesOf.cause + (this.failed?.bytes ?? 0);
-    return bytesOf.group + this.rounds.length * bytesOf.round + this.workers.size * bytesOf.worker + ofFailures;
+    return (
+      bytesOf.group +
+      this.rounds.length * bytesOf.round +
+      this.workers.size * bytesOf.worker +
+      ofFailures
+    );
   }
 
   addAck(lease: Lease, now: number): void {
-    if (lease.isReturned) this.#noteSuccess(lease.offset, now);
+    if (lease.isReturned) {
+      this.#noteSuccess(lease.offset, now);
+    }
     this.failed?.noteAckInTime(lease, now);
     this.#add(lease, undefined, now);
   }
 
   addFailure(lease: Lease, id: string, error: string, now: number): void {
     const cause = this.causes.get(id) ?? { id, error, lastAt: now };
-    if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
+    if (cause.error !== error) {
+      cause.error = mergeErrors(cause.error, error);
+    }
     cause.lastAt = now;
     setNewest(this.causes, id, cause, groupLimits.causes);
     this.failed ??= new FailedMessages();
@@ -103,7 +118,10 @@ export class GroupAttempts {
   /** The latest rounds and the latest mixed ones, each up to this share of a full record. */
   latest(share: number): Pick<GroupAttempts, 'rounds' | 'droppedUntil'> {
     const max = Math.ceil(share * groupLimits.rounds);
-    return this.#only(this.rounds, new Set([...this.rounds.slice(-max), ...this.rounds.filter(isMixed).slice(-max)]));
+    return this.#only(
+      this.rounds,
+      new Set([...this.rounds.slice(-max), ...this.rounds.filter(isMixed).slice(-max)]),
+    );
   }
 
   /** Drops all that has expired, and all that exceeds this fraction of the limits. */
@@ -115,54 +133,92 @@ export class GroupAttempts {
       ...spreadByAge(fresh, groupLimits.roundsPerDoubling * fraction, now),
     ]);
     Object.assign(this, this.#only(fresh, kept));
-    for (const table of [this.workers, this.causes])
-      for (const [key, { lastAt }] of table) if (now - lastAt >= attemptsKeptMs) table.delete(key);
+    for (const table of [this.workers, this.causes]) {
+      for (const [key, { lastAt }] of table) {
+        if (now - lastAt >= attemptsKeptMs) {
+          table.delete(key);
+        }
+      }
+    }
     this.#keepWorkers(groupLimits.workers * fraction);
     keepNewest(this.causes, groupLimits.causes * fraction);
     this.failed?.thin(fraction);
   }
 
-  #only(rounds: readonly Round[], kept: ReadonlySet<Round>): Pick<GroupAttempts, 'rounds' | 'droppedUntil'> {
+  #only(
+    rounds: readonly Round[],
+    kept: ReadonlySet<Round>,
+  ): Pick<GroupAttempts, 'rounds' | 'droppedUntil'> {
     const lastDropped = rounds.findLast((round) => !kept.has(round));
-    const droppedUntil = lastDropped ? Math.max(this.droppedUntil ?? 0, endOf(lastDropped)) : this.droppedUntil;
+    const droppedUntil = lastDropped
+      ? Math.max(this.droppedUntil ?? 0, endOf(lastDropped))
+      : this.droppedUntil;
     return { rounds: rounds.filter((round) => kept.has(round)), droppedUntil };
   }
 
   #noteSuccess(offset: number, now: number): void {
     const cause = this.causes.get(this.failed?.takeCause(offset) ?? '');
-    if (cause) cause.succeeded = { firstAt: cause.succeeded?.firstAt ?? now, lastAt: now };
+    if (cause) {
+      cause.succeeded = { firstAt: cause.succeeded?.firstAt ?? now, lastAt: now };
+    }
   }
 
   #add(lease: Lease, cause: string | undefined, now: number): void {
     this.lastAt = now;
     // The worker of a lease from an earlier leader is not known.
-    if (lease.grantedAt === undefined) return;
+    if (lease.grantedAt === undefined) {
+      return;
+    }
     const startedAt = Math.min(lease.grantedAt, now);
     const last = this.rounds.at(-1)?.at(-1);
-    const worker = last && isSameWorker(last.worker, lease) ? last.worker : this.#workerOf(lease, now);
+    const worker =
+      last && isSameWorker(last.worker, lease) ? last.worker : this.#workerOf(lease, now);
     worker.lastAt = now;
     worker.runMs += now - startedAt;
-    if (cause === undefined) worker.acks += 1;
-    else worker.failures += 1;
-    if (last?.worker === worker && last.startedAt === startedAt && last.endedAt === now && last.cause === cause) {
+    if (cause === undefined) {
+      worker.acks += 1;
+    } else {
+      worker.failures += 1;
+    }
+    if (
+      last?.worker === worker &&
+      last.startedAt === startedAt &&
+      last.endedAt === now &&
+      last.cause === cause
+    ) {
       last.count += 1;
       return;
     }
     const { offset } = lease;
-    this.#push({ offset, count: 1, startedAt, endedAt: now, worker, cause, acksBefore: worker.ackedAttempts });
-    if (cause === undefined) worker.ackedAttempts += 1;
+    this.#push({
+      offset,
+      count: 1,
+      startedAt,
+      endedAt: now,
+      worker,
+      cause,
+      acksBefore: worker.ackedAttempts,
+    });
+    if (cause === undefined) {
+      worker.ackedAttempts += 1;
+    }
   }
 
   #push(attempt: Attempt<RecordedWorker>): void {
     const round = this.rounds.at(-1);
-    if (round !== undefined && round.length < roundLength) round.push(attempt);
-    else if (this.rounds.push([attempt]) >= groupLimits.rounds) this.thin(attempt.endedAt);
+    if (round !== undefined && round.length < roundLength) {
+      round.push(attempt);
+    } else if (this.rounds.push([attempt]) >= groupLimits.rounds) {
+      this.thin(attempt.endedAt);
+    }
   }
 
   #workerOf(lease: Lease, now: number): RecordedWorker {
     const key = workerKey(lease);
     const known = this.workers.get(key);
-    if (known !== undefined) return known;
+    if (known !== undefined) {
+      return known;
+    }
     const { user, consumer, process } = lease;
     const worker = {
       user,
@@ -177,15 +233,21 @@ export class GroupAttempts {
     };
     this.workers.set(key, worker);
     // A tenth is forgotten at once, because sorting for each new process would slow down the acks.
-    if (this.workers.size > groupLimits.workers) this.#keepWorkers(0.9 * groupLimits.workers);
+    if (this.workers.size > groupLimits.workers) {
+      this.#keepWorkers(0.9 * groupLimits.workers);
+    }
     return worker;
   }
 
   /** Forgets the workers that have been idle longest, and their attempts. */
   #keepWorkers(max: number): void {
-    if (this.workers.size <= max) return;
+    if (this.workers.size <= max) {
+      return;
+    }
     const idle = [...this.workers.values()].sort((a, b) => b.lastAt - a.lastAt).slice(max);
-    for (const worker of idle) this.workers.delete(workerKey(worker));
+    for (const worker of idle) {
+      this.workers.delete(workerKey(worker));
+    }
     const forgotten = new Set(idle);
     const rounds = this.rounds.map((round) => round.filter(({ worker }) => !forgotten.has(worker)));
     this.rounds = rounds.filter((round) => round.length > 0);
@@ -198,13 +260,20 @@ export const isSameWorker = (a: WorkerIdentity, b: WorkerIdentity): boolean =>
 
 const endOf = (round: Round): number => round.at(-1)!.endedAt;
 
-const isMixed = (round: Round): boolean => round.some(({ cause }) => cause) && round.some(({ cause }) => !cause);
+const isMixed = (round: Round): boolean =>
+  round.some(({ cause }) => cause) && round.some(({ cause }) => !cause);
 
-/** Picks the first round of each slot of time. A slot's width is a power of two seconds, so older slots only merge. */
+/**
+ * Picks the first round of each slot of time. A slot's width is a power of two seconds, so older
+ * slots only merge.
+ */
 function spreadByAge(rounds: readonly Round[], perDoubling: number, now: number): Round[] {
   return rounds.filter((round, index) => {
     const ageSeconds = (now - endOf(round)) / 1_000;
     const widthMs = 1_000 * 2 ** Math.floor(Math.log2(Math.max(1, ageSeconds / perDoubling)));
-    return index === 0 || Math.floor(endOf(rounds[index - 1]!) / widthMs) !== Math.floor(endOf(round) / widthMs);
+    return (
+      index === 0 ||
+      Math.floor(endOf(rounds[index - 1]!) / widthMs) !== Math.floor(endOf(round) / widthMs)
+    );
   });
 }

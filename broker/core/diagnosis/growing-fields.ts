@@ -4,12 +4,18 @@ import { type Compared, isValue, valueIn } from './compared-message.ts';
 
 type Value = string | number;
 
-/** A time that differs from that of the send by less than this part is a stamp or a deadline. That is about two days. */
+/**
+ * A time that differs from that of the send by less than this part is a stamp or a deadline. That
+ * is about two days.
+ */
 const stampPart = 1e-4;
 /** The numbers that a stamp counts in one ms: seconds, ms, microseconds or nanoseconds. */
 const stampUnits = [0.001, 1, 1_000, 1_000_000];
 
-/** The messages are cut into so many periods. Senders run side by side, so neighbouring periods may overlap. */
+/**
+ * The messages are cut into so many periods. Senders run side by side, so neighbouring periods may
+ * overlap.
+ */
 const periods = { count: 30, overlapping: 3 };
 const stepsMin = 3;
 /** The share of the messages that may have an old value, because somebody sent them again. */
@@ -18,7 +24,9 @@ const returnsMax = 0.01;
 /** Whether a field holds the time of the send, or a value that goes up and never comes back. */
 export function merelyGrows(field: string, messages: readonly Compared[]): boolean {
   const found = messages
-    .flatMap((message) => valuesOf(message, field).map((value) => ({ value, sentAt: message.sentAt })))
+    .flatMap((message) =>
+      valuesOf(message, field).map((value) => ({ value, sentAt: message.sentAt })),
+    )
     .sort((a, b) => a.sentAt - b.sentAt);
   const stamps = found.filter(({ value, sentAt }) => isStamp(value, sentAt));
   return 2 * stamps.length > found.length || neverReturns(found.map(({ value }) => value));
@@ -28,7 +36,9 @@ export function merelyGrows(field: string, messages: readonly Compared[]): boole
 function valuesOf({ terms }: Compared, field: string): Value[] {
   const start = `${field}:`;
   for (const term of terms) {
-    if (!term.startsWith(start) || !isValue(term)) continue;
+    if (!term.startsWith(start) || !isValue(term)) {
+      continue;
+    }
     const text = valueIn(term).replace(/^"|"$/g, '');
     return [Number.isNaN(Number(text)) ? text : Number(text)];
   }
@@ -37,9 +47,15 @@ function valuesOf({ terms }: Compared, field: string): Value[] {
 
 function isStamp(value: Value, sentAt: number): boolean {
   const stampWithinMs = stampPart * sentAt;
-  if (typeof value === 'number') return stampUnits.some((unit) => Math.abs(value / unit - sentAt) < stampWithinMs);
+  if (typeof value === 'number') {
+    return stampUnits.some((unit) => Math.abs(value / unit - sentAt) < stampWithinMs);
+  }
   const day = /^\d{4}-\d\d-\d\d/.exec(value)?.[0];
-  return day !== undefined && day > instantOf(sentAt - stampWithinMs) && day < instantOf(sentAt + stampWithinMs);
+  return (
+    day !== undefined &&
+    day > instantOf(sentAt - stampWithinMs) &&
+    day < instantOf(sentAt + stampWithinMs)
+  );
 }
 
 const order = (a: Value, b: Value): number => Number(a > b) - Number(a < b);
@@ -51,7 +67,9 @@ function neverReturns(values: readonly Value[]): boolean {
   for (let from = 0; from < values.length; from += length) {
     const own = values.slice(from, from + length).sort(order);
     const passed = medians.at(-periods.overlapping);
-    if (passed !== undefined) returns += own.filter((value) => value < passed).length;
+    if (passed !== undefined) {
+      returns += own.filter((value) => value < passed).length;
+    }
     medians.push(own[own.length >> 1]!);
   }
   const steps = medians.filter((median, index) => index > 0 && median > medians[index - 1]!).length;

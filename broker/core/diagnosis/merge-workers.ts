@@ -10,7 +10,10 @@ export type Worker = WorkerReport['workers'][number];
 export interface Trial extends Pick<Attempt<Worker>, 'worker' | 'cause' | 'count' | 'endedAt'> {
   /** The number of the worker's acked attempts just before this one that the record has dropped. */
   readonly droppedAcks: number;
-  /** Whether the worker has failed with this message or this delivery before. Such a failure is no new evidence. */
+  /**
+   * Whether the worker has failed with this message or this delivery before. Such a failure is no
+   * new evidence.
+   */
   readonly isRepeat: boolean;
 }
 
@@ -25,7 +28,10 @@ export interface MergedWorkers {
   readonly droppedUntil: number;
 }
 
-/** A worker that polls is invisible between its calls, so it counts as present for this long after an attempt. */
+/**
+ * A worker that polls is invisible between its calls, so it counts as present for this long after
+ * an attempt.
+ */
 const graceMs = 5_000;
 
 export const hasLeft = ({ isConnected, lastAt }: Worker, now: number): boolean =>
@@ -39,7 +45,9 @@ export const messagesIn = (trials: readonly Trial[]): number => sumOf(trials, ({
 export function mergeWorkers(reports: readonly WorkerReport[]): MergedWorkers {
   const merged = new Map<string, Worker>();
   const parts = reports.flatMap(({ workers }) => workers);
-  for (const [key, same] of Map.groupBy(parts, workerKey)) merged.set(key, sumOfParts(same));
+  for (const [key, same] of Map.groupBy(parts, workerKey)) {
+    merged.set(key, sumOfParts(same));
+  }
   const rounds = reports.flatMap(({ workers, recent }) => {
     const trialOf = trialMaker(workers.map((worker) => merged.get(workerKey(worker))!));
     return recent?.rounds.map((round) => round.map(trialOf)) ?? [];
@@ -50,7 +58,9 @@ export function mergeWorkers(reports: readonly WorkerReport[]): MergedWorkers {
     rounds,
     trials: rounds.flat().sort((a, b) => a.endedAt - b.endedAt),
     causes: Map.groupBy(causes, ({ id }) => id),
-    droppedUntil: Math.max(...reports.map(({ recent }) => recent?.droppedUntil ?? Number.NEGATIVE_INFINITY)),
+    droppedUntil: Math.max(
+      ...reports.map(({ recent }) => recent?.droppedUntil ?? Number.NEGATIVE_INFINITY),
+    ),
   };
 }
 
@@ -67,13 +77,21 @@ function sumOfParts(parts: readonly Worker[]): Worker {
   };
 }
 
-/** Makes a function that turns the attempts of one partition into trials. It must get them in their order. */
+/**
+ * Makes a function that turns the attempts of one partition into trials. It must get them in their
+ * order.
+ */
 function trialMaker(workers: readonly Worker[]): (attempt: Attempt<number>) => Trial {
-  const seen = workers.map(() => ({ acks: 0, offsets: new Set<number>(), deliveries: new Set<number>() }));
+  const seen = workers.map(() => ({
+    acks: 0,
+    offsets: new Set<number>(),
+    deliveries: new Set<number>(),
+  }));
   return ({ worker, cause, count, offset, startedAt, endedAt, acksBefore }) => {
     const own = seen[worker]!;
     const droppedAcks = acksBefore - own.acks;
-    const isRepeat = cause !== undefined && (own.offsets.has(offset) || own.deliveries.has(startedAt));
+    const isRepeat =
+      cause !== undefined && (own.offsets.has(offset) || own.deliveries.has(startedAt));
     own.acks = cause === undefined ? acksBefore + 1 : acksBefore;
     if (cause !== undefined) {
       own.offsets.add(offset);

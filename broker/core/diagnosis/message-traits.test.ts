@@ -12,16 +12,19 @@ const largeParts: Record<string, unknown[]> = {
   'many texts in base64': many(10, btoa(JSON.stringify([many(15_000, 1)]))),
 };
 
-for (const [name, parts] of Object.entries(largeParts))
+for (const [name, parts] of Object.entries(largeParts)) {
   test(`a payload with ${name} is read in short steps, and the field behind it is found`, () => {
     const fields = { ...Object.fromEntries(parts.entries()), tenant: 7 };
     const payload = Buffer.from(JSON.stringify(fields));
     const steps = traitsOf({ contentType: 'application/json', payload });
     let pauses = 0;
     let step = steps.next();
-    for (; !step.done; step = steps.next()) pauses += 1;
+    for (; !step.done; step = steps.next()) {
+      pauses += 1;
+    }
     assert.ok(pauses >= payload.length / stepBytes, `${pauses} pauses`);
     assert.ok(step.value.terms.split('\n').includes('json.tenant:7'));
   });
+}
 
 test.run();

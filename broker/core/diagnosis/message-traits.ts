@@ -17,11 +17,14 @@ import {
 } from '../../../proto/text/search-term.ts';
 import { withoutMark } from '../routing/filter.ts';
 
-/** The facts by which a message is compared with others. Each is a search term that the message matches. */
+/**
+ * The facts by which a message is compared with others. Each is a search term that the message
+ * matches.
+ */
 export interface Traits {
   /**
-   * The terms, one on each line: `json.total:7` for a value, `exact.json.total:7` for the value with its type,
-   * `json.total:*` for the field itself, and `size:11` for the payload's bytes.
+   * The terms, one on each line: `json.total:7` for a value, `exact.json.total:7` for the value
+   * with its type, `json.total:*` for the field itself, and `size:11` for the payload's bytes.
    */
   readonly terms: string;
   /** The JSON fields whose content was not read to its end, such as `json.items`. */
@@ -43,12 +46,21 @@ const quote = 0x22;
 const openList = 0x5b;
 const openObject = 0x7b;
 
-/** Reads the traits of a message. It takes steps, because the fields of a large payload may lie megabytes apart. */
+/**
+ * Reads the traits of a message. It takes steps, because the fields of a large payload may lie
+ * megabytes apart.
+ */
 export function* traitsOf(message: IMessage): Steps<Traits> {
   const reader = new TraitReader();
-  if (message.key) reader.addValue('key', message.key);
-  if (message.address) reader.addValue('address', withoutMark(message.address));
-  if (message.publishedBy) reader.addValue('sender', message.publishedBy);
+  if (message.key) {
+    reader.addValue('key', message.key);
+  }
+  if (message.address) {
+    reader.addValue('address', withoutMark(message.address));
+  }
+  if (message.publishedBy) {
+    reader.addValue('sender', message.publishedBy);
+  }
   for (const { name, value } of message.headers ?? []) {
     const header = (name ?? '').toLowerCase();
     const field = header === jobNameHeader ? 'name' : { header };
@@ -57,9 +69,13 @@ export function* traitsOf(message: IMessage): Steps<Traits> {
   }
   const payload = message.payload ?? new Uint8Array();
   reader.add(`size:${payload.length}`);
-  if (isJsonContent(message.contentType ?? '')) yield* reader.readJson(trimmedJson(payload));
-  else if (payload.length > traitLimits.nestedBytes) reader.unread.add('json');
-  else yield* reader.readJson(payloadJson(payload));
+  if (isJsonContent(message.contentType ?? '')) {
+    yield* reader.readJson(trimmedJson(payload));
+  } else if (payload.length > traitLimits.nestedBytes) {
+    reader.unread.add('json');
+  } else {
+    yield* reader.readJson(payloadJson(payload));
+  }
   return { terms: [...reader.terms].join('\n'), unread: [...reader.unread] };
 }
 
@@ -80,24 +96,38 @@ const isTooLarge = ({ json, path }: JsonValue): boolean =>
 class TraitReader {
   readonly terms = new Set<string>();
   readonly unread = new Set<string>();
-  /** The JSON values, outer ones first. So a large inner part cannot use up the limit before the job's name is read. */
+  /**
+   * The JSON values, outer ones first. So a large inner part cannot use up the limit before the
+   * job's name is read.
+   */
   readonly #values: JsonValue[] = [];
 
   add(...terms: (string | undefined)[]): void {
-    for (const term of terms) if (term !== undefined) this.terms.add(term);
+    for (const term of terms) {
+      if (term !== undefined) {
+        this.terms.add(term);
+      }
+    }
   }
 
   addValue(field: SearchField, value: string): void {
-    if (value.length <= traitLimits.valueLength) this.add(searchTerm(field, value));
+    if (value.length <= traitLimits.valueLength) {
+      this.add(searchTerm(field, value));
+    }
   }
 
   *readJson(payload: Uint8Array | undefined): Steps<void> {
-    if (payload === undefined) return;
+    if (payload === undefined) {
+      return;
+    }
     this.#values.push({ json: payload, path: [] });
     for (const { json, path } of this.#values) {
       this.add(presenceTerm(path));
-      if (json[0] === openList || json[0] === openObject) yield* this.#open(json, path);
-      else yield* this.#readScalar(json, path);
+      if (json[0] === openList || json[0] === openObject) {
+        yield* this.#open(json, path);
+      } else {
+        yield* this.#readScalar(json, path);
+      }
     }
   }
 
@@ -106,11 +136,16 @@ class TraitReader {
       const text = decodeUtf8(json, 0, json.length);
       this.add(...looseTerms(path, text), exactTerm(path, text));
     }
-    if (json[0] !== quote || !mayBeWrapped(json, 1)) return;
-    if (json.length > traitLimits.nestedBytes) this.unread.add(jsonField(path));
-    else {
+    if (json[0] !== quote || !mayBeWrapped(json, 1)) {
+      return;
+    }
+    if (json.length > traitLimits.nestedBytes) {
+      this.unread.add(jsonField(path));
+    } else {
       const inner = yield* unwrapInSteps(json, 'string');
-      if (inner !== undefined) yield* this.#open(inner, path);
+      if (inner !== undefined) {
+        yield* this.#open(inner, path);
+      }
     }
   }
 
@@ -121,9 +156,14 @@ class TraitReader {
     let isCut = isTooLarge({ json, path }) || children.length > countMax;
     // The last of several fields with one name counts, as in a search.
     for (const [name, value] of isList ? children : new Map(children)) {
-      if (this.#values.length >= traitLimits.values || name.length > traitLimits.valueLength) isCut = true;
-      else this.#values.push({ json: value, path: [...path, isList ? anyItem : name] });
+      if (this.#values.length >= traitLimits.values || name.length > traitLimits.valueLength) {
+        isCut = true;
+      } else {
+        this.#values.push({ json: value, path: [...path, isList ? anyItem : name] });
+      }
     }
-    if (isCut) this.unread.add(jsonField(path));
+    if (isCut) {
+      this.unread.add(jsonField(path));
+    }
   }
 }

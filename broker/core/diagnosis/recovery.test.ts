@@ -24,7 +24,10 @@ class Crew {
     this.#random = random;
   }
 
-  /** Gives each worker `turns` deliveries. A delivery fails if `errorOf` returns a text for the worker's number. */
+  /**
+   * Gives each worker `turns` deliveries. A delivery fails if `errorOf` returns a text for the
+   * worker's number.
+   */
   work(turns: number, errorOf: (worker: number) => string | false = () => false): void {
     for (let turn = 0; turn < 3 * turns; turn++) {
       const worker = 1 + (turn % 3);
@@ -32,8 +35,13 @@ class Crew {
       const leases = Array.from({ length: this.batch }, () => this.#leaseOf(worker));
       const error = errorOf(worker);
       this.now += 10;
-      if (error) for (const lease of leases) counts.addFailure(lease, error, this.now);
-      else counts.addAcks(1, leases, this.now);
+      if (error) {
+        for (const lease of leases) {
+          counts.addFailure(lease, error, this.now);
+        }
+      } else {
+        counts.addAcks(1, leases, this.now);
+      }
     }
   }
 
@@ -42,7 +50,9 @@ class Crew {
     const reports = this.#partitions.map((counts) =>
       counts.report(1, connected, this.now, 1 / this.#partitions.length),
     );
-    return finishAtOnce(sickWorkers(mergeWorkers(reports), this.now)).flatMap(({ workers }) => workers);
+    return finishAtOnce(sickWorkers(mergeWorkers(reports), this.now)).flatMap(
+      ({ workers }) => workers,
+    );
   }
 
   get failing(): string {
@@ -51,7 +61,14 @@ class Crew {
 
   #leaseOf(worker: number): Lease {
     const process = `web-${worker}:${this.pid}`;
-    return { group: 1, user: 'ann', consumer: 'ann', process, offset: this.#offset++, grantedAt: this.now } as Lease;
+    return {
+      group: 1,
+      user: 'ann',
+      consumer: 'ann',
+      process,
+      offset: this.#offset++,
+      grantedAt: this.now,
+    } as Lease;
   }
 }
 
@@ -87,7 +104,9 @@ test('an outage that has ended does not hide a sick worker, and is not in its co
   crew.work(100, sickThird);
   assert.equal(
     crew.named.map(({ sentence }) => sentence),
-    ['All 100 failures were on web-3:1. The other 2 workers had none in 198 jobs. Counted over the last 2s.'],
+    [
+      'All 100 failures were on web-3:1. The other 2 workers had none in 198 jobs. Counted over the last 2s.',
+    ],
   );
 });
 

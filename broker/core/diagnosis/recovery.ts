@@ -1,7 +1,8 @@
 // Finds when failures began, and whether they have stopped.
 //
-// Both are one question: is a run of acks too long for chance, at the rate at which the failures around it came? If so,
-// the failures before that run are an earlier incident. If the run lasts until now, the incident is over.
+// Both are one question: is a run of acks too long for chance, at the rate at which the failures
+// around it came? If so, the failures before that run are an earlier incident. If the run lasts
+// until now, the incident is over.
 import { falseAlarmChance } from './chance.ts';
 import { type MergedWorkers, sumOf, type Trial } from './merge-workers.ts';
 
@@ -23,34 +24,61 @@ interface Gap {
   acks: number;
 }
 
-/** The last incident among trials, which must be in their order. Undefined if none of them is a failure. */
-export function lastIncident(trials: readonly Trial[], isFailure: (trial: Trial) => boolean): Incident | undefined {
+/**
+ * The last incident among trials, which must be in their order. Undefined if none of them is a
+ * failure.
+ */
+export function lastIncident(
+  trials: readonly Trial[],
+  isFailure: (trial: Trial) => boolean,
+): Incident | undefined {
   let gaps: Gap[] = [];
   for (const trial of trials) {
-    if (gaps.length > 0) gaps.at(-1)!.acks += trial.droppedAcks + (trial.cause === undefined ? 1 : 0);
-    if (isFailure(trial)) gaps.push({ at: trial.endedAt, acks: 0 });
+    if (gaps.length > 0) {
+      gaps.at(-1)!.acks += trial.droppedAcks + (trial.cause === undefined ? 1 : 0);
+    }
+    if (isFailure(trial)) {
+      gaps.push({ at: trial.endedAt, acks: 0 });
+    }
   }
   const last = gaps.at(-1);
-  if (last === undefined) return undefined;
+  if (last === undefined) {
+    return undefined;
+  }
   const acksSince = last.acks;
   let pausedAt: number | undefined;
   let isOver = false;
   for (let pause = pauseIn(gaps); pause !== undefined; pause = pauseIn(gaps)) {
     pausedAt = Math.max(pausedAt ?? pause.at, pause.at);
     isOver ||= pause === last;
-    if (pause === last) last.acks = 0;
-    else gaps = gaps.slice(gaps.indexOf(pause) + 1);
+    if (pause === last) {
+      last.acks = 0;
+    } else {
+      gaps = gaps.slice(gaps.indexOf(pause) + 1);
+    }
   }
   const acksBetween = sumOf(gaps, ({ acks }) => acks) - last.acks;
-  return { since: gaps[0]!.at, lastAt: last.at, pausedAt, isOver, failures: gaps.length, acksBetween, acksSince };
+  return {
+    since: gaps[0]!.at,
+    lastAt: last.at,
+    pausedAt,
+    isOver,
+    failures: gaps.length,
+    acksBetween,
+    acksSince,
+  };
 }
 
-/** The longest gap, if failures that fall at random among the acks would hardly leave one as long. */
+/**
+ * The longest gap, if failures that fall at random among the acks would hardly leave one as long.
+ */
 function pauseIn(gaps: readonly Gap[]): Gap | undefined {
   const longest = gaps.reduce((one, other) => (other.acks >= one.acks ? other : one));
   const acks = sumOf(gaps, (gap) => gap.acks);
   let chance = gaps.length;
-  for (let others = 1; others < gaps.length; others++) chance *= (acks - longest.acks + others) / (acks + others);
+  for (let others = 1; others < gaps.length; others++) {
+    chance *= (acks - longest.acks + others) / (acks + others);
+  }
   return chance <= falseAlarmChance ? longest : undefined;
 }
 
@@ -58,7 +86,10 @@ function pauseIn(gaps: readonly Gap[]): Gap | undefined {
 export interface Recovery {
   /** A message that had failed so was acked after the last failure, and that is not luck. */
   readonly hasRetrySucceeded: boolean;
-  /** Most attempts failed for a while, and then none did. That proves nothing if the failed messages differ from the rest. */
+  /**
+   * Most attempts failed for a while, and then none did. That proves nothing if the failed messages
+   * differ from the rest.
+   */
   readonly isOutageOver: boolean;
 }
 

@@ -3,8 +3,9 @@ const marksMax = 16;
 const markMs = 1_000;
 
 /**
- * The times at which messages of a group became ready again, or came due. The log has no such time with the message.
- * It keeps counts and no offsets: if n of these messages wait, the oldest has waited at least since the nth latest one.
+ * The times at which messages of a group became ready again, or came due. The log has no such time
+ * with the message. It keeps counts and no offsets: if n of these messages wait, the oldest has
+ * waited at least since the nth latest one.
  */
 export class ReturnTimes {
   /** Each mark says that `total` messages had returned by the time `at`. The oldest comes first. */
@@ -13,12 +14,20 @@ export class ReturnTimes {
   add(count: number, now: number): void {
     const last = this.#marks.at(-1);
     const total = (last?.total ?? 0) + count;
-    if (last !== undefined && now - last.since < markMs) Object.assign(last, { at: now, total });
-    else this.#marks.push({ at: now, total, since: now });
-    if (this.#marks.length > marksMax) this.#marks.splice(this.#leastNeeded(now), 1);
+    if (last !== undefined && now - last.since < markMs) {
+      Object.assign(last, { at: now, total });
+    } else {
+      this.#marks.push({ at: now, total, since: now });
+    }
+    if (this.#marks.length > marksMax) {
+      this.#marks.splice(this.#leastNeeded(now), 1);
+    }
   }
 
-  /** A time at which the oldest of so many waiting messages was ready. Undefined if it is from an earlier leader. */
+  /**
+   * A time at which the oldest of so many waiting messages was ready. Undefined if it is from an
+   * earlier leader.
+   */
   readyBy(waiting: number): number | undefined {
     const place = (this.#marks.at(-1)?.total ?? 0) - waiting + 1;
     return place < 1 ? undefined : this.#marks.find(({ total }) => total >= place)!.at;

@@ -1,4 +1,5 @@
-// Finds the traits that the failed messages of one cause share, and the successes of the same time do not.
+// Finds the traits that the failed messages of one cause share, and the successes of the same time
+// do not.
 import type { Steps } from '../../../proto/steps.ts';
 import { chanceOf, contrastMin, failuresMin, falseAlarmChance, type Round } from './chance.ts';
 import { type Compared, hasTrait, lacksTrait } from './compared-message.ts';
@@ -8,7 +9,9 @@ export type FailedState = 'dead' | 'retrying';
 
 /** One message of a sample. A message occurs once, however often it was tried. */
 export interface ComparedMessage extends Compared {
-  /** `other` is a message that still waits, was dropped, or failed with an error that was not read. */
+  /**
+   * `other` is a message that still waits, was dropped, or failed with an error that was not read.
+   */
   readonly state: FailedState | 'acked' | 'other';
   /** The id of a failed message's cause. */
   readonly cause: string | undefined;
@@ -16,38 +19,65 @@ export interface ComparedMessage extends Compared {
 
 const roundLength = 6;
 
-/** The messages from the first failure of a cause to its last. `messages` must be in the order of their sends. */
+/**
+ * The messages from the first failure of a cause to its last. `messages` must be in the order of
+ * their sends.
+ */
 export function periodOf(messages: readonly ComparedMessage[], cause: string): ComparedMessage[] {
   const isOfCause = (message: ComparedMessage) => message.cause === cause;
   return messages.slice(messages.findIndex(isOfCause), messages.findLastIndex(isOfCause) + 1);
 }
 
 /**
- * The search terms that set the failures of `cause` apart within its period, the strongest first. `causeCount` is the
- * number of causes that are compared, because each is another chance for a false alarm.
+ * The search terms that set the failures of `cause` apart within its period, the strongest first.
+ * `causeCount` is the number of causes that are compared, because each is another chance for a
+ * false alarm.
  */
-export function* sharedTraits(period: readonly ComparedMessage[], cause: string, causeCount: number): Steps<string[]> {
+export function* sharedTraits(
+  period: readonly ComparedMessage[],
+  cause: string,
+  causeCount: number,
+): Steps<string[]> {
   const found: string[] = [];
   let left = period;
   while (found.length < findingsMax) {
     const term = yield* strongestTrait(left, cause, falseAlarmChance / causeCount);
-    if (term === undefined) break;
+    if (term === undefined) {
+      break;
+    }
     found.push(term);
     left = left.filter(lacksTrait(term));
   }
   return found;
 }
 
-function* strongestTrait(all: readonly ComparedMessage[], cause: string, chanceMax: number): Steps<string | undefined> {
+function* strongestTrait(
+  all: readonly ComparedMessage[],
+  cause: string,
+  chanceMax: number,
+): Steps<string | undefined> {
   const compared = all.filter((message) => message.cause === cause || message.state === 'acked');
-  const { failed = [], acked = [] } = Object.groupBy(compared, ({ state }) => (state === 'acked' ? state : 'failed'));
-  if (failed.length < failuresMin || acked.length === 0) return undefined;
-  const isStrong = (share: number, ackedShare: number) => share >= Math.max(coverageMin, contrastMin * ackedShare);
-  for (const { term, tries } of yield* suspectTraits(failed, acked, { countMin: failuresMin, isStrong })) {
+  const { failed = [], acked = [] } = Object.groupBy(compared, ({ state }) =>
+    state === 'acked' ? state : 'failed',
+  );
+  if (failed.length < failuresMin || acked.length === 0) {
+    return undefined;
+  }
+  const isStrong = (share: number, ackedShare: number) =>
+    share >= Math.max(coverageMin, contrastMin * ackedShare);
+  for (const { term, tries } of yield* suspectTraits(failed, acked, {
+    countMin: failuresMin,
+    isStrong,
+  })) {
     yield;
-    if (chanceOf(roundsOf(compared, cause, term)) > chanceMax / tries) continue;
-    // A value that always fails with another error is missing from the successes, but says nothing about this cause.
-    if (chanceOf(roundsOf(all, cause, term)) <= chanceMax) return term;
+    if (chanceOf(roundsOf(compared, cause, term)) > chanceMax / tries) {
+      continue;
+    }
+    // A value that always fails with another error is missing from the successes, but says nothing
+    // about this cause.
+    if (chanceOf(roundsOf(all, cause, term)) <= chanceMax) {
+      return term;
+    }
   }
   return undefined;
 }

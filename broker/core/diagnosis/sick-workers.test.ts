@@ -21,24 +21,36 @@ interface Delivery {
 const leaseOf = (process: string, more: Partial<Lease> = {}): Lease =>
   ({ group: 1, user: 'ann', consumer: 'ann', process, offset: 0, grantedAt: 0, ...more }) as Lease;
 
-/** Counts `count` deliveries, one each 10 ms. `connected` are the processes that wait afterwards. */
-function sickAfter(count: number, deliver: (n: number) => Delivery, connected: readonly string[] = []): SickWorker[] {
+/**
+ * Counts `count` deliveries, one each 10 ms. `connected` are the processes that wait afterwards.
+ */
+function sickAfter(
+  count: number,
+  deliver: (n: number) => Delivery,
+  connected: readonly string[] = [],
+): SickWorker[] {
   const counts = new AttemptRecord();
   for (let n = 0; n < count; n++) {
     const { process, consumer = 'ann', size = 1, offset = 1_000 * (n + 1), fails } = deliver(n);
     const leases = Array.from({ length: size }, (_, i) =>
       leaseOf(process, { consumer, offset: offset + i, grantedAt: 10 * n }),
     );
-    const { acked = [], failed = [] } = Object.groupBy(leases, () => (fails() ? 'failed' : 'acked'));
+    const { acked = [], failed = [] } = Object.groupBy(leases, () =>
+      fails() ? 'failed' : 'acked',
+    );
     counts.addAcks(1, acked, 10 * n + 5);
-    for (const lease of failed) counts.addFailure(lease, `EROFS: cannot write /tmp/${lease.offset}`, 10 * n + 5);
+    for (const lease of failed) {
+      counts.addFailure(lease, `EROFS: cannot write /tmp/${lease.offset}`, 10 * n + 5);
+    }
   }
   const report = counts.report(
     1,
     connected.map((process) => leaseOf(process)),
     10 * count,
   );
-  return finishAtOnce(sickWorkers(mergeWorkers([report]), 10 * count)).flatMap(({ workers }) => workers);
+  return finishAtOnce(sickWorkers(mergeWorkers([report]), 10 * count)).flatMap(
+    ({ workers }) => workers,
+  );
 }
 
 const namesOf = (sick: readonly SickWorker[]): string =>
@@ -56,14 +68,19 @@ test('at least 95 % of the workers with 20 failures or more are named, also amon
     const size = random() < 0.7 ? 1 : 5;
     const sick = sickAfter(40 * workers, () => {
       const pid = between(random, 1, workers);
-      return { process: `web:${pid}`, size, fails: () => random() < (pid === 1 ? sickRate : usualRate) };
+      return {
+        process: `web:${pid}`,
+        size,
+        fails: () => random() < (pid === 1 ? sickRate : usualRate),
+      };
     });
     return namesOf(sick) === 'web:1';
   });
   assert.ok(found >= 0.95, `${found}`);
 });
 
-const anyOf = (random: Random, host: string, count: number) => `${host}:${between(random, 1, count)}`;
+const anyOf = (random: Random, host: string, count: number) =>
+  `${host}:${between(random, 1, count)}`;
 
 /** Workers of which none is worse than the others. */
 const innocentWorkers: Record<string, (random: Random) => (n: number) => Delivery> = {
@@ -74,7 +91,11 @@ const innocentWorkers: Record<string, (random: Random) => (n: number) => Deliver
   },
   'failures by chance, with one worker that takes large batches': (random) => () => {
     const isLarge = random() < 0.5;
-    return { process: isLarge ? 'big:1' : 'small:1', size: isLarge ? 30 : 1, fails: () => random() < 0.02 };
+    return {
+      process: isLarge ? 'big:1' : 'small:1',
+      size: isLarge ? 30 : 1,
+      fails: () => random() < 0.02,
+    };
   },
   'one bad message that is retried 100 times by one worker': (random) => (n) =>
     n % 3 === 0
@@ -82,15 +103,25 @@ const innocentWorkers: Record<string, (random: Random) => (n: number) => Deliver
       : { process: anyOf(random, 'web', 4), fails: always(false) },
   'a batch of bad messages': (random) => {
     const at = between(random, 0, 299);
-    return (n) => ({ process: anyOf(random, 'web', 4), size: n === at ? 100 : 1, fails: always(n === at) });
+    return (n) => ({
+      process: anyOf(random, 'web', 4),
+      size: n === at ? 100 : 1,
+      fails: always(n === at),
+    });
   },
   'an outage that ends with a rolling deploy': (random) => {
     const end = between(random, 100, 200);
-    return (n) => ({ process: anyOf(random, random() < (n - 100) / 100 ? 'new' : 'old', 3), fails: always(n < end) });
+    return (n) => ({
+      process: anyOf(random, random() < (n - 100) / 100 ? 'new' : 'old', 3),
+      fails: always(n < end),
+    });
   },
   'a failover to other hosts during an outage': (random) => {
     const at = between(random, 100, 200);
-    return (n) => ({ process: anyOf(random, n < at ? 'main' : 'standby', 2), fails: () => n < at && random() < 0.8 });
+    return (n) => ({
+      process: anyOf(random, n < at ? 'main' : 'standby', 2),
+      fails: () => n < at && random() < 0.8,
+    });
   },
   'failures by chance in processes that each take one job': (random) => (n) => ({
     process: `cron:${n}`,
@@ -111,12 +142,21 @@ test('a sick worker is described with both counts, and keeps the name that its p
   const sentence =
     'All 100 failures were on web-3:7. The other 3 workers had none in 297 jobs. Counted over the last 3s.';
   assert.equal([sick!.sentence, sick!.isFailing], [sentence, true]);
-  assert.is(namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: `mailer-${n % 4}` }))), 'mailer-3');
-  assert.is(namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: 'mailer' }))), 'mailer (web-3:7)');
+  assert.is(
+    namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: `mailer-${n % 4}` }))),
+    'mailer-3',
+  );
+  assert.is(
+    namesOf(sickAfter(400, (n) => ({ ...deliver(n), consumer: 'mailer' }))),
+    'mailer (web-3:7)',
+  );
 });
 
 test('two sick workers are both named', () => {
-  assert.is(namesOf(sickAfter(400, (n) => ({ process: `h${n % 5}:1`, fails: always(n % 5 < 2) }))), 'h0:1,h1:1');
+  assert.is(
+    namesOf(sickAfter(400, (n) => ({ process: `h${n % 5}:1`, fails: always(n % 5 < 2) }))),
+    'h0:1,h1:1',
+  );
 });
 
 const pods = (n: number, sickName: (pod: number) => string) => {
@@ -128,7 +168,9 @@ test('seven sick pods of nine are named by the start of their names', () => {
   const sick = sickAfter(90, (n) => pods(n, (pod) => `api-7d9f4-${pod}`));
   assert.equal(
     sick.map(({ sentence }) => sentence.split(' Counted')[0]),
-    ['All 70 failures were on api-7d9f4-…, in 7 processes. The other 2 workers had none in 20 jobs.'],
+    [
+      'All 70 failures were on api-7d9f4-…, in 7 processes. The other 2 workers had none in 20 jobs.',
+    ],
   );
 });
 
@@ -151,13 +193,22 @@ test('any number of sick workers is found, and no healthy one with them', () => 
 });
 
 test('a worker is named in a queue so busy that the record is a sample, and the sentence says so', () => {
-  const sick = sickAfter(20_000, (n) => ({ process: `web:${n % 50}`, fails: always(n % 500 === 7) }));
-  assert.match(sick[0]!.sentence, /^\d+ of \d+ sampled failures were on web:7\. .* none in [\d,]+ sampled jobs/);
+  const sick = sickAfter(20_000, (n) => ({
+    process: `web:${n % 50}`,
+    fails: always(n % 500 === 7),
+  }));
+  assert.match(
+    sick[0]!.sentence,
+    /^\d+ of \d+ sampled failures were on web:7\. .* none in [\d,]+ sampled jobs/,
+  );
 });
 
 test('a crash loop is one culprit, also beside healthy workers on its host', () => {
   for (const healthy of ['web-1:1', 'web-3:1']) {
-    const deliver = (n: number) => ({ process: n % 4 ? healthy : `web-3:${100 + n}`, fails: always(n % 4 === 0) });
+    const deliver = (n: number) => ({
+      process: n % 4 ? healthy : `web-3:${100 + n}`,
+      fails: always(n % 4 === 0),
+    });
     const sick = sickAfter(100, deliver, [healthy]);
     assert.is(sick.length, 1);
     assert.match(
@@ -168,20 +219,27 @@ test('a crash loop is one culprit, also beside healthy workers on its host', () 
 });
 
 test('a worker that has recovered or left is no longer failing', () => {
-  const recovered = sickAfter(400, (n) => ({ process: `web:${n % 2}`, fails: always(n < 100 && n % 2 === 0) }));
+  const recovered = sickAfter(400, (n) => ({
+    process: `web:${n % 2}`,
+    fails: always(n < 100 && n % 2 === 0),
+  }));
   const left = sickAfter(800, (n) => ({
     process: `web:${n < 100 ? n % 2 : 1}`,
     fails: always(n < 100 && n % 2 === 0),
   }));
-  for (const sick of [recovered, left])
+  for (const sick of [recovered, left]) {
     assert.equal(
       sick.map(({ name, isFailing }) => [name, isFailing]),
       [['web:0', false]],
     );
+  }
 });
 
 test('a worker that was sick is not blamed for a later outage with the same error', () => {
-  const deliver = (n: number) => ({ process: `web:${n % 4}`, fails: always(n >= 100 || n % 4 === 0) });
+  const deliver = (n: number) => ({
+    process: `web:${n % 4}`,
+    fails: always(n >= 100 || n % 4 === 0),
+  });
   assert.equal(sickAfter(400, deliver), []);
 });
 

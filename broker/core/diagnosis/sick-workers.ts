@@ -5,12 +5,20 @@ import { ageWords, countWords, instantOf } from '../../../proto/diagnosis/words.
 import type { Steps } from '../../../proto/steps.ts';
 import { failuresMin, falseAlarmChance } from './chance.ts';
 import { comparedCausesMax } from './failure-sample.ts';
-import { hasLeft, type MergedWorkers, messagesIn, type Trial, type Worker } from './merge-workers.ts';
+import {
+  hasLeft,
+  type MergedWorkers,
+  messagesIn,
+  type Trial,
+  type Worker,
+} from './merge-workers.ts';
 import { lastIncident } from './recovery.ts';
 import { type IsFailure, suspectWorkers } from './suspect-workers.ts';
 import { coverOf, type Pool, poolsOf } from './worker-pools.ts';
 
-/** The sick workers of one cause. Causes that follow from one fault have the same list of workers. */
+/**
+ * The sick workers of one cause. Causes that follow from one fault have the same list of workers.
+ */
 export interface Sickness {
   readonly id: string;
   readonly error: string;
@@ -28,29 +36,46 @@ interface Finding {
 const namedMax = 3;
 /** A process in a crash loop is expected back for this long. */
 const restartMs = 60_000;
-/** A worker that failed rarely needs very many acks to prove its recovery. After this time, so many are enough. */
+/**
+ * A worker that failed rarely needs very many acks to prove its recovery. After this time, so many
+ * are enough.
+ */
 const quiet = { ms: 15 * 60_000, acks: 20 };
 
 export function* sickWorkers(record: MergedWorkers, now: number): Steps<Sickness[]> {
-  const failures = record.trials.filter(({ cause }) => cause !== undefined && record.causes.has(cause));
-  const byCause = [...Map.groupBy(failures, ({ cause }) => cause!)].sort(([, a], [, b]) => b.length - a.length);
-  const tested = byCause.filter(([, trials]) => trials.length >= failuresMin).slice(0, comparedCausesMax);
+  const failures = record.trials.filter(
+    ({ cause }) => cause !== undefined && record.causes.has(cause),
+  );
+  const byCause = [...Map.groupBy(failures, ({ cause }) => cause!)].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  const tested = byCause
+    .filter(([, trials]) => trials.length >= failuresMin)
+    .slice(0, comparedCausesMax);
   const pools = poolsOf(record.workers);
   const chanceMax = falseAlarmChance / (tested.length + 1);
   const found = new Map<string, readonly SickWorker[]>();
   for (const [id] of tested) {
     const finding = find(record, ({ cause }) => cause === id, pools, chanceMax);
-    if (finding) found.set(id, describe(finding, record, pools, now));
+    if (finding) {
+      found.set(id, describe(finding, record, pools, now));
+    }
     yield;
   }
-  // One fault may give many causes, such as one for each tenant's name. So all failures are also tested together.
+  // One fault may give many causes, such as one for each tenant's name. So all failures are also
+  // tested together.
   const rest = byCause.filter(([id]) => !found.has(id));
-  const overall = byCause.length > 1 && rest.length > 0 && find(record, isAnyFailure, pools, chanceMax);
+  const overall =
+    byCause.length > 1 && rest.length > 0 && find(record, isAnyFailure, pools, chanceMax);
   if (overall) {
     const workers = describe(overall, record, pools, now);
     const isExplained = ({ worker, endedAt }: Trial) =>
       overall.sick.has(worker) && endedAt >= overall.trials[0]!.endedAt;
-    for (const [id, trials] of rest) if (trials.every(isExplained)) found.set(id, workers);
+    for (const [id, trials] of rest) {
+      if (trials.every(isExplained)) {
+        found.set(id, workers);
+      }
+    }
   }
   return Array.from(found, ([id, workers]) => {
     const errors = record.causes.get(id)!.map(({ error }) => error);
@@ -71,14 +96,19 @@ function find(
   chanceMax: number,
 ): Finding | undefined {
   const findAmong = (isCounted: (trial: Trial) => boolean): Finding | undefined => {
-    const rounds = record.rounds.map((round) => round.filter((trial) => isCounted(trial) && !trial.isRepeat));
+    const rounds = record.rounds.map((round) =>
+      round.filter((trial) => isCounted(trial) && !trial.isRepeat),
+    );
     const sick = suspectWorkers(rounds, isFailure, pools, chanceMax);
     return sick && { sick, trials: record.trials.filter(isCounted), isFailure };
   };
   const incident = incidentIn(withoutHealthyAcks(record.trials, isFailure), isFailure);
   const found = incident && findAmong(({ endedAt }) => endedAt >= incident.since);
-  if (found === undefined || hasMostFailures(found)) return found;
-  // The test omits a time in which every attempt failed. If the others have recovered since, the counts begin there.
+  if (found === undefined || hasMostFailures(found)) {
+    return found;
+  }
+  // The test omits a time in which every attempt failed. If the others have recovered since, the
+  // counts begin there.
   const ofOthers = found.trials.filter(({ worker }) => !found.sick.has(worker));
   const pausedAt = incidentIn(ofOthers, isFailure)?.pausedAt ?? Number.POSITIVE_INFINITY;
   const firstAck = ofOthers.find(({ endedAt }) => endedAt > pausedAt);
@@ -86,10 +116,15 @@ function find(
   return later && hasMostFailures(later) ? later : undefined;
 }
 
-/** Omits the acks of workers that hardly failed. They say nothing about when a sick worker recovered. */
+/**
+ * Omits the acks of workers that hardly failed. They say nothing about when a sick worker
+ * recovered.
+ */
 function withoutHealthyAcks(trials: readonly Trial[], isFailure: IsFailure): Trial[] {
   const failures = Map.groupBy(trials.filter(isFailure), ({ worker }) => worker);
-  return trials.filter((trial) => isFailure(trial) || (failures.get(trial.worker)?.length ?? 0) >= failuresMin);
+  return trials.filter(
+    (trial) => isFailure(trial) || (failures.get(trial.worker)?.length ?? 0) >= failuresMin,
+  );
 }
 
 function hasMostFailures({ sick, trials, isFailure }: Finding): boolean {
@@ -97,16 +132,28 @@ function hasMostFailures({ sick, trials, isFailure }: Finding): boolean {
   return 2 * messagesIn(failures.filter(({ worker }) => sick.has(worker))) > messagesIn(failures);
 }
 
-function describe(finding: Finding, record: MergedWorkers, pools: readonly Pool<Worker>[], now: number): SickWorker[] {
+function describe(
+  finding: Finding,
+  record: MergedWorkers,
+  pools: readonly Pool<Worker>[],
+  now: number,
+): SickWorker[] {
   const { sick, trials, isFailure } = finding;
   const countsOf = (some: readonly Trial[]) => ({
     failures: messagesIn(some.filter(isFailure)),
     attempts: messagesIn(some),
   });
   const healthy = trials.filter(({ worker }) => !sick.has(worker));
-  const others = { workers: new Set(healthy.map(({ worker }) => worker)).size, ...countsOf(healthy) };
+  const others = {
+    workers: new Set(healthy.map(({ worker }) => worker)).size,
+    ...countsOf(healthy),
+  };
   const since = trials[0]!.endedAt;
-  const counted = { failures: countsOf(trials).failures, ms: now - since, isSample: since <= record.droppedUntil };
+  const counted = {
+    failures: countsOf(trials).failures,
+    ms: now - since,
+    isSample: since <= record.droppedUntil,
+  };
   return namesOf(sick, pools).map(({ name, members }) => {
     const own = trials.filter(({ worker }) => members.has(worker));
     const facts = {
@@ -123,16 +170,27 @@ function describe(finding: Finding, record: MergedWorkers, pools: readonly Pool<
 
 function namesOf(sick: ReadonlySet<Worker>, pools: readonly Pool<Worker>[]): Pool<Worker>[] {
   const cover = coverOf(sick, pools);
-  if (cover.length <= namedMax) return cover;
+  if (cover.length <= namedMax) {
+    return cover;
+  }
   const first = cover.slice(0, namedMax).map(({ name }) => name);
-  return [{ name: `${first.join(', ')} and ${countWords(cover.length - namedMax)} more`, members: sick }];
+  return [
+    { name: `${first.join(', ')} and ${countWords(cover.length - namedMax)} more`, members: sick },
+  ];
 }
 
-function isStillFailing({ trials, isFailure }: Finding, members: ReadonlySet<Worker>, now: number): boolean {
-  const isAround = (worker: Worker) => !hasLeft(worker, now) || (members.size > 1 && now - worker.lastAt < restartMs);
+function isStillFailing(
+  { trials, isFailure }: Finding,
+  members: ReadonlySet<Worker>,
+  now: number,
+): boolean {
+  const isAround = (worker: Worker) =>
+    !hasLeft(worker, now) || (members.size > 1 && now - worker.lastAt < restartMs);
   const own = trials.filter(({ worker }) => members.has(worker) && isAround(worker));
   const incident = incidentIn(own, isFailure);
-  if (incident === undefined || incident.isOver) return false;
+  if (incident === undefined || incident.isOver) {
+    return false;
+  }
   return now - incident.lastAt < quiet.ms || incident.acksSince < quiet.acks;
 }
 
@@ -143,7 +201,9 @@ function sickText(
 ): string {
   const total = countWords(counted.failures);
   const amount =
-    failures === counted.failures && !counted.isSample ? `All ${total}` : `${countWords(failures)} of ${total}`;
+    failures === counted.failures && !counted.isSample
+      ? `All ${total}`
+      : `${countWords(failures)} of ${total}`;
   const sampled = counted.isSample ? ' sampled' : '';
   const where = processes > 1 ? `${name}, in ${countWords(processes)} processes` : name;
   const peers = others.workers === 1 ? 'worker' : `${countWords(others.workers)} workers`;

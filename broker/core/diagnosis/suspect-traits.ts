@@ -1,5 +1,6 @@
-// Lists the traits that one set of messages has more often than another. Failed, waiting and running messages all
-// begin here, and each question then applies its own test. docs/how-why-works.md explains the whole.
+// Lists the traits that one set of messages has more often than another. Failed, waiting and
+// running messages all begin here, and each question then applies its own test.
+// docs/how-why-works.md explains the whole.
 import type { Steps } from '../../../proto/steps.ts';
 import { chanceOfTable, falseAlarmChance } from './chance.ts';
 import {
@@ -35,10 +36,16 @@ export const findingsMax = 3;
 /** A trait must cover this share of all that no earlier finding covers. */
 export const coverageMin = 0.2;
 const suspectsMax = 8;
-/** The limit of a range is fitted to the sample, so a range must lead by this much more than a value. */
+/**
+ * The limit of a range is fitted to the sample, so a range must lead by this much more than a
+ * value.
+ */
 const rangeHandicap = 0.1;
 
-/** The strongest traits of `suspected`, by their lead over `others`. Each was read in every message of both sets. */
+/**
+ * The strongest traits of `suspected`, by their lead over `others`. Each was read in every message
+ * of both sets.
+ */
 export function* suspectTraits(
   suspected: readonly Compared[],
   others: readonly Compared[],
@@ -61,23 +68,34 @@ export function* suspectTraits(
   const growing = new Map<string, boolean>();
   const suspects: Suspect[] = [];
   for (const suspect of ranked) {
-    if (suspects.length === suspectsMax) break;
+    if (suspects.length === suspectsMax) {
+      break;
+    }
     yield;
     const { term } = suspect;
     const field = fieldOf(term);
     const isRange = counts.get(term)!.limits !== undefined;
     const hasValue = isValue(term) || isRange;
-    if (hasValue && !growing.has(field)) growing.set(field, merelyGrows(field, all));
-    if (hasValue && growing.get(field)) continue;
-    if (isRange && takesInBystanders(term, ranked, { suspected, others }, isStrong)) continue;
-    if (!all.some((message) => isUnknown(message, term))) suspects.push(suspect);
+    if (hasValue && !growing.has(field)) {
+      growing.set(field, merelyGrows(field, all));
+    }
+    if (hasValue && growing.get(field)) {
+      continue;
+    }
+    if (isRange && takesInBystanders(term, ranked, { suspected, others }, isStrong)) {
+      continue;
+    }
+    if (!all.some((message) => isUnknown(message, term))) {
+      suspects.push(suspect);
+    }
   }
   return suspects;
 }
 
 /**
- * Whether a range is strong only because of some values in it, and has other values too. Three customers with large
- * numbers make such a range. To name it would accuse every customer with a large number.
+ * Whether a range is strong only because of some values in it, and has other values too. Three
+ * customers with large numbers make such a range. To name it would accuse every customer with a
+ * large number.
  */
 function takesInBystanders(
   range: string,
@@ -85,18 +103,32 @@ function takesInBystanders(
   sets: { readonly suspected: readonly Compared[]; readonly others: readonly Compared[] },
   isStrong: Wanted['isStrong'],
 ): boolean {
-  const values = strong.map(({ term }) => term).filter((term) => isValue(term) && fieldOf(term) === fieldOf(range));
+  const values = strong
+    .map(({ term }) => term)
+    .filter((term) => isValue(term) && fieldOf(term) === fieldOf(range));
   const lacksValues = ({ terms }: Compared) => !values.some((value) => terms.has(value));
   const share = shareHaving(sets.suspected.filter(lacksValues), range);
   const otherShare = shareHaving(sets.others.filter(lacksValues), range);
   return otherShare > 0 && !isStrong(share, otherShare);
 }
 
-/** Whether chance would not explain a suspect's lead, if the two sets were drawn from the same messages. */
-export function isBeyondChance({ term, tries }: Suspect, suspected: readonly Compared[], others: readonly Compared[]) {
+/**
+ * Whether chance would not explain a suspect's lead, if the two sets were drawn from the same
+ * messages.
+ */
+export function isBeyondChance(
+  { term, tries }: Suspect,
+  suspected: readonly Compared[],
+  others: readonly Compared[],
+) {
   const failedSuspects = countHaving(suspected, term);
   const suspects = failedSuspects + countHaving(others, term);
-  const table = { outcomes: suspected.length + others.length, failures: suspected.length, suspects, failedSuspects };
+  const table = {
+    outcomes: suspected.length + others.length,
+    failures: suspected.length,
+    suspects,
+    failedSuspects,
+  };
   return chanceOfTable(table) <= falseAlarmChance / tries;
 }
 
@@ -105,8 +137,9 @@ const fieldOrder = ['name', 'address', 'json', 'header', 'sender', 'key', 'size'
 const kindField = /^json.*\.(?:task|job|class|type|name|event)$/;
 
 /**
- * Orders traits that fit equally well: a value before a missing field, a present one and a range. Then a plain term
- * comes before an exact one, the kind of a job before other fields, and outer fields before inner ones.
+ * Orders traits that fit equally well: a value before a missing field, a present one and a range.
+ * Then a plain term comes before an exact one, the kind of a job before other fields, and outer
+ * fields before inner ones.
  */
 export function rankOf(term: string): number {
   const field = fieldOf(term);
@@ -116,13 +149,26 @@ export function rankOf(term: string): number {
   return 1_000 * form + 100 * Number(term.includes('exact.json')) + 10 * place + path.length;
 }
 
-/** Two traits are twins if nearly all messages with the first have the second, and the others hardly have it more often. */
+/**
+ * Two traits are twins if nearly all messages with the first have the second, and the others hardly
+ * have it more often.
+ */
 const twins = { shareMin: 0.95, otherShareGapMax: 0.1, max: 2 };
 
-/** The values of other fields that select about the same messages as `first`. They help a person to recognise those. */
-export function twinsOf(first: Suspect, suspects: readonly Suspect[], having: readonly Compared[]): string[] {
+/**
+ * The values of other fields that select about the same messages as `first`. They help a person to
+ * recognise those.
+ */
+export function twinsOf(
+  first: Suspect,
+  suspects: readonly Suspect[],
+  having: readonly Compared[],
+): string[] {
   const terms = suspects
-    .filter(({ term, otherShare }) => isValue(term) && otherShare <= first.otherShare + twins.otherShareGapMax)
+    .filter(
+      ({ term, otherShare }) =>
+        isValue(term) && otherShare <= first.otherShare + twins.otherShareGapMax,
+    )
     .map(({ term }) => term)
     .filter((term) => countHaving(having, term) >= twins.shareMin * having.length);
   const isNew = (term: string, index: number, all: string[]) =>
@@ -137,19 +183,26 @@ const isSameField = (one: string, other: string): boolean =>
 const sharingMin = 5;
 
 /**
- * The values that most messages have, for the case that nothing can be compared. The first one is the most telling: a
- * value that some messages lack comes before one that all have, which may be a constant of the sender.
+ * The values that most messages have, for the case that nothing can be compared. The first one is
+ * the most telling: a value that some messages lack comes before one that all have, which may be a
+ * constant of the sender.
  */
 export function* commonTraits(messages: readonly Compared[]): Steps<string[]> {
   const suspects = yield* suspectTraits(messages, [], {
     countMin: sharingMin,
     isStrong: (share) => share < 1 && share > 0.5,
   });
-  const constants = yield* suspectTraits(messages, [], { countMin: sharingMin, isStrong: (share) => share === 1 });
-  const values = [...suspects, ...constants.filter(({ term }) => fieldOf(term) !== 'sender')].filter(({ term }) =>
-    isValue(term),
-  );
+  const constants = yield* suspectTraits(messages, [], {
+    countMin: sharingMin,
+    isStrong: (share) => share === 1,
+  });
+  const values = [
+    ...suspects,
+    ...constants.filter(({ term }) => fieldOf(term) !== 'sender'),
+  ].filter(({ term }) => isValue(term));
   const [first] = values;
-  if (first === undefined) return [];
+  if (first === undefined) {
+    return [];
+  }
   return [first.term, ...twinsOf(first, values, messages.filter(hasTrait(first.term)))];
 }

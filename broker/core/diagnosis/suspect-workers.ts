@@ -1,7 +1,8 @@
 // Chooses the one set of workers that explains some failures best, and tests it.
 //
-// A candidate is a pool, or any number of the workers that fail most. There are far more sets of the second kind, so one
-// of them fits more easily by chance. Each candidate therefore pays for the number of sets that were as likely a choice.
+// A candidate is a pool, or any number of the workers that fail most. There are far more sets of
+// the second kind, so one of them fits more easily by chance. Each candidate therefore pays for the
+// number of sets that were as likely a choice.
 import { chanceOf, contrastMin, failuresMin, type Round } from './chance.ts';
 import { messagesIn, sumOf, type Trial, type Worker } from './merge-workers.ts';
 import type { Pool } from './worker-pools.ts';
@@ -21,7 +22,10 @@ interface Candidate {
   readonly logChoices: number;
 }
 
-/** The workers that fail far more often than the others in the same rounds. Undefined if chance explains that. */
+/**
+ * The workers that fail far more often than the others in the same rounds. Undefined if chance
+ * explains that.
+ */
 export function suspectWorkers(
   allRounds: readonly (readonly Trial[])[],
   isFailure: IsFailure,
@@ -30,24 +34,33 @@ export function suspectWorkers(
 ): ReadonlySet<Worker> | undefined {
   const rounds = allRounds.filter((round) => round.some(isFailure) && round.some(isAck));
   const scores = new Map<Worker, Score>();
-  for (const [worker, trials] of Map.groupBy(rounds.flat(), (trial) => trial.worker))
-    scores.set(worker, { failures: trials.filter(isFailure).length, acks: messagesIn(trials.filter(isAck)) });
+  for (const [worker, trials] of Map.groupBy(rounds.flat(), (trial) => trial.worker)) {
+    scores.set(worker, {
+      failures: trials.filter(isFailure).length,
+      acks: messagesIn(trials.filter(isAck)),
+    });
+  }
   const all = totalOf([...scores.values()]);
   const ofPools = pools.map(({ members }) => {
     const score = totalOf([...members].flatMap((worker) => scores.get(worker) ?? []));
     return { members, score, logChoices: Math.log(pools.length) };
   });
-  const merit = ({ score, logChoices }: Candidate) => logFit(score) + logFit(without(all, score)) - logChoices;
+  const merit = ({ score, logChoices }: Candidate) =>
+    logFit(score) + logFit(without(all, score)) - logChoices;
   const [best] = [...ofPools, ...worstWorkers(scores, all)]
     .filter(({ score }) => standsOut(score, without(all, score)))
     .sort((a, b) => merit(b) - merit(a));
-  if (best === undefined) return undefined;
+  if (best === undefined) {
+    return undefined;
+  }
   const members = new Set(best.members);
   const chance = chanceOf(rounds.map((round) => tally(round, isFailure, members)));
   return Math.log(chance) + best.logChoices <= Math.log(chanceMax) ? members : undefined;
 }
 
-/** The two workers that fail most, the three, and so on. Each must have enough failures of its own. */
+/**
+ * The two workers that fail most, the three, and so on. Each must have enough failures of its own.
+ */
 function worstWorkers(scores: ReadonlyMap<Worker, Score>, all: Score): Candidate[] {
   const excess = ({ failures, acks }: Score) => failures - failedShare(all) * (failures + acks);
   const ranked = [...scores]
@@ -58,7 +71,13 @@ function worstWorkers(scores: ReadonlyMap<Worker, Score>, all: Score): Candidate
   for (let size = 1; size <= ranked.length; size++) {
     logChoices += Math.log((scores.size - size + 1) / size);
     const worst = new Map(ranked.slice(0, size));
-    if (size > 1) candidates.push({ members: [...worst.keys()], score: totalOf([...worst.values()]), logChoices });
+    if (size > 1) {
+      candidates.push({
+        members: [...worst.keys()],
+        score: totalOf([...worst.values()]),
+        logChoices,
+      });
+    }
   }
   return candidates;
 }
@@ -70,7 +89,10 @@ function standsOut(own: Score, others: Score): boolean {
   return own.failures >= failuresMin && isContrast && expectedFailures >= failuresMin;
 }
 
-/** The log-likelihood of a score at its own rate of failures. It is 0 if all trials ended alike, and else negative. */
+/**
+ * The log-likelihood of a score at its own rate of failures. It is 0 if all trials ended alike, and
+ * else negative.
+ */
 function logFit({ failures, acks }: Score): number {
   const part = (count: number) => (count === 0 ? 0 : count * Math.log(count / (failures + acks)));
   return part(failures) + part(acks);

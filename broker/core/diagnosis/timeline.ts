@@ -1,5 +1,6 @@
-// The work of one queue or subscription over time. The leader only counts, and notes its totals every few seconds. The
-// work of any period is then the difference of two readings, so old readings can be thinned out without merging them.
+// The work of one queue or subscription over time. The leader only counts, and notes its totals
+// every few seconds. The work of any period is then the difference of two readings, so old readings
+// can be thinned out without merging them.
 
 /** The totals of a group at one time, counted from the start of its timeline. */
 export interface Reading {
@@ -7,13 +8,19 @@ export interface Reading {
   at: number;
   /** The ready messages at that time. It is the only figure that is no total. */
   ready: number;
-  /** The messages that became ready for their first attempt, and the sum of the squares of their batches' sizes. */
+  /**
+   * The messages that became ready for their first attempt, and the sum of the squares of their
+   * batches' sizes.
+   */
   arrived: number;
   batchSquares: number;
   /** The first attempts that began, and the sum of their waiting times. */
   started: number;
   waitMs: number;
-  /** The attempts that a worker ended, the sum of their run times, and the sum of the squares of these. */
+  /**
+   * The attempts that a worker ended, the sum of their run times, and the sum of the squares of
+   * these.
+   */
   finished: number;
   runMs: number;
   runSquares: number;
@@ -40,7 +47,10 @@ const workerField = fields.indexOf('workerMs');
 export const readingsMax = 48;
 /** A timeline reaches at least this far back, unless its leader is newer. */
 const keptMs = 24 * 3_600_000;
-/** A reading at a bend of the backlog is kept up to this many times as long as others, for each factor e of the bend. */
+/**
+ * A reading at a bend of the backlog is kept up to this many times as long as others, for each
+ * factor e of the bend.
+ */
 const bendWeight = 30;
 /** Backlogs below this size are about equal. */
 const smallBacklog = 5;
@@ -68,42 +78,58 @@ export const packReading = (reading: Reading): number[] => fields.map((field) =>
 function unpackReadings(packed: PackedReadings): Reading[] {
   return Array.from({ length: packed.length / width }, (_, row) => {
     const reading = emptyReading(0);
-    for (const [column, field] of fields.entries()) reading[field] = packed[row * width + column]!;
+    for (const [column, field] of fields.entries()) {
+      reading[field] = packed[row * width + column]!;
+    }
     return reading;
   });
 }
 
 /**
- * The readings of one group in one partition. They get sparser with age, except where the backlog bends. So the start of
- * an incident, and the time before it, are still known after hours.
+ * The readings of one group in one partition. They get sparser with age, except where the backlog
+ * bends. So the start of an incident, and the time before it, are still known after hours.
  */
 export class Timeline {
   readonly packed: number[] = [];
 
   add(reading: Reading): void {
     this.packed.push(...packReading(reading));
-    if (this.packed.length > readingsMax * width) this.packed.splice(this.#leastNeeded(reading.at) * width, width);
+    if (this.packed.length > readingsMax * width) {
+      this.packed.splice(this.#leastNeeded(reading.at) * width, width);
+    }
   }
 
-  /** Takes a worker out of the readings after `goneAt`. A killed worker is found missing only some time later. */
+  /**
+   * Takes a worker out of the readings after `goneAt`. A killed worker is found missing only some
+   * time later.
+   */
   removeWorker(goneAt: number): void {
-    for (let row = 0; row < this.packed.length / width; row++)
+    for (let row = 0; row < this.packed.length / width; row++) {
       this.packed[row * width + workerField]! -= Math.max(0, this.#timeOf(row) - goneAt);
+    }
   }
 
   /** The reading whose loss leaves the smallest gap for its age. */
   #leastNeeded(now: number): number {
-    if (now - this.#timeOf(1) > keptMs) return 0;
+    if (now - this.#timeOf(1) > keptMs) {
+      return 0;
+    }
     let least = { row: 1, need: Number.POSITIVE_INFINITY };
     for (let row = 1; row < readingsMax; row++) {
       const gapMs = this.#timeOf(row + 1) - this.#timeOf(row - 1);
-      const need = (gapMs / (now - this.#timeOf(row))) * (1 + bendWeight * this.#bendAt(row, gapMs));
-      if (need < least.need) least = { row, need };
+      const need =
+        (gapMs / (now - this.#timeOf(row))) * (1 + bendWeight * this.#bendAt(row, gapMs));
+      if (need < least.need) {
+        least = { row, need };
+      }
     }
     return least.row;
   }
 
-  /** How far a reading's backlog is from the straight line between its neighbours, as the logarithm of a factor. */
+  /**
+   * How far a reading's backlog is from the straight line between its neighbours, as the logarithm
+   * of a factor.
+   */
   #bendAt(row: number, gapMs: number): number {
     const share = (this.#timeOf(row) - this.#timeOf(row - 1)) / gapMs;
     const onLine = between(this.#readyOf(row - 1), this.#readyOf(row + 1), share);
@@ -124,22 +150,29 @@ const between = (from: number, to: number, share: number): number => from + (to 
 /** The totals at any time. Between two readings they grow evenly. */
 export function readingAt(readings: readonly Reading[], at: number): Reading {
   const next = readings.findIndex((reading) => reading.at >= at);
-  if (next <= 0) return { ...readings.at(next)!, at };
+  if (next <= 0) {
+    return { ...readings.at(next)!, at };
+  }
   const from = readings[next - 1]!;
   const to = readings[next]!;
   const share = (at - from.at) / (to.at - from.at);
   const reading = emptyReading(at);
-  for (const field of fields.slice(1)) reading[field] = between(from[field], to[field], share);
+  for (const field of fields.slice(1)) {
+    reading[field] = between(from[field], to[field], share);
+  }
   return reading;
 }
 
 /** The readings of a group over all its partitions, for the time that each of them knows. */
 export function mergeTimelines(timelines: readonly PackedReadings[]): Reading[] {
   const parts = timelines.map(unpackReadings);
-  if (parts.length <= 1) return parts[0] ?? [];
+  if (parts.length <= 1) {
+    return parts[0] ?? [];
+  }
   const since = Math.max(...parts.map((part) => part[0]!.at));
   const until = Math.min(...parts.map((part) => part.at(-1)!.at));
-  // Each partition keeps the bends of the same incident, so the times of the busiest one are enough.
+  // Each partition keeps the bends of the same incident, so the times of the busiest one are
+  // enough.
   const busiest = parts.reduce((a, b) => (b.at(-1)!.arrived > a.at(-1)!.arrived ? b : a));
   const inner = busiest.map(({ at }) => at).filter((at) => at > since && at < until);
   const merged: Reading[] = [];
@@ -147,9 +180,13 @@ export function mergeTimelines(timelines: readonly PackedReadings[]): Reading[] 
   for (const at of until > since ? [since, ...inner, until] : []) {
     const present = parts.map((part) => readingAt(part, at));
     const sum = emptyReading(at);
-    for (const field of fields.slice(1)) sum[field] = present.reduce((total, one) => total + one[field], 0);
+    for (const field of fields.slice(1)) {
+      sum[field] = present.reduce((total, one) => total + one[field], 0);
+    }
     // A worker waits in all partitions at once, and counts once.
-    const added = present.map(({ workerMs }, index) => workerMs - (earlier[index]?.workerMs ?? workerMs));
+    const added = present.map(
+      ({ workerMs }, index) => workerMs - (earlier[index]?.workerMs ?? workerMs),
+    );
     sum.workerMs = (merged.at(-1)?.workerMs ?? 0) + Math.max(...added);
     merged.push(sum);
     earlier = present;
@@ -157,9 +194,14 @@ export function mergeTimelines(timelines: readonly PackedReadings[]): Reading[] 
   return merged;
 }
 
-/** The work between two readings. `at` is the length of the period, and `ready` the growth of the backlog. */
+/**
+ * The work between two readings. `at` is the length of the period, and `ready` the growth of the
+ * backlog.
+ */
 export function workBetween(from: Reading, to: Reading): Reading {
   const work = emptyReading(0);
-  for (const field of fields) work[field] = to[field] - from[field];
+  for (const field of fields) {
+    work[field] = to[field] - from[field];
+  }
   return work;
 }

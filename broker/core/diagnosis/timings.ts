@@ -1,12 +1,18 @@
-// A leader's memory of how long messages wait and run. It begins again with each leader, and delivery never uses it.
+// A leader's memory of how long messages wait and run. It begins again with each leader, and
+// delivery never uses it.
 import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import { ReturnTimes } from './return-times.ts';
 import { type GroupState, type RunningJob, WorkLog } from './work-log.ts';
 
 export const timingLimits = {
-  /** The groups of a partition that have a timeline. Each takes up to 4 KB, and 150 bytes for each worker. */
+  /**
+   * The groups of a partition that have a timeline. Each takes up to 4 KB, and 150 bytes for each
+   * worker.
+   */
   timelines: 128,
-  /** A timeline makes room for another group's after its empty group has run no job for this long. */
+  /**
+   * A timeline makes room for another group's after its empty group has run no job for this long.
+   */
   replacedAfterMs: 60_000,
   /** A group that is empty and has run no job for this long is forgotten. */
   idleMs: 6 * 3_600_000,
@@ -14,7 +20,10 @@ export const timingLimits = {
 
 /** Silence counts from here on, even after quick jobs. It is longer than a long poll of SQS. */
 const silentMsMin = 30_000;
-/** The longest run time covers the last one or two generations of jobs. A generation has at least this time and size. */
+/**
+ * The longest run time covers the last one or two generations of jobs. A generation has at least
+ * this time and size.
+ */
 const generation = { ms: 1_800_000, jobs: 100 };
 /** The newest job has this weight in the mean run time. */
 const meanWeight = 1 / 32;
@@ -48,19 +57,28 @@ export class GroupTimings {
     return Math.max(this.#longestMs, this.#longestBeforeMs);
   }
 
-  /** The time without a call after which a holder of leases counts as gone. It is doubled while no run time is known. */
+  /**
+   * The time without a call after which a holder of leases counts as gone. It is doubled while no
+   * run time is known.
+   */
   get silentMs(): number {
-    return this.meanRunMs === undefined ? 2 * silentMsMin : Math.max(silentMsMin, 2 * this.longestRunMs);
+    return this.meanRunMs === undefined
+      ? 2 * silentMsMin
+      : Math.max(silentMsMin, 2 * this.longestRunMs);
   }
 
   /** Counts messages that became ready for their first attempt. */
   arrived(count: number, hadBacklog: boolean, now: number): void {
     const gapMs = now - this.arrivedAt;
-    if (gapMs > burstMs) this.arrivalGapMs = hadBacklog && this.arrivedAt > 0 ? Math.max(this.arrivalGapMs, gapMs) : 0;
+    if (gapMs > burstMs) {
+      this.arrivalGapMs = hadBacklog && this.arrivedAt > 0 ? Math.max(this.arrivalGapMs, gapMs) : 0;
+    }
     this.arrivedAt = now;
     const earlier = gapMs === 0 ? this.#batch : 0;
     this.#batch = earlier + count;
-    if (this.log === undefined) return;
+    if (this.log === undefined) {
+      return;
+    }
     this.log.totals.arrived += count;
     this.log.totals.batchSquares += this.#batch ** 2 - earlier ** 2;
   }
@@ -78,21 +96,29 @@ export class GroupTimings {
 
   /** Counts the start of a message's first attempt. */
   started(waitMs: number): void {
-    if (this.log === undefined) return;
+    if (this.log === undefined) {
+      return;
+    }
     this.log.totals.started += 1;
     this.log.totals.waitMs += Math.max(0, waitMs);
   }
 
   /** Counts an attempt that its worker has ended. */
   finished({ grantedAt }: RunningJob, isAcked: boolean, now: number): void {
-    if (grantedAt === undefined) return;
+    if (grantedAt === undefined) {
+      return;
+    }
     const runMs = Math.max(0, now - grantedAt);
     this.workedAt = now;
     this.#ended += 1;
     const mean = this.meanRunMs ?? 0;
     this.meanRunMs = mean + (runMs - mean) * Math.max(meanWeight, 1 / this.#ended);
-    if (isAcked) this.#addToGeneration(runMs, now);
-    if (this.log === undefined) return;
+    if (isAcked) {
+      this.#addToGeneration(runMs, now);
+    }
+    if (this.log === undefined) {
+      return;
+    }
     const { totals } = this.log;
     totals.finished += 1;
     totals.runMs += runMs;
@@ -105,13 +131,17 @@ export class GroupTimings {
       this.#longestMs = 0;
       this.#generationJobs = 0;
     }
-    if (this.#generationJobs === 0) this.#generationAt = now;
+    if (this.#generationJobs === 0) {
+      this.#generationAt = now;
+    }
     this.#generationJobs += 1;
     this.#longestMs = Math.max(this.#longestMs, runMs);
   }
 }
 
-/** The timings of a partition's groups. A group gets them with its first lease or returned message. */
+/**
+ * The timings of a partition's groups. A group gets them with its first lease or returned message.
+ */
 export class Timings {
   readonly #groups = new Map<number, GroupTimings>();
   /** The groups that have a timeline. */
@@ -136,14 +166,22 @@ export class Timings {
 
   /** Adds a reading to each timeline, and forgets idle groups. Call it every few seconds. */
   record(stateOf: (group: number) => GroupState, now: number): void {
-    for (const [group, timings] of this.#logged) timings.log!.record(stateOf(group), timings.silentMs, now);
-    if (now - this.#sweptAt < timingLimits.replacedAfterMs) return;
+    for (const [group, timings] of this.#logged) {
+      timings.log!.record(stateOf(group), timings.silentMs, now);
+    }
+    if (now - this.#sweptAt < timingLimits.replacedAfterMs) {
+      return;
+    }
     this.#sweptAt = now;
     const isEmpty = ({ ready, leases }: GroupState) => ready + leases.size === 0;
     for (const [group, { workedAt, arrivedAt }] of this.#groups) {
-      if (now - Math.max(workedAt, arrivedAt) > timingLimits.idleMs && isEmpty(stateOf(group))) this.remove(group);
+      if (now - Math.max(workedAt, arrivedAt) > timingLimits.idleMs && isEmpty(stateOf(group))) {
+        this.remove(group);
+      }
     }
-    if (this.#logged.size === timingLimits.timelines) this.#makeRoom((group) => isEmpty(stateOf(group)));
+    if (this.#logged.size === timingLimits.timelines) {
+      this.#makeRoom((group) => isEmpty(stateOf(group)));
+    }
   }
 
   remove(group: number): void {
@@ -157,10 +195,14 @@ export class Timings {
     this.#logged.clear();
   }
 
-  /** Frees an eighth of the timelines for other groups: those of the empty groups that have rested longest. */
+  /**
+   * Frees an eighth of the timelines for other groups: those of the empty groups that have rested
+   * longest.
+   */
   #makeRoom(isEmpty: (group: number) => boolean): void {
     const resting = [...this.#logged].filter(
-      ([group, { workedAt }]) => this.#sweptAt - workedAt > timingLimits.replacedAfterMs && isEmpty(group),
+      ([group, { workedAt }]) =>
+        this.#sweptAt - workedAt > timingLimits.replacedAfterMs && isEmpty(group),
     );
     resting.sort(([, a], [, b]) => a.workedAt - b.workedAt);
     for (const [group, timings] of resting.slice(0, timingLimits.timelines / 8)) {

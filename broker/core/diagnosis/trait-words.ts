@@ -11,9 +11,13 @@ const fieldWords = new Map([
 ]);
 
 /** The words for a term: `have` and `currency JPY`, or `lack` and `the header tenant`. */
-export function traitWords(term: string): { readonly verb: 'have' | 'lack'; readonly object: string } {
+export function traitWords(term: string): {
+  readonly verb: 'have' | 'lack';
+  readonly object: string;
+} {
   const field = fieldOf(term);
-  const subject = fieldWords.get(field) ?? field.replace(/^header\./, 'the header ').replace(/^json\./, '');
+  const subject =
+    fieldWords.get(field) ?? field.replace(/^header\./, 'the header ').replace(/^json\./, '');
   const words = isField(term) ? presenceWords : isValue(term) ? valueWords : rangeWords;
   return { verb: term.startsWith('!') ? 'lack' : 'have', object: words(subject, term) };
 }
@@ -26,8 +30,12 @@ export function withWords(term: string): string {
 
 function presenceWords(subject: string, term: string): string {
   const field = fieldOf(term);
-  if (field === 'json') return 'a JSON payload';
-  if (field === 'name') return 'a job name';
+  if (field === 'json') {
+    return 'a JSON payload';
+  }
+  if (field === 'name') {
+    return 'a job name';
+  }
   return field.startsWith('json.') ? `the field ${subject}` : subject;
 }
 
@@ -35,18 +43,28 @@ function presenceWords(subject: string, term: string): string {
 function valueWords(subject: string, term: string): string {
   const value = valueIn(term);
   const type = term.startsWith('exact.json') ? ` as ${typeOf(value)}` : '';
-  return subject.endsWith('.*') ? `${value}${type} in the list ${subject.slice(0, -2)}` : `${subject} ${value}${type}`;
+  return subject.endsWith('.*')
+    ? `${value}${type} in the list ${subject.slice(0, -2)}`
+    : `${subject} ${value}${type}`;
 }
 
 function typeOf(value: string): string {
-  if (value === 'null') return 'a JSON null';
-  if (value === 'true' || value === 'false') return 'a boolean';
+  if (value === 'null') {
+    return 'a JSON null';
+  }
+  if (value === 'true' || value === 'false') {
+    return 'a boolean';
+  }
   return /^-?\d[\d.e+-]*$/.test(value) ? 'a number' : 'a string';
 }
 
 function rangeWords(subject: string, term: string): string {
   const value = valueIn(term);
   const side = value.startsWith('>') ? 'more' : 'less';
-  if (fieldOf(term) === 'size') return `a payload of ${countWords(Number(value.slice(2)))} bytes or ${side}`;
-  return value === '>=0' ? `a number of 0 or more in ${subject}` : `${subject} of ${value.slice(2)} or ${side}`;
+  if (fieldOf(term) === 'size') {
+    return `a payload of ${countWords(Number(value.slice(2)))} bytes or ${side}`;
+  }
+  return value === '>=0'
+    ? `a number of 0 or more in ${subject}`
+    : `${subject} of ${value.slice(2)} or ${side}`;
 }

@@ -53,20 +53,32 @@ export interface WaitSample {
 /** The most messages of each set. The finished jobs before and after a rise are two sets. */
 export const setLengthMax = 300;
 
-/** A message gets its date before it is stored, and counts as an arrival after that. So a rise may have begun earlier. */
+/**
+ * A message gets its date before it is stored, and counts as an arrival after that. So a rise may
+ * have begun earlier.
+ */
 const storingMs = 2_000;
 
-/** Turns the changes that the reasons name into a question. Undefined if there is nothing to ask. */
-export function questionOf(waits: readonly Pick<Reason, 'cause' | 'facts'>[]): WaitQuestion | undefined {
+/**
+ * Turns the changes that the reasons name into a question. Undefined if there is nothing to ask.
+ */
+export function questionOf(
+  waits: readonly Pick<Reason, 'cause' | 'facts'>[],
+): WaitQuestion | undefined {
   const changes = waits.flatMap(({ facts }) => changesIn(facts) ?? []);
   const flooded = changes.find(({ arrivalsRoseAt }) => arrivalsRoseAt);
   const slowed = changes.find(({ runTimeRoseAt }) => runTimeRoseAt);
   const question = {
-    arrivals: flooded && { roseAt: msOf(flooded.arrivalsRoseAt!) - storingMs, before: flooded.arrivalsBefore },
+    arrivals: flooded && {
+      roseAt: msOf(flooded.arrivalsRoseAt!) - storingMs,
+      before: flooded.arrivalsBefore,
+    },
     runTimeRoseAt: slowed && msOf(slowed.runTimeRoseAt!),
     // A webhook's request that hangs ends by its timeout, so it is never held too long.
     isHeld: waits.some(({ cause }) => cause === 'held_too_long' || cause === 'webhook_down'),
-    lacksPast: waits.some(({ cause, facts }) => cause === 'falling_behind' && changesIn(facts) === undefined),
+    lacksPast: waits.some(
+      ({ cause, facts }) => cause === 'falling_behind' && changesIn(facts) === undefined,
+    ),
   };
   return flooded || slowed || question.isHeld || question.lacksPast ? question : undefined;
 }
@@ -74,7 +86,10 @@ export function questionOf(waits: readonly Pick<Reason, 'cause' | 'facts'>[]): W
 export const asksForRuns = ({ runTimeRoseAt, isHeld, lacksPast }: WaitQuestion): boolean =>
   runTimeRoseAt !== undefined || isHeld || lacksPast;
 
-/** The start of the time whose messages count as earlier: five minutes, or longer until it has enough of them. */
+/**
+ * The start of the time whose messages count as earlier: five minutes, or longer until it has
+ * enough of them.
+ */
 export function earlierFrom({ roseAt, before }: NonNullable<WaitQuestion['arrivals']>): number {
   return roseAt - Math.max(300_000, (1_000 * setLengthMax) / before);
 }
@@ -103,18 +118,30 @@ export function finishedRuns(attempts: readonly Attempt[]): (Run & { readonly of
   return [...runs.values()];
 }
 
-/** Chooses the finished jobs of a sample, so that the many jobs after a rise do not crowd out those before it. */
-export function chooseFinished<Item extends Run>(all: readonly Item[], { runTimeRoseAt }: WaitQuestion, max: number) {
+/**
+ * Chooses the finished jobs of a sample, so that the many jobs after a rise do not crowd out those
+ * before it.
+ */
+export function chooseFinished<Item extends Run>(
+  all: readonly Item[],
+  { runTimeRoseAt }: WaitQuestion,
+  max: number,
+) {
   const sets = Map.groupBy(all, ({ startedAt, ms }) => startedAt + ms > (runTimeRoseAt ?? 0));
   return [...sets.values()].flatMap((set) => spreadOver(set, max));
 }
 
-/** Merges the sets of all partitions. It thins them until each message stands for the same number of messages. */
+/**
+ * Merges the sets of all partitions. It thins them until each message stands for the same number of
+ * messages.
+ */
 export function mergeSets<Message>(sets: readonly SampledSet<Message>[]): SampledSet<Message> {
   const sampled = sets.filter(({ messages }) => messages.length > 0);
   const weight = Math.max(...sampled.map(({ messages, total }) => total / messages.length));
   return {
-    messages: sampled.flatMap(({ messages, total }) => spreadOver(messages, Math.round(total / weight))),
+    messages: sampled.flatMap(({ messages, total }) =>
+      spreadOver(messages, Math.round(total / weight)),
+    ),
     total: sets.reduce((sum, { total }) => sum + total, 0),
   };
 }

@@ -7,7 +7,9 @@ import type { GroupState } from './work-log.ts';
 
 /** The timings of a group that has had no lease from this leader. */
 const unknown = new GroupTimings();
-/** Arrivals have ended after this pause, or after three times their longest pause in this backlog. */
+/**
+ * Arrivals have ended after this pause, or after three times their longest pause in this backlog.
+ */
 const arrivalsEndMs = 5_000;
 /** The pace of a younger backlog is not known. */
 const paceMsMin = 5_000;
@@ -20,8 +22,15 @@ export interface Observed {
   readonly now: number;
 }
 
-/** `since` is when the oldest ready message became ready, and `sentAt` the time of the last send. */
-export function waitingOf(observed: Observed, since: number, sentAt: number, isFirstInFirstOut: boolean): Waiting {
+/**
+ * `since` is when the oldest ready message became ready, and `sentAt` the time of the last send.
+ */
+export function waitingOf(
+  observed: Observed,
+  since: number,
+  sentAt: number,
+  isFirstInFirstOut: boolean,
+): Waiting {
   const { state, timings = unknown, leaderSince, now } = observed;
   const pace = isFirstInFirstOut ? paceOf(observed) : undefined;
   const quietMs = now - Math.max(sentAt, timings.arrivedAt);
@@ -34,11 +43,13 @@ export function waitingOf(observed: Observed, since: number, sentAt: number, isF
 }
 
 /**
- * The jobs per ms that the workers finish, judged in their favour. Only the time with a backlog counts, because idle
- * workers do not show what they can do.
+ * The jobs per ms that the workers finish, judged in their favour. Only the time with a backlog
+ * counts, because idle workers do not show what they can do.
  */
 function paceOf({ state, timings, now }: Observed): number | undefined {
-  if (timings?.log === undefined || timings.meanRunMs === undefined) return undefined;
+  if (timings?.log === undefined || timings.meanRunMs === undefined) {
+    return undefined;
+  }
   const readings = mergeTimelines([timings.log.readings(state, now)]);
   const withBacklog = readings.slice(
     Math.max(
@@ -48,11 +59,16 @@ function paceOf({ state, timings, now }: Observed): number | undefined {
   );
   const { from, to } = periodBefore(withBacklog, readings.at(-1)!);
   const { at: ms, finished } = workBetween(from, to);
-  if (ms < paceMsMin) return undefined;
+  if (ms < paceMsMin) {
+    return undefined;
+  }
   const counted = (finished + 2 * Math.sqrt(finished + 1)) / ms;
-  // Many long jobs that began together also end together. Until then, only their number shows the pace.
+  // Many long jobs that began together also end together. Until then, only their number shows the
+  // pace.
   let ageMs = 0;
-  for (const { grantedAt = now } of state.leases.values()) ageMs += now - grantedAt;
+  for (const { grantedAt = now } of state.leases.values()) {
+    ageMs += now - grantedAt;
+  }
   const running = state.leases.size;
   const expected = running === 0 ? 0 : running / Math.max(1, timings.meanRunMs, ageMs / running);
   return finished < running ? Math.max(counted, expected) : counted;
@@ -61,12 +77,22 @@ function paceOf({ state, timings, now }: Observed): number | undefined {
 export function contactOf({ state, timings = unknown, leaderSince, now }: Observed): Contact {
   const { heardAt, silentMs, longestRunMs } = timings;
   const since = Math.max(leaderSince, heardAt);
-  return { since: now - since >= silentMs && isConnected(state) ? now : since, silentMs, longestRunMs };
+  return {
+    since: now - since >= silentMs && isConnected(state) ? now : since,
+    silentMs,
+    longestRunMs,
+  };
 }
 
 /** Whether a consumer waits, or holds a lease that would have ended with its connection. */
 function isConnected({ waiters, leases }: GroupState): boolean {
-  if (waiters.size > 0) return true;
-  for (const { outlivesNode } of leases.values()) if (!outlivesNode) return true;
+  if (waiters.size > 0) {
+    return true;
+  }
+  for (const { outlivesNode } of leases.values()) {
+    if (!outlivesNode) {
+      return true;
+    }
+  }
   return false;
 }

@@ -1,6 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { healthyQueues, incidentsWithCulprit, incidentsWithoutCulprit, type Planned } from './test/queue-plans.ts';
+import {
+  healthyQueues,
+  incidentsWithCulprit,
+  incidentsWithoutCulprit,
+  type Planned,
+} from './test/queue-plans.ts';
 import { between, type Random, shareOf } from './test/random-queues.ts';
 import { type Extends, type Look, replay } from './test/replay-timings.ts';
 import { sendTimes, start } from './test/simulated-queue.ts';
@@ -14,18 +19,33 @@ type Planner = (random: Random) => Planned;
 
 /** The changes that a finding would name. There is none without lateness or a backlog. */
 function named({ late, ready, changes }: Look): string[] {
-  if (!changes || (!late && ready < 10)) return [];
-  const dates = { arrivals: changes.arrivalsRoseAt, 'run time': changes.runTimeRoseAt, workers: changes.workersFellAt };
+  if (!changes || (!late && ready < 10)) {
+    return [];
+  }
+  const dates = {
+    arrivals: changes.arrivalsRoseAt,
+    'run time': changes.runTimeRoseAt,
+    workers: changes.workersFellAt,
+  };
   return Object.entries(dates).flatMap(([name, at]) => (at ? [name] : []));
 }
 
 const steady = healthyQueues['a steady load']!;
 
-/** Each worker takes ten messages, and runs them one after another. The load rises until they are all busy. */
+/**
+ * Each worker takes ten messages, and runs them one after another. The load rises until they are
+ * all busy.
+ */
 const sqsBatches: Planner = (random) => {
   const plan = healthyQueues.prefetch!(random);
-  const single = ({ name }: { name: string }, n: number) => ({ name: `${name}-${n}`, places: 1, prefetch: 9 });
-  const workers = plan.workers.flatMap((one) => Array.from({ length: one.places }, (_, n) => single(one, n)));
+  const single = ({ name }: { name: string }, n: number) => ({
+    name: `${name}-${n}`,
+    places: 1,
+    prefetch: 9,
+  });
+  const workers = plan.workers.flatMap((one) =>
+    Array.from({ length: one.places }, (_, n) => single(one, n)),
+  );
   return { ...plan, workers };
 };
 
@@ -39,16 +59,22 @@ const slowly =
       now: stretch(plan.now),
       changeAt: stretch(plan.changeAt),
       sends: plan.sends.map((send) => ({ ...send, sentAt: stretch(send.sentAt) })),
-      workers: plan.workers.map((worker) => ({ ...worker, ...(worker.until && { until: stretch(worker.until) }) })),
+      workers: plan.workers.map((worker) => ({
+        ...worker,
+        ...(worker.until && { until: stretch(worker.until) }),
+      })),
       runMs: (job, at, worker) => factor * plan.runMs(job, start + (at - start) / factor, worker),
     };
   };
 
 /** For each healthy queue, the changes that really happen in it. */
 const healthy: readonly (readonly [name: string, plan: Planner, ...happens: string[]])[] = [
-  ...['a steady load', 'a batch that takes an hour', 'one kind of job that is always slow', 'a failover'].map(
-    (name) => [name, healthyQueues[name]!] as const,
-  ),
+  ...[
+    'a steady load',
+    'a batch that takes an hour',
+    'one kind of job that is always slow',
+    'a failover',
+  ].map((name) => [name, healthyQueues[name]!] as const),
   ['low priorities that wait', healthyQueues['low priorities that wait']!],
   ['a hot key', healthyQueues['a hot key']!],
   ['prefetch', healthyQueues.prefetch!, 'arrivals'],
@@ -64,16 +90,22 @@ test('a healthy queue is accused in at most 1 % of the looks: of lost workers, a
     shareOf(runs, (random) => {
       const plan = planner(random);
       const looks = replay(plan, random() < 0.5 ? always : never);
-      const isOverloaded = name === 'an autoscaler' || looks.some(({ waitedMs }) => waitedMs > 45_000);
+      const isOverloaded =
+        name === 'an autoscaler' || looks.some(({ waitedMs }) => waitedMs > 45_000);
       const mayBeLate = isOverloaded && name !== 'a batch that takes an hour';
       const isWrong = (look: Look) =>
-        look.areHoldersSilent || (look.late && !mayBeLate) || named(look).some((one) => !happens.includes(one));
+        look.areHoldersSilent ||
+        (look.late && !mayBeLate) ||
+        named(look).some((one) => !happens.includes(one));
       total += looks.length;
       accused.push(...looks.filter(isWrong).map((look) => `${name}: ${named(look)}`));
       return true;
     });
   }
-  assert.ok(accused.length <= total / 100, `${accused.length} of ${total}:\n${accused.join('\n')}\n${repeat}`);
+  assert.ok(
+    accused.length <= total / 100,
+    `${accused.length} of ${total}:\n${accused.join('\n')}\n${repeat}`,
+  );
 });
 
 const flood = incidentsWithCulprit['a flood at once']!;
@@ -89,14 +121,18 @@ const incidents: readonly (readonly [name: string, plan: Planner, changed: strin
   ['most workers leave', workersLeave, 'workers'],
 ];
 
-const isFound = (look: Look, changed: string) => look.late !== undefined && named(look).join() === changed;
+const isFound = (look: Look, changed: string) =>
+  look.late !== undefined && named(look).join() === changed;
 
 test('95 % of the planted incidents are late, with the one thing that changed', () => {
   const shares = incidents.map(([, planner, changed]) =>
     shareOf(runs, (random) => isFound(replay(planner(random), always, Infinity).at(-1)!, changed)),
   );
   const share = shares.reduce((sum, one) => sum + one) / shares.length;
-  assert.ok(share >= 0.95, `${incidents.map(([name], index) => `${name}: ${shares[index]}\n`).join('')}${repeat}`);
+  assert.ok(
+    share >= 0.95,
+    `${incidents.map(([name], index) => `${name}: ${shares[index]}\n`).join('')}${repeat}`,
+  );
 });
 
 test('incidents are found in slow queues too', () => {
@@ -105,7 +141,8 @@ test('incidents are found in slow queues too', () => {
     [allSlower, 'run time'],
     [workersLeave, 'workers'],
   ] as const) {
-    const find = (random: Random) => isFound(replay(slowly(planner, 40)(random), always, Infinity).at(-1)!, changed);
+    const find = (random: Random) =>
+      isFound(replay(slowly(planner, 40)(random), always, Infinity).at(-1)!, changed);
     assert.ok(shareOf(1, find) === 1, `${changed}. ${repeat}`);
   }
 });
@@ -117,22 +154,39 @@ function longIncident(random: Random, changes: (changeAt: number) => Partial<Pla
   const sends = sendTimes(random, start, now, 2).map((sentAt) => ({ sentAt, payload: {} }));
   const workers = [1, 2, 3, 4].map((n) => ({ name: `web-${n}`, places: 1 }));
   const { sends: more = [], ...changed } = changes(changeAt);
-  return { changeAt, now, workers, runMs: () => 1_000 + 1_000 * random(), ...changed, sends: [...sends, ...more] };
+  return {
+    changeAt,
+    now,
+    workers,
+    runMs: () => 1_000 + 1_000 * random(),
+    ...changed,
+    sends: [...sends, ...more],
+  };
 }
 
 test('after two hours, the time of the change and the figures before it are still known', () => {
   shareOf(1, (random) => {
     const lastChanges = (plan: Planned) => replay(plan, always, Infinity).at(-1)!.changes!;
-    const isNear = (at: string | undefined, { changeAt }: Planned) => Math.abs(Date.parse(at!) - changeAt) < minuteMs;
-    const slower = longIncident(random, (changeAt) => ({ runMs: (_job, at) => (at < changeAt ? 1_500 : 15_000) }));
+    const isNear = (at: string | undefined, { changeAt }: Planned) =>
+      Math.abs(Date.parse(at!) - changeAt) < minuteMs;
+    const slower = longIncident(random, (changeAt) => ({
+      runMs: (_job, at) => (at < changeAt ? 1_500 : 15_000),
+    }));
     const { runTimeRoseAt, runMsBefore, runMsAfter, arrivalsRoseAt } = lastChanges(slower);
     assert.ok(isNear(runTimeRoseAt, slower) && !arrivalsRoseAt, repeat);
-    assert.ok(runMsBefore < 1_700 && runMsAfter > 13_000, `${runMsBefore} to ${runMsAfter}. ${repeat}`);
-    const burst = (sentAt: number) => Array.from({ length: 12_000 }, () => ({ sentAt, payload: {} }));
+    assert.ok(
+      runMsBefore < 1_700 && runMsAfter > 13_000,
+      `${runMsBefore} to ${runMsAfter}. ${repeat}`,
+    );
+    const burst = (sentAt: number) =>
+      Array.from({ length: 12_000 }, () => ({ sentAt, payload: {} }));
     const flooded = longIncident(random, (changeAt) => ({ sends: burst(changeAt) }));
     const changes = lastChanges(flooded);
     assert.ok(isNear(changes.arrivalsRoseAt, flooded) && !changes.runTimeRoseAt, repeat);
-    assert.ok(changes.arrivalsBefore < 2.5 && changes.arrivalsAfter > 500, `${JSON.stringify(changes)}. ${repeat}`);
+    assert.ok(
+      changes.arrivalsBefore < 2.5 && changes.arrivalsAfter > 500,
+      `${JSON.stringify(changes)}. ${repeat}`,
+    );
     return true;
   });
 });
@@ -141,9 +195,12 @@ test('killed workers count as gone, and their jobs do not count as slow', () => 
   const killAll = (random: Random, survivor?: string) => {
     const plan = steady(random);
     const isDead = (worker: string, at: number) => worker !== survivor && at >= plan.changeAt;
-    const runMs: Planned['runMs'] = (job, at, worker) => (isDead(worker, at) ? 1e9 : plan.runMs(job, at, worker));
+    const runMs: Planned['runMs'] = (job, at, worker) =>
+      isDead(worker, at) ? 1e9 : plan.runMs(job, at, worker);
     const workers = [...plan.workers, ...(survivor ? [{ name: survivor, places: 1 }] : [])];
-    return replay({ ...plan, workers, runMs }, (worker, at) => !isDead(worker, at), Infinity).at(-1)!;
+    return replay({ ...plan, workers, runMs }, (worker, at) => !isDead(worker, at), Infinity).at(
+      -1,
+    )!;
   };
   assert.is(
     shareOf(runs, (random) => killAll(random).areHoldersSilent),

@@ -5,7 +5,10 @@ import { whatChanged } from './what-changed.ts';
 
 const stepMs = 5_000;
 
-/** The readings of a queue with 8 arrivals a second and a worker that finishes 30. `floods` adds arrivals to steps. */
+/**
+ * The readings of a queue with 8 arrivals a second and a worker that finishes 30. `floods` adds
+ * arrivals to steps.
+ */
 function readingsWith(floods: Record<number, number>): number[] {
   const totals = emptyReading(0);
   const packed = packReading(totals);

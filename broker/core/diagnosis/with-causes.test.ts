@@ -17,24 +17,38 @@ class Queue {
   #turn = 0;
 
   /** Runs new jobs, or the job at `offset` again. */
-  run(count: number, errorOf: (turn: number) => string | false = () => false, offset?: number): this {
+  run(
+    count: number,
+    errorOf: (turn: number) => string | false = () => false,
+    offset?: number,
+  ): this {
     for (const end = this.#turn + count; this.#turn < end; this.#turn++) {
       const turn = this.#turn;
       const held = { offset: offset ?? turn, isReturned: offset !== undefined, grantedAt: turn };
       const lease = { group: 1, user: 'ann', consumer: `web-${turn % 3}`, ...held } as Lease;
       const error = errorOf(turn);
-      if (error) this.#record.addFailure(lease, error, turn);
-      else this.#record.addAcks(1, [lease], turn);
+      if (error) {
+        this.#record.addFailure(lease, error, turn);
+      } else {
+        this.#record.addAcks(1, [lease], turn);
+      }
     }
     return this;
   }
 
-  /** The cause of the dead letters with this error. A comparison has found that they share `shared`. */
+  /**
+   * The cause of the dead letters with this error. A comparison has found that they share `shared`.
+   */
   cause(error: string, shared: FailureCause['shared'] = []): FailureCause {
     const record = mergeWorkers([this.#record.report(1, [], this.#turn)]);
     const dead = [{ id: causeIdOf(error), error, shared, workers: [] } as unknown as FailureCause];
     const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
-    const reasons = withCauses([reason], { dead, retrying: [] }, finishAtOnce(sickWorkers(record, this.#turn)), record);
+    const reasons = withCauses(
+      [reason],
+      { dead, retrying: [] },
+      finishAtOnce(sickWorkers(record, this.#turn)),
+      record,
+    );
     return reasons.at(-1)!.causes![0]!;
   }
 }
@@ -60,12 +74,15 @@ test('one failed message that is acked later is evidence, until the error occurs
 
 test('a lucky retry is no evidence while most attempts are refused', () => {
   const queue = new Queue();
-  for (let n = 0; n < 10; n++) queue.run(4, () => 'HTTP 429').run(1, undefined, 5 * n);
+  for (let n = 0; n < 10; n++) {
+    queue.run(4, () => 'HTTP 429').run(1, undefined, 5 * n);
+  }
   assert.is(queue.cause('HTTP 429').succeedsAgain, false);
 });
 
 test('a sick worker explains all errors that only it has, and their traits are not accused', () => {
-  const errorOf = (turn: number) => turn % 3 === 0 && `cannot open /data/${'x'.repeat(1 + ((turn / 3) % 20))}`;
+  const errorOf = (turn: number) =>
+    turn % 3 === 0 && `cannot open /data/${'x'.repeat(1 + ((turn / 3) % 20))}`;
   const queue = new Queue().run(180, errorOf);
   const { shared, workers, succeedsAgain } = queue.cause('cannot open /data/xx', [trait]);
   assert.equal([shared, workers.map(({ name }) => name), succeedsAgain], [[], ['web-0'], false]);

@@ -8,18 +8,29 @@ import { type MergedWorkers, sumOf } from './merge-workers.ts';
 import { recoveryOf } from './recovery.ts';
 import type { Sickness } from './sick-workers.ts';
 
-/** The id that the record of attempts has for a cause. A dead letter calls a last nack without an error otherwise. */
-const recordedId = ({ id, error }: FailureCause): string => (error === 'attempts_exhausted' ? causeIdOf('nacked') : id);
+/**
+ * The id that the record of attempts has for a cause. A dead letter calls a last nack without an
+ * error otherwise.
+ */
+const recordedId = ({ id, error }: FailureCause): string =>
+  error === 'attempts_exhausted' ? causeIdOf('nacked') : id;
 
-const explains = (sickness: Sickness, cause: FailureCause): boolean => recordedId(cause) === sickness.id;
+const explains = (sickness: Sickness, cause: FailureCause): boolean =>
+  recordedId(cause) === sickness.id;
 
-const isFailing = ({ workers }: Pick<Sickness, 'workers'>): boolean => workers.some((worker) => worker.isFailing);
+const isFailing = ({ workers }: Pick<Sickness, 'workers'>): boolean =>
+  workers.some((worker) => worker.isFailing);
 
 /** Adds the sick workers to a cause, and the evidence that its messages would succeed now. */
-function withAttempts(cause: FailureCause, sick: readonly Sickness[], record: MergedWorkers): FailureCause {
+function withAttempts(
+  cause: FailureCause,
+  sick: readonly Sickness[],
+  record: MergedWorkers,
+): FailureCause {
   const sickness = sick.find((one) => explains(one, cause));
   if (sickness !== undefined) {
-    // A worker that lacks something fails the messages that need it. These messages are not at fault.
+    // A worker that lacks something fails the messages that need it. These messages are not at
+    // fault.
     const { note: _note, ...rest } = cause;
     return { ...rest, shared: [], workers: sickness.workers, succeedsAgain: !isFailing(sickness) };
   }
@@ -32,13 +43,19 @@ function withAttempts(cause: FailureCause, sick: readonly Sickness[], record: Me
 /** Says in a cause's sentence where its dead letters are now. */
 function withTarget(cause: FailureCause, { facts: { deadTo } }: Reason): FailureCause {
   return deadTo
-    ? { ...cause, sentence: cause.sentence.replace(/dead letters?/, (letters) => `${letters} moved to ${deadTo}`) }
+    ? {
+        ...cause,
+        sentence: cause.sentence.replace(
+          /dead letters?/,
+          (letters) => `${letters} moved to ${deadTo}`,
+        ),
+      }
     : cause;
 }
 
 /**
- * Adds the causes to the reasons `failing` and `dead_letters`. A sick worker is a reason even if no message waits,
- * because the other workers may take its messages at once.
+ * Adds the causes to the reasons `failing` and `dead_letters`. A sick worker is a reason even if no
+ * message waits, because the other workers may take its messages at once.
  */
 export function withCauses(
   reasons: readonly Reason[],
@@ -48,20 +65,36 @@ export function withCauses(
 ): Reason[] {
   const withWorkers = (cause: FailureCause) => withAttempts(cause, sick, record);
   const listed = [...found.dead, ...found.retrying];
-  const faults = [...Map.groupBy(sick.filter(isFailing), ({ workers }) => workers[0]!.name).values()];
+  const faults = [
+    ...Map.groupBy(sick.filter(isFailing), ({ workers }) => workers[0]!.name).values(),
+  ];
   const isListed = (sickness: Sickness) => listed.some((cause) => explains(sickness, cause));
   const unlisted = faults.filter((same) => !same.some(isListed)).map(([commonest]) => commonest!);
   const retrying = [...found.retrying.map(withWorkers), ...unlisted.map(causeWithoutMessages)];
   const all = reasons.map((reason) => {
-    if (reason.cause === 'dead_letters')
-      return { ...reason, causes: found.dead.map((cause) => withTarget(withWorkers(cause), reason)) };
+    if (reason.cause === 'dead_letters') {
+      return {
+        ...reason,
+        causes: found.dead.map((cause) => withTarget(withWorkers(cause), reason)),
+      };
+    }
     return reason.cause === 'failing' ? { ...reason, causes: retrying } : reason;
   });
   const worst = retrying.find(isFailing);
-  if (worst === undefined || reasons.some(({ cause }) => cause === 'failing')) return all;
+  if (worst === undefined || reasons.some(({ cause }) => cause === 'failing')) {
+    return all;
+  }
   const facts = { retrying: sumOf(retrying, ({ count }) => count), error: worst.error };
-  const failing = { cause: 'failing', since: null, facts, sentence: worst.sentence, causes: retrying };
-  return [failing, ...all.filter(({ cause }) => cause !== 'keeping_up')].sort((a, b) => rankOf(a) - rankOf(b));
+  const failing = {
+    cause: 'failing',
+    since: null,
+    facts,
+    sentence: worst.sentence,
+    causes: retrying,
+  };
+  return [failing, ...all.filter(({ cause }) => cause !== 'keeping_up')].sort(
+    (a, b) => rankOf(a) - rankOf(b),
+  );
 }
 
 const causeWithoutMessages = ({ id, error, workers }: Sickness): FailureCause => ({

@@ -1,6 +1,12 @@
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import { emptyReading, type PackedReadings, packReading, type Reading, Timeline } from './timeline.ts';
+import {
+  emptyReading,
+  type PackedReadings,
+  packReading,
+  type Reading,
+  Timeline,
+} from './timeline.ts';
 import type { Running, Work } from './what-changed.ts';
 
 /** The present state of a group. A dispatcher has it. */
@@ -20,7 +26,10 @@ interface Worker extends WorkerIdentity {
 
 /** The most workers that are told apart. Further ones are not counted. */
 const workersMax = 500;
-/** A worker without a lease counts for this long after its last call, because it is invisible between two polls. */
+/**
+ * A worker without a lease counts for this long after its last call, because it is invisible
+ * between two polls.
+ */
 const betweenPollsMs = 5_000;
 
 /** Counts the work and the workers of one group, and notes the totals in a timeline. */
@@ -38,12 +47,16 @@ export class WorkLog {
 
   heard(identity: WorkerIdentity, now: number): void {
     const worker = this.#find(identity) ?? this.#add(identity);
-    if (worker !== undefined) worker.heardAt = now;
+    if (worker !== undefined) {
+      worker.heardAt = now;
+    }
   }
 
   /** Adds a reading. A holder of leases counts as gone after `silentMs` without a call. */
   record(state: GroupState, silentMs: number, now: number): void {
-    if (now <= this.totals.at) return;
+    if (now <= this.totals.at) {
+      return;
+    }
     this.#dropGoneWorkers(state, silentMs, now);
     this.#timeline.add(Object.assign(this.totals, this.#present(state, now)));
   }
@@ -51,19 +64,26 @@ export class WorkLog {
   /** The readings, of which the last is the present. */
   readings(state: GroupState, now: number): PackedReadings {
     const { packed } = this.#timeline;
-    return now > this.totals.at ? [...packed, ...packReading(this.#present(state, now))] : [...packed];
+    return now > this.totals.at
+      ? [...packed, ...packReading(this.#present(state, now))]
+      : [...packed];
   }
 
   work(state: GroupState, now: number): Work {
     return { readings: this.readings(state, now), running: this.#running(state, now) };
   }
 
-  /** The running jobs. A job's age counts until its worker's last call, so the jobs of a killed worker do not look slow. */
+  /**
+   * The running jobs. A job's age counts until its worker's last call, so the jobs of a killed
+   * worker do not look slow.
+   */
   #running({ leases }: GroupState, now: number): Running {
     const running = { count: 0, ageMs: 0 };
     for (const lease of leases.values()) {
       const heardAt = lease.outlivesNode ? this.#find(lease)?.heardAt : now;
-      if (heardAt === undefined || lease.grantedAt === undefined) continue;
+      if (heardAt === undefined || lease.grantedAt === undefined) {
+        continue;
+      }
       running.count += 1;
       running.ageMs += Math.max(0, heardAt - lease.grantedAt);
     }
@@ -76,16 +96,26 @@ export class WorkLog {
   }
 
   #dropGoneWorkers({ waiters, leases }: GroupState, silentMs: number, now: number): void {
-    for (const worker of this.#workers.values()) worker.isHolder = false;
-    for (const waiter of waiters.values()) this.heard(waiter, now);
+    for (const worker of this.#workers.values()) {
+      worker.isHolder = false;
+    }
+    for (const waiter of waiters.values()) {
+      this.heard(waiter, now);
+    }
     for (const lease of leases.values()) {
       // Such a lease ends with its connection, so its holder is there.
-      if (!lease.outlivesNode) this.heard(lease, now);
+      if (!lease.outlivesNode) {
+        this.heard(lease, now);
+      }
       const worker = this.#find(lease);
-      if (worker !== undefined) worker.isHolder = true;
+      if (worker !== undefined) {
+        worker.isHolder = true;
+      }
     }
     for (const [key, { heardAt, isHolder }] of this.#workers) {
-      if (now - heardAt < (isHolder ? silentMs : betweenPollsMs)) continue;
+      if (now - heardAt < (isHolder ? silentMs : betweenPollsMs)) {
+        continue;
+      }
       this.#workers.delete(key);
       this.#lastWorker = undefined;
       this.#timeline.removeWorker(heardAt);
@@ -96,13 +126,19 @@ export class WorkLog {
   #find(identity: WorkerIdentity): Worker | undefined {
     const last = this.#lastWorker;
     const isLast =
-      last?.consumer === identity.consumer && last.process === identity.process && last.user === identity.user;
-    if (!isLast) this.#lastWorker = this.#workers.get(workerKey(identity));
+      last?.consumer === identity.consumer &&
+      last.process === identity.process &&
+      last.user === identity.user;
+    if (!isLast) {
+      this.#lastWorker = this.#workers.get(workerKey(identity));
+    }
     return this.#lastWorker;
   }
 
   #add({ user, consumer, process }: WorkerIdentity): Worker | undefined {
-    if (this.#workers.size >= workersMax) return undefined;
+    if (this.#workers.size >= workersMax) {
+      return undefined;
+    }
     const worker = { user, consumer, process, heardAt: 0, isHolder: false };
     this.#workers.set(workerKey(worker), worker);
     return worker;

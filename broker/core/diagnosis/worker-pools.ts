@@ -1,5 +1,10 @@
 // The sets of workers that can share a fault, and their names.
-import { hostOf, isNamed, type WorkerIdentity, workerName } from '../../../proto/diagnosis/worker-name.ts';
+import {
+  hostOf,
+  isNamed,
+  type WorkerIdentity,
+  workerName,
+} from '../../../proto/diagnosis/worker-name.ts';
 
 /** One worker, or several that have a name, a host or the start of either in common. */
 export interface Pool<Worker> {
@@ -11,9 +16,9 @@ export interface Pool<Worker> {
 const prefixesMax = 6;
 
 /**
- * Lists each worker, and the workers of each name, of each host, and of each start of a name or host. The processes that
- * have ended on a host are a pool too, because a crash loop may run beside healthy workers. If two pools have the same
- * members, the first has the more exact name.
+ * Lists each worker, and the workers of each name, of each host, and of each start of a name or
+ * host. The processes that have ended on a host are a pool too, because a crash loop may run beside
+ * healthy workers. If two pools have the same members, the first has the more exact name.
  */
 export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?: boolean }>(
   workers: readonly Worker[],
@@ -21,20 +26,27 @@ export function poolsOf<Worker extends WorkerIdentity & { readonly isConnected?:
   const byName = Map.groupBy(workers, workerName);
   const labelOf = (worker: Worker) => {
     const name = workerName(worker);
-    const isAmbiguous = isNamed(worker) && worker.process !== undefined && byName.get(name)!.length > 1;
+    const isAmbiguous =
+      isNamed(worker) && worker.process !== undefined && byName.get(name)!.length > 1;
     return isAmbiguous ? `${name} (${worker.process})` : name;
   };
   const shared: [string, Worker[]][] = [...byName];
   for (const [host, own] of Map.groupBy(workers, hostOf)) {
-    if (host === undefined) continue;
+    if (host === undefined) {
+      continue;
+    }
     shared.push([host, own]);
     const ended = own.filter(({ isConnected }) => isConnected === false);
-    if (ended.length < own.length) shared.push([host, ended]);
+    if (ended.length < own.length) {
+      shared.push([host, ended]);
+    }
   }
   shared.push(...byPrefix(workers));
   return [
     ...workers.map((worker) => ({ name: labelOf(worker), members: new Set([worker]) })),
-    ...shared.filter(([, own]) => own.length > 1).map(([name, own]) => ({ name, members: new Set(own) })),
+    ...shared
+      .filter(([, own]) => own.length > 1)
+      .map(([name, own]) => ({ name, members: new Set(own) })),
   ];
 }
 
@@ -44,7 +56,9 @@ function byPrefix<Worker extends WorkerIdentity>(workers: readonly Worker[]): [s
   for (const worker of workers) {
     const names = [isNamed(worker) ? worker.consumer : '', hostOf(worker) ?? ''];
     for (const prefix of new Set(names.flatMap(prefixesOf))) {
-      if (!pools.has(prefix)) pools.set(prefix, []);
+      if (!pools.has(prefix)) {
+        pools.set(prefix, []);
+      }
       pools.get(prefix)!.push(worker);
     }
   }
@@ -53,16 +67,26 @@ function byPrefix<Worker extends WorkerIdentity>(workers: readonly Worker[]): [s
 
 /** The starts of a name: `api-…` and `api-7d9f4-…` for `api-7d9f4-x2k`. */
 const prefixesOf = (name: string): string[] =>
-  Array.from(name.matchAll(/[-_.@]/g), ({ index }) => `${name.slice(0, index + 1)}…`).slice(0, prefixesMax);
+  Array.from(name.matchAll(/[-_.@]/g), ({ index }) => `${name.slice(0, index + 1)}…`).slice(
+    0,
+    prefixesMax,
+  );
 
 /** The fewest pools that together have exactly these workers. */
-export function coverOf<Worker>(workers: ReadonlySet<Worker>, pools: readonly Pool<Worker>[]): Pool<Worker>[] {
+export function coverOf<Worker>(
+  workers: ReadonlySet<Worker>,
+  pools: readonly Pool<Worker>[],
+): Pool<Worker>[] {
   const left = new Set(workers);
   const cover: Pool<Worker>[] = [];
   for (const pool of pools.toSorted((a, b) => b.members.size - a.members.size)) {
-    if (![...pool.members].every((worker) => left.has(worker))) continue;
+    if (![...pool.members].every((worker) => left.has(worker))) {
+      continue;
+    }
     cover.push(pool);
-    for (const worker of pool.members) left.delete(worker);
+    for (const worker of pool.members) {
+      left.delete(worker);
+    }
   }
   return cover;
 }

@@ -2,7 +2,10 @@
 const bucketsPerDoubling = 4;
 const halfLifeMs = 30_000;
 
-/** A histogram of the times from send to ack. Recent acks count most: the weight of an ack halves every 30 s. */
+/**
+ * A histogram of the times from send to ack. Recent acks count most: the weight of an ack halves
+ * every 30 s.
+ */
 export class AckTimes {
   readonly weights: number[] = [];
   #halvedAt = 0;
@@ -11,16 +14,22 @@ export class AckTimes {
     const { weights } = this;
     const halvings = Math.abs(now - this.#halvedAt) / halfLifeMs;
     if (halvings >= 1) {
-      for (let i = 0; i < weights.length; i++) weights[i]! /= 2 ** halvings;
+      for (let i = 0; i < weights.length; i++) {
+        weights[i]! /= 2 ** halvings;
+      }
       this.#halvedAt = now;
     }
     const bucket = Math.round(Math.log2(Math.max(1, ms)) * bucketsPerDoubling);
-    while (weights.length <= bucket) weights.push(0);
+    while (weights.length <= bucket) {
+      weights.push(0);
+    }
     weights[bucket]! += weight;
   }
 }
 
-/** The median and the 99th percentile of the histograms of some partitions. Undefined without acks. */
+/**
+ * The median and the 99th percentile of the histograms of some partitions. Undefined without acks.
+ */
 export function ackPercentiles(histograms: readonly (readonly number[])[]) {
   const buckets = histograms.flatMap((weights) => [...weights.entries()]).sort(([a], [b]) => a - b);
   const total = buckets.reduce((sum, [, weight]) => sum + weight, 0);

@@ -1,6 +1,6 @@
-// A `$share` group collects the messages that any of its members may read. Members with the same rights form an
-// audience. Each audience walks through the backlog by itself, so a message that it may not read neither uses up an
-// attempt nor holds up the later ones.
+// A `$share` group collects the messages that any of its members may read. Members with the same
+// rights form an audience. Each audience walks through the backlog by itself, so a message that it
+// may not read neither uses up an attempt nor holds up the later ones.
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { routesMatching } from '../routing/filter-trie.ts';
 import type { BacklogReader } from './backlog-reader.ts';
@@ -16,22 +16,36 @@ export class Audience {
   readonly hiddenRoutes: string | undefined;
   /** Undefined if the audience may read everything. It then uses the dispatcher's own reader. */
   readonly backlog: BacklogReader | undefined;
-  /** The least number of messages to read at once. It grows while all of them are for other audiences. */
+  /**
+   * The least number of messages to read at once. It grows while all of them are for other
+   * audiences.
+   */
   lookAhead = 1;
   askedAt = 0;
   readonly #routes: readonly string[];
   readonly #hidden: ReadonlySet<string>;
 
-  constructor(routes: readonly string[], hiddenRoutes: string | undefined, backlog: BacklogReader | undefined) {
+  constructor(
+    routes: readonly string[],
+    hiddenRoutes: string | undefined,
+    backlog: BacklogReader | undefined,
+  ) {
     this.#routes = routes;
     this.#hidden = new Set(hiddenRoutes?.split('\n'));
     this.hiddenRoutes = hiddenRoutes;
     this.backlog = backlog;
   }
 
-  /** Leaves out the messages that only hidden routes match. One without a route stays, so that a member can end it. */
-  select<T extends { readonly message: { readonly address?: string | null } }>(read: readonly T[]): readonly T[] {
-    if (this.hiddenRoutes === undefined) return read;
+  /**
+   * Leaves out the messages that only hidden routes match. One without a route stays, so that a
+   * member can end it.
+   */
+  select<T extends { readonly message: { readonly address?: string | null } }>(
+    read: readonly T[],
+  ): readonly T[] {
+    if (this.hiddenRoutes === undefined) {
+      return read;
+    }
     const selected = read.filter(({ message }) => {
       const routes = routesMatching(this.#routes, message.address ?? '');
       return routes.length === 0 || routes.some((route) => !this.#hidden.has(route));
@@ -58,20 +72,33 @@ export class Audiences {
     return [...this.#all.values()].flatMap(({ backlog }) => backlog ?? []);
   }
 
-  /** Yields the audiences of these consumers in turn. Each goes to the end of the line when it is yielded. */
+  /**
+   * Yields the audiences of these consumers in turn. Each goes to the end of the line when it is
+   * yielded.
+   */
   *inTurn(waiters: Iterable<Waiter>, now: number): Generator<Audience> {
     // A change of the routes may give an audience a message that it has skipped.
-    if (this.#routes !== this.#group.definition.routes) this.clear();
+    if (this.#routes !== this.#group.definition.routes) {
+      this.clear();
+    }
     this.#routes = this.#group.definition.routes!;
     const asking = new Set(Array.from(waiters, ({ hiddenRoutes }) => hiddenRoutes));
     for (const hidden of asking) {
-      if (!this.#all.has(hidden))
-        this.#all.set(hidden, new Audience(this.#routes, hidden, hidden ? this.#newReader() : undefined));
+      if (!this.#all.has(hidden)) {
+        this.#all.set(
+          hidden,
+          new Audience(this.#routes, hidden, hidden ? this.#newReader() : undefined),
+        );
+      }
       this.#all.get(hidden)!.askedAt = now;
     }
     for (const [hidden, audience] of [...this.#all]) {
-      if (now - audience.askedAt > unusedMs) this.#all.delete(hidden);
-      if (!asking.has(hidden)) continue;
+      if (now - audience.askedAt > unusedMs) {
+        this.#all.delete(hidden);
+      }
+      if (!asking.has(hidden)) {
+        continue;
+      }
       this.#all.delete(hidden);
       this.#all.set(hidden, audience);
       yield audience;
@@ -79,11 +106,15 @@ export class Audiences {
   }
 
   putBack(candidate: Candidate): void {
-    for (const reader of this.readers) reader.putBack(candidate);
+    for (const reader of this.readers) {
+      reader.putBack(candidate);
+    }
   }
 
   returned(offset: number): void {
-    for (const reader of this.readers) reader.returned(offset);
+    for (const reader of this.readers) {
+      reader.returned(offset);
+    }
   }
 
   clear(): void {

@@ -6,17 +6,24 @@ import { type Candidate, MatchWindow } from './match-window.ts';
 /** The most message offsets that one read of the message index returns. */
 export const scanLimit = 1_000;
 
-/** Walks through the ready messages of a group, oldest first. It picks each once, unless it is put back. */
+/**
+ * Walks through the ready messages of a group, oldest first. It picks each once, unless it is put
+ * back.
+ */
 export class BacklogReader {
   readonly #group: DeliveryGroup;
   readonly #matches: KnownMatches;
   readonly #skips: (offset: number) => boolean;
-  // Every match below this offset has ended, was picked or skipped, is in an exception set or is in `#released`.
+  // Every match below this offset has ended, was picked or skipped, is in an exception set or is in
+  // `#released`.
   #position: number;
   #returnedFrom = 0;
   readonly #released: Candidate[] = [];
   readonly #window = new MatchWindow();
-  /** Where the stored index of message offsets ended when its scan began. The scan may miss blocks stored since. */
+  /**
+   * Where the stored index of message offsets ended when its scan began. The scan may miss blocks
+   * stored since.
+   */
   #scanEnd = 0;
 
   /** Creates a reader of a group's backlog. `skips` leaves out messages, such as leased ones. */
@@ -31,51 +38,82 @@ export class BacklogReader {
     return this.#released.length > 0;
   }
 
-  /** Adds requeued messages to the batch `picked`, up to a length of `wanted`. Never overtakes a running seek. */
+  /**
+   * Adds requeued messages to the batch `picked`, up to a length of `wanted`. Never overtakes a
+   * running seek.
+   */
   pickReturned(picked: Candidate[], wanted: number): void {
     const { returned, seek } = this.#group;
-    for (let i = returned.indexFrom(this.#returnedFrom); i < returned.count && picked.length < wanted; i++) {
+    for (
+      let i = returned.indexFrom(this.#returnedFrom);
+      i < returned.count && picked.length < wanted;
+      i++
+    ) {
       const offset = returned.offsetAt(i);
-      if (seek !== undefined && offset >= seek.next) return;
+      if (seek !== undefined && offset >= seek.next) {
+        return;
+      }
       this.#returnedFrom = offset + 1;
-      if (!this.#skips(offset)) picked.push({ offset, from: offset });
+      if (!this.#skips(offset)) {
+        picked.push({ offset, from: offset });
+      }
     }
   }
 
-  /** Like `pickReturned`, but passes over some messages. They keep their place for the next `pickReturned`. */
-  pickReturnedExcept(passesOver: (offset: number) => boolean, picked: Candidate[], wanted: number): void {
+  /**
+   * Like `pickReturned`, but passes over some messages. They keep their place for the next
+   * `pickReturned`.
+   */
+  pickReturnedExcept(
+    passesOver: (offset: number) => boolean,
+    picked: Candidate[],
+    wanted: number,
+  ): void {
     const { returned, seek } = this.#group;
     const first = returned.indexFrom(this.#returnedFrom);
     const end = Math.min(returned.count, first + passedOverMax);
     for (let i = first; i < end && picked.length < wanted; i++) {
       const offset = returned.offsetAt(i);
-      if (seek !== undefined && offset >= seek.next) return;
-      if (!this.#skips(offset) && !passesOver(offset)) picked.push({ offset, from: offset });
+      if (seek !== undefined && offset >= seek.next) {
+        return;
+      }
+      if (!this.#skips(offset) && !passesOver(offset)) {
+        picked.push({ offset, from: offset });
+      }
     }
   }
 
   /**
-   * Fills the batch `picked` from the ordinary backlog, up to a length of `wanted`, and sorts it by offset. Returns
-   * 'stored' if the next message offsets must first be read from the store.
+   * Fills the batch `picked` from the ordinary backlog, up to a length of `wanted`, and sorts it by
+   * offset. Returns 'stored' if the next message offsets must first be read from the store.
    */
   pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
     this.#pickReleased(picked, wanted);
     const isMixed = picked.length > 0;
     const rest = this.#pickNew(picked, wanted);
-    if (isMixed) picked.sort((a, b) => a.offset - b.offset);
+    if (isMixed) {
+      picked.sort((a, b) => a.offset - b.offset);
+    }
     return rest;
   }
 
-  /** Notes that a read of the stored index of message offsets begins, and returns the offset to read from. */
+  /**
+   * Notes that a read of the stored index of message offsets begins, and returns the offset to read
+   * from.
+   */
   beginScan(): number {
     this.#scanEnd = this.#matches.storedUntil(this.#group.id);
     return this.#window.left > 0 ? this.#window.end : this.#position;
   }
 
   scanned(run: MatchRun | undefined): void {
-    if (run !== undefined) this.#window.add(run);
-    else if (this.#window.left > 0) this.#window.nothingBelow(this.#scanEnd);
-    else this.#position = Math.max(this.#position, this.#scanEnd);
+    if (run !== undefined) {
+      this.#window.add(run);
+    } else if (this.#window.left > 0) {
+      this.#window.nothingBelow(this.#scanEnd);
+    } else {
+      this.#position = Math.max(this.#position, this.#scanEnd);
+    }
   }
 
   /** Rewinds the search for requeued messages, so that the one at this offset is picked. */
@@ -83,21 +121,30 @@ export class BacklogReader {
     this.#returnedFrom = Math.min(this.#returnedFrom, offset);
   }
 
-  /** Returns a message that was picked for delivery to the backlog, so that it can be picked again. */
+  /**
+   * Returns a message that was picked for delivery to the backlog, so that it can be picked again.
+   */
   putBack({ offset, from }: Candidate): void {
-    if (this.#group.returned.has(offset)) this.returned(offset);
-    else if (offset < this.#position && this.#group.isWaitingInOrder(offset)) {
+    if (this.#group.returned.has(offset)) {
+      this.returned(offset);
+    } else if (offset < this.#position && this.#group.isWaitingInOrder(offset)) {
       const before = this.#released.findLastIndex((other) => other.offset <= offset);
-      if (this.#released[before]?.offset !== offset) this.#released.splice(before + 1, 0, { offset, from });
+      if (this.#released[before]?.offset !== offset) {
+        this.#released.splice(before + 1, 0, { offset, from });
+      }
     }
   }
 
   #pickReleased(picked: Candidate[], wanted: number): void {
     let looked = 0;
     for (const candidate of this.#released) {
-      if (picked.length >= wanted) break;
+      if (picked.length >= wanted) {
+        break;
+      }
       looked += 1;
-      if (this.#isWanted(candidate)) picked.push(candidate);
+      if (this.#isWanted(candidate)) {
+        picked.push(candidate);
+      }
     }
     this.#released.splice(0, looked);
   }
@@ -107,17 +154,26 @@ export class BacklogReader {
       if (this.#window.left === 0) {
         this.#skipSettled();
         const next = this.#matches.after(this.#group.id, this.#position, scanLimit);
-        if (next === 'stored' || next === undefined) return next;
+        if (next === 'stored' || next === undefined) {
+          return next;
+        }
         this.#window.add(next);
-      } else if (picked.length === 0 && this.#isShort(wanted)) return 'stored';
+      } else if (picked.length === 0 && this.#isShort(wanted)) {
+        return 'stored';
+      }
       this.#takeFromWindow(picked, wanted);
     }
     return undefined;
   }
 
-  /** Whether too few message offsets are buffered, so that more should be loaded from the index before reading. */
+  /**
+   * Whether too few message offsets are buffered, so that more should be loaded from the index
+   * before reading.
+   */
   #isShort(wanted: number): boolean {
-    return this.#window.left < wanted && this.#window.end < this.#matches.storedUntil(this.#group.id);
+    return (
+      this.#window.left < wanted && this.#window.end < this.#matches.storedUntil(this.#group.id)
+    );
   }
 
   #skipSettled(): void {
@@ -129,9 +185,13 @@ export class BacklogReader {
   #takeFromWindow(picked: Candidate[], wanted: number): void {
     while (picked.length < wanted) {
       const candidate = this.#window.take();
-      if (candidate === undefined) return;
+      if (candidate === undefined) {
+        return;
+      }
       this.#position = candidate.offset + 1;
-      if (this.#isWanted(candidate)) picked.push(candidate);
+      if (this.#isWanted(candidate)) {
+        picked.push(candidate);
+      }
     }
   }
 

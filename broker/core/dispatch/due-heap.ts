@@ -1,4 +1,6 @@
-/** A binary heap of scheduled messages, ordered by due date and then offset. Each takes 16 bytes. */
+/**
+ * A binary heap of scheduled messages, ordered by due date and then offset. Each takes 16 bytes.
+ */
 export class DueHeap {
   #dueAt = new Float64Array(4);
   #offset = new Float64Array(4);
@@ -10,13 +12,17 @@ export class DueHeap {
   }
 
   add(dueAt: number, offset: number): void {
-    if (this.#count === this.#dueAt.length) this.#grow();
+    if (this.#count === this.#dueAt.length) {
+      this.#grow();
+    }
     let index = this.#count++;
     this.#dueAt[index] = dueAt;
     this.#offset[index] = offset;
     while (index > 0) {
       const parent = (index - 1) >> 1;
-      if (!this.#isBefore(index, parent)) break;
+      if (!this.#isBefore(index, parent)) {
+        break;
+      }
       this.#swap(parent, index);
       index = parent;
     }
@@ -24,7 +30,9 @@ export class DueHeap {
 
   /** Pops the earliest scheduled message off the heap if it is due, and returns its offset. */
   take(now: number): number | undefined {
-    if (this.next > now) return undefined;
+    if (this.next > now) {
+      return undefined;
+    }
     const taken = this.#offset[0]!;
     this.#count -= 1;
     this.#swap(0, this.#count);
@@ -36,10 +44,14 @@ export class DueHeap {
     let index = 0;
     while (true) {
       const left = 2 * index + 1;
-      if (left >= this.#count) return;
+      if (left >= this.#count) {
+        return;
+      }
       const right = left + 1;
       const child = right < this.#count && this.#isBefore(right, left) ? right : left;
-      if (!this.#isBefore(child, index)) return;
+      if (!this.#isBefore(child, index)) {
+        return;
+      }
       this.#swap(index, child);
       index = child;
     }

@@ -32,7 +32,12 @@ interface LeasedGroup {
 }
 
 /** Starts the lease of a message for a consumer. */
-export function grantLease({ group, leases }: LeasedGroup, taken: Taken, waiter: Waiter, host: LeaseHost): Grant {
+export function grantLease(
+  { group, leases }: LeasedGroup,
+  taken: Taken,
+  waiter: Waiter,
+  host: LeaseHost,
+): Grant {
   const { candidate, message, publishedAt } = taken;
   const { now } = host;
   const { offset, from } = candidate;
@@ -59,11 +64,14 @@ export function grantLease({ group, leases }: LeasedGroup, taken: Taken, waiter:
   };
   leases.set(offset, lease);
   group.index?.order.delivered(candidate);
-  const isAlone = returned !== undefined && mustBeAlone(group, lease, host.lastEnds.redelivered(lease));
+  const isAlone =
+    returned !== undefined && mustBeAlone(group, lease, host.lastEnds.redelivered(lease));
   const revivedAt = group.revivedAt(offset);
   const takenBack = returned === undefined ? 0 : lastTakenBack(group.takenBack, offset);
   const grant = { lease, message, publishedAt };
-  if (!isAlone && revivedAt === 0 && takenBack === 0) return grant;
+  if (!isAlone && revivedAt === 0 && takenBack === 0) {
+    return grant;
+  }
   return {
     ...grant,
     ...(isAlone && { isAlone }),
@@ -72,8 +80,12 @@ export function grantLease({ group, leases }: LeasedGroup, taken: Taken, waiter:
   };
 }
 
-/** Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times` in a row. */
+/**
+ * Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times`
+ * in a row.
+ */
 function mustBeAlone(group: DeliveryGroup, lease: Lease, times: number): boolean {
-  // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
+  // One expired lease usually means that a machine stopped, so it takes two, or one before the last
+  // attempt.
   return times > 1 || (times === 1 && lease.attempt >= group.maxAttemptsOf(lease.offset));
 }

@@ -23,7 +23,9 @@ export interface ReadRow {
   readonly bytes: Uint8Array;
 }
 
-/** The services that a partition's leader provides to the code that delivers messages to consumers. */
+/**
+ * The services that a partition's leader provides to the code that delivers messages to consumers.
+ */
 export interface DispatchHost extends LeaseHost, RoomHost {
   /** A planned leader change is under way, so no leases are granted. */
   readonly isHandingOver: boolean;
@@ -32,33 +34,53 @@ export interface DispatchHost extends LeaseHost, RoomHost {
   readonly rateLimits: RateLimits;
   /** Starts reading up to `limit` message offsets of a group from its stored index. */
   scan(group: number, from: number, limit: number): void;
-  /** Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead will pay off. */
-  rows(group: number, offsets: readonly number[], inOrder: boolean, reader?: 'dispatcher', test?: RuleTest): void;
+  /**
+   * Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead
+   * will pay off.
+   */
+  rows(
+    group: number,
+    offsets: readonly number[],
+    inOrder: boolean,
+    reader?: 'dispatcher',
+    test?: RuleTest,
+  ): void;
   granted(waiter: Waiter, grants: readonly Grant[]): void;
   /** Drops or dead-letters messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
   /** Removes a requeued offset that holds no message of the group (miscounts.ts). */
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void;
-  /** Reports that the oldest messages were checked for expiry. The first remaining one expires at `deadline`. */
+  /**
+   * Reports that the oldest messages were checked for expiry. The first remaining one expires at
+   * `deadline`.
+   */
   headChecked(dispatcher: GroupDispatcher, deadline: number): void;
 }
 
 type PassesOver = (offset: number) => boolean;
 
-/** A running read of the store: a scan for message offsets, or the messages picked for delivery or an expiry check. */
+/**
+ * A running read of the store: a scan for message offsets, or the messages picked for delivery or
+ * an expiry check.
+ */
 type Reading =
   | { readonly type: 'scan'; readonly backlog: BacklogReader }
   | { readonly type: 'delivery' | 'check'; readonly picked: readonly Choice[] };
 
 /**
- * Delivers the messages of one group to its waiting consumers, evenly and in order of arrival. It exists only while in
- * use, and reads messages only on demand, which bounds the memory use.
+ * Delivers the messages of one group to its waiting consumers, evenly and in order of arrival. It
+ * exists only while in use, and reads messages only on demand, which bounds the memory use.
  */
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
-  /** Leases by offset. Invariant: a message that is here or in `ending` is not picked for delivery. */
+  /**
+   * Leases by offset. Invariant: a message that is here or in `ending` is not picked for delivery.
+   */
   readonly leases: LeaseTable;
-  /** Offsets of unleased messages whose expiry, removal or postponement is appended but not committed. */
+  /**
+   * Offsets of unleased messages whose expiry, removal or postponement is appended but not
+   * committed.
+   */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
   readonly rooms = new WaiterRooms(this.waiters);
@@ -66,12 +88,18 @@ export class GroupDispatcher {
   held = false;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
   isCheckingTokens = false;
-  /** The offset of the last purge or seek. Lease tokens of earlier leaders for messages below it are stale. */
+  /**
+   * The offset of the last purge or seek. Lease tokens of earlier leaders for messages below it are
+   * stale.
+   */
   purgedBelow = 0;
   /** The offset of the message whose deletion is appended but not committed. */
   deleting: number | undefined;
   readonly #fold: GroupFold;
-  /** Reads the messages that are delivered oldest first: all that are not delivered by key or priority. */
+  /**
+   * Reads the messages that are delivered oldest first: all that are not delivered by key or
+   * priority.
+   */
   #backlog: BacklogReader;
   /** Invariant: at most one read runs, for delivery and the expiry check together. */
   #reading: Reading | undefined;
@@ -98,9 +126,13 @@ export class GroupDispatcher {
   get isUnused(): boolean {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
-    if (this.group.index?.order.byPriority.count) return false;
+    if (this.group.index?.order.byPriority.count) {
+      return false;
+    }
     // It would also have to walk past the messages that an audience may not read.
-    if (this.group.live > 0 && this.#audiences?.readers.length) return false;
+    if (this.group.live > 0 && this.#audiences?.readers.length) {
+      return false;
+    }
     return isEmpty && !this.isReading && this.#headCheck === undefined;
   }
 
@@ -116,12 +148,20 @@ export class GroupDispatcher {
     return this.group.live - this.group.scheduled.count - this.leases.size;
   }
 
-  /** Starts reading messages for waiting consumers, or else for an expiry check. Only one read runs at a time. */
+  /**
+   * Starts reading messages for waiting consumers, or else for an expiry check. Only one read runs
+   * at a time.
+   */
   pump(host: DispatchHost): void {
-    if (this.#reading !== undefined || this.held) return;
+    if (this.#reading !== undefined || this.held) {
+      return;
+    }
     if (this.waiters.size > 0 && this.ready > 0) {
-      if (this.group.definition.routes) this.#pickInTurn(host);
-      else this.#pickWanted(host);
+      if (this.group.definition.routes) {
+        this.#pickInTurn(host);
+      } else {
+        this.#pickWanted(host);
+      }
     }
     this.#continueHeadCheck(host);
   }
@@ -132,43 +172,67 @@ export class GroupDispatcher {
     for (const audience of this.#audiences.inTurn(this.waiters.values(), host.now)) {
       this.#audience = audience;
       this.#pickWanted(host);
-      if (this.#reading !== undefined) return;
+      if (this.#reading !== undefined) {
+        return;
+      }
       // The reads for other audiences must not prolong the wait of this one.
       for (const waiter of this.#served(host.now)) {
-        if (waiter.deadline <= host.now && this.waiters.delete(waiter.id)) host.granted(waiter, []);
+        if (waiter.deadline <= host.now && this.waiters.delete(waiter.id)) {
+          host.granted(waiter, []);
+        }
       }
     }
   }
 
   #pickWanted(host: DispatchHost): void {
     const wanted = this.#wanted(host);
-    if (wanted <= 0) return;
+    if (wanted <= 0) {
+      return;
+    }
     const retries = this.#retriesWanted();
-    if (retries !== 'first') this.#pickNext(wanted, host, (offset) => this.#isRetry(offset, host));
-    if (retries !== 'never' && this.#reading === undefined) this.#pickNext(wanted, host);
+    if (retries !== 'first') {
+      this.#pickNext(wanted, host, (offset) => this.#isRetry(offset, host));
+    }
+    if (retries !== 'never' && this.#reading === undefined) {
+      this.#pickNext(wanted, host);
+    }
   }
 
   #pickNext(wanted: number, host: DispatchHost, passesOver?: PassesOver): void {
     const order = this.group.index?.order;
-    if (this.#audience?.backlog) this.#pick(Math.max(wanted, this.#audience.lookAhead), host, this.#audience.backlog);
-    else if (order?.live) this.#pickByOrder(order, wanted, host, passesOver);
-    else this.#pick(wanted, host, this.#backlog, passesOver);
+    if (this.#audience?.backlog) {
+      this.#pick(Math.max(wanted, this.#audience.lookAhead), host, this.#audience.backlog);
+    } else if (order?.live) {
+      this.#pickByOrder(order, wanted, host, passesOver);
+    } else {
+      this.#pick(wanted, host, this.#backlog, passesOver);
+    }
   }
 
-  /** The place of retries among the next messages. If the waiting consumers disagree, retries come first, as usual. */
+  /**
+   * The place of retries among the next messages. If the waiting consumers disagree, retries come
+   * first, as usual.
+   */
   #retriesWanted(): 'first' | 'last' | 'never' {
     let wish: Waiter['retries'];
     for (const { retries } of this.waiters.values()) {
-      if (retries === undefined || (wish !== undefined && retries !== wish)) return 'first';
+      if (retries === undefined || (wish !== undefined && retries !== wish)) {
+        return 'first';
+      }
       wish = retries;
     }
     return wish ?? 'first';
   }
 
-  /** Whether a delivery of this ready message has failed. Only this leader remembers failures that cost no attempt. */
+  /**
+   * Whether a delivery of this ready message has failed. Only this leader remembers failures that
+   * cost no attempt.
+   */
   #isRetry(offset: number, host: DispatchHost): boolean {
     const returned = this.group.returned.get(offset);
-    if (returned === undefined) return false;
+    if (returned === undefined) {
+      return false;
+    }
     return returned.attempts > 0 || host.lastEnds.isPostponed({ group: this.group.id, offset });
   }
 
@@ -176,7 +240,9 @@ export class GroupDispatcher {
   #served(now: number): Waiter[] {
     const all = this.rooms.served(now);
     const audience = this.#audience;
-    return audience ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes) : all;
+    return audience
+      ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes)
+      : all;
   }
 
   /** Expires overdue messages at the head of the group, even if no consumer waits. */
@@ -189,7 +255,10 @@ export class GroupDispatcher {
     return new BacklogReader(this.group, this.#fold.matches, (offset) => this.isTaken(offset));
   }
 
-  /** Forgets which messages were picked for delivery, and returns a reader that starts at the oldest one. */
+  /**
+   * Forgets which messages were picked for delivery, and returns a reader that starts at the oldest
+   * one.
+   */
   #restartDelivery(): BacklogReader {
     this.group.index?.order.putBackAll();
     return new BacklogReader(
@@ -199,38 +268,65 @@ export class GroupDispatcher {
     );
   }
 
-  /** Whether the message at this offset is delivered by key or priority, instead of oldest first. */
+  /**
+   * Whether the message at this offset is delivered by key or priority, instead of oldest first.
+   */
   #isOrdered(offset: number): boolean {
     return this.group.index?.orders(offset) === true;
   }
 
-  /** Picks up to `wanted` of the oldest messages for delivery, requeued ones first, and starts reading them. */
+  /**
+   * Picks up to `wanted` of the oldest messages for delivery, requeued ones first, and starts
+   * reading them.
+   */
   #pick(wanted: number, host: DispatchHost, backlog: BacklogReader, passesOver?: PassesOver): void {
     const picked: Candidate[] = [];
-    if (passesOver) backlog.pickReturnedExcept(passesOver, picked, wanted);
-    else backlog.pickReturned(picked, wanted);
+    if (passesOver) {
+      backlog.pickReturnedExcept(passesOver, picked, wanted);
+    } else {
+      backlog.pickReturned(picked, wanted);
+    }
     const isInOrder = picked.length === 0;
     const rest = this.#pickInOrder(picked, wanted, backlog);
-    if (picked.length > 0) this.#readWithRoom(picked, isInOrder, host);
-    else if (rest === 'stored') this.#scan(backlog, host);
+    if (picked.length > 0) {
+      this.#readWithRoom(picked, isInOrder, host);
+    } else if (rest === 'stored') {
+      this.#scan(backlog, host);
+    }
   }
 
   #pickInOrder(picked: Candidate[], wanted: number, backlog = this.#backlog): 'stored' | undefined {
-    if (this.group.seek !== undefined) return undefined;
+    if (this.group.seek !== undefined) {
+      return undefined;
+    }
     // Each new lease may be requeued, and the number of requeued messages is limited.
     const capacity = Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
     return backlog.pickInOrder(picked, Math.min(wanted, picked.length + capacity));
   }
 
-  /** Starts reading up to `wanted` messages to deliver next, by priority, per-key order and round robin among keys. */
-  #pickByOrder(order: DeliveryOrder, wanted: number, host: DispatchHost, passesOver?: PassesOver): void {
+  /**
+   * Starts reading up to `wanted` messages to deliver next, by priority, per-key order and round
+   * robin among keys.
+   */
+  #pickByOrder(
+    order: DeliveryOrder,
+    wanted: number,
+    host: DispatchHost,
+    passesOver?: PassesOver,
+  ): void {
     const { seek, live } = this.group;
     // A seek may still find messages that must come first.
-    if (seek !== undefined && !isSeekStalled(this.group)) return;
+    if (seek !== undefined && !isSeekStalled(this.group)) {
+      return;
+    }
     const plain: Candidate[] = [];
     const lookAhead = () => {
-      if (live === order.live) return undefined;
-      if (!passesOver) this.#backlog.pickReturned(plain, 1);
+      if (live === order.live) {
+        return undefined;
+      }
+      if (!passesOver) {
+        this.#backlog.pickReturned(plain, 1);
+      }
       return this.#pickInOrder(plain, 1);
     };
     if (lookAhead() === 'stored') {
@@ -249,25 +345,45 @@ export class GroupDispatcher {
         return next;
       },
     });
-    for (const candidate of plain) this.#backlog.putBack(candidate);
-    if (picked.length > 0) this.#readWithRoom(picked, false, host);
+    for (const candidate of plain) {
+      this.#backlog.putBack(candidate);
+    }
+    if (picked.length > 0) {
+      this.#readWithRoom(picked, false, host);
+    }
   }
 
   /** Starts reading the picked messages for which consumers have room, and puts the others back. */
   #readWithRoom(picked: Choice[], inOrder: boolean, host: DispatchHost): void {
     if (!this.rooms.isSmallRead(this.group, picked.length)) {
-      const count = this.rooms.reserveForRead(this.group, this.#served(host.now), picked.length, host);
+      const count = this.rooms.reserveForRead(
+        this.group,
+        this.#served(host.now),
+        picked.length,
+        host,
+      );
       // An audience reads more messages than it takes, to get past those that it may not read.
       const kept = count > 0 && this.#audience?.backlog ? picked.length : count;
-      for (const candidate of picked.splice(kept)) this.#putBack(candidate);
+      for (const candidate of picked.splice(kept)) {
+        this.#putBack(candidate);
+      }
     }
-    if (picked.length > 0) this.#read('delivery', picked, inOrder, host);
+    if (picked.length > 0) {
+      this.#read('delivery', picked, inOrder, host);
+    }
   }
 
-  #read(type: 'delivery' | 'check', picked: readonly Choice[], inOrder: boolean, host: DispatchHost): void {
+  #read(
+    type: 'delivery' | 'check',
+    picked: readonly Choice[],
+    inOrder: boolean,
+    host: DispatchHost,
+  ): void {
     this.#reading = { type, picked };
     const offsets = picked.map((candidate) => candidate.offset);
-    if (isReordered(picked)) offsets.sort((a, b) => a - b);
+    if (isReordered(picked)) {
+      offsets.sort((a, b) => a - b);
+    }
     this.#testedRule = this.group.postponeRule;
     const test = type === 'delivery' ? ruleTestOf(this.group, picked) : undefined;
     host.rows(this.group.id, offsets, inOrder, 'dispatcher', test);
@@ -280,11 +396,22 @@ export class GroupDispatcher {
 
   #continueHeadCheck(host: DispatchHost): void {
     const check = this.#headCheck;
-    if (check === undefined || this.#reading !== undefined || this.held || this.group.seek !== undefined) return;
+    if (
+      check === undefined ||
+      this.#reading !== undefined ||
+      this.held ||
+      this.group.seek !== undefined
+    ) {
+      return;
+    }
     const { picked, rest } = check.pick((offset) => this.isTaken(offset));
-    if (picked.length > 0) this.#read('check', picked, false, host);
-    else if (rest === 'stored') this.#scan(check.backlog, host);
-    else this.#endHeadCheck(check, host);
+    if (picked.length > 0) {
+      this.#read('check', picked, false, host);
+    } else if (rest === 'stored') {
+      this.#scan(check.backlog, host);
+    } else {
+      this.#endHeadCheck(check, host);
+    }
   }
 
   #endHeadCheck(check: HeadCheck, host: DispatchHost): void {
@@ -300,26 +427,41 @@ export class GroupDispatcher {
     this.pump(host);
   }
 
-  /** Delivers or expires messages read from the log. They may be only a prefix of the requested ones. */
+  /**
+   * Delivers or expires messages read from the log. They may be only a prefix of the requested
+   * ones.
+   */
   rowsRead(rows: readonly ReadRow[], host: DispatchHost, now: number): void {
     const reading = this.#reading;
     assert(reading !== undefined && reading.type !== 'scan', 'rows that were not asked for');
     this.#reading = undefined;
-    if (reading.type === 'delivery') this.#deliver(reading.picked, rows, host, now);
-    else {
+    if (reading.type === 'delivery') {
+      this.#deliver(reading.picked, rows, host, now);
+    } else {
       const check = this.#headCheck!;
-      const free = reading.picked.filter(({ offset }) => this.#isFree(offset) || this.#isFreeAndScheduled(offset));
+      const free = reading.picked.filter(
+        ({ offset }) => this.#isFree(offset) || this.#isFreeAndScheduled(offset),
+      );
       const { taken, unread } = this.#match(free, rows, host);
       check.putBack(unread);
       const [fresh] = this.#endOverdue(taken, host);
-      if (fresh && check.endsAt(fresh.candidate.offset, fresh.publishedAt)) this.#endHeadCheck(check, host);
+      if (fresh && check.endsAt(fresh.candidate.offset, fresh.publishedAt)) {
+        this.#endHeadCheck(check, host);
+      }
     }
     // Deliveries and expiry checks take turns, so that neither starves the other.
-    if (reading.type === 'delivery') this.#continueHeadCheck(host);
+    if (reading.type === 'delivery') {
+      this.#continueHeadCheck(host);
+    }
     this.pump(host);
   }
 
-  #deliver(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost, now: number): void {
+  #deliver(
+    picked: readonly Choice[],
+    rows: readonly ReadRow[],
+    host: DispatchHost,
+    now: number,
+  ): void {
     const free = picked.filter(({ offset }) => this.#isDeliverable(offset));
     if (this.#testedRule !== this.group.postponeRule && free.length > 0) {
       this.#read('delivery', free, false, host);
@@ -327,25 +469,41 @@ export class GroupDispatcher {
     }
     const { taken, unread } = this.#match(free, rows, host);
     if (unread.length > 0 && isReordered(picked)) {
-      // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is repeated for fewer.
-      for (const candidate of free.splice(rows.length)) this.#putBack(candidate);
+      // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is
+      // repeated for fewer.
+      for (const candidate of free.splice(rows.length)) {
+        this.#putBack(candidate);
+      }
       this.#read('delivery', free, false, host);
       return;
     }
     const alive = this.#withinKeyLimit(this.#endOverdue(taken, host));
     const fresh = this.#audience?.select(alive) ?? alive;
     const given = this.#share(fresh, host, now);
-    for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
-    for (const candidate of unread) this.#putBack(candidate);
+    for (const { candidate } of fresh.slice(given)) {
+      this.#putBack(candidate);
+    }
+    for (const candidate of unread) {
+      this.#putBack(candidate);
+    }
     this.rooms.endRead();
   }
 
-  /** Puts back the messages whose key has got other leases, such as resumed ones, while they were read. */
+  /**
+   * Puts back the messages whose key has got other leases, such as resumed ones, while they were
+   * read.
+   */
   #withinKeyLimit(taken: readonly Taken[]): readonly Taken[] {
-    if (this.group.definition.maxLeasedPerKey === undefined) return taken;
+    if (this.group.definition.maxLeasedPerKey === undefined) {
+      return taken;
+    }
     const byKey = Map.groupBy(taken, ({ candidate }) => candidate.turn?.key ?? 0);
-    const excess = new Set([...byKey].flatMap(([key, own]) => own.slice(Math.max(0, this.leases.roomOf(key)))));
-    for (const { candidate } of excess) this.#putBack(candidate);
+    const excess = new Set(
+      [...byKey].flatMap(([key, own]) => own.slice(Math.max(0, this.leases.roomOf(key)))),
+    );
+    for (const { candidate } of excess) {
+      this.#putBack(candidate);
+    }
     return taken.filter((one) => !excess.has(one));
   }
 
@@ -361,34 +519,48 @@ export class GroupDispatcher {
     this.#putBack(message);
   }
 
-  /** Restarts delivery from the subscription's cursor after a seek, and discards the buffered offsets. */
+  /**
+   * Restarts delivery from the subscription's cursor after a seek, and discards the buffered
+   * offsets.
+   */
   reset(): void {
     this.#backlog = this.#restartDelivery();
     this.#audiences?.clear();
-    if (this.#headCheck !== undefined) this.#headCheck.backlog = this.#wholeBacklog();
+    if (this.#headCheck !== undefined) {
+      this.#headCheck.backlog = this.#wholeBacklog();
+    }
   }
 
   /** Rewinds the search for requeued messages, so that the one at this offset is delivered. */
   returned(offset: number): void {
-    if (!this.#isOrdered(offset)) this.#backlog.returned(offset);
+    if (!this.#isOrdered(offset)) {
+      this.#backlog.returned(offset);
+    }
     this.#audiences?.returned(offset);
   }
 
   #wanted(host: DispatchHost): number {
     let wanted = 0;
     const areAllServed = this.#audience === undefined && !this.rooms.isKeeping(host.now);
-    for (const waiter of areAllServed ? this.waiters.values() : this.#served(host.now)) wanted += waiter.max;
+    for (const waiter of areAllServed ? this.waiters.values() : this.#served(host.now)) {
+      wanted += waiter.max;
+    }
     return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
   /** The number of messages that the limits of the group allow to be delivered now. */
   #allowance(host: DispatchHost): number {
     const { paused, maxLeased = limits.leasedMax } = this.group.definition;
-    if (this.held || this.isCheckingTokens || host.isHandingOver || paused) return 0;
+    if (this.held || this.isCheckingTokens || host.isHandingOver || paused) {
+      return 0;
+    }
     return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
   }
 
-  /** Pairs picked messages with the log entries read for them. `unread` has those beyond the read's byte limit. */
+  /**
+   * Pairs picked messages with the log entries read for them. `unread` has those beyond the read's
+   * byte limit.
+   */
   #match(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost) {
     const taken: Taken[] = [];
     const unread: Choice[] = [];
@@ -401,26 +573,38 @@ export class GroupDispatcher {
         row = byOffset.get(candidate.offset);
       }
       if (row === undefined) {
-        assert(candidate.offset > readUntil, `message ${candidate.offset} of group ${this.group.id} has no row`);
+        assert(
+          candidate.offset > readUntil,
+          `message ${candidate.offset} of group ${this.group.id} has no row`,
+        );
         unread.push(candidate);
         continue;
       }
       const { message, timestamp } = Entry.decode(row.bytes);
       const isOurs = message && (this.group.isSubscription || message.stream === this.group.id);
-      if (isOurs) taken.push({ candidate, message, publishedAt: timestamp });
-      else if (this.group.returned.has(candidate.offset)) host.forgetPhantom(this, candidate.offset);
-      else fail(`row ${candidate.offset} is no message of group ${this.group.id}`);
+      if (isOurs) {
+        taken.push({ candidate, message, publishedAt: timestamp });
+      } else if (this.group.returned.has(candidate.offset)) {
+        host.forgetPhantom(this, candidate.offset);
+      } else {
+        fail(`row ${candidate.offset} is no message of group ${this.group.id}`);
+      }
     }
     return { taken, unread };
   }
 
   /** Expires the overdue messages and returns the others. */
   #endOverdue(taken: readonly Taken[], host: DispatchHost): readonly Taken[] {
-    if (this.held || (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty)) return taken;
+    if (this.held || (this.group.definition.ttlMs === 0 && this.group.expiries.isEmpty)) {
+      return taken;
+    }
     const { earliest } = host;
-    const isOver = (one: Taken) => this.group.deadlineOf(one.candidate.offset, one.publishedAt) <= earliest;
+    const isOver = (one: Taken) =>
+      this.group.deadlineOf(one.candidate.offset, one.publishedAt) <= earliest;
     const overdue = taken.filter(isOver);
-    if (overdue.length === 0) return taken;
+    if (overdue.length === 0) {
+      return taken;
+    }
     const messages = overdue.map(({ candidate: { offset, from }, message }) => {
       const isReturned = this.group.returned.has(offset) || this.group.scheduled.has(offset);
       return { offset, from, size: messageSize(message), isReturned };
@@ -433,25 +617,37 @@ export class GroupDispatcher {
     return this.leases.has(offset) || this.ending.has(offset);
   }
 
-  /** Whether an uncommitted entry takes a message away from consumers, such as a purge, a cancel or its expiry. */
+  /**
+   * Whether an uncommitted entry takes a message away from consumers, such as a purge, a cancel or
+   * its expiry.
+   */
   isBeingRemoved(offset: number): boolean {
-    if (this.ending.has(offset)) return true;
+    if (this.ending.has(offset)) {
+      return true;
+    }
     return this.held && (offset < this.purgedBelow || offset === this.deleting);
   }
 
-  /** Whether a seek allows delivering this message: no seek is running, or it is requeued and the seek is past it. */
+  /**
+   * Whether a seek allows delivering this message: no seek is running, or it is requeued and the
+   * seek is past it.
+   */
   #seekAllows(offset: number): boolean {
     const { seek, returned } = this.group;
     return seek === undefined || (offset < seek.next && returned.has(offset));
   }
 
   #isFree(offset: number): boolean {
-    if (this.isTaken(offset) || !this.#seekAllows(offset)) return false;
+    if (this.isTaken(offset) || !this.#seekAllows(offset)) {
+      return false;
+    }
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
   }
 
   #isFreeAndScheduled(offset: number): boolean {
-    return this.group.seek === undefined && this.group.scheduled.has(offset) && !this.isTaken(offset);
+    return (
+      this.group.seek === undefined && this.group.scheduled.has(offset) && !this.isTaken(offset)
+    );
   }
 
   /** Whether a message that was picked for delivery may still be delivered. */
@@ -465,11 +661,17 @@ export class GroupDispatcher {
   #putBack(candidate: Candidate): void {
     const { offset } = candidate;
     this.#audiences?.putBack(candidate);
-    // A token of an earlier leader may release a message that is being read for delivery. That needs no action.
+    // A token of an earlier leader may release a message that is being read for delivery. That
+    // needs no action.
     const reading = this.#audience?.backlog ? undefined : this.#reading;
-    if (reading?.type === 'delivery' && reading.picked.some((one) => one.offset === offset)) return;
-    if (this.#isOrdered(offset)) this.group.index!.order.putBack(offset);
-    else this.#backlog.putBack(candidate);
+    if (reading?.type === 'delivery' && reading.picked.some((one) => one.offset === offset)) {
+      return;
+    }
+    if (this.#isOrdered(offset)) {
+      this.group.index!.order.putBack(offset);
+    } else {
+      this.#backlog.putBack(candidate);
+    }
   }
 
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */

@@ -1,9 +1,11 @@
-// A store that goes back in time gives out its offsets again, and perhaps its epochs and group ids too. So a lease's
-// nonce also holds a stamp of the things that do not repeat: when the message was published, and its group created.
+// A store that goes back in time gives out its offsets again, and perhaps its epochs and group ids
+// too. So a lease's nonce also holds a stamp of the things that do not repeat: when the message was
+// published, and its group created.
 //
 //   nonce = 2^52 + stamp × 2^20 + the leader's count of leases, modulo 2^20
 //
-// Releases before 0.3.0 only counted, from 1. They accept any nonce, so their tokens and ours have the same form.
+// Releases before 0.3.0 only counted, from 1. They accept any nonce, so their tokens and ours have
+// the same form.
 import type { GroupDefinition } from '../groups/group-definition.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
@@ -12,7 +14,10 @@ const counts = 2 ** 20;
 
 type Group = Pick<GroupDefinition, 'createdAt'>;
 
-/** A 32-bit number that differs for messages of one group that were published within 49 days of each other. */
+/**
+ * A 32-bit number that differs for messages of one group that were published within 49 days of each
+ * other.
+ */
 function stampOf({ createdAt }: Group, publishedAt: number): number {
   return (publishedAt + Math.imul(createdAt, 0x9e3779b1)) >>> 0;
 }
@@ -22,13 +27,22 @@ export function leaseNonce(group: Group, publishedAt: number, count: number): nu
   return firstStamped + stampOf(group, publishedAt) * counts + (count % counts);
 }
 
-/** Whether a nonce was made for this message. Undefined if it is from an older release, and has no stamp. */
+/**
+ * Whether a nonce was made for this message. Undefined if it is from an older release, and has no
+ * stamp.
+ */
 export function isNonceOf(nonce: number, group: Group, publishedAt: number): boolean | undefined {
-  if (nonce < firstStamped) return undefined;
+  if (nonce < firstStamped) {
+    return undefined;
+  }
   return Math.floor((nonce - firstStamped) / counts) === stampOf(group, publishedAt);
 }
 
 /** Whether two leases of one offset are the same delivery. */
 export function isSameLease(one: LeaseClaim, other: LeaseClaim): boolean {
-  return one.nonce === other.nonce && one.leaderEpoch === other.leaderEpoch && one.attempt === other.attempt;
+  return (
+    one.nonce === other.nonce &&
+    one.leaderEpoch === other.leaderEpoch &&
+    one.attempt === other.attempt
+  );
 }

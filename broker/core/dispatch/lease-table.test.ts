@@ -4,7 +4,8 @@ import * as assert from 'uvu/assert';
 import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import type { Grant } from './lease.ts';
 
-const limited = (maxLeasedPerKey: number, more = {}) => new OneQueueLeader({ fairBy: 'key', maxLeasedPerKey, ...more });
+const limited = (maxLeasedPerKey: number, more = {}) =>
+  new OneQueueLeader({ fairBy: 'key', maxLeasedPerKey, ...more });
 const withKeys = (keys: string) => [...keys].map((key) => ({ key: key === '-' ? '' : key }));
 const keysOf = (grants: readonly Grant[]) =>
   grants
@@ -63,14 +64,19 @@ test('under any mix of work, no key exceeds its limit, and the queue drains', ()
     (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
     (leader, n) => leader.pass(20 * n),
   ];
-  const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), { minLength: 20, maxLength: 40 });
+  const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), {
+    minLength: 20,
+    maxLength: 40,
+  });
   const check = fc.property(script, (moves) => {
     const leader = limited(2);
     for (const [step, n] of moves) {
       steps[step]!(leader, n);
       const offsets = [...(leader.partition.dispatcher(1)?.leases.keys() ?? [])];
       const byKey = Map.groupBy(offsets, (offset) => leader.group.index!.get(offset)!.key);
-      for (const own of byKey.values()) assert.ok(own.length <= 2);
+      for (const own of byKey.values()) {
+        assert.ok(own.length <= 2);
+      }
     }
     for (let round = 0; round < 100 && leader.group.live > 0; round++) {
       leader.pass(1_100);

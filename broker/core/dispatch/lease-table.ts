@@ -2,10 +2,15 @@ import { BusyMap } from '../../../proto/busy-map.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Lease } from './lease.ts';
 
-/** The leases of one group, by offset. It also counts them by key, once the group has had a `maxLeasedPerKey`. */
+/**
+ * The leases of one group, by offset. It also counts them by key, once the group has had a
+ * `maxLeasedPerKey`.
+ */
 export class LeaseTable extends BusyMap<number, Lease> {
   readonly #group: DeliveryGroup;
-  /** The hash of each lease's key. The group's index forgets a message before its lease is removed. */
+  /**
+   * The hash of each lease's key. The group's index forgets a message before its lease is removed.
+   */
   #keys: Map<number, number> | undefined;
   #byKey: Map<number, Set<number>> | undefined;
 
@@ -16,7 +21,9 @@ export class LeaseTable extends BusyMap<number, Lease> {
 
   override set(offset: number, lease: Lease): void {
     super.set(offset, lease);
-    if (this.#keys !== undefined) this.#count(offset);
+    if (this.#keys !== undefined) {
+      this.#count(offset);
+    }
   }
 
   override delete(offset: number): boolean {
@@ -24,16 +31,23 @@ export class LeaseTable extends BusyMap<number, Lease> {
     if (key !== undefined) {
       const offsets = this.#byKey!.get(key)!;
       offsets.delete(offset);
-      if (offsets.size === 0) this.#byKey!.delete(key);
+      if (offsets.size === 0) {
+        this.#byKey!.delete(key);
+      }
       this.#keys!.delete(offset);
     }
     return super.delete(offset);
   }
 
-  /** The number of further leases that a key may get. Messages without a key have the hash 0, and no limit. */
+  /**
+   * The number of further leases that a key may get. Messages without a key have the hash 0, and no
+   * limit.
+   */
   roomOf(key: number): number {
     const max = this.#group.definition.maxLeasedPerKey;
-    if (max === undefined || key === 0) return Number.POSITIVE_INFINITY;
+    if (max === undefined || key === 0) {
+      return Number.POSITIVE_INFINITY;
+    }
     return max - (this.#counted().get(key)?.size ?? 0);
   }
 
@@ -42,11 +56,17 @@ export class LeaseTable extends BusyMap<number, Lease> {
     return this.roomOf(this.#keyAt(offset)) > 0;
   }
 
-  /** The offset of a leased message whose key is at its limit while more of its messages are ready. */
+  /**
+   * The offset of a leased message whose key is at its limit while more of its messages are ready.
+   */
   ofFullKey(): number | undefined {
-    if (this.#group.definition.maxLeasedPerKey === undefined) return undefined;
+    if (this.#group.definition.maxLeasedPerKey === undefined) {
+      return undefined;
+    }
     for (const [key, offsets] of this.#counted()) {
-      if (this.roomOf(key) <= 0 && this.#group.index!.order.hasDeliverable(key)) return offsets.values().next().value;
+      if (this.roomOf(key) <= 0 && this.#group.index!.order.hasDeliverable(key)) {
+        return offsets.values().next().value;
+      }
     }
     return undefined;
   }
@@ -55,14 +75,18 @@ export class LeaseTable extends BusyMap<number, Lease> {
     if (this.#byKey === undefined) {
       this.#keys = new Map();
       this.#byKey = new Map();
-      for (const offset of this.keys()) this.#count(offset);
+      for (const offset of this.keys()) {
+        this.#count(offset);
+      }
     }
     return this.#byKey;
   }
 
   #count(offset: number): void {
     const key = this.#keyAt(offset);
-    if (key === 0) return;
+    if (key === 0) {
+      return;
+    }
     this.#keys!.set(offset, key);
     this.#byKey!.set(key, (this.#byKey!.get(key) ?? new Set<number>()).add(offset));
   }

@@ -27,17 +27,30 @@ test('a token parses back to its claim', () => {
 
 test('a token with one changed character is invalid', () => {
   fc.assert(
-    fc.property(claims, fc.nat(), fc.constantFrom(...'0123456789abcxyz.'), (claim, at, character) => {
-      const text = formatLease(key, 7, claim);
-      const index = at % text.length;
-      const forged = text.slice(0, index) + character + text.slice(index + 1);
-      assert.is(parseLease(key, forged) === undefined, forged !== text);
-    }),
+    fc.property(
+      claims,
+      fc.nat(),
+      fc.constantFrom(...'0123456789abcxyz.'),
+      (claim, at, character) => {
+        const text = formatLease(key, 7, claim);
+        const index = at % text.length;
+        const forged = text.slice(0, index) + character + text.slice(index + 1);
+        assert.is(parseLease(key, forged) === undefined, forged !== text);
+      },
+    ),
   );
 });
 
 test('tokens of other clusters and arbitrary texts are invalid', () => {
-  const text = formatLease(key, 7, { group: 1, offset: 2, from: 0, size: 3, attempt: 1, leaderEpoch: 1, nonce: 9 });
+  const text = formatLease(key, 7, {
+    group: 1,
+    offset: 2,
+    from: 0,
+    size: 3,
+    attempt: 1,
+    leaderEpoch: 1,
+    nonce: 9,
+  });
   assert.is(parseLease({ ...key, k1: [3, 5] }, text), undefined);
   fc.assert(
     fc.property(fc.string(), (other) => {

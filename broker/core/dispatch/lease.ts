@@ -7,13 +7,22 @@ export interface LeaseHolder {
   readonly group: number;
   readonly user: string;
   readonly token?: string | undefined;
-  /** The consumer needs no connection to the node, so a single node keeps its leases across a restart. */
+  /**
+   * The consumer needs no connection to the node, so a single node keeps its leases across a
+   * restart.
+   */
   readonly outlivesNode?: boolean | undefined;
-  /** The group's `maxAttempts` does not apply to the holder's deliveries. A message's own limit still does. */
+  /**
+   * The group's `maxAttempts` does not apply to the holder's deliveries. A message's own limit
+   * still does.
+   */
   readonly ignoresMaxAttempts?: boolean | undefined;
 }
 
-/** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
+/**
+ * A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its
+ * outcome is logged.
+ */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   /** The holder's token. It is forgotten when another token takes the lease over. */
   token?: string | undefined;
@@ -24,7 +33,10 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly grantedAt?: number;
   readonly publishedAt?: number;
   deadline: number;
-  /** Whether the holder's token was revoked, and the lease waits for an extension with another token. */
+  /**
+   * Whether the holder's token was revoked, and the lease waits for an extension with another
+   * token.
+   */
   awaitsToken?: boolean;
   /** The visibility timeout that an SQS worker set last. */
   hiddenMs?: number;
@@ -53,7 +65,10 @@ export interface Waiter extends LeaseHolder {
   readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
-  /** Puts the messages that have failed before behind the untried ones, or leaves them out. By default they come first. */
+  /**
+   * Puts the messages that have failed before behind the untried ones, or leaves them out. By
+   * default they come first.
+   */
   readonly retries?: 'last' | 'never' | undefined;
   /** Absent for the consumers at a node of release 0.3.0 or older, which reserves nothing. */
   readonly room?: Room | undefined;
@@ -66,7 +81,10 @@ export interface Grant {
   readonly lease: Lease;
   readonly message: IMessage;
   readonly publishedAt: number;
-  /** The message's leases ran out repeatedly. Handle it alone, or another crash costs other messages an attempt. */
+  /**
+   * The message's leases ran out repeatedly. Handle it alone, or another crash costs other messages
+   * an attempt.
+   */
   readonly isAlone?: true;
   /** The result of `DeliveryGroup.revivedAt` for this message, unless that is 0. */
   readonly revivedAt?: number;
@@ -74,9 +92,15 @@ export interface Grant {
   readonly takenBack?: number;
 }
 
-/** A message's position and size, as needed to log that it was acked, expired, dropped or dead-lettered. */
+/**
+ * A message's position and size, as needed to log that it was acked, expired, dropped or
+ * dead-lettered.
+ */
 export interface EndingMessage extends Candidate {
   readonly size: number;
-  /** Whether the message is tracked individually (requeued, scheduled or dead) instead of by the queue's cursor. */
+  /**
+   * Whether the message is tracked individually (requeued, scheduled or dead) instead of by the
+   * queue's cursor.
+   */
   readonly isReturned: boolean;
 }

@@ -6,7 +6,10 @@ export interface Candidate {
   readonly from: number;
 }
 
-/** A candidate with a shape of its own. As an object literal it shares one with others, and V8 never optimises its users. */
+/**
+ * A candidate with a shape of its own. As an object literal it shares one with others, and V8 never
+ * optimises its users.
+ */
 class Match implements Candidate {
   readonly offset: number;
   readonly from: number;
@@ -19,7 +22,10 @@ class Match implements Candidate {
 
 /** A buffer of the next message offsets of a group, read from its index in log order. */
 export class MatchWindow {
-  /** Buffered batches of message offsets from the index. Kept apart, because consumed messages may lie between two. */
+  /**
+   * Buffered batches of message offsets from the index. Kept apart, because consumed messages may
+   * lie between two.
+   */
   readonly #runs: MatchRun[] = [];
   /** The position of the next message offset in the first buffered batch. */
   #index = 0;
@@ -41,7 +47,9 @@ export class MatchWindow {
 
   take(): Candidate | undefined {
     const run = this.#runs[0];
-    if (run === undefined) return undefined;
+    if (run === undefined) {
+      return undefined;
+    }
     const index = this.#index++;
     this.left -= 1;
     if (this.#index === run.offsets.length) {

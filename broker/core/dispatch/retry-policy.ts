@@ -4,15 +4,23 @@ import { backoffMs } from '../backoff.ts';
 import type { LeaseClaim } from './lease-token.ts';
 
 /**
- * The pause after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own` retry delay ignores
- * the pauses of its group.
+ * The pause after a failed delivery in ms, or 0 if no retry delay is set. A message with its `own`
+ * retry delay ignores the pauses of its group.
  */
-export function retryPauseMs(shared: IRetry, own: IRetry | null | undefined, delivery: LeaseClaim): number {
+export function retryPauseMs(
+  shared: IRetry,
+  own: IRetry | null | undefined,
+  delivery: LeaseClaim,
+): number {
   const { retryDelayMs, retryMaxDelayMs, retryJitter } = own?.retryDelayMs ? own : shared;
-  if (!retryDelayMs) return 0;
+  if (!retryDelayMs) {
+    return 0;
+  }
   const { group, offset, attempt } = delivery;
   const pauseMs = backoffMs(retryDelayMs, attempt - 1, retryMaxDelayMs || retryDelayMs);
-  if (!retryJitter) return pauseMs;
+  if (!retryJitter) {
+    return pauseMs;
+  }
   // A hash spreads retries as well as a random number does, and lets a delivery announce its pause.
   const fraction = hashText(`${group}/${offset}/${attempt}`) / 2 ** 32;
   return Math.ceil(pauseMs * (1 - (fraction * retryJitter) / 100));

@@ -9,7 +9,10 @@ export interface Untested extends Candidate {
   readonly dueAt: number | undefined;
 }
 
-/** The order to test messages while they are read. The runtime does that, because it may take many turns. */
+/**
+ * The order to test messages while they are read. The runtime does that, because it may take many
+ * turns.
+ */
 export interface RuleTest {
   readonly rule: Pick<PostponeRule, 'offset' | 'search' | 'since'>;
   readonly messages: readonly Untested[];
@@ -27,18 +30,31 @@ export interface RuleResult {
   readonly matches: readonly RuleMatch[];
 }
 
-/** Whether a ready message has waited under its group's present rule. It is then delivered although it matches. */
+/**
+ * Whether a ready message has waited under its group's present rule. It is then delivered although
+ * it matches.
+ */
 export function hasWaited({ postponeRule, returned }: DeliveryGroup, offset: number): boolean {
   return (returned.get(offset)?.at ?? 0) > postponeRule!.offset;
 }
 
 /** The test that messages need before they are delivered. Undefined if their group has no rule. */
-export function ruleTestOf(group: DeliveryGroup, candidates: readonly Candidate[]): RuleTest | undefined {
-  if (group.postponeRule === undefined) return undefined;
+export function ruleTestOf(
+  group: DeliveryGroup,
+  candidates: readonly Candidate[],
+): RuleTest | undefined {
+  if (group.postponeRule === undefined) {
+    return undefined;
+  }
   const messages = candidates
     .filter(({ offset }) => !hasWaited(group, offset))
     .map(({ offset, from }) => {
-      return { offset, from, attempts: group.attemptsOfLive(offset) ?? 0, dueAt: group.scheduled.get(offset)?.at };
+      return {
+        offset,
+        from,
+        attempts: group.attemptsOfLive(offset) ?? 0,
+        dueAt: group.scheduled.get(offset)?.at,
+      };
     });
   return { rule: group.postponeRule, messages };
 }

@@ -6,7 +6,10 @@ import { sipHash } from './sip-hash.ts';
 const key = { k0: [0x03020100, 0x07060504], k1: [0x0b0a0908, 0x0f0e0d0c] } as const;
 
 test('the tag of fifteen bytes is the one that the paper prints', () => {
-  assert.equal(sipHash(key, [0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c]), [0x49be45e5, 0xa129ca61]);
+  assert.equal(
+    sipHash(key, [0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c]),
+    [0x49be45e5, 0xa129ca61],
+  );
 });
 
 test('the tag of an empty message equals the reference vector', () => {
@@ -54,11 +57,15 @@ function plainSipHash(k0: Pair, k1: Pair, message: readonly Pair[]): Pair {
   };
   for (const word of message.map(whole)) {
     d ^= word;
-    for (let i = 0; i < 2; i++) round();
+    for (let i = 0; i < 2; i++) {
+      round();
+    }
     a ^= word;
   }
   c ^= 0xffn;
-  for (let i = 0; i < 4; i++) round();
+  for (let i = 0; i < 4; i++) {
+    round();
+  }
   const tag = a ^ b ^ c ^ d;
   return [Number(tag & 0xffffffffn), Number(tag >> 32n)];
 }

@@ -5,11 +5,15 @@ export interface SipKey {
 }
 
 /**
- * Computes the 64-bit SipHash-2-4 MAC (Aumasson, Bernstein 2012). `words` is the input as pairs of low and high 32
- * bits. The top byte of the last word must be the input's length modulo 256.
+ * Computes the 64-bit SipHash-2-4 MAC (Aumasson, Bernstein 2012). `words` is the input as pairs of
+ * low and high 32 bits. The top byte of the last word must be the input's length modulo 256.
  */
-export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: number, high: number] {
-  // One long function on purpose: the state stays in registers, which is three times as fast as in an array.
+export function sipHash(
+  key: SipKey,
+  words: ArrayLike<number>,
+): readonly [low: number, high: number] {
+  // One long function on purpose: the state stays in registers, which is three times as fast as in
+  // an array.
   const [k0l, k0h] = key.k0;
   const [k1l, k1h] = key.k1;
   let v0l = k0l ^ 0x70736575;
@@ -27,7 +31,9 @@ export function sipHash(key: SipKey, words: ArrayLike<number>): readonly [low: n
     if (i < words.length && isFirst) {
       v3l ^= words[i]!;
       v3h ^= words[i + 1]!;
-    } else if (i === words.length) v2l ^= 0xff;
+    } else if (i === words.length) {
+      v2l ^= 0xff;
+    }
     let low = (v0l + v1l) | 0;
     v0h = (v0h + v1h + carry(v0l, v1l, low)) | 0;
     v0l = low;

@@ -3,7 +3,10 @@ import type { Room, Waiter } from './lease.ts';
 
 /** The bytes that a delivery takes beside its payload, key and headers, roughly. */
 const envelopeBytes = 300;
-/** A read of up to `small` bytes gets its room afterwards, before the leases start. No read should exceed `max`. */
+/**
+ * A read of up to `small` bytes gets its room afterwards, before the leases start. No read should
+ * exceed `max`.
+ */
 const readBytes = { small: 64 * 1024, max: 8 * 1024 * 1024 };
 /** How long messages stay for a consumer of another node that is reserving room for them. */
 const keptMs = 50;
@@ -19,18 +22,24 @@ export interface RoomHost {
 /** The room that messages of these sizes need on their way to a consumer. */
 export const roomFor = (bytes: number, count: number): number => bytes + count * envelopeBytes;
 
-/** The room of a consumer of another node. Its node has named the size, and only that node can enlarge it. */
+/**
+ * The room of a consumer of another node. Its node has named the size, and only that node can
+ * enlarge it.
+ */
 export const fixedRoom = (bytes: number): Room => ({ isFixed: true, reserve: () => bytes });
 
 /**
- * Shares a group's messages among its waiting consumers, as far as their nodes have memory for them. A consumer without
- * room for its first message is sent away to reserve it.
+ * Shares a group's messages among its waiting consumers, as far as their nodes have memory for
+ * them. A consumer without room for its first message is sent away to reserve it.
  */
 export class WaiterRooms {
   readonly #waiters: Map<number, Waiter>;
   /** The consumers that have reserved room for the running read. */
   #readFor: Waiter[] = [];
-  /** The number of consumers of other nodes that were sent away and are expected back by `#keptUntil`. */
+  /**
+   * The number of consumers of other nodes that were sent away and are expected back by
+   * `#keptUntil`.
+   */
   #expected = 0;
   #keptUntil = 0;
 
@@ -38,10 +47,15 @@ export class WaiterRooms {
     this.#waiters = waiters;
   }
 
-  /** Whether messages stay for consumers that were sent away. Otherwise one message would send all consumers away. */
+  /**
+   * Whether messages stay for consumers that were sent away. Otherwise one message would send all
+   * consumers away.
+   */
   isKeeping(now: number): boolean {
     // The second comparison is for a clock that was set back.
-    if (this.#expected > 0 && (now >= this.#keptUntil || now < this.#keptUntil - 2 * keptMs)) this.#expected = 0;
+    if (this.#expected > 0 && (now >= this.#keptUntil || now < this.#keptUntil - 2 * keptMs)) {
+      this.#expected = 0;
+    }
     return this.#expected > 0;
   }
 
@@ -53,13 +67,17 @@ export class WaiterRooms {
       this.#waiters.clear();
     }
     this.#waiters.set(waiter.id, waiter);
-    for (const other of others) this.#waiters.set(other.id, other);
+    for (const other of others) {
+      this.#waiters.set(other.id, other);
+    }
   }
 
   /** The consumers that may get messages now, in their order. */
   served(now: number): Waiter[] {
     const all = [...this.#waiters.values()];
-    return this.isKeeping(now) ? all.filter((waiter) => waiter.hasReserved || this.#readFor.includes(waiter)) : all;
+    return this.isKeeping(now)
+      ? all.filter((waiter) => waiter.hasReserved || this.#readFor.includes(waiter))
+      : all;
   }
 
   /** Whether a read of so many messages of the group is small, judged by their average size. */
@@ -67,8 +85,16 @@ export class WaiterRooms {
     return count * liveBytes <= readBytes.small * live;
   }
 
-  /** Reserves room for `count` unread messages of the group's average size. Returns how many of them have room. */
-  reserveForRead(group: DeliveryGroup, waiters: readonly Waiter[], count: number, host: RoomHost): number {
+  /**
+   * Reserves room for `count` unread messages of the group's average size. Returns how many of them
+   * have room.
+   */
+  reserveForRead(
+    group: DeliveryGroup,
+    waiters: readonly Waiter[],
+    count: number,
+    host: RoomHost,
+  ): number {
     const size = Math.ceil(group.liveBytes / group.live);
     const sizes = new Array<number>(Math.min(count, Math.ceil(readBytes.max / size))).fill(size);
     return this.share(waiters, sizes, host, (waiter) => this.#readFor.push(waiter));
@@ -76,11 +102,20 @@ export class WaiterRooms {
 
   /** Frees the room of the consumers that got nothing from the read, and wait on. */
   endRead(): void {
-    if (this.#readFor.length === 0) return;
-    for (const waiter of this.#readFor.splice(0)) if (this.#waiters.has(waiter.id)) waiter.room?.reserve(0);
+    if (this.#readFor.length === 0) {
+      return;
+    }
+    for (const waiter of this.#readFor.splice(0)) {
+      if (this.#waiters.has(waiter.id)) {
+        waiter.room?.reserve(0);
+      }
+    }
   }
 
-  /** Shares messages of these sizes evenly, and calls `give` with each range. Returns the number of messages given. */
+  /**
+   * Shares messages of these sizes evenly, and calls `give` with each range. Returns the number of
+   * messages given.
+   */
   share(
     waiters: readonly Waiter[],
     sizes: readonly number[],
@@ -90,13 +125,18 @@ export class WaiterRooms {
     let given = 0;
     let left = sizes.length;
     for (const [at, waiter] of waiters.entries()) {
-      if (left <= 0) break;
+      if (left <= 0) {
+        break;
+      }
       const due = Math.min(waiter.max, Math.ceil(left / (waiters.length - at)));
       const bytes = roomFor(sumOf(sizes, given, given + due), due);
       const room = waiter.room?.reserve(bytes) ?? bytes;
       const count = room >= bytes ? due : countWithin(sizes, given, room);
-      if (count > 0) give(waiter, given, given + count);
-      else this.#sendAway(waiter, bytes, host);
+      if (count > 0) {
+        give(waiter, given, given + count);
+      } else {
+        this.#sendAway(waiter, bytes, host);
+      }
       given += count;
       left -= count === 0 && waiter.room?.isFixed ? due : count;
     }
@@ -107,7 +147,9 @@ export class WaiterRooms {
     this.#waiters.delete(waiter.id);
     host.lacksRoom(waiter, bytes);
     // A consumer of this node has no room now, so the messages go to the others at once.
-    if (!waiter.room?.isFixed) return;
+    if (!waiter.room?.isFixed) {
+      return;
+    }
     this.#expected += 1;
     this.#keptUntil = host.now + keptMs;
     host.pumpAt(waiter.group, this.#keptUntil);
@@ -116,13 +158,17 @@ export class WaiterRooms {
 
 function sumOf(sizes: readonly number[], from: number, to: number): number {
   let sum = 0;
-  for (let at = from; at < to; at++) sum += sizes[at]!;
+  for (let at = from; at < to; at++) {
+    sum += sizes[at]!;
+  }
   return sum;
 }
 
 /** The number of messages from index `from` on that fit into `room`. Not all of them fit. */
 function countWithin(sizes: readonly number[], from: number, room: number): number {
   let count = 0;
-  for (let bytes = sizes[from]!; roomFor(bytes, count + 1) <= room; bytes += sizes[from + count]!) count += 1;
+  for (let bytes = sizes[from]!; roomFor(bytes, count + 1) <= room; bytes += sizes[from + count]!) {
+    count += 1;
+  }
   return count;
 }

@@ -34,8 +34,9 @@ import type { PostponeRule } from './postpone-rule.ts';
 import { noneTakenBack, withTakeBack } from './taken-back.ts';
 
 /**
- * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp < `time`, and
- * delivers the later ones. It has processed the log below `next`, and ends at `until`.
+ * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp
+ * < `time`, and delivers the later ones. It has processed the log below `next`, and ends at
+ * `until`.
  */
 export interface Seek {
   readonly from: number;
@@ -44,7 +45,10 @@ export interface Seek {
   readonly until: number;
 }
 
-/** Marks a queue as closed to new messages before its deletion: which version of it was closed, and when. */
+/**
+ * Marks a queue as closed to new messages before its deletion: which version of it was closed, and
+ * when.
+ */
 export interface Seal {
   readonly definedAt: number;
   readonly at: number;
@@ -71,13 +75,13 @@ const droppedReasons: readonly number[] = [
 ];
 
 /**
- * The committed state of one group (a queue or subscription): which messages wait, and how the others ended. Part of
- * the fold. A *match* is the offset of a message that belongs to the group.
+ * The committed state of one group (a queue or subscription): which messages wait, and how the
+ * others ended. Part of the fold. A *match* is the offset of a message that belongs to the group.
  *
- * A message is *live* until it ends or becomes a dead letter. A live message is either *in log order* (at or above
- * `cursor`, outside `settled`) or in an exception set: `returned` (ready again) or `scheduled` (not due yet). Entries
- * name a message by its interval [previous match + 1, offset + 1), so intervals merge across the offsets of other
- * groups.
+ * A message is *live* until it ends or becomes a dead letter. A live message is either *in log
+ * order* (at or above `cursor`, outside `settled`) or in an exception set: `returned` (ready again)
+ * or `scheduled` (not due yet). Entries name a message by its interval [previous match + 1,
+ * offset + 1), so intervals merge across the offsets of other groups.
  *
  * Invariants:
  * - Every match below `cursor` has ended or is in an exception set.
@@ -96,24 +100,42 @@ export class DeliveryGroup {
   cursor = 0;
   /** The offset after the newest message of this group. */
   nextMatchFrom = 0;
-  /** The first offset of a subscription. Earlier messages belong to it only if a seek brought them back. */
+  /**
+   * The first offset of a subscription. Earlier messages belong to it only if a seek brought them
+   * back.
+   */
   start = 0;
-  /** The next offset that a running backfill reads. While it is set, new messages come only through the backfill. */
+  /**
+   * The next offset that a running backfill reads. While it is set, new messages come only through
+   * the backfill.
+   */
   fillFrom: number | undefined;
   seek: Seek | undefined;
   seal: Seal | undefined;
   postponeRule: PostponeRule | undefined;
   /** The offset of the last seek. A lease token for an earlier message may predate that seek. */
   movedAt = 0;
-  /** The log offset of the last redrive of dead letters. Used to refuse lease tokens that may predate it. */
+  /**
+   * The log offset of the last redrive of dead letters. Used to refuse lease tokens that may
+   * predate it.
+   */
   redrivenAt = 0;
   takenBack = noneTakenBack;
-  /** The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are exact. */
+  /**
+   * The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are
+   * exact.
+   */
   miscountedAt = 0;
   readonly handOver = new GroupHandOver();
-  /** The keys, priorities and own retry options of the messages. Undefined until a message needs one of them. */
+  /**
+   * The keys, priorities and own retry options of the messages. Undefined until a message needs one
+   * of them.
+   */
   index: OrderIndex | undefined;
-  /** The dedup ids of the live messages, with `dedupUntil: 'end'`. Undefined until a message has one. */
+  /**
+   * The dedup ids of the live messages, with `dedupUntil: 'end'`. Undefined until a message has
+   * one.
+   */
   uniqueIds: UniqueIds | undefined;
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
@@ -130,7 +152,9 @@ export class DeliveryGroup {
     this.#observer = observer;
     this.settled = settled;
     this.#sets = sets;
-    for (const { at } of this.dead) observer.deadLetters(at, 1);
+    for (const { at } of this.dead) {
+      observer.deadLetters(at, 1);
+    }
   }
 
   get id(): number {
@@ -159,7 +183,10 @@ export class DeliveryGroup {
     return this.#sets.scheduled ?? noExceptions;
   }
 
-  /** The scheduled messages that failed. `at` is the entry with the error. No rule of the fold may read this set. */
+  /**
+   * The scheduled messages that failed. `at` is the entry with the error. No rule of the fold may
+   * read this set.
+   */
   get retrying(): Readable<ExceptionSet> {
     return this.#sets.retrying ?? noExceptions;
   }
@@ -185,32 +212,55 @@ export class DeliveryGroup {
     return this.index?.get(offset)?.retry?.maxAttempts || groupLimit;
   }
 
-  /** Whether the offset is in the unacked backlog. False for requeued, scheduled and dead messages. */
+  /**
+   * Whether the offset is in the unacked backlog. False for requeued, scheduled and dead messages.
+   */
   isWaitingInOrder(offset: number): boolean {
     // The first message's range may reach back before `start`, into offsets that a seek reads.
-    return offset >= Math.max(this.cursor, this.start) && offset < this.nextMatchFrom && !this.settled.has(offset);
+    return (
+      offset >= Math.max(this.cursor, this.start) &&
+      offset < this.nextMatchFrom &&
+      !this.settled.has(offset)
+    );
   }
 
-  /** The log offset of the last redrive or seek that may have made this message ready again, or 0. */
+  /**
+   * The log offset of the last redrive or seek that may have made this message ready again, or 0.
+   */
   revivedAt(offset: number): number {
     const last = Math.max(this.redrivenAt, this.movedAt);
     return offset < last ? last : 0;
   }
 
-  /** The number of failed deliveries of a message, or undefined if it is acked, dead or otherwise gone. */
+  /**
+   * The number of failed deliveries of a message, or undefined if it is acked, dead or otherwise
+   * gone.
+   */
   attemptsOfLive(offset: number): number | undefined {
-    if (this.live === 0) return undefined;
-    if (this.isWaitingInOrder(offset)) return 0;
+    if (this.live === 0) {
+      return undefined;
+    }
+    if (this.isWaitingInOrder(offset)) {
+      return 0;
+    }
     return this.returned.get(offset)?.attempts ?? this.scheduled.get(offset)?.attempts;
   }
 
   /** The delivery state of a message, which must belong to this group. */
   stateOf(offset: number): FoldedState {
-    if (this.scheduled.has(offset)) return 'scheduled';
-    if (this.dead.has(offset)) return 'dead';
-    if (this.returned.has(offset) || (this.live > 0 && this.isWaitingInOrder(offset))) return 'waiting';
+    if (this.scheduled.has(offset)) {
+      return 'scheduled';
+    }
+    if (this.dead.has(offset)) {
+      return 'dead';
+    }
+    if (this.returned.has(offset) || (this.live > 0 && this.isWaitingInOrder(offset))) {
+      return 'waiting';
+    }
     const outcome = this.ended.outcomeAt(offset);
-    if (outcome === undefined) return 'acked';
+    if (outcome === undefined) {
+      return 'acked';
+    }
     return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
   }
 
@@ -219,94 +269,164 @@ export class DeliveryGroup {
     return this.expiries.deadlineOf(offset, publishedAt, this.definition.ttlMs);
   }
 
-  /** When a message expires, as far as the fold knows without its publish time. Undefined if only that time decides. */
+  /**
+   * When a message expires, as far as the fold knows without its publish time. Undefined if only
+   * that time decides.
+   */
   storedDeadlineOf(offset: number): number | undefined {
     const deadline = this.deadlineOf(offset, Number.POSITIVE_INFINITY);
     return Number.isFinite(deadline) ? deadline : undefined;
   }
 
-  /** Stores when a new message expires. Without `followsTtl`, the group's time to live of this moment is final. */
+  /**
+   * Stores when a new message expires. Without `followsTtl`, the group's time to live of this
+   * moment is final.
+   */
   #setTimes(place: Omit<ExpiringMessage, 'at'>, times: MessageTimes, publishedAt: number): void {
     const { expiresAt, followsTtl, ttlFrom } = times;
-    if (ttlFrom) this.#sets.setTime('ttlStarts', { ...place, at: ttlFrom });
-    if (!expiresAt) return;
+    if (ttlFrom) {
+      this.#sets.setTime('ttlStarts', { ...place, at: ttlFrom });
+    }
+    if (!expiresAt) {
+      return;
+    }
     const ofGroup = publishedAt + (this.definition.ttlMs || Number.POSITIVE_INFINITY);
-    if (followsTtl) this.#sets.setTime('ownExpiries', { ...place, at: expiresAt });
-    else this.#sets.setTime('expiries', { ...place, at: Math.min(expiresAt, ofGroup) });
+    if (followsTtl) {
+      this.#sets.setTime('ownExpiries', { ...place, at: expiresAt });
+    } else {
+      this.#sets.setTime('expiries', { ...place, at: Math.min(expiresAt, ofGroup) });
+    }
   }
 
-  /** Whether the message is waiting, scheduled or dead-lettered, so that its log entry must be kept. */
+  /**
+   * Whether the message is waiting, scheduled or dead-lettered, so that its log entry must be kept.
+   */
   isRetained(offset: number): boolean {
     const state = this.stateOf(offset);
     return state === 'waiting' || state === 'scheduled' || state === 'dead';
   }
 
-  /** Closes the queue to new messages before its deletion, unless it was redefined or closed again since. */
+  /**
+   * Closes the queue to new messages before its deletion, unless it was redefined or closed again
+   * since.
+   */
   sealWith(seal: Seal): void {
     const isOlder = seal.definedAt <= (this.seal?.definedAt ?? -1);
-    if (!isOlder && seal.definedAt >= this.definition.catalogOffset) this.seal = seal;
+    if (!isOlder && seal.definedAt >= this.definition.catalogOffset) {
+      this.seal = seal;
+    }
   }
 
   /** Replaces the settings. Newer settings reopen a queue that was closed for deletion. */
   define(definition: GroupDefinition): void {
     this.definition = definition;
-    if (this.seal && definition.catalogOffset > this.seal.definedAt) this.seal = undefined;
+    if (this.seal && definition.catalogOffset > this.seal.definedAt) {
+      this.seal = undefined;
+    }
   }
 
   /** Adds a message. `dueAt` is 0 if it is ready now. */
-  accept(offset: number, size: number, dueAt: number, times: MessageTimes, publishedAt: number): void {
+  accept(
+    offset: number,
+    size: number,
+    dueAt: number,
+    times: MessageTimes,
+    publishedAt: number,
+  ): void {
     const from = this.nextMatchFrom;
     this.accepted += 1;
-    if (this.live === 0) this.cursor = offset;
+    if (this.live === 0) {
+      this.cursor = offset;
+    }
     this.live += 1;
     this.liveBytes += size;
     this.nextMatchFrom = offset + 1;
-    if (times.expiresAt || times.ttlFrom) this.#setTimes({ offset, from, size }, times, publishedAt);
-    if (dueAt === 0) return;
+    if (times.expiresAt || times.ttlFrom) {
+      this.#setTimes({ offset, from, size }, times, publishedAt);
+    }
+    if (dueAt === 0) {
+      return;
+    }
     this.#sets.add('scheduled', offset, { attempts: 0, size, at: dueAt });
     this.#settleInterval(from, offset + 1);
   }
 
   /**
-   * Applies a log entry that acks, expires, drops or dead-letters messages. Dead letters remember `entryOffset`, where
-   * their reason can be read.
+   * Applies a log entry that acks, expires, drops or dead-letters messages. Dead letters remember
+   * `entryOffset`, where their reason can be read.
    */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
-    if (this.uniqueIds) this.uniqueIds.unblocked = [];
+    if (this.uniqueIds) {
+      this.uniqueIds.unblocked = [];
+    }
     const live = liveAmountOf(this, entry);
     const intervals = this.#fitted(entry, fitsCounts(this, live), entryOffset);
-    if (intervals === undefined) return;
-    for (let i = 0; i < intervals.length; i += 2) this.#endInterval(intervals[i]!, intervals[i + 1]!, outcome);
-    if (this.miscountedAt > 0) endInOrderIndex(this, entry);
-    // An entry without a count removes an offset that is no message. Its row may belong to another queue.
-    if (!entry.count) for (const offset of entry.exceptions ?? []) this.#takeOut(offset, false);
-    else if (entry.exceptions?.length) this.#endExceptions(entry.exceptions, outcome);
+    if (intervals === undefined) {
+      return;
+    }
+    for (let i = 0; i < intervals.length; i += 2) {
+      this.#endInterval(intervals[i]!, intervals[i + 1]!, outcome);
+    }
+    if (this.miscountedAt > 0) {
+      endInOrderIndex(this, entry);
+    }
+    // An entry without a count removes an offset that is no message. Its row may belong to another
+    // queue.
+    if (!entry.count) {
+      for (const offset of entry.exceptions ?? []) {
+        this.#takeOut(offset, false);
+      }
+    } else if (entry.exceptions?.length) {
+      this.#endExceptions(entry.exceptions, outcome);
+    }
     this.#count(outcome, entry.count ?? 0);
-    if (outcome === Outcome.DEAD) this.#addDeadLetters(entry, entryOffset);
+    if (outcome === Outcome.DEAD) {
+      this.#addDeadLetters(entry, entryOffset);
+    }
     this.#removeLive(live, entryOffset);
   }
 
-  /** Drops the message that the one at `entryOffset` replaces. Unless it is corrected, it must hold a unique id. */
+  /**
+   * Drops the message that the one at `entryOffset` replaces. Unless it is corrected, it must hold
+   * a unique id.
+   */
   replace(replaced: IReplaced, entryOffset: number): void {
     const offset = replaced.offset ?? 0;
-    const old = replaced.isCorrected && this.isRetained(offset) ? replaced : this.uniqueIds?.get(offset);
-    if (old === undefined) return;
-    const place = this.isWaitingInOrder(offset) ? { intervals: [old.from ?? 0, offset + 1] } : { exceptions: [offset] };
-    this.settle({ ...place, outcome: Outcome.DROPPED_CANCELLED, count: 1, bytes: old.size ?? 0 }, entryOffset);
+    const old =
+      replaced.isCorrected && this.isRetained(offset) ? replaced : this.uniqueIds?.get(offset);
+    if (old === undefined) {
+      return;
+    }
+    const place = this.isWaitingInOrder(offset)
+      ? { intervals: [old.from ?? 0, offset + 1] }
+      : { exceptions: [offset] };
+    this.settle(
+      { ...place, outcome: Outcome.DROPPED_CANCELLED, count: 1, bytes: old.size ?? 0 },
+      entryOffset,
+    );
   }
 
-  /** The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored (miscounts.ts). */
+  /**
+   * The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored
+   * (miscounts.ts).
+   */
   #fitted({ intervals }: ISettled | IReturned, areCountsRight: boolean, entryOffset: number) {
-    if (this.miscountedAt > 0) return openParts(this, intervals ?? []);
-    if (areCountsRight && fitsIntervals(this, intervals ?? [])) return intervals ?? [];
+    if (this.miscountedAt > 0) {
+      return openParts(this, intervals ?? []);
+    }
+    if (areCountsRight && fitsIntervals(this, intervals ?? [])) {
+      return intervals ?? [];
+    }
     this.miscountedAt = entryOffset;
     return undefined;
   }
 
   giveBack(entry: IReturned, entryOffset: number): void {
     const intervals = this.#fitted(entry, true, entryOffset);
-    if (intervals === undefined) return;
+    if (intervals === undefined) {
+      return;
+    }
     this.#moveToExceptions(intervals);
     for (const message of entry.messages ?? []) {
       const offset = message.offset ?? 0;
@@ -319,13 +439,24 @@ export class DeliveryGroup {
     this.takenBack = withTakeBack(this.takenBack, entry.messages, this);
   }
 
-  /** Schedules ready messages, or gives postponed ones a new due time. Each keeps its place in its key. */
+  /**
+   * Schedules ready messages, or gives postponed ones a new due time. Each keeps its place in its
+   * key.
+   */
   postpone(entry: IReturned, entryOffset: number): void {
     const intervals = this.#fitted(entry, true, entryOffset);
-    if (intervals === undefined) return;
+    if (intervals === undefined) {
+      return;
+    }
     this.#moveToExceptions(intervals);
     const postponed = (entry.messages ?? []).map(({ offset, attempts, size, dueAt }) => {
-      return { offset: offset ?? 0, attempts: attempts ?? 0, size: size ?? 0, at: dueAt ?? 0, isPostponed: true };
+      return {
+        offset: offset ?? 0,
+        attempts: attempts ?? 0,
+        size: size ?? 0,
+        at: dueAt ?? 0,
+        isPostponed: true,
+      };
     });
     const offsets = postponed.map(({ offset }) => offset);
     this.#sets.removeAll('returned', offsets);
@@ -347,8 +478,11 @@ export class DeliveryGroup {
 
   /** Forgets a message's earlier return. Only a resumed lease may end a retry pause. */
   #takeOut(offset: number, isResumed: boolean): void {
-    if (this.returned.has(offset)) this.#sets.remove('returned', offset);
-    else if (isResumed) this.#sets.remove('scheduled', offset);
+    if (this.returned.has(offset)) {
+      this.#sets.remove('returned', offset);
+    } else if (isResumed) {
+      this.#sets.remove('scheduled', offset);
+    }
   }
 
   /** Makes scheduled messages ready. */
@@ -357,16 +491,26 @@ export class DeliveryGroup {
     this.#sets.makeReady(offsets, entryOffset);
   }
 
-  /** Makes dead letters ready again. They have lost their own time to live, and the group's begins anew. */
-  redrive({ offsets, expiresAt, restartsTtl, keepsAttempts }: IRedriven, entryOffset: number, now: number): void {
+  /**
+   * Makes dead letters ready again. They have lost their own time to live, and the group's begins
+   * anew.
+   */
+  redrive(
+    { offsets, expiresAt, restartsTtl, keepsAttempts }: IRedriven,
+    entryOffset: number,
+    now: number,
+  ): void {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
     this.handOver.withdraw(new Set(offsets));
     for (const offset of offsets ?? []) {
       const { size, attempts } = this.#removeDead(offset);
       this.#revive(offset, size, 0, keepsAttempts ? attempts : 0);
-      if (restartsTtl) this.#sets.setTime('ttlStarts', { offset, from: offset, size, at: now });
-      else if (expiresAt) this.#sets.setTime('expiries', { offset, from: offset, size, at: expiresAt });
+      if (restartsTtl) {
+        this.#sets.setTime('ttlStarts', { offset, from: offset, size, at: now });
+      } else if (expiresAt) {
+        this.#sets.setTime('expiries', { offset, from: offset, size, at: expiresAt });
+      }
     }
     this.index?.setState(offsets ?? [], 'ready');
   }
@@ -380,14 +524,20 @@ export class DeliveryGroup {
 
   dropWaiting(outcome: number): void {
     this.#count(outcome, this.live);
-    for (const { offset } of this.returned) this.#endMessage(offset, outcome);
-    for (const { offset } of this.scheduled) this.#endMessage(offset, outcome);
+    for (const { offset } of this.returned) {
+      this.#endMessage(offset, outcome);
+    }
+    for (const { offset } of this.scheduled) {
+      this.#endMessage(offset, outcome);
+    }
     this.#sets.returned = undefined;
     this.#sets.scheduled = undefined;
     this.#sets.retrying = undefined;
     this.index?.clear(this.dead.offsets());
     this.uniqueIds?.clear();
-    for (const [from, to] of this.#inLogOrder()) this.#recordEnd(from, to, outcome);
+    for (const [from, to] of this.#inLogOrder()) {
+      this.#recordEnd(from, to, outcome);
+    }
     this.#empty();
   }
 
@@ -400,7 +550,9 @@ export class DeliveryGroup {
     this.#sets.forgetEnd(offset);
     if (offset >= this.nextMatchFrom) {
       const from = this.nextMatchFrom;
-      if (this.live === 0) this.cursor = offset;
+      if (this.live === 0) {
+        this.cursor = offset;
+      }
       this.nextMatchFrom = offset + 1;
       this.#settleInterval(from, offset + 1);
     }
@@ -430,10 +582,16 @@ export class DeliveryGroup {
     this.index?.clear();
     this.uniqueIds?.clear();
     for (const set of [this.returned, this.scheduled, this.dead]) {
-      for (const { offset } of set) this.#observer.messageEnded(offset);
+      for (const { offset } of set) {
+        this.#observer.messageEnded(offset);
+      }
     }
-    for (const { at } of this.dead) this.#observer.deadLetters(at, -1);
-    for (const [from, to] of this.#inLogOrder()) this.#observer.intervalEnded(this.id, from, to);
+    for (const { at } of this.dead) {
+      this.#observer.deadLetters(at, -1);
+    }
+    for (const [from, to] of this.#inLogOrder()) {
+      this.#observer.intervalEnded(this.id, from, to);
+    }
   }
 
   /** Forgets the outcomes of messages below the offset, because their history was trimmed. */
@@ -442,19 +600,26 @@ export class DeliveryGroup {
   }
 
   #count(outcome: number, count: number): void {
-    if (outcome === Outcome.ACKED) this.acked += count;
-    else if (outcome === Outcome.EXPIRED) this.expired += count;
-    else if (outcome !== Outcome.DEAD) {
+    if (outcome === Outcome.ACKED) {
+      this.acked += count;
+    } else if (outcome === Outcome.EXPIRED) {
+      this.expired += count;
+    } else if (outcome !== Outcome.DEAD) {
       const reason = droppedReasons.indexOf(outcome);
       assert(reason >= 0, `a settling entry with the outcome ${outcome}`);
       this.dropped[reason]! += count;
     }
   }
 
-  /** Takes the offsets [from, to) out of the in-order backlog, and advances the cursor past them if it can. */
+  /**
+   * Takes the offsets [from, to) out of the in-order backlog, and advances the cursor past them if
+   * it can.
+   */
   #settleInterval(from: number, to: number): void {
     const start = Math.max(from, this.cursor);
-    if (start >= to) return;
+    if (start >= to) {
+      return;
+    }
     this.settled.add(start, to);
     this.cursor = this.settled.takeUntil(this.cursor);
   }
@@ -462,46 +627,67 @@ export class DeliveryGroup {
   #endInterval(from: number, to: number, outcome: number): void {
     const start = Math.max(from, this.cursor);
     this.#settleInterval(start, to);
-    // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
+    // The first match's interval may cover messages that a seek brought back from before `start`.
+    // They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
     this.index?.end(Math.max(start, this.start), to, outcome === Outcome.DEAD);
     this.uniqueIds?.end(start, to);
-    if (outcome === Outcome.DEAD) this.#observer.movedToExceptions(start, to);
-    else this.#recordEnd(start, to, outcome);
+    if (outcome === Outcome.DEAD) {
+      this.#observer.movedToExceptions(start, to);
+    } else {
+      this.#recordEnd(start, to, outcome);
+    }
   }
 
   #recordEnd(first: number, to: number, outcome: number): void {
     const from = Math.max(first, this.start);
     this.#observer.intervalEnded(this.id, from, to);
-    if (outcome !== Outcome.ACKED) this.#sets.recordEnd(from, to, outcome);
+    if (outcome !== Outcome.ACKED) {
+      this.#sets.recordEnd(from, to, outcome);
+    }
   }
 
   #endMessage(offset: number, outcome: number): void {
     this.#observer.messageEnded(offset);
-    if (outcome !== Outcome.ACKED) this.#sets.recordEnd(offset, offset + 1, outcome);
+    if (outcome !== Outcome.ACKED) {
+      this.#sets.recordEnd(offset, offset + 1, outcome);
+    }
   }
 
   #endExceptions(offsets: readonly number[], outcome: number): void {
     const sorted = offsets.toSorted((a, b) => a - b);
     const letters = this.#sets.removeAll('dead', sorted);
-    for (const { at } of letters) this.#observer.deadLetters(at, -1);
+    for (const { at } of letters) {
+      this.#observer.deadLetters(at, -1);
+    }
     const returned = this.#sets.removeAll('returned', sorted);
     const scheduled = this.#sets.removeAll('scheduled', sorted);
     const found = letters.length + returned.length + scheduled.length;
-    assert(found === sorted.length, `one of the offsets from ${sorted[0]} on is not scheduled, requeued or dead`);
-    for (const offset of offsets) this.#endException(offset, outcome);
+    assert(
+      found === sorted.length,
+      `one of the offsets from ${sorted[0]} on is not scheduled, requeued or dead`,
+    );
+    for (const offset of offsets) {
+      this.#endException(offset, outcome);
+    }
   }
 
   #endException(offset: number, outcome: number): void {
     this.#sets.forgetDeadlines(offset, offset + 1);
     this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
     this.uniqueIds?.end(offset, offset + 1);
-    if (outcome !== Outcome.DEAD) this.#endMessage(offset, outcome);
+    if (outcome !== Outcome.DEAD) {
+      this.#endMessage(offset, outcome);
+    }
   }
 
   #addDeadLetters(entry: ISettled, entryOffset: number): void {
     for (const { offset, attempts, size } of entry.dead ?? []) {
-      this.#sets.add('dead', offset ?? 0, { attempts: attempts ?? 0, size: size ?? 0, at: entryOffset });
+      this.#sets.add('dead', offset ?? 0, {
+        attempts: attempts ?? 0,
+        size: size ?? 0,
+        at: entryOffset,
+      });
       this.#observer.deadLetters(entryOffset, 1);
     }
     this.takenBack = withTakeBack(this.takenBack, entry.dead, this);
@@ -509,13 +695,20 @@ export class DeliveryGroup {
 
   #removeLive({ count, bytes }: Amount, entryOffset: number): void {
     const counted = this.live - count;
-    if (counted === 0 && hasLiveMessage(this)) this.miscountedAt ||= entryOffset;
+    if (counted === 0 && hasLiveMessage(this)) {
+      this.miscountedAt ||= entryOffset;
+    }
     this.live = this.miscountedAt > 0 ? estimateLive(this, counted) : counted;
     // An estimate corrects the other counts too, so that they still add up.
-    if (this.live > counted) this.accepted += this.live - counted;
-    else this.acked += counted - this.live;
+    if (this.live > counted) {
+      this.accepted += this.live - counted;
+    } else {
+      this.acked += counted - this.live;
+    }
     this.liveBytes = Math.max(0, this.liveBytes - bytes);
-    if (this.live === 0) this.#empty();
+    if (this.live === 0) {
+      this.#empty();
+    }
   }
 
   #empty(): void {
@@ -523,7 +716,9 @@ export class DeliveryGroup {
     this.liveBytes = 0;
     this.miscountedAt = 0;
     // Only wrong entries leave live messages in the order index (miscounts.ts).
-    if (this.index?.order.live) this.index.clear(this.dead.offsets());
+    if (this.index?.order.live) {
+      this.index.clear(this.dead.offsets());
+    }
     this.settled.clear();
     this.#sets.expiries = undefined;
     this.cursor = this.nextMatchFrom;

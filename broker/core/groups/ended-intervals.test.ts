@@ -15,19 +15,29 @@ const steps = fc.array(
         outcome: fc.integer({ min: 2, max: 4 }),
       }),
     },
-    { weight: 1, arbitrary: fc.record({ kind: fc.constant('trim' as const), below: fc.nat(SPACE) }) },
+    {
+      weight: 1,
+      arbitrary: fc.record({ kind: fc.constant('trim' as const), below: fc.nat(SPACE) }),
+    },
   ),
   { maxLength: 80 },
 );
 
 /** Runs of equal outcomes of the naive array: one outcome, or nothing, for each offset. */
-function runs(outcomes: readonly (number | undefined)[]): { from: number; to: number; outcome: number }[] {
+function runs(
+  outcomes: readonly (number | undefined)[],
+): { from: number; to: number; outcome: number }[] {
   const found: { from: number; to: number; outcome: number }[] = [];
   outcomes.forEach((outcome, offset) => {
     const last = found.at(-1);
-    if (outcome === undefined) return;
-    if (last !== undefined && last.to === offset && last.outcome === outcome) last.to = offset + 1;
-    else found.push({ from: offset, to: offset + 1, outcome });
+    if (outcome === undefined) {
+      return;
+    }
+    if (last !== undefined && last.to === offset && last.outcome === outcome) {
+      last.to = offset + 1;
+    } else {
+      found.push({ from: offset, to: offset + 1, outcome });
+    }
   });
   return found;
 }
@@ -41,8 +51,13 @@ test('the set knows the outcome of every offset, and uses as few intervals as po
         if (step.kind === 'trim') {
           ended.trim(step.below);
           outcomes.fill(undefined, 0, step.below);
-        } else if (outcomes.slice(step.from, step.from + step.length).some((one) => one !== undefined)) {
-          assert.throws(() => ended.add(step.from, step.from + step.length, step.outcome), /is in the set already/);
+        } else if (
+          outcomes.slice(step.from, step.from + step.length).some((one) => one !== undefined)
+        ) {
+          assert.throws(
+            () => ended.add(step.from, step.from + step.length, step.outcome),
+            /is in the set already/,
+          );
         } else {
           ended.add(step.from, step.from + step.length, step.outcome);
           outcomes.fill(step.outcome, step.from, step.from + step.length);

@@ -10,7 +10,8 @@ function allowSmallBlocks({ fold: { exceptionParts } }: OneQueueLeader): void {
   exceptionParts.sizes = { splitFrom: 6, rowsMax: 4 };
 }
 
-const remindersOf = ({ now }: OneQueueLeader, delays: readonly number[]) => delays.map((ms) => ({ dueAt: now + ms }));
+const remindersOf = ({ now }: OneQueueLeader, delays: readonly number[]) =>
+  delays.map((ms) => ({ dueAt: now + ms }));
 
 /** A leader with 40 reminders. The one in the middle is due first. */
 function withReminders(): OneQueueLeader {
@@ -62,7 +63,12 @@ test('checkpoints with blocks give the state of a full replay, also after failed
       ),
     () => leader.pass(random.between(0, 2_000)),
     () => leader.settle(leader.receive(some()), { kind: 'ack' }),
-    () => leader.settle(leader.lease(some()), { kind: 'nack', delayMs: random.between(0, 20_000), error: '' }),
+    () =>
+      leader.settle(leader.lease(some()), {
+        kind: 'nack',
+        delayMs: random.between(0, 20_000),
+        error: '',
+      }),
     () => leader.reject(leader.receive(some())),
     () => leader.checkpoint(),
     () => leader.fold.markDirty(leader.fold.takeDirtyParts().map(({ group }) => group)),
@@ -71,8 +77,12 @@ test('checkpoints with blocks give the state of a full replay, also after failed
   for (let count = 1; count <= 400; count++) {
     allowSmallBlocks(leader);
     steps[random.between(0, steps.length - 1)]!();
-    if (count % 150 === 0) purge();
-    if (count % 40 !== 0) continue;
+    if (count % 150 === 0) {
+      purge();
+    }
+    if (count % 40 !== 0) {
+      continue;
+    }
     leader.checkpoint();
     // A restart compares the checkpoint with a full replay.
     leader.restart();

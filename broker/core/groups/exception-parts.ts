@@ -23,8 +23,9 @@ interface Block {
 }
 
 /**
- * Stores a group's large sets of requeued, scheduled and dead messages in blocks, so that a checkpoint writes only the
- * changed ones. The blocks are no part of the replicated state: each replica cuts its own.
+ * Stores a group's large sets of requeued, scheduled and dead messages in blocks, so that a
+ * checkpoint writes only the changed ones. The blocks are no part of the replicated state: each
+ * replica cuts its own.
  */
 export class ExceptionParts {
   /** Returns whether every node of the cluster can read blocks. */
@@ -34,8 +35,8 @@ export class ExceptionParts {
   readonly #byGroup = new Map<number, Partial<Record<ExceptionKind, Block[]>>>();
   readonly #byPart = new Map<number, Block>();
   /**
-   * The loaded parts of each group. Its first checkpoint replaces them all, because an interrupted checkpoint at the
-   * same offset may have deleted any of them.
+   * The loaded parts of each group. Its first checkpoint replaces them all, because an interrupted
+   * checkpoint at the same offset may have deleted any of them.
    */
   readonly #loaded = new Map<number, number[]>();
   /** The rows of the parts that are loaded and not taken yet. */
@@ -48,16 +49,23 @@ export class ExceptionParts {
     this.#dirty = dirty;
   }
 
-  /** Renews the changed blocks of all changed groups. Call it before the parts of a checkpoint are encoded. */
+  /**
+   * Renews the changed blocks of all changed groups. Call it before the parts of a checkpoint are
+   * encoded.
+   */
   prepare(groups: ReadonlyMap<number, DeliveryGroup>): void {
     for (const id of [...this.#dirty]) {
-      for (const part of this.#loaded.get(id) ?? []) this.#dirty.add(part);
+      for (const part of this.#loaded.get(id) ?? []) {
+        this.#dirty.add(part);
+      }
       this.#loaded.delete(id);
       const before = this.#byGroup.get(id);
       this.#byGroup.delete(id);
       for (const kind of exceptionKinds) {
         const blocks = this.#renew(groups.get(id)?.[kind], before?.[kind] ?? []);
-        if (blocks.length > 0) this.#byGroup.set(id, { ...this.#byGroup.get(id), [kind]: blocks });
+        if (blocks.length > 0) {
+          this.#byGroup.set(id, { ...this.#byGroup.get(id), [kind]: blocks });
+        }
       }
     }
   }
@@ -68,12 +76,15 @@ export class ExceptionParts {
   }
 
   /**
-   * The part with this key, if it is a block. It has the rows of this moment, but encodes them when its state is first
-   * read. So a checkpoint after a change of a million rows spreads that work over its writes.
+   * The part with this key, if it is a block. It has the rows of this moment, but encodes them when
+   * its state is first read. So a checkpoint after a change of a million rows spreads that work
+   * over its writes.
    */
   partOf(part: number): FoldPart | undefined {
     const { set, from, until } = this.#byPart.get(part) ?? {};
-    if (set === undefined) return undefined;
+    if (set === undefined) {
+      return undefined;
+    }
     const rows = set.copyOfRows(set.indexFrom(from!), set.indexFrom(until!));
     let state: Uint8Array | undefined;
     return {
@@ -105,17 +116,27 @@ export class ExceptionParts {
 
   /** Ends the loading. The next checkpoint deletes the parts that no group names. */
   endRestore(): void {
-    for (const part of this.#untaken.keys()) this.#dirty.add(part);
+    for (const part of this.#untaken.keys()) {
+      this.#dirty.add(part);
+    }
     this.#untaken.clear();
   }
 
   #renew(set: StoredSet | undefined, before: readonly Block[]): Block[] {
     // A set that became empty was replaced by another object.
     const isSame = set !== undefined && before[0]?.set === set;
-    if (!isSame) for (const block of before) this.#drop(block);
-    if (!isSame && (set === undefined || set.count < this.sizes.splitFrom || !this.isAllowed())) return [];
+    if (!isSame) {
+      for (const block of before) {
+        this.#drop(block);
+      }
+    }
+    if (!isSame && (set === undefined || set.count < this.sizes.splitFrom || !this.isAllowed())) {
+      return [];
+    }
     const blocks = isSame ? this.#renewChanged(set, before) : this.#cut(set, 0, set.count);
-    set.watch(blocks.length === 0 ? undefined : (offset) => (blockOf(blocks, offset).isChanged = true));
+    set.watch(
+      blocks.length === 0 ? undefined : (offset) => (blockOf(blocks, offset).isChanged = true),
+    );
     return blocks;
   }
 
@@ -140,7 +161,13 @@ export class ExceptionParts {
     const rows = Math.ceil((end - start) / Math.ceil((end - start) / this.sizes.rowsMax));
     for (let row = start; row < end; row += rows) {
       const until = set.offsetAt(Math.min(row + rows, end) - 1) + 1;
-      const block = { part: this.#nextPart++, from: set.offsetAt(row), until, set, isChanged: false };
+      const block = {
+        part: this.#nextPart++,
+        from: set.offsetAt(row),
+        until,
+        set,
+        isChanged: false,
+      };
       this.#byPart.set(block.part, block);
       this.#dirty.add(block.part);
       blocks.push(block);
@@ -160,8 +187,11 @@ function blockOf(blocks: readonly Block[], offset: number): Block {
   let high = blocks.length - 1;
   while (low < high) {
     const middle = (low + high + 1) >>> 1;
-    if (blocks[middle]!.from <= offset) low = middle;
-    else high = middle - 1;
+    if (blocks[middle]!.from <= offset) {
+      low = middle;
+    } else {
+      high = middle - 1;
+    }
   }
   return blocks[low]!;
 }

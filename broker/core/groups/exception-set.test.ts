@@ -10,8 +10,14 @@ const details = fc.record({
 });
 const steps = fc.array(
   fc.oneof(
-    { weight: 3, arbitrary: fc.record({ kind: fc.constant('add' as const), offset: fc.nat(60), details }) },
-    { weight: 2, arbitrary: fc.record({ kind: fc.constant('remove' as const), offset: fc.nat(60) }) },
+    {
+      weight: 3,
+      arbitrary: fc.record({ kind: fc.constant('add' as const), offset: fc.nat(60), details }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({ kind: fc.constant('remove' as const), offset: fc.nat(60) }),
+    },
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('removeFirst' as const) }) },
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('addLast' as const), details }) },
   ),
@@ -44,8 +50,11 @@ function applyAdd(set: ExceptionSet, naive: Naive, exception: Exception): void {
 
 function applyRemove(set: ExceptionSet, naive: Naive, offset: number): void {
   const expected = naive.remove(offset);
-  if (expected === undefined) assert.throws(() => set.remove(offset), /is not in the set/);
-  else assert.equal(set.remove(offset), expected);
+  if (expected === undefined) {
+    assert.throws(() => set.remove(offset), /is not in the set/);
+  } else {
+    assert.equal(set.remove(offset), expected);
+  }
 }
 
 function assertSame(set: ExceptionSet, naive: Naive): void {
@@ -65,10 +74,18 @@ test('the set behaves like a sorted array of records', () => {
       const set = new ExceptionSet();
       const naive = new Naive();
       for (const step of sequence) {
-        if (step.kind === 'add') applyAdd(set, naive, { offset: base + step.offset, ...step.details });
-        else if (step.kind === 'remove') applyRemove(set, naive, base + step.offset);
-        else if (step.kind === 'removeFirst') applyRemove(set, naive, naive.list[0]?.offset ?? base);
-        else applyAdd(set, naive, { offset: (naive.list.at(-1)?.offset ?? base) + 1, ...step.details });
+        if (step.kind === 'add') {
+          applyAdd(set, naive, { offset: base + step.offset, ...step.details });
+        } else if (step.kind === 'remove') {
+          applyRemove(set, naive, base + step.offset);
+        } else if (step.kind === 'removeFirst') {
+          applyRemove(set, naive, naive.list[0]?.offset ?? base);
+        } else {
+          applyAdd(set, naive, {
+            offset: (naive.list.at(-1)?.offset ?? base) + 1,
+            ...step.details,
+          });
+        }
         assertSame(set, naive);
       }
     }),
@@ -76,15 +93,23 @@ test('the set behaves like a sorted array of records', () => {
 });
 
 test('bulk additions and removals equal single ones', () => {
-  const offsets = fc.uniqueArray(fc.nat(60), { maxLength: 40 }).map((some) => some.sort((a, b) => a - b));
+  const offsets = fc
+    .uniqueArray(fc.nat(60), { maxLength: 40 })
+    .map((some) => some.sort((a, b) => a - b));
   fc.assert(
     fc.property(offsets, offsets, offsets, details, (first, more, removed, value) => {
       const set = new ExceptionSet();
       const naive = new Naive();
-      for (const offset of first) applyAdd(set, naive, { offset, ...value });
-      const added = more.filter((offset) => !first.includes(offset)).map((offset) => ({ offset, ...value }));
+      for (const offset of first) {
+        applyAdd(set, naive, { offset, ...value });
+      }
+      const added = more
+        .filter((offset) => !first.includes(offset))
+        .map((offset) => ({ offset, ...value }));
       set.addAll(added);
-      for (const exception of added) naive.add(exception);
+      for (const exception of added) {
+        naive.add(exception);
+      }
       assertSame(set, naive);
       const there = removed.filter((offset) => set.has(offset));
       assert.equal(
@@ -100,7 +125,9 @@ test('look-ups by offset and by place agree with the array', () => {
   fc.assert(
     fc.property(fc.uniqueArray(fc.nat(100), { maxLength: 60 }), (offsets) => {
       const set = new ExceptionSet();
-      for (const offset of offsets) set.add(offset, { attempts: 1, size: offset, at: offset * 2 });
+      for (const offset of offsets) {
+        set.add(offset, { attempts: 1, size: offset, at: offset * 2 });
+      }
       const sorted = [...offsets].sort((a, b) => a - b);
       sorted.forEach((offset, index) => {
         assert.is(set.offsetAt(index), offset);
@@ -126,8 +153,12 @@ test('encoding and decoding gives an equal set, whatever the order of insertion'
     fc.property(fc.uniqueArray(fc.maxSafeNat(), { maxLength: 40 }), details, (offsets, value) => {
       const set = new ExceptionSet();
       const reversed = new ExceptionSet();
-      for (const offset of offsets) set.add(offset, value);
-      for (const offset of offsets.toReversed()) reversed.add(offset, value);
+      for (const offset of offsets) {
+        set.add(offset, value);
+      }
+      for (const offset of offsets.toReversed()) {
+        reversed.add(offset, value);
+      }
       const decoded = ExceptionSet.decode(set.encode());
       assert.equal([...decoded], [...set]);
       assert.is(decoded.bytes, set.bytes);
@@ -149,7 +180,9 @@ test('a window that moves through a million offsets stays small', () => {
   const set = new ExceptionSet();
   for (let offset = 0; offset < 1_000_000; offset++) {
     set.add(offset, { attempts: 1, size: 1, at: 0 });
-    if (offset >= 100) set.remove(offset - 100);
+    if (offset >= 100) {
+      set.remove(offset - 100);
+    }
   }
   assert.is(set.count, 100);
   assert.is(set.firstOffset(), 999_900);

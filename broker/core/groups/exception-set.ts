@@ -9,8 +9,8 @@ export interface ExceptionDetails {
   /** Bytes of the message. */
   readonly size: number;
   /**
-   * A scheduled message's due date in ms, the offset of the entry with the reason of a failure, or the offset of the
-   * entry that made a postponed message ready. Otherwise 0.
+   * A scheduled message's due date in ms, the offset of the entry with the reason of a failure, or
+   * the offset of the entry that made a postponed message ready. Otherwise 0.
    */
   readonly at: number;
   /** Whether a message is scheduled because it was postponed. */
@@ -21,11 +21,24 @@ export interface Exception extends ExceptionDetails {
   readonly offset: number;
 }
 
-type Columns = readonly [offset: Float64Array, attempts: Uint16Array, size: Uint32Array, at: Float64Array];
+type Columns = readonly [
+  offset: Float64Array,
+  attempts: Uint16Array,
+  size: Uint32Array,
+  at: Float64Array,
+];
 
-const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array(0), new Float64Array(0)];
+const EMPTY: Columns = [
+  new Float64Array(0),
+  new Uint16Array(0),
+  new Uint32Array(0),
+  new Float64Array(0),
+];
 
-/** The bit that marks a postponed message in the column of attempts, so that the mark takes no memory. */
+/**
+ * The bit that marks a postponed message in the column of attempts, so that the mark takes no
+ * memory.
+ */
 const postponedBit = 0x8000;
 
 /** The requeued, scheduled or dead messages of a group, sorted by offset. Each takes 22 bytes. */
@@ -40,7 +53,10 @@ export class ExceptionSet extends PackedRows<Columns> {
     super(EMPTY);
   }
 
-  /** Reports the offset of each message that is added or removed from now on. It replaces an earlier listener. */
+  /**
+   * Reports the offset of each message that is added or removed from now on. It replaces an earlier
+   * listener.
+   */
   watch(onChange: ((offset: number) => void) | undefined): void {
     this.#onChange = onChange;
   }
@@ -51,10 +67,16 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.#set(index, offset, details);
   }
 
-  /** Inserts requeued, scheduled or dead messages ("exceptions") into this sorted set. Their offsets must ascend. */
+  /**
+   * Inserts requeued, scheduled or dead messages ("exceptions") into this sorted set. Their offsets
+   * must ascend.
+   */
   addAll(exceptions: readonly Exception[]): void {
     const places = exceptions.map((exception, i) => {
-      assert(i === 0 || exception.offset > exceptions[i - 1]!.offset, 'exceptions that do not ascend');
+      assert(
+        i === 0 || exception.offset > exceptions[i - 1]!.offset,
+        'exceptions that do not ascend',
+      );
       return this.#placeOf(exception.offset, exception);
     });
     this.insertEach(places);
@@ -63,7 +85,10 @@ export class ExceptionSet extends PackedRows<Columns> {
     });
   }
 
-  /** Removes a requeued, scheduled or dead message from this set, which must contain it, and returns it. */
+  /**
+   * Removes a requeued, scheduled or dead message from this set, which must contain it, and returns
+   * it.
+   */
   remove(offset: number): Exception {
     const index = this.indexFrom(offset);
     assert(this.isAt(index, offset), `offset ${offset} is not in the set`);
@@ -73,7 +98,10 @@ export class ExceptionSet extends PackedRows<Columns> {
     return removed;
   }
 
-  /** Removes and returns requeued, scheduled or dead messages. The offsets must ascend and be in this set. */
+  /**
+   * Removes and returns requeued, scheduled or dead messages. The offsets must ascend and be in
+   * this set.
+   */
   removeAll(offsets: readonly number[]): Exception[] {
     const places = offsets.map((offset) => this.indexFrom(offset));
     const removed = places.map((place, i) => {
@@ -81,13 +109,17 @@ export class ExceptionSet extends PackedRows<Columns> {
       return this.at(place);
     });
     this.removeEach(places);
-    for (const exception of removed) this.#uncount(exception);
+    for (const exception of removed) {
+      this.#uncount(exception);
+    }
     return removed;
   }
 
   #uncount({ offset, size, isPostponed }: Exception): void {
     this.bytes -= size;
-    if (isPostponed) this.postponed -= 1;
+    if (isPostponed) {
+      this.postponed -= 1;
+    }
     this.#onChange?.(offset);
   }
 
@@ -100,12 +132,19 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.isAt(this.indexFrom(offset), offset);
   }
 
-  /** The requeued, scheduled or dead message at this position in the set, which is sorted by offset. */
+  /**
+   * The requeued, scheduled or dead message at this position in the set, which is sorted by offset.
+   */
   at(index: number): Exception {
     const row = this.head + index;
     assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
     const [offset, attempts, size, at] = this.columns;
-    const exception = { offset: offset[row]!, attempts: attempts[row]! % postponedBit, size: size[row]!, at: at[row]! };
+    const exception = {
+      offset: offset[row]!,
+      attempts: attempts[row]! % postponedBit,
+      size: size[row]!,
+      at: at[row]!,
+    };
     return attempts[row]! >= postponedBit ? { ...exception, isPostponed: true } : exception;
   }
 
@@ -116,7 +155,9 @@ export class ExceptionSet extends PackedRows<Columns> {
     const end = this.head + this.count;
     const offsets: number[] = [];
     for (let row = this.head + this.indexFrom(from); row < end && offsets.length < wanted; row++) {
-      if (attempts[row]! >= postponedBit) offsets.push(offset[row]!);
+      if (attempts[row]! >= postponedBit) {
+        offsets.push(offset[row]!);
+      }
     }
     return offsets;
   }
@@ -126,11 +167,18 @@ export class ExceptionSet extends PackedRows<Columns> {
     const at = this.columns[3];
     const end = this.head + this.count;
     let newest = end - 1;
-    for (let row = this.head; row < end; row++) if (at[row]! > at[newest]!) newest = row;
+    for (let row = this.head; row < end; row++) {
+      if (at[row]! > at[newest]!) {
+        newest = row;
+      }
+    }
     return this.at(newest - this.head);
   }
 
-  /** The offsets of up to `max` messages with the lowest entries `at`, in the order of these entries. */
+  /**
+   * The offsets of up to `max` messages with the lowest entries `at`, in the order of these
+   * entries.
+   */
   earliest(max: number): Float64Array {
     const ats = this.columns[3].subarray(this.head, this.head + this.count);
     const indexes = new Uint32Array(this.count).map((_, index) => index);
@@ -149,10 +197,15 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.columns[0].slice(this.head, this.head + this.count);
   }
 
-  /** A copy of the rows at the indices [from, to), only for encoding. Copying is much faster than encoding. */
+  /**
+   * A copy of the rows at the indices [from, to), only for encoding. Copying is much faster than
+   * encoding.
+   */
   copyOfRows(from: number, to: number): Pick<ExceptionSet, 'encode'> {
     const copy = new ExceptionSet();
-    copy.columns = this.columns.map((column) => column.slice(this.head + from, this.head + to)) as unknown as Columns;
+    copy.columns = this.columns.map((column) =>
+      column.slice(this.head + from, this.head + to),
+    ) as unknown as Columns;
     copy.count = to - from;
     return copy;
   }
@@ -161,9 +214,14 @@ export class ExceptionSet extends PackedRows<Columns> {
     return this.count === 0 ? undefined : this.columns[0][this.head]!;
   }
 
-  /** Iterates over this set's requeued, scheduled or dead messages by offset. The set must not change meanwhile. */
+  /**
+   * Iterates over this set's requeued, scheduled or dead messages by offset. The set must not
+   * change meanwhile.
+   */
   *[Symbol.iterator](): Generator<Exception> {
-    for (let index = 0; index < this.count; index++) yield this.at(index);
+    for (let index = 0; index < this.count; index++) {
+      yield this.at(index);
+    }
   }
 
   /** Decodes a set from one or more encoded ranges of its rows. */
@@ -176,14 +234,20 @@ export class ExceptionSet extends PackedRows<Columns> {
         offset += reader.read();
         const marked = reader.read();
         const isPostponed = marked >= postponedBit;
-        set.add(offset, { attempts: marked % postponedBit, size: reader.read(), at: reader.read(), isPostponed });
+        set.add(offset, {
+          attempts: marked % postponedBit,
+          size: reader.read(),
+          at: reader.read(),
+          isPostponed,
+        });
       }
     }
     return set;
   }
 
   /**
-   * The index at which to insert a message into this sorted set. Asserts that it is new and its fields are in range.
+   * The index at which to insert a message into this sorted set. Asserts that it is new and its
+   * fields are in range.
    */
   #placeOf(offset: number, { attempts, size, at }: ExceptionDetails): number {
     assert(Number.isSafeInteger(offset) && offset >= 0, `no offset: ${offset}`);
@@ -204,7 +268,9 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.columns[2][row] = size;
     this.columns[3][row] = at;
     this.bytes += size;
-    if (isPostponed) this.postponed += 1;
+    if (isPostponed) {
+      this.postponed += 1;
+    }
     this.#onChange?.(offset);
   }
 }

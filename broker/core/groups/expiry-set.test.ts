@@ -3,7 +3,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 
-const row = fc.record({ offset: fc.nat(40), gap: fc.nat(3), size: fc.nat(9), at: fc.integer({ min: 1, max: 20 }) });
+const row = fc.record({
+  offset: fc.nat(40),
+  gap: fc.nat(3),
+  size: fc.nat(9),
+  at: fc.integer({ min: 1, max: 20 }),
+});
 const steps = fc.array(
   fc.oneof(
     {
@@ -20,12 +25,18 @@ const steps = fc.array(
 
 const byOffset = (a: ExpiringMessage, b: ExpiringMessage) => a.offset - b.offset;
 
-function assertDue(set: ExpirySet, list: readonly ExpiringMessage[], { now, max }: { now: number; max: number }): void {
+function assertDue(
+  set: ExpirySet,
+  list: readonly ExpiringMessage[],
+  { now, max }: { now: number; max: number },
+): void {
   const isFree = (offset: number) => offset % 3 !== 0;
   const due = list.filter(({ at, offset }) => at <= now && isFree(offset)).sort(byOffset);
   assert.equal(set.due(now, max, isFree), due.slice(0, max));
   const looksAtAll = due.length < max;
-  if (looksAtAll) assert.is(set.nextAt, Math.min(...list.map(({ at }) => at)));
+  if (looksAtAll) {
+    assert.is(set.nextAt, Math.min(...list.map(({ at }) => at)));
+  }
 }
 
 test('the set agrees with a plain list about its members and which are due', () => {
@@ -35,12 +46,16 @@ test('the set agrees with a plain list about its members and which are due', () 
       let list: ExpiringMessage[] = [];
       for (const step of sequence) {
         if ('add' in step) {
-          if (list.some(({ offset }) => offset === step.add.offset)) continue;
+          if (list.some(({ offset }) => offset === step.add.offset)) {
+            continue;
+          }
           set.add(step.add);
           list.push(step.add);
         } else if ('remove' in step) {
           set.remove(step.remove, step.remove + step.length);
-          list = list.filter(({ offset }) => offset < step.remove || offset >= step.remove + step.length);
+          list = list.filter(
+            ({ offset }) => offset < step.remove || offset >= step.remove + step.length,
+          );
         } else {
           assertDue(set, list, step);
         }

@@ -2,7 +2,9 @@ import { assert } from '../assert.ts';
 import { PackedRows } from '../packed/packed-rows.ts';
 import { VarintReader } from '../packed/varint.ts';
 
-/** A message with its own expiry time. It has all data needed to expire it without reading the log. */
+/**
+ * A message with its own expiry time. It has all data needed to expire it without reading the log.
+ */
 export interface ExpiringMessage {
   readonly offset: number;
   /** The offset after the previous message of the same group. */
@@ -12,11 +14,23 @@ export interface ExpiringMessage {
   readonly at: number;
 }
 
-type Columns = readonly [offset: Float64Array, gap: Uint32Array, size: Uint32Array, at: Float64Array];
+type Columns = readonly [
+  offset: Float64Array,
+  gap: Uint32Array,
+  size: Uint32Array,
+  at: Float64Array,
+];
 
-const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0), new Uint32Array(0), new Float64Array(0)];
+const EMPTY: Columns = [
+  new Float64Array(0),
+  new Uint32Array(0),
+  new Uint32Array(0),
+  new Float64Array(0),
+];
 
-/** The messages of a group that have their own expiry time, sorted by offset. Each takes 24 bytes. */
+/**
+ * The messages of a group that have their own expiry time, sorted by offset. Each takes 24 bytes.
+ */
 export class ExpirySet extends PackedRows<Columns> {
   /** No tracked message expires before this time. */
   #nextAt = Number.POSITIVE_INFINITY;
@@ -39,7 +53,9 @@ export class ExpirySet extends PackedRows<Columns> {
     this.columns[1][row] = Math.min(offset - from, 0xffffffff);
     this.columns[2][row] = size;
     this.columns[3][row] = at;
-    if (at < this.#nextAt || this.count === 1) this.#nextAt = at;
+    if (at < this.#nextAt || this.count === 1) {
+      this.#nextAt = at;
+    }
   }
 
   /** Forgets the expiry times of the messages at offsets [from, to). */
@@ -53,17 +69,24 @@ export class ExpirySet extends PackedRows<Columns> {
   }
 
   /**
-   * Lists up to `max` expired messages by offset. `isFree` filters out ones that must stay, such as leased messages.
+   * Lists up to `max` expired messages by offset. `isFree` filters out ones that must stay, such as
+   * leased messages.
    */
   due(now: number, max: number, isFree: (offset: number) => boolean): ExpiringMessage[] {
     const due: ExpiringMessage[] = [];
     const ats = this.columns[3];
     let nextAt = Number.POSITIVE_INFINITY;
     for (let index = 0; index < this.count; index++) {
-      if (due.length >= max) return due;
+      if (due.length >= max) {
+        return due;
+      }
       const at = ats[this.head + index]!;
-      if (at < nextAt) nextAt = at;
-      if (at <= now && isFree(this.columns[0][this.head + index]!)) due.push(this.#at(index));
+      if (at < nextAt) {
+        nextAt = at;
+      }
+      if (at <= now && isFree(this.columns[0][this.head + index]!)) {
+        due.push(this.#at(index));
+      }
     }
     this.#nextAt = nextAt;
     return due;

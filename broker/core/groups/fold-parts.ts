@@ -23,23 +23,46 @@ interface Parts {
   readonly packedIds: PackedDedupIds | undefined;
 }
 
-/** Encodes the part of a checkpoint that has this key, unless it is a block of exceptions. Undefined if the part is gone. */
-export function encodePart(fold: Parts, id: number, storedUntil: number, isHashed = false): Uint8Array | undefined {
+/**
+ * Encodes the part of a checkpoint that has this key, unless it is a block of exceptions. Undefined
+ * if the part is gone.
+ */
+export function encodePart(
+  fold: Parts,
+  id: number,
+  storedUntil: number,
+  isHashed = false,
+): Uint8Array | undefined {
   const group = fold.groups.get(id);
-  if (group)
-    return PartState.encode({ group: encodeGroupState(group, storedUntil, isHashed, fold.exceptionParts) }).finish();
+  if (group) {
+    return PartState.encode({
+      group: encodeGroupState(group, storedUntil, isHashed, fold.exceptionParts),
+    }).finish();
+  }
   const inbox = fold.inboxes.bySession.get(id);
-  if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
+  if (inbox !== undefined) {
+    return PartState.encode({ inbox: inbox.encode() }).finish();
+  }
   const retained = fold.retained.parts.get(id);
-  if (retained !== undefined) return PartState.encode({ retained }).finish();
+  if (retained !== undefined) {
+    return PartState.encode({ retained }).finish();
+  }
   const schedule = fold.schedules.encode(id);
-  if (schedule !== undefined) return PartState.encode({ schedule }).finish();
+  if (schedule !== undefined) {
+    return PartState.encode({ schedule }).finish();
+  }
   const order = fold.orderIndexes.encode(id);
-  if (order !== undefined) return PartState.encode({ order }).finish();
+  if (order !== undefined) {
+    return PartState.encode({ order }).finish();
+  }
   const uniqueIds = fold.uniqueIds.encode(id);
-  if (uniqueIds !== undefined) return PartState.encode({ uniqueIds }).finish();
+  if (uniqueIds !== undefined) {
+    return PartState.encode({ uniqueIds }).finish();
+  }
   const dedup = fold.packedIds?.parts.get(id)?.encode();
-  if (dedup !== undefined) return PartState.encode({ dedup }).finish();
+  if (dedup !== undefined) {
+    return PartState.encode({ dedup }).finish();
+  }
   const topic = fold.topics.get(id);
   return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
 }
@@ -58,7 +81,8 @@ export function hashParts(fold: Parts, headerHash: number): number {
     ...(fold.packedIds?.parts.keys() ?? []),
   ].sort((a, b) => a - b)) {
     const state = encodePart(fold, id, 0, true)!;
-    // The key and length are included, so that moving bytes from one part to another changes the hash.
+    // The key and length are included, so that moving bytes from one part to another changes the
+    // hash.
     hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
   }
   return hash;

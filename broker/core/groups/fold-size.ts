@@ -1,7 +1,9 @@
 /** The memory use of the partitions' delivery state, for metrics. */
 export interface FoldSize {
   groups: number;
-  /** The number of offset ranges kept for messages that were acked out of order, expired or dropped. */
+  /**
+   * The number of offset ranges kept for messages that were acked out of order, expired or dropped.
+   */
   intervals: number;
   /** The number of requeued, scheduled and dead-lettered messages. */
   exceptions: number;
@@ -9,7 +11,10 @@ export interface FoldSize {
   deadlines: number;
   /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
-  /** Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids and exceptions. */
+  /**
+   * Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids and
+   * exceptions.
+   */
   packedBytes: number;
 }
 
@@ -30,9 +35,14 @@ type MeasuredFold = {
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
-export function addFoldSize(size: FoldSize, { groups, senders, dedup, packedIds }: MeasuredFold): void {
+export function addFoldSize(
+  size: FoldSize,
+  { groups, senders, dedup, packedIds }: MeasuredFold,
+): void {
   size.groups += groups.size;
   size.senders += senders.size + (packedIds ?? dedup).size;
   size.packedBytes += senders.packedBytes + (packedIds?.memoryBytes ?? 0);
-  for (const group of groups.values()) group.addSize(size);
+  for (const group of groups.values()) {
+    group.addSize(size);
+  }
 }

@@ -1,7 +1,10 @@
 import type { IOrderBlock } from '../../../proto/log/log-messages.ts';
 import { type BlockObserver, TableBlock } from '../packed/sorted-table.ts';
 
-/** The blocks of one kind of table that a partition's groups have. A checkpoint writes only the changed ones. */
+/**
+ * The blocks of one kind of table that a partition's groups have. A checkpoint writes only the
+ * changed ones.
+ */
 export class GroupBlocks {
   /** The number of blocks ever created. It gives each block a unique key in checkpoints. */
   created = 0;
@@ -10,7 +13,10 @@ export class GroupBlocks {
   readonly #rowWidth: number;
   readonly #dirty: Set<number>;
 
-  /** Blocks get keys from `firstPart` on. The keys of changed blocks are added to `dirty`, for the next checkpoint. */
+  /**
+   * Blocks get keys from `firstPart` on. The keys of changed blocks are added to `dirty`, for the
+   * next checkpoint.
+   */
   constructor(firstPart: number, rowWidth: number, dirty: Set<number>) {
     this.#firstPart = firstPart;
     this.#rowWidth = rowWidth;
@@ -45,7 +51,9 @@ export class GroupBlocks {
       this.#dirty.add(block.part);
     };
     const removed = ({ part }: TableBlock) => {
-      if (this.parts.delete(part)) this.#dirty.add(part);
+      if (this.parts.delete(part)) {
+        this.#dirty.add(part);
+      }
     };
     return { changed, removed };
   }

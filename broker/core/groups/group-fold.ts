@@ -39,16 +39,25 @@ import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { decodePostponeRule } from './postpone-rule.ts';
 
 /**
- * The version of the rules that compute state from the log. Raise it when they change. A log entry must switch the new
- * version on, never a restart.
+ * The version of the rules that compute state from the log. Raise it when they change. A log entry
+ * must switch the new version on, never a restart.
  */
 const foldVersion = 1;
 
-/** A data partition's state, computed from its committed entries: queues, subscriptions, topics and producers. */
+/**
+ * A data partition's state, computed from its committed entries: queues, subscriptions, topics and
+ * producers.
+ */
 export class GroupFold implements Fold {
-  /** Queues and subscriptions by id. Invariant: the sets of groups below hold only members of this map. */
+  /**
+   * Queues and subscriptions by id. Invariant: the sets of groups below hold only members of this
+   * map.
+   */
   readonly groups = new Map<number, DeliveryGroup>();
-  /** Topics by id. Invariant: no topic has the id of a group, so a message's `stream` names one of the two. */
+  /**
+   * Topics by id. Invariant: no topic has the id of a group, so a message's `stream` names one of
+   * the two.
+   */
   readonly topics = new Map<number, TopicStream>();
   /** Subscriptions that start in the past and are still getting their earlier messages. */
   readonly filling = new Set<DeliveryGroup>();
@@ -62,9 +71,15 @@ export class GroupFold implements Fold {
   readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
-  /** The offset of the newest entry that says that dead letters moved, or were sent again. 0 if there is none. */
+  /**
+   * The offset of the newest entry that says that dead letters moved, or were sent again. 0 if
+   * there is none.
+   */
   lastMove = 0;
-  /** The names of the groups that an entry has contradicted since this fold was loaded (miscounts.ts). */
+  /**
+   * The names of the groups that an entry has contradicted since this fold was loaded
+   * (miscounts.ts).
+   */
   readonly miscounted = new Set<string>();
   readonly senders = new SenderTables();
   readonly dedup = new DedupTable(limits.dedupIdsMax);
@@ -79,8 +94,8 @@ export class GroupFold implements Fold {
   /** The partition has applied all its catalog changes up to and including this catalog offset. */
   catalogApplied = 0;
   /**
-   * Ids of queues, topics and subscriptions deleted by an unfinished batch of catalog changes. They stop a new leader
-   * with an older catalog from creating them again.
+   * Ids of queues, topics and subscriptions deleted by an unfinished batch of catalog changes. They
+   * stop a new leader with an older catalog from creating them again.
    */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
@@ -95,45 +110,87 @@ export class GroupFold implements Fold {
 
   // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first
   apply(offset: number, entry: IEntry): void {
-    if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
-    else if (entry.settled || entry.returned) this.#settle(offset, entry);
-    else if (entry.due) this.#group(entry.due.group).due(entry.due.offsets ?? [], offset);
-    else if (entry.postponed) this.#group(entry.postponed.group).postpone(entry.postponed, offset);
-    else if (entry.postponeRule) this.#setPostponeRule(offset, entry);
-    else if (entry.redriven) this.#redrive(offset, entry.redriven, entry.timestamp ?? 0);
-    else if (entry.purged) this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
-    else if (entry.groupDefined) this.#define(offset, entry.groupDefined);
-    else if (entry.groupRemoved) this.#remove(entry.groupRemoved);
-    else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
-    else if (entry.inboxesChanged) this.inboxes.change(entry.inboxesChanged);
-    else if (entry.filled) this.#fill(offset, entry.filled);
-    else if (entry.seekBegun || entry.sought) this.#seek(offset, entry);
-    else if (entry.topicDefined) this.#defineTopic(entry.topicDefined);
-    else if (entry.topicRemoved) this.#remove(entry.topicRemoved);
-    else if (entry.topicTrimmed) this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
-    else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
-    else if (entry.dedupRule) this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
-    else if (entry.senderRule) this.senders.applyRule(entry.senderRule);
-    else if (entry.leases) this.#handOver(entry.leases);
-    else if (entry.epochStart) this.#takeOverLeases();
-    else if (entry.inboxDefined) this.#defineInbox(entry.inboxDefined);
-    else if (entry.movedAgain) this.lastMove = offset;
-    else if (entry.runSkipped) this.schedules.ran(entry.runSkipped, offset, entry.timestamp ?? 0);
-    else if (entry.scheduleRemoved) this.#remove(entry.scheduleRemoved);
-    else if (entry.scheduleDefined) this.#defineSchedule(entry.scheduleDefined);
-    else assert(Boolean(entry.leaderConfirmed), `entry ${offset} is of a kind this program does not know`);
+    if (entry.message) {
+      this.#accept(offset, entry.message, entry.timestamp ?? 0);
+    } else if (entry.settled || entry.returned) {
+      this.#settle(offset, entry);
+    } else if (entry.due) {
+      this.#group(entry.due.group).due(entry.due.offsets ?? [], offset);
+    } else if (entry.postponed) {
+      this.#group(entry.postponed.group).postpone(entry.postponed, offset);
+    } else if (entry.postponeRule) {
+      this.#setPostponeRule(offset, entry);
+    } else if (entry.redriven) {
+      this.#redrive(offset, entry.redriven, entry.timestamp ?? 0);
+    } else if (entry.purged) {
+      this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
+    } else if (entry.groupDefined) {
+      this.#define(offset, entry.groupDefined);
+    } else if (entry.groupRemoved) {
+      this.#remove(entry.groupRemoved);
+    } else if (entry.groupSealed) {
+      this.#seal(entry.groupSealed, entry.timestamp ?? 0);
+    } else if (entry.inboxesChanged) {
+      this.inboxes.change(entry.inboxesChanged);
+    } else if (entry.filled) {
+      this.#fill(offset, entry.filled);
+    } else if (entry.seekBegun || entry.sought) {
+      this.#seek(offset, entry);
+    } else if (entry.topicDefined) {
+      this.#defineTopic(entry.topicDefined);
+    } else if (entry.topicRemoved) {
+      this.#remove(entry.topicRemoved);
+    } else if (entry.topicTrimmed) {
+      this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
+    } else if (entry.trimmed) {
+      this.#trim(entry.trimmed.below ?? 0);
+    } else if (entry.dedupRule) {
+      this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
+    } else if (entry.senderRule) {
+      this.senders.applyRule(entry.senderRule);
+    } else if (entry.leases) {
+      this.#handOver(entry.leases);
+    } else if (entry.epochStart) {
+      this.#takeOverLeases();
+    } else if (entry.inboxDefined) {
+      this.#defineInbox(entry.inboxDefined);
+    } else if (entry.movedAgain) {
+      this.lastMove = offset;
+    } else if (entry.runSkipped) {
+      this.schedules.ran(entry.runSkipped, offset, entry.timestamp ?? 0);
+    } else if (entry.scheduleRemoved) {
+      this.#remove(entry.scheduleRemoved);
+    } else if (entry.scheduleDefined) {
+      this.#defineSchedule(entry.scheduleDefined);
+    } else {
+      assert(
+        Boolean(entry.leaderConfirmed),
+        `entry ${offset} is of a kind this program does not know`,
+      );
+    }
   }
 
   #settle(offset: number, { settled, returned }: IEntry): void {
     const group = this.#group((settled ?? returned)!.group);
-    if (settled) group.settle(settled, offset);
-    else group.giveBack(returned!, offset);
-    if (settled?.moved?.length) this.lastMove = offset;
-    if (group.miscountedAt === offset) this.miscounted.add(group.definition.name);
+    if (settled) {
+      group.settle(settled, offset);
+    } else {
+      group.giveBack(returned!, offset);
+    }
+    if (settled?.moved?.length) {
+      this.lastMove = offset;
+    }
+    if (group.miscountedAt === offset) {
+      this.miscounted.add(group.definition.name);
+    }
   }
 
   #setPostponeRule(offset: number, { postponeRule: rule, timestamp }: IEntry): void {
-    this.#group(rule!.group).postponeRule = decodePostponeRule({ ...rule, offset, since: timestamp ?? 0 });
+    this.#group(rule!.group).postponeRule = decodePostponeRule({
+      ...rule,
+      offset,
+      since: timestamp ?? 0,
+    });
   }
 
   #redrive(entryOffset: number, redriven: IRedriven, timestamp: number): void {
@@ -147,7 +204,9 @@ export class GroupFold implements Fold {
 
   #applyDedupRule(rule: IDedupRule, at: number): void {
     this.packedIds ??= new PackedDedupIds(rule, this.#dirty);
-    for (const known of this.dedup.encode()) this.packedIds.record(known, at);
+    for (const known of this.dedup.encode()) {
+      this.packedIds.record(known, at);
+    }
     this.dedup.restore([]);
     this.packedIds.expire(at);
   }
@@ -162,7 +221,10 @@ export class GroupFold implements Fold {
     this.schedules.define(scheduleOf(definition));
   }
 
-  /** Whether an unknown queue, topic or subscription was deleted. If not, its definition may still arrive. */
+  /**
+   * Whether an unknown queue, topic or subscription was deleted. If not, its definition may still
+   * arrive.
+   */
   hasRemoved(id: number): boolean {
     return id <= this.catalogApplied || this.#removedEarly.has(id);
   }
@@ -170,7 +232,9 @@ export class GroupFold implements Fold {
   /** The number of ready, leased and scheduled messages in all groups of the partition. */
   get liveTotal(): number {
     let total = 0;
-    for (const group of this.groups.values()) total += group.live;
+    for (const group of this.groups.values()) {
+      total += group.live;
+    }
     return total;
   }
 
@@ -180,53 +244,82 @@ export class GroupFold implements Fold {
   }
 
   /**
-   * Whether a log entry older than the retained history is still needed. `stream` is the message's queue or topic id,
-   * or 0 for other entries. `address` is empty for a queue. Undefined if the answer needs an omitted `address`.
+   * Whether a log entry older than the retained history is still needed. `stream` is the message's
+   * queue or topic id, or 0 for other entries. `address` is empty for a queue. Undefined if the
+   * answer needs an omitted `address`.
    */
   isRetained(offset: number, stream: number, address?: string): boolean | undefined {
-    if (stream === 0) return this.garbage.isReason(offset);
+    if (stream === 0) {
+      return this.garbage.isReason(offset);
+    }
     const queue = this.groups.get(stream);
-    if (queue !== undefined) return queue.isRetained(offset);
+    if (queue !== undefined) {
+      return queue.isRetained(offset);
+    }
     const topic = this.topics.get(stream);
-    if (topic !== undefined && offset >= topic.trimmed) return true;
-    if (this.inboxes.holds(offset)) return true;
-    if (address === '' || (this.#subscriptions.isEmpty && this.retained.count(stream) === 0)) return false;
-    if (address !== undefined && this.retained.get(stream, address)?.offset === offset) return true;
+    if (topic !== undefined && offset >= topic.trimmed) {
+      return true;
+    }
+    if (this.inboxes.holds(offset)) {
+      return true;
+    }
+    if (address === '' || (this.#subscriptions.isEmpty && this.retained.count(stream) === 0)) {
+      return false;
+    }
+    if (address !== undefined && this.retained.get(stream, address)?.offset === offset) {
+      return true;
+    }
     return address === undefined ? undefined : this.#subscriptions.retains(offset, address);
   }
 
-  /** Whether the partition has a topic, a subscription or an MQTT inbox. These share their stored messages. */
+  /**
+   * Whether the partition has a topic, a subscription or an MQTT inbox. These share their stored
+   * messages.
+   */
   get sharesMessages(): boolean {
     return this.topics.size + this.inboxes.bySession.size > 0 || !this.#subscriptions.isEmpty;
   }
 
-  /** The lowest log offset that this queue, subscription or topic still needs in its message index. */
+  /**
+   * The lowest log offset that this queue, subscription or topic still needs in its message index.
+   */
   firstNeeded(id: number): number | undefined {
     return this.groups.get(id)?.cursor ?? this.topics.get(id)?.trimmed;
   }
 
   /**
-   * Returns the new blocks of the message index for a checkpoint, without offsets known to be consumed. They stay
-   * readable until `endFlush`.
+   * Returns the new blocks of the message index for a checkpoint, without offsets known to be
+   * consumed. They stay readable until `endFlush`.
    */
   beginFlush(): MatchBlock[] {
-    return this.matches.beginFlush((id) => (this.groups.get(id)?.live === 0 ? undefined : this.firstNeeded(id)));
+    return this.matches.beginFlush((id) =>
+      this.groups.get(id)?.live === 0 ? undefined : this.firstNeeded(id),
+    );
   }
 
-  /** Frees the in-memory copy of message index blocks. Call it once a checkpoint has stored them. */
+  /**
+   * Frees the in-memory copy of message index blocks. Call it once a checkpoint has stored them.
+   */
   endFlush(blocks: readonly MatchBlock[]): void {
     this.matches.endFlush(blocks.filter(({ group }) => this.firstNeeded(group) !== undefined));
   }
 
   markDirty(parts: Iterable<number>): void {
-    for (const part of parts) this.#dirty.add(part);
+    for (const part of parts) {
+      this.#dirty.add(part);
+    }
   }
 
   takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): FoldPart[] {
     this.exceptionParts.prepare(this.groups);
     const parts = [...this.#dirty].map((id) => {
       const block = this.exceptionParts.partOf(id);
-      return block ?? { group: id, state: encodePart(this, id, storedUntil.get(id) ?? this.matches.storedUntil(id)) };
+      return (
+        block ?? {
+          group: id,
+          state: encodePart(this, id, storedUntil.get(id) ?? this.matches.storedUntil(id)),
+        }
+      );
     });
     this.#dirty.clear();
     return parts;
@@ -248,23 +341,35 @@ export class GroupFold implements Fold {
     }).finish();
   }
 
-  restore(header: Uint8Array, parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>): void {
+  restore(
+    header: Uint8Array,
+    parts: Iterable<{ readonly group: number; readonly state: Uint8Array }>,
+  ): void {
     const state = GroupFoldState.decode(header);
-    assert(state.foldVersion === foldVersion, `a checkpoint of fold version ${state.foldVersion}, not ${foldVersion}`);
+    assert(
+      state.foldVersion === foldVersion,
+      `a checkpoint of fold version ${state.foldVersion}, not ${foldVersion}`,
+    );
     this.catalogApplied = state.catalogApplied;
-    for (const id of state.removedEarly) this.#removedEarly.add(id);
+    for (const id of state.removedEarly) {
+      this.#removedEarly.add(id);
+    }
     this.trimmed = state.trimmed;
     this.senders.restore(state);
     this.lastMove = state.lastMove;
     this.dedup.restore(state.dedup as KnownId[]);
-    if (state.dedupRule) this.#applyDedupRule(state.dedupRule, 0);
+    if (state.dedupRule) {
+      this.#applyDedupRule(state.dedupRule, 0);
+    }
     this.orderIndexes.created = state.orderBlocks;
     this.uniqueIds.created = state.uniqueBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
     const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
       isExceptionPart(one.group) ? 'blocks' : 'others',
     );
-    for (const part of [...blocks, ...others]) this.#restorePart(part.group, part.state);
+    for (const part of [...blocks, ...others]) {
+      this.#restorePart(part.group, part.state);
+    }
     this.exceptionParts.endRestore();
     this.orderIndexes.attach(this.groups);
     this.uniqueIds.attach(this.groups);
@@ -272,21 +377,34 @@ export class GroupFold implements Fold {
   }
 
   #restorePart(id: number, state: Uint8Array): void {
-    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds, exceptions } = PartState.decode(state);
-    if (inbox) this.inboxes.restore(id, inbox);
-    else if (retained) this.retained.restore(id, retained);
-    else if (schedule) this.schedules.restore(schedule);
-    else if (order) this.orderIndexes.restore(id, order);
-    else if (uniqueIds) this.uniqueIds.restore(id, uniqueIds);
-    else if (exceptions?.length) this.exceptionParts.restore(id, exceptions);
-    else if (dedup?.length) this.packedIds!.restorePart(id, dedup);
-    else {
+    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds, exceptions } =
+      PartState.decode(state);
+    if (inbox) {
+      this.inboxes.restore(id, inbox);
+    } else if (retained) {
+      this.retained.restore(id, retained);
+    } else if (schedule) {
+      this.schedules.restore(schedule);
+    } else if (order) {
+      this.orderIndexes.restore(id, order);
+    } else if (uniqueIds) {
+      this.uniqueIds.restore(id, uniqueIds);
+    } else if (exceptions?.length) {
+      this.exceptionParts.restore(id, exceptions);
+    } else if (dedup?.length) {
+      this.packedIds!.restorePart(id, dedup);
+    } else {
       const decoded = topic
         ? TopicStream.decode(topic)
         : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.exceptionParts);
-      if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
-      else this.#add(decoded.group);
-      if (decoded.storedUntil > 0) this.matches.setStored(id, decoded.storedUntil);
+      if ('topic' in decoded) {
+        this.topics.set(decoded.topic.id, decoded.topic);
+      } else {
+        this.#add(decoded.group);
+      }
+      if (decoded.storedUntil > 0) {
+        this.matches.setStored(id, decoded.storedUntil);
+      }
     }
   }
 
@@ -294,22 +412,33 @@ export class GroupFold implements Fold {
     return hashParts(this, hashBytes(this.header()));
   }
 
-  readonly #observerOf = ({ filter }: GroupDefinition): EndObserver => (filter ? this.garbage.shared : this.garbage);
+  readonly #observerOf = ({ filter }: GroupDefinition): EndObserver =>
+    filter ? this.garbage.shared : this.garbage;
 
   #add(group: DeliveryGroup): void {
     this.groups.set(group.id, group);
     this.#classify(group);
-    if (group.handOver.hasLeases) this.leasing.add(group);
+    if (group.handOver.hasLeases) {
+      this.leasing.add(group);
+    }
     this.#subscriptions.add(group);
   }
 
   #accept(offset: number, message: IMessage, timestamp: number): void {
     this.senders.record(offset, message);
-    if (message.replaces) this.groups.get(message.stream ?? 0)?.replace(message.replaces, offset);
-    if (message.dedupId) this.#acceptId(offset, message, timestamp);
-    if (message.retain && message.address) this.retained.retain(offset, message);
+    if (message.replaces) {
+      this.groups.get(message.stream ?? 0)?.replace(message.replaces, offset);
+    }
+    if (message.dedupId) {
+      this.#acceptId(offset, message, timestamp);
+    }
+    if (message.retain && message.address) {
+      this.retained.retain(offset, message);
+    }
     const size = messageSize(message);
-    if (message.address) this.inboxes.accept(offset, message, size);
+    if (message.address) {
+      this.inboxes.accept(offset, message, size);
+    }
     this.reached = message.address
       ? this.#acceptInTopic(offset, message, size, timestamp)
       : [this.#acceptInQueue(offset, message, timestamp)];
@@ -329,25 +458,46 @@ export class GroupFold implements Fold {
   #acceptId(offset: number, message: IMessage, timestamp: number): void {
     const queue = this.groups.get(message.stream ?? 0);
     if (queue?.definition.dedupUntil) {
-      this.uniqueIds.of(queue).add({ offset, from: queue.nextMatchFrom, size: messageSize(message) }, message);
-    } else this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
+      this.uniqueIds
+        .of(queue)
+        .add({ offset, from: queue.nextMatchFrom, size: messageSize(message) }, message);
+    } else {
+      this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
+    }
   }
 
   /** Records a message's dedup id in `table`, for the window of its queue or topic. */
-  recordDedupId(table: Pick<DedupTable, 'record'>, offset: number, { stream, dedupId }: IMessage, at: number): void {
-    const windowMs = this.groups.get(stream ?? 0)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
+  recordDedupId(
+    table: Pick<DedupTable, 'record'>,
+    offset: number,
+    { stream, dedupId }: IMessage,
+    at: number,
+  ): void {
+    const windowMs =
+      this.groups.get(stream ?? 0)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
     table.record({ stream: stream ?? 0, id: dedupId!, offset, until: at + windowMs }, at);
   }
 
   #acceptInQueue(offset: number, { stream, run }: IMessage, timestamp: number): DeliveryGroup {
-    if (run) this.schedules.ran(run, offset, timestamp);
+    if (run) {
+      this.schedules.ran(run, offset, timestamp);
+    }
     const group = this.groups.get(stream ?? 0);
-    return group ?? fail(`message ${offset} is for queue ${stream}, which this partition does not have`);
+    return (
+      group ?? fail(`message ${offset} is for queue ${stream}, which this partition does not have`)
+    );
   }
 
-  #acceptInTopic(offset: number, { stream, address }: IMessage, size: number, timestamp: number): DeliveryGroup[] {
+  #acceptInTopic(
+    offset: number,
+    { stream, address }: IMessage,
+    size: number,
+    timestamp: number,
+  ): DeliveryGroup[] {
     const topic = this.topics.get(stream ?? 0);
-    if (topic === undefined) fail(`message ${offset} is for topic ${stream}, which this partition does not have`);
+    if (topic === undefined) {
+      fail(`message ${offset} is for topic ${stream}, which this partition does not have`);
+    }
     this.#dirty.add(topic.id);
     this.matches.add(topic.id, topic.nextMatchFrom, offset);
     topic.accept(offset, size, timestamp);
@@ -372,20 +522,30 @@ export class GroupFold implements Fold {
     for (const group of this.leasing) {
       this.#dirty.add(group.id);
       group.handOver.adopt();
-      if (!group.handOver.hasLeases) this.leasing.delete(group);
+      if (!group.handOver.hasLeases) {
+        this.leasing.delete(group);
+      }
     }
   }
 
   #purge(id: number | null | undefined, scope: number): void {
     const group = this.#group(id);
-    if (scope !== PurgeScope.PURGE_DEAD) group.purgeWaiting();
+    if (scope !== PurgeScope.PURGE_DEAD) {
+      group.purgeWaiting();
+    }
     this.#classify(group);
-    if (scope !== PurgeScope.PURGE_WAITING) group.purgeDead();
+    if (scope !== PurgeScope.PURGE_WAITING) {
+      group.purgeDead();
+    }
   }
 
   #applied(upTo: number | null | undefined): void {
     this.catalogApplied = Math.max(this.catalogApplied, upTo ?? 0);
-    for (const id of this.#removedEarly) if (id <= this.catalogApplied) this.#removedEarly.delete(id);
+    for (const id of this.#removedEarly) {
+      if (id <= this.catalogApplied) {
+        this.#removedEarly.delete(id);
+      }
+    }
   }
 
   #define(offset: number, defined: IGroupDefined): void {
@@ -417,9 +577,13 @@ export class GroupFold implements Fold {
     this.#classify(group);
   }
 
-  /** Updates the sets of groups that are backfilling, seeking, closed for deletion or moving dead letters. */
+  /**
+   * Updates the sets of groups that are backfilling, seeking, closed for deletion or moving dead
+   * letters.
+   */
   #classify(group: DeliveryGroup): void {
-    const include = (set: Set<DeliveryGroup>, isMember: boolean) => (isMember ? set.add(group) : set.delete(group));
+    const include = (set: Set<DeliveryGroup>, isMember: boolean) =>
+      isMember ? set.add(group) : set.delete(group);
     include(this.filling, group.fillFrom !== undefined);
     include(this.seeking, group.seek !== undefined);
     include(this.sealed, group.seal !== undefined);
@@ -438,16 +602,23 @@ export class GroupFold implements Fold {
       group.accept(match, size ?? 0, dueAt ?? 0, message, publishedAt ?? 0);
     }
     group.fillFrom = done ? undefined : (until ?? 0);
-    if (!done) return;
+    if (!done) {
+      return;
+    }
     group.start = Math.min(group.start, offset + 1);
     this.filling.delete(group);
   }
 
   #seek(offset: number, { seekBegun, sought }: IEntry): void {
     const group = this.#group(seekBegun?.group ?? sought?.group);
-    if (seekBegun) beginSeek(group, seekBegun, offset);
-    else advanceSeek(group, sought!, offset);
-    for (const message of sought?.again ?? []) this.orderIndexes.add(group, message, message.offset ?? 0, true);
+    if (seekBegun) {
+      beginSeek(group, seekBegun, offset);
+    } else {
+      advanceSeek(group, sought!, offset);
+    }
+    for (const message of sought?.again ?? []) {
+      this.orderIndexes.add(group, message, message.offset ?? 0, true);
+    }
     this.#classify(group);
   }
 
@@ -455,8 +626,11 @@ export class GroupFold implements Fold {
     const definition = decodeTopicDefinition(defined);
     this.#applied(defined.catalogApplied);
     const known = this.topics.get(definition.id);
-    if (known !== undefined) known.define(definition);
-    else this.topics.set(definition.id, new TopicStream(definition));
+    if (known !== undefined) {
+      known.define(definition);
+    } else {
+      this.topics.set(definition.id, new TopicStream(definition));
+    }
     this.#dirty.add(definition.id);
   }
 
@@ -467,25 +641,38 @@ export class GroupFold implements Fold {
     assert(topic !== undefined, `topic ${id} is trimmed, which this partition does not have`);
     this.garbage.sharedRangeEnded(topic.trimmed, below);
     topic.trim(below);
-    if (trimmed.clearsRetained) this.retained.clear(id);
-    else this.retained.expire(id, timestamp);
+    if (trimmed.clearsRetained) {
+      this.retained.clear(id);
+    } else {
+      this.retained.expire(id, timestamp);
+    }
     this.#dirty.add(id);
   }
 
-  /** Removes a queue, subscription, topic or schedule from the partition's state. They share one id space. */
+  /**
+   * Removes a queue, subscription, topic or schedule from the partition's state. They share one id
+   * space.
+   */
   #remove({ id: removed, catalogApplied }: IGroupRemoved): void {
     const id = removed ?? 0;
     this.#applied(catalogApplied);
-    if (id > this.catalogApplied) this.#removedEarly.add(id);
+    if (id > this.catalogApplied) {
+      this.#removedEarly.add(id);
+    }
     this.schedules.remove(id);
     const group = this.groups.get(id);
     const topic = this.topics.get(id);
     if (group !== undefined) {
       group.end();
       this.#subscriptions.remove(group);
-      for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) set.delete(group);
-    } else if (topic !== undefined) this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
-    else return;
+      for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) {
+        set.delete(group);
+      }
+    } else if (topic !== undefined) {
+      this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
+    } else {
+      return;
+    }
     this.garbage.removed({ group: id, hasRows: group?.isSubscription === false });
     (group ? this.groups : this.topics).delete(id);
     this.matches.remove(id);
@@ -497,7 +684,9 @@ export class GroupFold implements Fold {
     assert(below >= this.trimmed, `history trimmed below ${below} after ${this.trimmed}`);
     this.trimmed = below;
     for (const group of this.groups.values()) {
-      if (group.ended.isEmpty) continue;
+      if (group.ended.isEmpty) {
+        continue;
+      }
       group.trim(below);
       this.#dirty.add(group.id);
     }
@@ -507,6 +696,8 @@ export class GroupFold implements Fold {
 /** The size of a message for limits and statistics: payload, key and headers. */
 export function messageSize(message: IMessage): number {
   let size = (message.payload?.length ?? 0) + (message.key?.length ?? 0);
-  for (const header of message.headers ?? []) size += (header.name?.length ?? 0) + (header.value?.length ?? 0);
+  for (const header of message.headers ?? []) {
+    size += (header.name?.length ?? 0) + (header.value?.length ?? 0);
+  }
   return size;
 }

@@ -1,10 +1,19 @@
 import type { ILeaseState, ILeases } from '../../../proto/log/log-messages.ts';
 
-/** The leases and recent deliveries of one group, as a leader logs them before a planned leader change. */
+/**
+ * The leases and recent deliveries of one group, as a leader logs them before a planned leader
+ * change.
+ */
 export class GroupHandOver {
-  /** Leases that the current leader logged for its successor. Some may have been acked or have expired since. */
+  /**
+   * Leases that the current leader logged for its successor. Some may have been acked or have
+   * expired since.
+   */
   handedOver: readonly ILeaseState[] = [];
-  /** Leases that the previous leader logged, so that consumers keep their messages under the current one. */
+  /**
+   * Leases that the previous leader logged, so that consumers keep their messages under the current
+   * one.
+   */
   adopted: readonly ILeaseState[] = [];
   /** The rate limit's window: flat pairs of time and delivery count. */
   recentDeliveries: readonly number[] = [];
@@ -14,13 +23,15 @@ export class GroupHandOver {
   }
 
   record({ leases, isFirst, recentDeliveries }: ILeases): void {
-    if (recentDeliveries?.length) this.recentDeliveries = recentDeliveries;
+    if (recentDeliveries?.length) {
+      this.recentDeliveries = recentDeliveries;
+    }
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }
 
   /**
-   * Gives a new leader the leases that its predecessor logged. The leases of a stop also stay for the next leader: while
-   * a whole cluster stops or starts, it elects leaders that never serve.
+   * Gives a new leader the leases that its predecessor logged. The leases of a stop also stay for
+   * the next leader: while a whole cluster stops or starts, it elects leaders that never serve.
    */
   adopt(): void {
     this.adopted = this.handedOver;

@@ -1,6 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IGroupOptions } from '../../../proto/log/log-messages.ts';
-import { decodeOptions, groupOptions, type OptionValues, withDefaults } from '../../../proto/options.ts';
+import {
+  decodeOptions,
+  groupOptions,
+  type OptionValues,
+  withDefaults,
+} from '../../../proto/options.ts';
 
 const {
   expiredTo: _expiredTo,
@@ -9,7 +14,12 @@ const {
   labels: _labels,
   ...others
 } = groupOptions;
-const { webhook: _url, webhookSecret: _secret, webhookConcurrency: _concurrency, ...storedByName } = others;
+const {
+  webhook: _url,
+  webhookSecret: _secret,
+  webhookConcurrency: _concurrency,
+  ...storedByName
+} = others;
 
 /** The target to which `broker/webhooks/` pushes the messages. The core only stores it. */
 export interface Webhook {
@@ -31,7 +41,10 @@ export const concurrencyOf = (webhook: Webhook | undefined): number =>
 export interface GroupOptions extends OptionValues<typeof storedByName> {
   /** Whether expired messages become dead letters instead of being deleted. */
   readonly deadOnExpiry: boolean;
-  /** Whether a full queue drops its oldest messages instead of refusing new ones. Subscriptions always drop. */
+  /**
+   * Whether a full queue drops its oldest messages instead of refusing new ones. Subscriptions
+   * always drop.
+   */
   readonly dropOldest: boolean;
   /** Delivery is paused. Existing leases can still be settled. */
   readonly paused: boolean;
@@ -45,8 +58,15 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
 
 export function decodeGroupOptions(options: IGroupOptions | null | undefined): GroupOptions {
   const { url, secret, concurrency, setBy, token } = options?.webhook ?? {};
-  const headers = options?.webhook?.headers?.map(({ name, value }) => ({ name: name!, value: value! }));
-  const ifSet = { ...(concurrency && { concurrency }), ...(setBy && { setBy }), ...(token && { token }) };
+  const headers = options?.webhook?.headers?.map(({ name, value }) => ({
+    name: name!,
+    value: value!,
+  }));
+  const ifSet = {
+    ...(concurrency && { concurrency }),
+    ...(setBy && { setBy }),
+    ...(token && { token }),
+  };
   return {
     ...decodeOptions(storedByName, options),
     deadOnExpiry: options?.deadOnExpiry ?? false,

@@ -1,10 +1,21 @@
 import { limits } from '../../../proto/limits.ts';
-import { type ISeekBegun, type ISettled, type ISought, Outcome } from '../../../proto/log/log-messages.ts';
+import {
+  type ISeekBegun,
+  type ISettled,
+  type ISought,
+  Outcome,
+} from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 
-/** Starts moving a subscription to another position. A seek to the end of the log finishes at once. */
-export function beginSeek(group: DeliveryGroup, { from, time }: ISeekBegun, entryOffset: number): void {
+/**
+ * Starts moving a subscription to another position. A seek to the end of the log finishes at once.
+ */
+export function beginSeek(
+  group: DeliveryGroup,
+  { from, time }: ISeekBegun,
+  entryOffset: number,
+): void {
   const begin = from ?? 0;
   group.movedAt = entryOffset;
   group.handOver.withdrawAll();
@@ -12,26 +23,42 @@ export function beginSeek(group: DeliveryGroup, { from, time }: ISeekBegun, entr
     group.dropWaiting(Outcome.DROPPED_SEEK);
     return;
   }
-  const firsts = [group.returned.firstOffset(), group.scheduled.firstOffset(), group.live > 0 ? group.cursor : begin];
+  const firsts = [
+    group.returned.firstOffset(),
+    group.scheduled.firstOffset(),
+    group.live > 0 ? group.cursor : begin,
+  ];
   const next = Math.min(begin, ...firsts.filter((first) => first !== undefined));
   group.seek = { from: begin, time: time ?? 0, next, until: entryOffset };
 }
 
-/** Applies one batch of a seek: drops the skipped messages and requeues the ones to deliver again. */
+/**
+ * Applies one batch of a seek: drops the skipped messages and requeues the ones to deliver again.
+ */
 export function advanceSeek(group: DeliveryGroup, batch: ISought, entryOffset: number): void {
   assert(group.seek !== undefined, `subscription ${group.id} is not being moved`);
   const { intervals, exceptions, count, bytes } = batch;
   const outcome = Outcome.DROPPED_SEEK;
-  if (count) group.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
-  for (const message of batch.again ?? []) group.acceptAgain(message);
-  // A seek by time becomes a seek by offset once its first message is found. `batch.from` is that offset + 1.
+  if (count) {
+    group.settle({ intervals, exceptions, count, bytes, outcome } as ISettled, entryOffset);
+  }
+  for (const message of batch.again ?? []) {
+    group.acceptAgain(message);
+  }
+  // A seek by time becomes a seek by offset once its first message is found. `batch.from` is that
+  // offset + 1.
   const found = batch.from ? { from: batch.from - 1, time: 0 } : {};
   group.seek = batch.done ? undefined : { ...group.seek, ...found, next: batch.until ?? 0 };
 }
 
-/** Whether a seek has requeued so many messages that it must wait for consumers to ack some. This bounds memory. */
+/**
+ * Whether a seek has requeued so many messages that it must wait for consumers to ack some. This
+ * bounds memory.
+ */
 export function isSeekStalled({ seek, returned, index }: DeliveryGroup): boolean {
   // Only messages that the seek has processed count, since consumers cannot receive the others.
-  if (seek === undefined || returned.indexFrom(seek.next) < limits.returnedMax / 2) return false;
+  if (seek === undefined || returned.indexFrom(seek.next) < limits.returnedMax / 2) {
+    return false;
+  }
   return !index?.waitsForSeek(returned, seek.next);
 }

@@ -9,8 +9,8 @@ export const exceptionKinds = ['returned', 'scheduled', 'retrying', 'dead'] as c
 export type ExceptionKind = (typeof exceptionKinds)[number];
 
 /**
- * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and expiry times. Each set
- * exists only while it has members, so an idle queue stays small.
+ * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and
+ * expiry times. Each set exists only while it has members, so an idle queue stays small.
  */
 export class GroupSets {
   returned: ExceptionSet | undefined;
@@ -20,25 +20,35 @@ export class GroupSets {
   ended: EndedIntervals | undefined;
   expiries: Lifetimes | undefined;
 
-  /** Adds a message. `failedAt` is the offset of the entry that returned it, if a delivery failed. */
+  /**
+   * Adds a message. `failedAt` is the offset of the entry that returned it, if a delivery failed.
+   */
   add(kind: ExceptionKind, offset: number, details: ExceptionDetails, failedAt?: number): void {
     this[kind] ??= new ExceptionSet();
     this[kind].add(offset, details);
-    if (kind === 'scheduled' && failedAt) this.add('retrying', offset, { ...details, at: failedAt });
+    if (kind === 'scheduled' && failedAt) {
+      this.add('retrying', offset, { ...details, at: failedAt });
+    }
   }
 
   remove(kind: ExceptionKind, offset: number): Exception {
     const set = this[kind];
     assert(set !== undefined, `offset ${offset} is not ${kind}`);
     const removed = set.remove(offset);
-    if (set.count === 0) this[kind] = undefined;
-    if (kind === 'scheduled' && this.retrying?.has(offset)) this.remove('retrying', offset);
+    if (set.count === 0) {
+      this[kind] = undefined;
+    }
+    if (kind === 'scheduled' && this.retrying?.has(offset)) {
+      this.remove('retrying', offset);
+    }
     return removed;
   }
 
   /** Adds messages whose offsets ascend. In a large set, this is much faster than adding each. */
   addAll(kind: ExceptionKind, exceptions: readonly Exception[]): void {
-    if (exceptions.length === 0) return;
+    if (exceptions.length === 0) {
+      return;
+    }
     this[kind] ??= new ExceptionSet();
     this[kind].addAll(exceptions);
   }
@@ -46,14 +56,23 @@ export class GroupSets {
   /** Removes those of the ascending offsets that are in the set, and returns their messages. */
   removeAll(kind: ExceptionKind, offsets: readonly number[]): Exception[] {
     const set = this[kind];
-    if (set === undefined) return [];
+    if (set === undefined) {
+      return [];
+    }
     const removed = set.removeAll(offsets.filter((offset) => set.has(offset)));
-    if (set.isEmpty) this[kind] = undefined;
-    if (kind === 'scheduled') this.removeAll('retrying', offsets);
+    if (set.isEmpty) {
+      this[kind] = undefined;
+    }
+    if (kind === 'scheduled') {
+      this.removeAll('retrying', offsets);
+    }
     return removed;
   }
 
-  /** Makes scheduled messages ready for delivery, by the entry at `entryOffset`. `offsets` must ascend. */
+  /**
+   * Makes scheduled messages ready for delivery, by the entry at `entryOffset`. `offsets` must
+   * ascend.
+   */
   makeReady(offsets: readonly number[], entryOffset: number): void {
     const moved = this.removeAll('scheduled', offsets);
     assert(moved.length === offsets.length, `an offset from ${offsets[0]} on is not scheduled`);
@@ -70,12 +89,16 @@ export class GroupSets {
 
   forgetEnd(offset: number): void {
     this.ended?.remove(offset);
-    if (this.ended?.count === 0) this.ended = undefined;
+    if (this.ended?.count === 0) {
+      this.ended = undefined;
+    }
   }
 
   trimEnds(below: number): void {
     this.ended?.trim(below);
-    if (this.ended?.count === 0) this.ended = undefined;
+    if (this.ended?.count === 0) {
+      this.ended = undefined;
+    }
   }
 
   setTime(kind: LifetimeKind, row: ExpiringMessage): void {
@@ -85,14 +108,20 @@ export class GroupSets {
 
   forgetDeadlines(from: number, to: number): void {
     this.expiries?.remove(from, to);
-    if (this.expiries?.isEmpty) this.expiries = undefined;
+    if (this.expiries?.isEmpty) {
+      this.expiries = undefined;
+    }
   }
 
   addSize(size: FoldSize): void {
     const { returned, scheduled, retrying, dead, ended, expiries } = this;
-    for (const set of [returned, scheduled, dead]) size.exceptions += set?.count ?? 0;
+    for (const set of [returned, scheduled, dead]) {
+      size.exceptions += set?.count ?? 0;
+    }
     size.intervals += ended?.count ?? 0;
     size.deadlines += expiries?.count ?? 0;
-    for (const set of [returned, scheduled, retrying, dead, ended, expiries]) size.packedBytes += set?.memoryBytes ?? 0;
+    for (const set of [returned, scheduled, retrying, dead, ended, expiries]) {
+      size.packedBytes += set?.memoryBytes ?? 0;
+    }
   }
 }

@@ -16,7 +16,8 @@ export function encodeGroupState(
   isHashed = false,
   blocks?: ExceptionParts,
 ): Uint8Array {
-  const partsOf = (kind: ExceptionKind) => (isHashed ? undefined : blocks?.partsOf(group.id, kind)) ?? [];
+  const partsOf = (kind: ExceptionKind) =>
+    (isHashed ? undefined : blocks?.partsOf(group.id, kind)) ?? [];
   const rowsOf = (kind: ExceptionKind) => (partsOf(kind).length > 0 ? null : group[kind].encode());
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
@@ -57,18 +58,27 @@ export function decodeGroupState(
   const state = GroupState.decode(bytes);
   const definition = decodeDefinition(state.definition ?? {});
   const sets = setsOf(state, (parts) => blocks!.take(definition.id, parts));
-  const group = new DeliveryGroup(definition, observerOf(definition), IntervalSet.decode(state.settled), sets);
+  const group = new DeliveryGroup(
+    definition,
+    observerOf(definition),
+    IntervalSet.decode(state.settled),
+    sets,
+  );
   Object.assign(group, plainFields(state));
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
   group.postponeRule = decodePostponeRule(state.postponeRule);
   group.miscountedAt = state.miscountedAt;
-  if (state.takenBack.length > 0) group.takenBack = state.takenBack;
+  if (state.takenBack.length > 0) {
+    group.takenBack = state.takenBack;
+  }
   group.handOver.handedOver = state.handedOver;
   group.handOver.adopted = state.adopted;
   group.handOver.recentDeliveries = state.recentDeliveries;
-  if (state.sealDefinedAt > 0) group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
+  if (state.sealDefinedAt > 0) {
+    group.seal = { definedAt: state.sealDefinedAt, at: state.sealedAt };
+  }
   return { group, storedUntil: state.storedUntil };
 }
 
@@ -76,8 +86,30 @@ type State = ReturnType<typeof GroupState.decode>;
 
 /** Picks the counters and offsets of a group that a checkpoint stores without conversion. */
 function plainFields(source: DeliveryGroup | State) {
-  const { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt } = source;
-  return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };
+  const {
+    accepted,
+    acked,
+    expired,
+    dropped,
+    live,
+    liveBytes,
+    cursor,
+    nextMatchFrom,
+    start,
+    redrivenAt,
+  } = source;
+  return {
+    accepted,
+    acked,
+    expired,
+    dropped,
+    live,
+    liveBytes,
+    cursor,
+    nextMatchFrom,
+    start,
+    redrivenAt,
+  };
 }
 
 function setsOf(state: State, fromParts: (parts: readonly number[]) => ExceptionSet): GroupSets {
@@ -85,18 +117,29 @@ function setsOf(state: State, fromParts: (parts: readonly number[]) => Exception
   const sets = new GroupSets();
   for (const kind of exceptionKinds) {
     const parts = state[`${kind}Parts`];
-    if (parts.length > 0) sets[kind] = fromParts(parts);
-    else if (state[kind].length > 0) sets[kind] = ExceptionSet.decode(state[kind]);
+    if (parts.length > 0) {
+      sets[kind] = fromParts(parts);
+    } else if (state[kind].length > 0) {
+      sets[kind] = ExceptionSet.decode(state[kind]);
+    }
   }
   // In the checkpoint of an older release, only the attempts show a failure.
-  if (sets.retrying === undefined)
-    for (const one of sets.scheduled ?? [])
-      if (one.attempts && !one.isPostponed) sets.add('retrying', one.offset, { ...one, at: 0 });
-  if (ended.length > 0) sets.ended = EndedIntervals.decode(ended);
+  if (sets.retrying === undefined) {
+    for (const one of sets.scheduled ?? []) {
+      if (one.attempts && !one.isPostponed) {
+        sets.add('retrying', one.offset, { ...one, at: 0 });
+      }
+    }
+  }
+  if (ended.length > 0) {
+    sets.ended = EndedIntervals.decode(ended);
+  }
   sets.expiries = Lifetimes.decode(state);
   return sets;
 }
 
 function seekOf({ seekFrom, seekTime, seekNext, seekUntil }: State): Seek | undefined {
-  return seekNext === 0 ? undefined : { from: seekFrom, time: seekTime, next: seekNext - 1, until: seekUntil };
+  return seekNext === 0
+    ? undefined
+    : { from: seekFrom, time: seekTime, next: seekNext - 1, until: seekUntil };
 }

@@ -11,10 +11,16 @@ interface OwnRun extends MatchRun {
   readonly offsets: number[];
 }
 
-/** Message offsets per index block. Small, because a scan unpacks whole blocks and needs only a thousand offsets. */
+/**
+ * Message offsets per index block. Small, because a scan unpacks whole blocks and needs only a
+ * thousand offsets.
+ */
 const blockMatchesMax = 2_048;
 
-/** An index block: packed message offsets of one queue, subscription or topic. A checkpoint stores it. */
+/**
+ * An index block: packed message offsets of one queue, subscription or topic. A checkpoint stores
+ * it.
+ */
 export interface MatchBlock {
   readonly group: number;
   readonly lane: number;
@@ -25,28 +31,47 @@ export interface MatchBlock {
 }
 
 /**
- * A partition's message index: the offsets that belong to each queue, subscription and topic. The newest offsets are in
- * memory, and each checkpoint stores them in packed blocks.
+ * A partition's message index: the offsets that belong to each queue, subscription and topic. The
+ * newest offsets are in memory, and each checkpoint stores them in packed blocks.
  */
 export class KnownMatches {
-  /** Message offsets since the last checkpoint, by queue, subscription or topic. A restart rebuilds them by replay. */
+  /**
+   * Message offsets since the last checkpoint, by queue, subscription or topic. A restart rebuilds
+   * them by replay.
+   */
   readonly #newest = new Map<number, OwnRun>();
-  /** The message offsets that a checkpoint is writing. They stay readable here until the store has them. */
+  /**
+   * The message offsets that a checkpoint is writing. They stay readable here until the store has
+   * them.
+   */
   readonly #flushing = new Map<number, OwnRun>();
   /** The log offset at which the stored message index of each queue, subscription or topic ends. */
   readonly #storedUntil = new Map<number, number>();
 
-  /** Indexes a message under a queue, subscription or topic. `from` is the offset after its previous message. */
+  /**
+   * Indexes a message under a queue, subscription or topic. `from` is the offset after its previous
+   * message.
+   */
   add(group: number, from: number, offset: number): void {
     const run = this.#newest.get(group);
-    if (run === undefined) this.#newest.set(group, { from, offsets: [offset] });
-    else run.offsets.push(offset);
+    if (run === undefined) {
+      this.#newest.set(group, { from, offsets: [offset] });
+    } else {
+      run.offsets.push(offset);
+    }
   }
 
-  /** Up to `limit` offsets ≥ `from` of a queue, subscription or topic. 'stored' if they must be read from the store. */
+  /**
+   * Up to `limit` offsets ≥ `from` of a queue, subscription or topic. 'stored' if they must be read
+   * from the store.
+   */
   after(group: number, from: number, limit: number): MatchRun | 'stored' | undefined {
-    if (from < this.storedUntil(group)) return 'stored';
-    return slice(this.#flushing.get(group), from, limit) ?? slice(this.#newest.get(group), from, limit);
+    if (from < this.storedUntil(group)) {
+      return 'stored';
+    }
+    return (
+      slice(this.#flushing.get(group), from, limit) ?? slice(this.#newest.get(group), from, limit)
+    );
   }
 
   storedUntil(group: number): number {
@@ -72,40 +97,70 @@ export class KnownMatches {
     this.#storedUntil.delete(group);
   }
 
-  /** Packs new message offsets into index blocks. Skips offsets below `firstNeeded`, or all if that is undefined. */
+  /**
+   * Packs new message offsets into index blocks. Skips offsets below `firstNeeded`, or all if that
+   * is undefined.
+   */
   beginFlush(firstNeeded: (group: number) => number | undefined): MatchBlock[] {
     for (const [group, run] of this.#newest) {
       const older = this.#flushing.get(group);
-      if (older === undefined) this.#flushing.set(group, run);
-      else for (const offset of run.offsets) older.offsets.push(offset);
+      if (older === undefined) {
+        this.#flushing.set(group, run);
+      } else {
+        for (const offset of run.offsets) {
+          older.offsets.push(offset);
+        }
+      }
     }
     this.#newest.clear();
     const blocks: MatchBlock[] = [];
     for (const [group, run] of this.#flushing) {
       const needed = firstNeeded(group);
-      if (needed === undefined) continue;
-      for (let start = firstAtLeast(run.offsets, needed); start < run.offsets.length; start += blockMatchesMax) {
+      if (needed === undefined) {
+        continue;
+      }
+      for (
+        let start = firstAtLeast(run.offsets, needed);
+        start < run.offsets.length;
+        start += blockMatchesMax
+      ) {
         const { from, offsets } = slice(run, run.offsets[start]!, blockMatchesMax)!;
         const firstOffset = offsets[0]!;
         const lastOffset = offsets.at(-1)!;
-        blocks.push({ group, lane: 0, from, firstOffset, lastOffset, offsets: packOffsets(offsets) });
+        blocks.push({
+          group,
+          lane: 0,
+          from,
+          firstOffset,
+          lastOffset,
+          offsets: packOffsets(offsets),
+        });
       }
     }
     return blocks;
   }
 
   endFlush(blocks: readonly MatchBlock[]): void {
-    for (const { group, lastOffset } of blocks) this.#storedUntil.set(group, lastOffset + 1);
+    for (const { group, lastOffset } of blocks) {
+      this.#storedUntil.set(group, lastOffset + 1);
+    }
     this.#flushing.clear();
   }
 }
 
 function slice(run: OwnRun | undefined, from: number, limit: number): MatchRun | undefined {
-  if (run === undefined) return undefined;
+  if (run === undefined) {
+    return undefined;
+  }
   const { offsets } = run;
-  if (offsets[offsets.length - 1]! < from) return undefined;
+  if (offsets[offsets.length - 1]! < from) {
+    return undefined;
+  }
   const start = firstAtLeast(offsets, from);
-  return { from: start === 0 ? run.from : offsets[start - 1]! + 1, offsets: offsets.slice(start, start + limit) };
+  return {
+    from: start === 0 ? run.from : offsets[start - 1]! + 1,
+    offsets: offsets.slice(start, start + limit),
+  };
 }
 
 function firstAtLeast(sorted: readonly number[], value: number): number {
@@ -113,8 +168,11 @@ function firstAtLeast(sorted: readonly number[], value: number): number {
   let high = sorted.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (sorted[middle]! < value) low = middle + 1;
-    else high = middle;
+    if (sorted[middle]! < value) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }

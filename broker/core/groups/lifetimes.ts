@@ -5,7 +5,8 @@ import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
  * The times that a group can store for a message, each named after its field in a checkpoint:
  * - `ownExpiries`: the end of the message's own time to live.
  * - `ttlStarts`: when the group's time to live began for the message, if that was not its send.
- * - `expiries`: a final deadline from below feature level 8. No change of the group's time to live moves it.
+ * - `expiries`: a final deadline from below feature level 8. No change of the group's time to live
+ *   moves it.
  */
 const kinds = ['expiries', 'ownExpiries', 'ttlStarts'] as const;
 export type LifetimeKind = (typeof kinds)[number];
@@ -13,8 +14,9 @@ export type LifetimeKind = (typeof kinds)[number];
 const never = Number.POSITIVE_INFINITY;
 
 /**
- * The expiry times of a group's messages. A message lives for the shorter of its own time and the group's present one,
- * which the methods take as `ttlMs`. Most messages need no row here, because they only follow the group from their send.
+ * The expiry times of a group's messages. A message lives for the shorter of its own time and the
+ * group's present one, which the methods take as `ttlMs`. Most messages need no row here, because
+ * they only follow the group from their send.
  */
 export class Lifetimes {
   readonly #sets: Partial<Record<LifetimeKind, ExpirySet>> = {};
@@ -39,22 +41,31 @@ export class Lifetimes {
 
   /** Forgets the times of the messages at offsets [from, to). */
   remove(from: number, to: number): void {
-    for (const kind of kinds) this.#sets[kind]?.remove(from, to);
+    for (const kind of kinds) {
+      this.#sets[kind]?.remove(from, to);
+    }
   }
 
   /** When a message expires, in ms since 1970. */
   deadlineOf(offset: number, publishedAt: number, ttlMs: number): number {
     const final = this.#sets.expiries?.deadlineOf(offset);
-    if (final !== undefined) return final;
+    if (final !== undefined) {
+      return final;
+    }
     const own = this.#sets.ownExpiries?.deadlineOf(offset) ?? never;
     const start = this.#sets.ttlStarts?.deadlineOf(offset) ?? publishedAt;
     return Math.min(own, start + (ttlMs || never));
   }
 
   /** The fields that give a new message the remaining lifetime of this one. */
-  inheritedFrom(offset: number, publishedAt: number): { readonly expiresAt?: number; readonly ttlFrom?: number } {
+  inheritedFrom(
+    offset: number,
+    publishedAt: number,
+  ): { readonly expiresAt?: number; readonly ttlFrom?: number } {
     const final = this.#sets.expiries?.deadlineOf(offset);
-    if (final !== undefined) return { expiresAt: final };
+    if (final !== undefined) {
+      return { expiresAt: final };
+    }
     const expiresAt = this.#sets.ownExpiries?.deadlineOf(offset);
     const ttlFrom = this.#sets.ttlStarts?.deadlineOf(offset) ?? publishedAt;
     return expiresAt === undefined ? { ttlFrom } : { expiresAt, ttlFrom };
@@ -67,15 +78,27 @@ export class Lifetimes {
     return Math.min(expiries?.nextAt ?? never, ownExpiries?.nextAt ?? never, ofGroup);
   }
 
-  /** Lists up to `max` messages that a row shows to be expired. `isFree` filters out ones that must stay. */
-  due(now: number, ttlMs: number, max: number, isFree: (offset: number) => boolean): ExpiringMessage[] {
+  /**
+   * Lists up to `max` messages that a row shows to be expired. `isFree` filters out ones that must
+   * stay.
+   */
+  due(
+    now: number,
+    ttlMs: number,
+    max: number,
+    isFree: (offset: number) => boolean,
+  ): ExpiringMessage[] {
     const due = new Map<number, ExpiringMessage>();
     const isWanted = (offset: number) => !due.has(offset) && isFree(offset);
     for (const kind of kinds) {
       const set = this.#sets[kind];
       const latest = kind === 'ttlStarts' ? now - (ttlMs || never) : now;
-      if (set === undefined || set.nextAt > latest) continue;
-      for (const row of set.due(latest, max - due.size, isWanted)) due.set(row.offset, row);
+      if (set === undefined || set.nextAt > latest) {
+        continue;
+      }
+      for (const row of set.due(latest, max - due.size, isWanted)) {
+        due.set(row.offset, row);
+      }
     }
     return [...due.values()];
   }
@@ -93,7 +116,11 @@ export class Lifetimes {
   /** Reads the fields of a checkpoint. Undefined if they have no rows. */
   static decode(state: Readonly<Record<LifetimeKind, Uint8Array>>): Lifetimes | undefined {
     const lifetimes = new Lifetimes();
-    for (const kind of kinds) if (state[kind].length > 0) lifetimes.#sets[kind] = ExpirySet.decode(state[kind]);
+    for (const kind of kinds) {
+      if (state[kind].length > 0) {
+        lifetimes.#sets[kind] = ExpirySet.decode(state[kind]);
+      }
+    }
     return lifetimes.isEmpty ? undefined : lifetimes;
   }
 }

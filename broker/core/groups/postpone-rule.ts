@@ -1,9 +1,14 @@
 import type { IPostponeRule } from '../../../proto/log/log-messages.ts';
 
-/** A group's order to postpone the messages that match a search. `partition/postponing.ts` explains how it works. */
+/**
+ * A group's order to postpone the messages that match a search. `partition/postponing.ts` explains
+ * how it works.
+ */
 export interface PostponeRule {
   readonly search: string;
-  /** The rate at which matches run, such as `5/s`. If it is empty, they wait until the rule ends. */
+  /**
+   * The rate at which matches run, such as `5/s`. If it is empty, they wait until the rule ends.
+   */
   readonly rate: string;
   /** The number of partitions that share the rate. */
   readonly partitions: number;
@@ -18,9 +23,16 @@ export interface PostponeRule {
   lastDueAt: number;
 }
 
-/** Decodes the rule of a log entry or checkpoint. Undefined if there is none, or if the entry ends the rule. */
-export function decodePostponeRule(stored: IPostponeRule | null | undefined): PostponeRule | undefined {
-  if (!stored?.search) return undefined;
+/**
+ * Decodes the rule of a log entry or checkpoint. Undefined if there is none, or if the entry ends
+ * the rule.
+ */
+export function decodePostponeRule(
+  stored: IPostponeRule | null | undefined,
+): PostponeRule | undefined {
+  if (!stored?.search) {
+    return undefined;
+  }
   return {
     search: stored.search,
     rate: stored.rate ?? '',

@@ -17,7 +17,9 @@ test('overlapping releases are taken once, in order', () => {
 test('many scattered releases take a limited number of ranges, which cover them all', () => {
   const released = new ReleasedRanges();
   const offsets = Array.from({ length: 5_000 }, (_, index) => ((index * 7_919) % 5_003) ** 2 * 50);
-  for (const offset of offsets) released.add(offset, offset + 1);
+  for (const offset of offsets) {
+    released.add(offset, offset + 1);
+  }
   assert.ok(offsets.every((offset) => released.has(offset)));
   assert.ok(released.take().length <= 2_048);
 });

@@ -1,11 +1,19 @@
 export type OffsetRange = readonly [from: number, to: number];
 
-/** Offsets are noted in blocks of this size, so that scattered releases take little memory and few reads. */
+/**
+ * Offsets are noted in blocks of this size, so that scattered releases take little memory and few
+ * reads.
+ */
 const blockOffsets = 64;
-/** A longer list is merged. If more than half of this number remains, the closest ranges are joined. */
+/**
+ * A longer list is merged. If more than half of this number remains, the closest ranges are joined.
+ */
 const rangesMax = 2_048;
 
-/** The parts of a log in which topic messages were released. They may overlap, and may cover more than was added. */
+/**
+ * The parts of a log in which topic messages were released. They may overlap, and may cover more
+ * than was added.
+ */
 export class ReleasedRanges {
   #ranges: OffsetRange[] = [];
 
@@ -13,8 +21,12 @@ export class ReleasedRanges {
     const start = from - (from % blockOffsets);
     const end = Math.ceil(to / blockOffsets) * blockOffsets;
     const last = this.#ranges.at(-1);
-    if (last !== undefined && last[0] <= start && end <= last[1]) return;
-    if (this.#ranges.push([start, end]) <= rangesMax) return;
+    if (last !== undefined && last[0] <= start && end <= last[1]) {
+      return;
+    }
+    if (this.#ranges.push([start, end]) <= rangesMax) {
+      return;
+    }
     for (let gap = 0; this.#ranges.length > rangesMax / 2; gap = gap * 4 + blockOffsets) {
       this.#ranges = merged(this.#ranges, gap);
     }
@@ -35,8 +47,11 @@ function merged(ranges: readonly OffsetRange[], gap: number): OffsetRange[] {
   const result: [number, number][] = [];
   for (const [from, to] of ranges.toSorted((a, b) => a[0] - b[0])) {
     const last = result.at(-1);
-    if (last !== undefined && from <= last[1] + gap) last[1] = Math.max(last[1], to);
-    else result.push([from, to]);
+    if (last !== undefined && from <= last[1] + gap) {
+      last[1] = Math.max(last[1], to);
+    } else {
+      result.push([from, to]);
+    }
   }
   return result;
 }

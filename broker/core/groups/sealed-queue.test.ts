@@ -5,13 +5,23 @@ import { GroupFold } from './group-fold.ts';
 
 const queue = 3;
 const defined = (catalogOffset: number): IEntry => ({
-  groupDefined: { id: queue, name: 'orders', options: { leaseMs: 1, maxAttempts: 1 }, catalogOffset },
+  groupDefined: {
+    id: queue,
+    name: 'orders',
+    options: { leaseMs: 1, maxAttempts: 1 },
+    catalogOffset,
+  },
 });
-const sealed = (definedAt: number, timestamp = 50): IEntry => ({ timestamp, groupSealed: { group: queue, definedAt } });
+const sealed = (definedAt: number, timestamp = 50): IEntry => ({
+  timestamp,
+  groupSealed: { group: queue, definedAt },
+});
 
 function foldOf(...entries: readonly IEntry[]): GroupFold {
   const fold = new GroupFold();
-  for (const [offset, entry] of entries.entries()) fold.apply(offset, entry);
+  for (const [offset, entry] of entries.entries()) {
+    fold.apply(offset, entry);
+  }
   return fold;
 }
 
@@ -59,7 +69,11 @@ test('of two seals, the one for the newer definition wins', () => {
   ]) {
     const fold = foldOf(defined(3), ...both.map((definedAt) => sealed(definedAt)));
     assert.is(sealOf(fold)?.definedAt, 7, both.join());
-    assert.is(sealOf(foldOf(defined(3), ...both.map((at) => sealed(at)), defined(7)))?.definedAt, 7, both.join());
+    assert.is(
+      sealOf(foldOf(defined(3), ...both.map((at) => sealed(at)), defined(7)))?.definedAt,
+      7,
+      both.join(),
+    );
   }
 });
 

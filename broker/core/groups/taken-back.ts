@@ -3,14 +3,19 @@ import type { IReturnedMessage, ITakenBack } from '../../../proto/log/log-messag
 /** The reason of a failed attempt that an owner ended. */
 export const takenBackReason = 'taken_back';
 
-/** The messages of a group that were taken back from a worker, each with the latest such attempt. */
+/**
+ * The messages of a group that were taken back from a worker, each with the latest such attempt.
+ */
 export type TakenBack = readonly ITakenBack[];
 
 export const noneTakenBack: TakenBack = [];
 
 type Failure = Pick<IReturnedMessage, 'offset' | 'attempts' | 'reason'>;
 
-/** Adds the take-back among the failures of a log entry, if there is one. Messages that have ended are then forgotten. */
+/**
+ * Adds the take-back among the failures of a log entry, if there is one. Messages that have ended
+ * are then forgotten.
+ */
 export function withTakeBack(
   known: TakenBack,
   failures: readonly Failure[] | null | undefined,
@@ -18,7 +23,9 @@ export function withTakeBack(
 ): TakenBack {
   // The entry of a take-back has one message.
   const [{ offset, attempts, reason } = {}] = failures ?? [];
-  if (reason !== takenBackReason) return known;
+  if (reason !== takenBackReason) {
+    return known;
+  }
   const others = known.filter((one) => one.offset !== offset && group.isRetained(one.offset ?? 0));
   // A redrive restarts the attempts, so an earlier take-back may have the higher number.
   const attempt = Math.max(attempts ?? 0, lastTakenBack(known, offset ?? 0));

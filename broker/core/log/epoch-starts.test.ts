@@ -29,13 +29,17 @@ const forkedLogs = fc
 
 function historyOf(log: readonly number[]): EpochStarts {
   const history = new EpochStarts();
-  for (const [offset, leaderEpoch] of log.entries()) history.append(leaderEpoch, offset);
+  for (const [offset, leaderEpoch] of log.entries()) {
+    history.append(leaderEpoch, offset);
+  }
   return history;
 }
 
 function naiveMatchEnd(first: readonly number[], second: readonly number[]): number {
   let end = 0;
-  while (end < first.length && end < second.length && first[end] === second[end]) end += 1;
+  while (end < first.length && end < second.length && first[end] === second[end]) {
+    end += 1;
+  }
   return end;
 }
 
@@ -43,7 +47,9 @@ test('every entry has the leader epoch it was appended in', () => {
   fc.assert(
     fc.property(forkedLogs, ([log]) => {
       const history = historyOf(log);
-      for (const [offset, leaderEpoch] of log.entries()) assert.is(history.at(offset), leaderEpoch);
+      for (const [offset, leaderEpoch] of log.entries()) {
+        assert.is(history.at(offset), leaderEpoch);
+      }
     }),
   );
 });
@@ -52,8 +58,14 @@ test('the common prefix of two logs equals the one found entry by entry, from ei
   fc.assert(
     fc.property(forkedLogs, ([first, second]) => {
       const expected = naiveMatchEnd(first, second);
-      assert.is(historyOf(first).matchEnd(first.length, historyOf(second), second.length), expected);
-      assert.is(historyOf(second).matchEnd(second.length, historyOf(first), first.length), expected);
+      assert.is(
+        historyOf(first).matchEnd(first.length, historyOf(second), second.length),
+        expected,
+      );
+      assert.is(
+        historyOf(second).matchEnd(second.length, historyOf(first), first.length),
+        expected,
+      );
     }),
   );
 });

@@ -6,15 +6,21 @@ export interface LeaderEpochStart {
 }
 
 /**
- * The offsets at which the leader epochs of a log begin. Two logs with the same epoch at an offset are equal up to
- * there, so their common prefix is found without reading entries (Kafka's KIP-101 and KIP-279).
+ * The offsets at which the leader epochs of a log begin. Two logs with the same epoch at an offset
+ * are equal up to there, so their common prefix is found without reading entries (Kafka's KIP-101
+ * and KIP-279).
  */
 export class EpochStarts {
-  /** The first offset of each leader epoch. Replaced on each change, so callers can keep it as a snapshot. */
+  /**
+   * The first offset of each leader epoch. Replaced on each change, so callers can keep it as a
+   * snapshot.
+   */
   #starts: readonly LeaderEpochStart[] = [];
 
   constructor(starts: Iterable<LeaderEpochStart> = []) {
-    for (const { leaderEpoch, startOffset } of starts) this.append(leaderEpoch, startOffset);
+    for (const { leaderEpoch, startOffset } of starts) {
+      this.append(leaderEpoch, startOffset);
+    }
   }
 
   get starts(): readonly LeaderEpochStart[] {
@@ -24,7 +30,9 @@ export class EpochStarts {
   /** Records the leader epoch of a new entry. Epochs must not decrease. */
   append(leaderEpoch: number, offset: number): void {
     const last = this.#starts.at(-1);
-    if (last?.leaderEpoch === leaderEpoch) return;
+    if (last?.leaderEpoch === leaderEpoch) {
+      return;
+    }
     assert(
       last === undefined || (leaderEpoch > last.leaderEpoch && offset > last.startOffset),
       `leader epoch ${leaderEpoch} at ${offset} after ${last?.leaderEpoch} at ${last?.startOffset}`,
@@ -43,19 +51,28 @@ export class EpochStarts {
     return first?.leaderEpoch === leaderEpoch && this.#startBefore(until - 1) === first;
   }
 
-  /** Forgets the leader epochs that begin at or after offset `end`, when the log is truncated there. */
+  /**
+   * Forgets the leader epochs that begin at or after offset `end`, when the log is truncated there.
+   */
   truncate(end: number): void {
-    if ((this.#starts.at(-1)?.startOffset ?? -1) < end) return;
+    if ((this.#starts.at(-1)?.startOffset ?? -1) < end) {
+      return;
+    }
     this.#starts = this.#starts.filter(({ startOffset }) => startOffset < end);
   }
 
-  /** The offset up to which two replicas' logs are equal, judged by their leader epochs and end offsets. */
+  /**
+   * The offset up to which two replicas' logs are equal, judged by their leader epochs and end
+   * offsets.
+   */
   matchEnd(end: number, other: EpochStarts, otherEnd: number): number {
     let match = Math.min(end, otherEnd);
     while (match > 0) {
       const mine = this.#startBefore(match - 1);
       const others = other.#startBefore(match - 1);
-      if (mine?.leaderEpoch === others?.leaderEpoch) return match;
+      if (mine?.leaderEpoch === others?.leaderEpoch) {
+        return match;
+      }
       match = Math.max(mine?.startOffset ?? 0, others?.startOffset ?? 0);
     }
     return 0;
@@ -63,7 +80,9 @@ export class EpochStarts {
 
   #startBefore(offset: number): LeaderEpochStart | undefined {
     for (let index = this.#starts.length - 1; index >= 0; index--) {
-      if (this.#starts[index]!.startOffset <= offset) return this.#starts[index];
+      if (this.#starts[index]!.startOffset <= offset) {
+        return this.#starts[index];
+      }
     }
     return undefined;
   }

@@ -1,9 +1,14 @@
 const offsetBasis = 0x811c9dc5;
 
-/** 32-bit FNV-1a, for comparing states. Not cryptographic. Pass an earlier result as `seed` to chain pieces. */
+/**
+ * 32-bit FNV-1a, for comparing states. Not cryptographic. Pass an earlier result as `seed` to chain
+ * pieces.
+ */
 export function hashBytes(bytes: Uint8Array, seed: number = offsetBasis): number {
   let hash = seed;
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193);
+  for (const byte of bytes) {
+    hash = Math.imul(hash ^ byte, 0x01000193);
+  }
   return hash >>> 0;
 }
 

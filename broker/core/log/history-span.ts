@@ -14,7 +14,10 @@ export interface HistoryLimits {
 
 /** Samples the size and age of a topic's messages, to find the offset at which to trim them. */
 export class HistorySampler {
-  /** The log growth between two sampled trim points. Should be a small fraction of the retention limit. */
+  /**
+   * The log growth between two sampled trim points. Should be a small fraction of the retention
+   * limit.
+   */
   sampleBytes = 256 * 1024;
   /** The time after which a new trim point is sampled, even if the log has grown little. */
   sampleMs = Number.POSITIVE_INFINITY;
@@ -24,16 +27,25 @@ export class HistorySampler {
 
   add(offset: number, bytes: number, at: number): void {
     const last = this.#samples.at(-1);
-    if (last === undefined || this.#bytes - last.bytes >= this.sampleBytes || at - last.at >= this.sampleMs) {
+    if (
+      last === undefined ||
+      this.#bytes - last.bytes >= this.sampleBytes ||
+      at - last.at >= this.sampleMs
+    ) {
       this.#samples.push({ offset, bytes: this.#bytes, count: this.#count, at });
     }
     this.#bytes += bytes;
     this.#count += 1;
   }
 
-  /** The newest sampled log offset beyond the retention limits. All earlier entries are beyond them too. */
+  /**
+   * The newest sampled log offset beyond the retention limits. All earlier entries are beyond them
+   * too.
+   */
   lastBeyond({ bytes, ms }: HistoryLimits, now: number): number | undefined {
-    return this.#samples.findLast((sample) => this.#bytes - sample.bytes > bytes || now - sample.at > ms)?.offset;
+    return this.#samples.findLast(
+      (sample) => this.#bytes - sample.bytes > bytes || now - sample.at > ms,
+    )?.offset;
   }
 
   trim(below: number): void {

@@ -25,8 +25,12 @@ function checkAges(everyMinutes: number, restartMinutes: number): void {
   let trimmed = 0;
   for (let minutes = 1; minutes < 700; minutes++) {
     const now = start + minutes * minute;
-    if (minutes % everyMinutes === 0 && minutes <= 600) history.add(dates.push(now) - 1, 2_000, now);
-    if (minutes % restartMinutes === 0) history = restarted(history, trimmed, dates.length);
+    if (minutes % everyMinutes === 0 && minutes <= 600) {
+      history.add(dates.push(now) - 1, 2_000, now);
+    }
+    if (minutes % restartMinutes === 0) {
+      history = restarted(history, trimmed, dates.length);
+    }
     const point = history.dueTrim(now);
     if (point !== undefined) {
       assert.not(history.isEarly(point, now));
@@ -41,13 +45,17 @@ function checkAges(everyMinutes: number, restartMinutes: number): void {
 
 test('each entry stays for its hour and goes within five more minutes, at any pace and across restarts', () => {
   for (const everyMinutes of [1, 7, 50, 200]) {
-    for (const restartMinutes of [13, Number.POSITIVE_INFINITY]) checkAges(everyMinutes, restartMinutes);
+    for (const restartMinutes of [13, Number.POSITIVE_INFINITY]) {
+      checkAges(everyMinutes, restartMinutes);
+    }
   }
 });
 
 test('a history that exceeds its size by an eighth is trimmed early, and tells how far back it goes', () => {
   const history = createHistory(8_000);
-  for (let offset = 0; offset < 9; offset++) history.add(offset, 1_000, start + offset * 1_000);
+  for (let offset = 0; offset < 9; offset++) {
+    history.add(offset, 1_000, start + offset * 1_000);
+  }
   const now = start + 9_000;
   assert.is(history.dueTrim(now), undefined);
   history.add(9, 1_000, now);
@@ -76,7 +84,9 @@ test('the last entries of a checkpoint of an older release go an hour after the 
 
 test("a trim between two of a replica's points leaves the rest to a later trim", () => {
   const history = createHistory();
-  for (let offset = 0; offset < 4; offset++) history.add(offset, 10, start);
+  for (let offset = 0; offset < 4; offset++) {
+    history.add(offset, 10, start);
+  }
   history.trim(2);
   assert.is(history.dueTrim(start + 2 * hour)?.offset, 4);
 });

@@ -19,11 +19,17 @@ const slackMsMax = 300_000;
 /** The date of the newest entry, if a checkpoint from before release 0.4.0 did not store it. */
 const unknownDate = Number.POSITIVE_INFINITY;
 
-/** Tracks the size and age of a log's history, to find the offset at which to trim it. Replicas may differ in it. */
+/**
+ * Tracks the size and age of a log's history, to find the offset at which to trim it. Replicas may
+ * differ in it.
+ */
 export class LogHistory {
   /** The limits that the history should keep. They set the distance between new trim points. */
   limits: HistoryLimits = { bytes: Number.POSITIVE_INFINITY, ms: Number.POSITIVE_INFINITY };
-  /** The trim points, oldest first. The first one is the start of the history. Empty before the first entry. */
+  /**
+   * The trim points, oldest first. The first one is the start of the history. Empty before the
+   * first entry.
+   */
   #points: TrimPoint[] = [];
   /** The trim point after the newest entry. */
   #end = { offset: 0, bytes: 0, at: 0 };
@@ -35,9 +41,12 @@ export class LogHistory {
     const end = this.#end;
     const at = date || end.at;
     const last = this.#points.at(-1);
-    if (last === undefined) this.#points.push({ offset, bytes: end.bytes, at });
-    if (last === undefined || last.offset >= end.offset) this.#stepBeganAt = at;
-    else if (this.#isStepOver(last, at)) {
+    if (last === undefined) {
+      this.#points.push({ offset, bytes: end.bytes, at });
+    }
+    if (last === undefined || last.offset >= end.offset) {
+      this.#stepBeganAt = at;
+    } else if (this.#isStepOver(last, at)) {
       this.#points.push({ offset, bytes: end.bytes, at: end.at === unknownDate ? at : end.at });
       this.#stepBeganAt = at;
     }
@@ -48,25 +57,42 @@ export class LogHistory {
 
   #isStepOver(last: TrimPoint, at: number): boolean {
     const { bytes, ms } = this.limits;
-    return this.#end.bytes - last.bytes >= bytes / steps || Math.abs(at - this.#stepBeganAt) >= ms / steps;
+    return (
+      this.#end.bytes - last.bytes >= bytes / steps ||
+      Math.abs(at - this.#stepBeganAt) >= ms / steps
+    );
   }
 
-  /** The point at which to trim now, if any. Only `bytesMax` can trim an entry that is younger than the age limit. */
+  /**
+   * The point at which to trim now, if any. Only `bytesMax` can trim an entry that is younger than
+   * the age limit.
+   */
   dueTrim(now: number, bytesMax = this.limits.bytes): TrimPoint | undefined {
     const end = this.#end;
-    if (end.at === unknownDate) end.at = now;
+    if (end.at === unknownDate) {
+      end.at = now;
+    }
     const start = this.#points[0];
-    if (start === undefined || start.offset >= end.offset) return undefined;
+    if (start === undefined || start.offset >= end.offset) {
+      return undefined;
+    }
     const { ms } = this.limits;
     const isTooLarge = end.bytes - start.bytes > bytesMax * (1 + bytesSlack);
     const oldest = this.#points[1] ?? end;
     const isTooOld = now - oldest.at > ms + Math.min(ms * ageSlack, slackMsMax);
-    // A date in the future, from before the clock was set back, must not hold back the entries after it.
-    if (!isTooLarge && !isTooOld && oldest.at <= now) return undefined;
-    if (now - end.at > ms) return { ...end };
+    // A date in the future, from before the clock was set back, must not hold back the entries
+    // after it.
+    if (!isTooLarge && !isTooOld && oldest.at <= now) {
+      return undefined;
+    }
+    if (now - end.at > ms) {
+      return { ...end };
+    }
     const byAge = this.#points.findLastIndex(({ at }) => now - at > ms);
     // The entries after the last point stay, even if they alone exceed the size.
-    const bySize = isTooLarge ? this.#points.findLastIndex(({ bytes }) => end.bytes - bytes > bytesMax) + 1 : 0;
+    const bySize = isTooLarge
+      ? this.#points.findLastIndex(({ bytes }) => end.bytes - bytes > bytesMax) + 1
+      : 0;
     const index = Math.min(Math.max(byAge, bySize), this.#points.length - 1);
     return index > 0 ? this.#points[index] : undefined;
   }
@@ -76,19 +102,31 @@ export class LogHistory {
     return now - at <= this.limits.ms;
   }
 
-  /** The time that the history of a trimmed log covers, in ms, if that is less than the age limit. */
+  /**
+   * The time that the history of a trimmed log covers, in ms, if that is less than the age limit.
+   */
   shortenedTo(now: number): number | undefined {
     const start = this.#points[0];
-    return start !== undefined && this.isEarly(start, now) ? Math.max(0, now - start.at) : undefined;
+    return start !== undefined && this.isEarly(start, now)
+      ? Math.max(0, now - start.at)
+      : undefined;
   }
 
-  /** Forgets the entries below an offset. The leader chose it, so it may lie between two of this replica's points. */
+  /**
+   * Forgets the entries below an offset. The leader chose it, so it may lie between two of this
+   * replica's points.
+   */
   trim(below: number): void {
     const all = [...this.#points, this.#end];
     const index = all.findLastIndex(({ offset }) => offset <= below);
-    if (index < 0 || this.#points.length === 0) return;
+    if (index < 0 || this.#points.length === 0) {
+      return;
+    }
     const { bytes, at } = all[index]!;
-    this.#points = [{ offset: below, bytes, at: at === unknownDate ? 0 : at }, ...this.#points.slice(index + 1)];
+    this.#points = [
+      { offset: below, bytes, at: at === unknownDate ? 0 : at },
+      ...this.#points.slice(index + 1),
+    ];
   }
 
   /** The date of the newest entry, or 0 if it is unknown. */
@@ -101,10 +139,15 @@ export class LogHistory {
     return this.#end.bytes;
   }
 
-  /** The trim points for a checkpoint at `offset`. The last one lies at that offset, and has the newest entry's date. */
+  /**
+   * The trim points for a checkpoint at `offset`. The last one lies at that offset, and has the
+   * newest entry's date.
+   */
   pointsAt(offset: number): readonly TrimPoint[] {
     const end = this.#end;
-    if (this.#points.length === 0 || end.at === unknownDate) return this.#points;
+    if (this.#points.length === 0 || end.at === unknownDate) {
+      return this.#points;
+    }
     return [...this.#points.filter((point) => point.offset < end.offset), { ...end, offset }];
   }
 

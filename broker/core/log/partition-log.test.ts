@@ -8,7 +8,9 @@ import { PartitionLog, type StoredLog } from './partition-log.ts';
 /** A log whose fold lists the timestamps of its entries. */
 function open(stored?: StoredLog) {
   const folded: unknown[] = [];
-  const fold = { apply: (_offset: number, entry: IEntry): void => void folded.push(entry.timestamp) };
+  const fold = {
+    apply: (_offset: number, entry: IEntry): void => void folded.push(entry.timestamp),
+  };
   return { log: new PartitionLog(fold as Fold, stored), folded };
 }
 
@@ -17,7 +19,12 @@ function batch(baseOffset: number, leaderEpoch: number, timestamps: number[]) {
   return { baseOffset, leaderEpoch, entries, streams: [], crcs: [] };
 }
 
-const positions = (log: PartitionLog) => [log.highWatermark, log.durableEnd, log.writeEnd, log.logEnd];
+const positions = (log: PartitionLog) => [
+  log.highWatermark,
+  log.durableEnd,
+  log.writeEnd,
+  log.logEnd,
+];
 
 test("a leader's entry is appended, written, synced and then folded once", () => {
   const { log, folded } = open();
@@ -58,7 +65,12 @@ test('after failed writes the log equals the disk again, but keeps its leader ep
 test('an epoch that was raised during a snapshot becomes durable in the new log', () => {
   const replaced = open().log;
   replaced.raiseEpoch(5);
-  const { log } = open({ floor: 9, end: 9, highWatermark: 9, starts: [{ leaderEpoch: 1, startOffset: 0 }] });
+  const { log } = open({
+    floor: 9,
+    end: 9,
+    highWatermark: 9,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  });
   log.keepEpochOf(replaced);
   assert.not(log.isEpochDurable);
   log.written();

@@ -36,12 +36,14 @@ interface DiskState {
 export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts: [] };
 
 /**
- * One partition's log on this node: its positions, its fold, and the entries that are not folded yet (the suffix).
- * Each position is the offset after its last entry. A new entry passes them from right to left:
+ * One partition's log on this node: its positions, its fold, and the entries that are not folded
+ * yet (the suffix). Each position is the offset after its last entry. A new entry passes them from
+ * right to left:
  *
  *     floor ≤ highWatermark ≤ committed ≤ durableEnd ≤ writeEnd ≤ logEnd
  *
- * The log decides nothing. The leader's machine appends entries, and `ReplicaMachine` writes, truncates and commits them.
+ * The log decides nothing. The leader's machine appends entries, and `ReplicaMachine` writes,
+ * truncates and commits them.
  */
 export class PartitionLog<F extends Fold = Fold> {
   readonly fold: F;
@@ -50,22 +52,36 @@ export class PartitionLog<F extends Fold = Fold> {
   writtenAt = 0;
   /** The log has no gaps from here on. Below, only entries that are still needed remain. */
   floor: number;
-  /** The offset after the last entry that is committed and applied. Clients see only entries below it. */
+  /**
+   * The offset after the last entry that is committed and applied. Clients see only entries below
+   * it.
+   */
   highWatermark = 0;
   /** The offset after the last committed entry. The entries below it may not all be applied yet. */
   committed: number;
-  /** The commit position that an earlier process stored. It only protects entries: they are applied as usual. */
+  /**
+   * The commit position that an earlier process stored. It only protects entries: they are applied
+   * as usual.
+   */
   committedBefore = 0;
-  /** The offset at which the log on disk will end once all pending appends and truncations are done. */
+  /**
+   * The offset at which the log on disk will end once all pending appends and truncations are done.
+   */
   writeEnd: number;
-  /** The offset that the next appended entry gets. Counts entries that are not handed to the disk yet. */
+  /**
+   * The offset that the next appended entry gets. Counts entries that are not handed to the disk
+   * yet.
+   */
   logEnd: number;
   /**
-   * Unapplied entries below this offset are on disk only. They are replayed once committed, which saves memory at a
-   * restart.
+   * Unapplied entries below this offset are on disk only. They are replayed once committed, which
+   * saves memory at a restart.
    */
   storedEnd: number;
-  /** The highest leader epoch that this replica has accepted. It may rise before a deposed leader steps down. */
+  /**
+   * The highest leader epoch that this replica has accepted. It may rise before a deposed leader
+   * steps down.
+   */
   leaderEpoch: number;
   /** Tells the leader epoch of each log entry that is on disk or being written. */
   epochs: EpochStarts;
@@ -77,15 +93,24 @@ export class PartitionLog<F extends Fold = Fold> {
   unconfirmedBytes = 0;
   #disk: DiskState;
   #pendingWrites: DiskState[] = [];
-  /** Log entries not applied yet, from index `#suffixHead` on. A follower keeps them encoded until they commit. */
+  /**
+   * Log entries not applied yet, from index `#suffixHead` on. A follower keeps them encoded until
+   * they commit.
+   */
   readonly #suffix: (IEntry | Uint8Array | undefined)[] = [];
   /** The encoded size of each log entry that waits in memory to be applied. */
   readonly #suffixBytes: number[] = [];
   #suffixHead = 0;
-  /** The leader's newly appended log entries that are not yet encoded for the disk and the followers. */
+  /**
+   * The leader's newly appended log entries that are not yet encoded for the disk and the
+   * followers.
+   */
   #batch: { baseOffset: number; entries: IEntry[]; streams: number[] } | undefined;
 
-  constructor(fold: F, { floor, end, highWatermark, leaderEpoch = 0, starts }: StoredLog = emptyLog) {
+  constructor(
+    fold: F,
+    { floor, end, highWatermark, leaderEpoch = 0, starts }: StoredLog = emptyLog,
+  ) {
     this.fold = fold;
     this.floor = floor;
     this.committed = highWatermark;
@@ -101,13 +126,17 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** Appends the first entry of a leader epoch. Called again if that entry could not be stored. */
   beginLeaderEpoch(leaderEpoch: number, now: number): void {
-    assert(leaderEpoch >= this.leaderEpoch, `leader epoch ${leaderEpoch} after ${this.leaderEpoch}`);
+    assert(
+      leaderEpoch >= this.leaderEpoch,
+      `leader epoch ${leaderEpoch} after ${this.leaderEpoch}`,
+    );
     this.leaderEpoch = leaderEpoch;
     this.append({ timestamp: now, epochStart: {} }, 0);
   }
 
   /**
-   * Appends an entry to the in-memory log and returns its offset. `stream` is a message's queue or topic id, else 0.
+   * Appends an entry to the in-memory log and returns its offset. `stream` is a message's queue or
+   * topic id, else 0.
    */
   append(entry: IEntry, stream: number): number {
     this.#batch ??= { baseOffset: this.logEnd, entries: [], streams: [] };
@@ -117,20 +146,37 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.logEnd++;
   }
 
-  /** Encodes the entries appended since the last call. The disk and the followers get these same bytes. */
+  /**
+   * Encodes the entries appended since the last call. The disk and the followers get these same
+   * bytes.
+   */
   takeBatch(): AppendedEntries | undefined {
     const batch = this.#batch;
-    if (batch === undefined) return undefined;
+    if (batch === undefined) {
+      return undefined;
+    }
     this.#batch = undefined;
     const entries = encodeEntries(batch.entries);
-    for (const bytes of entries) this.#countBytes(bytes.length);
-    return { baseOffset: batch.baseOffset, leaderEpoch: this.leaderEpoch, entries, streams: batch.streams };
+    for (const bytes of entries) {
+      this.#countBytes(bytes.length);
+    }
+    return {
+      baseOffset: batch.baseOffset,
+      leaderEpoch: this.leaderEpoch,
+      entries,
+      streams: batch.streams,
+    };
   }
 
-  /** The log entries not applied yet. Complete only on a serving leader, which has them all in memory. */
+  /**
+   * The log entries not applied yet. Complete only on a serving leader, which has them all in
+   * memory.
+   */
   suffix(): { offset: number; entry: IEntry }[] {
     const first = Math.max(this.highWatermark, this.storedEnd);
-    return this.#suffix.slice(this.#suffixHead).map((entry, i) => ({ offset: first + i, entry: decoded(entry!) }));
+    return this.#suffix
+      .slice(this.#suffixHead)
+      .map((entry, i) => ({ offset: first + i, entry: decoded(entry!) }));
   }
 
   // Writing. Each returned `Write` is pending until `written` or `notWritten`.
@@ -149,7 +195,10 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.#disk.leaderEpoch === this.leaderEpoch;
   }
 
-  /** Whether a truncation is pending. Until it is done, the disk holds entries that do not match the leader's log. */
+  /**
+   * Whether a truncation is pending. Until it is done, the disk holds entries that do not match the
+   * leader's log.
+   */
   get isTruncating(): boolean {
     return this.#pendingWrites.some(({ isTruncation }) => isTruncation);
   }
@@ -165,18 +214,30 @@ export class PartitionLog<F extends Fold = Fold> {
     return this.#pending({ type: 'raise', leaderEpoch });
   }
 
-  /** Repeats a failed write of the leader epoch. Returns undefined if the epoch is stored or writes are pending. */
+  /**
+   * Repeats a failed write of the leader epoch. Returns undefined if the epoch is stored or writes
+   * are pending.
+   */
   retryEpoch(): Write | undefined {
-    if (this.isEpochDurable || this.#pendingWrites.length > 0) return undefined;
+    if (this.isEpochDurable || this.#pendingWrites.length > 0) {
+      return undefined;
+    }
     return this.#pending({ type: 'raise', leaderEpoch: this.leaderEpoch });
   }
 
-  /** Adds batches of entries to the log, and returns the disk write that the caller must perform. */
+  /**
+   * Adds batches of entries to the log, and returns the disk write that the caller must perform.
+   */
   write(batches: readonly RowBatch[]): Write {
     for (const batch of batches) {
-      assert(batch.baseOffset === this.writeEnd, `appended at ${batch.baseOffset}, expected ${this.writeEnd}`);
+      assert(
+        batch.baseOffset === this.writeEnd,
+        `appended at ${batch.baseOffset}, expected ${this.writeEnd}`,
+      );
       // A leader's own entries are in the suffix already.
-      if (batch.baseOffset >= this.logEnd) this.#receive(batch);
+      if (batch.baseOffset >= this.logEnd) {
+        this.#receive(batch);
+      }
       this.epochs.append(batch.leaderEpoch, batch.baseOffset);
       this.writeEnd = endOf(batch);
     }
@@ -185,7 +246,10 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** Truncates the log at offset `end` in memory, and returns the disk write that does the same. */
   writeTruncation(end: number): Write {
-    assert(end <= this.writeEnd && end >= this.floor, `truncated to ${end} of [${this.floor}, ${this.writeEnd})`);
+    assert(
+      end <= this.writeEnd && end >= this.floor,
+      `truncated to ${end} of [${this.floor}, ${this.writeEnd})`,
+    );
     this.truncate(end);
     this.epochs.truncate(end);
     this.writeEnd = end;
@@ -199,9 +263,13 @@ export class PartitionLog<F extends Fold = Fold> {
     this.#disk = disk;
   }
 
-  /** Forgets all pending disk writes after they failed. The caller must then drop their entries from memory. */
+  /**
+   * Forgets all pending disk writes after they failed. The caller must then drop their entries from
+   * memory.
+   */
   notWritten(): void {
-    // The leader epoch stays: a process must never begin an epoch twice, even one that was not stored.
+    // The leader epoch stays: a process must never begin an epoch twice, even one that was not
+    // stored.
     this.#pendingWrites = [];
     this.epochs = new EpochStarts(this.#disk.starts);
     this.writeEnd = this.#disk.end;
@@ -209,18 +277,26 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** Drops the in-memory log entries from offset `end` on. None of them may be applied yet. */
   truncate(end: number): void {
-    assert(end >= this.highWatermark, `truncated to ${end}, below the high watermark ${this.highWatermark}`);
-    if (end >= this.logEnd) return;
+    assert(
+      end >= this.highWatermark,
+      `truncated to ${end}, below the high watermark ${this.highWatermark}`,
+    );
+    if (end >= this.logEnd) {
+      return;
+    }
     this.#batch = undefined;
     this.storedEnd = Math.min(this.storedEnd, end);
     this.#suffix.length = this.#suffixHead + (end - Math.max(this.highWatermark, this.storedEnd));
     this.#suffixBytes.length = Math.min(this.#suffixBytes.length, this.#suffix.length);
-    this.unconfirmedBytes = this.#suffixBytes.slice(this.#suffixHead).reduce((sum, bytes) => sum + bytes, 0);
+    this.unconfirmedBytes = this.#suffixBytes
+      .slice(this.#suffixHead)
+      .reduce((sum, bytes) => sum + bytes, 0);
     this.logEnd = end;
   }
 
   /**
-   * Drops unapplied entries from memory, to replay them from disk. Needed when a failed truncation left others there.
+   * Drops unapplied entries from memory, to replay them from disk. Needed when a failed truncation
+   * left others there.
    */
   forgetSuffix(): void {
     this.truncate(this.highWatermark);
@@ -228,7 +304,10 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = this.writeEnd;
   }
 
-  /** Copies the leader epoch and its pending writes from the old log, when an installed snapshot replaces that log. */
+  /**
+   * Copies the leader epoch and its pending writes from the old log, when an installed snapshot
+   * replaces that log.
+   */
   keepEpochOf(replaced: PartitionLog): void {
     const withEpoch = ({ leaderEpoch }: DiskState) => ({ ...this.#disk, leaderEpoch });
     this.leaderEpoch = replaced.leaderEpoch;
@@ -238,21 +317,30 @@ export class PartitionLog<F extends Fold = Fold> {
 
   // Folding. Only committed entries are folded (docs/replication.md, rule 15).
 
-  /** Applies the in-memory log entries below offset `end` to the state, and calls `visit` after each. */
+  /**
+   * Applies the in-memory log entries below offset `end` to the state, and calls `visit` after
+   * each.
+   */
   advance(end: number, visit?: (offset: number, entry: IEntry) => void): void {
-    assert(end <= this.highWatermark || this.highWatermark >= this.storedEnd, 'stored entries must be replayed first');
+    assert(
+      end <= this.highWatermark || this.highWatermark >= this.storedEnd,
+      'stored entries must be replayed first',
+    );
     while (this.highWatermark < end) {
       const offset = this.highWatermark;
       const entry = decoded(this.#suffix[this.#suffixHead]!);
       const bytes = this.#suffixBytes[this.#suffixHead]!;
-      // Released at once: on a follower the entry keeps its connection's whole receive buffer alive.
+      // Released at once: on a follower the entry keeps its connection's whole receive buffer
+      // alive.
       this.#suffix[this.#suffixHead] = undefined;
       this.#suffixHead += 1;
       this.unconfirmedBytes -= bytes;
       this.#apply(offset, entry, bytes);
       visit?.(offset, entry);
     }
-    if (this.#suffixHead < 1024 && this.#suffixHead < this.#suffix.length) return;
+    if (this.#suffixHead < 1024 && this.#suffixHead < this.#suffix.length) {
+      return;
+    }
     this.#suffix.splice(0, this.#suffixHead);
     this.#suffixBytes.splice(0, this.#suffixHead);
     this.#suffixHead = 0;
@@ -260,13 +348,20 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** Applies the next log entry, read from the store, to the partition's state. */
   replay(offset: number, bytes: Uint8Array): void {
-    if (offset !== this.highWatermark) fail(`replay at ${offset}, expected ${this.highWatermark}`);
-    if (this.#suffix.length > 0 && offset >= this.storedEnd) fail(`replay at ${offset} of an entry in memory`);
+    if (offset !== this.highWatermark) {
+      fail(`replay at ${offset}, expected ${this.highWatermark}`);
+    }
+    if (this.#suffix.length > 0 && offset >= this.storedEnd) {
+      fail(`replay at ${offset} of an entry in memory`);
+    }
     this.#apply(offset, Entry.decode(bytes), bytes.length);
     this.logEnd = Math.max(this.logEnd, offset + 1);
   }
 
-  /** Encodes the partition-wide state for a checkpoint at the high watermark. Queues and the like are stored apart. */
+  /**
+   * Encodes the partition-wide state for a checkpoint at the high watermark. Queues and the like
+   * are stored apart.
+   */
   checkpointHeader(): Uint8Array {
     const points = this.span.pointsAt(this.highWatermark);
     return ReplicaState.encode({
@@ -279,11 +374,19 @@ export class PartitionLog<F extends Fold = Fold> {
   }
 
   /** Loads a checkpoint into a log that has applied no entries yet. */
-  restoreCheckpoint(offset: number, header: Uint8Array, parts: Iterable<{ group: number; state: Uint8Array }>): void {
+  restoreCheckpoint(
+    offset: number,
+    header: Uint8Array,
+    parts: Iterable<{ group: number; state: Uint8Array }>,
+  ): void {
     const { fold, trimmed, spanOffsets, spanBytes, spanTimes } = ReplicaState.decode(header);
     this.fold.restore(fold, parts);
     this.trimmed = trimmed;
-    const points = spanOffsets.map((offset, i) => ({ offset, bytes: spanBytes[i]!, at: spanTimes[i]! }));
+    const points = spanOffsets.map((offset, i) => ({
+      offset,
+      bytes: spanBytes[i]!,
+      at: spanTimes[i]!,
+    }));
     this.span.restore(points, trimmed, offset);
     this.highWatermark = offset;
     this.committed = Math.max(this.committed, offset);
@@ -294,7 +397,12 @@ export class PartitionLog<F extends Fold = Fold> {
     const isTruncation = write.type === 'truncate';
     // The store keeps its leader epoch when it truncates.
     const { leaderEpoch } = isTruncation ? (this.#pendingWrites.at(-1) ?? this.#disk) : write;
-    this.#pendingWrites.push({ end: this.writeEnd, leaderEpoch, starts: this.epochs.starts, isTruncation });
+    this.#pendingWrites.push({
+      end: this.writeEnd,
+      leaderEpoch,
+      starts: this.epochs.starts,
+      isTruncation,
+    });
     return write;
   }
 
@@ -314,9 +422,11 @@ export class PartitionLog<F extends Fold = Fold> {
 
   #apply(offset: number, entry: IEntry, bytes: number): void {
     this.fold.apply(offset, entry);
-    // Trim entries do not count as history. Otherwise an idle node would trim its own trims for ever.
-    if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
-    else if (entry.epochStart) {
+    // Trim entries do not count as history. Otherwise an idle node would trim its own trims for
+    // ever.
+    if (entry.trimmed) {
+      this.#trim(entry.trimmed.below ?? 0);
+    } else if (entry.epochStart) {
       // A leader begins its epoch before it has heard another clock, so this date may be wrong.
       this.writtenAt ||= this.span.newestAt;
       this.span.add(offset, bytes, Math.max(entry.timestamp ?? 0, this.span.newestAt));

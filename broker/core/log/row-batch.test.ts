@@ -13,7 +13,12 @@ const row = (offset: number, leaderEpoch = 1) => ({
 test('rows become one batch for each leader epoch', () => {
   const batches = toBatches([row(4), row(5), row(6, 3)], 4);
   assert.equal(
-    batches.map(({ baseOffset, leaderEpoch, streams, crcs }) => ({ baseOffset, leaderEpoch, streams, crcs })),
+    batches.map(({ baseOffset, leaderEpoch, streams, crcs }) => ({
+      baseOffset,
+      leaderEpoch,
+      streams,
+      crcs,
+    })),
     [
       { baseOffset: 4, leaderEpoch: 1, streams: [40, 50], crcs: [400, 500] },
       { baseOffset: 6, leaderEpoch: 3, streams: [60], crcs: [600] },

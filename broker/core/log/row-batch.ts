@@ -1,4 +1,7 @@
-/** Consecutive entries of one leader epoch, column by column, as they are stored and replicated. Never empty. */
+/**
+ * Consecutive entries of one leader epoch, column by column, as they are stored and replicated.
+ * Never empty.
+ */
 export interface RowBatch {
   readonly baseOffset: number;
   /** The epoch in which the entries were appended. The sender's own epoch may be higher. */
@@ -16,13 +19,17 @@ export function endOf({ baseOffset, entries }: RowBatch): number {
 
 export function bytesOf({ entries }: RowBatch): number {
   let bytes = 0;
-  for (const { length } of entries) bytes += length;
+  for (const { length } of entries) {
+    bytes += length;
+  }
   return bytes;
 }
 
 /** The part of a batch from offset `from` on, or undefined if that part is empty. */
 export function rowsFrom(batch: RowBatch, from: number): RowBatch | undefined {
-  if (from <= batch.baseOffset) return batch;
+  if (from <= batch.baseOffset) {
+    return batch;
+  }
   return slice(batch, from - batch.baseOffset, batch.entries.length);
 }
 
@@ -32,7 +39,9 @@ export function rowsBefore(batch: RowBatch, end: number): RowBatch | undefined {
 }
 
 function slice(batch: RowBatch, start: number, end: number): RowBatch | undefined {
-  if (start >= end) return undefined;
+  if (start >= end) {
+    return undefined;
+  }
   return {
     baseOffset: batch.baseOffset + start,
     leaderEpoch: batch.leaderEpoch,
@@ -50,7 +59,10 @@ interface StoredRow {
   readonly bytes: Uint8Array;
 }
 
-/** Groups stored log entries into one batch per leader epoch. Starts at offset `from` and stops at the first gap. */
+/**
+ * Groups stored log entries into one batch per leader epoch. Starts at offset `from` and stops at
+ * the first gap.
+ */
 export function toBatches(rows: readonly StoredRow[], from: number): RowBatch[] {
   const consecutive = rows.filter(({ offset }, index) => offset === from + index);
   return [...Map.groupBy(consecutive, (row) => row.leaderEpoch)].map(([leaderEpoch, group]) => ({

@@ -9,7 +9,10 @@ test('a user gets three quarters of the bytes that the others leave, and the ref
   const budget = new Budget('connections', 1_600);
   const ana = budget.hold('ana', 1_200);
   assert.throws(() => ana.take(1), /memory budget "connections"/);
-  assert.equal([budget.hasRoom('ben', 300), budget.hasRoom('ben', 301), budget.total], [true, false, 1_200]);
+  assert.equal(
+    [budget.hasRoom('ben', 300), budget.hasRoom('ben', 301), budget.total],
+    [true, false, 1_200],
+  );
   ana[Symbol.dispose]();
   assert.ok(budget.hasRoom('ben', 1_200));
 });
@@ -49,7 +52,11 @@ function catalogOf8() {
 test('filters and wills count as memory until they are gone', () => {
   const { catalog, apply } = catalogOf8();
   const text = 'x'.repeat(1_000);
-  const will = { name: text, payload: new Uint8Array(1_000), headers: [{ name: text, value: text }] };
+  const will = {
+    name: text,
+    payload: new Uint8Array(1_000),
+    headers: [{ name: text, value: text }],
+  };
   const bare = apply({ clientAttached: { user: 'ana', client: 'door' } });
   const { id, bytes } = apply({ clientAttached: { user: 'ana', client: 'lamp', will } });
   assert.ok(bytes >= bare.bytes + 4_000);
@@ -61,7 +68,10 @@ test('filters and wills count as memory until they are gone', () => {
   const flat = subscribe(`t/${'a'.repeat(199)}`);
   const deep = subscribe(`t${'/a'.repeat(100)}`);
   assert.ok(deep > flat + 100 * 60, 'each level is a node of a trie');
-  assert.ok(subscribe(`*${'/a'.repeat(100)}`) > 7 * deep, 'a leading wildcard is in every partition');
+  assert.ok(
+    subscribe(`*${'/a'.repeat(100)}`) > 7 * deep,
+    'a leading wildcard is in every partition',
+  );
   apply({ clientDetached: { session: id, epoch: id, dropsWill: true } });
   assert.is(catalog.bytes.total, bare.bytes);
   catalog.restore(catalog.header(), []);
@@ -74,7 +84,9 @@ test('a definition needs as many bytes as it then counts, and a change needs onl
   const needed = growthOf(catalog, { groupDefined });
   const { id, bytes } = apply({ groupDefined });
   assert.equal(needed, ['ana', bytes]);
-  const longer = { groupDefined: { id, name: 'all', filter: '#/a', options: { description: 'x'.repeat(100) } } };
+  const longer = {
+    groupDefined: { id, name: 'all', filter: '#/a', options: { description: 'x'.repeat(100) } },
+  };
   assert.equal(growthOf(catalog, longer), ['ana', apply(longer).bytes]);
   assert.equal(growthOf(catalog, { groupDefined: { ...groupDefined, id } }), ['ana', 0]);
   apply({ groupRemoved: { id } });

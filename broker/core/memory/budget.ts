@@ -2,7 +2,10 @@ import { wayOutOf } from '../../../proto/diagnosis/ways-out.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../broker-error.ts';
 
-/** The part of a budget that one user may take, of the bytes that the other users leave. So no user can fill it. */
+/**
+ * The part of a budget that one user may take, of the bytes that the other users leave. So no user
+ * can fill it.
+ */
 const userShare = 0.75;
 
 /** A sum of bytes, in total and for each user. */
@@ -18,8 +21,11 @@ export class Tally {
   add(user: string, bytes: number): void {
     const own = this.of(user) + bytes;
     this.total += bytes;
-    if (own === 0) this.#byUser.delete(user);
-    else this.#byUser.set(user, own);
+    if (own === 0) {
+      this.#byUser.delete(user);
+    } else {
+      this.#byUser.set(user, own);
+    }
   }
 
   /** Whether the user may have one more of `max` things, if the tally counts things. */
@@ -41,8 +47,11 @@ export class Tally {
     const [earlierUser, earlierBytes] = this.#items.get(item) ?? [user, 0];
     this.add(earlierUser, -earlierBytes);
     this.add(user, bytes);
-    if (bytes === 0) this.#items.delete(item);
-    else this.#items.set(item, [user, bytes]);
+    if (bytes === 0) {
+      this.#items.delete(item);
+    } else {
+      this.#items.set(item, [user, bytes]);
+    }
   }
 }
 
@@ -90,10 +99,16 @@ export class Budget extends Tally {
     this.refused = { user, bytes };
     const budget = `the node's memory budget "${this.name}" (${Math.round(this.bytesMax / 2 ** 20)} MiB)`;
     const detail = `The user's share of ${budget} is used up. ${wayOutOf(this.name)}`;
-    return new BrokerError(code, { detail, retryAfterMs: code === 'limit_reached' ? undefined : 250 });
+    return new BrokerError(code, {
+      detail,
+      retryAfterMs: code === 'limit_reached' ? undefined : 250,
+    });
   }
 
-  /** Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has no room. */
+  /**
+   * Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has
+   * no room.
+   */
   hold(user: string, bytes: number, code?: ErrorCode): Holding {
     const holding = new Holding(this, user);
     holding.take(bytes, code);
@@ -101,7 +116,10 @@ export class Budget extends Tally {
   }
 }
 
-/** The bytes that one request or connection has in a budget. Disposing gives them all back, and ends the counting. */
+/**
+ * The bytes that one request or connection has in a budget. Disposing gives them all back, and ends
+ * the counting.
+ */
 export class Holding implements Disposable {
   readonly #budget: Budget;
   readonly #user: string;
@@ -118,13 +136,17 @@ export class Holding implements Disposable {
 
   /** Takes more bytes. @throws BrokerError with this `code` if the user has no room. */
   take(bytes: number, code: ErrorCode = 'limit_reached'): void {
-    if (bytes > 0 && !this.hasRoom(bytes)) throw this.#budget.refuse(this.#user, bytes, code);
+    if (bytes > 0 && !this.hasRoom(bytes)) {
+      throw this.#budget.refuse(this.#user, bytes, code);
+    }
     this.add(bytes);
   }
 
   /** Counts bytes without a check. A negative number gives bytes back. */
   add(bytes: number): void {
-    if (this.#bytes === undefined) return;
+    if (this.#bytes === undefined) {
+      return;
+    }
     this.#bytes += bytes;
     this.#budget.add(this.#user, bytes);
   }

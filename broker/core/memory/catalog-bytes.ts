@@ -19,43 +19,91 @@ interface Catalog {
   definitionById(id: number): DefinitionRecord | undefined;
 }
 
-/** A record in the catalog, the state of each kind in one partition, and a schedule with the largest payload. */
+/**
+ * A record in the catalog, the state of each kind in one partition, and a schedule with the largest
+ * payload.
+ */
 const sizes = { record: 1_000, group: 3_500, topic: 1_500, inbox: 2_500, schedule: 20_000 };
 
-/** The filter of a persistent MQTT session. Each of its routes is in the trie of each partition that it covers. */
+/**
+ * The filter of a persistent MQTT session. Each of its routes is in the trie of each partition that
+ * it covers.
+ */
 export function sessionFilterBytes(catalog: Catalog, { filter, routes }: SessionFilter): number {
-  const inTries = routes.reduce((sum, route) => sum + filterBytes(route) * placesOfRoute(catalog, route).length, 0);
+  const inTries = routes.reduce(
+    (sum, route) => sum + filterBytes(route) * placesOfRoute(catalog, route).length,
+    0,
+  );
   return 200 + 2 * filter.length + inTries;
 }
 
-export function sessionBytes(catalog: Catalog, { name, will, filters, partitions }: ClientRecord): number {
-  const texts = [name, will?.name ?? '', ...(will?.headers ?? []).flatMap(({ name, value }) => [name, value])];
-  const own = texts.reduce((sum, text) => sum + 40 + 2 * text.length, sizes.record + (will?.payload.length ?? 0));
-  return filters.reduce((sum, one) => sum + sessionFilterBytes(catalog, one), own + sizes.inbox * partitions.length);
+export function sessionBytes(
+  catalog: Catalog,
+  { name, will, filters, partitions }: ClientRecord,
+): number {
+  const texts = [
+    name,
+    will?.name ?? '',
+    ...(will?.headers ?? []).flatMap(({ name, value }) => [name, value]),
+  ];
+  const own = texts.reduce(
+    (sum, text) => sum + 40 + 2 * text.length,
+    sizes.record + (will?.payload.length ?? 0),
+  );
+  return filters.reduce(
+    (sum, one) => sum + sessionFilterBytes(catalog, one),
+    own + sizes.inbox * partitions.length,
+  );
 }
 
 const addFilter = (sum: number, filter: string) => sum + filterBytes(filter);
 
-/** The user that a record counts for, and its bytes. Records of which a user has only a few count nothing. */
+/**
+ * The user that a record counts for, and its bytes. Records of which a user has only a few count
+ * nothing.
+ */
 export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string, bytes: number] {
-  if (record.kind === 'client') return [record.user, sessionBytes(catalog, record)];
-  if (record.kind === 'schedule') return [record.owner, sizes.schedule];
-  if (!('options' in record)) return ['', 0];
-  const places = placesOf(record, (name) => catalog.topics.get(name), catalog.cluster?.partitions ?? 1).length;
-  const texts = Object.values(record.options).reduce((sum, one) => sum + (typeof one === 'string' ? one.length : 0), 0);
+  if (record.kind === 'client') {
+    return [record.user, sessionBytes(catalog, record)];
+  }
+  if (record.kind === 'schedule') {
+    return [record.owner, sizes.schedule];
+  }
+  if (!('options' in record)) {
+    return ['', 0];
+  }
+  const places = placesOf(
+    record,
+    (name) => catalog.topics.get(name),
+    catalog.cluster?.partitions ?? 1,
+  ).length;
+  const texts = Object.values(record.options).reduce(
+    (sum, one) => sum + (typeof one === 'string' ? one.length : 0),
+    0,
+  );
   const each =
-    record.kind === 'topic' ? sizes.topic : (record.routes ?? [record.filter]).reduce(addFilter, sizes.group);
+    record.kind === 'topic'
+      ? sizes.topic
+      : (record.routes ?? [record.filter]).reduce(addFilter, sizes.group);
   return [payerOf(record), sizes.record + 2 * texts + places * (each + 2 * texts)];
 }
 
 /** The user for whom an entry creates or changes a definition, and the bytes that it adds. */
 export function growthOf(catalog: Catalog, entry: IEntry): [user: string, bytes: number] {
   const { groupDefined, topicDefined, scheduleDefined } = entry;
-  if (scheduleDefined && !scheduleDefined.id) return [scheduleDefined.owner ?? '', sizes.schedule];
-  const record = groupDefined ? groupOf(groupDefined, 0, 0) : topicDefined && topicOf(topicDefined, 0, 0);
-  if (!record) return ['', 0];
+  if (scheduleDefined && !scheduleDefined.id) {
+    return [scheduleDefined.owner ?? '', sizes.schedule];
+  }
+  const record = groupDefined
+    ? groupOf(groupDefined, 0, 0)
+    : topicDefined && topicOf(topicDefined, 0, 0);
+  if (!record) {
+    return ['', 0];
+  }
   const known = catalog.definitionById((groupDefined ?? topicDefined)?.id ?? 0);
-  if (known === undefined) return chargeOf(catalog, record);
+  if (known === undefined) {
+    return chargeOf(catalog, record);
+  }
   const [user, bytes] = chargeOf(catalog, { ...known, options: record.options } as CatalogRecord);
   return [user, Math.max(0, bytes - chargeOf(catalog, known)[1])];
 }

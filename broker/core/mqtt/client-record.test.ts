@@ -15,7 +15,14 @@ import {
 
 type Connection = NonNullable<IEntry['clientAttached']>;
 
-const connection = { user: 'ana', client: 'lamp', node: 'n1', process: 'p1', serial: 1, expiryMs: 1_000 };
+const connection = {
+  user: 'ana',
+  client: 'lamp',
+  node: 'n1',
+  process: 'p1',
+  serial: 1,
+  expiryMs: 1_000,
+};
 const will = { name: 'lamp/state', payload: Uint8Array.of(7), qos: 1 };
 const filter = (text: string, qos = 1) => filterOf({ filter: text, qos, routes: [text] });
 
@@ -32,7 +39,12 @@ const offline = (changes: Connection = {}) => detached(online(changes), {}, 100)
 const reconnect = (known: ClientRecord, now: number, changes: Connection = {}) =>
   attached(known, { ...connection, node: 'n2', process: 'p2', ...changes }, 20, now);
 
-const stateOf = ({ id, epoch, isConnected, isWillDue }: ClientRecord) => ({ id, epoch, isConnected, isWillDue });
+const stateOf = ({ id, epoch, isConnected, isWillDue }: ClientRecord) => ({
+  id,
+  epoch,
+  isConnected,
+  isWillDue,
+});
 const resumed = { id: 10, epoch: 20, isConnected: true, isWillDue: false };
 const renewed = { ...resumed, id: 20 };
 const waitsForWill = { id: 10, epoch: 10, isConnected: false, isWillDue: true };
@@ -46,7 +58,10 @@ test('a client continues on any node with its filters and partitions, and a high
   for (const known of [online(), offline()]) {
     const record = reconnect(known, 200);
     assert.equal(stateOf(record), resumed);
-    assert.equal([record.node, record.filters, record.version, record.partitions], ['n2', known.filters, 11, [3]]);
+    assert.equal(
+      [record.node, record.filters, record.version, record.partitions],
+      ['n2', known.filters, 11, [3]],
+    );
   }
 });
 
@@ -57,7 +72,9 @@ test('a clean start begins a new session without filters', () => {
 
 test('a connect that is logged twice, or after a newer one of its process, changes nothing', () => {
   const known = online({ serial: 5 });
-  for (const serial of [4, 5]) assert.is(reconnect(known, 200, { process: 'p1', serial, cleanStart: true }), known);
+  for (const serial of [4, 5]) {
+    assert.is(reconnect(known, 200, { process: 'p1', serial, cleanStart: true }), known);
+  }
   assert.equal(stateOf(reconnect(known, 200, { process: 'p1', serial: 6 })), resumed);
 });
 
@@ -68,7 +85,10 @@ test('the expiry of a session counts from the disconnect', () => {
 });
 
 test('a client that returns after the expiry gets a new session', () => {
-  assert.equal([stateOf(reconnect(offline(), 1_099)), stateOf(reconnect(offline(), 1_100))], [resumed, renewed]);
+  assert.equal(
+    [stateOf(reconnect(offline(), 1_099)), stateOf(reconnect(offline(), 1_100))],
+    [resumed, renewed],
+  );
 });
 
 test('a session without an expiry ends with its connection', () => {
@@ -96,7 +116,8 @@ test('a broken connection makes its will due, and an orderly disconnect drops it
 });
 
 test('a delayed will is due when its delay has passed or its session has expired, whichever comes first', () => {
-  const isDue = (delayMs: number, now: number) => detached(offline({ will: { ...will, delayMs } }), {}, now)?.isWillDue;
+  const isDue = (delayMs: number, now: number) =>
+    detached(offline({ will: { ...will, delayMs } }), {}, now)?.isWillDue;
   assert.equal([isDue(500, 599), isDue(500, 600)], [false, true]);
   assert.equal([isDue(9_000, 1_099), isDue(9_000, 1_100)], [false, true]);
 });
@@ -128,14 +149,30 @@ test('a due will cannot be cancelled, even before its delay has passed', () => {
 });
 
 test('a new filter replaces an equal one, and an unsubscription removes only its own', () => {
-  const filters = changedFilters([filter('a'), filter('b')], [filter('a', 2), filter('c')], ['b', 'unknown']);
+  const filters = changedFilters(
+    [filter('a'), filter('b')],
+    [filter('a', 2), filter('c')],
+    ['b', 'unknown'],
+  );
   assert.equal(filters, [filter('a', 2), filter('c')]);
 });
 
 test('a checkpoint keeps a session with its filters and its will', () => {
   const headers = [{ name: 'a', value: 'b' }];
-  const full = { ...will, retain: true, contentType: 'text/plain', headers, ttlMs: 5, delayMs: 6, token: 't' };
-  for (const record of [online({ from: '127.0.0.1:9', will: full }), offline(), offline({ will })]) {
+  const full = {
+    ...will,
+    retain: true,
+    contentType: 'text/plain',
+    headers,
+    ttlMs: 5,
+    delayMs: 6,
+    token: 't',
+  };
+  for (const record of [
+    online({ from: '127.0.0.1:9', will: full }),
+    offline(),
+    offline({ will }),
+  ]) {
     const stored = Entry.decode(Entry.encode({ clientState: clientState(record) }).finish());
     assert.equal(clientOf(stored.clientState!, record.id), record);
   }

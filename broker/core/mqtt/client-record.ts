@@ -1,4 +1,5 @@
-// The catalog's record of an MQTT session, and the rules by which entries change it. docs/replication.md#how-mqtt-sessions-are-replicated explains them.
+// The catalog's record of an MQTT session, and the rules by which entries change it.
+// docs/replication.md#how-mqtt-sessions-are-replicated explains them.
 import type { IEntry, ISessionFilter, IWill } from '../../../proto/log/log-messages.ts';
 
 /** One subscription of a persistent MQTT session. */
@@ -10,7 +11,10 @@ export interface SessionFilter {
   readonly flags: number;
   /** The MQTT 5 subscription identifier, or 0 for none. */
   readonly subscriptionId: number;
-  /** The MQTT filter translated to the broker's own filter syntax. Empty if no messages are queued, as with QoS 0. */
+  /**
+   * The MQTT filter translated to the broker's own filter syntax. Empty if no messages are queued,
+   * as with QoS 0.
+   */
   readonly routes: readonly string[];
 }
 
@@ -26,12 +30,18 @@ export interface ClientRecord {
   readonly name: string;
   readonly user: string;
   readonly client: string;
-  /** The fencing token of the MQTT session's latest connection: the catalog offset at which it began. */
+  /**
+   * The fencing token of the MQTT session's latest connection: the catalog offset at which it
+   * began.
+   */
   readonly epoch: number;
   readonly node: string;
   /** The id of the broker process that accepted the MQTT session's latest connection. */
   readonly process: string;
-  /** The number that the broker process gave the MQTT connection. It detects a connect that is logged twice. */
+  /**
+   * The number that the broker process gave the MQTT connection. It detects a connect that is
+   * logged twice.
+   */
   readonly serial: number;
   /** The client's network address. */
   readonly from: string;
@@ -43,7 +53,10 @@ export interface ClientRecord {
   /** How long the MQTT session is kept after its client disconnects. */
   readonly expiryMs: number;
   readonly will: Will | undefined;
-  /** The will can no longer be cancelled. The session accepts no connection until the will is published. */
+  /**
+   * The will can no longer be cancelled. The session accepts no connection until the will is
+   * published.
+   */
   readonly isWillDue: boolean;
   readonly filters: readonly SessionFilter[];
   /** The catalog offset at which the MQTT session's subscriptions or partitions last changed. */
@@ -54,7 +67,10 @@ export interface ClientRecord {
 
 type Fields<K extends keyof IEntry> = NonNullable<IEntry[K]>;
 
-/** Builds an MQTT session's unique name, `user/client`. It is unambiguous because user names contain no `/`. */
+/**
+ * Builds an MQTT session's unique name, `user/client`. It is unambiguous because user names contain
+ * no `/`.
+ */
 export function clientName(user: string, client: string): string {
   return `${user}/${client}`;
 }
@@ -76,10 +92,25 @@ export function clientOf(state: Fields<'clientState'>, id: number): ClientRecord
 
 export function clientState(record: ClientRecord): Fields<'clientState'> {
   const connection = { ...record, will: record.will ?? null };
-  return { ...record, connection, filters: record.filters.map(filterOf), partitions: [...record.partitions] };
+  return {
+    ...record,
+    connection,
+    filters: record.filters.map(filterOf),
+    partitions: [...record.partitions],
+  };
 }
 
-function connectionOf({ user, client, node, process, serial, from, token, expiryMs, will }: Fields<'clientAttached'>) {
+function connectionOf({
+  user,
+  client,
+  node,
+  process,
+  serial,
+  from,
+  token,
+  expiryMs,
+  will,
+}: Fields<'clientAttached'>) {
   return {
     name: clientName(user ?? '', client ?? ''),
     user: user ?? '',
@@ -102,33 +133,54 @@ function willOf(will: IWill) {
     qos: (will.qos ?? 0) as 0 | 1 | 2,
     retain: will.retain ?? false,
     contentType: will.contentType ?? '',
-    headers: (will.headers ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' })),
+    headers: (will.headers ?? []).map(({ name, value }) => ({
+      name: name ?? '',
+      value: value ?? '',
+    })),
     ttlMs: will.ttlMs ?? 0,
     delayMs: will.delayMs ?? 0,
     token: will.token ?? '',
   };
 }
 
-/** Copies an MQTT subscription with defaults for missing fields, for use in memory or in a log entry. */
-export function filterOf({ filter, qos, flags, subscriptionId, routes }: ISessionFilter | SessionFilter) {
+/**
+ * Copies an MQTT subscription with defaults for missing fields, for use in memory or in a log
+ * entry.
+ */
+export function filterOf({
+  filter,
+  qos,
+  flags,
+  subscriptionId,
+  routes,
+}: ISessionFilter | SessionFilter) {
   const options = { qos: qos ?? 0, flags: flags ?? 0, subscriptionId: subscriptionId ?? 0 };
   return { filter: filter ?? '', ...options, routes: [...(routes ?? [])] };
 }
 
-export function hasExpired({ isConnected, changedAt, expiryMs }: ClientRecord, now: number): boolean {
+export function hasExpired(
+  { isConnected, changedAt, expiryMs }: ClientRecord,
+  now: number,
+): boolean {
   return !isConnected && (expiryMs === 0 || now >= changedAt + expiryMs);
 }
 
-/** Whether a disconnected client's will must be published: its delay has passed, or its session has ended. */
+/**
+ * Whether a disconnected client's will must be published: its delay has passed, or its session has
+ * ended.
+ */
 export function owesWill(record: ClientRecord, now: number): boolean {
   const { will, isConnected, isWillDue, changedAt } = record;
-  if (will === undefined || isConnected) return false;
+  if (will === undefined || isConnected) {
+    return false;
+  }
   return isWillDue || now >= changedAt + will.delayMs || hasExpired(record, now);
 }
 
 /**
- * Computes an MQTT session's state after its client connects. If the previous connection's will must be published
- * first, it only ends that connection. The node then publishes the will and logs the connect again.
+ * Computes an MQTT session's state after its client connects. If the previous connection's will
+ * must be published first, it only ends that connection. The node then publishes the will and logs
+ * the connect again.
  */
 export function attached(
   known: ClientRecord | undefined,
@@ -136,22 +188,37 @@ export function attached(
   offset: number,
   now: number,
 ): ClientRecord {
-  const fresh = clientOf({ connection: entry, epoch: offset, isConnected: true, changedAt: now }, offset);
-  if (known === undefined) return fresh;
-  if (known.process === fresh.process && known.serial >= fresh.serial) return known;
+  const fresh = clientOf(
+    { connection: entry, epoch: offset, isConnected: true, changedAt: now },
+    offset,
+  );
+  if (known === undefined) {
+    return fresh;
+  }
+  if (known.process === fresh.process && known.serial >= fresh.serial) {
+    return known;
+  }
   const previous = known.isConnected ? { ...known, isConnected: false, changedAt: now } : known;
   const isWillOpen = previous.will !== undefined && entry.willSent !== previous.epoch;
-  if (isWillOpen && (entry.cleanStart || owesWill(previous, now))) return { ...previous, isWillDue: true };
-  if (entry.cleanStart || hasExpired(previous, now)) return fresh;
+  if (isWillOpen && (entry.cleanStart || owesWill(previous, now))) {
+    return { ...previous, isWillDue: true };
+  }
+  if (entry.cleanStart || hasExpired(previous, now)) {
+    return fresh;
+  }
   const { id, filters, version, partitions } = previous;
   return { ...fresh, id, filters, version, partitions };
 }
 
 /**
- * Computes an MQTT session's state after a disconnect, or undefined if the session ends too. The disconnect may be
- * logged again later, to make a delayed will due or to end an expired session.
+ * Computes an MQTT session's state after a disconnect, or undefined if the session ends too. The
+ * disconnect may be logged again later, to make a delayed will due or to end an expired session.
  */
-export function detached(known: ClientRecord, entry: Fields<'clientDetached'>, now: number): ClientRecord | undefined {
+export function detached(
+  known: ClientRecord,
+  entry: Fields<'clientDetached'>,
+  now: number,
+): ClientRecord | undefined {
   const wanted = entry.setsExpiry ? (entry.expiryMs ?? 0) : known.expiryMs;
   const record = {
     ...known,
@@ -161,7 +228,9 @@ export function detached(known: ClientRecord, entry: Fields<'clientDetached'>, n
     expiryMs: known.isConnected ? wanted : Math.min(wanted, known.expiryMs),
     will: entry.dropsWill ? undefined : known.will,
   };
-  if (record.will === undefined && hasExpired(record, now)) return undefined;
+  if (record.will === undefined && hasExpired(record, now)) {
+    return undefined;
+  }
   return { ...record, isWillDue: owesWill(record, now) };
 }
 
@@ -172,7 +241,11 @@ export function changedFilters(
   removed: readonly string[],
 ): SessionFilter[] {
   const byText = new Map(filters.map((one) => [one.filter, one]));
-  for (const one of added) byText.set(one.filter, one);
-  for (const filter of removed) byText.delete(filter);
+  for (const one of added) {
+    byText.set(one.filter, one);
+  }
+  for (const filter of removed) {
+    byText.delete(filter);
+  }
   return [...byText.values()];
 }

@@ -5,7 +5,8 @@ import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { type ClientRecord, clientOf, filterOf } from './client-record.ts';
 import { ClientRecords, collectsFrom, placed, placesOfRoute } from './client-records.ts';
 
-const filters = (...routes: string[]) => routes.map((route) => filterOf({ filter: route, qos: 1, routes: [route] }));
+const filters = (...routes: string[]) =>
+  routes.map((route) => filterOf({ filter: route, qos: 1, routes: [route] }));
 const atQos0 = [filterOf({ filter: '#' })];
 const topology = { cluster: { partitions: 8 }, topics: new Map([['wide', { partitions: 3 }]]) };
 
@@ -15,7 +16,9 @@ function session(client: string, ...routes: string[]): ClientRecord {
 
 function withWildcardSessions(count: number): ClientRecords {
   const records = new ClientRecords();
-  for (let client = 0; client < count; client++) records.set(session(`${client}`, '#', '*/a'));
+  for (let client = 0; client < count; client++) {
+    records.set(session(`${client}`, '#', '*/a'));
+  }
   return records;
 }
 
@@ -56,7 +59,9 @@ test('a session collects from a topic only through a filter that begins with its
 });
 
 test('a filter covers every partition that a message of its topic can reach', () => {
-  const reached = Array.from({ length: 100 }, (_, key) => partitionOfTopicMessage('wide', 3, `${key}`, 8));
+  const reached = Array.from({ length: 100 }, (_, key) =>
+    partitionOfTopicMessage('wide', 3, `${key}`, 8),
+  );
   assert.equal(placesOfRoute(topology, 'wide/*').sort(), [...new Set(reached)].sort());
 });
 

@@ -5,11 +5,17 @@ import { Tally } from '../memory/budget.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
-/** All stored MQTT sessions by `user/client`. It also counts the sessions with a leading wildcard, to enforce their limit. */
+/**
+ * All stored MQTT sessions by `user/client`. It also counts the sessions with a leading wildcard,
+ * to enforce their limit.
+ */
 export class ClientRecords extends NamedRecords<ClientRecord> {
   /** The number of each user's sessions. */
   #all = new Tally();
-  /** The number of MQTT sessions that queue messages for a filter with a leading wildcard, which covers all topics. */
+  /**
+   * The number of MQTT sessions that queue messages for a filter with a leading wildcard, which
+   * covers all topics.
+   */
   #wildcards = new Tally();
 
   /** Whether the user's share of the cluster's sessions has room for another. */
@@ -18,11 +24,18 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
   }
 
   /**
-   * Whether this change of an MQTT session's filters would exceed the user's share of the sessions with a leading
-   * wildcard. The fold names no user, and so checks the whole limit, as every release does.
+   * Whether this change of an MQTT session's filters would exceed the user's share of the sessions
+   * with a leading wildcard. The fold names no user, and so checks the whole limit, as every
+   * release does.
    */
-  exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[], user = ''): boolean {
-    if (this.#wildcards.hasShare(user, limits.wildcardSessionsMax)) return false;
+  exceedsWildcards(
+    before: readonly SessionFilter[],
+    after: readonly SessionFilter[],
+    user = '',
+  ): boolean {
+    if (this.#wildcards.hasShare(user, limits.wildcardSessionsMax)) {
+      return false;
+    }
     return collectsFrom(after, undefined) && !collectsFrom(before, undefined);
   }
 
@@ -44,16 +57,26 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
   }
 
   #count(record: ClientRecord | undefined, sign: 1 | -1): void {
-    if (record === undefined) return;
+    if (record === undefined) {
+      return;
+    }
     this.#all.add(record.user, sign);
-    if (collectsFrom(record.filters, undefined)) this.#wildcards.add(record.user, sign);
+    if (collectsFrom(record.filters, undefined)) {
+      this.#wildcards.add(record.user, sign);
+    }
   }
 }
 
 const topicOfRoute = (route: string) => topicOfFilter(route.split('/', 1));
 
-/** Whether an MQTT session queues messages for a filter that begins with `topic`, or with a wildcard if undefined. */
-export function collectsFrom(filters: readonly SessionFilter[], topic: string | undefined): boolean {
+/**
+ * Whether an MQTT session queues messages for a filter that begins with `topic`, or with a wildcard
+ * if undefined.
+ */
+export function collectsFrom(
+  filters: readonly SessionFilter[],
+  topic: string | undefined,
+): boolean {
   return filters.some(({ routes }) => routes.some((route) => topicOfRoute(route) === topic));
 }
 
@@ -63,27 +86,39 @@ export interface Topology {
 }
 
 /**
- * The partitions that can hold messages for the topic filter `route`. For a topic that does not exist yet, this is its
- * future first partition, which follows from its name.
+ * The partitions that can hold messages for the topic filter `route`. For a topic that does not
+ * exist yet, this is its future first partition, which follows from its name.
  */
 export function placesOfRoute({ topics, cluster }: Topology, route: string): number[] {
   const all = cluster?.partitions ?? 0;
   const topic = topicOfRoute(route);
-  return partitionsOfTopic(topic ?? '', topic === undefined ? all : (topics.get(topic)?.partitions ?? 1), all);
+  return partitionsOfTopic(
+    topic ?? '',
+    topic === undefined ? all : (topics.get(topic)?.partitions ?? 1),
+    all,
+  );
 }
 
-/** Whether a partition is among the places of a route. It is quick for a route that covers all partitions. */
+/**
+ * Whether a partition is among the places of a route. It is quick for a route that covers all
+ * partitions.
+ */
 export function isPlaceOfRoute(topology: Topology, route: string, partition: number): boolean {
   return topicOfRoute(route) === undefined || placesOfRoute(topology, route).includes(partition);
 }
 
-/** Copies an MQTT session's record with a new version, and adds the partitions that new subscriptions need. */
+/**
+ * Copies an MQTT session's record with a new version, and adds the partitions that new
+ * subscriptions need.
+ */
 export function placed(
   topology: Topology,
   record: ClientRecord,
   filters: readonly SessionFilter[],
   version: number,
 ): ClientRecord {
-  const places = filters.flatMap(({ routes }) => routes.flatMap((route) => placesOfRoute(topology, route)));
+  const places = filters.flatMap(({ routes }) =>
+    routes.flatMap((route) => placesOfRoute(topology, route)),
+  );
   return { ...record, version, partitions: [...new Set([...record.partitions, ...places])] };
 }

@@ -14,20 +14,28 @@ export interface SentMessage {
   readonly qos: number;
 }
 
-/** A QoS 2 message from the client. Its fingerprint tells a repeat from another message with the same packet id. */
+/**
+ * A QoS 2 message from the client. Its fingerprint tells a repeat from another message with the
+ * same packet id.
+ */
 export interface ReceivedQos2 {
   readonly packetId: number;
   readonly offset: number;
   readonly fingerprint: number;
 }
 
-/** The message counts of an MQTT session. Always: accepted = waiting + inFlight + acked + dropped. */
+/**
+ * The message counts of an MQTT session. Always: accepted = waiting + inFlight + acked + dropped.
+ */
 export type InboxCounts = Record<'accepted' | 'waiting' | 'inFlight' | 'acked' | 'dropped', number>;
 
 type Columns = readonly [offset: Float64Array, size: Uint32Array];
 const EMPTY: Columns = [new Float64Array(0), new Uint32Array(0)];
 
-/** The offsets and sizes of the messages queued for an MQTT session, sorted by offset. Each takes 12 bytes. */
+/**
+ * The offsets and sizes of the messages queued for an MQTT session, sorted by offset. Each takes 12
+ * bytes.
+ */
 class MessageList extends PackedRows<Columns> {
   bytes = 0;
 
@@ -39,7 +47,10 @@ class MessageList extends PackedRows<Columns> {
   }
 
   at(index: number): InboxMessage {
-    return { offset: this.columns[0][this.head + index]!, size: this.columns[1][this.head + index]! };
+    return {
+      offset: this.columns[0][this.head + index]!,
+      size: this.columns[1][this.head + index]!,
+    };
   }
 
   remove(offset: number): InboxMessage | undefined {
@@ -73,18 +84,33 @@ class MessageList extends PackedRows<Columns> {
   }
 }
 
-/** The committed state of one persistent MQTT session in one partition: its unacknowledged messages and packet ids. */
+/**
+ * The committed state of one persistent MQTT session in one partition: its unacknowledged messages
+ * and packet ids.
+ */
 export class Inbox {
   readonly session: number;
   /** The topic filters whose messages this partition queues for the MQTT session. */
   routes: readonly string[] = [];
-  /** The version (catalog offset) of the MQTT session's filters. 0 if it has only published to this partition. */
+  /**
+   * The version (catalog offset) of the MQTT session's filters. 0 if it has only published to this
+   * partition.
+   */
   version = 0;
-  /** The fencing token of the MQTT session's newest known connection. Changes with a lower one are ignored. */
+  /**
+   * The fencing token of the MQTT session's newest known connection. Changes with a lower one are
+   * ignored.
+   */
   epoch = 0;
-  /** The sequence number of the last update from the MQTT session's connection. It detects repeated updates. */
+  /**
+   * The sequence number of the last update from the MQTT session's connection. It detects repeated
+   * updates.
+   */
   #sequence = 0;
-  /** Whether the MQTT client is connected, as far as this partition knows. It may stay true if the client's node dies. */
+  /**
+   * Whether the MQTT client is connected, as far as this partition knows. It may stay true if the
+   * client's node dies.
+   */
   isConnected = false;
   #accepted = 0;
   #acked = 0;
@@ -93,7 +119,10 @@ export class Inbox {
   waiting = new MessageList(EMPTY);
   /** The waiting messages that have QoS 0, and are dropped first. Most sessions never have one. */
   #qos0: MessageList | undefined;
-  /** The MQTT session's in-flight messages with their packet ids, by offset. A full session never drops them. */
+  /**
+   * The MQTT session's in-flight messages with their packet ids, by offset. A full session never
+   * drops them.
+   */
   readonly sent = new Map<number, SentMessage & InboxMessage>();
   /** The packet ids of outgoing QoS 2 messages that wait for PUBCOMP. */
   readonly releasing = new Set<number>();
@@ -106,7 +135,12 @@ export class Inbox {
 
   get counts(): InboxCounts {
     const ended = { acked: this.#acked, dropped: this.#dropped };
-    return { accepted: this.#accepted, waiting: this.waiting.count, inFlight: this.sent.size, ...ended };
+    return {
+      accepted: this.#accepted,
+      waiting: this.waiting.count,
+      inFlight: this.sent.size,
+      ...ended,
+    };
   }
 
   /** Lists the first `max` unacknowledged messages at or after offset `from`. */
@@ -114,14 +148,22 @@ export class Inbox {
     const first = this.waiting.indexFrom(from);
     const length = Math.min(max, this.waiting.count - first);
     const messages = Array.from({ length }, (_, index) => this.waiting.at(first + index));
-    for (const message of this.sent.values()) if (message.offset >= from) messages.push(message);
-    return messages.length === length ? messages : messages.sort((a, b) => a.offset - b.offset).slice(0, max);
+    for (const message of this.sent.values()) {
+      if (message.offset >= from) {
+        messages.push(message);
+      }
+    }
+    return messages.length === length
+      ? messages
+      : messages.sort((a, b) => a.offset - b.offset).slice(0, max);
   }
 
   accept(offset: number, size: number, isQos0: boolean): void {
     this.#accepted += 1;
     this.waiting.push(offset, size);
-    if (!isQos0) return;
+    if (!isQos0) {
+      return;
+    }
     this.#qos0 ??= new MessageList(EMPTY);
     this.#qos0.push(offset, size);
   }
@@ -129,7 +171,8 @@ export class Inbox {
   /** Drops the oldest waiting message with QoS 0, or else the oldest of all. Returns its offset. */
   dropOldest(): number {
     this.#dropped += 1;
-    return (this.#qos0?.count ? this.#take(this.#qos0.at(0).offset)! : this.waiting.removeAt(0)).offset;
+    return (this.#qos0?.count ? this.#take(this.#qos0.at(0).offset)! : this.waiting.removeAt(0))
+      .offset;
   }
 
   /** Drops all waiting messages with QoS 0, and returns their offsets. */
@@ -145,40 +188,62 @@ export class Inbox {
     return this.waiting.remove(offset);
   }
 
-  /** Makes the MQTT session ignore its older connections. `epoch` is a number that rises with each connection. */
+  /**
+   * Makes the MQTT session ignore its older connections. `epoch` is a number that rises with each
+   * connection.
+   */
   fence(epoch: number): void {
-    if (epoch <= this.epoch) return;
+    if (epoch <= this.epoch) {
+      return;
+    }
     this.epoch = epoch;
     this.#sequence = 0;
   }
 
   /**
-   * Applies an MQTT connection's acks and packet ids, unless they are a repeat or the connection was taken over.
-   * Returns the offsets of the newly acknowledged messages.
+   * Applies an MQTT connection's acks and packet ids, unless they are a repeat or the connection
+   * was taken over. Returns the offsets of the newly acknowledged messages.
    */
   change({ epoch, sequence, sent, acked, completed, released, leaves }: IInboxChange): number[] {
     this.fence(epoch ?? 0);
-    if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) return [];
+    if (epoch !== this.epoch || (sequence ?? 0) <= this.#sequence) {
+      return [];
+    }
     this.#sequence = sequence ?? 0;
     this.isConnected = !leaves;
-    for (const { offset, packetId, qos } of sent ?? []) this.#assign(offset ?? 0, packetId ?? 0, qos ?? 0);
+    for (const { offset, packetId, qos } of sent ?? []) {
+      this.#assign(offset ?? 0, packetId ?? 0, qos ?? 0);
+    }
     const ended = (acked ?? []).filter((offset) => this.#acknowledge(offset));
-    for (const packetId of completed ?? []) this.releasing.delete(packetId);
-    for (const packetId of released ?? []) this.incoming.delete(packetId);
+    for (const packetId of completed ?? []) {
+      this.releasing.delete(packetId);
+    }
+    for (const packetId of released ?? []) {
+      this.incoming.delete(packetId);
+    }
     return ended;
   }
 
   #assign(offset: number, packetId: number, qos: number): void {
     const message = this.#take(offset);
-    if (message !== undefined) this.sent.set(offset, { offset, size: message.size, packetId, qos });
-    // The message was dropped on its way to the client. The client holds the packet id until it gets a PUBREL.
-    else if (qos === 2) this.releasing.add(packetId);
+    if (message !== undefined) {
+      this.sent.set(offset, { offset, size: message.size, packetId, qos });
+    }
+    // The message was dropped on its way to the client. The client holds the packet id until it
+    // gets a PUBREL.
+    else if (qos === 2) {
+      this.releasing.add(packetId);
+    }
   }
 
   #acknowledge(offset: number): boolean {
     const sent = this.sent.get(offset);
-    if (sent?.qos === 2) this.releasing.add(sent.packetId);
-    if (!this.sent.delete(offset) && this.#take(offset) === undefined) return false;
+    if (sent?.qos === 2) {
+      this.releasing.add(sent.packetId);
+    }
+    if (!this.sent.delete(offset) && this.#take(offset) === undefined) {
+      return false;
+    }
     this.#acked += 1;
     return true;
   }
@@ -212,15 +277,20 @@ export class Inbox {
     inbox.#acked = state.acked ?? 0;
     inbox.#dropped = state.dropped ?? 0;
     inbox.waiting = MessageList.decode(state.waiting);
-    if (state.waitingQos0?.length) inbox.#qos0 = MessageList.decode(state.waitingQos0);
+    if (state.waitingQos0?.length) {
+      inbox.#qos0 = MessageList.decode(state.waitingQos0);
+    }
     // A decoded number is never null.
-    for (const { offset, size, packetId, qos } of (state.sent ?? []) as (SentMessage & InboxMessage)[]) {
+    for (const { offset, size, packetId, qos } of (state.sent ?? []) as (SentMessage &
+      InboxMessage)[]) {
       inbox.sent.set(offset, { offset, size, packetId, qos });
     }
     for (const { packetId, offset, fingerprint } of (state.incoming ?? []) as ReceivedQos2[]) {
       inbox.incoming.set(packetId, { packetId, offset, fingerprint });
     }
-    for (const packetId of state.releasing ?? []) inbox.releasing.add(packetId);
+    for (const packetId of state.releasing ?? []) {
+      inbox.releasing.add(packetId);
+    }
     return inbox;
   }
 }

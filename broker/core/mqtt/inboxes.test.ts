@@ -17,16 +17,22 @@ class Partition {
 
   /** Creates the sessions 1, 2 and so on, each with its filters. */
   constructor(...sessions: string[][]) {
-    for (const [index, added] of sessions.entries()) this.inboxes.define({ session: index + 1, version: 1, added });
+    for (const [index, added] of sessions.entries()) {
+      this.inboxes.define({ session: index + 1, version: 1, added });
+    }
   }
 
   publish(count = 1, message: IMessage = {}, size = 10): void {
-    for (let sent = 0; sent < count; sent++) this.inboxes.accept(this.#offset++, { address: 't/a', ...message }, size);
+    for (let sent = 0; sent < count; sent++) {
+      this.inboxes.accept(this.#offset++, { address: 't/a', ...message }, size);
+    }
   }
 
   /** Applies an update. By default it is the next one of session 1 in epoch 5. */
   change(change: IInboxChange): void {
-    this.inboxes.change({ changes: [{ session: 1, epoch: 5, sequence: ++this.#sequence, ...change }] });
+    this.inboxes.change({
+      changes: [{ session: 1, epoch: 5, sequence: ++this.#sequence, ...change }],
+    });
   }
 
   inbox(session = 1) {
@@ -68,7 +74,9 @@ const qos2Publish = { session: 1, sessionEpoch: 5, packetId: 7 };
 
 test('an inbox gets each matching message once and in order, however many of its filters match', () => {
   const partition = new Partition(['t/#', 't/*', 't/a'], ['t/b']);
-  for (const address of ['t/a', 'other', 't/b']) partition.publish(1, { address });
+  for (const address of ['t/a', 'other', 't/b']) {
+    partition.publish(1, { address });
+  }
   assert.equal([partition.offsets(1), partition.offsets(2), partition.held], [[0, 2], [2], [0, 2]]);
 });
 
@@ -85,7 +93,9 @@ test('a changed filter applies to later messages, and the stored ones stay', () 
   partition.publish(1, { address: 'new' });
   partition.inboxes.define({ session: 1, version: 2, added: ['new'], removed: ['t/#'] });
   for (const replica of [partition.restored(), partition]) {
-    for (const address of ['t/a', 'new']) replica.publish(1, { address });
+    for (const address of ['t/a', 'new']) {
+      replica.publish(1, { address });
+    }
     assert.equal(replica.offsets(), [0, 3]);
   }
 });
@@ -96,7 +106,10 @@ test('a message is kept until all its sessions have acknowledged it', () => {
   partition.publish(2);
   partition.change({ acked: [0, 0] });
   partition.change({ acked: [0] });
-  assert.equal([partition.held, partition.garbage.sharedEnded, partition.inbox().counts.acked], [[0, 1], 0, 1]);
+  assert.equal(
+    [partition.held, partition.garbage.sharedEnded, partition.inbox().counts.acked],
+    [[0, 1], 0, 1],
+  );
   partition.change({ session: 2, acked: [0] });
   assert.equal([partition.held, partition.garbage.sharedEnded], [[1], 1]);
 });
@@ -113,8 +126,12 @@ test('an ended session releases its waiting and in-flight messages, and a late u
 test('a reader gets waiting and in-flight messages in order, from its offset on', () => {
   const partition = withWaiting(6);
   partition.change({ sent: [sent(3, 1), sent(0, 1), sent(1, 1)], acked: [4] });
-  const read = (from: number, max: number) => Array.from(partition.inbox().list(from, max), ({ offset }) => offset);
-  assert.equal([read(0, 9), read(1, 2), read(4, 9), read(6, 9)], [[0, 1, 2, 3, 5], [1, 2], [5], []]);
+  const read = (from: number, max: number) =>
+    Array.from(partition.inbox().list(from, max), ({ offset }) => offset);
+  assert.equal(
+    [read(0, 9), read(1, 2), read(4, 9), read(6, 9)],
+    [[0, 1, 2, 3, 5], [1, 2], [5], []],
+  );
 });
 
 test('an inbox ignores the acks of an older epoch', () => {
@@ -145,7 +162,10 @@ test('an update that is logged twice does not release a packet id that is in use
 test('an outgoing message keeps its packet id until its ack, and with QoS 2 until PUBCOMP', () => {
   const partition = withWaiting(2);
   const { sent: inFlight, releasing } = partition.inbox();
-  const packetIds = () => [Array.from(inFlight.values(), ({ packetId }) => packetId), [...releasing]];
+  const packetIds = () => [
+    Array.from(inFlight.values(), ({ packetId }) => packetId),
+    [...releasing],
+  ];
   partition.change({ sent: [sent(0, 1), sent(1, 2)] });
   assert.equal(packetIds(), [[100, 101], []]);
   partition.change({ acked: [0, 1] });
@@ -179,9 +199,13 @@ test('an incoming message equals an earlier one only if its topic and payload do
 test('a session that is known only from a QoS 2 publish is listed for cleanup until it is defined', () => {
   const partition = new Partition();
   partition.publish(1, qos2Publish);
-  for (const { inboxes } of [partition, partition.restored()]) assert.equal([...inboxes.publishers], [1]);
+  for (const { inboxes } of [partition, partition.restored()]) {
+    assert.equal([...inboxes.publishers], [1]);
+  }
   partition.inboxes.define({ session: 1, version: 3 });
-  for (const { inboxes } of [partition, partition.restored()]) assert.is(inboxes.publishers.size, 0);
+  for (const { inboxes } of [partition, partition.restored()]) {
+    assert.is(inboxes.publishers.size, 0);
+  }
 });
 
 test('a full inbox drops its oldest message for each new one, and counts it', () => {
@@ -209,12 +233,16 @@ const qos1 = { qos: 2 };
 test('a full inbox drops QoS 0 first, also after a restart, but only once the log has said so', () => {
   const firstLeft = [qos0Rules.keep, qos0Rules.dropFirst].map((qos0Rule) => {
     const partition = withWaiting(0);
-    if (qos0Rule) partition.inboxes.define({ qos0Rule });
+    if (qos0Rule) {
+      partition.inboxes.define({ qos0Rule });
+    }
     partition.publish(1, qos1);
     partition.publish(limits.inboxMessagesMax - 1, qos0);
     partition.change({ acked: [1], sent: [sent(2, 1)], leaves: true });
     const restored = partition.restored();
-    for (const replica of [partition, restored]) replica.publish(4, qos1);
+    for (const replica of [partition, restored]) {
+      replica.publish(4, qos1);
+    }
     assert.equal(restored.inbox().encode(), partition.inbox().encode());
     return restored.offsets().slice(0, 3);
   });
@@ -237,8 +265,17 @@ test('under the rule for absent clients, QoS 0 waits only while its client is co
   publishBoth();
   assert.equal(partition.offsets(), [1, 3, 4, 5], 'the end of an older connection changes nothing');
   partition.inboxes.define({ session: 1, version: 1, epoch: 5, isConnected: false });
-  assert.equal([partition.offsets(), partition.held, partition.inbox().waiting.bytes], [[1, 3, 5], [1, 3, 5], 30]);
-  assert.equal(partition.inbox().counts, { accepted: 5, waiting: 3, inFlight: 0, acked: 0, dropped: 2 });
+  assert.equal(
+    [partition.offsets(), partition.held, partition.inbox().waiting.bytes],
+    [[1, 3, 5], [1, 3, 5], 30],
+  );
+  assert.equal(partition.inbox().counts, {
+    accepted: 5,
+    waiting: 3,
+    inFlight: 0,
+    acked: 0,
+    dropped: 2,
+  });
 });
 
 test('the inbox of a connected client has a limit too', () => {
@@ -252,7 +289,10 @@ test('a large message drops as many old ones as its bytes need, but none that is
   const partition = withWaiting(4, half / 2);
   partition.change({ sent: [sent(0, 1)] });
   partition.publish(1, {}, half * 1.5);
-  assert.equal([partition.offsets(), partition.held, partition.inboxes.displaced], [[0, 3, 4], [0, 3, 4], 2]);
+  assert.equal(
+    [partition.offsets(), partition.held, partition.inboxes.displaced],
+    [[0, 3, 4], [0, 3, 4], 2],
+  );
 });
 
 test('in a full partition no session grows past an equal share, and a smaller one still grows', () => {
@@ -272,7 +312,13 @@ test('every accepted message is waiting, in flight, acked or dropped', () => {
   partition.change({ sent: [sent(1, 1), sent(2, 1)], acked: [0, 1] });
   partition.publish();
   for (const replica of [partition, partition.restored()]) {
-    assert.equal(replica.inbox().counts, { accepted: 4, waiting: 1, inFlight: 1, acked: 1, dropped: 1 });
+    assert.equal(replica.inbox().counts, {
+      accepted: 4,
+      waiting: 1,
+      inFlight: 1,
+      acked: 1,
+      dropped: 1,
+    });
   }
 });
 

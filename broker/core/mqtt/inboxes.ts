@@ -1,5 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry, IInboxDefined, IInboxState, IMessage } from '../../../proto/log/log-messages.ts';
+import type {
+  IEntry,
+  IInboxDefined,
+  IInboxState,
+  IMessage,
+} from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
 import type { Garbage } from '../groups/garbage.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
@@ -8,20 +13,29 @@ import { Inbox, type ReceivedQos2 } from './inbox.ts';
 
 const none: readonly Inbox[] = [];
 
-/** How sessions treat messages with QoS 0. The log switches a rule on. `dropIfAbsent` includes `dropFirst`. */
+/**
+ * How sessions treat messages with QoS 0. The log switches a rule on. `dropIfAbsent` includes
+ * `dropFirst`.
+ */
 export const qos0Rules = { keep: 0, dropFirst: 1, dropIfAbsent: 2 } as const;
 
-/** The message queues of the persistent MQTT sessions in one partition. Replicated, so all replicas drop the same. */
+/**
+ * The message queues of the persistent MQTT sessions in one partition. Replicated, so all replicas
+ * drop the same.
+ */
 export class Inboxes {
   readonly bySession = new Map<number, Inbox>();
   /**
-   * Ids of the MQTT sessions that this partition knows only from a QoS 2 publish. They are checked for cleanup, because
-   * such a publish may arrive after its session has ended.
+   * Ids of the MQTT sessions that this partition knows only from a QoS 2 publish. They are checked
+   * for cleanup, because such a publish may arrive after its session has ended.
    */
   readonly publishers = new Set<number>();
   /** The MQTT sessions that queued the most recently applied topic message. */
   reached = none;
-  /** The number of old messages that full MQTT sessions dropped to make room for the latest topic message. */
+  /**
+   * The number of old messages that full MQTT sessions dropped to make room for the latest topic
+   * message.
+   */
   displaced = 0;
   qos0Rule: number = qos0Rules.keep;
   readonly #routes = new FilterTrie<Inbox>();
@@ -33,20 +47,25 @@ export class Inboxes {
   readonly #dirty: Set<number>;
 
   /**
-   * `garbage` learns of messages that no MQTT session needs any more. `dirty` collects the ids of changed sessions, for
-   * the next checkpoint.
+   * `garbage` learns of messages that no MQTT session needs any more. `dirty` collects the ids of
+   * changed sessions, for the next checkpoint.
    */
   constructor(garbage: Garbage, dirty: Set<number>) {
     this.#garbage = garbage;
     this.#dirty = dirty;
   }
 
-  /** Whether an MQTT session still needs the message at this offset, so that it must not be deleted. */
+  /**
+   * Whether an MQTT session still needs the message at this offset, so that it must not be deleted.
+   */
   holds(offset: number): boolean {
     return this.#holders.has(offset);
   }
 
-  /** Queues a topic message once for each subscribed MQTT session, and records its publisher's QoS 2 packet id. */
+  /**
+   * Queues a topic message once for each subscribed MQTT session, and records its publisher's QoS 2
+   * packet id.
+   */
   accept(offset: number, message: IMessage, size: number): void {
     if (message.packetId) {
       const publisher = this.#open(message.session ?? 0);
@@ -55,12 +74,18 @@ export class Inboxes {
     }
     this.reached = none;
     this.displaced = 0;
-    if (this.#routes.size === 0) return;
+    if (this.#routes.size === 0) {
+      return;
+    }
     // The log stores the QoS plus 1.
     const isQos0 = message.qos === 1 && this.qos0Rule !== qos0Rules.keep;
     let matches = this.#routes.matches(message.address!.split('/'));
-    if (isQos0) matches = matches.filter((inbox) => this.#keepsQos0(inbox));
-    if (matches.length === 0) return;
+    if (isQos0) {
+      matches = matches.filter((inbox) => this.#keepsQos0(inbox));
+    }
+    if (matches.length === 0) {
+      return;
+    }
     this.reached = matches.length === 1 ? matches : [...new Set(matches)];
     // Computed before any inbox changes, because the order of the matches differs between replicas.
     const { partitionInboxMessagesMax: totalMax } = limits;
@@ -77,8 +102,12 @@ export class Inboxes {
     const { waiting, isConnected } = inbox;
     const { count } = waiting;
     const max = isConnected ? limits.connectedInboxMessagesMax : limits.inboxMessagesMax;
-    if (count > Math.min(max, share)) this.#hold(inbox.dropOldest(), -1);
-    while (waiting.bytes > limits.inboxBytesMax) this.#hold(inbox.dropOldest(), -1);
+    if (count > Math.min(max, share)) {
+      this.#hold(inbox.dropOldest(), -1);
+    }
+    while (waiting.bytes > limits.inboxBytesMax) {
+      this.#hold(inbox.dropOldest(), -1);
+    }
     this.displaced += count - waiting.count;
   }
 
@@ -96,38 +125,70 @@ export class Inboxes {
   change({ changes }: NonNullable<IEntry['inboxesChanged']>): void {
     for (const change of changes ?? []) {
       const inbox = this.bySession.get(change.session ?? 0);
-      if (inbox === undefined) continue;
+      if (inbox === undefined) {
+        continue;
+      }
       this.#dirty.add(inbox.session);
-      for (const offset of inbox.change(change)) this.#hold(offset, -1);
+      for (const offset of inbox.change(change)) {
+        this.#hold(offset, -1);
+      }
       this.#dropQos0IfAbsent(inbox);
     }
   }
 
-  /** Creates, changes or deletes an MQTT session's inbox, or sets the rule for QoS 0 of all sessions. */
-  define({ session, version, added, removed, hasEnded, qos0Rule, epoch, isConnected }: IInboxDefined): void {
+  /**
+   * Creates, changes or deletes an MQTT session's inbox, or sets the rule for QoS 0 of all
+   * sessions.
+   */
+  define({
+    session,
+    version,
+    added,
+    removed,
+    hasEnded,
+    qos0Rule,
+    epoch,
+    isConnected,
+  }: IInboxDefined): void {
     if (qos0Rule) {
       this.qos0Rule = qos0Rule;
-      for (const inbox of this.bySession.values()) this.#dropQos0IfAbsent(inbox);
+      for (const inbox of this.bySession.values()) {
+        this.#dropQos0IfAbsent(inbox);
+      }
       return;
     }
     const inbox = this.#open(session ?? 0);
-    if (epoch && epoch >= inbox.epoch) inbox.isConnected = isConnected === true;
+    if (epoch && epoch >= inbox.epoch) {
+      inbox.isConnected = isConnected === true;
+    }
     this.#dropQos0IfAbsent(inbox);
     const gone = new Set(hasEnded ? inbox.routes : removed);
-    for (const route of gone) this.#routes.remove(route.split('/'), inbox);
-    for (const route of added ?? []) this.#routes.add(route.split('/'), inbox);
+    for (const route of gone) {
+      this.#routes.remove(route.split('/'), inbox);
+    }
+    for (const route of added ?? []) {
+      this.#routes.add(route.split('/'), inbox);
+    }
     inbox.routes = [...inbox.routes.filter((route) => !gone.has(route)), ...(added ?? [])];
     inbox.version = version ?? 0;
     this.publishers.delete(inbox.session);
-    if (!hasEnded) return;
-    for (const { offset } of inbox.list()) this.#hold(offset, -1);
+    if (!hasEnded) {
+      return;
+    }
+    for (const { offset } of inbox.list()) {
+      this.#hold(offset, -1);
+    }
     this.bySession.delete(inbox.session);
   }
 
   restore(session: number, state: IInboxState): void {
     const inbox = this.#add(Inbox.decode(session, state));
-    for (const route of inbox.routes) this.#routes.add(route.split('/'), inbox);
-    for (const { offset } of inbox.list()) this.#hold(offset, 1);
+    for (const route of inbox.routes) {
+      this.#routes.add(route.split('/'), inbox);
+    }
+    for (const { offset } of inbox.list()) {
+      this.#hold(offset, 1);
+    }
   }
 
   #open(session: number): Inbox {
@@ -137,15 +198,18 @@ export class Inboxes {
 
   #add(inbox: Inbox): Inbox {
     this.bySession.set(inbox.session, inbox);
-    if (inbox.version === 0) this.publishers.add(inbox.session);
+    if (inbox.version === 0) {
+      this.publishers.add(inbox.session);
+    }
     return inbox;
   }
 
   #hold(offset: number, change: number): void {
     const holders = (this.#holders.get(offset) ?? 0) + change;
     this.#total += change;
-    if (holders > 0) this.#holders.set(offset, holders);
-    else {
+    if (holders > 0) {
+      this.#holders.set(offset, holders);
+    } else {
       this.#holders.delete(offset);
       this.#garbage.sharedRangeEnded(offset, offset + 1);
     }

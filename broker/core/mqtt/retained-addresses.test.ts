@@ -19,7 +19,9 @@ class Restarted {
   readonly #parts = new Map<number, Uint8Array | undefined>();
 
   restart(): void {
-    for (const { group, state } of this.fold.takeDirtyParts()) this.#parts.set(group, state);
+    for (const { group, state } of this.fold.takeDirtyParts()) {
+      this.#parts.set(group, state);
+    }
     const header = this.fold.header();
     this.fold = new GroupFold();
     this.fold.restore(
@@ -31,19 +33,36 @@ class Restarted {
 
 type Model = Map<string, { address: string; offset: number; expiresAt: number }>;
 
-/** Draws a publish, a clearing or a trim, and applies it to the model. The offset also serves as the time. */
+/**
+ * Draws a publish, a clearing or a trim, and applies it to the model. The offset also serves as the
+ * time.
+ */
 function nextEntry(random: Random, offset: number, model: Model): IEntry {
   if (random.chance(0.02)) {
-    for (const { address, expiresAt } of model.values())
-      if (expiresAt > 0 && expiresAt <= offset) model.delete(address);
+    for (const { address, expiresAt } of model.values()) {
+      if (expiresAt > 0 && expiresAt <= offset) {
+        model.delete(address);
+      }
+    }
     return { timestamp: offset, topicTrimmed: { topic, below: offset } };
   }
   const first = random.pick(offset < 1_500 ? letters.slice(-2) : letters);
   const address = `t/${first}${Array.from({ length: random.between(0, 5) }, () => random.pick(letters)).join('')}`;
   const expiresAt = random.chance(0.1) ? offset + random.between(1, 500) : 0;
-  if (random.chance(0.2)) model.delete(address);
-  else model.set(address, { address, offset, expiresAt });
-  return { message: { stream: topic, address, retain: true, expiresAt, ...(model.has(address) && { payload }) } };
+  if (random.chance(0.2)) {
+    model.delete(address);
+  } else {
+    model.set(address, { address, offset, expiresAt });
+  }
+  return {
+    message: {
+      stream: topic,
+      address,
+      retain: true,
+      expiresAt,
+      ...(model.has(address) && { payload }),
+    },
+  };
 }
 
 test('the index agrees with a map, and a replica that restarts has the same state as one that does not', () => {
@@ -54,15 +73,21 @@ test('the index agrees with a map, and a replica that restarts has the same stat
     const model = new Map() as Model;
     for (let offset = 0; offset < 3_000; offset++) {
       const entry = offset === 0 ? defined : nextEntry(random, offset, model);
-      for (const fold of [steady, restarted.fold]) fold.apply(offset, entry);
-      if (random.chance(0.02)) restarted.restart();
+      for (const fold of [steady, restarted.fold]) {
+        fold.apply(offset, entry);
+      }
+      if (random.chance(0.02)) {
+        restarted.restart();
+      }
     }
     const { retained } = restarted.fold;
     assert.equal(
       [...retained.from(topic, '')],
       [...model.keys()].sort().map((address) => model.get(address)),
     );
-    for (const [address, expected] of model) assert.equal(retained.get(topic, address), expected);
+    for (const [address, expected] of model) {
+      assert.equal(retained.get(topic, address), expected);
+    }
     assert.is(retained.count(topic), model.size);
     assert.is(restarted.fold.hash(), steady.hash());
   };
@@ -74,7 +99,9 @@ test('a publish rewrites one small block, and deleting the topic deletes all blo
   const retain = (offset: number, address: string) =>
     fold.apply(offset, { message: { stream: topic, address, retain: true, payload } });
   fold.apply(0, defined);
-  for (let offset = 1; offset <= 5_000; offset++) retain(offset, `t/${offset}`);
+  for (let offset = 1; offset <= 5_000; offset++) {
+    retain(offset, `t/${offset}`);
+  }
   const all = fold.takeDirtyParts();
   retain(5_001, 't/77');
   const blocks = fold.takeDirtyParts().filter(({ group }) => group !== topic);
@@ -91,9 +118,11 @@ test('a publish rewrites one small block, and deleting the topic deletes all blo
 
 function indexOf(addresses: readonly string[]) {
   const fold = new GroupFold();
-  for (const [offset, address] of addresses.entries())
+  for (const [offset, address] of addresses.entries()) {
     fold.retained.retain(offset, { stream: topic, address, payload });
-  return (filter: string) => Array.from(fold.retained.from(topic, '', parseFilter(filter)), ({ address }) => address);
+  }
+  return (filter: string) =>
+    Array.from(fold.retained.from(topic, '', parseFilter(filter)), ({ address }) => address);
 }
 
 test('a search by filter misses no address that matches', () => {
@@ -101,8 +130,11 @@ test('a search by filter misses no address that matches', () => {
   for (let seed = 1; seed <= 30; seed++) {
     const random = new Random(seed);
     const own = levels.filter(() => random.chance(0.5)).concat('abc');
-    const path = (from: readonly string[]) => Array.from({ length: random.between(0, 5) }, () => random.pick(from));
-    const addresses = Array.from({ length: random.pick([1, 3, 3_000]) }, () => ['t', ...path(own)].join('/'));
+    const path = (from: readonly string[]) =>
+      Array.from({ length: random.between(0, 5) }, () => random.pick(from));
+    const addresses = Array.from({ length: random.pick([1, 3, 3_000]) }, () =>
+      ['t', ...path(own)].join('/'),
+    );
     const search = indexOf(addresses);
     const all = [...new Set(addresses)].sort();
     for (let round = 0; round < 40; round++) {
@@ -115,9 +147,14 @@ test('a search by filter misses no address that matches', () => {
 
 test('a filter with + unpacks few of the addresses that do not match, however deep they are', () => {
   for (const tail of ['x', 'a/cmd7', 'cmd7/b/c']) {
-    const search = indexOf([...Array.from({ length: 5_000 }, (_, n) => `t/device${n}/${tail}`), 't/device77/cmd7']);
+    const search = indexOf([
+      ...Array.from({ length: 5_000 }, (_, n) => `t/device${n}/${tail}`),
+      't/device77/cmd7',
+    ]);
     assert.ok(search('t/+/cmd7').includes('t/device77/cmd7'));
-    for (const filter of ['t/+/cmd7', 't/+']) assert.ok(search(filter).length < 50, `${filter} among ${tail}`);
+    for (const filter of ['t/+/cmd7', 't/+']) {
+      assert.ok(search(filter).length < 50, `${filter} among ${tail}`);
+    }
   }
 });
 

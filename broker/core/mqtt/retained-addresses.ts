@@ -11,31 +11,46 @@ export interface Retained {
 }
 
 interface IndexObserver {
-  /** Reports that the next checkpoint must write or delete the block of retained addresses with the key `part`. */
+  /**
+   * Reports that the next checkpoint must write or delete the block of retained addresses with the
+   * key `part`.
+   */
   changed(part: number): void;
   /** Reports that the message at this offset is no longer the retained message of its address. */
   released(offset: number): void;
 }
 
 const never = Number.POSITIVE_INFINITY;
-/** A block of the retained-message index splits above this size. Part of the stored format: replicas must agree. */
+/**
+ * A block of the retained-message index splits above this size. Part of the stored format: replicas
+ * must agree.
+ */
 const blockAddressesMax = 256;
 /**
- * The first key under which a checkpoint stores blocks of the retained-message index, above all queue and topic ids.
- * Each block adds the offset of the message that created it.
+ * The first key under which a checkpoint stores blocks of the retained-message index, above all
+ * queue and topic ids. Each block adds the offset of the message that created it.
  */
 const firstPart = 2 ** 52;
 
-/** One block of the retained-message index: sorted addresses, packed into one string. A million take about 20 MB. */
+/**
+ * One block of the retained-message index: sorted addresses, packed into one string. A million take
+ * about 20 MB.
+ */
 class Block {
   readonly part: number;
   readonly topic: number;
   /** The common prefix of all topic addresses in this index block, stored once to save memory. */
   prefix: string;
-  /** The sorted topic addresses of this index block, without their common prefix. A line feed ends each. */
+  /**
+   * The sorted topic addresses of this index block, without their common prefix. A line feed ends
+   * each.
+   */
   addresses: string;
   offsets: number[];
-  /** The expiry time of each retained message in this index block, 0 for never. May be empty if none expires. */
+  /**
+   * The expiry time of each retained message in this index block, 0 for never. May be empty if none
+   * expires.
+   */
   expiries: number[];
   /** No retained message in this index block expires before this time. */
   nextExpiry: number;
@@ -56,23 +71,35 @@ class Block {
     return this.#first;
   }
 
-  /** The total characters of the topic addresses in this index block. They count towards the index's size limit. */
+  /**
+   * The total characters of the topic addresses in this index block. They count towards the index's
+   * size limit.
+   */
   get length(): number {
     return this.addresses.length + (this.prefix.length - 1) * this.offsets.length;
   }
 
   get(address: string): Retained | undefined {
-    if (!address.startsWith(this.prefix)) return undefined;
+    if (!address.startsWith(this.prefix)) {
+      return undefined;
+    }
     const { index, start, end } = this.#locate(address);
     return start === end ? undefined : this.#at(index, address);
   }
 
-  /** Sets the retained message of an address, or with `undefined` removes it. Returns the previous one's offset. */
+  /**
+   * Sets the retained message of an address, or with `undefined` removes it. Returns the previous
+   * one's offset.
+   */
   set(address: string, retained: Retained | undefined): number | undefined {
-    if (!address.startsWith(this.prefix)) this.pack(this.unpack(), commonPrefix(this.prefix, address));
+    if (!address.startsWith(this.prefix)) {
+      this.pack(this.unpack(), commonPrefix(this.prefix, address));
+    }
     const { index, start, end } = this.#locate(address);
     const previous = start === end ? undefined : this.offsets[index];
-    if (retained?.expiresAt && this.expiries.length === 0) this.expiries = this.offsets.map(() => 0);
+    if (retained?.expiresAt && this.expiries.length === 0) {
+      this.expiries = this.offsets.map(() => 0);
+    }
     if (retained?.expiresAt || this.expiries.length > 0) {
       this.expiries = withValue(this.expiries, index, start !== end, retained?.expiresAt);
       this.nextExpiry = Math.min(this.nextExpiry, retained?.expiresAt || never);
@@ -87,18 +114,24 @@ class Block {
   }
 
   unpack(): Retained[] {
-    return this.addresses.split('\n', this.offsets.length).map((rest, index) => this.#at(index, this.prefix + rest));
+    return this.addresses
+      .split('\n', this.offsets.length)
+      .map((rest, index) => this.#at(index, this.prefix + rest));
   }
 
   /**
-   * The first retained message, and the others that fit a filter up to its first `#`. Most blocks are ruled out by their
-   * prefix or by one search of their text, without unpacking an address.
+   * The first retained message, and the others that fit a filter up to its first `#`. Most blocks
+   * are ruled out by their prefix or by one search of their text, without unpacking an address.
    */
   candidates(filter: Levels): Retained[] {
     const first = this.#at(0, this.first);
     const pattern = this.#patternOf(filter);
-    if (pattern === undefined || !pattern.test(this.addresses)) return [first];
-    return this.unpack().filter(({ address }, index) => index === 0 || pattern.test(address.slice(this.prefix.length)));
+    if (pattern === undefined || !pattern.test(this.addresses)) {
+      return [first];
+    }
+    return this.unpack().filter(
+      ({ address }, index) => index === 0 || pattern.test(address.slice(this.prefix.length)),
+    );
   }
 
   /** Translates a filter into a pattern for this block's lines. Undefined if no line can match. */
@@ -107,23 +140,41 @@ class Block {
     const fixed = isOpen ? filter.slice(0, filter.indexOf(anyLevels)) : filter;
     const known = this.prefix.split('/');
     const begun = known.pop()!;
-    if (known.some((level, depth) => ![level, oneLevel, undefined].includes(fixed[depth]))) return undefined;
+    if (known.some((level, depth) => ![level, oneLevel, undefined].includes(fixed[depth]))) {
+      return undefined;
+    }
     const [next, ...deeper] = fixed.slice(known.length);
-    if (next === undefined) return isOpen ? /^/ : undefined;
-    if (next !== oneLevel && !next.startsWith(begun)) return undefined;
+    if (next === undefined) {
+      return isOpen ? /^/ : undefined;
+    }
+    if (next !== oneLevel && !next.startsWith(begun)) {
+      return undefined;
+    }
     const rest = [next === oneLevel ? next : next.slice(begun.length), ...deeper];
-    if (rest.some((level) => level !== oneLevel && !this.addresses.includes(level))) return undefined;
-    const parts = rest.map((level) => (level === oneLevel ? '[^/\\n]*' : level.replace(/[$(-.?[-^{-}]/g, '\\$&')));
+    if (rest.some((level) => level !== oneLevel && !this.addresses.includes(level))) {
+      return undefined;
+    }
+    const parts = rest.map((level) =>
+      level === oneLevel ? '[^/\\n]*' : level.replace(/[$(-.?[-^{-}]/g, '\\$&'),
+    );
     return new RegExp(`^${parts.join('/')}${isOpen ? '(/|$)' : '$'}`, 'm');
   }
 
-  /** Fills this index block with the retained messages `all`, sorted by address. Their `prefix` is stored once. */
-  pack(all: readonly Retained[], prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? '')): void {
+  /**
+   * Fills this index block with the retained messages `all`, sorted by address. Their `prefix` is
+   * stored once.
+   */
+  pack(
+    all: readonly Retained[],
+    prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? ''),
+  ): void {
     this.prefix = prefix;
     this.#first = undefined;
     this.addresses = all.map(({ address }) => `${address.slice(prefix.length)}\n`).join('');
     this.offsets = all.map(({ offset }) => offset);
-    this.expiries = all.some(({ expiresAt }) => expiresAt > 0) ? all.map(({ expiresAt }) => expiresAt) : [];
+    this.expiries = all.some(({ expiresAt }) => expiresAt > 0)
+      ? all.map(({ expiresAt }) => expiresAt)
+      : [];
     this.nextExpiry = earliest(this.expiries);
   }
 
@@ -132,8 +183,9 @@ class Block {
   }
 
   /**
-   * Finds an address in this block's newline-separated string by binary search. Returns its line number and character
-   * range. For a missing address, the range is empty and marks where to insert it.
+   * Finds an address in this block's newline-separated string by binary search. Returns its line
+   * number and character range. For a missing address, the range is empty and marks where to insert
+   * it.
    */
   #locate(address: string): { index: number; start: number; end: number } {
     const { addresses } = this;
@@ -143,31 +195,52 @@ class Block {
       const middle = (start + high) >>> 1;
       const line = middle === 0 ? 0 : addresses.lastIndexOf('\n', middle - 1) + 1;
       const lineEnd = addresses.indexOf('\n', line);
-      if (addresses.slice(line, lineEnd) < rest) start = lineEnd + 1;
-      else high = line;
+      if (addresses.slice(line, lineEnd) < rest) {
+        start = lineEnd + 1;
+      } else {
+        high = line;
+      }
     }
     let index = 0;
-    for (let at = 0; at < start; at = addresses.indexOf('\n', at) + 1) index += 1;
-    return { index, start, end: addresses.startsWith(`${rest}\n`, start) ? start + rest.length + 1 : start };
+    for (let at = 0; at < start; at = addresses.indexOf('\n', at) + 1) {
+      index += 1;
+    }
+    return {
+      index,
+      start,
+      end: addresses.startsWith(`${rest}\n`, start) ? start + rest.length + 1 : start,
+    };
   }
 }
 
-const earliest = (expiries: readonly number[]): number => Math.min(...expiries.filter((at) => at > 0));
+const earliest = (expiries: readonly number[]): number =>
+  Math.min(...expiries.filter((at) => at > 0));
 
 /**
- * Sets the array element at `index`: replaces it if `isPresent`, otherwise inserts it. An undefined `value` removes it.
- * A change of length returns a copy, which wastes no spare capacity.
+ * Sets the array element at `index`: replaces it if `isPresent`, otherwise inserts it. An undefined
+ * `value` removes it. A change of length returns a copy, which wastes no spare capacity.
  */
-function withValue(values: number[], index: number, isPresent: boolean, value: number | undefined): number[] {
-  if (value === undefined) return values.toSpliced(index, Number(isPresent));
-  if (!isPresent) return values.toSpliced(index, 0, value);
+function withValue(
+  values: number[],
+  index: number,
+  isPresent: boolean,
+  value: number | undefined,
+): number[] {
+  if (value === undefined) {
+    return values.toSpliced(index, Number(isPresent));
+  }
+  if (!isPresent) {
+    return values.toSpliced(index, 0, value);
+  }
   values[index] = value;
   return values;
 }
 
 function commonPrefix(a: string, b: string): string {
   let length = 0;
-  while (length < a.length && a[length] === b[length]) length += 1;
+  while (length < a.length && a[length] === b[length]) {
+    length += 1;
+  }
   const prefix = a.slice(0, length);
   // Half of a surrogate pair cannot be stored.
   return prefix.isWellFormed() ? prefix : prefix.slice(0, -1);
@@ -178,20 +251,26 @@ interface TopicIndex {
   /** The blocks of a topic's retained-message index, sorted by address. None is empty. */
   readonly blocks: Block[];
   count: number;
-  /** The total characters of a topic's addresses that have a retained message, for the index's size limit. */
+  /**
+   * The total characters of a topic's addresses that have a retained message, for the index's size
+   * limit.
+   */
   length: number;
   nextExpiry: number;
 }
 
 /**
- * Maps each address of a partition's topics to its retained message. Part of the replicated state. It is split into
- * blocks, so that a checkpoint rewrites only the changed ones.
+ * Maps each address of a partition's topics to its retained message. Part of the replicated state.
+ * It is split into blocks, so that a checkpoint rewrites only the changed ones.
  */
 export class RetainedIndex {
   readonly #observer: IndexObserver;
   readonly #topics = new Map<number, TopicIndex>();
   readonly #blocks = new Map<number, Block>();
-  /** Whether the node has memory for more addresses of a topic. Only a leader asks, so copies may disagree. */
+  /**
+   * Whether the node has memory for more addresses of a topic. Only a leader asks, so copies may
+   * disagree.
+   */
   mayGrow: (topic: number) => boolean = () => true;
 
   constructor(observer: IndexObserver) {
@@ -209,12 +288,17 @@ export class RetainedIndex {
 
   /** Yields each topic with the approximate bytes of its index. */
   *sizes(): Generator<[topic: number, bytes: number]> {
-    for (const [topic, { count, length }] of this.#topics) yield [topic, 12 * count + length];
+    for (const [topic, { count, length }] of this.#topics) {
+      yield [topic, 12 * count + length];
+    }
   }
 
   countBelow(topic: number, below: number): number {
     const blocks = this.#topics.get(topic)?.blocks ?? [];
-    return blocks.reduce((count, { offsets }) => count + offsets.filter((offset) => offset < below).length, 0);
+    return blocks.reduce(
+      (count, { offsets }) => count + offsets.filter((offset) => offset < below).length,
+      0,
+    );
   }
 
   /** No retained message of the topic expires before this time. */
@@ -228,8 +312,16 @@ export class RetainedIndex {
     return blocks?.[placeOf(blocks, address)]?.get(address);
   }
 
-  /** Yields a topic's retained messages by address, from `first` on. It leaves out most that do not match `filter`. */
-  *from(topic: number, first: string, filter: Levels = [anyLevels], onSearched?: (characters: number) => void) {
+  /**
+   * Yields a topic's retained messages by address, from `first` on. It leaves out most that do not
+   * match `filter`.
+   */
+  *from(
+    topic: number,
+    first: string,
+    filter: Levels = [anyLevels],
+    onSearched?: (characters: number) => void,
+  ) {
     const blocks = this.#topics.get(topic)?.blocks ?? [];
     for (let place = placeOf(blocks, first); place < blocks.length; place++) {
       yield* blocks[place]!.candidates(filter).filter(({ address }) => address >= first);
@@ -237,10 +329,19 @@ export class RetainedIndex {
     }
   }
 
-  /** Whether the topic's limit of retained messages allows this one. Replacing or clearing one is always allowed. */
+  /**
+   * Whether the topic's limit of retained messages allows this one. Replacing or clearing one is
+   * always allowed.
+   */
   hasRoomFor({ stream, address, payload }: IMessage): boolean {
     const { count = 0, length = 0 } = this.#topics.get(stream!) ?? {};
-    if (count < limits.retainedMax && length < limits.retainedIndexBytesMax && this.mayGrow(stream!)) return true;
+    if (
+      count < limits.retainedMax &&
+      length < limits.retainedIndexBytesMax &&
+      this.mayGrow(stream!)
+    ) {
+      return true;
+    }
     return !payload?.length || this.get(stream!, address!) !== undefined;
   }
 
@@ -249,46 +350,76 @@ export class RetainedIndex {
     const topic = stream!;
     const address = withoutMark(logged!);
     const retained = payload?.length ? { address, offset, expiresAt: expiresAt ?? 0 } : undefined;
-    if (retained === undefined && this.get(topic, address) === undefined) return;
-    if (!this.#topics.has(topic)) this.restore(firstPart + offset, { topic });
+    if (retained === undefined && this.get(topic, address) === undefined) {
+      return;
+    }
+    if (!this.#topics.has(topic)) {
+      this.restore(firstPart + offset, { topic });
+    }
     const { blocks } = this.#topics.get(topic)!;
     const block = blocks[placeOf(blocks, address)]!;
     const previous = this.#change(block, () => block.set(address, retained));
-    if (previous !== undefined) this.#observer.released(previous);
-    if (block.offsets.length > blockAddressesMax) this.#split(block, firstPart + offset);
+    if (previous !== undefined) {
+      this.#observer.released(previous);
+    }
+    if (block.offsets.length > blockAddressesMax) {
+      this.#split(block, firstPart + offset);
+    }
   }
 
   /** Drops the topic's retained messages that have expired at this time. */
   expire(topic: number, now: number): void {
     const index = this.#topics.get(topic);
-    if (index === undefined || index.nextExpiry > now) return;
-    for (const block of index.blocks.filter(({ nextExpiry }) => nextExpiry <= now)) {
-      const byState = ({ expiresAt }: Retained) => ((expiresAt || never) <= now ? 'expired' : 'kept');
-      const { expired = [], kept = [] } = Object.groupBy(block.unpack(), byState);
-      for (const { offset } of expired) this.#observer.released(offset);
-      // `nextExpiry` is not stored and differs between replicas, so it alone must not change the block's bytes.
-      if (expired.length > 0) this.#change(block, () => block.pack(kept));
-      else block.nextExpiry = earliest(block.expiries);
+    if (index === undefined || index.nextExpiry > now) {
+      return;
     }
-    index.nextExpiry = index.blocks.reduce((next, block) => Math.min(next, block.nextExpiry), never);
+    for (const block of index.blocks.filter(({ nextExpiry }) => nextExpiry <= now)) {
+      const byState = ({ expiresAt }: Retained) =>
+        (expiresAt || never) <= now ? 'expired' : 'kept';
+      const { expired = [], kept = [] } = Object.groupBy(block.unpack(), byState);
+      for (const { offset } of expired) {
+        this.#observer.released(offset);
+      }
+      // `nextExpiry` is not stored and differs between replicas, so it alone must not change the
+      // block's bytes.
+      if (expired.length > 0) {
+        this.#change(block, () => block.pack(kept));
+      } else {
+        block.nextExpiry = earliest(block.expiries);
+      }
+    }
+    index.nextExpiry = index.blocks.reduce(
+      (next, block) => Math.min(next, block.nextExpiry),
+      never,
+    );
   }
 
   clear(topic: number): void {
     for (const { part, offsets } of this.#topics.get(topic)?.blocks ?? []) {
-      for (const offset of offsets) this.#observer.released(offset);
+      for (const offset of offsets) {
+        this.#observer.released(offset);
+      }
       this.#observer.changed(part);
       this.#blocks.delete(part);
     }
     this.#topics.delete(topic);
   }
 
-  /** Loads one block of the retained-message index. `part` is its key in the checkpoint. Any order works. */
+  /**
+   * Loads one block of the retained-message index. `part` is its key in the checkpoint. Any order
+   * works.
+   */
   restore(part: number, stored: IRetainedBlock): void {
     this.#insert(new Block(part, stored));
   }
 
   #insert(block: Block): void {
-    const index = this.#topics.get(block.topic) ?? { blocks: [], count: 0, length: 0, nextExpiry: never };
+    const index = this.#topics.get(block.topic) ?? {
+      blocks: [],
+      count: 0,
+      length: 0,
+      nextExpiry: never,
+    };
     const { blocks } = index;
     const isFirst = blocks.length === 0 || block.first < blocks[0]!.first;
     blocks.splice(isFirst ? 0 : placeOf(blocks, block.first) + 1, 0, block);
@@ -306,7 +437,10 @@ export class RetainedIndex {
     this.#observer.changed(part);
   }
 
-  /** Runs `change` on a block of the retained-message index, updates the topic's totals, and drops an empty block. */
+  /**
+   * Runs `change` on a block of the retained-message index, updates the topic's totals, and drops
+   * an empty block.
+   */
   #change<T>(block: Block, change: () => T): T {
     const index = this.#topics.get(block.topic)!;
     index.count -= block.offsets.length;
@@ -314,10 +448,14 @@ export class RetainedIndex {
     const result = change();
     addToTotals(index, block);
     this.#observer.changed(block.part);
-    if (block.offsets.length > 0) return result;
+    if (block.offsets.length > 0) {
+      return result;
+    }
     index.blocks.splice(index.blocks.indexOf(block), 1);
     this.#blocks.delete(block.part);
-    if (index.count === 0) this.#topics.delete(block.topic);
+    if (index.count === 0) {
+      this.#topics.delete(block.topic);
+    }
     return result;
   }
 }
@@ -328,13 +466,19 @@ function addToTotals(index: TopicIndex, block: Block): void {
   index.nextExpiry = Math.min(index.nextExpiry, block.nextExpiry);
 }
 
-/** The position of the block that an address belongs to: the last one that begins at or before it, otherwise the first. */
+/**
+ * The position of the block that an address belongs to: the last one that begins at or before it,
+ * otherwise the first.
+ */
 function placeOf(blocks: readonly Block[], address: string): number {
   let low = 0;
   for (let high = blocks.length - 1; low < high; ) {
     const middle = (low + high + 1) >>> 1;
-    if (blocks[middle]!.first <= address) low = middle;
-    else high = middle - 1;
+    if (blocks[middle]!.first <= address) {
+      low = middle;
+    } else {
+      high = middle - 1;
+    }
   }
   return low;
 }

@@ -11,7 +11,10 @@ const names = ['n1', 'n2', 'n3'];
 const periodic = (forMs: number, everyMs: number) => (now: number) => now % everyMs < forMs;
 const never = () => false;
 
-/** Three nodes that exchange heartbeats. Like the real network, it gives a connection up after a silence. */
+/**
+ * Three nodes that exchange heartbeats. Like the real network, it gives a connection up after a
+ * silence.
+ */
 class World {
   now = 0;
   isPaused: (now: number, node: string) => boolean = never;
@@ -33,7 +36,9 @@ class World {
   run(ms: number): void {
     for (const end = this.now + ms; this.now < end; this.now += lookMs) {
       const running = names.filter((name) => !this.isPaused(this.now, name));
-      for (const name of running) this.#step(name, running);
+      for (const name of running) {
+        this.#step(name, running);
+      }
     }
   }
 
@@ -45,7 +50,9 @@ class World {
     const watch = this.watches.get(name)!;
     const reported = [[name, watch.problems(this.now)] as const, ...watch.peerProblems(this.now)];
     const found = sicknessesOf(reported.map(([name, problems]) => ({ name, problems })));
-    return found.map(({ kind, node, peer, peers = peer }) => [kind, node, peers].filter(Boolean).join(' '));
+    return found.map(({ kind, node, peer, peers = peer }) =>
+      [kind, node, peers].filter(Boolean).join(' '),
+    );
   }
 
   #step(name: string, running: readonly string[]): void {
@@ -55,11 +62,18 @@ class World {
       const watch = this.watches.get(peer)!;
       const health = { runningMs: watch.runningMs(now), problems: watch.problems(now) };
       const isLinked = running.includes(peer) && !this.isCut(now, [name, peer].sort().join('-'));
-      if (now - (heard.get(peer)?.heardAt ?? now) > silentMs) heard.delete(peer);
-      else if (isLinked) heard.set(peer, { heardAt: now, ...(!this.older.includes(peer) && { health }) });
+      if (now - (heard.get(peer)?.heardAt ?? now) > silentMs) {
+        heard.delete(peer);
+      } else if (isLinked) {
+        heard.set(peer, { heardAt: now, ...(!this.older.includes(peer) && { health }) });
+      }
     }
-    this.watches.get(name)!.look(heard, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
-    for (const sickness of this.sicknessesAt(name)) this.accused.add(sickness);
+    this.watches
+      .get(name)!
+      .look(heard, { isServing: this.isServing, runnableMs: this.isBusy ? now : 0 }, now);
+    for (const sickness of this.sicknessesAt(name)) {
+      this.accused.add(sickness);
+    }
   }
 }
 
@@ -67,8 +81,9 @@ class World {
 function expectSteady(world: World, wanted: string): void {
   for (let ms = 0; ms < 60_000; ms += 500) {
     world.run(500);
-    for (const name of names.filter((name) => !world.isPaused(world.now - lookMs, name)))
+    for (const name of names.filter((name) => !world.isPaused(world.now - lookMs, name))) {
       assert.equal(world.sicknessesAt(name), [wanted], `${name} at ${world.now}`);
+    }
   }
 }
 
@@ -145,7 +160,8 @@ const harmless: Readonly<Record<string, (world: World) => void>> = {
     world.isPaused = (now, node) => node === 'n1' && periodic(500, 1_000)(now);
   },
   'a node is frozen twice for a minute'(world) {
-    world.isPaused = (now, node) => node === 'n1' && periodic(60_000, 70_000)(now - 60_000) && now < 200_000;
+    world.isPaused = (now, node) =>
+      node === 'n1' && periodic(60_000, 70_000)(now - 60_000) && now < 200_000;
   },
   'a node stalls again and again while it starts'(world) {
     world.isServing = false;

@@ -1,7 +1,10 @@
 import type { NodeProblem } from '../../../proto/diagnosis/node-problems.ts';
 import { explainedMs, outageMsMin, RepeatedOutages, type Series } from './repeated-outages.ts';
 
-/** A link may still fail this long after a pause, because the peer has given the connection up meanwhile. */
+/**
+ * A link may still fail this long after a pause, because the peer has given the connection up
+ * meanwhile.
+ */
 const afterPauseMs = 3_000;
 /** A peer counts as calm if it has not paused for this long. */
 const calmMs = 30_000;
@@ -38,11 +41,13 @@ interface Peer extends Heartbeat {
 /**
  * Finds out whether this node keeps pausing, and which of its links come and go.
  *
- * A pause is a gap between two checks. If the process was frozen, the pause always counts. If it was working or waiting
- * for a CPU, the cluster may just be busy. Such a pause counts only while the peers have none.
+ * A pause is a gap between two checks. If the process was frozen, the pause always counts. If it
+ * was working or waiting for a CPU, the cluster may just be busy. Such a pause counts only while
+ * the peers have none.
  *
- * To a peer, a pause, a restart and a dead link all look the same: the heartbeats stop. So an outage is judged when it
- * is over. The link is at fault only if the processes at both ends ran all the time, which their heartbeats tell.
+ * To a peer, a pause, a restart and a dead link all look the same: the heartbeats stop. So an
+ * outage is judged when it is over. The link is at fault only if the processes at both ends ran all
+ * the time, which their heartbeats tell.
  */
 export class OutageWatch {
   readonly #self: string;
@@ -53,7 +58,10 @@ export class OutageWatch {
   #runningSince: number;
   #runnableMs = 0;
 
-  /** `lookMs` is the interval at which `look` is called. A later call means that the process has paused. */
+  /**
+   * `lookMs` is the interval at which `look` is called. A later call means that the process has
+   * paused.
+   */
   constructor(self: string, lookMs: number, now: number) {
     this.#self = self;
     this.#lookMs = lookMs;
@@ -61,23 +69,39 @@ export class OutageWatch {
     this.#runningSince = now;
   }
 
-  /** The pauses of a node that does not serve yet are normal, because it loads its code and its data. */
-  look(heard: ReadonlyMap<string, Heartbeat>, { isServing, runnableMs }: ProcessState, now: number): void {
+  /**
+   * The pauses of a node that does not serve yet are normal, because it loads its code and its
+   * data.
+   */
+  look(
+    heard: ReadonlyMap<string, Heartbeat>,
+    { isServing, runnableMs }: ProcessState,
+    now: number,
+  ): void {
     if (this.#hasPaused(now)) {
       const isSuspect = this.#isSuspect(now - this.#lookedAt, runnableMs - this.#runnableMs);
-      if (isServing && isSuspect) this.#pauses.add(this.#lookedAt + this.#lookMs, now);
+      if (isServing && isSuspect) {
+        this.#pauses.add(this.#lookedAt + this.#lookMs, now);
+      }
       this.#runningSince = now;
     }
     this.#lookedAt = now;
     this.#runnableMs = runnableMs;
-    for (const [name, heartbeat] of heard) this.#hear(name, heartbeat);
+    for (const [name, heartbeat] of heard) {
+      this.#hear(name, heartbeat);
+    }
     for (const [name, peer] of this.#peers) {
       peer.isHeard = heard.has(name);
-      if (!peer.isHeard && now - peer.heardAt > forgetMs) this.#peers.delete(name);
+      if (!peer.isHeard && now - peer.heardAt > forgetMs) {
+        this.#peers.delete(name);
+      }
     }
   }
 
-  /** The time since this node's start or last pause. It is also right directly after a pause, before the next `look`. */
+  /**
+   * The time since this node's start or last pause. It is also right directly after a pause, before
+   * the next `look`.
+   */
   runningMs(now: number): number {
     return this.#hasPaused(now) ? 0 : Math.floor(now - this.#runningSince);
   }
@@ -88,24 +112,34 @@ export class OutageWatch {
     const problems: NodeProblem[] = pauses ? [{ kind: 'node_pauses', ...pauses }] : [];
     for (const [name, peer] of this.#peers) {
       const series = peer.outages.seriesAt(now);
-      if (series && now - peer.heardAt < explainedMs(series))
+      if (series && now - peer.heardAt < explainedMs(series)) {
         problems.push({ kind: 'link_flaps', peer: name, ...series });
+      }
     }
     return problems;
   }
 
-  /** The problems that each peer has reported. Those of a silent peer count only while it is expected back. */
+  /**
+   * The problems that each peer has reported. Those of a silent peer count only while it is
+   * expected back.
+   */
   peerProblems(now: number): Map<string, readonly NodeProblem[]> {
-    const known = [...this.#peers].filter(([name, { isHeard }]) => isHeard || this.isIntermittent(name, now));
+    const known = [...this.#peers].filter(
+      ([name, { isHeard }]) => isHeard || this.isIntermittent(name, now),
+    );
     return new Map(known.map(([name, { health }]) => [name, health?.problems ?? []]));
   }
 
   /** Whether a series of pauses or link outages would explain that a peer does not answer now. */
   isIntermittent(name: string, now: number): boolean {
     const peer = this.#peers.get(name);
-    if (peer === undefined) return false;
+    if (peer === undefined) {
+      return false;
+    }
     const { problems = [] } = peer.health ?? {};
-    const ofPeer = problems.filter(({ kind, peer: end }) => kind === 'node_pauses' || end === this.#self);
+    const ofPeer = problems.filter(
+      ({ kind, peer: end }) => kind === 'node_pauses' || end === this.#self,
+    );
     const all = [this.#pauses.seriesAt(now), peer.outages.seriesAt(now), ...(ofPeer as Series[])];
     return all.some((series) => series !== undefined && now - peer.heardAt < explainedMs(series));
   }
@@ -114,19 +148,29 @@ export class OutageWatch {
     return now - this.#lookedAt - this.#lookMs >= outageMsMin;
   }
 
-  /** Whether a stall is more than the load that all nodes bear. `busyMs` is the part of it that the node wanted to run. */
+  /**
+   * Whether a stall is more than the load that all nodes bear. `busyMs` is the part of it that the
+   * node wanted to run.
+   */
   #isSuspect(stallMs: number, busyMs: number): boolean {
     const wasFrozen = stallMs - Math.max(busyMs, this.#lookMs) >= outageMsMin;
     const peers = [...this.#peers.values()].filter(({ isHeard }) => isHeard);
-    return wasFrozen || (peers.length > 0 && peers.every(({ health }) => (health?.runningMs ?? 0) > calmMs));
+    return (
+      wasFrozen ||
+      (peers.length > 0 && peers.every(({ health }) => (health?.runningMs ?? 0) > calmMs))
+    );
   }
 
   #hear(name: string, { heardAt, health }: Heartbeat): void {
     const known = this.#peers.get(name);
     const outages = known?.outages ?? new RepeatedOutages();
     this.#peers.set(name, { heardAt, health, isHeard: true, outages });
-    if (known === undefined || known.isHeard) return;
+    if (known === undefined || known.isHeard) {
+      return;
+    }
     const bothRanMs = Math.min(heardAt - this.#runningSince, health?.runningMs ?? 0);
-    if (bothRanMs > heardAt - known.heardAt + afterPauseMs) outages.add(known.heardAt, heardAt);
+    if (bothRanMs > heardAt - known.heardAt + afterPauseMs) {
+      outages.add(known.heardAt, heardAt);
+    }
   }
 }

@@ -2,10 +2,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type StoreState, StoreWatch } from './store-watch.ts';
 
-const fast: StoreState = { waitedMs: 0, typical: { ms: 3, idleMs: 3, bytes: 100 }, restedMs: 0, compared: undefined };
+const fast: StoreState = {
+  waitedMs: 0,
+  typical: { ms: 3, idleMs: 3, bytes: 100 },
+  restedMs: 0,
+  compared: undefined,
+};
 const slowWrite = { ms: 250, idleMs: 240, bytes: 100 };
 
-/** Shows a watch one state for each second, and returns the kinds of problem that it finds, with their first second. */
+/**
+ * Shows a watch one state for each second, and returns the kinds of problem that it finds, with
+ * their first second.
+ */
 function findings(seconds: number, stateAt: (second: number) => Partial<StoreState>): string[] {
   const watch = new StoreWatch();
   const found: string[] = [];
@@ -13,7 +21,9 @@ function findings(seconds: number, stateAt: (second: number) => Partial<StoreSta
   for (let second = 0; second < seconds; second++) {
     const now = 60_000 + second * 1_000;
     const kind = watch.look({ ...fast, ...stateAt(second) }, now, now)?.kind ?? 'none';
-    if (kind !== last) found.push(`${kind} at ${second}`);
+    if (kind !== last) {
+      found.push(`${kind} at ${second}`);
+    }
     last = kind;
   }
   return found;
@@ -22,7 +32,10 @@ function findings(seconds: number, stateAt: (second: number) => Partial<StoreSta
 test('a store hangs after five seconds, and is not called slow afterwards', () => {
   const stateAt = (second: number) =>
     second < 40
-      ? { waitedMs: second * 1_000, typical: { ms: second * 1_000, idleMs: second * 1_000, bytes: 1 } }
+      ? {
+          waitedMs: second * 1_000,
+          typical: { ms: second * 1_000, idleMs: second * 1_000, bytes: 1 },
+        }
       : { restedMs: (second - 40) * 1_000, typical: { ms: 40_000, idleMs: 40_000, bytes: 1 } };
   assert.equal(findings(100, stateAt), ['store_hung at 5', 'none at 40']);
 });
@@ -37,7 +50,10 @@ test('a store is slow without a comparison if its writes are slow for 15 s, and 
 });
 
 test('a slow store that is no longer written to is forgotten after a minute', () => {
-  const stateAt = (second: number) => ({ typical: slowWrite, restedMs: Math.max(0, second - 20) * 1_000 });
+  const stateAt = (second: number) => ({
+    typical: slowWrite,
+    restedMs: Math.max(0, second - 20) * 1_000,
+  });
   assert.equal(findings(100, stateAt), ['store_slow at 15', 'none at 81']);
 });
 
@@ -45,7 +61,9 @@ test('a busy node, large writes and a single stall do not make a slow store', ()
   const busy = () => ({ typical: { ms: 400, idleMs: 20, bytes: 100 } });
   const large = () => ({ typical: { ms: 400, idleMs: 400, bytes: 2_000_000 } });
   const stalledOnce = (second: number) => ({ typical: slowWrite, restedMs: second * 1_000 });
-  for (const stateAt of [busy, large, stalledOnce]) assert.equal(findings(100, stateAt), []);
+  for (const stateAt of [busy, large, stalledOnce]) {
+    assert.equal(findings(100, stateAt), []);
+  }
 });
 
 test('a store that is much slower than the others is slow at once, with the figures of the comparison', () => {

@@ -4,8 +4,8 @@ import { paceSettings, type SlowStore, type Sync } from '../replica/store-pace.t
 /** A store hangs if a write takes this long, while the process runs. */
 const hungMs = 5_000;
 /**
- * A store is slow by itself if its writes take `writeMs` for `forMs`. The node must spend `idleMs` of each write just
- * waiting, because a busy node notices the end of a write late.
+ * A store is slow by itself if its writes take `writeMs` for `forMs`. The node must spend `idleMs`
+ * of each write just waiting, because a busy node notices the end of a write late.
  */
 const slow = { writeMs: 200, idleMs: 100, forMs: 15_000 };
 /** The last write says how slow the store is for this long, and is forgotten after `forgetMs`. */
@@ -23,22 +23,39 @@ export interface StoreState {
 }
 
 /**
- * Finds out whether a node's store hangs or is slow. A comparison with the other nodes finds a slow store within seconds.
- * A single node has nothing to compare with, and all stores of a cluster may be slow. So there is also a fixed limit.
+ * Finds out whether a node's store hangs or is slow. A comparison with the other nodes finds a slow
+ * store within seconds. A single node has nothing to compare with, and all stores of a cluster may
+ * be slow. So there is also a fixed limit.
  */
 export class StoreWatch {
   #slowForMs = 0;
   #lookedAt: number | undefined;
 
-  /** `runningMs` is the time since the process last paused. A write that spans a pause says nothing about the store. */
-  look({ waitedMs, typical, restedMs, compared }: StoreState, runningMs: number, now: number): NodeProblem | undefined {
+  /**
+   * `runningMs` is the time since the process last paused. A write that spans a pause says nothing
+   * about the store.
+   */
+  look(
+    { waitedMs, typical, restedMs, compared }: StoreState,
+    runningMs: number,
+    now: number,
+  ): NodeProblem | undefined {
     const passedMs = Math.min(now - (this.#lookedAt ?? now), runningMs);
     this.#lookedAt = now;
-    if (Math.min(waitedMs, runningMs) >= hungMs) return { kind: 'store_hung', waitedMs: Math.round(waitedMs) };
-    if (typical === undefined || !isSlow(typical) || restedMs > resting.forgetMs) this.#slowForMs = 0;
-    else if (restedMs < resting.freshMs) this.#slowForMs += passedMs;
-    if (compared !== undefined) return problemOf(compared);
-    return this.#slowForMs >= slow.forMs ? { kind: 'store_slow', writeMs: Math.round(typical!.ms) } : undefined;
+    if (Math.min(waitedMs, runningMs) >= hungMs) {
+      return { kind: 'store_hung', waitedMs: Math.round(waitedMs) };
+    }
+    if (typical === undefined || !isSlow(typical) || restedMs > resting.forgetMs) {
+      this.#slowForMs = 0;
+    } else if (restedMs < resting.freshMs) {
+      this.#slowForMs += passedMs;
+    }
+    if (compared !== undefined) {
+      return problemOf(compared);
+    }
+    return this.#slowForMs >= slow.forMs
+      ? { kind: 'store_slow', writeMs: Math.round(typical!.ms) }
+      : undefined;
   }
 }
 

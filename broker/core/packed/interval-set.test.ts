@@ -4,22 +4,35 @@ import * as assert from 'uvu/assert';
 import { IntervalSet } from './interval-set.ts';
 
 const SPACE = 120;
-const intervals = fc.array(fc.tuple(fc.nat(SPACE - 1), fc.integer({ min: 1, max: 9 })), { maxLength: 80 });
+const intervals = fc.array(fc.tuple(fc.nat(SPACE - 1), fc.integer({ min: 1, max: 9 })), {
+  maxLength: 80,
+});
 
 /** Runs of true, as pairs. */
 function runs(settled: readonly boolean[]): [number, number][] {
   const found: [number, number][] = [];
   settled.forEach((value, offset) => {
     const last = found.at(-1);
-    if (!value) return;
-    if (last !== undefined && last[1] === offset) last[1] = offset + 1;
-    else found.push([offset, offset + 1]);
+    if (!value) {
+      return;
+    }
+    if (last !== undefined && last[1] === offset) {
+      last[1] = offset + 1;
+    } else {
+      found.push([offset, offset + 1]);
+    }
   });
   return found;
 }
 
-/** Adds intervals to the set and the model. An overlapping interval must be refused and change nothing. */
-function build(base: number, wanted: readonly (readonly [number, number])[]): { set: IntervalSet; settled: boolean[] } {
+/**
+ * Adds intervals to the set and the model. An overlapping interval must be refused and change
+ * nothing.
+ */
+function build(
+  base: number,
+  wanted: readonly (readonly [number, number])[],
+): { set: IntervalSet; settled: boolean[] } {
   const set = new IntervalSet();
   const settled = new Array<boolean>(SPACE + 20).fill(false);
   for (const [from, length] of wanted) {
@@ -48,7 +61,10 @@ test('the set holds exactly the added offsets, as merged intervals', () => {
       settled.forEach((value, offset) => {
         const around = expected.find(([from, to]) => from <= offset && offset < to);
         assert.is(set.has(base + offset), value);
-        assert.is(set.endOfIntervalAt(base + offset), around === undefined ? undefined : base + around[1]);
+        assert.is(
+          set.endOfIntervalAt(base + offset),
+          around === undefined ? undefined : base + around[1],
+        );
       });
     }),
   );
@@ -61,7 +77,9 @@ test('the cursor swallows the intervals it reaches and stops at the first gap', 
       let cursor = 0;
       for (const [from, length] of second) {
         const to = from + length;
-        if (from < cursor || settled.slice(from, to).includes(true)) continue;
+        if (from < cursor || settled.slice(from, to).includes(true)) {
+          continue;
+        }
         set.add(from, to);
         settled.fill(true, from, to);
         cursor = set.takeUntil(cursor);
@@ -96,7 +114,9 @@ test('encoding and decoding gives an equal set, and equal sets give equal bytes'
       const bytes = set.encode();
       assert.equal([...IntervalSet.decode(bytes)], [...set]);
       const inOrder = new IntervalSet();
-      for (const [from, to] of runs(settled)) inOrder.add(base + from, base + to);
+      for (const [from, to] of runs(settled)) {
+        inOrder.add(base + from, base + to);
+      }
       assert.equal(inOrder.encode(), bytes);
     }),
   );
@@ -135,7 +155,9 @@ test('acked in order, 31 queues that share a log keep one interval', () => {
 
 test('a cleared set is empty and can be filled again', () => {
   const set = new IntervalSet();
-  for (let offset = 0; offset < 100; offset++) set.add(offset * 3, offset * 3 + 1);
+  for (let offset = 0; offset < 100; offset++) {
+    set.add(offset * 3, offset * 3 + 1);
+  }
   set.clear();
   assert.ok(set.isEmpty);
   assert.equal(set.encode().length, 0);

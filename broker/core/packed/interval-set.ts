@@ -7,27 +7,39 @@ type Columns = readonly [from: Float64Array, to: Float64Array, ...outcome: Uint8
 const PLAIN: Columns = [new Float64Array(0), new Float64Array(0)];
 const WITH_OUTCOME: Columns = [...PLAIN, new Uint8Array(0)];
 
-/** A sorted set of disjoint offset ranges [from, to). Adjacent ranges merge if their messages have the same outcome. */
+/**
+ * A sorted set of disjoint offset ranges [from, to). Adjacent ranges merge if their messages have
+ * the same outcome.
+ */
 abstract class Intervals extends PackedRows<Columns> {
-  /** Adds the offsets [from, to) to this set, which must not have them yet. `outcome` says how their messages ended. */
+  /**
+   * Adds the offsets [from, to) to this set, which must not have them yet. `outcome` says how their
+   * messages ended.
+   */
   add(from: number, to: number, outcome = 0): void {
-    const isInterval = Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
+    const isInterval =
+      Number.isSafeInteger(from) && Number.isSafeInteger(to) && from >= 0 && from < to;
     assert(isInterval, `no interval: [${from}, ${to})`);
     const index = this.firstEndingAfter(from);
     const nextFrom = index < this.count ? this.from(index) : Number.POSITIVE_INFINITY;
     assert(nextFrom >= to, `interval [${from}, ${to}) is in the set already, in part or whole`);
-    const joinsLeft = index > 0 && this.to(index - 1) === from && this.outcome(index - 1) === outcome;
+    const joinsLeft =
+      index > 0 && this.to(index - 1) === from && this.outcome(index - 1) === outcome;
     const joinsRight = nextFrom === to && this.outcome(index) === outcome;
     if (joinsRight) {
       this.columns[0][this.head + index] = joinsLeft ? this.from(index - 1) : from;
-      if (joinsLeft) this.removeRange(index - 1, index);
+      if (joinsLeft) {
+        this.removeRange(index - 1, index);
+      }
     } else if (joinsLeft) {
       this.columns[1][this.head + index - 1] = to;
     } else {
       this.insertRow(index);
       this.columns[0][this.head + index] = from;
       this.columns[1][this.head + index] = to;
-      if (this.#hasOutcomes) this.columns[2]![this.head + index] = outcome;
+      if (this.#hasOutcomes) {
+        this.columns[2]![this.head + index] = outcome;
+      }
     }
   }
 
@@ -41,7 +53,9 @@ abstract class Intervals extends PackedRows<Columns> {
     for (let index = 0; index < this.count; index++) {
       writer.write(this.from(index) - (index === 0 ? 0 : this.to(index - 1)));
       writer.write(this.to(index) - this.from(index));
-      if (this.#hasOutcomes) writer.write(this.outcome(index));
+      if (this.#hasOutcomes) {
+        writer.write(this.outcome(index));
+      }
     }
     return writer.finish();
   }
@@ -104,14 +118,21 @@ export class IntervalSet extends Intervals {
     return index < this.count && this.from(index) < to;
   }
 
-  /** The ranges within [from, to) that this set does not cover. All its intervals must lie within [from, to). */
+  /**
+   * The ranges within [from, to) that this set does not cover. All its intervals must lie within
+   * [from, to).
+   */
   *gaps(from: number, to: number): Generator<readonly [from: number, to: number]> {
     let next = from;
     for (const [start, end] of this) {
-      if (start > next) yield [next, start];
+      if (start > next) {
+        yield [next, start];
+      }
       next = end;
     }
-    if (next < to) yield [next, to];
+    if (next < to) {
+      yield [next, to];
+    }
   }
 
   /** The end of the last interval that ends at or before the offset, or 0. */
@@ -120,13 +141,19 @@ export class IntervalSet extends Intervals {
     return index < 0 ? 0 : this.to(index);
   }
 
-  /** Advances a cursor over the offset ranges that touch it, removes them from this set, and returns the new cursor. */
+  /**
+   * Advances a cursor over the offset ranges that touch it, removes them from this set, and returns
+   * the new cursor.
+   */
   takeUntil(cursor: number): number {
     let taken = 0;
     let reached = cursor;
     for (; taken < this.count && this.from(taken) <= reached; taken++) {
       const to = this.to(taken);
-      assert(to > reached, `interval [${this.from(taken)}, ${to}) lies below the cursor ${reached}`);
+      assert(
+        to > reached,
+        `interval [${this.from(taken)}, ${to}) lies below the cursor ${reached}`,
+      );
       reached = to;
     }
     this.removeRange(0, taken);
@@ -138,7 +165,9 @@ export class IntervalSet extends Intervals {
   }
 
   *[Symbol.iterator](): Generator<readonly [from: number, to: number]> {
-    for (let index = 0; index < this.count; index++) yield [this.from(index), this.to(index)];
+    for (let index = 0; index < this.count; index++) {
+      yield [this.from(index), this.to(index)];
+    }
   }
 }
 
@@ -160,13 +189,19 @@ export class EndedIntervals extends Intervals {
   /** Forgets the outcome of one message, because a seek delivers it again. */
   remove(offset: number): void {
     const index = this.indexOf(offset);
-    if (index < 0) return;
+    if (index < 0) {
+      return;
+    }
     const from = this.from(index);
     const to = this.to(index);
     const outcome = this.outcome(index);
     this.removeRange(index, index + 1);
-    if (from < offset) this.add(from, offset, outcome);
-    if (offset + 1 < to) this.add(offset + 1, to, outcome);
+    if (from < offset) {
+      this.add(from, offset, outcome);
+    }
+    if (offset + 1 < to) {
+      this.add(offset + 1, to, outcome);
+    }
   }
 
   outcomeAt(offset: number): number | undefined {
@@ -177,10 +212,18 @@ export class EndedIntervals extends Intervals {
   /** Forgets whether the messages below the offset expired or were dropped. */
   trim(below: number): void {
     this.removeRange(0, this.firstEndingAfter(below));
-    if (this.count > 0 && this.from(0) < below) this.columns[0][this.head] = below;
+    if (this.count > 0 && this.from(0) < below) {
+      this.columns[0][this.head] = below;
+    }
   }
 
-  *[Symbol.iterator](): Generator<{ readonly from: number; readonly to: number; readonly outcome: number }> {
-    for (let i = 0; i < this.count; i++) yield { from: this.from(i), to: this.to(i), outcome: this.outcome(i) };
+  *[Symbol.iterator](): Generator<{
+    readonly from: number;
+    readonly to: number;
+    readonly outcome: number;
+  }> {
+    for (let i = 0; i < this.count; i++) {
+      yield { from: this.from(i), to: this.to(i), outcome: this.outcome(i) };
+    }
   }
 }

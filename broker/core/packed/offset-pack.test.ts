@@ -26,7 +26,10 @@ test('unpacking from an offset leaves out the earlier ones', () => {
 });
 
 test('neighbouring offsets cost a byte each', () => {
-  assert.is(packOffsets(Array.from({ length: 1000 }, (_, index) => 1_000_000 + index)).length, 999 + 3);
+  assert.is(
+    packOffsets(Array.from({ length: 1000 }, (_, index) => 1_000_000 + index)).length,
+    999 + 3,
+  );
 });
 
 test('offsets that do not ascend are refused', () => {

@@ -7,7 +7,9 @@ export function packOffsets(offsets: ArrayLike<number>): Uint8Array {
   let previous = -1;
   for (let index = 0; index < offsets.length; index++) {
     const offset = offsets[index]!;
-    if (!Number.isSafeInteger(offset) || offset <= previous) fail(`offset ${offset} does not ascend from ${previous}`);
+    if (!Number.isSafeInteger(offset) || offset <= previous) {
+      fail(`offset ${offset} does not ascend from ${previous}`);
+    }
     writer.write(offset - previous - 1);
     previous = offset;
   }
@@ -21,7 +23,9 @@ export function unpackOffsets(bytes: Uint8Array, { from = 0 } = {}): number[] {
   let offset = -1;
   while (!reader.done) {
     offset += reader.read() + 1;
-    if (offset >= from) offsets.push(offset);
+    if (offset >= from) {
+      offsets.push(offset);
+    }
   }
   return offsets;
 }

@@ -3,7 +3,10 @@ import { VarintReader, VarintWriter } from './varint.ts';
 /** A table row of non-negative integers. Its first values are its key. */
 export type TableRow = readonly number[];
 
-/** The most rows in one block. Block boundaries are part of checkpoints, so all releases must use the same number. */
+/**
+ * The most rows in one block. Block boundaries are part of checkpoints, so all releases must use
+ * the same number.
+ */
 export const blockRowsMax = 1_024;
 const spareRows = 32;
 
@@ -11,8 +14,12 @@ type Cells = Uint8Array | Uint16Array | Uint32Array | Float64Array;
 
 /** Allocates the narrowest array that holds the numbers from 0 to `max`. */
 function cellsFor(max: number, length: number): Cells {
-  if (max <= 0xff) return new Uint8Array(length);
-  if (max <= 0xffff) return new Uint16Array(length);
+  if (max <= 0xff) {
+    return new Uint8Array(length);
+  }
+  if (max <= 0xffff) {
+    return new Uint16Array(length);
+  }
   return max <= 0xffffffff ? new Uint32Array(length) : new Float64Array(length);
 }
 
@@ -21,13 +28,19 @@ function rangeOf(values: readonly number[]): { base: number; span: number } {
   let base = values[0] ?? 0;
   let max = base;
   for (const value of values) {
-    if (value < base) base = value;
-    else if (value > max) max = value;
+    if (value < base) {
+      base = value;
+    } else if (value > max) {
+      max = value;
+    }
   }
   return { base, span: max - base };
 }
 
-/** A compact column of integers, stored as differences from the lowest one. Equal values need no array. */
+/**
+ * A compact column of integers, stored as differences from the lowest one. Equal values need no
+ * array.
+ */
 class Column {
   #base = 0;
   /** The largest number that fits an element of this column's typed array. 0 if it has no array. */
@@ -40,7 +53,9 @@ class Column {
 
   values(count: number): number[] {
     const values: number[] = [];
-    for (let index = 0; index < count; index++) values.push(this.at(index));
+    for (let index = 0; index < count; index++) {
+      values.push(this.at(index));
+    }
     return values;
   }
 
@@ -51,14 +66,21 @@ class Column {
     const cells = span === 0 ? undefined : cellsFor(span, values.length + spareRows);
     this.#cells = cells;
     this.#range = cells === undefined ? 0 : 256 ** cells.BYTES_PER_ELEMENT - 1;
-    for (let index = 0; cells && index < values.length; index++) cells[index] = values[index]! - this.#base;
+    for (let index = 0; cells && index < values.length; index++) {
+      cells[index] = values[index]! - this.#base;
+    }
   }
 
   set(index: number, value: number, count: number): void {
-    if (count === 1) this.#base = value;
+    if (count === 1) {
+      this.#base = value;
+    }
     const distance = value - this.#base;
-    if (distance < 0 || distance > this.#range) this.load(this.values(count).with(index, value));
-    else if (this.#cells !== undefined) this.#cells[index] = distance;
+    if (distance < 0 || distance > this.#range) {
+      this.load(this.values(count).with(index, value));
+    } else if (this.#cells !== undefined) {
+      this.#cells[index] = distance;
+    }
   }
 
   /** Makes room for a value at `index`, in a column of `count` values. */
@@ -68,12 +90,16 @@ class Column {
       this.#cells = cellsFor(this.#range, count + spareRows);
       this.#cells.set(cells);
     }
-    if (index < count) this.#cells?.copyWithin(index + 1, index, count);
+    if (index < count) {
+      this.#cells?.copyWithin(index + 1, index, count);
+    }
   }
 
   remove(index: number, count: number): void {
     this.#cells?.copyWithin(index, index + 1, count);
-    if ((this.#cells?.length ?? 0) > count + 2 * spareRows) this.#cells = this.#cells!.slice(0, count + spareRows);
+    if ((this.#cells?.length ?? 0) > count + 2 * spareRows) {
+      this.#cells = this.#cells!.slice(0, count + spareRows);
+    }
   }
 
   get memoryBytes(): number {
@@ -100,7 +126,9 @@ export class TableBlock {
   compare(index: number, key: TableRow, width: number): number {
     for (let column = 0; column < width; column++) {
       const difference = this.columns[column]!.at(index) - key[column]!;
-      if (difference !== 0) return difference;
+      if (difference !== 0) {
+        return difference;
+      }
     }
     return 0;
   }
@@ -109,7 +137,9 @@ export class TableBlock {
   moveTo(target: TableBlock, index: number): void {
     for (const [at, column] of this.columns.entries()) {
       const values = column.values(this.count);
-      target.columns[at]!.load(target.columns[at]!.values(target.count).concat(values.splice(index)));
+      target.columns[at]!.load(
+        target.columns[at]!.values(target.count).concat(values.splice(index)),
+      );
       column.load(values);
     }
     target.count += this.count - index;
@@ -117,8 +147,8 @@ export class TableBlock {
   }
 
   /**
-   * Serialises this block of rows as varints: the row count, then for each column its minimum, its range and, unless
-   * the range is 0, each value minus the minimum.
+   * Serialises this block of rows as varints: the row count, then for each column its minimum, its
+   * range and, unless the range is 0, each value minus the minimum.
    */
   encode(): Uint8Array {
     const writer = new VarintWriter(this.count * 10);
@@ -128,7 +158,11 @@ export class TableBlock {
       const { base, span } = rangeOf(values);
       writer.write(base);
       writer.write(span);
-      if (span > 0) for (const value of values) writer.write(value - base);
+      if (span > 0) {
+        for (const value of values) {
+          writer.write(value - base);
+        }
+      }
     }
     return writer.finish();
   }
@@ -141,7 +175,9 @@ export class TableBlock {
       const base = reader.read();
       const span = reader.read();
       const values = span === 0 ? [base] : [];
-      while (span > 0 && values.length < block.count) values.push(base + reader.read());
+      while (span > 0 && values.length < block.count) {
+        values.push(base + reader.read());
+      }
       column.load(values);
     }
     return block;
@@ -155,12 +191,15 @@ export interface BlockObserver {
 }
 
 /**
- * A sorted in-memory table of integers that takes a few bytes per row. It is split into blocks, so a change in the
- * middle of millions of rows is cheap. Searches accept a key prefix.
+ * A sorted in-memory table of integers that takes a few bytes per row. It is split into blocks, so
+ * a change in the middle of millions of rows is cheap. Searches accept a key prefix.
  */
 export class SortedTable {
   count = 0;
-  /** The table's rows in sorted blocks. There is at least one block, and only a sole block may be empty. */
+  /**
+   * The table's rows in sorted blocks. There is at least one block, and only a sole block may be
+   * empty.
+   */
   #blocks: TableBlock[];
   readonly #width: number;
   readonly #keyWidth: number;
@@ -178,7 +217,11 @@ export class SortedTable {
 
   get memoryBytes(): number {
     let bytes = 0;
-    for (const { columns } of this.#blocks) for (const column of columns) bytes += column.memoryBytes;
+    for (const { columns } of this.#blocks) {
+      for (const column of columns) {
+        bytes += column.memoryBytes;
+      }
+    }
     return bytes;
   }
 
@@ -188,17 +231,24 @@ export class SortedTable {
     this.count = blocks.reduce((sum, { count }) => sum + count, 0);
   }
 
-  /** Bulk-loads an empty table. Row i takes each column's value at `positions[i]`. These rows must be sorted. */
+  /**
+   * Bulk-loads an empty table. Row i takes each column's value at `positions[i]`. These rows must
+   * be sorted.
+   */
   load(positions: Uint32Array, ...columns: readonly Float64Array[]): void {
     const blocks: TableBlock[] = [];
     for (let start = 0; start < positions.length; start += blockRowsMax) {
       const slice = [...positions.subarray(start, start + blockRowsMax)];
       const block = new TableBlock(this.#width);
       block.count = slice.length;
-      for (const [at, values] of columns.entries()) block.columns[at]!.load(slice.map((position) => values[position]!));
+      for (const [at, values] of columns.entries()) {
+        block.columns[at]!.load(slice.map((position) => values[position]!));
+      }
       blocks.push(block);
     }
-    if (blocks.length > 0) this.restore(blocks);
+    if (blocks.length > 0) {
+      this.restore(blocks);
+    }
   }
 
   /** Copies all values of one column. */
@@ -206,7 +256,9 @@ export class SortedTable {
     const values = new Float64Array(this.count);
     let position = 0;
     for (const { columns, count } of this.#blocks) {
-      for (let index = 0; index < count; index++) values[position++] = columns[at]!.at(index);
+      for (let index = 0; index < count; index++) {
+        values[position++] = columns[at]!.at(index);
+      }
     }
     return values;
   }
@@ -219,12 +271,16 @@ export class SortedTable {
   first(key: TableRow): TableRow | undefined {
     this.#search(key);
     const block = this.#blocks[this.#block]!;
-    return this.#index < block.count ? block.row(this.#index) : this.#blocks[this.#block + 1]?.row(0);
+    return this.#index < block.count
+      ? block.row(this.#index)
+      : this.#blocks[this.#block + 1]?.row(0);
   }
 
   lastBefore(key: TableRow): TableRow | undefined {
     this.#search(key);
-    if (this.#index > 0) return this.#blocks[this.#block]!.row(this.#index - 1);
+    if (this.#index > 0) {
+      return this.#blocks[this.#block]!.row(this.#index - 1);
+    }
     const previous = this.#blocks[this.#block - 1];
     return previous?.row(previous.count - 1);
   }
@@ -232,7 +288,9 @@ export class SortedTable {
   countBefore(key: TableRow): number {
     this.#search(key);
     let count = this.#index;
-    for (let block = 0; block < this.#block; block++) count += this.#blocks[block]!.count;
+    for (let block = 0; block < this.#block; block++) {
+      count += this.#blocks[block]!.count;
+    }
     return count;
   }
 
@@ -240,7 +298,9 @@ export class SortedTable {
   *from(key: TableRow): Generator<TableRow> {
     this.#search(key);
     for (let at = this.#block, index = this.#index; at < this.#blocks.length; at++, index = 0) {
-      for (const block = this.#blocks[at]!; index < block.count; index++) yield block.row(index);
+      for (const block = this.#blocks[at]!; index < block.count; index++) {
+        yield block.row(index);
+      }
     }
   }
 
@@ -250,13 +310,19 @@ export class SortedTable {
     const block = this.#blocks[this.#block]!;
     const index = this.#index;
     if (isNew) {
-      for (const column of block.columns) column.open(index, block.count);
+      for (const column of block.columns) {
+        column.open(index, block.count);
+      }
       block.count += 1;
       this.count += 1;
     }
-    for (let column = 0; column < this.#width; column++) block.columns[column]!.set(index, row[column]!, block.count);
+    for (let column = 0; column < this.#width; column++) {
+      block.columns[column]!.set(index, row[column]!, block.count);
+    }
     this.#observer?.changed(block);
-    if (block.count <= blockRowsMax) return;
+    if (block.count <= blockRowsMax) {
+      return;
+    }
     const next = new TableBlock(this.#width);
     const isAppended = index === blockRowsMax && block === this.#blocks.at(-1);
     block.moveTo(next, isAppended ? index : blockRowsMax / 2);
@@ -266,29 +332,45 @@ export class SortedTable {
 
   /** Removes the row with this key. Returns whether there was one. */
   remove(key: TableRow): boolean {
-    if (!this.#search(key)) return false;
+    if (!this.#search(key)) {
+      return false;
+    }
     const block = this.#blocks[this.#block]!;
-    for (const column of block.columns) column.remove(this.#index, block.count);
+    for (const column of block.columns) {
+      column.remove(this.#index, block.count);
+    }
     block.count -= 1;
     this.count -= 1;
     this.#observer?.changed(block);
-    if (block.count === 0 && this.count > 0) this.#dropBlock(this.#block);
-    else this.#mergeIfSmall(this.#block);
-    if (this.#block > 0) this.#mergeIfSmall(this.#block - 1);
+    if (block.count === 0 && this.count > 0) {
+      this.#dropBlock(this.#block);
+    } else {
+      this.#mergeIfSmall(this.#block);
+    }
+    if (this.#block > 0) {
+      this.#mergeIfSmall(this.#block - 1);
+    }
     return true;
   }
 
   clear(): void {
-    for (const block of this.#blocks) this.#observer?.removed(block);
+    for (const block of this.#blocks) {
+      this.#observer?.removed(block);
+    }
     this.#blocks = [new TableBlock(this.#width)];
     this.count = 0;
   }
 
-  /** Merges a block with its successor if both are small, so that scattered rows do not keep a block each. */
+  /**
+   * Merges a block with its successor if both are small, so that scattered rows do not keep a block
+   * each.
+   */
   #mergeIfSmall(at: number): void {
     const block = this.#blocks[at]!;
     const next = this.#blocks[at + 1];
-    if (next === undefined || block.count + next.count > blockRowsMax / 2) return;
+    if (next === undefined || block.count + next.count > blockRowsMax / 2) {
+      return;
+    }
     next.moveTo(block, 0);
     this.#observer?.changed(block);
     this.#dropBlock(at + 1);
@@ -299,7 +381,10 @@ export class SortedTable {
     this.#observer?.removed(block!);
   }
 
-  /** Moves the table's cursor to where `key` is or would be inserted. Returns whether a row has this key. */
+  /**
+   * Moves the table's cursor to where `key` is or would be inserted. Returns whether a row has this
+   * key.
+   */
   #search(key: TableRow): boolean {
     const width = Math.min(key.length, this.#keyWidth);
     let low = 0;
@@ -307,15 +392,21 @@ export class SortedTable {
       const middle = (low + high + 1) >>> 1;
       const order = this.#blocks[middle]!.compare(0, key, width);
       // Rows that match the beginning of a key may also be in earlier blocks.
-      if (order < 0 || (order === 0 && width === this.#keyWidth)) low = middle;
-      else high = middle - 1;
+      if (order < 0 || (order === 0 && width === this.#keyWidth)) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
     }
     const block = this.#blocks[low]!;
     let index = 0;
     for (let high = block.count; index < high; ) {
       const middle = (index + high) >>> 1;
-      if (block.compare(middle, key, width) < 0) index = middle + 1;
-      else high = middle;
+      if (block.compare(middle, key, width) < 0) {
+        index = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     this.#block = low;
     this.#index = index;
@@ -323,18 +414,29 @@ export class SortedTable {
   }
 }
 
-/** Sorts the array indices `positions` by `values[position]`, which must be below 2^32. A stable radix sort. */
+/**
+ * Sorts the array indices `positions` by `values[position]`, which must be below 2^32. A stable
+ * radix sort.
+ */
 export function sortPositions(positions: Uint32Array, values: Float64Array): Uint32Array {
   let sorted = positions;
   const usedBits = positions.reduce((bits, position) => bits | values[position]!, 0);
   for (let shift = 0; shift < 32 && usedBits >>> shift > 0; shift += 8) {
     const digits = new Uint8Array(sorted.length);
     const starts = new Uint32Array(257);
-    for (let i = 0; i < sorted.length; i++) digits[i] = values[sorted[i]!]! >>> shift;
-    for (let i = 0; i < sorted.length; i++) starts[digits[i]! + 1]! += 1;
-    for (let digit = 1; digit < 256; digit++) starts[digit]! += starts[digit - 1]!;
+    for (let i = 0; i < sorted.length; i++) {
+      digits[i] = values[sorted[i]!]! >>> shift;
+    }
+    for (let i = 0; i < sorted.length; i++) {
+      starts[digits[i]! + 1]! += 1;
+    }
+    for (let digit = 1; digit < 256; digit++) {
+      starts[digit]! += starts[digit - 1]!;
+    }
     const next = new Uint32Array(sorted.length);
-    for (let i = 0; i < sorted.length; i++) next[starts[digits[i]!]!++] = sorted[i]!;
+    for (let i = 0; i < sorted.length; i++) {
+      next[starts[digits[i]!]!++] = sorted[i]!;
+    }
     sorted = next;
   }
   return sorted;

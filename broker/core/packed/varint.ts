@@ -10,7 +10,9 @@ export class VarintWriter {
   }
 
   write(value: number): void {
-    if (this.#length + 8 > this.#bytes.length) this.#grow();
+    if (this.#length + 8 > this.#bytes.length) {
+      this.#grow();
+    }
     let rest = value;
     while (rest >= 0x80) {
       this.#bytes[this.#length++] = (rest % 0x80) + 0x80;
@@ -49,7 +51,9 @@ export class VarintReader {
       assert(this.#position < this.#bytes.length, 'a packed number ends early');
       const byte = this.#bytes[this.#position++]!;
       value += (byte % 0x80) * scale;
-      if (byte < 0x80) break;
+      if (byte < 0x80) {
+        break;
+      }
       assert(scale < 2 ** 49, 'a packed number is too long');
     }
     assert(Number.isSafeInteger(value), 'a packed number is too large');

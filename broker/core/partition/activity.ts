@@ -10,9 +10,16 @@ import type { SettleItem } from './partition-input.ts';
 const idleMs = 150_000;
 const acksSampled = 16;
 
-type Failure = { readonly reason?: string | null; readonly error?: string | null; readonly attempts?: number | null };
+type Failure = {
+  readonly reason?: string | null;
+  readonly error?: string | null;
+  readonly attempts?: number | null;
+};
 
-/** An SQS worker gives a message back alike when it fails and when it stops. Only a repetition counts as a failure. */
+/**
+ * An SQS worker gives a message back alike when it fails and when it stops. Only a repetition
+ * counts as a failure.
+ */
 const mayBeStop = ({ reason, error, attempts }: Failure) =>
   reason === 'nacked' && error === sqsGivenBack && attempts === 1;
 
@@ -34,11 +41,17 @@ export interface Meters {
   share?: FailureShare;
   lastError?: string;
   ackTimes?: AckTimes;
-  /** Whether the queue, subscription or topic is already listed as active. This saves a set lookup per message. */
+  /**
+   * Whether the queue, subscription or topic is already listed as active. This saves a set lookup
+   * per message.
+   */
   isActive?: boolean;
 }
 
-/** A partition leader's traffic statistics, for rates, health reports and events. Delivery never uses them. */
+/**
+ * A partition leader's traffic statistics, for rates, health reports and events. Delivery never
+ * uses them.
+ */
 export class Activity {
   /** When this leader began, or when the clock last jumped, in ms since 1970. */
   since = 0;
@@ -46,21 +59,41 @@ export class Activity {
   diskFullSince: number | undefined;
   /** The meters of the queues, subscriptions and topics that had traffic, by id. */
   readonly meters = new Map<number, Meters>();
-  /** Queue or subscription id → its number of new dead letters, until the check for bursts collects them. */
+  /**
+   * Queue or subscription id → its number of new dead letters, until the check for bursts collects
+   * them.
+   */
   readonly newDeadLetters = new Map<number, number>();
-  /** For groups with `deadTo`: the reason why dead letters stay, and the monotonic time of the next try. */
-  readonly moves = new WeakMap<DeliveryGroup, { readonly reason?: string | undefined; readonly resumeAt: number }>();
-  /** After a restore or a recovery: the same for moved letters that are sent again, and the next offset to read. */
+  /**
+   * For groups with `deadTo`: the reason why dead letters stay, and the monotonic time of the next
+   * try.
+   */
+  readonly moves = new WeakMap<
+    DeliveryGroup,
+    { readonly reason?: string | undefined; readonly resumeAt: number }
+  >();
+  /**
+   * After a restore or a recovery: the same for moved letters that are sent again, and the next
+   * offset to read.
+   */
   readonly movesAgain = { reason: undefined as string | undefined, resumeAt: 0, from: 0 };
 
   readonly #active = new Set<number>();
   #knowsBacklogs = false;
 
-  /** Ids of queues, subscriptions and topics that may have a backlog or recent traffic. Statistics skip the rest. */
+  /**
+   * Ids of queues, subscriptions and topics that may have a backlog or recent traffic. Statistics
+   * skip the rest.
+   */
   activeIds(groups: ReadonlyMap<number, DeliveryGroup>): ReadonlySet<number> {
     // Messages from the time of an earlier leader have passed no meter.
-    if (!this.#knowsBacklogs)
-      for (const { id, live, dead } of groups.values()) if (live + dead.count > 0) this.#active.add(id);
+    if (!this.#knowsBacklogs) {
+      for (const { id, live, dead } of groups.values()) {
+        if (live + dead.count > 0) {
+          this.#active.add(id);
+        }
+      }
+    }
     this.#knowsBacklogs = true;
     return this.#active;
   }
@@ -86,7 +119,9 @@ export class Activity {
   addFailures(id: number, messages: readonly Failure[], now: number): void {
     const failures = failedTries(messages);
     const { error, reason } = failures.at(-1) ?? {};
-    if (!reason) return;
+    if (!reason) {
+      return;
+    }
     const meters = Object.assign(this.of(id), { lastError: error || reason });
     meters.failed ??= new RateMeter();
     meters.failed.add(failures.length, now);
@@ -101,12 +136,19 @@ export class Activity {
   }
 
   /** Measures the time from send to ack of a request's acks. A large request is sampled. */
-  timeAcks(dispatcher: GroupDispatcher | undefined, items: readonly SettleItem[], now: number): void {
+  timeAcks(
+    dispatcher: GroupDispatcher | undefined,
+    items: readonly SettleItem[],
+    now: number,
+  ): void {
     const stride = Math.ceil(items.length / acksSampled);
     for (let i = Math.floor(now) % stride; i < items.length; i += stride) {
       const { claim, action } = items[i]!;
-      const lease = claim && action.kind === 'ack' ? dispatcher?.leases.get(claim.offset) : undefined;
-      if (lease?.publishedAt === undefined || lease.nonce !== claim!.nonce || lease.settling) continue;
+      const lease =
+        claim && action.kind === 'ack' ? dispatcher?.leases.get(claim.offset) : undefined;
+      if (lease?.publishedAt === undefined || lease.nonce !== claim!.nonce || lease.settling) {
+        continue;
+      }
       const meters = this.of(lease.group);
       meters.ackTimes ??= new AckTimes();
       meters.ackTimes.add(now - lease.publishedAt, stride, now);
@@ -118,10 +160,15 @@ export class Activity {
     for (const id of this.#active) {
       const meters = this.meters.get(id);
       const group = groups.get(id);
-      const hasTraffic = meters !== undefined && now - Math.max(meters.in.lastAt, meters.out.lastAt) < idleMs;
-      if (hasTraffic || (group !== undefined && group.live + group.dead.count > 0)) continue;
+      const hasTraffic =
+        meters !== undefined && now - Math.max(meters.in.lastAt, meters.out.lastAt) < idleMs;
+      if (hasTraffic || (group !== undefined && group.live + group.dead.count > 0)) {
+        continue;
+      }
       this.#active.delete(id);
-      if (meters) meters.isActive = false;
+      if (meters) {
+        meters.isActive = false;
+      }
     }
   }
 }

@@ -8,10 +8,18 @@ const producer: Producer = { id: 'p', oneShot: false, fingerprint: 0 };
 const oneShot: Producer = { id: 'ada/key', oneShot: true, fingerprint: 7 };
 
 /** Asks to publish messages with these numbers. */
-function publish(leader: OneQueueLeader, by: Producer | undefined, numbers: readonly number[], dedupId = ''): void {
+function publish(
+  leader: OneQueueLeader,
+  by: Producer | undefined,
+  numbers: readonly number[],
+  dedupId = '',
+): void {
   const messages = numbers.map((sequence) => {
     const payload = Uint8Array.of(sequence);
-    return { message: { stream: leader.group.id, payload, dedupId: dedupId && `${dedupId}${sequence}` }, sequence };
+    return {
+      message: { stream: leader.group.id, payload, dedupId: dedupId && `${dedupId}${sequence}` },
+      sequence,
+    };
   });
   leader.ask({ type: 'publish', messages, producer: by });
 }
@@ -23,7 +31,8 @@ function outcomesOf(leader: OneQueueLeader): readonly PublishOutcome[] {
 
 const offsets = (leader: OneQueueLeader) =>
   outcomesOf(leader).map((one) => ('offset' in one ? one.offset : one.refused));
-const duplicates = (leader: OneQueueLeader) => outcomesOf(leader).map((one) => 'offset' in one && one.duplicate);
+const duplicates = (leader: OneQueueLeader) =>
+  outcomesOf(leader).map((one) => 'offset' in one && one.duplicate);
 const ways: readonly (readonly [string, Producer | undefined, string])[] = [
   ['a producer', producer, ''],
   ['an Idempotency-Key', oneShot, ''],
@@ -69,7 +78,9 @@ test('a partition refuses sends while its followers lag too far, and resumes whe
   const messages = [{ message: { stream: leader.group.id, payload }, sequence: 0 }];
   const send = () => leader.ask({ type: 'publish', messages, producer: undefined });
   leader.slowDown();
-  for (let mebibytes = 0; mebibytes <= 32; mebibytes += 1) send();
+  for (let mebibytes = 0; mebibytes <= 32; mebibytes += 1) {
+    send();
+  }
   send();
   assert.equal(offsets(leader), ['too_many_requests']);
   leader.store();
@@ -109,7 +120,10 @@ test('a producer whose first request was lost must restart at sequence 0', () =>
 test('a retrying producer has each message in the log once, in order, at the offset of its receipt', () => {
   const way = fc.constantFrom(producer, oneShot);
   const fates = fc.array(
-    fc.record({ count: fc.integer({ min: 1, max: 4 }), kept: fc.array(fc.nat(5), { maxLength: 3 }) }),
+    fc.record({
+      count: fc.integer({ min: 1, max: 4 }),
+      kept: fc.array(fc.nat(5), { maxLength: 3 }),
+    }),
   );
   fc.assert(
     fc.property(way, fates, (by, requests) => {
@@ -118,7 +132,10 @@ test('a retrying producer has each message in the log once, in order, at the off
       let next = 0;
       for (const [index, { count, kept }] of requests.entries()) {
         const own = by.oneShot ? { ...by, id: `${by.id}${index}` } : by;
-        const numbers = Array.from({ length: count }, (_, place) => (by.oneShot ? 0 : next) + place);
+        const numbers = Array.from(
+          { length: count },
+          (_, place) => (by.oneShot ? 0 : next) + place,
+        );
         next += count;
         for (const some of kept) {
           leader.slowDown();

@@ -13,18 +13,27 @@ const isRunning = 'A worker has the job with this dedup id. Cancelling it needs 
 export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
   const { id, dedupId, by, ownFrom } = input;
   const group = leader.liveGroup(input.group);
-  if (group === undefined) return void leader.refuse(id, 'queue_not_found');
-  if (!group.definition.dedupUntil) return void leader.refuse(id, 'invalid_options', notUnique);
+  if (group === undefined) {
+    return void leader.refuse(id, 'queue_not_found');
+  }
+  if (!group.definition.dedupUntil) {
+    return void leader.refuse(id, 'invalid_options', notUnique);
+  }
   const holders = group.uniqueIds?.holdersOf(dedupId) ?? [];
   if (holders.length === 0) {
-    // A deposed leader may not know the job. The commit of this entry proves that this one still leads.
+    // A deposed leader may not know the job. The commit of this entry proves that this one still
+    // leads.
     const proof = leader.append({ leaderConfirmed: {} });
-    return void leader.afterCommit(id, proof, () => leader.reply(id, { type: 'cancelled', jobs: [] }));
+    return void leader.afterCommit(id, proof, () =>
+      leader.reply(id, { type: 'cancelled', jobs: [] }),
+    );
   }
   const dispatcher = leader.dispatcherOf(group);
   const isEnding = ({ offset }: { offset: number }) =>
     dispatcher.ending.has(offset) || dispatcher.leases.get(offset)?.settling !== undefined;
-  if (dispatcher.held || holders.some(isEnding)) return void leader.deferred.operations.push(input);
+  if (dispatcher.held || holders.some(isEnding)) {
+    return void leader.deferred.operations.push(input);
+  }
 
   const leases = holders.flatMap(({ offset }) => dispatcher.leases.get(offset) ?? []);
   if (ownFrom !== undefined) {
@@ -35,10 +44,17 @@ export function cancel(leader: LeaderState, input: InputOf<'cancel'>): void {
       return void leader.refuse(id, 'forbidden', areOwn ? isRunning : notOwn);
     }
   }
-  const ended = holders.map((holder) => ({ ...holder, isReturned: !group.isWaitingInOrder(holder.offset) }));
+  const ended = holders.map((holder) => ({
+    ...holder,
+    isReturned: !group.isWaitingInOrder(holder.offset),
+  }));
   const jobs = holders.map(({ offset }) => ({ offset, wasLeased: dispatcher.leases.has(offset) }));
   const waiting = ended.filter(({ offset }) => !dispatcher.leases.has(offset));
-  const last = leader.endUnleased(dispatcher, waiting, settledEntry(group.id, Outcome.DROPPED_DELETED, ended, by));
+  const last = leader.endUnleased(
+    dispatcher,
+    waiting,
+    settledEntry(group.id, Outcome.DROPPED_DELETED, ended, by),
+  );
   leader.endLeasesWith(leases, 'delete', last);
   leader.afterCommit(id, last, () => leader.reply(id, { type: 'cancelled', jobs }));
 }

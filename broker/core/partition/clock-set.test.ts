@@ -76,7 +76,11 @@ for (const [where, byMs] of [
     leader.setClock(byMs);
     leader.pass(1_000);
     const offset = leader.log.length;
-    assert.equal(leader.send({}), { type: 'published', outcomes: [{ offset, duplicate: false }], copies: 1 });
+    assert.equal(leader.send({}), {
+      type: 'published',
+      outcomes: [{ offset, duplicate: false }],
+      copies: 1,
+    });
   });
 }
 

@@ -4,7 +4,10 @@ import type { Exception } from '../groups/exception-set.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
-/** The shortest pause after a check that has found a letter which is not due, or could not delete the due ones. */
+/**
+ * The shortest pause after a check that has found a letter which is not due, or could not delete
+ * the due ones.
+ */
 const pauseMs = 1_000;
 /** The most dead letters of a group that are listed by their age at a time. */
 const listedMax = 16_384;
@@ -16,7 +19,10 @@ interface Watch {
   checkAt: number;
   /** The offsets of the letters that died first, in the order of their deaths. */
   oldest: Float64Array;
-  /** The commit position when `oldest` was made. A letter with a later death was redriven since, and has died again. */
+  /**
+   * The commit position when `oldest` was made. A letter with a later death was redriven since, and
+   * has died again.
+   */
   listedAt: number;
 }
 
@@ -26,14 +32,17 @@ function keptMs({ definition }: DeliveryGroup): number | undefined {
 }
 
 /**
- * Deletes the dead letters of groups with `deadTtlMs`. The fold knows the entry of each death but not its time, so the
- * leader reads the entries of the oldest deaths. A clock that went back makes letters expire late, and never early.
+ * Deletes the dead letters of groups with `deadTtlMs`. The fold knows the entry of each death but
+ * not its time, so the leader reads the entries of the oldest deaths. A clock that went back makes
+ * letters expire late, and never early.
  */
 export class DeadExpiry extends PartitionPart {
   readonly #watches = new Map<DeliveryGroup, Watch>();
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) this.defined(group);
+    for (const group of this.leader.fold.groups.values()) {
+      this.defined(group);
+    }
   }
 
   /** Checks a group's dead letters at once, because its options may have changed. */
@@ -44,24 +53,39 @@ export class DeadExpiry extends PartitionPart {
 
   /** Begins to watch a group if it has dead letters that expire. */
   watch(group: DeliveryGroup | undefined): void {
-    if (group === undefined || keptMs(group) === undefined || group.dead.isEmpty || this.#watches.has(group)) return;
+    if (
+      group === undefined ||
+      keptMs(group) === undefined ||
+      group.dead.isEmpty ||
+      this.#watches.has(group)
+    ) {
+      return;
+    }
     const watch = { checkAt: 0, oldest: new Float64Array(), listedAt: 0 };
     this.#watches.set(group, watch);
     this.#plan(watch, this.leader.now);
   }
 
   override clockSet(): void {
-    for (const group of [...this.#watches.keys()]) this.defined(group);
+    for (const group of [...this.#watches.keys()]) {
+      this.defined(group);
+    }
   }
 
   override tick(): void {
     const { now } = this.leader;
-    if (now < this.tickAt) return;
+    if (now < this.tickAt) {
+      return;
+    }
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const [group, watch] of this.#watches) {
-      if (group.dead.isEmpty || this.leader.fold.groups.get(group.id) !== group) this.#watches.delete(group);
-      else if (watch.checkAt > now) this.#plan(watch, watch.checkAt);
-      else this.#check(group, watch);
+      if (group.dead.isEmpty || this.leader.fold.groups.get(group.id) !== group) {
+        this.#watches.delete(group);
+      } else if (watch.checkAt > now) {
+        this.#plan(watch, watch.checkAt);
+      } else {
+        this.#check(group, watch);
+      }
     }
   }
 
@@ -78,7 +102,9 @@ export class DeadExpiry extends PartitionPart {
       offsets: [...new Set(letters.map(({ at }) => at))],
       pick: ({ timestamp }) => timestamp ?? 0,
       done: (deaths) => {
-        if (this.#watches.get(group) === watch) this.#expire(group, watch, letters, deaths);
+        if (this.#watches.get(group) === watch) {
+          this.#expire(group, watch, letters, deaths);
+        }
       },
     });
   }
@@ -91,23 +117,42 @@ export class DeadExpiry extends PartitionPart {
     };
     const first = watch.oldest.findIndex((offset) => listed(offset) !== undefined);
     watch.oldest = first < 0 ? group.dead.earliest(listedMax) : watch.oldest.subarray(first);
-    if (first < 0) watch.listedAt = this.leader.log.highWatermark;
-    const letters = [...watch.oldest.subarray(0, this.leader.sliceMax)].flatMap((offset) => listed(offset) ?? []);
+    if (first < 0) {
+      watch.listedAt = this.leader.log.highWatermark;
+    }
+    const letters = [...watch.oldest.subarray(0, this.leader.sliceMax)].flatMap(
+      (offset) => listed(offset) ?? [],
+    );
     const deaths = [...new Set(letters.map(({ at }) => at))].slice(0, deathsMax);
     return letters.filter(({ at }) => at <= deaths.at(-1)!);
   }
 
-  #expire(group: DeliveryGroup, watch: Watch, letters: readonly Exception[], deaths: ReadonlyMap<number, number>) {
+  #expire(
+    group: DeliveryGroup,
+    watch: Watch,
+    letters: readonly Exception[],
+    deaths: ReadonlyMap<number, number>,
+  ) {
     const { leader } = this;
     const { now } = leader;
-    const isBusy = leader.liveGroup(group.id) !== group || leader.dispatchers.get(group.id)?.held || group.seek;
-    if (isBusy) return this.#plan(watch, now + pauseMs);
+    const isBusy =
+      leader.liveGroup(group.id) !== group || leader.dispatchers.get(group.id)?.held || group.seek;
+    if (isBusy) {
+      return this.#plan(watch, now + pauseMs);
+    }
     // A letter may have been redriven or deleted during the read.
-    const present = letters.filter(({ offset, at }) => group.dead.get(offset)?.at === at && deaths.has(at));
+    const present = letters.filter(
+      ({ offset, at }) => group.dead.get(offset)?.at === at && deaths.has(at),
+    );
     const deadlineOf = ({ at }: Exception) => deaths.get(at)! + keptMs(group)!;
     const due = present.filter((letter) => deadlineOf(letter) <= leader.earliest);
-    const nextAt = Math.max(now + pauseMs, present[due.length] ? deadlineOf(present[due.length]!) : 0);
-    if (due.length === 0) return this.#plan(watch, nextAt);
+    const nextAt = Math.max(
+      now + pauseMs,
+      present[due.length] ? deadlineOf(present[due.length]!) : 0,
+    );
+    if (due.length === 0) {
+      return this.#plan(watch, nextAt);
+    }
     const ended = due.map(({ offset, size }) => ({ offset, from: offset, size, isReturned: true }));
     const entry = leader.append(settledEntry(group.id, Outcome.EXPIRED, ended, ''));
     leader.hold(leader.dispatcherOf(group), entry);

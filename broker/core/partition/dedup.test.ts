@@ -9,7 +9,9 @@ const outcomesOf = (value: ReturnType<OneQueueLeader['send']>) => {
 
 test('a second message with the same dedup id is answered as the first was, in its batch and after it', () => {
   const leader = new OneQueueLeader();
-  const [first, again, other] = outcomesOf(leader.send({ dedupId: 'a' }, { dedupId: 'a' }, { dedupId: 'b' }));
+  const [first, again, other] = outcomesOf(
+    leader.send({ dedupId: 'a' }, { dedupId: 'a' }, { dedupId: 'b' }),
+  );
   assert.equal(again, { ...first, duplicate: true });
   assert.not.equal(other, again);
   assert.equal(outcomesOf(leader.send({ dedupId: 'a' }, {})).slice(0, 1), [again]);
@@ -41,8 +43,10 @@ const packingFrom =
   (min: number, idsMax = 1_000_000) =>
   (ids: number) =>
     ids < min ? undefined : { key, idsMax };
-const ids = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => ({ dedupId: `id-${from + n}` }));
-const ruleEntries = (leader: OneQueueLeader) => leader.log.filter(({ dedupRule }) => dedupRule).length;
+const ids = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_, n) => ({ dedupId: `id-${from + n}` }));
+const ruleEntries = (leader: OneQueueLeader) =>
+  leader.log.filter(({ dedupRule }) => dedupRule).length;
 
 test('a partition with few ids logs nothing about them, and packs nothing', () => {
   const leader = new OneQueueLeader({ dedupRule: packingFrom(10) });
@@ -53,11 +57,17 @@ test('a partition with few ids logs nothing about them, and packs nothing', () =
 
 test('ids from before and after the switch are remembered, also from a checkpoint', () => {
   const leader = new OneQueueLeader({ dedupRule: packingFrom(10) });
-  const all = [...ids(0, 2_500), ...['\ufeffa', 'a', 'a\0', '😀'.repeat(128)].map((dedupId) => ({ dedupId }))];
+  const all = [
+    ...ids(0, 2_500),
+    ...['\ufeffa', 'a', 'a\0', '😀'.repeat(128)].map((dedupId) => ({ dedupId })),
+  ];
   const first = [...outcomesOf(leader.send(...all.slice(0, 10)))];
   leader.checkpoint();
   first.push(...outcomesOf(leader.send(...all.slice(10))));
-  assert.equal([ruleEntries(leader), leader.fold.dedup.size, leader.group.accepted], [1, 0, all.length]);
+  assert.equal(
+    [ruleEntries(leader), leader.fold.dedup.size, leader.group.accepted],
+    [1, 0, all.length],
+  );
   for (const _ of ['replayed', 'restored']) {
     leader.restart();
     const expected = first.map((outcome) => ({ ...outcome, duplicate: true }));
@@ -71,11 +81,16 @@ test('uncommitted ids count towards the switch, and a switch that was not stored
   for (const end of [() => leader.refuse(), () => leader.store()]) {
     leader.pass(5_000);
     leader.slowDown();
-    for (const from of [0, 10, 20]) leader.send(...ids(from, from + 10));
+    for (const from of [0, 10, 20]) {
+      leader.send(...ids(from, from + 10));
+    }
     end();
   }
   const kinds = leader.log.slice(-31).map(({ dedupRule }) => Boolean(dedupRule));
-  assert.equal([kinds.indexOf(true), ruleEntries(leader), leader.fold.packedIds?.size], [10, 1, 30]);
+  assert.equal(
+    [kinds.indexOf(true), ruleEntries(leader), leader.fold.packedIds?.size],
+    [10, 1, 30],
+  );
 });
 
 test('a partition that has many ids switches without a send, once the feature level allows it', () => {
@@ -97,7 +112,10 @@ test('expired ids free their memory and their checkpoint parts without a send', 
   assert.is(leader.fold.packedIds?.size, 2_500);
   leader.pass(12_000);
   const { size, memoryBytes, parts } = leader.fold.packedIds!;
-  assert.equal([size, memoryBytes, parts.size, leader.partition.nextDeadline], [0, 0, 0, Number.POSITIVE_INFINITY]);
+  assert.equal(
+    [size, memoryBytes, parts.size, leader.partition.nextDeadline],
+    [0, 0, 0, Number.POSITIVE_INFINITY],
+  );
   leader.checkpoint();
   leader.restart();
   leader.send(...ids(0, 1));

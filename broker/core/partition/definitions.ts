@@ -1,4 +1,5 @@
-// Copies definitions from the catalog into a partition's log, and seals queues before they are deleted as empty.
+// Copies definitions from the catalog into a partition's log, and seals queues before they are
+// deleted as empty.
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import { encodeDefinition } from '../groups/group-definition.ts';
 import type { ScheduleRuns } from '../schedules/schedule-runs.ts';
@@ -7,12 +8,21 @@ import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 
 /**
- * Copies catalog changes into the partition's log, and answers with the number of entries after the commit. Only the
- * last entry records the progress, so a leader that takes over in the middle repeats the whole batch.
+ * Copies catalog changes into the partition's log, and answers with the number of entries after the
+ * commit. Only the last entry records the progress, so a leader that takes over in the middle
+ * repeats the whole batch.
  */
-export function applyDefinitions(leader: LeaderState, runs: ScheduleRuns, input: InputOf<'applyDefinitions'>): void {
+export function applyDefinitions(
+  leader: LeaderState,
+  runs: ScheduleRuns,
+  input: InputOf<'applyDefinitions'>,
+): void {
   // A removal waits until an uncommitted operation on its group has finished.
-  if (input.changes.some((change) => change.type === 'remove' && leader.dispatchers.get(change.group)?.held)) {
+  if (
+    input.changes.some(
+      (change) => change.type === 'remove' && leader.dispatchers.get(change.group)?.held,
+    )
+  ) {
     leader.deferred.definitions.push(input);
     return;
   }
@@ -21,35 +31,68 @@ export function applyDefinitions(leader: LeaderState, runs: ScheduleRuns, input:
   const count = inboxes.length + changes.length;
   const last = leader.log.logEnd + count - 1;
   const progress = () => (leader.log.logEnd === last ? input.upTo : 0);
-  for (const inbox of inboxes) leader.append({ inboxDefined: { ...inbox, catalogApplied: progress() } });
-  for (const change of changes) appendChange(leader, runs, change, progress());
-  if (count === 0) leader.done(input.id, 0);
-  else leader.answerWhenCommitted(input.id, last, () => count);
+  for (const inbox of inboxes) {
+    leader.append({ inboxDefined: { ...inbox, catalogApplied: progress() } });
+  }
+  for (const change of changes) {
+    appendChange(leader, runs, change, progress());
+  }
+  if (count === 0) {
+    leader.done(input.id, 0);
+  } else {
+    leader.answerWhenCommitted(input.id, last, () => count);
+  }
 }
 
 function changesSomething(leader: LeaderState, change: DefinitionChange): boolean {
   const { fold, removing } = leader;
-  if (change.type === 'removeTopic') return fold.topics.has(change.topic) && !removing.has(change.topic);
-  if (change.type === 'removeSchedule') return fold.schedules.byId.has(change.schedule);
-  if (change.type === 'remove') return leader.liveGroup(change.group) !== undefined;
+  if (change.type === 'removeTopic') {
+    return fold.topics.has(change.topic) && !removing.has(change.topic);
+  }
+  if (change.type === 'removeSchedule') {
+    return fold.schedules.byId.has(change.schedule);
+  }
+  if (change.type === 'remove') {
+    return leader.liveGroup(change.group) !== undefined;
+  }
   const { id, catalogOffset } = change.definition;
-  const known = { define: fold.groups, defineTopic: fold.topics, defineSchedule: fold.schedules.byId }[change.type].get(
-    id,
-  );
-  // The change may come from a catalog copy that is older than this log. It must not bring back a removed id.
-  return known === undefined ? !fold.hasRemoved(id) : known.definition.catalogOffset < catalogOffset;
+  const known = {
+    define: fold.groups,
+    defineTopic: fold.topics,
+    defineSchedule: fold.schedules.byId,
+  }[change.type].get(id);
+  // The change may come from a catalog copy that is older than this log. It must not bring back a
+  // removed id.
+  return known === undefined
+    ? !fold.hasRemoved(id)
+    : known.definition.catalogOffset < catalogOffset;
 }
 
-function appendChange(leader: LeaderState, runs: ScheduleRuns, change: DefinitionChange, catalogApplied: number): void {
+function appendChange(
+  leader: LeaderState,
+  runs: ScheduleRuns,
+  change: DefinitionChange,
+  catalogApplied: number,
+): void {
   if (change.type === 'define') {
     leader.append({ groupDefined: { ...encodeDefinition(change.definition), catalogApplied } });
   } else if (change.type === 'defineTopic') {
-    leader.append({ topicDefined: { ...encodeTopicDefinition(change.definition), catalogApplied } });
+    leader.append({
+      topicDefined: { ...encodeTopicDefinition(change.definition), catalogApplied },
+    });
   } else if (change.type === 'defineSchedule') {
-    runs.holdUntil(change.definition.id, leader.append({ scheduleDefined: { ...change.definition, catalogApplied } }));
+    runs.holdUntil(
+      change.definition.id,
+      leader.append({ scheduleDefined: { ...change.definition, catalogApplied } }),
+    );
   } else if (change.type === 'removeSchedule') {
-    runs.holdUntil(change.schedule, leader.append({ scheduleRemoved: { id: change.schedule, catalogApplied } }));
-  } else appendRemoval(leader, change, catalogApplied);
+    runs.holdUntil(
+      change.schedule,
+      leader.append({ scheduleRemoved: { id: change.schedule, catalogApplied } }),
+    );
+  } else {
+    appendRemoval(leader, change, catalogApplied);
+  }
 }
 
 type Removal = Extract<DefinitionChange, { type: 'remove' | 'removeTopic' }>;
@@ -57,7 +100,9 @@ type Removal = Extract<DefinitionChange, { type: 'remove' | 'removeTopic' }>;
 function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: number): void {
   const id = change.type === 'remove' ? change.group : change.topic;
   const removed = { id, catalogOffset: change.catalogOffset, by: change.by, catalogApplied };
-  const offset = leader.append(change.type === 'remove' ? { groupRemoved: removed } : { topicRemoved: removed });
+  const offset = leader.append(
+    change.type === 'remove' ? { groupRemoved: removed } : { topicRemoved: removed },
+  );
   if (change.type === 'remove') {
     const dispatcher = leader.dispatcherOf(leader.fold.groups.get(id)!);
     leader.endLeasesWith(dispatcher.leases.values(), 'remove', offset);
@@ -68,37 +113,55 @@ function appendRemoval(leader: LeaderState, change: Removal, catalogApplied: num
 }
 
 /**
- * Closes an empty queue to new messages before its deletion. `definedAt` is the version of the queue that the caller
- * saw. Succeeds if the queue is closed already.
+ * Closes an empty queue to new messages before its deletion. `definedAt` is the version of the
+ * queue that the caller saw. Succeeds if the queue is closed already.
  */
 export function sealQueue(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
-  // The seal is an entry because the next leader must know of it. Seal and removal both name the definition that the
-  // caller saw. A newer definition cancels both, and the order of the catalog decides which came first.
+  // The seal is an entry because the next leader must know of it. Seal and removal both name the
+  // definition that the caller saw. A newer definition cancels both, and the order of the catalog
+  // decides which came first.
   const { fold } = leader;
   const queue = leader.liveGroup(group);
   const appended = leader.sealing.get(group);
   const tryLater = (detail: string) => leader.refuse(id, 'partition_unavailable', detail);
   const answerAt = (offset: number) => leader.answerWhenCommitted(id, offset, () => 0);
-  if (queue === undefined && (fold.groups.has(group) || fold.hasRemoved(group))) leader.refuse(id, 'queue_not_found');
-  else if (queue === undefined) tryLater('The queue is being created.');
-  else if (queue.definition.catalogOffset > definedAt) tryLater('The queue was altered meanwhile.');
-  else if ((queue.seal?.definedAt ?? -1) >= definedAt) leader.done(id, 0);
-  else if (appended !== undefined && appended.definedAt >= definedAt) answerAt(appended.offset);
-  else if (holdsMessages(leader, group)) leader.refuse(id, 'queue_not_empty');
-  else answerAt(appendSeal(leader, group, definedAt));
+  if (queue === undefined && (fold.groups.has(group) || fold.hasRemoved(group))) {
+    leader.refuse(id, 'queue_not_found');
+  } else if (queue === undefined) {
+    tryLater('The queue is being created.');
+  } else if (queue.definition.catalogOffset > definedAt) {
+    tryLater('The queue was altered meanwhile.');
+  } else if ((queue.seal?.definedAt ?? -1) >= definedAt) {
+    leader.done(id, 0);
+  } else if (appended !== undefined && appended.definedAt >= definedAt) {
+    answerAt(appended.offset);
+  } else if (holdsMessages(leader, group)) {
+    leader.refuse(id, 'queue_not_empty');
+  } else {
+    answerAt(appendSeal(leader, group, definedAt));
+  }
 }
 
-/** Closes an empty, auto-created topic to new messages, so that its deletion cannot lose a concurrent publish. */
+/**
+ * Closes an empty, auto-created topic to new messages, so that its deletion cannot lose a
+ * concurrent publish.
+ */
 export function sealTopic(leader: LeaderState, { id, group, definedAt }: InputOf<'seal'>): void {
   const { fold, log, removing } = leader;
   const hasMessages = fold.topics.get(group)!.hasMessages || fold.retained.count(group) > 0;
-  if (removing.has(group)) leader.refuse(id, 'topic_not_found');
-  else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
+  if (removing.has(group)) {
+    leader.refuse(id, 'topic_not_found');
+  } else if (hasMessages || log.suffix().some(({ entry }) => entry.message?.stream === group)) {
     leader.refuse(id, 'topic_in_use');
-  } else leader.answerWhenCommitted(id, appendSeal(leader, group, definedAt), () => 0);
+  } else {
+    leader.answerWhenCommitted(id, appendSeal(leader, group, definedAt), () => 0);
+  }
 }
 
-/** Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may get a receipt. */
+/**
+ * Whether a queue has messages or dead letters. Uncommitted ones count, because their senders may
+ * get a receipt.
+ */
 function holdsMessages({ fold, log }: LeaderState, id: number): boolean {
   const { live, dead } = fold.groups.get(id)!;
   return live + dead.count > 0 || log.suffix().some(({ entry }) => entry.message?.stream === id);
@@ -109,7 +172,9 @@ function appendSeal(leader: LeaderState, group: number, definedAt: number): numb
   const offset = leader.append({ groupSealed: { group, definedAt } });
   sealing.set(group, { definedAt, offset });
   pending.add(offset, () => {
-    if (sealing.get(group)?.offset === offset) sealing.delete(group);
+    if (sealing.get(group)?.offset === offset) {
+      sealing.delete(group);
+    }
   });
   return offset;
 }

@@ -5,23 +5,43 @@ import type { LeaderState } from './leader-state.ts';
 import type { InputOf, UnleasedState } from './partition-input.ts';
 import { settledEntry } from './settle-entries.ts';
 
-/** Whether a message of the group is in a state, as far as the fold knows. A leased message counts as ready. */
+/**
+ * Whether a message of the group is in a state, as far as the fold knows. A leased message counts
+ * as ready.
+ */
 export function isInState(group: DeliveryGroup, state: UnleasedState, offset: number): boolean {
   return state === 'ready' ? group.stateOf(offset) === 'waiting' : group[state].has(offset);
 }
 
-/** Deletes those messages of a request that are still in its state. A leased message is in none of these states. */
-export function deleteMessages(leader: LeaderState, dispatcher: GroupDispatcher, input: InputOf<'deleteMessages'>) {
+/**
+ * Deletes those messages of a request that are still in its state. A leased message is in none of
+ * these states.
+ */
+export function deleteMessages(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  input: InputOf<'deleteMessages'>,
+) {
   const { id, state, by } = input;
   const { group, leases, ending } = dispatcher;
   // An uncommitted entry decides the state of such a message.
-  if (input.messages.some(({ offset }) => ending.has(offset))) return void leader.deferred.operations.push(input);
+  if (input.messages.some(({ offset }) => ending.has(offset))) {
+    return void leader.deferred.operations.push(input);
+  }
   const messages = input.messages
     .filter(({ offset }) => isInState(group, state, offset) && !leases.has(offset))
     .map((message) => ({ ...message, isReturned: !group.isWaitingInOrder(message.offset) }));
-  if (messages.length === 0) return void leader.done(id, 0);
-  const last = leader.endUnleased(dispatcher, messages, settledEntry(group.id, Outcome.DROPPED_DELETED, messages, by));
+  if (messages.length === 0) {
+    return void leader.done(id, 0);
+  }
+  const last = leader.endUnleased(
+    dispatcher,
+    messages,
+    settledEntry(group.id, Outcome.DROPPED_DELETED, messages, by),
+  );
   // The other work on dead letters, such as a redrive, waits only for a locked group.
-  if (state === 'dead') leader.hold(dispatcher, last);
+  if (state === 'dead') {
+    leader.hold(dispatcher, last);
+  }
   leader.answerWhenCommitted(id, last, () => messages.length);
 }

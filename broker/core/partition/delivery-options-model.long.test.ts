@@ -1,4 +1,5 @@
-// Runs every pair of delivery options through random failures, and compares each delivery with the naive model.
+// Runs every pair of delivery options through random failures, and compares each delivery with the
+// naive model.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
@@ -42,7 +43,10 @@ class Run {
   readonly #used: readonly Feature[];
   readonly #held: Grant[] = [];
   readonly #deliveredAt: number[] = [];
-  /** The number of deliveries before the last unplanned leader change. The rate may have forgotten them. */
+  /**
+   * The number of deliveries before the last unplanned leader change. The rate may have forgotten
+   * them.
+   */
   #forgotten = 0;
   /** The number of deliveries since a lower priority went first. */
   #sinceShare = 0;
@@ -56,7 +60,9 @@ class Run {
   /** The model of the queue after all stored entries. */
   get #queue() {
     const { rows } = this.#leader;
-    while (this.#model.end < rows.length) this.#model.applyBytes(this.#model.end, rows[this.#model.end]!);
+    while (this.#model.end < rows.length) {
+      this.#model.applyBytes(this.#model.end, rows[this.#model.end]!);
+    }
     return this.#model.queues.get(1)!;
   }
 
@@ -64,21 +70,50 @@ class Run {
     const leader = this.#leader;
     const random = this.#random;
     const steps = {
-      send: () => leader.send(...Array.from({ length: random.between(1, 4) }, () => this.#message())),
+      send: () =>
+        leader.send(...Array.from({ length: random.between(1, 4) }, () => this.#message())),
       receive: () => this.#receive(random.between(1, 4), random.pick([0, 2_000])),
-      settle: () => leader.settle(this.#held.splice(random.between(0, this.#held.length - 1), 3), random.pick(actions)),
+      settle: () =>
+        leader.settle(
+          this.#held.splice(random.between(0, this.#held.length - 1), 3),
+          random.pick(actions),
+        ),
       pass: () => leader.tick(random.between(1, 700)),
       probe: () => this.#probe(),
-      disk: () => leader[random.pick(['slowDown', 'slowReads', 'storeOne', 'refuse', 'checkpoint'] as const)](),
+      disk: () =>
+        leader[
+          random.pick(['slowDown', 'slowReads', 'storeOne', 'refuse', 'checkpoint'] as const)
+        ](),
       read: () => leader.readOne(0, random.between(1, 3)),
       redrive: () => leader.redrive(),
-      purge: () => leader.ask({ type: 'purge', group: 1, scope: random.pick(['waiting', 'dead', 'all']), by: 'u' }),
+      purge: () =>
+        leader.ask({
+          type: 'purge',
+          group: 1,
+          scope: random.pick(['waiting', 'dead', 'all']),
+          by: 'u',
+        }),
       failOver: () => this.#failOver(random.chance(0.5)),
     };
     const rare = { redrive: 2, purge: 0.5, failOver: 2 };
-    steps[random.weighted({ send: 9, receive: 6, settle: 10, pass: 6, probe: 6, disk: 8, read: 3, ...rare })]();
+    steps[
+      random.weighted({
+        send: 9,
+        receive: 6,
+        settle: 10,
+        pass: 6,
+        probe: 6,
+        disk: 8,
+        read: 3,
+        ...rare,
+      })
+    ]();
     const { accepted, live, scheduled, dead, acked, expired, droppedTotal: dropped } = leader.group;
-    const counts = { waiting: live - scheduled.count, scheduled: scheduled.count, dead: dead.count };
+    const counts = {
+      waiting: live - scheduled.count,
+      scheduled: scheduled.count,
+      dead: dead.count,
+    };
     assert.equal({ accepted, ...counts, acked, expired, dropped }, countsOf(this.#queue));
   }
 
@@ -93,7 +128,12 @@ class Run {
     this.#leader.ask({ type: 'purge', group: 1, scope: 'dead', by: 'u' });
     const { index } = this.#leader.group;
     assert.equal(this.#queue.messages.filter(isLive), []);
-    if (index) assert.is(index.count + index.order.live + index.order.blocking.count + index.order.byPriority.count, 0);
+    if (index) {
+      assert.is(
+        index.count + index.order.live + index.order.blocking.count + index.order.byPriority.count,
+        0,
+      );
+    }
   }
 
   #message() {
@@ -104,7 +144,9 @@ class Run {
       priority: has('priority') ? random.pick([1, 5, 9]) : 0,
       dueAt: has('delay') ? this.#leader.now + random.between(1, 1_500) : 0,
       ttlMs: has('ownExpiry') ? random.between(1, 3_000) : 0,
-      retry: has('ownRetry') ? { maxAttempts: random.between(1, 5), retryDelayMs: random.pick([0, 200]) } : null,
+      retry: has('ownRetry')
+        ? { maxAttempts: random.between(1, 5), retryDelayMs: random.pick([0, 200]) }
+        : null,
     };
   }
 
@@ -137,7 +179,10 @@ class Run {
   }
 
   #rateAllows(periodMs: number): boolean {
-    return !this.#used.includes('rate') || (this.#deliveredAt.at(-perSecond) ?? 0) + periodMs <= this.#leader.now;
+    return (
+      !this.#used.includes('rate') ||
+      (this.#deliveredAt.at(-perSecond) ?? 0) + periodMs <= this.#leader.now
+    );
   }
 
   /** Receives one message from a calm leader, and checks that it is the right one. */
@@ -148,30 +193,45 @@ class Run {
     const mayDeliver = this.#leaseRoom > 0 && this.#rateAllows(1_020);
     const hasOthers = this.#leader.partition.dispatcher(1)?.waiters.size;
     const deliverable = this.#deliverable();
-    if (hasOthers) assert.not(mayDeliver && deliverable.length > 0, 'a consumer waits in vain');
-    if (hasOthers || !mayDeliver) return;
+    if (hasOthers) {
+      assert.not(mayDeliver && deliverable.length > 0, 'a consumer waits in vain');
+    }
+    if (hasOthers || !mayDeliver) {
+      return;
+    }
     this.#receive(1, 0);
     // A message may turn out to have expired when it is read.
-    if (deliverable.some(({ offset }) => !isLive(find(this.#queue, offset)))) return;
+    if (deliverable.some(({ offset }) => !isLive(find(this.#queue, offset)))) {
+      return;
+    }
     const got = deliverable.find(({ offset }) => offset === this.#held[before]?.lease.offset);
     assert.is(got === undefined, deliverable.length === 0, 'a deliverable message is held back');
-    if (got === undefined) return;
+    if (got === undefined) {
+      return;
+    }
     if (deliverable.some(({ priority }) => priority > got.priority)) {
-      assert.ok(this.#sinceShare >= limits.lowPriorityEvery, `${got.offset} overtakes a higher priority`);
+      assert.ok(
+        this.#sinceShare >= limits.lowPriorityEvery,
+        `${got.offset} overtakes a higher priority`,
+      );
       this.#sinceShare = 0;
     }
     const peers = deliverable.filter(
       (one) => one.priority === got.priority && (!this.#queue.isFair || one.key === got.key),
     );
     // The ordinary backlog delivers requeued messages first.
-    if (got.priority > 0 || !got.isException) assert.is(got.offset, peers[0]!.offset);
+    if (got.priority > 0 || !got.isException) {
+      assert.is(got.offset, peers[0]!.offset);
+    }
   }
 
   #checkBlocking(): void {
     const queue = this.#queue;
     const joined = queue.messages.filter((one) => isLive(one) && Number.isFinite(one.joined));
     const blocked = joined.filter((one) => isBlocked(queue, one));
-    const blocking = joined.filter((one) => !blocked.includes(one) && blocked.some(({ key }) => key === one.key));
+    const blocking = joined.filter(
+      (one) => !blocked.includes(one) && blocked.some(({ key }) => key === one.key),
+    );
     assert.equal(
       this.#leader.group.index?.order.blockingFrom(0, 99) ?? [],
       blocking.map(({ offset }) => offset),
@@ -182,7 +242,8 @@ class Run {
     const queue = this.#queue;
     const dispatcher = this.#leader.partition.dispatcher(1);
     return queue.messages.filter(
-      (one) => one.state === 'waiting' && !dispatcher?.isTaken(one.offset) && !isBlocked(queue, one),
+      (one) =>
+        one.state === 'waiting' && !dispatcher?.isTaken(one.offset) && !isBlocked(queue, one),
     );
   }
 
@@ -196,22 +257,33 @@ class Run {
     if (isPlanned) {
       this.#finishIo();
       this.#leader.ask({ type: 'handOver' });
-    } else this.#forgotten = this.#deliveredAt.length;
-    if (this.#random.chance(0.5)) this.#leader.checkpoint();
+    } else {
+      this.#forgotten = this.#deliveredAt.length;
+    }
+    if (this.#random.chance(0.5)) {
+      this.#leader.checkpoint();
+    }
     this.#leader.failOver(this.#random.between(0, 3));
   }
 }
 
 test('order, priority, retries and limits hold in every pair of options, and every message is accounted for', () => {
   const names = Object.keys(features) as Feature[];
-  const pairs = names.flatMap((first, index) => names.slice(index + 1).map((second) => [first, second]));
-  const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [0, 3 * pairs.length];
+  const pairs = names.flatMap((first, index) =>
+    names.slice(index + 1).map((second) => [first, second]),
+  );
+  const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [
+    0,
+    3 * pairs.length,
+  ];
   for (let seed = from; seed < until; seed++) {
     const random = new Random(seed);
     const more = seed < pairs.length ? [] : names.filter(() => random.chance(0.3));
     const run = new Run([...pairs[seed % pairs.length]!, ...more], random);
     try {
-      for (let step = 0; step < 150; step++) run.step();
+      for (let step = 0; step < 150; step++) {
+        run.step();
+      }
       run.drain();
     } catch (error) {
       (error as Error).message += `\nRepeat with: SEEDS=${seed} node ${import.meta.filename}`;

@@ -9,7 +9,8 @@ const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 const times = <T>(count: number, item: T): T[] => new Array(count).fill(item);
 /** The tests name a message by the size of its payload. */
 const sizesOf = (grants: readonly Grant[]) => grants.map(({ message }) => message.payload!.length);
-const prioritiesOf = (grants: readonly Grant[]) => grants.map(({ message }) => message.lane).join('');
+const prioritiesOf = (grants: readonly Grant[]) =>
+  grants.map(({ message }) => message.lane).join('');
 
 /** Receives and acks one message at a time, until none is left. */
 function drain(leader: OneQueueLeader): Grant[] {
@@ -29,7 +30,9 @@ function pausesOf(leader: OneQueueLeader): number[] {
     leader.checkpoint();
     leader.failOver();
     leader.settle(grants, nack);
-    if (leader.group.live === 0) return pauses;
+    if (leader.group.live === 0) {
+      return pauses;
+    }
     pauses.push(leader.group.scheduled.at(0).at - leader.now);
     leader.pass(pauses.at(-1)!);
   }
@@ -51,7 +54,10 @@ test('jitter spreads the pauses after expired leases, and the delay of a nack wi
   leader.tick(2_000);
   const [first, ...pauses] = Array.from(leader.group.scheduled, ({ at }) => at - leader.now);
   assert.is(first, 50_000);
-  assert.equal([Math.floor(Math.min(...pauses) / 200), Math.ceil(Math.max(...pauses) / 200)], [35, 50]);
+  assert.equal(
+    [Math.floor(Math.min(...pauses) / 200), Math.ceil(Math.max(...pauses) / 200)],
+    [35, 50],
+  );
 });
 
 test('a key waits for a message that is retried, while other keys and messages without a key flow', () => {
@@ -75,7 +81,11 @@ test('a key waits for a message that is retried, while other keys and messages w
 
 test('a delayed message joins its key when it is due, and a dead letter when it is redriven', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
-  leader.send({ size: 1, key: 'a', dueAt: leader.now + 100 }, { size: 2, key: 'a' }, { size: 3, key: 'a' });
+  leader.send(
+    { size: 1, key: 'a', dueAt: leader.now + 100 },
+    { size: 2, key: 'a' },
+    { size: 3, key: 'a' },
+  );
   leader.reject(leader.receive(9));
   leader.pass(100);
   leader.send({ size: 4, key: 'a' });
@@ -107,7 +117,15 @@ test('a read that hits its byte limit still delivers the highest priority', () =
   const leader = new OneQueueLeader();
   leader.send({}, { priority: 1 }, { priority: 2 }, { priority: 3 });
   leader.slowReads();
-  leader.request({ type: 'receive', group: 1, max: 9, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.request({
+    type: 'receive',
+    group: 1,
+    max: 9,
+    waitMs: 0,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.read(2);
   assert.equal([prioritiesOf(leader.leased), prioritiesOf(drain(leader))], ['32', '10']);
 });
@@ -143,7 +161,15 @@ test('a rate holds across a planned leader change and a clock jump, and then ser
   leader.settle(leader.lease(10), ack);
   leader.ask({ type: 'handOver' });
   leader.failOver();
-  leader.request({ type: 'receive', group: 1, max: 9, waitMs: 90_000, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.request({
+    type: 'receive',
+    group: 1,
+    max: 9,
+    waitMs: 90_000,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.setClock(3_600_000);
   leader.pass(59_999);
   assert.is(leader.leased.length, 3);
@@ -166,17 +192,25 @@ test('a full order index refuses only the messages that it would hold', () => {
   const leader = new OneQueueLeader();
   leader.send({ priority: 1 });
   Object.defineProperty(leader.group.index, 'count', { value: limits.indexedMax });
-  assert.match(JSON.stringify(leader.send({ priority: 1 }, {})), /limit_reached.*indexedMax.*"offset"/);
+  assert.match(
+    JSON.stringify(leader.send({ priority: 1 }, {})),
+    /limit_reached.*indexedMax.*"offset"/,
+  );
 });
 
 test('blocked keys take under 64 bytes each, need no timer or read, and a checkpoint writes only what changed', () => {
   const keys = 20_000;
   const leader = new OneQueueLeader({ ordered: 'key' });
-  for (const _ of [1, 2]) leader.send(...Array.from({ length: keys }, (_, index) => ({ key: `k${index}` })));
+  for (const _ of [1, 2]) {
+    leader.send(...Array.from({ length: keys }, (_, index) => ({ key: `k${index}` })));
+  }
   leader.checkpoint();
   leader.failOver();
   const { order, memoryBytes } = leader.group.index!;
-  assert.equal([order.blocking.count, leader.partition.nextDeadline], [keys, Number.POSITIVE_INFINITY]);
+  assert.equal(
+    [order.blocking.count, leader.partition.nextDeadline],
+    [keys, Number.POSITIVE_INFINITY],
+  );
   assert.ok(memoryBytes / keys < 64, `${memoryBytes / keys} bytes per key`);
   leader.settle(leader.receive(1), ack);
   assert.is(leader.fold.takeDirtyParts().length, 2);
@@ -184,7 +218,13 @@ test('blocked keys take under 64 bytes each, need no timer or read, and a checkp
 
 test('delayed messages of one key keep the order of their due times after an outage', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
-  leader.send(...[500, 100, 100].map((delay, index) => ({ size: index + 1, key: 'a', dueAt: leader.now + delay })));
+  leader.send(
+    ...[500, 100, 100].map((delay, index) => ({
+      size: index + 1,
+      key: 'a',
+      dueAt: leader.now + delay,
+    })),
+  );
   leader.tick(600);
   assert.equal(sizesOf(drain(leader)), [2, 3, 1]);
 });

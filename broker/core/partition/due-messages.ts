@@ -5,11 +5,17 @@ import { sortPositions } from '../packed/sorted-table.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
-/** The pause before trying again to make due messages ready while an uncommitted operation blocks them. */
+/**
+ * The pause before trying again to make due messages ready while an uncommitted operation blocks
+ * them.
+ */
 const heldMs = 64;
 /** The pause before trying again to make scheduled messages ready after a failed write. */
 const retryMs = 1_000;
-/** The most timers of scheduled messages examined per batch. Obsolete ones are cheap to skip, so this is high. */
+/**
+ * The most timers of scheduled messages examined per batch. Obsolete ones are cheap to skip, so
+ * this is high.
+ */
 const heapItemsMax = 10_000;
 /** Clock jumps up to this size are ignored, because shifting all retry delays is expensive. */
 const stepMs = 2_000;
@@ -18,14 +24,20 @@ const stepMs = 2_000;
 interface Moved {
   readonly at: number;
   readonly dueAt: number;
-  /** The pause began under an earlier leader, and `dueAt` stands in for its date until the clock is confirmed. */
+  /**
+   * The pause began under an earlier leader, and `dueAt` stands in for its date until the clock is
+   * confirmed.
+   */
   readonly isEstimate?: boolean | undefined;
 }
 
 /** The due times of the delayed messages of one group. */
 class DueTimers {
   heap = new DueHeap();
-  /** Offsets of scheduled messages that are due, while the log entry that makes them ready is uncommitted. */
+  /**
+   * Offsets of scheduled messages that are due, while the log entry that makes them ready is
+   * uncommitted.
+   */
   readonly woken = new Set<number>();
   /** Due times that were corrected, mostly after a clock jump, by offset. */
   #moved = new Map<number, Moved>();
@@ -45,13 +57,18 @@ class DueTimers {
     this.#moved.set(offset, { at, dueAt });
   }
 
-  /** Sets all timers anew. `correct` returns the correction of a message's due time, if it needs one. */
+  /**
+   * Sets all timers anew. `correct` returns the correction of a message's due time, if it needs
+   * one.
+   */
   reset(scheduled: Iterable<Exception>, correct: (message: Exception) => Moved | undefined): void {
     const moved = new Map<number, Moved>();
     this.heap = new DueHeap();
     for (const message of scheduled) {
       const corrected = correct(message);
-      if (corrected !== undefined) moved.set(message.offset, corrected);
+      if (corrected !== undefined) {
+        moved.set(message.offset, corrected);
+      }
       this.heap.add(corrected?.dueAt ?? message.at, message.offset);
     }
     this.#moved = moved;
@@ -59,8 +76,8 @@ class DueTimers {
 }
 
 /**
- * Makes messages ready when they are due: delayed messages, and failed messages that wait for a retry. Both have the
- * state `scheduled`. The groups share each batch equally.
+ * Makes messages ready when they are due: delayed messages, and failed messages that wait for a
+ * retry. Both have the state `scheduled`. The groups share each batch equally.
  */
 export class DueMessages extends PartitionPart {
   override readonly isBackground = true;
@@ -77,12 +94,18 @@ export class DueMessages extends PartitionPart {
     this.tickAt = Math.min(this.tickAt, dueAt);
   }
 
-  /** Starts the timer of a returned message. The log counts a pause from `pauseStart`, and the timer from `now`. */
+  /**
+   * Starts the timer of a returned message. The log counts a pause from `pauseStart`, and the timer
+   * from `now`.
+   */
   addReturned(dueAt: number, group: number, offset: number): void {
     const { now, pauseStart, fold } = this.leader;
     const message = now === pauseStart ? undefined : fold.groups.get(group)?.scheduled.get(offset);
-    if (message === undefined || !this.#isPause(group, message)) this.add(dueAt, group, offset);
-    else this.#move(group, message, dueAt + now - pauseStart);
+    if (message === undefined || !this.#isPause(group, message)) {
+      this.add(dueAt, group, offset);
+    } else {
+      this.#move(group, message, dueAt + now - pauseStart);
+    }
   }
 
   /** Makes a scheduled message due now. */
@@ -95,40 +118,61 @@ export class DueMessages extends PartitionPart {
     this.#groups.get(group)!.move(message, dueAt);
   }
 
-  /** Makes one batch of postponed messages ready, and answers with their number. Delivery goes on meanwhile. */
+  /**
+   * Makes one batch of postponed messages ready, and answers with their number. Delivery goes on
+   * meanwhile.
+   */
   retryPostponed(input: InputOf<'retryPostponed'>, group: DeliveryGroup): void {
     const { leader } = this;
     const timers = this.#groups.get(group.id);
     const ending = leader.dispatchers.get(group.id)?.ending;
     const batch = group.scheduled.postponedFrom(0, leader.sliceMax);
     if (timers === undefined || batch.length === 0) {
-      if (group.scheduled.isEmpty) this.#groups.delete(group.id);
+      if (group.scheduled.isEmpty) {
+        this.#groups.delete(group.id);
+      }
       return void leader.done(input.id, 0);
     }
     const offsets = batch.filter((offset) => !timers.woken.has(offset) && !ending?.has(offset));
-    if (offsets.length === 0) return void leader.deferred.operations.push(input);
+    if (offsets.length === 0) {
+      return void leader.deferred.operations.push(input);
+    }
     const last = this.#appendDue(timers, { group: group.id, offsets, by: input.by });
     leader.answerWhenCommitted(input.id, last, () => offsets.length);
   }
 
-  /** Restarts the timers of the messages that waited for one with their unique id, after an entry has ended that one. */
+  /**
+   * Restarts the timers of the messages that waited for one with their unique id, after an entry
+   * has ended that one.
+   */
   unblock(group: DeliveryGroup | undefined): void {
     for (const offset of group?.uniqueIds?.unblocked ?? []) {
       const at = group!.scheduled.get(offset)?.at;
-      if (at !== undefined) this.add(at, group!.id, offset);
+      if (at !== undefined) {
+        this.add(at, group!.id, offset);
+      }
     }
   }
 
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
-      for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
-      if (group.uniqueIds === undefined) continue;
-      // The previous leader may have ended between a job's failure and the entry that drops it for its replacement.
+      for (const { offset, at } of group.scheduled) {
+        this.add(at, group.id, offset);
+      }
+      if (group.uniqueIds === undefined) {
+        continue;
+      }
+      // The previous leader may have ended between a job's failure and the entry that drops it for
+      // its replacement.
       for (const { offset } of group.retrying) {
-        if (group.uniqueIds.successorOf(offset) !== undefined) this.leader.postponeDrop(group.id, offset);
+        if (group.uniqueIds.successorOf(offset) !== undefined) {
+          this.leader.postponeDrop(group.id, offset);
+        }
       }
     }
-    if (this.leader.doubtMs > 0) this.#estimateInheritedPauses();
+    if (this.leader.doubtMs > 0) {
+      this.#estimateInheritedPauses();
+    }
   }
 
   #estimateInheritedPauses(): void {
@@ -139,22 +183,36 @@ export class DueMessages extends PartitionPart {
     });
   }
 
-  /** Shifts retry pauses after a clock jump, to keep their length. Delayed first deliveries keep their date. */
+  /**
+   * Shifts retry pauses after a clock jump, to keep their length. Delayed first deliveries keep
+   * their date.
+   */
   override clockSet(byMs: number): void {
-    if (Math.abs(byMs) <= stepMs) return;
+    if (Math.abs(byMs) <= stepMs) {
+      return;
+    }
     this.#resetTimers((group, message, moved) => {
-      if (!moved?.isEstimate && !this.#isPause(group, message)) return moved;
+      if (!moved?.isEstimate && !this.#isPause(group, message)) {
+        return moved;
+      }
       return { ...moved, at: message.at, dueAt: (moved?.dueAt ?? message.at) + byMs };
     });
   }
 
-  /** Restarts the timers that have waited for a confirmed clock. Inherited pauses then get their dates back. */
+  /**
+   * Restarts the timers that have waited for a confirmed clock. Inherited pauses then get their
+   * dates back.
+   */
   override doubtChanged(): void {
     const isConfirmed = this.leader.doubtMs === 0;
-    this.#resetTimers((_group, _message, moved) => (isConfirmed && moved?.isEstimate ? undefined : moved));
+    this.#resetTimers((_group, _message, moved) =>
+      isConfirmed && moved?.isEstimate ? undefined : moved,
+    );
   }
 
-  #resetTimers(correct: (group: number, message: Exception, moved: Moved | undefined) => Moved | undefined): void {
+  #resetTimers(
+    correct: (group: number, message: Exception, moved: Moved | undefined) => Moved | undefined,
+  ): void {
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const [id, timers] of this.#groups) {
       const scheduled = this.leader.fold.groups.get(id)?.scheduled ?? [];
@@ -163,7 +221,10 @@ export class DueMessages extends PartitionPart {
     }
   }
 
-  /** Whether a message waits for a retry. Its pause is a duration, while a first delivery waits for a date. */
+  /**
+   * Whether a message waits for a retry. Its pause is a duration, while a first delivery waits for
+   * a date.
+   */
   #isPause(group: number, { offset, attempts }: Exception): boolean {
     return attempts > 0 || this.leader.lastEnds.isPostponed({ group, offset });
   }
@@ -171,30 +232,47 @@ export class DueMessages extends PartitionPart {
   /** Appends the log entries that make scheduled messages deliverable once they are due. */
   override tick(): void {
     const { now } = this.leader;
-    if (this.tickAt > now || this.leader.sliceBudget <= 0) return;
+    if (this.tickAt > now || this.leader.sliceBudget <= 0) {
+      return;
+    }
     const budgetBefore = this.leader.sliceBudget;
     const due = [...this.#groups].filter(([, { heap }]) => heap.next <= now);
     for (const [index, [id, timers]] of due.entries()) {
       const share = Math.ceil(this.leader.sliceBudget / (due.length - index));
-      if (share <= 0) break;
+      if (share <= 0) {
+        break;
+      }
       this.#groups.delete(id);
       const group = this.leader.fold.groups.get(id);
-      if (group === undefined || group.scheduled.isEmpty) continue;
+      if (group === undefined || group.scheduled.isEmpty) {
+        continue;
+      }
       this.#groups.set(id, timers);
-      if (!this.leader.removing.has(id)) this.#wakeGroup(group, timers, share);
+      if (!this.leader.removing.has(id)) {
+        this.#wakeGroup(group, timers, share);
+      }
     }
     let next = Number.POSITIVE_INFINITY;
-    for (const { heap } of this.#groups.values()) next = Math.min(next, heap.next);
+    for (const { heap } of this.#groups.values()) {
+      next = Math.min(next, heap.next);
+    }
     this.tickAt = this.leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
   }
 
-  /** Makes retrying messages ready early, one batch per commit. Like a redrive, it locks the group until it ends. */
+  /**
+   * Makes retrying messages ready early, one batch per commit. Like a redrive, it locks the group
+   * until it ends.
+   */
   retry(input: InputOf<'retry'>, chosen?: Float64Array, count = 0): void {
     const { leader } = this;
     const group = leader.liveGroup(input.group);
-    if (group === undefined) return void leader.refuse(input.id, 'queue_not_found');
+    if (group === undefined) {
+      return void leader.refuse(input.id, 'queue_not_found');
+    }
     const dispatcher = leader.dispatchers.get(group.id);
-    if (dispatcher?.held) return void leader.deferred.operations.push(input);
+    if (dispatcher?.held) {
+      return void leader.deferred.operations.push(input);
+    }
     const left = chosen ?? chooseForRetry(group, input);
     const waiting = input.delayed ? group.scheduled : group.retrying;
     const woken = this.#groups.get(group.id)?.woken;
@@ -202,33 +280,59 @@ export class DueMessages extends PartitionPart {
     let next = 0;
     while (next < left.length && offsets.length < leader.sliceMax) {
       const offset = left[next++]!;
-      const isFree = !woken?.has(offset) && !dispatcher?.isTaken(offset) && !isBehind(group, offset);
-      if (waiting.has(offset) && isFree) offsets.push(offset);
+      const isFree =
+        !woken?.has(offset) && !dispatcher?.isTaken(offset) && !isBehind(group, offset);
+      if (waiting.has(offset) && isFree) {
+        offsets.push(offset);
+      }
     }
-    if (group.scheduled.isEmpty) this.#groups.delete(group.id);
-    if (offsets.length === 0) return void leader.done(input.id, count);
-    const last = leader.append({ due: { group: group.id, offsets: offsets.sort((a, b) => a - b), by: input.by } });
+    if (group.scheduled.isEmpty) {
+      this.#groups.delete(group.id);
+    }
+    if (offsets.length === 0) {
+      return void leader.done(input.id, count);
+    }
+    const last = leader.append({
+      due: { group: group.id, offsets: offsets.sort((a, b) => a - b), by: input.by },
+    });
     leader.hold(leader.dispatcherOf(group), last);
-    leader.afterCommit(input.id, last, () => this.retry(input, left.subarray(next), count + offsets.length));
+    leader.afterCommit(input.id, last, () =>
+      this.retry(input, left.subarray(next), count + offsets.length),
+    );
   }
 
   #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
-    const offsets = this.leader.dispatchers.get(group.id)?.held ? [] : this.#takeDue(group, timers, max);
-    if (offsets.length > 0)
-      this.leader.spendBudget(offsets.length, this.#appendDue(timers, { group: group.id, offsets }));
+    const offsets = this.leader.dispatchers.get(group.id)?.held
+      ? []
+      : this.#takeDue(group, timers, max);
+    if (offsets.length > 0) {
+      this.leader.spendBudget(
+        offsets.length,
+        this.#appendDue(timers, { group: group.id, offsets }),
+      );
+    }
   }
 
-  /** Appends the entry that makes messages ready without locking their group, and returns its offset. */
+  /**
+   * Appends the entry that makes messages ready without locking their group, and returns its
+   * offset.
+   */
   #appendDue({ woken }: DueTimers, due: { group: number; offsets: number[]; by?: string }): number {
     const { group, offsets } = due;
     const entry = this.leader.append({ due });
-    for (const offset of offsets) woken.add(offset);
+    for (const offset of offsets) {
+      woken.add(offset);
+    }
     const forget = () => {
-      for (const offset of offsets) woken.delete(offset);
+      for (const offset of offsets) {
+        woken.delete(offset);
+      }
     };
     this.leader.pending.add(entry, forget, () => {
       forget();
-      for (const offset of offsets) this.add(this.leader.now + retryMs, group, offset);
+      for (const offset of offsets) {
+        this.add(this.leader.now + retryMs, group, offset);
+      }
     });
     return entry;
   }
@@ -240,14 +344,23 @@ export class DueMessages extends PartitionPart {
     const offsets: number[] = [];
     for (let examined = 0; examined < heapItemsMax && offsets.length < max; examined++) {
       const offset = heap.take(now);
-      if (offset === undefined) break;
+      if (offset === undefined) {
+        break;
+      }
       const message = scheduled.get(offset);
-      // Skips messages that are gone, rescheduled or already woken. A seek can put a message into the heap twice.
-      if (message === undefined || timers.dueAtOf(message) > now || woken.has(offset)) continue;
-      if (isBehind(group, offset)) continue;
-      if (this.#mayBeEarly(id, timers, message)) heap.add(message.at + this.leader.doubtMs, offset);
-      else if (dispatchers.get(id)?.ending.has(offset)) heap.add(now + heldMs, offset);
-      else {
+      // Skips messages that are gone, rescheduled or already woken. A seek can put a message into
+      // the heap twice.
+      if (message === undefined || timers.dueAtOf(message) > now || woken.has(offset)) {
+        continue;
+      }
+      if (isBehind(group, offset)) {
+        continue;
+      }
+      if (this.#mayBeEarly(id, timers, message)) {
+        heap.add(message.at + this.leader.doubtMs, offset);
+      } else if (dispatchers.get(id)?.ending.has(offset)) {
+        heap.add(now + heldMs, offset);
+      } else {
         woken.add(offset);
         offsets.push(offset);
       }
@@ -255,7 +368,10 @@ export class DueMessages extends PartitionPart {
     return offsets.sort((a, b) => a - b);
   }
 
-  /** Whether a message waits for a date that an unconfirmed clock shows, but that has not certainly passed. */
+  /**
+   * Whether a message waits for a date that an unconfirmed clock shows, but that has not certainly
+   * passed.
+   */
   #mayBeEarly(group: number, timers: DueTimers, message: Exception): boolean {
     const isDate = timers.movedOf(message) === undefined && !this.#isPause(group, message);
     return isDate && message.at > this.leader.earliest;
@@ -263,13 +379,26 @@ export class DueMessages extends PartitionPart {
 }
 
 /** Whether a message waits for an earlier one with its unique id. It has no timer meanwhile. */
-const isBehind = ({ uniqueIds }: DeliveryGroup, offset: number) => uniqueIds?.blockerOf(offset) !== undefined;
+const isBehind = ({ uniqueIds }: DeliveryGroup, offset: number) =>
+  uniqueIds?.blockerOf(offset) !== undefined;
 
-/** The offsets that a retry examines. Delayed messages join their keys by due time, so they are sorted by it. */
-function chooseForRetry({ scheduled, retrying, definition }: DeliveryGroup, { offsets, delayed }: InputOf<'retry'>) {
-  const chosen = offsets ? Float64Array.from(new Set(offsets)).sort() : (delayed ? scheduled : retrying).offsets();
-  if (!delayed || definition.ordered !== 'key') return chosen;
-  const due = chosen.map((offset, index) => (offsets ? scheduled.get(offset) : scheduled.at(index))?.at ?? 0);
+/**
+ * The offsets that a retry examines. Delayed messages join their keys by due time, so they are
+ * sorted by it.
+ */
+function chooseForRetry(
+  { scheduled, retrying, definition }: DeliveryGroup,
+  { offsets, delayed }: InputOf<'retry'>,
+) {
+  const chosen = offsets
+    ? Float64Array.from(new Set(offsets)).sort()
+    : (delayed ? scheduled : retrying).offsets();
+  if (!delayed || definition.ordered !== 'key') {
+    return chosen;
+  }
+  const due = chosen.map(
+    (offset, index) => (offsets ? scheduled.get(offset) : scheduled.at(index))?.at ?? 0,
+  );
   // One pass sorts by 32 bits, and a date has more.
   const positions = new Uint32Array(due.length).map((_, index) => index);
   const sorted = [due, due.map((at) => at / 2 ** 32)].reduce(sortPositions, positions);

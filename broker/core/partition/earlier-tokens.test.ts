@@ -18,18 +18,28 @@ const actions: readonly SettleAction[] = [
   { kind: 'release' },
 ];
 
-function settle(leader: OneQueueLeader, claims: readonly LeaseClaim[], action: SettleAction = ack, late = false) {
+function settle(
+  leader: OneQueueLeader,
+  claims: readonly LeaseClaim[],
+  action: SettleAction = ack,
+  late = false,
+) {
   const items = claims.map((claim) => ({ claim, action }));
   const answer = leader.ask({ type: 'settle', group: 1, items, by: 'u', late });
   assert.is(answer.type, 'settled');
-  return answer.type === 'settled' ? answer.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome)) : [];
+  return answer.type === 'settled'
+    ? answer.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome))
+    : [];
 }
 
 const leasesOf = (grants: readonly Grant[]) => grants.map(({ lease }) => lease);
 /** The lease as release 0.2.0 would have granted it. */
 const withoutStamp = (lease: Lease, index: number) => ({ ...lease, nonce: index + 1 });
 
-/** Returns the leader of a store that has gone back unnoticed: it repeats the epochs and offsets of a new store. */
+/**
+ * Returns the leader of a store that has gone back unnoticed: it repeats the epochs and offsets of
+ * a new store.
+ */
 function goneBack(options = {}): OneQueueLeader {
   const leader = new OneQueueLeader(options);
   leader.now += 60_000;
@@ -45,7 +55,9 @@ function drain(leader: OneQueueLeader): number[] {
     offsets.push(...offsetsOf(grants));
     assert.ok(offsets.length < 1_000, 'messages are delivered without end');
     emptyTurns = grants.length === 0 ? emptyTurns + 1 : 0;
-    if (grants.length === 0) leader.pass(2_000);
+    if (grants.length === 0) {
+      leader.pass(2_000);
+    }
   }
   return offsets;
 }
@@ -68,7 +80,11 @@ test('a later leader does not adopt a token from before an unnoticed restore', (
     const leader = goneBack();
     leader.send({}, {});
     leader.restart();
-    assert.equal(settle(leader, leasesOf(old), action), ['stale_lease', 'stale_lease'], action.kind);
+    assert.equal(
+      settle(leader, leasesOf(old), action),
+      ['stale_lease', 'stale_lease'],
+      action.kind,
+    );
     assert.equal(drain(leader), offsetsOf(old));
   }
 });
@@ -115,9 +131,22 @@ test('no message is delivered while its token is checked, and a waiting receive 
   leader.restart();
   leader.slowReads();
   const acking = [0, 1].map(() =>
-    leader.request({ type: 'settle', group: 1, items: [{ claim: first!.lease, action: ack }], by: 'u' }),
+    leader.request({
+      type: 'settle',
+      group: 1,
+      items: [{ claim: first!.lease, action: ack }],
+      by: 'u',
+    }),
   );
-  leader.request({ type: 'receive', group: 1, max: 9, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.request({
+    type: 'receive',
+    group: 1,
+    max: 9,
+    waitMs: 0,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.read();
   assert.equal(leader.answers[acking[0]!], { type: 'settled', outcomes: [{ outcome: 'acked' }] });
   assert.is(leader.answers[acking[1]!]?.type, 'settled');
@@ -137,7 +166,13 @@ test('a leader that steps down during a check sends the request to its successor
 /** The steps of a log: messages, and other entries that shift their offsets. */
 const steps = fc.array(
   fc.oneof(
-    { weight: 6, arbitrary: fc.record({ size: fc.constantFrom(10, 10, 3, 25), key: fc.constantFrom('', 'a', 'b') }) },
+    {
+      weight: 6,
+      arbitrary: fc.record({
+        size: fc.constantFrom(10, 10, 3, 25),
+        key: fc.constantFrom('', 'a', 'b'),
+      }),
+    },
     fc.constantFrom('other entry', 'ack', 'nack', 'checkpoint', 'restart'),
   ),
   { minLength: 3, maxLength: 25 },
@@ -147,11 +182,17 @@ const queueOptions = fc.constantFrom({ maxAttempts: 99 }, { maxAttempts: 99, ord
 
 function play(leader: OneQueueLeader, played: Steps): OneQueueLeader {
   for (const step of played) {
-    if (typeof step === 'object') leader.send(step);
-    else if (step === 'other entry') leader.tell({ type: 'trim', below: 0 });
-    else if (step === 'checkpoint') leader.checkpoint();
-    else if (step === 'restart') leader.restart();
-    else leader.settle(leader.receive(1), step === 'ack' ? ack : actions[1]!);
+    if (typeof step === 'object') {
+      leader.send(step);
+    } else if (step === 'other entry') {
+      leader.tell({ type: 'trim', below: 0 });
+    } else if (step === 'checkpoint') {
+      leader.checkpoint();
+    } else if (step === 'restart') {
+      leader.restart();
+    } else {
+      leader.settle(leader.receive(1), step === 'ack' ? ack : actions[1]!);
+    }
   }
   return leader;
 }
@@ -161,7 +202,9 @@ function twoHistories(before: Steps, after: Steps, options: object) {
   const abandoned = play(new OneQueueLeader(options), before);
   abandoned.receive(99);
   const leader = play(goneBack(options), after);
-  while (leader.partition.log.leaderEpoch <= abandoned.partition.log.leaderEpoch) leader.restart();
+  while (leader.partition.log.leaderEpoch <= abandoned.partition.log.leaderEpoch) {
+    leader.restart();
+  }
   return { old: leasesOf(abandoned.leased), leader };
 }
 
@@ -169,14 +212,21 @@ const action = fc.constantFrom(...actions);
 
 test('tokens of another history settle nothing', () => {
   fc.assert(
-    fc.property(steps, steps, queueOptions, action, fc.boolean(), (before, after, options, action, late) => {
-      const { old, leader } = twoHistories(before, after, options);
-      const { live } = leader.group;
-      const entries = leader.rows.length;
-      assert.equal(settle(leader, old, action, late), Array(old.length).fill('stale_lease'));
-      assert.is(leader.rows.length, entries);
-      assert.is(new Set(drain(leader)).size, live);
-    }),
+    fc.property(
+      steps,
+      steps,
+      queueOptions,
+      action,
+      fc.boolean(),
+      (before, after, options, action, late) => {
+        const { old, leader } = twoHistories(before, after, options);
+        const { live } = leader.group;
+        const entries = leader.rows.length;
+        assert.equal(settle(leader, old, action, late), Array(old.length).fill('stale_lease'));
+        assert.is(leader.rows.length, entries);
+        assert.is(new Set(drain(leader)).size, live);
+      },
+    ),
   );
 });
 
@@ -192,7 +242,9 @@ const anyClaim = fc.record({
 });
 
 test('no token without a stamp, however stale or foreign, makes the counts of a queue wrong', () => {
-  const requests = fc.array(fc.tuple(fc.array(anyClaim, { maxLength: 30 }), action, fc.boolean()), { maxLength: 5 });
+  const requests = fc.array(fc.tuple(fc.array(anyClaim, { maxLength: 30 }), action, fc.boolean()), {
+    maxLength: 5,
+  });
   fc.assert(
     fc.property(steps, steps, queueOptions, requests, (before, after, options, requests) => {
       const { old, leader } = twoHistories(before, after, options);
@@ -203,20 +255,36 @@ test('no token without a stamp, however stale or foreign, makes the counts of a 
       }
       const ended = leader.group.acked - acked + leader.group.dead.count;
       assert.is(drain(leader).length, live - ended);
-      assert.equal([leader.group.live, leader.group.liveBytes, leader.group.miscountedAt], [0, 0, 0]);
+      assert.equal(
+        [leader.group.live, leader.group.liveBytes, leader.group.miscountedAt],
+        [0, 0, 0],
+      );
     }),
     { numRuns: 300 },
   );
 });
 
-/** Stores the entry that release 0.2.0 appended for a token of an earlier leader, and starts again. */
-function settleAsOldRelease(leader: OneQueueLeader, leases: readonly Lease[], kind: 'ack' | 'nack' | 'reject'): void {
+/**
+ * Stores the entry that release 0.2.0 appended for a token of an earlier leader, and starts again.
+ */
+function settleAsOldRelease(
+  leader: OneQueueLeader,
+  leases: readonly Lease[],
+  kind: 'ack' | 'nack' | 'reject',
+): void {
   const { group } = leader;
   const adopted = [...new Map(leases.map((lease) => [lease.offset, lease])).values()]
-    .filter(({ offset, attempt }) => group.attemptsOfLive(offset) === attempt - 1 && !group.scheduled.has(offset))
+    .filter(
+      ({ offset, attempt }) =>
+        group.attemptsOfLive(offset) === attempt - 1 && !group.scheduled.has(offset),
+    )
     .map((lease) => ({ ...lease, isReturned: group.returned.has(lease.offset) }));
-  if (adopted.length === 0) return;
-  const failed = adopted.map((lease) => ({ lease, dueAt: 0, reason: 'nacked', error: '' }) as const);
+  if (adopted.length === 0) {
+    return;
+  }
+  const failed = adopted.map(
+    (lease) => ({ lease, dueAt: 0, reason: 'nacked', error: '' }) as const,
+  );
   const entries: Record<typeof kind, IEntry> = {
     ack: settledEntry(1, Outcome.ACKED, adopted, 'u'),
     nack: returnedEntry(1, failed, 'u'),
@@ -249,12 +317,16 @@ test('a right ack after a wrong one of release 0.2.0 costs one more delivery', (
 });
 
 test('a log with wrong settlements of release 0.2.0 is replayed, and messages sent later arrive', () => {
-  const wrong = fc.array(fc.tuple(upTo(8), upTo(4), fc.constantFrom('ack', 'ack', 'nack', 'reject')), { maxLength: 4 });
+  const wrong = fc.array(
+    fc.tuple(upTo(8), upTo(4), fc.constantFrom('ack', 'ack', 'nack', 'reject')),
+    { maxLength: 4 },
+  );
   fc.assert(
     fc.property(steps, steps, queueOptions, wrong, (before, after, options, requests) => {
       const { old, leader } = twoHistories(before, after, options);
-      for (const [first, count, kind] of requests)
+      for (const [first, count, kind] of requests) {
         settleAsOldRelease(leader, old.slice(first, first + count + 1), kind);
+      }
       drain(leader);
       const from = leader.rows.length;
       leader.send({}, {}, {});

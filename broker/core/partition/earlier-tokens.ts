@@ -1,26 +1,30 @@
 // How an ack counts although the leader that gave out its lease has died.
 //
-// The problem. Leases live only in the leader's memory, because logging them would add a sync to every receive. So after a
-// crash, the new leader knows none of them, while workers still run their jobs. The simple answer refuses every unknown
-// lease. Then each failover repeats all jobs that were running, also those that ended well.
+// The problem. Leases live only in the leader's memory, because logging them would add a sync to
+// every receive. So after a crash, the new leader knows none of them, while workers still run their
+// jobs. The simple answer refuses every unknown lease. Then each failover repeats all jobs that
+// were running, also those that ended well.
 //
-// So the worker keeps the lease for the broker. Its token holds all that an ack needs: the partition, the group, the
-// message's offset and size, the attempt, and the leader's epoch. A MAC under the cluster's secret proves that a leader
-// wrote it (`lease-token.ts`). A leader that gets a token of an earlier epoch *adopts* it: it builds the lease from the
-// token, and then handles the request like any other. It does so only if the message still waits for that attempt.
+// So the worker keeps the lease for the broker. Its token holds all that an ack needs: the
+// partition, the group, the message's offset and size, the attempt, and the leader's epoch. A MAC
+// under the cluster's secret proves that a leader wrote it (`lease-token.ts`). A leader that gets a
+// token of an earlier epoch *adopts* it: it builds the lease from the token, and then handles the
+// request like any other. It does so only if the message still waits for that attempt.
 //
 //     worker       old leader     new leader
 //       │◀── token ────│              │
 //       │              ✖              │
 //       │──────── ack, token ────────▶│ check the message, adopt the lease, append the ack
 //
-// A genuine token is not enough, though. A store that is put back to an older state gives out its offsets again, and an old
-// token would ack a new message that nobody has seen. So the token also has a stamp of the message's publish time
-// (`lease-nonce.ts`), and the leader compares it with the stored message. It also looks the offset up in the group's
-// index, because an ack settles the whole range back to the group's previous message. Both may need the disk. The group
-// delivers nothing meanwhile, so that the message is not leased a second time during its check.
+// A genuine token is not enough, though. A store that is put back to an older state gives out its
+// offsets again, and an old token would ack a new message that nobody has seen. So the token also
+// has a stamp of the message's publish time (`lease-nonce.ts`), and the leader compares it with the
+// stored message. It also looks the offset up in the group's index, because an ack settles the
+// whole range back to the group's previous message. Both may need the disk. The group delivers
+// nothing meanwhile, so that the message is not leased a second time during its check.
 //
-// A planned change of leader needs none of this. The old leader writes its leases to the log (`handing-over.ts`).
+// A planned change of leader needs none of this. The old leader writes its leases to the log
+// (`handing-over.ts`).
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
@@ -52,18 +56,25 @@ interface Check {
 interface StoredFacts {
   readonly size: number;
   readonly publishedAt: number;
-  /** Whether the message is from feature level 6 or later, so that no older release can have leased it. */
+  /**
+   * Whether the message is from feature level 6 or later, so that no older release can have leased
+   * it.
+   */
   readonly isMarked: boolean;
 }
 
 /**
- * Adopts the leases of earlier leaders whose tokens a request names. The store may have gone back in time since, so each
- * token is first compared with the group's index and with the stored message. Delivery waits meanwhile.
+ * Adopts the leases of earlier leaders whose tokens a request names. The store may have gone back
+ * in time since, so each token is first compared with the group's index and with the stored
+ * message. Delivery waits meanwhile.
  */
 export class EarlierTokens extends PartitionPart {
   readonly #settle: (input: InputOf<'settle'>) => void;
   /** The running check of each group, and the requests that wait behind it. */
-  readonly #groups = new Map<number, { readonly check: Check; readonly waiting: InputOf<'settle'>[] }>();
+  readonly #groups = new Map<
+    number,
+    { readonly check: Check; readonly waiting: InputOf<'settle'>[] }
+  >();
 
   /** `settle` handles a request once its leases are adopted, as far as their tokens allow. */
   constructor(leader: LeaderState, settle: (input: InputOf<'settle'>) => void) {
@@ -73,20 +84,29 @@ export class EarlierTokens extends PartitionPart {
 
   adoptAndSettle(input: InputOf<'settle'>): void {
     const { leader } = this;
-    const isEarlier = input.items.some(({ claim }) => claim !== undefined && claim.leaderEpoch < leader.leaderEpoch);
+    const isEarlier = input.items.some(
+      ({ claim }) => claim !== undefined && claim.leaderEpoch < leader.leaderEpoch,
+    );
     const group = isEarlier ? leader.liveGroup(input.group) : undefined;
     const dispatcher = group && leader.dispatcherOf(group);
     const claims = dispatcher ? this.#adoptable(input, dispatcher) : [];
     const running = this.#groups.get(input.group);
-    if (dispatcher === undefined || claims.length === 0) this.#settle(input);
-    else if (running) running.waiting.push(input);
-    else this.#begin(input, dispatcher, claims);
+    if (dispatcher === undefined || claims.length === 0) {
+      this.#settle(input);
+    } else if (running) {
+      running.waiting.push(input);
+    } else {
+      this.#begin(input, dispatcher, claims);
+    }
   }
 
   scanned({ group, run }: InputOf<'scanned'>): void {
     const { check } = this.#groups.get(group)!;
-    if (run === undefined) check.unlocated = check.unlocated.filter((offset) => offset >= check.scanEnd);
-    else locate(check, run);
+    if (run === undefined) {
+      check.unlocated = check.unlocated.filter((offset) => offset >= check.scanEnd);
+    } else {
+      locate(check, run);
+    }
     this.#continue(check);
   }
 
@@ -98,15 +118,29 @@ export class EarlierTokens extends PartitionPart {
 
   override stepDown(): void {
     for (const { check, waiting } of this.#groups.values()) {
-      for (const { id } of [check.input, ...waiting]) this.leader.refuse(id, 'partition_unavailable');
+      for (const { id } of [check.input, ...waiting]) {
+        this.leader.refuse(id, 'partition_unavailable');
+      }
     }
     this.#groups.clear();
   }
 
-  #begin(input: InputOf<'settle'>, dispatcher: GroupDispatcher, claims: readonly LeaseClaim[]): void {
+  #begin(
+    input: InputOf<'settle'>,
+    dispatcher: GroupDispatcher,
+    claims: readonly LeaseClaim[],
+  ): void {
     const unread = [...new Set(claims.map(({ offset }) => offset))].sort((a, b) => a - b);
     const unlocated = unread.filter((offset) => !dispatcher.group.returned.has(offset));
-    const check: Check = { input, dispatcher, unlocated, scanEnd: 0, from: new Map(), unread, stored: new Map() };
+    const check: Check = {
+      input,
+      dispatcher,
+      unlocated,
+      scanEnd: 0,
+      from: new Map(),
+      unread,
+      stored: new Map(),
+    };
     this.#groups.set(input.group, { check, waiting: [] });
     dispatcher.isCheckingTokens = true;
     this.#continue(check);
@@ -124,11 +158,17 @@ export class EarlierTokens extends PartitionPart {
         this.leader.scan(group, first, scanLimit, 'tokens');
         return;
       }
-      if (run === undefined) check.unlocated = [];
-      else locate(check, run);
+      if (run === undefined) {
+        check.unlocated = [];
+      } else {
+        locate(check, run);
+      }
     }
-    if (check.unread.length > 0) this.leader.rows(group, check.unread, false, 'tokens');
-    else this.#finish(check);
+    if (check.unread.length > 0) {
+      this.leader.rows(group, check.unread, false, 'tokens');
+    } else {
+      this.#finish(check);
+    }
   }
 
   #finish(check: Check): void {
@@ -137,14 +177,22 @@ export class EarlierTokens extends PartitionPart {
     this.#groups.delete(input.group);
     // The state may have changed during the reads.
     if (this.leader.liveGroup(input.group)) {
-      for (const claim of this.#adoptable(input, dispatcher)) this.#adopt(claim, check);
+      for (const claim of this.#adoptable(input, dispatcher)) {
+        this.#adopt(claim, check);
+      }
     }
     this.#settle(input);
     // Delivery stays stopped if one of the waiting requests begins another check.
-    for (const next of waiting) this.adoptAndSettle(next);
-    if (this.#groups.has(input.group)) return;
+    for (const next of waiting) {
+      this.adoptAndSettle(next);
+    }
+    if (this.#groups.has(input.group)) {
+      return;
+    }
     dispatcher.isCheckingTokens = false;
-    if (this.leader.dispatchers.get(input.group) !== dispatcher) return;
+    if (this.leader.dispatchers.get(input.group) !== dispatcher) {
+      return;
+    }
     dispatcher.pump(this.leader);
     this.leader.dropIfIdle(dispatcher);
   }
@@ -157,10 +205,15 @@ export class EarlierTokens extends PartitionPart {
     const isReturned = returned.has(offset);
     const from = isReturned ? offset : check.from.get(offset);
     const stored = check.stored.get(offset);
-    if (from === undefined || stored?.size !== claim.size || dispatcher.leases.has(offset)) return;
-    // A token of an older release has no stamp. It is refused if the message is newer than the token.
+    if (from === undefined || stored?.size !== claim.size || dispatcher.leases.has(offset)) {
+      return;
+    }
+    // A token of an older release has no stamp. It is refused if the message is newer than the
+    // token.
     const isNewer = stored.isMarked || this.leader.log.epochs.at(offset) > leaderEpoch;
-    if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;
+    if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) {
+      return;
+    }
     const holder = {
       consumer: input.by,
       user: input.by,
@@ -171,45 +224,76 @@ export class EarlierTokens extends PartitionPart {
     adoptLease(this.leader, dispatcher, { ...claim, ...holder, from, isReturned, deadline });
   }
 
-  /** The request's tokens of earlier leaders that fit the state of their offset, which nobody else holds. */
+  /**
+   * The request's tokens of earlier leaders that fit the state of their offset, which nobody else
+   * holds.
+   */
   #adoptable({ items }: InputOf<'settle'>, dispatcher: GroupDispatcher): LeaseClaim[] {
     const { leaderEpoch } = this.leader;
     const { group } = dispatcher;
     return items.flatMap(({ claim }) => {
-      if (claim?.group !== group.id || dispatcher.isTaken(claim.offset) || isStale(claim, dispatcher)) return [];
-      if (claim.leaderEpoch >= leaderEpoch || isRecoveryBetween(claim.leaderEpoch, leaderEpoch)) return [];
+      if (
+        claim?.group !== group.id ||
+        dispatcher.isTaken(claim.offset) ||
+        isStale(claim, dispatcher)
+      ) {
+        return [];
+      }
+      if (claim.leaderEpoch >= leaderEpoch || isRecoveryBetween(claim.leaderEpoch, leaderEpoch)) {
+        return [];
+      }
       const isReady = group.returned.has(claim.offset) || group.isWaitingInOrder(claim.offset);
       return isReady && group.attemptsOfLive(claim.offset) === claim.attempt - 1 ? claim : [];
     });
   }
 }
 
-/** Looks up the check's offsets in a run of the index. An offset that the run passes over is no message of the group. */
+/**
+ * Looks up the check's offsets in a run of the index. An offset that the run passes over is no
+ * message of the group.
+ */
 function locate(check: Check, { from, offsets }: MatchRun): void {
   const wanted = new Set(check.unlocated);
   let previousEnd = from;
   for (const offset of offsets) {
-    if (wanted.has(offset)) check.from.set(offset, previousEnd);
+    if (wanted.has(offset)) {
+      check.from.set(offset, previousEnd);
+    }
     previousEnd = offset + 1;
   }
   check.unlocated = check.unlocated.filter((offset) => offset >= previousEnd);
 }
 
-/** Notes the messages among the rows. A read may end early, and skips the entries that were deleted. */
+/**
+ * Notes the messages among the rows. A read may end early, and skips the entries that were deleted.
+ */
 function remember(check: Check, rows: readonly ReadRow[]): void {
   for (const { offset, bytes } of rows) {
     const { message, timestamp } = Entry.decode(bytes);
-    if (!message) continue;
-    check.stored.set(offset, { size: messageSize(message), publishedAt: timestamp, isMarked: Boolean(message.mark) });
+    if (!message) {
+      continue;
+    }
+    check.stored.set(offset, {
+      size: messageSize(message),
+      publishedAt: timestamp,
+      isMarked: Boolean(message.mark),
+    });
   }
   const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
   check.unread = check.unread.filter((offset) => offset > readUntil);
 }
 
-/** Whether a purge, seek, deletion or redrive has invalidated a lease token from an earlier leader. */
-function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting }: GroupDispatcher): boolean {
-  // A token does not show whether it predates a seek or redrive. It is refused then, because an extra delivery is
-  // better than a missing one.
-  if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting) return true;
+/**
+ * Whether a purge, seek, deletion or redrive has invalidated a lease token from an earlier leader.
+ */
+function isStale(
+  { offset }: LeaseClaim,
+  { group, purgedBelow, deleting }: GroupDispatcher,
+): boolean {
+  // A token does not show whether it predates a seek or redrive. It is refused then, because an
+  // extra delivery is better than a missing one.
+  if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting) {
+    return true;
+  }
   return offset < group.redrivenAt && group.returned.has(offset);
 }

@@ -5,7 +5,11 @@ import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 /** The longest time until the next sweep. */
 const sweepMs = 10_000;
 
-const countsOf = ({ group }: OneQueueLeader) => ({ live: group.live, expired: group.expired, dead: group.dead.count });
+const countsOf = ({ group }: OneQueueLeader) => ({
+  live: group.live,
+  expired: group.expired,
+  dead: group.dead.count,
+});
 
 test('an expired message is not delivered, and a message without a time to live stays', () => {
   const leader = new OneQueueLeader();
@@ -61,7 +65,10 @@ test('a leased message can be settled after its deadline, but expires if it is r
   const [kept, back] = leader.receive(2);
   leader.pass(sweepMs);
   assert.equal(countsOf(leader), { live: 2, expired: 0, dead: 0 });
-  assert.equal(leader.settle([kept!], { kind: 'ack' }), { type: 'settled', outcomes: [{ outcome: 'acked' }] });
+  assert.equal(leader.settle([kept!], { kind: 'ack' }), {
+    type: 'settled',
+    outcomes: [{ outcome: 'acked' }],
+  });
   leader.settle([back!], { kind: 'nack', delayMs: 0, error: '' });
   assert.is(leader.receive(1).length, 0);
   assert.equal(countsOf(leader), { live: 0, expired: 1, dead: 0 });

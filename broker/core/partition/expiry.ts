@@ -8,9 +8,10 @@ const sweepMs = 1_000;
 const heldMs = 64;
 
 /**
- * Expires messages, whether or not a consumer asks for them. Messages with their own expiry time are tracked
- * individually, and the others are found at the head of their queue. A leased message expires only if it is requeued.
- * After a clock jump or leader change, a message behind one with a later timestamp expires late, but never early.
+ * Expires messages, whether or not a consumer asks for them. Messages with their own expiry time
+ * are tracked individually, and the others are found at the head of their queue. A leased message
+ * expires only if it is requeued. After a clock jump or leader change, a message behind one with a
+ * later timestamp expires late, but never early.
  */
 export class Expiry extends PartitionPart {
   override readonly isBackground = true;
@@ -40,7 +41,9 @@ export class Expiry extends PartitionPart {
 
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
-      if (group.live > 0) this.changed(group);
+      if (group.live > 0) {
+        this.changed(group);
+      }
     }
   }
 
@@ -53,18 +56,28 @@ export class Expiry extends PartitionPart {
   /** Schedules the expiry checks for a newly published message. */
   accepted(group: DeliveryGroup, publishedAt: number, { expiresAt, ttlFrom }: IMessage): void {
     const { ttlMs } = group.definition;
-    if (ttlMs > 0) this.leader.checkHeadAt(group, publishedAt + ttlMs);
-    if (expiresAt || ttlFrom) this.leader.sweepBy(group.expiries.nextAt(ttlMs));
+    if (ttlMs > 0) {
+      this.leader.checkHeadAt(group, publishedAt + ttlMs);
+    }
+    if (expiresAt || ttlFrom) {
+      this.leader.sweepBy(group.expiries.nextAt(ttlMs));
+    }
   }
 
   override tick(): void {
     const { now } = this.leader;
-    if (now >= this.#nextSweep) this.#findExpired();
-    else if (now < this.#nextSlice) return;
+    if (now >= this.#nextSweep) {
+      this.#findExpired();
+    } else if (now < this.#nextSlice) {
+      return;
+    }
     const budgetBefore = this.leader.sliceBudget;
     this.#endSlice();
-    if (this.#behind.size === 0) this.#nextSlice = Number.POSITIVE_INFINITY;
-    else this.#nextSlice = this.leader.sliceBudget < budgetBefore ? now : now + heldMs;
+    if (this.#behind.size === 0) {
+      this.#nextSlice = Number.POSITIVE_INFINITY;
+    } else {
+      this.#nextSlice = this.leader.sliceBudget < budgetBefore ? now : now + heldMs;
+    }
   }
 
   #findExpired(): void {
@@ -72,28 +85,41 @@ export class Expiry extends PartitionPart {
     this.#sweptAt = now;
     this.leader.sweepAt = Number.POSITIVE_INFINITY;
     for (const group of fold.groups.values()) {
-      if (!this.leader.removing.has(group.id)) this.#sweepGroup(group);
+      if (!this.leader.removing.has(group.id)) {
+        this.#sweepGroup(group);
+      }
     }
   }
 
   #sweepGroup(group: DeliveryGroup): void {
     const { now, headChecks } = this.leader;
     const nextAt = group.expiries.nextAt(group.definition.ttlMs);
-    if (nextAt <= now) this.#behind.add(group);
+    if (nextAt <= now) {
+      this.#behind.add(group);
+    }
     this.leader.sweepBy(nextAt);
     const checkHeadAt = headChecks.get(group.id);
-    if (checkHeadAt === undefined) return;
-    if (group.live === 0) headChecks.delete(group.id);
-    else if (checkHeadAt > now) this.leader.sweepBy(checkHeadAt);
-    else this.#checkHead(group);
+    if (checkHeadAt === undefined) {
+      return;
+    }
+    if (group.live === 0) {
+      headChecks.delete(group.id);
+    } else if (checkHeadAt > now) {
+      this.leader.sweepBy(checkHeadAt);
+    } else {
+      this.#checkHead(group);
+    }
   }
 
-  /** Starts checking the oldest messages of a group for expiry, or postpones that while it is busy. */
+  /**
+   * Starts checking the oldest messages of a group for expiry, or postpones that while it is busy.
+   */
   #checkHead(group: DeliveryGroup): void {
     const dispatcher = this.leader.dispatcherOf(group);
     // A running check may miss requeued messages, so another follows it.
-    if (dispatcher.isCheckingHead || group.seek !== undefined) this.leader.sweepBy(this.leader.now);
-    else {
+    if (dispatcher.isCheckingHead || group.seek !== undefined) {
+      this.leader.sweepBy(this.leader.now);
+    } else {
       this.leader.headChecks.delete(group.id);
       dispatcher.checkHead(this.leader);
     }
@@ -105,19 +131,30 @@ export class Expiry extends PartitionPart {
     const behind = [...this.#behind];
     for (const [index, group] of behind.entries()) {
       const share = Math.ceil(this.leader.sliceBudget / (behind.length - index));
-      if (share <= 0) return;
+      if (share <= 0) {
+        return;
+      }
       this.#behind.delete(group);
       const isPresent = fold.groups.get(group.id) === group && !removing.has(group.id);
-      if (isPresent && this.#endDue(group, share)) this.#behind.add(group);
+      if (isPresent && this.#endDue(group, share)) {
+        this.#behind.add(group);
+      }
     }
   }
 
   /** Expires up to `max` messages, and returns whether more may be due. */
   #endDue(group: DeliveryGroup, max: number): boolean {
     const dispatcher = this.leader.dispatcherOf(group);
-    if (dispatcher.held) return true;
+    if (dispatcher.held) {
+      return true;
+    }
     const { ttlMs } = group.definition;
-    const due = group.expiries.due(this.leader.earliest, ttlMs, max, (offset) => !dispatcher.isTaken(offset));
+    const due = group.expiries.due(
+      this.leader.earliest,
+      ttlMs,
+      max,
+      (offset) => !dispatcher.isTaken(offset),
+    );
     if (due.length > 0) {
       const messages = due.map(({ offset, from, size }) => {
         return { offset, from, size, isReturned: !group.isWaitingInOrder(offset) };

@@ -38,7 +38,9 @@ function withTopic(messages: number): TestLeader {
   const leader = new TestLeader({ isManual: true });
   leader.request(applyOne({ type: 'defineTopic', definition: topic }));
   leader.store();
-  for (let count = 0; count < messages; count++) publish(leader);
+  for (let count = 0; count < messages; count++) {
+    publish(leader);
+  }
   leader.store();
   return leader;
 }
@@ -46,7 +48,9 @@ function withTopic(messages: number): TestLeader {
 test('many parallel fills all finish, even if a slice has fewer rows than there are fills', () => {
   const leader = withTopic(20);
   const ids = [11, 12, 13, 14, 15];
-  for (const id of ids) leader.request(applyOne({ type: 'define', definition: { ...subscription, id } }));
+  for (const id of ids) {
+    leader.request(applyOne({ type: 'define', definition: { ...subscription, id } }));
+  }
   leader.store();
   for (let turn = 0; leader.reads.length > 0 && turn < 100; turn++) {
     leader.read(3);
@@ -119,7 +123,9 @@ test('a topic is not trimmed while a subscription of its partition is filled', (
 /** Purges the topic. `count` is set when the purge is done. */
 function purge(leader: TestLeader): { count?: number } {
   const result = {};
-  leader.request({ type: 'purgeTopic', topic: topic.id, by: 'o' }, (value) => Object.assign(result, value));
+  leader.request({ type: 'purgeTopic', topic: topic.id, by: 'o' }, (value) =>
+    Object.assign(result, value),
+  );
   return result;
 }
 const kept = (leader: TestLeader) => leader.fold.topics.get(topic.id)?.kept;
@@ -168,7 +174,10 @@ test('a topic purge waits for a running fill, and a later subscription gets noth
     leader.store();
   }
   leader.store();
-  assert.equal([groupOf(leader)?.accepted, groupOf(leader)?.fillFrom, first.count], [4, undefined, 4]);
+  assert.equal(
+    [groupOf(leader)?.accepted, groupOf(leader)?.fillFrom, first.count],
+    [4, undefined, 4],
+  );
   assert.is(kept(leader), 0);
   leader.request(applyOne({ type: 'define', definition: { ...subscription, id: 3 } }));
   leader.store();

@@ -9,31 +9,46 @@ import { PartitionPart } from './partition-part.ts';
 const retryMs = 1_000;
 
 /**
- * Backfills a subscription that starts in the past. It reads the log in batches, and appends one entry per batch that
- * lists the matching messages. Replay and followers therefore never search the log. New messages do not reach the
- * subscription during the backfill. The last entry covers the log up to itself, so no message is missed or counted
- * twice.
+ * Backfills a subscription that starts in the past. It reads the log in batches, and appends one
+ * entry per batch that lists the matching messages. Replay and followers therefore never search the
+ * log. New messages do not reach the subscription during the backfill. The last entry covers the
+ * log up to itself, so no message is missed or counted twice.
  */
 export class Filling extends PartitionPart {
-  /** Subscriptions for which a batch of backfilled messages is being read or waits to be committed. */
+  /**
+   * Subscriptions for which a batch of backfilled messages is being read or waits to be committed.
+   */
   readonly #busy = new Set<number>();
 
   /** Resumes the backfill of all subscriptions that start in the past and have not caught up. */
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
-    for (const group of this.leader.fold.filling) this.resume(group.id);
+    for (const group of this.leader.fold.filling) {
+      this.resume(group.id);
+    }
   }
 
   override tick(): void {
-    if (this.leader.now >= this.tickAt) this.restore();
+    if (this.leader.now >= this.tickAt) {
+      this.restore();
+    }
   }
 
-  /** Reads the next batch of old messages for a subscription's backfill, unless one is under way. */
+  /**
+   * Reads the next batch of old messages for a subscription's backfill, unless one is under way.
+   */
   resume(id: number): void {
     const group = this.leader.liveGroup(id);
-    if (group?.fillFrom === undefined || this.#busy.has(id)) return;
+    if (group?.fillFrom === undefined || this.#busy.has(id)) {
+      return;
+    }
     this.#busy.add(id);
-    this.leader.emit({ type: 'readLog', group: id, from: group.fillFrom, until: this.leader.log.highWatermark });
+    this.leader.emit({
+      type: 'readLog',
+      group: id,
+      from: group.fillFrom,
+      until: this.leader.log.highWatermark,
+    });
   }
 
   logRead({ group: id, rows, next }: InputOf<'logRead'>): void {
@@ -45,15 +60,20 @@ export class Filling extends PartitionPart {
     const { highWatermark, logEnd } = this.leader.log;
     const suffix = this.leader.log.suffix();
     const kept = this.leader.retentionStarts();
-    const messages = rows.flatMap(({ offset, bytes }) => this.#matching(group, offset, Entry.decode(bytes), kept));
+    const messages = rows.flatMap(({ offset, bytes }) =>
+      this.#matching(group, offset, Entry.decode(bytes), kept),
+    );
     const done = next >= highWatermark;
     if (!done && messages.length === 0) {
-      // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than they read it.
+      // An empty slice gets no entry. Otherwise many parallel fills could grow the log faster than
+      // they read it.
       this.leader.emit({ type: 'readLog', group: id, from: next, until: highWatermark });
       return;
     }
     if (done) {
-      for (const { offset, entry } of suffix) messages.push(...this.#matching(group, offset, entry, kept));
+      for (const { offset, entry } of suffix) {
+        messages.push(...this.#matching(group, offset, entry, kept));
+      }
     }
     const until = done ? logEnd : next;
     const offset = this.leader.append({ filled: { group: id, messages, until, done } });
@@ -77,12 +97,27 @@ export class Filling extends PartitionPart {
     kept: ReadonlyMap<number, number>,
   ): IFilledMessage[] {
     const { fold, earliest } = this.leader;
-    if (!message?.address || (timestamp ?? 0) < (group.definition.fill?.time ?? 0)) return [];
-    if (offset < (kept.get(message.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return [];
-    if (!fold.subscriptionsOf(message.address).includes(group)) return [];
+    if (!message?.address || (timestamp ?? 0) < (group.definition.fill?.time ?? 0)) {
+      return [];
+    }
+    if (offset < (kept.get(message.stream ?? 0) ?? Number.POSITIVE_INFINITY)) {
+      return [];
+    }
+    if (!fold.subscriptionsOf(message.address).includes(group)) {
+      return [];
+    }
     const dueAt = (message.dueAt ?? 0) > earliest ? message.dueAt! : 0;
     const times = { expiresAt: message.expiresAt ?? 0, followsTtl: message.followsTtl || null };
     const fields = orderFieldsOf(group.definition, message);
-    return [{ offset, size: messageSize(message), dueAt, ...times, publishedAt: timestamp ?? 0, ...fields }];
+    return [
+      {
+        offset,
+        size: messageSize(message),
+        dueAt,
+        ...times,
+        publishedAt: timestamp ?? 0,
+        ...fields,
+      },
+    ];
   }
 }

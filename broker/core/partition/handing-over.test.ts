@@ -12,12 +12,17 @@ const extend = { kind: 'extend', leaseMs: 5_000 } as const;
 const release = { kind: 'release' } as const;
 
 function saidBy(value: ReplyValue | undefined): string[] {
-  if (value?.type !== 'settled') return [value?.type ?? 'nothing'];
+  if (value?.type !== 'settled') {
+    return [value?.type ?? 'nothing'];
+  }
   return value.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome));
 }
 
 /** Leases messages, begins a hand-over, runs `between` and starts the next leader. */
-function handedOver(leased: number, between: (leader: OneQueueLeader, grants: readonly Grant[]) => void = () => {}) {
+function handedOver(
+  leased: number,
+  between: (leader: OneQueueLeader, grants: readonly Grant[]) => void = () => {},
+) {
   const leader = new OneQueueLeader();
   const grants = leader.lease(leased);
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: leased });
@@ -62,8 +67,14 @@ test('during a hand-over the leader still settles leases, but does not grant or 
   const { leader, grants } = handedOver(2, (before, given) => {
     before.send({});
     assert.is(before.receive(9).length, 0);
-    assert.equal(saidBy(before.settle(given, extend)), ['partition_unavailable', 'partition_unavailable']);
-    assert.equal(saidBy(before.settle(given, release)), ['partition_unavailable', 'partition_unavailable']);
+    assert.equal(saidBy(before.settle(given, extend)), [
+      'partition_unavailable',
+      'partition_unavailable',
+    ]);
+    assert.equal(saidBy(before.settle(given, release)), [
+      'partition_unavailable',
+      'partition_unavailable',
+    ]);
     assert.equal(saidBy(before.settle(given.slice(0, 1), ack)), ['acked']);
     assert.equal(saidBy(before.settle(given.slice(1), nack)), ['returned']);
   });
@@ -78,7 +89,15 @@ test('after a cancelled hand-over the leader grants again, and a later leader ad
   const grants = leader.lease(1);
   leader.send({});
   leader.ask({ type: 'handOver' });
-  leader.ask({ type: 'receive', group: 1, max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.ask({
+    type: 'receive',
+    group: 1,
+    max: 1,
+    waitMs: 20_000,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   assert.is(leader.answer, undefined);
   leader.pass(10_000);
   assert.is(leader.answer?.type, 'received');
@@ -86,7 +105,11 @@ test('after a cancelled hand-over the leader grants again, and a later leader ad
   const [again] = leader.receive(1);
   assert.is(again?.lease.offset, grants[0]?.lease.offset);
   leader.failOver();
-  assert.equal(saidBy(leader.settle([again!], ack)), ['acked'], 'not held for the one who gave it back');
+  assert.equal(
+    saidBy(leader.settle([again!], ack)),
+    ['acked'],
+    'not held for the one who gave it back',
+  );
 });
 
 test('a leader that nobody replaces grants again', () => {
@@ -104,7 +127,15 @@ test('waiting consumers are served when a hand-over without leases times out', (
   const leader = new OneQueueLeader();
   assert.equal(leader.ask({ type: 'handOver' }), { type: 'done', count: 0 });
   leader.send({});
-  leader.ask({ type: 'receive', group: 1, max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.ask({
+    type: 'receive',
+    group: 1,
+    max: 1,
+    waitMs: 20_000,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.pass(9_000);
   assert.is(leader.answer, undefined);
   leader.pass(1_000);
@@ -146,7 +177,10 @@ test('the leader after the next one has nothing to adopt, and the state says so'
   assert.is(leader.group.handOver.adopted.length, 2);
   leader.failOver();
   const { handOver } = leader.group;
-  assert.equal([handOver.adopted.length, handOver.handedOver.length, leader.fold.leasing.size], [0, 0, 0]);
+  assert.equal(
+    [handOver.adopted.length, handOver.handedOver.length, leader.fold.leasing.size],
+    [0, 0, 0],
+  );
   assert.is(leader.receive(9).length, 2);
 });
 
@@ -216,7 +250,9 @@ test('a checkpoint preserves handed-over and adopted leases', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(deeds.length - 1), { maxLength: 40 }), (chosen) => {
       const leader = new OneQueueLeader();
-      for (const index of chosen) deeds[index]!(leader);
+      for (const index of chosen) {
+        deeds[index]!(leader);
+      }
       const { fold } = leader;
       fold.markDirty(fold.groups.keys());
       const parts = fold.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));

@@ -12,9 +12,10 @@ const sliceMax = 1_000;
 const handOverMs = 10_000;
 
 /**
- * Keeps leases alive across a planned leader change or a clean stop, so that nothing is redelivered. The old leader
- * writes its leases to the log and grants no more. The new leader adopts them with their tokens and deadlines. After a
- * stop, each lease continues with the time that it had left.
+ * Keeps leases alive across a planned leader change or a clean stop, so that nothing is
+ * redelivered. The old leader writes its leases to the log and grants no more. The new leader
+ * adopts them with their tokens and deadlines. After a stop, each lease continues with the time
+ * that it had left.
  */
 export class HandOver extends PartitionPart {
   readonly #resumeDelivery: () => void;
@@ -27,36 +28,45 @@ export class HandOver extends PartitionPart {
   }
 
   override tick(): void {
-    if (this.leader.now < this.tickAt) return;
+    if (this.leader.now < this.tickAt) {
+      return;
+    }
     this.#cancel();
     this.#resumeDelivery();
   }
 
   /**
-   * Starts a planned leader change: logs the open leases, and answers with their number after the commit. A failed
-   * write cancels the change.
+   * Starts a planned leader change: logs the open leases, and answers with their number after the
+   * commit. A failed write cancels the change.
    */
   begin({ id, stop, max = limits.handedOverMax }: InputOf<'handOver'>): void {
     const { dispatchers, pending, log } = this.leader;
     this.leader.isHandingOver = true;
     this.tickAt = this.leader.now + handOverMs;
     // A single node ends its connections when it stops, and nobody would settle their leases.
-    const isKept = (lease: Lease) => lease.settling === undefined && (stop !== 'single' || lease.outlivesNode);
+    const isKept = (lease: Lease) =>
+      lease.settling === undefined && (stop !== 'single' || lease.outlivesNode);
     // An unconfirmed clock gives dates that the next leader may not share.
-    const isUnconfirmed = this.leader.doubtMs > 0 && this.leader.featureLevel() >= leasesFeatureLevel;
+    const isUnconfirmed =
+      this.leader.doubtMs > 0 && this.leader.featureLevel() >= leasesFeatureLevel;
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter(isKept);
       const left = going.slice(0, max - count).sort((a, b) => a.offset - b.offset);
-      if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) continue;
+      if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) {
+        continue;
+      }
       count += left.length;
       this.#append(group.id, left, stop !== undefined || isUnconfirmed);
       this.#left.add(group.id);
     }
     for (const [group, recentDeliveries] of this.leader.rateLimits.recent()) {
-      if (this.leader.liveGroup(group)?.definition.rate) this.leader.append({ leases: { group, recentDeliveries } });
+      if (this.leader.liveGroup(group)?.definition.rate) {
+        this.leader.append({ leases: { group, recentDeliveries } });
+      }
     }
-    // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver these messages again.
+    // Uncommitted acks count too. Their leases are not logged, so the next leader would deliver
+    // these messages again.
     const last = log.logEnd - 1;
     if (last < log.highWatermark) {
       this.leader.done(id, count);
@@ -72,28 +82,48 @@ export class HandOver extends PartitionPart {
     );
   }
 
-  /** Cancels a planned leader change. Withdraws the logged leases, because they would become outdated. */
+  /**
+   * Cancels a planned leader change. Withdraws the logged leases, because they would become
+   * outdated.
+   */
   #cancel(): void {
     this.leader.isHandingOver = false;
     this.tickAt = Number.POSITIVE_INFINITY;
-    for (const group of this.#left) if (this.leader.liveGroup(group)) this.#append(group, []);
+    for (const group of this.#left) {
+      if (this.leader.liveGroup(group)) {
+        this.#append(group, []);
+      }
+    }
     this.#left.clear();
-    for (const dispatcher of this.leader.dispatchers.values()) this.leader.wake.add(dispatcher);
+    for (const dispatcher of this.leader.dispatchers.values()) {
+      this.leader.wake.add(dispatcher);
+    }
   }
 
   /** Adopts the previous leader's leases, unless they have ended since. */
   override restore(): void {
     for (const group of this.leader.fold.leasing) {
       for (const state of group.handOver.adopted) {
-        const stored = stateOf(state as Lease); // No field is missing, because protobuf decodes an absent one as 0 or ''.
+        // No field is missing, because protobuf decodes an absent one as 0 or ''.
+        const stored = stateOf(state as Lease);
         const isReturned = group.returned.has(stored.offset);
-        const deadline = state.leftMs ? this.leader.now + state.leftMs : stored.deadline + this.leader.inheritedShiftMs;
+        const deadline = state.leftMs
+          ? this.leader.now + state.leftMs
+          : stored.deadline + this.leader.inheritedShiftMs;
         const lease = { ...stored, group: group.id, isReturned, deadline, outlivesNode: true };
-        if (group.attemptsOfLive(lease.offset) !== lease.attempt - 1 || group.scheduled.has(lease.offset)) continue;
+        if (
+          group.attemptsOfLive(lease.offset) !== lease.attempt - 1 ||
+          group.scheduled.has(lease.offset)
+        ) {
+          continue;
+        }
         adoptLease(this.leader, this.leader.dispatcherOf(group), lease);
       }
-      // The leases of a stop stay in the log until a leader serves. From now on they would become outdated.
-      if (group.handOver.handedOver.length > 0) this.#append(group.id, []);
+      // The leases of a stop stay in the log until a leader serves. From now on they would become
+      // outdated.
+      if (group.handOver.handedOver.length > 0) {
+        this.#append(group.id, []);
+      }
     }
   }
 
@@ -102,7 +132,9 @@ export class HandOver extends PartitionPart {
       withTimeLeft && { leftMs: Math.max(1, Math.ceil(deadline - this.leader.now)) };
     let start = 0;
     do {
-      const leases = left.slice(start, start + sliceMax).map((lease) => ({ ...stateOf(lease), ...timeLeft(lease) }));
+      const leases = left
+        .slice(start, start + sliceMax)
+        .map((lease) => ({ ...stateOf(lease), ...timeLeft(lease) }));
       this.leader.append({ leases: { group, leases, isFirst: start === 0 } });
       start += sliceMax;
     } while (start < left.length);
@@ -110,7 +142,11 @@ export class HandOver extends PartitionPart {
 }
 
 /** Puts a lease into force that was granted earlier, by this leader or another one. */
-export function adoptLease(leader: LeaderState, dispatcher: GroupDispatcher, fields: Omit<Lease, 'settling'>): Lease {
+export function adoptLease(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  fields: Omit<Lease, 'settling'>,
+): Lease {
   const lease = { ...fields, settling: undefined };
   dispatcher.leases.set(lease.offset, lease);
   leader.leaseDeadlines.add(lease, lease.deadline);

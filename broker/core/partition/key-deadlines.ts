@@ -1,7 +1,9 @@
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { Exception } from '../groups/exception-set.ts';
 
-/** The share of its remaining life that a message may spend postponed. The rest is for its delivery. */
+/**
+ * The share of its remaining life that a message may spend postponed. The rest is for its delivery.
+ */
 const postponedShare = 0.9;
 /** The earliest expiry of a key is remembered if the key has more messages than this. */
 const longLine = 16;
@@ -11,9 +13,9 @@ export const canWait = (dueAt: number, deadline: number, now: number): boolean =
   dueAt - now <= (deadline - now) * postponedShare;
 
 /**
- * The expiry times in the keys of an ordered group. A postponed message holds back its key, so the other messages of
- * the key must be able to wait too. By the group's time to live they outlive the message before them, unless they were
- * delayed and have joined the key behind a newer one.
+ * The expiry times in the keys of an ordered group. A postponed message holds back its key, so the
+ * other messages of the key must be able to wait too. By the group's time to live they outlive the
+ * message before them, unless they were delayed and have joined the key behind a newer one.
  */
 export class KeyDeadlines {
   readonly #group: DeliveryGroup;
@@ -31,16 +33,22 @@ export class KeyDeadlines {
   }
 
   #earliestOfLate(offset: number, now: number): number {
-    if (this.#earliestLate.size === 0) return Number.POSITIVE_INFINITY;
+    if (this.#earliestLate.size === 0) {
+      return Number.POSITIVE_INFINITY;
+    }
     const known = this.#earliestLate.get(keyOf(this.#group, offset) ?? 0) ?? 0;
     return known > now ? known : Number.POSITIVE_INFINITY;
   }
 
   #earliestStored(offset: number, now: number): number {
     const key = expiringKeyOf(this.#group, offset);
-    if (key === undefined) return Number.POSITIVE_INFINITY;
+    if (key === undefined) {
+      return Number.POSITIVE_INFINITY;
+    }
     const known = this.#earliest.get(key) ?? 0;
-    if (known > now) return known;
+    if (known > now) {
+      return known;
+    }
     const { index } = this.#group;
     let earliest = Number.POSITIVE_INFINITY;
     let length = 0;
@@ -48,7 +56,9 @@ export class KeyDeadlines {
       earliest = Math.min(earliest, this.#group.storedDeadlineOf(other) ?? earliest);
       length += 1;
     }
-    if (length > longLine) this.#earliest.set(key, earliest);
+    if (length > longLine) {
+      this.#earliest.set(key, earliest);
+    }
     return earliest;
   }
 
@@ -56,38 +66,72 @@ export class KeyDeadlines {
   joined(offset: number): void {
     const key = expiringKeyOf(this.#group, offset);
     const known = key && this.#earliest.get(key);
-    if (known) this.#earliest.set(key, Math.min(known, this.#group.storedDeadlineOf(offset) ?? known));
+    if (known) {
+      this.#earliest.set(key, Math.min(known, this.#group.storedDeadlineOf(offset) ?? known));
+    }
   }
 
   /** Notes when a message expires for which `mayHaveJoinedLate` holds. */
   joinedLate(offset: number, deadline: number, now: number): void {
-    if (deadline <= now) return;
-    this.#earliestLate.set(keyOf(this.#group, offset)!, Math.min(deadline, this.#earliestOfLate(offset, now)));
+    if (deadline <= now) {
+      return;
+    }
+    this.#earliestLate.set(
+      keyOf(this.#group, offset)!,
+      Math.min(deadline, this.#earliestOfLate(offset, now)),
+    );
   }
 }
 
-const keyOf = ({ index }: DeliveryGroup, offset: number): number | undefined => index?.get(offset)?.key || undefined;
+const keyOf = ({ index }: DeliveryGroup, offset: number): number | undefined =>
+  index?.get(offset)?.key || undefined;
 
-/** Whether a ready message may stand behind a newer one of its key, and so reach the group's time to live first. */
-export function mayHaveJoinedLate({ definition, returned, index }: DeliveryGroup, offset: number): boolean {
-  if (definition.ttlMs === 0 || !returned.has(offset)) return false;
+/**
+ * Whether a ready message may stand behind a newer one of its key, and so reach the group's time to
+ * live first.
+ */
+export function mayHaveJoinedLate(
+  { definition, returned, index }: DeliveryGroup,
+  offset: number,
+): boolean {
+  if (definition.ttlMs === 0 || !returned.has(offset)) {
+    return false;
+  }
   const { key, round } = index?.get(offset) ?? {};
   return Boolean(key && round);
 }
 
-/** The key of a message, if its group is ordered by key and has messages with their own expiry time. */
+/**
+ * The key of a message, if its group is ordered by key and has messages with their own expiry time.
+ */
 function expiringKeyOf(group: DeliveryGroup, offset: number): number | undefined {
-  if (group.definition.ordered !== 'key' || group.expiries.isEmpty) return undefined;
+  if (group.definition.ordered !== 'key' || group.expiries.isEmpty) {
+    return undefined;
+  }
   return keyOf(group, offset);
 }
 
-/** The postponed messages of a key, if they would hold back this ready message until it expires. Otherwise none. */
-export function holdingBackTooLong(group: DeliveryGroup, offset: number, deadline: number, now: number): Exception[] {
+/**
+ * The postponed messages of a key, if they would hold back this ready message until it expires.
+ * Otherwise none.
+ */
+export function holdingBackTooLong(
+  group: DeliveryGroup,
+  offset: number,
+  deadline: number,
+  now: number,
+): Exception[] {
   const { index, scheduled } = group;
   const key = keyOf(group, offset);
-  if (key === undefined) return [];
+  if (key === undefined) {
+    return [];
+  }
   const last = scheduled.get(index!.order.lastPausing(key) ?? -1);
-  if (!last?.isPostponed || canWait(last.at, deadline, now)) return [];
+  if (!last?.isPostponed || canWait(last.at, deadline, now)) {
+    return [];
+  }
   const line = Array.from(index!.order.lineOf(key));
-  return line.flatMap((other) => scheduled.get(other) ?? []).filter(({ isPostponed }) => isPostponed);
+  return line
+    .flatMap((other) => scheduled.get(other) ?? [])
+    .filter(({ isPostponed }) => isPostponed);
 }

@@ -2,40 +2,65 @@ import type { Lease } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 
-/** Why a delivery failed. `lost`: the lease ran out. `postponed`: the consumer sent a temporary nack. */
+/**
+ * Why a delivery failed. `lost`: the lease ran out. `postponed`: the consumer sent a temporary
+ * nack.
+ */
 type End = 'lost' | 'postponed';
 type Message = Pick<LeaseClaim, 'group' | 'offset'>;
 /** A lease that ran out, and the end of the log at that time. */
 type Expired = { readonly lease: Lease; readonly at: number };
 
-/** The most messages for which repeated lease expiries or temporary nacks are counted. The oldest is evicted first. */
+/**
+ * The most messages for which repeated lease expiries or temporary nacks are counted. The oldest is
+ * evicted first.
+ */
 const rememberedMax = 10_000;
 
 /**
- * Counts how often in a row a message's lease ran out or its consumer postponed it, and keeps the expired lease for a
- * late ack. Both are in the leader's memory only, so a new leader starts with nothing.
+ * Counts how often in a row a message's lease ran out or its consumer postponed it, and keeps the
+ * expired lease for a late ack. Both are in the leader's memory only, so a new leader starts with
+ * nothing.
  */
 export class LastEnds {
-  readonly #ends = new Map<string, { readonly end: End; readonly times: number; expired: Expired | undefined }>();
+  readonly #ends = new Map<
+    string,
+    { readonly end: End; readonly times: number; expired: Expired | undefined }
+  >();
 
-  /** Counts a lease expiry or temporary nack of a message, and returns how many of that kind came in a row. */
+  /**
+   * Counts a lease expiry or temporary nack of a message, and returns how many of that kind came in
+   * a row.
+   */
   add(message: Message, end: End, expired?: Expired): number {
     const times = this.#times(message, end) + 1;
     this.forget(message);
     this.#ends.set(keyOf(message), { end, times, expired });
-    if (this.#ends.size > rememberedMax) this.#ends.delete(this.#ends.keys().next().value!);
+    if (this.#ends.size > rememberedMax) {
+      this.#ends.delete(this.#ends.keys().next().value!);
+    }
     return times;
   }
 
-  /** Resets a message's count of consecutive lease expiries or temporary nacks, after any other outcome. */
+  /**
+   * Resets a message's count of consecutive lease expiries or temporary nacks, after any other
+   * outcome.
+   */
   forget(message: Message): void {
-    if (this.#ends.size > 0) this.#ends.delete(keyOf(message));
+    if (this.#ends.size > 0) {
+      this.#ends.delete(keyOf(message));
+    }
   }
 
-  /** Notes a message's redelivery, which rules out a late ack. Returns how often in a row its lease ran out. */
+  /**
+   * Notes a message's redelivery, which rules out a late ack. Returns how often in a row its lease
+   * ran out.
+   */
   redelivered(message: Message): number {
     const last = this.#ends.size === 0 ? undefined : this.#ends.get(keyOf(message));
-    if (last?.end !== 'lost') return 0;
+    if (last?.end !== 'lost') {
+      return 0;
+    }
     last.expired = undefined;
     return last.times;
   }

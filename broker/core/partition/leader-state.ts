@@ -1,6 +1,11 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { type IDedupRule, type IEntry, type ISenderRule, Outcome } from '../../../proto/log/log-messages.ts';
+import {
+  type IDedupRule,
+  type IEntry,
+  type ISenderRule,
+  Outcome,
+} from '../../../proto/log/log-messages.ts';
 import { AttemptRecord } from '../diagnosis/attempt-record.ts';
 import { Timings } from '../diagnosis/timings.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
@@ -19,33 +24,49 @@ import { PendingOperations } from './pending-operations.ts';
 import { RowReads } from './row-reads.ts';
 import { expiredEntry, settledEntry } from './settle-entries.ts';
 
-/** A partition's limits on dead letters and on the batch size of background work. Tests lower them. */
+/**
+ * A partition's limits on dead letters and on the batch size of background work. Tests lower them.
+ */
 export interface PartitionSizes {
   /** The maximum number of dead letters per group. */
   readonly deadMax: number;
   /** The number of scheduled messages of a group from which no more are postponed. */
   readonly postponedMax?: number;
-  /** The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a millisecond. */
+  /**
+   * The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a
+   * millisecond.
+   */
   readonly sliceMax: number;
-  /** Returns the entry that switches to packed dedup ids, if a partition with this many should switch now. */
+  /**
+   * Returns the entry that switches to packed dedup ids, if a partition with this many should
+   * switch now.
+   */
   readonly dedupRule?: (ids: number) => IDedupRule | undefined;
-  /** Returns the limits in bytes for the tables of senders, if the cluster's feature level has them. */
+  /**
+   * Returns the limits in bytes for the tables of senders, if the cluster's feature level has them.
+   */
   readonly senderRule?: () => ISenderRule | undefined;
   /** Returns a new random mark for messages, or 0 if the cluster's feature level has no marks. */
   readonly drawMark?: () => number;
   /** Returns the size of the largest payload that the cluster's feature level allows. */
   readonly payloadBytesMax?: () => number;
-  /** Returns the cluster's feature level, as far as this node knows. It decides only what the leader writes. */
+  /**
+   * Returns the cluster's feature level, as far as this node knows. It decides only what the leader
+   * writes.
+   */
   readonly featureLevel?: () => number;
 }
 
 /**
- * The state that all parts of a partition's leader share: the log, open requests, dispatchers and the current step's
- * effects.
+ * The state that all parts of a partition's leader share: the log, open requests, dispatchers and
+ * the current step's effects.
  */
 export class LeaderState implements DispatchHost {
   readonly log: PartitionLog<GroupFold>;
-  /** The epoch in which this leader was elected. Copied from the log, whose epoch may rise before the step-down. */
+  /**
+   * The epoch in which this leader was elected. Copied from the log, whose epoch may rise before
+   * the step-down.
+   */
   readonly leaderEpoch: number;
   readonly dispatchers = new Map<number, GroupDispatcher>();
   readonly pending = new PendingOperations((id, value) => this.reply(id, value));
@@ -70,8 +91,8 @@ export class LeaderState implements DispatchHost {
   };
   readonly sliceMax: number;
   /**
-   * How many more messages background work, such as expiry, may process before it must wait for a commit. This lets
-   * client requests be served in between.
+   * How many more messages background work, such as expiry, may process before it must wait for a
+   * commit. This lets client requests be served in between.
    */
   sliceBudget: number;
   readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
@@ -92,7 +113,9 @@ export class LeaderState implements DispatchHost {
   readonly removing = new Set<number>();
   /** Queues being closed to new messages before deletion, while that log entry is uncommitted. */
   readonly sealing = new Map<number, { readonly definedAt: number; readonly offset: number }>();
-  /** Subscriptions whose seek is reading the log or waiting for a batch of its changes to commit. */
+  /**
+   * Subscriptions whose seek is reading the log or waiting for a batch of its changes to commit.
+   */
   readonly seeking = new Set<number>();
   /** A planned leader change is under way, so no leases are granted. */
   isHandingOver = false;
@@ -105,15 +128,27 @@ export class LeaderState implements DispatchHost {
   readonly #deadMax: number;
   /** The offsets of replaced jobs that could not be dropped at once, by group id. */
   readonly #postponedDrops = new Map<number, Set<number>>();
-  /** The time of the input being handled, in ms since 1970. It goes back only when the clock is set. */
+  /**
+   * The time of the input being handled, in ms since 1970. It goes back only when the clock is set.
+   */
   now = 0;
-  /** How far `now` may be ahead of the true time, in ms. It is 0 unless the node's clock is unconfirmed. */
+  /**
+   * How far `now` may be ahead of the true time, in ms. It is 0 unless the node's clock is
+   * unconfirmed.
+   */
   doubtMs = 0;
   #effects: PartitionEffect[] = [];
   #leaseCount: number | undefined;
 
   constructor(log: PartitionLog<GroupFold>, sizes: PartitionSizes) {
-    const { deadMax, sliceMax, dedupRule = () => undefined, senderRule, drawMark = () => 0, payloadBytesMax } = sizes;
+    const {
+      deadMax,
+      sliceMax,
+      dedupRule = () => undefined,
+      senderRule,
+      drawMark = () => 0,
+      payloadBytesMax,
+    } = sizes;
     this.featureLevel = sizes.featureLevel ?? (() => supportedFeatureLevel);
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
@@ -131,19 +166,26 @@ export class LeaderState implements DispatchHost {
     return this.log.fold;
   }
 
-  /** The latest date that has certainly passed. Messages expire and come due by it, while `now` dates them. */
+  /**
+   * The latest date that has certainly passed. Messages expire and come due by it, while `now`
+   * dates them.
+   */
   get earliest(): number {
     return Math.max(0, this.now - this.doubtMs);
   }
 
-  /** The date from which a pause that begins now is counted in the log. A later one would make the next leader wait. */
+  /**
+   * The date from which a pause that begins now is counted in the log. A later one would make the
+   * next leader wait.
+   */
   get pauseStart(): number {
     return this.earliest || this.now;
   }
 
   /**
-   * The time to add to the end of a lease or a retry pause that an earlier leader has logged. An unconfirmed clock cannot
-   * tell how much of it is left, so it continues from the last date that has certainly passed, or that the log shows.
+   * The time to add to the end of a lease or a retry pause that an earlier leader has logged. An
+   * unconfirmed clock cannot tell how much of it is left, so it continues from the last date that
+   * has certainly passed, or that the log shows.
    */
   get inheritedShiftMs(): number {
     return this.now - Math.max(this.earliest, this.log.writtenAt || this.now);
@@ -172,8 +214,12 @@ export class LeaderState implements DispatchHost {
 
   granted(waiter: Waiter, grants: readonly Grant[]): void {
     this.waiterDeadlines.remove(waiter, waiter.deadline);
-    for (const { lease } of grants) this.leaseDeadlines.add(lease, lease.deadline);
-    if (grants.length > 0) this.#timeGrants(waiter, grants);
+    for (const { lease } of grants) {
+      this.leaseDeadlines.add(lease, lease.deadline);
+    }
+    if (grants.length > 0) {
+      this.#timeGrants(waiter, grants);
+    }
     this.reply(waiter.id, { type: 'received', grants });
   }
 
@@ -182,8 +228,12 @@ export class LeaderState implements DispatchHost {
     const timings = this.timings.leased(group.id, waiter, ready, this.now);
     for (const { lease, message, publishedAt, revivedAt } of grants) {
       // A message does not say when a retry, a redrive or a seek made it ready again.
-      if (lease.attempt > 1 || (lease.isReturned && (revivedAt || !message.dueAt))) continue;
-      timings.started(this.now - Math.max(publishedAt, message.dueAt ?? 0, group.definition.createdAt));
+      if (lease.attempt > 1 || (lease.isReturned && (revivedAt || !message.dueAt))) {
+        continue;
+      }
+      timings.started(
+        this.now - Math.max(publishedAt, message.dueAt ?? 0, group.definition.createdAt),
+      );
     }
   }
 
@@ -199,22 +249,37 @@ export class LeaderState implements DispatchHost {
   /** Appends the entry that expires the messages, and returns its offset. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): number {
     const { group } = dispatcher;
-    if (group.definition.deadOnExpiry) this.evictDeadLetters(group, messages.length, '');
+    if (group.definition.deadOnExpiry) {
+      this.evictDeadLetters(group, messages.length, '');
+    }
     return this.endUnleased(dispatcher, messages, expiredEntry(group, messages));
   }
 
-  /** Appends an entry that expires, drops or postpones unleased messages. After a rollback they are deliverable again. */
-  endUnleased(dispatcher: GroupDispatcher, messages: readonly EndingMessage[], entry: IEntry): number {
-    for (const { offset } of messages) dispatcher.ending.add(offset);
+  /**
+   * Appends an entry that expires, drops or postpones unleased messages. After a rollback they are
+   * deliverable again.
+   */
+  endUnleased(
+    dispatcher: GroupDispatcher,
+    messages: readonly EndingMessage[],
+    entry: IEntry,
+  ): number {
+    for (const { offset } of messages) {
+      dispatcher.ending.add(offset);
+    }
     const offset = this.append(entry);
     this.pending.add(
       offset,
       () => {
-        for (const message of messages) dispatcher.ending.delete(message.offset);
+        for (const message of messages) {
+          dispatcher.ending.delete(message.offset);
+        }
         this.wake.add(dispatcher);
       },
       () => {
-        for (const message of messages) dispatcher.undoEnding(message);
+        for (const message of messages) {
+          dispatcher.undoEnding(message);
+        }
         this.wake.add(dispatcher);
         this.checkHeadAt(dispatcher.group, this.now);
       },
@@ -223,37 +288,56 @@ export class LeaderState implements DispatchHost {
   }
 
   /**
-   * Drops an unleased message whose unique id has a later holder, so that a stale job does not delay its replacement.
-   * A replacement with a `maxDelayMs` leaves the message its first attempt.
+   * Drops an unleased message whose unique id has a later holder, so that a stale job does not
+   * delay its replacement. A replacement with a `maxDelayMs` leaves the message its first attempt.
    */
   dropIfReplaced(dispatcher: GroupDispatcher, offset: number): void {
     const { group } = dispatcher;
     const successor = group.uniqueIds?.successorOf(offset);
     // An uncommitted entry may be ending the successor. Then no job would be left.
-    if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) return;
-    if (this.longestWaits.has(successor) && !this.hasFailed(group, offset)) return;
+    if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) {
+      return;
+    }
+    if (this.longestWaits.has(successor) && !this.hasFailed(group, offset)) {
+      return;
+    }
     if (!this.#mayDrop(group.id)) {
       this.postponeDrop(group.id, offset);
       return;
     }
-    const messages = [{ ...group.uniqueIds!.get(offset)!, isReturned: !group.isWaitingInOrder(offset) }];
-    this.endUnleased(dispatcher, messages, settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, ''));
+    const messages = [
+      { ...group.uniqueIds!.get(offset)!, isReturned: !group.isWaitingInOrder(offset) },
+    ];
+    this.endUnleased(
+      dispatcher,
+      messages,
+      settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, ''),
+    );
   }
 
   /** Notes a replaced job for the next call of `dropPostponed`. */
   postponeDrop(group: number, offset: number): void {
-    this.#postponedDrops.set(group, (this.#postponedDrops.get(group) ?? new Set<number>()).add(offset));
+    this.#postponedDrops.set(
+      group,
+      (this.#postponedDrops.get(group) ?? new Set<number>()).add(offset),
+    );
   }
 
   /** Drops the noted jobs of all groups that are no longer blocked. */
   dropPostponed(): void {
     for (const [id, offsets] of this.#postponedDrops) {
-      if (!this.#mayDrop(id)) continue;
+      if (!this.#mayDrop(id)) {
+        continue;
+      }
       this.#postponedDrops.delete(id);
       const group = this.fold.groups.get(id);
-      if (group === undefined) continue;
+      if (group === undefined) {
+        continue;
+      }
       const dispatcher = this.dispatcherOf(group);
-      for (const offset of offsets) this.dropIfReplaced(dispatcher, offset);
+      for (const offset of offsets) {
+        this.dropIfReplaced(dispatcher, offset);
+      }
       this.dropIfIdle(dispatcher);
     }
   }
@@ -264,23 +348,38 @@ export class LeaderState implements DispatchHost {
 
   /** Whether a committed message has had a failed attempt, or a temporary nack. */
   hasFailed(group: DeliveryGroup, offset: number): boolean {
-    return Boolean(group.attemptsOfLive(offset)) || this.lastEnds.isPostponed({ group: group.id, offset });
+    return (
+      Boolean(group.attemptsOfLive(offset)) ||
+      this.lastEnds.isPostponed({ group: group.id, offset })
+    );
   }
 
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void {
-    const entry = { settled: { group: dispatcher.group.id, outcome: Outcome.DROPPED_DELETED, exceptions: [offset] } };
+    const entry = {
+      settled: {
+        group: dispatcher.group.id,
+        outcome: Outcome.DROPPED_DELETED,
+        exceptions: [offset],
+      },
+    };
     this.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
   }
 
   headChecked(dispatcher: GroupDispatcher, deadline: number): void {
     const { group } = dispatcher;
-    if (Number.isFinite(deadline)) this.checkHeadAt(group, deadline);
-    if (dispatcher.isUnused && !dispatcher.held) this.#drop(dispatcher);
+    if (Number.isFinite(deadline)) {
+      this.checkHeadAt(group, deadline);
+    }
+    if (dispatcher.isUnused && !dispatcher.held) {
+      this.#drop(dispatcher);
+    }
   }
 
   /** Schedules an expiry check of the oldest messages of a group, if it has a time to live. */
   checkHeadAt({ id, definition }: DeliveryGroup, at: number): void {
-    if (definition.ttlMs === 0) return;
+    if (definition.ttlMs === 0) {
+      return;
+    }
     this.headChecks.set(id, Math.min(at, this.headChecks.get(id) ?? at));
     this.sweepBy(at);
   }
@@ -293,26 +392,36 @@ export class LeaderState implements DispatchHost {
   evictDeadLetters(group: DeliveryGroup, count: number, by: string): void {
     const excess = Math.min(group.dead.count, group.dead.count + count - this.#deadMax);
     const dispatcher = this.dispatcherOf(group);
-    if (excess <= 0 || dispatcher.held) return;
+    if (excess <= 0 || dispatcher.held) {
+      return;
+    }
     const oldest = Array.from({ length: excess }, (_, index) => ({
       ...group.dead.at(index),
       from: 0,
       isReturned: true,
     }));
-    this.hold(dispatcher, this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by)));
+    this.hold(
+      dispatcher,
+      this.append(settledEntry(group.id, Outcome.DROPPED_OVERFLOW, oldest, by)),
+    );
   }
 
-  /** Timestamps an entry, appends it to the log and returns its offset. `stream` is a message's queue or topic id. */
+  /**
+   * Timestamps an entry, appends it to the log and returns its offset. `stream` is a message's
+   * queue or topic id.
+   */
   append(entry: IEntry, stream = 0): number {
     entry.timestamp = this.now;
     const offset = this.log.append(entry, stream);
-    if (!this.limited.isEmpty) this.limited.appended(offset, entry);
+    if (!this.limited.isEmpty) {
+      this.limited.appended(offset, entry);
+    }
     return offset;
   }
 
   /**
-   * Appends an entry whose timestamp tells the fold to drop everything that has expired by then. Under an unconfirmed
-   * clock the entry gets no timestamp, so the fold drops nothing.
+   * Appends an entry whose timestamp tells the fold to drop everything that has expired by then.
+   * Under an unconfirmed clock the entry gets no timestamp, so the fold drops nothing.
    */
   appendSweep(entry: IEntry): number {
     return this.doubtMs === 0 ? this.append(entry) : this.log.append(entry, 0);
@@ -322,7 +431,10 @@ export class LeaderState implements DispatchHost {
     return this.removing.has(id) ? undefined : this.fold.groups.get(id);
   }
 
-  /** Whether the queue is closed to new messages before its deletion, even if that is not committed yet. */
+  /**
+   * Whether the queue is closed to new messages before its deletion, even if that is not committed
+   * yet.
+   */
   isSealed(id: number): boolean {
     return this.sealing.has(id) || this.fold.groups.get(id)?.seal !== undefined;
   }
@@ -337,25 +449,35 @@ export class LeaderState implements DispatchHost {
   }
 
   dropIfIdle(dispatcher: GroupDispatcher): void {
-    if (dispatcher.isIdle && !dispatcher.held) this.#drop(dispatcher);
+    if (dispatcher.isIdle && !dispatcher.held) {
+      this.#drop(dispatcher);
+    }
   }
 
   #drop(dispatcher: GroupDispatcher): void {
     const { id } = dispatcher.group;
-    if (this.dispatchers.get(id) === dispatcher) this.dispatchers.delete(id);
+    if (this.dispatchers.get(id) === dispatcher) {
+      this.dispatchers.delete(id);
+    }
   }
 
   answerWhenCommitted(id: number, offset: number, count: () => number): void {
     this.afterCommit(id, offset, () => this.done(id, count()));
   }
 
-  /** Runs `next` once the log entry at `offset` is committed. Refuses request `id` if the wait is aborted. */
+  /**
+   * Runs `next` once the log entry at `offset` is committed. Refuses request `id` if the wait is
+   * aborted.
+   */
   afterCommit(id: number, offset: number, next: () => void): void {
     this.pending.add(offset, next, (code) => this.refuse(id, code));
   }
 
   refuse(id: number, refused: ErrorCode, detail?: string): void {
-    this.reply(id, detail === undefined ? { type: 'refused', refused } : { type: 'refused', refused, detail });
+    this.reply(
+      id,
+      detail === undefined ? { type: 'refused', refused } : { type: 'refused', refused, detail },
+    );
   }
 
   reply(id: number, value: ReplyValue): void {
@@ -371,7 +493,10 @@ export class LeaderState implements DispatchHost {
     this.#effects.push(effect);
   }
 
-  /** Charges `count` messages to the budget of background work until the entry at `offset` commits or rolls back. */
+  /**
+   * Charges `count` messages to the budget of background work until the entry at `offset` commits
+   * or rolls back.
+   */
   spendBudget(count: number, offset: number): void {
     this.sliceBudget -= count;
     this.pending.add(offset, () => {
@@ -379,18 +504,29 @@ export class LeaderState implements DispatchHost {
     });
   }
 
-  /** The first retained offset of each topic, counting uncommitted trims. Earlier rows may be deleted at any time. */
+  /**
+   * The first retained offset of each topic, counting uncommitted trims. Earlier rows may be
+   * deleted at any time.
+   */
   retentionStarts(): ReadonlyMap<number, number> {
     const starts = new Map<number, number>();
-    for (const { id, trimmed } of this.fold.topics.values()) if (!this.removing.has(id)) starts.set(id, trimmed);
+    for (const { id, trimmed } of this.fold.topics.values()) {
+      if (!this.removing.has(id)) {
+        starts.set(id, trimmed);
+      }
+    }
     for (const { entry } of this.log.suffix()) {
       const { topic, below } = entry.topicTrimmed ?? {};
-      if (topic && starts.has(topic)) starts.set(topic, below ?? 0);
+      if (topic && starts.has(topic)) {
+        starts.set(topic, below ?? 0);
+      }
     }
     return starts;
   }
 
-  /** Blocks deliveries and operations on a group until the entry at `offset` commits or rolls back. */
+  /**
+   * Blocks deliveries and operations on a group until the entry at `offset` commits or rolls back.
+   */
   hold(dispatcher: GroupDispatcher, offset: number): void {
     dispatcher.held = true;
     this.pending.add(offset, () => {
@@ -400,7 +536,10 @@ export class LeaderState implements DispatchHost {
     });
   }
 
-  /** Revokes the leases when the log entry of `action`, such as a purge, commits. A rollback keeps them. */
+  /**
+   * Revokes the leases when the log entry of `action`, such as a purge, commits. A rollback keeps
+   * them.
+   */
   endLeasesWith(leases: Iterable<Lease>, action: string, entryOffset: number): void {
     const ended = [...leases].filter((lease) => lease.settling === undefined);
     for (const lease of ended) {
@@ -422,7 +561,9 @@ export class LeaderState implements DispatchHost {
   #removeLeases(leases: readonly Lease[]): void {
     for (const lease of leases) {
       const dispatcher = this.dispatchers.get(lease.group);
-      if (dispatcher?.leases.get(lease.offset) !== lease) continue;
+      if (dispatcher?.leases.get(lease.offset) !== lease) {
+        continue;
+      }
       dispatcher.leases.delete(lease.offset);
       this.dropIfReplaced(dispatcher, lease.offset);
       this.wake.add(dispatcher);
@@ -440,7 +581,9 @@ export class LeaderState implements DispatchHost {
     const effects = this.#effects;
     this.#effects = [];
     const batch = this.log.takeBatch();
-    if (batch !== undefined) effects.unshift({ type: 'append', batch });
+    if (batch !== undefined) {
+      effects.unshift({ type: 'append', batch });
+    }
     return effects;
   }
 }

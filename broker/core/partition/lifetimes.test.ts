@@ -93,7 +93,9 @@ test('the time of a dead letter begins anew with each death', () => {
 
 test('dead letters stay without deadTtlMs and while they move, and then go in batches', () => {
   const leader = new OneQueueLeader({ deadMax: 100, sliceMax: 7 });
-  for (let i = 0; i < 10; i++) leader.reject(leader.lease(5));
+  for (let i = 0; i < 10; i++) {
+    leader.reject(leader.lease(5));
+  }
   leader.pass(400 * day);
   leader.define({ deadTtlMs: 1_000, deadTo: 'other' });
   leader.pass(day);

@@ -7,19 +7,30 @@ const uniqueQueue = () => new OneQueueLeader({ dedupUntil: 'end', leaseMs: 600_0
 
 /** Sends a job that waits for 10 s, and for 25 s at most. Returns its offset. */
 function debounce(leader: OneQueueLeader, dedupId = 'a'): number {
-  const answer = leader.send({ dedupId, replace: 'own', dueAt: leader.now + 10_000, maxDelayMs: 25_000 });
+  const answer = leader.send({
+    dedupId,
+    replace: 'own',
+    dueAt: leader.now + 10_000,
+    maxDelayMs: 25_000,
+  });
   return Object(answer).outcomes[0].offset;
 }
 
 /** Sends the job once a second, and acks it when it is due. Returns the seconds at which it ran. */
-function runsDuring(leader: OneQueueLeader, seconds: number, mishap = (_second: number) => {}): number[] {
+function runsDuring(
+  leader: OneQueueLeader,
+  seconds: number,
+  mishap = (_second: number) => {},
+): number[] {
   const runs: number[] = [];
   for (let second = 1; second <= seconds; second++) {
     const newest = debounce(leader);
     mishap(second);
     leader.pass(1_000);
     const grants = leader.receive(9);
-    if (grants.length === 0) continue;
+    if (grants.length === 0) {
+      continue;
+    }
     assert.equal(offsetsOf(grants), [newest]);
     leader.settle(grants, { kind: 'ack' });
     runs.push(second);

@@ -4,15 +4,18 @@ import { type DefinitionIdentity, shareOwner } from '../groups/group-definition.
 import type { GroupFold } from '../groups/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';
 
-/** The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog knows who pays for it. */
+/**
+ * The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog
+ * knows who pays for it.
+ */
 export type Payer = string | number;
 
 export const payerKey = ({ owner, id }: Pick<DefinitionIdentity, 'id' | 'owner'>): Payer =>
   owner === shareOwner ? id : owner || id;
 
 /**
- * The publisher who pays for a message in place of its topic's payer. The built-in topic may have no owner, and only its
- * retained messages outlast its retention.
+ * The publisher who pays for a message in place of its topic's payer. The built-in topic may have
+ * no owner, and only its retained messages outlast its retention.
  */
 export function payingPublisher(
   { name, owner }: DefinitionIdentity,
@@ -21,11 +24,24 @@ export function payingPublisher(
   return retain && owner === '' && name === reservedTopic ? (publishedBy ?? undefined) : undefined;
 }
 
-/** Refuses a message for a queue or topic whose owner's quota is full. Clearing a retained message is allowed. */
-export function refuseOverQuota(full: OverQuota, fold: GroupFold, message: IMessage): Refused | undefined {
-  if (full.size === 0) return undefined;
+/**
+ * Refuses a message for a queue or topic whose owner's quota is full. Clearing a retained message
+ * is allowed.
+ */
+export function refuseOverQuota(
+  full: OverQuota,
+  fold: GroupFold,
+  message: IMessage,
+): Refused | undefined {
+  if (full.size === 0) {
+    return undefined;
+  }
   const id = message.stream ?? 0;
   const target = fold.groups.get(id) ?? fold.topics.get(id);
-  if (message.retain && !message.payload?.length && fold.retained.get(id, message.address ?? '')) return undefined;
-  return target && full.get(payingPublisher(target.definition, message) ?? payerKey(target.definition));
+  if (message.retain && !message.payload?.length && fold.retained.get(id, message.address ?? '')) {
+    return undefined;
+  }
+  return (
+    target && full.get(payingPublisher(target.definition, message) ?? payerKey(target.definition))
+  );
 }

@@ -17,7 +17,9 @@ function outcomesOf(value: ReturnType<OneQueueLeader['send']> | undefined): (num
 const live = ({ group }: OneQueueLeader) => group.live;
 const dropped = ({ group }: OneQueueLeader) => group.dropped[0];
 const drops = ({ log }: OneQueueLeader) =>
-  log.filter(({ settled }) => settled?.outcome === Outcome.DROPPED_OVERFLOW).map(({ settled }) => settled!);
+  log
+    .filter(({ settled }) => settled?.outcome === Outcome.DROPPED_OVERFLOW)
+    .map(({ settled }) => settled!);
 
 test('a full queue refuses each further message until it has space again', () => {
   const leader = new OneQueueLeader({ maxLength: 3 });
@@ -81,7 +83,10 @@ test('leased messages and the newest message are never dropped', () => {
   const [, newest] = outcomesOf(leader.send({}, {}));
   assert.equal([live(leader), dropped(leader)], [4, 1]);
   assert.equal(offsetsOf(leader.receive(9)), [newest]);
-  assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: some(3).map(() => ({ outcome: 'acked' })) });
+  assert.equal(leader.settle(leased, ack), {
+    type: 'settled',
+    outcomes: some(3).map(() => ({ outcome: 'acked' })),
+  });
 });
 
 test('a message that is released while the queue is over its limit is dropped first', () => {
@@ -97,7 +102,9 @@ test('a message that is released while the queue is over its limit is dropped fi
 
 test('messages are dropped in offset order, returned or not, and scheduled ones last', () => {
   const leader = new OneQueueLeader({ maxLength: 4, dropOldest: true });
-  const [scheduled, second, third] = outcomesOf(leader.send({ dueAt: leader.now + 60_000 }, {}, {}, {})).map(Number);
+  const [scheduled, second, third] = outcomesOf(
+    leader.send({ dueAt: leader.now + 60_000 }, {}, {}, {}),
+  ).map(Number);
   leader.settle(leader.receive(2).slice(1), nack);
   leader.settle(leader.receive(0), nack);
   leader.restart();
@@ -137,7 +144,10 @@ test('a lowered limit drops messages at once with drop-oldest, and refuses new o
   leader.define({ maxLength: 10, dropOldest: true });
   assert.equal([live(leader), dropped(leader)], [10, 2_990]);
   leader.define({});
-  assert.is(outcomesOf(leader.send(...some(30))).filter((one) => typeof one === 'number').length, 30);
+  assert.is(
+    outcomesOf(leader.send(...some(30))).filter((one) => typeof one === 'number').length,
+    30,
+  );
 });
 
 test('maxBytes drops as many messages as needed, and the counts survive a restart', () => {

@@ -14,19 +14,25 @@ const readMax = 500;
 /** The most messages dropped at a time from groups that exceed their size limits. */
 const sliceMax = 10_000;
 
-/** The backlog that a `$share` group with a connected member may have at a full quota, so that delivery goes on. */
+/**
+ * The backlog that a `$share` group with a connected member may have at a full quota, so that
+ * delivery goes on.
+ */
 const passingBytes = 1024 * 1024;
 
 interface Reading {
   readonly limited: LimitedGroup;
-  /** The offset up to which a full queue's backlog was cached when this read began. Used to detect a stale read. */
+  /**
+   * The offset up to which a full queue's backlog was cached when this read began. Used to detect a
+   * stale read.
+   */
   readonly after: number | undefined;
   readonly what: { readonly scanEnd: number } | readonly Candidate[];
 }
 
 /**
- * Keeps drop-oldest groups within their size limits. A publish and the drops that it causes are stored together. If the
- * oldest messages must be read first, the publish waits.
+ * Keeps drop-oldest groups within their size limits. A publish and the drops that it causes are
+ * stored together. If the oldest messages must be read first, the publish waits.
  */
 export class Overflow extends PartitionPart {
   readonly #readings = new Map<number, Reading>();
@@ -36,7 +42,10 @@ export class Overflow extends PartitionPart {
     this.enforce();
   }
 
-  /** Stops the growth of the `$share` groups whose makers' quotas are full. Only these groups pay under their id. */
+  /**
+   * Stops the growth of the `$share` groups whose makers' quotas are full. Only these groups pay
+   * under their id.
+   */
   applyQuotas(full: OverQuota): void {
     for (const limited of this.leader.limited.values()) {
       const dispatcher = this.leader.dispatchers.get(limited.group.id);
@@ -45,43 +54,68 @@ export class Overflow extends PartitionPart {
     }
   }
 
-  /** Whether the old messages that this publish would push out of full queues are loaded. If not, starts the read. */
+  /**
+   * Whether the old messages that this publish would push out of full queues are loaded. If not,
+   * starts the read.
+   */
   isReadyFor(messages: readonly PublishMessage[]): boolean {
     let isReady = true;
     for (const [limited, more] of this.#amounts(messages)) {
       const over = limited.overBy(more);
-      if (over === undefined) continue;
-      const wanted = { count: Math.min(over.count, more.count), bytes: Math.min(over.bytes, more.bytes) };
-      if (!limited.oldest.knows(wanted, this.#isFreeIn(limited)) && this.#read(limited)) isReady = false;
+      if (over === undefined) {
+        continue;
+      }
+      const wanted = {
+        count: Math.min(over.count, more.count),
+        bytes: Math.min(over.bytes, more.bytes),
+      };
+      if (!limited.oldest.knows(wanted, this.#isFreeIn(limited)) && this.#read(limited)) {
+        isReady = false;
+      }
     }
     return isReady;
   }
 
-  /** Drops the oldest messages of overfull groups. A large excess goes in batches, one per commit. */
+  /**
+   * Drops the oldest messages of overfull groups. A large excess goes in batches, one per commit.
+   */
   enforce(): void {
     const { due } = this.leader.limited;
     let room = sliceMax;
     for (const limited of due) {
-      if (room === 0) return;
+      if (room === 0) {
+        return;
+      }
       due.delete(limited);
-      if (!this.leader.removing.has(limited.group.id)) room -= this.#dropOldest(limited, room);
+      if (!this.leader.removing.has(limited.group.id)) {
+        room -= this.#dropOldest(limited, room);
+      }
     }
   }
 
   scanned({ group, run }: InputOf<'scanned'>): void {
     const reading = this.#endReading(group);
-    if (reading === undefined || !('scanEnd' in reading.what)) return;
+    if (reading === undefined || !('scanEnd' in reading.what)) {
+      return;
+    }
     const { limited, what } = reading;
-    if (run === undefined) limited.oldest.found([], Math.max(limited.oldest.unreadFrom ?? 0, what.scanEnd));
-    else if (this.#readRows(limited, run)) return;
+    if (run === undefined) {
+      limited.oldest.found([], Math.max(limited.oldest.unreadFrom ?? 0, what.scanEnd));
+    } else if (this.#readRows(limited, run)) {
+      return;
+    }
     this.leader.limited.due.add(limited);
   }
 
   rowsRead({ group, rows }: InputOf<'rowsRead'>): void {
     const reading = this.#endReading(group);
-    if (reading === undefined || 'scanEnd' in reading.what) return;
+    if (reading === undefined || 'scanEnd' in reading.what) {
+      return;
+    }
     const { limited, what: candidates } = reading;
-    const sizes = new Map(rows.map(({ offset, bytes }) => [offset, messageSize(Entry.decode(bytes).message ?? {})]));
+    const sizes = new Map(
+      rows.map(({ offset, bytes }) => [offset, messageSize(Entry.decode(bytes).message ?? {})]),
+    );
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
     const isFree = this.#isFreeIn(limited);
     const found: EndingMessage[] = [];
@@ -94,7 +128,9 @@ export class Overflow extends PartitionPart {
       }
       // A message without a row has ended. A leased one is reported when it returns.
       const isWaiting = limited.group.isWaitingInOrder(offset) && isFree(offset);
-      if (size !== undefined && isWaiting) found.push({ offset, from, size, isReturned: false });
+      if (size !== undefined && isWaiting) {
+        found.push({ offset, from, size, isReturned: false });
+      }
     }
     limited.oldest.found(found, until);
     this.leader.limited.due.add(limited);
@@ -105,7 +141,9 @@ export class Overflow extends PartitionPart {
     const amounts = new Map<LimitedGroup, Amount>();
     for (const { message } of messages) {
       for (const limited of this.leader.limited.reachedBy(message)) {
-        if (!limited.dropsOldest || this.leader.removing.has(limited.group.id)) continue;
+        if (!limited.dropsOldest || this.leader.removing.has(limited.group.id)) {
+          continue;
+        }
         const { count, bytes } = amounts.get(limited) ?? { count: 0, bytes: 0 };
         amounts.set(limited, { count: count + 1, bytes: bytes + messageSize(message) });
       }
@@ -115,7 +153,9 @@ export class Overflow extends PartitionPart {
 
   /** Drops up to `max` of the oldest messages of an overfull group, and returns how many. */
   #dropOldest(limited: LimitedGroup, max: number): number {
-    if (!limited.dropsOldest || !limited.isOver) return 0;
+    if (!limited.dropsOldest || !limited.isOver) {
+      return 0;
+    }
     const dispatcher = this.leader.dispatcherOf(limited.group);
     const messages = limited.takeExcess(max, this.#isFreeIn(limited));
     // Appending marks the group as due again if it is still over its limit.
@@ -125,15 +165,22 @@ export class Overflow extends PartitionPart {
         messages,
         settledEntry(limited.group.id, Outcome.DROPPED_OVERFLOW, messages, ''),
       );
-    } else if (limited.oldest.unreadFrom !== undefined) this.#read(limited);
+    } else if (limited.oldest.unreadFrom !== undefined) {
+      this.#read(limited);
+    }
     this.leader.dropIfIdle(dispatcher);
     return messages.length;
   }
 
-  /** Starts loading the next oldest messages, to drop them on overflow. Returns false if all are loaded already. */
+  /**
+   * Starts loading the next oldest messages, to drop them on overflow. Returns false if all are
+   * loaded already.
+   */
   #read(limited: LimitedGroup): boolean {
     const { group, oldest } = limited;
-    if (!oldest.isReadable) return true;
+    if (!oldest.isReadable) {
+      return true;
+    }
     while (!this.#readings.has(group.id)) {
       const after = Math.max(oldest.unreadFrom ?? 0, group.cursor);
       const from = group.settled.endOfIntervalAt(after) ?? after;
@@ -147,17 +194,27 @@ export class Overflow extends PartitionPart {
         const scanEnd = this.leader.fold.matches.storedUntil(group.id);
         this.#readings.set(group.id, { limited, after: oldest.unreadFrom, what: { scanEnd } });
         this.leader.scan(group.id, from, readMax, 'overflow');
-      } else this.#readRows(limited, run);
+      } else {
+        this.#readRows(limited, run);
+      }
     }
     return true;
   }
 
-  /** Requests the log entries of the messages at these offsets that are still unacked. False if there are none. */
+  /**
+   * Requests the log entries of the messages at these offsets that are still unacked. False if
+   * there are none.
+   */
   #readRows(limited: LimitedGroup, { from, offsets }: MatchRun): boolean {
     const { group, oldest } = limited;
-    const candidates = offsets.map((offset, i) => ({ offset, from: i === 0 ? from : offsets[i - 1]! + 1 }));
+    const candidates = offsets.map((offset, i) => ({
+      offset,
+      from: i === 0 ? from : offsets[i - 1]! + 1,
+    }));
     // This includes leased messages, which may be released during the read.
-    const waiting = candidates.filter(({ offset }) => group.isWaitingInOrder(offset) && !oldest.hasPriority(offset));
+    const waiting = candidates.filter(
+      ({ offset }) => group.isWaitingInOrder(offset) && !oldest.hasPriority(offset),
+    );
     if (waiting.length === 0) {
       oldest.found([], offsets.at(-1)! + 1);
       return false;
@@ -168,14 +225,24 @@ export class Overflow extends PartitionPart {
     return true;
   }
 
-  /** Takes the finished read of a full queue's oldest messages. Undefined if a purge or a rebuild made it obsolete. */
+  /**
+   * Takes the finished read of a full queue's oldest messages. Undefined if a purge or a rebuild
+   * made it obsolete.
+   */
   #endReading(id: number): Reading | undefined {
     const reading = this.#readings.get(id);
     this.#readings.delete(id);
     const current = this.leader.limited.get(id);
-    if (reading !== undefined && reading.limited === current && reading.after === current.oldest.unreadFrom)
+    if (
+      reading !== undefined &&
+      reading.limited === current &&
+      reading.after === current.oldest.unreadFrom
+    ) {
       return reading;
-    if (current) this.leader.limited.due.add(current);
+    }
+    if (current) {
+      this.leader.limited.due.add(current);
+    }
     return undefined;
   }
 
@@ -192,11 +259,18 @@ export function limitRefusal(limited: LimitedGroup, message: IMessage): Refused 
   const more = { count: 1 - replaced.count, bytes: size - replaced.bytes };
   const { maxLength, maxBytes } = limited.group.definition;
   if (maxBytes > 0 && size > maxBytes) {
-    return { refused: 'payload_too_large', detail: `It has ${size} bytes; the queue may hold ${maxBytes} (maxBytes).` };
+    return {
+      refused: 'payload_too_large',
+      detail: `It has ${size} bytes; the queue may hold ${maxBytes} (maxBytes).`,
+    };
   }
   // A correction is refused instead of dropping another message.
-  const over = limited.dropsOldest && !message.replaces?.isCorrected ? undefined : limited.overBy(more);
-  if (over === undefined) return undefined;
-  const detail = over.count > 0 ? `${maxLength} messages (maxLength).` : `${maxBytes} bytes (maxBytes).`;
+  const over =
+    limited.dropsOldest && !message.replaces?.isCorrected ? undefined : limited.overBy(more);
+  if (over === undefined) {
+    return undefined;
+  }
+  const detail =
+    over.count > 0 ? `${maxLength} messages (maxLength).` : `${maxBytes} bytes (maxBytes).`;
   return { refused: 'queue_full', detail: `It may hold ${detail}` };
 }

@@ -10,30 +10,49 @@ import type { AppendedEntries } from '../log/partition-log.ts';
 import type { SentMessage } from '../mqtt/inbox.ts';
 import type { RunPlan } from '../schedules/plan-run.ts';
 
-/** The users and automatic topics whose quota of bytes is full, each with the refusal for a new message. */
+/**
+ * The users and automatic topics whose quota of bytes is full, each with the refusal for a new
+ * message.
+ */
 export type OverQuota = ReadonlyMap<string | number, Refused>;
 
 export interface Producer {
   readonly id: string;
   /**
-   * Whether the producer id is a single request's Idempotency-Key, scoped to its user, instead of a lasting producer.
+   * Whether the producer id is a single request's Idempotency-Key, scoped to its user, instead of a
+   * lasting producer.
    */
   readonly oneShot: boolean;
-  /** The request's crc32, which tells a retry from a reused Idempotency-Key. 0 for ordinary producers. */
+  /**
+   * The request's crc32, which tells a retry from a reused Idempotency-Key. 0 for ordinary
+   * producers.
+   */
   readonly fingerprint: number;
-  /** The producer has final answers for all lower sequence numbers in this partition. Absent: it has one open request. */
+  /**
+   * The producer has final answers for all lower sequence numbers in this partition. Absent: it has
+   * one open request.
+   */
   readonly decidedBelow?: number;
 }
 
-/** A message to publish to a queue or topic, with its producer's sequence number, if any, to detect retries. */
+/**
+ * A message to publish to a queue or topic, with its producer's sequence number, if any, to detect
+ * retries.
+ */
 export interface PublishMessage {
   readonly message: IMessage;
   readonly sequence: number;
   /** The time to live, counted from the append. */
   readonly ttlMs?: number | undefined;
-  /** The message replaces the waiting one with its dedup id: only one of the same user, or that of any user. */
+  /**
+   * The message replaces the waiting one with its dedup id: only one of the same user, or that of
+   * any user.
+   */
   readonly replace?: 'own' | 'any';
-  /** The first offset that `replace: 'own'` may match. Earlier messages are older than the user's account. */
+  /**
+   * The first offset that `replace: 'own'` may match. Earlier messages are older than the user's
+   * account.
+   */
   readonly ownFrom?: number;
   /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number;
@@ -55,8 +74,16 @@ export interface MessageResult {
 
 export type SettleAction =
   | { readonly kind: 'ack'; readonly result?: MessageResult }
-  /** Requeues a message. A `temporary` nack counts no delivery attempt, and its retry delay grows each time. */
-  | { readonly kind: 'nack'; readonly delayMs: number; readonly error: string; readonly temporary?: true }
+  /**
+   * Requeues a message. A `temporary` nack counts no delivery attempt, and its retry delay grows
+   * each time.
+   */
+  | {
+      readonly kind: 'nack';
+      readonly delayMs: number;
+      readonly error: string;
+      readonly temporary?: true;
+    }
   | { readonly kind: 'reject'; readonly reason: string }
   /** Extends a lease, unless `leaseMs` is 0. `progress` is JSON. */
   | { readonly kind: 'extend'; readonly leaseMs: number; readonly progress?: string }
@@ -89,7 +116,10 @@ export type SettleOutcome =
   | { readonly outcome: 'extended'; readonly leaseUntil: number }
   | Refused;
 
-/** One MQTT connection's progress in QoS 1 and 2 handshakes, for a partition to log. log.proto explains the fields. */
+/**
+ * One MQTT connection's progress in QoS 1 and 2 handshakes, for a partition to log. log.proto
+ * explains the fields.
+ */
 export interface InboxChange extends Record<'acked' | 'completed' | 'released', number[]> {
   readonly session: number;
   readonly epoch: number;
@@ -98,7 +128,10 @@ export interface InboxChange extends Record<'acked' | 'completed' | 'released', 
   readonly leaves: boolean;
 }
 
-/** The reply after an MQTT connection's acks and packet ids were logged. The first also lists in-flight packet ids. */
+/**
+ * The reply after an MQTT connection's acks and packet ids were logged. The first also lists
+ * in-flight packet ids.
+ */
 export interface ChangedInbox {
   /** Whether a newer connection has taken over the MQTT session. */
   readonly isFenced: boolean;
@@ -116,10 +149,15 @@ export interface CopiedLetter {
   readonly moved?: IMovedLetter | undefined;
 }
 
-/** A state in which a search can select messages for a change. `retrying` is a part of `scheduled`. */
+/**
+ * A state in which a search can select messages for a change. `retrying` is a part of `scheduled`.
+ */
 export type UnleasedState = 'ready' | 'scheduled' | 'retrying' | 'dead';
 
-/** A message with the facts that its deletion needs. `from` is the offset after the group's previous message. */
+/**
+ * A message with the facts that its deletion needs. `from` is the offset after the group's previous
+ * message.
+ */
 export type Located = Readonly<Record<'offset' | 'from' | 'size', number>>;
 
 /** The component that requested a read, and gets its result. */
@@ -130,73 +168,135 @@ type Variants<ByType, Common = unknown> = {
   [T in keyof ByType]: Readonly<{ type: T } & ByType[T] & Common>;
 }[keyof ByType];
 
-/** Inputs of a partition's leader that get a reply. The caller adds an `id`, which the reply repeats. */
+/**
+ * Inputs of a partition's leader that get a reply. The caller adds an `id`, which the reply
+ * repeats.
+ */
 interface Requests {
-  /** `follows` marks a later part of a large request. It is the last sequence number of the part before. */
-  publish: { messages: readonly PublishMessage[]; producer: Producer | undefined; follows?: number };
+  /**
+   * `follows` marks a later part of a large request. It is the last sequence number of the part
+   * before.
+   */
+  publish: {
+    messages: readonly PublishMessage[];
+    producer: Producer | undefined;
+    follows?: number;
+  };
   /** Another node sends `bytesMax` instead of a `room`. */
   receive: Omit<Waiter, 'id' | 'deadline'> & { waitMs: number; bytesMax?: number };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
-  /** Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
+  /**
+   * Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out
+   * (resume-leases.ts).
+   */
   settle: { group: number; items: readonly SettleItem[]; by: string; late?: boolean } & Pick<
     LeaseHolder,
     'ignoresMaxAttempts'
   >;
-  /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
+  /**
+   * Applies the next changes of the catalog, in catalog order. Only one such request may be open.
+   */
   applyDefinitions: DefinitionChanges;
-  /** Sends a schedule's message to the queue with id `stream`, or skips the run. Only the leader's node asks for it. */
+  /**
+   * Sends a schedule's message to the queue with id `stream`, or skips the run. Only the leader's
+   * node asks for it.
+   */
   runSchedule: { plan: RunPlan; stream: number };
   /** Drops a topic's messages. Waits while a subscription's backfill or seek reads the log. */
   purgeTopic: { topic: number; by: string };
-  /** Closes an empty queue to new messages until it is deleted, or changed after its version `definedAt`. */
+  /**
+   * Closes an empty queue to new messages until it is deleted, or changed after its version
+   * `definedAt`.
+   */
   seal: { group: number; definedAt: number };
-  /** Starts a planned leader change or a node's `stop`: grants and extends no more leases, and logs up to `max`. */
+  /**
+   * Starts a planned leader change or a node's `stop`: grants and extends no more leases, and logs
+   * up to `max`.
+   */
   handOver: { stop?: 'single' | 'member' | undefined; max?: number };
   changeInboxes: { changes: InboxChange[] };
-  /** Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names these sessions. */
+  /**
+   * Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names
+   * these sessions.
+   */
   pollInboxes: { from: number };
   purge: { group: number; scope: 'waiting' | 'dead' | 'all'; by: string };
-  redrive: { group: number; offsets: readonly number[] | undefined; by: string; keepsAttempts?: true };
+  redrive: {
+    group: number;
+    offsets: readonly number[] | undefined;
+    by: string;
+    keepsAttempts?: true;
+  };
   retry: { group: number; offsets: readonly number[] | undefined; delayed: boolean; by: string };
-  /** Sets a group's rule of postponement. `partitions` is the number of partitions that share the rate. */
-  postpone: { group: number; search: string; rate: string; partitions: number; forMs: number; by: string };
+  /**
+   * Sets a group's rule of postponement. `partitions` is the number of partitions that share the
+   * rate.
+   */
+  postpone: {
+    group: number;
+    search: string;
+    rate: string;
+    partitions: number;
+    forMs: number;
+    by: string;
+  };
   /** Ends a group's rule of postponement, and makes one batch of its postponed messages ready. */
   retryPostponed: { group: number; by: string };
   /** Deletes those of the messages that are in the state. */
   deleteMessages: { group: number; state: UnleasedState; messages: readonly Located[]; by: string };
-  /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
+  /**
+   * Moves a subscription to the first message that is at or after both the offset `from` and the
+   * date `time`.
+   */
   seek: { group: number; from: number; time: number; by: string };
   /**
-   * Deletes one message. `from` is the offset after the group's previous one, read from the index. With `ackedAttempt`
-   * it acks the message for a lease that has ended. `revivedAt` is from that lease's grant. Nodes of 0.3.0 omit it.
+   * Deletes one message. `from` is the offset after the group's previous one, read from the index.
+   * With `ackedAttempt` it acks the message for a lease that has ended. `revivedAt` is from that
+   * lease's grant. Nodes of 0.3.0 omit it.
    */
   deleteMessage: Record<'group' | 'offset' | 'from' | 'size', number> & {
     by: string;
     ackedAttempt?: number;
     revivedAt?: number;
   };
-  /** Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that attempt. */
+  /**
+   * Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that
+   * attempt.
+   */
   takeBack: { group: number; offset: number; attempt: number | undefined; by: string };
-  /** Drops the unfinished jobs with a unique id. With `ownFrom`, only waiting jobs that `by` sent from that offset on. */
+  /**
+   * Drops the unfinished jobs with a unique id. With `ownFrom`, only waiting jobs that `by` sent
+   * from that offset on.
+   */
   cancel: { group: number; dedupId: string; by: string; ownFrom: number | undefined };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
-  /** Records that the moved letters of the history were sent again, after a restore or a recovery. */
+  /**
+   * Records that the moved letters of the history were sent again, after a restore or a recovery.
+   */
   movedAgain: unknown;
 }
 
 /** Events that a partition's leader handles without a reply, such as commits and finished reads. */
 interface Notices {
-  /** Several publish requests in one step, so that they share a batch of the log. Each gets its own reply. */
-  publishAll: { requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[] };
+  /**
+   * Several publish requests in one step, so that they share a batch of the log. Each gets its own
+   * reply.
+   */
+  publishAll: {
+    requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[];
+  };
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
   endLeases: LeaseHolder & { hasOtherToken?: boolean };
   /** The requested message offsets of a group, read from its stored index. */
   scanned: { group: number; run: MatchRun | undefined; reader: Reader };
   /** The log entries that were requested by offset, read from the store. */
   rowsRead: { group: number; rows: readonly ReadRow[]; reader: Reader; tested?: RuleResult };
-  /** The log entries read for a backfill or seek: all stored ones from the requested offset up to `next`. */
+  /**
+   * The log entries read for a backfill or seek: all stored ones from the requested offset up to
+   * `next`.
+   */
   logRead: { group: number; rows: readonly ReadRow[]; next: number };
   /** All entries below `end` are committed. */
   committed: { end: number };
@@ -205,7 +305,10 @@ interface Notices {
   /** Whether enough replicas are in sync to commit new entries soon. */
   replicas: { areEnough: boolean };
   trim: { below: number };
-  /** Starts or stops reporting newly committed messages of one queue or subscription, or of all topics. */
+  /**
+   * Starts or stops reporting newly committed messages of one queue or subscription, or of all
+   * topics.
+   */
   watch: { what: number | 'addresses'; on: boolean };
   /** Reports the free disk space. */
   room: { freeBytes: number };
@@ -216,7 +319,10 @@ interface Notices {
 
 export type PartitionInput = Variants<Requests, { id: number }> | Variants<Notices> | ClockSet;
 
-/** The clock jumped by `byMs`. Dates in the log stay as they are, and running timers keep their length. */
+/**
+ * The clock jumped by `byMs`. Dates in the log stay as they are, and running timers keep their
+ * length.
+ */
 export interface ClockSet {
   readonly type: 'clockSet';
   readonly byMs: number;
@@ -241,8 +347,15 @@ export interface TakenBack {
 }
 
 export type ReplyValue =
-  | { readonly type: 'published'; readonly outcomes: readonly PublishOutcome[]; readonly copies: number }
-  /** The leased messages. If `neededBytes` is set there are none, because the consumer must reserve that room first. */
+  | {
+      readonly type: 'published';
+      readonly outcomes: readonly PublishOutcome[];
+      readonly copies: number;
+    }
+  /**
+   * The leased messages. If `neededBytes` is set there are none, because the consumer must reserve
+   * that room first.
+   */
   | { readonly type: 'received'; readonly grants: readonly Grant[]; readonly neededBytes?: number }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
   | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }
@@ -250,23 +363,38 @@ export type ReplyValue =
   /** After a redrive, `withoutId` counts the unique jobs whose id another job holds. */
   | { readonly type: 'done'; readonly count: number; readonly withoutId?: number }
   | ({ readonly type: 'takenBack' } & TakenBack)
-  | { readonly type: 'cancelled'; readonly jobs: readonly { readonly offset: number; readonly wasLeased: boolean }[] }
+  | {
+      readonly type: 'cancelled';
+      readonly jobs: readonly { readonly offset: number; readonly wasLeased: boolean }[];
+    }
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);
 
-/** An action, such as a write, read or reply, that a partition's leader asks the runtime to perform in order. */
+/**
+ * An action, such as a write, read or reply, that a partition's leader asks the runtime to perform
+ * in order.
+ */
 export type PartitionEffect = Variants<{
   append: { batch: AppendedEntries };
   /** Reads up to `limit` message offsets of a group from its stored index. */
   scan: { group: number; from: number; limit: number; reader: Reader };
-  /** Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read ahead. */
-  rows: { group: number; offsets: readonly number[]; inOrder: boolean; reader: Reader; test?: RuleTest };
+  /**
+   * Reads rows of the log. With `inOrder`, the following rows will be needed next and can be read
+   * ahead.
+   */
+  rows: {
+    group: number;
+    offsets: readonly number[];
+    inOrder: boolean;
+    reader: Reader;
+    test?: RuleTest;
+  };
   /** Reads the first log entries in [from, until), for a subscription's backfill or seek. */
   readLog: { group: number; from: number; until: number };
   reply: { id: number; value: ReplyValue };
   /**
-   * A request whose log entries were uncommitted when the leader stepped down. It carries a reply for each outcome:
-   * committed, lost or unknown.
+   * A request whose log entries were uncommitted when the leader stepped down. It carries a reply
+   * for each outcome: committed, lost or unknown.
    */
   undecided: {
     id: number;
@@ -277,7 +405,10 @@ export type PartitionEffect = Variants<{
     lost: ReplyValue;
     unknown: ReplyValue;
   };
-  /** Tells live feeds of a committed message. `groups` are the watched queues and subscriptions that it reached. */
+  /**
+   * Tells live feeds of a committed message. `groups` are the watched queues and subscriptions that
+   * it reached.
+   */
   accepted: { offset: number; entry: IEntry; groups: readonly number[] };
   /** Tells live feeds that a group which they watch was deleted. */
   watchEnded: { group: number };

@@ -2,7 +2,10 @@ import type { LeaderState } from './leader-state.ts';
 
 /** One job of a partition's leader. `QueuePartition` calls these members on every part. */
 export abstract class PartitionPart {
-  /** Whether `tick` does one batch of background work, within `leader.sliceBudget`. It then also runs after commits. */
+  /**
+   * Whether `tick` does one batch of background work, within `leader.sliceBudget`. It then also
+   * runs after commits.
+   */
   readonly isBackground: boolean = false;
   protected readonly leader: LeaderState;
   /** The timer of a part that needs only one. Other parts override `next` and `clockSet`. */

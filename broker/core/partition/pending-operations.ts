@@ -8,7 +8,10 @@ interface Pending {
   readonly answer: PlainAnswer | undefined;
 }
 
-/** A reply that depends only on whether its entries commit. A node can still give it after it has stepped down. */
+/**
+ * A reply that depends only on whether its entries commit. A node can still give it after it has
+ * stepped down.
+ */
 export interface PlainAnswer {
   readonly id: number;
   /** The offset of the first log entry whose commit the reply waits for. */
@@ -29,10 +32,16 @@ export class PendingOperations {
   }
 
   /**
-   * Calls `committed` when the log entry at `offset` commits, or `aborted` on a rollback or step-down, in order of
-   * registration. With `answer`, a step-down keeps that client reply open instead of aborting.
+   * Calls `committed` when the log entry at `offset` commits, or `aborted` on a rollback or
+   * step-down, in order of registration. With `answer`, a step-down keeps that client reply open
+   * instead of aborting.
    */
-  add(offset: number, committed: () => void, aborted: Pending['aborted'] = committed, answer?: PlainAnswer): void {
+  add(
+    offset: number,
+    committed: () => void,
+    aborted: Pending['aborted'] = committed,
+    answer?: PlainAnswer,
+  ): void {
     const last = this.#head < this.#pending.length ? this.#pending.at(-1)!.offset : -1;
     this.#pending.push({ offset: Math.max(offset, last), committed, aborted, answer });
   }
@@ -51,33 +60,48 @@ export class PendingOperations {
     while (this.#head < this.#pending.length && this.#pending[this.#head]!.offset < highWatermark) {
       this.#pending[this.#head++]!.committed();
     }
-    if (this.#head < 1024 && this.#head < this.#pending.length) return;
+    if (this.#head < 1024 && this.#head < this.#pending.length) {
+      return;
+    }
     this.#pending.splice(0, this.#head);
     this.#head = 0;
   }
 
   abort(from: number, code: ErrorCode): void {
-    const first = this.#pending.findIndex((pending, index) => index >= this.#head && pending.offset >= from);
-    if (first < 0) return;
-    for (const pending of this.#pending.splice(first)) pending.aborted(code);
+    const first = this.#pending.findIndex(
+      (pending, index) => index >= this.#head && pending.offset >= from,
+    );
+    if (first < 0) {
+      return;
+    }
+    for (const pending of this.#pending.splice(first)) {
+      pending.aborted(code);
+    }
   }
 
   /**
-   * Stops waiting for commits when leadership is lost, although the entries may still commit. Replies that depend only
-   * on the commit are returned as `undecided`. The rest fail with `outcome_unknown`.
+   * Stops waiting for commits when leadership is lost, although the entries may still commit.
+   * Replies that depend only on the commit are returned as `undecided`. The rest fail with
+   * `outcome_unknown`.
    */
   stepDown(leaderEpoch: number): EffectOf<'undecided'>[] {
     const undecided: EffectOf<'undecided'>[] = [];
     for (const { answer, aborted } of this.#pending.splice(0).slice(this.#head)) {
-      if (answer === undefined) aborted('outcome_unknown');
-      else undecided.push(undecidedEffect(answer, leaderEpoch));
+      if (answer === undefined) {
+        aborted('outcome_unknown');
+      } else {
+        undecided.push(undecidedEffect(answer, leaderEpoch));
+      }
     }
     this.#head = 0;
     return undecided;
   }
 }
 
-function undecidedEffect({ id, first, last, committed, refused }: PlainAnswer, leaderEpoch: number) {
+function undecidedEffect(
+  { id, first, last, committed, refused }: PlainAnswer,
+  leaderEpoch: number,
+) {
   return {
     type: 'undecided',
     id,

@@ -7,17 +7,23 @@ const flood = { user: 'flood' };
 const other = { user: 'other' };
 const ack = { kind: 'ack' } as const;
 
-function postpone(leader: OneQueueLeader, { rate = '', forMs = hour, search = 'sender:flood' } = {}) {
+function postpone(
+  leader: OneQueueLeader,
+  { rate = '', forMs = hour, search = 'sender:flood' } = {},
+) {
   return leader.ask({ type: 'postpone', group: 1, search, rate, partitions: 1, forMs, by: 'ana' });
 }
 
-const undo = (leader: OneQueueLeader) => leader.ask({ type: 'retryPostponed', group: 1, by: 'ana' });
+const undo = (leader: OneQueueLeader) =>
+  leader.ask({ type: 'retryPostponed', group: 1, by: 'ana' });
 const waits = ({ group, now }: OneQueueLeader) => Array.from(group.scheduled, ({ at }) => at - now);
 
 /** Receives and acks all that is ready, and returns the senders. */
 function work(leader: OneQueueLeader): string[] {
   const grants = leader.receive(100);
-  if (grants.length === 0) return [];
+  if (grants.length === 0) {
+    return [];
+  }
   leader.settle(grants, ack);
   return [...grants.map(({ message }) => message.publishedBy!), ...work(leader)];
 }
@@ -58,7 +64,15 @@ test('a waiting consumer gets no match, whether it arrives, comes due, fails, is
   const [failing, released, rejected] = leader.receive(3);
   postpone(leader);
   assert.is(leader.group.scheduled.postponed, 0);
-  leader.request({ type: 'receive', group: 1, max: 9, waitMs: 900, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.request({
+    type: 'receive',
+    group: 1,
+    max: 9,
+    waitMs: 900,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.settle([failing!], { kind: 'nack', delayMs: 0, error: 'e' });
   leader.settle([released!], { kind: 'release' });
   leader.reject([rejected!]);
@@ -79,7 +93,15 @@ test('a read that began before the rule delivers no match', () => {
   const leader = new OneQueueLeader();
   leader.send(flood);
   leader.slowReads();
-  leader.request({ type: 'receive', group: 1, max: 1, waitMs: 900, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.request({
+    type: 'receive',
+    group: 1,
+    max: 1,
+    waitMs: 900,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   postpone(leader);
   leader.read();
   assert.equal([leader.leased.length, leader.group.scheduled.postponed], [0, 1]);
@@ -101,7 +123,12 @@ test('the undo ends the rule, and readies no delayed or retrying message', () =>
 
 test('a second rule gives its matches new times, and the others keep theirs', () => {
   const leader = new OneQueueLeader();
-  leader.send({ ...flood, key: 'a' }, { ...flood, key: 'b' }, { ...flood, key: 'a' }, { ...flood, key: 'a' });
+  leader.send(
+    { ...flood, key: 'a' },
+    { ...flood, key: 'b' },
+    { ...flood, key: 'a' },
+    { ...flood, key: 'a' },
+  );
   postpone(leader);
   postpone(leader, { search: 'key:a', rate: '1/m' });
   assert.equal(waits(leader), [hour, 60_000, 120_000]);
@@ -123,7 +150,12 @@ test('in an ordered queue a match keeps its place, and holds back its key', () =
 test('a match that would expire stays ready and is counted, and so does one whose key would', () => {
   const leader = new OneQueueLeader({ ordered: 'key' });
   const soon = { ttlMs: 60_000 };
-  leader.send({ ...flood, ...soon }, { ...flood, key: 'a' }, { ...other, ...soon, key: 'a' }, { ...flood, key: 'b' });
+  leader.send(
+    { ...flood, ...soon },
+    { ...flood, key: 'a' },
+    { ...other, ...soon, key: 'a' },
+    { ...flood, key: 'b' },
+  );
   postpone(leader);
   assert.equal(leader.partition.postponeProgress(1)!.left, { expiring: 2, overLimit: 0 });
   assert.equal(work(leader), ['flood', 'flood', 'other']);
@@ -163,7 +195,14 @@ test('a postponed job keeps its dedup id, and can be replaced and deleted while 
   leader.slowDown();
   leader.read();
   leader.send({ ...other, dedupId: 'a', replace: 'any' });
-  const deletion = leader.request({ type: 'deleteMessage', group: 1, offset, from: offset, size: 10, by: 'ana' });
+  const deletion = leader.request({
+    type: 'deleteMessage',
+    group: 1,
+    offset,
+    from: offset,
+    size: 10,
+    by: 'ana',
+  });
   leader.store();
   leader.pass(100);
   assert.equal(leader.answers[deletion], { type: 'done', count: 1 });
@@ -187,12 +226,18 @@ test('a deletion of many messages skips the leased ones, and those in another st
       count: 1,
     });
   }
-  assert.equal(leader.settle([leased!], ack), { type: 'settled', outcomes: [{ outcome: 'acked' }] });
+  assert.equal(leader.settle([leased!], ack), {
+    type: 'settled',
+    outcomes: [{ outcome: 'acked' }],
+  });
   assert.equal([leader.group.live, leader.group.dead.count, leader.group.miscountedAt], [0, 0, 0]);
 });
 
 test('a text that is no search is refused', () => {
-  assert.is((postpone(new OneQueueLeader(), { search: 'nothing:1' }) as { refused: string }).refused, 'invalid_search');
+  assert.is(
+    (postpone(new OneQueueLeader(), { search: 'nothing:1' }) as { refused: string }).refused,
+    'invalid_search',
+  );
 });
 
 test('a delayed message that joins a postponed key does not expire by the time to live of its queue', () => {

@@ -54,13 +54,14 @@ class RunningRule {
 /**
  * Postpones the messages that match a group's rule, so that the others go first.
  *
- * A postponed message is a scheduled message with a mark. It gets its due time once: the next free turn at the rule's
- * rate, or else the rule's end. So it returns like any delayed message, whatever becomes of the rule.
+ * A postponed message is a scheduled message with a mark. It gets its due time once: the next free
+ * turn at the rule's rate, or else the rule's end. So it returns like any delayed message, whatever
+ * becomes of the rule.
  *
- * The core cannot search a payload in short turns, so it asks the runtime to test the messages that it reads. Two
- * readers do so. Delivery tests each message that it is about to lease, and so no match gets through. A sweep runs
- * ahead in large batches, so that the counts are true and delivery seldom meets a match. Neither stores its position:
- * a new leader sweeps the ready messages again.
+ * The core cannot search a payload in short turns, so it asks the runtime to test the messages that
+ * it reads. Two readers do so. Delivery tests each message that it is about to lease, and so no
+ * match gets through. A sweep runs ahead in large batches, so that the counts are true and delivery
+ * seldom meets a match. Neither stores its position: a new leader sweeps the ready messages again.
  */
 export class Postponing extends PartitionPart {
   override readonly isBackground = true;
@@ -70,7 +71,10 @@ export class Postponing extends PartitionPart {
   readonly #rules = new Map<number, RunningRule>();
   /** The rules whose sweep may have work. */
   readonly #awake = new Set<RunningRule>();
-  /** The rule for which each group's sweep is reading. A new rule waits for the read of the one before. */
+  /**
+   * The rule for which each group's sweep is reading. A new rule waits for the read of the one
+   * before.
+   */
   readonly #reading = new Map<number, RunningRule>();
 
   /** A tenth of the limit of scheduled messages stays free for retries and delayed messages. */
@@ -80,14 +84,21 @@ export class Postponing extends PartitionPart {
     this.#scheduledMax = scheduledMax;
   }
 
-  /** Whether the sweep of a group has passed the messages that are older than its rule, and what it has left. */
+  /**
+   * Whether the sweep of a group has passed the messages that are older than its rule, and what it
+   * has left.
+   */
   progress(group: number): { readonly hasCaughtUp: boolean; readonly left: LeftAlone } | undefined {
     const running = this.#rules.get(group);
     return running && { hasCaughtUp: running.sweep.hasCaughtUp, left: { ...running.left } };
   }
 
   override restore(): void {
-    for (const group of this.leader.fold.groups.values()) if (group.postponeRule) this.#begin(group, false);
+    for (const group of this.leader.fold.groups.values()) {
+      if (group.postponeRule) {
+        this.#begin(group, false);
+      }
+    }
     this.tick();
   }
 
@@ -99,19 +110,37 @@ export class Postponing extends PartitionPart {
     const { leader } = this;
     const { id, by } = input;
     const group = leader.liveGroup(input.group);
-    if (group === undefined) return void leader.refuse(id, 'queue_not_found');
-    if (leader.dispatchers.get(group.id)?.held) return void leader.deferred.operations.push(input);
+    if (group === undefined) {
+      return void leader.refuse(id, 'queue_not_found');
+    }
+    if (leader.dispatchers.get(group.id)?.held) {
+      return void leader.deferred.operations.push(input);
+    }
     if (input.type === 'postpone') {
       const { search, rate, partitions, forMs } = input;
       const fault = faultOf(search);
-      if (fault !== undefined) return void leader.refuse(id, 'invalid_search', fault);
-      const last = this.#appendRule(group, { search, rate, partitions, by, until: Math.ceil(leader.now + forMs) });
+      if (fault !== undefined) {
+        return void leader.refuse(id, 'invalid_search', fault);
+      }
+      const last = this.#appendRule(group, {
+        search,
+        rate,
+        partitions,
+        by,
+        until: Math.ceil(leader.now + forMs),
+      });
       leader.answerWhenCommitted(id, last, () => 0);
-    } else if (group.postponeRule) leader.afterCommit(id, this.#appendRule(group, { by }), () => this.request(input));
-    else this.#due.retryPostponed(input, group);
+    } else if (group.postponeRule) {
+      leader.afterCommit(id, this.#appendRule(group, { by }), () => this.request(input));
+    } else {
+      this.#due.retryPostponed(input, group);
+    }
   }
 
-  /** Appends a rule. The group is locked meanwhile, so that no message is postponed by the rule before it. */
+  /**
+   * Appends a rule. The group is locked meanwhile, so that no message is postponed by the rule
+   * before it.
+   */
   #appendRule(group: DeliveryGroup, rule: IPostponeRule): number {
     const offset = this.leader.append({ postponeRule: { ...rule, group: group.id } });
     this.leader.hold(this.leader.dispatcherOf(group), offset);
@@ -122,12 +151,17 @@ export class Postponing extends PartitionPart {
   ruleChanged(id: number): void {
     this.#rules.delete(id);
     const group = this.leader.fold.groups.get(id);
-    if (group?.postponeRule) this.#begin(group, true);
+    if (group?.postponeRule) {
+      this.#begin(group, true);
+    }
   }
 
   #begin(group: DeliveryGroup, isNew: boolean): void {
     const takesPostponed = isNew && group.scheduled.postponed > 0;
-    const running = new RunningRule(group, new RuleSweep(group, this.leader.fold.matches, takesPostponed));
+    const running = new RunningRule(
+      group,
+      new RuleSweep(group, this.leader.fold.matches, takesPostponed),
+    );
     this.#rules.set(group.id, running);
     this.#awake.add(running);
     this.tickAt = Math.min(this.tickAt, running.rule.until);
@@ -135,30 +169,51 @@ export class Postponing extends PartitionPart {
 
   /** Notes a message that has become ready. */
   ready(group: DeliveryGroup, offset: number): void {
-    if (group.postponeRule === undefined && group.scheduled.postponed === 0) return;
+    if (group.postponeRule === undefined && group.scheduled.postponed === 0) {
+      return;
+    }
     this.#freeKeyFor(group, offset, group.storedDeadlineOf(offset));
     const running = this.#rules.get(group.id);
-    if (running === undefined) return;
+    if (running === undefined) {
+      return;
+    }
     running.keys.joined(offset);
-    if (group.returned.has(offset) && !hasWaited(group, offset)) running.sweep.addReady(offset);
+    if (group.returned.has(offset) && !hasWaited(group, offset)) {
+      running.sweep.addReady(offset);
+    }
     this.#awake.add(running);
   }
 
-  /** Ends the postponement of a key if this message of it would expire meanwhile. Uncommitted postponements count. */
+  /**
+   * Ends the postponement of a key if this message of it would expire meanwhile. Uncommitted
+   * postponements count.
+   */
   #freeKeyFor(group: DeliveryGroup, offset: number, deadline: number | undefined): void {
-    if (group.definition.ordered !== 'key' || deadline === undefined) return;
+    if (group.definition.ordered !== 'key' || deadline === undefined) {
+      return;
+    }
     const { leader } = this;
     const free = () => {
       const holding = holdingBackTooLong(group, offset, deadline, leader.now);
-      for (const message of holding) this.#due.bringForward(group.id, message);
+      for (const message of holding) {
+        this.#due.bringForward(group.id, message);
+      }
     };
-    if (leader.log.highWatermark === leader.log.logEnd) free();
-    else leader.pending.add(leader.log.logEnd - 1, free);
+    if (leader.log.highWatermark === leader.log.logEnd) {
+      free();
+    } else {
+      leader.pending.add(leader.log.logEnd - 1, free);
+    }
   }
 
-  /** Keeps the messages that a sweep has read from expiring behind their key. Only their rows have the publish time. */
+  /**
+   * Keeps the messages that a sweep has read from expiring behind their key. Only their rows have
+   * the publish time.
+   */
   #guardKeys({ group, keys }: RunningRule, rows: readonly ReadRow[]): void {
-    if (group.definition.ordered !== 'key') return;
+    if (group.definition.ordered !== 'key') {
+      return;
+    }
     for (const { offset, bytes } of rows) {
       let deadline = group.storedDeadlineOf(offset);
       if (mayHaveJoinedLate(group, offset)) {
@@ -170,15 +225,21 @@ export class Postponing extends PartitionPart {
   }
 
   override tick(): void {
-    if (this.tickAt <= this.leader.now) this.#endOverdueRules();
-    for (const running of this.#awake) this.#sweep(running);
+    if (this.tickAt <= this.leader.now) {
+      this.#endOverdueRules();
+    }
+    for (const running of this.#awake) {
+      this.#sweep(running);
+    }
   }
 
   #endOverdueRules(): void {
     const { now, earliest } = this.leader;
     this.tickAt = Number.POSITIVE_INFINITY;
     for (const { group, rule } of this.#rules.values()) {
-      if (rule.until <= earliest && this.#mayAppend(group)) this.#appendRule(group, {});
+      if (rule.until <= earliest && this.#mayAppend(group)) {
+        this.#appendRule(group, {});
+      }
       this.tickAt = Math.min(this.tickAt, rule.until <= now ? now + againMs : rule.until);
     }
   }
@@ -188,16 +249,32 @@ export class Postponing extends PartitionPart {
     return !dispatchers.get(id)?.held && !removing.has(id) && !isHandingOver;
   }
 
-  /** Starts the next read of a sweep. A sweep that must wait stays awake, and is tried again after the next commit. */
+  /**
+   * Starts the next read of a sweep. A sweep that must wait stays awake, and is tried again after
+   * the next commit.
+   */
   #sweep(running: RunningRule): void {
     const { leader } = this;
     const { group, sweep } = running;
-    if (this.#rules.get(group.id) !== running) return void this.#awake.delete(running);
-    if (sweep.isBusy || this.#reading.has(group.id) || group.seek !== undefined || !this.#mayAppend(group)) return;
+    if (this.#rules.get(group.id) !== running) {
+      return void this.#awake.delete(running);
+    }
+    if (
+      sweep.isBusy ||
+      this.#reading.has(group.id) ||
+      group.seek !== undefined ||
+      !this.#mayAppend(group)
+    ) {
+      return;
+    }
     const batch = sweep.batch(leader.sliceMax);
-    if (batch.length === 0) return void this.#awake.delete(running);
+    if (batch.length === 0) {
+      return void this.#awake.delete(running);
+    }
     this.#reading.set(group.id, running);
-    if (batch === 'stored') return void leader.scan(group.id, sweep.backlog.beginScan(), scanLimit, 'postpone');
+    if (batch === 'stored') {
+      return void leader.scan(group.id, sweep.backlog.beginScan(), scanLimit, 'postpone');
+    }
     const offsets = batch.map(({ offset }) => offset);
     leader.rows(group.id, offsets, false, 'postpone', ruleTestOf(group, batch));
   }
@@ -207,56 +284,93 @@ export class Postponing extends PartitionPart {
     const running = this.#reading.get(input.group)!;
     this.#reading.delete(input.group);
     const { sweep, group } = running;
-    if (input.type === 'scanned') sweep.backlog.scanned(input.run);
-    else if (this.#rules.get(group.id) === running && this.#mayAppend(group)) {
+    if (input.type === 'scanned') {
+      sweep.backlog.scanned(input.run);
+    } else if (this.#rules.get(group.id) === running && this.#mayAppend(group)) {
       this.#guardKeys(running, input.rows);
-      const matches = input.tested!.matches.filter(({ dueAt }) => dueAt === undefined || sweep.isAtPostponed);
+      const matches = input.tested!.matches.filter(
+        ({ dueAt }) => dueAt === undefined || sweep.isAtPostponed,
+      );
       const last = this.#postpone(running, matches, running.left);
       sweep.tested(input.rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY);
       sweep.isBusy = last !== undefined;
-      if (last !== undefined) this.leader.pending.add(last, () => (sweep.isBusy = false));
+      if (last !== undefined) {
+        this.leader.pending.add(last, () => (sweep.isBusy = false));
+      }
     }
     this.tick();
   }
 
-  /** Postpones the matches among the messages that delivery has read. Call it before they are leased. */
+  /**
+   * Postpones the matches among the messages that delivery has read. Call it before they are
+   * leased.
+   */
   deliveryRead(group: number, { rule, matches }: RuleResult): void {
     const running = this.#rules.get(group);
-    if (running?.rule.offset !== rule || !this.#mayAppend(running.group)) return;
+    if (running?.rule.offset !== rule || !this.#mayAppend(running.group)) {
+      return;
+    }
     this.#postpone(running, matches, { expiring: 0, overLimit: 0 });
   }
 
-  /** Appends the entry that postpones matches, and returns its offset. Counts those that must stay ready in `left`. */
-  #postpone(running: RunningRule, matches: readonly RuleMatch[], left: LeftAlone): number | undefined {
+  /**
+   * Appends the entry that postpones matches, and returns its offset. Counts those that must stay
+   * ready in `left`.
+   */
+  #postpone(
+    running: RunningRule,
+    matches: readonly RuleMatch[],
+    left: LeftAlone,
+  ): number | undefined {
     const { leader } = this;
     const { now } = leader;
     const { group, keys } = running;
-    if (matches.length === 0 || running.rule.until <= now) return undefined;
+    if (matches.length === 0 || running.rule.until <= now) {
+      return undefined;
+    }
     const dispatcher = leader.dispatcherOf(group);
     let room = this.#scheduledMax - group.scheduled.count - dispatcher.ending.size;
     const messages: PostponedMessage[] = [];
     for (const match of matches.filter((one) => isAsTested(dispatcher, one))) {
       const { offset, from, size, publishedAt } = match;
       const dueAt = Math.max(now, running.nextDueAt);
-      const deadline = Math.min(group.deadlineOf(offset, publishedAt), keys.earliestInKeyOf(offset, now));
+      const deadline = Math.min(
+        group.deadlineOf(offset, publishedAt),
+        keys.earliestInKeyOf(offset, now),
+      );
       const needsRoom = match.dueAt === undefined;
-      if (!canWait(dueAt, deadline, now)) left.expiring += 1;
-      else if (needsRoom && room < 1) left.overLimit += 1;
-      else {
+      if (!canWait(dueAt, deadline, now)) {
+        left.expiring += 1;
+      } else if (needsRoom && room < 1) {
+        left.overLimit += 1;
+      } else {
         room -= Number(needsRoom);
         running.nextDueAt = dueAt + running.intervalMs;
         const attempts = group.attemptsOfLive(offset)!;
         const isReturned = !group.isWaitingInOrder(offset);
-        messages.push({ offset, from, size, attempts, isReturned, dueAt: Math.min(Math.ceil(dueAt), latestDate) });
+        messages.push({
+          offset,
+          from,
+          size,
+          attempts,
+          isReturned,
+          dueAt: Math.min(Math.ceil(dueAt), latestDate),
+        });
       }
     }
-    if (messages.length === 0) return void leader.dropIfIdle(dispatcher);
+    if (messages.length === 0) {
+      return void leader.dropIfIdle(dispatcher);
+    }
     const last = leader.endUnleased(dispatcher, messages, postponedEntry(group.id, messages));
     // A job may have been replaced while this entry kept it from being dropped.
     const dropReplaced = () => {
-      for (const { offset } of messages) leader.dropIfReplaced(dispatcher, offset);
+      for (const { offset } of messages) {
+        leader.dropIfReplaced(dispatcher, offset);
+      }
     };
-    if (group.uniqueIds) leader.pending.add(last, dropReplaced, () => {});
+    if (group.uniqueIds) {
+      leader.pending.add(last, dropReplaced, () => {});
+    }
     return last;
   }
 }
@@ -267,7 +381,9 @@ function faultOf(search: string): string | undefined {
     parseSearchInSteps(search, 0);
     return undefined;
   } catch (error) {
-    if (error instanceof BrokerError) return error.detail ?? error.code;
+    if (error instanceof BrokerError) {
+      return error.detail ?? error.code;
+    }
     throw error;
   }
 }
@@ -278,10 +394,17 @@ const latestDate = 253_402_300_799_000;
 /** Whether a message is still free, and still ready or postponed as it was when its test began. */
 function isAsTested(dispatcher: GroupDispatcher, { offset, dueAt }: RuleMatch): boolean {
   const { group } = dispatcher;
-  if (dispatcher.isTaken(offset)) return false;
-  // A seek that began meanwhile would take the uncommitted postponement for the message's end, and not skip it.
-  if (group.seek !== undefined && offset >= group.seek.next) return false;
-  if (dueAt === undefined) return group.stateOf(offset) === 'waiting' && !hasWaited(group, offset);
+  if (dispatcher.isTaken(offset)) {
+    return false;
+  }
+  // A seek that began meanwhile would take the uncommitted postponement for the message's end, and
+  // not skip it.
+  if (group.seek !== undefined && offset >= group.seek.next) {
+    return false;
+  }
+  if (dueAt === undefined) {
+    return group.stateOf(offset) === 'waiting' && !hasWaited(group, offset);
+  }
   const scheduled = group.scheduled.get(offset);
   return scheduled?.isPostponed === true && scheduled.at === dueAt;
 }

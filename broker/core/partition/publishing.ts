@@ -30,7 +30,10 @@ import { UniqueSends } from './unique-sends.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */
 interface TargetRefused extends Refused {
-  /** The topic's id, if it is closed for deletion. The sender can retry without that topic's messages. */
+  /**
+   * The topic's id, if it is closed for deletion. The sender can retry without that topic's
+   * messages.
+   */
   readonly sealedTopic?: number;
 }
 
@@ -41,7 +44,8 @@ const tooManyUncommitted: Refused = {
 
 const tooLargeForLevel: Refused = {
   refused: 'payload_too_large',
-  detail: 'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
+  detail:
+    'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
 };
 
 /** The number of senders that need no limit of bytes, because so few take little memory. */
@@ -54,13 +58,20 @@ const tooManyRetained: Refused = {
 };
 
 /**
- * Stands for a slash of an Idempotency-Key in the producer id of messages to queues. Otherwise the key `a/t` would
- * have the id of the key `a` in the topic `t`. No key contains this character.
+ * Stands for a slash of an Idempotency-Key in the producer id of messages to queues. Otherwise the
+ * key `a/t` would have the id of the key `a` in the topic `t`. No key contains this character.
  */
 export const escapedSlash = '\x1f';
 
-/** Refusals that pass by themselves. They use up no sequence number of a producer with several open requests. */
-const temporary: ReadonlySet<ErrorCode> = new Set(['not_enough_replicas', 'too_many_requests', 'storage_full']);
+/**
+ * Refusals that pass by themselves. They use up no sequence number of a producer with several open
+ * requests.
+ */
+const temporary: ReadonlySet<ErrorCode> = new Set([
+  'not_enough_replicas',
+  'too_many_requests',
+  'storage_full',
+]);
 
 export function isRefusedForNow(outcome: PublishOutcome): boolean {
   return 'refused' in outcome && temporary.has(outcome.refused);
@@ -70,15 +81,24 @@ const isNew: SequenceVerdict = { kind: 'new' };
 
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
-/** The pause between checks for expired dedup ids. They also stay this long, so that few log entries drop them. */
+/**
+ * The pause between checks for expired dedup ids. They also stay this long, so that few log entries
+ * drop them.
+ */
 const dedupSweepMs = 5_000;
 
-/** Handles publish requests: detects duplicates, checks limits, appends, and answers for each message after the commit. */
+/**
+ * Handles publish requests: detects duplicates, checks limits, appends, and answers for each
+ * message after the commit.
+ */
 export class Publishing extends PartitionPart {
   protected override tickAt = 0;
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
-  /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
+  /**
+   * Producers' sequence numbers, including uncommitted ones, so that a retry also finds an
+   * uncommitted first try.
+   */
   readonly #senders: PendingSenders;
   /** The mark of this leader's messages. 0 until the cluster's feature level allows one. */
   #mark = 0;
@@ -104,7 +124,10 @@ export class Publishing extends PartitionPart {
     this.order = new RequestOrder(leader, this.#senders.producers);
   }
 
-  /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
+  /**
+   * Rebuilds duplicate detection from committed state and uncommitted entries, at the start and
+   * after a rollback.
+   */
   override restore(): void {
     const { log } = this.leader;
     this.#senders.reset();
@@ -112,7 +135,9 @@ export class Publishing extends PartitionPart {
     this.unique.forgetAll();
     this.order.rolledBack();
     for (const { offset, entry } of log.suffix()) {
-      if (entry.message) this.#remember(entry.message, offset, entry.timestamp ?? 0);
+      if (entry.message) {
+        this.#remember(entry.message, offset, entry.timestamp ?? 0);
+      }
     }
   }
 
@@ -121,31 +146,49 @@ export class Publishing extends PartitionPart {
     return isNeeded ? this.tickAt : Number.POSITIVE_INFINITY;
   }
 
-  /** Switches to packed dedup ids when the partition has many, and then drops the expired ones. Limits the senders. */
+  /**
+   * Switches to packed dedup ids when the partition has many, and then drops the expired ones.
+   * Limits the senders.
+   */
   override tick(): void {
     const { fold, now, pending } = this.leader;
-    if (now < this.next) return;
-    const hasExpired = this.leader.doubtMs === 0 && fold.packedIds?.expired(now - dedupSweepMs).next().value;
+    if (now < this.next) {
+      return;
+    }
+    const hasExpired =
+      this.leader.doubtMs === 0 && fold.packedIds?.expired(now - dedupSweepMs).next().value;
     const dedupRule = hasExpired ? {} : this.#dueRule();
     // A commit ends the pause. If the entry is not committed within it, a second one does no harm.
     this.tickAt = now + dedupSweepMs;
     const endPause = () => (this.tickAt = 0);
-    if (dedupRule) pending.add(this.leader.appendSweep({ dedupRule }), endPause, () => {});
+    if (dedupRule) {
+      pending.add(this.leader.appendSweep({ dedupRule }), endPause, () => {});
+    }
     const senderRule = this.#dueSenderRule();
-    if (senderRule) this.leader.append({ senderRule });
+    if (senderRule) {
+      this.leader.append({ senderRule });
+    }
   }
 
-  /** Switches to packed dedup ids under an unconfirmed clock. The plain table forgets ids by each message's timestamp. */
+  /**
+   * Switches to packed dedup ids under an unconfirmed clock. The plain table forgets ids by each
+   * message's timestamp.
+   */
   override doubtChanged(): void {
     const { fold, doubtMs } = this.leader;
-    if (doubtMs === 0 || fold.packedIds || fold.dedup.size + this.#dedup.size === 0) return;
+    if (doubtMs === 0 || fold.packedIds || fold.dedup.size + this.#dedup.size === 0) {
+      return;
+    }
     const dedupRule = this.leader.dedupRule(Number.POSITIVE_INFINITY);
-    if (dedupRule) this.leader.appendSweep({ dedupRule });
+    if (dedupRule) {
+      this.leader.appendSweep({ dedupRule });
+    }
   }
 
   #dueSenderRule(): ISenderRule | undefined {
     const { senders } = this.leader.fold;
-    const rule = senders.rule || senders.size < sendersWithoutRule ? undefined : this.leader.senderRule?.();
+    const rule =
+      senders.rule || senders.size < sendersWithoutRule ? undefined : this.leader.senderRule?.();
     return rule && senders.needs(rule) ? rule : undefined;
   }
 
@@ -162,7 +205,9 @@ export class Publishing extends PartitionPart {
   override clockSet(byMs: number): void {
     super.clockSet(byMs);
     this.#mark = 0; // The process may have come back from a snapshot of its virtual machine.
-    if (this.#storageRefusal !== undefined) this.#storageRefusal.until += byMs;
+    if (this.#storageRefusal !== undefined) {
+      this.#storageRefusal.until += byMs;
+    }
   }
 
   override stepDown(): void {
@@ -175,32 +220,51 @@ export class Publishing extends PartitionPart {
 
   publish(input: InputOf<'publish'>): void {
     const unknown = this.#unknownTargetIn(input.messages);
-    if (unknown !== undefined) this.leader.reply(input.id, { type: 'refused', ...unknown });
-    else if (this.order.isEarly(input)) this.order.hold(input);
-    else if (this.#canJudge(input.messages)) this.#admit(input);
-    else this.leader.deferred.publishes.push(input);
+    if (unknown !== undefined) {
+      this.leader.reply(input.id, { type: 'refused', ...unknown });
+    } else if (this.order.isEarly(input)) {
+      this.order.hold(input);
+    } else if (this.#canJudge(input.messages)) {
+      this.#admit(input);
+    } else {
+      this.leader.deferred.publishes.push(input);
+    }
   }
 
-  /** Whether all facts for a decision are known. If not, the request is handled again after a read or a commit. */
+  /**
+   * Whether all facts for a decision are known. If not, the request is handled again after a read
+   * or a commit.
+   */
   #canJudge(messages: readonly PublishMessage[]): boolean {
-    if (!this.leader.limited.isEmpty && !this.#overflow.isReadyFor(messages)) return false;
+    if (!this.leader.limited.isEmpty && !this.#overflow.isReadyFor(messages)) {
+      return false;
+    }
     const needsIds = messages.some(({ message }) => message.dedupId || message.replaces);
     // While the partition takes no entries, the answer is a refusal in any case.
-    if (!needsIds || this.#refusalForNow() !== undefined) return true;
+    if (!needsIds || this.#refusalForNow() !== undefined) {
+      return true;
+    }
     return !mustCorrectLater(this.leader, messages) && this.#gate.isOpenFor(messages);
   }
 
-  /** Returns a refusal for the whole publish if this partition lacks one of its queues or topics, or is deleting it. */
+  /**
+   * Returns a refusal for the whole publish if this partition lacks one of its queues or topics, or
+   * is deleting it.
+   */
   #unknownTargetIn(messages: readonly PublishMessage[]): TargetRefused | undefined {
-    // The sender's catalog is then ahead, or it is behind and the name may have been reused. The whole request is
-    // refused, so that it uses no sequence number and can be repeated. Stream 0 marks a target that the sender already
-    // knows to be missing.
+    // The sender's catalog is then ahead, or it is behind and the name may have been reused. The
+    // whole request is refused, so that it uses no sequence number and can be repeated. Stream 0
+    // marks a target that the sender already knows to be missing.
     let known = 0;
     for (const { message } of messages) {
       const id = message.stream ?? 0;
-      if (id === known || id === 0) continue;
+      if (id === known || id === 0) {
+        continue;
+      }
       const refused = this.#absenceOf(id, message.address ? 'topic' : 'queue');
-      if (refused !== undefined) return refused;
+      if (refused !== undefined) {
+        return refused;
+      }
       known = id;
     }
     return undefined;
@@ -211,19 +275,34 @@ export class Publishing extends PartitionPart {
     const isSealed = this.leader.isSealed(id) || fold.topics.get(id)?.isSealed;
     if (isSealed) {
       const detail = `The ${kind} is being deleted.`;
-      return { refused: 'partition_unavailable', detail, ...(kind === 'topic' && { sealedTopic: id }) };
+      return {
+        refused: 'partition_unavailable',
+        detail,
+        ...(kind === 'topic' && { sealedTopic: id }),
+      };
     }
     const isHere = (kind === 'topic' ? fold.topics : fold.groups).has(id);
-    if (isHere && !removing.has(id)) return undefined;
-    if (isHere || fold.hasRemoved(id)) return { refused: `${kind}_not_found` };
+    if (isHere && !removing.has(id)) {
+      return undefined;
+    }
+    if (isHere || fold.hasRemoved(id)) {
+      return { refused: `${kind}_not_found` };
+    }
     return { refused: 'partition_unavailable', detail: `The ${kind} is being created.` };
   }
 
-  /** Returns the id under which an older release stored the same request, if it did, so that a retry is recognised. */
+  /**
+   * Returns the id under which an older release stored the same request, if it did, so that a retry
+   * is recognised.
+   */
   #asFirstSent(producer: Producer | undefined): Producer | undefined {
-    if (!producer?.oneShot || !producer.id.includes(escapedSlash)) return producer;
+    if (!producer?.oneShot || !producer.id.includes(escapedSlash)) {
+      return producer;
+    }
     const id = producer.id.replaceAll(escapedSlash, '/');
-    return this.#senders.oneShots.fingerprint(id) === producer.fingerprint ? { ...producer, id } : producer;
+    return this.#senders.oneShots.fingerprint(id) === producer.fingerprint
+      ? { ...producer, id }
+      : producer;
   }
 
   #admit({ id, messages, producer: given }: InputOf<'publish'>): void {
@@ -231,19 +310,30 @@ export class Publishing extends PartitionPart {
     const start = this.leader.log.logEnd;
     const unconfirmed = new Set<PublishOutcome>();
     const outcomes = this.#appendAll(messages, producer, unconfirmed);
-    // A deposed leader may not know that a message has ended. Its answer "duplicate" would lose the new job.
-    if (unconfirmed.size > 0 && this.leader.log.logEnd === start) this.leader.append({ leaderConfirmed: {} });
+    // A deposed leader may not know that a message has ended. Its answer "duplicate" would lose the
+    // new job.
+    if (unconfirmed.size > 0 && this.leader.log.logEnd === start) {
+      this.leader.append({ leaderConfirmed: {} });
+    }
     this.#answer(id, outcomes, unconfirmed);
-    if (producer?.decidedBelow === undefined || messages.length === 0) return;
+    if (producer?.decidedBelow === undefined || messages.length === 0) {
+      return;
+    }
     const open = outcomes.findIndex(isRefusedForNow);
-    this.order.usedUp(producer.id, open < 0 ? messages.at(-1)!.sequence + 1 : messages[open]!.sequence);
+    this.order.usedUp(
+      producer.id,
+      open < 0 ? messages.at(-1)!.sequence + 1 : messages[open]!.sequence,
+    );
     const next = this.order.takeDue(producer.id);
-    if (next !== undefined) this.publish(next);
+    if (next !== undefined) {
+      this.publish(next);
+    }
   }
 
   /**
-   * Appends the messages that are new and allowed. Returns one outcome per message. It adds the duplicates of
-   * unique ids to `unconfirmed`, because they hold only once an entry of this request is committed.
+   * Appends the messages that are new and allowed. Returns one outcome per message. It adds the
+   * duplicates of unique ids to `unconfirmed`, because they hold only once an entry of this request
+   * is committed.
    */
   #appendAll(
     messages: readonly PublishMessage[],
@@ -251,7 +341,10 @@ export class Publishing extends PartitionPart {
     unconfirmed: Set<PublishOutcome>,
   ): PublishOutcome[] {
     const { log } = this.leader;
-    if (this.#dedup.size > 0) this.tick(); // The switch must come before the unpacked table overflows.
+    // The switch must come before the unpacked table overflows.
+    if (this.#dedup.size > 0) {
+      this.tick();
+    }
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
@@ -261,16 +354,24 @@ export class Publishing extends PartitionPart {
       if ('kind' in verdict && verdict.kind === 'duplicate') {
         return { ...this.#accepted(verdict.offset, true), repeated: true };
       }
-      // The dedup id is checked before a stale sequence is refused: the first try may have been answered as a duplicate.
+      // The dedup id is checked before a stale sequence is refused: the first try may have been
+      // answered as a duplicate.
       const mayBeDuplicate = item.message.dedupId && !item.replace && !item.message.replaces;
       const duplicate = mayBeDuplicate && this.#asDuplicate(item.message, unconfirmed);
-      if (duplicate) return duplicate;
-      if ('refused' in verdict) return verdict;
+      if (duplicate) {
+        return duplicate;
+      }
+      if ('refused' in verdict) {
+        return verdict;
+      }
       return this.#appendIfAllowed(this.#decide(item), producer, log.logEnd === start);
     });
   }
 
-  /** Returns a new message as it is to be stored, with the one that it replaces or corrects. Or else its refusal. */
+  /**
+   * Returns a new message as it is to be stored, with the one that it replaces or corrects. Or else
+   * its refusal.
+   */
   #decide(given: PublishMessage): PublishMessage | Refused {
     const item = given.message.replaces ? decideCorrection(this.leader, given) : given;
     return 'refused' in item || !item.message.dedupId ? item : this.unique.decide(item);
@@ -280,28 +381,53 @@ export class Publishing extends PartitionPart {
   #asDuplicate(message: IMessage, unconfirmed: Set<PublishOutcome>): PublishOutcome | undefined {
     const queue = this.unique.queueOf(message);
     const { earliest } = this.leader;
-    const original = queue ? this.unique.newestWith(queue, message)?.offset : this.#findDuplicate(message, earliest);
-    if (original === undefined) return undefined;
+    const original = queue
+      ? this.unique.newestWith(queue, message)?.offset
+      : this.#findDuplicate(message, earliest);
+    if (original === undefined) {
+      return undefined;
+    }
     const outcome = (queue && this.#refusalForNow()) ?? this.#accepted(original, true);
-    if (queue && 'offset' in outcome) unconfirmed.add(outcome);
+    if (queue && 'offset' in outcome) {
+      unconfirmed.add(outcome);
+    }
     return outcome;
   }
 
-  /** Delays a message until the newest delayed one with its key is due, so that it joins the key after that one. */
+  /**
+   * Delays a message until the newest delayed one with its key is due, so that it joins the key
+   * after that one.
+   */
   #behindItsKey(item: PublishMessage): PublishMessage {
     const { stream, key, dueAt } = item.message;
     const queue = this.leader.fold.groups.get(stream ?? 0);
-    const offset = queue?.index?.order.lastDelayed(orderFieldsOf(queue.definition, item.message).keyHash ?? 0);
+    const offset = queue?.index?.order.lastDelayed(
+      orderFieldsOf(queue.definition, item.message).keyHash ?? 0,
+    );
     const committed = offset === undefined ? undefined : queue!.scheduled.get(offset);
     const earlierDueAt = (this.#delayed.get(`${stream}/${key}`) ?? committed)?.at ?? 0;
-    if (earlierDueAt === 0) return item;
-    return { ...item, message: { ...item.message, dueAt: Math.max(dueAt ?? 0, earlierDueAt) }, isBehind: true };
+    if (earlierDueAt === 0) {
+      return item;
+    }
+    return {
+      ...item,
+      message: { ...item.message, dueAt: Math.max(dueAt ?? 0, earlierDueAt) },
+      isBehind: true,
+    };
   }
 
-  #appendIfAllowed(given: PublishMessage | Refused, producer: Producer | undefined, isFirst: boolean): PublishOutcome {
-    if ('refused' in given) return given;
+  #appendIfAllowed(
+    given: PublishMessage | Refused,
+    producer: Producer | undefined,
+    isFirst: boolean,
+  ): PublishOutcome {
+    if ('refused' in given) {
+      return given;
+    }
     const item = given.keepsKeyOrder ? this.#behindItsKey(given) : given;
-    const other = (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ?? this.#refusalOf(item);
+    const other =
+      (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ??
+      this.#refusalOf(item);
     return other ?? this.#accepted(this.#append(item, producer, isFirst), false);
   }
 
@@ -311,12 +437,18 @@ export class Publishing extends PartitionPart {
   }
 
   /** Replies to a publish request as soon as all its messages are committed. */
-  #answer(id: number, outcomes: readonly PublishOutcome[], unconfirmed: ReadonlySet<PublishOutcome>): void {
+  #answer(
+    id: number,
+    outcomes: readonly PublishOutcome[],
+    unconfirmed: ReadonlySet<PublishOutcome>,
+  ): void {
     const { log } = this.leader;
     let first = unconfirmed.size > 0 ? log.logEnd - 1 : log.logEnd;
     let last = unconfirmed.size > 0 ? first : -1;
     for (const outcome of outcomes) {
-      if (!('offset' in outcome) || outcome.offset < log.highWatermark) continue;
+      if (!('offset' in outcome) || outcome.offset < log.highWatermark) {
+        continue;
+      }
       first = Math.min(first, outcome.offset);
       last = Math.max(last, outcome.offset);
     }
@@ -333,7 +465,8 @@ export class Publishing extends PartitionPart {
       first,
       last,
       committed: () => published(outcomes),
-      refused: (code) => published(outcomes.map((outcome) => (isOpen(outcome) ? { refused: code } : outcome))),
+      refused: (code) =>
+        published(outcomes.map((outcome) => (isOpen(outcome) ? { refused: code } : outcome))),
     });
   }
 
@@ -342,84 +475,129 @@ export class Publishing extends PartitionPart {
     const { message, sequence } = item;
     const ttlMs = this.#ttlOf(item);
     const stored: IMessage = { ...message };
-    if ((message.dueAt ?? 0) <= this.leader.earliest && !item.isBehind) stored.dueAt = 0;
+    if ((message.dueAt ?? 0) <= this.leader.earliest && !item.isBehind) {
+      stored.dueAt = 0;
+    }
     stored.expiresAt = null;
-    if (ttlMs) this.#setExpiry(stored, ttlMs);
+    if (ttlMs) {
+      this.#setExpiry(stored, ttlMs);
+    }
     stored.mark = this.#mark || null;
     if (producer !== undefined) {
       stored.producer = producer.id;
       stored.sequence = sequence;
       stored.oneShot = producer.oneShot;
       stored.fingerprint = producer.fingerprint;
-      stored.decidedBelow = isFirst && producer.decidedBelow !== undefined ? producer.decidedBelow + 1 : null;
+      stored.decidedBelow =
+        isFirst && producer.decidedBelow !== undefined ? producer.decidedBelow + 1 : null;
     }
     const offset = this.leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
     this.#remember(stored, offset, now, item.dueBy);
-    if (message.replaces) this.#withholdReplaced(message, offset);
-    if (message.packetId) this.#inboxes.appended(offset, message);
-    if (stored.dueAt && stored.key) this.#rememberDelay(`${stored.stream}/${stored.key}`, offset, stored.dueAt);
+    if (message.replaces) {
+      this.#withholdReplaced(message, offset);
+    }
+    if (message.packetId) {
+      this.#inboxes.appended(offset, message);
+    }
+    if (stored.dueAt && stored.key) {
+      this.#rememberDelay(`${stored.stream}/${stored.key}`, offset, stored.dueAt);
+    }
     return offset;
   }
 
   #setExpiry(message: IMessage, ttlMs: number): void {
     message.expiresAt = this.leader.now + ttlMs;
-    if (this.leader.featureLevel() >= lifetimesFeatureLevel) message.followsTtl = true;
+    if (this.leader.featureLevel() >= lifetimesFeatureLevel) {
+      message.followsTtl = true;
+    }
   }
 
   #withholdReplaced(message: IMessage, offset: number): void {
-    if (message.replaces!.isCorrected) lockOriginal(this.leader, message, offset);
-    else this.unique.withhold(message, offset);
+    if (message.replaces!.isCorrected) {
+      lockOriginal(this.leader, message, offset);
+    } else {
+      this.unique.withhold(message, offset);
+    }
   }
 
   #rememberDelay(key: string, offset: number, at: number): void {
     this.#delayed.set(key, { offset, at });
-    this.leader.pending.add(offset, () => this.#delayed.get(key)?.offset === offset && this.#delayed.delete(key));
+    this.leader.pending.add(
+      offset,
+      () => this.#delayed.get(key)?.offset === offset && this.#delayed.delete(key),
+    );
   }
 
   /** The offset of an earlier message with the same dedup id, if its window is still open. */
   #findDuplicate({ stream, dedupId }: IMessage, now: number): number | undefined {
-    if (!dedupId) return undefined;
+    if (!dedupId) {
+      return undefined;
+    }
     const { dedup, packedIds } = this.leader.fold;
-    return this.#dedup.find(stream ?? 0, dedupId, now) ?? (packedIds ?? dedup).find(stream ?? 0, dedupId, now);
+    return (
+      this.#dedup.find(stream ?? 0, dedupId, now) ??
+      (packedIds ?? dedup).find(stream ?? 0, dedupId, now)
+    );
   }
 
   /** Records the sequence number and the dedup id of an appended message. */
   #remember(message: IMessage, offset: number, at: number, dueBy?: number): void {
     this.#senders.record(offset, message);
     const queue = this.unique.queueOf(message);
-    if (queue) this.unique.remember(queue, message, offset, dueBy);
-    else if (message.dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
+    if (queue) {
+      this.unique.remember(queue, message, offset, dueBy);
+    } else if (message.dedupId) {
+      this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
+    }
   }
 
-  /** Returns a function that classifies each sequence number of one publish request as new, duplicate or refused. */
+  /**
+   * Returns a function that classifies each sequence number of one publish request as new,
+   * duplicate or refused.
+   */
   #sequenceJudge(producer: Producer): (sequence: number) => SequenceVerdict | Refused {
     const table = this.#senders.tableOf(producer);
     const known = table.fingerprint(producer.id);
     if (producer.oneShot && known !== undefined && known !== producer.fingerprint) {
       return () => ({ refused: 'idempotency_key_reused' });
     }
-    // The first number may skip ahead, because all lower ones are decided by now. A refused message uses up its number.
-    // With `decidedBelow`, a repeated request may leave out its decided messages. Otherwise numbers are consecutive.
+    // The first number may skip ahead, because all lower ones are decided by now. A refused message
+    // uses up its number. With `decidedBelow`, a repeated request may leave out its decided
+    // messages. Otherwise numbers are consecutive.
     const mayLeaveOut = producer.decidedBelow !== undefined;
     let previous: number | undefined;
     let isUnknown = false;
     return (sequence) => {
-      const follows = previous === undefined || sequence === previous + 1 || (mayLeaveOut && sequence > previous);
-      if (!follows) return { refused: 'sequence_gap' };
+      const follows =
+        previous === undefined || sequence === previous + 1 || (mayLeaveOut && sequence > previous);
+      if (!follows) {
+        return { refused: 'sequence_gap' };
+      }
       const verdict = table.judge(producer.id, sequence);
-      if (previous === undefined) isUnknown = verdict.kind === 'unknown' && !producer.oneShot;
+      if (previous === undefined) {
+        isUnknown = verdict.kind === 'unknown' && !producer.oneShot;
+      }
       previous = sequence;
-      if (isUnknown) return { refused: 'unknown_producer' };
-      if (verdict.kind === 'stale') return { refused: 'sequence_stale' };
+      if (isUnknown) {
+        return { refused: 'unknown_producer' };
+      }
+      if (verdict.kind === 'stale') {
+        return { refused: 'sequence_stale' };
+      }
       return verdict.kind === 'unknown' ? isNew : verdict;
     };
   }
 
-  /** The time to live to store with a message: the shorter of its own and its topic's, or 0 for none. */
+  /**
+   * The time to live to store with a message: the shorter of its own and its topic's, or 0 for
+   * none.
+   */
   #ttlOf({ message, ttlMs = 0 }: PublishMessage): number {
-    // The topic's is stored with each message because one subscription may read several topics. A queue's time to live
-    // is checked at delivery instead.
-    const topicMs = message.address ? (this.leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0) : 0;
+    // The topic's is stored with each message because one subscription may read several topics. A
+    // queue's time to live is checked at delivery instead.
+    const topicMs = message.address
+      ? (this.leader.fold.topics.get(message.stream ?? 0)?.definition.ttlMs ?? 0)
+      : 0;
     return ttlMs === 0 || topicMs === 0 ? ttlMs + topicMs : Math.min(ttlMs, topicMs);
   }
 
@@ -427,37 +605,63 @@ export class Publishing extends PartitionPart {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
     const size = message.payload?.length ?? 0;
-    if (size > limits.payloadBytesMax) return { refused: 'payload_too_large' };
-    if (size > (this.leader.payloadBytesMax?.() ?? size)) return tooLargeForLevel;
+    if (size > limits.payloadBytesMax) {
+      return { refused: 'payload_too_large' };
+    }
+    if (size > (this.leader.payloadBytesMax?.() ?? size)) {
+      return tooLargeForLevel;
+    }
     const contradiction = message.retry && retryContradiction(message.retry);
-    if (contradiction) return { refused: 'invalid_options', detail: contradiction };
+    if (contradiction) {
+      return { refused: 'invalid_options', detail: contradiction };
+    }
     const forNow = this.#refusalForNow();
-    if (forNow !== undefined) return forNow;
+    if (forNow !== undefined) {
+      return forNow;
+    }
     const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
-    if (overQuota !== undefined && !item.passesQuota) return overQuota;
-    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
-    return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
+    if (overQuota !== undefined && !item.passesQuota) {
+      return overQuota;
+    }
+    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) {
+      return tooManyRetained;
+    }
+    return message.address
+      ? this.#topicRefusal(message, message.address, ttlMs)
+      : this.#queueRefusal(message, ttlMs);
   }
 
   /** The refusal of every send that needs a log entry, while the partition cannot take one. */
   #refusalForNow(): Refused | undefined {
-    if (this.lacksReplicas) return { refused: 'not_enough_replicas' };
-    if (this.leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
-    if (this.isDiskFull) return { refused: 'storage_full' };
+    if (this.lacksReplicas) {
+      return { refused: 'not_enough_replicas' };
+    }
+    if (this.leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) {
+      return tooManyUncommitted;
+    }
+    if (this.isDiskFull) {
+      return { refused: 'storage_full' };
+    }
     const storage = this.#storageRefusal;
-    if (storage !== undefined && this.leader.now < storage.until) return { refused: storage.code };
+    if (storage !== undefined && this.leader.now < storage.until) {
+      return { refused: storage.code };
+    }
     return undefined;
   }
 
   #queueRefusal(message: IMessage, ttlMs: number): Refused | undefined {
     const { stream, dueAt, ttlFrom } = message;
     const group = this.leader.liveGroup(stream ?? 0);
-    if (group === undefined) return { refused: 'queue_not_found' };
+    if (group === undefined) {
+      return { refused: 'queue_not_found' };
+    }
     const usedMs = ttlFrom ? this.leader.now - ttlFrom : 0;
     const ofQueueMs = (group.definition.ttlMs || Number.POSITIVE_INFINITY) - usedMs;
     const least = Math.min(ttlMs || Number.POSITIVE_INFINITY, ofQueueMs);
     const refusal = this.#dueRefusal(dueAt ?? 0, least) ?? groupRefusal(group, message, ttlMs);
-    if (refusal !== undefined || this.leader.limited.isEmpty) return refusal;
+    if (refusal !== undefined || this.leader.limited.isEmpty) {
+      return refusal;
+    }
     const limited = this.leader.limited.get(group.id);
     return limited && limitRefusal(limited, message);
   }
@@ -465,13 +669,21 @@ export class Publishing extends PartitionPart {
   #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {
     const { stream, dueAt } = message;
     const id = stream ?? 0;
-    if (!this.leader.fold.topics.has(id) || this.leader.removing.has(id)) return { refused: topicRefusal(address) };
-    if (!dueAt && ttlMs === 0 && !this.leader.fold.orderIndexes.mayBeFull) return undefined;
+    if (!this.leader.fold.topics.has(id) || this.leader.removing.has(id)) {
+      return { refused: topicRefusal(address) };
+    }
+    if (!dueAt && ttlMs === 0 && !this.leader.fold.orderIndexes.mayBeFull) {
+      return undefined;
+    }
     const refusal = this.#dueRefusal(dueAt ?? 0, ttlMs || Number.POSITIVE_INFINITY);
-    if (refusal !== undefined) return refusal;
+    if (refusal !== undefined) {
+      return refusal;
+    }
     for (const group of this.leader.fold.subscriptionsOf(address)) {
       const full = groupRefusal(group, message, ttlMs);
-      if (full !== undefined) return full;
+      if (full !== undefined) {
+        return full;
+      }
     }
     return undefined;
   }
@@ -481,7 +693,10 @@ export class Publishing extends PartitionPart {
   }
 }
 
-/** Names the limit that this message would exceed, if any: on delayed, expiring, or keyed and prioritised messages. */
+/**
+ * Names the limit that this message would exceed, if any: on delayed, expiring, or keyed and
+ * prioritised messages.
+ */
 function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): string | undefined {
   if (message.dueAt && group.scheduled.count >= limits.scheduledMax) {
     return `${limits.scheduledMax} scheduled messages (scheduledMax)`;
@@ -489,14 +704,18 @@ function reachedLimit(group: DeliveryGroup, message: IMessage, ttlMs: number): s
   if (ttlMs > 0 && group.expiries.count >= limits.expiriesMax) {
     return `${limits.expiriesMax} messages with a time to live of their own (expiriesMax)`;
   }
-  if ((group.index?.count ?? 0) < limits.indexedMax || !isIndexed(group.definition, message)) return undefined;
+  if ((group.index?.count ?? 0) < limits.indexedMax || !isIndexed(group.definition, message)) {
+    return undefined;
+  }
   return `${limits.indexedMax} messages with key order, fair turns, a priority or their own retries (indexedMax)`;
 }
 
 /** Refuses a message if its group has too many delayed, expiring, or keyed and prioritised ones. */
 function groupRefusal(group: DeliveryGroup, message: IMessage, ttlMs: number): Refused | undefined {
   const held = reachedLimit(group, message, ttlMs);
-  if (held === undefined) return undefined;
+  if (held === undefined) {
+    return undefined;
+  }
   const name = group.isSubscription ? `The subscription ${group.definition.name}` : 'The queue';
   return { refused: 'limit_reached', detail: `${name} holds ${held}.` };
 }

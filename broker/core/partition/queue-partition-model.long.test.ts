@@ -3,7 +3,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
-import { countsOf, deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../../test/simulation/naive-queue.ts';
+import {
+  countsOf,
+  deadlineOf,
+  isHeld,
+  type NaiveMessage,
+  type NaiveQueue,
+} from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
 import type { Grant } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
@@ -13,9 +19,10 @@ import type { Producer, SettleAction, SettleOutcome } from './partition-input.ts
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 /*
- * Runs a partition leader with impatient clients and a slow store. Writes finish late or fail, reads return in any order,
- * and the process may restart at any step. A model of plain arrays applies every committed entry and refuses entries that a
- * correct leader cannot write. Every reply is checked against the model.
+ * Runs a partition leader with impatient clients and a slow store. Writes finish late or fail,
+ * reads return in any order, and the process may restart at any step. A model of plain arrays
+ * applies every committed entry and refuses entries that a correct leader cannot write. Every reply
+ * is checked against the model.
  */
 
 const QUEUES = 5;
@@ -47,7 +54,9 @@ const step = <K extends string, R extends object>(
   rest: { [N in keyof R]: fc.Arbitrary<R[N]> },
 ) => ({
   weight,
-  arbitrary: fc.record({ kind: fc.constant(kind), ...rest }) as unknown as fc.Arbitrary<{ kind: K } & R>,
+  arbitrary: fc.record({ kind: fc.constant(kind), ...rest }) as unknown as fc.Arbitrary<
+    { kind: K } & R
+  >,
 });
 const steps = fc.array(
   fc.oneof(
@@ -60,14 +69,21 @@ const steps = fc.array(
       producer: fc.nat(3),
     }),
     step(3, 'repeat', { pick }),
-    step(12, 'receive', { queue, max: fc.integer({ min: 1, max: 4 }), waitMs: fc.constantFrom(0, 500) }),
+    step(12, 'receive', {
+      queue,
+      max: fc.integer({ min: 1, max: 4 }),
+      waitMs: fc.constantFrom(0, 500),
+    }),
     step(1, 'cancel', { pick }),
     step(12, 'settle', { pick, count: fc.integer({ min: 1, max: 3 }), action }),
     step(14, 'store', {}),
     step(1, 'refuse', {}),
     step(14, 'read', { pick }),
     step(4, 'wait', { ms: fc.integer({ min: 1, max: 700 }) }),
-    step(1, 'purge', { queue, scope: fc.constantFrom('waiting' as const, 'dead' as const, 'all' as const) }),
+    step(1, 'purge', {
+      queue,
+      scope: fc.constantFrom('waiting' as const, 'dead' as const, 'all' as const),
+    }),
     step(2, 'redrive', { queue, isAll: fc.boolean(), pick }),
     step(2, 'delete', { queue, pick }),
     step(1, 'recreate', { queue }),
@@ -106,7 +122,9 @@ class Rig {
     sliceMax: SLICE_MAX,
     onStore: (offset, bytes) => this.model.applyBytes(offset, bytes),
     onAppend: ({ settled }) => {
-      if (settled?.outcome === Outcome.DROPPED_OVERFLOW) this.#dropping(settled);
+      if (settled?.outcome === Outcome.DROPPED_OVERFLOW) {
+        this.#dropping(settled);
+      }
     },
   });
   readonly #ids: number[] = [];
@@ -125,33 +143,55 @@ class Rig {
   #texts = 0;
 
   constructor() {
-    for (let index = 0; index < QUEUES; index++) this.#create(index);
+    for (let index = 0; index < QUEUES; index++) {
+      this.#create(index);
+    }
     this.#storeAll();
   }
 
   do(step: Step): void {
     const group = 'queue' in step ? this.#ids[step.queue]! : 0;
-    if (step.kind === 'publish') this.#publish(group, step);
-    else if (step.kind === 'repeat') this.#repeat(step.pick);
-    else if (step.kind === 'receive') this.#receive(group, step.max, step.waitMs);
-    else if (step.kind === 'settle') this.#settle(step.pick, step.count, step.action);
-    else if (step.kind === 'purge') this.#leader.request({ type: 'purge', group, scope: step.scope, by: 'x' });
-    else if (step.kind === 'redrive') this.#redrive(group, step.isAll, step.pick);
-    else if (step.kind === 'delete') this.#delete(group, step.pick);
-    else this.#doToNode(step);
+    if (step.kind === 'publish') {
+      this.#publish(group, step);
+    } else if (step.kind === 'repeat') {
+      this.#repeat(step.pick);
+    } else if (step.kind === 'receive') {
+      this.#receive(group, step.max, step.waitMs);
+    } else if (step.kind === 'settle') {
+      this.#settle(step.pick, step.count, step.action);
+    } else if (step.kind === 'purge') {
+      this.#leader.request({ type: 'purge', group, scope: step.scope, by: 'x' });
+    } else if (step.kind === 'redrive') {
+      this.#redrive(group, step.isAll, step.pick);
+    } else if (step.kind === 'delete') {
+      this.#delete(group, step.pick);
+    } else {
+      this.#doToNode(step);
+    }
   }
 
   #doToNode(step: Step): void {
-    if (step.kind === 'store') this.#leader.storeOne();
-    else if (step.kind === 'refuse') this.#leader.refuse();
-    else if (step.kind === 'read') this.#readNext(step.pick);
-    else if (step.kind === 'wait') this.#leader.tick(step.ms);
-    else if (step.kind === 'checkpoint') this.#leader.checkpoint();
-    else if (step.kind === 'restart') this.#restart(step.isClean);
-    else if (step.kind === 'recreate') this.#recreate(step.queue);
-    else if (step.kind === 'limit') this.#limit(QUEUES - 1, step);
-    else if (step.kind === 'cancel' && this.#waiting.length > 0) {
-      this.#leader.tell({ type: 'cancelReceive', ...this.#waiting[step.pick % this.#waiting.length]! });
+    if (step.kind === 'store') {
+      this.#leader.storeOne();
+    } else if (step.kind === 'refuse') {
+      this.#leader.refuse();
+    } else if (step.kind === 'read') {
+      this.#readNext(step.pick);
+    } else if (step.kind === 'wait') {
+      this.#leader.tick(step.ms);
+    } else if (step.kind === 'checkpoint') {
+      this.#leader.checkpoint();
+    } else if (step.kind === 'restart') {
+      this.#restart(step.isClean);
+    } else if (step.kind === 'recreate') {
+      this.#recreate(step.queue);
+    } else if (step.kind === 'limit') {
+      this.#limit(QUEUES - 1, step);
+    } else if (step.kind === 'cancel' && this.#waiting.length > 0) {
+      this.#leader.tell({
+        type: 'cancelReceive',
+        ...this.#waiting[step.pick % this.#waiting.length]!,
+      });
     }
   }
 
@@ -160,8 +200,12 @@ class Rig {
     this.#settleDown();
     for (let round = 0; round < 60; round++) {
       const open = this.#liveQueues().filter(({ messages }) => messages.some(isLive));
-      if (open.length === 0) return;
-      for (const { id } of open) this.#receive(id, 100, 0, (grants) => this.#ackAll(id, grants));
+      if (open.length === 0) {
+        return;
+      }
+      for (const { id } of open) {
+        this.#receive(id, 100, 0, (grants) => this.#ackAll(id, grants));
+      }
       this.#settleDown();
       this.#leader.tick(500);
       this.#settleDown();
@@ -197,22 +241,36 @@ class Rig {
   /** With no I/O pending, only leased messages and the newest one may exceed the limit. */
   #checkLimit({ id, live, liveBytes, definition }: DeliveryGroup): void {
     const { maxLength, maxBytes, dropOldest } = definition;
-    if (!dropOldest || this.#leader.writes.length > 0 || this.#leader.reads.length > 0) return;
+    if (!dropOldest || this.#leader.writes.length > 0 || this.#leader.reads.length > 0) {
+      return;
+    }
     const leases = [...(this.#leader.partition.dispatcher(id)?.leases.values() ?? [])];
     const newest = this.model.queues.get(id)!.messages.at(-1);
-    const beyond = { count: leases.length + 1, bytes: leases.reduce((sum, { size }) => sum + size, newest?.size ?? 0) };
-    if (maxLength > 0) assert.ok(live <= Math.max(maxLength, beyond.count), `${live} of ${maxLength}`);
-    if (maxBytes > 0) assert.ok(liveBytes <= Math.max(maxBytes, beyond.bytes), `${liveBytes} of ${maxBytes} bytes`);
+    const beyond = {
+      count: leases.length + 1,
+      bytes: leases.reduce((sum, { size }) => sum + size, newest?.size ?? 0),
+    };
+    if (maxLength > 0) {
+      assert.ok(live <= Math.max(maxLength, beyond.count), `${live} of ${maxLength}`);
+    }
+    if (maxBytes > 0) {
+      assert.ok(liveBytes <= Math.max(maxBytes, beyond.bytes), `${liveBytes} of ${maxBytes} bytes`);
+    }
   }
 
   // ---- clients
 
-  #publish(stream: number, { count, isDelayed, ttlMs, dedupId, producer: producerIndex }: PublishStep): void {
+  #publish(
+    stream: number,
+    { count, isDelayed, ttlMs, dedupId, producer: producerIndex }: PublishStep,
+  ): void {
     const producer = producerIndex === 0 ? undefined : this.#producer(producerIndex);
     const items = Array.from({ length: count }, () => {
       const text = `m${this.#texts++}`;
       const sequence = producer ? this.#sequences[producerIndex]!++ : 0;
-      if (producer) this.#sent.push({ producer, sequence, stream, text, dedupId });
+      if (producer) {
+        this.#sent.push({ producer, sequence, stream, text, dedupId });
+      }
       return { text, sequence, dedupId };
     });
     this.#send(stream, items, producer, isDelayed, ttlMs);
@@ -221,10 +279,18 @@ class Rig {
   /** Repeats an earlier send, whether or not it was answered. */
   #repeat(pick: number): void {
     const sent = this.#sent[pick % Math.max(1, this.#sent.length)];
-    if (sent) this.#send(sent.stream, [sent], sent.producer, false);
+    if (sent) {
+      this.#send(sent.stream, [sent], sent.producer, false);
+    }
   }
 
-  #send(stream: number, items: readonly Item[], producer: Producer | undefined, isDelayed: boolean, ttlMs = 0): void {
+  #send(
+    stream: number,
+    items: readonly Item[],
+    producer: Producer | undefined,
+    isDelayed: boolean,
+    ttlMs = 0,
+  ): void {
     const dueAt = isDelayed ? this.#leader.now + 400 : 0;
     const messages = items.map(({ text, sequence, dedupId }) => ({
       message: { stream, payload: new TextEncoder().encode(text), dueAt, dedupId },
@@ -232,9 +298,13 @@ class Rig {
       ttlMs,
     }));
     this.#leader.request({ type: 'publish', messages, producer }, (value) => {
-      if (value.type !== 'published') return;
+      if (value.type !== 'published') {
+        return;
+      }
       for (const [index, outcome] of value.outcomes.entries()) {
-        if ('offset' in outcome) this.#published(items[index]!, outcome.offset);
+        if ('offset' in outcome) {
+          this.#published(items[index]!, outcome.offset);
+        }
       }
     });
   }
@@ -242,24 +312,43 @@ class Rig {
   #published({ text, dedupId }: Item, offset: number): void {
     const stored = this.model.messageAt(offset)?.message;
     // The receipt belongs to the first message with this dedup id.
-    if (dedupId !== '' && stored?.payload !== text && stored?.dedupId === dedupId) return;
+    if (dedupId !== '' && stored?.payload !== text && stored?.dedupId === dedupId) {
+      return;
+    }
     assert.is(stored?.payload, text, `${text} was confirmed at ${offset}`);
     assert.is(this.#confirmed.get(text) ?? offset, offset, `${text} was confirmed twice`);
     this.#confirmed.set(text, offset);
   }
 
-  #receive(group: number, max: number, waitMs: number, then?: (grants: readonly Grant[]) => void): void {
+  #receive(
+    group: number,
+    max: number,
+    waitMs: number,
+    then?: (grants: readonly Grant[]) => void,
+  ): void {
     const id = this.#leader.answers.length;
-    const input = { type: 'receive', group, max, waitMs, leaseMs: undefined, consumer: 'c', user: 'u' } as const;
+    const input = {
+      type: 'receive',
+      group,
+      max,
+      waitMs,
+      leaseMs: undefined,
+      consumer: 'c',
+      user: 'u',
+    } as const;
     this.#waiting.push({ id, group });
     this.#leader.request(input, (value) => {
       this.#waiting.splice(
         this.#waiting.findIndex((one) => one.id === id),
         1,
       );
-      if (value.type !== 'received') return;
+      if (value.type !== 'received') {
+        return;
+      }
       assert.ok(value.grants.length <= max);
-      for (const grant of value.grants) this.#granted(grant);
+      for (const grant of value.grants) {
+        this.#granted(grant);
+      }
       then?.(value.grants);
     });
   }
@@ -271,17 +360,30 @@ class Rig {
     assert.is(found.message.payload, text);
     assert.is(found.queue.id, group);
     assert.is(found.message.state, 'waiting', `${offset} is handed out`);
-    assert.ok(this.#leader.now < deadlineOf(found.queue, found.message), `${offset} is handed out late`);
+    assert.ok(
+      this.#leader.now < deadlineOf(found.queue, found.message),
+      `${offset} is handed out late`,
+    );
     assert.is(attempt, found.message.attempts + 1, `attempt of ${offset}`);
     assert.not(this.#acked.has(offset), `${offset} was acked and is handed out`);
     const holder = this.#claims.find(({ claim, until, isOver }) => {
-      return claim.offset === offset && claim.leaderEpoch === lease.leaderEpoch && !isOver && until > this.#leader.now;
+      return (
+        claim.offset === offset &&
+        claim.leaderEpoch === lease.leaderEpoch &&
+        !isOver &&
+        until > this.#leader.now
+      );
     });
     assert.is(holder, undefined, `${offset} is leased twice`);
-    const wasSpared = this.#spared.some((drop) => drop.group === group && isWithin(offset, drop.intervals!));
+    const wasSpared = this.#spared.some(
+      (drop) => drop.group === group && isWithin(offset, drop.intervals!),
+    );
     const isFresh = !found.message.isException && !wasSpared;
     if (isFresh && !this.#claims.some(({ claim }) => claim.offset === offset)) {
-      assert.ok(offset > (this.#lastFresh.get(group) ?? -1), `${offset} comes after ${this.#lastFresh.get(group)}`);
+      assert.ok(
+        offset > (this.#lastFresh.get(group) ?? -1),
+        `${offset} comes after ${this.#lastFresh.get(group)}`,
+      );
       this.#lastFresh.set(group, offset);
     }
     this.#claims.push({ claim: { ...lease }, until: lease.deadline, isOver: false });
@@ -289,33 +391,51 @@ class Rig {
 
   #settle(pick: number, count: number, action: SettleAction): void {
     const first = this.#claims[pick % Math.max(1, this.#claims.length)];
-    if (first === undefined) return;
+    if (first === undefined) {
+      return;
+    }
     const { group } = first.claim;
     const chosen = this.#claims.filter((one) => one.claim.group === group).slice(-count);
-    if (!chosen.includes(first)) chosen.push(first);
+    if (!chosen.includes(first)) {
+      chosen.push(first);
+    }
     this.#settleThese(group, chosen, action);
   }
 
   #settleThese(group: number, chosen: Held[], action: SettleAction): void {
     const items = chosen.map(({ claim }) => ({ claim, action }));
-    if (action.kind !== 'extend') for (const one of chosen) one.isOver = true;
+    if (action.kind !== 'extend') {
+      for (const one of chosen) {
+        one.isOver = true;
+      }
+    }
     this.#leader.request({ type: 'settle', group, items, by: 'u' }, (value) => {
-      if (value.type !== 'settled') return;
-      for (const [index, outcome] of value.outcomes.entries()) this.#settled(chosen[index]!, outcome);
+      if (value.type !== 'settled') {
+        return;
+      }
+      for (const [index, outcome] of value.outcomes.entries()) {
+        this.#settled(chosen[index]!, outcome);
+      }
     });
   }
 
   #settled(held: Held, outcome: SettleOutcome): void {
-    if ('refused' in outcome) return;
+    if ('refused' in outcome) {
+      return;
+    }
     const { offset, attempt } = held.claim;
     const { state, attempts, deaths } = this.model.messageAt(offset)!.message;
-    if (outcome.outcome === 'extended') held.until = outcome.leaseUntil;
-    else if (outcome.outcome === 'acked') {
+    if (outcome.outcome === 'extended') {
+      held.until = outcome.leaseUntil;
+    } else if (outcome.outcome === 'acked') {
       assert.is(state, 'acked');
       assert.is(attempts + 1, attempt);
       this.#acked.add(offset);
-    } else if (outcome.outcome === 'dead') assert.ok(deaths > 0, `${offset} was called dead`);
-    else if (outcome.outcome === 'returned') assert.ok(attempts >= attempt || deaths > 0, `${offset} was given back`);
+    } else if (outcome.outcome === 'dead') {
+      assert.ok(deaths > 0, `${offset} was called dead`);
+    } else if (outcome.outcome === 'returned') {
+      assert.ok(attempts >= attempt || deaths > 0, `${offset} was given back`);
+    }
   }
 
   #ackAll(group: number, grants: readonly Grant[]): void {
@@ -323,11 +443,14 @@ class Rig {
     const chosen = this.#claims
       .filter(({ claim, isOver }) => !isOver && offsets.includes(claim.offset))
       .slice(-offsets.length);
-    if (chosen.length > 0) this.#settleThese(group, chosen, { kind: 'ack' });
+    if (chosen.length > 0) {
+      this.#settleThese(group, chosen, { kind: 'ack' });
+    }
   }
 
   #redrive(group: number, isAll: boolean, pick: number): void {
-    const dead = this.model.queues.get(group)?.messages.filter(({ state }) => state === 'dead') ?? [];
+    const dead =
+      this.model.queues.get(group)?.messages.filter(({ state }) => state === 'dead') ?? [];
     const offsets = isAll || dead.length === 0 ? undefined : [dead[pick % dead.length]!.offset];
     this.#leader.request({ type: 'redrive', group, offsets, by: 'x' });
   }
@@ -336,7 +459,9 @@ class Rig {
     const messages = this.model.queues.get(group)?.messages ?? [];
     const candidates = messages.filter(isHeld);
     const message = candidates[pick % Math.max(1, candidates.length)];
-    if (message === undefined) return;
+    if (message === undefined) {
+      return;
+    }
     const { offset, size } = message;
     const from = (messages[messages.indexOf(message) - 1]?.offset ?? -1) + 1;
     this.#leader.request({ type: 'deleteMessage', group, offset, from, size, by: 'x' });
@@ -363,7 +488,13 @@ class Rig {
   }
 
   #shape(index: number, more: Partial<GroupOptions>) {
-    const options = { leaseMs: LEASE_MS, maxAttempts: 3, dedupWindowMs: 1_000, ...OPTIONS[index], ...more };
+    const options = {
+      leaseMs: LEASE_MS,
+      maxAttempts: 3,
+      dedupWindowMs: 1_000,
+      ...OPTIONS[index],
+      ...more,
+    };
     const rest = { name: `q${index}`, owner: 'o', createdAt: 1, filter: '', fill: undefined };
     return { ...defaultGroupOptions, ...options, ...rest };
   }
@@ -379,12 +510,16 @@ class Rig {
   /** Sends catalog changes one at a time, and retries each until it is done. */
   #change(input: () => DefinitionChange, done: () => void = () => undefined): void {
     this.#changes.push({ input, done });
-    if (this.#changes.length === 1) this.#handOver();
+    if (this.#changes.length === 1) {
+      this.#handOver();
+    }
   }
 
   #handOver(): void {
     const [first] = this.#changes;
-    if (first === undefined) return;
+    if (first === undefined) {
+      return;
+    }
     this.#leader.request(applyOne(first.input()), (value) => {
       if (value.type === 'done') {
         this.#changes.shift();
@@ -397,7 +532,10 @@ class Rig {
   // ---- the node and its store
 
   #readNext(pick: number): void {
-    this.#leader.readOne(pick % Math.max(1, this.#leader.reads.length), pick % 2 === 0 ? undefined : 1);
+    this.#leader.readOne(
+      pick % Math.max(1, this.#leader.reads.length),
+      pick % 2 === 0 ? undefined : 1,
+    );
   }
 
   /** With `isClean`, waiting writes are stored first. Otherwise they are lost. */
@@ -410,7 +548,9 @@ class Rig {
   }
 
   #storeAll(): void {
-    while (this.#leader.writes.length > 0) this.#leader.storeOne();
+    while (this.#leader.writes.length > 0) {
+      this.#leader.storeOne();
+    }
   }
 
   #settleDown(): void {
@@ -434,7 +574,8 @@ class Rig {
     const { group, intervals, exceptions } = settled;
     const dispatcher = this.#leader.partition.dispatcher(group!);
     const queue = this.model.queues.get(group!)!;
-    const isNamed = ({ offset }: NaiveMessage) => exceptions!.includes(offset) || isWithin(offset, intervals!);
+    const isNamed = ({ offset }: NaiveMessage) =>
+      exceptions!.includes(offset) || isWithin(offset, intervals!);
     const named = queue.messages.filter(isNamed);
     for (const { offset } of named) {
       const holder = this.#claims.find(({ claim, until, isOver }) => {
@@ -443,13 +584,23 @@ class Rig {
       });
       assert.is(holder, undefined, `${offset} is leased and is dropped`);
     }
-    if (dispatcher === undefined || dispatcher.held || named.some(({ state }) => state === 'dead')) return;
+    if (
+      dispatcher === undefined ||
+      dispatcher.held ||
+      named.some(({ state }) => state === 'dead')
+    ) {
+      return;
+    }
     const newest = named.some(({ state }) => state === 'scheduled')
       ? Number.POSITIVE_INFINITY
       : Math.max(-1, ...named.map(({ offset }) => offset));
-    const isLeft = (one: NaiveMessage) => one.state === 'waiting' && one.offset < newest && !isNamed(one);
+    const isLeft = (one: NaiveMessage) =>
+      one.state === 'waiting' && one.offset < newest && !isNamed(one);
     for (const one of queue.messages.slice(0, -1).filter(isLeft)) {
-      assert.ok(dispatcher.isTaken(one.offset), `${one.offset} is older than what is dropped, and free`);
+      assert.ok(
+        dispatcher.isTaken(one.offset),
+        `${one.offset} is older than what is dropped, and free`,
+      );
     }
   }
 }

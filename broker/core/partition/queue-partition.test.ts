@@ -12,10 +12,18 @@ const waiting = { max: 1, waitMs: 60_000, leaseMs: undefined, consumer: 'c', use
 
 /** Reduces replies to their refusal codes or outcomes. */
 function saidBy(value: ReplyValue | undefined): unknown[] {
-  if (value === undefined) return ['nothing'];
-  if (value.type === 'refused') return [value.refused];
-  if (value.type !== 'published' && value.type !== 'settled') return [value.type];
-  return value.outcomes.map((one) => ('refused' in one ? one.refused : 'outcome' in one ? one.outcome : 'accepted'));
+  if (value === undefined) {
+    return ['nothing'];
+  }
+  if (value.type === 'refused') {
+    return [value.refused];
+  }
+  if (value.type !== 'published' && value.type !== 'settled') {
+    return [value.type];
+  }
+  return value.outcomes.map((one) =>
+    'refused' in one ? one.refused : 'outcome' in one ? one.outcome : 'accepted',
+  );
 }
 
 test('after a step-down, replies reflect whether the entries were committed, lost or partly kept', () => {
@@ -36,7 +44,10 @@ test('after a step-down, replies reflect whether the entries were committed, los
     leader.failOver(kept);
     assert.equal(saidBy(leader.answers[sent]), sends);
     assert.equal(saidBy(leader.answer), acks);
-    assert.equal([leader.group.accepted, leader.group.acked], [1 + Math.min(kept, 2), kept === 3 ? 1 : 0]);
+    assert.equal(
+      [leader.group.accepted, leader.group.acked],
+      [1 + Math.min(kept, 2), kept === 3 ? 1 : 0],
+    );
   }
 });
 
@@ -54,7 +65,12 @@ test('outcomes decided before a step-down stay valid when other entries are lost
   ];
   leader.ask({ type: 'settle', group: leader.group.id, items, by: 'u' });
   leader.failOver();
-  assert.equal(saidBy(leader.answer), ['partition_unavailable', 'extended', 'released', 'stale_lease']);
+  assert.equal(saidBy(leader.answer), [
+    'partition_unavailable',
+    'extended',
+    'released',
+    'stale_lease',
+  ]);
 });
 
 test('messages that were being read when the queue was paused are delivered after the pause', () => {
@@ -84,7 +100,10 @@ test('an operation that waits for its turn behind another one has changed nothin
   leader.ask({ type: 'purge', group: leader.group.id, scope: 'all', by: 'u' });
   leader.redrive();
   leader.failOver();
-  assert.equal(leader.answers.slice(-2).flatMap(saidBy), ['outcome_unknown', 'partition_unavailable']);
+  assert.equal(leader.answers.slice(-2).flatMap(saidBy), [
+    'outcome_unknown',
+    'partition_unavailable',
+  ]);
   assert.is(leader.group.live, 2);
 });
 
@@ -99,7 +118,11 @@ test('a consumer waits for a group that is not defined yet, but not for a remove
   assert.equal(leader.answers.slice(asked, asked + 2).flatMap(saidBy), ['nothing', 'received']);
   const definition = { ...leader.group.definition, id: 7, catalogOffset: 7 };
   leader.ask(applyOne({ type: 'define', definition }));
-  leader.ask({ type: 'publish', messages: [{ message: { stream: 7 }, sequence: 0 }], producer: undefined });
+  leader.ask({
+    type: 'publish',
+    messages: [{ message: { stream: 7 }, sequence: 0 }],
+    producer: undefined,
+  });
   assert.equal(saidBy(leader.answers[asked]), ['received']);
   assert.is(leader.leased.length, 1);
   assert.equal(saidBy(leader.ask({ ...early, group: 6 })), ['queue_not_found']);
@@ -114,15 +137,20 @@ test('a publish that names an unknown or removed queue is refused whole, and use
   };
   const { id } = leader.group;
   assert.equal(saidBy(send(id, 7)), ['partition_unavailable']);
-  leader.ask(applyOne({ type: 'define', definition: { ...leader.group.definition, id: 7, catalogOffset: 7 } }));
+  leader.ask(
+    applyOne({
+      type: 'define',
+      definition: { ...leader.group.definition, id: 7, catalogOffset: 7 },
+    }),
+  );
   assert.equal(saidBy(send(id, 6)), ['queue_not_found']);
   assert.is(leader.group.accepted, 0);
   const said = send(id, 7, 0);
-  assert.equal(said?.type === 'published' && said.outcomes.map((one) => ('refused' in one ? one.refused : 'taken')), [
-    'taken',
-    'taken',
-    'queue_not_found',
-  ]);
+  assert.equal(
+    said?.type === 'published' &&
+      said.outcomes.map((one) => ('refused' in one ? one.refused : 'taken')),
+    ['taken', 'taken', 'queue_not_found'],
+  );
 });
 
 type Deed = (leader: OneQueueLeader) => void;
@@ -146,16 +174,25 @@ test('a step-down answers every request once, and refuses none that is in the lo
   const limited = { maxLength: 6, dropOldest: true };
   const options = fc.constantFrom({}, limited);
   fc.assert(
-    fc.property(options, fc.array(fc.nat(deeds.length - 1), { maxLength: 60 }), fc.nat(3), (some, chosen, kept) => {
-      const leader = new OneQueueLeader(some);
-      for (const index of chosen) deeds[index]!(leader);
-      const before = leader.group.accepted;
-      leader.failOver(kept);
-      for (const value of leader.answers) assert.is.not(value, undefined);
-      assert.ok(leader.group.accepted >= before, 'what was committed stays');
-      const { accepted, live, acked, expired, droppedTotal, dead } = leader.group;
-      assert.is(accepted, live + acked + expired + droppedTotal + dead.count);
-    }),
+    fc.property(
+      options,
+      fc.array(fc.nat(deeds.length - 1), { maxLength: 60 }),
+      fc.nat(3),
+      (some, chosen, kept) => {
+        const leader = new OneQueueLeader(some);
+        for (const index of chosen) {
+          deeds[index]!(leader);
+        }
+        const before = leader.group.accepted;
+        leader.failOver(kept);
+        for (const value of leader.answers) {
+          assert.is.not(value, undefined);
+        }
+        assert.ok(leader.group.accepted >= before, 'what was committed stays');
+        const { accepted, live, acked, expired, droppedTotal, dead } = leader.group;
+        assert.is(accepted, live + acked + expired + droppedTotal + dead.count);
+      },
+    ),
     { numRuns: 300 },
   );
 });

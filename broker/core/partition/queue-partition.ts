@@ -40,11 +40,18 @@ import { endLeases, LeaseExpiry, settle, takeBack } from './settling.ts';
 import { Timekeeping } from './timekeeping.ts';
 import { TopicOperations } from './topic-operations.ts';
 
-/** Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and deletions of queues. */
+/**
+ * Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and
+ * deletions of queues.
+ */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
 /** Creates the parts of a partition's leader. They act in the order of the result. */
-function createParts(leader: LeaderState, { postponedMax }: Partial<PartitionSizes>, resumeDelivery: () => void) {
+function createParts(
+  leader: LeaderState,
+  { postponedMax }: Partial<PartitionSizes>,
+  resumeDelivery: () => void,
+) {
   const overflow = new Overflow(leader);
   const inboxes = new InboxOperations(leader);
   const publishing = new Publishing(leader, overflow, inboxes);
@@ -67,15 +74,17 @@ function createParts(leader: LeaderState, { postponedMax }: Partial<PartitionSiz
     timekeeping: new Timekeeping(leader),
     seeking,
     handOver: new HandOver(leader, resumeDelivery),
-    // After `handOver`: a new leader must adopt the leases first, because overflow does not drop leased messages.
+    // After `handOver`: a new leader must adopt the leases first, because overflow does not drop
+    // leased messages.
     overflow,
     postponing: new Postponing(leader, dueMessages, postponedMax),
   };
 }
 
 /**
- * The leader of one data partition, as a state machine without I/O: each step takes an input and the time, and returns
- * actions to perform. It decides from the committed state plus its own uncommitted entries, never an earlier leader's.
+ * The leader of one data partition, as a state machine without I/O: each step takes an input and
+ * the time, and returns actions to perform. It decides from the committed state plus its own
+ * uncommitted entries, never an earlier leader's.
  */
 export class QueuePartition {
   /** Message rates and failure counts, summed over the partition's groups. */
@@ -87,19 +96,32 @@ export class QueuePartition {
     forgottenIds: 0,
   };
   readonly activity = new Activity();
-  readonly isRateUsedUp = (group: DeliveryGroup, now: number) => this.#leader.rateLimits.allowance(group, now) === 0;
-  readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) => this.#parts.operations.beginCopy(group, letter);
-  readonly postponeProgress: Postponing['progress'] = (group) => this.#parts.postponing.progress(group);
+  readonly isRateUsedUp = (group: DeliveryGroup, now: number) =>
+    this.#leader.rateLimits.allowance(group, now) === 0;
+  readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) =>
+    this.#parts.operations.beginCopy(group, letter);
+  readonly postponeProgress: Postponing['progress'] = (group) =>
+    this.#parts.postponing.progress(group);
   readonly #leader: LeaderState;
   readonly #parts: ReturnType<typeof createParts>;
   readonly #allParts: readonly PartitionPart[];
   readonly #backgroundParts: readonly PartitionPart[];
-  /** Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all topics. */
+  /**
+   * Ids of the queues and subscriptions that live message feeds watch. `addresses` stands for all
+   * topics.
+   */
   readonly #watched = new Set<number | 'addresses'>();
 
-  /** Creates a partition's leader. `log` must already contain everything that earlier leaders committed. */
+  /**
+   * Creates a partition's leader. `log` must already contain everything that earlier leaders
+   * committed.
+   */
   constructor(log: PartitionLog<GroupFold>, sizes: Partial<PartitionSizes> = {}) {
-    this.#leader = new LeaderState(log, { deadMax: limits.deadMax, sliceMax: limits.sliceMax, ...sizes });
+    this.#leader = new LeaderState(log, {
+      deadMax: limits.deadMax,
+      sliceMax: limits.sliceMax,
+      ...sizes,
+    });
     this.#parts = createParts(this.#leader, sizes, () => this.#continue());
     this.#allParts = Object.values(this.#parts);
     this.#backgroundParts = this.#allParts.filter((part) => part.isBackground);
@@ -117,7 +139,9 @@ export class QueuePartition {
   /** The number of leased messages. */
   get leased(): number {
     let count = 0;
-    for (const { leases } of this.#leader.dispatchers.values()) count += leases.size;
+    for (const { leases } of this.#leader.dispatchers.values()) {
+      count += leases.size;
+    }
     return count;
   }
 
@@ -143,11 +167,16 @@ export class QueuePartition {
 
   /** When the partition's next timer is due, so that it needs a `tick` input, in ms since 1970. */
   get nextDeadline(): number {
-    // Background work spends `sliceBudget`, and gets it back when its entries commit. Without budget, a tick could do
-    // none of that work, and an overdue timer would fire again and again. So those timers wait for the commit.
+    // Background work spends `sliceBudget`, and gets it back when its entries commit. Without
+    // budget, a tick could do none of that work, and an overdue timer would fire again and again.
+    // So those timers wait for the commit.
     const hasBudget = this.#leader.sliceBudget > 0;
     let next = Number.POSITIVE_INFINITY;
-    for (const part of this.#allParts) if (hasBudget || !part.isBackground) next = Math.min(next, part.next);
+    for (const part of this.#allParts) {
+      if (hasBudget || !part.isBackground) {
+        next = Math.min(next, part.next);
+      }
+    }
     return next;
   }
 
@@ -156,8 +185,14 @@ export class QueuePartition {
     this.#leader.now = now;
     this.#leader.doubtMs = doubtMs;
     this.activity.since = this.#leader.now;
-    for (const part of this.#allParts) part.restore();
-    if (doubtMs > 0) for (const part of this.#allParts) part.doubtChanged();
+    for (const part of this.#allParts) {
+      part.restore();
+    }
+    if (doubtMs > 0) {
+      for (const part of this.#allParts) {
+        part.doubtChanged();
+      }
+    }
     this.#leader.dropPostponed();
     return this.#leader.takeEffects();
   }
@@ -167,7 +202,9 @@ export class QueuePartition {
     this.#leader.now = now;
     if (doubtMs !== this.#leader.doubtMs) {
       this.#leader.doubtMs = doubtMs;
-      for (const part of this.#allParts) part.doubtChanged();
+      for (const part of this.#allParts) {
+        part.doubtChanged();
+      }
     }
     this.#take(input);
     return this.#leader.takeEffects();
@@ -175,19 +212,27 @@ export class QueuePartition {
 
   #take(input: PartitionInput): void {
     this.#handle(input);
-    if (!this.#leader.limited.isEmpty) this.#parts.overflow.enforce();
+    if (!this.#leader.limited.isEmpty) {
+      this.#parts.overflow.enforce();
+    }
   }
 
   /**
-   * Answers all open requests when leadership is lost. This state machine must not be used afterwards. Requests that
-   * appended entries may still commit, and get `undecided` or `outcome_unknown`. The others get
-   * `partition_unavailable`.
+   * Answers all open requests when leadership is lost. This state machine must not be used
+   * afterwards. Requests that appended entries may still commit, and get `undecided` or
+   * `outcome_unknown`. The others get `partition_unavailable`.
    */
   stepDown(): PartitionEffect[] {
     const undecided = this.#leader.pending.stepDown(this.#leader.leaderEpoch);
-    const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] => inputs.splice(0));
-    for (const { id } of deferred) this.#leader.refuse(id, 'partition_unavailable');
-    for (const part of this.#allParts) part.stepDown();
+    const deferred = Object.values(this.#leader.deferred).flatMap((inputs): { id: number }[] =>
+      inputs.splice(0),
+    );
+    for (const { id } of deferred) {
+      this.#leader.refuse(id, 'partition_unavailable');
+    }
+    for (const part of this.#allParts) {
+      part.stepDown();
+    }
     this.#leader.rowReads.stepDown();
     // Reads are dropped, because nobody would take their results.
     return [...undecided, ...this.#leader.takeEffects().filter(({ type }) => type === 'reply')];
@@ -201,10 +246,15 @@ export class QueuePartition {
     return this.#leader.attempts;
   }
 
-  /** The totals of a group's workers, as far as this leader has counted them, and a share of their recent attempts. */
+  /**
+   * The totals of a group's workers, as far as this leader has counted them, and a share of their
+   * recent attempts.
+   */
   workers(group: number, now: number, share: number): WorkerReport {
     const dispatcher = this.dispatcher(group);
-    const connected = dispatcher ? [...dispatcher.waiters.values(), ...dispatcher.leases.values()] : [];
+    const connected = dispatcher
+      ? [...dispatcher.waiters.values(), ...dispatcher.leases.values()]
+      : [];
     return this.#leader.attempts.report(group, connected, now, share);
   }
 
@@ -216,7 +266,9 @@ export class QueuePartition {
   readonly #handlers: { readonly [T in PartitionInput['type']]: (input: InputOf<T>) => void } = {
     publish: (input) => this.#parts.publishing.publish(input),
     publishAll: ({ requests }) => {
-      for (const input of requests) this.#take(input);
+      for (const input of requests) {
+        this.#take(input);
+      }
     },
     receive: (input) => this.#parts.receiving.receive(input),
     cancelReceive: (input) => this.#parts.receiving.cancel(input),
@@ -230,7 +282,8 @@ export class QueuePartition {
     handOver: (input) => this.#parts.handOver.begin(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
     runSchedule: (input) => this.#parts.runs.run(input),
-    seal: (input) => (this.#leader.fold.topics.has(input.group) ? sealTopic : sealQueue)(this.#leader, input),
+    seal: (input) =>
+      (this.#leader.fold.topics.has(input.group) ? sealTopic : sealQueue)(this.#leader, input),
     purgeTopic: (input) => this.#parts.topics.purge(input),
     purge: (input) => this.#parts.operations.operate(input),
     redrive: (input) => this.#parts.operations.operate(input),
@@ -240,26 +293,34 @@ export class QueuePartition {
     postpone: (input) => this.#parts.postponing.request(input),
     retryPostponed: (input) => this.#parts.postponing.request(input),
     dropMoved: (input) => this.#parts.operations.operate(input),
-    movedAgain: ({ id }) => this.#leader.answerWhenCommitted(id, this.#leader.append({ movedAgain: {} }), () => 0),
+    movedAgain: ({ id }) =>
+      this.#leader.answerWhenCommitted(id, this.#leader.append({ movedAgain: {} }), () => 0),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),
     scanned: (input) => this.#read(input),
     rowsRead: (input) => (input.reader === 'leader' ? this.#ownRowsRead(input) : this.#read(input)),
     logRead: (input) =>
-      (this.#leader.seeking.has(input.group) ? this.#parts.seeking : this.#parts.filling).logRead(input),
+      (this.#leader.seeking.has(input.group) ? this.#parts.seeking : this.#parts.filling).logRead(
+        input,
+      ),
     committed: ({ end }) => this.#advance(end),
     notStored: ({ from, code }) => this.#notStored(from, code),
     trim: ({ below }) => this.#leader.append({ trimmed: { below } }),
     watch: ({ what, on }) => (on ? this.#watched.add(what) : this.#watched.delete(what)),
     tick: () => {
-      for (const part of this.#allParts) part.tick();
+      for (const part of this.#allParts) {
+        part.tick();
+      }
     },
     clockSet: ({ byMs }) => this.#clockSet(byMs),
     room: ({ freeBytes }) => {
       this.#parts.publishing.isDiskFull = lacksDiskSpace(freeBytes);
-      if (this.#parts.publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
-      else this.activity.diskFullSince = undefined;
+      if (this.#parts.publishing.isDiskFull) {
+        this.activity.diskFullSince ??= this.#leader.now;
+      } else {
+        this.activity.diskFullSince = undefined;
+      }
     },
     overQuota: ({ overQuota }) => {
       this.#parts.publishing.overQuota = overQuota;
@@ -267,8 +328,11 @@ export class QueuePartition {
     },
     replicas: ({ areEnough }) => {
       this.#parts.publishing.lacksReplicas = !areEnough;
-      if (areEnough) this.activity.lacksCopiesSince = undefined;
-      else this.activity.lacksCopiesSince ??= this.#leader.now;
+      if (areEnough) {
+        this.activity.lacksCopiesSince = undefined;
+      } else {
+        this.activity.lacksCopiesSince ??= this.#leader.now;
+      }
     },
   };
 
@@ -278,7 +342,11 @@ export class QueuePartition {
 
   #retry(kind: keyof LeaderState['deferred']): void {
     const deferred = this.#leader.deferred[kind];
-    if (deferred.length > 0) for (const input of deferred.splice(0)) this.#handle(input);
+    if (deferred.length > 0) {
+      for (const input of deferred.splice(0)) {
+        this.#handle(input);
+      }
+    }
   }
 
   #ownRowsRead(input: InputOf<'rowsRead'>): void {
@@ -289,82 +357,133 @@ export class QueuePartition {
   #read(input: InputOf<'scanned' | 'rowsRead'>): void {
     const isScan = input.type === 'scanned';
     if (input.reader === 'seek') {
-      if (input.type === 'scanned') this.#parts.seeking.scanned(input);
+      if (input.type === 'scanned') {
+        this.#parts.seeking.scanned(input);
+      }
       return;
     }
     if (input.reader === 'tokens') {
-      if (isScan) this.#parts.tokens.scanned(input);
-      else this.#parts.tokens.rowsRead(input);
+      if (isScan) {
+        this.#parts.tokens.scanned(input);
+      } else {
+        this.#parts.tokens.rowsRead(input);
+      }
       return;
     }
     if (input.reader === 'overflow') {
-      if (isScan) this.#parts.overflow.scanned(input);
-      else this.#parts.overflow.rowsRead(input);
+      if (isScan) {
+        this.#parts.overflow.scanned(input);
+      } else {
+        this.#parts.overflow.rowsRead(input);
+      }
       this.#retry('publishes');
       return;
     }
-    if (input.reader === 'postpone') this.#parts.postponing.sweepRead(input);
-    else this.#readForDelivery(input);
+    if (input.reader === 'postpone') {
+      this.#parts.postponing.sweepRead(input);
+    } else {
+      this.#readForDelivery(input);
+    }
   }
 
   #readForDelivery(input: InputOf<'scanned' | 'rowsRead'>): void {
     const isScan = input.type === 'scanned';
-    if (!isScan && input.tested) this.#parts.postponing.deliveryRead(input.group, input.tested);
+    if (!isScan && input.tested) {
+      this.#parts.postponing.deliveryRead(input.group, input.tested);
+    }
     const dispatcher = this.dispatcher(input.group);
-    if (isScan) dispatcher?.scanned(input.run, this.#leader);
-    else dispatcher?.rowsRead(input.rows, this.#leader, this.#leader.now);
+    if (isScan) {
+      dispatcher?.scanned(input.run, this.#leader);
+    } else {
+      dispatcher?.rowsRead(input.rows, this.#leader, this.#leader.now);
+    }
   }
 
   #advance(end: number): void {
     this.#parts.publishing.storageWorks();
     this.#leader.log.advance(end, (offset, entry) => this.#committed(offset, entry));
-    if (!this.#leader.limited.isEmpty) this.#leader.limited.committed();
+    if (!this.#leader.limited.isEmpty) {
+      this.#leader.limited.committed();
+    }
     this.#leader.pending.commit(this.#leader.log.highWatermark);
     this.#parts.inboxes.tick(); // Answers the long polls that this commit has news for.
     this.#continue();
-    for (const part of this.#backgroundParts) part.tick();
+    for (const part of this.#backgroundParts) {
+      part.tick();
+    }
   }
 
   #committed(offset: number, entry: IEntry): void {
     this.#redeliverIfIgnored(offset, entry.settled ?? entry.returned ?? entry.postponed);
     if (entry.message) {
       this.#messageCommitted(offset, entry.message, entry.timestamp ?? 0);
-      if (this.#watched.size > 0) this.#reportToFeeds(offset, entry);
-    } else if (entry.settled) this.#settledCommitted(entry.settled);
-    else if (entry.returned) this.#returnedCommitted(entry.returned);
-    else if (entry.due) this.#ready(entry.due.group, entry.due.offsets);
-    else if (entry.postponed) this.#returnedCommitted(entry.postponed);
-    else this.#rareCommitted(entry);
+      if (this.#watched.size > 0) {
+        this.#reportToFeeds(offset, entry);
+      }
+    } else if (entry.settled) {
+      this.#settledCommitted(entry.settled);
+    } else if (entry.returned) {
+      this.#returnedCommitted(entry.returned);
+    } else if (entry.due) {
+      this.#ready(entry.due.group, entry.due.offsets);
+    } else if (entry.postponed) {
+      this.#returnedCommitted(entry.postponed);
+    } else {
+      this.#rareCommitted(entry);
+    }
   }
 
   #rareCommitted(entry: IEntry): void {
-    if (entry.redriven) this.#ready(entry.redriven.group, entry.redriven.offsets);
-    else if (entry.postponeRule) this.#parts.postponing.ruleChanged(entry.postponeRule.group ?? 0);
-    else if (entry.groupDefined) this.#groupDefined(entry.groupDefined.id ?? 0);
-    else if (entry.filled) this.#filledCommitted(entry.filled.group, entry.filled.messages);
-    else if (entry.sought) this.#filledCommitted(entry.sought.group, entry.sought.again);
-    else if (entry.groupRemoved) this.#groupRemoved(entry.groupRemoved.id!);
-    else if (entry.topicRemoved) this.activity.meters.delete(entry.topicRemoved.id!);
+    if (entry.redriven) {
+      this.#ready(entry.redriven.group, entry.redriven.offsets);
+    } else if (entry.postponeRule) {
+      this.#parts.postponing.ruleChanged(entry.postponeRule.group ?? 0);
+    } else if (entry.groupDefined) {
+      this.#groupDefined(entry.groupDefined.id ?? 0);
+    } else if (entry.filled) {
+      this.#filledCommitted(entry.filled.group, entry.filled.messages);
+    } else if (entry.sought) {
+      this.#filledCommitted(entry.sought.group, entry.sought.again);
+    } else if (entry.groupRemoved) {
+      this.#groupRemoved(entry.groupRemoved.id!);
+    } else if (entry.topicRemoved) {
+      this.activity.meters.delete(entry.topicRemoved.id!);
+    }
   }
 
   /** Lets the messages of an entry be delivered again if the fold has ignored it (miscounts.ts). */
   #redeliverIfIgnored(offset: number, ending: ISettled | IReturned | null | undefined): void {
     const dispatcher = ending ? this.dispatcher(ending.group ?? 0) : undefined;
-    if (dispatcher?.group.miscountedAt === offset) dispatcher.reset();
+    if (dispatcher?.group.miscountedAt === offset) {
+      dispatcher.reset();
+    }
   }
 
-  /** Reports a newly committed message to the live feeds that watch its queue, subscription or topic. */
+  /**
+   * Reports a newly committed message to the live feeds that watch its queue, subscription or
+   * topic.
+   */
   #reportToFeeds(offset: number, entry: IEntry): void {
     const groups: number[] = [];
-    for (const { id } of this.#leader.fold.reached) if (this.#watched.has(id)) groups.push(id);
+    for (const { id } of this.#leader.fold.reached) {
+      if (this.#watched.has(id)) {
+        groups.push(id);
+      }
+    }
     const isAddressed = this.#watched.has('addresses') && Boolean(entry.message?.address);
-    if (groups.length > 0 || isAddressed) this.#leader.emit({ type: 'accepted', offset, entry, groups });
+    if (groups.length > 0 || isAddressed) {
+      this.#leader.emit({ type: 'accepted', offset, entry, groups });
+    }
   }
 
   #messageCommitted(offset: number, message: IMessage, at: number): void {
     const { stream, address, dueAt, dedupId } = message;
-    if (message.replaces?.isCorrected) this.#parts.dueMessages.unblock(this.#leader.fold.groups.get(stream ?? 0));
-    if (dedupId) this.totals.forgottenIds += this.#leader.fold.packedIds?.displaced ?? 0;
+    if (message.replaces?.isCorrected) {
+      this.#parts.dueMessages.unblock(this.#leader.fold.groups.get(stream ?? 0));
+    }
+    if (dedupId) {
+      this.totals.forgottenIds += this.#leader.fold.packedIds?.displaced ?? 0;
+    }
     this.totals.in.add(1, this.#leader.now);
     if (address) {
       this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
@@ -374,8 +493,9 @@ export class QueuePartition {
     for (const group of this.#leader.fold.reached) {
       const { id } = group;
       this.activity.of(id).in.add(1, this.#leader.now);
-      if (dueAt) this.#parts.dueMessages.add(dueAt, id, offset);
-      else {
+      if (dueAt) {
+        this.#parts.dueMessages.add(dueAt, id, offset);
+      } else {
         this.#parts.timekeeping.sent(group);
         this.#wakeGroup(id);
         this.#parts.postponing.ready(group, offset);
@@ -389,10 +509,14 @@ export class QueuePartition {
     this.#parts.dueMessages.unblock(settled);
     this.#parts.deadExpiry.watch(settled);
     const hasMoved = outcome === Outcome.DROPPED_DELETED && !by;
-    if (hasMoved || outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
+    if (hasMoved || outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) {
+      return;
+    }
     if (outcome !== Outcome.ACKED) {
       this.totals.failures[failureOf(outcome)] += count ?? 0;
-      if (outcome === Outcome.DEAD) this.activity.addDeadLetters(group ?? 0, count ?? 0);
+      if (outcome === Outcome.DEAD) {
+        this.activity.addDeadLetters(group ?? 0, count ?? 0);
+      }
       this.activity.addFailures(group ?? 0, dead ?? [], this.#leader.now);
       return;
     }
@@ -404,26 +528,41 @@ export class QueuePartition {
     this.activity.addFailures(group ?? 0, messages ?? [], this.#leader.now);
     const ready: number[] = [];
     for (const { offset, dueAt } of messages ?? []) {
-      if (dueAt) this.#parts.dueMessages.addReturned(dueAt, group ?? 0, offset ?? 0);
-      else ready.push(offset ?? 0);
+      if (dueAt) {
+        this.#parts.dueMessages.addReturned(dueAt, group ?? 0, offset ?? 0);
+      } else {
+        ready.push(offset ?? 0);
+      }
     }
     this.#ready(group, ready);
   }
 
   #ready(group: number | null | undefined, offsets: readonly number[] | null | undefined): void {
     const dispatcher = this.#leader.dispatchers.get(group ?? 0);
-    for (const offset of offsets ?? []) dispatcher?.returned(offset);
+    for (const offset of offsets ?? []) {
+      dispatcher?.returned(offset);
+    }
     const ready = this.#leader.fold.groups.get(group ?? 0);
-    if (ready) this.#parts.expiry.changed(ready);
-    if (ready) this.#parts.timekeeping.returned(ready, offsets ?? []);
-    if (ready) for (const offset of offsets ?? []) this.#parts.postponing.ready(ready, offset);
+    if (ready) {
+      this.#parts.expiry.changed(ready);
+    }
+    if (ready) {
+      this.#parts.timekeeping.returned(ready, offsets ?? []);
+    }
+    if (ready) {
+      for (const offset of offsets ?? []) {
+        this.#parts.postponing.ready(ready, offset);
+      }
+    }
     this.#leader.limited.noteReturn(group ?? 0);
     this.#wakeGroup(group ?? 0);
   }
 
   #wakeGroup(group: number): void {
     const dispatcher = this.#leader.dispatchers.get(group);
-    if (dispatcher) this.#leader.wake.add(dispatcher);
+    if (dispatcher) {
+      this.#leader.wake.add(dispatcher);
+    }
   }
 
   #groupDefined(id: number): void {
@@ -438,13 +577,22 @@ export class QueuePartition {
     this.#wakeGroup(id);
   }
 
-  #filledCommitted(id: number | null | undefined, messages: readonly IFilledMessage[] | null | undefined): void {
+  #filledCommitted(
+    id: number | null | undefined,
+    messages: readonly IFilledMessage[] | null | undefined,
+  ): void {
     const group = this.#leader.fold.groups.get(id ?? 0);
-    if (group === undefined) return;
+    if (group === undefined) {
+      return;
+    }
     this.activity.of(group.id).in.add(messages?.length ?? 0, this.#leader.now);
-    for (const { offset, dueAt } of messages ?? [])
-      if (dueAt) this.#parts.dueMessages.add(dueAt, group.id, offset ?? 0);
-      else this.#parts.postponing.ready(group, offset ?? 0);
+    for (const { offset, dueAt } of messages ?? []) {
+      if (dueAt) {
+        this.#parts.dueMessages.add(dueAt, group.id, offset ?? 0);
+      } else {
+        this.#parts.postponing.ready(group, offset ?? 0);
+      }
+    }
     this.#parts.expiry.changed(group);
     this.#parts.timekeeping.filled(group, messages ?? []);
     this.#wakeGroup(group.id);
@@ -452,7 +600,9 @@ export class QueuePartition {
 
   #groupRemoved(group: number): void {
     this.activity.meters.delete(group);
-    if (this.#watched.delete(group)) this.#leader.emit({ type: 'watchEnded', group });
+    if (this.#watched.delete(group)) {
+      this.#leader.emit({ type: 'watchEnded', group });
+    }
     this.#leader.headChecks.delete(group);
     this.#parts.postponing.ruleChanged(group);
     this.#leader.rateLimits.remove(group);
@@ -460,7 +610,9 @@ export class QueuePartition {
     this.#leader.timings.remove(group);
     this.#leader.limited.removed(group);
     const dispatcher = this.#leader.dispatchers.get(group);
-    if (dispatcher === undefined) return;
+    if (dispatcher === undefined) {
+      return;
+    }
     for (const waiter of dispatcher.waiters.values()) {
       this.#leader.waiterDeadlines.remove(waiter, waiter.deadline);
       this.#leader.refuse(waiter.id, 'queue_not_found');
@@ -484,7 +636,9 @@ export class QueuePartition {
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
     this.#retry('topicPurges');
-    if (this.#leader.wake.size === 0) return;
+    if (this.#leader.wake.size === 0) {
+      return;
+    }
     for (const dispatcher of this.#leader.wake) {
       dispatcher.pump(this.#leader);
       this.#leader.dropIfIdle(dispatcher);
@@ -493,18 +647,22 @@ export class QueuePartition {
   }
 
   /**
-   * Handles a jump of the wall clock. A partition has no monotonic clock: due times and expiry times are dates, so all
-   * its timers are dates too. A timer that measures a duration, such as a lease, must therefore move with the clock:
-   * deadline += byMs. A date that a sender chose stays.
+   * Handles a jump of the wall clock. A partition has no monotonic clock: due times and expiry
+   * times are dates, so all its timers are dates too. A timer that measures a duration, such as a
+   * lease, must therefore move with the clock: deadline += byMs. A date that a sender chose stays.
    */
   #clockSet(byMs: number): void {
     this.activity.since = this.#leader.now;
     this.attempts.clear();
-    for (const part of this.#allParts) part.clockSet(byMs);
+    for (const part of this.#allParts) {
+      part.clockSet(byMs);
+    }
   }
 }
 
 function failureOf(outcome: ISettled['outcome']): keyof Failures {
-  if (outcome === Outcome.DEAD) return 'dead';
+  if (outcome === Outcome.DEAD) {
+    return 'dead';
+  }
   return outcome === Outcome.EXPIRED ? 'expired' : 'dropped';
 }

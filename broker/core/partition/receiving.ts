@@ -6,7 +6,10 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
-/** The longest time for which a wait is extended while delivery reads past the matches of a rule of postponement. */
+/**
+ * The longest time for which a wait is extended while delivery reads past the matches of a rule of
+ * postponement.
+ */
 const behindMatchesMs = 1_000;
 
 /** Registers, cancels and times out consumers' receive requests (long polls). */
@@ -35,7 +38,11 @@ export class Receiving extends PartitionPart {
     }
     const dispatcher = this.leader.dispatcherOf(group);
     if (dispatcher.waiters.size >= limits.waitersPerGroupMax) {
-      this.leader.refuse(input.id, 'limit_reached', `The queue has ${limits.waitersPerGroupMax} waiting consumers.`);
+      this.leader.refuse(
+        input.id,
+        'limit_reached',
+        `The queue has ${limits.waitersPerGroupMax} waiting consumers.`,
+      );
       return;
     }
     const waiter = this.#waiterOf(input);
@@ -43,31 +50,43 @@ export class Receiving extends PartitionPart {
     dispatcher.rooms.add(waiter);
     dispatcher.pump(this.leader);
     // A request without a wait is answered at once, unless a read is running for it.
-    if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) this.#endWait(waiter, dispatcher);
+    if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) {
+      this.#endWait(waiter, dispatcher);
+    }
   }
 
   cancel({ id, group }: InputOf<'cancelReceive'>): void {
     const early = this.#early.get(id);
-    if (early) this.#endEarly(early);
+    if (early) {
+      this.#endEarly(early);
+    }
     const dispatcher = this.leader.dispatchers.get(group);
     const waiter = dispatcher?.waiters.get(id);
-    if (dispatcher && waiter) this.#endWait(waiter, dispatcher);
+    if (dispatcher && waiter) {
+      this.#endWait(waiter, dispatcher);
+    }
   }
 
   /** Attaches consumers that were waiting for a new group, once this partition learns of it. */
   groupDefined(group: DeliveryGroup): void {
     for (const waiter of this.#early.values()) {
-      if (waiter.group !== group.id) continue;
+      if (waiter.group !== group.id) {
+        continue;
+      }
       this.#early.delete(waiter.id);
       this.leader.dispatcherOf(group).waiters.set(waiter.id, waiter);
     }
   }
 
   override stepDown(): void {
-    for (const id of this.#early.keys()) this.leader.refuse(id, 'partition_unavailable');
+    for (const id of this.#early.keys()) {
+      this.leader.refuse(id, 'partition_unavailable');
+    }
     this.#early.clear();
     for (const { waiters } of this.leader.dispatchers.values()) {
-      for (const id of waiters.keys()) this.leader.refuse(id, 'partition_unavailable');
+      for (const id of waiters.keys()) {
+        this.leader.refuse(id, 'partition_unavailable');
+      }
       waiters.clear();
     }
   }
@@ -77,7 +96,9 @@ export class Receiving extends PartitionPart {
     const isToCome = !this.leader.fold.hasRemoved(input.group);
     if (isToCome && input.waitMs > 0 && this.#early.size < limits.waitersPerGroupMax) {
       this.#early.set(input.id, this.#waiterOf(input));
-    } else this.leader.refuse(input.id, 'queue_not_found');
+    } else {
+      this.leader.refuse(input.id, 'queue_not_found');
+    }
   }
 
   #endEarly(waiter: Waiter): void {
@@ -86,7 +107,18 @@ export class Receiving extends PartitionPart {
   }
 
   #waiterOf(input: InputOf<'receive'>): Waiter {
-    const { id, group, max, leaseMs, waitMs, consumer, user, token, outlivesNode, ignoresMaxAttempts } = input;
+    const {
+      id,
+      group,
+      max,
+      leaseMs,
+      waitMs,
+      consumer,
+      user,
+      token,
+      outlivesNode,
+      ignoresMaxAttempts,
+    } = input;
     const deadline = this.leader.now + waitMs;
     const waiter = {
       id,
@@ -114,23 +146,38 @@ export class Receiving extends PartitionPart {
   }
 
   #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {
-    if (!dispatcher.waiters.delete(waiter.id)) return;
+    if (!dispatcher.waiters.delete(waiter.id)) {
+      return;
+    }
     this.leader.granted(waiter, []);
     this.leader.dropIfIdle(dispatcher);
   }
 
-  /** Serves the consumers that a rate limit held back, and sends an empty answer to long polls that timed out. */
+  /**
+   * Serves the consumers that a rate limit held back, and sends an empty answer to long polls that
+   * timed out.
+   */
   override tick(): void {
     const { rateLimits, dispatchers, now } = this.leader;
-    for (const group of rateLimits.waiting.takeDue(now)) dispatchers.get(group)?.pump(this.leader);
+    for (const group of rateLimits.waiting.takeDue(now)) {
+      dispatchers.get(group)?.pump(this.leader);
+    }
     for (const waiter of this.leader.waiterDeadlines.takeDue(this.leader.now)) {
-      if (this.#early.has(waiter.id)) this.#endEarly(waiter);
+      if (this.#early.has(waiter.id)) {
+        this.#endEarly(waiter);
+      }
       const dispatcher = this.leader.dispatchers.get(waiter.group);
-      if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) continue;
+      if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) {
+        continue;
+      }
       // A running read may still bring messages, so the wait is extended.
-      const isOverdue = dispatcher.group.postponeRule !== undefined && now > waiter.deadline + behindMatchesMs;
-      if (this.#mayDeliverSoon(dispatcher) && !isOverdue) this.leader.waiterDeadlines.add(waiter, this.leader.now + 64);
-      else this.#endWait(waiter, dispatcher);
+      const isOverdue =
+        dispatcher.group.postponeRule !== undefined && now > waiter.deadline + behindMatchesMs;
+      if (this.#mayDeliverSoon(dispatcher) && !isOverdue) {
+        this.leader.waiterDeadlines.add(waiter, this.leader.now + 64);
+      } else {
+        this.#endWait(waiter, dispatcher);
+      }
     }
   }
 }

@@ -8,11 +8,15 @@ const job = { dedupId: 'a', user: 'ann' } as const;
 /** The offset of a stored message, `duplicate`, or the code of a refusal. */
 function told(reply: ReplyValue | undefined): number | string {
   const outcome = reply?.type === 'published' ? reply.outcomes[0]! : { refused: 'no answer' };
-  if ('refused' in outcome) return outcome.refused;
+  if ('refused' in outcome) {
+    return outcome.refused;
+  }
   return outcome.duplicate ? 'duplicate' : outcome.offset;
 }
 
-/** Cancels the job as a user without the right to delete. Returns the offsets of the dropped jobs. */
+/**
+ * Cancels the job as a user without the right to delete. Returns the offsets of the dropped jobs.
+ */
 function cancelAs(leader: OneQueueLeader, by: string) {
   const reply = leader.ask({ type: 'cancel', group: 1, dedupId: 'a', by, ownFrom: 0 });
   return reply.type === 'cancelled' ? reply.jobs.map(({ offset }) => offset) : reply.type;
@@ -60,8 +64,11 @@ for (const [how, repair] of Object.entries(repairs)) {
       leader.slowDown();
       repair(leader, dead);
       leader.send(job);
-      if (isLost) leader.refuse();
-      else leader.store();
+      if (isLost) {
+        leader.refuse();
+      } else {
+        leader.store();
+      }
       assert.is(told(leader.answer), isLost ? 'storage_full' : 'duplicate');
       leader.pass(1_100);
       assert.is(told(leader.send(job)) === 'duplicate', !isLost);
@@ -100,7 +107,10 @@ test('a correction in a full queue drops no other message, and is refused if it 
     ['queue_full', 'queue_full'],
   );
   const corrected = told(leader.correct(third!));
-  assert.equal([offsetsOf(leader.receive(9)), leader.group.dead.count], [[first, second, corrected], 1]);
+  assert.equal(
+    [offsetsOf(leader.receive(9)), leader.group.dead.count],
+    [[first, second, corrected], 1],
+  );
 });
 
 test('a message is corrected once, and not while it is leased', () => {
@@ -141,7 +151,10 @@ test('a take-back reports that a job was dropped for its replacement, or has exp
     leader.send(message);
     leader.pass(2_000);
     const reply = leader.ask({ type: 'takeBack', group: 1, offset: offset!, attempt: 1, by: 'o' });
-    assert.equal([reply.type === 'takenBack' && reply.state, leader.group.stateOf(offset!)], [state, state]);
+    assert.equal(
+      [reply.type === 'takenBack' && reply.state, leader.group.stateOf(offset!)],
+      [state, state],
+    );
   }
 });
 
@@ -150,7 +163,10 @@ test('a take-back reports that a queue over its limit has dropped the message', 
   const [offset] = offsetsOf(leader.lease(2));
   leader.define({ maxLength: 1, dropOldest: true });
   const reply = leader.ask({ type: 'takeBack', group: 1, offset: offset!, attempt: 1, by: 'o' });
-  assert.equal([reply.type === 'takenBack' && reply.state, leader.group.stateOf(offset!)], ['dropped', 'dropped']);
+  assert.equal(
+    [reply.type === 'takenBack' && reply.state, leader.group.stateOf(offset!)],
+    ['dropped', 'dropped'],
+  );
 });
 
 test.run();

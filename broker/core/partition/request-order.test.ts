@@ -3,8 +3,16 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
-/** Sends a request whose messages have these sequence numbers. Returns a function that describes its answer so far. */
-function send(leader: OneQueueLeader, sequences: number[], decidedBelow = 0, isRefused = (_: number) => false) {
+/**
+ * Sends a request whose messages have these sequence numbers. Returns a function that describes its
+ * answer so far.
+ */
+function send(
+  leader: OneQueueLeader,
+  sequences: number[],
+  decidedBelow = 0,
+  isRefused = (_: number) => false,
+) {
   const messages = sequences.map((sequence) => ({
     // Stream 0 is refused with `queue_not_found`.
     message: { stream: isRefused(sequence) ? 0 : 1, payload: new Uint8Array(1) },
@@ -14,12 +22,17 @@ function send(leader: OneQueueLeader, sequences: number[], decidedBelow = 0, isR
   const id = leader.request({ type: 'publish', messages, producer });
   return () => {
     const answer = leader.answers[id];
-    if (answer?.type !== 'published') return answer?.type === 'refused' ? answer.refused : 'open';
-    return answer.outcomes.map((one) => ('refused' in one ? one.refused : one.duplicate ? 'duplicate' : 'new')).join();
+    if (answer?.type !== 'published') {
+      return answer?.type === 'refused' ? answer.refused : 'open';
+    }
+    return answer.outcomes
+      .map((one) => ('refused' in one ? one.refused : one.duplicate ? 'duplicate' : 'new'))
+      .join();
   };
 }
 
-const stored = (leader: OneQueueLeader) => leader.log.flatMap(({ message }) => (message ? [message.sequence] : []));
+const stored = (leader: OneQueueLeader) =>
+  leader.log.flatMap(({ message }) => (message ? [message.sequence] : []));
 
 test('requests that overtake each other are stored in the order of their numbers', () => {
   const leader = new OneQueueLeader();
@@ -56,7 +69,9 @@ test('an early request waits no longer and no shorter when the clock is set', ()
 
 test('a producer cannot have more than eight open requests', () => {
   const leader = new OneQueueLeader();
-  const answers = Array.from({ length: limits.openRequestsMax }, (_, index) => send(leader, [index + 1]));
+  const answers = Array.from({ length: limits.openRequestsMax }, (_, index) =>
+    send(leader, [index + 1]),
+  );
   assert.equal(
     answers.map((answer) => answer()),
     [...Array(7).fill('open'), 'sequence_early'],

@@ -13,13 +13,16 @@ interface EarlyRequest {
 }
 
 /**
- * Keeps the open requests of a producer in the order of their sequence numbers. A request that has overtaken another
- * waits for it, because the producer table would call the overtaken numbers stale. Only requests with `decidedBelow`
- * take part. Waiting requests exist only in the leader's memory.
+ * Keeps the open requests of a producer in the order of their sequence numbers. A request that has
+ * overtaken another waits for it, because the producer table would call the overtaken numbers
+ * stale. Only requests with `decidedBelow` take part. Waiting requests exist only in the leader's
+ * memory.
  */
 export class RequestOrder extends PartitionPart {
   readonly #producers: KnownProducers;
-  /** The next sequence number of each producer whose last numbers were used up without being stored. */
+  /**
+   * The next sequence number of each producer whose last numbers were used up without being stored.
+   */
   readonly #expected = new Map<string, number>();
   /** The waiting requests, oldest first. */
   #early: EarlyRequest[] = [];
@@ -38,38 +41,57 @@ export class RequestOrder extends PartitionPart {
   isEarly({ producer, messages, follows }: Publish): boolean {
     // A repeated request may leave out numbers, also between two of its parts.
     const first = follows === undefined ? (messages[0]?.sequence ?? 0) : follows + 1;
-    if (producer?.decidedBelow === undefined || first <= producer.decidedBelow) return false;
-    return first > Math.max(this.#producers.nextSequence(producer.id), this.#expected.get(producer.id) ?? 0);
+    if (producer?.decidedBelow === undefined || first <= producer.decidedBelow) {
+      return false;
+    }
+    return (
+      first >
+      Math.max(this.#producers.nextSequence(producer.id), this.#expected.get(producer.id) ?? 0)
+    );
   }
 
   /** Lets an early request wait for its turn, or refuses it if too many are waiting. */
   hold(input: Publish): void {
-    const bytes = input.messages.reduce((sum, { message }) => sum + (message.payload?.length ?? 0), 0);
+    const bytes = input.messages.reduce(
+      (sum, { message }) => sum + (message.payload?.length ?? 0),
+      0,
+    );
     const own = this.#early.filter((early) => early.input.producer!.id === input.producer!.id);
     const allBytes = this.#early.reduce((sum, early) => sum + early.bytes, bytes);
     const isFull = this.#early.length >= limits.earlyRequestsMax || allBytes > limits.batchBytesMax;
-    if (isFull || own.length + 1 >= limits.openRequestsMax) this.leader.refuse(input.id, 'sequence_early');
-    else this.#early.push({ input, bytes, until: this.leader.now + limits.earlyRequestMs });
+    if (isFull || own.length + 1 >= limits.openRequestsMax) {
+      this.leader.refuse(input.id, 'sequence_early');
+    } else {
+      this.#early.push({ input, bytes, until: this.leader.now + limits.earlyRequestMs });
+    }
   }
 
   /** Records that the producer's numbers below `sequence` are stored, or refused for good. */
   usedUp(producer: string, sequence: number): void {
     const expected = Math.max(sequence, this.#expected.get(producer) ?? 0);
     this.#expected.delete(producer);
-    if (expected <= this.#producers.nextSequence(producer)) return;
+    if (expected <= this.#producers.nextSequence(producer)) {
+      return;
+    }
     this.#expected.set(producer, expected);
-    if (this.#expected.size > limits.producersMax) this.#expected.delete(this.#expected.keys().next().value!);
+    if (this.#expected.size > limits.producersMax) {
+      this.#expected.delete(this.#expected.keys().next().value!);
+    }
   }
 
   /** Removes and returns a waiting request of the producer whose turn has come. */
   takeDue(producer: string): Publish | undefined {
-    const at = this.#early.findIndex(({ input }) => input.producer!.id === producer && !this.isEarly(input));
+    const at = this.#early.findIndex(
+      ({ input }) => input.producer!.id === producer && !this.isEarly(input),
+    );
     return at < 0 ? undefined : this.#early.splice(at, 1)[0]!.input;
   }
 
   /** Refuses the requests that have waited too long. */
   override tick(): void {
-    while (this.next <= this.leader.now) this.leader.refuse(this.#early.shift()!.input.id, 'sequence_early');
+    while (this.next <= this.leader.now) {
+      this.leader.refuse(this.#early.shift()!.input.id, 'sequence_early');
+    }
   }
 
   /** Forgets the used-up numbers after a rollback, because the entries before them may be gone. */
@@ -79,10 +101,14 @@ export class RequestOrder extends PartitionPart {
 
   /** Refuses the waiting requests when leadership is lost. */
   refuseAll(): void {
-    for (const { input } of this.#early.splice(0)) this.leader.refuse(input.id, 'partition_unavailable');
+    for (const { input } of this.#early.splice(0)) {
+      this.leader.refuse(input.id, 'partition_unavailable');
+    }
   }
 
   override clockSet(byMs: number): void {
-    for (const early of this.#early) early.until += byMs;
+    for (const early of this.#early) {
+      early.until += byMs;
+    }
   }
 }

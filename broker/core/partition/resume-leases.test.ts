@@ -11,16 +11,23 @@ const release = { kind: 'release' } as const;
 const purge = { type: 'purge', group: 1, scope: 'all', by: 'u' } as const;
 
 function outcomesOf(value: ReplyValue | undefined): string {
-  if (value?.type !== 'settled') return value?.type === 'refused' ? value.refused : 'no answer';
+  if (value?.type !== 'settled') {
+    return value?.type === 'refused' ? value.refused : 'no answer';
+  }
   return value.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome)).join();
 }
 
-function late(leader: OneQueueLeader, grants: readonly Grant[], action: SettleAction = ack): string {
+function late(
+  leader: OneQueueLeader,
+  grants: readonly Grant[],
+  action: SettleAction = ack,
+): string {
   const items = grants.map(({ lease }) => ({ claim: lease, action }));
   return outcomesOf(leader.ask({ type: 'settle', group: 1, items, by: 'u', late: true }));
 }
 
-const settlements = ({ answers }: OneQueueLeader) => answers.filter((one) => one?.type === 'settled').map(outcomesOf);
+const settlements = ({ answers }: OneQueueLeader) =>
+  answers.filter((one) => one?.type === 'settled').map(outcomesOf);
 
 /** Leases a message and lets its lease run out. */
 function expired(options: ConstructorParameters<typeof OneQueueLeader>[0] = {}) {
@@ -62,7 +69,11 @@ test('a late ack changes nothing if its token is of an earlier message with the 
     lease: { ...one.lease, nonce: one.lease.nonce + 2 ** 20 },
   }));
   assert.is(late(leader, fromBeforeRestore), 'stale_lease');
-  assert.is(leader.receive(9)[0]?.lease.attempt, 2, 'the new message is ready, and its first attempt still counts');
+  assert.is(
+    leader.receive(9)[0]?.lease.attempt,
+    2,
+    'the new message is ready, and its first attempt still counts',
+  );
 });
 
 test('only acks and extensions can be late', () => {
@@ -76,7 +87,9 @@ test('a late ack is stale once the message was delivered again, however that del
   for (const action of [undefined, release, nack, { ...nack, temporary: true } as const]) {
     const { leader, grants } = expired();
     const again = leader.receive(1);
-    if (action) leader.settle(again, action);
+    if (action) {
+      leader.settle(again, action);
+    }
     assert.is(late(leader, grants), 'stale_lease');
     leader.pass(1_300);
     assert.is(late(leader, grants), 'stale_lease');
@@ -91,7 +104,10 @@ test('a late ack is stale after a nack, a death, a redrive, a purge and a change
   assert.is(late(dead.leader, dead.grants), 'stale_lease');
   dead.leader.redrive();
   assert.is(late(dead.leader, dead.grants), 'stale_lease');
-  for (const end of [(one: OneQueueLeader) => one.ask(purge), (one: OneQueueLeader) => one.failOver()]) {
+  for (const end of [
+    (one: OneQueueLeader) => one.ask(purge),
+    (one: OneQueueLeader) => one.failOver(),
+  ]) {
     const { leader, grants } = expired();
     end(leader);
     assert.equal([late(leader, grants), leader.group.acked], ['stale_lease', 0]);
@@ -102,9 +118,13 @@ test('a purge wins over a late ack that is not committed yet, in either order', 
   for (const isPurgeFirst of [true, false]) {
     const { leader, grants } = expired();
     leader.slowDown();
-    if (isPurgeFirst) leader.ask(purge);
+    if (isPurgeFirst) {
+      leader.ask(purge);
+    }
     late(leader, grants);
-    if (!isPurgeFirst) leader.ask(purge);
+    if (!isPurgeFirst) {
+      leader.ask(purge);
+    }
     leader.store();
     assert.equal([settlements(leader), leader.group.droppedTotal], [['stale_lease'], 1]);
   }
@@ -113,12 +133,23 @@ test('a purge wins over a late ack that is not committed yet, in either order', 
 test('two late acks wait for an expiry that is not committed yet, and win over a waiting consumer', () => {
   const leader = new OneQueueLeader();
   const grants = leader.lease(1);
-  leader.ask({ type: 'receive', group: 1, max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'c', user: 'u' });
+  leader.ask({
+    type: 'receive',
+    group: 1,
+    max: 1,
+    waitMs: 20_000,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  });
   leader.slowDown();
   leader.pass(1_300);
   assert.equal([late(leader, grants), late(leader, grants)], ['no answer', 'no answer']);
   leader.store();
-  assert.equal([settlements(leader), leader.group.acked, leader.leased.length], [['acked', 'acked'], 1, 1]);
+  assert.equal(
+    [settlements(leader), leader.group.acked, leader.leased.length],
+    [['acked', 'acked'], 1, 1],
+  );
 });
 
 test('a late ack that a full disk refused can be repeated', () => {
@@ -154,7 +185,10 @@ test('a lease that was handed over and then ran out can be acked late', () => {
   leader.ask({ type: 'handOver' });
   leader.failOver();
   leader.pass(1_300);
-  assert.equal([outcomesOf(leader.settle(grants, ack)), late(leader, grants)], ['stale_lease', 'acked']);
+  assert.equal(
+    [outcomesOf(leader.settle(grants, ack)), late(leader, grants)],
+    ['stale_lease', 'acked'],
+  );
 });
 
 test.run();

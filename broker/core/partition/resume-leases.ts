@@ -7,40 +7,64 @@ import type { InputOf, SettleItem } from './partition-input.ts';
 import { returnedEntry } from './settle-entries.ts';
 
 /**
- * Resumes the expired leases that a late request acks or extends. A log entry takes back their failed attempts and ends
- * their retry pauses. After its commit the leases hold again, and the request is handled once more like any other.
- * Returns whether the request must wait for that.
+ * Resumes the expired leases that a late request acks or extends. A log entry takes back their
+ * failed attempts and ends their retry pauses. After its commit the leases hold again, and the
+ * request is handled once more like any other. Returns whether the request must wait for that.
  */
-export function resumeLeases(leader: LeaderState, dispatcher: GroupDispatcher, input: InputOf<'settle'>): boolean {
+export function resumeLeases(
+  leader: LeaderState,
+  dispatcher: GroupDispatcher,
+  input: InputOf<'settle'>,
+): boolean {
   const { group, leases, ending } = dispatcher;
   const again = () => leader.deferred.operations.push(input);
   const { maxLeased = limits.leasedMax } = group.definition;
   const hasRoom = ({ action, claim }: SettleItem) =>
-    action.kind === 'ack' || (action.kind === 'extend' && leases.size < maxLeased && leases.hasRoomFor(claim!.offset));
+    action.kind === 'ack' ||
+    (action.kind === 'extend' && leases.size < maxLeased && leases.hasRoomFor(claim!.offset));
   const resumed = new Map<Lease, SettleItem>();
   for (const item of input.items) {
     const expired = item.claim?.group === group.id && leader.lastEnds.expired(item.claim);
-    if (!expired) continue;
+    if (!expired) {
+      continue;
+    }
     const { offset, attempt } = expired.lease;
     // An uncommitted entry decides what becomes of the message.
     if (ending.has(offset) || leases.get(offset)?.settling?.action === 'expire') {
       again();
       return true;
     }
-    const isWithdrawn = Math.max(dispatcher.purgedBelow, group.movedAt) >= expired.at || offset === dispatcher.deleting;
+    const isWithdrawn =
+      Math.max(dispatcher.purgedBelow, group.movedAt) >= expired.at ||
+      offset === dispatcher.deleting;
     // A dead letter is not live, and a redriven one has no attempts.
     const isWaiting = group.attemptsOfLive(offset) === attempt && !leases.has(offset);
-    if (isWaiting && !isWithdrawn && hasRoom(item)) resumed.set(expired.lease, item);
+    if (isWaiting && !isWithdrawn && hasRoom(item)) {
+      resumed.set(expired.lease, item);
+    }
   }
-  if (resumed.size === 0) return false;
+  if (resumed.size === 0) {
+    return false;
+  }
   const copies = Array.from(resumed.keys(), (lease) => ({ ...lease, isReturned: true }));
-  const undone = copies.map((lease) => ({ lease, dueAt: 0, reason: 'resumed', error: '', isFree: true }) as const);
-  const entryOffset = leader.endUnleased(dispatcher, copies, returnedEntry(group.id, undone, input.by));
+  const undone = copies.map(
+    (lease) => ({ lease, dueAt: 0, reason: 'resumed', error: '', isFree: true }) as const,
+  );
+  const entryOffset = leader.endUnleased(
+    dispatcher,
+    copies,
+    returnedEntry(group.id, undone, input.by),
+  );
   leader.afterCommit(input.id, entryOffset, () => {
     for (const [index, item] of [...resumed.values()].entries()) {
       // A purge, a seek or other deliveries may have come in between.
-      if (dispatcher.purgedBelow > entryOffset || !hasRoom(item)) continue;
-      adoptLease(leader, dispatcher, { ...copies[index]!, deadline: leader.now + group.definition.leaseMs });
+      if (dispatcher.purgedBelow > entryOffset || !hasRoom(item)) {
+        continue;
+      }
+      adoptLease(leader, dispatcher, {
+        ...copies[index]!,
+        deadline: leader.now + group.definition.leaseMs,
+      });
     }
     again();
   });

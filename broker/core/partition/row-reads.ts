@@ -17,7 +17,10 @@ interface OpenRead<T = unknown> extends RowRead<T> {
   readonly found: Map<number, T>;
 }
 
-/** Reads committed entries for decisions that need more than the fold knows. Each group has one read at a time. */
+/**
+ * Reads committed entries for decisions that need more than the fold knows. Each group has one read
+ * at a time.
+ */
 export class RowReads {
   readonly #ask: (group: number, offsets: readonly number[]) => void;
   /** The reads of each group, in order. The first one runs. */
@@ -31,25 +34,40 @@ export class RowReads {
     const reads = this.#open.get(group) ?? [];
     this.#open.set(group, reads);
     reads.push({ ...read, found: new Map() } as OpenRead);
-    if (reads.length === 1) this.#ask(group, read.offsets);
+    if (reads.length === 1) {
+      this.#ask(group, read.offsets);
+    }
   }
 
   /** Takes the rows of a read. They may be only the first of the requested ones. */
   rowsRead({ group, rows }: InputOf<'rowsRead'>): void {
     const reads = this.#open.get(group)!;
     const read = reads[0]!;
-    for (const { offset, bytes } of rows) read.found.set(offset, read.pick(Entry.decode(bytes)));
+    for (const { offset, bytes } of rows) {
+      read.found.set(offset, read.pick(Entry.decode(bytes)));
+    }
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
     read.offsets = read.offsets.filter((offset) => offset > readUntil);
     const isDone = read.offsets.length === 0;
-    if (isDone) reads.shift();
-    if (reads.length > 0) this.#ask(group, reads[0]!.offsets);
-    else this.#open.delete(group);
-    if (isDone) read.done(read.found);
+    if (isDone) {
+      reads.shift();
+    }
+    if (reads.length > 0) {
+      this.#ask(group, reads[0]!.offsets);
+    } else {
+      this.#open.delete(group);
+    }
+    if (isDone) {
+      read.done(read.found);
+    }
   }
 
   stepDown(): void {
-    for (const reads of this.#open.values()) for (const { aborted } of reads) aborted?.();
+    for (const reads of this.#open.values()) {
+      for (const { aborted } of reads) {
+        aborted?.();
+      }
+    }
     this.#open.clear();
   }
 }

@@ -3,7 +3,10 @@ import type { Candidate } from '../dispatch/match-window.ts';
 import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import type { KnownMatches } from '../groups/known-matches.ts';
 
-/** Walks once through the messages that a rule of postponement covers, and then follows the new ones. */
+/**
+ * Walks once through the messages that a rule of postponement covers, and then follows the new
+ * ones.
+ */
 export class RuleSweep {
   /** The reader of the messages that wait in log order. */
   readonly backlog: BacklogReader;
@@ -36,16 +39,28 @@ export class RuleSweep {
     this.#readyAgain.add(offset);
   }
 
-  /** The next messages to test, ascending. `stored` means that their offsets must first be read from the store. */
+  /**
+   * The next messages to test, ascending. `stored` means that their offsets must first be read from
+   * the store.
+   */
   batch(size: number): readonly Candidate[] | 'stored' {
-    if (this.#batch.length > 0) return this.#batch;
-    const offsets = this.#nextPostponed(size) ?? this.#nextReturned(size) ?? this.#nextReadyAgain(size / 2);
+    if (this.#batch.length > 0) {
+      return this.#batch;
+    }
+    const offsets =
+      this.#nextPostponed(size) ?? this.#nextReturned(size) ?? this.#nextReadyAgain(size / 2);
     this.#batch = offsets.map((offset) => ({ offset, from: offset }));
-    if (this.#returnedFrom !== undefined) return this.#batch;
+    if (this.#returnedFrom !== undefined) {
+      return this.#batch;
+    }
     const rest = this.backlog.pickInOrder(this.#batch, size);
-    if (this.#batch.length === 0 && rest === 'stored') return rest;
+    if (this.#batch.length === 0 && rest === 'stored') {
+      return rest;
+    }
     const hasOlder = this.#batch.some(({ offset }) => this.#isOlderBacklog(offset));
-    if (!hasOlder && rest === undefined) this.hasCaughtUp = true;
+    if (!hasOlder && rest === undefined) {
+      this.hasCaughtUp = true;
+    }
     return this.#batch;
   }
 
@@ -59,14 +74,18 @@ export class RuleSweep {
   }
 
   #nextPostponed(size: number): number[] | undefined {
-    if (this.#postponedFrom === undefined) return undefined;
+    if (this.#postponedFrom === undefined) {
+      return undefined;
+    }
     const offsets = this.#group.scheduled.postponedFrom(this.#postponedFrom, size);
     this.#postponedFrom = offsetAfter(offsets);
     return offsets.length > 0 ? offsets : undefined;
   }
 
   #nextReturned(size: number): number[] | undefined {
-    if (this.#returnedFrom === undefined) return undefined;
+    if (this.#returnedFrom === undefined) {
+      return undefined;
+    }
     const { returned } = this.#group;
     const first = returned.indexFrom(this.#returnedFrom);
     const length = Math.min(size, returned.count - first);
@@ -79,10 +98,13 @@ export class RuleSweep {
     const offsets: number[] = [];
     for (const offset of this.#readyAgain) {
       this.#readyAgain.delete(offset);
-      if (offsets.push(offset) >= size) break;
+      if (offsets.push(offset) >= size) {
+        break;
+      }
     }
     return offsets;
   }
 }
 
-const offsetAfter = (offsets: readonly number[]) => (offsets.length === 0 ? undefined : offsets.at(-1)! + 1);
+const offsetAfter = (offsets: readonly number[]) =>
+  offsets.length === 0 ? undefined : offsets.at(-1)! + 1;

@@ -6,9 +6,11 @@ import { OneQueueLeader } from './test/one-queue-leader.ts';
 /** Seals the queue. Its definitions have the catalog offsets 1, 2 and so on. */
 const seal = (definedAt = 1, group = 1) => ({ type: 'seal', group, definedAt }) as const;
 
-const saidBy = (value: ReplyValue | undefined) => (value?.type === 'refused' ? value.refused : value?.type);
+const saidBy = (value: ReplyValue | undefined) =>
+  value?.type === 'refused' ? value.refused : value?.type;
 const isTaken = (value: ReplyValue | undefined) => value?.type === 'published';
-const sealsIn = (leader: OneQueueLeader) => leader.log.flatMap(({ groupSealed }) => groupSealed ?? []);
+const sealsIn = (leader: OneQueueLeader) =>
+  leader.log.flatMap(({ groupSealed }) => groupSealed ?? []);
 
 test('a sealed queue refuses messages, even before the seal is stored', () => {
   const leader = new OneQueueLeader();

@@ -22,7 +22,10 @@ const topic = {
 const latest = Number.MAX_SAFE_INTEGER;
 const group = 2;
 
-/** A test leader with a topic, and a subscription to half of its messages. The log is read two rows at a time. */
+/**
+ * A test leader with a topic, and a subscription to half of its messages. The log is read two rows
+ * at a time.
+ */
 class SeekingLeader extends TestLeader {
   /** The offsets and dates of the messages that match the filter. */
   published: { readonly offset: number; readonly at: number }[] = [];
@@ -31,9 +34,25 @@ class SeekingLeader extends TestLeader {
   constructor(options: Partial<GroupOptions> = {}, { earlier = 1, ttlMs = 0 } = {}) {
     super({ logRowsMax: 2 });
     this.request(applyOne({ type: 'defineTopic', definition: topic }));
-    const shape = { name: 's', owner: 'o', createdAt: 1, filter: 't/x', fill: undefined, catalogOffset: 2 };
-    for (let index = 0; index < earlier; index++) this.publish(0, ttlMs);
-    const definition = { ...shape, ...defaultGroupOptions, leaseMs: 1_000, maxAttempts: 2, ...options, id: group };
+    const shape = {
+      name: 's',
+      owner: 'o',
+      createdAt: 1,
+      filter: 't/x',
+      fill: undefined,
+      catalogOffset: 2,
+    };
+    for (let index = 0; index < earlier; index++) {
+      this.publish(0, ttlMs);
+    }
+    const definition = {
+      ...shape,
+      ...defaultGroupOptions,
+      leaseMs: 1_000,
+      maxAttempts: 2,
+      ...options,
+      id: group,
+    };
     this.request(applyOne({ type: 'define', definition }));
   }
 
@@ -49,14 +68,28 @@ class SeekingLeader extends TestLeader {
   publish(dueAt = 0, ttlMs = 0): void {
     const offset = this.partition.log.logEnd;
     const messages = ['t/x', 't/y'].map((address) => {
-      return { message: { stream: topic.id, address, payload: new Uint8Array(3), dueAt }, sequence: 0, ttlMs };
+      return {
+        message: { stream: topic.id, address, payload: new Uint8Array(3), dueAt },
+        sequence: 0,
+        ttlMs,
+      };
     });
     this.request({ type: 'publish', messages, producer: undefined });
-    if (this.partition.log.logEnd > offset) this.published.push({ offset, at: this.now });
+    if (this.partition.log.logEnd > offset) {
+      this.published.push({ offset, at: this.now });
+    }
   }
 
   receive(max: number): readonly Grant[] {
-    this.request({ type: 'receive', group, max, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' });
+    this.request({
+      type: 'receive',
+      group,
+      max,
+      waitMs: 0,
+      leaseMs: undefined,
+      consumer: 'c',
+      user: 'u',
+    });
     const value = this.answer;
     return value?.type === 'received' ? value.grants : [];
   }
@@ -96,7 +129,9 @@ const ack = { kind: 'ack' } as const;
 
 function withMessages(count: number, options: Partial<GroupOptions> = {}): SeekingLeader {
   const leader = new SeekingLeader(options);
-  for (let index = 0; index < count; index++) leader.publish();
+  for (let index = 0; index < count; index++) {
+    leader.publish();
+  }
   return leader;
 }
 
@@ -106,7 +141,10 @@ test('a seek to the end skips all messages, including leased ones', () => {
   const id = leader.seek(latest);
   assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
   assert.equal(counts(leader), { accepted: 4, live: 0, acked: 0, skipped: 4, dead: 0 });
-  assert.equal(leader.settle(leased, ack), { type: 'settled', outcomes: [{ refused: 'stale_lease' }] });
+  assert.equal(leader.settle(leased, ack), {
+    type: 'settled',
+    outcomes: [{ refused: 'stale_lease' }],
+  });
   leader.publish();
   assert.equal(offsetsOf(leader.receive(9)), [leader.published.at(-1)!.offset]);
 });
@@ -118,7 +156,10 @@ test('a forward seek skips earlier messages, including returned and scheduled on
   leader.settle(leader.receive(1), { kind: 'nack', delayMs: 50_000, error: '' });
   const id = leader.seek(last!);
   assert.equal(leader.answers[id], { type: 'sought', dropped: 4, again: 0, seeking: false });
-  assert.equal([leader.group.stateOf(first!), leader.group.stateOf(second!)], ['dropped', 'dropped']);
+  assert.equal(
+    [leader.group.stateOf(first!), leader.group.stateOf(second!)],
+    ['dropped', 'dropped'],
+  );
   assert.equal(offsetsOf(leader.receive(9)).length, 2);
 });
 
@@ -206,7 +247,13 @@ test('a seek ends all earlier leases, also across a restart', () => {
 test('a seek rules out the late ack of a lease from before it, and of no later one', () => {
   const leader = withMessages(1, { maxAttempts: 3 });
   const ackLate = ([first]: readonly Grant[]) =>
-    leader.ask({ type: 'settle', group, items: [{ claim: first!.lease, action: ack }], by: 'u', late: true });
+    leader.ask({
+      type: 'settle',
+      group,
+      items: [{ claim: first!.lease, action: ack }],
+      by: 'u',
+      late: true,
+    });
   const expire = () => {
     const grants = leader.receive(9);
     leader.pass(1_300);
@@ -247,16 +294,39 @@ test('a seek does not count messages that the fill had left out', () => {
   const leader = new SeekingLeader();
   const other = 3;
   const filled = 4;
-  leader.request(applyOne({ type: 'defineTopic', definition: { ...topic, id: other, name: 'u', catalogOffset: 3 } }));
+  leader.request(
+    applyOne({
+      type: 'defineTopic',
+      definition: { ...topic, id: other, name: 'u', catalogOffset: 3 },
+    }),
+  );
   leader.publish();
   const message = { stream: other, address: 'u/x', payload: new Uint8Array(3) };
   leader.request({ type: 'publish', messages: [{ message, sequence: 0 }], producer: undefined });
   leader.request({ type: 'purgeTopic', topic: other, by: 'u' });
   leader.publish();
-  const shape = { ...defaultGroupOptions, id: filled, name: 'f', owner: 'o', createdAt: 1, filter: '*/x' };
-  leader.request(applyOne({ type: 'define', definition: { ...shape, fill: { from: 0, time: 0 }, catalogOffset: 4 } }));
+  const shape = {
+    ...defaultGroupOptions,
+    id: filled,
+    name: 'f',
+    owner: 'o',
+    createdAt: 1,
+    filter: '*/x',
+  };
+  leader.request(
+    applyOne({
+      type: 'define',
+      definition: { ...shape, fill: { from: 0, time: 0 }, catalogOffset: 4 },
+    }),
+  );
   leader.publish();
-  leader.request({ type: 'seek', group: filled, from: leader.published.at(-1)!.offset, time: 0, by: 'u' });
+  leader.request({
+    type: 'seek',
+    group: filled,
+    from: leader.published.at(-1)!.offset,
+    time: 0,
+    by: 'u',
+  });
   assert.equal(leader.answer, { type: 'sought', dropped: 3, again: 0, seeking: false });
 });
 
@@ -288,7 +358,9 @@ test('returned messages later in the log do not block a seek', () => {
     const seen = new Set<number>();
     for (let round = 0; round < 9; round++) {
       const grants = leader.receive(9);
-      for (const offset of offsetsOf(grants)) seen.add(offset);
+      for (const offset of offsetsOf(grants)) {
+        seen.add(offset);
+      }
       leader.settle(grants, ack);
     }
     assert.is(leader.group.seek, undefined);
@@ -337,43 +409,97 @@ test('a seek whose slice was not stored is answered when a purge ends it', () =>
 });
 
 const step = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ kind: fc.constant('publish' as const), dueAt: fc.constantFrom(0, 0, 700) }) },
-  { weight: 6, arbitrary: fc.record({ kind: fc.constant('receive' as const), max: fc.integer({ min: 1, max: 3 }) }) },
   {
     weight: 6,
-    arbitrary: fc.record({ kind: fc.constantFrom('ack' as const, 'ack' as const, 'nack' as const, 'reject' as const) }),
+    arbitrary: fc.record({
+      kind: fc.constant('publish' as const),
+      dueAt: fc.constantFrom(0, 0, 700),
+    }),
   },
-  { weight: 4, arbitrary: fc.record({ kind: fc.constant('seek' as const), place: fc.nat(12), isTime: fc.boolean() }) },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant('wait' as const), ms: fc.integer({ min: 1, max: 800 }) }) },
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      kind: fc.constant('receive' as const),
+      max: fc.integer({ min: 1, max: 3 }),
+    }),
+  },
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      kind: fc.constantFrom('ack' as const, 'ack' as const, 'nack' as const, 'reject' as const),
+    }),
+  },
+  {
+    weight: 4,
+    arbitrary: fc.record({
+      kind: fc.constant('seek' as const),
+      place: fc.nat(12),
+      isTime: fc.boolean(),
+    }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      kind: fc.constant('wait' as const),
+      ms: fc.integer({ min: 1, max: 800 }),
+    }),
+  },
   { weight: 8, arbitrary: fc.record({ kind: fc.constantFrom('store' as const, 'read' as const) }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom('slow' as const, 'fast' as const, 'purge' as const) }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom('refuse' as const, 'restart' as const) }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      kind: fc.constantFrom('slow' as const, 'fast' as const, 'purge' as const),
+    }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({ kind: fc.constantFrom('refuse' as const, 'restart' as const) }),
+  },
 );
 
 type Step = typeof step extends fc.Arbitrary<infer S> ? S : never;
 
 function act(leader: SeekingLeader, held: Grant[], one: Step): void {
-  if (one.kind === 'publish') leader.publish(one.dueAt && leader.now + one.dueAt);
-  else if (one.kind === 'receive') held.push(...leader.receive(one.max));
-  else if (one.kind === 'ack') leader.settle(held.splice(-2), ack);
-  else if (one.kind === 'nack') leader.settle(held.splice(-1), { kind: 'nack', delayMs: 0, error: '' });
-  else if (one.kind === 'reject') leader.settle(held.splice(-1), { kind: 'reject', reason: 'r' });
-  else actOnNode(leader, one);
+  if (one.kind === 'publish') {
+    leader.publish(one.dueAt && leader.now + one.dueAt);
+  } else if (one.kind === 'receive') {
+    held.push(...leader.receive(one.max));
+  } else if (one.kind === 'ack') {
+    leader.settle(held.splice(-2), ack);
+  } else if (one.kind === 'nack') {
+    leader.settle(held.splice(-1), { kind: 'nack', delayMs: 0, error: '' });
+  } else if (one.kind === 'reject') {
+    leader.settle(held.splice(-1), { kind: 'reject', reason: 'r' });
+  } else {
+    actOnNode(leader, one);
+  }
 }
 
 function actOnNode(leader: SeekingLeader, one: Step): void {
   if (one.kind === 'seek') {
     const place = leader.published[one.place % leader.published.length]!;
-    if (one.isTime) leader.seek(0, place.at);
-    else leader.seek(one.place === 12 ? latest : place.offset);
-  } else if (one.kind === 'wait') leader.tick(one.ms);
-  else if (one.kind === 'store') leader.storeOne();
-  else if (one.kind === 'read') leader.readOne();
-  else if (one.kind === 'slow') leader.slowDown();
-  else if (one.kind === 'fast') leader.speedUp();
-  else if (one.kind === 'purge') leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
-  else if (one.kind === 'refuse') leader.forgetUnstored().refuse();
-  else leader.forgetUnstored().restart();
+    if (one.isTime) {
+      leader.seek(0, place.at);
+    } else {
+      leader.seek(one.place === 12 ? latest : place.offset);
+    }
+  } else if (one.kind === 'wait') {
+    leader.tick(one.ms);
+  } else if (one.kind === 'store') {
+    leader.storeOne();
+  } else if (one.kind === 'read') {
+    leader.readOne();
+  } else if (one.kind === 'slow') {
+    leader.slowDown();
+  } else if (one.kind === 'fast') {
+    leader.speedUp();
+  } else if (one.kind === 'purge') {
+    leader.request({ type: 'purge', group, scope: 'waiting', by: 'u' });
+  } else if (one.kind === 'refuse') {
+    leader.forgetUnstored().refuse();
+  } else {
+    leader.forgetUnstored().restart();
+  }
 }
 
 /** Checks that accepted = live + dead + acked + expired + dropped. */
@@ -400,16 +526,21 @@ test('after any history, a seek ends all earlier messages and delivers each late
       checkLaw(leader);
       for (const message of leader.published) {
         const isBefore = message.offset < offset;
-        const expected = isBefore ? ['acked', 'dropped', 'dead', 'expired'] : ['waiting', 'scheduled', 'dead'];
+        const expected = isBefore
+          ? ['acked', 'dropped', 'dead', 'expired']
+          : ['waiting', 'scheduled', 'dead'];
         const state = one.stateOf(message.offset);
         assert.ok(expected.includes(state), `${message.offset} of ${offset} is ${state}`);
       }
-      const rest = leader.published.filter((message) => message.offset >= offset && !one.dead.has(message.offset));
+      const rest = leader.published.filter(
+        (message) => message.offset >= offset && !one.dead.has(message.offset),
+      );
       leader.restart();
       leader.tick(1_000);
       const got: number[] = [];
-      for (let grants = leader.receive(9); grants.length > 0; grants = leader.receive(9))
+      for (let grants = leader.receive(9); grants.length > 0; grants = leader.receive(9)) {
         got.push(...offsetsOf(grants));
+      }
       assert.equal(
         got.toSorted((x, y) => x - y),
         rest.map((message) => message.offset),
@@ -424,13 +555,17 @@ test('redriven messages that wait behind a later message of their key do not blo
   const message = { stream: topic.id, address: 't/x', key: 'a', keyHash: 1 };
   const messages = new Array(7).fill({ message, sequence: 0 });
   leader.request({ type: 'publish', messages, producer: undefined });
-  for (let dead = 0; dead < 6; dead++) leader.settle(leader.receive(1), { kind: 'reject', reason: '' });
+  for (let dead = 0; dead < 6; dead++) {
+    leader.settle(leader.receive(1), { kind: 'reject', reason: '' });
+  }
   leader.request({ type: 'redrive', group, offsets: undefined, by: 'u' });
   const { returnedMax } = limits;
   Object.assign(limits, { returnedMax: 4 });
   try {
     leader.seek(0);
-    for (const _ of messages) leader.settle(leader.receive(1), ack);
+    for (const _ of messages) {
+      leader.settle(leader.receive(1), ack);
+    }
     assert.equal([leader.group.seek, leader.group.acked], [undefined, 7]);
   } finally {
     Object.assign(limits, { returnedMax });
@@ -440,12 +575,22 @@ test('redriven messages that wait behind a later message of their key do not blo
 test('a seek skips the messages that a rule of postponement was testing when it began', () => {
   const leader = withMessages(3);
   leader.delaysReads = true;
-  leader.request({ type: 'postpone', group, search: 'size:3', rate: '', partitions: 1, forMs: 9_000, by: 'u' });
+  leader.request({
+    type: 'postpone',
+    group,
+    search: 'size:3',
+    rate: '',
+    partitions: 1,
+    forMs: 9_000,
+    by: 'u',
+  });
   leader.seek(leader.published.at(-1)!.offset);
   leader.delaysWrites = true;
   leader.read();
   // The seek reads on while the rule's entry, if there is one, is not committed.
-  while (leader.reads.length > 0) leader.read();
+  while (leader.reads.length > 0) {
+    leader.read();
+  }
   leader.speedUp();
   assert.equal([counts(leader).skipped, counts(leader).live], [2, 1]);
 });

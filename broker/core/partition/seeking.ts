@@ -1,4 +1,9 @@
-import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
+import {
+  Entry,
+  type IEntry,
+  type IFilledMessage,
+  type IMessage,
+} from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup, Seek } from '../groups/delivery-group.ts';
@@ -18,24 +23,37 @@ interface Slice {
   readonly kept: ReadonlyMap<number, number>;
   /** In a seek by time, the offset of the first message to deliver, once it is found. */
   begin: number | undefined;
-  /** The offset after the last message in this batch of a seek that is still in the subscription's ordinary backlog. */
+  /**
+   * The offset after the last message in this batch of a seek that is still in the subscription's
+   * ordinary backlog.
+   */
   waitingEnd: number;
 }
 
 /**
- * Moves a subscription to another position. It reads the log in batches, and logs for each batch which messages to skip
- * and which to deliver again, so any leader can continue.
- * - A message that is delivered again counts as newly accepted, so the counts stay exact. Dead letters stay dead.
+ * Moves a subscription to another position. It reads the log in batches, and logs for each batch
+ * which messages to skip and which to deliver again, so any leader can continue.
+ * - A message that is delivered again counts as newly accepted, so the counts stay exact. Dead
+ *   letters stay dead.
  * - All leases end when the seek begins: a consumer must not settle a message that a batch names.
  * - Until the seek is done, only messages that it has processed are delivered.
  * - A purge ends a seek. Otherwise a stalled seek could wait for consumers for ever.
  */
 export class Seeking extends PartitionPart {
-  /** The unanswered seek request of each subscription, with the numbers of messages skipped and requeued so far. */
+  /**
+   * The unanswered seek request of each subscription, with the numbers of messages skipped and
+   * requeued so far.
+   */
   readonly #asked = new Map<number, { readonly id: number; dropped: number; again: number }>();
-  /** For each subscription, the seek that started its running log read. Detects results of a cancelled seek. */
+  /**
+   * For each subscription, the seek that started its running log read. Detects results of a
+   * cancelled seek.
+   */
   readonly #readFor = new Map<number, Seek>();
-  /** Batches of log entries read for a seek, waiting for an index scan to tell which belong to the subscription. */
+  /**
+   * Batches of log entries read for a seek, waiting for an index scan to tell which belong to the
+   * subscription.
+   */
   readonly #awaitingScan = new Map<
     number,
     { slice: InputOf<'logRead'>; matches: ReadonlySet<number>; scanEnd: number }
@@ -46,21 +64,34 @@ export class Seeking extends PartitionPart {
   /** Resumes all unfinished seeks, and answers requests whose seek has ended meanwhile. */
   override restore(): void {
     this.tickAt = Number.POSITIVE_INFINITY;
-    for (const group of this.leader.fold.seeking) this.resume(group.id);
-    for (const id of [...this.#asked.keys()]) this.resume(id);
+    for (const group of this.leader.fold.seeking) {
+      this.resume(group.id);
+    }
+    for (const id of [...this.#asked.keys()]) {
+      this.resume(id);
+    }
   }
 
   override tick(): void {
-    if (this.leader.now >= this.tickAt) this.restore();
+    if (this.leader.now >= this.tickAt) {
+      this.restore();
+    }
   }
 
   retryWaiting(): void {
-    for (const id of [...this.#waiting]) this.resume(id);
+    for (const id of [...this.#waiting]) {
+      this.resume(id);
+    }
   }
 
-  /** Answers open seek requests as unfinished when leadership is lost. The next leader continues the seeks. */
+  /**
+   * Answers open seek requests as unfinished when leadership is lost. The next leader continues the
+   * seeks.
+   */
   answerUnfinished(): void {
-    for (const group of [...this.#asked.keys()]) this.#answer(group, true);
+    for (const group of [...this.#asked.keys()]) {
+      this.#answer(group, true);
+    }
   }
 
   mayBegin({ group }: GroupDispatcher): boolean {
@@ -68,16 +99,21 @@ export class Seeking extends PartitionPart {
   }
 
   /**
-   * Begins a seek. `dropped` counts messages that were skipped already. A second seek is refused: replacing the first
-   * would give its caller wrong counts.
+   * Begins a seek. `dropped` counts messages that were skipped already. A second seek is refused:
+   * replacing the first would give its caller wrong counts.
    */
-  begin({ id, group: groupId, from, time, by }: InputOf<'seek'>, dispatcher: GroupDispatcher, dropped: number): void {
+  begin(
+    { id, group: groupId, from, time, by }: InputOf<'seek'>,
+    dispatcher: GroupDispatcher,
+    dropped: number,
+  ): void {
     const { group } = dispatcher;
     if (!this.mayBegin(dispatcher)) {
       this.leader.refuse(id, 'seek_in_progress');
       return;
     }
-    // A purge may have ended the previous seek during a read. Its request is answered now, before it is overwritten.
+    // A purge may have ended the previous seek during a read. Its request is answered now, before
+    // it is overwritten.
     this.#answer(groupId, false);
     const at = this.leader.log.logEnd;
     const seekBegun = { group: groupId, from: Math.min(from, at), time, by };
@@ -95,22 +131,34 @@ export class Seeking extends PartitionPart {
   resume(id: number): void {
     this.#waiting.delete(id);
     const group = this.leader.liveGroup(id);
-    if (this.leader.seeking.has(id)) return;
+    if (this.leader.seeking.has(id)) {
+      return;
+    }
     if (group?.seek === undefined) {
       this.#answer(id, false);
       return;
     }
     if (isSeekStalled(group) || this.leader.dispatchers.get(id)?.held) {
       this.#waiting.add(id);
-      if (!this.leader.dispatchers.get(id)?.held) this.#answer(id, true);
+      if (!this.leader.dispatchers.get(id)?.held) {
+        this.#answer(id, true);
+      }
       return;
     }
     this.leader.seeking.add(id);
     this.#readFor.set(id, group.seek);
-    this.leader.emit({ type: 'readLog', group: id, from: group.seek.next, until: group.seek.until });
+    this.leader.emit({
+      type: 'readLog',
+      group: id,
+      from: group.seek.next,
+      until: group.seek.until,
+    });
   }
 
-  /** Continues a seek with a batch of log entries. `matches` has the subscription's offsets in it below `knownEnd`. */
+  /**
+   * Continues a seek with a batch of log entries. `matches` has the subscription's offsets in it
+   * below `knownEnd`.
+   */
   logRead(slice: InputOf<'logRead'>, matches: ReadonlySet<number> = new Set(), knownEnd = 0): void {
     const { group: id, next } = slice;
     this.leader.seeking.delete(id);
@@ -126,23 +174,33 @@ export class Seeking extends PartitionPart {
       return;
     }
     this.leader.seeking.add(id);
-    this.#awaitingScan.set(id, { slice, matches, scanEnd: this.leader.fold.matches.storedUntil(id) });
+    this.#awaitingScan.set(id, {
+      slice,
+      matches,
+      scanEnd: this.leader.fold.matches.storedUntil(id),
+    });
     this.leader.scan(id, Math.max(slice.rows[0]!.offset, knownEnd), slice.rows.length, 'seek');
   }
 
   scanned({ group: id, run }: InputOf<'scanned'>): void {
     const awaitingScan = this.#awaitingScan.get(id);
     this.#awaitingScan.delete(id);
-    if (awaitingScan === undefined) return;
+    if (awaitingScan === undefined) {
+      return;
+    }
     const { slice, matches, scanEnd } = awaitingScan;
     // A scan stops at the end of an index block, so more matches may follow.
     const last = run?.offsets.at(-1);
-    this.logRead(slice, new Set([...matches, ...(run?.offsets ?? [])]), last === undefined ? scanEnd : last + 1);
+    this.logRead(
+      slice,
+      new Set([...matches, ...(run?.offsets ?? [])]),
+      last === undefined ? scanEnd : last + 1,
+    );
   }
 
   /**
-   * Filters the log entries read for a seek: removes messages that the subscription's backfill skipped as past
-   * retention. Returns undefined if the stored message index must be read first.
+   * Filters the log entries read for a seek: removes messages that the subscription's backfill
+   * skipped as past retention. Returns undefined if the stored message index must be read first.
    */
   #withoutHoles(
     group: DeliveryGroup,
@@ -150,14 +208,24 @@ export class Seeking extends PartitionPart {
     matches: ReadonlySet<number>,
     knownEnd: number,
   ): readonly ReadRow[] | undefined {
-    if (group.definition.fill === undefined) return rows;
-    // Such a message lies inside the interval of a waiting message, so only the index shows that it was skipped.
+    if (group.definition.fill === undefined) {
+      return rows;
+    }
+    // Such a message lies inside the interval of a waiting message, so only the index shows that it
+    // was skipped.
     const own: ReadRow[] = [];
     for (const row of rows) {
-      const run = group.isWaitingInOrder(row.offset) && row.offset >= knownEnd && this.#matchAt(group, row.offset);
-      if (run === 'stored') return undefined;
+      const run =
+        group.isWaitingInOrder(row.offset) &&
+        row.offset >= knownEnd &&
+        this.#matchAt(group, row.offset);
+      if (run === 'stored') {
+        return undefined;
+      }
       const isOwn = row.offset < knownEnd ? matches.has(row.offset) : run;
-      if (isOwn || !group.isWaitingInOrder(row.offset)) own.push(row);
+      if (isOwn || !group.isWaitingInOrder(row.offset)) {
+        own.push(row);
+      }
     }
     return own;
   }
@@ -167,10 +235,21 @@ export class Seeking extends PartitionPart {
     return run === 'stored' ? run : run?.offsets[0] === offset;
   }
 
-  #append(group: DeliveryGroup, { skipped, again, begin }: Slice, until: number, done: boolean): void {
+  #append(
+    group: DeliveryGroup,
+    { skipped, again, begin }: Slice,
+    until: number,
+    done: boolean,
+  ): void {
     const { id } = group;
     const dispatcher = this.leader.dispatcherOf(group);
-    const batch = { ...settledOf(id, skipped, ''), again, until, done, from: begin === undefined ? 0 : begin + 1 };
+    const batch = {
+      ...settledOf(id, skipped, ''),
+      again,
+      until,
+      done,
+      from: begin === undefined ? 0 : begin + 1,
+    };
     this.leader.seeking.add(id);
     const offset = this.leader.endUnleased(dispatcher, skipped, { sought: batch });
     this.leader.hold(dispatcher, offset);
@@ -179,8 +258,12 @@ export class Seeking extends PartitionPart {
       () => {
         this.leader.seeking.delete(id);
         const asked = this.#asked.get(id);
-        if (asked) asked.dropped += skipped.length;
-        if (asked) asked.again += again.length;
+        if (asked) {
+          asked.dropped += skipped.length;
+        }
+        if (asked) {
+          asked.again += again.length;
+        }
         this.#moved(group);
       },
       () => {
@@ -190,7 +273,10 @@ export class Seeking extends PartitionPart {
     );
   }
 
-  /** Resets a subscription's read position after a step of its seek has committed, and continues the seek. */
+  /**
+   * Resets a subscription's read position after a step of its seek has committed, and continues the
+   * seek.
+   */
   #moved(group: DeliveryGroup): void {
     if (this.leader.fold.groups.get(group.id) === group) {
       const dispatcher = this.leader.dispatcherOf(group);
@@ -203,9 +289,16 @@ export class Seeking extends PartitionPart {
 
   #answer(id: number, seeking: boolean): void {
     const asked = this.#asked.get(id);
-    if (asked === undefined) return;
+    if (asked === undefined) {
+      return;
+    }
     this.#asked.delete(id);
-    this.leader.reply(asked.id, { type: 'sought', dropped: asked.dropped, again: asked.again, seeking });
+    this.leader.reply(asked.id, {
+      type: 'sought',
+      dropped: asked.dropped,
+      again: asked.again,
+      seeking,
+    });
   }
 
   #sliceOf(group: DeliveryGroup, seek: Seek, rows: readonly ReadRow[]): Slice {
@@ -215,37 +308,77 @@ export class Seeking extends PartitionPart {
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
       const { message } = entry;
-      if (!message?.address || !fold.subscriptionsOf(message.address).includes(group)) continue;
+      if (!message?.address || !fold.subscriptionsOf(message.address).includes(group)) {
+        continue;
+      }
       const isBefore = slice.begin === undefined && isBeforeSeek(seek, offset, entry);
-      if (!isBefore && seek.time > 0) slice.begin ??= offset;
+      if (!isBefore && seek.time > 0) {
+        slice.begin ??= offset;
+      }
       const state = group.stateOf(offset);
-      if (state === 'waiting' || state === 'scheduled') this.#waits(slice, group, offset, message, isBefore);
-      else if (!isBefore && state !== 'dead') this.#add(slice, group, offset, entry);
+      if (state === 'waiting' || state === 'scheduled') {
+        this.#waits(slice, group, offset, message, isBefore);
+      } else if (!isBefore && state !== 'dead') {
+        this.#add(slice, group, offset, entry);
+      }
     }
     return slice;
   }
 
-  #waits(slice: Slice, group: DeliveryGroup, offset: number, message: IMessage, isBefore: boolean): void {
+  #waits(
+    slice: Slice,
+    group: DeliveryGroup,
+    offset: number,
+    message: IMessage,
+    isBefore: boolean,
+  ): void {
     const isInOrder = group.isWaitingInOrder(offset);
     const from = Math.max(group.cursor, group.settled.endBefore(offset), slice.waitingEnd);
-    if (isInOrder) slice.waitingEnd = offset + 1;
+    if (isInOrder) {
+      slice.waitingEnd = offset + 1;
+    }
     // Leaves out messages that another entry already ends.
-    if (!isBefore || this.leader.dispatcherOf(group).isTaken(offset)) return;
+    if (!isBefore || this.leader.dispatcherOf(group).isTaken(offset)) {
+      return;
+    }
     slice.skipped.push({ offset, from, size: messageSize(message), isReturned: !isInOrder });
   }
 
-  /** Adds a message to a seek's redelivery list (`again`), unless it has expired or its topic no longer keeps it. */
-  #add({ again, kept }: Slice, group: DeliveryGroup, offset: number, { timestamp, message }: IEntry): void {
-    if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) return;
+  /**
+   * Adds a message to a seek's redelivery list (`again`), unless it has expired or its topic no
+   * longer keeps it.
+   */
+  #add(
+    { again, kept }: Slice,
+    group: DeliveryGroup,
+    offset: number,
+    { timestamp, message }: IEntry,
+  ): void {
+    if (offset < (kept.get(message?.stream ?? 0) ?? Number.POSITIVE_INFINITY)) {
+      return;
+    }
     const { earliest } = this.leader;
     const expiresAt = message?.expiresAt ?? 0;
     const publishedAt = timestamp ?? 0;
     const { ttlMs } = group.definition;
-    if ((expiresAt > 0 && expiresAt <= earliest) || (ttlMs > 0 && publishedAt + ttlMs <= earliest)) return;
+    if (
+      (expiresAt > 0 && expiresAt <= earliest) ||
+      (ttlMs > 0 && publishedAt + ttlMs <= earliest)
+    ) {
+      return;
+    }
     const dueAt = (message?.dueAt ?? 0) > earliest ? message!.dueAt! : 0;
     const fields = orderFieldsOf(group.definition, message!);
     const followsTtl = message?.followsTtl || null;
-    again.push({ offset, size: messageSize(message!), dueAt, expiresAt, followsTtl, publishedAt, ...fields });
+    again.push({
+      offset,
+      size: messageSize(message!),
+      dueAt,
+      expiresAt,
+      followsTtl,
+      publishedAt,
+      ...fields,
+    });
   }
 }
 

@@ -10,7 +10,9 @@ const rulesOf = ({ log }: OneQueueLeader) => log.filter((entry) => entry.senderR
 /** Sends one message with each of the idempotency keys from `from` up to `to`. */
 function sendKeys(leader: OneQueueLeader, from: number, to: number): void {
   for (let key = from; key < to; key++) {
-    const messages = [{ message: { stream: leader.group.id, payload: new Uint8Array(1) }, sequence: 0 }];
+    const messages = [
+      { message: { stream: leader.group.id, payload: new Uint8Array(1) }, sequence: 0 },
+    ];
     const producer = { id: `ana/${key}`.padEnd(51), oneShot: true, fingerprint: 1 };
     leader.request({ type: 'publish', messages, producer });
   }
@@ -25,7 +27,9 @@ test('one entry limits the keys when they become many, and holds after a replay 
     sendKeys(leader, 300 * round, 300 * (round + 1));
     leader.pass(600_000);
     assert.equal([rulesOf(leader), leader.fold.senders.oneShots.size], [1, 200]);
-    if (round === 2) leader.checkpoint();
+    if (round === 2) {
+      leader.checkpoint();
+    }
     leader.restart();
   }
   const { accepted } = leader.group;
@@ -36,7 +40,9 @@ test('one entry limits the keys when they become many, and holds after a replay 
 test('a retry finds its first try among many uncommitted keys, and not after a rollback', () => {
   const leader = new OneQueueLeader();
   leader.delaysWrites = true;
-  for (const _ of ['first try', 'retry']) sendKeys(leader, 0, 300);
+  for (const _ of ['first try', 'retry']) {
+    sendKeys(leader, 0, 300);
+  }
   leader.store();
   assert.is(leader.group.accepted, 300);
   sendKeys(leader, 300, 310);

@@ -18,20 +18,28 @@ export interface FailedLease {
 const byOffset = (a: EndingMessage, b: EndingMessage): number => a.offset - b.offset;
 
 /**
- * The merged offset ranges of the messages, as flat pairs [from, to). Skips individually tracked messages, such as
- * requeued ones. `messages` must ascend.
+ * The merged offset ranges of the messages, as flat pairs [from, to). Skips individually tracked
+ * messages, such as requeued ones. `messages` must ascend.
  */
 function intervalsOf(messages: readonly EndingMessage[]): number[] {
   const intervals: number[] = [];
   for (const { isReturned, from, offset } of messages) {
-    if (isReturned) continue;
-    if (intervals.length > 0 && intervals.at(-1) === from) intervals[intervals.length - 1] = offset + 1;
-    else intervals.push(from, offset + 1);
+    if (isReturned) {
+      continue;
+    }
+    if (intervals.length > 0 && intervals.at(-1) === from) {
+      intervals[intervals.length - 1] = offset + 1;
+    } else {
+      intervals.push(from, offset + 1);
+    }
   }
   return intervals;
 }
 
-/** Builds the fields of a log entry that say which messages it acks or removes. `messages` must ascend. */
+/**
+ * Builds the fields of a log entry that say which messages it acks or removes. `messages` must
+ * ascend.
+ */
 export function settledOf(group: number, messages: readonly EndingMessage[], by: string) {
   return {
     group,
@@ -43,7 +51,12 @@ export function settledOf(group: number, messages: readonly EndingMessage[], by:
   };
 }
 
-export function settledEntry(group: number, outcome: number, messages: readonly EndingMessage[], by: string): IEntry {
+export function settledEntry(
+  group: number,
+  outcome: number,
+  messages: readonly EndingMessage[],
+  by: string,
+): IEntry {
   const sorted = messages.toSorted(byOffset);
   return { settled: { ...settledOf(group, sorted, by), outcome } };
 }
@@ -54,7 +67,10 @@ interface AckBatch {
   resultBytes: number;
 }
 
-/** Collects the acks of one request into entries. The results of an entry are never larger than the largest message. */
+/**
+ * Collects the acks of one request into entries. The results of an entry are never larger than the
+ * largest message.
+ */
 export class Acks {
   readonly #batches: AckBatch[] = [];
 
@@ -67,13 +83,20 @@ export class Acks {
     }
     batch.leases.push(lease);
     batch.resultBytes += bytes;
-    if (result !== undefined) batch.results.push({ ...result, offset: lease.offset });
+    if (result !== undefined) {
+      batch.results.push({ ...result, offset: lease.offset });
+    }
   }
 
-  entries(group: number, by: string): { readonly entry: IEntry; readonly leases: readonly Lease[] }[] {
+  entries(
+    group: number,
+    by: string,
+  ): { readonly entry: IEntry; readonly leases: readonly Lease[] }[] {
     return this.#batches.map(({ leases, results }) => {
       const entry = settledEntry(group, Outcome.ACKED, leases, by);
-      if (results.length > 0) entry.settled!.results = results;
+      if (results.length > 0) {
+        entry.settled!.results = results;
+      }
       return { entry, leases };
     });
   }
@@ -97,7 +120,9 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
 export function expiredEntry(group: DeliveryGroup, messages: readonly EndingMessage[]): IEntry {
   const sorted = messages.toSorted(byOffset);
   const settled = settledOf(group.id, sorted, '');
-  if (!group.definition.deadOnExpiry) return { settled: { ...settled, outcome: Outcome.EXPIRED } };
+  if (!group.definition.deadOnExpiry) {
+    return { settled: { ...settled, outcome: Outcome.EXPIRED } };
+  }
   const dead = sorted.map(({ offset, size }) => {
     const attempts = group.attemptsOfLive(offset) ?? 0;
     return { offset, attempts, size, reason: 'expired', error: '' };
@@ -113,7 +138,12 @@ export interface PostponedMessage extends EndingMessage {
 
 /** Builds the log entry that postpones the messages. They must ascend. */
 export function postponedEntry(group: number, postponed: readonly PostponedMessage[]): IEntry {
-  const messages = postponed.map(({ offset, attempts, size, dueAt }) => ({ offset, attempts, size, dueAt }));
+  const messages = postponed.map(({ offset, attempts, size, dueAt }) => ({
+    offset,
+    attempts,
+    size,
+    dueAt,
+  }));
   return { postponed: { group, intervals: intervalsOf(postponed), messages } };
 }
 
@@ -127,5 +157,7 @@ export function returnedEntry(group: number, failed: readonly FailedLease[], by:
     reason,
     error,
   }));
-  return { returned: { group, intervals: intervalsOf(sorted.map((item) => item.lease)), messages, by } };
+  return {
+    returned: { group, intervals: intervalsOf(sorted.map((item) => item.lease)), messages, by },
+  };
 }

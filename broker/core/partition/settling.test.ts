@@ -13,9 +13,15 @@ test('a full set of dead letters loses its oldest, which are counted as overflow
   leader.reject(first);
   assert.equal(leader.deadOffsets, offsetsOf(first));
   const second = leader.lease(2);
-  assert.equal(leader.reject(second), { type: 'settled', outcomes: [{ outcome: 'dead' }, { outcome: 'dead' }] });
+  assert.equal(leader.reject(second), {
+    type: 'settled',
+    outcomes: [{ outcome: 'dead' }, { outcome: 'dead' }],
+  });
   assert.equal(leader.deadOffsets, offsetsOf([...first.slice(2), ...second]));
-  assert.equal([leader.group.accepted, leader.group.dead.count, leader.group.droppedTotal], [5, 3, 2]);
+  assert.equal(
+    [leader.group.accepted, leader.group.dead.count, leader.group.droppedTotal],
+    [5, 3, 2],
+  );
   assert.is(leader.group.stateOf(first[0]!.lease.offset), 'dropped');
 });
 
@@ -33,7 +39,15 @@ test('a holder who lost the right does not get the released message through a wa
   const leader = new OneQueueLeader();
   leader.lease(1);
   const wait = (user: string) =>
-    leader.request({ type: 'receive', group: 1, max: 1, waitMs: 9_000, leaseMs: undefined, consumer: user, user });
+    leader.request({
+      type: 'receive',
+      group: 1,
+      max: 1,
+      waitMs: 9_000,
+      leaseMs: undefined,
+      consumer: user,
+      user,
+    });
   const calls = [wait('u'), wait('other')];
   leader.tell({ type: 'endLeases', group: 1, user: 'u' });
   const answers = calls.map((id) => leader.answers[id]);
@@ -53,19 +67,32 @@ const actions = {
 } as const satisfies Record<string, SettleAction>;
 
 function saidBy(value: ReplyValue | undefined): string[] {
-  if (value?.type !== 'settled') return [value?.type ?? 'nothing'];
+  if (value?.type !== 'settled') {
+    return [value?.type ?? 'nothing'];
+  }
   return value.outcomes.map((one) => ('refused' in one ? one.refused : one.outcome));
 }
 
 test('the next leader accepts an earlier token for every action', () => {
   const wanted = { ack: 'acked', nack: 'returned', later: 'returned', reject: 'dead' } as const;
-  for (const [name, outcome] of Object.entries({ ...wanted, extend: 'extended', release: 'released' })) {
+  for (const [name, outcome] of Object.entries({
+    ...wanted,
+    extend: 'extended',
+    release: 'released',
+  })) {
     const leader = new OneQueueLeader();
     const grants = leader.lease(2);
     leader.failOver();
-    assert.equal(saidBy(leader.settle(grants, actions[name as keyof typeof actions])), [outcome, outcome], name);
-    if (name === 'release') assert.equal(offsetsOf(leader.receive(9)), offsetsOf(grants));
-    else if (name !== 'nack') assert.equal(leader.receive(9), [], name);
+    assert.equal(
+      saidBy(leader.settle(grants, actions[name as keyof typeof actions])),
+      [outcome, outcome],
+      name,
+    );
+    if (name === 'release') {
+      assert.equal(offsetsOf(leader.receive(9)), offsetsOf(grants));
+    } else if (name !== 'nack') {
+      assert.equal(leader.receive(9), [], name);
+    }
     assert.is(leader.group.acked, name === 'ack' ? 2 : 0);
   }
 });
@@ -123,7 +150,10 @@ test('another outcome in between resets the pause', () => {
   const leader = new OneQueueLeader({ maxAttempts: 9 });
   leader.settle(leader.lease(1), postpone);
   leader.settle(leader.receive(1), actions.nack);
-  assert.equal(leader.settle(leader.receive(1), postpone), { type: 'settled', outcomes: [{ outcome: 'returned' }] });
+  assert.equal(leader.settle(leader.receive(1), postpone), {
+    type: 'settled',
+    outcomes: [{ outcome: 'returned' }],
+  });
 });
 
 test('a message whose leases ran out twice, or before its last attempt, is to be handled alone', () => {
@@ -132,8 +162,11 @@ test('a message whose leases ran out twice, or before its last attempt, is to be
     leader.send({});
     for (const end of ends) {
       const grants = leader.receive(1);
-      if (end === 'lost') leader.pass(2_000);
-      else leader.settle(grants, actions.nack);
+      if (end === 'lost') {
+        leader.pass(2_000);
+      } else {
+        leader.settle(grants, actions.nack);
+      }
     }
     return leader.receive(1)[0]!.isAlone === true;
   };
@@ -217,8 +250,9 @@ test('a token is stale at the next leader after a purge, a deletion, or a redriv
     const grants = leader.lease(1);
     done(leader);
     leader.failOver();
-    for (const action of Object.values(actions))
+    for (const action of Object.values(actions)) {
       assert.equal(saidBy(leader.settle(grants, action)), ['stale_lease'], `${index}`);
+    }
     assert.is(leader.receive(1).length, index === 2 ? 1 : 0);
   }
 });
@@ -245,7 +279,11 @@ test('a token does not fit a recreated group', () => {
   const definition = { ...leader.group.definition, id: 9, catalogOffset: 9 };
   const remove = { type: 'remove', group: leader.group.id, catalogOffset: 8, by: 'u' } as const;
   const items = grants.map(({ lease }) => ({ claim: lease, action: actions.ack }));
-  leader.ask({ type: 'applyDefinitions', changes: [remove, { type: 'define', definition }], upTo: 9 });
+  leader.ask({
+    type: 'applyDefinitions',
+    changes: [remove, { type: 'define', definition }],
+    upTo: 9,
+  });
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 9, items, by: 'u' })), ['stale_lease']);
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 1, items, by: 'u' })), ['refused']);
 });
@@ -254,7 +292,15 @@ test("a revoked token's lease lasts a minute for another token, and then returns
   const leader = new OneQueueLeader({ leaseMs: 600_000, maxAttempts: 1 });
   leader.send({}, {});
   const holder = { group: 1, user: 'u', token: 'old' };
-  leader.ask({ type: 'receive', ...holder, max: 2, waitMs: 0, leaseMs: undefined, consumer: 'c', outlivesNode: true });
+  leader.ask({
+    type: 'receive',
+    ...holder,
+    max: 2,
+    waitMs: 0,
+    leaseMs: undefined,
+    consumer: 'c',
+    outlivesNode: true,
+  });
   const [kept, left] = leader.leased;
   leader.tell({ type: 'endLeases', ...holder, hasOtherToken: true });
   leader.pass(limits.tokenHandOverMs - 1_000);

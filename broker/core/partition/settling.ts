@@ -11,14 +11,23 @@ import type { DeliveryGroup } from '../groups/delivery-group.ts';
 import { takenBackReason } from '../groups/taken-back.ts';
 import { isFailedTry } from './activity.ts';
 import type { LeaderState } from './leader-state.ts';
-import type { InputOf, SettleAction, SettleItem, SettleOutcome, TakenBack } from './partition-input.ts';
+import type {
+  InputOf,
+  SettleAction,
+  SettleItem,
+  SettleOutcome,
+  TakenBack,
+} from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { resumeLeases } from './resume-leases.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
 
-/** The redelivery delay after a message's second temporary nack in a row. Each further one doubles it. */
+/**
+ * The redelivery delay after a message's second temporary nack in a row. Each further one doubles
+ * it.
+ */
 const postponeMs = 1_000;
 const postponeMsMax = 60_000;
 
@@ -29,7 +38,10 @@ const noRoomForResult = {
 } as const;
 const hasResult = ({ action }: SettleItem) => action.kind === 'ack' && action.result !== undefined;
 
-/** Acks, nacks, rejects, extends or releases leases. Appends one entry per kind of outcome, or more for large results. */
+/**
+ * Acks, nacks, rejects, extends or releases leases. Appends one entry per kind of outcome, or more
+ * for large results.
+ */
 export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull: boolean): void {
   const { id, group: groupId, items, by } = input;
   const group = leader.liveGroup(groupId);
@@ -39,7 +51,9 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   }
   const dispatcher = leader.dispatcherOf(group);
   leader.attempts.noteLateAcks(groupId, items, leader.now);
-  if (input.late && resumeLeases(leader, dispatcher, input)) return;
+  if (input.late && resumeLeases(leader, dispatcher, input)) {
+    return;
+  }
   const timings = leader.timings.open(groupId);
   const acked = new Acks();
   const failed: FailedLease[] = [];
@@ -47,15 +61,25 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   let last = -1;
   const outcomes = items.map((item): SettleOutcome => {
     const lease = findLease(item, dispatcher);
-    if (lease === undefined) return { refused: 'stale_lease' };
-    if (leader.isHandingOver && needsNoEntry(item)) return { refused: 'partition_unavailable' };
-    if (lease.settling === undefined && isDiskFull && hasResult(item)) return noRoomForResult;
+    if (lease === undefined) {
+      return { refused: 'stale_lease' };
+    }
+    if (leader.isHandingOver && needsNoEntry(item)) {
+      return { refused: 'partition_unavailable' };
+    }
+    if (lease.settling === undefined && isDiskFull && hasResult(item)) {
+      return noRoomForResult;
+    }
     if (lease.settling === undefined) {
       timings.heard(lease, leader.now);
-      if (!needsNoEntry(item)) timings.finished(lease, item.action.kind === 'ack', leader.now);
+      if (!needsNoEntry(item)) {
+        timings.finished(lease, item.action.kind === 'ack', leader.now);
+      }
       return act(leader, item, lease, dispatcher, acked, failed);
     }
-    if (lease.settling.action !== item.action.kind) return { refused: 'stale_lease' };
+    if (lease.settling.action !== item.action.kind) {
+      return { refused: 'stale_lease' };
+    }
     // A repeated settlement waits for the entry of the first one.
     first = Math.min(first, lease.settling.entryOffset);
     last = Math.max(last, lease.settling.entryOffset);
@@ -69,7 +93,9 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     return;
   }
   const refused = (code: ErrorCode) =>
-    outcomes.map((one, index) => ('refused' in one || needsNoEntry(items[index]!) ? one : { refused: code }));
+    outcomes.map((one, index) =>
+      'refused' in one || needsNoEntry(items[index]!) ? one : { refused: code },
+    );
   leader.pending.answer({
     id,
     first,
@@ -93,7 +119,9 @@ function act(
   acked: Acks,
   failed: FailedLease[],
 ): SettleOutcome {
-  if (action.kind === 'extend') return extend(leader, lease, action);
+  if (action.kind === 'extend') {
+    return extend(leader, lease, action);
+  }
   if (action.kind === 'release') {
     release(leader, lease, dispatcher);
     return { outcome: 'released' };
@@ -101,19 +129,33 @@ function act(
   leader.leaseDeadlines.remove(lease, lease.deadline);
   // Marked before the entry is appended, so that a second mention in the same request sees it.
   lease.settling = { action: action.kind, entryOffset: leader.log.logEnd };
-  if (action.kind === 'nack' && action.temporary) return postpone(leader, lease, action, failed);
+  if (action.kind === 'nack' && action.temporary) {
+    return postpone(leader, lease, action, failed);
+  }
   leader.lastEnds.forget(lease);
-  if (action.kind === 'ack') acked.add(lease, action.result);
-  else if (action.kind === 'reject') failed.push({ lease, dueAt: 0, reason: 'rejected', error: action.reason });
-  else {
-    const dueAt = action.delayMs > 0 ? leader.pauseStart + action.delayMs : retryTime(leader, lease, dispatcher.group);
+  if (action.kind === 'ack') {
+    acked.add(lease, action.result);
+  } else if (action.kind === 'reject') {
+    failed.push({ lease, dueAt: 0, reason: 'rejected', error: action.reason });
+  } else {
+    const dueAt =
+      action.delayMs > 0
+        ? leader.pauseStart + action.delayMs
+        : retryTime(leader, lease, dispatcher.group);
     failed.push({ lease, dueAt, reason: 'nacked', error: action.error });
   }
   return outcomeOf(action, lease, dispatcher.group);
 }
 
-/** When a failed message is ready again according to the retry options, in ms since 1970. 0 means at once. */
-function retryTime({ pauseStart }: LeaderState, lease: Lease, { definition, index }: DeliveryGroup): number {
+/**
+ * When a failed message is ready again according to the retry options, in ms since 1970. 0 means at
+ * once.
+ */
+function retryTime(
+  { pauseStart }: LeaderState,
+  lease: Lease,
+  { definition, index }: DeliveryGroup,
+): number {
   const pauseMs = retryPauseMs(definition, index?.get(lease.offset)?.retry, lease);
   return pauseMs > 0 ? pauseStart + pauseMs : 0;
 }
@@ -127,27 +169,44 @@ function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher)
   leader.checkHeadAt(dispatcher.group, leader.now);
 }
 
-/** Releases the leases of a holder who lost the right to settle them, and ends that holder's long polls. */
-export function endLeases(leader: LeaderState, { group, user, token, hasOtherToken }: InputOf<'endLeases'>): void {
+/**
+ * Releases the leases of a holder who lost the right to settle them, and ends that holder's long
+ * polls.
+ */
+export function endLeases(
+  leader: LeaderState,
+  { group, user, token, hasOtherToken }: InputOf<'endLeases'>,
+): void {
   const dispatcher = leader.dispatchers.get(group);
   // During a hand-over, the next leader checks these leases.
-  if (dispatcher === undefined || leader.isHandingOver) return;
-  // The holder may wait through a node that does not know of the change yet, and would get the released messages.
+  if (dispatcher === undefined || leader.isHandingOver) {
+    return;
+  }
+  // The holder may wait through a node that does not know of the change yet, and would get the
+  // released messages.
   for (const waiter of dispatcher.waiters.values()) {
-    if (waiter.user !== user || waiter.token !== token) continue;
+    if (waiter.user !== user || waiter.token !== token) {
+      continue;
+    }
     dispatcher.waiters.delete(waiter.id);
     leader.granted(waiter, []);
   }
   for (const lease of [...dispatcher.leases.values()]) {
     const isHeld = lease.user === user && lease.token === token && lease.settling === undefined;
-    if (isHeld && hasOtherToken && lease.outlivesNode) awaitOtherToken(leader, lease);
-    else if (isHeld) release(leader, lease, dispatcher);
+    if (isHeld && hasOtherToken && lease.outlivesNode) {
+      awaitOtherToken(leader, lease);
+    } else if (isHeld) {
+      release(leader, lease, dispatcher);
+    }
   }
   dispatcher.pump(leader);
   leader.dropIfIdle(dispatcher);
 }
 
-/** Gives a worker some time to go on with its next token. If it does not, the lease ends as a release. */
+/**
+ * Gives a worker some time to go on with its next token. If it does not, the lease ends as a
+ * release.
+ */
 function awaitOtherToken(leader: LeaderState, lease: Lease): void {
   leader.leaseDeadlines.remove(lease, lease.deadline);
   lease.awaitsToken = true;
@@ -155,60 +214,104 @@ function awaitOtherToken(leader: LeaderState, lease: Lease): void {
   leader.leaseDeadlines.add(lease, lease.deadline);
 }
 
-/** Ends a lease for the group's owner, as a failed attempt. Nothing remembers the lease for a late ack. */
-export function takeBack(leader: LeaderState, { id, group: groupId, offset, attempt, by }: InputOf<'takeBack'>): void {
+/**
+ * Ends a lease for the group's owner, as a failed attempt. Nothing remembers the lease for a late
+ * ack.
+ */
+export function takeBack(
+  leader: LeaderState,
+  { id, group: groupId, offset, attempt, by }: InputOf<'takeBack'>,
+): void {
   const group = leader.liveGroup(groupId);
-  if (group === undefined) return void leader.refuse(id, 'queue_not_found');
-  const lease = leader.dispatchers.get(groupId)?.leases.get(offset);
-  if (lease === undefined || lease.settling !== undefined) return void leader.refuse(id, 'not_leased');
-  if (attempt !== undefined && attempt !== lease.attempt) {
-    return void leader.refuse(id, 'not_leased', `Attempt ${attempt} is not running: attempt ${lease.attempt} is.`);
+  if (group === undefined) {
+    return void leader.refuse(id, 'queue_not_found');
   }
-  if (group.takenBack.filter((one) => group.isRetained(one.offset ?? 0)).length >= limits.takenBackMax) {
+  const lease = leader.dispatchers.get(groupId)?.leases.get(offset);
+  if (lease === undefined || lease.settling !== undefined) {
+    return void leader.refuse(id, 'not_leased');
+  }
+  if (attempt !== undefined && attempt !== lease.attempt) {
+    return void leader.refuse(
+      id,
+      'not_leased',
+      `Attempt ${attempt} is not running: attempt ${lease.attempt} is.`,
+    );
+  }
+  if (
+    group.takenBack.filter((one) => group.isRetained(one.offset ?? 0)).length >= limits.takenBackMax
+  ) {
     const detail = `${limits.takenBackMax} messages were taken back and have not ended. Stop the worker instead.`;
     return void leader.refuse(id, 'limit_reached', detail);
   }
   leader.leaseDeadlines.remove(lease, lease.deadline);
   lease.settling = { action: 'takeBack', entryOffset: leader.log.logEnd };
   leader.lastEnds.forget(lease);
-  const failed = { lease, dueAt: retryTime(leader, lease, group), reason: takenBackReason, error: '' } as const;
+  const failed = {
+    lease,
+    dueAt: retryTime(leader, lease, group),
+    reason: takenBackReason,
+    error: '',
+  } as const;
   const last = appendEndings(leader, group, new Acks(), [failed], by);
   leader.afterCommit(id, last, () => {
     // The same commit may have deleted the group. No entry about it may follow.
-    if (leader.liveGroup(groupId) === undefined) leader.refuse(id, 'queue_not_found');
-    else answerTakeBack(leader, id, group, lease);
+    if (leader.liveGroup(groupId) === undefined) {
+      leader.refuse(id, 'queue_not_found');
+    } else {
+      answerTakeBack(leader, id, group, lease);
+    }
   });
 }
 
-/** Answers a committed take-back with the state of its message, after any entry that ends the message at once. */
+/**
+ * Answers a committed take-back with the state of its message, after any entry that ends the
+ * message at once.
+ */
 function answerTakeBack(leader: LeaderState, id: number, group: DeliveryGroup, lease: Lease): void {
   const { offset, consumer, attempt, publishedAt = leader.now } = lease;
   const dispatcher = leader.dispatcherOf(group);
-  const isFree = group.attemptsOfLive(offset) !== undefined && !dispatcher.isTaken(offset) && !dispatcher.held;
+  const isFree =
+    group.attemptsOfLive(offset) !== undefined && !dispatcher.isTaken(offset) && !dispatcher.held;
   if (isFree && group.deadlineOf(offset, publishedAt) <= leader.earliest) {
     leader.expire(dispatcher, [{ offset, from: offset, size: lease.size, isReturned: true }]);
   }
-  const answer = () => leader.reply(id, { type: 'takenBack', consumer, attempt, ...stateAfterFailure(group, offset) });
+  const answer = () =>
+    leader.reply(id, { type: 'takenBack', consumer, attempt, ...stateAfterFailure(group, offset) });
   const answerAfterEnd = () => {
-    if (dispatcher.ending.has(offset)) leader.afterCommit(id, leader.log.logEnd - 1, answer);
-    else answer();
+    if (dispatcher.ending.has(offset)) {
+      leader.afterCommit(id, leader.log.logEnd - 1, answer);
+    } else {
+      answer();
+    }
   };
   // A queue that is over its limit drops messages only after this step, and perhaps this one.
-  if (leader.limited.get(group.id)?.isOver)
+  if (leader.limited.get(group.id)?.isOver) {
     leader.afterCommit(id, leader.append({ leaderConfirmed: {} }), answerAfterEnd);
-  else answerAfterEnd();
+  } else {
+    answerAfterEnd();
+  }
 }
 
-function stateAfterFailure(group: DeliveryGroup, offset: number): Pick<TakenBack, 'state' | 'dueAt'> {
+function stateAfterFailure(
+  group: DeliveryGroup,
+  offset: number,
+): Pick<TakenBack, 'state' | 'dueAt'> {
   // The drop of a job with a replacement may still wait for another operation on the queue.
-  if (group.uniqueIds?.successorOf(offset) !== undefined) return { state: 'dropped' };
+  if (group.uniqueIds?.successorOf(offset) !== undefined) {
+    return { state: 'dropped' };
+  }
   const state = group.stateOf(offset);
-  if (state === 'scheduled') return { state, dueAt: group.scheduled.get(offset)!.at };
+  if (state === 'scheduled') {
+    return { state, dueAt: group.scheduled.get(offset)!.at };
+  }
   // Another consumer may have been quick.
   return { state: state === 'waiting' || state === 'acked' ? 'ready' : state };
 }
 
-/** Handles a temporary nack. The message returns at once the first time, then after a pause that doubles. */
+/**
+ * Handles a temporary nack. The message returns at once the first time, then after a pause that
+ * doubles.
+ */
 function postpone(
   leader: LeaderState,
   lease: Lease,
@@ -223,17 +326,32 @@ function postpone(
   return longerMs > 0 ? { outcome: 'returned', delayMs: longerMs } : { outcome: 'returned' };
 }
 
-function extend(leader: LeaderState, lease: Lease, { leaseMs, progress }: ActionOf<'extend'>): SettleOutcome {
-  if (progress) lease.progress = progress;
+function extend(
+  leader: LeaderState,
+  lease: Lease,
+  { leaseMs, progress }: ActionOf<'extend'>,
+): SettleOutcome {
+  if (progress) {
+    lease.progress = progress;
+  }
   leader.leaseDeadlines.remove(lease, lease.deadline);
-  if (leaseMs > 0) lease.deadline = leader.now + leaseMs;
-  if (leaseMs > 0 && lease.awaitsToken) Object.assign(lease, { awaitsToken: false, token: undefined });
-  if (isSqsConsumer(lease.consumer)) lease.hiddenMs = leaseMs;
+  if (leaseMs > 0) {
+    lease.deadline = leader.now + leaseMs;
+  }
+  if (leaseMs > 0 && lease.awaitsToken) {
+    Object.assign(lease, { awaitsToken: false, token: undefined });
+  }
+  if (isSqsConsumer(lease.consumer)) {
+    lease.hiddenMs = leaseMs;
+  }
   leader.leaseDeadlines.add(lease, lease.deadline);
   return { outcome: 'extended', leaseUntil: lease.deadline };
 }
 
-/** Appends the entries that ack, requeue or dead-letter leased messages. Returns the last offset, or -1 if none. */
+/**
+ * Appends the entries that ack, requeue or dead-letter leased messages. Returns the last offset, or
+ * -1 if none.
+ */
 function appendEndings(
   leader: LeaderState,
   group: DeliveryGroup,
@@ -246,7 +364,9 @@ function appendEndings(
   let last = -1;
   const end = (entry: IEntry, leases: readonly Lease[]) => {
     last = leader.append(entry);
-    for (const lease of leases) lease.settling = { action: lease.settling!.action, entryOffset: last };
+    for (const lease of leases) {
+      lease.settling = { action: lease.settling!.action, entryOffset: last };
+    }
     leader.removeLeasesOnCommit(leases, last);
   };
   for (const { entry, leases } of acked.entries(group.id, by)) {
@@ -254,11 +374,14 @@ function appendEndings(
     leader.attempts.addAcks(group.id, leases, leader.now);
   }
   for (const { lease, error, reason } of failed) {
-    if (isFailedTry({ reason, error, attempts: lease.attempt }))
+    if (isFailedTry({ reason, error, attempts: lease.attempt })) {
       leader.attempts.addFailure(lease, error || reason, leader.now);
+    }
   }
   const leasesOf = (items: readonly FailedLease[]) => items.map(({ lease }) => lease);
-  if (back.length > 0) end(returnedEntry(group.id, back, by), leasesOf(back));
+  if (back.length > 0) {
+    end(returnedEntry(group.id, back, by), leasesOf(back));
+  }
   if (dead.length > 0) {
     leader.evictDeadLetters(group, dead.length, by);
     end(deadEntry(group.id, dead, by), leasesOf(dead));
@@ -277,19 +400,34 @@ export class LeaseExpiry extends PartitionPart {
   override clockSet(byMs: number): void {
     const { leaseDeadlines, dispatchers } = this.leader;
     const running = leaseDeadlines.takeAll();
-    for (const { leases } of dispatchers.values()) for (const lease of leases.values()) lease.deadline += byMs;
-    for (const lease of running) leaseDeadlines.add(lease, lease.deadline);
+    for (const { leases } of dispatchers.values()) {
+      for (const lease of leases.values()) {
+        lease.deadline += byMs;
+      }
+    }
+    for (const lease of running) {
+      leaseDeadlines.add(lease, lease.deadline);
+    }
   }
 
   override tick(): void {
     const { leader } = this;
     const { leaseDeadlines, now } = leader;
-    if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;
-    const byGroup = Map.groupBy(leaseDeadlines.takeDue(now, leader.sliceBudget), (lease) => lease.group);
+    if (leaseDeadlines.next > now || leader.sliceBudget <= 0) {
+      return;
+    }
+    const byGroup = Map.groupBy(
+      leaseDeadlines.takeDue(now, leader.sliceBudget),
+      (lease) => lease.group,
+    );
     for (const [id, leases] of byGroup) {
       const dispatcher = leader.dispatchers.get(id);
-      if (leader.liveGroup(id) === undefined || dispatcher === undefined) continue;
-      const running = leases.filter((one) => one.settling === undefined && dispatcher.leases.get(one.offset) === one);
+      if (leader.liveGroup(id) === undefined || dispatcher === undefined) {
+        continue;
+      }
+      const running = leases.filter(
+        (one) => one.settling === undefined && dispatcher.leases.get(one.offset) === one,
+      );
       expire(leader, dispatcher, running);
     }
   }
@@ -311,26 +449,37 @@ function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readon
     failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
   }
   const last = appendEndings(leader, group, new Acks(), failed, '');
-  if (last >= 0) leader.spendBudget(failed.length, last);
-  if (failed.length < leases.length) dispatcher.pump(leader);
+  if (last >= 0) {
+    leader.spendBudget(failed.length, last);
+  }
+  if (failed.length < leases.length) {
+    dispatcher.pump(leader);
+  }
 }
 
 function outcomeOf(action: SettleAction, lease: Lease, group: DeliveryGroup): SettleOutcome {
-  if (action.kind === 'ack') return { outcome: 'acked' };
+  if (action.kind === 'ack') {
+    return { outcome: 'acked' };
+  }
   const reason = action.kind === 'reject' ? 'rejected' : 'nacked';
   const isFree = action.kind === 'nack' && action.temporary === true;
   return { outcome: isDead({ lease, reason, isFree }, group) ? 'dead' : 'returned' };
 }
 
-function isDead({ lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>, group: DeliveryGroup): boolean {
+function isDead(
+  { lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>,
+  group: DeliveryGroup,
+): boolean {
   return (
-    !isFree && (reason === 'rejected' || lease.attempt >= group.maxAttemptsOf(lease.offset, lease.ignoresMaxAttempts))
+    !isFree &&
+    (reason === 'rejected' ||
+      lease.attempt >= group.maxAttemptsOf(lease.offset, lease.ignoresMaxAttempts))
   );
 }
 
 /**
- * Whether the action is an extend or a release. These write no log entry, so a failed commit cannot undo them, and a
- * planned leader change would lose them.
+ * Whether the action is an extend or a release. These write no log entry, so a failed commit cannot
+ * undo them, and a planned leader change would lose them.
  */
 function needsNoEntry({ action }: SettleItem): boolean {
   return action.kind === 'extend' || action.kind === 'release';

@@ -18,7 +18,8 @@ interface Work {
 }
 
 const many = <T>(item: T): T[] => Array.from({ length: count }, () => item);
-const purge = (leader: OneQueueLeader) => leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
+const purge = (leader: OneQueueLeader) =>
+  leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
 
 const works: readonly Work[] = [
   {
@@ -47,14 +48,16 @@ const works: readonly Work[] = [
     prepare: (leader) => leader.send(...many({ dueAt: leader.now + 90_000 })),
     begin: purge,
     movedBy: ({ settled }) => settled?.count,
-    isDone: ({ group, answer }) => group.live === 0 && answer?.type === 'done' && answer.count === count,
+    isDone: ({ group, answer }) =>
+      group.live === 0 && answer?.type === 'done' && answer.count === count,
   },
   {
     what: 'dead letters that are redriven',
     prepare: (leader) => leader.reject(leader.lease(count)),
     begin: (leader) => leader.redrive(),
     movedBy: ({ redriven }) => redriven?.offsets?.length,
-    isDone: ({ group, answer }) => group.returned.count === count && answer?.type === 'done' && answer.count === count,
+    isDone: ({ group, answer }) =>
+      group.returned.count === count && answer?.type === 'done' && answer.count === count,
   },
 ];
 

@@ -7,7 +7,16 @@ const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 
 function ackEnded(leader: OneQueueLeader, { lease, revivedAt = 0 }: Grant): string {
   const { group, offset, from, size, attempt: ackedAttempt } = lease;
-  const reply = leader.ask({ type: 'deleteMessage', group, offset, from, size, by: 'u', ackedAttempt, revivedAt });
+  const reply = leader.ask({
+    type: 'deleteMessage',
+    group,
+    offset,
+    from,
+    size,
+    by: 'u',
+    ackedAttempt,
+    revivedAt,
+  });
   return reply?.type === 'refused' ? reply.refused : reply?.type;
 }
 
@@ -15,7 +24,14 @@ function ackEnded(leader: OneQueueLeader, { lease, revivedAt = 0 }: Grant): stri
 function leaseWithoutLimit() {
   const leader = new OneQueueLeader({ maxAttempts: 1 });
   leader.send({});
-  const wanted = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u', ignoresMaxAttempts: true };
+  const wanted = {
+    max: 1,
+    waitMs: 0,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+    ignoresMaxAttempts: true,
+  };
   leader.ask({ type: 'receive', group: 1, ...wanted });
   return leader;
 }
@@ -42,7 +58,10 @@ test('an ended lease acks its ready, retrying or dead message, also under the ne
     const [grant] = leader.lease(1);
     leader.pass(1_300);
     leader.failOver();
-    assert.equal([ackEnded(leader, grant!), ackEnded(leader, grant!)], ['done', 'message_not_found']);
+    assert.equal(
+      [ackEnded(leader, grant!), ackEnded(leader, grant!)],
+      ['done', 'message_not_found'],
+    );
     const { accepted, acked, live, dead, droppedTotal } = leader.group;
     assert.equal([accepted, acked, live, dead.count, droppedTotal], [1, 1, 0, 0, 0]);
   }
@@ -129,7 +148,9 @@ test('a message that keeps its key order follows a delayed one: uncommitted, com
     act(leader);
     leader.send({ key: 'a', keepsKeyOrder: true });
     leader.store();
-    if (state !== 'due') assert.equal(leader.receive(9), [], state);
+    if (state !== 'due') {
+      assert.equal(leader.receive(9), [], state);
+    }
     leader.pass(5_000);
     const order = [1, 2].flatMap(() => {
       const grants = leader.receive(9);

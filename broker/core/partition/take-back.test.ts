@@ -9,16 +9,38 @@ function takeBack(leader: OneQueueLeader, { lease: { offset } }: Grant, attempt?
   return reply.type === 'takenBack' ? reply.state : reply.type === 'refused' && reply.refused;
 }
 
-/** Acks in the way of the SDK, which asks for a late ack. Returns whether that has ended the message. */
+/**
+ * Acks in the way of the SDK, which asks for a late ack. Returns whether that has ended the
+ * message.
+ */
 function acksLate(leader: OneQueueLeader, { lease: claim }: Grant): boolean {
-  leader.ask({ type: 'settle', group: 1, items: [{ claim, action: { kind: 'ack' } }], by: 'u', late: true });
+  leader.ask({
+    type: 'settle',
+    group: 1,
+    items: [{ claim, action: { kind: 'ack' } }],
+    by: 'u',
+    late: true,
+  });
   return leader.group.acked > 0;
 }
 
 /** Acks in the way of an SQS handle whose lease has ended. */
-function acksByHandle(leader: OneQueueLeader, { lease: { group, offset, from, size, attempt } }: Grant): boolean {
-  for (const handle of [{ revivedAt: 0 }, {}])
-    leader.ask({ type: 'deleteMessage', group, offset, from, size, by: 'u', ackedAttempt: attempt, ...handle });
+function acksByHandle(
+  leader: OneQueueLeader,
+  { lease: { group, offset, from, size, attempt } }: Grant,
+): boolean {
+  for (const handle of [{ revivedAt: 0 }, {}]) {
+    leader.ask({
+      type: 'deleteMessage',
+      group,
+      offset,
+      from,
+      size,
+      by: 'u',
+      ackedAttempt: attempt,
+      ...handle,
+    });
+  }
   return leader.group.acked > 0;
 }
 
@@ -47,7 +69,11 @@ test('a message that was taken back is settled by no ack of that attempt, whatev
       const grant = leader.lease(1)[0]!;
       assert.is(takeBack(leader, grant), state);
       mishap(leader);
-      assert.equal([acksLate(leader, grant), acksByHandle(leader, grant)], [false, false], `${state}, ${name}`);
+      assert.equal(
+        [acksLate(leader, grant), acksByHandle(leader, grant)],
+        [false, false],
+        `${state}, ${name}`,
+      );
     }
   }
 });
@@ -94,7 +120,13 @@ test('a take-back of an expired message appends nothing after the deletion of it
   const [grant] = leader.lease(1);
   leader.pass(600);
   leader.slowDown();
-  const request = leader.request({ type: 'takeBack', group: 1, offset: grant!.lease.offset, attempt: 1, by: 'ann' });
+  const request = leader.request({
+    type: 'takeBack',
+    group: 1,
+    offset: grant!.lease.offset,
+    attempt: 1,
+    by: 'ann',
+  });
   leader.request(applyOne({ type: 'remove', group: 1, catalogOffset: 2, by: 'ann' }));
   leader.store();
   assert.equal(leader.answers[request], { type: 'refused', refused: 'queue_not_found' });

@@ -15,12 +15,21 @@ export class Timekeeping extends PartitionPart {
   /** The ready messages, waiting consumers and leases of a group. */
   stateOf(id: number): GroupState {
     const dispatcher = this.leader.dispatchers.get(id);
-    if (dispatcher !== undefined) return dispatcher;
+    if (dispatcher !== undefined) {
+      return dispatcher;
+    }
     const group = this.leader.fold.groups.get(id);
-    return { ready: group ? group.live - group.scheduled.count : 0, waiters: nobody, leases: nobody };
+    return {
+      ready: group ? group.live - group.scheduled.count : 0,
+      waiters: nobody,
+      leases: nobody,
+    };
   }
 
-  /** Notes the totals of each group. The runtime calls this every few seconds, so that an idle partition needs no timer. */
+  /**
+   * Notes the totals of each group. The runtime calls this every few seconds, so that an idle
+   * partition needs no timer.
+   */
   record(now: number): void {
     this.leader.timings.record((id) => this.stateOf(id), now);
   }
@@ -30,13 +39,20 @@ export class Timekeeping extends PartitionPart {
     this.of(id)?.arrived(1, this.stateOf(id).ready > 1, this.leader.now);
   }
 
-  /** Counts messages that failed, came due or were redriven. Those without a failed attempt are arrivals too. */
+  /**
+   * Counts messages that failed, came due or were redriven. Those without a failed attempt are
+   * arrivals too.
+   */
   returned({ id, returned }: DeliveryGroup, offsets: readonly number[]): void {
-    if (offsets.length === 0) return;
+    if (offsets.length === 0) {
+      return;
+    }
     const timings = this.leader.timings.open(id);
     timings.returned(offsets.length, this.leader.now);
     const arrivals = offsets.filter((offset) => returned.get(offset)?.attempts === 0).length;
-    if (arrivals > 0) timings.arrived(arrivals, this.stateOf(id).ready > offsets.length, this.leader.now);
+    if (arrivals > 0) {
+      timings.arrived(arrivals, this.stateOf(id).ready > offsets.length, this.leader.now);
+    }
   }
 
   /** Counts the messages that a subscription got from the past of its topic. */
@@ -44,7 +60,9 @@ export class Timekeeping extends PartitionPart {
     const ready = messages.flatMap(({ offset, dueAt }) => (dueAt ? [] : [offset ?? 0]));
     const again = ready.filter((offset) => group.returned.has(offset));
     this.returned(group, again);
-    if (ready.length > again.length) this.of(group.id)?.arrived(ready.length - again.length, false, this.leader.now);
+    if (ready.length > again.length) {
+      this.of(group.id)?.arrived(ready.length - again.length, false, this.leader.now);
+    }
   }
 
   override clockSet(): void {

@@ -23,43 +23,78 @@ export class TopicOperations extends PartitionPart {
   purge(input: InputOf<'purgeTopic'>): void {
     const { fold, removing } = this.leader;
     const topic = fold.topics.get(input.topic);
-    if (topic === undefined || removing.has(topic.id)) this.leader.refuse(input.id, 'topic_not_found');
-    else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) this.leader.deferred.topicPurges.push(input);
-    else this.#purge(topic, input);
+    if (topic === undefined || removing.has(topic.id)) {
+      this.leader.refuse(input.id, 'topic_not_found');
+    } else if (this.#isLogBeingRead || this.#trimming.has(topic.id)) {
+      this.leader.deferred.topicPurges.push(input);
+    } else {
+      this.#purge(topic, input);
+    }
   }
 
   /** Trims each topic that exceeds its retention. */
   override tick(): void {
-    if (this.leader.now < this.#trimAt) return;
+    if (this.leader.now < this.#trimAt) {
+      return;
+    }
     this.#trimAt = this.leader.now + trimIntervalMs;
-    for (const input of this.leader.deferred.topicPurges.splice(0)) this.purge(input);
-    if (this.#isLogBeingRead) return;
+    for (const input of this.leader.deferred.topicPurges.splice(0)) {
+      this.purge(input);
+    }
+    if (this.#isLogBeingRead) {
+      return;
+    }
     for (const topic of this.leader.fold.topics.values()) {
       // Each trim also drops the retained messages that have expired.
-      const hasExpired = this.leader.doubtMs === 0 && this.leader.fold.retained.nextExpiry(topic.id) <= this.leader.now;
-      const below = topic.trimBelow(this.leader.earliest) ?? (hasExpired ? topic.trimmed : undefined);
-      if (below === undefined || this.#trimming.has(topic.id) || this.leader.removing.has(topic.id)) continue;
+      const hasExpired =
+        this.leader.doubtMs === 0 &&
+        this.leader.fold.retained.nextExpiry(topic.id) <= this.leader.now;
+      const below =
+        topic.trimBelow(this.leader.earliest) ?? (hasExpired ? topic.trimmed : undefined);
+      if (
+        below === undefined ||
+        this.#trimming.has(topic.id) ||
+        this.leader.removing.has(topic.id)
+      ) {
+        continue;
+      }
       this.#append(topic.id, below, '');
     }
   }
 
-  /** Whether a backfill or seek is running. Retention waits for it, because the messages it has read must stay. */
+  /**
+   * Whether a backfill or seek is running. Retention waits for it, because the messages it has read
+   * must stay.
+   */
   get #isLogBeingRead(): boolean {
     return this.leader.fold.filling.size + this.leader.seeking.size > 0;
   }
 
   #purge(topic: TopicStream, { id, by }: InputOf<'purgeTopic'>): void {
-    const coming = this.leader.log.suffix().filter(({ entry }) => entry.message?.stream === topic.id);
+    const coming = this.leader.log
+      .suffix()
+      .filter(({ entry }) => entry.message?.stream === topic.id);
     const last = coming.at(-1)?.offset;
     const below = last === undefined ? topic.nextMatchFrom : last + 1;
     const { retained } = this.leader.fold;
     const count = topic.kept + coming.length + retained.countBelow(topic.id, topic.trimmed);
-    const clearsRetained = retained.count(topic.id) > 0 || coming.some(({ entry }) => entry.message!.retain);
-    if (below <= topic.trimmed && !clearsRetained) this.leader.done(id, 0);
-    else this.leader.answerWhenCommitted(id, this.#append(topic.id, below, by, clearsRetained), () => count);
+    const clearsRetained =
+      retained.count(topic.id) > 0 || coming.some(({ entry }) => entry.message!.retain);
+    if (below <= topic.trimmed && !clearsRetained) {
+      this.leader.done(id, 0);
+    } else {
+      this.leader.answerWhenCommitted(
+        id,
+        this.#append(topic.id, below, by, clearsRetained),
+        () => count,
+      );
+    }
   }
 
-  /** Appends the log entry that drops a topic's messages below an offset, and returns its offset. `by` is the user. */
+  /**
+   * Appends the log entry that drops a topic's messages below an offset, and returns its offset.
+   * `by` is the user.
+   */
   #append(topic: number, below: number, by: string, clearsRetained = false): number {
     const entry = { topicTrimmed: { topic, below, by, ...(clearsRetained && { clearsRetained }) } };
     const offset = by ? this.leader.append(entry) : this.leader.appendSweep(entry);

@@ -2,12 +2,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { OneQueueLeader } from './test/one-queue-leader.ts';
 
-/** The error of the wrong clock: longer than any timer here, and shorter than the leader's start date. */
+/**
+ * The error of the wrong clock: longer than any timer here, and shorter than the leader's start
+ * date.
+ */
 const farMs = 900_000;
 
 /**
- * The ways in which a new leader can be in doubt. `aheadMs` is how far its `now` is ahead of the true time. A leader
- * that has heard nobody has infinite doubt.
+ * The ways in which a new leader can be in doubt. `aheadMs` is how far its `now` is ahead of the
+ * true time. A leader that has heard nobody has infinite doubt.
  */
 const doubts = [
   { name: 'hears a clock that is ahead', aheadMs: farMs, doubtMs: farMs },
@@ -87,7 +90,8 @@ for (const { name, aheadMs, doubtMs } of doubts) {
   });
 
   test(`a leader that ${name} forgets no dedup id early`, () => {
-    const dedupRule = (ids: number) => (ids < 100 ? undefined : { key: new Uint8Array(32), idsMax: 1_000 });
+    const dedupRule = (ids: number) =>
+      ids < 100 ? undefined : { key: new Uint8Array(32), idsMax: 1_000 };
     const leader = new OneQueueLeader({ dedupWindowMs: 60_000, dedupRule });
     leader.send({ dedupId: 'old' });
     restartInDoubt(leader);

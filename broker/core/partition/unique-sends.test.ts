@@ -7,7 +7,8 @@ import type { ReplyValue } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 type Options = ConstructorParameters<typeof OneQueueLeader>[0];
-const uniqueQueue = (options: Options = {}) => new OneQueueLeader({ dedupUntil: 'end', ...options });
+const uniqueQueue = (options: Options = {}) =>
+  new OneQueueLeader({ dedupUntil: 'end', ...options });
 const plain = { dedupId: 'a' } as const;
 const replacing = { dedupId: 'a', replace: 'own' } as const;
 const ack = { kind: 'ack' } as const;
@@ -17,8 +18,12 @@ const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 function told(value: ReplyValue | undefined): (number | string)[] {
   assert.is(value?.type, 'published');
   return (value?.type === 'published' ? value.outcomes : []).map((outcome) => {
-    if ('refused' in outcome) return outcome.refused;
-    if (outcome.repeated) return `retry of ${outcome.offset}`;
+    if ('refused' in outcome) {
+      return outcome.refused;
+    }
+    if (outcome.repeated) {
+      return `retry of ${outcome.offset}`;
+    }
     return outcome.duplicate ? `duplicate of ${outcome.offset}` : outcome.offset;
   });
 }
@@ -39,7 +44,8 @@ test('an id is held while its message waits, runs and retries, whatever the wind
 
 const ends: Record<string, (leader: OneQueueLeader) => void> = {
   'a dead letter': (leader) => leader.reject(leader.receive(1)),
-  'a purged message': (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
+  'a purged message': (leader) =>
+    leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
   'an expired message': (leader) => leader.pass(20_000),
 };
 for (const [what, end] of Object.entries(ends)) {
@@ -60,7 +66,10 @@ test('a replacement is one entry, and drops a ready, delayed, retrying or uncomm
   leader.send(replacing);
   leader.send({ ...replacing, dueAt: leader.now + 100 });
   const last = told(leader.send(replacing, replacing)).at(-1);
-  assert.equal([leader.log.length - before, leader.group.droppedTotal, leader.group.live], [4, 4, 1]);
+  assert.equal(
+    [leader.log.length - before, leader.group.droppedTotal, leader.group.live],
+    [4, 4, 1],
+  );
   leader.pass(10_000);
   assert.equal(offsetsOf(leader.receive(9)), [last]);
 });
@@ -82,7 +91,10 @@ test('the newest replacement of a leased message runs after that message has end
   assert.equal(offsetsOf(leader.receive(9)), [last]);
 });
 
-const failures: Record<string, (leader: OneQueueLeader, grants: ReturnType<OneQueueLeader['receive']>) => unknown> = {
+const failures: Record<
+  string,
+  (leader: OneQueueLeader, grants: ReturnType<OneQueueLeader['receive']>) => unknown
+> = {
   'a nack': (leader, grants) => leader.settle(grants, nack),
   'a temporary nack': (leader, grants) => leader.settle(grants, { ...nack, temporary: true }),
   'a release': (leader, grants) => leader.settle(grants, { kind: 'release' }),
@@ -161,7 +173,9 @@ test('a job whose retry would come too late loses its id to the next send, also 
     const leader = uniqueQueue({ ttlMs: 8_000, retryDelayMs: 3_600_000, deadOnExpiry: true });
     const [first] = told(leader.send(plain));
     leader.settle(leader.receive(1), nack);
-    if (restarts) leader.restart();
+    if (restarts) {
+      leader.restart();
+    }
     const second = told(leader.send(plain));
     assert.equal([leader.deadOffsets, offsetsOf(leader.receive(9))], [[first], second]);
   }
@@ -181,7 +195,13 @@ test('a cancel is answered while replacements keep coming, and drops the job tha
   leader.slowDown();
   leader.send(replacing);
   const before = leader.answers.length - 1;
-  const cancel = leader.request({ type: 'cancel', group: 1, dedupId: 'a', by: '', ownFrom: undefined });
+  const cancel = leader.request({
+    type: 'cancel',
+    group: 1,
+    dedupId: 'a',
+    by: '',
+    ownFrom: undefined,
+  });
   for (let commits = 0; commits < 3; commits++) {
     leader.send(replacing);
     leader.storeOne();
@@ -229,7 +249,10 @@ for (const [what, fail] of Object.entries(retries)) {
 
 test("a replacement of another user's message needs the right, and a queue with a window refuses any", () => {
   const leader = uniqueQueue();
-  assert.is(told(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1], 'forbidden');
+  assert.is(
+    told(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1],
+    'forbidden',
+  );
   leader.checkpoint();
   leader.restart();
   assert.equal(told(leader.send({ ...replacing, user: 'bob' })), ['forbidden']);
@@ -242,7 +265,13 @@ test('a retried replacement leaves a later send alone, whether its first try was
   const leader = uniqueQueue();
   const send = (sequence: number) => {
     const messages = [{ message: { stream: 1, dedupId: 'a' }, sequence, replace: 'own' as const }];
-    return told(leader.ask({ type: 'publish', messages, producer: { id: 'p', oneShot: false, fingerprint: 0 } }))[0];
+    return told(
+      leader.ask({
+        type: 'publish',
+        messages,
+        producer: { id: 'p', oneShot: false, fingerprint: 0 },
+      }),
+    )[0];
   };
   const first = send(0);
   const later = send(2);
@@ -277,7 +306,10 @@ test('a full table refuses a new id, keeps the old ones, and allows their replac
     const leader = uniqueQueue();
     const [first] = told(leader.send(plain));
     const [refused, old, replaced] = told(leader.send({ dedupId: 'b' }, plain, replacing));
-    assert.equal([refused, old, typeof replaced], ['limit_reached', `duplicate of ${first}`, 'number']);
+    assert.equal(
+      [refused, old, typeof replaced],
+      ['limit_reached', `duplicate of ${first}`, 'number'],
+    );
   } finally {
     Object.assign(limits, { uniqueIdsMax });
   }
@@ -297,21 +329,37 @@ test('thousands of ids survive a checkpoint, and a purge removes their blocks', 
   assert.is(leader.fold.uniqueIds.parts.size, 0);
 });
 
-const poll = { type: 'receive', group: 1, max: 2, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' } as const;
+const poll = {
+  type: 'receive',
+  group: 1,
+  max: 2,
+  waitMs: 0,
+  leaseMs: undefined,
+  consumer: 'c',
+  user: 'u',
+} as const;
 const leased = (leader: OneQueueLeader, n: number) => leader.leased.slice(-1 - (n % 3)).slice(0, 1);
-const job = (n: number) => ({ dedupId: `id-${n % 2}`, key: `k${n % 3}`, priority: n % 7 === 0 ? 1 : 0 });
+const job = (n: number) => ({
+  dedupId: `id-${n % 2}`,
+  key: `k${n % 3}`,
+  priority: n % 7 === 0 ? 1 : 0,
+});
 const replace = (n: number) => ({ ...job(n), replace: 'own' as const, size: n });
 
 /** Deletes the oldest message that holds an id. */
 function deleteOne(leader: OneQueueLeader, n: number): void {
   const [holder] = leader.group.uniqueIds?.holdersOf(job(n).dedupId) ?? [];
-  if (holder) leader.ask({ ...holder, type: 'deleteMessage', group: 1, by: 'u' });
+  if (holder) {
+    leader.ask({ ...holder, type: 'deleteMessage', group: 1, by: 'u' });
+  }
 }
 
 /** Corrects one of the stored messages, whatever its state. */
 function correctOne(leader: OneQueueLeader, n: number): void {
   const offsets = leader.log.flatMap(({ message }, offset) => (message ? [offset] : []));
-  if (offsets.length > 0) leader.correct(offsets.at(-1 - (n % Math.min(offsets.length, 6)))!);
+  if (offsets.length > 0) {
+    leader.correct(offsets.at(-1 - (n % Math.min(offsets.length, 6)))!);
+  }
 }
 
 const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
@@ -333,7 +381,8 @@ const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
   deleteOne,
   (leader, n) => correctOne(leader, n),
   (leader, n) => correctOne(leader, n >> 1),
-  (leader, n) => leader.ask({ type: 'cancel', group: 1, dedupId: job(n).dedupId, by: '', ownFrom: undefined }),
+  (leader, n) =>
+    leader.ask({ type: 'cancel', group: 1, dedupId: job(n).dedupId, by: '', ownFrom: undefined }),
   (leader, n) => leader.tick(15 * n),
   (leader) => leader.slowDown(),
   (leader) => leader.slowDown(),
@@ -354,13 +403,20 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
     { ttlMs: 1_500, deadOnExpiry: true, deadTtlMs: 500, sliceMax: 2 },
     { maxLength: 3, dropOldest: true },
   );
-  const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), { minLength: 30, maxLength: 60 });
+  const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), {
+    minLength: 30,
+    maxLength: 60,
+  });
   const check = fc.property(options, script, (given, moves) => {
     const leader = uniqueQueue(given);
     for (const [step, n] of moves) {
       steps[step]!(leader, n);
-      const { uniqueIds, miscountedAt, accepted, live, dead, acked, expired, droppedTotal } = leader.group;
-      assert.equal([miscountedAt, accepted], [0, live + dead.count + acked + expired + droppedTotal]);
+      const { uniqueIds, miscountedAt, accepted, live, dead, acked, expired, droppedTotal } =
+        leader.group;
+      assert.equal(
+        [miscountedAt, accepted],
+        [0, live + dead.count + acked + expired + droppedTotal],
+      );
       for (const offset of leader.partition.dispatcher(1)?.leases.keys() ?? []) {
         assert.is(uniqueIds?.blockerOf(offset), undefined);
       }

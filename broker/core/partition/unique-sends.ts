@@ -25,17 +25,19 @@ const tooManyIds: Refused = {
 /**
  * Decides the sends to queues with `dedupUntil: 'end'`.
  *
- * How unique jobs work. A program sends "index document 7" after each edit, and wants at most one such job at a time. A
- * window of time cannot do that: a short one lets a second job in behind a backlog, and a long one swallows the edit
- * that comes after the job has run.
+ * How unique jobs work. A program sends "index document 7" after each edit, and wants at most one
+ * such job at a time. A window of time cannot do that: a short one lets a second job in behind a
+ * backlog, and a long one swallows the edit that comes after the job has run.
  *
- * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The fold keeps a row for each
- * holder, with hashes of the id and of the sender (unique-ids.ts). The leader adds its uncommitted messages to these
- * rows, decides, and writes the decision into the entry. So replicas decide nothing.
+ * So a job *holds* its dedup id from its send until it is acked, dead, expired or dropped. The fold
+ * keeps a row for each holder, with hashes of the id and of the sender (unique-ids.ts). The leader
+ * adds its uncommitted messages to these rows, decides, and writes the decision into the entry. So
+ * replicas decide nothing.
  *
- * A plain send to a held id is a duplicate. A send with `replace` names the waiting holder in its own entry, which
- * drops that holder. A leased holder cannot be dropped, so its replacement becomes a second holder, `next`, and stays
- * scheduled until the first has ended. If the first fails, it is dropped instead of retried: the newest job survives.
+ * A plain send to a held id is a duplicate. A send with `replace` names the waiting holder in its
+ * own entry, which drops that holder. A leased holder cannot be dropped, so its replacement becomes
+ * a second holder, `next`, and stays scheduled until the first has ended. If the first fails, it is
+ * dropped instead of retried: the newest job survives.
  *
  * | holders      | send      | replace      | receive | failure, release | ack, death | expiry | cancel, purge |
  * | ------------ | --------- | ------------ | ------- | ---------------- | ---------- | ------ | ------------- |
@@ -44,18 +46,22 @@ const tooManyIds: Refused = {
  * | leased       | duplicate | leased, next |         | waiting          | none       |        | none          |
  * | leased, next | duplicate | leased, next |         | waiting          | waiting    | leased | none          |
  *
- * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and `next` stays behind
- * that job.
+ * A job whose `maxDelayMs` is over counts as leased for a replacement. A crash ends a lease, and
+ * `next` stays behind that job.
  *
- * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that, and otherwise it
- * runs without one.
+ * A dead letter holds nothing. A redrive or a correction gives it its id back if nobody holds that,
+ * and otherwise it runs without one.
  *
- * A send is judged only when the fate of its id is known. So it waits behind a cancel, and for an uncommitted entry
- * that drops or revives a holder. A holder that would expire before its next attempt is expired first (id-gate.ts).
+ * A send is judged only when the fate of its id is known. So it waits behind a cancel, and for an
+ * uncommitted entry that drops or revives a holder. A holder that would expire before its next
+ * attempt is expired first (id-gate.ts).
  */
 export class UniqueSends {
   readonly #leader: LeaderState;
-  /** The holders of each id whose newest message was uncommitted when it was noted. In the order of these messages. */
+  /**
+   * The holders of each id whose newest message was uncommitted when it was noted. In the order of
+   * these messages.
+   */
   readonly #recent = new Map<string, readonly Known[]>();
   /** The ids that an uncommitted redrive gives back. */
   readonly #reserved = new Set<string>();
@@ -75,19 +81,26 @@ export class UniqueSends {
     return this.#holders(queue, message).at(-1);
   }
 
-  /** The dead jobs that get their ids back in a redrive. Of several with one id, that is the newest. */
+  /**
+   * The dead jobs that get their ids back in a redrive. Of several with one id, that is the newest.
+   */
   withFreeIds(queue: DeliveryGroup, jobs: readonly IRevivedJob[]): IRevivedJob[] {
     const newest = new Map(jobs.map((job) => [job.dedupId!, job]));
-    const isFree = ({ dedupId }: IRevivedJob) => !this.newestWith(queue, { stream: queue.id, dedupId: dedupId! });
+    const isFree = ({ dedupId }: IRevivedJob) =>
+      !this.newestWith(queue, { stream: queue.id, dedupId: dedupId! });
     return [...newest.values()].filter(isFree).slice(0, freePlaces(queue));
   }
 
   /** Notes the ids of a redrive until its entry is decided. */
   reserve(queue: DeliveryGroup, jobs: readonly IRevivedJob[], entryOffset: number): void {
     const keys = jobs.map(({ dedupId }) => keyOf({ stream: queue.id, dedupId: dedupId! }));
-    for (const key of keys) this.#reserved.add(key);
+    for (const key of keys) {
+      this.#reserved.add(key);
+    }
     this.#leader.pending.add(entryOffset, () => {
-      for (const key of keys) this.#reserved.delete(key);
+      for (const key of keys) {
+        this.#reserved.delete(key);
+      }
     });
   }
 
@@ -99,60 +112,107 @@ export class UniqueSends {
   decide(item: PublishMessage): PublishMessage | Refused {
     const { message, replace } = item;
     const queue = this.queueOf(message);
-    if (queue === undefined) return replace && message.stream ? notUnique : item;
+    if (queue === undefined) {
+      return replace && message.stream ? notUnique : item;
+    }
     const holders = this.#holders(queue, message);
-    if (message.replaces) return this.#correcting(queue, item, holders);
-    if (holders.length > 0) return mayReplace(item, holders.at(-1)!) ? this.#replacing(queue, item, holders) : notOwn;
+    if (message.replaces) {
+      return this.#correcting(queue, item, holders);
+    }
+    if (holders.length > 0) {
+      return mayReplace(item, holders.at(-1)!) ? this.#replacing(queue, item, holders) : notOwn;
+    }
     return freePlaces(queue) > 0 ? this.#withinMaxDelay(item) : tooManyIds;
   }
 
-  /** Returns a correction as it is to be stored. It keeps the id of its original, unless another job has taken that. */
-  #correcting(queue: DeliveryGroup, item: PublishMessage, holders: readonly Known[]): PublishMessage {
+  /**
+   * Returns a correction as it is to be stored. It keeps the id of its original, unless another job
+   * has taken that.
+   */
+  #correcting(
+    queue: DeliveryGroup,
+    item: PublishMessage,
+    holders: readonly Known[],
+  ): PublishMessage {
     const { message } = item;
-    const keepsId = holders.length > 0 ? holders.at(-1)!.offset === message.replaces!.offset : freePlaces(queue) > 0;
-    if (!keepsId) return { ...item, message: { ...message, dedupId: null } };
-    if (holders.length < 2) return item;
+    const keepsId =
+      holders.length > 0
+        ? holders.at(-1)!.offset === message.replaces!.offset
+        : freePlaces(queue) > 0;
+    if (!keepsId) {
+      return { ...item, message: { ...message, dedupId: null } };
+    }
+    if (holders.length < 2) {
+      return item;
+    }
     return { ...item, message: { ...message, dueAt: this.#dueAtBehind(message) }, isBehind: true };
   }
 
-  /** Returns a replacement as it is to be stored: with the message that it drops, and with its due time. */
-  #replacing(queue: DeliveryGroup, item: PublishMessage, holders: readonly Known[]): PublishMessage {
+  /**
+   * Returns a replacement as it is to be stored: with the message that it drops, and with its due
+   * time.
+   */
+  #replacing(
+    queue: DeliveryGroup,
+    item: PublishMessage,
+    holders: readonly Known[],
+  ): PublishMessage {
     const { message } = item;
     const newest = holders.at(-1)!;
     const isWaiting = this.#isWaiting(queue, newest.offset);
     const dueBy = isWaiting && item.maxDelayMs ? this.#dueByOf(queue, newest) : undefined;
-    // A replacement joins the end of the queue. Behind a backlog, steady sends would keep the job there.
+    // A replacement joins the end of the queue. Behind a backlog, steady sends would keep the job
+    // there.
     const isOverdue = dueBy !== undefined && dueBy <= this.#leader.now && holders.length === 1;
     const replaces = isWaiting && !isOverdue ? { offset: newest.offset, size: newest.size } : null;
-    // A message behind another one is scheduled. It becomes ready when it is due and the other has ended.
+    // A message behind another one is scheduled. It becomes ready when it is due and the other has
+    // ended.
     const isBehind = holders.length > (replaces ? 1 : 0);
     const dueAt = isBehind ? this.#dueAtBehind(message) : (message.dueAt ?? 0);
     const decided = { ...item, message: { ...message, replaces, dueAt }, isBehind };
     return this.#withinMaxDelay(decided, isOverdue ? undefined : dueBy);
   }
 
-  /** The due time of a message that waits behind another one. Without a delay, it gets a date that has just passed. */
+  /**
+   * The due time of a message that waits behind another one. Without a delay, it gets a date that
+   * has just passed.
+   */
   #dueAtBehind({ dueAt }: IMessage): number {
     return Math.max(dueAt ?? 0, this.#leader.pauseStart);
   }
 
-  /** The date by which a waiting job must be due. Undefined if it has had an attempt, which ended its wait. */
+  /**
+   * The date by which a waiting job must be due. Undefined if it has had an attempt, which ended
+   * its wait.
+   */
   #dueByOf(queue: DeliveryGroup, { offset, dueAt = 0 }: Known): number | undefined {
     const isCommitted = offset < this.#leader.log.highWatermark;
-    if (isCommitted && this.#leader.hasFailed(queue, offset)) return undefined;
-    return this.#leader.longestWaits.dueByOf(offset, isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt);
+    if (isCommitted && this.#leader.hasFailed(queue, offset)) {
+      return undefined;
+    }
+    return this.#leader.longestWaits.dueByOf(
+      offset,
+      isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt,
+    );
   }
 
-  /** Shortens the delay of a send to its `maxDelayMs`, and to the date of the job that it replaces. */
+  /**
+   * Shortens the delay of a send to its `maxDelayMs`, and to the date of the job that it replaces.
+   */
   #withinMaxDelay(item: PublishMessage, earlierDueBy = Number.POSITIVE_INFINITY): PublishMessage {
     const { message, maxDelayMs } = item;
-    if (!maxDelayMs) return item;
+    if (!maxDelayMs) {
+      return item;
+    }
     const { now } = this.#leader;
     const dueBy = Math.max(now, Math.min(earlierDueBy, now + maxDelayMs));
     return { ...item, message: { ...message, dueAt: Math.min(message.dueAt ?? 0, dueBy) }, dueBy };
   }
 
-  /** Keeps a replaced message from consumers and from other entries, until the entry that replaces it is decided. */
+  /**
+   * Keeps a replaced message from consumers and from other entries, until the entry that replaces
+   * it is decided.
+   */
   withhold({ stream, replaces }: IMessage, entryOffset: number): void {
     const { fold, pending, wake } = this.#leader;
     const queue = fold.groups.get(stream ?? 0)!;
@@ -167,38 +227,63 @@ export class UniqueSends {
       finish();
       // A message that is not committed yet is found without help.
       const holder = queue.uniqueIds?.get(offset);
-      if (holder) dispatcher.undoEnding({ ...holder, isReturned: !queue.isWaitingInOrder(offset) });
+      if (holder) {
+        dispatcher.undoEnding({ ...holder, isReturned: !queue.isWaitingInOrder(offset) });
+      }
       this.#leader.checkHeadAt(queue, this.#leader.now);
     });
   }
 
-  /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
+  /**
+   * Drops the message that a replacement waits for, if it has no lease by the time that the
+   * replacement is committed.
+   */
   #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
     const drop = () => {
       const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
-      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      if (blocker !== undefined) {
+        this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      }
     };
     this.#leader.pending.add(offset, drop, () => {});
   }
 
-  /** Notes an appended message, and forgets the notes that the committed state has caught up with. */
+  /**
+   * Notes an appended message, and forgets the notes that the committed state has caught up with.
+   */
   remember(queue: DeliveryGroup, message: IMessage, offset: number, dueBy?: number): void {
-    const others = this.#holders(queue, message).filter((holder) => holder.offset !== message.replaces?.offset);
+    const others = this.#holders(queue, message).filter(
+      (holder) => holder.offset !== message.replaces?.offset,
+    );
     this.#recent.delete(keyOf(message));
     for (const [key, holders] of this.#recent) {
-      if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
+      if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) {
+        break;
+      }
       this.#recent.delete(key);
     }
-    if (others.length > 0) this.#dropBlockerOf(queue, offset);
-    if (message.replaces) this.#leader.longestWaits.forget(message.replaces.offset!);
-    if (dueBy !== undefined) this.#leader.longestWaits.add(queue.id, offset, dueBy, this.#hasEnded);
-    const holder = { offset, size: messageSize(message), sender: senderOf(message), dueAt: message.dueAt ?? 0 };
+    if (others.length > 0) {
+      this.#dropBlockerOf(queue, offset);
+    }
+    if (message.replaces) {
+      this.#leader.longestWaits.forget(message.replaces.offset!);
+    }
+    if (dueBy !== undefined) {
+      this.#leader.longestWaits.add(queue.id, offset, dueBy, this.#hasEnded);
+    }
+    const holder = {
+      offset,
+      size: messageSize(message),
+      sender: senderOf(message),
+      dueAt: message.dueAt ?? 0,
+    };
     this.#recent.set(keyOf(message), [...others, holder]);
   }
 
   /** Whether a message was committed, and no longer holds its id. */
   readonly #hasEnded = (queue: number, offset: number): boolean =>
-    offset < this.#leader.log.highWatermark && !this.#leader.fold.groups.get(queue)?.uniqueIds?.get(offset);
+    offset < this.#leader.log.highWatermark &&
+    !this.#leader.fold.groups.get(queue)?.uniqueIds?.get(offset);
 
   forgetAll(): void {
     this.#recent.clear();
@@ -208,20 +293,28 @@ export class UniqueSends {
   #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly Known[] {
     const isUncommitted = ({ offset }: Known) => offset >= this.#leader.log.highWatermark;
     const recent = this.#recent.get(keyOf(message));
-    if (!recent?.some(isUncommitted)) return uniqueIds?.holdersOf(message.dedupId!) ?? [];
+    if (!recent?.some(isUncommitted)) {
+      return uniqueIds?.holdersOf(message.dedupId!) ?? [];
+    }
     return recent.filter((holder) => isUncommitted(holder) || uniqueIds?.get(holder.offset));
   }
 
   /** Whether a live message has no lease, and no uncommitted entry ends it. */
   #isWaiting({ id }: DeliveryGroup, offset: number): boolean {
     const dispatcher = this.#leader.dispatchers.get(id);
-    return dispatcher === undefined || !(dispatcher.isBeingRemoved(offset) || dispatcher.leases.has(offset));
+    return (
+      dispatcher === undefined ||
+      !(dispatcher.isBeingRemoved(offset) || dispatcher.leases.has(offset))
+    );
   }
 }
 
-const freePlaces = ({ uniqueIds }: DeliveryGroup): number => Math.max(0, limits.uniqueIdsMax - (uniqueIds?.count ?? 0));
+const freePlaces = ({ uniqueIds }: DeliveryGroup): number =>
+  Math.max(0, limits.uniqueIdsMax - (uniqueIds?.count ?? 0));
 
-export const mayReplace = ({ message, replace, ownFrom = 0 }: PublishMessage, { sender, offset }: Known): boolean =>
-  replace === 'any' || (sender === senderOf(message) && offset >= ownFrom);
+export const mayReplace = (
+  { message, replace, ownFrom = 0 }: PublishMessage,
+  { sender, offset }: Known,
+): boolean => replace === 'any' || (sender === senderOf(message) && offset >= ownFrom);
 
 const keyOf = ({ stream, dedupId }: IMessage): string => `${stream}/${dedupId}`;

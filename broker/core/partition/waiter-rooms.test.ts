@@ -11,7 +11,9 @@ function roomUpTo(bytesMax: number): Room & { bytes: number } {
   return {
     bytes: 0,
     reserve(bytes) {
-      if (bytes <= bytesMax) this.bytes = bytes;
+      if (bytes <= bytesMax) {
+        this.bytes = bytes;
+      }
       return this.bytes;
     },
   };
@@ -19,11 +21,20 @@ function roomUpTo(bytesMax: number): Room & { bytes: number } {
 
 /** Begins a receive. The result describes its answer so far. */
 function poll(leader: OneQueueLeader, more: Partial<InputOf<'receive'>>): () => string {
-  const asked = { group: leader.group.id, max: 1, waitMs: 60_000, leaseMs: undefined, consumer: 'c', user: 'u' };
+  const asked = {
+    group: leader.group.id,
+    max: 1,
+    waitMs: 60_000,
+    leaseMs: undefined,
+    consumer: 'c',
+    user: 'u',
+  };
   const id = leader.request({ type: 'receive', ...asked, ...more });
   return () => {
     const answer = leader.answers[id];
-    if (answer?.type !== 'received') return 'waits';
+    if (answer?.type !== 'received') {
+      return 'waits';
+    }
     return answer.neededBytes ? `needs ${answer.neededBytes}` : `got ${answer.grants.length}`;
   };
 }

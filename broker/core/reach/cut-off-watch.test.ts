@@ -5,18 +5,34 @@ import type { Surroundings } from './surroundings.ts';
 
 /** The surroundings of n1. With `peerEnd`, it has just heard n2, whose catalog ends there. */
 function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {}): Surroundings {
-  const peer = { heardAt: now, isCallable: true, reach: { catalogEnd: peerEnd ?? 0, heard: ['n1'], uncallable: [] } };
+  const peer = {
+    heardAt: now,
+    isCallable: true,
+    reach: { catalogEnd: peerEnd ?? 0, heard: ['n1'], uncallable: [] },
+  };
   const peers = new Map(peerEnd === undefined ? [] : [['n2', peer]]);
-  return { self: 'n1', others: ['n2', 'n3'], peers, catalog: undefined, catalogEnd: 10, isSessionOver: false, ...more };
+  return {
+    self: 'n1',
+    others: ['n2', 'n3'],
+    peers,
+    catalog: undefined,
+    catalogEnd: 10,
+    isSessionOver: false,
+    ...more,
+  };
 }
 
-/** Looks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off. */
+/**
+ * Looks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off.
+ */
 function cutOffAt(at: (now: number) => Surroundings): number | undefined {
   const watch = new CutOffWatch();
   watch.look(around(0, 10), 0);
   for (let now = 100; now < 60_000; now += 100) {
     watch.look(at(now), now);
-    if (watch.isCutOff(now)) return now;
+    if (watch.isCutOff(now)) {
+      return now;
+    }
   }
   return undefined;
 }

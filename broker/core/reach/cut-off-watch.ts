@@ -1,10 +1,19 @@
 import { isHeardByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
 
-/** A node is cut off when its last proof of contact is older than this. It bounds the age of a permission. */
+/**
+ * A node is cut off when its last proof of contact is older than this. It bounds the age of a
+ * permission.
+ */
 export const cutOffMs = 8_000;
-/** The shorter wait of a node that has been left behind. Its clients should not wait while the other nodes serve. */
+/**
+ * The shorter wait of a node that has been left behind. Its clients should not wait while the other
+ * nodes serve.
+ */
 const leftBehindMs = 2_500;
-/** A cut-off node ignores proofs for this long. After a freeze, old heartbeats still wait in its sockets. */
+/**
+ * A cut-off node ignores proofs for this long. After a freeze, old heartbeats still wait in its
+ * sockets.
+ */
 const settleMs = 1_000;
 /** The coordinator is asked for a proof when the last proof is older than this. */
 const askAfterMs = 2_000;
@@ -18,28 +27,45 @@ const askAfterMs = 2_000;
 export type Obstacle = 'noPeer' | 'noCatalog' | 'behind';
 
 /**
- * Decides whether this node is cut off (docs/replication.md, rule 40). A proof of contact shows that the node's catalog
- * was current at some time. It comes from the peers' heartbeats, or from the coordinator.
+ * Decides whether this node is cut off (docs/replication.md, rule 40). A proof of contact shows
+ * that the node's catalog was current at some time. It comes from the peers' heartbeats, or from
+ * the coordinator.
  */
 export class CutOffWatch {
   obstacle: Obstacle = 'noPeer';
   /** The time of the newest proof that came from the peers, or from their absence. */
   #inContactAt = Number.NEGATIVE_INFINITY;
-  /** The last time at which the coordinator named this node as the catalog's leader. It counts while the node leads. */
+  /**
+   * The last time at which the coordinator named this node as the catalog's leader. It counts while
+   * the node leads.
+   */
   #ledAt = Number.NEGATIVE_INFINITY;
-  /** The catalog position that peers had at some time. It becomes a proof when this node reaches it. */
+  /**
+   * The catalog position that peers had at some time. It becomes a proof when this node reaches it.
+   */
   #target: { readonly at: number; readonly catalogEnd: number } | undefined;
-  /** The time at which the node noticed that it was left behind. A node that was frozen still gets time to reconnect. */
+  /**
+   * The time at which the node noticed that it was left behind. A node that was frozen still gets
+   * time to reconnect.
+   */
   #leftBehindAt: number | undefined;
-  /** The time at which the node noticed that it is cut off. A node begins cut off, because its catalog may be old. */
+  /**
+   * The time at which the node noticed that it is cut off. A node begins cut off, because its
+   * catalog may be old.
+   */
   #cutAt: number | undefined = Number.NEGATIVE_INFINITY;
 
-  /** Whether the node is cut off. The answer is also right directly after a freeze, before the next `look`. */
+  /**
+   * Whether the node is cut off. The answer is also right directly after a freeze, before the next
+   * `look`.
+   */
   isCutOff(now: number): boolean {
     return this.#cutAt !== undefined || now - this.#provenAt > cutOffMs;
   }
 
-  /** Whether the node is cut off, or may soon be. It then cannot tell whether a silent peer is down. */
+  /**
+   * Whether the node is cut off, or may soon be. It then cannot tell whether a silent peer is down.
+   */
   doubtsItself(now: number): boolean {
     return this.#leftBehindAt !== undefined || this.isCutOff(now);
   }
@@ -49,23 +75,41 @@ export class CutOffWatch {
     return this.#cutAt !== undefined || now - this.#provenAt > askAfterMs;
   }
 
-  /** Takes the answer of the coordinator to a question that was asked at `askedAt`. `around` includes that answer. */
+  /**
+   * Takes the answer of the coordinator to a question that was asked at `askedAt`. `around`
+   * includes that answer.
+   */
   coordinatorAnswered(around: Surroundings, askedAt: number): void {
-    if (around.others.length === 0) this.#prove(askedAt);
-    if (around.catalog?.leader === around.self) this.#ledAt = askedAt;
+    if (around.others.length === 0) {
+      this.#prove(askedAt);
+    }
+    if (around.catalog?.leader === around.self) {
+      this.#ledAt = askedAt;
+    }
   }
 
   look(around: Surroundings, now: number): void {
-    if (around.catalog?.leader !== around.self) this.#ledAt = Number.NEGATIVE_INFINITY;
+    if (around.catalog?.leader !== around.self) {
+      this.#ledAt = Number.NEGATIVE_INFINITY;
+    }
     this.#leftBehindAt = isLeftBehind(around) ? (this.#leftBehindAt ?? now) : undefined;
     const leftBehindForMs = now - Math.max(this.#leftBehindAt ?? now, this.#provenAt);
-    if (now - this.#provenAt > cutOffMs || leftBehindForMs > leftBehindMs) this.#cutAt ??= now;
+    if (now - this.#provenAt > cutOffMs || leftBehindForMs > leftBehindMs) {
+      this.#cutAt ??= now;
+    }
     const obstacle = obstacleIn(around);
     this.obstacle = obstacle ?? 'behind';
-    if (obstacle === undefined) this.#catchUp(around, now);
-    else if (around.others.length === 0 && ownsCatalog(around)) this.#prove(now);
-    if (this.#cutAt === undefined || now - this.#provenAt > leftBehindMs) return;
-    if (this.#provenAt >= this.#cutAt + settleMs) this.#cutAt = undefined;
+    if (obstacle === undefined) {
+      this.#catchUp(around, now);
+    } else if (around.others.length === 0 && ownsCatalog(around)) {
+      this.#prove(now);
+    }
+    if (this.#cutAt === undefined || now - this.#provenAt > leftBehindMs) {
+      return;
+    }
+    if (this.#provenAt >= this.#cutAt + settleMs) {
+      this.#cutAt = undefined;
+    }
   }
 
   #catchUp({ peers, catalogEnd }: Surroundings, now: number): void {
@@ -74,9 +118,14 @@ export class CutOffWatch {
       at: Math.max(...heard.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
       catalogEnd: Math.max(...heard.map(({ reach }) => reach?.catalogEnd ?? 0)),
     };
-    // A busy catalog is always a little ahead at some peer. So a target stays until it is reached, or too old to help.
-    if (this.#target === undefined || now - this.#target.at > cutOffMs) this.#target = newest;
-    if (catalogEnd < this.#target.catalogEnd) return;
+    // A busy catalog is always a little ahead at some peer. So a target stays until it is reached,
+    // or too old to help.
+    if (this.#target === undefined || now - this.#target.at > cutOffMs) {
+      this.#target = newest;
+    }
+    if (catalogEnd < this.#target.catalogEnd) {
+      return;
+    }
     this.#prove(this.#target.at);
     this.#target = undefined;
   }
@@ -90,21 +139,37 @@ export class CutOffWatch {
   }
 }
 
-/** Whether the node hears no peer, and has a second sign that the fault is its own. One silent peer may just be down. */
+/**
+ * Whether the node hears no peer, and has a second sign that the fault is its own. One silent peer
+ * may just be down.
+ */
 function isLeftBehind(around: Surroundings): boolean {
   return outsidePeers(around).length === 0 && (around.others.length > 1 || around.isSessionOver);
 }
 
 function obstacleIn(around: Surroundings): Obstacle | undefined {
-  if (!outsidePeers(around).some(({ isCallable }) => isCallable)) return 'noPeer';
+  if (!outsidePeers(around).some(({ isCallable }) => isCallable)) {
+    return 'noPeer';
+  }
   return mayCommitUnheard(around) ? 'noCatalog' : undefined;
 }
 
-/** Whether the catalog's leader has enough replicas to commit entries of which neither this node nor its peers hear. */
+/**
+ * Whether the catalog's leader has enough replicas to commit entries of which neither this node nor
+ * its peers hear.
+ */
 function mayCommitUnheard(around: Surroundings): boolean {
   const { catalog, others, peers } = around;
   // An older peer does not say which nodes it hears.
-  if (catalog?.leader === undefined || [...peers.values()].some(({ reach }) => reach === undefined)) return false;
-  const isUnheard = (node: string) => others.includes(node) && !peers.has(node) && !isHeardByPeer(around, node);
-  return isUnheard(catalog.leader) && catalog.replicas.filter(isUnheard).length >= catalog.minInSync;
+  if (
+    catalog?.leader === undefined ||
+    [...peers.values()].some(({ reach }) => reach === undefined)
+  ) {
+    return false;
+  }
+  const isUnheard = (node: string) =>
+    others.includes(node) && !peers.has(node) && !isHeardByPeer(around, node);
+  return (
+    isUnheard(catalog.leader) && catalog.replicas.filter(isUnheard).length >= catalog.minInSync
+  );
 }

@@ -1,10 +1,13 @@
 import { isHeardByPeer, outsidePeers, ownsCatalog, type Surroundings } from './surroundings.ts';
 
-/** A link counts as broken after this time. Until then, the peer may be starting, or others may not have missed it yet. */
+/**
+ * A link counts as broken after this time. Until then, the peer may be starting, or others may not
+ * have missed it yet.
+ */
 const brokenAfterMs = 2_500;
 /**
- * A peer counts as present if its last heartbeat is younger than this. A leader needs longer to call a silent follower
- * failed, so it knows by then whether it has any peer left.
+ * A peer counts as present if its last heartbeat is younger than this. A leader needs longer to
+ * call a silent follower failed, so it knows by then whether it has any peer left.
  */
 const presentMs = 1_000;
 /** The time that the other nodes get to replace a catalog leader that has lost all its peers. */
@@ -13,7 +16,10 @@ const othersFirstMs = 6_000;
 /** The partitions in which a leader may remove failed replicas from the in-sync set. */
 export type MayShrink = 'all' | 'catalog' | 'none';
 
-/** Finds this node's broken links, and their consequences for leaders (docs/replication.md, rules 41 and 42). */
+/**
+ * Finds this node's broken links, and their consequences for leaders (docs/replication.md, rules 41
+ * and 42).
+ */
 export class LinkWatch {
   /** The peers that are known to run, and that this node cannot hear or cannot call. */
   broken: readonly string[] = [];
@@ -27,25 +33,36 @@ export class LinkWatch {
   look(around: Surroundings, now: number): void {
     const { self, others, peers } = around;
     const bridged = others.filter((node) => !peers.has(node) && isHeardByPeer(around, node));
-    this.#bridgedSince = new Map(bridged.map((node) => [node, this.#bridgedSince.get(node) ?? now]));
+    this.#bridgedSince = new Map(
+      bridged.map((node) => [node, this.#bridgedSince.get(node) ?? now]),
+    );
     const unheard = bridged.filter((node) => now - this.#bridgedSince.get(node)! >= brokenAfterMs);
     const uncallable = [...peers].filter(([, { isCallable }]) => !isCallable).map(([node]) => node);
     // A node that cannot call the controller gets its complaint there through its peers.
     const uncallableForPeers = [...peers.values()].flatMap(({ reach }) => reach?.uncallable ?? []);
     this.broken = [...unheard, ...uncallable];
-    this.mustNotLead = new Set([...this.broken, ...uncallableForPeers, ...(unheard.length > 0 ? [self] : [])]);
+    this.mustNotLead = new Set([
+      ...this.broken,
+      ...uncallableForPeers,
+      ...(unheard.length > 0 ? [self] : []),
+    ]);
     this.mayShrink = this.#mayShrink(around, now);
   }
 
   /**
-   * A node without a peer is about to be cut off, unless it leads the catalog. If it became the only in-sync replica of
-   * other partitions, no node could serve them. So it must first make sure of the catalog.
+   * A node without a peer is about to be cut off, unless it leads the catalog. If it became the
+   * only in-sync replica of other partitions, no node could serve them. So it must first make sure
+   * of the catalog.
    */
   #mayShrink(around: Surroundings, now: number): MayShrink {
     const { others } = around;
     const hasPeer = outsidePeers(around).some(({ heardAt }) => now - heardAt < presentMs);
-    if (hasPeer) this.#hadPeerAt = now;
-    if (hasPeer || others.length === 0 || ownsCatalog(around)) return 'all';
+    if (hasPeer) {
+      this.#hadPeerAt = now;
+    }
+    if (hasPeer || others.length === 0 || ownsCatalog(around)) {
+      return 'all';
+    }
     return others.length === 1 || now - this.#hadPeerAt > othersFirstMs ? 'catalog' : 'none';
   }
 }

@@ -25,7 +25,10 @@ export interface Surroundings {
   readonly self: string;
   /** The other registered nodes, as the coordinator last listed them. */
   readonly others: readonly string[];
-  /** The others in this node's zone, if there are three or more zones. They would be cut off together with it. */
+  /**
+   * The others in this node's zone, if there are three or more zones. They would be cut off
+   * together with it.
+   */
   readonly zoneMates?: readonly string[];
   readonly peers: ReadonlyMap<string, HeardPeer>;
   /** The last known leader and replicas of the catalog. */
@@ -44,17 +47,25 @@ export function isHeardByPeer({ peers }: Surroundings, node: string): boolean {
 /** A peer that this node can call, and that says that it can call `node`. */
 export function bridgeTo({ peers }: Surroundings, node: string): string | undefined {
   for (const [peer, { isCallable, reach }] of peers) {
-    if (isCallable && reach?.heard.includes(node) && !reach.uncallable.includes(node)) return peer;
+    if (isCallable && reach?.heard.includes(node) && !reach.uncallable.includes(node)) {
+      return peer;
+    }
   }
   return undefined;
 }
 
-/** Whether this node is the catalog's only in-sync replica, so that no other node can become its leader. */
+/**
+ * Whether this node is the catalog's only in-sync replica, so that no other node can become its
+ * leader.
+ */
 export function ownsCatalog({ self, catalog }: Surroundings): boolean {
   return catalog?.leader === self && catalog.inSync.length === 1;
 }
 
-/** The heard peers that show contact with the cluster: all but the zone mates (docs/replication.md, rule 45). */
+/**
+ * The heard peers that show contact with the cluster: all but the zone mates (docs/replication.md,
+ * rule 45).
+ */
 export function outsidePeers({ peers, zoneMates = [] }: Surroundings) {
   return [...peers].filter(([node]) => !zoneMates.includes(node)).map(([, peer]) => peer);
 }

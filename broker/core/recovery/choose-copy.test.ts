@@ -41,12 +41,19 @@ test('the second entry of an epoch proves that its first entry is committed', ()
 });
 
 test('the copy with the highest epoch wins, then the longest', () => {
-  const copies = { long: copyOf(1, 30), new: copyOf(1, 12, { 1: 0, 2: 10 }), newer: copyOf(1, 14, { 1: 0, 2: 10 }) };
+  const copies = {
+    long: copyOf(1, 30),
+    new: copyOf(1, 12, { 1: 0, 2: 10 }),
+    newer: copyOf(1, 14, { 1: 0, 2: 10 }),
+  };
   assert.equal(ranking(copies), ['newer', 'new', 'long']);
 });
 
 test('a damaged copy is not ranked', () => {
-  assert.equal(ranking({ damaged: copyOf(1, 30, { 1: 0 }, { content: undefined }), short: copyOf(1, 5) }), ['short']);
+  assert.equal(
+    ranking({ damaged: copyOf(1, 30, { 1: 0 }, { content: undefined }), short: copyOf(1, 5) }),
+    ['short'],
+  );
 });
 
 test('an epoch whose leader never served does not beat a longer log', () => {
@@ -56,7 +63,11 @@ test('an epoch whose leader never served does not beat a longer log', () => {
 
 test('an epoch with one entry counts once minInSync copies have it', () => {
   const elected = copyOf(1, 6, { 1: 0, 2: 5 });
-  assert.equal(ranking({ long: copyOf(1, 10), elected, follower: elected }), ['elected', 'follower', 'long']);
+  assert.equal(ranking({ long: copyOf(1, 10), elected, follower: elected }), [
+    'elected',
+    'follower',
+    'long',
+  ]);
   assert.equal(ranking({ long: copyOf(1, 10), elected }, 1), ['elected', 'long']);
 });
 

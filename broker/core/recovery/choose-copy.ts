@@ -4,15 +4,26 @@ import type { CopyReport, ReportedEpoch } from './store-report.ts';
 /** The offset up to which two copies of a partition are equal. */
 export function commonEnd(one: CopyReport, other: CopyReport): number {
   let shared = 0;
-  while (isSameEpoch(one.epochs[shared], other.epochs[shared])) shared += 1;
-  if (shared === 0) return 0;
-  return Math.min(one.epochs[shared]?.startOffset ?? one.end, other.epochs[shared]?.startOffset ?? other.end);
+  while (isSameEpoch(one.epochs[shared], other.epochs[shared])) {
+    shared += 1;
+  }
+  if (shared === 0) {
+    return 0;
+  }
+  return Math.min(
+    one.epochs[shared]?.startOffset ?? one.end,
+    other.epochs[shared]?.startOffset ?? other.end,
+  );
 }
 
 function isSameEpoch(one: ReportedEpoch | undefined, other: ReportedEpoch | undefined): boolean {
-  if (one === undefined || other === undefined) return false;
+  if (one === undefined || other === undefined) {
+    return false;
+  }
   const mayBeSameEntry = one.crc === undefined || other.crc === undefined || one.crc === other.crc;
-  return one.leaderEpoch === other.leaderEpoch && one.startOffset === other.startOffset && mayBeSameEntry;
+  return (
+    one.leaderEpoch === other.leaderEpoch && one.startOffset === other.startOffset && mayBeSameEntry
+  );
 }
 
 /** Whether `copy` has every entry that any of `all` proves to be committed. */
@@ -20,34 +31,52 @@ export function hasAllCommitted(copy: CopyReport, all: readonly CopyReport[]): b
   return all.every((other) => commonEnd(copy, other) >= provenEnd(other));
 }
 
-/** The offset below which a copy is certainly committed. A leader appends more only after its first entry is. */
+/**
+ * The offset below which a copy is certainly committed. A leader appends more only after its first
+ * entry is.
+ */
 function provenEnd({ epochs, end, committed }: CopyReport): number {
-  const served = epochs.findLast(({ startOffset }, index) => (epochs[index + 1]?.startOffset ?? end) > startOffset + 1);
+  const served = epochs.findLast(
+    ({ startOffset }, index) => (epochs[index + 1]?.startOffset ?? end) > startOffset + 1,
+  );
   return Math.max(committed, served === undefined ? 0 : served.startOffset + 1);
 }
 
 /**
- * Sorts the intact copies of a partition, the best first: the newest log, as in an election (docs/replication.md, rule
- * 35). An epoch whose leader never served does not count. That leader may have been elected from outdated records.
+ * Sorts the intact copies of a partition, the best first: the newest log, as in an election
+ * (docs/replication.md, rule 35). An epoch whose leader never served does not count. That leader
+ * may have been elected from outdated records.
  */
 export function rankCopies<T extends CopyReport>(all: readonly T[], minInSync: number): T[] {
   const ranked = all
     .filter(({ content }) => content !== undefined)
-    .map((copy) => ({ copy, isComplete: hasAllCommitted(copy, all), served: servedTail(copy, all, minInSync) }));
+    .map((copy) => ({
+      copy,
+      isComplete: hasAllCommitted(copy, all),
+      served: servedTail(copy, all, minInSync),
+    }));
   ranked.sort(
     (a, b) =>
-      Number(b.isComplete) - Number(a.isComplete) || compareLogs(b.served, a.served) || compareLogs(b.copy, a.copy),
+      Number(b.isComplete) - Number(a.isComplete) ||
+      compareLogs(b.served, a.served) ||
+      compareLogs(b.copy, a.copy),
   );
   return ranked.map(({ copy }) => copy);
 }
 
-/** The end of a log without its last epochs, as far as these have only a first entry that may be uncommitted. */
+/**
+ * The end of a log without its last epochs, as far as these have only a first entry that may be
+ * uncommitted.
+ */
 function servedTail(copy: CopyReport, all: readonly CopyReport[], minInSync: number): LogReport {
   let { end } = copy;
   for (const { leaderEpoch, startOffset } of copy.epochs.toReversed()) {
     const holders = all.filter((other) => commonEnd(copy, other) > startOffset);
-    const isServed = holders.length >= minInSync || holders.some((holder) => provenEnd(holder) > startOffset);
-    if (isServed) return { lastEpoch: leaderEpoch, end };
+    const isServed =
+      holders.length >= minInSync || holders.some((holder) => provenEnd(holder) > startOffset);
+    if (isServed) {
+      return { lastEpoch: leaderEpoch, end };
+    }
     end = startOffset;
   }
   return { lastEpoch: 0, end: 0 };

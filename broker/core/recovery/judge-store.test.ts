@@ -2,10 +2,24 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type CoordinatorView, type JudgedStore, judgeStore, oldCopiesOf } from './judge-store.ts';
 import { blankNote, type MemberNote } from './member-note.ts';
-import { cluster, copyOf, everywhere, noteOf, recordMap, recordOn, timelineOf, viewOf } from './test/reports.ts';
+import {
+  cluster,
+  copyOf,
+  everywhere,
+  noteOf,
+  recordMap,
+  recordOn,
+  timelineOf,
+  viewOf,
+} from './test/reports.ts';
 
 const nodes = ['a', 'b', 'c'];
-const emptyStore: JudgedStore = { storageId: 'new', note: blankNote, clusterId: undefined, logs: [] };
+const emptyStore: JudgedStore = {
+  storageId: 'new',
+  note: blankNote,
+  clusterId: undefined,
+  logs: [],
+};
 
 function storeOf(note: Partial<MemberNote> = {}, logs = [copyOf(1, 10)]): JudgedStore {
   return { storageId: 'a-store', note: noteOf('a', note), clusterId: cluster.id, logs };
@@ -22,7 +36,10 @@ test('a member and an empty store join a cluster whose records are current', () 
 
 test('a member joins when the records are newer than its own', () => {
   const records = recordMap(everywhere(recordOn(nodes, { leaderEpoch: 4 }, 9)));
-  assert.is(judgeStore(storeOf({ stamp: 3 }), liveView({ records, stamps: new Map([['a', 4]]) })), 'join');
+  assert.is(
+    judgeStore(storeOf({ stamp: 3 }), liveView({ records, stamps: new Map([['a', 4]]) })),
+    'join',
+  );
 });
 
 test('a member waits when there is no cluster, even if it has no entries', () => {
@@ -36,7 +53,10 @@ test('an empty store and the store of a single node may found a cluster, unless 
   for (const store of [emptyStore, storeOf(blankNote)]) {
     assert.is(judgeStore(store, viewOf()), 'join');
     assert.is(judgeStore(store, waiting), 'othersWait');
-    assert.is(judgeStore(store, viewOf({ announcements: [{ node: 'b', reason: 'othersWait' }] })), 'join');
+    assert.is(
+      judgeStore(store, viewOf({ announcements: [{ node: 'b', reason: 'othersWait' }] })),
+      'join',
+    );
   }
 });
 
@@ -56,13 +76,19 @@ test('the records are older when the store has a higher stamp', () => {
 test('the records are older when the store has seen a higher version, or a record that is gone', () => {
   assert.is(judgeStore(storeOf({ records: { 2: recordOn(nodes, {}, 2) } }), liveView()), 'older');
   assert.is(
-    judgeStore(storeOf({}, [copyOf(0, 10)]), liveView({ records: recordMap({ 0: recordOn(nodes) }) })),
+    judgeStore(
+      storeOf({}, [copyOf(0, 10)]),
+      liveView({ records: recordMap({ 0: recordOn(nodes) }) }),
+    ),
     'older',
   );
 });
 
 test('the records are older when a replica has accepted a higher epoch', () => {
-  assert.is(judgeStore(storeOf({}, [copyOf(1, 10, { 1: 0 }, { currentEpoch: 2 })]), liveView()), 'older');
+  assert.is(
+    judgeStore(storeOf({}, [copyOf(1, 10, { 1: 0 }, { currentEpoch: 2 })]), liveView()),
+    'older',
+  );
 });
 
 test('the records are older when they lack a recovery that the store has adopted', () => {
@@ -79,23 +105,43 @@ test('a store adopts a recovery only if it reported to it, and joins once it has
 });
 
 test('a store of another history with as many recoveries is left out', () => {
-  assert.is(judgeStore(storeOf({ history: timelineOf('h2') }), liveView({ history: timelineOf('h1') })), 'leftOut');
-  assert.is(judgeStore(storeOf({ history: timelineOf('alone', { recoveries: 0 }) }), liveView()), 'leftOut');
+  assert.is(
+    judgeStore(storeOf({ history: timelineOf('h2') }), liveView({ history: timelineOf('h1') })),
+    'leftOut',
+  );
+  assert.is(
+    judgeStore(storeOf({ history: timelineOf('alone', { recoveries: 0 }) }), liveView()),
+    'leftOut',
+  );
 });
 
 test('a store that missed a revival keeps a copy aside only if it holds more than the revived copy', () => {
-  const revival = { id: 'r', leaderEpoch: 1_000_000, logs: [{ partition: 1, lastEpoch: 1, end: 10 }] };
+  const revival = {
+    id: 'r',
+    leaderEpoch: 1_000_000,
+    logs: [{ partition: 1, lastEpoch: 1, end: 10 }],
+  };
   const records = recordMap(everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 }, 5)));
   const revivedBy = (...stores: string[]) =>
-    liveView({ records, history: timelineOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }) });
-  const verdictOf = (...logs: ReturnType<typeof copyOf>[]) => judgeStore(storeOf({}, logs), revivedBy('b-store'));
+    liveView({
+      records,
+      history: timelineOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }),
+    });
+  const verdictOf = (...logs: ReturnType<typeof copyOf>[]) =>
+    judgeStore(storeOf({}, logs), revivedBy('b-store'));
   assert.is(verdictOf(copyOf(1, 11)), 'keepAside');
   assert.is(verdictOf(copyOf(1, 8, { 1: 0, 2: 5 })), 'keepAside');
   assert.is(verdictOf(copyOf(1, 10), copyOf(2, 99)), 'join');
   assert.is(verdictOf(copyOf(1, 20, { 1: 0, 1000001: 10 })), 'join');
   assert.is(judgeStore(storeOf({}, [copyOf(1, 11)]), revivedBy('a-store')), 'join');
-  assert.equal(oldCopiesOf(storeOf({}, [copyOf(1, 11), copyOf(2, 99)]), revivedBy().history.revivals), [1]);
-  assert.is(judgeStore(storeOf({}, [copyOf(1, 11)]), { ...revivedBy(), request: { id: 'next' } }), 'recovering');
+  assert.equal(
+    oldCopiesOf(storeOf({}, [copyOf(1, 11), copyOf(2, 99)]), revivedBy().history.revivals),
+    [1],
+  );
+  assert.is(
+    judgeStore(storeOf({}, [copyOf(1, 11)]), { ...revivedBy(), request: { id: 'next' } }),
+    'recovering',
+  );
 });
 
 test('a recovery of the whole cluster stops every node, and a revival stops none', () => {

@@ -10,7 +10,8 @@ import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
  * - `missing`: there is no cluster, and the store was a member of one.
  * - `older`: the store has seen newer records.
  * - `foreign`: the records belong to another cluster.
- * - `leftOut`: the store belongs to another timeline of this cluster, or was restored from before a revival.
+ * - `leftOut`: the store belongs to another timeline of this cluster, or was restored from before a
+ *   revival.
  * - `othersWait`: there is no cluster, and members of one wait for it.
  * - `recovering`: an operator has asked all nodes to stop and report.
  */
@@ -19,7 +20,10 @@ export type WaitReason = 'missing' | 'older' | 'foreign' | 'leftOut' | 'othersWa
 /** An operator's request that the nodes report their stores. */
 export interface RecoveryRequest {
   readonly id: string;
-  /** The partitions to revive. Undefined for a recovery of the whole cluster, which stops every node. */
+  /**
+   * The partitions to revive. Undefined for a recovery of the whole cluster, which stops every
+   * node.
+   */
   readonly partitions?: readonly number[] | undefined;
 }
 
@@ -68,34 +72,56 @@ export interface JudgedStore {
  */
 export type Verdict = 'join' | 'adopt' | 'keepAside' | WaitReason;
 
-/** Decides whether a store may use the coordinator's records (docs/replication.md, rules 31 to 33, 37 and 39). */
+/**
+ * Decides whether a store may use the coordinator's records (docs/replication.md, rules 31 to 33,
+ * 37 and 39).
+ */
 export function judgeStore(store: JudgedStore, view: CoordinatorView): Verdict {
-  const verdict = view.cluster === undefined ? judgeWithoutCluster(store, view) : judgeRecords(store, view);
+  const verdict =
+    view.cluster === undefined ? judgeWithoutCluster(store, view) : judgeRecords(store, view);
   const isStopped = view.request !== undefined && view.request.partitions === undefined;
   return isStopped && isAccepted(verdict) ? 'recovering' : verdict;
 }
 
 /** Whether the coordinator's records fit the store, so that its node joins without a recovery. */
-export const isAccepted = (verdict: Verdict): boolean => verdict === 'join' || verdict === 'keepAside';
+export const isAccepted = (verdict: Verdict): boolean =>
+  verdict === 'join' || verdict === 'keepAside';
 
-function judgeWithoutCluster({ note }: JudgedStore, { announcements }: CoordinatorView): 'join' | WaitReason {
-  if (note.place !== undefined) return 'missing';
+function judgeWithoutCluster(
+  { note }: JudgedStore,
+  { announcements }: CoordinatorView,
+): 'join' | WaitReason {
+  if (note.place !== undefined) {
+    return 'missing';
+  }
   return announcements.some(({ reason }) => reason === 'missing') ? 'othersWait' : 'join';
 }
 
 function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
   const { note, logs, clusterId } = store;
   const { cluster, history: timeline } = view;
-  if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
+  if (clusterId !== undefined && clusterId !== cluster?.id) {
+    return 'foreign';
+  }
   if (note.history.id !== timeline.id) {
-    if (logs.length === 0) return 'join';
-    if (timeline.stores.some(({ token }) => token === note.token)) return 'adopt';
+    if (logs.length === 0) {
+      return 'join';
+    }
+    if (timeline.stores.some(({ token }) => token === note.token)) {
+      return 'adopt';
+    }
     return note.history.recoveries > timeline.recoveries ? 'older' : 'leftOut';
   }
-  if (hasSeenNewerRecords(store, view)) return 'older';
-  if (oldCopiesOf(store, timeline.revivals).length === 0) return 'join';
+  if (hasSeenNewerRecords(store, view)) {
+    return 'older';
+  }
+  if (oldCopiesOf(store, timeline.revivals).length === 0) {
+    return 'join';
+  }
   // If the whole cluster was restored, its recovery may need these copies.
-  return isRestored({ ...store, copies: logs }) && isLost(catalogPartition, view) ? 'leftOut' : 'keepAside';
+  return isRestored({ ...store, copies: logs }) && isLost(catalogPartition, view)
+    ? 'leftOut'
+    : 'keepAside';
 }
 
 /** Whether a partition has no registered in-sync copy, and so cannot get a leader. */
@@ -104,21 +130,29 @@ export function isLost(partition: number, { records, nodes }: CoordinatorView): 
   return inSync?.every(({ node, storageId }) => nodes.get(node)?.storageId !== storageId) ?? false;
 }
 
-function hasSeenNewerRecords({ note, logs }: JudgedStore, { records, stamps }: CoordinatorView): boolean {
+function hasSeenNewerRecords(
+  { note, logs }: JudgedStore,
+  { records, stamps }: CoordinatorView,
+): boolean {
   const versionOf = (partition: number) => records.get(partition)?.version ?? 0;
   const epochOf = (partition: number) => records.get(partition)?.record.leaderEpoch ?? 0;
   return (
     note.stamp > (stamps.get(note.node) ?? 0) ||
-    Object.entries(note.records).some(([partition, { version }]) => version > versionOf(Number(partition))) ||
+    Object.entries(note.records).some(
+      ([partition, { version }]) => version > versionOf(Number(partition)),
+    ) ||
     logs.some(({ partition, currentEpoch }) => currentEpoch > epochOf(partition))
   );
 }
 
 /**
- * The partitions of which a store holds an old copy: they were revived without it, from a shorter or older log
- * (docs/replication.md, rule 39).
+ * The partitions of which a store holds an old copy: they were revived without it, from a shorter
+ * or older log (docs/replication.md, rule 39).
  */
-export function oldCopiesOf(store: Pick<JudgedStore, 'storageId' | 'logs'>, revivals: readonly Revival[]): number[] {
+export function oldCopiesOf(
+  store: Pick<JudgedStore, 'storageId' | 'logs'>,
+  revivals: readonly Revival[],
+): number[] {
   const missed = revivals.filter(({ stores }) => !stores.includes(store.storageId));
   const isOld = (own: StoredLogEnd) =>
     missed.some(

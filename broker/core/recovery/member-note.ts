@@ -2,11 +2,15 @@ import type { VersionedRecord } from '../replica/partition-record.ts';
 import { type ClusterRecord, firstTimeline, type Timeline } from './timeline.ts';
 
 /**
- * A store's own copy of what the coordinator knows about its cluster. It shows when the coordinator has lost data, and a
- * recovery rebuilds the records from it. It is stored as JSON (docs/format.md).
+ * A store's own copy of what the coordinator knows about its cluster. It shows when the coordinator
+ * has lost data, and a recovery rebuilds the records from it. It is stored as JSON
+ * (docs/format.md).
  */
 export interface MemberNote {
-  /** The URL of the coordinator at which the store last joined. Undefined if the store is no member of a cluster. */
+  /**
+   * The URL of the coordinator at which the store last joined. Undefined if the store is no member
+   * of a cluster.
+   */
   readonly place: string | undefined;
   readonly cluster: ClusterRecord | undefined;
   readonly history: Timeline;
@@ -14,11 +18,17 @@ export interface MemberNote {
   readonly node: string;
   readonly storageId: string;
   readonly bootSequence: number;
-  /** The last value that the coordinator confirmed for this node's stamp (docs/replication.md, rule 33). */
+  /**
+   * The last value that the coordinator confirmed for this node's stamp (docs/replication.md, rule
+   * 33).
+   */
   readonly stamp: number;
   /** The newest record of each partition that this node has seen. */
   readonly records: Readonly<Record<number, VersionedRecord>>;
-  /** Storage id → the boot sequence of its last registered process. It reveals an older copy of another store. */
+  /**
+   * Storage id → the boot sequence of its last registered process. It reveals an older copy of
+   * another store.
+   */
   readonly boots: Readonly<Record<string, number>>;
   /** The nodes that were absent and not drained. Those that hold no replica are in no record. */
   readonly missingNodes?: readonly string[];
@@ -26,9 +36,15 @@ export interface MemberNote {
   readonly doubtful: readonly number[];
   /** Whether the store is a backup that no node of a cluster has opened yet. */
   readonly isBackup: boolean;
-  /** When the backup was made, in ms since 1970. It is kept until the store's copies are replaced or chosen. */
+  /**
+   * When the backup was made, in ms since 1970. It is kept until the store's copies are replaced or
+   * chosen.
+   */
   readonly backupAt?: number | undefined;
-  /** A random id of the store's content, made for its first report to a recovery. Joining a cluster clears it. */
+  /**
+   * A random id of the store's content, made for its first report to a recovery. Joining a cluster
+   * clears it.
+   */
   readonly token: string | undefined;
 }
 
@@ -49,8 +65,8 @@ export const blankNote: MemberNote = {
 };
 
 /**
- * Whether a store was restored or has failed, and still has only the copies from then. The answer stays the same when
- * its node registers under the new storage id.
+ * Whether a store was restored or has failed, and still has only the copies from then. The answer
+ * stays the same when its node registers under the new storage id.
  */
 export function isRestored(store: {
   readonly storageId: string;
@@ -59,10 +75,13 @@ export function isRestored(store: {
 }): boolean {
   const { storageId, doubtful } = store.note;
   // A store of an older release has no note to compare with.
-  if (storageId === '') return false;
+  if (storageId === '') {
+    return false;
+  }
   const held = store.copies.filter(({ end }) => end > 0);
   return (
-    storageId !== store.storageId || (held.length > 0 && held.every(({ partition }) => doubtful.includes(partition)))
+    storageId !== store.storageId ||
+    (held.length > 0 && held.every(({ partition }) => doubtful.includes(partition)))
   );
 }
 
@@ -73,7 +92,9 @@ export function newestRecords(
   const newest = new Map<number, VersionedRecord>();
   for (const [key, versioned] of sources.flatMap((source) => [...source])) {
     const known = newest.get(Number(key));
-    if (known === undefined || isNewerRecord(versioned, known)) newest.set(Number(key), versioned);
+    if (known === undefined || isNewerRecord(versioned, known)) {
+      newest.set(Number(key), versioned);
+    }
   }
   return newest;
 }

@@ -23,7 +23,8 @@ const plan = (...reports: StoreReport[]) => planRecovery({ id: 'r' }, viewOf(), 
 const risksOf = ({ partitions }: RecoveryPlan) => partitions.map(({ risk }) => risk);
 const cutsOf = ({ change }: RecoveryPlan) =>
   Object.fromEntries(change.history.stores.map((one) => [one.token, one.cuts]));
-const epochsOf = ({ change }: RecoveryPlan) => [...change.records.values()].map(({ record }) => record.leaderEpoch);
+const epochsOf = ({ change }: RecoveryPlan) =>
+  [...change.records.values()].map(({ record }) => record.leaderEpoch);
 const damaged = (partition: number, committed = 0) =>
   copyOf(partition, 10, { 1: 0 }, { content: undefined, committed });
 const onlyOn = (names: string) => `confirmed messages may be only on ${names}`;
@@ -97,7 +98,10 @@ test('a wiped, restored or replaced store counts as missing', () => {
 
 test('the plan after a restore is the same before and after the nodes have registered with their new stores', () => {
   const note = { doubtful: [0, 1, 2], backupAt: 7 };
-  const copies = [copyOf(0, 10, { 1: 0 }, { committed: 9 }), holding(1, { definitions: [queue(9)], catalogSeen: 9 })];
+  const copies = [
+    copyOf(0, 10, { 1: 0 }, { committed: 9 }),
+    holding(1, { definitions: [queue(9)], catalogSeen: 9 }),
+  ];
   const planWith = (storageIdOf: (node: string) => string) =>
     plan(
       ...nodes.map((node) => ({
@@ -111,11 +115,16 @@ test('the plan after a restore is the same before and after the nodes have regis
     before,
   );
   assert.equal(before.missing[0], { node: 'a', why: 'was restored, or has failed', backupAt: 7 });
-  assert.equal(risksOf(before), new Array(3).fill('a, b, c may no longer have the newest confirmed messages'));
+  assert.equal(
+    risksOf(before),
+    new Array(3).fill('a, b, c may no longer have the newest confirmed messages'),
+  );
 });
 
 test('stores from before the last recovery begin a later history, and no partition is safe', () => {
-  const records = recordMap(everywhere(recordOn(['a', 'd'], { leaderEpoch: 2_000_001, minInSync: 2 })));
+  const records = recordMap(
+    everywhere(recordOn(['a', 'd'], { leaderEpoch: 2_000_001, minInSync: 2 })),
+  );
   const view = viewOf({ cluster, history: timelineOf('h2', { recoveries: 2 }), records });
   const made = planRecovery(
     { id: 'r' },
@@ -125,7 +134,9 @@ test('stores from before the last recovery begin a later history, and no partiti
   );
   assert.equal([made.change.history.recoveries, epochsOf(made)[0]], [3, 3_000_000]);
   assert.equal(made.missing, [{ node: 'd', why: 'did not answer' }]);
-  for (const risk of risksOf(made)) assert.match(risk ?? 'safe', 'from before the last recovery');
+  for (const risk of risksOf(made)) {
+    assert.match(risk ?? 'safe', 'from before the last recovery');
+  }
 });
 
 test('a damaged or doubtful copy counts as missing only in its own partition', () => {
@@ -135,7 +146,10 @@ test('a damaged or doubtful copy counts as missing only in its own partition', (
 });
 
 test('a restored store wins if it has the newest log', () => {
-  const made = plan(reportOf('a'), reportOf('b'), { ...reportOf('c', [copyOf(1, 11)]), storageId: 'c-new' });
+  const made = plan(reportOf('a'), reportOf('b'), {
+    ...reportOf('c', [copyOf(1, 11)]),
+    storageId: 'c-new',
+  });
   assert.equal(made.change.records.get(1)!.record.inSync, [{ node: 'c', storageId: 'c-new' }]);
 });
 
@@ -145,11 +159,19 @@ test('a partition is not safe when two copies have committed different entries',
     reportOf('b', [copyOf(1, 15, { 1: 0, 2: 10 })]),
     reportOf('c'),
   );
-  assert.equal(risksOf(made), [undefined, 'no intact copy has all messages that the others have confirmed', undefined]);
+  assert.equal(risksOf(made), [
+    undefined,
+    'no intact copy has all messages that the others have confirmed',
+    undefined,
+  ]);
 });
 
 test('a partition is not safe when only a damaged copy has its committed entries', () => {
-  const made = plan(reportOf('a', [damaged(1, 10)]), reportOf('b', [copyOf(1, 9)]), reportOf('c', [copyOf(1, 9)]));
+  const made = plan(
+    reportOf('a', [damaged(1, 10)]),
+    reportOf('b', [copyOf(1, 9)]),
+    reportOf('c', [copyOf(1, 9)]),
+  );
   assert.is(risksOf(made)[1], 'no intact copy has all messages that the others have confirmed');
 });
 
@@ -158,8 +180,16 @@ test('the new epochs are above those of every log, every note and the coordinato
   assert.equal(epochsOf(plan(accepted)), new Array(3).fill(2_000_000));
   const noted = reportOf('a', [], { records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) } });
   assert.equal(epochsOf(plan(noted)), new Array(3).fill(3_000_000));
-  const view = viewOf({ cluster, records: recordMap({ 1: recordOn(nodes, { leaderEpoch: 3_999_999 }, 7) }) });
-  const made = planRecovery({ id: 'r' }, view, [reportOf('a', [], { history: timelineOf('h1') })], noFacts);
+  const view = viewOf({
+    cluster,
+    records: recordMap({ 1: recordOn(nodes, { leaderEpoch: 3_999_999 }, 7) }),
+  });
+  const made = planRecovery(
+    { id: 'r' },
+    view,
+    [reportOf('a', [], { history: timelineOf('h1') })],
+    noFacts,
+  );
   assert.equal(epochsOf(made), new Array(3).fill(4_000_000));
   assert.equal(
     [...made.change.records.values()].map(({ version }) => version),
@@ -168,7 +198,9 @@ test('the new epochs are above those of every log, every note and the coordinato
 });
 
 test('a recovery begins a new history that counts one more recovery', () => {
-  const { history } = plan(reportOf('a', [], { history: timelineOf('h2', { recoveries: 2 }) })).change;
+  const { history } = plan(
+    reportOf('a', [], { history: timelineOf('h2', { recoveries: 2 }) }),
+  ).change;
   assert.equal([history.id, history.recoveries, history.revivals], ['r', 3, []]);
 });
 
@@ -208,7 +240,9 @@ test('the catalog never starts empty', () => {
 
 test('the plan names the definitions and MQTT sessions in each partition', () => {
   const sessions = [{ id: 5, kind: 'MQTT session', name: 'ana/lamp', partitions: [2] }];
-  const made = plan(reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 1, 2)], sessions })]));
+  const made = plan(
+    reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 1, 2)], sessions })]),
+  );
   assert.equal(
     made.partitions.map(({ definitions }) => definitions.map(({ name }) => name)),
     [[], ['q3', 'q4'], ['q4', 'ana/lamp']],
@@ -217,7 +251,10 @@ test('the plan names the definitions and MQTT sessions in each partition', () =>
 
 test('the winning catalog is extended only if a partition has seen an offset beyond it', () => {
   const extensionsAt = (catalogSeen: number) => {
-    const made = plan(reportOf('a', [copyOf(0, 9), holding(2, { catalogSeen })]), reportOf('b', [copyOf(2, 9)]));
+    const made = plan(
+      reportOf('a', [copyOf(0, 9), holding(2, { catalogSeen })]),
+      reportOf('b', [copyOf(2, 9)]),
+    );
     return made.change.history.stores.map(({ catalog }) => catalog);
   };
   assert.equal(extensionsAt(9), [undefined, undefined]);
@@ -230,10 +267,13 @@ test('an older catalog loses the definitions that a newer partition has deleted,
   const catalog = holding(0, { definitions: [topic, reader, queue(5, 1), queue(9, 2)] });
   const newer = holding(1, { definitions: [queue(5)], catalogApplied: 20, catalogSeen: 20 });
   const older = holding(2, { catalogApplied: 8, catalogSeen: 8 });
-  assert.equal(plan(reportOf('a', [catalog, newer, older])).change.history.stores[0]!.catalog!.removals, [
-    { kind: 'subscription', id: 4 },
-    { kind: 'topic', id: 3 },
-  ]);
+  assert.equal(
+    plan(reportOf('a', [catalog, newer, older])).change.history.stores[0]!.catalog!.removals,
+    [
+      { kind: 'subscription', id: 4 },
+      { kind: 'topic', id: 3 },
+    ],
+  );
 });
 
 test('the plan lists each definition that is newer than the catalog once', () => {
@@ -257,10 +297,14 @@ test("stores of an older release are judged by the operator's nodes and minInSyn
 /** A running cluster in which partition 1 was in sync only on the node d, which is gone. */
 const running = viewOf({
   cluster,
-  records: recordMap({ ...everywhere(recordOn(nodes)), 1: recordOn(['d', 'a', 'b'], { inSync: [member('d')] }, 4) }),
+  records: recordMap({
+    ...everywhere(recordOn(nodes)),
+    1: recordOn(['d', 'a', 'b'], { inSync: [member('d')] }, 4),
+  }),
   nodes: new Map(nodes.map((node) => [node, { storageId: `${node}-store`, address: node }])),
 });
-const revive = (...reports: StoreReport[]) => planRecovery({ id: 'r', partitions: [1] }, running, reports, noFacts);
+const revive = (...reports: StoreReport[]) =>
+  planRecovery({ id: 'r', partitions: [1] }, running, reports, noFacts);
 
 test('a partition is lost when none of its in-sync stores is registered', () => {
   assert.equal(lostPartitions(running), [1]);
@@ -278,7 +322,13 @@ test('a revival continues one partition from its best copy within the same histo
     reportOf('b'),
   );
   assert.equal(made.partitions, [
-    { partition: 1, node: 'a', isEmpty: false, risk: 'all its in-sync copies are lost', definitions: [queue(3, 1)] },
+    {
+      partition: 1,
+      node: 'a',
+      isEmpty: false,
+      risk: 'all its in-sync copies are lost',
+      definitions: [queue(3, 1)],
+    },
   ]);
   assert.equal(
     [...made.change.records].map(([partition, { version }]) => [partition, version]),
@@ -290,20 +340,27 @@ test('a revival continues one partition from its best copy within the same histo
 });
 
 test('a partition without an intact copy is revived empty, on a node that has no copy of it', () => {
-  const { node, isEmpty } = revive(reportOf('a', [copyOf(1, 0, {})]), reportOf('b', [damaged(1)])).partitions[0]!;
+  const { node, isEmpty } = revive(reportOf('a', [copyOf(1, 0, {})]), reportOf('b', [damaged(1)]))
+    .partitions[0]!;
   assert.equal([node, isEmpty], ['a', true]);
   assert.throws(() => revive(reportOf('b', [damaged(1)])), /Every copy of partition 1 is damaged/);
 });
 
 test('a recovery restores the most copies that any note has, and judges each partition by its own record', () => {
   const before = { ...cluster, copies: 1, minInSync: 1 };
-  const records = { ...everywhere(recordOn(nodes)), 2: recordOn(['c'], { minInSync: 1, minInSyncWanted: 1 }) };
+  const records = {
+    ...everywhere(recordOn(nodes)),
+    2: recordOn(['c'], { minInSync: 1, minInSyncWanted: 1 }),
+  };
   const reports = [reportOf('a', [], { cluster: before, records }), reportOf('b', [], { records })];
   for (const view of [viewOf(), viewOf({ cluster: before })]) {
     const made = planRecovery({ id: 'r' }, view, reports, noFacts);
     assert.equal(made.change.cluster, cluster);
     assert.equal(risksOf(made), [undefined, undefined, onlyOn('c')]);
-    const minimums = [...made.change.records.values()].map(({ record }) => [record.minInSync, record.minInSyncWanted]);
+    const minimums = [...made.change.records.values()].map(({ record }) => [
+      record.minInSync,
+      record.minInSyncWanted,
+    ]);
     assert.equal(minimums.flat(), [2, 2, 2, 2, 1, 1]);
   }
 });

@@ -1,6 +1,10 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { placedOf } from '../controller/wanted-replicas.ts';
-import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
+import {
+  isMember,
+  type PartitionRecord,
+  type VersionedRecord,
+} from '../replica/partition-record.ts';
 import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './judge-store.ts';
 import { isRestored } from './member-note.ts';
@@ -12,7 +16,12 @@ import {
   type StoreSurvey,
   surveyStores,
 } from './survey-stores.ts';
-import { type CatalogExtension, type ClusterRecord, recoveryEpochAbove, type Timeline } from './timeline.ts';
+import {
+  type CatalogExtension,
+  type ClusterRecord,
+  recoveryEpochAbove,
+  type Timeline,
+} from './timeline.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {
@@ -35,8 +44,9 @@ export interface RecoveryChange {
   /** The new records, each with the version that it replaces. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   /**
-   * The nodes that the cluster goes on expecting, also if no new record names them. Those that have answered are among
-   * them, or the first to register would take itself for the whole cluster, and trust its own clock.
+   * The nodes that the cluster goes on expecting, also if no new record names them. Those that have
+   * answered are among them, or the first to register would take itself for the whole cluster, and
+   * trust its own clock.
    */
   readonly expected: readonly string[];
 }
@@ -46,7 +56,9 @@ export interface RecoveryPlan {
   readonly answered: readonly string[];
   readonly missing: readonly MissingNode[];
   readonly partitions: readonly PartitionPlan[];
-  /** The definitions that are newer than the winning catalog. They are deleted with their messages. */
+  /**
+   * The definitions that are newer than the winning catalog. They are deleted with their messages.
+   */
   readonly lacking: readonly ReportedDefinition[];
   readonly change: RecoveryChange;
 }
@@ -64,10 +76,15 @@ interface Choice {
 
 /** The partitions that have no registered in-sync copy, and so cannot get a leader. */
 export function lostPartitions(view: CoordinatorView): number[] {
-  return [...view.records.keys()].filter((partition) => isLost(partition, view)).sort((a, b) => a - b);
+  return [...view.records.keys()]
+    .filter((partition) => isLost(partition, view))
+    .sort((a, b) => a - b);
 }
 
-/** Plans a recovery from the stores' reports (docs/replication.md, rules 34 to 39). Throws `RecoveryRefusal`. */
+/**
+ * Plans a recovery from the stores' reports (docs/replication.md, rules 34 to 39). Throws
+ * `RecoveryRefusal`.
+ */
 export function planRecovery(
   request: RecoveryRequest,
   view: CoordinatorView,
@@ -77,10 +94,14 @@ export function planRecovery(
   const survey = surveyStores(view, reports, given);
   const { cluster, stores, history: before, missing } = survey;
   const isWhole = request.partitions === undefined;
-  const numbers = request.partitions ?? Array.from({ length: cluster.partitions + 1 }, (_, partition) => partition);
+  const numbers =
+    request.partitions ??
+    Array.from({ length: cluster.partitions + 1 }, (_, partition) => partition);
   const catalog = choose(catalogPartition, survey, true);
   if (isWhole && !catalog.winner?.content?.definitions) {
-    throw new RecoveryRefusal('No node has an intact copy of the catalog. Restore a backup on one node first.');
+    throw new RecoveryRefusal(
+      'No node has an intact copy of the catalog. Restore a backup on one node first.',
+    );
   }
   const choices = numbers.map((partition) => choose(partition, survey, isWhole));
   const leaderEpoch = recoveryEpochAbove(highestEpoch(view, survey));
@@ -96,47 +117,86 @@ export function planRecovery(
   const records = new Map(
     choices.map((choice) => {
       const version = view.records.get(choice.partition)?.version ?? 0;
-      return [choice.partition, { version, record: recordOf(choice, survey, leaderEpoch, request.id) }] as const;
+      return [
+        choice.partition,
+        { version, record: recordOf(choice, survey, leaderEpoch, request.id) },
+      ] as const;
     }),
   );
   const timeline = isWhole
     ? newTimeline(request.id, view, survey, choices, leaderEpoch)
-    : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
+    : {
+        ...before,
+        revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)],
+      };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
-  const away = [...missing.map(({ node }) => node), ...stores.flatMap(({ note }) => note.missingNodes ?? [])];
-  const change = { request, cluster, history: timeline, records, expected: [...new Set([...answered, ...away])] };
+  const away = [
+    ...missing.map(({ node }) => node),
+    ...stores.flatMap(({ note }) => note.missingNodes ?? []),
+  ];
+  const change = {
+    request,
+    cluster,
+    history: timeline,
+    records,
+    expected: [...new Set([...answered, ...away])],
+  };
   return { answered, missing, partitions, lacking, change };
 }
 
-/** Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged copy. */
-function choose(partition: number, { stores, records, cluster }: StoreSurvey, mayCut: boolean): Choice {
+/**
+ * Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged
+ * copy.
+ */
+function choose(
+  partition: number,
+  { stores, records, cluster }: StoreSurvey,
+  mayCut: boolean,
+): Choice {
   // The turn spreads the leaders of equal logs over the nodes.
   const turn = partition % stores.length;
   const inTurn = [...stores.slice(turn), ...stores.slice(0, turn)];
   const copies = inTurn.flatMap((store) =>
-    store.copies.filter((copy) => copy.partition === partition && copy.end > 0).map((copy) => ({ ...copy, store })),
+    store.copies
+      .filter((copy) => copy.partition === partition && copy.end > 0)
+      .map((copy) => ({ ...copy, store })),
   );
   const known = records.get(partition)?.record;
   const ranked = rankCopies(copies, known?.minInSync ?? cluster.minInSync);
   const without = inTurn.filter((store) => !copies.some((copy) => copy.store === store));
   const first = ranked[0]?.store ?? without[0] ?? (mayCut ? inTurn[0] : undefined);
   if (first === undefined) {
-    throw new RecoveryRefusal(`Every copy of partition ${partition} is damaged. Add a node with an empty store first.`);
+    throw new RecoveryRefusal(
+      `Every copy of partition ${partition} is damaged. Add a node with an empty store first.`,
+    );
   }
   const placed = inTurn.filter(({ node }) => known !== undefined && placedOf(known).includes(node));
   const replicas = new Set([first, ...placed, ...ranked.map(({ store }) => store), ...inTurn]);
   return { partition, copies, winner: ranked[0], replicas: [...replicas].slice(0, cluster.copies) };
 }
 
-/** The reason why a partition may lose confirmed messages, or undefined (docs/replication.md, rule 36). */
-function riskOf({ partition, copies, winner }: Choice, survey: StoreSurvey, view: CoordinatorView): string | undefined {
+/**
+ * The reason why a partition may lose confirmed messages, or undefined (docs/replication.md, rule
+ * 36).
+ */
+function riskOf(
+  { partition, copies, winner }: Choice,
+  survey: StoreSurvey,
+  view: CoordinatorView,
+): string | undefined {
   const { stores, records, cluster, missing } = survey;
-  if (winner === undefined && copies.length > 0)
+  if (winner === undefined && copies.length > 0) {
     return 'every copy is damaged and will be deleted, so keep a copy of the stores';
-  if (survey.goesBack) return 'these stores are from before the last recovery, and lack all later messages';
-  const isDamaged = (store: StoreReport) => copies.some((copy) => copy.store === store && copy.content === undefined);
-  const unsound = stores.filter((store) => isDamaged(store) || store.note.doubtful.includes(partition));
+  }
+  if (survey.goesBack) {
+    return 'these stores are from before the last recovery, and lack all later messages';
+  }
+  const isDamaged = (store: StoreReport) =>
+    copies.some((copy) => copy.store === store && copy.content === undefined);
+  const unsound = stores.filter(
+    (store) => isDamaged(store) || store.note.doubtful.includes(partition),
+  );
   const absent = [...missing, ...unsound].map(({ node }) => node);
   const lostMembers = (record: PartitionRecord | undefined) =>
     (record?.inSync ?? [])
@@ -144,32 +204,55 @@ function riskOf({ partition, copies, winner }: Choice, survey: StoreSurvey, view
       .map(({ node }) => node);
   const newest = records.get(partition)?.record;
   const lost = [...new Set([...absent, ...lostMembers(newest)])];
-  if (lost.length >= (newest ? Math.min(newest.minInSync, newest.inSync.length) : cluster.minInSync))
+  if (
+    lost.length >= (newest ? Math.min(newest.minInSync, newest.inSync.length) : cluster.minInSync)
+  ) {
     return lossOn(lost, missing);
-  // Nodes that could not tell that the coordinator's records are outdated may have confirmed messages under them.
+  }
+  // Nodes that could not tell that the coordinator's records are outdated may have confirmed
+  // messages under them.
   const current = view.records.get(partition)?.record;
-  if (current !== undefined && lostMembers(current).length >= current.minInSync)
+  if (current !== undefined && lostMembers(current).length >= current.minInSync) {
     return lossOn(lostMembers(current), missing);
+  }
   const isComplete = winner === undefined || hasAllCommitted(winner, copies);
   return isComplete ? undefined : 'no intact copy has all messages that the others have confirmed';
 }
 
-/** Describes the loss of these nodes' copies. Only a node whose store takes no part may still have the messages. */
+/**
+ * Describes the loss of these nodes' copies. Only a node whose store takes no part may still have
+ * the messages.
+ */
 function lossOn(nodes: readonly string[], missing: readonly MissingNode[]): string {
-  const isAway = ({ why }: MissingNode) => why === 'did not answer' || why === 'belongs to another history';
-  const away = missing.filter((one) => isAway(one) && nodes.includes(one.node)).map(({ node }) => node);
-  if (away.length > 0) return `confirmed messages may be only on ${away.join(', ')}`;
+  const isAway = ({ why }: MissingNode) =>
+    why === 'did not answer' || why === 'belongs to another history';
+  const away = missing
+    .filter((one) => isAway(one) && nodes.includes(one.node))
+    .map(({ node }) => node);
+  if (away.length > 0) {
+    return `confirmed messages may be only on ${away.join(', ')}`;
+  }
   return `${nodes.toSorted().join(', ')} may no longer have the newest confirmed messages`;
 }
 
 function highestEpoch(view: CoordinatorView, { stores, records }: StoreSurvey): number {
-  const ofRecords = [...view.records.values(), ...records.values()].map(({ record }) => record.leaderEpoch);
+  const ofRecords = [...view.records.values(), ...records.values()].map(
+    ({ record }) => record.leaderEpoch,
+  );
   const ofLogs = stores.flatMap(({ copies }) => copies.map(({ currentEpoch }) => currentEpoch));
   return [...ofRecords, ...ofLogs].reduce((highest, epoch) => Math.max(highest, epoch), 0);
 }
 
-/** Only the winner starts in sync, so nothing is confirmed until enough replicas have caught up with it. */
-function recordOf({ partition, replicas }: Choice, { cluster, records }: StoreSurvey, leaderEpoch: number, id: string) {
+/**
+ * Only the winner starts in sync, so nothing is confirmed until enough replicas have caught up with
+ * it.
+ */
+function recordOf(
+  { partition, replicas }: Choice,
+  { cluster, records }: StoreSurvey,
+  leaderEpoch: number,
+  id: string,
+) {
   // A partition that has never had enough copies keeps its lower minimum (rules 19 and 47).
   const known = records.get(partition)?.record;
   const { node, storageId } = replicas[0]!;
@@ -200,7 +283,8 @@ function newTimeline(
       const end = own?.content === undefined || winner === undefined ? 0 : commonEnd(own, winner);
       return own === undefined || end === own.end ? [] : [[partition, end]];
     });
-    const catalog = choices[0]!.winner!.store === store ? extensionOf(choices, leaderEpoch) : undefined;
+    const catalog =
+      choices[0]!.winner!.store === store ? extensionOf(choices, leaderEpoch) : undefined;
     const { token } = store.note;
     return token === undefined ? [] : [{ token, cuts, catalog }];
   });
@@ -208,37 +292,58 @@ function newTimeline(
   return { id, recoveries, stores, revivals: survey.unfinished };
 }
 
-function revivalOf(id: string, { stores }: StoreSurvey, choices: readonly Choice[], leaderEpoch: number) {
+function revivalOf(
+  id: string,
+  { stores }: StoreSurvey,
+  choices: readonly Choice[],
+  leaderEpoch: number,
+) {
   const logs = choices.map(({ partition, winner }) => {
     return { partition, lastEpoch: winner?.lastEpoch ?? 0, end: winner?.end ?? 0 };
   });
   return { id, leaderEpoch, stores: stores.map(({ storageId }) => storageId), logs };
 }
 
-/** The changes to a catalog that is older than a partition. `choices` has every partition, the catalog first. */
-function extensionOf(choices: readonly Choice[], leaderEpoch: number): CatalogExtension | undefined {
+/**
+ * The changes to a catalog that is older than a partition. `choices` has every partition, the
+ * catalog first.
+ */
+function extensionOf(
+  choices: readonly Choice[],
+  leaderEpoch: number,
+): CatalogExtension | undefined {
   const catalog = choices[0]!.winner!;
   const contents = choices.map(({ winner }) => winner?.content);
   const seen = Math.max(...contents.map((content) => content?.catalogSeen ?? 0));
   const lacking = new Set(newerThanCatalog(choices).map(({ id }) => id));
-  if (seen < catalog.end && lacking.size === 0) return undefined;
+  if (seen < catalog.end && lacking.size === 0) {
+    return undefined;
+  }
   const ids = contents.map((content) => new Set(content?.definitions.map(({ id }) => id)));
   const hasDeleted = (partition: number, id: number) =>
     (contents[partition]?.catalogApplied ?? 0) >= catalog.end && !ids[partition]!.has(id);
   const deleted = catalog.content!.definitions.filter(
-    ({ id, partitions = [] }) => lacking.has(id) || partitions.some((partition) => hasDeleted(partition, id)),
+    ({ id, partitions = [] }) =>
+      lacking.has(id) || partitions.some((partition) => hasDeleted(partition, id)),
   );
   // The newest go first, because the catalog keeps a topic as long as it has subscriptions.
   const removals = deleted.map(({ kind, id }) => ({ kind, id })).sort((a, b) => b.id - a.id);
   return { end: Math.max(seen + 2, catalog.end + 1), leaderEpoch, removals };
 }
 
-/** The definitions in the partitions that the winning catalog lacks, because it ends earlier or differs at their ids. */
+/**
+ * The definitions in the partitions that the winning catalog lacks, because it ends earlier or
+ * differs at their ids.
+ */
 function newerThanCatalog([first, ...data]: readonly Choice[]): ReportedDefinition[] {
   const catalog = first!.winner!;
   const known = new Map(catalog.content!.definitions.map((one) => [one.id, one]));
-  // A backup's uncommitted entries may have been replaced later. Then an id below its end can be new too.
-  const certainEnd = catalog.store.note.storageId === '' || isRestored(catalog.store) ? catalog.committed : catalog.end;
+  // A backup's uncommitted entries may have been replaced later. Then an id below its end can be
+  // new too.
+  const certainEnd =
+    catalog.store.note.storageId === '' || isRestored(catalog.store)
+      ? catalog.committed
+      : catalog.end;
   const isLacking = ({ id, kind, name }: ReportedDefinition) =>
     known.has(id) ? known.get(id)!.kind !== kind || known.get(id)!.name !== name : id >= certainEnd;
   const all = data.flatMap(({ winner }) => winner?.content?.definitions ?? []);

@@ -22,7 +22,10 @@ export interface CopyReport extends StoredLogEnd {
 }
 
 export interface ReportedEpoch extends LeaderEpochStart {
-  /** The checksum of the epoch's first entry, which tells two epochs with one number apart. Only the newest have it. */
+  /**
+   * The checksum of the epoch's first entry, which tells two epochs with one number apart. Only the
+   * newest have it.
+   */
   readonly crc?: number | undefined;
 }
 

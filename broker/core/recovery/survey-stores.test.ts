@@ -20,7 +20,11 @@ const survey = (...reports: StoreReport[]) => surveyStores(viewOf(), reports, no
 const namesOf = (stores: readonly StoreReport[]) => stores.map(({ node }) => node);
 
 test('the notes of the stores give the settings and the nodes of the cluster', () => {
-  const found = surveyStores(viewOf(), [reportOf('c'), reportOf('a')], { nodes: [], copies: 1, minInSync: 1 });
+  const found = surveyStores(viewOf(), [reportOf('c'), reportOf('a')], {
+    nodes: [],
+    copies: 1,
+    minInSync: 1,
+  });
   assert.equal(found.cluster, cluster);
   assert.equal(namesOf(found.stores), ['a', 'c']);
   assert.equal(found.missing, [{ node: 'b', why: 'did not answer' }]);
@@ -34,7 +38,11 @@ test('the record with the highest epoch wins, then the one with the highest vers
     reportOf('a', [], { records: { 0: old, 1: later, 2: old } }),
     reportOf('b', [], { records: { 0: later, 1: old, 2: later } }),
   ];
-  const found = surveyStores(viewOf({ cluster, records: recordMap({ 2: elected }) }), reports, noFacts);
+  const found = surveyStores(
+    viewOf({ cluster, records: recordMap({ 2: elected }) }),
+    reports,
+    noFacts,
+  );
   assert.equal(Object.fromEntries(found.records), { 0: later, 1: later, 2: elected });
   assert.equal(found.missing, [{ node: 'd', why: 'did not answer' }]);
 });
@@ -95,20 +103,31 @@ test('a store that missed a revival takes part without its old copy', () => {
     ['0,1,2', '0,1,2', '0,2'],
   );
   assert.equal(survey(reportOf('b'), continued).unfinished, []);
-  assert.equal(survey(reportOf('c', [copyOf(1, 11)]), reportOf('a', [], { history })).unfinished, []);
+  assert.equal(
+    survey(reportOf('c', [copyOf(1, 11)]), reportOf('a', [], { history })).unfinished,
+    [],
+  );
 });
 
 test('the operator must name the nodes of stores of an older release', () => {
   const reports = [olderReleaseReportOf('a'), olderReleaseReportOf('b')];
   assert.throws(() => survey(...reports), /Name them all: --nodes/);
-  const found = surveyStores(viewOf(), reports, { nodes: ['a', 'b', 'c'], copies: 2, minInSync: 1 });
+  const found = surveyStores(viewOf(), reports, {
+    nodes: ['a', 'b', 'c'],
+    copies: 2,
+    minInSync: 1,
+  });
   assert.equal(found.missing, [{ node: 'c', why: 'did not answer' }]);
   assert.equal(found.cluster, { id: 'c1', partitions: 2, copies: 2, minInSync: 1 });
 });
 
 test('a recovery is refused when no store of the cluster has reported, and names what each node has', () => {
   const alone = reportOf('b', [], { place: undefined, history: aloneTimeline });
-  const reports = [emptyReportOf('a'), alone, { ...reportOf('c'), cluster: { id: 'c2', partitions: 2 } }];
+  const reports = [
+    emptyReportOf('a'),
+    alone,
+    { ...reportOf('c'), cluster: { id: 'c2', partitions: 2 } },
+  ];
   assert.throws(
     () => surveyStores(viewOf({ cluster }), reports, noFacts),
     /a is empty, b has run as a single node, c belongs to another cluster\./,
@@ -116,8 +135,15 @@ test('a recovery is refused when no store of the cluster has reported, and names
 });
 
 test('a revival never takes stores of another history', () => {
-  const view = viewOf({ cluster, history: timelineOf('h1'), request: { id: 'r', partitions: [1] } });
-  assert.throws(() => surveyStores(view, [reportOf('a')], noFacts), /a belongs to another timeline/);
+  const view = viewOf({
+    cluster,
+    history: timelineOf('h1'),
+    request: { id: 'r', partitions: [1] },
+  });
+  assert.throws(
+    () => surveyStores(view, [reportOf('a')], noFacts),
+    /a belongs to another timeline/,
+  );
 });
 
 test('members of two clusters are refused, unless the coordinator names the cluster', () => {

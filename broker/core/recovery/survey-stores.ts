@@ -10,7 +10,9 @@ export class RecoveryRefusal extends Error {
   override readonly name = 'RecoveryRefusal';
 }
 
-/** The operator's description of the cluster. It counts only where the stores have no records of it. */
+/**
+ * The operator's description of the cluster. It counts only where the stores have no records of it.
+ */
 export interface OperatorFacts extends CopySettings {
   /** Node names, in addition to those in the records. */
   readonly nodes: readonly string[];
@@ -19,7 +21,11 @@ export interface OperatorFacts extends CopySettings {
 /** A node whose store cannot be relied on. */
 export interface MissingNode {
   readonly node: string;
-  readonly why: 'did not answer' | 'is empty' | 'belongs to another history' | 'was restored, or has failed';
+  readonly why:
+    | 'did not answer'
+    | 'is empty'
+    | 'belongs to another history'
+    | 'was restored, or has failed';
   /** When the backup of a restored store was made, in ms since 1970, if that is known. */
   readonly backupAt?: number;
 }
@@ -31,16 +37,24 @@ export interface StoreSurvey {
   readonly history: Timeline;
   /** Whether the coordinator has a later timeline, of which no store has reported. */
   readonly goesBack: boolean;
-  /** The reports of that timeline, by node name. Restored stores are among them, although they count as missing. */
+  /**
+   * The reports of that timeline, by node name. Restored stores are among them, although they count
+   * as missing.
+   */
   readonly stores: readonly StoreReport[];
-  /** The revivals for which a store must still keep old copies aside. `stores` leaves these copies out. */
+  /**
+   * The revivals for which a store must still keep old copies aside. `stores` leaves these copies
+   * out.
+   */
   readonly unfinished: readonly Revival[];
   /** The newest known record of each partition. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly missing: readonly MissingNode[];
 }
 
-/** Sorts the reports into those that take part and those that are missing. Throws `RecoveryRefusal`. */
+/**
+ * Sorts the reports into those that take part and those that are missing. Throws `RecoveryRefusal`.
+ */
 export function surveyStores(
   view: CoordinatorView,
   reports: readonly StoreReport[],
@@ -50,11 +64,21 @@ export function surveyStores(
   const timeline = newestTimeline(view, ofCluster);
   const isOfTimeline = ({ note }: StoreReport) => note.history.id === timeline.id;
   const goesBack =
-    view.cluster !== undefined && timeline.id !== view.history.id && timeline.recoveries <= view.history.recoveries;
-  const taking = ofCluster.filter((store) => takesPart(store, timeline)).sort((a, b) => (a.node < b.node ? -1 : 1));
-  if (taking.length === 0) throw noUsableStore(reports, ofCluster);
-  const revivals = isWhole(view) ? timeline.revivals.map((one) => continuedIn(taking, one)) : timeline.revivals;
-  const unfinished = revivals.filter((revival) => taking.some((store) => oldIn(store, [revival]).length > 0));
+    view.cluster !== undefined &&
+    timeline.id !== view.history.id &&
+    timeline.recoveries <= view.history.recoveries;
+  const taking = ofCluster
+    .filter((store) => takesPart(store, timeline))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+  if (taking.length === 0) {
+    throw noUsableStore(reports, ofCluster);
+  }
+  const revivals = isWhole(view)
+    ? timeline.revivals.map((one) => continuedIn(taking, one))
+    : timeline.revivals;
+  const unfinished = revivals.filter((revival) =>
+    taking.some((store) => oldIn(store, [revival]).length > 0),
+  );
   const stores = taking.map((store) => {
     const old = oldIn(store, unfinished);
     return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
@@ -62,10 +86,13 @@ export function surveyStores(
   const ofNotes = stores.filter(isOfTimeline).map(({ note }) => Object.entries(note.records));
   const records = newestRecords([...ofNotes, view.history.id === timeline.id ? view.records : []]);
   if (records.size === 0 && given.nodes.length === 0) {
-    throw new RecoveryRefusal('These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.');
+    throw new RecoveryRefusal(
+      'These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.',
+    );
   }
   const { id, partitions } = stores[0]!.cluster!;
-  const { copies, minInSync } = newestSettings([view.cluster, ...stores.map(({ note }) => note.cluster)]) ?? given;
+  const { copies, minInSync } =
+    newestSettings([view.cluster, ...stores.map(({ note }) => note.cluster)]) ?? given;
   const members = [...nodesIn(records), ...(goesBack ? nodesIn(view.records) : [])];
   const missing = [...new Set([...members, ...given.nodes, ...ofCluster.map(({ node }) => node)])]
     .sort()
@@ -85,28 +112,51 @@ export function surveyStores(
   };
 }
 
-/** A store that reported to a timeline's recovery, but has not adopted it yet, is unchanged since and takes part too. */
+/**
+ * A store that reported to a timeline's recovery, but has not adopted it yet, is unchanged since
+ * and takes part too.
+ */
 function takesPart({ note }: StoreReport, timeline: Timeline): boolean {
-  return note.history.id === timeline.id || timeline.stores.some(({ token }) => token === note.token);
+  return (
+    note.history.id === timeline.id || timeline.stores.some(({ token }) => token === note.token)
+  );
 }
 
-function noUsableStore(reports: readonly StoreReport[], ofCluster: readonly StoreReport[]): RecoveryRefusal {
+function noUsableStore(
+  reports: readonly StoreReport[],
+  ofCluster: readonly StoreReport[],
+): RecoveryRefusal {
   const seen = reports.map((report) => {
     const { node, cluster, note } = report;
-    if (cluster === undefined) return `${node} is empty`;
-    if (note.place === undefined) return `${node} has run as a single node`;
+    if (cluster === undefined) {
+      return `${node} is empty`;
+    }
+    if (note.place === undefined) {
+      return `${node} has run as a single node`;
+    }
     return `${node} belongs to another ${ofCluster.includes(report) ? 'timeline' : 'cluster'}`;
   });
-  const advice = "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore";
-  return new RecoveryRefusal(`No store that has reported can take part: ${seen.join(', ')}. ${advice}.`);
+  const advice =
+    "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore";
+  return new RecoveryRefusal(
+    `No store that has reported can take part: ${seen.join(', ')}. ${advice}.`,
+  );
 }
 
 const isWhole = ({ request }: CoordinatorView) => request?.partitions === undefined;
 
-/** Narrows a revival to the partitions of which a store has a later log. In the others, an old copy is the best one. */
+/**
+ * Narrows a revival to the partitions of which a store has a later log. In the others, an old copy
+ * is the best one.
+ */
 function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival {
-  const later = stores.flatMap(({ copies }) => copies.filter(({ lastEpoch }) => lastEpoch >= revival.leaderEpoch));
-  return { ...revival, logs: revival.logs.filter((log) => later.some(({ partition }) => partition === log.partition)) };
+  const later = stores.flatMap(({ copies }) =>
+    copies.filter(({ lastEpoch }) => lastEpoch >= revival.leaderEpoch),
+  );
+  return {
+    ...revival,
+    logs: revival.logs.filter((log) => later.some(({ partition }) => partition === log.partition)),
+  };
 }
 
 const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly Revival[]) =>
@@ -122,24 +172,35 @@ export function nodesIn(records: ReadonlyMap<number, VersionedRecord>): string[]
 
 function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]): StoreReport[] {
   const members = reports.filter(({ note }) => note.place !== undefined);
-  const ids = new Set(view.cluster ? [view.cluster.id] : members.flatMap(({ cluster }) => cluster?.id ?? []));
+  const ids = new Set(
+    view.cluster ? [view.cluster.id] : members.flatMap(({ cluster }) => cluster?.id ?? []),
+  );
   if (ids.size > 1) {
     const nodes = members.map(({ node, cluster }) => `${node} of ${cluster?.id}`).join(', ');
-    throw new RecoveryRefusal(`Nodes of several clusters wait here: ${nodes}. Stop those that do not belong here.`);
+    throw new RecoveryRefusal(
+      `Nodes of several clusters wait here: ${nodes}. Stop those that do not belong here.`,
+    );
   }
   return reports.filter(({ cluster }) => cluster !== undefined && ids.has(cluster.id));
 }
 
 /**
- * The timeline with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. A
- * recovery of the whole cluster passes over the coordinator's timeline if no store of it has reported.
+ * The timeline with the most recoveries. Among equals, the coordinator's comes first, then the one
+ * with most stores. A recovery of the whole cluster passes over the coordinator's timeline if no
+ * store of it has reported.
  */
 function newestTimeline(view: CoordinatorView, reports: readonly StoreReport[]): Timeline {
-  const ofMembers = reports.filter(({ note }) => note.place !== undefined).map(({ note }) => note.history);
-  const isCurrent = ({ id }: Timeline) => Number(view.cluster !== undefined && id === view.history.id);
+  const ofMembers = reports
+    .filter(({ note }) => note.place !== undefined)
+    .map(({ note }) => note.history);
+  const isCurrent = ({ id }: Timeline) =>
+    Number(view.cluster !== undefined && id === view.history.id);
   const stores = ({ id }: Timeline) => ofMembers.filter((timeline) => timeline.id === id).length;
   const isLeft = isWhole(view) && !reports.some((store) => takesPart(store, view.history));
-  const sorted = [...(view.cluster === undefined || isLeft ? [] : [view.history]), ...ofMembers].sort(
+  const sorted = [
+    ...(view.cluster === undefined || isLeft ? [] : [view.history]),
+    ...ofMembers,
+  ].sort(
     (a, b) =>
       b.recoveries - a.recoveries ||
       isCurrent(b) - isCurrent(a) ||
@@ -156,13 +217,21 @@ function whyMissing(
   view: CoordinatorView,
 ): MissingNode['why'] | undefined {
   const report = reports.find(({ node }) => node === name);
-  if (report === undefined) return 'did not answer';
-  if (!stores.some(({ node }) => node === name))
+  if (report === undefined) {
+    return 'did not answer';
+  }
+  if (!stores.some(({ node }) => node === name)) {
     return report.copies.length === 0 ? 'is empty' : 'belongs to another history';
+  }
   const { storageId, note } = report;
   const known = view.stores.get(name);
   const registered = known?.storageId === storageId ? known : undefined;
-  const boots = [registered?.bootSequence ?? 0, ...stores.map((other) => other.note.boots[storageId] ?? 0)];
+  const boots = [
+    registered?.bootSequence ?? 0,
+    ...stores.map((other) => other.note.boots[storageId] ?? 0),
+  ];
   const isOlderCopy = note.storageId !== '' && Math.max(...boots) > note.bootSequence;
-  return isRestored(report) || isOlderCopy || registered?.isPoisoned ? 'was restored, or has failed' : undefined;
+  return isRestored(report) || isOlderCopy || registered?.isPoisoned
+    ? 'was restored, or has failed'
+    : undefined;
 }

@@ -4,8 +4,8 @@ import type { CopySettings } from '../replica/copy-settings.ts';
 /** The settings that a cluster gets when it is created. Only its copies can change later. */
 export interface ClusterRecord extends CopySettings {
   /**
-   * The cluster's id, which each node's store remembers. A store of another cluster is refused, because joining would
-   * discard its data.
+   * The cluster's id, which each node's store remembers. A store of another cluster is refused,
+   * because joining would discard its data.
    */
   readonly id: string;
   /** Number of data partitions, numbered from 1. The catalog is partition 0. */
@@ -13,18 +13,24 @@ export interface ClusterRecord extends CopySettings {
 }
 
 /**
- * The line of logs that a cluster continues. A recovery begins a new timeline. Two timelines may use one epoch number for
- * different entries, so their stores must never replicate with each other (docs/replication.md, rule 37).
- * The fields that hold one are named `history`, as they are in stores, in ZooKeeper and between nodes.
+ * The line of logs that a cluster continues. A recovery begins a new timeline. Two timelines may
+ * use one epoch number for different entries, so their stores must never replicate with each other
+ * (docs/replication.md, rule 37). The fields that hold one are named `history`, as they are in
+ * stores, in ZooKeeper and between nodes.
  */
 export interface Timeline {
-  /** A random id. It is empty for a cluster that was founded from empty stores and never recovered. */
+  /**
+   * A random id. It is empty for a cluster that was founded from empty stores and never recovered.
+   */
   readonly id: string;
   /** The number of recoveries that led to this timeline. */
   readonly recoveries: number;
   /** The stores that took part in the recovery that began this timeline. */
   readonly stores: readonly RecoveredStore[];
-  /** The revivals within this timeline, and earlier ones that a store of the recovery had missed. Oldest first. */
+  /**
+   * The revivals within this timeline, and earlier ones that a store of the recovery had missed.
+   * Oldest first.
+   */
   readonly revivals: readonly Revival[];
 }
 
@@ -38,7 +44,10 @@ export interface RecoveredStore {
   readonly catalog?: CatalogExtension | undefined;
 }
 
-/** The entries that bring an older catalog in line with the partitions (docs/replication.md, rule 38). */
+/**
+ * The entries that bring an older catalog in line with the partitions (docs/replication.md, rule
+ * 38).
+ */
 export interface CatalogExtension {
   /** The catalog is padded up to this offset, so that no id is given twice. */
   readonly end: number;
@@ -64,8 +73,8 @@ export const firstTimeline: Timeline = { id: '', recoveries: 0, stores: [], revi
 export const aloneTimeline: Timeline = { ...firstTimeline, id: 'alone' };
 
 /**
- * A recovery continues at the next multiple of this epoch number. That is also above the epochs of the missing stores,
- * and it lets a leader recognise a lease from before the recovery.
+ * A recovery continues at the next multiple of this epoch number. That is also above the epochs of
+ * the missing stores, and it lets a leader recognise a lease from before the recovery.
  */
 const epochsPerRecovery = 1_000_000;
 
@@ -74,7 +83,9 @@ export function recoveryEpochAbove(leaderEpoch: number): number {
   return (Math.floor(leaderEpoch / epochsPerRecovery) + 1) * epochsPerRecovery;
 }
 
-/** Whether a recovery lies between two epochs, so that one offset may mean two different entries. */
+/**
+ * Whether a recovery lies between two epochs, so that one offset may mean two different entries.
+ */
 export function isRecoveryBetween(earlier: number, later: number): boolean {
   return later >= recoveryEpochAbove(earlier);
 }

@@ -1,14 +1,28 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PeerMessage } from './peer-message.ts';
-import { ackFrom, batch, helloFrom, leadingRig, member, of, ReplicaRig, sent } from './test/replica-rig.ts';
+import {
+  ackFrom,
+  batch,
+  helloFrom,
+  leadingRig,
+  member,
+  of,
+  ReplicaRig,
+  sent,
+} from './test/replica-rig.ts';
 
 test('a leader is confirmed when every other member knows no newer leader', () => {
   const rig = leadingRig();
   const asked = rig.tell({ type: 'confirm', id: 9 });
   assert.equal(sent(asked), [['b', 'confirm']]);
   const { round } = of(asked, 'send')[0]!.message as Extract<PeerMessage, { type: 'confirm' }>;
-  const confirmed = rig.hear('b', { type: 'confirmed', leaderEpoch: 1, round, storageId: 'b-store' });
+  const confirmed = rig.hear('b', {
+    type: 'confirmed',
+    leaderEpoch: 1,
+    round,
+    storageId: 'b-store',
+  });
   assert.equal(of(confirmed, 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
@@ -24,7 +38,10 @@ test('the answer of one member out of two is not enough', () => {
     ['c', 'confirm'],
   ]);
   const answer = (node: string) =>
-    of(rig.hear(node, { type: 'confirmed', leaderEpoch: 1, round: 1, storageId: `${node}-store` }), 'confirmed');
+    of(
+      rig.hear(node, { type: 'confirmed', leaderEpoch: 1, round: 1, storageId: `${node}-store` }),
+      'confirmed',
+    );
   assert.equal(answer('b'), []);
   assert.equal(answer('c'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
@@ -34,7 +51,10 @@ test('an answer to an earlier round does not confirm a later request', () => {
   rig.tell({ type: 'confirm', id: 1 });
   rig.tell({ type: 'confirm', id: 2 });
   const answer = (round: number) =>
-    of(rig.hear('b', { type: 'confirmed', leaderEpoch: 1, round, storageId: 'b-store' }), 'confirmed');
+    of(
+      rig.hear('b', { type: 'confirmed', leaderEpoch: 1, round, storageId: 'b-store' }),
+      'confirmed',
+    );
   assert.equal(answer(1), [{ type: 'confirmed', id: 1, isLeader: true }]);
   assert.equal(answer(1), [], 'the same once more');
   assert.equal(answer(2), [{ type: 'confirmed', id: 2, isLeader: true }]);
@@ -54,7 +74,9 @@ test('the commit of an entry appended after the request confirms the leader', ()
   rig.tell({ type: 'confirm', id: 9 });
   rig.tell({ type: 'append', batch: batch(1) });
   rig.disk();
-  assert.equal(of(rig.hear('b', ackFrom('b', 2)), 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
+  assert.equal(of(rig.hear('b', ackFrom('b', 2)), 'confirmed'), [
+    { type: 'confirmed', id: 9, isLeader: true },
+  ]);
 });
 
 test('a request that has waited needs no round if an entry appended after its arrival is committed', () => {
@@ -62,7 +84,9 @@ test('a request that has waited needs no round if an entry appended after its ar
   rig.tell({ type: 'append', batch: batch(1) });
   rig.disk();
   rig.hear('b', ackFrom('b', 2));
-  assert.equal(rig.tell({ type: 'confirm', id: 8, logEnd: 1 }), [{ type: 'confirmed', id: 8, isLeader: true }]);
+  assert.equal(rig.tell({ type: 'confirm', id: 8, logEnd: 1 }), [
+    { type: 'confirmed', id: 8, isLeader: true },
+  ]);
   const later = rig.tell({ type: 'confirm', id: 9, logEnd: 2 });
   assert.equal([of(later, 'confirmed'), sent(later)], [[], [['b', 'confirm']]]);
 });
@@ -72,7 +96,9 @@ test('a single replica commits and confirms by itself', () => {
   rig.read({ inSync: [member('a')], replicas: ['a'], minInSync: 1, minInSyncWanted: 1 });
   rig.tell({ type: 'append', batch: batch(0) });
   assert.equal(of(rig.disk(), 'commit'), [{ type: 'commit', highWatermark: 1 }]);
-  assert.equal(of(rig.tell({ type: 'confirm', id: 1 }), 'confirmed'), [{ type: 'confirmed', id: 1, isLeader: true }]);
+  assert.equal(of(rig.tell({ type: 'confirm', id: 1 }), 'confirmed'), [
+    { type: 'confirmed', id: 1, isLeader: true },
+  ]);
 });
 
 test.run();

@@ -10,9 +10,10 @@ interface Request {
 }
 
 /**
- * Proves that this replica still leads (docs/replication.md, rule 20). A proof must be newer than its request: an
- * answer from every in-sync replica, the commit of a later entry, or an unchanged partition record at the coordinator.
- * One round runs at a time. Requests that arrive during a round share the next one.
+ * Proves that this replica still leads (docs/replication.md, rule 20). A proof must be newer than
+ * its request: an answer from every in-sync replica, the commit of a later entry, or an unchanged
+ * partition record at the coordinator. One round runs at a time. Requests that arrive during a
+ * round share the next one.
  */
 export class ConfirmRounds {
   readonly #context: ReplicaContext;
@@ -29,15 +30,22 @@ export class ConfirmRounds {
     this.#others = others;
   }
 
-  /** Asks for a proof. `logEnd` is the log's end when the client's request arrived, by default now. */
+  /**
+   * Asks for a proof. `logEnd` is the log's end when the client's request arrived, by default now.
+   */
   request(id: number, logEnd = this.#context.log.writeEnd): void {
     this.#requests.push({ id, logEnd, round: this.#round + 1 });
-    if (logEnd < this.#context.log.committed) this.committed();
-    else if (this.#begunAt === undefined) this.#begin();
+    if (logEnd < this.#context.log.committed) {
+      this.committed();
+    } else if (this.#begunAt === undefined) {
+      this.#begin();
+    }
   }
 
   confirmed(round: number, member: Member): void {
-    if (this.#begunAt === undefined || round !== this.#round) return;
+    if (this.#begunAt === undefined || round !== this.#round) {
+      return;
+    }
     this.#answered.push(member);
     this.#complete();
   }
@@ -47,30 +55,45 @@ export class ConfirmRounds {
     this.#answer(({ logEnd }) => logEnd < committed);
   }
 
-  /** Handles the coordinator's answer to a leadership check. `isCurrent`: the partition's assignment is unchanged. */
+  /**
+   * Handles the coordinator's answer to a leadership check. `isCurrent`: the partition's assignment
+   * is unchanged.
+   */
   versionChecked(round: number, isCurrent: boolean): void {
-    if (round !== this.#round) return;
+    if (round !== this.#round) {
+      return;
+    }
     this.#isChecking = false;
-    if (isCurrent) this.#end();
+    if (isCurrent) {
+      this.#end();
+    }
   }
 
   tick(version: number, canCheck: boolean): void {
     const { now, settings } = this.#context;
-    if (this.#begunAt === undefined) return;
+    if (this.#begunAt === undefined) {
+      return;
+    }
     this.#complete();
-    if (this.#begunAt === undefined || now - this.#begunAt < settings.confirmMs) return;
+    if (this.#begunAt === undefined || now - this.#begunAt < settings.confirmMs) {
+      return;
+    }
     this.#ask();
-    if (!canCheck || this.#isChecking) return;
+    if (!canCheck || this.#isChecking) {
+      return;
+    }
     this.#isChecking = true;
     this.#context.emit({ type: 'checkVersion', check: this.#round, version });
   }
 
   /**
-   * Fails every open request to confirm that this node still leads the partition. Called when it stops leading, so that
-   * the receives that wait for the confirmation deliver no messages.
+   * Fails every open request to confirm that this node still leads the partition. Called when it
+   * stops leading, so that the receives that wait for the confirmation deliver no messages.
    */
   refuseAll(): void {
-    for (const { id } of this.#requests) this.#context.emit({ type: 'confirmed', id, isLeader: false });
+    for (const { id } of this.#requests) {
+      this.#context.emit({ type: 'confirmed', id, isLeader: false });
+    }
     this.#requests = [];
   }
 
@@ -85,8 +108,9 @@ export class ConfirmRounds {
 
   #ask(): void {
     const { leaderEpoch } = this.#context.log;
-    for (const { node } of this.#missing())
+    for (const { node } of this.#missing()) {
       this.#context.send(node, { type: 'confirm', leaderEpoch, round: this.#round });
+    }
   }
 
   #missing(): Member[] {
@@ -94,19 +118,27 @@ export class ConfirmRounds {
   }
 
   #complete(): void {
-    if (this.#missing().length === 0) this.#end();
+    if (this.#missing().length === 0) {
+      this.#end();
+    }
   }
 
   #end(): void {
     this.#begunAt = undefined;
     this.#answer(({ round }) => round <= this.#round);
-    if (this.#requests.length > 0) this.#begin();
+    if (this.#requests.length > 0) {
+      this.#begin();
+    }
   }
 
   #answer(isProven: (request: Request) => boolean): void {
     const proven = this.#requests.filter(isProven);
-    if (proven.length === 0) return;
+    if (proven.length === 0) {
+      return;
+    }
     this.#requests = this.#requests.filter((request) => !isProven(request));
-    for (const { id } of proven) this.#context.emit({ type: 'confirmed', id, isLeader: true });
+    for (const { id } of proven) {
+      this.#context.emit({ type: 'confirmed', id, isLeader: true });
+    }
   }
 }

@@ -1,6 +1,9 @@
 import { minInSyncAfterRaise } from '../../../proto/copies.ts';
 
-/** The cluster's settings for the copies of its partitions. Both numbers can rise, and neither ever falls. */
+/**
+ * The cluster's settings for the copies of its partitions. Both numbers can rise, and neither ever
+ * falls.
+ */
 export interface CopySettings {
   /** Replicas of each partition, if there are enough nodes. */
   readonly copies: number;
@@ -9,15 +12,21 @@ export interface CopySettings {
 }
 
 /**
- * Returns the settings after an admin has asked for this many copies (docs/replication.md, rule 46). They stay the same
- * unless that is more than they have.
+ * Returns the settings after an admin has asked for this many copies (docs/replication.md, rule
+ * 46). They stay the same unless that is more than they have.
  */
 export function withCopies<T extends CopySettings>(settings: T, copies: number): T {
-  if (copies <= settings.copies) return settings;
+  if (copies <= settings.copies) {
+    return settings;
+  }
   return { ...settings, copies, minInSync: minInSyncAfterRaise(settings.minInSync, copies) };
 }
 
-/** The newest of several versions of a cluster's settings, which is the one with the most copies. */
-export function newestSettings<T extends CopySettings>(versions: readonly (T | undefined)[]): T | undefined {
+/**
+ * The newest of several versions of a cluster's settings, which is the one with the most copies.
+ */
+export function newestSettings<T extends CopySettings>(
+  versions: readonly (T | undefined)[],
+): T | undefined {
   return versions.filter((version) => version !== undefined).sort((a, b) => b.copies - a.copies)[0];
 }

@@ -5,7 +5,17 @@ import type { RowBatch } from '../log/row-batch.ts';
 import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import { replicaSettings } from './replica-settings.ts';
-import { ackFrom, batch, helloFrom, helloIn, leadingRig, member, of, ReplicaRig, sent } from './test/replica-rig.ts';
+import {
+  ackFrom,
+  batch,
+  helloFrom,
+  helloIn,
+  leadingRig,
+  member,
+  of,
+  ReplicaRig,
+  sent,
+} from './test/replica-rig.ts';
 
 test('a member that has less than it acknowledged gives its store up', () => {
   const rig = leadingRig();
@@ -43,7 +53,10 @@ test('a leader tells a follower that needs a snapshot where their logs differ', 
     of(rig.hear('c', helloFrom('c', hello)), 'send')[0]!.message;
   const answer = { type: 'tooFarBehind', attempt: 'c-1:1', leaderEpoch: 1 };
   assert.equal(answerTo({}), { ...answer, differsFrom: 0 });
-  assert.equal(answerTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), { ...answer, differsFrom: 1 });
+  assert.equal(answerTo({ end: 3, starts: [{ leaderEpoch: 0, startOffset: 0 }] }), {
+    ...answer,
+    differsFrom: 1,
+  });
 });
 
 test('after a late hello of a dead process, the live process is made to say hello again', () => {
@@ -62,15 +75,23 @@ test('a hello that arrives before the leader knows of its election is answered a
   const rig = new ReplicaRig('a');
   rig.read({ leader: 'b', leaderIncarnation: 'b-1' });
   assert.equal(rig.hear('c', helloFrom('c', { leaderEpoch: 2 })), [{ type: 'readRecord' }]);
-  assert.ok(sent(rig.read({ leaderEpoch: 2 })).some(([to, type]) => to === 'c' && type === 'matched'));
+  assert.ok(
+    sent(rig.read({ leaderEpoch: 2 })).some(([to, type]) => to === 'c' && type === 'matched'),
+  );
 });
 
 test('an idle leader sends nothing to followers that are caught up, until there is a new entry', () => {
   const rig = leadingRig();
   const { heartbeatMs, restingMs, suspectMs } = replicaSettings;
-  assert.equal(sent(rig.pass(heartbeatMs)), [['b', 'append']], 'it has not said that it knows what is committed');
+  assert.equal(
+    sent(rig.pass(heartbeatMs)),
+    [['b', 'append']],
+    'it has not said that it knows what is committed',
+  );
   rig.hear('b', ackFrom('b', 1));
-  for (let ms = heartbeatMs; ms < restingMs; ms += heartbeatMs) assert.equal(sent(rig.pass(heartbeatMs)), []);
+  for (let ms = heartbeatMs; ms < restingMs; ms += heartbeatMs) {
+    assert.equal(sent(rig.pass(heartbeatMs)), []);
+  }
   assert.not(rig.machine.leading!.lacksReplicas);
   assert.equal(sent(rig.pass(heartbeatMs)), [['b', 'append']], 'a rare sign of life');
   rig.hear('b', ackFrom('b', 1));
@@ -88,7 +109,8 @@ test('a follower is sent no more than its window, and goes on when it has acknow
   rig.read();
   rig.hear('b', helloFrom('b'));
   const large = (offset: number): RowBatch => ({ ...batch(offset), entries: [new Uint8Array(8)] });
-  const isSent = (effects: readonly ReplicaEffect[]) => sent(effects).some(([, type]) => type === 'append');
+  const isSent = (effects: readonly ReplicaEffect[]) =>
+    sent(effects).some(([, type]) => type === 'append');
   assert.ok(isSent(rig.tell({ type: 'append', batch: large(0) })));
   assert.ok(isSent(rig.tell({ type: 'append', batch: large(1) })));
   assert.not(isSent(rig.tell({ type: 'append', batch: large(2) })), 'there is too much on its way');
@@ -100,7 +122,11 @@ test('a follower is sent no more than its window, and goes on when it has acknow
 });
 
 test('the window of a follower starts small, grows with fast acknowledgements and shrinks with slow ones', () => {
-  const rig = new ReplicaRig('a', emptyLog, { ...replicaSettings, windowBytes: 100, firstWindowBytes: 10 });
+  const rig = new ReplicaRig('a', emptyLog, {
+    ...replicaSettings,
+    windowBytes: 100,
+    firstWindowBytes: 10,
+  });
   rig.read();
   rig.hear('b', helloFrom('b'));
   const large = (offset: number): RowBatch => ({ ...batch(offset), entries: [new Uint8Array(10)] });
@@ -122,16 +148,22 @@ test('the window of a follower starts small, grows with fast acknowledgements an
   };
   assert.equal([5, 5, 5, 5, 5, 5].map(inFlightMax), [1, 2, 4, 8, 10, 10]);
   assert.equal([400, 400, 5, 5].map(inFlightMax), [10, 5, 3, 5]);
-  rig.hear('b', helloFrom('b', { attempt: 'b-1:2', end, starts: [{ leaderEpoch: 1, startOffset: 0 }] }));
+  rig.hear(
+    'b',
+    helloFrom('b', { attempt: 'b-1:2', end, starts: [{ leaderEpoch: 1, startOffset: 0 }] }),
+  );
   inFlight = 0;
   assert.is(inFlightMax(5), 1);
 });
 
 test('a follower that says hello again and again costs one read at a time', () => {
   const rig = leadingRig();
-  const hello = (attempt: number) => of(rig.hear('c', helloFrom('c', { attempt: `c-1:${attempt}` })), 'read').length;
+  const hello = (attempt: number) =>
+    of(rig.hear('c', helloFrom('c', { attempt: `c-1:${attempt}` })), 'read').length;
   assert.equal([1, 2, 3].map(hello), [1, 0, 0]);
-  assert.equal(sent(rig.tell({ type: 'rowsRead', to: 'c', from: 0, batches: [batch(0)] })), [['c', 'append']]);
+  assert.equal(sent(rig.tell({ type: 'rowsRead', to: 'c', from: 0, batches: [batch(0)] })), [
+    ['c', 'append'],
+  ]);
 });
 
 test('a pruned entry is not read again and again for a follower', () => {
@@ -154,11 +186,20 @@ test('a leader sends no entries that are truncated but still on its disk', () =>
   rig.tell({ type: 'append', batch: batch(2, 3) });
   const starts = [{ leaderEpoch: 1, startOffset: 0 }];
   const hello = { leaderEpoch: 3, end: 2, starts };
-  assert.equal(of(rig.hear('b', helloFrom('b', hello)), 'read'), [{ type: 'read', to: 'b', from: 2, until: 3 }]);
-  const appends = (effects: readonly ReplicaEffect[]) => sent(effects).filter(([, type]) => type === 'append');
-  assert.equal(appends(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [batch(2, 1)] })), []);
+  assert.equal(of(rig.hear('b', helloFrom('b', hello)), 'read'), [
+    { type: 'read', to: 'b', from: 2, until: 3 },
+  ]);
+  const appends = (effects: readonly ReplicaEffect[]) =>
+    sent(effects).filter(([, type]) => type === 'append');
+  assert.equal(
+    appends(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [batch(2, 1)] })),
+    [],
+  );
   assert.is(of(rig.pass(replicaSettings.heartbeatMs), 'read').length, 1);
-  assert.is(appends(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [batch(2, 3)] })).length, 1);
+  assert.is(
+    appends(rig.tell({ type: 'rowsRead', to: 'b', from: 2, batches: [batch(2, 3)] })).length,
+    1,
+  );
 });
 
 test('a leader lacks replicas when a member that it needs does not answer', () => {

@@ -10,7 +10,10 @@ export interface FollowerState extends Member {
   incarnation: string;
   /** The next log offset to send to this follower. */
   next: number;
-  /** The end of the follower's synced entries. Undefined until its first acknowledgement in this epoch. */
+  /**
+   * The end of the follower's synced entries. Undefined until its first acknowledgement in this
+   * epoch.
+   */
   acked: number | undefined;
   /** When the leader sent the oldest message that this follower has not answered. */
   unansweredSince: number | undefined;
@@ -28,18 +31,27 @@ export interface FollowerState extends Member {
 }
 
 /**
- * The leader's side of replication: sends the log to each follower and tracks its progress (docs/replication.md, rules
- * 11 to 13).
+ * The leader's side of replication: sends the log to each follower and tracks its progress
+ * (docs/replication.md, rules 11 to 13).
  */
 export class Followers {
-  /** No follower has an entry at or after this offset. Entries that are being read for a follower count as sent. */
+  /**
+   * No follower has an entry at or after this offset. Entries that are being read for a follower
+   * count as sent.
+   */
   sentEnd = 0;
   readonly #context: ReplicaContext;
   readonly #peers = new Map<string, FollowerState>();
-  /** The followers for which the log is being read. Each has at most one read, even across a new handshake. */
+  /**
+   * The followers for which the log is being read. Each has at most one read, even across a new
+   * handshake.
+   */
   readonly #reading = new Set<string>();
   readonly #startedAt: number;
-  /** The log's end offset and the time at each of the leader's recent heartbeats, to tell how long a follower lags. */
+  /**
+   * The log's end offset and the time at each of the leader's recent heartbeats, to tell how long a
+   * follower lags.
+   */
   readonly #heartbeats: { readonly end: number; readonly at: number }[];
 
   constructor(context: ReplicaContext) {
@@ -57,8 +69,8 @@ export class Followers {
   }
 
   /**
-   * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it has lost data
-   * (docs/replication.md, rule 23). `isMember` says whether it is in the in-sync set.
+   * Answers a follower's handshake: where replication resumes, that it needs a snapshot, or that it
+   * has lost data (docs/replication.md, rule 23). `isMember` says whether it is in the in-sync set.
    */
   hello(from: string, hello: Extract<PeerMessage, { type: 'hello' }>, isMember: boolean): void {
     const { log, now, settings } = this.#context;
@@ -72,7 +84,8 @@ export class Followers {
       return;
     }
     if (end < log.floor) {
-      // Forget its acknowledgements: a snapshot deletes its log, and an interrupted one leaves it empty.
+      // Forget its acknowledgements: a snapshot deletes its log, and an interrupted one leaves it
+      // empty.
       this.#peers.delete(from);
       const differsFrom = end < hello.end ? end + 1 : 0;
       this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
@@ -101,30 +114,50 @@ export class Followers {
   /** Sends a new batch to the followers while the leader's own disk writes it. */
   appended(batch: RowBatch): void {
     for (const peer of this.#peers.values()) {
-      if (peer.acked === batch.baseOffset) peer.caughtUpAt = this.#context.now;
-      if (peer.next === batch.baseOffset && isWindowOpen(peer)) this.#send(peer, [batch]);
-      else this.#sendMore(peer);
+      if (peer.acked === batch.baseOffset) {
+        peer.caughtUpAt = this.#context.now;
+      }
+      if (peer.next === batch.baseOffset && isWindowOpen(peer)) {
+        this.#send(peer, [batch]);
+      } else {
+        this.#sendMore(peer);
+      }
     }
   }
 
   rowsRead(to: string, from: number, batches: readonly RowBatch[]): void {
     this.#reading.delete(to);
     const peer = this.#peers.get(to);
-    if (peer === undefined) return;
+    if (peer === undefined) {
+      return;
+    }
     // A pending truncation can leave old entries in the store. The next heartbeat reads again.
-    if (!batches.every((batch) => this.#matchesLeaderLog(batch))) return;
-    if (peer.next === from && batches[0]?.baseOffset === from && !peer.isGone) this.#send(peer, batches);
-    // The next entry was pruned meanwhile. The follower will time out, say hello, and get `tooFarBehind`.
-    else if (peer.next === from) return;
+    if (!batches.every((batch) => this.#matchesLeaderLog(batch))) {
+      return;
+    }
+    if (peer.next === from && batches[0]?.baseOffset === from && !peer.isGone) {
+      this.#send(peer, batches);
+    }
+    // The next entry was pruned meanwhile. The follower will time out, say hello, and get
+    // `tooFarBehind`.
+    else if (peer.next === from) {
+      return;
+    }
     this.#sendMore(peer);
   }
 
-  /** Marks a follower as responsive and returns its state. Undefined if it made no handshake with this storage id. */
+  /**
+   * Marks a follower as responsive and returns its state. Undefined if it made no handshake with
+   * this storage id.
+   */
   heard(from: string, storageId: string): FollowerState | undefined {
     const peer = this.#peers.get(from);
-    if (peer === undefined) return undefined;
+    if (peer === undefined) {
+      return undefined;
+    }
     if (peer.storageId !== storageId) {
-      // Either this message or the hello came late from a dead process. Stop sending: the live one will say hello.
+      // Either this message or the hello came late from a dead process. Stop sending: the live one
+      // will say hello.
       peer.isGone = true;
       return undefined;
     }
@@ -132,7 +165,10 @@ export class Followers {
     return peer;
   }
 
-  acked(peer: FollowerState, { end, incarnation }: { readonly end: number; readonly incarnation: string }): void {
+  acked(
+    peer: FollowerState,
+    { end, incarnation }: { readonly end: number; readonly incarnation: string },
+  ): void {
     const { log } = this.#context;
     // A new session with the coordinator changes the incarnation.
     peer.incarnation = incarnation;
@@ -147,28 +183,46 @@ export class Followers {
   /** Stops replicating to a node whose connection broke. Returns whether it was a follower. */
   disconnected(node: string): boolean {
     const peer = this.#peers.get(node);
-    if (peer !== undefined) peer.isGone = true;
+    if (peer !== undefined) {
+      peer.isGone = true;
+    }
     return peer !== undefined;
   }
 
   /** Sends the heartbeats that are due. */
   heartbeat(): void {
     const { now, settings, log } = this.#context;
-    if (now - this.#heartbeats.at(-1)!.at < settings.heartbeatMs) return;
+    if (now - this.#heartbeats.at(-1)!.at < settings.heartbeatMs) {
+      return;
+    }
     this.#heartbeats.push({ end: log.writeEnd, at: now });
-    while (now - this.#heartbeats[0]!.at > settings.lagMaxMs) this.#heartbeats.shift();
+    while (now - this.#heartbeats[0]!.at > settings.lagMaxMs) {
+      this.#heartbeats.shift();
+    }
     for (const peer of this.#peers.values()) {
-      if (this.#isResting(peer)) continue;
+      if (this.#isResting(peer)) {
+        continue;
+      }
       // A follower with a full window gets a heartbeat too.
-      if (!peer.isGone && (peer.next === log.writeEnd || !isWindowOpen(peer))) this.#send(peer, []);
-      else this.#sendMore(peer);
+      if (!peer.isGone && (peer.next === log.writeEnd || !isWindowOpen(peer))) {
+        this.#send(peer, []);
+      } else {
+        this.#sendMore(peer);
+      }
     }
   }
 
-  /** Sends the commit position to followers that are caught up. The others get it with their next entries. */
+  /**
+   * Sends the commit position to followers that are caught up. The others get it with their next
+   * entries.
+   */
   announce(): void {
     const { writeEnd } = this.#context.log;
-    for (const peer of this.#peers.values()) if (!peer.isGone && peer.next === writeEnd) this.#send(peer, []);
+    for (const peer of this.#peers.values()) {
+      if (!peer.isGone && peer.next === writeEnd) {
+        this.#send(peer, []);
+      }
+    }
   }
 
   /** The offset up to which a follower has acknowledged the log in this leader epoch. */
@@ -176,7 +230,10 @@ export class Followers {
     return this.#peerOf(member)?.acked ?? 0;
   }
 
-  /** Whether a follower lags or leaves a message unanswered. Silence on an idle partition does not count. */
+  /**
+   * Whether a follower lags or leaves a message unanswered. Silence on an idle partition does not
+   * count.
+   */
   isFailing(member: Member): boolean {
     const { now, settings } = this.#context;
     const peer = this.#peerOf(member);
@@ -185,18 +242,24 @@ export class Followers {
 
   keepsUp({ isGone, unansweredSince, acked, caughtUpAt }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
-    if (isGone || now - (unansweredSince ?? now) > settings.suspectMs) return false;
+    if (isGone || now - (unansweredSince ?? now) > settings.suspectMs) {
+      return false;
+    }
     return acked === log.writeEnd || now - caughtUpAt <= settings.lagMaxMs;
   }
 
   /**
-   * The last known time at which a log of this length had every entry. A follower whose disk has as much as the
-   * leader's does not lag, however slow both disks are.
+   * The last known time at which a log of this length had every entry. A follower whose disk has as
+   * much as the leader's does not lag, however slow both disks are.
    */
   #lastCompleteAt(end: number): number {
     const { now, log } = this.#context;
-    if (end >= log.durableEnd) return now;
-    return this.#heartbeats.findLast((heartbeat) => heartbeat.end <= end)?.at ?? Number.NEGATIVE_INFINITY;
+    if (end >= log.durableEnd) {
+      return now;
+    }
+    return (
+      this.#heartbeats.findLast((heartbeat) => heartbeat.end <= end)?.at ?? Number.NEGATIVE_INFINITY
+    );
   }
 
   #peerOf({ node, storageId }: Member): FollowerState | undefined {
@@ -204,24 +267,31 @@ export class Followers {
     return peer?.storageId === storageId ? peer : undefined;
   }
 
-  /** Whether a heartbeat can be skipped: the follower has every entry and knows that all are committed. */
+  /**
+   * Whether a heartbeat can be skipped: the follower has every entry and knows that all are
+   * committed.
+   */
   #isResting({ isGone, acked, unansweredSince, told }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
-    const isDone = acked === log.writeEnd && told.highWatermark === log.writeEnd && unansweredSince === undefined;
+    const isDone =
+      acked === log.writeEnd &&
+      told.highWatermark === log.writeEnd &&
+      unansweredSince === undefined;
     return !isGone && isDone && now - told.at < settings.restingMs;
   }
 
   /**
-   * Whether entries read from the store are part of the leader's current log, and not leftovers that await truncation.
-   * Comparing leader epochs is enough: two entries with the same epoch and offset are identical.
+   * Whether entries read from the store are part of the leader's current log, and not leftovers
+   * that await truncation. Comparing leader epochs is enough: two entries with the same epoch and
+   * offset are identical.
    */
   #matchesLeaderLog(batch: RowBatch): boolean {
     return this.#context.log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, endOf(batch));
   }
 
   /**
-   * Updates a follower's flow-control window: frees the bytes up to offset `acked`, then doubles the window after a
-   * fast acknowledgement, or halves it after a slow one.
+   * Updates a follower's flow-control window: frees the bytes up to offset `acked`, then doubles
+   * the window after a fast acknowledgement, or halves it after a slow one.
    */
   #adjustWindow(peer: FollowerState, acked: number): void {
     const { now, settings, slowNodes } = this.#context;
@@ -231,19 +301,27 @@ export class Followers {
       peer.inFlightBytes -= taken.bytes;
       sentAt = taken.sentAt;
     }
-    if (sentAt === undefined) return;
-    // All partitions share one connection, so too much in flight would delay the answer to a hello. A slow node would
-    // then repeat its hello, get everything again, and fall further behind.
-    // A slow store delays acknowledgements without filling the connection, and keeps up only with a large window.
+    if (sentAt === undefined) {
+      return;
+    }
+    // All partitions share one connection, so too much in flight would delay the answer to a hello.
+    // A slow node would then repeat its hello, get everything again, and fall further behind.
+    // A slow store delays acknowledgements without filling the connection, and keeps up only with a
+    // large window.
     const quickMs = (slowNodes.has(peer.node) ? settings.lagMaxMs : settings.helloMs) / 2;
     const wanted = now - sentAt > quickMs ? peer.windowBytes / 2 : peer.windowBytes * 2;
     peer.windowBytes = Math.min(Math.max(wanted, settings.firstWindowBytes), settings.windowBytes);
   }
 
-  /** Starts reading the next log entries for a lagging follower, unless a read is running or too much is in flight. */
+  /**
+   * Starts reading the next log entries for a lagging follower, unless a read is running or too
+   * much is in flight.
+   */
   #sendMore(peer: FollowerState): void {
     const { log } = this.#context;
-    if (!isWindowOpen(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;
+    if (!isWindowOpen(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) {
+      return;
+    }
     this.#reading.add(peer.node);
     this.sentEnd = log.writeEnd;
     this.#context.emit({ type: 'read', to: peer.node, from: peer.next, until: log.writeEnd });

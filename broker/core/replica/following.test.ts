@@ -7,7 +7,13 @@ import { ackFrom, batch, followingRig, helloIn, of, ReplicaRig, sent } from './t
 
 test('a follower acknowledges and commits only entries that are on its disk', () => {
   const rig = followingRig(2);
-  const append = { leaderEpoch: 1, base: 2, previousEpoch: 1, batches: [batch(2)], highWatermark: 3 };
+  const append = {
+    leaderEpoch: 1,
+    base: 2,
+    previousEpoch: 1,
+    batches: [batch(2)],
+    highWatermark: 3,
+  };
   const effects = rig.hear('a', { type: 'append', append });
   assert.equal(
     effects.map(({ type }) => type),
@@ -63,8 +69,13 @@ test('a follower stops rather than truncate committed entries', () => {
   );
 });
 
-/** Restarts a follower with 5 entries, of which its last process knew 4 to be committed, and answers its hello. */
-function afterRestart(answer: { type: 'matched'; end: number } | { type: 'tooFarBehind'; differsFrom: number }) {
+/**
+ * Restarts a follower with 5 entries, of which its last process knew 4 to be committed, and answers
+ * its hello.
+ */
+function afterRestart(
+  answer: { type: 'matched'; end: number } | { type: 'tooFarBehind'; differsFrom: number },
+) {
   const rig = new ReplicaRig('b', {
     ...emptyLog,
     end: 5,
@@ -84,19 +95,29 @@ const refusedCut = {
 
 test('a restarted follower keeps the entries that its last process knew to be committed', () => {
   assert.equal(afterRestart({ type: 'matched', end: 3 }), [refusedCut]);
-  assert.equal(afterRestart({ type: 'matched', end: 4 }), [{ type: 'write', write: { type: 'truncate', end: 4 } }]);
+  assert.equal(afterRestart({ type: 'matched', end: 4 }), [
+    { type: 'write', write: { type: 'truncate', end: 4 } },
+  ]);
 });
 
 test('a follower refuses a snapshot only if the leader differs from its committed entries', () => {
   assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom: 4 }), [refusedCut]);
   for (const differsFrom of [0, 5]) {
-    assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom }), [{ type: 'install', from: 'c' }]);
+    assert.equal(afterRestart({ type: 'tooFarBehind', differsFrom }), [
+      { type: 'install', from: 'c' },
+    ]);
   }
 });
 
 test('a follower with uncommitted entries soon notices that its leader sends nothing', () => {
   const { restingMs, suspectMs } = replicaSettings;
-  const append = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch(1)], highWatermark: 1 };
+  const append = {
+    leaderEpoch: 1,
+    base: 1,
+    previousEpoch: 1,
+    batches: [batch(1)],
+    highWatermark: 1,
+  };
   const busy = followingRig(1);
   busy.hear('a', { type: 'append', append });
   busy.disk();
@@ -111,7 +132,13 @@ test('a follower does not repeat its hello while earlier entries delay the answe
   const rig = followingRig(1);
   const { attempt } = helloIn(rig.pass(replicaSettings.restingMs + replicaSettings.suspectMs + 50));
   const late = (from: number): PeerMessage => {
-    const append = { leaderEpoch: 1, base: from, previousEpoch: 1, batches: [batch(from)], highWatermark: 1 };
+    const append = {
+      leaderEpoch: 1,
+      base: from,
+      previousEpoch: 1,
+      batches: [batch(from)],
+      highWatermark: 1,
+    };
     return { type: 'append', append };
   };
   for (let offset = 1; offset < 8; offset++) {

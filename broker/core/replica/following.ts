@@ -6,24 +6,36 @@ import type { ReplicaContext } from './replica-context.ts';
 
 type HelloAnswer = Extract<PeerMessage, { type: 'matched' | 'tooFarBehind' | 'lostData' }>;
 
-/** How long a follower waits for the answer to its handshake while older entries are still arriving. */
+/**
+ * How long a follower waits for the answer to its handshake while older entries are still arriving.
+ */
 const heldUpMsMax = 5_000;
 
 type Stage = 'detached' | 'matching' | 'installing' | 'streaming';
 
-/** The follower role: copies the log from the current leader (docs/replication.md, rules 10 to 13). */
+/**
+ * The follower role: copies the log from the current leader (docs/replication.md, rules 10 to 13).
+ */
 export class Following {
   readonly #context: ReplicaContext;
   #leader: string | undefined;
   #stage: Stage = 'detached';
   #attempts = 0;
-  /** The unique id of this follower's newest handshake with the leader, to recognise late answers to older ones. */
+  /**
+   * The unique id of this follower's newest handshake with the leader, to recognise late answers to
+   * older ones.
+   */
   #attempt = '';
   #helloAt = Number.NEGATIVE_INFINITY;
   #heardAt = Number.NEGATIVE_INFINITY;
-  /** When entries last arrived from the leader. Its answer to a handshake may be queued behind them. */
+  /**
+   * When entries last arrived from the leader. Its answer to a handshake may be queued behind them.
+   */
   #heldUpAt = Number.NEGATIVE_INFINITY;
-  /** The leader's commit position. A follower commits no further than its own disk (docs/replication.md, rule 15). */
+  /**
+   * The leader's commit position. A follower commits no further than its own disk
+   * (docs/replication.md, rule 15).
+   */
   #committed = 0;
 
   constructor(context: ReplicaContext) {
@@ -34,76 +46,121 @@ export class Following {
   follow(record: PartitionRecord): void {
     const { log, self } = this.#context;
     const isNew = record.leaderEpoch > log.leaderEpoch;
-    if (isNew) this.#raise(record.leaderEpoch);
-    const isOurs = self.isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
+    if (isNew) {
+      this.#raise(record.leaderEpoch);
+    }
+    const isOurs =
+      self.isObserver || record.replicas.includes(self.node) || record.target?.includes(self.node);
     const leader = record.leader === self.node || !isOurs ? undefined : record.leader;
-    if (leader === this.#leader && !isNew) return;
+    if (leader === this.#leader && !isNew) {
+      return;
+    }
     this.#leader = leader;
     this.#sayHello();
   }
 
-  /** Stores a higher leader epoch, and stops replicating until the next handshake with the leader. */
+  /**
+   * Stores a higher leader epoch, and stops replicating until the next handshake with the leader.
+   */
   #raise(leaderEpoch: number): void {
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.stop();
   }
 
   stop(): void {
-    if (this.#stage !== 'installing') this.#stage = 'detached';
+    if (this.#stage !== 'installing') {
+      this.#stage = 'detached';
+    }
   }
 
   connected(node: string): void {
-    if (node === this.#leader && this.#stage !== 'installing') this.#sayHello();
+    if (node === this.#leader && this.#stage !== 'installing') {
+      this.#sayHello();
+    }
   }
 
   disconnected(node: string): void {
-    if (node === this.#leader) this.stop();
+    if (node === this.#leader) {
+      this.stop();
+    }
   }
 
-  /** Restarts the timeouts while the leader's link is busy. A new handshake would make the leader send everything again. */
+  /**
+   * Restarts the timeouts while the leader's link is busy. A new handshake would make the leader
+   * send everything again.
+   */
   busy(node: string): void {
-    if (node !== this.#leader || this.#stage === 'detached') return;
+    if (node !== this.#leader || this.#stage === 'detached') {
+      return;
+    }
     this.#heardAt = this.#context.now;
     this.#helloAt = this.#context.now;
   }
 
   tick(): void {
     const { now, settings } = this.#context;
-    if (this.#leader === undefined || this.#stage === 'installing') return;
-    const isTimedOut = this.#stage === 'streaming' && now - this.#heardAt > settings.suspectMs + this.#mayRestMs;
-    const waitsSince = Math.max(this.#helloAt, Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax));
+    if (this.#leader === undefined || this.#stage === 'installing') {
+      return;
+    }
+    const isTimedOut =
+      this.#stage === 'streaming' && now - this.#heardAt > settings.suspectMs + this.#mayRestMs;
+    const waitsSince = Math.max(
+      this.#helloAt,
+      Math.min(this.#heldUpAt, this.#helloAt + heldUpMsMax),
+    );
     const isUnanswered = this.#stage !== 'streaming' && now - waitsSince > settings.helloMs;
-    if (isTimedOut || isUnanswered) this.#sayHello();
+    if (isTimedOut || isUnanswered) {
+      this.#sayHello();
+    }
   }
 
   /**
-   * Extra time before a follower times out its leader. An idle partition needs it, because heartbeats are rare then.
+   * Extra time before a follower times out its leader. An idle partition needs it, because
+   * heartbeats are rare then.
    */
   get #mayRestMs(): number {
     const { log, settings } = this.#context;
-    return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd ? settings.restingMs : 0;
+    return log.durableEnd === log.writeEnd && this.#committed === log.writeEnd
+      ? settings.restingMs
+      : 0;
   }
 
-  /** Handles the leader's answer to this follower's handshake, which says whether and where replication can resume. */
+  /**
+   * Handles the leader's answer to this follower's handshake, which says whether and where
+   * replication can resume.
+   */
   answered(from: string, answer: HelloAnswer): void {
-    if (from !== this.#leader || answer.attempt !== this.#attempt || this.#stage !== 'matching') return;
+    if (from !== this.#leader || answer.attempt !== this.#attempt || this.#stage !== 'matching') {
+      return;
+    }
     const { log, self } = this.#context;
     if (answer.leaderEpoch > log.leaderEpoch) {
       this.#raise(answer.leaderEpoch);
       this.#sayHello();
     }
-    if (answer.leaderEpoch < log.leaderEpoch || answer.attempt !== this.#attempt) return;
-    if (answer.type === 'matched') this.#matched(answer.end);
-    else if (answer.type === 'tooFarBehind') {
-      if (answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)) return;
+    if (answer.leaderEpoch < log.leaderEpoch || answer.attempt !== this.#attempt) {
+      return;
+    }
+    if (answer.type === 'matched') {
+      this.#matched(answer.end);
+    } else if (answer.type === 'tooFarBehind') {
+      if (answer.differsFrom > 0 && this.#refusesCut(answer.differsFrom - 1)) {
+        return;
+      }
       this.#stage = 'installing';
       this.#context.emit({ type: 'install', from });
     } else if (answer.storageId === self.storageId) {
-      this.#context.emit({ type: 'rotateStorage', reason: 'this store has lost entries that it acknowledged' });
+      this.#context.emit({
+        type: 'rotateStorage',
+        reason: 'this store has lost entries that it acknowledged',
+      });
     }
   }
 
-  /** Switches to the log of an installed snapshot, if there is one, and repeats the handshake with the leader. */
+  /**
+   * Switches to the log of an installed snapshot, if there is one, and repeats the handshake with
+   * the leader.
+   */
   installed(log: PartitionLog | undefined): void {
     log?.keepEpochOf(this.#context.log);
     this.#context.log = log ?? this.#context.log;
@@ -111,7 +168,10 @@ export class Following {
     this.#sayHello();
   }
 
-  /** Handles log entries or a heartbeat from the leader `from`. The caller has already refused older leader epochs. */
+  /**
+   * Handles log entries or a heartbeat from the leader `from`. The caller has already refused older
+   * leader epochs.
+   */
   append(from: string, append: Append): void {
     const { log } = this.#context;
     if (append.leaderEpoch > log.leaderEpoch) {
@@ -120,8 +180,12 @@ export class Following {
       this.#sayHello();
       return;
     }
-    if (from === this.#leader && append.batches.length > 0) this.#heldUpAt = this.#context.now;
-    if (this.#stage !== 'streaming' || from !== this.#leader) return;
+    if (from === this.#leader && append.batches.length > 0) {
+      this.#heldUpAt = this.#context.now;
+    }
+    if (this.#stage !== 'streaming' || from !== this.#leader) {
+      return;
+    }
     this.#heardAt = this.#context.now;
     if (append.base > log.writeEnd || !this.#fits(append)) {
       this.#sayHello();
@@ -133,24 +197,47 @@ export class Following {
   /** Tells the leader how far the log is synced. Called after each write and each heartbeat. */
   acknowledge(): void {
     const { log, self, incarnation } = this.#context;
-    if (this.#stage !== 'streaming' || this.#leader === undefined) return;
-    if (log.isTruncating || !log.isEpochDurable) return;
+    if (this.#stage !== 'streaming' || this.#leader === undefined) {
+      return;
+    }
+    if (log.isTruncating || !log.isEpochDurable) {
+      return;
+    }
     const { leaderEpoch, durableEnd } = log;
     this.#context.commit(Math.min(this.#committed, durableEnd));
     const { storageId } = self;
-    this.#context.send(this.#leader, { type: 'acked', leaderEpoch, storageId, incarnation, end: durableEnd });
+    this.#context.send(this.#leader, {
+      type: 'acked',
+      leaderEpoch,
+      storageId,
+      incarnation,
+      end: durableEnd,
+    });
   }
 
   confirm(from: string, { leaderEpoch, round }: Extract<PeerMessage, { type: 'confirm' }>): void {
     const { log, self } = this.#context;
-    if (leaderEpoch < log.leaderEpoch) this.#context.send(from, { type: 'fenced', leaderEpoch: log.leaderEpoch });
-    else this.#context.send(from, { type: 'confirmed', leaderEpoch, round, storageId: self.storageId });
+    if (leaderEpoch < log.leaderEpoch) {
+      this.#context.send(from, { type: 'fenced', leaderEpoch: log.leaderEpoch });
+    } else {
+      this.#context.send(from, {
+        type: 'confirmed',
+        leaderEpoch,
+        round,
+        storageId: self.storageId,
+      });
+    }
   }
 
-  /** Stops the replica if it would lose committed entries by a cut at `end` (docs/replication.md, rule 12). */
+  /**
+   * Stops the replica if it would lose committed entries by a cut at `end` (docs/replication.md,
+   * rule 12).
+   */
   #refusesCut(end: number): boolean {
     const committed = this.#context.log.knownCommitted;
-    if (end >= committed) return false;
+    if (end >= committed) {
+      return false;
+    }
     const reason = `the leader's log differs from offset ${end} on, but this copy is committed up to ${committed}`;
     this.#context.emit({ type: 'quarantine', reason });
     return true;
@@ -158,8 +245,12 @@ export class Following {
 
   #matched(end: number): void {
     const { log } = this.#context;
-    if (this.#refusesCut(end)) return;
-    if (end < log.writeEnd) this.#context.emit({ type: 'write', write: log.writeTruncation(end) });
+    if (this.#refusesCut(end)) {
+      return;
+    }
+    if (end < log.writeEnd) {
+      this.#context.emit({ type: 'write', write: log.writeTruncation(end) });
+    }
     this.#stage = 'streaming';
     this.#committed = 0;
     this.#heardAt = this.#context.now;
@@ -169,23 +260,36 @@ export class Following {
   #take({ batches, highWatermark }: Append): void {
     const { log } = this.#context;
     const fresh = batches.flatMap((batch) => rowsFrom(batch, log.writeEnd) ?? []);
-    if (fresh.length > 0) this.#context.emit({ type: 'write', write: log.write(fresh) });
+    if (fresh.length > 0) {
+      this.#context.emit({ type: 'write', write: log.write(fresh) });
+    }
     this.#committed = highWatermark;
-    if (fresh.length === 0) this.acknowledge();
+    if (fresh.length === 0) {
+      this.acknowledge();
+    }
   }
 
-  /** Whether an append continues this log: the previous entry and any overlap have the same leader epochs. */
+  /**
+   * Whether an append continues this log: the previous entry and any overlap have the same leader
+   * epochs.
+   */
   #fits({ base, previousEpoch, batches }: Append): boolean {
     const { log } = this.#context;
-    if (base > 0 && log.epochs.at(base - 1) !== previousEpoch) return false;
+    if (base > 0 && log.epochs.at(base - 1) !== previousEpoch) {
+      return false;
+    }
     return batches.every((batch) => {
       const known = Math.min(endOf(batch), log.writeEnd);
-      return known <= batch.baseOffset || log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, known);
+      return (
+        known <= batch.baseOffset || log.epochs.isOf(batch.leaderEpoch, batch.baseOffset, known)
+      );
     });
   }
 
   #sayHello(): void {
-    if (this.#stage === 'installing') return;
+    if (this.#stage === 'installing') {
+      return;
+    }
     this.#attempts += 1;
     this.#attempt = `${this.#context.incarnation}:${this.#attempts}`;
     this.#helloAt = this.#context.now;

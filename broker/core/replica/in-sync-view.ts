@@ -9,13 +9,17 @@ import {
 import type { Proposal, ProposalOutcome } from './replica-input.ts';
 
 /**
- * The leader's view of the in-sync set: the replicas that the coordinator lists, plus those of every pending change. A
- * commit needs them all, so a lost answer from the coordinator is harmless (docs/replication.md, rule 17).
+ * The leader's view of the in-sync set: the replicas that the coordinator lists, plus those of
+ * every pending change. A commit needs them all, so a lost answer from the coordinator is harmless
+ * (docs/replication.md, rule 17).
  */
 export class InSyncView {
   version: number;
   record: PartitionRecord;
-  /** The replicas of all proposed in-sync sets. Any proposal may have succeeded, until a newer version is read. */
+  /**
+   * The replicas of all proposed in-sync sets. Any proposal may have succeeded, until a newer
+   * version is read.
+   */
   #possible: readonly Member[] = [];
   /** The change of the in-sync set that waits for the coordinator's decision. */
   #proposal: Proposal | undefined;
@@ -30,7 +34,10 @@ export class InSyncView {
     return this.#proposal !== undefined;
   }
 
-  /** All replicas that may be in sync: the confirmed in-sync set plus the replicas of all pending changes. */
+  /**
+   * All replicas that may be in sync: the confirmed in-sync set plus the replicas of all pending
+   * changes.
+   */
   get maximal(): readonly Member[] {
     return unionOfMembers(this.record.inSync, this.#possible);
   }
@@ -40,8 +47,8 @@ export class InSyncView {
   }
 
   /**
-   * Records a pending change of the in-sync set, and returns the proposal for the coordinator. `alive` lists the
-   * processes that must still be registered for it to succeed.
+   * Records a pending change of the in-sync set, and returns the proposal for the coordinator.
+   * `alive` lists the processes that must still be registered for it to succeed.
    */
   propose(record: PartitionRecord, alive: readonly Liveness[]): Proposal {
     const proposal = { version: this.version, record, alive };
@@ -51,22 +58,34 @@ export class InSyncView {
     return proposal;
   }
 
-  /** Handles the coordinator's answer to a proposed in-sync set. False if that proposal is no longer in progress. */
+  /**
+   * Handles the coordinator's answer to a proposed in-sync set. False if that proposal is no longer
+   * in progress.
+   */
   answered(nonce: string, outcome: ProposalOutcome): boolean {
-    if (this.#proposal?.record.nonce !== nonce) return false;
+    if (this.#proposal?.record.nonce !== nonce) {
+      return false;
+    }
     this.#isRefused = outcome === 'refused';
-    if (outcome === 'done') this.read({ version: this.#proposal.version + 1, record: this.#proposal.record });
+    if (outcome === 'done') {
+      this.read({ version: this.#proposal.version + 1, record: this.#proposal.record });
+    }
     return true;
   }
 
-  /** Adopts the in-sync set read from the coordinator. Returns the proposal to repeat if its outcome is unknown. */
+  /**
+   * Adopts the in-sync set read from the coordinator. Returns the proposal to repeat if its outcome
+   * is unknown.
+   */
   read({ version, record }: VersionedRecord): Proposal | undefined {
     if (version > this.version) {
       this.version = version;
       this.record = record;
       this.#possible = [];
       this.#proposal = undefined;
-    } else if (this.#isRefused) this.#proposal = undefined;
+    } else if (this.#isRefused) {
+      this.#proposal = undefined;
+    }
     return this.#proposal;
   }
 }
@@ -74,7 +93,10 @@ export class InSyncView {
 /** The leader's knowledge of the replicas, from which it chooses the in-sync set. */
 export interface ReplicaStates {
   readonly self: Member;
-  /** The followers that may join, because they have every committed entry (docs/replication.md, rule 18). */
+  /**
+   * The followers that may join, because they have every committed entry (docs/replication.md, rule
+   * 18).
+   */
   readonly caughtUp: readonly Member[];
   isFailing(member: Member): boolean;
   /** Whether the set should do without this replica, because its store is slow. */
@@ -82,8 +104,9 @@ export interface ReplicaStates {
 }
 
 /**
- * The in-sync set that the leader should propose, or undefined for no change. Followers that have caught up join.
- * Failing members leave, unless `minInSync` needs them (docs/replication.md, rule 19). Spared replicas stay out.
+ * The in-sync set that the leader should propose, or undefined for no change. Followers that have
+ * caught up join. Failing members leave, unless `minInSync` needs them (docs/replication.md, rule
+ * 19). Spared replicas stay out.
  */
 export function nextInSync(
   { inSync, minInSync }: PartitionRecord,
@@ -92,8 +115,11 @@ export function nextInSync(
   const joining = caughtUp.filter((member) => !isMember(inSync, member) && !isSpared(member));
   const isReplaced = ({ node }: Member) => joining.some((member) => member.node === node);
   const staying = inSync.filter((member) => !isReplaced(member));
-  const isSelf = ({ node, storageId }: Member) => node === self.node && storageId === self.storageId;
-  const unwanted = staying.filter((member) => !isSelf(member) && (isFailing(member) || isSpared(member)));
+  const isSelf = ({ node, storageId }: Member) =>
+    node === self.node && storageId === self.storageId;
+  const unwanted = staying.filter(
+    (member) => !isSelf(member) && (isFailing(member) || isSpared(member)),
+  );
   const wanted = staying.filter((member) => !unwanted.includes(member));
   const joined = [...wanted, ...joining.map(({ node, storageId }) => ({ node, storageId }))];
   const needed = Math.max(0, minInSync - joined.length);
@@ -103,8 +129,9 @@ export function nextInSync(
 }
 
 /**
- * The slow followers that the in-sync set cannot do without (docs/replication.md, rule 49). `fast` has the leader, and
- * the other members that are neither slow nor failing. `slow` has the slow followers that keep up, members first.
+ * The slow followers that the in-sync set cannot do without (docs/replication.md, rule 49). `fast`
+ * has the leader, and the other members that are neither slow nor failing. `slow` has the slow
+ * followers that keep up, members first.
  */
 export function neededAmongSlow(
   { minInSync, minInSyncWanted, target }: PartitionRecord,
@@ -112,7 +139,8 @@ export function neededAmongSlow(
   slow: readonly Member[],
 ): Member[] {
   const lacking = Math.max(2, minInSync, minInSyncWanted) - fast.length;
-  // A move ends when all of its target is in sync. The slow nodes come last, because copying may take long.
+  // A move ends when all of its target is in sync. The slow nodes come last, because copying may
+  // take long.
   const isReady = (name: string) => [...fast, ...slow].some(({ node }) => node === name);
   const endsMove = ({ node }: Member) => target?.includes(node) && target.every(isReady);
   return slow.filter((follower, place) => place < lacking || endsMove(follower));

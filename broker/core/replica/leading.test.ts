@@ -2,7 +2,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { PeerMessage } from './peer-message.ts';
 import { replicaSettings } from './replica-settings.ts';
-import { ackFrom, batch, helloFrom, leadingRig, member, of, ReplicaRig } from './test/replica-rig.ts';
+import {
+  ackFrom,
+  batch,
+  helloFrom,
+  leadingRig,
+  member,
+  of,
+  ReplicaRig,
+} from './test/replica-rig.ts';
 
 test('a leader reports stalled commits until it can commit again', () => {
   const rig = leadingRig();
@@ -58,7 +66,9 @@ test('a follower that has caught up is proposed with its incarnation, and commit
   rig.tell({ type: 'append', batch: batch(1) });
   rig.disk();
   assert.equal(of(rig.hear('b', ackFrom('b', 2)), 'commit'), []);
-  assert.equal(of(rig.hear('c', ackFrom('c', 2)), 'commit'), [{ type: 'commit', highWatermark: 2 }]);
+  assert.equal(of(rig.hear('c', ackFrom('c', 2)), 'commit'), [
+    { type: 'commit', highWatermark: 2 },
+  ]);
 });
 
 test('a proposal whose answer was lost is repeated unchanged', () => {

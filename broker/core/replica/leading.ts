@@ -6,14 +6,20 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 import type { ProposalOutcome } from './replica-input.ts';
 
-/** The leader role, for one epoch: commits entries and changes the in-sync set (docs/replication.md, rules 14 to 19). */
+/**
+ * The leader role, for one epoch: commits entries and changes the in-sync set (docs/replication.md,
+ * rules 14 to 19).
+ */
 export class Leading {
-  /** The in-sync set. Invariant: the commit position rises only over entries that all of `view.maximal` have on disk. */
+  /**
+   * The in-sync set. Invariant: the commit position rises only over entries that all of
+   * `view.maximal` have on disk.
+   */
   readonly view: InSyncView;
   readonly followers: Followers;
   /**
-   * The first offset of this epoch. Invariants: all entries that earlier leaders committed are below it, and it is never
-   * beyond `log.writeEnd`.
+   * The first offset of this epoch. Invariants: all entries that earlier leaders committed are
+   * below it, and it is never beyond `log.writeEnd`.
    */
   startOffset: number;
   readonly #context: ReplicaContext;
@@ -25,8 +31,8 @@ export class Leading {
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
   /**
-   * The slow followers that the in-sync set needs. Commits wait for them even before they are members. Otherwise the
-   * commit position would stay ahead of them, and they could never join.
+   * The slow followers that the in-sync set needs. Commits wait for them even before they are
+   * members. Otherwise the commit position would stay ahead of them, and they could never join.
    */
   #neededSlow: readonly Member[] = [];
 
@@ -39,12 +45,17 @@ export class Leading {
     this.confirms = new ConfirmRounds(context, () => this.#others());
   }
 
-  /** Whether clients may be answered: the first entry of this epoch is committed (docs/replication.md, rule 9). */
+  /**
+   * Whether clients may be answered: the first entry of this epoch is committed
+   * (docs/replication.md, rule 9).
+   */
   get isServing(): boolean {
     return this.#context.log.committed > this.startOffset;
   }
 
-  /** Whether this is the partition's only replica, with no follower and no reassignment in progress. */
+  /**
+   * Whether this is the partition's only replica, with no follower and no reassignment in progress.
+   */
   get isAlone(): boolean {
     const { record } = this.view;
     return (
@@ -55,7 +66,10 @@ export class Leading {
     );
   }
 
-  /** The lag of each follower in entries, by node name. Omits followers that have not acknowledged yet. */
+  /**
+   * The lag of each follower in entries, by node name. Omits followers that have not acknowledged
+   * yet.
+   */
   get behind(): Map<string, number> {
     const told = this.followers.all.filter(({ acked }) => acked !== undefined);
     return new Map(told.map(({ node, acked }) => [node, this.#context.log.writeEnd - acked!]));
@@ -67,24 +81,29 @@ export class Leading {
   }
 
   /**
-   * Whether another member should lead (docs/replication.md, rule 7). A stall during an outage of the coordinator does
-   * not count, because no leader can remove a failed member then.
+   * Whether another member should lead (docs/replication.md, rule 7). A stall during an outage of
+   * the coordinator does not count, because no leader can remove a failed member then.
    */
   get asksToBeReplaced(): boolean {
     const { now, settings } = this.#context;
-    return this.isStuck && this.#isCoordinatorReachable && now - this.#coordinatorBackAt > settings.stuckMs;
+    return (
+      this.isStuck &&
+      this.#isCoordinatorReachable &&
+      now - this.#coordinatorBackAt > settings.stuckMs
+    );
   }
 
   /**
-   * Whether commits are blocked by a failing in-sync replica that cannot be removed: the in-sync set is at its minimum,
-   * or the coordinator is unreachable.
+   * Whether commits are blocked by a failing in-sync replica that cannot be removed: the in-sync
+   * set is at its minimum, or the coordinator is unreachable.
    */
   get lacksReplicas(): boolean {
     const others = this.#others();
     const failing = others.filter((member) => this.followers.isFailing(member)).length;
     const coming = this.#neededSlow.filter((follower) => !this.view.holds(follower)).length;
     const canRemove =
-      this.#isCoordinatorReachable && others.length + 1 + coming - failing >= this.view.record.minInSync;
+      this.#isCoordinatorReachable &&
+      others.length + 1 + coming - failing >= this.view.record.minInSync;
     return failing > 0 && !canRemove;
   }
 
@@ -94,45 +113,71 @@ export class Leading {
 
   heard(from: string, message: Extract<PeerMessage, { type: 'acked' | 'confirmed' }>): void {
     const peer = this.followers.heard(from, message.storageId);
-    if (peer === undefined) return;
+    if (peer === undefined) {
+      return;
+    }
     if (message.type === 'acked') {
       this.followers.acked(peer, message);
       this.advance();
-    } else this.confirms.confirmed(message.round, peer);
+    } else {
+      this.confirms.confirmed(message.round, peer);
+    }
   }
 
   disconnected(node: string): void {
-    if (this.followers.disconnected(node)) this.#changeInSync();
+    if (this.followers.disconnected(node)) {
+      this.#changeInSync();
+    }
   }
 
-  /** Counts a slow transfer to or from a member as progress. Another leader would have to use the same link. */
+  /**
+   * Counts a slow transfer to or from a member as progress. Another leader would have to use the
+   * same link.
+   */
   busy(node: string): void {
-    if (this.#others().some((member) => member.node === node)) this.#progressAt = this.#context.now;
+    if (this.#others().some((member) => member.node === node)) {
+      this.#progressAt = this.#context.now;
+    }
   }
 
   versionChecked(check: number, isCurrent: boolean): void {
     this.confirms.versionChecked(check, isCurrent);
-    if (!isCurrent) this.#context.emit({ type: 'readRecord' });
+    if (!isCurrent) {
+      this.#context.emit({ type: 'readRecord' });
+    }
   }
 
-  /** Handles the partition's assignment, re-read in this leader epoch. Its in-sync set or replicas may have changed. */
+  /**
+   * Handles the partition's assignment, re-read in this leader epoch. Its in-sync set or replicas
+   * may have changed.
+   */
   record(versioned: VersionedRecord): void {
     const proposal = this.view.read(versioned);
-    if (proposal !== undefined) this.#context.emit({ type: 'propose', proposal });
+    if (proposal !== undefined) {
+      this.#context.emit({ type: 'propose', proposal });
+    }
     this.advance();
   }
 
   proposed(nonce: string, outcome: ProposalOutcome): void {
-    if (!this.view.answered(nonce, outcome)) return;
-    if (outcome === 'refused') this.#refusedAt = this.#context.now;
-    if (outcome !== 'done') this.#context.emit({ type: 'readRecord' });
+    if (!this.view.answered(nonce, outcome)) {
+      return;
+    }
+    if (outcome === 'refused') {
+      this.#refusedAt = this.#context.now;
+    }
+    if (outcome !== 'done') {
+      this.#context.emit({ type: 'readRecord' });
+    }
     this.advance();
   }
 
   coordinator(isReachable: boolean): void {
     const isBack = isReachable && !this.#isCoordinatorReachable;
     this.#isCoordinatorReachable = isReachable;
-    if (!isBack) return;
+    if (!isBack) {
+      return;
+    }
     this.#coordinatorBackAt = this.#context.now;
     this.#context.emit({ type: 'readRecord' });
   }
@@ -140,33 +185,51 @@ export class Leading {
   tick(): void {
     const { now, log } = this.#context;
     this.confirms.tick(this.view.version, this.#isCoordinatorReachable);
-    if (log.writeEnd === this.startOffset) this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
+    if (log.writeEnd === this.startOffset) {
+      this.#context.emit({ type: 'lead', leaderEpoch: log.leaderEpoch });
+    }
     this.#changeInSync();
-    if (log.writeEnd === log.committed) this.#progressAt = now;
+    if (log.writeEnd === log.committed) {
+      this.#progressAt = now;
+    }
     this.followers.heartbeat();
   }
 
   /**
-   * Commits the entries that every in-sync replica, pending ones included, has on disk (docs/replication.md, rules 14
-   * and 17).
+   * Commits the entries that every in-sync replica, pending ones included, has on disk
+   * (docs/replication.md, rules 14 and 17).
    */
   advance(): void {
     const { log } = this.#context;
     const { record, maximal } = this.view;
-    if (record.inSync.length < record.minInSync) return;
+    if (record.inSync.length < record.minInSync) {
+      return;
+    }
     let committed = log.writeEnd;
-    for (const member of maximal) committed = Math.min(committed, this.#durableEndOf(member));
-    for (const follower of this.#neededSlow) committed = Math.min(committed, this.#durableEndOf(follower));
+    for (const member of maximal) {
+      committed = Math.min(committed, this.#durableEndOf(member));
+    }
+    for (const follower of this.#neededSlow) {
+      committed = Math.min(committed, this.#durableEndOf(follower));
+    }
     const hasRisen = committed > log.committed;
-    if (hasRisen) this.#progressAt = this.#context.now;
-    // The first commit is always announced: the previous leader needs it to answer its undecided requests.
+    if (hasRisen) {
+      this.#progressAt = this.#context.now;
+    }
+    // The first commit is always announced: the previous leader needs it to answer its undecided
+    // requests.
     const mustAnnounce = this.#context.self.announcesCommits || !this.isServing;
     this.#context.commit(committed);
-    if (hasRisen && mustAnnounce) this.followers.announce();
+    if (hasRisen && mustAnnounce) {
+      this.followers.announce();
+    }
     this.confirms.committed();
   }
 
-  /** Reports that a failed write discarded the leader's newest log entries. The replica stays leader. */
+  /**
+   * Reports that a failed write discarded the leader's newest log entries. The replica stays
+   * leader.
+   */
   dropped(): void {
     const { log } = this.#context;
     // If the epoch's first entry was dropped, the next tick appends it again.
@@ -176,34 +239,51 @@ export class Leading {
 
   #durableEndOf(member: Member): number {
     const { self, log } = this.#context;
-    if (member.node !== self.node) return this.followers.ackedBy(member);
+    if (member.node !== self.node) {
+      return this.followers.ackedBy(member);
+    }
     const isActing = member.storageId === self.storageId && log.isEpochDurable;
     return isActing ? log.durableEnd : 0;
   }
 
   #others(): Member[] {
     const { self } = this.#context;
-    return this.view.maximal.filter(({ node, storageId }) => node !== self.node || storageId !== self.storageId);
+    return this.view.maximal.filter(
+      ({ node, storageId }) => node !== self.node || storageId !== self.storageId,
+    );
   }
 
   #changeInSync(): void {
     this.#findNeededSlow();
-    if (this.view.isProposing || !this.#isCoordinatorReachable) return;
+    if (this.view.isProposing || !this.#isCoordinatorReachable) {
+      return;
+    }
     const { self, now, settings, mayShrink, slowNodes } = this.#context;
-    // A refusal can mean that a node has a new incarnation. Until that is known here, a retry would fail again.
-    if (now - this.#refusedAt < settings.heartbeatMs) return;
+    // A refusal can mean that a node has a new incarnation. Until that is known here, a retry would
+    // fail again.
+    if (now - this.#refusedAt < settings.heartbeatMs) {
+      return;
+    }
     const { record } = this.view;
     const joining = this.followers.all.filter((peer) => this.#isInSync(peer));
     const inSync = nextInSync(record, {
       self,
       caughtUp: joining,
       isFailing: (member) => mayShrink && this.followers.isFailing(member),
-      isSpared: (member) => mayShrink && slowNodes.has(member.node) && !isMember(this.#neededSlow, member),
+      isSpared: (member) =>
+        mayShrink && slowNodes.has(member.node) && !isMember(this.#neededSlow, member),
     });
-    if (inSync === undefined) return;
-    const added = joining.filter((peer) => isMember(inSync, peer) && !isMember(record.inSync, peer));
+    if (inSync === undefined) {
+      return;
+    }
+    const added = joining.filter(
+      (peer) => isMember(inSync, peer) && !isMember(record.inSync, peer),
+    );
     const incarnation = record.leaderIncarnation!;
-    const alive = [{ node: self.node, incarnation }, ...added.map(({ node, incarnation }) => ({ node, incarnation }))];
+    const alive = [
+      { node: self.node, incarnation },
+      ...added.map(({ node, incarnation }) => ({ node, incarnation })),
+    ];
     this.#proposals += 1;
     const minInSync = Math.max(record.minInSync, Math.min(record.minInSyncWanted, inSync.length));
     const nonce = `${incarnation}:${this.#context.log.leaderEpoch}:${this.#proposals}`;
@@ -213,10 +293,14 @@ export class Leading {
 
   #findNeededSlow(): void {
     const { self, slowNodes } = this.#context;
-    if (slowNodes.size === 0 && this.#neededSlow.length === 0) return;
+    if (slowNodes.size === 0 && this.#neededSlow.length === 0) {
+      return;
+    }
     const { record } = this.view;
     const isSlow = ({ node }: Member) => node !== self.node && slowNodes.has(node);
-    const working = record.inSync.filter((member) => member.node === self.node || !this.followers.isFailing(member));
+    const working = record.inSync.filter(
+      (member) => member.node === self.node || !this.followers.isFailing(member),
+    );
     const following = this.followers.all.filter((peer) => this.#isFollowing(peer));
     const fast = working.filter((member) => !isSlow(member));
     const slow = unionOfMembers(working, following).filter(isSlow);
@@ -228,13 +312,18 @@ export class Leading {
   /** Whether a follower is one of the partition's replicas, and keeps up with the leader. */
   #isFollowing(peer: FollowerState): boolean {
     const { replicas, target } = this.view.record;
-    return (replicas.includes(peer.node) || target?.includes(peer.node) === true) && this.followers.keepsUp(peer);
+    return (
+      (replicas.includes(peer.node) || target?.includes(peer.node) === true) &&
+      this.followers.keepsUp(peer)
+    );
   }
 
   /** Whether a follower may join the in-sync set (docs/replication.md, rule 18). */
   #isInSync(peer: FollowerState): boolean {
     const { log } = this.#context;
-    if (peer.acked === undefined || peer.acked < Math.max(log.committed, this.startOffset)) return false;
+    if (peer.acked === undefined || peer.acked < Math.max(log.committed, this.startOffset)) {
+      return false;
+    }
     return this.#isFollowing(peer);
   }
 }

@@ -6,12 +6,15 @@ export interface Member {
 }
 
 /**
- * The coordinator's record of a partition: the only authority on its leader and in-sync set. It changes only by
- * compare-and-set (docs/replication.md, rule 1).
+ * The coordinator's record of a partition: the only authority on its leader and in-sync set. It
+ * changes only by compare-and-set (docs/replication.md, rule 1).
  */
 export interface PartitionRecord {
   readonly leader: string | undefined;
-  /** Identifies the run of the process that was elected leader. A restarted process never resumes its old epoch. */
+  /**
+   * Identifies the run of the process that was elected leader. A restarted process never resumes
+   * its old epoch.
+   */
   readonly leaderIncarnation: string | undefined;
   readonly leaderEpoch: number;
   /** The replicas that have every committed entry. The set never shrinks below `minInSync`. */
@@ -20,9 +23,15 @@ export interface PartitionRecord {
   /** While the partition is being reassigned: the nodes that will hold its replicas. */
   readonly target: readonly string[] | undefined;
   readonly minInSync: number;
-  /** The configured minimum of in-sync replicas. The enforced minimum rises to it as replicas catch up. */
+  /**
+   * The configured minimum of in-sync replicas. The enforced minimum rises to it as replicas catch
+   * up.
+   */
   readonly minInSyncWanted: number;
-  /** The unique id of the last change to a partition's assignment. It ties the coordinator's answer to the request. */
+  /**
+   * The unique id of the last change to a partition's assignment. It ties the coordinator's answer
+   * to the request.
+   */
   readonly nonce: string;
 }
 
@@ -32,7 +41,10 @@ export interface VersionedRecord {
   readonly record: PartitionRecord;
 }
 
-/** A node's process that must still be registered for the coordinator to accept a change of a partition. */
+/**
+ * A node's process that must still be registered for the coordinator to accept a change of a
+ * partition.
+ */
 export interface Liveness {
   readonly node: string;
   readonly incarnation: string;

@@ -4,8 +4,8 @@ import type { RowBatch } from '../log/row-batch.ts';
 /** The messages between the replicas of one partition (docs/replication.md, rules 10 to 13). */
 export type PeerMessage =
   /**
-   * A follower's handshake with the leader: its log's end offset and leader epochs. The answer repeats its unique id,
-   * so that a late answer is recognised.
+   * A follower's handshake with the leader: its log's end offset and leader epochs. The answer
+   * repeats its unique id, so that a late answer is recognised.
    */
   | {
       readonly type: 'hello';
@@ -16,20 +16,37 @@ export type PeerMessage =
       readonly end: number;
       readonly starts: readonly LeaderEpochStart[];
     }
-  /** The logs are equal up to `end`. The follower truncates there, and the leader sends from there. */
-  | { readonly type: 'matched'; readonly attempt: string; readonly leaderEpoch: number; readonly end: number }
+  /**
+   * The logs are equal up to `end`. The follower truncates there, and the leader sends from there.
+   */
+  | {
+      readonly type: 'matched';
+      readonly attempt: string;
+      readonly leaderEpoch: number;
+      readonly end: number;
+    }
   /** The leader has pruned entries that the follower lacks. The follower needs a snapshot. */
   | {
       readonly type: 'tooFarBehind';
       readonly attempt: string;
       readonly leaderEpoch: number;
-      /** The first offset at which the follower has another entry than the leader, plus one. 0 if there is none. */
+      /**
+       * The first offset at which the follower has another entry than the leader, plus one. 0 if
+       * there is none.
+       */
       readonly differsFrom: number;
     }
   /** The follower lacks entries that it once acknowledged. */
-  | { readonly type: 'lostData'; readonly attempt: string; readonly leaderEpoch: number; readonly storageId: string }
+  | {
+      readonly type: 'lostData';
+      readonly attempt: string;
+      readonly leaderEpoch: number;
+      readonly storageId: string;
+    }
   | { readonly type: 'append'; readonly append: Append }
-  /** The entries below `end` are on the follower's disk and match the log of this epoch's leader. */
+  /**
+   * The entries below `end` are on the follower's disk and match the log of this epoch's leader.
+   */
   | {
       readonly type: 'acked';
       readonly leaderEpoch: number;
@@ -39,7 +56,10 @@ export type PeerMessage =
     }
   /** Tells a deposed leader that a higher epoch exists. */
   | { readonly type: 'fenced'; readonly leaderEpoch: number }
-  /** Asks an in-sync follower to confirm that it knows no higher leader epoch, so that the sender still leads. */
+  /**
+   * Asks an in-sync follower to confirm that it knows no higher leader epoch, so that the sender
+   * still leads.
+   */
   | { readonly type: 'confirm'; readonly leaderEpoch: number; readonly round: number }
   | {
       readonly type: 'confirmed';
@@ -50,10 +70,14 @@ export type PeerMessage =
 
 export interface Append {
   readonly leaderEpoch: number;
-  /** The offset of the first log entry that the leader sends. In a heartbeat, the offset that it will send next. */
+  /**
+   * The offset of the first log entry that the leader sends. In a heartbeat, the offset that it
+   * will send next.
+   */
   readonly base: number;
   /**
-   * The leader epoch of the entry just before the replicated ones, or 0. The follower checks its own log against it.
+   * The leader epoch of the entry just before the replicated ones, or 0. The follower checks its
+   * own log against it.
    */
   readonly previousEpoch: number;
   /** The consecutive batches of log entries that the leader replicates. Empty in a heartbeat. */

@@ -4,23 +4,36 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaEffect } from './replica-input.ts';
 import type { ReplicaSettings } from './replica-settings.ts';
 
-/** This node's replica of a partition, with the replication options that only the catalog partition uses. */
+/**
+ * This node's replica of a partition, with the replication options that only the catalog partition
+ * uses.
+ */
 export interface LocalMember extends Member {
-  /** Whether this node copies the leader's log even if it is not an assigned replica of the partition. */
+  /**
+   * Whether this node copies the leader's log even if it is not an assigned replica of the
+   * partition.
+   */
   readonly isObserver?: boolean;
   /**
-   * Whether followers learn of each commit at once, instead of with the next entry or heartbeat. The catalog needs this,
-   * because a node that meets an unknown name waits for its own copy to catch up.
+   * Whether followers learn of each commit at once, instead of with the next entry or heartbeat.
+   * The catalog needs this, because a node that meets an unknown name waits for its own copy to
+   * catch up.
    */
   readonly announcesCommits?: boolean;
 }
 
-/** The state that a replica's leader and follower roles share. It also collects the I/O actions that they request. */
+/**
+ * The state that a replica's leader and follower roles share. It also collects the I/O actions that
+ * they request.
+ */
 export class ReplicaContext {
   readonly self: LocalMember;
   /** The name of this process in its current session with the coordinator. */
   incarnation: string;
-  /** Invariant: `log.committed` never falls, and no entry below it is truncated. Only a snapshot replaces the log. */
+  /**
+   * Invariant: `log.committed` never falls, and no entry below it is truncated. Only a snapshot
+   * replaces the log.
+   */
   log: PartitionLog;
   readonly settings: ReplicaSettings;
   now = 0;
@@ -30,7 +43,12 @@ export class ReplicaContext {
   slowNodes: ReadonlySet<string> = new Set();
   #effects: ReplicaEffect[] = [];
 
-  constructor(self: LocalMember, incarnation: string, log: PartitionLog, settings: ReplicaSettings) {
+  constructor(
+    self: LocalMember,
+    incarnation: string,
+    log: PartitionLog,
+    settings: ReplicaSettings,
+  ) {
     this.self = self;
     this.incarnation = incarnation;
     this.log = log;
@@ -46,7 +64,9 @@ export class ReplicaContext {
   }
 
   commit(highWatermark: number): void {
-    if (highWatermark <= this.log.committed) return;
+    if (highWatermark <= this.log.committed) {
+      return;
+    }
     this.log.committed = highWatermark;
     this.emit({ type: 'commit', highWatermark });
   }

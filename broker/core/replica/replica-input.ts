@@ -4,8 +4,8 @@ import type { Liveness, PartitionRecord, VersionedRecord } from './partition-rec
 import type { PeerMessage } from './peer-message.ts';
 
 /**
- * A compare-and-set of a partition's leader or replicas. It succeeds only if the coordinator still has `version` and
- * the `alive` processes live.
+ * A compare-and-set of a partition's leader or replicas. It succeeds only if the coordinator still
+ * has `version` and the `alive` processes live.
  */
 export interface Proposal {
   readonly version: number;
@@ -13,17 +13,29 @@ export interface Proposal {
   readonly alive: readonly Liveness[];
 }
 
-/** The result of a proposal. `unknown` means that no answer came: the change may have happened, or may still happen. */
+/**
+ * The result of a proposal. `unknown` means that no answer came: the change may have happened, or
+ * may still happen.
+ */
 export type ProposalOutcome = 'done' | 'refused' | 'unknown';
 
 export type ReplicaInput =
-  /** The partition's leader and replicas were read from the coordinator. Without `isCurrent` they may be stale. */
+  /**
+   * The partition's leader and replicas were read from the coordinator. Without `isCurrent` they
+   * may be stale.
+   */
   | { readonly type: 'record'; readonly versioned: VersionedRecord; readonly isCurrent: boolean }
   | { readonly type: 'proposed'; readonly nonce: string; readonly outcome: ProposalOutcome }
-  /** The coordinator's answer to whether the partition's assignment still has the version that the leader knows. */
+  /**
+   * The coordinator's answer to whether the partition's assignment still has the version that the
+   * leader knows.
+   */
   | { readonly type: 'versionChecked'; readonly check: number; readonly isCurrent: boolean }
   | { readonly type: 'coordinator'; readonly isReachable: boolean }
-  /** This process has a new coordinator session and identity. Its old leadership ends with the next election. */
+  /**
+   * This process has a new coordinator session and identity. Its old leadership ends with the next
+   * election.
+   */
   | { readonly type: 'registered'; readonly incarnation: string }
   /** This node has begun to shut down, and must not become the leader. */
   | { readonly type: 'stopping' }
@@ -31,9 +43,15 @@ export type ReplicaInput =
   | { readonly type: 'connected'; readonly node: string }
   /** The connection broke. Messages to and from this node may be lost. */
   | { readonly type: 'disconnected'; readonly node: string }
-  /** A long message is slowly passing over the connection to this node. Other messages wait behind it. */
+  /**
+   * A long message is slowly passing over the connection to this node. Other messages wait behind
+   * it.
+   */
   | { readonly type: 'busy'; readonly node: string }
-  /** Whether a leader may remove failed replicas from the in-sync set (docs/replication.md, rule 42). */
+  /**
+   * Whether a leader may remove failed replicas from the in-sync set (docs/replication.md, rule
+   * 42).
+   */
   | { readonly type: 'mayShrink'; readonly mayShrink: boolean }
   /** The nodes whose stores are slow (docs/replication.md, rule 48). */
   | { readonly type: 'slowNodes'; readonly nodes: ReadonlySet<string> }
@@ -43,19 +61,28 @@ export type ReplicaInput =
   | { readonly type: 'written' }
   /** All pending writes failed, and are known to be rolled back. */
   | { readonly type: 'notWritten' }
-  | { readonly type: 'rowsRead'; readonly to: string; readonly from: number; readonly batches: readonly RowBatch[] }
+  | {
+      readonly type: 'rowsRead';
+      readonly to: string;
+      readonly from: number;
+      readonly batches: readonly RowBatch[];
+    }
   /**
-   * The result of installing a snapshot: the log that replaces the old one, or undefined if the old one is untouched.
+   * The result of installing a snapshot: the log that replaces the old one, or undefined if the old
+   * one is untouched.
    */
   | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
   /**
-   * Asks whether this replica still leads and may deliver messages. Answered with `confirmed`. `logEnd` is the log's end
-   * when a waiting request arrived, in this leader's term.
+   * Asks whether this replica still leads and may deliver messages. Answered with `confirmed`.
+   * `logEnd` is the log's end when a waiting request arrived, in this leader's term.
    */
   | { readonly type: 'confirm'; readonly id: number; readonly logEnd?: number | undefined }
   | { readonly type: 'tick' };
 
-/** The actions that the runtime must perform, in order. Each write is answered with `written` or `notWritten`. */
+/**
+ * The actions that the runtime must perform, in order. Each write is answered with `written` or
+ * `notWritten`.
+ */
 export type ReplicaEffect =
   | { readonly type: 'write'; readonly write: Write }
   | { readonly type: 'send'; readonly to: string; readonly message: PeerMessage }
@@ -66,15 +93,24 @@ export type ReplicaEffect =
   | { readonly type: 'checkVersion'; readonly check: number; readonly version: number }
   /** Fetch and install a snapshot. Answered with `installed`. */
   | { readonly type: 'install'; readonly from: string }
-  /** Start leading: append the first log entry of this leader epoch. Repeated if that entry could not be written. */
+  /**
+   * Start leading: append the first log entry of this leader epoch. Repeated if that entry could
+   * not be written.
+   */
   | { readonly type: 'lead'; readonly leaderEpoch: number }
   | { readonly type: 'stepDown' }
-  /** The entries from this offset on were not written. If the replica still leads, no follower has them either. */
+  /**
+   * The entries from this offset on were not written. If the replica still leads, no follower has
+   * them either.
+   */
   | { readonly type: 'dropped'; readonly from: number }
   /** Apply the log entries below this offset to the partition's state: they are committed. */
   | { readonly type: 'commit'; readonly highWatermark: number }
   | { readonly type: 'confirmed'; readonly id: number; readonly isLeader: boolean }
-  /** Give this node's store a new identity, because it lost acknowledged entries (docs/replication.md, rule 23). */
+  /**
+   * Give this node's store a new identity, because it lost acknowledged entries
+   * (docs/replication.md, rule 23).
+   */
   | { readonly type: 'rotateStorage'; readonly reason: string }
   /** Stop this replica and keep its log for the operator (docs/replication.md, rules 4 and 12). */
   | { readonly type: 'quarantine'; readonly reason: string };

@@ -39,14 +39,22 @@ test('an entry is committed when it is on the disk of every member, the leader a
   assert.equal(of(rig.disk(), 'commit'), [{ type: 'commit', highWatermark: 2 }]);
   rig.tell({ type: 'append', batch: batch(2) });
   assert.equal(of(rig.disk(), 'commit'), []);
-  assert.equal(of(rig.hear('b', ackFrom('b', 3)), 'commit'), [{ type: 'commit', highWatermark: 3 }]);
+  assert.equal(of(rig.hear('b', ackFrom('b', 3)), 'commit'), [
+    { type: 'commit', highWatermark: 3 },
+  ]);
 });
 
 test('a leader of an older epoch is fenced, and its entries are refused', () => {
   const rig = followingRig(2);
   rig.read({ leader: 'c', leaderIncarnation: 'c-1', leaderEpoch: 2 });
   rig.disk();
-  const append = { leaderEpoch: 1, base: 2, previousEpoch: 1, batches: [batch(2)], highWatermark: 2 };
+  const append = {
+    leaderEpoch: 1,
+    base: 2,
+    previousEpoch: 1,
+    batches: [batch(2)],
+    highWatermark: 2,
+  };
   const effects = rig.hear('a', { type: 'append', append });
   assert.equal(of(effects, 'write'), []);
   assert.equal(of(effects, 'send')[0]!.message, { type: 'fenced', leaderEpoch: 2 });
@@ -57,14 +65,30 @@ test('an acknowledgement from another leader epoch does not count', () => {
   rig.read({ leaderEpoch: 2 });
   rig.tell({ type: 'append', batch: batch(1, 2) });
   rig.disk();
-  rig.hear('b', helloFrom('b', { leaderEpoch: 2, end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] }));
+  rig.hear(
+    'b',
+    helloFrom('b', { leaderEpoch: 2, end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] }),
+  );
   assert.equal(of(rig.hear('b', ackFrom('b', 2, 1)), 'commit'), []);
-  assert.equal(of(rig.hear('b', ackFrom('b', 2, 2)), 'commit'), [{ type: 'commit', highWatermark: 2 }]);
+  assert.equal(of(rig.hear('b', ackFrom('b', 2, 2)), 'commit'), [
+    { type: 'commit', highWatermark: 2 },
+  ]);
 });
 
 test('a restarted replica remembers a leader epoch of which it has no entry', () => {
-  const stored = { ...emptyLog, end: 1, leaderEpoch: 5, starts: [{ leaderEpoch: 1, startOffset: 0 }] };
-  const append = { leaderEpoch: 3, base: 1, previousEpoch: 1, batches: [batch(1, 3)], highWatermark: 0 };
+  const stored = {
+    ...emptyLog,
+    end: 1,
+    leaderEpoch: 5,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  };
+  const append = {
+    leaderEpoch: 3,
+    base: 1,
+    previousEpoch: 1,
+    batches: [batch(1, 3)],
+    highWatermark: 0,
+  };
   const effects = new ReplicaRig('b', stored).hear('a', { type: 'append', append });
   assert.equal(of(effects, 'send')[0]!.message, { type: 'fenced', leaderEpoch: 5 });
 });
@@ -83,17 +107,29 @@ test('a leader verifies a newer epoch in the record, then steps down and refuses
 test('no node can take a follower to a leader epoch that is not in the record, however often it tries', () => {
   const rig = followingRig(1);
   const far = Number.MAX_SAFE_INTEGER;
-  const append = { leaderEpoch: far, base: 1, previousEpoch: 1, batches: [batch(1, far)], highWatermark: 2 };
+  const append = {
+    leaderEpoch: far,
+    base: 1,
+    previousEpoch: 1,
+    batches: [batch(1, far)],
+    highWatermark: 2,
+  };
   const lies: PeerMessage[] = [
     { type: 'append', append },
     { type: 'matched', attempt: 'b-1:1', leaderEpoch: far, end: 0 },
     { type: 'fenced', leaderEpoch: far },
     { type: 'confirm', leaderEpoch: far, round: 1 },
   ];
-  const effects = ['a', 'c', 'stranger'].flatMap((from) => lies.flatMap((lie) => rig.hear(from, lie)));
+  const effects = ['a', 'c', 'stranger'].flatMap((from) =>
+    lies.flatMap((lie) => rig.hear(from, lie)),
+  );
   assert.equal(effects, [{ type: 'readRecord' }], 'nor is the coordinator asked for each of them');
   const next = { leaderEpoch: 1, base: 1, previousEpoch: 1, batches: [batch(1)], highWatermark: 1 };
-  assert.is(of(rig.hear('a', { type: 'append', append: next }), 'write').length, 1, 'it follows as before');
+  assert.is(
+    of(rig.hear('a', { type: 'append', append: next }), 'write').length,
+    1,
+    'it follows as before',
+  );
 });
 
 test('while the coordinator is unreachable, only replicas are believed about a newer epoch', () => {
@@ -132,7 +168,9 @@ test('a leader that cannot write steps down if the entries are being read for a 
   const rig = new ReplicaRig('a');
   rig.read({ inSync: [member('a')], minInSync: 1, minInSyncWanted: 1 });
   rig.tell({ type: 'append', batch: batch(0) });
-  assert.equal(of(rig.hear('b', helloFrom('b')), 'read'), [{ type: 'read', to: 'b', from: 0, until: 1 }]);
+  assert.equal(of(rig.hear('b', helloFrom('b')), 'read'), [
+    { type: 'read', to: 'b', from: 0, until: 1 },
+  ]);
   assert.is(of(rig.tell({ type: 'notWritten' }), 'stepDown').length, 1);
 });
 
@@ -146,7 +184,10 @@ test('a leader steps down when a truncation from its time as follower fails', ()
   const { attempt } = helloIn(rig.read({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 }));
   rig.hear('b', { type: 'matched', attempt, leaderEpoch: 2, end: 1 });
   assert.is(of(rig.read({ leaderEpoch: 3 }), 'lead').length, 1);
-  rig.hear('b', helloFrom('b', { leaderEpoch: 3, end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] }));
+  rig.hear(
+    'b',
+    helloFrom('b', { leaderEpoch: 3, end: 1, starts: [{ leaderEpoch: 1, startOffset: 0 }] }),
+  );
   assert.is(of(rig.tell({ type: 'notWritten' }), 'stepDown').length, 1);
   assert.is(rig.machine.log.writeEnd, 3);
 });
@@ -155,7 +196,9 @@ test('a leader epoch that could not be stored is stored later, and nothing is ac
   const rig = followingRig(1);
   rig.read({ leaderEpoch: 2, leader: 'c' });
   rig.tell({ type: 'notWritten' });
-  assert.equal(of(rig.pass(50), 'write'), [{ type: 'write', write: { type: 'raise', leaderEpoch: 2 } }]);
+  assert.equal(of(rig.pass(50), 'write'), [
+    { type: 'write', write: { type: 'raise', leaderEpoch: 2 } },
+  ]);
   assert.equal(of(rig.pass(50), 'write'), [], 'one at a time');
 });
 

@@ -13,8 +13,8 @@ export interface ReplicaIdentity extends LocalMember {
 }
 
 /**
- * One replica of one partition: the protocol of docs/replication.md as a pure state machine. It leads or follows as the
- * coordinator says, and treats log entries as opaque bytes.
+ * One replica of one partition: the protocol of docs/replication.md as a pure state machine. It
+ * leads or follows as the coordinator says, and treats log entries as opaque bytes.
  */
 export class ReplicaMachine {
   readonly #context: ReplicaContext;
@@ -23,9 +23,15 @@ export class ReplicaMachine {
   leading: Leading | undefined;
   #seen: VersionedRecord | undefined;
   #isQuarantined = false;
-  /** A stopping node declines elections: it would take over the consumers' leases without passing them on. */
+  /**
+   * A stopping node declines elections: it would take over the consumers' leases without passing
+   * them on.
+   */
   #isStopping = false;
-  /** The newest handshake of each follower that learned of this replica's election before the replica did. */
+  /**
+   * The newest handshake of each follower that learned of this replica's election before the
+   * replica did.
+   */
   readonly #earlyHellos = new Map<string, Extract<PeerMessage, { type: 'hello' }>>();
   #isCoordinatorReachable = true;
   /** When the coordinator was last asked to verify a peer's claim of a higher leader epoch. */
@@ -46,16 +52,23 @@ export class ReplicaMachine {
   }
 
   get role(): 'leader' | 'follower' | 'quarantined' {
-    if (this.#isQuarantined) return 'quarantined';
+    if (this.#isQuarantined) {
+      return 'quarantined';
+    }
     return this.leading === undefined ? 'follower' : 'leader';
   }
 
   step(input: ReplicaInput, now: number): ReplicaEffect[] {
     this.#context.now = Math.max(this.#context.now, now);
-    if (!this.#isQuarantined) this.#handle(input);
-    else if (input.type === 'confirm') this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
+    if (!this.#isQuarantined) {
+      this.#handle(input);
+    } else if (input.type === 'confirm') {
+      this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
+    }
     const effects = this.#context.takeEffects();
-    if (effects.some(({ type }) => type === 'quarantine' || type === 'rotateStorage')) this.#isQuarantined = true;
+    if (effects.some(({ type }) => type === 'quarantine' || type === 'rotateStorage')) {
+      this.#isQuarantined = true;
+    }
     return effects;
   }
 
@@ -84,7 +97,9 @@ export class ReplicaMachine {
         this.#peer(input.from, input.message);
         return;
       case 'connected':
-        if (this.leading === undefined) this.#following.connected(input.node);
+        if (this.leading === undefined) {
+          this.#following.connected(input.node);
+        }
         return;
       case 'disconnected':
         this.leading?.disconnected(input.node);
@@ -101,14 +116,22 @@ export class ReplicaMachine {
         this.#context.slowNodes = input.nodes;
         return;
       case 'append':
-        if (this.leading === undefined || input.batch.leaderEpoch !== this.#context.log.leaderEpoch) return;
+        if (
+          this.leading === undefined ||
+          input.batch.leaderEpoch !== this.#context.log.leaderEpoch
+        ) {
+          return;
+        }
         this.#context.emit({ type: 'write', write: this.#context.log.write([input.batch]) });
         this.leading.followers.appended(input.batch);
         return;
       case 'written':
         this.#context.log.written();
-        if (this.leading === undefined) this.#following.acknowledge();
-        else this.leading.advance();
+        if (this.leading === undefined) {
+          this.#following.acknowledge();
+        } else {
+          this.leading.advance();
+        }
         return;
       case 'notWritten':
         this.#notWritten();
@@ -120,8 +143,11 @@ export class ReplicaMachine {
         this.#following.installed(input.log);
         return;
       case 'confirm':
-        if (this.leading?.isServing) this.leading.confirms.request(input.id, input.logEnd);
-        else this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
+        if (this.leading?.isServing) {
+          this.leading.confirms.request(input.id, input.logEnd);
+        } else {
+          this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
+        }
         return;
       case 'tick':
         this.#tick();
@@ -142,9 +168,12 @@ export class ReplicaMachine {
   #record(versioned: VersionedRecord, isCurrent: boolean): void {
     const { version, record } = versioned;
     const seen = this.#seen;
-    if (seen !== undefined && (version < seen.version || record.leaderEpoch < seen.record.leaderEpoch)) {
-      // An older record may come from a stale read. If a current read is still older, the replica stops
-      // (docs/replication.md, rule 4).
+    if (
+      seen !== undefined &&
+      (version < seen.version || record.leaderEpoch < seen.record.leaderEpoch)
+    ) {
+      // An older record may come from a stale read. If a current read is still older, the replica
+      // stops (docs/replication.md, rule 4).
       const reason = `the coordinator went back from version ${seen.version} to ${version}`;
       this.#context.emit(isCurrent ? { type: 'quarantine', reason } : { type: 'readRecord' });
       return;
@@ -153,13 +182,22 @@ export class ReplicaMachine {
     const { self, incarnation, log } = this.#context;
     if (this.leading !== undefined) {
       const isMine = record.leader === self.node && record.leaderEpoch === log.leaderEpoch;
-      if (isMine) this.leading.record(versioned);
-      else this.#stepDown();
+      if (isMine) {
+        this.leading.record(versioned);
+      } else {
+        this.#stepDown();
+      }
     }
-    if (this.leading !== undefined) return;
-    const isElected = record.leader === self.node && record.leaderIncarnation === incarnation && !this.#isStopping;
-    if (isElected && isMember(record.inSync, self) && record.leaderEpoch > log.leaderEpoch) this.#lead(versioned);
-    else this.#following.follow(record);
+    if (this.leading !== undefined) {
+      return;
+    }
+    const isElected =
+      record.leader === self.node && record.leaderIncarnation === incarnation && !this.#isStopping;
+    if (isElected && isMember(record.inSync, self) && record.leaderEpoch > log.leaderEpoch) {
+      this.#lead(versioned);
+    } else {
+      this.#following.follow(record);
+    }
   }
 
   #lead(versioned: VersionedRecord): void {
@@ -168,25 +206,37 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'write', write: this.#context.log.raiseEpoch(leaderEpoch) });
     this.leading = new Leading(this.#context, versioned);
     this.#context.emit({ type: 'lead', leaderEpoch });
-    for (const [from, hello] of this.#earlyHellos)
-      if (hello.leaderEpoch === leaderEpoch) this.leading.hello(from, hello);
+    for (const [from, hello] of this.#earlyHellos) {
+      if (hello.leaderEpoch === leaderEpoch) {
+        this.leading.hello(from, hello);
+      }
+    }
     this.#earlyHellos.clear();
   }
 
   #stepDown(): void {
-    if (this.leading === undefined) return;
+    if (this.leading === undefined) {
+      return;
+    }
     this.leading.confirms.refuseAll();
     this.leading = undefined;
     this.#context.emit({ type: 'stepDown' });
   }
 
-  /** Asks for an election if the coordinator still lists this process as leader of an epoch that it has given up. */
+  /**
+   * Asks for an election if the coordinator still lists this process as leader of an epoch that it
+   * has given up.
+   */
   #resign(): void {
     const { self, incarnation, log, now, settings } = this.#context;
-    if (this.#seen === undefined || now - this.#resignedAt < settings.helloMs) return;
+    if (this.#seen === undefined || now - this.#resignedAt < settings.helloMs) {
+      return;
+    }
     const { version, record } = this.#seen;
     const isNamed = record.leader === self.node && record.leaderIncarnation === incarnation;
-    if (!isNamed || record.leaderEpoch > log.leaderEpoch) return;
+    if (!isNamed || record.leaderEpoch > log.leaderEpoch) {
+      return;
+    }
     this.#resignedAt = now;
     const nonce = `${incarnation}:${record.leaderEpoch}:resigns`;
     const resigned = { ...record, leader: undefined, leaderIncarnation: undefined, nonce };
@@ -196,17 +246,23 @@ export class ReplicaMachine {
 
   #peer(from: string, message: PeerMessage): void {
     if (leaderEpochOf(message) > this.#context.log.leaderEpoch && !this.#trustsEpochFrom(from)) {
-      if (message.type === 'hello' && this.#seen?.record.replicas.includes(from)) this.#earlyHellos.set(from, message);
+      if (message.type === 'hello' && this.#seen?.record.replicas.includes(from)) {
+        this.#earlyHellos.set(from, message);
+      }
       this.#verifyEpoch();
       return;
     }
     switch (message.type) {
       case 'hello':
-        if (message.leaderEpoch <= this.#context.log.leaderEpoch) this.leading?.hello(from, message);
+        if (message.leaderEpoch <= this.#context.log.leaderEpoch) {
+          this.leading?.hello(from, message);
+        }
         return;
       case 'acked':
       case 'confirmed':
-        if (message.leaderEpoch === this.#context.log.leaderEpoch) this.leading?.heard(from, message);
+        if (message.leaderEpoch === this.#context.log.leaderEpoch) {
+          this.leading?.heard(from, message);
+        }
         return;
       case 'append':
         this.#append(from, message.append);
@@ -218,22 +274,29 @@ export class ReplicaMachine {
         this.#fenced(message.leaderEpoch);
         return;
       default:
-        if (this.leading === undefined) this.#following.answered(from, message);
+        if (this.leading === undefined) {
+          this.#following.answered(from, message);
+        }
         return;
     }
   }
 
   #append(from: string, append: Append): void {
     const { leaderEpoch } = this.#context.log;
-    if (append.leaderEpoch > leaderEpoch) this.#stepDown();
-    if (append.leaderEpoch < leaderEpoch) this.#context.send(from, { type: 'fenced', leaderEpoch });
-    else if (this.leading === undefined) this.#following.append(from, append);
+    if (append.leaderEpoch > leaderEpoch) {
+      this.#stepDown();
+    }
+    if (append.leaderEpoch < leaderEpoch) {
+      this.#context.send(from, { type: 'fenced', leaderEpoch });
+    } else if (this.leading === undefined) {
+      this.#following.append(from, append);
+    }
   }
 
   /**
-   * Whether to accept a higher epoch from this node without the coordinator's confirmation. Only replicas are believed,
-   * and only while the coordinator is unreachable. A faulty node could otherwise move this replica to an epoch without
-   * a leader (docs/replication.md, rule 10).
+   * Whether to accept a higher epoch from this node without the coordinator's confirmation. Only
+   * replicas are believed, and only while the coordinator is unreachable. A faulty node could
+   * otherwise move this replica to an epoch without a leader (docs/replication.md, rule 10).
    */
   #trustsEpochFrom(from: string): boolean {
     return !this.#isCoordinatorReachable && this.#seen?.record.replicas.includes(from) === true;
@@ -241,26 +304,34 @@ export class ReplicaMachine {
 
   #verifyEpoch(): void {
     const { now, settings } = this.#context;
-    if (now - this.#verifiedAt < settings.heartbeatMs) return;
+    if (now - this.#verifiedAt < settings.heartbeatMs) {
+      return;
+    }
     this.#verifiedAt = now;
     this.#context.emit({ type: 'readRecord' });
   }
 
   #fenced(leaderEpoch: number): void {
-    if (leaderEpoch <= this.#context.log.leaderEpoch) return;
+    if (leaderEpoch <= this.#context.log.leaderEpoch) {
+      return;
+    }
     this.#stepDown();
     this.#context.emit({ type: 'readRecord' });
   }
 
   /**
-   * Handles failed log writes. A leader steps down if a follower may have the lost entries (docs/replication.md, rule
-   * 25), or if a failed truncation left diverging entries on its disk.
+   * Handles failed log writes. A leader steps down if a follower may have the lost entries
+   * (docs/replication.md, rule 25), or if a failed truncation left diverging entries on its disk.
    */
   #notWritten(): void {
     const { log } = this.#context;
     const wasTruncating = log.isTruncating;
     log.notWritten();
-    if (this.leading !== undefined && !wasTruncating && this.leading.followers.sentEnd <= log.writeEnd) {
+    if (
+      this.leading !== undefined &&
+      !wasTruncating &&
+      this.leading.followers.sentEnd <= log.writeEnd
+    ) {
       this.leading.dropped();
       return;
     }
@@ -270,10 +341,15 @@ export class ReplicaMachine {
     this.#context.emit({ type: 'readRecord' });
   }
 
-  /** Retries a failed write of the leader epoch. Runs on a timer, because a full disk stays full for a while. */
+  /**
+   * Retries a failed write of the leader epoch. Runs on a timer, because a full disk stays full for
+   * a while.
+   */
   #retryEpoch(): void {
     const write = this.#context.log.retryEpoch();
-    if (write !== undefined) this.#context.emit({ type: 'write', write });
+    if (write !== undefined) {
+      this.#context.emit({ type: 'write', write });
+    }
   }
 }
 

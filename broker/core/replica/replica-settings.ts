@@ -3,13 +3,22 @@ export type ReplicaSettings = Readonly<typeof replicaSettings>;
 export const replicaSettings = {
   /** The time between a leader's heartbeats. */
   heartbeatMs: 300,
-  /** The time between heartbeats of an idle partition. Long, to save CPU: the nodes watch each other anyway. */
+  /**
+   * The time between heartbeats of an idle partition. Long, to save CPU: the nodes watch each other
+   * anyway.
+   */
   restingMs: 5_000,
   /** How long a follower may leave a message unanswered before it counts as failing. */
   suspectMs: 1_500,
-  /** How long a responsive follower may lag and stay in sync. This bounds how long a slow one can stall commits. */
+  /**
+   * How long a responsive follower may lag and stay in sync. This bounds how long a slow one can
+   * stall commits.
+   */
   lagMaxMs: 4_000,
-  /** How long a leader waits for followers to confirm that it still leads, before it asks the coordinator. */
+  /**
+   * How long a leader waits for followers to confirm that it still leads, before it asks the
+   * coordinator.
+   */
   confirmMs: 400,
   /** How long commits may stall before the leader asks to be replaced. */
   stuckMs: 6_000,
@@ -17,6 +26,9 @@ export const replicaSettings = {
   helloMs: 500,
   /** The most unacknowledged bytes in flight to one follower. */
   windowBytes: 8 * 1024 * 1024,
-  /** The initial limit of unacknowledged bytes to a follower. It grows while acknowledgements come quickly. */
+  /**
+   * The initial limit of unacknowledged bytes to a follower. It grows while acknowledgements come
+   * quickly.
+   */
   firstWindowBytes: 256 * 1024,
 };

@@ -1,8 +1,10 @@
 /**
- * The free disk space of a partition, in bytes. A commit needs `minInSync` copies: the leader's, and `minInSync - 1` on
- * in-sync followers. The followers with the most space can supply these. With their free space sorted f1 ≥ f2 ≥ …:
+ * The free disk space of a partition, in bytes. A commit needs `minInSync` copies: the leader's,
+ * and `minInSync - 1` on in-sync followers. The followers with the most space can supply these.
+ * With their free space sorted f1 ≥ f2 ≥ …:
  *   room = min(own, f(minInSync - 1))
- * Example: the leader has 9 GB and its followers 5 GB and 1 GB. The room is 5 GB with `minInSync` 2, and 1 GB with 3.
+ * Example: the leader has 9 GB and its followers 5 GB and 1 GB. The room is 5 GB with `minInSync`
+ * 2, and 1 GB with 3.
  */
 export function roomForEntries(
   own: number,
@@ -10,8 +12,9 @@ export function roomForEntries(
   { inSync, minInSync }: { readonly inSync: readonly string[]; readonly minInSync: number },
   freeOf: (node: string) => number,
 ): number {
-  // A spare follower may fill up and leave the in-sync set. A needed one cannot leave, and its full disk would block
-  // the acks that free space (docs/replication.md, rule 26). `freeOf` returns infinity if a node's space is unknown.
+  // A spare follower may fill up and leave the in-sync set. A needed one cannot leave, and its full
+  // disk would block the acks that free space (docs/replication.md, rule 26). `freeOf` returns
+  // infinity if a node's space is unknown.
   const others = inSync.filter((node) => node !== leader).map(freeOf);
   return Math.min(own, others.sort((a, b) => b - a)[minInSync - 2] ?? Number.POSITIVE_INFINITY);
 }

@@ -35,14 +35,19 @@ test('a store that is registered under another name belongs to that node, whethe
     ['b', registered({ storageId: 's2' })],
     ['c', undefined],
   ]);
-  for (const node of ['b', 'c', 'd']) assert.is(ownerOfForeignStore(store(), node, stores), 'a');
+  for (const node of ['b', 'c', 'd']) {
+    assert.is(ownerOfForeignStore(store(), node, stores), 'a');
+  }
   assert.is(ownerOfForeignStore(store(), 'a', stores), undefined);
   assert.is(ownerOfForeignStore(store({ storageId: 's3' }), 'b', stores), undefined);
   assert.is(ownerOfForeignStore(store({ isNew: true }), 'b', stores), undefined);
 });
 
 test('another store under the same name needs a new storage id, also when it was opened more often', () => {
-  assert.match(reasonForNewStorageId(store({ storageId: 's2', bootSequence: 90 }), registered())!, /s1.*s2/);
+  assert.match(
+    reasonForNewStorageId(store({ storageId: 's2', bootSequence: 90 }), registered())!,
+    /s1.*s2/,
+  );
 });
 
 test('a store that was not opened more often than the registered one is an older copy of it', () => {
@@ -63,7 +68,10 @@ test('a store whose process ended before it heard that it had registered keeps i
 test('a store that registered without process names is judged by its boot sequence', () => {
   const begun = store({ bootSequence: 5, boots: ['this'] });
   assert.is(reasonForNewStorageId(begun, registered({ boot: undefined })), undefined);
-  assert.match(reasonForNewStorageId(begun, registered({ boot: undefined, bootSequence: 5 }))!, /older copy/);
+  assert.match(
+    reasonForNewStorageId(begun, registered({ boot: undefined, bootSequence: 5 }))!,
+    /older copy/,
+  );
 });
 
 test('a copy from before process names counts as older than a store that registered with one', () => {

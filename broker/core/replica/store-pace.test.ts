@@ -2,7 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { needsFreshTimes, SlowStoreWatch, type Sync } from './store-pace.ts';
 
-const syncOf = (ms: number, changes: Partial<Sync> = {}): Sync => ({ ms, idleMs: ms, bytes: 100, ...changes });
+const syncOf = (ms: number, changes: Partial<Sync> = {}): Sync => ({
+  ms,
+  idleMs: ms,
+  bytes: 100,
+  ...changes,
+});
 const fast = syncOf(3);
 const slow = syncOf(250);
 
@@ -11,13 +16,18 @@ class WatchedStore {
   readonly watch = new SlowStoreWatch();
   now = 0;
 
-  /** Lets up to `seconds` pass. Returns the seconds after which the verdict changed, or undefined if it did not. */
+  /**
+   * Lets up to `seconds` pass. Returns the seconds after which the verdict changed, or undefined if
+   * it did not.
+   */
   changesAfter(seconds: number, own: Sync, peersMs = [3, 4]): number | undefined {
     const { isSlow } = this.watch;
     for (let look = 1; look <= seconds * 10; look++) {
       this.now += 100;
       this.watch.look(own, peersMs, this.now);
-      if (this.watch.isSlow !== isSlow) return Math.round(look / 10);
+      if (this.watch.isSlow !== isSlow) {
+        return Math.round(look / 10);
+      }
     }
     return undefined;
   }
@@ -27,9 +37,19 @@ test('a store that is much slower than the others is found after three seconds',
   const store = new WatchedStore();
   assert.is(store.changesAfter(60, slow), 3);
   store.changesAfter(2, slow);
-  assert.equal(store.watch.slowStore, { syncMs: 250, othersMs: 4, forMs: 2_000, returnsInMs: undefined });
+  assert.equal(store.watch.slowStore, {
+    syncMs: 250,
+    othersMs: 4,
+    forMs: 2_000,
+    returnsInMs: undefined,
+  });
   store.changesAfter(5, fast);
-  assert.equal(store.watch.slowStore, { syncMs: 3, othersMs: 4, forMs: 7_000, returnsInMs: 15_000 });
+  assert.equal(store.watch.slowStore, {
+    syncMs: 3,
+    othersMs: 4,
+    forMs: 7_000,
+    returnsInMs: 15_000,
+  });
 });
 
 for (const [reason, own, peersMs] of [

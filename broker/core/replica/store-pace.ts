@@ -4,7 +4,10 @@ import { backoffMs } from '../backoff.ts';
 export interface StorePace {
   /** The time that a synced write takes now. It grows without end while the store hangs. */
   readonly syncMs: number;
-  /** Whether the cluster should not wait for this node. It stays true until the store has been fast for a while. */
+  /**
+   * Whether the cluster should not wait for this node. It stays true until the store has been fast
+   * for a while.
+   */
   readonly isSlow: boolean;
 }
 
@@ -32,7 +35,10 @@ export const paceSettings = {
   slowFactor: 4,
   /** A sync that takes less is never slow. */
   slowMsMin: 50,
-  /** The throughput that any healthy store has. The time for a write's bytes is not held against the store. */
+  /**
+   * The throughput that any healthy store has. The time for a write's bytes is not held against the
+   * store.
+   */
   bytesPerMs: 5_000,
   /** The debt at which a store counts as slow. */
   debtMsMax: 3_000,
@@ -40,7 +46,10 @@ export const paceSettings = {
   relapseDebtMs: 1_000,
   /** The share of fast time that pays off debt. */
   payOffShare: 1 / 4,
-  /** A longer time between two looks means that the process stood still, which says nothing about its store. */
+  /**
+   * A longer time between two looks means that the process stood still, which says nothing about
+   * its store.
+   */
   lookMsMax: 500,
   /** How long a slow store must be fast before its node returns. Each relapse doubles the time. */
   returnAfterMs: 20_000,
@@ -52,22 +61,25 @@ export const paceSettings = {
 /**
  * Decides whether this node's store is slow (docs/replication.md, rules 48 and 51).
  *
- * A commit waits for every member of the in-sync set, so one slow disk sets the speed of the whole cluster. A leader
- * cannot find that disk by lag: the clients wait for each commit, so the slow follower is never more than one write
- * behind. Instead, each node times its own syncs, and compares them with the times in its peers' heartbeats. That gives
- * one verdict for the node, on which all leaders and the controller act together.
+ * A commit waits for every member of the in-sync set, so one slow disk sets the speed of the whole
+ * cluster. A leader cannot find that disk by lag: the clients wait for each commit, so the slow
+ * follower is never more than one write behind. Instead, each node times its own syncs, and
+ * compares them with the times in its peers' heartbeats. That gives one verdict for the node, on
+ * which all leaders and the controller act together.
  *
- * A wrong verdict costs a copy, so three things must not look like a slow disk. Load on the whole cluster does not,
- * because only the ratio to the other nodes counts. A node that is short of CPU, or that catches up with large writes,
- * does not either. A write counts against the store only for the time in which the node was idle, less the time that
- * its bytes may take. And a single stall does not, because slow time first adds up as a *debt*. Fast time pays the debt
- * off at a quarter of that rate. So a disk that is always slow is found in three seconds, and one that is slow in
+ * A wrong verdict costs a copy, so three things must not look like a slow disk. Load on the whole
+ * cluster does not, because only the ratio to the other nodes counts. A node that is short of CPU,
+ * or that catches up with large writes, does not either. A write counts against the store only for
+ * the time in which the node was idle, less the time that its bytes may take. And a single stall
+ * does not, because slow time first adds up as a *debt*. Fast time pays the debt off at a quarter
+ * of that rate. So a disk that is always slow is found in three seconds, and one that is slow in
  * bursts is found if they fill more than a fifth of the time.
  *
- * The way back is stricter. A node that has left gets larger writes, because the cluster no longer waits for it, and
- * the allowances would then hide its slow disk. So the whole time of each write counts now. The node returns when its
- * store has been fast for a while, and each relapse doubles that while. A disk that keeps relapsing therefore soon
- * waits longer than its good periods last, and stays out.
+ * The way back is stricter. A node that has left gets larger writes, because the cluster no longer
+ * waits for it, and the allowances would then hide its slow disk. So the whole time of each write
+ * counts now. The node returns when its store has been fast for a while, and each relapse doubles
+ * that while. A disk that keeps relapsing therefore soon waits longer than its good periods last,
+ * and stays out.
  */
 export class SlowStoreWatch {
   #debtMs = 0;
@@ -86,13 +98,18 @@ export class SlowStoreWatch {
 
   /** The facts as of the last look. Undefined unless the store counts as slow. */
   get slowStore(): SlowStore | undefined {
-    if (this.#slowSince === undefined) return undefined;
+    if (this.#slowSince === undefined) {
+      return undefined;
+    }
     const now = this.#lookedAt!;
     const returnsInMs = this.#waitsSince === now ? undefined : this.#returnsAt - now;
     return { ...this.#times, forMs: now - this.#slowSince, returnsInMs };
   }
 
-  /** Judges the time since the last look. `own` is a typical sync of this store, and `peersMs` has those of the peers. */
+  /**
+   * Judges the time since the last look. `own` is a typical sync of this store, and `peersMs` has
+   * those of the peers.
+   */
   look(own: Sync, peersMs: readonly number[], now: number): void {
     const { bytesPerMs, debtMsMax, relapseDebtMs, payOffShare, lookMsMax } = paceSettings;
     const passedMs = Math.min(now - (this.#lookedAt ?? now), lookMsMax);
@@ -101,15 +118,26 @@ export class SlowStoreWatch {
     this.#times = { syncMs: own.ms, othersMs };
     const countedMs = this.isSlow ? own.ms : own.idleMs - own.bytes / bytesPerMs;
     const isSlowNow = othersMs !== undefined && isMuchSlower(countedMs, othersMs);
-    if (isSlowNow) this.#debtMs = Math.min(this.#debtMs + passedMs, debtMsMax);
-    else this.#debtMs = Math.max(this.#debtMs - passedMs * payOffShare, 0);
-    if (isSlowNow && this.#debtMs >= relapseDebtMs) this.#waitsSince = now;
-    if (!this.isSlow && this.#debtMs === debtMsMax) this.#leave(now);
-    else if (this.isSlow && now >= this.#returnsAt) this.#return(now);
+    if (isSlowNow) {
+      this.#debtMs = Math.min(this.#debtMs + passedMs, debtMsMax);
+    } else {
+      this.#debtMs = Math.max(this.#debtMs - passedMs * payOffShare, 0);
+    }
+    if (isSlowNow && this.#debtMs >= relapseDebtMs) {
+      this.#waitsSince = now;
+    }
+    if (!this.isSlow && this.#debtMs === debtMsMax) {
+      this.#leave(now);
+    } else if (this.isSlow && now >= this.#returnsAt) {
+      this.#return(now);
+    }
   }
 
   get #returnsAt(): number {
-    return this.#waitsSince + backoffMs(paceSettings.returnAfterMs, this.#relapses, paceSettings.returnAfterMsMax);
+    return (
+      this.#waitsSince +
+      backoffMs(paceSettings.returnAfterMs, this.#relapses, paceSettings.returnAfterMsMax)
+    );
   }
 
   #leave(now: number): void {
@@ -133,7 +161,10 @@ function isMuchSlower(ms: number, thanMs: number): boolean {
   return ms >= paceSettings.slowMsMin && ms >= paceSettings.slowFactor * thanMs;
 }
 
-/** The median, and the longer of two middle times. So a store is slow only if most other stores are much faster. */
+/**
+ * The median, and the longer of two middle times. So a store is slow only if most other stores are
+ * much faster.
+ */
 function usualOf(times: readonly number[]): number | undefined {
   return times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)];
 }

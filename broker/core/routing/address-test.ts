@@ -2,12 +2,14 @@ import { parseFilter, withoutMark } from './filter.ts';
 import { FilterTrie } from './filter-trie.ts';
 
 /**
- * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid. Private topics match
- * too: the caller checks rights.
+ * Compiles a topic filter into a predicate on addresses, or returns undefined if it is invalid.
+ * Private topics match too: the caller checks rights.
  */
 export function addressTest(filter: string): ((address: string) => boolean) | undefined {
   const levels = parseFilter(filter);
-  if (levels === undefined) return undefined;
+  if (levels === undefined) {
+    return undefined;
+  }
   const trie = new FilterTrie<true>();
   trie.add(levels, true);
   return (address) => trie.matches(withoutMark(address).split('/')).length > 0;

@@ -11,7 +11,15 @@ const canonical = (text: string) => {
 };
 
 test('the levels of an address may be empty, or contain anything printable', () => {
-  for (const text of ['orders/eu/créé', '__proto__/../日本', 'a/', 'a//b', 'a/Living room', 'a/*', '@mqtt//a']) {
+  for (const text of [
+    'orders/eu/créé',
+    '__proto__/../日本',
+    'a/',
+    'a//b',
+    'a/Living room',
+    'a/*',
+    '@mqtt//a',
+  ]) {
     assert.ok(isAddress(text), text);
   }
 });
@@ -30,8 +38,12 @@ test('the reserved topic takes no name that belongs to another topic or to the b
 
 test('a wildcard is a whole level of a filter', () => {
   assert.equal(parseFilter('orders/*//#'), ['orders', '*', '', '#']);
-  for (const text of ['a*', 'a/#b', '**', '##', '+a', '', '/a']) assert.is(parseFilter(text), undefined, text);
-  for (const text of ['', 'a/#/b', 'a#', 'a/*+', '+a', '#/#']) assert.is(coreFilters(text), undefined, text);
+  for (const text of ['a*', 'a/#b', '**', '##', '+a', '', '/a']) {
+    assert.is(parseFilter(text), undefined, text);
+  }
+  for (const text of ['', 'a/#/b', 'a#', 'a/*+', '+a', '#/#']) {
+    assert.is(coreFilters(text), undefined, text);
+  }
 });
 
 test('addresses and filters are limited in levels, length and wildcards', () => {
@@ -46,13 +58,17 @@ test('addresses and filters are limited in levels, length and wildcards', () => 
 });
 
 test('every MQTT name has an address, and the converted filters never match too little', () => {
-  const upToTwo = (levels: string[]) => levels.flatMap((a) => [a, ...levels.map((b) => `${a}/${b}`)]).filter(Boolean);
+  const upToTwo = (levels: string[]) =>
+    levels.flatMap((a) => [a, ...levels.map((b) => `${a}/${b}`)]).filter(Boolean);
   const levels = ['a', '', 'a b', '*', 'a*', '$x', '@mqtt', '..'];
   for (const name of upToTwo(levels)) {
     const address = addressOfName(name);
     assert.ok(isAddress(address), name);
     assert.is(nameOfAddress(address), name);
-    for (const filter of ['#', ...upToTwo([...levels, '+']).flatMap((start) => [start, `${start}/#`])]) {
+    for (const filter of [
+      '#',
+      ...upToTwo([...levels, '+']).flatMap((start) => [start, `${start}/#`]),
+    ]) {
       const isReached = coreFilters(filter)!.some((one) => addressTest(one)!(address));
       assert.ok(isReached || !matchesMqttFilter(filter, name), `${filter} for ${name}`);
     }

@@ -9,7 +9,10 @@ export interface Timing {
   readonly everyMs: number;
 }
 
-/** The definition of a schedule, in the catalog and in the partition of its queue. log.proto explains the fields. */
+/**
+ * The definition of a schedule, in the catalog and in the partition of its queue. log.proto
+ * explains the fields.
+ */
 export interface ScheduleRecord extends DefinitionIdentity, Timing {
   readonly kind: 'schedule';
   readonly queue: string;
@@ -24,7 +27,11 @@ export interface ScheduleRecord extends DefinitionIdentity, Timing {
   readonly queueId?: number;
 }
 
-export function scheduleOf(defined: IScheduleDefined, id?: number, catalogOffset?: number): ScheduleRecord {
+export function scheduleOf(
+  defined: IScheduleDefined,
+  id?: number,
+  catalogOffset?: number,
+): ScheduleRecord {
   return {
     kind: 'schedule',
     ...identityOf(defined, id, catalogOffset),
@@ -48,7 +55,10 @@ export function scheduleOf(defined: IScheduleDefined, id?: number, catalogOffset
 export const isSameTiming = (a: Timing, b: Timing): boolean =>
   a.cron === b.cron && a.timezone === b.timezone && a.everyMs === b.everyMs;
 
-/** One run of a schedule. `stream` is the queue's id. A run that a user started has neither `dueAt` nor `nextAt`. */
+/**
+ * One run of a schedule. `stream` is the queue's id. A run that a user started has neither `dueAt`
+ * nor `nextAt`.
+ */
 interface Run {
   readonly stream: number;
   readonly by: string;
@@ -57,7 +67,11 @@ interface Run {
 }
 
 /** Builds the message of one run, as an item of a publish request. */
-export function messageOfRun(schedule: ScheduleRecord, { stream, by, dueAt = 0, nextAt = 0 }: Run, now: number) {
+export function messageOfRun(
+  schedule: ScheduleRecord,
+  { stream, by, dueAt = 0, nextAt = 0 }: Run,
+  now: number,
+) {
   const template = Message.decode(schedule.message);
   const message: IMessage = {
     ...template,

@@ -15,7 +15,15 @@ const message = Message.encode({ payload: Buffer.from('tick') }).finish();
 /** A partition with one queue, and a schedule that is due now and then every ten seconds. */
 class Rig extends TestLeader {
   readonly start = this.now;
-  #definition = scheduleOf({ id, name: 's', queue: 'q', everyMs: 10_000, nextAt: this.now, message, catalogOffset: 2 });
+  #definition = scheduleOf({
+    id,
+    name: 's',
+    queue: 'q',
+    everyMs: 10_000,
+    nextAt: this.now,
+    message,
+    catalogOffset: 2,
+  });
 
   constructor(change: Partial<ScheduleRecord> = {}, options = {}) {
     super();
@@ -30,7 +38,11 @@ class Rig extends TestLeader {
   }
 
   define(change: Partial<ScheduleRecord>): void {
-    this.#definition = { ...this.#definition, ...change, catalogOffset: this.#definition.catalogOffset + 1 };
+    this.#definition = {
+      ...this.#definition,
+      ...change,
+      catalogOffset: this.#definition.catalogOffset + 1,
+    };
     this.request(applyOne({ type: 'defineSchedule', definition: this.#definition }));
   }
 
@@ -43,7 +55,9 @@ class Rig extends TestLeader {
   }
 
   runAllDue(): void {
-    while (this.fold.schedules.earliest <= this.now) this.run();
+    while (this.fold.schedules.earliest <= this.now) {
+      this.run();
+    }
   }
 
   /** The stored runs, as seconds from the start, with the reason if skipped. */
@@ -67,7 +81,11 @@ test('a run is refused while the first try is uncommitted, and after its commit'
 });
 
 test('a time is sent once, whether its run survives a crash, is lost in it, or meets a full disk', () => {
-  for (const fail of [(rig: Rig) => rig.restart(1), (rig: Rig) => rig.restart(0), (rig: Rig) => rig.refuse()]) {
+  for (const fail of [
+    (rig: Rig) => rig.restart(1),
+    (rig: Rig) => rig.restart(0),
+    (rig: Rig) => rig.refuse(),
+  ]) {
     const rig = new Rig();
     rig.checkpoint();
     rig.delaysWrites = true;
@@ -87,7 +105,8 @@ test('a time is sent once, whether its run survives a crash, is lost in it, or m
 });
 
 test('no run follows a pause or a deletion, even an uncommitted one', () => {
-  const remove = (rig: Rig) => rig.request(applyOne({ type: 'removeSchedule', schedule: id, catalogOffset: 9 }));
+  const remove = (rig: Rig) =>
+    rig.request(applyOne({ type: 'removeSchedule', schedule: id, catalogOffset: 9 }));
   for (const stop of [(rig: Rig) => rig.define({ paused: true, nextAt: 0 }), remove]) {
     const rig = new Rig();
     const plan = rig.plan();
@@ -95,7 +114,10 @@ test('no run follows a pause or a deletion, even an uncommitted one', () => {
     stop(rig);
     assert.equal(rig.run(plan), outdated);
     rig.store();
-    assert.equal([rig.run(plan), rig.fold.schedules.earliest], [outdated, Number.POSITIVE_INFINITY]);
+    assert.equal(
+      [rig.run(plan), rig.fold.schedules.earliest],
+      [outdated, Number.POSITIVE_INFINITY],
+    );
     rig.checkpoint();
     rig.restart();
   }

@@ -6,8 +6,9 @@ import type { Publishing } from '../partition/publishing.ts';
 import { messageOfRun } from './schedule-record.ts';
 
 /**
- * Appends the runs of schedules at a partition's leader. A run is appended only for the schedule's committed next time,
- * and only while no other entry about the schedule is uncommitted. So no time is run twice.
+ * Appends the runs of schedules at a partition's leader. A run is appended only for the schedule's
+ * committed next time, and only while no other entry about the schedule is uncommitted. So no time
+ * is run twice.
  */
 export class ScheduleRuns extends PartitionPart {
   readonly #overflow: Overflow;
@@ -21,24 +22,42 @@ export class ScheduleRuns extends PartitionPart {
     this.#publishing = publishing;
   }
 
-  /** Appends the message or the skip of a planned run. Refuses an outdated plan with `partition_unavailable`. */
+  /**
+   * Appends the message or the skip of a planned run. Refuses an outdated plan with
+   * `partition_unavailable`.
+   */
   run({ id, plan, stream }: InputOf<'runSchedule'>): void {
     const { leader } = this;
     const { schedule, definedAt, dueAt, nextAt, reason } = plan;
     const state = leader.fold.schedules.byId.get(schedule);
     const offset = leader.log.logEnd;
-    if (state?.nextAt !== dueAt || state.definition.catalogOffset !== definedAt || this.#uncommitted.has(schedule)) {
+    if (
+      state?.nextAt !== dueAt ||
+      state.definition.catalogOffset !== definedAt ||
+      this.#uncommitted.has(schedule)
+    ) {
       leader.refuse(id, 'partition_unavailable');
     } else if (reason) {
-      leader.answerWhenCommitted(id, leader.append({ runSkipped: { schedule, dueAt, nextAt, reason } }), () => 0);
+      leader.answerWhenCommitted(
+        id,
+        leader.append({ runSkipped: { schedule, dueAt, nextAt, reason } }),
+        () => 0,
+      );
     } else {
       const { definition } = state;
-      const messages = [messageOfRun(definition, { stream, by: definition.owner, dueAt, nextAt }, leader.now)];
+      const messages = [
+        messageOfRun(definition, { stream, by: definition.owner, dueAt, nextAt }, leader.now),
+      ];
       // A publish that waits for a read would be appended later, without the checks above.
-      if (!this.#overflow.isReadyFor(messages)) leader.refuse(id, 'partition_unavailable');
-      else this.#publishing.publish({ type: 'publish', id, messages, producer: undefined });
+      if (!this.#overflow.isReadyFor(messages)) {
+        leader.refuse(id, 'partition_unavailable');
+      } else {
+        this.#publishing.publish({ type: 'publish', id, messages, producer: undefined });
+      }
     }
-    if (leader.log.logEnd > offset) this.holdUntil(schedule, offset);
+    if (leader.log.logEnd > offset) {
+      this.holdUntil(schedule, offset);
+    }
   }
 
   /** Refuses runs of a schedule until the entry at `offset` is committed or rolled back. */
@@ -47,8 +66,11 @@ export class ScheduleRuns extends PartitionPart {
     counts.set(schedule, (counts.get(schedule) ?? 0) + 1);
     this.leader.pending.add(offset, () => {
       const left = counts.get(schedule)! - 1;
-      if (left > 0) counts.set(schedule, left);
-      else counts.delete(schedule);
+      if (left > 0) {
+        counts.set(schedule, left);
+      } else {
+        counts.delete(schedule);
+      }
     });
   }
 }

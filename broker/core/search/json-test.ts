@@ -15,7 +15,10 @@ import type { PathStep } from '../../../proto/text/search-term.ts';
 import type { SearchInSteps } from './searched-message.ts';
 import { dateTest, numberTest, rangeTest, textTest, type WholeTerm } from './value-tests.ts';
 
-/** A test of one JSON value, given as its bytes. The bytes of a list or object go on to the end of the text. */
+/**
+ * A test of one JSON value, given as its bytes. The bytes of a list or object go on to the end of
+ * the text.
+ */
 type ValueTest = (json: Uint8Array) => boolean;
 
 interface WantedValue {
@@ -24,10 +27,19 @@ interface WantedValue {
   readonly opensLists: boolean;
 }
 
-/** Builds the test of a `json.` or `exact.json.` term, or returns what is wrong with the term's value. */
-export function jsonTest(path: readonly PathStep[], term: WholeTerm, isExact: boolean): SearchInSteps | string {
+/**
+ * Builds the test of a `json.` or `exact.json.` term, or returns what is wrong with the term's
+ * value.
+ */
+export function jsonTest(
+  path: readonly PathStep[],
+  term: WholeTerm,
+  isExact: boolean,
+): SearchInSteps | string {
   const fits = isExact ? exactValueTest(term) : looseValueTest(term);
-  if (typeof fits === 'string') return fits;
+  if (typeof fits === 'string') {
+    return fits;
+  }
   const wanted = { fits, opensLists: !isExact };
   return function* ({ message }) {
     const payload = message.payload ?? new Uint8Array();
@@ -37,20 +49,33 @@ export function jsonTest(path: readonly PathStep[], term: WholeTerm, isExact: bo
 }
 
 /**
- * Whether a text is valid JSON, and has a fitting value at the end of the path. It reads the text once, and remembers
- * only the parents on the path. It reads on after a find, because the rest may be invalid or repeat a name.
+ * Whether a text is valid JSON, and has a fitting value at the end of the path. It reads the text
+ * once, and remembers only the parents on the path. It reads on after a find, because the rest may
+ * be invalid or repeat a name.
  */
-function* hasValue(json: Uint8Array, path: readonly PathStep[], wanted: WantedValue): Steps<boolean> {
+function* hasValue(
+  json: Uint8Array,
+  path: readonly PathStep[],
+  wanted: WantedValue,
+): Steps<boolean> {
   const reader = new JsonReader(json);
   const walk = new PathWalk(json, path, wanted);
   while (reader.next()) {
-    if (reader.isPause) yield;
-    if (reader.isPause || !walk.reaches(reader) || walk.isFound) continue;
+    if (reader.isPause) {
+      yield;
+    }
+    if (reader.isPause || !walk.reaches(reader) || walk.isFound) {
+      continue;
+    }
     walk.examine(reader);
     const { depth, start, end } = reader;
-    if (walk.isFound || depth > path.length || !mayBeWrapped(json, start + 1)) continue;
+    if (walk.isFound || depth > path.length || !mayBeWrapped(json, start + 1)) {
+      continue;
+    }
     const inner = yield* unwrapInSteps(json.subarray(start, end), 'string');
-    if (inner !== undefined) walk.isFound = yield* hasValue(inner, path.slice(depth), wanted);
+    if (inner !== undefined) {
+      walk.isFound = yield* hasValue(inner, path.slice(depth), wanted);
+    }
   }
   return walk.isFound && reader.isValid;
 }
@@ -74,18 +99,26 @@ class PathWalk {
 
   /** Whether the path leads to the reader's value. Call it once for each value. */
   reaches({ depth, nameStart, nameEnd }: JsonReader): boolean {
-    if (depth > this.#parents.length) return false;
-    if (depth < this.#parents.length) this.#parents.length = depth;
+    if (depth > this.#parents.length) {
+      return false;
+    }
+    if (depth < this.#parents.length) {
+      this.#parents.length = depth;
+    }
     const parent = this.#parents.at(-1);
-    if (parent === undefined) return true;
+    if (parent === undefined) {
+      return true;
+    }
     const { item, name } = this.#path[depth - 1] ?? everyItem;
     if (parent.isList) {
       parent.itemsRead += 1;
       return item === 'any' || item === parent.itemsRead - 1;
     }
-    if (name === undefined || !isName(this.#json, nameStart + 1, nameEnd - 1, name)) return false;
-    // The last of several fields with one name counts, as in JSON.parse. No parent is opened after a find, so any
-    // find so far came from an earlier field of this object.
+    if (name === undefined || !isName(this.#json, nameStart + 1, nameEnd - 1, name)) {
+      return false;
+    }
+    // The last of several fields with one name counts, as in JSON.parse. No parent is opened after
+    // a find, so any find so far came from an earlier field of this object.
     this.isFound = false;
     return true;
   }
@@ -94,21 +127,32 @@ class PathWalk {
   examine({ depth, start, end }: JsonReader): void {
     const first = this.#json[start];
     const stepsLeft = this.#path.length - depth;
-    if (stepsLeft <= 0)
-      this.isFound = this.#wanted.fits(this.#json.subarray(start, isOpening(first) ? undefined : end));
-    if (this.isFound || stepsLeft < 0) return;
+    if (stepsLeft <= 0) {
+      this.isFound = this.#wanted.fits(
+        this.#json.subarray(start, isOpening(first) ? undefined : end),
+      );
+    }
+    if (this.isFound || stepsLeft < 0) {
+      return;
+    }
     const goesOn = stepsLeft > 0 ? isOpening(first) : first === openList && this.#wanted.opensLists;
-    if (goesOn) this.#parents.push({ isList: first === openList, itemsRead: 0 });
+    if (goesOn) {
+      this.#parents.push({ isList: first === openList, itemsRead: 0 });
+    }
   }
 }
 
-/** As much of a string as any term can test. A character takes at most the six bytes of an escape. */
+/**
+ * As much of a string as any term can test. A character takes at most the six bytes of an escape.
+ */
 const stringOf = (json: Uint8Array): string => stringText(json, 6 * (limits.searchLengthMax + 1));
 
 /** The text of a string without its quotation marks, or a number or word as it is written. */
-const scalarText = (json: Uint8Array): string => (json[0] === quote ? stringOf(json) : decodeUtf8(json));
+const scalarText = (json: Uint8Array): string =>
+  json[0] === quote ? stringOf(json) : decodeUtf8(json);
 
-const isScalarWithoutQuotes = (json: Uint8Array): boolean => json[0] !== quote && !isOpening(json[0]);
+const isScalarWithoutQuotes = (json: Uint8Array): boolean =>
+  json[0] !== quote && !isOpening(json[0]);
 
 function stringTest(term: WholeTerm): ValueTest {
   const fitsText = textTest(term);
@@ -120,24 +164,33 @@ function nestedTest(term: WholeTerm): ValueTest {
   const fitsText = textTest(term);
   // One character more than the value decides the test, and a character has up to four bytes.
   const bytesMax = 4 * (term.value.length + 1);
-  return (json) => json[0] === term.value.charCodeAt(0) && fitsText(decodeUtf8(compactBeginning(json, bytesMax)));
+  return (json) =>
+    json[0] === term.value.charCodeAt(0) && fitsText(decodeUtf8(compactBeginning(json, bytesMax)));
 }
 
 /** The test of `json.`: without quotation marks, a value finds a number and a string alike. */
 function looseValueTest(term: WholeTerm): ValueTest | string {
   const { value, isQuoted } = term;
-  if (isQuoted) return stringTest(term);
-  if (value === '*') return () => true;
+  if (isQuoted) {
+    return stringTest(term);
+  }
+  if (value === '*') {
+    return () => true;
+  }
   if (/^[<>]/.test(value)) {
     const fits = numberTest(value) ?? dateTest(value);
-    if (fits !== undefined) return (json) => !isOpening(json[0]) && fits(scalarText(json));
+    if (fits !== undefined) {
+      return (json) => !isOpening(json[0]) && fits(scalarText(json));
+    }
     return `${value} does not compare with a number or a date. Put text that starts with < or > in quotation marks.`;
   }
   const fitsText = textTest(term);
   const fitsNumber = numberTest(value);
   const fitsNested = nestedTest(term);
   return (json) => {
-    if (isOpening(json[0])) return fitsNested(json);
+    if (isOpening(json[0])) {
+      return fitsNested(json);
+    }
     const text = scalarText(json);
     return fitsText(text) || (json[0] !== quote && fitsNumber !== undefined && fitsNumber(text));
   };
@@ -146,11 +199,23 @@ function looseValueTest(term: WholeTerm): ValueTest | string {
 /** The test of `exact.json.`: the value's form decides which type it finds. */
 function exactValueTest(term: WholeTerm): ValueTest | string {
   const { value, isQuoted } = term;
-  if (isQuoted) return stringTest(term);
-  if (value === '*') return () => true;
-  if (/^[[{]/.test(value)) return nestedTest(term);
-  const fits = /^(?:true|false|null)$/.test(value) ? textTest(term) : (rangeTest(value) ?? numberTest(value));
-  if (fits !== undefined) return (json) => isScalarWithoutQuotes(json) && fits(decodeUtf8(json));
-  if (!/^[<>]|\.\./.test(value)) return stringTest(term);
+  if (isQuoted) {
+    return stringTest(term);
+  }
+  if (value === '*') {
+    return () => true;
+  }
+  if (/^[[{]/.test(value)) {
+    return nestedTest(term);
+  }
+  const fits = /^(?:true|false|null)$/.test(value)
+    ? textTest(term)
+    : (rangeTest(value) ?? numberTest(value));
+  if (fits !== undefined) {
+    return (json) => isScalarWithoutQuotes(json) && fits(decodeUtf8(json));
+  }
+  if (!/^[<>]|\.\./.test(value)) {
+    return stringTest(term);
+  }
   return `${value} is not a comparison such as >100, or a range such as 100..200. Put text in quotation marks.`;
 }

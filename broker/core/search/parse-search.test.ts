@@ -26,15 +26,28 @@ const order: SearchedMessage = {
 const finds = (search: string, searched = order): boolean => parseSearch(search, now)(searched);
 
 test('words are found anywhere in a message, whatever the case, and all of them must be', () => {
-  for (const search of ['cusco', 'ORDER-42', '7-1234', 'declined', 'invoice type', 'eu/created', '"two  words"', ''])
+  for (const search of [
+    'cusco',
+    'ORDER-42',
+    '7-1234',
+    'declined',
+    'invoice type',
+    'eu/created',
+    '"two  words"',
+    '',
+  ]) {
     assert.ok(finds(search), search);
-  for (const search of ['lima', 'cusco lima', '"cusco declined"', '"two words"', '$orders'])
+  }
+  for (const search of ['lima', 'cusco lima', '"cusco declined"', '"two words"', '$orders']) {
     assert.not.ok(finds(search), search);
+  }
 });
 
 test('! negates a term', () => {
   assert.ok(finds('!lima cusco !key:order-43'));
-  for (const search of ['!cusco', '!key:order-*', '!"two  words"', '!after:2h']) assert.not.ok(finds(search), search);
+  for (const search of ['!cusco', '!key:order-*', '!"two  words"', '!after:2h']) {
+    assert.not.ok(finds(search), search);
+  }
 });
 
 test('keys, headers and addresses match in full or by prefix', () => {
@@ -46,10 +59,19 @@ test('keys, headers and addresses match in full or by prefix', () => {
     'header.TYPE:inv*',
     'address:orders/#',
     'address:"#/created"',
-  ])
+  ]) {
     assert.ok(finds(search), search);
-  for (const search of ['key:order', 'key:"order-*"', 'key:Order-42', 'header.type:bill', 'header.x:*', 'address:eu/#'])
+  }
+  for (const search of [
+    'key:order',
+    'key:"order-*"',
+    'key:Order-42',
+    'header.type:bill',
+    'header.x:*',
+    'address:eu/#',
+  ]) {
     assert.not.ok(finds(search), search);
+  }
   const sent = { ...order, message: { payload: Buffer.from('1') } };
   assert.not.ok(finds('address:#', sent), 'what was sent to a queue has no address');
 });
@@ -60,9 +82,12 @@ test('after and before take a time, a day or a duration', () => {
     'after:2030-01-31',
     'before:2030-01-31T11:00:00.001Z',
     'after:2030-01-31T11:00:00Z',
-  ])
+  ]) {
     assert.ok(finds(search), search);
-  for (const search of ['after:30m', 'before:2h', 'before:2030-01-31T11:00:00Z']) assert.not.ok(finds(search), search);
+  }
+  for (const search of ['after:30m', 'before:2h', 'before:2030-01-31T11:00:00Z']) {
+    assert.not.ok(finds(search), search);
+  }
 });
 
 test('quotation marks make special characters literal, and a backslash escapes them', () => {
@@ -76,8 +101,12 @@ function withPayload(json: string, contentType = 'application/json'): SearchedMe
 }
 
 function check(searched: SearchedMessage, found: string, missed: string): void {
-  for (const search of found.split(' | ')) assert.ok(finds(search, searched), `finds ${search}`);
-  for (const search of missed.split(' | ')) assert.not.ok(finds(search, searched), `misses ${search}`);
+  for (const search of found.split(' | ')) {
+    assert.ok(finds(search, searched), `finds ${search}`);
+  }
+  for (const search of missed.split(' | ')) {
+    assert.not.ok(finds(search, searched), `misses ${search}`);
+  }
 }
 
 test('a json term finds the value of one field, and quotation marks find only a string', () => {
@@ -119,8 +148,9 @@ test('a list is searched by place, by any item, or as a whole', () => {
 test('a payload has fields if it is valid JSON, whatever its content type', () => {
   check(withPayload('{"a":1}', ''), 'json.a:1', 'json.a:2');
   check(withPayload(' 21.5', 'text/plain'), 'json:>20 | json:*', 'json:>22');
-  for (const broken of ['{"a":1', 'hello', '', '{"a":"\\x"}'])
+  for (const broken of ['{"a":1', 'hello', '', '{"a":"\\x"}']) {
     check(withPayload(broken, 'text/plain'), '!json.a:* | !json:*', 'json.a:1 | json:hello');
+  }
 });
 
 test('the name, sender, consumer, priority and attempts are searched by their columns', () => {
@@ -141,12 +171,18 @@ test('error finds a part of the error, and cause finds the errors that differ on
     `cause:${causeIdOf('order 7654321 failed with HTTP 502')}`,
     `cause:${causeIdOf('order 1234567 failed with HTTP 404')} | cause:${causeIdOf('rejected')}`,
   );
-  check({ ...order, error: undefined }, `cause:${causeIdOf('rejected')}`, `cause:${causeIdOf('declined')}`);
+  check(
+    { ...order, error: undefined },
+    `cause:${causeIdOf('rejected')}`,
+    `cause:${causeIdOf('declined')}`,
+  );
 });
 
 test('exact. tells a number from a string, and a value from a list of it', () => {
   check(
-    withPayload('{"n":4711.0,"s":"4711","one":"a","list":["a"],"yes":true,"by":{"0":1,"*":2},"dots":"1..5"}'),
+    withPayload(
+      '{"n":4711.0,"s":"4711","one":"a","list":["a"],"yes":true,"by":{"0":1,"*":2},"dots":"1..5"}',
+    ),
     'exact.json.n:4711 | exact.json.s:"4711" | exact.json.one:a | exact.json.list.*:a | exact.json.list.0:a | exact.json.list:["a"] | exact.json.yes:true | exact.json.by.0:1 | exact.json.by.%2A:2 | json.dots:1..5',
     'exact.json.n:"4711" | exact.json.s:4711 | exact.json.s:>1 | exact.json.list:a | exact.json.yes:"true" | exact.json.list.%30:a | exact.json.by.*:2 | json.n:1..5000',
   );
@@ -161,7 +197,11 @@ test('a range includes both ends, and one item of a list must be in it', () => {
 });
 
 test('size is the number of bytes in the payload', () => {
-  check(withPayload('ñ'.repeat(512)), 'size:1024 | size:1KiB | size:>=1K | size:1000..1MiB', 'size:512 | size:>1KiB');
+  check(
+    withPayload('ñ'.repeat(512)),
+    'size:1024 | size:1KiB | size:>=1K | size:1000..1MiB',
+    'size:512 | size:>1KiB',
+  );
 });
 
 test('a Celery task is found by a word, by its name and by its arguments', () => {
@@ -174,14 +214,24 @@ test('a Celery task is found by a word, by its name and by its arguments', () =>
 
 test('base64 stays text unless it holds a whole JSON object or list', () => {
   const wrapped = (text: string) => Buffer.from(text).toString('base64');
-  check(withPayload(`{"a":"${wrapped('{"b":1}')}"}`), `json.a.b:1 | json.a:${wrapped('{"b":1}')}`, 'json.b:1');
-  for (const text of [wrapped('{"secret":1'), wrapped('"secret"'), `${wrapped('{"secret":1}')}.signature`])
+  check(
+    withPayload(`{"a":"${wrapped('{"b":1}')}"}`),
+    `json.a.b:1 | json.a:${wrapped('{"b":1}')}`,
+    'json.b:1',
+  );
+  for (const text of [
+    wrapped('{"secret":1'),
+    wrapped('"secret"'),
+    `${wrapped('{"secret":1}')}.signature`,
+  ]) {
     check(withPayload(text, 'text/plain'), '!secret | !json:*', 'secret');
+  }
 });
 
 test('a word is found wherever the steps cut the payload', () => {
-  for (let length = stepBytes - 8; length <= stepBytes; length++)
+  for (let length = stepBytes - 8; length <= stepBytes; length++) {
     check(withPayload(`${'x'.repeat(length)}Añ😀B`), 'añ😀b', 'añ😀c | \ufffd');
+  }
 });
 
 test('a long list is tested to its end, in many short steps', () => {
@@ -190,20 +240,29 @@ test('a long list is tested to its end, in many short steps', () => {
     const steps = parseSearchInSteps(search, now)(searched);
     let count = 0;
     let step = steps.next();
-    for (; !step.done; step = steps.next()) count += 1;
+    for (; !step.done; step = steps.next()) {
+      count += 1;
+    }
     assert.ok(step.value, search);
     assert.ok(count >= Math.floor(200_000 / stepBytes) - 1, `${search}: ${count} steps`);
   }
 });
 
 test('only the terms that an older leader refuses need feature level 8', () => {
-  for (const search of ['a !size:5', 'EXACT.key:a', 'attempts:1..2']) assert.is(searchFeatureLevel(search), 8, search);
-  for (const search of ['size', 'json.size:1..2', '"exact.key:a"', ''])
+  for (const search of ['a !size:5', 'EXACT.key:a', 'attempts:1..2']) {
+    assert.is(searchFeatureLevel(search), 8, search);
+  }
+  for (const search of ['size', 'json.size:1..2', '"exact.key:a"', '']) {
     assert.is(searchFeatureLevel(search), 1, search);
+  }
 });
 
 test('text that looks like a field stays text', () => {
-  check(withPayload('a=b order_id:42 json."x":1', 'text/plain'), 'a=b | order_id:42 | json."x":1', '!a=b');
+  check(
+    withPayload('a=b order_id:42 json."x":1', 'text/plain'),
+    'a=b | order_id:42 | json."x":1',
+    '!a=b',
+  );
   check(withPayload('{"a":"b","order_id":42}'), '!a=b', 'a=b | order_id:42');
 });
 
@@ -217,9 +276,15 @@ test('a refused search suggests the json term', () => {
     'json.id: 4711': 'json.id:4711',
     'priority:high': 'json.priority:high',
   };
-  for (const [search, term] of Object.entries(meant))
-    assert.ok(refusalOf(search)?.detail?.endsWith(`write ${term}`), `${search}: ${refusalOf(search)?.detail}`);
-  for (const search of ['key: 5', 'https://example.com']) assert.not.match(refusalOf(search)!.detail!, 'json.');
+  for (const [search, term] of Object.entries(meant)) {
+    assert.ok(
+      refusalOf(search)?.detail?.endsWith(`write ${term}`),
+      `${search}: ${refusalOf(search)?.detail}`,
+    );
+  }
+  for (const search of ['key: 5', 'https://example.com']) {
+    assert.not.match(refusalOf(search)!.detail!, 'json.');
+  }
 });
 
 test('an invalid search is refused with the position of the error', () => {
@@ -243,7 +308,8 @@ test('an invalid search is refused with the position of the error', () => {
     'exact.json.a:1..': 1,
     'exact.json.a:>b': 1,
     'exact.name:a': 1,
-    [Array.from({ length: limits.searchTermsMax + 1 }, () => 'x').join(' ')]: 2 * limits.searchTermsMax + 1,
+    [Array.from({ length: limits.searchTermsMax + 1 }, () => 'x').join(' ')]:
+      2 * limits.searchTermsMax + 1,
   };
   for (const [search, character] of Object.entries(refused)) {
     const error = refusalOf(search);

@@ -19,38 +19,57 @@ import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { withoutMark } from '../routing/filter.ts';
 import { jsonTest } from './json-test.ts';
-import { failureOf, type Search, type SearchedMessage, type SearchInSteps } from './searched-message.ts';
+import {
+  failureOf,
+  type Search,
+  type SearchedMessage,
+  type SearchInSteps,
+} from './searched-message.ts';
 import { numberTest, rangeTest, textTest, type WholeTerm } from './value-tests.ts';
 import { wordsTest } from './words-test.ts';
 
 /**
- * Compiles a search. A message must match every term, and `!` negates a term. `docs/queue-rules.md#search-for-messages` lists the terms.
- * A node runs the steps of each test with a `Pace`.
+ * Compiles a search. A message must match every term, and `!` negates a term.
+ * `docs/queue-rules.md#search-for-messages` lists the terms. A node runs the steps of each test
+ * with a `Pace`.
  *
  * @throws BrokerError `invalid_search`, with the position
  */
 export function parseSearchInSteps(text: string, now: number): SearchInSteps {
   const terms = termsOf(text).map((term, index) => checked(term, index, text));
   const tests = terms.flatMap((term) => {
-    if (term.field === undefined) return [];
+    if (term.field === undefined) {
+      return [];
+    }
     const test = fieldTest(term, term.field, now);
-    if (typeof test === 'string') throw wrong(term.at, test);
+    if (typeof test === 'string') {
+      throw wrong(term.at, test);
+    }
     return { test, isInverse: term.isInverse };
   });
   const words = terms.filter(({ field }) => field === undefined);
-  if (words.length > 0) tests.push({ test: wordsTest(words), isInverse: false });
+  if (words.length > 0) {
+    tests.push({ test: wordsTest(words), isInverse: false });
+  }
   return function* (searched) {
     for (const [index, { test, isInverse }] of tests.entries()) {
-      if (index > 0) yield;
+      if (index > 0) {
+        yield;
+      }
       const outcome = test(searched);
       const fits = typeof outcome === 'boolean' ? outcome : yield* outcome;
-      if (fits === isInverse) return false;
+      if (fits === isInverse) {
+        return false;
+      }
     }
     return true;
   };
 }
 
-/** Like `parseSearchInSteps`, but each test runs to its end. That can take seconds for a message of several MB. */
+/**
+ * Like `parseSearchInSteps`, but each test runs to its end. That can take seconds for a message of
+ * several MB.
+ */
 export function parseSearch(text: string, now: number): Search {
   const search = parseSearchInSteps(text, now);
   return (searched) => finishAtOnce(search(searched));
@@ -59,19 +78,25 @@ export function parseSearch(text: string, now: number): Search {
 /** The feature level from which every leader knows the terms of a search. */
 export function searchFeatureLevel(text: string): number {
   const isNew = ({ field = '', value = '' }: Term) =>
-    /^(?:size$|exact\.)/i.test(field) || (/^(?:attempts|priority)$/i.test(field) && value.includes('..'));
+    /^(?:size$|exact\.)/i.test(field) ||
+    (/^(?:attempts|priority)$/i.test(field) && value.includes('..'));
   return termsOf(text).some(isNew) ? exactSearchFeatureLevel : firstFeatureLevel;
 }
 
 function checked(term: Term, index: number, search: string): WholeTerm {
-  if (index >= limits.searchTermsMax) throw wrong(term.at, `a search has at most ${limits.searchTermsMax} terms.`);
-  if (term.value !== undefined) return { ...term, value: term.value };
+  if (index >= limits.searchTermsMax) {
+    throw wrong(term.at, `a search has at most ${limits.searchTermsMax} terms.`);
+  }
+  if (term.value !== undefined) {
+    return { ...term, value: term.value };
+  }
   const end = term.at + term.text.replace(/""$/, '').length;
   const fault =
     search[end] === '"'
       ? 'a quotation mark is not closed, the quoted text is empty, or no space follows it.'
       : 'something to look for is missing.';
-  const isOwnField = term.field !== undefined && builderOf(term.field) !== undefined && !jsonPathOf(term.field);
+  const isOwnField =
+    term.field !== undefined && builderOf(term.field) !== undefined && !jsonPathOf(term.field);
   throw wrong(end, `${fault}${isOwnField ? '' : suggestion(search.slice(term.at))}`);
 }
 
@@ -80,7 +105,10 @@ function suggestion(typed: string): string {
   return meant === undefined ? '' : ` For a field of the payload, write ${meant}`;
 }
 
-/** Builds the error for an invalid search. The position `at` counts from 0, and the error text counts from 1. */
+/**
+ * Builds the error for an invalid search. The position `at` counts from 0, and the error text
+ * counts from 1.
+ */
 function wrong(at: number, what: string): BrokerError {
   return new BrokerError('invalid_search', { detail: `At character ${at + 1}: ${what}` });
 }
@@ -90,8 +118,12 @@ type TestBuilder = (term: WholeTerm, now: number) => Search | SearchInSteps | st
 
 function fieldTest(term: WholeTerm, field: string, now: number): ReturnType<TestBuilder> {
   const build = builderOf(field);
-  if (build !== undefined) return build(term, now);
-  if (/^exact\./i.test(field)) return `there is no ${field}. After exact. comes json, key, address or header.`;
+  if (build !== undefined) {
+    return build(term, now);
+  }
+  if (/^exact\./i.test(field)) {
+    return `there is no ${field}. After exact. comes json, key, address or header.`;
+  }
   return `there is no ${field}. Put text with a colon in quotation marks.${suggestion(term.text)}`;
 }
 
@@ -99,10 +131,14 @@ function builderOf(field: string): TestBuilder | undefined {
   const isExact = /^exact\./i.test(field);
   const plainField = isExact ? field.slice('exact.'.length) : field;
   const path = pathStepsOf(plainField, isExact);
-  if (path !== undefined) return (term) => jsonTest(path, term, isExact);
+  if (path !== undefined) {
+    return (term) => jsonTest(path, term, isExact);
+  }
   const name = plainField.toLowerCase();
   const header = /^header\.(.+)/.exec(name)?.[1];
-  if (header !== undefined) return byHeader(isExact ? decodeExactName(header).toLowerCase() : header);
+  if (header !== undefined) {
+    return byHeader(isExact ? decodeExactName(header).toLowerCase() : header);
+  }
   return (isExact ? exactBuilders : builders).get(name);
 }
 
@@ -117,15 +153,18 @@ const byNumber =
   (read: (searched: SearchedMessage) => number | undefined): TestBuilder =>
   (term) => {
     const fits = rangeTest(term.value) ?? numberTest(term.value);
-    if (fits === undefined)
+    if (fits === undefined) {
       return `${term.value} is not a number, a comparison such as >2, or a range such as 2..5.${suggestion(term.text)}`;
+    }
     return (searched) => fits(String(read(searched) ?? 'unknown'));
   };
 
 const bySize: TestBuilder = (term) => {
   const bytesOf = (operand: string) => decimalOf(String(sizeOf(operand)));
   const fits = rangeTest(term.value, bytesOf) ?? numberTest(term.value, bytesOf);
-  if (fits !== undefined) return ({ message }) => fits(String(message.payload?.length ?? 0));
+  if (fits !== undefined) {
+    return ({ message }) => fits(String(message.payload?.length ?? 0));
+  }
   return `${term.value} is not a size such as 500, >64KiB or 1KiB..2MiB.${suggestion(term.text)}`;
 };
 
@@ -135,24 +174,33 @@ const byHeader =
   (term) => {
     const fits = textTest(term);
     return ({ message }) =>
-      (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''));
+      (message.headers ?? []).some(
+        ({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''),
+      );
   };
 
 const byTime =
   (fits: (timestamp: number, time: number) => boolean): TestBuilder =>
   ({ value }, now) => {
     const time = timeOf(value, now);
-    if (time !== undefined) return ({ timestamp }) => fits(timestamp, time);
+    if (time !== undefined) {
+      return ({ timestamp }) => fits(timestamp, time);
+    }
     return `${value} is not a time. Write 2030-01-31T12:00:00Z, 2030-01-31, or 2h for two hours ago.`;
   };
 
 const byAddress: TestBuilder = ({ value }) => {
   const fits = addressTest(value);
-  if (fits === undefined) return `${value} is not an address filter such as orders/*/created.`;
+  if (fits === undefined) {
+    return `${value} is not an address filter such as orders/*/created.`;
+  }
   return ({ message: { address } }) => Boolean(address) && fits(address!);
 };
 
-/** `error:` finds its text anywhere in the error, so a closing `*` adds nothing. `error:""` finds messages without one. */
+/**
+ * `error:` finds its text anywhere in the error, so a closing `*` adds nothing. `error:""` finds
+ * messages without one.
+ */
 const byError: TestBuilder = ({ value, isQuoted }) => {
   const wanted = (isQuoted ? value : value.replace(/\*$/, '')).toLowerCase();
   return (searched) => {
@@ -161,12 +209,17 @@ const byError: TestBuilder = ({ value, isQuoted }) => {
   };
 };
 
-/** The messages whose error has left the history have the cause of the empty text. A moved dead letter keeps its cause. */
+/**
+ * The messages whose error has left the history have the cause of the empty text. A moved dead
+ * letter keeps its cause.
+ */
 const byCause: TestBuilder = ({ value }) => {
-  if (!/^[\da-f]{8}$/.test(value))
+  if (!/^[\da-f]{8}$/.test(value)) {
     return `${value} is not the id of a cause, which \`why\` prints. To find a text, write error:TEXT`;
+  }
   return ({ reason, error, message }) => {
-    const moved = (fact: string) => message.headers?.find(({ name }) => name === deadHeaderPrefix + fact)?.value;
+    const moved = (fact: string) =>
+      message.headers?.find(({ name }) => name === deadHeaderPrefix + fact)?.value;
     return causeIdOf(error || reason || moved('error') || moved('reason') || '') === value;
   };
 };

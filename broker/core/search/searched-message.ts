@@ -25,4 +25,5 @@ export type Search = (searched: SearchedMessage) => boolean;
 export type SearchInSteps = (searched: SearchedMessage) => Steps<boolean>;
 
 /** Why a message failed: the broker's reason and the consumer's error. */
-export const failureOf = ({ reason = '', error = '' }: SearchedMessage): string => `${reason} ${error}`;
+export const failureOf = ({ reason = '', error = '' }: SearchedMessage): string =>
+  `${reason} ${error}`;

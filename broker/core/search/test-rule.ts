@@ -17,13 +17,31 @@ export function* testRule(
   const matches: RuleMatch[] = [];
   for (const { offset, bytes } of rows) {
     const known = untested.get(offset);
-    if (known === undefined) continue;
+    if (known === undefined) {
+      continue;
+    }
     yield;
     const { message, timestamp } = Entry.decode(bytes);
-    if (!message) continue;
+    if (!message) {
+      continue;
+    }
     const { from, attempts, dueAt } = known;
-    const isMatch = yield* search({ id: formatMessageId(partition, offset), timestamp, message, attempts });
-    if (isMatch) matches.push({ offset, from, attempts, dueAt, size: messageSize(message), publishedAt: timestamp });
+    const isMatch = yield* search({
+      id: formatMessageId(partition, offset),
+      timestamp,
+      message,
+      attempts,
+    });
+    if (isMatch) {
+      matches.push({
+        offset,
+        from,
+        attempts,
+        dueAt,
+        size: messageSize(message),
+        publishedAt: timestamp,
+      });
+    }
   }
   return { rule: rule.offset, matches };
 }

@@ -1,18 +1,34 @@
-import { type Decimal, decimalOf, decimalText, orderOfDecimals, orderOfTexts } from '../../../proto/text/decimal.ts';
+import {
+  type Decimal,
+  decimalOf,
+  decimalText,
+  orderOfDecimals,
+  orderOfTexts,
+} from '../../../proto/text/decimal.ts';
 import type { Term } from '../../../proto/text/search-term.ts';
 
 export type WholeTerm = Term & { readonly value: string };
 
 export type TextTest = (text: string) => boolean;
 
-/** Tests for a term's value: an exact match, or a prefix match if the value ends in an unquoted `*`. */
+/**
+ * Tests for a term's value: an exact match, or a prefix match if the value ends in an unquoted `*`.
+ */
 export function textTest({ isQuoted, value }: WholeTerm): TextTest {
   const beginning = value.slice(0, -1);
-  return !isQuoted && value.endsWith('*') ? (text) => text.startsWith(beginning) : (text) => text === value;
+  return !isQuoted && value.endsWith('*')
+    ? (text) => text.startsWith(beginning)
+    : (text) => text === value;
 }
 
-/** Splits `>=5` into its operand, and a test of an order: negative for less, 0 for equal, positive for greater. */
-function comparisonOf(value: string): { readonly operand: string; readonly fits: (order: number) => boolean } {
+/**
+ * Splits `>=5` into its operand, and a test of an order: negative for less, 0 for equal, positive
+ * for greater.
+ */
+function comparisonOf(value: string): {
+  readonly operand: string;
+  readonly fits: (order: number) => boolean;
+} {
   const operator = /^[<>]=?/.exec(value)?.[0] ?? '';
   const allowsEqual = operator !== '<' && operator !== '>';
   const allowsLess = operator.startsWith('<');
@@ -25,32 +41,55 @@ function comparisonOf(value: string): { readonly operand: string; readonly fits:
 /** Reads the number on one side of a comparison or range. */
 type OperandReader = (operand: string) => Decimal | undefined;
 
-/** Compares the text of a number with `wanted`, as `orderOfDecimals` does. Gives NaN for any other text. */
+/**
+ * Compares the text of a number with `wanted`, as `orderOfDecimals` does. Gives NaN for any other
+ * text.
+ */
 function orderAgainst(wanted: Decimal): (text: string) => number {
   const rounded = Number(decimalText(wanted));
   return (text) => {
     // Most numbers are short integers. Rounding keeps their order, unless it makes the two equal.
     const difference = /^-?\d{1,15}$/.test(text) ? Number(text) - rounded : 0;
-    if (difference) return difference;
+    if (difference) {
+      return difference;
+    }
     const found = decimalOf(text);
     return found === undefined ? Number.NaN : orderOfDecimals(found, wanted);
   };
 }
 
 /** Tests the text of a number against `5` or `>5`. Undefined if the value is neither. */
-export function numberTest(value: string, operandOf: OperandReader = decimalOf): TextTest | undefined {
+export function numberTest(
+  value: string,
+  operandOf: OperandReader = decimalOf,
+): TextTest | undefined {
   const { operand, fits } = comparisonOf(value);
   const wanted = operandOf(operand);
-  if (wanted === undefined) return undefined;
+  if (wanted === undefined) {
+    return undefined;
+  }
   const orderOf = orderAgainst(wanted);
   return (text) => fits(orderOf(text));
 }
 
-/** Tests the text of a number against `5..9`, which includes both ends. Undefined if the value is no rising range. */
-export function rangeTest(value: string, operandOf: OperandReader = decimalOf): TextTest | undefined {
+/**
+ * Tests the text of a number against `5..9`, which includes both ends. Undefined if the value is no
+ * rising range.
+ */
+export function rangeTest(
+  value: string,
+  operandOf: OperandReader = decimalOf,
+): TextTest | undefined {
   const ends = value.split('..');
   const [from, to] = ends.map((end) => operandOf(end));
-  if (ends.length !== 2 || from === undefined || to === undefined || orderOfDecimals(from, to) > 0) return undefined;
+  if (
+    ends.length !== 2 ||
+    from === undefined ||
+    to === undefined ||
+    orderOfDecimals(from, to) > 0
+  ) {
+    return undefined;
+  }
   const againstFrom = orderAgainst(from);
   const againstTo = orderAgainst(to);
   return (text) => againstFrom(text) >= 0 && againstTo(text) <= 0;
@@ -61,6 +100,8 @@ const isoDate = /^\d{4}-\d\d-\d\d/;
 /** Tests the text of a date against `>2030-01-31`. Undefined if the value has no date. */
 export function dateTest(value: string): TextTest | undefined {
   const { operand, fits } = comparisonOf(value);
-  if (!isoDate.test(operand)) return undefined;
+  if (!isoDate.test(operand)) {
+    return undefined;
+  }
   return (text) => isoDate.test(text) && fits(orderOfTexts(text, operand));
 }

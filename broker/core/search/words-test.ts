@@ -6,7 +6,10 @@ import { withoutMark } from '../routing/filter.ts';
 import { failureOf, type SearchedMessage, type SearchInSteps } from './searched-message.ts';
 import type { WholeTerm } from './value-tests.ts';
 
-/** Builds the test of the terms without a field. Each is looked for in all texts of a message, whatever the case. */
+/**
+ * Builds the test of the terms without a field. Each is looked for in all texts of a message,
+ * whatever the case.
+ */
 export function wordsTest(terms: readonly WholeTerm[]): SearchInSteps {
   const words = terms.map(({ value, isInverse }) => ({ word: value.toLowerCase(), isInverse }));
   return function* (searched) {
@@ -23,7 +26,8 @@ function textBesidePayload(searched: SearchedMessage): string {
   return [searched.id, key, withoutMark(address ?? ''), failureOf(searched), ...named].join('\n');
 }
 
-const isInsideCharacter = (byte: number | undefined): boolean => byte !== undefined && (byte & 0xc0) === 0x80;
+const isInsideCharacter = (byte: number | undefined): boolean =>
+  byte !== undefined && (byte & 0xc0) === 0x80;
 
 /** Looks for words in a text that arrives piece by piece. */
 class WordFinder {
@@ -40,14 +44,20 @@ class WordFinder {
 
   readText(piece: string): void {
     const text = this.#tail + piece.toLowerCase();
-    for (const word of this.missing) if (text.includes(word)) this.missing.delete(word);
+    for (const word of this.missing) {
+      if (text.includes(word)) {
+        this.missing.delete(word);
+      }
+    }
     this.#tail = text.slice(-this.#longest);
   }
 
   *readPayload(payload: Uint8Array): Steps<void> {
     yield* this.#readWithWrappedJson(payload);
     const json = this.missing.size === 0 ? undefined : yield* unwrapInSteps(payload, 'payload');
-    if (json !== undefined) yield* this.#readWithWrappedJson(json);
+    if (json !== undefined) {
+      yield* this.#readWithWrappedJson(json);
+    }
   }
 
   /** Reads a text. If it is JSON, reads the JSON that its strings hold in base64 too. */
@@ -55,20 +65,30 @@ class WordFinder {
     yield* this.#readBytes(bytes);
     const reader = new JsonReader(bytes);
     while (this.missing.size > 0 && reader.next()) {
-      if (reader.isPause) yield;
-      if (reader.isPause || !mayBeWrapped(bytes, reader.start + 1)) continue;
+      if (reader.isPause) {
+        yield;
+      }
+      if (reader.isPause || !mayBeWrapped(bytes, reader.start + 1)) {
+        continue;
+      }
       const inner = yield* unwrapInSteps(bytes.subarray(reader.start, reader.end), 'string');
-      if (inner !== undefined) yield* this.#readWithWrappedJson(inner);
+      if (inner !== undefined) {
+        yield* this.#readWithWrappedJson(inner);
+      }
     }
   }
 
   *#readBytes(bytes: Uint8Array): Steps<void> {
     this.readText('\n');
     for (let start = 0; start < bytes.length && this.missing.size > 0; ) {
-      if (start > 0) yield;
+      if (start > 0) {
+        yield;
+      }
       let end = Math.min(bytes.length, start + stepBytes);
       // A character has at most three bytes after its first.
-      for (let added = 0; added < 3 && isInsideCharacter(bytes[end]); added++) end += 1;
+      for (let added = 0; added < 3 && isInsideCharacter(bytes[end]); added++) {
+        end += 1;
+      }
       this.readText(decodeUtf8(bytes, start, end));
       start = end;
     }

@@ -13,26 +13,44 @@ const sent = (stream: number, address: string): IEntry => ({ message: { stream, 
 
 function foldOf(...entries: IEntry[]): GroupFold {
   const fold = new GroupFold();
-  const topics = [shop, lab].map((id): IEntry => ({ topicDefined: { id, name: `${id}`, catalogOffset: id } }));
-  for (const [offset, entry] of [...topics, ...entries].entries()) fold.apply(offset, entry);
+  const topics = [shop, lab].map(
+    (id): IEntry => ({ topicDefined: { id, name: `${id}`, catalogOffset: id } }),
+  );
+  for (const [offset, entry] of [...topics, ...entries].entries()) {
+    fold.apply(offset, entry);
+  }
   return fold;
 }
 
 test('a group gets a private message once, if any of its routes matches', () => {
-  const fold = foldOf(routed(3, '$*/shop.*/#', 'shop.a/#'), sent(shop, '$shop.a/x'), sent(lab, '$shopping/x'));
+  const fold = foldOf(
+    routed(3, '$*/shop.*/#', 'shop.a/#'),
+    sent(shop, '$shop.a/x'),
+    sent(lab, '$shopping/x'),
+  );
   assert.is(fold.groups.get(group)!.accepted, 1);
 });
 
 test('a group that has lost a route still holds its older messages, also after a restart', () => {
   const trimmed = { topicTrimmed: { topic: lab, below: 6 } };
-  const fold = foldOf(routed(3, 'lab/#'), sent(lab, '$lab/x'), routed(4), sent(lab, '$lab/x'), trimmed);
+  const fold = foldOf(
+    routed(3, 'lab/#'),
+    sent(lab, '$lab/x'),
+    routed(4),
+    sent(lab, '$lab/x'),
+    trimmed,
+  );
   const restored = new GroupFold();
   restored.restore(
     fold.header(),
     fold.takeDirtyParts().map((part) => ({ group: part.group, state: part.state! })),
   );
-  for (const one of [fold, restored])
-    assert.equal([one.isRetained(3, lab, '$lab/x'), one.isRetained(5, lab, '$lab/x')], [true, false]);
+  for (const one of [fold, restored]) {
+    assert.equal(
+      [one.isRetained(3, lab, '$lab/x'), one.isRetained(5, lab, '$lab/x')],
+      [true, false],
+    );
+  }
   assert.is(restored.hash(), fold.hash());
 });
 

@@ -9,7 +9,10 @@ export class SubscriptionRoutes {
   readonly #trie = new FilterTrie<DeliveryGroup>();
   /** The `$share` groups that have routes. Several routes of one group may match an address. */
   readonly #routed = new Set<DeliveryGroup>();
-  /** The `$share` groups that have lost a route. They may hold older messages that match none of their routes. */
+  /**
+   * The `$share` groups that have lost a route. They may hold older messages that match none of
+   * their routes.
+   */
   readonly #narrowed = new Set<DeliveryGroup>();
 
   get isEmpty(): boolean {
@@ -17,15 +20,27 @@ export class SubscriptionRoutes {
   }
 
   add(group: DeliveryGroup): void {
-    if (!group.isSubscription) return;
-    for (const route of routesOf(group.definition)) this.#trie.add(route.split('/'), group);
-    if (group.definition.routes) this.#routed.add(group);
-    if (group.definition.narrowedAt) this.#narrowed.add(group);
+    if (!group.isSubscription) {
+      return;
+    }
+    for (const route of routesOf(group.definition)) {
+      this.#trie.add(route.split('/'), group);
+    }
+    if (group.definition.routes) {
+      this.#routed.add(group);
+    }
+    if (group.definition.narrowedAt) {
+      this.#narrowed.add(group);
+    }
   }
 
   remove(group: DeliveryGroup): void {
-    if (!group.isSubscription) return;
-    for (const route of routesOf(group.definition)) this.#trie.remove(route.split('/'), group);
+    if (!group.isSubscription) {
+      return;
+    }
+    for (const route of routesOf(group.definition)) {
+      this.#trie.remove(route.split('/'), group);
+    }
     this.#routed.delete(group);
     this.#narrowed.delete(group);
   }
@@ -42,15 +57,20 @@ export class SubscriptionRoutes {
   }
 
   matches(address: string): DeliveryGroup[] {
-    if (this.isEmpty) return [];
+    if (this.isEmpty) {
+      return [];
+    }
     const groups = this.#trie.matches(address.split('/'));
     return groups.length > 1 && this.#routed.size > 0 ? [...new Set(groups)] : groups;
   }
 
   /** Whether a subscription may still need the message at this offset and address. */
   retains(offset: number, address: string): boolean {
-    for (const group of this.#narrowed)
-      if (offset < group.definition.narrowedAt! && group.isRetained(offset)) return true;
+    for (const group of this.#narrowed) {
+      if (offset < group.definition.narrowedAt! && group.isRetained(offset)) {
+        return true;
+      }
+    }
     return this.matches(address).some((group) => group.isRetained(offset));
   }
 }

@@ -10,7 +10,12 @@ const paths = ['eu/created', 'eu', 'us', 'us/eu/created', ''];
 const options = { leaseMs: 1_000, maxAttempts: 3 };
 
 type Step =
-  | { readonly kind: 'publish'; readonly topic: number; readonly path: number; readonly size: number }
+  | {
+      readonly kind: 'publish';
+      readonly topic: number;
+      readonly path: number;
+      readonly size: number;
+    }
   | { readonly kind: 'ack'; readonly filter: number }
   | { readonly kind: 'subscribe' | 'cancel'; readonly filter: number }
   | { readonly kind: 'trim'; readonly topic: number; readonly part: number };
@@ -26,7 +31,13 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
         size: fc.nat(9),
       }),
     },
-    { weight: 3, arbitrary: fc.record({ kind: fc.constant('ack' as const), filter: fc.nat(filters.length - 1) }) },
+    {
+      weight: 3,
+      arbitrary: fc.record({
+        kind: fc.constant('ack' as const),
+        filter: fc.nat(filters.length - 1),
+      }),
+    },
     {
       weight: 2,
       arbitrary: fc.record({
@@ -34,7 +45,14 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
         filter: fc.nat(filters.length - 1),
       }),
     },
-    { arbitrary: fc.record({ kind: fc.constant('trim' as const), topic: fc.nat(1), part: fc.nat(4) }), weight: 1 },
+    {
+      arbitrary: fc.record({
+        kind: fc.constant('trim' as const),
+        topic: fc.nat(1),
+        part: fc.nat(4),
+      }),
+      weight: 1,
+    },
   ),
   { maxLength: 60 },
 );
@@ -42,10 +60,16 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 /** A naive reference implementation of filter matching. */
 function isMatch(filter: readonly string[], address: readonly string[]): boolean {
   const [first, ...rest] = filter;
-  if (first === undefined) return address.length === 0;
-  if (first === '#') return isMatch(rest, []) || address.some((_, at) => isMatch(rest, address.slice(at)));
+  if (first === undefined) {
+    return address.length === 0;
+  }
+  if (first === '#') {
+    return isMatch(rest, []) || address.some((_, at) => isMatch(rest, address.slice(at)));
+  }
   return (
-    address.length > 0 && (first === '*' || first === '+' || first === address[0]) && isMatch(rest, address.slice(1))
+    address.length > 0 &&
+    (first === '*' || first === '+' || first === address[0]) &&
+    isMatch(rest, address.slice(1))
   );
 }
 
@@ -74,19 +98,27 @@ class NaiveTopics {
 
   constructor() {
     for (const [index, name] of topics.entries()) {
-      this.log.push({ topicDefined: { id: index + 1, name, options: { retentionMs: 1e9, retentionBytes: 1e9 } } });
+      this.log.push({
+        topicDefined: { id: index + 1, name, options: { retentionMs: 1e9, retentionBytes: 1e9 } },
+      });
     }
   }
 
   carryOut(step: Step): void {
-    if (step.kind === 'publish') this.#publish(step);
-    else if (step.kind === 'trim') this.#trim(step.topic, step.part);
-    else if (step.kind === 'subscribe') this.#subscribe(step.filter);
-    else {
+    if (step.kind === 'publish') {
+      this.#publish(step);
+    } else if (step.kind === 'trim') {
+      this.#trim(step.topic, step.part);
+    } else if (step.kind === 'subscribe') {
+      this.#subscribe(step.filter);
+    } else {
       const reader = this.readers.get(step.filter);
-      if (reader === undefined) return;
-      if (step.kind === 'ack') this.#ack(reader);
-      else {
+      if (reader === undefined) {
+        return;
+      }
+      if (step.kind === 'ack') {
+        this.#ack(reader);
+      } else {
         this.log.push({ groupRemoved: { id: reader.id } });
         this.readers.delete(step.filter);
       }
@@ -94,17 +126,24 @@ class NaiveTopics {
   }
 
   isRetained({ offset, topic }: Published): boolean {
-    if (offset >= this.trimmed[topic]!) return true;
+    if (offset >= this.trimmed[topic]!) {
+      return true;
+    }
     return [...this.readers.values()].some(({ waiting }) => waiting.includes(offset));
   }
 
   #publish({ topic, path, size }: Extract<Step, { kind: 'publish' }>): void {
     const offset = this.log.length;
     const address = [topics[topic]!, paths[path]!].filter((part) => part !== '').join('/');
-    this.log.push({ timestamp: offset, message: { stream: topic + 1, address, payload: new Uint8Array(size) } });
+    this.log.push({
+      timestamp: offset,
+      message: { stream: topic + 1, address, payload: new Uint8Array(size) },
+    });
     this.messages.push({ offset, address, topic });
     for (const reader of this.readers.values()) {
-      if (!isMatch(reader.filter.split('/'), address.split('/'))) continue;
+      if (!isMatch(reader.filter.split('/'), address.split('/'))) {
+        continue;
+      }
       reader.accepted += 1;
       reader.waiting.push(offset);
       reader.end = offset + 1;
@@ -112,7 +151,9 @@ class NaiveTopics {
   }
 
   #subscribe(index: number): void {
-    if (this.readers.has(index)) return;
+    if (this.readers.has(index)) {
+      return;
+    }
     const id = this.#id++;
     const filter = filters[index]!.replaceAll('+', '*');
     this.log.push({ groupDefined: { id, name: `s${id}`, options, filter } });
@@ -121,13 +162,21 @@ class NaiveTopics {
 
   #ack(reader: Reader): void {
     const [offset] = reader.waiting;
-    if (offset === undefined) return;
+    if (offset === undefined) {
+      return;
+    }
     const size = this.log[offset]!.message!.payload!.length;
     const earlier = this.messages.filter(
       (one) => one.offset < offset && isMatch(reader.filter.split('/'), one.address.split('/')),
     );
     const from = (earlier.at(-1)?.offset ?? offset - 1) + 1;
-    const settled = { group: reader.id, outcome: Outcome.ACKED, intervals: [from, offset + 1], count: 1, bytes: size };
+    const settled = {
+      group: reader.id,
+      outcome: Outcome.ACKED,
+      intervals: [from, offset + 1],
+      count: 1,
+      bytes: size,
+    };
     this.log.push({ settled });
     reader.waiting.shift();
   }
@@ -141,7 +190,9 @@ class NaiveTopics {
 
 function folded(log: readonly IEntry[]): GroupFold {
   const fold = new GroupFold();
-  for (const [offset, entry] of log.entries()) fold.apply(offset, entry);
+  for (const [offset, entry] of log.entries()) {
+    fold.apply(offset, entry);
+  }
   return fold;
 }
 
@@ -149,14 +200,18 @@ test('a message reaches exactly the subscriptions whose filter matches and that 
   fc.assert(
     fc.property(steps, (sequence) => {
       const naive = new NaiveTopics();
-      for (const step of sequence) naive.carryOut(step);
+      for (const step of sequence) {
+        naive.carryOut(step);
+      }
       const fold = folded(naive.log);
       assert.is(fold.groups.size, naive.readers.size);
       for (const reader of naive.readers.values()) {
         const group = fold.groups.get(reader.id)!;
         assert.is(group.accepted, reader.accepted);
         assert.is(group.live, reader.waiting.length);
-        const waiting = naive.messages.filter(({ offset }) => group.live > 0 && reader.waiting.includes(offset));
+        const waiting = naive.messages.filter(
+          ({ offset }) => group.live > 0 && reader.waiting.includes(offset),
+        );
         assert.ok(waiting.every(({ offset }) => group.isWaitingInOrder(offset)));
       }
     }),
@@ -168,11 +223,17 @@ test('a row stays while its topic or a subscription it reached needs it', () => 
   fc.assert(
     fc.property(steps, (sequence) => {
       const naive = new NaiveTopics();
-      for (const step of sequence) naive.carryOut(step);
+      for (const step of sequence) {
+        naive.carryOut(step);
+      }
       const fold = folded(naive.log);
       for (const message of naive.messages) {
         const { offset, topic, address } = message;
-        assert.is(fold.isRetained(offset, topic + 1, address), naive.isRetained(message), `${offset} ${address}`);
+        assert.is(
+          fold.isRetained(offset, topic + 1, address),
+          naive.isRetained(message),
+          `${offset} ${address}`,
+        );
         assert.is.not(fold.isRetained(offset, topic + 1), !naive.isRetained(message));
       }
     }),
@@ -183,7 +244,9 @@ test('a row stays while its topic or a subscription it reached needs it', () => 
 test('offsets between returned or dead messages of a subscription count towards the next sweep of shared rows', () => {
   const naive = new NaiveTopics();
   naive.carryOut({ kind: 'subscribe', filter: 0 });
-  for (let i = 0; i < 6; i++) naive.carryOut({ kind: 'publish', topic: 0, path: 0, size: 1 });
+  for (let i = 0; i < 6; i++) {
+    naive.carryOut({ kind: 'publish', topic: 0, path: 0, size: 1 });
+  }
   const fold = folded(naive.log);
   const [{ id }] = [...naive.readers.values()] as [Reader];
   const [first] = naive.messages as [Published];
@@ -191,7 +254,9 @@ test('offsets between returned or dead messages of a subscription count towards 
   Object.assign(fold.garbage, { floor: end, sharedEnded: 0 });
   // Like a subscription whose fill skipped the first two messages.
   const returned = { offset: first.offset + 2, attempts: 1, size: 1 };
-  fold.apply(end, { returned: { group: id, intervals: [first.offset, first.offset + 3], messages: [returned] } });
+  fold.apply(end, {
+    returned: { group: id, intervals: [first.offset, first.offset + 3], messages: [returned] },
+  });
   assert.is(fold.garbage.sharedEnded, 3);
   const dead = [{ offset: first.offset + 4, attempts: 1, size: 1 }];
   const buried = {
@@ -209,16 +274,24 @@ test('a checkpoint and the entries after it give the same hash and the same matc
   fc.assert(
     fc.property(steps, steps, (before, after) => {
       const naive = new NaiveTopics();
-      for (const step of before) naive.carryOut(step);
+      for (const step of before) {
+        naive.carryOut(step);
+      }
       const saved = folded(naive.log);
       const blocks = saved.beginFlush();
       const stored = new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1]));
-      const parts = saved.takeDirtyParts(stored).flatMap(({ group, state }) => (state ? [{ group, state }] : []));
+      const parts = saved
+        .takeDirtyParts(stored)
+        .flatMap(({ group, state }) => (state ? [{ group, state }] : []));
       const restored = new GroupFold();
       restored.restore(saved.header(), parts);
       const from = naive.log.length;
-      for (const step of after) naive.carryOut(step);
-      for (let offset = from; offset < naive.log.length; offset++) restored.apply(offset, naive.log[offset]!);
+      for (const step of after) {
+        naive.carryOut(step);
+      }
+      for (let offset = from; offset < naive.log.length; offset++) {
+        restored.apply(offset, naive.log[offset]!);
+      }
       assert.is(restored.hash(), folded(naive.log).hash());
     }),
     { numRuns: 300 },
@@ -227,13 +300,21 @@ test('a checkpoint and the entries after it give the same hash and the same matc
 
 test('a topic is trimmed by age and by bytes, including its newest message', () => {
   const fold = new GroupFold();
-  fold.apply(0, { topicDefined: { id: 1, name: 't', options: { retentionMs: 6_400, retentionBytes: 640 } } });
+  fold.apply(0, {
+    topicDefined: { id: 1, name: 't', options: { retentionMs: 6_400, retentionBytes: 640 } },
+  });
   for (let offset = 1; offset <= 100; offset++) {
-    fold.apply(offset, { timestamp: offset * 100, message: { stream: 1, address: 't', payload: new Uint8Array(10) } });
+    fold.apply(offset, {
+      timestamp: offset * 100,
+      message: { stream: 1, address: 't', payload: new Uint8Array(10) },
+    });
   }
   const topic = fold.topics.get(1)!;
   const below = topic.trimBelow(10_000)!;
-  assert.ok(below >= 36 && below <= 38, `64 messages of 10 bytes, none older than 6.4 s, but it begins at ${below}`);
+  assert.ok(
+    below >= 36 && below <= 38,
+    `64 messages of 10 bytes, none older than 6.4 s, but it begins at ${below}`,
+  );
   assert.equal([topic.kept, topic.keptBytes], [100, 1_000]);
   fold.apply(101, { topicTrimmed: { topic: 1, below } });
   assert.equal([topic.kept, topic.keptBytes], [101 - below, (101 - below) * 10]);
@@ -248,7 +329,9 @@ test('a topic is trimmed by age and by bytes, including its newest message', () 
 test('a shortened retention trims no message that is still within it', () => {
   const fold = new GroupFold();
   const week = 7 * 24 * 3_600_000;
-  fold.apply(0, { topicDefined: { id: 1, name: 't', options: { retentionMs: week, retentionBytes: 1e9 } } });
+  fold.apply(0, {
+    topicDefined: { id: 1, name: 't', options: { retentionMs: week, retentionBytes: 1e9 } },
+  });
   const minute = 60_000;
   for (let offset = 1; offset <= 320; offset++) {
     fold.apply(offset, {
@@ -256,9 +339,14 @@ test('a shortened retention trims no message that is still within it', () => {
       message: { stream: 1, address: 't', payload: new Uint8Array(9) },
     });
   }
-  fold.apply(321, { topicDefined: { id: 1, name: 't', options: { retentionMs: 30 * minute, retentionBytes: 1e9 } } });
+  fold.apply(321, {
+    topicDefined: { id: 1, name: 't', options: { retentionMs: 30 * minute, retentionBytes: 1e9 } },
+  });
   const below = fold.topics.get(1)!.trimBelow(320 * minute) ?? 0;
-  assert.ok(below <= 290, `what is younger than 30 minutes begins at 290, and it would be trimmed below ${below}`);
+  assert.ok(
+    below <= 290,
+    `what is younger than 30 minutes begins at 290, and it would be trimmed below ${below}`,
+  );
 });
 
 test.run();

@@ -1,10 +1,16 @@
 import { type ITopicDefined, TopicState } from '../../../proto/log/log-messages.ts';
-import { changeableTopicOptions, decodeOptions, type OptionValues } from '../../../proto/options.ts';
+import {
+  changeableTopicOptions,
+  decodeOptions,
+  type OptionValues,
+} from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { type DefinitionIdentity, identityOf } from '../groups/group-definition.ts';
 import { HistorySampler } from '../log/history-span.ts';
 
-export interface TopicDefinition extends DefinitionIdentity, OptionValues<typeof changeableTopicOptions> {
+export interface TopicDefinition
+  extends DefinitionIdentity,
+    OptionValues<typeof changeableTopicOptions> {
   /** The number of partitions of the topic. */
   readonly partitions: number;
 }
@@ -21,7 +27,10 @@ export function encodeTopicDefinition(definition: TopicDefinition): ITopicDefine
   return { ...definition, options: decodeOptions(changeableTopicOptions, definition) };
 }
 
-/** A topic's retention limit is divided into this many trim points. It may keep one step too much, never too little. */
+/**
+ * A topic's retention limit is divided into this many trim points. It may keep one step too much,
+ * never too little.
+ */
 const samples = 64;
 
 /** The readable messages of one topic in one partition. Part of the replicated state. */
@@ -34,7 +43,10 @@ export class TopicStream {
   nextMatchFrom = 0;
   /** Messages below this offset can no longer be read from the topic. */
   trimmed = 0;
-  /** Whether the topic refuses messages because it is about to be deleted. An update of its settings reopens it. */
+  /**
+   * Whether the topic refuses messages because it is about to be deleted. An update of its settings
+   * reopens it.
+   */
   isSealed = false;
   readonly #span = new HistorySampler();
   #newestAt = 0;
@@ -82,9 +94,13 @@ export class TopicStream {
 
   /** The offset below which messages exceed the retention, or undefined if none do. */
   trimBelow(now: number): number | undefined {
-    if (!this.hasMessages) return undefined;
+    if (!this.hasMessages) {
+      return undefined;
+    }
     const { retentionMs, retentionBytes } = this.definition;
-    if (now - this.#newestAt > retentionMs) return this.nextMatchFrom;
+    if (now - this.#newestAt > retentionMs) {
+      return this.nextMatchFrom;
+    }
     const below = this.#span.lastBeyond({ bytes: retentionBytes, ms: retentionMs }, now);
     return below !== undefined && below > this.trimmed ? below : undefined;
   }

@@ -9,15 +9,22 @@ const preflightHeaders = {
 };
 
 /**
- * Lets the pages of these origins call the REST API (CORS). Call it before other hooks are added, so that a page can
- * read their errors too. Cookies are not allowed, because every call carries its own token.
+ * Lets the pages of these origins call the REST API (CORS). Call it before other hooks are added,
+ * so that a page can read their errors too. Cookies are not allowed, because every call carries its
+ * own token.
  */
 export function allowOrigins(app: FastifyInstance, origins: readonly string[] = []): void {
-  if (origins.length === 0) return;
+  if (origins.length === 0) {
+    return;
+  }
   app.addHook('onRequest', ({ url, method, headers }, reply, done) => {
-    if (!url.startsWith('/v1/') && url !== '/readyz') return done();
+    if (!url.startsWith('/v1/') && url !== '/readyz') {
+      return done();
+    }
     reply.header('vary', 'origin');
-    if (headers.origin === undefined || !origins.includes(headers.origin)) return done();
+    if (headers.origin === undefined || !origins.includes(headers.origin)) {
+      return done();
+    }
     reply.header('access-control-allow-origin', headers.origin);
     if (method === 'OPTIONS' && headers['access-control-request-method'] !== undefined) {
       reply.code(204).headers(preflightHeaders).send();

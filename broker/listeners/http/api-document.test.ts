@@ -43,7 +43,11 @@ interface Document {
 
 const operationsOf = (paths: Paths): [method: string, path: string, Operation][] =>
   Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods).map(([method, operation]): [string, string, Operation] => [method, path, operation]),
+    Object.entries(methods).map(([method, operation]): [string, string, Operation] => [
+      method,
+      path,
+      operation,
+    ]),
   );
 
 const withDocument = (body: (document: Document) => void) =>
@@ -64,10 +68,14 @@ test('every choice is an enum, and every integer that may exceed 32 bits is int6
         schema?.anyOf?.some((member: object) => 'const' in member),
         key,
       );
-      if (schema?.type !== 'integer') return schema;
+      if (schema?.type !== 'integer') {
+        return schema;
+      }
       const fits = schema.maximum < 2 ** 31;
       assert.is(schema.format, fits ? undefined : 'int64', key);
-      if (!fits) large++;
+      if (!fits) {
+        large++;
+      }
       return schema;
     });
     assert.ok(large > 0);
@@ -76,7 +84,11 @@ test('every choice is an enum, and every integer that may exceed 32 bits is int6
 test('every route says what it does, who may call it, and what it answers, errors included', () =>
   withDocument(({ paths }) => {
     const ids = new Set<string>();
-    for (const [method, path, { operationId, summary, description, tags, responses }] of operationsOf(paths)) {
+    for (const [
+      method,
+      path,
+      { operationId, summary, description, tags, responses },
+    ] of operationsOf(paths)) {
       const name = `${method} ${path}`;
       assert.ok(summary, name);
       assert.match(description ?? '', /Permission: [^.]+\.$/, name);
@@ -105,7 +117,9 @@ test('every route has an example of what it takes and of each answer, which fits
       );
       return [...named, ...(example === undefined ? [] : [example]), ...(schema.examples ?? [])];
     };
-    for (const [method, path, { parameters = [], requestBody, responses }] of operationsOf(document.paths)) {
+    for (const [method, path, { parameters = [], requestBody, responses }] of operationsOf(
+      document.paths,
+    )) {
       const name = `${method} ${path}`;
       for (const { name: parameter, required, example } of parameters) {
         assert.ok(!required || example !== undefined, `${name}: ${parameter}`);
@@ -116,21 +130,30 @@ test('every route has an example of what it takes and of each answer, which fits
           ([type, one]) => [['requestBody', 'content', type], one] as const,
         ),
         ...Object.entries(responses).flatMap(([status, { content = {} }]) =>
-          Object.entries(content).map(([type, one]) => [['responses', status, 'content', type], one] as const),
+          Object.entries(content).map(
+            ([type, one]) => [['responses', status, 'content', type], one] as const,
+          ),
         ),
       ];
       for (const [steps, content] of contents) {
         const values = valuesOf(content);
         assert.ok(values.length > 0, `${name}: ${steps}`);
-        for (const value of values) check(pointer(...place, ...steps, 'schema'), value, `${name}: ${steps}`);
+        for (const value of values) {
+          check(pointer(...place, ...steps, 'schema'), value, `${name}: ${steps}`);
+        }
       }
     }
   }));
 
 test('the schemas of all bodies and parameters are valid JSON Schema', () =>
   withDocument(({ paths, components }) => {
-    const compile = AjvCompiler()({}, { customOptions: { coerceTypes: false, useDefaults: false } });
-    const isSchema = compile({ schema: { $id: 'http://json-schema.org/draft-07/schema' } } as never);
+    const compile = AjvCompiler()(
+      {},
+      { customOptions: { coerceTypes: false, useDefaults: false } },
+    );
+    const isSchema = compile({
+      schema: { $id: 'http://json-schema.org/draft-07/schema' },
+    } as never);
     assert.not.ok(isSchema({ minLength: 'three' }));
     const inputs = operationsOf(paths).flatMap(([, , { parameters = [], requestBody }]) =>
       [...parameters, ...Object.values(requestBody?.content ?? {})].map(({ schema }) => schema),
@@ -144,11 +167,14 @@ test('every route that Fastify knows is in the document, or hidden on purpose', 
   await withHttpEdge({}, async ({ app, call }) => {
     const { paths } = (await call('GET', '/openapi.json')).body as { paths: Paths };
     const documented = Object.keys(paths).map((path) => path.replaceAll(/\{(\w+)\}/g, ':$1'));
-    for (const url of documented)
+    for (const url of documented) {
       assert.ok(
-        ['GET', 'POST', 'PUT', 'DELETE'].some((method) => app.hasRoute({ method: method as never, url })),
+        ['GET', 'POST', 'PUT', 'DELETE'].some((method) =>
+          app.hasRoute({ method: method as never, url }),
+        ),
         url,
       );
+    }
     const lines = app
       .printRoutes({ commonPrefix: false, includeMeta: false })
       .split('\n')
@@ -208,7 +234,9 @@ test('the document has exactly the paths of the contract', () =>
       statsPaths,
       cluster,
     ].flatMap((group) => Object.values(group).map(fill));
-    const wanted = new Set(contract.map((path) => path.replace('/v1/messages/{name}', '/v1/messages/{id}')));
+    const wanted = new Set(
+      contract.map((path) => path.replace('/v1/messages/{name}', '/v1/messages/{id}')),
+    );
     assert.equal(Object.keys(paths).sort(), [...wanted].sort());
     assert.is(docs, '/docs');
   }));
@@ -221,11 +249,13 @@ test('a body whose fields are all optional may be left out', () =>
 
 test('every reference in the document resolves', () =>
   withDocument((document) => {
-    const references = [...JSON.stringify(document).matchAll(/"\$ref":"#\/components\/schemas\/(\w+)"/g)].map(
-      ([, name]) => name ?? '',
-    );
+    const references = [
+      ...JSON.stringify(document).matchAll(/"\$ref":"#\/components\/schemas\/(\w+)"/g),
+    ].map(([, name]) => name ?? '');
     assert.ok(references.length > 50);
-    for (const name of references) assert.ok(name in document.components.schemas, name);
+    for (const name of references) {
+      assert.ok(name in document.components.schemas, name);
+    }
   }));
 
 test('the node serves the whole reference page itself', () =>

@@ -48,7 +48,8 @@ const tags = {
   access: 'Grants give users extra rights. Service tokens give programs limited rights.',
   queues: 'Each message of a queue goes to one consumer, which settles it.',
   topics: 'A topic keeps published messages. Each message has an address: the topic and a path.',
-  subscriptions: 'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
+  subscriptions:
+    'A subscription gets the messages whose address matches its filter. It is consumed like a queue.',
   messages: 'Send, publish, look up and watch messages.',
   schedules: 'A schedule sends a message to a queue by a cron expression, or at an interval.',
   clients: 'The MQTT clients of all nodes.',
@@ -57,18 +58,26 @@ const tags = {
 };
 
 interface Operation {
-  requestBody?: { required: boolean; content: Record<string, { schema: { $ref?: string }; examples?: object }> };
+  requestBody?: {
+    required: boolean;
+    content: Record<string, { schema: { $ref?: string }; examples?: object }>;
+  };
 }
 interface Schemas {
   readonly [name: string]: { readonly required?: readonly string[] };
 }
 
-/** Adds to the generated OpenAPI document an example per body, and marks bodies without required fields as optional. */
+/**
+ * Adds to the generated OpenAPI document an example per body, and marks bodies without required
+ * fields as optional.
+ */
 function completeBodies(paths: Record<string, Record<string, Operation>>, schemas: Schemas): void {
   for (const { requestBody } of Object.values(paths).flatMap((path) => Object.values(path))) {
     const json = requestBody?.content['application/json'];
     const name = json?.schema.$ref?.split('/').at(-1);
-    if (requestBody === undefined || json === undefined || name === undefined) continue;
+    if (requestBody === undefined || json === undefined || name === undefined) {
+      continue;
+    }
     requestBody.required = schemas[name]?.required !== undefined;
     Object.assign(json, exampleOf(name));
   }
@@ -81,7 +90,10 @@ function examples(): Record<string, { value: unknown }> {
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, { value }]));
 }
 
-/** Registers every schema that has an `$id` and sets up the OpenAPI document. Call it before routes are added. */
+/**
+ * Registers every schema that has an `$id` and sets up the OpenAPI document. Call it before routes
+ * are added.
+ */
 export function describeApi(app: FastifyInstance, version: string): void {
   const exported = [
     access,
@@ -102,23 +114,38 @@ export function describeApi(app: FastifyInstance, version: string): void {
     topics,
     users,
   ].flatMap(Object.values);
-  for (const schema of exported) if (schema.$id !== undefined) app.addSchema(schema);
+  for (const schema of exported) {
+    if (schema.$id !== undefined) {
+      app.addSchema(schema);
+    }
+  }
   const routes: RouteOptions[] = [];
   app.addHook('onRoute', (route) => void routes.push(route));
   let document: unknown;
-  app.decorate('swagger', (() => (document ??= generateDocument(app, routes, documentOptions(version)))) as never);
+  app.decorate(
+    'swagger',
+    (() => (document ??= generateDocument(app, routes, documentOptions(version)))) as never,
+  );
 }
 
 /**
- * Generates the OpenAPI document. Most nodes are never asked for it, so the generator is loaded only now. It is a
- * plugin, and a running app accepts none: a stand-in for the app shows it the routes and schemas.
+ * Generates the OpenAPI document. Most nodes are never asked for it, so the generator is loaded
+ * only now. It is a plugin, and a running app accepts none: a stand-in for the app shows it the
+ * routes and schemas.
  */
-function generateDocument(app: FastifyInstance, routes: readonly RouteOptions[], options: SwaggerOptions): unknown {
+function generateDocument(
+  app: FastifyInstance,
+  routes: readonly RouteOptions[],
+  options: SwaggerOptions,
+): unknown {
   const given: Record<string, (argument?: unknown) => unknown> = {};
-  const keep = (name: string, callback: () => unknown) => Object.assign(given, { [name]: callback });
+  const keep = (name: string, callback: () => unknown) =>
+    Object.assign(given, { [name]: callback });
   const standIn = { addHook: keep, decorate: keep, getSchemas: () => app.getSchemas() };
   createRequire(import.meta.url)('@fastify/swagger')(standIn, options, () => {});
-  for (const route of routes) given.onRoute!(route);
+  for (const route of routes) {
+    given.onRoute!(route);
+  }
   given.onReady!(() => {});
   return inGeneratorForms(given.swagger!());
 }
@@ -128,7 +155,12 @@ function documentOptions(version: string): SwaggerOptions {
     convertConstToEnum: false,
     openapi: {
       openapi: '3.1.0',
-      info: { title: 'Chasqui', description, version, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
+      info: {
+        title: 'Chasqui',
+        description,
+        version,
+        license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
+      },
       components: {
         securitySchemes: { token: { type: 'http', scheme: 'bearer', bearerFormat: 'JWT' } },
         examples: examples(),
@@ -136,10 +168,13 @@ function documentOptions(version: string): SwaggerOptions {
       security: [{ token: [] }],
       tags: Object.entries(tags).map(([name, description]) => ({ name, description })),
     },
-    refResolver: { buildLocalReference: (json, _base, _fragment, index) => String(json.$id ?? `def-${index}`) },
+    refResolver: {
+      buildLocalReference: (json, _base, _fragment, index) => String(json.$id ?? `def-${index}`),
+    },
     transformObject: (document) => {
-      const { paths, components } = (document as { openapiObject: { paths: never; components: { schemas: never } } })
-        .openapiObject;
+      const { paths, components } = (
+        document as { openapiObject: { paths: never; components: { schemas: never } } }
+      ).openapiObject;
       completeBodies(paths, components.schemas);
       // A relative URL also works behind a proxy's base path.
       return { ...(document as { openapiObject: object }).openapiObject, servers: [{ url: './' }] };

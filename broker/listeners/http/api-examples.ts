@@ -24,9 +24,24 @@ const message = {
 const published = { ...message, id: '3-88', address: 'shop/eu/orders/created', payload: { n: 1 } };
 const receipt = { id: '7-1234', partition: 7, offset: 1234, copies: 3 };
 
-const user: users.User = { username: 'ann', admin: false, disabled: false, createdAt: at('08:00:00') };
-const grant: access.Grant = { username: 'ann', pattern: 'orders.*', rights: ['consume'], createdAt: at('08:00:30') };
-const messageEnd: results.MessageEnd = { id: '7-1234', state: 'acked', contentType: 'application/json', result: 42 };
+const user: users.User = {
+  username: 'ann',
+  admin: false,
+  disabled: false,
+  createdAt: at('08:00:00'),
+};
+const grant: access.Grant = {
+  username: 'ann',
+  pattern: 'orders.*',
+  rights: ['consume'],
+  createdAt: at('08:00:30'),
+};
+const messageEnd: results.MessageEnd = {
+  id: '7-1234',
+  state: 'acked',
+  contentType: 'application/json',
+  result: 42,
+};
 const serviceToken: access.ServiceToken = {
   id: 'mS2dQ0s6R1yqgIhJtQm9aQ',
   name: 'shop',
@@ -40,7 +55,16 @@ const group = {
   id: 12,
   owner: 'ann',
   createdAt: at('08:05:00'),
-  counts: { accepted: 1240, ready: 6, leased: 2, scheduled: 1, acked: 1230, dead: 1, expired: 0, dropped: 0 },
+  counts: {
+    accepted: 1240,
+    ready: 6,
+    leased: 2,
+    scheduled: 1,
+    acked: 1230,
+    dead: 1,
+    expired: 0,
+    dropped: 0,
+  },
   bytes: 4096,
   rates: { inPerSecond: 12.5, outPerSecond: 12.1 },
   consumers: 2,
@@ -143,7 +167,10 @@ const cluster: nodes.Cluster = {
   },
 };
 
-/** One example per request and response schema, by `$id`. The OpenAPI document shows it wherever the schema is used. */
+/**
+ * One example per request and response schema, by `$id`. The OpenAPI document shows it wherever the
+ * schema is used.
+ */
 export const apiExamples = {
   Credentials: { username: 'ann', password: 'correct horse' } satisfies users.Credentials,
   ImportedUser: { username: 'door', passwordHash: `$7$101$${'A'.repeat(16)}$${'A'.repeat(86)}==` },
@@ -157,7 +184,10 @@ export const apiExamples = {
     expiresAt: at('09:15:00'),
   } satisfies users.Tokens,
   RefreshRequest: { refreshToken: 'c2Vzc2lvbi0x…' },
-  PasswordChange: { currentPassword: 'correct horse', newPassword: 'battery staple' } satisfies users.PasswordChange,
+  PasswordChange: {
+    currentPassword: 'correct horse',
+    newPassword: 'battery staple',
+  } satisfies users.PasswordChange,
   CreateQueue: { name: 'orders', maxAttempts: 3 } satisfies queues.CreateQueue,
   Queue: queue,
   QueuePage: { queues: [queue], start: 0, total: 1 } satisfies queues.QueuePage,
@@ -165,7 +195,9 @@ export const apiExamples = {
   PurgeRequest: { scope: 'waiting' } satisfies queues.PurgeRequest,
   PurgeResult: { dropped: 9 } satisfies queues.PurgeResult,
   ConsumerList: {
-    consumers: [{ consumer: 'worker-1', user: 'ann', waiting: 0, leased: 2, leaseUntil: at('09:00:35') }],
+    consumers: [
+      { consumer: 'worker-1', user: 'ann', waiting: 0, leased: 2, leaseUntil: at('09:00:35') },
+    ],
   } satisfies queues.ConsumerList,
   WorkerList: {
     workers: [
@@ -214,7 +246,11 @@ export const apiExamples = {
     ],
   } satisfies access.AccessExplanation,
   GrantPage: { grants: [grant] } satisfies access.GrantPage,
-  CreateServiceToken: { name: 'shop', pattern: 'orders.*', rights: ['publish'] } satisfies access.CreateServiceToken,
+  CreateServiceToken: {
+    name: 'shop',
+    pattern: 'orders.*',
+    rights: ['publish'],
+  } satisfies access.CreateServiceToken,
   NewServiceToken: { ...serviceToken, token: 'eyJhbGciOi…' } satisfies access.NewServiceToken,
   ServiceToken: serviceToken,
   ServiceTokenList: { tokens: [serviceToken] } satisfies access.ServiceTokenList,
@@ -238,7 +274,10 @@ export const apiExamples = {
     ],
     notes: [],
   },
-  PutSubscription: { filter: 'shop/eu/*/created', start: 'earliest' } satisfies subscriptions.PutSubscription,
+  PutSubscription: {
+    filter: 'shop/eu/*/created',
+    start: 'earliest',
+  } satisfies subscriptions.PutSubscription,
   Subscription: subscription,
   SubscriptionPage: { subscriptions: [subscription] } satisfies subscriptions.SubscriptionPage,
   SubscriptionOptionsPatch: { maxAttempts: 3 } satisfies subscriptions.SubscriptionOptionsPatch,
@@ -251,8 +290,12 @@ export const apiExamples = {
   CancelRequest: { dedupId: 'remind-42' },
   CancelResult: { cancelled: [{ id: '7-1234', wasLeased: false }] },
   MessageEnds: { ends: [messageEnd], refused: [] } satisfies results.MessageEnds,
-  SendToQueue: { messages: [{ payload: { n: 1 }, key: 'order-42' }] } satisfies messages.SendMessages,
-  PublishToTopic: { messages: [{ path: 'eu/orders/created', payload: { n: 1 } }] } satisfies messages.SendMessages,
+  SendToQueue: {
+    messages: [{ payload: { n: 1 }, key: 'order-42' }],
+  } satisfies messages.SendMessages,
+  PublishToTopic: {
+    messages: [{ path: 'eu/orders/created', payload: { n: 1 } }],
+  } satisfies messages.SendMessages,
   SendMessages: {
     messages: [
       { queue: 'orders', payload: { n: 1 }, ttlMs: 60_000 },
@@ -275,7 +318,12 @@ export const apiExamples = {
   RetryRequest: { ids: ['7-1234'] },
   RetryResult: { retried: 1 },
   MatchesPage: { ids: ['7-1234'], looked: 40, newestAt: at('09:00:00') },
-  DeleteMatchesRequest: { state: 'ready', search: 'json.project:88213', ids: ['7-1234'], newestAt: at('09:00:00') },
+  DeleteMatchesRequest: {
+    state: 'ready',
+    search: 'json.project:88213',
+    ids: ['7-1234'],
+    newestAt: at('09:00:00'),
+  },
   DeleteMatchesResult: { deleted: 1 },
   PostponeRequest: { search: 'json.project:88213', rate: '5/s', forMs: 3_600_000 },
   Postponement: {
@@ -326,13 +374,22 @@ export const apiExamples = {
     missingPartitions: 0,
   },
   TakeBackRequest: { attempt: 1 },
-  TakeBackResult: { consumer: 'mailer', attempt: 1, state: 'ready' } satisfies messages.TakeBackResult,
+  TakeBackResult: {
+    consumer: 'mailer',
+    attempt: 1,
+    state: 'ready',
+  } satisfies messages.TakeBackResult,
   FinishedPage: {
     messages: [{ ...message, payload: { n: 1 }, state: 'acked', endedAt: at('09:00:06') }],
     since: at('08:00:00'),
   },
   CorrectRequest: { messages: [{ payload: { card: 'new' } }] },
-  CorrectResult: { id: '7-1240', partition: 7, offset: 1240, copies: 2 } satisfies messages.CorrectResult,
+  CorrectResult: {
+    id: '7-1240',
+    partition: 7,
+    offset: 1240,
+    copies: 2,
+  } satisfies messages.CorrectResult,
   RedriveResult: { redriven: 1 } satisfies messages.RedriveResult,
   MessageStatus: {
     ...message,
@@ -344,10 +401,15 @@ export const apiExamples = {
     cursor: 'f1-17',
     dropped: 0,
   } satisfies feeds.FeedPage,
-  LatestMessages: { messages: [{ ...message, payload: { n: 1 }, queue: 'orders' }] } satisfies feeds.LatestMessages,
+  LatestMessages: {
+    messages: [{ ...message, payload: { n: 1 }, queue: 'orders' }],
+  } satisfies feeds.LatestMessages,
   FeedTicketRequest: { queue: 'orders' } satisfies feeds.FeedTicketRequest,
   FeedTicket: { ticket: 'q3JxWm0h…', expiresAt: at('08:01:30') } satisfies feeds.FeedTicket,
-  CreateSchedule: { ...nightly, message: { payload: { kind: 'daily' } } } satisfies schedules.CreateSchedule,
+  CreateSchedule: {
+    ...nightly,
+    message: { payload: { kind: 'daily' } },
+  } satisfies schedules.CreateSchedule,
   SchedulePatch: { paused: true } satisfies schedules.SchedulePatch,
   Schedule: schedule,
   ScheduleTimes: { nextTimes: ['08:00:00', '09:00:00', '10:00:00'].map(at) },

@@ -1,6 +1,11 @@
 import type { ServerOptions } from 'node:http';
 import type { SecureContextOptions } from 'node:tls';
-import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
+import Fastify, {
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  type HTTPMethods,
+} from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { ListenerContext } from '../listener.ts';
 import { datedResponses } from '../server-setup.ts';
@@ -49,28 +54,54 @@ import { CallSockets } from './socket-upgrade.ts';
 import { limitAnswers } from './unsent-answers.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
-type AppContext = 'router' | 'auth' | 'log' | 'version' | 'metrics' | 'trustedProxies' | 'now' | 'earliest' | 'steady';
+type AppContext =
+  | 'router'
+  | 'auth'
+  | 'log'
+  | 'version'
+  | 'metrics'
+  | 'trustedProxies'
+  | 'now'
+  | 'earliest'
+  | 'steady';
 
-interface AppOptions extends Pick<ListenerContext, AppContext | 'allowedOrigins' | 'httpKeepAliveMs'> {
+interface AppOptions
+  extends Pick<ListenerContext, AppContext | 'allowedOrigins' | 'httpKeepAliveMs'> {
   /** The idle timeout of a connection. Default: `limits.connectionIdleMs`. */
   readonly idleMs?: number;
 }
 
-/** Length limit of a path parameter: Node's longest URL, so that an overlong name gets `invalid_name`, not a 404. */
+/**
+ * Length limit of a path parameter: Node's longest URL, so that an overlong name gets
+ * `invalid_name`, not a 404.
+ */
 const paramLengthMax = 16 * 1024;
 
 /** The timeout for the TLS handshake, and for the headers of a request. */
 const handshakeMs = 10_000;
 
-/** Creates the server of a listener, and counts its requests and answers in the node's memory budgets. */
+/**
+ * Creates the server of a listener, and counts its requests and answers in the node's memory
+ * budgets.
+ */
 export function createFastify(
   tls: SecureContextOptions | undefined,
-  { trustedProxies = [], idleMs = limits.connectionIdleMs, httpKeepAliveMs = 72_000, router, now }: AppOptions,
+  {
+    trustedProxies = [],
+    idleMs = limits.connectionIdleMs,
+    httpKeepAliveMs = 72_000,
+    router,
+    now,
+  }: AppOptions,
   payerOf: PayerOf,
 ): FastifyInstance {
   const pipelined = new PipelinedRequests(router.memory, datedResponses(now));
   const { ServerResponse } = pipelined;
-  const server = { headersTimeout: handshakeMs, connectionsCheckingInterval: 2_000, ServerResponse } as ServerOptions;
+  const server = {
+    headersTimeout: handshakeMs,
+    connectionsCheckingInterval: 2_000,
+    ServerResponse,
+  } as ServerOptions;
   const app: FastifyInstance = Fastify({
     // Fastify would log every request. The error handler logs the failures.
     logger: false,
@@ -96,7 +127,10 @@ export function createFastify(
     clientErrorHandler: answerBrokenRequest,
     schemaController: {
       // Without a serializer of its own, Fastify would load one that is never used.
-      compilersFactory: { buildValidator: buildExactValidator, buildSerializer: () => () => JSON.stringify },
+      compilersFactory: {
+        buildValidator: buildExactValidator,
+        buildSerializer: () => () => JSON.stringify,
+      },
     },
   });
   app.server.maxConnections = limits.connectionsMax;
@@ -124,14 +158,40 @@ const routes = [
   operationRoutes,
 ].flat();
 
-/** Builds the HTTP application without opening a socket. Its handlers only convert between JSON and router calls. */
+/**
+ * Builds the HTTP application without opening a socket. Its handlers only convert between JSON and
+ * router calls.
+ */
 export function buildApp(options: AppOptions, tls?: SecureContextOptions): FastifyInstance {
-  const { router, auth, log, version, metrics, now = Date.now, earliest = now, steady = now } = options;
+  const {
+    router,
+    auth,
+    log,
+    version,
+    metrics,
+    now = Date.now,
+    earliest = now,
+    steady = now,
+  } = options;
   const app = createFastify(tls, options, ({ identity }) => identity?.user ?? '');
-  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections, contact: router.contact });
+  const waiting = new WaitingCalls({
+    auth,
+    now,
+    budget: router.memory.connections,
+    contact: router.contact,
+  });
   const clock = { now, earliest, steady };
   const streams = new EventStreams(clock);
-  const edge: HttpEdge = { router, auth, log, metrics, clock, waiting, streams, programs: new RecentPrograms() };
+  const edge: HttpEdge = {
+    router,
+    auth,
+    log,
+    metrics,
+    clock,
+    waiting,
+    streams,
+    programs: new RecentPrograms(),
+  };
   allowOrigins(app, options.allowedOrigins);
   handleErrors(app, log, metrics);
   measureRequests(app, metrics);
@@ -144,18 +204,25 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   app.decorateRequest('identity', null);
   describeApi(app, version);
   const refuseOthers = refuseOtherMethods(app);
-  // Routes are added in plugins, because those load after the OpenAPI generator. Each plugin has its own body parser.
+  // Routes are added in plugins, because those load after the OpenAPI generator. Each plugin has
+  // its own body parser.
   app.register(async (scope) => {
     keepPayloadText(scope);
     acceptPackedBatches(scope);
-    for (const route of sendRoutes) addRoute(scope, edge, sockets.offerAt(route));
+    for (const route of sendRoutes) {
+      addRoute(scope, edge, sockets.offerAt(route));
+    }
   });
   app.register(async (scope) => {
     keepOnePayloadText(scope);
-    for (const route of scheduleRoutes) addRoute(scope, edge, route);
+    for (const route of scheduleRoutes) {
+      addRoute(scope, edge, route);
+    }
   });
   app.register(async (scope) => {
-    for (const route of routes) addRoute(scope, edge, sockets.offerAt(route));
+    for (const route of routes) {
+      addRoute(scope, edge, sockets.offerAt(route));
+    }
     sockets.addRoute(scope);
     referencePages(scope);
     refuseOthers(scope);
@@ -163,17 +230,27 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   return app;
 }
 
-const allMethods: readonly HTTPMethods[] = ['DELETE', 'GET', 'HEAD', 'OPTIONS', 'PATCH', 'POST', 'PUT'];
+const allMethods: readonly HTTPMethods[] = [
+  'DELETE',
+  'GET',
+  'HEAD',
+  'OPTIONS',
+  'PATCH',
+  'POST',
+  'PUT',
+];
 
 /**
- * Answers unsupported methods with 405 and an `Allow` header. Call it before the first route, and call its result after
- * the last one. These routes are left out of the OpenAPI document.
+ * Answers unsupported methods with 405 and an `Allow` header. Call it before the first route, and
+ * call its result after the last one. These routes are left out of the OpenAPI document.
  */
 function refuseOtherMethods(app: FastifyInstance): (app: FastifyInstance) => void {
   const methodsOf = new Map<string, Set<string>>();
   app.addHook('onRoute', ({ path, method }) => {
     const methods = methodsOf.get(path) ?? new Set();
-    for (const one of [method].flat()) methods.add(one);
+    for (const one of [method].flat()) {
+      methods.add(one);
+    }
     methodsOf.set(path, methods);
   });
   return (late) => {

@@ -8,13 +8,21 @@ test('the log says who changed what, refused or not, and leaves out messages, pa
     const bob = await as('bob');
     const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'orders' } });
-    await alice('POST', '/v1/queues/orders/messages', { json: { messages: [{ payload: 'geheim' }] } });
+    await alice('POST', '/v1/queues/orders/messages', {
+      json: { messages: [{ payload: 'geheim' }] },
+    });
     await alice('POST', '/v1/queues/orders/receive', { json: {} });
     await bob('DELETE', '/v1/queues/orders');
     await call('DELETE', '/v1/queues/orders');
     await admin('PATCH', '/v1/users/bob', { json: { password: 'geheimes Wort' } });
     await admin('GET', '/v1/users');
-    const entry = (audit: string, by: string | undefined, on: string, status: number, change?: object) => ({
+    const entry = (
+      audit: string,
+      by: string | undefined,
+      on: string,
+      status: number,
+      change?: object,
+    ) => ({
       audit,
       by,
       on,
@@ -37,7 +45,9 @@ test('the line of a cancel has the dedup id in any script, and the ids of the dr
     const alice = await as('alice');
     const job = { dedupId: 'josé-42' };
     await alice('POST', '/v1/queues', { json: { name: 'q', dedupUntil: 'end' } });
-    const sent = await alice('POST', '/v1/queues/q/messages', { json: { messages: [{ ...job, payload: 1 }] } });
+    const sent = await alice('POST', '/v1/queues/q/messages', {
+      json: { messages: [{ ...job, payload: 1 }] },
+    });
     await alice('POST', '/v1/queues/q/cancel', { json: job });
     await alice('POST', '/v1/queues/q/cancel', { json: { dedupId: 'a\u202eb' } });
     const line = { audit: 'cancelJob', by: 'alice', on: 'q', status: 200 };
@@ -57,7 +67,13 @@ test('the log says what was changed, and names the token that did it', () =>
     await admin('PATCH', '/v1/users/alice', { json: { admin: true, disabled: false } });
     await admin('PUT', '/v1/grants/alice/bills*', { json: { rights: ['consume'] } });
     assert.equal(withoutLogIns(audited).slice(1), [
-      { audit: 'createServiceToken', by: 'alice', on: 'ci', change: { pattern: '*', rights: ['admin'] }, status: 201 },
+      {
+        audit: 'createServiceToken',
+        by: 'alice',
+        on: 'ci',
+        change: { pattern: '*', rights: ['admin'] },
+        status: 201,
+      },
       {
         audit: 'createQueue',
         by: 'alice',
@@ -67,16 +83,35 @@ test('the log says what was changed, and names the token that did it', () =>
         change: { leaseMs: 2_000 },
         status: 201,
       },
-      { audit: 'updateUser', by: 'admin', on: 'alice', change: { admin: true, disabled: false }, status: 200 },
-      { audit: 'grant', by: 'admin', on: 'alice', change: { rights: ['consume'], pattern: 'bills*' }, status: 200 },
+      {
+        audit: 'updateUser',
+        by: 'admin',
+        on: 'alice',
+        change: { admin: true, disabled: false },
+        status: 200,
+      },
+      {
+        audit: 'grant',
+        by: 'admin',
+        on: 'alice',
+        change: { rights: ['consume'], pattern: 'bills*' },
+        status: 200,
+      },
     ]);
   }));
 
 test('the log shows only the known fields of a refused body, whatever its form', () =>
   withBrokerEdge(async ({ as, audited }) => {
     const alice = await as('alice');
-    const nested = { name: 'q', unknown: 1, leaseMs: [[1, 2]], webhook: ['https://shop.example/token'] };
-    for (const json of ['one long text', [1, 2], 7, nested]) await alice('POST', '/v1/queues', { json });
+    const nested = {
+      name: 'q',
+      unknown: 1,
+      leaseMs: [[1, 2]],
+      webhook: ['https://shop.example/token'],
+    };
+    for (const json of ['one long text', [1, 2], 7, nested]) {
+      await alice('POST', '/v1/queues', { json });
+    }
     const refused = { audit: 'createQueue', by: 'alice', on: undefined, status: 400 };
     assert.equal(withoutLogIns(audited).slice(1), [
       ...Array(3).fill(refused),
@@ -87,16 +122,31 @@ test('the log shows only the known fields of a refused body, whatever its form',
 test('no route logs more than a short line, whatever the body', () =>
   withBrokerEdge(async ({ as, app, audited }) => {
     const alice = await as('alice');
-    const { token } = (await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })).body;
+    const { token } = (
+      await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })
+    ).body;
     const long = 'x'.repeat(5_000);
-    const named = ['name', 'username', 'rights', 'pattern', 'webhook', 'description', 'message', 'to', 'ids', long];
+    const named = [
+      'name',
+      'username',
+      'rights',
+      'pattern',
+      'webhook',
+      'description',
+      'message',
+      'to',
+      'ids',
+      long,
+    ];
     const values = [long, [...long], [long], { ...[...long].slice(0, 500) }];
     const objects = values.map((value) => Object.fromEntries(named.map((name) => [name, value])));
     const bodies = [...values, ...objects, { name: long }, null].map((json) => [
       'application/json',
       JSON.stringify(json),
     ]);
-    for (const type of ['application/json', 'text/plain', 'application/octet-stream']) bodies.push([type, long]);
+    for (const type of ['application/json', 'text/plain', 'application/octet-stream']) {
+      bodies.push([type, long]);
+    }
     for (const [path, methods] of Object.entries(app.swagger().paths!)) {
       for (const method of Object.keys(methods!).filter((one) => one !== 'get')) {
         for (const [type, payload] of bodies) {
@@ -111,14 +161,21 @@ test('no route logs more than a short line, whatever the body', () =>
       }
     }
     assert.ok(audited.length > 30 * bodies.length, `only ${audited.length} lines`);
-    for (const line of audited) assert.ok(JSON.stringify(line).length < 400, JSON.stringify(line).slice(0, 400));
+    for (const line of audited) {
+      assert.ok(JSON.stringify(line).length < 400, JSON.stringify(line).slice(0, 400));
+    }
   }));
 
 test('a user logs out and a token for programs cannot, and both leave a line', () =>
   withBrokerEdge(async ({ as, audited }) => {
     const alice = await as('alice');
-    const { id, token } = (await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })).body;
-    assert.match((await alice('DELETE', '/v1/sessions', { token })).body.detail, 'chasqui token rm');
+    const { id, token } = (
+      await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })
+    ).body;
+    assert.match(
+      (await alice('DELETE', '/v1/sessions', { token })).body.detail,
+      'chasqui token rm',
+    );
     await alice('DELETE', '/v1/sessions');
     assert.is((await alice('GET', '/v1/me', { token })).status, 200);
     assert.equal(withoutLogIns(audited).slice(2), [
@@ -131,7 +188,8 @@ test('log-ins are logged; failed ones in bounded number and without unknown user
   withBrokerEdge(async ({ as, call, audited, clock }) => {
     await as('alice');
     const from = '127.0.0.1';
-    const tryAs = (username: string) => call('POST', '/v1/sessions', { json: { username, password: 'wrong' } });
+    const tryAs = (username: string) =>
+      call('POST', '/v1/sessions', { json: { username, password: 'wrong' } });
     const logIns = () =>
       audited
         .filter((fields) => 'audit' in fields && fields.audit === 'logIn')
@@ -143,11 +201,19 @@ test('log-ins are logged; failed ones in bounded number and without unknown user
       { audit: 'logIn', on: 'alice', from, status: 401, notLogged: undefined },
       { audit: 'logIn', on: undefined, from, status: 401, notLogged: undefined },
     ]);
-    for (let count = 0; count < 40; count++) await tryAs(`nobody-${count}`);
+    for (let count = 0; count < 40; count++) {
+      await tryAs(`nobody-${count}`);
+    }
     assert.is(logIns().length, 21);
     clock.tick(6_000);
     await tryAs('alice');
-    assert.equal(logIns().at(-1), { audit: 'logIn', on: 'alice', from, status: 401, notLogged: 22 });
+    assert.equal(logIns().at(-1), {
+      audit: 'logIn',
+      on: 'alice',
+      from,
+      status: 401,
+      notLogged: 22,
+    });
   }));
 
 interface Fields {

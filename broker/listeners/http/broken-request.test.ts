@@ -6,7 +6,9 @@ import { clusterPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
-/** Writes all requests at once. Returns everything received until the node closes the connection. */
+/**
+ * Writes all requests at once. Returns everything received until the node closes the connection.
+ */
 async function exchange(address: string, ...requests: readonly string[]): Promise<string> {
   const { hostname, port } = new URL(address);
   const socket = connect(Number(port), hostname).setEncoding('utf8');
@@ -15,7 +17,9 @@ async function exchange(address: string, ...requests: readonly string[]): Promis
     answers += text;
   });
   for (const [index, request] of requests.entries()) {
-    if (index > 0) await once(socket, 'data');
+    if (index > 0) {
+      await once(socket, 'data');
+    }
     socket.write(request);
   }
   await once(socket, 'close');
@@ -31,7 +35,10 @@ test('an oversized or malformed request gets an error, also on a reused connecti
     for (const before of [[], [good], [good, good]]) {
       const answers = await exchange(url, ...before, tooLong);
       assert.is(answers.split('HTTP/1.1 200').length - 1, before.length);
-      assert.match(answers, /HTTP\/1\.1 431 Request Header Fields Too Large\r\n[\s\S]*headers_too_large/);
+      assert.match(
+        answers,
+        /HTTP\/1\.1 431 Request Header Fields Too Large\r\n[\s\S]*headers_too_large/,
+      );
     }
     assert.match(await exchange(url, good, 'what?\r\n\r\n'), 'This is not an HTTP/1.1 request.');
   }));
@@ -39,7 +46,9 @@ test('an oversized or malformed request gets an error, also on a reused connecti
 test('a malformed request does not corrupt an answer that has begun', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
-    app.server.removeAllListeners('request').on('request', (_request, response) => response.write('begun'));
+    app.server
+      .removeAllListeners('request')
+      .on('request', (_request, response) => response.write('begun'));
     assert.match(await exchange(url, good, 'what?\r\n\r\n'), /^HTTP\/1\.1 200 .*begun\r\n$/s);
   }));
 
@@ -49,8 +58,12 @@ test('a request with too many headers is refused before anything is done, and on
     const withHeaders = (count: number) =>
       `GET ${clusterPaths.healthz} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n${'a: b\r\n'.repeat(count - 2)}\r\n`;
     assert.match(await exchange(url, withHeaders(limits.requestHeadersMax)), 'HTTP/1.1 200');
-    for (const count of [limits.requestHeadersMax + 1, 1_000])
-      assert.match(await exchange(url, withHeaders(count)), /HTTP\/1\.1 431 .*[\s\S]*at most 200 headers/);
+    for (const count of [limits.requestHeadersMax + 1, 1_000]) {
+      assert.match(
+        await exchange(url, withHeaders(count)),
+        /HTTP\/1\.1 431 .*[\s\S]*at most 200 headers/,
+      );
+    }
   }));
 
 test('a request that does not arrive in full in time is answered with 408, an unused connection is closed without an answer', () =>
@@ -72,8 +85,13 @@ test('a request that was answered with 408 has no effect when its rest arrives',
     Object.assign(app.server, { headersTimeout: 50, requestTimeout: 50 });
     let requests = 0;
     app.server.on('request', () => ++requests);
-    const closed = new Promise((resolve) => app.server.once('connection', (peer) => peer.once('close', resolve)));
-    const socket = connect({ port: Number(port), host: '127.0.0.1', allowHalfOpen: true }).on('error', () => {});
+    const closed = new Promise((resolve) =>
+      app.server.once('connection', (peer) => peer.once('close', resolve)),
+    );
+    const socket = connect({ port: Number(port), host: '127.0.0.1', allowHalfOpen: true }).on(
+      'error',
+      () => {},
+    );
     socket.write(good.slice(0, 20));
     assert.match(String(await once(socket, 'data')), 'HTTP/1.1 408');
     socket.end(good.slice(20));
@@ -87,8 +105,9 @@ test('a client that reaches the request limit of a connection continues on a new
     app.server.maxRequestsPerSocket = 2;
     let connections = 0;
     app.server.on('connection', () => ++connections);
-    for (let request = 0; request < 6; request++)
+    for (let request = 0; request < 6; request++) {
       assert.is((await fetch(new URL(clusterPaths.healthz, url))).status, 200);
+    }
     assert.ok(connections >= 3, `${connections} connections`);
   }));
 

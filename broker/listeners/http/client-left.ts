@@ -1,11 +1,17 @@
 import type { FastifyReply } from 'fastify';
 import { clientGone } from './waiting-calls.ts';
 
-/** A signal that aborts when the client of a request has left. A read that walks messages stops then. */
+/**
+ * A signal that aborts when the client of a request has left. A read that walks messages stops
+ * then.
+ */
 export function whenClientLeaves({ raw }: FastifyReply): AbortSignal {
   const controller = new AbortController();
   const abort = () => controller.abort(clientGone);
-  if (raw.destroyed) abort();
-  else raw.once('close', abort);
+  if (raw.destroyed) {
+    abort();
+  } else {
+    raw.once('close', abort);
+  }
   return controller.signal;
 }

@@ -1,4 +1,10 @@
-import type { FastifyReply, FastifyRequest, FastifySchema, HTTPMethods, RouteOptions } from 'fastify';
+import type {
+  FastifyReply,
+  FastifyRequest,
+  FastifySchema,
+  HTTPMethods,
+  RouteOptions,
+} from 'fastify';
 import { type Static, type TSchema, Type } from 'typebox';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { exact, QueueName, TopicName } from '../../../proto/http/shared.ts';
@@ -6,8 +12,12 @@ import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
 import type { HttpEdge, RestRoute } from './request-handling.ts';
 
-/** Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it once. */
-const reference = (schema: TSchema & { readonly $id?: string }) => (schema.$id ? Type.Ref(schema.$id) : schema);
+/**
+ * Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it
+ * once.
+ */
+const reference = (schema: TSchema & { readonly $id?: string }) =>
+  schema.$id ? Type.Ref(schema.$id) : schema;
 
 interface ResponseSpec {
   readonly description: string;
@@ -19,9 +29,20 @@ interface ResponseSpec {
   readonly others?: Readonly<Record<string, { readonly schema: TSchema }>>;
 }
 
-/** The schemas of a request, and whether it needs a token. They give the route's handler its types. */
-interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TSchema, Token = RestRoute['token']> {
-  /** The schema of the path parameters. Default: the `:name` of a queue, topic or subscription, if the path has one. */
+/**
+ * The schemas of a request, and whether it needs a token. They give the route's handler its types.
+ */
+interface Inputs<
+  Params = TSchema,
+  Query = TSchema,
+  Headers = TSchema,
+  Body = TSchema,
+  Token = RestRoute['token'],
+> {
+  /**
+   * The schema of the path parameters. Default: the `:name` of a queue, topic or subscription, if
+   * the path has one.
+   */
   readonly params?: Params;
   /** The schema of the query string. Undeclared parameters are refused. */
   readonly querystring?: Query;
@@ -33,14 +54,23 @@ interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TS
 
 interface RouteFacts extends Pick<RestRoute, 'identifyByUrl'> {
   readonly summary: string;
-  /** The users who may call the route, as a phrase for the API reference. Default: "any signed-in user". */
+  /**
+   * The users who may call the route, as a phrase for the API reference. Default: "any signed-in
+   * user".
+   */
   readonly permission?: string;
   readonly description?: string;
-  /** The route's responses by HTTP status. The lowest status is sent unless the handler sets another. */
+  /**
+   * The route's responses by HTTP status. The lowest status is sent unless the handler sets
+   * another.
+   */
   readonly answers: Readonly<Record<number, ResponseSpec>>;
   /** The error codes to document for this route, besides those common to all routes of its kind. */
   readonly errors?: readonly ErrorCode[];
-  /** Set to `false` if a non-GET route stores nothing, so that its documentation omits the errors of writes. */
+  /**
+   * Set to `false` if a non-GET route stores nothing, so that its documentation omits the errors of
+   * writes.
+   */
   readonly writes?: false;
   readonly options?: Pick<RouteOptions, 'bodyLimit' | 'exposeHeadRoute'>;
 }
@@ -56,11 +86,19 @@ type Request<P, Q, H, B, T> = FastifyRequest<{
 
 /** Returns a function that declares a REST route and documents it in the OpenAPI section `tag`. */
 export function routesOf(tag: string) {
-  return <P = typeof GroupParams, Q = unknown, H = unknown, B = unknown, T extends RestRoute['token'] = 'required'>(
+  return <
+    P = typeof GroupParams,
+    Q = unknown,
+    H = unknown,
+    B = unknown,
+    T extends RestRoute['token'] = 'required',
+  >(
     call: `${HTTPMethods} /${string}`,
     operationId: string,
     facts: RouteFacts &
-      Inputs<P, Q, H, B, T> & { handle(edge: HttpEdge, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown },
+      Inputs<P, Q, H, B, T> & {
+        handle(edge: HttpEdge, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown;
+      },
   ): RestRoute => {
     const [method, url] = call.split(' ') as [HTTPMethods, string];
     const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
@@ -68,7 +106,13 @@ export function routesOf(tag: string) {
     const status = Number(Object.keys(answers)[0]);
     const { properties = {} } = (facts.body ?? {}) as { readonly properties?: object };
     const config = { bodyFields: Object.keys(properties) };
-    return { options: { ...options, method, url, schema, config }, status, token, identifyByUrl, handle };
+    return {
+      options: { ...options, method, url, schema, config },
+      status,
+      token,
+      identifyByUrl,
+      handle,
+    };
   };
 }
 
@@ -77,7 +121,9 @@ function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): Fast
   return {
     summary,
     description: `${description === undefined ? '' : `${description}\n\n`}Permission: ${permission}.`,
-    ...(url.includes(':') && { params: facts.params ?? (url.startsWith('/v1/topics/') ? TopicParams : GroupParams) }),
+    ...(url.includes(':') && {
+      params: facts.params ?? (url.startsWith('/v1/topics/') ? TopicParams : GroupParams),
+    }),
     querystring: facts.querystring ?? exact({}),
     ...(headers && { headers }),
     ...(body && { body: reference(body) }),
@@ -86,26 +132,41 @@ function schemaOf(method: string, url: string, facts: RouteFacts & Inputs): Fast
   };
 }
 
-/** All error codes of a route: its own, and those that follow from its path, method, token and body. */
+/**
+ * All error codes of a route: its own, and those that follow from its path, method, token and body.
+ */
 function errorsOf(method: string, url: string, facts: RouteFacts & Inputs): Set<ErrorCode> {
   const codes: ErrorCode[] = ['invalid_request', 'internal', ...(facts.errors ?? [])];
-  const kind = (['queue', 'topic', 'subscription'] as const).find((noun) => url.startsWith(`/v1/${noun}s/:name`));
-  if (kind !== undefined) codes.push('invalid_name', `${kind}_not_found`);
+  const kind = (['queue', 'topic', 'subscription'] as const).find((noun) =>
+    url.startsWith(`/v1/${noun}s/:name`),
+  );
+  if (kind !== undefined) {
+    codes.push('invalid_name', `${kind}_not_found`);
+  }
   if (url.startsWith('/v1/')) {
     codes.push('shutting_down', 'partition_unavailable', 'catalog_unavailable', 'storage_failed');
     codes.push('timed_out', 'too_many_requests');
   }
-  if (facts.writes ?? method !== 'GET')
+  if (facts.writes ?? method !== 'GET') {
     codes.push('outcome_unknown', 'not_enough_replicas', 'storage_full', 'upgrade_needed');
-  if (facts.token !== 'none') codes.push('unauthenticated', 'token_expired', 'invalid_token', 'forbidden');
-  if (facts.body !== undefined) codes.push('invalid_json', 'body_too_large', 'unsupported_media_type');
+  }
+  if (facts.token !== 'none') {
+    codes.push('unauthenticated', 'token_expired', 'invalid_token', 'forbidden');
+  }
+  if (facts.body !== undefined) {
+    codes.push('invalid_json', 'body_too_large', 'unsupported_media_type');
+  }
   return new Set(codes);
 }
 
 const retryHeader = { 'Retry-After': { type: 'integer', description: 'Seconds' } };
 
-/** Builds the OpenAPI reference to the example for the schema `name`. Empty if there is no such example. */
-export const exampleOf = (name = '') => (name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {});
+/**
+ * Builds the OpenAPI reference to the example for the schema `name`. Empty if there is no such
+ * example.
+ */
+export const exampleOf = (name = '') =>
+  name in apiExamples ? { examples: { [name]: exampleReference(name) } } : {};
 
 const exampleReference = (name: string) => ({ $ref: `#/components/examples/${name}` });
 
@@ -125,18 +186,20 @@ function errorAnswers(codes: ReadonlySet<ErrorCode>): Record<string, object> {
 
 function successAnswers(answers: RouteFacts['answers']): Record<string, object> {
   return Object.fromEntries(
-    Object.entries(answers).map(([status, { description, schema, others, contentType = 'application/json' }]) => [
-      status,
-      schema === undefined
-        ? { type: 'null', description }
-        : {
-            description,
-            content: {
-              [contentType]: { schema: reference(schema), ...exampleOf(schema.$id) },
-              ...others,
+    Object.entries(answers).map(
+      ([status, { description, schema, others, contentType = 'application/json' }]) => [
+        status,
+        schema === undefined
+          ? { type: 'null', description }
+          : {
+              description,
+              content: {
+                [contentType]: { schema: reference(schema), ...exampleOf(schema.$id) },
+                ...others,
+              },
             },
-          },
-    ]),
+      ],
+    ),
   );
 }
 

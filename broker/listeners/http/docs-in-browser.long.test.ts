@@ -22,9 +22,15 @@ test('a browser without a network shows the reference: routes, who may call them
   }));
 
 /** A proxy that serves the node under a path of its own. */
-async function withBasePath(address: string, basePath: string, body: (url: string) => Promise<void>): Promise<void> {
+async function withBasePath(
+  address: string,
+  basePath: string,
+  body: (url: string) => Promise<void>,
+): Promise<void> {
   const proxy = createServer(({ url = '', method, headers }, response) => {
-    if (!url.startsWith(`${basePath}/`)) return void response.writeHead(404).end();
+    if (!url.startsWith(`${basePath}/`)) {
+      return void response.writeHead(404).end();
+    }
     const path = url.slice(basePath.length);
     request(address + path, { method, headers }, (answer) => {
       answer.pipe(response.writeHead(answer.statusCode!, answer.headers));

@@ -27,9 +27,13 @@ const post =
   (path: string, json: unknown): Provoke =>
   ({ alice }) =>
     alice('POST', path, { json });
-const send = (call: Call, json: object, headers = {}) => call('POST', messagesOf, { json, headers });
+const send = (call: Call, json: object, headers = {}) =>
+  call('POST', messagesOf, { json, headers });
 const numbered = (call: Call, ...sequences: number[]) =>
-  send(call, { messages: sequences.map((sequence) => ({ payload: sequence, sequence })), producerId });
+  send(call, {
+    messages: sequences.map((sequence) => ({ payload: sequence, sequence })),
+    producerId,
+  });
 
 const nightly = { name: 'nightly', queue: 'orders', cron: '0 3 * * *', message: { payload: 1 } };
 
@@ -40,17 +44,26 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   invalid_name: post('/v1/queues', { name: '../etc' }),
   invalid_address: async ({ alice }) => {
     await alice('POST', '/v1/topics', { json: { name: 'news' } });
-    return alice('POST', '/v1/topics/news/messages', { json: { messages: [{ path: 'a/#', payload: 1 }] } });
+    return alice('POST', '/v1/topics/news/messages', {
+      json: { messages: [{ path: 'a/#', payload: 1 }] },
+    });
   },
-  invalid_filter: ({ alice }) => alice('PUT', '/v1/subscriptions/s', { json: { filter: 'news/#x' } }),
+  invalid_filter: ({ alice }) =>
+    alice('PUT', '/v1/subscriptions/s', { json: { filter: 'news/#x' } }),
   invalid_search: get(`${messagesOf}?search=colour:red`),
   invalid_start: ({ alice }) =>
     alice('PUT', '/v1/subscriptions/s', { json: { filter: '#', start: { offsets: { 999: 0 } } } }),
   invalid_options: ({ alice }) =>
-    alice('PUT', '/v1/subscriptions/s', { json: { filter: '#', maxLength: 1, overflow: 'reject' } }),
+    alice('PUT', '/v1/subscriptions/s', {
+      json: { filter: '#', maxLength: 1, overflow: 'reject' },
+    }),
   forbidden_address: ({ alice }) =>
     alice('POST', '/v1/queues', {
-      json: { name: 'empty', webhook: 'http://127.0.0.1:0/', webhookSecret: `whsec_${'a'.repeat(32)}` },
+      json: {
+        name: 'empty',
+        webhook: 'http://127.0.0.1:0/',
+        webhookSecret: `whsec_${'a'.repeat(32)}`,
+      },
     }),
   queue_full: async ({ alice }) => {
     await alice('PATCH', '/v1/queues/orders', { json: { maxLength: 1 } });
@@ -88,7 +101,8 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     await alice('POST', '/v1/schedules', { json: nightly });
     return alice('POST', '/v1/schedules', { json: nightly });
   },
-  user_not_found: async ({ edge }) => (await edge.as('admin'))('PATCH', '/v1/users/nobody', { json: {} }),
+  user_not_found: async ({ edge }) =>
+    (await edge.as('admin'))('PATCH', '/v1/users/nobody', { json: {} }),
   user_in_use: async ({ edge }) => (await edge.as('admin'))('DELETE', '/v1/users/alice'),
   client_not_found: ({ alice }) => alice('GET', '/v1/clients/alice/none'),
   token_not_found: ({ alice }) => alice('DELETE', '/v1/tokens/none'),
@@ -111,14 +125,19 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   user_exists: post('/v1/users', { username: 'alice', password }),
   not_leased: async ({ alice }) => {
     const { body } = await send(alice, { messages: [{ payload: 1 }] });
-    return alice('POST', `/v1/queues/orders/messages/${body.results[0].id}/take-back`, { json: {} });
+    return alice('POST', `/v1/queues/orders/messages/${body.results[0].id}/take-back`, {
+      json: {},
+    });
   },
   not_dead: async ({ alice }) => {
     const { body } = await send(alice, { messages: [{ payload: 1 }] });
     return alice('POST', '/v1/queues/orders/redrive', { json: { ids: [body.results[0].id] } });
   },
-  result_too_large: post('/v1/queues/orders/settle', { ackWithResult: [{ lease: 'x', result: 'x'.repeat(70_000) }] }),
-  expires_before_due: ({ alice }) => send(alice, { messages: [{ payload: 1, ttlMs: 5, delayMs: 6 }] }),
+  result_too_large: post('/v1/queues/orders/settle', {
+    ackWithResult: [{ lease: 'x', result: 'x'.repeat(70_000) }],
+  }),
+  expires_before_due: ({ alice }) =>
+    send(alice, { messages: [{ payload: 1, ttlMs: 5, delayMs: 6 }] }),
   idempotency_key_reused: async ({ alice }) => {
     await send(alice, { messages: [{ payload: 1 }] }, { 'idempotency-key': 'k' });
     return send(alice, { messages: [{ payload: 2 }] }, { 'idempotency-key': 'k' });
@@ -126,12 +145,17 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   sequence_early: async ({ alice, edge }) => {
     const { partition } = (await alice('GET', '/v1/queues/orders')).body;
     let answer: Answer | undefined;
-    void send(alice, { messages: [{ payload: 1, sequence: 1 }], producerId, decidedBelow: { [partition]: 0 } }).then(
-      (one) => {
-        answer = one;
-      },
+    void send(alice, {
+      messages: [{ payload: 1, sequence: 1 }],
+      producerId,
+      decidedBelow: { [partition]: 0 },
+    }).then((one) => {
+      answer = one;
+    });
+    return waitUntil(
+      'the request is refused',
+      () => answer ?? void edge.clock.tick(limits.earlyRequestMs),
     );
-    return waitUntil('the request is refused', () => answer ?? void edge.clock.tick(limits.earlyRequestMs));
   },
   sequence_gap: async ({ alice }) => {
     const { body } = await numbered(alice, 0, 2);
@@ -144,11 +168,15 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
   },
   unknown_producer: ({ alice }) => numbered(alice, 7),
   stale_lease: async ({ alice }) => {
-    const { body } = await alice('POST', '/v1/queues/orders/settle', { json: { ack: ['nonsense'] } });
+    const { body } = await alice('POST', '/v1/queues/orders/settle', {
+      json: { ack: ['nonsense'] },
+    });
     return asAnswer(body.results[0]);
   },
-  payload_too_large: ({ alice }) => send(alice, { messages: [{ payload: 'x'.repeat(limits.payloadBytesMax) }] }),
-  batch_too_large: ({ alice }) => send(alice, { messages: Array.from({ length: 501 }, () => ({ payload: 1 })) }),
+  payload_too_large: ({ alice }) =>
+    send(alice, { messages: [{ payload: 'x'.repeat(limits.payloadBytesMax) }] }),
+  batch_too_large: ({ alice }) =>
+    send(alice, { messages: Array.from({ length: 501 }, () => ({ payload: 1 })) }),
   body_too_large: ({ alice }) => alice('POST', '/v1/sessions', { raw: 'x'.repeat(20_000) }),
   headers_too_large: ({ alice }) => {
     const headers = Array.from({ length: limits.requestHeadersMax }, (_, n) => [`x-${n}`, '']);
@@ -170,7 +198,10 @@ function asAnswer({ error }: { error: { code: ErrorCode } }): Answer {
   return { status: errorCatalogue[error.code].status, body: error, headers: {}, text: '' };
 }
 
-const withWorld = (body: (world: World) => Promise<void>, options: Parameters<typeof withBrokerEdge>[1] = {}) =>
+const withWorld = (
+  body: (world: World) => Promise<void>,
+  options: Parameters<typeof withBrokerEdge>[1] = {},
+) =>
   withBrokerEdge(async (edge) => {
     const alice = await edge.as('alice');
     assert.is((await alice('POST', '/v1/queues', { json: { name: 'orders' } })).status, 201);
@@ -220,7 +251,13 @@ testCode('message_gone', 'of a message that is pruned', () =>
       });
       assertCode(gone, 'message_gone');
     },
-    { maintenance: { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 500, ms: 3_600_000 } } },
+    {
+      maintenance: {
+        checkpointEntries: 1,
+        checkpointMs: 0,
+        history: { bytes: 500, ms: 3_600_000 },
+      },
+    },
   ),
 );
 
@@ -233,7 +270,10 @@ class BrokenStorage extends MemoryStorageAdapter {
   }
 }
 
-async function withBrokenStorage(fault: StorageError, body: (world: World) => Promise<void>): Promise<void> {
+async function withBrokenStorage(
+  fault: StorageError,
+  body: (world: World) => Promise<void>,
+): Promise<void> {
   const storage = new BrokenStorage();
   await withWorld(
     (world) => {
@@ -271,7 +311,9 @@ testCode('storage_failed', 'of a node whose store failed', () =>
 class HeldLog extends MemoryStorageAdapter {
   mayRead = Promise.resolve();
 
-  override async read(...args: Parameters<MemoryStorageAdapter['read']>): ReturnType<MemoryStorageAdapter['read']> {
+  override async read(
+    ...args: Parameters<MemoryStorageAdapter['read']>
+  ): ReturnType<MemoryStorageAdapter['read']> {
     await this.mayRead;
     return super.read(...args);
   }
@@ -286,7 +328,10 @@ testCode('seek_in_progress', 'of a subscription that is being moved', async () =
       const { promise, resolve } = Promise.withResolvers<void>();
       storage.mayRead = promise;
       const first = seek();
-      await waitUntil('it is being moved', async () => (await alice('GET', '/v1/subscriptions/s')).body.seeking);
+      await waitUntil(
+        'it is being moved',
+        async () => (await alice('GET', '/v1/subscriptions/s')).body.seeking,
+      );
       assertCode(await seek(), 'seek_in_progress');
       resolve();
       assert.is((await first).status, 200);
@@ -320,7 +365,10 @@ testCode('upgrade_needed', 'as the router says it', () => {
 });
 
 testCode('result_gone', 'as the router says it', () => {
-  const messageEnds = async () => ({ ends: [], refused: [{ id: '1-1', error: { code: 'result_gone' as const } }] });
+  const messageEnds = async () => ({
+    ends: [],
+    refused: [{ id: '1-1', error: { code: 'result_gone' as const } }],
+  });
   return withHttpEdge({ router: { messageEnds } }, async ({ call }) => {
     assertCode(await call('GET', '/v1/messages/1-1/end'), 'result_gone');
   });
@@ -349,7 +397,10 @@ for (const code of ['partition_not_found', 'not_in_sync'] as const) {
   testCode(code, 'as the router says it of a partition that is to have another leader', () => {
     const moveLeader = () => Promise.reject(new BrokerError(code));
     return withHttpEdge({ router: { moveLeader } }, async ({ call }) => {
-      assertCode(await call('PUT', '/v1/cluster/partitions/5/leader', { json: { node: 'n9' } }), code);
+      assertCode(
+        await call('PUT', '/v1/cluster/partitions/5/leader', { json: { node: 'n9' } }),
+        code,
+      );
     });
   });
 }

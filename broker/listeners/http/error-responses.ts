@@ -13,7 +13,10 @@ import { thoroughValidator, type Validate } from './request-body.ts';
 type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];
 
-/** The details of one failed call. The status and title of its response come from the error catalogue. */
+/**
+ * The details of one failed call. The status and title of its response come from the error
+ * catalogue.
+ */
 export interface CallFailure {
   readonly code: ErrorCode;
   readonly detail?: string | undefined;
@@ -22,7 +25,9 @@ export interface CallFailure {
   readonly results?: readonly unknown[] | undefined;
 }
 
-/** An error that carries its whole failure, such as the result of each message of a refused send. */
+/**
+ * An error that carries its whole failure, such as the result of each message of a refused send.
+ */
 export class RefusedCall extends BrokerError {
   readonly failure: CallFailure;
 
@@ -33,13 +38,27 @@ export class RefusedCall extends BrokerError {
 }
 
 /** The body of an error response. Serialising it drops the undefined fields. */
-export function toProblem({ code, detail, retryAfterMs, issues, results }: CallFailure, requestId: string) {
+export function toProblem(
+  { code, detail, retryAfterMs, issues, results }: CallFailure,
+  requestId: string,
+) {
   const { status, sentence } = errorCatalogue[code];
-  return { type: 'about:blank', title: sentence, status, code, detail, retryAfterMs, requestId, issues, results };
+  return {
+    type: 'about:blank',
+    title: sentence,
+    status,
+    code,
+    detail,
+    retryAfterMs,
+    requestId,
+    issues,
+    results,
+  };
 }
 
 /** Formats Retry-After in whole seconds. Never 0, which would invite an immediate retry. */
-const retryAfterSeconds = (retryAfterMs: number): string => String(Math.max(1, Math.ceil(retryAfterMs / 1000)));
+const retryAfterSeconds = (retryAfterMs: number): string =>
+  String(Math.max(1, Math.ceil(retryAfterMs / 1000)));
 
 /** An invalid body up to this size is validated a second time, to report all of its faults. */
 const thoroughBodyBytesMax = 64 * 1024;
@@ -56,13 +75,23 @@ export function sendFailure(reply: FastifyReply, failure: CallFailure): FastifyR
   if (problem.status === 429 || problem.status === 503) {
     reply.header('retry-after', retryAfterSeconds(failure.retryAfterMs ?? 0));
   }
-  if (problem.status === 401) reply.header('www-authenticate', 'Bearer');
-  return reply.code(problem.status).header('content-type', 'application/problem+json').send(JSON.stringify(problem));
+  if (problem.status === 401) {
+    reply.header('www-authenticate', 'Bearer');
+  }
+  return reply
+    .code(problem.status)
+    .header('content-type', 'application/problem+json')
+    .send(JSON.stringify(problem));
 }
 
-/** Throws the failure that REST answers if a part of a request, such as a small `body`, does not fit its schema. */
+/**
+ * Throws the failure that REST answers if a part of a request, such as a small `body`, does not fit
+ * its schema.
+ */
 export function checkPart(part: string, validate: Validate, value: unknown): void {
-  if (validate(value) !== false) return;
+  if (validate(value) !== false) {
+    return;
+  }
   const thorough = thoroughValidator(validate);
   thorough(value);
   throw new RefusedCall(toValidationFailure(part, thorough.errors!));
@@ -75,24 +104,39 @@ function validationFailure(
 ) {
   if (part === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
     const thorough = thoroughValidator(request.getValidationFunction('body') as never);
-    if (thorough(request.body) === false) return toValidationFailure(part, thorough.errors!);
+    if (thorough(request.body) === false) {
+      return toValidationFailure(part, thorough.errors!);
+    }
   }
   return toValidationFailure(part, validation);
 }
 
 /** Rewrites the path of an invalid field to its place in the HTTP request, such as `/body/name`. */
 function locateInRequest({ path, message }: Issue): Issue {
-  if (path === 'idempotencyKey') return { path: '/headers/idempotency-key', message };
+  if (path === 'idempotencyKey') {
+    return { path: '/headers/idempotency-key', message };
+  }
   return { path: path.startsWith('/') ? path : `/body/${path}`, message };
 }
 
-/** Converts a known kind of error to a failure. Undefined for any other error, whose text must not reach the client. */
+/**
+ * Converts a known kind of error to a failure. Undefined for any other error, whose text must not
+ * reach the client.
+ */
 function expectedFailure(error: FastifyError | BrokerError): CallFailure | undefined {
-  if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
-  if (error instanceof RefusedCall) return error.failure;
-  if (error instanceof BrokerError) return error;
+  if (error instanceof InvalidFields) {
+    return { code: error.code, issues: error.issues.map(locateInRequest) };
+  }
+  if (error instanceof RefusedCall) {
+    return error.failure;
+  }
+  if (error instanceof BrokerError) {
+    return error;
+  }
   const code = frameworkCodes[error.code];
-  if (code !== undefined) return { code };
+  if (code !== undefined) {
+    return { code };
+  }
   const { statusCode } = error;
   return statusCode !== undefined && statusCode >= 400 && statusCode < 500
     ? { code: 'invalid_request', detail: error.message }
@@ -100,8 +144,8 @@ function expectedFailure(error: FastifyError | BrokerError): CallFailure | undef
 }
 
 /**
- * Counts an error, and returns the failure to answer with. An unexpected error is logged with the request id and answered
- * as `internal`, without its text or stack.
+ * Counts an error, and returns the failure to answer with. An unexpected error is logged with the
+ * request id and answered as `internal`, without its text or stack.
  */
 export function reportFailure(
   error: FastifyError | BrokerError,
@@ -111,14 +155,19 @@ export function reportFailure(
 ): CallFailure {
   const failure = expectedFailure(error) ?? { code: 'internal' };
   metrics.refused(failure.code);
-  if (errorCatalogue[failure.code].status === 500) log.error({ err: error, ...call }, 'request failed');
+  if (errorCatalogue[failure.code].status === 500) {
+    log.error({ err: error, ...call }, 'request failed');
+  }
   return failure;
 }
 
 /** Turns all errors into responses. Call it before routes are added. */
 export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): void {
   app.setErrorHandler<FastifyError>((thrown, request, reply) => {
-    const error = thrown.validation === undefined ? thrown : new RefusedCall(validationFailure(thrown, request));
+    const error =
+      thrown.validation === undefined
+        ? thrown
+        : new RefusedCall(validationFailure(thrown, request));
     const call = { requestId: request.id, method: request.method, url: request.routeOptions.url };
     return sendFailure(reply, reportFailure(error, call, log, metrics));
   });
@@ -141,16 +190,27 @@ function toIssue(place: string, error: FastifySchemaValidationError): Issue {
   const { params, keyword } = error;
   switch (keyword) {
     case 'additionalProperties':
-      return { path: `${at}/${escapeStep(String(params.additionalProperty))}`, message: 'is not a known field' };
+      return {
+        path: `${at}/${escapeStep(String(params.additionalProperty))}`,
+        message: 'is not a known field',
+      };
     case 'required':
-      return { path: `${at}/${escapeStep(String(params.missingProperty))}`, message: 'is required' };
+      return {
+        path: `${at}/${escapeStep(String(params.missingProperty))}`,
+        message: 'is required',
+      };
     default:
       return { path: at, message: error.message ?? keyword };
   }
 }
 
-/** Merges the errors for a union of literals, one per literal and one overall, into one error that lists the choices. */
-function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySchemaValidationError[] {
+/**
+ * Merges the errors for a union of literals, one per literal and one overall, into one error that
+ * lists the choices.
+ */
+function joinChoices(
+  errors: readonly FastifySchemaValidationError[],
+): FastifySchemaValidationError[] {
   const literals = errors.filter(({ keyword }) => keyword === 'const');
   const choices = Map.groupBy(literals, ({ instancePath }) => instancePath);
   return errors
@@ -158,26 +218,41 @@ function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySc
     .map((error) => {
       const own = error.keyword === 'anyOf' ? choices.get(error.instancePath) : undefined;
       const values = own?.map(({ params }) => JSON.stringify(params.allowedValue));
-      return values === undefined ? error : { ...error, message: `must be one of ${values.join(', ')}` };
+      return values === undefined
+        ? error
+        : { ...error, message: `must be one of ${values.join(', ')}` };
     });
 }
 
 /**
- * Returns a more specific error code than `invalid_request` for a schema violation, if there is one. `context` is the
- * invalid part of the request, such as `body`.
+ * Returns a more specific error code than `invalid_request` for a schema violation, if there is
+ * one. `context` is the invalid part of the request, such as `body`.
  */
 function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
   const pattern = error.keyword === 'pattern' ? error.params.pattern : undefined;
-  if (context === 'params' && error.instancePath === '/id' && pattern) return 'invalid_message_id';
-  if (pattern === limits.namePattern || pattern === limits.topicPattern) return 'invalid_name';
-  if (context === 'querystring' && error.instancePath === '/cursor') return 'invalid_cursor';
-  if (context === 'body' && error.keyword === 'maxItems' && error.instancePath === '/messages')
+  if (context === 'params' && error.instancePath === '/id' && pattern) {
+    return 'invalid_message_id';
+  }
+  if (pattern === limits.namePattern || pattern === limits.topicPattern) {
+    return 'invalid_name';
+  }
+  if (context === 'querystring' && error.instancePath === '/cursor') {
+    return 'invalid_cursor';
+  }
+  if (context === 'body' && error.keyword === 'maxItems' && error.instancePath === '/messages') {
     return 'batch_too_large';
+  }
   return undefined;
 }
 
-/** Converts validator errors to a failure. Issue paths are JSON pointers such as `/body/name` or `/query/limit`. */
-function toValidationFailure(context: string, errors: readonly FastifySchemaValidationError[]): CallFailure {
+/**
+ * Converts validator errors to a failure. Issue paths are JSON pointers such as `/body/name` or
+ * `/query/limit`.
+ */
+function toValidationFailure(
+  context: string,
+  errors: readonly FastifySchemaValidationError[],
+): CallFailure {
   const joined = joinChoices(errors).slice(0, issuesMax);
   const codes = new Set(joined.map((error) => ownCode(context, error)));
   const [only] = codes;
@@ -194,8 +269,9 @@ const socketFailures: Readonly<Record<string, CallFailure>> = {
 };
 
 /**
- * Answers a request that is not HTTP, is too large or never arrives in full, and closes its connection. There is no
- * Fastify reply at this point, so the response is written straight to the socket.
+ * Answers a request that is not HTTP, is too large or never arrives in full, and closes its
+ * connection. There is no Fastify reply at this point, so the response is written straight to the
+ * socket.
  */
 export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
   const isClosed = error.code === 'ECONNRESET' || !socket.writable;
@@ -218,16 +294,22 @@ export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket
   ];
   socket.end(`${headers.join('\r\n')}\r\n\r\n${body}`);
   // After a timeout the parser still works, so the rest of the refused request would be executed.
-  if (failure.code === 'request_timeout') socket.pause().destroySoon();
+  if (failure.code === 'request_timeout') {
+    socket.pause().destroySoon();
+  }
 }
 
 /**
- * Whether a client has sent nothing on this socket yet. Such a socket must get no error response: a browser or proxy
- * that connected in advance would take it for the answer to its first request. The bytes of a TLS handshake do not count.
+ * Whether a client has sent nothing on this socket yet. Such a socket must get no error response: a
+ * browser or proxy that connected in advance would take it for the answer to its first request. The
+ * bytes of a TLS handshake do not count.
  */
 const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
 
-/** Whether a response has begun, so that a second one would corrupt it. Node checks the same internal field. */
+/**
+ * Whether a response has begun, so that a second one would corrupt it. Node checks the same
+ * internal field.
+ */
 function isAnswering(socket: Socket): boolean {
   const { _httpMessage: answer } = socket as { readonly _httpMessage?: ServerResponse | null };
   return answer?.headersSent === true;

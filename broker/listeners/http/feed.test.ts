@@ -17,7 +17,9 @@ function silentRouter() {
       new Promise((resolve) => {
         asked.push(query);
         signal.addEventListener('abort', () => resolve(nothing), { once: true });
-        if (signal.aborted || query.waitMs === 0) resolve(nothing);
+        if (signal.aborted || query.waitMs === 0) {
+          resolve(nothing);
+        }
         began.resolve();
       }),
   };
@@ -52,7 +54,10 @@ test('messages of every kind come as they were sent', () =>
         ['AP8=', undefined, 'q'],
       ],
     );
-    assert.is(Date.parse(body.messages[1].dueAt) - Date.parse(body.messages[1].publishedAt), 60_000);
+    assert.is(
+      Date.parse(body.messages[1].dueAt) - Date.parse(body.messages[1].publishedAt),
+      60_000,
+    );
     assert.is(body.dropped, 0);
   }));
 
@@ -69,12 +74,22 @@ test('a filter shows what is published, in all partitions of a topic, and in top
     await ann('POST', '/v1/topics', { json: { name: 'later' } });
     const messages = Array.from({ length: 9 }, (_, n) => ({ path: `eu/${n}`, payload: n }));
     const { body } = await publish(ann, 'wide', ...messages);
-    assert.is(new Set(body.results.map(({ partition }: { partition: number }) => partition)).size, 3);
+    assert.is(
+      new Set(body.results.map(({ partition }: { partition: number }) => partition)).size,
+      3,
+    );
     await publish(ann, 'later', { path: 'eu/x', payload: 'x' }, { payload: 'at the topic itself' });
     const all = messages.map(({ payload }) => payload);
-    const expected = [all, [...all, 'x'], [...all, 'x', 'at the topic itself'], ['x', 'at the topic itself'], []];
+    const expected = [
+      all,
+      [...all, 'x'],
+      [...all, 'x', 'at the topic itself'],
+      ['x', 'at the topic itself'],
+      [],
+    ];
     for (const [place, path] of pages.entries()) {
-      const { messages: shown } = (await ann('GET', `${path}&cursor=${opened[place]!.body.cursor}`)).body;
+      const { messages: shown } = (await ann('GET', `${path}&cursor=${opened[place]!.body.cursor}`))
+        .body;
       const payloads = shown.map(({ payload }: { payload: unknown }) => payload);
       assert.equal(new Set(payloads), new Set(expected[place]), filters[place]);
       assert.is(payloads.length, expected[place]!.length, 'each once');
@@ -89,7 +104,11 @@ test('the feed of a topic is the feed of the filter for all its addresses', () =
     await publish(ann, 't', { payload: 1 }, { path: 'a/b', payload: 2 });
     for (const of of ['topic=t', 'filter=t/%23']) {
       const { messages } = (await ann('GET', `/v1/feed?${of}&cursor=${cursor}`)).body;
-      assert.equal(messages.map(({ address }: { address: string }) => address).sort(), ['t', 't/a/b'], of);
+      assert.equal(
+        messages.map(({ address }: { address: string }) => address).sort(),
+        ['t', 't/a/b'],
+        of,
+      );
     }
   }));
 
@@ -100,7 +119,11 @@ test('the feed of a subscription shows its messages and ends when it is deleted'
     await ann('POST', '/v1/topics', { json: { name: 't', partitions: 3 } });
     await ann('PUT', '/v1/subscriptions/s', { json: { filter: 't/eu/*' } });
     const { cursor } = (await ann('GET', '/v1/feed?subscription=s')).body;
-    await publish(ann, 't', ...['eu/1', 'us/1', 'eu/2', 'eu/3'].map((path) => ({ path, payload: path })));
+    await publish(
+      ann,
+      't',
+      ...['eu/1', 'us/1', 'eu/2', 'eu/3'].map((path) => ({ path, payload: path })),
+    );
     await send(ann, 's', { payload: 'to the queue of the same name' });
     const page = (await ann('GET', `/v1/feed?subscription=s&cursor=${cursor}`)).body;
     assert.equal(page.messages.map(({ address }: { address: string }) => address).sort(), [
@@ -169,7 +192,11 @@ test('a poll whose token expires ends with an empty answer', () => {
   const { router } = silentRouter();
   const auth = { verify: () => ({ ...alice, expiresAt: 1020 }) };
   return withHttpEdge({ router, auth, now: () => 1000 }, async ({ call }) => {
-    assert.equal((await call('GET', '/v1/feed?queue=q&waitMs=60000')).body, { messages: [], cursor: 'c', dropped: 0 });
+    assert.equal((await call('GET', '/v1/feed?queue=q&waitMs=60000')).body, {
+      messages: [],
+      cursor: 'c',
+      dropped: 0,
+    });
   });
 });
 
@@ -179,8 +206,11 @@ test('a poll whose session ends, or whose node stops, ends with an empty answer'
     await withHttpEdge({ router }, async ({ call, endSession, app, sessionListeners }) => {
       const answer = call('GET', '/v1/feed?queue=q&waitMs=60000');
       await began;
-      if (how === 'close') await Promise.all([app.close(), answer]);
-      else endSession();
+      if (how === 'close') {
+        await Promise.all([app.close(), answer]);
+      } else {
+        endSession();
+      }
       assert.is((await answer).status, 200, how);
       assert.is(sessionListeners(), 0, 'nothing is left behind');
     });

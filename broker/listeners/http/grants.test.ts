@@ -6,7 +6,9 @@ import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 const consume = { json: { rights: ['consume'] } };
 
 /** Alice owns the private queue `bills`. Bob, Eve and an admin have no grant for it. */
-const withBills = (body: (people: Record<'alice' | 'bob' | 'eve' | 'admin', Call>) => Promise<void>) =>
+const withBills = (
+  body: (people: Record<'alice' | 'bob' | 'eve' | 'admin', Call>) => Promise<void>,
+) =>
   withBrokerEdge(async ({ as }) => {
     const alice = await as('alice');
     const bob = await as('bob');
@@ -26,7 +28,10 @@ test('an owner gives rights to exactly the name of a queue, sees who has them, a
     assert.is(await statusOf(bob('GET', '/v1/queues/bills')), 200);
     const { grants } = (await alice('GET', '/v1/grants?name=bills')).body;
     assert.equal(
-      grants.map(({ username, pattern }: { username: string; pattern: string }) => [username, pattern]),
+      grants.map(({ username, pattern }: { username: string; pattern: string }) => [
+        username,
+        pattern,
+      ]),
       [
         ['bob', 'bills'],
         ['eve', 'b*'],
@@ -56,14 +61,25 @@ test('other users neither grant nor see rights to a name, and an owner cannot gr
 
 test("an owner's grant covers only what that owner owns, and each owner of a name manages their own", () =>
   withBills(async ({ alice, bob, eve }) => {
-    assert.is(await statusOf(bob('POST', '/v1/topics', { json: { name: 'bills', private: true } })), 201);
-    for (const user of ['eve', 'bob']) await bob('PUT', `/v1/grants/${user}/bills`, { json: { rights: ['admin'] } });
-    for (const call of [eve, bob]) assert.is(await statusOf(call('DELETE', '/v1/queues/bills')), 403);
+    assert.is(
+      await statusOf(bob('POST', '/v1/topics', { json: { name: 'bills', private: true } })),
+      201,
+    );
+    for (const user of ['eve', 'bob']) {
+      await bob('PUT', `/v1/grants/${user}/bills`, { json: { rights: ['admin'] } });
+    }
+    for (const call of [eve, bob]) {
+      assert.is(await statusOf(call('DELETE', '/v1/queues/bills')), 403);
+    }
     assert.is((await alice('PUT', '/v1/grants/eve/bills', consume)).body.owner, 'alice');
     assert.is(await statusOf(eve('POST', '/v1/queues/bills/receive', { json: {} })), 200);
     assert.is(await statusOf(eve('GET', '/v1/topics/bills/messages')), 403);
     assert.is(await statusOf(eve('DELETE', '/v1/topics/bills')), 204);
-    assert.is(await statusOf(eve('GET', '/v1/queues/bills')), 200, "Alice's grant outlives Bob's topic");
+    assert.is(
+      await statusOf(eve('GET', '/v1/queues/bills')),
+      200,
+      "Alice's grant outlives Bob's topic",
+    );
     await alice('DELETE', '/v1/grants/eve/bills');
     assert.equal((await eve('GET', '/v1/grants?username=eve')).body.grants, []);
   }));
@@ -94,7 +110,10 @@ test('a reader of a private topic cannot share it through a subscription', () =>
   withBills(async ({ alice, bob }) => {
     await alice('POST', '/v1/topics', { json: { name: 'wages', private: true } });
     await alice('PUT', '/v1/grants/bob/wages', consume);
-    assert.is(await statusOf(bob('PUT', '/v1/subscriptions/copy', { json: { filter: 'wages/#' } })), 201);
+    assert.is(
+      await statusOf(bob('PUT', '/v1/subscriptions/copy', { json: { filter: 'wages/#' } })),
+      201,
+    );
     assert.is(await statusOf(bob('PUT', '/v1/grants/eve/copy', consume)), 403);
   }));
 

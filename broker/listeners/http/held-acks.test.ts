@@ -3,11 +3,22 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { HeldAcks } from './held-acks.ts';
 
-/** Lets acks arrive in one turn, and returns how many have started at its end. No timer can fire before that. */
-function startedInTurn(count: number, isFollowedByDelivery: boolean, seen = { started: 0 }): Promise<number> {
+/**
+ * Lets acks arrive in one turn, and returns how many have started at its end. No timer can fire
+ * before that.
+ */
+function startedInTurn(
+  count: number,
+  isFollowedByDelivery: boolean,
+  seen = { started: 0 },
+): Promise<number> {
   const held = new HeldAcks();
-  for (let added = 0; added < count; added++) held.add(() => seen.started++);
-  if (isFollowedByDelivery) held.delivered();
+  for (let added = 0; added < count; added++) {
+    held.add(() => seen.started++);
+  }
+  if (isFollowedByDelivery) {
+    held.delivered();
+  }
   return new Promise((resolve) => setImmediate(() => resolve(seen.started)));
 }
 

@@ -4,8 +4,9 @@ const heldMax = { calls: 8, ms: 2 };
 const timers = { setTimeout, clearTimeout, setImmediate };
 
 /**
- * The plain acks of one socket. A worker sends each ack together with its next receive. While those receives get a
- * message at once, nobody waits for the acks, so several of them share one commit and one answering write.
+ * The plain acks of one socket. A worker sends each ack together with its next receive. While those
+ * receives get a message at once, nobody waits for the acks, so several of them share one commit
+ * and one answering write.
  */
 export class HeldAcks {
   readonly #starts: (() => void)[] = [];
@@ -17,7 +18,9 @@ export class HeldAcks {
   add(start: () => void): void {
     this.#starts.push(start);
     this.#hasDelivered = false;
-    if (!this.#isChecking) timers.setImmediate(this.#check);
+    if (!this.#isChecking) {
+      timers.setImmediate(this.#check);
+    }
     this.#isChecking = true;
   }
 
@@ -30,12 +33,17 @@ export class HeldAcks {
   readonly flush = (): void => {
     timers.clearTimeout(this.#timer);
     this.#timer = undefined;
-    for (const start of this.#starts.splice(0)) start();
+    for (const start of this.#starts.splice(0)) {
+      start();
+    }
   };
 
   readonly #check = (): void => {
     this.#isChecking = false;
-    if (!this.#hasDelivered || this.#starts.length >= heldMax.calls) this.flush();
-    else this.#timer ??= timers.setTimeout(this.flush, heldMax.ms);
+    if (!this.#hasDelivered || this.#starts.length >= heldMax.calls) {
+      this.flush();
+    } else {
+      this.#timer ??= timers.setTimeout(this.flush, heldMax.ms);
+    }
   };
 }

@@ -8,7 +8,16 @@ import { type EdgeScript, withHttpEdge } from '../../test/rig/with-http-edge.ts'
 
 const runs = { numRuns: 1000 };
 
-const counts = { accepted: 0, ready: 0, leased: 0, scheduled: 0, acked: 0, dead: 0, expired: 0, dropped: 0 };
+const counts = {
+  accepted: 0,
+  ready: 0,
+  leased: 0,
+  scheduled: 0,
+  acked: 0,
+  dead: 0,
+  expired: 0,
+  dropped: 0,
+};
 const schedule = {
   name: 's',
   id: 2,
@@ -58,7 +67,15 @@ const message = {
   key: '',
   payload: Buffer.from('1'),
 };
-const node = { queues: 0, messages: 0, dead: 0, inPerSecond: 0, outPerSecond: 0, redeliveredPerSecond: 0, rssBytes: 0 };
+const node = {
+  queues: 0,
+  messages: 0,
+  dead: 0,
+  inPerSecond: 0,
+  outPerSecond: 0,
+  redeliveredPerSecond: 0,
+  rssBytes: 0,
+};
 
 const topic = {
   name: 't',
@@ -183,7 +200,13 @@ const easyRouter: EdgeScript['router'] = {
     remove: async () => {},
   },
   send: async (_actor, messages) =>
-    messages.map((_, offset) => ({ id: `1-${offset}`, partition: 1, offset, copies: 1, duplicate: false })),
+    messages.map((_, offset) => ({
+      id: `1-${offset}`,
+      partition: 1,
+      offset,
+      copies: 1,
+      duplicate: false,
+    })),
   findJob: async () => undefined,
   cancelJob: async () => ({ cancelled: [] }),
   messageEnds: async () => ({ ends: [], refused: [] }),
@@ -212,7 +235,14 @@ const easyRouter: EdgeScript['router'] = {
 const user = { username: 'alice', admin: false, disabled: false, createdAt: 0 };
 const tokens = { accessToken: 'a', refreshToken: 'r', expiresAt: 0 };
 const grant = { username: 'alice', pattern: '*', rights: ['publish' as const], createdAt: 0 };
-const serviceToken = { id: 'a', name: 'a', pattern: '*', rights: ['publish' as const], createdAt: 0, expiresAt: 0 };
+const serviceToken = {
+  id: 'a',
+  name: 'a',
+  pattern: '*',
+  rights: ['publish' as const],
+  createdAt: 0,
+  expiresAt: 0,
+};
 const easyAuth: EdgeScript['auth'] = {
   register: async () => user,
   importUser: async () => user,
@@ -225,9 +255,17 @@ const easyAuth: EdgeScript['auth'] = {
   removeUser: async () => ({ username: 'ann', endedTokens: 0, endedGrants: 0, endedClients: 0 }),
   freeName: async () => {},
   handOver: async () => ({ queues: 0, topics: 0, subscriptions: 0 }),
-  replaceSigningKey: async () => ({ endedSessions: 0, endedTokens: [], keptTokens: [], olderTokens: [] }),
+  replaceSigningKey: async () => ({
+    endedSessions: 0,
+    endedTokens: [],
+    keptTokens: [],
+    olderTokens: [],
+  }),
   alterUser: async () => ({ ...user, endedTokens: 0 }),
-  feedTickets: { issue: () => ({ ticket: 't', expiresAt: 0 }), verify: () => Promise.reject(new Error('unused')) },
+  feedTickets: {
+    issue: () => ({ ticket: 't', expiresAt: 0 }),
+    verify: () => Promise.reject(new Error('unused')),
+  },
   grants: {
     explain: async () => ({ username: 'ann', action: 'send', decisions: [] }),
     list: () => ({ items: [grant], cursor: undefined }),
@@ -246,7 +284,10 @@ test('a thousand valid and corrupted requests to all operations cause no interna
     const seen = new Map<number, number>();
     await fc.assert(
       fc.asyncProperty(requestArbitrary(app.swagger()), async ({ method, path, headers, raw }) => {
-        const { status } = await call(method, path, { headers, ...(raw === undefined ? {} : { raw }) });
+        const { status } = await call(method, path, {
+          headers,
+          ...(raw === undefined ? {} : { raw }),
+        });
         seen.set(status, (seen.get(status) ?? 0) + 1);
         assert.ok(status < 500, `${method} ${path}`);
       }),
@@ -262,7 +303,10 @@ test('a thousand valid and corrupted requests to all operations cause no interna
     );
   }));
 
-/** Removes waits, because this node's clock stands still, and directs half of the calls to the existing queue. */
+/**
+ * Removes waits, because this node's clock stands still, and directs half of the calls to the
+ * existing queue.
+ */
 function adapted({ path, raw, ...rest }: HostileRequest, toQueue: boolean): HostileRequest {
   return {
     ...rest,
@@ -281,11 +325,18 @@ test('valid and corrupted requests cause no internal error in a real node', () =
     await fc.assert(
       fc.asyncProperty(requestArbitrary(app.swagger()), fc.boolean(), async (request, toQueue) => {
         const { method, path, headers, raw } = adapted(request, toQueue);
-        if (toQueue) await call('POST', '/v1/queues', { json: { name: 'orders' } });
-        const { status } = await call(method, path, { headers, ...(raw === undefined ? {} : { raw }) });
+        if (toQueue) {
+          await call('POST', '/v1/queues', { json: { name: 'orders' } });
+        }
+        const { status } = await call(method, path, {
+          headers,
+          ...(raw === undefined ? {} : { raw }),
+        });
         seen.set(status, (seen.get(status) ?? 0) + 1);
         assert.ok(status < 500, `${method} ${path}`);
-        if (method === 'DELETE' && path === '/v1/sessions') call = await as('fuzzer');
+        if (method === 'DELETE' && path === '/v1/sessions') {
+          call = await as('fuzzer');
+        }
       }),
       runs,
     );

@@ -7,7 +7,12 @@ import { withClock } from '../../../tui/client/test/with-clock.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { accessToken, alice, type RouterScript, scriptedRouter } from '../../test/rig/with-http-edge.ts';
+import {
+  accessToken,
+  alice,
+  type RouterScript,
+  scriptedRouter,
+} from '../../test/rig/with-http-edge.ts';
 import { ListenError, type ListenerContext, type OpenListener } from '../listener.ts';
 import { buildApp } from './app.ts';
 import { httpListener } from './http-listener.ts';
@@ -79,7 +84,9 @@ const request = (method: string, path: string, body = '') =>
 
 async function readToEnd(socket: Socket): Promise<string> {
   let text = '';
-  for await (const chunk of socket) text += chunk;
+  for await (const chunk of socket) {
+    text += chunk;
+  }
   return text;
 }
 
@@ -104,7 +111,9 @@ test('the address has the port that was taken', () =>
 
 test('a port in use gives a clear error', () =>
   withListener({}, async ({ address }) => {
-    const taken = await httpListener.open(new URL(address), context({})).catch((error: unknown) => error);
+    const taken = await httpListener
+      .open(new URL(address), context({}))
+      .catch((error: unknown) => error);
     assert.instance(taken, ListenError);
     assert.is((taken as ListenError).reason, 'address_in_use');
     assert.match(
@@ -115,7 +124,9 @@ test('a port in use gives a clear error', () =>
 
 test('a host that is not this machine gives a clear error', async () => {
   const url = new URL('http://192.0.2.1:0');
-  const error = await httpListener.open(url, { ...context({}), insecure: true }).catch((cause: unknown) => cause);
+  const error = await httpListener
+    .open(url, { ...context({}), insecure: true })
+    .catch((cause: unknown) => cause);
   assert.is((error as ListenError).reason, 'address_unavailable');
 });
 
@@ -140,14 +151,19 @@ test('a hundred waiting consumers get an empty answer when the listener closes, 
 });
 
 test('a connection stays open between requests for 72 s, or as long as the setting says', () => {
-  const timeoutOf = (httpKeepAliveMs?: number) => buildApp({ ...context({}), httpKeepAliveMs }).server.keepAliveTimeout;
+  const timeoutOf = (httpKeepAliveMs?: number) =>
+    buildApp({ ...context({}), httpKeepAliveMs }).server.keepAliveTimeout;
   assert.equal([timeoutOf(), timeoutOf(620_000)], [72_000, 620_000]);
 });
 
 test('closing does not wait for idle connections', async () => {
   const app = buildApp({ ...context({}), idleMs: hourMs });
   // No timeout may close the connections first.
-  Object.assign(app.server, { headersTimeout: hourMs, requestTimeout: hourMs, keepAliveTimeout: hourMs });
+  Object.assign(app.server, {
+    headersTimeout: hourMs,
+    requestTimeout: hourMs,
+    keepAliveTimeout: hourMs,
+  });
   const address = await app.listen({ host: '127.0.0.1', port: 0 });
   await withSocket(address, () =>
     withSocket(address, async (idle) => {
@@ -192,11 +208,14 @@ test('a call on an idle connection of a closing listener is refused cleanly', ()
       socket.write(request('GET', '/healthz'));
       await once(socket, 'data');
       await withClock(async (pass) => {
-        // This also stops the timers that modules have imported, and so keeps the idle connection open.
+        // This also stops the timers that modules have imported, and so keeps the idle connection
+        // open.
         syncBuiltinESMExports();
         const closed = listener.close(1000);
         // Let all work finish that does not wait for a timer.
-        for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
+        for (let turn = 0; turn < 50; turn++) {
+          await new Promise((resolve) => setImmediate(resolve));
+        }
         socket.write(request('GET', '/v1/me'));
         const text = await readToEnd(socket);
         assert.match(text, /^HTTP\/1\.1 503 /);
@@ -241,7 +260,10 @@ test('a consumer that vanishes while it waits ends its wait', async () => {
   );
 });
 
-/** A router whose receive returns these deliveries after the client has gone. It records released leases. */
+/**
+ * A router whose receive returns these deliveries after the client has gone. It records released
+ * leases.
+ */
 function lateRouter(deliveries: readonly Delivery[]) {
   const began = Promise.withResolvers<void>();
   const released = Promise.withResolvers<SettleRequest>();

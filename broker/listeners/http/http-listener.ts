@@ -1,7 +1,13 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Listener, ListenerContext, TlsFiles } from '../listener.ts';
-import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
+import {
+  addressOf,
+  readServerTls,
+  requireTls,
+  toListenAddress,
+  toListenError,
+} from '../server-setup.ts';
 import { buildApp } from './app.ts';
 
 /** Serves the application that `build` returns, with TLS if `files` are given. */
@@ -29,7 +35,10 @@ export async function open(url: URL, context: ListenerContext, files?: TlsFiles,
 }
 
 /** The REST API without encryption. */
-export const httpListener: Listener = { scheme: 'http', open: (url, context) => open(url, context) };
+export const httpListener: Listener = {
+  scheme: 'http',
+  open: (url, context) => open(url, context),
+};
 
 /** The REST API over TLS. */
 export const httpsListener: Listener = {
@@ -37,14 +46,19 @@ export const httpsListener: Listener = {
   open: async (url, context) => open(url, context, requireTls(url, context)),
 };
 
-/** Tracks connections whose TLS handshake is unfinished. `closeAllConnections()` misses them, so `close()` would hang. */
+/**
+ * Tracks connections whose TLS handshake is unfinished. `closeAllConnections()` misses them, so
+ * `close()` would hang.
+ */
 class PendingHandshakes {
   readonly #sockets = new Map<string, Socket>();
   #isClosed = false;
 
   constructor(server: Server) {
     server.on('connection', (socket: Socket) => {
-      if (this.#isClosed) socket.destroy();
+      if (this.#isClosed) {
+        socket.destroy();
+      }
       const name = nameOf(socket);
       this.#sockets.set(name, socket);
       socket.once('close', () => this.#sockets.delete(name));
@@ -52,10 +66,15 @@ class PendingHandshakes {
     server.on('secureConnection', (socket: Socket) => this.#sockets.delete(nameOf(socket)));
   }
 
-  /** Drops connections still in the TLS handshake. They carried no request, so clients can safely use another node. */
+  /**
+   * Drops connections still in the TLS handshake. They carried no request, so clients can safely
+   * use another node.
+   */
   close(): void {
     this.#isClosed = true;
-    for (const socket of this.#sockets.values()) socket.destroy();
+    for (const socket of this.#sockets.values()) {
+      socket.destroy();
+    }
   }
 }
 

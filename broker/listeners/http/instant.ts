@@ -2,8 +2,9 @@
 type FormatInstant = (ms: number) => string;
 
 /**
- * Creates a `toISOString` that caches the last second. That measured ten times as fast for a batch, whose timestamps
- * are close together. Use one formatter per field if the fields are far apart in time.
+ * Creates a `toISOString` that caches the last second. That measured ten times as fast for a batch,
+ * whose timestamps are close together. Use one formatter per field if the fields are far apart in
+ * time.
  */
 export function instantFormatter(): FormatInstant {
   let second = Number.NaN;
@@ -37,9 +38,16 @@ const instantFields = [
 
 type WithInstants<T> = { [K in keyof T]: K extends (typeof instantFields)[number] ? string : T[K] };
 
-/** Copies an object for a JSON response, with its timestamps as RFC 3339 text. Nested objects are not converted. */
+/**
+ * Copies an object for a JSON response, with its timestamps as RFC 3339 text. Nested objects are
+ * not converted.
+ */
 export function withInstants<T extends object>(view: T): WithInstants<T> {
   const json = { ...view } as Record<string, unknown>;
-  for (const field of instantFields) if (typeof json[field] === 'number') json[field] = toInstant(json[field]);
+  for (const field of instantFields) {
+    if (typeof json[field] === 'number') {
+      json[field] = toInstant(json[field]);
+    }
+  }
   return json as WithInstants<T>;
 }

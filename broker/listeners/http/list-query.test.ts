@@ -18,7 +18,13 @@ const withLists = (body: (alice: Call) => Promise<void>) =>
 test('a list has verdicts only if its query needs an overview', () =>
   withLists(async (alice) => {
     const hasVerdicts = {
-      queues: { '': false, 'sort=depth': false, 'oldest=true': false, 'sort=oldest': true, 'sort=trouble': true },
+      queues: {
+        '': false,
+        'sort=depth': false,
+        'oldest=true': false,
+        'sort=oldest': true,
+        'sort=trouble': true,
+      },
       subscriptions: {
         'order=desc': false,
         'why=false': false,
@@ -27,9 +33,15 @@ test('a list has verdicts only if its query needs an overview', () =>
         'seconds=0': true,
       },
     };
-    for (const [list, queries] of Object.entries(hasVerdicts))
-      for (const [query, expected] of Object.entries(queries))
-        assert.is('why' in (await alice('GET', `/v1/${list}?${query}`)).body[list][0], expected, `${list}?${query}`);
+    for (const [list, queries] of Object.entries(hasVerdicts)) {
+      for (const [query, expected] of Object.entries(queries)) {
+        assert.is(
+          'why' in (await alice('GET', `/v1/${list}?${query}`)).body[list][0],
+          expected,
+          `${list}?${query}`,
+        );
+      }
+    }
   }));
 
 test('lists issue and accept the same cursors as older releases', () =>

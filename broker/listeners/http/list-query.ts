@@ -6,16 +6,25 @@ import { invalidField } from '../../router/input-checks.ts';
 import type { ListPage, ListRequest } from '../../router/lists/list-types.ts';
 import { withInstants } from './instant.ts';
 
-/** Converts the query string of a REST list request into filter and paging options. `owner=me` means the caller. */
+/**
+ * Converts the query string of a REST list request into filter and paging options. `owner=me` means
+ * the caller.
+ */
 export function toListQuery(
   { owner, around, ...rest }: Omit<ListSubscriptionsQuery, 'sort'>,
   { user }: Identity,
 ): ListRequest {
   checkMatch(rest.match);
   const places = { part: rest.part, around, cursor: rest.cursor };
-  const [first, second] = Object.entries(places).flatMap(([name, given]) => (given === undefined ? [] : name));
-  if (second !== undefined)
-    throw invalidField(`/query/${first}`, `cannot be combined with ${second}: leave one of them out`);
+  const [first, second] = Object.entries(places).flatMap(([name, given]) =>
+    given === undefined ? [] : name,
+  );
+  if (second !== undefined) {
+    throw invalidField(
+      `/query/${first}`,
+      `cannot be combined with ${second}: leave one of them out`,
+    );
+  }
   return {
     limit: limits.pageLimitDefault,
     ...rest,
@@ -26,11 +35,12 @@ export function toListQuery(
 
 /** Throws unless `match` is a valid name pattern. */
 export function checkMatch(match: string | undefined): void {
-  if (match !== undefined && nameMatcher(match) === undefined)
+  if (match !== undefined && nameMatcher(match) === undefined) {
     throw invalidField(
       '/query/match',
       'is not a supported pattern: use part of a name, or an expression such as "^orders.*eu$|^bills"',
     );
+  }
 }
 
 /** Builds the JSON response for a page of a list: its items and the cursor of the next page. */
@@ -43,4 +53,5 @@ export function toListJson<T extends object>(
 }
 
 /** Caps the number of messages per page in responses that carry payloads. */
-export const messageLimit = (limit = Number.POSITIVE_INFINITY): number => Math.min(limit, limits.browsePayloadsMax);
+export const messageLimit = (limit = Number.POSITIVE_INFINITY): number =>
+  Math.min(limit, limits.browsePayloadsMax);

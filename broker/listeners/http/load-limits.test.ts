@@ -29,9 +29,15 @@ test('a large body is refused while other uploads fill the limit, and accepted a
     const slow = connect(Number(port), '127.0.0.1');
     const head = `POST / HTTP/1.1\r\nhost: x\r\ncontent-type: a/b\r\ncontent-length: 900000\r\n\r\n`;
     const post = async (bytes: number) =>
-      (await fetch(url, { method: 'POST', body: 'x'.repeat(bytes), headers: { 'content-type': 'a/b' } })).status;
+      (
+        await fetch(url, {
+          method: 'POST',
+          body: 'x'.repeat(bytes),
+          headers: { 'content-type': 'a/b' },
+        })
+      ).status;
     const until = async (bytes: number, wanted: number) => {
-      while ((await post(bytes)) !== wanted);
+      while ((await post(bytes)) !== wanted) {}
     };
     slow.write(head);
     await until(200_000, 500); // Fastify alone does not know the code.
@@ -48,7 +54,12 @@ test('a large body is refused while other uploads fill the limit, and accepted a
 test('the number of waiting calls is limited per user', () => {
   const budget = new Budget('connections', 1e9);
   const { contact } = scriptedRouter();
-  const waiting = new WaitingCalls({ budget, contact, auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
+  const waiting = new WaitingCalls({
+    budget,
+    contact,
+    auth: { onSessionEnd: () => () => {} } as never,
+    now: () => 0,
+  });
   const reply = { raw: { once: () => {}, off: () => {} } } as never;
   const begin = (user: string) => waiting.begin(reply, { ...alice, user }, 1_000);
   const calls = Array.from({ length: limits.waitingPerUserMax }, () => begin('alice'));
@@ -60,14 +71,30 @@ test('the number of waiting calls is limited per user', () => {
 
 test('a client that does not read its response is disconnected', () => {
   const payload = Buffer.alloc(1024 * 1024, 'x');
-  const message = { id: '1-1', publishedAt: 0, publishedBy: 'bob', contentType: 'text/plain', headers: [], key: '' };
-  const items = Array.from({ length: 32 }, (_, offset) => ({ ...message, offset, address: 'a', payload }));
-  const router: Partial<Router> = { topics: { read: async () => ({ items, cursor: undefined }) } as never };
+  const message = {
+    id: '1-1',
+    publishedAt: 0,
+    publishedBy: 'bob',
+    contentType: 'text/plain',
+    headers: [],
+    key: '',
+  };
+  const items = Array.from({ length: 32 }, (_, offset) => ({
+    ...message,
+    offset,
+    address: 'a',
+    payload,
+  }));
+  const router: Partial<Router> = {
+    topics: { read: async () => ({ items, cursor: undefined }) } as never,
+  };
   return withHttpEdge({ router, idleMs: 200 }, async ({ app }) => {
     await app.listen({ port: 0, host: '127.0.0.1' });
     const socket = connect((app.server.address() as AddressInfo).port, '127.0.0.1');
     socket.on('error', () => {}).pause();
-    socket.write(`GET /v1/topics/a/messages HTTP/1.1\r\nhost: x\r\nauthorization: Bearer ${accessToken}\r\n\r\n`);
+    socket.write(
+      `GET /v1/topics/a/messages HTTP/1.1\r\nhost: x\r\nauthorization: Bearer ${accessToken}\r\n\r\n`,
+    );
     const [server] = await once(app.server, 'connection');
     await once(server, 'close');
     socket.resume();

@@ -11,16 +11,24 @@ test('postponing and deleting leave events and audit lines, and only readers see
     const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'orders' } });
     await alice('POST', '/v1/queues/orders/messages', { json: { messages } });
-    const { ids, newestAt } = (await alice('GET', `/v1/queues/orders/matches?search=${search}`)).body;
-    const deletion = { json: { search, state: 'ready', ids, newestAt } };
-    assert.equal((await alice('POST', '/v1/queues/orders/delete-matches', deletion)).body, { deleted: 1 });
-    assert.is((await alice('POST', '/v1/queues/orders/postpone', { json: { search } })).body.rule.search, search);
-
-    const { token } = (await alice('POST', '/v1/tokens', { json: { name: 'ci', pattern: '*', rights: ['admin'] } }))
+    const { ids, newestAt } = (await alice('GET', `/v1/queues/orders/matches?search=${search}`))
       .body;
+    const deletion = { json: { search, state: 'ready', ids, newestAt } };
+    assert.equal((await alice('POST', '/v1/queues/orders/delete-matches', deletion)).body, {
+      deleted: 1,
+    });
+    assert.is(
+      (await alice('POST', '/v1/queues/orders/postpone', { json: { search } })).body.rule.search,
+      search,
+    );
+
+    const { token } = (
+      await alice('POST', '/v1/tokens', { json: { name: 'ci', pattern: '*', rights: ['admin'] } })
+    ).body;
     const seen = [];
-    for (const path of ['', '/why', '/postponement'])
+    for (const path of ['', '/why', '/postponement']) {
       seen.push(await alice('GET', `/v1/queues/orders${path}`, { token }));
+    }
     assert.equal([seen[0]!.body.postponeRule.by, seen[2]!.status], ['alice', 403]);
     assert.match(JSON.stringify(seen[1]!.body), 'alice set this rule');
     assert.match(JSON.stringify((await alice('GET', '/v1/queues/orders/why')).body), search);
@@ -29,7 +37,10 @@ test('postponing and deleting leave events and audit lines, and only readers see
     const { events } = (await admin('GET', '/v1/cluster/events')).body;
     const codes = events.map(({ code }: { code: string }) => code);
     assert.equal(codes.slice(-3), ['matches_deleted', 'postponed', 'postponed_retried']);
-    assert.match(JSON.stringify(audited), /deleteQueueMatches.*postponeQueueMatches.*retryPostponedOfQueue/);
+    assert.match(
+      JSON.stringify(audited),
+      /deleteQueueMatches.*postponeQueueMatches.*retryPostponedOfQueue/,
+    );
     assert.not.match(JSON.stringify([events, audited, seen.map(({ body }) => body)]), 'geheim');
   }));
 

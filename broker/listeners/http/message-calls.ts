@@ -1,16 +1,26 @@
-// The calls send, receive and settle. REST and the socket identify the caller, check the body against its schema, and
-// then make these calls. The router below them checks rights, limits and quotas.
+// The calls send, receive and settle. REST and the socket identify the caller, check the body
+// against its schema, and then make these calls. The router below them checks rights, limits and
+// quotas.
 
 import type * as schemas from '../../../proto/http/messages.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { GroupConsumer, leasesOf } from '../../router/groups/group-consumer.ts';
 import { checkSendIdentity, checkSettle } from '../../router/input-checks.ts';
-import type { SendResult, SettleRequest, SettleResult } from '../../router/messages/message-types.ts';
+import type {
+  SendResult,
+  SettleRequest,
+  SettleResult,
+} from '../../router/messages/message-types.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { RefusedCall } from './error-responses.ts';
 import { withInstants } from './instant.ts';
 import { deliveriesJson, packDeliveries } from './message-json.ts';
-import { type BatchContext, type BatchTarget, type BodyMessage, toOutgoing } from './outgoing-messages.ts';
+import {
+  type BatchContext,
+  type BatchTarget,
+  type BodyMessage,
+  toOutgoing,
+} from './outgoing-messages.ts';
 import { toRuns } from './packed-body.ts';
 import type { HttpEdge } from './request-handling.ts';
 import { turnToBuild } from './unsent-answers.ts';
@@ -39,22 +49,29 @@ export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   /** The memory of the answer. The transport gives it back. */
   readonly room: Reservation;
   /**
-   * Set by `receive`, to end the wait and later to release the leased messages. The transport calls it if the caller
-   * leaves without the answer.
+   * Set by `receive`, to end the wait and later to release the leased messages. The transport calls
+   * it if the caller leaves without the answer.
    */
   onLeave?: (() => void) | undefined;
 }
 
-/** The answer to a call that did not fail as a whole. A `Buffer`, or a list of its pieces, is already serialised. */
+/**
+ * The answer to a call that did not fail as a whole. A `Buffer`, or a list of its pieces, is
+ * already serialised.
+ */
 export interface CallResult {
   readonly status: number;
   readonly body: object;
 }
 
 /** Whether the body of a send came as a packed batch. */
-export const isPacked = ({ messages }: schemas.SendMessages): boolean => Array.isArray(messages[0]!.payload);
+export const isPacked = ({ messages }: schemas.SendMessages): boolean =>
+  Array.isArray(messages[0]!.payload);
 
-export async function send({ router, clock, metrics }: HttpEdge, call: SendCall): Promise<CallResult> {
+export async function send(
+  { router, clock, metrics }: HttpEdge,
+  call: SendCall,
+): Promise<CallResult> {
   const { body, target, idempotencyKey, trace } = call;
   const sender = { producerId: body.producerId, idempotencyKey, decidedBelow: body.decidedBelow };
   checkSendIdentity(sender, body.messages);
@@ -63,18 +80,37 @@ export async function send({ router, clock, metrics }: HttpEdge, call: SendCall)
   const sent = await router.send(call.identity, messages, sender);
   const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);
-  for (const { error } of refusals) metrics.refusedItems(error.code, 1);
-  if (refusals.length === sent.length) throw new RefusedCall({ ...refusals[0]!.error, results });
+  for (const { error } of refusals) {
+    metrics.refusedItems(error.code, 1);
+  }
+  if (refusals.length === sent.length) {
+    throw new RefusedCall({ ...refusals[0]!.error, results });
+  }
   return { status: refusals.length > 0 ? 207 : 201, body: { results } };
 }
 
-/** Converts the result of sending one message for the response. `duplicate` is left out unless it is true. */
+/**
+ * Converts the result of sending one message for the response. `duplicate` is left out unless it is
+ * true.
+ */
 function toResultJson(result: SendResult) {
-  if ('error' in result || result.duplicate) return result;
-  return { id: result.id, partition: result.partition, offset: result.offset, copies: result.copies };
+  if ('error' in result || result.duplicate) {
+    return result;
+  }
+  return {
+    id: result.id,
+    partition: result.partition,
+    offset: result.offset,
+    copies: result.copies,
+  };
 }
 
-export function consumerOf(edge: HttpEdge, groups: ReceiveCall['groups'], actor: Identity, name: string) {
+export function consumerOf(
+  edge: HttpEdge,
+  groups: ReceiveCall['groups'],
+  actor: Identity,
+  name: string,
+) {
   const { router, log, clock, waiting } = edge;
   return new GroupConsumer(actor, name, {
     calls: router[groups],
@@ -86,7 +122,14 @@ export function consumerOf(edge: HttpEdge, groups: ReceiveCall['groups'], actor:
 
 export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallResult> {
   const { identity } = call;
-  const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, process, payloadText } = call.body;
+  const {
+    max = 1,
+    waitMs = 0,
+    leaseMs,
+    consumer = identity.user,
+    process,
+    payloadText,
+  } = call.body;
   const source = consumerOf(edge, call.groups, identity, call.name);
   using poll = edge.waiting.open(identity, waitMs, call.pollId);
   call.onLeave = poll.leave;
@@ -94,28 +137,45 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   const deliveries = await source.receive(request, poll.signal, call.room);
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
   const turn = turnToBuild(call.room);
-  if (turn) await turn;
-  return { status: 200, body: call.isPacked ? packDeliveries(deliveries) : deliveriesJson(deliveries, payloadText) };
+  if (turn) {
+    await turn;
+  }
+  return {
+    status: 200,
+    body: call.isPacked ? packDeliveries(deliveries) : deliveriesJson(deliveries, payloadText),
+  };
 }
 
 /** Returns a function that releases the messages. It keeps only their leases in memory. */
-function releaser(source: GroupConsumer, deliveries: readonly { readonly lease: string }[]): () => void {
+function releaser(
+  source: GroupConsumer,
+  deliveries: readonly { readonly lease: string }[],
+): () => void {
   const leases = deliveries.map(({ lease }) => lease);
   return () => void source.settle({ release: leases.splice(0) });
 }
 
-export async function settle(edge: HttpEdge, call: GroupCall<schemas.SettleRequest>): Promise<CallResult> {
+export async function settle(
+  edge: HttpEdge,
+  call: GroupCall<schemas.SettleRequest>,
+): Promise<CallResult> {
   const request = checkSettle(call.body);
   const results = await edge.router[call.groups].settle(call.identity, call.name, request);
   edge.streams.settled(request, results);
-  for (const result of results) if ('error' in result) edge.metrics.refusedItems(result.error.code, 1);
+  for (const result of results) {
+    if ('error' in result) {
+      edge.metrics.refusedItems(result.error.code, 1);
+    }
+  }
   return { status: 200, body: { results: toSettleResults(request, results) } };
 }
 
 function toSettleResults(request: SettleRequest, results: readonly SettleResult[]) {
   let leases: string[] | undefined;
   return results.map((result, index) => {
-    if (!('error' in result)) return result.outcome === 'extended' ? withInstants(result) : result;
+    if (!('error' in result)) {
+      return result.outcome === 'extended' ? withInstants(result) : result;
+    }
     leases ??= leasesOf(request);
     return { lease: leases[index], error: result.error };
   });

@@ -1,14 +1,21 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
+import type {
+  BrowsedMessage,
+  Delivery,
+  MessageStatus,
+  StoredMessage,
+} from '../../router/messages/message-types.ts';
 import { anyCharacter } from '../../test/rig/any-character.ts';
 import { browsePageJson, deliveriesJson, messageStatusJson } from './message-json.ts';
 
 const instant = fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) });
 const text = fc.string({ unit: anyCharacter });
 const stored = fc.record({
-  id: fc.tuple(fc.nat(1000), fc.maxSafeNat()).map(([partition, offset]) => `${partition}-${offset}`),
+  id: fc
+    .tuple(fc.nat(1000), fc.maxSafeNat())
+    .map(([partition, offset]) => `${partition}-${offset}`),
   publishedAt: instant,
   publishedBy: text,
   key: text,
@@ -19,7 +26,11 @@ const stored = fc.record({
 });
 const content = fc.oneof(
   fc.record({
-    contentType: fc.constantFrom('application/json', 'application/json; charset=utf-8', 'application/a+json'),
+    contentType: fc.constantFrom(
+      'application/json',
+      'application/json; charset=utf-8',
+      'application/a+json',
+    ),
     payload: fc.json({ noUnicodeString: false } as never).map((json) => Buffer.from(json)),
   }),
   fc.record({
@@ -32,8 +43,19 @@ const optional = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefine
 
 const iso = (ms: number) => new Date(ms).toISOString();
 
-/** The reference implementation: parses the payload, so that `JSON.stringify` can write the whole message. */
-function plainFields({ id, publishedAt, publishedBy, contentType, key, headers, payload }: StoredMessage) {
+/**
+ * The reference implementation: parses the payload, so that `JSON.stringify` can write the whole
+ * message.
+ */
+function plainFields({
+  id,
+  publishedAt,
+  publishedBy,
+  contentType,
+  key,
+  headers,
+  payload,
+}: StoredMessage) {
   const bytes = Buffer.from(payload);
   return {
     id,
@@ -41,7 +63,9 @@ function plainFields({ id, publishedAt, publishedBy, contentType, key, headers, 
     publishedBy,
     contentType,
     ...(key === '' ? {} : { key }),
-    ...(headers.length === 0 ? {} : { headers: Object.fromEntries(headers.map(({ name, value }) => [name, value])) }),
+    ...(headers.length === 0
+      ? {}
+      : { headers: Object.fromEntries(headers.map(({ name, value }) => [name, value])) }),
     ...(contentType.includes('json')
       ? { payload: JSON.parse(bytes.toString()) }
       : { payloadBase64: bytes.toString('base64') }),
@@ -54,7 +78,11 @@ test('deliveries read as JSON.stringify would have written them', () => {
   const delivery: fc.Arbitrary<Delivery> = fc
     .tuple(
       message,
-      fc.record({ lease: fc.stringMatching(/^[\da-f.]+$/), attempt: fc.integer({ min: 1 }), leaseUntil: instant }),
+      fc.record({
+        lease: fc.stringMatching(/^[\da-f.]+$/),
+        attempt: fc.integer({ min: 1 }),
+        leaseUntil: instant,
+      }),
     )
     .map(([fields, lease]) => ({ ...fields, ...lease }));
   fc.assert(
@@ -71,24 +99,40 @@ test('deliveries read as JSON.stringify would have written them', () => {
 });
 
 test('a page of browsed messages matches JSON.stringify, with and without optional fields', () => {
-  const state = fc.constantFrom('ready' as const, 'leased' as const, 'scheduled' as const, 'dead' as const);
-  const rest = fc.record({ state, attempts: fc.nat(), dueAt: optional(instant), leaseUntil: optional(instant) });
-  const texts = fc.record({ consumer: optional(text), reason: optional(text), error: optional(text) });
+  const state = fc.constantFrom(
+    'ready' as const,
+    'leased' as const,
+    'scheduled' as const,
+    'dead' as const,
+  );
+  const rest = fc.record({
+    state,
+    attempts: fc.nat(),
+    dueAt: optional(instant),
+    leaseUntil: optional(instant),
+  });
+  const texts = fc.record({
+    consumer: optional(text),
+    reason: optional(text),
+    error: optional(text),
+  });
   const browsed: fc.Arbitrary<BrowsedMessage> = fc
     .tuple(message, rest, texts)
     .map(([fields, more, words]) => ({ ...fields, ...more, ...words }));
   fc.assert(
     fc.property(fc.array(browsed, { maxLength: 4 }), optional(text), (items, cursor) => {
-      const messages = items.map(({ state, attempts, dueAt, leaseUntil, consumer, reason, error, ...one }) => ({
-        ...plainFields(one),
-        state,
-        attempts,
-        consumer,
-        reason,
-        error,
-        dueAt: dueAt === undefined ? undefined : iso(dueAt),
-        leaseUntil: leaseUntil === undefined ? undefined : iso(leaseUntil),
-      }));
+      const messages = items.map(
+        ({ state, attempts, dueAt, leaseUntil, consumer, reason, error, ...one }) => ({
+          ...plainFields(one),
+          state,
+          attempts,
+          consumer,
+          reason,
+          error,
+          dueAt: dueAt === undefined ? undefined : iso(dueAt),
+          leaseUntil: leaseUntil === undefined ? undefined : iso(leaseUntil),
+        }),
+      );
       assert.equal(
         JSON.parse(browsePageJson({ items, cursor, looked: undefined }).toString()),
         defined({ messages, cursor }),

@@ -2,26 +2,37 @@ import { isUtf8 } from 'node:buffer';
 import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { FeedMessage, FeedView } from '../../router/feed/feed-types.ts';
 import type { SearchedPage } from '../../router/lists/list-types.ts';
-import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
+import type {
+  BrowsedMessage,
+  Delivery,
+  MessageStatus,
+  StoredMessage,
+} from '../../router/messages/message-types.ts';
 import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
 import type { TopicMessage } from '../../router/topics/topic-types.ts';
 import { joinUnshared, largeBytes } from '../shared-payloads.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
-// Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes are copied into the
-// response. Parsing and serialising it again measured eight times as slow (500 messages of 256 bytes). Tests check the
-// output against the OpenAPI schemas. Message ids and leases are made by the node, and need no escaping.
+// Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes
+// are copied into the response. Parsing and serialising it again measured eight times as slow (500
+// messages of 256 bytes). Tests check the output against the OpenAPI schemas. Message ids and
+// leases are made by the node, and need no escaping.
 
 const publishedInstant = instantFormatter();
 const leaseInstant = instantFormatter();
 const plainText = /^[\w .:/@+;=-]*$/;
 
-/** Quotes a JSON string. Most need no escaping, and testing for that is cheaper than `JSON.stringify`. */
+/**
+ * Quotes a JSON string. Most need no escaping, and testing for that is cheaper than
+ * `JSON.stringify`.
+ */
 const quote = (text: string): string => (plainText.test(text) ? `"${text}"` : JSON.stringify(text));
 
 /** The size of a payload in a response, if it is not asked for as text. */
 const payloadJsonBytes = ({ payload, contentType }: StoredMessage): number =>
-  payload.length < largeBytes || isJsonContent(contentType) ? payload.length : Math.ceil(payload.length / 3) * 4;
+  payload.length < largeBytes || isJsonContent(contentType)
+    ? payload.length
+    : Math.ceil(payload.length / 3) * 4;
 
 /** Builds a JSON response from text and stored payload bytes in one buffer. */
 class JsonChunks {
@@ -31,7 +42,9 @@ class JsonChunks {
 
   /** `messages` are used to estimate the size of the response. */
   constructor(messages: readonly StoredMessage[]) {
-    this.#buffer = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + payloadJsonBytes(message) + 300, 1024));
+    this.#buffer = Buffer.allocUnsafe(
+      messages.reduce((sum, message) => sum + payloadJsonBytes(message) + 300, 1024),
+    );
   }
 
   write(text: string): void {
@@ -73,18 +86,25 @@ class JsonChunks {
   }
 }
 
-/** Wraps a function of one value, so that it is not computed again while the value stays the same. */
+/**
+ * Wraps a function of one value, so that it is not computed again while the value stays the same.
+ */
 function keepingLast<T>(compute: (value: T) => string): (value: T) => string {
   let last: T | undefined;
   let result = '';
   return (value) => {
-    if (value !== last) result = flat(compute(value));
+    if (value !== last) {
+      result = flat(compute(value));
+    }
     last = value;
     return result;
   };
 }
 
-/** Returns the text in one piece. V8 keeps a concatenation as a tree, and would walk that tree at each use. */
+/**
+ * Returns the text in one piece. V8 keeps a concatenation as a tree, and would walk that tree at
+ * each use.
+ */
 const flat = (text: string): string => Buffer.from(text).toString();
 
 // The messages of a response mostly share these fields.
@@ -95,7 +115,9 @@ const leaseUntilField = keepingLast((ms: number) => `,"leaseUntil":"${leaseInsta
 
 function headersJson(headers: StoredMessage['headers']): string {
   let text = '';
-  for (const { name, value } of headers) text += `${text === '' ? '' : ','}${quote(name)}:${quote(value)}`;
+  for (const { name, value } of headers) {
+    text += `${text === '' ? '' : ','}${quote(name)}:${quote(value)}`;
+  }
   return `{${text}}`;
 }
 
@@ -109,13 +131,27 @@ type AsText = boolean | undefined;
 function storedFields(message: StoredMessage): string {
   const { id, publishedAt, publishedBy, contentType } = message;
   let text = `{"id":"${id}${publishedAtField(publishedAt)}${publishedByField(publishedBy)}${contentTypeField(contentType)}`;
-  if (message.key !== '') text += `,"key":${quote(message.key)}`;
-  if (message.address !== undefined) text += `,"address":${quote(message.address)}`;
-  if (message.dedupId !== undefined) text += `,"dedupId":${quote(message.dedupId)}`;
-  if (message.options) text += optionalFields(message.options);
-  if (message.retain) text += ',"retain":true';
-  if (message.client !== undefined) text += `,"client":${quote(message.client)}`;
-  if (message.headers.length > 0) text += `,"headers":${headersJson(message.headers)}`;
+  if (message.key !== '') {
+    text += `,"key":${quote(message.key)}`;
+  }
+  if (message.address !== undefined) {
+    text += `,"address":${quote(message.address)}`;
+  }
+  if (message.dedupId !== undefined) {
+    text += `,"dedupId":${quote(message.dedupId)}`;
+  }
+  if (message.options) {
+    text += optionalFields(message.options);
+  }
+  if (message.retain) {
+    text += ',"retain":true';
+  }
+  if (message.client !== undefined) {
+    text += `,"client":${quote(message.client)}`;
+  }
+  if (message.headers.length > 0) {
+    text += `,"headers":${headersJson(message.headers)}`;
+  }
   return text;
 }
 
@@ -135,16 +171,24 @@ function writeMessage(out: JsonChunks, message: StoredMessage, asText: AsText, m
   out.write(`${more}}`);
 }
 
-/** Serialises fields for appending to a JSON object, each with a leading comma. Skips undefined values. */
+/**
+ * Serialises fields for appending to a JSON object, each with a leading comma. Skips undefined
+ * values.
+ */
 function optionalFields(fields: Readonly<Record<string, string | number | undefined>>): string {
   let text = '';
   for (const [name, value] of Object.entries(fields)) {
-    if (value !== undefined) text += `,"${name}":${typeof value === 'number' ? value : quote(value)}`;
+    if (value !== undefined) {
+      text += `,"${name}":${typeof value === 'number' ? value : quote(value)}`;
+    }
   }
   return text;
 }
 
-/** Serialises `{ messages: […] }`. `fieldsOf` adds fields to each message, and `pageFields` to the page. */
+/**
+ * Serialises `{ messages: […] }`. `fieldsOf` adds fields to each message, and `pageFields` to the
+ * page.
+ */
 function pageJson<M extends StoredMessage>(
   messages: readonly M[],
   asText: AsText,
@@ -154,7 +198,9 @@ function pageJson<M extends StoredMessage>(
   const out = new JsonChunks(messages);
   out.write('{"messages":[');
   for (const [index, message] of messages.entries()) {
-    if (index > 0) out.write(',');
+    if (index > 0) {
+      out.write(',');
+    }
     writeMessage(out, message, asText, fieldsOf(message));
   }
   out.write(`]${pageFields}}`);
@@ -174,7 +220,10 @@ export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText)
   return pageJson(deliveries, asText, deliveryFields);
 }
 
-/** Serialises deliveries as `unpackDeliveries` reads them: a line of JSON, and then the payloads as they are stored. */
+/**
+ * Serialises deliveries as `unpackDeliveries` reads them: a line of JSON, and then the payloads as
+ * they are stored.
+ */
 export function packDeliveries(deliveries: readonly Delivery[]): Uint8Array[] {
   const messages = deliveries.map(
     (one) => `${storedFields(one)},"payload":${one.payload.length}${deliveryFields(one)}}`,
@@ -200,9 +249,17 @@ function messageEvent(id: string, message: StoredMessage, asText: AsText, more: 
   return out.join();
 }
 
-/** Replaces line breaks in a JSON payload by spaces. That is safe, because JSON has them only between tokens. */
+/**
+ * Replaces line breaks in a JSON payload by spaces. That is safe, because JSON has them only
+ * between tokens.
+ */
 function withoutLineBreaks({ contentType, payload }: StoredMessage): Uint8Array {
-  if (!isJsonContent(contentType) || !(payload.includes(lineFeed) || payload.includes(carriageReturn))) return payload;
+  if (
+    !isJsonContent(contentType) ||
+    !(payload.includes(lineFeed) || payload.includes(carriageReturn))
+  ) {
+    return payload;
+  }
   return payload.map((byte) => (byte === lineFeed || byte === carriageReturn ? space : byte));
 }
 
@@ -210,12 +267,29 @@ const lineFeed = 10;
 const carriageReturn = 13;
 const space = 32;
 
-export function browsePageJson({ items, looked, cursor }: SearchedPage<BrowsedMessage>, asText?: AsText) {
+export function browsePageJson(
+  { items, looked, cursor }: SearchedPage<BrowsedMessage>,
+  asText?: AsText,
+) {
   const fieldsOf = (message: BrowsedMessage) => {
-    const { state, attempts, dueAt, leaseUntil, consumer, reason, error, blocks, blockedBy, idHeldBy, postponed } =
-      message;
+    const {
+      state,
+      attempts,
+      dueAt,
+      leaseUntil,
+      consumer,
+      reason,
+      error,
+      blocks,
+      blockedBy,
+      idHeldBy,
+      postponed,
+    } = message;
     const delivery = withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error });
-    return optionalFields({ ...delivery, blocks, blockedBy, idHeldBy }) + (postponed ? ',"postponed":true' : '');
+    return (
+      optionalFields({ ...delivery, blocks, blockedBy, idHeldBy }) +
+      (postponed ? ',"postponed":true' : '')
+    );
   };
   return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor }));
 }
@@ -229,17 +303,39 @@ export function finishedPageJson({ items, looked, cursor, since }: FinishedPage,
       resultContentType: result?.contentType,
       resultBase64: result && Buffer.from(result.payload).toString('base64'),
     });
-  return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor, since: new Date(since).toISOString() }));
+  return pageJson(
+    items,
+    asText,
+    fieldsOf,
+    optionalFields({ looked, cursor, since: new Date(since).toISOString() }),
+  );
 }
 
-export function topicMessagesJson({ items, looked, cursor }: SearchedPage<TopicMessage>, asText?: AsText) {
-  return pageJson(items, asText, ({ offset }) => `,"offset":${offset}`, optionalFields({ looked, cursor }));
+export function topicMessagesJson(
+  { items, looked, cursor }: SearchedPage<TopicMessage>,
+  asText?: AsText,
+) {
+  return pageJson(
+    items,
+    asText,
+    ({ offset }) => `,"offset":${offset}`,
+    optionalFields({ looked, cursor }),
+  );
 }
 
-const feedFields = ({ queue, dueAt }: FeedMessage): string => optionalFields(withInstants({ queue, dueAt }));
+const feedFields = ({ queue, dueAt }: FeedMessage): string =>
+  optionalFields(withInstants({ queue, dueAt }));
 
-export function feedPageJson({ messages, cursor, dropped, gap }: FeedView, asText?: AsText): Buffer {
-  return pageJson(messages, asText, feedFields, `${optionalFields({ cursor, dropped })}${gap ? ',"gap":true' : ''}`);
+export function feedPageJson(
+  { messages, cursor, dropped, gap }: FeedView,
+  asText?: AsText,
+): Buffer {
+  return pageJson(
+    messages,
+    asText,
+    feedFields,
+    `${optionalFields({ cursor, dropped })}${gap ? ',"gap":true' : ''}`,
+  );
 }
 
 export function latestMessagesJson(messages: readonly FeedMessage[], asText?: AsText): Buffer {

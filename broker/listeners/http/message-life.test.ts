@@ -16,11 +16,15 @@ interface Message {
 const withQueue = (body: (alice: Call, edge: BrokerEdge) => Promise<void>) =>
   withBrokerEdge(async (edge) => {
     const alice = await edge.as('alice');
-    assert.is((await alice('POST', '/v1/queues', { json: { name: 'orders', maxAttempts: 2 } })).status, 201);
+    assert.is(
+      (await alice('POST', '/v1/queues', { json: { name: 'orders', maxAttempts: 2 } })).status,
+      201,
+    );
     await body(alice, edge);
   });
 
-const send = (call: Call, ...messages: object[]) => call('POST', '/v1/queues/orders/messages', { json: { messages } });
+const send = (call: Call, ...messages: object[]) =>
+  call('POST', '/v1/queues/orders/messages', { json: { messages } });
 const settle = async (call: Call, json: object) =>
   (await call('POST', '/v1/queues/orders/settle', { json })).body.results;
 const receive = async (call: Call, json: object = {}): Promise<Message[]> =>
@@ -42,7 +46,10 @@ test('a message comes out as it went in, and is gone when it is acked', () =>
     const { body } = await send(alice, sent, { payloadBase64: 'AP8=', contentType: 'image/png' });
     const [first, second] = await receive(alice, { max: 10 });
     assert.is(first?.id, body.results[0].id);
-    const { payload, headers, key, contentType, publishedBy } = { ...first } as Record<string, unknown>;
+    const { payload, headers, key, contentType, publishedBy } = { ...first } as Record<
+      string,
+      unknown
+    >;
     assert.equal({ payload, headers, key }, sent);
     assert.equal([contentType, publishedBy, first?.attempt], ['application/json', 'alice', 1]);
     assert.is(second?.payloadBase64, 'AP8=');
@@ -54,13 +61,18 @@ test('a message comes out as it went in, and is gone when it is acked', () =>
     const { accepted, acked, ready } = await counts(alice);
     assert.equal([accepted, acked, ready], [2, 2, 0]);
     const status = await alice('GET', `/v1/messages/${first?.id}`);
-    assert.equal(status.body.groups, [{ kind: 'queue', name: 'orders', state: 'acked', attempts: 0 }]);
+    assert.equal(status.body.groups, [
+      { kind: 'queue', name: 'orders', state: 'acked', attempts: 0 },
+    ]);
   }));
 
 test('JSON sent as bytes is delivered byte for byte', () =>
   withQueue(async (alice) => {
     const text = '{ "n": 12345678901234567890 }';
-    await send(alice, { payloadBase64: Buffer.from(text).toString('base64'), contentType: 'application/json' });
+    await send(alice, {
+      payloadBase64: Buffer.from(text).toString('base64'),
+      contentType: 'application/json',
+    });
     const { text: answer } = await alice('POST', '/v1/queues/orders/receive');
     assert.ok(answer.includes(`"payload":${text}`));
   }));
@@ -84,7 +96,10 @@ test('attempts that fail make a dead letter, which is seen with its reason and c
         ['b', 'dead', 1],
       ],
     );
-    assert.equal((await alice('POST', '/v1/queues/orders/redrive', { json: { ids: [b?.id] } })).body, { redriven: 1 });
+    assert.equal(
+      (await alice('POST', '/v1/queues/orders/redrive', { json: { ids: [b?.id] } })).body,
+      { redriven: 1 },
+    );
     assert.equal(
       (await browse(alice, 'ready')).map(({ payload }) => payload),
       ['b'],
@@ -108,12 +123,19 @@ test('a delayed message is scheduled, then ready', () =>
 
 test('a message that waits longer than its time to live expires, as a dead letter where the queue wants it', () =>
   withQueue(async (alice, { clock }) => {
-    const { body } = await send(alice, { payload: 'soon over', ttlMs: 2_000 }, { payload: 'stays' });
+    const { body } = await send(
+      alice,
+      { payload: 'soon over', ttlMs: 2_000 },
+      { payload: 'stays' },
+    );
     const status = () => alice('GET', `/v1/messages/${body.results[0].id}`);
     const { groups, publishedAt } = (await status()).body;
     assert.is(Date.parse(groups[0].expiresAt) - Date.parse(publishedAt), 2_000);
     clock.tick(10_000);
-    await waitUntil('it has expired', async () => (await status()).body.groups[0].state === 'expired');
+    await waitUntil(
+      'it has expired',
+      async () => (await status()).body.groups[0].state === 'expired',
+    );
     assert.not.ok('expiresAt' in (await status()).body.groups[0], 'it waits no more');
     assert.is((await counts(alice)).expired, 1);
     assert.equal(
@@ -135,9 +157,17 @@ test('a full queue refuses message by message, or drops the oldest and says so o
     await alice('PATCH', '/v1/queues/orders', { json: { maxLength: 2 } });
     const { status, body } = await send(alice, { payload: 1 }, { payload: 2 }, { payload: 3 });
     assert.is(status, 207);
-    assert.equal(body.results[2].error, { code: 'queue_full', detail: 'It may hold 2 messages (maxLength).' });
-    const altered = await alice('PATCH', '/v1/queues/orders', { json: { overflow: 'drop-oldest' } });
-    assert.equal([altered.body.options.maxLength, altered.body.options.overflow], [2, 'drop-oldest']);
+    assert.equal(body.results[2].error, {
+      code: 'queue_full',
+      detail: 'It may hold 2 messages (maxLength).',
+    });
+    const altered = await alice('PATCH', '/v1/queues/orders', {
+      json: { overflow: 'drop-oldest' },
+    });
+    assert.equal(
+      [altered.body.options.maxLength, altered.body.options.overflow],
+      [2, 'drop-oldest'],
+    );
     await send(alice, { payload: 3 });
     const { groups } = (await alice('GET', `/v1/messages/${body.results[0].id}`)).body;
     assert.equal([groups[0].state, groups[0].reason], ['dropped', 'overflow']);
@@ -165,10 +195,17 @@ test('a paused queue accepts messages and settlements but delivers nothing until
   withQueue(async (alice, edge) => {
     await send(alice, { payload: 'a' }, { payload: 'b' });
     const [a] = await receive(alice);
-    assert.is((await (await edge.as('bob'))('POST', '/v1/queues/orders/pause')).body.code, 'forbidden');
-    assert.is((await alice('POST', '/v1/queues/orders/pause', { json: { for: '1h' } })).body.code, 'invalid_request');
-    for (const json of [undefined, {}])
+    assert.is(
+      (await (await edge.as('bob'))('POST', '/v1/queues/orders/pause')).body.code,
+      'forbidden',
+    );
+    assert.is(
+      (await alice('POST', '/v1/queues/orders/pause', { json: { for: '1h' } })).body.code,
+      'invalid_request',
+    );
+    for (const json of [undefined, {}]) {
       assert.is((await alice('POST', '/v1/queues/orders/pause', { json })).status, 204);
+    }
     assert.is((await alice('GET', '/v1/queues/orders')).body.paused, true);
     await send(alice, { payload: 'c' });
     assert.equal(await settle(alice, { ack: [a?.lease] }), [{ outcome: 'acked' }]);
@@ -186,13 +223,18 @@ test('a lease is extended, released without counting an attempt, and stale when 
   withQueue(async (alice) => {
     await send(alice, { payload: 1 });
     const [message] = await receive(alice, { leaseMs: 1000 });
-    const [extended] = await settle(alice, { extend: [{ lease: message?.lease, leaseMs: 60_000 }] });
+    const [extended] = await settle(alice, {
+      extend: [{ lease: message?.lease, leaseMs: 60_000 }],
+    });
     assert.is(extended.outcome, 'extended');
     assert.equal(await settle(alice, { release: [message?.lease] }), [{ outcome: 'released' }]);
     const [again] = await receive(alice);
     assert.is(again?.attempt, 1);
     const [stale, acked] = await settle(alice, { ack: [message?.lease, again?.lease] });
-    assert.equal([stale.lease, stale.error.code, acked.outcome], [message?.lease, 'stale_lease', 'acked']);
+    assert.equal(
+      [stale.lease, stale.error.code, acked.outcome],
+      [message?.lease, 'stale_lease', 'acked'],
+    );
     assert.is((await settle(alice, { ack: ['nonsense'] }))[0].error.code, 'stale_lease');
   }));
 
@@ -201,7 +243,9 @@ test('a waiting consumer is listed and gets a later message', () =>
     const bob = await as('bob');
     const waiting = receive(bob, { waitMs: 10_000, consumer: 'worker-7' });
     const attempts = { acks: 0, failures: 0, since: '1970-01-01T00:16:40.000Z', processes: [] };
-    assert.equal(await waiters(alice), [{ consumer: 'worker-7', user: 'bob', waiting: 1, leased: 0, ...attempts }]);
+    assert.equal(await waiters(alice), [
+      { consumer: 'worker-7', user: 'bob', waiting: 1, leased: 0, ...attempts },
+    ]);
     await send(alice, { payload: 'now' });
     assert.equal(
       (await waiting).map(({ payload }) => payload),
@@ -241,7 +285,11 @@ test('a retry under the same Idempotency-Key gets the receipts of the first try'
     const second = await again();
     assert.equal(
       second.body.results,
-      first.body.results.map((receipt: object) => ({ ...receipt, duplicate: true, repeated: true })),
+      first.body.results.map((receipt: object) => ({
+        ...receipt,
+        duplicate: true,
+        repeated: true,
+      })),
     );
     assert.is((await counts(alice)).accepted, 2);
   }));
@@ -259,7 +307,10 @@ test('one batch goes to several queues, with a result for each', () =>
 test('a message is dropped alone, the rest by a purge', () =>
   withQueue(async (alice) => {
     const { body } = await send(alice, { payload: 1 }, { payload: 2 }, { payload: 3 });
-    assert.is((await alice('DELETE', `/v1/queues/orders/messages/${body.results[1].id}`)).status, 204);
+    assert.is(
+      (await alice('DELETE', `/v1/queues/orders/messages/${body.results[1].id}`)).status,
+      204,
+    );
     assert.equal(
       (await browse(alice, 'ready')).map(({ payload }) => payload),
       [1, 3],
@@ -273,14 +324,21 @@ test('a message is dropped alone, the rest by a purge', () =>
 test('queues are listed in pages, by owner and by depth', () =>
   withQueue(async (alice, { as }) => {
     const bob = await as('bob');
-    for (const name of ['b1', 'b2', 'b3']) await bob('POST', '/v1/queues', { json: { name } });
+    for (const name of ['b1', 'b2', 'b3']) {
+      await bob('POST', '/v1/queues', { json: { name } });
+    }
     await bob('POST', '/v1/queues/b2/messages', { json: { messages: [{ payload: 1 }] } });
     const names = (body: { queues: { name: string }[] }) => body.queues.map(({ name }) => name);
     const page = (await alice('GET', '/v1/queues?limit=2')).body;
     assert.equal(names(page), ['b1', 'b2']);
-    assert.equal(names((await alice('GET', `/v1/queues?limit=2&cursor=${page.cursor}`)).body), ['b3', 'orders']);
+    assert.equal(names((await alice('GET', `/v1/queues?limit=2&cursor=${page.cursor}`)).body), [
+      'b3',
+      'orders',
+    ]);
     assert.equal(names((await alice('GET', '/v1/queues?owner=me')).body), ['orders']);
-    assert.equal(names((await alice('GET', '/v1/queues?prefix=b&sort=depth&limit=1')).body), ['b2']);
+    assert.equal(names((await alice('GET', '/v1/queues?prefix=b&sort=depth&limit=1')).body), [
+      'b2',
+    ]);
   }));
 
 test('stats wait for a change', () =>
@@ -324,9 +382,16 @@ test('only the owner and admins change a queue', () =>
       ['POST', '/retry'],
       ['POST', '/messages/1-1/take-back'],
     ] as const) {
-      assert.is((await bob(method, `/v1/queues/orders${path}`)).body.code, 'forbidden', `${method} ${path}`);
+      assert.is(
+        (await bob(method, `/v1/queues/orders${path}`)).body.code,
+        'forbidden',
+        `${method} ${path}`,
+      );
     }
-    assert.is((await alice('PATCH', '/v1/queues/orders', { json: { leaseMs: 5000 } })).body.options.leaseMs, 5000);
+    assert.is(
+      (await alice('PATCH', '/v1/queues/orders', { json: { leaseMs: 5000 } })).body.options.leaseMs,
+      5000,
+    );
     assert.is((await alice('DELETE', '/v1/queues/orders')).status, 204);
     assert.is((await alice('GET', '/v1/queues/orders')).body.code, 'queue_not_found');
   }));
@@ -336,7 +401,8 @@ test('a refreshed session goes on, and a changed password ends the others', () =
     const alice = await as('alice');
     const json = { username: 'alice', password: 'correct horse battery staple' };
     const { refreshToken } = (await call('POST', '/v1/sessions', { json })).body;
-    const { accessToken } = (await call('POST', '/v1/sessions/refresh', { json: { refreshToken } })).body;
+    const { accessToken } = (await call('POST', '/v1/sessions/refresh', { json: { refreshToken } }))
+      .body;
     assert.is((await call('GET', '/v1/me', { token: accessToken })).body.username, 'alice');
     const change = { currentPassword: json.password, newPassword: 'another long password' };
     assert.is((await alice('PUT', '/v1/me/password', { json: change })).status, 204);

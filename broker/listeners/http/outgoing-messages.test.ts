@@ -9,7 +9,8 @@ const now = Date.UTC(2030, 0, 1);
 type Sent = Omit<BodyMessage, 'payload'> & { readonly payload?: unknown };
 const incoming = ({ payload, ...rest }: Sent): BodyMessage =>
   payload === undefined ? rest : { ...rest, payload: Buffer.from(JSON.stringify(payload)) };
-const read = (...messages: Sent[]) => toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
+const read = (...messages: Sent[]) =>
+  toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
 /** The faults of these messages, each as `path message`. */
@@ -18,7 +19,9 @@ function faults(...messages: Sent[]): string[] {
     read(...messages);
     return [];
   } catch (error) {
-    if (error instanceof InvalidFields) return error.issues.map(({ path, message }) => `/body/${path} ${message}`);
+    if (error instanceof InvalidFields) {
+      return error.issues.map(({ path, message }) => `/body/${path} ${message}`);
+    }
     throw error;
   }
 }
@@ -35,7 +38,11 @@ test('a JSON payload is stored as its text, null and false too', () => {
 
 test('messages inherit a valid trace of their request unless they have their own', () => {
   const [trace, own] = ['a', 'b'].map((digit) => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`);
-  const headersOf = (headers: BodyMessage['headers'], traceparent: string | undefined, others = {}) =>
+  const headersOf = (
+    headers: BodyMessage['headers'],
+    traceparent: string | undefined,
+    others = {},
+  ) =>
     toOutgoing([incoming({ payload: 1, ...(headers && { headers }) })], {
       target: { queue: 'orders' },
       now,
@@ -56,7 +63,13 @@ test('messages inherit a valid trace of their request unless they have their own
   assert.equal(headersOf(undefined, trace, others)?.at(-1), { name: 'baggage', value: 'user=ana' });
   assert.is(headersOf(undefined, trace, { baggage: 'x'.repeat(1_025) })?.length, 1);
   assert.is(headersOf({ traceparent: own! }, trace, others)?.length, 1);
-  for (const none of [undefined, '', 'x', `00-${'0'.repeat(32)}-${'a'.repeat(16)}-01`, `${trace}\n`]) {
+  for (const none of [
+    undefined,
+    '',
+    'x',
+    `00-${'0'.repeat(32)}-${'a'.repeat(16)}-01`,
+    `${trace}\n`,
+  ]) {
     assert.equal(headersOf(undefined, none), [], none);
   }
 });
@@ -75,10 +88,21 @@ test('JSON sent as bytes is stored byte for byte', () => {
 });
 
 test('bytes that are no JSON text are not stored as JSON', () => {
-  for (const bytes of [Buffer.from('{'), Buffer.from([0x22, 0xff, 0x22]), Buffer.from('\ufeff{}'), Buffer.alloc(0)]) {
+  for (const bytes of [
+    Buffer.from('{'),
+    Buffer.from([0x22, 0xff, 0x22]),
+    Buffer.from('\ufeff{}'),
+    Buffer.alloc(0),
+  ]) {
     const payloadBase64 = bytes.toString('base64');
-    assert.match(faults({ payloadBase64, contentType: 'application/json' })[0] ?? '', /payloadBase64 is not JSON/);
-    assert.match(faults({ payloadBase64, contentType: 'Application/X+JSON; a=b' })[0] ?? '', /is not JSON/);
+    assert.match(
+      faults({ payloadBase64, contentType: 'application/json' })[0] ?? '',
+      /payloadBase64 is not JSON/,
+    );
+    assert.match(
+      faults({ payloadBase64, contentType: 'Application/X+JSON; a=b' })[0] ?? '',
+      /is not JSON/,
+    );
   }
 });
 
@@ -88,16 +112,38 @@ test('exactly one payload is needed', () => {
 });
 
 test('only padded base64 without spaces is taken', () => {
-  for (const payloadBase64 of ['YQ', 'YQ=', 'YR==', 'Y Q==', 'YQ==\n', '-_-_', 'a', '=', 'YQ==YQ==', 'é']) {
-    assert.match(faults({ payloadBase64 })[0] ?? '', /payloadBase64 is not padded base64/, payloadBase64);
+  for (const payloadBase64 of [
+    'YQ',
+    'YQ=',
+    'YR==',
+    'Y Q==',
+    'YQ==\n',
+    '-_-_',
+    'a',
+    '=',
+    'YQ==YQ==',
+    'é',
+  ]) {
+    assert.match(
+      faults({ payloadBase64 })[0] ?? '',
+      /payloadBase64 is not padded base64/,
+      payloadBase64,
+    );
   }
   assert.equal(faults({ payloadBase64: '' }, { payloadBase64: 'YQ==' }), []);
 });
 
 test('a content type is a media type, and goes with its payload', () => {
-  assert.match(faults({ payload: 'x', contentType: 'text/plain' })[0] ?? '', /contentType does not go with payload/);
+  assert.match(
+    faults({ payload: 'x', contentType: 'text/plain' })[0] ?? '',
+    /contentType does not go with payload/,
+  );
   for (const contentType of ['', 'json', 'a/b\r\nX: y', 'a/b; \u00e9', 'a /b']) {
-    assert.match(faults({ payloadBase64: '', contentType })[0] ?? '', /contentType is not a media type/, contentType);
+    assert.match(
+      faults({ payloadBase64: '', contentType })[0] ?? '',
+      /contentType is not a media type/,
+      contentType,
+    );
   }
   assert.equal(faults({ payloadBase64: '', contentType: 'text/plain; charset="utf-8"' }), []);
 });
@@ -105,15 +151,27 @@ test('a content type is a media type, and goes with its payload', () => {
 test('headers are limited together, in bytes of UTF-8', () => {
   const fit = { a: 'x'.repeat(limits.headerBytesMax - 1) };
   assert.equal(faults({ payload: 1, headers: fit }), []);
-  assert.match(faults({ payload: 1, headers: { ...fit, b: '' } })[0] ?? '', /headers have more than 8192 bytes/);
-  assert.match(faults({ payload: 1, headers: { a: 'é'.repeat(4096) } })[0] ?? '', /more than 8192 bytes/);
+  assert.match(
+    faults({ payload: 1, headers: { ...fit, b: '' } })[0] ?? '',
+    /headers have more than 8192 bytes/,
+  );
+  assert.match(
+    faults({ payload: 1, headers: { a: 'é'.repeat(4096) } })[0] ?? '',
+    /more than 8192 bytes/,
+  );
 });
 
 test('a header has a printable name and text as its value', () => {
   assert.match(faults({ payload: 1, headers: { '': 'x' } })[0] ?? '', /name that is not 1 to 256/);
-  assert.match(faults({ payload: 1, headers: { ['n'.repeat(257)]: 'x' } })[0] ?? '', /name that is not 1 to 256/);
+  assert.match(
+    faults({ payload: 1, headers: { ['n'.repeat(257)]: 'x' } })[0] ?? '',
+    /name that is not 1 to 256/,
+  );
   assert.match(faults({ payload: 1, headers: { 'a\nb': 'x' } })[0] ?? '', /control character/);
-  assert.match(faults({ payload: 1, headers: { 'a\nb': 3 as never } })[0] ?? '', /control character/);
+  assert.match(
+    faults({ payload: 1, headers: { 'a\nb': 3 as never } })[0] ?? '',
+    /control character/,
+  );
   assert.match(faults({ payload: 1, headers: { a: '\ud800' } })[0] ?? '', /surrogate/);
   const headers = JSON.parse('{"__proto__":"x","2":"b","1":"a"}');
   assert.equal(
@@ -124,7 +182,10 @@ test('a header has a printable name and text as its value', () => {
 
 test('a key has at most 256 bytes', () => {
   assert.equal(faults({ payload: 1, key: 'é'.repeat(128) }), []);
-  assert.match(faults({ payload: 1, key: 'é'.repeat(129) })[0] ?? '', /key has more than 256 bytes/);
+  assert.match(
+    faults({ payload: 1, key: 'é'.repeat(129) })[0] ?? '',
+    /key has more than 256 bytes/,
+  );
   assert.match(faults({ payload: 1, key: '\udc00' })[0] ?? '', /key has half of a surrogate pair/);
 });
 
@@ -136,8 +197,14 @@ test('a delay or an instant says when, not both', () => {
   assert.is(dueAt({ deliverAt: '2030-01-01T00:00:10Z' }), now + 10_000);
   assert.is(dueAt({ deliverAt: '2030-01-01T02:00:10+02:00' }), now + 10_000);
   assert.is(dueAt({ deliverAt: '2001-01-01T00:00:00Z' }), 0, 'the past is now');
-  assert.match(faults({ payload: 1, deliverAt: '2040-01-01T00:00:00Z' })[0] ?? '', /deliverAt is no instant within/);
-  assert.match(faults({ payload: 1, deliverAt: '2030-06-30T23:59:60Z' })[0] ?? '', /deliverAt is no instant/);
+  assert.match(
+    faults({ payload: 1, deliverAt: '2040-01-01T00:00:00Z' })[0] ?? '',
+    /deliverAt is no instant within/,
+  );
+  assert.match(
+    faults({ payload: 1, deliverAt: '2030-06-30T23:59:60Z' })[0] ?? '',
+    /deliverAt is no instant/,
+  );
   assert.match(
     faults({ payload: 1, deliverAt: '2030-01-01T00:00:10Z', delayMs: 1 })[0] ?? '',
     /does not go with delayMs/,

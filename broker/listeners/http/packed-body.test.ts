@@ -8,7 +8,9 @@ const headers = { 'content-type': packedBatchType };
 const pack = (head: object, ...payloads: (string | Buffer)[]) =>
   Buffer.concat([`${JSON.stringify(head)}\n`, ...payloads].map((piece) => Buffer.from(piece)));
 
-function withOrders(body: (send: (payload: Buffer) => ReturnType<Call>, call: Call) => Promise<void>) {
+function withOrders(
+  body: (send: (payload: Buffer) => ReturnType<Call>, call: Call) => Promise<void>,
+) {
   return withBrokerEdge(async ({ as }) => {
     const call = await as('ana');
     await call('POST', '/v1/queues', { json: { name: 'orders' } });
@@ -23,15 +25,24 @@ test('a packed batch stores its payloads byte for byte, and neighbours share a r
       { queue: 'nowhere', payload: [1] },
       { queue: 'orders', payload: [2], contentType: 'image/png' },
     ];
-    const { status, body } = await send(pack({ messages }, '"é"', '[1688888483063664642]\n', '1', Buffer.of(10, 255)));
+    const { status, body } = await send(
+      pack({ messages }, '"é"', '[1688888483063664642]\n', '1', Buffer.of(10, 255)),
+    );
     assert.is(status, 207);
     assert.equal(
-      body.results.map(({ count, error }: { count?: number; error?: { code: string } }) => count ?? error?.code),
+      body.results.map(
+        ({ count, error }: { count?: number; error?: { code: string } }) => count ?? error?.code,
+      ),
       [2, 'queue_not_found', 1],
     );
     const { text } = await call('POST', '/v1/queues/orders/receive', { json: { max: 9 } });
-    for (const piece of ['"key":"k","payload":"é"', '"key":"k","payload":[1688888483063664642]\n', '"Cv8="'])
+    for (const piece of [
+      '"key":"k","payload":"é"',
+      '"key":"k","payload":[1688888483063664642]\n',
+      '"Cv8="',
+    ]) {
       assert.ok(text.includes(piece), `${piece} in ${text}`);
+    }
   }));
 
 test('the messages of one item have consecutive sequence numbers', () =>
@@ -61,7 +72,9 @@ test('a damaged packed batch is refused with its cause, and nothing of it is sto
       [pack({ ...sized(1), decidedBelow: { 1: 0 } }, '1'), /needs producerId/],
       [pack({ messages: [{ queue: 'orders', payload: [1], colour: 1 }] }, '1'), /colour/],
     ];
-    for (const [body, cause] of cases) assert.match((await send(body)).text, cause);
+    for (const [body, cause] of cases) {
+      assert.match((await send(body)).text, cause);
+    }
     assert.is((await call('GET', '/v1/queues/orders')).body.counts.accepted, 0);
   }));
 

@@ -17,22 +17,32 @@ export function acceptPackedBatches(app: FastifyInstance): void {
 }
 
 /**
- * Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the memory of the body.
- * Returns a promise only for a body of more than `partBytesMax`.
+ * Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the
+ * memory of the body. Returns a promise only for a body of more than `partBytesMax`.
  */
 export function readPackedBatch(body: Buffer): unknown {
   const headEnd = body.indexOf(10);
-  if (headEnd < 0) throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
-  const head = readBody(body.subarray(0, headEnd), readAny) as { readonly messages?: unknown } | null;
-  if (!Array.isArray(head?.messages)) return head;
+  if (headEnd < 0) {
+    throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
+  }
+  const head = readBody(body.subarray(0, headEnd), readAny) as {
+    readonly messages?: unknown;
+  } | null;
+  if (!Array.isArray(head?.messages)) {
+    return head;
+  }
   const steps = attachPayloads(head.messages, body, headEnd + 1);
   return steps.next().done ? head : finishInTurns(steps).then(() => head);
 }
 
-/** Takes one step in each turn of the event loop. Checking megabytes of JSON at once would hold up other requests. */
+/**
+ * Takes one step in each turn of the event loop. Checking megabytes of JSON at once would hold up
+ * other requests.
+ */
 async function finishInTurns(steps: Iterator<void>): Promise<void> {
-  do await nextTurn();
-  while (!steps.next().done);
+  do {
+    await nextTurn();
+  } while (!steps.next().done);
 }
 
 function* attachPayloads(items: readonly Item[], body: Buffer, start: number): Generator<void> {
@@ -42,38 +52,55 @@ function* attachPayloads(items: readonly Item[], body: Buffer, start: number): G
   for (const [index, item] of items.entries()) {
     const payloads = cutPayloads(item, body, at, index);
     count += payloads.length;
-    if (count > limits.batchMessagesMax) throw new BrokerError('batch_too_large');
-    const contentType = typeof item!.contentType === 'string' ? item!.contentType : 'application/json';
+    if (count > limits.batchMessagesMax) {
+      throw new BrokerError('batch_too_large');
+    }
+    const contentType =
+      typeof item!.contentType === 'string' ? item!.contentType : 'application/json';
     for (const payload of payloads) {
       const fault = payloadFault(payload, contentType);
-      if (fault !== undefined) throw wrongPayload(index, fault);
+      if (fault !== undefined) {
+        throw wrongPayload(index, fault);
+      }
       at += payload.length;
-      if (at - pausedAt < partBytesMax) continue;
+      if (at - pausedAt < partBytesMax) {
+        continue;
+      }
       pausedAt = at;
       yield;
     }
     item!.payload = payloads;
   }
-  if (at < body.length) throw invalidField('messages', `leave ${body.length - at} bytes of the body unused`);
+  if (at < body.length) {
+    throw invalidField('messages', `leave ${body.length - at} bytes of the body unused`);
+  }
 }
 
 /** Cuts the payloads of item number `index` out of the body, from `start` on. */
 function cutPayloads(item: Item, body: Buffer, start: number, index: number): Buffer[] {
   const sizes = item?.payload;
-  if (!Array.isArray(sizes) || sizes.length === 0) throw wrongPayload(index, 'is not a list of sizes');
-  if (sizes.length > limits.batchMessagesMax) throw new BrokerError('batch_too_large');
+  if (!Array.isArray(sizes) || sizes.length === 0) {
+    throw wrongPayload(index, 'is not a list of sizes');
+  }
+  if (sizes.length > limits.batchMessagesMax) {
+    throw new BrokerError('batch_too_large');
+  }
   let end = start;
   return sizes.map((size) => {
-    if (!Number.isInteger(size) || size < 0 || end + size > body.length)
+    if (!Number.isInteger(size) || size < 0 || end + size > body.length) {
       throw wrongPayload(index, 'does not fit the body');
+    }
     end += size;
     return body.subarray(end - size, end);
   });
 }
 
-const wrongPayload = (index: number, message: string) => invalidField(`messages/${index}/payload`, message);
+const wrongPayload = (index: number, message: string) =>
+  invalidField(`messages/${index}/payload`, message);
 
-/** Merges the receipts of neighbouring messages into runs. Refusals and duplicates stay as they are. */
+/**
+ * Merges the receipts of neighbouring messages into runs. Refusals and duplicates stay as they are.
+ */
 export function toRuns(results: readonly SendResult[]): (SendResult | ReceiptRun)[] {
   const runs: (SendResult | ReceiptRun)[] = [];
   let run: ReceiptRun | undefined;
@@ -84,8 +111,13 @@ export function toRuns(results: readonly SendResult[]): (SendResult | ReceiptRun
       continue;
     }
     const { partition, offset, copies } = result;
-    if (run?.partition === partition && run.offset + run.count === offset && run.copies === copies) run.count += 1;
-    else {
+    if (
+      run?.partition === partition &&
+      run.offset + run.count === offset &&
+      run.copies === copies
+    ) {
+      run.count += 1;
+    } else {
       run = { partition, offset, copies, count: 1 };
       runs.push(run);
     }

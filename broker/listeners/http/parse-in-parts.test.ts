@@ -9,13 +9,18 @@ const parse = (json: Buffer): unknown => JSON.parse(json.toString());
 /** Whether the text parses as a whole, and whether it parses in parts. */
 async function judge(text: string): Promise<readonly [whole: boolean, inParts: boolean]> {
   const json = Buffer.from(text);
-  const spans = (findValues(json, ['messages', '*', 'payload']) ?? []).filter((span) => span !== undefined);
+  const spans = (findValues(json, ['messages', '*', 'payload']) ?? []).filter(
+    (span) => span !== undefined,
+  );
   const isTaken = (parsed: Promise<unknown>) =>
     parsed.then(
       () => true,
       () => false,
     );
-  return [await isTaken(Promise.resolve(json).then(parse)), await isTaken(parseInParts(json, spans, parse))];
+  return [
+    await isTaken(Promise.resolve(json).then(parse)),
+    await isTaken(parseInParts(json, spans, parse)),
+  ];
 }
 
 test('parsing in parts accepts exactly the texts that parse as a whole', () =>
@@ -41,7 +46,9 @@ test('other work comes in between the parts of a large text', async () => {
   let isParsing = true;
   const count = () => {
     turns += 1;
-    if (isParsing) setImmediate(count);
+    if (isParsing) {
+      setImmediate(count);
+    }
   };
   setImmediate(count);
   const spans = findValues(json, ['messages', '*', 'payload'])!.map((span) => span!);

@@ -19,7 +19,9 @@ async function readEvents({ app, call }: BrokerEdge, path: string, count: number
   let text = '';
   for await (const piece of body!.pipeThrough(new TextDecoderStream())) {
     text += piece;
-    if (text.split('\n\n').length > count + 1) break;
+    if (text.split('\n\n').length > count + 1) {
+      break;
+    }
   }
   return text;
 }
@@ -40,8 +42,12 @@ test('any JSON text comes out of REST as it went in', () =>
     assert.ok(status.text.includes(`"payload":${texts[0]},"uuid"`), texts[0]);
     for (const [place, text] of texts.entries()) {
       assert.ok(received.text.includes(`"payload":${text},"lease"`), text);
-      if (place < browsed.body.messages.length) assert.ok(browsed.text.includes(`"payload":${text},"state"`), text);
-      if (place < read.body.messages.length) assert.ok(read.text.includes(`"payload":${text},"offset"`), text);
+      if (place < browsed.body.messages.length) {
+        assert.ok(browsed.text.includes(`"payload":${text},"state"`), text);
+      }
+      if (place < read.body.messages.length) {
+        assert.ok(read.text.includes(`"payload":${text},"offset"`), text);
+      }
     }
   }));
 
@@ -52,8 +58,9 @@ test('an event stream puts any JSON text on one line and changes nothing else', 
     await ana('POST', '/v1/queues/q/messages', { raw: bodyOf('') });
     const events = await readEvents(edge, `/v1/queues/q/events?max=${texts.length}`, texts.length);
     const lines = events.split('\n').filter((line) => line.startsWith('data: '));
-    for (const [place, text] of texts.entries())
+    for (const [place, text] of texts.entries()) {
       assert.ok(lines[place]?.includes(`"payload":${onOneLine(text)},"lease"`), text);
+    }
   }));
 
 test('text comes as text where that is asked for, and as base64 otherwise', () =>
@@ -64,7 +71,10 @@ test('text comes as text where that is asked for, and as base64 otherwise', () =
     const opened = await ana('GET', '/v1/feed?queue=q');
     const bytes = [Buffer.from('Grüße\n"\u2028'), Buffer.from([0xff]), Buffer.from('{"n":1}')];
     const types = ['text/plain', 'image/png', 'application/json'];
-    const messages = bytes.map((one, n) => ({ payloadBase64: one.toString('base64'), contentType: types[n] }));
+    const messages = bytes.map((one, n) => ({
+      payloadBase64: one.toString('base64'),
+      contentType: types[n],
+    }));
     const { body: sent } = await ana('POST', '/v1/queues/q/messages', { json: { messages } });
     await ana('POST', '/v1/topics/t/messages', { json: { messages } });
     const expected = [
@@ -72,7 +82,8 @@ test('text comes as text where that is asked for, and as base64 otherwise', () =
       ['payloadBase64', '/w=='],
       ['payload', { n: 1 }],
     ];
-    const fieldsOf = (message: object) => Object.entries(message).find(([name]) => name.startsWith('payload'));
+    const fieldsOf = (message: object) =>
+      Object.entries(message).find(([name]) => name.startsWith('payload'));
     const cursor = encodeURIComponent(opened.body.cursor);
     const answers = [
       await ana('GET', '/v1/queues/q/messages?payloadText=true'),
@@ -80,7 +91,9 @@ test('text comes as text where that is asked for, and as base64 otherwise', () =
       await ana('GET', `/v1/feed?queue=q&payloadText=true&cursor=${cursor}`),
       await ana('POST', '/v1/queues/q/receive', { json: { max: 3, payloadText: true } }),
     ];
-    for (const { body } of answers) assert.equal(body.messages.map(fieldsOf), expected);
+    for (const { body } of answers) {
+      assert.equal(body.messages.map(fieldsOf), expected);
+    }
     const status = await ana('GET', `/v1/messages/${sent.results[0].id}?payloadText=true`);
     assert.equal(fieldsOf(status.body), expected[0]);
     const plain = await ana('GET', '/v1/topics/t/messages');

@@ -1,5 +1,6 @@
-// A client may write many requests to a connection without reading an answer. Node starts them all at once, and keeps
-// each answer until the earlier ones are written. So 64 KiB of requests could become hundreds of megabytes.
+// A client may write many requests to a connection without reading an answer. Node starts them all
+// at once, and keeps each answer until the earlier ones are written. So 64 KiB of requests could
+// become hundreds of megabytes.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -19,7 +20,10 @@ export type PayerOf = (request: FastifyRequest) => string;
 /** A socket of Node's HTTP server. `_httpMessage` is the response that is being written. */
 type HttpSocket = Socket & { readonly _httpMessage?: { readonly payer?: () => string } | null };
 
-/** The requests of one connection that wait for the answers to earlier ones. They count in the budget `uploads`. */
+/**
+ * The requests of one connection that wait for the answers to earlier ones. They count in the
+ * budget `uploads`.
+ */
 class Pipeline {
   /** The number of requests that have not started, because they wait for their turn. */
   unstarted = 0;
@@ -46,50 +50,70 @@ class Pipeline {
     this.#pauseIfFull();
     response.once('socket', () => {
       this.#change(-1, -bytes);
-      if (this.#queued === queuedMax - 1) this.#socket.resume();
+      if (this.#queued === queuedMax - 1) {
+        this.#socket.resume();
+      }
     });
   }
 
   #pauseIfFull(): void {
-    if (this.#queued >= queuedMax) this.#socket.pause();
+    if (this.#queued >= queuedMax) {
+      this.#socket.pause();
+    }
   }
 
   #change(requests: number, bytes: number): void {
     this.#queued += requests;
     this.#bytes += bytes;
-    if (this.#isCountDue) return;
+    if (this.#isCountDue) {
+      return;
+    }
     this.#isCountDue = true;
-    // By then Node has parsed the whole chunk of input, and the token of its first request is checked.
+    // By then Node has parsed the whole chunk of input, and the token of its first request is
+    // checked.
     queueMicrotask(() => this.#count());
   }
 
   #count(): void {
     const socket = this.#socket;
     this.#isCountDue = false;
-    if (socket.destroyed) return;
+    if (socket.destroyed) {
+      return;
+    }
     this.#holding ??= this.#budget.hold(socket._httpMessage?.payer?.() ?? '', 0);
     const more = this.#bytes - this.#countedBytes;
     // An ordinary client's next request may arrive just before Node has finished the previous one.
-    if (more > 0 && this.#queued > 1 && !this.#holding.hasRoom(more)) socket.destroy();
-    else this.#holding.add(more);
+    if (more > 0 && this.#queued > 1 && !this.#holding.hasRoom(more)) {
+      socket.destroy();
+    } else {
+      this.#holding.add(more);
+    }
     this.#countedBytes = this.#bytes;
   }
 }
 
 function memoryOf({ rawHeaders, headers, url = '' }: IncomingMessage): number {
   const headBytes = rawHeaders.reduce((sum, { length }) => sum + length, url.length);
-  const bodyBytes = headers['transfer-encoding'] ? unreadBodyBytesMax : Number(headers['content-length'] ?? 0);
+  const bodyBytes = headers['transfer-encoding']
+    ? unreadBodyBytesMax
+    : Number(headers['content-length'] ?? 0);
   return requestBytes + headBytes + Math.min(bodyBytes, unreadBodyBytesMax);
 }
 
 /** Limits the pipelined requests of an HTTP server. */
 export class PipelinedRequests {
-  /** The server's class of responses. Hooks would miss the requests that Node or Fastify refuse on their own. */
+  /**
+   * The server's class of responses. Hooks would miss the requests that Node or Fastify refuse on
+   * their own.
+   */
   readonly ServerResponse;
   readonly #memory: Pick<NodeMemory, 'uploads' | 'answers'>;
   readonly #pipelines = new WeakMap<Socket, Pipeline>();
 
-  constructor(memory: Pick<NodeMemory, 'uploads' | 'answers'>, BaseResponse: typeof ServerResponse) {
+  constructor(
+    memory: Pick<NodeMemory, 'uploads' | 'answers'>,
+    BaseResponse: typeof ServerResponse,
+  ) {
     this.#memory = memory;
     const pipelineOf = (socket: Socket) => this.#pipelineOf(socket);
     this.ServerResponse = class extends BaseResponse {
@@ -98,25 +122,34 @@ export class PipelinedRequests {
       constructor(...given: [IncomingMessage]) {
         super(...given);
         const socket: HttpSocket = this.req.socket;
-        if (socket._httpMessage) pipelineOf(socket).add(this);
+        if (socket._httpMessage) {
+          pipelineOf(socket).add(this);
+        }
       }
     };
   }
 
   /**
-   * Makes a pipelined read wait for its turn, so that a connection has one large answer at a time. Other requests start
-   * at once, because sends share their writes to the disk. Call it before any other hook is added.
+   * Makes a pipelined read wait for its turn, so that a connection has one large answer at a time.
+   * Other requests start at once, because sends share their writes to the disk. Call it before any
+   * other hook is added.
    */
   takeTurns(app: FastifyInstance, payerOf: PayerOf): void {
     app.addHook('onRequest', (request, { raw }, done) => {
-      if (!(raw instanceof this.ServerResponse)) return done();
+      if (!(raw instanceof this.ServerResponse)) {
+        return done();
+      }
       raw.payer = () => payerOf(request);
       const socket: HttpSocket = request.socket;
       const pipeline = this.#pipelines.get(socket);
-      if (pipeline === undefined) return done();
+      if (pipeline === undefined) {
+        return done();
+      }
       const isRead = request.method === 'GET' || request.method === 'HEAD';
       const isShort = !this.#memory.answers.hasRoom(socket._httpMessage?.payer?.() ?? '');
-      if (raw.socket !== null || !(isRead || isShort || pipeline.unstarted > 0)) return done();
+      if (raw.socket !== null || !(isRead || isShort || pipeline.unstarted > 0)) {
+        return done();
+      }
       pipeline.unstarted += 1;
       const start = () => {
         pipeline.unstarted -= 1;

@@ -7,13 +7,21 @@ import { password, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 const send = (call: Call, queue: string) =>
   call('POST', `/v1/queues/${queue}/messages`, { json: { messages: [{ payload: 'secret' }] } });
 const publish = (call: Call, topic: string) =>
-  call('POST', `/v1/topics/${topic}/messages`, { json: { messages: [{ payload: 'secret', path: 'eu' }] } });
+  call('POST', `/v1/topics/${topic}/messages`, {
+    json: { messages: [{ payload: 'secret', path: 'eu' }] },
+  });
 const subscribe = (call: Call, name: string, filter: string, more: object = {}) =>
   call('PUT', `/v1/subscriptions/${name}`, { json: { filter, ...more } });
-const receive = (call: Call, place: string) => call('POST', `/v1/${place}/receive`, { json: { max: 10 } });
+const receive = (call: Call, place: string) =>
+  call('POST', `/v1/${place}/receive`, { json: { max: 10 } });
 
-/** Gives alice a private queue and a private topic with one message each, and a subscription to the topic. */
-const withSecrets = (body: (people: Record<'alice' | 'eve' | 'admin', Call>, ids: string[]) => Promise<void>) =>
+/**
+ * Gives alice a private queue and a private topic with one message each, and a subscription to the
+ * topic.
+ */
+const withSecrets = (
+  body: (people: Record<'alice' | 'eve' | 'admin', Call>, ids: string[]) => Promise<void>,
+) =>
   withBrokerEdge(async ({ as }) => {
     const alice = await as('alice');
     const eve = await as('eve');
@@ -46,12 +54,19 @@ test('no route reveals a private queue or topic to other users', () =>
       receive(eve, 'subscriptions/mine'),
     ];
     for (const [index, { status, body }] of (await Promise.all(tried)).entries()) {
-      assert.equal([status, body.code], [403, 'forbidden'], `call ${index}: ${JSON.stringify(body)}`);
+      assert.equal(
+        [status, body.code],
+        [403, 'forbidden'],
+        `call ${index}: ${JSON.stringify(body)}`,
+      );
     }
-    for (const id of ids) assert.is((await eve('GET', `/v1/messages/${id}`)).body.code, 'message_not_found');
+    for (const id of ids) {
+      assert.is((await eve('GET', `/v1/messages/${id}`)).body.code, 'message_not_found');
+    }
     const lists = ['queues', 'queues?sort=depth', 'topics', 'subscriptions', 'stats'];
-    for (const list of lists)
+    for (const list of lists) {
       assert.not.match(JSON.stringify((await eve('GET', `/v1/${list}`)).body), /hidden|quiet|mine/);
+    }
   }));
 
 test('other users cannot send to a private queue or topic, with or without sequence numbers', () =>
@@ -61,7 +76,10 @@ test('other users cannot send to a private queue or topic, with or without seque
       refused.map(({ body }) => body.results[0].error.code),
       ['forbidden', 'forbidden'],
     );
-    const json = { messages: [{ payload: 1, sequence: 0 }], producerId: 'one-of-sixteen-characters' };
+    const json = {
+      messages: [{ payload: 1, sequence: 0 }],
+      producerId: 'one-of-sixteen-characters',
+    };
     const numbered = await eve('POST', '/v1/queues/hidden/messages', { json });
     assert.is(numbered.body.results[0].error.code, 'forbidden');
     assert.is((await alice('GET', '/v1/queues/hidden')).body.counts.accepted, 1);
@@ -70,7 +88,9 @@ test('other users cannot send to a private queue or topic, with or without seque
 test('a filter that begins with a wildcard never matches the messages of a private topic, old or new', () =>
   withSecrets(async ({ eve, alice, admin }) => {
     for (const [index, filter] of ['#', '*/eu', '+/#'].entries()) {
-      for (const start of ['earliest', 'latest']) await subscribe(eve, `all-${index}-${start}`, filter, { start });
+      for (const start of ['earliest', 'latest']) {
+        await subscribe(eve, `all-${index}-${start}`, filter, { start });
+      }
     }
     const feed = await eve('GET', '/v1/feed?filter=%23');
     await publish(alice, 'quiet');
@@ -85,7 +105,8 @@ test('a filter that begins with a wildcard never matches the messages of a priva
         );
       }
     }
-    const shown = (await eve('GET', `/v1/feed?filter=%23&cursor=${feed.body.cursor}&waitMs=100`)).body.messages;
+    const shown = (await eve('GET', `/v1/feed?filter=%23&cursor=${feed.body.cursor}&waitMs=100`))
+      .body.messages;
     assert.equal(
       shown.map(({ address }: { address: string }) => address),
       ['loud/eu'],
@@ -97,19 +118,26 @@ test('an older feed does not show a new private topic, and a message status hide
     const { cursor } = (await eve('GET', '/v1/feed?filter=later/%23')).body;
     await alice('POST', '/v1/topics', { json: { name: 'later', private: true } });
     await publish(alice, 'later');
-    assert.is((await eve('GET', `/v1/feed?filter=later/%23&cursor=${cursor}&waitMs=1000`)).status, 403);
+    assert.is(
+      (await eve('GET', `/v1/feed?filter=later/%23&cursor=${cursor}&waitMs=1000`)).status,
+      403,
+    );
     await alice('POST', '/v1/topics', { json: { name: 'open' } });
     await subscribe(alice, 'silent', 'open/#', { private: true });
     const { results } = (await publish(alice, 'open')).body;
     const namesFor = async (call: Call) =>
-      (await call('GET', `/v1/messages/${results[0].id}`)).body.groups.map(({ name }: { name: string }) => name);
+      (await call('GET', `/v1/messages/${results[0].id}`)).body.groups.map(
+        ({ name }: { name: string }) => name,
+      );
     assert.equal([await namesFor(alice), await namesFor(eve)], [['silent'], []]);
   }));
 
 test('a token reads only the names in its pattern, on every route', () =>
   withSecrets(async ({ alice }, ids) => {
     const { token, id } = (
-      await alice('POST', '/v1/tokens', { json: { name: 'shop', pattern: 'hid*', rights: ['publish', 'admin'] } })
+      await alice('POST', '/v1/tokens', {
+        json: { name: 'shop', pattern: 'hid*', rights: ['publish', 'admin'] },
+      })
     ).body;
     const shop: Call = (method, path, options) => alice(method, path, { token, ...options });
     const refused = [
@@ -118,7 +146,9 @@ test('a token reads only the names in its pattern, on every route', () =>
       shop('GET', '/v1/tokens'),
       shop('DELETE', `/v1/tokens/${id}`),
     ];
-    for (const { status } of await Promise.all(refused)) assert.is(status, 403);
+    for (const { status } of await Promise.all(refused)) {
+      assert.is(status, 403);
+    }
     assert.is((await shop('GET', `/v1/messages/${ids[0]}`)).body.code, 'message_not_found');
     assert.is((await send(shop, 'hidden')).body.results[0].error, undefined);
   }));
@@ -154,7 +184,10 @@ test('a user who loses the right to a queue gets no more messages from an open f
     await alice('POST', '/v1/queues', { json: { name: 'open' } });
     const { cursor } = (await eve('GET', '/v1/feed?queue=open')).body;
     const waits = eve('POST', '/v1/queues/open/receive', { json: { waitMs: 60_000 } });
-    await waitUntil('eve waits', async () => (await alice('GET', '/v1/queues/open')).body.consumers === 1);
+    await waitUntil(
+      'eve waits',
+      async () => (await alice('GET', '/v1/queues/open')).body.consumers === 1,
+    );
     await alice('PATCH', '/v1/queues/open', { json: { private: true } });
     await send(alice, 'open');
     assert.is((await waits).status, 403);
@@ -191,18 +224,26 @@ test('a demoted admin gets no more private messages from open calls', () =>
   withSecrets(async ({ alice, admin }) => {
     await admin('POST', '/v1/users', { json: { username: 'boss', password } });
     await admin('PATCH', '/v1/users/boss', { json: { admin: true } });
-    const { accessToken } = (await admin('POST', '/v1/sessions', { json: { username: 'boss', password } })).body;
-    const boss: Call = (method, path, options) => admin(method, path, { token: accessToken, ...options });
+    const { accessToken } = (
+      await admin('POST', '/v1/sessions', { json: { username: 'boss', password } })
+    ).body;
+    const boss: Call = (method, path, options) =>
+      admin(method, path, { token: accessToken, ...options });
     await receive(boss, 'queues/hidden');
     const { cursor } = (await boss('GET', '/v1/feed?queue=hidden')).body;
     const waits = [
       boss('POST', '/v1/queues/hidden/receive', { json: { waitMs: 60_000 } }),
       boss('GET', `/v1/feed?queue=hidden&cursor=${cursor}&waitMs=60000`),
     ];
-    await waitUntil('boss waits', async () => (await alice('GET', '/v1/queues/hidden')).body.consumers === 1);
+    await waitUntil(
+      'boss waits',
+      async () => (await alice('GET', '/v1/queues/hidden')).body.consumers === 1,
+    );
     await admin('PATCH', '/v1/users/boss', { json: { admin: false } });
     await send(alice, 'hidden');
-    for (const { status, body } of await Promise.all(waits)) assert.is(status, 403, JSON.stringify(body));
+    for (const { status, body } of await Promise.all(waits)) {
+      assert.is(status, 403, JSON.stringify(body));
+    }
     assert.is((await boss('GET', '/v1/queues/hidden')).status, 403);
   }));
 
@@ -213,11 +254,16 @@ test('an event stream ends with the right to its queue, without another message'
     await as('boss');
     await admin('PATCH', '/v1/users/boss', { json: { admin: true } });
     await alice('POST', '/v1/queues', { json: { name: 'hidden', private: true } });
-    const { accessToken } = (await call('POST', '/v1/sessions', { json: { username: 'boss', password } })).body;
+    const { accessToken } = (
+      await call('POST', '/v1/sessions', { json: { username: 'boss', password } })
+    ).body;
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
     const headers = { authorization: `Bearer ${accessToken}` };
     const stream = await fetch(`${url}/v1/queues/hidden/events`, { headers });
-    await waitUntil('boss waits', async () => (await alice('GET', '/v1/queues/hidden')).body.consumers === 1);
+    await waitUntil(
+      'boss waits',
+      async () => (await alice('GET', '/v1/queues/hidden')).body.consumers === 1,
+    );
     await admin('PATCH', '/v1/users/boss', { json: { admin: false } });
     await send(alice, 'hidden');
     const events = await stream.text();
@@ -234,8 +280,10 @@ test('leases end when their holder may not settle them any more, and no attempt 
     await send(alice, 'work');
     const wish = { name: 'worker', pattern: 'work', rights: ['consume'] };
     const token = (await bob('POST', '/v1/tokens', { json: wish })).body;
-    const worker: Call = (method, path, options) => bob(method, path, { token: token.token, ...options });
-    const take = (call: Call) => call('POST', '/v1/queues/work/receive', { json: { leaseMs: 43_200_000 } });
+    const worker: Call = (method, path, options) =>
+      bob(method, path, { token: token.token, ...options });
+    const take = (call: Call) =>
+      call('POST', '/v1/queues/work/receive', { json: { leaseMs: 43_200_000 } });
     const losses: [Call, () => Promise<unknown>][] = [
       [worker, () => bob('DELETE', `/v1/tokens/${token.id}`)],
       [bob, () => alice('PATCH', '/v1/queues/work', { json: { private: true } })],
@@ -264,7 +312,9 @@ test('no token changes users, passwords, grants or nodes, not even one of an adm
       ci('GET', '/v1/users'),
       ci('PATCH', '/v1/users/alice', { json: { password: 'another good password' } }),
       ci('PATCH', '/v1/users/eve', { json: { admin: true } }),
-      ci('PUT', '/v1/me/password', { json: { currentPassword: password, newPassword: 'another good password' } }),
+      ci('PUT', '/v1/me/password', {
+        json: { currentPassword: password, newPassword: 'another good password' },
+      }),
       ci('PUT', '/v1/grants/eve/hidden', { json: { rights: ['consume'] } }),
       ci('DELETE', '/v1/grants/eve/hidden'),
       ci('GET', '/v1/grants'),
@@ -272,7 +322,11 @@ test('no token changes users, passwords, grants or nodes, not even one of an adm
       ci('PUT', '/v1/cluster/partitions/1/leader', { json: { node: 'n1' } }),
     ];
     for (const [index, { status, body }] of (await Promise.all(refused)).entries()) {
-      assert.equal([status, body.code], [403, 'forbidden'], `call ${index}: ${JSON.stringify(body)}`);
+      assert.equal(
+        [status, body.code],
+        [403, 'forbidden'],
+        `call ${index}: ${JSON.stringify(body)}`,
+      );
     }
     assert.is((await ci('PATCH', '/v1/queues/hidden', { json: { leaseMs: 5_000 } })).status, 200);
   }));
@@ -284,12 +338,20 @@ test('only the owner and admins make a private queue public, and no token can', 
     const { token } = (await alice('POST', '/v1/tokens', { json: wish })).body;
     const ci: Call = (method, path, options) => alice(method, path, { token, ...options });
     for (const call of [eve, ci]) {
-      assert.is((await call('PATCH', '/v1/queues/hidden', { json: { private: false } })).status, 403);
-      const unchanged = await call('PATCH', '/v1/queues/hidden', { json: { private: true, leaseMs: 5_000 } });
+      assert.is(
+        (await call('PATCH', '/v1/queues/hidden', { json: { private: false } })).status,
+        403,
+      );
+      const unchanged = await call('PATCH', '/v1/queues/hidden', {
+        json: { private: true, leaseMs: 5_000 },
+      });
       assert.equal([unchanged.status, unchanged.body.options.private], [200, true]);
     }
     for (const call of [alice, admin]) {
-      assert.is((await call('PATCH', '/v1/queues/hidden', { json: { private: false } })).status, 200);
+      assert.is(
+        (await call('PATCH', '/v1/queues/hidden', { json: { private: false } })).status,
+        200,
+      );
       await call('PATCH', '/v1/queues/hidden', { json: { private: true } });
     }
   }));
@@ -315,7 +377,10 @@ test('rights to exactly one name end with the queue, topic or subscription of th
       assert.is((await alice('DELETE', `/v1/${place}`)).status, 204);
     }
     await admin('PUT', '/v1/grants/eve/kept*', { json: { rights: ['consume'] } });
-    assert.is((await admin('POST', '/v1/queues', { json: { name: 'hidden', private: true } })).status, 201);
+    assert.is(
+      (await admin('POST', '/v1/queues', { json: { name: 'hidden', private: true } })).status,
+      201,
+    );
     assert.is((await eve('GET', '/v1/queues/hidden')).status, 403);
     const patterns = (await eve('GET', '/v1/grants?username=eve')).body.grants.map(
       ({ pattern }: { pattern: string }) => pattern,

@@ -20,7 +20,8 @@ test('a day that its month does not have is refused wherever a request has a tim
 
 test('a refused query says what to write instead', () =>
   withTopic(async (alice) => {
-    const faultOf = async (url: string) => Object.values((await alice('GET', url)).body.issues[0]).join(' ');
+    const faultOf = async (url: string) =>
+      Object.values((await alice('GET', url)).body.issues[0]).join(' ');
     assert.is(
       await faultOf('/v1/queues?around=a&cursor=YQ'),
       '/query/around cannot be combined with cursor: leave one of them out',
@@ -33,7 +34,10 @@ test('a refused query says what to write instead', () =>
 
 test('a time without a zone is refused, and an offset of whole hours is read', () =>
   withTopic(async (alice) => {
-    assert.is((await alice('GET', '/v1/topics/orders/messages?from=1968-02-29T00:00:00')).status, 400);
+    assert.is(
+      (await alice('GET', '/v1/topics/orders/messages?from=1968-02-29T00:00:00')).status,
+      400,
+    );
     const time = '1970-01-02 02:00:00+02';
     const { body } = await alice('PUT', '/v1/subscriptions/s', {
       json: { filter: 'orders', start: { time: '1970-01-01 02:00:01+02' } },

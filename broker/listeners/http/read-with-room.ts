@@ -6,11 +6,19 @@ import { whenClientLeaves } from './client-left.ts';
 import type { HttpEdge } from './request-handling.ts';
 import { countAnswer } from './unsent-answers.ts';
 
-/** The largest answers of reads, whose size is unknown beforehand: a page of messages, and one message in base64. */
+/**
+ * The largest answers of reads, whose size is unknown beforehand: a page of messages, and one
+ * message in base64.
+ */
 export const answerBytesMax = { page: limits.bodyBytesMax, message: limits.payloadBytesMax * 1.5 };
 
 /** Counts an answer for which room was reserved. Call it before the reservation is given back. */
-export function countReserved(edge: Pick<HttpEdge, 'router'>, user: string, reply: FastifyReply, answer: Buffer) {
+export function countReserved(
+  edge: Pick<HttpEdge, 'router'>,
+  user: string,
+  reply: FastifyReply,
+  answer: Buffer,
+) {
   countAnswer(edge.router.memory.answers, user, reply, answer.length);
   return answer;
 }
@@ -22,7 +30,10 @@ export interface ReadingCall {
   readonly reply: FastifyReply;
 }
 
-/** Reserves `bytes`, and then reads and builds an answer. Waits for room up to `waitMs`, or for the default time. */
+/**
+ * Reserves `bytes`, and then reads and builds an answer. Waits for room up to `waitMs`, or for the
+ * default time.
+ */
 export async function readWithRoom(
   call: ReadingCall,
   bytes: number,
@@ -33,15 +44,22 @@ export async function readWithRoom(
   using room = edge.router.memory.answers.open(identity.user);
   if (room.reserve(bytes) < bytes) {
     using waiting = edge.waiting.begin(reply, identity, Number.POSITIVE_INFINITY);
-    if (!(await room.wait(bytes, waiting.signal, waitMs))) throw endOfWait(waiting.signal);
+    if (!(await room.wait(bytes, waiting.signal, waitMs))) {
+      throw endOfWait(waiting.signal);
+    }
   }
   return countReserved(edge, identity.user, reply, await read(whenClientLeaves(reply)));
 }
 
-/** The error for a wait that has ended early. A client that has left gets no answer, so its code does not matter. */
+/**
+ * The error for a wait that has ended early. A client that has left gets no answer, so its code
+ * does not matter.
+ */
 function endOfWait({ reason }: AbortSignal): BrokerError {
   const isLoggedOut = reason === 'token_expired' || reason === 'invalid_token';
-  return isLoggedOut ? new BrokerError(reason) : new BrokerError('shutting_down', { retryAfterMs: 1_000 });
+  return isLoggedOut
+    ? new BrokerError(reason)
+    : new BrokerError('shutting_down', { retryAfterMs: 1_000 });
 }
 
 /** A long poll that changes nothing, so that it can be repeated. */
@@ -56,26 +74,40 @@ interface RepeatablePoll<Found> {
 type Polled = { readonly answer: Buffer } | { readonly neededBytes: number };
 
 /**
- * Answers a long poll. It reserves nothing while it waits, because the size of its result is unknown. If the result
- * then finds no room, the poll drops it, waits for room of that size, and reads the result again.
+ * Answers a long poll. It reserves nothing while it waits, because the size of its result is
+ * unknown. If the result then finds no room, the poll drops it, waits for room of that size, and
+ * reads the result again.
  */
-export async function pollWithRoom<Found>(call: ReadingCall, repeatable: RepeatablePoll<Found>): Promise<Buffer> {
+export async function pollWithRoom<Found>(
+  call: ReadingCall,
+  repeatable: RepeatablePoll<Found>,
+): Promise<Buffer> {
   const { waitMs, poll, toJson } = repeatable;
   const until = call.edge.clock.steady() + waitMs;
   const polled = await pollOnce(call, repeatable);
-  if ('answer' in polled) return polled.answer;
+  if ('answer' in polled) {
+    return polled.answer;
+  }
   // A call without a wait of its own waits for the default time.
   const leftMs = waitMs === 0 ? undefined : Math.max(1, until - call.edge.clock.steady());
   const readAgain = async () => toJson(await poll(0));
   return readWithRoom(call, polled.neededBytes, readAgain, leftMs);
 }
 
-/** Polls, and builds the answer if it has room. It is a function of its own, so that a dropped result leaves memory. */
-async function pollOnce<Found>(call: ReadingCall, repeatable: RepeatablePoll<Found>): Promise<Polled> {
+/**
+ * Polls, and builds the answer if it has room. It is a function of its own, so that a dropped
+ * result leaves memory.
+ */
+async function pollOnce<Found>(
+  call: ReadingCall,
+  repeatable: RepeatablePoll<Found>,
+): Promise<Polled> {
   const { edge, identity, reply } = call;
   const found = await repeatable.poll(repeatable.waitMs);
   const bytes = repeatable.bytesOf(found);
   const hasRoom = bytes === 0 || edge.router.memory.answers.admits(identity.user, bytes);
-  if (!hasRoom) return { neededBytes: bytes };
+  if (!hasRoom) {
+    return { neededBytes: bytes };
+  }
   return { answer: countReserved(edge, identity.user, reply, repeatable.toJson(found)) };
 }

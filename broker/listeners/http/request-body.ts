@@ -5,7 +5,12 @@ import { getHeapStatistics } from 'node:v8';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
-import { countParts, findValues, isNestedDeeper, type Span } from '../../../proto/text/json-text.ts';
+import {
+  countParts,
+  findValues,
+  isNestedDeeper,
+  type Span,
+} from '../../../proto/text/json-text.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Budget } from '../../core/memory/budget.ts';
 import { invalidField } from '../../router/input-checks.ts';
@@ -14,7 +19,10 @@ import { withResultText } from './result-json.ts';
 
 /** Input up to this size counts in no budget while it arrives. */
 export const freeInputBytes = 8 * 1024;
-/** Input up to `bytes` may exceed its user's share by `part` of the budget, so that it passes large uploads. */
+/**
+ * Input up to `bytes` may exceed its user's share by `part` of the budget, so that it passes large
+ * uploads.
+ */
 const smallInput = { bytes: 64 * 1024, part: 1 / 8 };
 
 /** Whether the user has room for input of this size while it arrives. */
@@ -30,9 +38,13 @@ export function limitUploads(app: FastifyInstance, budget: Budget, payerOf: Paye
   app.addHook('preParsing', (request, reply, _payload, done) => {
     const bytes = announcedBytes(request);
     // The parser refuses an oversized body unread, with an error that is not worth a retry.
-    if (bytes <= freeInputBytes || bytes > limits.bodyBytesMax) return done();
+    if (bytes <= freeInputBytes || bytes > limits.bodyBytesMax) {
+      return done();
+    }
     const user = payerOf(request);
-    if (!admitsInput(budget, user, bytes)) throw budget.refuse(user, bytes, 'too_many_requests');
+    if (!admitsInput(budget, user, bytes)) {
+      throw budget.refuse(user, bytes, 'too_many_requests');
+    }
     const upload = budget.hold(user, 0);
     upload.add(bytes);
     const giveBack = () => upload[Symbol.dispose]();
@@ -48,30 +60,48 @@ export function limitUploads(app: FastifyInstance, budget: Budget, payerOf: Paye
 
 /** The declared size of a body. A chunked body counts as the largest allowed. */
 function announcedBytes({ headers, routeOptions }: FastifyRequest): number {
-  if (headers['transfer-encoding'] !== undefined) return routeOptions.bodyLimit ?? limits.bodyBytesMax;
+  if (headers['transfer-encoding'] !== undefined) {
+    return routeOptions.bodyLimit ?? limits.bodyBytesMax;
+  }
   return Number(headers['content-length'] ?? 0);
 }
 
 /** Parses a request body. It may return a promise. */
 type ReadJson = (json: Buffer) => unknown;
 
-/** A request body above this size is parsed in several steps, so that it does not hold up other requests. */
+/**
+ * A request body above this size is parsed in several steps, so that it does not hold up other
+ * requests.
+ */
 const wholeBytesMax = 512 * 1024;
 
-/** The most lists, objects and fields of a body. Each takes about 64 bytes when parsed, so they fit a tenth of the heap. */
+/**
+ * The most lists, objects and fields of a body. Each takes about 64 bytes when parsed, so they fit
+ * a tenth of the heap.
+ */
 const partsMax = Math.floor(getHeapStatistics().heap_size_limit / 640);
 
 /** Refuses a compressed body. */
 function checkEncoding({ headers }: FastifyRequest): void {
   const encoding = headers['content-encoding'];
-  if (encoding === undefined || encoding === 'identity') return;
-  throw new BrokerError('unsupported_media_type', { detail: 'Send the body without a Content-Encoding.' });
+  if (encoding === undefined || encoding === 'identity') {
+    return;
+  }
+  throw new BrokerError('unsupported_media_type', {
+    detail: 'Send the body without a Content-Encoding.',
+  });
 }
 
-/** Checks that a JSON body is UTF-8, and parses it with `read`. Returns undefined for an empty body. */
+/**
+ * Checks that a JSON body is UTF-8, and parses it with `read`. Returns undefined for an empty body.
+ */
 export function readBody(body: Buffer, read: ReadJson): unknown {
-  if (body.length === 0) return undefined;
-  if (!isUtf8(body)) throw new BrokerError('invalid_json', { detail: 'The body is not UTF-8.' });
+  if (body.length === 0) {
+    return undefined;
+  }
+  if (!isUtf8(body)) {
+    throw new BrokerError('invalid_json', { detail: 'The body is not UTF-8.' });
+  }
   if (body.length > 2 * partsMax && countParts(body) > partsMax) {
     const detail = `This node has memory for ${partsMax} lists, objects and fields in a body. Send less at a time.`;
     throw new BrokerError('payload_too_large', { detail });
@@ -89,32 +119,47 @@ function parse(json: Buffer): unknown {
   }
 }
 
-/** The error for deep nesting, which is checked first: parsing 2 MiB of brackets would block the node for a second. */
+/**
+ * The error for deep nesting, which is checked first: parsing 2 MiB of brackets would block the
+ * node for a second.
+ */
 const tooDeep = () => new BrokerError('invalid_json', { detail: 'The body is nested too deeply.' });
 
 export const readAny: ReadJson = (json) => {
-  if (isNestedDeeper(json, limits.jsonDepthMax)) throw tooDeep();
+  if (isNestedDeeper(json, limits.jsonDepthMax)) {
+    throw tooDeep();
+  }
   return withResultText(parse(json), json);
 };
 
 const payloadPath = ['messages', '*', 'payload'];
 
 /**
- * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload would lose number
- * precision, white space and duplicate keys.
+ * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload
+ * would lose number precision, white space and duplicate keys.
  */
 export const readMessages: ReadJson = (json) => {
   const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
-  if (payloads === undefined) throw tooDeep();
-  if (json.length <= wholeBytesMax) return withPayloadText(parse(json), json, payloads);
+  if (payloads === undefined) {
+    throw tooDeep();
+  }
+  if (json.length <= wholeBytesMax) {
+    return withPayloadText(parse(json), json, payloads);
+  }
   const found = payloads.filter((span) => span !== undefined);
   return parseInParts(json, found, parse).then((body) => withPayloadText(body, json, payloads));
 };
 
-function withPayloadText(parsed: unknown, json: Buffer, payloads: readonly (Span | undefined)[]): unknown {
+function withPayloadText(
+  parsed: unknown,
+  json: Buffer,
+  payloads: readonly (Span | undefined)[],
+): unknown {
   const body = parsed as { readonly messages: { payload: unknown }[] };
   for (const [place, span] of payloads.entries()) {
-    if (span === undefined) continue;
+    if (span === undefined) {
+      continue;
+    }
     // Copy, because a slice would keep the whole body in memory.
     const payload = Buffer.allocUnsafe(span.end - span.start);
     json.copy(payload, 0, span.start, span.end);
@@ -124,13 +169,20 @@ function withPayloadText(parsed: unknown, json: Buffer, payloads: readonly (Span
 }
 
 /** Installs the parser of a media type, for the routes of this scope. It may return a promise. */
-export function addParser(app: FastifyInstance, mediaType: string, parse: (body: Buffer) => unknown): void {
+export function addParser(
+  app: FastifyInstance,
+  mediaType: string,
+  parse: (body: Buffer) => unknown,
+): void {
   app.addContentTypeParser<Buffer>(mediaType, { parseAs: 'buffer' }, (request, body, done) => {
     try {
       checkEncoding(request);
       const value = parse(body);
-      if (value instanceof Promise) value.then((read) => done(null, read), done);
-      else done(null, value);
+      if (value instanceof Promise) {
+        value.then((read) => done(null, read), done);
+      } else {
+        done(null, value);
+      }
     } catch (error) {
       done(error as BrokerError);
     }
@@ -143,43 +195,58 @@ function parseOnlyJson(app: FastifyInstance, read: ReadJson): void {
 }
 
 /**
- * Accepts only JSON bodies, and treats a missing body and `{}` alike. Fastify's own parser is replaced because it refuses
- * `__proto__` as a field name, even in payloads. The name is harmless here: no body is merged into another object.
+ * Accepts only JSON bodies, and treats a missing body and `{}` alike. Fastify's own parser is
+ * replaced because it refuses `__proto__` as a field name, even in payloads. The name is harmless
+ * here: no body is merged into another object.
  */
 export function parseJsonBodies(app: FastifyInstance): void {
   parseOnlyJson(app, readAny);
   app.addHook('preValidation', (request, _reply, done) => {
     const takesBody = request.routeOptions.schema?.body !== undefined;
-    if (takesBody) request.body ??= request.body === undefined ? {} : null;
-    else if (request.body !== undefined && !isDeepStrictEqual(request.body, {}))
+    if (takesBody) {
+      request.body ??= request.body === undefined ? {} : null;
+    } else if (request.body !== undefined && !isDeepStrictEqual(request.body, {})) {
       throw invalidField('/body', 'is not taken by this call');
+    }
     done();
   });
 }
 
-/** Installs a body parser that keeps each message's `payload` as raw JSON bytes, for the routes of this scope. */
+/**
+ * Installs a body parser that keeps each message's `payload` as raw JSON bytes, for the routes of
+ * this scope.
+ */
 export function keepPayloadText(app: FastifyInstance): void {
   parseOnlyJson(app, readMessages);
 }
 
-/** Installs a body parser that keeps `message.payload` as raw JSON bytes, for the routes of this scope. */
+/**
+ * Installs a body parser that keeps `message.payload` as raw JSON bytes, for the routes of this
+ * scope.
+ */
 export function keepOnePayloadText(app: FastifyInstance): void {
   parseOnlyJson(app, (json) => {
     const body = readAny(json) as { readonly message: { payload: unknown } };
     const [span] = findValues(json, ['message', 'payload']) ?? [];
-    if (span !== undefined) body.message.payload = json.subarray(span.start, span.end);
+    if (span !== undefined) {
+      body.message.payload = json.subarray(span.start, span.end);
+    }
     return body;
   });
 }
 
-/** Bytes of a large JSON body to parse per turn of the event loop (about 1 ms). A larger value is parsed whole. */
+/**
+ * Bytes of a large JSON body to parse per turn of the event loop (about 1 ms). A larger value is
+ * parsed whole.
+ */
 export const partBytesMax = 256 * 1024;
 
 const jsonNull = Buffer.from('null');
 
 /**
- * Parses a large JSON text in steps, so that other requests run in between. The values in the given ascending byte
- * ranges are only checked for syntax, and are `null` in the result. An error's position may be relative to a range.
+ * Parses a large JSON text in steps, so that other requests run in between. The values in the given
+ * ascending byte ranges are only checked for syntax, and are `null` in the result. An error's
+ * position may be relative to a range.
  */
 export async function parseInParts(
   json: Buffer,
@@ -207,11 +274,19 @@ export async function parseInParts(
 
 const compile = AjvCompiler();
 // A test validates the schemas themselves. Doing it here would add 0.1 s to the first request.
-const rules = { removeAdditional: false, useDefaults: false, allErrors: false, validateSchema: false } as const;
+const rules = {
+  removeAdditional: false,
+  useDefaults: false,
+  allErrors: false,
+  validateSchema: false,
+} as const;
 
 export type Validate = ReturnType<ReturnType<BuildCompilerFromPool>>;
 
-/** Compiles a validator on first use. Compiling all of them would take half of the node's start time. */
+/**
+ * Compiles a validator on first use. Compiling all of them would take half of the node's start
+ * time.
+ */
 function lazily(build: () => Validate): Validate {
   let compiled: Validate | undefined;
   const validate = ((data: unknown) => {
@@ -226,8 +301,9 @@ function lazily(build: () => Validate): Validate {
 const thoroughOnes = new WeakMap<Validate, Validate>();
 
 /**
- * Builds the request validators. Query and path values are converted from text; bodies are not. Unknown fields are
- * refused. Validation stops at the first fault, so a hostile body of 16 MiB cannot produce a million errors.
+ * Builds the request validators. Query and path values are converted from text; bodies are not.
+ * Unknown fields are refused. Validation stops at the first fault, so a hostile body of 16 MiB
+ * cannot produce a million errors.
  */
 export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
   const compilerWith = (options: object) => {
@@ -240,7 +316,9 @@ export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
   // Optimizing the code would slow down the first request, and gains little for a few parameters.
   const text = compilerWith({ coerceTypes: 'array', code: { optimize: false } });
   return (route) => {
-    if ((route as { httpPart?: string }).httpPart !== 'body') return lazily(() => text()(route));
+    if ((route as { httpPart?: string }).httpPart !== 'body') {
+      return lazily(() => text()(route));
+    }
     const validate = lazily(() => body()(route));
     thoroughOnes.set(
       validate,

@@ -13,41 +13,67 @@ import type { WaitingCalls } from './waiting-calls.ts';
 
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 
-/** The caller's `X-Request-Id` when it is 1 to 128 printable ASCII characters, otherwise a fresh one. */
+/**
+ * The caller's `X-Request-Id` when it is 1 to 128 printable ASCII characters, otherwise a fresh
+ * one.
+ */
 export function requestIdOf(given: unknown): string {
   return typeof given === 'string' && requestIdForm.test(given) ? given : randomUUID();
 }
 
 /**
- * How long a closing listener keeps idle connections open. A request already on its way is then refused cleanly. After
- * a connection reset, its client would not know whether the request took effect.
+ * How long a closing listener keeps idle connections open. A request already on its way is then
+ * refused cleanly. After a connection reset, its client would not know whether the request took
+ * effect.
  */
 const lingerMs = 250;
 
-/** The routes that a cut-off node still answers: the operator logs in there, and reads its status. */
-const statusRoutes = new Set(['/v1/cluster', '/v1/cluster/events', '/v1/sessions', '/v1/sessions/refresh', '/v1/me']);
+/**
+ * The routes that a cut-off node still answers: the operator logs in there, and reads its status.
+ */
+const statusRoutes = new Set([
+  '/v1/cluster',
+  '/v1/cluster/events',
+  '/v1/sessions',
+  '/v1/sessions/refresh',
+  '/v1/me',
+]);
 
 /** Adds the common response headers, and ends calls and connections when the listener closes. */
-export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterLinger = () => {}): void {
+export function addLifecycle(
+  app: FastifyInstance,
+  waiting: WaitingCalls,
+  afterLinger = () => {},
+): void {
   app.addHook('onRequest', (request, reply, done) => {
     reply.header('x-request-id', request.id).header('cache-control', 'no-store');
     // Refuse before the body is read.
-    if (request.raw.rawHeaders.length > limits.requestHeadersMax * 2) throw new BrokerError('headers_too_large');
-    if (request.is404) throw new BrokerError('route_not_found');
+    if (request.raw.rawHeaders.length > limits.requestHeadersMax * 2) {
+      throw new BrokerError('headers_too_large');
+    }
+    if (request.is404) {
+      throw new BrokerError('route_not_found');
+    }
     const { url = '' } = request.routeOptions;
     const isExempt = !waiting.ended && statusRoutes.has(url) && request.method !== 'DELETE';
-    if (url.startsWith('/v1/') && !isExempt) waiting.mustTakeWork();
+    if (url.startsWith('/v1/') && !isExempt) {
+      waiting.mustTakeWork();
+    }
     done();
   });
   // A keep-alive connection would delay the shutdown until its idle timeout.
   app.addHook('onSend', (_request, reply, _payload, done) => {
-    if (waiting.ended) reply.header('connection', 'close');
+    if (waiting.ended) {
+      reply.header('connection', 'close');
+    }
     done();
   });
   app.addHook('preClose', async () => {
     waiting.endAll();
     // Not the global timer: a node must also close in a test that has fake timers.
-    if ((await connectionsOf(app)) > 0) await sleep(lingerMs);
+    if ((await connectionsOf(app)) > 0) {
+      await sleep(lingerMs);
+    }
     afterLinger();
   });
 }
@@ -80,15 +106,21 @@ declare module 'fastify' {
 export const bearerToken = (authorization: string): string | undefined =>
   /^Bearer +([^\s]+)$/i.exec(authorization)?.[1];
 
-/** Returns the caller that a token names. It waits only if the token may be newer than the catalog. */
+/**
+ * Returns the caller that a token names. It waits only if the token may be newer than the catalog.
+ */
 export function identify(auth: Auth, token: string | undefined): Identity | Promise<Identity> {
   if (token === undefined) {
-    throw new BrokerError('unauthenticated', { detail: 'The Authorization header is not "Bearer" and a token.' });
+    throw new BrokerError('unauthenticated', {
+      detail: 'The Authorization header is not "Bearer" and a token.',
+    });
   }
   try {
     return auth.verify(token);
   } catch (error) {
-    if (error instanceof BrokerError && error.code === 'invalid_token') return auth.verifyAnew(token);
+    if (error instanceof BrokerError && error.code === 'invalid_token') {
+      return auth.verifyAnew(token);
+    }
     throw error;
   }
 }
@@ -107,32 +139,48 @@ export interface RestRoute {
   /** The HTTP status of a successful response, unless the handler sets another. */
   readonly status: number;
   /**
-   * Whether the route needs a bearer token. `optional` and `ifBearer` check a token if one is sent. Other Authorization
-   * schemes, such as Basic, are refused by `optional` and ignored by `ifBearer`.
+   * Whether the route needs a bearer token. `optional` and `ifBearer` check a token if one is sent.
+   * Other Authorization schemes, such as Basic, are refused by `optional` and ignored by
+   * `ifBearer`.
    */
   readonly token: 'required' | 'optional' | 'ifBearer' | 'none';
   /** Identifies a caller that sent no Authorization header, or throws. */
-  readonly identifyByUrl?: ((edge: HttpEdge, request: FastifyRequest) => Promise<Identity>) | undefined;
+  readonly identifyByUrl?:
+    | ((edge: HttpEdge, request: FastifyRequest) => Promise<Identity>)
+    | undefined;
   /** Returns the response body. A `Buffer` is JSON that is already serialised. */
   handle(edge: HttpEdge, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 
 export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute): void {
   const { options, status, token, identifyByUrl, handle } = route;
-  // This hook runs before the body is read, so an anonymous caller cannot make the node parse anything.
+  // This hook runs before the body is read, so an anonymous caller cannot make the node parse
+  // anything.
   const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
     const { authorization } = request.headers;
-    if (token === 'none' || (token === 'ifBearer' && !/^bearer /i.test(authorization ?? ''))) return;
-    if (authorization !== undefined) request.identity = await identify(edge.auth, bearerToken(authorization));
-    else if (identifyByUrl !== undefined) request.identity = await identifyByUrl(edge, request);
-    else if (token === 'required') throw new BrokerError('unauthenticated');
-    if (token === 'required') edge.programs.note(request, reply);
+    if (token === 'none' || (token === 'ifBearer' && !/^bearer /i.test(authorization ?? ''))) {
+      return;
+    }
+    if (authorization !== undefined) {
+      request.identity = await identify(edge.auth, bearerToken(authorization));
+    } else if (identifyByUrl !== undefined) {
+      request.identity = await identifyByUrl(edge, request);
+    } else if (token === 'required') {
+      throw new BrokerError('unauthenticated');
+    }
+    if (token === 'required') {
+      edge.programs.note(request, reply);
+    }
   };
   const handler = async (request: FastifyRequest, reply: FastifyReply) => {
     // A caller can delay its body until after the key of its token is replaced.
-    if (request.identity?.isKeyReplaced) throw new BrokerError('invalid_token');
+    if (request.identity?.isKeyReplaced) {
+      throw new BrokerError('invalid_token');
+    }
     const body = await handle(edge, request, reply.code(status));
-    if (Buffer.isBuffer(body)) reply.type('application/json');
+    if (Buffer.isBuffer(body)) {
+      reply.type('application/json');
+    }
     return reply.sent ? undefined : reply.send(body);
   };
   app.route({ ...options, onRequest, handler });
@@ -141,7 +189,9 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute)
 /** How long after its last request a client program still counts as using this node. */
 const recentMs = 10_000;
 
-/** Once this many client programs are tracked as users of this node, the idle ones are forgotten. */
+/**
+ * Once this many client programs are tracked as users of this node, the idle ones are forgotten.
+ */
 const rememberedMax = 10_000;
 
 interface Calls {
@@ -151,7 +201,10 @@ interface Calls {
   sockets: number;
 }
 
-/** Counts the programs that use this node, by address and user agent. Each SDK process has a unique user agent. */
+/**
+ * Counts the programs that use this node, by address and user agent. Each SDK process has a unique
+ * user agent.
+ */
 export class RecentPrograms {
   readonly #calls = new Map<string, Calls>();
 
@@ -164,7 +217,10 @@ export class RecentPrograms {
     });
   }
 
-  /** Returns the counts of the program that opened a socket. They stay valid until the socket closes. */
+  /**
+   * Returns the counts of the program that opened a socket. They stay valid until the socket
+   * closes.
+   */
   keep(request: FastifyRequest, socket: EventEmitter): Calls {
     const calls = this.#callsOf(request);
     calls.sockets += 1;
@@ -175,7 +231,9 @@ export class RecentPrograms {
   #callsOf(request: FastifyRequest): Calls {
     const program = programOf(request);
     if (!this.#calls.has(program)) {
-      if (this.#calls.size >= rememberedMax) this.#forgetIdle();
+      if (this.#calls.size >= rememberedMax) {
+        this.#forgetIdle();
+      }
       this.#calls.set(program, { open: 0, endedAt: 0, sockets: 0 });
     }
     return this.#calls.get(program)!;
@@ -189,38 +247,60 @@ export class RecentPrograms {
   }
 
   #forgetIdle(): void {
-    for (const [program, calls] of this.#calls) if (isIdle(calls) && calls.sockets === 0) this.#calls.delete(program);
+    for (const [program, calls] of this.#calls) {
+      if (isIdle(calls) && calls.sockets === 0) {
+        this.#calls.delete(program);
+      }
+    }
   }
 }
 
-const isIdle = ({ open, endedAt }: Calls): boolean => open === 0 && endedAt < performance.now() - recentMs;
+const isIdle = ({ open, endedAt }: Calls): boolean =>
+  open === 0 && endedAt < performance.now() - recentMs;
 const programOf = ({ headers, ip }: FastifyRequest): string => `${ip} ${headers['user-agent']}`;
 
 /** Operations that are too frequent for the audit log: message traffic and session upkeep. */
 const traffic = /^(send|publish|receive|endPoll|settle|wait|refresh|createFeedTicket)/;
 
 /**
- * Writes the audit log: log-ins, log-outs, and each attempted change with its user. Passwords are left out. Failures without a
- * token are skipped, because a stranger could flood the log; `auth` logs failed log-ins.
+ * Writes the audit log: log-ins, log-outs, and each attempted change with its user. Passwords are
+ * left out. Failures without a token are skipped, because a stranger could flood the log; `auth`
+ * logs failed log-ins.
  */
 export function recordChanges(app: FastifyInstance, log: ListenerContext['log']): void {
   app.addHook('onResponse', (request, { statusCode: status }, done) => {
     const { method, identity, routeOptions, id: requestId } = request;
-    const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)?.operationId;
+    const audit = (routeOptions.schema as { readonly operationId?: string } | undefined)
+      ?.operationId;
     const counts = identity !== null || status < 400;
-    if (method !== 'GET' && method !== 'HEAD' && audit !== undefined && !traffic.test(audit) && counts) {
+    if (
+      method !== 'GET' &&
+      method !== 'HEAD' &&
+      audit !== undefined &&
+      !traffic.test(audit) &&
+      counts
+    ) {
       const { target, change } = describeChange(request);
       const token = identity?.token && { token: identity.token.name, tokenId: identity.token.id };
       const what = audit === 'logIn' ? { from: request.ip } : change;
       const dropped = request.droppedIds?.length ? { dropped: request.droppedIds } : {};
-      log.info({ audit, by: identity?.user, ...token, on: target, ...what, ...dropped, status, requestId }, 'audit');
+      log.info(
+        { audit, by: identity?.user, ...token, on: target, ...what, ...dropped, status, requestId },
+        'audit',
+      );
     }
     done();
   });
 }
 
-/** Splits the known fields of a request into the name of its target and the others, for the audit log. */
-function describeChange(request: FastifyRequest): { readonly target: unknown; readonly change: object } {
+/**
+ * Splits the known fields of a request into the name of its target and the others, for the audit
+ * log.
+ */
+function describeChange(request: FastifyRequest): {
+  readonly target: unknown;
+  readonly change: object;
+} {
   const { params, body, routeOptions } = request;
   const given = {
     ...auditedFields(body, routeOptions.config.bodyFields ?? []),

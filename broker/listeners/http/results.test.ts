@@ -3,7 +3,11 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { type Call, callerOf } from '../../test/rig/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type BrokerEdge, type BrokerEdgeOptions, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import {
+  type BrokerEdge,
+  type BrokerEdgeOptions,
+  withBrokerEdge,
+} from '../../test/rig/with-broker-edge.ts';
 
 const jobs = '/v1/queues/jobs';
 
@@ -20,13 +24,17 @@ class Jobs {
     const { runtime } = edge;
     const query = runtime.query.bind(runtime);
     runtime.query = (runner, asked, signal) => {
-      if (asked.type === 'ends' && asked.waitMs > 0) this.#waits++;
+      if (asked.type === 'ends' && asked.waitMs > 0) {
+        this.#waits++;
+      }
       return query(runner, asked, signal);
     };
   }
 
   async send(fields: object = {}, as = this.ann): Promise<string> {
-    const { body } = await as('POST', `${jobs}/messages`, { json: { messages: [{ payload: 1, ...fields }] } });
+    const { body } = await as('POST', `${jobs}/messages`, {
+      json: { messages: [{ payload: 1, ...fields }] },
+    });
     return body.results[0].id;
   }
 
@@ -100,30 +108,46 @@ test('JSON keeps its exact text, text comes as text, and bytes as base64', () =>
     await queue.ack({ result: 'ñ', contentType: 'text/plain' });
     await queue.ack({ resultBase64: '/wA=' });
     await queue.ack({ result: null });
-    assert.match((await queue.ann('GET', `/v1/messages/${ids[0]}/end`)).text, '"result":[12345678901234567890, 1.0]');
+    assert.match(
+      (await queue.ann('GET', `/v1/messages/${ids[0]}/end`)).text,
+      '"result":[12345678901234567890, 1.0]',
+    );
     assert.is((await queue.end(ids[1]!)).result, 'ñ');
     assert.is((await queue.end(ids[2]!)).resultBase64, '/wA=');
     assert.is((await queue.end(ids[3]!)).result, null);
   }));
 
-const endings: Record<string, [end: object, cause: (queue: Jobs, id: string) => Promise<unknown>]> = {
-  'acked without a result': [{ state: 'acked' }, async (queue) => queue.settle({ ack: [await queue.lease()] })],
-  rejected: [
-    { state: 'dead', reason: 'rejected', error: 'no stock' },
-    async (queue) => queue.settle({ reject: [{ lease: await queue.lease(), reason: 'no stock' }] }),
-  ],
-  expired: [{ state: 'expired' }, async ({ edge }) => edge.clock.tick(40_000)],
-  purged: [{ state: 'dropped', reason: 'purged' }, ({ ann }) => ann('POST', `${jobs}/purge`)],
-  deleted: [{ state: 'dropped', reason: 'deleted' }, ({ ann }, id) => ann('DELETE', `${jobs}/messages/${id}`)],
-  'deleted with its queue': [{ state: 'dropped', reason: 'deleted' }, ({ ann }) => ann('DELETE', jobs)],
-};
+const endings: Record<string, [end: object, cause: (queue: Jobs, id: string) => Promise<unknown>]> =
+  {
+    'acked without a result': [
+      { state: 'acked' },
+      async (queue) => queue.settle({ ack: [await queue.lease()] }),
+    ],
+    rejected: [
+      { state: 'dead', reason: 'rejected', error: 'no stock' },
+      async (queue) =>
+        queue.settle({ reject: [{ lease: await queue.lease(), reason: 'no stock' }] }),
+    ],
+    expired: [{ state: 'expired' }, async ({ edge }) => edge.clock.tick(40_000)],
+    purged: [{ state: 'dropped', reason: 'purged' }, ({ ann }) => ann('POST', `${jobs}/purge`)],
+    deleted: [
+      { state: 'dropped', reason: 'deleted' },
+      ({ ann }, id) => ann('DELETE', `${jobs}/messages/${id}`),
+    ],
+    'deleted with its queue': [
+      { state: 'dropped', reason: 'deleted' },
+      ({ ann }) => ann('DELETE', jobs),
+    ],
+  };
 
 for (const [name, [end, cause]] of Object.entries(endings)) {
   for (const isOld of [false, true]) {
     test(`a waiting call learns that ${isOld ? 'a message older than the history' : 'the message'} was ${name}`, () =>
       withJobs(async (queue) => {
         const id = await queue.send({ ttlMs: 30_000 });
-        if (isOld) await queue.outliveHistory(id);
+        if (isOld) {
+          await queue.outliveHistory(id);
+        }
         const { answer } = await queue.waitFor([id]);
         await cause(queue, id);
         assert.equal((await answer).ends, [{ id, ...end }]);
@@ -158,7 +182,10 @@ test('a result outlives its pruned message, and is gone when its ack leaves the 
     const [partition, offset] = id.split('-').map(Number) as [number, number];
     await waitUntil('the message is pruned', async () => {
       queue.edge.clock.tick(50);
-      return (await queue.edge.storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 })).length === 0;
+      return (
+        (await queue.edge.storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 }))
+          .length === 0
+      );
     });
     assert.is((await queue.end(id)).result, 'late');
     assert.is((await queue.end(id, await queue.edge.as('eve'))).code, 'result_gone');
@@ -185,23 +212,36 @@ test('the list of finished messages says how far back the history goes', () =>
 test('results are found far behind their messages, and large ones come in several answers', () =>
   withJobs(async (queue) => {
     const messages = Array.from({ length: 500 }, () => ({ payload: 1 }));
-    const send = async () => (await queue.ann('POST', `${jobs}/messages`, { json: { messages } })).body.results;
+    const send = async () =>
+      (await queue.ann('POST', `${jobs}/messages`, { json: { messages } })).body.results;
     const ids: string[] = (await send()).slice(0, 100).map(({ id }: { id: string }) => id);
-    for (let round = 0; round < 5; round++) await send();
+    for (let round = 0; round < 5; round++) {
+      await send();
+    }
     const { body } = await queue.ann('POST', `${jobs}/receive`, { json: { max: 100 } });
     const resultOf = (id: string) => id.padEnd(limits.resultBytesMax - 2);
-    const acks = body.messages.map(({ id, lease }: { id: string; lease: string }) => ({ lease, result: resultOf(id) }));
+    const acks = body.messages.map(({ id, lease }: { id: string; lease: string }) => ({
+      lease,
+      result: resultOf(id),
+    }));
     await queue.settle({ ackWithResult: acks });
-    for (let round = 0; round < 3; round++) await send();
+    for (let round = 0; round < 3; round++) {
+      await send();
+    }
     const sizes = [];
     for (const left = new Set(ids); left.size > 0; ) {
-      const { ends } = (await queue.ann('POST', '/v1/messages/ends', { json: { ids: [...left] } })).body;
-      for (const { id, result } of ends) assert.ok(left.delete(id) && result === resultOf(id));
+      const { ends } = (await queue.ann('POST', '/v1/messages/ends', { json: { ids: [...left] } }))
+        .body;
+      for (const { id, result } of ends) {
+        assert.ok(left.delete(id) && result === resultOf(id));
+      }
       assert.ok(sizes.push(ends.length) <= 2);
     }
     assert.equal(sizes, [64, 36]);
     // These searches use what the earlier ones remembered about the log.
-    for (const id of [ids[0]!, ids.at(-1)!]) assert.ok((await queue.end(id)).result === resultOf(id), id);
+    for (const id of [ids[0]!, ids.at(-1)!]) {
+      assert.ok((await queue.end(id)).result === resultOf(id), id);
+    }
   }));
 
 test('a later call of the same waiter ends the earlier one', () =>
@@ -221,11 +261,15 @@ test('a result is shown to readers of the queue and to its sender, and a token i
     const { edge, ann } = queue;
     const user = async (name: string, right?: string) => {
       const call = await edge.as(name);
-      if (right) await ann('PUT', `/v1/grants/${name}/jobs`, { json: { rights: [right] } });
+      if (right) {
+        await ann('PUT', `/v1/grants/${name}/jobs`, { json: { rights: [right] } });
+      }
       return call;
     };
     const token = async (name: string) => {
-      const { body } = await ann('POST', '/v1/tokens', { json: { name, pattern: 'jobs', rights: ['publish'] } });
+      const { body } = await ann('POST', '/v1/tokens', {
+        json: { name, pattern: 'jobs', rights: ['publish'] },
+      });
       return callerOf(edge.app, body.token);
     };
     const callers = {
@@ -239,10 +283,15 @@ test('a result is shown to readers of the queue and to its sender, and a token i
     };
     const readersOf = async (sender: Call) => {
       const id = await queue.send({}, sender);
-      assert.is((await callers.eve('GET', `/v1/messages/${id}/end?waitMs=60000`)).body.code, 'message_not_found');
+      assert.is(
+        (await callers.eve('GET', `/v1/messages/${id}/end?waitMs=60000`)).body.code,
+        'message_not_found',
+      );
       await queue.ack({ result: 'secret' });
       const ends = await Promise.all(Object.values(callers).map((call) => queue.end(id, call)));
-      for (const { result, code } of ends) assert.ok(result === 'secret' || code === 'message_not_found');
+      for (const { result, code } of ends) {
+        assert.ok(result === 'secret' || code === 'message_not_found');
+      }
       return Object.keys(callers).filter((_, at) => ends[at].result === 'secret');
     };
     assert.equal(await readersOf(ann), ['ann', 'reader']);
@@ -252,7 +301,11 @@ test('a result is shown to readers of the queue and to its sender, and a token i
     const { answer } = await queue.waitFor([await queue.send({}, callers.bob)], {}, callers.bob);
     await ann('DELETE', '/v1/grants/bob/jobs');
     await queue.ack({ result: 'secret' });
-    assert.is((await answer).refused[0].error.code, 'message_not_found', 'the right ended during the wait');
+    assert.is(
+      (await answer).refused[0].error.code,
+      'message_not_found',
+      'the right ended during the wait',
+    );
   }));
 
 test('an invalid result is refused with its field, and the message stays leased', () =>
@@ -279,7 +332,9 @@ test('topics and subscriptions have no results, and one call takes the ids of on
     const { ann } = queue;
     await ann('POST', '/v1/topics', { json: { name: 'news' } });
     await ann('PUT', '/v1/subscriptions/all', { json: { filter: 'news' } });
-    const { body } = await ann('POST', '/v1/topics/news/messages', { json: { messages: [{ payload: 1 }] } });
+    const { body } = await ann('POST', '/v1/topics/news/messages', {
+      json: { messages: [{ payload: 1 }] },
+    });
     for (const id of [body.results[0].id, '1-0', '1-9999', '99-1']) {
       assert.is((await queue.end(id)).code, 'message_not_found', id);
     }

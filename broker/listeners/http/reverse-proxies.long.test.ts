@@ -11,7 +11,9 @@ import { haproxy, nginx, withReverseProxy } from '../../test/rig/with-reverse-pr
 
 const test = testUnless(missingPackage('nginx', 'haproxy'));
 
-/** The manual's proxy configuration in this code block language, with the node's address filled in. */
+/**
+ * The manual's proxy configuration in this code block language, with the node's address filled in.
+ */
 function example(language: string, node: string): string {
   const page = readFileSync(new URL('../../../../docs/production.md', import.meta.url), 'utf8');
   const text = new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``).exec(page)![1]!;
@@ -28,9 +30,13 @@ function logIn(url: string, localAddress: string, password: string): Promise<num
   const body = JSON.stringify({ username: 'eve', password });
   const headers = { 'content-type': 'application/json' };
   return new Promise((resolve, reject) => {
-    const call = request(`${url}/v1/sessions`, { method: 'POST', localAddress, headers }, (answer) => {
-      answer.resume().on('end', () => resolve(answer.statusCode!));
-    });
+    const call = request(
+      `${url}/v1/sessions`,
+      { method: 'POST', localAddress, headers },
+      (answer) => {
+        answer.resume().on('end', () => resolve(answer.statusCode!));
+      },
+    );
     call.on('error', reject).end(body);
   });
 }
@@ -43,25 +49,36 @@ test("behind the proxies of the manual, one client's wrong passwords lock out no
     for (const [index, program] of proxiesOfTheManual(address).entries()) {
       await withReverseProxy(program, async (url) => {
         const guesser = `127.0.1.${index + 1}`;
-        await waitUntil('guessing is slowed down', async () => (await logIn(url, guesser, 'a guess')) === 429, {
-          deadlineMs: 60_000,
-        });
+        await waitUntil(
+          'guessing is slowed down',
+          async () => (await logIn(url, guesser, 'a guess')) === 429,
+          {
+            deadlineMs: 60_000,
+          },
+        );
         assert.is(await logIn(url, '127.0.2.1', password), 201);
       });
     }
   }));
 
-/** Sends and works off messages one by one. Returns the number of REST requests that the client made. */
+/**
+ * Sends and works off messages one by one. Returns the number of REST requests that the client
+ * made.
+ */
 async function requestsForTraffic(url: string, token: string, name: string): Promise<number> {
   await using client = await connect({ nodes: url, token, learnNodes: false });
   await client.queues.create({ name });
   let requests = 0;
   const count = () => requests++;
   subscribe('undici:request:create', count);
-  for (let sent = 0; sent < 200; sent++) await client.queue(name).send({ payload: sent });
+  for (let sent = 0; sent < 200; sent++) {
+    await client.queue(name).send({ payload: sent });
+  }
   const done: unknown[] = [];
   const stop = new AbortController();
-  await client.queue(name).work((job) => done.push(job.json()) === 200 && stop.abort(), { signal: stop.signal });
+  await client
+    .queue(name)
+    .work((job) => done.push(job.json()) === 200 && stop.abort(), { signal: stop.signal });
   unsubscribe('undici:request:create', count);
   assert.equal(done, [...Array(200).keys()]);
   return requests;
@@ -76,8 +93,9 @@ test('the socket passes the proxies of the manual and a base path, and REST take
         assert.ok((await requestsForTraffic(url, token, `q${index}`)) < 200),
       );
     }
-    await withReverseProxy(nginx(`location /mq/ { proxy_pass ${address}/; ${upgrade} }`), async (url) =>
-      assert.ok((await requestsForTraffic(`${url}/mq`, token, 'based')) < 200),
+    await withReverseProxy(
+      nginx(`location /mq/ { proxy_pass ${address}/; ${upgrade} }`),
+      async (url) => assert.ok((await requestsForTraffic(`${url}/mq`, token, 'based')) < 200),
     );
     await withReverseProxy(nginx(`location / { proxy_pass ${address}; }`), async (url) =>
       assert.ok((await requestsForTraffic(url, token, 'plain')) > 400),
@@ -116,13 +134,16 @@ test('a consumer keeps waiting when a proxy ends its long-polls early', () =>
 
 test('the error for a request that a proxy finds too large names the proxy', () =>
   withNode({}, ({ address, token }) =>
-    withReverseProxy(nginx(`client_max_body_size 1k; location / { proxy_pass ${address}; }`), async (url) => {
-      await using client = await connect({ nodes: url, token, learnNodes: false });
-      await client.queues.create({ name: 'q' });
-      const error = await rejection(client.queue('q').send({ payload: 'x'.repeat(2_000) }));
-      assert.is(error.code, 'body_too_large');
-      assert.match(error.message, /^A proxy \(nginx.*\) refused the request as too large/);
-    }),
+    withReverseProxy(
+      nginx(`client_max_body_size 1k; location / { proxy_pass ${address}; }`),
+      async (url) => {
+        await using client = await connect({ nodes: url, token, learnNodes: false });
+        await client.queues.create({ name: 'q' });
+        const error = await rejection(client.queue('q').send({ payload: 'x'.repeat(2_000) }));
+        assert.is(error.code, 'body_too_large');
+        assert.match(error.message, /^A proxy \(nginx.*\) refused the request as too large/);
+      },
+    ),
   ));
 
 test.run();

@@ -5,7 +5,16 @@ import type { QueueView } from '../../router/lists/view-types.ts';
 import type { BrowsedMessage, SettleRequest } from '../../router/messages/message-types.ts';
 import { alice, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
-const counts = { accepted: 3, ready: 1, leased: 0, scheduled: 0, acked: 2, dead: 0, expired: 0, dropped: 0 };
+const counts = {
+  accepted: 3,
+  ready: 1,
+  leased: 0,
+  scheduled: 0,
+  acked: 2,
+  dead: 0,
+  expired: 0,
+  dropped: 0,
+};
 const queue: QueueView = {
   name: 'orders',
   id: 5,
@@ -33,7 +42,10 @@ const queue: QueueView = {
 const queueJson = { ...queue, createdAt: '1970-01-01T00:00:01.000Z' };
 
 /** A router whose method records its arguments and returns `value`. */
-function noting<K extends keyof RouterScript>(method: K, value: unknown): { router: RouterScript; asked: unknown[][] } {
+function noting<K extends keyof RouterScript>(
+  method: K,
+  value: unknown,
+): { router: RouterScript; asked: unknown[][] } {
   const asked: unknown[][] = [];
   const answer = async (...args: unknown[]) => {
     asked.push(args);
@@ -45,7 +57,9 @@ function noting<K extends keyof RouterScript>(method: K, value: unknown): { rout
 test('a queue is created with the options that were given', () => {
   const { router, asked } = noting('createQueue', queue);
   return withHttpEdge({ router }, async ({ call }) => {
-    const { status, body } = await call('POST', '/v1/queues', { json: { name: 'orders', maxAttempts: 2 } });
+    const { status, body } = await call('POST', '/v1/queues', {
+      json: { name: 'orders', maxAttempts: 2 },
+    });
     assert.is(status, 201);
     assert.equal(body, queueJson);
     assert.equal(asked, [[alice, 'orders', { maxAttempts: 2 }]]);
@@ -79,7 +93,10 @@ test('a queue is shown with the age of its oldest message', () => {
 test('options are changed', () => {
   const { router, asked } = noting('updateQueue', queue);
   return withHttpEdge({ router }, async ({ call }) => {
-    assert.equal((await call('PATCH', '/v1/queues/orders', { json: { leaseMs: 2000 } })).body, queueJson);
+    assert.equal(
+      (await call('PATCH', '/v1/queues/orders', { json: { leaseMs: 2000 } })).body,
+      queueJson,
+    );
     assert.equal(asked, [[alice, 'orders', { leaseMs: 2000 }]]);
   });
 });
@@ -133,7 +150,9 @@ test('consumers are listed with the end of their first lease', () => {
 
 test('settling answers each lease in the order of its kinds', () => {
   const asked: SettleRequest[] = [];
-  const stale = { error: { code: 'stale_lease' as const, detail: undefined, retryAfterMs: undefined } };
+  const stale = {
+    error: { code: 'stale_lease' as const, detail: undefined, retryAfterMs: undefined },
+  };
   const router: RouterScript = {
     settle: async (_actor, _queue, request) => {
       asked.push(request);
@@ -230,7 +249,9 @@ test('one message is dropped, another is looked up', async () => {
     assert.is((await call('DELETE', '/v1/queues/orders/messages/3-7')).status, 204);
     assert.equal(drop.asked, [[alice, 'orders', '3-7']]);
   });
-  const groups = [{ kind: 'queue', name: 'orders', state: 'dropped', reason: 'purged', attempts: 0 }];
+  const groups = [
+    { kind: 'queue', name: 'orders', state: 'dropped', reason: 'purged', attempts: 0 },
+  ];
   const message = {
     id: '3-7',
     publishedAt: 0,
@@ -239,11 +260,14 @@ test('one message is dropped, another is looked up', async () => {
     headers: [],
     key: '',
   };
-  await withHttpEdge(noting('messageStatus', { ...message, payload: Buffer.from('[1]'), groups }), async ({ call }) => {
-    const { body } = await call('GET', '/v1/messages/3-7');
-    assert.equal(body.payload, [1]);
-    assert.equal(body.groups, groups);
-  });
+  await withHttpEdge(
+    noting('messageStatus', { ...message, payload: Buffer.from('[1]'), groups }),
+    async ({ call }) => {
+      const { body } = await call('GET', '/v1/messages/3-7');
+      assert.equal(body.payload, [1]);
+      assert.equal(body.groups, groups);
+    },
+  );
 });
 
 test('the map of a cluster says how many partitions hold data, and which lack a copy or a leader', () => {
@@ -256,10 +280,22 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
     logEnd: 2,
   };
   const sound = { ...place, leader: 'n1', inSync: ['n1', 'n2'], lag: [0, 3] };
-  const short = { ...place, leader: 'n1', inSync: ['n1'], lag: [0, undefined], target: ['n1', 'n3'] };
+  const short = {
+    ...place,
+    leader: 'n1',
+    inSync: ['n1'],
+    lag: [0, undefined],
+    target: ['n1', 'n3'],
+  };
   const headless = { ...place, leader: '', inSync: ['n1', 'n2'], lag: [undefined, undefined] };
   const young = { ...place, leader: 'n1', replicas: ['n1'], inSync: ['n1'], lag: [0] };
-  const node = { address: 'http://127.0.0.1:1', version: '1', draining: false, leads: 2, replicas: 3 };
+  const node = {
+    address: 'http://127.0.0.1:1',
+    version: '1',
+    draining: false,
+    leads: 2,
+    replicas: 3,
+  };
   const view: ClusterView = {
     id: 'c',
     coordinator: 'zookeeper',
@@ -275,11 +311,20 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
       { name: 'n1', ...node, startedAt: 0, live: true, freeBytes: 5 },
       { name: 'n2', ...node, address: '', startedAt: undefined, live: false, freeBytes: undefined },
     ],
-    storage: { kind: 'sqlite', bytes: 1, freeBytes: undefined, full: false, durability: { synchronous: 'FULL' } },
+    storage: {
+      kind: 'sqlite',
+      bytes: 1,
+      freeBytes: undefined,
+      full: false,
+      durability: { synchronous: 'FULL' },
+    },
   };
   return withHttpEdge(noting('cluster', view), async ({ call }) => {
     const { body } = await call('GET', '/v1/cluster');
-    assert.equal([body.partitionCount, body.underReplicated, body.refusingSends, body.controller], [3, 3, 1, 'n1']);
+    assert.equal(
+      [body.partitionCount, body.underReplicated, body.refusingSends, body.controller],
+      [3, 3, 1, 'n1'],
+    );
     assert.equal(body.partitions[0].replicas, [
       { node: 'n1', inSync: true, lag: 0 },
       { node: 'n2', inSync: true, lag: 3 },
@@ -287,13 +332,21 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
     assert.equal(body.partitions[1].replicas[1], { node: 'n2', inSync: false });
     assert.equal([body.partitions[1].target, body.partitions[2].target], [['n1', 'n3'], undefined]);
     assert.equal(
-      body.nodes.map(({ freeBytes, startedAt }: { freeBytes?: number; startedAt?: string }) => [startedAt, freeBytes]),
+      body.nodes.map(({ freeBytes, startedAt }: { freeBytes?: number; startedAt?: string }) => [
+        startedAt,
+        freeBytes,
+      ]),
       [
         ['1970-01-01T00:00:00.000Z', 5],
         [undefined, undefined],
       ],
     );
-    assert.equal(body.storage, { kind: 'sqlite', bytes: 1, full: false, durability: { synchronous: 'FULL' } });
+    assert.equal(body.storage, {
+      kind: 'sqlite',
+      bytes: 1,
+      full: false,
+      durability: { synchronous: 'FULL' },
+    });
   });
 });
 
@@ -343,7 +396,12 @@ test('users register, log in, refresh, see themselves, change their password and
   return withHttpEdge({ auth }, async ({ call }) => {
     const json = { username: 'alice', password: 'correct horse' };
     const open = { token: null };
-    const userJson = { username: 'alice', admin: false, disabled: false, createdAt: '1970-01-01T00:00:00.000Z' };
+    const userJson = {
+      username: 'alice',
+      admin: false,
+      disabled: false,
+      createdAt: '1970-01-01T00:00:00.000Z',
+    };
     const tokensJson = { accessToken: 'a', expiresAt: '1970-01-01T00:00:01.000Z' };
     const registered = await call('POST', '/v1/users', { json, ...open });
     assert.is(registered.status, 201);
@@ -365,12 +423,15 @@ test('users register, log in, refresh, see themselves, change their password and
 });
 
 test('a node that is not ready says why, and is still healthy', () =>
-  withHttpEdge({ router: { notReadyReason: () => 'The store is being read.' } }, async ({ call }) => {
-    const ready = await call('GET', '/readyz', { token: null });
-    assert.is(ready.status, 503);
-    assert.equal(ready.body, { status: 'unavailable', reason: 'The store is being read.' });
-    assert.equal((await call('GET', '/healthz', { token: null })).body, { status: 'ok' });
-  }));
+  withHttpEdge(
+    { router: { notReadyReason: () => 'The store is being read.' } },
+    async ({ call }) => {
+      const ready = await call('GET', '/readyz', { token: null });
+      assert.is(ready.status, 503);
+      assert.equal(ready.body, { status: 'unavailable', reason: 'The store is being read.' });
+      assert.equal((await call('GET', '/healthz', { token: null })).body, { status: 'ok' });
+    },
+  ));
 
 test('a head request is answered like its get, without the body', () =>
   withHttpEdge({}, async ({ app }) => {

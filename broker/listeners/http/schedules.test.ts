@@ -32,14 +32,21 @@ async function nextRun({ clock }: BrokerEdge, call: Call) {
 
 test('a schedule sends its exact message at each due time, in the name of its owner', () =>
   withQueue(async (alice, edge) => {
-    const message = '{"payload":{"n": 12345678901234567890},"key":"k","headers":{"a":"b"},"priority":3,"ttlMs":60000}';
+    const message =
+      '{"payload":{"n": 12345678901234567890},"key":"k","headers":{"a":"b"},"priority":3,"ttlMs":60000}';
     const raw = `{"name":"poll","queue":"jobs","cron":"*/5 * * * *","timezone":"Asia/Kathmandu","message":${message}}`;
     const { status, body: created } = await alice('POST', '/v1/schedules', { raw });
-    assert.equal([status, created.nextAt, created.missed], [201, '1970-01-01T00:20:00.000Z', 'once']);
+    assert.equal(
+      [status, created.nextAt, created.missed],
+      [201, '1970-01-01T00:20:00.000Z', 'once'],
+    );
     assert.equal(created.message, { ...JSON.parse(message), contentType: 'application/json' });
     const { lastRun, nextAt, sent } = await nextRun(edge, alice);
     assert.equal([nextAt, sent], ['1970-01-01T00:25:00.000Z', 1]);
-    const stored = await edge.router.messageStatus({ user: 'alice', admin: false }, lastRun.messageId);
+    const stored = await edge.router.messageStatus(
+      { user: 'alice', admin: false },
+      lastRun.messageId,
+    );
     assert.equal(
       [
         Buffer.from(stored.payload).toString(),
@@ -63,7 +70,10 @@ test('a paused schedule sends only when it is run by hand, and resumes from the 
     edge.clock.tick(35_000);
     const { body: receipt } = await alice('POST', `${path}/run`);
     const { body: resumed } = await alice('PATCH', path, { json: { paused: false } });
-    assert.equal(resumed.lastRun, { at: new Date(edge.clock.now()).toISOString(), messageId: receipt.id });
+    assert.equal(resumed.lastRun, {
+      at: new Date(edge.clock.now()).toISOString(),
+      messageId: receipt.id,
+    });
     assert.is(Date.parse(resumed.nextAt), edge.clock.now() + 10_000);
     await nextRun(edge, alice);
     assert.is((await alice('DELETE', path)).status, 204);
@@ -97,10 +107,18 @@ test('a run that cannot send shows why, is reported once, and the schedule goes 
       await edge.runtime.definitions.catchUp();
       outcomes.push((await nextRun(edge, admin)).lastRun.skipped ?? 'sent');
     }
-    assert.is(outcomes.join(' '), 'sent queue_full queue_full forbidden queue_not_found sent forbidden sent');
+    assert.is(
+      outcomes.join(' '),
+      'sent queue_full queue_full forbidden queue_not_found sent forbidden sent',
+    );
     const { sent, skipped } = edge.runtime.figures.scheduleRuns;
-    assert.equal([sent, skipped.queue_full, skipped.forbidden, skipped.queue_not_found], [3, 2, 2, 1]);
-    const events = edge.runtime.events.since().events.filter(({ code }) => code === 'schedule_skipped');
+    assert.equal(
+      [sent, skipped.queue_full, skipped.forbidden, skipped.queue_not_found],
+      [3, 2, 2, 1],
+    );
+    const events = edge.runtime.events
+      .since()
+      .events.filter(({ code }) => code === 'schedule_skipped');
     assert.equal(
       [events.length, events[0]!.text],
       [4, 'The schedule poll sent nothing to the queue jobs: the queue is full.'],
@@ -112,13 +130,23 @@ test('a schedule pauses with its queue, and is hidden from a new queue of that n
     const bob = await edge.as('bob');
     await alice('POST', '/v1/schedules', { json: poll });
     await alice('DELETE', '/v1/queues/jobs');
-    assert.is((await alice('PATCH', path, { json: { paused: false } })).body.code, 'queue_not_found');
+    assert.is(
+      (await alice('PATCH', path, { json: { paused: false } })).body.code,
+      'queue_not_found',
+    );
     await bob('POST', '/v1/queues', { json: { name: 'jobs' } });
     const { body: changed } = await alice('PATCH', path, { json: { everyMs: 5_000 } });
     assert.equal([changed.paused, changed.stopped], [true, 'queue_not_found']);
     const resume = { json: { paused: false } };
-    const tries = [bob('GET', path), bob('PATCH', path, resume), bob('POST', `${path}/run`), bob('DELETE', path)];
-    for (const { status } of await Promise.all(tries)) assert.is(status, 403);
+    const tries = [
+      bob('GET', path),
+      bob('PATCH', path, resume),
+      bob('POST', `${path}/run`),
+      bob('DELETE', path),
+    ];
+    for (const { status } of await Promise.all(tries)) {
+      assert.is(status, 403);
+    }
     assert.equal((await bob('GET', '/v1/schedules')).body.schedules, []);
     assert.match((await alice('POST', `${path}/run`)).body.detail, 'Resume the schedule');
     edge.clock.tick(35_000);
@@ -132,7 +160,9 @@ test("a schedule from an older store belongs to a queue that is older, or that i
     const bob = await as('bob');
     for (const queue of ['jobs', 'own', 'other']) {
       const timing = { everyMs: 1_000, nextAt: clock.now() + 1_000 };
-      await runtime.sharedCatalog.append({ scheduleDefined: { name: queue, queue, owner: 'bob', ...timing } });
+      await runtime.sharedCatalog.append({
+        scheduleDefined: { name: queue, queue, owner: 'bob', ...timing },
+      });
     }
     await bob('POST', '/v1/queues', { json: { name: 'own' } });
     await alice('POST', '/v1/queues', { json: { name: 'other' } });
@@ -146,18 +176,24 @@ test("a schedule from an older store belongs to a queue that is older, or that i
     assert.equal(await Promise.all(outcomes), ['sent', 'sent', 'queue_not_found']);
     await bob('DELETE', '/v1/queues/own');
     await bob('POST', '/v1/queues', { json: { name: 'own' } });
-    for (const name of ['own', 'other']) assert.is((await stateOf(name)).paused, true);
+    for (const name of ['own', 'other']) {
+      assert.is((await stateOf(name)).paused, true);
+    }
   }));
 
 test('a schedule stops with the token that made it, until its owner resumes it', () =>
   withQueue(async (alice, edge) => {
     const bob = await edge.as('bob');
-    const { id, token } = (await bob('POST', '/v1/tokens', { json: { name: 'ci', rights: ['admin', 'publish'] } }))
-      .body;
+    const { id, token } = (
+      await bob('POST', '/v1/tokens', { json: { name: 'ci', rights: ['admin', 'publish'] } })
+    ).body;
     await bob('POST', '/v1/schedules', { token, json: poll });
     assert.is((await nextRun(edge, bob)).sent, 1);
     await bob('DELETE', `/v1/tokens/${id}`);
-    assert.is((await alice('PATCH', path, { json: { paused: false } })).body.stopped, 'token_ended');
+    assert.is(
+      (await alice('PATCH', path, { json: { paused: false } })).body.stopped,
+      'token_ended',
+    );
     assert.is((await nextRun(edge, bob)).lastRun.skipped, 'token_ended');
     await bob('PATCH', path, { json: { paused: false } });
     assert.is((await nextRun(edge, bob)).sent, 2);
@@ -172,7 +208,10 @@ test('a user who may pause and run a schedule, but not read its queue, never get
     await alice('POST', '/v1/schedules', { json: { ...poll, message } });
     for (const paused of [true, false]) {
       const { body, text } = await bob('PATCH', path, { json: { paused } });
-      assert.equal([body.paused, body.messageHidden, text.includes('geheim')], [paused, true, false]);
+      assert.equal(
+        [body.paused, body.messageHidden, text.includes('geheim')],
+        [paused, true, false],
+      );
     }
     const { id } = (await bob('POST', `${path}/run`)).body;
     assert.is((await bob('GET', `/v1/messages/${id}`)).body.code, 'message_not_found');
@@ -183,12 +222,19 @@ test('concurrent changes are all kept, and only a new timing moves the next time
   withQueue(async (alice, edge) => {
     const { nextAt } = (await alice('POST', '/v1/schedules', { json: poll })).body;
     edge.clock.tick(3_000);
-    const patches = [{ missed: 'skip' }, { message: { payloadBase64: '/w==' } }, { everyMs: 10_000, queue: 'jobs' }];
+    const patches = [
+      { missed: 'skip' },
+      { message: { payloadBase64: '/w==' } },
+      { everyMs: 10_000, queue: 'jobs' },
+    ];
     await Promise.all(patches.map((json) => alice('PATCH', path, { json })));
     const { body } = await alice('GET', path);
     assert.equal([body.missed, body.message.payloadBase64, body.nextAt], ['skip', '/w==', nextAt]);
     const { body: daily } = await alice('PATCH', path, { json: { cron: '@daily' } });
-    assert.equal([daily.everyMs, daily.timezone, daily.nextAt], [undefined, 'UTC', '1970-01-02T00:00:00.000Z']);
+    assert.equal(
+      [daily.everyMs, daily.timezone, daily.nextAt],
+      [undefined, 'UTC', '1970-01-02T00:00:00.000Z'],
+    );
   }));
 
 test('a list has the schedules that the caller may see, by page, queue and search', () =>
@@ -198,17 +244,26 @@ test('a list has the schedules that the caller may see, by page, queue and searc
       await alice('POST', '/v1/schedules', { json: { ...poll, name, queue } });
     }
     const names = async (call: Call, query: string) =>
-      (await call('GET', `/v1/schedules?${query}`)).body.schedules.map(({ name }: { name: string }) => name).join('');
+      (await call('GET', `/v1/schedules?${query}`)).body.schedules
+        .map(({ name }: { name: string }) => name)
+        .join('');
     const { cursor } = (await alice('GET', '/v1/schedules?limit=2')).body;
     const queries = ['', `cursor=${cursor}`, 'queue=secret', 'search=JOBS+!a'];
-    assert.equal(await Promise.all(queries.map((query) => names(alice, query))), ['abc', 'c', 'b', 'c']);
+    assert.equal(await Promise.all(queries.map((query) => names(alice, query))), [
+      'abc',
+      'c',
+      'b',
+      'c',
+    ]);
     assert.is(await names(await edge.as('bob'), ''), 'ac');
   }));
 
 test('each wrong definition is refused with its code, and creates nothing', () =>
   withQueue(async (alice) => {
     const withMessage = (more: object) => ({ message: { payload: 1, ...more } });
-    const headers = Object.fromEntries(Array.from({ length: limits.headersMax - 1 }, (_, n) => [`h${n}`, '']));
+    const headers = Object.fromEntries(
+      Array.from({ length: limits.headersMax - 1 }, (_, n) => [`h${n}`, '']),
+    );
     for (const [change, expected] of [
       [{ everyMs: 999 }, /^invalid_request .*everyMs/],
       [{ everyMs: 1e300 }, /^invalid_request .*everyMs/],
@@ -216,7 +271,10 @@ test('each wrong definition is refused with its code, and creates nothing', () =
       [{ cron: '@daily' }, /^invalid_options/],
       [{ timezone: 'UTC' }, /^invalid_options/],
       [{ everyMs: undefined, cron: '' }, /^invalid_cron/],
-      [{ everyMs: undefined, cron: '61 * * * *', paused: true }, /^invalid_cron The minute cannot be 61/],
+      [
+        { everyMs: undefined, cron: '61 * * * *', paused: true },
+        /^invalid_cron The minute cannot be 61/,
+      ],
       [{ everyMs: undefined, cron: '@daily', timezone: 'Mars/Olympus' }, /^invalid_timezone/],
       [{ queue: 'nowhere' }, /^queue_not_found/],
       [{ message: {} }, /^invalid_request .*message\/payload is needed/],
@@ -227,11 +285,17 @@ test('each wrong definition is refused with its code, and creates nothing', () =
       [withMessage({ payload: 'x'.repeat(limits.schedulePayloadBytesMax) }), /^payload_too_large/],
     ] as const) {
       const { body } = await alice('POST', '/v1/schedules', { json: { ...poll, ...change } });
-      assert.match(`${body.code} ${body.issues?.flatMap(Object.values).join(' ') ?? body.detail}`, expected);
+      assert.match(
+        `${body.code} ${body.issues?.flatMap(Object.values).join(' ') ?? body.detail}`,
+        expected,
+      );
     }
     assert.equal((await alice('GET', '/v1/schedules')).body, { schedules: [] });
     await alice('POST', '/v1/schedules', { json: poll });
-    assert.is((await alice('PATCH', path, { json: { queue: 'other' } })).body.code, 'invalid_options');
+    assert.is(
+      (await alice('PATCH', path, { json: { queue: 'other' } })).body.code,
+      'invalid_options',
+    );
   }));
 
 test('with overlap skip, a run is skipped while the last message is ready, leased or waits for a retry', () =>
@@ -240,7 +304,8 @@ test('with overlap skip, a run is skipped while the last message is ready, lease
     await alice('POST', '/v1/schedules', { json: { ...poll, overlap: 'skip' } });
     let lease = '';
     const receive = async () => {
-      lease = (await alice('POST', '/v1/queues/jobs/receive', { json: { waitMs: 0 } })).body.messages[0].lease;
+      lease = (await alice('POST', '/v1/queues/jobs/receive', { json: { waitMs: 0 } })).body
+        .messages[0].lease;
     };
     const settle = async (json: object) =>
       assert.is((await alice('POST', '/v1/queues/jobs/settle', { json })).status, 200);
@@ -271,7 +336,12 @@ test('after a long stop, a restarted node sends the missed times once, or skips 
   await withRuntime(async ({ router }) => {
     await router.createQueue(actor, 'jobs', {});
     for (const missed of ['once', 'skip'] as const) {
-      await router.schedules.create(actor, missed, { queue: 'jobs', cron: '@hourly', missed, message });
+      await router.schedules.create(actor, missed, {
+        queue: 'jobs',
+        cron: '@hourly',
+        missed,
+        message,
+      });
     }
   }, options);
   options.clock.tick(5 * 3600_000);

@@ -1,7 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { MessageToSend, Refusal, SendIdentity, SendResult } from '../../router/messages/message-types.ts';
+import type {
+  MessageToSend,
+  Refusal,
+  SendIdentity,
+  SendResult,
+} from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
@@ -15,12 +20,21 @@ const receipt = (offset: number, duplicate = false): SendResult => ({
   copies: 1,
   duplicate,
 });
-const refusal = (code: Refusal['error']['code'], more: Partial<Refusal['error']> = {}): Refusal => ({
+const refusal = (
+  code: Refusal['error']['code'],
+  more: Partial<Refusal['error']> = {},
+): Refusal => ({
   error: { code, detail: undefined, retryAfterMs: undefined, ...more },
 });
 
-/** Answers each message according to its payload: a number is the offset, and a string is an error code. */
-function scriptedSend(sent: MessageToSend[][] = [], identities: SendIdentity[] = []): Pick<Router, 'send'> {
+/**
+ * Answers each message according to its payload: a number is the offset, and a string is an error
+ * code.
+ */
+function scriptedSend(
+  sent: MessageToSend[][] = [],
+  identities: SendIdentity[] = [],
+): Pick<Router, 'send'> {
   return {
     send: async (actor, messages, identity) => {
       assert.is(actor, alice);
@@ -36,7 +50,9 @@ function scriptedSend(sent: MessageToSend[][] = [], identities: SendIdentity[] =
 
 test('201 when all were accepted, with a receipt for each in order', () =>
   withHttpEdge({ router: scriptedSend() }, async ({ call }) => {
-    const { status, body } = await call('POST', path, { json: { messages: [{ payload: 7 }, { payload: 9 }] } });
+    const { status, body } = await call('POST', path, {
+      json: { messages: [{ payload: 7 }, { payload: 9 }] },
+    });
     assert.is(status, 201);
     assert.equal(body.results, [
       { id: '3-7', partition: 3, offset: 7, copies: 1 },
@@ -63,7 +79,10 @@ test('207 when some were accepted', () =>
   }));
 
 test('when none was accepted the answer is the problem of the first, with all results', () => {
-  const results = [refusal('too_many_requests', { detail: 'Full.', retryAfterMs: 2500 }), refusal('queue_not_found')];
+  const results = [
+    refusal('too_many_requests', { detail: 'Full.', retryAfterMs: 2500 }),
+    refusal('queue_not_found'),
+  ];
   return withHttpEdge({ router: { send: async () => results } }, async ({ call }) => {
     const { status, body, headers } = await call('POST', path, {
       json: { messages: [{ payload: 1 }, { payload: 2 }] },
@@ -84,9 +103,16 @@ test('the identity of a request is its Idempotency-Key or its producer id', () =
   const sent: MessageToSend[][] = [];
   return withHttpEdge({ router: scriptedSend(sent, identities) }, async ({ call }) => {
     await call('POST', path, { json: { messages: [{ payload: 1 }] } });
-    await call('POST', path, { json: { messages: [{ payload: 1 }] }, headers: { 'idempotency-key': 'deploy 42' } });
+    await call('POST', path, {
+      json: { messages: [{ payload: 1 }] },
+      headers: { 'idempotency-key': 'deploy 42' },
+    });
     await call('POST', path, { json: { messages: [{ payload: 1, sequence: 8 }], producerId } });
-    assert.equal(JSON.parse(JSON.stringify(identities)), [{}, { idempotencyKey: 'deploy 42' }, { producerId }]);
+    assert.equal(JSON.parse(JSON.stringify(identities)), [
+      {},
+      { idempotencyKey: 'deploy 42' },
+      { producerId },
+    ]);
     assert.equal(
       sent.map(([message]) => message?.sequence),
       [undefined, undefined, 8],
@@ -96,7 +122,8 @@ test('the identity of a request is its Idempotency-Key or its producer id', () =
 
 test('contradictory identity fields are reported', () =>
   withHttpEdge({}, async ({ call }) => {
-    const issues = async (json: object, headers = {}) => (await call('POST', path, { json, headers })).body.issues[0];
+    const issues = async (json: object, headers = {}) =>
+      (await call('POST', path, { json, headers })).body.issues[0];
     const plain = { payload: 1 };
     const numbered = { payload: 1, sequence: 0 };
     const key = { 'idempotency-key': 'k' };
@@ -108,7 +135,10 @@ test('contradictory identity fields are reported', () =>
       path: '/body/messages/1/sequence',
       message: 'is needed with producerId',
     });
-    assert.is((await issues({ messages: [numbered], producerId }, key)).path, '/headers/idempotency-key');
+    assert.is(
+      (await issues({ messages: [numbered], producerId }, key)).path,
+      '/headers/idempotency-key',
+    );
     assert.is(
       (await issues({ messages: [plain] }, { 'idempotency-key': 'k'.repeat(129) })).path,
       '/headers/idempotency-key',
@@ -117,7 +147,10 @@ test('contradictory identity fields are reported', () =>
       (await issues({ messages: [plain] }, { 'idempotency-key': 'caf\u00e9' })).path,
       '/headers/idempotency-key',
     );
-    assert.is((await issues({ messages: [plain] }, { 'idempotency-key': '' })).path, '/headers/idempotency-key');
+    assert.is(
+      (await issues({ messages: [plain] }, { 'idempotency-key': '' })).path,
+      '/headers/idempotency-key',
+    );
   }));
 
 test('an empty batch, and one of 501, are refused', () =>
@@ -129,7 +162,9 @@ test('an empty batch, and one of 501, are refused', () =>
 
 test('a malformed message refuses the batch before anything is sent', () =>
   withHttpEdge({}, async ({ call }) => {
-    const { body } = await call('POST', path, { json: { messages: [{ payload: 1 }, { key: 'k' }] } });
+    const { body } = await call('POST', path, {
+      json: { messages: [{ payload: 1 }, { key: 'k' }] },
+    });
     assert.is(body.code, 'invalid_request');
     assert.is(body.issues[0].path, '/body/messages/1/payload');
   }));
@@ -149,7 +184,9 @@ test('everything a message can have reaches the broker', () => {
         ttlMs: 60_000,
         dedupId: 'd',
       };
-      await call('POST', '/v1/messages', { json: { messages: [{ queue: 'pictures', ...message }] } });
+      await call('POST', '/v1/messages', {
+        json: { messages: [{ queue: 'pictures', ...message }] },
+      });
       assert.equal(sent[0], [
         {
           queue: 'pictures',

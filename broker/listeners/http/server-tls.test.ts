@@ -32,8 +32,17 @@ interface Certified {
 /** Two certificates of one authority, for this machine. */
 function withCertificates(body: (certified: Certified) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n1', 'n2'], hosts: ['127.0.0.1'], now: Date.now() });
-    await body({ ca: readFileSync(made.ca, 'utf8'), first: made.nodes.get('n1')!, second: made.nodes.get('n2')! });
+    const made = makeDevCertificates({
+      folder,
+      nodes: ['n1', 'n2'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
+    await body({
+      ca: readFileSync(made.ca, 'utf8'),
+      first: made.nodes.get('n1')!,
+      second: made.nodes.get('n2')!,
+    });
   });
 }
 
@@ -112,14 +121,19 @@ test('new connections get a renewed certificate, and open ones stay', () =>
     before.socket.write('GET /healthz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
     const [answer] = await once(before.socket, 'data');
     assert.match(String(answer), /^HTTP\/1\.1 200/);
-    for (const { socket } of [before, half, after]) socket.destroy();
+    for (const { socket } of [before, half, after]) {
+      socket.destroy();
+    }
     await listener.close(0);
   }));
 
 test('a client that never starts TLS does not keep a listener from closing', () =>
   withCertificates(async ({ first }) => {
     const listener = await httpsListener.open(new URL('https://127.0.0.1:0'), context(first));
-    const silent = connectPlainly({ host: '127.0.0.1', port: Number(new URL(listener.address).port) });
+    const silent = connectPlainly({
+      host: '127.0.0.1',
+      port: Number(new URL(listener.address).port),
+    });
     await once(silent, 'connect');
     const closed = once(silent.resume(), 'close');
     await listener.close(60_000);

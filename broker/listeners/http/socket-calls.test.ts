@@ -12,11 +12,18 @@ import { messageOf, openSocket } from '../../test/rig/open-socket.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../test/rig/with-node.ts';
 
-const headersOf = (token: string) => ({ authorization: `Bearer ${token}`, 'content-type': 'application/json' });
+const headersOf = (token: string) => ({
+  authorization: `Bearer ${token}`,
+  'content-type': 'application/json',
+});
 
 function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Promise<void> {
   return withNode({ store: 'memory:' }, async (node) => {
-    await using client = await connect({ nodes: node.address, token: node.token, transport: 'rest' });
+    await using client = await connect({
+      nodes: node.address,
+      token: node.token,
+      transport: 'rest',
+    });
     await client.queues.create({ name: 'q' });
     await body(node, client);
   });
@@ -54,8 +61,13 @@ test('a busy client moves to the socket, unless it is told to stay with REST', (
       await (await own.queue('q').receiveBatch({ max: 1 }))[0]!.ack();
     };
     assert.is(await countRequests(() => roundTrip(client)), 0);
-    for (let round = 0; round < 10; round++) assert.ok((await countRequests(() => roundTrip(plain))) >= 3);
-    assert.match((await rejection(connect({ nodes: address, transport: 'ws' as never }))).message, "'auto' or 'rest'");
+    for (let round = 0; round < 10; round++) {
+      assert.ok((await countRequests(() => roundTrip(plain))) >= 3);
+    }
+    assert.match(
+      (await rejection(connect({ nodes: address, transport: 'ws' as never }))).message,
+      "'auto' or 'rest'",
+    );
   }));
 
 test('a wrong name is refused on the socket', () =>
@@ -66,7 +78,11 @@ test('a wrong name is refused on the socket', () =>
 
 test('a revoked token ends its waiting receive on the socket, and can neither send nor open another socket', () =>
   withQueue(async ({ address }, owner) => {
-    const { id, token } = await owner.tokens.create({ name: 'app', pattern: 'q', rights: ['publish', 'consume'] });
+    const { id, token } = await owner.tokens.create({
+      name: 'app',
+      pattern: 'q',
+      rights: ['publish', 'consume'],
+    });
     const { call } = await openSocket({ address, token });
     const poll = call('receiveJson', queue, longPoll);
     await waitUntil('it waits', async () => (await waiting(owner)) === 1);
@@ -80,7 +96,8 @@ test('a revoked token ends its waiting receive on the socket, and can neither se
 test('a cancellation that crosses the answer gives the messages back without an attempt', () =>
   withQueue(async (node, client) => {
     const { call, cancelLast } = await openSocket(node);
-    const receive = async (body: string) => JSON.parse(String((await call('receiveJson', queue, body)).body)).messages;
+    const receive = async (body: string) =>
+      JSON.parse(String((await call('receiveJson', queue, body)).body)).messages;
     await client.queue('q').send({ payload: 1 });
     assert.is((await receive('{"leaseMs":3600000}')).length, 1);
     cancelLast();
@@ -100,7 +117,8 @@ test('a waiting receive ends when it is cancelled or its socket closes', () =>
 
 test('a socket is closed for a malformed or oversized message, a repeated id, and too many open calls', () =>
   withQueue(async (node) => {
-    const poll = (id: number, body = longPoll) => messageOf(frameKinds.receive, id, JSON.stringify(queue), body);
+    const poll = (id: number, body = longPoll) =>
+      messageOf(frameKinds.receive, id, JSON.stringify(queue), body);
     const many = Array.from({ length: callSocket.openCallsMax + 1 }, (_, at) => poll(at + 1));
     const malformed = [
       Buffer.alloc(0),
@@ -110,7 +128,9 @@ test('a socket is closed for a malformed or oversized message, a repeated id, an
     ];
     for (const messages of [...malformed.map((one) => [one]), [poll(1), poll(1)], many]) {
       const { socket } = await openSocket(node);
-      for (const message of messages) socket.send(message);
+      for (const message of messages) {
+        socket.send(message);
+      }
       await once(socket, 'close');
     }
   }));
@@ -130,7 +150,11 @@ test('the socket chooses among several subprotocols, answers a ping, and sends a
 test('a request that offers another upgrade, as Java does for HTTP/2, is answered as REST', () =>
   withQueue(async ({ address, token }) => {
     const headers = { ...headersOf(token), connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c' };
-    const call = request(`${address}/v1/queues/q/messages`, { method: 'POST', headers, agent: false });
+    const call = request(`${address}/v1/queues/q/messages`, {
+      method: 'POST',
+      headers,
+      agent: false,
+    });
     const [answer] = await once(call.end('{"messages":[{"payload":1}]}'), 'response');
     assert.is(answer.resume().statusCode, 201);
     const plain = await fetch(address + callSocket.path, { headers: headersOf(token) });
@@ -147,12 +171,18 @@ test('sends and a worker on the socket go on across a restart, with each message
       const stop = new AbortController();
       let restarted: Promise<void> | undefined;
       const handle = (job: { json(): unknown; key: string | undefined }) => {
-        if (seen[Number(job.key)]!.push(job.json()) === 20) restarted ??= node.restart();
-        if (seen.flat().length === 180) stop.abort();
+        if (seen[Number(job.key)]!.push(job.json()) === 20) {
+          restarted ??= node.restart();
+        }
+        if (seen.flat().length === 180) {
+          stop.abort();
+        }
       };
       const work = client.queue('q').work(handle, { concurrency: 3, signal: stop.signal });
       const produce = async (key: string) => {
-        for (let payload = 0; payload < 60; payload++) await client.queue('q').send({ key, payload });
+        for (let payload = 0; payload < 60; payload++) {
+          await client.queue('q').send({ key, payload });
+        }
       };
       await Promise.all([work, ...['0', '1', '2'].map(produce)]);
       await restarted;

@@ -1,6 +1,12 @@
 import type { FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import { decodeFrame, encodeFrame, type Frame, type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  type Frame,
+  type FrameHead,
+  frameKinds,
+} from '../../../proto/calls/call-frames.ts';
 import { callSocket, FrameError } from '../../../proto/calls/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -45,7 +51,10 @@ interface OpenCall {
   /** The REST route that the call stands for, for metrics and the log. Empty if there is none. */
   readonly route: string;
   readonly begunAt: number;
-  /** The user for whom the answer counts. It is the one who opened the socket, until the call's token is checked. */
+  /**
+   * The user for whom the answer counts. It is the one who opened the socket, until the call's
+   * token is checked.
+   */
   user: string;
   receive: ReceiveCall | undefined;
   room: Reservation | undefined;
@@ -85,9 +94,16 @@ export class SocketCalls {
     const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
     const memory = new SocketMemory(socket, edge.router.memory, this.#user);
     const onRead = (heldBytes: number) => memory.afterRead(heldBytes);
-    this.#webSocket = new WebSocketEnd(socket, { idleMs, onMessage, onRead, isAwaited: () => this.#open.size > 0 });
+    this.#webSocket = new WebSocketEnd(socket, {
+      idleMs,
+      onMessage,
+      onRead,
+      isAwaited: () => this.#open.size > 0,
+    });
     socket.once('close', () => {
-      for (const call of this.#open.values()) call.receive?.onLeave?.();
+      for (const call of this.#open.values()) {
+        call.receive?.onLeave?.();
+      }
     });
   }
 
@@ -99,7 +115,9 @@ export class SocketCalls {
   /** Closes the socket as soon as its open calls are answered. */
   close(): void {
     this.#isClosing = true;
-    if (this.#open.size === 0) this.#webSocket.close();
+    if (this.#open.size === 0) {
+      this.#webSocket.close();
+    }
   }
 
   terminate(): void {
@@ -108,13 +126,21 @@ export class SocketCalls {
 
   readonly #take = (frame: Frame): void => {
     const { kind, id } = frame;
-    if (kind === frameKinds.token) this.#token = frame.body.toString() || undefined;
-    else if (id < 1) throw new FrameError('a call has no id');
-    else if (kind === frameKinds.cancel) (this.#open.get(id) ?? this.#cancellable.get(id))?.receive?.onLeave?.();
-    else if (this.#open.has(id)) throw new FrameError('a call has the id of an open call');
-    else if (this.#open.size >= callSocket.openCallsMax) throw new FrameError('too many calls are open');
-    else if (kind === frameKinds.echo) this.#answer(this.#addCall(frame), { status: 200, body: frame.body });
-    else this.#begin(this.#addCall(frame), frame);
+    if (kind === frameKinds.token) {
+      this.#token = frame.body.toString() || undefined;
+    } else if (id < 1) {
+      throw new FrameError('a call has no id');
+    } else if (kind === frameKinds.cancel) {
+      (this.#open.get(id) ?? this.#cancellable.get(id))?.receive?.onLeave?.();
+    } else if (this.#open.has(id)) {
+      throw new FrameError('a call has the id of an open call');
+    } else if (this.#open.size >= callSocket.openCallsMax) {
+      throw new FrameError('too many calls are open');
+    } else if (kind === frameKinds.echo) {
+      this.#answer(this.#addCall(frame), { status: 200, body: frame.body });
+    } else {
+      this.#begin(this.#addCall(frame), frame);
+    }
   };
 
   #addCall({ kind, id, head }: Frame): OpenCall {
@@ -128,7 +154,9 @@ export class SocketCalls {
       receive: undefined,
       room: undefined,
     };
-    if (--this.#callsLeft === 0) this.retire();
+    if (--this.#callsLeft === 0) {
+      this.retire();
+    }
     this.#open.set(id, call);
     this.#usage.open += 1;
     return call;
@@ -137,18 +165,27 @@ export class SocketCalls {
   /** Takes the first steps of a REST request, in their order: route, shutdown, token. */
   #begin(call: OpenCall, frame: Frame): void {
     try {
-      if (call.route === '') throw new BrokerError('route_not_found');
+      if (call.route === '') {
+        throw new BrokerError('route_not_found');
+      }
       this.#edge.waiting.mustTakeWork();
       const identity = identify(this.#edge.auth, this.#token);
-      if (identity instanceof Promise)
-        identity.then((known) => this.#run(call, frame, known)).catch((error) => this.#refuse(call, error));
-      else this.#run(call, frame, identity);
+      if (identity instanceof Promise) {
+        identity
+          .then((known) => this.#run(call, frame, known))
+          .catch((error) => this.#refuse(call, error));
+      } else {
+        this.#run(call, frame, identity);
+      }
     } catch (error) {
       this.#refuse(call, error);
     }
   }
 
-  /** Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in one step. */
+  /**
+   * Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in
+   * one step.
+   */
   #run(call: OpenCall, { kind, head, body: bytes }: Frame, identity: Identity): void {
     const schemas = this.#schemas;
     call.user = identity.user;
@@ -156,9 +193,13 @@ export class SocketCalls {
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
       const { idempotencyKey } = head;
       checkPart('body', schemas.send, body);
-      if (idempotencyKey !== undefined)
+      if (idempotencyKey !== undefined) {
         checkPart('headers', schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
-      this.#await(call, send(this.#edge, { identity, body, target: undefined, idempotencyKey, trace: head }));
+      }
+      this.#await(
+        call,
+        send(this.#edge, { identity, body, target: undefined, idempotencyKey, trace: head }),
+      );
       return;
     }
     const groups = head.queue === undefined ? 'subscriptions' : 'queues';
@@ -169,13 +210,23 @@ export class SocketCalls {
       const isPacked = kind === frameKinds.receive;
       const room = this.#edge.router.memory.answers.open(identity.user);
       call.room = room;
-      call.receive = { identity, body, groups, name, pollId: head.requestId, isPacked, room, onLeave: undefined };
+      call.receive = {
+        identity,
+        body,
+        groups,
+        name,
+        pollId: head.requestId,
+        isPacked,
+        room,
+        onLeave: undefined,
+      };
       this.#await(call, receive(this.#edge, call.receive));
       return;
     }
     const start = () => this.#await(call, settle(this.#edge, { identity, body, groups, name }));
-    if (hasFewAcks(body)) this.#acks.add(start);
-    else {
+    if (hasFewAcks(body)) {
+      this.#acks.add(start);
+    } else {
       this.#acks.flush();
       start();
     }
@@ -191,7 +242,10 @@ export class SocketCalls {
   #refuse(call: OpenCall, error: unknown): void {
     const { log, metrics } = this.#edge;
     const about = { requestId: requestIdOf(call.requestId), method: 'POST', url: call.route };
-    const problem = toProblem(reportFailure(error as BrokerError, about, log, metrics), about.requestId);
+    const problem = toProblem(
+      reportFailure(error as BrokerError, about, log, metrics),
+      about.requestId,
+    );
     call.receive = undefined;
     this.#answer(call, { status: problem.status, body: problem });
   }
@@ -199,16 +253,26 @@ export class SocketCalls {
   /** Writes an answer, in parts if it is large. */
   #answer(call: OpenCall, { status, body }: CallResult): void {
     const { partBytes } = callSocket;
-    const pieces: Uint8Array[] = Array.isArray(body) ? body : [Buffer.isBuffer(body) ? body : toJsonBytes(body)];
+    const pieces: Uint8Array[] = Array.isArray(body)
+      ? body
+      : [Buffer.isBuffer(body) ? body : toJsonBytes(body)];
     const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
     const room = call.room ?? this.#edge.router.memory.answers.open(call.user);
     this.#unsent.add(room, bytes);
-    if (call.receive?.onLeave) this.#acks.delivered();
-    if (this.#open.size > 1 || bytes > partBytes) this.#webSocket.gatherWrites();
+    if (call.receive?.onLeave) {
+      this.#acks.delivered();
+    }
+    if (this.#open.size > 1 || bytes > partBytes) {
+      this.#webSocket.gatherWrites();
+    }
     const last = pieces.pop()!;
     const restFrom = Math.max(0, Math.ceil(last.length / partBytes) - 1) * partBytes;
-    for (const piece of pieces) this.#writeParts(call.id, piece);
-    if (restFrom > 0) this.#writeParts(call.id, last.subarray(0, restFrom));
+    for (const piece of pieces) {
+      this.#writeParts(call.id, piece);
+    }
+    if (restFrom > 0) {
+      this.#writeParts(call.id, last.subarray(0, restFrom));
+    }
     // Other refusals have the request's id in their body.
     const head = status === 207 ? JSON.stringify({ requestId: requestIdOf(call.requestId) }) : '';
     const frame = encodeFrame(
@@ -225,7 +289,9 @@ export class SocketCalls {
     });
   }
 
-  /** Writes bytes of an answer as parts. Full parts are not copied: they all have the same header. */
+  /**
+   * Writes bytes of an answer as parts. Full parts are not copied: they all have the same header.
+   */
   #writeParts(id: number, bytes: Uint8Array): void {
     const { partBytes } = callSocket;
     let header: Buffer | undefined;
@@ -248,32 +314,56 @@ export class SocketCalls {
     this.#usage.open -= 1;
     this.#usage.endedAt = now;
     const isEcho = call.route === '' && status === 200;
-    if (!isEcho) this.#edge.metrics.answered('POST', call.route, status, (now - call.begunAt) / 1000);
-    if (error) call.receive?.onLeave?.();
-    else if (call.receive?.onLeave) this.#cancellable.set(call.id, call);
-    if (this.#cancellable.size > cancellableMax) this.#cancellable.delete(this.#cancellable.keys().next().value!);
-    if (this.#isClosing) this.close();
+    if (!isEcho) {
+      this.#edge.metrics.answered('POST', call.route, status, (now - call.begunAt) / 1000);
+    }
+    if (error) {
+      call.receive?.onLeave?.();
+    } else if (call.receive?.onLeave) {
+      this.#cancellable.set(call.id, call);
+    }
+    if (this.#cancellable.size > cancellableMax) {
+      this.#cancellable.delete(this.#cancellable.keys().next().value!);
+    }
+    if (this.#isClosing) {
+      this.close();
+    }
   }
 }
 
 const toJsonBytes = (body: object): Buffer => Buffer.from(JSON.stringify(body));
 
 function routeOf(kind: number, { queue, subscription }: FrameHead): string {
-  if (kind === frameKinds.send || kind === frameKinds.sendJson) return '/v1/messages';
-  if ((queue === undefined) === (subscription === undefined)) return '';
+  if (kind === frameKinds.send || kind === frameKinds.sendJson) {
+    return '/v1/messages';
+  }
+  if ((queue === undefined) === (subscription === undefined)) {
+    return '';
+  }
   const isQueue = queue !== undefined;
-  if (isReceive(kind)) return isQueue ? '/v1/queues/:name/receive' : '/v1/subscriptions/:name/receive';
-  if (kind === frameKinds.settle) return isQueue ? '/v1/queues/:name/settle' : '/v1/subscriptions/:name/settle';
+  if (isReceive(kind)) {
+    return isQueue ? '/v1/queues/:name/receive' : '/v1/subscriptions/:name/receive';
+  }
+  if (kind === frameKinds.settle) {
+    return isQueue ? '/v1/queues/:name/settle' : '/v1/subscriptions/:name/settle';
+  }
   return '';
 }
 
-const isReceive = (kind: number): boolean => kind === frameKinds.receive || kind === frameKinds.receiveJson;
+const isReceive = (kind: number): boolean =>
+  kind === frameKinds.receive || kind === frameKinds.receiveJson;
 
 function parseBody(kind: number, bytes: Buffer): unknown {
-  if (kind === frameKinds.send) return readPackedBatch(bytes);
-  return bytes.length === 0 ? {} : readBody(bytes, kind === frameKinds.sendJson ? readMessages : readAny);
+  if (kind === frameKinds.send) {
+    return readPackedBatch(bytes);
+  }
+  return bytes.length === 0
+    ? {}
+    : readBody(bytes, kind === frameKinds.sendJson ? readMessages : readAny);
 }
 
 /** Whether a settle request is a short list of acks, and nothing else. */
 const hasFewAcks = (request: SettleRequest): boolean =>
-  request.ack !== undefined && request.ack.length <= heldAcksMax && Object.keys(request).length === 1;
+  request.ack !== undefined &&
+  request.ack.length <= heldAcksMax &&
+  Object.keys(request).length === 1;

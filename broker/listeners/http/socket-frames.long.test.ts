@@ -16,7 +16,11 @@ type Kind = 'send' | 'sendJson' | 'receive' | 'settle';
 
 function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Promise<void> {
   return withNode({ store: 'memory:' }, async (node) => {
-    await using client = await connect({ nodes: node.address, token: node.token, transport: 'rest' });
+    await using client = await connect({
+      nodes: node.address,
+      token: node.token,
+      transport: 'rest',
+    });
     await client.queues.create({ name: 'q' });
     await client.queues.create({ name: 'empty' });
     await client.topics.create({ name: 't' });
@@ -24,14 +28,20 @@ function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Pr
   });
 }
 
-/** Returns a function that makes a call by REST and as a frame, and asserts that the answers are the same. */
+/**
+ * Returns a function that makes a call by REST and as a frame, and asserts that the answers are the
+ * same.
+ */
 async function comparer(node: TestNode) {
   const { call, useToken } = await openSocket(node);
   const statuses = new Set<number>();
   const comparable = (text: string) =>
-    text.replace(/"(requestId|id|offset|count|duplicate|repeated)":("[^"]*"|\w+),?/g, '').replaceAll(',}', '}');
+    text
+      .replace(/"(requestId|id|offset|count|duplicate|repeated)":("[^"]*"|\w+),?/g, '')
+      .replaceAll(',}', '}');
   const compare = async (kind: Kind, head: FrameHead, body: Body, token = node.token) => {
-    const group = head.queue === undefined ? `subscriptions/${head.subscription}` : `queues/${head.queue}`;
+    const group =
+      head.queue === undefined ? `subscriptions/${head.subscription}` : `queues/${head.queue}`;
     const headers = {
       authorization: `Bearer ${token}`,
       'content-type': kind === 'send' ? packedBatchType : 'application/json',
@@ -51,7 +61,10 @@ async function comparer(node: TestNode) {
 
 /** Values of a wrong type, and the values at and beside each bound of a schema. */
 function edgesOf(schema: object): unknown[] {
-  const { minimum, maximum, minLength, maxLength, maxProperties } = schema as Record<string, number | undefined>;
+  const { minimum, maximum, minLength, maxLength, maxProperties } = schema as Record<
+    string,
+    number | undefined
+  >;
   const around = (bound?: number) => (bound === undefined ? [] : [bound - 1, bound, bound + 1]);
   const texts = [...around(minLength), ...around(maxLength)].map((length) => 'x'.repeat(length));
   const records = around(maxProperties).map((count) =>
@@ -72,7 +85,10 @@ function edgesOf(schema: object): unknown[] {
   ];
 }
 
-/** Copies of `valid` in which one field of the schema, or an unknown one, has one of its edge values. */
+/**
+ * Copies of `valid` in which one field of the schema, or an unknown one, has one of its edge
+ * values.
+ */
 const variantsOf = ({ properties }: { properties: object }, valid: object): object[] =>
   Object.entries({ ...properties, unknown: {} }).flatMap(([name, schema]) =>
     edgesOf(schema).map((value) => ({ ...valid, [name]: value })),
@@ -83,20 +99,32 @@ test('each bound of each field gives the same answer by REST and as a frame', ()
     const { compare, statuses } = await comparer(node);
     const json = JSON.stringify;
     const item = SendMessages.properties.messages.items;
-    for (const message of [{ queue: 'q' }, { topic: 't' }].flatMap((to) => variantsOf(item, { ...to, payload: [1] })))
+    for (const message of [{ queue: 'q' }, { topic: 't' }].flatMap((to) =>
+      variantsOf(item, { ...to, payload: [1] }),
+    )) {
       await compare('send', {}, `${json({ messages: [message] })}\n1`);
-    for (const message of variantsOf(item, { queue: 'q', payload: 1 }))
+    }
+    for (const message of variantsOf(item, { queue: 'q', payload: 1 })) {
       await compare('sendJson', {}, json({ messages: [message] }));
-    for (const batch of variantsOf(SendMessages, { messages: [{ queue: 'q', payload: [1], sequence: 0 }] }))
+    }
+    for (const batch of variantsOf(SendMessages, {
+      messages: [{ queue: 'q', payload: [1], sequence: 0 }],
+    })) {
       await compare('send', {}, `${json(batch)}\n1`);
-    const isQuick = ({ waitMs }: { waitMs?: unknown }) => !(Number(waitMs) > 1 && Number(waitMs) <= waitMsMax);
+    }
+    const isQuick = ({ waitMs }: { waitMs?: unknown }) =>
+      !(Number(waitMs) > 1 && Number(waitMs) <= waitMsMax);
     const { maximum: waitMsMax } = ReceiveRequest.properties.waitMs as never as { maximum: number };
-    for (const body of variantsOf(ReceiveRequest, {}).filter(isQuick))
+    for (const body of variantsOf(ReceiveRequest, {}).filter(isQuick)) {
       await compare('receive', { queue: 'empty' }, json(body));
-    for (const body of variantsOf(SettleRequest, {})) await compare('settle', { queue: 'q' }, json(body));
+    }
+    for (const body of variantsOf(SettleRequest, {})) {
+      await compare('settle', { queue: 'q' }, json(body));
+    }
     for (const list of ['nack', 'reject', 'extend', 'ackWithResult'] as const) {
-      for (const one of variantsOf(SettleRequest.properties[list].items, { lease: 'x' }))
+      for (const one of variantsOf(SettleRequest.properties[list].items, { lease: 'x' })) {
         await compare('settle', { queue: 'q' }, json({ [list]: [one] }));
+      }
     }
     assert.ok([200, 201, 400, 404].every((status) => statuses.has(status)));
   }));
@@ -108,20 +136,44 @@ test('wrong tokens, names, rights and bodies give the same answer by REST and as
     const { compare } = await comparer(node);
     const one = '{"messages":[{"queue":"q","payload":[1]}]}\n1';
     const many = (item: string) => Array(1_001).fill(item).join();
-    const bodies = ['', '{', 'null', '[]', '\ufeff{}', '['.repeat(2_000), Buffer.from([34, 255, 34])];
+    const bodies = [
+      '',
+      '{',
+      'null',
+      '[]',
+      '\ufeff{}',
+      '['.repeat(2_000),
+      Buffer.from([34, 255, 34]),
+    ];
     for (const kind of ['send', 'sendJson', 'receive', 'settle'] as const) {
-      for (const body of bodies) await compare(kind, { queue: 'empty' }, body);
-      for (const token of ['no-token', `${node.token}x`]) await compare(kind, { queue: 'q' }, '{}', token);
+      for (const body of bodies) {
+        await compare(kind, { queue: 'empty' }, body);
+      }
+      for (const token of ['no-token', `${node.token}x`]) {
+        await compare(kind, { queue: 'q' }, '{}', token);
+      }
     }
     for (const name of ['none', 'secret', 'no name', 'x'.repeat(128), 'x'.repeat(129)]) {
       await compare('receive', { queue: name }, '{}');
       await compare('settle', { subscription: name }, '{"ack":["x"]}');
       await compare('send', {}, one.replace('"q"', `"${name}"`));
-      await compare('sendJson', {}, `{"messages":[{"queue":"q","payload":1},{"queue":"${name}","payload":1}]}`);
+      await compare(
+        'sendJson',
+        {},
+        `{"messages":[{"queue":"q","payload":1},{"queue":"${name}","payload":1}]}`,
+      );
     }
-    for (const idempotencyKey of ['', 'é', 'x'.repeat(129)]) await compare('send', { idempotencyKey }, one);
-    for (const body of [`${one}2`, one.slice(0, -1), one.replace(/1$/, '{'), one.replace('[1]', `[${many('0')}]`)])
+    for (const idempotencyKey of ['', 'é', 'x'.repeat(129)]) {
+      await compare('send', { idempotencyKey }, one);
+    }
+    for (const body of [
+      `${one}2`,
+      one.slice(0, -1),
+      one.replace(/1$/, '{'),
+      one.replace('[1]', `[${many('0')}]`),
+    ]) {
       await compare('send', {}, body);
+    }
     await compare('sendJson', {}, `{"messages":[${many('{"queue":"q","payload":1}')}]}`);
     await compare('settle', { queue: 'q' }, `{"ack":[${many('"x"')}]}`);
   }));
@@ -135,20 +187,32 @@ test('bodies with random damage give the same answer by REST and as a frame', ()
       ['settle', '{"ack":["a"],"nack":[{"lease":"b","delayMs":1}]}'],
     ];
     const damages = fc.tuple(fc.constantFrom(...valid), fc.nat(), fc.nat(255));
-    for (const [[kind, text], at, byte] of fc.sample(damages, { seed: 45, numRuns: 200 }))
-      await compare(kind, { queue: 'q' }, Buffer.from(text).fill(byte, at % text.length, (at % text.length) + 1));
+    for (const [[kind, text], at, byte] of fc.sample(damages, { seed: 45, numRuns: 200 })) {
+      await compare(
+        kind,
+        { queue: 'q' },
+        Buffer.from(text).fill(byte, at % text.length, (at % text.length) + 1),
+      );
+    }
   }));
 
 test('random messages are answered or close their socket, and the node goes on', () =>
   withQueue(async (node) => {
     const valid = messageOf(frameKinds.settle, 9, '{"queue":"q"}', '{"ack":["x"]}');
-    const damaged = fc.tuple(fc.nat(21), fc.nat(255)).map(([at, byte]) => Buffer.from(valid).fill(byte, at, at + 1));
+    const damaged = fc
+      .tuple(fc.nat(21), fc.nat(255))
+      .map(([at, byte]) => Buffer.from(valid).fill(byte, at, at + 1));
     const outcomes = new Set<unknown>();
-    for (const message of fc.sample(fc.oneof(damaged, fc.uint8Array()), { seed: 45, numRuns: 100 })) {
+    for (const message of fc.sample(fc.oneof(damaged, fc.uint8Array()), {
+      seed: 45,
+      numRuns: 100,
+    })) {
       const { socket, call } = await openSocket(node);
       socket.send(message);
       const closed = once(socket, 'close').then(([status]) => status);
-      outcomes.add(await Promise.race([closed, call('echo', {}, 'hi').then(({ body }) => String(body))]));
+      outcomes.add(
+        await Promise.race([closed, call('echo', {}, 'hi').then(({ body }) => String(body))]),
+      );
       socket.terminate();
     }
     assert.equal([...outcomes].sort(), [1002, 'hi']);
@@ -160,7 +224,9 @@ test('a close frame with half a status or a reserved one is answered as a protoc
     for (const status of ['', '03e8', '0fa0', '03', '03ed', '03e8ff']) {
       const { socket } = await openSocket(node);
       // The library refuses to send such frames.
-      Reflect.get(socket, '_socket').write(frameOf('client', opcodes.close, '', Buffer.from(status, 'hex')));
+      Reflect.get(socket, '_socket').write(
+        frameOf('client', opcodes.close, '', Buffer.from(status, 'hex')),
+      );
       answers.push((await once(socket, 'close'))[0]);
     }
     assert.equal(answers, [1000, 1000, 1000, 1002, 1002, 1007]);
@@ -172,13 +238,28 @@ test('payloads arrive as the bytes that were sent, with the fields of REST, and 
     assert.is(socket.protocol, callSocket.framesProtocol);
     const payloads = [Buffer.from([0, 10, 255]), Buffer.alloc(0), Buffer.alloc(40_000, 7)];
     const traceparent = `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01`;
-    const item = { queue: 'q', key: 'ñ', contentType: 'image/png', payload: payloads.map(({ length }) => length) };
-    const batch = Buffer.concat([Buffer.from(`${JSON.stringify({ messages: [item] })}\n`), ...payloads]);
-    assert.is(JSON.parse(String((await call('send', { traceparent }, batch)).body)).results[0].count, 3);
+    const item = {
+      queue: 'q',
+      key: 'ñ',
+      contentType: 'image/png',
+      payload: payloads.map(({ length }) => length),
+    };
+    const batch = Buffer.concat([
+      Buffer.from(`${JSON.stringify({ messages: [item] })}\n`),
+      ...payloads,
+    ]);
+    assert.is(
+      JSON.parse(String((await call('send', { traceparent }, batch)).body)).results[0].count,
+      3,
+    );
     const { body, parts } = await call('receive', { queue: 'q' }, '{"max":3}');
     const deliveries = unpackDeliveries(body);
     assert.equal([deliveries.map(({ payload }) => payload), parts], [payloads, 3]);
-    await call('settle', { queue: 'q' }, JSON.stringify({ release: deliveries.map(({ lease }) => lease) }));
+    await call(
+      'settle',
+      { queue: 'q' },
+      JSON.stringify({ release: deliveries.map(({ lease }) => lease) }),
+    );
     const [byRest] = await client.messages.receive('q');
     const own = { lease: 0, leaseUntil: 0, payload: 0, payloadBase64: 0 };
     assert.equal({ ...deliveries[0], ...own }, { ...byRest, ...own });
@@ -191,7 +272,9 @@ test('an answer with refused messages, and a refusal, name the request', () =>
     const mixed = '{"messages":[{"queue":"q","payload":1},{"queue":"none","payload":1}]}';
     assert.equal((await call('sendJson', { requestId: 'r1' }, mixed)).head, { requestId: 'r1' });
     for (const head of [{}, { queue: 'q', subscription: 's' }]) {
-      const { code, requestId } = JSON.parse(String((await call('receive', { ...head, requestId: 'r2' })).body));
+      const { code, requestId } = JSON.parse(
+        String((await call('receive', { ...head, requestId: 'r2' })).body),
+      );
       assert.equal([code, requestId], ['route_not_found', 'r2']);
     }
   }));
@@ -199,7 +282,8 @@ test('an answer with refused messages, and a refusal, name the request', () =>
 test('a cancel ends a wait, or gives back the messages of an answer that crossed it', () =>
   withQueue(async (node, client) => {
     const { call, cancelLast } = await openSocket(node);
-    const receive = async () => unpackDeliveries((await call('receive', { queue: 'q' }, '{"waitMs":60000}')).body);
+    const receive = async () =>
+      unpackDeliveries((await call('receive', { queue: 'q' }, '{"waitMs":60000}')).body);
     const poll = receive();
     cancelLast();
     assert.equal(await poll, []);
@@ -211,7 +295,11 @@ test('a cancel ends a wait, or gives back the messages of an answer that crossed
 
 test('each call is checked with the latest token, and its revocation ends a wait', () =>
   withQueue(async (node, owner) => {
-    const { id, token } = await owner.tokens.create({ name: 'app', pattern: 'q', rights: ['publish', 'consume'] });
+    const { id, token } = await owner.tokens.create({
+      name: 'app',
+      pattern: 'q',
+      rights: ['publish', 'consume'],
+    });
     const { call, useToken } = await openSocket(node);
     const statusAt = async (queue: string) => (await call('receive', { queue })).status;
     assert.is(await statusAt('empty'), 200);
@@ -236,10 +324,20 @@ test('a node offers its protocol, refuses a wrong handshake, and answers a close
       headers: { authorization },
     });
     assert.is(headers.get('chasqui-socket-protocols'), 'chasqui.calls.2');
-    const upgrade = { connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-protocol': 'chasqui.calls.2' };
-    const asked = request(node.address + callSocket.path, { headers: { authorization, ...upgrade }, agent: false });
+    const upgrade = {
+      connection: 'upgrade',
+      upgrade: 'websocket',
+      'sec-websocket-protocol': 'chasqui.calls.2',
+    };
+    const asked = request(node.address + callSocket.path, {
+      headers: { authorization, ...upgrade },
+      agent: false,
+    });
     const [refusal] = await once(asked.end(), 'response');
-    assert.equal([refusal.resume().statusCode, refusal.headers['sec-websocket-version']], [400, '13']);
+    assert.equal(
+      [refusal.resume().statusCode, refusal.headers['sec-websocket-version']],
+      [400, '13'],
+    );
     const { socket } = await openSocket(node);
     socket.close();
     assert.is((await once(socket, 'close'))[0], 1000);

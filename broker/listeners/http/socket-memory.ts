@@ -6,9 +6,10 @@ import { admitsInput, freeInputBytes } from './request-body.ts';
 const pausedInputBytes = 128 * 1024;
 
 /**
- * Keeps one of the SDK's sockets within its user's budgets. The answer to a send, a settle or an echo cannot wait for
- * room. So while the user's share of `answers` is full, the node reads no further calls from a client that has answers
- * to read. If such sockets together use up even the reserve for small answers, it closes them.
+ * Keeps one of the SDK's sockets within its user's budgets. The answer to a send, a settle or an
+ * echo cannot wait for room. So while the user's share of `answers` is full, the node reads no
+ * further calls from a client that has answers to read. If such sockets together use up even the
+ * reserve for small answers, it closes them.
  */
 export class SocketMemory {
   readonly #socket: Socket;
@@ -23,23 +24,32 @@ export class SocketMemory {
     this.#user = user;
     socket.once('close', () => this.#countInput(0));
     socket.prependListener('data', () => {
-      if (socket.writableLength > 0 && memory.answers.isOverdrawn(user)) socket.destroy();
+      if (socket.writableLength > 0 && memory.answers.isOverdrawn(user)) {
+        socket.destroy();
+      }
     });
   }
 
   /** Call it after each chunk of input, with the bytes that are kept of an unfinished message. */
   afterRead(heldBytes: number): void {
     const socket = this.#socket;
-    if (socket.destroyed) return;
+    if (socket.destroyed) {
+      return;
+    }
     const counted = heldBytes > freeInputBytes ? heldBytes : 0;
     const more = counted - this.#inputBytes;
     this.#countInput(counted);
-    if (more > 0 && !admitsInput(this.#memory.uploads, this.#user, 0)) socket.destroy();
-    else if (socket.writableNeedDrain && !this.#memory.answers.hasRoom(this.#user)) this.#pauseUntilDrain();
+    if (more > 0 && !admitsInput(this.#memory.uploads, this.#user, 0)) {
+      socket.destroy();
+    } else if (socket.writableNeedDrain && !this.#memory.answers.hasRoom(this.#user)) {
+      this.#pauseUntilDrain();
+    }
   }
 
   #countInput(bytes: number): void {
-    if (bytes !== this.#inputBytes) this.#memory.uploads.add(this.#user, bytes - this.#inputBytes);
+    if (bytes !== this.#inputBytes) {
+      this.#memory.uploads.add(this.#user, bytes - this.#inputBytes);
+    }
     this.#inputBytes = bytes;
   }
 

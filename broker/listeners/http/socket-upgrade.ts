@@ -26,8 +26,8 @@ export class CallSockets {
   readonly #idleMs: number;
   #schemas: CallSchemas | undefined;
   /**
-   * Whether Node can choose the requests to upgrade, as it does from 24.9 on. Otherwise it would also upgrade the REST
-   * requests of clients that offer HTTP/2, such as Java's.
+   * Whether Node can choose the requests to upgrade, as it does from 24.9 on. Otherwise it would
+   * also upgrade the REST requests of clients that offer HTTP/2, such as Java's.
    */
   readonly #isOffered: boolean;
 
@@ -35,9 +35,12 @@ export class CallSockets {
     this.#edge = edge;
     this.#idleMs = idleMs;
     this.#isOffered = 'shouldUpgradeCallback' in app.server;
-    if (!this.#isOffered) return;
+    if (!this.#isOffered) {
+      return;
+    }
     Object.assign(app.server, { shouldUpgradeCallback: asksForSocket });
-    // The request takes the usual way through the hooks, so a refusal is an ordinary error response.
+    // The request takes the usual way through the hooks, so a refusal is an ordinary error
+    // response.
     app.server.on('upgrade', (request, socket: Socket) => {
       const response = new ServerResponse(request);
       response.assignSocket(socket.on('error', () => {}));
@@ -58,19 +61,29 @@ export class CallSockets {
   /** Returns the route. If the socket carries it, its answers offer the socket. */
   offerAt(route: RestRoute): RestRoute {
     const { method, url } = route.options;
-    if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) return route;
-    const handle: RestRoute['handle'] = (edge, request, reply) => route.handle(edge, request, reply.headers(offer));
+    if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) {
+      return route;
+    }
+    const handle: RestRoute['handle'] = (edge, request, reply) =>
+      route.handle(edge, request, reply.headers(offer));
     return { ...route, handle };
   }
 
   addRoute(app: FastifyInstance): void {
-    const options = { method: 'GET', url: callSocket.path, schema: { hide: true }, exposeHeadRoute: false } as const;
+    const options = {
+      method: 'GET',
+      url: callSocket.path,
+      schema: { hide: true },
+      exposeHeadRoute: false,
+    } as const;
     const handle: RestRoute['handle'] = (_edge, request, reply) => this.#upgrade(request, reply);
     addRoute(app, this.#edge, { options, status: 101, token: 'required', handle });
   }
 
   each(action: 'retire' | 'close' | 'terminate'): void {
-    for (const calls of this.#open) calls[action]();
+    for (const calls of this.#open) {
+      calls[action]();
+    }
   }
 
   #upgrade(request: FastifyRequest, reply: FastifyReply): void {
@@ -80,8 +93,14 @@ export class CallSockets {
       const detail = `This path takes only a WebSocket with the protocol ${callSocket.framesProtocol}. A proxy must pass on the header Upgrade.`;
       throw new BrokerError('invalid_request', { detail });
     }
-    if (edge.waiting.ended || socket.destroyed) throw new BrokerError('shutting_down');
-    const memory = edge.router.memory.connections.hold(identity!.user, socketBytes, 'too_many_requests');
+    if (edge.waiting.ended || socket.destroyed) {
+      throw new BrokerError('shutting_down');
+    }
+    const memory = edge.router.memory.connections.hold(
+      identity!.user,
+      socketBytes,
+      'too_many_requests',
+    );
     socket.once('close', () => memory[Symbol.dispose]());
     this.#schemas ??= compileSchemas(request);
     acceptWebSocket(reply, callSocket.framesProtocol);

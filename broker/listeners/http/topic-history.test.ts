@@ -3,10 +3,20 @@ import * as assert from 'uvu/assert';
 import type { Call } from '../../test/rig/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import type { BrokerEdge } from '../../test/rig/with-broker-edge.ts';
-import { ack, counts, eager, payloads, publish, receive, subscribe, withTopic } from './test/topic-calls.ts';
+import {
+  ack,
+  counts,
+  eager,
+  payloads,
+  publish,
+  receive,
+  subscribe,
+  withTopic,
+} from './test/topic-calls.ts';
 
 /** Publishes enough messages to push all earlier entries out of the history. */
-const fillHistory = (call: Call) => publish(call, ...Array.from({ length: 40 }, () => ({ payload: 'x'.repeat(100) })));
+const fillHistory = (call: Call) =>
+  publish(call, ...Array.from({ length: 40 }, () => ({ payload: 'x'.repeat(100) })));
 /** Advances the clock until `check` returns true. */
 const pass = ({ clock }: BrokerEdge, what: string, check: () => Promise<boolean>) =>
   waitUntil(what, () => {
@@ -55,7 +65,8 @@ test('rows shared by topics and subscriptions are deleted when none needs them',
     { maintenance: eager },
   ));
 
-const seek = (call: Call, to: unknown) => call('POST', '/v1/subscriptions/all/seek', { json: { to } });
+const seek = (call: Call, to: unknown) =>
+  call('POST', '/v1/subscriptions/all/seek', { json: { to } });
 
 test('a subscription seeks back to retained messages and forward over waiting ones', () =>
   withTopic(async (alice, edge) => {
@@ -91,10 +102,18 @@ test('a subscription is moved to a time', () =>
     await subscribe(alice, 'all', 'orders/#');
     await publish(alice, { path: 'x', payload: 'early' });
     clock.tick(60_000);
-    const { body } = await publish(alice, { path: 'x', payload: 'late' }, { path: 'x', payload: 'later' });
+    const { body } = await publish(
+      alice,
+      { path: 'x', payload: 'late' },
+      { path: 'x', payload: 'later' },
+    );
     await ack(alice, 'all', await receive(alice, 'all'));
     const { publishedAt } = (await alice('GET', `/v1/messages/${body.results[0].id}`)).body;
-    assert.equal((await seek(alice, { time: publishedAt })).body, { dropped: 0, again: 2, seeking: false });
+    assert.equal((await seek(alice, { time: publishedAt })).body, {
+      dropped: 0,
+      again: 2,
+      seeking: false,
+    });
     assert.equal(payloads(await receive(alice, 'all')), ['late', 'later']);
   }));
 

@@ -20,14 +20,17 @@ test('a full subscription keeps its newest messages and never refuses a publishe
     const made = await alice('PUT', '/v1/subscriptions/slow', { json });
     assert.equal([made.status, made.body.options.overflow], [201, 'drop-oldest']);
     await subscribe(alice, 'all', 'orders/#');
-    const { status, body } = await publish(alice, ...[1, 2, 3, 4].map((payload) => ({ path: 'x', payload })));
+    const { status, body } = await publish(
+      alice,
+      ...[1, 2, 3, 4].map((payload) => ({ path: 'x', payload })),
+    );
     assert.is(status, 201);
     assert.is((await publish(alice, { path: 'x', payload: 5 })).status, 201);
     const { groups } = (await alice('GET', `/v1/messages/${body.results[2].id}`)).body;
-    assert.equal(groups.map(({ name, state }: Record<string, string>) => `${name} ${state}`).sort(), [
-      'all ready',
-      'slow dropped',
-    ]);
+    assert.equal(
+      groups.map(({ name, state }: Record<string, string>) => `${name} ${state}`).sort(),
+      ['all ready', 'slow dropped'],
+    );
     const { accepted, ready, dropped } = await counts(alice, 'slow');
     assert.equal([accepted, ready, dropped], [5, 2, 3]);
     assert.equal(payloads(await receive(alice, 'slow')), [4, 5]);
@@ -76,7 +79,9 @@ test('each subscription gets what its filter matches, each message once', () =>
     assert.equal(await ack(alice, 'all', all), Array(3).fill({ outcome: 'acked' }));
     const message = await alice('GET', `/v1/messages/${body.results[0].id}`);
     assert.equal(
-      message.body.groups.map(({ kind, name, state }: Record<string, string>) => [kind, name, state]).sort(),
+      message.body.groups
+        .map(({ kind, name, state }: Record<string, string>) => [kind, name, state])
+        .sort(),
       [
         ['subscription', 'all', 'acked'],
         ['subscription', 'eu', 'leased'],
@@ -100,13 +105,18 @@ test('a filter that begins with a wildcard covers topics that are made later, in
     const names = Array.from({ length: 12 }, (_, index) => `later-${index}`);
     for (const name of names) {
       await alice('POST', '/v1/topics', { json: { name } });
-      await alice('POST', `/v1/topics/${name}/messages`, { json: { messages: [{ path: 'created', payload: name }] } });
+      await alice('POST', `/v1/topics/${name}/messages`, {
+        json: { messages: [{ path: 'created', payload: name }] },
+      });
     }
     const first = await receive(alice, 'made', { max: 5 });
     const rest = await receive(alice, 'made', { max: 100 });
     assert.equal([first.length, rest.length], [5, 7]);
     assert.equal([...payloads(first), ...payloads(rest)].sort(), names.sort());
-    assert.equal(await ack(alice, 'made', [...first, ...rest]), Array(12).fill({ outcome: 'acked' }));
+    assert.equal(
+      await ack(alice, 'made', [...first, ...rest]),
+      Array(12).fill({ outcome: 'acked' }),
+    );
     const { accepted, acked, ready } = await counts(alice, 'made');
     assert.equal([accepted, acked, ready], [12, 12, 0]);
   }));
@@ -120,12 +130,17 @@ test('a consumer of many partitions waits in all of them, and keeps no more than
       return body.consumers.length > 0 && body;
     });
     const attempts = { acks: 0, failures: 0, since: '1970-01-01T00:16:40.000Z', processes: [] };
-    assert.equal(consumers, [{ consumer: 'alice', user: 'alice', waiting: 1, leased: 0, ...attempts }]);
+    assert.equal(consumers, [
+      { consumer: 'alice', user: 'alice', waiting: 1, leased: 0, ...attempts },
+    ]);
     await publish(alice, { payload: 1 }, { payload: 2 });
     const [got] = await waiting;
     assert.is(got?.payload, 1);
     assert.equal(payloads(await receive(alice, 'any')), [2]);
-    assert.equal((await alice('GET', '/v1/subscriptions/any/consumers')).body.consumers[0].waiting, 0);
+    assert.equal(
+      (await alice('GET', '/v1/subscriptions/any/consumers')).body.consumers[0].waiting,
+      0,
+    );
   }));
 
 test('everything a queue can do, a subscription can: nack, reject, dead letters, redrive, browse, purge, delete one', () =>
@@ -142,7 +157,10 @@ test('everything a queue can do, a subscription can: nack, reject, dead letters,
     assert.equal((await alice('POST', '/v1/subscriptions/s/redrive')).body, { redriven: 1 });
     assert.is((await alice('DELETE', `/v1/subscriptions/s/messages/${two?.id}`)).status, 204);
     const ready = await alice('GET', '/v1/subscriptions/s/messages?limit=2');
-    const next = await alice('GET', `/v1/subscriptions/s/messages?limit=2&cursor=${ready.body.cursor}`);
+    const next = await alice(
+      'GET',
+      `/v1/subscriptions/s/messages?limit=2&cursor=${ready.body.cursor}`,
+    );
     assert.equal(payloads([...ready.body.messages, ...next.body.messages]), [1, 3, 4]);
     assert.equal((await alice('POST', '/v1/subscriptions/s/purge')).body, { dropped: 3 });
     const { accepted, dropped, ready: left } = await counts(alice, 's');
@@ -155,7 +173,8 @@ test('a topic keeps what was published, to be read from an offset, a time, or by
     clock.tick(60_000);
     const later = new Date(clock.now()).toISOString();
     const { body } = await publish(alice, { path: 'us', payload: 4 }, { path: 'eu/5', payload: 5 });
-    const read = async (query: string) => (await alice('GET', `/v1/topics/orders/messages?${query}`)).body;
+    const read = async (query: string) =>
+      (await alice('GET', `/v1/topics/orders/messages?${query}`)).body;
     assert.equal(payloads((await read('')).messages), [1, 2, 3, 4, 5]);
     assert.equal(payloads((await read(`from=${body.results[1].offset}`)).messages), [5]);
     assert.equal(payloads((await read(`from=${later}`)).messages), [4, 5]);
@@ -195,7 +214,10 @@ test('the newest messages of a topic are read first, over all its partitions, an
         const { messages, cursor } = await newest('&limit=5');
         assert.equal([payloads(messages), cursor], [[59, 58, 57, 56, 55], undefined]);
         assert.equal(payloads((await newest('')).messages).length, 60);
-        assert.equal(payloads((await newest(`&filter=${topic}/rare&limit=4`)).messages), [50, 40, 30, 20]);
+        assert.equal(
+          payloads((await newest(`&filter=${topic}/rare&limit=4`)).messages),
+          [50, 40, 30, 20],
+        );
         assert.is((await newest('&from=0')).code, 'invalid_request');
         const { body } = await alice('GET', `/v1/topics/${topic}`);
         assert.equal([body.accepted, body.kept, body.bytes], [60, 60, bytes]);
@@ -206,7 +228,9 @@ test('the newest messages of a topic are read first, over all its partitions, an
 
 test('a page of the newest large messages holds as many as fit', () =>
   withTopic(async (alice) => {
-    for (let n = 0; n < 24; n++) await publish(alice, { payload: `${n} ${'x'.repeat(900_000)}` });
+    for (let n = 0; n < 24; n++) {
+      await publish(alice, { payload: `${n} ${'x'.repeat(900_000)}` });
+    }
     const { messages } = (await alice('GET', '/v1/topics/orders/messages?order=newest')).body;
     assert.is(payloads(messages)[0]?.toString().slice(0, 2), '23');
     assert.ok(messages.length >= 10 && messages.length < 24, `${messages.length} messages`);
@@ -230,11 +254,15 @@ test('messages past the retention cannot be read from the topic, but stay in sub
 
 test("a topic's time to live applies in every subscription unless a shorter one is set", () =>
   withTopic(async (alice, { clock }) => {
-    const { body: altered } = await alice('PATCH', '/v1/topics/orders', { json: { ttlMs: 60_000 } });
+    const { body: altered } = await alice('PATCH', '/v1/topics/orders', {
+      json: { ttlMs: 60_000 },
+    });
     assert.is(altered.options.ttlMs, 60_000);
     await subscribe(alice, 'plain', 'orders/#');
     await subscribe(alice, 'wide', '*/eu');
-    await alice('PUT', '/v1/subscriptions/less', { json: { filter: '#', ttlMs: 30_000, expiredTo: 'dead' } });
+    await alice('PUT', '/v1/subscriptions/less', {
+      json: { filter: '#', ttlMs: 30_000, expiredTo: 'dead' },
+    });
     const outcome = async (name: string) => {
       const { ready, expired, dead } = await counts(alice, name);
       return { ready, expired, dead };
@@ -252,13 +280,20 @@ test("a topic's time to live applies in every subscription unless a shorter one 
       await waitUntil('the shortest is over', async () => (await outcome(name)).expired === 1);
     }
     clock.tick(20_000);
-    await waitUntil('the subscription ends what it has', async () => (await outcome('less')).dead === 3);
+    await waitUntil(
+      'the subscription ends what it has',
+      async () => (await outcome('less')).dead === 3,
+    );
     assert.equal(await outcome('plain'), { ready: 2, expired: 1, dead: 0 });
     clock.tick(30_000);
     for (const name of ['plain', 'wide', 'later']) {
       await waitUntil('the topic ends the rest', async () => (await outcome(name)).expired === 3);
     }
-    assert.is((await alice('GET', '/v1/topics/orders/messages')).body.messages.length, 3, 'they can still be read');
+    assert.is(
+      (await alice('GET', '/v1/topics/orders/messages')).body.messages.length,
+      3,
+      'they can still be read',
+    );
     const late = await publish(alice, { payload: 'late', delayMs: 60_000 });
     assert.is(late.body.code, 'expires_before_due');
     await alice('PATCH', '/v1/topics/orders', { json: { ttlMs: 0 } });
@@ -280,14 +315,20 @@ test('a subscription may begin with all that topics keep, at a time, or at an of
     const { body } = await publish(alice, { path: 'a', payload: 1 }, { path: 'b', payload: 2 });
     clock.tick(60_000);
     const time = new Date(clock.now()).toISOString();
-    const later = await publish(alice, { path: 'a', payload: 3 }, { path: 'a', payload: 4, delayMs: 5_000 });
+    const later = await publish(
+      alice,
+      { path: 'a', payload: 3 },
+      { path: 'a', payload: 4, delayMs: 5_000 },
+    );
     const { partition, offset } = later.body.results[0];
     assert.is(body.results[0].partition, partition);
     await subscribeFrom(alice, 'all', '+/a', 'earliest');
     await subscribeFrom(alice, 'since', 'orders/#', { time });
     const at = await subscribeFrom(alice, 'at', 'orders/#', { offsets: { [partition]: offset } });
     assert.equal(at.body.start, { offsets: { [partition]: offset } });
-    for (const name of ['all', 'since', 'at']) await filled(alice, name);
+    for (const name of ['all', 'since', 'at']) {
+      await filled(alice, name);
+    }
     await publish(alice, { path: 'a', payload: 5 });
     assert.equal(payloads(await receive(alice, 'all')), [1, 3, 5]);
     assert.equal(payloads(await receive(alice, 'since')), [3, 5]);
@@ -295,8 +336,15 @@ test('a subscription may begin with all that topics keep, at a time, or at an of
     const { accepted, leased, scheduled } = await counts(alice, 'all');
     assert.equal([accepted, leased, scheduled], [4, 3, 1]);
     const status = await alice('GET', `/v1/messages/${body.results[1].id}`);
-    assert.equal(status.body.groups, [], 'it was published before two of them begin, and the third does not match');
-    assert.is((await subscribeFrom(alice, 'all', '+/a', 'latest')).body.code, 'subscription_exists');
+    assert.equal(
+      status.body.groups,
+      [],
+      'it was published before two of them begin, and the third does not match',
+    );
+    assert.is(
+      (await subscribeFrom(alice, 'all', '+/a', 'latest')).body.code,
+      'subscription_exists',
+    );
     assert.is((await subscribeFrom(alice, 'all', '+/a', 'earliest')).status, 200);
     const future = { time: new Date(clock.now() + 1).toISOString() };
     assert.is((await subscribeFrom(alice, 'new', '#', future)).body.code, 'invalid_start');
@@ -305,7 +353,10 @@ test('a subscription may begin with all that topics keep, at a time, or at an of
 test('a message published while a subscription is being filled reaches it once', () =>
   withTopic(async (alice) => {
     for (let batch = 0; batch < 10; batch++) {
-      await publish(alice, ...Array.from({ length: 500 }, (_, n) => ({ payload: batch * 500 + n })));
+      await publish(
+        alice,
+        ...Array.from({ length: 500 }, (_, n) => ({ payload: batch * 500 + n })),
+      );
     }
     const filling = subscribeFrom(alice, 's', 'orders/#', 'earliest');
     const sending = Array.from({ length: 20 }, (_, n) => publish(alice, { payload: 5_000 + n }));
@@ -346,10 +397,15 @@ test('subscribing again changes options, never the filter', () =>
   withTopic(async (alice) => {
     await subscribe(alice, 's', 'orders/+');
     assert.is((await subscribe(alice, 's', 'orders/*')).status, 200);
-    const altered = await alice('PUT', '/v1/subscriptions/s', { json: { filter: 'orders/*', maxAttempts: 9 } });
+    const altered = await alice('PUT', '/v1/subscriptions/s', {
+      json: { filter: 'orders/*', maxAttempts: 9 },
+    });
     assert.is(altered.body.options.maxAttempts, 9);
     assert.is((await subscribe(alice, 's', 'orders/#')).body.code, 'subscription_exists');
-    assert.is((await alice('PATCH', '/v1/subscriptions/s', { json: { filter: '#' } })).body.code, 'invalid_request');
+    assert.is(
+      (await alice('PATCH', '/v1/subscriptions/s', { json: { filter: '#' } })).body.code,
+      'invalid_request',
+    );
   }));
 
 test('bad addresses and filters are refused by a code, one message at a time', () =>
@@ -369,19 +425,35 @@ test('bad addresses and filters are refused by a code, one message at a time', (
       assert.is((await subscribe(alice, 's', filter)).body.code, 'invalid_filter', filter);
     }
     assert.is((await subscribe(alice, 's', 'nobody/#')).body.code, 'topic_not_found');
-    assert.is((await alice('GET', '/v1/topics/orders/messages?from=yesterday')).body.code, 'invalid_request');
+    assert.is(
+      (await alice('GET', '/v1/topics/orders/messages?from=yesterday')).body.code,
+      'invalid_request',
+    );
     const both = { queue: 'q', topic: 'orders', payload: 1 };
-    assert.is((await alice('POST', '/v1/messages', { json: { messages: [both] } })).body.code, 'invalid_request');
+    assert.is(
+      (await alice('POST', '/v1/messages', { json: { messages: [both] } })).body.code,
+      'invalid_request',
+    );
   }));
 
 test('a topic of several partitions keeps the order of each key', () =>
   withTopic(async (alice) => {
     await alice('POST', '/v1/topics', { json: { name: 'wide', partitions: 3 } });
     await subscribe(alice, 's', 'wide/#');
-    const messages = Array.from({ length: 60 }, (_, n) => ({ topic: 'wide', key: `k${n % 7}`, payload: n }));
+    const messages = Array.from({ length: 60 }, (_, n) => ({
+      topic: 'wide',
+      key: `k${n % 7}`,
+      payload: n,
+    }));
     const sent = await alice('POST', '/v1/messages', { json: { messages } });
-    assert.ok(new Set(sent.body.results.map(({ partition }: { partition: number }) => partition)).size > 1);
-    const got = [...(await receive(alice, 's')), ...(await receive(alice, 's')), ...(await receive(alice, 's'))];
+    assert.ok(
+      new Set(sent.body.results.map(({ partition }: { partition: number }) => partition)).size > 1,
+    );
+    const got = [
+      ...(await receive(alice, 's')),
+      ...(await receive(alice, 's')),
+      ...(await receive(alice, 's')),
+    ];
     assert.is(got.length, 60);
     for (let key = 0; key < 7; key++) {
       const own = payloads(got).filter((n) => (n as number) % 7 === key) as number[];
@@ -411,7 +483,10 @@ test('a topic is purged in all its partitions: nothing of it can be read, and su
     assert.is((await read()).length, 30);
     const { status, body } = await purge(alice);
     assert.equal([status, body], [200, { dropped: 30 }]);
-    assert.equal([await read(), await read('&order=newest'), await read('&filter=wide/x')], [[], [], []]);
+    assert.equal(
+      [await read(), await read('&order=newest'), await read('&filter=wide/x')],
+      [[], [], []],
+    );
     const { accepted, kept, bytes } = (await alice('GET', '/v1/topics/wide')).body;
     assert.equal([accepted, kept, bytes], [30, 0, 0]);
     assert.equal((await purge(alice)).body, { dropped: 0 });
@@ -419,23 +494,31 @@ test('a topic is purged in all its partitions: nothing of it can be read, and su
       { kind: 'subscription', name: 's', state: 'ready', attempts: 0 },
     ]);
     await alice('PUT', '/v1/subscriptions/late', { json: { filter: 'wide/#', start: 'earliest' } });
-    await waitUntil('it is filled', async () => !(await alice('GET', '/v1/subscriptions/late')).body.filling);
+    await waitUntil(
+      'it is filled',
+      async () => !(await alice('GET', '/v1/subscriptions/late')).body.filling,
+    );
     await send([30, 31]);
     assert.equal((await read()).sort(), [30, 31]);
     assert.equal((await read('&order=newest')).sort(), [30, 31]);
     assert.equal(payloads(await receive(alice, 'late', { max: 2 })).sort(), [30, 31]);
     const got: Message[] = [];
-    while (got.length < 32) got.push(...(await receive(alice, 's')));
+    while (got.length < 32) {
+      got.push(...(await receive(alice, 's')));
+    }
     assert.equal(
       (payloads(got) as number[]).sort((a, b) => a - b),
       [...old, 30, 31],
     );
     await ack(alice, 's', got);
-    assert.equal((await alice('POST', '/v1/subscriptions/s/seek', { json: { to: 'earliest' } })).body, {
-      dropped: 0,
-      again: 2,
-      seeking: false,
-    });
+    assert.equal(
+      (await alice('POST', '/v1/subscriptions/s/seek', { json: { to: 'earliest' } })).body,
+      {
+        dropped: 0,
+        again: 2,
+        seeking: false,
+      },
+    );
     assert.is((await alice('POST', '/v1/topics/nowhere/purge')).body.code, 'topic_not_found');
     assert.equal((await purge(alice)).body, { dropped: 2 });
   }));
@@ -447,7 +530,9 @@ test('a message numbered for the wrong partition is refused and uses no number i
       alice('POST', '/v1/topics/orders/messages', {
         json: {
           producerId,
-          messages: [{ payload: sequence, sequence, ...(partition === undefined ? {} : { partition }) }],
+          messages: [
+            { payload: sequence, sequence, ...(partition === undefined ? {} : { partition }) },
+          ],
         },
       });
     const [{ partition }] = (await send(0)).body.results;
@@ -458,7 +543,10 @@ test('a message numbered for the wrong partition is refused and uses no number i
       );
     }
     const { status, body } = await send(1, partition);
-    assert.equal([status, body.results[0].partition, body.results[0].duplicate], [201, partition, undefined]);
+    assert.equal(
+      [status, body.results[0].partition, body.results[0].duplicate],
+      [201, partition, undefined],
+    );
   }));
 
 test('a waiting consumer of a deleted subscription gets subscription_not_found', () =>

@@ -14,7 +14,10 @@ const answerOverheadBytes = 1_000;
 const textLengthMax = 8 * 1024;
 const ownTurnBytes = 1024 * 1024;
 
-/** The answers of one connection that have room in a budget. They lose it when the connection closes. */
+/**
+ * The answers of one connection that have room in a budget. They lose it when the connection
+ * closes.
+ */
 export class UnsentAnswers implements AnswerReader {
   static readonly #bySocket = new WeakMap<Socket, UnsentAnswers>();
   readonly #socket: Socket;
@@ -25,11 +28,15 @@ export class UnsentAnswers implements AnswerReader {
   private constructor(budget: WaitingBudget, socket: Socket) {
     this.#socket = socket;
     this.#progress = new ReadProgress(socket);
-    if (socket.destroyed) return;
+    if (socket.destroyed) {
+      return;
+    }
     budget.readers.add(this);
     socket.once('close', () => {
       budget.readers.delete(this);
-      for (const room of this.#rooms.keys()) this.written(room);
+      for (const room of this.#rooms.keys()) {
+        this.written(room);
+      }
     });
   }
 
@@ -44,8 +51,11 @@ export class UnsentAnswers implements AnswerReader {
 
   /** Counts an answer with its real size, until it is `written`. */
   add(room: Reservation, bytes: number): void {
-    if (this.#socket.destroyed) room[Symbol.dispose]();
-    else this.#rooms.set(room, true);
+    if (this.#socket.destroyed) {
+      room[Symbol.dispose]();
+    } else {
+      this.#rooms.set(room, true);
+    }
     room.resize(bytes + answerOverheadBytes);
   }
 
@@ -55,16 +65,23 @@ export class UnsentAnswers implements AnswerReader {
   }
 
   closeIfStalled(now: number): void {
-    if (this.#progress.isStalled(now, this.#rooms.size > 0)) this.#socket.destroy();
+    if (this.#progress.isStalled(now, this.#rooms.size > 0)) {
+      this.#socket.destroy();
+    }
   }
 }
 
 /** The turn of the event loop in which the latest large answer is built. */
 let lastTurn: Promise<void> = Promise.resolve();
 
-/** Waits for a turn of its own if an answer is large. Many that are built at once would hold up all other requests. */
+/**
+ * Waits for a turn of its own if an answer is large. Many that are built at once would hold up all
+ * other requests.
+ */
 export function turnToBuild({ bytes }: Reservation): Promise<void> | undefined {
-  if (bytes < ownTurnBytes) return undefined;
+  if (bytes < ownTurnBytes) {
+    return undefined;
+  }
   lastTurn = lastTurn.then(() => nextTurn());
   return lastTurn;
 }
@@ -73,7 +90,12 @@ export function turnToBuild({ bytes }: Reservation): Promise<void> | undefined {
 const counted = new WeakSet<object>();
 
 /** Counts the answer to a request until it is written. */
-export function countAnswer(budget: WaitingBudget, user: string, { raw, request }: FastifyReply, bytes: number): void {
+export function countAnswer(
+  budget: WaitingBudget,
+  user: string,
+  { raw, request }: FastifyReply,
+  bytes: number,
+): void {
   counted.add(raw);
   const room = budget.open(user);
   const unsent = UnsentAnswers.of(budget, request.socket);
@@ -84,10 +106,21 @@ export function countAnswer(budget: WaitingBudget, user: string, { raw, request 
 /** The routes of the API's reference, which anyone may read. */
 const referenceRoutes = /^\/(docs|openapi\.json)/;
 
-/** Whether an answer is refused. Only a large answer to a GET can be, because other calls have had their effect. */
-function isRefused(request: FastifyRequest, budget: WaitingBudget, user: string, bytes: number): boolean {
-  if (request.method !== 'GET' || bytes <= unrefusedBytes) return false;
-  // The reference must not take the reserve beyond the share, or its readers could keep Prometheus from /metrics.
+/**
+ * Whether an answer is refused. Only a large answer to a GET can be, because other calls have had
+ * their effect.
+ */
+function isRefused(
+  request: FastifyRequest,
+  budget: WaitingBudget,
+  user: string,
+  bytes: number,
+): boolean {
+  if (request.method !== 'GET' || bytes <= unrefusedBytes) {
+    return false;
+  }
+  // The reference must not take the reserve beyond the share, or its readers could keep Prometheus
+  // from /metrics.
   const isReference = referenceRoutes.test(request.routeOptions.url ?? '');
   return isReference ? !budget.admits(user, bytes) : budget.isOverdrawn(user);
 }
@@ -95,11 +128,16 @@ function isRefused(request: FastifyRequest, budget: WaitingBudget, user: string,
 /** Counts every answer until it is written. */
 export function limitAnswers(app: FastifyInstance, budget: WaitingBudget, payerOf: PayerOf): void {
   app.addHook('onSend', (request, reply, given: string | Buffer | undefined, done) => {
-    const payload = typeof given === 'string' && given.length > textLengthMax ? Buffer.from(given) : given;
+    const payload =
+      typeof given === 'string' && given.length > textLengthMax ? Buffer.from(given) : given;
     const bytes = payload?.length ?? 0;
-    if (bytes === 0 || counted.has(reply.raw)) return done(null, payload);
+    if (bytes === 0 || counted.has(reply.raw)) {
+      return done(null, payload);
+    }
     const user = payerOf(request);
-    if (isRefused(request, budget, user, bytes)) throw budget.refuse(user, 1, 'too_many_requests');
+    if (isRefused(request, budget, user, bytes)) {
+      throw budget.refuse(user, 1, 'too_many_requests');
+    }
     countAnswer(budget, user, reply, bytes);
     done(null, payload);
   });

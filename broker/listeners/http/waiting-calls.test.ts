@@ -1,9 +1,19 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Delivery, ReceiveRequest, SettleRequest } from '../../router/messages/message-types.ts';
+import type {
+  Delivery,
+  ReceiveRequest,
+  SettleRequest,
+} from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 import { noLeader } from '../../router/test/change-leader-once.ts';
-import { accessToken, alice, type Edge, type RouterScript, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import {
+  accessToken,
+  alice,
+  type Edge,
+  type RouterScript,
+  withHttpEdge,
+} from '../../test/rig/with-http-edge.ts';
 
 const path = '/v1/queues/orders/receive';
 const delivery: Delivery = {
@@ -27,7 +37,9 @@ function waitingRouter(answer: readonly Delivery[] = []) {
     receive: (_actor, _queue, _request, signal) =>
       new Promise((resolve) => {
         signal.addEventListener('abort', () => resolve(answer), { once: true });
-        if (signal.aborted) resolve(answer);
+        if (signal.aborted) {
+          resolve(answer);
+        }
         began.resolve();
       }),
     settle: async (_actor, _queue, request) => {
@@ -64,8 +76,28 @@ test('a receive call gets its defaults and returns the deliveries', () => {
       json: { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', process: 'web:7' },
     });
     assert.equal(asked, [
-      ['orders', { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'alice', process: undefined, outlivesNode: true }],
-      ['orders', { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', process: 'web:7', outlivesNode: true }],
+      [
+        'orders',
+        {
+          max: 1,
+          waitMs: 0,
+          leaseMs: undefined,
+          consumer: 'alice',
+          process: undefined,
+          outlivesNode: true,
+        },
+      ],
+      [
+        'orders',
+        {
+          max: 5,
+          waitMs: 60_000,
+          leaseMs: 1000,
+          consumer: 'worker-1',
+          process: 'web:7',
+          outlivesNode: true,
+        },
+      ],
     ]);
   });
 });

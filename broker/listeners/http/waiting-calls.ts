@@ -16,7 +16,10 @@ const callBytes = 16_000;
 
 /** One long-poll request, from its start until its answer is ready. */
 interface WaitingCall extends Disposable {
-  /** Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty answer. */
+  /**
+   * Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty
+   * answer.
+   */
   readonly signal: AbortSignal;
   /** Ends the wait, because the client has left. */
   readonly leave: () => void;
@@ -33,8 +36,8 @@ interface WaitingCallsOptions {
 const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${sessionId} ${id}`;
 
 /**
- * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its access token expires,
- * the node is cut off or the listener closes.
+ * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its
+ * access token expires, the node is cut off or the listener closes.
  */
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
@@ -60,7 +63,9 @@ export class WaitingCalls {
 
   /** Throws `shutting_down` if the listener is closing or the node is cut off. */
   mustTakeWork(): void {
-    if (this.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+    if (this.ended) {
+      throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+    }
     this.#options.contact.mustBeInContact();
   }
 
@@ -76,8 +81,8 @@ export class WaitingCalls {
   }
 
   /**
-   * Registers a long-poll so that it can be ended early, with an `id` also by its caller. Throws `too_many_requests` if
-   * too many are open.
+   * Registers a long-poll so that it can be ended early, with an `id` also by its caller. Throws
+   * `too_many_requests` if too many are open.
    */
   open(identity: Identity, waitMs: number, id?: string): WaitingCall {
     const { auth, now } = this.#options;
@@ -90,8 +95,12 @@ export class WaitingCalls {
     const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
     this.#open.add(controller);
     const key = id && keyOf(identity, id);
-    if (key) this.#named.set(key, controller);
-    if (this.ended || this.#options.contact.isCutOff) end('shutting_down');
+    if (key) {
+      this.#named.set(key, controller);
+    }
+    if (this.ended || this.#options.contact.isCutOff) {
+      end('shutting_down');
+    }
     return {
       signal: controller.signal,
       leave: () => controller.abort(clientGone),
@@ -100,12 +109,17 @@ export class WaitingCalls {
         clearTimeout(timer);
         unsubscribe();
         this.#open.delete(controller);
-        if (key && this.#named.get(key) === controller) this.#named.delete(key);
+        if (key && this.#named.get(key) === controller) {
+          this.#named.delete(key);
+        }
       },
     };
   }
 
-  /** Ends a long-poll that the same session or token began. Returns false if there is none with this id. */
+  /**
+   * Ends a long-poll that the same session or token began. Returns false if there is none with this
+   * id.
+   */
   end(identity: Identity, id: string): boolean {
     const controller = this.#named.get(keyOf(identity, id));
     controller?.abort(clientGone);
@@ -124,8 +138,11 @@ export class WaitingCalls {
     return () => {
       memory[Symbol.dispose]();
       const left = this.#counts.get(user)! - 1;
-      if (left > 0) this.#counts.set(user, left);
-      else this.#counts.delete(user);
+      if (left > 0) {
+        this.#counts.set(user, left);
+      } else {
+        this.#counts.delete(user);
+      }
     };
   }
 
@@ -136,6 +153,8 @@ export class WaitingCalls {
   }
 
   #endOpen(): void {
-    for (const controller of this.#open) controller.abort('shutting_down' satisfies ErrorCode);
+    for (const controller of this.#open) {
+      controller.abort('shutting_down' satisfies ErrorCode);
+    }
   }
 }

@@ -3,11 +3,18 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { ListenerContext } from '../listener.ts';
-import { datedResponses, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
+import {
+  datedResponses,
+  readServerTls,
+  requireTls,
+  toListenAddress,
+  toListenError,
+} from '../server-setup.ts';
 
 /**
- * Answers at a REST address while the node waits for its cluster. The node is alive, so that no supervisor restarts it,
- * and every other answer says why it is not ready. Resolves with a function that closes the page.
+ * Answers at a REST address while the node waits for its cluster. The node is alive, so that no
+ * supervisor restarts it, and every other answer says why it is not ready. Resolves with a function
+ * that closes the page.
  */
 export async function openWaitingPage(
   url: URL,
@@ -17,24 +24,43 @@ export async function openWaitingPage(
   const at = toListenAddress(url, context);
   const answer: RequestListener = ({ url: path }, response) => {
     const send = (status: number, type: string, body: object) =>
-      response.writeHead(status, { 'content-type': type, connection: 'close' }).end(JSON.stringify(body));
+      response
+        .writeHead(status, { 'content-type': type, connection: 'close' })
+        .end(JSON.stringify(body));
     // Clients of every release try another node after this code.
     const code = 'shutting_down';
     const { status, sentence: title } = errorCatalogue[code];
-    if (path === '/healthz') send(200, 'application/json', { status: 'ok' });
-    else if (path === '/readyz')
+    if (path === '/healthz') {
+      send(200, 'application/json', { status: 'ok' });
+    } else if (path === '/readyz') {
       send(status, 'application/json', { status: 'unavailable', reason: reason(), waiting: true });
-    else send(status, 'application/problem+json', { type: 'about:blank', title, status, code, detail: reason() });
+    } else {
+      send(status, 'application/problem+json', {
+        type: 'about:blank',
+        title,
+        status,
+        code,
+        detail: reason(),
+      });
+    }
   };
   const options = { ServerResponse: datedResponses(context.now) };
   const tls = url.protocol === 'https:' && readServerTls(requireTls(url, context));
-  const server = tls ? createSecureServer({ ...options, ...tls }, answer) : createServer(options, answer);
+  const server = tls
+    ? createSecureServer({ ...options, ...tls }, answer)
+    : createServer(options, answer);
   const sockets = new Set<{ destroy(): void }>();
-  server.on('connection', (socket) => sockets.add(socket.once('close', () => sockets.delete(socket))));
-  await once(server.listen(at), 'listening').catch((error) => Promise.reject(toListenError(error, at)));
+  server.on('connection', (socket) =>
+    sockets.add(socket.once('close', () => sockets.delete(socket))),
+  );
+  await once(server.listen(at), 'listening').catch((error) =>
+    Promise.reject(toListenError(error, at)),
+  );
   return async () => {
     const closed = once(server.close(), 'close');
-    for (const socket of sockets) socket.destroy();
+    for (const socket of sockets) {
+      socket.destroy();
+    }
     await closed;
   };
 }

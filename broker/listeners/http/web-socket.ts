@@ -14,17 +14,28 @@ import {
 import { BrokerError } from '../../core/broker-error.ts';
 import { answerPings } from '../answer-pings.ts';
 
-/** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
+/**
+ * How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it.
+ */
 const heartbeatMs = 3_000;
 const closeStatus = { normal: 1000, goingAway: 1001, protocolError: 1002, notText: 1007 };
 
-/** Answers an upgrade request with status 101, and takes its socket from Fastify. Throws `invalid_request`. */
+/**
+ * Answers an upgrade request with status 101, and takes its socket from Fastify. Throws
+ * `invalid_request`.
+ */
 export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
   const { headers, socket } = reply.request;
   const { upgrade = '', 'sec-websocket-key': key = '', 'sec-websocket-version': version } = headers;
-  if (upgrade.toLowerCase() !== 'websocket' || version !== '13' || !/^[+/0-9A-Za-z]{22}==$/.test(key)) {
+  if (
+    upgrade.toLowerCase() !== 'websocket' ||
+    version !== '13' ||
+    !/^[+/0-9A-Za-z]{22}==$/.test(key)
+  ) {
     reply.header('sec-websocket-version', '13');
-    throw new BrokerError('invalid_request', { detail: 'This is not a WebSocket handshake of version 13.' });
+    throw new BrokerError('invalid_request', {
+      detail: 'This is not a WebSocket handshake of version 13.',
+    });
   }
   // The response ends here, so that it does not count as an open request.
   reply.hijack().raw.detachSocket(socket);
@@ -36,12 +47,19 @@ export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
 }
 
-/** The status with which a close frame is answered. RFC 6455 reserves some numbers, which no frame may carry. */
+/**
+ * The status with which a close frame is answered. RFC 6455 reserves some numbers, which no frame
+ * may carry.
+ */
 function answerToClose(payload: Buffer): number {
-  if (payload.length === 0) return closeStatus.normal;
+  if (payload.length === 0) {
+    return closeStatus.normal;
+  }
   const status = payload.length === 1 ? 0 : payload.readUInt16BE();
   const isDefined = status >= 1000 && status <= 1014 && (status < 1004 || status > 1006);
-  if (!isDefined && (status < 3000 || status > 4999)) return closeStatus.protocolError;
+  if (!isDefined && (status < 3000 || status > 4999)) {
+    return closeStatus.protocolError;
+  }
   return isUtf8(payload.subarray(2)) ? closeStatus.normal : closeStatus.notText;
 }
 
@@ -50,29 +68,42 @@ interface WebSocketOptions {
   readonly idleMs: number;
   /** Takes a message. A `FrameError` closes the socket. */
   onMessage(message: Buffer): void;
-  /** Called after each chunk of input, with the bytes that the node keeps of an unfinished message. */
+  /**
+   * Called after each chunk of input, with the bytes that the node keeps of an unfinished message.
+   */
   onRead(heldBytes: number): void;
   /** Whether the client waits for an answer, and so needs heartbeats. */
   isAwaited(): boolean;
 }
 
-/** The node's end of a WebSocket. It answers control frames, sends heartbeats and closes a silent socket. */
+/**
+ * The node's end of a WebSocket. It answers control frames, sends heartbeats and closes a silent
+ * socket.
+ */
 export class WebSocketEnd {
   readonly #socket: Socket;
   readonly #options: WebSocketOptions;
-  readonly #answerPing = answerPings((data, done) => this.write(frameOf('node', opcodes.pong, '', data), done));
+  readonly #answerPing = answerPings((data, done) =>
+    this.write(frameOf('node', opcodes.pong, '', data), done),
+  );
 
   constructor(socket: Socket, options: WebSocketOptions) {
     this.#socket = socket;
     this.#options = options;
-    const reader = new MessageReader('client', callSocket.messageBytesMax, (opcode, data) => this.#take(opcode, data));
+    const reader = new MessageReader('client', callSocket.messageBytesMax, (opcode, data) =>
+      this.#take(opcode, data),
+    );
     socket.on('end', () => socket.destroy());
     socket.on('data', (chunk: Buffer) => {
       try {
-        if (socket.writable) reader.read(chunk);
+        if (socket.writable) {
+          reader.read(chunk);
+        }
         options.onRead(reader.heldBytes);
       } catch (error) {
-        if (!(error instanceof FrameError)) throw error;
+        if (!(error instanceof FrameError)) {
+          throw error;
+        }
         this.#break(error.status, error.message);
       }
     });
@@ -81,13 +112,18 @@ export class WebSocketEnd {
 
   /** Writes a frame, or a piece of one. `done` gets the error of a closed socket. */
   write(frame: Uint8Array, done?: (error?: Error | null) => void): void {
-    if (this.#socket.writable) this.#socket.write(frame, done);
-    else done?.(new Error('The socket is closed.'));
+    if (this.#socket.writable) {
+      this.#socket.write(frame, done);
+    } else {
+      done?.(new Error('The socket is closed.'));
+    }
   }
 
   /** Holds back the writes of this turn of the event loop, so that they leave together. */
   gatherWrites(): void {
-    if (this.#socket.writableCorked) return;
+    if (this.#socket.writableCorked) {
+      return;
+    }
     this.#socket.cork();
     process.nextTick(() => this.#socket.uncork());
   }
@@ -103,11 +139,19 @@ export class WebSocketEnd {
   }
 
   #take(opcode: number, payload: Buffer): void {
-    if (!this.#socket.writable || opcode === opcodes.pong) return;
-    if (opcode === opcodes.text && !isUtf8(payload)) throw new FrameError('a text is not UTF-8', closeStatus.notText);
-    if (opcode === opcodes.close) this.#break(answerToClose(payload), '');
-    else if (opcode !== opcodes.ping) this.#options.onMessage(payload);
-    else this.#answerPing(payload);
+    if (!this.#socket.writable || opcode === opcodes.pong) {
+      return;
+    }
+    if (opcode === opcodes.text && !isUtf8(payload)) {
+      throw new FrameError('a text is not UTF-8', closeStatus.notText);
+    }
+    if (opcode === opcodes.close) {
+      this.#break(answerToClose(payload), '');
+    } else if (opcode !== opcodes.ping) {
+      this.#options.onMessage(payload);
+    } else {
+      this.#answerPing(payload);
+    }
   }
 
   /** Closes the socket at once. A client that does not read must not keep it open. */
@@ -129,10 +173,15 @@ export class WebSocketEnd {
     let position = socket.bytesRead;
     let movedAt = performance.now();
     const look = () => {
-      if (socket.bytesRead !== position || socket.isPaused()) movedAt = performance.now();
+      if (socket.bytesRead !== position || socket.isPaused()) {
+        movedAt = performance.now();
+      }
       position = socket.bytesRead;
-      if (performance.now() - movedAt >= idleMs) this.terminate();
-      else if (isAwaited() && socket.writableLength === 0) this.write(frameOf('node', opcodes.pong, '', ''));
+      if (performance.now() - movedAt >= idleMs) {
+        this.terminate();
+      } else if (isAwaited() && socket.writableLength === 0) {
+        this.write(frameOf('node', opcodes.pong, '', ''));
+      }
     };
     const timer = setInterval(look, Math.min(heartbeatMs, idleMs / 2)).unref();
     socket.once('close', () => clearInterval(timer));

@@ -33,9 +33,12 @@ export class ClientCounts {
     const text = problem.slice(0, problemLengthMax).toWellFormed();
     const earlier = this.problems.find((known) => known.text === text);
     const others = this.problems.filter((known) => known !== earlier);
-    this.problems = [...others, { at: this.#context.now(), count: (earlier?.count ?? 0) + 1, text }].slice(
-      -problemsMax,
-    );
-    if (earlier === undefined) this.#log(text);
+    this.problems = [
+      ...others,
+      { at: this.#context.now(), count: (earlier?.count ?? 0) + 1, text },
+    ].slice(-problemsMax);
+    if (earlier === undefined) {
+      this.#log(text);
+    }
   }
 }

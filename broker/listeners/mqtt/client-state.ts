@@ -18,7 +18,10 @@ export interface ClientState {
   readonly actor: Identity;
   readonly session: ClientSession;
   readonly outbox: Outbox;
-  /** The client's parts of the budgets `connections` and `queued`. They are given back when the connection has ended. */
+  /**
+   * The client's parts of the budgets `connections` and `queued`. They are given back when the
+   * connection has ended.
+   */
   readonly memory: Holding;
   readonly queued: Holding;
   readonly outgoing: OutgoingMemory;

@@ -38,7 +38,10 @@ export interface ClientHost {
   readonly live: LiveDelivery;
   readonly stopping: AbortSignal;
   logProblem(connection: MqttConnection, problem: string): void;
-  /** Closes a client whose id was taken by a connection from the address `by`. Its packets get `waitMs` to be handled. */
+  /**
+   * Closes a client whose id was taken by a connection from the address `by`. Its packets get
+   * `waitMs` to be handled.
+   */
   takeOver(client: Client, by: string, waitMs: number): void;
   onClientClosed(client: Client, error: MqttError | undefined): void;
 }
@@ -48,12 +51,17 @@ const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
 const never = 0xffff_ffff;
 /** The time that a closed connection waits for its last publishes and acks to be stored. */
 const lastWritesMs = 2_000;
-/** The time for a client's last packets when another node takes it over. That node waits a second in all. */
+/**
+ * The time for a client's last packets when another node takes it over. That node waits a second in
+ * all.
+ */
 const handOverMs = 500;
 /** An unfinished packet up to this size counts for no budget. */
 const freeInputBytes = 8 * 1024;
 /** The reason codes that a client may send in DISCONNECT (§3.14.2.1). */
-const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99];
+const disconnectCodes = [
+  0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99,
+];
 
 /** A logged-in MQTT client, from its CONNECT until its session is detached. */
 export class Client implements ClientState, ConnectionHandler {
@@ -72,7 +80,10 @@ export class Client implements ClientState, ConnectionHandler {
   readonly connectedAt: number;
   /** The client's session. `open` sets it before any packet is handled. */
   session!: ClientState['session'];
-  /** The handler of the client's publishes. It is created at the first publish, because many clients only subscribe. */
+  /**
+   * The handler of the client's publishes. It is created at the first publish, because many clients
+   * only subscribe.
+   */
   incoming: Incoming | undefined;
   readonly #ending = Promise.withResolvers<void>();
   /** Resolves when the connection has closed and the session is detached. */
@@ -80,7 +91,9 @@ export class Client implements ClientState, ConnectionHandler {
   readonly #host: ClientHost;
   readonly #keepAliveSeconds: number;
   readonly #isBridge: boolean;
-  /** A bridge's will about its own state. This node shows it under `$SYS`, and does not store it. */
+  /**
+   * A bridge's will about its own state. This node shows it under `$SYS`, and does not store it.
+   */
   readonly #stateWill: Message | undefined;
   /** The client's part of the budget `uploads`, for a large packet that is still arriving. */
   readonly #input: ClientState['memory'];
@@ -90,7 +103,12 @@ export class Client implements ClientState, ConnectionHandler {
   #attaching: Promise<ClientState['session']> | undefined;
   #subscriptions: Subscriptions | undefined;
 
-  constructor(host: ClientHost, connection: MqttConnection, login: ClientState['login'], connect: Connect) {
+  constructor(
+    host: ClientHost,
+    connection: MqttConnection,
+    login: ClientState['login'],
+    connect: Connect,
+  ) {
     const { version, cleanStart, properties } = connect;
     this.id = connect.clientId || `auto-${randomBytes(9).toString('hex')}`;
     this.#host = host;
@@ -100,26 +118,50 @@ export class Client implements ClientState, ConnectionHandler {
     this.login = login;
     connection.label = { client: this.id, user: login.user };
     this.actor = Object.assign(login.identity(), { client: this.id });
-    if (this.actor.scope?.rights.every((right) => right === 'watch'))
-      throw new MqttError('notAuthorized', 'This token may only watch. MQTT needs the right publish or consume.');
-    this.counts = new ClientCounts(this.context, this.actor.user, (problem) => host.logProblem(connection, problem));
+    if (this.actor.scope?.rights.every((right) => right === 'watch')) {
+      throw new MqttError(
+        'notAuthorized',
+        'This token may only watch. MQTT needs the right publish or consume.',
+      );
+    }
+    this.counts = new ClientCounts(this.context, this.actor.user, (problem) =>
+      host.logProblem(connection, problem),
+    );
     this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
     this.queued = this.context.router.memory.queued.hold(this.actor.user, 0);
     this.#input = this.context.router.memory.uploads.hold(this.actor.user, 0);
-    this.outgoing = new OutgoingMemory(this.context.router.memory.outgoing, this.actor.user, this.counts);
+    this.outgoing = new OutgoingMemory(
+      this.context.router.memory.outgoing,
+      this.actor.user,
+      this.counts,
+    );
     connection.outgoing = this.outgoing;
-    this.outbox = new Outbox(connection, this.context, this.counts, this.queued, properties.receiveMaximum);
+    this.outbox = new Outbox(
+      connection,
+      this.context,
+      this.counts,
+      this.queued,
+      properties.receiveMaximum,
+    );
     this.wantsReasons = properties.requestProblemInformation !== 0;
     this.connectedAt = this.context.now();
     this.#keepAliveSeconds = connect.keepAliveSeconds;
     this.#isBridge = connect.isBridge;
     this.#willTopic = connect.will?.topic;
     this.#expirySeconds = properties.sessionExpiry ?? (version === 5 || cleanStart ? 0 : never);
-    this.#expirySeconds = Math.min(this.#expirySeconds, Math.ceil(this.context.router.sessions.log.expiryMsMax / 1000));
-    if (this.#willTopic === bridgeStateName(this.id)) this.#stateWill = connect.will;
-    else if (connect.will) this.#checkWill(connect.will);
+    this.#expirySeconds = Math.min(
+      this.#expirySeconds,
+      Math.ceil(this.context.router.sessions.log.expiryMsMax / 1000),
+    );
+    if (this.#willTopic === bridgeStateName(this.id)) {
+      this.#stateWill = connect.will;
+    } else if (connect.will) {
+      this.#checkWill(connect.will);
+    }
     login.signal.addEventListener('abort', () => {
-      if (!connection.isClosed) connection.close(new MqttError('notAuthorized', login.signal.reason.message));
+      if (!connection.isClosed) {
+        connection.close(new MqttError('notAuthorized', login.signal.reason.message));
+      }
     });
   }
 
@@ -127,7 +169,10 @@ export class Client implements ClientState, ConnectionHandler {
   async open({ clientId, cleanStart, will, properties }: Connect): Promise<void> {
     const { id, connection } = this;
     const stored = will &&
-      !this.#stateWill && { message: toStored(will, id), delayMs: (will.properties.willDelay ?? 0) * 1000 };
+      !this.#stateWill && {
+        message: toStored(will, id),
+        delayMs: (will.properties.willDelay ?? 0) * 1000,
+      };
     this.memory.take(heapBytes.connection + (this.#stateWill?.payload.length ?? 0));
     this.#attaching = this.context.router.sessions.attach(this.actor, {
       client: id,
@@ -136,21 +181,34 @@ export class Client implements ClientState, ConnectionHandler {
       expiryMs: this.#expirySeconds * 1000,
       isGeneratedId: clientId === '',
       ...(stored && { will: stored }),
-      holdings: () => ({ token: this.actor.token?.id, filters: this.facts.filters, will: this.#willTopic }),
+      holdings: () => ({
+        token: this.actor.token?.id,
+        filters: this.facts.filters,
+        will: this.#willTopic,
+      }),
       onEnded: (why, by) => this.#onSessionEnded(why, by),
     });
     this.session = await this.#attaching;
-    if (connection.isClosed) return;
-    if (!cleanStart) this.outbox.avoidEarlierIds();
-    if (this.session.isPersistent) await this.#restore();
+    if (connection.isClosed) {
+      return;
+    }
+    if (!cleanStart) {
+      this.outbox.avoidEarlierIds();
+    }
+    if (this.session.isPersistent) {
+      await this.#restore();
+    }
     connection.accept(this.#keepAliveSeconds, this.session.isPresent, {
-      sessionExpiry: (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
+      sessionExpiry:
+        (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
       topicAliasMaximum: mqttLimits.topicAliasMax,
       receiveMaximum: mqttLimits.receiveMaximum,
       maximumPacketSize: packetBytesOf(this.context.router.mqttTopics.payloadBytesMax),
       assignedClientId: clientId === '' ? id : undefined,
     });
-    if (!connection.isClosed) this.#subscriptions?.start();
+    if (!connection.isClosed) {
+      this.#subscriptions?.start();
+    }
   }
 
   get facts(): ConnectionFacts {
@@ -166,7 +224,10 @@ export class Client implements ClientState, ConnectionHandler {
       keepAliveSeconds: this.#keepAliveSeconds,
       persistent: this.#expirySeconds > 0,
       will: this.#willTopic,
-      filters: [...(this.#subscriptions?.active ?? [])].map(([filter, { qos }]) => ({ filter, qos })),
+      filters: [...(this.#subscriptions?.active ?? [])].map(([filter, { qos }]) => ({
+        filter,
+        qos,
+      })),
       inFlight: this.outbox.inFlight,
       waiting: this.#subscriptions?.subscriber.waiting ?? 0,
       ...(this.incoming?.waitingForQuota && { waitingForQuota: this.incoming.waitingForQuota }),
@@ -183,7 +244,9 @@ export class Client implements ClientState, ConnectionHandler {
 
   onBuffered(bytes: number): void {
     const counted = bytes > freeInputBytes ? bytes : 0;
-    if (counted === this.#inputBytes) return;
+    if (counted === this.#inputBytes) {
+      return;
+    }
     this.#input.take(counted - this.#inputBytes);
     this.#inputBytes = counted;
   }
@@ -194,7 +257,8 @@ export class Client implements ClientState, ConnectionHandler {
 
   onClose(error: MqttError | undefined): void {
     this.#limitRetries(error);
-    const logFailure = (err: unknown) => this.context.log.error({ err }, 'an MQTT session was not detached');
+    const logFailure = (err: unknown) =>
+      this.context.log.error({ err }, 'an MQTT session was not detached');
     this.#ending.resolve(this.#end().catch(logFailure));
     this.#host.onClientClosed(this, error);
   }
@@ -204,7 +268,10 @@ export class Client implements ClientState, ConnectionHandler {
     return this.#subscriptions;
   }
 
-  /** Resumes the filters of a persistent session. Refuses the client if their partitions do not answer in time. */
+  /**
+   * Resumes the filters of a persistent session. Refuses the client if their partitions do not
+   * answer in time.
+   */
   async #restore(): Promise<void> {
     const refuse = () => this.connection.close(new BrokerError('partition_unavailable'));
     const timer = setTimeout(refuse, mqttLimits.restoreMs);
@@ -214,9 +281,15 @@ export class Client implements ClientState, ConnectionHandler {
   #checkWill(will: Message): void {
     toStored(will, this.id);
     const detail = `The will cannot be published to ${will.topic.slice(0, 300)}.`;
-    if (!isAddress(addressOfName(will.topic))) throw new BrokerError('invalid_address', { detail });
-    if (this.context.router.mqttTopics.mayPublish(this.actor, will.topic)) return;
-    throw new BrokerError('forbidden', { detail: `${this.actor.user} may not publish the will to ${will.topic}.` });
+    if (!isAddress(addressOfName(will.topic))) {
+      throw new BrokerError('invalid_address', { detail });
+    }
+    if (this.context.router.mqttTopics.mayPublish(this.actor, will.topic)) {
+      return;
+    }
+    throw new BrokerError('forbidden', {
+      detail: `${this.actor.user} may not publish the will to ${will.topic}.`,
+    });
   }
 
   #handle(packet: Packet): void {
@@ -225,11 +298,16 @@ export class Client implements ClientState, ConnectionHandler {
       case 'publish':
       case 'pubrel':
         this.incoming ??= new Incoming(this, this.#host.live.bridges);
-        if (packet.type === 'publish') this.incoming.onPublish(packet);
-        else this.incoming.onRelease(packet.packetId);
+        if (packet.type === 'publish') {
+          this.incoming.onPublish(packet);
+        } else {
+          this.incoming.onRelease(packet.packetId);
+        }
         break;
       case 'subscribe':
-        this.#changeFilters(() => this.#filters.subscribe(this.#isBridge ? withBridgeOptions(packet) : packet));
+        this.#changeFilters(() =>
+          this.#filters.subscribe(this.#isBridge ? withBridgeOptions(packet) : packet),
+        );
         break;
       case 'unsubscribe':
         this.#changeFilters(() => this.#unsubscribe(packet));
@@ -245,77 +323,122 @@ export class Client implements ClientState, ConnectionHandler {
     }
   }
 
-  /** Runs `change` once the client's earlier publishes are stored, so that a new filter finds them retained. */
+  /**
+   * Runs `change` once the client's earlier publishes are stored, so that a new filter finds them
+   * retained.
+   */
   #changeFilters(change: () => Promise<void>): void {
     const run = async () => {
       await this.incoming?.answered;
-      if (!this.connection.isClosed) await change();
+      if (!this.connection.isClosed) {
+        await change();
+      }
     };
     // Later publishes wait, so that the new filters apply to them.
     this.connection.deferUntil(run());
   }
 
-  /** Ends filters after the client has got the messages that it has published to them, as with Mosquitto. */
+  /**
+   * Ends filters after the client has got the messages that it has published to them, as with
+   * Mosquitto.
+   */
   async #unsubscribe(packet: Unsubscribe): Promise<void> {
-    const live = this.incoming ? packet.filters.filter((filter) => this.#filters.active.has(filter)) : [];
-    if (live.length > 0) await withinTime(systemAfter, mqttLimits.ownMessagesMs, this.#host.live.reader.catchUp(live));
-    if (!this.connection.isClosed) await this.#filters.unsubscribe(packet);
+    const live = this.incoming
+      ? packet.filters.filter((filter) => this.#filters.active.has(filter))
+      : [];
+    if (live.length > 0) {
+      await withinTime(systemAfter, mqttLimits.ownMessagesMs, this.#host.live.reader.catchUp(live));
+    }
+    if (!this.connection.isClosed) {
+      await this.#filters.unsubscribe(packet);
+    }
   }
 
   #onDisconnect({ reasonCode, properties: { sessionExpiry } }: Disconnect): void {
     if (!disconnectCodes.includes(reasonCode)) {
-      // The packet counts as a broken connection. It gets no answer, because its sender has stopped reading (§3.14.4).
+      // The packet counts as a broken connection. It gets no answer, because its sender has stopped
+      // reading (§3.14.4).
       this.counts.noteProblem(`DISCONNECT has the invalid reason code ${reasonCode}.`);
       this.connection.close();
       return;
     }
-    if (sessionExpiry && this.#expirySeconds === 0)
+    if (sessionExpiry && this.#expirySeconds === 0) {
       throw protocolError('DISCONNECT cannot keep a session that CONNECT did not ask to keep.');
+    }
     this.#expirySeconds = sessionExpiry ?? this.#expirySeconds;
-    if (reasonCode === reasons.success) this.#willTopic = undefined;
+    if (reasonCode === reasons.success) {
+      this.#willTopic = undefined;
+    }
     this.connection.close();
   }
 
   #onSessionEnded(why: SessionEndReason, by: string): void {
-    if (why === 'takenOver') this.#host.takeOver(this, by, handOverMs);
-    else if (why === 'removed')
+    if (why === 'takenOver') {
+      this.#host.takeOver(this, by, handOverMs);
+    } else if (why === 'removed') {
       this.connection.close(new MqttError('administrativeAction', 'The session was removed.'));
-    else if (why === 'revived') this.connection.close(revivedError());
-    else
+    } else if (why === 'revived') {
+      this.connection.close(revivedError());
+    } else {
       this.connection.close(
-        new MqttError('serverUnavailable', 'This node lost contact with its cluster. Connect again.'),
+        new MqttError(
+          'serverUnavailable',
+          'This node lost contact with its cluster. Connect again.',
+        ),
       );
+    }
   }
 
-  /** Ends the retries of a closed connection's publishes. A late retry could overtake the client's next connection. */
+  /**
+   * Ends the retries of a closed connection's publishes. A late retry could overtake the client's
+   * next connection.
+   */
   #limitRetries(error: MqttError | undefined): void {
     const { incoming } = this;
-    if (incoming === undefined) return;
+    if (incoming === undefined) {
+      return;
+    }
     // A client with a persistent session sends its unacknowledged messages again.
     const retryMs = this.session.isPersistent ? lastWritesMs : mqttLimits.afterCloseMs;
-    if (error?.reason === 'sessionTakenOver') incoming.giveUp();
-    else void withinTime(systemAfter, retryMs, incoming.answered).then(() => incoming.giveUp());
+    if (error?.reason === 'sessionTakenOver') {
+      incoming.giveUp();
+    } else {
+      void withinTime(systemAfter, retryMs, incoming.answered).then(() => incoming.giveUp());
+    }
   }
 
   async #end(): Promise<void> {
     const { incoming } = this;
     const sendWill = this.#willTopic !== undefined && this.connection.isAccepted;
     this.login.close();
-    if (sendWill && this.#stateWill) this.#host.live.bridges.report(this.actor, this.id, this.#stateWill);
+    if (sendWill && this.#stateWill) {
+      this.#host.live.bridges.report(this.actor, this.id, this.#stateWill);
+    }
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
     const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);
     await withinTime(systemAfter, lastWritesMs, lastWrites);
-    if (sendWill) incoming?.giveUp();
-    for (const holding of [this.memory, this.queued, this.#input]) holding[Symbol.dispose]();
+    if (sendWill) {
+      incoming?.giveUp();
+    }
+    for (const holding of [this.memory, this.queued, this.#input]) {
+      holding[Symbol.dispose]();
+    }
     await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
   }
 }
 
-/** Gives the filters of an MQTT 3 bridge the options that an MQTT 5 bridge would ask for. They prevent loops. */
+/**
+ * Gives the filters of an MQTT 3 bridge the options that an MQTT 5 bridge would ask for. They
+ * prevent loops.
+ */
 function withBridgeOptions(packet: Subscribe): Subscribe {
   return {
     ...packet,
-    filters: packet.filters.map((request) => ({ ...request, noLocal: true, retainAsPublished: true })),
+    filters: packet.filters.map((request) => ({
+      ...request,
+      noLocal: true,
+      retainAsPublished: true,
+    })),
   };
 }

@@ -8,17 +8,27 @@ import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { pingResponse } from './packets/encode.ts';
 
-/** A connection to a client that never reads, with a clock that the test moves. Without a keep alive it is not accepted. */
+/**
+ * A connection to a client that never reads, with a clock that the test moves. Without a keep alive
+ * it is not accepted.
+ */
 function open(keepAliveSeconds?: number) {
   let time = 0;
   const socket = new Duplex({ read() {}, write() {} });
   const context = { steady: () => time, counts: new MqttCounts() } as MqttContext;
-  const connection: MqttConnection = new MqttConnection(socket, { transport: 'mqtt', ip: '::1', port: 1 }, context, {
-    onPacket: () => connection.reply(pingResponse),
-    onClose: () => socket.destroy(),
-  });
+  const connection: MqttConnection = new MqttConnection(
+    socket,
+    { transport: 'mqtt', ip: '::1', port: 1 },
+    context,
+    {
+      onPacket: () => connection.reply(pingResponse),
+      onClose: () => socket.destroy(),
+    },
+  );
   connection.version = 4;
-  if (keepAliveSeconds !== undefined) connection.accept(keepAliveSeconds, false, {});
+  if (keepAliveSeconds !== undefined) {
+    connection.accept(keepAliveSeconds, false, {});
+  }
   const send = (hex: string) => socket.emit('data', Buffer.from(hex, 'hex'));
   const isClosedAfter = (ms: number) => {
     time += ms;
@@ -74,8 +84,12 @@ test('an oversized PUBLISH is handled after its last byte, and only its beginnin
     seen.push(`${packet.header.toString(16)} ${packet.isCut}`);
     assert.ok(packet.rest().buffer.byteLength < 2 ** 19);
   };
-  for (const byte of ['32', '80', '80', '80', '04']) send(byte);
-  for (let sent = 0; sent < 2 ** 23 - 2 ** 15; sent += 2 ** 15) send('00'.repeat(2 ** 15));
+  for (const byte of ['32', '80', '80', '80', '04']) {
+    send(byte);
+  }
+  for (let sent = 0; sent < 2 ** 23 - 2 ** 15; sent += 2 ** 15) {
+    send('00'.repeat(2 ** 15));
+  }
   send('00'.repeat(2 ** 15 - 1));
   assert.equal(seen, []);
   send('00c000');

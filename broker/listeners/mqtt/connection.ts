@@ -26,26 +26,44 @@ export interface RemoteEnd {
   readonly port: number;
   /** The origin of the web page that opened the WebSocket. */
   readonly origin?: string | undefined;
-  /** The user name in the client's certificate and the certificate's end, or the refusal of an invalid certificate. */
-  readonly certifiedUser?: { readonly name: string; readonly until: number } | MqttError | undefined;
+  /**
+   * The user name in the client's certificate and the certificate's end, or the refusal of an
+   * invalid certificate.
+   */
+  readonly certifiedUser?:
+    | { readonly name: string; readonly until: number }
+    | MqttError
+    | undefined;
 }
 
 export interface ConnectionHandler {
   /** Handles one packet. An error closes the connection. */
   onPacket(packet: PacketReader): void;
-  /** Called with the bytes that have arrived and are not handled yet. An error closes the connection. */
+  /**
+   * Called with the bytes that have arrived and are not handled yet. An error closes the
+   * connection.
+   */
   onBuffered?(bytes: number): void;
   /** Called when a congested socket has room for messages again. */
   onDrain?(): void;
-  /** Called once, when the connection closes. `error` is undefined if the client ended the connection. */
+  /**
+   * Called once, when the connection closes. `error` is undefined if the client ended the
+   * connection.
+   */
   onClose(error: MqttError | undefined): void;
 }
 
 /** The time that a client gets to read the last packets before its socket is destroyed. */
 const lingerMs = 2_000;
-/** The memory that a small packet takes in a batch, and that a write takes while it waits in the socket, roughly. */
+/**
+ * The memory that a small packet takes in a batch, and that a write takes while it waits in the
+ * socket, roughly.
+ */
 const overheadBytes = { packet: 64, write: 400 };
-/** Faults in a client's MQTT library. The client gets only the reason code, and the node logs the explanation. */
+/**
+ * Faults in a client's MQTT library. The client gets only the reason code, and the node logs the
+ * explanation.
+ */
 const packetFaults: ReadonlySet<ReasonName> = new Set([
   'malformedPacket',
   'protocolError',
@@ -56,7 +74,10 @@ const packetFaults: ReadonlySet<ReasonName> = new Set([
 /** The packets that are handled at once while others are deferred. */
 const urgentTypes: ReadonlySet<PacketType> = new Set(['pingreq', 'puback', 'pubrec', 'pubcomp']);
 
-/** The byte stream of one client: splits it into packets, batches writes, applies back-pressure and detects silence. */
+/**
+ * The byte stream of one client: splits it into packets, batches writes, applies back-pressure and
+ * detects silence.
+ */
 export class MqttConnection {
   /** The connections that have packets to write. */
   static readonly #due: MqttConnection[] = [];
@@ -83,7 +104,10 @@ export class MqttConnection {
   #holds = 0;
   /** The work that deferred packets wait for. */
   #deferring: Promise<unknown> | undefined;
-  /** The deferred packets, and the bytes of input that they keep in memory. Undefined if there are none. */
+  /**
+   * The deferred packets, and the bytes of input that they keep in memory. Undefined if there are
+   * none.
+   */
   #deferred: { readonly packets: PacketReader[]; bytes: number } | undefined;
   #silenceMs: number = mqttLimits.connectMs;
   #heardAt: number;
@@ -127,7 +151,12 @@ export class MqttConnection {
   }
 
   get takesMessages(): boolean {
-    return this.isAccepted && !this.isClosed && !this.#isShort && this.#unsentBytes < mqttLimits.unsentBytesMax;
+    return (
+      this.isAccepted &&
+      !this.isClosed &&
+      !this.#isShort &&
+      this.#unsentBytes < mqttLimits.unsentBytesMax
+    );
   }
 
   /** Sends a successful CONNACK. */
@@ -137,7 +166,10 @@ export class MqttConnection {
     this.#silenceMs = keepAliveSeconds * 1_500 || Number.POSITIVE_INFINITY;
   }
 
-  /** Handles no further packet until `work` is done. Keep alive does not count meanwhile. A rejection closes the connection. */
+  /**
+   * Handles no further packet until `work` is done. Keep alive does not count meanwhile. A
+   * rejection closes the connection.
+   */
   holdUntil(work: Promise<unknown>): void {
     this.#holds += 1;
     const resume = () => {
@@ -149,7 +181,10 @@ export class MqttConnection {
     work.then(resume, (error) => this.close(error));
   }
 
-  /** Handles only pings and acks until `work` is done. Other packets wait in order. A rejection closes the connection. */
+  /**
+   * Handles only pings and acks until `work` is done. Other packets wait in order. A rejection
+   * closes the connection.
+   */
   deferUntil(work: Promise<unknown>): void {
     const resume = () => {
       this.#deferring = undefined;
@@ -158,12 +193,20 @@ export class MqttConnection {
     this.#deferring = work.then(resume, (error) => this.close(error));
   }
 
-  /** Sends a packet, which may end with a separate `payload`. The packets of one turn share one system call. */
+  /**
+   * Sends a packet, which may end with a separate `payload`. The packets of one turn share one
+   * system call.
+   */
   write(packet: Buffer, payload?: Uint8Array): void {
-    if (this.isClosed) return;
-    if (this.#batch.push(packet) === 1 && MqttConnection.#due.push(this) === 1)
+    if (this.isClosed) {
+      return;
+    }
+    if (this.#batch.push(packet) === 1 && MqttConnection.#due.push(this) === 1) {
       process.nextTick(MqttConnection.#flushDue);
-    if (payload !== undefined) this.#batch.push(payload);
+    }
+    if (payload !== undefined) {
+      this.#batch.push(payload);
+    }
     const bytes = packet.length + (payload?.length ?? 0);
     this.#context.counts.packets.out += 1;
     this.#batchBytes += bytes;
@@ -173,52 +216,90 @@ export class MqttConnection {
   /** Counts input that the WebSocket library holds. A negative number gives bytes back. */
   countFramed(bytes: number): void {
     this.#framedBytes = Math.max(0, this.#framedBytes + bytes);
-    if (this.#framedBytes > smallBytes) this.#readPackets();
+    if (this.#framedBytes > smallBytes) {
+      this.#readPackets();
+    }
   }
 
-  /** Sends a packet that cannot wait or be dropped. Closes the connection if the client cannot take it. */
+  /**
+   * Sends a packet that cannot wait or be dropped. Closes the connection if the client cannot take
+   * it.
+   */
   reply(packet: Buffer): void {
-    if (!this.takesMessages) this.#unsentReplyBytes += packet.length + overheadBytes.packet;
+    if (!this.takesMessages) {
+      this.#unsentReplyBytes += packet.length + overheadBytes.packet;
+    }
     if (packet.length > this.packetBytesMax) {
-      this.close(new MqttError('packetTooLarge', "A reply is larger than the client's maximum packet size."));
+      this.close(
+        new MqttError('packetTooLarge', "A reply is larger than the client's maximum packet size."),
+      );
     } else if (this.#hasTooManyReplies()) {
-      this.close(new MqttError('quotaExceeded', 'The client keeps sending, but does not read the replies.'));
-    } else this.write(packet);
+      this.close(
+        new MqttError('quotaExceeded', 'The client keeps sending, but does not read the replies.'),
+      );
+    } else {
+      this.write(packet);
+    }
   }
 
-  /** Encodes a packet with a reason string, or without it if the packet would be too large for the client. */
+  /**
+   * Encodes a packet with a reason string, or without it if the packet would be too large for the
+   * client.
+   */
   withReason(text: string | undefined, encode: (reasonString?: string) => Buffer): Buffer {
     const packet = encode(text && toMqttText(text.slice(0, 500)));
     return packet.length > this.packetBytesMax ? encode() : packet;
   }
 
-  /** Closes the connection if the client has been silent for too long, does not finish a packet, or does not read. */
+  /**
+   * Closes the connection if the client has been silent for too long, does not finish a packet, or
+   * does not read.
+   */
   checkTimeouts(now: number): void {
-    if (this.#isStalled(now)) this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
+    if (this.#isStalled(now)) {
+      this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
+    }
     if (this.#holds > 0) {
-      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.#cutOff();
+      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) {
+        this.#cutOff();
+      }
       return;
     }
     const packetMs = this.isAccepted ? mqttLimits.packetMs : mqttLimits.connectMs;
     if (now - this.#heardAt > this.#silenceMs) {
-      this.close(new MqttError('keepAliveTimeout', `The client sent nothing for ${this.#silenceMs / 1000} s.`));
+      this.close(
+        new MqttError(
+          'keepAliveTimeout',
+          `The client sent nothing for ${this.#silenceMs / 1000} s.`,
+        ),
+      );
     } else if (this.#splitter.bufferedBytes > 0 && now - this.#packetBeganAt > packetMs) {
-      this.close(new MqttError('keepAliveTimeout', `The client did not finish a packet within ${packetMs / 1000} s.`));
+      this.close(
+        new MqttError(
+          'keepAliveTimeout',
+          `The client did not finish a packet within ${packetMs / 1000} s.`,
+        ),
+      );
     }
   }
 
   /** Closes the connection, and tells the client the `cause` as far as its MQTT version allows. */
   close(cause?: unknown): void {
-    if (this.isClosed) return;
+    if (this.isClosed) {
+      return;
+    }
     const error = cause === undefined ? undefined : toMqttError(cause, this.#context.log);
     const last = error && this.#lastPacket(error);
-    if (last !== undefined && last.length <= this.packetBytesMax) this.write(last);
+    if (last !== undefined && last.length <= this.packetBytesMax) {
+      this.write(last);
+    }
     this.isClosed = true;
     this.#flush();
     const socket = this.#socket;
     const giveBack = () => this.outgoing?.[Symbol.dispose]();
-    if (socket.destroyed) giveBack();
-    else {
+    if (socket.destroyed) {
+      giveBack();
+    } else {
       socket.once('close', giveBack);
       // Destroying a socket with unread input resets it, and the client might lose the last packet.
       const timer = setTimeout(() => socket.destroy(), lingerMs);
@@ -229,30 +310,45 @@ export class MqttConnection {
   }
 
   /**
-   * Reads no more input, and calls `close` once the packets that have arrived are handled, or after `waitMs`. It is not
-   * called if a DISCONNECT is among them.
+   * Reads no more input, and calls `close` once the packets that have arrived are handled, or after
+   * `waitMs`. It is not called if a DISCONNECT is among them.
    */
   finishInput(waitMs: number, close: () => void): void {
-    if (this.isClosed || this.#finish !== undefined) return;
+    if (this.isClosed || this.#finish !== undefined) {
+      return;
+    }
     this.#finish = close;
-    if (this.#deferred === undefined && (this.#holds === 0 || this.#splitter.bufferedBytes === 0)) close();
-    else setTimeout(() => this.#cutOff(), waitMs).unref();
+    if (this.#deferred === undefined && (this.#holds === 0 || this.#splitter.bufferedBytes === 0)) {
+      close();
+    } else {
+      setTimeout(() => this.#cutOff(), waitMs).unref();
+    }
     this.#hasPeerLeft = true;
     this.#readPackets();
   }
 
-  /** Calls `listener` if the client answers a `close` by closing its own end. A device that sleeps or has restarted does not. */
+  /**
+   * Calls `listener` if the client answers a `close` by closing its own end. A device that sleeps
+   * or has restarted does not.
+   */
   onceAnswered(listener: () => void): void {
     this.#socket.once('end', listener);
   }
 
-  /** Closes the connection without handling the packets that wait, except a DISCONNECT, which cancels the will. */
+  /**
+   * Closes the connection without handling the packets that wait, except a DISCONNECT, which
+   * cancels the will.
+   */
   #cutOff(): void {
     try {
       while (this.isAccepted && !this.isClosed) {
         const packet = this.#deferred?.packets.pop() ?? this.#split();
-        if (packet === undefined) break;
-        if (packetTypes[packet.header >> 4] === 'disconnect') this.handler.onPacket(packet);
+        if (packet === undefined) {
+          break;
+        }
+        if (packetTypes[packet.header >> 4] === 'disconnect') {
+          this.handler.onPacket(packet);
+        }
       }
     } catch (error) {
       this.close(error);
@@ -261,29 +357,42 @@ export class MqttConnection {
   }
 
   #endInput(): void {
-    if (!this.isClosed) this.#finish?.();
+    if (!this.isClosed) {
+      this.#finish?.();
+    }
     this.close();
   }
 
   #lastPacket({ reason, message }: MqttError): Buffer | undefined {
     const { version } = this;
     const text = packetFaults.has(reason) ? undefined : message;
-    if (version === undefined)
-      return reason === 'unsupportedProtocolVersion' ? encodeConnack(4, reason, false, {}) : undefined;
+    if (version === undefined) {
+      return reason === 'unsupportedProtocolVersion'
+        ? encodeConnack(4, reason, false, {})
+        : undefined;
+    }
     // CONNACK and DISCONNECT each allow only some reason codes.
     if (!this.isAccepted) {
       const refusal = disconnectOnly.has(reason) ? 'serverUnavailable' : reason;
-      return this.withReason(text, (reasonString) => encodeConnack(version, refusal, false, { reasonString }));
+      return this.withReason(text, (reasonString) =>
+        encodeConnack(version, refusal, false, { reasonString }),
+      );
     }
     const ending = reason === 'serverUnavailable' ? 'serverBusy' : reason;
-    return version === 5 ? this.withReason(text, (reasonString) => encodeDisconnect(ending, reasonString)) : undefined;
+    return version === 5
+      ? this.withReason(text, (reasonString) => encodeDisconnect(ending, reasonString))
+      : undefined;
   }
 
   #receive(chunk: Buffer): void {
-    if (this.isClosed || this.#finish !== undefined) return;
+    if (this.isClosed || this.#finish !== undefined) {
+      return;
+    }
     this.#context.counts.bytes.in += chunk.length;
     this.#heardAt = this.#context.steady();
-    if (this.#splitter.bufferedBytes === 0) this.#packetBeganAt = this.#heardAt;
+    if (this.#splitter.bufferedBytes === 0) {
+      this.#packetBeganAt = this.#heardAt;
+    }
     this.#splitter.push(chunk);
     this.#readPackets();
   }
@@ -292,18 +401,30 @@ export class MqttConnection {
     try {
       while (this.#holds === 0 && !this.isClosed) {
         const packet = this.#nextPacket();
-        if (packet === undefined) break;
-        if (this.#deferring === undefined) this.handler.onPacket(packet);
-        else this.#handleOrDefer(packet, this.#deferring);
+        if (packet === undefined) {
+          break;
+        }
+        if (this.#deferring === undefined) {
+          this.handler.onPacket(packet);
+        } else {
+          this.#handleOrDefer(packet, this.#deferring);
+        }
       }
-      if (this.#holds === 0) this.handler.onBuffered?.(this.#inputBytes);
+      if (this.#holds === 0) {
+        this.handler.onBuffered?.(this.#inputBytes);
+      }
     } catch (error) {
       this.close(error);
     }
-    if (this.#holds === 0 && this.#hasPeerLeft) this.#endInput();
-    else if (this.#holds === 0) this.#socket.resume();
+    if (this.#holds === 0 && this.#hasPeerLeft) {
+      this.#endInput();
+    } else if (this.#holds === 0) {
+      this.#socket.resume();
+    }
     // A held connection still reads a little, to notice when the client leaves.
-    else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) this.#socket.pause();
+    else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) {
+      this.#socket.pause();
+    }
   }
 
   get #inputBytes(): number {
@@ -315,24 +436,32 @@ export class MqttConnection {
     const work = this.#deferring;
     if (deferred !== undefined) {
       if (work === undefined) {
-        if (deferred.packets.length === 1) this.#deferred = undefined;
+        if (deferred.packets.length === 1) {
+          this.#deferred = undefined;
+        }
         return deferred.packets.shift();
       }
-      // The hold also keeps the connection open until the last packets of a client that has left are handled.
+      // The hold also keeps the connection open until the last packets of a client that has left
+      // are handled.
       if (this.#hasPeerLeft || deferred.bytes > mqttLimits.deferredBytesMax) {
         this.holdUntil(work);
         return undefined;
       }
     }
-    const packet = this.isAccepted ? this.#split() : this.#splitter.next(mqttLimits.connectBytesMax);
-    if (packet === undefined) return undefined;
+    const packet = this.isAccepted
+      ? this.#split()
+      : this.#splitter.next(mqttLimits.connectBytesMax);
+    if (packet === undefined) {
+      return undefined;
+    }
     this.#context.counts.packets.in += 1;
     this.#packetBeganAt = this.#heardAt;
     return packet;
   }
 
   #split(): PacketReader | undefined {
-    // Only MQTT 5 tells a client the limit. An MQTT 3 client would send its message again after each disconnect.
+    // Only MQTT 5 tells a client the limit. An MQTT 3 client would send its message again after
+    // each disconnect.
     return this.#splitter.next(mqttLimits.packetBytesMax, this.version !== 5);
   }
 
@@ -345,28 +474,49 @@ export class MqttConnection {
       this.#deferred.packets.push(packet);
     }
     // Urgent packets count too, because they share their buffers with the deferred ones.
-    if (this.#deferred !== undefined) this.#deferred.bytes += packet.remaining + messageOverheadBytes;
-    if (isUrgent) this.handler.onPacket(packet);
-    else if (type === 'disconnect') this.holdUntil(work);
+    if (this.#deferred !== undefined) {
+      this.#deferred.bytes += packet.remaining + messageOverheadBytes;
+    }
+    if (isUrgent) {
+      this.handler.onPacket(packet);
+    } else if (type === 'disconnect') {
+      this.holdUntil(work);
+    }
   }
 
-  /** Whether more replies wait for the client than it may have. The less memory its user has, the fewer it may have. */
+  /**
+   * Whether more replies wait for the client than it may have. The less memory its user has, the
+   * fewer it may have.
+   */
   #hasTooManyReplies(): boolean {
     const bytes = this.#unsentReplyBytes;
-    if (bytes <= smallBytes) return false;
-    if (this.outgoing?.isOverdrawn) return true;
+    if (bytes <= smallBytes) {
+      return false;
+    }
+    if (this.outgoing?.isOverdrawn) {
+      return true;
+    }
     return bytes > (this.#isShort ? mqttLimits.shortReplyBytesMax : mqttLimits.unsentReplyBytesMax);
   }
 
-  /** Whether the client holds memory that is needed, and has neither read nor acknowledged anything for too long. */
+  /**
+   * Whether the client holds memory that is needed, and has neither read nor acknowledged anything
+   * for too long.
+   */
   #isStalled(now: number): boolean {
     const { outgoing } = this;
-    if (outgoing === undefined) return false;
+    if (outgoing === undefined) {
+      return false;
+    }
     const isOverdue = outgoing.isOverdue(now, this.#unsentBytes);
-    if (!outgoing.holdsNeededMemory) return false;
+    if (!outgoing.holdsNeededMemory) {
+      return false;
+    }
     this.#progress ??= new ReadProgress(this.carrier ?? this.#socket);
     const keepsOthersWaiting = this.#countedBytes > 0 && outgoing.isAwaited;
-    if (this.#progress.isStalled(now, keepsOthersWaiting)) return true;
+    if (this.#progress.isStalled(now, keepsOthersWaiting)) {
+      return true;
+    }
     // A slow reader cannot acknowledge the messages that still wait in the system's buffer.
     const isReading = this.#progress.isDraining(now);
     return isOverdue && !isReading;
@@ -376,7 +526,9 @@ export class MqttConnection {
   #countUnsent(change: number): void {
     this.#unsentBytes += change;
     const counted = this.#unsentBytes - (this.#unsentBytes % smallBytes);
-    if (counted === this.#countedBytes || this.outgoing === undefined) return;
+    if (counted === this.#countedBytes || this.outgoing === undefined) {
+      return;
+    }
     this.outgoing.add(counted - this.#countedBytes);
     this.#countedBytes = counted;
     this.#isShort = counted > 0 && this.outgoing.isShort;
@@ -391,27 +543,41 @@ export class MqttConnection {
     const bytes = this.#batchBytes;
     this.#batch = [];
     this.#batchBytes = 0;
-    if (bytes === 0 || !this.#socket.writable) return;
+    if (bytes === 0 || !this.#socket.writable) {
+      return;
+    }
     this.#context.counts.bytes.out += bytes;
     const joined = bytes >= largeBytes ? this.#writeShared(batch) : join(batch, bytes);
-    // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's buffer pool in memory.
-    const mustCopy = this.#socket.writableLength > 0 && joined.length < Math.min(largeBytes, joined.buffer.byteLength);
+    // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's
+    // buffer pool in memory.
+    const mustCopy =
+      this.#socket.writableLength > 0 &&
+      joined.length < Math.min(largeBytes, joined.buffer.byteLength);
     const overhead = this.#socket.writableLength > 0 ? overheadBytes.write : 0;
-    if (!this.takesMessages) this.#unsentReplyBytes += overhead;
+    if (!this.takesMessages) {
+      this.#unsentReplyBytes += overhead;
+    }
     this.#countUnsent(overhead);
     this.#socket.write(mustCopy ? new Uint8Array(joined) : joined, () => {
       const wasCongested = !this.takesMessages;
       this.#countUnsent(-bytes - overhead);
-      if (!wasCongested || !this.takesMessages) return;
+      if (!wasCongested || !this.takesMessages) {
+        return;
+      }
       this.#unsentReplyBytes = 0;
       this.handler.onDrain?.();
     });
   }
 
-  /** Writes a batch without copying its large payloads. Returns its end, which is still to be written. */
+  /**
+   * Writes a batch without copying its large payloads. Returns its end, which is still to be
+   * written.
+   */
   #writeShared(batch: readonly Uint8Array[]): Uint8Array {
     const pieces = joinUnshared(batch).filter(({ length }) => length > 0);
-    for (const piece of pieces.slice(0, -1)) this.#socket.write(piece);
+    for (const piece of pieces.slice(0, -1)) {
+      this.#socket.write(piece);
+    }
     return pieces.at(-1)!;
   }
 }

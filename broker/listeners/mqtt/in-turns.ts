@@ -3,7 +3,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 /** The most steps and milliseconds that one loop takes in a turn of the event loop. */
 export const turnMax = { steps: 500, ms: 10 };
 
-/** Runs `step` for one item after another, and lets other work in between. The first steps run before it returns. */
+/**
+ * Runs `step` for one item after another, and lets other work in between. The first steps run
+ * before it returns.
+ */
 export async function inTurns<T>(items: Iterable<T>, step: (item: T) => unknown): Promise<void> {
   let steps = 0;
   let began = performance.now();
@@ -15,6 +18,8 @@ export async function inTurns<T>(items: Iterable<T>, step: (item: T) => unknown)
     }
     steps += 1;
     const work = step(item);
-    if (work instanceof Promise) await work;
+    if (work instanceof Promise) {
+      await work;
+    }
   }
 }

@@ -11,12 +11,18 @@ import { toStored } from './publication.ts';
 
 interface Received {
   readonly packet: Publish;
-  /** The message to store. Undefined for a repeated QoS 2 packet, a bridge's state, and a packet that is refused at once. */
+  /**
+   * The message to store. Undefined for a repeated QoS 2 packet, a bridge's state, and a packet
+   * that is refused at once.
+   */
   readonly message?: MqttMessage;
   readonly refusal?: MqttError | undefined;
 }
 
-/** The reasons for which a message is dropped. After any other failure the connection ends, and the client sends it again. */
+/**
+ * The reasons for which a message is dropped. After any other failure the connection ends, and the
+ * client sends it again.
+ */
 const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
   'notAuthorized',
   'topicNameInvalid',
@@ -26,14 +32,17 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
 ]);
 
 /**
- * Stores the messages that one client publishes, and acknowledges them in order after their commit. A message that waits
- * for room in a quota leaves that order, so that nothing waits behind it.
+ * Stores the messages that one client publishes, and acknowledges them in order after their commit.
+ * A message that waits for room in a quota leaves that order, so that nothing waits behind it.
  */
 export class Incoming {
   readonly #client: ClientState;
   readonly #bridges: BridgeStates;
   readonly #aliases: string[] = [];
-  /** The packet ids of QoS 2 messages that wait for PUBREL, each with its partition or its wait for a quota. */
+  /**
+   * The packet ids of QoS 2 messages that wait for PUBREL, each with its partition or its wait for
+   * a quota.
+   */
   readonly #unreleased = new Map<number, number | 'storing' | 'dropped' | Promise<void>>();
   readonly #retries = new AbortController();
   /** The number of entries of `#unreleased` for which the client has memory. */
@@ -41,7 +50,9 @@ export class Incoming {
   #batch: Received[] = [];
   #batchBytes = 0;
   #uncommittedBytes = 0;
-  /** Resolves when every PUBLISH so far has been answered, or waits for a quota. It never rejects. */
+  /**
+   * Resolves when every PUBLISH so far has been answered, or waits for a quota. It never rejects.
+   */
   answered: Promise<unknown> = Promise.resolve();
   /** The number of messages that wait for room in a quota. */
   waitingForQuota = 0;
@@ -53,11 +64,14 @@ export class Incoming {
 
   onPublish(packet: Publish): void {
     const { counts, context, connection } = this.#client;
-    const received = this.#receive(packet.properties.topicAlias === undefined ? packet : this.#resolveAlias(packet));
+    const received = this.#receive(
+      packet.properties.topicAlias === undefined ? packet : this.#resolveAlias(packet),
+    );
     counts.received += 1;
     context.counts.messages.in += 1;
-    if (this.#batch.push(received) === 1)
+    if (this.#batch.push(received) === 1) {
       this.answered = this.#storeBatch(this.answered).catch((error) => connection.close(error));
+    }
     this.#batchBytes += packet.size + messageOverheadBytes;
     this.#waitFor(this.answered, packet.size + messageOverheadBytes);
   }
@@ -80,20 +94,30 @@ export class Incoming {
         completed.then(() => this.#count(-messageOverheadBytes)),
         messageOverheadBytes,
       );
-    } else complete();
+    } else {
+      complete();
+    }
   }
 
   /** Stops retrying the messages that could not be stored yet. */
   giveUp(): void {
-    if (this.#uncommittedBytes > 0) this.#retries.abort();
+    if (this.#uncommittedBytes > 0) {
+      this.#retries.abort();
+    }
   }
 
   #resolveAlias(packet: Publish): Publish {
     const alias = packet.properties.topicAlias!;
-    if (alias === 0 || alias > mqttLimits.topicAliasMax)
-      throw new MqttError('topicAliasInvalid', `A topic alias must be 1 to ${mqttLimits.topicAliasMax}, not ${alias}.`);
+    if (alias === 0 || alias > mqttLimits.topicAliasMax) {
+      throw new MqttError(
+        'topicAliasInvalid',
+        `A topic alias must be 1 to ${mqttLimits.topicAliasMax}, not ${alias}.`,
+      );
+    }
     const topic = packet.topic || this.#aliases[alias];
-    if (topic === undefined) throw protocolError(`The topic alias ${alias} has no topic yet.`);
+    if (topic === undefined) {
+      throw protocolError(`The topic alias ${alias} has no topic yet.`);
+    }
     this.#client.memory.take(2 * (topic.length - (this.#aliases[alias]?.length ?? 0)));
     this.#aliases[alias] = topic;
     return { ...packet, topic };
@@ -102,19 +126,32 @@ export class Incoming {
   #receive(packet: Publish): Received {
     const { id, actor, session, context } = this.#client;
     const { qos, packetId } = packet;
-    if (qos === 2 && this.#unreleased.has(packetId)) return { packet };
-    if (qos === 2) this.#awaitRelease(packetId);
+    if (qos === 2 && this.#unreleased.has(packetId)) {
+      return { packet };
+    }
+    if (qos === 2) {
+      this.#awaitRelease(packetId);
+    }
     try {
-      if (packet.isCut) throw new BrokerError('payload_too_large');
+      if (packet.isCut) {
+        throw new BrokerError('payload_too_large');
+      }
       if (packet.topic[0] === '$' && packet.topic === bridgeStateName(id)) {
-        if (qos === 2) this.#unreleased.set(packetId, 'dropped');
+        if (qos === 2) {
+          this.#unreleased.set(packetId, 'dropped');
+        }
         return { packet, refusal: this.#bridges.report(actor, id, packet) };
       }
       const message = toStored(packet, id);
-      if (qos < 2 || !session.isPersistent) return { packet, message };
+      if (qos < 2 || !session.isPersistent) {
+        return { packet, message };
+      }
       return {
         packet,
-        message: { ...message, exactlyOnce: { packetId, session: session.id, sessionEpoch: session.epoch } },
+        message: {
+          ...message,
+          exactlyOnce: { packetId, session: session.id, sessionEpoch: session.epoch },
+        },
       };
     } catch (error) {
       return { packet, refusal: toMqttError(error, context.log) };
@@ -123,7 +160,10 @@ export class Incoming {
 
   /** Remembers the packet id of a new QoS 2 message until its PUBREL. */
   #awaitRelease(packetId: number): void {
-    if (this.#client.connection.version === 5 && this.#unreleased.size >= mqttLimits.receiveMaximum) {
+    if (
+      this.#client.connection.version === 5 &&
+      this.#unreleased.size >= mqttLimits.receiveMaximum
+    ) {
       throw new MqttError(
         'receiveMaximumExceeded',
         `More than ${mqttLimits.receiveMaximum} QoS 2 messages wait for PUBREL.`,
@@ -136,12 +176,17 @@ export class Incoming {
     this.#unreleased.set(packetId, 'storing');
   }
 
-  /** Counts bytes that wait for `commit`. Stops reading from the client if too many bytes are waiting. */
+  /**
+   * Counts bytes that wait for `commit`. Stops reading from the client if too many bytes are
+   * waiting.
+   */
   #waitFor(commit: Promise<unknown>, bytes: number): void {
     const { context, connection, actor } = this.#client;
     this.#count(bytes);
     const isUserFull = !context.router.memory.uncommitted.hasRoom(actor.user);
-    if (isUserFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
+    if (isUserFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) {
+      connection.holdUntil(commit);
+    }
   }
 
   #count(bytes: number): void {
@@ -150,11 +195,15 @@ export class Incoming {
     this.#client.context.router.memory.uncommitted.add(this.#client.actor.user, bytes);
   }
 
-  /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */
+  /**
+   * Stores the packets of one read from the socket. Answers them once the `earlier` batches are
+   * answered.
+   */
   async #storeBatch(earlier: Promise<unknown>): Promise<void> {
     const { context, actor, login, connection } = this.#client;
-    // Awaiting also lets the other packets of this read join the batch. The wait ends with the connection, so the
-    // last batch is stored before the will and before the messages of the client's next connection.
+    // Awaiting also lets the other packets of this read join the batch. The wait ends with the
+    // connection, so the last batch is stored before the will and before the messages of the
+    // client's next connection.
     await login.waitForTurn('publish');
     const batch = this.#batch;
     const bytes = this.#batchBytes;
@@ -164,7 +213,12 @@ export class Incoming {
     const sender = connection.version === 5 ? 'mqtt5' : 'mqtt3';
     let results: MqttResult[];
     try {
-      results = await context.router.mqttTopics.publish(actor, messages, this.#retries.signal, sender);
+      results = await context.router.mqttTopics.publish(
+        actor,
+        messages,
+        this.#retries.signal,
+        sender,
+      );
       await earlier;
     } finally {
       this.#count(-bytes);
@@ -172,13 +226,20 @@ export class Incoming {
     let next = 0;
     for (const { packet, message, refusal } of batch) {
       const result = message && results[next++]!;
-      if (result?.later) this.#answerLater(packet, result, result.later);
-      else if (result) this.#answer(packet, this.#takeResult(packet, result));
-      else if (!this.#repeatsWaiting(packet)) this.#answer(packet, refusal);
+      if (result?.later) {
+        this.#answerLater(packet, result, result.later);
+      } else if (result) {
+        this.#answer(packet, this.#takeResult(packet, result));
+      } else if (!this.#repeatsWaiting(packet)) {
+        this.#answer(packet, refusal);
+      }
     }
   }
 
-  /** Whether the packet repeats a QoS 2 message that waits for a quota. A PUBREC would confirm that message. */
+  /**
+   * Whether the packet repeats a QoS 2 message that waits for a quota. A PUBREC would confirm that
+   * message.
+   */
   #repeatsWaiting({ qos, packetId }: Publish): boolean {
     return qos === 2 && this.#unreleased.get(packetId) instanceof Promise;
   }
@@ -187,7 +248,9 @@ export class Incoming {
   #answerLater(packet: Publish, first: SendResult, later: Promise<SendResult>): void {
     const { connection, counts } = this.#client;
     const bytes = packet.size + messageOverheadBytes;
-    if ('error' in first) counts.noteProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
+    if ('error' in first) {
+      counts.noteProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
+    }
     this.waitingForQuota += 1;
     const answer = (result: SendResult) => {
       this.waitingForQuota -= 1;
@@ -195,14 +258,18 @@ export class Incoming {
       this.#answer(packet, this.#takeResult(packet, result));
     };
     const answered = later.then(answer).catch((error) => connection.close(error));
-    if (packet.qos === 2) this.#unreleased.set(packet.packetId, answered);
+    if (packet.qos === 2) {
+      this.#unreleased.set(packet.packetId, answered);
+    }
     this.#waitFor(answered, bytes);
   }
 
   /** Notes where a QoS 2 message was stored. Returns the refusal if the message was not stored. */
   #takeResult({ qos, packetId }: Publish, result: SendResult): MqttError | undefined {
     if (!('error' in result)) {
-      if (qos === 2) this.#unreleased.set(packetId, result.partition);
+      if (qos === 2) {
+        this.#unreleased.set(packetId, result.partition);
+      }
       return undefined;
     }
     const { code, detail } = result.error;
@@ -212,22 +279,33 @@ export class Incoming {
   #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
     const { id, actor, context, connection, counts, wantsReasons } = this.#client;
     if (refusal !== undefined) {
-      if (!finalReasons.has(refusal.reason)) throw refusal;
+      if (!finalReasons.has(refusal.reason)) {
+        throw refusal;
+      }
       const problem = `A message to ${topic} was refused: ${refusal.message}`;
       counts.noteDrop('refused', problem);
       context.router.clients.dropped.note(actor.user, id, problem);
     }
-    if (qos === 0) return;
+    if (qos === 0) {
+      return;
+    }
     const type = qos === 1 ? 'puback' : 'pubrec';
-    // MQTT 3 has no negative ack. Without an ack, its clients would repeat a refused message for ever.
+    // MQTT 3 has no negative ack. Without an ack, its clients would repeat a refused message for
+    // ever.
     if (refusal === undefined || connection.version !== 5) {
-      if (qos === 2 && refusal) this.#unreleased.set(packetId, 'dropped');
+      if (qos === 2 && refusal) {
+        this.#unreleased.set(packetId, 'dropped');
+      }
       connection.reply(encodeAck(type, packetId));
     } else {
-      if (qos === 2) this.#unreleased.delete(packetId);
+      if (qos === 2) {
+        this.#unreleased.delete(packetId);
+      }
       const text = wantsReasons ? refusal.message : undefined;
       connection.reply(
-        connection.withReason(text, (reasonString) => encodeRefusal(type, packetId, refusal.reason, reasonString)),
+        connection.withReason(text, (reasonString) =>
+          encodeRefusal(type, packetId, refusal.reason, reasonString),
+        ),
       );
     }
   }

@@ -7,19 +7,32 @@ import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
 import { combine, type Subscriber, type Subscription } from './subscriber.ts';
 
-/** Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT lacks, so they get a prefix. */
+/**
+ * Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT
+ * lacks, so they get a prefix.
+ */
 function levelsOf(text: string): string[] {
   return text.split('/').map((level) => {
-    if (level === '+') return oneLevel;
-    if (level === '#') return anyLevels;
+    if (level === '+') {
+      return oneLevel;
+    }
+    if (level === '#') {
+      return anyLevels;
+    }
     return level === oneLevel || level[0] === '$' ? `/${level}` : level;
   });
 }
 
-/** After so many offers of a message to a filter, the rest of a page waits for the next turn of the event loop. */
+/**
+ * After so many offers of a message to a filter, the rest of a page waits for the next turn of the
+ * event loop.
+ */
 const offersPerTurn = 20_000;
 
-/** Reads each new message once for the whole node, and passes it to the connected clients whose filters match. */
+/**
+ * Reads each new message once for the whole node, and passes it to the connected clients whose
+ * filters match.
+ */
 export class LiveDelivery {
   readonly reader: LiveReader;
   readonly bridges = new BridgeStates((state) => this.publishSystemMessages([state]));
@@ -27,7 +40,10 @@ export class LiveDelivery {
   readonly #trie = new FilterTrie<Subscription>();
   readonly #all = new Set<Subscription>();
   readonly #startedAt: number;
-  /** Numbers the runs of messages that arrive together and share their first level. Rights are checked once for each run. */
+  /**
+   * Numbers the runs of messages that arrive together and share their first level. Rights are
+   * checked once for each run.
+   */
   #run = 0;
 
   constructor(context: MqttContext) {
@@ -36,10 +52,14 @@ export class LiveDelivery {
     this.reader = context.router.mqttTopics.openReader({
       deliver: (messages) => this.#deliver(messages),
       missed: (topics, atMost) => {
-        for (const subscriber of this.#subscribers()) subscriber.missed(topics, atMost);
+        for (const subscriber of this.#subscribers()) {
+          subscriber.missed(topics, atMost);
+        }
       },
       revived: (partition) => {
-        for (const subscriber of this.#subscribers()) subscriber.revived(partition);
+        for (const subscriber of this.#subscribers()) {
+          subscriber.revived(partition);
+        }
       },
     });
   }
@@ -58,7 +78,10 @@ export class LiveDelivery {
     return this.#trie.matches(levelsOf(topic));
   }
 
-  /** The present values of the `$SYS` topics. They have the names that monitoring tools know from Mosquitto. */
+  /**
+   * The present values of the `$SYS` topics. They have the names that monitoring tools know from
+   * Mosquitto.
+   */
   systemMessages(): Publication[] {
     const { counts, version, steady } = this.#context;
     return Object.entries({
@@ -78,7 +101,9 @@ export class LiveDelivery {
 
   publishSystemMessages(publications = this.systemMessages()): void {
     this.#run += 1;
-    for (const publication of publications) this.#route(publication, undefined);
+    for (const publication of publications) {
+      this.#route(publication, undefined);
+    }
   }
 
   #subscribers(): Set<Subscriber> {
@@ -90,10 +115,14 @@ export class LiveDelivery {
     let previous: string | undefined;
     let offers = 0;
     for (const message of messages) {
-      if (offers >= offersPerTurn) return message;
+      if (offers >= offersPerTurn) {
+        return message;
+      }
       const publication = new Publication(message);
       const level = firstLevel(publication.topic);
-      if (level !== previous) this.#run += 1;
+      if (level !== previous) {
+        this.#run += 1;
+      }
       previous = level;
       offers += this.#route(publication, message);
     }
@@ -106,15 +135,24 @@ export class LiveDelivery {
     for (const subscription of subscriptions) {
       const { subscriber } = subscription;
       const isChecked = subscription.checkedRun === this.#run;
-      if (!(isChecked && subscription.acceptsRun) && !subscriber.accepts(subscription, publication)) continue;
-      if (!isChecked) subscription.acceptsRun = subscriber.acceptsAll(subscription, publication);
+      if (
+        !(isChecked && subscription.acceptsRun) &&
+        !subscriber.accepts(subscription, publication)
+      ) {
+        continue;
+      }
+      if (!isChecked) {
+        subscription.acceptsRun = subscriber.acceptsAll(subscription, publication);
+      }
       subscription.checkedRun = this.#run;
       subscriber.matched = combine(subscriber.matched, subscription);
     }
     for (const { subscriber } of subscriptions) {
       const { matched } = subscriber;
       subscriber.matched = undefined;
-      if (matched !== undefined && !matched.isDurable) subscriber.offer(publication, matched, position);
+      if (matched !== undefined && !matched.isDurable) {
+        subscriber.offer(publication, matched, position);
+      }
     }
     return subscriptions.length;
   }

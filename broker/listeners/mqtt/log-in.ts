@@ -8,37 +8,76 @@ import { type Connect, MqttError } from './packets/packet.ts';
 
 const refusal = (text: string) => new MqttError('notAuthorized', text);
 
-/** Returns the user and the end of a socket's client certificate, or why it is refused. Undefined if there is none. */
+/**
+ * Returns the user and the end of a socket's client certificate, or why it is refused. Undefined if
+ * there is none.
+ */
 export function certifiedUserOf(socket: Socket): RemoteEnd['certifiedUser'] {
-  if (!(socket instanceof TLSSocket)) return undefined;
+  if (!(socket instanceof TLSSocket)) {
+    return undefined;
+  }
   const { raw, subject, subjectaltname, valid_to } = socket.getPeerCertificate() ?? {};
-  if (raw === undefined) return undefined;
-  if (!socket.authorized)
-    return refusal(`The certificate has expired or is not from --mqtt-client-ca (${socket.authorizationError}).`);
+  if (raw === undefined) {
+    return undefined;
+  }
+  if (!socket.authorized) {
+    return refusal(
+      `The certificate has expired or is not from --mqtt-client-ca (${socket.authorizationError}).`,
+    );
+  }
   // One CA may sign for both nodes and devices, and a node may have the name of a user.
-  if (subjectaltname?.includes(nodeUri(''))) return refusal('The certificate belongs to a node, not to a user.');
-  if (typeof subject?.CN !== 'string') return refusal('The certificate needs one common name: its user.');
+  if (subjectaltname?.includes(nodeUri(''))) {
+    return refusal('The certificate belongs to a node, not to a user.');
+  }
+  if (typeof subject?.CN !== 'string') {
+    return refusal('The certificate needs one common name: its user.');
+  }
   return { name: subject.CN, until: Date.parse(valid_to) };
 }
 
-/** Logs a client in: by its certificate if it has one, or else by its password or token, or else as the anonymous user. */
-export async function logIn(context: MqttContext, connection: MqttConnection, connect: Connect): Promise<Login> {
+/**
+ * Logs a client in: by its certificate if it has one, or else by its password or token, or else as
+ * the anonymous user.
+ */
+export async function logIn(
+  context: MqttContext,
+  connection: MqttConnection,
+  connect: Connect,
+): Promise<Login> {
   const { auth, anonymousUser, anonymousOrigins, admitsUnknownUsers } = context;
   const { ip, origin, certifiedUser } = connection.peer;
-  const credentials = { name: connect.username ?? '', password: connect.password?.toString() ?? '', from: ip };
-  // Any web page can open a WebSocket to its visitor's own network, and the browser adds its visitor's certificate.
+  const credentials = {
+    name: connect.username ?? '',
+    password: connect.password?.toString() ?? '',
+    from: ip,
+  };
+  // Any web page can open a WebSocket to its visitor's own network, and the browser adds its
+  // visitor's certificate.
   const isForeignPage = origin !== undefined && !anonymousOrigins.includes(origin);
   if (certifiedUser !== undefined && !isForeignPage) {
-    if (certifiedUser instanceof MqttError) throw certifiedUser;
+    if (certifiedUser instanceof MqttError) {
+      throw certifiedUser;
+    }
     // A resumed TLS session repeats the verdict of its first handshake.
-    if (context.now() > certifiedUser.until) throw refusal('The certificate has expired (CERT_HAS_EXPIRED).');
+    if (context.now() > certifiedUser.until) {
+      throw refusal('The certificate has expired (CERT_HAS_EXPIRED).');
+    }
     await auth.devices.knows(certifiedUser.name);
     return auth.connectAs(certifiedUser.name, 'of the certificate');
   }
-  if (credentials.password !== '' && !(admitsUnknownUsers && (await auth.devices.isStranger(credentials))))
+  if (
+    credentials.password !== '' &&
+    !(admitsUnknownUsers && (await auth.devices.isStranger(credentials)))
+  ) {
     return auth.connectDevice(credentials, () => connection.isAbandoned);
-  if (isForeignPage)
-    throw refusal(`A page from ${origin.slice(0, 200)} needs a password, or the node needs --mqtt-anonymous-origin.`);
-  if (anonymousUser === undefined) throw refusal('Give a user name and a password, or a token as the password.');
+  }
+  if (isForeignPage) {
+    throw refusal(
+      `A page from ${origin.slice(0, 200)} needs a password, or the node needs --mqtt-anonymous-origin.`,
+    );
+  }
+  if (anonymousUser === undefined) {
+    throw refusal('Give a user name and a password, or a token as the password.');
+  }
   return auth.connectAs(anonymousUser, 'for anonymous clients');
 }

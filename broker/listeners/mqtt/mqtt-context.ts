@@ -42,13 +42,25 @@ const reasonsByError: { readonly [Code in ErrorCode]?: ReasonName } = {
 
 /** The error that closes a connection whose position in a revived partition is lost. */
 export const revivedError = (): MqttError =>
-  new MqttError('serverUnavailable', 'A partition was revived, and may have lost messages. Connect again.');
+  new MqttError(
+    'serverUnavailable',
+    'A partition was revived, and may have lost messages. Connect again.',
+  );
 
-/** Gives an error its MQTT reason. An unexpected error is logged, and the client learns nothing about it. */
+/**
+ * Gives an error its MQTT reason. An unexpected error is logged, and the client learns nothing
+ * about it.
+ */
 export function toMqttError(error: unknown, log: MqttContext['log']): MqttError {
-  if (error instanceof MqttError) return error;
-  if (error instanceof BrokerError)
+  if (error instanceof MqttError) {
+    return error;
+  }
+  if (error instanceof BrokerError) {
     return new MqttError(reasonsByError[error.code] ?? 'serverUnavailable', error.message);
+  }
   log.error({ err: error }, 'an MQTT connection failed');
-  return new MqttError('unspecifiedError', 'The node met an internal error. Its log has the details.');
+  return new MqttError(
+    'unspecifiedError',
+    'The node met an internal error. Its log has the details.',
+  );
 }

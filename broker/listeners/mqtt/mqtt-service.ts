@@ -15,12 +15,20 @@ import { type Connect, MqttError } from './packets/packet.ts';
 const timeoutCheckMs = 500;
 const systemMessagesMs = 10_000;
 const sharedCleanupMs = 5_000;
-/** The longest that a new connection waits for the last packets of the connection that it replaces. */
+/**
+ * The longest that a new connection waits for the last packets of the connection that it replaces.
+ */
 const lastPacketsMs = 2_000;
-/** The limit on log lines about the clients of one network. Without it a stranger could fill the disk. */
+/**
+ * The limit on log lines about the clients of one network. Without it a stranger could fill the
+ * disk.
+ */
 const problemLines = { atOnce: 20, recoveryMs: 3_000, detail: '' };
 
-/** Slows down devices that share a client id: after `free` takeovers in a row, each CONNACK comes `stepMs` later. */
+/**
+ * Slows down devices that share a client id: after `free` takeovers in a row, each CONNACK comes
+ * `stepMs` later.
+ */
 const damping = { free: 5, stepMs: 500, delayMsMax: 5_000, forgetMs: 15_000 };
 
 /** The recent takeovers of one client id in which the old client was still alive. */
@@ -55,8 +63,12 @@ export class MqttService implements ClientHost, LocalConnections {
     const unsubscribe = context.router.contact.onCutOff(() => this.#sendClientsAway());
     this.stopping.addEventListener('abort', unsubscribe);
     this.#timers = [
-      // After a pause of the process, timers run before input is read. The check waits for the pings that have arrived.
-      setInterval(() => setImmediate((now) => this.#checkTimeouts(now), context.steady()), timeoutCheckMs),
+      // After a pause of the process, timers run before input is read. The check waits for the
+      // pings that have arrived.
+      setInterval(
+        () => setImmediate((now) => this.#checkTimeouts(now), context.steady()),
+        timeoutCheckMs,
+      ),
       setInterval(() => this.live.publishSystemMessages(), systemMessagesMs),
       setInterval(() => context.router.shareGroups.check(), sharedCleanupMs),
     ].map((timer) => timer.unref());
@@ -69,12 +81,18 @@ export class MqttService implements ClientHost, LocalConnections {
       onClose: (error) => this.#forget(connection, error),
     });
     this.#connections.add(connection);
-    if (this.#closing !== undefined) connection.close();
+    if (this.#closing !== undefined) {
+      connection.close();
+    }
     return connection;
   }
 
   *list(): Iterable<ConnectionFacts> {
-    for (const client of this.#clients.values()) if (!client.connection.isClosed) yield client.facts;
+    for (const client of this.#clients.values()) {
+      if (!client.connection.isClosed) {
+        yield client.facts;
+      }
+    }
   }
 
   get(user: string, id: string): ConnectionFacts | undefined {
@@ -83,7 +101,9 @@ export class MqttService implements ClientHost, LocalConnections {
 
   disconnect(user: string, id: string): boolean {
     const client = this.#connected(user, id);
-    client?.connection.close(new MqttError('administrativeAction', 'An operator disconnected the client.'));
+    client?.connection.close(
+      new MqttError('administrativeAction', 'An operator disconnected the client.'),
+    );
     return client !== undefined;
   }
 
@@ -93,9 +113,15 @@ export class MqttService implements ClientHost, LocalConnections {
       this.context.counts.takeovers += 1;
       connection.onceAnswered(() => {
         const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
-        this.#takeovers.set(key, { count, lastAt: this.context.steady(), addresses: `${connection.from} and ${by}` });
+        this.#takeovers.set(key, {
+          count,
+          lastAt: this.context.steady(),
+          addresses: `${connection.from} and ${by}`,
+        });
       });
-      connection.close(new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`));
+      connection.close(
+        new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`),
+      );
     });
   }
 
@@ -108,12 +134,17 @@ export class MqttService implements ClientHost, LocalConnections {
 
   logProblem({ peer, from, label }: MqttConnection, problem: string): void {
     const network = networkOf(peer.ip);
-    if (this.#problemLines.waitMs(network) > 0) return;
+    if (this.#problemLines.waitMs(network) > 0) {
+      return;
+    }
     this.#problemLines.count(network);
     this.context.log.info({ ...label, from, problem }, 'problem with an MQTT client');
   }
 
-  /** Stops reading, acknowledges the publishes that have arrived, and disconnects all clients. Idempotent. */
+  /**
+   * Stops reading, acknowledges the publishes that have arrived, and disconnects all clients.
+   * Idempotent.
+   */
   close(deadlineMs: number): Promise<void> {
     this.#stopping.abort();
     this.#closing ??= this.#close(deadlineMs);
@@ -121,13 +152,19 @@ export class MqttService implements ClientHost, LocalConnections {
   }
 
   async #close(deadlineMs: number): Promise<void> {
-    for (const timer of this.#timers) clearInterval(timer);
+    for (const timer of this.#timers) {
+      clearInterval(timer);
+    }
     const forever = new Promise(() => {});
-    for (const connection of this.#connections) connection.holdUntil(forever);
+    for (const connection of this.#connections) {
+      connection.holdUntil(forever);
+    }
     const answered = Array.from(this.#clients.values(), ({ incoming }) => incoming?.answered);
     await withinTime(systemAfter, deadlineMs / 4, Promise.all(answered));
     const stopping = new MqttError('serverShuttingDown', 'The node is stopping.');
-    for (const connection of this.#connections) connection.close(stopping);
+    for (const connection of this.#connections) {
+      connection.close(stopping);
+    }
     await withinTime(
       systemAfter,
       deadlineMs / 2,
@@ -136,16 +173,25 @@ export class MqttService implements ClientHost, LocalConnections {
     this.live.reader.close();
   }
 
-  /** Disconnects all clients of a cut-off node. They would get nothing here, and have no other reason to try another node. */
+  /**
+   * Disconnects all clients of a cut-off node. They would get nothing here, and have no other
+   * reason to try another node.
+   */
   #sendClientsAway(): void {
-    const cutOff = new MqttError('serverUnavailable', 'The node is cut off from its cluster. Use another node.');
-    for (const connection of this.#connections) connection.close(cutOff);
+    const cutOff = new MqttError(
+      'serverUnavailable',
+      'The node is cut off from its cluster. Use another node.',
+    );
+    for (const connection of this.#connections) {
+      connection.close(cutOff);
+    }
   }
 
   async #admit(connection: MqttConnection, connect: Connect): Promise<void> {
     connection.version = connect.version;
     connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
-    // The user name is not logged before the log-in, because people sometimes type their password there.
+    // The user name is not logged before the log-in, because people sometimes type their password
+    // there.
     connection.label = { client: connect.clientId.slice(0, mqttLimits.clientIdBytesMax) };
     this.#checkConnect(connect);
     this.context.router.contact.mustBeInContact();
@@ -156,12 +202,18 @@ export class MqttService implements ClientHost, LocalConnections {
       const key = keyOf(login.user, client.id);
       await this.#dampTakeovers(client, this.#takeovers.get(key));
       // A client that gave up waiting must not take over from its own next attempt.
-      for (let old = this.#clients.get(key); old && !connection.isAbandoned; old = this.#clients.get(key)) {
+      for (
+        let old = this.#clients.get(key);
+        old && !connection.isAbandoned;
+        old = this.#clients.get(key)
+      ) {
         this.context.router.sessions.mustYieldTo(client.actor, client.id);
         this.takeOver(old, connection.from, lastPacketsMs);
         await old.ended;
       }
-      if (connection.isAbandoned) return;
+      if (connection.isAbandoned) {
+        return;
+      }
       this.context.router.quotas.addConnection(login.user);
       this.#clients.set(key, client);
       this.context.counts.connections += 1;
@@ -175,47 +227,68 @@ export class MqttService implements ClientHost, LocalConnections {
         status: 201,
       };
       // Anonymous strangers must not be able to fill the log.
-      const mayBeStranger = this.context.admitsUnknownUsers && login.user === this.context.anonymousUser;
+      const mayBeStranger =
+        this.context.admitsUnknownUsers && login.user === this.context.anonymousUser;
       const isNamed = connection.peer.certifiedUser || (connect.password?.length && !mayBeStranger);
       this.context.log[isNamed ? 'info' : 'debug'](audit, 'audit');
       await client.open(connect);
     } catch (error) {
       connection.close(error);
     } finally {
-      if (!connection.isAccepted) connection.close();
-      if (connection.isClosed) login.close();
+      if (!connection.isAccepted) {
+        connection.close();
+      }
+      if (connection.isClosed) {
+        login.close();
+      }
     }
   }
 
   #checkConnect({ version, clientId, cleanStart, properties }: Connect): void {
     const { clientIdBytesMax, nodeConnectionsMax } = mqttLimits;
-    if (properties.authenticationMethod !== undefined)
+    if (properties.authenticationMethod !== undefined) {
       throw new MqttError(
         'badAuthenticationMethod',
         'Extended authentication is not supported. Use a password or a token.',
       );
-    if (clientId === '' && (version === 3 || (version === 4 && !cleanStart)))
+    }
+    if (clientId === '' && (version === 3 || (version === 4 && !cleanStart))) {
       throw new MqttError('clientIdentifierNotValid', 'This connection needs a client id.');
-    if (Buffer.byteLength(clientId) > clientIdBytesMax)
-      throw new MqttError('clientIdentifierNotValid', `A client id may have ${clientIdBytesMax} bytes.`);
+    }
+    if (Buffer.byteLength(clientId) > clientIdBytesMax) {
+      throw new MqttError(
+        'clientIdentifierNotValid',
+        `A client id may have ${clientIdBytesMax} bytes.`,
+      );
+    }
     if (!this.context.router.mqttTopics.isEnabled) {
       throw new MqttError(
         'serverUnavailable',
         'MQTT starts when every node runs a release that has it, without --max-feature-level.',
       );
     }
-    if (this.#connections.size > nodeConnectionsMax)
-      throw new MqttError('quotaExceeded', `A node takes ${nodeConnectionsMax} MQTT connections. Use another node.`);
+    if (this.#connections.size > nodeConnectionsMax) {
+      throw new MqttError(
+        'quotaExceeded',
+        `A node takes ${nodeConnectionsMax} MQTT connections. Use another node.`,
+      );
+    }
   }
 
   async #dampTakeovers({ counts }: Client, takeovers: Takeovers | undefined): Promise<void> {
-    if (takeovers === undefined || takeovers.count < damping.free) return;
+    if (takeovers === undefined || takeovers.count < damping.free) {
+      return;
+    }
     counts.noteProblem(
       `${takeovers.addresses} use the same client id and keep disconnecting each other. Give each device its own id.`,
     );
-    await pause(Math.min((takeovers.count - damping.free + 1) * damping.stepMs, damping.delayMsMax), undefined, {
-      ref: false,
-    });
+    await pause(
+      Math.min((takeovers.count - damping.free + 1) * damping.stepMs, damping.delayMsMax),
+      undefined,
+      {
+        ref: false,
+      },
+    );
   }
 
   #connected(user: string, id: string): Client | undefined {
@@ -225,17 +298,29 @@ export class MqttService implements ClientHost, LocalConnections {
 
   #forget(connection: MqttConnection, error: MqttError | undefined): void {
     this.#connections.delete(connection);
-    if (error === undefined || this.#closing !== undefined) return;
+    if (error === undefined || this.#closing !== undefined) {
+      return;
+    }
     const { closed } = this.context.counts;
     closed[error.reason] = (closed[error.reason] ?? 0) + 1;
     this.logProblem(connection, `Disconnected: ${error.message}`);
   }
 
   #checkTimeouts(now: number): void {
-    for (const connection of this.#connections) connection.checkTimeouts(now);
+    for (const connection of this.#connections) {
+      connection.checkTimeouts(now);
+    }
     const date = this.context.now();
     // The check ends a log-in whose token has expired.
-    for (const { actor, login } of this.#clients.values()) if (actor.expiresAt <= date) login.isValid();
-    for (const [key, { lastAt }] of this.#takeovers) if (now - lastAt > damping.forgetMs) this.#takeovers.delete(key);
+    for (const { actor, login } of this.#clients.values()) {
+      if (actor.expiresAt <= date) {
+        login.isValid();
+      }
+    }
+    for (const [key, { lastAt }] of this.#takeovers) {
+      if (now - lastAt > damping.forgetMs) {
+        this.#takeovers.delete(key);
+      }
+    }
   }
 }

@@ -8,10 +8,16 @@ import { encodeAck } from './packets/encode.ts';
 import { type Ack, protocolError, reasons } from './packets/packet.ts';
 import type { Publication, Sending } from './publication.ts';
 
-/** A client's answer to a message. `refused` is a PUBREC with a failure code, which ends the exchange. */
+/**
+ * A client's answer to a message. `refused` is a PUBREC with a failure code, which ends the
+ * exchange.
+ */
 export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
 
-/** A supplier of messages for one client: live delivery, its persistent session, or a shared subscription. */
+/**
+ * A supplier of messages for one client: live delivery, its persistent session, or a shared
+ * subscription.
+ */
 export interface MessageSupplier {
   /** Called when the outbox has room again. */
   pump(): void;
@@ -25,11 +31,17 @@ interface Exchange {
   awaits: Ack['type'] | undefined;
 }
 
-/** The number of packet ids for which the outbox takes memory at a time. The first step is part of the connection. */
+/**
+ * The number of packet ids for which the outbox takes memory at a time. The first step is part of
+ * the connection.
+ */
 const windowStep = 16;
 const stepBytes = windowStep * heapBytes.inFlight;
 
-/** Sends messages to one client. It shares the packet ids and the client's receive maximum among the sources. */
+/**
+ * Sends messages to one client. It shares the packet ids and the client's receive maximum among the
+ * sources.
+ */
 export class Outbox {
   readonly #connection: MqttConnection;
   readonly #context: MqttContext;
@@ -58,11 +70,17 @@ export class Outbox {
     this.#counts = counts;
     this.#memory = queued;
     const { mqttInFlightMax } = context.settings;
-    this.#windowMax = Math.min(receiveMaximum || 0xffff, mqttInFlightMax ?? (receiveMaximum ? asked : unasked));
+    this.#windowMax = Math.min(
+      receiveMaximum || 0xffff,
+      mqttInFlightMax ?? (receiveMaximum ? asked : unasked),
+    );
     this.sharedMax = receiveMaximum || mqttInFlightMax ? this.#windowMax : unaskedShared;
   }
 
-  /** The most unacknowledged messages. The window stops growing while the user's share of memory is used up. */
+  /**
+   * The most unacknowledged messages. The window stops growing while the user's share of memory is
+   * used up.
+   */
   get inFlightMax(): number {
     const mayGrow = this.inFlight < this.#window || this.#memory.hasRoom(stepBytes);
     return mayGrow ? this.#windowMax : Math.min(this.#window, this.#windowMax);
@@ -90,8 +108,9 @@ export class Outbox {
   }
 
   /**
-   * Continues at a random packet id. After a restore, the client may hold ids that its session has forgotten. A new
-   * message with such an id would be taken for a repeat, or be settled by an old ack.
+   * Continues at a random packet id. After a restore, the client may hold ids that its session has
+   * forgotten. A new message with such an id would be taken for a repeat, or be settled by an old
+   * ack.
    */
   avoidEarlierIds(): void {
     this.#lastId = randomInt(0xffff);
@@ -100,44 +119,63 @@ export class Outbox {
   /** Takes a free packet id, or the id that a resumed session has stored. */
   reserve(source: MessageSupplier, packetId = this.#freeId()): number {
     this.#exchanges.set(packetId, { source, awaits: undefined });
-    for (; this.#window < this.inFlight; this.#window += windowStep) this.#memory.add(stepBytes);
+    for (; this.#window < this.inFlight; this.#window += windowStep) {
+      this.#memory.add(stepBytes);
+    }
     return packetId;
   }
 
   free(packetId: number): void {
     this.#exchanges.delete(packetId);
-    for (; this.#window > this.inFlight + 2 * windowStep; this.#window -= windowStep) this.#memory.add(-stepBytes);
+    for (; this.#window > this.inFlight + 2 * windowStep; this.#window -= windowStep) {
+      this.#memory.add(-stepBytes);
+    }
     this.pumpSoon();
   }
 
-  /** The time to live that a message has left. It is 0 only if the message has certainly expired. */
+  /**
+   * The time to live that a message has left. It is 0 only if the message has certainly expired.
+   */
   #secondsUntil(expiresAt: number): number {
     const { now, earliest } = this.#context;
     return expiresAt <= earliest() ? 0 : Math.max(1, Math.ceil((expiresAt - now()) / 1000));
   }
 
-  /** Sends a PUBLISH. Returns false, and counts a drop, if the message has expired or is too large for the client. */
+  /**
+   * Sends a PUBLISH. Returns false, and counts a drop, if the message has expired or is too large
+   * for the client.
+   */
   publish(publication: Publication, how: Sending, packetId = 0, isShared = false): boolean {
     const connection = this.#connection;
     const { expiresAt } = publication.message;
     const secondsLeft = expiresAt ? this.#secondsUntil(expiresAt) : undefined;
     // A delivery that has begun must be completed, even after the expiry (§4.3.3).
     if (secondsLeft === 0 && !how.dup) {
-      this.#counts.noteDrop('expired', `A message on ${publication.topic} expired before it could be sent.`);
+      this.#counts.noteDrop(
+        'expired',
+        `A message on ${publication.topic} expired before it could be sent.`,
+      );
       return false;
     }
     const packet = publication.encode(connection.version!, how, packetId, secondsLeft);
     const payload = publication.separatePayload(how);
     if (packet.length + (payload?.length ?? 0) > connection.packetBytesMax) {
       const limit = `the client's maximum packet size of ${connection.packetBytesMax} bytes`;
-      this.#counts.noteDrop('too_large', `A message on ${publication.topic} was larger than ${limit}.`);
+      this.#counts.noteDrop(
+        'too_large',
+        `A message on ${publication.topic} was larger than ${limit}.`,
+      );
       return false;
     }
-    if (how.qos > 0) this.#await(packetId, how.qos === 1 ? 'puback' : 'pubrec');
+    if (how.qos > 0) {
+      this.#await(packetId, how.qos === 1 ? 'puback' : 'pubrec');
+    }
     this.#counts.sent += 1;
     this.#context.counts.messages.out += 1;
     // The totals count a shared message at its ack, as for any subscription.
-    if (!isShared && !publication.topic.startsWith('$SYS/')) this.#counts.deliveries.count();
+    if (!isShared && !publication.topic.startsWith('$SYS/')) {
+      this.#counts.deliveries.count();
+    }
     connection.write(packet, payload);
     return true;
   }
@@ -148,39 +186,60 @@ export class Outbox {
     this.#connection.reply(encodeAck('pubrel', packetId));
   }
 
-  /** Handles a PUBACK, PUBREC or PUBCOMP. Repeated and unknown acks are harmless: clients send them after a reconnect. */
+  /**
+   * Handles a PUBACK, PUBREC or PUBCOMP. Repeated and unknown acks are harmless: clients send them
+   * after a reconnect.
+   */
   onAck({ type, packetId, reasonCode }: Ack): void {
     const exchange = this.#exchanges.get(packetId);
-    const step = type === 'pubrec' && reasonCode >= reasons.unspecifiedError ? 'refused' : (type as AckStep);
+    const step =
+      type === 'pubrec' && reasonCode >= reasons.unspecifiedError ? 'refused' : (type as AckStep);
     if (exchange?.awaits === type) {
       exchange.awaits = undefined;
       exchange.source.acknowledged(packetId, step);
-    } else if (step === 'pubrec' && (exchange === undefined || exchange.awaits === 'pubcomp')) this.release(packetId);
-    else if (exchange?.awaits !== undefined) {
-      throw protocolError(`Packet ${packetId} needs ${exchange.awaits.toUpperCase()}, not ${type.toUpperCase()}.`);
+    } else if (step === 'pubrec' && (exchange === undefined || exchange.awaits === 'pubcomp')) {
+      this.release(packetId);
+    } else if (exchange?.awaits !== undefined) {
+      throw protocolError(
+        `Packet ${packetId} needs ${exchange.awaits.toUpperCase()}, not ${type.toUpperCase()}.`,
+      );
     }
   }
 
-  /** Offers the free room to the sources. They take turns at being first, so a busy one cannot starve the others. */
+  /**
+   * Offers the free room to the sources. They take turns at being first, so a busy one cannot
+   * starve the others.
+   */
   pumpSoon(): void {
-    if (this.#isPumpDue) return;
+    if (this.#isPumpDue) {
+      return;
+    }
     this.#isPumpDue = true;
     queueMicrotask(() => {
       this.#isPumpDue = false;
       const sources = this.#sources;
-      if (sources.length > 1) this.#sources = [...sources.slice(1), sources[0]!];
-      for (const source of sources) if (this.#connection.takesMessages) source.pump();
+      if (sources.length > 1) {
+        this.#sources = [...sources.slice(1), sources[0]!];
+      }
+      for (const source of sources) {
+        if (this.#connection.takesMessages) {
+          source.pump();
+        }
+      }
     });
   }
 
   #await(packetId: number, type: Ack['type']): void {
     const exchange = this.#exchanges.get(packetId);
-    if (exchange !== undefined) exchange.awaits = type;
+    if (exchange !== undefined) {
+      exchange.awaits = type;
+    }
   }
 
   #freeId(): number {
-    do this.#lastId = (this.#lastId % 0xffff) + 1;
-    while (this.#exchanges.has(this.#lastId));
+    do {
+      this.#lastId = (this.#lastId % 0xffff) + 1;
+    } while (this.#exchanges.has(this.#lastId));
     return this.#lastId;
   }
 }

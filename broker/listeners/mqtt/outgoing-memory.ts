@@ -5,7 +5,10 @@ import { heapBytes } from './mqtt-limits.ts';
 
 /** A page or a packet up to this size is sent even while the user's share is used up. */
 export const smallBytes = 16 * 1024;
-/** The time that a client has to take some of its messages while memory is short. Unsent bytes add to it. */
+/**
+ * The time that a client has to take some of its messages while memory is short. Unsent bytes add
+ * to it.
+ */
 const patience = { ms: 10_000, bytesPerMs: 32 };
 export const shortText = `The user's share of the node's memory budget "outgoing" is used up.`;
 export const waitText = `Large messages wait. ${shortText}`;
@@ -18,7 +21,9 @@ export function memoryOf(messages: Messages): number {
   let bytes = 0;
   for (const { payload, headers } of messages) {
     bytes += heapBytes.queued + payload.length;
-    for (const { name, value } of headers) bytes += name.length + value.length;
+    for (const { name, value } of headers) {
+      bytes += name.length + value.length;
+    }
   }
   return bytes;
 }
@@ -38,15 +43,22 @@ const wakeMs = 25;
 function wake(line: Set<Waiter>): void {
   let granted = 0;
   for (const waiter of line) {
-    if (!waiter.mayRead(granted)) continue;
+    if (!waiter.mayRead(granted)) {
+      continue;
+    }
     line.delete(waiter);
     waiter.resolve();
     granted += waiter.bytes;
   }
-  if (line.size > 0) setTimeout(wake, wakeMs, line).unref();
+  if (line.size > 0) {
+    setTimeout(wake, wakeMs, line).unref();
+  }
 }
 
-/** One client's part of the budget `outgoing`. The clients of a user take turns while the user's share is used up. */
+/**
+ * One client's part of the budget `outgoing`. The clients of a user take turns while the user's
+ * share is used up.
+ */
 export class OutgoingMemory implements Disposable {
   readonly #budget: WaitingBudget;
   readonly #user: string;
@@ -81,7 +93,9 @@ export class OutgoingMemory implements Disposable {
     return this.#budget.isOverdrawn(this.#user);
   }
 
-  /** Whether the client holds memory while its user's share is full, or while another client waits. */
+  /**
+   * Whether the client holds memory while its user's share is full, or while another client waits.
+   */
   get holdsNeededMemory(): boolean {
     return this.#bytes >= smallBytes && (this.isShort || this.isAwaited);
   }
@@ -90,25 +104,45 @@ export class OutgoingMemory implements Disposable {
   add(bytes: number): void {
     this.#bytes += bytes;
     this.#holding.add(bytes);
-    if (bytes < 0) this.#stalledSince = undefined;
+    if (bytes < 0) {
+      this.#stalledSince = undefined;
+    }
   }
 
-  /** Undefined if the client may keep these messages. Otherwise the caller drops them, waits, and reads them again. */
+  /**
+   * Undefined if the client may keep these messages. Otherwise the caller drops them, waits, and
+   * reads them again.
+   */
   waitFor(messages: Messages): Promise<void> | undefined {
     const bytes = this.isShort ? memoryOf(messages) : 0;
-    if (bytes <= smallBytes || this.#isDisposed) return undefined;
+    if (bytes <= smallBytes || this.#isDisposed) {
+      return undefined;
+    }
     this.#counts.noteProblem(waitText);
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.#line.add({ bytes, resolve, mayRead: (granted) => this.#isDisposed || this.#holding.hasRoom(granted) });
-    if (this.#line.size === 1) setTimeout(wake, wakeMs, this.#line).unref();
+    this.#line.add({
+      bytes,
+      resolve,
+      mayRead: (granted) => this.#isDisposed || this.#holding.hasRoom(granted),
+    });
+    if (this.#line.size === 1) {
+      setTimeout(wake, wakeMs, this.#line).unref();
+    }
     return promise;
   }
 
-  /** Whether the client holds memory that is short, and has taken nothing for too long. Call it regularly. */
+  /**
+   * Whether the client holds memory that is short, and has taken nothing for too long. Call it
+   * regularly.
+   */
   isOverdue(now: number, unsentBytes: number): boolean {
-    if (this.#bytes <= smallBytes) return false;
+    if (this.#bytes <= smallBytes) {
+      return false;
+    }
     this.#stalledSince ??= now;
-    return now - this.#stalledSince > patience.ms + unsentBytes / patience.bytesPerMs && this.isShort;
+    return (
+      now - this.#stalledSince > patience.ms + unsentBytes / patience.bytesPerMs && this.isShort
+    );
   }
 
   [Symbol.dispose](): void {

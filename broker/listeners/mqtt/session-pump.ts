@@ -15,9 +15,18 @@ import { type LogPosition, Publication, type Sending } from './publication.ts';
 export interface PumpedClient {
   readonly outbox: Pick<
     Outbox,
-    'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
+    | 'inFlight'
+    | 'inFlightMax'
+    | 'hasRoomFor'
+    | 'addSource'
+    | 'reserve'
+    | 'free'
+    | 'publish'
+    | 'release'
   >;
-  readonly subscriptions: { match(publication: Publication, position: LogPosition): Sending | undefined };
+  readonly subscriptions: {
+    match(publication: Publication, position: LogPosition): Sending | undefined;
+  };
   readonly memory: Pick<Holding, 'add' | 'hasRoom'>;
   readonly outgoing?: OutgoingMemory;
   mayRead(topic: string): boolean;
@@ -27,14 +36,20 @@ export interface PumpedClient {
 const pageMax = 500;
 /** The size of a page while the user's share of memory is used up. */
 const smallPageMax = 4;
-/** The time after which the packet id of an unacknowledged QoS 1 message is recorded. Most acks come sooner. */
+/**
+ * The time after which the packet id of an unacknowledged QoS 1 message is recorded. Most acks come
+ * sooner.
+ */
 const recordIdsMs = 100;
 /** How often delayed messages are checked. */
 const delayedMs = 250;
 const restoreMs = 15_000;
 const stopMs = 1_000;
 
-/** The publication of each read message. Sessions that read a message together share its encoded packets. */
+/**
+ * The publication of each read message. Sessions that read a message together share its encoded
+ * packets.
+ */
 const publications = new WeakMap<SessionMessage, Publication>();
 
 /** The state that all partitions of one connection's session share. */
@@ -47,7 +62,9 @@ interface Shared {
   unsent: number;
 }
 
-/** Delivers the messages of a persistent session to its connection, in the order of each partition. */
+/**
+ * Delivers the messages of a persistent session to its connection, in the order of each partition.
+ */
 export class SessionPump {
   readonly #shared: Shared;
   readonly #sources = new Map<SessionInbox, InboxSource>();
@@ -56,21 +73,34 @@ export class SessionPump {
     this.#shared = { session, client, pauses: 0, unsent: 0 };
   }
 
-  /** Fences earlier connections, and reserves the packet ids that they left open. Call it before the CONNACK. */
+  /**
+   * Fences earlier connections, and reserves the packet ids that they left open. Call it before the
+   * CONNACK.
+   */
   async restore(): Promise<void> {
     const { session } = this.#shared;
     const sources = this.#addSources();
-    if (sources.length === 0) return;
-    const restored = session.applyFilters().then(() => Promise.all(sources.map((source) => source.restore())));
-    if (!(await withinTime(session.clock.after, restoreMs, restored))) throw new BrokerError('partition_unavailable');
+    if (sources.length === 0) {
+      return;
+    }
+    const restored = session
+      .applyFilters()
+      .then(() => Promise.all(sources.map((source) => source.restore())));
+    if (!(await withinTime(session.clock.after, restoreMs, restored))) {
+      throw new BrokerError('partition_unavailable');
+    }
   }
 
   /** Begins to send. Call it after the CONNACK. */
   start(): void {
     this.#addSources();
-    for (const source of this.#sources.values()) source.start();
+    for (const source of this.#sources.values()) {
+      source.start();
+    }
     this.#shared.session.onNewInbox = () => {
-      for (const source of this.#addSources()) source.start();
+      for (const source of this.#addSources()) {
+        source.start();
+      }
     };
   }
 
@@ -79,20 +109,26 @@ export class SessionPump {
     this.#shared.pauses += 1;
     return () => {
       this.#shared.pauses -= 1;
-      for (const source of this.#sources.values()) source.pump();
+      for (const source of this.#sources.values()) {
+        source.pump();
+      }
     };
   }
 
   /**
-   * Sends a retained message at QoS 2, also during a pause. Its packet id is recorded first: a client that holds an
-   * unknown id after a reconnect would take the next message with that id for a repeat.
+   * Sends a retained message at QoS 2, also during a pause. Its packet id is recorded first: a
+   * client that holds an unknown id after a reconnect would take the next message with that id for
+   * a repeat.
    */
   async sendRetained(publication: Publication, how: Sending): Promise<void> {
     const [anySource] = this.#sources.values();
     await anySource?.sendRetained(publication, how);
   }
 
-  /** Stops sending, and waits briefly until the last acks and the open packet ids are recorded. Never rejects. */
+  /**
+   * Stops sending, and waits briefly until the last acks and the open packet ids are recorded.
+   * Never rejects.
+   */
   async stop(): Promise<void> {
     this.#shared.session.onNewInbox = undefined;
     const stopped = Array.from(this.#sources.values(), (source) => source.stop());
@@ -101,7 +137,9 @@ export class SessionPump {
 
   #addSources(): InboxSource[] {
     const added = this.#shared.session.inboxes.filter((inbox) => !this.#sources.has(inbox));
-    for (const inbox of added) this.#sources.set(inbox, new InboxSource(inbox, this.#shared));
+    for (const inbox of added) {
+      this.#sources.set(inbox, new InboxSource(inbox, this.#shared));
+    }
     return added.map((inbox) => this.#sources.get(inbox)!);
   }
 }
@@ -116,20 +154,27 @@ interface Prepared {
   readonly isRepeat: boolean;
 }
 
-/** Delivers a session's messages from one partition, and records the steps of their handshakes there. */
+/**
+ * Delivers a session's messages from one partition, and records the steps of their handshakes
+ * there.
+ */
 class InboxSource implements MessageSupplier {
   readonly #inbox: SessionInbox;
   readonly #shared: Shared;
   readonly #outbox: PumpedClient['outbox'];
   /** The messages that wait for PUBACK or PUBREC, by packet id. */
   readonly #inFlight = new Map<number, SentMessage & { isRecorded: boolean }>();
-  /** The messages that an earlier connection left unacknowledged and this one has not sent yet, by offset. */
+  /**
+   * The messages that an earlier connection left unacknowledged and this one has not sent yet, by
+   * offset.
+   */
   readonly #repeats = new Map<number, SentMessage>();
   /** The delayed messages that were passed over. */
   #delayed: { readonly offset: number; readonly dueAt: number }[] = [];
   /** The offsets of delayed messages that are now due. */
   readonly #due: number[] = [];
-  readonly #retained: { readonly publication: Publication; readonly how: Sending; done(): void }[] = [];
+  readonly #retained: { readonly publication: Publication; readonly how: Sending; done(): void }[] =
+    [];
   #releasing: readonly number[] = [];
   #buffer: SessionMessage[] = [];
   /** The bytes that this source has in the client's memory. */
@@ -153,17 +198,25 @@ class InboxSource implements MessageSupplier {
 
   async restore(): Promise<void> {
     const { sent = [], releasing = [] } = await this.#inbox.record({});
-    for (const message of sent) this.#repeats.set(message.offset, message);
+    for (const message of sent) {
+      this.#repeats.set(message.offset, message);
+    }
     this.#shared.unsent += sent.length;
     this.#releasing = releasing;
-    for (const packetId of [...sent.map((one) => one.packetId), ...releasing]) this.#outbox.reserve(this, packetId);
+    for (const packetId of [...sent.map((one) => one.packetId), ...releasing]) {
+      this.#outbox.reserve(this, packetId);
+    }
   }
 
   start(): void {
-    if (this.#state !== 'new') return;
+    if (this.#state !== 'new') {
+      return;
+    }
     this.#state = 'idle';
     this.#outbox.addSource(this);
-    for (const packetId of this.#releasing) this.#outbox.release(packetId);
+    for (const packetId of this.#releasing) {
+      this.#outbox.release(packetId);
+    }
     this.#stopWatching = this.#inbox.watch(() => {
       this.#hasMore = true;
       this.pump();
@@ -173,13 +226,19 @@ class InboxSource implements MessageSupplier {
 
   async stop(): Promise<void> {
     this.#state = 'stopped';
-    for (const stop of [this.#stopWatching, this.#stopIdTimer, this.#stopDelayTimer]) stop?.();
-    for (const { done } of this.#retained.splice(0)) done();
+    for (const stop of [this.#stopWatching, this.#stopIdTimer, this.#stopDelayTimer]) {
+      stop?.();
+    }
+    for (const { done } of this.#retained.splice(0)) {
+      done();
+    }
     await this.#record({ sent: this.#takeUnrecorded(), leaves: true });
   }
 
   async sendRetained(publication: Publication, how: Sending): Promise<void> {
-    if (this.#state === 'stopped') return;
+    if (this.#state === 'stopped') {
+      return;
+    }
     const bytes = memoryOf([publication.message]);
     this.#shared.client.outgoing?.add(bytes);
     await new Promise<void>((done) => {
@@ -190,19 +249,25 @@ class InboxSource implements MessageSupplier {
   }
 
   pump(): void {
-    if (this.#state === 'idle' && this.#hasWork) this.#run().catch((error) => this.#fail(error));
+    if (this.#state === 'idle' && this.#hasWork) {
+      this.#run().catch((error) => this.#fail(error));
+    }
   }
 
   acknowledged(packetId: number, step: AckStep): void {
     const message = this.#inFlight.get(packetId);
     this.#inFlight.delete(packetId);
     const acked = message === undefined ? [] : [message.offset];
-    // A recorded id stays reserved until its end is committed. Otherwise a crash could leave two messages with it.
+    // A recorded id stays reserved until its end is committed. Otherwise a crash could leave two
+    // messages with it.
     const free = () => this.#outbox.free(packetId);
-    if (step === 'pubrec') this.#record({ acked }, () => this.#outbox.release(packetId));
-    else if (step !== 'puback') this.#record({ acked, completed: [packetId] }, free);
-    else if (message?.isRecorded) this.#record({ acked }, free);
-    else {
+    if (step === 'pubrec') {
+      this.#record({ acked }, () => this.#outbox.release(packetId));
+    } else if (step !== 'puback') {
+      this.#record({ acked, completed: [packetId] }, free);
+    } else if (message?.isRecorded) {
+      this.#record({ acked }, free);
+    } else {
       this.#record({ acked });
       free();
     }
@@ -210,17 +275,24 @@ class InboxSource implements MessageSupplier {
 
   get #hasWork(): boolean {
     const hasMessages = this.#hasMore || this.#buffer.length + this.#due.length > 0;
-    return this.#retained.length > 0 ? this.#hasRoomFor(2) : hasMessages && !this.#isPaused && this.#hasRoomFor(0);
+    return this.#retained.length > 0
+      ? this.#hasRoomFor(2)
+      : hasMessages && !this.#isPaused && this.#hasRoomFor(0);
   }
 
-  /** Whether sending must wait. Repeats never wait: a pause may be for retained messages that need their packet ids. */
+  /**
+   * Whether sending must wait. Repeats never wait: a pause may be for retained messages that need
+   * their packet ids.
+   */
   get #isPaused(): boolean {
     return this.#shared.pauses > 0 && this.#repeats.size === 0;
   }
 
   #hasRoomFor(qos: number): boolean {
     const outbox = this.#outbox;
-    if (!outbox.hasRoomFor({ qos: 0, retain: false, subscriptionIds: [] })) return false;
+    if (!outbox.hasRoomFor({ qos: 0, retain: false, subscriptionIds: [] })) {
+      return false;
+    }
     // Repeats hold their ids already, so they must not wait for free ones.
     const unsent = this.#repeats.size > 0 ? this.#shared.unsent : 0;
     return qos === 0 || outbox.inFlight - unsent < outbox.inFlightMax;
@@ -229,17 +301,27 @@ class InboxSource implements MessageSupplier {
   async #run(): Promise<void> {
     this.#state = 'running';
     while (this.#state === 'running' && this.#hasWork) {
-      if (this.#retained.length > 0) await this.#sendRetained();
-      else if (this.#buffer.length === 0) await this.#read();
-      else {
+      if (this.#retained.length > 0) {
+        await this.#sendRetained();
+      } else if (this.#buffer.length === 0) {
+        await this.#read();
+      } else {
         const batch = this.#prepare();
-        if (batch.length === 0) break;
+        if (batch.length === 0) {
+          break;
+        }
         await this.#send(batch);
-        if (this.#buffer.length === 0) this.#fillBuffer([]);
+        if (this.#buffer.length === 0) {
+          this.#fillBuffer([]);
+        }
       }
     }
-    if (this.#state === 'running') this.#state = 'idle';
-    if (this.#hasViews) this.#buffer = this.#buffer.map((one) => ({ ...one, payload: new Uint8Array(one.payload) }));
+    if (this.#state === 'running') {
+      this.#state = 'idle';
+    }
+    if (this.#hasViews) {
+      this.#buffer = this.#buffer.map((one) => ({ ...one, payload: new Uint8Array(one.payload) }));
+    }
     this.#hasViews = false;
     this.#countMemory();
   }
@@ -253,7 +335,8 @@ class InboxSource implements MessageSupplier {
   }
 
   #countMemory(): void {
-    const bytes = this.#buffer.length * heapBytes.queued + this.#delayed.length * heapBytes.inFlight;
+    const bytes =
+      this.#buffer.length * heapBytes.queued + this.#delayed.length * heapBytes.inFlight;
     this.#shared.client.memory.add(bytes - this.#bytes);
     this.#bytes = bytes;
   }
@@ -262,15 +345,27 @@ class InboxSource implements MessageSupplier {
     const batch: Prepared[] = [];
     // No message has offset 0, so the inbox records only the packet id.
     for (const { publication, how } of this.#retained) {
-      if (!this.#hasRoomFor(2)) break;
-      batch.push({ offset: 0, publication, how, packetId: this.#packetIdFor(0, 2), isRepeat: false });
+      if (!this.#hasRoomFor(2)) {
+        break;
+      }
+      batch.push({
+        offset: 0,
+        publication,
+        how,
+        packetId: this.#packetIdFor(0, 2),
+        isRepeat: false,
+      });
     }
     await this.#send(batch);
-    for (const { done } of this.#retained.splice(0, batch.length)) done();
+    for (const { done } of this.#retained.splice(0, batch.length)) {
+      done();
+    }
   }
 
   async #read(): Promise<void> {
-    if (this.#due.length > 0) return this.#readDue();
+    if (this.#due.length > 0) {
+      return this.#readDue();
+    }
     // Cleared first, so that an arrival during the read causes another one.
     this.#hasMore = false;
     const { memory, outgoing } = this.#shared.client;
@@ -288,7 +383,11 @@ class InboxSource implements MessageSupplier {
     this.#hasMore ||= page.hasMore || firstLeft !== undefined;
     this.#next = firstLeft ?? page.next;
     this.#fillBuffer(messages.filter(({ dueAt }) => dueAt <= earliest));
-    for (const { offset, dueAt } of messages) if (dueAt > earliest) this.#delayed.push({ offset, dueAt });
+    for (const { offset, dueAt } of messages) {
+      if (dueAt > earliest) {
+        this.#delayed.push({ offset, dueAt });
+      }
+    }
     // The inbox has dropped the older ones.
     this.#delayed.splice(0, this.#delayed.length - limits.connectedInboxMessagesMax);
     this.#countMemory();
@@ -299,18 +398,28 @@ class InboxSource implements MessageSupplier {
     const offset = this.#due[0]!;
     const { messages, next, hasMore } = await this.#inbox.read(offset, 1);
     const wait = this.#shared.client.outgoing?.waitFor(messages);
-    if (wait !== undefined) return wait;
-    if (next > offset || !hasMore) this.#due.shift();
+    if (wait !== undefined) {
+      return wait;
+    }
+    if (next > offset || !hasMore) {
+      this.#due.shift();
+    }
     this.#fillBuffer(messages.filter((message) => message.offset === offset));
   }
 
   #awaitDelayed(): void {
-    if (this.#delayed.length === 0 || this.#state === 'stopped') return;
+    if (this.#delayed.length === 0 || this.#state === 'stopped') {
+      return;
+    }
     const { clock } = this.#shared.session;
     this.#stopDelayTimer ??= clock.after(delayedMs, () => {
       const { earliest } = clock;
       this.#stopDelayTimer = undefined;
-      for (const { offset, dueAt } of this.#delayed) if (dueAt <= earliest) this.#due.push(offset);
+      for (const { offset, dueAt } of this.#delayed) {
+        if (dueAt <= earliest) {
+          this.#due.push(offset);
+        }
+      }
       this.#delayed = this.#delayed.filter(({ dueAt }) => dueAt > earliest);
       this.#awaitDelayed();
       this.pump();
@@ -325,10 +434,14 @@ class InboxSource implements MessageSupplier {
       const publication = publications.get(message) ?? new Publication(message);
       publications.set(message, publication);
       const position = { partition: this.#inbox.partition, offset, dueAt: message.dueAt };
-      const match = message.isWithheld ? undefined : this.#shared.client.subscriptions.match(publication, position);
+      const match = message.isWithheld
+        ? undefined
+        : this.#shared.client.subscriptions.match(publication, position);
       const repeat = this.#repeats.get(offset);
       const qos = ((repeat ?? match)?.qos ?? 0) as Sending['qos'];
-      if (this.#isPaused || !this.#hasRoomFor(qos)) break;
+      if (this.#isPaused || !this.#hasRoomFor(qos)) {
+        break;
+      }
       const how = repeat && !message.isWithheld ? this.#repeating(publication, match, qos) : match;
       batch.push({
         offset,
@@ -342,18 +455,29 @@ class InboxSource implements MessageSupplier {
     return batch;
   }
 
-  /** How to send a message again. Its delivery is completed after an UNSUBSCRIBE (§3.10.4), but not without the right. */
-  #repeating({ topic }: Publication, match: Sending | undefined, qos: Sending['qos']): Sending | undefined {
+  /**
+   * How to send a message again. Its delivery is completed after an UNSUBSCRIBE (§3.10.4), but not
+   * without the right.
+   */
+  #repeating(
+    { topic }: Publication,
+    match: Sending | undefined,
+    qos: Sending['qos'],
+  ): Sending | undefined {
     return this.#shared.client.mayRead(topic)
       ? { retain: false, subscriptionIds: [], ...match, qos, dup: true }
       : undefined;
   }
 
   #packetIdFor(offset: number, qos: number): number {
-    if (qos === 0) return 0;
+    if (qos === 0) {
+      return 0;
+    }
     const packetId = this.#repeats.get(offset)?.packetId ?? this.#outbox.reserve(this);
     const isRecorded = this.#repeats.delete(offset);
-    if (isRecorded) this.#shared.unsent -= 1;
+    if (isRecorded) {
+      this.#shared.unsent -= 1;
+    }
     this.#inFlight.set(packetId, { offset, packetId, qos, isRecorded });
     return packetId;
   }
@@ -363,14 +487,22 @@ class InboxSource implements MessageSupplier {
     // QoS 0 and 2 must not arrive twice, so their step is committed first.
     if (batch.some(({ how, isRepeat }) => how !== undefined && how.qos !== 1 && !isRepeat)) {
       await this.#inbox.record({ sent: this.#takeUnrecorded(), acked });
-    } else if (acked.length > 0) this.#record({ acked });
-    for (const prepared of batch) if (this.#state !== 'stopped') this.#publish(prepared);
+    } else if (acked.length > 0) {
+      this.#record({ acked });
+    }
+    for (const prepared of batch) {
+      if (this.#state !== 'stopped') {
+        this.#publish(prepared);
+      }
+    }
     this.#recordIdsLater();
   }
 
   #publish({ publication, how, packetId, isRepeat }: Prepared): void {
     const isSent = how !== undefined && this.#outbox.publish(publication, how, packetId);
-    if (isSent || packetId === 0) return;
+    if (isSent || packetId === 0) {
+      return;
+    }
     // The client may hold the id of a QoS 2 repeat, and only a PUBREL frees it there.
     const needsRelease = isRepeat && this.#inFlight.get(packetId)?.qos === 2;
     this.acknowledged(packetId, needsRelease ? 'pubrec' : 'refused');
@@ -378,19 +510,28 @@ class InboxSource implements MessageSupplier {
 
   /** Records the packet ids in flight if the oldest is still unacknowledged after a while. */
   #recordIdsLater(): void {
-    if (this.#state === 'stopped' || this.#stopIdTimer !== undefined) return;
+    if (this.#state === 'stopped' || this.#stopIdTimer !== undefined) {
+      return;
+    }
     const oldest = [...this.#inFlight.values()].find(({ isRecorded }) => !isRecorded);
-    if (oldest === undefined) return;
+    if (oldest === undefined) {
+      return;
+    }
     this.#stopIdTimer = this.#shared.session.clock.after(recordIdsMs, () => {
       this.#stopIdTimer = undefined;
-      if (oldest.isRecorded || this.#inFlight.get(oldest.packetId) !== oldest) this.#recordIdsLater();
-      else this.#record({ sent: this.#takeUnrecorded() });
+      if (oldest.isRecorded || this.#inFlight.get(oldest.packetId) !== oldest) {
+        this.#recordIdsLater();
+      } else {
+        this.#record({ sent: this.#takeUnrecorded() });
+      }
     });
   }
 
   #takeUnrecorded(): SentMessage[] {
     const messages = [...this.#inFlight.values()].filter(({ isRecorded }) => !isRecorded);
-    for (const message of messages) message.isRecorded = true;
+    for (const message of messages) {
+      message.isRecorded = true;
+    }
     return messages.map(({ offset, packetId, qos }) => ({ offset, packetId, qos }));
   }
 
@@ -402,7 +543,12 @@ class InboxSource implements MessageSupplier {
   }
 
   #fail(error: Error): void {
-    if (this.#state === 'stopped') return;
-    this.#shared.client.close('unspecifiedError', `The session's messages are unavailable. ${error.message}`);
+    if (this.#state === 'stopped') {
+      return;
+    }
+    this.#shared.client.close(
+      'unspecifiedError',
+      `The session's messages are unavailable. ${error.message}`,
+    );
   }
 }

@@ -15,7 +15,10 @@ import { type Match, sendingOf } from './subscriber.ts';
 const leaseMs = 15_000;
 const retryMs = 500;
 const batchMax = 32;
-/** The wait of a member that may not read all routes of its group. A new right counts from its next receive. */
+/**
+ * The wait of a member that may not read all routes of its group. A new right counts from its next
+ * receive.
+ */
 const partialWaitMs = 5_000;
 
 interface Held {
@@ -26,7 +29,10 @@ interface Held {
   readonly privateTopic?: number | undefined;
 }
 
-/** One client's membership in a shared subscription. It leases messages as a REST consumer does, and acks them at PUBACK. */
+/**
+ * One client's membership in a shared subscription. It leases messages as a REST consumer does, and
+ * acks them at PUBACK.
+ */
 export class SharedConsumer implements MessageSupplier {
   options: Match;
   readonly #client: ClientState;
@@ -45,9 +51,15 @@ export class SharedConsumer implements MessageSupplier {
   #isReceiving = false;
   /** The memory of the last receive, which counts until all its messages are sent. */
   #unsentBytes = 0;
-  /** Whether the subscription must be looked up, and the right to it checked, before the next receive. */
+  /**
+   * Whether the subscription must be looked up, and the right to it checked, before the next
+   * receive.
+   */
   #mustFind = true;
-  /** The size of the next receive. It grows only while there is a backlog, so that a few messages spread over all members. */
+  /**
+   * The size of the next receive. It grows only while there is a backlog, so that a few messages
+   * spread over all members.
+   */
   #batchSize = 1;
   /** The routes that the last receive asked to leave out. */
   #hiddenRoutes: string | undefined;
@@ -67,13 +79,24 @@ export class SharedConsumer implements MessageSupplier {
   }
 
   pump(): void {
-    if (this.#stopped.signal.aborted) return;
-    while (this.#unsent.length > 0 && this.#client.outbox.room > 0) this.#send(this.#unsent.shift()!);
-    if (this.#unsent.length === 0) this.#countUnsent(0);
+    if (this.#stopped.signal.aborted) {
+      return;
+    }
+    while (this.#unsent.length > 0 && this.#client.outbox.room > 0) {
+      this.#send(this.#unsent.shift()!);
+    }
+    if (this.#unsent.length === 0) {
+      this.#countUnsent(0);
+    }
     const held = this.#inFlight.size;
-    // A member without messages always asks for one. That shows the other nodes that the subscription is in use.
+    // A member without messages always asks for one. That shows the other nodes that the
+    // subscription is in use.
     const { outbox } = this.#client;
-    const room = Math.min(this.#batchSize, outbox.sharedMax - held, outbox.room || Number(held === 0));
+    const room = Math.min(
+      this.#batchSize,
+      outbox.sharedMax - held,
+      outbox.room || Number(held === 0),
+    );
     if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving) {
       this.#receive(room).catch((error) => this.#client.connection.close(error));
     }
@@ -84,10 +107,15 @@ export class SharedConsumer implements MessageSupplier {
     this.#inFlightById.delete(id);
     this.#inFlight.delete(packetId);
     this.#client.outbox.free(packetId);
-    if (lease !== undefined) this.#ack(lease);
+    if (lease !== undefined) {
+      this.#ack(lease);
+    }
   }
 
-  /** Leaves the subscription. After an UNSUBSCRIBE, the client may still ack its messages until their leases run out. */
+  /**
+   * Leaves the subscription. After an UNSUBSCRIBE, the client may still ack its messages until
+   * their leases run out.
+   */
   async stop(): Promise<void> {
     const { outbox, connection } = this.#client;
     this.#stopped.abort();
@@ -109,18 +137,32 @@ export class SharedConsumer implements MessageSupplier {
     const { signal } = this.#stopped;
     this.#isReceiving = true;
     try {
-      if (this.#mustFind) await this.#find();
+      if (this.#mustFind) {
+        await this.#find();
+      }
       const hiddenRoutes = this.#subscription!.hiddenRoutes?.();
       this.#hiddenRoutes = hiddenRoutes;
       const waitMs = hiddenRoutes ? partialWaitMs : limits.waitMsMax;
-      const request = { max, waitMs, leaseMs, hiddenRoutes, consumer: id.slice(0, limits.consumerLengthMax) };
+      const request = {
+        max,
+        waitMs,
+        leaseMs,
+        hiddenRoutes,
+        consumer: id.slice(0, limits.consumerLengthMax),
+      };
       using room = context.router.memory.outgoing.open(this.#client.actor.user);
       room.onWait = () => counts.noteProblem(waitText);
-      await this.#source!.receive(request, signal, room).then((deliveries) => this.#takeAll(deliveries, max));
+      await this.#source!.receive(request, signal, room).then((deliveries) =>
+        this.#takeAll(deliveries, max),
+      );
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted) {
+        return;
+      }
       this.#mustFind = true;
-      counts.noteProblem(`${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`);
+      counts.noteProblem(
+        `${this.#filter} gets no messages: ${toMqttError(error, context.log).message}`,
+      );
       await pause(systemAfter, retryMs, signal);
     }
     this.#isReceiving = false;
@@ -130,19 +172,32 @@ export class SharedConsumer implements MessageSupplier {
   async #find(): Promise<void> {
     const { context, actor, stopping } = this.#client;
     const { router, log, steady } = context;
-    this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter, { hasSubscribed: true });
+    this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter, {
+      hasSubscribed: true,
+    });
     const { consumer, name, notice } = this.#subscription;
-    if (notice !== undefined) this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
-    this.#source = new GroupConsumer(consumer, name, { calls: router.subscriptions, log, steady, stopping });
+    if (notice !== undefined) {
+      this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
+    }
+    this.#source = new GroupConsumer(consumer, name, {
+      calls: router.subscriptions,
+      log,
+      steady,
+      stopping,
+    });
     this.#mustFind = false;
   }
 
   /** Keeps the messages of a receive, unless the member has left meanwhile. */
   async #takeAll(deliveries: readonly Delivery[], max: number): Promise<unknown> {
     this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, batchMax);
-    if (this.#stopped.signal.aborted) return this.#settle({ release: deliveries.map(({ lease }) => lease) });
+    if (this.#stopped.signal.aborted) {
+      return this.#settle({ release: deliveries.map(({ lease }) => lease) });
+    }
     this.#countUnsent(memoryOf(deliveries));
-    for (const delivery of deliveries) this.#take(delivery);
+    for (const delivery of deliveries) {
+      this.#take(delivery);
+    }
     return undefined;
   }
 
@@ -154,13 +209,20 @@ export class SharedConsumer implements MessageSupplier {
   #take(delivery: Delivery): void {
     const { lease, leaseUntil, expiresAt = 0, privateTopic } = delivery;
     const id = `${delivery.id} ${delivery.publishedAt}`;
-    // A message that was leased after its expiry is a redriven dead letter. Its first time to live no longer applies.
+    // A message that was leased after its expiry is a redriven dead letter. Its first time to live
+    // no longer applies.
     const message =
-      expiresAt > 0 && expiresAt <= leaseUntil - leaseMs ? { ...delivery, expiresAt: undefined } : delivery;
-    // A new leader hands out unacknowledged messages again. They must not be repeated on the same connection (§4.4).
+      expiresAt > 0 && expiresAt <= leaseUntil - leaseMs
+        ? { ...delivery, expiresAt: undefined }
+        : delivery;
+    // A new leader hands out unacknowledged messages again. They must not be repeated on the same
+    // connection (§4.4).
     const sent = this.#inFlightById.get(id);
-    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(message), privateTopic });
-    else sent.lease = lease;
+    if (sent === undefined) {
+      this.#unsent.push({ id, lease, publication: new Publication(message), privateTopic });
+    } else {
+      sent.lease = lease;
+    }
   }
 
   #send({ id, lease, publication, privateTopic }: Held): void {
@@ -170,22 +232,38 @@ export class SharedConsumer implements MessageSupplier {
       this.#mustFind = true;
       void this.#source!.settle({ release: [lease] });
     }
-    if (verdict === 'withheld') void this.#withhold(lease, publication.topic, privateTopic);
-    if (verdict === 'unwanted') this.#ack(lease);
-    if (verdict !== 'wanted') return;
+    if (verdict === 'withheld') {
+      void this.#withhold(lease, publication.topic, privateTopic);
+    }
+    if (verdict === 'unwanted') {
+      this.#ack(lease);
+    }
+    if (verdict !== 'wanted') {
+      return;
+    }
     const how = sendingOf(publication, this.options);
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
     if (!outbox.publish(publication, how, packetId, true)) {
       outbox.free(packetId);
       const { expiresAt = Number.POSITIVE_INFINITY } = publication.message;
       // The leader ends an expired message as the subscription's `expiredTo` says.
-      if (expiresAt <= context.earliest()) void this.#source!.settle({ release: [lease] });
-      else void this.#source!.settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
-    } else if (packetId === 0) this.#ack(lease);
-    else this.#inFlight.set(packetId, this.#inFlightById.set(id, { id, lease }).get(id)!);
+      if (expiresAt <= context.earliest()) {
+        void this.#source!.settle({ release: [lease] });
+      } else {
+        void this.#source!.settle({
+          reject: [{ lease, reason: 'The message is too large for the MQTT client.' }],
+        });
+      }
+    } else if (packetId === 0) {
+      this.#ack(lease);
+    } else {
+      this.#inFlight.set(packetId, this.#inFlightById.set(id, { id, lease }).get(id)!);
+    }
   }
 
-  /** Ends the lease of a message that this member may not read. That costs the message no attempt. */
+  /**
+   * Ends the lease of a message that this member may not read. That costs the message no attempt.
+   */
   async #withhold(lease: string, topic: string, privateTopic: number | undefined): Promise<void> {
     const subscription = this.#subscription!;
     const asked = this.#hiddenRoutes;
@@ -196,12 +274,21 @@ export class SharedConsumer implements MessageSupplier {
       return;
     }
     // Without a pause, a leader of 0.3.0 would offer the message to this member again and again.
-    const nack = [{ lease, delayMs: 0, temporary: true, error: 'The MQTT client may not read this topic.' } as const];
+    const nack = [
+      {
+        lease,
+        delayMs: 0,
+        temporary: true,
+        error: 'The MQTT client may not read this topic.',
+      } as const,
+    ];
     await this.#settle(subscription.hiddenRoutes!() === asked ? { nack } : { release: [lease] });
   }
 
   #ack(lease: string): void {
-    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
+    if (this.#acks.push(lease) === 1) {
+      queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
+    }
   }
 
   #extendLeases(): void {
@@ -214,9 +301,11 @@ export class SharedConsumer implements MessageSupplier {
   /** Settles any number of leases, in requests of the allowed size. */
   #settle(request: Partial<Omit<SettleRequest, 'late' | 'ignoresMaxAttempts'>>): Promise<unknown> {
     const parts = Object.entries<readonly unknown[]>(request).flatMap(([kind, items]) =>
-      [...Map.groupBy(items, (_, index) => Math.floor(index / limits.settleMax)).values()].map((part) => ({
-        [kind]: part,
-      })),
+      [...Map.groupBy(items, (_, index) => Math.floor(index / limits.settleMax)).values()].map(
+        (part) => ({
+          [kind]: part,
+        }),
+      ),
     );
     return Promise.all(parts.map((part) => this.#source?.settle(part)));
   }

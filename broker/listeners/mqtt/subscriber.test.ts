@@ -12,20 +12,30 @@ import { Subscriber } from './subscriber.ts';
 
 const payload = Buffer.alloc(mqttLimits.queuedBytesMax);
 const log = ['home/a', 'home/a', 'home/b'].map(
-  (address, offset) => ({ address, offset, partition: 1, dueAt: 0, payload, headers: [] }) as unknown as LiveMessage,
+  (address, offset) =>
+    ({ address, offset, partition: 1, dueAt: 0, payload, headers: [] }) as unknown as LiveMessage,
 );
 
-/** Lets a subscriber of `home/a` fall behind, add `home/b`, and read on from a log that lacks 7 messages of a topic. */
+/**
+ * Lets a subscriber of `home/a` fall behind, add `home/b`, and read on from a log that lacks 7
+ * messages of a topic.
+ */
 async function catchUp(qos: Qos, topicWithGap: string) {
   const events: string[] = [];
   let hasRoom = false;
   const context = {
     now: () => 0,
     counts: new MqttCounts(),
-    router: { memory: new NodeMemory(), mqttTopics: { mayRead: () => true }, clients: { meterOf() {} } },
+    router: {
+      memory: new NodeMemory(),
+      mqttTopics: { mayRead: () => true },
+      clients: { meterOf() {} },
+    },
   };
   const counts = new ClientCounts(context as never, 'ana', () => {});
-  const connection = { close: ({ reason, message }: MqttError) => events.push(`${reason}: ${message}`) };
+  const connection = {
+    close: ({ reason, message }: MqttError) => events.push(`${reason}: ${message}`),
+  };
   const outbox = {
     addSource() {},
     hasRoomFor: () => hasRoom,
@@ -53,9 +63,17 @@ async function catchUp(qos: Qos, topicWithGap: string) {
     reader as LiveReader,
     () => [],
   );
-  const options = { qos, noLocal: false, retainAsPublished: false, subscriptionIds: [], isDurable: false };
+  const options = {
+    qos,
+    noLocal: false,
+    retainAsPublished: false,
+    subscriptionIds: [],
+    isDurable: false,
+  };
   subscriber.add({ ...options, filter: 'home/a' });
-  for (const message of log.slice(0, 2)) subscriber.offer(new Publication(message), options, message);
+  for (const message of log.slice(0, 2)) {
+    subscriber.offer(new Publication(message), options, message);
+  }
   subscriber.add({ ...options, filter: 'home/b' });
   hasRoom = true;
   subscriber.pump();

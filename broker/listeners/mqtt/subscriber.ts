@@ -1,4 +1,8 @@
-import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/text/mqtt-names.ts';
+import {
+  matchesMqttFilter,
+  topicOfMqttFilter,
+  topicOfName,
+} from '../../../proto/text/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { revivedError } from './mqtt-context.ts';
@@ -9,7 +13,10 @@ import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
 import { type LogPosition, Publication, type Sending } from './publication.ts';
 
-/** The options of one filter, or the combined options of all of a client's filters that match a message. */
+/**
+ * The options of one filter, or the combined options of all of a client's filters that match a
+ * message.
+ */
 export interface Match {
   readonly qos: Qos;
   readonly retainAsPublished: boolean;
@@ -23,9 +30,15 @@ export interface Subscription extends Match {
   readonly subscriber: Subscriber;
   readonly filter: string;
   readonly noLocal: boolean;
-  /** Partition → the offset at which the filter began. Only for partitions in which the client was behind at that time. */
+  /**
+   * Partition → the offset at which the filter began. Only for partitions in which the client was
+   * behind at that time.
+   */
   readonly startsAt: ReadonlyMap<number, number> | undefined;
-  /** Partition → the offset at which the persistent session took over from live delivery. Only after a rise from QoS 0. */
+  /**
+   * Partition → the offset at which the persistent session took over from live delivery. Only after
+   * a rise from QoS 0.
+   */
   readonly liveUntil: ReadonlyMap<number, number> | undefined;
   /** The number of the last run of live messages for which the user's rights were checked. */
   checkedRun: number;
@@ -33,9 +46,14 @@ export interface Subscription extends Match {
   acceptsRun: boolean;
 }
 
-/** Merges the options of overlapping filters. The client gets one copy, with the highest QoS and all subscription ids (§3.3.4). */
+/**
+ * Merges the options of overlapping filters. The client gets one copy, with the highest QoS and all
+ * subscription ids (§3.3.4).
+ */
 export function combine(a: Match | undefined, b: Match): Match {
-  if (a === undefined) return b;
+  if (a === undefined) {
+    return b;
+  }
   return {
     qos: Math.max(a.qos, b.qos) as Qos,
     retainAsPublished: a.retainAsPublished || b.retainAsPublished,
@@ -44,7 +62,10 @@ export function combine(a: Match | undefined, b: Match): Match {
   };
 }
 
-export function sendingOf(publication: Publication, { qos, retainAsPublished, subscriptionIds }: Match): Sending {
+export function sendingOf(
+  publication: Publication,
+  { qos, retainAsPublished, subscriptionIds }: Match,
+): Sending {
   return {
     qos: Math.min(qos, publication.qos) as Qos,
     retain: retainAsPublished && publication.retain,
@@ -52,8 +73,14 @@ export function sendingOf(publication: Publication, { qos, retainAsPublished, su
   };
 }
 
-/** Whether a filter's message at this position is sent by the persistent session, and not by live delivery. */
-function isDurableAt({ isDurable, liveUntil }: Subscription, { partition, offset, dueAt }: LogPosition): boolean {
+/**
+ * Whether a filter's message at this position is sent by the persistent session, and not by live
+ * delivery.
+ */
+function isDurableAt(
+  { isDurable, liveUntil }: Subscription,
+  { partition, offset, dueAt }: LogPosition,
+): boolean {
   return isDurable && (dueAt > 0 || offset >= (liveUntil?.get(partition) ?? 0));
 }
 
@@ -67,17 +94,24 @@ interface Queued {
 
 const sizeOf = ({ topic, message }: Publication): number => topic.length + memoryOf([message]);
 
-/** A client with more filters finds the ones of a message in the node's index, and does not try each. */
+/**
+ * A client with more filters finds the ones of a message in the node's index, and does not try
+ * each.
+ */
 const triedFiltersMax = 100;
 
 /**
- * Holds one client's filters, and sends it live and retained messages. Messages for a slow client wait in a queue. When
- * the queue is full, the client falls behind and reads on from the log at its own pace. So it never delays other clients.
+ * Holds one client's filters, and sends it live and retained messages. Messages for a slow client
+ * wait in a queue. When the queue is full, the client falls behind and reads on from the log at its
+ * own pace. So it never delays other clients.
  */
 export class Subscriber implements MessageSupplier {
   /** The number of queued messages. */
   waiting = 0;
-  /** The filters that match the message being routed. Only live delivery uses it, to avoid a map for each message. */
+  /**
+   * The filters that match the message being routed. Only live delivery uses it, to avoid a map for
+   * each message.
+   */
   matched: Match | undefined;
   readonly #client: ClientState;
   readonly #reader: LiveReader;
@@ -92,7 +126,11 @@ export class Subscriber implements MessageSupplier {
   #behind: Map<number, number> | undefined;
 
   /** `matching` finds the filters of all clients that fit a topic. */
-  constructor(client: ClientState, reader: LiveReader, matching: (topic: string) => readonly Subscription[]) {
+  constructor(
+    client: ClientState,
+    reader: LiveReader,
+    matching: (topic: string) => readonly Subscription[],
+  ) {
     this.#client = client;
     this.#reader = reader;
     this.#matching = matching;
@@ -100,12 +138,18 @@ export class Subscriber implements MessageSupplier {
   }
 
   add(
-    options: Omit<Subscription, 'subscriber' | 'startsAt' | 'liveUntil' | 'checkedRun' | 'acceptsRun'>,
+    options: Omit<
+      Subscription,
+      'subscriber' | 'startsAt' | 'liveUntil' | 'checkedRun' | 'acceptsRun'
+    >,
   ): Subscription {
     const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
-    const positionsOf = (partitions: number[]) => new Map(partitions.map((one) => [one, this.#reader.position(one)]));
+    const positionsOf = (partitions: number[]) =>
+      new Map(partitions.map((one) => [one, this.#reader.position(one)]));
     const earlier = this.#byFilter.get(filter);
-    const startsAt = earlier ? earlier.startsAt : this.#behind && positionsOf([...this.#behind.keys()]);
+    const startsAt = earlier
+      ? earlier.startsAt
+      : this.#behind && positionsOf([...this.#behind.keys()]);
     const liveUntil =
       isDurable && earlier?.isDurable === false
         ? positionsOf(this.#client.session.inboxes.map(({ partition }) => partition))
@@ -129,58 +173,101 @@ export class Subscriber implements MessageSupplier {
   }
 
   remove(subscription: Subscription): void {
-    if (this.#byFilter.get(subscription.filter) === subscription) this.#byFilter.delete(subscription.filter);
+    if (this.#byFilter.get(subscription.filter) === subscription) {
+      this.#byFilter.delete(subscription.filter);
+    }
     this.#withWildcards = undefined;
   }
 
-  /** Applies the client's filters and rights to a message of its persistent session. Undefined means: do not send it. */
+  /**
+   * Applies the client's filters and rights to a message of its persistent session. Undefined
+   * means: do not send it.
+   */
   match(publication: Publication, position: LogPosition): Sending | undefined {
     const subscriptions = this.#subscriptionsOf(publication);
     const match = subscriptions.reduce<Match | undefined>(combine, undefined);
-    if (match?.isDurable && !subscriptions.some((one) => isDurableAt(one, position))) return undefined;
+    if (match?.isDurable && !subscriptions.some((one) => isDurableAt(one, position))) {
+      return undefined;
+    }
     return match && sendingOf(publication, match);
   }
 
-  /** Whether a message whose topic fits the filter may be sent. Checks No Local, `$` topics and the user's rights. */
+  /**
+   * Whether a message whose topic fits the filter may be sent. Checks No Local, `$` topics and the
+   * user's rights.
+   */
   accepts({ filter, noLocal }: Subscription, { topic, message }: Publication): boolean {
     const { id, actor, context, counts } = this.#client;
     const byWildcard = filter[0] === '+' || filter[0] === '#';
-    if (noLocal && message.client === id && message.publishedBy === actor.user) return false;
-    if (topic[0] === '$' && (byWildcard || isSystemTopic(topic))) return !byWildcard;
-    if (context.router.mqttTopics.mayRead(actor, topic)) return true;
-    // A filter may be wider than the rights. Reporting the messages outside them would reveal those messages.
-    if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0)
-      counts.noteDrop('forbidden', `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`);
+    if (noLocal && message.client === id && message.publishedBy === actor.user) {
+      return false;
+    }
+    if (topic[0] === '$' && (byWildcard || isSystemTopic(topic))) {
+      return !byWildcard;
+    }
+    if (context.router.mqttTopics.mayRead(actor, topic)) {
+      return true;
+    }
+    // A filter may be wider than the rights. Reporting the messages outside them would reveal those
+    // messages.
+    if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0) {
+      counts.noteDrop(
+        'forbidden',
+        `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`,
+      );
+    }
     return false;
   }
 
-  /** Whether a filter that accepts this message also accepts all others of its topic that fit it. */
+  /**
+   * Whether a filter that accepts this message also accepts all others of its topic that fit it.
+   */
   acceptsAll({ noLocal }: Subscription, { topic }: Publication): boolean {
     const { actor, context } = this.#client;
     return !noLocal && context.router.mqttTopics.readsWholeTopic(actor, topic);
   }
 
-  /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */
+  /**
+   * Takes a new message from live delivery. `position` is undefined for a message that is not in
+   * the log.
+   */
   offer(publication: Publication, match: Match, position: LiveMessage | undefined): void {
     const { queued, outgoing } = this.#client;
-    const isFull = this.#first !== undefined && (this.#queuedBytes > mqttLimits.queuedBytesMax || !queued.hasRoom());
-    const mustWait = publication.message.payload.length > smallBytes && position?.dueAt === 0 && outgoing.isShort;
+    const isFull =
+      this.#first !== undefined &&
+      (this.#queuedBytes > mqttLimits.queuedBytesMax || !queued.hasRoom());
+    const mustWait =
+      publication.message.payload.length > smallBytes && position?.dueAt === 0 && outgoing.isShort;
     const readsFrom = position && this.#behind?.get(position.partition);
-    if (readsFrom !== undefined && readsFrom <= position!.offset) return;
-    if (!isFull && !mustWait) this.send(publication, sendingOf(publication, match));
+    if (readsFrom !== undefined && readsFrom <= position!.offset) {
+      return;
+    }
+    if (!isFull && !mustWait) {
+      this.send(publication, sendingOf(publication, match));
+    }
     // A delayed message comes long after its offset, so reading from there would repeat others.
-    else if (position?.dueAt === 0) this.#fallBehind(position);
-    else if (position !== undefined) this.missed([topicOfName(publication.topic)], 1);
+    else if (position?.dueAt === 0) {
+      this.#fallBehind(position);
+    } else if (position !== undefined) {
+      this.missed([topicOfName(publication.topic)], 1);
+    }
   }
 
-  /** Sends a message, or queues it. The caller limits the queue, for example by waiting for `emptied`. */
+  /**
+   * Sends a message, or queues it. The caller limits the queue, for example by waiting for
+   * `emptied`.
+   */
   send(publication: Publication, how: Sending): void {
     const { outbox, connection } = this.#client;
-    if (this.#first === undefined && outbox.hasRoomFor(how)) this.#write(publication, how);
-    else if (!connection.isClosed) {
+    if (this.#first === undefined && outbox.hasRoomFor(how)) {
+      this.#write(publication, how);
+    } else if (!connection.isClosed) {
       const queued = { publication: publication.compact, how, next: undefined };
-      if (this.#last === undefined) this.#first = queued;
-      else this.#last.next = queued;
+      if (this.#last === undefined) {
+        this.#first = queued;
+      } else {
+        this.#last.next = queued;
+      }
       this.#last = queued;
       this.#count(1, sizeOf(publication));
     }
@@ -188,56 +275,90 @@ export class Subscriber implements MessageSupplier {
 
   /** Resolves when the queue is empty. */
   async emptied(): Promise<void> {
-    if (this.#first === undefined) return;
+    if (this.#first === undefined) {
+      return;
+    }
     this.#emptied ??= Promise.withResolvers();
     await this.#emptied.promise;
   }
 
-  /** Reports that these topics dropped messages before they were sent. A QoS 1 or 2 client learns of it by a disconnect. */
+  /**
+   * Reports that these topics dropped messages before they were sent. A QoS 1 or 2 client learns of
+   * it by a disconnect.
+   */
   missed(topics: readonly string[], atMost: number): void {
     const affected = [...this.#byFilter.values()].filter(({ filter, isDurable }) => {
       const topic = topicOfMqttFilter(filter);
-      return !isDurable && !isSystemTopic(filter) && (topic === undefined || topics.includes(topic));
-    });
-    if (affected.length === 0) return;
-    const { counts, connection } = this.#client;
-    counts.noteDrop('too_slow', 'The topic dropped messages before the client had read them.', atMost);
-    if (affected.some(({ qos }) => qos > 0))
-      connection.close(
-        new MqttError('quotaExceeded', `The client reads too slowly, and has missed up to ${atMost} messages.`),
+      return (
+        !isDurable && !isSystemTopic(filter) && (topic === undefined || topics.includes(topic))
       );
+    });
+    if (affected.length === 0) {
+      return;
+    }
+    const { counts, connection } = this.#client;
+    counts.noteDrop(
+      'too_slow',
+      'The topic dropped messages before the client had read them.',
+      atMost,
+    );
+    if (affected.some(({ qos }) => qos > 0)) {
+      connection.close(
+        new MqttError(
+          'quotaExceeded',
+          `The client reads too slowly, and has missed up to ${atMost} messages.`,
+        ),
+      );
+    }
   }
 
-  /** Closes the connection if it keeps an offset of a partition that was revived. Only a slow client keeps one. */
+  /**
+   * Closes the connection if it keeps an offset of a partition that was revived. Only a slow client
+   * keeps one.
+   */
   revived(partition: number): void {
     const hasStart = [...this.#byFilter.values()].some(({ startsAt }) => startsAt?.has(partition));
-    if (hasStart || this.#behind?.has(partition)) this.#client.connection.close(revivedError());
+    if (hasStart || this.#behind?.has(partition)) {
+      this.#client.connection.close(revivedError());
+    }
   }
 
   pump(): void {
     const { outbox, connection } = this.#client;
-    while (this.#first !== undefined && (connection.isClosed || outbox.hasRoomFor(this.#first.how))) {
+    while (
+      this.#first !== undefined &&
+      (connection.isClosed || outbox.hasRoomFor(this.#first.how))
+    ) {
       const { publication, how, next } = this.#first;
       this.#first = next;
       this.#count(-1, -sizeOf(publication));
       // The filter or the right may have ended while the message waited.
-      if (!connection.isClosed && this.#subscriptionsOf(publication).length > 0) this.#write(publication, how);
+      if (!connection.isClosed && this.#subscriptionsOf(publication).length > 0) {
+        this.#write(publication, how);
+      }
     }
-    if (this.#first !== undefined) return;
+    if (this.#first !== undefined) {
+      return;
+    }
     this.#last = undefined;
     this.#emptied?.resolve();
     this.#emptied = undefined;
   }
 
   acknowledged(packetId: number, step: AckStep): void {
-    if (step === 'pubrec') this.#client.outbox.release(packetId);
-    else this.#client.outbox.free(packetId);
+    if (step === 'pubrec') {
+      this.#client.outbox.release(packetId);
+    } else {
+      this.#client.outbox.free(packetId);
+    }
   }
 
   #write(publication: Publication, how: Sending): void {
     const { outbox } = this.#client;
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
-    if (!outbox.publish(publication, how, packetId) && packetId !== 0) outbox.free(packetId);
+    if (!outbox.publish(publication, how, packetId) && packetId !== 0) {
+      outbox.free(packetId);
+    }
   }
 
   #count(messages: number, bytes: number): void {
@@ -249,14 +370,21 @@ export class Subscriber implements MessageSupplier {
   }
 
   #subscriptionsOf(publication: Publication): Subscription[] {
-    if (this.#byFilter.size > triedFiltersMax)
+    if (this.#byFilter.size > triedFiltersMax) {
       return this.#matching(publication.topic).filter(
         (one) => one.subscriber === this && this.accepts(one, publication),
       );
-    this.#withWildcards ??= [...this.#byFilter.values()].filter(({ filter }) => !isTopicName(filter));
-    const fitting = this.#withWildcards.filter(({ filter }) => matchesMqttFilter(filter, publication.topic));
+    }
+    this.#withWildcards ??= [...this.#byFilter.values()].filter(
+      ({ filter }) => !isTopicName(filter),
+    );
+    const fitting = this.#withWildcards.filter(({ filter }) =>
+      matchesMqttFilter(filter, publication.topic),
+    );
     const exact = this.#byFilter.get(publication.topic);
-    if (exact !== undefined) fitting.push(exact);
+    if (exact !== undefined) {
+      fitting.push(exact);
+    }
     return fitting.filter((subscription) => this.accepts(subscription, publication));
   }
 
@@ -265,7 +393,9 @@ export class Subscriber implements MessageSupplier {
       this.#behind = new Map([[partition, offset]]);
       this.#client.counts.noteProblem('The client reads more slowly than its messages arrive.');
       this.#catchUp(this.#behind).catch((error) => this.#client.connection.close(error));
-    } else this.#behind.set(partition, offset);
+    } else {
+      this.#behind.set(partition, offset);
+    }
   }
 
   /** Reads the partitions in turn, a page at a time, until each has reached live delivery. */
@@ -273,13 +403,17 @@ export class Subscriber implements MessageSupplier {
     // A partition that is set again goes to the end of the map, and the loop meets it again.
     for (const [partition, from] of behind) {
       await this.emptied();
-      if (this.#client.connection.isClosed) return;
+      if (this.#client.connection.isClosed) {
+        return;
+      }
       await this.#sendPage(behind, partition, from);
     }
     this.#behind = undefined;
   }
 
-  /** Sends the next page of a partition, or waits for memory. The page is not kept during that wait. */
+  /**
+   * Sends the next page of a partition, or waits for memory. The page is not kept during that wait.
+   */
   async #sendPage(behind: Map<number, number>, partition: number, from: number): Promise<void> {
     const { actor, outgoing } = this.#client;
     const { messages, next, missed } = await this.#reader.readAgain(partition, from, actor.user);
@@ -290,9 +424,15 @@ export class Subscriber implements MessageSupplier {
       behind.set(partition, from);
       return wait;
     }
-    if (missed !== undefined) this.missed(missed.topics, missed.atMost);
-    for (const { publication, how } of wanted) this.send(publication, how);
-    if (next < this.#reader.position(partition)) behind.set(partition, next);
+    if (missed !== undefined) {
+      this.missed(missed.topics, missed.atMost);
+    }
+    for (const { publication, how } of wanted) {
+      this.send(publication, how);
+    }
+    if (next < this.#reader.position(partition)) {
+      behind.set(partition, next);
+    }
   }
 
   #fromLog(message: LiveMessage): Omit<Queued, 'next'> | undefined {
@@ -301,8 +441,13 @@ export class Subscriber implements MessageSupplier {
       ({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0),
     );
     const match = subscriptions.reduce<Match | undefined>(combine, undefined);
-    if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) return undefined;
+    if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) {
+      return undefined;
+    }
     // A filter that is durable now still had QoS 0 at this position.
-    return { publication, how: sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match) };
+    return {
+      publication,
+      how: sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match),
+    };
   }
 }

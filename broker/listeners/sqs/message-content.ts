@@ -1,4 +1,5 @@
-// Converts between the body and attributes of an SQS message and the payload and headers of a Chasqui message.
+// Converts between the body and attributes of an SQS message and the payload and headers of a
+// Chasqui message.
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
@@ -24,7 +25,10 @@ export interface SqsContent {
   readonly trace?: string | undefined;
 }
 
-/** The header with the facts that other headers cannot hold, as JSON: `types`, `dedupId` and `trace`. */
+/**
+ * The header with the facts that other headers cannot hold, as JSON: `types`, `dedupId` and
+ * `trace`.
+ */
 const factsHeader = 'aws.sqs';
 /** The type of a payload that holds `body` and `headers`, because the headers are too large. */
 const envelopeType = 'application/vnd.chasqui.sqs+json';
@@ -37,7 +41,8 @@ const typeForm = /^(?:String|Number|Binary)(?:\.[^\p{C}]{1,249})?$/u;
 const numberForm = /^[+-]?(?:\d{1,200}(?:\.\d{0,200})?|\.\d{1,200})(?:e[+-]?\d{1,3})?$/i;
 
 export const isBinary = ({ type }: Attribute): boolean => type.startsWith('Binary');
-const bytesOf = (attribute: Attribute) => Buffer.from(attribute.value, isBinary(attribute) ? 'base64' : 'utf8');
+const bytesOf = (attribute: Attribute) =>
+  Buffer.from(attribute.value, isBinary(attribute) ? 'base64' : 'utf8');
 
 /** Says which rule of SQS an attribute breaks. Undefined if it is valid. */
 function attributeFault(attribute: Attribute): string | undefined {
@@ -45,16 +50,26 @@ function attributeFault(attribute: Attribute): string | undefined {
   if (name.length > 256 || !nameForm.test(name)) {
     return 'needs a name of up to 256 letters, digits, _, - and single inner dots, without AWS. or Amazon. in front';
   }
-  if (!typeForm.test(type)) return 'needs the type String, Number or Binary, with an optional .suffix';
-  if (value === '') return `needs a ${isBinary(attribute) ? 'BinaryValue' : 'StringValue'} that is not empty`;
-  if (isBinary(attribute)) return bytesOf(attribute).toString('base64') === value ? undefined : 'is not base64';
-  if (type.startsWith('Number') && !numberForm.test(value)) return 'is not a number';
+  if (!typeForm.test(type)) {
+    return 'needs the type String, Number or Binary, with an optional .suffix';
+  }
+  if (value === '') {
+    return `needs a ${isBinary(attribute) ? 'BinaryValue' : 'StringValue'} that is not empty`;
+  }
+  if (isBinary(attribute)) {
+    return bytesOf(attribute).toString('base64') === value ? undefined : 'is not base64';
+  }
+  if (type.startsWith('Number') && !numberForm.test(value)) {
+    return 'is not a number';
+  }
   return forbiddenCharacter.test(value) ? 'has a character that SQS forbids' : undefined;
 }
 
 function readAttributes(fields: Fields, field: string): Attribute[] {
   const given = fields.map(field);
-  if (given.length > attributesMax) throw invalid(`A message has at most ${attributesMax} attributes.`);
+  if (given.length > attributesMax) {
+    throw invalid(`A message has at most ${attributesMax} attributes.`);
+  }
   return given.map(([name, content]) => {
     const parts = new Fields(content, `The attribute ${name}`);
     const type = parts.text('DataType') ?? '';
@@ -63,8 +78,12 @@ function readAttributes(fields: Fields, field: string): Attribute[] {
       type,
       value: parts.text(type.startsWith('Binary') ? 'BinaryValue' : 'StringValue') ?? '',
     };
-    const fault = name.startsWith(deadHeaderPrefix) ? 'has a reserved name' : attributeFault(attribute);
-    if (fault !== undefined) throw invalid(`The message attribute '${name.slice(0, 256)}' ${fault}.`);
+    const fault = name.startsWith(deadHeaderPrefix)
+      ? 'has a reserved name'
+      : attributeFault(attribute);
+    if (fault !== undefined) {
+      throw invalid(`The message attribute '${name.slice(0, 256)}' ${fault}.`);
+    }
     return attribute;
   });
 }
@@ -73,7 +92,10 @@ function readAttributes(fields: Fields, field: string): Attribute[] {
 export function readContent(fields: Fields): SqsContent {
   const body = fields.required('MessageBody');
   if (forbiddenCharacter.test(body)) {
-    throw new SqsError('InvalidMessageContents', 'The body has a character that SQS forbids. Send it in base64.');
+    throw new SqsError(
+      'InvalidMessageContents',
+      'The body has a character that SQS forbids. Send it in base64.',
+    );
   }
   const system = readAttributes(fields, 'MessageSystemAttributes');
   if (system.some(({ name, type }) => name !== 'AWSTraceHeader' || type !== 'String')) {
@@ -84,13 +106,17 @@ export function readContent(fields: Fields): SqsContent {
 
 /** The size by which SQS limits a message. */
 export function sizeOf({ body, attributes }: SqsContent): number {
-  const sizes = attributes.map((one) => Buffer.byteLength(one.name + one.type) + bytesOf(one).length);
+  const sizes = attributes.map(
+    (one) => Buffer.byteLength(one.name + one.type) + bytesOf(one).length,
+  );
   return sizes.reduce((sum, size) => sum + size, Buffer.byteLength(body));
 }
 
 /** The MD5 digest by which SDKs check attributes. Without attributes there must be none. */
 export function digestOf(attributes: readonly Attribute[]): string | undefined {
-  if (attributes.length === 0) return undefined;
+  if (attributes.length === 0) {
+    return undefined;
+  }
   const digest = createHash('md5');
   const add = (bytes: Buffer) => {
     const length = Buffer.alloc(4);
@@ -106,14 +132,33 @@ export function digestOf(attributes: readonly Attribute[]): string | undefined {
   return digest.digest('hex');
 }
 
-export function toStored({ body, attributes, dedupId, trace }: SqsContent): Omit<MessageContent, 'key'> {
+export function toStored({
+  body,
+  attributes,
+  dedupId,
+  trace,
+}: SqsContent): Omit<MessageContent, 'key'> {
   const headers = attributes.map(({ name, value }) => ({ name, value }));
-  const typed = attributes.filter(({ type }) => type !== 'String').map(({ name, type }) => [name, type]);
+  const typed = attributes
+    .filter(({ type }) => type !== 'String')
+    .map(({ name, type }) => [name, type]);
   const facts = JSON.stringify({ types: typed[0] && Object.fromEntries(typed), dedupId, trace });
-  if (facts !== '{}') headers.push({ name: factsHeader, value: facts });
-  if (headers.reduce((sum, { name, value }) => sum + Buffer.byteLength(name + value), 0) > headerBytesMax) {
-    const envelope = { body, headers: Object.fromEntries(headers.map(({ name, value }) => [name, value])) };
-    return { payload: Buffer.from(JSON.stringify(envelope)), contentType: envelopeType, headers: [] };
+  if (facts !== '{}') {
+    headers.push({ name: factsHeader, value: facts });
+  }
+  if (
+    headers.reduce((sum, { name, value }) => sum + Buffer.byteLength(name + value), 0) >
+    headerBytesMax
+  ) {
+    const envelope = {
+      body,
+      headers: Object.fromEntries(headers.map(({ name, value }) => [name, value])),
+    };
+    return {
+      payload: Buffer.from(JSON.stringify(envelope)),
+      contentType: envelopeType,
+      headers: [],
+    };
   }
   const payload = Buffer.from(body);
   const isJson = /^\s*[[{]/.test(body) && payloadFault(payload, 'application/json') === undefined;
@@ -122,20 +167,38 @@ export function toStored({ body, attributes, dedupId, trace }: SqsContent): Omit
 
 const textOrNothing = (value: unknown) => (typeof value === 'string' ? value : undefined);
 
-/** Converts a stored message. Any producer may have written it, so headers that SQS does not allow are left out. */
-export function fromStored({ payload, contentType, headers: outer, address }: StoredMessage): SqsContent {
+/**
+ * Converts a stored message. Any producer may have written it, so headers that SQS does not allow
+ * are left out.
+ */
+export function fromStored({
+  payload,
+  contentType,
+  headers: outer,
+  address,
+}: StoredMessage): SqsContent {
   const stored = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const envelope = contentType === envelopeType ? parseObject(stored.toString()) : undefined;
   const bytes = typeof envelope?.body === 'string' ? Buffer.from(envelope.body) : stored;
   const headers = new Map(isObject(envelope?.headers) ? Object.entries(envelope.headers) : []);
-  for (const { name, value } of outer) headers.set(name, value);
-  if (address !== undefined) headers.set('chasqui.address', address);
+  for (const { name, value } of outer) {
+    headers.set(name, value);
+  }
+  if (address !== undefined) {
+    headers.set('chasqui.address', address);
+  }
   const text = bytes.toString();
   const isText = isUtf8(bytes) && !forbiddenCharacter.test(text);
-  if (!isText) headers.set('chasqui.encoding', 'base64');
+  if (!isText) {
+    headers.set('chasqui.encoding', 'base64');
+  }
   const { types, dedupId, trace } = parseObject(textOrNothing(headers.get(factsHeader))) ?? {};
   const attributes = Array.from(headers, ([name, value]) => {
-    return { name, type: textOrNothing(Object(types)[name]) ?? 'String', value: textOrNothing(value) ?? '' };
+    return {
+      name,
+      type: textOrNothing(Object(types)[name]) ?? 'String',
+      value: textOrNothing(value) ?? '',
+    };
   });
   return {
     body: isText ? text : bytes.toString('base64'),

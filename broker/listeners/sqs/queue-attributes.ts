@@ -1,6 +1,11 @@
 // Converts between the attributes of an SQS queue and the options of a Chasqui queue.
 import { limits } from '../../../proto/limits.ts';
-import { arnLabel, type GroupOptions, type Labels, noEffectPrefix } from '../../../proto/options.ts';
+import {
+  arnLabel,
+  type GroupOptions,
+  type Labels,
+  noEffectPrefix,
+} from '../../../proto/options.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
 import { integerIn, parseObject } from './decode-request.ts';
 import { arnOf, isFifo, nameIn } from './sqs-call.ts';
@@ -37,7 +42,11 @@ const choice = (...words: [string, string]) => ({
   initial: words[0],
 });
 const flag = choice('false', 'true');
-const policy = { rule: 'a JSON object', parse: (text: string) => parseObject(text) && text, noEffect: true } as const;
+const policy = {
+  rule: 'a JSON object',
+  parse: (text: string) => parseObject(text) && text,
+  noEffect: true,
+} as const;
 
 const retentionMax = 1_209_600;
 const seconds = (ms: number) => String(Math.ceil(ms / 1000));
@@ -75,16 +84,20 @@ const attributes = {
     parse(text) {
       const { deadLetterTargetArn, maxReceiveCount: count = 10 } = parseObject(text) ?? {};
       const maxReceiveCount = integerIn(count, 1, limits.maxAttemptsMax);
-      const isValid = typeof deadLetterTargetArn === 'string' && nameIn(deadLetterTargetArn) && maxReceiveCount;
+      const isValid =
+        typeof deadLetterTargetArn === 'string' && nameIn(deadLetterTargetArn) && maxReceiveCount;
       return isValid ? JSON.stringify({ deadLetterTargetArn, maxReceiveCount }) : undefined;
     },
     read({ options: { deadTo, maxAttempts, labels } }, region) {
       const given = labels?.[arnLabel] ?? '';
-      const deadLetterTargetArn = deadTo && (nameIn(given) === deadTo ? given : arnOf({ region }, deadTo));
+      const deadLetterTargetArn =
+        deadTo && (nameIn(given) === deadTo ? given : arnOf({ region }, deadTo));
       return deadTo && JSON.stringify({ deadLetterTargetArn, maxReceiveCount: maxAttempts });
     },
     write(value) {
-      const { deadLetterTargetArn: arn = '', maxReceiveCount = limits.maxAttemptsMax } = JSON.parse(value || '{}');
+      const { deadLetterTargetArn: arn = '', maxReceiveCount = limits.maxAttemptsMax } = JSON.parse(
+        value || '{}',
+      );
       return { deadTo: nameIn(arn), maxAttempts: maxReceiveCount, labels: { [arnLabel]: arn } };
     },
   },
@@ -98,32 +111,53 @@ const attributes = {
 export type AttributeName = keyof typeof attributes;
 export const attributeNames = Object.keys(attributes) as AttributeName[];
 const specOf = (name: AttributeName): Attribute => attributes[name];
-const labelOf = (name: AttributeName) => (specOf(name).noEffect ? noEffectPrefix : labelPrefix) + name;
+const labelOf = (name: AttributeName) =>
+  (specOf(name).noEffect ? noEffectPrefix : labelPrefix) + name;
 
-export const unknownAttribute = (name: string) => new SqsError('InvalidAttributeName', `Unknown Attribute ${name}.`);
+export const unknownAttribute = (name: string) =>
+  new SqsError('InvalidAttributeName', `Unknown Attribute ${name}.`);
 
-/** Reads an attribute, or returns an empty text if it has no value. A label with an invalid value counts as absent. */
+/**
+ * Reads an attribute, or returns an empty text if it has no value. A label with an invalid value
+ * counts as absent.
+ */
 export function attributeOf(queue: QueueDefinition, name: AttributeName, region = ''): string {
   const { read, parse, initial = '' } = specOf(name);
   const label = queue.options.labels?.[labelOf(name)];
   return (read ? read(queue, region) : label && parse(label)) ?? initial;
 }
 
-/** The attributes that a queue has, without the read-only ones. A RedrivePolicy that has stopped is left out. */
+/**
+ * The attributes that a queue has, without the read-only ones. A RedrivePolicy that has stopped is
+ * left out.
+ */
 export function attributesOf(queue: QueueDefinition, region: string): [string, string][] {
   const names = attributeNames.filter((name) =>
     name === 'RedrivePolicy' ? !queue.isDeadToStopped : isFifo(queue) || !specOf(name).fifoOnly,
   );
-  return names.map((name): [string, string] => [name, attributeOf(queue, name, region)]).filter(([, value]) => value);
+  return names
+    .map((name): [string, string] => [name, attributeOf(queue, name, region)])
+    .filter(([, value]) => value);
 }
 
-/** Checks the attributes of a request, and returns them in their normal form. An empty value means the default. */
-export function parseAttributes(given: readonly [string, string][], fifo: boolean): Map<AttributeName, string> {
+/**
+ * Checks the attributes of a request, and returns them in their normal form. An empty value means
+ * the default.
+ */
+export function parseAttributes(
+  given: readonly [string, string][],
+  fifo: boolean,
+): Map<AttributeName, string> {
   const parsed = given.map(([name, text]): [AttributeName, string] => {
-    if (!Object.hasOwn(attributes, name)) throw unknownAttribute(name);
+    if (!Object.hasOwn(attributes, name)) {
+      throw unknownAttribute(name);
+    }
     const { parse, initial = '', rule, fifoOnly } = specOf(name as AttributeName);
-    const value = text === '' || (name === 'RedrivePolicy' && text === '{}') ? initial : parse(text);
-    if (value === undefined) throw new SqsError('InvalidAttributeValue', `${name} must be ${rule}.`);
+    const value =
+      text === '' || (name === 'RedrivePolicy' && text === '{}') ? initial : parse(text);
+    if (value === undefined) {
+      throw new SqsError('InvalidAttributeValue', `${name} must be ${rule}.`);
+    }
     if (fifoOnly && !fifo && value !== initial && name !== 'FifoQueue') {
       throw new SqsError('InvalidAttributeName', `Only a FIFO queue has the attribute ${name}.`);
     }
@@ -132,12 +166,17 @@ export function parseAttributes(given: readonly [string, string][], fifo: boolea
   return new Map(parsed);
 }
 
-/** Converts parsed attributes to a change of options. A label is not stored while it has its default. */
+/**
+ * Converts parsed attributes to a change of options. A label is not stored while it has its
+ * default.
+ */
 export function toPatch(values: Iterable<[AttributeName, string]>, otherLabels: Labels): Patch {
   let patch: Patch = { labels: otherLabels };
   for (const [name, value] of values) {
     const { write, initial } = specOf(name);
-    const change = write?.(value) ?? { labels: { [labelOf(name)]: value === initial ? '' : value } };
+    const change = write?.(value) ?? {
+      labels: { [labelOf(name)]: value === initial ? '' : value },
+    };
     patch = { ...patch, ...change, labels: { ...patch.labels, ...change.labels } };
   }
   return patch;

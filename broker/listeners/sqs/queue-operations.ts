@@ -1,5 +1,10 @@
 // The operations that create, read, change and delete queues.
-import { type GroupOptions, type Labels, mergeLabels, noEffectPrefix } from '../../../proto/options.ts';
+import {
+  type GroupOptions,
+  type Labels,
+  mergeLabels,
+  noEffectPrefix,
+} from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/groups/queue-definitions.ts';
@@ -41,25 +46,45 @@ const createQueue: Operation = async (call) => {
   let queue = await lookUp(call, name, true);
   if (queue === undefined) {
     checkName(name, given.get('FifoQueue') === 'true');
-    const defaults = parseAttributes(Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }), fifo);
-    const patch = withDeadTtl(toPatch([...defaults, ...given], tags), limitsDeadLetters(call, given));
+    const defaults = parseAttributes(
+      Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }),
+      fifo,
+    );
+    const patch = withDeadTtl(
+      toPatch([...defaults, ...given], tags),
+      limitsDeadLetters(call, given),
+    );
     try {
       await change(call, fifo, patch, (all) => router.createQueue(identity, name, all, true));
       return { QueueUrl: urlOf(call, name) };
     } catch (error) {
       // Workers that start together all create their queue.
-      if (error instanceof BrokerError && error.code === 'queue_exists') queue = await lookUp(call, name, true);
-      if (queue === undefined) throw error;
+      if (error instanceof BrokerError && error.code === 'queue_exists') {
+        queue = await lookUp(call, name, true);
+      }
+      if (queue === undefined) {
+        throw error;
+      }
     }
   }
-  const [other] = [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
-  if (other) throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
+  const [other] =
+    [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
+  if (other) {
+    throw new SqsError(
+      'QueueNameExists',
+      `A queue of this name exists, with another value for ${other}.`,
+    );
+  }
   const policy = given.get('RedrivePolicy');
-  if (policy && (await mustSetPolicy(call, queue))) await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
+  if (policy && (await mustSetPolicy(call, queue))) {
+    await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
+  }
   return { QueueUrl: urlOf(call, name) };
 };
 
-/** Whether a new queue's dead letters expire. The default retention period does not apply to them. */
+/**
+ * Whether a new queue's dead letters expire. The default retention period does not apply to them.
+ */
 function limitsDeadLetters({ router }: SqsCall, given: ReadonlyMap<string, string>): boolean {
   return given.has('MessageRetentionPeriod') && router.queueDefinitions.takesDeadTtl;
 }
@@ -69,20 +94,34 @@ function withDeadTtl(patch: Partial<GroupOptions>, limitsDead: boolean): Partial
   return limitsDead && patch.ttlMs ? { ...patch, deadTtlMs: patch.ttlMs } : patch;
 }
 
-/** Whether CreateQueue sets an existing RedrivePolicy again: to take it over, or to report that its target is missing. */
-async function mustSetPolicy(call: SqsCall, { deadToOutdated, isDeadToStopped, options }: QueueDefinition) {
-  return deadToOutdated || (isDeadToStopped && (await lookUp(call, options.deadTo!, false)) === undefined);
+/**
+ * Whether CreateQueue sets an existing RedrivePolicy again: to take it over, or to report that its
+ * target is missing.
+ */
+async function mustSetPolicy(
+  call: SqsCall,
+  { deadToOutdated, isDeadToStopped, options }: QueueDefinition,
+) {
+  return (
+    deadToOutdated ||
+    (isDeadToStopped && (await lookUp(call, options.deadTo!, false)) === undefined)
+  );
 }
 
 function checkName(name: string, fifo: boolean): void {
-  if (/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) && fifo === name.endsWith('.fifo')) return;
+  if (/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) && fifo === name.endsWith('.fifo')) {
+    return;
+  }
   throw invalid(
     'A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other. ' +
       'For a name with other dots, use chasqui queue create.',
   );
 }
 
-/** Checks the target of a redrive policy, makes a change with `write`, and warns of attributes without an effect. */
+/**
+ * Checks the target of a redrive policy, makes a change with `write`, and warns of attributes
+ * without an effect.
+ */
 async function change(
   call: SqsCall,
   fifo: boolean,
@@ -91,25 +130,39 @@ async function change(
 ): Promise<undefined> {
   const target = patch.deadTo && (await lookUp(call, patch.deadTo, false));
   if (patch.deadTo && (!target || isFifo(target) !== fifo)) {
-    throw invalid(`The target of the RedrivePolicy must be an existing ${fifo ? 'FIFO' : 'standard'} queue.`);
+    throw invalid(
+      `The target of the RedrivePolicy must be an existing ${fifo ? 'FIFO' : 'standard'} queue.`,
+    );
   }
   const { name: queue } = await write(patch);
-  const labels = Object.keys(mergeLabels(patch.labels)).filter((label) => label.startsWith(noEffectPrefix));
-  if (labels.length > 0) call.log.warn({ queue, labels }, 'these SQS attributes are only stored: they protect nothing');
+  const labels = Object.keys(mergeLabels(patch.labels)).filter((label) =>
+    label.startsWith(noEffectPrefix),
+  );
+  if (labels.length > 0) {
+    call.log.warn({ queue, labels }, 'these SQS attributes are only stored: they protect nothing');
+  }
 }
 
 const update = (call: SqsCall, queue: QueueDefinition, patch: Partial<GroupOptions>) =>
-  change(call, isFifo(queue), patch, (all) => call.router.updateQueue(call.identity, queue.name, all, true));
+  change(call, isFifo(queue), patch, (all) =>
+    call.router.updateQueue(call.identity, queue.name, all, true),
+  );
 
 const setQueueAttributes: Operation = async (call) => {
   const queue = await queueOf(call, true);
   const given = parseAttributes(call.fields.textMap('Attributes'), isFifo(queue));
-  if (given.size === 0) missing('Attributes');
+  if (given.size === 0) {
+    missing('Attributes');
+  }
   if (given.has('FifoQueue') && given.get('FifoQueue') !== String(isFifo(queue))) {
-    throw new SqsError('InvalidAttributeValue', 'FifoQueue cannot be changed. Create a new queue instead.');
+    throw new SqsError(
+      'InvalidAttributeValue',
+      'FifoQueue cannot be changed. Create a new queue instead.',
+    );
   }
   const patch = toPatch(given, { [modifiedLabel]: toSeconds(call.now()) });
-  // A queue that keeps its dead letters must not begin to lose them because a tool sets its attributes again.
+  // A queue that keeps its dead letters must not begin to lose them because a tool sets its
+  // attributes again.
   return update(call, queue, withDeadTtl(patch, Boolean(queue.options.deadTtlMs)));
 };
 
@@ -123,7 +176,8 @@ const countNames = {
 const getQueueAttributes: Operation = async (call) => {
   const queue = await queueOf(call, true);
   const asked = call.fields.texts('AttributeNames');
-  const isAsked = ([name]: readonly [string, unknown]) => asked.includes('All') || asked.includes(name);
+  const isAsked = ([name]: readonly [string, unknown]) =>
+    asked.includes('All') || asked.includes(name);
   const created = toSeconds(queue.createdAt);
   const facts = {
     QueueArn: arnOf(call, queue.name),
@@ -131,7 +185,11 @@ const getQueueAttributes: Operation = async (call) => {
     LastModifiedTimestamp: queue.options.labels?.[modifiedLabel] ?? created,
   };
   const known = ['All', ...attributeNames, ...Object.keys({ ...facts, ...countNames })];
-  for (const name of asked) if (!known.includes(name)) throw unknownAttribute(name);
+  for (const name of asked) {
+    if (!known.includes(name)) {
+      throw unknownAttribute(name);
+    }
+  }
   const all = [...Object.entries(facts), ...attributesOf(queue, call.region)];
   if (Object.entries(countNames).some(isAsked)) {
     const { router, identity, kind } = call;
@@ -139,7 +197,10 @@ const getQueueAttributes: Operation = async (call) => {
       ? router.getQueue(identity, queue.name)
       : router.subscriptions.get(identity, queue.name));
     for (const [name, states] of Object.entries(countNames)) {
-      all.push([name, String(states.map((state) => counts[state]).reduce((sum, count) => sum + count))]);
+      all.push([
+        name,
+        String(states.map((state) => counts[state]).reduce((sum, count) => sum + count)),
+      ]);
     }
   }
   return { Attributes: mapOf(all.filter(isAsked)) };
@@ -148,8 +209,14 @@ const getQueueAttributes: Operation = async (call) => {
 /** The beginning of a `NextToken` that has passed all queues. */
 const pastQueues = 'subscriptions.';
 
-/** Lists a page of queues, then of subscriptions. As at AWS, only a request with `MaxResults` gets a `NextToken`. */
-async function listUrls(call: SqsCall, filter: { readonly prefix: string } | { readonly deadTo: string }) {
+/**
+ * Lists a page of queues, then of subscriptions. As at AWS, only a request with `MaxResults` gets a
+ * `NextToken`.
+ */
+async function listUrls(
+  call: SqsCall,
+  filter: { readonly prefix: string } | { readonly deadTo: string },
+) {
   const max = call.fields.integer('MaxResults', 1, pageMax);
   const token = call.fields.text('NextToken') ?? '';
   const urls: string[] = [];
@@ -157,7 +224,9 @@ async function listUrls(call: SqsCall, filter: { readonly prefix: string } | { r
     const room = (max ?? pageMax) - urls.length;
     const query = { ...filter, limit: room || 1, ...(cursor && { cursor }) };
     const page = await call.router.queueDefinitions.list(call.identity, query, kind);
-    if (page.items.length > room) return pastQueues;
+    if (page.items.length > room) {
+      return pastQueues;
+    }
     urls.push(...page.items.map((name) => urlOf(call, name, kind)));
     return page.cursor && (kind === 'queue' ? '' : pastQueues) + page.cursor;
   };
@@ -169,7 +238,10 @@ async function listUrls(call: SqsCall, filter: { readonly prefix: string } | { r
 
 const isTag = (label: string) => !label.startsWith(labelPrefix);
 
-/** A label cannot be empty, so an empty tag is stored as `""`. A tag of only such quotes gets two more. */
+/**
+ * A label cannot be empty, so an empty tag is stored as `""`. A tag of only such quotes gets two
+ * more.
+ */
 const toLabelValue = (tag: string) => (/^(?:"")*$/.test(tag) ? `${tag}""` : tag);
 const toTagValue = (label: string) => (/^(?:"")+$/.test(label) ? label.slice(2) : label);
 
@@ -181,12 +253,17 @@ function toTagLabels(tags: readonly [string, string][], before?: Labels): Labels
     );
   }
   const labels = Object.fromEntries(tags.map(([key, value]) => [key, toLabelValue(value)]));
-  if (Object.keys({ ...before, ...labels }).filter(isTag).length <= tagsMax) return labels;
+  if (Object.keys({ ...before, ...labels }).filter(isTag).length <= tagsMax) {
+    return labels;
+  }
   throw invalid(`A queue has at most ${tagsMax} tags.`);
 }
 
 const unsupported = (instead: string) => async () => {
-  throw new SqsError('UnsupportedOperation', `Chasqui does not have this operation. Use ${instead}.`);
+  throw new SqsError(
+    'UnsupportedOperation',
+    `Chasqui does not have this operation. Use ${instead}.`,
+  );
 };
 
 export const readingOperations: Readonly<Record<string, Operation>> = {
@@ -194,11 +271,15 @@ export const readingOperations: Readonly<Record<string, Operation>> = {
   async GetQueueUrl(call) {
     const name = call.fields.required('QueueName');
     const kind = await call.router.queueDefinitions.findKind(call.identity, name);
-    if (kind === undefined) throw noSuchQueue();
+    if (kind === undefined) {
+      throw noSuchQueue();
+    }
     return { QueueUrl: urlOf(call, name, kind) };
   },
   async ListQueues(call) {
-    const { urls, NextToken } = await listUrls(call, { prefix: call.fields.text('QueueNamePrefix') ?? '' });
+    const { urls, NextToken } = await listUrls(call, {
+      prefix: call.fields.text('QueueNamePrefix') ?? '',
+    });
     return { QueueUrls: urls.length > 0 ? urls : undefined, NextToken };
   },
   async ListDeadLetterSourceQueues(call) {
@@ -207,7 +288,11 @@ export const readingOperations: Readonly<Record<string, Operation>> = {
   },
   async ListQueueTags(call) {
     const labels = Object.entries((await queueOf(call, true)).options.labels ?? {});
-    return { Tags: mapOf(labels.filter(([name]) => isTag(name)).map(([name, value]) => [name, toTagValue(value)])) };
+    return {
+      Tags: mapOf(
+        labels.filter(([name]) => isTag(name)).map(([name, value]) => [name, toTagValue(value)]),
+      ),
+    };
   },
   AddPermission: unsupported('chasqui grant'),
   RemovePermission: unsupported('chasqui grant'),
@@ -223,14 +308,20 @@ export const changingOperations: Readonly<Record<string, Operation>> = {
   async TagQueue(call) {
     const queue = await queueOf(call, true);
     const tags = call.fields.textMap('Tags');
-    if (tags.length === 0) missing('Tags');
+    if (tags.length === 0) {
+      missing('Tags');
+    }
     return update(call, queue, { labels: toTagLabels(tags, queue.options.labels) });
   },
   async UntagQueue(call) {
     const queue = await queueOf(call, true);
     const keys = call.fields.texts('TagKeys');
-    if (keys.length === 0) missing('TagKeys');
-    return update(call, queue, { labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])) });
+    if (keys.length === 0) {
+      missing('TagKeys');
+    }
+    return update(call, queue, {
+      labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])),
+    });
   },
   async PurgeQueue(call) {
     await groupsOf(call).purge(call.identity, (await queueOf(call)).name, 'all');

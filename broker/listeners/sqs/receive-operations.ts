@@ -31,23 +31,47 @@ import { invalid, SqsError } from './sqs-error.ts';
 
 const visibilityMax = limits.leaseMsMax / 1000;
 const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const toNack = ({ lease }: { readonly lease: string }) => ({ lease, delayMs: 0, error: sqsGivenBack });
+const toNack = ({ lease }: { readonly lease: string }) => ({
+  lease,
+  delayMs: 0,
+  error: sqsGivenBack,
+});
 
 const receiveMessage: Operation = async (call) => {
   const { fields, identity, consumer } = call;
   const queue = await queueOf(call);
   const max = fields.integer('MaxNumberOfMessages', 1, 10) ?? 1;
-  const wait = fields.integer('WaitTimeSeconds', 0, 20) ?? Number(attributeOf(queue, 'ReceiveMessageWaitTimeSeconds'));
+  const wait =
+    fields.integer('WaitTimeSeconds', 0, 20) ??
+    Number(attributeOf(queue, 'ReceiveMessageWaitTimeSeconds'));
   const visibility = fields.integer('VisibilityTimeout', 0, visibilityMax);
-  const system = [...fields.texts('AttributeNames'), ...fields.texts('MessageSystemAttributeNames')];
+  const system = [
+    ...fields.texts('AttributeNames'),
+    ...fields.texts('MessageSystemAttributeNames'),
+  ];
   const own = fields.texts('MessageAttributeNames');
   using waiting = call.beginWait(wait * 1000);
   const leaseMs = visibility ? visibility * 1000 : undefined;
   await call.router.sqsDeliveries.returnLetters(identity, queue.name, call.kind);
   const { ignoresMaxAttempts } = queue;
-  const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true, ignoresMaxAttempts };
-  const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal, call.room);
-  if (deliveries.length === 0) return {};
+  const request = {
+    max,
+    waitMs: waiting.leftMs,
+    leaseMs,
+    consumer,
+    outlivesNode: true,
+    ignoresMaxAttempts,
+  };
+  const deliveries = await groupsOf(call).receive(
+    identity,
+    queue.name,
+    request,
+    waiting.signal,
+    call.room,
+  );
+  if (deliveries.length === 0) {
+    return {};
+  }
   if ((visibility ?? Number(attributeOf(queue, 'VisibilityTimeout'))) === 0) {
     await groupsOf(call).settle(identity, queue.name, {
       ...noLeases,
@@ -59,13 +83,23 @@ const receiveMessage: Operation = async (call) => {
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
 
-/** Whether a name or pattern of a receive selects an attribute. The facts about a dead letter come only by name. */
+/**
+ * Whether a name or pattern of a receive selects an attribute. The facts about a dead letter come
+ * only by name.
+ */
 function selects(asked: string, { name }: Attribute): boolean {
-  if (asked === name || name.startsWith(deadHeaderPrefix)) return asked === name;
-  return ['All', '*'].includes(asked) || (asked.endsWith('.*') && name.startsWith(asked.slice(0, -2)));
+  if (asked === name || name.startsWith(deadHeaderPrefix)) {
+    return asked === name;
+  }
+  return (
+    ['All', '*'].includes(asked) || (asked.endsWith('.*') && name.startsWith(asked.slice(0, -2)))
+  );
 }
 
-/** Converts a delivery. `system` and `own` name the system attributes and the message attributes to return. */
+/**
+ * Converts a delivery. `system` and `own` name the system attributes and the message attributes to
+ * return.
+ */
 function toMessage(
   call: SqsCall,
   queue: QueueDefinition,
@@ -75,11 +109,14 @@ function toMessage(
 ) {
   const { id, attempt, publishedAt, headers } = delivery;
   const { body, attributes, dedupId, trace } = fromStored(delivery);
-  const dead = (fact: string) => headers.find(({ name }) => name === deadHeaderPrefix + fact)?.value ?? '';
+  const dead = (fact: string) =>
+    headers.find(({ name }) => name === deadHeaderPrefix + fact)?.value ?? '';
   const facts = {
     SenderId: delivery.publishedBy,
     SentTimestamp: String(publishedAt),
-    ApproximateReceiveCount: String(attempt + (integerIn(dead('attempts'), 0, limits.maxAttemptsMax) ?? 0)),
+    ApproximateReceiveCount: String(
+      attempt + (integerIn(dead('attempts'), 0, limits.maxAttemptsMax) ?? 0),
+    ),
     ApproximateFirstReceiveTimestamp: String(attempt === 1 ? Math.floor(call.now()) : publishedAt),
     SequenceNumber: isFifo(queue) && sequenceNumberOf(id),
     MessageGroupId: delivery.key,
@@ -112,33 +149,51 @@ interface Settlement {
   readonly seconds?: number;
 }
 
-/** A handle is a lease, which begins with its partition, queue id and offset. The delivery's `revivedAt` may follow. */
-const handleForm = /^((\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16})(?:\.(\d{1,15}))?$/;
+/**
+ * A handle is a lease, which begins with its partition, queue id and offset. The delivery's
+ * `revivedAt` may follow.
+ */
+const handleForm =
+  /^((\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16})(?:\.(\d{1,15}))?$/;
 
 const foreignHandle = () =>
   new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
 
 function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
-  const [, lease, partition, queueId, offset, revivedAt = 0] = handleForm.exec(entry.required('ReceiptHandle')) ?? [];
-  if (lease === undefined || Number(queueId) !== queue.id) throw foreignHandle();
-  return { lease, revivedAt: Number(revivedAt), messageId: `${Number(partition)}-${Number(offset)}` };
+  const [, lease, partition, queueId, offset, revivedAt = 0] =
+    handleForm.exec(entry.required('ReceiptHandle')) ?? [];
+  if (lease === undefined || Number(queueId) !== queue.id) {
+    throw foreignHandle();
+  }
+  return {
+    lease,
+    revivedAt: Number(revivedAt),
+    messageId: `${Number(partition)}-${Number(offset)}`,
+  };
 }
 
 function readChange(queue: QueueDefinition, entry: Fields): Settlement {
-  const seconds = entry.integer('VisibilityTimeout', 0, visibilityMax) ?? missing('VisibilityTimeout');
+  const seconds =
+    entry.integer('VisibilityTimeout', 0, visibilityMax) ?? missing('VisibilityTimeout');
   return { ...readHandle(queue, entry), seconds };
 }
 
 /** Builds the handler of the entries that `read` converts to settlements. */
 function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
-  return async (call: SqsCall, queue: QueueDefinition, entries: readonly Fields[]): Promise<Outcome[]> => {
+  return async (
+    call: SqsCall,
+    queue: QueueDefinition,
+    entries: readonly Fields[],
+  ): Promise<Outcome[]> => {
     const items = entries.map((entry) => orRefusal(() => read(queue, entry)));
     const {
       ack = [],
       nack = [],
       extend = [],
     } = Object.groupBy(items.filter(isAccepted), ({ seconds }) => {
-      if (seconds === undefined) return 'ack';
+      if (seconds === undefined) {
+        return 'ack';
+      }
       return seconds === 0 ? 'nack' : 'extend';
     });
     const results = await groupsOf(call).settle(call.identity, queue.name, {
@@ -151,25 +206,54 @@ function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
     });
     const sent = [...ack, ...nack, ...extend];
     return Promise.all(
-      items.map((item) => (isAccepted(item) ? outcomeOf(call, queue, item, results[sent.indexOf(item)]!) : item)),
+      items.map((item) =>
+        isAccepted(item) ? outcomeOf(call, queue, item, results[sent.indexOf(item)]!) : item,
+      ),
     );
   };
 }
 
-async function outcomeOf(call: SqsCall, queue: QueueDefinition, item: Settlement, result: SettleResult) {
-  if (!('error' in result)) return undefined;
+async function outcomeOf(
+  call: SqsCall,
+  queue: QueueDefinition,
+  item: Settlement,
+  result: SettleResult,
+) {
+  if (!('error' in result)) {
+    return undefined;
+  }
   // Every settlement can be repeated, so the whole call fails and is retried.
-  if (result.error.code !== 'stale_lease') throw new BrokerError(result.error.code, result.error);
-  if (item.seconds === undefined) return deleteLate(call, queue, item);
+  if (result.error.code !== 'stale_lease') {
+    throw new BrokerError(result.error.code, result.error);
+  }
+  if (item.seconds === undefined) {
+    return deleteLate(call, queue, item);
+  }
   const isHarmless = item.seconds === 0 && !isFifo(queue) && (await isWaiting(call, queue, item));
-  return isHarmless ? undefined : invalid('The receipt handle has expired, or its message is gone.');
+  return isHarmless
+    ? undefined
+    : invalid('The receipt handle has expired, or its message is gone.');
 }
 
 /** Deletes a message whose lease has ended. A repeated delete succeeds. */
-async function deleteLate({ router, identity, kind }: SqsCall, { name }: QueueDefinition, item: Settlement) {
-  const found = await router.sqsDeliveries.ackEnded(identity, kind, name, item.lease, item.revivedAt);
-  if (found === 'gone') return undefined;
-  if (found === 'unknown') return foreignHandle();
+async function deleteLate(
+  { router, identity, kind }: SqsCall,
+  { name }: QueueDefinition,
+  item: Settlement,
+) {
+  const found = await router.sqsDeliveries.ackEnded(
+    identity,
+    kind,
+    name,
+    item.lease,
+    item.revivedAt,
+  );
+  if (found === 'gone') {
+    return undefined;
+  }
+  if (found === 'unknown') {
+    return foreignHandle();
+  }
   const way =
     found === 'moved'
       ? 'Look for it in the dead-letter queue.'
@@ -177,7 +261,9 @@ async function deleteLate({ router, identity, kind }: SqsCall, { name }: QueueDe
   return invalid(`The receipt handle has expired, and the message is not deleted. ${way}`);
 }
 
-/** Whether a message waits for its next delivery, so that a visibility of 0 has its effect already. */
+/**
+ * Whether a message waits for its next delivery, so that a visibility of 0 has its effect already.
+ */
 async function isWaiting(
   { router, identity }: SqsCall,
   queue: QueueDefinition,
@@ -185,9 +271,13 @@ async function isWaiting(
 ): Promise<boolean> {
   try {
     const { groups } = await router.messageStatus(identity, messageId);
-    return groups.some(({ name, state }) => name === queue.name && ['ready', 'scheduled'].includes(state));
+    return groups.some(
+      ({ name, state }) => name === queue.name && ['ready', 'scheduled'].includes(state),
+    );
   } catch (error) {
-    if (error instanceof BrokerError && errorCatalogue[error.code].status < 429) return false;
+    if (error instanceof BrokerError && errorCatalogue[error.code].status < 429) {
+      return false;
+    }
     throw error;
   }
 }

@@ -27,34 +27,60 @@ const mismatch = (message: string) => new SqsError('SignatureDoesNotMatch', mess
 /** Reads the signature, and makes the checks that need neither the secret nor the body. */
 export function readSignature({ headers }: Pick<Request, 'headers'>, now: number): Signature {
   // Any web page can post a form to a node on the visitor's machine.
-  if (headers.origin !== undefined) throw new SqsError('AccessDenied', 'Web pages cannot use SQS here. Use REST.');
+  if (headers.origin !== undefined) {
+    throw new SqsError('AccessDenied', 'Web pages cannot use SQS here. Use REST.');
+  }
   if (headers.authorization === undefined) {
-    throw new SqsError('MissingAuthenticationToken', 'Sign the request. chasqui token create NAME --sqs makes a key.');
+    throw new SqsError(
+      'MissingAuthenticationToken',
+      'Sign the request. chasqui token create NAME --sqs makes a key.',
+    );
   }
-  const [, accessKeyId, region, names, digest] = authorizationForm.exec(headers.authorization) ?? [];
+  const [, accessKeyId, region, names, digest] =
+    authorizationForm.exec(headers.authorization) ?? [];
   if (names === undefined && headers.authorization.includes('/sns/aws4_request')) {
-    throw new SqsError('InvalidAction', 'Chasqui has no SNS. For a fan-out, use a topic with subscriptions.');
+    throw new SqsError(
+      'InvalidAction',
+      'Chasqui has no SNS. For a fan-out, use a topic with subscriptions.',
+    );
   }
-  if (names === undefined) throw mismatch(`The Authorization header is not ${algorithm} for the service sqs.`);
+  if (names === undefined) {
+    throw mismatch(`The Authorization header is not ${algorithm} for the service sqs.`);
+  }
   const headerNames = names.split(';');
   // An unsigned target would let a recorded request be repeated as another operation.
-  const unsigned = ['host', 'x-amz-target'].find((name) => name in headers && !headerNames.includes(name));
-  if (unsigned !== undefined) throw mismatch(`The header ${unsigned} must be signed.`);
+  const unsigned = ['host', 'x-amz-target'].find(
+    (name) => name in headers && !headerNames.includes(name),
+  );
+  if (unsigned !== undefined) {
+    throw mismatch(`The header ${unsigned} must be signed.`);
+  }
   const time = String(headers['x-amz-date']);
   const iso = time.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z');
-  if (iso === time) throw mismatch('The header X-Amz-Date must be a time such as 20300131T120000Z.');
+  if (iso === time) {
+    throw mismatch('The header X-Amz-Date must be a time such as 20300131T120000Z.');
+  }
   if (!(Math.abs(Date.parse(iso) - now) <= skewMsMax)) {
     const own = new Date(now).toISOString();
-    throw new SqsError('RequestExpired', `The request's time, ${iso}, is over 15 minutes from the node's, ${own}.`);
+    throw new SqsError(
+      'RequestExpired',
+      `The request's time, ${iso}, is over 15 minutes from the node's, ${own}.`,
+    );
   }
   return { accessKeyId: accessKeyId!, region: region!, time, headerNames, digest: digest! };
 }
 
 /** Throws unless the holder of `key` signed this request and body. */
-export function checkSignature(request: Request, body: Buffer, signature: Signature, key: AccessKey): void {
+export function checkSignature(
+  request: Request,
+  body: Buffer,
+  signature: Signature,
+  key: AccessKey,
+): void {
   const { time, region, headerNames, digest } = signature;
   const [path, query = ''] = request.url!.split(/\?(.*)/s) as [string, string?];
-  const textOf = (name: string) => request.headersDistinct[name]?.join(',').replace(/[ \t]+/g, ' ') ?? '';
+  const textOf = (name: string) =>
+    request.headersDistinct[name]?.join(',').replace(/[ \t]+/g, ' ') ?? '';
   const canonical = [
     request.method,
     path.replace(/\/+/g, '/').replace(/[^/]+/g, encodePercent),
@@ -65,14 +91,26 @@ export function checkSignature(request: Request, body: Buffer, signature: Signat
     hash('sha256', body),
   ].join('\n');
   const scope = [time.slice(0, 8), region, 'sqs', 'aws4_request'];
-  const signed = [algorithm, time, scope.join('/'), hash('sha256', Buffer.from(canonical, 'latin1'))].join('\n');
-  if (timingSafeEqual(sign(signingKeyOf(key, scope), signed), Buffer.from(digest, 'hex'))) return;
-  throw mismatch('The signature is wrong. Check the secret key. A proxy must keep the Host header and the path.');
+  const signed = [
+    algorithm,
+    time,
+    scope.join('/'),
+    hash('sha256', Buffer.from(canonical, 'latin1')),
+  ].join('\n');
+  if (timingSafeEqual(sign(signingKeyOf(key, scope), signed), Buffer.from(digest, 'hex'))) {
+    return;
+  }
+  throw mismatch(
+    'The signature is wrong. Check the secret key. A proxy must keep the Host header and the path.',
+  );
 }
 
 const sign = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
 
-/** The last signing key of each access key. It holds for one day and region, and takes four HMACs to derive. */
+/**
+ * The last signing key of each access key. It holds for one day and region, and takes four HMACs to
+ * derive.
+ */
 const signingKeys = new WeakMap<AccessKey, { readonly scope: string; readonly bytes: Buffer }>();
 
 function signingKeyOf(key: AccessKey, scope: readonly string[]): Buffer {
@@ -84,11 +122,16 @@ function signingKeyOf(key: AccessKey, scope: readonly string[]): Buffer {
 }
 
 const encodePercent = (text: string): string =>
-  encodeURIComponent(text).replace(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+  encodeURIComponent(text).replace(
+    /[!'()*]/g,
+    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 
 function canonicalQuery(query: string): string {
   const pairs = query.split('&').flatMap((pair) => {
-    const [name, value = ''] = pair.split(/=(.*)/s, 2).map((part) => encodePercent(decodePercent(part)));
+    const [name, value = ''] = pair
+      .split(/=(.*)/s, 2)
+      .map((part) => encodePercent(decodePercent(part)));
     // A space sorts before all encoded characters, so the names decide first.
     return pair === '' ? [] : `${name} ${value}`;
   });

@@ -14,7 +14,10 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly fields: Fields;
   /** The name of the queue that the request is for. Empty if it names none. */
   readonly queueName: string;
-  /** Whether that name is a queue's or a subscription's. The URL decides, so a client never gets the other one. */
+  /**
+   * Whether that name is a queue's or a subscription's. The URL decides, so a client never gets the
+   * other one.
+   */
   readonly kind: GroupKind;
   /** The scheme and host by which the client reached the node. */
   readonly origin: string;
@@ -28,7 +31,10 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   /** The memory of the messages that the call receives, until its answer is built. */
   readonly room: Reservation;
   now(): number;
-  /** Registers a long poll. Its signal aborts when the client leaves, the key ends or the listener closes. */
+  /**
+   * Registers a long poll. Its signal aborts when the client leaves, the key ends or the listener
+   * closes.
+   */
   beginWait(waitMs: number): Disposable & { readonly signal: AbortSignal; readonly leftMs: number };
 }
 
@@ -47,16 +53,27 @@ export const kindIn = (url: string): GroupKind =>
   /(?<!\/)\/subscriptions\/[^/]+\/?$/.test(url) ? 'subscription' : 'queue';
 
 /** The router's calls for the queue or subscription of a request. */
-export const groupsOf = ({ router, kind }: SqsCall) => (kind === 'queue' ? router.queues : router.subscriptions);
+export const groupsOf = ({ router, kind }: SqsCall) =>
+  kind === 'queue' ? router.queues : router.subscriptions;
 
 export const isFifo = ({ options }: QueueDefinition): boolean => options.ordered === 'key';
 
-/** Looks up a queue that the caller may see. `fresh` first fetches the changes that were made through other nodes. */
-export async function lookUp({ router, identity }: SqsCall, name: string, fresh: boolean, kind: GroupKind = 'queue') {
+/**
+ * Looks up a queue that the caller may see. `fresh` first fetches the changes that were made
+ * through other nodes.
+ */
+export async function lookUp(
+  { router, identity }: SqsCall,
+  name: string,
+  fresh: boolean,
+  kind: GroupKind = 'queue',
+) {
   try {
     return await router.queueDefinitions.get(identity, name, { fresh, kind });
   } catch (error) {
-    if (error instanceof BrokerError && ['forbidden', `${kind}_not_found`].includes(error.code)) return undefined;
+    if (error instanceof BrokerError && ['forbidden', `${kind}_not_found`].includes(error.code)) {
+      return undefined;
+    }
     throw error;
   }
 }
@@ -65,9 +82,13 @@ export async function lookUp({ router, identity }: SqsCall, name: string, fresh:
 export async function queueOf(call: SqsCall, fresh = false): Promise<QueueDefinition> {
   const name = call.queueName || call.fields.required('QueueUrl');
   const queue = await lookUp(call, name, fresh, call.kind);
-  if (queue !== undefined) return queue;
+  if (queue !== undefined) {
+    return queue;
+  }
   const isSubscription = call.kind === 'queue' && (await lookUp(call, name, false, 'subscription'));
-  throw noSuchQueue(isSubscription ? ` The subscription has the URL ${urlOf(call, name, 'subscription')}` : '');
+  throw noSuchQueue(
+    isSubscription ? ` The subscription has the URL ${urlOf(call, name, 'subscription')}` : '',
+  );
 }
 
 export const noSuchQueue = (hint = '') =>
@@ -77,13 +98,19 @@ export const noSuchQueue = (hint = '') =>
 export type Outcome = Result | SqsError;
 
 /** Handles the entries of a batch, and returns their outcomes in order. */
-type Entries = (call: SqsCall, queue: QueueDefinition, entries: readonly Fields[]) => Promise<readonly Outcome[]>;
+type Entries = (
+  call: SqsCall,
+  queue: QueueDefinition,
+  entries: readonly Fields[],
+) => Promise<readonly Outcome[]>;
 
 /** Builds the operation for one message. It is a batch of one entry. */
 export function single(handle: Entries): Operation {
   return async (call) => {
     const [outcome] = await handle(call, await queueOf(call), [call.fields]);
-    if (outcome instanceof SqsError) throw outcome;
+    if (outcome instanceof SqsError) {
+      throw outcome;
+    }
     return outcome;
   };
 }
@@ -93,29 +120,50 @@ export function batch(handle: Entries): Operation {
     const queue = await queueOf(call);
     const entries = call.fields.list('Entries').map((entry) => new Fields(entry, 'An entry'));
     const ids = entries.map((entry) => entry.text('Id') ?? '');
-    if (ids.length === 0) throw new SqsError('EmptyBatchRequest', 'A batch needs at least one entry.');
-    if (ids.length > 10) throw new SqsError('TooManyEntriesInBatchRequest', 'A batch has at most 10 entries.');
-    if (!ids.every((id) => /^[\w-]{1,80}$/.test(id))) {
-      throw new SqsError('InvalidBatchEntryId', 'The Id of an entry has 1 to 80 letters, digits, - and _.');
+    if (ids.length === 0) {
+      throw new SqsError('EmptyBatchRequest', 'A batch needs at least one entry.');
     }
-    if (new Set(ids).size < ids.length) throw new SqsError('BatchEntryIdsNotDistinct', 'Two entries have one Id.');
+    if (ids.length > 10) {
+      throw new SqsError('TooManyEntriesInBatchRequest', 'A batch has at most 10 entries.');
+    }
+    if (!ids.every((id) => /^[\w-]{1,80}$/.test(id))) {
+      throw new SqsError(
+        'InvalidBatchEntryId',
+        'The Id of an entry has 1 to 80 letters, digits, - and _.',
+      );
+    }
+    if (new Set(ids).size < ids.length) {
+      throw new SqsError('BatchEntryIdsNotDistinct', 'Two entries have one Id.');
+    }
     const Successful: object[] = [];
     const Failed: object[] = [];
     for (const [index, outcome] of (await handle(call, queue, entries)).entries()) {
       const Id = ids[index];
-      if (!(outcome instanceof SqsError)) Successful.push({ Id, ...outcome });
-      else Failed.push({ Id, SenderFault: outcome.fault === 'Sender', Code: outcome.code, Message: outcome.message });
+      if (!(outcome instanceof SqsError)) {
+        Successful.push({ Id, ...outcome });
+      } else {
+        Failed.push({
+          Id,
+          SenderFault: outcome.fault === 'Sender',
+          Code: outcome.code,
+          Message: outcome.message,
+        });
+      }
     }
     return { Successful, Failed };
   };
 }
 
-/** Returns the result of `read`, or the refusal that it throws. A bad entry must not fail its batch. */
+/**
+ * Returns the result of `read`, or the refusal that it throws. A bad entry must not fail its batch.
+ */
 export function orRefusal<T>(read: () => T): T | SqsError {
   try {
     return read();
   } catch (error) {
-    if (error instanceof SqsError) return error;
+    if (error instanceof SqsError) {
+      return error;
+    }
     throw error;
   }
 }

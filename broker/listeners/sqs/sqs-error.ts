@@ -3,7 +3,10 @@ import { BrokerError } from '../../core/broker-error.ts';
 
 const legacy = 'AWS.SimpleQueueService.';
 
-/** The error types of SQS. The status is 400 and the code equals the type, unless a row says otherwise. */
+/**
+ * The error types of SQS. The status is 400 and the code equals the type, unless a row says
+ * otherwise.
+ */
 const errorTypes = {
   QueueDoesNotExist: { code: `${legacy}NonExistentQueue` },
   QueueNameExists: { code: 'QueueAlreadyExists' },
@@ -53,7 +56,8 @@ export class SqsError extends Error {
   }
 }
 
-export const invalid = (message: string): SqsError => new SqsError('InvalidParameterValue', message);
+export const invalid = (message: string): SqsError =>
+  new SqsError('InvalidParameterValue', message);
 
 const typesByCode: Partial<Record<ErrorCode, ErrorType>> = {
   queue_not_found: 'QueueDoesNotExist',
@@ -73,12 +77,16 @@ const typesByStatus: Readonly<Record<number, ErrorType>> = {
 
 /** Converts any error. The text of an unexpected one does not reach the client. */
 export function toSqsError(error: unknown): SqsError {
-  if (error instanceof SqsError) return error;
+  if (error instanceof SqsError) {
+    return error;
+  }
   if (error instanceof BrokerError) {
     const type = typesByCode[error.code] ?? typesByStatus[errorCatalogue[error.code].status];
     return new SqsError(type ?? 'InvalidParameterValue', error.message);
   }
   const { statusCode = 500, message } = Object(error);
-  if (statusCode === 413) return invalid('A request has at most 4 MiB, and a message or a batch at most 1 MiB.');
+  if (statusCode === 413) {
+    return invalid('A request has at most 4 MiB, and a message or a batch at most 1 MiB.');
+  }
   return statusCode < 500 ? invalid(message) : toSqsError(new BrokerError('internal'));
 }

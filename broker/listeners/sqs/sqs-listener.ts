@@ -1,4 +1,5 @@
-// The listener for clients of Amazon SQS. It shares REST's server, and so its rules for TLS, connections and uploads.
+// The listener for clients of Amazon SQS. It shares REST's server, and so its rules for TLS,
+// connections and uploads.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SecureContextOptions } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -29,22 +30,38 @@ const bodyBytesMax = 4 * 1024 * 1024;
 /** How long a call waits for a new leader. An SDK's own retries may end before a failover does. */
 const holdMs = 8_000;
 const retryMs = 100;
-const passingCodes: readonly ErrorCode[] = ['partition_unavailable', 'catalog_unavailable', 'not_enough_replicas'];
+const passingCodes: readonly ErrorCode[] = [
+  'partition_unavailable',
+  'catalog_unavailable',
+  'not_enough_replicas',
+];
 
 const operations = new Map(
-  Object.entries({ ...readingOperations, ...changingOperations, ...sendOperations, ...receiveOperations }),
+  Object.entries({
+    ...readingOperations,
+    ...changingOperations,
+    ...sendOperations,
+    ...receiveOperations,
+  }),
 );
 
 export function openSqsListener(url: URL, context: NodeContext): Promise<OpenListener> {
   const { sqsAnonymousUser: user, log } = context;
-  if (user !== undefined) log.warn({ user }, 'SQS clients need no valid key: they act as this user');
+  if (user !== undefined) {
+    log.warn({ user }, 'SQS clients need no valid key: they act as this user');
+  }
   const files = url.protocol === 'sqss:' ? requireTls(url, context) : undefined;
   return open(url, context, files, (_, tls) => buildApp(context, tls));
 }
 
 function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): FastifyInstance {
   const { auth, router, now = Date.now } = context;
-  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections, contact: router.contact });
+  const waiting = new WaitingCalls({
+    auth,
+    now,
+    budget: router.memory.connections,
+    contact: router.contact,
+  });
   const exchanges = new WeakMap<FastifyRequest, Exchange>();
   const app = createFastify(tls, context, (request) => exchanges.get(request)?.payer ?? '');
   addLifecycle(app, waiting);
@@ -59,7 +76,9 @@ function buildApp(context: NodeContext, tls: SecureContextOptions | undefined): 
       .set(request, new Exchange(context, waiting, reply))
       .get(request)!
       .admit();
-  app.all('*', { bodyLimit: bodyBytesMax, onRequest }, (request) => exchanges.get(request)!.answer());
+  app.all('*', { bodyLimit: bodyBytesMax, onRequest }, (request) =>
+    exchanges.get(request)!.answer(),
+  );
   return app;
 }
 
@@ -93,15 +112,22 @@ class Exchange {
     const { raw } = this.#request;
     this.#waiting.mustTakeWork();
     const signature = readSignature(raw, now());
-    if (raw.method !== 'POST') throw new SqsError('InvalidAction', 'Send the request by POST.');
+    if (raw.method !== 'POST') {
+      throw new SqsError('InvalidAction', 'Send the request by POST.');
+    }
     const key = await this.#holding(() => auth.accessKeys.find(signature.accessKeyId), true);
     if (key === undefined && sqsAnonymousUser === undefined) {
-      throw new SqsError('InvalidClientTokenId', 'This is no key of Chasqui. Use chasqui token create NAME --sqs.');
+      throw new SqsError(
+        'InvalidClientTokenId',
+        'This is no key of Chasqui. Use chasqui token create NAME --sqs.',
+      );
     }
     this.payer = key?.user ?? sqsAnonymousUser!;
     this.#region = signature.region;
     this.#identify = (body) => {
-      if (key !== undefined) checkSignature(raw, body, signature, key);
+      if (key !== undefined) {
+        checkSignature(raw, body, signature, key);
+      }
       return key?.identify() ?? anonymousIdentity(this.#context);
     };
   }
@@ -111,14 +137,22 @@ class Exchange {
     const identity = this.#identify(body);
     const { operation: name, fields } = decodeRequest(body, this.#target);
     const operation = operations.get(name);
-    if (operation === undefined) throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);
+    if (operation === undefined) {
+      throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);
+    }
     this.#operation = name;
     using room = this.#context.router.memory.answers.open(identity.user);
     const call = this.#callOf(identity, fields, room);
-    if (name in changingOperations) this.#audit = auditOf(name, call);
-    if (call.kind === 'subscription') mustSuitSubscription(name);
-    // After an unknown outcome, a repeated send could double a message, and a purge could delete newer ones.
-    const isRepeatable = name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
+    if (name in changingOperations) {
+      this.#audit = auditOf(name, call);
+    }
+    if (call.kind === 'subscription') {
+      mustSuitSubscription(name);
+    }
+    // After an unknown outcome, a repeated send could double a message, and a purge could delete
+    // newer ones.
+    const isRepeatable =
+      name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
     const result: Result = await this.#holding(() => operation(call), isRepeatable);
     this.#finish(200);
     const answer = encodeResult(this.#target !== undefined, name, result, this.#request.id);
@@ -130,7 +164,9 @@ class Exchange {
     const { log, metrics } = this.#context;
     const { id: requestId } = this.#request;
     const error = toSqsError(cause);
-    if (error.status === 500) log.error({ err: cause, requestId, operation: this.#operation }, 'request failed');
+    if (error.status === 500) {
+      log.error({ err: cause, requestId, operation: this.#operation }, 'request failed');
+    }
     metrics.refused(cause instanceof BrokerError ? cause.code : error.type);
     this.#finish(error.status);
     // SDKs take the code from this header, also in the JSON protocol.
@@ -141,10 +177,18 @@ class Exchange {
   #finish(status: number): void {
     const { log, metrics } = this.#context;
     const { id: requestId } = this.#request;
-    const type = this.#target === undefined ? 'text/xml; charset=utf-8' : 'application/x-amz-json-1.0';
+    const type =
+      this.#target === undefined ? 'text/xml; charset=utf-8' : 'application/x-amz-json-1.0';
     this.#reply.code(status).header('content-type', type).header('x-amzn-requestid', requestId);
-    metrics.answered('POST', `sqs:${this.#operation}`, status, (performance.now() - this.#startedAt) / 1000);
-    if (this.#audit) log.info({ ...this.#audit, status, requestId }, 'audit');
+    metrics.answered(
+      'POST',
+      `sqs:${this.#operation}`,
+      status,
+      (performance.now() - this.#startedAt) / 1000,
+    );
+    if (this.#audit) {
+      log.info({ ...this.#audit, status, requestId }, 'audit');
+    }
   }
 
   #callOf(identity: Identity, fields: SqsCall['fields'], room: SqsCall['room']): SqsCall {
@@ -162,7 +206,9 @@ class Exchange {
       queueName: nameIn(queueUrl),
       kind: kindIn(queueUrl),
       origin: `${protocol}://${headers.host}`,
-      consumer: `${sqsConsumerPrefix}${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`.trim().slice(0, 128),
+      consumer: `${sqsConsumerPrefix}${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`
+        .trim()
+        .slice(0, 128),
       invocationId: /^[\w-]{16,128}$/.exec(String(headers['amz-sdk-invocation-id']))?.[0],
       trace: /^[ -~]{1,512}$/.exec(String(headers['x-amzn-trace-id'] ?? ''))?.[0],
       beginWait: (waitMs) => {
@@ -186,7 +232,9 @@ class Exchange {
         const code = error instanceof BrokerError ? error.code : 'internal';
         const mayPass = passingCodes.includes(code) || (isRepeatable && code === 'outcome_unknown');
         until ??= performance.now() + holdMs;
-        if (!mayPass || performance.now() > until || this.#waiting.ended || this.#hasLeft) throw error;
+        if (!mayPass || performance.now() > until || this.#waiting.ended || this.#hasLeft) {
+          throw error;
+        }
       }
     }
   }
@@ -194,9 +242,11 @@ class Exchange {
 
 /** Refuses a send to a subscription, and every change but a purge. */
 function mustSuitSubscription(operation: string): void {
-  const refusal = (way: string) => new SqsError('UnsupportedOperation', `This URL is a subscription's. ${way}`);
-  if (operation in sendOperations)
+  const refusal = (way: string) =>
+    new SqsError('UnsupportedOperation', `This URL is a subscription's. ${way}`);
+  if (operation in sendOperations) {
     throw refusal('Publish to its topic over REST or MQTT, or with chasqui topic publish.');
+  }
   if (operation in changingOperations && operation !== 'PurgeQueue') {
     throw refusal('Change it with chasqui sub update, or delete it with chasqui sub rm.');
   }
@@ -212,8 +262,18 @@ function anonymousIdentity({ auth, sqsAnonymousUser }: NodeContext): Identity {
 }
 
 /** The fields of the audit log's line about a change. */
-function auditOf(operation: string, { identity: { user, token }, fields, queueName }: SqsCall): object {
+function auditOf(
+  operation: string,
+  { identity: { user, token }, fields, queueName }: SqsCall,
+): object {
   const { on } = auditedFields({ on: fields.text('QueueName') ?? queueName }, ['on']);
   const change = auditedFields(Object.fromEntries(fields.map('Attributes')), attributeNames);
-  return { audit: `sqs:${operation}`, by: user, token: token?.name, tokenId: token?.id, on, change };
+  return {
+    audit: `sqs:${operation}`,
+    by: user,
+    token: token?.name,
+    tokenId: token?.id,
+    on,
+    change,
+  };
 }

@@ -3,7 +3,11 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { Message } from '../../../proto/log/log-messages.ts';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
-import type { PublishMessage, Refused, SettleAction } from '../../core/partition/partition-input.ts';
+import type {
+  PublishMessage,
+  Refused,
+  SettleAction,
+} from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
@@ -37,7 +41,14 @@ const starts = fc.array(record({ leaderEpoch: natural, startOffset: natural }), 
 const answering = { attempt: text, leaderEpoch: natural };
 
 export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
-  record({ type: of('hello'), ...answering, storageId: text, incarnation: text, end: natural, starts }),
+  record({
+    type: of('hello'),
+    ...answering,
+    storageId: text,
+    incarnation: text,
+    end: natural,
+    starts,
+  }),
   record({ type: of('matched'), ...answering, end: natural }),
   record({ type: of('tooFarBehind'), ...answering, differsFrom: natural }),
   record({ type: of('lostData'), ...answering, storageId: text }),
@@ -51,7 +62,13 @@ export const peerMessage: fc.Arbitrary<PeerMessage> = fc.oneof(
       highWatermark: natural,
     }),
   }),
-  record({ type: of('acked'), leaderEpoch: natural, storageId: text, incarnation: text, end: natural }),
+  record({
+    type: of('acked'),
+    leaderEpoch: natural,
+    storageId: text,
+    incarnation: text,
+    end: natural,
+  }),
   record({ type: of('fenced'), leaderEpoch: natural }),
   record({ type: of('confirm'), leaderEpoch: natural, round: natural }),
   record({ type: of('confirmed'), leaderEpoch: natural, round: natural, storageId: text }),
@@ -144,7 +161,13 @@ const request = fc.oneof(
     user: text,
     token: maybe(fc.string({ minLength: 1 })),
   }),
-  record({ type: of('settle'), group: natural, items: fc.constant([]), by: text, late: fc.constant(true) }),
+  record({
+    type: of('settle'),
+    group: natural,
+    items: fc.constant([]),
+    by: text,
+    late: fc.constant(true),
+  }),
   record({
     type: of('settle'),
     group: natural,
@@ -162,10 +185,27 @@ const request = fc.oneof(
   record({ type: of('seal'), group: natural, definedAt: natural }),
   record({ type: of('handOver') }),
   record({ type: of('pollInboxes'), from: natural }),
-  record({ type: of('purge'), group: natural, scope: fc.constantFrom('waiting', 'dead', 'all'), by: text }),
-  record({ type: of('retry'), group: natural, offsets: maybe(fc.array(natural)), delayed: fc.boolean(), by: text }),
+  record({
+    type: of('purge'),
+    group: natural,
+    scope: fc.constantFrom('waiting', 'dead', 'all'),
+    by: text,
+  }),
+  record({
+    type: of('retry'),
+    group: natural,
+    offsets: maybe(fc.array(natural)),
+    delayed: fc.boolean(),
+    by: text,
+  }),
   record({ type: of('redrive'), group: natural, offsets: maybe(fc.array(natural)), by: text }),
-  record({ type: of('seek'), group: natural, from: natural, time: fc.double({ noNaN: true }), by: text }),
+  record({
+    type: of('seek'),
+    group: natural,
+    from: natural,
+    time: fc.double({ noNaN: true }),
+    by: text,
+  }),
   record({
     type: of('postpone'),
     group: natural,
@@ -184,12 +224,28 @@ const request = fc.oneof(
     by: text,
   }),
   record({ type: of('cancel'), group: natural, dedupId: text, by: text, ownFrom: maybe(natural) }),
-  record({ type: of('takeBack'), group: natural, offset: natural, attempt: maybe(natural), by: text }),
-  record({ type: of('deleteMessage'), group: natural, offset: natural, from: natural, size: natural, by: text }),
+  record({
+    type: of('takeBack'),
+    group: natural,
+    offset: natural,
+    attempt: maybe(natural),
+    by: text,
+  }),
+  record({
+    type: of('deleteMessage'),
+    group: natural,
+    offset: natural,
+    from: natural,
+    size: natural,
+    by: text,
+  }),
 );
 
 const query: fc.Arbitrary<PartitionQuery> = fc.oneof(
-  record({ type: fc.constantFrom('groups' as const, 'topics' as const, 'oldest' as const), ids: fc.array(natural) }),
+  record({
+    type: fc.constantFrom('groups' as const, 'topics' as const, 'oldest' as const),
+    ids: fc.array(natural),
+  }),
   record({
     type: of('ranking'),
     by: fc.constantFrom('depth' as const, 'held' as const, 'rate' as const),
@@ -224,13 +280,20 @@ const report = record({
   cannotCommit: fc.array(partition).map((partitions) => new Set(partitions)),
 });
 
-export const partitionRequest = record({ type: of('request'), partition, input: request }) as fc.Arbitrary<PeerCall>;
+export const partitionRequest = record({
+  type: of('request'),
+  partition,
+  input: request,
+}) as fc.Arbitrary<PeerCall>;
 
 export const peerCall = fc.oneof(
   partitionRequest,
   record({ type: of('query'), partition, query }),
   record({ type: of('catalogEnd') }),
-  record({ type: of('takeOver'), connections: fc.array(record({ name: text, from: text, at: natural })) }),
+  record({
+    type: of('takeOver'),
+    connections: fc.array(record({ name: text, from: text, at: natural })),
+  }),
   record({ type: of('obey'), partition, catalogOffset: natural }),
   record({ type: of('report'), report }),
   record({ type: of('handOver'), partition }),
@@ -246,7 +309,9 @@ export const peerCall = fc.oneof(
 const refused: fc.Arbitrary<Refused> = record({
   refused: fc.constantFrom<ErrorCode>('queue_full', 'stale_lease', 'outcome_unknown'),
   detail: maybe(text),
-}).map(({ refused: code, detail }) => (detail === undefined ? { refused: code } : { refused: code, detail }));
+}).map(({ refused: code, detail }) =>
+  detail === undefined ? { refused: code } : { refused: code, detail },
+);
 
 export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   record({
@@ -255,7 +320,11 @@ export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
       fc.oneof(
         refused,
         record({ offset: natural, duplicate: fc.boolean() }),
-        record({ offset: natural, duplicate: fc.constant(true), repeated: fc.constant(true as const) }),
+        record({
+          offset: natural,
+          duplicate: fc.constant(true),
+          repeated: fc.constant(true as const),
+        }),
       ),
     ),
     copies: fc.nat(9),
@@ -265,7 +334,9 @@ export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
     outcomes: fc.array(
       fc.oneof(
         refused,
-        record({ outcome: fc.constantFrom('acked' as const, 'returned' as const, 'dead' as const) }),
+        record({
+          outcome: fc.constantFrom('acked' as const, 'returned' as const, 'dead' as const),
+        }),
         record({ outcome: of('extended'), leaseUntil: natural }),
       ),
     ),
@@ -289,7 +360,10 @@ export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   }),
   record({ type: of('done'), count: natural }),
   record({ type: of('sought'), dropped: natural, again: natural, seeking: fc.boolean() }),
-  record({ type: of('refused'), refused: fc.constantFrom<ErrorCode>('topic_not_found', 'shutting_down') }),
+  record({
+    type: of('refused'),
+    refused: fc.constantFrom<ErrorCode>('topic_not_found', 'shutting_down'),
+  }),
 );
 
 export const snapshotChunk: fc.Arbitrary<SnapshotChunk> = fc.oneof(
@@ -316,7 +390,9 @@ export const snapshotChunk: fc.Arbitrary<SnapshotChunk> = fc.oneof(
   }),
   record({
     type: of('rows'),
-    rows: fc.array(record({ offset: natural, leaderEpoch: natural, stream: natural, crc: uint32, bytes })),
+    rows: fc.array(
+      record({ offset: natural, leaderEpoch: natural, stream: natural, crc: uint32, bytes }),
+    ),
   }),
   record({
     type: of('manifest'),

@@ -1,7 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IMessage } from '../../../proto/log/log-messages.ts';
-import { type PeerCall, type PeerEnd, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
+import {
+  type PeerCall,
+  type PeerEnd,
+  type PeerNetwork,
+  PeerUnreachable,
+} from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
@@ -60,14 +65,26 @@ const connected = (cluster: ContractCluster) =>
     () => cluster.a.heard.includes('connected b') && cluster.b.heard.includes('connected a'),
   );
 
-async function taken(chunks: AsyncIterable<SnapshotChunk>, max = Number.POSITIVE_INFINITY): Promise<number> {
+async function taken(
+  chunks: AsyncIterable<SnapshotChunk>,
+  max = Number.POSITIVE_INFINITY,
+): Promise<number> {
   let count = 0;
-  for await (const _chunk of chunks) if (++count === max) break;
+  for await (const _chunk of chunks) {
+    if (++count === max) {
+      break;
+    }
+  }
   return count;
 }
 
-/** Makes the node serve a snapshot of `count` chunks, endless by default, and notes when it ends. */
-function countingSnapshot(node: ContractNode, count = Number.POSITIVE_INFINITY): { isOver: boolean } {
+/**
+ * Makes the node serve a snapshot of `count` chunks, endless by default, and notes when it ends.
+ */
+function countingSnapshot(
+  node: ContractNode,
+  count = Number.POSITIVE_INFINITY,
+): { isOver: boolean } {
   const state = { isOver: false };
   node.snapshot = async function* () {
     try {
@@ -98,33 +115,43 @@ type PromiseTest = (sentence: string, body: (cluster: ContractCluster) => Promis
 function testStream(promise: PromiseTest): void {
   promise('nodes that know each other are connected', connected);
 
-  promise('messages of the stream arrive in order, with their sender and their partition', async (cluster) => {
-    const { a, b } = cluster;
-    await connected(cluster);
-    for (let round = 0; round < 500; round++) a.network.send('b', round, { type: 'fenced', leaderEpoch: 1 });
-    b.network.send('a', 7, { type: 'confirm', leaderEpoch: 2, round: 3 });
-    await cluster.until(
-      'the last one is there',
-      () => b.heard.includes('a 499 fenced') && a.heard.includes('b 7 confirm'),
-    );
-    const numbers = b.heard.filter((line) => line.startsWith('a ')).map((line) => Number(line.split(' ')[1]));
-    assert.equal(
-      numbers,
-      Array.from({ length: 500 }, (_, round) => round),
-    );
-  });
+  promise(
+    'messages of the stream arrive in order, with their sender and their partition',
+    async (cluster) => {
+      const { a, b } = cluster;
+      await connected(cluster);
+      for (let round = 0; round < 500; round++) {
+        a.network.send('b', round, { type: 'fenced', leaderEpoch: 1 });
+      }
+      b.network.send('a', 7, { type: 'confirm', leaderEpoch: 2, round: 3 });
+      await cluster.until(
+        'the last one is there',
+        () => b.heard.includes('a 499 fenced') && a.heard.includes('b 7 confirm'),
+      );
+      const numbers = b.heard
+        .filter((line) => line.startsWith('a '))
+        .map((line) => Number(line.split(' ')[1]));
+      assert.equal(
+        numbers,
+        Array.from({ length: 500 }, (_, round) => round),
+      );
+    },
+  );
 
   promise('what is sent to nobody is lost, and nobody fails at it', async ({ a }) => {
     a.network.send('z', 1, { type: 'fenced', leaderEpoch: 1 });
   });
 
-  promise('a peer that is gone is disconnected, and what is sent to it is lost', async (cluster) => {
-    const { a } = cluster;
-    await connected(cluster);
-    await cluster.kill();
-    await cluster.until('a knows', () => a.heard.includes('disconnected b'));
-    a.network.send('b', 1, { type: 'fenced', leaderEpoch: 1 });
-  });
+  promise(
+    'a peer that is gone is disconnected, and what is sent to it is lost',
+    async (cluster) => {
+      const { a } = cluster;
+      await connected(cluster);
+      await cluster.kill();
+      await cluster.until('a knows', () => a.heard.includes('disconnected b'));
+      a.network.send('b', 1, { type: 'fenced', leaderEpoch: 1 });
+    },
+  );
 }
 
 function testCalls(promise: PromiseTest): void {
@@ -159,15 +186,25 @@ function testCalls(promise: PromiseTest): void {
 
   promise('a refusal of the other node reaches the caller as what it is', async (cluster) => {
     const { a, b } = cluster;
-    b.answer = () => Promise.reject(new BrokerError('queue_full', { detail: 'Voll.', retryAfterMs: 5 }));
-    const { code, detail, retryAfterMs } = (await settled(cluster, a.network.call('b', question))) as BrokerError;
-    assert.equal({ code, detail, retryAfterMs }, { code: 'queue_full', detail: 'Voll.', retryAfterMs: 5 });
+    b.answer = () =>
+      Promise.reject(new BrokerError('queue_full', { detail: 'Voll.', retryAfterMs: 5 }));
+    const { code, detail, retryAfterMs } = (await settled(
+      cluster,
+      a.network.call('b', question),
+    )) as BrokerError;
+    assert.equal(
+      { code, detail, retryAfterMs },
+      { code: 'queue_full', detail: 'Voll.', retryAfterMs: 5 },
+    );
   });
 
   promise('a failure of the other node is an internal error of it', async (cluster) => {
     const { a, b } = cluster;
     b.answer = () => Promise.reject(new RangeError('oops'));
-    assert.is(((await settled(cluster, a.network.call('b', question))) as BrokerError).code, 'internal');
+    assert.is(
+      ((await settled(cluster, a.network.call('b', question))) as BrokerError).code,
+      'internal',
+    );
   });
 
   promise('messages of clients arrive as they are encoded', async (cluster) => {
@@ -186,10 +223,19 @@ function testCalls(promise: PromiseTest): void {
       messages: [{ message: messageOf('hello'), sequence: 1 }],
       producer: undefined,
     } as const;
-    const answer = await settled(cluster, a.network.call('b', { type: 'request', partition: 3, input }));
-    assert.equal(answer, { type: 'published', outcomes: [{ offset: 4, duplicate: false, mark: 2 ** 47 }], copies: 2 });
+    const answer = await settled(
+      cluster,
+      a.network.call('b', { type: 'request', partition: 3, input }),
+    );
+    assert.equal(answer, {
+      type: 'published',
+      outcomes: [{ offset: 4, duplicate: false, mark: 2 ** 47 }],
+      copies: 2,
+    });
     const [call] = seen;
-    if (call?.type !== 'request' || call.input.type !== 'publish') return assert.unreachable();
+    if (call?.type !== 'request' || call.input.type !== 'publish') {
+      return assert.unreachable();
+    }
     assert.is(new TextDecoder().decode(call.input.messages[0]!.message.payload!), 'hello');
   });
 }
@@ -206,38 +252,46 @@ function testCallsWithoutAnswer(promise: PromiseTest): void {
     assertUnreachable(await settled(cluster, cluster.a.network.call('b', question)), false);
   });
 
-  promise('a call to a node that goes while it works on it may have been heard', async (cluster) => {
-    const { a, b } = cluster;
-    await connected(cluster);
-    let isAsked = false;
-    b.answer = () => {
-      isAsked = true;
-      return never();
-    };
-    const outcome = outcomeOf(a.network.call('b', question));
-    await cluster.until('b was asked', () => isAsked);
-    await cluster.kill();
-    await cluster.until('the call has ended', () => outcome.isSettled);
-    assertUnreachable(outcome.value, true);
-  });
+  promise(
+    'a call to a node that goes while it works on it may have been heard',
+    async (cluster) => {
+      const { a, b } = cluster;
+      await connected(cluster);
+      let isAsked = false;
+      b.answer = () => {
+        isAsked = true;
+        return never();
+      };
+      const outcome = outcomeOf(a.network.call('b', question));
+      await cluster.until('b was asked', () => isAsked);
+      await cluster.kill();
+      await cluster.until('the call has ended', () => outcome.isSettled);
+      assertUnreachable(outcome.value, true);
+    },
+  );
 
-  promise('the callee hears that the caller waits no more, and what it says then still arrives', async (cluster) => {
-    const { a, b } = cluster;
-    const signals: AbortSignal[] = [];
-    b.answer = (_from, _call, signal) => {
-      signals.push(signal);
-      return new Promise((resolve) => signal.addEventListener('abort', () => resolve(signals.length)));
-    };
-    const controller = new AbortController();
-    const outcome = outcomeOf(a.network.call('b', question, controller.signal));
-    outcomeOf(a.network.call('b', question, new AbortController().signal));
-    await cluster.until('b was asked twice', () => signals.length === 2);
-    assert.not(outcome.isSettled);
-    controller.abort();
-    await cluster.until('the call has ended', () => outcome.isSettled);
-    assert.is(outcome.value, 2);
-    assert.is(signals.filter(({ aborted }) => aborted).length, 1);
-  });
+  promise(
+    'the callee hears that the caller waits no more, and what it says then still arrives',
+    async (cluster) => {
+      const { a, b } = cluster;
+      const signals: AbortSignal[] = [];
+      b.answer = (_from, _call, signal) => {
+        signals.push(signal);
+        return new Promise((resolve) =>
+          signal.addEventListener('abort', () => resolve(signals.length)),
+        );
+      };
+      const controller = new AbortController();
+      const outcome = outcomeOf(a.network.call('b', question, controller.signal));
+      outcomeOf(a.network.call('b', question, new AbortController().signal));
+      await cluster.until('b was asked twice', () => signals.length === 2);
+      assert.not(outcome.isSettled);
+      controller.abort();
+      await cluster.until('the call has ended', () => outcome.isSettled);
+      assert.is(outcome.value, 2);
+      assert.is(signals.filter(({ aborted }) => aborted).length, 1);
+    },
+  );
 }
 
 function testSnapshots(promise: PromiseTest): void {
@@ -263,7 +317,11 @@ function testSnapshots(promise: PromiseTest): void {
     await settled(cluster, chunks.next());
     await cluster.kill();
     const rest = async () => {
-      for (;;) if ((await chunks.next()).done) return 'whole';
+      for (;;) {
+        if ((await chunks.next()).done) {
+          return 'whole';
+        }
+      }
     };
     assertUnreachable(await settled(cluster, rest()), true);
   });

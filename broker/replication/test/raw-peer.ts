@@ -36,10 +36,18 @@ export async function withRawPeer(
           checkServerIdentity: () => undefined,
         });
   const client = new Client(target.address, channel, clientOptions(peerSettings));
-  const introduction = introduce({ node, address, clusterId: () => clusterId, isSecure: false }, target.node);
+  const introduction = introduce(
+    { node, address, clusterId: () => clusterId, isSecure: false },
+    target.node,
+  );
   alter(introduction);
   const { path, requestSerialize, responseDeserialize } = peerService.exchange;
-  const call = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, introduction);
+  const call = client.makeBidiStreamRequest(
+    path,
+    requestSerialize,
+    responseDeserialize,
+    introduction,
+  );
   let ended: ServiceError | undefined;
   let isWelcome = false;
   call.on('error', (error: ServiceError) => {

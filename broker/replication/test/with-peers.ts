@@ -9,7 +9,11 @@ export interface TestPeer {
   readonly network: GrpcPeerNetwork;
   /** Received events, such as `connected b`, `disconnected b` and `b 3 fenced`. */
   readonly heard: string[];
-  readonly logged: { readonly level: string; readonly message: string; readonly fields: Record<string, unknown> }[];
+  readonly logged: {
+    readonly level: string;
+    readonly message: string;
+    readonly fields: Record<string, unknown>;
+  }[];
   /** The proxy through which other nodes reach this one. */
   readonly proxy: FaultProxy;
   receive: PeerEnd['receive'];
@@ -23,7 +27,10 @@ export const after: After = (delayMs, callback) => {
 };
 
 /** Starts a node behind a proxy. It knows no peers yet. */
-export async function startPeer(node: string, options: Partial<GrpcPeerOptions> = {}): Promise<TestPeer> {
+export async function startPeer(
+  node: string,
+  options: Partial<GrpcPeerOptions> = {},
+): Promise<TestPeer> {
   const proxy = new FaultProxy('http://127.0.0.1:1');
   await proxy.listen();
   const logged: TestPeer['logged'] = [];
@@ -73,11 +80,18 @@ export type Peers = Readonly<Record<string, TestPeer>>;
 
 /** Gives every node the addresses of all others. */
 export function introduceAll(peers: Peers): void {
-  const addresses = new Map(Object.entries(peers).map(([node, { network }]) => [node, network.address]));
-  for (const { network } of Object.values(peers)) network.know(addresses);
+  const addresses = new Map(
+    Object.entries(peers).map(([node, { network }]) => [node, network.address]),
+  );
+  for (const { network } of Object.values(peers)) {
+    network.know(addresses);
+  }
 }
 
-/** Runs `body` with the nodes a and b, which know each other. `optionsOf` changes the options of a node. */
+/**
+ * Runs `body` with the nodes a and b, which know each other. `optionsOf` changes the options of a
+ * node.
+ */
 export async function withPeers(
   body: (peers: { readonly a: TestPeer; readonly b: TestPeer }) => Promise<void>,
   optionsOf: (node: string) => Partial<GrpcPeerOptions> = () => ({}),
@@ -90,6 +104,8 @@ export async function withPeers(
     introduceAll({ a, b });
     await body({ a, b });
   } finally {
-    for (const peer of started) await stopPeer(peer);
+    for (const peer of started) {
+      await stopPeer(peer);
+    }
   }
 }

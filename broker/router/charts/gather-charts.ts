@@ -27,28 +27,39 @@ const nodeMarks: Record<string, string> = {
 };
 const instant = (ms: number): string => new Date(ms).toISOString();
 
-/** Creates the router's call for chart data. It remembers the events of nodes, so that a poll fetches only new ones. */
+/**
+ * Creates the router's call for chart data. It remembers the events of nodes, so that a poll
+ * fetches only new ones.
+ */
 export function chartCall(directory: Directory, readEvents: ReadEvents): OverviewCalls['history'] {
   const ofNodes = new Map<string, Mark>();
   let cursor: string | undefined;
   const marksOfNodes = async (actor: Actor): Promise<Mark[]> => {
-    if (!may(actor, 'manageNodes') || directory.runtime.membership.isAlone) return [];
+    if (!may(actor, 'manageNodes') || directory.runtime.membership.isAlone) {
+      return [];
+    }
     const page = await readEvents(actor, cursor);
     cursor = page.cursor;
-    for (const { id, at, code, facts } of page.events)
-      if (nodeMarks[code] && !ofNodes.has(id))
+    for (const { id, at, code, facts } of page.events) {
+      if (nodeMarks[code] && !ofNodes.has(id)) {
         ofNodes.set(id, { at, what: nodeMarks[code], kind: 'node', name: `${facts.peer}` });
-    for (const id of [...ofNodes.keys()].slice(0, -marksMax)) ofNodes.delete(id);
+      }
+    }
+    for (const id of [...ofNodes.keys()].slice(0, -marksMax)) {
+      ofNodes.delete(id);
+    }
     return [...ofNodes.values()];
   };
   return (actor, { span = '2m' }, of) =>
     directory.retryIfOutdated(async () => {
       directory.mustServe();
       const record = of && directory.find(actor, 'see', of.kind, of.name);
-      if (record && !seesAll(actor, record))
+      if (record && !seesAll(actor, record)) {
         throw new BrokerError('forbidden', {
-          detail: 'The chart of a topic counts all its addresses, so it needs a right to the whole topic.',
+          detail:
+            'The chart of a topic counts all its addresses, so it needs a right to the whole topic.',
         });
+      }
       const { steps, stepSeconds } = chartSpans[span];
       const until = Math.floor(directory.runtime.now / 1000);
       const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
@@ -86,9 +97,13 @@ export function chartCall(directory: Directory, readEvents: ReadEvents): Overvie
 
 /** Whether the caller's right covers a whole topic, and not only some of its addresses. */
 const seesAll = (actor: Actor, record: RecordOf<Kind>): boolean =>
-  record.kind !== 'topic' || (['send', 'watch', 'alter'] as const).some((action) => may(actor, action, record));
+  record.kind !== 'topic' ||
+  (['send', 'watch', 'alter'] as const).some((action) => may(actor, action, record));
 
-/** Asks the leaders for their parts. This node's own replica stands in for a leader that does not answer. */
+/**
+ * Asks the leaders for their parts. This node's own replica stands in for a leader that does not
+ * answer.
+ */
 async function askPartitions(
   directory: Directory,
   actor: Actor,
@@ -98,20 +113,31 @@ async function askPartitions(
   const { ports, runtime, catalog } = directory;
   const survey = new LeaderSurvey(directory);
   const isShown = isShownTo(catalog, actor);
-  const { hidden } = record ? {} : hiddenFrom(directory, actor, (one) => isShown(one) && seesAll(actor, one));
+  const { hidden } = record
+    ? {}
+    : hiddenFrom(directory, actor, (one) => isShown(one) && seesAll(actor, one));
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {
     const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
     const answer = await survey.ask(port, chartQuery(request));
     const fold = runtime.runner(port.partition)?.log.fold;
-    if (answer?.history || fold === undefined) return answer?.history;
-    // An older leader keeps no chart data. Without any leader, nothing is known after the newest entry on this node.
-    const newest = Math.max(...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0));
+    if (answer?.history || fold === undefined) {
+      return answer?.history;
+    }
+    // An older leader keeps no chart data. Without any leader, nothing is known after the newest
+    // entry on this node.
+    const newest = Math.max(
+      ...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0),
+    );
     return chartPart(fold, request, answer ? runtime.now : newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }
 
-function mergeMarks({ catalog }: Directory, parts: readonly ChartPart[], ofNodes: readonly Mark[]): History['marks'] {
+function mergeMarks(
+  { catalog }: Directory,
+  parts: readonly ChartPart[],
+  ofNodes: readonly Mark[],
+): History['marks'] {
   const ofThings = parts.flatMap(({ marks }) =>
     marks.flatMap(({ id, at, what }) => {
       const record = catalog.groupById(id) ?? catalog.topicById(id);
@@ -120,9 +146,12 @@ function mergeMarks({ catalog }: Directory, parts: readonly ChartPart[], ofNodes
   );
   const all = [...ofThings, ...ofNodes].sort((a, b) => a.at - b.at);
   const alike = Map.groupBy(all, ({ what, kind, name }) => `${what} ${kind} ${name}`);
-  const isRepeat = (mark: Mark, index: number, same: Mark[]) => index > 0 && mark.at - same[index - 1]!.at < sameMarkMs;
+  const isRepeat = (mark: Mark, index: number, same: Mark[]) =>
+    index > 0 && mark.at - same[index - 1]!.at < sameMarkMs;
   const repeats = new Set([...alike.values()].flatMap((same) => same.filter(isRepeat)));
-  return all.flatMap((mark) => (repeats.has(mark) ? [] : [{ ...mark, at: instant(mark.at) }])).slice(-marksMax);
+  return all
+    .flatMap((mark) => (repeats.has(mark) ? [] : [{ ...mark, at: instant(mark.at) }]))
+    .slice(-marksMax);
 }
 
 function mergeCauses(parts: readonly ChartPart[], since: number): History['errors'] {

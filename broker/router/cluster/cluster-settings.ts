@@ -7,7 +7,10 @@ import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.
 import type { Directory, Kind } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
 
-/** Reads the cluster's settings. For a closed broker, it also lists the public resources that the actor may see. */
+/**
+ * Reads the cluster's settings. For a closed broker, it also lists the public resources that the
+ * actor may see.
+ */
 export async function readSettings(directory: Directory, actor: Actor): Promise<ClusterSettings> {
   directory.mustServe();
   await directory.catchUp();
@@ -15,44 +18,86 @@ export async function readSettings(directory: Directory, actor: Actor): Promise<
   const { closed, dropsAbsentQos0 } = catalog.settings;
   const { ms, bytes } = directory.runtime.historyLimits;
   const { copies, minInSync } = directory.runtime.membership.copies.settings;
-  const settings = { closed, dropsAbsentQos0, historyMs: ms, historyBytes: bytes, copies, minInSync };
-  if (!closed) return settings;
+  const settings = {
+    closed,
+    dropsAbsentQos0,
+    historyMs: ms,
+    historyBytes: bytes,
+    copies,
+    minInSync,
+  };
+  if (!closed) {
+    return settings;
+  }
   const isShown = isShownTo(catalog, actor);
   const list = (kind: Kind) => {
     const all = directory.records(kind).sorted();
-    const found = all.filter((record) => !withTopicPrivacy(catalog, record).options.private && isShown(record));
-    return { count: found.length, names: found.slice(0, limits.publicNamesMax).map(({ name }) => name) };
+    const found = all.filter(
+      (record) => !withTopicPrivacy(catalog, record).options.private && isShown(record),
+    );
+    return {
+      count: found.length,
+      names: found.slice(0, limits.publicNamesMax).map(({ name }) => name),
+    };
   };
-  const stillPublic = { queues: list('queue'), topics: list('topic'), subscriptions: list('subscription') };
+  const stillPublic = {
+    queues: list('queue'),
+    topics: list('topic'),
+    subscriptions: list('subscription'),
+  };
   return { ...settings, stillPublic };
 }
 
-/** Changes the settings that `patch` names. The entry holds no others, so it cannot undo a concurrent change. */
-export async function changeSettings(directory: Directory, actor: Actor, patch: ClusterSettingsPatch) {
+/**
+ * Changes the settings that `patch` names. The entry holds no others, so it cannot undo a
+ * concurrent change.
+ */
+export async function changeSettings(
+  directory: Directory,
+  actor: Actor,
+  patch: ClusterSettingsPatch,
+) {
   directory.mustServe();
   mustBeAllowed(actor, 'manageNodes');
   const { copies, ...settingsDefined } = checkFields(ClusterSettingsPatch, patch);
-  if (copies !== undefined) await raiseCopies(directory, actor, copies);
+  if (copies !== undefined) {
+    await raiseCopies(directory, actor, copies);
+  }
   const changes = Object.entries(settingsDefined).map(([name, value]) => `${name} to ${value}`);
   if (changes.length > 0) {
     await directory.append({ settingsDefined });
-    directory.runtime.events.note('settings_changed', { user: actor.user, changes: changes.join(' and ') });
+    directory.runtime.events.note('settings_changed', {
+      user: actor.user,
+      changes: changes.join(' and '),
+    });
   }
   return readSettings(directory, actor);
 }
 
-/** Raises the number of copies. ZooKeeper stores it instead of the catalog, because the controller needs it first. */
+/**
+ * Raises the number of copies. ZooKeeper stores it instead of the catalog, because the controller
+ * needs it first.
+ */
 async function raiseCopies({ runtime }: Directory, actor: Actor, copies: number): Promise<void> {
   const { membership, featureLevel, events } = runtime;
   const before = membership.copies.settings;
-  if (copies === before.copies) return;
-  if (copies < before.copies) throw invalidField('copies', `is ${before.copies}, and cannot be lowered`);
+  if (copies === before.copies) {
+    return;
+  }
+  if (copies < before.copies) {
+    throw invalidField('copies', `is ${before.copies}, and cannot be lowered`);
+  }
   const usable = [...membership.nodes.values()].filter(({ isDraining }) => !isDraining).length;
   const lack = lackOfNodes(copies, usable);
-  if (lack !== undefined) throw invalidField('copies', lack);
+  if (lack !== undefined) {
+    throw invalidField('copies', lack);
+  }
   await featureLevel.ensure(moreCopiesFeatureLevel);
   await membership.copies.raise(copies, membership.coordinator);
   const { minInSync } = membership.copies.settings;
   const alsoRaised = minInSync > before.minInSync ? ` and minInSync to ${minInSync}` : '';
-  events.note('settings_changed', { user: actor.user, changes: `copies to ${copies}${alsoRaised}` });
+  events.note('settings_changed', {
+    user: actor.user,
+    changes: `copies to ${copies}${alsoRaised}`,
+  });
 }

@@ -6,15 +6,21 @@ import { clusterView } from './cluster-view.ts';
 const gibibyte = 2 ** 30;
 
 /**
- * Which of three partitions, led by n1 with replicas on `inSync`, refuse sends. `free` has the free bytes of live
- * nodes.
+ * Which of three partitions, led by n1 with replicas on `inSync`, refuse sends. `free` has the free
+ * bytes of live nodes.
  */
 function refusing(
   free: Readonly<Record<string, number | undefined>>,
   inSync: readonly string[],
   { isReachable = true, ...reported }: { isReachable?: boolean; lacksReplicas?: boolean } = {},
 ): number[] {
-  const place = { leaderEpoch: 1, replicas: ['n1', 'n2', 'n3'], target: undefined, inSync, minInSync: 2 };
+  const place = {
+    leaderEpoch: 1,
+    replicas: ['n1', 'n2', 'n3'],
+    target: undefined,
+    inSync,
+    minInSync: 2,
+  };
   const led = [0, 1, 2].map((partition) => {
     return { partition, ...place, highWatermark: 1, logEnd: 1, behind: new Map(), ...reported };
   });
@@ -38,7 +44,11 @@ function refusing(
 
 test('sends are accepted with one of three replicas down, and refused with two', () => {
   const room = gibibyte;
-  assert.equal(refusing({ n1: room, n2: room, n3: room }, ['n1', 'n2', 'n3']), [3], 'the third has no leader');
+  assert.equal(
+    refusing({ n1: room, n2: room, n3: room }, ['n1', 'n2', 'n3']),
+    [3],
+    'the third has no leader',
+  );
   assert.equal(refusing({ n1: room, n2: room }, ['n1', 'n2']), [3]);
   assert.equal(refusing({ n1: room }, ['n1', 'n2']), [1, 2, 3]);
 });
@@ -46,7 +56,11 @@ test('sends are accepted with one of three replicas down, and refused with two',
 test('sends are refused where the disks that must have each message are full', () => {
   const all = ['n1', 'n2', 'n3'];
   assert.equal(refusing({ n1: 0, n2: gibibyte, n3: gibibyte }, all), [1, 2, 3]);
-  assert.equal(refusing({ n1: gibibyte, n2: 0, n3: gibibyte }, all), [3], 'n2 may leave the in-sync set');
+  assert.equal(
+    refusing({ n1: gibibyte, n2: 0, n3: gibibyte }, all),
+    [3],
+    'n2 may leave the in-sync set',
+  );
   assert.equal(refusing({ n1: gibibyte, n2: 0, n3: 0 }, all), [1, 2, 3]);
   assert.equal(refusing({ n1: undefined, n2: undefined, n3: undefined }, all), [3], 'nobody knows');
 });
@@ -56,8 +70,16 @@ test('without the coordinator, one node that is down makes every partition with 
   const all = ['n1', 'n2', 'n3'];
   assert.equal(refusing(two, all), [3]);
   assert.equal(refusing(two, all, { isReachable: false }), [1, 2, 3], 'an older leader');
-  assert.equal(refusing(two, all, { lacksReplicas: true }), [1, 2, 3], 'only the leader lacks the coordinator');
-  assert.equal(refusing(two, all, { isReachable: false, lacksReplicas: false }), [3], 'only this node lacks it');
+  assert.equal(
+    refusing(two, all, { lacksReplicas: true }),
+    [1, 2, 3],
+    'only the leader lacks the coordinator',
+  );
+  assert.equal(
+    refusing(two, all, { isReachable: false, lacksReplicas: false }),
+    [3],
+    'only this node lacks it',
+  );
 });
 
 test.run();

@@ -5,7 +5,10 @@ import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import { missingNodes } from '../../runtime/membership/missing-nodes.ts';
-import type { ClusterDescription, LedPartition } from '../../runtime/membership/node-description.ts';
+import type {
+  ClusterDescription,
+  LedPartition,
+} from '../../runtime/membership/node-description.ts';
 
 export interface ClusterView {
   readonly id: string;
@@ -13,15 +16,26 @@ export interface ClusterView {
   readonly node?: string;
   /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
   readonly coordinator: string;
-  /** Whether this node can reach the coordinator. Without it, leaders keep working but cannot be replaced. */
+  /**
+   * Whether this node can reach the coordinator. Without it, leaders keep working but cannot be
+   * replaced.
+   */
   readonly coordinatorReachable: boolean;
   /** The coordinator's servers, if it has several. Only admins get their addresses. */
-  readonly coordinatorServers?: readonly { readonly address: string | undefined; readonly up: boolean }[];
+  readonly coordinatorServers?: readonly {
+    readonly address: string | undefined;
+    readonly up: boolean;
+  }[];
   /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
-  /** The replication factor: the configured number of replicas per partition, or fewer if the cluster has too few nodes. */
+  /**
+   * The replication factor: the configured number of replicas per partition, or fewer if the
+   * cluster has too few nodes.
+   */
   readonly copies: number;
-  /** The version number that decides which features and stored formats the cluster's nodes may use. */
+  /**
+   * The version number that decides which features and stored formats the cluster's nodes may use.
+   */
   readonly featureLevel?: number;
   readonly nodes: readonly {
     readonly name: string;
@@ -55,7 +69,10 @@ export interface ClusterView {
   /** The store of the node that answered. */
   readonly storage: StorageStats & {
     readonly kind: string;
-    /** The store is nearly full. Sends are refused, because the remaining space is reserved for acks and the like. */
+    /**
+     * The store is nearly full. Sends are refused, because the remaining space is reserved for acks
+     * and the like.
+     */
     readonly full: boolean;
   };
 }
@@ -63,7 +80,10 @@ export interface ClusterView {
 export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksReplicas'> {
   /** The name of the node that leads the partition. Empty while it has no leader. */
   readonly leader: string;
-  /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
+  /**
+   * For each replica, the number of entries missing on its disk. Undefined if the leader has not
+   * heard from it.
+   */
   readonly lag: readonly (number | undefined)[];
   /** The partition has no leader, too few live replicas or too little disk space. */
   readonly refusesSends: boolean;
@@ -74,19 +94,29 @@ export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksRepli
 type Topology = Omit<ClusterView, 'id' | 'storage'>;
 type Placement = Omit<PartitionView, 'refusesSends'> & Pick<LedPartition, 'lacksReplicas'>;
 
-/** Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last known replicas. */
-export function clusterView(described: ClusterDescription, partitionCount: number, isAdmin = false): Topology {
+/**
+ * Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last
+ * known replicas.
+ */
+export function clusterView(
+  described: ClusterDescription,
+  partitionCount: number,
+  isAdmin = false,
+): Topology {
   const led = new Map<number, { readonly leader: string; readonly led: LedPartition }>();
   for (const { name, description } of described.nodes) {
     for (const one of description?.led ?? []) {
       const known = led.get(one.partition);
-      if (known === undefined || known.led.leaderEpoch < one.leaderEpoch)
+      if (known === undefined || known.led.leaderEpoch < one.leaderEpoch) {
         led.set(one.partition, { leader: name, led: one });
+      }
     }
   }
   const partitions = Array.from({ length: partitionCount + 1 }, (_, partition) => {
     const found = led.get(partition);
-    return found === undefined ? leaderless(described, partition) : partitionView(found.leader, found.led);
+    return found === undefined
+      ? leaderless(described, partition)
+      : partitionView(found.leader, found.led);
   });
   const { coordinator, isReachable, controller, copies, featureLevel } = described;
   const nodes = nodesOf(described, partitions);
@@ -128,7 +158,9 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
   };
 }
 
-/** Adds whether a partition refuses publishes for lack of a leader, in-sync replicas or disk space. */
+/**
+ * Adds whether a partition refuses publishes for lack of a leader, in-sync replicas or disk space.
+ */
 function withRefusal(
   { lacksReplicas, ...placement }: Placement,
   nodes: ClusterView['nodes'],
@@ -137,24 +169,33 @@ function withRefusal(
   const { partition, leader, inSync, minInSync } = placement;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   const answering = inSync.filter((node) => live.has(node));
-  // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader does not report that.
+  // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader
+  // does not report that.
   const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && answering.length < inSync.length);
   const tooFewCopies = live.has(leader) && (isWaiting || answering.length < minInSync);
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
-  const isFull = lacksDiskSpace(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
+  const isFull = lacksDiskSpace(
+    roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf),
+  );
   // The catalog takes no messages.
-  const refusesSends = partition !== catalogPartition && (!live.has(leader) || tooFewCopies || isFull);
+  const refusesSends =
+    partition !== catalogPartition && (!live.has(leader) || tooFewCopies || isFull);
   return { ...placement, refusesSends, ...(tooFewCopies && { tooFewCopies }) };
 }
 
 /**
- * Lists the registered nodes and the absent ones that hold replicas, sorted by name. While a partition has too few
- * replicas, every missing node is listed.
+ * Lists the registered nodes and the absent ones that hold replicas, sorted by name. While a
+ * partition has too few replicas, every missing node is listed.
  */
-function nodesOf(described: ClusterDescription, partitions: readonly Placement[]): ClusterView['nodes'] {
+function nodesOf(
+  described: ClusterDescription,
+  partitions: readonly Placement[],
+): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);
-  if (partitions.some(({ replicas }) => replicas.length > 0 && replicas.length < described.copies)) {
+  if (
+    partitions.some(({ replicas }) => replicas.length > 0 && replicas.length < described.copies)
+  ) {
     named.push(...missingNodes(described.absent));
   }
   const missing = [...new Set(named)].filter((name) => !registered.has(name));
@@ -165,7 +206,9 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
     ...described.absent.get(name),
     description: undefined,
   }));
-  const all: ClusterDescription['nodes'] = [...described.nodes, ...gone].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const all: ClusterDescription['nodes'] = [...described.nodes, ...gone].sort((a, b) =>
+    a.name < b.name ? -1 : 1,
+  );
   return all.map(({ name, isDraining, zone, description }) => {
     const {
       address = described.peerNotes.addresses.get(name) ?? '',

@@ -23,7 +23,10 @@ test('a queue or topic created while its partitions are unavailable is pending, 
 
     rig.clock.tick(1_000);
     await new Promise((resolve) => setImmediate(resolve));
-    assert.not.ok((await rig.router.getQueue(ann, 'orders')).pending, 'its partition has caught up by itself');
+    assert.not.ok(
+      (await rig.router.getQueue(ann, 'orders')).pending,
+      'its partition has caught up by itself',
+    );
     assert.not.ok((await rig.router.topics.get(ann, 'shop')).pending);
   }));
 
@@ -31,7 +34,10 @@ test('creating a subscription fails while its partitions are unavailable, and ca
   withRuntime(async (rig) => {
     await rig.router.topics.create(ann, 'shop', {});
     const deaf = withDeafPartitions(rig);
-    assert.is(await refusalOf(deaf.subscriptions.put(ann, 'all', { filter }, {})), 'not_enough_replicas');
+    assert.is(
+      await refusalOf(deaf.subscriptions.put(ann, 'all', { filter }, {})),
+      'not_enough_replicas',
+    );
     assert.not.ok((await rig.router.subscriptions.put(ann, 'all', { filter }, {})).isNew);
   }));
 
@@ -41,7 +47,10 @@ test('a deletion while partitions are unavailable is not reported as refused', (
     await rig.router.topics.create(ann, 'shop', {});
     await rig.router.subscriptions.put(ann, 'all', { filter }, {});
     const deaf = withDeafPartitions(rig);
-    assert.is(await refusalOf(deaf.deleteQueue(ann, 'orders', { ifEmpty: false })), 'outcome_unknown');
+    assert.is(
+      await refusalOf(deaf.deleteQueue(ann, 'orders', { ifEmpty: false })),
+      'outcome_unknown',
+    );
     assert.is(await refusalOf(deaf.subscriptions.delete(ann, 'all')), 'outcome_unknown');
     assert.is(await refusalOf(deaf.topics.delete(ann, 'shop')), 'outcome_unknown');
     assert.is(await refusalOf(rig.router.getQueue(ann, 'orders')), 'queue_not_found');
@@ -62,8 +71,9 @@ test('while no leader answers, a plain list fails and an overview still has ever
       () => cutOff.listQueues(ann, { limit, sort: 'depth' }),
       () => cutOff.topics.list(ann, { limit }),
       () => cutOff.subscriptions.list(ann, { limit }),
-    ])
+    ]) {
       assert.is(await refusalOf(plain()), 'partition_unavailable');
+    }
     const pages = [
       await cutOff.listQueues(ann, { limit, why: true }),
       await cutOff.listQueues(ann, { limit, sort: 'trouble' }),

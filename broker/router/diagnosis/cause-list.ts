@@ -3,7 +3,8 @@ import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-caus
 import { hashText } from '../../../proto/log/partition-hash.ts';
 
 /** A cause without its totals. */
-export interface Subject extends Pick<BrokerCause, 'id' | 'kind' | 'title' | 'details' | 'advice' | 'facts'> {
+export interface Subject
+  extends Pick<BrokerCause, 'id' | 'kind' | 'title' | 'details' | 'advice' | 'facts'> {
   /** The cause's place among causes of equal severity, from the lowest for the worst. */
   readonly rank: number;
   /** The least severity of a cause that is listed even if it affects no queue. */
@@ -24,7 +25,8 @@ const severities: readonly Severity[] = ['failure', 'warning', 'fine'];
 
 type Weighed = Pick<AffectedGroup, 'severity' | 'messages'>;
 
-const bySeverity = (a: Weighed, b: Weighed): number => severities.indexOf(a.severity) - severities.indexOf(b.severity);
+const bySeverity = (a: Weighed, b: Weighed): number =>
+  severities.indexOf(a.severity) - severities.indexOf(b.severity);
 const byMessages = (a: Weighed, b: Weighed): number => (b.messages ?? 0) - (a.messages ?? 0);
 const worstGroupFirst = (a: AffectedGroup, b: AffectedGroup): number =>
   bySeverity(a, b) || byMessages(a, b) || (a.name < b.name ? -1 : 1);
@@ -41,18 +43,34 @@ export class CauseList {
   add(subject: Subject, affected?: AffectedGroup): void {
     const collected = this.#causes.get(subject.id) ?? { subject, affected: [] };
     this.#causes.set(subject.id, collected);
-    // The advice for one queue may harm another: more workers help a flood, but not a slow database.
+    // The advice for one queue may harm another: more workers help a flood, but not a slow
+    // database.
     const isAgreed = subject.advice === collected.subject.advice;
-    collected.subject = { ...collected.subject, title: subject.title, ...(!isAgreed && { advice: mixedAdvice }) };
-    if (affected) collected.affected.push(affected);
+    collected.subject = {
+      ...collected.subject,
+      title: subject.title,
+      ...(!isAgreed && { advice: mixedAdvice }),
+    };
+    if (affected) {
+      collected.affected.push(affected);
+    }
   }
 
-  /** Returns all causes, the worst first. A few retries in working queues are normal, and are left out. */
+  /**
+   * Returns all causes, the worst first. A few retries in working queues are normal, and are left
+   * out.
+   */
   sorted(): BrokerCause[] {
     const rankOf = ({ id }: BrokerCause) => this.subject(id)!.rank;
     return Array.from(this.#causes.values(), withTotals)
       .filter(({ severity, dead, kind }) => severity !== 'fine' || dead || kind === 'dead_letters')
-      .sort((a, b) => bySeverity(a, b) || rankOf(a) - rankOf(b) || byMessages(a, b) || (a.title < b.title ? -1 : 1));
+      .sort(
+        (a, b) =>
+          bySeverity(a, b) ||
+          rankOf(a) - rankOf(b) ||
+          byMessages(a, b) ||
+          (a.title < b.title ? -1 : 1),
+      );
   }
 }
 
@@ -74,8 +92,12 @@ function withTotals({ subject: { rank: _rank, ...subject }, affected }: Collecte
   };
   for (const field of ['messages', 'retrying', 'lastAttempt', 'dead'] as const) {
     const isKnown = affected.length > 0 && affected.every((group) => group[field] !== undefined);
-    if (isKnown) cause[field] = affected.reduce((sum, group) => sum + group[field]!, 0);
+    if (isKnown) {
+      cause[field] = affected.reduce((sum, group) => sum + group[field]!, 0);
+    }
   }
-  if (affected.some(({ estimated }) => estimated)) cause.estimated = true;
+  if (affected.some(({ estimated }) => estimated)) {
+    cause.estimated = true;
+  }
   return cause;
 }

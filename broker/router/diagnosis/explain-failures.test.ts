@@ -12,10 +12,18 @@ const ann = { user: 'ann', admin: false };
 const publisher: Actor = { ...ann, scope: { pattern: '*', rights: ['publish'] } };
 const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const blank = { queue: 'q', key: '', contentType: 'application/json', headers: [], dueAt: 0, sequence: undefined };
+const blank = {
+  queue: 'q',
+  key: '',
+  contentType: 'application/json',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
 
 type Payment = { readonly n: number; readonly currency: string };
-const rejectYen = ({ n, currency }: Payment) => (currency === 'JPY' ? `amount ${n} is not valid` : undefined);
+const rejectYen = ({ n, currency }: Payment) =>
+  currency === 'JPY' ? `amount ${n} is not valid` : undefined;
 
 function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = 'queue') {
   const groups = kind === 'queue' ? router.queues : router.subscriptions;
@@ -29,35 +37,56 @@ function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = '
     /** Sends payments. Every third is in yen. */
     async send(length: number, to: (payment: Payment) => Partial<MessageToSend> = () => ({})) {
       const payments = Array.from({ length }, (_, n) => ({ n, currency: n % 3 ? 'EUR' : 'JPY' }));
-      const messages = payments.map((one) => ({ ...blank, payload: Buffer.from(JSON.stringify(one)), ...to(one) }));
-      while (messages.length > 0) await router.send(ann, messages.splice(0, 500), {});
+      const messages = payments.map((one) => ({
+        ...blank,
+        payload: Buffer.from(JSON.stringify(one)),
+        ...to(one),
+      }));
+      while (messages.length > 0) {
+        await router.send(ann, messages.splice(0, 500), {});
+      }
     },
-    /** Handles all ready messages in batches. A message with an error becomes a dead letter, or waits for a retry. */
+    /**
+     * Handles all ready messages in batches. A message with an error becomes a dead letter, or
+     * waits for a retry.
+     */
     async work(errorOf: (payment: Payment) => string | undefined, delayMs?: number) {
       for (let taken = await take(100); taken.length > 0; taken = await take(100)) {
         const ends = taken.map(({ lease, payload }) => ({
           lease,
           error: errorOf(JSON.parse(`${Buffer.from(payload)}`)),
         }));
-        const failed = ends.flatMap(({ lease, error }) => (error ? [{ lease, error, reason: error }] : []));
+        const failed = ends.flatMap(({ lease, error }) =>
+          error ? [{ lease, error, reason: error }] : [],
+        );
         const ack = ends.flatMap(({ lease, error }) => (error ? [] : [lease]));
         const nack = failed.map(({ lease, error }) => ({ lease, error, delayMs: delayMs ?? 0 }));
         const reject = failed.map(({ lease, reason }) => ({ lease, reason }));
-        await groups.settle(ann, 'q', { ...nothing, ack, ...(delayMs === undefined ? { reject } : { nack }) });
+        await groups.settle(ann, 'q', {
+          ...nothing,
+          ack,
+          ...(delayMs === undefined ? { reject } : { nack }),
+        });
       }
     },
-    /** Lets four processes take turns. The last one fails each job, which is ready again at once. */
+    /**
+     * Lets four processes take turns. The last one fails each job, which is ready again at once.
+     */
     async workWithSickWorker() {
       for (let turn = 0; ; turn++) {
         clock.tick(1);
         const [{ lease = '' } = {}] = await take(1, `web-${turn % 4}:7`);
-        if (lease === '') return;
-        const end = turn % 4 === 3 ? { nack: [{ lease, error: 'EROFS', delayMs: 0 }] } : { ack: [lease] };
+        if (lease === '') {
+          return;
+        }
+        const end =
+          turn % 4 === 3 ? { nack: [{ lease, error: 'EROFS', delayMs: 0 }] } : { ack: [lease] };
         await groups.settle(ann, 'q', { ...nothing, ...end });
       }
     },
     async found(search: string, state: 'dead' | 'retrying' = 'dead') {
-      return (await groups.browse(ann, 'q', { state, search, limit: 100, withErrors: true })).items.length;
+      return (await groups.browse(ann, 'q', { state, search, limit: 100, withErrors: true })).items
+        .length;
     },
   };
 }
@@ -71,8 +100,14 @@ test('each cause has its own count and finding, and its search selects its messa
       [yen!.sentence, timeout!.sentence],
       ['86 dead letters: amount # is not valid.', '43 dead letters: timeout.'],
     );
-    assert.is(yen!.shared[0]!.sentence, 'All 86 have currency JPY. None of the 169 that succeeded did.');
-    assert.equal([await found(yen!.shared[0]!.search), await found(`cause:${timeout!.id}`)], [86, 43]);
+    assert.is(
+      yen!.shared[0]!.sentence,
+      'All 86 have currency JPY. None of the 169 that succeeded did.',
+    );
+    assert.equal(
+      [await found(yen!.shared[0]!.search), await found(`cause:${timeout!.id}`)],
+      [86, 43],
+    );
     assert.equal([timeout!.shared, timeout!.note], [[], undefined]);
   };
   await withRuntime(async (rig) => {
@@ -94,7 +129,10 @@ test('messages that wait for a retry are compared, and those that later succeede
     await rig.router.queues.retry(ann, 'q', {});
     await work(rejectYen, 60_000);
     const [{ count, shared }] = (await causes()) as [Awaited<ReturnType<typeof causes>>[number]];
-    assert.equal([count, shared[0]!.failed, await found(shared[0]!.search, 'retrying')], [30, 30, 30]);
+    assert.equal(
+      [count, shared[0]!.failed, await found(shared[0]!.search, 'retrying')],
+      [30, 30, 30],
+    );
   }));
 
 test('one bad message that is retried 100 times is one failure, and no finding', () =>
@@ -179,11 +217,21 @@ test('retrying messages whose errors have left the history are not counted under
       const own = await causes();
       assert.equal(
         own.map(({ sentence }) => sentence),
-        ['Failing: error unknown. 97 waiting for a retry.', 'Failing: card declined. 3 waiting for a retry.'],
+        [
+          'Failing: error unknown. 97 waiting for a retry.',
+          'Failing: card declined. 3 waiting for a retry.',
+        ],
       );
-      assert.equal(await Promise.all(own.map(({ id }) => found(`cause:${id}`, 'retrying'))), [97, 3]);
       assert.equal(
-        (await rig.router.causes(ann, {})).causes.map(({ title, messages, estimated }) => [title, messages, estimated]),
+        await Promise.all(own.map(({ id }) => found(`cause:${id}`, 'retrying'))),
+        [97, 3],
+      );
+      assert.equal(
+        (await rig.router.causes(ann, {})).causes.map(({ title, messages, estimated }) => [
+          title,
+          messages,
+          estimated,
+        ]),
         [
           ['error unknown', 97, undefined],
           ['card declined', 3, undefined],
@@ -196,7 +244,8 @@ test('retrying messages whose errors have left the history are not counted under
 test('new dead letters do not make the old ones of another error a failure again', () =>
   withRuntime(async (rig) => {
     const { send, work } = tools(rig);
-    const listed = async () => (await rig.router.causes(ann, {})).causes.map((one) => `${one.title}: ${one.severity}`);
+    const listed = async () =>
+      (await rig.router.causes(ann, {})).causes.map((one) => `${one.title}: ${one.severity}`);
     await rig.router.createQueue(ann, 'q', {});
     await send(50);
     await work(() => 'old');
@@ -222,7 +271,10 @@ test("a subscription's failures are compared with its own successes in all parti
     }
     await work(rejectYen);
     const [{ search = '', failed = 0, acked = 1 } = {}] = (await causes())[0]!.shared;
-    assert.equal([search, failed, acked, await found(search)], ['address:shop/paid/JPY', 20, 0, 20]);
+    assert.equal(
+      [search, failed, acked, await found(search)],
+      ['address:shop/paid/JPY', 20, 0, 20],
+    );
     const { compared } = (await causes())[0]!;
     assert.ok(compared.acked >= 38 && compared.acked <= 40, `${compared.acked}`);
   }));
@@ -239,14 +291,20 @@ test('a sick worker is a cause even if the others have finished its messages', (
       ['Failing: EROFS.'],
     );
     const { sentence } = reasons[0]!.causes![0]!.workers[0]!;
-    assert.match(sentence, 'All 19 failures were on web-3:7. The other 3 workers had none in 57 jobs.');
+    assert.match(
+      sentence,
+      'All 19 failures were on web-3:7. The other 3 workers had none in 57 jobs.',
+    );
     rig.clock.tick(5_000);
     assert.equal(
       (await why()).map(({ cause }) => cause),
       ['keeping_up'],
     );
     assert.equal(await rig.router.queues.consumers(ann, 'q'), []);
-    const [{ name = '', failures = 0, hasLeft = false } = {}] = await rig.router.queues.workers(ann, 'q');
+    const [{ name = '', failures = 0, hasLeft = false } = {}] = await rig.router.queues.workers(
+      ann,
+      'q',
+    );
     assert.equal([name, failures, hasLeft], ['web-3:7', 19, true]);
   }));
 
@@ -271,8 +329,17 @@ test('only readers learn values, errors, processes and their counts', () =>
     await send(1);
     await take(1, 'web-9:1');
     rig.clock.tick(3_000);
-    const seenBy = async (actor: Actor) => JSON.stringify([await why(actor), await queues.consumers(actor, 'q')]);
-    for (const secret of ['JPY', 'amount', 'EROFS', 'web-3:7', 'web-9:1 has held', '"processes"', '"failures"']) {
+    const seenBy = async (actor: Actor) =>
+      JSON.stringify([await why(actor), await queues.consumers(actor, 'q')]);
+    for (const secret of [
+      'JPY',
+      'amount',
+      'EROFS',
+      'web-3:7',
+      'web-9:1 has held',
+      '"processes"',
+      '"failures"',
+    ]) {
       assert.match(await seenBy(ann), secret);
       assert.not.match(await seenBy(publisher), secret);
     }

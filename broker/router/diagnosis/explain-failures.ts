@@ -1,6 +1,9 @@
 import { movedCount } from '../../../proto/diagnosis/failed-attempts.ts';
 import type { Reason } from '../../../proto/diagnosis/verdict.ts';
-import { comparisonFeatureLevel, exactSearchFeatureLevel } from '../../../proto/log/feature-level.ts';
+import {
+  comparisonFeatureLevel,
+  exactSearchFeatureLevel,
+} from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -15,13 +18,20 @@ import type { Directory } from '../directory.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 
-/** Whether every leader has the data of a comparison, and the actor may see values, errors and worker names. */
-export const mayCompare = (catalog: Directory['catalog'], actor: Actor, record: GroupRecord): boolean =>
+/**
+ * Whether every leader has the data of a comparison, and the actor may see values, errors and
+ * worker names.
+ */
+export const mayCompare = (
+  catalog: Directory['catalog'],
+  actor: Actor,
+  record: GroupRecord,
+): boolean =>
   catalog.featureLevel >= comparisonFeatureLevel && isAllowed(catalog, actor, 'browse', record);
 
 /**
- * Adds the causes and their comparisons to the reasons `failing` and `dead_letters`. The reasons stay as they are if a
- * partition does not answer, because the counts would be too low.
+ * Adds the causes and their comparisons to the reasons `failing` and `dead_letters`. The reasons
+ * stay as they are if a partition does not answer, because the counts would be too low.
  */
 export async function explainFailures(
   survey: LeaderSurvey,
@@ -29,41 +39,75 @@ export async function explainFailures(
   reasons: readonly Reason[],
 ): Promise<readonly Reason[]> {
   const { ports, runtime } = survey.directory;
-  const query = { type: 'workers', group: record.id, share: 1 / ports.ofRecord(record).length } as const;
-  const reports = await Promise.all(ports.ofRecord(record).map((port) => askIfDefined(survey, port, query)));
+  const query = {
+    type: 'workers',
+    group: record.id,
+    share: 1 / ports.ofRecord(record).length,
+  } as const;
+  const reports = await Promise.all(
+    ports.ofRecord(record).map((port) => askIfDefined(survey, port, query)),
+  );
   const workers = mergeWorkers(reports.filter((report) => report !== undefined));
   const sick = await survey.pace.finish(sickWorkers(workers, runtime.now));
-  const hasFailures = sick.length > 0 || reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
+  const hasFailures =
+    sick.length > 0 || reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
   const samples = hasFailures ? await gatherSamples(survey, record) : [];
-  if (survey.missing.size > 0) return reasons;
+  if (survey.missing.size > 0) {
+    return reasons;
+  }
   return withCauses(reasons, await survey.pace.finish(compareFailures(samples)), sick, workers);
 }
 
 /** Asks a partition, which may not know a new group yet. */
-export function askIfDefined<Q extends PartitionQuery>(survey: LeaderSurvey, port: PartitionPort, query: Q) {
+export function askIfDefined<Q extends PartitionQuery>(
+  survey: LeaderSurvey,
+  port: PartitionPort,
+  query: Q,
+) {
   return survey.ask(port, query).catch((error: unknown) => {
-    if (error instanceof BrokerError && error.code === 'queue_not_found') return undefined;
+    if (error instanceof BrokerError && error.code === 'queue_not_found') {
+      return undefined;
+    }
     throw error;
   });
 }
 
-/** Samples each partition in proportion to its failures. The other partitions add their successes of that time. */
+/**
+ * Samples each partition in proportion to its failures. The other partitions add their successes of
+ * that time.
+ */
 async function gatherSamples(survey: LeaderSurvey, record: GroupRecord): Promise<FailureSample[]> {
   const counted = await Promise.all(
     survey.directory.ports.ofRecord(record).map(async (port) => {
-      const [part] = (await survey.ask(port, { type: 'groups', ids: [record.id], symptoms: true })) ?? [];
-      return part ? [{ port, failed: part.counts.dead + movedCount(part.symptoms ?? {}) + (part.retrying ?? 0) }] : [];
+      const [part] =
+        (await survey.ask(port, { type: 'groups', ids: [record.id], symptoms: true })) ?? [];
+      return part
+        ? [
+            {
+              port,
+              failed: part.counts.dead + movedCount(part.symptoms ?? {}) + (part.retrying ?? 0),
+            },
+          ]
+        : [];
     }),
   );
-  const { failing = [], quiet = [] } = Object.groupBy(counted.flat(), ({ failed }) => (failed ? 'failing' : 'quiet'));
+  const { failing = [], quiet = [] } = Object.groupBy(counted.flat(), ({ failed }) =>
+    failed ? 'failing' : 'quiet',
+  );
   const total = failing.reduce((sum, { failed }) => sum + failed, 0);
   const withExactTerms = survey.directory.catalog.featureLevel >= exactSearchFeatureLevel;
   const query = { type: 'failureSample', group: record.id, withExactTerms } as const;
-  const asked = failing.map(({ port, failed }) => askIfDefined(survey, port, { ...query, share: failed / total }));
+  const asked = failing.map(({ port, failed }) =>
+    askIfDefined(survey, port, { ...query, share: failed / total }),
+  );
   const samples = (await Promise.all(asked)).filter((sample) => sample !== undefined);
   const times = samples.flatMap(({ messages }) => messages.map(({ sentAt }) => sentAt));
-  if (times.length === 0) return samples;
+  if (times.length === 0) {
+    return samples;
+  }
   const period = { from: Math.min(...times), to: Math.max(...times) };
-  const others = quiet.map(({ port }) => askIfDefined(survey, port, { ...query, share: 0.5 / quiet.length, period }));
+  const others = quiet.map(({ port }) =>
+    askIfDefined(survey, port, { ...query, share: 0.5 / quiet.length, period }),
+  );
   return [...samples, ...(await Promise.all(others)).filter((sample) => sample !== undefined)];
 }

@@ -9,37 +9,60 @@ const ann = { user: 'ann', admin: false };
 const publisher: Actor = { ...ann, scope: { pattern: '*', rights: ['publish'] } };
 const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const blank = { queue: 'q', key: '', contentType: 'application/json', headers: [], dueAt: 0, sequence: undefined };
+const blank = {
+  queue: 'q',
+  key: '',
+  contentType: 'application/json',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
 
 type Build = { readonly project: number; readonly id: number };
 
-function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = 'queue', to = (_: Build) => ({})) {
+function tools(
+  { router, clock }: RuntimeRig,
+  kind: 'queue' | 'subscription' = 'queue',
+  to = (_: Build) => ({}),
+) {
   const groups = kind === 'queue' ? router.queues : router.subscriptions;
   const take = (consumer: string) =>
     groups.receive(ann, 'q', { max: 1, waitMs: 0, leaseMs: 1_800_000, consumer }, signal);
   let sent = 0;
   async function send(length: number, project?: number, fields: Partial<MessageToSend> = {}) {
-    const builds = Array.from({ length }, () => ({ id: sent, project: project ?? (sent++ * 7) % 20 }));
+    const builds = Array.from({ length }, () => ({
+      id: sent,
+      project: project ?? (sent++ * 7) % 20,
+    }));
     const messages = builds.map((one) => ({
       ...blank,
       payload: Buffer.from(JSON.stringify(one)),
       ...to(one),
       ...fields,
     }));
-    while (messages.length > 0) await router.send(ann, messages.splice(0, 500), {});
+    while (messages.length > 0) {
+      await router.send(ann, messages.splice(0, 500), {});
+    }
   }
   return {
     send,
-    /** In each second, four builds arrive, and four workers run one each. A build that hangs is never settled. */
+    /**
+     * In each second, four builds arrive, and four workers run one each. A build that hangs is
+     * never settled.
+     */
     async work(seconds: number, hangs = (_build: Build) => false, alsoEach = async () => {}) {
       for (let second = 0; second < seconds; second++) {
         await send(4);
         await alsoEach();
         const taken = await Promise.all(['web-1', 'web-2', 'web-3', 'web-4'].map(take));
-        const done = taken.flat().filter(({ payload }) => !hangs(JSON.parse(`${Buffer.from(payload)}`)));
+        const done = taken
+          .flat()
+          .filter(({ payload }) => !hangs(JSON.parse(`${Buffer.from(payload)}`)));
         const ack = done.map(({ lease }) => lease);
         clock.tick(1_000);
-        if (ack.length > 0) await groups.settle(ann, 'q', { ...nothing, ack });
+        if (ack.length > 0) {
+          await groups.settle(ann, 'q', { ...nothing, ack });
+        }
       }
     },
     async findings(actor: Actor = ann) {
@@ -47,7 +70,8 @@ function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = '
       return reasons.flatMap(({ findings = [] }) => findings);
     },
     async found(search: string, state: 'ready' | 'leased') {
-      return (await groups.browse(ann, 'q', { state, search, limit: 1_000, withErrors: false })).items.length;
+      return (await groups.browse(ann, 'q', { state, search, limit: 1_000, withErrors: false }))
+        .items.length;
     },
   };
 }
@@ -63,13 +87,25 @@ test('a flood is named with its search, which selects the counted messages, but 
     await q.work(30);
     await q.send(280, 88213);
     await q.work(10);
-    const sentence = '240 of 280 waiting messages have project 88213. Before the rise, none did. The flood has ended.';
+    const sentence =
+      '240 of 280 waiting messages have project 88213. Before the rise, none did. The flood has ended.';
     const search = 'json.project:88213';
     const counts = { having: 240, of: 280, isSample: false };
-    const flood = { kind: 'flood', state: 'ready', search, ...counts, sentence, goesOn: false, sender: 'ann' };
+    const flood = {
+      kind: 'flood',
+      state: 'ready',
+      search,
+      ...counts,
+      sentence,
+      goesOn: false,
+      sender: 'ann',
+    };
     assert.equal(await q.findings(), [flood]);
     assert.is(await q.found(search, 'ready'), 240);
-    assert.not.match(JSON.stringify(await router.overview.why(publisher, 'queue', 'q', { compare: true })), '88213');
+    assert.not.match(
+      JSON.stringify(await router.overview.why(publisher, 'queue', 'q', { compare: true })),
+      '88213',
+    );
     assert.not.match(JSON.stringify(await router.overview.why(ann, 'queue', 'q')), '88213');
   }));
 
@@ -133,7 +169,9 @@ test("a subscription's flood is found across its partitions, and the messages of
     }));
     await q.work(30);
     await q.send(2_000, 5, { topic: { name: 'builds', path: 'other' } });
-    for (let key = 0; key < 20; key++) await q.send(30, 88213, { key: `flood-${key}` });
+    for (let key = 0; key < 20; key++) {
+      await q.send(30, 88213, { key: `flood-${key}` });
+    }
     await q.work(10);
     assert.equal(
       (await q.findings()).map(({ kind, search }) => [kind, search]),
@@ -145,11 +183,17 @@ test('a comparison of failures and waits ends after whichever read its client le
   withQueue(async (q, { router, storage }) => {
     await q.work(30);
     await q.send(280, 88213);
-    const taken = await router.queues.receive(ann, 'q', { max: 10, waitMs: 0, leaseMs: 60_000, consumer: 'a' }, signal);
+    const taken = await router.queues.receive(
+      ann,
+      'q',
+      { max: 10, waitMs: 0, leaseMs: 60_000, consumer: 'a' },
+      signal,
+    );
     const reject = taken.map(({ lease }) => ({ lease, reason: 'no such project' }));
     await router.queues.settle(ann, 'q', { ...nothing, reject });
     await q.work(10);
-    const why = (client: AbortSignal) => router.overview.why(ann, 'queue', 'q', { compare: true }, client);
+    const why = (client: AbortSignal) =>
+      router.overview.why(ann, 'queue', 'q', { compare: true }, client);
     const reasons = await why(signal);
     assert.ok(reasons.some(({ causes }) => causes) && reasons.some(({ findings }) => findings));
     let reads = 0;
@@ -166,7 +210,9 @@ test('a comparison of failures and waits ends after whichever read its client le
       const client = new AbortController();
       reads = 0;
       onRead = () => {
-        if (reads === last) client.abort();
+        if (reads === last) {
+          client.abort();
+        }
       };
       assert.equal([await refusalOf(why(client.signal)), reads], ['shutting_down', last]);
     }

@@ -2,16 +2,27 @@ import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { waitSampleFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { compareWaits } from '../../core/diagnosis/compare-waits.ts';
-import { questionOf, type WaitQuestion, type WaitSample } from '../../core/diagnosis/wait-sample.ts';
+import {
+  questionOf,
+  type WaitQuestion,
+  type WaitSample,
+} from '../../core/diagnosis/wait-sample.ts';
 import type { LeaderSurvey } from '../lists/leader-survey.ts';
 import { askIfDefined } from './explain-failures.ts';
 
 /** The reasons that a flood or a slow kind of job can explain. */
-const waitCauses = ['webhook_down', 'held_too_long', 'key_at_limit', 'rate_limited', 'falling_behind'];
+const waitCauses = [
+  'webhook_down',
+  'held_too_long',
+  'key_at_limit',
+  'rate_limited',
+  'falling_behind',
+];
 
 /**
- * Adds the findings about the waiting and running messages to the worst reason for a wait. The reasons stay as they are
- * if a partition does not answer, because its messages may be the culprits.
+ * Adds the findings about the waiting and running messages to the worst reason for a wait. The
+ * reasons stay as they are if a partition does not answer, because its messages may be the
+ * culprits.
  */
 export async function explainWaits(
   survey: LeaderSurvey,
@@ -21,15 +32,28 @@ export async function explainWaits(
   const { catalog, runtime } = survey.directory;
   const waits = reasons.filter(({ cause }) => waitCauses.includes(cause));
   const question = questionOf(waits);
-  if (question === undefined || catalog.featureLevel < waitSampleFeatureLevel) return reasons;
+  if (question === undefined || catalog.featureLevel < waitSampleFeatureLevel) {
+    return reasons;
+  }
   const samples = await gatherSamples(survey, record, question);
-  if (survey.missing.size > 0) return reasons;
+  if (survey.missing.size > 0) {
+    return reasons;
+  }
   const findings = await survey.pace.finish(compareWaits(samples, question, runtime.now));
-  return reasons.map((reason) => (reason === waits[0] && findings.length > 0 ? { ...reason, findings } : reason));
+  return reasons.map((reason) =>
+    reason === waits[0] && findings.length > 0 ? { ...reason, findings } : reason,
+  );
 }
 
-/** Gives half of the sample to the partitions in equal parts, and half in proportion to their messages. */
-async function gatherSamples(survey: LeaderSurvey, record: GroupRecord, question: WaitQuestion): Promise<WaitSample[]> {
+/**
+ * Gives half of the sample to the partitions in equal parts, and half in proportion to their
+ * messages.
+ */
+async function gatherSamples(
+  survey: LeaderSurvey,
+  record: GroupRecord,
+  question: WaitQuestion,
+): Promise<WaitSample[]> {
   const ports = survey.directory.ports.ofRecord(record);
   const sizes = await Promise.all(
     ports.map(async (port) => {

@@ -5,9 +5,18 @@ import { errorsOfGroup } from './group-errors.ts';
 
 const now = 86_400_000;
 
-/** The severities of errors whose newest dead letters have these dates, in a queue that has a recent dead letter. */
+/**
+ * The severities of errors whose newest dead letters have these dates, in a queue that has a recent
+ * dead letter.
+ */
 function severitiesOf(...dates: (number | undefined)[]): string[] {
-  const counts = dates.map((lastDeadAt, n) => ({ id: `${n}`, error: '', retrying: 0, dead: 1, lastDeadAt }));
+  const counts = dates.map((lastDeadAt, n) => ({
+    id: `${n}`,
+    error: '',
+    retrying: 0,
+    dead: 1,
+    lastDeadAt,
+  }));
   const parts = [{ errors: { counts, isSampled: true } }] as unknown as GroupPart[];
   const reason = { cause: 'dead_letters', since: null, facts: {}, sentence: '' };
   return errorsOfGroup(parts, [reason], false, now).map(({ effect }) => effect.severity);

@@ -13,7 +13,10 @@ interface GroupError extends Pick<ErrorCount, 'id' | 'error'> {
   readonly effect: Effect;
 }
 
-/** Merges the errors that a group's partitions have counted. Empty if a leader is too old to count them. */
+/**
+ * Merges the errors that a group's partitions have counted. Empty if a leader is too old to count
+ * them.
+ */
 export function errorsOfGroup(
   parts: readonly GroupPart[],
   reasons: readonly Reason[],
@@ -21,18 +24,22 @@ export function errorsOfGroup(
   now: number,
 ): GroupError[] {
   const counts = parts.flatMap(({ errors }) => errors?.counts ?? []);
-  if (counts.length === 0 || parts.some(({ errors }) => errors === undefined)) return [];
+  if (counts.length === 0 || parts.some(({ errors }) => errors === undefined)) {
+    return [];
+  }
   const severityOfCause = (wanted: string): Severity => {
     const reason = reasons.find(({ cause }) => cause === wanted);
     return reason ? severityOf(reason) : 'fine';
   };
-  // The failures of a webhook follow from its target. A paused queue makes no attempts, so its verdict forgets them.
+  // The failures of a webhook follow from its target. A paused queue makes no attempts, so its
+  // verdict forgets them.
   const isTargetDown = reasons.some(({ cause }) => cause === 'webhook_down');
   const judged = severityOfCause('failing');
   const ofRetries = isTargetDown ? 'fine' : isPaused && judged === 'fine' ? 'warning' : judged;
   const movedTo = reasons.find(({ cause }) => cause === 'dead_letters')?.facts.deadTo?.toString();
   const isSampled = parts.some(({ errors }) => errors?.isSampled);
-  const hasRecentDead = ({ dead, lastDeadAt = now }: ErrorCount) => dead > 0 && now - lastDeadAt < recentDeadMs;
+  const hasRecentDead = ({ dead, lastDeadAt = now }: ErrorCount) =>
+    dead > 0 && now - lastDeadAt < recentDeadMs;
   // A sample may miss all recent dead letters. Then any of the errors may be theirs.
   const ofOldDead = counts.some(hasRecentDead) ? 'fine' : severityOfCause('dead_letters');
   return Array.from(

@@ -9,7 +9,13 @@ import type { MessageToSend } from '../messages/message-types.ts';
 const ann = { user: 'ann', admin: false };
 const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const blank = { payload: Buffer.from('1'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+const blank = {
+  payload: Buffer.from('1'),
+  contentType: 'text/plain',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
 
 /** Shortcuts for the queue `q`. */
 function tools({ router, runtime, clock }: RuntimeRig) {
@@ -29,18 +35,28 @@ function tools({ router, runtime, clock }: RuntimeRig) {
     send,
     take,
     ack,
-    /** For so many seconds, `arriving` messages come in each second, and each worker runs `each` jobs of one second. */
+    /**
+     * For so many seconds, `arriving` messages come in each second, and each worker runs `each`
+     * jobs of one second.
+     */
     async work(seconds: number, arriving: number, each: number, workers = ['web-1']) {
       for (let second = 0; second < seconds; second++) {
-        if (arriving > 0) await send(arriving);
+        if (arriving > 0) {
+          await send(arriving);
+        }
         const leases: string[] = [];
-        for (const worker of workers) leases.push(...(await take(each, worker)));
+        for (const worker of workers) {
+          leases.push(...(await take(each, worker)));
+        }
         clock.tick(1_000);
-        if (leases.length > 0) await ack(leases);
+        if (leases.length > 0) {
+          await ack(leases);
+        }
       }
     },
     causes: async () => (await reasons()).map(({ cause }) => cause),
-    why: async () => (await reasons()).flatMap(({ sentence, details = [] }) => [sentence, ...details]).join('\n'),
+    why: async () =>
+      (await reasons()).flatMap(({ sentence, details = [] }) => [sentence, ...details]).join('\n'),
     metrics: async () => (await queueFigures(runtime, 10, {}))[0]!,
   };
 }
@@ -54,59 +70,81 @@ const scenario = (title: string, options: Partial<GroupOptions>, body: Body) =>
     }),
   );
 
-scenario('after a flood a queue is late, first by its pace and then by its oldest message', {}, async (rig) => {
-  await rig.work(30, 2, 5);
-  await Promise.all([rig.send(500), rig.send(500)]);
-  await rig.work(20, 2, 5);
-  const [late, changed] = (await rig.why()).split('\n');
-  assert.match(late!, /^Late: a new message waits about 2m\. 940 waiting, out \S+\/s\.$/);
-  assert.match(
-    changed!,
-    /^Arrivals rose from (1\.9|2)\/s to [\d,]+\/s, 2\ds ago\. Run time and workers are as before\.$/,
-    changed,
-  );
-  await rig.work(45, 2, 5);
-  assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
-  const { wait, runSeconds } = await rig.metrics();
-  assert.equal([wait, runSeconds], [{ seconds: 65, isLate: true }, 1]);
-  const { waitMs, runMs } = await rig.router.overview.history(ann, {}, { kind: 'queue', name: 'q' });
-  assert.equal([waitMs![0], waitMs![40], runMs![0], runMs![100]], [null, 0, null, 1_000]);
-  assert.ok(waitMs![118]! > 60_000);
-});
+scenario(
+  'after a flood a queue is late, first by its pace and then by its oldest message',
+  {},
+  async (rig) => {
+    await rig.work(30, 2, 5);
+    await Promise.all([rig.send(500), rig.send(500)]);
+    await rig.work(20, 2, 5);
+    const [late, changed] = (await rig.why()).split('\n');
+    assert.match(late!, /^Late: a new message waits about 2m\. 940 waiting, out \S+\/s\.$/);
+    assert.match(
+      changed!,
+      /^Arrivals rose from (1\.9|2)\/s to [\d,]+\/s, 2\ds ago\. Run time and workers are as before\.$/,
+      changed,
+    );
+    await rig.work(45, 2, 5);
+    assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
+    const { wait, runSeconds } = await rig.metrics();
+    assert.equal([wait, runSeconds], [{ seconds: 65, isLate: true }, 1]);
+    const { waitMs, runMs } = await rig.router.overview.history(
+      ann,
+      {},
+      { kind: 'queue', name: 'q' },
+    );
+    assert.equal([waitMs![0], waitMs![40], runMs![0], runMs![100]], [null, 0, null, 1_000]);
+    assert.ok(waitMs![118]! > 60_000);
+  },
+);
 
 scenario('workers that leave are named', {}, async ({ work, why }) => {
   await work(30, 6, 2, ['web-1', 'web-2', 'web-3', 'web-4']);
   await work(30, 6, 2);
-  assert.match(await why(), /\nWorkers fell from 4 to 1, \d+s ago\. Arrivals and run time are as before\.$/);
+  assert.match(
+    await why(),
+    /\nWorkers fell from 4 to 1, \d+s ago\. Arrivals and run time are as before\.$/,
+  );
 });
 
-scenario('a backlog that drains while nothing arrives is catching up, unless the option is set', {}, async (rig) => {
-  await rig.send(500);
-  await rig.work(70, 0, 1);
-  assert.match(await rig.why(), /^Catching up: 430 waiting/);
-  assert.equal((await rig.metrics()).wait, { seconds: 70, isLate: false });
-  await rig.router.updateQueue(ann, 'q', { lateAfterMs: 60_000 });
-  assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
-  assert.is((await rig.metrics()).wait!.isLate, true);
-  const { options } = await rig.router.updateQueue(ann, 'q', { lateAfterMs: -1 });
-  assert.equal([options.lateAfterMs, await rig.causes()], [undefined, ['keeping_up']]);
-});
+scenario(
+  'a backlog that drains while nothing arrives is catching up, unless the option is set',
+  {},
+  async (rig) => {
+    await rig.send(500);
+    await rig.work(70, 0, 1);
+    assert.match(await rig.why(), /^Catching up: 430 waiting/);
+    assert.equal((await rig.metrics()).wait, { seconds: 70, isLate: false });
+    await rig.router.updateQueue(ann, 'q', { lateAfterMs: 60_000 });
+    assert.match(await rig.why(), /^Late: the oldest message has waited 1m\./);
+    assert.is((await rig.metrics()).wait!.isLate, true);
+    const { options } = await rig.router.updateQueue(ann, 'q', { lateAfterMs: -1 });
+    assert.equal([options.lateAfterMs, await rig.causes()], [undefined, ['keeping_up']]);
+  },
+);
 
 scenario('a queue without consumers is late only if the option is set', {}, async (rig) => {
   await rig.send(3);
   rig.clock.tick(120_000);
   assert.equal([await rig.causes(), (await rig.metrics()).wait!.isLate], [['no_consumers'], false]);
   await rig.router.updateQueue(ann, 'q', { lateAfterMs: 90_000 });
-  assert.equal([await rig.causes(), (await rig.metrics()).wait!.isLate], [['no_consumers', 'falling_behind'], true]);
+  assert.equal(
+    [await rig.causes(), (await rig.metrics()).wait!.isLate],
+    [['no_consumers', 'falling_behind'], true],
+  );
 });
 
-scenario('a late queue without consumers is only told to start them', { lateAfterMs: 1_000 }, async (rig) => {
-  await rig.send(3);
-  rig.clock.tick(2_000);
-  const reasons = await rig.router.overview.why(ann, 'queue', 'q');
-  const advice = reasons.map((reason) => adviceOf(reason, { noun: 'queue', name: 'q' }).text);
-  assert.equal(advice, ['Start the workers.', 'Start the workers.']);
-});
+scenario(
+  'a late queue without consumers is only told to start them',
+  { lateAfterMs: 1_000 },
+  async (rig) => {
+    await rig.send(3);
+    rig.clock.tick(2_000);
+    const reasons = await rig.router.overview.why(ann, 'queue', 'q');
+    const advice = reasons.map((reason) => adviceOf(reason, { noun: 'queue', name: 'q' }).text);
+    assert.equal(advice, ['Start the workers.', 'Start the workers.']);
+  },
+);
 
 scenario('0 turns lateness and the early warning off', { lateAfterMs: 0 }, async (rig) => {
   await rig.work(100, 10, 1);
@@ -131,71 +169,101 @@ scenario('a delay and the pause of a retry are no wait', { lateAfterMs: 10_000 }
   assert.match(await rig.why(), 'Late: the oldest message has waited 11s.');
 });
 
-scenario('the age of a running job is no wait', { lateAfterMs: 10_000, leaseMs: 60_000 }, async (rig) => {
-  await rig.send(1);
-  await rig.take(1);
-  rig.clock.tick(20_000);
-  await rig.send(1);
-  rig.clock.tick(2_000);
-  assert.equal([await rig.causes(), (await rig.metrics()).wait], [['keeping_up'], { seconds: 2, isLate: false }]);
-});
+scenario(
+  'the age of a running job is no wait',
+  { lateAfterMs: 10_000, leaseMs: 60_000 },
+  async (rig) => {
+    await rig.send(1);
+    await rig.take(1);
+    rig.clock.tick(20_000);
+    await rig.send(1);
+    rig.clock.tick(2_000);
+    assert.equal(
+      [await rig.causes(), (await rig.metrics()).wait],
+      [['keeping_up'], { seconds: 2, isLate: false }],
+    );
+  },
+);
 
-scenario('a pause that explains the wait is named instead', { lateAfterMs: 10_000 }, async (rig) => {
-  await rig.work(20, 5, 1);
-  assert.equal(await rig.causes(), ['falling_behind']);
-  await rig.router.queues.pause(ann, 'q', true);
-  assert.equal(await rig.causes(), ['paused']);
-});
+scenario(
+  'a pause that explains the wait is named instead',
+  { lateAfterMs: 10_000 },
+  async (rig) => {
+    await rig.work(20, 5, 1);
+    assert.equal(await rig.causes(), ['falling_behind']);
+    await rig.router.queues.pause(ann, 'q', true);
+    assert.equal(await rig.causes(), ['paused']);
+  },
+);
 
-scenario('a rate that explains the wait is named instead', { lateAfterMs: 10_000, rate: '5/m' }, async (rig) => {
-  await rig.work(20, 5, 5);
-  await rig.take(5);
-  assert.not.ok((await rig.causes()).includes('falling_behind'));
-  assert.ok((await rig.causes()).includes('rate_limited'));
-});
+scenario(
+  'a rate that explains the wait is named instead',
+  { lateAfterMs: 10_000, rate: '5/m' },
+  async (rig) => {
+    await rig.work(20, 5, 5);
+    await rig.take(5);
+    assert.not.ok((await rig.causes()).includes('falling_behind'));
+    assert.ok((await rig.causes()).includes('rate_limited'));
+  },
+);
 
-scenario('a key that keeps workers idle is named', { lateAfterMs: 10_000, ordered: 'key' }, async (rig) => {
-  await rig.send(40, { key: 'acme' });
-  await rig.work(15, 0, 4);
-  await rig.take(1);
-  const stop = new AbortController();
-  const request = { max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'web-2' };
-  const waiting = rig.router.queues.receive(ann, 'q', request, stop.signal).catch(() => []);
-  await rig.send(1, { key: 'acme' });
-  assert.match(await rig.why(), 'Workers are idle, while 25 messages of the key "acme" wait their turn.');
-  stop.abort();
-  await waiting;
-});
+scenario(
+  'a key that keeps workers idle is named',
+  { lateAfterMs: 10_000, ordered: 'key' },
+  async (rig) => {
+    await rig.send(40, { key: 'acme' });
+    await rig.work(15, 0, 4);
+    await rig.take(1);
+    const stop = new AbortController();
+    const request = { max: 1, waitMs: 20_000, leaseMs: undefined, consumer: 'web-2' };
+    const waiting = rig.router.queues.receive(ann, 'q', request, stop.signal).catch(() => []);
+    await rig.send(1, { key: 'acme' });
+    assert.match(
+      await rig.why(),
+      'Workers are idle, while 25 messages of the key "acme" wait their turn.',
+    );
+    stop.abort();
+    await waiting;
+  },
+);
 
-scenario('a holder of leases that is silent for long is no consumer', { leaseMs: 1_800_000 }, async (rig) => {
-  await rig.work(10, 2, 2);
-  await rig.send(60);
-  const leases = await rig.take(3);
-  rig.clock.tick(25_000);
-  assert.is((await rig.metrics()).consumers, 1);
-  rig.clock.tick(10_000);
-  const silence = '3 messages are leased, but no worker has polled or settled for 35s.';
-  assert.match(await rig.why(), `No consumers, 57 waiting, oldest 35s.\n${silence}`);
-  assert.is((await rig.metrics()).consumers, 0);
-  await rig.ack(leases.slice(0, 1));
-  assert.not.ok((await rig.causes()).includes('no_consumers'));
-});
+scenario(
+  'a holder of leases that is silent for long is no consumer',
+  { leaseMs: 1_800_000 },
+  async (rig) => {
+    await rig.work(10, 2, 2);
+    await rig.send(60);
+    const leases = await rig.take(3);
+    rig.clock.tick(25_000);
+    assert.is((await rig.metrics()).consumers, 1);
+    rig.clock.tick(10_000);
+    const silence = '3 messages are leased, but no worker has polled or settled for 35s.';
+    assert.match(await rig.why(), `No consumers, 57 waiting, oldest 35s.\n${silence}`);
+    assert.is((await rig.metrics()).consumers, 0);
+    await rig.ack(leases.slice(0, 1));
+    assert.not.ok((await rig.causes()).includes('no_consumers'));
+  },
+);
 
-scenario('a job is held too long only after twice the longest recent run time', { leaseMs: 1_000 }, async (rig) => {
-  await rig.send(7);
-  for (let job = 0; job < 6; job++) {
-    const leases = await rig.take(1);
-    rig.clock.tick(3_000);
-    assert.equal(await rig.causes(), [job === 0 ? 'held_too_long' : 'keeping_up']);
-    await rig.ack(leases);
-  }
-  await rig.take(1);
-  rig.clock.tick(7_000);
-  assert.match(
-    await rig.why(),
-    /has held \S+ for 7s\.\nThe longest recent job took 3s\.\nArrivals, run time and workers/,
-  );
-});
+scenario(
+  'a job is held too long only after twice the longest recent run time',
+  { leaseMs: 1_000 },
+  async (rig) => {
+    await rig.send(7);
+    for (let job = 0; job < 6; job++) {
+      const leases = await rig.take(1);
+      rig.clock.tick(3_000);
+      assert.equal(await rig.causes(), [job === 0 ? 'held_too_long' : 'keeping_up']);
+      await rig.ack(leases);
+    }
+    await rig.take(1);
+    rig.clock.tick(7_000);
+    assert.match(
+      await rig.why(),
+      /has held \S+ for 7s\.\nThe longest recent job took 3s\.\nArrivals, run time and workers/,
+    );
+  },
+);
 
 test('a subscription has waited as long as its slowest partition, and that alone makes it late', () =>
   withRuntime(async (rig) => {
@@ -205,9 +273,15 @@ test('a subscription has waited as long as its slowest partition, and that alone
     await router.subscriptions.put(ann, 'q', { filter: 'shop' }, { lateAfterMs: 60_000 });
     const publish = (key: string) => send(1, { queue: '', topic: { name: 'shop', path: '' }, key });
     const late = async () =>
-      (await router.overview.why(ann, 'subscription', 'q')).find(({ cause }) => cause === 'falling_behind');
+      (await router.overview.why(ann, 'subscription', 'q')).find(
+        ({ cause }) => cause === 'falling_behind',
+      );
     const waitingPartitions = async () => {
-      const { items } = await router.subscriptions.browse(ann, 'q', { state: 'ready', limit: 100, withErrors: false });
+      const { items } = await router.subscriptions.browse(ann, 'q', {
+        state: 'ready',
+        limit: 100,
+        withErrors: false,
+      });
       return new Set(items.map(({ id }) => id.split('-')[0])).size;
     };
     const keys = ['a', 'b', 'c', 'd', 'e', 'f'];
@@ -215,14 +289,22 @@ test('a subscription has waited as long as its slowest partition, and that alone
     for (const oldKey of keys) {
       await publish(oldKey);
       clock.tick(50_000);
-      for (const key of keys) await publish(key);
+      for (const key of keys) {
+        await publish(key);
+      }
       assert.equal([await waitingPartitions(), await late()], [3, undefined]);
       clock.tick(20_000);
       const { waitedMs, ready } = (await late())!.facts;
-      assert.equal([waitedMs, ready, (await metrics()).wait], [70_000, 7, { seconds: 70, isLate: true }], oldKey);
+      assert.equal(
+        [waitedMs, ready, (await metrics()).wait],
+        [70_000, 7, { seconds: 70, isLate: true }],
+        oldKey,
+      );
       const request = { max: 10, waitMs: 0, leaseMs: 60_000, consumer: 'web-1' };
       while ((await waitingPartitions()) > 0) {
-        const ack = (await router.subscriptions.receive(ann, 'q', request, signal)).map(({ lease }) => lease);
+        const ack = (await router.subscriptions.receive(ann, 'q', request, signal)).map(
+          ({ lease }) => lease,
+        );
         await router.subscriptions.settle(ann, 'q', { ...nothing, ack });
       }
     }

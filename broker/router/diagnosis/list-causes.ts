@@ -1,6 +1,10 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type Reason, rowOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
-import type { AffectedGroup, BrokerCauses, BrokerCausesQuery } from '../../../proto/http/broker-causes.ts';
+import type {
+  AffectedGroup,
+  BrokerCauses,
+  BrokerCausesQuery,
+} from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
@@ -19,7 +23,10 @@ import { type Effect, errorsOfGroup } from './group-errors.ts';
 import { blamedFor, type NodeCause, nodeCauses } from './node-causes.ts';
 import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
-/** A working queue or subscription with a few retries. They may all come from one sick worker among many. */
+/**
+ * A working queue or subscription with a few retries. They may all come from one sick worker among
+ * many.
+ */
 interface Suspect {
   readonly record: GroupRecord;
   readonly parts: readonly GroupPart[];
@@ -27,7 +34,10 @@ interface Suspect {
   readonly failedPerSecond: number;
 }
 
-/** Lists the causes of all problems that the actor may see, the worst first. It also answers while nodes are down. */
+/**
+ * Lists the causes of all problems that the actor may see, the worst first. It also answers while
+ * nodes are down.
+ */
 export async function listCauses(
   directory: Directory,
   actor: Actor,
@@ -35,25 +45,41 @@ export async function listCauses(
   describeCluster: () => Promise<ClusterView>,
   signal?: AbortSignal,
 ): Promise<BrokerCauses> {
-  if (query.nodesOnly) return listNodeCauses(directory, actor, query, await describeCluster());
+  if (query.nodesOnly) {
+    return listNodeCauses(directory, actor, query, await describeCluster());
+  }
   directory.mustServe();
   const { catalog } = directory;
   const survey = new LeaderSurvey(directory, undefined, signal);
-  const records = [...catalog.queues.values(), ...catalog.subscriptions.values()].filter(isShownTo(catalog, actor));
+  const records = [...catalog.queues.values(), ...catalog.subscriptions.values()].filter(
+    isShownTo(catalog, actor),
+  );
   const [parts, earlier] = await Promise.all([askLeaders(survey, records), describeCluster()]);
   // The leaders may have waited until their store counted as hung.
-  const hasSickness = [...parts.values()].some((own) => own.some(({ symptoms }) => symptoms?.sickness));
-  const cluster = hasSickness && earlier.nodes.every(({ problems }) => !problems) ? await describeCluster() : earlier;
+  const hasSickness = [...parts.values()].some((own) =>
+    own.some(({ symptoms }) => symptoms?.sickness),
+  );
+  const cluster =
+    hasSickness && earlier.nodes.every(({ problems }) => !problems)
+      ? await describeCluster()
+      : earlier;
   const sorter = new ProblemSorter(survey, actor, cluster);
   for (const record of records) {
     sorter.add(record, parts.get(record.id) ?? []);
     await survey.pace.giveWay();
   }
   await sorter.addSuspects();
-  return { ...selectCauses(sorter.list, query), sampled: sorter.sampled, missingPartitions: survey.missing.size };
+  return {
+    ...selectCauses(sorter.list, query),
+    sampled: sorter.sampled,
+    missingPartitions: survey.missing.size,
+  };
 }
 
-/** Lists only what the view of the cluster shows. This needs no catalog, so a cut-off node can answer too. */
+/**
+ * Lists only what the view of the cluster shows. This needs no catalog, so a cut-off node can
+ * answer too.
+ */
 function listNodeCauses(
   { runtime, ports }: Directory,
   actor: Actor,
@@ -61,22 +87,37 @@ function listNodeCauses(
   cluster: ClusterView,
 ): BrokerCauses {
   const list = new CauseList();
-  for (const { subject } of nodeCauses(cluster, runtime.reach.brokenLinks, actor.admin)) list.add(subject);
+  for (const { subject } of nodeCauses(cluster, runtime.reach.brokenLinks, actor.admin)) {
+    list.add(subject);
+  }
   return { ...selectCauses(list, query), sampled: 0, missingPartitions: ports.all.length };
 }
 
-function selectCauses(list: CauseList, { cause: wanted, limit = limits.causesListed }: BrokerCausesQuery) {
+function selectCauses(
+  list: CauseList,
+  { cause: wanted, limit = limits.causesListed }: BrokerCausesQuery,
+) {
   const all = list.sorted();
   const listed = wanted === undefined ? all.slice(0, limit) : all.filter(({ id }) => id === wanted);
   const affectedMax = wanted === undefined ? limits.affectedListed : Number.POSITIVE_INFINITY;
   return { causes: listed.map((cause) => withWorst(cause, affectedMax)), total: all.length };
 }
 
-/** Asks each partition about its queues and subscriptions. Returns the answers by id. Calm ones have none. */
-async function askLeaders(survey: LeaderSurvey, records: readonly GroupRecord[]): Promise<Map<number, GroupPart[]>> {
+/**
+ * Asks each partition about its queues and subscriptions. Returns the answers by id. Calm ones have
+ * none.
+ */
+async function askLeaders(
+  survey: LeaderSurvey,
+  records: readonly GroupRecord[],
+): Promise<Map<number, GroupPart[]>> {
   const { ports } = survey.directory;
   const ids = new Map<PartitionPort, number[]>(ports.all.map((port) => [port, []]));
-  for (const record of records) for (const port of ports.ofRecord(record)) ids.get(port)!.push(record.id);
+  for (const record of records) {
+    for (const port of ports.ofRecord(record)) {
+      ids.get(port)!.push(record.id);
+    }
+  }
   const answers: Promise<readonly GroupPart[] | undefined>[] = [];
   for (const [port, own] of ids) {
     const answer = survey.ask(port, troubledGroupsQuery(own));
@@ -106,33 +147,55 @@ class ProblemSorter {
     this.#actor = actor;
     this.#cluster = cluster;
     this.#nodeCauses = nodeCauses(cluster, directory.runtime.reach.brokenLinks, actor.admin);
-    for (const cause of this.#nodeCauses) this.list.add(cause.subject);
-    for (const { user } of fullQuotasFor(directory, actor)) this.list.add(subjectOfQuota(user));
+    for (const cause of this.#nodeCauses) {
+      this.list.add(cause.subject);
+    }
+    for (const { user } of fullQuotasFor(directory, actor)) {
+      this.list.add(subjectOfQuota(user));
+    }
   }
 
   add(record: GroupRecord, parts: readonly GroupPart[]): void {
     const survey = this.#survey;
     const { fullQuotas } = survey.directory;
     const isLeaderless = survey.missingOf(record) !== undefined;
-    if (parts.length === 0 && !isLeaderless && fullQuotas.users.size === 0) return;
+    if (parts.length === 0 && !isLeaderless && fullQuotas.users.size === 0) {
+      return;
+    }
     const all = reasonsOf(survey, this.#actor, record, parts);
     // The other findings would rest on incomplete counts.
-    const reasons = all.filter(({ cause }) => (isLeaderless ? cause === 'no_leader' : cause !== 'keeping_up'));
+    const reasons = all.filter(({ cause }) =>
+      isLeaderless ? cause === 'no_leader' : cause !== 'keeping_up',
+    );
     const isFailing = reasons.some(({ cause }) => cause === 'failing');
-    // The workers that call a sick node fail more often than the others, through no fault of their own.
+    // The workers that call a sick node fail more often than the others, through no fault of their
+    // own.
     const isDelayed = reasons.some(({ cause }) => cause === 'sick_node');
-    const isSuspect = !isLeaderless && !isFailing && !isDelayed && parts.some(({ retrying }) => retrying);
+    const isSuspect =
+      !isLeaderless && !isFailing && !isDelayed && parts.some(({ retrying }) => retrying);
     if (isSuspect && mayCompare(survey.directory.catalog, this.#actor, record)) {
       const tries = parts.flatMap(({ symptoms }) => symptoms?.tries ?? []);
-      this.#suspects.push({ record, parts, reasons, failedPerSecond: tries.reduce((sum, one) => sum + one.failed, 0) });
-    } else this.#addReasons(record, isLeaderless ? [] : parts, reasons);
+      this.#suspects.push({
+        record,
+        parts,
+        reasons,
+        failedPerSecond: tries.reduce((sum, one) => sum + one.failed, 0),
+      });
+    } else {
+      this.#addReasons(record, isLeaderless ? [] : parts, reasons);
+    }
   }
 
-  /** Adds the groups that `add` has put aside. Those with the most failures are first searched for a sick worker. */
+  /**
+   * Adds the groups that `add` has put aside. Those with the most failures are first searched for a
+   * sick worker.
+   */
   async addSuspects(): Promise<void> {
     const suspects = this.#suspects.sort((a, b) => b.failedPerSecond - a.failedPerSecond);
     const searched = suspects.slice(0, limits.suspectsSearched);
-    const found = await Promise.all(searched.map(({ record }) => explainFailures(this.#survey, record, [])));
+    const found = await Promise.all(
+      searched.map(({ record }) => explainFailures(this.#survey, record, [])),
+    );
     for (const [index, { record, parts, reasons }] of suspects.entries()) {
       this.#addReasons(record, parts, [...(found[index] ?? []), ...reasons]);
       await this.#survey.pace.giveWay();
@@ -143,18 +206,42 @@ class ProblemSorter {
     const byError = this.#addErrors(record, parts, reasons);
     const isRefusing = reasons.some(({ cause }) => cause === 'not_enough_copies');
     for (const reason of reasons) {
-      // A sick node delays most queues. Only those that fall behind are listed under it, and each of them once.
-      if (reason.cause === 'sick_node' && (reason.facts.ready === undefined || isRefusing)) continue;
+      // A sick node delays most queues. Only those that fall behind are listed under it, and each
+      // of them once.
+      if (reason.cause === 'sick_node' && (reason.facts.ready === undefined || isRefusing)) {
+        continue;
+      }
       const isOfErrors = reason.cause === 'failing' || reason.cause === 'dead_letters';
-      if (!byError || !isOfErrors) this.#addReason(record, reason);
+      if (!byError || !isOfErrors) {
+        this.#addReason(record, reason);
+      }
     }
   }
 
-  /** Lists a group under each of its errors. Returns false if there is none that the actor may learn. */
-  #addErrors(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): boolean {
-    const errors = errorsOfGroup(parts, reasons, record.options.paused, this.#survey.directory.runtime.now);
-    if (errors.length === 0 || !isAllowed(this.#survey.directory.catalog, this.#actor, 'browse', record)) return false;
-    if (errors.some(({ effect }) => effect.estimated)) this.sampled += 1;
+  /**
+   * Lists a group under each of its errors. Returns false if there is none that the actor may
+   * learn.
+   */
+  #addErrors(
+    record: GroupRecord,
+    parts: readonly GroupPart[],
+    reasons: readonly Reason[],
+  ): boolean {
+    const errors = errorsOfGroup(
+      parts,
+      reasons,
+      record.options.paused,
+      this.#survey.directory.runtime.now,
+    );
+    if (
+      errors.length === 0 ||
+      !isAllowed(this.#survey.directory.catalog, this.#actor, 'browse', record)
+    ) {
+      return false;
+    }
+    if (errors.some(({ effect }) => effect.estimated)) {
+      this.sampled += 1;
+    }
     for (const { id, error, effect } of errors) {
       const subject = subjectOfError(id, error);
       const known = this.list.subject(subject.id)?.title ?? subject.title;
@@ -170,23 +257,35 @@ class ProblemSorter {
     const messages = countedBy && facts[countedBy];
     const affected = this.#affected(record, { problem, sentence, severity: severityOf(reason) });
     // Failed messages that are ready again are in no count.
-    if (typeof messages === 'number' && (messages > 0 || problem !== 'failing')) affected.messages = messages;
+    if (typeof messages === 'number' && (messages > 0 || problem !== 'failing')) {
+      affected.messages = messages;
+    }
     const blamed = this.#blamed(record, reason);
-    for (const subject of blamed.length > 0 ? blamed : [subjectOfReason(reason)]) this.list.add(subject, affected);
+    for (const subject of blamed.length > 0 ? blamed : [subjectOfReason(reason)]) {
+      this.list.add(subject, affected);
+    }
   }
 
   /** The nodes, links and disks from which a finding follows. */
   #blamed(record: GroupRecord, { cause, facts }: Reason): Subject[] {
     const lack = rowOf(cause)!.lacks?.(facts);
-    if (lack === undefined) return [];
+    if (lack === undefined) {
+      return [];
+    }
     if (lack === 'speed') {
       const subjects = this.#nodeCauses.map(({ subject }) => subject);
-      return subjects.filter((subject) => subject.kind === facts.problem && subject.facts.node === facts.node);
+      return subjects.filter(
+        (subject) => subject.kind === facts.problem && subject.facts.node === facts.node,
+      );
     }
     const lacksDisk = lack === 'disk';
     const ports = this.#survey.directory.ports.ofRecord(record);
-    const partitions = lacksDisk ? ports.map(({ partition }) => partition) : [Number(facts.partition)];
-    const replicas = partitions.flatMap((partition) => this.#cluster.partitions[partition]?.replicas ?? []);
+    const partitions = lacksDisk
+      ? ports.map(({ partition }) => partition)
+      : [Number(facts.partition)];
+    const replicas = partitions.flatMap(
+      (partition) => this.#cluster.partitions[partition]?.replicas ?? [],
+    );
     return blamedFor(this.#nodeCauses, replicas, lacksDisk).map(({ subject }) => subject);
   }
 

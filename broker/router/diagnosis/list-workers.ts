@@ -5,7 +5,9 @@ import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-type
 
 /** Reads the counts of a group's workers from the leaders of its partitions. */
 export async function gatherWorkers(target: Target): Promise<readonly Worker[]> {
-  const reports = await target.askAll((port) => port.query({ type: 'workers', group: target.record.id }));
+  const reports = await target.askAll((port) =>
+    port.query({ type: 'workers', group: target.record.id }),
+  );
   return mergeWorkers(reports).workers;
 }
 
@@ -20,12 +22,17 @@ export function workerViews(workers: readonly Worker[], now: number): WorkerView
 }
 
 /** Adds to each consumer the counts of all workers that have its name. */
-export function withAttempts(consumers: readonly ConsumerView[], workers: readonly Worker[]): ConsumerView[] {
+export function withAttempts(
+  consumers: readonly ConsumerView[],
+  workers: readonly Worker[],
+): ConsumerView[] {
   const keyOf = ({ user, consumer }: Pick<Worker, 'user' | 'consumer'>) => `${user}/${consumer}`;
   const byName = Map.groupBy(workers, keyOf);
   return consumers.map((view) => {
     const own = byName.get(keyOf(view));
-    if (own === undefined) return view;
+    if (own === undefined) {
+      return view;
+    }
     const processes = own.flatMap(({ process, isConnected }) => (isConnected && process) || []);
     return { ...view, ...attemptCounts(own), processes };
   });
@@ -35,6 +42,8 @@ function attemptCounts(workers: readonly Worker[]): AttemptCounts {
   const acks = sumOf(workers, (worker) => worker.acks);
   const failures = sumOf(workers, (worker) => worker.failures);
   const meanRunMs =
-    acks + failures > 0 ? Math.round(sumOf(workers, ({ runMs }) => runMs) / (acks + failures)) : undefined;
+    acks + failures > 0
+      ? Math.round(sumOf(workers, ({ runMs }) => runMs) / (acks + failures))
+      : undefined;
   return { acks, failures, meanRunMs, since: Math.min(...workers.map(({ since }) => since)) };
 }

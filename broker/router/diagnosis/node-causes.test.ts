@@ -8,17 +8,37 @@ type NodeChanges = Record<string, Partial<ClusterView['nodes'][number]>>;
 const three = ['n1', 'n2', 'n3'];
 
 /** A partition with copies on the first three nodes. The first of its in-sync nodes leads it. */
-const partitionOf = (...inSync: string[]) => ({ leader: inSync[0], replicas: three, inSync, minInSync: 2 });
+const partitionOf = (...inSync: string[]) => ({
+  leader: inSync[0],
+  replicas: three,
+  inSync,
+  minInSync: 2,
+});
 
-/** Returns the causes that n1 finds among three nodes, and the further ones that `changes` names. */
-function causesOf(changes: NodeChanges, coordinatorReachable = true, partitions = [partitionOf(...three)]) {
+/**
+ * Returns the causes that n1 finds among three nodes, and the further ones that `changes` names.
+ */
+function causesOf(
+  changes: NodeChanges,
+  coordinatorReachable = true,
+  partitions = [partitionOf(...three)],
+) {
   const names = new Set([...three, ...Object.keys(changes)]);
   const nodes = [...names].map((name) => ({ name, live: true, ...changes[name] }));
-  return nodeCauses({ node: 'n1', coordinatorReachable, nodes, partitions } as unknown as ClusterView, [], true);
+  return nodeCauses(
+    { node: 'n1', coordinatorReachable, nodes, partitions } as unknown as ClusterView,
+    [],
+    true,
+  );
 }
 
-const titlesOf = (causes: ReturnType<typeof nodeCauses>) => causes.map(({ subject }) => subject.title);
-const alone = { n1: { cutOff: true, unreachable: ['n2', 'n3'] }, n2: { live: false }, n3: { live: false } };
+const titlesOf = (causes: ReturnType<typeof nodeCauses>) =>
+  causes.map(({ subject }) => subject.title);
+const alone = {
+  n1: { cutOff: true, unreachable: ['n2', 'n3'] },
+  n2: { live: false },
+  n3: { live: false },
+};
 
 test('the last running node blames its own network only if it has lost ZooKeeper too', () => {
   assert.equal(titlesOf(causesOf(alone)), ['n2 does not answer', 'n3 does not answer']);
@@ -33,7 +53,9 @@ test('a node keeps the id of its cause when it turns out to be cut off', () => {
 test('a partition without a leader is blamed on the nodes of its copies, and on a link only if they all run', () => {
   const causes = causesOf({ n1: { unreachable: ['n2'] }, n3: { live: false } });
   assert.equal(titlesOf(blamedFor(causes, ['n1', 'n3'], false)), ['n3 does not answer']);
-  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n2'], false)), ['The link between n1 and n2 is broken']);
+  assert.equal(titlesOf(blamedFor(causes, ['n1', 'n2'], false)), [
+    'The link between n1 and n2 is broken',
+  ]);
   assert.equal(blamedFor(causes, ['n1', 'n3'], true), []);
 });
 
@@ -66,8 +88,13 @@ test('several broken links of one node are one cause, which names that node', ()
 test('each missing copy is counted under the cause that keeps it out, and a restart has no cause', () => {
   const partitions = [partitionOf('n1', 'n2'), partitionOf('n2', 'n1'), partitionOf('n1', 'n3')];
   const missingOf = (changes: NodeChanges) =>
-    causesOf(changes, true, partitions).map(({ subject }) => /^\d+(?= part)/.exec(subject.details?.at(-1) ?? '')?.[0]);
-  assert.equal(missingOf({ n3: { problems: [{ kind: 'store_hung' }, { kind: 'clock_wrong' }] } }), ['2', undefined]);
+    causesOf(changes, true, partitions).map(
+      ({ subject }) => /^\d+(?= part)/.exec(subject.details?.at(-1) ?? '')?.[0],
+    );
+  assert.equal(missingOf({ n3: { problems: [{ kind: 'store_hung' }, { kind: 'clock_wrong' }] } }), [
+    '2',
+    undefined,
+  ]);
   assert.equal(missingOf({ n3: { live: false } }), ['3']);
   assert.equal(missingOf({ n1: { unreachable: ['n3'] } }), ['1']);
   assert.equal(missingOf({}), []);

@@ -1,4 +1,5 @@
-// The headings and the advice under which the list of the broker's causes shows queues and subscriptions.
+// The headings and the advice under which the list of the broker's causes shows queues and
+// subscriptions.
 import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import { causes, type Reason, rowOf } from '../../../proto/diagnosis/verdict.ts';
 import { errorWords } from '../../../proto/diagnosis/words.ts';
@@ -9,7 +10,14 @@ export function subjectOfReason({ cause, facts }: Pick<Reason, 'cause' | 'facts'
   const row = rowOf(cause)!;
   const { kind = cause, title = row.title, names = {} } = row.heading?.(facts) ?? {};
   const id = idOf([kind, ...Object.values(names)].join(' '));
-  return { id, kind, title, advice: generalAdvice(cause, facts).text, facts: names, rank: causes.indexOf(cause) };
+  return {
+    id,
+    kind,
+    title,
+    advice: generalAdvice(cause, facts).text,
+    facts: names,
+    rank: causes.indexOf(cause),
+  };
 }
 
 /** A full quota is a failure even if its user has only topics. */

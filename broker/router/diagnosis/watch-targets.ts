@@ -1,10 +1,14 @@
-// A dead letter that has moved by `deadTo` stays a failure of the queue that it left, for an hour. That ends sooner if
-// somebody has emptied the target by hand, as it does for dead letters that are purged or redriven.
+// A dead letter that has moved by `deadTo` stays a failure of the queue that it left, for an hour.
+// That ends sooner if somebody has emptied the target by hand, as it does for dead letters that are
+// purged or redriven.
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { QueueRunner } from '../../runtime/partition/partition-runner.ts';
 import type { Directory } from '../directory.ts';
 
-/** The pause between two looks at a target is this part of the time since the last move, but at least a second. */
+/**
+ * The pause between two looks at a target is this part of the time since the last move, but at
+ * least a second.
+ */
 const pause = { part: 0.02, msMin: 1_000 };
 
 /** The monotonic time of each group's next look. */
@@ -16,23 +20,37 @@ export function watchTargets(directory: Directory, runner: QueueRunner): void {
   const { runtime } = directory;
   for (const group of runner.log.fold.moving) {
     const moved = attempts.movedOf(group.id, runtime.now);
-    if (moved === undefined || runtime.steadyNow < (nextLooks.get(group) ?? 0)) continue;
+    if (moved === undefined || runtime.steadyNow < (nextLooks.get(group) ?? 0)) {
+      continue;
+    }
     const { count, lastAt } = moved;
     nextLooks.set(group, Number.POSITIVE_INFINITY);
     const end = (isEmptied: boolean) => {
-      if (isEmptied && moved.count === count) attempts.forgetMoved(group.id);
-      nextLooks.set(group, runtime.steadyNow + Math.max(pause.msMin, pause.part * (runtime.now - lastAt)));
+      if (isEmptied && moved.count === count) {
+        attempts.forgetMoved(group.id);
+      }
+      nextLooks.set(
+        group,
+        runtime.steadyNow + Math.max(pause.msMin, pause.part * (runtime.now - lastAt)),
+      );
     };
     isEmptiedByHand(directory, group.definition.deadTo ?? '').then(end, () => end(false));
   }
 }
 
-/** Whether a queue is empty or gone. A queue with a consumer is always empty, which does not mean that somebody has looked. */
+/**
+ * Whether a queue is empty or gone. A queue with a consumer is always empty, which does not mean
+ * that somebody has looked.
+ */
 async function isEmptiedByHand({ catalog, ports }: Directory, name: string): Promise<boolean> {
   const target = catalog.queues.get(name);
-  if (target === undefined) return true;
+  if (target === undefined) {
+    return true;
+  }
   const [part] = await ports.ofName(name).query({ type: 'groups', ids: [target.id] });
-  if (part === undefined || target.options.webhook !== undefined) return false;
+  if (part === undefined || target.options.webhook !== undefined) {
+    return false;
+  }
   const { ready, leased, scheduled } = part.counts;
   return ready + leased + scheduled + part.consumers.length === 0;
 }

@@ -11,36 +11,55 @@ export interface EventsView {
 export interface EventSources {
   /** The names of the live nodes. */
   readonly nodes: readonly string[];
-  /** Fetches a page of a node's event log. Undefined if the node does not answer, or its release has no event log. */
+  /**
+   * Fetches a page of a node's event log. Undefined if the node does not answer, or its release has
+   * no event log.
+   */
   readonly ask: (node: string, after: EventPosition) => Promise<EventPage | undefined>;
 }
 
 const start: EventPosition = { run: '', next: 0 };
 /**
- * The most nodes whose event-log positions fit in a paging cursor, enough for the largest cluster. Nodes that left
- * earliest are dropped.
+ * The most nodes whose event-log positions fit in a paging cursor, enough for the largest cluster.
+ * Nodes that left earliest are dropped.
  */
 const positionsMax = 65;
 
-/** Merges the event logs of all nodes, oldest first and without duplicates. The cursor holds a position per node. */
-export async function gatherEvents({ nodes, ask }: EventSources, cursor: string | undefined): Promise<EventsView> {
+/**
+ * Merges the event logs of all nodes, oldest first and without duplicates. The cursor holds a
+ * position per node.
+ */
+export async function gatherEvents(
+  { nodes, ask }: EventSources,
+  cursor: string | undefined,
+): Promise<EventsView> {
   const positions = parsePositions(cursor);
   const events = new Map<string, NodeEvent>();
   const pages = await Promise.all(nodes.map((node) => ask(node, positions.get(node) ?? start)));
   const all = pages.flatMap((page) => page?.events ?? []).sort((a, b) => a.at - b.at);
-  for (const event of all) if (!events.has(event.id)) events.set(event.id, event);
+  for (const event of all) {
+    if (!events.has(event.id)) {
+      events.set(event.id, event);
+    }
+  }
   for (const [index, node] of nodes.entries()) {
     const page = pages[index];
-    if (page === undefined) continue;
+    if (page === undefined) {
+      continue;
+    }
     positions.delete(node);
     positions.set(node, { run: page.run, next: page.next });
   }
-  const kept = [...positions].slice(-positionsMax).map(([node, { run, next }]) => [node, run, next]);
+  const kept = [...positions]
+    .slice(-positionsMax)
+    .map(([node, { run, next }]) => [node, run, next]);
   return { events: [...events.values()], cursor: formatCursor('e', JSON.stringify(kept)) };
 }
 
 function parsePositions(cursor: string | undefined): Map<string, EventPosition> {
-  if (cursor === undefined) return new Map();
+  if (cursor === undefined) {
+    return new Map();
+  }
   try {
     const positions: unknown = JSON.parse(parseCursor('e', cursor));
     if (Array.isArray(positions) && positions.every(isPosition)) {
@@ -51,7 +70,11 @@ function parsePositions(cursor: string | undefined): Map<string, EventPosition> 
 }
 
 function isPosition(position: unknown): position is [node: string, run: string, next: number] {
-  if (!Array.isArray(position)) return false;
+  if (!Array.isArray(position)) {
+    return false;
+  }
   const [node, run, next] = position;
-  return typeof node === 'string' && typeof run === 'string' && Number.isSafeInteger(next) && next >= 0;
+  return (
+    typeof node === 'string' && typeof run === 'string' && Number.isSafeInteger(next) && next >= 0
+  );
 }

@@ -1,13 +1,27 @@
-// Explains which MQTT clients would get a message. Like a delivery, it checks the filter and then the right to read.
+// Explains which MQTT clients would get a message. Like a delivery, it checks the filter and then
+// the right to read.
 import type { Receiver } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
+import {
+  firstLevel,
+  matchesMqttFilter,
+  parseShare,
+  topicOfMqttFilter,
+} from '../../../proto/text/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import type { Directory } from '../directory.ts';
 import type { ClientCalls } from '../mqtt/client-types.ts';
 import type { MqttTopics } from '../mqtt/mqtt-topics.ts';
-import { closeness, type Explanation, filterDiffers, isMeantFor, matches, no, yes } from './explanation.ts';
+import {
+  closeness,
+  type Explanation,
+  filterDiffers,
+  isMeantFor,
+  matches,
+  no,
+  yes,
+} from './explanation.ts';
 
 export interface MqttSources {
   readonly clients: ClientCalls;
@@ -22,35 +36,67 @@ interface Client {
   readonly filters: readonly { readonly filter: string; readonly routes?: readonly string[] }[];
 }
 
-/** Explains for each MQTT client that the actor may list whether it gets a message with this MQTT topic name. */
-export async function explainClients(directory: Directory, sources: MqttSources, actor: Actor, name: string) {
-  if (!may(actor, 'manageOwnClients')) return { receivers: [], notes: [] };
-  const online = await sources.clients.list(actor, { connected: true, limit: limits.explainedConnectionsMax });
+/**
+ * Explains for each MQTT client that the actor may list whether it gets a message with this MQTT
+ * topic name.
+ */
+export async function explainClients(
+  directory: Directory,
+  sources: MqttSources,
+  actor: Actor,
+  name: string,
+) {
+  if (!may(actor, 'manageOwnClients')) {
+    return { receivers: [], notes: [] };
+  }
+  const online = await sources.clients.list(actor, {
+    connected: true,
+    limit: limits.explainedConnectionsMax,
+  });
   const clients = new Map<string, Client>(online.items.map((client) => [client.name, client]));
   const seesAll = may(actor, 'manageClients');
   // A client that is missing from an incomplete list may still be connected.
   const isIncomplete = online.cursor !== undefined || online.downNodes.length > 0;
   for (const { name, user, isConnected, filters } of directory.catalog.clients.values()) {
-    if (clients.has(name) || !(seesAll || user === actor.user)) continue;
+    if (clients.has(name) || !(seesAll || user === actor.user)) {
+      continue;
+    }
     clients.set(name, { name, user, filters, connected: isConnected && isIncomplete });
   }
   const denialOf: DenialOf = ({ user, name: key }) => {
     const reader = storedActor(directory.catalog, user, undefined, key.slice(user.length + 1));
-    if (reader === undefined) return no('forbidden', `The user ${user} is disabled.`);
-    if (sources.mqttTopics.mayRead(reader, name)) return undefined;
+    if (reader === undefined) {
+      return no('forbidden', `The user ${user} is disabled.`);
+    }
+    if (sources.mqttTopics.mayRead(reader, name)) {
+      return undefined;
+    }
     return no('forbidden', `${user} may not consume this address.`);
   };
-  const receivers = [...clients.values()].flatMap((client) => explainClient(client, name, denialOf) ?? []);
-  const notes = online.downNodes.map((node) => `The node ${node} is down. Its MQTT clients may be missing.`);
-  if (online.cursor !== undefined)
-    notes.push(`Only ${limits.explainedConnectionsMax} MQTT connections were examined, and all stored sessions.`);
+  const receivers = [...clients.values()].flatMap(
+    (client) => explainClient(client, name, denialOf) ?? [],
+  );
+  const notes = online.downNodes.map(
+    (node) => `The node ${node} is down. Its MQTT clients may be missing.`,
+  );
+  if (online.cursor !== undefined) {
+    notes.push(
+      `Only ${limits.explainedConnectionsMax} MQTT connections were examined, and all stored sessions.`,
+    );
+  }
   return { receivers, notes };
 }
 
-/** Explains why a user may not read the message although their filter matches. Undefined if they may. */
+/**
+ * Explains why a user may not read the message although their filter matches. Undefined if they
+ * may.
+ */
 type DenialOf = (client: Client) => Explanation | undefined;
 
-/** Explains the client's filter that comes closest to the name. Undefined if none is meant for its topic. */
+/**
+ * Explains the client's filter that comes closest to the name. Undefined if none is meant for its
+ * topic.
+ */
 function explainClient(client: Client, name: string, denialOf: DenialOf): Receiver | undefined {
   const topic = firstLevel(name.replace(/^\//, ''));
   const receivers = client.filters
@@ -77,14 +123,33 @@ function explainFilter(
   const share = parseShare(given.filter);
   const filter = share?.filter ?? given.filter;
   const byWildcard = topicOfMqttFilter(filter) === undefined;
-  if (byWildcard && name.startsWith('$'))
-    return { ...no('filter_differs', 'A leading wildcard does not match a name that begins with $.'), level: 1 };
-  if (!matchesMqttFilter(filter, name)) return filterDiffers(filter, name, '+');
+  if (byWildcard && name.startsWith('$')) {
+    return {
+      ...no('filter_differs', 'A leading wildcard does not match a name that begins with $.'),
+      level: 1,
+    };
+  }
+  if (!matchesMqttFilter(filter, name)) {
+    return filterDiffers(filter, name, '+');
+  }
   const denial = denialOf(client);
-  if (denial !== undefined) return denial;
-  if (client.connected && share) return yes('shared', `One member of the group ${share.group} gets it.`);
-  if (client.connected) return matches;
-  if (given.routes?.length) return yes('stored', 'It is not connected. Its session keeps the message.');
-  if (share) return no('not_connected', `It is not connected. The group ${share.group} keeps the message.`);
-  return no('not_connected', 'It is not connected, and a filter with QoS 0 collects nothing meanwhile.');
+  if (denial !== undefined) {
+    return denial;
+  }
+  if (client.connected && share) {
+    return yes('shared', `One member of the group ${share.group} gets it.`);
+  }
+  if (client.connected) {
+    return matches;
+  }
+  if (given.routes?.length) {
+    return yes('stored', 'It is not connected. Its session keeps the message.');
+  }
+  if (share) {
+    return no('not_connected', `It is not connected. The group ${share.group} keeps the message.`);
+  }
+  return no(
+    'not_connected',
+    'It is not connected, and a filter with QoS 0 collects nothing meanwhile.',
+  );
 }

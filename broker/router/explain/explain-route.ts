@@ -14,11 +14,22 @@ import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query
 import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
-import { closeness, type Explanation, filterDiffers, isMeantFor, matches, privateTopic, yes } from './explanation.ts';
+import {
+  closeness,
+  type Explanation,
+  filterDiffers,
+  isMeantFor,
+  matches,
+  privateTopic,
+  yes,
+} from './explanation.ts';
 
 type Refusal = RouteExplanation['refusal'];
 
-/** Explains who would get a message, without publishing it. Lists only receivers that the actor may see. */
+/**
+ * Explains who would get a message, without publishing it. Lists only receivers that the actor may
+ * see.
+ */
 export async function explainRoute(
   directory: Directory,
   mqtt: MqttSources,
@@ -26,18 +37,29 @@ export async function explainRoute(
   { address, key }: ExplainQuery,
 ): Promise<RouteExplanation> {
   directory.mustServe();
-  if (!isAddress(address)) throw new BrokerError('invalid_address');
+  if (!isAddress(address)) {
+    throw new BrokerError('invalid_address');
+  }
   await directory.catchUp();
   const name = firstLevel(address);
   const topic = directory.catalog.topics.get(name);
   const thing = topicToBe(directory.catalog, name, actor);
   if (!may(actor, 'see', thing)) {
-    throw new BrokerError('forbidden', { detail: `You have no right to the topic ${name}, so you cannot publish.` });
+    throw new BrokerError('forbidden', {
+      detail: `You have no right to the topic ${name}, so you cannot publish.`,
+    });
   }
   const subscriptions = matchSubscriptions(directory, actor, address, thing.options.private);
   const spreadBy = key || address.slice(name.length + 1);
-  const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, spreadBy, directory.ports.all.length);
-  const ids = subscriptions.flatMap(({ record, explanation }) => (explanation.gets ? [record.id] : []));
+  const partition = partitionOfTopicMessage(
+    name,
+    topic?.partitions ?? 1,
+    spreadBy,
+    directory.ports.all.length,
+  );
+  const ids = subscriptions.flatMap(({ record, explanation }) =>
+    explanation.gets ? [record.id] : [],
+  );
   const survey = new LeaderSurvey(directory);
   const port = directory.ports.of(partition)!;
   const [parts, topicParts, clients] = await Promise.all([
@@ -50,12 +72,17 @@ export async function explainRoute(
     const state = explanation.gets ? stateOf(record, partsById.get(record.id)) : explanation;
     return { kind: 'subscription', name: record.name, filter: record.filter, ...state };
   });
-  const forbidden = { code: 'forbidden', sentence: `You lack the publish right to ${address}.` } as const;
+  const forbidden = {
+    code: 'forbidden',
+    sentence: `You lack the publish right to ${address}.`,
+  } as const;
   const overQuota = topic && directory.overQuota.get(topic.owner || topic.id);
   const quota = overQuota && { code: overQuota.refused, sentence: overQuota.detail! };
   const refusal =
     (topic === undefined ? missingTopic(directory, actor, name) : undefined) ??
-    (may(actor, 'send', thing, address) ? (quota ?? partitionRefusal(partition, topicParts)) : forbidden);
+    (may(actor, 'send', thing, address)
+      ? (quota ?? partitionRefusal(partition, topicParts))
+      : forbidden);
   const listed = shortList([...receivers, ...clients.receivers]);
   const hidden = may(actor, 'manageClients')
     ? []
@@ -64,18 +91,33 @@ export async function explainRoute(
   return { address, ...(refusal && { refusal }), receivers: listed.receivers, notes };
 }
 
-/** Matches the visible subscriptions of a topic against an address, as its partition does with a published message. */
-function matchSubscriptions({ catalog }: Directory, actor: Actor, address: string, isPrivate: boolean) {
+/**
+ * Matches the visible subscriptions of a topic against an address, as its partition does with a
+ * published message.
+ */
+function matchSubscriptions(
+  { catalog }: Directory,
+  actor: Actor,
+  address: string,
+  isPrivate: boolean,
+) {
   const isShown = isShownTo(catalog, actor);
   const topic = firstLevel(address);
-  const records = [...catalog.subscriptions.values()].filter((one) => isMeantFor(one.filter, topic) && isShown(one));
+  const records = [...catalog.subscriptions.values()].filter(
+    (one) => isMeantFor(one.filter, topic) && isShown(one),
+  );
   const trie = new FilterTrie<SubscriptionRecord>();
-  for (const record of records)
-    for (const route of record.routes ?? [record.filter]) trie.add(route.split('/'), record);
+  for (const record of records) {
+    for (const route of record.routes ?? [record.filter]) {
+      trie.add(route.split('/'), record);
+    }
+  }
   const ifPublic = new Set(trie.matches(address.split('/')));
   const reached = isPrivate ? new Set(trie.matches(markPrivate(address).split('/'))) : ifPublic;
   return records.map((record) => {
-    if (!ifPublic.has(record)) return { record, explanation: filterDiffers(record.filter, address, oneLevel) };
+    if (!ifPublic.has(record)) {
+      return { record, explanation: filterDiffers(record.filter, address, oneLevel) };
+    }
     return { record, explanation: reached.has(record) ? matches : privateTopic };
   });
 }
@@ -84,33 +126,53 @@ function matchSubscriptions({ catalog }: Directory, actor: Actor, address: strin
 function stateOf({ options }: SubscriptionRecord, part: GroupPart | undefined): Explanation {
   const full = part?.symptoms?.full;
   const paused = 'It is paused: the message waits until it is resumed.';
-  if (full === undefined) return options.paused ? yes('paused', paused) : matches;
+  if (full === undefined) {
+    return options.paused ? yes('paused', paused) : matches;
+  }
   const sentence = `It is full (${full.limit} ${full.max}): its oldest message is dropped.`;
   return yes('full', options.paused ? `${sentence} ${paused}` : sentence);
 }
 
 function missingTopic({ catalog }: Directory, actor: Actor, name: string): Refusal {
   // Any publish creates the reserved topic.
-  if (name === reservedTopic) return undefined;
+  if (name === reservedTopic) {
+    return undefined;
+  }
   const queue = catalog.queues.get(name);
-  const hint = queue && may(actor, 'see', queue) ? ` ${name} is a queue, and queues get no published messages.` : '';
-  return { code: 'topic_not_found', sentence: `There is no topic ${name}. Only MQTT creates a missing topic.${hint}` };
+  const hint =
+    queue && may(actor, 'see', queue)
+      ? ` ${name} is a queue, and queues get no published messages.`
+      : '';
+  return {
+    code: 'topic_not_found',
+    sentence: `There is no topic ${name}. Only MQTT creates a missing topic.${hint}`,
+  };
 }
 
-/** Says why a partition would refuse a publish. `parts` is undefined if its leader did not answer. */
+/**
+ * Says why a partition would refuse a publish. `parts` is undefined if its leader did not answer.
+ */
 function partitionRefusal(partition: number, parts: readonly TopicPart[] | undefined): Refusal {
   const { lacksCopies, diskFull } = parts?.[0]?.symptoms ?? {};
   const code =
-    parts === undefined ? 'partition_unavailable' : lacksCopies ? 'not_enough_replicas' : diskFull && 'storage_full';
+    parts === undefined
+      ? 'partition_unavailable'
+      : lacksCopies
+        ? 'not_enough_replicas'
+        : diskFull && 'storage_full';
   return code && { code, sentence: `Partition ${partition}: ${errorCatalogue[code].sentence}` };
 }
 
 /** Sorts the receivers by closeness, and cuts the list to its maximum length. */
 function shortList(all: Receiver[]): Pick<RouteExplanation, 'receivers' | 'notes'> {
-  const byName = (a: Receiver, b: Receiver) => (a.kind === b.kind ? a.name < b.name : a.kind > b.kind);
+  const byName = (a: Receiver, b: Receiver) =>
+    a.kind === b.kind ? a.name < b.name : a.kind > b.kind;
   all.sort((a, b) => closeness(b) - closeness(a) || (byName(a, b) ? -1 : 1));
   const rest = all.splice(limits.explainedReceiversMax);
   const getting = rest.filter(({ gets }) => gets).length;
-  const notes = rest.length === 0 ? [] : [`${rest.length} more are not listed. ${getting} of them get the message.`];
+  const notes =
+    rest.length === 0
+      ? []
+      : [`${rest.length} more are not listed. ${getting} of them get the message.`];
   return { receivers: all, notes };
 }

@@ -6,31 +6,57 @@ import { anyLevels } from '../../core/routing/filter.ts';
 /** Whether a receiver gets a message, and why. */
 export type Explanation = Pick<Receiver, 'gets' | 'cause' | 'level' | 'sentence'>;
 
-export const yes = (cause: string, sentence: string): Explanation => ({ gets: true, cause, sentence });
-export const no = (cause: string, sentence: string): Explanation => ({ gets: false, cause, sentence });
+export const yes = (cause: string, sentence: string): Explanation => ({
+  gets: true,
+  cause,
+  sentence,
+});
+export const no = (cause: string, sentence: string): Explanation => ({
+  gets: false,
+  cause,
+  sentence,
+});
 
 export const matches = yes('matches', 'The filter matches.');
 export const privateTopic = no('private_topic', 'A leading wildcard leaves out private topics.');
 
-/** Ranks an explanation: a delivery is highest, and a filter that differs at the first level is lowest. */
-export const closeness = ({ gets, level }: Explanation): number => level ?? limits.addressLevelsMax + 2 + Number(gets);
+/**
+ * Ranks an explanation: a delivery is highest, and a filter that differs at the first level is
+ * lowest.
+ */
+export const closeness = ({ gets, level }: Explanation): number =>
+  level ?? limits.addressLevelsMax + 2 + Number(gets);
 
-/** Names the first level at which a filter differs from an address. `oneLevel` is the wildcard `*`, or `+` in MQTT. */
+/**
+ * Names the first level at which a filter differs from an address. `oneLevel` is the wildcard `*`,
+ * or `+` in MQTT.
+ */
 export function filterDiffers(filter: string, address: string, oneLevel: string): Explanation {
   const wanted = filter.split('/');
   const actual = address.split('/');
   let at = 0;
-  while (at < actual.length && (wanted[at] === oneLevel || wanted[at] === actual[at])) at += 1;
+  while (at < actual.length && (wanted[at] === oneLevel || wanted[at] === actual[at])) {
+    at += 1;
+  }
   const level = at + 1;
   const because = (sentence: string) => ({ ...no('filter_differs', sentence), level });
-  if (at === wanted.length) return because(`The filter ends before level ${level}, "${actual[at]}".`);
-  if (wanted[at] === anyLevels) return because(`The address does not end in "${wanted.slice(level).join('/')}".`);
-  if (at === actual.length) return because(`The address ends before level ${level}, "${wanted[at]}".`);
+  if (at === wanted.length) {
+    return because(`The filter ends before level ${level}, "${actual[at]}".`);
+  }
+  if (wanted[at] === anyLevels) {
+    return because(`The address does not end in "${wanted.slice(level).join('/')}".`);
+  }
+  if (at === actual.length) {
+    return because(`The address ends before level ${level}, "${wanted[at]}".`);
+  }
   const hint = wanted[at] === '*' ? ' In MQTT, * is no wildcard: use +.' : '';
   return because(`Level ${level} is "${actual[at]}", not "${wanted[at]}".${hint}`);
 }
 
-/** Whether a filter is meant for the topic: it begins with a wildcard, or with the name in any case or after a slash. */
+/**
+ * Whether a filter is meant for the topic: it begins with a wildcard, or with the name in any case
+ * or after a slash.
+ */
 export function isMeantFor(filter: string, topic: string): boolean {
   const first = /^\/?([^/]*)/.exec(filter)![1]!;
   return /^[*+#]$/.test(first) || first.toLowerCase() === topic.toLowerCase();

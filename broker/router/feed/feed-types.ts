@@ -1,7 +1,8 @@
 import type { StoredMessage } from '../messages/message-types.ts';
 
 /**
- * The source whose new messages a live feed shows. Set exactly one field. A topic must exist, and means `<topic>/#`.
+ * The source whose new messages a live feed shows. Set exactly one field. A topic must exist, and
+ * means `<topic>/#`.
  */
 export interface FeedOf {
   readonly queue?: string | undefined;
@@ -31,8 +32,14 @@ export interface FeedMessage extends StoredMessage {
 export interface FeedView {
   readonly messages: readonly FeedMessage[];
   readonly cursor: string;
-  /** The number of messages that the reader missed, because the live feed's buffer no longer holds them. */
+  /**
+   * The number of messages that the reader missed, because the live feed's buffer no longer holds
+   * them.
+   */
   readonly dropped: number;
-  /** The node had forgotten the reader's cursor. The live feed restarts, and misses an unknown number of messages. */
+  /**
+   * The node had forgotten the reader's cursor. The live feed restarts, and misses an unknown
+   * number of messages.
+   */
   readonly gap: boolean;
 }

@@ -19,8 +19,12 @@ class FakeNode {
 
   async ask(query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
     this.asked.push(query);
-    if (this.isAway) throw new Error('It does not answer.');
-    if (this.isSilent) await new Promise(() => {});
+    if (this.isAway) {
+      throw new Error('It does not answer.');
+    }
+    if (this.isSilent) {
+      await new Promise(() => {});
+    }
     const [life, place] =
       query.cursor === undefined
         ? []
@@ -28,9 +32,17 @@ class FakeNode {
     const gap = life !== undefined && life !== this.life;
     const from = gap || place === undefined ? this.came.length : place;
     const messages = this.came.slice(from).map((publishedAt) => ({ publishedAt }) as FeedMessage);
-    if (messages.length === 0 && !gap && query.waitMs > 0)
-      await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
-    return { messages, cursor: formatCursor('f', `${this.life}.${this.came.length}`), dropped: 0, gap };
+    if (messages.length === 0 && !gap && query.waitMs > 0) {
+      await new Promise<void>((resolve) =>
+        signal.addEventListener('abort', () => resolve(), { once: true }),
+      );
+    }
+    return {
+      messages,
+      cursor: formatCursor('f', `${this.life}.${this.came.length}`),
+      dropped: 0,
+      gap,
+    };
   }
 }
 
@@ -43,10 +55,18 @@ const after: FeedNodes['after'] = (delayMs, callback) => {
 function cluster() {
   const nodes = { n1: new FakeNode(), n2: new FakeNode(), n3: new FakeNode() } as const;
   type Name = keyof typeof nodes;
-  const poll = (own: Name, cursor?: string, signal = new AbortController().signal): Promise<FeedView> => {
+  const poll = (
+    own: Name,
+    cursor?: string,
+    signal = new AbortController().signal,
+  ): Promise<FeedView> => {
     const others = (Object.keys(nodes) as Name[]).filter((name) => name !== own);
     const ask: FeedNodes['ask'] = (node, query, until) => nodes[node as Name].ask(query, until);
-    return gatherFeed({ own, others, ask, after }, { queue: 'orders', cursor, waitMs: 50_000 }, signal);
+    return gatherFeed(
+      { own, others, ask, after },
+      { queue: 'orders', cursor, waitMs: 50_000 },
+      signal,
+    );
   };
   return { nodes, poll };
 }
@@ -62,7 +82,11 @@ test('messages of all nodes are merged in order, and any node continues from the
   nodes.n3.came.push(3);
   const page = await poll('n2', opened.cursor);
   assert.equal([times(page), page.gap], [[2, 3, 4], false]);
-  assert.equal(times(await poll('n3', opened.cursor)), [2, 3, 4], 'an answer that was lost is given again');
+  assert.equal(
+    times(await poll('n3', opened.cursor)),
+    [2, 3, 4],
+    'an answer that was lost is given again',
+  );
   nodes.n1.came.push(5);
   assert.equal(times(await poll('n3', page.cursor)), [5]);
 });
@@ -152,8 +176,14 @@ test('the cursor of a cluster whose nodes have been replaced again and again is 
   };
   let cursor: string | undefined;
   for (let generation = 0; generation < 4; generation++) {
-    const others = Array.from({ length: 64 }, (_, index) => `${generation}-${index}`.padEnd(64, 'x'));
-    const view = await gatherFeed({ own: 'n1', others, ask, after }, { queue: 'q', cursor, waitMs: 0 }, noAbort);
+    const others = Array.from({ length: 64 }, (_, index) =>
+      `${generation}-${index}`.padEnd(64, 'x'),
+    );
+    const view = await gatherFeed(
+      { own: 'n1', others, ask, after },
+      { queue: 'q', cursor, waitMs: 0 },
+      noAbort,
+    );
     cursor = view.cursor;
     assert.ok(cursor.length <= feedCursorMax, `${cursor.length}`);
   }
@@ -176,7 +206,12 @@ test('a standalone node gets the query unchanged, whatever cluster the cursor ca
 
 test('the first node of a cluster does not wait long either: others may come', async () => {
   const node = new FakeNode();
-  const nodes: FeedNodes = { own: 'n1', others: [], after, ask: (_, query, signal) => node.ask(query, signal) };
+  const nodes: FeedNodes = {
+    own: 'n1',
+    others: [],
+    after,
+    ask: (_, query, signal) => node.ask(query, signal),
+  };
   const { cursor } = await gatherFeed(nodes, { queue: 'q', cursor: undefined, waitMs: 0 }, noAbort);
   node.came.push(1);
   await gatherFeed(nodes, { queue: 'q', cursor, waitMs: 50_000 }, noAbort);

@@ -15,23 +15,28 @@ export interface FeedNodes {
 }
 
 /**
- * The longest wait of one poll for new messages across a cluster. A node that joined meanwhile may have messages, and
- * is only asked by the next poll.
+ * The longest wait of one poll for new messages across a cluster. A node that joined meanwhile may
+ * have messages, and is only asked by the next poll.
  */
 const roundMs = 2_000;
 /**
- * The most nodes whose read positions fit in the cursor of a live message feed, enough for the largest cluster. Nodes
- * that left earliest are dropped.
+ * The most nodes whose read positions fit in the cursor of a live message feed, enough for the
+ * largest cluster. Nodes that left earliest are dropped.
  */
 const positionsMax = 65;
 
 /**
- * Polls all nodes for newly published messages and merges them, because only a partition's leader sees them. The cursor
- * holds a read position per node, so any node can serve the next poll. An unreachable node keeps its position; if it
- * has lost its buffered messages when it returns, the result reports a gap. So does a node that left or joined the
- * cluster, because it may have accepted messages while the reader did not ask it.
+ * Polls all nodes for newly published messages and merges them, because only a partition's leader
+ * sees them. The cursor holds a read position per node, so any node can serve the next poll. An
+ * unreachable node keeps its position; if it has lost its buffered messages when it returns, the
+ * result reports a gap. So does a node that left or joined the cluster, because it may have
+ * accepted messages while the reader did not ask it.
  */
-export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {
+export async function gatherFeed(
+  nodes: FeedNodes,
+  query: FeedQuery,
+  signal: AbortSignal,
+): Promise<FeedView> {
   const { own, others, after } = nodes;
   const positions = parsePositions(query.cursor, own);
   if (others === undefined && [...positions.keys()].every((node) => node === own)) {
@@ -44,87 +49,139 @@ export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: Abo
     const cursor = positions.get(node);
     const waitMs = cursor === undefined ? 0 : longestMs;
     const asking = nodes.ask(node, { ...query, cursor, waitMs }, round.signal);
-    return node === own ? answerOf(asking, round) : answerOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
+    return node === own
+      ? answerOf(asking, round)
+      : answerOf(round.unlessLate(asking), round).catch(ignoreUnavailable);
   });
   const answers = await Promise.all(asked);
   const views = answers.filter(isView);
   const gone = answers.find((answer) => answer instanceof BrokerError);
   // Report a deletion only when no node has messages left.
-  if (gone !== undefined && views.every(({ messages }) => messages.length === 0)) throw gone;
+  if (gone !== undefined && views.every(({ messages }) => messages.length === 0)) {
+    throw gone;
+  }
   const left = [...positions.keys()].filter((node) => !all.includes(node));
-  const hasJoined = query.cursor !== undefined && all.some((node, at) => !positions.has(node) && isView(answers[at]));
-  for (const node of left) positions.delete(node);
-  for (const [index, node] of all.entries()) advance(positions, node, answers[index]);
+  const hasJoined =
+    query.cursor !== undefined &&
+    all.some((node, at) => !positions.has(node) && isView(answers[at]));
+  for (const node of left) {
+    positions.delete(node);
+  }
+  for (const [index, node] of all.entries()) {
+    advance(positions, node, answers[index]);
+  }
   const view = merged(views, positions);
   return left.length > 0 || hasJoined ? { ...view, gap: true } : view;
 }
 
-/** A node's page of newly published messages, its "not found" error, or undefined if it did not answer in time. */
+/**
+ * A node's page of newly published messages, its "not found" error, or undefined if it did not
+ * answer in time.
+ */
 type NodeFeedAnswer = FeedView | BrokerError | undefined;
 
-const isView = (answer: NodeFeedAnswer): answer is FeedView => answer !== undefined && !(answer instanceof BrokerError);
+const isView = (answer: NodeFeedAnswer): answer is FeedView =>
+  answer !== undefined && !(answer instanceof BrokerError);
 
-/** Awaits one node's new messages. Ends the poll of all nodes if it reports messages, a gap or "not found". */
-async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound): Promise<NodeFeedAnswer> {
+/**
+ * Awaits one node's new messages. Ends the poll of all nodes if it reports messages, a gap or "not
+ * found".
+ */
+async function answerOf(
+  asking: Promise<FeedView | undefined>,
+  round: FeedRound,
+): Promise<NodeFeedAnswer> {
   try {
     const view = await asking;
-    if (view !== undefined && (view.messages.length > 0 || view.dropped > 0 || view.gap)) round.end();
+    if (view !== undefined && (view.messages.length > 0 || view.dropped > 0 || view.gap)) {
+      round.end();
+    }
     return view;
   } catch (error) {
-    if (!isNotFound(error)) throw error;
+    if (!isNotFound(error)) {
+      throw error;
+    }
     round.end();
     return error;
   }
 }
 
-/** Swallows the error of a call to an unreachable, failing or overloaded node. Rethrows permanent client errors. */
+/**
+ * Swallows the error of a call to an unreachable, failing or overloaded node. Rethrows permanent
+ * client errors.
+ */
 function ignoreUnavailable(error: unknown): undefined {
-  if (!(error instanceof BrokerError)) return;
+  if (!(error instanceof BrokerError)) {
+    return;
+  }
   const { retryable, status } = errorCatalogue[error.code];
-  if (status < 500 && !retryable) throw error;
+  if (status < 500 && !retryable) {
+    throw error;
+  }
 }
 
-/** Saves in `positions` how far a node's live message feed has been read, according to its `answer`. */
+/**
+ * Saves in `positions` how far a node's live message feed has been read, according to its `answer`.
+ */
 function advance(positions: Map<string, string>, node: string, answer: NodeFeedAnswer): void {
   // The entry moves to the end of the map, so that a full cursor drops live nodes last.
   const position = isView(answer) ? answer.cursor : positions.get(node);
-  if (position === undefined) return;
+  if (position === undefined) {
+    return;
+  }
   positions.delete(node);
   positions.set(node, position);
 }
 
 function merged(views: readonly FeedView[], positions: ReadonlyMap<string, string>): FeedView {
-  const messages = views.flatMap((view) => view.messages).sort((a, b) => a.publishedAt - b.publishedAt);
+  const messages = views
+    .flatMap((view) => view.messages)
+    .sort((a, b) => a.publishedAt - b.publishedAt);
   const kept = [...positions].slice(-positionsMax);
   return {
     messages,
-    cursor: formatCursor('g', kept.map(([node, cursor]) => `${node}=${parseCursor('f', cursor)}`).join()),
+    cursor: formatCursor(
+      'g',
+      kept.map(([node, cursor]) => `${node}=${parseCursor('f', cursor)}`).join(),
+    ),
     dropped: views.reduce((sum, { dropped }) => sum + dropped, 0),
     gap: views.some(({ gap }) => gap),
   };
 }
 
 /**
- * Splits the cursor of a live message feed into one cursor per node. A cursor issued before there was a cluster belongs
- * to this node, whose name is `own`.
+ * Splits the cursor of a live message feed into one cursor per node. A cursor issued before there
+ * was a cluster belongs to this node, whose name is `own`.
  */
 function parsePositions(cursor: string | undefined, own: string): Map<string, string> {
-  if (cursor === undefined) return new Map();
-  if (Buffer.from(cursor, 'base64url').toString().startsWith('f')) return new Map([[own, cursor]]);
+  if (cursor === undefined) {
+    return new Map();
+  }
+  if (Buffer.from(cursor, 'base64url').toString().startsWith('f')) {
+    return new Map([[own, cursor]]);
+  }
   const parts = parseCursor('g', cursor).split(',');
   return new Map(
     parts.map((part) => {
       const [, node = '', position = ''] = /^([A-Za-z0-9._-]{1,64})=(.+)$/.exec(part) ?? [];
-      if (node === '') throw new BrokerError('invalid_cursor');
+      if (node === '') {
+        throw new BrokerError('invalid_cursor');
+      }
       return [node, formatCursor('f', position)];
     }),
   );
 }
 
-/** Grace period for slow nodes after a cluster-wide poll for new messages ends. The next poll gets what it missed. */
+/**
+ * Grace period for slow nodes after a cluster-wide poll for new messages ends. The next poll gets
+ * what it missed.
+ */
 const latenessMs = 500;
 
-/** One poll of several nodes for new messages. It ends for all of them when one has news or the time is up. */
+/**
+ * One poll of several nodes for new messages. It ends for all of them when one has news or the time
+ * is up.
+ */
 class FeedRound implements Disposable {
   readonly #after: After;
   readonly #caller: AbortSignal;
@@ -137,7 +194,9 @@ class FeedRound implements Disposable {
     this.#caller = caller;
     this.#stopTimer = after(longestMs, this.end);
     caller.addEventListener('abort', this.end, { once: true });
-    if (caller.aborted) this.end();
+    if (caller.aborted) {
+      this.end();
+    }
   }
 
   /** Aborts when the poll of all nodes ends: one has new messages, or the time is up. */
@@ -145,13 +204,17 @@ class FeedRound implements Disposable {
     return this.#ended.signal;
   }
 
-  /** Resolves with a node's answer, or with undefined once the poll and its grace period are over. */
+  /**
+   * Resolves with a node's answer, or with undefined once the poll and its grace period are over.
+   */
   unlessLate<T>(answer: Promise<T>): Promise<T | undefined> {
     return Promise.race([answer, this.#late.promise]);
   }
 
   readonly end = (): void => {
-    if (this.#ended.signal.aborted) return;
+    if (this.#ended.signal.aborted) {
+      return;
+    }
     this.#stopTimer();
     this.#stopTimer = this.#after(latenessMs, () => this.#late.resolve(undefined));
     this.#ended.abort();

@@ -21,7 +21,11 @@ async function send({ router }: RuntimeRig, queue: string, ...texts: string[]): 
   assert.not(results.some((result) => 'error' in result));
 }
 
-function poll({ router }: RuntimeRig, query: Partial<FeedQuery>, signal = forever): Promise<FeedView> {
+function poll(
+  { router }: RuntimeRig,
+  query: Partial<FeedQuery>,
+  signal = forever,
+): Promise<FeedView> {
   const { queue, subscription, topic, filter } = query;
   const of = queue ?? subscription ?? topic ?? filter;
   return router.feed(
@@ -31,7 +35,8 @@ function poll({ router }: RuntimeRig, query: Partial<FeedQuery>, signal = foreve
   );
 }
 
-const texts = ({ messages }: FeedView) => messages.map(({ payload }) => Buffer.from(payload).toString());
+const texts = ({ messages }: FeedView) =>
+  messages.map(({ payload }) => Buffer.from(payload).toString());
 
 function withQueue(use: (rig: RuntimeRig) => Promise<void>): Promise<void> {
   return withRuntime(async (rig) => {
@@ -53,7 +58,11 @@ test('a feed shows only messages after its first poll, and consumes none', () =>
       [page.messages[0]!.queue, page.messages[0]!.address, page.messages[0]!.publishedBy],
       ['orders', undefined, 'ann'],
     );
-    assert.equal(texts(await poll(rig, { cursor })), ['a', 'b'], 'an answer that was lost is given again');
+    assert.equal(
+      texts(await poll(rig, { cursor })),
+      ['a', 'b'],
+      'an answer that was lost is given again',
+    );
     assert.equal(texts(await poll(rig, { cursor: page.cursor })), []);
     assert.is((await rig.router.getQueue(ann, 'orders')).counts.ready, 3);
   }));
@@ -64,7 +73,9 @@ test('all waiting polls get a new message at once', () =>
     const waiting = Array.from({ length: 50 }, () => poll(rig, { cursor, waitMs: 60_000 }));
     waiting.push(poll(rig, { waitMs: 60_000 }));
     await send(rig, 'orders', 'a', 'b');
-    for (const page of await Promise.all(waiting)) assert.equal(texts(page), ['a', 'b']);
+    for (const page of await Promise.all(waiting)) {
+      assert.equal(texts(page), ['a', 'b']);
+    }
   }));
 
 test('a poll without messages ends at its timeout', () =>
@@ -79,11 +90,15 @@ test('messages that arrive faster than they are fetched are dropped and counted'
   withQueue(async (rig) => {
     const { cursor } = await poll(rig, {});
     const batch = Array.from({ length: 500 }, (_, n) => `${n}`);
-    for (let sent = 0; sent < limits.feedMessagesMax + 500; sent += 500) await send(rig, 'orders', ...batch);
+    for (let sent = 0; sent < limits.feedMessagesMax + 500; sent += 500) {
+      await send(rig, 'orders', ...batch);
+    }
     let page = await poll(rig, { cursor });
     assert.is(page.dropped, 500);
     let seen = 0;
-    for (; page.messages.length > 0; page = await poll(rig, { cursor: page.cursor })) seen += page.messages.length;
+    for (; page.messages.length > 0; page = await poll(rig, { cursor: page.cursor })) {
+      seen += page.messages.length;
+    }
     assert.equal([seen, page.dropped], [limits.feedMessagesMax, 0]);
   }));
 
@@ -110,7 +125,11 @@ test('a queue that is deleted while it is watched ends its feed, when the rest w
     assert.equal(texts(await poll(rig, { cursor })), ['last']);
     assert.is(await refusalOf(poll(rig, {})), 'queue_not_found');
     await rig.router.createQueue(ann, 'orders', {});
-    assert.is(await refusalOf(poll(rig, { cursor: rest.cursor })), 'queue_not_found', 'this is another queue');
+    assert.is(
+      await refusalOf(poll(rig, { cursor: rest.cursor })),
+      'queue_not_found',
+      'this is another queue',
+    );
     assert.equal(texts(await poll(rig, {})), []);
   }));
 
@@ -162,8 +181,13 @@ test('a filter shows what is published under the addresses it matches, whatever 
       createdAt: 0,
       catalogOffset: topic,
     };
-    for (const runner of queueRunners)
-      await runner.request({ type: 'applyDefinitions', changes: [{ type: 'defineTopic', definition }], upTo: topic });
+    for (const runner of queueRunners) {
+      await runner.request({
+        type: 'applyDefinitions',
+        changes: [{ type: 'defineTopic', definition }],
+        upTo: topic,
+      });
+    }
     assert.is(await refusalOf(poll(rig, { filter: 'news/#x' })), 'invalid_filter');
     const filters = ['news/*', 'news/#', '#'];
     const opened = await Promise.all(filters.map((filter) => poll(rig, { filter })));
@@ -174,18 +198,27 @@ test('a filter shows what is published under the addresses it matches, whatever 
         payload: Buffer.from(`${index}`),
         contentType: 'text/plain',
       };
-      const deeper = { ...message, address: `news/${index}/more`, payload: Buffer.from(`${index}+`) };
+      const deeper = {
+        ...message,
+        address: `news/${index}/more`,
+        payload: Buffer.from(`${index}+`),
+      };
       const messages = [message, deeper].map((one) => ({ message: one, sequence: 0 }));
       await runner.request({ type: 'publish', messages, producer: undefined });
     }
     await send(rig, 'orders', 'no topic');
-    const pages = await Promise.all(filters.map((filter, n) => poll(rig, { filter, cursor: opened[n]!.cursor })));
+    const pages = await Promise.all(
+      filters.map((filter, n) => poll(rig, { filter, cursor: opened[n]!.cursor })),
+    );
     assert.equal(pages.map(texts), [
       ['0', '1', '2'],
       ['0', '0+', '1', '1+', '2', '2+'],
       ['0', '0+', '1', '1+', '2', '2+'],
     ]);
-    assert.equal([pages[0]!.messages[1]!.address, pages[0]!.messages[1]!.queue], ['news/1', undefined]);
+    assert.equal(
+      [pages[0]!.messages[1]!.address, pages[0]!.messages[1]!.queue],
+      ['news/1', undefined],
+    );
     const waiting = poll(rig, { filter: 'news/+', cursor: pages[0]!.cursor, waitMs: 60_000 });
     rig.clock.tick(60_001);
     assert.equal(texts(await waiting), [], '+ is another way to write *');

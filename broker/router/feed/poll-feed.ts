@@ -4,7 +4,13 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import { mustReadPart, privateNamesOf, toMqttFilter } from '../../core/catalog/readers.ts';
 import { allowed, isAllowed } from '../../core/catalog/resource-access.ts';
-import { evenPrivate, formatLevels, parseFilter, topicOfFilter, withoutMark } from '../../core/routing/filter.ts';
+import {
+  evenPrivate,
+  formatLevels,
+  parseFilter,
+  topicOfFilter,
+  withoutMark,
+} from '../../core/routing/filter.ts';
 import type { FeedBuffer, FeedEntry, FeedSubject } from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
@@ -12,69 +18,113 @@ import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
 
-/** Identifies a live message feed: the name of a queue or subscription, or a topic filter in canonical form. */
+/**
+ * Identifies a live message feed: the name of a queue or subscription, or a topic filter in
+ * canonical form.
+ */
 type FeedName = Pick<FeedSubject, 'kind' | 'name'>;
 
 function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName {
-  if (queue !== undefined) return { kind: 'queue', name: queue };
-  if (subscription !== undefined) return { kind: 'subscription', name: subscription };
+  if (queue !== undefined) {
+    return { kind: 'queue', name: queue };
+  }
+  if (subscription !== undefined) {
+    return { kind: 'subscription', name: subscription };
+  }
   const levels = parseFilter(topic === undefined ? filter : `${topic}/#`);
-  if (levels === undefined) throw new BrokerError('invalid_filter');
+  if (levels === undefined) {
+    throw new BrokerError('invalid_filter');
+  }
   return { kind: 'filter', name: formatLevels(levels) };
 }
 
 /**
- * Throws if the caller may watch nothing of a queue, subscription or topic filter. A deleted queue or subscription
- * passes. Returns whether the filter has a leading wildcard, and the caller may watch private topics.
+ * Throws if the caller may watch nothing of a queue, subscription or topic filter. A deleted queue
+ * or subscription passes. Returns whether the filter has a leading wildcard, and the caller may
+ * watch private topics.
  */
 function mustWatch(directory: Directory, actor: Actor, { kind, name }: FeedName): boolean {
   if (kind !== 'filter') {
     const record = directory.records(kind).get(name);
-    if (record !== undefined) allowed(directory.catalog, actor, 'watch', record);
+    if (record !== undefined) {
+      allowed(directory.catalog, actor, 'watch', record);
+    }
     return false;
   }
   const levels = name.split('/');
   const topic = topicOfFilter(levels);
   const thing = topic === undefined ? undefined : topicNamed(directory, topic);
-  const isGranted = mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some((part) => part.isGranted);
+  const isGranted = mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some(
+    (part) => part.isGranted,
+  );
   return !thing && (isGranted || privateNamesOf(directory.catalog, actor, 'watch').length > 0);
 }
 
 /** The topic of this name. A missing one counts as public. */
 function topicNamed({ catalog }: Directory, name: string): Thing {
-  return catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } };
+  return (
+    catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } }
+  );
 }
 
-/** Checks the messages of a poll again, because other nodes only know the rights that the actor had when it began. */
-export function checkedAgain(directory: Directory, actor: Actor, query: FeedOf, view: FeedView): FeedView {
-  if (view.messages.length === 0) return view;
+/**
+ * Checks the messages of a poll again, because other nodes only know the rights that the actor had
+ * when it began.
+ */
+export function checkedAgain(
+  directory: Directory,
+  actor: Actor,
+  query: FeedOf,
+  view: FeedView,
+): FeedView {
+  if (view.messages.length === 0) {
+    return view;
+  }
   const feed = feedName(query);
   mustWatch(directory, actor, feed);
-  if (feed.kind !== 'filter') return view;
+  if (feed.kind !== 'filter') {
+    return view;
+  }
   const isShown = ({ address }: FeedMessage) =>
     may(actor, 'watch', topicNamed(directory, firstLevel(address!)), address);
   return { ...view, messages: view.messages.filter(isShown) };
 }
 
-/** Returns a test of whether the actor may see a buffered message. It asks about the message's source, not its name. */
-function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (entry: FeedEntry) => boolean {
+/**
+ * Returns a test of whether the actor may see a buffered message. It asks about the message's
+ * source, not its name.
+ */
+function visibleTo(
+  directory: Directory,
+  actor: Actor,
+  subject: FeedSubject,
+): (entry: FeedEntry) => boolean {
   const { catalog } = directory;
   if (subject.kind !== 'filter') {
     const group = catalog.groupById(subject.group) ?? catalog.deletedGroup(subject.group);
-    if (group === undefined || !isAllowed(catalog, actor, 'watch', group)) return () => false;
+    if (group === undefined || !isAllowed(catalog, actor, 'watch', group)) {
+      return () => false;
+    }
   }
   return ({ entry }) => {
     const { stream, address: logged } = entry.message!;
     const address = withoutMark(logged ?? '');
     const topic = catalog.topicById(stream ?? 0);
     // The rights to a private topic have ended with it.
-    if (logged && logged !== address && !topic?.options.private) return false;
-    if (subject.kind !== 'filter') return true;
+    if (logged && logged !== address && !topic?.options.private) {
+      return false;
+    }
+    if (subject.kind !== 'filter') {
+      return true;
+    }
     return may(actor, 'watch', topic ?? topicNamed(directory, firstLevel(address)), address);
   };
 }
 
-/** A reader's position in a live message feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
+/**
+ * A reader's position in a live message feed. `gap`: the reader's cursor was unknown, so messages
+ * may be missing.
+ */
 interface FeedPosition {
   readonly feed: FeedBuffer;
   readonly position: number;
@@ -82,8 +132,8 @@ interface FeedPosition {
 }
 
 /**
- * Long-polls for messages published since a cursor in the partitions that this node leads, without consuming them. The
- * same cursor gives the same messages again.
+ * Long-polls for messages published since a cursor in the partitions that this node leads, without
+ * consuming them. The same cursor gives the same messages again.
  */
 export async function pollFeed(
   directory: Directory,
@@ -98,11 +148,15 @@ export async function pollFeed(
   const { feed, position, gap } = resumed ?? (await openFeed(directory, actor, query));
   feeds.touch(feed);
   const page = { entries: [] as readonly FeedEntry[], next: position, dropped: 0 };
-  /** Reads on, past the messages that the actor may not see. Returns whether the poll has something to report. */
+  /**
+   * Reads on, past the messages that the actor may not see. Returns whether the poll has something
+   * to report.
+   */
   const hasNews = () => {
     while (page.entries.length === 0 && page.next < feed.end) {
       const { entries, next, dropped } = feed.read(page.next);
-      // Since the poll began, the actor may have lost a right, or something private may have taken the name.
+      // Since the poll began, the actor may have lost a right, or something private may have taken
+      // the name.
       mustWatch(directory, actor, name);
       page.entries = entries.filter(visibleTo(directory, actor, feed.subject));
       page.next = next;
@@ -111,16 +165,27 @@ export async function pollFeed(
     return page.entries.length > 0 || page.dropped > 0 || gap || feed.hasEnded;
   };
   const deadline = directory.runtime.steadyNow + query.waitMs;
-  for (let leftMs = query.waitMs; !hasNews() && leftMs > 0; leftMs = deadline - directory.runtime.steadyNow) {
+  for (
+    let leftMs = query.waitMs;
+    !hasNews() && leftMs > 0;
+    leftMs = deadline - directory.runtime.steadyNow
+  ) {
     mayWait(feed);
     await withinTime<void>(after, leftMs, (callback) => feed.onMore(callback), signal);
-    if (feeds.find(feed.id) !== undefined) feeds.touch(feed);
-    if (signal.aborted || page.next === feed.end) break;
+    if (feeds.find(feed.id) !== undefined) {
+      feeds.touch(feed);
+    }
+    if (signal.aborted || page.next === feed.end) {
+      break;
+    }
   }
   // The client is gone or its session has ended: the cursor does not advance.
-  if (signal.aborted) return { cursor: cursorOf(feed, position), messages: [], dropped: 0, gap };
+  if (signal.aborted) {
+    return { cursor: cursorOf(feed, position), messages: [], dropped: 0, gap };
+  }
   if (feed.hasEnded && page.entries.length === 0) {
-    const code = feed.subject.kind === 'subscription' ? 'subscription_not_found' : 'queue_not_found';
+    const code =
+      feed.subject.kind === 'subscription' ? 'subscription_not_found' : 'queue_not_found';
     throw new BrokerError(code, { detail: 'It was deleted while it was watched.' });
   }
   const messages = page.entries.map((entry) => feedMessage(feed.subject, entry));
@@ -128,8 +193,8 @@ export async function pollFeed(
 }
 
 /**
- * Finds a cursor's position in a live message feed. Undefined without a cursor, if the node forgot the feed, or if the
- * feed lacks the private topics that the reader's rights now include.
+ * Finds a cursor's position in a live message feed. Undefined without a cursor, if the node forgot
+ * the feed, or if the feed lacks the private topics that the reader's rights now include.
  */
 function resumeFeed(
   directory: Directory,
@@ -137,10 +202,14 @@ function resumeFeed(
   { kind, name }: FeedName,
   cursor?: string,
 ): FeedPosition | undefined {
-  if (cursor === undefined) return undefined;
+  if (cursor === undefined) {
+    return undefined;
+  }
   const { id, position } = parseFeedCursor(cursor);
   const feed = directory.runtime.feeds.find(id);
-  if (feed === undefined) return undefined;
+  if (feed === undefined) {
+    return undefined;
+  }
   const { subject } = feed;
   if (subject.kind !== kind || subject.name !== name || position > feed.end) {
     throw new BrokerError('invalid_cursor', { detail: 'The cursor belongs to another feed.' });
@@ -151,15 +220,25 @@ function resumeFeed(
     : { feed, position, gap: false };
 }
 
-/** Opens a live message feed at its current end, so that the reader sees only messages published from now on. */
-async function openFeed(directory: Directory, actor: Actor, query: FeedQuery): Promise<FeedPosition> {
+/**
+ * Opens a live message feed at its current end, so that the reader sees only messages published
+ * from now on.
+ */
+async function openFeed(
+  directory: Directory,
+  actor: Actor,
+  query: FeedQuery,
+): Promise<FeedPosition> {
   const open = () => {
     const feed = directory.runtime.feeds.open(actor.user, subjectOf(directory, actor, query));
     return { feed, position: feed.end, gap: query.cursor !== undefined };
   };
   const first = await directory.retryIfOutdated(open);
-  if (first.feed.subject.kind === 'filter') return first;
-  // The feed of a group that was already deleted through another node would stay empty and never end.
+  if (first.feed.subject.kind === 'filter') {
+    return first;
+  }
+  // The feed of a group that was already deleted through another node would stay empty and never
+  // end.
   await directory.catchUp();
   const current = open();
   return current.feed === first.feed ? first : current;
@@ -167,15 +246,21 @@ async function openFeed(directory: Directory, actor: Actor, query: FeedQuery): P
 
 function subjectOf(directory: Directory, actor: Actor, query: FeedOf): FeedSubject {
   const { kind, name } = feedName(query);
-  if (kind !== 'filter') return { kind, name, group: directory.find(actor, 'watch', kind, name).id };
+  if (kind !== 'filter') {
+    return { kind, name, group: directory.find(actor, 'watch', kind, name).id };
+  }
   directory.mustServe();
-  if (query.topic !== undefined) directory.find(actor, 'see', 'topic', query.topic);
+  if (query.topic !== undefined) {
+    directory.find(actor, 'see', 'topic', query.topic);
+  }
   const isGranted = mustWatch(directory, actor, { kind, name });
   return { kind, name, levels: [...(isGranted ? [evenPrivate] : []), ...name.split('/')] };
 }
 
 function mayWait(feed: FeedBuffer): void {
-  if (feed.waiting < limits.feedWaitersMax) return;
+  if (feed.waiting < limits.feedWaitersMax) {
+    return;
+  }
   const detail = `${limits.feedWaitersMax} calls already wait for this feed (feedWaitersMax).`;
   throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
 }
@@ -194,7 +279,10 @@ function cursorOf({ id }: FeedBuffer, position: number): string {
 }
 
 function parseFeedCursor(cursor: string): { readonly id: string; readonly position: number } {
-  const [, id = '', digits = ''] = /^([0-9a-f-]{36})\.(\d{1,15})$/.exec(parseCursor('f', cursor)) ?? [];
-  if (id === '') throw new BrokerError('invalid_cursor');
+  const [, id = '', digits = ''] =
+    /^([0-9a-f-]{36})\.(\d{1,15})$/.exec(parseCursor('f', cursor)) ?? [];
+  if (id === '') {
+    throw new BrokerError('invalid_cursor');
+  }
   return { id, position: Number(digits) };
 }

@@ -16,9 +16,15 @@ const sourcePartition = partitionOfQueue('q', 3);
 const forever = new AbortController().signal;
 const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
-async function send({ router }: RuntimeRig, text: string, more: Partial<MessageToSend> = {}): Promise<void> {
+async function send(
+  { router }: RuntimeRig,
+  text: string,
+  more: Partial<MessageToSend> = {},
+): Promise<void> {
   const content = { payload: Buffer.from(text), contentType: 'text/plain', headers: [], key: '' };
-  const [result] = await router.send(ana, [{ queue: 'q', ...content, dueAt: 0, sequence: undefined, ...more }]);
+  const [result] = await router.send(ana, [
+    { queue: 'q', ...content, dueAt: 0, sequence: undefined, ...more },
+  ]);
   assert.ok('id' in result!);
 }
 
@@ -30,12 +36,16 @@ async function kill({ router }: RuntimeRig, queue = 'q', reason = 'bad'): Promis
     { max: 500, waitMs: 0, leaseMs: undefined, consumer: '' },
     forever,
   );
-  await router.queues.settle(ana, queue, { ...none, reject: taken.map(({ lease }) => ({ lease, reason })) });
+  await router.queues.settle(ana, queue, {
+    ...none,
+    reject: taken.map(({ lease }) => ({ lease, reason })),
+  });
 }
 
 const ready = async ({ router }: RuntimeRig, queue = 'failed') =>
   (await router.queues.browse(ana, queue, { state: 'ready', limit: 500 })).items;
-const texts = async (rig: RuntimeRig) => (await ready(rig)).map(({ payload }) => Buffer.from(payload).toString());
+const texts = async (rig: RuntimeRig) =>
+  (await ready(rig)).map(({ payload }) => Buffer.from(payload).toString());
 
 function tickUntil({ clock }: RuntimeRig, what: string, isDone: () => boolean | Promise<boolean>) {
   return waitUntil(what, () => {
@@ -45,12 +55,18 @@ function tickUntil({ clock }: RuntimeRig, what: string, isDone: () => boolean | 
 }
 
 const deadAre = (rig: RuntimeRig, count: number, queue = 'q') =>
-  tickUntil(rig, `${count} letters stay`, async () => (await rig.router.getQueue(ana, queue)).counts.dead === count);
+  tickUntil(
+    rig,
+    `${count} letters stay`,
+    async () => (await rig.router.getQueue(ana, queue)).counts.dead === count,
+  );
 
 const obstacleIs = (rig: RuntimeRig, reason: string) =>
   tickUntil(rig, `the verdict says ${reason}`, async () => {
     const reasons = await rig.router.overview.why(ana, 'queue', 'q');
-    return reasons.some(({ cause, facts }) => cause === 'dead_not_moved' && facts.reason === reason);
+    return reasons.some(
+      ({ cause, facts }) => cause === 'dead_not_moved' && facts.reason === reason,
+    );
   });
 
 async function createQueues({ router }: RuntimeRig, targetOptions = {}): Promise<void> {
@@ -58,13 +74,21 @@ async function createQueues({ router }: RuntimeRig, targetOptions = {}): Promise
   await router.createQueue(ana, 'q', { deadTo: 'failed' });
 }
 
-/** Runs `before` ahead of the next deletion of moved letters. A reply that it returns replaces the deletion. */
-function interceptDeletion({ runtime }: RuntimeRig, before: () => Promise<ReplyValue | undefined>): void {
+/**
+ * Runs `before` ahead of the next deletion of moved letters. A reply that it returns replaces the
+ * deletion.
+ */
+function interceptDeletion(
+  { runtime }: RuntimeRig,
+  before: () => Promise<ReplyValue | undefined>,
+): void {
   let isUsed = false;
   for (const runner of runtime.queueRunners) {
     const request = runner.request.bind(runner);
     runner.request = (input, begun) => {
-      if (input.type !== 'dropMoved' || isUsed) return request(input, begun);
+      if (input.type !== 'dropMoved' || isUsed) {
+        return request(input, begun);
+      }
       isUsed = true;
       return before().then((reply) => reply ?? request(input, begun));
     };
@@ -75,7 +99,12 @@ test('a dead letter moves with its key, headers and options, and the next death 
   withRuntime(async (rig) => {
     await rig.router.createQueue(ana, 'last', {});
     await createQueues(rig, { deadTo: 'last' });
-    await send(rig, 'a', { key: 'k', headers: [{ name: 'own', value: '1' }], priority: 3, maxAttempts: 7 });
+    await send(rig, 'a', {
+      key: 'k',
+      headers: [{ name: 'own', value: '1' }],
+      priority: 3,
+      maxAttempts: 7,
+    });
     const facts = (queue: string, id: string) => ({
       own: '1',
       'chasqui-dead-queue': queue,
@@ -84,17 +113,28 @@ test('a dead letter moves with its key, headers and options, and the next death 
       'chasqui-dead-attempts': '1',
     });
     const headersIn = async (queue: string) =>
-      Object.fromEntries((await ready(rig, queue))[0]!.headers.map(({ name, value }) => [name, value]));
+      Object.fromEntries(
+        (await ready(rig, queue))[0]!.headers.map(({ name, value }) => [name, value]),
+      );
     const [original] = await ready(rig, 'q');
     await kill(rig);
     await deadAre(rig, 0);
     const [copy] = await ready(rig);
-    assert.equal([copy!.key, copy!.contentType, copy!.options], ['k', 'text/plain', { priority: 3, maxAttempts: 7 }]);
-    assert.equal(await headersIn('failed'), { ...facts('q', original!.id), 'chasqui-dead-error': 'bad' });
+    assert.equal(
+      [copy!.key, copy!.contentType, copy!.options],
+      ['k', 'text/plain', { priority: 3, maxAttempts: 7 }],
+    );
+    assert.equal(await headersIn('failed'), {
+      ...facts('q', original!.id),
+      'chasqui-dead-error': 'bad',
+    });
     await kill(rig, 'failed', '');
     await deadAre(rig, 0, 'failed');
     assert.equal(await headersIn('last'), facts('failed', copy!.id));
-    assert.equal([copy!, ...(await ready(rig, 'last'))].map(sqsIdOf), [original!, original!].map(sqsIdOf));
+    assert.equal(
+      [copy!, ...(await ready(rig, 'last'))].map(sqsIdOf),
+      [original!, original!].map(sqsIdOf),
+    );
   }));
 
 test('a moved letter counts as dead and not as dropped, and its history names its copy', () =>
@@ -107,7 +147,10 @@ test('a moved letter counts as dead and not as dropped, and its history names it
     const { failures } = rig.runtime.runner(sourcePartition)!.machine!.totals;
     assert.equal(failures, { dead: 1, expired: 0, dropped: 0 });
     const { groups } = await rig.router.messageStatus(ana, original!.id, { history: true });
-    assert.equal(groups[0]!.events!.at(-1)!.movedTo, { queue: 'failed', id: (await ready(rig))[0]!.id });
+    assert.equal(groups[0]!.events!.at(-1)!.movedTo, {
+      queue: 'failed',
+      id: (await ready(rig))[0]!.id,
+    });
   }));
 
 for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgrade': 5 })) {
@@ -155,7 +198,9 @@ test('why answers if the hour of the moved letters ends at any moment of the cal
       const reasons = await router.overview.why(ana, 'queue', 'q');
       clock.now = presentTime;
       const found = reasons.find(({ cause }) => cause === 'dead_letters');
-      if (found) assert.is(found.facts.error, 'bad');
+      if (found) {
+        assert.is(found.facts.error, 'bad');
+      }
       wasInTime = looks <= looksInTime;
       assert.ok(found || !wasInTime);
     }
@@ -184,7 +229,9 @@ test('a letter that is purged after it was read is not moved', () =>
     const query = runtime.query.bind(runtime);
     runtime.query = async (runner, asked, signal) => {
       const answer = await query(runner, asked, signal);
-      if (asked.type === 'browse' && asked.state === 'dead') await router.queues.purge(ana, 'q', 'dead');
+      if (asked.type === 'browse' && asked.state === 'dead') {
+        await router.queues.purge(ana, 'q', 'dead');
+      }
       return answer;
     };
     await new Promise<void>((resolve) => {
@@ -198,7 +245,9 @@ test('letters wait for a full target, and a small one does not overtake a large 
   withRuntime(async (rig) => {
     await createQueues(rig, { maxBytes: 1_000 });
     const all = ['a'.repeat(500), 'b'.repeat(500), 'c'];
-    for (const text of all) await send(rig, text, { key: 'k' });
+    for (const text of all) {
+      await send(rig, text, { key: 'k' });
+    }
     await kill(rig);
     await obstacleIs(rig, 'queue_full');
     assert.equal(await texts(rig), all.slice(0, 1));
@@ -210,8 +259,13 @@ test('letters wait for a full target, and a small one does not overtake a large 
 test('more than a page of letters that can never fit hold up no other letter', () =>
   withRuntime(async (rig) => {
     await createQueues(rig, { maxBytes: 1_000 });
-    const headers = Array.from({ length: limits.headersMax }, (_, index) => ({ name: `h${index}`, value: '' }));
-    await Promise.all(Array.from({ length: 210 }, () => send(rig, 'crowded', { headers, key: 'k' })));
+    const headers = Array.from({ length: limits.headersMax }, (_, index) => ({
+      name: `h${index}`,
+      value: '',
+    }));
+    await Promise.all(
+      Array.from({ length: 210 }, () => send(rig, 'crowded', { headers, key: 'k' })),
+    );
     await send(rig, 'large'.repeat(500), { key: 'k' });
     await send(rig, 'fits', { key: 'k' });
     await kill(rig);
@@ -241,7 +295,9 @@ test("a deleted target's namesake gets letters only if it belongs to the owner o
 test('two halves of a cycle that are set at the same time move nothing', () =>
   withRuntime(async (rig) => {
     const { router } = rig;
-    for (const name of ['q', 'failed']) await router.createQueue(ana, name, {});
+    for (const name of ['q', 'failed']) {
+      await router.createQueue(ana, name, {});
+    }
     await Promise.all([
       router.updateQueue(ana, 'q', { deadTo: 'failed' }),
       router.updateQueue(ana, 'failed', { deadTo: 'q' }),
@@ -252,7 +308,9 @@ test('two halves of a cycle that are set at the same time move nothing', () =>
   }));
 
 async function move(rig: RuntimeRig, ...letters: string[]): Promise<void> {
-  for (const text of letters) await send(rig, text, { key: 'k' });
+  for (const text of letters) {
+    await send(rig, text, { key: 'k' });
+  }
   await kill(rig);
   await deadAre(rig, 0);
 }
@@ -283,7 +341,9 @@ test('a new letter at the offsets of a lost one is no duplicate for a newer targ
     async (rig) => {
       await move(rig, 'new');
       assert.equal(await texts(rig), ['old', 'new']);
-      const ids = (await ready(rig)).map(({ headers }) => headers.find(({ name }) => name.endsWith('-id'))!.value);
+      const ids = (await ready(rig)).map(
+        ({ headers }) => headers.find(({ name }) => name.endsWith('-id'))!.value,
+      );
       assert.is(ids[0], ids[1]);
     },
     { storage: await restoreMixed(older, newer) },
@@ -308,7 +368,9 @@ test('letters that are sent again pass a full quota, so that the moves of the pa
   await withRuntime(
     async (rig) => {
       const { sharedCatalog, catalog } = rig.runtime;
-      const id = await sharedCatalog.append({ userDefined: { name: 'ana', quotas: { maxBytes: 1 } } });
+      const id = await sharedCatalog.append({
+        userDefined: { name: 'ana', quotas: { maxBytes: 1 } },
+      });
       await rig.router.quotas.countBytes();
       assert.equal([catalog.log.fold.user('ana')?.id, await texts(rig)], [id, ['a']]);
       await tickUntil(rig, 'the letters are back', async () => (await texts(rig)).length === 3);
@@ -325,7 +387,9 @@ test('the history waits for a full target that lacks letters, and the operator i
       await send(rig, 'd');
       await kill(rig);
       await obstacleIs(rig, 'queue_full');
-      const told = rig.runtime.events.since().events.filter(({ code }) => code === 'moved_letters_wait');
+      const told = rig.runtime.events
+        .since()
+        .events.filter(({ code }) => code === 'moved_letters_wait');
       assert.equal(
         told.map(({ facts }) => facts),
         [{ name: 'failed', reason: 'queue_full' }],
@@ -338,7 +402,11 @@ test('the history waits for a full target that lacks letters, and the operator i
       await rig.router.updateQueue(ana, 'failed', { maxLength: 0 });
       await deadAre(rig, 0);
       assert.equal(await texts(rig), ['a', 'b', 'c', 'd']);
-      await tickUntil(rig, 'the history is trimmed', () => rig.runtime.runner(sourcePartition)!.log.trimmed > 0);
+      await tickUntil(
+        rig,
+        'the history is trimmed',
+        () => rig.runtime.runner(sourcePartition)!.log.trimmed > 0,
+      );
     },
     { storage, maintenance },
   );

@@ -1,8 +1,10 @@
-// Moves dead letters to the queues that `deadTo` names, for the partitions that this node leads. It sends a copy, and
-// then deletes the letter. The copy has an idempotency key, so the next leader can repeat both steps.
+// Moves dead letters to the queues that `deadTo` names, for the partitions that this node leads. It
+// sends a copy, and then deletes the letter. The copy has an idempotency key, so the next leader
+// can repeat both steps.
 //
-// The entry that deletes a letter keeps the copy. After a restore the target may be older than the source, so the
-// copies in the source's history are sent again. The target recognises those that it has by their keys.
+// The entry that deletes a letter keeps the copy. After a restore the target may be older than the
+// source, so the copies in the source's history are sent again. The target recognises those that it
+// has by their keys.
 import { marksFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { IMovedLetter } from '../../../proto/log/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
@@ -25,23 +27,35 @@ import { messageOfRow } from '../messages/read-messages.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import { expectReply } from '../partition-ports.ts';
 
-const browsing = { type: 'browse', state: 'dead', until: { rows: 200, looks: 200, bytes: 256 * 1024 } } as const;
+const browsing = {
+  type: 'browse',
+  state: 'dead',
+  until: { rows: 200, looks: 200, bytes: 256 * 1024 },
+} as const;
 const retryMs = 1_000;
 
 /** Starts the moves that are due in a partition. */
 export function moveDeadLetters(directory: Directory, runner: QueueRunner): void {
-  // New letters wait for the earlier ones. Their move would hide from the next leader that those are due.
-  if (mustMoveAgain(runner.log)) startMovingAgain(directory, runner);
-  else startSweeps(directory, runner);
+  // New letters wait for the earlier ones. Their move would hide from the next leader that those
+  // are due.
+  if (mustMoveAgain(runner.log)) {
+    startMovingAgain(directory, runner);
+  } else {
+    startSweeps(directory, runner);
+  }
   watchTargets(directory, runner);
 }
 
-/** Starts a sweep for each group that has dead letters to move, unless one runs or has just failed. */
+/**
+ * Starts a sweep for each group that has dead letters to move, unless one runs or has just failed.
+ */
 function startSweeps(directory: Directory, runner: QueueRunner): void {
   const { moves, movesAgain } = runner.machine!.activity;
   movesAgain.reason = undefined;
   for (const group of runner.log.fold.moving) {
-    if (!needsDeadTo(group) || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) continue;
+    if (!needsDeadTo(group) || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) {
+      continue;
+    }
     if (group.dead.count === 0) {
       moves.set(group, { reason: stopReasonOf(directory, group), resumeAt: 0 });
       continue;
@@ -50,7 +64,10 @@ function startSweeps(directory: Directory, runner: QueueRunner): void {
     const unfit: string[] = [];
     // Each sweep reads the unfit letters again, so many of them make the pause longer.
     const end = (reason = unfit[0]) =>
-      moves.set(group, { reason, resumeAt: reason ? directory.runtime.steadyNow + retryMs + unfit.length : 0 });
+      moves.set(group, {
+        reason,
+        resumeAt: reason ? directory.runtime.steadyNow + retryMs + unfit.length : 0,
+      });
     sweep(directory, runner, group, unfit).then(end, ({ code }) => end(code ?? 'internal'));
   }
 }
@@ -62,63 +79,136 @@ function stopReasonOf({ catalog, runtime }: Directory, { id }: DeliveryGroup): s
   return typeof target === 'string' ? target : undefined;
 }
 
-/** Moves a group's letters, and returns the refusal that ended this. `unfit` gets refusals that hold up no others. */
-async function sweep(directory: Directory, runner: QueueRunner, group: DeliveryGroup, unfit: string[]) {
+/**
+ * Moves a group's letters, and returns the refusal that ended this. `unfit` gets refusals that hold
+ * up no others.
+ */
+async function sweep(
+  directory: Directory,
+  runner: QueueRunner,
+  group: DeliveryGroup,
+  unfit: string[],
+) {
   const { machine, partition } = runner;
-  // Later deaths wait for the next sweep. They could overtake a letter of their key that died behind the page.
+  // Later deaths wait for the next sweep. They could overtake a letter of their key that died
+  // behind the page.
   const begun = runner.log.highWatermark;
   const letters: CopiedLetter[] = [];
   let refused: string | undefined;
-  // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is stopped.
+  // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is
+  // stopped.
   const mayCopy = (letter: Exception) =>
     letter.at < begun && (stopReasonOf(directory, group) || machine!.beginCopy(group, letter));
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
       const letter = group.dead.get(row.offset);
-      if (refused !== undefined || letter === undefined || !mayCopy(letter)) continue;
+      if (refused !== undefined || letter === undefined || !mayCopy(letter)) {
+        continue;
+      }
       const sent = await copyLetter(directory, partition, group.id, { ...row, ...letter });
-      if (typeof sent !== 'string') letters.push(sent);
-      else if (sent === 'too_many_headers' || sent === 'payload_too_large') unfit.push(sent);
-      else refused = sent;
+      if (typeof sent !== 'string') {
+        letters.push(sent);
+      } else if (sent === 'too_many_headers' || sent === 'payload_too_large') {
+        unfit.push(sent);
+      } else {
+        refused = sent;
+      }
     }
   };
   for (let from: number | undefined = 0; from !== undefined && refused === undefined; ) {
     // A right may have ended through another node.
     await directory.catchUp();
-    const page: PageOf<BrowsedRow> = await directory.runtime.query(runner, { ...browsing, group: group.id, from });
+    const page: PageOf<BrowsedRow> = await directory.runtime.query(runner, {
+      ...browsing,
+      group: group.id,
+      from,
+    });
     requireJournalCapacity(directory.runtime);
     const byKey = Map.groupBy(page.rows, (row) => messageOfRow(partition, row).key || row.offset);
     await Promise.all(Array.from(byKey.values(), sendInOrder));
     // In a later term, the log may have other letters at these offsets.
-    if (runner.machine !== machine) break;
-    expectReply('done', await runner.request({ type: 'dropMoved', group: group.id, letters: letters.splice(0) }));
+    if (runner.machine !== machine) {
+      break;
+    }
+    expectReply(
+      'done',
+      await runner.request({ type: 'dropMoved', group: group.id, letters: letters.splice(0) }),
+    );
     from = page.next;
   }
   return refused;
 }
 
-/** Copies a letter to its target, or returns the reason why that fails. `at` tells one death from the next. */
-async function copyLetter(directory: Directory, partition: number, group: number, row: BrowsedRow & Exception) {
+/**
+ * Copies a letter to its target, or returns the reason why that fails. `at` tells one death from
+ * the next.
+ */
+async function copyLetter(
+  directory: Directory,
+  partition: number,
+  group: number,
+  row: BrowsedRow & Exception,
+) {
   const record = directory.catalog.groupById(group);
-  const target = record ? deadTargetOf(directory.catalog, record, directory.runtime.now) : 'queue_not_found';
-  if (typeof target === 'string') return target;
+  const target = record
+    ? deadTargetOf(directory.catalog, record, directory.runtime.now)
+    : 'queue_not_found';
+  if (typeof target === 'string') {
+    return target;
+  }
   const letter = messageOfRow(partition, row);
   const { id, mark, address, options, headers: own, payload, contentType, key } = letter;
   const { offset, size, reason, error, attempts, at } = row;
-  const facts = Object.entries({ [record!.kind]: record!.name, id, address, reason, error, attempts: `${attempts}` });
-  const added = facts.flatMap(([fact, value]) => (value ? { name: deadHeaderPrefix + fact, value } : []));
+  const facts = Object.entries({
+    [record!.kind]: record!.name,
+    id,
+    address,
+    reason,
+    error,
+    attempts: `${attempts}`,
+  });
+  const added = facts.flatMap(([fact, value]) =>
+    value ? { name: deadHeaderPrefix + fact, value } : [],
+  );
   const headers = [...own.filter(({ name }) => !name.startsWith(deadHeaderPrefix)), ...added];
-  if (headersFault(headers)) return 'too_many_headers';
-  const outgoing = { ...options, payload, contentType, key, headers, queue: target.name, dueAt: 0, sequence: 0 };
-  const copy = toEntry(outgoing, { stream: target.id, address: '', isPrivate: false }, record!.owner);
+  if (headersFault(headers)) {
+    return 'too_many_headers';
+  }
+  const outgoing = {
+    ...options,
+    payload,
+    contentType,
+    key,
+    headers,
+    queue: target.name,
+    dueAt: 0,
+    sequence: 0,
+  };
+  const copy = toEntry(
+    outgoing,
+    { stream: target.id, address: '', isPrivate: false },
+    record!.owner,
+  );
   copy.producer = `${moveKeyPrefix}${group}/${mark ? toMessageUuid(id, mark) : id}/${at}`;
-  if (mark) copy.origin = sqsIdOf(letter);
+  if (mark) {
+    copy.origin = sqsIdOf(letter);
+  }
   const sent = await sendCopy(directory, { offset, queue: target.name, copy });
-  if (typeof sent === 'string') return sent;
-  return { offset, size, at, moved: directory.runtime.featureLevel.current >= marksFeatureLevel ? sent : undefined };
+  if (typeof sent === 'string') {
+    return sent;
+  }
+  return {
+    offset,
+    size,
+    at,
+    moved: directory.runtime.featureLevel.current >= marksFeatureLevel ? sent : undefined,
+  };
 }
 
-/** Sends the copy of a letter. Returns the letter with the id of its copy, or the code of the refusal. */
+/**
+ * Sends the copy of a letter. Returns the letter with the id of its copy, or the code of the
+ * refusal.
+ */
 async function sendCopy(
   { ports }: Directory,
   letter: IMovedLetter,
@@ -127,14 +217,22 @@ async function sendCopy(
   const message = letter.copy!;
   const port = ports.ofName(letter.queue!);
   const producer = { id: message.producer!, oneShot: true, fingerprint: 0 };
-  const reply = await port.request({ type: 'publish', messages: [{ message, sequence: 0, passesQuota }], producer });
+  const reply = await port.request({
+    type: 'publish',
+    messages: [{ message, sequence: 0, passesQuota }],
+    producer,
+  });
   const outcome = reply.type === 'refused' ? reply : expectReply('published', reply).outcomes[0]!;
-  return 'refused' in outcome ? outcome.refused : { ...letter, id: formatMessageId(port.partition, outcome.offset) };
+  return 'refused' in outcome
+    ? outcome.refused
+    : { ...letter, id: formatMessageId(port.partition, outcome.offset) };
 }
 
 function startMovingAgain(directory: Directory, runner: QueueRunner): void {
   const { movesAgain } = runner.machine!.activity;
-  if (directory.runtime.steadyNow < movesAgain.resumeAt) return;
+  if (directory.runtime.steadyNow < movesAgain.resumeAt) {
+    return;
+  }
   movesAgain.resumeAt = Number.POSITIVE_INFINITY;
   const end = (reason: string | undefined) => {
     movesAgain.reason = reason;
@@ -149,30 +247,51 @@ async function moveAgain(directory: Directory, runner: QueueRunner): Promise<str
   const { storage, events } = directory.runtime;
   const { movesAgain } = machine!.activity;
   const from = Math.max(movesAgain.from, firstKept(log));
-  const history = readNonMessages({ partition, storage, pace: new Pace() }, from, log.fold.lastMove + 1);
+  const history = readNonMessages(
+    { partition, storage, pace: new Pace() },
+    from,
+    log.fold.lastMove + 1,
+  );
   for await (const { offset, entry } of history) {
-    if (runner.machine !== machine) break;
+    if (runner.machine !== machine) {
+      break;
+    }
     movesAgain.from = offset;
     const refusal = await sendAgain(directory, entry.settled?.moved ?? []);
-    if (refusal === undefined) continue;
+    if (refusal === undefined) {
+      continue;
+    }
     // Partitions begin to serve one by one. Another event tells of one that stays away.
-    const isNews = refusal.reason !== movesAgain.reason && refusal.reason !== 'partition_unavailable';
-    if (isNews) events.note('moved_letters_wait', refusal);
+    const isNews =
+      refusal.reason !== movesAgain.reason && refusal.reason !== 'partition_unavailable';
+    if (isNews) {
+      events.note('moved_letters_wait', refusal);
+    }
     return refusal.reason;
   }
-  if (runner.machine === machine) expectReply('done', await runner.request({ type: 'movedAgain' }));
+  if (runner.machine === machine) {
+    expectReply('done', await runner.request({ type: 'movedAgain' }));
+  }
   return undefined;
 }
 
-/** Sends copies again, those of one key in order. A deleted target took its letters with it, and gets none. */
+/**
+ * Sends copies again, those of one key in order. A deleted target took its letters with it, and
+ * gets none.
+ */
 async function sendAgain(directory: Directory, letters: readonly IMovedLetter[]) {
   let refusal: { readonly name: string; readonly reason: string } | undefined;
   const sendInOrder = async (ofOneKey: readonly IMovedLetter[]) => {
     for (const letter of ofOneKey) {
-      if (refusal !== undefined) return;
-      // The target had accepted this copy. A wait for its quota would hold up all moves of the partition.
+      if (refusal !== undefined) {
+        return;
+      }
+      // The target had accepted this copy. A wait for its quota would hold up all moves of the
+      // partition.
       const sent = await sendCopy(directory, letter, true);
-      if (typeof sent === 'string' && sent !== 'queue_not_found') refusal = { name: letter.queue!, reason: sent };
+      if (typeof sent === 'string' && sent !== 'queue_not_found') {
+        refusal = { name: letter.queue!, reason: sent };
+      }
     }
   };
   const byKey = Map.groupBy(letters, ({ copy, offset }) => copy!.key || offset);

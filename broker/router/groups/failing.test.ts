@@ -14,15 +14,27 @@ const ann = { user: 'ann', admin: false };
 const publisher: Actor = { ...ann, scope: { pattern: '*', rights: ['publish'] } };
 const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+const blank = {
+  payload: Buffer.from('x'),
+  contentType: 'text/plain',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
 
 function tools({ router }: Pick<RuntimeRig, 'router'>, kind: 'queue' | 'subscription' = 'queue') {
   const groups = kind === 'queue' ? router.queues : router.subscriptions;
-  const take = (max: number) => groups.receive(ann, 'q', { max, waitMs: 0, leaseMs: 60_000, consumer: 'c' }, signal);
+  const take = (max: number) =>
+    groups.receive(ann, 'q', { max, waitMs: 0, leaseMs: 60_000, consumer: 'c' }, signal);
   const leases = async (max: number) => (await take(max)).map(({ lease }) => lease);
   return {
     send(length: number, to: Partial<MessageToSend> = {}) {
-      const messages = Array.from({ length }, (_, n) => ({ ...blank, queue: 'q', key: String(n), ...to }));
+      const messages = Array.from({ length }, (_, n) => ({
+        ...blank,
+        queue: 'q',
+        key: String(n),
+        ...to,
+      }));
       return router.send(ann, messages, {});
     },
     ack: async (max: number) => groups.settle(ann, 'q', { ...nothing, ack: await leases(max) }),
@@ -31,7 +43,8 @@ function tools({ router }: Pick<RuntimeRig, 'router'>, kind: 'queue' | 'subscrip
       await groups.settle(ann, 'q', { ...nothing, nack });
       return nack.length;
     },
-    why: async (actor: Actor = ann) => (await router.overview.why(actor, kind, 'q')).map(({ sentence }) => sentence),
+    why: async (actor: Actor = ann) =>
+      (await router.overview.why(actor, kind, 'q')).map(({ sentence }) => sentence),
   };
 }
 
@@ -80,7 +93,10 @@ test('only readers learn the blocked key', () =>
     await send(3, { key: 'account-7' });
     await fail(1, 'declined');
     assert.match((await why()).join(), 'Blocked key "account-7": ');
-    assert.not.match(JSON.stringify(await rig.router.overview.why(publisher, 'queue', 'q')), /account|declined/);
+    assert.not.match(
+      JSON.stringify(await rig.router.overview.why(publisher, 'queue', 'q')),
+      /account|declined/,
+    );
   }));
 
 test('a used-up rate is a cause until it allows the next message', () =>
@@ -101,11 +117,24 @@ test('a subscription is counted, judged and retried over all its partitions', ()
     await topics.create(ann, 'shop', { partitions: 3 });
     await subscriptions.put(ann, 'q', { filter: 'shop' }, {});
     await send(30, { queue: '', topic: { name: 'shop', path: '' } });
-    for (let failed = 0; failed < 30; ) failed += await fail(30, 'down');
-    assert.equal(await why(), ['Failing: down. 100% of recent attempts failed, 30 waiting for a retry.']);
-    const { items } = await subscriptions.browse(ann, 'q', { state: 'retrying', limit: 25, withErrors: true });
-    assert.equal(new Set(items.map(({ state, error }) => `${state} ${error}`)), new Set(['scheduled down']));
-    assert.equal(await subscriptions.retry(ann, 'q', { ids: items.map(({ id }) => id) }), { retried: 25 });
+    for (let failed = 0; failed < 30; ) {
+      failed += await fail(30, 'down');
+    }
+    assert.equal(await why(), [
+      'Failing: down. 100% of recent attempts failed, 30 waiting for a retry.',
+    ]);
+    const { items } = await subscriptions.browse(ann, 'q', {
+      state: 'retrying',
+      limit: 25,
+      withErrors: true,
+    });
+    assert.equal(
+      new Set(items.map(({ state, error }) => `${state} ${error}`)),
+      new Set(['scheduled down']),
+    );
+    assert.equal(await subscriptions.retry(ann, 'q', { ids: items.map(({ id }) => id) }), {
+      retried: 25,
+    });
     assert.is((await subscriptions.get(ann, 'q')).retrying, 5);
   }));
 
@@ -113,7 +142,9 @@ test('the count is absent while an older release leads, and the verdict still wo
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'q', {});
     const query = async (runner: never, asked: never) =>
-      ((await rig.runtime.query(runner, asked)) as GroupPart[]).map(({ retrying, symptoms, ...known }) => known);
+      ((await rig.runtime.query(runner, asked)) as GroupPart[]).map(
+        ({ retrying, symptoms, ...known }) => known,
+      );
     const router = new NodeRouter(override(rig.runtime, { query }), 'memory');
     assert.not('retrying' in (await router.getQueue(ann, 'q')));
     assert.equal(await tools({ router }).why(), ['Keeps up.']);

@@ -9,8 +9,14 @@ import { type ConsumerTools, GroupConsumer, leasesOf } from './group-consumer.ts
 const done: SettleResult = { outcome: 'acked' };
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
-/** A consumer whose leader answers each lease by `answer`. Its pauses move a manual clock, and end at once. */
-function consumerWith(answer: (lease: string, tries: number) => SettleResult, tools: Partial<ConsumerTools> = {}) {
+/**
+ * A consumer whose leader answers each lease by `answer`. Its pauses move a manual clock, and end
+ * at once.
+ */
+function consumerWith(
+  answer: (lease: string, tries: number) => SettleResult,
+  tools: Partial<ConsumerTools> = {},
+) {
   const seen = { requests: [] as SettleRequest[], logged: [] as string[], now: 0 };
   const consumer = new GroupConsumer({ user: 'ana', admin: false }, 'q', {
     calls: {
@@ -39,18 +45,29 @@ const raise = (error: Error): never => {
 
 test('only the leases that failed temporarily are settled again', async () => {
   const { consumer, seen } = consumerWith((lease, tries) => {
-    if (lease === 'stale') return refusal('stale_lease');
+    if (lease === 'stale') {
+      return refusal('stale_lease');
+    }
     return lease.startsWith('moved') && tries === 1 ? noLeader() : done;
   });
   const nack = [{ lease: 'moved-2', delayMs: 5, error: 'why' }];
   const extend = [{ lease: 'b', leaseMs: 1_000 }];
-  await consumer.settle({ ack: ['a', 'moved-1', 'stale'], nack, extend, release: ['c', 'moved-3'] });
-  assert.equal(seen.requests.slice(1), [{ ...nothing, ack: ['moved-1'], nack, release: ['moved-3'] }]);
+  await consumer.settle({
+    ack: ['a', 'moved-1', 'stale'],
+    nack,
+    extend,
+    release: ['c', 'moved-3'],
+  });
+  assert.equal(seen.requests.slice(1), [
+    { ...nothing, ack: ['moved-1'], nack, release: ['moved-3'] },
+  ]);
   assert.equal(seen.logged, []);
 });
 
 test('a request whose outcome is unknown is repeated as a whole', async () => {
-  const { consumer, seen } = consumerWith((_, tries) => (tries < 3 ? raise(new BrokerError('outcome_unknown')) : done));
+  const { consumer, seen } = consumerWith((_, tries) =>
+    tries < 3 ? raise(new BrokerError('outcome_unknown')) : done,
+  );
   await consumer.settle({ ack: ['a'], release: ['b'] });
   assert.equal(seen.requests, Array(3).fill({ ...nothing, ack: ['a'], release: ['b'] }));
 });
@@ -58,7 +75,10 @@ test('a request whose outcome is unknown is repeated as a whole', async () => {
 test('retries end after their time, with one warning', async () => {
   const { consumer, seen } = consumerWith(noLeader, { retryForMs: 1_000 });
   await consumer.settle({ ack: ['a'] });
-  assert.equal([seen.now, seen.requests.length, seen.logged], [50 + 100 + 200 + 400 + 500, 6, ['warn']]);
+  assert.equal(
+    [seen.now, seen.requests.length, seen.logged],
+    [50 + 100 + 200 + 400 + 500, 6, ['warn']],
+  );
 });
 
 test('a shutdown ends the pause, and one last try follows', async () => {

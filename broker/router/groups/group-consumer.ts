@@ -6,7 +6,12 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type After, pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
-import type { Delivery, ReceiveRequest, SettleRequest, SettleResult } from '../messages/message-types.ts';
+import type {
+  Delivery,
+  ReceiveRequest,
+  SettleRequest,
+  SettleResult,
+} from '../messages/message-types.ts';
 import type { GroupCalls } from './group-types.ts';
 
 /** The parts of a node that a consumer uses. */
@@ -24,12 +29,19 @@ export interface ConsumerTools {
 
 const retryForMsDefault = 3_000;
 const retryPauseMs = { first: 50, max: 500 };
-/** After these errors no lease is left: the group was deleted, or the leader released the consumer's messages. */
-const leasesEnded: readonly ErrorCode[] = ['queue_not_found', 'subscription_not_found', 'forbidden'];
+/**
+ * After these errors no lease is left: the group was deleted, or the leader released the consumer's
+ * messages.
+ */
+const leasesEnded: readonly ErrorCode[] = [
+  'queue_not_found',
+  'subscription_not_found',
+  'forbidden',
+];
 
 /**
- * Receives, releases and settles the messages of one queue or subscription for a consumer inside the broker: an event
- * stream, a long-poll, a webhook or a member of an MQTT `$share`.
+ * Receives, releases and settles the messages of one queue or subscription for a consumer inside
+ * the broker: an event stream, a long-poll, a webhook or a member of an MQTT `$share`.
  */
 export class GroupConsumer {
   readonly #actor: Actor;
@@ -43,9 +55,21 @@ export class GroupConsumer {
   }
 
   /** Leases messages. If `signal` has aborted when they arrive, releases them and returns none. */
-  async receive(request: ReceiveRequest, signal: AbortSignal, room?: Reservation): Promise<readonly Delivery[]> {
-    const deliveries = await this.#tools.calls.receive(this.#actor, this.#group, request, signal, room);
-    if (!signal.aborted) return deliveries;
+  async receive(
+    request: ReceiveRequest,
+    signal: AbortSignal,
+    room?: Reservation,
+  ): Promise<readonly Delivery[]> {
+    const deliveries = await this.#tools.calls.receive(
+      this.#actor,
+      this.#group,
+      request,
+      signal,
+      room,
+    );
+    if (!signal.aborted) {
+      return deliveries;
+    }
     await this.release(deliveries);
     return [];
   }
@@ -56,27 +80,47 @@ export class GroupConsumer {
   }
 
   /**
-   * Settles leases, and retries the ones that fail temporarily, as they do during a change of leader. A repeat is safe:
-   * a lease that has ended is refused as stale. Never rejects. If the retries fail too, the leases expire.
+   * Settles leases, and retries the ones that fail temporarily, as they do during a change of
+   * leader. A repeat is safe: a lease that has ended is refused as stale. Never rejects. If the
+   * retries fail too, the leases expire.
    */
-  async settle({ ack = [], nack = [], reject = [], extend = [], release = [] }: Partial<SettleRequest>): Promise<void> {
-    const { calls, steady, after = systemAfter, stopping, retryForMs = retryForMsDefault } = this.#tools;
+  async settle({
+    ack = [],
+    nack = [],
+    reject = [],
+    extend = [],
+    release = [],
+  }: Partial<SettleRequest>): Promise<void> {
+    const {
+      calls,
+      steady,
+      after = systemAfter,
+      stopping,
+      retryForMs = retryForMsDefault,
+    } = this.#tools;
     let left: SettleRequest = { ack, nack, reject, extend, release };
-    if (leasesOf(left).length === 0) return;
+    if (leasesOf(left).length === 0) {
+      return;
+    }
     const giveUpAt = steady() + retryForMs;
     for (let retries = 0; ; retries++) {
       let error: unknown;
       try {
         const results = await calls.settle(this.#actor, this.#group, left);
         error = results.find(failedTemporarily)?.error;
-        if (error === undefined) return;
+        if (error === undefined) {
+          return;
+        }
         left = failedPart(left, results);
       } catch (thrown) {
-        if (!(thrown instanceof BrokerError && errorCatalogue[thrown.code].retryable))
+        if (!(thrown instanceof BrokerError && errorCatalogue[thrown.code].retryable)) {
           return this.#giveUp(left, thrown);
+        }
         error = thrown;
       }
-      if (stopping.aborted || steady() >= giveUpAt) return this.#giveUp(left, error);
+      if (stopping.aborted || steady() >= giveUpAt) {
+        return this.#giveUp(left, error);
+      }
       // All consumers of a listener may wait on this signal at once.
       setMaxListeners(0, stopping);
       await pause(after, backoffMs(retryPauseMs.first, retries, retryPauseMs.max), stopping);
@@ -84,18 +128,28 @@ export class GroupConsumer {
   }
 
   #giveUp(left: SettleRequest, err: unknown): void {
-    if (err instanceof BrokerError && leasesEnded.includes(err.code)) return;
+    if (err instanceof BrokerError && leasesEnded.includes(err.code)) {
+      return;
+    }
     const level = err instanceof Error && !(err instanceof BrokerError) ? 'error' : 'warn';
     const facts = { err, group: this.#group, leases: leasesOf(left).length };
     this.#tools.log[level](facts, 'messages stay leased until their lease expires');
   }
 }
 
-const failedTemporarily = (result: SettleResult): result is Extract<SettleResult, { error: unknown }> =>
+const failedTemporarily = (
+  result: SettleResult,
+): result is Extract<SettleResult, { error: unknown }> =>
   'error' in result && errorCatalogue[result.error.code].retryable;
 
-/** The items of `request` that failed temporarily. `results` has one entry per item, in the order of `leasesOf`. */
-function failedPart({ ack, nack, reject, extend, release }: SettleRequest, results: readonly SettleResult[]) {
+/**
+ * The items of `request` that failed temporarily. `results` has one entry per item, in the order of
+ * `leasesOf`.
+ */
+function failedPart(
+  { ack, nack, reject, extend, release }: SettleRequest,
+  results: readonly SettleResult[],
+) {
   let at = 0;
   const failed = <T>(items: readonly T[]) => items.filter(() => failedTemporarily(results[at++]!));
   return {
@@ -108,7 +162,14 @@ function failedPart({ ack, nack, reject, extend, release }: SettleRequest, resul
 }
 
 /** Lists the leases of a settle request, in the order of its results. */
-export const leasesOf = ({ ack, nack, reject, extend, release, ackWithResult = [] }: SettleRequest): string[] => [
+export const leasesOf = ({
+  ack,
+  nack,
+  reject,
+  extend,
+  release,
+  ackWithResult = [],
+}: SettleRequest): string[] => [
   ...ack,
   ...[...nack, ...reject, ...extend].map(({ lease }) => lease),
   ...release,

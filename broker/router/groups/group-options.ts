@@ -1,4 +1,5 @@
-// Checks the options of queues and subscriptions, and converts them to the form that the log stores.
+// Checks the options of queues and subscriptions, and converts them to the form that the log
+// stores.
 
 import { QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -28,11 +29,14 @@ import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
 export type GroupPatch = Partial<GroupOptions>;
 
-const specs = Object.entries(groupOptions) as [keyof GroupPatch & keyof LoggedOptions, OptionSpec][];
+const specs = Object.entries(groupOptions) as [
+  keyof GroupPatch & keyof LoggedOptions,
+  OptionSpec,
+][];
 
 /**
- * Validates the options of a new queue or subscription, or merges changed ones into `before`. `partitions` is the
- * number of partitions that it reads.
+ * Validates the options of a new queue or subscription, or merges changed ones into `before`.
+ * `partitions` is the number of partitions that it reads.
  */
 export function toGroupOptions(
   kind: GroupKind,
@@ -42,7 +46,16 @@ export function toGroupOptions(
 ): LoggedOptions {
   const given = checkFields(QueueOptionsPatch, patch);
   const checked = before ? given : withImpliedOptions(given);
-  const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, webhookHeaders, labels, ...same } = checked;
+  const {
+    expiredTo,
+    overflow,
+    webhook,
+    webhookSecret,
+    webhookConcurrency,
+    webhookHeaders,
+    labels,
+    ...same
+  } = checked;
   const merged = decodeGroupOptions({
     ...(before ?? defaultGroupOptions),
     ...(same.retryDelayMs === 0 && { retryMaxDelayMs: 0, retryJitter: 0 }),
@@ -52,35 +65,51 @@ export function toGroupOptions(
     ...(same.maxAttempts !== undefined && { hasDefaultAttempts: false }),
     ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
     ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
-    webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ?? null,
+    webhook:
+      toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ??
+      null,
   });
   if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
     throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
   }
-  if (kind !== 'queue') refuseQueueOptions(same);
+  if (kind !== 'queue') {
+    refuseQueueOptions(same);
+  }
   const detail =
     (overflow && overflowFault(kind, overflow, merged)) ??
     retryContradiction(merged) ??
     (before && fixedFault(kind, before, merged)) ??
     keyLimitFault(kind, merged) ??
     partitionsFault(partitions, merged);
-  if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
+  if (detail !== undefined) {
+    throw new BrokerError('invalid_options', { detail });
+  }
   return merged;
 }
 
-/** The options that a patch turns off with their first choice, or `rate` with 0. The log stores an empty text. */
+/**
+ * The options that a patch turns off with their first choice, or `rate` with 0. The log stores an
+ * empty text.
+ */
 function unsetBy(patch: GroupPatch) {
   const isOff = (spec: OptionSpec, value: unknown) =>
     spec.type === 'choice' && spec.default === undefined && value === spec.choices[0];
   const names = specs.filter(([name, spec]) => isOff(spec, patch[name])).map(([name]) => name);
-  if (patch.rate === '0') names.push('rate');
+  if (patch.rate === '0') {
+    names.push('rate');
+  }
   return Object.fromEntries(names.map((name) => [name, '']));
 }
 
-/** Refuses an option that only a queue can choose. `overflowFault` has a more precise text for `overflow`. */
+/**
+ * Refuses an option that only a queue can choose. `overflowFault` has a more precise text for
+ * `overflow`.
+ */
 function refuseQueueOptions(patch: Omit<GroupPatch, 'overflow'>): void {
   for (const [name, { subscriptionValue: only }] of specs) {
-    if (only !== undefined && (patch[name] ?? only) !== only) throw invalidField(name, 'is for queues only');
+    if (only !== undefined && (patch[name] ?? only) !== only) {
+      throw invalidField(name, 'is for queues only');
+    }
   }
 }
 
@@ -93,63 +122,108 @@ function toStoredLabels(before: string | undefined, changes: Labels): string {
     throw invalidField('labels', 'has a name that is not 1 to 256 printable characters');
   }
   if (names.length > groupOptions.labels.max || Buffer.byteLength(json) > limits.labelBytesMax) {
-    throw invalidField('labels', `would exceed ${groupOptions.labels.max} names or 16 KiB. An empty value removes one`);
+    throw invalidField(
+      'labels',
+      `would exceed ${groupOptions.labels.max} names or 16 KiB. An empty value removes one`,
+    );
   }
   return names.length === 0 ? '' : json;
 }
 
 /**
- * Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again takes it over. It
- * also records that a new group has no chosen `maxAttempts`. `isSqs` means that `deadTo` comes from a RedrivePolicy.
+ * Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again
+ * takes it over. It also records that a new group has no chosen `maxAttempts`. `isSqs` means that
+ * `deadTo` comes from a RedrivePolicy.
  */
 export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
   directory: Directory,
   actor: Actor,
   defined: D,
   patch: GroupPatch,
-  { before, isSqs = false }: { readonly before?: LoggedOptions; readonly isSqs?: boolean | undefined } = {},
+  {
+    before,
+    isSqs = false,
+  }: { readonly before?: LoggedOptions; readonly isSqs?: boolean | undefined } = {},
 ): D {
   const hasSqsRules = directory.catalog.featureLevel >= sqsRulesFeatureLevel;
-  const hasDefaultAttempts = hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
-  const marked = hasDefaultAttempts ? { ...defined, options: { ...defined.options, hasDefaultAttempts } } : defined;
+  const hasDefaultAttempts =
+    hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
+  const marked = hasDefaultAttempts
+    ? { ...defined, options: { ...defined.options, hasDefaultAttempts } }
+    : defined;
   const checked = withCheckedWebhook(directory, actor, marked, patch, before?.webhook);
-  if (!patch?.deadTo) return checked;
+  if (!patch?.deadTo) {
+    return checked;
+  }
   const queueId = directory.catalog.queues.get(patch.deadTo)?.id ?? 0;
   const route = { queueId, setBy: actor.user, token: actor.token?.id ?? null };
-  const options = { ...checked.options, deadRoute: isSqs && hasSqsRules ? { ...route, isSqsPolicy: true } : route };
-  // The caller has checked the token's expiry. The owner may get the rights later, as in a definitions file.
+  const options = {
+    ...checked.options,
+    deadRoute: isSqs && hasSqsRules ? { ...route, isSqsPolicy: true } : route,
+  };
+  // The caller has checked the token's expiry. The owner may get the rights later, as in a
+  // definitions file.
   const fault = deadTargetOf(directory.catalog, groupOf({ ...checked, options }, 0, 0), 0);
-  if (fault === 'cycle') throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
-  if (fault === 'queue_not_found') throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
+  if (fault === 'cycle') {
+    throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
+  }
+  if (fault === 'queue_not_found') {
+    throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
+  }
   const detail = `deadTo needs the rights to consume ${checked.name} and to publish to ${patch.deadTo}.`;
-  if (fault === 'setter_has_no_right') throw new BrokerError('forbidden', { detail });
+  if (fault === 'setter_has_no_right') {
+    throw new BrokerError('forbidden', { detail });
+  }
   if (isSqs && typeof fault === 'string') {
-    throw new BrokerError('forbidden', { detail: `${detail} Its owner, ${checked.owner}, lacks one of them.` });
+    throw new BrokerError('forbidden', {
+      detail: `${detail} Its owner, ${checked.owner}, lacks one of them.`,
+    });
   }
   return { ...checked, options };
 }
 
-function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): string | undefined {
+function overflowFault(
+  kind: GroupKind,
+  overflow: string,
+  { maxLength, maxBytes }: LoggedOptions,
+): string | undefined {
   if (kind === 'subscription' && overflow === 'reject') {
     return 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
   }
-  return maxLength === 0 && maxBytes === 0 ? 'An overflow needs a maxLength or a maxBytes.' : undefined;
+  return maxLength === 0 && maxBytes === 0
+    ? 'An overflow needs a maxLength or a maxBytes.'
+    : undefined;
 }
 
-function keyLimitFault(kind: GroupKind, { maxLeasedPerKey, fairBy }: LoggedOptions): string | undefined {
-  if (maxLeasedPerKey === undefined || fairBy === 'key') return undefined;
+function keyLimitFault(
+  kind: GroupKind,
+  { maxLeasedPerKey, fairBy }: LoggedOptions,
+): string | undefined {
+  if (maxLeasedPerKey === undefined || fairBy === 'key') {
+    return undefined;
+  }
   return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
 }
 
-function fixedFault(kind: GroupKind, before: LoggedOptions, after: LoggedOptions): string | undefined {
+function fixedFault(
+  kind: GroupKind,
+  before: LoggedOptions,
+  after: LoggedOptions,
+): string | undefined {
   const [changed] = specs.find(([name, { fixed }]) => fixed && before[name] !== after[name]) ?? [];
   return changed && `${changed} cannot be changed. Create a new ${kind} instead.`;
 }
 
-/** Returns an error text if a subscription with several partitions has an option that needs a single one. */
+/**
+ * Returns an error text if a subscription with several partitions has an option that needs a single
+ * one.
+ */
 function partitionsFault(partitions: number, options: LoggedOptions): string | undefined {
   // The last one is named, because `maxLeasedPerKey` may have implied `fairBy`.
-  const [name] = specs.findLast(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
-  if (partitions <= 1 || name === undefined) return undefined;
+  const [name] =
+    specs.findLast(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
+  if (partitions <= 1 || name === undefined) {
+    return undefined;
+  }
   return `${name} needs a single partition, and this subscription reads ${partitions}. Use a queue, or a topic with one partition.`;
 }

@@ -4,7 +4,12 @@ import type { Actor } from '../../core/catalog/may.ts';
 import type { TakenBack } from '../../core/partition/partition-input.ts';
 import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from '../lists/list-types.ts';
-import type { ConsumerView, SubscriptionStart, SubscriptionView, WorkerView } from '../lists/view-types.ts';
+import type {
+  ConsumerView,
+  SubscriptionStart,
+  SubscriptionView,
+  WorkerView,
+} from '../lists/view-types.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
@@ -23,9 +28,10 @@ export interface GroupCalls {
   /** Whether every node of the cluster takes the field `process` in a receive. */
   readonly takesProcess?: boolean;
   /**
-   * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns none if `signal`
-   * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted. The messages count in
-   * `room` until you dispose it. Without one, they count in the budget `answers` until the call returns.
+   * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns
+   * none if `signal` aborts. Release messages that you cannot pass on, so that no delivery attempt
+   * is counted. The messages count in `room` until you dispose it. Without one, they count in the
+   * budget `answers` until the call returns.
    */
   receive(
     actor: Actor,
@@ -34,7 +40,10 @@ export interface GroupCalls {
     signal: AbortSignal,
     room?: Reservation,
   ): Promise<readonly Delivery[]>;
-  /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
+  /**
+   * Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend,
+   * release.
+   */
   settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
   browse(
     actor: Actor,
@@ -43,13 +52,24 @@ export interface GroupCalls {
     signal?: AbortSignal,
   ): Promise<SearchedPage<BrowsedMessage>>;
   /** Lists the acked, expired and dropped messages that the history still has, newest first. */
-  finished(actor: Actor, name: string, query: FinishedQuery, signal?: AbortSignal): Promise<FinishedPage>;
-  /** Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that attempt. */
+  finished(
+    actor: Actor,
+    name: string,
+    query: FinishedQuery,
+    signal?: AbortSignal,
+  ): Promise<FinishedPage>;
+  /**
+   * Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that
+   * attempt.
+   */
   takeBack(actor: Actor, name: string, id: string, attempt: number | undefined): Promise<TakenBack>;
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
   /** Makes dead letters ready again: all of them if `ids` is undefined. */
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<RedriveResult>;
-  /** Makes retrying messages ready now, and with `delayed` all scheduled ones. Ids of other messages are skipped. */
+  /**
+   * Makes retrying messages ready now, and with `delayed` all scheduled ones. Ids of other messages
+   * are skipped.
+   */
   retry(actor: Actor, name: string, request: RetryRequest): Promise<{ retried: number }>;
   readonly matches: Pick<RoutedMatches, keyof RoutedMatches>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
@@ -68,8 +88,8 @@ export interface SeekResult {
 
 export interface SubscriptionCalls extends GroupCalls {
   /**
-   * Creates a subscription. If one exists with the same filter and start, changes its options and sets `isNew` to
-   * false.
+   * Creates a subscription. If one exists with the same filter and start, changes its options and
+   * sets `isNew` to false.
    */
   put(
     actor: Actor,
@@ -81,8 +101,9 @@ export interface SubscriptionCalls extends GroupCalls {
   list(actor: Actor, query: ListRequest): Promise<ListPage<SubscriptionView>>;
   update(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<SubscriptionView>;
   /**
-   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are delivered again if
-   * the topic retains them. `seeking` in the result means that the seek continues as consumers catch up.
+   * Moves a subscription. Waiting messages before `to` are dropped. Settled messages after it are
+   * delivered again if the topic retains them. `seeking` in the result means that the seek
+   * continues as consumers catch up.
    */
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult>;
   /** Deletes a subscription and drops its messages. */

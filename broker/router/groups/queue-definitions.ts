@@ -1,6 +1,10 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { GroupKind, GroupRecord } from '../../core/catalog/catalog-record.ts';
-import { isDeadToOutdated, isDeadToStopped, sqsIgnoresMaxAttempts } from '../../core/catalog/dead-to-rights.ts';
+import {
+  isDeadToOutdated,
+  isDeadToStopped,
+  sqsIgnoresMaxAttempts,
+} from '../../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isShownTo } from '../../core/catalog/resource-access.ts';
 import type { Directory } from '../directory.ts';
@@ -19,7 +23,10 @@ export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'create
   readonly ignoresMaxAttempts?: boolean;
 }
 
-/** Reads queues and subscriptions from this node's catalog. It calls no partition, so it may run for every message. */
+/**
+ * Reads queues and subscriptions from this node's catalog. It calls no partition, so it may run for
+ * every message.
+ */
 export class QueueDefinitions {
   readonly #directory: Directory;
   readonly #views = new WeakMap<GroupRecord, QueueDefinition>();
@@ -33,17 +40,43 @@ export class QueueDefinitions {
     return this.#directory.catalog.featureLevel >= groupOptions.deadTtlMs.level;
   }
 
-  /** Returns a queue or subscription that the actor may see. Without `fresh`, another node's change may be missing. */
-  async get(actor: Actor, name: string, { fresh = false, kind = 'queue' as GroupKind } = {}): Promise<QueueDefinition> {
+  /**
+   * Returns a queue or subscription that the actor may see. Without `fresh`, another node's change
+   * may be missing.
+   */
+  async get(
+    actor: Actor,
+    name: string,
+    { fresh = false, kind = 'queue' as GroupKind } = {},
+  ): Promise<QueueDefinition> {
     const directory = this.#directory;
-    if (fresh) await directory.catchUp();
+    if (fresh) {
+      await directory.catchUp();
+    }
     const record = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
-    const ignoresMaxAttempts = sqsIgnoresMaxAttempts(directory.catalog, record, directory.runtime.now);
-    const deadToOutdated = isDeadToOutdated(directory.catalog, actor, record, directory.runtime.now);
-    return { ...this.#view(record), isDeadToStopped: this.#isStopped(record), deadToOutdated, ignoresMaxAttempts };
+    const ignoresMaxAttempts = sqsIgnoresMaxAttempts(
+      directory.catalog,
+      record,
+      directory.runtime.now,
+    );
+    const deadToOutdated = isDeadToOutdated(
+      directory.catalog,
+      actor,
+      record,
+      directory.runtime.now,
+    );
+    return {
+      ...this.#view(record),
+      isDeadToStopped: this.#isStopped(record),
+      deadToOutdated,
+      ignoresMaxAttempts,
+    };
   }
 
-  /** Finds out whether a name means a queue or a subscription, with the changes that were made through other nodes. */
+  /**
+   * Finds out whether a name means a queue or a subscription, with the changes that were made
+   * through other nodes.
+   */
   async findKind(actor: Actor, name: string): Promise<GroupKind | undefined> {
     this.#directory.mustServe();
     await this.#directory.catchUp();
@@ -51,21 +84,29 @@ export class QueueDefinitions {
   }
 
   /**
-   * Decides whether a name means a queue or a subscription for the actor. Undefined if the actor sees neither. The
-   * actor's own one wins, and otherwise the older one, so that no other user can redirect a worker.
+   * Decides whether a name means a queue or a subscription for the actor. Undefined if the actor
+   * sees neither. The actor's own one wins, and otherwise the older one, so that no other user can
+   * redirect a worker.
    */
   #kindOf(actor: Actor, name: string): GroupKind | undefined {
     const { catalog } = this.#directory;
-    const both = [catalog.queues.get(name), catalog.subscriptions.get(name)].filter((one) => one !== undefined);
+    const both = [catalog.queues.get(name), catalog.subscriptions.get(name)].filter(
+      (one) => one !== undefined,
+    );
     const [first, second] = both.filter(isShownTo(catalog, actor));
-    if (first === undefined || second === undefined || [second.owner, actor.user].includes(first.owner))
+    if (
+      first === undefined ||
+      second === undefined ||
+      [second.owner, actor.user].includes(first.owner)
+    ) {
       return first?.kind;
+    }
     return second.owner === actor.user || second.id < first.id ? second.kind : first.kind;
   }
 
   /**
-   * Lists the names of the queues or subscriptions that `findKind` finds for the actor. With `deadTo`, it lists all that
-   * the actor may see and that move dead letters there.
+   * Lists the names of the queues or subscriptions that `findKind` finds for the actor. With
+   * `deadTo`, it lists all that the actor may see and that move dead letters there.
    */
   async list(
     actor: Actor,
@@ -91,7 +132,11 @@ export class QueueDefinitions {
   #view(record: GroupRecord): QueueDefinition {
     if (!this.#views.has(record)) {
       const { webhook: _secret, ...shown } = record.options;
-      const { name, id, createdAt, options } = groupView(this.#directory.ports, { ...record, options: shown }, []);
+      const { name, id, createdAt, options } = groupView(
+        this.#directory.ports,
+        { ...record, options: shown },
+        [],
+      );
       this.#views.set(record, { name, id, createdAt, options });
     }
     return this.#views.get(record)!;

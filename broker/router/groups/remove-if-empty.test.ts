@@ -26,9 +26,12 @@ async function send({ router }: RuntimeRig): Promise<string> {
   return sent && 'error' in sent ? sent.error.code : 'none';
 }
 
-const remove = (router: NodeRouter) => refusalOf(router.deleteQueue(ann, 'orders', { ifEmpty: true }));
-const readyIn = async ({ router }: RuntimeRig) => (await router.getQueue(ann, 'orders')).counts.ready;
-const leaseMsOf = async ({ router }: RuntimeRig) => (await router.getQueue(ann, 'orders')).options.leaseMs;
+const remove = (router: NodeRouter) =>
+  refusalOf(router.deleteQueue(ann, 'orders', { ifEmpty: true }));
+const readyIn = async ({ router }: RuntimeRig) =>
+  (await router.getQueue(ann, 'orders')).counts.ready;
+const leaseMsOf = async ({ router }: RuntimeRig) =>
+  (await router.getQueue(ann, 'orders')).options.leaseMs;
 
 /** Waits for pending promise callbacks. */
 const settled = () => new Promise((resolve) => setImmediate(resolve));
@@ -47,11 +50,13 @@ function withRemovals(
   removal: (append: () => Promise<number>) => Promise<number>,
 ): NodeRouter {
   const real = runtime.sharedCatalog;
-  const append = (entry: IEntry) => (entry.groupRemoved ? removal(() => real.append(entry)) : real.append(entry));
+  const append = (entry: IEntry) =>
+    entry.groupRemoved ? removal(() => real.append(entry)) : real.append(entry);
   return new NodeRouter(override(runtime, { sharedCatalog: override(real, { append }) }), 'memory');
 }
 
-const refusedWith = (code: 'catalog_unavailable' | 'outcome_unknown') => () => Promise.reject(new BrokerError(code));
+const refusedWith = (code: 'catalog_unavailable' | 'outcome_unknown') => () =>
+  Promise.reject(new BrokerError(code));
 
 test('a queue is not deleted as empty while a send is under way, nor does it take one while it is deleted', () => {
   const storage = new CapriciousStorage();
@@ -89,21 +94,31 @@ test('a send and a concurrent delete-if-empty never both succeed', () =>
         microtasks(-lead).then(() => remove(rig.router)),
       ]);
       const isAccepted = sent === 'none';
-      assert.not(isAccepted && removed === 'none', `the send began ${lead} steps after the deletion`);
+      assert.not(
+        isAccepted && removed === 'none',
+        `the send began ${lead} steps after the deletion`,
+      );
       seen.add(isAccepted ? 'sent' : 'removed');
-      if (isAccepted) await rig.router.deleteQueue(ann, 'orders', { ifEmpty: false });
+      if (isAccepted) {
+        await rig.router.deleteQueue(ann, 'orders', { ifEmpty: false });
+      }
     }
     assert.equal([...seen].sort(), ['removed', 'sent']);
   }));
 
 async function microtasks(count: number): Promise<void> {
-  for (let done = 0; done < count; done++) await Promise.resolve();
+  for (let done = 0; done < count; done++) {
+    await Promise.resolve();
+  }
 }
 
 test('a queue whose removal was refused accepts messages again at once', () =>
   withRuntime(async (rig) => {
     await rig.router.createQueue(ann, 'orders', { leaseMs: 7_000 });
-    assert.is(await remove(withRemovals(rig, refusedWith('catalog_unavailable'))), 'catalog_unavailable');
+    assert.is(
+      await remove(withRemovals(rig, refusedWith('catalog_unavailable'))),
+      'catalog_unavailable',
+    );
     await settled();
     assert.is(await send(rig), 'none');
     assert.is(await leaseMsOf(rig), 7_000);

@@ -1,5 +1,9 @@
 import { createHmac } from 'node:crypto';
-import { RedriveRequest, type RedriveResult, type RetryRequest } from '../../../proto/http/messages.ts';
+import {
+  RedriveRequest,
+  type RedriveResult,
+  type RetryRequest,
+} from '../../../proto/http/messages.ts';
 import { PurgeRequest } from '../../../proto/http/queues.ts';
 import {
   comparisonFeatureLevel,
@@ -13,7 +17,11 @@ import {
 } from '../../../proto/log/feature-level.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { definedAnew, type GroupKind, type GroupRecord } from '../../core/catalog/catalog-record.ts';
+import {
+  definedAnew,
+  type GroupKind,
+  type GroupRecord,
+} from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { isAllowed } from '../../core/catalog/resource-access.ts';
 import { formatLease, parseLease } from '../../core/dispatch/lease-token.ts';
@@ -78,10 +86,24 @@ export class RoutedGroups implements GroupCalls {
     return this.#directory.catalog.featureLevel >= comparisonFeatureLevel;
   }
 
-  async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal, given?: Reservation) {
-    const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
-    if (consumer.process && !this.takesProcess) consumer.process = undefined;
-    if (consumer.retries && this.#directory.catalog.featureLevel < untriedFeatureLevel) consumer.retries = undefined;
+  async receive(
+    actor: Actor,
+    name: string,
+    request: ReceiveRequest,
+    signal: AbortSignal,
+    given?: Reservation,
+  ) {
+    const consumer = {
+      ...checkReceive(request, actor.user),
+      user: actor.user,
+      token: actor.token?.id,
+    };
+    if (consumer.process && !this.takesProcess) {
+      consumer.process = undefined;
+    }
+    if (consumer.retries && this.#directory.catalog.featureLevel < untriedFeatureLevel) {
+      consumer.retries = undefined;
+    }
     const turn = ++this.#turn;
     const { after, memory } = this.#directory.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
@@ -90,29 +112,54 @@ export class RoutedGroups implements GroupCalls {
     const steady = this.#steady;
     return await this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
-      const granted = await receiveMessages(target, consumer, { signal, turn, after, steady, room, giveBack });
+      const granted = await receiveMessages(target, consumer, {
+        signal,
+        turn,
+        after,
+        steady,
+        room,
+        giveBack,
+      });
       const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
       const surplus = granted.splice(signal.aborted || lostRight ? 0 : consumer.max);
       const released = surplus.length > 0 ? giveBack(surplus) : undefined;
-      // A stopping node waits for its open calls, and so stays connected until the messages are released.
-      if (signal.aborted) await released;
-      if (lostRight) throw lostRight;
+      // A stopping node waits for its open calls, and so stays connected until the messages are
+      // released.
+      if (signal.aborted) {
+        await released;
+      }
+      if (lostRight) {
+        throw lostRight;
+      }
       // The options may have changed during the wait.
-      const record = this.#directory.records(this.#kind).get(name) ?? (target.record as GroupRecord);
+      const record =
+        this.#directory.records(this.#kind).get(name) ?? (target.record as GroupRecord);
       return granted.map((one) => this.#delivery(one, record));
     });
   }
 
-  async settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]> {
+  async settle(
+    actor: Actor,
+    name: string,
+    request: SettleRequest,
+  ): Promise<readonly SettleResult[]> {
     const checked = checkSettle(request);
     const { ackWithResult = [], late } = checked;
-    const rules = { late: late === true, ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }) };
-    if (late) await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
+    const rules = {
+      late: late === true,
+      ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }),
+    };
+    if (late) {
+      await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
+    }
     if (checked.extend.some(({ progress }) => progress !== undefined)) {
       this.#directory.runtime.memory.mustHaveRoom(actor.user, 'receive');
       await this.#directory.runtime.featureLevel.ensure(progressFeatureLevel);
     }
-    const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
+    const withResults =
+      ackWithResult.length === 0
+        ? []
+        : await resultAcks(this.#directory, this.#kind, ackWithResult);
     return await this.#use(actor, 'settle', name, (target) =>
       this.#settle(actor, target, actionsOf(checked, withResults), rules),
     );
@@ -126,12 +173,19 @@ export class RoutedGroups implements GroupCalls {
   ): Promise<SearchedPage<BrowsedMessage>> {
     return this.#use(actor, 'browse', name, async (target) => {
       await checkSearch(this.#directory, query.search);
-      if (query.state === 'retrying') await this.#ensureRetries();
+      if (query.state === 'retrying') {
+        await this.#ensureRetries();
+      }
       return browseMessages(target, query, signal);
     });
   }
 
-  finished(actor: Actor, name: string, query: FinishedQuery, signal?: AbortSignal): Promise<FinishedPage> {
+  finished(
+    actor: Actor,
+    name: string,
+    query: FinishedQuery,
+    signal?: AbortSignal,
+  ): Promise<FinishedPage> {
     return this.#use(actor, 'browse', name, async (target) => {
       await this.#directory.runtime.featureLevel.ensure(finishedFeatureLevel);
       await checkSearch(this.#directory, query.search);
@@ -139,20 +193,36 @@ export class RoutedGroups implements GroupCalls {
     });
   }
 
-  takeBack(actor: Actor, name: string, id: string, attempt: number | undefined): Promise<TakenBack> {
+  takeBack(
+    actor: Actor,
+    name: string,
+    id: string,
+    attempt: number | undefined,
+  ): Promise<TakenBack> {
     return this.#use(actor, 'redrive', name, async (target) => {
       await this.#directory.runtime.featureLevel.ensure(takeBackFeatureLevel);
       const { port, offset } = await this.#placeOf(target, id);
-      const reply = await port.request({ type: 'takeBack', group: target.record.id, offset, attempt, by: actor.user });
+      const reply = await port.request({
+        type: 'takeBack',
+        group: target.record.id,
+        offset,
+        attempt,
+        by: actor.user,
+      });
       const { type: _type, ...taken } = expectReply('takenBack', reply);
       return taken;
     });
   }
 
-  /** The partition and offset of a message. Throws `message_not_found` if the group does not use that partition. */
+  /**
+   * The partition and offset of a message. Throws `message_not_found` if the group does not use
+   * that partition.
+   */
   async #placeOf(target: Target, id: string) {
     const place = this.#directory.ports.ofMessage(id);
-    if (target.port(place.port.partition) !== undefined) return place;
+    if (target.port(place.port.partition) !== undefined) {
+      return place;
+    }
     await target.mustExist();
     throw new BrokerError('message_not_found');
   }
@@ -162,7 +232,13 @@ export class RoutedGroups implements GroupCalls {
       const group = target.record.id;
       const { port, offset } = await this.#placeOf(target, id);
       const location = await port.query({ type: 'locate', group, offset });
-      const reply = await port.request({ type: 'deleteMessage', group, offset, ...location, by: actor.user });
+      const reply = await port.request({
+        type: 'deleteMessage',
+        group,
+        offset,
+        ...location,
+        by: actor.user,
+      });
       if (reply.type === 'refused' && reply.refused === 'message_not_found') {
         const detail = `Message ${id} has ended already. Its payload stays readable until it leaves the history.`;
         throw new BrokerError(reply.refused, { detail });
@@ -180,7 +256,13 @@ export class RoutedGroups implements GroupCalls {
   }
 
   retry(actor: Actor, name: string, { ids, delayed }: RetryRequest): Promise<{ retried: number }> {
-    return this.#makeReady(actor, name, ids, { type: 'retry', delayed: delayed === true }, (retried) => ({ retried }));
+    return this.#makeReady(
+      actor,
+      name,
+      ids,
+      { type: 'retry', delayed: delayed === true },
+      (retried) => ({ retried }),
+    );
   }
 
   /** Sends a redrive or retry to the partitions of the messages `ids`, or to all. */
@@ -192,22 +274,30 @@ export class RoutedGroups implements GroupCalls {
     resultOf: (count: number, withoutId: number) => T,
   ) {
     return this.#use(actor, 'redrive', name, async (target) => {
-      if (ids?.length !== 0) checkFields(RedriveRequest, { ids });
-      if (how.type === 'retry') await this.#ensureRetries();
+      if (ids?.length !== 0) {
+        checkFields(RedriveRequest, { ids });
+      }
+      if (how.type === 'retry') {
+        await this.#ensureRetries();
+      }
       const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
       for (const partition of chosen?.keys() ?? []) {
-        if (target.port(partition) !== undefined) continue;
+        if (target.port(partition) !== undefined) {
+          continue;
+        }
         await target.mustExist();
         const detail = `A message of partition ${partition} is not in this ${this.#kind}.`;
         throw new BrokerError(how.type === 'retry' ? 'message_not_found' : 'not_dead', { detail });
       }
       const ports = target.ports.filter(({ partition }) => chosen?.has(partition) ?? true);
-      const offsetsIn = ({ partition }: PartitionPort) => chosen?.get(partition)?.map(({ offset }) => offset);
+      const offsetsIn = ({ partition }: PartitionPort) =>
+        chosen?.get(partition)?.map(({ offset }) => offset);
       const input = { ...how, group: target.record.id, by: actor.user };
       const ask = async (port: PartitionPort) =>
         expectReply('done', await port.request({ ...input, offsets: offsetsIn(port) }));
       const replies = await target.askAll(ask, ports);
-      const sum = (field: 'count' | 'withoutId') => replies.reduce((total, reply) => total + (reply[field] ?? 0), 0);
+      const sum = (field: 'count' | 'withoutId') =>
+        replies.reduce((total, reply) => total + (reply[field] ?? 0), 0);
       return resultOf(sum('count'), sum('withoutId'));
     });
   }
@@ -248,7 +338,12 @@ export class RoutedGroups implements GroupCalls {
     );
   }
 
-  #use<T>(actor: Actor, action: Action, name: string, work: (target: Target) => Promise<T>): Promise<T> {
+  #use<T>(
+    actor: Actor,
+    action: Action,
+    name: string,
+    work: (target: Target) => Promise<T>,
+  ): Promise<T> {
     return this.#directory.use(actor, action, this.#kind, name, work);
   }
 
@@ -257,22 +352,35 @@ export class RoutedGroups implements GroupCalls {
     try {
       this.#directory.find(actor, 'receive', this.#kind, name);
     } catch (error) {
-      if (error instanceof BrokerError && error.code === 'forbidden') return error;
+      if (error instanceof BrokerError && error.code === 'forbidden') {
+        return error;
+      }
     }
     return undefined;
   }
 
-  /** Releases messages that no consumer got, also during a change of leader. If that fails, their leases expire. */
+  /**
+   * Releases messages that no consumer got, also during a change of leader. If that fails, their
+   * leases expire.
+   */
   async #release(actor: Actor, target: Target, granted: readonly Granted[]): Promise<void> {
     const { runtime } = this.#directory;
     const until = runtime.steadyNow + releaseTimeoutMs;
-    let leases = granted.map(({ partition, grant }) => formatLease(this.#leaseKey, partition, grant.lease));
+    let leases = granted.map(({ partition, grant }) =>
+      formatLease(this.#leaseKey, partition, grant.lease),
+    );
     while (leases.length > 0 && runtime.steadyNow < until) {
       const actions = leases.map((lease): LeaseAction => [lease, { kind: 'release' }]);
       // Rights are not checked, because the actor may have lost them.
-      const results = await this.#settle(actor, target, actions).catch((error) => leases.map(() => ({ error })));
-      leases = leases.filter((_, at) => 'error' in results[at]! && results[at].error.code === 'partition_unavailable');
-      if (leases.length > 0) await pause(runtime.after, releaseRetryMs);
+      const results = await this.#settle(actor, target, actions).catch((error) =>
+        leases.map(() => ({ error })),
+      );
+      leases = leases.filter(
+        (_, at) => 'error' in results[at]! && results[at].error.code === 'partition_unavailable',
+      );
+      if (leases.length > 0) {
+        await pause(runtime.after, releaseRetryMs);
+      }
     }
   }
 
@@ -287,18 +395,28 @@ export class RoutedGroups implements GroupCalls {
     for (const [lease, action] of actions) {
       const token = parseLease(this.#leaseKey, lease);
       const known = token && target.port(token.partition);
-      // A lease that belongs to no partition of the group goes to the first one, which refuses it as stale.
+      // A lease that belongs to no partition of the group goes to the first one, which refuses it
+      // as stale.
       const port = known ?? target.ports[0]!;
-      if (!batches.has(port)) batches.set(port, { items: [], indexes: [] });
+      if (!batches.has(port)) {
+        batches.set(port, { items: [], indexes: [] });
+      }
       const { items, indexes } = batches.get(port)!;
       items.push({ claim: known && token.claim, action });
       indexes.push(count++);
     }
     const results = new Array<SettleResult>(count);
     const settling = Array.from(batches, async ([port, { items, indexes }]) => {
-      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user, ...rules });
+      const reply = await port.request({
+        type: 'settle',
+        group: target.record.id,
+        items,
+        by: user,
+        ...rules,
+      });
       for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
-        results[indexes[at]!] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
+        results[indexes[at]!] =
+          'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }
     });
     await (settling.length === 1 ? settling[0] : Promise.all(settling));
@@ -320,9 +438,15 @@ export class RoutedGroups implements GroupCalls {
     delivery.isAlone = isAlone;
     delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
     delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
-    if (takenBack) delivery.takenBack = takenBack;
-    if (revivedAt && this.#directory.catalog.featureLevel >= longHandlesFeatureLevel) delivery.revivedAt = revivedAt;
-    if (maker && message.address !== delivery.address) delivery.privateTopic = message.stream!;
+    if (takenBack) {
+      delivery.takenBack = takenBack;
+    }
+    if (revivedAt && this.#directory.catalog.featureLevel >= longHandlesFeatureLevel) {
+      delivery.revivedAt = revivedAt;
+    }
+    if (maker && message.address !== delivery.address) {
+      delivery.privateTopic = message.stream!;
+    }
     return delivery;
   }
 }
@@ -333,13 +457,19 @@ const plainAck: SettleAction = { kind: 'ack' };
 
 function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): LeaseAction[] {
   const actions = request.ack.map((lease): LeaseAction => [lease, plainAck]);
-  for (const { lease, ...nack } of request.nack) actions.push([lease, { ...nack, kind: 'nack' }]);
-  for (const { lease, reason } of request.reject) actions.push([lease, { kind: 'reject', reason }]);
+  for (const { lease, ...nack } of request.nack) {
+    actions.push([lease, { ...nack, kind: 'nack' }]);
+  }
+  for (const { lease, reason } of request.reject) {
+    actions.push([lease, { kind: 'reject', reason }]);
+  }
   for (const { lease, leaseMs = 0, progress } of request.extend) {
     const reported = progress !== undefined && { progress: JSON.stringify(progress) };
     actions.push([lease, { kind: 'extend', leaseMs, ...reported }]);
   }
-  for (const lease of request.release) actions.push([lease, { kind: 'release' }]);
+  for (const lease of request.release) {
+    actions.push([lease, { kind: 'release' }]);
+  }
   actions.push(...withResults);
   return actions;
 }
@@ -351,13 +481,16 @@ export function leaseKeyOf(secret: Uint8Array): SipKey {
 }
 
 /** Builds the catalog entry that gives a queue or subscription new options. */
-function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, options: LoggedOptions): IEntry {
+function redefinition(
+  { id, name, owner, createdAt, filter }: GroupRecord,
+  options: LoggedOptions,
+): IEntry {
   return { groupDefined: { id, name, owner, createdAt, filter, options } };
 }
 
 /**
- * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing `private` needs a
- * right of its own.
+ * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing
+ * `private` needs a right of its own.
  */
 export function optionsUpdate(
   directory: Directory,
@@ -368,12 +501,20 @@ export function optionsUpdate(
 ): IEntry {
   const { catalog, ports } = directory;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
-  if (options.private !== group.options.private && !isAllowed(catalog, actor, 'changePrivate', group)) {
+  if (
+    options.private !== group.options.private &&
+    !isAllowed(catalog, actor, 'changePrivate', group)
+  ) {
     const kept = `private: ${group.options.private}`;
     const detail = `Only the owner of ${group.name} or an admin may change the option private, and not with a token. To keep it, give ${kept}.`;
     throw new BrokerError('forbidden', { detail });
   }
-  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, { before: group.options, isSqs });
+  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, {
+    before: group.options,
+    isSqs,
+  });
   // Labels change name by name, so two changes at once must not overwrite each other.
-  return patch?.labels ? definedAnew({ ...group, options: checked.options }) : redefinition(group, checked.options);
+  return patch?.labels
+    ? definedAnew({ ...group, options: checked.options })
+    : redefinition(group, checked.options);
 }

@@ -40,7 +40,12 @@ export class RoutedMatches {
   }
 
   /** Lists a page of the ids of matches. Without a search, all messages in the state match. */
-  list(actor: Actor, name: string, query: MatchesQuery, signal?: AbortSignal): Promise<MatchesPage> {
+  list(
+    actor: Actor,
+    name: string,
+    query: MatchesQuery,
+    signal?: AbortSignal,
+  ): Promise<MatchesPage> {
     return this.#use(actor, 'browse', name, async (target) => {
       checkFields(MatchesQuery, query);
       const { state = 'ready', search = '', limit = limits.matchesMax } = query;
@@ -56,11 +61,21 @@ export class RoutedMatches {
         {
           kind: state === 'retrying' ? 's' : state[0]!,
           ask: (port, from, until) => port.query({ ...selection, from, until }, signal),
-          toItem: (partition, { offset, publishedAt }) => ({ id: formatMessageId(partition, offset), publishedAt }),
+          toItem: (partition, { offset, publishedAt }) => ({
+            id: formatMessageId(partition, offset),
+            publishedAt,
+          }),
         },
       );
-      const newest = items.length > 0 && { newestAt: instant(Math.max(...items.map((one) => one.publishedAt))) };
-      return { ids: items.map(({ id }) => id), looked, ...newest, ...(cursor !== undefined && { cursor }) };
+      const newest = items.length > 0 && {
+        newestAt: instant(Math.max(...items.map((one) => one.publishedAt))),
+      };
+      return {
+        ids: items.map(({ id }) => id),
+        looked,
+        ...newest,
+        ...(cursor !== undefined && { cursor }),
+      };
     });
   }
 
@@ -69,37 +84,67 @@ export class RoutedMatches {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(DeleteMatchesRequest, request);
       mustSelect(request.search);
-      if (Number.isNaN(Date.parse(request.newestAt))) throw invalid('newestAt is not a time.');
+      if (Number.isNaN(Date.parse(request.newestAt))) {
+        throw invalid('newestAt is not a time.');
+      }
       const places = [...new Set(request.ids)].map(parseMessageId);
       let deleted = 0;
       for (const [partition, own] of Map.groupBy(places, (place) => place.partition)) {
         const port = target.port(partition);
         const offsets = own.map(({ offset }) => offset).sort((a, b) => a - b);
         while (port !== undefined && offsets.length > 0) {
-          deleted += await deleteBatch(actor, target, port, request, offsets.splice(0, limits.sliceMax));
-          if (deleted > 0) this.#noteDeletion(actor, target, request);
+          deleted += await deleteBatch(
+            actor,
+            target,
+            port,
+            request,
+            offsets.splice(0, limits.sliceMax),
+          );
+          if (deleted > 0) {
+            this.#noteDeletion(actor, target, request);
+          }
         }
       }
-      if (deleted === 0) await target.mustExist();
+      if (deleted === 0) {
+        await target.mustExist();
+      }
       return { deleted };
     });
   }
 
-  #noteDeletion(actor: Actor, { record }: Target, { state, search, newestAt }: DeleteMatchesRequest): void {
+  #noteDeletion(
+    actor: Actor,
+    { record }: Target,
+    { state, search, newestAt }: DeleteMatchesRequest,
+  ): void {
     const deletion = JSON.stringify([actor.user, record.id, state, search, newestAt]);
-    if (deletion !== this.#notedDeletion) this.#directory.noteLoss('matches_deleted', actor, record);
+    if (deletion !== this.#notedDeletion) {
+      this.#directory.noteLoss('matches_deleted', actor, record);
+    }
     this.#notedDeletion = deletion;
   }
 
-  /** Sets the rule of postponement. The leaders then test the waiting messages in the background. */
+  /**
+   * Sets the rule of postponement. The leaders then test the waiting messages in the background.
+   */
   postpone(actor: Actor, name: string, request: PostponeRequest): Promise<Postponement> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       checkFields(PostponeRequest, request);
       const { search, rate, forMs = limits.postponeMsDefault } = request;
       mustSelect(search);
-      if (rate !== undefined && parseRate(rate) === undefined) throw invalid(`rate must be ${rateRule}.`);
-      const rule = { search, rate: rate ?? '', forMs, partitions: target.ports.length, by: actor.user };
-      await target.sumCounts((port) => port.request({ type: 'postpone', group: target.record.id, ...rule }));
+      if (rate !== undefined && parseRate(rate) === undefined) {
+        throw invalid(`rate must be ${rateRule}.`);
+      }
+      const rule = {
+        search,
+        rate: rate ?? '',
+        forMs,
+        partitions: target.ports.length,
+        by: actor.user,
+      };
+      await target.sumCounts((port) =>
+        port.request({ type: 'postpone', group: target.record.id, ...rule }),
+      );
       this.#directory.noteLoss('postponed', actor, target.record);
       return gatherPostponement(target);
     });
@@ -127,8 +172,16 @@ export class RoutedMatches {
     });
   }
 
-  /** Runs a call that needs `action` and the right to read. Its counts would tell what the messages contain. */
-  #use<T>(actor: Actor, action: Action, name: string, work: (target: Target) => Promise<T>): Promise<T> {
+  /**
+   * Runs a call that needs `action` and the right to read. Its counts would tell what the messages
+   * contain.
+   */
+  #use<T>(
+    actor: Actor,
+    action: Action,
+    name: string,
+    work: (target: Target) => Promise<T>,
+  ): Promise<T> {
     return this.#directory.use(actor, action, this.#kind, name, async (target) => {
       allowed(this.#directory.catalog, actor, 'browse', target.record);
       await this.#directory.runtime.featureLevel.ensure(matchesFeatureLevel);
@@ -140,8 +193,11 @@ export class RoutedMatches {
 const invalid = (detail: string) => new BrokerError('invalid_request', { detail });
 
 function mustSelect(search: string): void {
-  const detail = 'An empty search would take all messages. Name what to look for, or use pause or purge.';
-  if (search.trim() === '') throw new BrokerError('invalid_search', { detail });
+  const detail =
+    'An empty search would take all messages. Name what to look for, or use pause or purge.';
+  if (search.trim() === '') {
+    throw new BrokerError('invalid_search', { detail });
+  }
   parseSearchInSteps(search, 0);
 }
 
@@ -156,19 +212,28 @@ async function deleteBatch(
   // After a restore, an id may name a newer message.
   const newest = Date.parse(newestAt);
   const counted = found.filter(({ publishedAt }) => publishedAt <= newest);
-  if (counted.length === 0) return 0;
+  if (counted.length === 0) {
+    return 0;
+  }
   const messages = counted.map(({ offset, from, size }) => ({ offset, from, size }));
-  return expectReply('done', await port.request({ type: 'deleteMessages', group, state, messages, by: user })).count;
+  return expectReply(
+    'done',
+    await port.request({ type: 'deleteMessages', group, state, messages, by: user }),
+  ).count;
 }
 
 async function gatherPostponement(target: Target): Promise<Postponement> {
-  const parts = await target.askAll((port) => port.query({ type: 'postponement', group: target.record.id }));
+  const parts = await target.askAll((port) =>
+    port.query({ type: 'postponement', group: target.record.id }),
+  );
   const sum = (of: (part: PostponementPart) => number | undefined) =>
     parts.reduce((total, part) => total + (of(part) ?? 0), 0);
   const counts = { postponed: sum((part) => part.postponed), ready: sum((part) => part.ready) };
   const rules = parts.flatMap(({ rule }) => rule ?? []);
   const newest = newestOf(rules);
-  if (newest === undefined) return counts;
+  if (newest === undefined) {
+    return counts;
+  }
   const lastDueAt = Math.max(...rules.map((rule) => rule.lastDueAt));
   const rule = {
     ...shownRuleOf(newest),
@@ -183,15 +248,18 @@ async function gatherPostponement(target: Target): Promise<Postponement> {
 }
 
 /** The fields of a group's view that tell of postponement. They leave out the search. */
-export function postponedIn(parts: readonly GroupPart[]): Pick<GroupView, 'postponed' | 'postponeRule'> {
+export function postponedIn(
+  parts: readonly GroupPart[],
+): Pick<GroupView, 'postponed' | 'postponeRule'> {
   const postponed = parts.reduce((sum, part) => sum + (part.postponed ?? 0), 0);
   const rule = newestOf(parts.flatMap(({ postponeRule }) => postponeRule ?? []));
   return { ...(postponed > 0 && { postponed }), ...(rule && { postponeRule: shownRuleOf(rule) }) };
 }
 
 /** The partitions of a subscription have the same rule, unless a call has failed halfway. */
-const newestOf = <Rule extends { readonly since: number }>(rules: readonly Rule[]): Rule | undefined =>
-  rules.toSorted((a, b) => b.since - a.since)[0];
+const newestOf = <Rule extends { readonly since: number }>(
+  rules: readonly Rule[],
+): Rule | undefined => rules.toSorted((a, b) => b.since - a.since)[0];
 
 function shownRuleOf({ by, since, until, rate }: NonNullable<GroupPart['postponeRule']>) {
   return { by, since: instant(since), until: instant(until), ...(rate !== '' && { rate }) };

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { SubscriptionStart as LoggedStart, SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
+import type {
+  SubscriptionStart as LoggedStart,
+  SubscriptionRecord,
+} from '../../core/catalog/catalog-record.ts';
 import { fillOf } from '../../core/catalog/definition-changes.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo, mustReadAll, privateTopicOf } from '../../core/catalog/resource-access.ts';
@@ -34,27 +37,49 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     this.#automatic = automatic;
   }
 
-  async put(actor: Actor, name: string, reading: Parameters<SubscriptionCalls['put']>[2], options: GroupPatch) {
+  async put(
+    actor: Actor,
+    name: string,
+    reading: Parameters<SubscriptionCalls['put']>[2],
+    options: GroupPatch,
+  ) {
     const directory = this.#directory;
     directory.mustServe();
     const levels = typeof reading?.filter === 'string' ? parseFilter(reading.filter) : undefined;
-    if (levels === undefined) throw new BrokerError('invalid_filter');
+    if (levels === undefined) {
+      throw new BrokerError('invalid_filter');
+    }
     const filter = formatLevels(levels);
     const start = parseStart(reading.start ?? 'latest', directory.runtime);
-    if (directory.records(kind).get(name)) await directory.catchUp();
+    if (directory.records(kind).get(name)) {
+      await directory.catchUp();
+    }
     try {
       const isNew = !directory.records(kind).get(name);
-      if (isNew) return { isNew, view: await this.#create(actor, name, filter, start, options) };
+      if (isNew) {
+        return { isNew, view: await this.#create(actor, name, filter, start, options) };
+      }
     } catch (error) {
       // Another client may have created it at the same moment.
-      if ((error as BrokerError).code !== 'subscription_exists' || !directory.records(kind).get(name)) throw error;
+      if (
+        (error as BrokerError).code !== 'subscription_exists' ||
+        !directory.records(kind).get(name)
+      ) {
+        throw error;
+      }
     }
     const existing = directory.records(kind).get(name)!;
-    if (existing.filter === filter && (reading.start === undefined || isDeepEqual(existing.start, start))) {
+    if (
+      existing.filter === filter &&
+      (reading.start === undefined || isDeepEqual(existing.start, start))
+    ) {
       return { isNew: false, view: await this.update(actor, name, options) };
     }
     const detail = `Its filter is ${existing.filter}; filter and start never change.`;
-    throw new BrokerError('subscription_exists', isShownTo(directory.catalog, actor)(existing) ? { detail } : {});
+    throw new BrokerError(
+      'subscription_exists',
+      isShownTo(directory.catalog, actor)(existing) ? { detail } : {},
+    );
   }
 
   get(actor: Actor, name: string): Promise<SubscriptionView> {
@@ -75,42 +100,63 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
 
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
     return this.#directory.use(actor, 'seek', kind, name, async (target) => {
-      if (target.record.routes)
+      if (target.record.routes) {
         throw new BrokerError('invalid_request', {
           detail: 'The topics of this $share group follow its members, so it cannot seek.',
         });
+      }
       const start = parseStart(to, this.#directory.runtime);
       const ports = target.ports.filter((port) => seekPosition(start, port) !== undefined);
-      if (ports.length === 0) await target.mustExist();
+      if (ports.length === 0) {
+        await target.mustExist();
+      }
       const request = { type: 'seek', group: target.record.id, by: actor.user } as const;
       const replies = await target.askAll(
-        async (port) => expectReply('sought', await port.request({ ...request, ...seekPosition(start, port)! })),
+        async (port) =>
+          expectReply('sought', await port.request({ ...request, ...seekPosition(start, port)! })),
         ports,
       );
-      return { ...sumFields(replies, ['dropped', 'again']), seeking: replies.some(({ seeking }) => seeking) };
+      return {
+        ...sumFields(replies, ['dropped', 'again']),
+        seeking: replies.some(({ seeking }) => seeking),
+      };
     });
   }
 
   delete(actor: Actor, name: string): Promise<void> {
     const directory = this.#directory;
     return directory.remove(actor, kind, name, async (record) => {
-      if (!may(actor, 'delete', { ...record, kind: 'queue' })) await this.#mustBeOnlyMember(actor, record);
+      if (!may(actor, 'delete', { ...record, kind: 'queue' })) {
+        await this.#mustBeOnlyMember(actor, record);
+      }
       return directory.append({ groupRemoved: { id: record.id, by: actor.user } });
     });
   }
 
   /** Creates the subscription behind an MQTT `$share` filter. */
-  createShared(name: string, filter: string, options: GroupPatch, shared: Shared): Promise<SubscriptionView> {
+  createShared(
+    name: string,
+    filter: string,
+    options: GroupPatch,
+    shared: Shared,
+  ): Promise<SubscriptionView> {
     return this.#create(broker, name, filter, undefined, options, shared);
   }
 
-  /** Throws if another user is a member of a `$share` group, because deleting it would destroy their messages. */
+  /**
+   * Throws if another user is a member of a `$share` group, because deleting it would destroy their
+   * messages.
+   */
   async #mustBeOnlyMember({ user }: Actor, record: SubscriptionRecord): Promise<void> {
     const connected = await this.consumers(broker, record.name);
     const { catalog } = this.#directory;
     const stored = membersOf(catalog, record, membersInSessions(catalog));
-    if ([...connected, ...stored].every((member) => member.user === user)) return;
-    throw new BrokerError('forbidden', { detail: 'Another user is a member of this group. An admin can delete it.' });
+    if ([...connected, ...stored].every((member) => member.user === user)) {
+      return;
+    }
+    throw new BrokerError('forbidden', {
+      detail: 'Another user is a member of this group. An admin can delete it.',
+    });
   }
 
   async #create(
@@ -123,7 +169,9 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
   ) {
     const directory = this.#directory;
     await directory.mustBeCreatable(actor, kind, name);
-    if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor);
+    if (topicOfFilter(filter.split('/')) === reservedTopic) {
+      await this.#automatic.ensureReserved(actor);
+    }
     await directory.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
     const topic = directory.catalog.topics.get(topicOfFilter(filter.split('/')) ?? '');
     const ports = topic === undefined ? directory.ports.all : directory.ports.ofRecord(topic);
@@ -142,59 +190,107 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
       ...start,
       ...shared,
     };
-    const id = await directory.append({ groupDefined: withCheckedTargets(directory, actor, groupDefined, patch) });
+    const id = await directory.append({
+      groupDefined: withCheckedTargets(directory, actor, groupDefined, patch),
+    });
     const record = directory.records(kind).get(name);
-    // The deletion of the topic, or another subscription of this name, may have come first in the log.
-    if (record === undefined) this.#mustReadTopic(actor, filter);
-    if (record?.id !== id) throw new BrokerError('subscription_exists');
-    // The subscription must get every message that is published after this call returns. So wait until all its
-    // partitions know it. If the wait fails, the caller can safely repeat `put`.
+    // The deletion of the topic, or another subscription of this name, may have come first in the
+    // log.
+    if (record === undefined) {
+      this.#mustReadTopic(actor, filter);
+    }
+    if (record?.id !== id) {
+      throw new BrokerError('subscription_exists');
+    }
+    // The subscription must get every message that is published after this call returns. So wait
+    // until all its partitions know it. If the wait fails, the caller can safely repeat `put`.
     await directory.propagate(record);
     return (await groupViews(directory.ports, [record]))[0]!;
   }
 
-  /** Throws unless the filter's topic exists and the actor may read it. A leading wildcard means all public topics. */
+  /**
+   * Throws unless the filter's topic exists and the actor may read it. A leading wildcard means all
+   * public topics.
+   */
   #mustReadTopic(actor: Actor, filter: string): void {
     const { catalog } = this.#directory;
     const name = topicOfFilter(filter.split('/'));
     const topic = catalog.topics.get(name ?? '');
-    if (name === undefined || topic !== undefined) mustReadAll(actor, topic, filter);
-    else throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
+    if (name === undefined || topic !== undefined) {
+      mustReadAll(actor, topic, filter);
+    } else {
+      throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
+    }
   }
 
-  /** Returns a subscription's options, with `private` forced on if its filter reads a private topic. */
+  /**
+   * Returns a subscription's options, with `private` forced on if its filter reads a private topic.
+   */
   #inheritPrivacy(filter: string, options: GroupPatch): GroupPatch {
-    return privateTopicOf(this.#directory.catalog, filter) === undefined ? options : { ...options, private: true };
+    return privateTopicOf(this.#directory.catalog, filter) === undefined
+      ? options
+      : { ...options, private: true };
   }
 }
 
 /**
- * The offset and time to which a seek moves a subscription in one partition; undefined if it stays unchanged there. An
- * undefined `start` means the end of the log.
+ * The offset and time to which a seek moves a subscription in one partition; undefined if it stays
+ * unchanged there. An undefined `start` means the end of the log.
  */
-function seekPosition(start: LoggedStart | undefined, { partition }: PartitionPort): ReturnType<typeof fillOf> {
-  return start === undefined ? { from: Number.MAX_SAFE_INTEGER, time: 0 } : fillOf(start, partition);
+function seekPosition(
+  start: LoggedStart | undefined,
+  { partition }: PartitionPort,
+): ReturnType<typeof fillOf> {
+  return start === undefined
+    ? { from: Number.MAX_SAFE_INTEGER, time: 0 }
+    : fillOf(start, partition);
 }
 
-/** Converts a subscription's start position to its stored form; undefined means "latest". Throws `invalid_start`. */
-function parseStart(start: SubscriptionStart, { now, cluster }: NodeRuntime): LoggedStart | undefined {
-  if (start === 'latest') return undefined;
-  if (start === 'earliest') return { earliest: true, time: 0, offsets: [] };
-  if (!isPosition(start)) throw new BrokerError('invalid_start');
+/**
+ * Converts a subscription's start position to its stored form; undefined means "latest". Throws
+ * `invalid_start`.
+ */
+function parseStart(
+  start: SubscriptionStart,
+  { now, cluster }: NodeRuntime,
+): LoggedStart | undefined {
+  if (start === 'latest') {
+    return undefined;
+  }
+  if (start === 'earliest') {
+    return { earliest: true, time: 0, offsets: [] };
+  }
+  if (!isPosition(start)) {
+    throw new BrokerError('invalid_start');
+  }
   if ('time' in start) {
-    if (start.time > now) throw new BrokerError('invalid_start', { detail: 'The time lies in the future.' });
+    if (start.time > now) {
+      throw new BrokerError('invalid_start', { detail: 'The time lies in the future.' });
+    }
     return { earliest: start.time <= 0, time: Math.max(0, start.time), offsets: [] };
   }
-  const offsets = Object.entries(start.offsets).map(([partition, offset]) => [Number(partition), offset] as const);
-  const unknown = offsets.find(
-    ([partition]) => !Number.isInteger(partition) || partition < 1 || partition > cluster.partitions,
+  const offsets = Object.entries(start.offsets).map(
+    ([partition, offset]) => [Number(partition), offset] as const,
   );
-  if (unknown) throw new BrokerError('invalid_start', { detail: `There is no partition ${unknown[0]}.` });
+  const unknown = offsets.find(
+    ([partition]) =>
+      !Number.isInteger(partition) || partition < 1 || partition > cluster.partitions,
+  );
+  if (unknown) {
+    throw new BrokerError('invalid_start', { detail: `There is no partition ${unknown[0]}.` });
+  }
   return { earliest: false, time: 0, offsets: offsets.sort((a, b) => a[0] - b[0]).flat() };
 }
 
 function isPosition(start: Exclude<SubscriptionStart, string>): boolean {
-  if (typeof start !== 'object' || start === null) return false;
-  if ('time' in start) return Number.isInteger(start.time);
-  return Boolean(start.offsets) && Object.values(start.offsets).every((at) => Number.isInteger(at) && at >= 0);
+  if (typeof start !== 'object' || start === null) {
+    return false;
+  }
+  if ('time' in start) {
+    return Number.isInteger(start.time);
+  }
+  return (
+    Boolean(start.offsets) &&
+    Object.values(start.offsets).every((at) => Number.isInteger(at) && at >= 0)
+  );
 }

@@ -6,7 +6,11 @@ import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with
 import { waitUntil } from '../../test/rig/wait-until.ts';
 
 const ana = { user: 'ana', admin: false };
-const policy = { deadTo: 'failed', maxAttempts: 1, labels: { [arnLabel]: 'arn:aws:sqs:r:0:failed' } };
+const policy = {
+  deadTo: 'failed',
+  maxAttempts: 1,
+  labels: { [arnLabel]: 'arn:aws:sqs:r:0:failed' },
+};
 const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
 async function prepare({ runtime, router }: RuntimeRig, target = {}): Promise<void> {
@@ -15,12 +19,32 @@ async function prepare({ runtime, router }: RuntimeRig, target = {}): Promise<vo
 }
 
 /** Creates a queue with `deadTo`, by a token of the same name. */
-async function createByToken({ runtime, router }: RuntimeRig, name: string, lifetimeMs: number, isSqs: boolean) {
-  const scope = { pattern: '*', rights: ['publish' as const, 'consume' as const, 'admin' as const] };
-  const session = { id: name, user: 'ana', name, scope, form: 'signed', expiresAt: runtime.now + lifetimeMs };
+async function createByToken(
+  { runtime, router }: RuntimeRig,
+  name: string,
+  lifetimeMs: number,
+  isSqs: boolean,
+) {
+  const scope = {
+    pattern: '*',
+    rights: ['publish' as const, 'consume' as const, 'admin' as const],
+  };
+  const session = {
+    id: name,
+    user: 'ana',
+    name,
+    scope,
+    form: 'signed',
+    expiresAt: runtime.now + lifetimeMs,
+  };
   await runtime.sharedCatalog.append({ sessionDefined: session });
   const actor = { ...ana, scope, token: { id: name, name } };
-  await router.createQueue(actor, name, isSqs ? policy : { deadTo: 'failed', maxAttempts: 1 }, isSqs);
+  await router.createQueue(
+    actor,
+    name,
+    isSqs ? policy : { deadTo: 'failed', maxAttempts: 1 },
+    isSqs,
+  );
 }
 
 /** Sends a message, and fails its only attempt. Returns its lease. */
@@ -28,13 +52,17 @@ async function fail({ router }: RuntimeRig, queue: string): Promise<string> {
   const content = { payload: Buffer.from(queue), contentType: 'text/plain', headers: [], key: '' };
   await router.send(ana, [{ queue, ...content, dueAt: 0, sequence: undefined }]);
   const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: '' };
-  const { lease } = (await router.queues.receive(ana, queue, request, new AbortController().signal))[0]!;
+  const { lease } = (
+    await router.queues.receive(ana, queue, request, new AbortController().signal)
+  )[0]!;
   await router.queues.settle(ana, queue, { ...none, nack: [{ lease, delayMs: 0, error: '' }] });
   return lease;
 }
 
 const stopped = ({ router }: RuntimeRig, ...names: string[]) =>
-  Promise.all(names.map(async (name) => (await router.queueDefinitions.get(ana, name)).isDeadToStopped));
+  Promise.all(
+    names.map(async (name) => (await router.queueDefinitions.get(ana, name)).isDeadToStopped),
+  );
 
 const tickUntil = ({ clock }: RuntimeRig, what: string, isDone: () => boolean | Promise<boolean>) =>
   waitUntil(what, () => {
@@ -44,7 +72,9 @@ const tickUntil = ({ clock }: RuntimeRig, what: string, isDone: () => boolean | 
 
 const whyNamesTheMove = (rig: RuntimeRig, queue: string) =>
   tickUntil(rig, 'the verdict names the move', async () =>
-    (await rig.router.overview.why(ana, 'queue', queue)).some(({ cause }) => cause === 'dead_not_moved'),
+    (await rig.router.overview.why(ana, 'queue', queue)).some(
+      ({ cause }) => cause === 'dead_not_moved',
+    ),
   );
 
 test("a RedrivePolicy outlives its token's expiry until the token is removed, and deadTo does not", () =>
@@ -55,7 +85,11 @@ test("a RedrivePolicy outlives its token's expiry until the token is removed, an
     rig.clock.tick(2_000);
     assert.equal(await stopped(rig, 'policy', 'option'), [false, true]);
     await fail(rig, 'policy');
-    await tickUntil(rig, 'it moves', async () => (await rig.router.getQueue(ana, 'failed')).counts.ready === 1);
+    await tickUntil(
+      rig,
+      'it moves',
+      async () => (await rig.router.getQueue(ana, 'failed')).counts.ready === 1,
+    );
     await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: 'policy' } });
     assert.equal(await stopped(rig, 'policy'), [true]);
     for (const [name, ready] of Object.entries({ policy: 1, option: 0 })) {
@@ -74,7 +108,9 @@ test('an upgrade prolongs a running policy, restarts no stopped one, and keeps t
       await createByToken(rig, 'running', 3_600_000, true);
       await createByToken(rig, 'option', 3_600_000, false);
       await createByToken(rig, 'ended', 1_000, true);
-      const routes = Array.from(rig.runtime.catalog.log.fold.queues.values(), ({ options }) => JSON.stringify(options));
+      const routes = Array.from(rig.runtime.catalog.log.fold.queues.values(), ({ options }) =>
+        JSON.stringify(options),
+      );
       assert.not.match(routes.join(), /isSqsPolicy|hasDefaultAttempts/);
       rig.clock.tick(2_000);
     },
@@ -93,7 +129,8 @@ test('an ended lease acks a dead letter until its copy begins', () =>
   withRuntime(async (rig) => {
     await prepare(rig, { maxBytes: 1 });
     await createByToken(rig, 'policy', 1_000, true);
-    const ackEnded = (lease: string) => rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'policy', lease);
+    const ackEnded = (lease: string) =>
+      rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'policy', lease);
     assert.is(await ackEnded(await fail(rig, 'policy')), 'gone');
     const tried = await fail(rig, 'policy');
     await whyNamesTheMove(rig, 'policy');
@@ -110,7 +147,10 @@ test('below feature level 6, an ended lease acks nothing and says so', () =>
   withRuntime(
     async (rig) => {
       await prepare(rig);
-      assert.is(await rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'failed', await fail(rig, 'failed')), 'stored');
+      assert.is(
+        await rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'failed', await fail(rig, 'failed')),
+        'stored',
+      );
     },
     { maxFeatureLevel: 5 },
   ));

@@ -1,4 +1,5 @@
-// Checks the webhook options of queues and subscriptions. The log stores them together, as one field.
+// Checks the webhook options of queues and subscriptions. The log stores them together, as one
+// field.
 
 import { limits } from '../../../proto/limits.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
@@ -25,19 +26,41 @@ type WebhookPatch = { readonly [K in keyof GroupOptions & `webhook${string}`]: G
 const hiddenPath = '/…';
 const secretHelp = 'Make one with: echo whsec_$(openssl rand -base64 32)';
 
-/** Applies changed options to a webhook. Returns undefined if the queue or subscription has none afterwards. */
+/**
+ * Applies changed options to a webhook. Returns undefined if the queue or subscription has none
+ * afterwards.
+ */
 export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Webhook | undefined {
-  const { webhook: url = before?.url, webhookSecret, webhookConcurrency, webhookHeaders = {} } = patch;
+  const {
+    webhook: url = before?.url,
+    webhookSecret,
+    webhookConcurrency,
+    webhookHeaders = {},
+  } = patch;
   if (!url) {
-    if (!webhookSecret && !webhookConcurrency && !Object.keys(webhookHeaders)[0]) return undefined;
-    throw new BrokerError('invalid_options', { detail: 'The other webhook options need a webhook. Give its URL.' });
+    if (!webhookSecret && !webhookConcurrency && !Object.keys(webhookHeaders)[0]) {
+      return undefined;
+    }
+    throw new BrokerError('invalid_options', {
+      detail: 'The other webhook options need a webhook. Give its URL.',
+    });
   }
   const parsed = /^https?:\/\/[^\s\p{C}]+$/iu.test(url) ? URL.parse(url) : null;
-  if (parsed === null) throw invalidField('webhook', 'is not a URL that begins with https:// or http://');
-  if (parsed.username || parsed.password) throw invalidField('webhook', 'has a user name or password');
-  if (url === parsed.origin + hiddenPath) throw invalidField('webhook', 'is a shortened URL: give the whole one');
+  if (parsed === null) {
+    throw invalidField('webhook', 'is not a URL that begins with https:// or http://');
+  }
+  if (parsed.username || parsed.password) {
+    throw invalidField('webhook', 'has a user name or password');
+  }
+  if (url === parsed.origin + hiddenPath) {
+    throw invalidField('webhook', 'is a shortened URL: give the whole one');
+  }
   const secret = webhookSecret ?? before?.secret;
-  if (!secret) throw new BrokerError('invalid_options', { detail: `A webhook needs a webhookSecret. ${secretHelp}` });
+  if (!secret) {
+    throw new BrokerError('invalid_options', {
+      detail: `A webhook needs a webhookSecret. ${secretHelp}`,
+    });
+  }
   if (parseSecrets(secret) === undefined) {
     throw invalidField('webhookSecret', 'is not whsec_ followed by 24 to 64 bytes in base64');
   }
@@ -50,34 +73,68 @@ export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Web
   };
 }
 
-/** Returns a webhook's headers after a change. A new URL gets no old ones: its server would reveal them. */
+/**
+ * Returns a webhook's headers after a change. A new URL gets no old ones: its server would reveal
+ * them.
+ */
 function toHeaders({ webhook: url, webhookHeaders }: WebhookPatch, before: Webhook | undefined) {
   const fault = webhookHeadersFault(webhookHeaders);
-  if (fault) throw invalidField('webhookHeaders', fault);
-  if (webhookHeaders) return Object.entries(webhookHeaders).map(([name, value]) => ({ name, value }));
-  if (!before?.headers || !url || url === before.url) return before?.headers ?? [];
-  throw invalidField('webhookHeaders', 'must be given again for a new URL, or be {} (--webhook-header none)');
+  if (fault) {
+    throw invalidField('webhookHeaders', fault);
+  }
+  if (webhookHeaders) {
+    return Object.entries(webhookHeaders).map(([name, value]) => ({ name, value }));
+  }
+  if (!before?.headers || !url || url === before.url) {
+    return before?.headers ?? [];
+  }
+  throw invalidField(
+    'webhookHeaders',
+    'must be given again for a new URL, or be {} (--webhook-header none)',
+  );
 }
 
 /** The options of a webhook as clients see them. They never include the secret or the headers. */
 export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions> {
-  if (webhook === undefined) return {};
-  return { webhook: webhook.url, ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }) };
+  if (webhook === undefined) {
+    return {};
+  }
+  return {
+    webhook: webhook.url,
+    ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }),
+  };
 }
 
-/** Returns a definition as the actor sees it, with the state of its standing orders. A URL's path and the headers need a right. */
-export function seenBy<R extends GroupRecord | TopicRecord>(runtime: NodeRuntime, actor: Actor, record: R): R {
-  if (record.kind === 'topic') return record;
+/**
+ * Returns a definition as the actor sees it, with the state of its standing orders. A URL's path
+ * and the headers need a right.
+ */
+export function seenBy<R extends GroupRecord | TopicRecord>(
+  runtime: NodeRuntime,
+  actor: Actor,
+  record: R,
+): R {
+  if (record.kind === 'topic') {
+    return record;
+  }
   const catalog = runtime.catalog.log.fold;
   const { webhook, deadRoute } = record.options;
   // Only SQS takes a RedrivePolicy over. Set over REST, it would stop at its token's expiry.
-  const deadToOutdated = !deadRoute?.isSqsPolicy && isDeadToOutdated(catalog, actor, record, runtime.now);
-  if (!webhook) return deadToOutdated ? { ...record, deadToOutdated } : record;
+  const deadToOutdated =
+    !deadRoute?.isSqsPolicy && isDeadToOutdated(catalog, actor, record, runtime.now);
+  if (!webhook) {
+    return deadToOutdated ? { ...record, deadToOutdated } : record;
+  }
   const { origin, href } = new URL(webhook.url);
-  const hidden = { ...webhook, url: href === `${origin}/` ? webhook.url : origin + hiddenPath, headers: undefined };
+  const hidden = {
+    ...webhook,
+    url: href === `${origin}/` ? webhook.url : origin + hiddenPath,
+    headers: undefined,
+  };
   const maySet = maySetWebhook(catalog, actor, record);
   const options = { ...record.options, webhook: maySet ? webhook : hidden };
-  const tokenOutdated = maySet && replacesToken(catalog, actor, orderOf(catalog, record, 'webhook'));
+  const tokenOutdated =
+    maySet && replacesToken(catalog, actor, orderOf(catalog, record, 'webhook'));
   const webhookStopped = webhookStop(catalog, record, runtime.now);
   return { ...record, options, webhookStopped, tokenOutdated, deadToOutdated };
 }
@@ -88,44 +145,65 @@ export function orderState(
 ) {
   const { options, webhookStopped, tokenOutdated, deadToOutdated } = record;
   const setter = options.webhook?.setBy && { webhookSetBy: options.webhook.setBy };
-  const names = options.webhook?.headers && { webhookHeaderNames: options.webhook.headers.map(({ name }) => name) };
-  const outdated = { ...(tokenOutdated && { tokenOutdated }), ...(deadToOutdated && { deadToOutdated }) };
+  const names = options.webhook?.headers && {
+    webhookHeaderNames: options.webhook.headers.map(({ name }) => name),
+  };
+  const outdated = {
+    ...(tokenOutdated && { tokenOutdated }),
+    ...(deadToOutdated && { deadToOutdated }),
+  };
   return { ...setter, ...names, ...(webhookStopped && { webhookStopped }), ...outdated };
 }
 
 /**
- * Checks the webhook of the new definition `defined`, and returns the definition with the user who set the URL.
- * `before` is the current webhook. An actor who may set the URL takes the webhook over by giving the same URL again.
+ * Checks the webhook of the new definition `defined`, and returns the definition with the user who
+ * set the URL. `before` is the current webhook. An actor who may set the URL takes the webhook over
+ * by giving the same URL again.
  */
 export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
-  { catalog, webhookGuard, runtime }: { catalog: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
+  {
+    catalog,
+    webhookGuard,
+    runtime,
+  }: { catalog: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
   actor: Actor,
   defined: D,
   patch: Partial<GroupOptions>,
   before?: Webhook,
 ): D {
   const { webhook } = defined.options;
-  if (webhook === undefined) return defined;
+  if (webhook === undefined) {
+    return defined;
+  }
   const record = { ...groupOf(defined, 0, 0), ...defined };
   const isNewUrl = webhook.url !== before?.url;
   // Headers can choose the account that gets the messages, so they need the same rights as the URL.
-  if (isNewUrl || patch.webhookHeaders) allowed(catalog, actor, 'receive', record);
-  if (isNewUrl && webhookGuard.refuses(new URL(webhook.url))) throw new BrokerError('forbidden_address');
+  if (isNewUrl || patch.webhookHeaders) {
+    allowed(catalog, actor, 'receive', record);
+  }
+  if (isNewUrl && webhookGuard.refuses(new URL(webhook.url))) {
+    throw new BrokerError('forbidden_address');
+  }
   const added = concurrencyOf(webhook) - concurrencyOf(before);
   if (added > 0 && totalConcurrency(catalog) + added > limits.webhookRequestsMax) {
     const detail = `The total concurrency of all webhooks is limited to ${limits.webhookRequestsMax} (webhookRequestsMax).`;
     throw new BrokerError('limit_reached', { detail });
   }
   // New headers alone do not restart a stopped webhook: somebody must check its URL first.
-  const takesOver = patch.webhook || (patch.webhookHeaders && !webhookStop(catalog, record, runtime.now));
+  const takesOver =
+    patch.webhook || (patch.webhookHeaders && !webhookStop(catalog, record, runtime.now));
   const setsUrl = isNewUrl || (takesOver && maySetWebhook(catalog, actor, record));
-  if (!setsUrl || catalog.featureLevel < teamsFeatureLevel) return defined;
+  if (!setsUrl || catalog.featureLevel < teamsFeatureLevel) {
+    return defined;
+  }
   const setter = { setBy: actor.user, token: actor.token?.id };
   return { ...defined, options: { ...defined.options, webhook: { ...webhook, ...setter } } };
 }
 
 function totalConcurrency({ queues, subscriptions }: CatalogFold): number {
   let total = 0;
-  for (const { options } of [...queues.values(), ...subscriptions.values()]) total += concurrencyOf(options.webhook);
+  for (const { options } of [...queues.values(), ...subscriptions.values()]) {
+    total += concurrencyOf(options.webhook);
+  }
   return total;
 }

@@ -16,12 +16,23 @@ import type { PartitionPort } from '../partition-ports.ts';
 
 /** A leader that does not answer within this time counts as missing. */
 const answerMs = 3_000;
-/** For `forMs` after a partition failed to answer, its timeout is only `answerMs`, so lists stay quick in an outage. */
+/**
+ * For `forMs` after a partition failed to answer, its timeout is only `answerMs`, so lists stay
+ * quick in an outage.
+ */
 const afterFailure = { forMs: 3_000, answerMs: 25 };
 const failedAt = new WeakMap<PartitionPort, number>();
-const unavailableCodes = ['partition_unavailable', 'outcome_unknown', 'shutting_down', 'storage_failed'];
+const unavailableCodes = [
+  'partition_unavailable',
+  'outcome_unknown',
+  'shutting_down',
+  'storage_failed',
+];
 
-/** Collects statistics from partition leaders for one request, and tolerates partitions that do not answer. */
+/**
+ * Collects statistics from partition leaders for one request, and tolerates partitions that do not
+ * answer.
+ */
 export class LeaderSurvey {
   /** The partitions that did not answer. They are not asked again. */
   readonly missing = new Set<PartitionPort>();
@@ -41,11 +52,19 @@ export class LeaderSurvey {
     this.span = seconds ? { from: until - seconds, until } : undefined;
   }
 
-  async ask<Q extends PartitionQuery>(port: PartitionPort, query: Q): Promise<AnswerOf<Q> | undefined> {
+  async ask<Q extends PartitionQuery>(
+    port: PartitionPort,
+    query: Q,
+  ): Promise<AnswerOf<Q> | undefined> {
     const { runtime } = this.directory;
-    if (runtime.membership.isAlone) return port.query(query, this.signal);
-    if (this.missing.has(port)) return undefined;
-    const hasJustFailed = runtime.steadyNow - (failedAt.get(port) ?? Number.NEGATIVE_INFINITY) < afterFailure.forMs;
+    if (runtime.membership.isAlone) {
+      return port.query(query, this.signal);
+    }
+    if (this.missing.has(port)) {
+      return undefined;
+    }
+    const hasJustFailed =
+      runtime.steadyNow - (failedAt.get(port) ?? Number.NEGATIVE_INFINITY) < afterFailure.forMs;
     // The query goes on after a timeout, so a late answer still shows that the leader is back.
     const asked = port.query(query, this.signal).then(
       (answer) => {
@@ -54,54 +73,92 @@ export class LeaderSurvey {
       },
       (error: unknown) => {
         // A read that was stopped says nothing about its leader.
-        if (this.signal?.aborted) throw error;
-        if (!(error instanceof BrokerError && unavailableCodes.includes(error.code))) throw error;
+        if (this.signal?.aborted) {
+          throw error;
+        }
+        if (!(error instanceof BrokerError && unavailableCodes.includes(error.code))) {
+          throw error;
+        }
         failedAt.set(port, runtime.steadyNow);
         return undefined;
       },
     );
-    const answer = await withinTime(runtime.after, hasJustFailed ? afterFailure.answerMs : answerMs, asked);
-    if (answer === undefined) this.missing.add(port);
+    const answer = await withinTime(
+      runtime.after,
+      hasJustFailed ? afterFailure.answerMs : answerMs,
+      asked,
+    );
+    if (answer === undefined) {
+      this.missing.add(port);
+    }
     return answer;
   }
 
   /** The first partition of a queue or subscription that did not answer. */
   missingOf(record: GroupRecord): PartitionPort | undefined {
-    if (this.missing.size === 0) return undefined;
+    if (this.missing.size === 0) {
+      return undefined;
+    }
     return this.directory.ports.ofRecord(record).find((port) => this.missing.has(port));
   }
 
-  /** Merges the partitions' reports on a queue or subscription into the facts needed to diagnose why it is stuck. */
+  /**
+   * Merges the partitions' reports on a queue or subscription into the facts needed to diagnose why
+   * it is stuck.
+   */
   health(record: GroupRecord, parts: readonly GroupPart[]): Health {
     const judged = { options: record.options, isSubscription: record.kind === 'subscription' };
     const health = healthOf(judged, parts, this.directory.runtime.now);
     const missing = this.missingOf(record);
-    if (missing) health.symptoms.noLeader = this.#leaderless(missing);
+    if (missing) {
+      health.symptoms.noLeader = this.#leaderless(missing);
+    }
     return health;
   }
 
   #leaderless({ partition }: PartitionPort): NonNullable<Symptoms['noLeader']> {
     const { name, membership } = this.directory.runtime;
-    const { leader = '', replicas = [], minInSync = 0 } = membership.leaders.record(partition)?.record ?? {};
-    const up = replicas.filter((node) => node === name || membership.clusterState?.connected.has(node));
-    return up.includes(leader) && up.length < minInSync ? { partition, elected: leader } : { partition };
+    const {
+      leader = '',
+      replicas = [],
+      minInSync = 0,
+    } = membership.leaders.record(partition)?.record ?? {};
+    const up = replicas.filter(
+      (node) => node === name || membership.clusterState?.connected.has(node),
+    );
+    return up.includes(leader) && up.length < minInSync
+      ? { partition, elected: leader }
+      : { partition };
   }
 
-  /** Adds up the traffic of partitions. A second is null unless all `partitionCount` leaders have observed it. */
+  /**
+   * Adds up the traffic of partitions. A second is null unless all `partitionCount` leaders have
+   * observed it.
+   */
   traffic(
     answers: readonly { readonly traffic?: TrafficPart | undefined }[],
     partitionCount: number,
   ): Traffic | undefined {
-    if (this.span === undefined) return undefined;
+    if (this.span === undefined) {
+      return undefined;
+    }
     const { from, until } = this.span;
     const parts = answers.flatMap(({ traffic }) => traffic ?? []);
-    const first = parts.length < partitionCount ? until : Math.max(...parts.map(({ known }) => known.from));
+    const first =
+      parts.length < partitionCount ? until : Math.max(...parts.map(({ known }) => known.from));
     const end = Math.min(...parts.map(({ known }) => known.until));
     const sum = (side: 'in' | 'out') => {
       const counts: (number | null)[] = [];
-      for (let at = from; at < until; at++) counts.push(at >= first && at < end ? 0 : null);
-      for (const part of parts)
-        for (const [i, count] of part[side].entries()) if (counts[i] !== null) counts[i]! += count;
+      for (let at = from; at < until; at++) {
+        counts.push(at >= first && at < end ? 0 : null);
+      }
+      for (const part of parts) {
+        for (const [i, count] of part[side].entries()) {
+          if (counts[i] !== null) {
+            counts[i]! += count;
+          }
+        }
+      }
       return counts;
     };
     return { until: new Date(until * 1000).toISOString(), in: sum('in'), out: sum('out') };

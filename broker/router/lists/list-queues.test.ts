@@ -13,13 +13,22 @@ const bob = { user: 'bob', admin: false };
 const wish: ListRequest = { sort: 'name', order: 'asc', limit: 7 };
 const namesOf = (items: readonly QueueView[]): string[] => items.map(({ name }) => name);
 
-/** Creates thirty queues with up to four messages, in several partitions. Every fifth is private to Ann. */
+/**
+ * Creates thirty queues with up to four messages, in several partitions. Every fifth is private to
+ * Ann.
+ */
 async function withQueues(body: (rig: RuntimeRig) => Promise<void>): Promise<void> {
   await withRuntime(async (rig) => {
     for (let index = 0; index < 30; index += 1) {
       const name = `${index % 2 ? 'eu' : 'us'}.${(index * 7) % 30}`;
       await rig.router.createQueue(ann, name, { private: index % 5 === 0 });
-      const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
+      const more = {
+        contentType: 'text/plain',
+        headers: [],
+        key: '',
+        dueAt: 0,
+        sequence: undefined,
+      };
       const message = { queue: name, payload: Buffer.from('x'), ...more };
       await rig.router.send(ann, Array(index % 5).fill(message), {});
     }
@@ -67,7 +76,11 @@ test('a page can be centred on a name, and reports its position', () =>
       for (const [row, around] of all.entries()) {
         const { items, place } = await rig.router.listQueues(ann, { ...query, part: { around } });
         const start = Math.max(0, Math.min(row - 3, 23));
-        assert.equal([namesOf(items), place], [all.slice(start, start + 7), { start, total: 30 }], around);
+        assert.equal(
+          [namesOf(items), place],
+          [all.slice(start, start + 7), { start, total: 30 }],
+          around,
+        );
       }
     }
   }));
@@ -89,7 +102,12 @@ test('the first and the last page can be requested, with a cursor if more follow
 test('hidden queues do not count in the positions of a list', () =>
   withQueues(async ({ router }) => {
     for (const sort of ['name', 'depth'] as const) {
-      const { items, place } = await router.listQueues(bob, { ...wish, sort, limit: 50, part: 'last' });
+      const { items, place } = await router.listQueues(bob, {
+        ...wish,
+        sort,
+        limit: 50,
+        part: 'last',
+      });
       assert.equal([items.length, place], [24, { start: 0, total: 24 }]);
     }
   }));
@@ -99,7 +117,12 @@ test('a list is narrowed to names with a text in them', () =>
     for (const sort of ['name', 'depth'] as const) {
       assert.equal((await walk(rig, { ...wish, sort, match: 'EU' })).length, 15);
       assert.equal((await walk(rig, { ...wish, sort, match: '^eu.*1$|^us.*2$' })).length, 6);
-      const { place } = await rig.router.listQueues(ann, { ...wish, sort, match: '!eu', part: { around: 'zzz' } });
+      const { place } = await rig.router.listQueues(ann, {
+        ...wish,
+        sort,
+        match: '!eu',
+        part: { around: 'zzz' },
+      });
       assert.is(place?.total, 15);
     }
   }));
@@ -112,12 +135,23 @@ test('queues are sorted by leased and scheduled messages, consumers and bytes', 
     await at('us.0', 1_000, 0);
     await at('eu.7', 1, rig.clock.now() + 60_000);
     const waiting = new AbortController().signal;
-    for (const consumer of ['one', 'two'])
-      await rig.router.queues.receive(ann, 'us.14', { max: 1, waitMs: 0, leaseMs: undefined, consumer }, waiting);
+    for (const consumer of ['one', 'two']) {
+      await rig.router.queues.receive(
+        ann,
+        'us.14',
+        { max: 1, waitMs: 0, leaseMs: undefined, consumer },
+        waiting,
+      );
+    }
     const first = async (sort: NonNullable<ListRequest['sort']>) =>
       namesOf((await rig.router.listQueues(ann, { ...wish, sort, order: 'desc' })).items)[0];
     assert.equal(
-      [await first('bytes'), await first('scheduled'), await first('leased'), await first('consumers')],
+      [
+        await first('bytes'),
+        await first('scheduled'),
+        await first('leased'),
+        await first('consumers'),
+      ],
       ['us.0', 'eu.7', 'us.14', 'us.14'],
     );
   }));
@@ -125,7 +159,10 @@ test('queues are sorted by leased and scheduled messages, consumers and bytes', 
 test('a page around an unknown name is centred where the name would be', () =>
   withQueues(async (rig) => {
     const all = await walk(rig, wish);
-    const { items } = await rig.router.listQueues(ann, { ...wish, part: { around: `${all[15]}0` } });
+    const { items } = await rig.router.listQueues(ann, {
+      ...wish,
+      part: { around: `${all[15]}0` },
+    });
     assert.ok(namesOf(items).includes(all[15]!));
   }));
 
@@ -142,7 +179,9 @@ test("statistics do not count another user's private queue", () =>
 test("a name conflict does not reveal the filter of another user's private subscription", () =>
   withRuntime(async ({ router: { subscriptions } }) => {
     await subscriptions.put(ann, 'mine', { filter: '*/layoffs' }, { private: true });
-    const error = await subscriptions.put({ user: 'eve', admin: false }, 'mine', { filter: '#' }, {}).catch((e) => e);
+    const error = await subscriptions
+      .put({ user: 'eve', admin: false }, 'mine', { filter: '#' }, {})
+      .catch((e) => e);
     assert.equal([error.code, error.detail], ['subscription_exists', undefined]);
   }));
 

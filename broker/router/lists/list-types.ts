@@ -13,7 +13,10 @@ export interface Page<T> {
   readonly cursor: string | undefined;
 }
 
-/** Selects a page without a cursor: the first, the last, or the one centred on a name, which need not exist. */
+/**
+ * Selects a page without a cursor: the first, the last, or the one centred on a name, which need
+ * not exist.
+ */
 export type ListPart = 'first' | 'last' | { readonly around: string };
 
 /** The position of a page in its list: the index of its first item, and the length of the list. */
@@ -23,7 +26,10 @@ export interface ListPlace {
 }
 
 export interface ListPage<T> extends Page<T> {
-  /** The page's start index and the list's length. Set if the query asked for a first, last or centred page. */
+  /**
+   * The page's start index and the list's length. Set if the query asked for a first, last or
+   * centred page.
+   */
   readonly place?: ListPlace | undefined;
 }
 
@@ -36,7 +42,10 @@ export interface SearchedPage<T> extends Page<T> {
 export interface ListNames {
   readonly owner?: string;
   readonly prefix?: string;
-  /** Lists only the names that match this pattern: a regular expression limited to text, `.`, `.*`, `^`, `$`, `|`. */
+  /**
+   * Lists only the names that match this pattern: a regular expression limited to text, `.`, `.*`,
+   * `^`, `$`, `|`.
+   */
   readonly match?: string;
   readonly limit: number;
   readonly cursor?: string;
@@ -44,8 +53,9 @@ export interface ListNames {
 }
 
 /**
- * Selects a page of queues, subscriptions or topics. `search`, `why`, `seconds` and `sort` make the list an overview: it
- * has verdicts, and also answers while partitions have no leader. For queues, only the sorts `trouble` and `oldest` do.
+ * Selects a page of queues, subscriptions or topics. `search`, `why`, `seconds` and `sort` make the
+ * list an overview: it has verdicts, and also answers while partitions have no leader. For queues,
+ * only the sorts `trouble` and `oldest` do.
  */
 export interface ListRequest extends ListNames {
   readonly search?: string;
@@ -53,7 +63,10 @@ export interface ListRequest extends ListNames {
   readonly sort?: ListSort;
   /** The default is `asc` for names, and `desc` for other values. */
   readonly order?: 'asc' | 'desc';
-  /** Adds `oldestAt`. This costs a read for each queue or subscription whose oldest message has changed. */
+  /**
+   * Adds `oldestAt`. This costs a read for each queue or subscription whose oldest message has
+   * changed.
+   */
   readonly oldest?: boolean;
   /** Adds verdicts and `oldestAt`. */
   readonly why?: boolean;
@@ -62,12 +75,18 @@ export interface ListRequest extends ListNames {
 }
 
 export interface StatsQuery {
-  /** Adds per-second message counts for this many past seconds, and further totals, to the statistics. */
+  /**
+   * Adds per-second message counts for this many past seconds, and further totals, to the
+   * statistics.
+   */
   readonly seconds?: number | undefined;
   readonly scope: 'top' | 'names';
   readonly names: readonly string[];
   readonly limit: number;
-  /** The cursor from the previous statistics response. With it, the request long-polls until something changes. */
+  /**
+   * The cursor from the previous statistics response. With it, the request long-polls until
+   * something changes.
+   */
   readonly cursor: string | undefined;
   readonly waitMs: number;
 }
@@ -90,11 +109,14 @@ export interface StatsView {
 }
 
 /**
- * Calls for user interfaces: diagnose a stuck queue, search lists and look up rights. Diagnoses and lists also work
- * while partitions have no leader.
+ * Calls for user interfaces: diagnose a stuck queue, search lists and look up rights. Diagnoses and
+ * lists also work while partitions have no leader.
  */
 export interface OverviewCalls {
-  /** `compare` adds the causes of failures, if the actor may read the messages and the cluster has feature level 7. */
+  /**
+   * `compare` adds the causes of failures, if the actor may read the messages and the cluster has
+   * feature level 7.
+   */
   why(
     actor: Actor,
     kind: 'queue' | 'subscription',
@@ -102,8 +124,19 @@ export interface OverviewCalls {
     query?: WhyQuery,
     signal?: AbortSignal,
   ): Promise<readonly Reason[]>;
-  list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>>;
-  /** The history of a queue, subscription or topic. Without `of`, the sum of all that the caller may see. */
-  history(actor: Actor, query: HistoryQuery, of?: { kind: keyof ViewsByKind; name: string }): Promise<History>;
+  list<K extends keyof ViewsByKind>(
+    actor: Actor,
+    kind: K,
+    query: ListRequest,
+  ): Promise<ListPage<ViewsByKind[K]>>;
+  /**
+   * The history of a queue, subscription or topic. Without `of`, the sum of all that the caller may
+   * see.
+   */
+  history(
+    actor: Actor,
+    query: HistoryQuery,
+    of?: { kind: keyof ViewsByKind; name: string },
+  ): Promise<History>;
   rights(actor: Actor, query: RightsQuery): Promise<Rights>;
 }

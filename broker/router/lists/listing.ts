@@ -1,13 +1,23 @@
 import type { Health } from '../../../proto/diagnosis/health.ts';
 import { severityScore, troubleScore } from '../../../proto/diagnosis/verdict.ts';
 import { severitySortFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
+import {
+  type GroupSort,
+  type ListSearch,
+  oldestScore,
+  parseListSearch,
+} from '../../../proto/text/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { rankAround } from '../../runtime/lists/rank-queues.ts';
-import type { GroupPart, QueueMeasure, RankedQueue, RankPlace } from '../../runtime/queries/partition-query.ts';
+import type {
+  GroupPart,
+  QueueMeasure,
+  RankedQueue,
+  RankPlace,
+} from '../../runtime/queries/partition-query.ts';
 import type { Directory, Kind, RecordOf } from '../directory.ts';
 import { seenBy } from '../groups/webhook-options.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
@@ -20,8 +30,9 @@ import type { GroupView, ViewsByKind } from './view-types.ts';
 import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './views.ts';
 
 /**
- * Lists a page of queues, subscriptions or topics. A plain list has the counts, and fails if a partition that it needs
- * is unavailable. An overview adds verdicts and traffic, and answers without the unavailable partitions.
+ * Lists a page of queues, subscriptions or topics. A plain list has the counts, and fails if a
+ * partition that it needs is unavailable. An overview adds verdicts and traffic, and answers
+ * without the unavailable partitions.
  */
 export async function listPage<K extends Kind>(
   directory: Directory,
@@ -33,27 +44,44 @@ export async function listPage<K extends Kind>(
   directory.mustServe();
   const { catalog, ports } = directory;
   const survey = isOverview ? new LeaderSurvey(directory, query.seconds) : undefined;
-  const page = await new Listing<Kind>(directory, actor, kind, directory.resolveOwner(query), survey).page();
-  const records = page.items.map((record) => seenBy(directory.runtime, actor, withTopicPrivacy(catalog, record)));
+  const page = await new Listing<Kind>(
+    directory,
+    actor,
+    kind,
+    directory.resolveOwner(query),
+    survey,
+  ).page();
+  const records = page.items.map((record) =>
+    seenBy(directory.runtime, actor, withTopicPrivacy(catalog, record)),
+  );
   let views: Promise<object[]>;
-  if (kind === 'topic') views = topicViews(ports, records as TopicRecord[], survey, survey?.span);
-  else if (survey) views = diagnosedViews(survey, actor, records as GroupRecord[]);
-  else views = groupViews(ports, records as GroupRecord[], query.oldest);
+  if (kind === 'topic') {
+    views = topicViews(ports, records as TopicRecord[], survey, survey?.span);
+  } else if (survey) {
+    views = diagnosedViews(survey, actor, records as GroupRecord[]);
+  } else {
+    views = groupViews(ports, records as GroupRecord[], query.oldest);
+  }
   return { ...page, items: (await views) as ViewsByKind[K][] };
 }
 
 function needsOverview(kind: Kind, { search, why, seconds, sort }: ListRequest): boolean {
   const isPlainSort =
-    kind === 'queue' ? sort !== 'trouble' && sort !== 'severity' && sort !== 'oldest' : sort === undefined;
+    kind === 'queue'
+      ? sort !== 'trouble' && sort !== 'severity' && sort !== 'oldest'
+      : sort === undefined;
   return !isPlainSort || why === true || (search ?? seconds) !== undefined;
 }
 
 /** Statistics also sort queues by `held`, which clients cannot ask for. */
-type Selection = Omit<ListRequest, 'sort'> & { readonly sort?: NonNullable<ListRequest['sort']> | 'held' };
+type Selection = Omit<ListRequest, 'sort'> & {
+  readonly sort?: NonNullable<ListRequest['sort']> | 'held';
+};
 
 /**
- * Searches and sorts queues, subscriptions or topics for one page of a list. Partition leaders sort their own queues,
- * unless they are down or too old. Subscriptions and topics span partitions, so this node sorts them.
+ * Searches and sorts queues, subscriptions or topics for one page of a list. Partition leaders sort
+ * their own queues, unless they are down or too old. Subscriptions and topics span partitions, so
+ * this node sorts them.
  */
 export class Listing<K extends Kind> {
   readonly #directory: Directory;
@@ -66,11 +94,21 @@ export class Listing<K extends Kind> {
   readonly #isWanted: (record: RecordOf<K>) => boolean;
   #queuesByPort: Map<PartitionPort, RecordOf<K>[]> | undefined;
 
-  constructor(directory: Directory, actor: Actor, kind: K, query: Selection, survey?: LeaderSurvey) {
+  constructor(
+    directory: Directory,
+    actor: Actor,
+    kind: K,
+    query: Selection,
+    survey?: LeaderSurvey,
+  ) {
     const search = parseListSearch(query.search);
     const [state] = search.states;
-    const problem = search.problem ?? (kind === 'topic' && state ? `${state} does not apply to topics.` : undefined);
-    if (problem !== undefined) throw new BrokerError('invalid_search', { detail: problem });
+    const problem =
+      search.problem ??
+      (kind === 'topic' && state ? `${state} does not apply to topics.` : undefined);
+    if (problem !== undefined) {
+      throw new BrokerError('invalid_search', { detail: problem });
+    }
     const isShown = isShownTo(directory.catalog, actor);
     this.#directory = directory;
     this.#actor = actor;
@@ -78,17 +116,30 @@ export class Listing<K extends Kind> {
     this.#query = query;
     this.#survey = survey;
     this.#search = search;
-    this.#isWanted = query.search ? (record) => search.matches(record.name) && isShown(record) : isShown;
+    this.#isWanted = query.search
+      ? (record) => search.matches(record.name) && isShown(record)
+      : isShown;
   }
 
-  /** Finds the page's definitions. A cursor holds a sort value, not an index, so it stays valid while the list changes. */
+  /**
+   * Finds the page's definitions. A cursor holds a sort value, not an index, so it stays valid
+   * while the list changes.
+   */
   async page(): Promise<ListPage<RecordOf<K>>> {
     const records = this.#directory.records(this.#kind);
-    const { sort = 'name', order: given = sort === 'name' ? 'asc' : 'desc', part, cursor, limit } = this.#query;
-    // For an overview, leaders keep their queues sorted by name. That spares this node a pass over the whole catalog.
+    const {
+      sort = 'name',
+      order: given = sort === 'name' ? 'asc' : 'desc',
+      part,
+      cursor,
+      limit,
+    } = this.#query;
+    // For an overview, leaders keep their queues sorted by name. That spares this node a pass over
+    // the whole catalog.
     const isLeftToLeaders = this.#survey !== undefined && this.#kind === 'queue' && given === 'asc';
-    if (sort === 'name' && this.#search.states.length === 0 && !isLeftToLeaders)
+    if (sort === 'name' && this.#search.states.length === 0 && !isLeftToLeaders) {
       return pageOfNames(records, this.#query, this.#isWanted);
+    }
     const order = sort === 'name' && given === 'desc' ? 'reverseNames' : given;
     const measured = this.#kind === 'queue' ? undefined : await this.#measure(this.#wanted());
     const rankers: Ranker[] = measured
@@ -114,34 +165,61 @@ export class Listing<K extends Kind> {
     return all.filter((record) => fits(record) && this.#isWanted(record));
   }
 
-  /** The position on which to centre a page. An unlisted name has the value 0 in an overview, and otherwise comes first. */
+  /**
+   * The position on which to centre a page. An unlisted name has the value 0 in an overview, and
+   * otherwise comes first.
+   */
   async #placeOf(name: string): Promise<RankPlace> {
     const record = this.#directory.records(this.#kind).get(name);
     const isListed = record !== undefined && this.#isWanted(record);
-    if (this.#survey) return { name, value: (isListed ? await this.#measure([record]) : [])[0]?.value ?? 0 };
-    if (!isListed) return 'first';
+    if (this.#survey) {
+      return { name, value: (isListed ? await this.#measure([record]) : [])[0]?.value ?? 0 };
+    }
+    if (!isListed) {
+      return 'first';
+    }
     const by = this.#query.sort as QueueMeasure;
-    const value = await this.#directory.ports.ofName(name).query({ type: 'measure', group: record.id, by });
+    const value = await this.#directory.ports
+      .ofName(name)
+      .query({ type: 'measure', group: record.id, by });
     return value === undefined ? 'first' : { value, name };
   }
 
   #queueRanker(port: PartitionPort): Ranker {
     const survey = this.#survey;
     const { owner, prefix = '', match, search = '', sort = 'name' } = this.#query;
-    const ranking = { type: 'ranking', owner, prefix, match, shownTo: plainActor(this.#actor) } as const;
-    if (survey === undefined) return (window) => port.query({ ...ranking, by: sort as QueueMeasure, ...window });
+    const ranking = {
+      type: 'ranking',
+      owner,
+      prefix,
+      match,
+      shownTo: plainActor(this.#actor),
+    } as const;
+    if (survey === undefined) {
+      return (window) => port.query({ ...ranking, by: sort as QueueMeasure, ...window });
+    }
     const overview = { search, sort: sort as GroupSort };
-    const isKnown = sort !== 'severity' || this.#directory.catalog.featureLevel >= severitySortFeatureLevel;
+    const isKnown =
+      sort !== 'severity' || this.#directory.catalog.featureLevel >= severitySortFeatureLevel;
     return async (window) => {
-      const part = isKnown ? await survey.ask(port, { ...ranking, by: 'held', overview, ...window }) : undefined;
-      if (part?.isOverview) return part;
+      const part = isKnown
+        ? await survey.ask(port, { ...ranking, by: 'held', overview, ...window })
+        : undefined;
+      if (part?.isOverview) {
+        return part;
+      }
       const { ports } = this.#directory;
-      this.#queuesByPort ??= Map.groupBy(this.#wanted(), (record) => ports.ofQueue(record as GroupRecord));
+      this.#queuesByPort ??= Map.groupBy(this.#wanted(), (record) =>
+        ports.ofQueue(record as GroupRecord),
+      );
       return rankAround(await this.#measure(this.#queuesByPort.get(port) ?? []), window);
     };
   }
 
-  /** Fetches the sort value of each record for an overview. Leaves out records that are not in the searched state. */
+  /**
+   * Fetches the sort value of each record for an overview. Leaves out records that are not in the
+   * searched state.
+   */
   async #measure(records: readonly RecordOf<Kind>[]): Promise<RankedQueue[]> {
     const survey = this.#survey!;
     const { ports } = this.#directory;
@@ -157,16 +235,25 @@ export class Listing<K extends Kind> {
       skipIdle: true,
     });
     const measure = (record: GroupRecord, own: readonly GroupPart[]) => {
-      const view = groupView(ports, record, own, own.length > 0 ? oldest.get(record.id) : undefined);
+      const view = groupView(
+        ports,
+        record,
+        own,
+        own.length > 0 ? oldest.get(record.id) : undefined,
+      );
       const health = survey.health(record, own);
-      return this.#search.hasStates(health) ? sortValue(sort as GroupSort, view, health) : undefined;
+      return this.#search.hasStates(health)
+        ? sortValue(sort as GroupSort, view, health)
+        : undefined;
     };
     // Most records have no figures. They differ in only two ways, so their values are shared.
     const idle = new Map<number, number | undefined>();
     return groups.flatMap((record) => {
       const own = parts.get(record.id);
       const variant = (record.options.paused ? 1 : 0) + (survey.missingOf(record) ? 2 : 0);
-      if (!idle.has(variant)) idle.set(variant, measure(record, []));
+      if (!idle.has(variant)) {
+        idle.set(variant, measure(record, []));
+      }
       const value = own ? measure(record, own) : idle.get(variant);
       return value === undefined ? [] : { id: record.id, name: record.name, value };
     });
@@ -174,18 +261,28 @@ export class Listing<K extends Kind> {
 }
 
 function parseRank(by: string, cursor: string | undefined): RankPlace {
-  if (cursor === undefined) return 'first';
+  if (cursor === undefined) {
+    return 'first';
+  }
   const [, value = '', name = ''] = / (\S+) (\S+)$/.exec(parseCursor(by, cursor)) ?? [];
-  if (name === '' || !Number.isFinite(Number(value))) throw new BrokerError('invalid_cursor');
+  if (name === '' || !Number.isFinite(Number(value))) {
+    throw new BrokerError('invalid_cursor');
+  }
   return { value: Number(value), name };
 }
 
 function sortValue(sort: GroupSort, view: GroupView, health: Health): number {
   const { counts, bytes, consumers, rates, oldestAt } = view;
   const depth = counts.ready + counts.leased + counts.scheduled;
-  if (sort === 'oldest') return oldestScore(oldestAt);
-  if (sort === 'trouble') return troubleScore(health, depth + counts.dead);
-  if (sort === 'severity') return severityScore(health);
+  if (sort === 'oldest') {
+    return oldestScore(oldestAt);
+  }
+  if (sort === 'trouble') {
+    return troubleScore(health, depth + counts.dead);
+  }
+  if (sort === 'severity') {
+    return severityScore(health);
+  }
   const { inPerSecond, outPerSecond } = rates;
   return {
     ...counts,

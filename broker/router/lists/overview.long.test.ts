@@ -13,13 +13,15 @@ test('with one of two nodes dead, verdicts and lists name the missing leader and
     await Promise.all(['n1', 'n2'].map((name) => rig.start(name, { expectNodes: 2, copies: 2 })));
     rig.token = await registerUser(rig.nodes.get('n1')!.address);
     await rig.settled('n1');
-    for (const name of 'abcdefghij')
+    for (const name of 'abcdefghij') {
       await waitUntil(
         'the queue exists',
         async () => (await rig.call('n1', 'POST', '/v1/queues', { name })).status < 500,
       );
+    }
     const get = async (path: string) => (await rig.call('n1', 'GET', path)).body;
-    const list = async (): Promise<Queue[]> => (await get('/v1/queues?sort=trouble&seconds=2')).queues;
+    const list = async (): Promise<Queue[]> =>
+      (await get('/v1/queues?sort=trouble&seconds=2')).queues;
     const until = (causes: string) =>
       waitUntil(
         causes,
@@ -45,7 +47,11 @@ test('with one of two nodes dead, verdicts and lists name the missing leader and
     assert.is((await get(`/v1/queues/${queues[0]!.name}/why`))[0].cause, 'no_leader');
     assert.is((await get(`/v1/queues/${queues[9]!.name}/why`))[0].cause, 'not_enough_copies');
     assert.ok((await get('/v1/stats?scope=names&seconds=2')).node.missingPartitions > 0);
-    await waitUntil('n1 is elected', async () => (await list())[0]!.why![0]!.facts.elected === 'n1', { everyMs: 200 });
+    await waitUntil(
+      'n1 is elected',
+      async () => (await list())[0]!.why![0]!.facts.elected === 'n1',
+      { everyMs: 200 },
+    );
   }));
 
 test.run();

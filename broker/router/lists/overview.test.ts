@@ -28,17 +28,28 @@ const shop = { topic: { name: 'shop', path: '' } };
 function tools({ router }: Pick<RuntimeRig, 'router'>) {
   const send = (queue: string, count: number) => router.send(ann, messages(count, { queue }), {});
   const take = (name: string, max: number) =>
-    router.queues.receive(ann, name, { max, waitMs: 0, leaseMs: 3_600_000, consumer: 'worker-7' }, signal);
-  const leases = async (name: string, max: number) => (await take(name, max)).map(({ lease }) => lease);
-  const list = (query: Partial<ListRequest>, kind: 'queue' | 'subscription' | 'topic' = 'queue', actor: Actor = ann) =>
-    router.overview.list(actor, kind, { limit: 100, ...query });
+    router.queues.receive(
+      ann,
+      name,
+      { max, waitMs: 0, leaseMs: 3_600_000, consumer: 'worker-7' },
+      signal,
+    );
+  const leases = async (name: string, max: number) =>
+    (await take(name, max)).map(({ lease }) => lease);
+  const list = (
+    query: Partial<ListRequest>,
+    kind: 'queue' | 'subscription' | 'topic' = 'queue',
+    actor: Actor = ann,
+  ) => router.overview.list(actor, kind, { limit: 100, ...query });
   return {
     send,
     take,
     list,
     async queue(name: string, count: number, options: Partial<GroupOptions> = {}) {
       await router.createQueue(ann, name, options);
-      if (count > 0) await send(name, count);
+      if (count > 0) {
+        await send(name, count);
+      }
     },
     ack: async (name: string, max: number) =>
       router.queues.settle(ann, name, { ...nothing, ack: await leases(name, max) }),
@@ -47,8 +58,11 @@ function tools({ router }: Pick<RuntimeRig, 'router'>) {
       await router.queues.settle(ann, name, { ...nothing, reject });
     },
     why: async (name: string, actor: Actor = ann) =>
-      (await router.overview.why(actor, 'queue', name)).map(({ cause, sentence }) => `${cause}: ${sentence}`),
-    names: async (...query: Parameters<typeof list>) => (await list(...query)).items.map(({ name }) => name).join(' '),
+      (await router.overview.why(actor, 'queue', name)).map(
+        ({ cause, sentence }) => `${cause}: ${sentence}`,
+      ),
+    names: async (...query: Parameters<typeof list>) =>
+      (await list(...query)).items.map(({ name }) => name).join(' '),
     totals: async (actor: Actor) =>
       (
         await router.stats(
@@ -60,8 +74,10 @@ function tools({ router }: Pick<RuntimeRig, 'router'>) {
   };
 }
 
-const scenario = (title: string, body: (rig: RuntimeRig & ReturnType<typeof tools>) => Promise<void>) =>
-  test(title, () => withRuntime((rig) => body({ ...rig, ...tools(rig) })));
+const scenario = (
+  title: string,
+  body: (rig: RuntimeRig & ReturnType<typeof tools>) => Promise<void>,
+) => test(title, () => withRuntime((rig) => body({ ...rig, ...tools(rig) })));
 
 scenario(
   'a full, paused queue without consumers has three causes, worst first',
@@ -84,43 +100,56 @@ scenario(
   },
 );
 
-scenario('a queue is also full by bytes, and when the disk is full', async ({ queue, why, runtime }) => {
-  await queue('q', 200, { maxBytes: 1024 });
-  assert.match((await why('q'))[0]!, /^full: Full: [\d,]+ of 1,024 bytes, refuses/);
-  for (const runner of runtime.queueRunners) runner.tell({ type: 'room', freeBytes: 0 });
-  assert.is((await why('q'))[0], 'full: Full disk: refuses new messages.');
-});
+scenario(
+  'a queue is also full by bytes, and when the disk is full',
+  async ({ queue, why, runtime }) => {
+    await queue('q', 200, { maxBytes: 1024 });
+    assert.match((await why('q'))[0]!, /^full: Full: [\d,]+ of 1,024 bytes, refuses/);
+    for (const runner of runtime.queueRunners) {
+      runner.tell({ type: 'room', freeBytes: 0 });
+    }
+    assert.is((await why('q'))[0], 'full: Full disk: refuses new messages.');
+  },
+);
 
-scenario('a parent that holds the only place while it waits for its child is a deadlock', async (rig) => {
-  const { queue, take, why, clock, router } = rig;
-  await queue('q', 2);
-  const [parent] = await take('q', 1);
-  clock.tick(6_000);
-  assert.equal(await why('q'), ['keeping_up: Keeps up.'], 'a long job alone is none');
-  const child = (await router.queues.browse(ann, 'q', { state: 'ready', limit: 1 })).items[0]!.id;
-  const stop = new AbortController();
-  const wait = router.messageEnds(ann, { ids: [parent!.id, child], waitMs: 60_000 }, stop.signal);
-  let found: string[] = [];
-  for (let asked = 0; asked < 1_000 && !found[0]?.startsWith('deadlock'); asked++) found = await why('q');
-  assert.equal(found, [
-    `deadlock: Possible deadlock: a caller waits for ${child}, while ${parent!.id} has run for 6s.`,
-  ]);
-  await take('q', 1);
-  assert.equal(await why('q'), ['keeping_up: Keeps up.']);
-  stop.abort();
-  await wait.catch(() => {});
-});
+scenario(
+  'a parent that holds the only place while it waits for its child is a deadlock',
+  async (rig) => {
+    const { queue, take, why, clock, router } = rig;
+    await queue('q', 2);
+    const [parent] = await take('q', 1);
+    clock.tick(6_000);
+    assert.equal(await why('q'), ['keeping_up: Keeps up.'], 'a long job alone is none');
+    const child = (await router.queues.browse(ann, 'q', { state: 'ready', limit: 1 })).items[0]!.id;
+    const stop = new AbortController();
+    const wait = router.messageEnds(ann, { ids: [parent!.id, child], waitMs: 60_000 }, stop.signal);
+    let found: string[] = [];
+    for (let asked = 0; asked < 1_000 && !found[0]?.startsWith('deadlock'); asked++) {
+      found = await why('q');
+    }
+    assert.equal(found, [
+      `deadlock: Possible deadlock: a caller waits for ${child}, while ${parent!.id} has run for 6s.`,
+    ]);
+    await take('q', 1);
+    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    stop.abort();
+    await wait.catch(() => {});
+  },
+);
 
-scenario('a message that is held for twice the lease time names its consumer', async ({ queue, take, why, clock }) => {
-  await queue('q', 2);
-  clock.tick(600_000);
-  const [held] = await take('q', 1);
-  clock.tick(59_000);
-  await take('q', 1);
-  assert.equal(await why('q'), ['keeping_up: Keeps up.']);
-  clock.tick(2_000);
-  assert.equal(await why('q'), [`held_too_long: worker-7 has held ${held!.id} for 1m.`]);
-});
+scenario(
+  'a message that is held for twice the lease time names its consumer',
+  async ({ queue, take, why, clock }) => {
+    await queue('q', 2);
+    clock.tick(600_000);
+    const [held] = await take('q', 1);
+    clock.tick(59_000);
+    await take('q', 1);
+    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    clock.tick(2_000);
+    assert.equal(await why('q'), [`held_too_long: worker-7 has held ${held!.id} for 1m.`]);
+  },
+);
 
 scenario(
   'an SQS worker may pause a retry, but not renew a short lease for ever',
@@ -176,39 +205,69 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
   }, node);
 });
 
-scenario('queues are sorted by trouble, searched and paged, also if older nodes lead', async (rig) => {
-  for (const [name, count] of Object.entries({ 'a.idle': 0, 'b.few': 1, 'c.many': 9, 'd.dead': 20, 'e.paused': 1 }))
-    await rig.queue(name, count);
-  rig.clock.tick(10);
-  await rig.queue('f.full', 1, { maxLength: 1 });
-  await rig.reject('d.dead', 20);
-  await rig.router.queues.pause(ann, 'e.paused', true);
-  const query = (runner: never, { overview, symptoms, skipIdle, span, ...known }: Record<string, unknown>) =>
-    rig.runtime.query(runner, known as never);
-  const old = tools({ router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
-  for (const { names, list } of [rig, old]) {
-    assert.is(await names({ sort: 'oldest', order: 'asc' }), 'a.idle d.dead f.full b.few c.many e.paused');
-    const sort = 'trouble';
-    assert.is(await names({ sort }), 'f.full d.dead e.paused c.many b.few a.idle');
-    assert.is(await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }), 'e.paused c.many');
-    assert.equal((await list({ sort, limit: 3, part: { around: 'c.many' } })).place, { start: 2, total: 6 });
-    assert.is(await names({ sort: 'severity' }), 'd.dead f.full b.few c.many e.paused a.idle');
-    assert.is(await names({ sort, search: 'D  a !idle' }), 'd.dead e.paused');
-    for (const state of ['d.dead', 'e.paused', 'f.full'])
-      assert.is(await names({ search: `is:${state.slice(2)}` }), state);
-    assert.is(await names({ search: 'no:consumers !is:dead e', order: 'desc' }), 'e.paused b.few a.idle');
-  }
-  assert.equal((await old.list({ seconds: 1 })).items[0]!.traffic!.in, [null]);
-  assert.is(await refusalOf(rig.list({ search: 'is:sad' })), 'invalid_search');
-});
+scenario(
+  'queues are sorted by trouble, searched and paged, also if older nodes lead',
+  async (rig) => {
+    for (const [name, count] of Object.entries({
+      'a.idle': 0,
+      'b.few': 1,
+      'c.many': 9,
+      'd.dead': 20,
+      'e.paused': 1,
+    })) {
+      await rig.queue(name, count);
+    }
+    rig.clock.tick(10);
+    await rig.queue('f.full', 1, { maxLength: 1 });
+    await rig.reject('d.dead', 20);
+    await rig.router.queues.pause(ann, 'e.paused', true);
+    const query = (
+      runner: never,
+      { overview, symptoms, skipIdle, span, ...known }: Record<string, unknown>,
+    ) => rig.runtime.query(runner, known as never);
+    const old = tools({ router: new NodeRouter(override(rig.runtime, { query }), 'memory') });
+    for (const { names, list } of [rig, old]) {
+      assert.is(
+        await names({ sort: 'oldest', order: 'asc' }),
+        'a.idle d.dead f.full b.few c.many e.paused',
+      );
+      const sort = 'trouble';
+      assert.is(await names({ sort }), 'f.full d.dead e.paused c.many b.few a.idle');
+      assert.is(
+        await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }),
+        'e.paused c.many',
+      );
+      assert.equal((await list({ sort, limit: 3, part: { around: 'c.many' } })).place, {
+        start: 2,
+        total: 6,
+      });
+      assert.is(await names({ sort: 'severity' }), 'd.dead f.full b.few c.many e.paused a.idle');
+      assert.is(await names({ sort, search: 'D  a !idle' }), 'd.dead e.paused');
+      for (const state of ['d.dead', 'e.paused', 'f.full']) {
+        assert.is(await names({ search: `is:${state.slice(2)}` }), state);
+      }
+      assert.is(
+        await names({ search: 'no:consumers !is:dead e', order: 'desc' }),
+        'e.paused b.few a.idle',
+      );
+    }
+    assert.equal((await old.list({ seconds: 1 })).items[0]!.traffic!.in, [null]);
+    assert.is(await refusalOf(rig.list({ search: 'is:sad' })), 'invalid_search');
+  },
+);
 
-scenario('healthy queues keep their places by severity, whatever their backlog', async ({ queue, take, names }) => {
-  for (const [name, count] of Object.entries({ a: 0, b: 1, c: 3, d: 1 })) await queue(name, count);
-  await take('b', 1);
-  await take('c', 3);
-  assert.is(await names({ sort: 'trouble' }), 'd c b a');
-  assert.is(await names({ sort: 'severity' }), 'd a b c');
-});
+scenario(
+  'healthy queues keep their places by severity, whatever their backlog',
+  async ({ queue, take, names }) => {
+    for (const [name, count] of Object.entries({ a: 0, b: 1, c: 3, d: 1 })) {
+      await queue(name, count);
+    }
+    await take('b', 1);
+    await take('c', 3);
+    assert.is(await names({ sort: 'trouble' }), 'd c b a');
+    assert.is(await names({ sort: 'severity' }), 'd a b c');
+  },
+);
 
 test('before all nodes are upgraded, no leader is asked to sort by severity', () =>
   withRuntime(
@@ -219,36 +278,41 @@ test('before all nodes are upgraded, no leader is asked to sort by severity', ()
         assert.is.not(asked.overview?.sort, 'severity');
         return rig.runtime.query(runner, asked as never);
       };
-      const { names } = tools({ router: new NodeRouter(override(rig.runtime, { query: query as never }), 'memory') });
+      const { names } = tools({
+        router: new NodeRouter(override(rig.runtime, { query: query as never }), 'memory'),
+      });
       assert.is(await names({ sort: 'severity' }), 'b a');
     },
     { maxFeatureLevel: 7 },
   ));
 
-scenario('a subscription is judged and charted over all its partitions', async ({ router, list, names, clock }) => {
-  await router.topics.create(ann, 'quiet', {});
-  await router.topics.create(ann, 'shop', { partitions: 3 });
-  await router.subscriptions.put(ann, 'a', { filter: 'quiet' }, {});
-  await router.subscriptions.put(ann, 'b', { filter: 'shop' }, {});
-  await router.subscriptions.put(ann, 'c', { filter: '#' }, { maxLength: 2 });
-  await router.subscriptions.pause(ann, 'a', true);
-  await router.send(ann, messages(30, shop), {});
-  clock.tick(1_000);
-  const { items } = await list({ sort: 'trouble', seconds: 1 }, 'subscription');
-  assert.equal(
-    items.map(({ why, traffic }) => `${traffic!.in} ${why![0]!.sentence}`),
-    [
-      '30 Full: 2 of 2, drops the oldest messages.',
-      '30 No consumers, 30 waiting, oldest 1s.',
-      '0 Paused, nothing waiting.',
-    ],
-  );
-  assert.is(await names({ search: 'is:paused' }, 'subscription'), 'a');
-  assert.equal(
-    (await list({ sort: 'kept', seconds: 1 }, 'topic')).items.map(({ traffic }) => traffic!.in),
-    [[30], [0]],
-  );
-});
+scenario(
+  'a subscription is judged and charted over all its partitions',
+  async ({ router, list, names, clock }) => {
+    await router.topics.create(ann, 'quiet', {});
+    await router.topics.create(ann, 'shop', { partitions: 3 });
+    await router.subscriptions.put(ann, 'a', { filter: 'quiet' }, {});
+    await router.subscriptions.put(ann, 'b', { filter: 'shop' }, {});
+    await router.subscriptions.put(ann, 'c', { filter: '#' }, { maxLength: 2 });
+    await router.subscriptions.pause(ann, 'a', true);
+    await router.send(ann, messages(30, shop), {});
+    clock.tick(1_000);
+    const { items } = await list({ sort: 'trouble', seconds: 1 }, 'subscription');
+    assert.equal(
+      items.map(({ why, traffic }) => `${traffic!.in} ${why![0]!.sentence}`),
+      [
+        '30 Full: 2 of 2, drops the oldest messages.',
+        '30 No consumers, 30 waiting, oldest 1s.',
+        '0 Paused, nothing waiting.',
+      ],
+    );
+    assert.is(await names({ search: 'is:paused' }, 'subscription'), 'a');
+    assert.equal(
+      (await list({ sort: 'kept', seconds: 1 }, 'topic')).items.map(({ traffic }) => traffic!.in),
+      [[30], [0]],
+    );
+  },
+);
 
 scenario(
   'a burst is one bar, and the seconds before the leader began are unknown',
@@ -280,8 +344,17 @@ scenario("totals, lists and verdicts leave out other users' private things", asy
   await rig.router.send(ann, messages(10, shop), {});
   rig.clock.tick(1_000);
   const seenBy = async (actor: Actor) => {
-    const { queues, subscriptions, messages, dead, traffic, outPerSecond } = await rig.totals(actor);
-    return [queues, subscriptions, messages, dead, traffic!.in.at(-1), traffic!.out.at(-1), outPerSecond > 0];
+    const { queues, subscriptions, messages, dead, traffic, outPerSecond } =
+      await rig.totals(actor);
+    return [
+      queues,
+      subscriptions,
+      messages,
+      dead,
+      traffic!.in.at(-1),
+      traffic!.out.at(-1),
+      outPerSecond > 0,
+    ];
   };
   assert.equal(await seenBy(ann), [2, 1, 15, 2, 20, 3, true]);
   assert.equal(await seenBy(bob), [1, 0, 1, 0, 1, 0, false]);
@@ -290,26 +363,33 @@ scenario("totals, lists and verdicts leave out other users' private things", asy
   assert.is(await refusalOf(rig.why('wages', bob)), 'forbidden');
 });
 
-scenario('a burst of dead letters is one event, and a few are none', async ({ queue, reject, clock, runtime }) => {
-  await queue('many', 30);
-  await queue('few', 9);
-  for (let round = 0; round < 3; round++) {
-    await reject('many', 10);
-    await reject('few', 3);
-    clock.tick(1_000);
-  }
-  for (let second = 0; second < 70; second++) clock.tick(1_000);
-  const bursts = runtime.events.since().events.filter(({ code }) => code === 'dead_letters');
-  assert.equal(
-    bursts.map(({ text }) => text),
-    ['30 new dead letters in the queue many.'],
-  );
-});
+scenario(
+  'a burst of dead letters is one event, and a few are none',
+  async ({ queue, reject, clock, runtime }) => {
+    await queue('many', 30);
+    await queue('few', 9);
+    for (let round = 0; round < 3; round++) {
+      await reject('many', 10);
+      await reject('few', 3);
+      clock.tick(1_000);
+    }
+    for (let second = 0; second < 70; second++) {
+      clock.tick(1_000);
+    }
+    const bursts = runtime.events.since().events.filter(({ code }) => code === 'dead_letters');
+    assert.equal(
+      bursts.map(({ text }) => text),
+      ['30 new dead letters in the queue many.'],
+    );
+  },
+);
 
 scenario(
   'pages of mostly idle queues equal those of a full sort, also after changes',
   async ({ queue, send, ack, list, router, clock }) => {
-    for (let n = 0; n < 150; n++) await queue(`q${n}`, n % 29 === 0 ? 1 + (n % 3) : 0);
+    for (let n = 0; n < 150; n++) {
+      await queue(`q${n}`, n % 29 === 0 ? 1 + (n % 3) : 0);
+    }
     const changes = [
       async () => {},
       () => ack('q29', 9).then(() => clock.tick(200_000)),
@@ -317,15 +397,27 @@ scenario(
       () => router.updateQueue(ann, 'q7', { private: true }),
       () => router.deleteQueue(ann, 'q8'),
     ];
-    const parts = ['first', 'last', ...['q0', 'q29', 'q31', 'q60', 'q99'].map((around) => ({ around }))] as const;
+    const parts = [
+      'first',
+      'last',
+      ...['q0', 'q29', 'q31', 'q60', 'q99'].map((around) => ({ around })),
+    ] as const;
     const queries = parts.flatMap((part) =>
-      (['asc', 'desc'] as const).map((order) => ({ sort: 'depth' as const, limit: 5, part, order })),
+      (['asc', 'desc'] as const).map((order) => ({
+        sort: 'depth' as const,
+        limit: 5,
+        part,
+        order,
+      })),
     );
     for (const change of changes) {
       await change();
       for (const query of queries) {
         const pages = [await list(query, 'queue', bob), await router.listQueues(bob, query)];
-        const [quick, full] = pages.map(({ items, ...page }) => [page, items.map(({ name }) => name)]);
+        const [quick, full] = pages.map(({ items, ...page }) => [
+          page,
+          items.map(({ name }) => name),
+        ]);
         assert.equal(quick, full);
       }
     }
@@ -335,15 +427,25 @@ scenario(
 test('why tells of forgotten dedup ids until their window has ended, and only for their queue', () =>
   withRuntime(async (rig) => {
     const { queue, why, names, ack } = tools(rig);
-    for (const name of ['a', 'busy']) await queue(name, 0);
+    for (const name of ['a', 'busy']) {
+      await queue(name, 0);
+    }
     // A small budget saves the test from sending a million messages.
     const dedupRule = { key: new Uint8Array(32), idsMax: 10 };
-    for (const { log } of rig.runtime.queueRunners) log.fold.apply(0, { dedupRule });
-    const sent = messages(11, { queue: 'busy' }).map((message) => ({ ...message, dedupId: message.key }));
+    for (const { log } of rig.runtime.queueRunners) {
+      log.fold.apply(0, { dedupRule });
+    }
+    const sent = messages(11, { queue: 'busy' }).map((message) => ({
+      ...message,
+      dedupId: message.key,
+    }));
     await rig.router.send(ann, sent, {});
     await ack('busy', 11);
     const sentence = 'Too many dedup ids: they are forgotten 5m early.';
-    assert.equal([await why('a'), await why('busy')], [['keeping_up: Keeps up.'], [`dedup_full: ${sentence}`]]);
+    assert.equal(
+      [await why('a'), await why('busy')],
+      [['keeping_up: Keeps up.'], [`dedup_full: ${sentence}`]],
+    );
     assert.is(await names({ sort: 'trouble' }), 'busy a');
     assert.is(rig.runtime.figures.forgottenIds, 2);
     rig.clock.tick(300_000);

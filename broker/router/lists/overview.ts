@@ -41,10 +41,15 @@ export class Overview implements OverviewCalls {
       const record = directory.find(actor, 'see', kind, name);
       const [view] = await diagnosedViews(survey, actor, [record]);
       // A queue that was deleted through another node looks pending.
-      if (view!.pending && survey.missing.size === 0 && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
+      if (view!.pending && survey.missing.size === 0 && !isCaughtUp) {
+        throw new BrokerError(`${kind}_not_found`);
+      }
       const isReadable = view!.why.every(({ facts }) => facts.problem !== 'store_hung');
-      const isCompared = query.compare && isReadable && mayCompare(directory.catalog, actor, record);
-      if (!isCompared) return view!.why;
+      const isCompared =
+        query.compare && isReadable && mayCompare(directory.catalog, actor, record);
+      if (!isCompared) {
+        return view!.why;
+      }
       const figures = { ...view!, now: directory.runtime.now, ageMs: undefined };
       const compared = await explainFailures(survey, record, view!.why);
       const counted = compared.map((reason) => recounted(reason, figures));
@@ -52,29 +57,49 @@ export class Overview implements OverviewCalls {
     });
   }
 
-  list<K extends Kind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>> {
+  list<K extends Kind>(
+    actor: Actor,
+    kind: K,
+    query: ListRequest,
+  ): Promise<ListPage<ViewsByKind[K]>> {
     return listPage(this.#directory, actor, kind, query, true);
   }
 
   async rights(actor: Actor, { kind, name }: RightsQuery): Promise<Rights> {
     const directory = this.#directory;
     directory.mustServe();
-    if (kind !== undefined && name === undefined) throw invalidField('/query/name', 'is required with kind');
+    if (kind !== undefined && name === undefined) {
+      throw invalidField('/query/name', 'is required with kind');
+    }
     // An outdated catalog could deny a right that was just granted.
     await directory.catchUp();
     const record = kind && directory.records(kind).get(name!);
-    if (kind && !record) throw new BrokerError(`${kind}_not_found`);
+    if (kind && !record) {
+      throw new BrokerError(`${kind}_not_found`);
+    }
     const actions = (Object.keys(accessTable) as Action[]).filter((action) => {
       const { who, right }: AccessRule = accessTable[action];
-      if (right === undefined && who !== 'owner') return may(actor, action);
-      if (action === 'share' && name) return may(actor, 'manageGrants') || mayShare(directory.catalog, actor, name);
-      if (action === 'create' && name && !mayTakeName(directory.catalog, actor, name)) return false;
-      if (action === 'create' && name && !record)
+      if (right === undefined && who !== 'owner') {
+        return may(actor, action);
+      }
+      if (action === 'share' && name) {
+        return may(actor, 'manageGrants') || mayShare(directory.catalog, actor, name);
+      }
+      if (action === 'create' && name && !mayTakeName(directory.catalog, actor, name)) {
+        return false;
+      }
+      if (action === 'create' && name && !record) {
         return may(actor, action, { name, owner: actor.user, options: { private: false } });
+      }
       return record !== undefined && isAllowed(directory.catalog, actor, action, record);
     });
     const owner = actions.includes('see') && record?.owner;
     const token = actor.token && { token: actor.token.name };
-    return { actions, ...(owner && { owner }), ...token, ...(directory.catalog.settings.closed && { closed: true }) };
+    return {
+      actions,
+      ...(owner && { owner }),
+      ...token,
+      ...(directory.catalog.settings.closed && { closed: true }),
+    };
   }
 }

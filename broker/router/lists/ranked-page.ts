@@ -1,8 +1,17 @@
 import { isBefore, Nearest, type RankWindow } from '../../runtime/lists/rank-queues.ts';
-import type { QueryOf, RankedPart, RankedQueue, Ranking, RankPlace } from '../../runtime/queries/partition-query.ts';
+import type {
+  QueryOf,
+  RankedPart,
+  RankedQueue,
+  Ranking,
+  RankPlace,
+} from '../../runtime/queries/partition-query.ts';
 import { sumFields } from './views.ts';
 
-/** Fetches the items around a position in a sorted list from one source, such as the queues of one partition. */
+/**
+ * Fetches the items around a position in a sorted list from one source, such as the queues of one
+ * partition.
+ */
 export type Ranker = (window: RankWindow) => Promise<RankedPart>;
 type PageWish = Pick<Ranking, 'order'> & {
   readonly from: RankPlace;
@@ -11,8 +20,8 @@ type PageWish = Pick<Ranking, 'order'> & {
 };
 
 /**
- * Merges sorted items from several sources into one page, which starts at `from` or is centred on it. `start` is the
- * number of items before the page, and `next` is the first item after it.
+ * Merges sorted items from several sources into one page, which starts at `from` or is centred on
+ * it. `start` is the number of items before the page, and `next` is the first item after it.
  */
 export async function rankedPage(
   rankers: readonly Ranker[],
@@ -27,15 +36,19 @@ export async function rankedPage(
 
 type Counts = Pick<QueryOf<'ranking'>, 'before' | 'after'>;
 
-/** Collects from all partitions the queues just before and after a position in the list sorted by a statistic. */
+/**
+ * Collects from all partitions the queues just before and after a position in the list sorted by a
+ * statistic.
+ */
 async function nearestOf(
   rankers: readonly Ranker[],
   query: Omit<RankWindow, keyof Counts>,
   wanted: Counts,
 ): Promise<RankedPart> {
-  // Queues are spread evenly, so each partition is first asked for a generous share of the page. A partition whose
-  // whole share is used is asked again for more.
-  const shareOf = (count: number): number => Math.min(count, 3 * Math.ceil(count / rankers.length) + 10);
+  // Queues are spread evenly, so each partition is first asked for a generous share of the page. A
+  // partition whose whole share is used is asked again for more.
+  const shareOf = (count: number): number =>
+    Math.min(count, 3 * Math.ceil(count / rankers.length) + 10);
   const share = { before: shareOf(wanted.before), after: shareOf(wanted.after) };
   const parts = await Promise.all(rankers.map((rank) => rank({ ...query, ...share })));
   const nearest = mergeRankings(parts, { ...query, ...wanted });
@@ -44,17 +57,28 @@ async function nearestOf(
       const isCut = share[side] < wanted[side] && part[side].length === share[side];
       return isCut && nearest[side].includes(part[side].at(-1)!);
     });
-  if (!parts.some(mayHaveMore)) return nearest;
-  const whole = parts.map((part, index) => (mayHaveMore(part) ? rankers[index]!({ ...query, ...wanted }) : part));
+  if (!parts.some(mayHaveMore)) {
+    return nearest;
+  }
+  const whole = parts.map((part, index) =>
+    mayHaveMore(part) ? rankers[index]!({ ...query, ...wanted }) : part,
+  );
   return mergeRankings(await Promise.all(whole), { ...query, ...wanted });
 }
 
-function mergeRankings(parts: readonly RankedPart[], { order, ...count }: Counts & Pick<Ranking, 'order'>): RankedPart {
+function mergeRankings(
+  parts: readonly RankedPart[],
+  { order, ...count }: Counts & Pick<Ranking, 'order'>,
+): RankedPart {
   const before = new Nearest(count.before, (a, b) => isBefore(b, a, order));
   const after = new Nearest(count.after, (a, b) => isBefore(a, b, order));
   for (const part of parts) {
-    for (const queue of part.before) before.offer(queue);
-    for (const queue of part.after) after.offer(queue);
+    for (const queue of part.before) {
+      before.offer(queue);
+    }
+    for (const queue of part.after) {
+      after.offer(queue);
+    }
   }
   return { before: before.all(), after: after.all(), ...sumFields(parts, ['preceding', 'total']) };
 }

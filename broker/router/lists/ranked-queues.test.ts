@@ -39,7 +39,9 @@ interface Placed {
 function rankersWith(queues: readonly Placed[]): Ranker[] {
   return Array.from({ length: 4 }, (_, port) => {
     const own = queues.filter((queue) => queue.port === port);
-    const groups = new Map(own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]));
+    const groups = new Map(
+      own.map(({ id, name, live }) => [id, { id, live, definition: { id, name } }]),
+    );
     const source = { log: { fold: { groups } } } as unknown as QuerySource;
     return async (window) => rankQueues(source, { ...byDepth, ...window });
   });
@@ -61,22 +63,45 @@ test('a ranking query for a logged-in user is plain data', async () => {
 });
 
 test('the queues next to a position are found even if one partition has them all', async () => {
-  const places = fc.constantFrom<RankPlace>('first', 'last', { value: 0, name: 'q-050' }, { value: 1, name: 'q-020' });
+  const places = fc.constantFrom<RankPlace>(
+    'first',
+    'last',
+    { value: 0, name: 'q-050' },
+    { value: 1, name: 'q-020' },
+  );
   const spread = fc.array(fc.nat(3), { minLength: 100, maxLength: 100 });
   const oneSided = fc.nat(3).map((port) => Array<number>(100).fill(port));
-  const wish = fc.record({ from: places, limit: fc.integer({ min: 1, max: 60 }), isCentred: fc.boolean() });
+  const wish = fc.record({
+    from: places,
+    limit: fc.integer({ min: 1, max: 60 }),
+    isCentred: fc.boolean(),
+  });
   await fc.assert(
-    fc.asyncProperty(fc.oneof(spread, oneSided), wish, async (portOf, { from, limit, isCentred }) => {
-      const queues = portOf.map((port, id) => ({ id, name: `q-${String(id).padStart(3, '0')}`, port, live: id % 3 }));
-      const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
-      const { items, start, total } = await rankedPage(rankersWith(queues), { order: 'desc', from, limit, isCentred });
-      assert.is(total, 100);
-      assert.equal(
-        items.map(({ id }) => id),
-        all.slice(start, start + limit).map(({ id }) => id),
-      );
-      assert.is(items.length, Math.min(limit, 100 - start));
-    }),
+    fc.asyncProperty(
+      fc.oneof(spread, oneSided),
+      wish,
+      async (portOf, { from, limit, isCentred }) => {
+        const queues = portOf.map((port, id) => ({
+          id,
+          name: `q-${String(id).padStart(3, '0')}`,
+          port,
+          live: id % 3,
+        }));
+        const all = queues.toSorted((a, b) => b.live - a.live || a.id - b.id);
+        const { items, start, total } = await rankedPage(rankersWith(queues), {
+          order: 'desc',
+          from,
+          limit,
+          isCentred,
+        });
+        assert.is(total, 100);
+        assert.equal(
+          items.map(({ id }) => id),
+          all.slice(start, start + limit).map(({ id }) => id),
+        );
+        assert.is(items.length, Math.min(limit, 100 - start));
+      },
+    ),
   );
 });
 

@@ -15,7 +15,10 @@ import { groupViews, sumFields } from './views.ts';
 
 const fullQuotasMax = 100;
 
-/** Returns message rates and queue depths from memory. Given the previous cursor, it first long-polls for a change. */
+/**
+ * Returns message rates and queue depths from memory. Given the previous cursor, it first
+ * long-polls for a change.
+ */
 export async function statistics(
   directory: Directory,
   actor: Actor,
@@ -25,16 +28,27 @@ export async function statistics(
   const { runtime } = directory;
   const seen = query.cursor === undefined ? undefined : parseNumberCursor('v', query.cursor);
   if (seen === runtime.version && query.waitMs > 0) {
-    await withinTime<void>(runtime.after, query.waitMs, (changed) => runtime.onChange(changed), signal);
+    await withinTime<void>(
+      runtime.after,
+      query.waitMs,
+      (changed) => runtime.onChange(changed),
+      signal,
+    );
   }
-  // Take the version before asking the partitions, so that the next call sees any change made meanwhile.
+  // Take the version before asking the partitions, so that the next call sees any change made
+  // meanwhile.
   const { now, version } = runtime;
   const [node, queues] = await Promise.all([
     nodeTotals(directory, actor, query.seconds),
     chosenQueues(directory, actor, query),
   ]);
   const seenQueues = queues.map((record) => seenBy(runtime, actor, record));
-  return { cursor: formatCursor('v', version), at: now, node, queues: await groupViews(directory.ports, seenQueues) };
+  return {
+    cursor: formatCursor('v', version),
+    at: now,
+    node,
+    queues: await groupViews(directory.ports, seenQueues),
+  };
 }
 
 async function chosenQueues(
@@ -43,17 +57,24 @@ async function chosenQueues(
   { scope, names, limit }: StatsQuery,
 ): Promise<readonly QueueRecord[]> {
   if (scope === 'names') {
-    const named = names.map((name) => directory.catalog.queues.get(name)).filter((record) => record !== undefined);
+    const named = names
+      .map((name) => directory.catalog.queues.get(name))
+      .filter((record) => record !== undefined);
     return named.filter(isShownTo(directory.catalog, actor));
   }
   return (await new Listing(directory, actor, 'queue', { sort: 'held', limit }).page()).items;
 }
 
 /**
- * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds` of chart data
- * are requested, unavailable partitions are skipped and counted instead of failing the call.
+ * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds`
+ * of chart data are requested, unavailable partitions are skipped and counted instead of failing
+ * the call.
  */
-async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
+async function nodeTotals(
+  directory: Directory,
+  actor: Actor,
+  seconds: number | undefined,
+): Promise<StatsView['node']> {
   const { ports } = directory;
   const survey = new LeaderSurvey(directory, seconds);
   const { hidden, queues, topics, subscriptions } = hiddenFrom(directory, actor);
@@ -66,31 +87,61 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
   const fullQuotas = fullQuotasFor(directory, actor);
   return {
     queues,
-    ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
+    ...sumFields(totals, [
+      'messages',
+      'dead',
+      'inPerSecond',
+      'outPerSecond',
+      'redeliveredPerSecond',
+    ]),
     rssBytes: process.memoryUsage.rss(),
     ...(fullQuotas.length > 0 && { fullQuotas }),
-    ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
+    ...(seconds !== undefined && {
+      topics,
+      subscriptions,
+      traffic,
+      missingPartitions: survey.missing.size,
+    }),
   };
 }
 
 /** The full quotas of bytes that the caller may know of. */
 export function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) {
-  const users = [...fullQuotas.users].filter((user) => user === actor.user || may(actor, 'manageUsers'));
+  const users = [...fullQuotas.users].filter(
+    (user) => user === actor.user || may(actor, 'manageUsers'),
+  );
   return users.slice(0, fullQuotasMax).map((user) => {
     const { filler } = fullQuotas.describe(user, isShownTo(catalog, actor))!;
     return { user, sentence: fullQuotaText(user, fillerText(filler)) };
   });
 }
 
-/** The ids in each partition that the caller may not see, and the number of things that they may see. */
-export function hiddenFrom(directory: Directory, actor: Actor, isShown = isShownTo(directory.catalog, actor)) {
+/**
+ * The ids in each partition that the caller may not see, and the number of things that they may
+ * see.
+ */
+export function hiddenFrom(
+  directory: Directory,
+  actor: Actor,
+  isShown = isShownTo(directory.catalog, actor),
+) {
   const { ports } = directory;
-  const hidden = new Map(ports.all.map((port) => [port, actor.admin && !actor.scope ? [] : [deletedId]]));
+  const hidden = new Map(
+    ports.all.map((port) => [port, actor.admin && !actor.scope ? [] : [deletedId]]),
+  );
   const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
     const records = directory.records(kind);
-    const candidates = actor.scope ? records.sorted() : actor.admin ? [] : privateRecords(directory, kind);
+    const candidates = actor.scope
+      ? records.sorted()
+      : actor.admin
+        ? []
+        : privateRecords(directory, kind);
     const others = candidates.filter((one) => !isShown(one));
-    for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
+    for (const record of others) {
+      for (const port of ports.ofRecord(record)) {
+        hidden.get(port)!.push(record.id);
+      }
+    }
     return records.size - others.length;
   };
   return {
@@ -101,14 +152,22 @@ export function hiddenFrom(directory: Directory, actor: Actor, isShown = isShown
   };
 }
 
-const privateCache = new WeakMap<object, { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }>();
+const privateCache = new WeakMap<
+  object,
+  { readonly version: number; readonly found: (GroupRecord | TopicRecord)[] }
+>();
 
-/** Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks once a second. */
+/**
+ * Lists the private queues, topics or subscriptions. Cached, because each open terminal UI asks
+ * once a second.
+ */
 function privateRecords(directory: Directory, kind: 'queue' | 'topic' | 'subscription') {
   const records = directory.records(kind);
   const { highWatermark: version, fold } = directory.runtime.catalog.log;
   if (privateCache.get(records)?.version !== version) {
-    const found = records.sorted().filter((record) => withTopicPrivacy(fold, record).options.private);
+    const found = records
+      .sorted()
+      .filter((record) => withTopicPrivacy(fold, record).options.private);
     privateCache.set(records, { version, found });
   }
   return privateCache.get(records)!.found;

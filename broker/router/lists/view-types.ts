@@ -18,7 +18,10 @@ export interface ResourceView {
 export interface GroupView extends ResourceView {
   readonly options: GroupOptions;
   readonly counts: GroupCounts;
-  /** The number of scheduled messages that wait for a retry. Absent while an older release leads a partition. */
+  /**
+   * The number of scheduled messages that wait for a retry. Absent while an older release leads a
+   * partition.
+   */
   readonly retrying?: number | undefined;
   /** The number of scheduled messages that were postponed. Absent if there is none. */
   readonly postponed?: number;
@@ -30,13 +33,19 @@ export interface GroupView extends ResourceView {
   readonly consumers: number;
   /** Delivery is paused. Sending and settling still work. */
   readonly paused: boolean;
-  /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
+  /**
+   * `true` while the newest settings of the queue or subscription have not reached all of its
+   * partitions.
+   */
   readonly pending: boolean;
   readonly deadToOutdated?: boolean;
   readonly webhookSetBy?: string;
   readonly webhookHeaderNames?: string[];
   readonly webhookStopped?: WebhookStop;
-  /** When the oldest unsettled message was published. Lists of queues or subscriptions include it only on request. */
+  /**
+   * When the oldest unsettled message was published. Lists of queues or subscriptions include it
+   * only on request.
+   */
   readonly oldestAt?: number | undefined;
   /** When the oldest ready message became ready. It comes with `oldestAt`. */
   readonly readySince?: number | undefined;
@@ -49,8 +58,8 @@ export interface QueueView extends GroupView {
 }
 
 /**
- * Where a subscription starts: at new messages, at the oldest retained one, at a time (ms) or at an offset per
- * partition.
+ * Where a subscription starts: at new messages, at the oldest retained one, at a time (ms) or at an
+ * offset per partition.
  */
 export type SubscriptionStart =
   | 'latest'
@@ -93,7 +102,8 @@ export interface AttemptCounts {
 }
 
 /** A consumer. Only a caller who may read the messages gets its counts and processes. */
-export type ConsumerView = ConsumerPart & Partial<AttemptCounts> & { readonly processes?: readonly string[] };
+export type ConsumerView = ConsumerPart &
+  Partial<AttemptCounts> & { readonly processes?: readonly string[] };
 
 export interface WorkerView extends WorkerIdentity, AttemptCounts {
   readonly name: string;

@@ -1,4 +1,5 @@
-// Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
+// Builds the views of queues, subscriptions and topics from their definitions and the figures of
+// their partitions.
 
 import type { Health, Symptoms } from '../../../proto/diagnosis/health.ts';
 import { type Reason, verdict } from '../../../proto/diagnosis/verdict.ts';
@@ -29,11 +30,17 @@ import { postponedIn } from '../groups/routed-matches.ts';
 import { orderState, shownWebhook } from '../groups/webhook-options.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import type { LeaderSurvey } from './leader-survey.ts';
-import type { ConsumerView, GroupView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
+import type {
+  ConsumerView,
+  GroupView,
+  SubscriptionStart,
+  TopicView,
+  ViewsByKind,
+} from './view-types.ts';
 
 /**
- * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish time of the oldest
- * message, which may cost a read.
+ * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish
+ * time of the oldest message, which may cost a read.
  */
 export async function groupViews<R extends GroupRecord>(
   ports: PartitionPorts,
@@ -41,13 +48,22 @@ export async function groupViews<R extends GroupRecord>(
   withOldest = false,
 ): Promise<ViewsByKind[R['kind']][]> {
   const [parts, oldest] = await askGroups(ports, records, withOldest);
-  return records.map((record) => groupView(ports, record, parts.get(record.id) ?? [], oldest.get(record.id)));
+  return records.map((record) =>
+    groupView(ports, record, parts.get(record.id) ?? [], oldest.get(record.id)),
+  );
 }
 
 /** Returns the views of queues or subscriptions with their verdicts and traffic. */
-export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records: readonly GroupRecord[]) {
+export async function diagnosedViews(
+  survey: LeaderSurvey,
+  actor: Actor,
+  records: readonly GroupRecord[],
+) {
   const { directory, span } = survey;
-  const [parts, oldest] = await askGroups(directory.ports, records, true, survey, { symptoms: true, span });
+  const [parts, oldest] = await askGroups(directory.ports, records, true, survey, {
+    symptoms: true,
+    span,
+  });
   return records.map((record) => {
     const own = parts.get(record.id) ?? [];
     const view = groupView(directory.ports, record, own, oldest.get(record.id));
@@ -56,7 +72,9 @@ export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records
   });
 }
 
-/** Returns the verdict on a queue or subscription, without the facts that the actor may not learn. */
+/**
+ * Returns the verdict on a queue or subscription, without the facts that the actor may not learn.
+ */
 export function reasonsOf(
   survey: LeaderSurvey,
   actor: Actor,
@@ -66,9 +84,13 @@ export function reasonsOf(
   const { directory } = survey;
   const health = survey.health(record, own);
   const quotaFull = fullQuotaOf(directory, actor, record, own);
-  if (quotaFull) health.symptoms.quotaFull = quotaFull;
+  if (quotaFull) {
+    health.symptoms.quotaFull = quotaFull;
+  }
   const work = own.flatMap((part) => part.work ?? []);
-  if (work.length > 0) Object.assign(health.symptoms, changesOf(work, health));
+  if (work.length > 0) {
+    Object.assign(health.symptoms, changesOf(work, health));
+  }
   return verdict(health, isAllowed(directory.catalog, actor, 'browse', record));
 }
 
@@ -79,18 +101,25 @@ function changesOf(work: readonly Work[], { counts, symptoms: { held } }: Health
   };
 }
 
-/** The full quota of a group's owner, or else the one that keeps new messages out of a subscription's topic. */
+/**
+ * The full quota of a group's owner, or else the one that keeps new messages out of a
+ * subscription's topic.
+ */
 function fullQuotaOf(
   { catalog, fullQuotas }: Directory,
   actor: Actor,
   record: GroupRecord,
   parts: readonly GroupPart[],
 ) {
-  if (fullQuotas.users.size === 0) return undefined;
+  if (fullQuotas.users.size === 0) {
+    return undefined;
+  }
   const isShown = isShownTo(catalog, actor);
   const topic = catalog.topics.get(firstLevel(record.filter));
   const own = fullQuotas.describe(payerOf(record), isShown);
-  if (own && record.maker) return { ...own, dropped: parts.reduce((sum, { counts }) => sum + counts.dropped, 0) };
+  if (own && record.maker) {
+    return { ...own, dropped: parts.reduce((sum, { counts }) => sum + counts.dropped, 0) };
+  }
   return own ?? fullQuotas.describe(payerOf(topic), isShown);
 }
 
@@ -110,7 +139,10 @@ export async function topicViews(
   });
 }
 
-/** Fetches the figures of queues or subscriptions, and with `withOldest` their oldest messages. Both are keyed by id. */
+/**
+ * Fetches the figures of queues or subscriptions, and with `withOldest` their oldest messages. Both
+ * are keyed by id.
+ */
 export function askGroups(
   ports: PartitionPorts,
   records: readonly GroupRecord[],
@@ -125,8 +157,8 @@ export function askGroups(
 }
 
 /**
- * Asks each partition once about the given records in it, and groups the answers by id. Without a survey, it rejects
- * if a partition is unavailable.
+ * Asks each partition once about the given records in it, and groups the answers by id. Without a
+ * survey, it rejects if a partition is unavailable.
  */
 async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   ports: PartitionPorts,
@@ -134,7 +166,9 @@ async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   query: { readonly type: T; readonly span?: TrafficSpan | undefined },
   survey: LeaderSurvey | undefined,
 ): Promise<ReadonlyMap<number, readonly Answers[T][number][]>> {
-  const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
+  const pairs = records.flatMap((record) =>
+    ports.ofRecord(record).map((port) => ({ port, id: record.id })),
+  );
   const idOf = ({ id }: { readonly id: number }) => id;
   const byPort = Map.groupBy(pairs, ({ port }) => port);
   const asked = Array.from(byPort, async ([port, own]) => {
@@ -144,17 +178,27 @@ async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   return Map.groupBy((await Promise.all(asked)).flat() as Answers[T][number][], idOf);
 }
 
-export function topicView(ports: PartitionPorts, record: TopicRecord, parts: readonly TopicPart[]): TopicView {
+export function topicView(
+  ports: PartitionPorts,
+  record: TopicRecord,
+  parts: readonly TopicPart[],
+): TopicView {
   const { id, name, owner, createdAt, options } = record;
   const partitions = ports.ofRecord(record).map(({ partition }) => partition);
   const totals = sumFields(parts, ['accepted', 'kept', 'bytes', 'inPerSecond']);
   const pending = isPending(record, parts, partitions.length);
   const retained = parts.reduce((sum, part) => sum + (part.retained ?? 0), 0);
-  const ifSet = { ...(retained > 0 && { retained }), ...(record.automatic && { automatic: record.automatic }) };
+  const ifSet = {
+    ...(retained > 0 && { retained }),
+    ...(record.automatic && { automatic: record.automatic }),
+  };
   return { name, id, owner, createdAt, options, ...totals, ...ifSet, partitions, pending };
 }
 
-/** Combines the settings of a queue or subscription with its partitions' figures. It is `pending` if some are missing. */
+/**
+ * Combines the settings of a queue or subscription with its partitions' figures. It is `pending` if
+ * some are missing.
+ */
 export function groupView<R extends GroupRecord>(
   ports: PartitionPorts,
   record: R,
@@ -185,11 +229,18 @@ export function groupView<R extends GroupRecord>(
     ...orderState(record),
   };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
-  if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
+  if (record.kind === 'queue') {
+    return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
+  }
   const filling = parts.some((part) => part.filling);
   const seeking = parts.some((part) => part.seeking);
   const reading = { filter: record.filter, start: formatStart(record.start), filling, seeking };
-  return { ...view, ...reading, partitions: partitions as readonly number[], ...age } as ViewsByKind[R['kind']];
+  return {
+    ...view,
+    ...reading,
+    partitions: partitions as readonly number[],
+    ...age,
+  } as ViewsByKind[R['kind']];
 }
 
 function agesOf(oldest: readonly OldestMessage[]): Pick<GroupView, 'oldestAt' | 'readySince'> {
@@ -198,10 +249,22 @@ function agesOf(oldest: readonly OldestMessage[]): Pick<GroupView, 'oldestAt' | 
   return readyTimes.length === 0 ? { oldestAt } : { oldestAt, readySince: Math.min(...readyTimes) };
 }
 
-const countNames = ['accepted', 'ready', 'leased', 'scheduled', 'acked', 'dead', 'expired', 'dropped'] as const;
+const countNames = [
+  'accepted',
+  'ready',
+  'leased',
+  'scheduled',
+  'acked',
+  'dead',
+  'expired',
+  'dropped',
+] as const;
 
 /** Adds up the named fields over all items. Fractions, such as rates, are rounded to hundredths. */
-export function sumFields<K extends string>(items: readonly Record<NoInfer<K>, number>[], fields: readonly K[]) {
+export function sumFields<K extends string>(
+  items: readonly Record<NoInfer<K>, number>[],
+  fields: readonly K[],
+) {
   const sums = {} as Record<K, number>;
   for (const field of fields) {
     const sum = items.reduce((total, item) => total + item[field], 0);
@@ -212,8 +275,14 @@ export function sumFields<K extends string>(items: readonly Record<NoInfer<K>, n
 
 type Versioned = { readonly catalogOffset: number };
 
-/** Whether some partition has not yet applied the newest settings of a queue, topic or subscription. */
-function isPending({ catalogOffset }: Versioned, parts: readonly Versioned[], partitionCount: number): boolean {
+/**
+ * Whether some partition has not yet applied the newest settings of a queue, topic or subscription.
+ */
+function isPending(
+  { catalogOffset }: Versioned,
+  parts: readonly Versioned[],
+  partitionCount: number,
+): boolean {
   return parts.length < partitionCount || parts.some((part) => part.catalogOffset < catalogOffset);
 }
 
@@ -233,15 +302,31 @@ function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): Gr
   const { paused: _paused, deadRoute: _route, hasDefaultAttempts: _default, ...settable } = options;
   const { deadOnExpiry, dropOldest, webhook, labels, ...same } = settable;
   const drops = dropOldest || kind === 'subscription';
-  const shown = { ...same, ...shownWebhook(webhook), ...(labels && { labels: JSON.parse(labels) }) };
-  return { ...shown, expiredTo: deadOnExpiry ? 'dead' : 'drop', overflow: drops ? 'drop-oldest' : 'reject' };
+  const shown = {
+    ...same,
+    ...shownWebhook(webhook),
+    ...(labels && { labels: JSON.parse(labels) }),
+  };
+  return {
+    ...shown,
+    expiredTo: deadOnExpiry ? 'dead' : 'drop',
+    overflow: drops ? 'drop-oldest' : 'reject',
+  };
 }
 
 function formatStart(start: LoggedStart | undefined): SubscriptionStart {
-  if (start === undefined) return 'latest';
-  if (start.earliest) return 'earliest';
-  if (start.time > 0) return { time: start.time };
+  if (start === undefined) {
+    return 'latest';
+  }
+  if (start.earliest) {
+    return 'earliest';
+  }
+  if (start.time > 0) {
+    return { time: start.time };
+  }
   const offsets: Record<string, number> = {};
-  for (let pair = 0; pair < start.offsets.length; pair += 2) offsets[start.offsets[pair]!] = start.offsets[pair + 1]!;
+  for (let pair = 0; pair < start.offsets.length; pair += 2) {
+    offsets[start.offsets[pair]!] = start.offsets[pair + 1]!;
+  }
   return { offsets };
 }

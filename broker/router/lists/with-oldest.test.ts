@@ -8,7 +8,16 @@ const ann = { user: 'ann', admin: false };
 const never = new AbortController().signal;
 const wish = { sort: 'name', order: 'asc', limit: 10, oldest: true } as const;
 
-type Step = 'publish' | 'schedule' | 'receive' | 'ack' | 'nack' | 'reject' | 'redrive' | 'purge' | 'pass';
+type Step =
+  | 'publish'
+  | 'schedule'
+  | 'receive'
+  | 'ack'
+  | 'nack'
+  | 'reject'
+  | 'redrive'
+  | 'purge'
+  | 'pass';
 const steps = fc.array(
   fc.constantFrom<Step>(
     'publish',
@@ -35,7 +44,9 @@ async function told({ router }: RuntimeRig): Promise<(number | undefined)[]> {
 /** Finds the oldest unsettled message by browsing all of them. */
 async function oldestOf(calls: GroupCalls, name: string): Promise<number | undefined> {
   const pages = await Promise.all(
-    (['ready', 'leased', 'scheduled'] as const).map((state) => calls.browse(ann, name, { state, limit: 500 })),
+    (['ready', 'leased', 'scheduled'] as const).map((state) =>
+      calls.browse(ann, name, { state, limit: 500 }),
+    ),
   );
   const times = pages.flatMap(({ items }) => items.map(({ publishedAt }) => publishedAt));
   return times.length === 0 ? undefined : Math.min(...times);
@@ -64,9 +75,15 @@ async function publish({ clock, router }: RuntimeRig, delayMs: number): Promise<
 
 async function take(rig: RuntimeRig, step: Step, leases: Map<GroupCalls, string[]>): Promise<void> {
   const { clock, router } = rig;
-  if (step === 'pass') clock.tick(3_000);
-  if (step === 'publish') await publish(rig, 0);
-  if (step === 'schedule') await publish(rig, 5_000);
+  if (step === 'pass') {
+    clock.tick(3_000);
+  }
+  if (step === 'publish') {
+    await publish(rig, 0);
+  }
+  if (step === 'schedule') {
+    await publish(rig, 5_000);
+  }
   for (const [calls, name] of [
     [router.queues, 'orders'],
     [router.subscriptions, 'all'],
@@ -75,12 +92,23 @@ async function take(rig: RuntimeRig, step: Step, leases: Map<GroupCalls, string[
     const settle = { ack: [], nack: [], reject: [], extend: [], release: [] };
     const lease = held.at(-1)!;
     if (step === 'receive') {
-      const got = await calls.receive(ann, name, { max: 1, waitMs: 0, leaseMs: 3_600_000, consumer: 'c' }, never);
+      const got = await calls.receive(
+        ann,
+        name,
+        { max: 1, waitMs: 0, leaseMs: 3_600_000, consumer: 'c' },
+        never,
+      );
       leases.set(calls, [...held, ...got.map((delivery) => delivery.lease)]);
-    } else if (step === 'redrive') await calls.redrive(ann, name, undefined);
-    else if (step === 'purge') await calls.purge(ann, name, 'waiting');
-    else if (lease !== undefined && (step === 'ack' || step === 'nack' || step === 'reject')) {
-      const each = { ack: [lease], nack: [{ lease, delayMs: 0, error: '' }], reject: [{ lease, reason: '' }] };
+    } else if (step === 'redrive') {
+      await calls.redrive(ann, name, undefined);
+    } else if (step === 'purge') {
+      await calls.purge(ann, name, 'waiting');
+    } else if (lease !== undefined && (step === 'ack' || step === 'nack' || step === 'reject')) {
+      const each = {
+        ack: [lease],
+        nack: [{ lease, delayMs: 0, error: '' }],
+        reject: [{ lease, reason: '' }],
+      };
       await calls.settle(ann, name, { ...settle, [step]: each[step] });
       leases.set(calls, held.slice(0, -1));
     }
@@ -99,7 +127,10 @@ test('a list with `oldest` reports the oldest message, however earlier ones ende
         const leases = new Map<GroupCalls, string[]>();
         for (const step of taken) {
           await take(rig, step, leases);
-          const expected = [await oldestOf(router.queues, 'orders'), await oldestOf(router.subscriptions, 'all')];
+          const expected = [
+            await oldestOf(router.queues, 'orders'),
+            await oldestOf(router.subscriptions, 'all'),
+          ];
           assert.equal(await told(rig), expected, step);
         }
       }),

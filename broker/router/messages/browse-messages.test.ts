@@ -10,7 +10,9 @@ const ann = { user: 'ann', admin: false };
 class ForgetfulStorage extends MemoryStorageAdapter {
   readonly forgotten = new Set<number>();
 
-  override async readOffsets(...asked: Parameters<MemoryStorageAdapter['readOffsets']>): Promise<LogRow[]> {
+  override async readOffsets(
+    ...asked: Parameters<MemoryStorageAdapter['readOffsets']>
+  ): Promise<LogRow[]> {
     return (await super.readOffsets(...asked)).filter(({ offset }) => !this.forgotten.has(offset));
   }
 }
@@ -23,7 +25,9 @@ async function browseAll({ router }: RuntimeRig, limit: number): Promise<string[
     const answer = await router.queues.browse(ann, 'orders', query);
     seen.push(...answer.items.map(({ payload }) => Buffer.from(payload).toString()));
     cursor = answer.cursor;
-    if (cursor === undefined) return seen;
+    if (cursor === undefined) {
+      return seen;
+    }
   }
   throw new Error(`browsing does not come to an end: ${seen}`);
 }
@@ -35,10 +39,22 @@ for (const limit of [1, 2, 3, 10]) {
       async (rig) => {
         await rig.router.createQueue(ann, 'orders', {});
         const texts = ['a', 'b', 'c', 'd', 'e'];
-        const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
-        const messages = texts.map((text) => ({ queue: 'orders', payload: Buffer.from(text), ...more }));
+        const more = {
+          contentType: 'text/plain',
+          headers: [],
+          key: '',
+          dueAt: 0,
+          sequence: undefined,
+        };
+        const messages = texts.map((text) => ({
+          queue: 'orders',
+          payload: Buffer.from(text),
+          ...more,
+        }));
         const receipts = await rig.router.send(ann, messages, {});
-        const offsets = receipts.map((receipt) => ('offset' in receipt ? receipt.offset : Number.NaN));
+        const offsets = receipts.map((receipt) =>
+          'offset' in receipt ? receipt.offset : Number.NaN,
+        );
         assert.equal(await browseAll(rig, limit), texts);
         storage.forgotten.add(offsets[0]!).add(offsets[1]!).add(offsets[4]!);
         assert.equal(await browseAll(rig, limit), ['c', 'd']);

@@ -30,8 +30,15 @@ export interface Corrected {
   readonly withoutId?: true;
 }
 
-/** Stores a correction and drops its original. Rejects with `message_gone` if that is leased or has ended. */
-export function correctMessage(directory: Directory, actor: Actor, correction: Correction): Promise<Corrected> {
+/**
+ * Stores a correction and drops its original. Rejects with `message_gone` if that is leased or has
+ * ended.
+ */
+export function correctMessage(
+  directory: Directory,
+  actor: Actor,
+  correction: Correction,
+): Promise<Corrected> {
   const { message: given, idempotencyKey } = correction;
   return directory.use(actor, 'deleteMessage', 'queue', given.queue, async (target) => {
     const { runtime, ports } = directory;
@@ -61,9 +68,16 @@ export function correctMessage(directory: Directory, actor: Actor, correction: C
     });
     const { outcomes, copies } = expectReply('published', reply);
     const outcome = outcomes[0]!;
-    if ('refused' in outcome) throw new BrokerError(outcome.refused, outcome.detail ? { detail: outcome.detail } : {});
+    if ('refused' in outcome) {
+      throw new BrokerError(outcome.refused, outcome.detail ? { detail: outcome.detail } : {});
+    }
     directory.noteLoss('message_deleted', actor, queue);
-    const corrected = { id: formatMessageId(partition, outcome.offset), partition, offset: outcome.offset, copies };
+    const corrected = {
+      id: formatMessageId(partition, outcome.offset),
+      partition,
+      offset: outcome.offset,
+      copies,
+    };
     const hasLostId = message.dedupId && !(await readMessage(port, outcome.offset)).message.dedupId;
     return hasLostId ? { ...corrected, withoutId: true } : corrected;
   });
@@ -81,8 +95,14 @@ async function readMessage(port: PartitionPort, offset: number): Promise<StoredM
 }
 
 /** The fields with which a corrected unique job keeps its id, and stays the job of its sender. */
-function jobFieldsOf({ catalog }: Directory, queue: GroupRecord, { message, publishedAt }: StoredMessage): IMessage {
-  if (!queue.options.dedupUntil || !message.dedupId) return { dedupId: null };
+function jobFieldsOf(
+  { catalog }: Directory,
+  queue: GroupRecord,
+  { message, publishedAt }: StoredMessage,
+): IMessage {
+  if (!queue.options.dedupUntil || !message.dedupId) {
+    return { dedupId: null };
+  }
   const jobOwner = jobOwnerOf(message);
   // A new user with the name of a deleted sender must not get the job.
   const isSameAccount = isSentBy(
@@ -90,5 +110,8 @@ function jobFieldsOf({ catalog }: Directory, queue: GroupRecord, { message, publ
     { user: jobOwner, admin: false },
     { stream: queue.id, sender: jobOwner, sentAt: publishedAt },
   );
-  return { dedupId: message.dedupId, ...(isSameAccount && { jobOwner, tokenHash: message.tokenHash || null }) };
+  return {
+    dedupId: message.dedupId,
+    ...(isSameAccount && { jobOwner, tokenHash: message.tokenHash || null }),
+  };
 }

@@ -23,22 +23,44 @@ export type FoundJob = UnfinishedJob | EndedMessage;
 
 const never = new AbortController().signal;
 
-/** The stronger action if the actor may do it, and otherwise sending, which covers the actor's own jobs. */
+/**
+ * The stronger action if the actor may do it, and otherwise sending, which covers the actor's own
+ * jobs.
+ */
 function orSend({ catalog }: Directory, actor: Actor, action: Action, name: string): Action {
   const queue = catalog.queues.get(name);
   return queue !== undefined && may(actor, action, queue) ? action : 'send';
 }
 
-/** The newest job with a dedup id. Undefined if the history has none, or if the actor may not read its result. */
-export function findJob(directory: Directory, actor: Actor, name: string, dedupId: string, signal?: AbortSignal) {
-  return directory.use(actor, orSend(directory, actor, 'browse', name), 'queue', name, async ({ record }) => {
-    await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
-    const port = directory.ports.ofQueue(record);
-    const query = { type: 'job', group: record.id, dedupId } as const;
-    let found = await port.query(query, signal);
-    while (found.below !== undefined) found = await port.query({ ...query, ...found }, signal);
-    return found.offset === undefined ? undefined : describe(directory, actor, port, found.offset);
-  });
+/**
+ * The newest job with a dedup id. Undefined if the history has none, or if the actor may not read
+ * its result.
+ */
+export function findJob(
+  directory: Directory,
+  actor: Actor,
+  name: string,
+  dedupId: string,
+  signal?: AbortSignal,
+) {
+  return directory.use(
+    actor,
+    orSend(directory, actor, 'browse', name),
+    'queue',
+    name,
+    async ({ record }) => {
+      await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
+      const port = directory.ports.ofQueue(record);
+      const query = { type: 'job', group: record.id, dedupId } as const;
+      let found = await port.query(query, signal);
+      while (found.below !== undefined) {
+        found = await port.query({ ...query, ...found }, signal);
+      }
+      return found.offset === undefined
+        ? undefined
+        : describe(directory, actor, port, found.offset);
+    },
+  );
 }
 
 async function describe(
@@ -49,32 +71,62 @@ async function describe(
 ): Promise<FoundJob | undefined> {
   const id = formatMessageId(port.partition, offset);
   const status = await port.query({ type: 'status', offset, history: false }).catch((error) => {
-    if (error instanceof BrokerError && error.code === 'message_gone') return undefined;
+    if (error instanceof BrokerError && error.code === 'message_gone') {
+      return undefined;
+    }
     throw error;
   });
   // The end is read after the state, so a job that ends in between is reported with its result.
   const { ends, refused } = await readEnds(directory, actor, { ids: [id] }, never);
-  if (ends[0] !== undefined || refused.length > 0) return ends[0];
+  if (ends[0] !== undefined || refused.length > 0) {
+    return ends[0];
+  }
   const { state, attempts = 0, dueAt, progress } = status?.groups[0] ?? {};
   if (state !== 'ready' && state !== 'scheduled' && state !== 'leased') {
-    throw new BrokerError('partition_unavailable', { detail: 'The job has just changed its state. Ask again.' });
+    throw new BrokerError('partition_unavailable', {
+      detail: 'The job has just changed its state. Ask again.',
+    });
   }
   return { id, state, attempts, dueAt, progress: progress && JSON.parse(progress) };
 }
 
-/** Drops every unfinished job with a unique id. Without the right to delete, only the actor's own waiting ones. */
-export function cancelJob(directory: Directory, actor: Actor, name: string, dedupId: string): Promise<CancelResult> {
-  return directory.use(actor, orSend(directory, actor, 'deleteMessage', name), 'queue', name, async ({ record }) => {
-    await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
-    const port = directory.ports.ofQueue(record);
-    const mayCancelAnyJob = may(actor, 'deleteMessage', record);
-    // Any other user may cancel only their own jobs, and not those of a deleted user who had the same name.
-    const ownFrom = mayCancelAnyJob
-      ? undefined
-      : await ownJobsFrom(directory.catalog.user(actor.user), port, record.id);
-    const reply = await port.request({ type: 'cancel', group: record.id, dedupId, by: actor.user, ownFrom });
-    const { jobs } = expectReply('cancelled', reply);
-    const cancelled = jobs.map(({ offset, wasLeased }) => ({ id: formatMessageId(port.partition, offset), wasLeased }));
-    return { cancelled };
-  });
+/**
+ * Drops every unfinished job with a unique id. Without the right to delete, only the actor's own
+ * waiting ones.
+ */
+export function cancelJob(
+  directory: Directory,
+  actor: Actor,
+  name: string,
+  dedupId: string,
+): Promise<CancelResult> {
+  return directory.use(
+    actor,
+    orSend(directory, actor, 'deleteMessage', name),
+    'queue',
+    name,
+    async ({ record }) => {
+      await directory.runtime.featureLevel.ensure(jobsByIdFeatureLevel);
+      const port = directory.ports.ofQueue(record);
+      const mayCancelAnyJob = may(actor, 'deleteMessage', record);
+      // Any other user may cancel only their own jobs, and not those of a deleted user who had the
+      // same name.
+      const ownFrom = mayCancelAnyJob
+        ? undefined
+        : await ownJobsFrom(directory.catalog.user(actor.user), port, record.id);
+      const reply = await port.request({
+        type: 'cancel',
+        group: record.id,
+        dedupId,
+        by: actor.user,
+        ownFrom,
+      });
+      const { jobs } = expectReply('cancelled', reply);
+      const cancelled = jobs.map(({ offset, wasLeased }) => ({
+        id: formatMessageId(port.partition, offset),
+        wasLeased,
+      }));
+      return { cancelled };
+    },
+  );
 }

@@ -9,13 +9,23 @@ const fromStart = { from: { offset: 0 }, order: 'oldest', filter: undefined } as
 
 async function sendJobs({ router }: RuntimeRig, from: number, until: number): Promise<void> {
   for (let sent = from; sent < until; sent += 500) {
-    const ids = Array.from({ length: Math.min(500, until - sent) }, (_, index) => `job-${sent + index}`);
-    const jobs = ids.map((dedupId) => ({ ...more, queue: 'q', dedupId, payload: Buffer.from(dedupId) }));
+    const ids = Array.from(
+      { length: Math.min(500, until - sent) },
+      (_, index) => `job-${sent + index}`,
+    );
+    const jobs = ids.map((dedupId) => ({
+      ...more,
+      queue: 'q',
+      dedupId,
+      payload: Buffer.from(dedupId),
+    }));
     assert.ok((await router.send(ann, jobs, {})).every((result) => 'offset' in result));
   }
 }
 
-/** Counts the rows that are read from the store from now on. `onRead` is called before each read. */
+/**
+ * Counts the rows that are read from the store from now on. `onRead` is called before each read.
+ */
 function countRows({ storage }: RuntimeRig, onRead = () => {}) {
   const counted = { rows: 0 };
   const readOffsets = storage.readOffsets.bind(storage);
@@ -55,7 +65,8 @@ test('each read that walks messages stops when its client leaves', () =>
     await sendJobs(rig, 0, 3_000);
     const reads: Record<string, (signal: AbortSignal) => Promise<unknown>> = {
       find: (signal) => router.findJob(ann, 'q', 'unknown', signal),
-      browse: (signal) => router.queues.browse(ann, 'q', { state: 'ready', search: 'gold', limit: 10 }, signal),
+      browse: (signal) =>
+        router.queues.browse(ann, 'q', { state: 'ready', search: 'gold', limit: 10 }, signal),
       causes: (signal) => router.causes(ann, {}, signal),
       why: (signal) => router.overview.why(ann, 'queue', 'q', { compare: true }, signal),
       latest: (signal) => router.latest(ann, { queue: 'q', since: 0, limit: 100 }, signal),
@@ -66,7 +77,9 @@ test('each read that walks messages stops when its client leaves', () =>
       leaving = new AbortController();
       counted.rows = 0;
       // The others need hardly any rows from the store.
-      if (name !== 'find' && name !== 'browse') leaving.abort();
+      if (name !== 'find' && name !== 'browse') {
+        leaving.abort();
+      }
       assert.is(await refusalOf(read(leaving.signal)), 'shutting_down', name);
       assert.ok(counted.rows <= 500, `${name} read ${counted.rows} rows`);
     }
@@ -81,11 +94,21 @@ test('below feature level 8, a new term is refused and an old one works', () =>
       await sendJobs(rig, 0, 1);
       for (const search of ['size:>1', '!exact.json.a:1', 'attempts:0..1']) {
         const query = { search, limit: 1 };
-        assert.is(await refusalOf(queues.browse(ann, 'q', { ...query, state: 'ready' })), 'upgrade_needed');
+        assert.is(
+          await refusalOf(queues.browse(ann, 'q', { ...query, state: 'ready' })),
+          'upgrade_needed',
+        );
         assert.is(await refusalOf(queues.finished(ann, 'q', query)), 'upgrade_needed');
-        assert.is(await refusalOf(topics.read(ann, 't', { ...query, ...fromStart })), 'upgrade_needed');
+        assert.is(
+          await refusalOf(topics.read(ann, 't', { ...query, ...fromStart })),
+          'upgrade_needed',
+        );
       }
-      assert.is((await queues.browse(ann, 'q', { state: 'ready', search: '!json.a:1', limit: 1 })).items.length, 1);
+      assert.is(
+        (await queues.browse(ann, 'q', { state: 'ready', search: '!json.a:1', limit: 1 })).items
+          .length,
+        1,
+      );
     },
     { maxFeatureLevel: 7 },
   ));

@@ -20,7 +20,11 @@ const message = {
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 async function send({ router }: RuntimeRig, count = 1): Promise<string> {
-  const [receipt] = await router.send(ann, Array(count).fill({ ...message, sequence: undefined }), {});
+  const [receipt] = await router.send(
+    ann,
+    Array(count).fill({ ...message, sequence: undefined }),
+    {},
+  );
   return 'id' in receipt! ? receipt.id : '';
 }
 
@@ -29,7 +33,10 @@ async function receive({ router }: RuntimeRig): Promise<Delivery> {
   return (await router.queues.receive(bob, 'orders', request, never))[0]!;
 }
 
-/** The events of a message, each as its type, its time since the first message, and its other fields. */
+/**
+ * The events of a message, each as its type, its time since the first message, and its other
+ * fields.
+ */
 async function told({ router }: RuntimeRig, id: string, since: number) {
   const [place] = (await router.messageStatus(ann, id, { history: true })).groups;
   const events = place!.events!.map(({ at, type, ...rest }) => {
@@ -54,7 +61,11 @@ test('the history of a message lists each delivery with its user and reason', ()
       1_000,
       { by: 'bob', attempts: 1, reason: 'nacked', error: 'no stock', dueAt: since + 3_000 },
     ];
-    assert.equal(await told(rig, id, since), { events: [first], isShort: false, state: 'scheduled' });
+    assert.equal(await told(rig, id, since), {
+      events: [first],
+      isShort: false,
+      state: 'scheduled',
+    });
     clock.tick(2_000);
     const reject = [{ lease: (await receive(rig)).lease, reason: 'broken' }];
     await router.queues.settle(bob, 'orders', { ...nothing, reject });
@@ -68,7 +79,11 @@ test('the history of a message lists each delivery with its user and reason', ()
       ['redriven', 3_000, { by: 'ann' }],
       ['acked', 3_500, { by: 'bob' }],
     ];
-    assert.equal(await told(rig, id, since), { events: [first, due, dead, ...rest], isShort: false, state: 'acked' });
+    assert.equal(await told(rig, id, since), {
+      events: [first, due, dead, ...rest],
+      isShort: false,
+      state: 'acked',
+    });
   }));
 
 test('the status of a leased message has its consumer and lease end', () =>
@@ -77,7 +92,10 @@ test('the status of a leased message has its consumer and lease end', () =>
     const id = await send(rig);
     const { leaseUntil } = await receive(rig);
     const [place] = (await rig.router.messageStatus(ann, id)).groups;
-    assert.equal([place!.state, place!.consumer, place!.leaseUntil], ['leased', 'worker-1', leaseUntil]);
+    assert.equal(
+      [place!.state, place!.consumer, place!.leaseUntil],
+      ['leased', 'worker-1', leaseUntil],
+    );
     assert.is(place!.events, undefined, 'nobody asked');
   }));
 
@@ -90,7 +108,9 @@ test('a purge appears in the history of dropped messages, not of messages acked 
     const waiting = await send(rig);
     await router.queues.settle(bob, 'orders', { ...nothing, ack: [(await receive(rig)).lease] });
     await router.queues.purge(ann, 'orders', 'all');
-    assert.equal((await told(rig, waiting, since)).events, [['dropped', 0, { by: 'ann', reason: 'purged' }]]);
+    assert.equal((await told(rig, waiting, since)).events, [
+      ['dropped', 0, { by: 'ann', reason: 'purged' }],
+    ]);
     assert.equal((await told(rig, acked, since)).events, [['acked', 0, { by: 'bob' }]]);
   }));
 
@@ -100,7 +120,12 @@ test('after a seek back, the history has both deliveries', () =>
     await router.topics.create(ann, 'news', { partitions: 1 });
     await router.subscriptions.put(ann, 'all', { filter: 'news/#' }, {});
     const since = clock.now();
-    const published = { ...message, queue: '', topic: { name: 'news', path: 'a' }, sequence: undefined };
+    const published = {
+      ...message,
+      queue: '',
+      topic: { name: 'news', path: 'a' },
+      sequence: undefined,
+    };
     const [receipt] = await router.send(ann, [published], {});
     const id = 'id' in receipt! ? receipt.id : '';
     const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'c' };
@@ -158,7 +183,9 @@ test('a history that is too long to scan is marked incomplete, and still has the
     const since = clock.now();
     const id = await send(rig);
     const { lease } = await receive(rig);
-    for (let sent = 0; sent < 52_000; sent += 400) await send(rig, 400);
+    for (let sent = 0; sent < 52_000; sent += 400) {
+      await send(rig, 400);
+    }
     await router.queues.settle(bob, 'orders', { ...nothing, reject: [{ lease, reason: 'late' }] });
     const dead = ['dead', 0, { by: 'bob', attempts: 1, reason: 'rejected', error: 'late' }];
     assert.equal(await told(rig, id, since), { events: [dead], isShort: true, state: 'dead' });

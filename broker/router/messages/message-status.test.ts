@@ -11,7 +11,8 @@ test('a message that its topic had trimmed does not belong to a subscription tha
   return withRuntime(
     async (rig) => {
       const { router, clock } = rig;
-      // All topics share a partition, so retained messages of one surround trimmed messages of another.
+      // All topics share a partition, so retained messages of one surround trimmed messages of
+      // another.
       const names = Array.from({ length: 30 }, (_, index) => `t${index}`);
       const [short, long] = names.filter(
         (name) =>
@@ -20,7 +21,14 @@ test('a message that its topic had trimmed does not belong to a subscription tha
       );
       await router.topics.create(ann, short!, { retentionMs: 1_000 });
       await router.topics.create(ann, long!, { retentionMs: 1_000_000 });
-      const more = { queue: '', contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
+      const more = {
+        queue: '',
+        contentType: 'text/plain',
+        headers: [],
+        key: '',
+        dueAt: 0,
+        sequence: undefined,
+      };
       const publish = async (name: string) => {
         const [receipt] = await router.send(
           ann,
@@ -36,18 +44,31 @@ test('a message that its topic had trimmed does not belong to a subscription tha
       await settled();
       await router.subscriptions.put(ann, 'all', { filter: '#', start: 'earliest' }, {});
       await settled();
-      const groupsOf = async (id: string) => (await router.messageStatus(ann, id)).groups.map(({ name }) => name);
+      const groupsOf = async (id: string) =>
+        (await router.messageStatus(ann, id)).groups.map(({ name }) => name);
       assert.equal(await groupsOf(kept), ['all']);
       assert.equal(await groupsOf(trimmed), []);
-      assert.is(await refusalOf(router.subscriptions.deleteMessage(ann, 'all', trimmed)), 'message_not_found');
+      assert.is(
+        await refusalOf(router.subscriptions.deleteMessage(ann, 'all', trimmed)),
+        'message_not_found',
+      );
       await router.subscriptions.deleteMessage(ann, 'all', kept);
       const { counts } = await router.subscriptions.get(ann, 'all');
       assert.equal([counts.accepted, counts.ready, counts.dropped], [2, 1, 1]);
       const request = { max: 2, waitMs: 0, leaseMs: undefined, consumer: 'c' };
-      const [last] = await router.subscriptions.receive(ann, 'all', request, new AbortController().signal);
+      const [last] = await router.subscriptions.receive(
+        ann,
+        'all',
+        request,
+        new AbortController().signal,
+      );
       const settle = { ack: [last!.lease], nack: [], reject: [], extend: [], release: [] };
       await router.subscriptions.settle(ann, 'all', settle);
-      assert.equal([await groupsOf(last!.id), await groupsOf(trimmed)], [['all'], []], 'also when all has ended');
+      assert.equal(
+        [await groupsOf(last!.id), await groupsOf(trimmed)],
+        [['all'], []],
+        'also when all has ended',
+      );
     },
     { maintenance },
   );

@@ -2,7 +2,12 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { DeliveryOptions } from '../../../proto/options.ts';
 import type { Refused, SettleOutcome } from '../../core/partition/partition-input.ts';
-import type { BrowseState, DeliveryProgress, KeyOrder, StatusInGroup } from '../../runtime/queries/partition-query.ts';
+import type {
+  BrowseState,
+  DeliveryProgress,
+  KeyOrder,
+  StatusInGroup,
+} from '../../runtime/queries/partition-query.ts';
 
 export interface MessageContent {
   readonly payload: Uint8Array;
@@ -11,21 +16,32 @@ export interface MessageContent {
   readonly key: string;
 }
 
-/** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
+/**
+ * A message to send. The payload is stored byte for byte; under a JSON content type it must be
+ * valid JSON.
+ */
 export interface MessageToSend extends MessageContent, DeliveryOptions {
   /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
-  /** The destination topic, and the path below it that subscription filters match. The path may be empty. */
+  /**
+   * The destination topic, and the path below it that subscription filters match. The path may be
+   * empty.
+   */
   readonly topic?: { readonly name: string; readonly path: string } | undefined;
   /** The topic partition for which the producer chose the message's sequence number. */
   readonly partition?: number | undefined;
   /** The earliest delivery time in ms since 1970, or 0 for "now". */
   readonly dueAt: number;
-  /** In a queue with key order: the message is not due before an earlier, delayed one with its key. */
+  /**
+   * In a queue with key order: the message is not due before an earlier, delayed one with its key.
+   */
   readonly keepsKeyOrder?: boolean | undefined;
   /** Time to live. A shorter time to live of the queue wins. */
   readonly ttlMs?: number | undefined;
-  /** Within the queue's deduplication window, a second message with this id gets the receipt of the first. */
+  /**
+   * Within the queue's deduplication window, a second message with this id gets the receipt of the
+   * first.
+   */
   readonly dedupId?: string | undefined;
   /** Replaces the waiting message with this `dedupId`, in a queue with `dedupUntil: 'end'`. */
   readonly replace?: boolean | undefined;
@@ -33,14 +49,20 @@ export interface MessageToSend extends MessageContent, DeliveryOptions {
   readonly maxDelayMs?: number | undefined;
   /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;
-  /** Keeps a topic's message as the latest value of its address. An empty payload clears the address. */
+  /**
+   * Keeps a topic's message as the latest value of its address. An empty payload clears the
+   * address.
+   */
   readonly retain?: boolean | undefined;
 }
 
 export interface SendIdentity {
   readonly producerId?: string | undefined;
   readonly idempotencyKey?: string | undefined;
-  /** By partition: the producer has final answers for all lower sequence numbers. Allows several open requests. */
+  /**
+   * By partition: the producer has final answers for all lower sequence numbers. Allows several
+   * open requests.
+   */
   readonly decidedBelow?: Readonly<Record<number, number>> | undefined;
   /** Asks for the `uuid` of each receipt. */
   readonly withUuids?: boolean;
@@ -52,7 +74,9 @@ export interface Receipt {
   readonly offset: number;
   /** The number of replicas that have the message on disk. */
   readonly copies: number;
-  /** This request stored nothing, because it is a retry or because another message has the dedup id. */
+  /**
+   * This request stored nothing, because it is a retry or because another message has the dedup id.
+   */
   readonly duplicate: boolean;
   /** The request is a retry, and an earlier try stored the message. */
   readonly repeated?: true;
@@ -85,7 +109,10 @@ export interface StoredMessage extends MessageContent {
   readonly qos?: 0 | 1 | 2 | undefined;
   readonly client?: string | undefined;
   readonly expiresAt?: number | undefined;
-  /** A random number that makes `id` unique across restores and brokers. Messages from before 0.3.0 have none. */
+  /**
+   * A random number that makes `id` unique across restores and brokers. Messages from before 0.3.0
+   * have none.
+   */
   readonly mark?: number | undefined;
   /** For the copy of a dead letter: the UUID of the message that died. */
   readonly origin?: string | undefined;
@@ -95,13 +122,22 @@ export interface Delivery extends StoredMessage {
   readonly lease: string;
   readonly attempt: number;
   readonly leaseUntil: number;
-  /** The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at the same time. */
+  /**
+   * The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at
+   * the same time.
+   */
   readonly isAlone?: true | undefined;
   /** Whether a failure of this delivery makes the message a dead letter. */
   readonly isLastAttempt?: boolean | undefined;
-  /** The pause that retry options put after this delivery if it fails. Undefined if no retry delay is set. */
+  /**
+   * The pause that retry options put after this delivery if it fails. Undefined if no retry delay
+   * is set.
+   */
   readonly retryPauseMs?: number | undefined;
-  /** The log offset of the last redrive or seek that may have made the message ready again. SQS handles keep it. */
+  /**
+   * The log offset of the last redrive or seek that may have made the message ready again. SQS
+   * handles keep it.
+   */
   readonly revivedAt?: number;
   /** The latest attempt that was taken back from its worker. */
   readonly takenBack?: number;
@@ -118,16 +154,27 @@ export interface ReceiveRequest {
   readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
-  /** Puts the messages that have failed before behind the untried ones, or leaves them out. Ignored below level 8. */
+  /**
+   * Puts the messages that have failed before behind the untried ones, or leaves them out. Ignored
+   * below level 8.
+   */
   readonly retries?: 'last' | 'never' | undefined;
-  /** The consumer can settle through a later connection, so a single node keeps its leases across a clean restart. */
+  /**
+   * The consumer can settle through a later connection, so a single node keeps its leases across a
+   * clean restart.
+   */
   readonly outlivesNode?: boolean | undefined;
-  /** The `maxAttempts` of the queue or subscription does not apply to these deliveries. Needs feature level 6. */
+  /**
+   * The `maxAttempts` of the queue or subscription does not apply to these deliveries. Needs
+   * feature level 6.
+   */
   readonly ignoresMaxAttempts?: boolean | undefined;
 }
 
 export interface SettleRequest {
-  /** Acks and extensions also count after their lease ran out, until the message is delivered again. */
+  /**
+   * Acks and extensions also count after their lease ran out, until the message is delivered again.
+   */
   readonly late?: boolean;
   /** As in the receive. A leader needs it for the leases of a predecessor that has crashed. */
   readonly ignoresMaxAttempts?: boolean | undefined;
@@ -140,8 +187,15 @@ export interface SettleRequest {
   }[];
   readonly reject: readonly { readonly lease: string; readonly reason: string }[];
   /** Extensions of leases. One with a `progress`, which is any JSON value, needs no `leaseMs`. */
-  readonly extend: readonly { readonly lease: string; readonly leaseMs?: number; readonly progress?: unknown }[];
-  /** Leases of messages that were not handled, for example when a consumer stops. No attempt is counted. */
+  readonly extend: readonly {
+    readonly lease: string;
+    readonly leaseMs?: number;
+    readonly progress?: unknown;
+  }[];
+  /**
+   * Leases of messages that were not handled, for example when a consumer stops. No attempt is
+   * counted.
+   */
   readonly release: readonly string[];
   /** Acks that store a result, for queues only. Their outcomes follow those of `release`. */
   readonly ackWithResult?: readonly AckWithResult[];
@@ -153,7 +207,10 @@ export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */
   readonly state: BrowseState | 'blocking' | 'retrying';
   readonly withErrors?: boolean; // Reads the last error of each retrying message.
-  /** Returns only the messages that match this search expression, for example `declined key:order-42`. */
+  /**
+   * Returns only the messages that match this search expression, for example
+   * `declined key:order-42`.
+   */
   readonly search?: string | undefined;
   readonly limit: number;
   readonly cursor?: string;

@@ -10,7 +10,10 @@ import type { Receipt } from './message-types.ts';
 
 const ana = { user: 'ana', admin: false };
 
-async function send({ router }: RuntimeRig, retry: { dedupId?: string; idempotencyKey?: string } = {}) {
+async function send(
+  { router }: RuntimeRig,
+  retry: { dedupId?: string; idempotencyKey?: string } = {},
+) {
   const { dedupId, ...identity } = retry;
   const content = { payload: Buffer.from('a'), contentType: 'text/plain', headers: [], key: '' };
   const message = { queue: 'q', ...content, dueAt: 0, sequence: undefined, dedupId };
@@ -38,7 +41,9 @@ test('two brokers from one disk image give one id different UUIDs, and each find
       assert.is(id, lost.id);
       assert.is.not(uuid, lost.uuid);
       assert.equal(await uuidsIn(rig), [uuid]);
-      for (const name of [id, uuid!]) assert.is((await rig.router.messageStatus(ana, name)).uuid, uuid);
+      for (const name of [id, uuid!]) {
+        assert.is((await rig.router.messageStatus(ana, name)).uuid, uuid);
+      }
       for (const name of [lost.uuid!, toMessageUuid(id)]) {
         assert.is(await refusalOf(rig.router.messageStatus(ana, name)), 'message_not_found');
       }
@@ -57,7 +62,9 @@ test('a message keeps its UUID over an upgrade and restarts, also in the answer 
           rig.clock.tick(100);
           return rig.runtime.featureLevel.current === maxFeatureLevel;
         });
-        if (run === 0) await rig.router.createQueue(ana, 'q', {});
+        if (run === 0) {
+          await rig.router.createQueue(ana, 'q', {});
+        }
         uuids.push((await send(rig, { dedupId: `${run}`, idempotencyKey: `${run}` })).uuid!);
         assert.equal(await uuidsIn(rig), uuids);
         for (const [earlier, uuid] of uuids.entries()) {

@@ -14,7 +14,9 @@ async function send(caller: Caller, message: object) {
   return (await caller('POST', '/v1/messages', { json: { messages } })).body.results[0];
 }
 
-/** Creates the private queue `payroll`. `newLeo` registers a user `leo`, who may only send to it. */
+/**
+ * Creates the private queue `payroll`. `newLeo` registers a user `leo`, who may only send to it.
+ */
 async function payrollOf({ as }: BrokerEdge) {
   const boss = await as('admin');
   await boss('POST', '/v1/queues', { json: { name: 'payroll', private: true, dedupUntil: 'end' } });
@@ -26,14 +28,19 @@ async function payrollOf({ as }: BrokerEdge) {
   return { boss, newLeo };
 }
 
-/** Deletes `leo`, and frees the name as early as the node allows it. Returns the time that this took. */
+/**
+ * Deletes `leo`, and frees the name as early as the node allows it. Returns the time that this
+ * took.
+ */
 async function freeLeo({ clock }: BrokerEdge, boss: Caller): Promise<number> {
   await boss('DELETE', '/v1/users/leo');
   const deletedAt = clock.now();
   let status: number | undefined;
   void boss('DELETE', '/v1/users/leo/reservation').then((answer) => (status = answer.status));
   await waitUntil('the name is free', () => {
-    if (status === undefined) clock.tick(250);
+    if (status === undefined) {
+      clock.tick(250);
+    }
     return status === 204;
   });
   return clock.now() - deletedAt;
@@ -62,12 +69,18 @@ test("a new user of a freed name replaces their own jobs, and none of the old us
     const replace = async (caller: Caller, dedupId: string) =>
       (await send(caller, { dedupId, replace: true })).error?.code;
     const oldLeo = await newLeo();
-    for (const id of 'abcdea') assert.is(await replace(oldLeo, id), undefined);
+    for (const id of 'abcdea') {
+      assert.is(await replace(oldLeo, id), undefined);
+    }
 
     await freeLeo(edge, boss);
     const leo = await newLeo();
-    for (const id of 'xyzxyz') assert.is(await replace(leo, id), undefined);
-    for (const id of 'abcde') assert.is(await replace(leo, id), 'forbidden');
+    for (const id of 'xyzxyz') {
+      assert.is(await replace(leo, id), undefined);
+    }
+    for (const id of 'abcde') {
+      assert.is(await replace(leo, id), 'forbidden');
+    }
     assert.is((await boss('GET', '/v1/queues/payroll')).body.counts.ready, 8);
   }));
 

@@ -1,4 +1,5 @@
-// Decides who the sender of a message is. A message stores only a name, and a freed name can have a new user.
+// Decides who the sender of a message is. A message stores only a name, and a freed name can have a
+// new user.
 import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
@@ -16,23 +17,37 @@ interface SentMessage {
   readonly sentAt: number | undefined;
 }
 
-/** The queues of each user that have no unique job older than the account. They can never get one. */
+/**
+ * The queues of each user that have no unique job older than the account. They can never get one.
+ */
 const queuesWithoutOlderJobs = new WeakMap<UserRecord, Set<number>>();
 
 /**
- * The earliest publish time that a message of this account can have in a queue or topic. Ids are catalog offsets, so
- * one with a higher id than the user's is younger than the account, whatever the clocks say.
+ * The earliest publish time that a message of this account can have in a queue or topic. Ids are
+ * catalog offsets, so one with a higher id than the user's is younger than the account, whatever
+ * the clocks say.
  */
 function earliestSend(user: UserRecord | undefined, stream: number): number {
   return user === undefined || stream > user.id ? 0 : user.createdAt - agreeMs;
 }
 
-/** Whether the actor's user sent a message. Nobody is the sender of a message that is older than their account. */
-export function isSentBy(catalog: CatalogFold, { user }: Actor, { stream, sender, sentAt }: SentMessage): boolean {
-  return sender === user && (sentAt === undefined || sentAt >= earliestSend(catalog.user(user), stream));
+/**
+ * Whether the actor's user sent a message. Nobody is the sender of a message that is older than
+ * their account.
+ */
+export function isSentBy(
+  catalog: CatalogFold,
+  { user }: Actor,
+  { stream, sender, sentAt }: SentMessage,
+): boolean {
+  return (
+    sender === user && (sentAt === undefined || sentAt >= earliestSend(catalog.user(user), stream))
+  );
 }
 
-/** Tells each message that may replace only its user's jobs where the jobs of that account begin. */
+/**
+ * Tells each message that may replace only its user's jobs where the jobs of that account begin.
+ */
 export async function limitReplacing(
   { catalog, runtime }: Directory,
   actor: Actor,
@@ -40,11 +55,15 @@ export async function limitReplacing(
   messages: readonly PublishMessage[],
 ): Promise<readonly PublishMessage[]> {
   const user = catalog.user(actor.user);
-  if (user === undefined || runtime.featureLevel.current < accountAgeFeatureLevel) return messages;
+  if (user === undefined || runtime.featureLevel.current < accountAgeFeatureLevel) {
+    return messages;
+  }
   const starts = new Map<number, number>();
   for (const { replace, message } of messages) {
     const queue = message.stream ?? 0;
-    if (replace === 'own' && queue !== 0 && !starts.has(queue)) starts.set(queue, await ownJobsFrom(user, port, queue));
+    if (replace === 'own' && queue !== 0 && !starts.has(queue)) {
+      starts.set(queue, await ownJobsFrom(user, port, queue));
+    }
   }
   return messages.map((item) => {
     const ownFrom = starts.get(item.message.stream ?? 0);
@@ -52,14 +71,26 @@ export async function limitReplacing(
   });
 }
 
-/** The offset from which the unique jobs of a queue can be this account's. An internal user has no account. */
-export async function ownJobsFrom(user: UserRecord | undefined, port: PartitionPort, queue: number): Promise<number> {
+/**
+ * The offset from which the unique jobs of a queue can be this account's. An internal user has no
+ * account.
+ */
+export async function ownJobsFrom(
+  user: UserRecord | undefined,
+  port: PartitionPort,
+  queue: number,
+): Promise<number> {
   const fromTheStart = 0;
-  if (user === undefined) return fromTheStart;
+  if (user === undefined) {
+    return fromTheStart;
+  }
   const before = earliestSend(user, queue);
-  if (before <= 0 || queuesWithoutOlderJobs.get(user)?.has(queue)) return fromTheStart;
+  if (before <= 0 || queuesWithoutOlderJobs.get(user)?.has(queue)) {
+    return fromTheStart;
+  }
   const from = await port.query({ type: 'endOfOlderJobs', group: queue, before });
-  if (from === fromTheStart)
+  if (from === fromTheStart) {
     queuesWithoutOlderJobs.set(user, (queuesWithoutOlderJobs.get(user) ?? new Set()).add(queue));
+  }
   return from;
 }

@@ -15,14 +15,25 @@ export interface FinishedPage extends SearchedPage<FinishedMessage> {
   readonly since: number;
 }
 
-/** Reads one page of the finished messages of a queue or subscription, newest first within each partition. */
-export async function readFinished(target: Target, query: FinishedQuery, signal?: AbortSignal): Promise<FinishedPage> {
+/**
+ * Reads one page of the finished messages of a queue or subscription, newest first within each
+ * partition.
+ */
+export async function readFinished(
+  target: Target,
+  query: FinishedQuery,
+  signal?: AbortSignal,
+): Promise<FinishedPage> {
   const { search } = query;
   const { id: group, createdAt } = target.record;
   const page = await pageOfGroup(target, query, {
     kind: 'f',
-    ask: (port, from, until) => port.query({ type: 'finished', group, from, until, search }, signal),
-    toItem: (partition, { offset, bytes, ...end }) => ({ ...messageOfRow(partition, { offset, bytes }), ...end }),
+    ask: (port, from, until) =>
+      port.query({ type: 'finished', group, from, until, search }, signal),
+    toItem: (partition, { offset, bytes, ...end }) => ({
+      ...messageOfRow(partition, { offset, bytes }),
+      ...end,
+    }),
   });
   const starts = await target.askAll((port) => port.query({ type: 'historyStart' }));
   return { ...page, since: Math.max(createdAt, ...starts) };

@@ -15,7 +15,9 @@ test('the latest messages include consumed ones, newest first, of all or of one 
     await client.subscriptions.put('eu', { filter: 'shop/eu' });
     assert.equal(await payloads(client, { queue: 'orders' }), []);
     await client.queue('orders').send(Array.from({ length: 40 }, (_, payload) => ({ payload })));
-    for (const message of await client.queue('orders').receiveBatch({ max: 40 })) await message.ack();
+    for (const message of await client.queue('orders').receiveBatch({ max: 40 })) {
+      await message.ack();
+    }
     await client.topic('shop').publish('eu', { payload: 'eu' });
     await client.topic('shop').publish('us', { payload: 'us' });
     assert.equal(await payloads(client, { queue: 'orders', limit: 3 }), [39, 38, 37]);
@@ -47,9 +49,14 @@ test('the latest messages leave out a purged topic and a deleted queue', () =>
 test('large payloads shorten the list of latest messages, and two names are refused', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'scans' });
-    for (let count = 0; count < 8; count++) await client.queue('scans').send({ payload: 'x'.repeat(300_000) });
+    for (let count = 0; count < 8; count++) {
+      await client.queue('scans').send({ payload: 'x'.repeat(300_000) });
+    }
     assert.is((await payloads(client, {})).length, 2);
-    assert.match((await rejection(client.latestMessages({ queue: 'scans', topic: 'a' }))).message, 'only one of');
+    assert.match(
+      (await rejection(client.latestMessages({ queue: 'scans', topic: 'a' }))).message,
+      'only one of',
+    );
   }));
 
 test.run();

@@ -11,8 +11,9 @@ import { storedMessage } from './read-messages.ts';
 const bytesMax = 1024 * 1024;
 
 /**
- * Reads the latest messages of a queue, subscription or topic, or of all, newest first. The actor sees a message if it
- * may look at the message's queue or topic. Without a name, partitions that do not answer are left out.
+ * Reads the latest messages of a queue, subscription or topic, or of all, newest first. The actor
+ * sees a message if it may look at the message's queue or topic. Without a name, partitions that do
+ * not answer are left out.
  */
 export async function readLatest(
   directory: Directory,
@@ -22,14 +23,23 @@ export async function readLatest(
 ): Promise<FeedMessage[]> {
   directory.mustServe();
   const { membership, featureLevel } = directory.runtime;
-  if (!membership.isAlone) await featureLevel.ensure(latestFeatureLevel);
-  const ask = (port: PartitionPort, of?: number) => latestIn(directory, actor, port, { ...query, of }, signal);
-  const kind = (['queue', 'subscription', 'topic'] as const).find((each) => query[each] !== undefined);
+  if (!membership.isAlone) {
+    await featureLevel.ensure(latestFeatureLevel);
+  }
+  const ask = (port: PartitionPort, of?: number) =>
+    latestIn(directory, actor, port, { ...query, of }, signal);
+  const kind = (['queue', 'subscription', 'topic'] as const).find(
+    (each) => query[each] !== undefined,
+  );
   const parts =
     kind === undefined
       ? await Promise.all(directory.ports.all.map((port) => ask(port).catch(leaveOut)))
-      : await directory.use(actor, kind === 'topic' ? 'see' : 'browse', kind, query[kind]!, (target) =>
-          target.askAll((port) => ask(port, target.record.id)),
+      : await directory.use(
+          actor,
+          kind === 'topic' ? 'see' : 'browse',
+          kind,
+          query[kind]!,
+          (target) => target.askAll((port) => ask(port, target.record.id)),
         );
   const newest = parts.flat().sort((a, b) => b.publishedAt - a.publishedAt);
   let bytes = 0;
@@ -40,7 +50,9 @@ export async function readLatest(
 }
 
 function leaveOut(error: unknown): FeedMessage[] {
-  if (error instanceof BrokerError) return [];
+  if (error instanceof BrokerError) {
+    return [];
+  }
   throw error;
 }
 
@@ -51,14 +63,19 @@ async function latestIn(
   { of, since, limit }: LatestQuery & { readonly of: number | undefined },
   signal: AbortSignal | undefined,
 ): Promise<FeedMessage[]> {
-  const rows = await port.query({ type: 'latest', of, since, limit, shownTo: plainActor(actor) }, signal);
+  const rows = await port.query(
+    { type: 'latest', of, since, limit, shownTo: plainActor(actor) },
+    signal,
+  );
   return rows.flatMap(({ offset, bytes }) => {
     const entry = Entry.decode(bytes);
     const { stream, dueAt } = entry.message!;
     const queue = catalog.queueById(stream ?? 0);
     const source = queue ?? catalog.topicById(stream ?? 0);
     const message = storedMessage(port.partition, offset, entry);
-    if (source === undefined || !may(actor, 'browse', source, message.address ?? '')) return [];
+    if (source === undefined || !may(actor, 'browse', source, message.address ?? '')) {
+      return [];
+    }
     return [{ ...message, queue: queue?.name, dueAt: dueAt || undefined }];
   });
 }

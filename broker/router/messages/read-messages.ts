@@ -27,7 +27,12 @@ import { formatCursor, parseCursor } from '../lists/cursor.ts';
 import type { SearchedPage } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
-import type { BrowsedMessage, BrowseMessages, MessageStatus, StoredMessage } from './message-types.ts';
+import type {
+  BrowsedMessage,
+  BrowseMessages,
+  MessageStatus,
+  StoredMessage,
+} from './message-types.ts';
 import { isSentBy } from './own-messages.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
@@ -37,7 +42,10 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     publishedAt: entry.timestamp ?? 0,
     publishedBy: message.publishedBy ?? '',
     contentType: message.contentType ?? '',
-    headers: (message.headers ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' })),
+    headers: (message.headers ?? []).map(({ name, value }) => ({
+      name: name ?? '',
+      value: value ?? '',
+    })),
     key: message.key ?? '',
     address: message.address ? withoutMark(message.address) : undefined,
     dedupId: message.dedupId || undefined,
@@ -57,9 +65,14 @@ const optionsOf = ({ lane, retry }: IMessage) =>
 
 const deadIdHeader = `${deadHeaderPrefix}id`;
 
-/** The UUID of the unmarked dead letter that a message is a copy of. Only its header names that letter. */
+/**
+ * The UUID of the unmarked dead letter that a message is a copy of. Only its header names that
+ * letter.
+ */
 function unmarkedOrigin({ mark, oneShot, producer, headers }: IMessage): string | undefined {
-  if (mark && !(oneShot && isMoveKey(producer))) return undefined;
+  if (mark && !(oneShot && isMoveKey(producer))) {
+    return undefined;
+  }
   const id = headers?.find(({ name }) => name === deadIdHeader)?.value;
   return id && /^\d{1,4}-\d{1,15}$/.test(id) ? toMessageUuid(id) : undefined;
 }
@@ -69,7 +82,10 @@ export function messageOfRow(partition: number, { offset, bytes }: ReadRow): Sto
   return storedMessage(partition, offset, Entry.decode(bytes));
 }
 
-/** One page of a queue's or subscription's messages in one state, by partition and offset. Nothing is consumed. */
+/**
+ * One page of a queue's or subscription's messages in one state, by partition and offset. Nothing
+ * is consumed.
+ */
 export async function browseMessages(
   target: Target,
   query: BrowseMessages,
@@ -86,7 +102,8 @@ export async function browseMessages(
   const { id: group } = target.record;
   return pageOfGroup(target, query, {
     kind,
-    ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search, withErrors }, signal),
+    ask: (port, from, until) =>
+      port.query({ type: 'browse', group, state, from, until, search, withErrors }, signal),
     toItem: (partition, row) => browsed(partition, row, row.state ?? (state as BrowseState)),
   });
 }
@@ -99,7 +116,9 @@ export function pageOfGroup<Row, Item>(
 ): Promise<SearchedPage<Item>> {
   return pageOverPartitions(target, {
     ...reading,
-    ports: target.ports.toSorted((a, b) => a.partition - b.partition).map((port) => [port.partition, port]),
+    ports: target.ports
+      .toSorted((a, b) => a.partition - b.partition)
+      .map((port) => [port.partition, port]),
     start: cursor === undefined ? { partition: 0, offset: 0 } : parsePosition(reading.kind, cursor),
     rows: limit,
     isSearch: search !== undefined,
@@ -108,30 +127,56 @@ export function pageOfGroup<Row, Item>(
 
 function browsed(partition: number, row: BrowsedRow, state: BrowseState): BrowsedMessage {
   const { attempts, dueAt, leaseUntil, consumer, reason, error, keyOrder, postponed } = row;
-  const delivery = { state, attempts, dueAt, leaseUntil, consumer, reason, error, ...(postponed && { postponed }) };
+  const delivery = {
+    state,
+    attempts,
+    dueAt,
+    leaseUntil,
+    consumer,
+    reason,
+    error,
+    ...(postponed && { postponed }),
+  };
   return { ...messageOfRow(partition, row), ...delivery, ...keyOrder };
 }
 
 const cursorKind = 't';
 
-/** Reads the messages of a topic that the actor may read, as `readTopic` does. Throws `forbidden` if it may read none. */
-export async function readOwnPart(actor: Actor, target: Target<TopicRecord>, query: ReadTopic, signal?: AbortSignal) {
+/**
+ * Reads the messages of a topic that the actor may read, as `readTopic` does. Throws `forbidden` if
+ * it may read none.
+ */
+export async function readOwnPart(
+  actor: Actor,
+  target: Target<TopicRecord>,
+  query: ReadTopic,
+  signal?: AbortSignal,
+) {
   const topic = target.record;
-  if (may(actor, 'browse', topic)) return readTopic(target, query, signal);
+  if (may(actor, 'browse', topic)) {
+    return readTopic(target, query, signal);
+  }
   const levels = parseFilter(query.filter ?? `${topic.name}/#`);
-  if (levels === undefined) throw new BrokerError('invalid_filter');
+  if (levels === undefined) {
+    throw new BrokerError('invalid_filter');
+  }
   const { filter, isAllowed } = narrowedFilter(actor, topic, levels);
   if (!isAllowed && query.search !== undefined) {
     // The length of a page would tell whether the messages of others match.
-    throw new BrokerError('forbidden', { detail: 'A search needs a filter that one of your grants covers.' });
+    throw new BrokerError('forbidden', {
+      detail: 'A search needs a filter that one of your grants covers.',
+    });
   }
   const page = await readTopic(target, { ...query, filter }, signal);
-  return { ...page, items: page.items.filter(({ address }) => may(actor, 'browse', topic, address)) };
+  return {
+    ...page,
+    items: page.items.filter(({ address }) => may(actor, 'browse', topic, address)),
+  };
 }
 
 /**
- * Reads a page of a topic's messages, partition by partition. With `query.order` set to `newest`, it returns
- * the latest messages of all partitions in a single page.
+ * Reads a page of a topic's messages, partition by partition. With `query.order` set to `newest`,
+ * it returns the latest messages of all partitions in a single page.
  */
 export async function readTopic(
   target: Target<TopicRecord>,
@@ -140,7 +185,11 @@ export async function readTopic(
 ): Promise<SearchedPage<TopicMessage>> {
   const selection = selectionOf(target.record, query);
   if (query.order === 'newest') {
-    return { items: await readNewest(target, selection, query.limit, signal), looked: undefined, cursor: undefined };
+    return {
+      items: await readNewest(target, selection, query.limit, signal),
+      looked: undefined,
+      cursor: undefined,
+    };
   }
   return pageOverPartitions(target, {
     ports: target.ports.entries(),
@@ -148,13 +197,15 @@ export async function readTopic(
     rows: query.limit,
     kind: cursorKind,
     isSearch: query.search !== undefined,
-    ask: (port, from, until) => port.query({ type: 'topicPage', ...selection, from, until }, signal),
+    ask: (port, from, until) =>
+      port.query({ type: 'topicPage', ...selection, from, until }, signal),
     toItem: (partition, row) => ({ ...messageOfRow(partition, row), offset: row.offset }),
   });
 }
 
 /**
- * Reads the newest messages of a topic, newest first. Partitions are asked one at a time, because answers may be large.
+ * Reads the newest messages of a topic, newest first. Partitions are asked one at a time, because
+ * answers may be large.
  */
 async function readNewest(
   target: Target,
@@ -165,62 +216,96 @@ async function readNewest(
   let newest: TopicMessage[] = [];
   let isKnown = false;
   for (const port of target.ports) {
-    const rows = await target.skipUnknown(port.query({ type: 'newest', ...selection, limit }, signal));
-    if (rows === undefined) continue;
+    const rows = await target.skipUnknown(
+      port.query({ type: 'newest', ...selection, limit }, signal),
+    );
+    if (rows === undefined) {
+      continue;
+    }
     isKnown = true;
     const own = rows.map((row) => ({ ...messageOfRow(port.partition, row), offset: row.offset }));
-    newest = [...newest, ...own].sort((a, b) => b.publishedAt - a.publishedAt || b.offset - a.offset);
+    newest = [...newest, ...own].sort(
+      (a, b) => b.publishedAt - a.publishedAt || b.offset - a.offset,
+    );
     let bytes = 0;
     newest = newest.filter(({ payload }, index) => {
       bytes += payload.length;
       return index < limit && bytes <= limits.bodyBytesMax;
     });
   }
-  if (!isKnown) await target.mustExist();
+  if (!isKnown) {
+    await target.mustExist();
+  }
   return newest;
 }
 
-function selectionOf({ id: topic }: TopicRecord, { from, filter, search }: ReadTopic): TopicSelection {
-  if (filter !== undefined && parseFilter(filter) === undefined) throw new BrokerError('invalid_filter');
+function selectionOf(
+  { id: topic }: TopicRecord,
+  { from, filter, search }: ReadTopic,
+): TopicSelection {
+  if (filter !== undefined && parseFilter(filter) === undefined) {
+    throw new BrokerError('invalid_filter');
+  }
   return { topic, since: 'time' in from ? from.time : 0, filter, search };
 }
 
-/** Returns where to start reading a topic: an index into its list of partitions, and an offset in that partition. */
+/**
+ * Returns where to start reading a topic: an index into its list of partitions, and an offset in
+ * that partition.
+ */
 async function startOf(target: Target, { from, cursor }: ReadTopic): Promise<PagePosition> {
   if (cursor === undefined) {
-    if ('time' in from || from.offset === 0) return { partition: 0, offset: 0 };
-    if (target.ports.length === 1) return { partition: 0, offset: from.offset };
+    if ('time' in from || from.offset === 0) {
+      return { partition: 0, offset: 0 };
+    }
+    if (target.ports.length === 1) {
+      return { partition: 0, offset: from.offset };
+    }
     await target.mustExist();
-    throw new BrokerError('invalid_request', { detail: 'The topic has several partitions: read it from a time.' });
+    throw new BrokerError('invalid_request', {
+      detail: 'The topic has several partitions: read it from a time.',
+    });
   }
   return parsePosition(cursorKind, cursor);
 }
 
-/** Where a page of messages starts: a partition (for a topic, an index into its partitions) and an offset. */
+/**
+ * Where a page of messages starts: a partition (for a topic, an index into its partitions) and an
+ * offset.
+ */
 interface PagePosition {
   readonly partition: number;
   readonly offset: number;
 }
 
 interface PageQuery<Row, Item> {
-  /** The partitions to read, each with the number that paging cursors use for it, in ascending order. */
+  /**
+   * The partitions to read, each with the number that paging cursors use for it, in ascending
+   * order.
+   */
   readonly ports: Iterable<readonly [number: number, port: PartitionPort]>;
   readonly start: PagePosition;
   readonly rows: number;
-  /** The letter that marks this query's paging cursors, so that a cursor of another query is refused. */
+  /**
+   * The letter that marks this query's paging cursors, so that a cursor of another query is
+   * refused.
+   */
   readonly kind: string;
   readonly isSearch: boolean;
   readonly ask: (port: PartitionPort, from: number, until: PageLimits) => Promise<PageOf<Row>>;
   readonly toItem: (partition: number, row: Row) => Item;
 }
 
-/** A search scans at most this many messages and bytes for one page of results, whether they match or not. */
+/**
+ * A search scans at most this many messages and bytes for one page of results, whether they match
+ * or not.
+ */
 const looksMax = 10_000;
 const bytesMax = 8 * 1024 * 1024;
 
 /**
- * Fills a page of messages from one partition after the other. A short or empty page may still have a cursor.
- * Partitions that do not know the queue, topic or subscription yet are skipped.
+ * Fills a page of messages from one partition after the other. A short or empty page may still have
+ * a cursor. Partitions that do not know the queue, topic or subscription yet are skipped.
  */
 async function pageOverPartitions<Row, Item>(
   target: Target,
@@ -228,20 +313,40 @@ async function pageOverPartitions<Row, Item>(
 ): Promise<SearchedPage<Item>> {
   const items: Item[] = [];
   let left: PageLimits = { rows, looks: looksMax, bytes: bytesMax };
-  const endPage = (cursor?: string) => ({ items, looked: isSearch ? looksMax - left.looks : undefined, cursor });
+  const endPage = (cursor?: string) => ({
+    items,
+    looked: isSearch ? looksMax - left.looks : undefined,
+    cursor,
+  });
   let isKnown = false;
   for (const [number, port] of ports) {
-    if (number < start.partition) continue;
+    if (number < start.partition) {
+      continue;
+    }
     const from = number === start.partition ? start.offset : 0;
-    if (isSpent(left)) return endPage(formatCursor(kind, `${number}-${from}`));
+    if (isSpent(left)) {
+      return endPage(formatCursor(kind, `${number}-${from}`));
+    }
     const page = await target.skipUnknown(ask(port, from, left));
-    if (page === undefined) continue;
+    if (page === undefined) {
+      continue;
+    }
     isKnown = true;
-    for (const row of page.rows) items.push(toItem(port.partition, row));
-    left = { rows: left.rows - page.rows.length, looks: left.looks - page.looks, bytes: left.bytes - page.bytes };
-    if (page.next !== undefined) return endPage(formatCursor(kind, `${number}-${page.next}`));
+    for (const row of page.rows) {
+      items.push(toItem(port.partition, row));
+    }
+    left = {
+      rows: left.rows - page.rows.length,
+      looks: left.looks - page.looks,
+      bytes: left.bytes - page.bytes,
+    };
+    if (page.next !== undefined) {
+      return endPage(formatCursor(kind, `${number}-${page.next}`));
+    }
   }
-  if (!isKnown) await target.mustExist();
+  if (!isKnown) {
+    await target.mustExist();
+  }
   return endPage();
 }
 
@@ -249,19 +354,27 @@ function isSpent({ rows, looks, bytes }: PageLimits): boolean {
   return rows <= 0 || looks <= 0 || bytes <= 0;
 }
 
-/** Parses a paging cursor into a partition and an offset. Throws `invalid_cursor` unless it is tagged with `kind`. */
+/**
+ * Parses a paging cursor into a partition and an offset. Throws `invalid_cursor` unless it is
+ * tagged with `kind`.
+ */
 function parsePosition(kind: string, cursor: string): PagePosition {
   const match = /^(\d{1,7})-(\d{1,16})$/.exec(parseCursor(kind, cursor));
-  if (match === null) throw new BrokerError('invalid_cursor');
+  if (match === null) {
+    throw new BrokerError('invalid_cursor');
+  }
   return { partition: Number(match[1]), offset: Number(match[2]) };
 }
 
-/** Stands in for a deleted queue or topic in permission checks. It may have been private, so it counts as private. */
+/**
+ * Stands in for a deleted queue or topic in permission checks. It may have been private, so it
+ * counts as private.
+ */
 const deleted = { name: '', owner: '', options: { private: true } };
 
 /**
- * Returns a message and its state in each queue or subscription. Allowed for its sender and for readers of its queue or
- * topic. `name` is the message's id or UUID.
+ * Returns a message and its state in each queue or subscription. Allowed for its sender and for
+ * readers of its queue or topic. `name` is the message's id or UUID.
  */
 export async function messageStatus(
   directory: Directory,
@@ -276,17 +389,22 @@ export async function messageStatus(
   const entry = Entry.decode(bytes);
   const { stream, address, mark } = entry.message!;
   const source = await directory.retryIfOutdated((isCaughtUp) => {
-    const record = directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
-    if (record === undefined && !isCaughtUp) throw new BrokerError('queue_not_found');
+    const record =
+      directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
+    if (record === undefined && !isCaughtUp) {
+      throw new BrokerError('queue_not_found');
+    }
     return record ?? deleted;
   });
   const sent = { stream: stream ?? 0, sender: jobOwnerOf(entry.message!), sentAt: entry.timestamp };
   const isSender = actor.scope === undefined && isSentBy(directory.catalog, actor, sent);
-  if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? '')))
+  if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? ''))) {
     throw new BrokerError('message_not_found');
+  }
   const uuid = toMessageUuid(id, mark ?? 0);
   if (name !== id && name.toLowerCase() !== uuid) {
-    const detail = 'This id is from another broker, or its message was lost in a restore or a recovery.';
+    const detail =
+      'This id is from another broker, or its message was lost in a restore or a recovery.';
     throw new BrokerError('message_not_found', { detail });
   }
   const isShown = isShownTo(directory.catalog, actor);
@@ -294,10 +412,12 @@ export async function messageStatus(
     const record = directory.records(kind).get(name);
     return record === undefined || isShown(record);
   };
-  // Progress comes from the consumer, so it has the readers of a result and not those of the message.
+  // Progress comes from the consumer, so it has the readers of a result and not those of the
+  // message.
   const withRights = (group: (typeof groups)[number]) => {
     const record = directory.records(group.kind).get(group.name);
-    const can = (action: Action) => record !== undefined && isAllowed(directory.catalog, actor, action, record);
+    const can = (action: Action) =>
+      record !== undefined && isAllowed(directory.catalog, actor, action, record);
     return !group.progress || can('browse') || (isSender && !address && can('send'))
       ? group
       : { ...group, progress: undefined };
@@ -305,5 +425,10 @@ export async function messageStatus(
   const shown = groups.filter(isSeen).map(withRights);
   const isUnique = directory.catalog.queueById(stream ?? 0)?.options.dedupUntil === 'end';
   const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
-  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), ...unique, groups: shown };
+  return {
+    ...storedMessage(port.partition, offset, entry),
+    ...(mark && { uuid }),
+    ...unique,
+    groups: shown,
+  };
 }

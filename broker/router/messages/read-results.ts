@@ -12,52 +12,90 @@ import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
 /** One error for three cases, so that a caller cannot find out which messages exist. */
 const notFound = {
   code: 'message_not_found',
-  detail: 'There is no such message, it is not a message of a queue, or you may not read its result.',
+  detail:
+    'There is no such message, it is not a message of a queue, or you may not read its result.',
 } as const;
 
-/** The error for a result that has left the history. It says so if the history was trimmed early. */
+/**
+ * The error for a result that has left the history. It says so if the history was trimmed early.
+ */
 function resultGone({ shortHistoryMs }: EndReport) {
-  if (shortHistoryMs === undefined) return { code: 'result_gone' } as const;
+  if (shortHistoryMs === undefined) {
+    return { code: 'result_gone' } as const;
+  }
   const detail =
     `The history of the message's partition was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
     'If the disk has room, an admin can keep more: chasqui cluster settings --history-bytes SIZE.';
   return { code: 'result_gone', detail } as const;
 }
 
-/** Tells how messages of queues have ended, with their results. If none has ended, it waits for one. */
-export async function readEnds(directory: Directory, actor: Actor, query: EndsQuery, signal: AbortSignal) {
+/**
+ * Tells how messages of queues have ended, with their results. If none has ended, it waits for one.
+ */
+export async function readEnds(
+  directory: Directory,
+  actor: Actor,
+  query: EndsQuery,
+  signal: AbortSignal,
+) {
   directory.mustServe();
   const { ids, waitMs = 0, waiter } = checkFields(EndsRequest, query);
   const places = [...new Set(ids)].map(parseMessageId);
   const { partition } = places[0]!;
-  if (places.some((place) => place.partition !== partition)) throw invalidField('ids', 'are not of one partition');
+  if (places.some((place) => place.partition !== partition)) {
+    throw invalidField('ids', 'are not of one partition');
+  }
   const port = directory.ports.of(partition);
-  if (port === undefined) return { ends: [], refused: ids.map((id) => ({ id, error: notFound })) };
+  if (port === undefined) {
+    return { ends: [], refused: ids.map((id) => ({ id, error: notFound })) };
+  }
   await directory.runtime.featureLevel.ensure(resultsFeatureLevel);
   const asked = { type: 'ends', offsets: places.map(({ offset }) => offset), waitMs: 0 } as const;
-  // Rights are checked twice. A wait would reveal the message's state, and a right may be revoked during the wait.
+  // Rights are checked twice. A wait would reveal the message's state, and a right may be revoked
+  // during the wait.
   const atOnce = await shownTo(directory, actor, partition, await port.query(asked));
-  if (waitMs === 0 || signal.aborted || atOnce.ends.length + atOnce.refused.length > 0) return atOnce;
+  if (waitMs === 0 || signal.aborted || atOnce.ends.length + atOnce.refused.length > 0) {
+    return atOnce;
+  }
   const wait = { ...asked, waitMs, waiter: waiter && `${actor.user} ${actor.token?.id} ${waiter}` };
-  const reports = await port.query(wait, signal).catch((error) => (signal.aborted ? [] : Promise.reject(error)));
+  const reports = await port
+    .query(wait, signal)
+    .catch((error) => (signal.aborted ? [] : Promise.reject(error)));
   return shownTo(directory, actor, partition, signal.aborted ? [] : reports);
 }
 
-/** Turns a leader's reports into the caller's answer, without the results that the caller may not read. */
-async function shownTo(directory: Directory, actor: Actor, partition: number, reports: readonly EndReport[]) {
-  const isHidden = ({ origin }: EndReport) => origin !== undefined && !mayReadEnd(directory, actor, origin);
+/**
+ * Turns a leader's reports into the caller's answer, without the results that the caller may not
+ * read.
+ */
+async function shownTo(
+  directory: Directory,
+  actor: Actor,
+  partition: number,
+  reports: readonly EndReport[],
+) {
+  const isHidden = ({ origin }: EndReport) =>
+    origin !== undefined && !mayReadEnd(directory, actor, origin);
   // This node may not know a new queue or grant yet.
-  if (reports.some(isHidden)) await directory.catchUp();
+  if (reports.some(isHidden)) {
+    await directory.catchUp();
+  }
   const ends: EndedMessage[] = [];
   const refused: Ends['refused'][number][] = [];
   for (const report of reports) {
-    // The caller may be the unknown sender of a pruned message. `message_not_found` would be wrong for that sender.
+    // The caller may be the unknown sender of a pruned message. `message_not_found` would be wrong
+    // for that sender.
     const refusal = report.origin?.sender === '' ? 'result_gone' : 'message_not_found';
     const end = isHidden(report) ? refusal : report.end;
-    if (end === 'pending') continue;
+    if (end === 'pending') {
+      continue;
+    }
     const id = formatMessageId(partition, report.offset);
-    if (typeof end === 'object') ends.push({ id, ...end });
-    else refused.push({ id, error: end === 'result_gone' ? resultGone(report) : notFound });
+    if (typeof end === 'object') {
+      ends.push({ id, ...end });
+    } else {
+      refused.push({ id, error: end === 'result_gone' ? resultGone(report) : notFound });
+    }
   }
   const known = reports.filter((report) => report.origin?.digest && !isHidden(report));
   const digests = Object.fromEntries(
@@ -75,16 +113,19 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
 }
 
 /**
- * Whether the caller may read the queue's messages, or sent this one and may still send. A service token counts as the
- * sender only of its own messages, not of those of its user.
+ * Whether the caller may read the queue's messages, or sent this one and may still send. A service
+ * token counts as the sender only of its own messages, not of those of its user.
  */
 function mayReadEnd({ catalog }: Directory, actor: Actor, origin: MessageOrigin): boolean {
   const { queue: id, sender, sentAt, tokenHash } = origin;
   const isSameToken = actor.token !== undefined && hashText(actor.token.id) === tokenHash;
   const isSender =
-    isSentBy(catalog, actor, { stream: id, sender, sentAt }) && (actor.scope === undefined || isSameToken);
+    isSentBy(catalog, actor, { stream: id, sender, sentAt }) &&
+    (actor.scope === undefined || isSameToken);
   const queue = catalog.queueById(id);
-  if (queue !== undefined) return may(actor, 'browse', queue) || (isSender && may(actor, 'send', queue));
+  if (queue !== undefined) {
+    return may(actor, 'browse', queue) || (isSender && may(actor, 'send', queue));
+  }
   // A deleted queue may have been private.
   return isSender || (actor.admin && actor.scope === undefined);
 }

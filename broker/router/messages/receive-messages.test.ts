@@ -15,7 +15,11 @@ const never = new AbortController().signal;
 const request = { max: 5, leaseMs: undefined, consumer: 'c', user: 'u' };
 
 /** A fake partition that answers at once with a message, a refusal or nothing. */
-function portTo(partition: number, answer: 'message' | 'refusal' | 'nothing', isReady = true): PartitionPort {
+function portTo(
+  partition: number,
+  answer: 'message' | 'refusal' | 'nothing',
+  isReady = true,
+): PartitionPort {
   const values: Record<typeof answer, ReplyValue> = {
     message: { type: 'received', grants: [{ lease: { offset: partition } }] as never },
     refusal: { type: 'refused', refused: 'queue_not_found' },
@@ -28,8 +32,12 @@ function portTo(partition: number, answer: 'message' | 'refusal' | 'nothing', is
 /** A fake partition that answers only when the test calls `answer`. */
 function silentPort(partition: number, isReady: boolean) {
   const { promise, resolve } = Promise.withResolvers<ReplyValue>();
-  const answer = () => resolve({ type: 'received', grants: [{ lease: { offset: partition } }] as never });
-  return { port: { partition, request: () => promise, isEmpty: () => !isReady } as never as PartitionPort, answer };
+  const answer = () =>
+    resolve({ type: 'received', grants: [{ lease: { offset: partition } }] as never });
+  return {
+    port: { partition, request: () => promise, isEmpty: () => !isReady } as never as PartitionPort,
+    answer,
+  };
 }
 
 const clock = new TestClock();
@@ -41,9 +49,14 @@ const after: After = (delayMs, callback) => {
   return stop;
 };
 const givenBack: number[] = [];
-const giveBack = (granted: readonly Granted[]) => givenBack.push(...granted.map(({ partition }) => partition));
+const giveBack = (granted: readonly Granted[]) =>
+  givenBack.push(...granted.map(({ partition }) => partition));
 
-const tools = () => ({ signal: never, steady: () => clock.steady(), room: new NodeMemory().answers.open('u') });
+const tools = () => ({
+  signal: never,
+  steady: () => clock.steady(),
+  room: new NodeMemory().answers.open('u'),
+});
 
 const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefined = false) => {
   const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => isDefined);
@@ -53,13 +66,23 @@ const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefin
 };
 
 test('messages from some partitions are delivered although another one refuses', async () => {
-  assert.equal(await receive([portTo(1, 'message'), portTo(2, 'refusal'), portTo(3, 'message')], 0), [1]);
-  const late = [portTo(1, 'refusal', false), portTo(2, 'message', false), portTo(3, 'nothing', false)];
+  assert.equal(
+    await receive([portTo(1, 'message'), portTo(2, 'refusal'), portTo(3, 'message')], 0),
+    [1],
+  );
+  const late = [
+    portTo(1, 'refusal', false),
+    portTo(2, 'message', false),
+    portTo(3, 'nothing', false),
+  ];
   assert.equal(await receive(late, 1_000), [2]);
 });
 
 test('a refusal is reported if no partition delivered a message', async () => {
-  assert.is(await refusalOf(receive([portTo(1, 'refusal'), portTo(2, 'message')], 0)), 'queue_not_found');
+  assert.is(
+    await refusalOf(receive([portTo(1, 'refusal'), portTo(2, 'message')], 0)),
+    'queue_not_found',
+  );
   assert.is(
     await refusalOf(receive([portTo(1, 'nothing', false), portTo(2, 'refusal', false)], 1_000)),
     'queue_not_found',
@@ -103,7 +126,12 @@ test('a wait that ends without messages leaks no memory', async () => {
   const waitInVain = async () => {
     const ports = [portTo(1, 'nothing', false), portTo(2, 'nothing', false)];
     const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
-    const receiving = { ...tools(), turn: 0, after: (...asked: Parameters<After>) => after(...asked), giveBack };
+    const receiving = {
+      ...tools(),
+      turn: 0,
+      after: (...asked: Parameters<After>) => after(...asked),
+      giveBack,
+    };
     assert.equal(await receiveMessages(target, { ...request, waitMs: 1_000 }, receiving), []);
     return new WeakRef(receiving.after);
   };

@@ -31,11 +31,17 @@ interface RunningReceive {
   readonly steady: () => number;
   /** The room of the answer. It grows by each message that is leased. */
   readonly room: Reservation;
-  /** Releases messages for redelivery if a partition leased them after the receive request had stopped waiting. */
+  /**
+   * Releases messages for redelivery if a partition leased them after the receive request had
+   * stopped waiting.
+   */
   giveBack(granted: readonly Granted[]): void;
 }
 
-/** A partition's answer that it has messages, which need room first. It is no `Error`, because it needs no stack. */
+/**
+ * A partition's answer that it has messages, which need room first. It is no `Error`, because it
+ * needs no stack.
+ */
 class NeededRoom {
   readonly port: PartitionPort;
   readonly bytes: number;
@@ -46,22 +52,38 @@ class NeededRoom {
   }
 }
 
-/** How long a receive request that has messages waits for more partitions. Short, because their leases are running. */
+/**
+ * How long a receive request that has messages waits for more partitions. Short, because their
+ * leases are running.
+ */
 const graceMs = 200;
-/** How often a receive reserves room although its wait is over, if other consumers take the messages first. */
+/**
+ * How often a receive reserves room although its wait is over, if other consumers take the messages
+ * first.
+ */
 const turnsAfterDeadline = 4;
 
 /**
- * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
- * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
- * If the node has no room for the messages in time, a long poll ends empty, and any other receive rejects.
+ * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits
+ * in all partitions until one delivers. Several may deliver at once, so the caller must release
+ * messages beyond `consumer.max`. If the node has no room for the messages in time, a long poll
+ * ends empty, and any other receive rejects.
  */
-export function receiveMessages(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
+export function receiveMessages(
+  target: Target,
+  consumer: Consumer,
+  call: RunningReceive,
+): Promise<Granted[]> {
   const until = call.steady() + consumer.waitMs;
-  return receiveOnce(target, consumer, call).catch((error) => receiveWithRoom(target, consumer, call, until, error));
+  return receiveOnce(target, consumer, call).catch((error) =>
+    receiveWithRoom(target, consumer, call, until, error),
+  );
 }
 
-/** Waits for the room that a partition has asked for, and asks again. If the messages are gone, the poll goes on. */
+/**
+ * Waits for the room that a partition has asked for, and asks again. If the messages are gone, the
+ * poll goes on.
+ */
 async function receiveWithRoom(
   target: Target,
   consumer: Consumer,
@@ -73,19 +95,27 @@ async function receiveWithRoom(
   let need = first;
   let bytes = 0;
   for (let turn = 0; need instanceof NeededRoom; turn++) {
-    if (turn >= turnsAfterDeadline && leftMs() === 0) return [];
+    if (turn >= turnsAfterDeadline && leftMs() === 0) {
+      return [];
+    }
     // The first size may be an estimate. Keeping the largest one ends the asking.
     bytes = Math.max(bytes, need.bytes);
     using reserved = call.room.another();
     const admission =
       consumer.waitMs === 0
         ? reserved.wait(bytes, call.signal)
-        : reserved.wait(bytes, call.signal, Math.min(leftMs(), limits.waitMsMax)).catch(() => false);
-    if (!(await admission)) return [];
+        : reserved
+            .wait(bytes, call.signal, Math.min(leftMs(), limits.waitMsMax))
+            .catch(() => false);
+    if (!(await admission)) {
+      return [];
+    }
     try {
       const asked = { ...consumer, waitMs: 0, hasReserved: true };
       const granted = await receiveIn(target, need.port, asked, call, reserved);
-      if (granted.length > 0) return granted;
+      if (granted.length > 0) {
+        return granted;
+      }
       return await receiveOnce(target, { ...consumer, waitMs: leftMs() }, call);
     } catch (error) {
       need = error;
@@ -96,20 +126,35 @@ async function receiveWithRoom(
 
 function receiveOnce(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   const { ports } = target;
-  if (ports.length === 0 || call.signal.aborted) return Promise.resolve([]);
-  return ports.length === 1 ? receiveIn(target, ports[0]!, consumer, call) : receiveInAny(target, consumer, call);
+  if (ports.length === 0 || call.signal.aborted) {
+    return Promise.resolve([]);
+  }
+  return ports.length === 1
+    ? receiveIn(target, ports[0]!, consumer, call)
+    : receiveInAny(target, consumer, call);
 }
 
-async function receiveInAny(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
+async function receiveInAny(
+  target: Target,
+  consumer: Consumer,
+  call: RunningReceive,
+): Promise<Granted[]> {
   const ready = await takeReady(target, consumer, call, call.turn % target.ports.length);
   return ready.length > 0 || consumer.waitMs === 0 ? ready : waitEverywhere(target, consumer, call);
 }
 
-async function takeReady(target: Target, consumer: Consumer, call: RunningReceive, first: number): Promise<Granted[]> {
+async function takeReady(
+  target: Target,
+  consumer: Consumer,
+  call: RunningReceive,
+  first: number,
+): Promise<Granted[]> {
   const granted: Granted[] = [];
   let isKnown = false;
   for (const port of portsInTurn(target, first, granted)) {
-    if (granted.length >= consumer.max) break;
+    if (granted.length >= consumer.max) {
+      break;
+    }
     if (port.isEmpty(target.record.id)) {
       isKnown = true;
       continue;
@@ -122,31 +167,54 @@ async function takeReady(target: Target, consumer: Consumer, call: RunningReceiv
       isKnown ||= more !== undefined;
       granted.push(...(more ?? []));
     } catch (error) {
-      if (granted.length === 0) throw error;
+      if (granted.length === 0) {
+        throw error;
+      }
       break; // Deliver the messages that are already leased. The next call gets the error.
     }
   }
-  if (!isKnown && granted.length === 0) throw new BrokerError(`${target.record.kind}_not_found`);
+  if (!isKnown && granted.length === 0) {
+    throw new BrokerError(`${target.record.kind}_not_found`);
+  }
   return granted;
 }
 
-/** Yields the partitions to ask. One without a leader refuses the receive, so it comes only if nothing is `granted`. */
-function* portsInTurn({ ports }: Target, first: number, granted: readonly Granted[]): Generator<PartitionPort> {
+/**
+ * Yields the partitions to ask. One without a leader refuses the receive, so it comes only if
+ * nothing is `granted`.
+ */
+function* portsInTurn(
+  { ports }: Target,
+  first: number,
+  granted: readonly Granted[],
+): Generator<PartitionPort> {
   const leaderless: PartitionPort[] = [];
   for (const port of [...ports.slice(first), ...ports.slice(0, first)]) {
-    if (port.lacksLeader) leaderless.push(port);
-    else yield port;
+    if (port.lacksLeader) {
+      leaderless.push(port);
+    } else {
+      yield port;
+    }
   }
-  if (granted.length === 0) yield* leaderless;
+  if (granted.length === 0) {
+    yield* leaderless;
+  }
 }
 
-async function waitEverywhere(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
-  // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in memory.
+async function waitEverywhere(
+  target: Target,
+  consumer: Consumer,
+  call: RunningReceive,
+): Promise<Granted[]> {
+  // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in
+  // memory.
   const enough = new AbortController();
   const cancelled = new Promise((resolve) => enough.signal.addEventListener('abort', resolve));
   const cancelAll = () => enough.abort();
   call.signal.addEventListener('abort', cancelAll, { once: true });
-  if (call.signal.aborted) cancelAll();
+  if (call.signal.aborted) {
+    cancelAll();
+  }
   const untilEnough = { signal: enough.signal, room: call.room };
   const granted: Granted[] = [];
   const refusals: unknown[] = [];
@@ -154,30 +222,48 @@ async function waitEverywhere(target: Target, consumer: Consumer, call: RunningR
   const waits = target.ports.map(async (port) => {
     try {
       const more = (await target.skipUnknown(receiveIn(target, port, consumer, untilEnough))) ?? [];
-      if (isOver) call.giveBack(more);
-      else granted.push(...more);
+      if (isOver) {
+        call.giveBack(more);
+      } else {
+        granted.push(...more);
+      }
     } catch (error) {
       refusals.push(error);
     }
-    if (granted.length > 0 || refusals.length > 0) cancelAll();
+    if (granted.length > 0 || refusals.length > 0) {
+      cancelAll();
+    }
   });
   const replies = Promise.all(waits);
   await Promise.race([replies, cancelled]);
   await withinTime(call.after, graceMs, replies);
   call.signal.removeEventListener('abort', cancelAll);
   isOver = true;
-  if (refusals.length > 0 && granted.length === 0) throw refusals[0];
+  if (refusals.length > 0 && granted.length === 0) {
+    throw refusals[0];
+  }
   return granted;
 }
 
-/** Waits briefly for messages leased from a partition. On timeout, returns undefined and releases them on arrival. */
-async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: RunningReceive) {
-  if (await withinTime(after, graceMs, Promise.allSettled([answer]))) return answer;
+/**
+ * Waits briefly for messages leased from a partition. On timeout, returns undefined and releases
+ * them on arrival.
+ */
+async function withinGrace(
+  answer: Promise<Granted[] | undefined>,
+  { after, giveBack }: RunningReceive,
+) {
+  if (await withinTime(after, graceMs, Promise.allSettled([answer]))) {
+    return answer;
+  }
   answer.then((granted) => granted && giveBack(granted)).catch(() => undefined);
   return undefined;
 }
 
-/** Asks one partition, and gives the room `reserved` back. Rejects with `NeededRoom` if its messages do not fit. */
+/**
+ * Asks one partition, and gives the room `reserved` back. Rejects with `NeededRoom` if its messages
+ * do not fit.
+ */
 async function receiveIn(
   { record }: Target,
   port: PartitionPort,
@@ -191,20 +277,31 @@ async function receiveIn(
   let cancel = () => {};
   const value = await port.request(input, (cancelReceive) => {
     cancel = cancelReceive;
-    if (signal.aborted) cancel();
-    else signal.addEventListener('abort', cancel, { once: true });
+    if (signal.aborted) {
+      cancel();
+    } else {
+      signal.addEventListener('abort', cancel, { once: true });
+    }
   });
   signal.removeEventListener('abort', cancel);
-  if (value.type === 'received') room.resize(room.bytes + roomOfGrants(value.grants));
+  if (value.type === 'received') {
+    room.resize(room.bytes + roomOfGrants(value.grants));
+  }
   reserved[Symbol.dispose]();
-  if (value.type === 'refused' && value.refused === 'shutting_down') return [];
+  if (value.type === 'refused' && value.refused === 'shutting_down') {
+    return [];
+  }
   const { grants, neededBytes } = expectReply('received', value);
-  if (neededBytes !== undefined) throw new NeededRoom(port, neededBytes);
+  if (neededBytes !== undefined) {
+    throw new NeededRoom(port, neededBytes);
+  }
   return grants.map((grant) => ({ partition: port.partition, grant }));
 }
 
 function roomOfGrants(grants: readonly Grant[]): number {
   let bytes = 0;
-  for (const { lease } of grants) bytes += lease.size;
+  for (const { lease } of grants) {
+    bytes += lease.size;
+  }
   return roomFor(bytes, grants.length);
 }

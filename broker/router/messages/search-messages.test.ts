@@ -7,11 +7,17 @@ import { refusalOf } from '../../test/rig/refusal-of.ts';
 const ann = { user: 'ann', admin: false };
 const more = { contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
 
-async function sendMany({ router }: RuntimeRig, count: number, text: (index: number) => string): Promise<void> {
+async function sendMany(
+  { router }: RuntimeRig,
+  count: number,
+  text: (index: number) => string,
+): Promise<void> {
   await router.createQueue(ann, 'orders', { maxAttempts: 1 });
   const batchSize = text(0).length > 10_000 ? 8 : 500;
   for (let sent = 0; sent < count; sent += batchSize) {
-    const batch = Array.from({ length: Math.min(batchSize, count - sent) }, (_, index) => text(sent + index));
+    const batch = Array.from({ length: Math.min(batchSize, count - sent) }, (_, index) =>
+      text(sent + index),
+    );
     const results = await router.send(
       ann,
       batch.map((each) => ({ ...more, queue: 'orders', payload: Buffer.from(each) })),
@@ -48,7 +54,9 @@ async function searchAll(
 
 test('a search scans a bounded number of messages per call and continues from its cursor', () =>
   withRuntime(async (rig) => {
-    await sendMany(rig, 25_000, (index) => (index % 12_499 === 0 ? `needle ${index}` : `straw ${index}`));
+    await sendMany(rig, 25_000, (index) =>
+      index % 12_499 === 0 ? `needle ${index}` : `straw ${index}`,
+    );
     const { texts, looked } = await searchAll(rig, 'needle');
     assert.equal(texts, ['needle 0', 'needle 12499', 'needle 24998']);
     assert.equal(looked, [10_000, 10_000, 5_000]);
@@ -83,9 +91,9 @@ test('dead letters are found by their reason, whether rejected together or singl
     await sendMany(rig, 6, (index) => `order ${index}`);
     const { router } = rig;
     const request = { max: 6, waitMs: 0, leaseMs: undefined, consumer: 'c' };
-    const leases = (await router.queues.receive(ann, 'orders', request, new AbortController().signal)).map(
-      ({ lease }) => lease,
-    );
+    const leases = (
+      await router.queues.receive(ann, 'orders', request, new AbortController().signal)
+    ).map(({ lease }) => lease);
     const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
     const rejected = leases
       .slice(0, 4)
@@ -95,7 +103,11 @@ test('dead letters are found by their reason, whether rejected together or singl
       ...none,
       nack: [{ lease: leases[4]!, delayMs: 0, error: 'no stock either' }],
     });
-    assert.equal((await searchAll(rig, '"no stock"', 'dead')).texts, ['order 1', 'order 3', 'order 4']);
+    assert.equal((await searchAll(rig, '"no stock"', 'dead')).texts, [
+      'order 1',
+      'order 3',
+      'order 4',
+    ]);
     assert.equal((await searchAll(rig, '!stock', 'dead')).texts, ['order 0', 'order 2']);
     assert.equal((await searchAll(rig, 'order', 'leased')).texts, ['order 5']);
   }));
@@ -117,13 +129,20 @@ test('a topic is searched as a queue is, from the first message that it keeps', 
       search: 'key:k-3 address:news/eu',
     });
     assert.equal([items.length, looked, cursor], [30, 300, undefined]);
-    assert.is(await refusalOf(router.topics.read(ann, 'news', { ...query, search: 'x:y' })), 'invalid_search');
+    assert.is(
+      await refusalOf(router.topics.read(ann, 'news', { ...query, search: 'x:y' })),
+      'invalid_search',
+    );
   }));
 
 test('an invalid search is refused even on an empty queue', () =>
   withRuntime(async ({ router }) => {
     await router.createQueue(ann, 'orders', {});
-    const browsing = router.queues.browse(ann, 'orders', { state: 'leased', search: 'colour:red', limit: 1 });
+    const browsing = router.queues.browse(ann, 'orders', {
+      state: 'leased',
+      search: 'colour:red',
+      limit: 1,
+    });
     assert.is(await refusalOf(browsing), 'invalid_search');
   }));
 

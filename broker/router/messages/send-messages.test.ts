@@ -11,9 +11,17 @@ import { override } from '../test/override.ts';
 import type { MessageToSend, SendResult } from './message-types.ts';
 import { sendMessages } from './send-messages.ts';
 
-const recordOf = (name: string, id: number) => ({ id, name, owner: 'ann', options: { private: false } });
+const recordOf = (name: string, id: number) => ({
+  id,
+  name,
+  owner: 'ann',
+  options: { private: false },
+});
 
-/** One partition with the queue ids `there`, behind a node whose catalog is `believed` until it catches up. */
+/**
+ * One partition with the queue ids `there`, behind a node whose catalog is `believed` until it
+ * catches up.
+ */
 function staleNode(
   there: readonly number[],
   believed: Record<string, number>,
@@ -24,10 +32,16 @@ function staleNode(
   const port = {
     partition: 1,
     request: async ({ messages }: { readonly messages: readonly PublishMessage[] }) => {
-      const strange = messages.some(({ message }) => message.stream !== 0 && !there.includes(message.stream!));
-      if (strange) return { type: 'refused', refused: 'queue_not_found' };
+      const strange = messages.some(
+        ({ message }) => message.stream !== 0 && !there.includes(message.stream!),
+      );
+      if (strange) {
+        return { type: 'refused', refused: 'queue_not_found' };
+      }
       const outcomes = messages.map((item) => {
-        if (item.message.stream === 0) return { refused: 'queue_not_found' };
+        if (item.message.stream === 0) {
+          return { refused: 'queue_not_found' };
+        }
         return { offset: taken.push(item) - 1, duplicate: false };
       });
       return { type: 'published', outcomes, copies: 1 };
@@ -35,10 +49,14 @@ function staleNode(
   };
   const directory = {
     runtime: { inFlightBytes: 0, memory: new NodeMemory() },
-    catalog: { queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) } },
+    catalog: {
+      queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) },
+    },
     ports: { ofQueue: () => port, ofName: () => port },
     catchUp: async () => {
-      if (typeof caughtUp === 'string') throw new BrokerError(caughtUp);
+      if (typeof caughtUp === 'string') {
+        throw new BrokerError(caughtUp);
+      }
       names = caughtUp;
     },
   };
@@ -52,7 +70,9 @@ async function sendTo(node: ReturnType<typeof staleNode>, ...queues: string[]) {
     const payload = new Uint8Array();
     return { queue, payload, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence };
   });
-  return (await sendMessages(node.directory, { user: 'ann', admin: false }, messages, { producerId: 'p' })).map(said);
+  return (
+    await sendMessages(node.directory, { user: 'ann', admin: false }, messages, { producerId: 'p' })
+  ).map(said);
 }
 
 test('a queue recreated through another node accepts messages at once, and the batch keeps its numbers', async () => {
@@ -75,9 +95,15 @@ test('a queue deleted through another node is not found, and the rest of the bat
 
 test('no queue is reported missing while the node or its partition is behind', async () => {
   const cutOff = staleNode([3], { kept: 3, removed: 4 }, 'catalog_unavailable');
-  assert.equal(await sendTo(cutOff, 'kept', 'removed'), ['catalog_unavailable', 'catalog_unavailable']);
+  assert.equal(await sendTo(cutOff, 'kept', 'removed'), [
+    'catalog_unavailable',
+    'catalog_unavailable',
+  ]);
   const early = staleNode([3], { kept: 3, fresh: 9 }, { kept: 3, fresh: 9 });
-  assert.equal(await sendTo(early, 'kept', 'fresh'), ['partition_unavailable', 'partition_unavailable']);
+  assert.equal(await sendTo(early, 'kept', 'fresh'), [
+    'partition_unavailable',
+    'partition_unavailable',
+  ]);
 });
 
 test('the key a/t of a queue is not the key a of the topic t, and a retry across an upgrade is recognised', () =>
@@ -93,7 +119,11 @@ test('the key a/t of a queue is not the key a of the topic t, and a retry across
       dueAt: 0,
       sequence: undefined,
     };
-    const send = async (idempotencyKey: string, to: Pick<MessageToSend, 'queue' | 'topic'>, through = router) => {
+    const send = async (
+      idempotencyKey: string,
+      to: Pick<MessageToSend, 'queue' | 'topic'>,
+      through = router,
+    ) => {
       const result = (await through.send(ann, [{ ...blank, ...to }], { idempotencyKey }))[0]!;
       return 'error' in result ? result.error.code : result.duplicate;
     };
@@ -102,7 +132,10 @@ test('the key a/t of a queue is not the key a of the topic t, and a retry across
       assert.is(await send('a/t', { queue: 't' }), isRetry);
     }
     const old = new NodeRouter(override(runtime, { featureLevel: { current: 2 } }), 'memory');
-    assert.equal([await send('b/c', { queue: 't' }, old), await send('b/c', { queue: 't' })], [false, true]);
+    assert.equal(
+      [await send('b/c', { queue: 't' }, old), await send('b/c', { queue: 't' })],
+      [false, true],
+    );
   }));
 
 test.run();

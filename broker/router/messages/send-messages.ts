@@ -8,7 +8,11 @@ import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
-import type { Producer, PublishMessage, PublishOutcome } from '../../core/partition/partition-input.ts';
+import type {
+  Producer,
+  PublishMessage,
+  PublishOutcome,
+} from '../../core/partition/partition-input.ts';
 import { escapedSlash } from '../../core/partition/publishing.ts';
 import { isAddress, markPrivate, topicRefusal } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -18,7 +22,9 @@ import type { PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend, Refusal, SendIdentity, SendResult } from './message-types.ts';
 import { limitReplacing } from './own-messages.ts';
 
-/** The messages of a request that go to one partition. `indexes` are their positions in the request. */
+/**
+ * The messages of a request that go to one partition. `indexes` are their positions in the request.
+ */
 interface PartitionBatch {
   readonly port: PartitionPort;
   readonly producer: Producer | undefined;
@@ -28,7 +34,11 @@ interface PartitionBatch {
   replacesOwn: boolean;
 }
 
-export function refusal(code: Refusal['error']['code'], detail?: string, retryAfterMs?: number): Refusal {
+export function refusal(
+  code: Refusal['error']['code'],
+  detail?: string,
+  retryAfterMs?: number,
+): Refusal {
   return { error: { code, detail, retryAfterMs } };
 }
 
@@ -42,7 +52,10 @@ interface Send {
   readonly results: SendResult[];
 }
 
-/** Splits a request by partition and publishes the batches in parallel. Returns one result per message, in order. */
+/**
+ * Splits a request by partition and publishes the batches in parallel. Returns one result per
+ * message, in order.
+ */
 export async function sendMessages(
   directory: Directory,
   actor: Actor,
@@ -56,84 +69,137 @@ export async function sendMessages(
   const send: Send = { directory, actor, messages, identity, producer, results };
   const routes = messages.map((message) => routeOf(directory, actor, message));
   const areKnown = routes.every(({ stream }) => stream !== 0);
-  if (!areKnown || !(await publishAll(send, routes))) await sendAfterCatchUp(send, areKnown);
+  if (!areKnown || !(await publishAll(send, routes))) {
+    await sendAfterCatchUp(send, areKnown);
+  }
   messages.forEach((message, index) => {
-    if ('error' in results[index]! && isForbidden(directory, actor, message)) results[index] = refusal('forbidden');
+    if ('error' in results[index]! && isForbidden(directory, actor, message)) {
+      results[index] = refusal('forbidden');
+    }
   });
   return results;
 }
 
 /**
- * Updates this node's catalog, and publishes the undecided messages. A destination may have been created, or deleted and
- * created again, through another node. Rejects only if nothing was published.
+ * Updates this node's catalog, and publishes the undecided messages. A destination may have been
+ * created, or deleted and created again, through another node. Rejects only if nothing was
+ * published.
  */
 async function sendAfterCatchUp(send: Send, hasPublished: boolean): Promise<void> {
   const { directory, actor, messages, results } = send;
   let code: ErrorCode = 'partition_unavailable';
   try {
     await directory.catchUp();
-    const routes = messages.map((message, index) => (results[index] ? undefined : routeOf(directory, actor, message)));
+    const routes = messages.map((message, index) =>
+      results[index] ? undefined : routeOf(directory, actor, message),
+    );
     await publishAll(send, routes);
   } catch (error) {
-    if (!hasPublished || !(error instanceof BrokerError)) throw error;
+    if (!hasPublished || !(error instanceof BrokerError)) {
+      throw error;
+    }
     code = error.code;
   }
-  for (const index of messages.keys()) results[index] ??= refusal(code);
+  for (const index of messages.keys()) {
+    results[index] ??= refusal(code);
+  }
 }
 
-/** Publishes the messages that have a route. Resolves with whether each partition knew their destinations. */
-function publishAll(send: Send, routes: readonly (MessageDestination | undefined)[]): Promise<boolean> {
+/**
+ * Publishes the messages that have a route. Resolves with whether each partition knew their
+ * destinations.
+ */
+function publishAll(
+  send: Send,
+  routes: readonly (MessageDestination | undefined)[],
+): Promise<boolean> {
   const { directory, actor } = send;
   const batches = splitByPartition(send, routes);
-  if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) noteToken(batches, actor.token);
-  if (batches.length === 1) return publish(batches[0]!, send);
-  return Promise.all(batches.map((batch) => publish(batch, send))).then((known) => !known.includes(false));
+  if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) {
+    noteToken(batches, actor.token);
+  }
+  if (batches.length === 1) {
+    return publish(batches[0]!, send);
+  }
+  return Promise.all(batches.map((batch) => publish(batch, send))).then(
+    (known) => !known.includes(false),
+  );
 }
 
-/** Records in each message to a queue which service token sent it. That token may read the message's result. */
+/**
+ * Records in each message to a queue which service token sent it. That token may read the message's
+ * result.
+ */
 function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: string }): void {
   const tokenHash = hashText(id);
-  for (const { messages } of batches)
-    for (const { message } of messages) if (!message.address) message.tokenHash = tokenHash;
+  for (const { messages } of batches) {
+    for (const { message } of messages) {
+      if (!message.address) {
+        message.tokenHash = tokenHash;
+      }
+    }
+  }
 }
 
 /** Whether a message's queue or topic exists, but the caller has no right to send to it. */
-function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: MessageToSend): boolean {
-  // Such a message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer
-  // differs.
+function isForbidden(
+  { catalog }: Directory,
+  actor: Actor,
+  { queue, topic }: MessageToSend,
+): boolean {
+  // Such a message is routed as if its destination did not exist, so it uses up its sequence
+  // number. Only the answer differs.
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
   return record !== undefined && !may(actor, 'send', record, topic && addressOf(topic));
 }
 
-const addressOf = ({ name, path }: { name: string; path: string }) => (path === '' ? name : `${name}/${path}`);
+const addressOf = ({ name, path }: { name: string; path: string }) =>
+  path === '' ? name : `${name}/${path}`;
 
 /**
- * Publishes a batch to one partition, and writes each message's outcome to `results` at its position in `indexes`.
- * Returns false if the partition took nothing because it does not know a queue or topic.
+ * Publishes a batch to one partition, and writes each message's outcome to `results` at its
+ * position in `indexes`. Returns false if the partition took nothing because it does not know a
+ * queue or topic.
  */
 async function publish(batch: PartitionBatch, send: Send): Promise<boolean> {
   const { identity, results } = send;
   const { port, messages, indexes } = batch;
   const decidedBelow = identity.decidedBelow?.[port.partition];
-  const producer = batch.producer && decidedBelow !== undefined ? { ...batch.producer, decidedBelow } : batch.producer;
+  const producer =
+    batch.producer && decidedBelow !== undefined
+      ? { ...batch.producer, decidedBelow }
+      : batch.producer;
   const reply = await (batch.replacesOwn
     ? publishReplacing(send, batch, producer)
     : port.request({ type: 'publish', messages, producer }));
-  if (reply.type === 'refused' && isUnknownName(reply.refused)) return false;
-  for (const [at, index] of indexes.entries()) {
-    if (reply.type === 'published') results[index] = resultOf(port.partition, reply.outcomes[at]!, reply.copies);
-    else results[index] = reply.type === 'refused' ? refusal(reply.refused, reply.detail) : refusal('internal');
+  if (reply.type === 'refused' && isUnknownName(reply.refused)) {
+    return false;
   }
-  if (identity.withUuids && reply.type === 'published') addUuids(batch, reply.outcomes, results);
+  for (const [at, index] of indexes.entries()) {
+    if (reply.type === 'published') {
+      results[index] = resultOf(port.partition, reply.outcomes[at]!, reply.copies);
+    } else {
+      results[index] =
+        reply.type === 'refused' ? refusal(reply.refused, reply.detail) : refusal('internal');
+    }
+  }
+  if (identity.withUuids && reply.type === 'published') {
+    addUuids(batch, reply.outcomes, results);
+  }
   return true;
 }
 
-function addUuids({ indexes }: PartitionBatch, outcomes: readonly PublishOutcome[], results: SendResult[]): void {
+function addUuids(
+  { indexes }: PartitionBatch,
+  outcomes: readonly PublishOutcome[],
+  results: SendResult[],
+): void {
   for (const [at, index] of indexes.entries()) {
     const result = results[index]!;
     const outcome = outcomes[at]!;
-    if ('id' in result && 'offset' in outcome)
+    if ('id' in result && 'offset' in outcome) {
       results[index] = { ...result, uuid: toMessageUuid(result.id, outcome.mark) };
+    }
   }
 }
 
@@ -149,7 +215,9 @@ interface MessageDestination {
 }
 
 function routeOf(directory: Directory, actor: Actor, message: MessageToSend): MessageDestination {
-  return message.topic ? routeToTopic(directory, actor, message) : routeToQueue(directory, actor, message);
+  return message.topic
+    ? routeToTopic(directory, actor, message)
+    : routeToQueue(directory, actor, message);
 }
 
 function routeToQueue(
@@ -161,13 +229,23 @@ function routeToQueue(
   const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
   const route = { port, stream, address: '', isPrivate: false };
-  return replace && queue ? { ...route, replace: may(actor, 'deleteMessage', queue) ? 'any' : 'own' } : route;
+  return replace && queue
+    ? { ...route, replace: may(actor, 'deleteMessage', queue) ? 'any' : 'own' }
+    : route;
 }
 
-/** Chooses the partition for a topic message by its key or path, and marks it for refusal if it may not be sent. */
-function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: MessageToSend): MessageDestination {
-  // A message that its sender numbered for another partition goes there and is refused: in the right one its sequence
-  // number could belong to another message. This happens when a topic was deleted and created again.
+/**
+ * Chooses the partition for a topic message by its key or path, and marks it for refusal if it may
+ * not be sent.
+ */
+function routeToTopic(
+  { catalog, ports }: Directory,
+  actor: Actor,
+  message: MessageToSend,
+): MessageDestination {
+  // A message that its sender numbered for another partition goes there and is refused: in the
+  // right one its sequence number could belong to another message. This happens when a topic was
+  // deleted and created again.
   const { name, path } = message.topic!;
   const { key, partition: numberedFor } = message;
   const address = addressOf(message.topic!);
@@ -175,32 +253,47 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Mess
   const isOpen = isAddress(address) && topic !== undefined && may(actor, 'send', topic, address);
   const isPrivate = topic?.options.private ?? false;
   const partitions = ports.all.length;
-  const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, key === '' ? path : key, partitions);
+  const partition = partitionOfTopicMessage(
+    name,
+    topic?.partitions ?? 1,
+    key === '' ? path : key,
+    partitions,
+  );
   const port = ports.of(partition)!;
-  if (numberedFor !== undefined && numberedFor !== partition)
+  if (numberedFor !== undefined && numberedFor !== partition) {
     return { port: ports.of(numberedFor) ?? port, stream: 0, address, isPrivate };
+  }
   return { port, stream: isOpen ? topic.id : 0, address, isPrivate };
 }
 
 /**
- * Groups the messages of a publish request into batches by partition. A message without a valid destination is refused
- * here, unless a partition must see its sequence number.
+ * Groups the messages of a publish request into batches by partition. A message without a valid
+ * destination is refused here, unless a partition must see its sequence number.
  */
-function splitByPartition(send: Send, routes: readonly (MessageDestination | undefined)[]): PartitionBatch[] {
+function splitByPartition(
+  send: Send,
+  routes: readonly (MessageDestination | undefined)[],
+): PartitionBatch[] {
   const { actor, messages, producer, results } = send;
   const batches = new Map<string | number, PartitionBatch>();
   for (const [index, route] of routes.entries()) {
-    if (route === undefined) continue;
+    if (route === undefined) {
+      continue;
+    }
     const message = messages[index]!;
     if (route.stream === 0 && !usesUpSequence(message, producer)) {
-      results[index] = refusal(message.topic === undefined ? 'queue_not_found' : topicRefusal(route.address));
+      results[index] = refusal(
+        message.topic === undefined ? 'queue_not_found' : topicRefusal(route.address),
+      );
       continue;
     }
     const batch = batchFor(batches, route.port, message, producer);
     const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
     const { ttlMs, keepsKeyOrder, maxDelayMs } = message;
     const item = { message: toEntry(message, route, actor.user), sequence, ttlMs, keepsKeyOrder };
-    batch.messages.push(route.replace ? { ...item, replace: route.replace, ...(maxDelayMs && { maxDelayMs }) } : item);
+    batch.messages.push(
+      route.replace ? { ...item, replace: route.replace, ...(maxDelayMs && { maxDelayMs }) } : item,
+    );
     batch.replacesOwn ||= route.replace === 'own';
     batch.indexes.push(index);
   }
@@ -208,34 +301,48 @@ function splitByPartition(send: Send, routes: readonly (MessageDestination | und
 }
 
 /**
- * Whether a message without a valid destination must still go to a partition, so that the producer's sequence numbers
- * there have no gap.
+ * Whether a message without a valid destination must still go to a partition, so that the
+ * producer's sequence numbers there have no gap.
  */
 function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined): boolean {
-  // A topic message with an Idempotency-Key does not: its partition is unknown until the topic exists.
+  // A topic message with an Idempotency-Key does not: its partition is unknown until the topic
+  // exists.
   return producer !== undefined && !(producer.oneShot && topic !== undefined);
 }
 
-/** Publishes a batch whose messages must not replace the jobs of an earlier user with the sender's name. */
-function publishReplacing({ directory, actor }: Send, batch: PartitionBatch, producer: Producer | undefined) {
+/**
+ * Publishes a batch whose messages must not replace the jobs of an earlier user with the sender's
+ * name.
+ */
+function publishReplacing(
+  { directory, actor }: Send,
+  batch: PartitionBatch,
+  producer: Producer | undefined,
+) {
   return limitReplacing(directory, actor, batch.port, batch.messages).then(
     (messages) => batch.port.request({ type: 'publish', messages, producer }),
     (error) => {
-      if (!(error instanceof BrokerError)) throw error;
+      if (!(error instanceof BrokerError)) {
+        throw error;
+      }
       return { type: 'refused', refused: error.code, detail: error.detail } as const;
     },
   );
 }
 
-/** Returns the batch in which a message will be sent to its partition, and creates that batch if necessary. */
+/**
+ * Returns the batch in which a message will be sent to its partition, and creates that batch if
+ * necessary.
+ */
 function batchFor(
   batches: Map<string | number, PartitionBatch>,
   port: PartitionPort,
   { topic }: MessageToSend,
   producer: Producer | undefined,
 ): PartitionBatch {
-  // With an Idempotency-Key each topic is numbered separately, under its name. So a topic that is created or deleted
-  // between two tries does not shift other numbers, and a recreated topic gets no message twice.
+  // With an Idempotency-Key each topic is numbered separately, under its name. So a topic that is
+  // created or deleted between two tries does not shift other numbers, and a recreated topic gets
+  // no message twice.
   const isSeparate = producer?.oneShot === true && topic !== undefined;
   const key = isSeparate ? `${port.partition}/${topic.name}` : port.partition;
   let batch = batches.get(key);
@@ -258,7 +365,8 @@ export function toEntry(
   const { payload, contentType, key, dueAt, dedupId = null, retain = null } = message;
   const headers = message.headers as { name: string; value: string }[];
   const keyHash = key === '' ? 0 : hashText(key);
-  // The partition sets the null fields. Listing them here gives all messages one shape, which V8 handles much faster.
+  // The partition sets the null fields. Listing them here gives all messages one shape, which V8
+  // handles much faster.
   const entry: IMessage = {
     stream,
     payload,
@@ -282,14 +390,20 @@ export function toEntry(
     mark: null,
   };
   const options = deliveryOptionsOf(message);
-  if (options === undefined) return entry;
+  if (options === undefined) {
+    return entry;
+  }
   const { priority, ...retry } = options;
-  return { ...entry, lane: priority || null, retry: Object.values(retry).some(Boolean) ? (retry as IRetry) : null };
+  return {
+    ...entry,
+    lane: priority || null,
+    retry: Object.values(retry).some(Boolean) ? (retry as IRetry) : null,
+  };
 }
 
 /**
- * Returns the producer identity by which a send is deduplicated. An Idempotency-Key acts as a one-shot producer of its
- * user, whose messages are numbered by their position in the batch.
+ * Returns the producer identity by which a send is deduplicated. An Idempotency-Key acts as a
+ * one-shot producer of its user, whose messages are numbered by their position in the batch.
  */
 export function producerOf(
   { runtime }: Directory,
@@ -297,10 +411,17 @@ export function producerOf(
   messages: readonly MessageToSend[],
   { producerId, idempotencyKey }: SendIdentity,
 ): Producer | undefined {
-  if (producerId !== undefined) return { id: producerId, oneShot: false, fingerprint: 0 };
-  if (idempotencyKey === undefined) return undefined;
+  if (producerId !== undefined) {
+    return { id: producerId, oneShot: false, fingerprint: 0 };
+  }
+  if (idempotencyKey === undefined) {
+    return undefined;
+  }
   // Below feature level 3, a retry may pass through a node that does not escape.
-  const key = runtime.featureLevel.current < 3 ? idempotencyKey : idempotencyKey.replaceAll('/', escapedSlash);
+  const key =
+    runtime.featureLevel.current < 3
+      ? idempotencyKey
+      : idempotencyKey.replaceAll('/', escapedSlash);
   return { id: `${user}/${key}`, oneShot: true, fingerprint: fingerprintOf(messages) };
 }
 
@@ -315,7 +436,8 @@ function fingerprintOf(messages: readonly MessageToSend[]): number {
 
 export function resultOf(partition: number, outcome: PublishOutcome, copies: number): SendResult {
   if ('refused' in outcome) {
-    const isTemporary = outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
+    const isTemporary =
+      outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
     return refusal(outcome.refused, outcome.detail, isTemporary ? 1_000 : undefined);
   }
   const { offset, duplicate, repeated } = outcome;

@@ -8,7 +8,10 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import type { Directory } from '../directory.ts';
 import { checkFields, contentTypeFault, invalidField, payloadFault } from '../input-checks.ts';
 
-type ResultAck = readonly [lease: string, action: { readonly kind: 'ack'; readonly result: MessageResult }];
+type ResultAck = readonly [
+  lease: string,
+  action: { readonly kind: 'ack'; readonly result: MessageResult },
+];
 
 /** Checks that these results are valid and may be stored now. Returns the acks that store them. */
 export async function resultAcks(
@@ -17,12 +20,16 @@ export async function resultAcks(
   ackWithResult: readonly AckWithResult[],
 ): Promise<ResultAck[]> {
   checkFields(SettleRequest, { ackWithResult });
-  if (kind !== 'queue') throw invalidField('ackWithResult', 'is for queues only');
+  if (kind !== 'queue') {
+    throw invalidField('ackWithResult', 'is for queues only');
+  }
   let bytes = 0;
   const acks = ackWithResult.map((ack, index): ResultAck => {
     const result = resultOf(ack, `ackWithResult/${index}`);
     bytes += result.payload.length;
-    if (bytes > limits.batchBytesMax) throw new BrokerError('batch_too_large');
+    if (bytes > limits.batchBytesMax) {
+      throw new BrokerError('batch_too_large');
+    }
     return [ack.lease, { kind: 'ack', result }];
   });
   requireJournalCapacity(runtime);
@@ -35,11 +42,17 @@ function resultOf(ack: AckWithResult, path: string): MessageResult {
   if ((result === undefined) === (resultBase64 === undefined)) {
     throw invalidField(`${path}/result`, 'or resultBase64 is needed, but not both');
   }
-  const { contentType = result === undefined ? 'application/octet-stream' : 'application/json' } = ack;
+  const { contentType = result === undefined ? 'application/octet-stream' : 'application/json' } =
+    ack;
   const typeFault = contentTypeFault(contentType);
-  if (typeFault) throw invalidField(`${path}/contentType`, typeFault);
-  const payload = resultBase64 === undefined ? bytesOf(result, contentType) : Buffer.from(resultBase64, 'base64');
-  if (payload === undefined) throw invalidField(`${path}/result`, `cannot be written as ${contentType}`);
+  if (typeFault) {
+    throw invalidField(`${path}/contentType`, typeFault);
+  }
+  const payload =
+    resultBase64 === undefined ? bytesOf(result, contentType) : Buffer.from(resultBase64, 'base64');
+  if (payload === undefined) {
+    throw invalidField(`${path}/result`, `cannot be written as ${contentType}`);
+  }
   if (payload.length > limits.resultBytesMax) {
     const detail = `${path} has ${payload.length} bytes, and a result has at most ${limits.resultBytesMax}.`;
     throw new BrokerError('result_too_large', { detail });
@@ -48,14 +61,23 @@ function resultOf(ack: AckWithResult, path: string): MessageResult {
     throw invalidField(`${path}/resultBase64`, 'is not padded base64');
   }
   const fault = payloadFault(payload, contentType);
-  if (fault) throw invalidField(`${path}/result`, fault);
+  if (fault) {
+    throw invalidField(`${path}/result`, fault);
+  }
   return { contentType, payload };
 }
 
-/** Encodes a result, or returns undefined if it does not fit its content type. Bytes are copied unchanged. */
+/**
+ * Encodes a result, or returns undefined if it does not fit its content type. Bytes are copied
+ * unchanged.
+ */
 function bytesOf(result: unknown, contentType: string): Buffer | undefined {
-  if (result instanceof Uint8Array) return Buffer.from(result);
-  if (!isJsonContent(contentType)) return typeof result === 'string' ? Buffer.from(result) : undefined;
+  if (result instanceof Uint8Array) {
+    return Buffer.from(result);
+  }
+  if (!isJsonContent(contentType)) {
+    return typeof result === 'string' ? Buffer.from(result) : undefined;
+  }
   try {
     return Buffer.from(JSON.stringify(result));
   } catch {

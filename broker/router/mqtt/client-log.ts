@@ -9,18 +9,33 @@ import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 
-/** Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the session. */
-export type Ending = Pick<NonNullable<IEntry['clientDetached']>, 'dropsWill' | 'setsExpiry' | 'expiryMs'>;
+/**
+ * Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the
+ * session.
+ */
+export type Ending = Pick<
+  NonNullable<IEntry['clientDetached']>,
+  'dropsWill' | 'setsExpiry' | 'expiryMs'
+>;
 
 type Connect = NonNullable<IEntry['clientAttached']>;
 
-/** Timeout of one attempt to publish an MQTT will. It is far below the deduplication window, so retries are safe. */
+/**
+ * Timeout of one attempt to publish an MQTT will. It is far below the deduplication window, so
+ * retries are safe.
+ */
 const willAttemptMs = 5_000;
 
-/** Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe to retry. */
+/**
+ * Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe
+ * to retry.
+ */
 export class ClientLog {
   readonly runtime: NodeRuntime;
-  /** The longest time for which the session of an absent client is kept. It is a setting of the node. */
+  /**
+   * The longest time for which the session of an absent client is kept. It is a setting of the
+   * node.
+   */
   expiryMsMax = Number.POSITIVE_INFINITY;
   readonly #topics: Pick<MqttTopics, 'publish'>;
   readonly #entries = new BatchedTask<Uint8Array, undefined>(async (entries) => {
@@ -37,22 +52,31 @@ export class ClientLog {
     return this.runtime.catalog.log.fold;
   }
 
-  /** Appends an MQTT session change to the catalog. Resolves when it is committed and applied on this node. */
+  /**
+   * Appends an MQTT session change to the catalog. Resolves when it is committed and applied on
+   * this node.
+   */
   append(entry: IEntry): Promise<void> {
     const bytes = Entry.encode(entry).finish();
     return this.#entries.add(bytes, bytes.length);
   }
 
   /**
-   * Records an MQTT connect in the catalog. First publishes the will of the previous connection, if it is due.
-   * `wasRecorded` tells whether the catalog has had this connect, even if it has ended since.
+   * Records an MQTT connect in the catalog. First publishes the will of the previous connection, if
+   * it is due. `wasRecorded` tells whether the catalog has had this connect, even if it has ended
+   * since.
    */
   async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
-    if (known === undefined && !this.catalog.clients.hasRoomFor(connection.user!))
-      throw tooMany(`The user's share of ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax) is used up.`);
-    const before = known ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] }) : 0;
+    if (known === undefined && !this.catalog.clients.hasRoomFor(connection.user!)) {
+      throw tooMany(
+        `The user's share of ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax) is used up.`,
+      );
+    }
+    const before = known
+      ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] })
+      : 0;
     const growth = sessionBytes(this.catalog, clientOf({ connection }, 0)) - before;
     using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));
     await this.append({ clientAttached: connection });
@@ -64,29 +88,50 @@ export class ClientLog {
     return this.sessionOf(connection, wasRecorded);
   }
 
-  /** The session that a connect holds. Throws `stale_lease` if it has lost it, and a temporary error if it may try again. */
+  /**
+   * The session that a connect holds. Throws `stale_lease` if it has lost it, and a temporary error
+   * if it may try again.
+   */
   sessionOf({ user, client, process, serial }: Connect, wasRecorded: () => boolean): ClientRecord {
     const record = this.catalog.clients.get(clientName(user!, client!));
-    if (record?.isConnected && record.process === process && record.serial === serial) return record;
-    const hasLost = record?.isConnected || (record?.process === process && record!.serial >= serial!) || wasRecorded();
+    if (record?.isConnected && record.process === process && record.serial === serial) {
+      return record;
+    }
+    const hasLost =
+      record?.isConnected ||
+      (record?.process === process && record!.serial >= serial!) ||
+      wasRecorded();
     const detail = 'Another connection is using this client id.';
     throw new BrokerError(hasLost ? 'stale_lease' : 'too_many_requests', { detail });
   }
 
-  /** Records an MQTT disconnect, and publishes the will if it is due. Has no effect if the client has reconnected. */
-  async detach({ id: session, epoch }: Pick<ClientRecord, 'id' | 'epoch'>, ending: Ending = {}): Promise<void> {
+  /**
+   * Records an MQTT disconnect, and publishes the will if it is due. Has no effect if the client
+   * has reconnected.
+   */
+  async detach(
+    { id: session, epoch }: Pick<ClientRecord, 'id' | 'epoch'>,
+    ending: Ending = {},
+  ): Promise<void> {
     await this.append({ clientDetached: { session, epoch, ...ending } });
     const record = this.catalog.clientById(session);
-    if (record?.epoch !== epoch || !record.isWillDue) return;
+    if (record?.epoch !== epoch || !record.isWillDue) {
+      return;
+    }
     await this.#publishWill(record);
     await this.append({ clientDetached: { session, epoch, dropsWill: true } });
   }
 
-  /** Publishes a will with the rights that its client has now. A will that is refused for good counts as published. */
+  /**
+   * Publishes a will with the rights that its client has now. A will that is refused for good
+   * counts as published.
+   */
   async #publishWill({ will, user, client, process, epoch }: ClientRecord): Promise<void> {
     const { token, delayMs: _delayMs, ttlMs, contentType, payload, ...fields } = will!;
     const actor = storedActor(this.catalog, user, token || undefined, client);
-    if (actor === undefined) return;
+    if (actor === undefined) {
+      return;
+    }
     const options = { ...(ttlMs > 0 && { ttlMs }), ...(contentType !== '' && { contentType }) };
     const message = {
       ...fields,
@@ -100,11 +145,15 @@ export class ClientLog {
     const publishing = this.#topics.publish(actor, [message], attempt.signal, 'will');
     const result = await publishing.then(([first]) => first!.later ?? first!).finally(stopTimer);
     const code = 'error' in result ? result.error.code : undefined;
-    if (code === 'outcome_unknown' || code === 'shutting_down') throw new BrokerError(code);
+    if (code === 'outcome_unknown' || code === 'shutting_down') {
+      throw new BrokerError(code);
+    }
   }
 }
 
 /** The error for a limit on MQTT sessions. `fact` is a sentence that names the limit. */
 export function tooMany(fact: string): BrokerError {
-  return new BrokerError('limit_reached', { detail: `${fact} Remove unused sessions with: chasqui client prune` });
+  return new BrokerError('limit_reached', {
+    detail: `${fact} Remove unused sessions with: chasqui client prune`,
+  });
 }

@@ -3,7 +3,12 @@ import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Holding } from '../../core/memory/budget.ts';
 import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
-import { type ClientRecord, changedFilters, filterOf, type SessionFilter } from '../../core/mqtt/client-record.ts';
+import {
+  type ClientRecord,
+  changedFilters,
+  filterOf,
+  type SessionFilter,
+} from '../../core/mqtt/client-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
 import { type ClientLog, tooMany } from './client-log.ts';
@@ -13,12 +18,15 @@ import { SessionInbox } from './session-inbox.ts';
 export type { SessionFilter };
 
 /**
- * Why the broker ends a connection: a newer one has its id, its session was removed, its node counted as dead, or a
- * partition of its session was revived.
+ * Why the broker ends a connection: a newer one has its id, its session was removed, its node
+ * counted as dead, or a partition of its session was revived.
  */
 export type SessionEndReason = 'takenOver' | 'removed' | 'detached' | 'revived';
 
-/** Closes a client's connection. `by` is the address of the connection that took over, if it is known. */
+/**
+ * Closes a client's connection. `by` is the address of the connection that took over, if it is
+ * known.
+ */
 export type OnEnded = (why: SessionEndReason, by: string) => void;
 
 /** Takes a filter that a limit keeps out of a session. */
@@ -35,14 +43,20 @@ export interface SessionHost {
 
 /** The longest that a closing MQTT connection waits for its disconnect to be recorded. */
 const detachMs = 2_000;
-/** How long a resumed session's first PUBREL waits for the partitions that its message did not go to. */
+/**
+ * How long a resumed session's first PUBREL waits for the partitions that its message did not go
+ * to.
+ */
 const leftOpenMs = 1_000;
 
 /** An MQTT session, as one connection to this node uses it. */
 export class ClientSession {
   /** The session's key: `user/client`. */
   readonly name: string;
-  /** The MQTT session's id in the catalog. 0 for a clean session without a will, which is not stored. */
+  /**
+   * The MQTT session's id in the catalog. 0 for a clean session without a will, which is not
+   * stored.
+   */
   readonly id: number;
   readonly epoch: number;
   readonly attachedAt: number;
@@ -76,7 +90,9 @@ export class ClientSession {
     return this.#record?.filters ?? [];
   }
 
-  /** The MQTT session's queues of unacknowledged messages, one in each partition that may hold some. */
+  /**
+   * The MQTT session's queues of unacknowledged messages, one in each partition that may hold some.
+   */
   get inboxes(): SessionInbox[] {
     return (this.#record?.partitions ?? []).map((partition) => this.#inboxIn(partition));
   }
@@ -87,12 +103,20 @@ export class ClientSession {
   }
 
   /**
-   * Changes the subscriptions of a persistent session, and waits until they apply. A filter over a limit is left out and
-   * passed to `onRefused`. Without that function, the call rejects with `limit_reached`.
+   * Changes the subscriptions of a persistent session, and waits until they apply. A filter over a
+   * limit is left out and passed to `onRefused`. Without that function, the call rejects with
+   * `limit_reached`.
    */
-  async subscribe(added: readonly SessionFilter[], removed: readonly string[], onRefused?: OnRefused): Promise<void> {
-    if (!this.isPersistent) return;
-    const change = () => this.retrying(() => this.#changeFilters(added.map(filterOf), [...removed], onRefused));
+  async subscribe(
+    added: readonly SessionFilter[],
+    removed: readonly string[],
+    onRefused?: OnRefused,
+  ): Promise<void> {
+    if (!this.isPersistent) {
+      return;
+    }
+    const change = () =>
+      this.retrying(() => this.#changeFilters(added.map(filterOf), [...removed], onRefused));
     this.#subscribing = this.#subscribing?.then(change, change) ?? change();
     await this.#subscribing;
     await this.applyFilters();
@@ -103,13 +127,20 @@ export class ClientSession {
     const { partitions = [], version = 0 } = this.#record ?? {};
     await this.retrying(() => {
       const { ports } = this.#host;
-      return Promise.all(partitions.map((partition) => ports.get(partition)!.applyCatalog(version)));
+      return Promise.all(
+        partitions.map((partition) => ports.get(partition)!.applyCatalog(version)),
+      );
     });
   }
 
-  /** Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all partitions are told. */
+  /**
+   * Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all
+   * partitions are told.
+   */
   async release(packetId: number, partition?: number): Promise<void> {
-    if (!this.isPersistent) return;
+    if (!this.isPersistent) {
+      return;
+    }
     this.#leftOpen ??= this.#findLeftOpen();
     const leftOpen = await this.#leftOpen;
     const isThere = (one: number) =>
@@ -118,40 +149,74 @@ export class ClientSession {
     await Promise.all(partitions.map((one) => this.#inboxIn(one).record({ released: [packetId] })));
   }
 
-  /** Records an MQTT disconnect, with or without sending the will. If that is slow, it continues in the background. */
-  async detach({ sendWill, expiryMs }: { sendWill: boolean; expiryMs?: number | undefined }): Promise<void> {
-    if (this.#isDetached) return;
+  /**
+   * Records an MQTT disconnect, with or without sending the will. If that is slow, it continues in
+   * the background.
+   */
+  async detach({
+    sendWill,
+    expiryMs,
+  }: {
+    sendWill: boolean;
+    expiryMs?: number | undefined;
+  }): Promise<void> {
+    if (this.#isDetached) {
+      return;
+    }
     this.#isDetached = true;
     this.#onEnded = undefined;
-    if (this.id === 0) return this.#host.forget(this);
+    if (this.id === 0) {
+      return this.#host.forget(this);
+    }
     const { log } = this.#host;
-    const ending = { dropsWill: !sendWill, setsExpiry: expiryMs !== undefined, expiryMs: expiryMs ?? 0 };
+    const ending = {
+      dropsWill: !sendWill,
+      setsExpiry: expiryMs !== undefined,
+      expiryMs: expiryMs ?? 0,
+    };
     const record = () => log.detach(this, ending);
-    const recorded = retrying(log.runtime, () => true, record).finally(() => this.#host.forget(this));
-    await withinTime(log.runtime.after, detachMs, (answer) => recorded.catch(ignoreRefusal).then(answer));
+    const recorded = retrying(log.runtime, () => true, record).finally(() =>
+      this.#host.forget(this),
+    );
+    await withinTime(log.runtime.after, detachMs, (answer) =>
+      recorded.catch(ignoreRefusal).then(answer),
+    );
   }
 
-  /** Tells the MQTT listener, once, to close this connection. `by` is the address of a client that took over. */
+  /**
+   * Tells the MQTT listener, once, to close this connection. `by` is the address of a client that
+   * took over.
+   */
   end(why: SessionEndReason, by = ''): void {
     const onEnded = this.#onEnded;
     this.#onEnded = undefined;
     onEnded?.(why, by);
   }
 
-  /** Reloads the MQTT session from the catalog. If this connection no longer owns it, closes it and returns false. */
+  /**
+   * Reloads the MQTT session from the catalog. If this connection no longer owns it, closes it and
+   * returns false.
+   */
   refresh(): boolean {
     const { fold, highWatermark } = this.#host.log.runtime.catalog.log;
     // The catalog is empty while a snapshot replaces it.
-    if (this.#record === undefined || highWatermark <= Math.max(this.epoch, this.#record.version)) return true;
+    if (this.#record === undefined || highWatermark <= Math.max(this.epoch, this.#record.version)) {
+      return true;
+    }
     const record = fold.clients.get(this.name);
     if (record?.epoch === this.epoch && record.isConnected) {
       const hasGrown = record.partitions.length > this.#record.partitions.length;
       this.#record = record;
-      if (hasGrown) this.onNewInbox?.();
+      if (hasGrown) {
+        this.onNewInbox?.();
+      }
       return true;
     }
-    if (record !== undefined && record.epoch > this.epoch) this.end('takenOver', record.from);
-    else this.end(record?.expiryMs ? 'detached' : 'removed');
+    if (record !== undefined && record.epoch > this.epoch) {
+      this.end('takenOver', record.from);
+    } else {
+      this.end(record?.expiryMs ? 'detached' : 'removed');
+    }
     return false;
   }
 
@@ -161,37 +226,60 @@ export class ClientSession {
   }
 
   /**
-   * Finds the incoming packet ids that earlier connections left open, by partition. A restarted device may use one for a
-   * message to another partition, and its PUBREL must end both. Slow partitions are added to the result later.
+   * Finds the incoming packet ids that earlier connections left open, by partition. A restarted
+   * device may use one for a message to another partition, and its PUBREL must end both. Slow
+   * partitions are added to the result later.
    */
   async #findLeftOpen(): Promise<ReadonlyMap<number, Set<number>>> {
     const found = new Map<number, Set<number>>();
-    if (!this.isPresent) return found;
+    if (!this.isPresent) {
+      return found;
+    }
     const read = { session: this.id, epoch: this.epoch, from: 0, max: 0 };
     const asked = Array.from(this.#host.ports.values(), async ({ partition, reads }) => {
       const { incoming } = await this.retrying(() => reads.add(read));
-      if (incoming.length > 0) found.set(partition, new Set(incoming));
+      if (incoming.length > 0) {
+        found.set(partition, new Set(incoming));
+      }
     });
     await withinTime(this.clock.after, leftOpenMs, Promise.allSettled(asked));
     return found;
   }
 
-  async #changeFilters(wanted: ReturnType<typeof filterOf>[], removed: string[], onRefused?: OnRefused): Promise<void> {
+  async #changeFilters(
+    wanted: ReturnType<typeof filterOf>[],
+    removed: string[],
+    onRefused?: OnRefused,
+  ): Promise<void> {
     let added = wanted;
-    // The fold ignores the entry if the version has changed or a limit was reached meanwhile. The next round sees that.
+    // The fold ignores the entry if the version has changed or a limit was reached meanwhile. The
+    // next round sees that.
     for (let round = 0; this.refresh(); round++) {
       using growth = this.#host.log.runtime.memory.definitions.hold(this.#record!.user, 0);
       added = added.filter(this.#admission(removed, growth, onRefused));
-      if (isDeepStrictEqual(changedFilters(this.filters, added, removed), this.filters)) return;
-      if (round > 1) throw new BrokerError('catalog_unavailable');
+      if (isDeepStrictEqual(changedFilters(this.filters, added, removed), this.filters)) {
+        return;
+      }
+      if (round > 1) {
+        throw new BrokerError('catalog_unavailable');
+      }
       const { id: session, epoch, version: ifVersion } = this.#record!;
-      await this.#host.log.append({ clientSubscribed: { session, epoch, ifVersion, added, removed } });
+      await this.#host.log.append({
+        clientSubscribed: { session, epoch, ifVersion, added, removed },
+      });
     }
     throw new BrokerError('stale_lease', { detail: 'The connection no longer has its session.' });
   }
 
-  /** Returns a test that checks one added filter after another against the limits, and takes its memory. */
-  #admission(removed: readonly string[], growth: Holding, onRefused?: OnRefused): (added: SessionFilter) => boolean {
+  /**
+   * Returns a test that checks one added filter after another against the limits, and takes its
+   * memory.
+   */
+  #admission(
+    removed: readonly string[],
+    growth: Holding,
+    onRefused?: OnRefused,
+  ): (added: SessionFilter) => boolean {
     const { catalog } = this.#host.log;
     const { sessionFiltersMax, wildcardSessionsMax } = limits;
     const kept = new Map(changedFilters(this.filters, [], removed).map((one) => [one.filter, one]));
@@ -202,15 +290,22 @@ export class ClientSession {
           const detail = `A persistent session has at most ${sessionFiltersMax} filters (sessionFiltersMax). Use wildcards.`;
           throw new BrokerError('limit_reached', { detail });
         }
-        if (catalog.clients.exceedsWildcards(this.filters, [added], this.#record!.user))
+        if (catalog.clients.exceedsWildcards(this.filters, [added], this.#record!.user)) {
           throw tooMany(
             `The user's share of ${wildcardSessionsMax} sessions with a leading wildcard (wildcardSessionsMax) is used up.`,
           );
+        }
         growth.take(
-          Math.max(0, sessionFilterBytes(catalog, added) - (earlier ? sessionFilterBytes(catalog, earlier) : 0)),
+          Math.max(
+            0,
+            sessionFilterBytes(catalog, added) -
+              (earlier ? sessionFilterBytes(catalog, earlier) : 0),
+          ),
         );
       } catch (error) {
-        if (onRefused === undefined) throw error;
+        if (onRefused === undefined) {
+          throw error;
+        }
         onRefused(added.filter, error);
         return false;
       }
@@ -221,7 +316,8 @@ export class ClientSession {
 
   #inboxIn(partition: number): SessionInbox {
     this.#inboxes ??= new Map();
-    const inbox = this.#inboxes.get(partition) ?? new SessionInbox(this.#host.ports.get(partition)!, this);
+    const inbox =
+      this.#inboxes.get(partition) ?? new SessionInbox(this.#host.ports.get(partition)!, this);
     this.#inboxes.set(partition, inbox);
     return inbox;
   }

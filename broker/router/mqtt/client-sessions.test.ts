@@ -10,35 +10,65 @@ import type { ClientSession } from './client-session.ts';
 import type { Attachment } from './client-sessions.ts';
 
 const dayMs = 86_400_000;
-const filterOf = (filter: string) => ({ filter, qos: 1, flags: 0, subscriptionId: 0, routes: coreFilters(filter)! });
+const filterOf = (filter: string) => ({
+  filter,
+  qos: 1,
+  flags: 0,
+  subscriptionId: 0,
+  routes: coreFilters(filter)!,
+});
 const codeOf = (work: Promise<unknown>) =>
   work.then(
     () => 'ok',
     ({ code }) => code,
   );
 const willAfter = (delayMs: number) => ({
-  will: { message: { name: 'status/lamp', payload: Buffer.from('offline'), qos: 1, retain: false } as const, delayMs },
+  will: {
+    message: {
+      name: 'status/lamp',
+      payload: Buffer.from('offline'),
+      qos: 1,
+      retain: false,
+    } as const,
+    delayMs,
+  },
 });
 
-/** Attaches a persistent session. Like a listener, it detaches when the broker ends the connection. */
-async function attach({ router }: RuntimeRig, more: Partial<Attachment> = {}, actor = ann): Promise<ClientSession> {
+/**
+ * Attaches a persistent session. Like a listener, it detaches when the broker ends the connection.
+ */
+async function attach(
+  { router }: RuntimeRig,
+  more: Partial<Attachment> = {},
+  actor = ann,
+): Promise<ClientSession> {
   const onEnded: Attachment['onEnded'] = (why, by) => {
     more.onEnded?.(why, by);
     session.detach({ sendWill: true });
   };
   const defaults = { client: 'lamp', from: 'here', cleanStart: false, expiryMs: 365 * dayMs };
-  const session: ClientSession = await router.sessions.attach(actor, { ...defaults, ...more, onEnded });
+  const session: ClientSession = await router.sessions.attach(actor, {
+    ...defaults,
+    ...more,
+    onEnded,
+  });
   return session;
 }
 
-async function subscribed(rig: RuntimeRig, filters: readonly string[], client = 'lamp'): Promise<ClientSession> {
+async function subscribed(
+  rig: RuntimeRig,
+  filters: readonly string[],
+  client = 'lamp',
+): Promise<ClientSession> {
   const session = await attach(rig, { client });
   await session.subscribe(filters.map(filterOf), []);
   return session;
 }
 
 async function messagesOf({ inboxes }: ClientSession) {
-  return (await Promise.all(inboxes.map((inbox) => inbox.read(0, 100)))).flatMap(({ messages }) => messages);
+  return (await Promise.all(inboxes.map((inbox) => inbox.read(0, 100)))).flatMap(
+    ({ messages }) => messages,
+  );
 }
 
 const linesOf = async (session: ClientSession) => (await messagesOf(session)).map(lineOf);
@@ -61,7 +91,9 @@ test('a repeated subscription and a clean client without a will write nothing', 
     const session = await subscribed(rig, ['home/#']);
     const { logEnd } = rig.runtime.catalog.log;
     await session.subscribe([filterOf('home/#')], ['other']);
-    await (await attach(rig, { client: 'clean', cleanStart: true, expiryMs: 0 })).detach({ sendWill: true });
+    await (await attach(rig, { client: 'clean', cleanStart: true, expiryMs: 0 })).detach({
+      sendWill: true,
+    });
     assert.is(rig.runtime.catalog.log.logEnd, logEnd);
   }));
 
@@ -102,7 +134,13 @@ for (const lowered of [
         });
         await publish(rig, ['home=2', 'home=3', 'home=4', 'home=5']);
         assert.equal(await linesOf(session), ['home=1', 'home=4', 'home=5']);
-        assert.equal(await countsOf(rig), { accepted: 5, waiting: 2, inFlight: 1, acked: 0, dropped: 2 });
+        assert.equal(await countsOf(rig), {
+          accepted: 5,
+          waiting: 2,
+          inFlight: 1,
+          acked: 0,
+          dropped: 2,
+        });
         assert.is(rig.runtime.figures.sessionDrops, 2);
       }),
     ));
@@ -227,7 +265,10 @@ test('a PUBREL also ends the same packet id that a restarted device left open in
     });
     const partition = (await rig.router.topics.get(ann, 'door')).partitions[0]!;
     await (await attach(rig)).release(1, (partition % 3) + 1);
-    assert.is(rig.runtime.runner(partition)!.log.fold.inboxes.bySession.get(old.id)!.incoming.size, 0);
+    assert.is(
+      rig.runtime.runner(partition)!.log.fold.inboxes.bySession.get(old.id)!.incoming.size,
+      0,
+    );
   }));
 
 test('a delayed will is cancelled by a reconnect, and published before a clean start succeeds', () =>
@@ -253,7 +294,8 @@ test('a will is published when its delay passes or its session expires, and an e
       assert.ok((await messagesOf(reader)).at(-1)!.publishedAt >= due);
     }
     assert.is((await linesOf(reader)).length, 2);
-    const sessions = () => rig.runtime.queueRunners.flatMap(({ log }) => [...log.fold.inboxes.bySession.keys()]);
+    const sessions = () =>
+      rig.runtime.queueRunners.flatMap(({ log }) => [...log.fold.inboxes.bySession.keys()]);
     await passUntil(rig, 'the removal of its inboxes', () => sessions().length === 1);
     assert.is(recordOf(rig), undefined);
   }));
@@ -263,7 +305,10 @@ test('a will is not published after its user has lost the right', () =>
     const session = await attach(rig, willAfter(0));
     await rig.router.topics.create(ben, 'status', { private: true });
     await session.detach({ sendWill: true });
-    assert.equal([recordOf(rig)!.will, (await rig.router.topics.get(ben, 'status')).accepted], [undefined, 0]);
+    assert.equal(
+      [recordOf(rig)!.will, (await rig.router.topics.get(ben, 'status')).accepted],
+      [undefined, 0],
+    );
   }));
 
 test('messages outlive retention, pruning and a restart, which also publishes the wills of the old process', async () => {
@@ -285,8 +330,13 @@ test('messages outlive retention, pruning and a restart, which also publishes th
     const offsets = (await messagesOf(reader)).map(({ offset }) => offset);
     const inbox = reader.inboxes[0]!;
     await inbox.record({ acked: offsets });
-    const stored = () => rig.storage.readOffsets(inbox.partition, offsets, { rows: 2, bytes: 1_000 });
-    await passUntil(rig, 'the deletion of acked messages', async () => (await stored()).length === 0);
+    const stored = () =>
+      rig.storage.readOffsets(inbox.partition, offsets, { rows: 2, bytes: 1_000 });
+    await passUntil(
+      rig,
+      'the deletion of acked messages',
+      async () => (await stored()).length === 0,
+    );
   }, options);
 });
 

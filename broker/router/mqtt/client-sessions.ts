@@ -28,18 +28,32 @@ export interface Attachment {
   /** The broker chose the client id, so no other connection has it. */
   readonly isGeneratedId?: boolean | undefined;
   readonly will?: { readonly message: MqttMessage; readonly delayMs: number } | undefined;
-  /** Reads the filters and the will of the open connection. Those of a clean session are stored nowhere else. */
+  /**
+   * Reads the filters and the will of the open connection. Those of a clean session are stored
+   * nowhere else.
+   */
   readonly holdings?: () => Holdings;
   readonly onEnded: OnEnded;
 }
 
-/** How long a new MQTT connection waits for the previous connection with the same client id to close. */
+/**
+ * How long a new MQTT connection waits for the previous connection with the same client id to
+ * close.
+ */
 const takeOverMs = 1_000;
-/** How long an MQTT CONNECT waits to be recorded. It outlasts a leader election: many clients give up when refused. */
+/**
+ * How long an MQTT CONNECT waits to be recorded. It outlasts a leader election: many clients give
+ * up when refused.
+ */
 const attachMs = 15_000;
-const notCovered = { detail: 'This token does not cover the filters or the will of that client id. Use another id.' };
+const notCovered = {
+  detail: 'This token does not cover the filters or the will of that client id. Use another id.',
+};
 
-/** The MQTT sessions of this node's connections. docs/replication.md#how-mqtt-sessions-are-replicated explains how they work in a cluster. */
+/**
+ * The MQTT sessions of this node's connections.
+ * docs/replication.md#how-mqtt-sessions-are-replicated explains how they work in a cluster.
+ */
 export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
   readonly #ports = new Map<number, InboxPort>();
@@ -48,29 +62,51 @@ export class ClientSessions implements SessionHost {
   readonly #sweeper: SessionSweeper;
   readonly #routes: RouteUpdates;
   readonly #holdings = new WeakMap<ClientSession, Attachment['holdings']>();
-  /** This node's newest MQTT connection for each `user/client`, until its disconnect is recorded. */
+  /**
+   * This node's newest MQTT connection for each `user/client`, until its disconnect is recorded.
+   */
   readonly #byName = new Map<string, ClientSession>();
-  /** This node's MQTT connections with a stored session, by epoch: the unique number of each recorded connect. */
+  /**
+   * This node's MQTT connections with a stored session, by epoch: the unique number of each
+   * recorded connect.
+   */
   readonly #byEpoch = new Map<number, ClientSession>();
-  /** The serial numbers of this node's MQTT connections whose CONNECT is being written to the catalog. */
+  /**
+   * The serial numbers of this node's MQTT connections whose CONNECT is being written to the
+   * catalog.
+   */
   readonly #attaching = new Set<number>();
-  /** MQTT connections that a newer one has replaced. Each promise resolves when the disconnect is recorded. */
+  /**
+   * MQTT connections that a newer one has replaced. Each promise resolves when the disconnect is
+   * recorded.
+   */
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
   /** The epochs of the sessions that a clean start could not end at once. */
   readonly #discarding = new Set<number>();
-  readonly #announcements = new BatchedTask<NewConnection, boolean>((connections) => this.#announce(connections));
+  readonly #announcements = new BatchedTask<NewConnection, boolean>((connections) =>
+    this.#announce(connections),
+  );
   #serial = 0;
-  /** The catalog offset at which this node last checked whether its MQTT connections still own their sessions. */
+  /**
+   * The catalog offset at which this node last checked whether its MQTT connections still own their
+   * sessions.
+   */
   #compared = -1;
 
-  constructor(directory: Directory, topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicRights) {
+  constructor(
+    directory: Directory,
+    topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicRights,
+  ) {
     const { runtime } = directory;
     this.#directory = directory;
     this.#topics = topics;
     this.log = new ClientLog(runtime, topics);
     this.#routes = new RouteUpdates(this.log, topics);
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
-      return this.#byEpoch.has(epoch) || (process === runtime.membership.process && this.#attaching.has(serial));
+      return (
+        this.#byEpoch.has(epoch) ||
+        (process === runtime.membership.process && this.#attaching.has(serial))
+      );
     });
   }
 
@@ -79,14 +115,17 @@ export class ClientSessions implements SessionHost {
     const { runtime, ports } = this.#directory;
     for (const port of ports.all) {
       const known = this.#ports.get(port.partition);
-      if (known === undefined || known.isOutdated) this.#ports.set(port.partition, new InboxPort(port, runtime));
+      if (known === undefined || known.isOutdated) {
+        this.#ports.set(port.partition, new InboxPort(port, runtime));
+      }
     }
     return this.#ports;
   }
 
   /**
-   * Begins or resumes a session. An earlier connection with this id is closed first, on any node, and its will is
-   * published if due. The caller must `detach` the result. Rejects with `BrokerError`.
+   * Begins or resumes a session. An earlier connection with this id is closed first, on any node,
+   * and its will is published if due. The caller must `detach` the result. Rejects with
+   * `BrokerError`.
    */
   async attach(actor: Actor, attachment: Attachment): Promise<ClientSession> {
     this.#directory.mustServe();
@@ -95,17 +134,26 @@ export class ClientSessions implements SessionHost {
     const name = clientName(actor.user, client);
     this.mustYieldTo(actor, client);
     const previous = this.#byName.get(name);
-    if (previous !== undefined) await this.#close(previous, from);
+    if (previous !== undefined) {
+      await this.#close(previous, from);
+    }
     if (!membership.isAlone && !isGeneratedId) {
       const announcement = { name, from, at, claimant: claimantOf(actor, client) };
-      if (!(await this.#announcements.add(announcement, name.length))) throw new BrokerError('forbidden', notCovered);
+      if (!(await this.#announcements.add(announcement, name.length))) {
+        throw new BrokerError('forbidden', notCovered);
+      }
       // The announcement has also brought this node's catalog up to date.
       this.mustYieldTo(actor, client);
     }
     const serial = ++this.#serial;
     this.#attaching.add(serial);
     try {
-      const session = new ClientSession(this, name, await this.#record(actor, attachment, serial), onEnded);
+      const session = new ClientSession(
+        this,
+        name,
+        await this.#record(actor, attachment, serial),
+        onEnded,
+      );
       this.#holdings.set(session, attachment.holdings);
       return this.#add(session, from);
     } finally {
@@ -113,51 +161,85 @@ export class ClientSessions implements SessionHost {
     }
   }
 
-  /** Throws `forbidden` if the actor is a token that may not take over this client's session, stored or on this node. */
+  /**
+   * Throws `forbidden` if the actor is a token that may not take over this client's session, stored
+   * or on this node.
+   */
   mustYieldTo(actor: Actor, client: string): void {
-    if (!this.#yields(clientName(actor.user, client), claimantOf(actor, client)))
+    if (!this.#yields(clientName(actor.user, client), claimantOf(actor, client))) {
       throw new BrokerError('forbidden', notCovered);
+    }
   }
 
-  /** Ends a session with its subscriptions and messages. Its connection is closed, and its will is published. */
+  /**
+   * Ends a session with its subscriptions and messages. Its connection is closed, and its will is
+   * published.
+   */
   async remove({ id }: ClientRecord): Promise<void> {
     // The entry names one connection, and the client may reconnect meanwhile.
-    for (let record = this.log.catalog.clientById(id); record; record = this.log.catalog.clientById(id)) {
+    for (
+      let record = this.log.catalog.clientById(id);
+      record;
+      record = this.log.catalog.clientById(id)
+    ) {
       await this.log.detach(record, { setsExpiry: true, expiryMs: 0 });
     }
     this.#refresh();
   }
 
-  /** The message counts of each session, summed over its partitions. Rejects if one of them is unavailable. */
+  /**
+   * The message counts of each session, summed over its partitions. Rejects if one of them is
+   * unavailable.
+   */
   async counts(records: readonly ClientRecord[]): Promise<InboxCounts[]> {
-    const sums = new Map(records.map(({ id }) => [id, { accepted: 0, waiting: 0, inFlight: 0, acked: 0, dropped: 0 }]));
+    const sums = new Map(
+      records.map(({ id }) => [id, { accepted: 0, waiting: 0, inFlight: 0, acked: 0, dropped: 0 }]),
+    );
     const asked = this.#directory.ports.all.map((port) => {
-      const ids = records.filter(({ partitions }) => partitions.includes(port.partition)).map(({ id }) => id);
+      const ids = records
+        .filter(({ partitions }) => partitions.includes(port.partition))
+        .map(({ id }) => id);
       return ids.length === 0 ? [] : port.query({ type: 'inboxCounts', ids });
     });
     for (const { id, counts } of (await Promise.all(asked)).flat()) {
       const sum = sums.get(id)!;
-      for (const key of Object.keys(sum) as (keyof InboxCounts)[]) sum[key] += counts[key];
+      for (const key of Object.keys(sum) as (keyof InboxCounts)[]) {
+        sum[key] += counts[key];
+      }
     }
     return records.map(({ id }) => sums.get(id)!);
   }
 
-  /** Closes this node's connections whose client ids have connected to another node. Returns the positions of refused ones. */
+  /**
+   * Closes this node's connections whose client ids have connected to another node. Returns the
+   * positions of refused ones.
+   */
   async takenOver(connections: readonly NewConnection[]): Promise<number[]> {
     const refused: number[] = [];
     const closed = connections.map(({ name, from, at, claimant }, index) => {
-      if (this.#byName.has(name) && !this.#yields(name, claimant)) return refused.push(index);
+      if (this.#byName.has(name) && !this.#yields(name, claimant)) {
+        return refused.push(index);
+      }
       const session = this.#byName.get(name);
-      // A late announcement must not close a later connection. The margin allows for clocks that differ.
-      return session && session.attachedAt < at + takeOverMs / 2 ? this.#close(session, from) : undefined;
+      // A late announcement must not close a later connection. The margin allows for clocks that
+      // differ.
+      return session && session.attachedAt < at + takeOverMs / 2
+        ? this.#close(session, from)
+        : undefined;
     });
     // A refusal must arrive before the other node stops waiting.
-    await withinTime(this.log.runtime.after, refused.length > 0 ? takeOverMs / 2 : takeOverMs, Promise.all(closed));
+    await withinTime(
+      this.log.runtime.after,
+      refused.length > 0 ? takeOverMs / 2 : takeOverMs,
+      Promise.all(closed),
+    );
     return refused;
   }
 
   forget(session: ClientSession): void {
-    if (this.#byName.get(session.name) === session) this.#byName.delete(session.name);
+    if (this.#byName.get(session.name) === session) {
+      this.#byName.delete(session.name);
+    }
     this.#byEpoch.delete(session.epoch);
     this.#leaving.get(session)?.resolve();
     this.#leaving.delete(session);
@@ -170,33 +252,49 @@ export class ClientSessions implements SessionHost {
   }
 
   #yields(name: string, claimant: Actor | undefined): boolean {
-    if (claimant === undefined) return true;
+    if (claimant === undefined) {
+      return true;
+    }
     const { catalog } = this.log;
     const session = this.#byName.get(name);
     const record = catalog.clients.get(name);
     const stored = record && { ...record, will: record.will?.name };
     const live = session && this.#holdings.get(session)?.();
-    return [stored, live].every((held) => held === undefined || mayTakeOver(catalog, this.#topics, claimant, held));
+    return [stored, live].every(
+      (held) => held === undefined || mayTakeOver(catalog, this.#topics, claimant, held),
+    );
   }
 
-  /** After a change of the stored MQTT sessions, closes this node's connections that no longer own theirs. */
+  /**
+   * After a change of the stored MQTT sessions, closes this node's connections that no longer own
+   * theirs.
+   */
   #refresh(): void {
     const { fold, highWatermark } = this.log.runtime.catalog.log;
-    if (this.#compared === highWatermark - 1) return;
+    if (this.#compared === highWatermark - 1) {
+      return;
+    }
     const isUnchanged = fold.clientChanges.since(this.#compared)?.length === 0;
     this.#compared = highWatermark - 1;
-    if (!isUnchanged) for (const session of this.#byEpoch.values()) session.refresh();
+    if (!isUnchanged) {
+      for (const session of this.#byEpoch.values()) {
+        session.refresh();
+      }
+    }
   }
 
   #add(session: ClientSession, from: string): ClientSession {
     this.#byName.get(session.name)?.end('takenOver', from);
     this.#byName.set(session.name, session);
-    if (session.epoch > 0) this.#byEpoch.set(session.epoch, session);
+    if (session.epoch > 0) {
+      this.#byEpoch.set(session.epoch, session);
+    }
     return session;
   }
 
   /**
-   * Closes an MQTT connection that the client at address `by` replaces. Waits briefly for its last acks to be stored.
+   * Closes an MQTT connection that the client at address `by` replaces. Waits briefly for its last
+   * acks to be stored.
    */
   async #close(session: ClientSession, by: string): Promise<void> {
     const left = this.#leaving.get(session) ?? Promise.withResolvers<void>();
@@ -206,8 +304,9 @@ export class ClientSessions implements SessionHost {
   }
 
   /**
-   * Asks the other nodes to close older MQTT connections with these client ids, and updates this node's catalog. A node
-   * that is down causes a short delay, not an error. Returns for each connection whether no node has refused it.
+   * Asks the other nodes to close older MQTT connections with these client ids, and updates this
+   * node's catalog. A node that is down causes a short delay, not an error. Returns for each
+   * connection whether no node has refused it.
    */
   async #announce(connections: NewConnection[]): Promise<boolean[]> {
     const { name, membership, sharedCatalog, after } = this.log.runtime;
@@ -216,30 +315,52 @@ export class ClientSessions implements SessionHost {
     const calls = others.map(async (node) => {
       // Older releases answer with nothing.
       const refused = await membership.calls.ask(node, { type: 'takeOver', connections });
-      for (const index of (refused ?? []) as number[]) accepted[index] = false;
+      for (const index of (refused ?? []) as number[]) {
+        accepted[index] = false;
+      }
     });
     await withinTime(after, takeOverMs, Promise.allSettled([...calls, sharedCatalog.catchUp()]));
     return accepted;
   }
 
-  /** Records an MQTT connect in the catalog, unless there is no session or will to store and none to replace. */
-  async #record({ user, token }: Actor, attachment: Attachment, serial: number): Promise<ClientRecord | undefined> {
+  /**
+   * Records an MQTT connect in the catalog, unless there is no session or will to store and none to
+   * replace.
+   */
+  async #record(
+    { user, token }: Actor,
+    attachment: Attachment,
+    serial: number,
+  ): Promise<ClientRecord | undefined> {
     const { runtime, catalog } = this.log;
     const { client, from, cleanStart, expiryMs, will } = attachment;
     const isStateless = expiryMs === 0 && will === undefined;
     const earlier = catalog.clients.get(clientName(user, client));
-    if (isStateless && earlier === undefined) return undefined;
+    if (isStateless && earlier === undefined) {
+      return undefined;
+    }
     const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
     const tokenId = (runtime.featureLevel.current >= teamsFeatureLevel && token?.id) || null;
     const stored = will && toWill(will, token?.id);
-    const connection = { user, client, ...origin, token: tokenId, cleanStart, expiryMs, will: stored ?? null };
+    const connection = {
+      user,
+      client,
+      ...origin,
+      token: tokenId,
+      cleanStart,
+      expiryMs,
+      will: stored ?? null,
+    };
     const wasRecorded = this.#watchRecording(clientName(user, client), origin);
     let attempts = 0;
     const attach = async () => {
-      // A failed attempt may have been committed. A second record would have a new epoch, and so a second will.
+      // A failed attempt may have been committed. A second record would have a new epoch, and so a
+      // second will.
       if (attempts++ > 0) {
         await runtime.sharedCatalog.catchUp();
-        if (wasRecorded()) return this.log.sessionOf(connection, wasRecorded);
+        if (wasRecorded()) {
+          return this.log.sessionOf(connection, wasRecorded);
+        }
       }
       return this.log.attach(connection, wasRecorded);
     };
@@ -251,22 +372,32 @@ export class ClientSessions implements SessionHost {
   }
 
   /** Returns a test of whether a connect that begins now has entered the catalog. */
-  #watchRecording(name: string, { process, serial }: Pick<ClientRecord, 'process' | 'serial'>): () => boolean {
+  #watchRecording(
+    name: string,
+    { process, serial }: Pick<ClientRecord, 'process' | 'serial'>,
+  ): () => boolean {
     const { runtime } = this.log;
     const offset = runtime.catalog.log.highWatermark - 1;
     const begunAt = runtime.steadyNow;
     return () => {
       const { clients, clientChanges } = this.log.catalog;
       const changes = clientChanges.since(offset);
-      if (changes !== undefined) return changes.some((one) => one.serial === serial && one.process === process);
-      // The changes are forgotten. A later record, or enough time for the sweeper, must then count as a yes.
+      if (changes !== undefined) {
+        return changes.some((one) => one.serial === serial && one.process === process);
+      }
+      // The changes are forgotten. A later record, or enough time for the sweeper, must then count
+      // as a yes.
       return (clients.get(name)?.epoch ?? 0) > offset || runtime.steadyNow - begunAt >= nodeGoneMs;
     };
   }
 
-  /** Ends a session once the catalog is available again, unless a connection has resumed it by then. */
+  /**
+   * Ends a session once the catalog is available again, unless a connection has resumed it by then.
+   */
   #discardLater(record: ClientRecord): undefined {
-    if (this.#discarding.has(record.epoch)) return;
+    if (this.#discarding.has(record.epoch)) {
+      return;
+    }
     this.#discarding.add(record.epoch);
     const discard = () => this.log.detach(record, { setsExpiry: true, expiryMs: 0 });
     const discarded = retrying(this.log.runtime, () => true, discard).catch(ignoreRefusal);

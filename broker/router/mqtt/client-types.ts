@@ -22,11 +22,20 @@ export interface ConnectionFacts {
   readonly sent: number;
   readonly inFlight: number;
   readonly waiting: number;
-  /** The number of messages from the client that wait for room in a quota. Absent if there are none. */
+  /**
+   * The number of messages from the client that wait for room in a quota. Absent if there are none.
+   */
   readonly waitingForQuota?: number;
   readonly dropped: number;
-  /** The MQTT client's recent problems, for diagnosis: refused packets, dropped messages and session takeovers. */
-  readonly problems: readonly { readonly at: number; readonly count: number; readonly text: string }[];
+  /**
+   * The MQTT client's recent problems, for diagnosis: refused packets, dropped messages and session
+   * takeovers.
+   */
+  readonly problems: readonly {
+    readonly at: number;
+    readonly count: number;
+    readonly text: string;
+  }[];
 }
 
 /** The MQTT connections of this node. */
@@ -37,10 +46,18 @@ export interface LocalConnections {
   disconnect(user: string, client: string): boolean;
 }
 
-type OfConnection = 'protocol' | 'transport' | 'connectedAt' | 'keepAliveSeconds' | 'received' | 'sent';
+type OfConnection =
+  | 'protocol'
+  | 'transport'
+  | 'connectedAt'
+  | 'keepAliveSeconds'
+  | 'received'
+  | 'sent';
 
 /** An MQTT client that is connected or has a stored session. */
-export interface ClientView extends Omit<ConnectionFacts, OfConnection>, Partial<Pick<ConnectionFacts, OfConnection>> {
+export interface ClientView
+  extends Omit<ConnectionFacts, OfConnection>,
+    Partial<Pick<ConnectionFacts, OfConnection>> {
   /** The client's key: `user/client`. */
   readonly name: string;
   readonly connected: boolean;
@@ -59,7 +76,10 @@ export interface ListClients extends Pick<ListNames, 'limit' | 'cursor' | 'part'
   /** Lists only the clients with exactly this id. */
   readonly client?: string | undefined;
   readonly connected?: boolean | undefined;
-  /** Lists only the clients that get the messages of this address, or with `TOPIC/#` some of that topic. */
+  /**
+   * Lists only the clients that get the messages of this address, or with `TOPIC/#` some of that
+   * topic.
+   */
   readonly receives?: string | undefined;
   /** Words that `user/client` must all contain, ignoring case. `!word` must be absent. */
   readonly search?: string | undefined;
@@ -67,15 +87,21 @@ export interface ListClients extends Pick<ListNames, 'limit' | 'cursor' | 'part'
 
 export interface ClientPage extends ListPage<ClientView> {
   /**
-   * The nodes that did not answer. The MQTT clients connected to them are listed only if they have a stored session.
+   * The nodes that did not answer. The MQTT clients connected to them are listed only if they have
+   * a stored session.
    */
   readonly downNodes: readonly string[];
 }
 
-/** The calls on the MQTT clients of all nodes. A user manages their own clients, and an admin all. */
+/**
+ * The calls on the MQTT clients of all nodes. A user manages their own clients, and an admin all.
+ */
 export interface ClientCalls {
   list(actor: Actor, query: ListClients): Promise<ClientPage>;
-  /** Describes one MQTT client, and why it may get no messages, such as a filter that matches no recent message. */
+  /**
+   * Describes one MQTT client, and why it may get no messages, such as a filter that matches no
+   * recent message.
+   */
   get(actor: Actor, user: string, client: string): Promise<ClientView>;
   /** Closes the connection and keeps the session. Returns false if the client was not connected. */
   disconnect(actor: Actor, user: string, client: string): Promise<boolean>;

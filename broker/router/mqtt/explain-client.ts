@@ -17,13 +17,20 @@ import { ignoreRefusal } from '../topics/retry.ts';
 import type { ClientView } from './client-types.ts';
 import { createdFor, joinedBy } from './share-members.ts';
 
-/** Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages read for each. */
+/**
+ * Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages
+ * read for each.
+ */
 const examined = { filters: 10, messages: 16 };
 
 /** Explains from an MQTT client's state why it may get no messages, most important reason first. */
 export function explainClient(
   view: Omit<ClientView, 'why'>,
-  { isNodeDown, isUncounted, hasLiveFilter }: Record<'isNodeDown' | 'isUncounted' | 'hasLiveFilter', boolean>,
+  {
+    isNodeDown,
+    isUncounted,
+    hasLiveFilter,
+  }: Record<'isNodeDown' | 'isUncounted' | 'hasLiveFilter', boolean>,
 ): string[] {
   const { connected, node, filters, inFlight, waiting, waitingForQuota = 0, dropped } = view;
   const isBehind = connected && waiting > 0;
@@ -33,7 +40,10 @@ export function explainClient(
     [isUncounted, 'A partition is unavailable, so its stored messages are not counted.'],
     [waitingForQuota > 0, `A quota is full. Its messages wait for room: ${waitingForQuota}.`],
     [filters.length === 0, 'It has no subscriptions.'],
-    [!connected && hasLiveFilter, 'Filters that have always had QoS 0 collect nothing while it is away.'],
+    [
+      !connected && hasLiveFilter,
+      'Filters that have always had QoS 0 collect nothing while it is away.',
+    ],
     [isBehind && inFlight > 0, `It is behind: ${inFlight} not acknowledged, ${waiting} waiting.`],
     [isBehind && inFlight === 0, `It is behind: ${waiting} waiting.`],
     [dropped > 0, `Messages were dropped: ${dropped}.`],
@@ -41,7 +51,10 @@ export function explainClient(
   return reasons.flatMap(([holds, sentence]) => (holds ? [sentence] : []));
 }
 
-/** Whether a client's filters and rights cover an address, or with `TOPIC/#` any address of that topic. */
+/**
+ * Whether a client's filters and rights cover an address, or with `TOPIC/#` any address of that
+ * topic.
+ */
 export function getsMessages(
   { catalog }: Directory,
   { user, client, filters }: Pick<ClientView, 'user' | 'client' | 'filters'>,
@@ -49,51 +62,75 @@ export function getsMessages(
 ): boolean {
   const topic = catalog.topics.get(firstLevel(address));
   const actor = filters.length === 0 ? undefined : storedActor(catalog, user, undefined, client);
-  if (topic === undefined || actor === undefined) return false;
+  if (topic === undefined || actor === undefined) {
+    return false;
+  }
   const isInTopic = (filter: string) => (topicOfMqttFilter(filter) ?? topic.name) === topic.name;
   return filters.some((given) => {
     const filter = parseShare(given.filter)?.filter ?? given.filter;
     const byWildcard = topicOfMqttFilter(filter) === undefined;
-    if (address !== `${topic.name}/#`)
-      return matchesMqttFilter(filter, nameOfAddress(address)) && may(actor, 'browse', topic, address);
-    const parts = isInTopic(filter) ? readableParts(actor, 'browse', byWildcard ? undefined : topic, filter) : [];
+    if (address !== `${topic.name}/#`) {
+      return (
+        matchesMqttFilter(filter, nameOfAddress(address)) && may(actor, 'browse', topic, address)
+      );
+    }
+    const parts = isInTopic(filter)
+      ? readableParts(actor, 'browse', byWildcard ? undefined : topic, filter)
+      : [];
     return parts.some(
-      (part) => isInTopic(part.filter) && (!byWildcard || part.isGranted || may(actor, 'browse', topic)),
+      (part) =>
+        isInTopic(part.filter) && (!byWildcard || part.isGranted || may(actor, 'browse', topic)),
     );
   });
 }
 
 /** Counts and explains the messages that the `$share` groups of a client have dropped. */
-export async function dropsOfShares({ catalog, ports }: Directory, { user, client, filters }: ClientView) {
+export async function dropsOfShares(
+  { catalog, ports }: Directory,
+  { user, client, filters }: ClientView,
+) {
   const actor = storedActor(catalog, user, undefined, client);
   const shares = filters.filter(({ filter }) => parseShare(filter)).slice(0, examined.filters);
   const records = shares.flatMap(
-    ({ filter }) => (actor && joinedBy(catalog, actor, filter)) ?? createdFor(catalog, filter) ?? [],
+    ({ filter }) =>
+      (actor && joinedBy(catalog, actor, filter)) ?? createdFor(catalog, filter) ?? [],
   );
   const views = await groupViews(ports, records).catch(ignoreRefusal);
-  if (views === undefined)
+  if (views === undefined) {
     return { dropped: 0, reasons: ['A partition is unavailable, so its groups are not counted.'] };
+  }
   const dropping = views.filter(({ counts }) => counts.dropped > 0);
   return {
     dropped: dropping.reduce((sum, { counts }) => sum + counts.dropped, 0),
     reasons: dropping.map(
-      ({ name, counts }) => `Its group has dropped messages: ${counts.dropped}. See: chasqui sub why ${name}`,
+      ({ name, counts }) =>
+        `Its group has dropped messages: ${counts.dropped}. See: chasqui sub why ${name}`,
     ),
   };
 }
 
-/** Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its user may read. */
+/**
+ * Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its
+ * user may read.
+ */
 export async function explainFilters(
   directory: Directory,
   { user, client, filters, sent, waiting }: ClientView,
 ): Promise<string[]> {
   const { catalog } = directory;
-  const actor = { user, admin: catalog.user(user)?.admin ?? false, grants: catalog.grants.of(user), client };
+  const actor = {
+    user,
+    admin: catalog.user(user)?.admin ?? false,
+    grants: catalog.grants.of(user),
+    client,
+  };
   const reasons: string[] = [];
   for (const { filter } of filters.slice(0, examined.filters)) {
     const unshared = filter.replace(/^\$share\/[^/]+\//, '');
     const reason = await explainFilter(directory, actor, unshared, !sent && waiting === 0);
-    if (reason !== undefined) reasons.push(`${filter}: ${reason}`);
+    if (reason !== undefined) {
+      reasons.push(`${filter}: ${reason}`);
+    }
   }
   return reasons;
 }
@@ -106,17 +143,33 @@ async function explainFilter(
 ): Promise<string | undefined> {
   const { topics, queues } = directory.catalog;
   const name = topicOfMqttFilter(filter);
-  if (filter.startsWith('$SYS/')) return undefined;
-  if (filter.includes('*')) return 'In MQTT, * is no wildcard. Use + or #.';
+  if (filter.startsWith('$SYS/')) {
+    return undefined;
+  }
+  if (filter.includes('*')) {
+    return 'In MQTT, * is no wildcard. Use + or #.';
+  }
   const topic = topics.get(name ?? '');
   const queue = queues.get(name ?? '');
   const parts = readableParts(actor, 'browse', topic, filter);
-  const granted = parts.flatMap((part) => (part.isGranted ? part.filter : [])).slice(0, examined.filters);
-  if (name === undefined) return hasNothing || granted.length > 0 ? wildcardAdvice(actor.user, granted) : undefined;
-  if (topic && granted.length > 0) return `It gets only what its address grants allow: ${granted.join(', ')}.`;
-  if (topic && parts.length === 0) return `${actor.user} may not consume the topic ${name}.`;
-  if (queue !== undefined && may(actor, 'see', queue)) return `MQTT reads the topic ${name}, not the queue ${name}.`;
-  if (topic === undefined) return `There is no topic ${name}.`;
+  const granted = parts
+    .flatMap((part) => (part.isGranted ? part.filter : []))
+    .slice(0, examined.filters);
+  if (name === undefined) {
+    return hasNothing || granted.length > 0 ? wildcardAdvice(actor.user, granted) : undefined;
+  }
+  if (topic && granted.length > 0) {
+    return `It gets only what its address grants allow: ${granted.join(', ')}.`;
+  }
+  if (topic && parts.length === 0) {
+    return `${actor.user} may not consume the topic ${name}.`;
+  }
+  if (queue !== undefined && may(actor, 'see', queue)) {
+    return `MQTT reads the topic ${name}, not the queue ${name}.`;
+  }
+  if (topic === undefined) {
+    return `There is no topic ${name}.`;
+  }
   return compareWithLatest(directory, actor, topic, filter, hasNothing).catch(
     () => `The topic ${name} is unavailable.`,
   );
@@ -135,13 +188,26 @@ async function compareWithLatest(
   hasNothing: boolean,
 ): Promise<string | undefined> {
   // A reader of a part of the topic must not learn the addresses of others.
-  if (!may(actor, 'browse', topic)) return undefined;
-  const query = { from: { time: 0 }, order: 'newest', filter: undefined, limit: examined.messages } as const;
+  if (!may(actor, 'browse', topic)) {
+    return undefined;
+  }
+  const query = {
+    from: { time: 0 },
+    order: 'newest',
+    filter: undefined,
+    limit: examined.messages,
+  } as const;
   const { items } = await readTopic(new Target(topic, ports.ofRecord(topic), () => true), query);
   const names = items.map(({ address }) => nameOfAddress(address!));
-  if (names.length === 0) return `The topic ${topic.name} has no recent messages.`;
+  if (names.length === 0) {
+    return `The topic ${topic.name} has no recent messages.`;
+  }
   const match = items.find((_, index) => matchesMqttFilter(filter, names[index]!));
-  if (match === undefined) return `It matches none of the latest messages. The newest went to ${names[0]}.`;
-  if (!hasNothing) return undefined;
+  if (match === undefined) {
+    return `It matches none of the latest messages. The newest went to ${names[0]}.`;
+  }
+  if (!hasNothing) {
+    return undefined;
+  }
   return `Its last message was published at ${new Date(match.publishedAt).toISOString()}. Later subscribers get only retained messages.`;
 }

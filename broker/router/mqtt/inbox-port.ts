@@ -19,12 +19,18 @@ export interface SessionMessage extends TopicMessage {
 }
 
 export interface InboxPage {
-  /** A page of an MQTT session's messages, oldest first. Sessions that read at the same time share these objects. */
+  /**
+   * A page of an MQTT session's messages, oldest first. Sessions that read at the same time share
+   * these objects.
+   */
   readonly messages: readonly SessionMessage[];
   /** The log offset from which to read the MQTT session's next page of messages. */
   readonly next: number;
   readonly hasMore: boolean;
-  /** The packet ids of incoming QoS 2 messages that wait for PUBREL. Only a read of no messages lists them. */
+  /**
+   * The packet ids of incoming QoS 2 messages that wait for PUBREL. Only a read of no messages
+   * lists them.
+   */
   readonly incoming: readonly number[];
   /** A newer connection has taken over the session. */
   readonly isFenced: boolean;
@@ -33,14 +39,18 @@ export interface InboxPage {
 const pollAgainMs = 100;
 
 /**
- * Reads and acks the messages that one partition stores for persistent MQTT sessions. All sessions of this node share
- * one long-poll, and their calls are batched. A port serves one log: after a revival it refuses all calls.
+ * Reads and acks the messages that one partition stores for persistent MQTT sessions. All sessions
+ * of this node share one long-poll, and their calls are batched. A port serves one log: after a
+ * revival it refuses all calls.
  */
 export class InboxPort {
   readonly partition: number;
   readonly changes = new BatchedTask<InboxChange, ChangedInbox>(async (changes) => {
     this.#refuseIfOutdated();
-    return expectReply('inboxesChanged', await this.#port.request({ type: 'changeInboxes', changes })).inboxes;
+    return expectReply(
+      'inboxesChanged',
+      await this.#port.request({ type: 'changeInboxes', changes }),
+    ).inboxes;
   });
   readonly reads = new BatchedTask<InboxRead, InboxPage>((reads) => this.#read(reads));
   readonly #versions = new BatchedTask<number, undefined>(async (versions) => {
@@ -53,7 +63,9 @@ export class InboxPort {
   readonly #runtime: NodeRuntime;
   readonly #revivals: number;
   readonly #watchers = new Map<number, () => void>();
-  /** The catalog offset up to which the partition is known to have the MQTT sessions' subscriptions. */
+  /**
+   * The catalog offset up to which the partition is known to have the MQTT sessions' subscriptions.
+   */
   #applied = 0;
   /** The log offset up to which MQTT sessions have been notified of their new messages. */
   #polled = 0;
@@ -71,17 +83,29 @@ export class InboxPort {
     return this.#port.revivals !== this.#revivals;
   }
 
-  /** Waits until the partition has applied the MQTT subscription changes up to catalog offset `version`. */
+  /**
+   * Waits until the partition has applied the MQTT subscription changes up to catalog offset
+   * `version`.
+   */
   async applyCatalog(version: number): Promise<void> {
-    if (version > this.#applied) await this.#versions.add(version);
+    if (version > this.#applied) {
+      await this.#versions.add(version);
+    }
   }
 
-  /** Calls back whenever the partition stores messages for this MQTT session. Returns a function that unsubscribes. */
+  /**
+   * Calls back whenever the partition stores messages for this MQTT session. Returns a function
+   * that unsubscribes.
+   */
   watch(session: number, onArrival: () => void): () => void {
     this.#watchers.set(session, onArrival);
-    if (!this.#isPolling) this.#poll().catch(ignoreRefusal);
+    if (!this.#isPolling) {
+      this.#poll().catch(ignoreRefusal);
+    }
     return () => {
-      if (this.#watchers.get(session) === onArrival) this.#watchers.delete(session);
+      if (this.#watchers.get(session) === onArrival) {
+        this.#watchers.delete(session);
+      }
     };
   }
 
@@ -91,16 +115,26 @@ export class InboxPort {
       const reply = await this.#port.request({ type: 'pollInboxes', from: this.#polled });
       if (reply.type === 'arrivals') {
         this.#polled = Math.max(this.#polled, reply.end);
-        for (const session of reply.sessions) this.#watchers.get(session)?.();
-      } else await pause(this.#runtime.after, pollAgainMs);
+        for (const session of reply.sessions) {
+          this.#watchers.get(session)?.();
+        }
+      } else {
+        await pause(this.#runtime.after, pollAgainMs);
+      }
     }
     this.#isPolling = false;
     // The next read of each session fails, which ends its connection.
-    if (this.isOutdated) for (const onArrival of this.#watchers.values()) onArrival();
+    if (this.isOutdated) {
+      for (const onArrival of this.#watchers.values()) {
+        onArrival();
+      }
+    }
   }
 
   #refuseIfOutdated(): void {
-    if (this.isOutdated) throw new BrokerError('stale_lease', { detail: `Partition ${this.partition} was revived.` });
+    if (this.isOutdated) {
+      throw new BrokerError('stale_lease', { detail: `Partition ${this.partition} was revived.` });
+    }
   }
 
   #decode({ offset, bytes }: ReadRow): SessionMessage {
@@ -110,9 +144,11 @@ export class InboxPort {
     const { fold, highWatermark } = this.#runtime.catalog.log;
     const isPrivate = address !== stored.address;
     const topic = fold.topicById(stream!);
-    // Rights cannot be checked before this node knows that the topic was created or adopted as private.
-    if (isPrivate && (stream! >= highWatermark || topic?.options.private === false))
+    // Rights cannot be checked before this node knows that the topic was created or adopted as
+    // private.
+    if (isPrivate && (stream! >= highWatermark || topic?.options.private === false)) {
       throw new BrokerError('catalog_unavailable');
+    }
     return { ...stored, offset, dueAt: dueAt ?? 0, isWithheld: isPrivate && topic === undefined };
   }
 
@@ -121,7 +157,9 @@ export class InboxPort {
     const polled = this.#polled;
     const { pages, rows, end } = await this.#port.query({ type: 'inboxes', reads });
     // A deposed leader may lack messages whose arrival is already reported.
-    if (end < polled) throw new BrokerError('partition_unavailable');
+    if (end < polled) {
+      throw new BrokerError('partition_unavailable');
+    }
     const byOffset = new Map(rows.map((row) => [row.offset, this.#decode(row)]));
     return pages.map(({ offsets, ...page }, index) => ({
       // A row is missing if its message was dropped and deleted during the read.

@@ -30,7 +30,11 @@ const runnerOf = async ({ router, runtime }: RuntimeRig, topic: string) =>
 
 const sendToHome = ({ router }: RuntimeRig, path: string, dueAt = 0) =>
   router.send(ann, [
-    { topic: { name: 'home', path }, payload: Buffer.from('rest') as Uint8Array, dueAt } as MessageToSend,
+    {
+      topic: { name: 'home', path },
+      payload: Buffer.from('rest') as Uint8Array,
+      dueAt,
+    } as MessageToSend,
   ]);
 
 test('the first publish creates its topic, and calls that do not wait for it keep their order', () =>
@@ -48,12 +52,25 @@ test('a refused message affects no other, and creates no topic', () =>
     await rig.router.topics.create(ben, 'secret', { private: true });
     const large = `large=${'x'.repeat(limits.payloadBytesMax + 1)}`;
     const results = await publish(rig, ['secret=1', 'a/#=1', '$SYS/x=1', large, 'home=1']);
-    assert.equal(results, ['forbidden', 'invalid_address', 'invalid_address', 'payload_too_large', 'ok']);
-    assert.equal(await publish(rig, ['a={'], { contentType: 'application/json' }), ['invalid_request']);
+    assert.equal(results, [
+      'forbidden',
+      'invalid_address',
+      'invalid_address',
+      'payload_too_large',
+      'ok',
+    ]);
+    assert.equal(await publish(rig, ['a={'], { contentType: 'application/json' }), [
+      'invalid_request',
+    ]);
     const token = { ...ann, scope: { pattern: 'home', rights: ['publish', 'consume'] } } as const;
-    assert.equal(await publish(rig, ['a=1', '/home=1', 'home=2'], {}, token), ['forbidden', 'forbidden', 'ok']);
-    for (const filter of ['#', 'a'])
+    assert.equal(await publish(rig, ['a=1', '/home=1', 'home=2'], {}, token), [
+      'forbidden',
+      'forbidden',
+      'ok',
+    ]);
+    for (const filter of ['#', 'a']) {
       assert.is(await refusalOf(rig.router.mqttTopics.prepare(token, filter)), 'forbidden');
+    }
     await withLimits({ automaticTopicsMax: 2 }, async () =>
       assert.equal(await publish(rig, ['a=1']), ['limit_reached']),
     );
@@ -89,7 +106,12 @@ test('messages wait while copies are missing, unless their publisher has gone', 
     await passUntil(rig, 'one message is given up', () => abandoned, 100);
     assert.match(JSON.stringify(abandoned), 'outcome_unknown');
     runner.tell({ type: 'replicas', areEnough: true });
-    await passUntil(rig, 'the other is stored', async () => (await stored(rig, 'home')).length > 1, 100);
+    await passUntil(
+      rig,
+      'the other is stored',
+      async () => (await stored(rig, 'home')).length > 1,
+      100,
+    );
     assert.equal([await waiting, await stored(rig, 'home')], [['ok'], ['home=1', 'home=2']]);
   }));
 
@@ -115,7 +137,10 @@ test('the first explicit creation adopts an automatic topic with its messages', 
     );
     assert.equal(await Promise.all(racing), ['none', 'topic_exists']);
     const { automatic, owner, kept, options } = await topics.get(ann, 'home');
-    assert.equal([automatic, owner, kept, options.retentionMs], [undefined, 'ann', 1, limits.retentionMsDefault]);
+    assert.equal(
+      [automatic, owner, kept, options.retentionMs],
+      [undefined, 'ann', 1, limits.retentionMsDefault],
+    );
     assert.equal(await publish(rig, ['home=2'], {}, ben), ['forbidden']);
   }));
 
@@ -135,10 +160,14 @@ test("nobody gains control of another owner's grants by adopting an automatic to
 test('a topic with more partitions replaces an automatic one only while that is unused', () =>
   withRuntime(async (rig) => {
     const { topics, subscriptions, mqttTopics } = rig.router;
-    for (const name of ['empty', 'read']) await mqttTopics.prepare(ann, `${name}/#`);
+    for (const name of ['empty', 'read']) {
+      await mqttTopics.prepare(ann, `${name}/#`);
+    }
     await subscriptions.put(ann, 's', { filter: 'read/#' }, {});
     await publish(rig, ['used=1']);
-    const creating = ['empty', 'read', 'used'].map((name) => refusalOf(topics.create(ann, name, { partitions: 3 })));
+    const creating = ['empty', 'read', 'used'].map((name) =>
+      refusalOf(topics.create(ann, name, { partitions: 3 })),
+    );
     assert.equal(await Promise.all(creating), ['none', 'topic_exists', 'topic_exists']);
     assert.equal(await publish(rig, ['empty=2', 'read=2', 'used=2']), ['ok', 'ok', 'ok']);
   }));
@@ -176,11 +205,15 @@ for (const rowCacheBytes of [1_000_000, 0]) {
       async (rig) => {
         const { reader, lines } = openReader(rig);
         await publish(rig, ['old=before']);
-        for (const filter of ['old', 'home/#']) await reader.watch(filter, forever);
+        for (const filter of ['old', 'home/#']) {
+          await reader.watch(filter, forever);
+        }
         await rig.router.topics.create(ann, 'home', { partitions: 3 });
         const paths = [...'abcdef'];
         await publish(rig, ['other=1', 'old=after', ...paths.map((path) => `home/${path}=mqtt`)]);
-        for (const path of paths) await sendToHome(rig, path);
+        for (const path of paths) {
+          await sendToHome(rig, path);
+        }
         await waitUntil('all have come', () => lines.length >= 13);
         assert.equal(lines.sort(), [
           ...paths.flatMap((path) => [`home/${path}=mqtt`, `home/${path}=rest`]),
@@ -213,8 +246,11 @@ test('a reader that falls behind the retention and the log reports the loss, and
       const runner = await runnerOf(rig, 'home');
       await reader.watch('home', forever);
       const release = holdAnswers(rig, 'live');
-      for (let index = 0; index < 60; index++) await publish(rig, [`home=${index}`]);
-      const isPruned = async () => (await rig.storage.readStreams(runner.partition, 0, 30, 1)).length === 0;
+      for (let index = 0; index < 60; index++) {
+        await publish(rig, [`home=${index}`]);
+      }
+      const isPruned = async () =>
+        (await rig.storage.readStreams(runner.partition, 0, 30, 1)).length === 0;
       await passUntil(rig, 'the log is pruned', isPruned);
       release();
       await publish(rig, ['home=last']);
@@ -252,27 +288,45 @@ test('a message is not retried even once after its publisher has gone', () =>
       runner.request = request;
       return { type: 'refused', refused: 'partition_unavailable' };
     };
-    const message = { name: 'home', payload: Buffer.from('online'), qos: 1, retain: false } as const;
+    const message = {
+      name: 'home',
+      payload: Buffer.from('online'),
+      qos: 1,
+      retain: false,
+    } as const;
     await rig.router.mqttTopics.publish(ann, [message], AbortSignal.abort());
     assert.equal(await stored(rig, 'home'), ['home=will']);
   }));
 
 test('an interrupted deletion of a topic delays only the messages of that topic', () =>
   withRuntime(async (rig) => {
-    const topicDefined = { name: 'idle', partitions: 1, options: withDefaults(topicOptions), automatic: true };
+    const topicDefined = {
+      name: 'idle',
+      partitions: 1,
+      options: withDefaults(topicOptions),
+      automatic: true,
+    };
     await rig.runtime.sharedCatalog.append({ topicDefined });
     await rig.runtime.definitions.catchUp();
     await rig.router.topics.create(ann, 'home', { partitions: rig.runtime.cluster.partitions });
     const { id, catalogOffset } = rig.runtime.catalog.log.fold.topics.get('idle')!;
-    await (await runnerOf(rig, 'idle')).request({ type: 'seal', group: id, definedAt: catalogOffset });
+    await (await runnerOf(rig, 'idle')).request({
+      type: 'seal',
+      group: id,
+      definedAt: catalogOffset,
+    });
     const results: string[] = [];
-    const send = (lines: string[]) => void publish(rig, lines).then((codes) => results.push(...codes));
+    const send = (lines: string[]) =>
+      void publish(rig, lines).then((codes) => results.push(...codes));
     send(['idle=1', 'idle=2']);
     send(Array.from({ length: 100 }, (_, index) => `home/${index}=x`));
     await waitUntil('the other topic has its messages', () => results.length === 100);
     send(['idle=3']);
     await passUntil(rig, 'the topic is created again', () => results.length === 103, 500);
-    assert.equal([[...new Set(results)], await stored(rig, 'idle')], [['ok'], ['idle=1', 'idle=2', 'idle=3']]);
+    assert.equal(
+      [[...new Set(results)], await stored(rig, 'idle')],
+      [['ok'], ['idle=1', 'idle=2', 'idle=3']],
+    );
   }));
 
 test.run();

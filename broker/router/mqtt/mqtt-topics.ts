@@ -1,11 +1,21 @@
 import { limits } from '../../../proto/limits.ts';
 import { mqttFeatureLevel, payloadBytesMaxAt } from '../../../proto/log/feature-level.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
-import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../../proto/text/mqtt-names.ts';
+import {
+  addressOfName,
+  firstLevel,
+  topicOfMqttFilter,
+  topicOfName,
+} from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { payerOf, type TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics, type Thing } from '../../core/catalog/may.ts';
-import { mustReadPart, type ReadablePart, readableParts, routesOf } from '../../core/catalog/readers.ts';
+import {
+  mustReadPart,
+  type ReadablePart,
+  readableParts,
+  routesOf,
+} from '../../core/catalog/readers.ts';
 import { messageSize } from '../../core/groups/group-fold.ts';
 import { payingPublisher } from '../../core/partition/over-quota.ts';
 import { coreFilters, isAddress, markPrivate } from '../../core/routing/filter.ts';
@@ -34,11 +44,19 @@ export interface MqttMessage {
   readonly headers?: readonly { readonly name: string; readonly value: string }[] | undefined;
   readonly ttlMs?: number | undefined;
   readonly dedupId?: string | undefined;
-  /** Identifies a QoS 2 message of a persistent session, so that a repeat after a reconnect is not stored. */
-  readonly exactlyOnce?: Readonly<Record<'session' | 'sessionEpoch' | 'packetId', number>> | undefined;
+  /**
+   * Identifies a QoS 2 message of a persistent session, so that a repeat after a reconnect is not
+   * stored.
+   */
+  readonly exactlyOnce?:
+    | Readonly<Record<'session' | 'sessionEpoch' | 'packetId', number>>
+    | undefined;
 }
 
-/** The result of a publish. If the message waits for room in a quota, `later` resolves with its final result. */
+/**
+ * The result of a publish. If the message waits for room in a quota, `later` resolves with its
+ * final result.
+ */
 export type MqttResult = SendResult & { readonly later?: Promise<SendResult> };
 
 /** A published message that has no result yet. */
@@ -61,9 +79,15 @@ export class MqttTopics {
   readonly #directory: Directory;
   readonly #automatic: AutomaticTopics;
   readonly #queues: readonly PublishQueue[];
-  /** Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for every message. */
+  /**
+   * Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for
+   * every message.
+   */
   readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
-  /** The messages that wait for their topic to be created or deleted, in order, by topic name or `quotaLineOf`. */
+  /**
+   * The messages that wait for their topic to be created or deleted, in order, by topic name or
+   * `quotaLineOf`.
+   */
   readonly #held = new Map<string, Unanswered[]>();
 
   constructor(directory: Directory, automatic: AutomaticTopics) {
@@ -72,7 +96,10 @@ export class MqttTopics {
     this.#queues = directory.ports.all.map((port) => new PublishQueue(directory, port));
   }
 
-  /** Whether the cluster's feature level allows MQTT. The other MQTT calls must not be used until it does. */
+  /**
+   * Whether the cluster's feature level allows MQTT. The other MQTT calls must not be used until it
+   * does.
+   */
   get isEnabled(): boolean {
     return this.#directory.runtime.featureLevel.current >= mqttFeatureLevel;
   }
@@ -87,9 +114,10 @@ export class MqttTopics {
   }
 
   /**
-   * Publishes MQTT messages, in order per topic name, and retries temporary failures without duplicates. A refusal is
-   * therefore permanent, except `shutting_down`, and `outcome_unknown` after `signal` aborts. Rejects with
-   * `too_many_requests` while the user has no memory left. Without a `sender`, a full quota refuses the messages.
+   * Publishes MQTT messages, in order per topic name, and retries temporary failures without
+   * duplicates. A refusal is therefore permanent, except `shutting_down`, and `outcome_unknown`
+   * after `signal` aborts. Rejects with `too_many_requests` while the user has no memory left.
+   * Without a `sender`, a full quota refuses the messages.
    */
   publish(
     actor: Actor,
@@ -101,15 +129,25 @@ export class MqttTopics {
       this.#directory.runtime.memory.mustHaveRoom(actor.user, 'send');
       const results = new Array<MqttResult>(messages.length);
       let left = messages.length;
-      if (left === 0) resolve(results);
-      const answer = (index: number, result: SendResult, later: Promise<SendResult> | undefined) => {
+      if (left === 0) {
+        resolve(results);
+      }
+      const answer = (
+        index: number,
+        result: SendResult,
+        later: Promise<SendResult> | undefined,
+      ) => {
         results[index] = later ? { ...result, later } : result;
-        if (--left === 0) resolve(results);
+        if (--left === 0) {
+          resolve(results);
+        }
       };
       for (const [index, message] of messages.entries()) {
         let later: PromiseWithResolvers<SendResult> | undefined;
         const finish: Unanswered['finish'] = (result, isWaiting) => {
-          if (later) return isWaiting ? undefined : later.resolve(result);
+          if (later) {
+            return isWaiting ? undefined : later.resolve(result);
+          }
           later = isWaiting && Promise.withResolvers();
           answer(index, result, later?.promise);
         };
@@ -119,7 +157,12 @@ export class MqttTopics {
   }
 
   mayPublish(actor: Actor, name: string): boolean {
-    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name), actor), addressOfName(name));
+    return may(
+      actor,
+      'send',
+      this.#automatic.thingOf(topicOfName(name), actor),
+      addressOfName(name),
+    );
   }
 
   /** Whether the actor gets a message of this MQTT topic. */
@@ -143,28 +186,49 @@ export class MqttTopics {
     mustReadPart(actor, 'browse', this.#topicOf(filter), filter);
   }
 
-  /** Whether the actor may read everything that the filter matches. A leading wildcard stands for all public topics. */
+  /**
+   * Whether the actor may read everything that the filter matches. A leading wildcard stands for
+   * all public topics.
+   */
   coversFilter(actor: Actor, filter: string): boolean {
     return may(actor, 'browse', this.#topicOf(filter) ?? publicTopics, addressOfName(filter));
   }
 
-  /** Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or `limit_reached`. */
+  /**
+   * Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or
+   * `limit_reached`.
+   */
   async prepare(actor: Actor, filter: string, use: TopicPurpose = 'browse'): Promise<void> {
-    if (coreFilters(filter) === undefined) throw new BrokerError('invalid_filter');
+    if (coreFilters(filter) === undefined) {
+      throw new BrokerError('invalid_filter');
+    }
     const topic = topicOfMqttFilter(filter);
     try {
       await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
-      if (topic !== undefined) await this.#automatic.ensure(actor, topic, use);
+      if (topic !== undefined) {
+        await this.#automatic.ensure(actor, topic, use);
+      }
     } catch (error) {
       // A filter also works if its topic is created later.
-      if (!isTemporary(asBrokerError(error).code)) throw error;
+      if (!isTemporary(asBrokerError(error).code)) {
+        throw error;
+      }
     }
     this.mustRead(actor, filter);
   }
 
-  /** The canonical filters whose messages a persistent session collects for the actor's valid MQTT filter. */
+  /**
+   * The canonical filters whose messages a persistent session collects for the actor's valid MQTT
+   * filter.
+   */
   routesOf(actor: Actor, filter: string): string[] {
-    return routesOf(this.#directory.catalog, actor, this.#topicOf(filter), filter, limits.routesPerFilterMax);
+    return routesOf(
+      this.#directory.catalog,
+      actor,
+      this.#topicOf(filter),
+      filter,
+      limits.routesPerFilterMax,
+    );
   }
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */
@@ -185,15 +249,30 @@ export class MqttTopics {
     const name = firstLevel(address);
     const topic = this.#directory.catalog.topics.get(name);
     const refused = refusalOf(unanswered, address);
-    if (refused !== undefined) finish(refused);
-    else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
-      finish(refusal('forbidden', `The right to publish to ${message.name} in the topic ${name} is missing.`));
-    } else if (this.#held.size > 0 && waitsForRoom(unanswered) && this.#held.has(quotaLineOf(name, actor)))
+    if (refused !== undefined) {
+      finish(refused);
+    } else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
+      finish(
+        refusal(
+          'forbidden',
+          `The right to publish to ${message.name} in the topic ${name} is missing.`,
+        ),
+      );
+    } else if (
+      this.#held.size > 0 &&
+      waitsForRoom(unanswered) &&
+      this.#held.has(quotaLineOf(name, actor))
+    ) {
       this.#holdForQuota(name, unanswered);
-    else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
-    else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) this.#enqueue(unanswered, topic, address);
-    else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));
-    else this.#holdForCreation(name, unanswered);
+    } else if (this.#held.has(name)) {
+      this.#held.get(name)!.push(unanswered);
+    } else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) {
+      this.#enqueue(unanswered, topic, address);
+    } else if (isCaughtUp) {
+      finish(refusal('topic_not_found', `Create the topic ${name} first.`));
+    } else {
+      this.#holdForCreation(name, unanswered);
+    }
   }
 
   #enqueue(unanswered: Unanswered, topic: TopicRecord, address: string): void {
@@ -214,10 +293,15 @@ export class MqttTopics {
     const finish: Unanswered['finish'] = (result, isWaiting) => {
       const code = 'error' in result ? result.error.code : undefined;
       // The topic was deleted while the message waited.
-      if (code === 'topic_not_found') this.#route(unanswered);
+      if (code === 'topic_not_found') {
+        this.#route(unanswered);
+      }
       // The topic is being deleted. The partition's other topics must not wait for that.
-      else if (code === 'partition_unavailable') this.#hold(topic.name, unanswered, deletionRetryMs);
-      else unanswered.finish(result, isWaiting);
+      else if (code === 'partition_unavailable') {
+        this.#hold(topic.name, unanswered, deletionRetryMs);
+      } else {
+        unanswered.finish(result, isWaiting);
+      }
     };
     const passesQuota =
       sender === 'will' &&
@@ -225,17 +309,31 @@ export class MqttTopics {
         payingPublisher(topic, message) ?? payerOf(topic),
         messageSize(message) + messageOverheadBytes,
       );
-    this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, sender, passesQuota, signal, finish });
+    this.#queueFor(topic, address).add({
+      message,
+      ttlMs: given.ttlMs,
+      sender,
+      passesQuota,
+      signal,
+      finish,
+    });
   }
 
-  /** Returns the publish buffer of a message's partition, chosen by a hash of the address after the topic name. */
+  /**
+   * Returns the publish buffer of a message's partition, chosen by a hash of the address after the
+   * topic name.
+   */
   #queueFor(topic: TopicRecord, address: string): PublishQueue {
     let queues = this.#queuesOf.get(topic);
     if (queues === undefined) {
-      queues = this.#directory.ports.ofRecord(topic).map(({ partition }) => this.#queues[partition - 1]!);
+      queues = this.#directory.ports
+        .ofRecord(topic)
+        .map(({ partition }) => this.#queues[partition - 1]!);
       this.#queuesOf.set(topic, queues);
     }
-    return queues[queues.length === 1 ? 0 : hashText(address.slice(topic.name.length + 1)) % queues.length]!;
+    return queues[
+      queues.length === 1 ? 0 : hashText(address.slice(topic.name.length + 1)) % queues.length
+    ]!;
   }
 
   /** Sets a message aside until its user's quota allows another topic. */
@@ -244,7 +342,10 @@ export class MqttTopics {
     this.#hold(quotaLineOf(name, unanswered.actor), unanswered, quotaRetryMs);
   }
 
-  /** Sets a message aside under a key of `#held`, and routes all messages of that key again after `ms`. */
+  /**
+   * Sets a message aside under a key of `#held`, and routes all messages of that key again after
+   * `ms`.
+   */
   #hold(name: string, unanswered: Unanswered, ms: number): void {
     if (this.#held.has(name)) {
       this.#held.get(name)!.push(unanswered);
@@ -255,39 +356,59 @@ export class MqttTopics {
       this.#dropAbandoned(name);
       const held = this.#held.get(name)!;
       this.#held.delete(name);
-      for (const one of held) this.#route(one);
+      for (const one of held) {
+        this.#route(one);
+      }
     });
   }
 
   async #holdForCreation(name: string, first: Unanswered): Promise<void> {
     this.#held.set(name, [first]);
     const create = () => this.#automatic.ensure(first.actor, name, 'send');
-    const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
+    const error = await retrying(
+      this.#directory.runtime,
+      () => this.#dropAbandoned(name),
+      create,
+    ).catch(asBrokerError);
     const held = this.#held.get(name)!;
     this.#held.delete(name);
     const isFull = error instanceof BrokerError && error.code === 'quota_exceeded';
     for (const unanswered of held) {
-      if (isFull && unanswered.actor.user !== first.actor.user) this.#route(unanswered);
-      else if (isFull && waitsForRoom(unanswered)) this.#holdForQuota(name, unanswered, error.detail);
-      else if (error instanceof BrokerError && !isTemporary(error.code))
+      if (isFull && unanswered.actor.user !== first.actor.user) {
+        this.#route(unanswered);
+      } else if (isFull && waitsForRoom(unanswered)) {
+        this.#holdForQuota(name, unanswered, error.detail);
+      } else if (error instanceof BrokerError && !isTemporary(error.code)) {
         unanswered.finish(refusal(error.code, error.detail));
-      else if (this.#directory.runtime.notServing !== undefined) unanswered.finish(refusal('shutting_down'));
-      else this.#route(unanswered, error === undefined);
+      } else if (this.#directory.runtime.notServing !== undefined) {
+        unanswered.finish(refusal('shutting_down'));
+      } else {
+        this.#route(unanswered, error === undefined);
+      }
     }
   }
 
-  /** Fails the messages that wait for topic `name` if their publishers left. Returns whether any remain. */
+  /**
+   * Fails the messages that wait for topic `name` if their publishers left. Returns whether any
+   * remain.
+   */
   #dropAbandoned(name: string): boolean {
     const byState = ({ signal }: Unanswered) => (signal?.aborted ? 'abandoned' : 'wanted');
     const { abandoned = [], wanted = [] } = Object.groupBy(this.#held.get(name)!, byState);
-    for (const { finish } of abandoned) finish(refusal('outcome_unknown'));
+    for (const { finish } of abandoned) {
+      finish(refusal('outcome_unknown'));
+    }
     this.#held.set(name, wanted);
     return wanted.length > 0;
   }
 }
 
-/** Whether a message must wait at a full quota. MQTT 3 cannot refuse it, and an ack would confirm it. */
-const waitsForRoom = ({ sender, message }: Unanswered): boolean => sender === 'mqtt3' && message.qos > 0;
+/**
+ * Whether a message must wait at a full quota. MQTT 3 cannot refuse it, and an ack would confirm
+ * it.
+ */
+const waitsForRoom = ({ sender, message }: Unanswered): boolean =>
+  sender === 'mqtt3' && message.qos > 0;
 
 /** The key of a user's messages that wait for the creation of a topic. No topic has such a name. */
 const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`;
@@ -295,10 +416,17 @@ const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`
 /** Returns the refusal of an invalid message, or undefined if it is valid. */
 function refusalOf({ message, sender }: Unanswered, address: string): Refusal | undefined {
   const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
-  if (!isAddress(address)) return refusal('invalid_address');
-  if (payload.length > limits.payloadBytesMax) return refusal('payload_too_large');
-  // The listener has checked the content of a client's message. Parsing megabytes of JSON again would hold up the node.
-  if (sender === 'mqtt3' || sender === 'mqtt5') return undefined;
+  if (!isAddress(address)) {
+    return refusal('invalid_address');
+  }
+  if (payload.length > limits.payloadBytesMax) {
+    return refusal('payload_too_large');
+  }
+  // The listener has checked the content of a client's message. Parsing megabytes of JSON again
+  // would hold up the node.
+  if (sender === 'mqtt3' || sender === 'mqtt5') {
+    return undefined;
+  }
   const fault = contentFault({ payload, contentType, headers, dedupId });
   return fault === undefined ? undefined : refusal('invalid_request', fault);
 }

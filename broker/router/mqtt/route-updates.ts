@@ -8,8 +8,9 @@ import type { MqttTopics } from './mqtt-topics.ts';
 const filtersPerTick = 2_000;
 
 /**
- * Keeps the routes of persistent MQTT sessions in line with their users' address grants, also while the clients are away.
- * Only the catalog's leader does this. Delivery checks the rights again, so a late update reveals nothing.
+ * Keeps the routes of persistent MQTT sessions in line with their users' address grants, also while
+ * the clients are away. Only the catalog's leader does this. Delivery checks the rights again, so a
+ * late update reveals nothing.
  */
 export class RouteUpdates {
   readonly #log: ClientLog;
@@ -27,33 +28,47 @@ export class RouteUpdates {
 
   tick(): void {
     const { isServing, log } = this.#log.runtime.catalog;
-    if (!isServing || log.fold.featureLevel < teamsFeatureLevel) return;
+    if (!isServing || log.fold.featureLevel < teamsFeatureLevel) {
+      return;
+    }
     if (this.#pass === undefined) {
-      if (this.#passFrom === log.highWatermark) return;
+      if (this.#passFrom === log.highWatermark) {
+        return;
+      }
       this.#passFrom = log.highWatermark;
       this.#pass = log.fold.clients.values();
     }
     for (let work = 0; work < filtersPerTick && this.#pass !== undefined; ) {
       const { value: record } = this.#pass.next();
-      if (record === undefined) this.#pass = undefined;
-      else work += this.#compared.get(record) === log.fold.rightsMark ? 0.1 : this.#update(record) + 1;
+      if (record === undefined) {
+        this.#pass = undefined;
+      } else {
+        work += this.#compared.get(record) === log.fold.rightsMark ? 0.1 : this.#update(record) + 1;
+      }
     }
   }
 
-  /** Logs the routes of a session that differ from its rights. Returns the number of filters that it compared. */
+  /**
+   * Logs the routes of a session that differ from its rights. Returns the number of filters that it
+   * compared.
+   */
   #update(record: ClientRecord): number {
     const { catalog } = this.#log;
     const { id: session, epoch, version: ifVersion, user, token, client, filters } = record;
     this.#compared.set(record, catalog.rightsMark);
     const actor = storedActor(catalog, user, token ?? undefined, client);
     const added = filters.flatMap((stored) => {
-      const routes = actor && stored.routes.length > 0 ? this.#topics.routesOf(actor, stored.filter) : [];
-      // A filter without any right keeps its routes. Without them it would count as one that stores nothing.
+      const routes =
+        actor && stored.routes.length > 0 ? this.#topics.routesOf(actor, stored.filter) : [];
+      // A filter without any right keeps its routes. Without them it would count as one that stores
+      // nothing.
       return routes.length === 0 || routes.join('\n') === stored.routes.join('\n')
         ? []
         : filterOf({ ...stored, routes });
     });
-    if (added.length === 0 || !this.#log.runtime.memory.definitions.hasRoom(user)) return filters.length;
+    if (added.length === 0 || !this.#log.runtime.memory.definitions.hasRoom(user)) {
+      return filters.length;
+    }
     this.#log.append({ clientSubscribed: { session, epoch, ifVersion, added } }).catch(() => {
       this.#compared.delete(record);
       this.#passFrom = -1;

@@ -23,7 +23,10 @@ import type {
 import { DroppedPublishes, type DropReport, dropReportsMax } from './dropped-publishes.ts';
 import { dropsOfShares, explainClient, explainFilters, getsMessages } from './explain-client.ts';
 
-/** Counts the messages that a node sends to the MQTT clients of one user. A burst reads the clock only once. */
+/**
+ * Counts the messages that a node sends to the MQTT clients of one user. A burst reads the clock
+ * only once.
+ */
 class DeliveryMeter extends RateMeter {
   #pending = 0;
   readonly #flush: () => void;
@@ -36,7 +39,9 @@ class DeliveryMeter extends RateMeter {
       this.add(this.#pending, runtime.now);
       const second = Math.floor(runtime.now / 1000);
       this.#seconds.set(second, (this.#seconds.get(second) ?? 0) + this.#pending);
-      if (this.#seconds.size > trafficSecondsMax + 1) this.#seconds.delete(this.#seconds.keys().next().value!);
+      if (this.#seconds.size > trafficSecondsMax + 1) {
+        this.#seconds.delete(this.#seconds.keys().next().value!);
+      }
       this.#pending = 0;
     };
   }
@@ -47,7 +52,9 @@ class DeliveryMeter extends RateMeter {
   }
 
   count(): void {
-    if (this.#pending++ === 0) queueMicrotask(this.#flush);
+    if (this.#pending++ === 0) {
+      queueMicrotask(this.#flush);
+    }
   }
 }
 
@@ -58,7 +65,9 @@ const deliveriesMs = 500;
 /** The session expiry interval that means "never". */
 const neverMs = 0xffff_ffff * 1000;
 
-/** The deliveries of a node to one user's MQTT clients: their rate, and their number in each second. */
+/**
+ * The deliveries of a node to one user's MQTT clients: their rate, and their number in each second.
+ */
 interface Deliveries {
   readonly perSecond: number;
   readonly counts: number[];
@@ -66,7 +75,10 @@ interface Deliveries {
   readonly dropped?: DropReport;
 }
 
-/** Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes that hold them. */
+/**
+ * Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes
+ * that hold them.
+ */
 export class RoutedClients implements ClientCalls {
   readonly dropped: DroppedPublishes;
   readonly #directory: Directory;
@@ -91,13 +103,23 @@ export class RoutedClients implements ClientCalls {
       ...paging
     } = this.#directory.resolveOwner(given);
     this.#mustManage(actor, owner);
-    const { answers, downNodes } = await this.#askNodes<string>({ what: 'names', user: owner, receives });
+    const { answers, downNodes } = await this.#askNodes<string>({
+      what: 'names',
+      user: owner,
+      receives,
+    });
     const online = new Set([...answers.values()].flat());
-    const stored = this.#directory.catalog.clients.sorted().filter((one) => this.#isWanted(one, owner, receives));
+    const stored = this.#directory.catalog.clients
+      .sorted()
+      .filter((one) => this.#isWanted(one, owner, receives));
     const names = new NamedRecords<{ name: string }>();
     for (const name of [...stored.map((record) => record.name), ...online]) {
-      if (online.has(name) !== (connected ?? online.has(name))) continue;
-      if (client === undefined || splitName(name)[1] === client) names.set({ name });
+      if (online.has(name) !== (connected ?? online.has(name))) {
+        continue;
+      }
+      if (client === undefined || splitName(name)[1] === client) {
+        names.set({ name });
+      }
     }
     // The search takes plain words, because a client id may contain any character.
     const matches = wordSearch(search);
@@ -106,7 +128,11 @@ export class RoutedClients implements ClientCalls {
       page.items.map(({ name }) => name),
       [...answers.keys()],
     );
-    return { ...page, items: views.filter((view) => this.#isWanted(view, owner, receives)), downNodes };
+    return {
+      ...page,
+      items: views.filter((view) => this.#isWanted(view, owner, receives)),
+      downNodes,
+    };
   }
 
   async get(actor: Actor, user: string, client: string): Promise<ClientView> {
@@ -115,7 +141,9 @@ export class RoutedClients implements ClientCalls {
       views: [view],
       downNodes,
     } = await this.#viewsOf([name]);
-    if (view === undefined) throw notFound(downNodes);
+    if (view === undefined) {
+      throw notFound(downNodes);
+    }
     const shared = await dropsOfShares(this.#directory, view);
     const why = [...view.why, ...shared.reasons, ...(await explainFilters(this.#directory, view))];
     return { ...view, dropped: view.dropped + shared.dropped, why };
@@ -124,18 +152,28 @@ export class RoutedClients implements ClientCalls {
   async disconnect(actor: Actor, user: string, client: string): Promise<boolean> {
     const name = this.#nameOf(actor, user, client);
     const { answers, downNodes } = await this.#askNodes({ what: 'disconnect', names: [name] });
-    if ([...answers.values()].flat().length > 0) return true;
+    if ([...answers.values()].flat().length > 0) {
+      return true;
+    }
     const record = this.#directory.catalog.clients.get(name);
-    if (record === undefined) throw notFound(downNodes);
-    if (!record.isConnected || !downNodes.includes(record.node)) return false;
-    throw new BrokerError('outcome_unknown', { detail: `The client's node ${record.node} is down.` });
+    if (record === undefined) {
+      throw notFound(downNodes);
+    }
+    if (!record.isConnected || !downNodes.includes(record.node)) {
+      return false;
+    }
+    throw new BrokerError('outcome_unknown', {
+      detail: `The client's node ${record.node} is down.`,
+    });
   }
 
   async remove(actor: Actor, user: string, client: string): Promise<void> {
     const name = this.#nameOf(actor, user, client);
     await this.#directory.catchUp();
     const record = this.#directory.catalog.clients.get(name);
-    await (record === undefined ? this.disconnect(actor, user, client) : this.#sessions.remove(record));
+    await (record === undefined
+      ? this.disconnect(actor, user, client)
+      : this.#sessions.remove(record));
   }
 
   /** Lists the names of the connected clients of one user or of all, for each node that answers. */
@@ -145,57 +183,99 @@ export class RoutedClients implements ClientCalls {
 
   /** The meter of this node's deliveries to the clients of a user. */
   meterOf(user: string): DeliveryMeter {
-    if (!this.#meters.has(user)) this.#meters.set(user, new DeliveryMeter(this.#directory.runtime));
+    if (!this.#meters.has(user)) {
+      this.#meters.set(user, new DeliveryMeter(this.#directory.runtime));
+    }
     return this.#meters.get(user)!;
   }
 
-  /** Adds the deliveries and the dropped publishes of the MQTT clients that the actor may see to the totals. */
+  /**
+   * Adds the deliveries and the dropped publishes of the MQTT clients that the actor may see to the
+   * totals.
+   */
   async withDeliveries(actor: Actor, stats: StatsView): Promise<StatsView> {
-    if (!may(actor, 'manageOwnClients')) return stats;
+    if (!may(actor, 'manageOwnClients')) {
+      return stats;
+    }
     const { traffic } = stats.node;
     const until = traffic ? Date.parse(traffic.until) / 1000 : 0;
     const span: TrafficSpan = { from: until - (traffic?.out.length ?? 0), until };
     const user = may(actor, 'manageClients') ? undefined : actor.user;
-    const { answers } = await this.#askNodes<Deliveries>({ what: 'deliveries', user, names: [], span });
+    const { answers } = await this.#askNodes<Deliveries>({
+      what: 'deliveries',
+      user,
+      names: [],
+      span,
+    });
     let { outPerSecond } = stats.node;
     const items = [...answers.values()].flat();
     for (const { perSecond, counts } of items) {
       outPerSecond += perSecond;
-      for (const [at, count] of counts.entries()) if (traffic && traffic.out[at] !== null) traffic.out[at]! += count;
+      for (const [at, count] of counts.entries()) {
+        if (traffic && traffic.out[at] !== null) {
+          traffic.out[at]! += count;
+        }
+      }
     }
     const droppedPublishes = items.flatMap(({ dropped }) => dropped ?? []).slice(0, dropReportsMax);
     return {
       ...stats,
-      node: { ...stats.node, outPerSecond, ...(droppedPublishes.length > 0 && { droppedPublishes }) },
+      node: {
+        ...stats.node,
+        outPerSecond,
+        ...(droppedPublishes.length > 0 && { droppedPublishes }),
+      },
     };
   }
 
-  /** Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller checks the rights. */
+  /**
+   * Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller
+   * checks the rights.
+   */
   answer(question: ClientsQuestion): readonly (string | ConnectionFacts | Deliveries)[] {
     const { local } = this;
-    if (local === undefined) return [];
+    if (local === undefined) {
+      return [];
+    }
     if (question.what === 'deliveries') {
       const { user, span } = question;
       const { now } = this.#directory.runtime;
-      const busy = [...this.#meters].filter(([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000);
+      const busy = [...this.#meters].filter(
+        ([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000,
+      );
       return [
-        ...busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.countsIn(span.from, span.until) })),
+        ...busy.map(([, meter]) => ({
+          perSecond: meter.rate(now),
+          counts: meter.countsIn(span.from, span.until),
+        })),
         ...this.dropped.recent(user).map((dropped) => ({ perSecond: 0, counts: [], dropped })),
       ];
     }
     if (question.what === 'names') {
-      const own = [...local.list()].filter((one) => this.#isWanted(one, question.user, question.receives));
+      const own = [...local.list()].filter((one) =>
+        this.#isWanted(one, question.user, question.receives),
+      );
       return own.map(({ user, client }) => clientName(user, client));
     }
-    if (question.what === 'disconnect') return question.names.filter((name) => local.disconnect(...splitName(name)));
+    if (question.what === 'disconnect') {
+      return question.names.filter((name) => local.disconnect(...splitName(name)));
+    }
     return question.names.flatMap((name) => local.get(...splitName(name)) ?? []);
   }
 
-  #isWanted(one: Pick<ClientView, 'user' | 'client' | 'filters'>, user = one.user, receives?: string): boolean {
-    return one.user === user && (receives === undefined || getsMessages(this.#directory, one, receives));
+  #isWanted(
+    one: Pick<ClientView, 'user' | 'client' | 'filters'>,
+    user = one.user,
+    receives?: string,
+  ): boolean {
+    return (
+      one.user === user && (receives === undefined || getsMessages(this.#directory, one, receives))
+    );
   }
 
-  /** Throws unless the actor may manage the clients of this user, or with `undefined` of all users. */
+  /**
+   * Throws unless the actor may manage the clients of this user, or with `undefined` of all users.
+   */
   #mustManage(actor: Actor, user: string | undefined): void {
     this.#directory.mustServe();
     mustBeAllowed(actor, user === actor.user ? 'manageOwnClients' : 'manageClients');
@@ -214,36 +294,58 @@ export class RoutedClients implements ClientCalls {
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
-      return withinTime<unknown>(after, question.what === 'deliveries' ? deliveriesMs : answerMs, call) as Promise<
-        T[] | undefined
-      >;
+      return withinTime<unknown>(
+        after,
+        question.what === 'deliveries' ? deliveriesMs : answerMs,
+        call,
+      ) as Promise<T[] | undefined>;
     });
     const results = await Promise.all(asking);
-    const answers = new Map(results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])));
+    const answers = new Map(
+      results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])),
+    );
     return { answers, downNodes: all.filter((node) => !answers.has(node)) };
   }
 
-  /** Fetches the state of the named MQTT clients from the nodes and their stored sessions. Skips unknown clients. */
+  /**
+   * Fetches the state of the named MQTT clients from the nodes and their stored sessions. Skips
+   * unknown clients.
+   */
   async #viewsOf(names: readonly string[], nodes?: readonly string[]) {
     const { catalog } = this.#directory;
-    const { answers, downNodes } = await this.#askNodes<ConnectionFacts>({ what: 'facts', names }, nodes);
-    const all = [...answers].flatMap(([node, own]) => own.map((facts) => ({ ...facts, node, connected: true })));
+    const { answers, downNodes } = await this.#askNodes<ConnectionFacts>(
+      { what: 'facts', names },
+      nodes,
+    );
+    const all = [...answers].flatMap(([node, own]) =>
+      own.map((facts) => ({ ...facts, node, connected: true })),
+    );
     // During a takeover two nodes have the client. The later connection counts.
     all.sort((a, b) => a.connectedAt - b.connectedAt);
     const connections = new Map(all.map((facts) => [clientName(facts.user, facts.client), facts]));
     const records = names.flatMap((name) => catalog.clients.get(name) ?? []);
     const counts = await this.#sessions.counts(records).catch(() => []);
-    const sessions = new Map(records.map((record, index) => [record.name, { record, stored: counts[index] }]));
+    const sessions = new Map(
+      records.map((record, index) => [record.name, { record, stored: counts[index] }]),
+    );
     const views = names.flatMap((name): ClientView[] => {
       const { record, stored } = sessions.get(name) ?? {};
       const facts = connections.get(name) ?? (record && factsOf(record));
-      if (facts === undefined) return [];
+      if (facts === undefined) {
+        return [];
+      }
       // The session's messages that the connection has not sent yet are waiting too.
       const unsent = Math.max(0, (stored?.waiting ?? 0) + (stored?.inFlight ?? 0) - facts.inFlight);
-      const view = { ...facts, name, waiting: facts.waiting + unsent, dropped: facts.dropped + (stored?.dropped ?? 0) };
+      const view = {
+        ...facts,
+        name,
+        waiting: facts.waiting + unsent,
+        dropped: facts.dropped + (stored?.dropped ?? 0),
+      };
       const isNodeDown = record?.isConnected === true && !answers.has(view.node);
       const isUncounted = record !== undefined && !stored;
-      const hasLiveFilter = record?.filters.some(({ qos, routes }) => qos === 0 && routes.length === 0) ?? false;
+      const hasLiveFilter =
+        record?.filters.some(({ qos, routes }) => qos === 0 && routes.length === 0) ?? false;
       return [{ ...view, why: explainClient(view, { isNodeDown, isUncounted, hasLiveFilter }) }];
     });
     return { views, downNodes };

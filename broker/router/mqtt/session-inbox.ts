@@ -4,7 +4,9 @@ import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { InboxPage, InboxPort } from './inbox-port.ts';
 
 /** Steps of the QoS 1 and 2 handshakes that a connection records. */
-export type InboxSteps = Partial<Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released' | 'leaves'>>;
+export type InboxSteps = Partial<
+  Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released' | 'leaves'>
+>;
 
 interface InboxOwner {
   readonly id: number;
@@ -13,12 +15,16 @@ interface InboxOwner {
   end(why: 'takenOver' | 'revived'): void;
 }
 
-/** An upper bound for the bytes that one step of an MQTT QoS handshake, such as an ack, takes in the log. */
+/**
+ * An upper bound for the bytes that one step of an MQTT QoS handshake, such as an ack, takes in the
+ * log.
+ */
 const stepBytes = 48;
 
 /**
- * An MQTT connection's access to its session's stored messages in one partition. Calls survive leader changes. They
- * reject once the connection has ended, with `stale_lease` if a newer one has taken over or the partition was revived.
+ * An MQTT connection's access to its session's stored messages in one partition. Calls survive
+ * leader changes. They reject once the connection has ended, with `stale_lease` if a newer one has
+ * taken over or the partition was revived.
  */
 export class SessionInbox {
   readonly partition: number;
@@ -34,8 +40,8 @@ export class SessionInbox {
   }
 
   /**
-   * Durably stores the progress of MQTT QoS 1 and 2 handshakes, in order. The first call locks out the session's older
-   * connections, and returns the packet ids that they left in flight.
+   * Durably stores the progress of MQTT QoS 1 and 2 handshakes, in order. The first call locks out
+   * the session's older connections, and returns the packet ids that they left in flight.
    */
   record(steps: InboxSteps): Promise<ChangedInbox> {
     return this.#steps.add(steps);
@@ -62,7 +68,8 @@ export class SessionInbox {
     };
     const bytes = stepBytes * Object.values(lists).reduce((sum, { length }) => sum + length, 0);
     const leaves = steps.some((step) => step.leaves);
-    // A retry has the same number, so a late first try cannot touch a packet id that is in use again.
+    // A retry has the same number, so a late first try cannot touch a packet id that is in use
+    // again.
     const change = { session, epoch, sequence: ++this.#sequence, ...lists, leaves };
     const changed = await this.#call(() => this.#port.changes.add(change, bytes));
     return steps.map(() => changed);
@@ -70,12 +77,19 @@ export class SessionInbox {
 
   async #call<T extends { readonly isFenced: boolean }>(work: () => Promise<T>): Promise<T> {
     const answer = await this.#connection.retrying(work).catch((error) => {
-      // The connection's packet ids and offsets belong to the lost log. Its successor starts from the revived one.
-      if (this.#port.isOutdated) this.#connection.end('revived');
+      // The connection's packet ids and offsets belong to the lost log. Its successor starts from
+      // the revived one.
+      if (this.#port.isOutdated) {
+        this.#connection.end('revived');
+      }
       throw error;
     });
-    if (!answer.isFenced) return answer;
+    if (!answer.isFenced) {
+      return answer;
+    }
     this.#connection.end('takenOver');
-    throw new BrokerError('stale_lease', { detail: 'A newer connection has taken over the session.' });
+    throw new BrokerError('stale_lease', {
+      detail: 'A newer connection has taken over the session.',
+    });
   }
 }

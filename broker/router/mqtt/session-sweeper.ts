@@ -13,13 +13,16 @@ export class SessionSweeper {
   readonly #log: ClientLog;
   readonly #isInUse: (record: ClientRecord) => boolean;
   readonly #busy = new Set<number>();
-  /** Node name → when that node was first seen missing from the cluster while it had MQTT clients, in monotonic ms. */
+  /**
+   * Node name → when that node was first seen missing from the cluster while it had MQTT clients,
+   * in monotonic ms.
+   */
   readonly #missingSince = new Map<string, number>();
   #sweepAt = 0;
 
   /**
-   * Creates the periodic cleanup of MQTT sessions. `isInUse` tells whether a connection of this process holds a
-   * session, or is just connecting or disconnecting.
+   * Creates the periodic cleanup of MQTT sessions. `isInUse` tells whether a connection of this
+   * process holds a session, or is just connecting or disconnecting.
    */
   constructor(log: ClientLog, isInUse: (record: ClientRecord) => boolean) {
     this.#log = log;
@@ -28,16 +31,24 @@ export class SessionSweeper {
 
   tick(): void {
     const { steadyNow, earliest, membership, catalog } = this.#log.runtime;
-    // Without the coordinator the list of nodes is stale. After its return, each node gets time to register again.
+    // Without the coordinator the list of nodes is stale. After its return, each node gets time to
+    // register again.
     const canJudge = catalog.isServing && membership.isReachable;
     for (const node of this.#missingSince.keys()) {
-      if (!canJudge || membership.nodes.has(node)) this.#missingSince.delete(node);
+      if (!canJudge || membership.nodes.has(node)) {
+        this.#missingSince.delete(node);
+      }
     }
-    if (steadyNow < this.#sweepAt) return;
+    if (steadyNow < this.#sweepAt) {
+      return;
+    }
     this.#sweepAt = steadyNow + sweepMs;
     for (const record of this.#log.catalog.clients.values()) {
-      if (record.isConnected) this.#checkConnection(record);
-      else if (catalog.isServing) this.#checkAbsent(record, earliest);
+      if (record.isConnected) {
+        this.#checkConnection(record);
+      } else if (catalog.isServing) {
+        this.#checkAbsent(record, earliest);
+      }
     }
   }
 
@@ -46,16 +57,21 @@ export class SessionSweeper {
     const now = Math.max(earliest, record.changedAt);
     const expiryMs = this.#log.expiryMsMax;
     // A device may have reconnected while its user was being deleted.
-    if (this.#log.catalog.user(record.user)?.deleted)
+    if (this.#log.catalog.user(record.user)?.deleted) {
       this.#detach(record, { setsExpiry: true, expiryMs: 0, dropsWill: true });
-    else if (owesWill(record, now) || hasExpired(record, now)) this.#detach(record, {});
-    else if (record.expiryMs > expiryMs) this.#detach(record, { setsExpiry: true, expiryMs });
+    } else if (owesWill(record, now) || hasExpired(record, now)) {
+      this.#detach(record, {});
+    } else if (record.expiryMs > expiryMs) {
+      this.#detach(record, { setsExpiry: true, expiryMs });
+    }
   }
 
   #checkConnection(record: ClientRecord): void {
     const { name, membership } = this.#log.runtime;
     if (record.process !== membership.process) {
-      if (record.node === name || membership.isAlone || this.#isGone(record.node)) this.#detach(record, {});
+      if (record.node === name || membership.isAlone || this.#isGone(record.node)) {
+        this.#detach(record, {});
+      }
     } else if (!this.#isInUse(record)) {
       // The entry was committed after its CONNECT had been refused.
       this.#detach(record, { dropsWill: true });
@@ -64,14 +80,18 @@ export class SessionSweeper {
 
   #isGone(node: string): boolean {
     const { runtime } = this.#log;
-    if (runtime.membership.nodes.has(node)) return false;
+    if (runtime.membership.nodes.has(node)) {
+      return false;
+    }
     const since = this.#missingSince.get(node) ?? runtime.steadyNow;
     this.#missingSince.set(node, since);
     return runtime.steadyNow - since >= nodeGoneMs;
   }
 
   #detach(record: ClientRecord, ending: Ending): void {
-    if (this.#busy.size >= busyMax || this.#busy.has(record.id) || this.#isInUse(record)) return;
+    if (this.#busy.size >= busyMax || this.#busy.has(record.id) || this.#isInUse(record)) {
+      return;
+    }
     this.#busy.add(record.id);
     const detached = this.#log.detach(record, ending).catch(ignoreRefusal);
     detached.finally(() => this.#busy.delete(record.id));

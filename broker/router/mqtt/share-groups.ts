@@ -11,22 +11,42 @@ import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { Directory } from '../directory.ts';
 import type { RoutedSubscriptions, Shared } from '../groups/routed-subscriptions.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import { broker, createdFor, keyOf, type Member, type Members, membersInSessions, membersOf } from './share-members.ts';
+import {
+  broker,
+  createdFor,
+  keyOf,
+  type Member,
+  type Members,
+  membersInSessions,
+  membersOf,
+} from './share-members.ts';
 
-/** MQTT clients create no subscription beyond this number, so they cannot use up the limit of the cluster. */
+/**
+ * MQTT clients create no subscription beyond this number, so they cannot use up the limit of the
+ * cluster.
+ */
 const subscriptionsMax = limits.subscriptionsMax / 2;
 const waitingMessagesMax = 100_000;
-/** A user has left when this many checks in a row do not find them. One check could fall between a member's two polls. */
+/**
+ * A user has left when this many checks in a row do not find them. One check could fall between a
+ * member's two polls.
+ */
 const checksMax = 3;
 
-/** Creates the subscriptions behind `$share` filters, lets their payers and routes follow the members, and deletes them. */
+/**
+ * Creates the subscriptions behind `$share` filters, lets their payers and routes follow the
+ * members, and deletes them.
+ */
 export class ShareGroups {
   readonly #directory: Directory;
   readonly #subscriptions: RoutedSubscriptions;
   /** This node's MQTT clients in each group, by its key. */
   readonly #local = new Map<string, Member[]>();
   readonly #removals = new Map<string, Promise<unknown>>();
-  /** The users that each of the last checks found. A changed subscription has a new record, so its count starts again. */
+  /**
+   * The users that each of the last checks found. A changed subscription has a new record, so its
+   * count starts again.
+   */
   readonly #found = new WeakMap<SubscriptionRecord, string[][]>();
   readonly #checking = new CoalescedTask(() => this.#check());
 
@@ -36,8 +56,9 @@ export class ShareGroups {
   }
 
   /**
-   * Returns the subscription for a member. Creates it if needed, and adds the member's routes. A new member waits until all
-   * partitions collect for the group. A member that has subscribed before does not wait for a partition without a leader.
+   * Returns the subscription for a member. Creates it if needed, and adds the member's routes. A
+   * new member waits until all partitions collect for the group. A member that has subscribed
+   * before does not wait for a partition without a leader.
    */
   async ensure(user: string, share: string, hasSubscribed: boolean): Promise<SubscriptionRecord> {
     const directory = this.#directory;
@@ -47,11 +68,15 @@ export class ShareGroups {
       const record = createdFor(directory.catalog, share);
       const mayWiden = record && directory.catalog.featureLevel >= mixedSharesFeatureLevel;
       const change = mayWiden ? this.#routesFor(share, [user], record, false) : {};
-      if (record === undefined) await this.#create(user, share);
-      else if (change.routes) await this.#change(record, change);
-      else {
+      if (record === undefined) {
+        await this.#create(user, share);
+      } else if (change.routes) {
+        await this.#change(record, change);
+      } else {
         this.#found.get(record)?.at(-1)?.push(user);
-        const ports = directory.ports.ofRecord(record).filter((port) => !hasSubscribed || !port.lacksLeader);
+        const ports = directory.ports
+          .ofRecord(record)
+          .filter((port) => !hasSubscribed || !port.lacksLeader);
         await directory.propagate(record, record.catalogOffset, ports);
         return record;
       }
@@ -67,28 +92,46 @@ export class ShareGroups {
     members.push(member);
     return async () => {
       members.splice(members.lastIndexOf(member), 1);
-      if (members.length === 0) this.#local.delete(key);
+      if (members.length === 0) {
+        this.#local.delete(key);
+      }
       const record = createdFor(this.#directory.catalog, share);
-      const mayChange = members.length === 0 || (record?.maker === user && !members.some((one) => one.user === user));
+      const mayChange =
+        members.length === 0 ||
+        (record?.maker === user && !members.some((one) => one.user === user));
       // A single node knows all members, so it need not wait for several checks.
-      if (record && mayChange && this.#directory.runtime.membership.isAlone)
+      if (record && mayChange && this.#directory.runtime.membership.isAlone) {
         await this.#left(record).catch(ignoreRefusal);
+      }
     };
   }
 
   /** Whether this node knows a client of the user to be a member. */
   hasMember(record: SubscriptionRecord, user: string): boolean {
     const known = this.#known(record, membersInSessions(this.#directory.catalog));
-    return known.some((member) => member.user === user) || Boolean(this.#found.get(record)?.flat().includes(user));
+    return (
+      known.some((member) => member.user === user) ||
+      Boolean(this.#found.get(record)?.flat().includes(user))
+    );
   }
 
-  /** Follows the members of all groups, and deletes the groups that have none. Call it every few seconds. */
+  /**
+   * Follows the members of all groups, and deletes the groups that have none. Call it every few
+   * seconds.
+   */
   check(): Promise<void> {
     return this.#checking.run();
   }
 
-  /** Moves a group to a member with room in their quota, if there is one. Returns the payer, or '' without members. */
-  async repay(record: SubscriptionRecord, inSessions: Members, hasRoom: (user: string) => boolean): Promise<string> {
+  /**
+   * Moves a group to a member with room in their quota, if there is one. Returns the payer, or ''
+   * without members.
+   */
+  async repay(
+    record: SubscriptionRecord,
+    inSessions: Members,
+    hasRoom: (user: string) => boolean,
+  ): Promise<string> {
     const users = await this.#usersOf(record, inSessions);
     const change = this.#makerFor(users, record, hasRoom);
     // The caller need not wait. If the change is lost, its next count repeats it.
@@ -98,10 +141,16 @@ export class ShareGroups {
 
   async #check(): Promise<void> {
     const { catalog } = this.#directory;
-    const created = [...catalog.subscriptions.values()].filter(({ owner }) => owner === broker.user);
-    if (created.length === 0) return;
+    const created = [...catalog.subscriptions.values()].filter(
+      ({ owner }) => owner === broker.user,
+    );
+    if (created.length === 0) {
+      return;
+    }
     const inSessions = membersInSessions(catalog);
-    for (const record of created) await this.#follow(record, inSessions).catch(ignoreRefusal);
+    for (const record of created) {
+      await this.#follow(record, inSessions).catch(ignoreRefusal);
+    }
   }
 
   async #follow(record: SubscriptionRecord, inSessions: Members): Promise<void> {
@@ -109,7 +158,9 @@ export class ShareGroups {
     const checks = [...(this.#found.get(record) ?? []), users].slice(-checksMax);
     this.#found.set(record, checks);
     const isCertain = checks.length === checksMax;
-    if (isCertain && checks.flat().length === 0) return this.#remove(record);
+    if (isCertain && checks.flat().length === 0) {
+      return this.#remove(record);
+    }
     // Only a node that has a member knows the filter as the clients wrote it.
     const [member] = this.#known(record, inSessions);
     const routes = member && this.#routesFor(member.share, checks.flat(), record, isCertain);
@@ -118,16 +169,22 @@ export class ShareGroups {
 
   async #left(record: SubscriptionRecord): Promise<void> {
     const users = await this.#usersOf(record, membersInSessions(this.#directory.catalog));
-    await (users.length === 0 ? this.#remove(record) : this.#change(record, this.#makerFor(users, record)));
+    await (users.length === 0
+      ? this.#remove(record)
+      : this.#change(record, this.#makerFor(users, record)));
   }
 
   #known(record: SubscriptionRecord, inSessions: Members): Member[] {
     return membersOf(this.#directory.catalog, record, this.#local, inSessions);
   }
 
-  /** The users of a group's members. A member with a clean session on another node shows only as a consumer. */
+  /**
+   * The users of a group's members. A member with a clean session on another node shows only as a
+   * consumer.
+   */
   async #usersOf(record: SubscriptionRecord, inSessions: Members): Promise<string[]> {
-    const knowsAll = this.#directory.runtime.membership.isAlone && this.#known(record, inSessions).length > 0;
+    const knowsAll =
+      this.#directory.runtime.membership.isAlone && this.#known(record, inSessions).length > 0;
     const consumers = knowsAll ? [] : await this.#subscriptions.consumers(broker, record.name);
     return [...new Set([...this.#known(record, inSessions), ...consumers].map(({ user }) => user))];
   }
@@ -135,25 +192,42 @@ export class ShareGroups {
   /** The users who can pay and read. Below feature level 6 a group follows nobody. */
   #active(users: readonly string[]): string[] {
     const { catalog } = this.#directory;
-    if (catalog.featureLevel < sharesFeatureLevel) return [];
+    if (catalog.featureLevel < sharesFeatureLevel) {
+      return [];
+    }
     return [...new Set(users)].filter((user) => catalog.user(user)?.disabled === false);
   }
 
-  /** The change that makes a member pay, and one with room if possible. The present payer is preferred. */
+  /**
+   * The change that makes a member pay, and one with room if possible. The present payer is
+   * preferred.
+   */
   #makerFor(users: readonly string[], before?: Shared, hasRoom = (_: string) => true): Shared {
-    const members = this.#active(users).sort((a, b) => Number(b === before?.maker) - Number(a === before?.maker));
+    const members = this.#active(users).sort(
+      (a, b) => Number(b === before?.maker) - Number(a === before?.maker),
+    );
     const maker = members.find(hasRoom) ?? members[0];
     return maker === undefined || maker === before?.maker ? {} : { maker };
   }
 
-  /** The change that adds the routes of these users. If they are `all` members, it also removes the other routes. */
+  /**
+   * The change that adds the routes of these users. If they are `all` members, it also removes the
+   * other routes.
+   */
   #routesFor(share: string, users: readonly string[], before: Shared, all: boolean): Shared {
     const { catalog } = this.#directory;
     const { filter } = parseShare(share)!;
     const members = this.#active(users).map((user) => storedActor(catalog, user)!);
-    if (members.length === 0 || topicOfMqttFilter(filter) !== undefined) return {};
+    if (members.length === 0 || topicOfMqttFilter(filter) !== undefined) {
+      return {};
+    }
     const earlier = before.routes ?? [storedFilterOf(filter)];
-    const routes = widenedRoutes(catalog, filter, members, all ? readableRoutes(catalog, members, earlier) : earlier);
+    const routes = widenedRoutes(
+      catalog,
+      filter,
+      members,
+      all ? readableRoutes(catalog, members, earlier) : earlier,
+    );
     return routes.join('\n') === earlier.join('\n') ? {} : { routes };
   }
 
@@ -165,20 +239,33 @@ export class ShareGroups {
       });
     }
     let name = keyOf(share);
-    for (let number = 2; catalog.subscriptions.get(name); number++) name = `${keyOf(share)}-${number}`;
+    for (let number = 2; catalog.subscriptions.get(name); number++) {
+      name = `${keyOf(share)}-${number}`;
+    }
     const description = share.slice(0, groupOptions.description.max).toWellFormed();
-    const options = { description, maxAttempts: limits.maxAttemptsMax, maxLength: waitingMessagesMax };
+    const options = {
+      description,
+      maxAttempts: limits.maxAttemptsMax,
+      maxLength: waitingMessagesMax,
+    };
     const shared = { ...this.#makerFor([user]), ...this.#routesFor(share, [user], {}, false) };
     const filter = storedFilterOf(parseShare(share)!.filter);
     await this.#subscriptions.createShared(name, filter, options, shared).catch((error) => {
       // Another member came at the same moment.
-      if (error?.code !== 'subscription_exists' || !this.#directory.catalog.subscriptions.get(name)) throw error;
+      if (
+        error?.code !== 'subscription_exists' ||
+        !this.#directory.catalog.subscriptions.get(name)
+      ) {
+        throw error;
+      }
     });
   }
 
   /** Stores a change, unless the subscription has changed meanwhile. */
   async #change(record: SubscriptionRecord, change: Shared): Promise<void> {
-    if (Object.keys(change).length === 0) return;
+    if (Object.keys(change).length === 0) {
+      return;
+    }
     const directory = this.#directory;
     await directory.append({ groupDefined: { ...definedAnew(record).groupDefined, ...change } });
     await directory.propagate(directory.catalog.subscriptions.get(record.name) ?? record);

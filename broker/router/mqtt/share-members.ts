@@ -9,12 +9,16 @@ import { storedFilterOf } from '../../core/catalog/share-routes.ts';
 import { shareOwner } from '../../core/groups/group-definition.ts';
 import { coreFilters, topicOfFilter } from '../../core/routing/filter.ts';
 
-/** Acts for the owner of the subscriptions behind `$share` filters, so that clients need rights only to the topic. */
+/**
+ * Acts for the owner of the subscriptions behind `$share` filters, so that clients need rights only
+ * to the topic.
+ */
 export const broker: Actor = { user: shareOwner, admin: true };
 
 /**
- * The key of `$share/group/filter`. The hash keeps different filters of one group apart. The key is also the name of
- * the broker's subscription, with a number at its end if a user has taken that name.
+ * The key of `$share/group/filter`. The hash keeps different filters of one group apart. The key is
+ * also the name of the broker's subscription, with a number at its end if a user has taken that
+ * name.
  */
 export function keyOf(share: string): string {
   const group = parseShare(share)!
@@ -23,38 +27,59 @@ export function keyOf(share: string): string {
   return `${group}.share-${createHash('sha256').update(share).digest('hex').slice(0, 12)}`;
 }
 
-const keyIn = ({ name }: SubscriptionRecord): string => name.replace(/(?<=\.share-[\da-f]{12})-\d+$/, '');
+const keyIn = ({ name }: SubscriptionRecord): string =>
+  name.replace(/(?<=\.share-[\da-f]{12})-\d+$/, '');
 
 /** The subscription that the broker has created for a valid `$share` filter. */
-export function createdFor({ subscriptions }: CatalogFold, share: string): SubscriptionRecord | undefined {
+export function createdFor(
+  { subscriptions }: CatalogFold,
+  share: string,
+): SubscriptionRecord | undefined {
   const key = keyOf(share);
-  const fits = (record?: SubscriptionRecord) => record?.owner === broker.user && keyIn(record) === key;
-  if (fits(subscriptions.get(key))) return subscriptions.get(key);
+  const fits = (record?: SubscriptionRecord) =>
+    record?.owner === broker.user && keyIn(record) === key;
+  if (fits(subscriptions.get(key))) {
+    return subscriptions.get(key);
+  }
   const topic = topicOfFilter(storedFilterOf(parseShare(share)!.filter).split('/'));
   return subscriptions.withKey(topic ?? '#').find(fits);
 }
 
 /** A user's subscription that has the name and the filter of a `$share` group. */
-export function namesakeOf({ subscriptions }: CatalogFold, share: string): SubscriptionRecord | undefined {
+export function namesakeOf(
+  { subscriptions }: CatalogFold,
+  share: string,
+): SubscriptionRecord | undefined {
   const { group, filter } = parseShare(share)!;
   const record = subscriptions.get(group);
   return record?.filter === coreFilters(filter)?.[0] ? record : undefined;
 }
 
 /**
- * The user's subscription that the actor reads through a `$share` filter, in place of one that the broker creates. Once
- * the broker has created one, nothing that happens later moves a member away from it.
+ * The user's subscription that the actor reads through a `$share` filter, in place of one that the
+ * broker creates. Once the broker has created one, nothing that happens later moves a member away
+ * from it.
  */
-export function joinedBy(catalog: CatalogFold, actor: Actor, share: string): SubscriptionRecord | undefined {
+export function joinedBy(
+  catalog: CatalogFold,
+  actor: Actor,
+  share: string,
+): SubscriptionRecord | undefined {
   const namesake = namesakeOf(catalog, share);
-  if (namesake === undefined || !isAllowed(catalog, actor, 'receive', namesake)) return undefined;
+  if (namesake === undefined || !isAllowed(catalog, actor, 'receive', namesake)) {
+    return undefined;
+  }
   const since = createdFor(catalog, share)?.id;
-  if (since === undefined) return namesake;
+  if (since === undefined) {
+    return namesake;
+  }
   const { user, admin } = actor;
   const earlier = { user, admin, grants: catalog.grants.of(user).filter(({ id }) => id < since) };
   // A subscription that has changed since may have been private then.
   const options = { ...namesake.options, ...(namesake.catalogOffset > since && { private: true }) };
-  return namesake.id < since && isAllowed(catalog, earlier, 'receive', { ...namesake, options }) ? namesake : undefined;
+  return namesake.id < since && isAllowed(catalog, earlier, 'receive', { ...namesake, options })
+    ? namesake
+    : undefined;
 }
 
 /** A client that has subscribed to a `$share` filter. */
@@ -71,7 +96,9 @@ export type Members = ReadonlyMap<string, readonly Member[]>;
 /** The members that have a stored session. */
 export function membersInSessions({ clients }: CatalogFold): Members {
   const all = [...clients.values()].flatMap(({ user, token, filters }) =>
-    filters.flatMap(({ filter: share }) => (parseShare(share) ? { share, user, token: token ?? undefined } : [])),
+    filters.flatMap(({ filter: share }) =>
+      parseShare(share) ? { share, user, token: token ?? undefined } : [],
+    ),
   );
   return new Map(
     Array.from(
@@ -82,7 +109,11 @@ export function membersInSessions({ clients }: CatalogFold): Members {
 }
 
 /** Selects the members of a subscription that the broker has created. */
-export function membersOf(catalog: CatalogFold, record: SubscriptionRecord, ...sources: Members[]): Member[] {
+export function membersOf(
+  catalog: CatalogFold,
+  record: SubscriptionRecord,
+  ...sources: Members[]
+): Member[] {
   return sources
     .flatMap((members) => members.get(keyIn(record)) ?? [])
     .filter(({ share, user, token }) => {

@@ -8,7 +8,9 @@ const share = '$share/workers/home/#';
 test('members that come at the same moment get the same subscription', () =>
   withRuntime(async ({ router }) => {
     await router.topics.create(ann, 'home', {});
-    const [first, second] = await Promise.all([ann, ben].map((actor) => router.sharedSubscriptions.find(actor, share)));
+    const [first, second] = await Promise.all(
+      [ann, ben].map((actor) => router.sharedSubscriptions.find(actor, share)),
+    );
     assert.is(first!.name, second!.name);
   }));
 
@@ -31,7 +33,9 @@ test('a group stays with its subscription when a newer one gets its name, until 
       const found = await router.sharedSubscriptions.find(ann, share);
       assert.is(found.name, name);
       assert.match(found.notice!, `It moves to workers if you delete ${name}.`);
-      if (owner === ben) await router.subscriptions.delete(ben, 'workers');
+      if (owner === ben) {
+        await router.subscriptions.delete(ben, 'workers');
+      }
     }
     await router.subscriptions.delete({ ...ann, admin: true }, name);
     assert.is((await router.sharedSubscriptions.find(ann, share)).name, 'workers');
@@ -42,7 +46,9 @@ test('members stay where they are when an older private subscription is opened t
     await router.topics.create(ann, 'home', {});
     await router.subscriptions.put(ben, 'workers', { filter: 'home/#' }, { private: true });
     const namesNow = () =>
-      Promise.all([ann, ben].map(async (one) => (await router.sharedSubscriptions.find(one, share)).name));
+      Promise.all(
+        [ann, ben].map(async (one) => (await router.sharedSubscriptions.find(one, share)).name),
+      );
     const before = await namesNow();
     await router.subscriptions.update(ben, 'workers', { private: false });
     assert.equal([await namesNow(), before[1]], [before, 'workers']);

@@ -1,33 +1,41 @@
 // The delivery of messages in a `$share` group whose members have different rights.
 //
-// The problem. The clients of `$share/g/#` share one backlog, which is an ordinary subscription. But Ana may read the
-// private topic `a`, and Bob the private topic `b`. The rights of the first member cannot serve for the group: Bob would
-// get Ana's messages, and never his own. Collecting only what all members may read fails too: whoever joins with few
-// rights would silently take messages away from the others.
+// The problem. The clients of `$share/g/#` share one backlog, which is an ordinary subscription.
+// But Ana may read the private topic `a`, and Bob the private topic `b`. The rights of the first
+// member cannot serve for the group: Bob would get Ana's messages, and never his own. Collecting
+// only what all members may read fails too: whoever joins with few rights would silently take
+// messages away from the others.
 //
-// So the group collects the messages that *any* member may read, and hands each only to a member who may read it. The
-// broker owns the subscription, and a member needs rights only to the topics. The rights are applied at three places:
+// So the group collects the messages that *any* member may read, and hands each only to a member
+// who may read it. The broker owns the subscription, and a member needs rights only to the topics.
+// The rights are applied at three places:
 //
 //     publish ──routes──▶ backlog ──hiddenRoutes──▶ lease ──judge──▶ client
 //              #, a/#, b/#         Bob: not a/#            this topic, now
 //
-// 1. **Collecting.** The subscription has *routes*: its filter for the public topics, and further filters for the private
-//    topics of its members (`share-routes.ts`). A member adds its routes when it subscribes. A route goes when no member
-//    that three checks in a row have found may read it. One check could miss a member of another node between two polls
-//    (`share-groups.ts`).
-// 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the messages that only
-//    those routes match, and reads ahead for this member (`audiences.ts`). So Ana's backlog does not block Bob.
-// 3. **Sending.** A right can end while a receive waits. So `judge` checks each message again just before it is sent. A
-//    message that is withheld goes back, and loses no attempt.
+// 1. **Collecting.** The subscription has *routes*: its filter for the public topics, and further
+//    filters for the private topics of its members (`share-routes.ts`). A member adds its routes
+//    when it subscribes. A route goes when no member that three checks in a row have found may read
+//    it. One check could miss a member of another node between two polls (`share-groups.ts`).
+// 2. **Leasing.** Each receive names the routes that its member may not read. The leader skips the
+//    messages that only those routes match, and reads ahead for this member (`audiences.ts`). So
+//    Ana's backlog does not block Bob.
+// 3. **Sending.** A right can end while a receive waits. So `judge` checks each message again just
+//    before it is sent. A message that is withheld goes back, and loses no attempt.
 //
-// A withheld message that no route matches any more would wait for ever, and so would one of a deleted private topic. The
-// member that meets it drops it (`dropIfAbandoned`).
+// A withheld message that no route matches any more would wait for ever, and so would one of a
+// deleted private topic. The member that meets it drops it (`dropIfAbandoned`).
 //
-// A user may also create a subscription with the group's name and filter. Members who may receive from it use that one,
-// and only its rights count (`joinedBy`).
+// A user may also create a subscription with the group's name and filter. Members who may receive
+// from it use that one, and only its rights count (`joinedBy`).
 import { limits } from '../../../proto/limits.ts';
 import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../../proto/log/feature-level.ts';
-import { addressOfName, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
+import {
+  addressOfName,
+  matchesMqttFilter,
+  parseShare,
+  topicOfMqttFilter,
+} from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -51,17 +59,24 @@ export interface SharedSubscription {
   /** Explains that the group leaves out messages which this member may expect. */
   readonly notice?: string | undefined;
   /**
-   * Decides whether the member gets a message of this MQTT topic. `unwanted`: the client's filter does not match.
-   * `forbidden`: the member has lost the subscription. `withheld`: it may not read this message.
+   * Decides whether the member gets a message of this MQTT topic. `unwanted`: the client's filter
+   * does not match. `forbidden`: the member has lost the subscription. `withheld`: it may not read
+   * this message.
    */
   judge(topic: string, privateTopic?: number): 'wanted' | 'unwanted' | 'forbidden' | 'withheld';
-  /** The routes of the group that the member may not read, one on each line. Undefined if there are none. */
+  /**
+   * The routes of the group that the member may not read, one on each line. Undefined if there are
+   * none.
+   */
   hiddenRoutes?(): string | undefined;
   /** Drops a withheld message if no member may read it. Returns whether it did. */
   dropIfAbandoned?(lease: string, topic: string, privateTopic?: number): Promise<boolean>;
 }
 
-/** Maps MQTT's shared subscriptions to ordinary subscriptions, and checks the rights of their members. */
+/**
+ * Maps MQTT's shared subscriptions to ordinary subscriptions, and checks the rights of their
+ * members.
+ */
 export class SharedSubscriptions {
   readonly #directory: Directory;
   readonly #groups: ShareGroups;
@@ -73,15 +88,25 @@ export class SharedSubscriptions {
     this.#topics = topics;
   }
 
-  /** Resolves an MQTT `$share/group/filter` to the user's subscription named `group`, or else to one of the broker. */
-  async find(actor: Actor, share: string, { hasSubscribed = false } = {}): Promise<SharedSubscription> {
+  /**
+   * Resolves an MQTT `$share/group/filter` to the user's subscription named `group`, or else to one
+   * of the broker.
+   */
+  async find(
+    actor: Actor,
+    share: string,
+    { hasSubscribed = false } = {},
+  ): Promise<SharedSubscription> {
     const directory = this.#directory;
     const { group, filter } = parseShare(share)!;
-    if (coreFilters(filter) === undefined || Buffer.byteLength(group) > limits.addressBytesMax)
+    if (coreFilters(filter) === undefined || Buffer.byteLength(group) > limits.addressBytesMax) {
       throw new BrokerError('invalid_filter');
+    }
     await directory.catchUp();
     const joined = joinedBy(directory.catalog, actor, share);
-    if (joined) return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
+    if (joined) {
+      return { name: group, consumer: actor, judge: () => this.#judgeJoined(actor, joined) };
+    }
     this.#topics.mustRead(actor, filter);
     if (!this.#topics.coversFilter(actor, filter)) {
       throw new BrokerError('forbidden', {
@@ -93,28 +118,46 @@ export class SharedSubscriptions {
     return {
       name: record.name,
       // The member's own name shows who uses the group, and charges the leases to that user.
-      consumer: directory.catalog.featureLevel >= sharesFeatureLevel ? { ...broker, user: actor.user } : broker,
+      consumer:
+        directory.catalog.featureLevel >= sharesFeatureLevel
+          ? { ...broker, user: actor.user }
+          : broker,
       notice: this.#noticeFor(actor, share, record),
       judge: (topic, privateTopic) => this.#judge(actor, filter, record, topic, privateTopic),
       hiddenRoutes: this.#hiddenRoutesOf(actor, record),
       dropIfAbandoned: async (lease, topic, privateTopic) => {
         const isAbandoned = await this.#isAbandoned(record, topic, privateTopic);
-        if (isAbandoned) await this.#drop(record, lease);
+        if (isAbandoned) {
+          await this.#drop(record, lease);
+        }
         return isAbandoned;
       },
     };
   }
 
-  #noticeFor(actor: Actor, share: string, { name, routes }: SubscriptionRecord): string | undefined {
+  #noticeFor(
+    actor: Actor,
+    share: string,
+    { name, routes }: SubscriptionRecord,
+  ): string | undefined {
     const { catalog } = this.#directory;
     const namesake = namesakeOf(catalog, share);
-    if (namesake && isAllowed(catalog, actor, 'receive', namesake))
+    if (namesake && isAllowed(catalog, actor, 'receive', namesake)) {
       return `The group stays with its subscription ${name}. It moves to ${namesake.name} if you delete ${name}.`;
+    }
     const { filter } = parseShare(share)!;
-    if (topicOfMqttFilter(filter) !== undefined) return undefined;
+    if (topicOfMqttFilter(filter) !== undefined) {
+      return undefined;
+    }
     const taken = new Set(routes);
-    const own = privateRoutesOf(catalog, { user: actor.user, admin: actor.admin, grants: actor.grants }, filter);
-    if (own.every((route) => taken.has(route))) return undefined;
+    const own = privateRoutesOf(
+      catalog,
+      { user: actor.user, admin: actor.admin, grants: actor.grants },
+      filter,
+    );
+    if (own.every((route) => taken.has(route))) {
+      return undefined;
+    }
     return catalog.featureLevel < mixedSharesFeatureLevel
       ? `Below feature level ${mixedSharesFeatureLevel}, the group leaves out private topics. Name a topic in the filter.`
       : `The group has ${limits.shareRoutesMax} private topics, and takes no more. Use another group.`;
@@ -126,28 +169,49 @@ export class SharedSubscriptions {
     return record && isAllowed(catalog, actor, 'receive', record) ? 'wanted' : 'forbidden';
   }
 
-  #judge(actor: Actor, filter: string, { id }: SubscriptionRecord, topic: string, privateTopic?: number) {
-    if (this.#directory.catalog.groupById(id) === undefined) return 'forbidden';
-    if (!matchesMqttFilter(filter, topic)) return 'unwanted';
-    if (!this.#topics.coversFilter(actor, filter)) return 'forbidden';
-    return !this.#isGone(privateTopic) && this.#topics.mayRead(actor, topic) ? 'wanted' : 'withheld';
+  #judge(
+    actor: Actor,
+    filter: string,
+    { id }: SubscriptionRecord,
+    topic: string,
+    privateTopic?: number,
+  ) {
+    if (this.#directory.catalog.groupById(id) === undefined) {
+      return 'forbidden';
+    }
+    if (!matchesMqttFilter(filter, topic)) {
+      return 'unwanted';
+    }
+    if (!this.#topics.coversFilter(actor, filter)) {
+      return 'forbidden';
+    }
+    return !this.#isGone(privateTopic) && this.#topics.mayRead(actor, topic)
+      ? 'wanted'
+      : 'withheld';
   }
 
   /** Whether a private topic is deleted. Its messages must not reach the next owner of its name. */
   #isGone(privateTopic: number | undefined): boolean {
-    return privateTopic !== undefined && this.#directory.catalog.topicById(privateTopic) === undefined;
+    return (
+      privateTopic !== undefined && this.#directory.catalog.topicById(privateTopic) === undefined
+    );
   }
 
   #hiddenRoutesOf(actor: Actor, { id }: SubscriptionRecord): () => string | undefined {
-    /** The state of the rights for which `hidden` was computed. A change of routes replaces it too. */
+    /**
+     * The state of the rights for which `hidden` was computed. A change of routes replaces it too.
+     */
     let mark: object | undefined;
     let hidden: string | undefined;
     return () => {
       const { catalog } = this.#directory;
-      if (mark === catalog.rightsMark) return hidden;
+      if (mark === catalog.rightsMark) {
+        return hidden;
+      }
       mark = catalog.rightsMark;
       const routes = catalog.groupById(id)?.routes ?? [];
-      hidden = routes.filter((route) => !coversRoute(catalog, actor, route)).join('\n') || undefined;
+      hidden =
+        routes.filter((route) => !coversRoute(catalog, actor, route)).join('\n') || undefined;
       return hidden;
     };
   }
@@ -158,15 +222,25 @@ export class SharedSubscriptions {
     const { offset, from, size } = claim;
     expectReply(
       'done',
-      await ports.of(partition)!.request({ type: 'deleteMessage', group, offset, from, size, by: owner }),
+      await ports
+        .of(partition)!
+        .request({ type: 'deleteMessage', group, offset, from, size, by: owner }),
     );
   }
 
-  async #isAbandoned({ id }: SubscriptionRecord, topic: string, privateTopic?: number): Promise<boolean> {
+  async #isAbandoned(
+    { id }: SubscriptionRecord,
+    topic: string,
+    privateTopic?: number,
+  ): Promise<boolean> {
     // The topic or its route may have been added through another node.
     await this.#directory.catchUp();
-    if (this.#isGone(privateTopic)) return true;
+    if (this.#isGone(privateTopic)) {
+      return true;
+    }
     const routes = this.#directory.catalog.groupById(id)?.routes;
-    return routes !== undefined && routesMatching(routes, markPrivate(addressOfName(topic))).length === 0;
+    return (
+      routes !== undefined && routesMatching(routes, markPrivate(addressOfName(topic))).length === 0
+    );
   }
 }

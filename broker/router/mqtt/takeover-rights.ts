@@ -19,35 +19,53 @@ export interface Holdings {
 }
 
 /**
- * A token with all rights of its scope, as plain data. Undefined for a logged-in user, who may take over all their
- * sessions. The user's grants are left out, so that a revoked right locks no device out of its session.
+ * A token with all rights of its scope, as plain data. Undefined for a logged-in user, who may take
+ * over all their sessions. The user's grants are left out, so that a revoked right locks no device
+ * out of its session.
  */
 export function claimantOf({ user, scope, token }: Actor, client: string): Actor | undefined {
   return scope && { user, admin: true, scope, grants: [scope], token, client };
 }
 
-export function mayTakeOver(catalog: CatalogFold, topics: TopicRights, claimant: Actor, held: Holdings): boolean {
-  if (held.token && held.token === claimant.token?.id) return true;
+export function mayTakeOver(
+  catalog: CatalogFold,
+  topics: TopicRights,
+  claimant: Actor,
+  held: Holdings,
+): boolean {
+  if (held.token && held.token === claimant.token?.id) {
+    return true;
+  }
   // Names below `$SYS` need no right.
   const isFree = (name: string) => name.startsWith('$SYS/');
   const isCovered = ({ filter: text, routes = [] }: Holdings['filters'][number]) => {
     const { group = '', filter = text } = parseShare(text) ?? {};
     const named = catalog.subscriptions.get(group);
-    if (named !== undefined && named.filter === coreFilters(filter)?.[0])
+    if (named !== undefined && named.filter === coreFilters(filter)?.[0]) {
       return may(claimant, 'receive', { ...named, kind: 'queue' });
-    // A filter may be wider than the rights of its client. Its routes say what the session really collects.
-    const collected = routes.map((route) => toMqttFilter(route.split('/').filter((level) => level !== evenPrivate)));
+    }
+    // A filter may be wider than the rights of its client. Its routes say what the session really
+    // collects.
+    const collected = routes.map((route) =>
+      toMqttFilter(route.split('/').filter((level) => level !== evenPrivate)),
+    );
     return (
-      isFree(filter) || (routes.length > 0 ? collected : [filter]).every((one) => isInScope(topics, claimant, one))
+      isFree(filter) ||
+      (routes.length > 0 ? collected : [filter]).every((one) => isInScope(topics, claimant, one))
     );
   };
   const { will, filters } = held;
-  return (will === undefined || isFree(will) || topics.mayPublish(claimant, will)) && filters.every(isCovered);
+  return (
+    (will === undefined || isFree(will) || topics.mayPublish(claimant, will)) &&
+    filters.every(isCovered)
+  );
 }
 
 /** Whether a token may consume everything that an MQTT filter matches. */
 function isInScope(topics: TopicRights, claimant: Actor, filter: string): boolean {
   const pattern = patternLevels(claimant.scope!);
-  if (pattern === null) return topics.coversFilter(claimant, filter);
+  if (pattern === null) {
+    return topics.coversFilter(claimant, filter);
+  }
   return hasRight(claimant.scope!, 'browse') && covers(pattern, claimant, filter.split('/'));
 }

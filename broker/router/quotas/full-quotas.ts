@@ -6,7 +6,10 @@ import type { ClientRecord } from '../../core/mqtt/client-record.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
-/** A user's stored bytes of one kind, and the queue, topic, subscription or session that has the most of them. */
+/**
+ * A user's stored bytes of one kind, and the queue, topic, subscription or session that has the
+ * most of them.
+ */
 export interface StoredBytesUse {
   readonly stored: StoredKind;
   readonly bytes: number;
@@ -27,12 +30,21 @@ interface FullQuota {
   willBytes: number;
 }
 
-/** The bytes of wills that one node stores beyond a full quota. That is a small will for each session of a cluster. */
+/**
+ * The bytes of wills that one node stores beyond a full quota. That is a small will for each
+ * session of a cluster.
+ */
 export const willBytesMax = 16 * 1024 * 1024;
-/** A quota must have room for this long before an event says so. A busy queue reaches its quota many times a minute. */
+/**
+ * A quota must have room for this long before an event says so. A busy queue reaches its quota many
+ * times a minute.
+ */
 const calmMs = 60_000;
 
-/** Describes a use. Without `isShown`, it is for the user or an admin, who alone learn the name of a session. */
+/**
+ * Describes a use. Without `isShown`, it is for the user or an admin, who alone learn the name of a
+ * session.
+ */
 export function fillerOf({ stored, bytes, largest }: StoredBytesUse, isShown?: IsShown): Filler {
   const isNamed = isShown === undefined || (largest.kind !== 'client' && isShown(largest));
   return {
@@ -62,7 +74,9 @@ export class FullQuotas {
   /** The number of full quotas, by the kind of bytes that fills them. */
   get counts(): Record<string, number> {
     const counts = Object.fromEntries(Object.keys(storedKinds).map((stored) => [stored, 0]));
-    for (const user of this.users) counts[this.#full(user)!.use?.stored ?? 'messages']! += 1;
+    for (const user of this.users) {
+      counts[this.#full(user)!.use?.stored ?? 'messages']! += 1;
+    }
     return counts;
   }
 
@@ -72,17 +86,27 @@ export class FullQuotas {
     const { byteLimits } = catalog.log.fold.quotaIndex;
     this.users = new Set(full.keys());
     // All nodes count the same bytes, so they share one event.
-    const occurrence = (user: string, limit: number) => `${user}:${limit}:${Math.floor(now / calmMs)}`;
+    const occurrence = (user: string, limit: number) =>
+      `${user}:${limit}:${Math.floor(now / calmMs)}`;
     for (const [user, quota] of this.#quotas) {
       quota.use = full.get(user);
-      if (full.has(user)) quota.fullAt = steadyNow;
-      else quota.willBytes = 0;
-      if (quota.limit === byteLimits.get(user) && steadyNow - quota.fullAt < calmMs) continue;
+      if (full.has(user)) {
+        quota.fullAt = steadyNow;
+      } else {
+        quota.willBytes = 0;
+      }
+      if (quota.limit === byteLimits.get(user) && steadyNow - quota.fullAt < calmMs) {
+        continue;
+      }
       this.#quotas.delete(user);
-      if (!full.has(user)) events.note('quota_has_room', { user }, occurrence(user, quota.limit));
+      if (!full.has(user)) {
+        events.note('quota_has_room', { user }, occurrence(user, quota.limit));
+      }
     }
     for (const [user, use] of full) {
-      if (this.#quotas.has(user)) continue;
+      if (this.#quotas.has(user)) {
+        continue;
+      }
       const limit = byteLimits.get(user)!;
       this.#quotas.set(user, { since: now, limit, use, fullAt: steadyNow, willBytes: 0 });
       const filler = fillerText(use && fillerOf(use));
@@ -93,23 +117,43 @@ export class FullQuotas {
   /** Describes a user's full quota, or returns undefined if it has room. */
   describe(user: string, isShown: IsShown) {
     const quota = this.#full(user);
-    return quota && { user, since: quota.since, max: quota.limit, filler: quota.use && fillerOf(quota.use, isShown) };
+    return (
+      quota && {
+        user,
+        since: quota.since,
+        max: quota.limit,
+        filler: quota.use && fillerOf(quota.use, isShown),
+      }
+    );
   }
 
-  /** The refusal of a message at a full quota. Every sender reads it, so it names nothing private. */
+  /**
+   * The refusal of a message at a full quota. Every sender reads it, so it names nothing private.
+   */
   refusal(user: string): Refused {
     const { fold } = this.#runtime.catalog.log;
-    const { max, filler } = this.describe(user, (record) => !withTopicPrivacy(fold, record).options.private)!;
+    const { max, filler } = this.describe(
+      user,
+      (record) => !withTopicPrivacy(fold, record).options.private,
+    )!;
     return quotaRefusal(user, 'maxBytes', max, filler);
   }
 
-  /** Counts a will for a topic of this user. Returns whether it may be stored even at a full quota. */
+  /**
+   * Counts a will for a topic of this user. Returns whether it may be stored even at a full quota.
+   */
   admitWill(user: string, bytes: number): boolean {
     const quota = this.#full(user);
-    if (quota === undefined) return true;
-    if (quota.willBytes > willBytesMax) return false;
+    if (quota === undefined) {
+      return true;
+    }
+    if (quota.willBytes > willBytesMax) {
+      return false;
+    }
     quota.willBytes += bytes;
-    if (quota.willBytes > willBytesMax) this.#runtime.events.note('wills_dropped', { user });
+    if (quota.willBytes > willBytesMax) {
+      this.#runtime.events.note('wills_dropped', { user });
+    }
     return true;
   }
 

@@ -3,7 +3,12 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Call } from '../../test/rig/call-app.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { type BrokerEdge, type BrokerEdgeOptions, password, withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
+import {
+  type BrokerEdge,
+  type BrokerEdgeOptions,
+  password,
+  withBrokerEdge,
+} from '../../test/rig/with-broker-edge.ts';
 
 /** A message of 400 bytes, which counts as 500. */
 const message = { payloadBase64: Buffer.alloc(400).toString('base64') };
@@ -50,7 +55,12 @@ class Teams {
 
 const withTeams = (body: (teams: Teams) => Promise<void>, options?: BrokerEdgeOptions) =>
   withBrokerEdge(async (edge) => {
-    const teams = new Teams(edge, await edge.as('admin'), await edge.as('ana'), await edge.as('ben'));
+    const teams = new Teams(
+      edge,
+      await edge.as('admin'),
+      await edge.as('ana'),
+      await edge.as('ben'),
+    );
     await teams.ana('POST', '/v1/queues', { json: { name: 'jobs' } });
     await body(teams);
   }, options);
@@ -61,13 +71,24 @@ test('a full quota refuses sends to its owner only, and an ack makes room', () =
     await ben('POST', '/v1/queues', { json: { name: 'other' } });
     await teams.limit({ maxBytes: 500 });
     assert.is(await teams.send('queues/jobs'), 'stored');
-    await teams.until('the node has counted', async () => (await teams.send('queues/jobs')) === 'quota_exceeded');
+    await teams.until(
+      'the node has counted',
+      async () => (await teams.send('queues/jobs')) === 'quota_exceeded',
+    );
     const messages = ['jobs', 'other'].map((queue) => ({ queue, ...message }));
-    const [refused, stored] = (await ana('POST', '/v1/messages', { json: { messages } })).body.results;
-    assert.match(refused.error.detail, /maxBytes of ana allows 500.*Ack, purge.*chasqui user quota ana/);
+    const [refused, stored] = (await ana('POST', '/v1/messages', { json: { messages } })).body
+      .results;
+    assert.match(
+      refused.error.detail,
+      /maxBytes of ana allows 500.*Ack, purge.*chasqui user quota ana/,
+    );
     assert.ok(stored.id);
-    const { body } = await ana('POST', '/v1/queues/jobs/receive', { json: { max: 100, waitMs: 0 } });
-    await ana('POST', '/v1/queues/jobs/settle', { json: { ack: body.messages.map(({ lease }: never) => lease) } });
+    const { body } = await ana('POST', '/v1/queues/jobs/receive', {
+      json: { max: 100, waitMs: 0 },
+    });
+    await ana('POST', '/v1/queues/jobs/settle', {
+      json: { ack: body.messages.map(({ lease }: never) => lease) },
+    });
     await teams.until('there is room', async () => (await teams.send('queues/jobs')) === 'stored');
   }));
 
@@ -78,7 +99,8 @@ test('the retry of a stored message gets its receipt at a full quota', () =>
       { json: { messages: [{ ...message, dedupId: 'once' }] } },
       { json: { producerId: 'the-first-producer', messages: [{ ...message, sequence: 0 }] } },
     ];
-    const send = async (request: object) => (await teams.ben('POST', '/v1/queues/jobs/messages', request)).body.results;
+    const send = async (request: object) =>
+      (await teams.ben('POST', '/v1/queues/jobs/messages', request)).body.results;
     const first = await Promise.all(retried.map(send));
     await teams.limit({ maxBytes: 1 });
     assert.is(await teams.send('queues/jobs'), 'quota_exceeded');
@@ -94,22 +116,35 @@ test('dead letters, subscriptions, and the kept and retained messages of a topic
   withTeams(async (teams) => {
     const { ana, ben } = teams;
     await teams.send('queues/jobs');
-    const [{ lease }] = (await ana('POST', '/v1/queues/jobs/receive', { json: { waitMs: 0 } })).body.messages;
+    const [{ lease }] = (await ana('POST', '/v1/queues/jobs/receive', { json: { waitMs: 0 } })).body
+      .messages;
     await ana('POST', '/v1/queues/jobs/settle', { json: { reject: [{ lease }] } });
     assert.is((await ana('GET', '/v1/queues/jobs')).body.counts.dead, 1);
     await ana('POST', '/v1/topics', { json: { name: 'news', retentionMs: 60_000 } });
     await ben('PUT', '/v1/subscriptions/all', { json: { filter: 'news/#' } });
     await teams.send('topics/news', { path: 'a', retain: true });
     await teams.send('topics/news', { path: 'b' });
-    assert.equal([(await teams.used()).maxBytes, (await teams.used('ben')).maxBytes], [1_500, 1_000]);
+    assert.equal(
+      [(await teams.used()).maxBytes, (await teams.used('ben')).maxBytes],
+      [1_500, 1_000],
+    );
     teams.edge.clock.tick(60_000);
-    await teams.until('the retention ends', async () => (await ana('GET', '/v1/topics/news')).body.kept === 0);
+    await teams.until(
+      'the retention ends',
+      async () => (await ana('GET', '/v1/topics/news')).body.kept === 0,
+    );
     assert.is((await teams.used()).maxBytes, 1_000);
     await teams.limit({ maxBytes: 1_000 });
     assert.is(await teams.send('topics/news'), 'quota_exceeded');
     assert.is((await ben('GET', '/v1/route?address=news/a')).body.refusal.code, 'quota_exceeded');
-    assert.is(await teams.send('topics/news', { path: 'b', retain: true, payloadBase64: '' }), 'quota_exceeded');
-    assert.is(await teams.send('topics/news', { path: 'a', retain: true, payloadBase64: '' }), 'stored');
+    assert.is(
+      await teams.send('topics/news', { path: 'b', retain: true, payloadBase64: '' }),
+      'quota_exceeded',
+    );
+    assert.is(
+      await teams.send('topics/news', { path: 'a', retain: true, payloadBase64: '' }),
+      'stored',
+    );
     assert.is((await teams.used()).maxBytes, 600);
   }));
 
@@ -129,10 +164,18 @@ test('a full quota shows with what fills it, and a private name only to those wh
     const why = async (call: Call, path: string) => (await call('GET', `/v1/${path}/why`)).body[0];
     const { cause, facts, sentence } = await why(ana, 'queues/jobs');
     const largest = 'the retention of the topic cam';
-    assert.equal([cause, facts], ['quota_full', { user: 'ana', max: 1_500, stored: 'retention', largest }]);
+    assert.equal(
+      [cause, facts],
+      ['quota_full', { user: 'ana', max: 1_500, stored: 'retention', largest }],
+    );
     assert.match(sentence, 'Largest part: the retention of the topic cam.');
-    assert.match((await why(ben, 'subscriptions/reader')).sentence, /of ana .*the retention of a private topic/);
-    const { body } = await ben('POST', '/v1/queues/jobs/messages', { json: { messages: [message] } });
+    assert.match(
+      (await why(ben, 'subscriptions/reader')).sentence,
+      /of ana .*the retention of a private topic/,
+    );
+    const { body } = await ben('POST', '/v1/queues/jobs/messages', {
+      json: { messages: [message] },
+    });
     assert.match(JSON.stringify(body), /the retention of a private topic\. Acks do not free it/);
     const listed = async (call: Call) => (await call('GET', '/v1/stats')).body.node.fullQuotas;
     const own = [{ user: 'ana', sentence }];
@@ -151,15 +194,22 @@ test('a quota holds with the sums of older leaders, which do not say what fills 
       )) as typeof query;
     await teams.send('queues/jobs');
     await teams.limit({ maxBytes: 500 });
-    assert.equal([await teams.send('queues/jobs'), (await teams.used()).maxBytes], ['quota_exceeded', 500]);
-    assert.match((await teams.ana('GET', '/v1/queues/jobs/why')).body[0].sentence, 'Largest part: stored messages.');
+    assert.equal(
+      [await teams.send('queues/jobs'), (await teams.used()).maxBytes],
+      ['quota_exceeded', 500],
+    );
+    assert.match(
+      (await teams.ana('GET', '/v1/queues/jobs/why')).body[0].sentence,
+      'Largest part: stored messages.',
+    );
   }));
 
 test('a quota that fills again and again is one event, and its end is another', () =>
   withTeams(async (teams) => {
     const { admin, ana, edge } = teams;
     const events = async () => {
-      const all: { code: string; text: string }[] = (await admin('GET', '/v1/cluster/events')).body.events;
+      const all: { code: string; text: string }[] = (await admin('GET', '/v1/cluster/events')).body
+        .events;
       return all.filter(({ code }) => code.startsWith('quota_')).map(({ text }) => text);
     };
     await teams.limit({ maxBytes: 500 });
@@ -169,9 +219,15 @@ test('a quota that fills again and again is one event, and its end is another', 
       await ana('POST', '/v1/queues/jobs/purge', { json: {} });
       assert.is((await teams.used()).maxBytes, 0);
     }
-    assert.match((await events()).join('|'), /^The quota of ana is full[^|]*the backlog of the queue jobs\.$/);
+    assert.match(
+      (await events()).join('|'),
+      /^The quota of ana is full[^|]*the backlog of the queue jobs\.$/,
+    );
     edge.clock.tick(60_000);
-    await teams.until('the end is reported', async () => (await events())[1] === 'The quota of ana has room again.');
+    await teams.until(
+      'the end is reported',
+      async () => (await events())[1] === 'The quota of ana has room again.',
+    );
   }));
 
 test('the bytes of an automatic topic count for its first user', () =>
@@ -188,8 +244,11 @@ test('a schedule skips its runs at a full quota', () =>
   withTeams(async (teams) => {
     await teams.send('queues/jobs');
     await teams.limit({ maxBytes: 1 });
-    await teams.ben('POST', '/v1/schedules', { json: { name: 'tick', queue: 'jobs', everyMs: 1_000, message } });
-    const skipped = async () => (await teams.ben('GET', '/v1/schedules/tick')).body.lastRun?.skipped;
+    await teams.ben('POST', '/v1/schedules', {
+      json: { name: 'tick', queue: 'jobs', everyMs: 1_000, message },
+    });
+    const skipped = async () =>
+      (await teams.ben('GET', '/v1/schedules/tick')).body.lastRun?.skipped;
     await teams.until('a run is skipped', async () => (await skipped()) === 'quota_exceeded');
     assert.is((await teams.ben('POST', '/v1/schedules/tick/run')).body.code, 'quota_exceeded');
   }));
@@ -212,7 +271,13 @@ test('racing creations of queues, topics, subscriptions and schedules stay withi
       ana('PATCH', '/v1/queues/jobs', { json: { ...hook, webhookConcurrency } });
     assert.match((await setHook(3)).body.detail, 'maxWebhookRequests of ana allows 2');
     assert.is((await setHook(2)).status, 200);
-    const used = { maxBytes: 0, maxQueues: 2, maxSchedules: 1, maxWebhookRequests: 2, maxConnections: 0 };
+    const used = {
+      maxBytes: 0,
+      maxQueues: 2,
+      maxSchedules: 1,
+      maxWebhookRequests: 2,
+      maxConnections: 0,
+    };
     assert.equal(await teams.used(), used);
     await ana('DELETE', '/v1/queues/jobs');
     assert.is((await ana('POST', '/v1/queues', { json: { name: 'f' } })).status, 201);
@@ -223,8 +288,14 @@ test('a hand-over to a user above the quota works, and then counts', () =>
     await teams.ben('POST', '/v1/queues', { json: { name: 'other' } });
     await teams.send('queues/jobs');
     await teams.limit({ maxBytes: 500, maxQueues: 1 }, 'ben');
-    assert.is((await teams.admin('POST', '/v1/users/ana/handover', { json: { to: 'ben' } })).body.queues, 1);
-    await teams.until('the bytes have moved', async () => (await teams.used('ben')).maxBytes === 500);
+    assert.is(
+      (await teams.admin('POST', '/v1/users/ana/handover', { json: { to: 'ben' } })).body.queues,
+      1,
+    );
+    await teams.until(
+      'the bytes have moved',
+      async () => (await teams.used('ben')).maxBytes === 500,
+    );
     assert.equal([(await teams.used('ben')).maxQueues, (await teams.used()).maxQueues], [2, 0]);
     assert.is(await teams.send('queues/other'), 'quota_exceeded');
   }));
@@ -233,10 +304,15 @@ test('only an admin sets quotas and sees those of others, and a token does neith
   withTeams(async (teams) => {
     const { admin, ana, edge } = teams;
     await teams.limit({ maxQueues: 7 });
-    await ana('PUT', '/v1/me/password', { json: { currentPassword: password, newPassword: 'another password' } });
-    for (const name of ['me', 'ANA']) assert.is((await ana('GET', `/v1/users/${name}`)).body.maxQueues, 7);
-    const { token } = (await admin('POST', '/v1/tokens', { json: { name: 't', pattern: '*', rights: ['admin'] } }))
-      .body;
+    await ana('PUT', '/v1/me/password', {
+      json: { currentPassword: password, newPassword: 'another password' },
+    });
+    for (const name of ['me', 'ANA']) {
+      assert.is((await ana('GET', `/v1/users/${name}`)).body.maxQueues, 7);
+    }
+    const { token } = (
+      await admin('POST', '/v1/tokens', { json: { name: 't', pattern: '*', rights: ['admin'] } })
+    ).body;
     const refused = await Promise.all([
       ana('PATCH', '/v1/users/ana', { json: { maxQueues: 0 } }),
       ana('GET', '/v1/users/ben'),
@@ -245,8 +321,9 @@ test('only an admin sets quotas and sees those of others, and a token does neith
       edge.call('GET', '/v1/users/me', { token }),
     ]);
     assert.equal(new Set(refused.map(({ status }) => status)), new Set([403]));
-    for (const json of [{ maxQueue: 1 }, { maxQueues: -1 }, { maxBytes: '1GiB' }])
+    for (const json of [{ maxQueue: 1 }, { maxQueues: -1 }, { maxBytes: '1GiB' }]) {
       assert.is((await admin('PATCH', '/v1/users/ana', { json })).status, 400);
+    }
   }));
 
 test('a full quota holds from the first send after a restart', async () => {
@@ -258,7 +335,9 @@ test('a full quota holds from the first send after a restart', async () => {
     },
     { storage },
   );
-  await withTeams(async (teams) => assert.is(await teams.send('queues/jobs'), 'quota_exceeded'), { storage });
+  await withTeams(async (teams) => assert.is(await teams.send('queues/jobs'), 'quota_exceeded'), {
+    storage,
+  });
 });
 
 test('a node without a quota of bytes does not count', () =>

@@ -30,8 +30,9 @@ type UserWithUse = UserSummary & { readonly used: Quotas; readonly filledBy?: re
 export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 
 /**
- * Counts the stored bytes and the MQTT connections of users. While a user has a quota of bytes, each node asks all
- * partitions for their sums, and tells the partitions that it leads whose quota is full.
+ * Counts the stored bytes and the MQTT connections of users. While a user has a quota of bytes,
+ * each node asks all partitions for their sums, and tells the partitions that it leads whose quota
+ * is full.
  */
 export class UserQuotas {
   readonly #directory: Directory;
@@ -61,9 +62,13 @@ export class UserQuotas {
 
   tick(): void {
     const { runtime, catalog, fullQuotas } = this.#directory;
-    if (catalog.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) return;
+    if (catalog.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) {
+      return;
+    }
     this.#informLeaders();
-    if (runtime.steadyNow < this.#countAt) return;
+    if (runtime.steadyNow < this.#countAt) {
+      return;
+    }
     this.#countAt = Number.POSITIVE_INFINITY;
     // A failed read of the store is tried again by the next count.
     void Promise.allSettled([this.countBytes()]).then(() => {
@@ -76,13 +81,18 @@ export class UserQuotas {
     return this.#counting.run();
   }
 
-  /** Returns a user with quotas and use. The name `me` stands for the caller. Only admins may ask about others. */
+  /**
+   * Returns a user with quotas and use. The name `me` stands for the caller. Only admins may ask
+   * about others.
+   */
   async user(actor: Actor, name: string): Promise<UserSummary> {
     this.#directory.mustServe();
     await this.#directory.catchUp().catch(ignoreRefusal);
     const user = this.#directory.catalog.users.find(name === 'me' ? actor.user : name);
     mustBeAllowed(actor, user?.name === actor.user ? 'seeOwnQuotas' : 'manageUsers');
-    if (user === undefined) throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
+    if (user === undefined) {
+      throw new BrokerError('user_not_found', { detail: `There is no user named ${name}.` });
+    }
     return (await this.withUse([userView(user)]))[0]!;
   }
 
@@ -97,10 +107,17 @@ export class UserQuotas {
     ]);
     const byNode = namesByNode.map((names) => Map.groupBy(names, (name) => name.split('/', 1)[0]));
     return users.map((user) => {
-      const parts = partsByUser && this.#sums.size === ports.all.length && (partsByUser.get(user.username) ?? []);
+      const parts =
+        partsByUser &&
+        this.#sums.size === ports.all.length &&
+        (partsByUser.get(user.username) ?? []);
       const maxBytes = parts && { maxBytes: sumOf(parts) };
-      const filledBy = parts && user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use)) };
-      const maxConnections = Math.max(0, ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0));
+      const filledBy = parts &&
+        user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use)) };
+      const maxConnections = Math.max(
+        0,
+        ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0),
+      );
       return {
         ...user,
         ...filledBy,
@@ -109,11 +126,16 @@ export class UserQuotas {
     });
   }
 
-  /** Counts a new MQTT connection of this node. Throws `quota_exceeded` if the user may have no more. */
+  /**
+   * Counts a new MQTT connection of this node. Throws `quota_exceeded` if the user may have no
+   * more.
+   */
   addConnection(user: string): void {
     const open = this.#connections.get(user) ?? 0;
     const limit = this.#directory.catalog.user(user)?.quotas?.maxConnections;
-    if (limit && open >= limit) throw new BrokerError('quota_exceeded', quotaRefusal(user, 'maxConnections', limit));
+    if (limit && open >= limit) {
+      throw new BrokerError('quota_exceeded', quotaRefusal(user, 'maxConnections', limit));
+    }
     this.#connections.set(user, open + 1);
   }
 
@@ -126,22 +148,30 @@ export class UserQuotas {
     const survey = new LeaderSurvey(directory);
     const ask = async (port: PartitionPort) => {
       const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
-      if (sums !== undefined) this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
+      if (sums !== undefined) {
+        this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
+      }
     };
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
-    const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(catalog, payer));
+    const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) =>
+      userOf(catalog, payer),
+    );
     await this.#moveShares(partsByUser);
     const largestUses = new Map<string, StoredBytesUse | undefined>();
     for (const [user, limit] of catalog.quotaIndex.byteLimits) {
       const parts = partsByUser.get(user) ?? [];
-      if (sumOf(parts) >= limit) largestUses.set(user, usesOf(catalog, parts)[0]);
+      if (sumOf(parts) >= limit) {
+        largestUses.set(user, usesOf(catalog, parts)[0]);
+      }
     }
     directory.fullQuotas.update(largestUses);
     const full = new Map<Payer, Refused>();
     for (const user of largestUses.keys()) {
       full.set(user, directory.fullQuotas.refusal(user));
-      for (const { payer } of partsByUser.get(user)!) full.set(payer, full.get(user)!);
+      for (const { payer } of partsByUser.get(user)!) {
+        full.set(payer, full.get(user)!);
+      }
     }
     directory.overQuota = full;
     this.#informed = new WeakSet();
@@ -149,23 +179,35 @@ export class UserQuotas {
     return partsByUser;
   }
 
-  /** Charges the `$share` groups of users with a full quota to members who have room for them, before any is refused. */
+  /**
+   * Charges the `$share` groups of users with a full quota to members who have room for them,
+   * before any is refused.
+   */
   async #moveShares(partsByUser: Map<string, StoredPart[]>): Promise<void> {
     const { catalog, runtime } = this.#directory;
-    const limitOf = (user: string) => catalog.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
+    const limitOf = (user: string) =>
+      catalog.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
     const partsOf = (user: string) => partsByUser.get(user) ?? [];
     const deadline = runtime.steadyNow + membersMs;
     let inSessions: Members | undefined;
     for (const user of catalog.quotaIndex.byteLimits.keys()) {
-      if (sumOf(partsOf(user)) < limitOf(user)) continue;
+      if (sumOf(partsOf(user)) < limitOf(user)) {
+        continue;
+      }
       for (const [id, parts] of Map.groupBy(partsOf(user), ({ payer }) => payer)) {
         const record = typeof id === 'number' ? catalog.groupById(id) : undefined;
-        if (!record?.maker || runtime.steadyNow >= deadline) continue;
+        if (!record?.maker || runtime.steadyNow >= deadline) {
+          continue;
+        }
         const othersOf = (member: string) => partsOf(member).filter(({ payer }) => payer !== id);
-        const hasRoom = (member: string) => sumOf(othersOf(member)) + sumOf(parts) < limitOf(member);
+        const hasRoom = (member: string) =>
+          sumOf(othersOf(member)) + sumOf(parts) < limitOf(member);
         inSessions ??= membersInSessions(catalog);
-        const repaid = this.#shares.repay(record as SubscriptionRecord, inSessions, hasRoom).catch(ignoreRefusal);
-        const next = (await withinTime(runtime.after, deadline - runtime.steadyNow, repaid)) ?? user;
+        const repaid = this.#shares
+          .repay(record as SubscriptionRecord, inSessions, hasRoom)
+          .catch(ignoreRefusal);
+        const next =
+          (await withinTime(runtime.after, deadline - runtime.steadyNow, repaid)) ?? user;
         partsByUser.set(user, othersOf(user));
         partsByUser.set(next, [...othersOf(next), ...parts]);
       }
@@ -175,23 +217,34 @@ export class UserQuotas {
   #informLeaders(): void {
     const { runtime, overQuota } = this.#directory;
     for (const runner of runtime.queueRunners) {
-      if (runner.machine === undefined || this.#informed.has(runner.machine)) continue;
+      if (runner.machine === undefined || this.#informed.has(runner.machine)) {
+        continue;
+      }
       this.#informed.add(runner.machine);
       runner.tell({ type: 'overQuota', overQuota });
     }
   }
 }
 
-const sumOf = (parts: readonly { readonly bytes: number }[]) => parts.reduce((sum, { bytes }) => sum + bytes, 0);
+const sumOf = (parts: readonly { readonly bytes: number }[]) =>
+  parts.reduce((sum, { bytes }) => sum + bytes, 0);
 
-/** The user whom a partition's payer stands for. Sessions count once every node knows of that rule. */
+/**
+ * The user whom a partition's payer stands for. Sessions count once every node knows of that rule.
+ */
 function userOf(catalog: CatalogFold, payer: Payer): string {
-  if (typeof payer === 'string') return payer;
-  const session = catalog.featureLevel >= sharesFeatureLevel ? catalog.clientById(payer) : undefined;
+  if (typeof payer === 'string') {
+    return payer;
+  }
+  const session =
+    catalog.featureLevel >= sharesFeatureLevel ? catalog.clientById(payer) : undefined;
   return session?.user ?? payerOf(catalog.definitionById(payer));
 }
 
-/** Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no `StoredBytesUse`. */
+/**
+ * Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no
+ * `StoredBytesUse`.
+ */
 function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
   return { payer, stored: 'messages', bytes, largest: { id: 0, bytes: 0 } };
 }

@@ -7,8 +7,17 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { mayCreate } from '../../core/catalog/resource-access.ts';
 import { orderOf, replacesToken } from '../../core/catalog/standing-orders.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedules/schedule-record.ts';
-import { destinationOf, mayUseSchedule, queueOf, type ScheduleAction } from '../../core/schedules/schedule-rights.ts';
+import {
+  messageOfRun,
+  type ScheduleRecord,
+  scheduleOf,
+} from '../../core/schedules/schedule-record.ts';
+import {
+  destinationOf,
+  mayUseSchedule,
+  queueOf,
+  type ScheduleAction,
+} from '../../core/schedules/schedule-rights.ts';
 import type { LastRun } from '../../core/schedules/schedule-table.ts';
 import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
@@ -26,7 +35,10 @@ import type * as api from './schedule-types.ts';
 
 const pauseBatchSize = 200;
 
-/** The router's calls for schedules. Definitions are in the catalog, and progress is in the partition of the queue. */
+/**
+ * The router's calls for schedules. Definitions are in the catalog, and progress is in the
+ * partition of the queue.
+ */
 export class RoutedSchedules implements api.ScheduleCalls {
   readonly #directory: Directory;
 
@@ -46,7 +58,9 @@ export class RoutedSchedules implements api.ScheduleCalls {
     mayCreate(actor, queue);
     const queueId = directory.find(actor, 'send', 'queue', queue).id;
     const scheduleDefined = { ...changed, ...ties(directory, queueId, actor.token?.id) };
-    if (directory.catalog.schedules.get(name)) throw new BrokerError('schedule_exists');
+    if (directory.catalog.schedules.get(name)) {
+      throw new BrokerError('schedule_exists');
+    }
     mustTakeName(directory.catalog, actor, name);
     if (directory.catalog.schedules.size >= limits.schedulesMax) {
       const detail = `The cluster has ${limits.schedulesMax} schedules (schedulesMax).`;
@@ -55,15 +69,19 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const id = await directory.append({ scheduleDefined });
     const record = directory.catalog.scheduleById(id);
     // Another creation of the same name came first in the log.
-    if (record === undefined) throw new BrokerError('schedule_exists');
-    // A failure shows as `pending`. After an error, the client would retry and get `schedule_exists`.
+    if (record === undefined) {
+      throw new BrokerError('schedule_exists');
+    }
+    // A failure shows as `pending`. After an error, the client would retry and get
+    // `schedule_exists`.
     await this.#portOf(record).applyCatalog(record.catalogOffset).catch(ignoreRefusal);
     return this.#view(actor, record);
   }
 
   async get(actor: Actor, name: string): Promise<api.ScheduleView> {
     const caughtUp = this.#catchUp();
-    // While the catalog is unavailable, this node's copy is good enough for a schedule that it knows.
+    // While the catalog is unavailable, this node's copy is good enough for a schedule that it
+    // knows.
     await (this.#directory.catalog.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
     return this.#view(actor, this.#find(actor, 'browse', name));
   }
@@ -87,13 +105,19 @@ export class RoutedSchedules implements api.ScheduleCalls {
     for (;;) {
       await this.#catchUp();
       const before = this.#find(actor, isPause ? 'pause' : 'alter', name);
-      if (actor.scope && !(isPause && patch.paused)) directory.find(actor, 'send', 'queue', before.queue);
+      if (actor.scope && !(isPause && patch.paused)) {
+        directory.find(actor, 'send', 'queue', before.queue);
+      }
       const tied = this.#tiesAfter(actor, before, isPause, patch.paused === false);
       const changed = { ...changedSchedule(before, patch, directory.runtime.now), ...tied };
-      const offset = await directory.append({ scheduleDefined: { ...changed, ifDefinedAt: before.catalogOffset } });
+      const offset = await directory.append({
+        scheduleDefined: { ...changed, ifDefinedAt: before.catalogOffset },
+      });
       const record = directory.catalog.scheduleById(before.id);
       // Another change raced with this one. Applying the patch again keeps both.
-      if (record?.catalogOffset !== offset) continue;
+      if (record?.catalogOffset !== offset) {
+        continue;
+      }
       await this.#portOf(record).applyCatalog(offset);
       return this.#view(actor, record);
     }
@@ -111,7 +135,9 @@ export class RoutedSchedules implements api.ScheduleCalls {
     try {
       await this.#portOf(record).applyCatalog(offset);
     } catch (error) {
-      if (!(error instanceof BrokerError)) throw error;
+      if (!(error instanceof BrokerError)) {
+        throw error;
+      }
       const detail = 'The schedule is deleted, but its partition has not applied that yet.';
       throw new BrokerError('outcome_unknown', { detail });
     }
@@ -123,26 +149,41 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const record = this.#find(actor, 'pause', name);
     const queue = directory.find(actor, 'send', 'queue', record.queue);
     if (queueOf(directory.catalog, record) === undefined) {
-      const detail = 'The queue of this schedule was deleted. Resume the schedule to use the new queue of that name.';
+      const detail =
+        'The queue of this schedule was deleted. Resume the schedule to use the new queue of that name.';
       throw new BrokerError('queue_not_found', { detail });
     }
     const port = this.#portOf(record);
-    // A sender may read its own message, so a caller who may not read the schedule must not become the sender.
-    const by = mayUseSchedule(directory.catalog, actor, 'browse', record) ? actor.user : record.owner;
+    // A sender may read its own message, so a caller who may not read the schedule must not become
+    // the sender.
+    const by = mayUseSchedule(directory.catalog, actor, 'browse', record)
+      ? actor.user
+      : record.owner;
     const messages = [messageOfRun(record, { stream: queue.id, by }, directory.runtime.now)];
-    const reply = expectReply('published', await port.request({ type: 'publish', messages, producer: undefined }));
+    const reply = expectReply(
+      'published',
+      await port.request({ type: 'publish', messages, producer: undefined }),
+    );
     const result = resultOf(port.partition, reply.outcomes[0]!, reply.copies);
-    if ('error' in result) throw new BrokerError(result.error.code, result.error);
+    if ('error' in result) {
+      throw new BrokerError(result.error.code, result.error);
+    }
     return result;
   }
 
-  /** Chooses the queue and the token of a changed schedule. Only resuming ties it to a new queue of the same name. */
+  /**
+   * Chooses the queue and the token of a changed schedule. Only resuming ties it to a new queue of
+   * the same name.
+   */
   #tiesAfter(actor: Actor, before: ScheduleRecord, isPause: boolean, resumes: boolean) {
     const directory = this.#directory;
     const { catalog } = directory;
     let queue = queueOf(catalog, before);
-    if (resumes) queue ??= directory.find(actor, 'send', 'queue', before.queue);
-    const takesOver = !isPause || (resumes && before.token && mayUseSchedule(catalog, actor, 'alter', before));
+    if (resumes) {
+      queue ??= directory.find(actor, 'send', 'queue', before.queue);
+    }
+    const takesOver =
+      !isPause || (resumes && before.token && mayUseSchedule(catalog, actor, 'alter', before));
     return ties(directory, queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
   }
 
@@ -154,8 +195,12 @@ export class RoutedSchedules implements api.ScheduleCalls {
   #find(actor: Actor, action: ScheduleAction, name: string): ScheduleRecord {
     const { catalog } = this.#directory;
     const record = catalog.schedules.get(name);
-    if (record === undefined) throw new BrokerError('schedule_not_found');
-    if (!mayUseSchedule(catalog, actor, action, record)) throw new BrokerError('forbidden');
+    if (record === undefined) {
+      throw new BrokerError('schedule_not_found');
+    }
+    if (!mayUseSchedule(catalog, actor, action, record)) {
+      throw new BrokerError('forbidden');
+    }
     return record;
   }
 
@@ -165,7 +210,9 @@ export class RoutedSchedules implements api.ScheduleCalls {
 
   async #view(actor: Actor, record: ScheduleRecord): Promise<api.ScheduleView> {
     const view = (await this.#views(actor, [record]))[0]!;
-    return view.nextAt && !view.stopped ? { ...view, nextTimes: threeTimes({ ...record, nextAt: view.nextAt }) } : view;
+    return view.nextAt && !view.stopped
+      ? { ...view, nextTimes: threeTimes({ ...record, nextAt: view.nextAt }) }
+      : view;
   }
 
   async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
@@ -180,7 +227,11 @@ export class RoutedSchedules implements api.ScheduleCalls {
     return records.map((record) => {
       const { reason: stopped } = destinationOf(catalog, record, runtime.now);
       const paused = record.paused || stopped === 'queue_not_found';
-      const view = viewOf({ ...record, paused }, parts.get(record.id), this.#portOf(record).partition);
+      const view = viewOf(
+        { ...record, paused },
+        parts.get(record.id),
+        this.#portOf(record).partition,
+      );
       const may = (action: ScheduleAction) => mayUseSchedule(catalog, actor, action, record);
       const isReplaced = replacesToken(catalog, actor, orderOf(catalog, record, 'schedule'));
       const outdated = isReplaced && may('alter') && { tokenOutdated: true };
@@ -191,26 +242,49 @@ export class RoutedSchedules implements api.ScheduleCalls {
 
 /** Replaces the message in the answer to a caller who may pause a schedule, but not read it. */
 const hidden = {
-  message: { payload: Buffer.alloc(0), contentType: 'application/octet-stream', key: '', headers: [] },
+  message: {
+    payload: Buffer.alloc(0),
+    contentType: 'application/octet-stream',
+    key: '',
+    headers: [],
+  },
   messageHidden: true,
 } as const;
 
-/** The stored fields that tie a schedule to its queue and to a token, if the cluster can store them. */
+/**
+ * The stored fields that tie a schedule to its queue and to a token, if the cluster can store them.
+ */
 const ties = ({ catalog }: Directory, queueId = 0, token = '') =>
   catalog.featureLevel >= teamsFeatureLevel && { queueId, token };
 
-/** Pauses the schedules of a queue that was just deleted. A schedule for which that fails skips its runs instead. */
-export async function pauseSchedulesOf(directory: Directory, { id, name }: QueueRecord): Promise<void> {
+/**
+ * Pauses the schedules of a queue that was just deleted. A schedule for which that fails skips its
+ * runs instead.
+ */
+export async function pauseSchedulesOf(
+  directory: Directory,
+  { id, name }: QueueRecord,
+): Promise<void> {
   const { catalog } = directory;
-  const own = [...catalog.schedules.values()].filter(({ queue, queueId = id }) => queue === name && queueId === id);
+  const own = [...catalog.schedules.values()].filter(
+    ({ queue, queueId = id }) => queue === name && queueId === id,
+  );
   const pause = (schedule: ScheduleRecord) => {
     const paused = { ...schedule, ...ties(directory, id, schedule.token), paused: true, nextAt: 0 };
-    return directory.append({ scheduleDefined: { ...paused, ifDefinedAt: schedule.catalogOffset } });
+    return directory.append({
+      scheduleDefined: { ...paused, ifDefinedAt: schedule.catalogOffset },
+    });
   };
-  while (own.length > 0) await Promise.all(own.splice(0, pauseBatchSize).map(pause)).catch(ignoreRefusal);
+  while (own.length > 0) {
+    await Promise.all(own.splice(0, pauseBatchSize).map(pause)).catch(ignoreRefusal);
+  }
 }
 
-function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partition: number): api.ScheduleView {
+function viewOf(
+  record: ScheduleRecord,
+  part: SchedulePart | undefined,
+  partition: number,
+): api.ScheduleView {
   const { name, id, owner, createdAt, queue, cron, timezone, everyMs, paused } = record;
   const pending = part === undefined || part.catalogOffset < record.catalogOffset;
   const doubt = ambiguityOf(record)?.message;
@@ -223,7 +297,9 @@ function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partitio
     ...(everyMs > 0 ? { everyMs } : { cron, timezone }),
     missed: record.skipMissed ? 'skip' : 'once',
     ...(record.skipOverlap && { overlap: 'skip' }),
-    ...(doubt && { warning: `The schedule ${name} runs as before, but perhaps not when you expect. ${doubt}` }),
+    ...(doubt && {
+      warning: `The schedule ${name} runs as before, but perhaps not when you expect. ${doubt}`,
+    }),
     paused,
     message: messageOf(record),
     nextAt: (!pending && !paused && part.nextAt) || undefined,

@@ -4,18 +4,32 @@ import { Message } from '../../../proto/log/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isSameTiming, type ScheduleRecord, type Timing } from '../../core/schedules/schedule-record.ts';
+import {
+  isSameTiming,
+  type ScheduleRecord,
+  type Timing,
+} from '../../core/schedules/schedule-record.ts';
 import { ambiguityOf, firstCronTime } from '../../runtime/schedules/cron-times.ts';
 import { checkFields, contentFault, invalidField } from '../input-checks.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import type { ScheduleMessage, SchedulePatch } from './schedule-types.ts';
 
-/** Validates changes, and merges them into a definition. A new one starts empty. Only the `stored` timing may be ambiguous. */
-export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, now: number, stored = before) {
+/**
+ * Validates changes, and merges them into a definition. A new one starts empty. Only the `stored`
+ * timing may be ambiguous.
+ */
+export function changedSchedule(
+  before: ScheduleRecord,
+  given: SchedulePatch,
+  now: number,
+  stored = before,
+) {
   const { message, ...fields } = given;
   const patch = checkFields(PatchSchema, fields);
   if (patch.queue !== undefined && patch.queue !== before.queue) {
-    throw contradiction('The queue of a schedule cannot be changed. Create a new schedule instead.');
+    throw contradiction(
+      'The queue of a schedule cannot be changed. Create a new schedule instead.',
+    );
   }
   const timing = timingOf(before, patch);
   const { paused = before.paused } = patch;
@@ -23,7 +37,9 @@ export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, no
   // The time is computed for a paused schedule too, because that validates the cron expression.
   const nextAt = keepsTime ? before.nextAt : firstTime(timing, now);
   const ambiguity = !isSameTiming(stored, timing) && ambiguityOf(timing);
-  if (ambiguity) throw ambiguity;
+  if (ambiguity) {
+    throw ambiguity;
+  }
   return {
     ...before,
     ...timing,
@@ -38,12 +54,24 @@ export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, no
 const contradiction = (detail: string) => new BrokerError('invalid_options', { detail });
 
 function timingOf(before: Timing, { cron, timezone, everyMs }: SchedulePatch): Timing {
-  if (cron !== undefined && everyMs !== undefined) throw contradiction('Give cron or an interval, not both.');
+  if (cron !== undefined && everyMs !== undefined) {
+    throw contradiction('Give cron or an interval, not both.');
+  }
   const interval = cron === undefined ? (everyMs ?? before.everyMs) : 0;
-  if (interval > 0 && timezone) throw contradiction('A time zone goes with cron, not with an interval.');
-  if (interval > 0) return { cron: '', timezone: '', everyMs: interval };
-  if (cron === undefined && before.cron === '') throw contradiction('A schedule needs cron or an interval (every).');
-  return { cron: cron ?? before.cron, timezone: (timezone ?? before.timezone) || 'UTC', everyMs: 0 };
+  if (interval > 0 && timezone) {
+    throw contradiction('A time zone goes with cron, not with an interval.');
+  }
+  if (interval > 0) {
+    return { cron: '', timezone: '', everyMs: interval };
+  }
+  if (cron === undefined && before.cron === '') {
+    throw contradiction('A schedule needs cron or an interval (every).');
+  }
+  return {
+    cron: cron ?? before.cron,
+    timezone: (timezone ?? before.timezone) || 'UTC',
+    everyMs: 0,
+  };
 }
 
 const firstTime = ({ cron, timezone, everyMs }: Timing, now: number): number =>
@@ -58,12 +86,19 @@ function storedMessage(name: string, { delayMs = 0, ttlMs = 0, ...message }: Sch
   }
   const added = runHeaders(name, 0);
   if (contentFault({ ...message, headers: [...message.headers, ...added] })) {
-    throw invalidField('message/headers', `must leave room for ${added.map((header) => header.name).join(' and ')}`);
+    throw invalidField(
+      'message/headers',
+      `must leave room for ${added.map((header) => header.name).join(' and ')}`,
+    );
   }
-  if (ttlMs > 0 && delayMs >= ttlMs) throw new BrokerError('expires_before_due');
+  if (ttlMs > 0 && delayMs >= ttlMs) {
+    throw new BrokerError('expires_before_due');
+  }
   const entry = toEntry({ ...message, queue: '', dueAt: 0, sequence: undefined }, noRoute, '');
   const detail = entry.retry && retryContradiction(entry.retry);
-  if (detail) throw contradiction(detail);
+  if (detail) {
+    throw contradiction(detail);
+  }
   return { message: Message.encode(entry).finish(), delayMs, ttlMs };
 }
 
@@ -72,7 +107,9 @@ const noRoute = { stream: 0, address: '', isPrivate: false };
 /** Decodes the message of a schedule. Options that are not set are left out. */
 export function messageOf({ message, delayMs, ttlMs }: ScheduleRecord): ScheduleMessage {
   const { payload, contentType, key, headers, lane, retry } = Message.decode(message);
-  const options = Object.entries({ delayMs, ttlMs, priority: lane, ...retry }).filter(([, value]) => value);
+  const options = Object.entries({ delayMs, ttlMs, priority: lane, ...retry }).filter(
+    ([, value]) => value,
+  );
   return {
     payload: Buffer.from(payload),
     contentType,

@@ -13,7 +13,10 @@ export interface ScheduleMessage extends MessageContent, DeliveryOptions {
   readonly delayMs?: number | undefined;
 }
 
-/** Changes of a schedule. `cron` and `everyMs` replace each other, and a message is replaced as a whole. */
+/**
+ * Changes of a schedule. `cron` and `everyMs` replace each other, and a message is replaced as a
+ * whole.
+ */
 export interface SchedulePatch extends OptionPatch<typeof scheduleOptions> {
   readonly queue?: string;
   readonly paused?: boolean;
@@ -36,7 +39,10 @@ export interface ScheduleView extends ResourceView, OptionValues<typeof schedule
   readonly lastRun: LastRunView | undefined;
   readonly sent: number;
   readonly skipped: number;
-  /** `true` if the partition does not answer or lacks the newest definition. Times and counts may then be missing. */
+  /**
+   * `true` if the partition does not answer or lacks the newest definition. Times and counts may
+   * then be missing.
+   */
   readonly pending: boolean;
 }
 
@@ -49,7 +55,8 @@ export interface LastRunView {
   readonly skipped?: string;
 }
 
-export type ListSchedules = Omit<ListSchedulesQuery, 'part' | 'around'> & Pick<ListNames, 'limit' | 'part'>;
+export type ListSchedules = Omit<ListSchedulesQuery, 'part' | 'around'> &
+  Pick<ListNames, 'limit' | 'part'>;
 
 export interface ScheduleCalls {
   create(actor: Actor, name: string, schedule: NewSchedule): Promise<ScheduleView>;
@@ -58,6 +65,9 @@ export interface ScheduleCalls {
   update(actor: Actor, name: string, patch: SchedulePatch): Promise<ScheduleView>;
   firstTimes(timing: SchedulePatch): number[];
   delete(actor: Actor, name: string): Promise<void>;
-  /** Sends the schedule's message now, in the caller's name if the caller may read it. The next time stays as it is. */
+  /**
+   * Sends the schedule's message now, in the caller's name if the caller may read it. The next time
+   * stays as it is.
+   */
   run(actor: Actor, name: string): Promise<Receipt>;
 }

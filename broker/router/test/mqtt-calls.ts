@@ -9,7 +9,8 @@ export const ann = { user: 'ann', admin: false };
 export const ben = { user: 'ben', admin: false };
 export const forever: AbortSignal = new AbortController().signal;
 
-export const lineOf = ({ address, payload }: StoredMessage): string => `${address}=${Buffer.from(payload)}`;
+export const lineOf = ({ address, payload }: StoredMessage): string =>
+  `${address}=${Buffer.from(payload)}`;
 
 /** Publishes lines of the form `name=payload`. Returns `ok` or the error code for each. */
 export async function publish(
@@ -37,7 +38,12 @@ export function openReader({ router }: RuntimeRig) {
 }
 
 /** Moves the test clock in steps until a condition holds. */
-export function passUntil({ clock }: RuntimeRig, what: string, condition: () => unknown, stepMs = 10_000) {
+export function passUntil(
+  { clock }: RuntimeRig,
+  what: string,
+  condition: () => unknown,
+  stepMs = 10_000,
+) {
   const step = () => {
     clock.tick(stepMs);
     return condition();
@@ -45,7 +51,10 @@ export function passUntil({ clock }: RuntimeRig, what: string, condition: () => 
   return waitUntil(what, step, { everyMs: 2 });
 }
 
-export async function withLimits(lowered: Partial<Record<keyof typeof limits, number>>, use: () => Promise<void>) {
+export async function withLimits(
+  lowered: Partial<Record<keyof typeof limits, number>>,
+  use: () => Promise<void>,
+) {
   const before = { ...limits };
   Object.assign(limits, lowered);
   await use().finally(() => Object.assign(limits, before));
@@ -57,7 +66,9 @@ export function holdAnswers({ runtime }: RuntimeRig, type: string, onHeld = () =
   const query = runtime.query.bind(runtime);
   runtime.query = async (runner, asked, signal) => {
     const answer = await query(runner, asked, signal);
-    if (asked.type !== type) return answer;
+    if (asked.type !== type) {
+      return answer;
+    }
     onHeld();
     return promise.then(() => answer);
   };

@@ -22,21 +22,33 @@ import {
   rateOf,
 } from './known-addresses.ts';
 
-/** A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes stay for `keepMs`. */
+/**
+ * A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes
+ * stay for `keepMs`.
+ */
 const times = { waitMs: 150, readMs: 2_000, keepMs: 5 * 60_000 };
 
-/** A row of the tree. It stands for the sorted addresses [from, to). Its own levels begin at `start` in its key. */
+/**
+ * A row of the tree. It stands for the sorted addresses [from, to). Its own levels begin at `start`
+ * in its key.
+ */
 interface Branch extends Readonly<Record<'from' | 'to' | 'start' | 'depth', number>> {
   readonly key: string;
   readonly open: boolean | undefined;
 }
 
-/** Lists the addresses of all topics as a tree. It reads the topics only while somebody asks, so publishing pays nothing. */
+/**
+ * Lists the addresses of all topics as a tree. It reads the topics only while somebody asks, so
+ * publishing pays nothing.
+ */
 export class AddressTree {
   readonly #directory: Directory;
   readonly #indexes = new Map<number, AddressIndex>();
   /** The one reader of each partition, with the topics that it has yet to read. */
-  readonly #readers = new Map<PartitionPort, { readonly parts: Set<PartitionIndexer>; done?: Promise<void> }>();
+  readonly #readers = new Map<
+    PartitionPort,
+    { readonly parts: Set<PartitionIndexer>; done?: Promise<void> }
+  >();
   #askedAt = 0;
   #expiry: NodeJS.Timeout | undefined;
 
@@ -47,8 +59,12 @@ export class AddressTree {
   async list(actor: Actor, query: AddressesQuery): Promise<AddressPage> {
     const directory = this.#directory;
     const { under, part, around, cursor, limit = limits.pageLimitDefault, values = 1 } = query;
-    if (limit * values > limits.pageLimitMax)
-      throw invalidField('/query/values', `times the limit must be at most ${limits.pageLimitMax}: lower one of them`);
+    if (limit * values > limits.pageLimitMax) {
+      throw invalidField(
+        '/query/values',
+        `times the limit must be at most ${limits.pageLimitMax}: lower one of them`,
+      );
+    }
     directory.mustServe();
     await directory.catchUp();
     await directory.runtime.featureLevel.ensure(addressTreeFeatureLevel);
@@ -60,11 +76,15 @@ export class AddressTree {
     const isRead = indexes.every(({ parts }) => parts.every(({ isRead }) => isRead));
     const rows = branches(addresses, query);
     const sought = keyOf(cursor ?? around ?? '');
-    const after = part === 'last' ? rows.length : rows.findLastIndex(({ key }) => key <= sought) + 1;
-    const start = cursor ? after : Math.max(0, Math.min(after - Math.ceil(limit / 2), rows.length - limit));
+    const after =
+      part === 'last' ? rows.length : rows.findLastIndex(({ key }) => key <= sought) + 1;
+    const start = cursor
+      ? after
+      : Math.max(0, Math.min(after - Math.ceil(limit / 2), rows.length - limit));
     const page = await this.#describe(addresses, rows.slice(start, start + limit), values, survey);
     const isFull = indexes.some(({ isFull }) => isFull);
-    const incomplete = survey.missing.size > 0 ? 'unavailable' : isRead ? isFull && 'memory' : 'reading';
+    const incomplete =
+      survey.missing.size > 0 ? 'unavailable' : isRead ? isFull && 'memory' : 'reading';
     return {
       rows: page,
       start,
@@ -79,35 +99,64 @@ export class AddressTree {
   #topicsOf(actor: Actor, under: string | undefined): TopicRecord[] {
     const whole = ({ name }: TopicRecord) => (name[0] === '@' ? '#' : toMqttFilter([name, '#']));
     if (under === undefined) {
-      const all = this.#directory.catalog.topics.sorted().filter((topic) => may(actor, 'see', topic));
-      return all.filter((one) => may(actor, 'browse', one) || readableParts(actor, 'browse', one, whole(one)).length);
+      const all = this.#directory.catalog.topics
+        .sorted()
+        .filter((topic) => may(actor, 'see', topic));
+      return all.filter(
+        (one) =>
+          may(actor, 'browse', one) || readableParts(actor, 'browse', one, whole(one)).length,
+      );
     }
     const topic = this.#directory.find(actor, 'see', 'topic', firstLevel(under));
-    if (!may(actor, 'browse', topic)) mustReadPart(actor, 'browse', topic, whole(topic));
+    if (!may(actor, 'browse', topic)) {
+      mustReadPart(actor, 'browse', topic, whole(topic));
+    }
     return [topic];
   }
 
-  /** Asks the leaders what is new in these topics, and waits a moment for it to be read. Returns their indexes. */
+  /**
+   * Asks the leaders what is new in these topics, and waits a moment for it to be read. Returns
+   * their indexes.
+   */
   async #refresh(topics: readonly TopicRecord[], survey: LeaderSurvey): Promise<AddressIndex[]> {
     const { runtime, catalog } = this.#directory;
     this.#askedAt = runtime.steadyNow;
     this.#expiry ??= setTimeout(() => this.#forget(() => true), times.keepMs).unref();
     this.#expiry.refresh();
-    this.#forget((id, { parts }) => catalog.topicById(id) === undefined || parts.some((part) => part.isOutdated));
-    for (const topic of topics)
-      if (!this.#indexes.has(topic.id)) this.#indexes.set(topic.id, new AddressIndex(this.#directory, topic));
+    this.#forget(
+      (id, { parts }) =>
+        catalog.topicById(id) === undefined || parts.some((part) => part.isOutdated),
+    );
+    for (const topic of topics) {
+      if (!this.#indexes.has(topic.id)) {
+        this.#indexes.set(topic.id, new AddressIndex(this.#directory, topic));
+      }
+    }
     const indexes = topics.map(({ id }) => this.#indexes.get(id)!);
     const all = indexes.flatMap(({ parts }) => parts);
     const asking = [...Map.groupBy(all, ({ port }) => port)].map(async ([port, parts]) => {
-      const spans = await survey.ask(port, { type: 'topicSpans', ids: parts.map(({ topic }) => topic) });
-      if (spans === undefined) return;
+      const spans = await survey.ask(port, {
+        type: 'topicSpans',
+        ids: parts.map(({ topic }) => topic),
+      });
+      if (spans === undefined) {
+        return;
+      }
       const byId = new Map(spans.map((span) => [span.id, span]));
-      for (const part of parts) if (byId.has(part.topic)) part.update(byId.get(part.topic)!);
+      for (const part of parts) {
+        if (byId.has(part.topic)) {
+          part.update(byId.get(part.topic)!);
+        }
+      }
       const unread = parts.filter(({ isRead }) => !isRead);
-      if (unread.length === 0) return;
+      if (unread.length === 0) {
+        return;
+      }
       const reader = this.#readers.get(port) ?? { parts: new Set() };
       this.#readers.set(port, reader);
-      for (const part of unread) reader.parts.add(part);
+      for (const part of unread) {
+        reader.parts.add(part);
+      }
       reader.done ??= this.#read(port, reader.parts);
       await withinTime(runtime.after, times.waitMs, reader.done);
     });
@@ -115,7 +164,10 @@ export class AddressTree {
     return indexes;
   }
 
-  /** Reads a partition's topics in turns. It rests a third of the time, so that publishing goes on beside it. */
+  /**
+   * Reads a partition's topics in turns. It rests a third of the time, so that publishing goes on
+   * beside it.
+   */
   async #read(port: PartitionPort, parts: Set<PartitionIndexer>): Promise<void> {
     const { runtime } = this.#directory;
     let restedAt = runtime.steadyNow;
@@ -123,13 +175,19 @@ export class AddressTree {
       parts.delete(part);
       try {
         await part.read();
-        if (!part.isRead) parts.add(part);
+        if (!part.isRead) {
+          parts.add(part);
+        }
       } catch {
         // The topic was deleted, or its leader has changed. The next call tries again.
       }
       const busyMs = runtime.steadyNow - restedAt;
-      if (busyMs < 20 || parts.size === 0) continue;
-      if (runtime.steadyNow - this.#askedAt > times.readMs || runtime.notServing !== undefined) break;
+      if (busyMs < 20 || parts.size === 0) {
+        continue;
+      }
+      if (runtime.steadyNow - this.#askedAt > times.readMs || runtime.notServing !== undefined) {
+        break;
+      }
       await pause(Math.min(busyMs / 2, times.waitMs));
       restedAt = runtime.steadyNow;
     }
@@ -137,18 +195,30 @@ export class AddressTree {
   }
 
   #forget(isUnwanted: (topic: number, index: AddressIndex) => boolean): void {
-    for (const [id, index] of this.#indexes)
-      if (isUnwanted(id, index) && this.#indexes.delete(id)) index.memory[Symbol.dispose]();
+    for (const [id, index] of this.#indexes) {
+      if (isUnwanted(id, index) && this.#indexes.delete(id)) {
+        index.memory[Symbol.dispose]();
+      }
+    }
   }
 
   /** Sums the addresses of each row, and fetches the latest values of the row's own address. */
-  async #describe(all: readonly IndexedAddress[], rows: readonly Branch[], count: number, survey: LeaderSurvey) {
-    const own = rows.map(({ key, from }) => (all[from]!.key === key ? { ...all[from]! } : undefined));
+  async #describe(
+    all: readonly IndexedAddress[],
+    rows: readonly Branch[],
+    count: number,
+    survey: LeaderSurvey,
+  ) {
+    const own = rows.map(({ key, from }) =>
+      all[from]!.key === key ? { ...all[from]! } : undefined,
+    );
     const ofPorts = Map.groupBy(own, (address) => address?.part.port);
     const asking = [...ofPorts].map(async ([port, addresses]) => {
       const offsets = addresses.flatMap((address) => address?.offsets.slice(0, count) ?? []);
       const found = port && (await survey.ask(port, { type: 'addressValues', offsets }));
-      return (found ?? []).map((row) => [formatMessageId(port!.partition, row.offset), row] as const);
+      return (found ?? []).map(
+        (row) => [formatMessageId(port!.partition, row.offset), row] as const,
+      );
     });
     const byId = new Map((await Promise.all(asking)).flat());
     const { now } = this.#directory.runtime;
@@ -162,12 +232,22 @@ export class AddressTree {
       }
       const values = (own[at]?.offsets.slice(0, count) ?? []).flatMap((offset) => {
         const id = formatMessageId(own[at]!.part.port.partition, offset);
-        if (byId.get(id)?.topic !== own[at]!.part.topic) return [];
+        if (byId.get(id)?.topic !== own[at]!.part.topic) {
+          return [];
+        }
         const { publishedAt, publishedBy, client, size, payload, isRetained } = byId.get(id)!;
         lastAt = Math.max(lastAt, publishedAt);
         retained = isRetained;
         const content = { size, payloadBase64: Buffer.from(payload).toString('base64') };
-        return [{ id, publishedAt: instant(publishedAt), publishedBy, ...(client && { client }), ...content }];
+        return [
+          {
+            id,
+            publishedAt: instant(publishedAt),
+            publishedBy,
+            ...(client && { client }),
+            ...content,
+          },
+        ];
       });
       return {
         address: addressOf(key),
@@ -186,7 +266,8 @@ export class AddressTree {
 
 const instant = (ms: number): string => new Date(ms).toISOString();
 const isAtOrBelow = (key: string, branch: string): boolean =>
-  (key.length === branch.length || key.charCodeAt(branch.length) === 0) && key.slice(0, branch.length) === branch;
+  (key.length === branch.length || key.charCodeAt(branch.length) === 0) &&
+  key.slice(0, branch.length) === branch;
 
 /** The place of the first sorted address that is not before `key`. */
 function placeOf(all: readonly IndexedAddress[], key: string): number {
@@ -194,31 +275,59 @@ function placeOf(all: readonly IndexedAddress[], key: string): number {
   let high = all.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (all[middle]!.key < key) low = middle + 1;
-    else high = middle;
+    if (all[middle]!.key < key) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }
 
-/** Chooses the addresses that the actor may read and asks for. Everything else in an answer is computed from them. */
-function select(all: readonly IndexedAddress[], actor: Actor, topic: TopicRecord, { under, search }: AddressesQuery) {
+/**
+ * Chooses the addresses that the actor may read and asks for. Everything else in an answer is
+ * computed from them.
+ */
+function select(
+  all: readonly IndexedAddress[],
+  actor: Actor,
+  topic: TopicRecord,
+  { under, search }: AddressesQuery,
+) {
   const matches = wordSearch(keyOf(search ?? ''));
-  const below = under ? all.slice(placeOf(all, keyOf(under)), placeOf(all, `${keyOf(under)}\x01`)) : all;
+  const below = under
+    ? all.slice(placeOf(all, keyOf(under)), placeOf(all, `${keyOf(under)}\x01`))
+    : all;
   const found = search ? below.filter(({ key }) => matches(key)) : below;
-  return may(actor, 'browse', topic) ? found : found.filter(({ key }) => may(actor, 'browse', topic, addressOf(key)));
+  return may(actor, 'browse', topic)
+    ? found
+    : found.filter(({ key }) => may(actor, 'browse', topic, addressOf(key)));
 }
 
 /** Arranges sorted addresses in the rows of a tree. Levels without a fork share a row. */
-function branches(all: readonly IndexedAddress[], { open, closed, openUpTo = Infinity }: AddressesQuery): Branch[] {
+function branches(
+  all: readonly IndexedAddress[],
+  { open, closed, openUpTo = Infinity }: AddressesQuery,
+): Branch[] {
   const rows: Branch[] = [];
   const isOpen = (address: string, size: number): boolean =>
-    !closed?.includes(address) && (size <= openUpTo || size === all.length || open?.includes(address) === true);
+    !closed?.includes(address) &&
+    (size <= openUpTo || size === all.length || open?.includes(address) === true);
   const add = (first: number, end: number, start: number, depth: number): void => {
     for (let from = first; from < end; ) {
       const { key, to } = branchAt(all, from, start);
-      const row = { key, from, to, start, depth, open: to - from > 1 ? isOpen(addressOf(key), to - from) : undefined };
+      const row = {
+        key,
+        from,
+        to,
+        start,
+        depth,
+        open: to - from > 1 ? isOpen(addressOf(key), to - from) : undefined,
+      };
       rows.push(row);
-      if (row.open) add(from + Number(all[from]!.key === key), to, key.length + 1, depth + 1);
+      if (row.open) {
+        add(from + Number(all[from]!.key === key), to, key.length + 1, depth + 1);
+      }
       from = to;
     }
   };
@@ -226,13 +335,24 @@ function branches(all: readonly IndexedAddress[], { open, closed, openUpTo = Inf
   return rows;
 }
 
-/** Finds the end of the addresses that share their level at `start` with the one at `from`, and their common levels. */
-function branchAt(all: readonly IndexedAddress[], from: number, start: number): Pick<Branch, 'key' | 'to'> {
+/**
+ * Finds the end of the addresses that share their level at `start` with the one at `from`, and
+ * their common levels.
+ */
+function branchAt(
+  all: readonly IndexedAddress[],
+  from: number,
+  start: number,
+): Pick<Branch, 'key' | 'to'> {
   let { key } = all[from]!;
   const cut = key.indexOf('\0', start);
   const level = cut < 0 ? key : key.slice(0, cut);
-  if (!isAtOrBelow(all[from + 1]?.key ?? '', level)) return { key, to: from + 1 };
+  if (!isAtOrBelow(all[from + 1]?.key ?? '', level)) {
+    return { key, to: from + 1 };
+  }
   const to = placeOf(all, `${level}\x01`);
-  while (!isAtOrBelow(all[to - 1]!.key, key)) key = key.slice(0, key.lastIndexOf('\0'));
+  while (!isAtOrBelow(all[to - 1]!.key, key)) {
+    key = key.slice(0, key.lastIndexOf('\0'));
+  }
   return { key, to };
 }

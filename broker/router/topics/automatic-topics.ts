@@ -9,9 +9,15 @@ import { topicToBe } from '../../core/catalog/creation.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import type { Directory } from '../directory.ts';
 
-const options = withDefaults(topicOptions, { retentionMs: 3600_000, retentionBytes: 64 * 1024 * 1024 });
+const options = withDefaults(topicOptions, {
+  retentionMs: 3600_000,
+  retentionBytes: 64 * 1024 * 1024,
+});
 
-/** The use for which a topic is needed. An ordinary filter works without its topic, but a shared subscription does not. */
+/**
+ * The use for which a topic is needed. An ordinary filter works without its topic, but a shared
+ * subscription does not.
+ */
 export type TopicPurpose = 'send' | 'browse' | 'share';
 
 /** Creates topics at their first use, because MQTT has no way to create one. */
@@ -24,17 +30,22 @@ export class AutomaticTopics {
     this.#directory = directory;
   }
 
-  /** The topic of this name, on which rights are checked. A missing topic counts as `publisher` would create it. */
+  /**
+   * The topic of this name, on which rights are checked. A missing topic counts as `publisher`
+   * would create it.
+   */
   thingOf(name: string, publisher?: Actor): Thing {
     return topicToBe(this.#directory.catalog, name, publisher);
   }
 
   /**
-   * Creates a missing topic if the rules allow that, and records a topic's first publisher. The caller has checked the
-   * actor's right to this use. Concurrent calls share one attempt.
+   * Creates a missing topic if the rules allow that, and records a topic's first publisher. The
+   * caller has checked the actor's right to this use. Concurrent calls share one attempt.
    */
   async ensure(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
-    if (this.#directory.catalog.topics.get(name) && !this.#isNeeded(actor, name, use)) return;
+    if (this.#directory.catalog.topics.get(name) && !this.#isNeeded(actor, name, use)) {
+      return;
+    }
     const key = `${use} ${name}`;
     if (!this.#creating.has(key)) {
       const creation = this.#create(actor, name, use).finally(() => this.#creating.delete(key));
@@ -43,12 +54,20 @@ export class AutomaticTopics {
     await this.#creating.get(key);
   }
 
-  /** Creates the built-in topic that holds MQTT names such as `/a/b`, if the actor has any right to it. */
+  /**
+   * Creates the built-in topic that holds MQTT names such as `/a/b`, if the actor has any right to
+   * it.
+   */
   async ensureReserved(actor: Actor): Promise<void> {
-    if (may(actor, 'see', this.thingOf(reservedTopic))) await this.ensure(actor, reservedTopic, 'browse');
+    if (may(actor, 'see', this.thingOf(reservedTopic))) {
+      await this.ensure(actor, reservedTopic, 'browse');
+    }
   }
 
-  /** Whether a publisher who does not use MQTT must call `ensure` first. It creates only the built-in topic. */
+  /**
+   * Whether a publisher who does not use MQTT must call `ensure` first. It creates only the
+   * built-in topic.
+   */
   awaits(actor: Actor, { name, path }: { readonly name: string; readonly path: string }): boolean {
     const topic = this.#directory.catalog.topics.get(name);
     return (
@@ -57,12 +76,21 @@ export class AutomaticTopics {
     );
   }
 
-  /** Whether this use creates or changes the topic. A subscriber creates only a public topic to which it may publish. */
+  /**
+   * Whether this use creates or changes the topic. A subscriber creates only a public topic to
+   * which it may publish.
+   */
   #isNeeded(actor: Actor, name: string, use: TopicPurpose): boolean {
     const topic = this.#directory.catalog.topics.get(name);
-    if (topic !== undefined) return use === 'send' && topic.awaitsPublisher === true;
+    if (topic !== undefined) {
+      return use === 'send' && topic.awaitsPublisher === true;
+    }
     const thing = this.thingOf(name);
-    return use !== 'browse' || name === reservedTopic || (!thing.options.private && may(actor, 'send', thing));
+    return (
+      use !== 'browse' ||
+      name === reservedTopic ||
+      (!thing.options.private && may(actor, 'send', thing))
+    );
   }
 
   async #create(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
@@ -71,21 +99,37 @@ export class AutomaticTopics {
     const isFull = !counts.hasShare(actor.user, limits.automaticTopicsMax - this.#creating.size);
     const wasPrivate = this.thingOf(name).options.private;
     await directory.catchUp();
-    // The caller's check is outdated if the broker was closed, or a private topic deleted, through another node.
-    if (!wasPrivate && !may(actor, 'see', this.thingOf(name, actor)) && this.thingOf(name).options.private) return;
-    const isMissing = directory.catalog.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
+    // The caller's check is outdated if the broker was closed, or a private topic deleted, through
+    // another node.
+    if (
+      !wasPrivate &&
+      !may(actor, 'see', this.thingOf(name, actor)) &&
+      this.thingOf(name).options.private
+    ) {
+      return;
+    }
+    const isMissing =
+      directory.catalog.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
     if (isMissing && (this.isEnabled || name === reservedTopic)) {
       if (isFull && name !== reservedTopic) {
         const detail = `The user's share of ${limits.automaticTopicsMax} topics (automaticTopicsMax) is used up. Create ${name} yourself.`;
         throw new BrokerError('limit_reached', { detail });
       }
       const id = await directory.append({ topicDefined: this.#definition(actor, name, use) });
-      if (directory.catalog.topicById(id)) directory.runtime.events.note('topic_created', { name, user: actor.user });
+      if (directory.catalog.topicById(id)) {
+        directory.runtime.events.note('topic_created', { name, user: actor.user });
+      }
     }
     const topic = directory.catalog.topics.get(name);
-    if (topic === undefined) return;
+    if (topic === undefined) {
+      return;
+    }
     if (this.#isNeeded(actor, name, use)) {
-      const claim = { firstUser: actor.user, awaitsPublisher: false, ifDefinedAt: topic.catalogOffset };
+      const claim = {
+        firstUser: actor.user,
+        awaitsPublisher: false,
+        ifDefinedAt: topic.catalogOffset,
+      };
       await directory.append({ topicDefined: { ...topic, ...claim } });
     }
     // If this fails, the partition gets the definition by itself.
@@ -103,10 +147,19 @@ export class AutomaticTopics {
   }
 }
 
-/** Builds the catalog entry that changes a topic's options. With an `adopter`, an automatic topic becomes ordinary. */
-export function topicUpdate(topic: TopicRecord, adopter: string | undefined, options: TopicOptions): IEntry {
+/**
+ * Builds the catalog entry that changes a topic's options. With an `adopter`, an automatic topic
+ * becomes ordinary.
+ */
+export function topicUpdate(
+  topic: TopicRecord,
+  adopter: string | undefined,
+  options: TopicOptions,
+): IEntry {
   const { id, name, owner, createdAt, partitions, automatic, catalogOffset: ifDefinedAt } = topic;
-  if (automatic && adopter === undefined) return { topicDefined: { ...topic, options, ifDefinedAt } };
+  if (automatic && adopter === undefined) {
+    return { topicDefined: { ...topic, options, ifDefinedAt } };
+  }
   const adoption = automatic && { owner: adopter!, ifDefinedAt };
   return { topicDefined: { id, name, owner, createdAt, partitions, options, ...adoption } };
 }

@@ -9,10 +9,16 @@ import type { PartitionPort } from '../partition-ports.ts';
 const rateMs = 60_000;
 /** The heap of an indexed address without its characters, and of one more offset. */
 const heapBytes = { address: 240, offset: 12 };
-/** The most unread ranges of one topic in one partition. They pile up only while messages come faster than they are read. */
+/**
+ * The most unread ranges of one topic in one partition. They pile up only while messages come
+ * faster than they are read.
+ */
 const gapsMax = 100;
 
-/** Writes an address so that it sorts directly before the addresses below it. No address has a control character. */
+/**
+ * Writes an address so that it sorts directly before the addresses below it. No address has a
+ * control character.
+ */
 export const keyOf = (address: string): string => address.split('/').join('\0'); // Sorts faster than `replaceAll`'s.
 export const addressOf = (key: string): string => key.replaceAll('\0', '/');
 
@@ -29,16 +35,25 @@ export interface IndexedAddress {
   isCleared: boolean;
 }
 
-/** The messages per second of an address. A young address is measured over its short life. One message has no rate. */
+/**
+ * The messages per second of an address. A young address is measured over its short life. One
+ * message has no rate.
+ */
 export function rateOf({ weight, firstAt, lastAt }: IndexedAddress, now: number): number {
-  if ((firstAt === lastAt && weight <= 1) || now - lastAt > 10 * rateMs) return 0;
+  if ((firstAt === lastAt && weight <= 1) || now - lastAt > 10 * rateMs) {
+    return 0;
+  }
   const share = 1 - Math.exp(-Math.max(now - firstAt, 5_000) / rateMs);
   return (weight * Math.exp(Math.min(0, lastAt - now) / rateMs) * 1000) / (rateMs * share);
 }
 
-const bytesOf = (key: string, offsets: number) => heapBytes.address + 2 * key.length + heapBytes.offset * offsets;
+const bytesOf = (key: string, offsets: number) =>
+  heapBytes.address + 2 * key.length + heapBytes.offset * offsets;
 
-/** The addresses of one topic, as far as this node has read them. It is a cache, and nothing of it is stored. */
+/**
+ * The addresses of one topic, as far as this node has read them. It is a cache, and nothing of it
+ * is stored.
+ */
 export class AddressIndex {
   readonly parts: readonly PartitionIndexer[];
   /** Whether an address was left out for lack of memory. */
@@ -58,7 +73,9 @@ export class AddressIndex {
 
   /** The addresses in their order, without the cleared ones. */
   get sorted(): readonly IndexedAddress[] {
-    this.#sorted ??= this.#all.sort((a, b) => (a.key < b.key ? -1 : 1)).filter(({ isCleared }) => !isCleared);
+    this.#sorted ??= this.#all
+      .sort((a, b) => (a.key < b.key ? -1 : 1))
+      .filter(({ isCleared }) => !isCleared);
     return this.#sorted;
   }
 
@@ -66,7 +83,7 @@ export class AddressIndex {
   add(part: PartitionIndexer, [address, offset, at, clears]: Sighting): IndexedAddress | undefined {
     const key = keyOf(address);
     const known = this.#byKey.get(key);
-    if (known === undefined)
+    if (known === undefined) {
       return this.#insert({
         key,
         part,
@@ -76,36 +93,58 @@ export class AddressIndex {
         weight: +(at > 0),
         isCleared: clears,
       });
+    }
     const { offsets, lastAt } = known;
     const isHere = known.part === part;
-    if (isHere && offsets.includes(offset)) return known;
+    if (isHere && offsets.includes(offset)) {
+      return known;
+    }
     if (at > 0) {
       const decay = Math.exp(-Math.abs(at - lastAt) / rateMs);
       known.weight = at > lastAt ? known.weight * decay + 1 : known.weight + decay;
       known.firstAt = Math.min(known.firstAt, at);
       known.lastAt = Math.max(lastAt, at);
     }
-    if (!isHere && at <= lastAt) return known;
+    if (!isHere && at <= lastAt) {
+      return known;
+    }
     // Earlier values get only spare memory, so that they do not crowd out addresses.
     const length = Math.min(limits.addressValuesMax, offsets.length + Number(this.#hasSpareRoom()));
     const place = isHere ? offsets.findLastIndex((other) => other > offset) + 1 : 0;
-    if (place < length) known.offsets = isHere ? offsets.toSpliced(place, 0, offset).slice(0, length) : [offset];
+    if (place < length) {
+      known.offsets = isHere ? offsets.toSpliced(place, 0, offset).slice(0, length) : [offset];
+    }
     this.memory.add(heapBytes.offset * (known.offsets.length - offsets.length));
-    if (clears !== known.isCleared) this.#sorted = undefined;
-    if (place === 0) Object.assign(known, { part, isCleared: clears });
+    if (clears !== known.isCleared) {
+      this.#sorted = undefined;
+    }
+    if (place === 0) {
+      Object.assign(known, { part, isCleared: clears });
+    }
     return known;
   }
 
-  /** Notes an old retained message. It is the latest one again when the later ones have been trimmed. */
-  addRetained(part: PartitionIndexer, sighting: Sighting, trimmed: number): IndexedAddress | undefined {
+  /**
+   * Notes an old retained message. It is the latest one again when the later ones have been
+   * trimmed.
+   */
+  addRetained(
+    part: PartitionIndexer,
+    sighting: Sighting,
+    trimmed: number,
+  ): IndexedAddress | undefined {
     const known = this.add(part, sighting);
-    if (known?.part !== part || known.offsets[0]! >= trimmed) return known;
+    if (known?.part !== part || known.offsets[0]! >= trimmed) {
+      return known;
+    }
     this.memory.add(heapBytes.offset * (1 - known.offsets.length));
     return Object.assign(known, { offsets: [sighting[1]], lastAt: 0, isCleared: false });
   }
 
   remove(isGone: (address: IndexedAddress) => boolean): void {
-    const { gone = [], kept = [] } = Object.groupBy(this.#all, (address) => (isGone(address) ? 'gone' : 'kept'));
+    const { gone = [], kept = [] } = Object.groupBy(this.#all, (address) =>
+      isGone(address) ? 'gone' : 'kept',
+    );
     for (const { key, offsets } of gone) {
       this.#byKey.delete(key);
       this.memory.add(-bytesOf(key, offsets.length));
@@ -138,8 +177,13 @@ export class PartitionIndexer {
   #span = { trimmed: 0, end: 0, retained: 0 };
   /** The ranges of offsets that are not read yet, oldest first. */
   #gaps: { from: number; below: number }[] = [];
-  /** A pass over the retained addresses. At its end, the addresses that have no message any more are removed. */
-  #pass: { from: string; readonly trimmed: number; readonly found: Set<IndexedAddress | undefined> } | undefined;
+  /**
+   * A pass over the retained addresses. At its end, the addresses that have no message any more are
+   * removed.
+   */
+  #pass:
+    | { from: string; readonly trimmed: number; readonly found: Set<IndexedAddress | undefined> }
+    | undefined;
 
   constructor(index: AddressIndex, port: PartitionPort, topic: number) {
     this.#index = index;
@@ -161,11 +205,19 @@ export class PartitionIndexer {
   update(span: TopicSpan): void {
     const before = this.#span;
     const { trimmed, end, retained } = span;
-    if (end < before.end || trimmed < before.trimmed) return;
-    if (end > before.end) this.#gaps.push({ from: before.end, below: end });
-    if (this.#gaps.length > gapsMax) this.#gaps.splice(1, 1);
+    if (end < before.end || trimmed < before.trimmed) {
+      return;
+    }
+    if (end > before.end) {
+      this.#gaps.push({ from: before.end, below: end });
+    }
+    if (this.#gaps.length > gapsMax) {
+      this.#gaps.splice(1, 1);
+    }
     this.#gaps = this.#gaps.filter(({ below }) => below > trimmed);
-    if (trimmed > before.trimmed || retained < before.retained) this.#pass = { from: '', trimmed, found: new Set() };
+    if (trimmed > before.trimmed || retained < before.retained) {
+      this.#pass = { from: '', trimmed, found: new Set() };
+    }
     this.#span = span;
   }
 
@@ -176,16 +228,26 @@ export class PartitionIndexer {
     const pass = this.#pass;
     if (gap !== undefined) {
       const { sightings, below } = await port.query({ type: 'addressSlice', topic, ...gap });
-      for (const sighting of sightings) this.#index.add(this, sighting);
+      for (const sighting of sightings) {
+        this.#index.add(this, sighting);
+      }
       gap.below = below;
       this.#gaps = this.#gaps.filter(({ from, below }) => below > from);
     }
-    if (pass === undefined) return;
+    if (pass === undefined) {
+      return;
+    }
     const { sightings, next } = await port.query({ type: 'oldRetained', topic, from: pass.from });
-    for (const sighting of sightings) pass.found.add(this.#index.addRetained(this, sighting, pass.trimmed));
+    for (const sighting of sightings) {
+      pass.found.add(this.#index.addRetained(this, sighting, pass.trimmed));
+    }
     pass.from = next ?? '';
-    if (next !== undefined || pass !== this.#pass) return;
+    if (next !== undefined || pass !== this.#pass) {
+      return;
+    }
     this.#pass = undefined;
-    this.#index.remove((one) => one.part === this && one.offsets[0]! < pass.trimmed && !pass.found.has(one));
+    this.#index.remove(
+      (one) => one.part === this && one.offsets[0]! < pass.trimmed && !pass.found.has(one),
+    );
   }
 }

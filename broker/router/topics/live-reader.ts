@@ -33,13 +33,17 @@ export interface LiveMessage extends StoredMessage {
 
 export interface LiveListener {
   /**
-   * Takes new messages, each once and in the order of its partition. They may include private and unwatched topics.
-   * It may return a message other than the first, to get that one and the rest in a later turn of the event loop.
+   * Takes new messages, each once and in the order of its partition. They may include private and
+   * unwatched topics. It may return a message other than the first, to get that one and the rest in
+   * a later turn of the event loop.
    */
   deliver(messages: LiveMessage[]): unknown;
   /** Reports that messages of these topics were dropped before they could be delivered. */
   missed(topics: string[], atMost: number): void;
-  /** Reports that a partition was revived. The offsets of its next messages may be lower than those delivered. */
+  /**
+   * Reports that a partition was revived. The offsets of its next messages may be lower than those
+   * delivered.
+   */
   revived?(partition: number): void;
 }
 
@@ -50,7 +54,10 @@ type LivePage = Answers['live'] & {
   readonly isRevived: boolean;
 };
 
-/** The next offset that a reader delivers in each partition, from partition 1 on. Undefined where it does not read. */
+/**
+ * The next offset that a reader delivers in each partition, from partition 1 on. Undefined where it
+ * does not read.
+ */
 export type Positions = readonly (number | undefined)[];
 
 interface Rights {
@@ -59,26 +66,47 @@ interface Rights {
 }
 
 const pollMs = 5_000;
-/** If MQTT clients subscribe to more topics than this, the node polls for all topics instead of naming each. */
+/**
+ * If MQTT clients subscribe to more topics than this, the node polls for all topics instead of
+ * naming each.
+ */
 const namedTopicsMax = 100;
 const retainedPageMax = 500;
-/** The most pages that the clients of one user read from a partition at once. No budget knows their size before. */
+/**
+ * The most pages that the clients of one user read from a partition at once. No budget knows their
+ * size before.
+ */
 const readLanes = 8;
-/** The memory for delayed messages until they are due. Each counts with its size plus `delayedOverheadBytes`. */
+/**
+ * The memory for delayed messages until they are due. Each counts with its size plus
+ * `delayedOverheadBytes`.
+ */
 const delayedBytesMax = 64 * 1024 * 1024;
 const delayedOverheadBytes = 1024;
-/** The longest interval between checks of whether a delayed message is due, because the wall clock can jump. */
+/**
+ * The longest interval between checks of whether a delayed message is due, because the wall clock
+ * can jump.
+ */
 const delayCheckMs = 60_000;
 
-/** Reads the new messages of the watched topics from all partitions, once for all MQTT clients of this node. */
+/**
+ * Reads the new messages of the watched topics from all partitions, once for all MQTT clients of
+ * this node.
+ */
 export class LiveReader {
   readonly #directory: Directory;
   readonly #rights: Rights;
   readonly #listener: LiveListener;
   readonly #tails: readonly PartitionTail[];
-  /** The number of filters for each topic. The key `undefined` counts filters that begin with a wildcard. */
+  /**
+   * The number of filters for each topic. The key `undefined` counts filters that begin with a
+   * wildcard.
+   */
   readonly #watched = new Map<string | undefined, number>();
-  /** For each running read of retained messages, the addresses whose value changed meanwhile and must be skipped. */
+  /**
+   * For each running read of retained messages, the addresses whose value changed meanwhile and
+   * must be skipped.
+   */
   readonly #replaced = new Set<Set<string>>();
   /** The functions that cancel the timers of delayed messages. */
   readonly #delayed = new Map<LiveMessage, () => void>();
@@ -86,7 +114,9 @@ export class LiveReader {
   /** The last read of each lane, by user, partition and lane. */
   readonly #reads = new Map<string, Promise<unknown>>();
   #lane = 0;
-  /** The topics whose new messages this node reads for its MQTT subscribers. Undefined means all. */
+  /**
+   * The topics whose new messages this node reads for its MQTT subscribers. Undefined means all.
+   */
   #topics: ReadonlySet<string> | undefined = new Set();
   #isClosed = false;
 
@@ -106,8 +136,9 @@ export class LiveReader {
   }
 
   /**
-   * Starts reading new messages for an MQTT filter. Resolves once all earlier messages are delivered, so a subscriber
-   * added then gets exactly the later ones. If `signal` aborts, it undoes the watch and rejects.
+   * Starts reading new messages for an MQTT filter. Resolves once all earlier messages are
+   * delivered, so a subscriber added then gets exactly the later ones. If `signal` aborts, it
+   * undoes the watch and rejects.
    */
   async watch(filter: string, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
@@ -117,16 +148,23 @@ export class LiveReader {
     this.catchUp([filter]).then(ended.resolve);
     await ended.promise;
     signal.removeEventListener('abort', ended.resolve);
-    if (signal.aborted) this.unwatch(filter);
+    if (signal.aborted) {
+      this.unwatch(filter);
+    }
     signal.throwIfAborted();
   }
 
-  /** Resolves once all messages for these watched filters that are committed now have been delivered. */
+  /**
+   * Resolves once all messages for these watched filters that are committed now have been
+   * delivered.
+   */
   catchUp(filters: readonly string[]): Promise<unknown> {
     const { catalog, ports } = this.#directory;
     const tails = filters.flatMap((filter) => {
       const topic = catalog.topics.get(topicOfMqttFilter(filter) ?? '');
-      return topic ? ports.ofRecord(topic).map(({ partition }) => this.#tails[partition - 1]!) : this.#tails;
+      return topic
+        ? ports.ofRecord(topic).map(({ partition }) => this.#tails[partition - 1]!)
+        : this.#tails;
     });
     return Promise.all(Array.from(new Set(tails), (tail) => tail.catchUp()));
   }
@@ -136,9 +174,10 @@ export class LiveReader {
   }
 
   /**
-   * Passes the retained messages that match an MQTT filter to `onPage`. Skips any that the subscriber also gets live,
-   * or that a live message has replaced, so that an old value never follows a newer one. `subscribedAt` is where the
-   * subscriber began to get new messages. If `waitFor` returns a promise for a page, the page is read again after it.
+   * Passes the retained messages that match an MQTT filter to `onPage`. Skips any that the
+   * subscriber also gets live, or that a live message has replaced, so that an old value never
+   * follows a newer one. `subscribedAt` is where the subscriber began to get new messages. If
+   * `waitFor` returns a promise for a page, the page is read again after it.
    */
   async retained(
     actor: Actor,
@@ -158,29 +197,45 @@ export class LiveReader {
         this.#rights.mayRead(actor, name)
       );
     };
-    /** The addresses that were passed on. Only needed if the filter has several readable parts, which may overlap. */
+    /**
+     * The addresses that were passed on. Only needed if the filter has several readable parts,
+     * which may overlap.
+     */
     let seen: Set<string> | undefined;
     const passOn = (messages: LiveMessage[], goBack: () => void) => {
       const wanted = messages.filter((message) => isWanted(message) && !seen?.has(message.address));
       const wait = waitFor?.(wanted);
-      if (wait !== undefined) return wait.then(goBack);
-      for (const { address } of wanted) seen?.add(address);
+      if (wait !== undefined) {
+        return wait.then(goBack);
+      }
+      for (const { address } of wanted) {
+        seen?.add(address);
+      }
       return wanted.length === 0 || signal.aborted ? undefined : onPage(wanted);
     };
     await this.watch(filter, signal);
     try {
-      // Another node may have just created a topic. Without the catalog's leader, the known topics must do.
-      if (!this.#directory.catalog.topics.get(topic ?? '')) await this.#directory.catchUp().catch(() => undefined);
+      // Another node may have just created a topic. Without the catalog's leader, the known topics
+      // must do.
+      if (!this.#directory.catalog.topics.get(topic ?? '')) {
+        await this.#directory.catchUp().catch(() => undefined);
+      }
       const parts = this.#rights.partsOf(actor, filter);
-      if (parts.length > 1) seen = new Set();
+      if (parts.length > 1) {
+        seen = new Set();
+      }
       for (const scan of parts.flatMap((part) => this.#scansOf(actor, part))) {
         while (scan.position !== undefined && !signal.aborted) {
           const { partition } = scan.position;
           const goBack = scan.mark();
-          const read = () => this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
+          const read = () =>
+            this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
           await retrying(this.#directory.runtime, () => !signal.aborted, read);
-          // A long scan without matches reads nothing from the store, and would not let other clients in.
-          if (scan.position?.partition === partition) await nextTurn();
+          // A long scan without matches reads nothing from the store, and would not let other
+          // clients in.
+          if (scan.position?.partition === partition) {
+            await nextTurn();
+          }
         }
       }
     } finally {
@@ -197,44 +252,66 @@ export class LiveReader {
     return this.#tails[partition - 1]!.position ?? 0;
   }
 
-  /** Reads delivered messages again, for a client that fell behind. Delayed messages are left out until they are due. */
+  /**
+   * Reads delivered messages again, for a client that fell behind. Delayed messages are left out
+   * until they are due.
+   */
   async readAgain(
     partition: number,
     from: number,
     user = '',
   ): Promise<{ messages: LiveMessage[]; next: number; missed: Answers['live']['missed'] }> {
     const { runtime, ports } = this.#directory;
-    const read = () => ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
+    const read = () =>
+      ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
     const page = await retrying(
       runtime,
       () => !this.#isClosed,
       () => this.#inLane(user, partition, read),
     );
     const next = Math.min(page.next, this.position(partition));
-    const messages = page.rows.filter(({ offset }) => offset < next).map((row) => liveMessage(partition, row));
-    const due = messages.filter((message) => message.dueAt <= runtime.earliest && this.#hasKnownRights(message));
+    const messages = page.rows
+      .filter(({ offset }) => offset < next)
+      .map((row) => liveMessage(partition, row));
+    const due = messages.filter(
+      (message) => message.dueAt <= runtime.earliest && this.#hasKnownRights(message),
+    );
     return { messages: due, next, missed: page.missed };
   }
 
   close(): void {
     this.#isClosed = true;
     this.#topics = new Set();
-    for (const tail of this.#tails) tail.restartPoll();
-    for (const cancel of this.#delayed.values()) cancel();
+    for (const tail of this.#tails) {
+      tail.restartPoll();
+    }
+    for (const cancel of this.#delayed.values()) {
+      cancel();
+    }
   }
 
   #count(filter: string, change: 1 | -1): void {
     const topic = topicOfMqttFilter(filter);
     const before = this.#watched.size;
     const count = (this.#watched.get(topic) ?? 0) + change;
-    if (count > 0) this.#watched.set(topic, count);
-    else this.#watched.delete(topic);
-    if (this.#watched.size === before || this.#isClosed) return;
+    if (count > 0) {
+      this.#watched.set(topic, count);
+    } else {
+      this.#watched.delete(topic);
+    }
+    if (this.#watched.size === before || this.#isClosed) {
+      return;
+    }
     const isWider = change > 0 && this.#topics !== undefined;
     const readsAll = this.#watched.has(undefined) || this.#watched.size > namedTopicsMax;
     this.#topics = readsAll ? undefined : new Set(this.#watched.keys() as Iterable<string>);
-    // All partitions are read, because the topic may be created later, or created again with more partitions.
-    if (isWider) for (const tail of this.#tails) tail.restartPoll();
+    // All partitions are read, because the topic may be created later, or created again with more
+    // partitions.
+    if (isWider) {
+      for (const tail of this.#tails) {
+        tail.restartPoll();
+      }
+    }
   }
 
   #inLane<T>(user: string, partition: number, read: () => Promise<T>): Promise<T> {
@@ -247,28 +324,50 @@ export class LiveReader {
     return reading;
   }
 
-  /** Delivers a page. Returns the offset from which it must be read again, if the listener took only a part. */
+  /**
+   * Delivers a page. Returns the offset from which it must be read again, if the listener took only
+   * a part.
+   */
   #take(partition: number, { rows, messages, missed, isRevived }: LivePage): number | undefined {
-    if (this.#isClosed) return undefined;
-    if (isRevived) this.#listener.revived?.(partition);
-    if (missed !== undefined) this.#listener.missed([...missed.topics], missed.atMost);
+    if (this.#isClosed) {
+      return undefined;
+    }
+    if (isRevived) {
+      this.#listener.revived?.(partition);
+    }
+    if (missed !== undefined) {
+      this.#listener.missed([...missed.topics], missed.atMost);
+    }
     const { earliest } = this.#directory.runtime;
-    const due = messages.filter((message) => message.dueAt <= earliest && this.#hasKnownRights(message));
+    const due = messages.filter(
+      (message) => message.dueAt <= earliest && this.#hasKnownRights(message),
+    );
     const left = due.length > 0 ? this.#listener.deliver(due) : undefined;
     for (const [index, message] of messages.entries()) {
-      if (message === left) return message.offset;
-      if (message.retain) for (const addresses of this.#replaced) addresses.add(message.address);
-      if (message.dueAt > earliest) this.#delay(message, rows[index]!.bytes.length + delayedOverheadBytes);
+      if (message === left) {
+        return message.offset;
+      }
+      if (message.retain) {
+        for (const addresses of this.#replaced) {
+          addresses.add(message.address);
+        }
+      }
+      if (message.dueAt > earliest) {
+        this.#delay(message, rows[index]!.bytes.length + delayedOverheadBytes);
+      }
     }
     return undefined;
   }
 
   /**
-   * Whether read rights can still be checked for a message. False if its private topic was deleted, because an unknown
-   * topic name would count as public.
+   * Whether read rights can still be checked for a message. False if its private topic was deleted,
+   * because an unknown topic name would count as public.
    */
   #hasKnownRights({ privateTopic }: LiveMessage): boolean {
-    return privateTopic === 0 || this.#directory.catalog.topicById(privateTopic)?.options.private === true;
+    return (
+      privateTopic === 0 ||
+      this.#directory.catalog.topicById(privateTopic)?.options.private === true
+    );
   }
 
   #delay(read: LiveMessage, bytes: number): void {
@@ -280,9 +379,14 @@ export class LiveReader {
     // A view of the payload would keep its whole page in memory.
     const message = { ...read, payload: Buffer.from(new Uint8Array(read.payload).buffer) };
     const wait = () =>
-      this.#delayed.set(message, runtime.after(Math.min(message.dueAt - runtime.earliest, delayCheckMs), check));
+      this.#delayed.set(
+        message,
+        runtime.after(Math.min(message.dueAt - runtime.earliest, delayCheckMs), check),
+      );
     const check = (): unknown => {
-      if (message.dueAt > runtime.earliest) return wait();
+      if (message.dueAt > runtime.earliest) {
+        return wait();
+      }
       this.#delayed.delete(message);
       this.#delayedBytes -= bytes;
       return this.#hasKnownRights(message) && this.#listener.deliver([message]);
@@ -295,16 +399,24 @@ export class LiveReader {
     const directory = this.#directory;
     const name = topicOfMqttFilter(filter);
     const filters = coreFilters(filter);
-    if (filters === undefined) return [];
+    if (filters === undefined) {
+      return [];
+    }
     const topics =
       name === undefined
         ? wildcardTopics(directory, actor, isGranted)
         : [directory.catalog.topics.get(name) ?? []].flat();
-    const byFilter = Map.groupBy(topics, (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!);
+    const byFilter = Map.groupBy(
+      topics,
+      (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!,
+    );
     return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
   }
 
-  /** Reads a page, and returns the result of `onPage`. To await that here would keep the page in memory. */
+  /**
+   * Reads a page, and returns the result of `onPage`. To await that here would keep the page in
+   * memory.
+   */
   async #readRetained(
     scan: RetainedScan,
     user: string,
@@ -321,7 +433,9 @@ export class LiveReader {
     }
     const liveFrom = this.#tails[partition - 1]!.position ?? Number.POSITIVE_INFINITY;
     const messages = rows.map((row) => liveMessage(partition, row));
-    return onPage(messages.filter(({ offset, address }) => offset < liveFrom && !replaced.has(address)));
+    return onPage(
+      messages.filter(({ offset, address }) => offset < liveFrom && !replaced.has(address)),
+    );
   }
 }
 
@@ -330,10 +444,18 @@ function liveMessage(partition: number, { offset, bytes }: ReadRow): LiveMessage
   const { address, stream, dueAt } = entry.message!;
   const stored = storedMessage(partition, offset, entry);
   const privateTopic = address === stored.address ? 0 : stream;
-  return Object.assign(stored, { partition, offset, dueAt: dueAt ?? 0, privateTopic }) as LiveMessage;
+  return Object.assign(stored, {
+    partition,
+    offset,
+    dueAt: dueAt ?? 0,
+    privateTopic,
+  }) as LiveMessage;
 }
 
-/** Follows the end of one partition's log by long polls. It asks by offset, so it continues at any later leader. */
+/**
+ * Follows the end of one partition's log by long polls. It asks by offset, so it continues at any
+ * later leader.
+ */
 class PartitionTail {
   readonly #runtime: NodeRuntime;
   readonly #port: PartitionPort;
@@ -343,9 +465,14 @@ class PartitionTail {
   position: number | undefined;
   /** The epoch of the leader that gave `position`. Release 0.2.0 does not tell it. */
   #leaderEpoch: number | undefined;
-  /** The shared promise of callers who began to wait for the end of the log during the current poll. */
+  /**
+   * The shared promise of callers who began to wait for the end of the log during the current poll.
+   */
   #newWaiters: PromiseWithResolvers<void> | undefined;
-  /** Callers who wait until the log is read up to `end`. That offset is unset until the leader reports its log end. */
+  /**
+   * Callers who wait until the log is read up to `end`. That offset is unset until the leader
+   * reports its log end.
+   */
   #waiters: { readonly resolve: () => void; end?: number }[] = [];
   #poll = new AbortController();
   #isRunning = false;
@@ -362,7 +489,10 @@ class PartitionTail {
     this.#onPage = onPage;
   }
 
-  /** Resolves when all messages that were committed before the call have been passed on, or reading has ended. */
+  /**
+   * Resolves when all messages that were committed before the call have been passed on, or reading
+   * has ended.
+   */
   catchUp(): Promise<void> {
     this.#newWaiters ??= Promise.withResolvers();
     const { promise } = this.#newWaiters;
@@ -373,8 +503,11 @@ class PartitionTail {
   /** Ends the waiting poll, so that the next one asks for the topics that are watched now. */
   restartPoll(): void {
     // With a reason, `abort` builds no stack trace.
-    if (this.#isRunning) this.#poll.abort('restart');
-    else this.#run();
+    if (this.#isRunning) {
+      this.#poll.abort('restart');
+    } else {
+      this.#run();
+    }
   }
 
   async #run(): Promise<void> {
@@ -383,33 +516,47 @@ class PartitionTail {
     while (this.#topics()?.size !== 0 && this.#runtime.notServing === undefined) {
       const page = await this.#read().catch(() => undefined);
       failures = page === undefined ? failures + 1 : 0;
-      if (page === undefined) await pauseAfter(this.#runtime, failures);
-      else {
+      if (page === undefined) {
+        await pauseAfter(this.#runtime, failures);
+      } else {
         this.#advance(page);
-        if (this.position! < page.end) await nextTurn();
+        if (this.position! < page.end) {
+          await nextTurn();
+        }
       }
     }
-    for (const waiter of [...this.#waiters.splice(0), this.#newWaiters]) waiter?.resolve();
+    for (const waiter of [...this.#waiters.splice(0), this.#newWaiters]) {
+      waiter?.resolve();
+    }
     this.#newWaiters = undefined;
     this.position = undefined;
     this.#leaderEpoch = undefined;
     this.#isRunning = false;
   }
 
-  /** Reads a partition's next new messages. Updates this node's catalog if one is of a private topic new to it. */
+  /**
+   * Reads a partition's next new messages. Updates this node's catalog if one is of a private topic
+   * new to it.
+   */
   async #read(): Promise<LivePage> {
     const page = await this.#ask();
     const messages = page.rows.map((row) => liveMessage(this.#port.partition, row));
     const { fold, highWatermark } = this.#runtime.catalog.log;
     const isNew = ({ privateTopic: id }: LiveMessage) =>
       id > 0 && (id >= highWatermark || fold.topicById(id)?.automatic);
-    if (messages.some(isNew)) await this.#runtime.sharedCatalog.catchUp();
-    const isRevived = this.#leaderEpoch !== undefined && isRecoveryBetween(this.#leaderEpoch, page.leaderEpoch ?? 0);
+    if (messages.some(isNew)) {
+      await this.#runtime.sharedCatalog.catchUp();
+    }
+    const isRevived =
+      this.#leaderEpoch !== undefined &&
+      isRecoveryBetween(this.#leaderEpoch, page.leaderEpoch ?? 0);
     return { ...page, messages, isRevived };
   }
 
   #ask(): Promise<Answers['live']> {
-    if (this.#newWaiters !== undefined) this.#waiters.push({ resolve: this.#newWaiters.resolve });
+    if (this.#newWaiters !== undefined) {
+      this.#waiters.push({ resolve: this.#newWaiters.resolve });
+    }
     this.#newWaiters = undefined;
     const query = {
       type: 'live',
@@ -417,8 +564,12 @@ class PartitionTail {
       from: this.position,
       leaderEpoch: this.#leaderEpoch,
     } as const;
-    if (this.position === undefined || this.#waiters.length > 0) return this.#port.query({ ...query, waitMs: 0 });
-    if (this.#poll.signal.aborted) this.#poll = new AbortController();
+    if (this.position === undefined || this.#waiters.length > 0) {
+      return this.#port.query({ ...query, waitMs: 0 });
+    }
+    if (this.#poll.signal.aborted) {
+      this.#poll = new AbortController();
+    }
     return this.#port.query({ ...query, waitMs: pollMs }, this.#poll.signal);
   }
 
@@ -426,7 +577,13 @@ class PartitionTail {
     this.position = page.next;
     this.#leaderEpoch = page.leaderEpoch;
     this.position = this.#onPage(page) ?? page.next;
-    for (const waiter of this.#waiters) if (waiter.end === undefined || page.isRevived) waiter.end = page.end;
-    while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= this.position) this.#waiters.shift()!.resolve();
+    for (const waiter of this.#waiters) {
+      if (waiter.end === undefined || page.isRevived) {
+        waiter.end = page.end;
+      }
+    }
+    while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= this.position) {
+      this.#waiters.shift()!.resolve();
+    }
   }
 }

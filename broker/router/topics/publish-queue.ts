@@ -21,19 +21,33 @@ export interface QueuedMessage {
   readonly ttlMs: number | undefined;
   readonly sender: PublishOrigin | undefined;
   readonly passesQuota: boolean;
-  /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
+  /**
+   * Aborts when the publisher has gone. The message then does not wait for an unavailable
+   * partition.
+   */
   readonly signal: AbortSignal | undefined;
   /**
-   * Reports the result of publishing this message. `partition_unavailable` means that its topic is being deleted.
-   * With `isWaiting`, the message waits for room in a quota, and another call follows. Undefined after the last call.
+   * Reports the result of publishing this message. `partition_unavailable` means that its topic is
+   * being deleted. With `isWaiting`, the message waits for room in a quota, and another call
+   * follows. Undefined after the last call.
    */
   finish: ((result: SendResult, isWaiting?: true) => void) | undefined;
 }
 
-const batchRules = { itemsMax: 2_000, bytesMax: 1024 * 1024, defer: (run: () => void) => setImmediate(run) };
-/** Stands in for a cancelled message in a retried batch. It is not stored, but keeps sequence numbers gapless. */
+const batchRules = {
+  itemsMax: 2_000,
+  bytesMax: 1024 * 1024,
+  defer: (run: () => void) => setImmediate(run),
+};
+/**
+ * Stands in for a cancelled message in a retried batch. It is not stored, but keeps sequence
+ * numbers gapless.
+ */
 const placeholder: IMessage = { stream: 0, address: '-' };
-/** The error codes after which a message was not stored and must be sent again with a new sequence number. */
+/**
+ * The error codes after which a message was not stored and must be sent again with a new sequence
+ * number.
+ */
 const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_producer'];
 
 /** How often waiting messages look whether their owner's quota has room again. */
@@ -42,21 +56,36 @@ const quotaCheckMs = 200;
 const storedQos0 = 1;
 
 /** The key of the messages that wait in one line: those of one client to one topic. */
-const lineOf = ({ message }: QueuedMessage) => `${message.stream} ${message.publishedBy}/${message.client}`;
+const lineOf = ({ message }: QueuedMessage) =>
+  `${message.stream} ${message.publishedBy}/${message.client}`;
 
-const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url'), oneShot: false, fingerprint: 0 });
+const newProducer = (): Producer => ({
+  id: randomBytes(12).toString('base64url'),
+  oneShot: false,
+  fingerprint: 0,
+});
 
 /**
- * Publishes the messages of all MQTT clients of this node to one partition, in order and one batch at a time. It numbers
- * them as one producer, so a retry never creates a duplicate. A producer for each client would overflow the partition's
- * table of producers, and would need a request for each client.
+ * Publishes the messages of all MQTT clients of this node to one partition, in order and one batch
+ * at a time. It numbers them as one producer, so a retry never creates a duplicate. A producer for
+ * each client would overflow the partition's table of producers, and would need a request for each
+ * client.
  */
 export class PublishQueue {
   readonly #directory: Directory;
   readonly #port: PartitionPort;
-  readonly #batches = new BatchedTask<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
-  /** The messages that wait for room in a quota, in order, by `lineOf`. Other messages do not wait for them. */
-  readonly #waiting = new Map<string, { readonly detail: string | undefined; readonly messages: QueuedMessage[] }>();
+  readonly #batches = new BatchedTask<QueuedMessage, never>(
+    (batch) => this.#publish(batch),
+    batchRules,
+  );
+  /**
+   * The messages that wait for room in a quota, in order, by `lineOf`. Other messages do not wait
+   * for them.
+   */
+  readonly #waiting = new Map<
+    string,
+    { readonly detail: string | undefined; readonly messages: QueuedMessage[] }
+  >();
   #producer = newProducer();
   #sequence = 0;
 
@@ -66,24 +95,39 @@ export class PublishQueue {
   }
 
   add(queued: QueuedMessage): void {
-    if (this.#isBehindWaiting(queued)) this.#wait(queued);
-    else this.#batches.push(queued, messageSize(queued.message));
+    if (this.#isBehindWaiting(queued)) {
+      this.#wait(queued);
+    } else {
+      this.#batches.push(queued, messageSize(queued.message));
+    }
   }
 
-  /** Publishes a batch. Messages whose sequence numbers are refused are sent again by a new producer. */
+  /**
+   * Publishes a batch. Messages whose sequence numbers are refused are sent again by a new
+   * producer.
+   */
   async #publish(batch: readonly QueuedMessage[]): Promise<[]> {
-    for (let failures = 1; !(await this.#attempt(batch)); failures++) await this.#recover(batch, failures);
+    for (let failures = 1; !(await this.#attempt(batch)); failures++) {
+      await this.#recover(batch, failures);
+    }
     this.#sequence += batch.length;
     const unnumbered = batch.filter(({ finish }) => finish !== undefined);
-    if (unnumbered.length === 0) return [];
+    if (unnumbered.length === 0) {
+      return [];
+    }
     this.#producer = newProducer();
     this.#sequence = 0;
     return this.#publish(unnumbered);
   }
 
-  /** Sends a batch and passes on the final results. Returns false if it must be sent again with the same numbers. */
+  /**
+   * Sends a batch and passes on the final results. Returns false if it must be sent again with the
+   * same numbers.
+   */
   async #attempt(batch: readonly QueuedMessage[]): Promise<boolean> {
-    if (this.#directory.runtime.notServing !== undefined) return refuseAll(batch, { refused: 'shutting_down' });
+    if (this.#directory.runtime.notServing !== undefined) {
+      return refuseAll(batch, { refused: 'shutting_down' });
+    }
     const messages = batch.map(({ message, ttlMs, passesQuota }, index) => ({
       message,
       ttlMs,
@@ -93,20 +137,37 @@ export class PublishQueue {
     const reply = await this.#port
       .request({ type: 'publish', messages, producer: this.#producer })
       .catch((error) => ({ type: 'refused', refused: asBrokerError(error).code }) as const);
-    if (reply.type === 'published') return this.#finishAll(batch, reply.outcomes, reply.copies);
-    if (reply.type !== 'refused') return refuseAll(batch, { refused: 'internal' });
-    if ('sealedTopic' in reply) this.#refuseSome(batch, ({ message }) => message.stream === reply.sealedTopic, reply);
-    else if (reply.refused === 'topic_not_found') await this.#directory.catchUp().catch(() => undefined);
-    else if (!isTemporary(reply.refused)) return refuseAll(batch, reply);
+    if (reply.type === 'published') {
+      return this.#finishAll(batch, reply.outcomes, reply.copies);
+    }
+    if (reply.type !== 'refused') {
+      return refuseAll(batch, { refused: 'internal' });
+    }
+    if ('sealedTopic' in reply) {
+      this.#refuseSome(batch, ({ message }) => message.stream === reply.sealedTopic, reply);
+    } else if (reply.refused === 'topic_not_found') {
+      await this.#directory.catchUp().catch(() => undefined);
+    } else if (!isTemporary(reply.refused)) {
+      return refuseAll(batch, reply);
+    }
     return false;
   }
 
-  #finishAll(batch: readonly QueuedMessage[], outcomes: readonly PublishOutcome[], copies: number): boolean {
+  #finishAll(
+    batch: readonly QueuedMessage[],
+    outcomes: readonly PublishOutcome[],
+    copies: number,
+  ): boolean {
     let isDecided = true;
     let waits = false;
     for (const [index, outcome] of outcomes.entries()) {
-      if ('refused' in outcome && isTemporary(outcome.refused)) isDecided = false;
-      else if ('refused' in outcome && outcome.refused === 'quota_exceeded' && this.#mayWait(batch[index]!)) {
+      if ('refused' in outcome && isTemporary(outcome.refused)) {
+        isDecided = false;
+      } else if (
+        'refused' in outcome &&
+        outcome.refused === 'quota_exceeded' &&
+        this.#mayWait(batch[index]!)
+      ) {
         waits = true;
         this.#wait({ ...batch[index]! }, outcome.detail);
         forget(batch[index]!);
@@ -114,44 +175,75 @@ export class PublishQueue {
         finish(batch[index]!, resultOf(this.#port.partition, outcome, copies));
       }
     }
-    if (waits) for (const later of this.#batches.remove((one) => this.#isBehindWaiting(one))) this.#wait(later);
+    if (waits) {
+      for (const later of this.#batches.remove((one) => this.#isBehindWaiting(one))) {
+        this.#wait(later);
+      }
+    }
     return isDecided;
   }
 
-  /** Whether a message that meets a full quota waits for room. A will meets one only at a leader of an older release. */
+  /**
+   * Whether a message that meets a full quota waits for room. A will meets one only at a leader of
+   * an older release.
+   */
   #mayWait({ message, sender, passesQuota }: QueuedMessage): boolean {
-    if (passesQuota) return true;
-    if (message.qos === storedQos0) return false;
+    if (passesQuota) {
+      return true;
+    }
+    if (message.qos === storedQos0) {
+      return false;
+    }
     const { catalog } = this.#directory;
-    if (sender !== 'mqtt5') return sender === 'mqtt3';
+    if (sender !== 'mqtt5') {
+      return sender === 'mqtt3';
+    }
     const topic = catalog.topicById(message.stream!);
     const payer = (topic && payingPublisher(topic, message)) ?? payerOf(topic);
     return catalog.user(payer)?.quotas?.mqtt5WhenFull !== 'refuse';
   }
 
   #isBehindWaiting(queued: QueuedMessage): boolean {
-    return this.#waiting.size > 0 && this.#waiting.has(lineOf(queued)) && !queued.passesQuota && this.#mayWait(queued);
+    return (
+      this.#waiting.size > 0 &&
+      this.#waiting.has(lineOf(queued)) &&
+      !queued.passesQuota &&
+      this.#mayWait(queued)
+    );
   }
 
   /** Sets a message aside until its quota has room, and tells its publisher. */
   #wait(queued: QueuedMessage, detail?: string): void {
-    if (this.#waiting.size === 0) this.#resumeLater();
+    if (this.#waiting.size === 0) {
+      this.#resumeLater();
+    }
     const line = this.#waiting.get(lineOf(queued)) ?? { detail, messages: [] };
     this.#waiting.set(lineOf(queued), line);
     line.messages.push(queued);
     queued.finish?.(refusal('quota_exceeded', line.detail), true);
   }
 
-  /** Queues waiting messages again when their wait is over. Drops them if their publisher has gone. */
+  /**
+   * Queues waiting messages again when their wait is over. Drops them if their publisher has gone.
+   */
   #resumeLater(): void {
     const { runtime } = this.#directory;
     runtime.after(quotaCheckMs, () => {
-      const ended = [...this.#waiting].filter(([, { messages }]) => !this.#stillWaits(messages[0]!));
-      for (const [key] of ended) this.#waiting.delete(key);
-      if (this.#waiting.size > 0) this.#resumeLater();
+      const ended = [...this.#waiting].filter(
+        ([, { messages }]) => !this.#stillWaits(messages[0]!),
+      );
+      for (const [key] of ended) {
+        this.#waiting.delete(key);
+      }
+      if (this.#waiting.size > 0) {
+        this.#resumeLater();
+      }
       for (const queued of ended.flatMap(([, { messages }]) => messages)) {
-        if (queued.signal?.aborted) finish(queued, refusal('outcome_unknown'));
-        else this.add(queued);
+        if (queued.signal?.aborted) {
+          finish(queued, refusal('outcome_unknown'));
+        } else {
+          this.add(queued);
+        }
       }
     });
   }
@@ -159,11 +251,16 @@ export class PublishQueue {
   #stillWaits(queued: QueuedMessage): boolean {
     const { catalog, overQuota, runtime } = this.#directory;
     const topic = catalog.topicById(queued.message.stream!);
-    const isFull = topic !== undefined && overQuota.has(payingPublisher(topic, queued.message) ?? payerKey(topic));
+    const isFull =
+      topic !== undefined &&
+      overQuota.has(payingPublisher(topic, queued.message) ?? payerKey(topic));
     return isFull && !queued.signal?.aborted && !runtime.notServing && this.#mayWait(queued);
   }
 
-  /** Prepares the retry of a failed publish: backs off, and drops messages whose topic or publisher has gone. */
+  /**
+   * Prepares the retry of a failed publish: backs off, and drops messages whose topic or publisher
+   * has gone.
+   */
   async #recover(batch: readonly QueuedMessage[], failures: number): Promise<void> {
     const { runtime } = this.#directory;
     await pauseAfter(runtime, failures);
@@ -171,13 +268,21 @@ export class PublishQueue {
     await this.#port.applyCatalog(runtime.catalog.log.highWatermark - 1).catch(() => undefined);
     for (const queued of batch) {
       // One message for a deleted topic makes the partition refuse the whole batch.
-      if (this.#directory.catalog.topicById(queued.message.stream!) === undefined) queued.message = placeholder;
+      if (this.#directory.catalog.topicById(queued.message.stream!) === undefined) {
+        queued.message = placeholder;
+      }
     }
-    this.#refuseSome(batch, ({ signal }) => signal?.aborted === true, { refused: 'outcome_unknown' });
+    this.#refuseSome(batch, ({ signal }) => signal?.aborted === true, {
+      refused: 'outcome_unknown',
+    });
   }
 
   /** Refuses the matching messages, both in the batch and behind it. */
-  #refuseSome(batch: readonly QueuedMessage[], matches: (queued: QueuedMessage) => boolean, refused: Refused): void {
+  #refuseSome(
+    batch: readonly QueuedMessage[],
+    matches: (queued: QueuedMessage) => boolean,
+    refused: Refused,
+  ): void {
     refuseAll([...batch.filter(matches), ...this.#batches.remove(matches)], refused);
   }
 }
@@ -194,6 +299,8 @@ function forget(queued: QueuedMessage): void {
 }
 
 function refuseAll(messages: readonly QueuedMessage[], { refused, detail }: Refused): true {
-  for (const queued of messages) finish(queued, refusal(refused, detail));
+  for (const queued of messages) {
+    finish(queued, refusal(refused, detail));
+  }
   return true;
 }

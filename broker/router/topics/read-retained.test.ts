@@ -24,11 +24,20 @@ import {
 
 const retain = (rig: RuntimeRig, ...lines: string[]) => publish(rig, lines, { retain: true });
 
-async function latest({ router }: RuntimeRig, filter: string, limit = 2, actor: Actor = ann): Promise<string[]> {
+async function latest(
+  { router }: RuntimeRig,
+  filter: string,
+  limit = 2,
+  actor: Actor = ann,
+): Promise<string[]> {
   const lines: string[] = [];
   let cursor: string | undefined;
   do {
-    const page = await router.topics.latest(actor, { filter, limit, ...(cursor !== undefined && { cursor }) });
+    const page = await router.topics.latest(actor, {
+      filter,
+      limit,
+      ...(cursor !== undefined && { cursor }),
+    });
     lines.push(...page.items.map(lineOf));
     cursor = page.cursor;
   } while (cursor !== undefined);
@@ -38,7 +47,12 @@ async function latest({ router }: RuntimeRig, filter: string, limit = 2, actor: 
 /** The retained messages that an MQTT subscriber gets. */
 async function subscribed(rig: RuntimeRig, filter: string, actor: Actor = ann): Promise<string[]> {
   const { reader, lines } = openReader(rig);
-  await reader.retained(actor, filter, forever, (messages) => void lines.push(...messages.map(lineOf)));
+  await reader.retained(
+    actor,
+    filter,
+    forever,
+    (messages) => void lines.push(...messages.map(lineOf)),
+  );
   reader.close();
   return lines.sort();
 }
@@ -49,7 +63,11 @@ test('an unconfirmed clock ends retention by its earliest time, and expires no r
     await publish(rig, ['home/a=1'], { retain: true, ttlMs: 600_000 });
     const sentAt = rig.clock.now();
     Object.assign(rig.clock, { setBy: 3_600_000, doubtMs: 3_600_000 });
-    await passUntil(rig, 'the retention has passed', async () => (await rig.router.topics.get(ann, 'home')).kept === 0);
+    await passUntil(
+      rig,
+      'the retention has passed',
+      async () => (await rig.router.topics.get(ann, 'home')).kept === 0,
+    );
     assert.ok(rig.clock.earliest() - sentAt >= 10_000);
     assert.equal(await latest(rig, '#'), ['home/a=1']);
   }));
@@ -72,7 +90,17 @@ test('an address keeps its last retained message until it is cleared, expires or
 test('filters select retained messages by the rules of their protocol, and respect private topics', () =>
   withRuntime(async (rig) => {
     await rig.router.topics.create(ann, 'secret', { private: true });
-    await retain(rig, 'a=1', 'a/x=2', 'a/x y=3', 'a/x/z=4', 'a/*=5', '/x=6', '$a/x=7', 'secret/x=8');
+    await retain(
+      rig,
+      'a=1',
+      'a/x=2',
+      'a/x y=3',
+      'a/x/z=4',
+      'a/*=5',
+      '/x=6',
+      '$a/x=7',
+      'secret/x=8',
+    );
     const payloads = (lines: string[]) =>
       lines
         .map((line) => line.at(-1))
@@ -89,11 +117,20 @@ test('filters select retained messages by the rules of their protocol, and respe
       'secret/+': '8',
       none: '',
     };
-    for (const [filter, expected] of Object.entries(ofMqtt))
+    for (const [filter, expected] of Object.entries(ofMqtt)) {
       assert.is(payloads(await subscribed(rig, filter)), expected, filter);
-    const ofRest = { '#': '12345678', '#/x': '2678', 'a/*': '235', a: '1', '@mqtt//x': '6', 'secret/#': '8' };
-    for (const [filter, expected] of Object.entries(ofRest))
+    }
+    const ofRest = {
+      '#': '12345678',
+      '#/x': '2678',
+      'a/*': '235',
+      a: '1',
+      '@mqtt//x': '6',
+      'secret/#': '8',
+    };
+    for (const [filter, expected] of Object.entries(ofRest)) {
       assert.is(payloads(await latest(rig, filter)), expected, filter);
+    }
     assert.equal(
       [payloads(await subscribed(rig, '+/x', ben)), payloads(await latest(rig, '#/x', 2, ben))],
       ['26', '267'],
@@ -117,7 +154,12 @@ test('a retained message that is replaced while its page travels does not arrive
     await retain(rig, 'home/a=old', 'home/b=old');
     const { reader, lines } = openReader(rig);
     const release = holdAnswers(rig, 'retained', () => retain(rig, 'home/a=new'));
-    const reading = reader.retained(ann, 'home/#', forever, (messages) => void lines.push(...messages.map(lineOf)));
+    const reading = reader.retained(
+      ann,
+      'home/#',
+      forever,
+      (messages) => void lines.push(...messages.map(lineOf)),
+    );
     await waitUntil('the new message has come', () => lines.length > 0);
     release();
     await reading;
@@ -128,7 +170,11 @@ test('a topic at its limit refuses new addresses, and still replaces and clears 
   withRuntime((rig) =>
     withLimits({ retainedMax: 2 }, async () => {
       await retain(rig, 'home/a=1', 'home/b=1');
-      assert.equal(await retain(rig, 'home/c=1', 'home/a=2', 'home/b='), ['limit_reached', 'ok', 'ok']);
+      assert.equal(await retain(rig, 'home/c=1', 'home/a=2', 'home/b='), [
+        'limit_reached',
+        'ok',
+        'ok',
+      ]);
       assert.equal(await retain(rig, 'home/c=1'), ['ok']);
     }),
   ));
@@ -148,16 +194,24 @@ test('a retained message needs a topic, and has neither a key nor a delay', () =
 
 test('retained messages survive the retention, pruning, a restart and a copy of the store, and replaced ones are deleted', () =>
   withTemporaryFolder(async (folder) => {
-    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [string, string];
+    const [from, to] = ['from', 'to'].map((name) => `sqlite:${join(folder, name)}`) as [
+      string,
+      string,
+    ];
     await withRuntime(
       async (rig) => {
         const { partitions } = await rig.router.topics.create(ann, 'home', { retentionMs: 1_000 });
         await retain(rig, 'home/a=1', 'home/b=1');
         await publish(rig, Array(100).fill('home/c=passing'));
-        const earlyRows = async () => (await rig.storage.readStreams(partitions[0]!, 0, 50, 50)).length;
+        const earlyRows = async () =>
+          (await rig.storage.readStreams(partitions[0]!, 0, 50, 50)).length;
         await passUntil(rig, 'the log is pruned', async () => (await earlyRows()) <= 2);
         await retain(rig, 'home/b=2');
-        await passUntil(rig, 'the replaced message is deleted', async () => (await earlyRows()) <= 1);
+        await passUntil(
+          rig,
+          'the replaced message is deleted',
+          async () => (await earlyRows()) <= 1,
+        );
       },
       { storage: openStorage(from), maintenance },
     );

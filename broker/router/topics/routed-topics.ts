@@ -1,4 +1,9 @@
-import { type AddressesQuery, type AddressPage, CreateTopic, TopicOptionsPatch } from '../../../proto/http/topics.ts';
+import {
+  type AddressesQuery,
+  type AddressPage,
+  CreateTopic,
+  TopicOptionsPatch,
+} from '../../../proto/http/topics.ts';
 import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../../proto/options.ts';
@@ -34,28 +39,48 @@ export class RoutedTopics implements api.TopicCalls {
     const directory = this.#directory;
     await directory.mustBeCreatable(actor, 'topic', name);
     checkFields(CreateTopic, { ...given, name });
-    const { partitions, ...options } = withDefaults(newTopicOptions, directory.withDefaultPrivacy(given));
+    const { partitions, ...options } = withDefaults(
+      newTopicOptions,
+      directory.withDefaultPrivacy(given),
+    );
     const { cluster } = directory.runtime;
     if (partitions > cluster.partitions) {
-      throw new BrokerError('invalid_request', { detail: `The cluster has ${cluster.partitions} partitions.` });
+      throw new BrokerError('invalid_request', {
+        detail: `The cluster has ${cluster.partitions} partitions.`,
+      });
     }
-    if (partitions > 1 && name === reservedTopic) throw invalidField('partitions', `must be 1 for ${name}`);
+    if (partitions > 1 && name === reservedTopic) {
+      throw invalidField('partitions', `must be 1 for ${name}`);
+    }
     const record = await this.#createOrAdopt(actor, name, partitions, options);
-    return (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, []);
+    return (
+      (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, [])
+    );
   }
 
   get(actor: Actor, name: string): Promise<TopicView> {
-    return this.#directory.view(actor, 'topic', name, (records) => topicViews(this.#directory.ports, records));
+    return this.#directory.view(actor, 'topic', name, (records) =>
+      topicViews(this.#directory.ports, records),
+    );
   }
 
   list(actor: Actor, query: ListRequest): Promise<ListPage<TopicView>> {
     return listPage(this.#directory, actor, 'topic', query);
   }
 
-  async update(actor: Actor, name: string, patch: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView> {
+  async update(
+    actor: Actor,
+    name: string,
+    patch: Partial<Omit<TopicOptions, 'private'>>,
+  ): Promise<TopicView> {
     const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) => {
-      const adopter = mayAdopt(this.#directory.catalog, actor, before) ? before.owner || actor.user : undefined;
-      return topicUpdate(before, adopter, { ...before.options, ...checkFields(TopicOptionsPatch, patch) });
+      const adopter = mayAdopt(this.#directory.catalog, actor, before)
+        ? before.owner || actor.user
+        : undefined;
+      return topicUpdate(before, adopter, {
+        ...before.options,
+        ...checkFields(TopicOptionsPatch, patch),
+      });
     });
     return (await topicViews(this.#directory.ports, [record]))[0]!;
   }
@@ -65,10 +90,13 @@ export class RoutedTopics implements api.TopicCalls {
       const { id } = topic;
       await this.#removeReaders(actor, topic);
       const keepsPrivate = this.#directory.catalog.featureLevel >= teamsFeatureLevel;
-      const offset = await this.#directory.append({ topicRemoved: { id, by: actor.user, keepsPrivate } });
+      const offset = await this.#directory.append({
+        topicRemoved: { id, by: actor.user, keepsPrivate },
+      });
       // The catalog ignores the removal if a new subscription came first in the log.
-      if (this.#directory.catalog.topicById(id) !== undefined)
+      if (this.#directory.catalog.topicById(id) !== undefined) {
         this.#mustBeUnused(actor, this.#directory.catalog.subscriptionOf(name));
+      }
       return offset;
     });
   }
@@ -102,42 +130,69 @@ export class RoutedTopics implements api.TopicCalls {
     return this.#tree.list(actor, query);
   }
 
-  /** Creates a topic. If an MQTT client has already auto-created it, the actor adopts that topic. */
-  async #createOrAdopt(actor: Actor, name: string, partitions: number, options: TopicOptions): Promise<TopicRecord> {
+  /**
+   * Creates a topic. If an MQTT client has already auto-created it, the actor adopts that topic.
+   */
+  async #createOrAdopt(
+    actor: Actor,
+    name: string,
+    partitions: number,
+    options: TopicOptions,
+  ): Promise<TopicRecord> {
     const directory = this.#directory;
     const owner = actor.user;
     for (let attempt = 0; attempt < 3; attempt++) {
       const existing = directory.catalog.topics.get(name);
-      if (existing !== undefined && !existing.automatic) break;
-      if (existing?.options.private) options = { ...options, private: true };
-      if (existing !== undefined) await this.#prepareAdoption(actor, existing, partitions);
+      if (existing !== undefined && !existing.automatic) {
+        break;
+      }
+      if (existing?.options.private) {
+        options = { ...options, private: true };
+      }
+      if (existing !== undefined) {
+        await this.#prepareAdoption(actor, existing, partitions);
+      }
       const topicDefined = { name, owner, createdAt: directory.runtime.now, partitions, options };
-      const entry = existing && partitions === 1 ? topicUpdate(existing, owner, options) : { topicDefined };
+      const entry =
+        existing && partitions === 1 ? topicUpdate(existing, owner, options) : { topicDefined };
       const offset = await directory.append(entry);
       const record = directory.catalog.topics.get(name);
-      if (record?.id === offset || record?.catalogOffset === offset) return record;
+      if (record?.id === offset || record?.catalogOffset === offset) {
+        return record;
+      }
     }
     throw new BrokerError('topic_exists');
   }
 
   /**
-   * Throws unless the actor may adopt an auto-created topic. For more partitions, deletes the topic so that it can be
-   * created again, and throws if it has messages or subscriptions.
+   * Throws unless the actor may adopt an auto-created topic. For more partitions, deletes the topic
+   * so that it can be created again, and throws if it has messages or subscriptions.
    */
   async #prepareAdoption(actor: Actor, topic: TopicRecord, partitions: number): Promise<void> {
     const { runtime, ports, catalog } = this.#directory;
     const refusal = `MQTT clients already use ${topic.name}. Only its first user or an admin may adopt it.`;
-    if (!mayAdopt(catalog, actor, topic)) throw new BrokerError('forbidden', { detail: refusal });
-    if (partitions === 1) return;
-    await this.#directory.propagate(topic);
-    if (await runtime.unusedTopics.remove(topic, { request: (input) => ports.ofRecord(topic)[0]!.request(input) }))
+    if (!mayAdopt(catalog, actor, topic)) {
+      throw new BrokerError('forbidden', { detail: refusal });
+    }
+    if (partitions === 1) {
       return;
+    }
+    await this.#directory.propagate(topic);
+    if (
+      await runtime.unusedTopics.remove(topic, {
+        request: (input) => ports.ofRecord(topic)[0]!.request(input),
+      })
+    ) {
+      return;
+    }
     const detail =
       'MQTT clients already use it with one partition, and that number cannot change. Create it with one partition, or let an admin delete it first.';
     throw new BrokerError('topic_exists', { detail });
   }
 
-  /** Deletes a topic's subscriptions. Throws, and deletes none, if one of them protects the topic. */
+  /**
+   * Deletes a topic's subscriptions. Throws, and deletes none, if one of them protects the topic.
+   */
   async #removeReaders(actor: Actor, topic: TopicRecord): Promise<void> {
     const directory = this.#directory;
     const readers = [...directory.catalog.subscriptions.withKey(topic.name)];
@@ -150,15 +205,25 @@ export class RoutedTopics implements api.TopicCalls {
     await Promise.all(readers.map(remove));
   }
 
-  /** Whether a subscription prevents its topic's deletion. Not if it serves `$share`, or its owner lost the right to read. */
+  /**
+   * Whether a subscription prevents its topic's deletion. Not if it serves `$share`, or its owner
+   * lost the right to read.
+   */
   #protects(reader: SubscriptionRecord, topic: TopicRecord): boolean {
-    if (isInternalUser(reader.owner)) return false;
+    if (isInternalUser(reader.owner)) {
+      return false;
+    }
     return ownerMayRead(this.#directory.catalog, reader, topic);
   }
 
-  /** Throws if the topic has a `reader`. Deleting the topic would destroy that subscriber's messages. */
+  /**
+   * Throws if the topic has a `reader`. Deleting the topic would destroy that subscriber's
+   * messages.
+   */
   #mustBeUnused(actor: Actor, reader: SubscriptionRecord | undefined): void {
-    if (reader === undefined) return;
+    if (reader === undefined) {
+      return;
+    }
     const detail = isShownTo(this.#directory.catalog, actor)(reader)
       ? `The subscription ${reader.name} reads it.`
       : "Another user's private subscription reads it. An admin can delete that.";

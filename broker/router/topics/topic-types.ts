@@ -30,14 +30,31 @@ export interface TopicCalls {
   create(actor: Actor, name: string, options: CreateTopic): Promise<TopicView>;
   get(actor: Actor, name: string): Promise<TopicView>;
   list(actor: Actor, query: ListRequest): Promise<ListPage<TopicView>>;
-  update(actor: Actor, name: string, options: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView>;
+  update(
+    actor: Actor,
+    name: string,
+    options: Partial<Omit<TopicOptions, 'private'>>,
+  ): Promise<TopicView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Drops all messages of a topic, once no subscription is replaying them. Subscriptions keep their backlogs. */
+  /**
+   * Drops all messages of a topic, once no subscription is replaying them. Subscriptions keep their
+   * backlogs.
+   */
   purge(actor: Actor, name: string): Promise<{ dropped: number }>;
   /** Reads a topic's messages, in order within each partition. */
-  read(actor: Actor, name: string, query: ReadTopic, signal?: AbortSignal): Promise<SearchedPage<TopicMessage>>;
-  /** Reads the retained message of each address that matches the filter. An empty page may still have a cursor. */
+  read(
+    actor: Actor,
+    name: string,
+    query: ReadTopic,
+    signal?: AbortSignal,
+  ): Promise<SearchedPage<TopicMessage>>;
+  /**
+   * Reads the retained message of each address that matches the filter. An empty page may still
+   * have a cursor.
+   */
   latest(actor: Actor, query: ReadRetained): Promise<Page<TopicMessage>>;
-  /** Lists the addresses that the actor may read as the rows of a tree, with their latest messages. */
+  /**
+   * Lists the addresses that the actor may read as the rows of a tree, with their latest messages.
+   */
   addresses(actor: Actor, query: AddressesQuery): Promise<AddressPage>;
 }

@@ -10,13 +10,20 @@ import type { QueueRunner } from '../partition/partition-runner.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import { Definitions } from './definitions.ts';
 
-/** A led partition and a local catalog. The test decides when the partition answers and the catalog advances. */
+/**
+ * A led partition and a local catalog. The test decides when the partition answers and the catalog
+ * advances.
+ */
 class Rig {
   readonly clock = new TestClock();
   readonly definitions: Definitions;
   readonly asked: Omit<InputOf<'applyDefinitions'>, 'id'>[] = [];
   readonly #catalog = { fold: new CatalogFold(), highWatermark: 0 };
-  readonly #runner = { partition: 1, machine: {} as object | undefined, log: { fold: new GroupFold() } };
+  readonly #runner = {
+    partition: 1,
+    machine: {} as object | undefined,
+    log: { fold: new GroupFold() },
+  };
   readonly #answers: ((value: ReplyValue) => void)[] = [];
   #offset = 0;
 
@@ -57,9 +64,16 @@ class Rig {
     for (const [index, change] of refused ? [] : input.changes.entries()) {
       const catalogApplied = index === input.changes.length - 1 ? input.upTo : 0;
       assert.is(change.type, 'define');
-      if (change.type !== 'define') continue;
+      if (change.type !== 'define') {
+        continue;
+      }
       fold.apply(this.#offset++, {
-        groupDefined: { ...change.definition, fill: null, options: change.definition, catalogApplied },
+        groupDefined: {
+          ...change.definition,
+          fill: null,
+          options: change.definition,
+          catalogApplied,
+        },
       });
     }
     this.#answers.shift()!(refused ? { type: 'refused', refused } : { type: 'done', count: 1 });

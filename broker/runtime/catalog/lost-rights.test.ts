@@ -8,7 +8,9 @@ import { defaultGroupOptions } from '../../core/groups/group-options.ts';
 import { LostRights } from './lost-rights.ts';
 
 const queue = { name: 'work', owner: 'ada', options: { ...defaultGroupOptions, private: true } };
-const grant = (...rights: string[]): IEntry => ({ grantDefined: { user: 'bob', grant: { pattern: 'work', rights } } });
+const grant = (...rights: string[]): IEntry => ({
+  grantDefined: { user: 'bob', grant: { pattern: 'work', rights } },
+});
 
 /** Bob holds leases of a private queue by a grant, at a node that leads its partition. */
 async function withHolder(
@@ -40,10 +42,17 @@ async function withHolder(
   };
   let missed: IEntry | BrokerError | undefined;
   const catchUp = async () => {
-    if (missed instanceof BrokerError) throw missed;
-    if (missed !== undefined) apply(missed);
+    if (missed instanceof BrokerError) {
+      throw missed;
+    }
+    if (missed !== undefined) {
+      apply(missed);
+    }
   };
-  const rights = new LostRights({ catalog: { log: { fold } }, sharedCatalog: { catchUp } } as never);
+  const rights = new LostRights({
+    catalog: { log: { fold } },
+    sharedCatalog: { catchUp },
+  } as never);
   let changes = 0;
   rights.onChange = () => changes++;
   const look = async (later?: IEntry | BrokerError) => {

@@ -11,11 +11,16 @@ interface Surroundings {
 
 /** Takes leased messages back from consumers that have lost the permission to acknowledge them. */
 export class LostRights {
-  /** Called when users, sessions, grants or definitions changed in a way that may take a right away. */
+  /**
+   * Called when users, sessions, grants or definitions changed in a way that may take a right away.
+   */
   onChange = (): void => {};
   readonly #node: Surroundings;
   #seen: object | undefined;
-  /** Partition leader → the version of the permissions against which its consumers' leases were last checked. */
+  /**
+   * Partition leader → the version of the permissions against which its consumers' leases were last
+   * checked.
+   */
   readonly #compared = new WeakMap<object, object>();
 
   constructor(node: Surroundings) {
@@ -24,14 +29,20 @@ export class LostRights {
 
   tick(runners: readonly QueueRunner[]): void {
     const { rightsMark } = this.#catalog;
-    if (this.#seen !== rightsMark) this.onChange();
+    if (this.#seen !== rightsMark) {
+      this.onChange();
+    }
     this.#seen = rightsMark;
     for (const runner of runners) {
       const { machine } = runner;
-      if (machine === undefined || this.#compared.get(machine) === rightsMark) continue;
+      if (machine === undefined || this.#compared.get(machine) === rightsMark) {
+        continue;
+      }
       this.#compared.set(machine, rightsMark);
       const lost = machine.holders.filter((holder) => !maySettle(this.#catalog, holder));
-      if (lost.length > 0) this.#endLeases(runner, lost).catch(() => this.#compared.delete(machine));
+      if (lost.length > 0) {
+        this.#endLeases(runner, lost).catch(() => this.#compared.delete(machine));
+      }
     }
   }
 
@@ -40,14 +51,20 @@ export class LostRights {
   }
 
   /**
-   * Revokes the leases of consumers that lost their permission. It catches up with the catalog first, because another
-   * node may have accepted a consumer by a grant that is not known here yet.
+   * Revokes the leases of consumers that lost their permission. It catches up with the catalog
+   * first, because another node may have accepted a consumer by a grant that is not known here yet.
    */
   async #endLeases(runner: QueueRunner, holders: readonly LeaseHolder[]): Promise<void> {
     await this.#node.sharedCatalog.catchUp();
     for (const holder of holders) {
-      if (maySettle(this.#catalog, holder) || !runner.isServing) continue;
-      runner.tell({ type: 'endLeases', ...holder, hasOtherToken: hasOtherToken(this.#catalog, holder) });
+      if (maySettle(this.#catalog, holder) || !runner.isServing) {
+        continue;
+      }
+      runner.tell({
+        type: 'endLeases',
+        ...holder,
+        hasOtherToken: hasOtherToken(this.#catalog, holder),
+      });
     }
   }
 }

@@ -11,7 +11,10 @@ const queue = 1;
 const sealedAt = 1_000_000;
 const options = { ...defaultGroupOptions, leaseMs: 7_000 };
 
-/** A led partition with a sealed queue, and a local catalog. Appends wait until the test answers them. */
+/**
+ * A led partition with a sealed queue, and a local catalog. Appends wait until the test answers
+ * them.
+ */
 class Rig {
   readonly appended: IEntry[] = [];
   readonly catalog = new CatalogFold();
@@ -47,8 +50,11 @@ class Rig {
 
   async answer(refused?: Error): Promise<void> {
     const { resolve, reject } = this.#answers.shift()!;
-    if (refused) reject(refused);
-    else resolve(2);
+    if (refused) {
+      reject(refused);
+    } else {
+      resolve(2);
+    }
     await new Promise((done) => setImmediate(done));
   }
 }

@@ -3,13 +3,17 @@ import { definedAnew } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
-/** A queue that was closed to sends for a "delete if empty" reopens after this time if it still exists. */
+/**
+ * A queue that was closed to sends for a "delete if empty" reopens after this time if it still
+ * exists.
+ */
 const sealMs = 10_000;
 const lookMs = 1_000;
 
 /**
- * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished, for example because
- * the deleting node died. It writes the queue's definition to the catalog again, which voids a late deletion.
+ * Reopens queues that were sealed (closed to sends) for a "delete if empty" that never finished,
+ * for example because the deleting node died. It writes the queue's definition to the catalog
+ * again, which voids a late deletion.
  */
 export class OldSeals {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
@@ -18,26 +22,42 @@ export class OldSeals {
   readonly #ending = new Set<number>();
   #lookAt = 0;
 
-  constructor(hosted: Pick<HostedPartitions, 'catalog' | 'data'>, appendToCatalog: (entry: IEntry) => Promise<number>) {
+  constructor(
+    hosted: Pick<HostedPartitions, 'catalog' | 'data'>,
+    appendToCatalog: (entry: IEntry) => Promise<number>,
+  ) {
     this.#hosted = hosted;
     this.#appendToCatalog = appendToCatalog;
   }
 
-  /** Reopens queues that an unfinished deletion left closed. `steadyNow` is monotonic time, and `now` is the date. */
+  /**
+   * Reopens queues that an unfinished deletion left closed. `steadyNow` is monotonic time, and
+   * `now` is the date.
+   */
   tick(steadyNow: number, now: number): void {
-    if (steadyNow < this.#lookAt) return;
+    if (steadyNow < this.#lookAt) {
+      return;
+    }
     this.#lookAt = steadyNow + lookMs;
     for (const { isServing, log } of this.#hosted.data) {
-      if (isServing) for (const group of log.fold.sealed) this.#look(group, now);
+      if (isServing) {
+        for (const group of log.fold.sealed) {
+          this.#look(group, now);
+        }
+      }
     }
   }
 
   #look({ id, seal }: DeliveryGroup, now: number): void {
-    if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) return;
+    if (seal === undefined || now - seal.at < sealMs || this.#ending.has(id)) {
+      return;
+    }
     const record = this.#hosted.catalog.log.fold.groupById(id);
-    // The queue was removed or changed, which ends the seal anyway. Or this node's catalog is behind, and a later tick
-    // looks again.
-    if (record?.catalogOffset !== seal.definedAt) return;
+    // The queue was removed or changed, which ends the seal anyway. Or this node's catalog is
+    // behind, and a later tick looks again.
+    if (record?.catalogOffset !== seal.definedAt) {
+      return;
+    }
     this.#ending.add(id);
     const done = () => this.#ending.delete(id);
     // A failed append is retried at a later tick.

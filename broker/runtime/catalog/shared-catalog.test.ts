@@ -27,7 +27,9 @@ test('a wait for the catalog ends after 5 s, even if the node changes in between
   });
   await nextTurn();
   clock.tick(4_999);
-  for (const watcher of [...watchers]) watcher();
+  for (const watcher of [...watchers]) {
+    watcher();
+  }
   await nextTurn();
   assert.is(code, undefined);
   clock.tick(1);

@@ -33,20 +33,28 @@ export class SharedCatalog {
   }
 
   /**
-   * Appends an entry to the catalog, and resolves with its offset once this node has applied it. Rejects with
-   * `BrokerError`, such as `upgrade_needed` for an entry above the cluster's feature level.
+   * Appends an entry to the catalog, and resolves with its offset once this node has applied it.
+   * Rejects with `BrokerError`, such as `upgrade_needed` for an entry above the cluster's feature
+   * level.
    */
   async append(entry: IEntry): Promise<number> {
     const { catalog, membership, featureLevel } = this.#runtime;
     const level = levelNeededBy(entry);
-    if (level > featureLevel.current) await featureLevel.ensure(level);
-    if (catalog.isServing || membership.isAlone) return countOf(await catalog.request({ type: 'append', entry }));
+    if (level > featureLevel.current) {
+      await featureLevel.ensure(level);
+    }
+    if (catalog.isServing || membership.isAlone) {
+      return countOf(await catalog.request({ type: 'append', entry }));
+    }
     const offset = await this.#askLeader({ type: 'appendToCatalog', entry });
     await this.#copyReaches(offset + 1, 'outcome_unknown');
     return offset;
   }
 
-  /** Appends encoded entries about MQTT sessions in one step, and resolves once this node has applied them. */
+  /**
+   * Appends encoded entries about MQTT sessions in one step, and resolves once this node has
+   * applied them.
+   */
   async appendClientEntries(entries: readonly Uint8Array[]): Promise<void> {
     const { catalog, membership, featureLevel } = this.#runtime;
     await featureLevel.ensure(mqttFeatureLevel);
@@ -57,32 +65,46 @@ export class SharedCatalog {
     await this.#copyReaches(last + 1, 'outcome_unknown');
   }
 
-  /** Appends encoded entries about MQTT sessions if this node leads the catalog. Resolves with the last offset. */
+  /**
+   * Appends encoded entries about MQTT sessions if this node leads the catalog. Resolves with the
+   * last offset.
+   */
   async appendAsLeader(encoded: readonly Uint8Array[]): Promise<number> {
     const entries = encoded.map((bytes) => Entry.decode(bytes));
     return countOf(await this.#runtime.catalog.request({ type: 'appendClientEntries', entries }));
   }
 
   /**
-   * Resolves when this node has every catalog entry that was committed before the call. Rejects with
-   * `catalog_unavailable`.
+   * Resolves when this node has every catalog entry that was committed before the call. Rejects
+   * with `catalog_unavailable`.
    */
   async catchUp(): Promise<void> {
-    if (!this.#runtime.membership.isAlone) await this.#catchUp.run();
+    if (!this.#runtime.membership.isAlone) {
+      await this.#catchUp.run();
+    }
   }
 
-  /** Returns the catalog's commit position, after confirming that this node still leads it. Rejects otherwise. */
+  /**
+   * Returns the catalog's commit position, after confirming that this node still leads it. Rejects
+   * otherwise.
+   */
   async confirmedEnd(): Promise<number> {
     const { catalog } = this.#runtime;
     const end = catalog.log.highWatermark;
-    const isLeader = catalog.isServing && (await new Promise<boolean>((resolve) => catalog.confirm(resolve)));
-    if (!isLeader) throw new BrokerError('partition_unavailable');
+    const isLeader =
+      catalog.isServing && (await new Promise<boolean>((resolve) => catalog.confirm(resolve)));
+    if (!isLeader) {
+      throw new BrokerError('partition_unavailable');
+    }
     return end;
   }
 
   async #learn(): Promise<void> {
-    // Even the leader confirms: it may have been replaced, and have missed entries of its successor.
-    const asked = this.#runtime.catalog.isServing ? this.confirmedEnd() : this.#askLeader({ type: 'catalogEnd' });
+    // Even the leader confirms: it may have been replaced, and have missed entries of its
+    // successor.
+    const asked = this.#runtime.catalog.isServing
+      ? this.confirmedEnd()
+      : this.#askLeader({ type: 'catalogEnd' });
     await this.#copyReaches(await asked.catch(catalogIsAway), 'catalog_unavailable');
   }
 
@@ -91,11 +113,16 @@ export class SharedCatalog {
     return (await calls.askLeader(catalogPartition, call).catch(catalogIsAway)) as number;
   }
 
-  async #copyReaches(end: number, otherwise: 'outcome_unknown' | 'catalog_unavailable'): Promise<void> {
+  async #copyReaches(
+    end: number,
+    otherwise: 'outcome_unknown' | 'catalog_unavailable',
+  ): Promise<void> {
     const runtime = this.#runtime;
     const deadline = runtime.steadyNow + copyWaitMs;
     while (runtime.catalog.log.highWatermark < end) {
-      if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) throw new BrokerError(otherwise);
+      if (runtime.steadyNow >= deadline || runtime.notServing !== undefined) {
+        throw new BrokerError(otherwise);
+      }
       const leftMs = Math.ceil(deadline - runtime.steadyNow);
       await withinTime<void>(runtime.after, leftMs, (changed) => runtime.onChange(changed));
     }

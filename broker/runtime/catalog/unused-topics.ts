@@ -15,7 +15,10 @@ interface TopicsNode {
   readonly earliest: number;
 }
 
-/** Deletes topics that were created by their first use, once they have no messages and no subscriptions. */
+/**
+ * Deletes topics that were created by their first use, once they have no messages and no
+ * subscriptions.
+ */
 export class UnusedTopics {
   readonly #node: TopicsNode;
   #checkAt = 0;
@@ -24,9 +27,14 @@ export class UnusedTopics {
     this.#node = node;
   }
 
-  /** Periodically deletes idle auto-created topics in the partitions led here, and finishes interrupted deletions. */
+  /**
+   * Periodically deletes idle auto-created topics in the partitions led here, and finishes
+   * interrupted deletions.
+   */
   tick(steadyNow: number): void {
-    if (steadyNow < this.#checkAt) return;
+    if (steadyNow < this.#checkAt) {
+      return;
+    }
     this.#checkAt = Number.POSITIVE_INFINITY;
     const leading = this.#node.queueRunners.filter(({ isServing }) => isServing);
     Promise.allSettled(leading.map((runner) => this.#removeIdle(runner))).then(() => {
@@ -34,18 +42,25 @@ export class UnusedTopics {
     });
   }
 
-  /** Deletes an auto-created topic unless it is in use, and tells whether it did. `leader` must know the topic. */
+  /**
+   * Deletes an auto-created topic unless it is in use, and tells whether it did. `leader` must know
+   * the topic.
+   */
   async remove(topic: TopicRecord, leader: Pick<QueueRunner, 'request'>): Promise<boolean> {
     const { id, catalogOffset: ifDefinedAt } = topic;
     const { sharedCatalog, definitions } = this.#node;
     // The seal keeps out new messages, which the removal would destroy.
     const sealed = await leader.request({ type: 'seal', group: id, definedAt: ifDefinedAt });
-    if (sealed.type === 'refused') return false;
+    if (sealed.type === 'refused') {
+      return false;
+    }
     const keepsPrivate = this.#catalog.featureLevel >= teamsFeatureLevel;
     await sharedCatalog.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate } });
     const isRemoved = this.#catalog.topicById(id) === undefined;
     // A subscription or an adoption came first. A new definition ends the seal.
-    if (!isRemoved) await sharedCatalog.append({ topicDefined: { ...topic, ifDefinedAt } });
+    if (!isRemoved) {
+      await sharedCatalog.append({ topicDefined: { ...topic, ifDefinedAt } });
+    }
     await definitions.catchUp();
     return isRemoved;
   }
@@ -57,13 +72,20 @@ export class UnusedTopics {
   async #removeIdle(runner: QueueRunner): Promise<void> {
     const { topics, retained } = runner.log.fold;
     for (const { id, definition, hasMessages, usedAt, isSealed } of topics.values()) {
-      if (hasMessages || retained.count(id) > 0) continue;
+      if (hasMessages || retained.count(id) > 0) {
+        continue;
+      }
       const topic = this.#catalog.topicById(id);
-      if (!topic?.automatic || topic.catalogOffset !== definition.catalogOffset) continue;
+      if (!topic?.automatic || topic.catalogOffset !== definition.catalogOffset) {
+        continue;
+      }
       const isIdle =
-        this.#node.earliest - usedAt > limits.automaticTopicIdleMs && !this.#catalog.subscriptionOf(topic.name);
+        this.#node.earliest - usedAt > limits.automaticTopicIdleMs &&
+        !this.#catalog.subscriptionOf(topic.name);
       // A topic with an owner stays, because it might come back without one.
-      if ((isIdle && !topic.owner) || isSealed) await this.remove(topic, runner);
+      if ((isIdle && !topic.owner) || isSealed) {
+        await this.remove(topic, runner);
+      }
     }
   }
 }

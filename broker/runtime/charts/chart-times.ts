@@ -1,12 +1,30 @@
-// The waiting time and the run time in the charts of one queue or subscription. They are in its leader's memory only.
-import { mergeTimelines, type PackedReadings, readingAt, workBetween } from '../../core/diagnosis/timeline.ts';
+// The waiting time and the run time in the charts of one queue or subscription. They are in its
+// leader's memory only.
+import {
+  mergeTimelines,
+  type PackedReadings,
+  readingAt,
+  workBetween,
+} from '../../core/diagnosis/timeline.ts';
 
-/** The mean waiting time and run time of each step, in ms. A step without a job is null. `from` is in seconds. */
-export function timesByStep(timelines: readonly PackedReadings[], from: number, steps: number, stepSeconds: number) {
+/**
+ * The mean waiting time and run time of each step, in ms. A step without a job is null. `from` is
+ * in seconds.
+ */
+export function timesByStep(
+  timelines: readonly PackedReadings[],
+  from: number,
+  steps: number,
+  stepSeconds: number,
+) {
   const readings = mergeTimelines(timelines);
-  if (readings.length === 0) return undefined;
+  if (readings.length === 0) {
+    return undefined;
+  }
   const totalsAt = (step: number) => readingAt(readings, 1000 * (from + step * stepSeconds));
-  const works = Array.from({ length: steps }, (_, step) => workBetween(totalsAt(step), totalsAt(step + 1)));
+  const works = Array.from({ length: steps }, (_, step) =>
+    workBetween(totalsAt(step), totalsAt(step + 1)),
+  );
   const mean = (sum: number, count: number) => (count > 1e-9 ? Math.round(sum / count) : null);
   return {
     waitMs: works.map(({ waitMs, started }) => mean(waitMs, started)),

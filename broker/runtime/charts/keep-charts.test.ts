@@ -8,17 +8,32 @@ import { TestClock, withRuntime } from '../test/with-runtime.ts';
 import { chartsFetcher, keepCharts } from './keep-charts.ts';
 
 const ann = { user: 'ann', admin: false };
-const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+const blank = {
+  payload: Buffer.from('x'),
+  contentType: 'text/plain',
+  headers: [],
+  dueAt: 0,
+  sequence: undefined,
+};
 
-/** Starts a node, sends a message, and stops two seconds later. Returns the backlog of the last `seconds`. */
-async function run(folder: string, node: { storage: MemoryStorageAdapter; clock: TestClock }, seconds: number) {
+/**
+ * Starts a node, sends a message, and stops two seconds later. Returns the backlog of the last
+ * `seconds`.
+ */
+async function run(
+  folder: string,
+  node: { storage: MemoryStorageAdapter; clock: TestClock },
+  seconds: number,
+) {
   let keeper: Awaited<ReturnType<typeof keepCharts>> | undefined;
   const backlog = await withRuntime(
     async ({ router }) => {
       await router.createQueue(ann, 'q', {}).catch(() => {});
       await router.send(ann, [{ ...blank, queue: 'q', key: '' }], {});
       node.clock.tick(2_000);
-      return (await router.overview.history(ann, {}, { kind: 'queue', name: 'q' })).backlog.slice(-seconds);
+      return (await router.overview.history(ann, {}, { kind: 'queue', name: 'q' })).backlog.slice(
+        -seconds,
+      );
     },
     {
       ...node,
@@ -65,16 +80,24 @@ test('the replicas of a lane ask their leaders for the history one at a time, on
     open.most = Math.max(open.most, ++open.now);
     await new Promise(setImmediate);
     open.now -= 1;
-    if (isFirst) throw new Error('no leader yet');
+    if (isFirst) {
+      throw new Error('no leader yet');
+    }
     return {};
   };
   const after = (ms: number, callback: () => void) => {
-    if (ms < 1_000) setImmediate(callback); // Pauses end at once, and timeouts never.
+    if (ms < 1_000) {
+      setImmediate(callback); // Pauses end at once, and timeouts never.
+    }
     return () => {};
   };
   const leaderless = new Set([2]);
   const leaders = { of: (partition: number) => (leaderless.delete(partition) ? undefined : 'n2') };
-  const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader }, leaders }, after };
+  const runtime = {
+    runner: () => ({ log: { fold } }),
+    membership: { calls: { askLeader }, leaders },
+    after,
+  };
   const fetchCharts = chartsFetcher(runtime as never, new AbortController().signal, 1);
   await Promise.all([1, 2, 3].map((partition) => fetchCharts(partition, fold as never)));
   assert.equal([asked, open.most], [[1, 3, 1, 2], 1]);

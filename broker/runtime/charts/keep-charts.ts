@@ -5,18 +5,26 @@ import type { NodeRuntime } from '../node-runtime.ts';
 import { chartCopyQuery } from '../queries/carried-queries.ts';
 import type { Answers } from '../queries/partition-query.ts';
 import { type Clock, pause, withinTime } from '../time/clock.ts';
-import { decodeCharts, encodeCharts, type PartitionCharts, RecordingFold } from './partition-charts.ts';
+import {
+  decodeCharts,
+  encodeCharts,
+  type PartitionCharts,
+  RecordingFold,
+} from './partition-charts.ts';
 import { bytesOf, halve } from './series.ts';
 
 const trimMs = 10_000;
 /** The most memory for the chart data of all replicas on a node. */
 const bytesMax = 48_000_000;
-/** A replica asks its leader for the chart data so often, with pauses and timeouts of so many ms. */
+/**
+ * A replica asks its leader for the chart data so often, with pauses and timeouts of so many ms.
+ */
 const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
 
 /**
- * Keeps the chart data of a node's replicas across restarts. `close` saves it in the data folder. After a crash or a
- * snapshot, a replica in a cluster fetches its leader's. The node works without either, and shows a gap.
+ * Keeps the chart data of a node's replicas across restarts. `close` saves it in the data folder.
+ * After a crash or a snapshot, a replica in a cluster fetches its leader's. The node works without
+ * either, and shows a gap.
  */
 export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: string) {
   const file = join(data, 'history.bin');
@@ -29,39 +37,55 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
   const closed = new AbortController();
   const allCharts = () => Array.from(folds.values(), ({ charts }) => charts);
   const stopTrimming = clock.every(trimMs, async () => {
-    if (clock.doubtMs === 0) for (const fold of folds.values()) fold.trimCharts(clock.now());
-    while (!closed.signal.aborted && shortenLargest(allCharts())) await pause(runtime.after, 1, closed.signal);
+    if (clock.doubtMs === 0) {
+      for (const fold of folds.values()) {
+        fold.trimCharts(clock.now());
+      }
+    }
+    while (!closed.signal.aborted && shortenLargest(allCharts())) {
+      await pause(runtime.after, 1, closed.signal);
+    }
   });
   const fetchCharts = chartsFetcher(runtime, closed.signal);
   let removed: Promise<void> | undefined;
 
   const partitionLoaded = (partition: number): void => {
     const log = runtime.runner(partition)?.log;
-    if (!(log?.fold instanceof RecordingFold)) return;
+    if (!(log?.fold instanceof RecordingFold)) {
+      return;
+    }
     const key = `${clusterId()} ${partition}`;
     const charts = decodeCharts(saved.get(key) ?? new Uint8Array());
     // The store may have been replaced by a backup.
-    const fits = charts !== undefined && charts.end >= log.highWatermark && charts.end <= log.logEnd;
-    if (fits) log.fold.charts = charts;
+    const fits =
+      charts !== undefined && charts.end >= log.highWatermark && charts.end <= log.logEnd;
+    if (fits) {
+      log.fold.charts = charts;
+    }
     // After a crash the file would be outdated.
     removed ??= rm(file, { force: true }).catch(() => {});
     saved.delete(key);
     folds.set(key, log.fold);
     // Without a checkpoint the replica replays, and so counts, the whole log.
     const isWhole = fits || log.highWatermark === 0;
-    if (!isWhole && !runtime.membership.isAlone) void fetchCharts(partition, log.fold);
+    if (!isWhole && !runtime.membership.isAlone) {
+      void fetchCharts(partition, log.fold);
+    }
   };
   runtime.addHooks({ partitionLoaded });
 
   const close = async (): Promise<void> => {
     stopTrimming();
     closed.abort();
-    if (removed === undefined) return;
+    if (removed === undefined) {
+      return;
+    }
     await removed;
     // A start that failed early has not loaded all replicas.
     const copies = new Map([...saved].filter(([key]) => key.startsWith(`${clusterId()} `)));
-    for (const [key, { charts }] of folds)
+    for (const [key, { charts }] of folds) {
       copies.set(key, encodeCharts({ ...charts, stoppedAt: charts.stoppedAt ?? clock.now() }));
+    }
     await writeFile(`${file}.new`, serialize(copies), { mode: 0o600 })
       .then(() => rename(`${file}.new`, file))
       .catch(() => rm(`${file}.new`, { force: true }).catch(() => {}));
@@ -69,32 +93,49 @@ export async function keepCharts(runtime: NodeRuntime, clock: Clock, data: strin
   return { close };
 }
 
-/** Halves the period of the replica with the most chart data, unless all of it fits in `room` bytes. The dropped time is a gap. */
+/**
+ * Halves the period of the replica with the most chart data, unless all of it fits in `room` bytes.
+ * The dropped time is a gap.
+ */
 export function shortenLargest(allCharts: readonly PartitionCharts[], room = bytesMax): boolean {
-  const sizes = allCharts.map(({ byId }) => [...byId.values()].reduce((sum, series) => sum + bytesOf(series), 0));
-  if (sizes.reduce((sum, size) => sum + size, 0) <= room) return false;
+  const sizes = allCharts.map(({ byId }) =>
+    [...byId.values()].reduce((sum, series) => sum + bytesOf(series), 0),
+  );
+  if (sizes.reduce((sum, size) => sum + size, 0) <= room) {
+    return false;
+  }
   const largest = allCharts[sizes.indexOf(Math.max(...sizes))]!;
   largest.since = halve(largest.total, largest.byId, largest.since);
   return true;
 }
 
 /**
- * Returns a function that fetches a replica's chart data from its leader. Hundreds of replicas take turns in lanes, or they
- * would slow a start. The default number need not wait, because a replica that leads before its turn keeps a gap.
+ * Returns a function that fetches a replica's chart data from its leader. Hundreds of replicas take
+ * turns in lanes, or they would slow a start. The default number need not wait, because a replica
+ * that leads before its turn keeps a gap.
  */
 export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes = 40) {
   const lastTurns = new Map<number, Promise<unknown>>();
   /** Asks once. Resolves with whether the replica needs no further turn. */
   const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
     const runner = runtime.runner(partition);
-    if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) return true;
-    // A call without a known leader would ask the coordinator, which is busy while a cluster starts.
-    if (runtime.membership.leaders.of(partition) === undefined) return false;
+    if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) {
+      return true;
+    }
+    // A call without a known leader would ask the coordinator, which is busy while a cluster
+    // starts.
+    if (runtime.membership.leaders.of(partition) === undefined) {
+      return false;
+    }
     const call = { type: 'query', partition, query: chartCopyQuery } as const;
     let answer: Answers['totals'] | undefined;
     await fold.adopt(runner.log.highWatermark, async () => {
-      const asked = runtime.membership.calls.askLeader(partition, call) as Promise<Answers['totals']>;
-      answer = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(() => undefined);
+      const asked = runtime.membership.calls.askLeader(partition, call) as Promise<
+        Answers['totals']
+      >;
+      answer = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(
+        () => undefined,
+      );
       return answer?.copy;
     });
     return answer !== undefined;
@@ -104,7 +145,9 @@ export function chartsFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes =
       const earlier = lastTurns.get(partition % lanes);
       const turn = earlier?.then(() => ask(partition, fold)) ?? ask(partition, fold);
       lastTurns.set(partition % lanes, turn);
-      if (await turn) return;
+      if (await turn) {
+        return;
+      }
       await pause(runtime.after, asking.pauseMs, signal);
     }
   };

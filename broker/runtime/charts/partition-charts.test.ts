@@ -12,7 +12,9 @@ const start = 1_800_000_000;
 
 /** A log with the queue 1, which any number of folds can apply. */
 class Log {
-  readonly entries: IEntry[] = [{ timestamp: start * 1000, groupDefined: { id: 1, name: 'q', options: {} } }];
+  readonly entries: IEntry[] = [
+    { timestamp: start * 1000, groupDefined: { id: 1, name: 'q', options: {} } },
+  ];
   readonly waiting: number[] = [];
 
   send(second: number): void {
@@ -27,20 +29,30 @@ class Log {
   }
 
   applyTo(fold: RecordingFold, from = 0, until = this.entries.length): RecordingFold {
-    for (let offset = from; offset < until; offset++) fold.apply(offset, this.entries[offset]!);
+    for (let offset = from; offset < until; offset++) {
+      fold.apply(offset, this.entries[offset]!);
+    }
     return fold;
   }
 }
 
 const read = (fold: RecordingFold, seconds: number) =>
-  chartPart(fold, { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 }, Number.POSITIVE_INFINITY)!;
+  chartPart(
+    fold,
+    { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 },
+    Number.POSITIVE_INFINITY,
+  )!;
 
 test('after two days of random traffic, every step of every period has the exact counts, in a few kilobytes', () => {
   const log = new Log();
   const random = new Random(1);
   const events: { second: number; isSend: boolean }[] = [];
   const until = start + 2 * 86_400 + 77;
-  for (let second = start; second < until; second += random.pick(until - second < 600 ? [0, 0, 1] : [0, 1, 60])) {
+  for (
+    let second = start;
+    second < until;
+    second += random.pick(until - second < 600 ? [0, 0, 1] : [0, 1, 60])
+  ) {
     const isSend = log.waiting.length === 0 || random.chance(0.5);
     log[isSend ? 'send' : 'ack'](second);
     events.push({ second, isSend });
@@ -57,7 +69,11 @@ test('after two days of random traffic, every step of every period has the exact
       done: starts.map((at) => before(at + stepSeconds, false) - before(at, false)),
     };
     for (const id of [1, undefined]) {
-      const { backlog, done, in: sent } = chartPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
+      const {
+        backlog,
+        done,
+        in: sent,
+      } = chartPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
       assert.equal({ backlog, in: sent, done }, expected);
     }
   }
@@ -71,7 +87,10 @@ test('a queue that has not changed for a day stores nothing, and its backlog is 
   const until = start + 90_000;
   fold.trimCharts(until * 1000);
   assert.is(fold.charts.byId.size, 0);
-  assert.equal(chartPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog, [1, 1]);
+  assert.equal(
+    chartPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog,
+    [1, 1],
+  );
 });
 
 test('a busy queue forgets an error a day after it last occurred', () => {
@@ -91,7 +110,9 @@ test('a busy queue forgets an error a day after it last occurred', () => {
 test('a history that is too large loses its oldest time as a gap, and its sums still hide other queues exactly', () => {
   const log = new Log();
   const until = start + 86_400;
-  for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) log.send(second);
+  for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) {
+    log.send(second);
+  }
   const fold = log.applyTo(new RecordingFold());
   const parts = (selection: object) =>
     Object.values(chartSpans).map(({ steps, stepSeconds }) => {
@@ -103,10 +124,16 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
   for (let round = 1; shortenLargest([fold.charts], 0); round++) {
     assert.is(parts({ id: 1 })[2]!.in[0], null);
     // After four rounds, the chart data begins inside a step of the day.
-    for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const))
-      for (const [span, part] of parts({ id: 1 }).entries())
-        assert.ok(part[name].every((count, step) => count === null || count === whole[span]![name][step]));
-    if (round <= 4) assert.equal(parts({ id: 1 })[1], whole[1]);
+    for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const)) {
+      for (const [span, part] of parts({ id: 1 }).entries()) {
+        assert.ok(
+          part[name].every((count, step) => count === null || count === whole[span]![name][step]),
+        );
+      }
+    }
+    if (round <= 4) {
+      assert.equal(parts({ id: 1 })[1], whole[1]);
+    }
     assert.not.ok(parts({ hidden: [1] }).some((part) => part.in.some(Boolean)));
   }
   assert.is(fold.charts.byId.size, 0);
@@ -114,7 +141,9 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
 
 test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {
   const log = new Log();
-  for (let second = 1; second <= 6; second++) log.send(start + second);
+  for (let second = 1; second <= 6; second++) {
+    log.send(start + second);
+  }
   for (const appliedMeanwhile of [4, 5, 7]) {
     const replica = log.applyTo(new RecordingFold(), 0, 3);
     // The chart data is lost, as after a crash.
@@ -123,7 +152,9 @@ test("a replica that takes over the leader's history counts each entry once, whe
     assert.equal(read(replica, 3).in, [null, null, 1]);
     await replica.adopt(4, async () => {
       log.applyTo(replica, 4, appliedMeanwhile);
-      return encodeCharts(log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).charts);
+      return encodeCharts(
+        log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).charts,
+      );
     });
     log.applyTo(replica, appliedMeanwhile);
     assert.equal(read(replica, 6).in, [1, 1, 1, 1, 1, 1]);
@@ -133,7 +164,9 @@ test("a replica that takes over the leader's history counts each entry once, whe
 
 test('a clock that is set back far begins a new history, and a little counts into the newest second', () => {
   const log = new Log();
-  for (const second of [2, 1]) log.send(start + second);
+  for (const second of [2, 1]) {
+    log.send(start + second);
+  }
   assert.equal(read(log.applyTo(new RecordingFold()), 2).in, [0, 2]);
   log.send(start - 3_600);
   assert.is(log.applyTo(new RecordingFold()).charts.since, (start - 3_600) * 1000);

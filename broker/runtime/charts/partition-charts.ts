@@ -16,17 +16,26 @@ import {
   type Series,
 } from './series.ts';
 
-/** The id of the series that sums up everything deleted. Nobody has a right to it, so only admins see its counts. */
+/**
+ * The id of the series that sums up everything deleted. Nobody has a right to it, so only admins
+ * see its counts.
+ */
 export const deletedId = 0;
 const gapsMax = 50;
-/** A timestamp that lies so many seconds before the previous one means that the clock was set back. */
+/**
+ * A timestamp that lies so many seconds before the previous one means that the clock was set back.
+ */
 const setBackSeconds = 60;
-/** Part of a copy's checksum. Raise it when the shape of the chart data changes: other copies are then ignored. */
+/**
+ * Part of a copy's checksum. Raise it when the shape of the chart data changes: other copies are
+ * then ignored.
+ */
 const formatVersion = 1;
 
 /**
- * The counts of a partition over the last day. Every replica derives them from the committed entries and their
- * timestamps, so a new leader has them too. They are not part of the log or of a checkpoint. Times are ms since 1970.
+ * The counts of a partition over the last day. Every replica derives them from the committed
+ * entries and their timestamps, so a new leader has them too. They are not part of the log or of a
+ * checkpoint. Times are ms since 1970.
  */
 export interface PartitionCharts {
   /** The offset after the last counted entry. */
@@ -54,10 +63,16 @@ export function encodeCharts(charts: PartitionCharts): Uint8Array {
 /** Reads a copy of chart data. Undefined if it is damaged or has another format. */
 export function decodeCharts(bytes: Uint8Array): PartitionCharts | undefined {
   try {
-    if (Buffer.from(bytes.subarray(0, 4)).readUInt32LE() !== crc32(bytes.subarray(4), formatVersion)) return undefined;
+    if (
+      Buffer.from(bytes.subarray(0, 4)).readUInt32LE() !== crc32(bytes.subarray(4), formatVersion)
+    ) {
+      return undefined;
+    }
     const charts: PartitionCharts = deserialize(bytes.subarray(4));
     // A view would keep all of `bytes` in memory.
-    for (const series of [charts.total, ...charts.byId.values()]) series.packed = new Uint8Array(series.packed);
+    for (const series of [charts.total, ...charts.byId.values()]) {
+      series.packed = new Uint8Array(series.packed);
+    }
     return charts;
   } catch {
     return undefined;
@@ -72,7 +87,12 @@ interface Change {
   readonly growth: number;
   readonly mark: string | undefined;
 }
-type Applied = [offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change: Change | undefined];
+type Applied = [
+  offset: number,
+  entry: IEntry,
+  reached: readonly DeliveryGroup[],
+  change: Change | undefined,
+];
 
 /** A partition's state that also keeps its chart data. */
 export class RecordingFold extends GroupFold {
@@ -82,45 +102,72 @@ export class RecordingFold extends GroupFold {
 
   override apply(offset: number, entry: IEntry): void {
     let change: Change | undefined;
-    if (entry.message) super.apply(offset, entry);
-    else {
+    if (entry.message) {
+      super.apply(offset, entry);
+    } else {
       const id = subjectOf(entry);
-      const { live = 0, accepted = 0, isSubscription = false, definition } = this.groups.get(id) ?? {};
+      const {
+        live = 0,
+        accepted = 0,
+        isSubscription = false,
+        definition,
+      } = this.groups.get(id) ?? {};
       super.apply(offset, entry);
       const after = this.groups.get(id);
       const mark = markOf(entry, definition?.paused, after?.definition.paused);
       const growth = (after?.live ?? 0) - live;
-      change = { id, isSubscription, accepted: (after?.accepted ?? accepted) - accepted, growth, mark };
+      change = {
+        id,
+        isSubscription,
+        accepted: (after?.accepted ?? accepted) - accepted,
+        growth,
+        mark,
+      };
     }
     this.#meanwhile?.push([offset, entry, this.reached, change]);
     this.#record(offset, entry, this.reached, change);
   }
 
-  /** Takes over the leader's chart data, unless this one reaches further back. `end` is the next offset to apply. */
+  /**
+   * Takes over the leader's chart data, unless this one reaches further back. `end` is the next
+   * offset to apply.
+   */
   async adopt(end: number, fetch: () => Promise<Uint8Array | undefined>): Promise<void> {
     this.#meanwhile = [];
     try {
       const copy = decodeCharts((await fetch()) ?? new Uint8Array());
-      if (copy === undefined || copy.since > this.charts.since || copy.end < end) return;
+      if (copy === undefined || copy.since > this.charts.since || copy.end < end) {
+        return;
+      }
       this.charts = copy;
-      for (const applied of this.#meanwhile) this.#record(...applied);
+      for (const applied of this.#meanwhile) {
+        this.#record(...applied);
+      }
     } finally {
       this.#meanwhile = undefined;
     }
   }
 
-  /** Frees the series that have not changed for a day, and forgets the errors that have not occurred for a day. */
+  /**
+   * Frees the series that have not changed for a day, and forgets the errors that have not occurred
+   * for a day.
+   */
   trimCharts(now: number): void {
     const { byId } = this.charts;
     const isRecent = ({ lastAt }: FailureCause) => now - lastAt <= keptSeconds * 1000;
     for (const [id, series] of byId) {
-      if (now / 1000 - series.second > keptSeconds) byId.delete(id);
-      else if (!series.causes.every(isRecent)) series.causes = series.causes.filter(isRecent);
+      if (now / 1000 - series.second > keptSeconds) {
+        byId.delete(id);
+      } else if (!series.causes.every(isRecent)) {
+        series.causes = series.causes.filter(isRecent);
+      }
     }
   }
 
   #record(offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change?: Change): void {
-    if (offset < this.charts.end) return;
+    if (offset < this.charts.end) {
+      return;
+    }
     const at = entry.timestamp ?? 0;
     const total = this.#moveTo(offset, at);
     if (change !== undefined) {
@@ -130,7 +177,9 @@ export class RecordingFold extends GroupFold {
     total.in += 1;
     const growth = 1 - liveAmountReplacedBy(entry.message!).count;
     total.growth += growth * reached.length;
-    if (entry.message!.address) this.#series(entry.message!.stream ?? 0).in += 1;
+    if (entry.message!.address) {
+      this.#series(entry.message!.stream ?? 0).in += 1;
+    }
     for (const { id } of reached) {
       const series = this.#series(id);
       series.in += 1;
@@ -138,11 +187,19 @@ export class RecordingFold extends GroupFold {
     }
   }
 
-  /** Moves the chart data to an entry, and returns the partition's total. Missing entries make it begin anew. */
+  /**
+   * Moves the chart data to an entry, and returns the partition's total. Missing entries make it
+   * begin anew.
+   */
   #moveTo(offset: number, at: number): Series {
     const second = Math.floor(at / 1000);
-    if (offset > this.charts.end || offset === 0 || second < this.charts.total.second - setBackSeconds)
+    if (
+      offset > this.charts.end ||
+      offset === 0 ||
+      second < this.charts.total.second - setBackSeconds
+    ) {
       this.charts = newCharts(offset, at);
+    }
     const { charts } = this;
     charts.end = offset + 1;
     if (charts.stoppedAt !== undefined) {
@@ -152,7 +209,11 @@ export class RecordingFold extends GroupFold {
     return advance(charts.total, Math.max(second, charts.total.second));
   }
 
-  #recordChange(entry: IEntry, { id, isSubscription, accepted, growth, mark }: Change, at: number): void {
+  #recordChange(
+    entry: IEntry,
+    { id, isSubscription, accepted, growth, mark }: Change,
+    at: number,
+  ): void {
     const { total, byId } = this.charts;
     const done = entry.settled?.outcome === Outcome.ACKED ? (entry.settled.count ?? 0) : 0;
     const failures = failedTries(entry.returned?.messages ?? entry.settled?.dead);
@@ -164,11 +225,17 @@ export class RecordingFold extends GroupFold {
         row.done += done;
         row.failed += failures.length;
       }
-      if (mark) addMark(series, mark, at);
-      for (const { error, reason } of failures) addFailure(series, error || reason!, at);
+      if (mark) {
+        addMark(series, mark, at);
+      }
+      for (const { error, reason } of failures) {
+        addFailure(series, error || reason!, at);
+      }
     }
     const removed = (entry.groupRemoved ?? entry.topicRemoved) && byId.get(id);
-    if (!removed) return;
+    if (!removed) {
+      return;
+    }
     byId.delete(id);
     addSeries(this.#series(deletedId), removed, !isSubscription);
   }
@@ -193,8 +260,14 @@ function subjectOf(entry: IEntry): number {
 }
 
 function markOf(entry: IEntry, wasPaused?: boolean, isPaused?: boolean): string | undefined {
-  if (entry.purged || entry.topicTrimmed?.by) return 'purged';
-  if (entry.redriven || entry.seekBegun) return entry.redriven ? 'redriven' : 'moved';
-  if (wasPaused === undefined || isPaused === undefined || wasPaused === isPaused) return undefined;
+  if (entry.purged || entry.topicTrimmed?.by) {
+    return 'purged';
+  }
+  if (entry.redriven || entry.seekBegun) {
+    return entry.redriven ? 'redriven' : 'moved';
+  }
+  if (wasPaused === undefined || isPaused === undefined || wasPaused === isPaused) {
+    return undefined;
+  }
   return isPaused ? 'paused' : 'resumed';
 }

@@ -4,7 +4,9 @@ import type { GroupFold } from '../../core/groups/group-fold.ts';
 import { encodeCharts, type PartitionCharts, RecordingFold } from './partition-charts.ts';
 import { eachRow, type FailureCause, type Series, type StepCounts } from './series.ts';
 
-/** Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones. */
+/**
+ * Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones.
+ */
 interface Selection {
   readonly id?: number | undefined;
   readonly hidden?: readonly number[] | undefined;
@@ -24,11 +26,15 @@ export interface ChartPart extends Record<Measure, (number | null)[]> {
   readonly readings?: PackedReadings | undefined;
 }
 
-export const chartsOf = (fold: GroupFold | undefined) => (fold instanceof RecordingFold ? fold.charts : undefined);
+export const chartsOf = (fold: GroupFold | undefined) =>
+  fold instanceof RecordingFold ? fold.charts : undefined;
 export const copyOfCharts = (fold: GroupFold) =>
   fold instanceof RecordingFold ? encodeCharts(fold.charts) : undefined;
 
-/** Sums up the selected rows by step. `growth` has one more element, for everything after the period. */
+/**
+ * Sums up the selected rows by step. `growth` has one more element, for everything after the
+ * period.
+ */
 function countSteps(fold: GroupFold, { total, byId }: PartitionCharts, read: ChartRead) {
   const { id, hidden = [], from, until, stepSeconds } = read;
   const length = Math.ceil((until - from) / stepSeconds);
@@ -42,27 +48,46 @@ function countSteps(fold: GroupFold, { total, byId }: PartitionCharts, read: Cha
       sums.failed[step]! += sign * row.failed;
       sums.growth[step]! += sign * row.growth;
     };
-    if (series !== undefined && series.second >= from) eachRow(series, count, from);
+    if (series !== undefined && series.second >= from) {
+      eachRow(series, count, from);
+    }
   };
   add(id === undefined ? total : byId.get(id), 1);
   // A published message is counted once, for its topic.
-  for (const other of hidden) add(byId.get(other), -1, fold.groups.get(other)?.isSubscription ? 0 : -1);
+  for (const other of hidden) {
+    add(byId.get(other), -1, fold.groups.get(other)?.isSubscription ? 0 : -1);
+  }
   return { ...sums, length };
 }
 
 /** Reads chart data from a replica that is complete until the time `knownUntil`. */
-export function chartPart(fold: GroupFold, read: ChartRead, knownUntil: number): ChartPart | undefined {
+export function chartPart(
+  fold: GroupFold,
+  read: ChartRead,
+  knownUntil: number,
+): ChartPart | undefined {
   const charts = chartsOf(fold);
-  if (charts === undefined) return undefined;
+  if (charts === undefined) {
+    return undefined;
+  }
   const { id, hidden = [], from, stepSeconds } = read;
   const { length, growth, ...sums } = countSteps(fold, charts, read);
   const liveOf = (group: number) => fold.groups.get(group)?.live ?? 0;
-  // The backlog is worked out backwards from the present one, so a backlog that never changes needs no rows.
+  // The backlog is worked out backwards from the present one, so a backlog that never changes needs
+  // no rows.
   const backlog = growth.map(() => 0);
   backlog[length] =
-    id === undefined ? hidden.reduce((live, other) => live - liveOf(other), fold.liveTotal) : liveOf(id);
-  for (let step = length - 1; step >= 0; step--) backlog[step] = backlog[step + 1]! - growth[step + 1]!;
-  const gaps = [[Number.NEGATIVE_INFINITY, charts.since], ...charts.gaps, [knownUntil, Number.POSITIVE_INFINITY]];
+    id === undefined
+      ? hidden.reduce((live, other) => live - liveOf(other), fold.liveTotal)
+      : liveOf(id);
+  for (let step = length - 1; step >= 0; step--) {
+    backlog[step] = backlog[step + 1]! - growth[step + 1]!;
+  }
+  const gaps = [
+    [Number.NEGATIVE_INFINITY, charts.since],
+    ...charts.gaps,
+    [knownUntil, Number.POSITIVE_INFINITY],
+  ];
   const isKnown = Array.from({ length }, (_, step) => {
     const start = (from + step * stepSeconds) * 1000;
     return !gaps.some(([first, last]) => first! < start && start + stepSeconds * 1000 <= last!);
@@ -70,9 +95,13 @@ export function chartPart(fold: GroupFold, read: ChartRead, knownUntil: number):
   const known = (counts: number[]) => isKnown.map((is, step) => (is ? counts[step]! : null));
   const skipped = new Set(hidden);
   const marks: ChartPart['marks'][number][] = [];
-  for (const one of id === undefined ? charts.byId.keys() : [id])
-    for (const mark of charts.byId.get(one)?.marks ?? [])
-      if (mark.at >= from * 1000 && !skipped.has(one)) marks.push({ id: one, ...mark });
+  for (const one of id === undefined ? charts.byId.keys() : [id]) {
+    for (const mark of charts.byId.get(one)?.marks ?? []) {
+      if (mark.at >= from * 1000 && !skipped.has(one)) {
+        marks.push({ id: one, ...mark });
+      }
+    }
+  }
   return {
     backlog: known(backlog),
     in: known(sums.in),
@@ -87,11 +116,17 @@ export function chartPart(fold: GroupFold, read: ChartRead, knownUntil: number):
 export const marksMax = 100;
 
 /** The messages in and out of each second, for lists and totals. An empty list stands for zeros. */
-export function trafficOf({ log, now }: { log: { fold: GroupFold }; now: number }, span: Period, of: Selection) {
+export function trafficOf(
+  { log, now }: { log: { fold: GroupFold }; now: number },
+  span: Period,
+  of: Selection,
+) {
   const charts = chartsOf(log.fold);
   const since = Math.min(now, charts?.gaps.at(-1)?.[1] ?? charts?.since ?? now);
   const known = { from: Math.ceil(since / 1000), until: Math.floor(now / 1000) };
-  if (charts === undefined || (of.id !== undefined && !charts.byId.has(of.id))) return { known, in: [], out: [] };
+  if (charts === undefined || (of.id !== undefined && !charts.byId.has(of.id))) {
+    return { known, in: [], out: [] };
+  }
   const sums = countSteps(log.fold, charts, { ...span, ...of, stepSeconds: 1 });
   return { known, in: sums.in.slice(0, -1), out: sums.done.slice(0, -1) };
 }

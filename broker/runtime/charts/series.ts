@@ -1,11 +1,14 @@
-// The counts of one queue, subscription or topic over a day. Only seconds with a change take memory, and older seconds
-// are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
+// The counts of one queue, subscription or topic over a day. Only seconds with a change take
+// memory, and older seconds are merged into longer steps. A series is plain data, because it is
+// saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
 import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
 import { errorLine, errorPattern, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { VarintReader } from '../../core/packed/varint.ts';
 
-/** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
+/**
+ * The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog.
+ */
 export type StepCounts = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
 
 /** The failed attempts with one cause. `error` has `#` where their errors differ. */
@@ -23,7 +26,10 @@ export interface Series extends StepCounts {
   length: number;
   /** The second of the last packed row. */
   packedUntil: number;
-  /** The `length` and `packedUntil` after the last merged row. A reader of recent seconds begins there. */
+  /**
+   * The `length` and `packedUntil` after the last merged row. A reader of recent seconds begins
+   * there.
+   */
   oldLength: number;
   oldUntil: number;
   marks: readonly { readonly at: number; readonly what: string }[];
@@ -34,7 +40,9 @@ const noBytes = new Uint8Array();
 const none = [] as const;
 /** Five numbers of up to eight bytes. */
 const rowBytesMax = 40;
-/** The steps in which rows are kept, finest first. The extra seconds are for a node that asks late. */
+/**
+ * The steps in which rows are kept, finest first. The extra seconds are for a node that asks late.
+ */
 const tiers = Object.values(chartSpans).map(({ steps, stepSeconds }) => ({
   stepSeconds,
   keptSeconds: steps * stepSeconds + 10,
@@ -61,7 +69,10 @@ export function newSeries(second: number): Series {
 const toUnsigned = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
 const toSigned = (value: number): number => (value % 2 === 0 ? value / 2 : (-1 - value) / 2);
 
-/** Calls `visit` with each row from the second `from` on, oldest first. The row's object is used again. */
+/**
+ * Calls `visit` with each row from the second `from` on, oldest first. The row's object is used
+ * again.
+ */
 export function eachRow(series: Series, visit: (row: StepCounts) => void, from = 0): void {
   const { packed, length, oldLength, oldUntil } = series;
   const row = { second: from > oldUntil ? oldUntil : 0, in: 0, done: 0, failed: 0, growth: 0 };
@@ -77,15 +88,23 @@ export function eachRow(series: Series, visit: (row: StepCounts) => void, from =
     row.failed = read();
     row.growth = toSigned(read());
     row.done = row.in - row.growth - toSigned(read());
-    if (row.second >= from) visit(row);
+    if (row.second >= from) {
+      visit(row);
+    }
   }
-  if (series.second >= from) visit(series);
+  if (series.second >= from) {
+    visit(series);
+  }
 }
 
 /** Makes `second` the newest row. It must not lie before the present one. */
 export function advance(series: Series, second: number): Series {
-  if (second === series.second) return series;
-  if (series.length + rowBytesMax > series.packed.length) repack(series, second, (visit) => eachRow(series, visit));
+  if (second === series.second) {
+    return series;
+  }
+  if (series.length + rowBytesMax > series.packed.length) {
+    repack(series, second, (visit) => eachRow(series, visit));
+  }
   pack(series, second);
   return series;
 }
@@ -93,8 +112,9 @@ export function advance(series: Series, second: number): Series {
 /** Adds the rows of `other` to a series, with or without their accepted messages. */
 export function addSeries(series: Series, other: Series, withIn: boolean): void {
   const rows: StepCounts[] = [];
-  for (const one of [series, other])
+  for (const one of [series, other]) {
     eachRow(one, (row) => rows.push({ ...row, in: withIn || one === series ? row.in : 0 }));
+  }
   rows.sort((a, b) => a.second - b.second);
   repack(series, rows.at(-1)!.second, (visit) => rows.forEach(visit));
 }
@@ -106,15 +126,25 @@ export const bytesOf = ({ packed, marks, causes }: Series): number =>
 /** Drops the older half of a partition's time since `since`, in ms. Returns the new start. */
 export function halve(total: Series, byId: Map<number, Series>, since: number): number {
   const kept = Math.ceil(Math.min(keptSeconds, total.second - Math.floor(since / 1000)) / 2) - 1;
-  // No merged row may reach across the cut, because a user's sums are the total without the series hidden from them.
+  // No merged row may reach across the cut, because a user's sums are the total without the series
+  // hidden from them.
   const { stepSeconds } = tiers.find((tier) => kept < tier.keptSeconds)!;
   const from = Math.ceil((total.second - kept) / stepSeconds) * stepSeconds;
-  for (const [id, { second }] of byId) if (second < from) byId.delete(id);
+  for (const [id, { second }] of byId) {
+    if (second < from) {
+      byId.delete(id);
+    }
+  }
   for (const series of [advance(total, Math.max(from, total.second)), ...byId.values()]) {
-    if (series.length > 0 && new VarintReader(series.packed).read() < from)
+    if (series.length > 0 && new VarintReader(series.packed).read() < from) {
       repack(series, series.second, (visit) => eachRow(series, visit, from));
-    if (series.marks.length > 0) series.marks = series.marks.filter(({ at }) => at >= from * 1000);
-    if (series.causes.length > 0) series.causes = series.causes.filter(({ lastAt }) => lastAt >= from * 1000);
+    }
+    if (series.marks.length > 0) {
+      series.marks = series.marks.filter(({ at }) => at >= from * 1000);
+    }
+    if (series.causes.length > 0) {
+      series.causes = series.causes.filter(({ lastAt }) => lastAt >= from * 1000);
+    }
   }
   return from * 1000;
 }
@@ -124,8 +154,16 @@ function pack(series: Series, next: number): void {
   const { second, packedUntil, failed, growth } = series;
   // The messages that ended without an ack are few, so their number is shorter than `done`.
   const unacked = series.in - series.done - growth;
-  for (let rest of [second - packedUntil, series.in, failed, toUnsigned(growth), toUnsigned(unacked)]) {
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) series.packed[series.length++] = (rest % 0x80) + 0x80;
+  for (let rest of [
+    second - packedUntil,
+    series.in,
+    failed,
+    toUnsigned(growth),
+    toUnsigned(unacked),
+  ]) {
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) {
+      series.packed[series.length++] = (rest % 0x80) + 0x80;
+    }
     series.packed[series.length++] = rest;
   }
   series.packedUntil = second;
@@ -137,15 +175,27 @@ const scratch = new Uint8Array(
   rowBytesMax * tiers.reduce((rows, one) => rows + one.keptSeconds / one.stepSeconds + 3, 0),
 );
 
-/** Replaces the rows of a series, merged into the steps that their age allows. It leaves room for more rows. */
-function repack(series: Series, now: number, rows: (visit: (row: StepCounts) => void) => void): void {
+/**
+ * Replaces the rows of a series, merged into the steps that their age allows. It leaves room for
+ * more rows.
+ */
+function repack(
+  series: Series,
+  now: number,
+  rows: (visit: (row: StepCounts) => void) => void,
+): void {
   const merged = Object.assign(newSeries(0), { packed: scratch });
   rows((row) => {
     const step = tiers.find((tier) => now - row.second < tier.keptSeconds)?.stepSeconds;
-    if (step === undefined) return;
+    if (step === undefined) {
+      return;
+    }
     const second = row.second - (row.second % step);
-    if (merged.second === 0) merged.second = second;
-    else if (second > merged.second) pack(merged, second);
+    if (merged.second === 0) {
+      merged.second = second;
+    } else if (second > merged.second) {
+      pack(merged, second);
+    }
     if (step > 1) {
       merged.oldLength = merged.length;
       merged.oldUntil = merged.packedUntil;
@@ -156,7 +206,9 @@ function repack(series: Series, now: number, rows: (visit: (row: StepCounts) => 
     merged.growth += row.growth;
   });
   // The room varies, so that equally busy queues are not all repacked in the same second.
-  const packed = new Uint8Array(merged.length + 64 + Math.floor((Math.random() * merged.length) / 8));
+  const packed = new Uint8Array(
+    merged.length + 64 + Math.floor((Math.random() * merged.length) / 8),
+  );
   packed.set(scratch.subarray(0, merged.length));
   Object.assign(series, { ...merged, packed, marks: series.marks, causes: series.causes });
 }
@@ -167,8 +219,9 @@ export const sameMarkMs = 5_000;
 
 export function addMark(series: Series, what: string, at: number): void {
   const last = series.marks.at(-1);
-  if (last?.what !== what || at - last.at > sameMarkMs)
+  if (last?.what !== what || at - last.at > sameMarkMs) {
     series.marks = [...series.marks.slice(1 - marksMax), { at, what }];
+  }
 }
 
 export const causesMax = 5;
@@ -184,12 +237,18 @@ export function addFailure(series: Series, text: string, at: number): void {
   cause ??= series.causes.find((one) => one.key === key);
   if (cause === undefined || at - cause.lastAt > quietMs) {
     const weight = ({ count, lastAt }: FailureCause) => (at - lastAt > quietMs ? 0 : count);
-    const others = series.causes.filter((one) => one.key !== key).sort((a, b) => weight(b) - weight(a));
-    if (others.every((one) => weight(one) === 0)) addMark(series, 'failing', at);
+    const others = series.causes
+      .filter((one) => one.key !== key)
+      .sort((a, b) => weight(b) - weight(a));
+    if (others.every((one) => weight(one) === 0)) {
+      addMark(series, 'failing', at);
+    }
     cause = { key, error, count: 0, firstAt: at, lastAt: at };
     series.causes = others.slice(0, causesMax - 1).concat(cause);
   }
-  if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
+  if (cause.error !== error) {
+    cause.error = mergeErrors(cause.error, error);
+  }
   cause.count += 1;
   cause.lastAt = at;
 }

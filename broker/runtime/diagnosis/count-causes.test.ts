@@ -7,14 +7,27 @@ import type { QuerySource } from '../queries/query-source.ts';
 import { CauseTally, readErrors } from './count-causes.ts';
 
 test('errors that the limit of bytes leaves unread are estimated, and do not count as gone', async () => {
-  const retrying = { count: 100, at: (index: number) => ({ offset: index + 1, at: index + 1_001 }) };
+  const retrying = {
+    count: 100,
+    at: (index: number) => ({ offset: index + 1, at: index + 1_001 }),
+  };
   const rowOf = (offset: number) => {
     const messages = [{ offset: offset - 1_000, error: 'timeout' }];
     return { offset, bytes: Entry.encode({ returned: { messages } }).finish() };
   };
-  const storage = { readOffsets: async (_partition: number, offsets: number[]) => offsets.slice(0, 5).map(rowOf) };
-  const reader = new PacedReader({ storage, partition: 1, pace: new Pace() } as unknown as QuerySource, 1);
-  const tally = new CauseTally({} as QuerySource, { retrying } as unknown as DeliveryGroup, 'retrying', 100);
+  const storage = {
+    readOffsets: async (_partition: number, offsets: number[]) => offsets.slice(0, 5).map(rowOf),
+  };
+  const reader = new PacedReader(
+    { storage, partition: 1, pace: new Pace() } as unknown as QuerySource,
+    1,
+  );
+  const tally = new CauseTally(
+    {} as QuerySource,
+    { retrying } as unknown as DeliveryGroup,
+    'retrying',
+    100,
+  );
   await readErrors(reader, [tally]);
   const { causes } = tally;
   assert.equal(

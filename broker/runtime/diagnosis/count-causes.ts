@@ -1,4 +1,5 @@
-// Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole broker.
+// Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole
+// broker.
 import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
@@ -20,7 +21,9 @@ const causesMax = 50;
 /** The text for a retrying message whose error was trimmed from the history. */
 const unknownError = 'error unknown';
 
-/** The dead letters that have lately left a group by its `deadTo`. They still count as its failures. */
+/**
+ * The dead letters that have lately left a group by its `deadTo`. They still count as its failures.
+ */
 export const movedOf = ({ leader, now }: QuerySource, { id, definition }: DeliveryGroup) =>
   definition.deadTo ? leader?.attempts.movedOf(id, now) : undefined;
 
@@ -37,7 +40,8 @@ export class CauseTally {
   constructor(source: QuerySource, group: DeliveryGroup, state: FailedState, max: number) {
     const stored = group[state];
     const { count = 0, letters = [] } = (state === 'dead' && movedOf(source, group)) || {};
-    const at = (index: number) => (index < stored.count ? stored.at(index) : letters[index - stored.count]!);
+    const at = (index: number) =>
+      index < stored.count ? stored.at(index) : letters[index - stored.count]!;
     this.state = state;
     this.total = stored.count + count;
     this.chosen = spreadIndexes(stored.count + letters.length, max).map(at);
@@ -63,23 +67,35 @@ export class CauseTally {
     return this.#causes.get(id)!.lastAt;
   }
 
-  /** Counts a message that failed at `failedAt`. Its error is empty, and that date is 0, if they are gone. */
+  /**
+   * Counts a message that failed at `failedAt`. Its error is empty, and that date is 0, if they are
+   * gone.
+   */
   add(offset: number, text: string, failedAt: number): void {
     const id = causeIdOf(text);
     const error = text === '' ? unknownError : errorLine(text);
     const known = this.#causes.get(id) ?? { error, count: 0, lastAt: 0 };
     const merged = known.error === error ? error : mergeErrors(known.error, error);
-    this.#causes.set(id, { error: merged, count: known.count + 1, lastAt: Math.max(known.lastAt, failedAt) });
+    this.#causes.set(id, {
+      error: merged,
+      count: known.count + 1,
+      lastAt: Math.max(known.lastAt, failedAt),
+    });
     this.failed.push({ offset, state: this.state, cause: id });
   }
 }
 
 /**
- * Reads the error of each chosen message from the entry that recorded its failure. The order is scattered, so a read
- * that ends early is still a fair sample.
+ * Reads the error of each chosen message from the entry that recorded its failure. The order is
+ * scattered, so a read that ends early is still a fair sample.
  */
-export async function readErrors(reader: PacedReader, tallies: readonly CauseTally[]): Promise<void> {
-  const wanted = tallies.flatMap((tally) => tally.chosen.map(({ offset, at }) => ({ tally, offset, at })));
+export async function readErrors(
+  reader: PacedReader,
+  tallies: readonly CauseTally[],
+): Promise<void> {
+  const wanted = tallies.flatMap((tally) =>
+    tally.chosen.map(({ offset, at }) => ({ tally, offset, at })),
+  );
   const byEntry = Map.groupBy(wanted, ({ at }) => at);
   const entries = Array.from(byEntry.keys(), (at, index) => ({ at, turn: scatter(index) }))
     .sort((a, b) => a.turn - b.turn)
@@ -92,7 +108,9 @@ export async function readErrors(reader: PacedReader, tallies: readonly CauseTal
       missing.delete(at);
       lastRead = at;
       const tallyOf = new Map(byEntry.get(at)!.map(({ offset, tally }) => [offset, tally]));
-      for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? []) {
+      for (const { offset, reason, error } of entry.settled?.dead ??
+        entry.returned?.messages ??
+        []) {
         tallyOf.get(offset ?? 0)?.add(offset ?? 0, error || reason || '', entry.timestamp ?? 0);
         await reader.giveWay();
       }

@@ -27,17 +27,26 @@ export async function countErrors(
   );
   for (const { group, tallies, version } of stale) {
     const isSampled = tallies.some(({ isComplete, failed }) => !isComplete && failed.length > 0);
-    cache.set(group, { version, isSampled, counts: tallies.flatMap((tally) => countsOf(group, tally)) });
+    cache.set(group, {
+      version,
+      isSampled,
+      counts: tallies.flatMap((tally) => countsOf(group, tally)),
+    });
   }
   return new Map(choices.map(({ group }) => [group.id, cache.get(group)!]));
 }
 
-/** Shares the partition's budget of reads. Small groups are read whole, and leave the rest to the large ones. */
+/**
+ * Shares the partition's budget of reads. Small groups are read whole, and leave the rest to the
+ * large ones.
+ */
 function chooseMessages(source: QuerySource, groups: readonly DeliveryGroup[]) {
   const countOf = (group: DeliveryGroup, state: FailedState) =>
     state === 'dead' ? deadCountOf(source, group) : group.retrying.count;
   const failedCount = (group: DeliveryGroup) => countOf(group, 'retrying') + countOf(group, 'dead');
-  const failing = groups.filter((group) => failedCount(group) > 0).sort((a, b) => failedCount(a) - failedCount(b));
+  const failing = groups
+    .filter((group) => failedCount(group) > 0)
+    .sort((a, b) => failedCount(a) - failedCount(b));
   let left: number = limits.errorsCountedMax;
   return failing.map((group, index) => {
     const share = Math.floor(left / (failing.length - index));
@@ -49,17 +58,33 @@ function chooseMessages(source: QuerySource, groups: readonly DeliveryGroup[]) {
     const chosen = tallies.flatMap((tally) => tally.chosen);
     left -= chosen.length;
     const checksum = chosen.reduce((sum, { offset, at }) => sum + offset + at, 0);
-    return { group, tallies, version: `${failedCount(group)} ${checksum} ${group.definition.catalogOffset}` };
+    return {
+      group,
+      tallies,
+      version: `${failedCount(group)} ${checksum} ${group.definition.catalogOffset}`,
+    };
   });
 }
 
 function countsOf(group: DeliveryGroup, tally: CauseTally): ErrorCount[] {
   const { state, total, chosen, failed, causes } = tally;
-  const isLastAttempt = ({ offset, attempts }: (typeof chosen)[number]) => attempts + 1 >= group.maxAttemptsOf(offset);
-  const last = new Set(state === 'dead' ? [] : chosen.filter(isLastAttempt).map(({ offset }) => offset));
+  const isLastAttempt = ({ offset, attempts }: (typeof chosen)[number]) =>
+    attempts + 1 >= group.maxAttemptsOf(offset);
+  const last = new Set(
+    state === 'dead' ? [] : chosen.filter(isLastAttempt).map(({ offset }) => offset),
+  );
   const none = { retrying: 0, dead: 0 };
-  if (failed.length === 0)
-    return [{ id: '', error: '', ...none, [state]: total, lastAttempt: (last.size * total) / chosen.length }];
+  if (failed.length === 0) {
+    return [
+      {
+        id: '',
+        error: '',
+        ...none,
+        [state]: total,
+        lastAttempt: (last.size * total) / chosen.length,
+      },
+    ];
+  }
   const lastByCause = Map.groupBy(
     failed.filter(({ offset }) => last.has(offset)),
     ({ cause }) => cause,

@@ -1,4 +1,5 @@
-// What a partition's leader reports about dead letters. Those that have just left by `deadTo` count too.
+// What a partition's leader reports about dead letters. Those that have just left by `deadTo` count
+// too.
 import { errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { Symptoms } from '../../../proto/diagnosis/health.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -24,16 +25,25 @@ const versionOf = (source: QuerySource, group: DeliveryGroup): string =>
   `${deadCountOf(source, group)} ${source.leader?.activity.meters.get(group.id)?.died}`;
 
 /** Reads and caches the newest dead letter of each group, and a sample of its errors. */
-export async function loadDead(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
+export async function loadDead(
+  source: QuerySource,
+  groups: readonly DeliveryGroup[],
+): Promise<void> {
   const stale = groups.filter(
-    (group) => deadCountOf(source, group) > 0 && cache.get(group)?.version !== versionOf(source, group),
+    (group) =>
+      deadCountOf(source, group) > 0 && cache.get(group)?.version !== versionOf(source, group),
   );
-  if (stale.length === 0) return;
+  if (stale.length === 0) {
+    return;
+  }
   const max = Math.min(lettersSampled, Math.ceil(limits.errorsCountedMax / stale.length));
   const wanted = stale.flatMap((group) => {
-    const newest = group.dead.count > 0 ? group.dead.newest() : movedOf(source, group)?.letters.at(-1);
+    const newest =
+      group.dead.count > 0 ? group.dead.newest() : movedOf(source, group)?.letters.at(-1);
     // The moved letters may have become too old since they were counted.
-    if (newest === undefined) return [];
+    if (newest === undefined) {
+      return [];
+    }
     const tally = new CauseTally(source, group, 'dead', max);
     return [{ group, version: versionOf(source, group), newest, tally, read: {} as Read }];
   });
@@ -41,19 +51,30 @@ export async function loadDead(source: QuerySource, groups: readonly DeliveryGro
   for await (const { offset: at, entry } of readEntries(source, byEntry.keys())) {
     const { newest, read } = byEntry.get(at)!;
     const letter = entry.settled?.dead?.find((dead) => dead.offset === newest.offset);
-    read.lastDead = { since: entry.timestamp ?? 0, error: errorLine(letter?.error || letter?.reason || '') };
+    read.lastDead = {
+      since: entry.timestamp ?? 0,
+      error: errorLine(letter?.error || letter?.reason || ''),
+    };
   }
   const several = wanted.map(({ tally }) => tally).filter(({ total }) => total > 1);
   await readErrors(new PacedReader(source, readBytesMax), several);
   for (const { group, version, tally, read } of wanted) {
-    const sampled = tally.causes.slice(0, causesReported).map(({ error, count }) => ({ error, count }));
-    read.deadErrors = tally.total === 1 && read.lastDead ? [{ error: read.lastDead.error, count: 1 }] : sampled;
+    const sampled = tally.causes
+      .slice(0, causesReported)
+      .map(({ error, count }) => ({ error, count }));
+    read.deadErrors =
+      tally.total === 1 && read.lastDead ? [{ error: read.lastDead.error, count: 1 }] : sampled;
     cache.set(group, { version, read });
   }
 }
 
 export function deadSymptoms(source: QuerySource, group: DeliveryGroup): Symptoms {
-  if (deadCountOf(source, group) === 0) return {};
+  if (deadCountOf(source, group) === 0) {
+    return {};
+  }
   const count = movedOf(source, group)?.count;
-  return { ...cache.get(group)?.read, ...(count && { moved: [{ target: group.definition.deadTo!, count }] }) };
+  return {
+    ...cache.get(group)?.read,
+    ...(count && { moved: [{ target: group.definition.deadTo!, count }] }),
+  };
 }

@@ -17,8 +17,14 @@ import { deadCountOf, deadSymptoms, loadDead } from './dead-symptoms.ts';
 import { healthReadsMax, isOldestMoved, loadOldest } from './oldest-messages.ts';
 import { loadFirstReady, timingSymptoms } from './waiting-times.ts';
 
-/** Reads and caches all facts about these groups that are not in memory. Every judgement of their health begins here. */
-export async function loadHealth(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
+/**
+ * Reads and caches all facts about these groups that are not in memory. Every judgement of their
+ * health begins here.
+ */
+export async function loadHealth(
+  source: QuerySource,
+  groups: readonly DeliveryGroup[],
+): Promise<void> {
   await source.unlessStoreHangs(async () => {
     await loadOldest(source, groups, healthReadsMax);
     await loadDead(source, groups);
@@ -33,7 +39,10 @@ const errorsCache = new WeakMap<DeliveryGroup, { version: string; errors: string
 /** The commonest error is taken from this many retrying messages, spread over all of them. */
 const errorsSampled = 20;
 
-/** Reads and caches a sample of each group's errors. The samples are smaller if very many groups fail. */
+/**
+ * Reads and caches a sample of each group's errors. The samples are smaller if very many groups
+ * fail.
+ */
 async function loadErrors(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
   const failing = groups.filter(({ retrying }) => retrying.count > 0);
   const share = Math.ceil(limits.errorsCountedMax / failing.length);
@@ -44,7 +53,9 @@ async function loadErrors(source: QuerySource, groups: readonly DeliveryGroup[])
     const length = Math.min(retrying.count, errorsSampled, share);
     const version = `${retrying.count} ${source.leader?.activity.of(group.id).failed?.total}`;
     const known = errorsCache.get(group);
-    if (known?.version === version && known.errors.length >= length) continue;
+    if (known?.version === version && known.errors.length >= length) {
+      continue;
+    }
     const errors: string[] = [];
     read.set(group, { version, errors });
     for (let i = 0; i < length; i++) {
@@ -56,35 +67,60 @@ async function loadErrors(source: QuerySource, groups: readonly DeliveryGroup[])
   for await (const { offset: at, entry } of readEntries(source, byEntry.keys())) {
     for (const { offset, errors } of byEntry.get(at)!) {
       const failure = entry.returned?.messages?.find((message) => message.offset === offset);
-      if (failure) errors.push(errorLine(failure.error || failure.reason || ''));
+      if (failure) {
+        errors.push(errorLine(failure.error || failure.reason || ''));
+      }
     }
   }
-  for (const [group, sample] of read) errorsCache.set(group, sample);
+  for (const [group, sample] of read) {
+    errorsCache.set(group, sample);
+  }
 }
 
-/** Caches the keys of each group's blocking message and of a message whose key is full, by message id. */
+/**
+ * Caches the keys of each group's blocking message and of a message whose key is full, by message
+ * id.
+ */
 const keysCache = new WeakMap<DeliveryGroup, NonNullable<Symptoms['keys']>>();
 
 async function loadKeys(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
   for (const group of groups) {
-    if (group.index === undefined) continue;
-    const named = [blockedKey(source.partition, group), fullKey(source, group), hotKey(source, group)];
+    if (group.index === undefined) {
+      continue;
+    }
+    const named = [
+      blockedKey(source.partition, group),
+      fullKey(source, group),
+      hotKey(source, group),
+    ];
     const ids = named.flatMap((one) => one?.message ?? []);
-    if (ids.every((id) => keysCache.get(group)?.[id] !== undefined)) continue;
+    if (ids.every((id) => keysCache.get(group)?.[id] !== undefined)) {
+      continue;
+    }
     const offsets = ids.map((id) => parseMessageId(id).offset);
     const keys: Record<string, string> = {};
-    for await (const { offset, entry } of readEntries(source, offsets))
+    for await (const { offset, entry } of readEntries(source, offsets)) {
       keys[formatMessageId(source.partition, offset)] = firstLine(entry.message?.key ?? '');
+    }
     keysCache.set(group, keys);
   }
 }
 
-function fullKey({ leader, partition }: QuerySource, { id, definition }: DeliveryGroup): Symptoms['fullKey'] {
+function fullKey(
+  { leader, partition }: QuerySource,
+  { id, definition }: DeliveryGroup,
+): Symptoms['fullKey'] {
   const dispatcher = leader?.dispatcher(id);
   const offset = dispatcher?.leases.ofFullKey();
-  if (offset === undefined) return undefined;
+  if (offset === undefined) {
+    return undefined;
+  }
   const hasIdleConsumers = dispatcher!.waiters.size > 0;
-  return { message: formatMessageId(partition, offset), max: definition.maxLeasedPerKey!, hasIdleConsumers };
+  return {
+    message: formatMessageId(partition, offset),
+    max: definition.maxLeasedPerKey!,
+    hasIdleConsumers,
+  };
 }
 
 function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {
@@ -104,8 +140,12 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
 export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
   const { leader, log, now } = source;
-  if (group.postponeRule !== undefined) return false;
-  if (log.fold.packedIds?.cuts.has(group.id) || leader?.attempts.lateAcksOf(group.id, now)) return false;
+  if (group.postponeRule !== undefined) {
+    return false;
+  }
+  if (log.fold.packedIds?.cuts.has(group.id) || leader?.attempts.lateAcksOf(group.id, now)) {
+    return false;
+  }
   const lackSince = leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince;
   return group.live + deadCountOf(source, group) === 0 && lackSince === undefined;
 }
@@ -114,45 +154,83 @@ export function isCalm(source: QuerySource, group: DeliveryGroup): boolean {
 export function partitionSymptoms({ leader, partition, sickness }: QuerySource): Symptoms {
   const symptoms: Symptoms = sickness ? { sickness } : {};
   const { lacksCopiesSince, diskFullSince } = leader?.activity ?? {};
-  if (lacksCopiesSince !== undefined) symptoms.lacksCopies = { partition, since: lacksCopiesSince };
-  if (diskFullSince !== undefined) symptoms.diskFull = { since: diskFullSince };
+  if (lacksCopiesSince !== undefined) {
+    symptoms.lacksCopies = { partition, since: lacksCopiesSince };
+  }
+  if (diskFullSince !== undefined) {
+    symptoms.diskFull = { since: diskFullSince };
+  }
   return symptoms;
 }
 
 export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms {
   const { leader, partition, now } = source;
-  if (leader === undefined) return {};
+  if (leader === undefined) {
+    return {};
+  }
   const meters = leader.activity.meters.get(group.id);
-  const symptoms = { ...partitionSymptoms(source), ...failureSymptoms(group, meters, now), ...lastUses(meters) };
+  const symptoms = {
+    ...partitionSymptoms(source),
+    ...failureSymptoms(group, meters, now),
+    ...lastUses(meters),
+  };
   const full = fullness(group.definition, group.live, group.liveBytes);
   // A map keeps the order of insertion, so the first lease is the oldest.
   const lease = leader.dispatcher(group.id)?.leases.values().next().value;
-  if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
+  if (full) {
+    symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
+  }
   Object.assign(symptoms, deadSymptoms(source, group));
-  if (isOldestMoved(group)) symptoms.holdsDeadLetters = true;
+  if (isOldestMoved(group)) {
+    symptoms.holdsDeadLetters = true;
+  }
   const lateAcks = leader.attempts.lateAcksOf(group.id, now);
-  if (lateAcks) symptoms.lateAcks = [lateAcks];
+  if (lateAcks) {
+    symptoms.lateAcks = [lateAcks];
+  }
   const target = group.definition.deadTo;
   const reason = leader.activity.movesAgain.reason ?? leader.activity.moves.get(group)?.reason;
-  if (target && reason && needsDeadTo(group)) symptoms.notMoved = { target, reason };
+  if (target && reason && needsDeadTo(group)) {
+    symptoms.notMoved = { target, reason };
+  }
   const cut = source.log.fold.packedIds?.cuts.get(group.id);
-  if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
+  if (cut && cut.until > source.now) {
+    symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
+  }
   const blocked = blockedKey(partition, group);
-  if (blocked) symptoms.blocked = blocked;
+  if (blocked) {
+    symptoms.blocked = blocked;
+  }
   const atLimit = fullKey(source, group);
-  if (atLimit) symptoms.fullKey = atLimit;
-  Object.assign(symptoms, timingSymptoms(source, group), { hotKey: hotKey(source, group) }, ruleSymptom(group));
-  if (leader.isRateUsedUp(group, now)) symptoms.rateUsedUp = true;
-  if (lease) Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
-  return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;
+  if (atLimit) {
+    symptoms.fullKey = atLimit;
+  }
+  Object.assign(
+    symptoms,
+    timingSymptoms(source, group),
+    { hotKey: hotKey(source, group) },
+    ruleSymptom(group),
+  );
+  if (leader.isRateUsedUp(group, now)) {
+    symptoms.rateUsedUp = true;
+  }
+  if (lease) {
+    Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
+  }
+  return group.definition.webhook
+    ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) }
+    : symptoms;
 }
 
-const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms => (postponeRule ? { postponeRule } : {});
+const ruleSymptom = ({ postponeRule }: DeliveryGroup): Symptoms =>
+  postponeRule ? { postponeRule } : {};
 
 function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {
   const { consumer, offset, deadline } = lease;
   const since = Math.max(leader!.activity.since, lease.grantedAt ?? 0);
-  const hidden = isSqsConsumer(consumer) && { hiddenMs: lease.hiddenMs ?? Math.round(deadline - since) };
+  const hidden = isSqsConsumer(consumer) && {
+    hiddenMs: lease.hiddenMs ?? Math.round(deadline - since),
+  };
   const message = formatMessageId(partition, offset);
   const worker = workerName(lease);
   return {
@@ -162,7 +240,10 @@ function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms
 }
 
 /** Finds a ready message whose end a caller waits for. */
-function awaitedSymptom({ leader, partition }: QuerySource, { id, scheduled }: DeliveryGroup): Symptoms {
+function awaitedSymptom(
+  { leader, partition }: QuerySource,
+  { id, scheduled }: DeliveryGroup,
+): Symptoms {
   const { leases } = leader!.dispatcher(id)!;
   const offset = endWaitsOf(leader!)?.find(id, (one) => !leases.has(one) && !scheduled.has(one));
   return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
@@ -171,15 +252,21 @@ function awaitedSymptom({ leader, partition }: QuerySource, { id, scheduled }: D
 function lastUses(meters: Meters | undefined): Symptoms {
   const sent = meters?.in.lastAt;
   const acked = meters?.out.lastAt;
-  return { ...(sent && { lastSend: { since: sent } }), ...(acked && { lastAck: { since: acked } }) };
+  return {
+    ...(sent && { lastSend: { since: sent } }),
+    ...(acked && { lastAck: { since: acked } }),
+  };
 }
 
-/** A health check examines at most this many of the oldest messages that hold back others with the same key. */
+/**
+ * A health check examines at most this many of the oldest messages that hold back others with the
+ * same key.
+ */
 const blockingExamined = 100;
 
 /**
- * Finds the oldest message that has failed and now blocks later messages with the same key. A message on its first
- * attempt blocks them too, but that is normal and is not reported.
+ * Finds the oldest message that has failed and now blocks later messages with the same key. A
+ * message on its first attempt blocks them too, but that is normal and is not reported.
  */
 function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'] {
   const order = group.index?.order;
@@ -188,16 +275,28 @@ function blockedKey(partition: number, group: DeliveryGroup): Symptoms['blocked'
     return scheduled === undefined ? group.attemptsOfLive(offset)! > 0 : !scheduled.isPostponed;
   };
   const offset = order?.blockingFrom(0, blockingExamined).find(hasFailed);
-  if (order === undefined || offset === undefined) return undefined;
+  if (order === undefined || offset === undefined) {
+    return undefined;
+  }
   const message = formatMessageId(partition, offset);
   return { message, attempts: group.attemptsOfLive(offset)!, blocks: order.countBlockedBy(offset) };
 }
 
-/** Finds the key that holds back the most messages, if the order of keys leaves consumers without work. */
-function hotKey({ leader, partition }: QuerySource, { id, index, definition }: DeliveryGroup): Symptoms['hotKey'] {
+/**
+ * Finds the key that holds back the most messages, if the order of keys leaves consumers without
+ * work.
+ */
+function hotKey(
+  { leader, partition }: QuerySource,
+  { id, index, definition }: DeliveryGroup,
+): Symptoms['hotKey'] {
   const dispatcher = leader?.dispatcher(id);
-  if (index === undefined || !dispatcher?.waiters.size || dispatcher.isReading) return undefined;
-  if (dispatcher.leases.size >= (definition.maxLeased ?? Number.POSITIVE_INFINITY)) return undefined;
+  if (index === undefined || !dispatcher?.waiters.size || dispatcher.isReading) {
+    return undefined;
+  }
+  if (dispatcher.leases.size >= (definition.maxLeased ?? Number.POSITIVE_INFINITY)) {
+    return undefined;
+  }
   const { order } = index;
   const heads = order
     .blockingFrom(0, blockingExamined)

@@ -6,8 +6,14 @@ import type { QuerySource } from '../queries/query-source.ts';
 import { loadOldest } from './oldest-messages.ts';
 import { loadFirstReady } from './waiting-times.ts';
 
-/** The age of the oldest message and the wait of the ready ones in each of these groups, except empty ones. */
-export async function messageAges(source: QuerySource, { ids }: QueryOf<'oldest'>): Promise<OldestMessage[]> {
+/**
+ * The age of the oldest message and the wait of the ready ones in each of these groups, except
+ * empty ones.
+ */
+export async function messageAges(
+  source: QuerySource,
+  { ids }: QueryOf<'oldest'>,
+): Promise<OldestMessage[]> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []);
   await source.unlessStoreHangs(async () => {
     await loadOldest(source, groups);
@@ -15,11 +21,22 @@ export async function messageAges(source: QuerySource, { ids }: QueryOf<'oldest'
   });
   return groups.flatMap((group) => {
     const { id, definition, isSubscription, live } = group;
-    if (live === 0) return [];
-    const health = healthOf({ options: definition, isSubscription }, [healthReport(source, group)], source.now);
+    if (live === 0) {
+      return [];
+    }
+    const health = healthOf(
+      { options: definition, isSubscription },
+      [healthReport(source, group)],
+      source.now,
+    );
     const { oldestAt, symptoms } = health;
-    if (oldestAt === undefined) return [];
-    const wait = symptoms.waiting && { readySince: symptoms.waiting.since, isLate: lateness(health) !== undefined };
+    if (oldestAt === undefined) {
+      return [];
+    }
+    const wait = symptoms.waiting && {
+      readySince: symptoms.waiting.since,
+      isLate: lateness(health) !== undefined,
+    };
     return [{ id, publishedAt: oldestAt, ...wait }];
   });
 }

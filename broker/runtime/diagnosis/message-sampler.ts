@@ -1,4 +1,5 @@
-// The one reader of samples, for failed, waiting and running messages. It is paced, and everything it does has a limit.
+// The one reader of samples, for failed, waiting and running messages. It is paced, and everything
+// it does has a limit.
 import { spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import { traitsOf } from '../../core/diagnosis/message-traits.ts';
 import type { SampledSend } from '../../core/diagnosis/wait-sample.ts';
@@ -7,7 +8,10 @@ import { belongsTo, historyFrom } from '../messages/history-offsets.ts';
 import { PacedReader } from '../queries/paced-reader.ts';
 import type { QuerySource } from '../queries/query-source.ts';
 
-/** The most that one comparison reads. The partitions of a subscription divide it, and so do the sets of a sample. */
+/**
+ * The most that one comparison reads. The partitions of a subscription divide it, and so do the
+ * sets of a sample.
+ */
 export const samplerLimits = {
   messageBytes: 48 * 1024 * 1024,
   /** The length of all traits. */
@@ -47,47 +51,72 @@ export class MessageSampler {
   }
 
   /**
-   * Reads messages in the order of the log, until a limit is reached. An offset is missing from the result if it was not
-   * read. It maps to undefined if its message is not `isOwn`, and belongs to another subscription.
+   * Reads messages in the order of the log, until a limit is reached. An offset is missing from the
+   * result if it was not read. It maps to undefined if its message is not `isOwn`, and belongs to
+   * another subscription.
    */
   async read(offsets: readonly number[], isOwn = (_offset: number) => false) {
     const messages = new Map<number, ReadMessage | undefined>();
-    if (this.#lengthLeft <= 0) return messages;
+    if (this.#lengthLeft <= 0) {
+      return messages;
+    }
     for await (const { offset, entry } of this.#reader.entries(offsets)) {
       const { message, timestamp } = entry;
       const belongs = message && (isOwn(offset) || belongsTo(this.#source, this.#group, message));
       const traits = belongs ? await this.#source.pace.finish(traitsOf(message)) : undefined;
-      messages.set(offset, traits && { ...traits, sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 });
+      messages.set(
+        offset,
+        traits && { ...traits, sentAt: timestamp ?? 0, dueAt: message?.dueAt ?? 0 },
+      );
       this.#lengthLeft -= traits ? traits.terms.length + traits.unread.join().length : 0;
-      if (this.#lengthLeft <= 0) break;
+      if (this.#lengthLeft <= 0) {
+        break;
+      }
     }
     return messages;
   }
 
-  /** Like `read`, but in passes over all offsets. So a read that reaches a limit is still a fair sample. */
+  /**
+   * Like `read`, but in passes over all offsets. So a read that reaches a limit is still a fair
+   * sample.
+   */
   async readFairly(offsets: readonly number[], isOwn?: (offset: number) => boolean) {
     const messages = new Map<number, ReadMessage | undefined>();
     for (let pass = 0; pass < passes; pass++) {
       const own = offsets.filter((_, index) => index % passes === pass);
-      for (const [offset, message] of await this.read(own, isOwn)) messages.set(offset, message);
+      for (const [offset, message] of await this.read(own, isOwn)) {
+        messages.set(offset, message);
+      }
     }
     return messages;
   }
 
-  /** The first offset of the group's history, from `lowest` on, whose entry was written at `time` or later. */
+  /**
+   * The first offset of the group's history, from `lowest` on, whose entry was written at `time` or
+   * later.
+   */
   async offsetAt(time: number, lowest = historyFrom(this.#source, this.#group)): Promise<number> {
     let low = lowest;
     for (let high = this.#group.nextMatchFrom; low < high && !this.#reader.isUsedUp; ) {
       const middle = Math.floor((low + high) / 2);
       const { value: row } = await this.#reader.entries([middle]).next();
-      if ((row?.entry.timestamp ?? 0) < time) low = middle + 1;
-      else high = middle;
+      if ((row?.entry.timestamp ?? 0) < time) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
     return low;
   }
 
-  /** Searches [from, until) with `offsetsIn`: all of it, or else windows that are spread over it. */
-  async search(from: number, until: number, offsetsIn: (from: number, until: number) => Promise<number[]>) {
+  /**
+   * Searches [from, until) with `offsetsIn`: all of it, or else windows that are spread over it.
+   */
+  async search(
+    from: number,
+    until: number,
+    offsetsIn: (from: number, until: number) => Promise<number[]>,
+  ) {
     const length = Math.max(0, until - from);
     const widthMax = Math.ceil((this.#share * samplerLimits.scanned) / windowCount);
     const windows = Math.ceil(length / widthMax);

@@ -20,14 +20,26 @@ import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 import { MessageSampler, type ReadMessage } from './message-sampler.ts';
 
-/** The sets of a sample, which divide its limits: ready, earlier, arrived, due, running, and two of finished jobs. */
+/**
+ * The sets of a sample, which divide its limits: ready, earlier, arrived, due, running, and two of
+ * finished jobs.
+ */
 const setCount = 7;
-/** A subscription may have only a few of its topic's messages, so this many more are read in search of them. */
+/**
+ * A subscription may have only a few of its topic's messages, so this many more are read in search
+ * of them.
+ */
 const subscriptionFactor = 10;
 const nothing = { messages: [], total: 0 };
 
-/** Reads a bounded sample of a group's waiting and running messages, and of the earlier ones to compare them with. */
-export async function sampleWaits(source: QuerySource, query: QueryOf<'waitSample'>): Promise<WaitSample> {
+/**
+ * Reads a bounded sample of a group's waiting and running messages, and of the earlier ones to
+ * compare them with.
+ */
+export async function sampleWaits(
+  source: QuerySource,
+  query: QueryOf<'waitSample'>,
+): Promise<WaitSample> {
   const { question, share } = query;
   const sets = new WaitSets(source, groupIn(source, query.group), share);
   const { arrivals, lacksPast } = question;
@@ -40,12 +52,19 @@ export async function sampleWaits(source: QuerySource, query: QueryOf<'waitSampl
     ready: arrivals || lacksPast ? await sets.ready() : nothing,
     earlier: arrivals ? await sets.sent(earlierFrom(arrivals), arrivals.roseAt) : nothing,
     arrived: arrivals
-      ? mergeSets([await sets.sent(arrivals.roseAt, source.now + 1), await sets.cameDue(arrivals.roseAt)])
+      ? mergeSets([
+          await sets.sent(arrivals.roseAt, source.now + 1),
+          await sets.cameDue(arrivals.roseAt),
+        ])
       : nothing,
   };
 }
 
-const identityOf = ({ user, consumer, process }: WorkerIdentity): WorkerIdentity => ({ user, consumer, process });
+const identityOf = ({ user, consumer, process }: WorkerIdentity): WorkerIdentity => ({
+  user,
+  consumer,
+  process,
+});
 
 class WaitSets {
   readonly #source: QuerySource;
@@ -60,7 +79,10 @@ class WaitSets {
     this.#lengthMax = Math.ceil(share * setLengthMax);
   }
 
-  /** The ready messages: those in the order of the log, and those that were delayed or have returned. */
+  /**
+   * The ready messages: those in the order of the log, and those that were delayed or have
+   * returned.
+   */
   async ready(): Promise<SampledSet> {
     const source = this.#source;
     const group = this.#group;
@@ -77,19 +99,25 @@ class WaitSets {
     });
     const total = group.live - group.scheduled.count - (leases?.size ?? 0);
     const { returned } = group;
-    const returnedMax = Math.ceil((this.#lengthMax * returned.count) / Math.max(1, returned.count + inOrder.total));
+    const returnedMax = Math.ceil(
+      (this.#lengthMax * returned.count) / Math.max(1, returned.count + inOrder.total),
+    );
     const again = spreadIndexes(returned.count, returnedMax)
       .map((index) => returned.offsetAt(index))
       .filter((offset) => !leases?.has(offset));
     const offsets = [...again, ...spreadOver(inOrder.offsets, this.#lengthMax - again.length)];
     const read = await sampler.readFairly(offsets, () => true);
     const messages = [...read.values()].filter((message) => message !== undefined);
-    // The group has changed during the search. If nothing was left out, the messages that were read are all.
+    // The group has changed during the search. If nothing was left out, the messages that were read
+    // are all.
     const isAll = offsets.length < this.#lengthMax && inOrder.total === inOrder.offsets.length;
     return { messages, total: isAll ? offsets.length : Math.max(total, messages.length + 1) };
   }
 
-  /** The messages that were sent and became ready in a period, in any state, as far as the history has them. */
+  /**
+   * The messages that were sent and became ready in a period, in any state, as far as the history
+   * has them.
+   */
   async sent(fromTime: number, untilTime: number): Promise<SampledSet> {
     const sampler = this.#sampler();
     const from = await sampler.offsetAt(fromTime);
@@ -102,17 +130,31 @@ class WaitSets {
     return this.#setOf([...read.values()], found.total, ({ dueAt }) => dueAt < untilTime);
   }
 
-  /** The ready messages that were sent with a delay before `time`, and have come due since. They count as arrivals. */
+  /**
+   * The ready messages that were sent with a delay before `time`, and have come due since. They
+   * count as arrivals.
+   */
   async cameDue(time: number): Promise<SampledSet> {
     const { returned } = this.#group;
     const { count } = returned;
     const offsets = spreadIndexes(count, this.#lengthMax).map((index) => returned.offsetAt(index));
     const read = await this.#sampler().readFairly(offsets, () => true);
-    return this.#setOf([...read.values()], count, ({ sentAt, dueAt }) => sentAt < time && dueAt >= time);
+    return this.#setOf(
+      [...read.values()],
+      count,
+      ({ sentAt, dueAt }) => sentAt < time && dueAt >= time,
+    );
   }
 
-  /** The set of the wanted messages among `read`, which stand for `total` messages. Each is dated by when it was ready. */
-  #setOf(read: readonly (ReadMessage | undefined)[], total: number, isWanted: (message: ReadMessage) => boolean) {
+  /**
+   * The set of the wanted messages among `read`, which stand for `total` messages. Each is dated by
+   * when it was ready.
+   */
+  #setOf(
+    read: readonly (ReadMessage | undefined)[],
+    total: number,
+    isWanted: (message: ReadMessage) => boolean,
+  ) {
     const own = read.filter((message) => message !== undefined).filter(isWanted);
     const messages = spreadOver(own, this.#lengthMax).map((one) => ({
       ...one,
@@ -126,7 +168,13 @@ class WaitSets {
     const leases = [...(this.#leases?.values() ?? [])];
     const runs = spreadOver(leases, this.#lengthMax).map((lease) => {
       const startedAt = Math.max(leader!.activity.since, lease.grantedAt ?? 0);
-      return { offset: lease.offset, worker: lease, startedAt, ms: now - startedAt, outcome: 'running' as const };
+      return {
+        offset: lease.offset,
+        worker: lease,
+        startedAt,
+        ms: now - startedAt,
+        outcome: 'running' as const,
+      };
     });
     return { messages: await this.#withTraits(runs, 1), total: leases.length };
   }

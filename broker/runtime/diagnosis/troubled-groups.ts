@@ -7,8 +7,14 @@ import { countErrors } from './count-errors.ts';
 import type { ErrorCounts } from './error-counts.ts';
 import { isCalm, loadHealth } from './group-health.ts';
 
-/** Returns the counts, symptoms and errors of the requested groups, except those that are plainly healthy. */
-export async function troubledGroups(source: QuerySource, { ids }: QueryOf<'groups'>): Promise<GroupPart[]> {
+/**
+ * Returns the counts, symptoms and errors of the requested groups, except those that are plainly
+ * healthy.
+ */
+export async function troubledGroups(
+  source: QuerySource,
+  { ids }: QueryOf<'groups'>,
+): Promise<GroupPart[]> {
   const groups = ids
     .map((id) => source.log.fold.groups.get(id))
     .filter((group) => group !== undefined)
@@ -17,17 +23,36 @@ export async function troubledGroups(source: QuerySource, { ids }: QueryOf<'grou
   const errors = await source.unlessStoreHangs(() => countErrors(source, groups));
   return groups.map((group) =>
     Object.assign(healthReport(source, group), {
-      errors: withLatestError(source, group, errors?.get(group.id) ?? { counts: [], isSampled: false }),
+      errors: withLatestError(
+        source,
+        group,
+        errors?.get(group.id) ?? { counts: [], isSampled: false },
+      ),
     }),
   );
 }
 
-/** Adds the group's latest error if failed messages are ready again. The errors of those messages cannot be read. */
-function withLatestError({ leader }: QuerySource, group: DeliveryGroup, errors: ErrorCounts): ErrorCounts {
+/**
+ * Adds the group's latest error if failed messages are ready again. The errors of those messages
+ * cannot be read.
+ */
+function withLatestError(
+  { leader }: QuerySource,
+  group: DeliveryGroup,
+  errors: ErrorCounts,
+): ErrorCounts {
   const lastError = leader?.activity.meters.get(group.id)?.lastError;
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
   const { counts, isSampled } = errors;
-  if (!lastError || !isReturned) return { counts, isSampled };
-  const latest = { id: causeIdOf(lastError), error: errorLine(lastError), retrying: 0, lastAttempt: 0, dead: 0 };
+  if (!lastError || !isReturned) {
+    return { counts, isSampled };
+  }
+  const latest = {
+    id: causeIdOf(lastError),
+    error: errorLine(lastError),
+    retrying: 0,
+    lastAttempt: 0,
+    dead: 0,
+  };
   return { counts: [...counts, latest], isSampled };
 }

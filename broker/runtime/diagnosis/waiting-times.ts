@@ -1,4 +1,5 @@
-// How long the ready messages of a group have waited, and the other timings that a leader supplies for findings.
+// How long the ready messages of a group have waited, and the other timings that a leader supplies
+// for findings.
 import { type Contact, isSilent, type Waiting } from '../../../proto/diagnosis/lateness.ts';
 import { contactOf, type Observed, waitingOf } from '../../core/diagnosis/waiting.ts';
 import type { Work } from '../../core/diagnosis/what-changed.ts';
@@ -17,15 +18,25 @@ interface FirstReady {
 }
 
 const firstReadyCache = new WeakMap<DeliveryGroup, FirstReady>();
-/** A message that was read so recently stands for its successor, because a busy queue moves on during the query. */
+/**
+ * A message that was read so recently stands for its successor, because a busy queue moves on
+ * during the query.
+ */
 const freshMs = 1_000;
 
 /** Reads and caches the first ready message of each group. `loadOldest` must have run. */
-export async function loadFirstReady(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
+export async function loadFirstReady(
+  source: QuerySource,
+  groups: readonly DeliveryGroup[],
+): Promise<void> {
   const { leader } = source;
-  if (leader === undefined) return;
+  if (leader === undefined) {
+    return;
+  }
   const needsRead = (group: DeliveryGroup) =>
-    !isUntouched(leader, group) && !isCurrent(leader, group) && readyCounts(leader, group).inOrder > 0;
+    !isUntouched(leader, group) &&
+    !isCurrent(leader, group) &&
+    readyCounts(leader, group).inOrder > 0;
   const wanted = groups.filter(needsRead).slice(0, healthReadsMax);
   const offsets = await Promise.all(
     wanted.map(async (group) => {
@@ -36,23 +47,36 @@ export async function loadFirstReady(source: QuerySource, groups: readonly Deliv
   );
   const times = new Map<number, number>();
   const found = offsets.filter((offset) => offset !== undefined);
-  for await (const { offset, entry } of readEntries(source, found)) times.set(offset, entry.timestamp ?? 0);
+  for await (const { offset, entry } of readEntries(source, found)) {
+    times.set(offset, entry.timestamp ?? 0);
+  }
   for (const [index, group] of wanted.entries()) {
     const offset = offsets[index] ?? -1;
     const publishedAt = times.get(offset);
-    if (publishedAt === undefined) firstReadyCache.delete(group);
-    else firstReadyCache.set(group, { offset, publishedAt, readAt: source.now });
+    if (publishedAt === undefined) {
+      firstReadyCache.delete(group);
+    } else {
+      firstReadyCache.set(group, { offset, publishedAt, readAt: source.now });
+    }
   }
 }
 
-/** Whether a group has had no consumer and has only ready messages. Its oldest message is then the first ready one. */
+/**
+ * Whether a group has had no consumer and has only ready messages. Its oldest message is then the
+ * first ready one.
+ */
 const isUntouched = (leader: Leader, { id, returned, scheduled }: DeliveryGroup): boolean =>
-  returned.isEmpty && scheduled.isEmpty && !leader.timekeeping.of(id) && !leader.dispatcher(id)?.leases.size;
+  returned.isEmpty &&
+  scheduled.isEmpty &&
+  !leader.timekeeping.of(id) &&
+  !leader.dispatcher(id)?.leases.size;
 
 /** Whether the cached message is still ready. */
 function isCurrent(leader: Leader, group: DeliveryGroup): boolean {
   const offset = firstReadyCache.get(group)?.offset;
-  if (offset === undefined || group.live === 0) return false;
+  if (offset === undefined || group.live === 0) {
+    return false;
+  }
   return group.isWaitingInOrder(offset) && !leader.dispatcher(group.id)?.isTaken(offset);
 }
 
@@ -60,44 +84,73 @@ function isCurrent(leader: Leader, group: DeliveryGroup): boolean {
 function readyCounts(leader: Leader, { id, live, scheduled, returned }: DeliveryGroup) {
   const leases = leader.dispatcher(id)?.leases;
   let again = returned.count;
-  if (again > 0) for (const offset of leases?.keys() ?? []) if (returned.has(offset)) again -= 1;
+  if (again > 0) {
+    for (const offset of leases?.keys() ?? []) {
+      if (returned.has(offset)) {
+        again -= 1;
+      }
+    }
+  }
   return { inOrder: live - scheduled.count - (leases?.size ?? 0) - again, again };
 }
 
-/** When a group's oldest ready message became ready, or the latest possible time. Undefined if none is ready. */
+/**
+ * When a group's oldest ready message became ready, or the latest possible time. Undefined if none
+ * is ready.
+ */
 function readySince({ leader, now }: QuerySource, group: DeliveryGroup): number | undefined {
-  if (leader === undefined) return undefined;
+  if (leader === undefined) {
+    return undefined;
+  }
   const { inOrder, again } = readyCounts(leader, group);
   const times: number[] = [];
   // A subscription that starts in the past gets old messages, which have not waited for it.
-  if (inOrder > 0) times.push(Math.max(firstPublishedBy(leader, group, now), group.definition.createdAt));
-  if (again > 0) times.push(leader.timekeeping.of(group.id)?.returns?.readyBy(again) ?? leader.activity.since);
+  if (inOrder > 0) {
+    times.push(Math.max(firstPublishedBy(leader, group, now), group.definition.createdAt));
+  }
+  if (again > 0) {
+    times.push(leader.timekeeping.of(group.id)?.returns?.readyBy(again) ?? leader.activity.since);
+  }
   return times.length === 0 ? undefined : Math.min(now, ...times);
 }
 
 /** The publish time of the first ready message, or of the last message if that one was not read. */
 function firstPublishedBy(leader: Leader, group: DeliveryGroup, now: number): number {
   const first = firstReadyCache.get(group);
-  if (first && (isCurrent(leader, group) || Math.abs(now - first.readAt) < freshMs)) return first.publishedAt;
+  if (first && (isCurrent(leader, group) || Math.abs(now - first.readAt) < freshMs)) {
+    return first.publishedAt;
+  }
   const oldestAt = isUntouched(leader, group) ? cachedOldest(group) : undefined;
   return oldestAt ?? (leader.activity.meters.get(group.id)?.in.lastAt || leader.activity.since);
 }
 
 function observe(leader: Leader, id: number, now: number): Observed {
   const { timekeeping, activity } = leader;
-  return { state: timekeeping.stateOf(id), timings: timekeeping.of(id), leaderSince: activity.since, now };
+  return {
+    state: timekeeping.stateOf(id),
+    timings: timekeeping.of(id),
+    leaderSince: activity.since,
+    now,
+  };
 }
 
 /** The wait of a group's ready messages, and the last sign of its consumers. */
-export function timingSymptoms(source: QuerySource, group: DeliveryGroup): { waiting?: Waiting; contact?: Contact } {
+export function timingSymptoms(
+  source: QuerySource,
+  group: DeliveryGroup,
+): { waiting?: Waiting; contact?: Contact } {
   const { leader, now } = source;
-  if (leader === undefined) return {};
+  if (leader === undefined) {
+    return {};
+  }
   const observed = observe(leader, group.id, now);
   const since = readySince(source, group);
   const sentAt = leader.activity.meters.get(group.id)?.in.lastAt ?? 0;
   const hasContact = observed.timings !== undefined || leader.dispatcher(group.id) !== undefined;
   return {
-    ...(since !== undefined && { waiting: waitingOf(observed, since, sentAt, !group.index?.order.live) }),
+    ...(since !== undefined && {
+      waiting: waitingOf(observed, since, sentAt, !group.index?.order.live),
+    }),
     ...(hasContact && { contact: contactOf(observed) }),
   };
 }

@@ -5,7 +5,10 @@ const lookMs = 2_000;
 /** A burst is at least this many dead letters of one group within a minute. */
 const burstMin = 10;
 const minuteMs = 60_000;
-/** The most bursts of dead letters that a node reports in a minute, so that they cannot flood its event log. */
+/**
+ * The most bursts of dead letters that a node reports in a minute, so that they cannot flood its
+ * event log.
+ */
 const reportsMax = 20;
 
 interface Burst {
@@ -16,7 +19,10 @@ interface Burst {
   grewAt: number;
 }
 
-/** Reports bursts of dead letters in the partitions that this node leads, notes their timings, and unlists idle queues. */
+/**
+ * Reports bursts of dead letters in the partitions that this node leads, notes their timings, and
+ * unlists idle queues.
+ */
 export class ActivityWatch {
   readonly #events: EventLog;
   readonly #bursts = new Map<number, Burst>();
@@ -28,8 +34,14 @@ export class ActivityWatch {
     this.#events = events;
   }
 
-  tick(runners: readonly { readonly machine: QueuePartition | undefined }[], steadyNow: number, date: number): void {
-    if (steadyNow - this.#lookedAt < lookMs) return;
+  tick(
+    runners: readonly { readonly machine: QueuePartition | undefined }[],
+    steadyNow: number,
+    date: number,
+  ): void {
+    if (steadyNow - this.#lookedAt < lookMs) {
+      return;
+    }
     this.#lookedAt = steadyNow;
     const leaders = runners.flatMap(({ machine }) => machine ?? []);
     if (steadyNow - this.#minuteBeganAt >= minuteMs) {
@@ -40,23 +52,38 @@ export class ActivityWatch {
         attempts.expire(date);
       }
     }
-    for (const { timekeeping } of leaders) timekeeping.record(date);
-    for (const leader of leaders) this.#collect(leader, steadyNow);
+    for (const { timekeeping } of leaders) {
+      timekeeping.record(date);
+    }
+    for (const leader of leaders) {
+      this.#collect(leader, steadyNow);
+    }
     // A burst is reported when it has ended, or once a minute while it lasts.
     for (const [id, { beganAt, grewAt, ...facts }] of this.#bursts) {
       const isBurst = facts.count >= burstMin;
-      if (steadyNow - beganAt < minuteMs && (!isBurst || grewAt === steadyNow)) continue;
+      if (steadyNow - beganAt < minuteMs && (!isBurst || grewAt === steadyNow)) {
+        continue;
+      }
       this.#bursts.delete(id);
-      if (isBurst && this.#reports++ < reportsMax) this.#events.note('dead_letters', facts);
+      if (isBurst && this.#reports++ < reportsMax) {
+        this.#events.note('dead_letters', facts);
+      }
     }
   }
 
   #collect({ activity, log }: QueuePartition, now: number): void {
     for (const [id, count] of activity.newDeadLetters) {
       const group = log.fold.groups.get(id);
-      if (group === undefined) continue;
+      if (group === undefined) {
+        continue;
+      }
       const kind = group.isSubscription ? 'subscription' : 'queue';
-      const burst = this.#bursts.get(id) ?? { kind, name: group.definition.name, beganAt: now, count: 0 };
+      const burst = this.#bursts.get(id) ?? {
+        kind,
+        name: group.definition.name,
+        beganAt: now,
+        count: 0,
+      };
       this.#bursts.set(id, { ...burst, count: burst.count + count, grewAt: now });
     }
     activity.newDeadLetters.clear();

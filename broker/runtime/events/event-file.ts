@@ -7,8 +7,9 @@ import { EventLog, type NodeEvent } from './event-log.ts';
 const dayMs = 24 * 3_600_000;
 
 /**
- * Opens an event log that keeps the last day across restarts, in a file of the data folder. The file is a convenience:
- * the node also works if it is damaged or cannot be written. `eventsSaved` waits for the last write.
+ * Opens an event log that keeps the last day across restarts, in a file of the data folder. The
+ * file is a convenience: the node also works if it is damaged or cannot be written. `eventsSaved`
+ * waits for the last write.
  */
 export async function openEventLog(
   { node, data }: { readonly node: string; readonly data: string },
@@ -28,16 +29,22 @@ export async function openEventLog(
   const stored: unknown = await readFile(file, 'utf8')
     .then(JSON.parse)
     .catch(() => []);
-  if (Array.isArray(stored))
-    events.restore(stored.filter((event) => isEvent(event) && Math.abs(clock.now() - event.at) < dayMs));
+  if (Array.isArray(stored)) {
+    events.restore(
+      stored.filter((event) => isEvent(event) && Math.abs(clock.now() - event.at) < dayMs),
+    );
+  }
   return { events, eventsSaved: () => saved };
 }
 
 function isEvent(event: Partial<NodeEvent> | null): event is NodeEvent {
   const { id, at, node, code, level, text, facts } = event ?? {};
   const hasFacts =
-    facts instanceof Object && Object.values(facts).every((fact) => ['string', 'number'].includes(typeof fact));
+    facts instanceof Object &&
+    Object.values(facts).every((fact) => ['string', 'number'].includes(typeof fact));
   return (
-    hasFacts && typeof at === 'number' && [id, node, code, level, text].every((field) => typeof field === 'string')
+    hasFacts &&
+    typeof at === 'number' &&
+    [id, node, code, level, text].every((field) => typeof field === 'string')
   );
 }

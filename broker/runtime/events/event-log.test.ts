@@ -10,7 +10,9 @@ const clock = { now: () => 1_000 };
 
 test('an event is written to the log of the node with its facts in the text', () => {
   const written: NodeEvent[] = [];
-  new EventLog('n1', clock, (event) => written.push(event)).note('coordinator_back', { seconds: 7 });
+  new EventLog('n1', clock, (event) => written.push(event)).note('coordinator_back', {
+    seconds: 7,
+  });
   assert.equal(written, [
     {
       id: 'n1:rs:0',
@@ -43,26 +45,37 @@ test('a reader gets each event once, and all of them after a restart of the node
 
 test('the newest thousand events are kept', () => {
   const log = new EventLog('n1', clock);
-  for (let seconds = 0; seconds < 3_500; seconds++) log.note('store_back', { seconds });
+  for (let seconds = 0; seconds < 3_500; seconds++) {
+    log.note('store_back', { seconds });
+  }
   const { events } = log.since();
   assert.is(events.length, 1_000);
   assert.equal([events[0]!.facts.seconds, events.at(-1)!.facts.seconds], [2_500, 3_499]);
 });
 
 test('every event has a section in the troubleshooting page', () => {
-  for (const code of Object.keys(eventTable)) assert.ok(eventHelp(code), code);
+  for (const code of Object.keys(eventTable)) {
+    assert.ok(eventHelp(code), code);
+  }
 });
 
 test('the events of the last day survive a restart and a flood of dead letters, and a damaged file is ignored', () =>
   withTemporaryFolder(async (data) => {
-    const openAt = (hour: number) => openEventLog({ node: 'n1', data }, { now: () => hour * 3_600_000 }, () => {});
+    const openAt = (hour: number) =>
+      openEventLog({ node: 'n1', data }, { now: () => hour * 3_600_000 }, () => {});
     const { events, eventsSaved } = await openAt(1);
     events.note('node_down', { peer: 'n2' });
-    for (let n = 0; n < 1_100; n++) events.note('dead_letters', { count: 10, kind: 'queue', name: 'q' });
+    for (let n = 0; n < 1_100; n++) {
+      events.note('dead_letters', { count: 10, kind: 'queue', name: 'q' });
+    }
     await eventsSaved();
     const restarted = (await openAt(2)).events;
     assert.is(restarted.since().events[0]!.code, 'node_down');
-    assert.equal(restarted.since(events.since()).events, [], 'a reader that follows gets nothing twice');
+    assert.equal(
+      restarted.since(events.since()).events,
+      [],
+      'a reader that follows gets nothing twice',
+    );
     assert.equal((await openAt(26)).events.since().events, []);
     for (const damaged of ['[{"at":', '[null,{"at":7200000}]']) {
       await writeFile(`${data}/events.json`, damaged);

@@ -1,9 +1,20 @@
-import { type EventCode, type EventFacts, eventTable, eventText } from '../../../proto/event-table.ts';
+import {
+  type EventCode,
+  type EventFacts,
+  eventTable,
+  eventText,
+} from '../../../proto/event-table.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** An event for operators, such as a lost peer or a full disk. Plain data: nodes send it to each other. */
+/**
+ * An event for operators, such as a lost peer or a full disk. Plain data: nodes send it to each
+ * other.
+ */
 export interface NodeEvent {
-  /** The event's id. Nodes that report the same occurrence give it the same id, so that it is listed once. */
+  /**
+   * The event's id. Nodes that report the same occurrence give it the same id, so that it is listed
+   * once.
+   */
   readonly id: string;
   /** When the event happened, in ms since 1970, by the clock of the node that reports it. */
   readonly at: number;
@@ -25,7 +36,10 @@ export interface EventPage extends EventPosition {
 }
 
 const eventsMax = 1_000;
-/** The most events of each kind that users can cause at will, so that they do not push out events such as elections. */
+/**
+ * The most events of each kind that users can cause at will, so that they do not push out events
+ * such as elections.
+ */
 const maxByCode: Partial<Record<EventCode, number>> = {
   dead_letters: 500,
   deleted: 200,
@@ -48,13 +62,23 @@ export class EventLog {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #write: (event: NodeEvent) => void;
   readonly #run: string;
-  /** The node's operator events with their sequence numbers. Events restored from an earlier process have -1. */
+  /**
+   * The node's operator events with their sequence numbers. Events restored from an earlier process
+   * have -1.
+   */
   #events: { readonly sequence: number; readonly event: NodeEvent }[] = [];
   /** The sequence number of the next event in this node's event log. */
   #next = 0;
 
-  /** Creates a node's in-memory list of operator events. `write` also gets each new event, for logging. */
-  constructor(node: string, clock: Pick<Clock, 'now'>, write: (event: NodeEvent) => void = () => {}) {
+  /**
+   * Creates a node's in-memory list of operator events. `write` also gets each new event, for
+   * logging.
+   */
+  constructor(
+    node: string,
+    clock: Pick<Clock, 'now'>,
+    write: (event: NodeEvent) => void = () => {},
+  ) {
     this.#node = node;
     this.#clock = clock;
     this.#write = write;
@@ -66,22 +90,45 @@ export class EventLog {
     this.#events.unshift(...earlier.slice(-eventsMax).map((event) => ({ sequence: -1, event })));
   }
 
-  /** Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is listed once. */
+  /**
+   * Records an event. Nodes that see the same thing pass the same `occurrence`, so that it is
+   * listed once.
+   */
   note<Code extends EventCode>(code: Code, facts: EventFacts<Code>, occurrence?: string): void {
-    const id = occurrence === undefined ? `${this.#node}:${this.#run}:${this.#next}` : `${code}:${occurrence}`;
+    const id =
+      occurrence === undefined
+        ? `${this.#node}:${this.#run}:${this.#next}`
+        : `${code}:${occurrence}`;
     const { level } = eventTable[code];
-    const event = { id, at: this.#clock.now(), node: this.#node, code, level, text: eventText(code, facts), facts };
+    const event = {
+      id,
+      at: this.#clock.now(),
+      node: this.#node,
+      code,
+      level,
+      text: eventText(code, facts),
+      facts,
+    };
     this.#events.push({ sequence: this.#next++, event });
     const alike = this.#events.filter((kept) => kept.event.code === code);
-    if (alike.length > (maxByCode[code] ?? eventsMax)) this.#events.splice(this.#events.indexOf(alike[0]!), 1);
-    if (this.#events.length > eventsMax) this.#events.shift();
+    if (alike.length > (maxByCode[code] ?? eventsMax)) {
+      this.#events.splice(this.#events.indexOf(alike[0]!), 1);
+    }
+    if (this.#events.length > eventsMax) {
+      this.#events.shift();
+    }
     this.#write(event);
   }
 
-  /** Returns up to 1,000 of the newest events after `position`. A position from before a restart means its start. */
+  /**
+   * Returns up to 1,000 of the newest events after `position`. A position from before a restart
+   * means its start.
+   */
   since(position?: EventPosition): EventPage {
     const first = position?.run === this.#run ? position.next : position?.run ? 0 : -1;
-    const events = this.#events.filter(({ sequence }) => sequence >= first).map(({ event }) => event);
+    const events = this.#events
+      .filter(({ sequence }) => sequence >= first)
+      .map(({ event }) => event);
     return { run: this.#run, next: this.#next, events };
   }
 }

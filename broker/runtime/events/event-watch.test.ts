@@ -22,9 +22,19 @@ const registered = (name: string, run = 1): [string, RegisteredNode] => [
   { incarnation: `${name}-${run}-1`, storageId: name, address: '', isDraining: false },
 ];
 
-function ledBy(leader: string, inSync: readonly string[], replicas = ['n1', 'n2', 'n3']): VersionedRecord {
+function ledBy(
+  leader: string,
+  inSync: readonly string[],
+  replicas = ['n1', 'n2', 'n3'],
+): VersionedRecord {
   const members = inSync.map((node) => ({ node, storageId: node }));
-  const record = { leader, leaderIncarnation: `${leader}-1-1`, leaderEpoch: 1, inSync: members, replicas } as const;
+  const record = {
+    leader,
+    leaderIncarnation: `${leader}-1-1`,
+    leaderEpoch: 1,
+    inSync: members,
+    replicas,
+  } as const;
   const rest = { target: undefined, minInSync: 2, minInSyncWanted: 2, nonce: '' };
   return { version: 1, record: { ...record, ...rest } };
 }
@@ -108,12 +118,18 @@ test('a node that is killed and comes back is followed until its copies are in s
   const whole = story.state;
   story.state = { ...whole, connected: new Set(['n2']) };
   assert.equal(story.pass(3_000), ['Node n3 is down: it does not answer.']);
-  const without = new Map([1, 2, 3].map((id) => [id, ledBy(id === 3 ? 'n1' : `n${id}`, ['n1', 'n2'])]));
+  const without = new Map(
+    [1, 2, 3].map((id) => [id, ledBy(id === 3 ? 'n1' : `n${id}`, ['n1', 'n2'])]),
+  );
   story.state = { ...story.state, records: without };
   assert.equal(story.pass(3_000), [
     'Partitions with a new leader: 1. Partitions that each node leads now: n1 2, n2 1.',
   ]);
-  story.state = { ...whole, nodes: new Map([...whole.nodes, registered('n3', 2)]), records: without };
+  story.state = {
+    ...whole,
+    nodes: new Map([...whole.nodes, registered('n3', 2)]),
+    records: without,
+  };
   assert.equal(story.pass(3_000), [
     'Node n3 has joined the cluster.',
     'Node n3 is catching up. Partitions of which its copy is behind: 3.',
@@ -128,7 +144,11 @@ test('a node that is killed and comes back is followed until its copies are in s
 test('a node that stops on purpose is not called down', () => {
   const story = new Story();
   const { nodes } = story.state;
-  story.state = { ...story.state, nodes: new Map([...nodes].slice(0, 2)), connected: new Set(['n2']) };
+  story.state = {
+    ...story.state,
+    nodes: new Map([...nodes].slice(0, 2)),
+    connected: new Set(['n2']),
+  };
   story.state = { ...story.state, stopped: new Set(['n3']) };
   assert.equal(story.pass(3_000), ['Node n3 has stopped.']);
 });
@@ -136,7 +156,11 @@ test('a node that stops on purpose is not called down', () => {
 test('a node whose session with ZooKeeper ends is not said to have stopped', () => {
   const story = new Story();
   const { nodes } = story.state;
-  story.state = { ...story.state, nodes: new Map([...nodes].slice(0, 2)), connected: new Set(['n2']) };
+  story.state = {
+    ...story.state,
+    nodes: new Map([...nodes].slice(0, 2)),
+    connected: new Set(['n2']),
+  };
   assert.match(story.pass(3_000).join(), /^Node n3 has no session in ZooKeeper any more\./);
 });
 
@@ -145,7 +169,9 @@ test('a node that has lost its partitions does not say that they accept sends', 
   story.own = { ...quiet, refusing: 7 };
   story.pass(10_000);
   story.own = { ...quiet, isLeader: false };
-  assert.equal(story.pass(10_000), ['This node no longer leads the partitions that refused sends.']);
+  assert.equal(story.pass(10_000), [
+    'This node no longer leads the partitions that refused sends.',
+  ]);
 });
 
 test('a node that does not answer for a moment, or has a new session with ZooKeeper, is no news', () => {
@@ -161,7 +187,10 @@ test('a node that does not answer for a moment, or has a new session with ZooKee
 test('partitions that nobody can lead are reported after the time that an election takes', () => {
   const story = new Story();
   const { record } = ledBy('n3', ['n3']);
-  const records = new Map([...story.state.records!, [3, { version: 2, record: { ...record, leader: undefined } }]]);
+  const records = new Map([
+    ...story.state.records!,
+    [3, { version: 2, record: { ...record, leader: undefined } }],
+  ]);
   story.state = { ...story.state, records: records as ClusterState['records'] };
   assert.equal(story.pass(4_000), [
     'Node n1 is catching up. Partitions of which its copy is behind: 1.',
@@ -175,7 +204,9 @@ test('a node that was frozen reports its own pause, and only the trouble that ou
   story.freeze(20_000);
   story.own = { ...quiet, isStoreAway: true, isCoordinatorReachable: false };
   story.state = { ...story.state, connected: new Set() };
-  assert.equal(story.pass(2_000), ['This node did not run for 20 s: it was frozen, or its machine is overloaded.']);
+  assert.equal(story.pass(2_000), [
+    'This node did not run for 20 s: it was frozen, or its machine is overloaded.',
+  ]);
   story.own = quiet;
   story.state = { ...story.state, connected: new Set(['n2']) };
   assert.equal(story.pass(5_000), ['Node n3 is down: it does not answer.']);

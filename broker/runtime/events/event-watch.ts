@@ -11,7 +11,10 @@ import { formatClockGap } from '../time/clock-gap.ts';
 import { restMs } from '../time/ticker.ts';
 import type { EventLog } from './event-log.ts';
 
-/** A view of the cluster's nodes and partitions at one moment. Two views are compared to find changes to report. */
+/**
+ * A view of the cluster's nodes and partitions at one moment. Two views are compared to find
+ * changes to report.
+ */
 export interface ClusterState {
   readonly nodes: RegisteredNodes;
   /** Nodes that there is a connection to. */
@@ -21,24 +24,28 @@ export interface ClusterState {
   readonly seat: ControllerSeat | undefined;
   /** The leader and replicas of every partition; undefined unless this node is the controller. */
   readonly records: Records | undefined;
-  /** The leader and replicas of every partition at the time when this node became the controller. */
+  /**
+   * The leader and replicas of every partition at the time when this node became the controller.
+   */
   readonly firstRecords: Records | undefined;
 }
 
 /** Interval between two checks of node and cluster for changes to report to operators. */
 const lookMs = 250;
 /**
- * A gap between two health checks above this means that the process was frozen long enough for its peers to drop it.
+ * A gap between two health checks above this means that the process was frozen long enough for its
+ * peers to drop it.
  */
 const pausedMs = 1_750;
 /**
- * How long health checks are skipped after this process was frozen, because everything then seems to have timed out.
+ * How long health checks are skipped after this process was frozen, because everything then seems
+ * to have timed out.
  */
 const graceMs = 3_000;
 
 /**
- * Reports operator events, such as a lost peer, by comparing the state of node and cluster with the previous state. So
- * other code need not report trouble itself, and nothing is reported twice.
+ * Reports operator events, such as a lost peer, by comparing the state of node and cluster with the
+ * previous state. So other code need not report trouble itself, and nothing is reported twice.
  */
 export class EventWatch {
   readonly #node: string;
@@ -57,8 +64,9 @@ export class EventWatch {
   }
 
   /**
-   * Logs changes of node and cluster health since the last check. `cluster` returns undefined on a single node.
-   * `isLinkToBlame` tells whether the network explains a peer's silence, so that the peer is not reported as down.
+   * Logs changes of node and cluster health since the last check. `cluster` returns undefined on a
+   * single node. `isLinkToBlame` tells whether the network explains a peer's silence, so that the
+   * peer is not reported as down.
    */
   tick(
     now: number,
@@ -67,22 +75,31 @@ export class EventWatch {
     isLinkToBlame = (_peer: string) => false,
   ): void {
     const gapMs = this.#lookedAt === undefined ? lookMs : now - this.#lookedAt;
-    if (gapMs < lookMs) return;
+    if (gapMs < lookMs) {
+      return;
+    }
     this.#lookedAt = now;
     // A single node may have rested during the gap.
     if (gapMs > pausedMs && (gapMs > pausedMs + restMs || cluster() !== undefined)) {
       this.#events.note('node_paused', { seconds: Math.round(gapMs / 1_000) });
       this.#graceUntil = now + graceMs;
     }
-    if (now < this.#graceUntil) return;
+    if (now < this.#graceUntil) {
+      return;
+    }
     this.#own.look(own(), now);
     const state = cluster();
-    if (state === undefined) return;
+    if (state === undefined) {
+      return;
+    }
     this.#peers.look(state, now, isLinkToBlame);
     const { records, firstRecords, nodes, connected } = state;
-    if (records === undefined || firstRecords === undefined) return;
-    if (this.#placement?.firstRecords !== firstRecords)
+    if (records === undefined || firstRecords === undefined) {
+      return;
+    }
+    if (this.#placement?.firstRecords !== firstRecords) {
       this.#placement = new PlacementWatch(this.#events, firstRecords);
+    }
     this.#placement.look(records, nodes, (node) => node === this.#node || connected.has(node), now);
   }
 }
@@ -91,7 +108,9 @@ interface KnownPeer {
   /** Id of the node's process. */
   readonly process: string;
   readonly silent: Condition;
-  /** The peer was connected at some time. A peer that is still connecting is not reported as down. */
+  /**
+   * The peer was connected at some time. A peer that is still connecting is not reported as down.
+   */
   wasReached: boolean;
   /** The number of times that this peer went down. It gives each outage its own event id. */
   losses: number;
@@ -100,7 +119,10 @@ interface KnownPeer {
 /** A peer is reported as down after this long without a connection. */
 const lostMs = 1_000;
 
-/** Reports peers that join, stop or fail, and controller changes. Every node reports them, with the same event ids. */
+/**
+ * Reports peers that join, stop or fail, and controller changes. Every node reports them, with the
+ * same event ids.
+ */
 class PeerWatch {
   readonly #own: string;
   readonly #events: EventLog;
@@ -119,53 +141,93 @@ class PeerWatch {
     this.#peers ??= new Map();
     for (const [peer, { incarnation }] of nodes) {
       const process = processOf(incarnation);
-      if (peer === this.#own || this.#peers.get(peer)?.process === process) continue;
-      this.#peers.set(peer, { process, silent: new Condition(lostMs), wasReached: false, losses: 0 });
-      if (!isFirst) this.#events.note('node_joined', { peer }, process);
+      if (peer === this.#own || this.#peers.get(peer)?.process === process) {
+        continue;
+      }
+      this.#peers.set(peer, {
+        process,
+        silent: new Condition(lostMs),
+        wasReached: false,
+        losses: 0,
+      });
+      if (!isFirst) {
+        this.#events.note('node_joined', { peer }, process);
+      }
     }
     for (const [peer, known] of this.#peers) {
       const isExcused =
-        !known.silent.isReported && !state.connected.has(peer) && nodes.has(peer) && isLinkToBlame(peer);
-      if (!isExcused) this.#lookAt(peer, known, state, now);
+        !known.silent.isReported &&
+        !state.connected.has(peer) &&
+        nodes.has(peer) &&
+        isLinkToBlame(peer);
+      if (!isExcused) {
+        this.#lookAt(peer, known, state, now);
+      }
     }
     this.#lookAtSeat(seat);
   }
 
-  #lookAt(peer: string, known: KnownPeer, { nodes, connected, stopped }: ClusterState, now: number): void {
+  #lookAt(
+    peer: string,
+    known: KnownPeer,
+    { nodes, connected, stopped }: ClusterState,
+    now: number,
+  ): void {
     known.wasReached ||= connected.has(peer);
     const change = known.silent.look(known.wasReached && !connected.has(peer), now);
-    if (change === undefined) return;
-    if (change === 'began') known.losses += 1;
+    if (change === undefined) {
+      return;
+    }
+    if (change === 'began') {
+      known.losses += 1;
+    }
     const occurrence = `${known.process}:${known.losses}`;
-    if (change === 'ended') this.#events.note('node_back', { peer }, occurrence);
-    else if (stopped.has(peer)) this.#events.note('node_left', { peer }, occurrence);
-    else this.#events.note(nodes.has(peer) ? 'node_down' : 'node_unregistered', { peer }, occurrence);
-    if (change === 'began' && !nodes.has(peer)) this.#peers!.delete(peer);
+    if (change === 'ended') {
+      this.#events.note('node_back', { peer }, occurrence);
+    } else if (stopped.has(peer)) {
+      this.#events.note('node_left', { peer }, occurrence);
+    } else {
+      this.#events.note(nodes.has(peer) ? 'node_down' : 'node_unregistered', { peer }, occurrence);
+    }
+    if (change === 'began' && !nodes.has(peer)) {
+      this.#peers!.delete(peer);
+    }
   }
 
   #lookAtSeat(seat: ControllerSeat | undefined): void {
-    if (seat === undefined || seat.node === this.#controller) return;
+    if (seat === undefined || seat.node === this.#controller) {
+      return;
+    }
     const isFirst = this.#controller === undefined;
     this.#controller = seat.node;
-    if (isFirst && seat.node !== this.#own) return;
+    if (isFirst && seat.node !== this.#own) {
+      return;
+    }
     this.#events.note('controller_changed', { peer: seat.node }, String(seat.controllerEpoch));
   }
 }
 
 /**
- * Extracts the process id from a node's registration id by stripping the session number. That number changes after a
- * ZooKeeper outage, but the process stays the same.
+ * Extracts the process id from a node's registration id by stripping the session number. That
+ * number changes after a ZooKeeper outage, but the process stays the same.
  */
-const processOf = (incarnation: string): string => incarnation.slice(0, incarnation.lastIndexOf('-'));
+const processOf = (incarnation: string): string =>
+  incarnation.slice(0, incarnation.lastIndexOf('-'));
 
 export type Records = ReadonlyMap<number, VersionedRecord>;
 
-/** How long partition leaders and replicas must stay unchanged before a change is reported to operators. */
+/**
+ * How long partition leaders and replicas must stay unchanged before a change is reported to
+ * operators.
+ */
 const settledMs = 1_000;
 /** A missing leader is reported after this time, which is longer than an election. */
 const leaderlessMs = 5_000;
 
-/** Reports leader changes, and replicas that lag or move. Runs only on the controller, which sees all partitions. */
+/**
+ * Reports leader changes, and replicas that lag or move. Runs only on the controller, which sees
+ * all partitions.
+ */
 class PlacementWatch {
   readonly firstRecords: Records;
   readonly #events: EventLog;
@@ -178,8 +240,8 @@ class PlacementWatch {
   #seenAt = 0;
 
   /**
-   * Starts reporting leader changes relative to `firstRecords`, the partition assignments that the new controller
-   * found. A later baseline would miss the controller's first elections.
+   * Starts reporting leader changes relative to `firstRecords`, the partition assignments that the
+   * new controller found. A later baseline would miss the controller's first elections.
    */
   constructor(events: EventLog, firstRecords: Records) {
     this.firstRecords = firstRecords;
@@ -187,21 +249,41 @@ class PlacementWatch {
     this.#events = events;
   }
 
-  /** Reports changes of the partitions' leaders and replicas as events. `isUp` tells whether a node answers. */
-  look(records: Records, nodes: RegisteredNodes, isUp: (node: string) => boolean, now: number): void {
+  /**
+   * Reports changes of the partitions' leaders and replicas as events. `isUp` tells whether a node
+   * answers.
+   */
+  look(
+    records: Records,
+    nodes: RegisteredNodes,
+    isUp: (node: string) => boolean,
+    now: number,
+  ): void {
     const all = [...records.values()].map(({ record }) => record);
     this.#lookAtLeaders(records, now);
-    for (const [node, { storageId }] of nodes) this.#lookAtCopies(all, { node, storageId }, isUp(node), now);
+    for (const [node, { storageId }] of nodes) {
+      this.#lookAtCopies(all, { node, storageId }, isUp(node), now);
+    }
 
     const isMoving = all.some(({ target }) => target !== undefined);
     const moving = this.#moving.look(isMoving, now);
-    if (moving === 'began') this.#events.note('copies_moving', {});
-    if (moving === 'ended') this.#events.note('copies_moved', {});
+    if (moving === 'began') {
+      this.#events.note('copies_moving', {});
+    }
+    if (moving === 'ended') {
+      this.#events.note('copies_moved', {});
+    }
 
-    const partitions = all.filter(({ leader }) => leader === undefined || !nodes.has(leader)).length;
+    const partitions = all.filter(
+      ({ leader }) => leader === undefined || !nodes.has(leader),
+    ).length;
     const leaderless = this.#leaderless.look(partitions > 0, now);
-    if (leaderless === 'began') this.#events.note('leaders_missing', { partitions });
-    if (leaderless === 'ended') this.#events.note('leaders_complete', {});
+    if (leaderless === 'began') {
+      this.#events.note('leaders_missing', { partitions });
+    }
+    if (leaderless === 'ended') {
+      this.#events.note('leaders_complete', {});
+    }
   }
 
   /** Reports leaders once an election is over, in one line and not one for each partition. */
@@ -212,35 +294,58 @@ class PlacementWatch {
       this.#seen = seen;
       this.#seenAt = now;
     }
-    if (now - this.#seenAt < settledMs) return;
-    const partitions = [...leaders].filter(([id, leader]) => this.#reported.get(id) !== leader).length;
-    if (partitions === 0) return;
+    if (now - this.#seenAt < settledMs) {
+      return;
+    }
+    const partitions = [...leaders].filter(
+      ([id, leader]) => this.#reported.get(id) !== leader,
+    ).length;
+    if (partitions === 0) {
+      return;
+    }
     this.#reported = leaders;
-    const counts = [...Map.groupBy(leaders.values(), (leader) => leader)].sort(([a], [b]) => (a < b ? -1 : 1));
+    const counts = [...Map.groupBy(leaders.values(), (leader) => leader)].sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    );
     const text = counts.map(([node, { length }]) => `${node} ${length}`).join(', ');
     this.#events.note('leaders_changed', { partitions, leaders: text });
   }
 
   /** Reports when a node with lagging replicas is up and catching up, and when it has caught up. */
-  #lookAtCopies(records: readonly PartitionRecord[], member: Member, isUp: boolean, now: number): void {
+  #lookAtCopies(
+    records: readonly PartitionRecord[],
+    member: Member,
+    isUp: boolean,
+    now: number,
+  ): void {
     const { node: peer } = member;
     // The new replicas of a move do not count as lagging.
     const partitions = records.filter(
-      ({ replicas, target, inSync }) => target === undefined && replicas.includes(peer) && !isMember(inSync, member),
+      ({ replicas, target, inSync }) =>
+        target === undefined && replicas.includes(peer) && !isMember(inSync, member),
     ).length;
-    const behind = this.#behind.get(peer) ?? { condition: new Condition(settledMs), isCatchingUp: false };
+    const behind = this.#behind.get(peer) ?? {
+      condition: new Condition(settledMs),
+      isCatchingUp: false,
+    };
     this.#behind.set(peer, behind);
     const change = behind.condition.look(partitions > 0, now);
-    if (change === 'ended') this.#events.note('node_in_sync', { peer });
+    if (change === 'ended') {
+      this.#events.note('node_in_sync', { peer });
+    }
     const isCatchingUp = behind.condition.isReported && isUp;
-    if (isCatchingUp && !behind.isCatchingUp) this.#events.note('node_catching_up', { peer, partitions });
+    if (isCatchingUp && !behind.isCatchingUp) {
+      this.#events.note('node_catching_up', { peer, partitions });
+    }
     behind.isCatchingUp = isCatchingUp;
   }
 }
 
 function leadersOf(records: Records): Map<number, string> {
   return new Map(
-    [...records].flatMap(([id, { record }]) => (record.leader === undefined ? [] : [[id, record.leader]])),
+    [...records].flatMap(([id, { record }]) =>
+      record.leader === undefined ? [] : [[id, record.leader]],
+    ),
   );
 }
 
@@ -250,11 +355,17 @@ export interface OwnState {
   readonly isStoreAway: boolean;
   /** The disk is too full for new messages. */
   readonly isDiskFull: boolean;
-  /** Finds what takes the most space in the store. It looks at every queue, so it runs only when the disk becomes full. */
+  /**
+   * Finds what takes the most space in the store. It looks at every queue, so it runs only when the
+   * disk becomes full.
+   */
   readonly findLargestPart?: () => Filler | undefined;
   /** Free space in the store, if known. */
   readonly freeBytes: number | undefined;
-  /** How far the machine's clock is ahead of the cluster's time, in ms. Undefined if it is not known to be wrong. */
+  /**
+   * How far the machine's clock is ahead of the cluster's time, in ms. Undefined if it is not known
+   * to be wrong.
+   */
   readonly clockAheadMs?: number | undefined;
   /** Partitions led here that refuse sends because too few copies answer. */
   readonly refusing: number;
@@ -267,7 +378,9 @@ export interface OwnState {
   readonly miscounted: readonly string[];
 }
 
-/** Returns a warning for each current problem of this node, such as a full disk or a wrong clock. */
+/**
+ * Returns a warning for each current problem of this node, such as a full disk or a wrong clock.
+ */
 export function warningsOf(state: OwnState): string[] {
   const { isCoordinatorReachable, isDiskFull, freeBytes, clockAheadMs, refusing } = state;
   return [
@@ -287,7 +400,10 @@ class OwnWatch {
   readonly #store = new Condition(0);
   readonly #disk = new Condition(0);
   readonly #clock = new Condition(0);
-  /** A debounced flag for "sends are refused". The delay keeps an ordinary election from being reported. */
+  /**
+   * A debounced flag for "sends are refused". The delay keeps an ordinary election from being
+   * reported.
+   */
   readonly #refusing = new Condition(5_000);
   readonly #fetched = new Condition(2_000);
   readonly #miscounted = new Set<string>();
@@ -301,45 +417,74 @@ class OwnWatch {
     const { isCoordinatorReachable, isStoreAway, clockAheadMs = 0, fetched, fetching } = state;
     const events = this.#events;
     const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
-    if (coordinator === 'began') events.note('coordinator_away', {});
-    if (coordinator === 'ended') events.note('coordinator_back', { seconds: this.#coordinator.seconds(now) });
+    if (coordinator === 'began') {
+      events.note('coordinator_away', {});
+    }
+    if (coordinator === 'ended') {
+      events.note('coordinator_back', { seconds: this.#coordinator.seconds(now) });
+    }
 
     const store = this.#store.look(isStoreAway, now);
-    if (store === 'began') events.note('store_away', {});
-    if (store === 'ended') events.note('store_back', { seconds: this.#store.seconds(now) });
+    if (store === 'began') {
+      events.note('store_away', {});
+    }
+    if (store === 'ended') {
+      events.note('store_back', { seconds: this.#store.seconds(now) });
+    }
 
     this.#lookAtDisk(state, now);
 
     const clock = this.#clock.look(clockAheadMs !== 0, now);
-    if (clock === 'began') events.note('clock_off', { gap: formatClockGap(clockAheadMs) });
-    if (clock === 'ended') events.note('clock_right', {});
+    if (clock === 'began') {
+      events.note('clock_off', { gap: formatClockGap(clockAheadMs) });
+    }
+    if (clock === 'ended') {
+      events.note('clock_right', {});
+    }
 
     this.#lookAtSends(state, now);
 
     for (const name of state.miscounted) {
-      if (!this.#miscounted.has(name)) events.note('counts_estimated', { name });
+      if (!this.#miscounted.has(name)) {
+        events.note('counts_estimated', { name });
+      }
       this.#miscounted.add(name);
     }
 
     const partitions = fetched - this.#fetchedBefore;
-    if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') return;
+    if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') {
+      return;
+    }
     this.#fetchedBefore = fetched;
     events.note('copies_fetched', { partitions });
   }
 
   #lookAtSends({ refusing, isLeader }: OwnState, now: number): void {
     const sends = this.#refusing.look(refusing > 0, now);
-    if (sends === 'began') this.#events.note('sends_refused', { partitions: refusing });
-    if (sends === 'ended') this.#events.note(isLeader ? 'sends_accepted' : 'sends_moved', {});
+    if (sends === 'began') {
+      this.#events.note('sends_refused', { partitions: refusing });
+    }
+    if (sends === 'ended') {
+      this.#events.note(isLeader ? 'sends_accepted' : 'sends_moved', {});
+    }
   }
 
   #lookAtDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
     const disk = this.#disk.look(isDiskFull, now);
-    if (disk === 'ended') this.#events.note('disk_has_room', { freeMiB: toMiB(freeBytes) });
-    if (disk !== 'began') return;
+    if (disk === 'ended') {
+      this.#events.note('disk_has_room', { freeMiB: toMiB(freeBytes) });
+    }
+    if (disk !== 'began') {
+      return;
+    }
     this.#events.note('disk_full', { freeMiB: toMiB(freeBytes) });
     const part = findLargestPart?.();
-    if (part) this.#events.note('disk_largest_part', { filler: fillerText(part), usedMiB: toMiB(part.bytes) });
+    if (part) {
+      this.#events.note('disk_largest_part', {
+        filler: fillerText(part),
+        usedMiB: toMiB(part.bytes),
+      });
+    }
   }
 }
 
@@ -357,15 +502,22 @@ class Condition {
     this.#steadyMs = steadyMs;
   }
 
-  /** Feeds the current value into a debounced flag. Returns `began` or `ended` once for each change that has lasted. */
+  /**
+   * Feeds the current value into a debounced flag. Returns `began` or `ended` once for each change
+   * that has lasted.
+   */
   look(isSo: boolean, now: number): 'began' | 'ended' | undefined {
     if (isSo === this.isReported) {
       this.#otherSince = undefined;
       return undefined;
     }
     this.#otherSince ??= now;
-    if (now - this.#otherSince < this.#steadyMs) return undefined;
-    if (isSo) this.#beganAt = this.#otherSince;
+    if (now - this.#otherSince < this.#steadyMs) {
+      return undefined;
+    }
+    if (isSo) {
+      this.#beganAt = this.#otherSince;
+    }
     this.isReported = isSo;
     this.#otherSince = undefined;
     return isSo ? 'began' : 'ended';

@@ -9,11 +9,14 @@ const entry = (offset: number, bytes = 0): FeedEntry =>
 
 function filled(count: number, bytes = 0): FeedBuffer {
   const feed = newFeed();
-  for (let offset = 0; offset < count; offset++) feed.add(entry(offset, bytes));
+  for (let offset = 0; offset < count; offset++) {
+    feed.add(entry(offset, bytes));
+  }
   return feed;
 }
 
-const offsets = ({ entries }: { readonly entries: readonly FeedEntry[] }) => entries.map(({ offset }) => offset);
+const offsets = ({ entries }: { readonly entries: readonly FeedEntry[] }) =>
+  entries.map(({ offset }) => offset);
 
 test('each reader goes on from its own place, and may read a page again', () => {
   const feed = filled(3);

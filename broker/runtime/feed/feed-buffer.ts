@@ -4,8 +4,8 @@ import { messageSize } from '../../core/groups/group-fold.ts';
 import type { Levels } from '../../core/routing/filter.ts';
 
 /**
- * The messages that a live feed shows: those of a group, or of all addresses that match a filter. A filter's `name` is
- * its canonical form.
+ * The messages that a live feed shows: those of a group, or of all addresses that match a filter. A
+ * filter's `name` is its canonical form.
  */
 export type FeedSubject =
   | { readonly kind: 'queue' | 'subscription'; readonly name: string; readonly group: number }
@@ -25,7 +25,12 @@ const overheadBytes = 256;
 export function feedEntry(partition: number, offset: number, entry: IEntry): FeedEntry {
   // The payload is copied, because it may be a slice that keeps its whole request in memory.
   const message = { ...entry.message, payload: new Uint8Array(entry.message!.payload ?? []) };
-  return { partition, offset, entry: { ...entry, message }, bytes: messageSize(message) + overheadBytes };
+  return {
+    partition,
+    offset,
+    entry: { ...entry, message },
+    bytes: messageSize(message) + overheadBytes,
+  };
 }
 
 export interface BufferedPage {
@@ -37,8 +42,9 @@ export interface BufferedPage {
 }
 
 /**
- * A ring buffer of the newest messages of one queue, subscription or filter, for clients that watch it live. Each
- * reader keeps its own position, so it can repeat a poll and can tell how many messages it missed.
+ * A ring buffer of the newest messages of one queue, subscription or filter, for clients that watch
+ * it live. Each reader keeps its own position, so it can repeat a poll and can tell how many
+ * messages it missed.
  */
 export class FeedBuffer {
   readonly id: string;
@@ -74,7 +80,10 @@ export class FeedBuffer {
     return this.#waiting.size;
   }
 
-  /** Adds a message to the live feed's buffer, and drops the oldest ones over its limits. The newest always stays. */
+  /**
+   * Adds a message to the live feed's buffer, and drops the oldest ones over its limits. The newest
+   * always stays.
+   */
   add(entry: FeedEntry): void {
     this.#entries.push(entry);
     this.bytes += entry.bytes;
@@ -88,7 +97,9 @@ export class FeedBuffer {
   }
 
   dropAll(): void {
-    while (this.#first < this.end) this.#dropFirst();
+    while (this.#first < this.end) {
+      this.#dropFirst();
+    }
   }
 
   read(position: number): BufferedPage {
@@ -98,7 +109,9 @@ export class FeedBuffer {
     return { entries, next: from + entries.length, dropped: from - position };
   }
 
-  /** Calls back once, at the next message or the end of the feed. Returns a function that cancels. */
+  /**
+   * Calls back once, at the next message or the end of the feed. Returns a function that cancels.
+   */
   onMore(callback: () => void): () => void {
     this.#waiting.add(callback);
     return () => this.#waiting.delete(callback);
@@ -111,10 +124,14 @@ export class FeedBuffer {
   }
 
   wake(): void {
-    if (this.#waiting.size === 0) return;
+    if (this.#waiting.size === 0) {
+      return;
+    }
     const waiting = this.#waiting;
     this.#waiting = new Set();
-    for (const callback of waiting) callback();
+    for (const callback of waiting) {
+      callback();
+    }
   }
 
   #dropFirst(): void {
@@ -123,11 +140,16 @@ export class FeedBuffer {
     this.#head += 1;
     this.#first += 1;
     // Compact the array only occasionally, because that moves all entries.
-    if (this.#head < 1024 && this.#head < this.#entries.length) return;
+    if (this.#head < 1024 && this.#head < this.#entries.length) {
+      return;
+    }
     this.#entries.splice(0, this.#head);
     this.#head = 0;
   }
 }
 
-/** A placeholder for a message dropped from a live feed's buffer, so that the message can be garbage collected. */
+/**
+ * A placeholder for a message dropped from a live feed's buffer, so that the message can be garbage
+ * collected.
+ */
 const gone: FeedEntry = { partition: 0, offset: 0, entry: {}, bytes: 0 };

@@ -8,19 +8,34 @@ import type { FeedBuffer, FeedSubject } from './feed-buffer.ts';
 import { FeedHub } from './feed-hub.ts';
 
 const queue = (group: number): FeedSubject => ({ kind: 'queue', name: `q${group}`, group });
-const filter = (text: string): FeedSubject => ({ kind: 'filter', name: text, levels: text.split('/') });
+const filter = (text: string): FeedSubject => ({
+  kind: 'filter',
+  name: text,
+  levels: text.split('/'),
+});
 
 function rig() {
   const clock = new TestClock();
   const told: string[] = [];
   const budget = new Budget('feeds', limits.feedsBytesMax);
-  const hub = new FeedHub(clock, budget, ({ what, on }) => told.push(`${on ? 'watch' : 'leave'} ${what}`));
+  const hub = new FeedHub(clock, budget, ({ what, on }) =>
+    told.push(`${on ? 'watch' : 'leave'} ${what}`),
+  );
   let offset = 0;
   /** Accepts a message for a queue (by number) or for a topic address. */
   const accept = (to: number | string, bytes = 10) => {
-    const message = { stream: 1, payload: new Uint8Array(bytes), ...(typeof to === 'string' ? { address: to } : {}) };
+    const message = {
+      stream: 1,
+      payload: new Uint8Array(bytes),
+      ...(typeof to === 'string' ? { address: to } : {}),
+    };
     const groups = typeof to === 'string' ? [] : [to];
-    hub.accepted(3, { type: 'accepted', offset: offset++, entry: { timestamp: 1, message }, groups });
+    hub.accepted(3, {
+      type: 'accepted',
+      offset: offset++,
+      entry: { timestamp: 1, message },
+      groups,
+    });
   };
   return { clock, told, hub, budget, accept };
 }
@@ -31,7 +46,9 @@ function refusal(open: () => void): string {
   try {
     open();
   } catch (error) {
-    if (error instanceof BrokerError) return `${error.code}: ${error.detail}`;
+    if (error instanceof BrokerError) {
+      return `${error.code}: ${error.detail}`;
+    }
     throw error;
   }
   return 'none';
@@ -47,7 +64,9 @@ test('readers of the same subject share a feed', () => {
 
 test('partitions report messages only while a feed wants them', () => {
   const { hub, told } = rig();
-  for (const subject of [queue(1), queue(1), filter('a/#'), filter('#')]) hub.open('ann', subject);
+  for (const subject of [queue(1), queue(1), filter('a/#'), filter('#')]) {
+    hub.open('ann', subject);
+  }
   assert.equal(told, ['watch 1', 'watch addresses']);
   hub.closeAll();
   assert.equal(told.slice(2), ['leave 1', 'leave addresses']);
@@ -59,7 +78,9 @@ test('each feed gets what it looks at, and nothing else', () => {
   const two = hub.open('ann', queue(2));
   const orders = hub.open('ann', filter('orders/*'));
   const all = hub.open('ann', filter('#'));
-  for (const to of [1, 1, 2, 3, 'orders/new', 'orders/new/eu', 'other']) accept(to);
+  for (const to of [1, 1, 2, 3, 'orders/new', 'orders/new/eu', 'other']) {
+    accept(to);
+  }
   assert.equal([one, two, orders, all].map(count), [2, 1, 1, 3]);
 });
 
@@ -87,7 +108,9 @@ test('at the limit per user the longest idle feed is closed, and without an idle
   hub.touch(feeds[0]!);
   hub.open('ann', queue(1_000)).onMore(() => {});
   assert.equal([hub.find(feeds[0]!.id), hub.find(feeds[1]!.id)], [feeds[0], undefined]);
-  for (const feed of feeds) feed.onMore(() => {});
+  for (const feed of feeds) {
+    feed.onMore(() => {});
+  }
   assert.is(hub.size, limits.feedsPerUserMax);
   assert.match(
     refusal(() => hub.open('ann', queue(1_001))),
@@ -101,8 +124,12 @@ test('at the limit per user the longest idle feed is closed, and without an idle
 
 test('a thousand feeds that nobody reads cost a bounded memory, and the one that is read loses nothing', () => {
   const { hub, budget, accept } = rig();
-  for (let n = 1; n < limits.feedsMax; n++) hub.open(`user${n % 20}`, filter(`a/${'*/'.repeat(n % 5)}#/${n % 200}/#`));
-  for (let n = hub.size; n < limits.feedsMax - 1; n++) hub.open(`user${n % 20}`, queue(n));
+  for (let n = 1; n < limits.feedsMax; n++) {
+    hub.open(`user${n % 20}`, filter(`a/${'*/'.repeat(n % 5)}#/${n % 200}/#`));
+  }
+  for (let n = hub.size; n < limits.feedsMax - 1; n++) {
+    hub.open(`user${n % 20}`, queue(n));
+  }
   const used = hub.open('ann', filter('#'));
   assert.match(
     refusal(() => hub.open('late', queue(0))),
@@ -128,8 +155,12 @@ test("one user's feeds stay within the user's share, and take nothing from anoth
   const { hub, budget, accept } = rig();
   const neighbour = hub.open('ben', filter('b'));
   accept('b', 1024);
-  for (let n = 0; n < 50; n++) hub.open('ann', filter(`a/${n}`));
-  for (let n = 0; n < 150; n++) accept(`a/${n % 50}`, 1024 * 1024);
+  for (let n = 0; n < 50; n++) {
+    hub.open('ann', filter(`a/${n}`));
+  }
+  for (let n = 0; n < 150; n++) {
+    accept(`a/${n % 50}`, 1024 * 1024);
+  }
   assert.ok(budget.of('ann') <= limits.feedsBytesMax * 0.75);
   assert.is(neighbour.read(0).entries.length, 1);
 });
@@ -137,7 +168,9 @@ test("one user's feeds stay within the user's share, and take nothing from anoth
 test('closing all feeds wakes waiting polls', () => {
   const { hub, budget } = rig();
   let woken = 0;
-  for (let n = 0; n < 3; n++) hub.open('ann', queue(n)).onMore(() => woken++);
+  for (let n = 0; n < 3; n++) {
+    hub.open('ann', queue(n)).onMore(() => woken++);
+  }
   hub.closeAll();
   assert.equal([woken, hub.size, budget.total], [3, 0, 0]);
 });

@@ -9,8 +9,9 @@ import type { Clock } from '../time/clock.ts';
 import { FeedBuffer, type FeedEntry, type FeedSubject, feedEntry } from './feed-buffer.ts';
 
 /**
- * Holds this node's live feeds: in-memory buffers of new messages that clients watch without consuming them. Readers of
- * the same queue or filter share one feed, which closes when nobody polls it. Feeds cover only partitions led here.
+ * Holds this node's live feeds: in-memory buffers of new messages that clients watch without
+ * consuming them. Readers of the same queue or filter share one feed, which closes when nobody
+ * polls it. Feeds cover only partitions led here.
  */
 export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
@@ -22,7 +23,11 @@ export class FeedHub {
   readonly #filters = new FilterTrie<FeedBuffer>();
   readonly #budget: Budget;
 
-  constructor(clock: Pick<Clock, 'steady'>, budget: Budget, tellPartitions: (input: InputOf<'watch'>) => void) {
+  constructor(
+    clock: Pick<Clock, 'steady'>,
+    budget: Budget,
+    tellPartitions: (input: InputOf<'watch'>) => void,
+  ) {
     this.#clock = clock;
     this.#budget = budget;
     this.#tellPartitions = tellPartitions;
@@ -34,18 +39,25 @@ export class FeedHub {
   }
 
   /**
-   * Returns the live message feed of a queue, subscription or filter, and starts one if there is none. Throws
-   * `limit_reached` if too many are open.
+   * Returns the live message feed of a queue, subscription or filter, and starts one if there is
+   * none. Throws `limit_reached` if too many are open.
    */
   open(user: string, subject: FeedSubject): FeedBuffer {
     const known =
-      subject.kind === 'filter' ? this.#byFilter.get(formatLevels(subject.levels)) : this.#byGroup.get(subject.group);
-    if (known !== undefined) return known;
+      subject.kind === 'filter'
+        ? this.#byFilter.get(formatLevels(subject.levels))
+        : this.#byGroup.get(subject.group);
+    if (known !== undefined) {
+      return known;
+    }
     this.#makeRoomFor(user);
     const feed = new FeedBuffer(randomUUID(), user, subject);
     this.touch(feed);
-    if (subject.kind === 'filter') this.#watchFilter(subject.levels, feed);
-    else this.#watchGroup(subject.group, feed);
+    if (subject.kind === 'filter') {
+      this.#watchFilter(subject.levels, feed);
+    } else {
+      this.#watchGroup(subject.group, feed);
+    }
     return feed;
   }
 
@@ -61,18 +73,31 @@ export class FeedHub {
     this.#feeds.set(feed.id, feed);
   }
 
-  /** The commands that make a new partition leader on this node report its messages to the open live feeds. */
+  /**
+   * The commands that make a new partition leader on this node report its messages to the open live
+   * feeds.
+   */
   watched(): InputOf<'watch'>[] {
     const addresses = this.#filters.size > 0 ? (['addresses'] as const) : [];
-    return [...this.#byGroup.keys(), ...addresses].map((what) => ({ type: 'watch', what, on: true }));
+    return [...this.#byGroup.keys(), ...addresses].map((what) => ({
+      type: 'watch',
+      what,
+      on: true,
+    }));
   }
 
   accepted(partition: number, { offset, entry, groups }: EffectOf<'accepted'>): void {
     const shown = feedEntry(partition, offset, entry);
-    for (const group of groups) this.#add(this.#byGroup.get(group), shown);
+    for (const group of groups) {
+      this.#add(this.#byGroup.get(group), shown);
+    }
     const { address } = entry.message!;
-    if (!address || this.#filters.size === 0) return;
-    for (const feed of this.#filters.matches(address.split('/'))) this.#add(feed, shown);
+    if (!address || this.#filters.size === 0) {
+      return;
+    }
+    for (const feed of this.#filters.matches(address.split('/'))) {
+      this.#add(feed, shown);
+    }
   }
 
   /** Ends the live feed of a deleted group. Its remaining messages can still be read. */
@@ -81,29 +106,47 @@ export class FeedHub {
   }
 
   closeAll(): void {
-    for (const feed of [...this.#feeds.values()]) this.#close(feed);
+    for (const feed of [...this.#feeds.values()]) {
+      this.#close(feed);
+    }
   }
 
   /** Closes feeds that were not polled for `feedKeepMs`. */
   tick(): void {
     const old = this.#clock.steady() - limits.feedKeepMs;
     for (const feed of this.#feeds.values()) {
-      if (feed.usedAt > old) return;
-      if (feed.waiting > 0) this.touch(feed);
-      else this.#close(feed);
+      if (feed.usedAt > old) {
+        return;
+      }
+      if (feed.waiting > 0) {
+        this.touch(feed);
+      } else {
+        this.#close(feed);
+      }
     }
   }
 
-  /** Adds a message to a feed. Users who are over their share of memory lose their least recently polled feeds' messages. */
+  /**
+   * Adds a message to a feed. Users who are over their share of memory lose their least recently
+   * polled feeds' messages.
+   */
   #add(feed: FeedBuffer | undefined, shown: FeedEntry): void {
-    if (feed === undefined) return;
+    if (feed === undefined) {
+      return;
+    }
     const before = feed.bytes;
     feed.add(shown);
     this.#budget.add(feed.user, feed.bytes - before);
-    if (this.#budget.hasRoom(feed.user)) return;
+    if (this.#budget.hasRoom(feed.user)) {
+      return;
+    }
     for (const oldest of this.#feeds.values()) {
-      if (!this.#budget.hasRoom(oldest.user)) this.#empty(oldest);
-      if (this.#budget.hasRoom(feed.user)) return;
+      if (!this.#budget.hasRoom(oldest.user)) {
+        this.#empty(oldest);
+      }
+      if (this.#budget.hasRoom(feed.user)) {
+        return;
+      }
     }
   }
 
@@ -120,7 +163,9 @@ export class FeedHub {
   #watchFilter(levels: Levels, feed: FeedBuffer): void {
     this.#byFilter.set(formatLevels(levels), feed);
     this.#filters.add(levels, feed);
-    if (this.#filters.size === 1) this.#tellPartitions({ type: 'watch', what: 'addresses', on: true });
+    if (this.#filters.size === 1) {
+      this.#tellPartitions({ type: 'watch', what: 'addresses', on: true });
+    }
   }
 
   #close(feed: FeedBuffer): void {
@@ -130,7 +175,9 @@ export class FeedHub {
     if (subject.kind === 'filter') {
       this.#byFilter.delete(formatLevels(subject.levels));
       this.#filters.remove(subject.levels, feed);
-      if (this.#filters.size === 0) this.#tellPartitions({ type: 'watch', what: 'addresses', on: false });
+      if (this.#filters.size === 0) {
+        this.#tellPartitions({ type: 'watch', what: 'addresses', on: false });
+      }
     } else {
       this.#byGroup.delete(subject.group);
       this.#tellPartitions({ type: 'watch', what: subject.group, on: false });
@@ -138,11 +185,16 @@ export class FeedHub {
     feed.wake();
   }
 
-  /** At a feed limit, closes the user's longest idle feed, which was probably abandoned. Throws if none is idle. */
+  /**
+   * At a feed limit, closes the user's longest idle feed, which was probably abandoned. Throws if
+   * none is idle.
+   */
   #makeRoomFor(user: string): void {
     const own = [...this.#feeds.values()].filter((feed) => feed.user === user);
     const isFull = this.#feeds.size >= limits.feedsMax;
-    if (own.length < limits.feedsPerUserMax && !isFull) return;
+    if (own.length < limits.feedsPerUserMax && !isFull) {
+      return;
+    }
     const idle = own.find((feed) => feed.waiting === 0);
     if (idle !== undefined) {
       this.#close(idle);

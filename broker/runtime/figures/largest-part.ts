@@ -1,12 +1,17 @@
 import type { Filler } from '../../../proto/quotas.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 
-/** Finds the backlog, the dead letters or the retention with the most bytes in a node's copies of partitions. */
+/**
+ * Finds the backlog, the dead letters or the retention with the most bytes in a node's copies of
+ * partitions.
+ */
 export function largestPart(folds: readonly GroupFold[]): Filler | undefined {
   // A subscription or a topic may have messages in several partitions.
   const sums = new Map<string, Filler>();
   const add = (id: number, part: Filler) => {
-    if (part.bytes === 0) return;
+    if (part.bytes === 0) {
+      return;
+    }
     const key = `${part.stored} ${id}`;
     sums.set(key, { ...part, bytes: part.bytes + (sums.get(key)?.bytes ?? 0) });
   };
@@ -18,7 +23,12 @@ export function largestPart(folds: readonly GroupFold[]): Filler | undefined {
       add(id, { stored: 'dead', kind, name, bytes: dead.bytes });
     }
     for (const { definition, keptBytes } of topics.values()) {
-      add(definition.id, { stored: 'retention', kind: 'topic', name: definition.name, bytes: keptBytes });
+      add(definition.id, {
+        stored: 'retention',
+        kind: 'topic',
+        name: definition.name,
+        bytes: keptBytes,
+      });
     }
   }
   return [...sums.values()].sort((a, b) => b.bytes - a.bytes)[0];

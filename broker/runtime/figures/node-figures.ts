@@ -8,12 +8,15 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
   const { totals, data } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const records = hosted.all.flatMap(({ leading }) => leading?.view.record ?? []);
-  const sum = <T>(all: readonly T[], count: (one: T) => number) => all.reduce((total, one) => total + count(one), 0);
+  const sum = <T>(all: readonly T[], count: (one: T) => number) =>
+    all.reduce((total, one) => total + count(one), 0);
   const fold = { ...noFold };
   const messages = { ready: 0, leased: 0, scheduled: 0, dead: 0 };
   for (const { machine, log } of data) {
     addFoldSize(fold, log.fold);
-    if (machine === undefined) continue;
+    if (machine === undefined) {
+      continue;
+    }
     messages.leased += machine.leased;
     for (const { live, scheduled, dead } of log.fold.groups.values()) {
       messages.ready += live - scheduled.count;
@@ -25,9 +28,13 @@ export function partitionFigures(hosted: HostedPartitions, wantedCopies: number)
   return {
     led: led.length,
     followed: hosted.all.length - led.length,
-    /** Partitions led here that have too few replicas or one out of sync, also if their leader cannot serve yet. */
-    lackingCopies: records.filter(({ replicas, inSync }) => inSync.length < Math.max(replicas.length, wantedCopies))
-      .length,
+    /**
+     * Partitions led here that have too few replicas or one out of sync, also if their leader
+     * cannot serve yet.
+     */
+    lackingCopies: records.filter(
+      ({ replicas, inSync }) => inSync.length < Math.max(replicas.length, wantedCopies),
+    ).length,
     messages,
     /** The size of the in-memory state of all replicas on this node. */
     fold,
@@ -58,11 +65,18 @@ export function refusingSends(
   return {
     /** The number of partitions led here that refuse sends because too few replicas are in sync. */
     copies: led.filter(({ isServing, lacksReplicas }) => !isServing || lacksReplicas).length,
-    /** The number of partitions led here that refuse sends because a required replica is out of disk space. */
+    /**
+     * The number of partitions led here that refuse sends because a required replica is out of disk
+     * space.
+     */
     room: led.filter(({ partition }) => lacksDiskSpace(roomFor(partition, freeBytes))).length,
-    /** The number of partitions without a leader, in the whole cluster. Only the controller counts them. */
+    /**
+     * The number of partitions without a leader, in the whole cluster. Only the controller counts
+     * them.
+     */
     leader: [...records].filter(
-      ([partition, { record }]) => partition > 0 && (record.leader === undefined || !nodes?.has(record.leader)),
+      ([partition, { record }]) =>
+        partition > 0 && (record.leader === undefined || !nodes?.has(record.leader)),
     ).length,
   };
 }

@@ -19,12 +19,18 @@ export interface QueueFigures {
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
   readonly retrying?: number;
   readonly consumers: number;
-  /** The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not answer in time. */
+  /**
+   * The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not
+   * answer in time.
+   */
   readonly oldestAgeSeconds?: number | undefined;
   /** The wait of the oldest ready message. It is undefined when `oldestAgeSeconds` is. */
   readonly wait?: { readonly seconds: number; readonly isLate: boolean } | undefined;
   readonly runSeconds?: number | undefined;
-  /** Lifetime message counters. A sum over several queues has none: they would shrink when a queue is deleted. */
+  /**
+   * Lifetime message counters. A sum over several queues has none: they would shrink when a queue
+   * is deleted.
+   */
   readonly totals?: Readonly<Record<'accepted' | 'acked', number>>;
 }
 
@@ -37,13 +43,20 @@ export async function queueFigures(
   max: number,
   query: QueueMetricsQuery,
 ): Promise<QueueFigures[]> {
-  if (max === 0) return [];
+  if (max === 0) {
+    return [];
+  }
   const led = runtime.queueRunners.filter(({ isServing }) => isServing);
   const { records, hidden } = await chooseGroups(led, runtime, max, query);
   const ids = records.map(({ id }) => id);
-  const oldestIn = (runner: QueueRunner) => runtime.query(runner, { type: 'oldest', ids }).catch(() => []);
-  const oldest = await askAll(led, (runner) => withinTime(runtime.after, timeoutMs, oldestIn(runner)));
-  const parts = await askAll(led, (runner) => runtime.query(runner, { type: 'groups', ids }).catch(() => []));
+  const oldestIn = (runner: QueueRunner) =>
+    runtime.query(runner, { type: 'oldest', ids }).catch(() => []);
+  const oldest = await askAll(led, (runner) =>
+    withinTime(runtime.after, timeoutMs, oldestIn(runner)),
+  );
+  const parts = await askAll(led, (runner) =>
+    runtime.query(runner, { type: 'groups', ids }).catch(() => []),
+  );
   const figures = records.flatMap(({ id, kind, name }) => {
     const own = parts.get(id);
     return own === undefined ? [] : [{ kind, name, ...sumOf(own, oldest.get(id), runtime.now) }];
@@ -51,7 +64,10 @@ export async function queueFigures(
   return [...figures, hidden];
 }
 
-/** Queries the partitions in parallel, and groups their answers by the id of the queue or subscription. */
+/**
+ * Queries the partitions in parallel, and groups their answers by the id of the queue or
+ * subscription.
+ */
 async function askAll<P extends { readonly id: number }>(
   runners: readonly QueueRunner[],
   ask: (runner: QueueRunner) => Promise<readonly P[] | undefined>,
@@ -68,8 +84,14 @@ function sumOf(
   oldest: readonly OldestMessage[] | undefined,
   now: number,
 ): Omit<QueueFigures, 'kind' | 'name'> {
-  const sum = (count: keyof GroupPart['counts']) => parts.reduce((total, { counts }) => total + counts[count], 0);
-  const messages = { ready: sum('ready'), leased: sum('leased'), scheduled: sum('scheduled'), dead: sum('dead') };
+  const sum = (count: keyof GroupPart['counts']) =>
+    parts.reduce((total, { counts }) => total + counts[count], 0);
+  const messages = {
+    ready: sum('ready'),
+    leased: sum('leased'),
+    scheduled: sum('scheduled'),
+    dead: sum('dead'),
+  };
   const isEmpty = messages.ready + messages.leased + messages.scheduled === 0;
   const runMs = meanRunMsOf(parts);
   return {
@@ -95,13 +117,16 @@ function waitOf(oldest: readonly OldestMessage[], now: number): QueueFigures['wa
 export interface QueueMetricsQuery {
   /** The caller of `/metrics`. Undefined without a token. */
   readonly caller?: Actor | undefined;
-  /** A name pattern for groups that get their own metrics even if they are not among the busiest. */
+  /**
+   * A name pattern for groups that get their own metrics even if they are not among the busiest.
+   */
   readonly match?: string | undefined;
 }
 
 /**
- * Besides the busiest groups, at most this many without consumers or with retries get their own metrics. The same
- * limit applies to those with a backlog that may be late, and to those selected by name.
+ * Besides the busiest groups, at most this many without consumers or with retries get their own
+ * metrics. The same limit applies to those with a backlog that may be late, and to those selected
+ * by name.
  */
 const extraMax = 500;
 
@@ -119,10 +144,15 @@ interface Load {
 const anyone: Actor = { user: '', admin: false };
 
 /**
- * Chooses the groups that get their own metrics: the `max` busiest, those with retries or a backlog, and
- * those named by `query`. Also returns one sum over all that the caller may not see.
+ * Chooses the groups that get their own metrics: the `max` busiest, those with retries or a
+ * backlog, and those named by `query`. Also returns one sum over all that the caller may not see.
  */
-async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, max: number, query: QueueMetricsQuery) {
+async function chooseGroups(
+  led: readonly QueueRunner[],
+  runtime: NodeRuntime,
+  max: number,
+  query: QueueMetricsQuery,
+) {
   const { now } = runtime;
   const catalog = runtime.catalog.log.fold;
   const isOpen = isShownTo(catalog, anyone);
@@ -134,9 +164,15 @@ async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, m
   const matching = new Nearest(extraMax, isHigher);
   const rank = ({ record: { id, name, options }, perSecond, ready, consumers, retrying }: Load) => {
     busiest.offer({ id, name, value: perSecond });
-    if (retrying > 0 || (ready > 0 && consumers === 0)) unconsumed.offer({ id, name, value: ready + retrying });
-    if (ready > 0 && (consumers > 0 || options.lateAfterMs)) backlogged.offer({ id, name, value: ready });
-    if (matches?.(name)) matching.offer({ id, name, value: perSecond });
+    if (retrying > 0 || (ready > 0 && consumers === 0)) {
+      unconsumed.offer({ id, name, value: ready + retrying });
+    }
+    if (ready > 0 && (consumers > 0 || options.lateAfterMs)) {
+      backlogged.offer({ id, name, value: ready });
+    }
+    if (matches?.(name)) {
+      matching.offer({ id, name, value: perSecond });
+    }
   };
   // A subscription is ranked last, by the sum over its partitions.
   const subscriptions = new Map<number, Load>();
@@ -144,7 +180,9 @@ async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, m
   const hiddenConsumers = new Set<string>();
   const count = (machine: QueuePartition, group: DeliveryGroup) => {
     const record = catalog.groupById(group.id);
-    if (record === undefined) return;
+    if (record === undefined) {
+      return;
+    }
     const dispatcher = machine.dispatcher(group.id);
     const consumers = consumerNames(machine, group.id, now);
     const leased = dispatcher?.leases.size ?? 0;
@@ -154,33 +192,57 @@ async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, m
       messages.leased += leased;
       messages.scheduled += group.scheduled.count;
       messages.dead += group.dead.count;
-      for (const consumer of consumers) hiddenConsumers.add(`${group.id} ${consumer}`);
+      for (const consumer of consumers) {
+        hiddenConsumers.add(`${group.id} ${consumer}`);
+      }
       return;
     }
     const { inPerSecond, outPerSecond } = machine.rates(group.id, now);
-    const load = subscriptions.get(group.id) ?? { record, perSecond: 0, ready: 0, consumers: 0, retrying: 0 };
+    const load = subscriptions.get(group.id) ?? {
+      record,
+      perSecond: 0,
+      ready: 0,
+      consumers: 0,
+      retrying: 0,
+    };
     load.perSecond += inPerSecond + outPerSecond;
     load.ready += ready;
     load.retrying += group.retrying.count;
     load.consumers += consumers.length;
-    if (record.kind === 'queue') rank(load);
-    else subscriptions.set(group.id, load);
+    if (record.kind === 'queue') {
+      rank(load);
+    } else {
+      subscriptions.set(group.id, load);
+    }
   };
   let looked = 0;
   for (const runner of led) {
     for (const group of runner.log.fold.groups.values()) {
       looked += 1;
-      if (looked % sliceSize === 0) await nextTurn();
+      if (looked % sliceSize === 0) {
+        await nextTurn();
+      }
       // Another node leads the partition by now.
-      if (runner.machine === undefined) break;
+      if (runner.machine === undefined) {
+        break;
+      }
       count(runner.machine, group);
     }
   }
-  for (const load of subscriptions.values()) rank(load);
+  for (const load of subscriptions.values()) {
+    rank(load);
+  }
   const ids = new Set(
-    [busiest, unconsumed, backlogged, matching].flatMap((ranked) => ranked.all()).map(({ id }) => id),
+    [busiest, unconsumed, backlogged, matching]
+      .flatMap((ranked) => ranked.all())
+      .map(({ id }) => id),
   );
-  const hidden: QueueFigures = { kind: 'private', name: 'private', messages, consumers: hiddenConsumers.size };
+  const hidden: QueueFigures = {
+    kind: 'private',
+    name: 'private',
+    messages,
+    consumers: hiddenConsumers.size,
+  };
   return { records: [...ids].flatMap((id) => catalog.groupById(id) ?? []), hidden };
 }
 

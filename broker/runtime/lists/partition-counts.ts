@@ -1,9 +1,22 @@
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
-import { type ChartPart, type ChartRead, chartPart, copyOfCharts, trafficOf } from '../charts/read-charts.ts';
+import {
+  type ChartPart,
+  type ChartRead,
+  chartPart,
+  copyOfCharts,
+  trafficOf,
+} from '../charts/read-charts.ts';
 import { isCalm, loadHealth, partitionSymptoms, symptomsOf } from '../diagnosis/group-health.ts';
 import { cachedOldest, loadOldest } from '../diagnosis/oldest-messages.ts';
 import { areHoldersSilent, workOf } from '../diagnosis/waiting-times.ts';
-import type { Answers, ConsumerPart, GroupCounts, GroupPart, QueryOf, TopicPart } from '../queries/partition-query.ts';
+import type {
+  Answers,
+  ConsumerPart,
+  GroupCounts,
+  GroupPart,
+  QueryOf,
+  TopicPart,
+} from '../queries/partition-query.ts';
 import { groupIn, type QuerySource } from '../queries/query-source.ts';
 
 /** The message counts of the requested groups in this partition. Only health details need I/O. */
@@ -20,7 +33,11 @@ export async function groupParts(
   const { now, leader } = source;
   const isActive = (group: DeliveryGroup) => {
     const { inPerSecond = 0, outPerSecond = 0 } = leader?.rates(group.id, now) ?? {};
-    return !isCalm(source, group) || leader?.dispatcher(group.id) !== undefined || inPerSecond + outPerSecond > 0.001;
+    return (
+      !isCalm(source, group) ||
+      leader?.dispatcher(group.id) !== undefined ||
+      inPerSecond + outPerSecond > 0.001
+    );
   };
   return (skipIdle ? groups.filter(isActive) : groups).map((group) => ({
     ...(symptoms ? healthReport(source, group) : partOf(source, group, now)),
@@ -28,7 +45,10 @@ export async function groupParts(
   }));
 }
 
-/** This partition's report on the health of a group. `loadHealth` must have read what is not in memory. */
+/**
+ * This partition's report on the health of a group. `loadHealth` must have read what is not in
+ * memory.
+ */
 export const healthReport = (source: QuerySource, group: DeliveryGroup): GroupPart =>
   Object.assign(partOf(source, group, source.now), {
     oldestAt: cachedOldest(group),
@@ -42,7 +62,10 @@ const ackTimesKeptMs = 3_600_000;
 function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek, postponeRule: rule } = group;
   const dispatcher = leader?.dispatcher(id);
-  const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
+  const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? {
+    inPerSecond: 0,
+    outPerSecond: 0,
+  };
   const meters = leader?.activity.meters.get(id);
   const meanRunMs = leader?.timekeeping.of(id)?.meanRunMs;
   return {
@@ -51,19 +74,25 @@ function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): Gro
     counts: countsOf(group, dispatcher?.leases.size ?? 0),
     retrying: group.retrying.count,
     ...(group.scheduled.postponed > 0 && { postponed: group.scheduled.postponed }),
-    ...(rule && { postponeRule: { by: rule.by, since: rule.since, until: rule.until, rate: rule.rate } }),
+    ...(rule && {
+      postponeRule: { by: rule.by, since: rule.since, until: rule.until, rate: rule.rate },
+    }),
     bytes: liveBytes,
     inPerSecond,
     outPerSecond,
     consumers: consumerNames(leader, id, now),
     filling: fillFrom !== undefined,
     seeking: seek !== undefined,
-    ...(meters?.ackTimes && now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackTimes.weights }),
+    ...(meters?.ackTimes &&
+      now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackTimes.weights }),
     ...(meanRunMs !== undefined && { meanRunMs }),
   };
 }
 
-export function postponementOf(source: QuerySource, { group: id }: QueryOf<'postponement'>): Answers['postponement'] {
+export function postponementOf(
+  source: QuerySource,
+  { group: id }: QueryOf<'postponement'>,
+): Answers['postponement'] {
   const group = groupIn(source, id);
   const { ready } = countsOf(group, source.leader?.dispatcher(id)?.leases.size ?? 0);
   const progress = source.leader?.postponeProgress(id);
@@ -74,7 +103,9 @@ export function postponementOf(source: QuerySource, { group: id }: QueryOf<'post
 /** The mean run time of a group over its partitions. Undefined if no leader has timed a job. */
 export function meanRunMsOf(parts: readonly GroupPart[]): number | undefined {
   const means = parts.flatMap(({ meanRunMs }) => meanRunMs ?? []);
-  return means.length === 0 ? undefined : Math.round(means.reduce((sum, mean) => sum + mean) / means.length);
+  return means.length === 0
+    ? undefined
+    : Math.round(means.reduce((sum, mean) => sum + mean) / means.length);
 }
 
 function countsOf(group: DeliveryGroup, leased: number): GroupCounts {
@@ -91,11 +122,16 @@ function countsOf(group: DeliveryGroup, leased: number): GroupCounts {
 }
 
 /** The counts of these topics in this partition. It never reads the store. */
-export function topicParts(source: QuerySource, { ids, symptoms, span }: QueryOf<'topics'>): TopicPart[] {
+export function topicParts(
+  source: QuerySource,
+  { ids, symptoms, span }: QueryOf<'topics'>,
+): TopicPart[] {
   const { log, leader, now } = source;
   return ids.flatMap((id) => {
     const stream = log.fold.topics.get(id);
-    if (stream === undefined) return [];
+    if (stream === undefined) {
+      return [];
+    }
     const { definition, accepted, kept, keptBytes } = stream;
     const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
     const retained = log.fold.retained.count(id);
@@ -122,18 +158,24 @@ export function partitionTotals(source: QuerySource, query: QueryOf<'totals'>): 
   const { log, leader, now, redelivered } = source;
   let messages = log.fold.liveTotal;
   let dead = 0;
-  for (const group of activeGroups(source)) dead += group.dead.count;
+  for (const group of activeGroups(source)) {
+    dead += group.dead.count;
+  }
   const rates = { in: leader?.totals.in.rate(now) ?? 0, out: leader?.totals.out.rate(now) ?? 0 };
   const leaveOut = (id: number, side: 'in' | 'out') => {
     const meter = leader?.activity.meters.get(id)?.[side];
-    if (meter) rates[side] = Math.max(0, rates[side] - meter.rate(now));
+    if (meter) {
+      rates[side] = Math.max(0, rates[side] - meter.rate(now));
+    }
   };
   for (const id of hidden) {
     const group = log.fold.groups.get(id);
     messages -= group?.live ?? 0;
     dead -= group?.dead.count ?? 0;
     // A published message is counted once, for its topic.
-    if (!group?.isSubscription) leaveOut(id, 'in');
+    if (!group?.isSubscription) {
+      leaveOut(id, 'in');
+    }
     leaveOut(id, 'out');
   }
   return {
@@ -156,18 +198,33 @@ function chartWithTimes(source: QuerySource, read: ChartRead): ChartPart | undef
 
 type Consumer = { -readonly [Key in keyof ConsumerPart]: ConsumerPart[Key] };
 
-/** Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found` */
-export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>): readonly ConsumerPart[] {
+/**
+ * Lists the consumers of a group that wait or hold leases. @throws BrokerError `queue_not_found`
+ */
+export function consumersOf(
+  source: QuerySource,
+  { group }: QueryOf<'consumers'>,
+): readonly ConsumerPart[] {
   const dispatcher = source.leader?.dispatcher(groupIn(source, group).id);
-  if (dispatcher === undefined) return [];
+  if (dispatcher === undefined) {
+    return [];
+  }
   const consumers = new Map<string, Consumer>();
   const of = ({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>) => {
     const key = nameOf({ consumer, user });
-    const known = consumers.get(key) ?? { consumer, user, waiting: 0, leased: 0, leaseUntil: undefined };
+    const known = consumers.get(key) ?? {
+      consumer,
+      user,
+      waiting: 0,
+      leased: 0,
+      leaseUntil: undefined,
+    };
     consumers.set(key, known);
     return known;
   };
-  for (const waiter of dispatcher.waiters.values()) of(waiter).waiting += 1;
+  for (const waiter of dispatcher.waiters.values()) {
+    of(waiter).waiting += 1;
+  }
   for (const lease of dispatcher.leases.values()) {
     const holder = of(lease);
     holder.leased += 1;
@@ -176,16 +233,31 @@ export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>
   return [...consumers.values()];
 }
 
-export const workersOf = (source: QuerySource, { group, share = 0 }: QueryOf<'workers'>): Answers['workers'] =>
-  source.leader?.workers(groupIn(source, group).id, source.now, share) ?? { workers: [], rounds: [] };
+export const workersOf = (
+  source: QuerySource,
+  { group, share = 0 }: QueryOf<'workers'>,
+): Answers['workers'] =>
+  source.leader?.workers(groupIn(source, group).id, source.now, share) ?? {
+    workers: [],
+    rounds: [],
+  };
 
-/** The distinct names of the consumers that wait or hold leases. Holders that have been silent for long do not count. */
+/**
+ * The distinct names of the consumers that wait or hold leases. Holders that have been silent for
+ * long do not count.
+ */
 export function consumerNames(leader: QuerySource['leader'], id: number, now: number): string[] {
   const dispatcher = leader?.dispatcher(id);
-  if (dispatcher === undefined || areHoldersSilent(leader!, id, now)) return [];
+  if (dispatcher === undefined || areHoldersSilent(leader!, id, now)) {
+    return [];
+  }
   const names = new Set<string>();
-  for (const waiter of dispatcher.waiters.values()) names.add(nameOf(waiter));
-  for (const lease of dispatcher.leases.values()) names.add(nameOf(lease));
+  for (const waiter of dispatcher.waiters.values()) {
+    names.add(nameOf(waiter));
+  }
+  for (const lease of dispatcher.leases.values()) {
+    names.add(nameOf(lease));
+  }
   return [...names];
 }
 
@@ -197,6 +269,8 @@ function nameOf({ consumer, user }: Pick<Consumer, 'consumer' | 'user'>): string
 export function activeGroups({ leader, log }: QuerySource): DeliveryGroup[] {
   const { groups } = log.fold;
   const ids = leader?.activity.activeIds(groups);
-  if (ids === undefined || ids.size > groups.size / 2) return [...groups.values()];
+  if (ids === undefined || ids.size > groups.size / 2) {
+    return [...groups.values()];
+  }
   return [...ids].map((id) => groups.get(id)).filter((group) => group !== undefined);
 }

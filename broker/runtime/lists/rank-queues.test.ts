@@ -23,7 +23,10 @@ test('a ranking lists the visible queues around a position, sorted', () => {
     match: fc.constantFrom(undefined, '1', '!1'),
     from: fc.oneof(
       fc.constantFrom('first' as const, 'last' as const),
-      fc.record({ value: fc.integer({ min: 0, max: 5 }), name: fc.constantFrom('a', 'a7', 'b30', 'c') }),
+      fc.record({
+        value: fc.integer({ min: 0, max: 5 }),
+        name: fc.constantFrom('a', 'a7', 'b30', 'c'),
+      }),
     ),
     before: fc.integer({ min: 0, max: 12 }),
     after: fc.integer({ min: 0, max: 12 }),
@@ -34,24 +37,43 @@ test('a ranking lists the visible queues around a position, sorted', () => {
         const definition = { id, name: `${kind}${(id * 7) % 61}`, owner, private: isPrivate };
         return { id, live, dead: { count: dead }, definition, isSubscription };
       });
-      const source = { log: { fold: { groups: new Map(groups.map((one) => [one.id, one])) } }, now: 0 };
+      const source = {
+        log: { fold: { groups: new Map(groups.map((one) => [one.id, one])) } },
+        now: 0,
+      };
       const sign = wish.order === 'asc' ? 1 : -1;
       const compare = (a: Exclude<RankPlace, string>, b: Exclude<RankPlace, string>): number =>
         (a.value - b.value) * sign || (a.name < b.name ? -1 : Number(a.name > b.name));
       const all = groups
-        .filter(({ isSubscription, definition: { name } }) => !isSubscription && name.startsWith(wish.prefix))
+        .filter(
+          ({ isSubscription, definition: { name } }) =>
+            !isSubscription && name.startsWith(wish.prefix),
+        )
         .filter(({ definition }) => wish.owner === undefined || definition.owner === wish.owner)
-        .filter(({ definition: { name } }) => wish.match === undefined || name.includes('1') === (wish.match === '1'))
+        .filter(
+          ({ definition: { name } }) =>
+            wish.match === undefined || name.includes('1') === (wish.match === '1'),
+        )
         .filter(({ definition }) => admin || !definition.private || definition.owner === 'ann')
         .map(({ id, live, dead, definition: { name } }) => {
-          return { id, name, value: { depth: live, held: live + dead.count, dead: dead.count }[wish.by] };
+          return {
+            id,
+            name,
+            value: { depth: live, held: live + dead.count, dead: dead.count }[wish.by],
+          };
         })
         .sort(compare);
       const { from } = wish;
       const preceding =
-        from === 'first' ? 0 : all.filter((queue) => from === 'last' || compare(queue, from) < 0).length;
+        from === 'first'
+          ? 0
+          : all.filter((queue) => from === 'last' || compare(queue, from) < 0).length;
       const shownTo = { user: 'ann', admin };
-      const answer = rankQueues(source as unknown as QuerySource, { type: 'ranking', ...wish, shownTo });
+      const answer = rankQueues(source as unknown as QuerySource, {
+        type: 'ranking',
+        ...wish,
+        shownTo,
+      });
       assert.equal(answer, {
         before: all.slice(0, preceding).reverse().slice(0, wish.before),
         after: all.slice(preceding, preceding + wish.after),

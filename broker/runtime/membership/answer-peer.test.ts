@@ -10,10 +10,18 @@ const done = { type: 'done', count: 1 } as const;
 
 /** A leader that accepts every request. */
 const leader = (inFlightBytes: number) =>
-  ({ inFlightBytes, runner: () => ({ isServing: true, request: async () => done }) }) as unknown as NodeRuntime;
+  ({
+    inFlightBytes,
+    runner: () => ({ isServing: true, request: async () => done }),
+  }) as unknown as NodeRuntime;
 
 const ask = (runtime: NodeRuntime, input: object) =>
-  answerPeer(runtime, 'n2', { type: 'request', partition: 1, input } as PeerCall, new AbortController().signal);
+  answerPeer(
+    runtime,
+    'n2',
+    { type: 'request', partition: 1, input } as PeerCall,
+    new AbortController().signal,
+  );
 
 const send = { type: 'publish', messages: [], producer: undefined };
 const settle = { type: 'settle', group: 1 };
@@ -27,7 +35,8 @@ test('forwarded sends are refused while too much waits for the disk, but settlem
 
 test('a node whose router has not started refuses to read a feed, and has no MQTT connections', async () => {
   const starting = { hooks: {} } as NodeRuntime;
-  const answer = (type: string) => answerPeer(starting, 'n2', { type } as PeerCall, new AbortController().signal);
+  const answer = (type: string) =>
+    answerPeer(starting, 'n2', { type } as PeerCall, new AbortController().signal);
   assert.is(await refusalOf(answer('feed')), 'shutting_down');
   assert.equal([await answer('clients'), await answer('takeOver')], [undefined, undefined]);
 });

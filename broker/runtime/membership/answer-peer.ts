@@ -27,7 +27,10 @@ interface AnsweringNode {
   handOver(partition: number): Promise<number>;
 }
 
-/** Answers the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller stops waiting. */
+/**
+ * Answers the call of another node, or rejects with `BrokerError`. `signal` aborts when the caller
+ * stops waiting.
+ */
 export async function answerPeer(
   runtime: AnsweringNode,
   from: string,
@@ -37,7 +40,9 @@ export async function answerPeer(
   switch (call.type) {
     case 'request':
       // The forwarding node has only checked its own journal.
-      if (call.input.type === 'publish') requireJournalCapacity(runtime);
+      if (call.input.type === 'publish') {
+        requireJournalCapacity(runtime);
+      }
       return request(ledHere(runtime, call.partition), call.input, signal);
     case 'query':
       return runtime.query(ledHere(runtime, call.partition), call.query, signal);
@@ -60,12 +65,17 @@ export async function answerPeer(
       runtime.membership.reported(from, call.report);
       return undefined;
     case 'describe':
-      return { ...runtime.description, ...(call.events && { events: runtime.events.since(call.events) }) };
+      return {
+        ...runtime.description,
+        ...(call.events && { events: runtime.events.since(call.events) }),
+      };
     case 'stopping':
       runtime.membership.peerNotes.stopped.add(from);
       return undefined;
     case 'feed':
-      return runtime.hooks.answerFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'));
+      return (
+        runtime.hooks.answerFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'))
+      );
     case 'handOver':
       return runtime.handOver(call.partition);
   }
@@ -73,7 +83,9 @@ export async function answerPeer(
 
 function ledHere(runtime: AnsweringNode, partition: number): QueueRunner {
   const runner = runtime.runner(partition);
-  if (runner?.isServing !== true) throw new BrokerError('partition_unavailable');
+  if (runner?.isServing !== true) {
+    throw new BrokerError('partition_unavailable');
+  }
   return runner;
 }
 
@@ -82,8 +94,12 @@ async function request(
   input: Extract<PeerCall, { type: 'request' }>['input'],
   signal: AbortSignal,
 ): Promise<PeerReply> {
-  if (input.type === 'publish') return packReply(await publishInParts(runner, input));
-  if (input.type !== 'receive') return packReply(await runner.request(input));
+  if (input.type === 'publish') {
+    return packReply(await publishInParts(runner, input));
+  }
+  if (input.type !== 'receive') {
+    return packReply(await runner.request(input));
+  }
   const { group } = input;
   let cancel = () => {};
   const value = await runner.request(input, (id) => {

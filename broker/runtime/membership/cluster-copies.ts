@@ -3,7 +3,10 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { type CopySettings, withCopies } from '../../core/replica/copy-settings.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 
-/** The cluster's number of copies as this node knows it, and the way to raise it (docs/replication.md, rule 46). */
+/**
+ * The cluster's number of copies as this node knows it, and the way to raise it
+ * (docs/replication.md, rule 46).
+ */
 export class ClusterCopies {
   /** A single node keeps these values. */
   settings: CopySettings = { copies: 1, minInSync: 1 };
@@ -15,16 +18,24 @@ export class ClusterCopies {
     this.#isHeard = true;
   }
 
-  /** Takes the settings that the node read when it joined, unless an event has come. The event may be newer. */
+  /**
+   * Takes the settings that the node read when it joined, unless an event has come. The event may
+   * be newer.
+   */
   joined(settings: CopySettings): void {
-    if (!this.#isHeard) this.heard(settings);
+    if (!this.#isHeard) {
+      this.heard(settings);
+    }
   }
 
   /** Stores a higher number of copies at the coordinator. Rejects with `BrokerError`. */
   async raise(copies: number, coordinator: Coordinator): Promise<void> {
-    const outcome = await new Promise<ProposalOutcome>((answer) => coordinator.raiseCopies!(copies, answer));
+    const outcome = await new Promise<ProposalOutcome>((answer) =>
+      coordinator.raiseCopies!(copies, answer),
+    );
     if (outcome !== 'done') {
-      const detail = 'ZooKeeper did not confirm the new number of copies. It is safe to set it again.';
+      const detail =
+        'ZooKeeper did not confirm the new number of copies. It is safe to set it again.';
       throw new BrokerError('outcome_unknown', { detail });
     }
     this.settings = withCopies(this.settings, copies);

@@ -14,38 +14,70 @@ export interface DrainTools {
   readonly nonce: () => string;
 }
 
-/** The most rounds of proposals. The coordinator refuses one if the partition's record has changed meanwhile. */
+/**
+ * The most rounds of proposals. The coordinator refuses one if the partition's record has changed
+ * meanwhile.
+ */
 const triesMax = 5;
 
 /** Starts or cancels the drain of a node, which may be down. Rejects with `BrokerError`. */
-export async function setDraining(node: string, isDraining: boolean, tools: DrainTools): Promise<void> {
+export async function setDraining(
+  node: string,
+  isDraining: boolean,
+  tools: DrainTools,
+): Promise<void> {
   const { nodes, absent, coordinator } = tools;
   const isDown = absent.has(node);
-  if (!isDown && !nodes.has(node)) throw new BrokerError('node_not_found');
-  if (isDraining && !isDown && nodes.size === 1) throw new BrokerError('node_alone');
-  const outcome = await new Promise<ProposalOutcome>((answer) => coordinator.setDraining(node, isDraining, answer));
-  if (outcome === 'refused') throw new BrokerError('node_not_found');
-  if (outcome === 'unknown') throw new BrokerError('outcome_unknown');
-  if (isDraining && isDown) await dropReplicas(node, tools);
+  if (!isDown && !nodes.has(node)) {
+    throw new BrokerError('node_not_found');
+  }
+  if (isDraining && !isDown && nodes.size === 1) {
+    throw new BrokerError('node_alone');
+  }
+  const outcome = await new Promise<ProposalOutcome>((answer) =>
+    coordinator.setDraining(node, isDraining, answer),
+  );
+  if (outcome === 'refused') {
+    throw new BrokerError('node_not_found');
+  }
+  if (outcome === 'unknown') {
+    throw new BrokerError('outcome_unknown');
+  }
+  if (isDraining && isDown) {
+    await dropReplicas(node, tools);
+  }
 }
 
 /**
- * Removes a node that is down from the partitions that do not need it (docs/replication.md, rule 27). The controller
- * then places their copies on other nodes, if there are any.
+ * Removes a node that is down from the partitions that do not need it (docs/replication.md, rule
+ * 27). The controller then places their copies on other nodes, if there are any.
  */
-async function dropReplicas(node: string, { coordinator, readAll, nonce }: DrainTools): Promise<void> {
+async function dropReplicas(
+  node: string,
+  { coordinator, readAll, nonce }: DrainTools,
+): Promise<void> {
   const isNeedless = ({ replicas, inSync, target }: PartitionRecord) =>
-    replicas.includes(node) && target === undefined && inSync.every((member) => member.node !== node);
+    replicas.includes(node) &&
+    target === undefined &&
+    inSync.every((member) => member.node !== node);
   const drop = ([partition, { version, record }]: [number, VersionedRecord]) => {
     const replicas = record.replicas.filter((other) => other !== node);
     const proposal = { version, record: { ...record, replicas, nonce: nonce() }, alive: [] };
-    return new Promise<ProposalOutcome>((answer) => coordinator.propose(partition, proposal, answer));
+    return new Promise<ProposalOutcome>((answer) =>
+      coordinator.propose(partition, proposal, answer),
+    );
   };
   for (let tries = 0; tries < triesMax; tries++) {
     const records = await readAll();
-    if (records === undefined) break;
-    const outcomes = await Promise.all([...records].filter(([, { record }]) => isNeedless(record)).map(drop));
-    if (outcomes.every((outcome) => outcome === 'done')) return;
+    if (records === undefined) {
+      break;
+    }
+    const outcomes = await Promise.all(
+      [...records].filter(([, { record }]) => isNeedless(record)).map(drop),
+    );
+    if (outcomes.every((outcome) => outcome === 'done')) {
+      return;
+    }
   }
   throw new BrokerError('outcome_unknown');
 }

@@ -1,11 +1,20 @@
-import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
+import {
+  type StorageAdapter,
+  StorageError,
+  type StorageIdentity,
+} from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
 import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
-import { type Admission, type ClusterPlace, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
+import {
+  type Admission,
+  type ClusterPlace,
+  RecordsDistrusted,
+  storeOfAnotherNode,
+} from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
 import { type After, type Clock, pause } from '../time/clock.ts';
 import type { NodeClock } from '../time/node-clock.ts';
@@ -23,12 +32,15 @@ export interface ClusterOptions extends ClusterPlace {
   readonly given?: Readonly<Record<'copies' | 'minInSync', number | undefined>> | undefined;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
-  /** Set if the last process stopped because its store failed. Called once the store has a new id. */
+  /**
+   * Set if the last process stopped because its store failed. Called once the store has a new id.
+   */
   readonly forgetFailure?: (() => Promise<void>) | undefined;
 }
 
 /**
- * Pause between attempts to register a node name that is taken. The holder may be dead, with a session yet to expire.
+ * Pause between attempts to register a node name that is taken. The holder may be dead, with a
+ * session yet to expire.
  */
 const takenAgainMs = 500;
 const takenMs = 30_000;
@@ -37,20 +49,31 @@ const takenMs = 30_000;
 export interface NodeBasics {
   readonly name: string;
   readonly storage: StorageAdapter;
-  /** Creates the client of the cluster coordinator. `partitions` returns the number of data partitions. */
-  readonly coordinator: (name: string, identity: StorageIdentity, partitions: () => number) => Coordinator;
+  /**
+   * Creates the client of the cluster coordinator. `partitions` returns the number of data
+   * partitions.
+   */
+  readonly coordinator: (
+    name: string,
+    identity: StorageIdentity,
+    partitions: () => number,
+  ) => Coordinator;
   /** The settings and network for joining a cluster. Undefined for a standalone node. */
   readonly cluster?: ClusterOptions;
   readonly clock: Clock;
-  /** Throws unless the operator has given `code`, to start a member of a cluster as a single node. */
+  /**
+   * Throws unless the operator has given `code`, to start a member of a cluster as a single node.
+   */
   readonly acceptAlone?: ((reason: string, code: string) => void) | undefined;
-  /** Whether the operator has accepted a single node's failed store, which may have lost entries. */
+  /**
+   * Whether the operator has accepted a single node's failed store, which may have lost entries.
+   */
   readonly isStoreAccepted?: boolean | undefined;
 }
 
 /**
- * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to another node.
- * `renew` gives the store a new id, because it may have lost data.
+ * Registers the node and its store with the coordinator. Rejects with `in_use` if either belongs to
+ * another node. `renew` gives the store a new id, because it may have lost data.
  */
 export async function registerNode(
   opened: StoreIdentity,
@@ -62,7 +85,9 @@ export async function registerNode(
   const address = cluster?.address ?? '';
   let deadline: number | undefined;
   for (;;) {
-    const outcome = await new Promise<RegistrationOutcome>((resolve) => coordinator.register(store, address, resolve));
+    const outcome = await new Promise<RegistrationOutcome>((resolve) =>
+      coordinator.register(store, address, resolve),
+    );
     switch (outcome.type) {
       case 'registered':
         return { incarnation: outcome.incarnation, storageId: store.storageId };
@@ -74,7 +99,10 @@ export async function registerNode(
       case 'taken':
         deadline ??= clock.steady() + takenMs;
         if (clock.steady() >= deadline) {
-          throw new StorageError('in_use', `A node at ${outcome.by.address} is called ${name}, too.`);
+          throw new StorageError(
+            'in_use',
+            `A node at ${outcome.by.address} is called ${name}, too.`,
+          );
         }
         await pause(after, takenAgainMs);
     }
@@ -94,34 +122,60 @@ export interface JoiningNode {
 }
 
 /**
- * Joins the existing cluster, or creates one when enough nodes have registered. The store of a single node creates the
- * cluster from its data at once. A member's store never does (docs/replication.md, rule 31).
+ * Joins the existing cluster, or creates one when enough nodes have registered. The store of a
+ * single node creates the cluster from its data at once. A member's store never does
+ * (docs/replication.md, rule 31).
  */
 export async function enterCluster(
   entry: JoiningNode,
   { expectNodes, newCluster, given }: ClusterOptions,
 ): Promise<ClusterRecord> {
   const { name, store, admission, coordinator, events, liveNodes, news } = entry;
-  const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: Timeline) => {
-    const outcome = await new Promise((resolve) => coordinator.createCluster(cluster, records, resolve, history));
-    if (outcome === 'done') events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
+  const create = async (
+    cluster: ClusterRecord,
+    records: Map<number, PartitionRecord>,
+    history?: Timeline,
+  ) => {
+    const outcome = await new Promise((resolve) =>
+      coordinator.createCluster(cluster, records, resolve, history),
+    );
+    if (outcome === 'done') {
+      events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
+    }
   };
   const noteIgnored = (option: string, wanted: number | undefined, used: number) => {
-    if (wanted !== undefined && wanted !== used) events.note('option_ignored', { option, wanted, used });
+    if (wanted !== undefined && wanted !== used) {
+      events.note('option_ignored', { option, wanted, used });
+    }
   };
   for (;;) {
-    const cluster = await new Promise<ClusterRecord | undefined>((resolve) => coordinator.readCluster(resolve));
+    const cluster = await new Promise<ClusterRecord | undefined>((resolve) =>
+      coordinator.readCluster(resolve),
+    );
     if (cluster !== undefined) {
       noteIgnored('--copies', given?.copies, cluster.copies);
       noteIgnored('--min-in-sync', given?.minInSync, cluster.minInSync);
       return cluster;
     }
-    if (store.note.place !== undefined) throw new RecordsDistrusted();
+    if (store.note.place !== undefined) {
+      throw new RecordsDistrusted();
+    }
     if (store.replicas.length > 0 && store.cluster !== undefined) {
-      const adopted = { ...newCluster(), id: store.cluster.id, partitions: store.cluster.partitions };
+      const adopted = {
+        ...newCluster(),
+        id: store.cluster.id,
+        partitions: store.cluster.partitions,
+      };
       const identity = { storageId: store.storageId, partitions: store.replicas };
-      await create(adopted, adoptedRecords(adopted, name, identity), await admission.beginTimeline());
-    } else if (liveNodes() >= expectNodes) await create(newCluster(), new Map());
-    else await news();
+      await create(
+        adopted,
+        adoptedRecords(adopted, name, identity),
+        await admission.beginTimeline(),
+      );
+    } else if (liveNodes() >= expectNodes) {
+      await create(newCluster(), new Map());
+    } else {
+      await news();
+    }
   }
 }

@@ -5,15 +5,18 @@ import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { PeerCalls } from './peer-calls.ts';
 
 /**
- * Asks every node for the feature level that it offers; undefined for a node that does not answer. A node that is down
- * counts as long as a partition lists it as a replica: it must be able to come back with its data.
+ * Asks every node for the feature level that it offers; undefined for a node that does not answer.
+ * A node that is down counts as long as a partition lists it as a replica: it must be able to come
+ * back with its data.
  */
 export async function offeredLevels(
   running: readonly string[],
   records: ReadonlyMap<number, VersionedRecord> | undefined,
   calls: Pick<PeerCalls, 'describe'>,
 ): Promise<ReadonlyMap<string, number | undefined>> {
-  if (records === undefined) throw coordinatorAway();
+  if (records === undefined) {
+    throw coordinatorAway();
+  }
   const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
   const offers = [...new Set([...running, ...replicas])].sort().map(async (node) => {
     const description = await calls.describe(node);
@@ -24,11 +27,17 @@ export async function offeredLevels(
 
 /** Keeps nodes that do not understand this feature level out of the cluster, for good. */
 export async function fenceOlderNodes(coordinator: Coordinator, level: number): Promise<void> {
-  if (coordinator.fenceOlderNodes === undefined) return;
+  if (coordinator.fenceOlderNodes === undefined) {
+    return;
+  }
   const outcome = await new Promise((answer) => coordinator.fenceOlderNodes!(level, answer));
-  if (outcome !== 'done') throw coordinatorAway();
+  if (outcome !== 'done') {
+    throw coordinatorAway();
+  }
 }
 
 function coordinatorAway(): BrokerError {
-  return new BrokerError('catalog_unavailable', { detail: 'The feature level cannot rise until ZooKeeper answers.' });
+  return new BrokerError('catalog_unavailable', {
+    detail: 'The feature level cannot rise until ZooKeeper answers.',
+  });
 }

@@ -2,10 +2,16 @@ import type { Coordinator } from '../../cluster/coordinator.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
-/** Minimum time between two lookups of a partition's leader at the coordinator. Callers in between share the answer. */
+/**
+ * Minimum time between two lookups of a partition's leader at the coordinator. Callers in between
+ * share the answer.
+ */
 const refreshMs = 100;
 
-/** This node's cache of partition leaders. It may be stale: a node that no longer leads refuses the call. */
+/**
+ * This node's cache of partition leaders. It may be stale: a node that no longer leads refuses the
+ * call.
+ */
 export class Leaders {
   readonly #coordinator: Pick<Coordinator, 'read'>;
   readonly #now: () => number;
@@ -33,8 +39,8 @@ export class Leaders {
   }
 
   /**
-   * The number of a partition's revivals that this process has heard of. When it rises, the offsets that the process
-   * remembers may name other entries. Every other way back restarts the node.
+   * The number of a partition's revivals that this process has heard of. When it rises, the offsets
+   * that the process remembers may name other entries. Every other way back restarts the node.
    */
   revivals(partition: number): number {
     return this.#revivals.get(partition) ?? 0;
@@ -42,38 +48,63 @@ export class Leaders {
 
   heard(partition: number, versioned: VersionedRecord): void {
     const known = this.#records.get(partition);
-    if (known !== undefined && isRecoveryBetween(known.record.leaderEpoch, versioned.record.leaderEpoch)) {
+    if (
+      known !== undefined &&
+      isRecoveryBetween(known.record.leaderEpoch, versioned.record.leaderEpoch)
+    ) {
       this.#revivals.set(partition, this.revivals(partition) + 1);
     }
-    if (known === undefined || versioned.version >= known.version) this.#records.set(partition, versioned);
-    for (const lookAgain of this.#waiting.get(partition) ?? []) lookAgain();
+    if (known === undefined || versioned.version >= known.version) {
+      this.#records.set(partition, versioned);
+    }
+    for (const lookAgain of this.#waiting.get(partition) ?? []) {
+      lookAgain();
+    }
   }
 
-  /** Asks the coordinator again for a partition's leader, because the cached one is wrong or missing. */
+  /**
+   * Asks the coordinator again for a partition's leader, because the cached one is wrong or
+   * missing.
+   */
   refresh(partition: number): void {
-    if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < refreshMs) return;
+    if (this.#now() - (this.#askedAt.get(partition) ?? Number.NEGATIVE_INFINITY) < refreshMs) {
+      return;
+    }
     this.#askedAt.set(partition, this.#now());
     this.#coordinator.read(partition, false, (versioned) => {
-      if (versioned !== undefined) this.heard(partition, versioned);
+      if (versioned !== undefined) {
+        this.heard(partition, versioned);
+      }
     });
   }
 
-  /** Wakes the callers that wait for a partition's leader, if this node now serves that partition. */
+  /**
+   * Wakes the callers that wait for a partition's leader, if this node now serves that partition.
+   */
   stirred(isServing: (partition: number) => boolean): void {
     // This runs at every change and very many may wait, so the others stay asleep.
     for (const [partition, waiting] of this.#waiting) {
-      if (isServing(partition)) for (const lookAgain of waiting) lookAgain();
+      if (isServing(partition)) {
+        for (const lookAgain of waiting) {
+          lookAgain();
+        }
+      }
     }
   }
 
-  /** Calls back whenever the partition's leader may have changed. Returns a function that unsubscribes. */
+  /**
+   * Calls back whenever the partition's leader may have changed. Returns a function that
+   * unsubscribes.
+   */
   onChange(partition: number, callback: () => void): () => void {
     const waiting = this.#waiting.get(partition) ?? new Set();
     this.#waiting.set(partition, waiting);
     waiting.add(callback);
     return () => {
       waiting.delete(callback);
-      if (waiting.size === 0) this.#waiting.delete(partition);
+      if (waiting.size === 0) {
+        this.#waiting.delete(partition);
+      }
     };
   }
 }

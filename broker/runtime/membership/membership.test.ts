@@ -4,10 +4,21 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
-import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
+import {
+  type StorageAdapter,
+  StorageError,
+  type StorageIdentity,
+} from '../../../storage-adapters/storage-adapter.ts';
 import type { RegistrationOutcome } from '../../cluster/coordinator.ts';
-import { StandaloneCoordinator, type StandaloneOptions } from '../../cluster/standalone/standalone-coordinator.ts';
-import { type RegisteredStore, reasonForNewStorageId, type StoreIdentity } from '../../core/replica/store-identity.ts';
+import {
+  StandaloneCoordinator,
+  type StandaloneOptions,
+} from '../../cluster/standalone/standalone-coordinator.ts';
+import {
+  type RegisteredStore,
+  reasonForNewStorageId,
+  type StoreIdentity,
+} from '../../core/replica/store-identity.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
 import { settled } from '../test/runner-rig.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
@@ -20,15 +31,28 @@ class Registry {
   /** Registers the store, or returns why it needs a new id. */
   register(store: StoreIdentity): string | undefined {
     const reason = reasonForNewStorageId(store, this.registered);
-    if (reason !== undefined) return reason;
+    if (reason !== undefined) {
+      return reason;
+    }
     const { storageId, bootSequence } = store;
     this.registered = { storageId, bootSequence, boot: store.boots?.at(-1), isPoisoned: false };
     return undefined;
   }
 
-  readonly coordinator = (node: string, { partitions: stored }: StorageIdentity, partitions: () => number) => {
-    const storedEpochs = new Map(stored.map(({ partition, currentEpoch }) => [partition, currentEpoch]));
-    return new RememberingCoordinator(this, { node, partitions, storedEpochs, later: queueMicrotask });
+  readonly coordinator = (
+    node: string,
+    { partitions: stored }: StorageIdentity,
+    partitions: () => number,
+  ) => {
+    const storedEpochs = new Map(
+      stored.map(({ partition, currentEpoch }) => [partition, currentEpoch]),
+    );
+    return new RememberingCoordinator(this, {
+      node,
+      partitions,
+      storedEpochs,
+      later: queueMicrotask,
+    });
   };
 }
 
@@ -40,10 +64,17 @@ class RememberingCoordinator extends StandaloneCoordinator {
     this.#registry = registry;
   }
 
-  override register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void {
+  override register(
+    store: StoreIdentity,
+    address: string,
+    answer: (outcome: RegistrationOutcome) => void,
+  ): void {
     const reason = this.#registry.register(store);
-    if (reason === undefined) super.register(store, address, answer);
-    else queueMicrotask(() => answer({ type: 'newStorageId', reason }));
+    if (reason === undefined) {
+      super.register(store, address, answer);
+    } else {
+      queueMicrotask(() => answer({ type: 'newStorageId', reason }));
+    }
   }
 }
 
@@ -70,7 +101,9 @@ test('an older copy of a store gets a new id, however often it was opened', () =
     await register(storage, registry);
     const { storageId } = registry.registered!;
     copyFileSync(backup, path);
-    for (let i = 0; i < 3; i++) assert.is((await openOnly(storage)).storageId, storageId);
+    for (let i = 0; i < 3; i++) {
+      assert.is((await openOnly(storage)).storageId, storageId);
+    }
     await register(storage, registry);
     assert.is.not(registry.registered!.storageId, storageId);
     assert.is((await openOnly(storage)).storageId, registry.registered!.storageId);
@@ -90,7 +123,9 @@ test('a store keeps its id if its process died before the answer to its registra
 test('a store forgets earlier processes once the node has registered', async () => {
   const storage = new MemoryStorageAdapter();
   const registry = new Registry();
-  for (let i = 0; i < 3; i++) await openOnly(storage);
+  for (let i = 0; i < 3; i++) {
+    await openOnly(storage);
+  }
   await register(storage, registry);
   assert.equal((await openOnly(storage)).boots.slice(0, -1), [registry.registered!.boot]);
 });
@@ -100,7 +135,9 @@ class CrampedStorage extends MemoryStorageAdapter {
   isCramped = true;
 
   override async forgetOlderBoots(): Promise<void> {
-    if (this.isCramped) throw new StorageError('full', 'no room');
+    if (this.isCramped) {
+      throw new StorageError('full', 'no room');
+    }
     return super.forgetOlderBoots();
   }
 }
@@ -108,7 +145,9 @@ class CrampedStorage extends MemoryStorageAdapter {
 test('a node with a full disk serves, and forgets earlier processes at its next start', async () => {
   const storage = new CrampedStorage();
   const registry = new Registry();
-  for (let i = 0; i < 3; i++) await register(storage, registry);
+  for (let i = 0; i < 3; i++) {
+    await register(storage, registry);
+  }
   assert.is((await openOnly(storage)).boots.length, 4);
   storage.isCramped = false;
   const { storageId } = registry.registered!;
@@ -132,7 +171,8 @@ test('a replica is opened once, even for concurrent callers', async () => {
     open: () => {},
     register: (_store: object, _address: string, answer: (outcome: RegistrationOutcome) => void) =>
       answer({ type: 'registered', incarnation: 'a-1' }),
-    read: (_partition: number, _isCurrent: boolean, answer: (record: undefined) => void) => answer(undefined),
+    read: (_partition: number, _isCurrent: boolean, answer: (record: undefined) => void) =>
+      answer(undefined),
     watch: () => {},
   };
   const membership = new Membership({
@@ -158,7 +198,9 @@ test('a replica is opened once, even for concurrent callers', async () => {
   } as unknown as StorageIdentity);
   const both = [membership.replicas.openCatalog(), membership.replicas.openCatalog()];
   await settled();
-  for (const read of reads) read.resolve(undefined);
+  for (const read of reads) {
+    read.resolve(undefined);
+  }
   await Promise.all(both);
   assert.equal([reads.length, hosted], [1, 1]);
 });

@@ -26,7 +26,12 @@ import { type After, withinTime } from '../time/clock.ts';
 import { ClusterClocks } from '../time/cluster-clocks.ts';
 import { ClusterCopies } from './cluster-copies.ts';
 import { setDraining } from './drain-node.ts';
-import { type ClusterOptions, enterCluster, type NodeBasics, registerNode } from './enter-cluster.ts';
+import {
+  type ClusterOptions,
+  enterCluster,
+  type NodeBasics,
+  registerNode,
+} from './enter-cluster.ts';
 import { fenceOlderNodes, offeredLevels } from './feature-offers.ts';
 import { Leaders } from './leaders.ts';
 import { missingNodes, wantedCopies } from './missing-nodes.ts';
@@ -62,8 +67,8 @@ const poisonMs = 3_000;
 const readMs = 500;
 
 /**
- * A node's place in its cluster: its session with the coordinator, and what it knows of its peers. A single node is a
- * cluster of one.
+ * A node's place in its cluster: its session with the coordinator, and what it knows of its peers.
+ * A single node is a cluster of one.
  */
 export class Membership {
   readonly leaders: Leaders;
@@ -82,7 +87,10 @@ export class Membership {
   isSessionOver = false;
   /** Undefined on a single node. */
   admission: Admission | undefined;
-  /** Runs elections and replica placement whenever this node is the cluster controller. Undefined on a single node. */
+  /**
+   * Runs elections and replica placement whenever this node is the cluster controller. Undefined on
+   * a single node.
+   */
   #controller: ControllerDriver | undefined;
   #seat: ControllerSeat | undefined;
   #isClosed = false;
@@ -105,12 +113,25 @@ export class Membership {
   constructor(options: MembershipOptions) {
     this.#options = options;
     const { name, clock, cluster, after, hosted, answer } = options;
-    this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () => clock.steady());
+    this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () =>
+      clock.steady(),
+    );
     const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
-    this.calls = new PeerCalls({ name, leaders: this.leaders, network: cluster?.network, after, isServing, answer });
+    this.calls = new PeerCalls({
+      name,
+      leaders: this.leaders,
+      network: cluster?.network,
+      after,
+      isServing,
+      answer,
+    });
     this.peerNotes = new PeerNotes(this.calls);
     this.reach = new Reach({ ...options, membership: this });
-    this.pace = new Pace({ ...options, nodes: () => this.#nodes, testWrite: () => this.admission?.testWrite() });
+    this.pace = new Pace({
+      ...options,
+      nodes: () => this.#nodes,
+      testWrite: () => this.admission?.testWrite(),
+    });
     this.clocks = new ClusterClocks({
       ...options,
       cluster,
@@ -132,7 +153,10 @@ export class Membership {
   }
 
   get coordinator(): Coordinator {
-    assert(this.#coordinator !== undefined, 'the coordinator is asked before the node has registered');
+    assert(
+      this.#coordinator !== undefined,
+      'the coordinator is asked before the node has registered',
+    );
     return this.#coordinator;
   }
 
@@ -153,46 +177,78 @@ export class Membership {
     return this.#storageId;
   }
 
-  /** The cluster's id and partition count from the coordinator. The catalog of a new cluster must use the same. */
+  /**
+   * The cluster's id and partition count from the coordinator. The catalog of a new cluster must
+   * use the same.
+   */
   get clusterIdentity(): { id: string; partitions: number } | undefined {
     return this.#cluster && { id: this.#cluster.id, partitions: this.#cluster.partitions };
   }
 
-  /** State of the cluster for the event log; undefined for a single node, and before the cluster exists. */
+  /**
+   * State of the cluster for the event log; undefined for a single node, and before the cluster
+   * exists.
+   */
   get clusterState(): ClusterState | undefined {
-    if (this.isAlone || this.#cluster === undefined) return undefined;
+    if (this.isAlone || this.#cluster === undefined) {
+      return undefined;
+    }
     const records = this.isReachable ? this.#controller?.records : undefined;
     const firstRecords = this.#controller?.firstRecords;
     const { stopped } = this.peerNotes;
-    return { nodes: this.#nodes, connected: this.#connected, stopped, seat: this.#seat, records, firstRecords };
+    return {
+      nodes: this.#nodes,
+      connected: this.#connected,
+      stopped,
+      seat: this.#seat,
+      records,
+      firstRecords,
+    };
   }
 
   get isAlone(): boolean {
     return this.#options.cluster === undefined;
   }
 
-  /** Registers this node with the coordinator. A cluster node then waits until the cluster has formed. */
+  /**
+   * Registers this node with the coordinator. A cluster node then waits until the cluster has
+   * formed.
+   */
   async join(opened: StorageIdentity): Promise<void> {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
-    const identity = cluster === undefined ? await prepareToRunAlone(opened, this.#options) : opened;
+    const identity =
+      cluster === undefined ? await prepareToRunAlone(opened, this.#options) : opened;
     this.#storageId = identity.storageId;
     this.process = identity.boots.at(-1)!;
     this.#coordinator = newCoordinator(name, identity, partitions);
     this.#coordinator.open((event) => this.#onEvent(event));
-    const isKnown = await (cluster === undefined ? this.#joinAlone(identity) : this.#joinCluster(identity, cluster));
-    // Until now the coordinator knew the store by an earlier process. On a full disk the next start forgets it.
-    if (isKnown && identity.boots.length > 1) await storage.forgetOlderBoots().catch(ignoreFullDisk);
+    const isKnown = await (cluster === undefined
+      ? this.#joinAlone(identity)
+      : this.#joinCluster(identity, cluster));
+    // Until now the coordinator knew the store by an earlier process. On a full disk the next start
+    // forgets it.
+    if (isKnown && identity.boots.length > 1) {
+      await storage.forgetOlderBoots().catch(ignoreFullDisk);
+    }
   }
 
   async #joinAlone(identity: StorageIdentity): Promise<boolean> {
-    await this.#register(identity, identity.storageId, () => this.#options.storage.renewStorageId());
+    await this.#register(identity, identity.storageId, () =>
+      this.#options.storage.renewStorageId(),
+    );
     return true;
   }
 
-  /** Resolves with whether a coordinator that forgets this process's registration would be noticed. */
+  /**
+   * Resolves with whether a coordinator that forgets this process's registration would be noticed.
+   */
   async #joinCluster(identity: StorageIdentity, cluster: ClusterOptions): Promise<boolean> {
     const { coordinator } = this;
-    const store = await MemberStore.open(this.#options.storage, identity, cluster.forgetFailure !== undefined);
+    const store = await MemberStore.open(
+      this.#options.storage,
+      identity,
+      cluster.forgetFailure !== undefined,
+    );
     await cluster.forgetFailure?.();
     const known = {
       records: this.leaders.all,
@@ -212,7 +268,13 @@ export class Membership {
     this.admission = admission;
     await admission.enter();
     await this.#register(identity, store.storageId, () => store.renew());
-    const entry = { ...this.#options, store, admission, coordinator, liveNodes: () => this.#nodes.size };
+    const entry = {
+      ...this.#options,
+      store,
+      admission,
+      coordinator,
+      liveNodes: () => this.#nodes.size,
+    };
     const record = await enterCluster({ ...entry, news: this.#nextEvent }, cluster);
     this.copies.joined(record);
     const isStamped = await admission.joined();
@@ -222,22 +284,35 @@ export class Membership {
   }
 
   /** Registers under `id`, which differs from the opened store's if this process has renewed it. */
-  async #register(opened: StorageIdentity, id: string, renew: () => Promise<string>): Promise<void> {
+  async #register(
+    opened: StorageIdentity,
+    id: string,
+    renew: () => Promise<string>,
+  ): Promise<void> {
     const store = {
       storageId: id,
       bootSequence: opened.bootSequence,
       boots: opened.boots,
       isNew: id !== opened.storageId,
     };
-    const { incarnation, storageId } = await registerNode(store, this.coordinator, this.#options, renew);
+    const { incarnation, storageId } = await registerNode(
+      store,
+      this.coordinator,
+      this.#options,
+      renew,
+    );
     this.#incarnation = incarnation;
     this.#storageId = storageId;
   }
 
-  /** Reads every partition's leader and replicas from the coordinator; undefined after a timeout. */
+  /**
+   * Reads every partition's leader and replicas from the coordinator; undefined after a timeout.
+   */
   #readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined> {
     // An answer that was lost with a connection never arrives.
-    return withinTime(this.#options.after, readAgainMs, (answer) => this.coordinator.readAll(answer));
+    return withinTime(this.#options.after, readAgainMs, (answer) =>
+      this.coordinator.readAll(answer),
+    );
   }
 
   connected(node: string): void {
@@ -280,7 +355,10 @@ export class Membership {
     };
   }
 
-  /** Asks every node for the feature level that it offers; undefined for a node that does not answer. */
+  /**
+   * Asks every node for the feature level that it offers; undefined for a node that does not
+   * answer.
+   */
   async featureLevels(): Promise<ReadonlyMap<string, number | undefined>> {
     const records = await this.#readAll();
     return offeredLevels([this.#options.name, ...this.#nodes.keys()], records, this.calls);
@@ -292,7 +370,9 @@ export class Membership {
 
   /** Starts or cancels the drain of a node. Rejects with `BrokerError`. */
   async setDraining(node: string, isDraining: boolean): Promise<void> {
-    if (this.isAlone) throw new BrokerError('node_alone');
+    if (this.isAlone) {
+      throw new BrokerError('node_alone');
+    }
     await setDraining(node, isDraining, {
       nodes: this.#nodes,
       absent: this.#absent,
@@ -304,47 +384,76 @@ export class Membership {
 
   readonly #nonce = (): string => `${this.#incarnation}:moves:${this.#proposals++}`;
 
-  /** Makes `node` the leader and the preferred replica of a partition. Rejects with `BrokerError`. */
+  /**
+   * Makes `node` the leader and the preferred replica of a partition. Rejects with `BrokerError`.
+   */
   async moveLeader(partition: number, node: string): Promise<void> {
     const { coordinator } = this;
-    if (this.isAlone) throw new BrokerError('node_alone');
-    if (partition > this.#cluster!.partitions) throw new BrokerError('partition_not_found');
+    if (this.isAlone) {
+      throw new BrokerError('node_alone');
+    }
+    if (partition > this.#cluster!.partitions) {
+      throw new BrokerError('partition_not_found');
+    }
     await moveLeader(node, {
       nodes: () => this.#nodes,
       read: () => this.#read(partition),
       handOver: (leader) => this.calls.handOver(leader, partition),
-      propose: (proposal) => new Promise((answer) => coordinator.propose(partition, proposal, answer)),
+      propose: (proposal) =>
+        new Promise((answer) => coordinator.propose(partition, proposal, answer)),
       nonce: this.#nonce,
     });
   }
 
-  /** Passes a node's report to the controller: to the one that runs here, or to another node if the caller asks. */
+  /**
+   * Passes a node's report to the controller: to the one that runs here, or to another node if the
+   * caller asks.
+   */
   reported(caller: string, report: NodeReport): void {
     const { name, clock } = this.#options;
     const { origin } = report;
-    const node = origin === undefined ? caller : [...this.#nodes].find(([, one]) => one.incarnation === origin)?.[0];
+    const node =
+      origin === undefined
+        ? caller
+        : [...this.#nodes].find(([, one]) => one.incarnation === origin)?.[0];
     // The report of a process that has left is void.
-    if (node === undefined) return;
+    if (node === undefined) {
+      return;
+    }
     const controller = this.#seat?.node ?? name;
-    // Only the first receiver relays, so that a report cannot circle between nodes that disagree about the controller.
+    // Only the first receiver relays, so that a report cannot circle between nodes that disagree
+    // about the controller.
     const mustRelay = origin !== undefined && node === caller && controller !== name;
-    if (mustRelay) this.#sendReport(controller, report);
-    else this.#controller?.reported(node, { ...report, at: clock.steady() });
+    if (mustRelay) {
+      this.#sendReport(controller, report);
+    } else {
+      this.#controller?.reported(node, { ...report, at: clock.steady() });
+    }
   }
 
-  /** Returns the disk space that a partition led here can use on its replicas. `own` is this node's free space. */
+  /**
+   * Returns the disk space that a partition led here can use on its replicas. `own` is this node's
+   * free space.
+   */
   readonly roomFor = (partition: number, own: number): number => {
     const known = this.leaders.record(partition);
     const vitals = this.#options.cluster?.network.vitals;
-    if (known === undefined || vitals === undefined) return own;
+    if (known === undefined || vitals === undefined) {
+      return own;
+    }
     const freeOf = (node: string) => vitals.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
     const { inSync, minInSync } = known.record;
-    return roomForEntries(own, this.#options.name, { inSync: inSync.map(({ node }) => node), minInSync }, freeOf);
+    return roomForEntries(
+      own,
+      this.#options.name,
+      { inSync: inSync.map(({ node }) => node), minInSync },
+      freeOf,
+    );
   };
 
   /**
-   * Runs the cluster controller's timers, and sends it this node's health report when due. `isFull` means that this
-   * node's disk takes no more messages.
+   * Runs the cluster controller's timers, and sends it this node's health report when due. `isFull`
+   * means that this node's disk takes no more messages.
    */
   tick(now: number, isFull: boolean): void {
     this.admission?.tick(now);
@@ -354,21 +463,31 @@ export class Membership {
       this.pace.look(now);
       this.#controller?.tick(now, this.pace.slowNodes);
     }
-    if (this.isAlone || now - this.#reportedAt < reportMs) return;
+    if (this.isAlone || now - this.#reportedAt < reportMs) {
+      return;
+    }
     this.#reportedAt = now;
     const seat = this.#seat;
-    if (seat === undefined) return;
+    if (seat === undefined) {
+      return;
+    }
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
     const unreachable = new Set(others.filter((node) => !this.#connected.has(node)));
     const mustNotLead = new Set([...this.reach.mustNotLead, ...this.pace.slowNodes]);
     const health = { at: now, unreachable, isFull, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
     const relay = this.#relayTo(seat.node);
-    if (relay === undefined) this.#sendReport(seat.node, report);
-    else this.#sendReport(relay, { ...report, origin: this.#incarnation });
+    if (relay === undefined) {
+      this.#sendReport(seat.node, report);
+    } else {
+      this.#sendReport(relay, { ...report, origin: this.#incarnation });
+    }
   }
 
-  /** The peer that takes this node's reports to the controller while the link is broken (docs/replication.md, rule 3). */
+  /**
+   * The peer that takes this node's reports to the controller while the link is broken
+   * (docs/replication.md, rule 3).
+   */
   #relayTo(controller: string): string | undefined {
     const { featureLevel } = this.#options.hosted.catalog.log.fold;
     return featureLevel >= relayedReportsFeatureLevel ? this.reach.detourTo(controller) : undefined;
@@ -379,11 +498,16 @@ export class Membership {
     this.calls.ask(to, { type: 'report', report }).catch(() => undefined);
   }
 
-  /** Marks this node's store as failed at the coordinator. Resolves when that is done, or after a timeout. */
+  /**
+   * Marks this node's store as failed at the coordinator. Resolves when that is done, or after a
+   * timeout.
+   */
   async poison(): Promise<void> {
     const coordinator = this.#coordinator;
     if (coordinator !== undefined) {
-      await withinTime<void>(this.#options.after, poisonMs, (answer) => coordinator.poison(this.#storageId, answer));
+      await withinTime<void>(this.#options.after, poisonMs, (answer) =>
+        coordinator.poison(this.#storageId, answer),
+      );
     }
   }
 
@@ -395,9 +519,14 @@ export class Membership {
     await this.#options.cluster?.network.close();
   }
 
-  /** The registered and the missing nodes. Undefined until this node has joined, because more may be about to. */
+  /**
+   * The registered and the missing nodes. Undefined until this node has joined, because more may be
+   * about to.
+   */
   get #members(): ReadonlySet<string> | undefined {
-    if (this.#cluster === undefined || this.#nodes.size + this.#absent.size === 0) return undefined;
+    if (this.#cluster === undefined || this.#nodes.size + this.#absent.size === 0) {
+      return undefined;
+    }
     return new Set([this.#options.name, ...this.#nodes.keys(), ...missingNodes(this.#absent)]);
   }
 
@@ -412,10 +541,18 @@ export class Membership {
     };
     const settings = options?.controller;
     // Across one broken link, the two nodes would take the role from each other for ever.
-    const mayReplace = (controller: string) => !this.reach.isCutOff && !this.reach.isHeardByPeer(controller);
+    const mayReplace = (controller: string) =>
+      !this.reach.isCutOff && !this.reach.isHeardByPeer(controller);
     const featureLevel = () => hosted.catalog.log.fold.featureLevel;
     const { coordinator } = this;
-    this.#controller = new ControllerDriver({ coordinator, cluster, handOver, mayReplace, featureLevel, settings });
+    this.#controller = new ControllerDriver({
+      coordinator,
+      cluster,
+      handOver,
+      mayReplace,
+      featureLevel,
+      settings,
+    });
     const now = clock.steady();
     this.#controller.registered(this.#incarnation, now);
     this.#controller.hear({ type: 'nodes', nodes: this.#nodes, absent: this.#absent }, now);
@@ -449,21 +586,28 @@ export class Membership {
         hosted.tell({ type: 'registered', incarnation: event.incarnation });
         break;
       case 'superseded':
-        // Before the store is stamped, a coordinator that has lost the registration looks like another process.
+        // Before the store is stamped, a coordinator that has lost the registration looks like
+        // another process.
         onFailure(
-          this.admission?.isStamped === false ? new RecordsDistrusted() : new StorageError('in_use', event.reason),
+          this.admission?.isStamped === false
+            ? new RecordsDistrusted()
+            : new StorageError('in_use', event.reason),
         );
         break;
       case 'cluster':
         this.copies.heard(event.cluster);
         break;
       case 'placement':
-        if (this.#cluster !== undefined) this.replicas.openPlaced().catch(onFailure);
+        if (this.#cluster !== undefined) {
+          this.replicas.openPlaced().catch(onFailure);
+        }
         break;
       case 'nodes':
         this.#nodes = event.nodes;
         this.#absent = event.absent ?? new Map();
-        this.#options.cluster?.network.know(new Map([...event.nodes].map(([node, { address }]) => [node, address])));
+        this.#options.cluster?.network.know(
+          new Map([...event.nodes].map(([node, { address }]) => [node, address])),
+        );
         break;
       case 'controller':
         this.#seat = event.seat;
@@ -471,7 +615,9 @@ export class Membership {
         this.#reportedAt = Number.NEGATIVE_INFINITY;
         break;
     }
-    for (const wake of this.#waiting) wake();
+    for (const wake of this.#waiting) {
+      wake();
+    }
     this.#waiting.clear();
   }
 }

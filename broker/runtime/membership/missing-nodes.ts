@@ -6,8 +6,9 @@ export function missingNodes(absent: AbsentNodes): string[] {
 }
 
 /**
- * The number of replicas that a healthy partition has: the cluster's `copies`, or one for each node if it has fewer.
- * A missing node counts until it is drained, so that health is not measured against the nodes that are left.
+ * The number of replicas that a healthy partition has: the cluster's `copies`, or one for each node
+ * if it has fewer. A missing node counts until it is drained, so that health is not measured
+ * against the nodes that are left.
  */
 export function wantedCopies(copies: number, nodes: RegisteredNodes, absent: AbsentNodes): number {
   const staying = [...nodes.values()].filter(({ isDraining }) => !isDraining);

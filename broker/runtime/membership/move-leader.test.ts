@@ -21,12 +21,18 @@ const record: PartitionRecord = {
 
 const live = (node: string, changes: Partial<RegisteredNode> = {}): [string, RegisteredNode] => [
   node,
-  { incarnation: `${node}-1`, storageId: `${node}-store`, address: '', isDraining: false, ...changes },
+  {
+    incarnation: `${node}-1`,
+    storageId: `${node}-store`,
+    address: '',
+    isDraining: false,
+    ...changes,
+  },
 ];
 
 /**
- * A partition that `a` leads with `b` in sync. `c` lags, `d` has no replica and `e` drains. Actions are recorded in
- * order.
+ * A partition that `a` leads with `b` in sync. `c` lags, `d` has no replica and `e` drains. Actions
+ * are recorded in order.
  */
 class World implements LeaderChange {
   readonly done: string[] = [];
@@ -39,7 +45,8 @@ class World implements LeaderChange {
     this.#outcomes = outcomes;
   }
 
-  readonly nodes = () => new Map([live('a'), live('b'), live('c'), live('d'), live('e', { isDraining: true })]);
+  readonly nodes = () =>
+    new Map([live('a'), live('b'), live('c'), live('d'), live('e', { isDraining: true })]);
   readonly nonce = () => `nonce ${this.proposals.length}`;
   readonly read = async () => this.versioned;
   readonly handOver = async (leader: string) => this.done.push(`${leader} hands over`);
@@ -95,7 +102,9 @@ test('where the leader is gone the election is left to the controller', async ()
     { leader: 'x' },
   ]) {
     world.versioned = { version: 7, record: { ...record, ...gone } };
-    for (const node of ['a', 'b']) assert.is(await refusalOf(moveLeader(node, world)), 'partition_unavailable');
+    for (const node of ['a', 'b']) {
+      assert.is(await refusalOf(moveLeader(node, world)), 'partition_unavailable');
+    }
   }
   assert.equal(world.done, []);
 });
@@ -103,8 +112,13 @@ test('where the leader is gone the election is left to the controller', async ()
 test('a node that is unknown, lagging, draining, without a replica or on a new store cannot lead', async () => {
   const world = new World();
   assert.is(await refusalOf(moveLeader('x', world)), 'node_not_found');
-  for (const node of ['c', 'd', 'e']) assert.is(await refusalOf(moveLeader(node, world)), 'not_in_sync', node);
-  world.versioned = { version: 7, record: { ...record, inSync: [member('a'), { node: 'b', storageId: 'older' }] } };
+  for (const node of ['c', 'd', 'e']) {
+    assert.is(await refusalOf(moveLeader(node, world)), 'not_in_sync', node);
+  }
+  world.versioned = {
+    version: 7,
+    record: { ...record, inSync: [member('a'), { node: 'b', storageId: 'older' }] },
+  };
   assert.is(await refusalOf(moveLeader('b', world)), 'not_in_sync');
   assert.equal(world.done, [], 'nobody was asked for leases');
 });

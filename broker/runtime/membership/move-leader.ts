@@ -7,7 +7,10 @@ import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input
 /** The operations that `moveLeader` needs for one partition. */
 export interface LeaderChange {
   readonly nodes: () => RegisteredNodes;
-  /** Reads the partition's current leader and replicas; undefined if the coordinator does not answer. */
+  /**
+   * Reads the partition's current leader and replicas; undefined if the coordinator does not
+   * answer.
+   */
   readonly read: () => Promise<VersionedRecord | undefined>;
   /** Asks the leader to write its leases to the log. Resolves when it has, or after a timeout. */
   readonly handOver: (leader: string) => Promise<unknown>;
@@ -17,8 +20,8 @@ export interface LeaderChange {
 }
 
 /**
- * The most attempts to move a partition's leader. The coordinator refuses one if the partition's metadata has changed
- * meanwhile, for example because a replica caught up.
+ * The most attempts to move a partition's leader. The coordinator refuses one if the partition's
+ * metadata has changed meanwhile, for example because a replica caught up.
  */
 const triesMax = 5;
 
@@ -26,25 +29,46 @@ const triesMax = 5;
 export async function moveLeader(node: string, change: LeaderChange): Promise<void> {
   for (let tries = 0; tries < triesMax; tries++) {
     const versioned = await change.read();
-    if (versioned === undefined) break;
+    if (versioned === undefined) {
+      break;
+    }
     const outcome = await tryToMove(node, versioned, change);
-    if (outcome === 'done') return;
-    if (outcome === 'unknown') throw new BrokerError('outcome_unknown');
+    if (outcome === 'done') {
+      return;
+    }
+    if (outcome === 'unknown') {
+      throw new BrokerError('outcome_unknown');
+    }
   }
-  throw new BrokerError('partition_unavailable', { detail: 'The leader cannot be changed at the moment; try again.' });
+  throw new BrokerError('partition_unavailable', {
+    detail: 'The leader cannot be changed at the moment; try again.',
+  });
 }
 
-async function tryToMove(node: string, versioned: VersionedRecord, change: LeaderChange): Promise<ProposalOutcome> {
+async function tryToMove(
+  node: string,
+  versioned: VersionedRecord,
+  change: LeaderChange,
+): Promise<ProposalOutcome> {
   const nodes = change.nodes();
   const live = nodes.get(node);
-  if (live === undefined) throw new BrokerError('node_not_found');
+  if (live === undefined) {
+    throw new BrokerError('node_not_found');
+  }
   const { leader = '', leaderIncarnation } = versioned.record;
   const incarnation = nodes.get(leader)?.incarnation;
-  // Only the controller replaces a dead leader, because it waits for replicas that may have longer logs.
-  if (incarnation === undefined || incarnation !== leaderIncarnation) throw new BrokerError('partition_unavailable');
-  if (leader === node) return 'done';
+  // Only the controller replaces a dead leader, because it waits for replicas that may have longer
+  // logs.
+  if (incarnation === undefined || incarnation !== leaderIncarnation) {
+    throw new BrokerError('partition_unavailable');
+  }
+  if (leader === node) {
+    return 'done';
+  }
   const proposal = chooseLeader(versioned, node, live, change.nonce());
-  if (proposal === undefined) throw new BrokerError('not_in_sync');
+  if (proposal === undefined) {
+    throw new BrokerError('not_in_sync');
+  }
   await change.handOver(leader);
   return change.propose({ ...proposal, alive: [...proposal.alive, { node: leader, incarnation }] });
 }

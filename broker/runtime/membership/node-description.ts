@@ -18,7 +18,10 @@ export interface LedPartition {
   readonly partition: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly string[];
-  /** The nodes that will hold the partition's replicas after the running reassignment, if there is one. */
+  /**
+   * The nodes that will hold the partition's replicas after the running reassignment, if there is
+   * one.
+   */
   readonly target: readonly string[] | undefined;
   readonly inSync: readonly string[];
   readonly minInSync: number;
@@ -26,24 +29,35 @@ export interface LedPartition {
   readonly logEnd: number;
   /** Follower → entries that it lags behind. A follower that has not answered yet is absent. */
   readonly behind: ReadonlyMap<string, number>;
-  /** The leader refuses sends, because too few replicas answer it. Releases before 0.4.0 leave it out. */
+  /**
+   * The leader refuses sends, because too few replicas answer it. Releases before 0.4.0 leave it
+   * out.
+   */
   readonly lacksReplicas?: boolean;
 }
 
 /** A node's report about itself and the partitions that it leads, for the cluster's status. */
 export interface NodeDescription extends NodeAbout {
-  /** Free space in the node's store; undefined if unknown, or if the node is too old to report it. */
+  /**
+   * Free space in the node's store; undefined if unknown, or if the node is too old to report it.
+   */
   readonly freeBytes: number | undefined;
   /** The highest feature level that the node offers. Level 1 releases leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
-  /** Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it out. */
+  /**
+   * Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it
+   * out.
+   */
   readonly isCutOff?: boolean;
   /** The registered peers that the node cannot hear or call. Releases before 0.4.0 leave it out. */
   readonly unreachable?: readonly string[];
   /** The memory budgets that refuse calls. Releases before 0.4.0 leave it out. */
   readonly usedUpBudgets?: readonly string[];
-  /** The node's recent operator events, such as a lost peer, if the caller asked for them. Older releases send none. */
+  /**
+   * The node's recent operator events, such as a lost peer, if the caller asked for them. Older
+   * releases send none.
+   */
   readonly events?: EventPage;
 }
 
@@ -54,10 +68,16 @@ export interface ClusterDescription {
   readonly isReachable: boolean;
   readonly coordinatorServers?: Coordinator['servers'];
   /** The last known URL of each peer, and the peers that announced their stop. */
-  readonly peerNotes: { readonly addresses: ReadonlyMap<string, string>; readonly stopped: ReadonlySet<string> };
+  readonly peerNotes: {
+    readonly addresses: ReadonlyMap<string, string>;
+    readonly stopped: ReadonlySet<string>;
+  };
   /** Name of the controller node. */
   readonly controller: string | undefined;
-  /** Replicas that a healthy partition has: the configured number, limited by the nodes that are not drained. */
+  /**
+   * Replicas that a healthy partition has: the configured number, limited by the nodes that are not
+   * drained.
+   */
   readonly copies: number;
   readonly absent: AbsentNodes;
   readonly featureLevel?: number;
@@ -72,9 +92,14 @@ export interface ClusterDescription {
   remembered(partition: number): PartitionRecord | undefined;
 }
 
-export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescription, 'led'>): NodeDescription {
+export function describeNode(
+  { all }: HostedPartitions,
+  about: Omit<NodeDescription, 'led'>,
+): NodeDescription {
   const led = all.flatMap(({ partition, log, leading, lacksReplicas }): LedPartition[] => {
-    if (leading === undefined) return [];
+    if (leading === undefined) {
+      return [];
+    }
     const { view, behind } = leading;
     const { leaderEpoch, replicas, target, inSync, minInSync } = view.record;
     const { highWatermark, logEnd } = log;
@@ -84,12 +109,19 @@ export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescript
   return { ...about, led };
 }
 
-/** Builds the report for the controller: the end of each log, and the partitions in which this leader cannot commit. */
+/**
+ * Builds the report for the controller: the end of each log, and the partitions in which this
+ * leader cannot commit.
+ */
 export function nodeReport(
   { all }: HostedPartitions,
   seen: Pick<NodeReport, 'at' | 'unreachable' | 'isFull' | 'mustNotLead'>,
 ): NodeReport {
-  const logs = all.filter(({ isRecovered }) => isRecovered).map(({ partition, log }) => [partition, log.tail] as const);
-  const stuck = all.filter(({ leading }) => leading?.asksToBeReplaced).map(({ partition }) => partition);
+  const logs = all
+    .filter(({ isRecovered }) => isRecovered)
+    .map(({ partition, log }) => [partition, log.tail] as const);
+  const stuck = all
+    .filter(({ leading }) => leading?.asksToBeReplaced)
+    .map(({ partition }) => partition);
   return { ...seen, logs: new Map(logs), cannotCommit: new Set(stuck) };
 }

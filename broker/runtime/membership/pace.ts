@@ -1,4 +1,9 @@
-import { needsFreshTimes, type SlowStore, SlowStoreWatch, type StorePace } from '../../core/replica/store-pace.ts';
+import {
+  needsFreshTimes,
+  type SlowStore,
+  SlowStoreWatch,
+  type StorePace,
+} from '../../core/replica/store-pace.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { SyncTimer } from '../store/sync-timer.ts';
 import type { NodeBasics } from './enter-cluster.ts';
@@ -11,13 +16,22 @@ interface PaceTools extends Pick<NodeBasics, 'name' | 'cluster'> {
   readonly syncs: SyncTimer;
   /** The registered nodes. */
   nodes(): ReadonlyMap<string, unknown>;
-  /** Makes a small synced write that changes nothing. Undefined if the node is not ready for that. Never rejects. */
+  /**
+   * Makes a small synced write that changes nothing. Undefined if the node is not ready for that.
+   * Never rejects.
+   */
   testWrite(): Promise<void> | undefined;
 }
 
-/** The speed of the stores of all nodes, and the nodes that are slow (docs/replication.md, rules 48 to 51). */
+/**
+ * The speed of the stores of all nodes, and the nodes that are slow (docs/replication.md, rules 48
+ * to 51).
+ */
 export class Pace {
-  /** The slow nodes, this one included. A peer that is not heard keeps its last verdict, so a new link changes nothing. */
+  /**
+   * The slow nodes, this one included. A peer that is not heard keeps its last verdict, so a new
+   * link changes nothing.
+   */
   slowNodes: ReadonlySet<string> = new Set();
   readonly #tools: PaceTools;
   readonly #watch = new SlowStoreWatch();
@@ -41,7 +55,11 @@ export class Pace {
   get all(): ReadonlyMap<string, StorePace> {
     const { name, cluster } = this.#tools;
     const all = new Map<string, StorePace>();
-    for (const [node, { pace }] of cluster?.network.vitals ?? []) if (pace !== undefined) all.set(node, pace);
+    for (const [node, { pace }] of cluster?.network.vitals ?? []) {
+      if (pace !== undefined) {
+        all.set(node, pace);
+      }
+    }
     const { told } = this;
     return told === undefined ? all : all.set(name, told);
   }
@@ -49,27 +67,38 @@ export class Pace {
   /** Judges this node's store anew, and tells the replicas when the slow nodes have changed. */
   look(now: number): void {
     const { name, cluster, syncs, hosted } = this.#tools;
-    if (cluster === undefined) return;
+    if (cluster === undefined) {
+      return;
+    }
     const { all } = this;
     const peersMs = [...all].filter(([node]) => node !== name).map(([, { syncMs }]) => syncMs);
     const own = syncs.typical;
     // The timed writes wait behind those of a snapshot, whose bytes are not counted.
-    if (own !== undefined && hosted.fetching === 0) this.#watch.look(own, peersMs, now);
+    if (own !== undefined && hosted.fetching === 0) {
+      this.#watch.look(own, peersMs, now);
+    }
     this.#updateSlowNodes(all, cluster.network.vitals);
-    if (syncs.restedMs >= testWriteMs && needsFreshTimes([...all.values()])) this.#testWrite();
+    if (syncs.restedMs >= testWriteMs && needsFreshTimes([...all.values()])) {
+      this.#testWrite();
+    }
   }
 
   #updateSlowNodes(all: ReadonlyMap<string, StorePace>, heard: ReadonlyMap<string, unknown>): void {
     const before = this.slowNodes;
-    const isSlow = (node: string) => all.get(node)?.isSlow ?? (!heard.has(node) && before.has(node));
+    const isSlow = (node: string) =>
+      all.get(node)?.isSlow ?? (!heard.has(node) && before.has(node));
     const slow = [...this.#tools.nodes().keys()].filter(isSlow);
-    if (slow.length === before.size && slow.every((node) => before.has(node))) return;
+    if (slow.length === before.size && slow.every((node) => before.has(node))) {
+      return;
+    }
     this.slowNodes = new Set(slow);
     this.#tools.hosted.tellSlowNodes(this.slowNodes);
   }
 
   #testWrite(): void {
     const written = this.#tools.testWrite();
-    if (written !== undefined) void written.then(this.#tools.syncs.begin(0));
+    if (written !== undefined) {
+      void written.then(this.#tools.syncs.begin(0));
+    }
   }
 }

@@ -26,7 +26,8 @@ function callsOfOneNode() {
       return () => {};
     },
   });
-  const elect = (leader: string) => leaders.heard(1, { version: 1, record: { leader } as PartitionRecord });
+  const elect = (leader: string) =>
+    leaders.heard(1, { version: 1, record: { leader } as PartitionRecord });
   return { calls, leaders, node, elect, isServing };
 }
 
@@ -64,7 +65,10 @@ test('a call that has waited across a revival does not reach the revived partiti
   node.isServing = true;
   leaders.heard(1, { version: 1, record: { leaderEpoch: 3 } as PartitionRecord });
   const answer = calls.askLeader(1, call).catch(({ code }) => code);
-  leaders.heard(1, { version: 2, record: { leader: 'a', leaderEpoch: 1_000_001 } as PartitionRecord });
+  leaders.heard(1, {
+    version: 2,
+    record: { leader: 'a', leaderEpoch: 1_000_001 } as PartitionRecord,
+  });
   assert.is(await answer, 'partition_unavailable');
   assert.is(await calls.askLeader(1, call), 7);
 });

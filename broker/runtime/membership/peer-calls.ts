@@ -1,11 +1,18 @@
-import { type PeerAnswer, type PeerCall, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
+import {
+  type PeerAnswer,
+  type PeerCall,
+  type PeerNetwork,
+  PeerUnreachable,
+} from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { EventPosition } from '../events/event-log.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { Leaders } from './leaders.ts';
 import type { NodeDescription } from './node-description.ts';
 
-/** How long an outgoing leader gets to write its consumers' leases to the log for the next leader. */
+/**
+ * How long an outgoing leader gets to write its consumers' leases to the log for the next leader.
+ */
 const handOverMs = 1_000;
 /** Timeout for a status request to another node. After it, that node counts as down. */
 const describeMs = 1_000;
@@ -37,30 +44,44 @@ export class PeerCalls {
     this.#tools = tools;
   }
 
-  /** Calls the named node, which may be this one. Rejects with `PeerUnreachable`, or with that node's `BrokerError`. */
+  /**
+   * Calls the named node, which may be this one. Rejects with `PeerUnreachable`, or with that
+   * node's `BrokerError`.
+   */
   ask(node: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
     const { name, network, answer } = this.#tools;
-    if (node === name) return answer(call, signal ?? neverAborted);
-    if (network === undefined) return Promise.reject(new PeerUnreachable(node, false));
+    if (node === name) {
+      return answer(call, signal ?? neverAborted);
+    }
+    if (network === undefined) {
+      return Promise.reject(new PeerUnreachable(node, false));
+    }
     return network.call(node, call, signal);
   }
 
   /**
-   * Calls a partition's leader. Rejects with the leader's `BrokerError`, with `partition_unavailable` if the call was
-   * not received, or with `outcome_unknown` if it may have taken effect.
+   * Calls a partition's leader. Rejects with the leader's `BrokerError`, with
+   * `partition_unavailable` if the call was not received, or with `outcome_unknown` if it may have
+   * taken effect.
    */
   async askLeader(partition: number, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
     const { leaders } = this.#tools;
     const revivals = leaders.revivals(partition);
     const leader = await this.#leaderOf(partition);
     // The call may hold offsets of the lost log.
-    if (leaders.revivals(partition) !== revivals) throw new BrokerError('partition_unavailable');
+    if (leaders.revivals(partition) !== revivals) {
+      throw new BrokerError('partition_unavailable');
+    }
     try {
       return await this.ask(leader, call, signal);
     } catch (error) {
       const leadsNoMore = error instanceof BrokerError && error.code === 'partition_unavailable';
-      if (leadsNoMore || error instanceof PeerUnreachable) leaders.refresh(partition);
-      if (!(error instanceof PeerUnreachable)) throw error;
+      if (leadsNoMore || error instanceof PeerUnreachable) {
+        leaders.refresh(partition);
+      }
+      if (!(error instanceof PeerUnreachable)) {
+        throw error;
+      }
       throw new BrokerError(error.wasHeard ? 'outcome_unknown' : 'partition_unavailable');
     }
   }
@@ -71,39 +92,55 @@ export class PeerCalls {
     await withinTime(this.#tools.after, handOverMs, asked);
   }
 
-  /** Tells the other nodes that this one stops on purpose. Resolves when they have heard it, or after a timeout. */
+  /**
+   * Tells the other nodes that this one stops on purpose. Resolves when they have heard it, or
+   * after a timeout.
+   */
   async announceStop(nodes: Iterable<string>): Promise<void> {
     const others = [...nodes].filter((node) => node !== this.#tools.name);
     const told = Promise.allSettled(others.map((node) => this.ask(node, { type: 'stopping' })));
     await withinTime(this.#tools.after, announceMs, told);
   }
 
-  /** Asks a node for its status, and for its operator events after position `events`. Undefined after a timeout. */
+  /**
+   * Asks a node for its status, and for its operator events after position `events`. Undefined
+   * after a timeout.
+   */
   async describe(node: string, events?: EventPosition): Promise<NodeDescription | undefined> {
     const gone = new AbortController();
-    const asked = this.ask(node, { type: 'describe', ...(events && { events }) }, gone.signal).catch(() => undefined);
+    const asked = this.ask(
+      node,
+      { type: 'describe', ...(events && { events }) },
+      gone.signal,
+    ).catch(() => undefined);
     const description = await withinTime(this.#tools.after, describeMs, asked);
     gone.abort();
     return description as NodeDescription | undefined;
   }
 
   /**
-   * Returns the partition's leader, after a short wait if necessary. Rejects with `partition_unavailable` if there is
-   * none.
+   * Returns the partition's leader, after a short wait if necessary. Rejects with
+   * `partition_unavailable` if there is none.
    */
   async #leaderOf(partition: number): Promise<string> {
     const { leaders } = this.#tools;
-    if (this.#mayAsk(partition)) return leaders.of(partition)!;
+    if (this.#mayAsk(partition)) {
+      return leaders.of(partition)!;
+    }
     await withinTime<void>(this.#tools.after, leaderWaitMs, (hear) => {
       const stopListening = leaders.onChange(partition, () => this.#mayAsk(partition) && hear());
       leaders.refresh(partition);
       return stopListening;
     });
-    if (!this.#mayAsk(partition)) throw new BrokerError('partition_unavailable');
+    if (!this.#mayAsk(partition)) {
+      throw new BrokerError('partition_unavailable');
+    }
     return leaders.of(partition)!;
   }
 
-  /** Whether the partition has a leader to call. This node counts only once it serves the partition. */
+  /**
+   * Whether the partition has a leader to call. This node counts only once it serves the partition.
+   */
   #mayAsk(partition: number): boolean {
     const { name, leaders, isServing } = this.#tools;
     const leader = leaders.of(partition);

@@ -5,7 +5,9 @@ import { PeerNotes } from './peer-notes.ts';
 test('a new peer is asked until it has an address, and the address outlasts the connection', async () => {
   const addresses = ['', 'http://n2:7470', 'never asked for'];
   const about = { version: '1', startedAt: 0, freeBytes: undefined, led: [] };
-  const notes = new PeerNotes({ describe: async () => ({ address: addresses.shift()!, ...about }) });
+  const notes = new PeerNotes({
+    describe: async () => ({ address: addresses.shift()!, ...about }),
+  });
   notes.connected('n2');
   for (const now of [0, 10, 1_000, 2_000]) {
     notes.tick(now);

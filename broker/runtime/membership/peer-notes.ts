@@ -29,7 +29,9 @@ export class PeerNotes {
   /** Asks new peers for their addresses. A peer that is starting has none until it listens. */
   tick(now: number): void {
     for (const [node, at] of this.#askAt) {
-      if (now < at) continue;
+      if (now < at) {
+        continue;
+      }
       this.#askAt.set(node, now + askAgainMs);
       void this.describe(node);
     }

@@ -4,7 +4,12 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { zoneMatesOf, zonesOf } from '../../core/controller/zones.ts';
 import { CutOffWatch, cutOffMs } from '../../core/reach/cut-off-watch.ts';
 import { LinkWatch } from '../../core/reach/link-watch.ts';
-import { bridgeTo, isHeardByPeer, type PeerReach, type Surroundings } from '../../core/reach/surroundings.ts';
+import {
+  bridgeTo,
+  isHeardByPeer,
+  type PeerReach,
+  type Surroundings,
+} from '../../core/reach/surroundings.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { type After, pause } from '../time/clock.ts';
@@ -32,8 +37,8 @@ interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
 export type Contact = Pick<Reach, 'isCutOff' | 'mustBeInContact' | 'onCutOff'>;
 
 /**
- * This node's contact with its cluster: whether it is cut off, and which of its links are broken (docs/replication.md,
- * rules 40 to 42). A single node is never cut off.
+ * This node's contact with its cluster: whether it is cut off, and which of its links are broken
+ * (docs/replication.md, rules 40 to 42). A single node is never cut off.
  */
 export class Reach {
   readonly #tools: ReachTools;
@@ -100,9 +105,14 @@ export class Reach {
     return this.#links.broken.includes(node) ? bridgeTo(this.#around, node) : undefined;
   }
 
-  /** Throws if the node is cut off. The code is `shutting_down`, because all released SDKs then try another node. */
+  /**
+   * Throws if the node is cut off. The code is `shutting_down`, because all released SDKs then try
+   * another node.
+   */
   mustBeInContact(): void {
-    if (!this.isCutOff) return;
+    if (!this.isCutOff) {
+      return;
+    }
     const detail = `Node ${this.#tools.name} is cut off: ${this.#cause}. Use another node.`;
     throw new BrokerError('shutting_down', { detail, retryAfterMs: 1_000 });
   }
@@ -113,32 +123,49 @@ export class Reach {
     return () => this.#listeners.delete(callback);
   }
 
-  /** Waits until a starting node has caught up with its peers' catalog. If that takes long, the node starts cut off. */
+  /**
+   * Waits until a starting node has caught up with its peers' catalog. If that takes long, the node
+   * starts cut off.
+   */
   async start(isStarting: () => boolean): Promise<void> {
     const { cluster, clock, after } = this.#tools;
-    if (cluster === undefined) return;
+    if (cluster === undefined) {
+      return;
+    }
     this.#stage = 'starting';
     const deadline = clock.steady() + cutOffMs;
     for (this.look(); this.#watch.isCutOff(clock.steady()); this.look()) {
-      if (!isStarting() || clock.steady() > deadline) break;
+      if (!isStarting() || clock.steady() > deadline) {
+        break;
+      }
       await pause(after, startLookMs);
     }
     this.#stage = 'watching';
   }
 
-  /** Judges the node's contact anew. Call it at each tick, and before replicas learn of a lost peer. */
+  /**
+   * Judges the node's contact anew. Call it at each tick, and before replicas learn of a lost peer.
+   */
   look(): void {
     const { cluster, clock, hosted } = this.#tools;
-    if (cluster === undefined) return;
+    if (cluster === undefined) {
+      return;
+    }
     const now = clock.steady();
     this.#peers = cluster.network.vitals;
     const around = this.#around;
     this.#links.look(around, now);
     hosted.limitShrinking(this.#links.mayShrink);
-    if (this.#stage === 'idle') return;
+    if (this.#stage === 'idle') {
+      return;
+    }
     this.#watch.look(around, now);
-    if (this.#watch.needsCoordinator(now)) this.#askCoordinator(now);
-    if (this.#stage === 'starting') return;
+    if (this.#watch.needsCoordinator(now)) {
+      this.#askCoordinator(now);
+    }
+    if (this.#stage === 'starting') {
+      return;
+    }
     this.#reportLinks();
     this.#reportCut(now);
   }
@@ -159,17 +186,24 @@ export class Reach {
   get #cause(): string {
     const { isReachable } = this.#tools.membership;
     const lost = [...this.unreachable(), ...(isReachable ? [] : ['ZooKeeper'])];
-    const cut = lost.length === 0 ? [] : [`it cannot reach ${new Intl.ListFormat('en').format(lost)}`];
+    const cut =
+      lost.length === 0 ? [] : [`it cannot reach ${new Intl.ListFormat('en').format(lost)}`];
     const isOutdated = this.#watch.obstacle !== 'noPeer' || cut.length === 0;
-    return [...cut, ...(isOutdated ? ['its copy of the catalog may be out of date'] : [])].join(', and ');
+    return [...cut, ...(isOutdated ? ['its copy of the catalog may be out of date'] : [])].join(
+      ', and ',
+    );
   }
 
   #askCoordinator(now: number): void {
     const { coordinator, leaders, isReachable } = this.#tools.membership;
-    if (!isReachable || now - this.#askedAt < askMs) return;
+    if (!isReachable || now - this.#askedAt < askMs) {
+      return;
+    }
     this.#askedAt = now;
     coordinator.read(catalogPartition, true, (versioned) => {
-      if (versioned !== undefined) leaders.heard(catalogPartition, versioned);
+      if (versioned !== undefined) {
+        leaders.heard(catalogPartition, versioned);
+      }
       this.#watch.coordinatorAnswered(this.#around, now);
     });
   }
@@ -177,15 +211,25 @@ export class Reach {
   #reportLinks(): void {
     const { events } = this.#tools;
     const { broken } = this.#links;
-    for (const peer of broken) if (!this.#reportedLinks.includes(peer)) events.note('link_broken', { peer });
+    for (const peer of broken) {
+      if (!this.#reportedLinks.includes(peer)) {
+        events.note('link_broken', { peer });
+      }
+    }
     const mended = this.#reportedLinks.filter((peer) => !broken.includes(peer));
-    for (const peer of mended) if (this.#peers.get(peer)?.isCallable) events.note('link_works', { peer });
+    for (const peer of mended) {
+      if (this.#peers.get(peer)?.isCallable) {
+        events.note('link_works', { peer });
+      }
+    }
     this.#reportedLinks = broken;
   }
 
   #reportCut(now: number): void {
     const { events, hosted } = this.#tools;
-    if (this.#watch.isCutOff(now) === (this.#cutAt !== undefined)) return;
+    if (this.#watch.isCutOff(now) === (this.#cutAt !== undefined)) {
+      return;
+    }
     if (this.#cutAt !== undefined) {
       events.note('cut_off_ended', { seconds: Math.round((now - this.#cutAt) / 1_000) });
       this.#cutAt = undefined;
@@ -193,7 +237,11 @@ export class Reach {
     }
     this.#cutAt = now;
     events.note('cut_off', { reason: this.#cause });
-    for (const listener of [...this.#listeners]) listener();
-    for (const runner of hosted.all) runner.giveUpRequests();
+    for (const listener of [...this.#listeners]) {
+      listener();
+    }
+    for (const runner of hosted.all) {
+      runner.giveUpRequests();
+    }
   }
 }

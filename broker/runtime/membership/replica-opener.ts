@@ -21,7 +21,9 @@ interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
   readonly onFailure: (error: Error) => void;
   /** The store with its notes about the cluster. Undefined on a single node. */
   store(): MemberStore | undefined;
-  /** The ids under which this node is registered. They can change while a replica is being opened. */
+  /**
+   * The ids under which this node is registered. They can change while a replica is being opened.
+   */
   registration(): Pick<ReplicaIdentity, 'storageId' | 'incarnation'>;
   /** Asks the coordinator to report each change of the partition's record. */
   watch(partition: number): void;
@@ -49,20 +51,30 @@ export class ReplicaOpener {
   async openPlaced(): Promise<void> {
     const { name, leaders, store, readAll, isClosed, onFailure } = this.#tools;
     let records = await readAll();
-    while (records === undefined && !isClosed()) records = await readAll();
+    while (records === undefined && !isClosed()) {
+      records = await readAll();
+    }
     for (const [partition, versioned] of records ?? []) {
       const { replicas, target } = versioned.record;
       leaders.heard(partition, versioned);
-      if (!replicas.includes(name) && !target?.includes(name)) continue;
+      if (!replicas.includes(name) && !target?.includes(name)) {
+        continue;
+      }
       // A doubtful copy may wait long for a leader, and must not hold up the others.
-      if (store()?.note.doubtful.includes(partition)) this.#openOnce(partition).catch(onFailure);
-      else await this.#openOnce(partition);
+      if (store()?.note.doubtful.includes(partition)) {
+        this.#openOnce(partition).catch(onFailure);
+      } else {
+        await this.#openOnce(partition);
+      }
     }
   }
 
   #openOnce(partition: number): Promise<void> {
-    if (this.#tools.hosted.runnerOf(partition) !== undefined) return Promise.resolve();
-    // Concurrent callers share one run. A second could delete a suspect replica that the first has just read.
+    if (this.#tools.hosted.runnerOf(partition) !== undefined) {
+      return Promise.resolve();
+    }
+    // Concurrent callers share one run. A second could delete a suspect replica that the first has
+    // just read.
     let opening = this.#opening.get(partition);
     if (opening === undefined) {
       opening = this.#open(partition).finally(() => this.#opening.delete(partition));
@@ -72,11 +84,14 @@ export class ReplicaOpener {
   }
 
   async #open(partition: number): Promise<void> {
-    const { hosted, name, storage, leaders, connected, registration, watch, read, isClosed } = this.#tools;
+    const { hosted, name, storage, leaders, connected, registration, watch, read, isClosed } =
+      this.#tools;
     const store = this.#tools.store();
     if (store?.note.doubtful.includes(partition)) {
       await replaceDoubtful(partition, { ...this.#tools, store, read: () => read(partition) });
-      if (isClosed()) return;
+      if (isClosed()) {
+        return;
+      }
     }
     const state = await storage.readState(partition);
     const identity: ReplicaIdentity = {
@@ -87,12 +102,18 @@ export class ReplicaOpener {
     };
     await hosted.host(partition, identity, state);
     const runner = hosted.runnerOf(partition)!;
-    if (state !== undefined) runner.log.committedBefore = store?.committed(state) ?? 0;
+    if (state !== undefined) {
+      runner.log.committedBefore = store?.committed(state) ?? 0;
+    }
     // The new runner has missed the earlier events, so it gets the current state.
     runner.tellReplica({ type: 'registered', incarnation: registration().incarnation });
-    for (const node of connected) runner.tellReplica({ type: 'connected', node });
+    for (const node of connected) {
+      runner.tellReplica({ type: 'connected', node });
+    }
     watch(partition);
     const known = leaders.record(partition);
-    if (known !== undefined) runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
+    if (known !== undefined) {
+      runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
+    }
   }
 }

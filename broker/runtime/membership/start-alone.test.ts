@@ -12,7 +12,10 @@ import { testNodeSettings } from '../../test/rig/with-node.ts';
 const ann = { user: 'ann', admin: false };
 const copying = { signal: new AbortController().signal, onProgress: () => {} };
 
-async function withRouter<T>(settings: NodeSettings, use: (router: Router) => Promise<T>): Promise<T> {
+async function withRouter<T>(
+  settings: NodeSettings,
+  use: (router: Router) => Promise<T>,
+): Promise<T> {
   const node = await startNode(settings);
   return use(node.router).finally(() => node.close());
 }
@@ -52,7 +55,12 @@ for (const [name, goBack] of Object.entries(waysBack)) {
       const settings = testNodeSettings(data, { partitions: 1 });
       const before = await withRouter(settings, async (router) => {
         await router.createQueue(ann, 'jobs', {});
-        const content = { payload: Uint8Array.of(1), contentType: 'text/plain', headers: [], key: '' };
+        const content = {
+          payload: Uint8Array.of(1),
+          contentType: 'text/plain',
+          headers: [],
+          key: '',
+        };
         await router.send(ann, [{ ...content, queue: 'jobs', dueAt: 0, sequence: undefined }], {});
         return receive(router);
       });

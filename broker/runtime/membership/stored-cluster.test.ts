@@ -16,7 +16,10 @@ test('a store tells which cluster it belongs to, with a checkpoint and without o
       const state = { partition: 0, floor: 0, end, currentEpoch: 1, epochs: [] };
       const identity = { storageId: 's', bootSequence: 1, boots: ['b'], partitions: [state] };
       const found = await storedCluster(young, identity);
-      assert.equal([found?.id, found?.partitions, found?.leaseSecret], ['test', 3, new Uint8Array(16).fill(7)]);
+      assert.equal(
+        [found?.id, found?.partitions, found?.leaseSecret],
+        ['test', 3, new Uint8Array(16).fill(7)],
+      );
     },
     { storage: young },
   );
@@ -25,7 +28,11 @@ test('a store tells which cluster it belongs to, with a checkpoint and without o
 test('a single node that becomes a cluster starts as the only replica, with minInSync 1', async () => {
   const state = { partition: 2, floor: 0, end: 5, currentEpoch: 4, epochs: [] };
   const identity = { storageId: 's', bootSequence: 1, boots: ['b'], partitions: [state] };
-  const records = adoptedRecords({ id: 'c', partitions: 2, copies: 3, minInSync: 2 }, 'n1', identity);
+  const records = adoptedRecords(
+    { id: 'c', partitions: 2, copies: 3, minInSync: 2 },
+    'n1',
+    identity,
+  );
   assert.equal(
     [...records].map(([partition, { leaderEpoch }]) => [partition, leaderEpoch]),
     [
@@ -35,12 +42,18 @@ test('a single node that becomes a cluster starts as the only replica, with minI
     ],
   );
   const { inSync, minInSync, minInSyncWanted, replicas } = records.get(2)!;
-  assert.equal([inSync, minInSync, minInSyncWanted, replicas], [[{ node: 'n1', storageId: 's' }], 1, 2, ['n1']]);
+  assert.equal(
+    [inSync, minInSync, minInSyncWanted, replicas],
+    [[{ node: 'n1', storageId: 's' }], 1, 2, ['n1']],
+  );
 });
 
 async function withStore<T>(
   storage: MemoryStorageAdapter,
-  use: (storage: MemoryStorageAdapter, identity: Awaited<ReturnType<MemoryStorageAdapter['open']>>) => Promise<T>,
+  use: (
+    storage: MemoryStorageAdapter,
+    identity: Awaited<ReturnType<MemoryStorageAdapter['open']>>,
+  ) => Promise<T>,
 ): Promise<T> {
   const identity = await storage.open();
   try {

@@ -16,18 +16,30 @@ export async function storedCluster(
   { partitions }: StorageIdentity,
 ): Promise<ClusterIdentity | undefined> {
   const state = partitions.find(({ partition }) => partition === catalogPartition);
-  if (state === undefined) return undefined;
+  if (state === undefined) {
+    return undefined;
+  }
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');
   if (checkpoint !== undefined) {
     const copy = new PartitionLog(new CatalogFold());
     copy.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
-    if (copy.fold.cluster !== undefined) return copy.fold.cluster;
+    if (copy.fold.cluster !== undefined) {
+      return copy.fold.cluster;
+    }
   }
   // The entry that defines the cluster is among the first ones.
-  for await (const rows of storedLog(storage, catalogPartition, checkpoint?.offset ?? 0, state.end, readLimit)) {
+  for await (const rows of storedLog(
+    storage,
+    catalogPartition,
+    checkpoint?.offset ?? 0,
+    state.end,
+    readLimit,
+  )) {
     for (const { offset, bytes } of rows) {
       const entry = Entry.decode(bytes);
-      if (!entry.clusterDefined) continue;
+      if (!entry.clusterDefined) {
+        continue;
+      }
       const fold = new CatalogFold();
       fold.apply(offset, entry);
       return fold.cluster;
@@ -37,8 +49,9 @@ export async function storedCluster(
 }
 
 /**
- * Builds the partition assignments for a single node that becomes a cluster. It has the only replica of everything, so
- * `minInSync` starts at 1 and rises as other nodes catch up (docs/replication.md, rule 19).
+ * Builds the partition assignments for a single node that becomes a cluster. It has the only
+ * replica of everything, so `minInSync` starts at 1 and rises as other nodes catch up
+ * (docs/replication.md, rule 19).
  */
 export function adoptedRecords(
   { partitions, minInSync }: SharedCluster,

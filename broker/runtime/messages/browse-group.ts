@@ -15,7 +15,10 @@ import {
 import { waitingInOrder } from './find-matches.ts';
 import { idHolderOf } from './id-holder.ts';
 
-/** Lists messages of a group without consuming them. Rejects with `queue_not_found` or `invalid_search`. */
+/**
+ * Lists messages of a group without consuming them. Rejects with `queue_not_found` or
+ * `invalid_search`.
+ */
 export async function browseGroup(
   source: QuerySource,
   { group: id, state, from: start, until, search, withErrors }: QueryOf<'browse'>,
@@ -23,25 +26,37 @@ export async function browseGroup(
   const group = groupIn(source, id);
   const isFound = pacedSearch(source, search);
   const sliceSize = ({ rows, looks }: PartialPage<BrowsedRow>) =>
-    search === undefined ? until.rows - rows.length : Math.min(readAtOnce.rows, until.looks - looks);
+    search === undefined
+      ? until.rows - rows.length
+      : Math.min(readAtOnce.rows, until.looks - looks);
   return buildPage<BrowsedRow>(start, until, async (from, page) => {
     const rows = sliceSize(page);
     const offsets = await offsetsInState(source, group, state, from, rows + 1);
     const wanted = offsets.slice(0, rows);
-    if (wanted.length === 0) return undefined;
-    const found = await source.storage.readOffsets(source.partition, wanted, { rows, bytes: until.bytes - page.bytes });
+    if (wanted.length === 0) {
+      return undefined;
+    }
+    const found = await source.storage.readOffsets(source.partition, wanted, {
+      rows,
+      bytes: until.bytes - page.bytes,
+    });
     const failed = state === 'dead' || withErrors ? found.map(({ offset }) => offset) : [];
     const causes = await readDeadLetterCauses(source, group, failed);
-    // A message that ended meanwhile may have lost its row. Continue after the offsets that were examined.
+    // A message that ended meanwhile may have lost its row. Continue after the offsets that were
+    // examined.
     let last = found.at(-1)?.offset ?? wanted.at(-1)!;
     for (const row of found) {
       page.bytes += row.bytes.length;
       const shown = browsed(source, group, row, state, causes.get(row.offset));
       // The column of attempts counts a running one, too.
       const attempts = shown.attempts + Number(shown.leaseUntil !== undefined);
-      if (!(await isFound(row, { ...shown, attempts }))) continue;
+      if (!(await isFound(row, { ...shown, attempts }))) {
+        continue;
+      }
       page.rows.push(shown);
-      if (page.rows.length < until.rows) continue;
+      if (page.rows.length < until.rows) {
+        continue;
+      }
       last = row.offset;
       break;
     }
@@ -50,20 +65,37 @@ export async function browseGroup(
   });
 }
 
-/** A message's place among the messages of its key, and of its unique id. Undefined if there is nothing to tell. */
-export function placeOf(partition: number, group: DeliveryGroup, row: ReadRow): KeyOrder | undefined {
+/**
+ * A message's place among the messages of its key, and of its unique id. Undefined if there is
+ * nothing to tell.
+ */
+export function placeOf(
+  partition: number,
+  group: DeliveryGroup,
+  row: ReadRow,
+): KeyOrder | undefined {
   const ofKey = keyOrderOf(partition, group, row.offset);
   const idHolder = idHolderOf(partition, group, row);
   return idHolder ? { ...ofKey, ...idHolder } : ofKey;
 }
 
-function keyOrderOf(partition: number, { index, uniqueIds }: DeliveryGroup, offset: number): KeyOrder | undefined {
+function keyOrderOf(
+  partition: number,
+  { index, uniqueIds }: DeliveryGroup,
+  offset: number,
+): KeyOrder | undefined {
   const sameId = uniqueIds?.blockerOf(offset);
-  if (sameId !== undefined) return { blockedBy: formatMessageId(partition, sameId) };
+  if (sameId !== undefined) {
+    return { blockedBy: formatMessageId(partition, sameId) };
+  }
   const message = index?.get(offset);
-  if (index === undefined || message === undefined) return undefined;
+  if (index === undefined || message === undefined) {
+    return undefined;
+  }
   const blocker = index.order.blockerOf(message);
-  if (blocker !== undefined) return { blockedBy: formatMessageId(partition, blocker) };
+  if (blocker !== undefined) {
+    return { blockedBy: formatMessageId(partition, blocker) };
+  }
   const blocks = index.order.countBlockedBy(offset);
   return blocks > 0 ? { blocks } : undefined;
 }
@@ -79,11 +111,15 @@ function browsed(
   cause: DeadLetterCause | undefined,
 ): BrowsedRow {
   const lease =
-    asked === 'leased' || asked === 'blocking' ? leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
+    asked === 'leased' || asked === 'blocking'
+      ? leader?.dispatcher(group.id)?.leases.get(offset)
+      : undefined;
   const unleased = group.scheduled.has(offset) ? 'scheduled' : 'ready';
-  const state = asked === 'retrying' ? 'scheduled' : asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
+  const state =
+    asked === 'retrying' ? 'scheduled' : asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
   const keyOrder = placeOf(partition, group, { offset, bytes });
-  const exception = group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
+  const exception =
+    group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
   return {
     offset,
     bytes,
@@ -108,24 +144,37 @@ export async function offsetsInState(
   limit: number,
 ): Promise<number[]> {
   const leases = source.leader?.dispatcher(group.id)?.leases;
-  if (state === 'blocking') return group.index?.order.blockingFrom(from, limit) ?? [];
+  if (state === 'blocking') {
+    return group.index?.order.blockingFrom(from, limit) ?? [];
+  }
   if (state === 'leased') {
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);
   }
-  if (state !== 'ready') return take(group[state], from, limit);
-  if (group.live === 0) return [];
+  if (state !== 'ready') {
+    return take(group[state], from, limit);
+  }
+  if (group.live === 0) {
+    return [];
+  }
   const isFree = (offset: number) => !leases?.has(offset);
   const returned = take(group.returned, from, limit, isFree);
   const inOrder = await waitingInOrder(source, group, from, limit, isFree);
   return [...returned, ...inOrder].sort((a, b) => a - b).slice(0, limit);
 }
 
-function take(set: DeliveryGroup['returned'], from: number, limit: number, wanted = (_offset: number) => true) {
+function take(
+  set: DeliveryGroup['returned'],
+  from: number,
+  limit: number,
+  wanted = (_offset: number) => true,
+) {
   const offsets: number[] = [];
   for (let i = set.indexFrom(from); i < set.count && offsets.length < limit; i++) {
     const offset = set.offsetAt(i);
-    if (wanted(offset)) offsets.push(offset);
+    if (wanted(offset)) {
+      offsets.push(offset);
+    }
   }
   return offsets;
 }

@@ -27,30 +27,41 @@ const blockEntries = 1_024;
 /** A search stops when its results are this large. */
 const resultBytesMax = 4 * 1024 * 1024;
 
-/** The lowest and highest offset of the messages that were ended by entries in one block of the log. */
+/**
+ * The lowest and highest offset of the messages that were ended by entries in one block of the log.
+ */
 type Span = { lowest: number; highest: number };
 
 /**
- * Finds the entries that ended messages. There is no stored index, because it would slow down every ack. A search
- * remembers the span of each block of the log, so later searches skip most blocks.
+ * Finds the entries that ended messages. There is no stored index, because it would slow down every
+ * ack. A search remembers the span of each block of the log, so later searches skip most blocks.
  */
 export class EndSearch {
   readonly #spans = new Map<number, Span>();
 
-  /** Returns the ends by message offset. `isPartial` is true if the search stopped early at its size limit. */
+  /**
+   * Returns the ends by message offset. `isPartial` is true if the search stopped early at its size
+   * limit.
+   */
   async find(source: QuerySource, wanted: readonly WantedEnd[]) {
     const found = new Map<number, FoundEnd>();
     let bytes = 0;
     for await (const [offset, one] of this.#ends(source, wanted, found)) {
       found.set(offset, one);
       bytes += one.end.result?.payload.length ?? 0;
-      if (bytes >= resultBytesMax) return { found, isPartial: true };
+      if (bytes >= resultBytesMax) {
+        return { found, isPartial: true };
+      }
     }
     return { found, isPartial: false };
   }
 
   /** Reads the log block by block, until all wanted ends are in `found`. */
-  async *#ends(source: QuerySource, wanted: readonly WantedEnd[], found: ReadonlyMap<number, FoundEnd>) {
+  async *#ends(
+    source: QuerySource,
+    wanted: readonly WantedEnd[],
+    found: ReadonlyMap<number, FoundEnd>,
+  ) {
     const until = source.log.highWatermark;
     let left = wanted;
     let from = Math.max(firstKept(source.log), Math.min(...wanted.map((one) => one.from)));
@@ -58,7 +69,9 @@ export class EndSearch {
       const block = Math.floor(from / blockEntries);
       const to = Math.min(until, (block + 1) * blockEntries);
       if (left.some((one) => one.from < to && this.#mayHold(block, one.offset))) {
-        for await (const entry of this.#read(source, from, to)) yield* endsIn(entry, left);
+        for await (const entry of this.#read(source, from, to)) {
+          yield* endsIn(entry, left);
+        }
         left = left.filter(({ offset }) => !found.has(offset));
       }
       from = to;
@@ -70,20 +83,31 @@ export class EndSearch {
     return span === undefined || (span.lowest <= offset && offset <= span.highest);
   }
 
-  /** Reads the entries of [from, to) that ack, expire or drop messages. Remembers the span of a whole block. */
+  /**
+   * Reads the entries of [from, to) that ack, expire or drop messages. Remembers the span of a
+   * whole block.
+   */
   async *#read(source: QuerySource, from: number, to: number): AsyncGenerator<EndingEntry> {
     const span = { lowest: Number.POSITIVE_INFINITY, highest: -1 };
     for await (const { settled, timestamp } of entriesWithoutMessages(source, from, to)) {
-      if (!settled || settled.outcome === Outcome.DEAD) continue;
+      if (!settled || settled.outcome === Outcome.DEAD) {
+        continue;
+      }
       for (const offset of [...(settled.intervals ?? []), ...(settled.exceptions ?? [])]) {
         span.lowest = Math.min(span.lowest, offset);
         span.highest = Math.max(span.highest, offset);
       }
       yield { settled, at: timestamp ?? 0 };
     }
-    if (to - from < blockEntries) return;
+    if (to - from < blockEntries) {
+      return;
+    }
     const firstBlock = Math.floor(firstKept(source.log) / blockEntries);
-    for (const block of this.#spans.keys()) if (block < firstBlock) this.#spans.delete(block);
+    for (const block of this.#spans.keys()) {
+      if (block < firstBlock) {
+        this.#spans.delete(block);
+      }
+    }
     this.#spans.set(from / blockEntries, span);
   }
 }
@@ -94,33 +118,54 @@ async function* entriesWithoutMessages(source: QuerySource, from: number, to: nu
   let cachedFrom = to;
   for (; cachedFrom > from; cachedFrom--) {
     const bytes = source.cached(cachedFrom - 1);
-    if (bytes === undefined) break;
-    if (streamOfEntry(bytes) === 0) cached.push(bytes);
+    if (bytes === undefined) {
+      break;
+    }
+    if (streamOfEntry(bytes) === 0) {
+      cached.push(bytes);
+    }
   }
   for (const bytes of cached) {
     await source.pace.giveWay();
     yield Entry.decode(bytes);
   }
-  for await (const { entry } of readNonMessages(source, from, cachedFrom)) yield entry;
+  for await (const { entry } of readNonMessages(source, from, cachedFrom)) {
+    yield entry;
+  }
 }
 
 /** The wanted messages that an entry ends, by offset. */
-function endsIn({ settled: entry, at }: EndingEntry, wanted: readonly WantedEnd[]): [number, FoundEnd][] {
+function endsIn(
+  { settled: entry, at }: EndingEntry,
+  wanted: readonly WantedEnd[],
+): [number, FoundEnd][] {
   const queue = entry.group ?? 0;
   const results = new Map(entry.results?.map((result) => [result.offset, result]));
-  // An interval also covers the offsets of other queues, so it counts only if the message's queue is known.
+  // An interval also covers the offsets of other queues, so it counts only if the message's queue
+  // is known.
   const ended = wanted.filter(
     (one) =>
-      results.has(one.offset) || (one.queue === queue && listsMessage(entry, { offset: one.offset, isInOrder: true })),
+      results.has(one.offset) ||
+      (one.queue === queue && listsMessage(entry, { offset: one.offset, isInOrder: true })),
   );
   return ended.map(({ offset }) => {
     const stored = results.get(offset);
-    const result = stored && { contentType: stored.contentType ?? '', payload: stored.payload ?? new Uint8Array() };
-    return [offset, { queue, at, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) }];
+    const result = stored && {
+      contentType: stored.contentType ?? '',
+      payload: stored.payload ?? new Uint8Array(),
+    };
+    return [
+      offset,
+      { queue, at, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) },
+    ];
   });
 }
 
 export function endOfOutcome(outcome: number): MessageEnd {
-  if (outcome === Outcome.ACKED) return { state: 'acked' };
-  return outcome === Outcome.EXPIRED ? { state: 'expired' } : { state: 'dropped', reason: droppedReasons[outcome] };
+  if (outcome === Outcome.ACKED) {
+    return { state: 'acked' };
+  }
+  return outcome === Outcome.EXPIRED
+    ? { state: 'expired' }
+    : { state: 'dropped', reason: droppedReasons[outcome] };
 }

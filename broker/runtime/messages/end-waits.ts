@@ -27,11 +27,17 @@ export function isLive({ fold }: QuerySource['log'], { offset, origin }: Awaited
   return fold.groups.get(origin.queue)?.attemptsOfLive(offset) !== undefined;
 }
 
-/** A text that changes whenever a message of the queue ends. A redrive lowers the count, so it is part of the text. */
+/**
+ * A text that changes whenever a message of the queue ends. A redrive lowers the count, so it is
+ * part of the text.
+ */
 const progressOf = (queue: DeliveryGroup | undefined): string =>
   queue === undefined ? 'deleted' : `${queue.accepted - queue.live} ${queue.redrivenAt}`;
 
-/** The calls that wait at a partition's leader for messages to end. A commit wakes them, without reading the log. */
+/**
+ * The calls that wait at a partition's leader for messages to end. A commit wakes them, without
+ * reading the log.
+ */
 export class EndWaits {
   readonly #queues = new Map<number, WatchedQueue>();
   readonly #byWaiter = new Map<string, Wait>();
@@ -41,11 +47,19 @@ export class EndWaits {
   #isWatching = false;
 
   /**
-   * Waits until one of these live messages ends, the leadership ends, the caller cancels, the time is up, or another
-   * call of the same `waiter` waits. Throws `limit_reached` if the partition has too many awaited messages.
+   * Waits until one of these live messages ends, the leadership ends, the caller cancels, the time
+   * is up, or another call of the same `waiter` waits. Throws `limit_reached` if the partition has
+   * too many awaited messages.
    */
-  wait(source: QuerySource, messages: readonly AwaitedMessage[], waitMs: number, waiter?: string): Promise<void> {
-    if (waiter !== undefined) this.#byWaiter.get(waiter)?.wake();
+  wait(
+    source: QuerySource,
+    messages: readonly AwaitedMessage[],
+    waitMs: number,
+    waiter?: string,
+  ): Promise<void> {
+    if (waiter !== undefined) {
+      this.#byWaiter.get(waiter)?.wake();
+    }
     if (this.#messages + messages.length > limits.awaitedMax) {
       const detail = `Calls already wait for ${this.#messages} messages of this partition (awaitedMax).`;
       throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
@@ -58,7 +72,9 @@ export class EndWaits {
   find(queue: number, fits: (offset: number) => boolean): number | undefined {
     for (const { messages } of this.#queues.get(queue)?.waits ?? []) {
       const found = messages.find(({ offset, origin }) => origin.queue === queue && fits(offset));
-      if (found) return found.offset;
+      if (found) {
+        return found.offset;
+      }
     }
     return undefined;
   }
@@ -67,32 +83,55 @@ export class EndWaits {
   #add({ log }: QuerySource, wait: Wait, waiter: string | undefined): () => void {
     const ids = new Set(wait.messages.map(({ origin }) => origin.queue));
     for (const id of ids) {
-      const queue = this.#queues.get(id) ?? { waits: new Set(), progress: progressOf(log.fold.groups.get(id)) };
+      const queue = this.#queues.get(id) ?? {
+        waits: new Set(),
+        progress: progressOf(log.fold.groups.get(id)),
+      };
       this.#queues.set(id, queue);
       queue.waits.add(wait);
     }
-    if (waiter !== undefined) this.#byWaiter.set(waiter, wait);
+    if (waiter !== undefined) {
+      this.#byWaiter.set(waiter, wait);
+    }
     this.#messages += wait.messages.length;
     return () => {
       for (const id of ids) {
         const { waits } = this.#queues.get(id)!;
         waits.delete(wait);
-        if (waits.size === 0) this.#queues.delete(id);
+        if (waits.size === 0) {
+          this.#queues.delete(id);
+        }
       }
-      if (waiter !== undefined) this.#byWaiter.delete(waiter);
+      if (waiter !== undefined) {
+        this.#byWaiter.delete(waiter);
+      }
       this.#messages -= wait.messages.length;
     };
   }
 
-  /** Checks the waits after each change of a partition. They share one callback, so an idle wait costs nothing. */
+  /**
+   * Checks the waits after each change of a partition. They share one callback, so an idle wait
+   * costs nothing.
+   */
   #watch(source: QuerySource): void {
-    if (this.#isWatching) return;
+    if (this.#isWatching) {
+      return;
+    }
     const { leader } = source;
     const check = () => {
-      if (source.leader !== leader) for (const { waits } of this.#queues.values()) for (const { wake } of waits) wake();
-      else if (source.log.highWatermark > this.#checkedAt) this.#wakeEnded(source.log);
+      if (source.leader !== leader) {
+        for (const { waits } of this.#queues.values()) {
+          for (const { wake } of waits) {
+            wake();
+          }
+        }
+      } else if (source.log.highWatermark > this.#checkedAt) {
+        this.#wakeEnded(source.log);
+      }
       this.#isWatching = this.#queues.size > 0;
-      if (this.#isWatching) source.onChange(check);
+      if (this.#isWatching) {
+        source.onChange(check);
+      }
     };
     this.#isWatching = true;
     this.#checkedAt = source.log.highWatermark;
@@ -102,11 +141,17 @@ export class EndWaits {
   #wakeEnded(log: QuerySource['log']): void {
     for (const [id, queue] of this.#queues) {
       const progress = progressOf(log.fold.groups.get(id));
-      if (progress === queue.progress) continue;
+      if (progress === queue.progress) {
+        continue;
+      }
       queue.progress = progress;
       for (const { messages, wake } of queue.waits) {
-        if (messages.every((message) => isLive(log, message))) continue;
-        for (const message of messages) message.endsFrom = Math.max(message.endsFrom, this.#checkedAt);
+        if (messages.every((message) => isLive(log, message))) {
+          continue;
+        }
+        for (const message of messages) {
+          message.endsFrom = Math.max(message.endsFrom, this.#checkedAt);
+        }
         wake();
       }
     }

@@ -7,7 +7,10 @@ import { matchesFrom } from './find-matches.ts';
 
 const topic = 7;
 
-/** A topic index that is partly stored and partly in memory. A slow read returns the state from its start. */
+/**
+ * A topic index that is partly stored and partly in memory. A slow read returns the state from its
+ * start.
+ */
 class SlowIndex {
   readonly #fold = new GroupFold();
   readonly #blocks: IndexBlock[] = [];
@@ -16,11 +19,16 @@ class SlowIndex {
 
   constructor() {
     const options = { retentionMs: 1_000_000, retentionBytes: 1_000_000 };
-    this.#apply({ topicDefined: { id: topic, name: 't', partitions: 1, catalogOffset: 1, options } });
+    this.#apply({
+      topicDefined: { id: topic, name: 't', partitions: 1, catalogOffset: 1, options },
+    });
   }
 
   publish(): number {
-    return this.#apply({ timestamp: 1, message: { stream: topic, address: 't/x', payload: new Uint8Array(1) } });
+    return this.#apply({
+      timestamp: 1,
+      message: { stream: topic, address: 't/x', payload: new Uint8Array(1) },
+    });
   }
 
   store(): void {
@@ -41,7 +49,13 @@ class SlowIndex {
   }
 
   find(from: number): ReturnType<typeof matchesFrom> {
-    const readBlocks = async (_partition: number, _id: number, _lane: number, start: number, limit: number) => {
+    const readBlocks = async (
+      _partition: number,
+      _id: number,
+      _lane: number,
+      start: number,
+      limit: number,
+    ) => {
       const found = this.#blocks.filter(({ lastOffset }) => lastOffset >= start).slice(0, limit);
       await this.#reading;
       return found;

@@ -6,8 +6,8 @@ import { storedMatches } from '../store/stored-matches.ts';
 const scanLimit = 1_000;
 
 /**
- * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in memory or in the
- * store. Undefined if there are none.
+ * Finds the offsets of up to `limit` messages of a queue, subscription or topic from `from` on, in
+ * memory or in the store. Undefined if there are none.
  */
 export async function matchesFrom(
   { partition, log, storage }: QuerySource,
@@ -19,11 +19,16 @@ export async function matchesFrom(
   let position = from;
   for (;;) {
     const found = fold.matches.after(id, position, limit);
-    if (found !== 'stored') return found;
-    // A checkpoint during the read can move matches from memory to the store. Continue from here to miss none.
+    if (found !== 'stored') {
+      return found;
+    }
+    // A checkpoint during the read can move matches from memory to the store. Continue from here to
+    // miss none.
     const storedEnd = fold.matches.storedUntil(id);
     const stored = await storedMatches(storage, partition, id, position, limit);
-    if (stored !== undefined) return stored;
+    if (stored !== undefined) {
+      return stored;
+    }
     position = storedEnd;
   }
 }
@@ -42,10 +47,14 @@ export async function waitingInOrder(
     await source.pace.giveWay();
     position = group.settled.endOfIntervalAt(position) ?? position;
     const run = await matchesFrom(source, group.id, position, scanLimit);
-    if (run === undefined) return offsets;
+    if (run === undefined) {
+      return offsets;
+    }
     for (const offset of run.offsets) {
       position = offset + 1;
-      if (offsets.length < limit && group.isWaitingInOrder(offset) && wanted(offset)) offsets.push(offset);
+      if (offsets.length < limit && group.isWaitingInOrder(offset) && wanted(offset)) {
+        offsets.push(offset);
+      }
     }
   }
   return offsets;
@@ -54,24 +63,42 @@ export async function waitingInOrder(
 export type Range = Readonly<Record<'from' | 'below', number>>;
 
 /**
- * The offsets of the last `count` messages of a queue, subscription or topic in [from, below), ascending. It widens its
- * search until it has enough. The index that it reads may have forgotten a group's messages below the group's cursor.
+ * The offsets of the last `count` messages of a queue, subscription or topic in [from, below),
+ * ascending. It widens its search until it has enough. The index that it reads may have forgotten a
+ * group's messages below the group's cursor.
  */
-export async function lastMatches(source: QuerySource, id: number, range: Range, count: number): Promise<number[]> {
-  const first = Math.max(range.from, source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed);
+export async function lastMatches(
+  source: QuerySource,
+  id: number,
+  range: Range,
+  count: number,
+): Promise<number[]> {
+  const first = Math.max(
+    range.from,
+    source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed,
+  );
   for (let width = 4 * count; ; width *= 8) {
     const from = Math.max(first, range.below - width);
     const found = await lastBetween(source, id, { ...range, from }, count);
-    if (found.length >= count || from === first) return found;
+    if (found.length >= count || from === first) {
+      return found;
+    }
   }
 }
 
-async function lastBetween(source: QuerySource, id: number, { from, below }: Range, count: number): Promise<number[]> {
+async function lastBetween(
+  source: QuerySource,
+  id: number,
+  { from, below }: Range,
+  count: number,
+): Promise<number[]> {
   let last: number[] = [];
   for (let position = from; position < below; ) {
     await source.pace.giveWay();
     const run = await matchesFrom(source, id, position, Math.max(count, readAtOnce.rows));
-    if (run === undefined) break;
+    if (run === undefined) {
+      break;
+    }
     last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-count);
     position = run.offsets.at(-1)! + 1;
   }

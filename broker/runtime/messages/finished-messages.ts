@@ -3,23 +3,37 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
 import type { Answers, FinishedRow, QueryOf } from '../queries/partition-query.ts';
-import { buildPage, firstKept, groupIn, type QuerySource, readAtOnce } from '../queries/query-source.ts';
+import {
+  buildPage,
+  firstKept,
+  groupIn,
+  type QuerySource,
+  readAtOnce,
+} from '../queries/query-source.ts';
 import { readLast } from '../topics/topic-pages.ts';
 import { endOfOutcome } from './end-search.ts';
 import { isOwnRow, lastCandidates } from './history-offsets.ts';
 import { endSearchOf } from './message-ends.ts';
 
 /**
- * Lists a page of the acked, expired and dropped messages of a group, newest first. The page begins below the offset
- * `from`, or at the newest message if that is 0.
+ * Lists a page of the acked, expired and dropped messages of a group, newest first. The page begins
+ * below the offset `from`, or at the newest message if that is 0.
  */
-export async function finishedMessages(source: QuerySource, query: QueryOf<'finished'>): Promise<Answers['finished']> {
+export async function finishedMessages(
+  source: QuerySource,
+  query: QueryOf<'finished'>,
+): Promise<Answers['finished']> {
   const { from, until, search } = query;
   const isFound = pacedSearch(source, search);
   const start = from || groupIn(source, query.group).nextMatchFrom;
   return buildPage<FinishedRow>(start, until, async (below, page) => {
     const count = Math.min(readAtOnce.rows, until.looks - page.looks);
-    const slice = await lastCandidates(source, query.group, { from: firstKept(source.log), below }, count);
+    const slice = await lastCandidates(
+      source,
+      query.group,
+      { from: firstKept(source.log), below },
+      count,
+    );
     const matches = slice.offsets;
     const group = groupIn(source, query.group);
     const ended = matches.filter((offset) => !group.isRetained(offset));
@@ -31,37 +45,68 @@ export async function finishedMessages(source: QuerySource, query: QueryOf<'fini
     const oldestRead = unread.length < ended.length ? unread[0] : slice.next;
     const next = listed.length < found.length ? listed.at(-1)!.offset : oldestRead;
     page.rows.push(...listed);
-    // A slice without messages counts in full, because the other entries of the partition took time too.
+    // A slice without messages counts in full, because the other entries of the partition took time
+    // too.
     page.looks += matches.filter((offset) => offset >= (next ?? 0)).length || (next ? count : 0);
-    for (const { bytes } of rows) page.bytes += bytes.length;
-    for (const { result } of listed) page.bytes += result?.payload.length ?? 0;
+    for (const { bytes } of rows) {
+      page.bytes += bytes.length;
+    }
+    for (const { result } of listed) {
+      page.bytes += result?.payload.length ?? 0;
+    }
     return next || undefined;
   });
 }
 
 /** The rows that belong to the group and match the search, each with its end. */
-async function foundAmong(source: QuerySource, group: DeliveryGroup, rows: readonly ReadRow[], isFound: RowSearch) {
+async function foundAmong(
+  source: QuerySource,
+  group: DeliveryGroup,
+  rows: readonly ReadRow[],
+  isFound: RowSearch,
+) {
   const found: FinishedRow[] = [];
   for (const row of rows) {
-    if (!isOwnRow(source, group.id, row)) continue;
-    const finished = { offset: row.offset, bytes: row.bytes, ...endOfOutcome(outcomeOf(group, row)) };
-    if (await isFound(row, { reason: finished.reason ?? finished.state })) found.push(finished);
+    if (!isOwnRow(source, group.id, row)) {
+      continue;
+    }
+    const finished = {
+      offset: row.offset,
+      bytes: row.bytes,
+      ...endOfOutcome(outcomeOf(group, row)),
+    };
+    if (await isFound(row, { reason: finished.reason ?? finished.state })) {
+      found.push(finished);
+    }
   }
   return found;
 }
 
-const outcomeOf = (group: DeliveryGroup, { offset }: ReadRow): number => group.ended.outcomeAt(offset) ?? Outcome.ACKED;
+const outcomeOf = (group: DeliveryGroup, { offset }: ReadRow): number =>
+  group.ended.outcomeAt(offset) ?? Outcome.ACKED;
 
 /** A purge, a seek and a replacing send drop messages without an entry that lists them. */
-const hasOwnEntry = ({ reason }: FinishedRow): boolean => !['purged', 'seek', 'replaced'].includes(reason ?? '');
+const hasOwnEntry = ({ reason }: FinishedRow): boolean =>
+  !['purged', 'seek', 'replaced'].includes(reason ?? '');
 
-/** Adds the time and the result from the entry that ended each message. Returns only the first rows if the results are large. */
-async function withEntries(source: QuerySource, group: DeliveryGroup, rows: readonly FinishedRow[]) {
+/**
+ * Adds the time and the result from the entry that ended each message. Returns only the first rows
+ * if the results are large.
+ */
+async function withEntries(
+  source: QuerySource,
+  group: DeliveryGroup,
+  rows: readonly FinishedRow[],
+) {
   for (let count = rows.length; ; count = Math.ceil(count / 2)) {
     const first = rows.slice(0, count);
-    const wanted = first.filter(hasOwnEntry).map(({ offset }) => ({ offset, queue: group.id, from: offset + 1 }));
+    const wanted = first
+      .filter(hasOwnEntry)
+      .map(({ offset }) => ({ offset, queue: group.id, from: offset + 1 }));
     const { found, isPartial } = await endSearchOf(source).find(source, wanted);
-    if (isPartial && count > 1) continue;
+    if (isPartial && count > 1) {
+      continue;
+    }
     return first.map((row): FinishedRow => {
       const entry = found.get(row.offset);
       return { ...row, endedAt: entry?.at, result: entry?.end.result };
@@ -72,7 +117,9 @@ async function withEntries(source: QuerySource, group: DeliveryGroup, rows: read
 /** The date from which a partition's history is complete, in ms. 0 if nothing was trimmed yet. */
 export async function historyStart({ log, partition, storage, now }: QuerySource): Promise<number> {
   const first = firstKept(log);
-  if (first === 0) return 0;
+  if (first === 0) {
+    return 0;
+  }
   const [row] = await storage.readOffsets(partition, [first], { rows: 1, bytes: 1 });
   return (row && Entry.decode(row.bytes).timestamp) || now;
 }

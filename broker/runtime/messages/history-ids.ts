@@ -1,7 +1,8 @@
-// Applications pass ids from their users to `find`, so many ids are unknown, and each would cost a walk of the whole
-// history. A stored index would slow down every send. Instead, a walk leaves the hashes of the ids that it has read in
-// the leader's memory, block by block. Committed entries never change, so a later walk skips each block that lacks the
-// hash of its id. A new leader, and a history beyond the memory's limit, only make a walk slower.
+// Applications pass ids from their users to `find`, so many ids are unknown, and each would cost a
+// walk of the whole history. A stored index would slow down every send. Instead, a walk leaves the
+// hashes of the ids that it has read in the leader's memory, block by block. Committed entries
+// never change, so a later walk skips each block that lacks the hash of its id. A new leader, and a
+// history beyond the memory's limit, only make a walk slower.
 import { limits } from '../../../proto/limits.ts';
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { hashText } from '../../../proto/log/partition-hash.ts';
@@ -29,16 +30,22 @@ class BlockHashes {
   keep(start: number, queue: number, hashes: Uint32Array): void {
     const byQueue = this.#blocks.get(start) ?? new Map<number, Uint32Array>();
     const bytes = this.#bytes + blockBytes + hashes.byteLength;
-    if (byQueue.has(queue) || bytes > limits.historyIdBytesMax) return;
+    if (byQueue.has(queue) || bytes > limits.historyIdBytesMax) {
+      return;
+    }
     this.#blocks.set(start, byQueue.set(queue, hashes));
     this.#bytes = bytes;
   }
 
   forgetBelow(offset: number): void {
     for (const [start, byQueue] of this.#blocks) {
-      if (start + blockEntries > offset) continue;
+      if (start + blockEntries > offset) {
+        continue;
+      }
       this.#blocks.delete(start);
-      for (const hashes of byQueue.values()) this.#bytes -= blockBytes + hashes.byteLength;
+      for (const hashes of byQueue.values()) {
+        this.#bytes -= blockBytes + hashes.byteLength;
+      }
     }
   }
 }
@@ -47,15 +54,23 @@ const memories = new WeakMap<object, BlockHashes>();
 
 function hashesOf({ leader, log }: QuerySource): BlockHashes {
   const hashes = (leader && memories.get(leader)) ?? new BlockHashes();
-  if (leader !== undefined) memories.set(leader, hashes);
+  if (leader !== undefined) {
+    memories.set(leader, hashes);
+  }
   hashes.forgetBelow(firstKept(log));
   return hashes;
 }
 
-/** One search ends after it has read this much, so that it answers another node within that node's deadline. */
+/**
+ * One search ends after it has read this much, so that it answers another node within that node's
+ * deadline.
+ */
 const readMax = { blocks: 8, bytes: 64 * 1024 * 1024 };
 
-/** The `offset` of the message, or the offset `below` which the search must go on, or neither if there is no message. */
+/**
+ * The `offset` of the message, or the offset `below` which the search must go on, or neither if
+ * there is no message.
+ */
 interface Outcome {
   readonly offset?: number;
   readonly below?: number;
@@ -83,29 +98,45 @@ export class HistoryIdSearch {
     for (let { below } = range; ; ) {
       await source.pace.giveWay();
       const first = Math.max(range.from, firstKept(source.log));
-      if (below <= Math.max(first, groupIn(source, this.#queue).start)) return {};
-      if (this.#read.blocks >= readMax.blocks) return { below };
+      if (below <= Math.max(first, groupIn(source, this.#queue).start)) {
+        return {};
+      }
+      if (this.#read.blocks >= readMax.blocks) {
+        return { below };
+      }
       const start = Math.floor((below - 1) / blockEntries) * blockEntries;
       if (!this.#known.lacks(start, this.#queue, hash)) {
         const outcome = await this.#readBlock({ from: Math.max(start, range.from), below });
-        if (outcome !== undefined) return outcome;
+        if (outcome !== undefined) {
+          return outcome;
+        }
       }
       below = start;
     }
   }
 
-  /** Reads a block, or a part of one. Returns undefined if the search goes on in the block before. */
+  /**
+   * Reads a block, or a part of one. Returns undefined if the search goes on in the block before.
+   */
   async #readBlock({ from, below }: Range): Promise<Outcome | undefined> {
     const hashes: number[] = [];
     const kept = { from: Math.max(from, firstKept(this.#source.log)), below };
     for await (const { offset, size, id } of idsBackwards(this.#source, this.#queue, kept)) {
-      if (id === this.#dedupId) return { offset };
-      if (id !== '') hashes.push(hashText(id));
+      if (id === this.#dedupId) {
+        return { offset };
+      }
+      if (id !== '') {
+        hashes.push(hashText(id));
+      }
       this.#read.bytes += size;
-      if (this.#read.bytes >= readMax.bytes) return { below: offset };
+      if (this.#read.bytes >= readMax.bytes) {
+        return { below: offset };
+      }
     }
     this.#read.blocks += 1;
-    if (below - from === blockEntries) this.#known.keep(from, this.#queue, Uint32Array.from(hashes));
+    if (below - from === blockEntries) {
+      this.#known.keep(from, this.#queue, Uint32Array.from(hashes));
+    }
     return undefined;
   }
 }
@@ -116,7 +147,12 @@ const rowsAtOnce = 200;
 /** Yields the dedup ids of a queue's messages in a range, newest first. */
 async function* idsBackwards(source: QuerySource, queue: number, { from, below }: Range) {
   for (let until: number | undefined = below; until !== undefined; ) {
-    const { offsets, next }: LastCandidates = await lastCandidates(source, queue, { from, below: until }, rowsAtOnce);
+    const { offsets, next }: LastCandidates = await lastCandidates(
+      source,
+      queue,
+      { from, below: until },
+      rowsAtOnce,
+    );
     const rows = offsets.length === 0 ? [] : await readLast(source, offsets);
     for (const { offset, bytes } of rows.toReversed()) {
       await source.pace.giveWay();

@@ -1,4 +1,5 @@
-// Finds the messages of a group in the history of the log. The message index cannot, because it forgets ended messages.
+// Finds the messages of a group in the history of the log. The message index cannot, because it
+// forgets ended messages.
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
@@ -9,17 +10,29 @@ import { lastMatches, type Range } from './find-matches.ts';
 /** The most log entries in one read, and in one call of `lastCandidates`. */
 const examinedMax = { read: 4_096, call: 16_384 };
 
-/** The offset from which the log has every message of a group, and the fold knows how each ended. */
+/**
+ * The offset from which the log has every message of a group, and the fold knows how each ended.
+ */
 export const historyFrom = ({ log }: QuerySource, group: DeliveryGroup): number =>
   Math.max(firstKept(log), group.start);
 
-/** The offsets in [from, until) with a message of the queue, or of a topic that the subscription may read. */
-export async function candidatesIn(source: QuerySource, group: DeliveryGroup, from: number, until: number) {
+/**
+ * The offsets in [from, until) with a message of the queue, or of a topic that the subscription may
+ * read.
+ */
+export async function candidatesIn(
+  source: QuerySource,
+  group: DeliveryGroup,
+  from: number,
+  until: number,
+) {
   await source.pace.giveWay();
   const rows = await source.storage.readStreams(source.partition, from, until, until - from);
   const name = firstLevel(group.definition.filter);
   const mayBelong = (stream: number): boolean => {
-    if (!group.isSubscription) return stream === group.id;
+    if (!group.isSubscription) {
+      return stream === group.id;
+    }
     const topic = source.log.fold.topics.get(stream);
     return topic !== undefined && (topic.definition.name === name || /[*+#$]/.test(name));
   };
@@ -27,19 +40,32 @@ export async function candidatesIn(source: QuerySource, group: DeliveryGroup, fr
 }
 
 /** Whether a message from `candidatesIn` belongs to the group. */
-export const belongsTo = ({ log }: QuerySource, group: DeliveryGroup, { address }: IMessage): boolean =>
-  !group.isSubscription || log.fold.subscriptionsOf(address ?? '').includes(group);
+export const belongsTo = (
+  { log }: QuerySource,
+  group: DeliveryGroup,
+  { address }: IMessage,
+): boolean => !group.isSubscription || log.fold.subscriptionsOf(address ?? '').includes(group);
 
-/** Whether a row from `lastCandidates` belongs to the group with this id. True for the id of a topic. */
+/**
+ * Whether a row from `lastCandidates` belongs to the group with this id. True for the id of a
+ * topic.
+ */
 export function isOwnRow(source: QuerySource, id: number, { offset, bytes }: ReadRow): boolean {
   const { groups, topics } = source.log.fold;
   const group = groups.get(id);
-  if (!group?.isSubscription) return true;
+  if (!group?.isSubscription) {
+    return true;
+  }
   const { timestamp, message } = Entry.decode(bytes);
-  if (!message || !belongsTo(source, group, message)) return false;
+  if (!message || !belongsTo(source, group, message)) {
+    return false;
+  }
   const { fill, createdAt } = group.definition;
-  if (fill === undefined || (timestamp ?? 0) > createdAt) return true;
-  // A subscription that began in the past did not get the messages that its topics had dropped by then.
+  if (fill === undefined || (timestamp ?? 0) > createdAt) {
+    return true;
+  }
+  // A subscription that began in the past did not get the messages that its topics had dropped by
+  // then.
   return offset >= (topics.get(message.stream ?? 0)?.trimmed ?? 0);
 }
 
@@ -50,7 +76,10 @@ export interface LastCandidates {
   readonly next: number | undefined;
 }
 
-/** Finds the last candidates of a group in [from, below), at most `count`. It examines a limited part of the log. */
+/**
+ * Finds the last candidates of a group in [from, below), at most `count`. It examines a limited
+ * part of the log.
+ */
 export async function lastCandidates(
   source: QuerySource,
   id: number,
@@ -58,19 +87,32 @@ export async function lastCandidates(
   count: number,
 ): Promise<LastCandidates> {
   const indexedFrom = () => Math.max(from, groupIn(source, id).cursor);
-  const matches = below > indexedFrom() ? await lastMatches(source, id, { from: indexedFrom(), below }, count) : [];
+  const matches =
+    below > indexedFrom()
+      ? await lastMatches(source, id, { from: indexedFrom(), below }, count)
+      : [];
   // The cursor may have moved during that read, and the index may have gaps below it.
   const indexed = matches.filter((offset) => offset >= indexedFrom());
-  if (indexed.length > 0) return { offsets: indexed, next: indexed[0] };
+  if (indexed.length > 0) {
+    return { offsets: indexed, next: indexed[0] };
+  }
 
   const start = Math.min(below, indexedFrom());
   let until = start;
   for (let width = 4 * count; start - until < examinedMax.call; width *= 8) {
     const group = groupIn(source, id);
-    const first = Math.max(from, historyFrom(source, group), until - Math.min(width, examinedMax.read));
-    if (first >= until) return { offsets: [], next: undefined };
+    const first = Math.max(
+      from,
+      historyFrom(source, group),
+      until - Math.min(width, examinedMax.read),
+    );
+    if (first >= until) {
+      return { offsets: [], next: undefined };
+    }
     const offsets = (await candidatesIn(source, group, first, until)).slice(-count);
-    if (offsets.length > 0) return { offsets, next: offsets[0] };
+    if (offsets.length > 0) {
+      return { offsets, next: offsets[0] };
+    }
     until = first;
   }
   return { offsets: [], next: until };

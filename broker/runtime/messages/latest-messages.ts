@@ -9,25 +9,58 @@ import { isOwnRow } from './history-offsets.ts';
 /** The most log entries, and bytes of them, that one partition examines for its latest messages. */
 const examinedMax = { rows: 2_000, bytes: 512 * 1024 };
 
-/** Reads a partition's latest messages, newest first. The router must still check the rights to topics. */
-export async function readLatest(source: QuerySource, query: QueryOf<'latest'>): Promise<ReadRow[]> {
+/**
+ * Reads a partition's latest messages, newest first. The router must still check the rights to
+ * topics.
+ */
+export async function readLatest(
+  source: QuerySource,
+  query: QueryOf<'latest'>,
+): Promise<ReadRow[]> {
   const found: ReadRow[] = [];
   const examined = { rows: 0, bytes: 0 };
   for await (const row of rowsBackwards(source, query.of)) {
     const { timestamp, message } = Entry.decode(row.bytes);
-    if (timestamp && timestamp < query.since) break;
-    if (message && isShown(source, query, row.offset, message) && isOwnRow(source, query.of ?? 0, row)) found.push(row);
+    if (timestamp && timestamp < query.since) {
+      break;
+    }
+    if (
+      message &&
+      isShown(source, query, row.offset, message) &&
+      isOwnRow(source, query.of ?? 0, row)
+    ) {
+      found.push(row);
+    }
     examined.rows += 1;
     examined.bytes += row.bytes.length;
-    if (found.length >= query.limit || examined.rows >= examinedMax.rows || examined.bytes >= examinedMax.bytes) break;
+    if (
+      found.length >= query.limit ||
+      examined.rows >= examinedMax.rows ||
+      examined.bytes >= examinedMax.bytes
+    ) {
+      break;
+    }
   }
   return found;
 }
 
-/** Whether a message can still be read, and by this caller. Only the catalog knows which topics are private. */
-function isShown({ log }: QuerySource, { shownTo }: QueryOf<'latest'>, offset: number, { stream }: IMessage): boolean {
+/**
+ * Whether a message can still be read, and by this caller. Only the catalog knows which topics are
+ * private.
+ */
+function isShown(
+  { log }: QuerySource,
+  { shownTo }: QueryOf<'latest'>,
+  offset: number,
+  { stream }: IMessage,
+): boolean {
   const topic = log.fold.topics.get(stream ?? 0);
-  if (topic !== undefined) return offset >= topic.trimmed;
+  if (topic !== undefined) {
+    return offset >= topic.trimmed;
+  }
   const queue = log.fold.groups.get(stream ?? 0)?.definition;
-  return queue !== undefined && may(shownTo, 'browse', { name: queue.name, owner: queue.owner, options: queue });
+  return (
+    queue !== undefined &&
+    may(shownTo, 'browse', { name: queue.name, owner: queue.owner, options: queue })
+  );
 }

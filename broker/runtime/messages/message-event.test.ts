@@ -4,7 +4,8 @@ import { type IEntry, Outcome, PurgeScope } from '../../../proto/log/log-message
 import { eventOf } from './message-event.ts';
 
 const message = { group: 1, offset: 5 };
-const typeOf = (entry: IEntry, before: Parameters<typeof eventOf>[3]) => eventOf(entry, 9, message, before)?.type;
+const typeOf = (entry: IEntry, before: Parameters<typeof eventOf>[3]) =>
+  eventOf(entry, 9, message, before)?.type;
 const event = (type: 'returned' | 'dead' | 'acked') => ({ at: 0, type });
 
 test('a settled interval ends waiting messages, but not returned ones inside it', () => {
@@ -19,7 +20,9 @@ test('a purge ends only messages in its scope, and none whose state is unknown',
   const purged = (scope: number) => ({ purged: { group: 1, scope } });
   const { PURGE_ALL, PURGE_DEAD, PURGE_WAITING } = PurgeScope;
   const told = (scope: number) =>
-    ([undefined, event('dead'), event('acked'), 'unknown'] as const).map((before) => typeOf(purged(scope), before));
+    ([undefined, event('dead'), event('acked'), 'unknown'] as const).map((before) =>
+      typeOf(purged(scope), before),
+    );
   assert.equal(told(PURGE_WAITING), ['dropped', undefined, undefined, undefined]);
   assert.equal(told(PURGE_DEAD), [undefined, 'dropped', undefined, undefined]);
   assert.equal(told(PURGE_ALL), ['dropped', 'dropped', undefined, undefined]);

@@ -1,4 +1,9 @@
-import { type IEntry, type ISettled, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
+import {
+  type IEntry,
+  type ISettled,
+  Outcome,
+  PurgeScope,
+} from '../../../proto/log/log-messages.ts';
 import type { MessageEvent } from '../queries/partition-query.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {
@@ -14,13 +19,16 @@ type Event = Omit<MessageEvent, 'at'>;
 interface Place {
   readonly group: number;
   readonly offset: number;
-  /** Whether the message has no delivery history yet. Only then does an ack of an offset range apply to it. */
+  /**
+   * Whether the message has no delivery history yet. Only then does an ack of an offset range apply
+   * to it.
+   */
   readonly isInOrder: boolean;
 }
 
 /**
- * Tells what a log entry did to one message of a group, such as an ack, if anything. `before` is the message's previous
- * event, or `unknown` if that was pruned.
+ * Tells what a log entry did to one message of a group, such as an ack, if anything. `before` is
+ * the message's previous event, or `unknown` if that was pruned.
  */
 export function eventOf(
   entry: IEntry,
@@ -40,18 +48,39 @@ export function eventOf(
 }
 
 function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
-  if (entry?.group !== place.group) return undefined;
+  if (entry?.group !== place.group) {
+    return undefined;
+  }
   const by = entry.by || undefined;
   if (entry.outcome === Outcome.DEAD) {
     const letter = entry.dead?.find((each) => each.offset === place.offset);
-    if (letter === undefined) return undefined;
+    if (letter === undefined) {
+      return undefined;
+    }
     const { attempts, error, reason } = letter;
-    return { type: 'dead', by, attempts: attempts ?? 0, reason: reason || undefined, error: error || undefined };
+    return {
+      type: 'dead',
+      by,
+      attempts: attempts ?? 0,
+      reason: reason || undefined,
+      error: error || undefined,
+    };
   }
-  if (!listsMessage(entry, place)) return undefined;
-  if (entry.outcome === Outcome.ACKED) return { type: 'acked', by };
-  if (entry.outcome === Outcome.EXPIRED) return { type: 'expired' };
-  return { type: 'dropped', by, reason: droppedReasons[entry.outcome ?? 0], ...copyIn(entry, place) };
+  if (!listsMessage(entry, place)) {
+    return undefined;
+  }
+  if (entry.outcome === Outcome.ACKED) {
+    return { type: 'acked', by };
+  }
+  if (entry.outcome === Outcome.EXPIRED) {
+    return { type: 'expired' };
+  }
+  return {
+    type: 'dropped',
+    by,
+    reason: droppedReasons[entry.outcome ?? 0],
+    ...copyIn(entry, place),
+  };
 }
 
 /** Names the copy of a dead letter, if the entry says that it moved. */
@@ -61,13 +90,18 @@ function copyIn({ moved }: ISettled, place: Place): Pick<Event, 'movedTo'> | und
 }
 
 function replaced({ message }: IEntry, { offset }: Place): Event | undefined {
-  if (message?.replaces?.offset !== offset) return undefined;
+  if (message?.replaces?.offset !== offset) {
+    return undefined;
+  }
   return { type: 'dropped', by: message.publishedBy || undefined, reason: 'replaced' };
 }
 
 function returned({ returned: entry }: IEntry, { group, offset }: Place): Event | undefined {
-  const message = entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
-  if (message === undefined) return undefined;
+  const message =
+    entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
+  if (message === undefined) {
+    return undefined;
+  }
   const { attempts, dueAt, error, reason } = message;
   return {
     type: 'returned',
@@ -80,21 +114,32 @@ function returned({ returned: entry }: IEntry, { group, offset }: Place): Event 
 }
 
 function postponed({ postponed: entry }: IEntry, { group, offset }: Place): Event | undefined {
-  const message = entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
+  const message =
+    entry?.group === group ? entry.messages?.find((each) => each.offset === offset) : undefined;
   return message && { type: 'postponed', dueAt: message.dueAt ?? 0 };
 }
 
 function revived({ due, redriven, sought }: IEntry, place: Place): Event | undefined {
   const { group, offset } = place;
-  if (due?.group === group && due.offsets?.includes(offset)) return { type: 'due', ...(due.by && { by: due.by }) };
-  if (redriven?.group === group && redriven.offsets?.includes(offset))
+  if (due?.group === group && due.offsets?.includes(offset)) {
+    return { type: 'due', ...(due.by && { by: due.by }) };
+  }
+  if (redriven?.group === group && redriven.offsets?.includes(offset)) {
     return { type: 'redriven', by: redriven.by || undefined };
-  if (sought?.group !== group) return undefined;
-  if (sought.again?.some((each) => each.offset === offset)) return { type: 'again' };
+  }
+  if (sought?.group !== group) {
+    return undefined;
+  }
+  if (sought.again?.some((each) => each.offset === offset)) {
+    return { type: 'again' };
+  }
   return listsMessage(sought, place) ? { type: 'dropped', reason: 'seek' } : undefined;
 }
 
-/** Returns a `dropped` history event if a log entry removed the message in bulk, by a purge or a seek to the end. */
+/**
+ * Returns a `dropped` history event if a log entry removed the message in bulk, by a purge or a
+ * seek to the end.
+ */
 function swept(
   { purged, seekBegun }: IEntry,
   entryOffset: number,
@@ -104,25 +149,42 @@ function swept(
   const isDead = before?.type === 'dead';
   const isLive = before === undefined || liveTypes.has(before.type);
   if (purged?.group === group) {
-    const isMeant = purged.scope === PurgeScope.PURGE_ALL || (purged.scope === PurgeScope.PURGE_DEAD) === isDead;
+    const isMeant =
+      purged.scope === PurgeScope.PURGE_ALL || (purged.scope === PurgeScope.PURGE_DEAD) === isDead;
     return (isLive || isDead) && isMeant
       ? { type: 'dropped', by: purged.by || undefined, reason: 'purged' }
       : undefined;
   }
   // A seek to the end has no later entries that list the skipped messages.
   const isPassed = seekBegun?.group === group && (seekBegun.from ?? 0) >= entryOffset;
-  return isPassed && isLive ? { type: 'dropped', by: seekBegun.by || undefined, reason: 'seek' } : undefined;
+  return isPassed && isLive
+    ? { type: 'dropped', by: seekBegun.by || undefined, reason: 'seek' }
+    : undefined;
 }
 
-const liveTypes: ReadonlySet<MessageEvent['type']> = new Set(['returned', 'postponed', 'due', 'redriven', 'again']);
+const liveTypes: ReadonlySet<MessageEvent['type']> = new Set([
+  'returned',
+  'postponed',
+  'due',
+  'redriven',
+  'again',
+]);
 
-/** Whether an entry lists a message. Its intervals cover only messages that are delivered in order. */
+/**
+ * Whether an entry lists a message. Its intervals cover only messages that are delivered in order.
+ */
 export function listsMessage(
   { exceptions, intervals }: Pick<ISettled, 'exceptions' | 'intervals'>,
   { isInOrder, offset }: Omit<Place, 'group'>,
 ): boolean {
-  if (exceptions?.includes(offset)) return true;
+  if (exceptions?.includes(offset)) {
+    return true;
+  }
   const pairs = (isInOrder && intervals) || [];
-  for (let i = 0; i < pairs.length; i += 2) if (pairs[i]! <= offset && offset < pairs[i + 1]!) return true;
+  for (let i = 0; i < pairs.length; i += 2) {
+    if (pairs[i]! <= offset && offset < pairs[i + 1]!) {
+      return true;
+    }
+  }
   return false;
 }

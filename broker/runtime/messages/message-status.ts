@@ -4,15 +4,30 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/groups/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/groups/group-fold.ts';
 import { readNonMessages } from '../queries/paced-reader.ts';
-import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from '../queries/partition-query.ts';
-import { firstKept, groupIn, type QuerySource, readDeadLetterCauses, readEntries } from '../queries/query-source.ts';
+import type {
+  Answers,
+  MessageEvent,
+  MessageState,
+  QueryOf,
+  StatusInGroup,
+} from '../queries/partition-query.ts';
+import {
+  firstKept,
+  groupIn,
+  type QuerySource,
+  readDeadLetterCauses,
+  readEntries,
+} from '../queries/query-source.ts';
 import { placeOf, postponedMark } from './browse-group.ts';
 import { matchesFrom } from './find-matches.ts';
 import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, eventOf } from './message-event.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 
-/** The state of a message in its queue or in each subscription. Rejects with `message_gone` or `message_not_found`. */
+/**
+ * The state of a message in its queue or in each subscription. Rejects with `message_gone` or
+ * `message_not_found`.
+ */
 export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
@@ -23,40 +38,77 @@ export async function messageStatus(
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
   if (offset < fold.trimmed) {
     if (!fold.isRetained(offset, stream, address)) {
-      return { bytes, groups: [await statusFromLog(source, fold.groups.get(stream), offset, history)] };
+      return {
+        bytes,
+        groups: [await statusFromLog(source, fold.groups.get(stream), offset, history)],
+      };
     }
-    if (address === '') polled?.keepEntry(offset, bytes);
+    if (address === '') {
+      polled?.keepEntry(offset, bytes);
+    }
   }
   const groups = await groupsOf(source, offset, message);
   if (groups.length > 0 || address !== '') {
     // Start the searches before the next await, so that the events match the reported state.
     const searches = history ? groups.map((group) => beginHistory(source, group, offset)) : [];
-    const states = await Promise.all(groups.map((group) => statusIn(source, group, { offset, bytes, publishedAt })));
-    if (!history) return { bytes, groups: states };
+    const states = await Promise.all(
+      groups.map((group) => statusIn(source, group, { offset, bytes, publishedAt })),
+    );
+    if (!history) {
+      return { bytes, groups: states };
+    }
     const told = await messageHistory(source, searches, offset);
     return { bytes, groups: states.map((state, index) => ({ ...state, ...told[index]! })) };
   }
-  const gone = { kind: 'queue', name: `#${stream}`, state: 'dropped', reason: 'deleted', attempts: 0 } as const;
+  const gone = {
+    kind: 'queue',
+    name: `#${stream}`,
+    state: 'dropped',
+    reason: 'deleted',
+    attempts: 0,
+  } as const;
   return { bytes, groups: [gone] };
 }
 
-/** The state of a finished message that is older than the history. Only the entry that ended it still tells that. */
+/**
+ * The state of a finished message that is older than the history. Only the entry that ended it
+ * still tells that.
+ */
 async function statusFromLog(
   source: QuerySource,
   queue: DeliveryGroup | undefined,
   offset: number,
   history: boolean,
 ): Promise<StatusInGroup> {
-  if (queue === undefined || source.leader === undefined) throw new BrokerError('message_gone');
-  const { found } = await endSearchOf(source).find(source, [{ offset, queue: queue.id, from: offset + 1 }]);
+  if (queue === undefined || source.leader === undefined) {
+    throw new BrokerError('message_gone');
+  }
+  const { found } = await endSearchOf(source).find(source, [
+    { offset, queue: queue.id, from: offset + 1 },
+  ]);
   const end = found.get(offset)?.end;
-  if (end === undefined) throw new BrokerError('message_gone');
-  const [told] = history ? await messageHistory(source, [beginHistory(source, queue, offset)], offset) : [];
-  return { kind: 'queue', name: queue.definition.name, state: end.state, reason: end.reason, attempts: 0, ...told };
+  if (end === undefined) {
+    throw new BrokerError('message_gone');
+  }
+  const [told] = history
+    ? await messageHistory(source, [beginHistory(source, queue, offset)], offset)
+    : [];
+  return {
+    kind: 'queue',
+    name: queue.definition.name,
+    state: end.state,
+    reason: end.reason,
+    attempts: 0,
+    ...told,
+  };
 }
 
 /** The existing queue or subscriptions that a message belongs to. */
-async function groupsOf(source: QuerySource, offset: number, message: IMessage): Promise<DeliveryGroup[]> {
+async function groupsOf(
+  source: QuerySource,
+  offset: number,
+  message: IMessage,
+): Promise<DeliveryGroup[]> {
   const { fold } = source.log;
   const { stream, address } = message;
   if (!address) {
@@ -65,7 +117,9 @@ async function groupsOf(source: QuerySource, offset: number, message: IMessage):
   }
   const groups: DeliveryGroup[] = [];
   for (const group of fold.subscriptionsOf(address)) {
-    if (await isMatch(source, group, offset, message)) groups.push(group);
+    if (await isMatch(source, group, offset, message)) {
+      groups.push(group);
+    }
   }
   return groups;
 }
@@ -78,35 +132,62 @@ async function statusIn(
   const state = stateOf(source, group, offset);
   const attempts = group.attemptsOfLive(offset) ?? group.dead.get(offset)?.attempts ?? 0;
   const kind = group.isSubscription ? 'subscription' : 'queue';
-  const lease = state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
+  const lease =
+    state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
   const dueAt = state === 'scheduled' ? group.scheduled.get(offset)?.at : undefined;
   const progress = lease?.progress && { progress: lease.progress };
-  const isLast = lease !== undefined && lease.attempt >= group.maxAttemptsOf(offset, lease.ignoresMaxAttempts);
+  const isLast =
+    lease !== undefined && lease.attempt >= group.maxAttemptsOf(offset, lease.ignoresMaxAttempts);
   const last = isLast ? ({ lastAttempt: true } as const) : {};
-  const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer, ...last, ...progress };
+  const now =
+    lease === undefined
+      ? {}
+      : { leaseUntil: lease.deadline, consumer: lease.consumer, ...last, ...progress };
   const reason = await endReason(source, group, offset, state);
   const due = dueAt === undefined ? {} : { dueAt, ...postponedMark(group, offset) };
-  const expiresAt = state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
+  const expiresAt =
+    state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;
   const expiry = Number.isFinite(expiresAt) ? { expiresAt } : {};
   const keyOrder = placeOf(source.partition, group, { offset, bytes });
-  return { kind, name: group.definition.name, state, reason, attempts, ...due, ...expiry, ...now, ...keyOrder };
+  return {
+    kind,
+    name: group.definition.name,
+    state,
+    reason,
+    attempts,
+    ...due,
+    ...expiry,
+    ...now,
+    ...keyOrder,
+  };
 }
 
 /** Why a message became a dead letter or was dropped. Undefined in other states. */
-async function endReason(source: QuerySource, group: DeliveryGroup, offset: number, state: MessageState) {
-  if (state === 'dropped') return droppedReasons[group.ended.outcomeAt(offset) ?? 0] ?? 'dropped';
-  return state === 'dead' ? (await readDeadLetterCauses(source, group, [offset])).get(offset)?.reason : undefined;
+async function endReason(
+  source: QuerySource,
+  group: DeliveryGroup,
+  offset: number,
+  state: MessageState,
+) {
+  if (state === 'dropped') {
+    return droppedReasons[group.ended.outcomeAt(offset) ?? 0] ?? 'dropped';
+  }
+  return state === 'dead'
+    ? (await readDeadLetterCauses(source, group, [offset])).get(offset)?.reason
+    : undefined;
 }
 
 function stateOf({ leader }: QuerySource, group: DeliveryGroup, offset: number): MessageState {
   const state = group.stateOf(offset);
-  if (state !== 'waiting') return state;
+  if (state !== 'waiting') {
+    return state;
+  }
   return leader?.dispatcher(group.id)?.leases.has(offset) ? 'leased' : 'ready';
 }
 
 /**
- * Finds a message to delete from a group. Rejects with `queue_not_found`, `message_gone`, or `message_not_found`, also
- * if the message belongs elsewhere.
+ * Finds a message to delete from a group. Rejects with `queue_not_found`, `message_gone`, or
+ * `message_not_found`, also if the message belongs elsewhere.
  */
 export async function locateMessage(
   source: QuerySource,
@@ -114,17 +195,30 @@ export async function locateMessage(
 ): Promise<Answers['locate']> {
   const group = groupIn(source, id);
   const { message } = await readMessage(source, offset);
-  if (!(await isMatch(source, group, offset, message))) throw new BrokerError('message_not_found');
+  if (!(await isMatch(source, group, offset, message))) {
+    throw new BrokerError('message_not_found');
+  }
   const from = (await matchesFrom(source, group.id, offset, 1))?.from ?? offset;
   return { from, size: messageSize(message) };
 }
 
 /** Whether the message at this offset belongs to the group. */
-async function isMatch(source: QuerySource, group: DeliveryGroup, offset: number, message: IMessage): Promise<boolean> {
+async function isMatch(
+  source: QuerySource,
+  group: DeliveryGroup,
+  offset: number,
+  message: IMessage,
+): Promise<boolean> {
   const { fold } = source.log;
-  if (!message.address) return group.id === message.stream;
-  if (!fold.subscriptionsOf(message.address).includes(group)) return false;
-  if (group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset)) return true;
+  if (!message.address) {
+    return group.id === message.stream;
+  }
+  if (!fold.subscriptionsOf(message.address).includes(group)) {
+    return false;
+  }
+  if (group.returned.has(offset) || group.scheduled.has(offset) || group.dead.has(offset)) {
+    return true;
+  }
   if (group.live > 0 && group.isWaitingInOrder(offset)) {
     return (await matchesFrom(source, group.id, offset, 1))?.offsets[0] === offset;
   }
@@ -132,21 +226,44 @@ async function isMatch(source: QuerySource, group: DeliveryGroup, offset: number
 }
 
 /** Whether this subscription is known to have finished with the message, for example by an ack. */
-function hasEndedIn(fold: GroupFold, group: DeliveryGroup, offset: number, { stream }: IMessage): boolean {
-  // The outcome is forgotten with the history, even if the topic keeps the message. A backfill got only the messages
-  // that the topic kept then, so nothing is known about messages that it no longer keeps.
-  if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) return false;
+function hasEndedIn(
+  fold: GroupFold,
+  group: DeliveryGroup,
+  offset: number,
+  { stream }: IMessage,
+): boolean {
+  // The outcome is forgotten with the history, even if the topic keeps the message. A backfill got
+  // only the messages that the topic kept then, so nothing is known about messages that it no
+  // longer keeps.
+  if (offset < fold.trimmed || offset < group.start || offset >= group.nextMatchFrom) {
+    return false;
+  }
   const keptFrom = fold.topics.get(stream ?? 0)?.trimmed ?? Number.POSITIVE_INFINITY;
   return group.definition.fill === undefined || offset >= keptFrom;
 }
 
-/** Reads one message. Throws `message_gone` if it was pruned, `message_not_found` if the offset holds no message. */
-async function readMessage({ partition, log, storage }: QuerySource, offset: number, kept?: Uint8Array) {
-  if (offset >= log.highWatermark) throw new BrokerError('message_not_found');
-  const [row] = kept ? [{ bytes: kept }] : await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });
-  if (row === undefined) throw new BrokerError('message_gone');
+/**
+ * Reads one message. Throws `message_gone` if it was pruned, `message_not_found` if the offset
+ * holds no message.
+ */
+async function readMessage(
+  { partition, log, storage }: QuerySource,
+  offset: number,
+  kept?: Uint8Array,
+) {
+  if (offset >= log.highWatermark) {
+    throw new BrokerError('message_not_found');
+  }
+  const [row] = kept
+    ? [{ bytes: kept }]
+    : await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });
+  if (row === undefined) {
+    throw new BrokerError('message_gone');
+  }
   const { message, timestamp } = Entry.decode(row.bytes);
-  if (!message) throw new BrokerError('message_not_found');
+  if (!message) {
+    throw new BrokerError('message_not_found');
+  }
   return { bytes: row.bytes, message, publishedAt: timestamp ?? 0 };
 }
 
@@ -158,12 +275,15 @@ const eventsMax = 200;
 /** The state of a log scan that collects a message's delivery history in one group. */
 export interface HistorySearch {
   readonly group: number;
-  /** The offset at which the scan for a message's history stops: the commit position when it began. */
+  /**
+   * The offset at which the scan for a message's history stops: the commit position when it began.
+   */
   readonly until: number;
   /** The offset of the entry that made the message a dead letter. */
   readonly deadLetterEntry: number | undefined;
   /**
-   * Whether the message is in a subscription. Its history can then go on after an ack, because a seek may redeliver.
+   * Whether the message is in a subscription. Its history can then go on after an ack, because a
+   * seek may redeliver.
    */
   readonly isSubscription: boolean;
   /** Whether a later message replaced this one. The scan then reads the queue's messages too. */
@@ -191,8 +311,9 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
 }
 
 /**
- * Finds a message's delivery history in its queue or subscriptions by scanning the log after it. There is no index,
- * because it would slow down every delivery, and most events follow soon after the message.
+ * Finds a message's delivery history in its queue or subscriptions by scanning the log after it.
+ * There is no index, because it would slow down every delivery, and most events follow soon after
+ * the message.
  */
 async function messageHistory(
   source: QuerySource,
@@ -208,10 +329,14 @@ async function messageHistory(
     // Entries may have been pruned while others were read.
     search.isIncomplete ||= end < until || firstKept(source.log) > begin;
     // The fold knows the entry that made a dead letter, even beyond the scan limit.
-    if (search.deadLetterEntry !== undefined)
+    if (search.deadLetterEntry !== undefined) {
       await scanEntries([search], offset, readEntries(source, [search.deadLetterEntry]));
+    }
   }
-  return searches.map(({ events, isIncomplete }) => ({ events, ...(isIncomplete ? { eventsMissing: true } : {}) }));
+  return searches.map(({ events, isIncomplete }) => ({
+    events,
+    ...(isIncomplete ? { eventsMissing: true } : {}),
+  }));
 }
 
 async function scanEntries(
@@ -219,24 +344,37 @@ async function scanEntries(
   offset: number,
   entries: ReturnType<typeof readEntries>,
 ): Promise<void> {
-  if (searches.every(({ isOver }) => isOver)) return;
+  if (searches.every(({ isOver }) => isOver)) {
+    return;
+  }
   for await (const { offset: entryOffset, entry } of entries) {
-    for (const search of searches) if (!search.isOver) note(search, offset, entryOffset, entry);
-    if (searches.every(({ isOver }) => isOver)) return;
+    for (const search of searches) {
+      if (!search.isOver) {
+        note(search, offset, entryOffset, entry);
+      }
+    }
+    if (searches.every(({ isOver }) => isOver)) {
+      return;
+    }
   }
 }
 
 function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {
   const { events, group, isIncomplete } = search;
   // A backfill added the message only here, so earlier entries were about other messages.
-  if (entry.filled?.group === group && entry.filled.messages?.some((each) => each.offset === offset)) {
+  if (
+    entry.filled?.group === group &&
+    entry.filled.messages?.some((each) => each.offset === offset)
+  ) {
     events.length = 0;
     search.isIncomplete = false;
     return;
   }
   const before = events.at(-1) ?? (isIncomplete ? 'unknown' : undefined);
   const event = eventOf(entry, entryOffset, { group, offset }, before);
-  if (event === undefined) return;
+  if (event === undefined) {
+    return;
+  }
   events.push(event);
   if (events.length > eventsMax) {
     events.shift();
@@ -244,5 +382,8 @@ function note(search: HistorySearch, offset: number, entryOffset: number, entry:
   }
   // The last event ends the message for good, or makes it the dead letter that it is now.
   const hasEnded = event.type === 'acked' || event.type === 'expired' || event.type === 'dropped';
-  search.isOver = event.type === 'dead' ? search.deadLetterEntry === entryOffset : hasEnded && !search.isSubscription;
+  search.isOver =
+    event.type === 'dead'
+      ? search.deadLetterEntry === entryOffset
+      : hasEnded && !search.isSubscription;
 }

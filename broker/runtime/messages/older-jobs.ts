@@ -3,10 +3,13 @@ import type { QueryOf } from '../queries/partition-query.ts';
 import { groupIn, type QuerySource, readEntries } from '../queries/query-source.ts';
 
 /**
- * Finds the offset after the last unique job of a queue that was published before a time. 0 if there is none. Dead
- * letters count, because a redrive gives them their ids back.
+ * Finds the offset after the last unique job of a queue that was published before a time. 0 if
+ * there is none. Dead letters count, because a redrive gives them their ids back.
  */
-export async function endOfOlderJobs(source: QuerySource, { group, before }: QueryOf<'endOfOlderJobs'>) {
+export async function endOfOlderJobs(
+  source: QuerySource,
+  { group, before }: QueryOf<'endOfOlderJobs'>,
+) {
   let low = 0;
   let high = source.log.highWatermark;
   // A bisection: the jobs below `low` are older, and the jobs from `high` on are not.
@@ -15,9 +18,14 @@ export async function endOfOlderJobs(source: QuerySource, { group, before }: Que
     const job = firstJobFrom(groupIn(source, group), middle);
     const publishedAt = job < high ? await publishTimeOf(source, job) : before;
     // A job without an entry has just ended. The next round looks at its successor.
-    if (publishedAt === undefined && firstJobFrom(groupIn(source, group), job) !== job) continue;
-    if ((publishedAt ?? 0) < before) low = job + 1;
-    else high = middle;
+    if (publishedAt === undefined && firstJobFrom(groupIn(source, group), job) !== job) {
+      continue;
+    }
+    if ((publishedAt ?? 0) < before) {
+      low = job + 1;
+    } else {
+      high = middle;
+    }
   }
   return low;
 }
@@ -29,6 +37,8 @@ function firstJobFrom({ uniqueIds, dead }: DeliveryGroup, offset: number): numbe
 }
 
 async function publishTimeOf(source: QuerySource, offset: number): Promise<number | undefined> {
-  for await (const { entry } of readEntries(source, [offset])) return entry.timestamp ?? 0;
+  for await (const { entry } of readEntries(source, [offset])) {
+    return entry.timestamp ?? 0;
+  }
   return undefined;
 }

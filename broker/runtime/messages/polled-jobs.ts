@@ -1,4 +1,5 @@
-// A job that is older than the history is deleted soon after its end. A page that polls it must still see that end.
+// A job that is older than the history is deleted soon after its end. A page that polls it must
+// still see that end.
 import { limits } from '../../../proto/limits.ts';
 import { firstKept, type QuerySource } from '../queries/query-source.ts';
 
@@ -9,7 +10,10 @@ interface Search {
   readonly at: number;
 }
 
-/** A leader's memory of the unfinished jobs that `status` and `find` were asked for. The oldest are forgotten first. */
+/**
+ * A leader's memory of the unfinished jobs that `status` and `find` were asked for. The oldest are
+ * forgotten first.
+ */
 class PolledJobs {
   /** The log entries of messages that are older than the history, by offset. */
   readonly #entries = new Map<number, Uint8Array>();
@@ -22,12 +26,19 @@ class PolledJobs {
   }
 
   keepEntry(offset: number, bytes: Uint8Array): void {
-    if (this.#entries.has(offset) || bytes.length > limits.polledJobs.bytesMax) return;
+    if (this.#entries.has(offset) || bytes.length > limits.polledJobs.bytesMax) {
+      return;
+    }
     // The copy lets the buffer of the read be freed.
     this.#entries.set(offset, new Uint8Array(bytes));
     this.#bytes += bytes.length;
     for (const [oldest, { length }] of this.#entries) {
-      if (this.#bytes <= limits.polledJobs.bytesMax && this.#entries.size <= limits.polledJobs.max) break;
+      if (
+        this.#bytes <= limits.polledJobs.bytesMax &&
+        this.#entries.size <= limits.polledJobs.max
+      ) {
+        break;
+      }
       this.#entries.delete(oldest);
       this.#bytes -= length;
     }
@@ -43,7 +54,9 @@ class PolledJobs {
     const key = `${group}/${dedupId}`;
     this.#found.delete(key);
     this.#found.set(key, search);
-    if (this.#found.size > limits.polledJobs.max) this.#found.delete(this.#found.keys().next().value!);
+    if (this.#found.size > limits.polledJobs.max) {
+      this.#found.delete(this.#found.keys().next().value!);
+    }
   }
 }
 
@@ -51,6 +64,8 @@ const memories = new WeakMap<object, PolledJobs>();
 
 /** The polled jobs of a partition. Undefined on a follower. */
 export function polledJobsOf({ leader }: QuerySource): PolledJobs | undefined {
-  if (leader !== undefined && !memories.has(leader)) memories.set(leader, new PolledJobs());
+  if (leader !== undefined && !memories.has(leader)) {
+    memories.set(leader, new PolledJobs());
+  }
   return leader && memories.get(leader);
 }

@@ -3,13 +3,24 @@ import type { InboxMessage } from '../../core/mqtt/inbox.ts';
 import type { Answers, QueryOf } from '../queries/partition-query.ts';
 import { type QuerySource, readAtOnce } from '../queries/query-source.ts';
 
-/** The byte limit of one read of an MQTT session's messages. The message that crosses it is still included. */
+/**
+ * The byte limit of one read of an MQTT session's messages. The message that crosses it is still
+ * included.
+ */
 const pageBytesMax = 256 * 1024;
-/** The estimated bytes that a log entry needs on top of its message's size, for the address and other fields. */
+/**
+ * The estimated bytes that a log entry needs on top of its message's size, for the address and
+ * other fields.
+ */
 const entryBytes = 1024;
 
-/** Reads the next messages of many MQTT sessions. A message that several of them need is read once. */
-export async function readInboxes(source: QuerySource, { reads }: QueryOf<'inboxes'>): Promise<Answers['inboxes']> {
+/**
+ * Reads the next messages of many MQTT sessions. A message that several of them need is read once.
+ */
+export async function readInboxes(
+  source: QuerySource,
+  { reads }: QueryOf<'inboxes'>,
+): Promise<Answers['inboxes']> {
   const { fold, highWatermark: end } = source.log;
   const wanted = new Set<number>();
   let room = readAtOnce.bytes;
@@ -18,8 +29,12 @@ export async function readInboxes(source: QuerySource, { reads }: QueryOf<'inbox
     let bytes = 0;
     for (const { offset, size } of messages) {
       const isNew = !wanted.has(offset);
-      if (bytes > pageBytesMax || (isNew && room <= 0)) break;
-      if (isNew) room -= size + entryBytes;
+      if (bytes > pageBytesMax || (isNew && room <= 0)) {
+        break;
+      }
+      if (isNew) {
+        room -= size + entryBytes;
+      }
       bytes += size;
       wanted.add(offset);
       offsets.push(offset);
@@ -38,26 +53,37 @@ export async function readInboxes(source: QuerySource, { reads }: QueryOf<'inbox
 }
 
 /** Reads log entries from the cache or the store, in any order. Deleted entries are left out. */
-async function readRows({ partition, storage, cached }: QuerySource, offsets: Iterable<number>): Promise<ReadRow[]> {
+async function readRows(
+  { partition, storage, cached }: QuerySource,
+  offsets: Iterable<number>,
+): Promise<ReadRow[]> {
   const rows: ReadRow[] = [];
   let left: number[] = [];
   for (const offset of offsets) {
     const bytes = cached(offset);
-    if (bytes === undefined) left.push(offset);
-    else rows.push({ offset, bytes });
+    if (bytes === undefined) {
+      left.push(offset);
+    } else {
+      rows.push({ offset, bytes });
+    }
   }
   left.sort((a, b) => a - b);
   while (left.length > 0) {
     const asked = left.slice(0, readAtOnce.rows);
     const stored = await storage.readOffsets(partition, asked, readAtOnce);
-    for (const { offset, bytes } of stored) rows.push({ offset, bytes });
+    for (const { offset, bytes } of stored) {
+      rows.push({ offset, bytes });
+    }
     const last = stored.at(-1)?.offset ?? asked.at(-1)!;
     left = left.filter((offset) => offset > last);
   }
   return rows;
 }
 
-export function inboxCounts({ log }: QuerySource, { ids }: QueryOf<'inboxCounts'>): Answers['inboxCounts'] {
+export function inboxCounts(
+  { log }: QuerySource,
+  { ids }: QueryOf<'inboxCounts'>,
+): Answers['inboxCounts'] {
   const inboxes = ids.flatMap((id) => log.fold.inboxes.bySession.get(id) ?? []);
   return inboxes.map(({ session: id, counts }) => ({ id, counts }));
 }

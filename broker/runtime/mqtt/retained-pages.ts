@@ -17,7 +17,10 @@ const pageBytesMax = 2 * 1024 * 1024;
 type Page = Answers['retained'];
 type Found = Retained & { readonly topic: number };
 
-/** Reads a page of retained messages in the order of their addresses. A short or empty page need not be the last. */
+/**
+ * Reads a page of retained messages in the order of their addresses. A short or empty page need not
+ * be the last.
+ */
 export async function readRetained(source: QuerySource, query: QueryOf<'retained'>): Promise<Page> {
   let { found, next } = findPage(source, query);
   while (found.length > 0) {
@@ -27,21 +30,38 @@ export async function readRetained(source: QuerySource, query: QueryOf<'retained
       const byOffset = new Map(read.map((row) => [row.offset, row]));
       return { rows: found.flatMap(({ offset }) => byOffset.get(offset) ?? []), next };
     }
-    // The messages are too large for one page, or one was replaced and deleted from the store meanwhile.
-    if (found.length === 1) found = replacementOf(source, found[0]!);
-    else [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
+    // The messages are too large for one page, or one was replaced and deleted from the store
+    // meanwhile.
+    if (found.length === 1) {
+      found = replacementOf(source, found[0]!);
+    } else {
+      [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
+    }
   }
   return { rows: [], next };
 }
 
-/** Reads entries up to the size of a page. Many devices may ask for one large message, and then share its bytes. */
-async function readShared(source: QuerySource, offsets: readonly number[]): Promise<readonly ReadRow[]> {
+/**
+ * Reads entries up to the size of a page. Many devices may ask for one large message, and then
+ * share its bytes.
+ */
+async function readShared(
+  source: QuerySource,
+  offsets: readonly number[],
+): Promise<readonly ReadRow[]> {
   const { leader, partition, storage } = source;
   const first = source.cached(offsets[0]!);
   const fillsPage = first && first.length >= (offsets.length === 1 ? largeRowBytes : pageBytesMax);
-  if (fillsPage) return [{ offset: offsets[0]!, bytes: first }];
-  const rows = await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: pageBytesMax });
-  if (source.leader === leader) source.share?.(rows);
+  if (fillsPage) {
+    return [{ offset: offsets[0]!, bytes: first }];
+  }
+  const rows = await storage.readOffsets(partition, offsets, {
+    rows: offsets.length,
+    bytes: pageBytesMax,
+  });
+  if (source.leader === leader) {
+    source.share?.(rows);
+  }
   return rows;
 }
 
@@ -53,12 +73,18 @@ function replacementOf({ log, earliest }: QuerySource, { topic, address, offset 
     : [{ ...current, topic }];
 }
 
-const isExpired = ({ expiresAt }: Retained, now: number): boolean => expiresAt > 0 && expiresAt <= now;
+const isExpired = ({ expiresAt }: Retained, now: number): boolean =>
+  expiresAt > 0 && expiresAt <= now;
 
-function findPage({ log, earliest }: QuerySource, query: QueryOf<'retained'>): { found: Found[]; next: Page['next'] } {
+function findPage(
+  { log, earliest }: QuerySource,
+  query: QueryOf<'retained'>,
+): { found: Found[]; next: Page['next'] } {
   const { topics, filter, from, limit } = query;
   const isWanted = addressTest(filter);
-  if (isWanted === undefined) throw new BrokerError('invalid_filter');
+  if (isWanted === undefined) {
+    throw new BrokerError('invalid_filter');
+  }
   const { fold } = log;
   const found: Found[] = [];
   let examined = 0;
@@ -67,10 +93,20 @@ function findPage({ log, earliest }: QuerySource, query: QueryOf<'retained'>): {
   };
   for (const topic of topics.filter((id) => fold.retained.count(id) > 0)) {
     const first = topic === topics[0] ? from : '';
-    for (const retained of candidates(fold.retained, fold.topics.get(topic)!, filter, first, onSearched)) {
+    for (const retained of candidates(
+      fold.retained,
+      fold.topics.get(topic)!,
+      filter,
+      first,
+      onSearched,
+    )) {
       const { address } = retained;
-      if (found.length >= limit || ++examined > examinedMax) return { found, next: { topic, address } };
-      if (isWanted(address) && !isExpired(retained, earliest)) found.push({ ...retained, topic });
+      if (found.length >= limit || ++examined > examinedMax) {
+        return { found, next: { topic, address } };
+      }
+      if (isWanted(address) && !isExpired(retained, earliest)) {
+        found.push({ ...retained, topic });
+      }
     }
   }
   return { found, next: undefined };
@@ -87,13 +123,27 @@ function* candidates(
   const levels = filter.split('/');
   const path = levels[0] === anyLevels ? levels : levels.slice(1);
   const wildcard = path.findIndex((level) => level === oneLevel || level === anyLevels);
-  const parent = formatLevels([definition.name, ...(wildcard < 0 ? path : path.slice(0, wildcard))]);
+  const parent = formatLevels([
+    definition.name,
+    ...(wildcard < 0 ? path : path.slice(0, wildcard)),
+  ]);
   const own = index.get(id, parent);
-  if (own !== undefined && parent >= from) yield own;
-  if (wildcard < 0) return;
+  if (own !== undefined && parent >= from) {
+    yield own;
+  }
+  if (wildcard < 0) {
+    return;
+  }
   const prefix = `${parent}/`;
-  for (const retained of index.from(id, from > prefix ? from : prefix, [definition.name, ...path], onSearched)) {
-    if (!retained.address.startsWith(prefix)) return;
+  for (const retained of index.from(
+    id,
+    from > prefix ? from : prefix,
+    [definition.name, ...path],
+    onSearched,
+  )) {
+    if (!retained.address.startsWith(prefix)) {
+      return;
+    }
     yield retained;
   }
 }

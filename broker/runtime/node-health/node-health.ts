@@ -1,4 +1,9 @@
-import { isDelayedBy, type NodeProblem, type Sickness, sicknessesOf } from '../../../proto/diagnosis/node-problems.ts';
+import {
+  isDelayedBy,
+  type NodeProblem,
+  type Sickness,
+  sicknessesOf,
+} from '../../../proto/diagnosis/node-problems.ts';
 import { OutageWatch, type PeerHealth } from '../../core/node-health/outage-watch.ts';
 import { StoreWatch } from '../../core/node-health/store-watch.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -9,7 +14,10 @@ import type { SyncTimer } from '../store/sync-timer.ts';
 import { restMs } from '../time/ticker.ts';
 import { runnableMs } from './runnable-time.ts';
 
-/** The interval between the checks of a cluster node. A single node checks less often, so that it can rest. */
+/**
+ * The interval between the checks of a cluster node. A single node checks less often, so that it
+ * can rest.
+ */
 const lookMs = 100;
 
 interface HealthTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
@@ -22,7 +30,10 @@ interface WatchedNode {
   readonly notServing: string | undefined;
 }
 
-/** The problems of this node and of its peers: stores, clocks, pauses and links. They are only shown. */
+/**
+ * The problems of this node and of its peers: stores, clocks, pauses and links. They are only
+ * shown.
+ */
 export class NodeHealth {
   /** The problems of the whole cluster at the last check. */
   sicknesses: readonly Sickness[] = [];
@@ -44,7 +55,10 @@ export class NodeHealth {
     this.#outages = new OutageWatch(tools.name, this.#lookMs, tools.clock.steady());
   }
 
-  /** Starts the checks. They have their own timer, whose lateness shows a pause. Returns a function that stops them. */
+  /**
+   * Starts the checks. They have their own timer, whose lateness shows a pause. Returns a function
+   * that stops them.
+   */
   watch(): () => void {
     return this.#tools.clock.every(this.#lookMs, () => this.#look());
   }
@@ -56,7 +70,9 @@ export class NodeHealth {
 
   /** Runs `read`, but resolves with undefined as soon as the store counts as hung. */
   async unlessStoreHangs<T>(read: () => Promise<T>): Promise<T | undefined> {
-    if (this.#isStoreHung) return undefined;
+    if (this.#isStoreHung) {
+      return undefined;
+    }
     const { promise: hung, resolve } = Promise.withResolvers<undefined>();
     this.#readers.add(resolve);
     try {
@@ -66,11 +82,16 @@ export class NodeHealth {
     }
   }
 
-  /** The fields that the cluster's status adds to a node. A node that is down for another reason has none. */
+  /**
+   * The fields that the cluster's status adds to a node. A node that is down for another reason has
+   * none.
+   */
   about({ name, live, stopped }: { name: string; live: boolean; stopped?: boolean }) {
     const intermittent = !live && !stopped && this.#isIntermittent(name);
     const problems = this.#byNode.get(name) ?? [];
-    if (!live && !intermittent) return {};
+    if (!live && !intermittent) {
+      return {};
+    }
     return { ...(problems.length > 0 && { problems }), ...(intermittent && { intermittent }) };
   }
 
@@ -81,7 +102,9 @@ export class NodeHealth {
 
   /** The sickness for which the sends and acks of a partition wait, if there is one. */
   delaying(record: PartitionRecord | undefined): Sickness | undefined {
-    if (record === undefined || this.sicknesses.length === 0) return undefined;
+    if (record === undefined || this.sicknesses.length === 0) {
+      return undefined;
+    }
     const inSync = record.inSync.map(({ node }) => node);
     return this.sicknesses.find((sickness) => isDelayedBy(sickness, record.replicas, inSync));
   }
@@ -101,10 +124,17 @@ export class NodeHealth {
     this.#outages.look(cluster?.network.vitals ?? new Map(), state, now);
     this.#own = this.#findOwnProblems(now);
     const reported = [[name, this.#own] as const, ...this.#outages.peerProblems(now)];
-    const nodes = reported.map(([node, told]) => ({ name: node, problems: [...told, ...this.#clockProblems(node)] }));
+    const nodes = reported.map(([node, told]) => ({
+      name: node,
+      problems: [...told, ...this.#clockProblems(node)],
+    }));
     this.#byNode = new Map(nodes.map((node) => [node.name, node.problems]));
     this.sicknesses = sicknessesOf(nodes);
-    if (this.#isStoreHung) for (const giveUp of this.#readers) giveUp(undefined);
+    if (this.#isStoreHung) {
+      for (const giveUp of this.#readers) {
+        giveUp(undefined);
+      }
+    }
   }
 
   #findOwnProblems(now: number): NodeProblem[] {
@@ -114,7 +144,8 @@ export class NodeHealth {
     const ofStore = this.#store.look(state, this.#outages.runningMs(now), now);
     const ofOutages = this.#outages.problems(now);
     // The writes of a node that keeps pausing look slow.
-    const isExplained = ofStore?.kind === 'store_slow' && ofOutages.some(({ kind }) => kind === 'node_pauses');
+    const isExplained =
+      ofStore?.kind === 'store_slow' && ofOutages.some(({ kind }) => kind === 'node_pauses');
     return ofStore === undefined || isExplained ? ofOutages : [ofStore, ...ofOutages];
   }
 
@@ -122,9 +153,17 @@ export class NodeHealth {
   #clockProblems(node: string): NodeProblem[] {
     const { wrong, dispute } = this.#node.membership.clocks;
     const aheadMs = wrong.get(node);
-    if (aheadMs !== undefined) return [{ kind: 'clock_wrong', aheadMs: Math.round(aheadMs) }];
-    if (dispute === undefined || node !== this.#tools.name) return [];
+    if (aheadMs !== undefined) {
+      return [{ kind: 'clock_wrong', aheadMs: Math.round(aheadMs) }];
+    }
+    if (dispute === undefined || node !== this.#tools.name) {
+      return [];
+    }
     const peers = dispute.nodes.filter((peer) => peer !== node);
-    return peers.map((peer) => ({ kind: 'clocks_differ', peer, apartMs: Math.round(dispute.byMs) }));
+    return peers.map((peer) => ({
+      kind: 'clocks_differ',
+      peer,
+      apartMs: Math.round(dispute.byMs),
+    }));
   }
 }

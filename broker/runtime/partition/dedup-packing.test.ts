@@ -3,7 +3,13 @@ import * as assert from 'uvu/assert';
 import { withRuntime } from '../test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
-const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], key: '', dueAt: 0 };
+const blank = {
+  payload: Buffer.from('x'),
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+  dueAt: 0,
+};
 
 for (const maxFeatureLevel of [4, 5]) {
   const packs = maxFeatureLevel === 5;
@@ -13,7 +19,12 @@ for (const maxFeatureLevel of [4, 5]) {
         await router.createQueue(ann, 'q', {});
         for (const from of [0, 500, 1_000]) {
           const ids = Array.from({ length: 500 }, (_, n) => String(from + n));
-          const messages = ids.map((dedupId) => ({ ...blank, queue: 'q', sequence: undefined, dedupId }));
+          const messages = ids.map((dedupId) => ({
+            ...blank,
+            queue: 'q',
+            sequence: undefined,
+            dedupId,
+          }));
           await router.send(ann, messages, {});
         }
         const sizes = runtime.queueRunners.flatMap(({ log }) => log.fold.packedIds?.size ?? []);

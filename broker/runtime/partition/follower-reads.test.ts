@@ -30,7 +30,9 @@ test('reads for followers run one at a time, urgent ones first, and take half of
 
 test('a failed read rejects for its caller, and the next one begins', async () => {
   const reads = new FollowerReads(new TestClock());
-  const failed = reads.run(false, () => Promise.reject(new Error('broken'))).catch(({ message }) => message);
+  const failed = reads
+    .run(false, () => Promise.reject(new Error('broken')))
+    .catch(({ message }) => message);
   assert.is(await reads.run(false, () => Promise.resolve('read')), 'read');
   assert.is(await failed, 'broken');
 });

@@ -8,8 +8,9 @@ interface WaitingRead {
 const pauseMsMax = 1_000;
 
 /**
- * Throttles the reads for lagging followers: one at a time on the node, each followed by a pause as long as the read.
- * Refilling an empty node thus leaves half of the store's time to clients, however slow the machine is.
+ * Throttles the reads for lagging followers: one at a time on the node, each followed by a pause as
+ * long as the read. Refilling an empty node thus leaves half of the store's time to clients,
+ * however slow the machine is.
  */
 export class FollowerReads {
   readonly #clock: Clock;
@@ -28,12 +29,17 @@ export class FollowerReads {
     });
   }
 
-  /** Passes on a snapshot's chunks, throttling each read so that a follower's catch-up does not starve clients. */
+  /**
+   * Passes on a snapshot's chunks, throttling each read so that a follower's catch-up does not
+   * starve clients.
+   */
   async *each<T>(chunks: AsyncGenerator<T>): AsyncGenerator<T> {
     try {
       for (;;) {
         const { done, value } = await this.run(false, () => chunks.next());
-        if (done) return;
+        if (done) {
+          return;
+        }
         yield value;
       }
     } finally {
@@ -42,7 +48,9 @@ export class FollowerReads {
   }
 
   #next(): void {
-    if (this.#isBusy || this.#waiting.length === 0) return;
+    if (this.#isBusy || this.#waiting.length === 0) {
+      return;
+    }
     this.#isBusy = true;
     const urgent = this.#waiting.findIndex(({ isUrgent }) => isUrgent);
     const [next] = this.#waiting.splice(Math.max(0, urgent), 1) as [WaitingRead];
@@ -53,8 +61,11 @@ export class FollowerReads {
         this.#isBusy = false;
         this.#next();
       };
-      if (tookMs === 0) goOn();
-      else afterOn(this.#clock)(tookMs, goOn);
+      if (tookMs === 0) {
+        goOn();
+      } else {
+        afterOn(this.#clock)(tookMs, goOn);
+      }
     });
   }
 }

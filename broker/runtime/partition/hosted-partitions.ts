@@ -32,7 +32,8 @@ import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
 
-interface HostOptions extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
+interface HostOptions
+  extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
   readonly maintenance: Maintenance;
   readonly network: PeerNetwork | undefined;
   readonly rowCacheBytes: number | undefined;
@@ -43,13 +44,17 @@ const snapshotIdleMs = 20_000;
 const rowCacheBytesDefault = 16 * 1024 * 1024;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
-/** The partition replicas on this node, with the caches that they share. Every node hosts the catalog. */
+/**
+ * The partition replicas on this node, with the caches that they share. Every node hosts the
+ * catalog.
+ */
 export class HostedPartitions {
   readonly catalog: CatalogRunner;
   /** The data partitions, in ascending order. */
   readonly data: QueueRunner[] = [];
   /**
-   * Message counters, one set for each term as a partition's leader. Old sets are kept so that metrics never go down.
+   * Message counters, one set for each term as a partition's leader. Old sets are kept so that
+   * metrics never go down.
    */
   readonly totals: QueuePartition['totals'][] = [];
   /** The number of snapshots being fetched now. */
@@ -62,7 +67,12 @@ export class HostedPartitions {
   #mayShrink: MayShrink = 'all';
   #slowNodes: ReadonlySet<string> = new Set();
 
-  constructor({ maintenance, network, rowCacheBytes = rowCacheBytesDefault, ...tools }: HostOptions) {
+  constructor({
+    maintenance,
+    network,
+    rowCacheBytes = rowCacheBytesDefault,
+    ...tools
+  }: HostOptions) {
     this.#tools = {
       ...tools,
       cache: new RowCache(rowCacheBytes),
@@ -92,24 +102,38 @@ export class HostedPartitions {
   }
 
   dataRunner(partition: number): QueueRunner | undefined {
-    return partition === catalogPartition ? undefined : (this.#runners.get(partition) as QueueRunner | undefined);
+    return partition === catalogPartition
+      ? undefined
+      : (this.#runners.get(partition) as QueueRunner | undefined);
   }
 
-  /** Recovers a partition from the store. Replication begins once it learns its leader and replicas. */
-  async host(partition: number, identity: ReplicaIdentity, state: PartitionState | undefined): Promise<void> {
-    if (this.#runners.has(partition)) return;
+  /**
+   * Recovers a partition from the store. Replication begins once it learns its leader and replicas.
+   */
+  async host(
+    partition: number,
+    identity: ReplicaIdentity,
+    state: PartitionState | undefined,
+  ): Promise<void> {
+    if (this.#runners.has(partition)) {
+      return;
+    }
     const runner = partition === catalogPartition ? this.catalog : this.#newDataRunner(partition);
     this.#runners.set(partition, runner);
     await runner.recover(state, identity);
     this.#tellMayShrink(runner);
     runner.tellReplica({ type: 'slowNodes', nodes: this.#slowNodes });
-    if (partition === catalogPartition) return;
+    if (partition === catalogPartition) {
+      return;
+    }
     this.data.push(runner as QueueRunner);
     this.data.sort((a, b) => a.partition - b.partition);
   }
 
   tell(input: ReplicaInput): void {
-    for (const runner of this.all) runner.tellReplica(input);
+    for (const runner of this.all) {
+      runner.tellReplica(input);
+    }
   }
 
   /** Sets the nodes that leaders should not wait for. */
@@ -120,13 +144,18 @@ export class HostedPartitions {
 
   /** Sets the partitions whose leaders may remove failed replicas from the in-sync set. */
   limitShrinking(mayShrink: MayShrink): void {
-    if (mayShrink === this.#mayShrink) return;
+    if (mayShrink === this.#mayShrink) {
+      return;
+    }
     this.#mayShrink = mayShrink;
-    for (const runner of this.all) this.#tellMayShrink(runner);
+    for (const runner of this.all) {
+      this.#tellMayShrink(runner);
+    }
   }
 
   #tellMayShrink(runner: CatalogRunner | QueueRunner): void {
-    const mayShrink = this.#mayShrink === 'all' || (this.#mayShrink === 'catalog' && runner === this.catalog);
+    const mayShrink =
+      this.#mayShrink === 'all' || (this.#mayShrink === 'catalog' && runner === this.catalog);
     runner.tellReplica({ type: 'mayShrink', mayShrink });
   }
 
@@ -138,7 +167,9 @@ export class HostedPartitions {
   /** Streams a partition's snapshot to another node. Pruning is paused meanwhile. */
   async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
     const runner = this.runnerOf(partition);
-    if (!runner?.isRecovered) throw new BrokerError('partition_unavailable');
+    if (!runner?.isRecovered) {
+      throw new BrokerError('partition_unavailable');
+    }
     const { storage, followerReads, clock } = this.#tools;
     const { log } = runner;
     const { promise: over, resolve } = Promise.withResolvers<void>();
@@ -160,7 +191,9 @@ export class HostedPartitions {
         const stopTimer = afterOn(clock)(snapshotIdleMs, end);
         yield chunk;
         stopTimer();
-        if (isOver) throw new BrokerError('timed_out');
+        if (isOver) {
+          throw new BrokerError('timed_out');
+        }
       }
     } finally {
       end();
@@ -171,8 +204,14 @@ export class HostedPartitions {
     this.fetching += 1;
     try {
       await this.#maintenance.remove(this.runnerOf(partition)!);
-      const stored = await takeSnapshot(this.#tools.storage, partition, network.snapshot(from, partition));
-      if (stored.end > 0) this.fetched += 1;
+      const stored = await takeSnapshot(
+        this.#tools.storage,
+        partition,
+        network.snapshot(from, partition),
+      );
+      if (stored.end > 0) {
+        this.fetched += 1;
+      }
       return stored;
     } finally {
       this.fetching -= 1;
@@ -183,24 +222,38 @@ export class HostedPartitions {
     const dedupRule = (ids: number) => {
       const { featureLevel, cluster } = this.catalog.log.fold;
       const { from, max } = limits.packedDedupIds;
-      if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) return undefined;
-      return { key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(), idsMax: max };
+      if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) {
+        return undefined;
+      }
+      return {
+        key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(),
+        idsMax: max,
+      };
     };
     const senderRule = () => {
       const { featureLevel, cluster } = this.catalog.log.fold;
-      return featureLevel < senderRuleFeatureLevel ? undefined : cluster && senderRuleFor(cluster.partitions);
+      return featureLevel < senderRuleFeatureLevel
+        ? undefined
+        : cluster && senderRuleFor(cluster.partitions);
     };
     const factory = {
       newLog: (stored: StoredLog) => {
         const fold = new RecordingFold();
-        fold.exceptionParts.isAllowed = () => this.catalog.log.fold.featureLevel >= exceptionPartsFeatureLevel;
+        fold.exceptionParts.isAllowed = () =>
+          this.catalog.log.fold.featureLevel >= exceptionPartsFeatureLevel;
         return this.#newLog<GroupFold>(fold, stored);
       },
       newMachine: (log: PartitionLog<GroupFold>) => {
         const drawMark = () => this.#drawMark(log.fold);
         const featureLevel = () => this.catalog.log.fold.featureLevel;
         const payloadBytesMax = () => payloadBytesMaxAt(featureLevel());
-        const machine = new QueuePartition(log, { dedupRule, senderRule, drawMark, payloadBytesMax, featureLevel });
+        const machine = new QueuePartition(log, {
+          dedupRule,
+          senderRule,
+          drawMark,
+          payloadBytesMax,
+          featureLevel,
+        });
         this.totals.push(machine.totals);
         return machine;
       },
@@ -209,9 +262,14 @@ export class HostedPartitions {
     return new PartitionRunner(partition, factory, this.#tools);
   }
 
-  /** Draws a mark of 48 bits. A partition that has marks keeps them, even if this node's catalog is behind. */
+  /**
+   * Draws a mark of 48 bits. A partition that has marks keeps them, even if this node's catalog is
+   * behind.
+   */
   #drawMark({ senders }: GroupFold): number {
-    if (this.catalog.log.fold.featureLevel < marksFeatureLevel && senders.marks.newest === 0) return 0;
+    if (this.catalog.log.fold.featureLevel < marksFeatureLevel && senders.marks.newest === 0) {
+      return 0;
+    }
     return randomInt(2 ** 42, 2 ** 48); // All of these take seven bytes.
   }
 

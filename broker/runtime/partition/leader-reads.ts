@@ -20,25 +20,43 @@ export type ReadEffect = EffectOf<'rows' | 'scan' | 'readLog'>;
 const fillLimit = { rows: 2_000, bytes: 2 * 1024 * 1024 };
 const readBytesMax = 8 * 1024 * 1024;
 
-/** Answers a partition leader's read of log entries from the cache. Undefined if the read cannot end at once. */
-export function readCached(cache: RowCache, partition: number, effect: ReadEffect): PartitionInput | undefined {
-  if (effect.type !== 'rows' || effect.test !== undefined) return undefined;
+/**
+ * Answers a partition leader's read of log entries from the cache. Undefined if the read cannot end
+ * at once.
+ */
+export function readCached(
+  cache: RowCache,
+  partition: number,
+  effect: ReadEffect,
+): PartitionInput | undefined {
+  if (effect.type !== 'rows' || effect.test !== undefined) {
+    return undefined;
+  }
   const rows = cachedRows(cache, partition, effect.offsets);
   return rows && { type: 'rowsRead', group: effect.group, rows, reader: effect.reader };
 }
 
 /** The rows at these offsets. Undefined unless all of them are cached. */
-function cachedRows(cache: RowCache, partition: number, offsets: readonly number[]): ReadRow[] | undefined {
+function cachedRows(
+  cache: RowCache,
+  partition: number,
+  offsets: readonly number[],
+): ReadRow[] | undefined {
   const rows: ReadRow[] = [];
   for (const offset of offsets) {
     const bytes = cache.get(partition, offset);
-    if (bytes === undefined) return undefined;
+    if (bytes === undefined) {
+      return undefined;
+    }
     rows.push({ offset, bytes });
   }
   return rows;
 }
 
-/** Reads log entries or index data from the store for a partition's leader, and passes the result to `onRead`. */
+/**
+ * Reads log entries or index data from the store for a partition's leader, and passes the result to
+ * `onRead`.
+ */
 export async function readStored(
   { storage, cache, readAhead }: ReadTools,
   partition: number,
@@ -52,7 +70,12 @@ export async function readStored(
   }
   if (effect.type === 'readLog') {
     const rows = await storage.read(partition, effect.from, effect.until, fillLimit);
-    return onRead({ type: 'logRead', group, rows, next: rows.length === 0 ? effect.until : rows.at(-1)!.offset + 1 });
+    return onRead({
+      type: 'logRead',
+      group,
+      rows,
+      next: rows.length === 0 ? effect.until : rows.at(-1)!.offset + 1,
+    });
   }
   const { offsets, inOrder, reader, test } = effect;
   const pass = async (rows: readonly ReadRow[], rule: RuleTest) => {
@@ -60,11 +83,18 @@ export async function readStored(
     onRead({ type: 'rowsRead', group, rows, reader, tested });
   };
   const cached = test && cachedRows(cache, partition, offsets);
-  if (cached) return pass(cached, test);
+  if (cached) {
+    return pass(cached, test);
+  }
   const ahead = inOrder ? await readAhead.take(partition, group, offsets) : undefined;
-  const rows = ahead ?? (await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: readBytesMax }));
+  const rows =
+    ahead ??
+    (await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: readBytesMax }));
   const last = inOrder ? rows.at(-1) : undefined;
-  const nextRead = last && readAhead.begin(partition, group, last.offset, offsets.length, ahead !== undefined);
-  if (test === undefined) onRead({ type: 'rowsRead', group, rows, reader });
+  const nextRead =
+    last && readAhead.begin(partition, group, last.offset, offsets.length, ahead !== undefined);
+  if (test === undefined) {
+    onRead({ type: 'rowsRead', group, rows, reader });
+  }
   await Promise.all([test && pass(rows, test), nextRead]);
 }

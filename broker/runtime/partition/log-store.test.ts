@@ -17,9 +17,19 @@ async function following(entries: readonly IEntry[] = []): Promise<RunnerRig> {
   return rig;
 }
 
-function append(rig: RunnerRig, batches: readonly RowBatch[], highWatermark: number): Promise<void> {
+function append(
+  rig: RunnerRig,
+  batches: readonly RowBatch[],
+  highWatermark: number,
+): Promise<void> {
   const base = batches[0]!.baseOffset;
-  const append = { leaderEpoch: 1, base, previousEpoch: base === 0 ? 0 : 1, batches, highWatermark };
+  const append = {
+    leaderEpoch: 1,
+    base,
+    previousEpoch: base === 0 ? 0 : 1,
+    batches,
+    highWatermark,
+  };
   return rig.hear('b', { type: 'append', append });
 }
 
@@ -34,7 +44,10 @@ test('a follower folds up to the commit position of its leader, and no further',
 test('an append with a damaged entry is ignored as a whole', async () => {
   const rig = await following();
   const whole = batchOf(0, 1, [begin, other]);
-  const damaged = { ...whole, entries: [whole.entries[0]!, Uint8Array.of(...whole.entries[1]!.with(0, 0x7f))] };
+  const damaged = {
+    ...whole,
+    entries: [whole.entries[0]!, Uint8Array.of(...whole.entries[1]!.with(0, 0x7f))],
+  };
   await append(rig, [damaged], 0);
   assert.is(rig.log.logEnd, 0);
   await append(rig, [whole], 0);
@@ -115,7 +128,12 @@ test('writes wait while a snapshot is installed, and are performed afterwards', 
   assert.is(rig.installing.length, 1);
   await rig.record({ leader: 'c', leaderIncarnation: 'c-1', leaderEpoch: 2 });
   assert.is(await storedEpoch(), 1);
-  rig.installing[0]!({ floor: 0, end: 2, highWatermark: 0, starts: [{ leaderEpoch: 1, startOffset: 0 }] });
+  rig.installing[0]!({
+    floor: 0,
+    end: 2,
+    highWatermark: 0,
+    starts: [{ leaderEpoch: 1, startOffset: 0 }],
+  });
   await settled();
   assert.is(await storedEpoch(), 2);
   assert.equal(rig.failures, []);
@@ -127,7 +145,12 @@ test('a follower whose disk refused the new epoch acknowledges nothing until tha
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
   rig.storage.isFull = false;
   rig.runner.tellReplica({ type: 'connected', node: 'b' });
-  await rig.hear('b', { type: 'matched', attempt: rig.lastSent('hello').attempt, leaderEpoch: 2, end: 1 });
+  await rig.hear('b', {
+    type: 'matched',
+    attempt: rig.lastSent('hello').attempt,
+    leaderEpoch: 2,
+    end: 1,
+  });
   assert.is(rig.lastSent('acked'), undefined);
   rig.pass(50);
   await settled();

@@ -1,6 +1,17 @@
-import { type AppendBatch, type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import {
+  type AppendBatch,
+  type StorageAdapter,
+  StorageError,
+} from '../../../storage-adapters/storage-adapter.ts';
 import type { PartitionLog, Write } from '../../core/log/partition-log.ts';
-import { bytesOf, endOf, type RowBatch, rowsBefore, rowsFrom, toBatches } from '../../core/log/row-batch.ts';
+import {
+  bytesOf,
+  endOf,
+  type RowBatch,
+  rowsBefore,
+  rowsFrom,
+  toBatches,
+} from '../../core/log/row-batch.ts';
 import type { Journal, JournalOwner } from '../store/journal.ts';
 import type { RowCache } from '../store/row-cache.ts';
 import type { FollowerReads } from './follower-reads.ts';
@@ -21,7 +32,10 @@ export class LogStore {
   readonly #partition: number;
   readonly #owner: JournalOwner;
   readonly #tools: StoreTools;
-  /** The newest batches, for followers that are slightly behind. Includes every batch that is not on disk yet. */
+  /**
+   * The newest batches, for followers that are slightly behind. Includes every batch that is not on
+   * disk yet.
+   */
   #recent: RowBatch[] = [];
   #recentBytes = 0;
   #writesInJournal = 0;
@@ -30,8 +44,8 @@ export class LogStore {
   #held: Write[] | undefined;
 
   /**
-   * Sets up the disk I/O of a partition's log. `owner` is the partition. It is told the outcome of each write, and must
-   * pass that on to this object.
+   * Sets up the disk I/O of a partition's log. `owner` is the partition. It is told the outcome of
+   * each write, and must pass that on to this object.
    */
   constructor(owner: JournalOwner, tools: StoreTools) {
     this.#partition = owner.partition;
@@ -58,7 +72,8 @@ export class LogStore {
     }
     const { leaderEpoch } = write;
     if (!log.isEpochDurable && batches.at(-1)?.leaderEpoch !== leaderEpoch) {
-      // No entry carries the new epoch, so a batch without entries stores it. Storing it twice is harmless.
+      // No entry carries the new epoch, so a batch without entries stores it. Storing it twice is
+      // harmless.
       const baseOffset = batches[0]?.baseOffset ?? log.writeEnd;
       batches.unshift({ partition, baseOffset, leaderEpoch, streams: [], entries: [], crcs: [] });
     }
@@ -67,7 +82,9 @@ export class LogStore {
 
   written(): void {
     this.#writesInJournal -= 1;
-    if (this.#writesInJournal === 0) this.#onDrained?.();
+    if (this.#writesInJournal === 0) {
+      this.#onDrained?.();
+    }
   }
 
   notWritten(): void {
@@ -79,25 +96,37 @@ export class LogStore {
     return this.#held !== undefined;
   }
 
-  /** Holds back new writes while a snapshot is installed. Resolves when the earlier writes are done. */
+  /**
+   * Holds back new writes while a snapshot is installed. Resolves when the earlier writes are done.
+   */
   async pause(): Promise<void> {
     this.#held = [];
-    if (this.#writesInJournal === 0) return;
+    if (this.#writesInJournal === 0) {
+      return;
+    }
     await new Promise<void>((resolve) => {
       this.#onDrained = resolve;
     });
   }
 
-  /** Resumes writing after a snapshot install, and performs the held-back writes. `log` is the newly installed log. */
+  /**
+   * Resumes writing after a snapshot install, and performs the held-back writes. `log` is the newly
+   * installed log.
+   */
   resume(log: PartitionLog): void {
     // These writes only raise the leader epoch.
     const held = this.#held!;
     this.#held = undefined;
     this.#onDrained = undefined;
-    for (const write of held) this.write(write, log);
+    for (const write of held) {
+      this.write(write, log);
+    }
   }
 
-  /** Frees in-memory log batches that are on disk (below `durableEnd`). The newest stay if followers may need them. */
+  /**
+   * Frees in-memory log batches that are on disk (below `durableEnd`). The newest stay if followers
+   * may need them.
+   */
   trimRecent(durableEnd: number, hasFollowers: boolean): void {
     const bytesMax = hasFollowers ? recentBytesMax : 0;
     while (this.#recentBytes > bytesMax && endOf(this.#recent[0]!) <= durableEnd) {
@@ -109,7 +138,9 @@ export class LogStore {
   evictFrom(offset: number): void {
     const kept = this.#recent.flatMap((batch) => rowsBefore(batch, offset) ?? []);
     this.clearRecent();
-    for (const batch of kept) this.#remember(batch);
+    for (const batch of kept) {
+      this.#remember(batch);
+    }
     this.#tools.cache.removeFrom(this.#partition, offset);
   }
 
@@ -118,26 +149,48 @@ export class LogStore {
     this.#recentBytes = 0;
   }
 
-  /** Reads the first entries of [from, until) for a follower. Calls back at once if they are in memory. */
+  /**
+   * Reads the first entries of [from, until) for a follower. Calls back at once if they are in
+   * memory.
+   */
   async read(from: number, until: number, onRead: (batches: RowBatch[]) => void): Promise<void> {
     const recent = this.#recentFrom(from);
-    if (recent.length > 0) return onRead(recent);
+    if (recent.length > 0) {
+      return onRead(recent);
+    }
     const { followerReads, storage } = this.#tools;
     const isUrgent = until - from <= followerReadLimit.rows;
-    const rows = await followerReads.run(isUrgent, () => storage.read(this.#partition, from, until, followerReadLimit));
+    const rows = await followerReads.run(isUrgent, () =>
+      storage.read(this.#partition, from, until, followerReadLimit),
+    );
     onRead(toBatches(rows, from));
   }
 
-  /** Reads the committed log entries that are only in the store, and applies them to the partition's state. */
+  /**
+   * Reads the committed log entries that are only in the store, and applies them to the partition's
+   * state.
+   */
   async replay(log: PartitionLog, isCancelled: () => boolean): Promise<void> {
     const until = () => Math.min(log.committed, log.storedEnd);
     while (!isCancelled() && log.highWatermark < until()) {
-      const rows = await this.#tools.storage.read(this.#partition, log.highWatermark, until(), replayReadLimit);
-      if (isCancelled()) return;
-      if (rows.length === 0) {
-        throw new StorageError('corrupt', `Partition ${this.#partition} has no entry at offset ${log.highWatermark}.`);
+      const rows = await this.#tools.storage.read(
+        this.#partition,
+        log.highWatermark,
+        until(),
+        replayReadLimit,
+      );
+      if (isCancelled()) {
+        return;
       }
-      for (const row of rows) log.replay(row.offset, row.bytes);
+      if (rows.length === 0) {
+        throw new StorageError(
+          'corrupt',
+          `Partition ${this.#partition} has no entry at offset ${log.highWatermark}.`,
+        );
+      }
+      for (const row of rows) {
+        log.replay(row.offset, row.bytes);
+      }
     }
   }
 
@@ -147,15 +200,21 @@ export class LogStore {
   }
 
   #recentFrom(from: number): RowBatch[] {
-    if (this.#recent.length === 0 || this.#recent[0]!.baseOffset > from) return [];
+    if (this.#recent.length === 0 || this.#recent[0]!.baseOffset > from) {
+      return [];
+    }
     const found: RowBatch[] = [];
     let bytes = 0;
     for (const batch of this.#recent) {
       const rows = rowsFrom(batch, from);
-      if (rows === undefined) continue;
+      if (rows === undefined) {
+        continue;
+      }
       found.push(rows);
       bytes += bytesOf(rows);
-      if (bytes >= followerReadLimit.bytes) break;
+      if (bytes >= followerReadLimit.bytes) {
+        break;
+      }
     }
     return found;
   }

@@ -9,16 +9,29 @@ const committed = said(1);
 const lost = said(2);
 const unknown = said(3);
 
-/** The answer to a request with entries 10 and 11 of epoch 3, given the commit position and the start of each epoch. */
-function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {
+/**
+ * The answer to a request with entries 10 and 11 of epoch 3, given the commit position and the
+ * start of each epoch.
+ */
+function decide(
+  highWatermark: number,
+  starts: Record<number, number>,
+  now = 0,
+): ReplyValue | undefined {
   const requests = new OpenRequests();
   let answer: ReplyValue | undefined;
   const id = requests.add({ type: 'publish' }, 0, 10, (value) => {
     answer = value;
   });
-  requests.addUndecided({ type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);
+  requests.addUndecided(
+    { type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown },
+    0,
+  );
   const epochs = new EpochStarts(
-    Object.entries(starts).map(([leaderEpoch, startOffset]) => ({ leaderEpoch: Number(leaderEpoch), startOffset })),
+    Object.entries(starts).map(([leaderEpoch, startOffset]) => ({
+      leaderEpoch: Number(leaderEpoch),
+      startOffset,
+    })),
   );
   requests.decide({ epochs, highWatermark }, now);
   assert.is(requests.owesAnswers, answer === undefined);

@@ -17,21 +17,24 @@ type Undecided = EffectOf<'undecided'>;
 type CommittedLog = Pick<PartitionLog, 'epochs' | 'highWatermark'>;
 
 /**
- * How long a request waits to learn whether it committed after its leader stepped down. Short, because clients have
- * their own timeouts and can look up the outcome.
+ * How long a request waits to learn whether it committed after its leader stepped down. Short,
+ * because clients have their own timeouts and can look up the outcome.
  */
 const undecidedMs = 2_000;
 
 /**
- * The unanswered requests of one partition. A request is undecided if its leader stepped down after appending its entries.
- * The node then learns as a follower whether they were committed (docs/replication.md, rule 16).
+ * The unanswered requests of one partition. A request is undecided if its leader stepped down after
+ * appending its entries. The node then learns as a follower whether they were committed
+ * (docs/replication.md, rule 16).
  */
 export class OpenRequests {
   readonly #requests = new BusyMap<number, OpenRequest>();
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 
-  /** Whether a client request is unanswered, not counting long polls and others that may take long. */
+  /**
+   * Whether a client request is unanswered, not counting long polls and others that may take long.
+   */
   get owesAnswers(): boolean {
     return [...this.#requests.values()].some(({ mayWait }) => !mayWait);
   }
@@ -43,7 +46,11 @@ export class OpenRequests {
     logEnd: number,
     resolve: (value: ReplyValue) => void,
   ): number {
-    const mayWait = type === 'receive' || type === 'pollInboxes' || type === 'seek' || type === 'applyDefinitions';
+    const mayWait =
+      type === 'receive' ||
+      type === 'pollInboxes' ||
+      type === 'seek' ||
+      type === 'applyDefinitions';
     this.#requests.set(this.#nextId, { resolve, at: now, logEnd, mayWait });
     return this.#nextId++;
   }
@@ -59,13 +66,22 @@ export class OpenRequests {
   }
 
   refuseAll(refused: ErrorCode, except?: ReadonlySet<number>): void {
-    for (const id of this.#requests.keys()) if (!except?.has(id)) this.answer(id, { type: 'refused', refused });
+    for (const id of this.#requests.keys()) {
+      if (!except?.has(id)) {
+        this.answer(id, { type: 'refused', refused });
+      }
+    }
   }
 
-  /** For stalled commits: answers `outcome_unknown` to requests that arrived by `time`. Long polls go on. */
+  /**
+   * For stalled commits: answers `outcome_unknown` to requests that arrived by `time`. Long polls
+   * go on.
+   */
   timeOut(time: number): void {
     for (const [id, { at, mayWait }] of this.#requests) {
-      if (!mayWait && at <= time) this.answer(id, { type: 'refused', refused: 'outcome_unknown' });
+      if (!mayWait && at <= time) {
+        this.answer(id, { type: 'refused', refused: 'outcome_unknown' });
+      }
     }
   }
 
@@ -73,45 +89,67 @@ export class OpenRequests {
     this.#undecided.add({ ...effect, until: now + undecidedMs });
   }
 
-  /** Answers requests left open when this leader stepped down, once the log shows their outcome or their time is up. */
+  /**
+   * Answers requests left open when this leader stepped down, once the log shows their outcome or
+   * their time is up.
+   */
   decide(log: CommittedLog, now: number): void {
     for (const request of this.#undecided) {
       const value = outcomeOf(request, log) ?? (now >= request.until ? request.unknown : undefined);
-      if (value === undefined) continue;
+      if (value === undefined) {
+        continue;
+      }
       this.#undecided.delete(request);
       this.answer(request.id, value);
     }
   }
 
   giveUpUndecided(): void {
-    for (const { id, unknown } of this.#undecided) this.answer(id, unknown);
+    for (const { id, unknown } of this.#undecided) {
+      this.answer(id, unknown);
+    }
     this.#undecided.clear();
   }
 }
 
 /**
- * The answer to a request left open by a leader change, if the log shows whether it committed. Offset and epoch
- * identify an entry (docs/replication.md, rule 25).
+ * The answer to a request left open by a leader change, if the log shows whether it committed.
+ * Offset and epoch identify an entry (docs/replication.md, rule 25).
  */
-function outcomeOf(request: Undecided, { epochs, highWatermark }: CommittedLog): ReplyValue | undefined {
+function outcomeOf(
+  request: Undecided,
+  { epochs, highWatermark }: CommittedLog,
+): ReplyValue | undefined {
   const { leaderEpoch, first, last } = request;
-  // The fold may lag behind the commit position. Wait for it, so that the caller can read what it wrote.
-  if (highWatermark > first && epochs.at(first) !== leaderEpoch) return request.lost;
-  if (highWatermark <= last) return undefined;
+  // The fold may lag behind the commit position. Wait for it, so that the caller can read what it
+  // wrote.
+  if (highWatermark > first && epochs.at(first) !== leaderEpoch) {
+    return request.lost;
+  }
+  if (highWatermark <= last) {
+    return undefined;
+  }
   return epochs.at(last) === leaderEpoch ? request.committed : request.unknown;
 }
 
 /** Whether a reply grants or extends a lease. */
 export function grantsLease(value: ReplyValue): boolean {
-  if (value.type === 'received') return value.grants.length > 0;
+  if (value.type === 'received') {
+    return value.grants.length > 0;
+  }
   return value.type === 'settled' && value.outcomes.some(isExtended);
 }
 
 /** The reply of a deposed leader: refuses new and extended leases, and keeps the other outcomes. */
 export function withoutLeases(value: ReplyValue): ReplyValue {
   const refused = 'partition_unavailable';
-  if (value.type !== 'settled') return { type: 'refused', refused };
-  return { type: 'settled', outcomes: value.outcomes.map((outcome) => (isExtended(outcome) ? { refused } : outcome)) };
+  if (value.type !== 'settled') {
+    return { type: 'refused', refused };
+  }
+  return {
+    type: 'settled',
+    outcomes: value.outcomes.map((outcome) => (isExtended(outcome) ? { refused } : outcome)),
+  };
 }
 
 function isExtended(outcome: SettleOutcome): boolean {

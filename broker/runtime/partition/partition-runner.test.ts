@@ -5,13 +5,19 @@ import type { PartitionEffect, ReplyValue } from '../../core/partition/partition
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
 import { RunnerRig, settled } from '../test/runner-rig.ts';
 
-const lease: ReplyValue = { type: 'received', grants: [{ lease: { attempt: 1 } } as unknown as Grant] };
+const lease: ReplyValue = {
+  type: 'received',
+  grants: [{ lease: { attempt: 1 } } as unknown as Grant],
+};
 const extended: ReplyValue = {
   type: 'settled',
   outcomes: [{ outcome: 'acked' }, { outcome: 'extended', leaseUntil: 9 }],
 };
 
-/** Makes a request that the machine answers with `value` at once. The returned array collects the reply. */
+/**
+ * Makes a request that the machine answers with `value` at once. The returned array collects the
+ * reply.
+ */
 function ask({ runner, machine }: RunnerRig, value: ReplyValue): ReplyValue[] {
   const answers: ReplyValue[] = [];
   const reply = (id: number): PartitionEffect => ({ type: 'reply', id, value });
@@ -104,7 +110,9 @@ test('sends that wait for a write are refused when the leader steps down, and ne
   const rig = await leading();
   const answers = sendDuringWrite(rig);
   await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
-  for (const answer of answers) assert.equal(await answer, { type: 'refused', refused: 'partition_unavailable' });
+  for (const answer of answers) {
+    assert.equal(await answer, { type: 'refused', refused: 'partition_unavailable' });
+  }
   await rig.lead(3);
   void rig.runner.request({ type: 'ask' } as never);
   assert.not(rig.machine.heard.some(({ type }) => type === 'publishAll'));
@@ -137,7 +145,13 @@ test('a stopping node answers an appended but uncommitted request as unknown, no
   const [committed, lost, unknown] = [1, 2, 3].map((count) => ({ type: 'done', count }) as const);
   const asked = runner.request({ type: 'publish' } as never, (id) => {
     const entries = { id, leaderEpoch: 1, first: log.logEnd, last: log.logEnd };
-    machine.last.push({ type: 'undecided', ...entries, committed: committed!, lost: lost!, unknown: unknown! });
+    machine.last.push({
+      type: 'undecided',
+      ...entries,
+      committed: committed!,
+      lost: lost!,
+      unknown: unknown!,
+    });
   });
   runner.retire('shutting_down');
   assert.equal(await asked, unknown);
@@ -153,7 +167,13 @@ test('a deposed leader answers an open request once it learns the outcome as a f
     const asked = runner.request({ type: 'publish' } as never, (id) => {
       machine.effects.push({ type: 'append', batch: rig.entryAtEnd() });
       const what = { id, leaderEpoch: 1, first, last: first };
-      machine.last.push({ type: 'undecided', ...what, committed: committed!, lost: lost!, unknown: unknown! });
+      machine.last.push({
+        type: 'undecided',
+        ...what,
+        committed: committed!,
+        lost: lost!,
+        unknown: unknown!,
+      });
     });
     asked.then(() => {
       isAnswered = true;
@@ -163,8 +183,11 @@ test('a deposed leader answers an open request once it learns the outcome as a f
     assert.equal(await inTheQueue, { type: 'refused', refused: 'partition_unavailable' });
     assert.not(isAnswered);
     assert.ok(runner.owesAnswers);
-    if (isKept === undefined) rig.pass(2_000);
-    else await rig.follow(2, isKept ? first + 1 : first);
+    if (isKept === undefined) {
+      rig.pass(2_000);
+    } else {
+      await rig.follow(2, isKept ? first + 1 : first);
+    }
     assert.equal(await asked, isKept === undefined ? unknown : isKept ? committed : lost);
     assert.not(runner.owesAnswers);
   }
@@ -193,7 +216,13 @@ test('the result of a read is not passed to the machine of a later epoch', async
 test('the result of a read is passed to the machine that asked for it', async () => {
   const rig = await leading();
   const letGo = rig.storage.holdReads();
-  rig.machine.effects.push({ type: 'rows', group: 7, offsets: [0], inOrder: false, reader: 'dispatcher' });
+  rig.machine.effects.push({
+    type: 'rows',
+    group: 7,
+    offsets: [0],
+    inOrder: false,
+    reader: 'dispatcher',
+  });
   rig.runner.tell({ type: 'tick' });
   letGo();
   await settled();

@@ -7,9 +7,18 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
-import { type AppendedEntries, emptyLog, type PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
+import {
+  type AppendedEntries,
+  emptyLog,
+  type PartitionLog,
+  type StoredLog,
+} from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
-import type { PartitionEffect, PartitionInput, ReplyValue } from '../../core/partition/partition-input.ts';
+import type {
+  PartitionEffect,
+  PartitionInput,
+  ReplyValue,
+} from '../../core/partition/partition-input.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { Leading } from '../../core/replica/leading.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
@@ -25,22 +34,27 @@ import type { CommonInput, LeaderMachine, PartitionFactory, RunnerTools } from '
 
 export type CatalogRunner = PartitionRunner<CatalogInput, CatalogFold, CatalogPartition>;
 export type QueueRunner = PartitionRunner<PartitionInput, GroupFold, QueuePartition>;
-/** The state machine inputs in `I` that expect a reply, without the request id that is assigned later. */
+/**
+ * The state machine inputs in `I` that expect a reply, without the request id that is assigned
+ * later.
+ */
 export type Requests<I> = I extends { readonly id: number } ? Omit<I, 'id'> : never;
 
 /**
- * Drives one partition on this node. It feeds two pure state machines and performs their I/O. One handles client
- * requests on the leader and decides which entries to append. The other replicates the entries and commits them.
+ * Drives one partition on this node. It feeds two pure state machines and performs their I/O. One
+ * handles client requests on the leader and decides which entries to append. The other replicates
+ * the entries and commits them.
  *
- * A publish takes this way: `request` → `#append` → journal and followers → `written`, `receive` → `#fold` → `#reply`.
+ * A publish takes this way: `request` → `#append` → journal and followers → `written`, `receive` →
+ * `#fold` → `#reply`.
  */
 export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | CommonInput>> {
   readonly partition: number;
   /** The partition's log. Recovery and each snapshot replace the object. */
   log: PartitionLog<F>;
   /**
-   * The state machine that handles client requests. It exists only while this node serves as leader, so it never sees
-   * uncommitted entries of other leaders.
+   * The state machine that handles client requests. It exists only while this node serves as
+   * leader, so it never sees uncommitted entries of other leaders.
    */
   machine: M | undefined;
   /** The number of deliveries, redeliveries included. */
@@ -64,7 +78,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #hasEnoughReplicas = true;
   #nextConfirm = 1;
   #replicaTickedAt = 0;
-  /** The offset of the wall clock from monotonic time that the leader last saw. A change reveals a clock jump. */
+  /**
+   * The offset of the wall clock from monotonic time that the leader last saw. A change reveals a
+   * clock jump.
+   */
   #clockSetBy = 0;
   /** The clock's `doubtMs` that the leader last saw. */
   #clockDoubtMs = 0;
@@ -81,7 +98,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return this.#replica !== undefined;
   }
 
-  /** The leader's replication state. It exists from the election on, even before the node serves clients. */
+  /**
+   * The leader's replication state. It exists from the election on, even before the node serves
+   * clients.
+   */
   get leading(): Leading | undefined {
     return this.#replica?.leading;
   }
@@ -97,7 +117,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   /** Whether this node serves as the partition's only in-sync replica. */
   get commitsAlone(): boolean {
-    return this.isServing && this.#hasEnoughReplicas && this.leading?.view.record.inSync.length === 1;
+    return (
+      this.isServing && this.#hasEnoughReplicas && this.leading?.view.record.inSync.length === 1
+    );
   }
 
   get owesAnswers(): boolean {
@@ -114,53 +136,85 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#tools.cache.large.add(this.partition, rows);
   }
 
-  /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */
+  /**
+   * Loads the newest checkpoint and starts the replica. Later entries are replayed once they are
+   * known to be committed.
+   */
   async recover(state: PartitionState | undefined, identity: ReplicaIdentity): Promise<void> {
     const { floor = 0, end = 0, currentEpoch = 0, epochs = [] } = state ?? {};
-    this.log = await this.#load({ floor, end, highWatermark: 0, leaderEpoch: currentEpoch, starts: epochs });
+    this.log = await this.#load({
+      floor,
+      end,
+      highWatermark: 0,
+      leaderEpoch: currentEpoch,
+      starts: epochs,
+    });
     this.#replica = new ReplicaMachine(identity, this.log);
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
   }
 
-  /** Passes a request to the leader's state machine. `begun` gets its id at once, so that the caller can cancel it. */
+  /**
+   * Passes a request to the leader's state machine. `begun` gets its id at once, so that the caller
+   * can cancel it.
+   */
   request(input: Requests<I>, begun?: (id: number) => void): Promise<ReplyValue> {
     const refused = this.#refusal ?? (this.isServing ? undefined : 'partition_unavailable');
-    if (refused !== undefined) return Promise.resolve({ type: 'refused', refused });
+    if (refused !== undefined) {
+      return Promise.resolve({ type: 'refused', refused });
+    }
     return new Promise((resolve) => {
       const id = this.#requests.add(input, this.#tools.clock.steady(), this.log.writeEnd, resolve);
       begun?.(id);
-      if (this.#gathered.hold(input, id, this.log.writeEnd > this.log.durableEnd)) return;
+      if (this.#gathered.hold(input, id, this.log.writeEnd > this.log.durableEnd)) {
+        return;
+      }
       this.#gathered.passOn();
       this.tell({ ...input, id } as I);
     });
   }
 
-  /** Passes an input to the leader's state machine. Ignored unless this node serves the partition. */
+  /**
+   * Passes an input to the leader's state machine. Ignored unless this node serves the partition.
+   */
   tell(input: I | CommonInput): void {
     this.#toMachine(input);
   }
 
   tellReplica(input: ReplicaInput): void {
-    if (!this.#isClosed && this.isRecovered) this.#toReplica(input);
+    if (!this.#isClosed && this.isRecovered) {
+      this.#toReplica(input);
+    }
   }
 
-  /** Handles a message from another replica. Entries with a wrong checksum count as lost in transit. */
+  /**
+   * Handles a message from another replica. Entries with a wrong checksum count as lost in transit.
+   */
   receive(from: string, message: PeerMessage): void {
-    if (message.type === 'append' && !message.append.batches.every(isIntact)) return;
+    if (message.type === 'append' && !message.append.batches.every(isIntact)) {
+      return;
+    }
     this.tellReplica({ type: 'peer', from, message });
   }
 
-  /** Finds out whether this node still leads (docs/replication.md, rule 20). A commit beyond `logEnd` proves it. */
+  /**
+   * Finds out whether this node still leads (docs/replication.md, rule 20). A commit beyond
+   * `logEnd` proves it.
+   */
   confirm(callback: (isLeader: boolean) => void, logEnd?: number): void {
     const id = this.#nextConfirm++;
     this.#confirms.set(id, callback);
     this.tellReplica({ type: 'confirm', id, logEnd });
   }
 
-  /** Reads the partition's current leader and replicas from the coordinator, and passes them to the replica. */
+  /**
+   * Reads the partition's current leader and replicas from the coordinator, and passes them to the
+   * replica.
+   */
   readRecord(done?: () => void): void {
     this.#tools.coordinator().read(this.partition, true, (versioned) => {
-      if (versioned !== undefined) this.tellReplica({ type: 'record', versioned, isCurrent: true });
+      if (versioned !== undefined) {
+        this.tellReplica({ type: 'record', versioned, isCurrent: true });
+      }
       done?.();
     });
   }
@@ -186,25 +240,42 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { clock } = this.#tools;
     const { machine, log } = this;
     this.#gathered.passOn(); // A stalled disk must not hold up refusals, or the followers.
-    const hasClockChanged = clock.setBy !== this.#clockSetBy || clock.doubtMs !== this.#clockDoubtMs;
+    const hasClockChanged =
+      clock.setBy !== this.#clockSetBy || clock.doubtMs !== this.#clockDoubtMs;
     const isDue = machine !== undefined && (hasClockChanged || machine.nextDeadline <= clock.now());
-    if (isDue) this.tell({ type: 'tick' });
+    if (isDue) {
+      this.tell({ type: 'tick' });
+    }
     this.#requests.decide(log, now);
     // To save CPU, a single replica gets no ticks, and an idle one only one per heartbeat.
-    if (this.isServing && this.leading!.isAlone) return;
-    const isIdle = this.isRecovered && log.writeEnd === log.durableEnd && log.writeEnd === log.committed;
-    if (isIdle && now - this.#replicaTickedAt < replicaSettings.heartbeatMs) return;
+    if (this.isServing && this.leading!.isAlone) {
+      return;
+    }
+    const isIdle =
+      this.isRecovered && log.writeEnd === log.durableEnd && log.writeEnd === log.committed;
+    if (isIdle && now - this.#replicaTickedAt < replicaSettings.heartbeatMs) {
+      return;
+    }
     this.#replicaTickedAt = now;
     this.tellReplica({ type: 'tick' });
     const { leading } = this;
-    if (!this.isServing || leading === undefined) return;
+    if (!this.isServing || leading === undefined) {
+      return;
+    }
     const areEnough = !leading.lacksReplicas;
-    if (areEnough !== this.#hasEnoughReplicas) this.tell({ type: 'replicas', areEnough });
+    if (areEnough !== this.#hasEnoughReplicas) {
+      this.tell({ type: 'replicas', areEnough });
+    }
     this.#hasEnoughReplicas = areEnough;
-    if (leading.isStuck) this.#requests.timeOut(now - replicaSettings.stuckMs);
+    if (leading.isStuck) {
+      this.#requests.timeOut(now - replicaSettings.stuckMs);
+    }
   }
 
-  /** Ends the requests that wait for other nodes, because this node is cut off. Their entries may still be committed. */
+  /**
+   * Ends the requests that wait for other nodes, because this node is cut off. Their entries may
+   * still be committed.
+   */
   giveUpRequests(): void {
     this.#gathered.passOn();
     this.#refuseConfirms();
@@ -218,17 +289,22 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   }
 
   /**
-   * Stops the partition at shutdown, and refuses requests with `code`. Requests with uncommitted entries get
-   * `outcome_unknown` instead, because the next leader may commit them.
+   * Stops the partition at shutdown, and refuses requests with `code`. Requests with uncommitted
+   * entries get `outcome_unknown` instead, because the next leader may commit them.
    */
   retire(code: ErrorCode): void {
     const { machine } = this;
     this.machine = undefined;
     for (const effect of machine?.stepDown() ?? []) {
-      if (effect.type === 'undecided') this.#requests.answer(effect.id, effect.unknown);
-      if (effect.type !== 'reply') continue;
+      if (effect.type === 'undecided') {
+        this.#requests.answer(effect.id, effect.unknown);
+      }
+      if (effect.type !== 'reply') {
+        continue;
+      }
       const { id, value } = effect;
-      // `partition_unavailable` would make the caller look for another leader, and there is none yet.
+      // `partition_unavailable` would make the caller look for another leader, and there is none
+      // yet.
       const isUnavailable = value.type === 'refused' && value.refused === 'partition_unavailable';
       this.#requests.answer(id, isUnavailable ? { ...value, refused: code } : value);
     }
@@ -246,20 +322,29 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   }
 
   #refuseConfirms(): void {
-    for (const callback of this.#confirms.values()) callback(false);
+    for (const callback of this.#confirms.values()) {
+      callback(false);
+    }
     this.#confirms.clear();
   }
 
-  /** Wraps a state machine's `step` in a queue, so that all effects of one input are performed before the next. */
+  /**
+   * Wraps a state machine's `step` in a queue, so that all effects of one input are performed
+   * before the next.
+   */
   #oneAtATime<T>(step: (input: T) => void): (input: T) => void {
     const inputs: T[] = [];
     let isRunning = false;
     return (input) => {
       inputs.push(input);
-      if (isRunning) return;
+      if (isRunning) {
+        return;
+      }
       isRunning = true;
       try {
-        while (inputs.length > 0) step(inputs.shift()!);
+        while (inputs.length > 0) {
+          step(inputs.shift()!);
+        }
       } catch (error) {
         this.#tools.onFailure(error instanceof Error ? error : new Error(String(error)));
       } finally {
@@ -272,30 +357,46 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   #stepMachine(input: I | CommonInput): void {
     const { machine } = this;
-    if (machine === undefined) return;
+    if (machine === undefined) {
+      return;
+    }
     const { clock } = this.#tools;
     const byMs = clock.setBy - this.#clockSetBy;
     this.#clockSetBy = clock.setBy;
-    // The jump comes with the old doubt, because a confirmation resets timers that the jump must not shift afterwards.
-    if (byMs !== 0) this.#perform(machine.step({ type: 'clockSet', byMs }, clock.now(), this.#clockDoubtMs));
+    // The jump comes with the old doubt, because a confirmation resets timers that the jump must
+    // not shift afterwards.
+    if (byMs !== 0) {
+      this.#perform(machine.step({ type: 'clockSet', byMs }, clock.now(), this.#clockDoubtMs));
+    }
     this.#clockDoubtMs = clock.doubtMs;
     this.#tools.onInput?.((input as CommonInput).type);
     const effects = machine.step(input, clock.now(), clock.doubtMs);
     // A commit that answers nobody, such as that of an expiry, is a change too.
-    if (effects.length === 0 && (input as CommonInput).type === 'committed') this.#tools.onChange();
+    if (effects.length === 0 && (input as CommonInput).type === 'committed') {
+      this.#tools.onChange();
+    }
     this.#perform(effects);
   }
 
   #perform(effects: readonly PartitionEffect[]): void {
     const { clock, feeds } = this.#tools;
-    if (effects.length > 0) this.#tools.onChange();
+    if (effects.length > 0) {
+      this.#tools.onChange();
+    }
     for (const effect of effects) {
-      if (effect.type === 'append') this.#append(effect.batch);
-      else if (effect.type === 'reply') this.#reply(effect.id, effect.value);
-      else if (effect.type === 'undecided') this.#requests.addUndecided(effect, clock.steady());
-      else if (effect.type === 'accepted') feeds.accepted(this.partition, effect);
-      else if (effect.type === 'watchEnded') feeds.groupRemoved(effect.group);
-      else this.#read(effect);
+      if (effect.type === 'append') {
+        this.#append(effect.batch);
+      } else if (effect.type === 'reply') {
+        this.#reply(effect.id, effect.value);
+      } else if (effect.type === 'undecided') {
+        this.#requests.addUndecided(effect, clock.steady());
+      } else if (effect.type === 'accepted') {
+        feeds.accepted(this.partition, effect);
+      } else if (effect.type === 'watchEnded') {
+        feeds.groupRemoved(effect.group);
+      } else {
+        this.#read(effect);
+      }
     }
   }
 
@@ -305,20 +406,29 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.tellReplica({ type: 'append', batch });
   }
 
-  /** Answers a request. A reply that grants or extends a lease first waits for proof that this node still leads. */
+  /**
+   * Answers a request. A reply that grants or extends a lease first waits for proof that this node
+   * still leads.
+   */
   #reply(id: number, value: ReplyValue): void {
     if (value.type === 'received') {
       this.delivered += value.grants.length;
       const again = value.grants.reduce((count, { lease }) => count + Number(lease.attempt > 1), 0);
-      if (again > 0) this.redelivered.add(again, this.#tools.clock.now());
+      if (again > 0) {
+        this.redelivered.add(again, this.#tools.clock.now());
+      }
     }
     if (!grantsLease(value)) {
       this.#requests.answer(id, value);
       return;
     }
-    // Only the commit that wakes a request counts as its proof. An older one may be as old as a long poll.
+    // Only the commit that wakes a request counts as its proof. An older one may be as old as a
+    // long poll.
     const logEnd = this.#isCommitting ? this.#requests.logEndOf(id) : undefined;
-    this.confirm((isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)), logEnd);
+    this.confirm(
+      (isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)),
+      logEnd,
+    );
   }
 
   #read(effect: ReadEffect): void {
@@ -328,20 +438,29 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       return;
     }
     const { machine } = this;
-    // Only the machine that asked gets the result. A node that is stopping ignores results and errors.
+    // Only the machine that asked gets the result. A node that is stopping ignores results and
+    // errors.
     readStored(this.#tools, this.partition, effect, (result) => {
-      if (this.#refusal !== undefined || this.machine !== machine) return;
-      if (result.type === 'rowsRead') this.share(result.rows);
+      if (this.#refusal !== undefined || this.machine !== machine) {
+        return;
+      }
+      if (result.type === 'rowsRead') {
+        this.share(result.rows);
+      }
       this.tell(result as I);
     }).catch((error) => {
-      if (this.#refusal === undefined) this.#tools.onFailure(error);
+      if (this.#refusal === undefined) {
+        this.#tools.onFailure(error);
+      }
     });
   }
 
   // The effects of the replica.
 
   #stepReplica(input: ReplicaInput): void {
-    for (const effect of this.#replica!.step(input, this.#tools.clock.steady())) this.#performForReplica(effect);
+    for (const effect of this.#replica!.step(input, this.#tools.clock.steady())) {
+      this.#performForReplica(effect);
+    }
   }
 
   #performForReplica(effect: ReplicaEffect): void {
@@ -361,7 +480,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
         return;
       case 'read': {
         const { to, from, until } = effect;
-        const onRead = (batches: RowBatch[]) => this.tellReplica({ type: 'rowsRead', to, from, batches });
+        const onRead = (batches: RowBatch[]) =>
+          this.tellReplica({ type: 'rowsRead', to, from, batches });
         this.#store.read(from, until, onRead).catch(this.#failed);
         return;
       }
@@ -397,18 +517,28 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       coordinator.checkVersion(this.partition, effect.version, (isCurrent) =>
         this.tellReplica({ type: 'versionChecked', check: effect.check, isCurrent }),
       );
-    } else this.readRecord();
+    } else {
+      this.readRecord();
+    }
   }
 
-  /** Stops the node after an I/O error. Errors after `close` are expected: the store closes under running reads. */
+  /**
+   * Stops the node after an I/O error. Errors after `close` are expected: the store closes under
+   * running reads.
+   */
   readonly #failed = (error: Error): void => {
-    if (!this.#isClosed) this.#tools.onFailure(error);
+    if (!this.#isClosed) {
+      this.#tools.onFailure(error);
+    }
   };
 
   #commit(): void {
     const { highWatermark, committed, storedEnd } = this.log;
-    if (highWatermark >= Math.min(committed, storedEnd)) this.#fold();
-    else if (!this.#isReplaying) this.#replay().catch(this.#failed);
+    if (highWatermark >= Math.min(committed, storedEnd)) {
+      this.#fold();
+    } else if (!this.#isReplaying) {
+      this.#replay().catch(this.#failed);
+    }
   }
 
   async #replay(): Promise<void> {
@@ -418,17 +548,22 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#isReplaying = true;
     await this.#store.replay(log, () => isInterrupted() || log !== this.log);
     this.#isReplaying = false;
-    if (!isInterrupted()) this.#commit();
+    if (!isInterrupted()) {
+      this.#commit();
+    }
   }
 
   /**
-   * Applies committed entries to the partition's state. A new leader serves once its first entry is applied
-   * (docs/replication.md, rule 9).
+   * Applies committed entries to the partition's state. A new leader serves once its first entry is
+   * applied (docs/replication.md, rule 9).
    */
   #fold(): void {
     const { log, leading } = this;
-    // Set before serving begins: a retry of a send that an earlier leader committed is answered at once.
-    if (leading !== undefined) log.copies = leading.view.maximal.length;
+    // Set before serving begins: a retry of a send that an earlier leader committed is answered at
+    // once.
+    if (leading !== undefined) {
+      log.copies = leading.view.maximal.length;
+    }
     if (this.isServing) {
       this.#isCommitting = true;
       this.tell({ type: 'committed', end: log.committed });
@@ -437,7 +572,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     }
     log.advance(log.committed);
     this.#requests.decide(log, this.#tools.clock.steady());
-    if (leading?.isServing) this.#serve();
+    if (leading?.isServing) {
+      this.#serve();
+    }
     this.#tools.onChange();
   }
 
@@ -448,7 +585,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#clockDoubtMs = clock.doubtMs;
     this.machine = this.#factory.newMachine(this.log);
     this.#perform(this.machine.becomeLeader(clock.now(), clock.doubtMs));
-    for (const input of this.#factory.firstInputs?.() ?? []) this.tell(input);
+    for (const input of this.#factory.firstInputs?.() ?? []) {
+      this.tell(input);
+    }
   }
 
   #stepDown(): void {
@@ -459,7 +598,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       const effects = machine.stepDown();
       this.#perform(effects);
       // The remaining requests have not reached the machine.
-      const undecided = new Set(effects.map((effect) => (effect.type === 'undecided' ? effect.id : 0)));
+      const undecided = new Set(
+        effects.map((effect) => (effect.type === 'undecided' ? effect.id : 0)),
+      );
       this.#requests.refuseAll('partition_unavailable', undecided);
       this.#tools.onChange();
     }
@@ -467,14 +608,18 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#store.evictFrom(log.writeEnd);
   }
 
-  /** Discards the in-memory log entries from offset `from` on, after a full disk refused to store them. */
+  /**
+   * Discards the in-memory log entries from offset `from` on, after a full disk refused to store
+   * them.
+   */
   #drop(from: number): void {
     if (this.isServing) {
       this.#store.evictFrom(from);
       this.tell({ type: 'notStored', from, code: 'storage_full' });
       return;
     }
-    // A truncation may be among the failed writes. Then the store has other entries than memory, also below `from`.
+    // A truncation may be among the failed writes. Then the store has other entries than memory,
+    // also below `from`.
     this.#store.clearRecent();
     this.#store.evictFrom(this.log.highWatermark);
     this.log.forgetSuffix();
@@ -483,7 +628,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   async #install(from: string): Promise<void> {
     await this.#store.pause();
     const stored = await this.#tools.install(from, this.partition);
-    if (this.#isClosed) return;
+    if (this.#isClosed) {
+      return;
+    }
     this.#store.evictFrom(0);
     this.log = await this.#load(stored);
     this.#tools.onLoaded(this.partition, this.log.highWatermark);
@@ -495,7 +642,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   async #load(stored: StoredLog): Promise<PartitionLog<F>> {
     const log = this.#factory.newLog(stored);
     const checkpoint = await this.#tools.storage.loadCheckpoint(this.partition, 'newest');
-    if (checkpoint) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+    if (checkpoint) {
+      log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+    }
     return log;
   }
 }

@@ -8,7 +8,9 @@ const messages = Array.from({ length: 8 }, (_, sequence): PublishMessage => {
   return { message: { stream: 1, payload: new Uint8Array(500_000) }, sequence };
 });
 
-/** Publishes to a partition that gives these answers, one per part. Returns the parts and the reply. */
+/**
+ * Publishes to a partition that gives these answers, one per part. Returns the parts and the reply.
+ */
 async function publish(...answers: ((part: readonly PublishMessage[]) => ReplyValue)[]) {
   const asked: number[][] = [];
   const request = async (input: object) => {
@@ -16,7 +18,10 @@ async function publish(...answers: ((part: readonly PublishMessage[]) => ReplyVa
     asked.push(part.map(({ sequence }) => sequence));
     return answers[asked.length - 1]!(part);
   };
-  const value = await publishInParts({ request }, { type: 'publish', messages, producer: undefined });
+  const value = await publishInParts(
+    { request },
+    { type: 'publish', messages, producer: undefined },
+  );
   return { asked, value };
 }
 
@@ -48,8 +53,15 @@ test('when a part is refused nothing that follows is published', async () => {
   assert.equal((await publish(refuse)).value, refuse());
 });
 
-/** Publishes one part per sequence number to a real leader. A part that has to wait fails the test. */
-async function publishTo(leader: OneQueueLeader, sequences: number[], decidedBelow?: number, afterPart = () => {}) {
+/**
+ * Publishes one part per sequence number to a real leader. A part that has to wait fails the test.
+ */
+async function publishTo(
+  leader: OneQueueLeader,
+  sequences: number[],
+  decidedBelow?: number,
+  afterPart = () => {},
+) {
   const request = async (input: object) => {
     const answer = leader.answers[leader.request(input as never)];
     assert.ok(answer, 'the part waits');
@@ -60,8 +72,16 @@ async function publishTo(leader: OneQueueLeader, sequences: number[], decidedBel
     { request },
     {
       type: 'publish',
-      messages: sequences.map((sequence) => ({ message: { stream: 1, payload: new Uint8Array(600_000) }, sequence })),
-      producer: { id: 'p', oneShot: false, fingerprint: 0, ...(decidedBelow !== undefined && { decidedBelow }) },
+      messages: sequences.map((sequence) => ({
+        message: { stream: 1, payload: new Uint8Array(600_000) },
+        sequence,
+      })),
+      producer: {
+        id: 'p',
+        oneShot: false,
+        fingerprint: 0,
+        ...(decidedBelow !== undefined && { decidedBelow }),
+      },
     },
   );
   assert.ok(value.type === 'published');

@@ -1,17 +1,28 @@
-import type { InputOf, PublishMessage, PublishOutcome, ReplyValue } from '../../core/partition/partition-input.ts';
+import type {
+  InputOf,
+  PublishMessage,
+  PublishOutcome,
+  ReplyValue,
+} from '../../core/partition/partition-input.ts';
 import { isRefusedForNow } from '../../core/partition/publishing.ts';
 import type { QueueRunner, Requests } from './partition-runner.ts';
 
-/** A large publish batch is split into pieces of at most this many payload bytes, unless one message is larger. */
+/**
+ * A large publish batch is split into pieces of at most this many payload bytes, unless one message
+ * is larger.
+ */
 const partBytesMax = 1024 * 1024;
 
 type Publish = Requests<InputOf<'publish'>>;
 
 /**
- * Publishes a large batch part by part, so that the writes of other clients get in between. The order is kept, and a
- * retry finds every message that was stored.
+ * Publishes a large batch part by part, so that the writes of other clients get in between. The
+ * order is kept, and a retry finds every message that was stored.
  */
-export function publishInParts(runner: Pick<QueueRunner, 'request'>, input: Publish): Promise<ReplyValue> {
+export function publishInParts(
+  runner: Pick<QueueRunner, 'request'>,
+  input: Publish,
+): Promise<ReplyValue> {
   const parts = partsOf(input.messages);
   return parts.length <= 1 ? runner.request(input) : publishParts(runner, input, parts);
 }
@@ -26,20 +37,31 @@ async function publishParts(
   let refusal: PublishOutcome | undefined;
   for (const messages of parts) {
     const follows = input.messages[outcomes.length - 1]?.sequence;
-    const value = await runner.request({ ...input, messages, ...(follows !== undefined && { follows }) });
+    const value = await runner.request({
+      ...input,
+      messages,
+      ...(follows !== undefined && { follows }),
+    });
     if (value.type === 'published') {
       outcomes.push(...value.outcomes);
       copies = Math.min(copies, value.copies);
       refusal = value.outcomes.find(isRefusedForNow);
     } else {
-      if (value.type !== 'refused' || outcomes.length === 0) return value;
+      if (value.type !== 'refused' || outcomes.length === 0) {
+        return value;
+      }
       const { refused, detail } = value;
       refusal = detail === undefined ? { refused } : { refused, detail };
     }
-    if (refusal !== undefined) break;
+    if (refusal !== undefined) {
+      break;
+    }
   }
-  // The rest is refused too. Otherwise it would overtake the refused messages, which the sender may repeat.
-  while (outcomes.length < input.messages.length) outcomes.push(refusal!);
+  // The rest is refused too. Otherwise it would overtake the refused messages, which the sender may
+  // repeat.
+  while (outcomes.length < input.messages.length) {
+    outcomes.push(refusal!);
+  }
   return { type: 'published', outcomes, copies };
 }
 

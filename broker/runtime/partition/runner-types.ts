@@ -10,7 +10,8 @@ import type { ReadTools } from './leader-reads.ts';
 import type { StoreTools } from './log-store.ts';
 
 /**
- * The inputs that a leader's state machine accepts in the catalog and in data partitions, such as commits and ticks.
+ * The inputs that a leader's state machine accepts in the catalog and in data partitions, such as
+ * commits and ticks.
  */
 export type CommonInput =
   | { readonly type: 'committed'; readonly end: number }
@@ -20,22 +21,36 @@ export type CommonInput =
   | ClockSet
   | { readonly type: 'tick' };
 
-/** The state machine that answers clients on a partition's leader. It takes inputs of type `I` and wall-clock times. */
+/**
+ * The state machine that answers clients on a partition's leader. It takes inputs of type `I` and
+ * wall-clock times.
+ */
 export interface LeaderMachine<I> {
   readonly nextDeadline: number;
-  /** Starts a leader's term and returns the first effects to perform. Called once, before any input. */
+  /**
+   * Starts a leader's term and returns the first effects to perform. Called once, before any input.
+   */
   becomeLeader(now: number, doubtMs: number): PartitionEffect[];
   /** Handles an input. `now` may be ahead of the true time by up to `doubtMs`. */
   step(input: I, now: number, doubtMs: number): PartitionEffect[];
-  /** Ends a leader's term: answers the waiting requests and appends nothing. Called once, after the last input. */
+  /**
+   * Ends a leader's term: answers the waiting requests and appends nothing. Called once, after the
+   * last input.
+   */
   stepDown(): PartitionEffect[];
 }
 
-/** Creates a partition's log and its leader's state machine, which differ between the catalog and data partitions. */
+/**
+ * Creates a partition's log and its leader's state machine, which differ between the catalog and
+ * data partitions.
+ */
 export interface PartitionFactory<F extends Fold, I, M> {
   newLog(stored: StoredLog): PartitionLog<F>;
   newMachine(log: PartitionLog<F>): M;
-  /** The inputs that initialize the state machine each time this node becomes the partition's leader. */
+  /**
+   * The inputs that initialize the state machine each time this node becomes the partition's
+   * leader.
+   */
   firstInputs?(): readonly I[];
 }
 
@@ -45,13 +60,18 @@ export interface RunnerTools extends StoreTools, ReadTools {
   readonly feeds: FeedHub;
   coordinator(): Pick<Coordinator, 'propose' | 'read' | 'checkVersion'>;
   send(to: string, partition: number, message: PeerMessage): void;
-  /** Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves it empty. */
+  /**
+   * Replaces the stored partition with a snapshot from node `from`. An incomplete snapshot leaves
+   * it empty.
+   */
   install(from: string, partition: number): Promise<StoredLog>;
   /** Called when a replica has loaded its log, at recovery or after a snapshot. */
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
   onChange(): void;
-  /** Called for each input of the leader's state machine, because any of them may set a deadline. */
+  /**
+   * Called for each input of the leader's state machine, because any of them may set a deadline.
+   */
   onInput?(type: string): void;
   /** Called when a write has failed because the disk is full. */
   onFull(): void;

@@ -10,7 +10,10 @@ import type { QueueRunner } from './partition-runner.ts';
 const handOverMs = 3_000;
 /** How long a stopping node waits for its open requests to be committed. */
 const finishRequestsMs = 1_000;
-/** The free heap that one lease needs while it is logged and written to a checkpoint, with room to spare. */
+/**
+ * The free heap that one lease needs while it is logged and written to a checkpoint, with room to
+ * spare.
+ */
 const loggedLeaseBytes = 3_000;
 
 interface LeadingNode {
@@ -34,39 +37,58 @@ export async function handOverLeases(
   runner: QueueRunner,
   { isStop = false, max = leasesMaxOf([runner]) } = {},
 ): Promise<number> {
-  // A new leader may not know of its election yet. It can pass its predecessor's leases on only once it serves.
-  if (runner.leading === undefined) await withinTime<void>(node.after, handOverMs, (done) => runner.readRecord(done));
+  // A new leader may not know of its election yet. It can pass its predecessor's leases on only
+  // once it serves.
+  if (runner.leading === undefined) {
+    await withinTime<void>(node.after, handOverMs, (done) => runner.readRecord(done));
+  }
   await waitWhile(node, () => runner.leading !== undefined && !runner.isServing, handOverMs);
   const stop = isStop && node.featureLevel.current >= leasesFeatureLevel ? 'member' : undefined;
   return countOf(await runner.request({ type: 'handOver', stop, max }));
 }
 
-/** Starts writing a single node's leases and rates to its logs, for its next start. A full disk only loses them. */
+/**
+ * Starts writing a single node's leases and rates to its logs, for its next start. A full disk only
+ * loses them.
+ */
 export function saveLeases(node: LeadingNode, { data }: HostedPartitions): void {
-  if (node.featureLevel.current < leasesFeatureLevel) return;
+  if (node.featureLevel.current < leasesFeatureLevel) {
+    return;
+  }
   const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
   const max = leasesMaxOf(used);
-  for (const runner of used) void runner.request({ type: 'handOver', stop: 'single', max });
+  for (const runner of used) {
+    void runner.request({ type: 'handOver', stop: 'single', max });
+  }
 }
 
 /**
- * Prepares a node for leaving its cluster: passes its leases on, and lets open requests commit, so that their clients
- * do not get `outcome_unknown`.
+ * Prepares a node for leaving its cluster: passes its leases on, and lets open requests commit, so
+ * that their clients do not get `outcome_unknown`.
  */
-export async function stepDownEverywhere(node: LeadingNode, { data, all }: HostedPartitions): Promise<void> {
-  for (const runner of data) runner.tellReplica({ type: 'stopping' });
+export async function stepDownEverywhere(
+  node: LeadingNode,
+  { data, all }: HostedPartitions,
+): Promise<void> {
+  for (const runner of data) {
+    runner.tellReplica({ type: 'stopping' });
+  }
   const led = data.filter(({ leading }) => leading !== undefined);
   const options = { isStop: true, max: leasesMaxOf(led) };
   const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner, options)));
   await withinTime(node.after, handOverMs, handedOver);
-  for (const runner of all) runner.refuseMore();
+  for (const runner of all) {
+    runner.refuseMore();
+  }
   await waitWhile(node, () => all.some((runner) => runner.owesAnswers), finishRequestsMs);
 }
 
 /** Resolves when `isPending` turns false, the node fails, or the timeout passes. */
 function waitWhile(node: LeadingNode, isPending: () => boolean, timeoutMs: number): Promise<void> {
   return withinTime<void>(node.after, timeoutMs, async (done) => {
-    while (!node.hasFailed && isPending()) await new Promise<void>((resolve) => node.onChange(resolve));
+    while (!node.hasFailed && isPending()) {
+      await new Promise<void>((resolve) => node.onChange(resolve));
+    }
     done();
   });
 }

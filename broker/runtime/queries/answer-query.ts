@@ -29,10 +29,14 @@ import { readNewest, readTopicPage } from '../topics/topic-pages.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
-type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
+type Answering<Q extends PartitionQuery> = (
+  source: QuerySource,
+  query: Q,
+) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
 
 const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>> } = {
-  groups: (source, query) => (query.errors ? troubledGroups(source, query) : groupParts(source, query)),
+  groups: (source, query) =>
+    query.errors ? troubledGroups(source, query) : groupParts(source, query),
   topics: topicParts,
   inboxes: readInboxes,
   inboxCounts,
@@ -65,7 +69,13 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   live: readLive,
 };
 
-/** Answers a read-only query about a partition, such as counts or a page of messages. Rejects with `BrokerError`. */
-export async function answerQuery<Q extends PartitionQuery>(source: QuerySource, query: Q): Promise<AnswerOf<Q>> {
+/**
+ * Answers a read-only query about a partition, such as counts or a page of messages. Rejects with
+ * `BrokerError`.
+ */
+export async function answerQuery<Q extends PartitionQuery>(
+  source: QuerySource,
+  query: Q,
+): Promise<AnswerOf<Q>> {
   return (answering[query.type] as unknown as Answering<Q>)(source, query);
 }

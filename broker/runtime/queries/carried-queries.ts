@@ -1,11 +1,15 @@
-// Three questions that travel inside another query. An older leader fails on a type of query that it does not know, but
-// ignores an unknown field. So it answers these as plain `totals` or `groups`, and the asker does without the rest.
+// Three questions that travel inside another query. An older leader fails on a type of query that
+// it does not know, but ignores an unknown field. So it answers these as plain `totals` or
+// `groups`, and the asker does without the rest.
 import type { QueryOf } from './partition-query.ts';
 
 type Totals = QueryOf<'totals'>;
 
 /** Asks for the data of one chart. It is in the answer's `history`. */
-export const chartQuery = (read: NonNullable<Totals['history']>): Totals => ({ type: 'totals', history: read });
+export const chartQuery = (read: NonNullable<Totals['history']>): Totals => ({
+  type: 'totals',
+  history: read,
+});
 
 /** Asks for all chart data of a partition, for another replica. It is in the answer's `copy`. */
 export const chartCopyQuery: Totals = { type: 'totals', copy: true };

@@ -1,20 +1,24 @@
 // How a long read leaves the node's one thread to the others.
 //
-// The problem. A search, a browse or a diagnosis can examine a million messages, on the thread that also handles sends,
-// acks and heartbeats. While it computes, nothing else happens, and a node that misses its heartbeats is taken for dead.
+// The problem. A search, a browse or a diagnosis can examine a million messages, on the thread that
+// also handles sends, acks and heartbeats. While it computes, nothing else happens, and a node that
+// misses its heartbeats is taken for dead.
 //
-// The simple answer is a pause after every few hundred messages. But one message may cost a million times as much as
-// another: a search in a JSON list of 4 MB is a long job by itself. A time limit for each read is not enough either,
-// because a hundred reads would each take their time, one after the other.
+// The simple answer is a pause after every few hundred messages. But one message may cost a million
+// times as much as another: a search in a JSON list of 4 MB is a long job by itself. A time limit
+// for each read is not enough either, because a hundred reads would each take their time, one after
+// the other.
 //
-// So a read asks the clock after each small step (`giveWay`), and all reads share one allowance of 4 ms in each turn of
-// the event loop. When that is used up, they wait in one line, and each later turn wakes only one of them:
+// So a read asks the clock after each small step (`giveWay`), and all reads share one allowance of
+// 4 ms in each turn of the event loop. When that is used up, they wait in one line, and each later
+// turn wakes only one of them:
 //
 //     turn 1: [ I/O ][ read A, read B: 4 ms ]   turn 2: [ I/O ][ B: 4 ms ]   turn 3: [ I/O ][ A: 4 ms ]
 //
-// More reads therefore make each other slower, but hardly delay a send. The core may not wait, so long work there is a
-// generator of `Steps`, which `finish` runs. A `PacedReader` gives way before each row, and fetches rows in batches of
-// limited size. A read whose client has left ends at its next step.
+// More reads therefore make each other slower, but hardly delay a send. The core may not wait, so
+// long work there is a generator of `Steps`, which `finish` runs. A `PacedReader` gives way before
+// each row, and fetches rows in batches of limited size. A read whose client has left ends at its
+// next step.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Steps } from '../../../proto/steps.ts';
@@ -22,7 +26,10 @@ import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.t
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 
-/** The time that paced work may take in one turn of the event loop. The simulator lifts it, because it is real time. */
+/**
+ * The time that paced work may take in one turn of the event loop. The simulator lifts it, because
+ * it is real time.
+ */
 export const pacing = { turnMs: 4 };
 
 /** When paced work began in this turn of the event loop. Undefined if none has run in it. */
@@ -45,10 +52,13 @@ export class Pace {
     this.#signal = signal;
   }
 
-  /** Waits for a later turn if paced work has used up this one. Rejects once the signal has aborted. */
+  /**
+   * Waits for a later turn if paced work has used up this one. Rejects once the signal has aborted.
+   */
   async giveWay(): Promise<void> {
-    if (turnBegan === undefined) beginTurn();
-    else if (performance.now() - turnBegan >= pacing.turnMs) {
+    if (turnBegan === undefined) {
+      beginTurn();
+    } else if (performance.now() - turnBegan >= pacing.turnMs) {
       lastInLine = lastInLine.then(() => nextTurn());
       await lastInLine;
       beginTurn();
@@ -61,14 +71,21 @@ export class Pace {
     for (;;) {
       await this.giveWay();
       const step = steps.next();
-      if (step.done) return step.value;
+      if (step.done) {
+        return step.value;
+      }
     }
   }
 }
 
-/** Ends a read whose client has left. Nobody gets the error. It is a `BrokerError`, so that it is not logged as a fault. */
+/**
+ * Ends a read whose client has left. Nobody gets the error. It is a `BrokerError`, so that it is
+ * not logged as a fault.
+ */
 export function stopIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted) throw new BrokerError('shutting_down', { retryAfterMs: 1_000 });
+  if (signal?.aborted) {
+    throw new BrokerError('shutting_down', { retryAfterMs: 1_000 });
+  }
 }
 
 /** The log of one partition, and the pace of the query that reads it. */
@@ -120,16 +137,26 @@ export class PacedReader {
   }
 
   /** Like `rows`, but decodes each row. */
-  async *entries(offsets: Iterable<number>): AsyncGenerator<{ readonly offset: number; readonly entry: IEntry }> {
-    for await (const { offset, bytes } of this.rows(offsets)) yield { offset, entry: Entry.decode(bytes) };
+  async *entries(
+    offsets: Iterable<number>,
+  ): AsyncGenerator<{ readonly offset: number; readonly entry: IEntry }> {
+    for await (const { offset, bytes } of this.rows(offsets)) {
+      yield { offset, entry: Entry.decode(bytes) };
+    }
   }
 }
 
 /**
- * Yields the entries of [from, until) that are not messages: acks, retries and the like. With `alsoOf`, it yields the
- * messages of that queue too. Other messages are skipped without reading their bodies.
+ * Yields the entries of [from, until) that are not messages: acks, retries and the like. With
+ * `alsoOf`, it yields the messages of that queue too. Other messages are skipped without reading
+ * their bodies.
  */
-export async function* readNonMessages(log: PacedLog, from: number, until: number, alsoOf?: number) {
+export async function* readNonMessages(
+  log: PacedLog,
+  from: number,
+  until: number,
+  alsoOf?: number,
+) {
   for (let start = from; start < until; ) {
     await log.pace.giveWay();
     const rows = await log.storage.readStreams(log.partition, start, until, streamsAtOnce);

@@ -8,12 +8,17 @@ import type { QuerySource } from './query-source.ts';
 /** Tests a stored message, together with its state in a queue or subscription. */
 export type RowSearch = (row: ReadRow, delivery?: SearchedDelivery) => Promise<boolean>;
 
-/** Compiles a search that runs at the pace of a query. Without a text, it finds all. Throws `invalid_search`. */
+/**
+ * Compiles a search that runs at the pace of a query. Without a text, it finds all. Throws
+ * `invalid_search`.
+ */
 export function pacedSearch(
   { now, pace, partition }: Pick<QuerySource, 'now' | 'pace' | 'partition'>,
   text: string | undefined,
 ): RowSearch {
-  if (text === undefined) return () => pace.giveWay().then(() => true);
+  if (text === undefined) {
+    return () => pace.giveWay().then(() => true);
+  }
   const search = parseSearchInSteps(text, now);
   return ({ offset, bytes }, delivery) => {
     const { timestamp, message } = Entry.decode(bytes);

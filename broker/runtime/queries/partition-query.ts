@@ -9,7 +9,11 @@ import type { Work } from '../../core/diagnosis/what-changed.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { PostponeRule } from '../../core/groups/postpone-rule.ts';
 import type { InboxCounts } from '../../core/mqtt/inbox.ts';
-import type { Located, MessageResult, UnleasedState } from '../../core/partition/partition-input.ts';
+import type {
+  Located,
+  MessageResult,
+  UnleasedState,
+} from '../../core/partition/partition-input.ts';
 import type { LeftAlone } from '../../core/partition/postponing.ts';
 import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { ErrorCounts } from '../diagnosis/error-counts.ts';
@@ -20,8 +24,9 @@ export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';
 
 /**
- * A value to sort queues by. `depth` and `bytes` cover the ready, leased and scheduled messages, and `held` adds the
- * dead letters. `in` and `out` are messages per second, and `rate` is their sum.
+ * A value to sort queues by. `depth` and `bytes` cover the ready, leased and scheduled messages,
+ * and `held` adds the dead letters. `in` and `out` are messages per second, and `rate` is their
+ * sum.
  */
 export type QueueMeasure =
   | 'depth'
@@ -44,7 +49,8 @@ export interface Ranking {
   readonly by: QueueMeasure;
   readonly order: 'asc' | 'desc' | 'reverseNames';
   /**
-   * The sort order and search text for a list of queues. It overrides the plain sort field. Older releases ignore it.
+   * The sort order and search text for a list of queues. It overrides the plain sort field. Older
+   * releases ignore it.
    */
   readonly overview?: { readonly sort: GroupSort; readonly search: string };
   /** The caller. Queues that they may not see are left out. */
@@ -74,7 +80,10 @@ export interface TrafficSpan {
   readonly until: number;
 }
 
-/** One partition's traffic chart data: messages accepted and acked per second. An empty list stands for zeros. */
+/**
+ * One partition's traffic chart data: messages accepted and acked per second. An empty list stands
+ * for zeros.
+ */
 export interface TrafficPart {
   readonly known: TrafficSpan;
   readonly in: number[];
@@ -82,8 +91,8 @@ export interface TrafficPart {
 }
 
 /**
- * A read-only question to one partition. Queries and answers are plain data, because they travel between nodes. An
- * older release ignores the fields that it does not know.
+ * A read-only question to one partition. Queries and answers are plain data, because they travel
+ * between nodes. An older release ignores the fields that it does not know.
  */
 export type PartitionQuery =
   | AddressQuery
@@ -104,7 +113,10 @@ export type PartitionQuery =
       readonly symptoms?: boolean;
       readonly span?: TrafficSpan | undefined;
     }
-  /** Gets a page of the sorted queue list around the cursor `from`. `before` and `after` count the queues per side. */
+  /**
+   * Gets a page of the sorted queue list around the cursor `from`. `before` and `after` count the
+   * queues per side.
+   */
   | (Ranking & {
       readonly type: 'ranking';
       readonly from: RankPlace;
@@ -128,7 +140,10 @@ export type PartitionQuery =
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
-  /** Gets the totals of a group's workers, and this `share` of their recent attempts. Needs feature level 7. */
+  /**
+   * Gets the totals of a group's workers, and this `share` of their recent attempts. Needs feature
+   * level 7.
+   */
   | { readonly type: 'workers'; readonly group: number; readonly share?: number }
   /** Gets the publish time of the oldest unsettled message of each group. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
@@ -143,7 +158,10 @@ export type PartitionQuery =
       /** A search expression that the listed messages must match. */
       readonly search?: string | undefined;
     }
-  /** Lists a page of the messages in one state that match a search, without their content. Needs feature level 8. */
+  /**
+   * Lists a page of the messages in one state that match a search, without their content. Needs
+   * feature level 8.
+   */
   | {
       readonly type: 'matches';
       readonly group: number;
@@ -152,7 +170,10 @@ export type PartitionQuery =
       readonly from: number;
       readonly until: PageLimits;
     }
-  /** Finds those of the ascending `offsets` that are in a state and match a search. Needs feature level 8. */
+  /**
+   * Finds those of the ascending `offsets` that are in a state and match a search. Needs feature
+   * level 8.
+   */
   | {
       readonly type: 'matchesAmong';
       readonly group: number;
@@ -160,7 +181,10 @@ export type PartitionQuery =
       readonly search: string;
       readonly offsets: readonly number[];
     }
-  /** Gets a group's rule of postponement with its search, and how far it has come. Needs feature level 8. */
+  /**
+   * Gets a group's rule of postponement with its search, and how far it has come. Needs feature
+   * level 8.
+   */
   | { readonly type: 'postponement'; readonly group: number }
   /** Lists a page of the finished messages of a group, from below the offset `from` backwards. */
   | (Pick<TopicSelection, 'search'> & {
@@ -171,8 +195,8 @@ export type PartitionQuery =
     })
   | { readonly type: 'historyStart' }
   /**
-   * Samples a group's failed messages and their neighbours, or else its messages of a `period`. `share` is this
-   * partition's part of the sample, from 0 to 1. Needs feature level 7.
+   * Samples a group's failed messages and their neighbours, or else its messages of a `period`.
+   * `share` is this partition's part of the sample, from 0 to 1. Needs feature level 7.
    */
   | {
       readonly type: 'failureSample';
@@ -182,13 +206,24 @@ export type PartitionQuery =
       /** Adds the traits that only a search of feature level 8 knows. */
       readonly withExactTerms?: boolean;
     }
-  /** Samples a group's waiting and running messages, and earlier ones. `share` is as above. Needs feature level 8. */
-  | { readonly type: 'waitSample'; readonly group: number; readonly share: number; readonly question: WaitQuestion }
-  /** Gets the delivery state of a message, and with `history` its past retries, acks and other events. */
+  /**
+   * Samples a group's waiting and running messages, and earlier ones. `share` is as above. Needs
+   * feature level 8.
+   */
+  | {
+      readonly type: 'waitSample';
+      readonly group: number;
+      readonly share: number;
+      readonly question: WaitQuestion;
+    }
+  /**
+   * Gets the delivery state of a message, and with `history` its past retries, acks and other
+   * events.
+   */
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
   /**
-   * Tells how messages of queues have ended. If none has, it waits up to `waitMs` for one, or until another query of
-   * the same `waiter` waits.
+   * Tells how messages of queues have ended. If none has, it waits up to `waitMs` for one, or until
+   * another query of the same `waiter` waits.
    */
   | {
       readonly type: 'ends';
@@ -198,9 +233,15 @@ export type PartitionQuery =
     }
   /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
-  /** Gets the offset after the last unique job that was published before a time, or 0. Needs feature level 7. */
+  /**
+   * Gets the offset after the last unique job that was published before a time, or 0. Needs feature
+   * level 7.
+   */
   | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
-  /** Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. Needs feature level 7. */
+  /**
+   * Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. Needs
+   * feature level 7.
+   */
   | {
       readonly type: 'job';
       readonly group: number;
@@ -209,8 +250,15 @@ export type PartitionQuery =
       readonly at?: number;
     }
   /** Lists a page of a topic's messages, from offset `from` on. */
-  | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
-  /** Lists a page of retained messages, topic by topic. In the first topic it starts at the address `from`. */
+  | (TopicSelection & {
+      readonly type: 'topicPage';
+      readonly from: number;
+      readonly until: PageLimits;
+    })
+  /**
+   * Lists a page of retained messages, topic by topic. In the first topic it starts at the address
+   * `from`.
+   */
   | {
       readonly type: 'retained';
       readonly topics: readonly number[];
@@ -218,16 +266,25 @@ export type PartitionQuery =
       readonly from: string;
       readonly limit: number;
     }
-  /** Reads the messages of the named topics, or of all topics, from the log. Without `from` it starts at the end. */
+  /**
+   * Reads the messages of the named topics, or of all topics, from the log. Without `from` it
+   * starts at the end.
+   */
   | {
       readonly type: 'live';
       readonly topics: ReadonlySet<string> | undefined;
       readonly from: number | undefined;
-      /** The epoch of the leader that gave `from`. After a revival, the read starts where the new timeline begins. */
+      /**
+       * The epoch of the leader that gave `from`. After a revival, the read starts where the new
+       * timeline begins.
+       */
       readonly leaderEpoch?: number | undefined;
       readonly waitMs: number;
     }
-  /** Lists the latest messages of the queue, subscription or topic with id `of`, or of all, newest first. */
+  /**
+   * Lists the latest messages of the queue, subscription or topic with id `of`, or of all, newest
+   * first.
+   */
   | {
       readonly type: 'latest';
       readonly of: number | undefined;
@@ -240,7 +297,10 @@ export type PartitionQuery =
 
 export type QueryOf<T extends PartitionQuery['type']> = Extract<PartitionQuery, { type: T }>;
 
-/** A page ends at the first limit reached: matching messages, examined messages (`looks`), or examined bytes. */
+/**
+ * A page ends at the first limit reached: matching messages, examined messages (`looks`), or
+ * examined bytes.
+ */
 export interface PageLimits {
   readonly rows: number;
   readonly looks: number;
@@ -248,8 +308,8 @@ export interface PageLimits {
 }
 
 /**
- * The message counts of a queue or subscription. Always: accepted = ready + leased + scheduled + acked + dead + expired
- * + dropped.
+ * The message counts of a queue or subscription. Always: accepted = ready + leased + scheduled +
+ * acked + dead + expired + dropped.
  */
 export interface GroupCounts {
   readonly accepted: number;
@@ -277,18 +337,27 @@ export interface GroupPart {
   readonly bytes: number;
   readonly inPerSecond: number;
   readonly outPerSecond: number;
-  /** The distinct consumers that wait or hold leases, as `user/consumer`. Empty if they have been silent for long. */
+  /**
+   * The distinct consumers that wait or hold leases, as `user/consumer`. Empty if they have been
+   * silent for long.
+   */
   readonly consumers: readonly string[];
   readonly filling: boolean;
   readonly seeking: boolean;
   /** The histogram of the times from send to ack. */
   readonly ackTimes?: readonly number[];
-  /** The publish time of the oldest unsettled message. It comes with `symptoms`, and older releases omit it. */
+  /**
+   * The publish time of the oldest unsettled message. It comes with `symptoms`, and older releases
+   * omit it.
+   */
   readonly oldestAt?: number | undefined;
   /** The mean run time of the latest jobs. */
   readonly meanRunMs?: number;
   readonly symptoms?: Symptoms;
-  /** The work over time. It comes with `symptoms`, if the group has messages and its leader keeps a timeline. */
+  /**
+   * The work over time. It comes with `symptoms`, if the group has messages and its leader keeps a
+   * timeline.
+   */
   readonly work?: Work | undefined;
   readonly errors?: ErrorCounts;
   readonly traffic?: TrafficPart;
@@ -314,7 +383,10 @@ export interface OldestMessage {
   readonly publishedAt: number;
   /** When the oldest ready message became ready. Absent if none is ready. */
   readonly readySince?: number;
-  /** Whether the group is late in this partition. It comes with `readySince`. Releases before 0.5.0 omit both. */
+  /**
+   * Whether the group is late in this partition. It comes with `readySince`. Releases before 0.5.0
+   * omit both.
+   */
   readonly isLate?: boolean;
 }
 
@@ -345,7 +417,10 @@ export interface RankedPart {
   /** The number of all queues that sort before the page cursor. */
   readonly preceding: number;
   readonly total: number;
-  /** Whether the node applied the requested sort order and search text to its queues. Older releases ignore them. */
+  /**
+   * Whether the node applied the requested sort order and search text to its queues. Older releases
+   * ignore them.
+   */
   readonly isOverview?: true;
 }
 
@@ -413,8 +488,19 @@ export interface StatusInGroup extends KeyOrder {
 /** One step in the delivery history of a message in a group, such as a retry or an ack. */
 export interface MessageEvent {
   readonly at: number;
-  /** The kind of event. `returned` is a failed delivery, and `again` a redelivery caused by a seek. */
-  readonly type: 'returned' | 'postponed' | 'due' | 'redriven' | 'again' | 'acked' | 'dead' | 'expired' | 'dropped';
+  /**
+   * The kind of event. `returned` is a failed delivery, and `again` a redelivery caused by a seek.
+   */
+  readonly type:
+    | 'returned'
+    | 'postponed'
+    | 'due'
+    | 'redriven'
+    | 'again'
+    | 'acked'
+    | 'dead'
+    | 'expired'
+    | 'dropped';
   /** The user who caused the event. Undefined if the broker did. */
   readonly by?: string | undefined;
   readonly attempts?: number | undefined;
@@ -435,23 +521,35 @@ export interface MessageEnd {
 
 export type FinishedRow = ReadRow & MessageEnd & { readonly endedAt?: number | undefined };
 
-/** A message's queue and sender, which decide who may learn its end. The sender is empty if the message was pruned. */
+/**
+ * A message's queue and sender, which decide who may learn its end. The sender is empty if the
+ * message was pruned.
+ */
 export interface MessageOrigin {
   readonly queue: number;
   readonly sender: string;
   readonly tokenHash: number;
   /** The publish time. Absent if the message was pruned, and from releases before 0.4.0. */
   readonly sentAt?: number;
-  /** Tells the message from another with its id. Absent if the message was pruned, and from release 0.2.0. */
+  /**
+   * Tells the message from another with its id. Absent if the message was pruned, and from release
+   * 0.2.0.
+   */
   readonly digest?: string;
 }
 
-/** The answer about one message's end. `pending` also stands for a result that did not fit into the answer. */
+/**
+ * The answer about one message's end. `pending` also stands for a result that did not fit into the
+ * answer.
+ */
 export interface EndReport {
   readonly offset: number;
   readonly origin: MessageOrigin | undefined;
   readonly end: MessageEnd | 'pending' | 'result_gone' | 'message_not_found';
-  /** The time that the history covers, in ms. Set with `result_gone`, if the history was trimmed early. */
+  /**
+   * The time that the history covers, in ms. Set with `result_gone`, if the history was trimmed
+   * early.
+   */
   readonly shortHistoryMs?: number;
   /** The progress of a leased message, as JSON. */
   readonly progress?: string;
@@ -470,7 +568,10 @@ export interface Answers extends AddressAnswers {
   /** The statistics of the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];
-  /** The answer to a read for MQTT sessions: each one's next message offsets, the messages, and the high watermark. */
+  /**
+   * The answer to a read for MQTT sessions: each one's next message offsets, the messages, and the
+   * high watermark.
+   */
   readonly inboxes: {
     readonly pages: readonly {
       readonly offsets: number[];
@@ -497,7 +598,10 @@ export interface Answers extends AddressAnswers {
     readonly history?: ChartPart | undefined;
     readonly copy?: Uint8Array | undefined;
   };
-  /** The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders ignore `inParts`. */
+  /**
+   * The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders
+   * ignore `inParts`.
+   */
   readonly storedBytes: ReadonlyMap<string | number, number> | readonly StoredPart[];
   readonly consumers: readonly ConsumerPart[];
   readonly workers: WorkerReport;
@@ -513,12 +617,15 @@ export interface Answers extends AddressAnswers {
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
   readonly ends: readonly EndReport[];
   /**
-   * The data needed to delete a message: its size, and the start of the offset range to mark as settled. That range
-   * begins just after the previous message of the same group.
+   * The data needed to delete a message: its size, and the start of the offset range to mark as
+   * settled. That range begins just after the previous message of the same group.
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly endOfOlderJobs: number;
-  /** The job's offset if there is one. An unfinished search gives the offset below which it goes on, and `at` which it began. */
+  /**
+   * The job's offset if there is one. An unfinished search gives the offset below which it goes on,
+   * and `at` which it began.
+   */
   readonly job: { readonly offset?: number; readonly below?: number; readonly at?: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];
@@ -534,7 +641,10 @@ export interface Answers extends AddressAnswers {
     readonly next: number;
     readonly end: number;
     readonly leaderEpoch?: number;
-    /** The topics whose retention dropped messages before they were read, and an upper bound of their number. */
+    /**
+     * The topics whose retention dropped messages before they were read, and an upper bound of
+     * their number.
+     */
     readonly missed?: { readonly topics: readonly string[]; readonly atMost: number };
   };
 }

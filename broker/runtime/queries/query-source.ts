@@ -15,11 +15,20 @@ import { type After, withinTime } from '../time/clock.ts';
 import { Pace, type PacedLog, PacedReader } from './paced-reader.ts';
 import type { PageLimits, PageOf } from './partition-query.ts';
 
-/** The partition state that queries read. It can change during an await, so read its properties again afterwards. */
+/**
+ * The partition state that queries read. It can change during an await, so read its properties
+ * again afterwards.
+ */
 export interface QuerySource {
   readonly partition: number;
-  readonly log: Pick<PartitionLog<GroupFold>, 'epochs' | 'floor' | 'fold' | 'highWatermark' | 'leaderEpoch'>;
-  /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
+  readonly log: Pick<
+    PartitionLog<GroupFold>,
+    'epochs' | 'floor' | 'fold' | 'highWatermark' | 'leaderEpoch'
+  >;
+  /**
+   * The state that only the partition's leader has: leases, waiting consumers and rates. Undefined
+   * on a follower.
+   */
   readonly leader:
     | Pick<
         QueuePartition,
@@ -44,26 +53,40 @@ export interface QuerySource {
   readonly now: number;
   /** The latest date that has certainly passed. */
   readonly earliest: number;
-  /** Lets the node's other work run during a long query, and ends the query when its caller has left. */
+  /**
+   * Lets the node's other work run during a long query, and ends the query when its caller has
+   * left.
+   */
   readonly pace: Pace;
   /** The encoded entry at this offset, if it is still in memory. */
   cached(offset: number): Uint8Array | undefined;
   /** Lets other readers find the large ones of these committed entries in memory. */
   share?(rows: readonly ReadRow[]): void;
-  /** Waits until `listen` calls back, the caller cancels, or the time is up. `listen` returns its own cleanup. */
+  /**
+   * Waits until `listen` calls back, the caller cancels, or the time is up. `listen` returns its
+   * own cleanup.
+   */
   waitFor(waitMs: number, listen: (callback: () => void) => () => void): Promise<void>;
   /** Calls back once, at the next change of any partition. Returns a function that cancels this. */
   onChange(callback: () => void): () => void;
-  /** Runs reads that an answer can do without. Resolves with undefined if the store hangs, so that `why` can say that. */
+  /**
+   * Runs reads that an answer can do without. Resolves with undefined if the store hangs, so that
+   * `why` can say that.
+   */
   unlessStoreHangs<T>(read: () => Promise<T>): Promise<T | undefined>;
   /** Asks the other replicas whether this node still leads the partition. */
   isStillLeader(): Promise<boolean>;
 }
 
-/** The offset from which the log's history is complete: no later entry was pruned or left out of a snapshot. */
-export const firstKept = ({ floor, fold }: QuerySource['log']): number => Math.max(floor, fold.trimmed);
+/**
+ * The offset from which the log's history is complete: no later entry was pruned or left out of a
+ * snapshot.
+ */
+export const firstKept = ({ floor, fold }: QuerySource['log']): number =>
+  Math.max(floor, fold.trimmed);
 
-interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest' | 'onChange'> {
+interface QueriedNode
+  extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'earliest' | 'onChange'> {
   readonly after: After;
   readonly health: Pick<NodeHealth, 'delaying' | 'unlessStoreHangs'>;
 }
@@ -71,19 +94,30 @@ interface QueriedNode extends Pick<QuerySource, 'storage' | 'hooks' | 'now' | 'e
 /** Gets the delivery state of a group. Throws `queue_not_found`, for a subscription too. */
 export function groupIn({ log }: QuerySource, id: number): DeliveryGroup {
   const group = log.fold.groups.get(id);
-  if (group === undefined) throw new BrokerError('queue_not_found');
+  if (group === undefined) {
+    throw new BrokerError('queue_not_found');
+  }
   return group;
 }
 
-/** Gets a topic. Throws `topic_not_found` if it was removed or the partition has not applied its definition yet. */
+/**
+ * Gets a topic. Throws `topic_not_found` if it was removed or the partition has not applied its
+ * definition yet.
+ */
 export function topicIn({ log }: QuerySource, id: number): TopicStream {
   const topic = log.fold.topics.get(id);
-  if (topic === undefined) throw new BrokerError('topic_not_found');
+  if (topic === undefined) {
+    throw new BrokerError('topic_not_found');
+  }
   return topic;
 }
 
 /** Creates the view of a partition that queries read. */
-export function querySourceOf(runner: QueueRunner, runtime: QueriedNode, signal?: AbortSignal): QuerySource {
+export function querySourceOf(
+  runner: QueueRunner,
+  runtime: QueriedNode,
+  signal?: AbortSignal,
+): QuerySource {
   // Getters, because a leader change replaces the objects.
   return {
     partition: runner.partition,
@@ -120,8 +154,12 @@ export function querySourceOf(runner: QueueRunner, runtime: QueriedNode, signal?
 
 export const readAtOnce = { rows: 500, bytes: 8 * 1024 * 1024 };
 
-/** Reads the log entries at these offsets in ascending order, at the query's pace, and skips missing ones. */
-export const readEntries = (log: PacedLog, offsets: Iterable<number>) => new PacedReader(log).entries(offsets);
+/**
+ * Reads the log entries at these offsets in ascending order, at the query's pace, and skips missing
+ * ones.
+ */
+export const readEntries = (log: PacedLog, offsets: Iterable<number>) =>
+  new PacedReader(log).entries(offsets);
 
 /** Why a message became a dead letter, and its last consumer's error. Either may be empty. */
 export interface DeadLetterCause {
@@ -130,8 +168,8 @@ export interface DeadLetterCause {
 }
 
 /**
- * Reads from the log why the given dead letters or retrying messages failed, keyed by offset. The error of a retrying
- * message is lost when the history is trimmed.
+ * Reads from the log why the given dead letters or retrying messages failed, keyed by offset. The
+ * error of a retrying message is lost when the history is trimmed.
  */
 export async function readDeadLetterCauses(
   source: QuerySource,
@@ -139,15 +177,24 @@ export async function readDeadLetterCauses(
   offsets: readonly number[],
 ): Promise<Map<number, DeadLetterCause>> {
   const causes = new Map<number, DeadLetterCause>();
-  const failed = offsets.flatMap((offset) => group.dead.get(offset) ?? group.retrying.get(offset) ?? []);
+  const failed = offsets.flatMap(
+    (offset) => group.dead.get(offset) ?? group.retrying.get(offset) ?? [],
+  );
   const entries = new Map(failed.map(({ offset, at }) => [offset, at]));
-  for await (const { offset: at, entry } of readEntries(source, entries.values()))
-    for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? [])
-      if (entries.get(offset ?? 0) === at) causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
+  for await (const { offset: at, entry } of readEntries(source, entries.values())) {
+    for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? []) {
+      if (entries.get(offset ?? 0) === at) {
+        causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
+      }
+    }
+  }
   return causes;
 }
 
-/** A page of search results being built: the matching messages, and the number and bytes of the messages examined. */
+/**
+ * A page of search results being built: the matching messages, and the number and bytes of the
+ * messages examined.
+ */
 export interface PartialPage<Row> {
   readonly rows: Row[];
   looks: number;
@@ -155,8 +202,8 @@ export interface PartialPage<Row> {
 }
 
 /**
- * Builds a page of messages batch by batch, until it is full or none are left. The callback `addSlice` adds one batch
- * and returns the next offset.
+ * Builds a page of messages batch by batch, until it is full or none are left. The callback
+ * `addSlice` adds one batch and returns the next offset.
  */
 export async function buildPage<Row>(
   start: number,
@@ -165,7 +212,9 @@ export async function buildPage<Row>(
 ): Promise<PageOf<Row>> {
   const page: PartialPage<Row> = { rows: [], looks: 0, bytes: 0 };
   let next: number | undefined = start;
-  while (next !== undefined && !isFull(page, until)) next = await addSlice(next, page);
+  while (next !== undefined && !isFull(page, until)) {
+    next = await addSlice(next, page);
+  }
   return { ...page, next };
 }
 

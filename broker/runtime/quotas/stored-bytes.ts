@@ -7,9 +7,15 @@ import { activeGroups } from '../lists/partition-counts.ts';
 import type { Answers, QueryOf, StoredPart } from '../queries/partition-query.ts';
 import { type QuerySource, readEntries } from '../queries/query-source.ts';
 
-/** Each message counts this much besides its payload, key and headers. Otherwise empty messages could fill the disk. */
+/**
+ * Each message counts this much besides its payload, key and headers. Otherwise empty messages
+ * could fill the disk.
+ */
 export const messageOverheadBytes = 100;
-/** One count stops reading retained messages after about this many bytes. The next counts read the rest. */
+/**
+ * One count stops reading retained messages after about this many bytes. The next counts read the
+ * rest.
+ */
 const readBytesMax = 1024 * 1024;
 
 interface KnownSizes {
@@ -23,15 +29,28 @@ interface KnownSizes {
 
 type Sized = readonly [size: number, publisher: string | undefined];
 
-/** The sizes of retained messages that are older than their topic's retention. The retained index has no sizes. */
+/**
+ * The sizes of retained messages that are older than their topic's retention. The retained index
+ * has no sizes.
+ */
 const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
 
-/** Sums the bytes that count for quotas in this partition. Nodes of an older release ask for one sum for each payer. */
-export async function storedBytes(source: QuerySource, query: QueryOf<'storedBytes'>): Promise<Answers['storedBytes']> {
+/**
+ * Sums the bytes that count for quotas in this partition. Nodes of an older release ask for one sum
+ * for each payer.
+ */
+export async function storedBytes(
+  source: QuerySource,
+  query: QueryOf<'storedBytes'>,
+): Promise<Answers['storedBytes']> {
   const parts = await storedParts(source);
-  if (query.inParts) return parts;
+  if (query.inParts) {
+    return parts;
+  }
   const sums = new Map<Payer, number>();
-  for (const { payer, bytes } of parts) sums.set(payer, (sums.get(payer) ?? 0) + bytes);
+  for (const { payer, bytes } of parts) {
+    sums.set(payer, (sums.get(payer) ?? 0) + bytes);
+  }
   return sums;
 }
 
@@ -55,35 +74,56 @@ async function storedParts(source: QuerySource): Promise<StoredPart[]> {
     const own = { id: definition.id, bytes: size + count * messageOverheadBytes };
     const part = parts[stored].get(payer) ?? { payer, stored, bytes: 0, largest: own };
     part.bytes += own.bytes;
-    if (own.bytes > part.largest.bytes) part.largest = own;
+    if (own.bytes > part.largest.bytes) {
+      part.largest = own;
+    }
     parts[stored].set(payer, part);
   };
   for (const { definition, live, liveBytes, dead } of activeGroups(source)) {
     add(definition, 'messages', liveBytes, live);
-    if (dead.count > 0) add(definition, 'dead', dead.bytes, dead.count);
+    if (dead.count > 0) {
+      add(definition, 'dead', dead.bytes, dead.count);
+    }
   }
-  for (const { definition, kept, keptBytes } of topics.values()) add(definition, 'retention', keptBytes, kept);
-  for (const { session: id, waiting } of inboxes.bySession.values())
-    if (waiting.count > 0) add({ id, owner: '' }, 'sessions', waiting.bytes, waiting.count);
-  for (const [definition, bytes] of await olderRetainedBytes(source)) add(definition, 'retained', bytes, 0);
+  for (const { definition, kept, keptBytes } of topics.values()) {
+    add(definition, 'retention', keptBytes, kept);
+  }
+  for (const { session: id, waiting } of inboxes.bySession.values()) {
+    if (waiting.count > 0) {
+      add({ id, owner: '' }, 'sessions', waiting.bytes, waiting.count);
+    }
+  }
+  for (const [definition, bytes] of await olderRetainedBytes(source)) {
+    add(definition, 'retained', bytes, 0);
+  }
   return Object.values(parts).flatMap((byPayer) => [...byPayer.values()]);
 }
 
 /** Sums each topic's retained messages that are older than its retention, with their overhead. */
-async function olderRetainedBytes(source: QuerySource): Promise<[payer: DefinitionIdentity, bytes: number][]> {
+async function olderRetainedBytes(
+  source: QuerySource,
+): Promise<[payer: DefinitionIdentity, bytes: number][]> {
   const { topics, retained } = source.log.fold;
   const parts: [DefinitionIdentity, number][] = [];
   let readBytes = 0;
   for (const block of [...retained.parts.values()]) {
     const topic = topics.get(block.topic!);
-    if (topic === undefined) continue;
+    if (topic === undefined) {
+      continue;
+    }
     const { trimmed, definition } = topic;
     // Newer retained messages are among the topic's kept messages.
     const offsets = block.offsets!.filter((offset) => offset < trimmed);
     const known = knownSizes.get(block);
-    if ((known?.trimmed !== trimmed || known.offsets.length !== offsets.length) && readBytes < readBytesMax) {
+    if (
+      (known?.trimmed !== trimmed || known.offsets.length !== offsets.length) &&
+      readBytes < readBytesMax
+    ) {
       const byOffset = new Map(
-        known?.offsets.map((offset, at) => [offset, [known.sizes[at]!, known.publishers?.[at]] as Sized]),
+        known?.offsets.map((offset, at) => [
+          offset,
+          [known.sizes[at]!, known.publishers?.[at]] as Sized,
+        ]),
       );
       const unknown = offsets.filter((offset) => !byOffset.has(offset));
       for await (const { offset, entry } of readEntries(source, unknown)) {
@@ -98,16 +138,27 @@ async function olderRetainedBytes(source: QuerySource): Promise<[payer: Definiti
   return parts;
 }
 
-function sizesOf(trimmed: number, offsets: number[], byOffset: ReadonlyMap<number, Sized>): KnownSizes {
+function sizesOf(
+  trimmed: number,
+  offsets: number[],
+  byOffset: ReadonlyMap<number, Sized>,
+): KnownSizes {
   const sizes = offsets.map((offset) => byOffset.get(offset)?.[0] ?? 0);
   const publishers = offsets.map((offset) => byOffset.get(offset)?.[1]);
   return { trimmed, offsets, sizes, ...(publishers.some(Boolean) && { publishers }) };
 }
 
-/** Sums a block's sizes for its topic, or for each publisher who pays in place of the topic's owner. */
-function partsOf(topic: DefinitionIdentity, known: KnownSizes | undefined): [DefinitionIdentity, number][] {
+/**
+ * Sums a block's sizes for its topic, or for each publisher who pays in place of the topic's owner.
+ */
+function partsOf(
+  topic: DefinitionIdentity,
+  known: KnownSizes | undefined,
+): [DefinitionIdentity, number][] {
   const sumOf = (sizes: readonly number[] = []) => sizes.reduce((sum, size) => sum + size, 0);
-  if (topic.owner !== '' || known?.publishers === undefined) return [[topic, sumOf(known?.sizes)]];
+  if (topic.owner !== '' || known?.publishers === undefined) {
+    return [[topic, sumOf(known?.sizes)]];
+  }
   const byPublisher = Map.groupBy(known.sizes, (_, at) => known.publishers![at] ?? '');
   return Array.from(byPublisher, ([owner, sizes]) => [{ ...topic, owner }, sumOf(sizes)]);
 }

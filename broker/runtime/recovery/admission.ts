@@ -1,6 +1,15 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
-import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
+import {
+  type StorageAdapter,
+  StorageError,
+  type StorageIdentity,
+} from '../../../storage-adapters/storage-adapter.ts';
+import type {
+  CoordinatorEvent,
+  RecoveryCalls,
+  RegisteredNode,
+  RegisteredNodes,
+} from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import {
   type Announcement,
@@ -35,10 +44,14 @@ const stampMs = 1_000;
 /** Pause between two attempts to keep old copies aside. Each attempt reads them whole. */
 const keepAgainMs = 10_000;
 
-/** A running node must leave its cluster, and judge the coordinator's records again as it does at a start. */
+/**
+ * A running node must leave its cluster, and judge the coordinator's records again as it does at a
+ * start.
+ */
 export class RecordsDistrusted extends Error {
   override readonly name = 'RecordsDistrusted';
-  override readonly message = "ZooKeeper's records no longer fit this node's store, or a recovery has begun.";
+  override readonly message =
+    "ZooKeeper's records no longer fit this node's store, or a recovery has begun.";
 }
 
 /** The settings of a node that decide where and how it waits for its cluster. */
@@ -50,7 +63,10 @@ export interface ClusterPlace {
   readonly place: string;
   /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
   readonly onWaiting?: (sentence: string) => void;
-  /** Writes the catalog and these partitions of the store into a new file, and resolves with its path. */
+  /**
+   * Writes the catalog and these partitions of the store into a new file, and resolves with its
+   * path.
+   */
   readonly keepAside: (storage: StorageAdapter, partitions: readonly number[]) => Promise<string>;
 }
 
@@ -71,8 +87,8 @@ export interface AdmissionTools extends ClusterPlace {
 }
 
 /**
- * Lets a node use the coordinator's records only while they fit its store (docs/replication.md, rules 31 to 39). It
- * keeps the store's notes current, and answers `cluster recover`.
+ * Lets a node use the coordinator's records only while they fit its store (docs/replication.md,
+ * rules 31 to 39). It keeps the store's notes current, and answers `cluster recover`.
  */
 export class Admission {
   /** The reason why the node waits, for the operator. Undefined once it is admitted. */
@@ -83,7 +99,10 @@ export class Admission {
   readonly #store: MemberStore;
   readonly #looking = new CoalescedTask(() => this.#lookWhileRunning());
   readonly #stamping = new CoalescedTask(() => this.#stamp());
-  /** One write at a time, because a slow store would otherwise collect more of them than it can finish. */
+  /**
+   * One write at a time, because a slow store would otherwise collect more of them than it can
+   * finish.
+   */
   readonly #savingCommits = new CoalescedTask(() => this.#saveCommits());
   #stage: 'waiting' | 'admitted' | 'joined' | 'closed' = 'waiting';
   /** The report of the whole store. It is made once, because a waiting node changes nothing. */
@@ -106,7 +125,9 @@ export class Admission {
     const { name, calls, after } = this.#tools;
     const store = this.#store;
     const { node, storageId } = store.note;
-    if (node !== name && storageId === store.storageId) throw storeOfAnotherNode(node);
+    if (node !== name && storageId === store.storageId) {
+      throw storeOfAnotherNode(node);
+    }
     for (;;) {
       const view = await this.#inspect();
       this.#dropOvertakenNote(view);
@@ -120,7 +141,9 @@ export class Admission {
         this.waiting = undefined;
         await this.#refuseTwin(view);
         await this.#mark(view);
-        if (this.#awaitsCatalog(view)) this.#tools.onWaiting?.(catalogText);
+        if (this.#awaitsCatalog(view)) {
+          this.#tools.onWaiting?.(catalogText);
+        }
         return;
       }
       const { note } = store;
@@ -129,21 +152,31 @@ export class Admission {
         store.note = note;
         this.#say(fullText);
       }
-      if (verdict !== 'adopt' || !isDone) await pause(after, lookMs);
+      if (verdict !== 'adopt' || !isDone) {
+        await pause(after, lookMs);
+      }
     }
   }
 
-  /** Gives the store's data a timeline of its own before it founds a cluster, so that no copy of the store can join. */
+  /**
+   * Gives the store's data a timeline of its own before it founds a cluster, so that no copy of the
+   * store can join.
+   */
   async beginTimeline(): Promise<Timeline> {
     const history = { ...firstTimeline, id: this.#tools.identity.boots.at(-1)! };
     await this.#store.save({ history });
     return history;
   }
 
-  /** Marks the store as a member once the node has registered and the cluster exists. Resolves with whether it is stamped. */
+  /**
+   * Marks the store as a member once the node has registered and the cluster exists. Resolves with
+   * whether it is stamped.
+   */
   async joined(): Promise<boolean> {
     const view = await this.#inspect();
-    if (judgeStore(this.#judged(), view) !== 'join') throw new RecordsDistrusted();
+    if (judgeStore(this.#judged(), view) !== 'join') {
+      throw new RecordsDistrusted();
+    }
     await this.#mark(view);
     this.#stage = 'joined';
     this.#looking.run().catch(this.#failed);
@@ -151,40 +184,65 @@ export class Admission {
   }
 
   hear(event: CoordinatorEvent): void {
-    if (this.#stage === 'waiting') return;
-    if (event.type === 'distrusted') this.#failed(new RecordsDistrusted());
-    else if (event.type === 'recovery') this.#looking.run().catch(this.#failed);
-    else if (['record', 'placement', 'nodes', 'cluster'].includes(event.type)) this.#stampAt = 0;
+    if (this.#stage === 'waiting') {
+      return;
+    }
+    if (event.type === 'distrusted') {
+      this.#failed(new RecordsDistrusted());
+    } else if (event.type === 'recovery') {
+      this.#looking.run().catch(this.#failed);
+    } else if (['record', 'placement', 'nodes', 'cluster'].includes(event.type)) {
+      this.#stampAt = 0;
+    }
   }
 
   /** Stores changed records and commit positions when that is due. `now` is monotonic time. */
   tick(now: number): void {
-    if (this.#stage !== 'joined') return;
+    if (this.#stage !== 'joined') {
+      return;
+    }
     // The note grows with the partitions, so the pause between two writes does too: 1 ms for each.
     if (now >= this.#stampAt && now >= this.#stampedAt + this.#tools.records.size) {
       this.#stampedAt = now;
       this.#stampAt = Number.POSITIVE_INFINITY;
       const retry = (isStamped: boolean) => {
-        if (!isStamped) this.#stampAt = Math.min(this.#stampAt, now + stampMs);
+        if (!isStamped) {
+          this.#stampAt = Math.min(this.#stampAt, now + stampMs);
+        }
       };
       this.#stamping.run().then(retry, this.#failed);
     }
-    if (now < this.#commitsAt) return;
+    if (now < this.#commitsAt) {
+      return;
+    }
     this.#commitsAt = now + commitsMs;
     this.#savingCommits.run().catch(this.#failed);
   }
 
-  /** Stores the commit positions once more, so that an idle store can be timed. Undefined unless the node has joined. */
+  /**
+   * Stores the commit positions once more, so that an idle store can be timed. Undefined unless the
+   * node has joined.
+   */
   testWrite(): Promise<void> | undefined {
-    if (this.#stage !== 'joined') return undefined;
+    if (this.#stage !== 'joined') {
+      return undefined;
+    }
     return this.#store.saveCommits(this.#store.commits).catch(ignoreFullDisk).catch(this.#failed);
   }
 
-  /** Stores all that this process knows. Call it when the node has stopped committing, unless its store has failed. */
+  /**
+   * Stores all that this process knows. Call it when the node has stopped committing, unless its
+   * store has failed.
+   */
   async flush(): Promise<void> {
-    if (this.#stage !== 'joined') return;
+    if (this.#stage !== 'joined') {
+      return;
+    }
     this.#stage = 'closed';
-    await Promise.all([this.#store.save(this.#knowledge()).catch(ignoreFullDisk), this.#savingCommits.run()]);
+    await Promise.all([
+      this.#store.save(this.#knowledge()).catch(ignoreFullDisk),
+      this.#savingCommits.run(),
+    ]);
   }
 
   close(): void {
@@ -192,7 +250,9 @@ export class Admission {
   }
 
   readonly #failed = (error: Error): void => {
-    if (this.#stage !== 'closed') this.#tools.onFailure(error);
+    if (this.#stage !== 'closed') {
+      this.#tools.onFailure(error);
+    }
   };
 
   #inspect(): Promise<CoordinatorView> {
@@ -205,14 +265,24 @@ export class Admission {
     return Object.fromEntries(newestRecords([Object.entries(this.#store.note.records), heard]));
   }
 
-  /** The newest settings and records, the last boot of each store that is registered or in sync, and the missing nodes. */
+  /**
+   * The newest settings and records, the last boot of each store that is registered or in sync, and
+   * the missing nodes.
+   */
   #knowledge(): Pick<MemberNote, 'cluster' | 'records' | 'boots' | 'missingNodes'> {
     const noted = this.#store.note.cluster;
     const cluster = noted && { ...noted, ...newestSettings([noted, this.#tools.copies()]) };
     const records = this.#records();
-    const members = Object.values(records).flatMap(({ record }) => record.inSync.map(({ storageId }) => storageId));
-    const kept = Object.entries(this.#store.note.boots).filter(([storageId]) => members.includes(storageId));
-    const live = [...this.#tools.nodes().values()].map((node) => [node.storageId, bootSequenceOf(node)]);
+    const members = Object.values(records).flatMap(({ record }) =>
+      record.inSync.map(({ storageId }) => storageId),
+    );
+    const kept = Object.entries(this.#store.note.boots).filter(([storageId]) =>
+      members.includes(storageId),
+    );
+    const live = [...this.#tools.nodes().values()].map((node) => [
+      node.storageId,
+      bootSequenceOf(node),
+    ]);
     const boots = Object.fromEntries([...kept, ...live]);
     return { cluster, records, boots, missingNodes: this.#tools.missingNodes() };
   }
@@ -221,35 +291,62 @@ export class Admission {
     const { storageId, note, cluster } = this.#store;
     const logs = new Map(this.#store.logs.map((log) => [log.partition, log]));
     for (const { partition, log, isRecovered } of this.#tools.hosted.all) {
-      if (isRecovered) logs.set(partition, { partition, ...log.tail, currentEpoch: log.leaderEpoch });
+      if (isRecovered) {
+        logs.set(partition, { partition, ...log.tail, currentEpoch: log.leaderEpoch });
+      }
     }
-    return { storageId, clusterId: cluster?.id, note: { ...note, records: this.#records() }, logs: [...logs.values()] };
+    return {
+      storageId,
+      clusterId: cluster?.id,
+      note: { ...note, records: this.#records() },
+      logs: [...logs.values()],
+    };
   }
 
-  /** Forgets the note's records if an older release, which keeps no note, has since joined these with this store. */
+  /**
+   * Forgets the note's records if an older release, which keeps no note, has since joined these
+   * with this store.
+   */
   #dropOvertakenNote({ stores, history }: CoordinatorView): void {
     const { name, identity } = this.#tools;
     const { note } = this.#store;
     const { boot = '', bootSequence = 0 } = stores.get(name) ?? {};
     // This release notes its boot sequence before it registers.
     const isOvertaken =
-      identity.boots.includes(boot) && bootSequence > note.bootSequence && note.history.id !== aloneTimeline.id;
-    if (isOvertaken) this.#store.note = { ...note, history, stamp: 0, records: {} };
+      identity.boots.includes(boot) &&
+      bootSequence > note.bootSequence &&
+      note.history.id !== aloneTimeline.id;
+    if (isOvertaken) {
+      this.#store.note = { ...note, history, stamp: 0, records: {} };
+    }
   }
 
   /** Whether the node cannot start until another node leads the catalog, which may never happen. */
   #awaitsCatalog(view: CoordinatorView): boolean {
     const { note, replicas } = this.#store;
-    if (note.doubtful.includes(catalogPartition)) return true;
+    if (note.doubtful.includes(catalogPartition)) {
+      return true;
+    }
     return replicas.length === 0 && isLost(catalogPartition, view);
   }
 
-  /** Refuses a clone of a running node. Its registration would replace that of the original, which would then stop. */
+  /**
+   * Refuses a clone of a running node. Its registration would replace that of the original, which
+   * would then stop.
+   */
   async #refuseTwin({ cluster, history, nodes }: CoordinatorView): Promise<void> {
     const { name, address, network } = this.#tools;
     const twin = nodes.get(name);
-    if (cluster === undefined || twin?.storageId !== this.#store.storageId || twin.address === address) return;
-    if (!(await network.hasTwinAt?.(twin.address, cluster.id, history.id))) return;
+    if (
+      cluster === undefined ||
+      twin?.storageId !== this.#store.storageId ||
+      twin.address === address
+    ) {
+      return;
+    }
+    if (!(await network.hasTwinAt?.(twin.address, cluster.id, history.id))) {
+      return;
+    }
     const advice = 'To add a node, give it a new --node and an empty --data';
     throw new StorageError(
       'in_use',
@@ -257,14 +354,24 @@ export class Admission {
     );
   }
 
-  /** Notes in the store that it is a member of the cluster in `view`. On a full disk, the next stamp tries again. */
-  async #mark({ cluster, history, records, stamps, stores }: CoordinatorView, doubtful?: number[]): Promise<void> {
+  /**
+   * Notes in the store that it is a member of the cluster in `view`. On a full disk, the next stamp
+   * tries again.
+   */
+  async #mark(
+    { cluster, history, records, stamps, stores }: CoordinatorView,
+    doubtful?: number[],
+  ): Promise<void> {
     const { name: node, place, identity } = this.#tools;
     const store = this.#store;
-    if (cluster === undefined) return store.save({ bootSequence: identity.bootSequence }).catch(ignoreFullDisk);
+    if (cluster === undefined) {
+      return store.save({ bootSequence: identity.bootSequence }).catch(ignoreFullDisk);
+    }
     const registered = stores.get(node);
-    // An older copy must not get a note that looks current. At the second mark, this process is the registered one.
-    const isEarlierProcess = registered?.storageId === store.storageId && registered.boot !== identity.boots.at(-1);
+    // An older copy must not get a note that looks current. At the second mark, this process is the
+    // registered one.
+    const isEarlierProcess =
+      registered?.storageId === store.storageId && registered.boot !== identity.boots.at(-1);
     if (
       isEarlierProcess &&
       reasonForNewStorageId({ ...identity, storageId: store.storageId, isNew: false }, registered)
@@ -272,14 +379,31 @@ export class Admission {
       await store.renew().catch(ignoreFullDisk);
     }
     store.cluster = cluster;
-    const own = { node, storageId: store.storageId, bootSequence: identity.bootSequence, stamp: stamps.get(node) ?? 0 };
-    const known = { place, cluster, history, records: Object.fromEntries(records), token: undefined };
-    const saved = store.save({ ...own, ...known, ...(doubtful && { doubtful, backupAt: undefined }) });
+    const own = {
+      node,
+      storageId: store.storageId,
+      bootSequence: identity.bootSequence,
+      stamp: stamps.get(node) ?? 0,
+    };
+    const known = {
+      place,
+      cluster,
+      history,
+      records: Object.fromEntries(records),
+      token: undefined,
+    };
+    const saved = store.save({
+      ...own,
+      ...known,
+      ...(doubtful && { doubtful, backupAt: undefined }),
+    });
     await (doubtful === undefined ? saved.catch(ignoreFullDisk) : saved);
   }
 
   #act(verdict: Exclude<Verdict, 'join'>, view: CoordinatorView): Promise<void> {
-    if (verdict === 'adopt') return this.#adopt(view);
+    if (verdict === 'adopt') {
+      return this.#adopt(view);
+    }
     return verdict === 'keepAside' ? this.#keepAside(view) : this.#wait(verdict, view);
   }
 
@@ -290,26 +414,35 @@ export class Admission {
     const doubtful = await store.adopt(
       history.stores.find(({ token }) => token === store.note.token)!,
       (partition) =>
-        records.get(partition)?.record.inSync.some(({ storageId }) => storageId === store.storageId) === true,
-      (partition, entries) => events.note('log_cut', { partition, entries, reason: 'a recovery chose another copy' }),
+        records
+          .get(partition)
+          ?.record.inSync.some(({ storageId }) => storageId === store.storageId) === true,
+      (partition, entries) =>
+        events.note('log_cut', { partition, entries, reason: 'a recovery chose another copy' }),
     );
     await this.#mark(view, doubtful);
     this.#report = undefined;
     events.note('cluster_recovered', { stores: history.stores.length }, history.id);
   }
 
-  /** Moves the old copies of revived partitions into a file (rule 39). Deletes nothing unless that file is complete. */
+  /**
+   * Moves the old copies of revived partitions into a file (rule 39). Deletes nothing unless that
+   * file is complete.
+   */
   async #keepAside({ history, records }: CoordinatorView): Promise<void> {
     const { keepAside, events, after } = this.#tools;
     const store = this.#store;
     const partitions = oldCopiesOf(store, history.revivals);
-    // The note comes first: records from before the revival must never fit a store that lacks these copies.
+    // The note comes first: records from before the revival must never fit a store that lacks these
+    // copies.
     await store.save({ history, records: Object.fromEntries(records), token: undefined });
     this.#report = undefined;
     const file = await keepAside(store.storage, partitions).catch((error: Error) =>
       this.#say(notKeptText(partitions, error.message)),
     );
-    if (file === undefined) return pause(after, keepAgainMs);
+    if (file === undefined) {
+      return pause(after, keepAgainMs);
+    }
     events.note('copies_set_aside', { partitions: partitions.join(', '), file });
     await store.remove(partitions);
   }
@@ -318,35 +451,56 @@ export class Admission {
     const { place } = this.#tools;
     const { storageId, note, cluster, logs: copies } = this.#store;
     if (reason === 'foreign' && note.place === undefined) {
-      throw new StorageError('in_use', `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`);
+      throw new StorageError(
+        'in_use',
+        `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`,
+      );
     }
     const isStillFull = this.waiting === fullText && view.request !== undefined;
-    const ofRestored = isRestored({ storageId, note, copies }) ? restoredText(reason, place, note.place) : undefined;
+    const ofRestored = isRestored({ storageId, note, copies })
+      ? restoredText(reason, place, note.place)
+      : undefined;
     const sentence = ofRestored ?? waitText(reason, place, note.place);
     await this.#announce(view, reason, () => isStillFull || this.#say(sentence));
   }
 
   #say(sentence: string): void {
-    if (sentence === this.waiting) return;
+    if (sentence === this.waiting) {
+      return;
+    }
     this.waiting = sentence;
     this.#tools.events.note('node_waits', { reason: sentence });
     this.#tools.onWaiting?.(sentence);
   }
 
-  /** Checks the records again after a recovery has begun or ended, and reports the copies that a revival asks for. */
+  /**
+   * Checks the records again after a recovery has begun or ended, and reports the copies that a
+   * revival asks for.
+   */
   async #lookWhileRunning(): Promise<void> {
     const judged = this.#judged();
     const view = await this.#inspect();
-    if (judgeStore(judged, view) !== 'join') throw new RecordsDistrusted();
-    if (this.#stage !== 'joined') return;
+    if (judgeStore(judged, view) !== 'join') {
+      throw new RecordsDistrusted();
+    }
+    if (this.#stage !== 'joined') {
+      return;
+    }
     for (const { id, logs } of view.history.revivals.slice(this.timeline.revivals.length)) {
-      this.#tools.events.note('partitions_revived', { partitions: logs.map((log) => log.partition).join(', ') }, id);
+      this.#tools.events.note(
+        'partitions_revived',
+        { partitions: logs.map((log) => log.partition).join(', ') },
+        id,
+      );
     }
     this.#store.note = { ...this.#store.note, history: view.history };
     await this.#announce(view, undefined);
   }
 
-  /** Tells `cluster recover` that this node is there, calls `announced`, and then gives the report that it asks for. */
+  /**
+   * Tells `cluster recover` that this node is there, calls `announced`, and then gives the report
+   * that it asks for.
+   */
   async #announce(
     view: CoordinatorView,
     reason: WaitReason | undefined,
@@ -358,29 +512,46 @@ export class Admission {
       new Promise((resolve) => calls.announce(announcement, report, resolve));
     const known = announcements.find((one) => one.node === node);
     const isNeeded = reason !== undefined || request !== undefined;
-    const isCurrent = known ? isNeeded && known.reason === reason && known.answered === request?.id : !isNeeded;
-    if (!isCurrent) await publish(isNeeded ? { node, reason } : undefined);
+    const isCurrent = known
+      ? isNeeded && known.reason === reason && known.answered === request?.id
+      : !isNeeded;
+    if (!isCurrent) {
+      await publish(isNeeded ? { node, reason } : undefined);
+    }
     announced();
-    if (isCurrent || request === undefined) return;
-    const report = reason === undefined ? await this.#reportRunning(request.partitions ?? []) : await this.#reportAll();
+    if (isCurrent || request === undefined) {
+      return;
+    }
+    const report =
+      reason === undefined
+        ? await this.#reportRunning(request.partitions ?? [])
+        : await this.#reportAll();
     await publish({ node, reason, answered: request.id }, report);
   }
 
   async #reportAll(): Promise<StoreReport> {
     const store = this.#store;
-    if (store.note.token === undefined) await store.save({ token: this.#tools.identity.boots.at(-1)! });
+    if (store.note.token === undefined) {
+      await store.save({ token: this.#tools.identity.boots.at(-1)! });
+    }
     this.#report ??= await this.#reportOf(store.replicas.map(({ partition }) => partition));
     return this.#report;
   }
 
-  /** Reports the catalog and the given partitions. A hosted copy that is damaged stops the node (rule 24). */
+  /**
+   * Reports the catalog and the given partitions. A hosted copy that is damaged stops the node
+   * (rule 24).
+   */
   async #reportRunning(partitions: readonly number[]): Promise<StoreReport> {
     const { hosted } = this.#tools;
     const report = await hosted.withoutPruning(() => this.#reportOf([0, ...partitions]));
     const damaged = report.copies.find(
-      ({ partition, content }) => !content && partitions.includes(partition) && hosted.runnerOf(partition),
+      ({ partition, content }) =>
+        !content && partitions.includes(partition) && hosted.runnerOf(partition),
     );
-    if (damaged !== undefined) throw new StorageError('corrupt', `Partition ${damaged.partition} is damaged.`);
+    if (damaged !== undefined) {
+      throw new StorageError('corrupt', `Partition ${damaged.partition} is damaged.`);
+    }
     return report;
   }
 
@@ -389,18 +560,36 @@ export class Admission {
     const copies = [];
     for (const partition of partitions) {
       const state = await store.storage.readState(partition);
-      if (state !== undefined) copies.push(await reportCopy(store, state));
+      if (state !== undefined) {
+        copies.push(await reportCopy(store, state));
+      }
     }
     const { storageId, cluster, note } = store;
-    return { node: this.#tools.name, storageId, cluster, note: { ...note, records: this.#records() }, copies };
+    return {
+      node: this.#tools.name,
+      storageId,
+      cluster,
+      note: { ...note, records: this.#records() },
+      copies,
+    };
   }
 
-  /** Raises the stamp at the coordinator, then stores it with the records. Resolves with whether both were done. */
+  /**
+   * Raises the stamp at the coordinator, then stores it with the records. Resolves with whether
+   * both were done.
+   */
   async #stamp(): Promise<boolean> {
     const { calls, after } = this.#tools;
-    const stamp = await withinTime<number | undefined>(after, stampMs, (answer) => calls.stamp(answer));
-    if (this.#stage !== 'joined') return false;
-    const saved = this.#store.save({ ...this.#knowledge(), stamp: stamp ?? this.#store.note.stamp });
+    const stamp = await withinTime<number | undefined>(after, stampMs, (answer) =>
+      calls.stamp(answer),
+    );
+    if (this.#stage !== 'joined') {
+      return false;
+    }
+    const saved = this.#store.save({
+      ...this.#knowledge(),
+      stamp: stamp ?? this.#store.note.stamp,
+    });
     const isStamped = (await saved.then(() => stamp !== undefined, ignoreFullDisk)) ?? false;
     this.isStamped ||= isStamped;
     return isStamped;
@@ -408,11 +597,18 @@ export class Admission {
 
   async #saveCommits(): Promise<void> {
     const { commits } = this.#store;
-    const changed = this.#tools.hosted.all.flatMap(({ partition, log: { knownCommitted: end, epochs } }) =>
-      end === 0 || end === commits[partition]?.[0] ? [] : [[partition, [end, epochs.at(end - 1)]] as const],
+    const changed = this.#tools.hosted.all.flatMap(
+      ({ partition, log: { knownCommitted: end, epochs } }) =>
+        end === 0 || end === commits[partition]?.[0]
+          ? []
+          : [[partition, [end, epochs.at(end - 1)]] as const],
     );
-    if (changed.length === 0) return;
-    await this.#store.saveCommits({ ...commits, ...Object.fromEntries(changed) }).catch(ignoreFullDisk);
+    if (changed.length === 0) {
+      return;
+    }
+    await this.#store
+      .saveCommits({ ...commits, ...Object.fromEntries(changed) })
+      .catch(ignoreFullDisk);
   }
 }
 

@@ -29,27 +29,47 @@ test('a partition is not safe when a node of an older release has founded the cl
     cluster,
     records: recordMap(everywhere(recordOn(['a'], { leaderEpoch: 2, minInSync: 1 }, 2))),
   });
-  const plan = planRecovery({ id: 'r' }, view, [reportOf('b', [], note), reportOf('c', [], note)], noFacts);
+  const plan = planRecovery(
+    { id: 'r' },
+    view,
+    [reportOf('b', [], note), reportOf('c', [], note)],
+    noFacts,
+  );
   assert.is(plan.partitions[1]!.risk, 'confirmed messages may be only on a');
 });
 
 test('a partition is not safe when left-out nodes have served it from outdated records', () => {
-  const note = { history: timelineOf('h1'), records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })) };
+  const note = {
+    history: timelineOf('h1'),
+    records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })),
+  };
   const served = everywhere(recordOn(['d', 'e'], { leaderEpoch: 2 }, 3));
   const theirs = [copyOf(1, 50, { 1: 0, 2: 10 }, { committed: 50 })];
   const reports = [
     ...nodes.map((node) => reportOf(node, [], note)),
     ...['d', 'e'].map((node) => reportOf(node, theirs, { records: served })),
   ];
-  const plan = planRecovery({ id: 'r' }, viewOf({ cluster, records: recordMap(served) }), reports, noFacts);
+  const plan = planRecovery(
+    { id: 'r' },
+    viewOf({ cluster, records: recordMap(served) }),
+    reports,
+    noFacts,
+  );
   assert.is(plan.partitions[1]!.risk, 'confirmed messages may be only on d, e');
 });
 
 test('a store that the coordinator knows as failed or as an older copy counts as missing', () => {
   const records = everywhere(recordOn(nodes));
   const stores = new Map([['b', { storageId: 'b-store', bootSequence: 5, isPoisoned: true }]]);
-  const view = viewOf({ cluster, records: recordMap(records), stores, stamps: new Map([['b', 40]]) });
-  assert.ok(planRecovery({ id: 'r' }, view, [reportOf('a'), reportOf('b')], noFacts).partitions[1]!.risk);
+  const view = viewOf({
+    cluster,
+    records: recordMap(records),
+    stores,
+    stamps: new Map([['b', 40]]),
+  });
+  assert.ok(
+    planRecovery({ id: 'r' }, view, [reportOf('a'), reportOf('b')], noFacts).partitions[1]!.risk,
+  );
 });
 
 test('a cluster that has only ever had one node can commit after a recovery', () => {
@@ -91,7 +111,9 @@ test('the plan lists a queue whose id means another queue in the winning catalog
     copyOf(1, 10, { 1: 0 }, { content: named('orders') }),
   ];
   assert.equal(
-    planRecovery({ id: 'r' }, viewOf(), [reportOf('a', copies)], noFacts).lacking.map(({ name }) => name),
+    planRecovery({ id: 'r' }, viewOf(), [reportOf('a', copies)], noFacts).lacking.map(
+      ({ name }) => name,
+    ),
     ['orders'],
   );
 });

@@ -20,7 +20,12 @@ const queue = (name: string): IEntry => ({
 });
 const fillers = (length: number): IEntry[] => Array.from({ length }, () => ({ epochStart: {} }));
 /** A catalog with one data partition. The queues have the ids 2 and 3. */
-const catalog: IEntry[] = [...fillers(1), { clusterDefined: { id: 'c1', partitions: 1 } }, queue('kept'), queue('old')];
+const catalog: IEntry[] = [
+  ...fillers(1),
+  { clusterDefined: { id: 'c1', partitions: 1 } },
+  queue('kept'),
+  queue('old'),
+];
 
 /** A store with these logs of epoch 1, from partition 0 on. */
 async function storeWith(...logs: IEntry[][]): Promise<MemberStore> {
@@ -28,13 +33,20 @@ async function storeWith(...logs: IEntry[][]): Promise<MemberStore> {
   await storage.open();
   for (const [partition, log] of logs.entries()) {
     const entries = encodeEntries(log);
-    const rows = { entries, streams: entries.map(() => 0), crcs: entries.map((entry) => crc32(entry)) };
+    const rows = {
+      entries,
+      streams: entries.map(() => 0),
+      crcs: entries.map((entry) => crc32(entry)),
+    };
     await storage.append([{ partition, baseOffset: 0, leaderEpoch: 1, ...rows }]);
   }
   return reopen({ storage });
 }
 
-async function reopen({ storage }: Pick<MemberStore, 'storage'>, hasFailed = false): Promise<MemberStore> {
+async function reopen(
+  { storage }: Pick<MemberStore, 'storage'>,
+  hasFailed = false,
+): Promise<MemberStore> {
   await storage.close();
   return MemberStore.open(storage, await storage.open(), hasFailed);
 }
@@ -48,7 +60,9 @@ async function memberStore(): Promise<MemberStore> {
 async function adopt(store: MemberStore, changes: Partial<RecoveredStore>, won: number[] = []) {
   const cut: number[][] = [];
   const isWinner = (partition: number) => won.includes(partition);
-  const doubtful = await store.adopt({ token: 't', cuts: [], ...changes }, isWinner, (...one) => cut.push(one));
+  const doubtful = await store.adopt({ token: 't', cuts: [], ...changes }, isWinner, (...one) =>
+    cut.push(one),
+  );
   return { doubtful, cut, ends: store.logs.map(({ end }) => end) };
 }
 
@@ -59,34 +73,56 @@ async function storedCatalog({ storage, logs }: MemberStore): Promise<IEntry[]> 
 
 function foldOf(entries: readonly IEntry[]): CatalogFold {
   const fold = new CatalogFold();
-  for (const [offset, entry] of entries.entries()) fold.apply(offset, entry);
+  for (const [offset, entry] of entries.entries()) {
+    fold.apply(offset, entry);
+  }
   return fold;
 }
 
 /** Copies the catalog's definitions into the partition, and returns its queues with their ids. */
 function follow(leader: TestLeader, entries: readonly IEntry[]): Record<string, number> {
-  const target = { partition: 1, partitions: 1, fold: leader.fold, since: leader.fold.catalogApplied };
-  const changes = definitionChanges({ fold: foldOf(entries), highWatermark: entries.length }, target);
+  const target = {
+    partition: 1,
+    partitions: 1,
+    fold: leader.fold,
+    since: leader.fold.catalogApplied,
+  };
+  const changes = definitionChanges(
+    { fold: foldOf(entries), highWatermark: entries.length },
+    target,
+  );
   leader.request({ type: 'applyDefinitions', ...changes });
-  return Object.fromEntries(Array.from(leader.fold.groups.values(), ({ definition: { name, id } }) => [name, id]));
+  return Object.fromEntries(
+    Array.from(leader.fold.groups.values(), ({ definition: { name, id } }) => [name, id]),
+  );
 }
 
 test('adopting a recovery cuts a log, and forgets the commit positions', async () => {
   const store = await memberStore();
   await store.saveCommits({ 1: [5, 1] });
-  assert.equal(await adopt(store, { cuts: [[1, 6]] }), { doubtful: [], cut: [[1, 4]], ends: [4, 6] });
+  assert.equal(await adopt(store, { cuts: [[1, 6]] }), {
+    doubtful: [],
+    cut: [[1, 4]],
+    ends: [4, 6],
+  });
   assert.equal((await reopen(store)).commits, {});
 });
 
 test('a copy that cannot be cut is kept whole and becomes doubtful', async () => {
   const store = await storeWith(catalog, fillers(10), fillers(10), fillers(10));
-  for (const partition of [1, 2]) await store.storage.completeCheckpoint(partition, 7, new Uint8Array(1));
+  for (const partition of [1, 2]) {
+    await store.storage.completeCheckpoint(partition, 7, new Uint8Array(1));
+  }
   const cuts = [
     [1, 6],
     [2, 7],
     [3, 0],
   ];
-  assert.equal(await adopt(store, { cuts }), { doubtful: [1, 3], cut: [[2, 3]], ends: [4, 10, 7, 10] });
+  assert.equal(await adopt(store, { cuts }), {
+    doubtful: [1, 3],
+    cut: [[2, 3]],
+    ends: [4, 10, 7, 10],
+  });
 });
 
 test('a damaged copy is emptied if the partition must start on this store', async () => {
@@ -99,7 +135,10 @@ test('a damaged copy is emptied if the partition must start on this store', asyn
 
 test('adopting the same recovery again after a crash changes nothing more', async () => {
   const store = await memberStore();
-  const changes = { cuts: [[1, 6]], catalog: { end: 9, leaderEpoch: 1_000_000, removals: [{ kind: 'queue', id: 3 }] } };
+  const changes = {
+    cuts: [[1, 6]],
+    catalog: { end: 9, leaderEpoch: 1_000_000, removals: [{ kind: 'queue', id: 3 }] },
+  };
   assert.equal(await adopt(store, changes), { doubtful: [], cut: [[1, 4]], ends: [10, 6] });
   const entries = await storedCatalog(store);
   const again = await reopen(store);
@@ -108,7 +147,9 @@ test('adopting the same recovery again after a crash changes nothing more', asyn
 });
 
 test('an extended catalog continues in the new epoch, without the removed definitions', async () => {
-  const topic = { topicDefined: { name: 't', owner: 'o', createdAt: 1, partitions: 1, options: {} } };
+  const topic = {
+    topicDefined: { name: 't', owner: 'o', createdAt: 1, partitions: 1, options: {} },
+  };
   const store = await storeWith([...catalog, topic], fillers(1));
   const removals = [
     { kind: 'topic', id: 4 },
@@ -124,9 +165,15 @@ test('an extended catalog continues in the new epoch, without the removed defini
 
 test('a partition drops a queue that the extended catalog lacks, and a new queue gets a higher id', async () => {
   const leader = new TestLeader();
-  assert.equal(follow(leader, [...catalog, ...fillers(3), queue('lost')]), { kept: 2, old: 3, lost: 7 });
+  assert.equal(follow(leader, [...catalog, ...fillers(3), queue('lost')]), {
+    kept: 2,
+    old: 3,
+    lost: 7,
+  });
   const store = await memberStore();
-  await adopt(store, { catalog: { end: leader.fold.catalogApplied + 2, leaderEpoch: 1_000_000, removals: [] } });
+  await adopt(store, {
+    catalog: { end: leader.fold.catalogApplied + 2, leaderEpoch: 1_000_000, removals: [] },
+  });
   const extended = [...(await storedCatalog(store)), ...fillers(1)];
   assert.equal(follow(leader, extended), { kept: 2, old: 3 });
   assert.equal(follow(leader, [...extended, queue('new')]), { kept: 2, old: 3, new: 10 });
@@ -138,7 +185,10 @@ test('a stored commit position counts only while the log still has that entry', 
     await store.saveCommits({ 1: [end, leaderEpoch] });
     return store.committed(store.replicas[1]!);
   };
-  assert.equal([await committedWith(10, 1), await committedWith(11, 1), await committedWith(8, 2)], [10, 0, 0]);
+  assert.equal(
+    [await committedWith(10, 1), await committedWith(11, 1), await committedWith(8, 2)],
+    [10, 0, 0],
+  );
 });
 
 test('a sound store keeps its id, and a failed one gets a new id and doubts all its copies', async () => {
@@ -176,12 +226,16 @@ test("a copy's report lists its definitions, and the checksum of each epoch's fi
 });
 
 test("the catalog's report lists the MQTT sessions that queue messages", async () => {
-  const connect = (client: string): IEntry => ({ clientAttached: { user: 'ana', client, expiryMs: 1_000 } });
+  const connect = (client: string): IEntry => ({
+    clientAttached: { user: 'ana', client, expiryMs: 1_000 },
+  });
   const added = [{ filter: 't/#', qos: 1, routes: ['t/#'] }];
   const subscribe = { clientSubscribed: { session: 4, epoch: 4, added } };
   const store = await storeWith([...catalog, connect('lamp'), connect('idle'), subscribe]);
   const { content } = await reportCopy(store, store.replicas[0]!);
-  assert.equal(content!.sessions, [{ id: 4, kind: 'MQTT session', name: 'ana/lamp', partitions: [1] }]);
+  assert.equal(content!.sessions, [
+    { id: 4, kind: 'MQTT session', name: 'ana/lamp', partitions: [1] },
+  ]);
 });
 
 test('a copy that is damaged or lacks entries is reported without content, so a recovery cannot choose it', async () => {
@@ -189,7 +243,8 @@ test('a copy that is damaged or lacks entries is reported without content, so a 
   const state = store.replicas[1]!;
   assert.ok((await reportCopy(store, state)).content);
   const read = store.storage.read.bind(store.storage);
-  store.storage.read = async (...asked) => (await read(...asked)).filter(({ offset }) => offset !== 5);
+  store.storage.read = async (...asked) =>
+    (await read(...asked)).filter(({ offset }) => offset !== 5);
   assert.is((await reportCopy(store, state)).content, undefined);
   store.storage.read = () => Promise.reject(new StorageError('corrupt', 'A checksum is wrong.'));
   assert.is((await reportCopy(store, state)).content, undefined);

@@ -17,13 +17,19 @@ import { type CommitNote, replicasOf, StoreNote } from '../store/store-notes.ts'
 
 const paddingAtOnce = 10_000;
 
-/** A node's store with its notes: its place in the cluster, and how far its logs are known to be committed. */
+/**
+ * A node's store with its notes: its place in the cluster, and how far its logs are known to be
+ * committed.
+ */
 export class MemberStore {
   readonly storage: StorageAdapter;
   storageId: string;
   note: MemberNote = blankNote;
   commits: CommitNote = {};
-  /** The cluster that the store belongs to. Undefined if it is empty, or has no note and an unreadable catalog. */
+  /**
+   * The cluster that the store belongs to. Undefined if it is empty, or has no note and an
+   * unreadable catalog.
+   */
   cluster: { readonly id: string; readonly partitions: number } | undefined;
   /** The replicas as they were before the node hosted them. */
   replicas: readonly PartitionState[];
@@ -38,8 +44,15 @@ export class MemberStore {
     this.#commits = StoreNote.ofCommits(storage);
   }
 
-  /** Reads the notes of an open store. `hasFailed`: the node's last process stopped because the store failed. */
-  static async open(storage: StorageAdapter, identity: StorageIdentity, hasFailed: boolean): Promise<MemberStore> {
+  /**
+   * Reads the notes of an open store. `hasFailed`: the node's last process stopped because the
+   * store failed.
+   */
+  static async open(
+    storage: StorageAdapter,
+    identity: StorageIdentity,
+    hasFailed: boolean,
+  ): Promise<MemberStore> {
     const store = new MemberStore(storage, identity);
     await store.#read(identity, hasFailed);
     return store;
@@ -52,7 +65,9 @@ export class MemberStore {
   /** The stored commit position of a replica, or 0 if its log has been replaced since. */
   committed({ partition, end, epochs }: PartitionState): number {
     const [committed = 0, leaderEpoch] = this.commits[partition] ?? [];
-    return committed <= end && new EpochStarts(epochs).at(committed - 1) === leaderEpoch ? committed : 0;
+    return committed <= end && new EpochStarts(epochs).at(committed - 1) === leaderEpoch
+      ? committed
+      : 0;
   }
 
   /** Changes the note at once, and resolves when it is stored. */
@@ -74,8 +89,9 @@ export class MemberStore {
   }
 
   /**
-   * Makes the changes that a recovery asks of this store. A cut below a checkpoint is not possible: such a replica
-   * becomes doubtful, unless it must start empty as the winner. Safe to repeat. Returns the doubtful partitions.
+   * Makes the changes that a recovery asks of this store. A cut below a checkpoint is not possible:
+   * such a replica becomes doubtful, unless it must start empty as the winner. Safe to repeat.
+   * Returns the doubtful partitions.
    */
   async adopt(
     { cuts, catalog }: RecoveredStore,
@@ -87,42 +103,65 @@ export class MemberStore {
     await this.saveCommits({});
     for (const [partition = 0, end = 0] of cuts) {
       const before = (await storage.readState(partition))?.end ?? 0;
-      const isCheckpointed = async () => ((await storage.loadCheckpoint(partition, 'newest'))?.offset ?? 0) > end;
-      if (isWinner(partition)) await storage.removePartition(partition);
-      else if (end === 0 || (await isCheckpointed())) doubtful.push(partition);
-      else await storage.truncate(partition, end);
-      if (!doubtful.includes(partition) && before > end) onCut(partition, before - end);
+      const isCheckpointed = async () =>
+        ((await storage.loadCheckpoint(partition, 'newest'))?.offset ?? 0) > end;
+      if (isWinner(partition)) {
+        await storage.removePartition(partition);
+      } else if (end === 0 || (await isCheckpointed())) {
+        doubtful.push(partition);
+      } else {
+        await storage.truncate(partition, end);
+      }
+      if (!doubtful.includes(partition) && before > end) {
+        onCut(partition, before - end);
+      }
     }
-    if (catalog !== undefined) await this.#extendCatalog(catalog);
+    if (catalog !== undefined) {
+      await this.#extendCatalog(catalog);
+    }
     await this.#readReplicas();
     return doubtful;
   }
 
   /** Deletes the copies of these partitions. The node must not host them yet. */
   async remove(partitions: readonly number[]): Promise<void> {
-    for (const partition of partitions) await this.storage.removePartition(partition);
+    for (const partition of partitions) {
+      await this.storage.removePartition(partition);
+    }
     await this.#readReplicas();
   }
 
   async #readReplicas(): Promise<void> {
-    const states = await Promise.all(this.replicas.map(({ partition }) => this.storage.readState(partition)));
+    const states = await Promise.all(
+      this.replicas.map(({ partition }) => this.storage.readState(partition)),
+    );
     this.replicas = states.filter((state) => state !== undefined);
   }
 
   async #read(identity: StorageIdentity, hasFailed: boolean): Promise<void> {
     const note = await this.#note.read(identity);
     this.commits = (await this.#commits.read(identity)) ?? {};
-    this.cluster = note?.cluster ?? (await storedCluster(this.storage, identity).catch(ignoreDamage));
+    this.cluster =
+      note?.cluster ?? (await storedCluster(this.storage, identity).catch(ignoreDamage));
     // An older release leaves no note. But only a member of a large cluster lacks partitions.
-    const isPartial = this.replicas.length > 0 && this.replicas.length <= (this.cluster?.partitions ?? Infinity);
-    this.note = note ?? (isPartial || this.#note.isDamaged ? { ...blankNote, place: '' } : blankNote);
+    const isPartial =
+      this.replicas.length > 0 && this.replicas.length <= (this.cluster?.partitions ?? Infinity);
+    this.note =
+      note ?? (isPartial || this.#note.isDamaged ? { ...blankNote, place: '' } : blankNote);
     const { isBackup, storageId, doubtful } = this.note;
-    if (isBackup || hasFailed || this.#note.isDamaged) await this.renew();
-    else if (storageId !== '' && storageId !== this.storageId && doubtful.length === 0) await this.#doubtAll();
+    if (isBackup || hasFailed || this.#note.isDamaged) {
+      await this.renew();
+    } else if (storageId !== '' && storageId !== this.storageId && doubtful.length === 0) {
+      await this.#doubtAll();
+    }
   }
 
   #doubtAll(): Promise<void> {
-    return this.save({ isBackup: false, token: undefined, doubtful: this.replicas.map(({ partition }) => partition) });
+    return this.save({
+      isBackup: false,
+      token: undefined,
+      doubtful: this.replicas.map(({ partition }) => partition),
+    });
   }
 
   async #extendCatalog({ end, leaderEpoch, removals }: CatalogExtension): Promise<void> {
@@ -133,11 +172,21 @@ export class MemberStore {
     const entryAt = (offset: number): IEntry =>
       offset < end ? { epochStart: { isPadding: true } } : removal(removals[offset - end]!);
     const until = end + removals.length;
-    for (let from = (await this.storage.readState(catalogPartition))!.end; from < until; from += paddingAtOnce) {
+    for (
+      let from = (await this.storage.readState(catalogPartition))!.end;
+      from < until;
+      from += paddingAtOnce
+    ) {
       const length = Math.min(paddingAtOnce, until - from);
       const entries = encodeEntries(Array.from({ length }, (_, index) => entryAt(from + index)));
-      const rows = { entries, streams: entries.map(() => 0), crcs: entries.map((entry) => crc32(entry)) };
-      await this.storage.append([{ partition: catalogPartition, baseOffset: from, leaderEpoch, ...rows }]);
+      const rows = {
+        entries,
+        streams: entries.map(() => 0),
+        crcs: entries.map((entry) => crc32(entry)),
+      };
+      await this.storage.append([
+        { partition: catalogPartition, baseOffset: from, leaderEpoch, ...rows },
+      ]);
     }
   }
 }
@@ -148,6 +197,8 @@ export function logEndOf({ partition, end, currentEpoch, epochs }: PartitionStat
 
 /** Turns an error about damaged data into undefined, and throws any other on. */
 export function ignoreDamage(error: unknown): undefined {
-  if (error instanceof StorageError && error.code === 'corrupt') return undefined;
+  if (error instanceof StorageError && error.code === 'corrupt') {
+    return undefined;
+  }
   throw error;
 }

@@ -2,7 +2,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
 import type { CoordinatorView } from '../../core/recovery/judge-store.ts';
-import { cluster, noFacts, noteOf, recordMap, recordOn, reportOf, viewOf } from '../../core/recovery/test/reports.ts';
+import {
+  cluster,
+  noFacts,
+  noteOf,
+  recordMap,
+  recordOn,
+  reportOf,
+  viewOf,
+} from '../../core/recovery/test/reports.ts';
 import { prepareRecovery } from './recover-cluster.ts';
 
 const running = (...nodes: string[]) =>
@@ -15,13 +23,21 @@ const records = (leaderEpoch: number) => ({
   1: recordOn(['b'], { leaderEpoch }),
 });
 
-/** Prepares a recovery while only node a runs. The coordinator changes by `meanwhile` after the request. */
+/**
+ * Prepares a recovery while only node a runs. The coordinator changes by `meanwhile` after the
+ * request.
+ */
 function prepare(meanwhile: Partial<CoordinatorView>, partitions: number[] = []) {
   let view = viewOf({ cluster, records: recordMap(records(1)), nodes: running('a') });
   const calls: Pick<RecoveryCalls, 'inspect' | 'request' | 'readReports'> = {
     inspect: (answer) => answer(view),
     request(request, answer) {
-      view = { ...view, request, announcements: [{ node: 'a', answered: request.id }], ...meanwhile };
+      view = {
+        ...view,
+        request,
+        announcements: [{ node: 'a', answered: request.id }],
+        ...meanwhile,
+      };
       answer('done');
     },
     readReports: (_request, answer) => answer([reportOf('a', [], { records: records(1) })]),

@@ -1,8 +1,17 @@
 import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
-import { type CoordinatorView, isAccepted, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import {
+  type CoordinatorView,
+  isAccepted,
+  judgeStore,
+  type RecoveryRequest,
+} from '../../core/recovery/judge-store.ts';
 import { isRestored, newestRecords } from '../../core/recovery/member-note.ts';
-import { lostPartitions, planRecovery, type RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
+import {
+  lostPartitions,
+  planRecovery,
+  type RecoveryPlan,
+} from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
 import { type After, pause } from '../time/clock.ts';
@@ -30,40 +39,63 @@ const lookMs = 250;
 const quietMs = 2_000;
 
 /**
- * Asks the nodes for their reports and plans a recovery. Undefined if nothing is lost. The request stays until the plan
- * is carried out or the coordinator's session ends. Rejects with `RecoveryRefusal`.
+ * Asks the nodes for their reports and plans a recovery. Undefined if nothing is lost. The request
+ * stays until the plan is carried out or the coordinator's session ends. Rejects with
+ * `RecoveryRefusal`.
  */
 export async function prepareRecovery(options: RecoveryOptions): Promise<RecoveryPlan | undefined> {
   const { calls, say } = options;
   const before = await inspect(calls);
   const request = requestFor(before, options);
-  if (request === undefined) return undefined;
+  if (request === undefined) {
+    return undefined;
+  }
   const outcome = await new Promise((resolve) => calls.request(request, resolve));
-  if (outcome !== 'done') throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
+  if (outcome !== 'done') {
+    throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
+  }
   const work = request.partitions
     ? 'The nodes check their copies.'
     : 'The nodes stop confirming, and check their stores.';
-  say(before.nodes.size + before.announcements.length > 0 ? work : `${nobodyText(before, options)}.`);
+  say(
+    before.nodes.size + before.announcements.length > 0 ? work : `${nobodyText(before, options)}.`,
+  );
   const reports = await collectReports(request, options);
-  if (reports.length === 0) throw noReports(await inspect(calls), options);
+  if (reports.length === 0) {
+    throw noReports(await inspect(calls), options);
+  }
   await refuseLiveCluster(reports, options);
   const view = await inspect(calls);
   const lost = lostPartitions(view);
-  const epochOf = ({ records }: CoordinatorView, partition: number) => records.get(partition)?.record.leaderEpoch;
-  const back = request.partitions?.find((one) => !lost.includes(one) || epochOf(view, one) !== epochOf(before, one));
+  const epochOf = ({ records }: CoordinatorView, partition: number) =>
+    records.get(partition)?.record.leaderEpoch;
+  const back = request.partitions?.find(
+    (one) => !lost.includes(one) || epochOf(view, one) !== epochOf(before, one),
+  );
   if (back !== undefined) {
-    throw new RecoveryRefusal(`An in-sync copy of partition ${back} has come back. Nothing was changed.`);
+    throw new RecoveryRefusal(
+      `An in-sync copy of partition ${back} has come back. Nothing was changed.`,
+    );
   }
   return planRecovery(request, view, reports, options);
 }
 
-/** Writes a plan to the coordinator. The nodes then go on by themselves. Rejects with `RecoveryRefusal`. */
+/**
+ * Writes a plan to the coordinator. The nodes then go on by themselves. Rejects with
+ * `RecoveryRefusal`.
+ */
 export async function carryOut({ change }: RecoveryPlan, calls: RecoveryCalls): Promise<void> {
   const outcome = await new Promise((resolve) => calls.recover(change, resolve));
-  if (outcome === 'done') return;
+  if (outcome === 'done') {
+    return;
+  }
   const { history } = await inspect(calls);
-  if ([history, ...history.revivals].some(({ id }) => id === change.request.id)) return;
-  throw new RecoveryRefusal('The cluster has changed since the plan was made. Run the command again.');
+  if ([history, ...history.revivals].some(({ id }) => id === change.request.id)) {
+    return;
+  }
+  throw new RecoveryRefusal(
+    'The cluster has changed since the plan was made. Run the command again.',
+  );
 }
 
 function inspect(calls: RecoveryCalls): Promise<CoordinatorView> {
@@ -71,7 +103,9 @@ function inspect(calls: RecoveryCalls): Promise<CoordinatorView> {
 }
 
 function nobodyText({ cluster }: CoordinatorView, { place }: RecoveryOptions): string {
-  if (cluster === undefined) return `ZooKeeper has no cluster at ${place}, and no node waits there`;
+  if (cluster === undefined) {
+    return `ZooKeeper has no cluster at ${place}, and no node waits there`;
+  }
   return `No node of the cluster at ${place} runs`;
 }
 
@@ -82,24 +116,42 @@ function noReports(view: CoordinatorView, options: RecoveryOptions): RecoveryRef
       `No node at ${options.place} has reported. Restart ${silent}, and run the command again.`,
     );
   }
-  const advice = view.cluster ? 'Start its nodes' : 'Correct --coordinator, or start the nodes with this one';
+  const advice = view.cluster
+    ? 'Start its nodes'
+    : 'Correct --coordinator, or start the nodes with this one';
   return new RecoveryRefusal(`${nobodyText(view, options)}. ${advice}, and run the command again.`);
 }
 
-function requestFor(view: CoordinatorView, { id, partitions: wanted }: RecoveryOptions): RecoveryRequest | undefined {
+function requestFor(
+  view: CoordinatorView,
+  { id, partitions: wanted }: RecoveryOptions,
+): RecoveryRequest | undefined {
   const lost = lostPartitions(view);
-  const isOutdated = view.cluster === undefined || view.announcements.some(({ reason }) => reason === 'older');
+  const isOutdated =
+    view.cluster === undefined || view.announcements.some(({ reason }) => reason === 'older');
   // The catalog must continue above all partitions, so they all take part.
-  if (isOutdated || lost.includes(catalogPartition)) return { id };
+  if (isOutdated || lost.includes(catalogPartition)) {
+    return { id };
+  }
   const sound = wanted.find((partition) => !lost.includes(partition));
   if (sound !== undefined) {
-    throw new RecoveryRefusal(`Partition ${sound} is not lost. Lost partitions: ${lost.join(', ') || 'none'}.`);
+    throw new RecoveryRefusal(
+      `Partition ${sound} is not lost. Lost partitions: ${lost.join(', ') || 'none'}.`,
+    );
   }
-  return lost.length === 0 ? undefined : { id, partitions: wanted.length > 0 ? [...new Set(wanted)] : lost };
+  return lost.length === 0
+    ? undefined
+    : { id, partitions: wanted.length > 0 ? [...new Set(wanted)] : lost };
 }
 
-/** Waits for the report of every known node. Only nodes that are checking their stores get longer than `waitMs`. */
-async function collectReports(request: RecoveryRequest, options: RecoveryOptions): Promise<readonly StoreReport[]> {
+/**
+ * Waits for the report of every known node. Only nodes that are checking their stores get longer
+ * than `waitMs`.
+ */
+async function collectReports(
+  request: RecoveryRequest,
+  options: RecoveryOptions,
+): Promise<readonly StoreReport[]> {
   const { calls, after, waitMs, say } = options;
   let reports: readonly StoreReport[] = [];
   let said = '';
@@ -108,7 +160,9 @@ async function collectReports(request: RecoveryRequest, options: RecoveryOptions
     const view = await inspect(calls);
     const { announcements } = view;
     if (view.request?.id !== request.id) {
-      throw new RecoveryRefusal('Another recovery has begun, or ZooKeeper was away. Run the command again.');
+      throw new RecoveryRefusal(
+        'Another recovery has begun, or ZooKeeper was away. Run the command again.',
+      );
     }
     const hasReported = (name: string) => reports.some(({ node }) => node === name);
     if (announcements.some(({ node, answered }) => answered === request.id && !hasReported(node))) {
@@ -118,38 +172,74 @@ async function collectReports(request: RecoveryRequest, options: RecoveryOptions
     const expected = expectedNodes(view, reports, options);
     const awaited = expected.filter((node) => !hasReported(node));
     const isComplete = expected.length > 0 && awaited.length === 0;
-    if (isComplete || (waitedMs >= waitMs && checking.length === 0)) return reports;
+    if (isComplete || (waitedMs >= waitMs && checking.length === 0)) {
+      return reports;
+    }
     const sentence = `Waiting for ${awaited.join(', ') || 'the nodes'}.`;
-    if (waitedMs < quietMs || sentence === said) continue;
+    if (waitedMs < quietMs || sentence === said) {
+      continue;
+    }
     said = sentence;
     say(sentence);
   }
 }
 
-/** The nodes that run. A recovery of the whole cluster also expects every node that any record names. */
-function expectedNodes(view: CoordinatorView, reports: readonly StoreReport[], given: OperatorFacts): string[] {
+/**
+ * The nodes that run. A recovery of the whole cluster also expects every node that any record
+ * names.
+ */
+function expectedNodes(
+  view: CoordinatorView,
+  reports: readonly StoreReport[],
+  given: OperatorFacts,
+): string[] {
   const running = [...view.nodes.keys(), ...view.announcements.map(({ node }) => node)];
-  const records = newestRecords([view.records, ...reports.map(({ note }) => Object.entries(note.records))]);
-  const members = view.request?.partitions === undefined ? [...nodesIn(records), ...given.nodes] : [];
+  const records = newestRecords([
+    view.records,
+    ...reports.map(({ note }) => Object.entries(note.records)),
+  ]);
+  const members =
+    view.request?.partitions === undefined ? [...nodesIn(records), ...given.nodes] : [];
   return [...new Set([...running, ...members])].sort();
 }
 
-/** Refuses if the stores' cluster is intact at the coordinator that they remember: `place` may then be a typo. */
-async function refuseLiveCluster(reports: readonly StoreReport[], options: RecoveryOptions): Promise<void> {
-  const places = new Set(reports.flatMap(({ note: { place } }) => (place && place !== options.place ? [place] : [])));
+/**
+ * Refuses if the stores' cluster is intact at the coordinator that they remember: `place` may then
+ * be a typo.
+ */
+async function refuseLiveCluster(
+  reports: readonly StoreReport[],
+  options: RecoveryOptions,
+): Promise<void> {
+  const places = new Set(
+    reports.flatMap(({ note: { place } }) => (place && place !== options.place ? [place] : [])),
+  );
   for (const place of places) {
     const view = await options.inspectAt(place);
-    if (view === undefined) options.say(`The stores last joined at ${place}, which cannot be read.`);
+    if (view === undefined) {
+      options.say(`The stores last joined at ${place}, which cannot be read.`);
+    }
     // A coordinator that shows this request is the same one under another address.
-    if (view?.cluster === undefined || view.request?.id === options.id) continue;
-    const stores = reports.filter(({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id);
+    if (view?.cluster === undefined || view.request?.id === options.id) {
+      continue;
+    }
+    const stores = reports.filter(
+      ({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id,
+    );
     const fits = ({ storageId, note, cluster, copies: logs }: StoreReport) =>
-      storageId === note.storageId && isAccepted(judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view));
-    if (stores.length === 0 || (view.nodes.size === 0 && !stores.every(fits))) continue;
+      storageId === note.storageId &&
+      isAccepted(judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view));
+    if (stores.length === 0 || (view.nodes.size === 0 && !stores.every(fits))) {
+      continue;
+    }
     const nodes = stores.map(({ node }) => node).join(', ');
-    if (stores.some(isRestored)) throw new RecoveryRefusal(besideLiveText(place, nodes));
+    if (stores.some(isRestored)) {
+      throw new RecoveryRefusal(besideLiveText(place, nodes));
+    }
     const state = view.nodes.size > 0 ? 'is running' : 'is intact';
-    throw new RecoveryRefusal(`The cluster ${state} at ${place}. Start ${nodes} with that --coordinator. ${moveText}`);
+    throw new RecoveryRefusal(
+      `The cluster ${state} at ${place}. Start ${nodes} with that --coordinator. ${moveText}`,
+    );
   }
 }
 

@@ -14,10 +14,13 @@ const ledByB = () => recordOn(['b'], { leaderEpoch: 2 });
 const unchanged = { isStored: true, doubtful: [1] };
 
 /**
- * Lets node a look once at its doubtful copy of partition 1, and then stops it. `led` lists the partitions that node b
- * says it leads, and is undefined if b does not answer.
+ * Lets node a look once at its doubtful copy of partition 1, and then stops it. `led` lists the
+ * partitions that node b says it leads, and is undefined if b does not answer.
  */
-async function afterOneLook(recordFor: (storageId: string) => VersionedRecord | undefined, led?: readonly object[]) {
+async function afterOneLook(
+  recordFor: (storageId: string) => VersionedRecord | undefined,
+  led?: readonly object[],
+) {
   const storage = new MemoryStorageAdapter();
   const store = await MemberStore.open(storage, await storage.open(), false);
   const entries = encodeEntries([{ epochStart: {} }]);
@@ -44,18 +47,28 @@ async function afterOneLook(recordFor: (storageId: string) => VersionedRecord | 
 }
 
 test('a doubtful copy is deleted once another node leads its partition', async () => {
-  assert.equal(await afterOneLook(ledByB, [{ partition: 1, leaderEpoch: 2 }]), { isStored: false, doubtful: [] });
+  assert.equal(await afterOneLook(ledByB, [{ partition: 1, leaderEpoch: 2 }]), {
+    isStored: false,
+    doubtful: [],
+  });
 });
 
 test('a doubtful copy is kept until the leader confirms this partition in the current epoch', async () => {
-  for (const led of [undefined, [], [{ partition: 2, leaderEpoch: 2 }], [{ partition: 1, leaderEpoch: 1 }]]) {
+  for (const led of [
+    undefined,
+    [],
+    [{ partition: 2, leaderEpoch: 2 }],
+    [{ partition: 1, leaderEpoch: 1 }],
+  ]) {
     assert.equal(await afterOneLook(ledByB, led), unchanged);
   }
 });
 
 test('a doubtful copy is kept while its partition has no record, or only the former store of its node', async () => {
   const led = [{ partition: 1, leaderEpoch: 1 }];
-  for (const record of [undefined, recordOn(['a'])]) assert.equal(await afterOneLook(() => record, led), unchanged);
+  for (const record of [undefined, recordOn(['a'])]) {
+    assert.equal(await afterOneLook(() => record, led), unchanged);
+  }
 });
 
 test('a doubtful copy that a recovery has chosen is kept, and is trusted again', async () => {

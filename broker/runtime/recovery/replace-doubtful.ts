@@ -19,17 +19,26 @@ interface DoubtTools {
 const askAgainMs = 250;
 
 /**
- * Waits until a doubtful copy can be used (docs/replication.md, rule 22). It is deleted once an in-sync copy on another
- * node leads the partition. It is kept as it is if a recovery has chosen it.
+ * Waits until a doubtful copy can be used (docs/replication.md, rule 22). It is deleted once an
+ * in-sync copy on another node leads the partition. It is kept as it is if a recovery has chosen
+ * it.
  */
 export async function replaceDoubtful(partition: number, tools: DoubtTools): Promise<void> {
   const { name, store, events, after, read, isClosed } = tools;
   const { floor = 0, end = 0 } = (await store.storage.readState(partition)) ?? {};
   while (end > 0) {
     const versioned = await read();
-    if (versioned && isMember(versioned.record.inSync, { node: name, storageId: store.storageId })) break;
-    const isElsewhere = versioned !== undefined && (await isLedElsewhere(partition, versioned, tools));
-    if (isClosed()) return;
+    if (
+      versioned &&
+      isMember(versioned.record.inSync, { node: name, storageId: store.storageId })
+    ) {
+      break;
+    }
+    const isElsewhere =
+      versioned !== undefined && (await isLedElsewhere(partition, versioned, tools));
+    if (isClosed()) {
+      return;
+    }
     if (isElsewhere) {
       await store.storage.removePartition(partition);
       const reason = `its copy was doubtful, and is fetched from ${versioned.record.leader}`;
@@ -43,8 +52,14 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
   await store.save({ doubtful, ...(end > 0 && { backupAt: undefined }) }).catch(ignoreFullDisk);
 }
 
-async function isLedElsewhere(partition: number, { record }: VersionedRecord, { name, calls }: DoubtTools) {
-  if (record.leader === undefined || record.leader === name) return false;
+async function isLedElsewhere(
+  partition: number,
+  { record }: VersionedRecord,
+  { name, calls }: DoubtTools,
+) {
+  if (record.leader === undefined || record.leader === name) {
+    return false;
+  }
   const { led = [] } = (await calls.describe(record.leader)) ?? {};
   return led.some((one) => one.partition === partition && one.leaderEpoch === record.leaderEpoch);
 }

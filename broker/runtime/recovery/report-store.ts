@@ -22,22 +22,35 @@ export async function reportCopy(store: MemberStore, state: PartitionState): Pro
   };
 }
 
-/** Checks every row, and applies every entry: if the copy wins, its uncommitted entries are committed too. */
+/**
+ * Checks every row, and applies every entry: if the copy wins, its uncommitted entries are
+ * committed too.
+ */
 async function readCopy(storage: StorageAdapter, state: PartitionState) {
   const { partition, epochs } = state;
-  const log = new PartitionLog(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+  const log = new PartitionLog(
+    partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+  );
   const checkpoint = await storage.loadCheckpoint(partition, 'newest');
-  if (checkpoint !== undefined) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  if (checkpoint !== undefined) {
+    log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  }
   const starts = new Set(epochs.slice(-checkedEpochs).map(({ startOffset }) => startOffset));
   const crcs = new Map<number, number>();
   for await (const rows of storedRows(storage, state)) {
     for (const { offset, crc, bytes } of rows) {
-      if (starts.has(offset)) crcs.set(offset, crc);
-      if (offset === log.highWatermark) log.replay(offset, bytes);
+      if (starts.has(offset)) {
+        crcs.set(offset, crc);
+      }
+      if (offset === log.highWatermark) {
+        log.replay(offset, bytes);
+      }
     }
   }
   const { fold, highWatermark } = log;
-  if (highWatermark < state.end) return undefined;
+  if (highWatermark < state.end) {
+    return undefined;
+  }
   const content = fold instanceof GroupFold ? contentOfPartition(fold) : contentOfCatalog(fold);
   return { crcs, content, checkpointed: checkpoint?.offset ?? 0 };
 }
@@ -57,14 +70,31 @@ function contentOfCatalog(fold: CatalogFold): CopyContent {
   return { definitions, sessions, catalogApplied: 0, catalogSeen: 0 };
 }
 
-function contentOfPartition({ groups, topics, schedules, inboxes, catalogApplied }: GroupFold): CopyContent {
+function contentOfPartition({
+  groups,
+  topics,
+  schedules,
+  inboxes,
+  catalogApplied,
+}: GroupFold): CopyContent {
   const all = [
-    ...Array.from(groups.values(), (one) => [one.isSubscription ? 'subscription' : 'queue', one.definition] as const),
+    ...Array.from(
+      groups.values(),
+      (one) => [one.isSubscription ? 'subscription' : 'queue', one.definition] as const,
+    ),
     ...Array.from(topics.values(), ({ definition }) => ['topic', definition] as const),
     ...Array.from(schedules.byId.values(), ({ definition }) => ['schedule', definition] as const),
   ];
   let catalogSeen = catalogApplied;
-  for (const [, { catalogOffset }] of all) catalogSeen = Math.max(catalogSeen, catalogOffset);
-  for (const { version, epoch } of inboxes.bySession.values()) catalogSeen = Math.max(catalogSeen, version, epoch);
-  return { definitions: all.map(([kind, { id, name }]) => ({ id, kind, name })), catalogApplied, catalogSeen };
+  for (const [, { catalogOffset }] of all) {
+    catalogSeen = Math.max(catalogSeen, catalogOffset);
+  }
+  for (const { version, epoch } of inboxes.bySession.values()) {
+    catalogSeen = Math.max(catalogSeen, version, epoch);
+  }
+  return {
+    definitions: all.map(([kind, { id, name }]) => ({ id, kind, name })),
+    catalogApplied,
+    catalogSeen,
+  };
 }

@@ -7,7 +7,8 @@ const movePage = 'docs/cluster.md#move-to-another-zookeeper';
 
 export const moveText = `To move the cluster instead, stop all nodes, delete the old path, start them at the new one, and recover: see ${movePage}.`;
 
-export const fullText = 'The disk is full, so this store cannot take part in the recovery. Free some space.';
+export const fullText =
+  'The disk is full, so this store cannot take part in the recovery. Free some space.';
 
 /** The line for a store whose old copies of revived partitions cannot be written into a file. */
 export function notKeptText(partitions: readonly number[], failure: string): string {
@@ -18,17 +19,25 @@ export const catalogText =
   'This store was restored, is empty or has failed, so the node waits for a leader of the catalog. If no node has a sound store, as after a restore of the whole cluster, start all nodes and run chasqui cluster recover.';
 
 /** The line for a restored store where the usual advice would harm, or undefined. */
-export function restoredText(reason: WaitReason, place: string, joinedAt: string | undefined): string | undefined {
+export function restoredText(
+  reason: WaitReason,
+  place: string,
+  joinedAt: string | undefined,
+): string | undefined {
   const whole = 'To restore the whole cluster, start all nodes and run chasqui cluster recover.';
   if (reason === 'leftOut') {
     return `The cluster at ${place} went on without this store, which was restored or has failed. ${whole} Only if other nodes still serve the cluster: stop this node, run chasqui storage set-aside, and start it again.`;
   }
-  if (reason !== 'missing') return undefined;
+  if (reason !== 'missing') {
+    return undefined;
+  }
   const repair = `Only to repair one node of the cluster that runs at ${joinedAt}, correct --coordinator.`;
   return `ZooKeeper has no cluster at ${place}, and this store was restored, or has failed. ${whole}${joinedAt && joinedAt !== place ? ` ${repair}` : ''}`;
 }
 
-/** The one line that tells the operator why a node waits at the coordinator `place`, and what to do. */
+/**
+ * The one line that tells the operator why a node waits at the coordinator `place`, and what to do.
+ */
 export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
   const isElsewhere = joinedAt && joinedAt !== place;
   const member = `a member of one${isElsewhere ? `, which it joined at ${joinedAt}` : ''}`;

@@ -13,5 +13,9 @@ export function scheduleParts(
   { ids }: { readonly ids: readonly number[] },
 ): SchedulePart[] {
   const states = ids.flatMap((id) => log.fold.schedules.byId.get(id) ?? []);
-  return states.map(({ definition: { id, catalogOffset }, ...progress }) => ({ id, catalogOffset, ...progress }));
+  return states.map(({ definition: { id, catalogOffset }, ...progress }) => ({
+    id,
+    catalogOffset,
+    ...progress,
+  }));
 }

@@ -7,11 +7,16 @@ import { alreadyRun, lastSent, type ScheduleState } from '../../core/schedules/s
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { nextCronTime } from './cron-times.ts';
 
-/** The most runs that start in one tick, over all partitions. The limit keeps other requests from waiting long. */
+/**
+ * The most runs that start in one tick, over all partitions. The limit keeps other requests from
+ * waiting long.
+ */
 const runsMax = 100;
 /** The pause of a partition's schedules after a round in which no run succeeded. */
 const retryMs = 500;
-/** The most schedule events that a node reports per minute, so that they cannot flood its event log. */
+/**
+ * The most schedule events that a node reports per minute, so that they cannot flood its event log.
+ */
 const reportsMax = 10;
 
 interface SchedulingNode {
@@ -20,17 +25,28 @@ interface SchedulingNode {
   readonly sharedCatalog: { catchUp(): Promise<void> };
   readonly definitions: { applyCatalog(runner: QueueRunner, upTo: number): Promise<void> };
   readonly events: { readonly note: NoteEvent };
-  /** The latest date that has certainly passed. Schedules go by it, because a run cannot be undone. */
+  /**
+   * The latest date that has certainly passed. Schedules go by it, because a run cannot be undone.
+   */
   readonly earliest: number;
   readonly steadyNow: number;
 }
 
-/** Runs the due schedules of the partitions that this node leads. An idle tick costs one comparison per partition. */
+/**
+ * Runs the due schedules of the partitions that this node leads. An idle tick costs one comparison
+ * per partition.
+ */
 export class Scheduler {
   /** The number of due runs since the node started. Skipped runs are counted by reason. */
-  readonly runs = { sent: 0, skipped: Object.fromEntries(skipReasons.map((reason) => [reason, 0])) };
+  readonly runs = {
+    sent: 0,
+    skipped: Object.fromEntries(skipReasons.map((reason) => [reason, 0])),
+  };
   readonly #node: SchedulingNode;
-  /** When each partition may begin its next round of runs, in monotonic time. Infinity during a round. */
+  /**
+   * When each partition may begin its next round of runs, in monotonic time. Infinity during a
+   * round.
+   */
   readonly #resumeAt = new WeakMap<QueueRunner, number>();
   #reports = { minute: 0, count: 0 };
 
@@ -40,12 +56,17 @@ export class Scheduler {
 
   tick(): void {
     const { queueRunners, earliest, steadyNow } = this.#node;
-    const isDue = ({ isServing, log }: QueueRunner) => isServing && log.fold.schedules.earliest <= earliest;
-    const runners = queueRunners.filter((runner) => isDue(runner) && steadyNow >= (this.#resumeAt.get(runner) ?? 0));
+    const isDue = ({ isServing, log }: QueueRunner) =>
+      isServing && log.fold.schedules.earliest <= earliest;
+    const runners = queueRunners.filter(
+      (runner) => isDue(runner) && steadyNow >= (this.#resumeAt.get(runner) ?? 0),
+    );
     for (const runner of runners) {
       this.#resumeAt.set(runner, Number.POSITIVE_INFINITY);
-      const resume = (hasRun: boolean) => this.#resumeAt.set(runner, hasRun ? 0 : this.#node.steadyNow + retryMs);
-      // A round fails if the leadership ends or the catalog is unavailable. The schedules then stay due.
+      const resume = (hasRun: boolean) =>
+        this.#resumeAt.set(runner, hasRun ? 0 : this.#node.steadyNow + retryMs);
+      // A round fails if the leadership ends or the catalog is unavailable. The schedules then stay
+      // due.
       this.#runDue(runner, Math.ceil(runsMax / runners.length)).then(resume, () => resume(false));
     }
   }
@@ -63,12 +84,17 @@ export class Scheduler {
   /** Sends or skips the due run of one schedule, and tells whether the schedule advanced. */
   async #run(runner: QueueRunner, state: ScheduleState): Promise<boolean> {
     const { catalog, sharedCatalog } = this.#node;
-    const destination = () => destinationOf(catalog.log.fold, state.definition, this.#node.earliest);
+    const destination = () =>
+      destinationOf(catalog.log.fold, state.definition, this.#node.earliest);
     // The queue or the owner's right may be newer than this node's copy of the catalog.
-    if (destination().reason) await sharedCatalog.catchUp();
+    if (destination().reason) {
+      await sharedCatalog.catchUp();
+    }
     const { stream, reason: obstacle } = destination();
     const plan = this.#plan(state);
-    if (plan === undefined) return false;
+    if (plan === undefined) {
+      return false;
+    }
     const append = async (reason: string) =>
       refusalIn(await runner.request({ type: 'runSchedule', plan: { ...plan, reason }, stream }));
     const last = state.definition.skipOverlap && lastSent(state);
@@ -78,10 +104,16 @@ export class Scheduler {
       this.runs.sent++;
       return true;
     }
-    if (reason === alreadyRun) return (await append(reason)) === '';
-    if (!isSkipReason(reason) || (await append(reason)) !== '') return false;
+    if (reason === alreadyRun) {
+      return (await append(reason)) === '';
+    }
+    if (!isSkipReason(reason) || (await append(reason)) !== '') {
+      return false;
+    }
     this.runs.skipped[reason]!++;
-    if (reason !== state.lastRun?.reason) this.#report(state, skipText(reason));
+    if (reason !== state.lastRun?.reason) {
+      this.#report(state, skipText(reason));
+    }
     return true;
   }
 
@@ -97,8 +129,12 @@ export class Scheduler {
 
   #report({ definition: { name, queue } }: ScheduleState, reason: string): void {
     const minute = Math.floor(this.#node.steadyNow / 60_000);
-    if (this.#reports.minute !== minute) this.#reports = { minute, count: 0 };
-    if (this.#reports.count++ < reportsMax) this.#node.events.note('schedule_skipped', { name, queue, reason });
+    if (this.#reports.minute !== minute) {
+      this.#reports = { minute, count: 0 };
+    }
+    if (this.#reports.count++ < reportsMax) {
+      this.#node.events.note('schedule_skipped', { name, queue, reason });
+    }
   }
 }
 

@@ -19,7 +19,10 @@ test('a disk that can only be read is named, whether the folder is there or not,
     assert.match(await refusal(join(disk, 'file', 'n1')), /a file is in its place$/);
     protectDisk(disk);
     for (const data of [disk, join(disk, 'n1')]) {
-      assert.match(await refusal(data), `The data folder ${data} cannot be used: its disk can only be read; mount it`);
+      assert.match(
+        await refusal(data),
+        `The data folder ${data} cannot be used: its disk can only be read; mount it`,
+      );
     }
     assert.not(existsSync(join(disk, 'n1')));
   }));

@@ -9,7 +9,9 @@ const reasons: Readonly<Record<string, string>> = {
   EEXIST: 'a file is in its place',
 };
 
-/** Creates the data folder if needed. Rejects with advice for the operator if it cannot be written. */
+/**
+ * Creates the data folder if needed. Rejects with advice for the operator if it cannot be written.
+ */
 export async function prepareDataFolder(folder: string): Promise<void> {
   try {
     // Check first: on a read-only disk, `mkdir` misleadingly reports a missing folder.
@@ -17,7 +19,11 @@ export async function prepareDataFolder(folder: string): Promise<void> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    throw new StorageError('failed', `The data folder ${folder} cannot be used: ${reasons[code] ?? message}`, error);
+    throw new StorageError(
+      'failed',
+      `The data folder ${folder} cannot be used: ${reasons[code] ?? message}`,
+      error,
+    );
   }
 }
 
@@ -30,11 +36,18 @@ async function nearest(folder: string): Promise<string> {
   return isThere || dirname(folder) === folder ? folder : nearest(dirname(folder));
 }
 
-/** The files in the data folder that tell local commands the running node's address and an admin session. */
+/**
+ * The files in the data folder that tell local commands the running node's address and an admin
+ * session.
+ */
 const nodeFiles = ['node.json', 'admin.token'] as const;
 
 /** Writes `line` to a file in the data folder `data`, atomically and readable by its owner only. */
-export async function writeNodeFile(data: string, name: (typeof nodeFiles)[number], line: string): Promise<void> {
+export async function writeNodeFile(
+  data: string,
+  name: (typeof nodeFiles)[number],
+  line: string,
+): Promise<void> {
   const temporary = join(data, `${name}.${process.pid}`);
   await writeFile(temporary, `${line}\n`, { mode: 0o600 });
   await rename(temporary, join(data, name));

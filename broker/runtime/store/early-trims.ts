@@ -9,7 +9,9 @@ export interface EarlyTrim {
   readonly isLowOnSpace: boolean;
 }
 
-/** A busy partition trims early many times a minute, so a node reports it only once in this time. */
+/**
+ * A busy partition trims early many times a minute, so a node reports it only once in this time.
+ */
 const reportMs = 3_600_000;
 
 /** Counts the early trims of the partitions that this node leads, and reports them as an event. */
@@ -24,9 +26,17 @@ export class EarlyTrims {
 
   note({ partition, keptMs, isLowOnSpace }: EarlyTrim, steadyNow: number): void {
     this.count += 1;
-    if (steadyNow < this.#reportAt) return;
+    if (steadyNow < this.#reportAt) {
+      return;
+    }
     this.#reportAt = steadyNow + reportMs;
-    const reason = isLowOnSpace ? 'the disk is nearly full' : 'it has reached the size that --history-bytes allows';
-    this.#events.note('history_trimmed_early', { partition, seconds: Math.floor(keptMs / 1_000), reason });
+    const reason = isLowOnSpace
+      ? 'the disk is nearly full'
+      : 'it has reached the size that --history-bytes allows';
+    this.#events.note('history_trimmed_early', {
+      partition,
+      seconds: Math.floor(keptMs / 1_000),
+      reason,
+    });
   }
 }

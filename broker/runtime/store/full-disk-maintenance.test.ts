@@ -6,19 +6,31 @@ import { settled } from '../test/runner-rig.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
-const megabyte = { payload: new Uint8Array(2 ** 20), contentType: 'text/plain', headers: [], key: '', dueAt: 0 };
+const megabyte = {
+  payload: new Uint8Array(2 ** 20),
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+  dueAt: 0,
+};
 
 /** A store whose disk can be too full for checkpoints, or for new entries too. */
 class FillingStorage extends MemoryStorageAdapter {
   refuses: 'nothing' | 'checkpoints' | 'entries' = 'nothing';
 
   override async append(...appended: Parameters<MemoryStorageAdapter['append']>) {
-    if (this.refuses === 'entries') throw new StorageError('full', 'no room');
+    if (this.refuses === 'entries') {
+      throw new StorageError('full', 'no room');
+    }
     return super.append(...appended);
   }
 
-  override async completeCheckpoint(...saved: Parameters<MemoryStorageAdapter['completeCheckpoint']>) {
-    if (this.refuses !== 'nothing') throw new StorageError('full', 'no room');
+  override async completeCheckpoint(
+    ...saved: Parameters<MemoryStorageAdapter['completeCheckpoint']>
+  ) {
+    if (this.refuses !== 'nothing') {
+      throw new StorageError('full', 'no room');
+    }
     return super.completeCheckpoint(...saved);
   }
 
@@ -34,7 +46,8 @@ async function passMinutes({ clock }: RuntimeRig, minutes: number): Promise<void
   }
 }
 
-const megabytesIn = async (storage: FillingStorage) => Math.floor((await storage.stats()).bytes / 2 ** 20);
+const megabytesIn = async (storage: FillingStorage) =>
+  Math.floor((await storage.stats()).bytes / 2 ** 20);
 
 test('purges free their space in every partition while no checkpoint fits, also after a restart', async () => {
   const options = { storage: new FillingStorage(), clock: new TestClock() };
@@ -57,7 +70,9 @@ test('purges free their space in every partition while no checkpoint fits, also 
   await withRuntime(async (rig) => {
     await passMinutes(rig, 1);
     await rig.router.subscriptions.purge(ann, 'reader', 'waiting');
-    for (const queue of queues) await rig.router.queues.purge(ann, queue, 'waiting');
+    for (const queue of queues) {
+      await rig.router.queues.purge(ann, queue, 'waiting');
+    }
     await passMinutes(rig, 2);
     assert.is(await megabytesIn(options.storage), 0);
   }, options);

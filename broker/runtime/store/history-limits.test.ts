@@ -11,12 +11,24 @@ const hour = 3_600_000;
 
 /** Sends a message to the queue `jobs`, acks it, and returns its id. */
 async function runJob({ router }: RuntimeRig, bytes = 2_000): Promise<string> {
-  const message = { queue: 'jobs', payload: new Uint8Array(bytes), contentType: 'text/plain', headers: [], key: '' };
+  const message = {
+    queue: 'jobs',
+    payload: new Uint8Array(bytes),
+    contentType: 'text/plain',
+    headers: [],
+    key: '',
+  };
   await router.send(root, [{ ...message, dueAt: 0, sequence: undefined }], {});
   const request = { max: 1, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
   const [delivery] = await router.queues.receive(root, 'jobs', request, signal);
   const { lease, id } = delivery!;
-  await router.queues.settle(root, 'jobs', { ack: [lease], nack: [], reject: [], extend: [], release: [] });
+  await router.queues.settle(root, 'jobs', {
+    ack: [lease],
+    nack: [],
+    reject: [],
+    extend: [],
+    release: [],
+  });
   return id;
 }
 
@@ -44,8 +56,12 @@ test('in a quiet queue each job is known for its hour, and is deleted soon after
     for (let round = 0; round < 20; round++) {
       ids.unshift(await runJob(rig));
       await passMinutes(rig, 10);
-      if (ids[4]) assert.is(await endOf(rig, ids[4]), 'acked');
-      if (!ids[6]) continue;
+      if (ids[4]) {
+        assert.is(await endOf(rig, ids[4]), 'acked');
+      }
+      if (!ids[6]) {
+        continue;
+      }
       assert.equal(await endOf(rig, ids[6]), { code: 'result_gone' });
       assert.not(await isStored(rig, ids[6]));
     }
@@ -96,9 +112,14 @@ test('early trims are counted, reported once, and named by result_gone', () =>
       await passMinutes(rig, 1);
     }
     assert.is(rig.runtime.figures.earlyTrims, 2);
-    const events = rig.runtime.events.since().events.filter(({ code }) => code === 'history_trimmed_early');
+    const events = rig.runtime.events
+      .since()
+      .events.filter(({ code }) => code === 'history_trimmed_early');
     assert.is(events.length, 1);
-    assert.match(JSON.stringify(await endOf(rig, id)), /result_gone.*goes back only 180 s.*--history-bytes/);
+    assert.match(
+      JSON.stringify(await endOf(rig, id)),
+      /result_gone.*goes back only 180 s.*--history-bytes/,
+    );
   }));
 
 test('the limits of the history need feature level 7 and a value in their range', async () => {

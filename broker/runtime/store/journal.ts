@@ -1,6 +1,10 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { type AppendBatch, type StorageAdapter, StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import {
+  type AppendBatch,
+  type StorageAdapter,
+  StorageError,
+} from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SyncTimer } from './sync-timer.ts';
 
@@ -9,7 +13,10 @@ export interface JournalOwner {
   readonly partition: number;
   /** Called when the partition's oldest pending write is durable. */
   written(): void;
-  /** Called when all of the partition's pending writes have failed. None of them was stored or will be. */
+  /**
+   * Called when all of the partition's pending writes have failed. None of them was stored or will
+   * be.
+   */
   notWritten(code: ErrorCode): void;
 }
 
@@ -23,14 +30,17 @@ interface Item {
   readonly bytes: number;
 }
 
-/** The size limit of a transaction, because all other writes wait for it. A single write may be larger. */
+/**
+ * The size limit of a transaction, because all other writes wait for it. A single write may be
+ * larger.
+ */
 const transactionBytesMax = 2 * 1024 * 1024;
 /** Writes above this size may fill only half of a transaction, so small writes always fit in. */
 const smallBytesMax = 64 * 1024;
 
 /**
- * The single writer for all partitions of a node. Writes that arrive during a transaction form the next one and share
- * its fsync (group commit).
+ * The single writer for all partitions of a node. Writes that arrive during a transaction form the
+ * next one and share its fsync (group commit).
  */
 export class Journal {
   readonly #storage: StorageAdapter;
@@ -47,7 +57,10 @@ export class Journal {
   /** Bytes of log entries submitted for writing since the process started. */
   handedInBytes = 0;
 
-  /** Creates the node's group-commit writer. `onWritten` receives the duration and size of each transaction. */
+  /**
+   * Creates the node's group-commit writer. `onWritten` receives the duration and size of each
+   * transaction.
+   */
   constructor(
     storage: StorageAdapter,
     onFailure: (error: Error) => void,
@@ -70,13 +83,16 @@ export class Journal {
     this.#waiting.push({ owner, write, bytes });
     this.inFlightBytes += bytes;
     this.handedInBytes += bytes;
-    // Start a microtask later, so that the writes of other partitions for the same request join the transaction.
+    // Start a microtask later, so that the writes of other partitions for the same request join the
+    // transaction.
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
   /** Resolves when no write is pending. */
   async drained(): Promise<void> {
-    while (this.#writing !== undefined) await this.#writing;
+    while (this.#writing !== undefined) {
+      await this.#writing;
+    }
   }
 
   async #write(): Promise<void> {
@@ -106,25 +122,36 @@ export class Journal {
 
   #perform(items: readonly Item[]): Promise<void> {
     const { owner, write } = items[0]!;
-    if (write.type === 'truncate') return this.#storage.truncate(owner.partition, write.end);
+    if (write.type === 'truncate') {
+      return this.#storage.truncate(owner.partition, write.end);
+    }
     const batches: AppendBatch[] = [];
-    for (const item of items)
-      if (item.write.type === 'append') for (const batch of item.write.batches) batches.push(batch);
+    for (const item of items) {
+      if (item.write.type === 'append') {
+        for (const batch of item.write.batches) {
+          batches.push(batch);
+        }
+      }
+    }
     return this.#storage.append(batches);
   }
 
   /**
-   * Takes the waiting writes for the next transaction: the oldest, and all others that fit. Small writes may overtake
-   * large ones of other partitions, never of their own. A truncation gets its own transaction.
+   * Takes the waiting writes for the next transaction: the oldest, and all others that fit. Small
+   * writes may overtake large ones of other partitions, never of their own. A truncation gets its
+   * own transaction.
    */
   #takeTransaction(): Item[] {
     const taken = this.#waiting.splice(0, 1);
     let { bytes } = taken[0]!;
-    if (taken[0]!.write.type === 'truncate' || this.#waiting.length === 0) return taken;
+    if (taken[0]!.write.type === 'truncate' || this.#waiting.length === 0) {
+      return taken;
+    }
     const left: Item[] = [];
     const passedOver = new Set<JournalOwner>();
     for (const item of this.#waiting) {
-      const room = (item.bytes > smallBytesMax ? transactionBytesMax / 2 : transactionBytesMax) - bytes;
+      const room =
+        (item.bytes > smallBytesMax ? transactionBytesMax / 2 : transactionBytesMax) - bytes;
       if (item.write.type === 'truncate' || item.bytes > room || passedOver.has(item.owner)) {
         passedOver.add(item.owner);
         left.push(item);
@@ -137,7 +164,10 @@ export class Journal {
     return taken;
   }
 
-  /** Handles a failed transaction. On a full disk all waiting writes fail too, because they may build on it. */
+  /**
+   * Handles a failed transaction. On a full disk all waiting writes fail too, because they may
+   * build on it.
+   */
   #refuse(items: readonly Item[], error: unknown): void {
     if (!(error instanceof StorageError && error.code === 'full')) {
       this.#failed = true;
@@ -149,24 +179,46 @@ export class Journal {
       this.inFlightBytes -= bytes;
       owners.add(owner);
     }
-    for (const owner of owners) owner.notWritten('storage_full');
+    for (const owner of owners) {
+      owner.notWritten('storage_full');
+    }
   }
 }
 
 function bytesOf(write: JournalWrite): number {
-  if (write.type === 'truncate') return 0;
+  if (write.type === 'truncate') {
+    return 0;
+  }
   let bytes = 0;
-  for (const { entries } of write.batches) for (const entry of entries) bytes += entry.length;
+  for (const { entries } of write.batches) {
+    for (const entry of entries) {
+      bytes += entry.length;
+    }
+  }
   return bytes;
 }
 
-/** Throws `too_many_requests` while too many bytes wait for the disk. Only sends are checked: acks free disk space. */
-export function requireJournalCapacity({ inFlightBytes }: { readonly inFlightBytes: number }): void {
-  if (inFlightBytes <= limits.inFlightBytesMax) return;
-  throw new BrokerError('too_many_requests', { detail: 'Too many bytes wait for the disk.', retryAfterMs: 250 });
+/**
+ * Throws `too_many_requests` while too many bytes wait for the disk. Only sends are checked: acks
+ * free disk space.
+ */
+export function requireJournalCapacity({
+  inFlightBytes,
+}: {
+  readonly inFlightBytes: number;
+}): void {
+  if (inFlightBytes <= limits.inFlightBytesMax) {
+    return;
+  }
+  throw new BrokerError('too_many_requests', {
+    detail: 'Too many bytes wait for the disk.',
+    retryAfterMs: 250,
+  });
 }
 
 /** Swallows a full-disk error and rethrows all others. For writes that can be repeated later. */
 export function ignoreFullDisk(error: unknown): void {
-  if (!(error instanceof StorageError && error.code === 'full')) throw error;
+  if (!(error instanceof StorageError && error.code === 'full')) {
+    throw error;
+  }
 }

@@ -11,16 +11,23 @@ interface LargeRow {
   readonly length: number;
 }
 
-/** The latest large entries that were read from the store. Their readers share one copy for as long as any keeps it. */
+/**
+ * The latest large entries that were read from the store. Their readers share one copy for as long
+ * as any keeps it.
+ */
 export class LargeRows {
   #rows: LargeRow[] = [];
 
   add(partition: number, rows: readonly ReadRow[]): void {
     for (const { offset, bytes } of rows) {
       const { buffer, byteOffset: start, length } = bytes;
-      if (length < largeRowBytes || this.get(partition, offset) !== undefined) continue;
+      if (length < largeRowBytes || this.get(partition, offset) !== undefined) {
+        continue;
+      }
       this.#rows.push({ partition, offset, buffer: new WeakRef(buffer), start, length });
-      if (this.#rows.length > rowsMax) this.#rows.shift();
+      if (this.#rows.length > rowsMax) {
+        this.#rows.shift();
+      }
     }
   }
 

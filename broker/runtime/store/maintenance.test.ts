@@ -7,14 +7,23 @@ import { type TestClock, withRuntime } from '../test/with-runtime.ts';
 import { Maintenance, type MaintenanceSettings } from './maintenance.ts';
 
 const ann = { user: 'ann', admin: false };
-const message = { queue: 'orders', payload: new Uint8Array(1), contentType: 'text/plain', headers: [], key: '' };
+const message = {
+  queue: 'orders',
+  payload: new Uint8Array(1),
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+};
 
 /** A store that can be told to fail with a full disk, or to stall, when a floor is raised. */
 class StubbornStorage extends MemoryStorageAdapter {
   keepsFloor = false;
   looks: Promise<void> = Promise.resolve();
   readonly scannedFrom: number[] = [];
-  /** If set, collects a copy of the store before each checkpoint write, as a crash there would leave it. */
+  /**
+   * If set, collects a copy of the store before each checkpoint write, as a crash there would leave
+   * it.
+   */
   ends: MemoryStorageAdapter[] | undefined;
 
   override async readStreams(...asked: Parameters<MemoryStorageAdapter['readStreams']>) {
@@ -25,16 +34,22 @@ class StubbornStorage extends MemoryStorageAdapter {
 
   override async prune(partition: number, slice: PruneSlice): Promise<void> {
     this.ends?.push(this.copy());
-    if (this.keepsFloor && slice.floor !== undefined) throw new StorageError('full', 'no room');
+    if (this.keepsFloor && slice.floor !== undefined) {
+      throw new StorageError('full', 'no room');
+    }
     return super.prune(partition, slice);
   }
 
-  override async saveCheckpointSlice(...saved: Parameters<MemoryStorageAdapter['saveCheckpointSlice']>): Promise<void> {
+  override async saveCheckpointSlice(
+    ...saved: Parameters<MemoryStorageAdapter['saveCheckpointSlice']>
+  ): Promise<void> {
     this.ends?.push(this.copy());
     return super.saveCheckpointSlice(...saved);
   }
 
-  override async completeCheckpoint(...saved: Parameters<MemoryStorageAdapter['completeCheckpoint']>): Promise<void> {
+  override async completeCheckpoint(
+    ...saved: Parameters<MemoryStorageAdapter['completeCheckpoint']>
+  ): Promise<void> {
     this.ends?.push(this.copy());
     return super.completeCheckpoint(...saved);
   }
@@ -42,7 +57,11 @@ class StubbornStorage extends MemoryStorageAdapter {
 
 test('a queue that is removed during its checkpoint leaves no index blocks', async () => {
   const storage = new StubbornStorage();
-  const maintenance = { checkpointEntries: 4, checkpointMs: 0, history: { bytes: 200, ms: 1_000_000 } };
+  const maintenance = {
+    checkpointEntries: 4,
+    checkpointMs: 0,
+    history: { bytes: 200, ms: 1_000_000 },
+  };
   let stored = { partition: 0, group: 0 };
   await withRuntime(
     async ({ router, clock }) => {
@@ -55,7 +74,9 @@ test('a queue that is removed during its checkpoint leaves no index blocks', asy
       };
       storage.keepsFloor = true;
       // One round requests the trim, and the next one carries it out.
-      for (let count = 0; count < 3; count++) await round();
+      for (let count = 0; count < 3; count++) {
+        await round();
+      }
       assert.is.not(await blocksOf(storage, stored), 0);
       storage.keepsFloor = false;
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -88,9 +109,20 @@ test('after a crash at any point, the next run deletes the consumed index blocks
         }
         assert.is(await blocksOf(storage, stored), 2);
         const request = { max: passed, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
-        const deliveries = await router.queues.receive(ann, 'orders', request, new AbortController().signal);
+        const deliveries = await router.queues.receive(
+          ann,
+          'orders',
+          request,
+          new AbortController().signal,
+        );
         const ack = deliveries.map(({ lease }) => lease);
-        await router.queues.settle(ann, 'orders', { ack, nack: [], reject: [], extend: [], release: [] });
+        await router.queues.settle(ann, 'orders', {
+          ack,
+          nack: [],
+          reject: [],
+          extend: [],
+          release: [],
+        });
         storage.ends = [];
       },
       { storage, maintenance },
@@ -132,7 +164,14 @@ test('history that is over is trimmed once, and a node at rest writes nothing mo
 test('two snapshots and a maintenance round run one after the other', async () => {
   const maintenance = new Maintenance(
     new MemoryStorageAdapter(),
-    { now: () => 0, earliest: () => 0, doubtMs: 0, steady: () => 0, setBy: 0, every: () => () => {} },
+    {
+      now: () => 0,
+      earliest: () => 0,
+      doubtMs: 0,
+      steady: () => 0,
+      setBy: 0,
+      every: () => () => {},
+    },
     { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1, ms: 1 }, sweepOffsets: 1 },
     { limits: () => undefined, trimmedEarly: () => {} },
   );
@@ -151,7 +190,10 @@ test('two snapshots and a maintenance round run one after the other', async () =
 });
 
 /** Runs a node on the store for a minute, so that it deletes what the stopped node left. */
-function runForAMinute(storage: MemoryStorageAdapter, maintenance: Partial<MaintenanceSettings>): Promise<void> {
+function runForAMinute(
+  storage: MemoryStorageAdapter,
+  maintenance: Partial<MaintenanceSettings>,
+): Promise<void> {
   return withRuntime(({ clock }) => passMinute(clock), { storage, maintenance });
 }
 
@@ -162,7 +204,10 @@ async function passMinute(clock: TestClock): Promise<void> {
   }
 }
 
-async function blocksOf(storage: MemoryStorageAdapter, { partition, group }: { partition: number; group: number }) {
+async function blocksOf(
+  storage: MemoryStorageAdapter,
+  { partition, group }: { partition: number; group: number },
+) {
   return (await storage.readBlocks(partition, group, 0, 0, 100)).length;
 }
 
@@ -179,14 +224,22 @@ test('when disk space is low, settled messages are deleted at once', async () =>
       return { ...(await super.stats()), freeBytes: limits.freeBytesReserve * 1.5 };
     }
   }
-  const maintenance = { checkpointEntries: 1_000, checkpointMs: 0, history: { bytes: 32 * 1024, ms: 3_600_000 } };
+  const maintenance = {
+    checkpointEntries: 1_000,
+    checkpointMs: 0,
+    history: { bytes: 32 * 1024, ms: 3_600_000 },
+  };
   const floorIn = async (storage: MemoryStorageAdapter) => {
     let floor = 0;
     await withRuntime(
       async ({ router, runtime, clock }) => {
         const { partition } = await router.createQueue(ann, 'orders', {});
         for (let count = 0; count < 20; count++) {
-          await router.send(ann, [{ ...message, payload: Buffer.alloc(256), dueAt: 0, sequence: undefined }], {});
+          await router.send(
+            ann,
+            [{ ...message, payload: Buffer.alloc(256), dueAt: 0, sequence: undefined }],
+            {},
+          );
         }
         for (let second = 0; second < 10; second++) {
           clock.tick(1_000);
@@ -211,9 +264,20 @@ test('the space of a few large messages is free within a minute of their acks', 
       const { partition } = await router.createQueue(ann, 'orders', {});
       await router.send(ann, Array(8).fill(large), {});
       const request = { max: 8, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
-      const deliveries = await router.queues.receive(ann, 'orders', request, new AbortController().signal);
+      const deliveries = await router.queues.receive(
+        ann,
+        'orders',
+        request,
+        new AbortController().signal,
+      );
       const ack = deliveries.map(({ lease }) => lease);
-      await router.queues.settle(ann, 'orders', { ack, nack: [], reject: [], extend: [], release: [] });
+      await router.queues.settle(ann, 'orders', {
+        ack,
+        nack: [],
+        reject: [],
+        extend: [],
+        release: [],
+      });
       await passMinute(clock);
       assert.ok((await bytesOf(storage, partition)) < 2_000_000);
     },
@@ -233,11 +297,15 @@ test('the space of a deleted queue is free within a minute, or in the next run a
         await passMinute(clock);
         assert.ok((await bytesOf(storage, partition)) > 7_000_000);
         await router.deleteQueue(ann, 'orders', { ifEmpty: false });
-        if (!stopsBefore) await passMinute(clock);
+        if (!stopsBefore) {
+          await passMinute(clock);
+        }
       },
       { storage, maintenance },
     );
-    if (stopsBefore) await runForAMinute(storage, maintenance);
+    if (stopsBefore) {
+      await runForAMinute(storage, maintenance);
+    }
     await storage.open();
     assert.ok((await bytesOf(storage, partition)) < 2_000_000);
   }
@@ -245,13 +313,21 @@ test('the space of a deleted queue is free within a minute, or in the next run a
 
 test("a deleted topic's space is free after a crash at any point, and later starts do not scan the backlog", async () => {
   const storage = new StubbornStorage();
-  const maintenance = { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1_000, ms: 1_000 } };
+  const maintenance = {
+    checkpointEntries: 1,
+    checkpointMs: 0,
+    history: { bytes: 1_000, ms: 1_000 },
+  };
   let partition = 0;
   await withRuntime(
     async ({ router, clock }) => {
       partition = (await router.createQueue(ann, 'orders', {})).partition;
       await router.topics.create(ann, 'orders', {});
-      await router.send(ann, Array(3).fill({ ...large, queue: '', topic: { name: 'orders', path: '' } }), {});
+      await router.send(
+        ann,
+        Array(3).fill({ ...large, queue: '', topic: { name: 'orders', path: '' } }),
+        {},
+      );
       await router.send(ann, [{ ...message, dueAt: 0, sequence: undefined }], {});
       await passMinute(clock);
       assert.ok((await bytesOf(storage, partition)) > 2_000_000);
@@ -278,7 +354,10 @@ test("a deleted topic's space is free after a crash at any point, and later star
 });
 
 async function bytesOf(storage: MemoryStorageAdapter, partition: number): Promise<number> {
-  const rows = await storage.read(partition, 0, Number.MAX_SAFE_INTEGER, { rows: 1_000, bytes: 1e9 });
+  const rows = await storage.read(partition, 0, Number.MAX_SAFE_INTEGER, {
+    rows: 1_000,
+    bytes: 1e9,
+  });
   return rows.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }
 

@@ -1,5 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
-import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type {
+  CheckpointPart,
+  IndexBlock,
+  StorageAdapter,
+} from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/groups/garbage.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
 import { mustMoveAgain } from '../../core/groups/moved-letters.ts';
@@ -16,11 +20,13 @@ export interface MaintenanceSettings {
   readonly checkpointEntries: number;
   /** The minimum time between checkpoints, unless eight times `checkpointEntries` have arrived. */
   readonly checkpointMs: number;
-  /** The limits of the catalog's history, and of the other partitions until an admin sets others. */
+  /**
+   * The limits of the catalog's history, and of the other partitions until an admin sets others.
+   */
   readonly history: HistoryLimits;
   /**
-   * A sweep scans the log for topic messages to delete. It runs early only after topics and subscriptions have released
-   * at least this many offsets.
+   * A sweep scans the log for topic messages to delete. It runs early only after topics and
+   * subscriptions have released at least this many offsets.
    */
   readonly sweepOffsets: number;
 }
@@ -34,26 +40,47 @@ export const maintenanceDefaults: MaintenanceSettings = {
 
 /** When disk space is low, the history keeps at most its default size divided by this. */
 const shortHistory = 32;
-/** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
+/**
+ * A checkpoint is also due after this many bytes, because a few large messages do not reach the
+ * entry count.
+ */
 const checkpointBytesMax = 8 * 1024 * 1024;
-/** The time that obsolete log entries wait for the checkpoint that deletes them, unless checkpoints are large. */
+/**
+ * The time that obsolete log entries wait for the checkpoint that deletes them, unless checkpoints
+ * are large.
+ */
 const garbageMs = 10_000;
 /**
- * A checkpoint rewrites all senders and keys, and the whole part of a changed queue. From `bytes` on, it is written for
- * garbage alone only if each `bytesPerEntry` of it deletes a log entry, or after `waitMs`.
+ * A checkpoint rewrites all senders and keys, and the whole part of a changed queue. From `bytes`
+ * on, it is written for garbage alone only if each `bytesPerEntry` of it deletes a log entry, or
+ * after `waitMs`.
  */
 const largeCheckpoint = { bytes: 256 * 1024, bytesPerEntry: 16 * 1024, waitMs: 300_000 };
 /** The minimum pause before the next periodic scan for topic messages that can be deleted. */
 const sweepMs = 30_000;
-/** After a scan for deletable topic messages, the next periodic one waits at least this many times its duration. */
+/**
+ * After a scan for deletable topic messages, the next periodic one waits at least this many times
+ * its duration.
+ */
 const sweepShare = 20;
-/** The longest pause between two periodic scans. A scan during which the node was frozen seems to have taken long. */
+/**
+ * The longest pause between two periodic scans. A scan during which the node was frozen seems to
+ * have taken long.
+ */
 const sweepMsMax = 3_600_000;
-/** A trim that is not committed after this time is requested again, because a full disk may have refused its entry. */
+/**
+ * A trim that is not committed after this time is requested again, because a full disk may have
+ * refused its entry.
+ */
 const trimAgainMs = 10_000;
-/** After a restore or a recovery, the history is kept this long at most for moved letters that wait to be sent again. */
+/**
+ * After a restore or a recovery, the history is kept this long at most for moved letters that wait
+ * to be sent again.
+ */
 const movesKeptMs = 3_600_000;
-/** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
+/**
+ * The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile.
+ */
 const finishMs = 1_000;
 
 export interface MaintainedPartition {
@@ -66,7 +93,10 @@ export interface MaintainedPartition {
 
 /** The node's part in trimming the history. */
 export interface HistoryKeeper {
-  /** Returns the limits that hold for the cluster. Undefined while they are unknown: nothing is trimmed then. */
+  /**
+   * Returns the limits that hold for the cluster. Undefined while they are unknown: nothing is
+   * trimmed then.
+   */
   limits(): HistoryLimits | undefined;
   trimmedEarly(trim: EarlyTrim): void;
 }
@@ -76,30 +106,48 @@ interface Progress {
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
-  /** The size of the largest part or the header of the last checkpoint. The next one probably writes it again. */
+  /**
+   * The size of the largest part or the header of the last checkpoint. The next one probably writes
+   * it again.
+   */
   largestPartBytes: number;
-  /** The latest request to trim the log's history. While it may still be committed, no request may name a lower offset. */
+  /**
+   * The latest request to trim the log's history. While it may still be committed, no request may
+   * name a lower offset.
+   */
   trimRequest?: { readonly below: number; readonly at: number };
   /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
   readonly unpruned: GarbageRound[];
-  /** The earliest time of the next periodic scan for messages that no topic or subscription needs any more. */
+  /**
+   * The earliest time of the next periodic scan for messages that no topic or subscription needs
+   * any more.
+   */
   sweepAt: number;
   /** The end of the wait for moved letters that must be sent again, while there are any. */
   movesKeptUntil?: number | undefined;
 }
 
-/** Aborts pruning when the node stops. The next start finds the same garbage by replaying from the last checkpoint. */
+/**
+ * Aborts pruning when the node stops. The next start finds the same garbage by replaying from the
+ * last checkpoint.
+ */
 class PruningAborted extends Error {}
 
-/** Writes checkpoints and prunes logs, one partition at a time, in small steps between the writes of new entries. */
+/**
+ * Writes checkpoints and prunes logs, one partition at a time, in small steps between the writes of
+ * new entries.
+ */
 export class Maintenance {
   /**
-   * Set when disk space is low: settled messages are then deleted at once. Otherwise pruning would wait for new
-   * entries, which a full node refuses.
+   * Set when disk space is low: settled messages are then deleted at once. Otherwise pruning would
+   * wait for new entries, which a full node refuses.
    */
   isLowOnSpace = false;
   readonly #storage: StorageAdapter;
-  /** A wrapper of the store for deleting old log entries. It refuses to delete once the node is stopping. */
+  /**
+   * A wrapper of the store for deleting old log entries. It refuses to delete once the node is
+   * stopping.
+   */
   readonly #pruned: PrunedStorage;
   /** The deadline for the last checkpoints, in ms. Set when the node stops. */
   #finishBy: number | undefined;
@@ -112,7 +160,12 @@ export class Maintenance {
   /** Resolves when all queued work has ended. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(storage: StorageAdapter, clock: Clock, settings: MaintenanceSettings, keeper: HistoryKeeper) {
+  constructor(
+    storage: StorageAdapter,
+    clock: Clock,
+    settings: MaintenanceSettings,
+    keeper: HistoryKeeper,
+  ) {
     this.#storage = storage;
     this.#pruned = {
       readBlocks: async (...asked) => {
@@ -125,7 +178,9 @@ export class Maintenance {
         return storage.readStreams(...asked);
       },
       prune: async (...asked) => {
-        if (this.#finishBy !== undefined) throw new PruningAborted();
+        if (this.#finishBy !== undefined) {
+          throw new PruningAborted();
+        }
         await storage.prune(...asked);
       },
     };
@@ -135,18 +190,24 @@ export class Maintenance {
   }
 
   /**
-   * Sets up a log's tracking of deletable entries. `floor` is the offset up to which the log is compacted. Call it
-   * before replay, so that messages settled since the checkpoint are marked for deletion again.
+   * Sets up a log's tracking of deletable entries. `floor` is the offset up to which the log is
+   * compacted. Call it before replay, so that messages settled since the checkpoint are marked for
+   * deletion again.
    */
   prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
     span.limits = this.#settings.history;
-    if (fold instanceof GroupFold) fold.garbage.floor = floor;
+    if (fold instanceof GroupFold) {
+      fold.garbage.floor = floor;
+    }
   }
 
   add(partition: MaintainedPartition, checkpointOffset: number): void {
     const { fold } = partition.log;
-    // A sweep reads the whole backlog. A checkpoint without topics leaves none of their messages behind.
-    if (fold instanceof GroupFold && !fold.sharesMessages) fold.garbage.sharedEnded = 0;
+    // A sweep reads the whole backlog. A checkpoint without topics leaves none of their messages
+    // behind.
+    if (fold instanceof GroupFold && !fold.sharesMessages) {
+      fold.garbage.sharedEnded = 0;
+    }
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
@@ -159,7 +220,9 @@ export class Maintenance {
     await this.#last;
   }
 
-  /** Runs all checkpoints and log pruning that are due, or joins the pass that is already running. */
+  /**
+   * Runs all checkpoints and log pruning that are due, or joins the pass that is already running.
+   */
   run(): Promise<void> {
     this.#running ??= this.#exclusive(() => this.#round(false)).finally(() => {
       this.#running = undefined;
@@ -168,8 +231,8 @@ export class Maintenance {
   }
 
   /**
-   * Writes last checkpoints, so that the next start has little to replay. Nothing is deleted: a partition that would
-   * have to prune first keeps its old checkpoint.
+   * Writes last checkpoints, so that the next start has little to replay. Nothing is deleted: a
+   * partition that would have to prune first keeps its old checkpoint.
    */
   finish(): Promise<void> {
     this.#finishBy = this.#clock.steady() + finishMs;
@@ -193,80 +256,135 @@ export class Maintenance {
   }
 
   #checkDeadline(): void {
-    if (this.#finishBy !== undefined && this.#clock.steady() > this.#finishBy) throw new PruningAborted();
+    if (this.#finishBy !== undefined && this.#clock.steady() > this.#finishBy) {
+      throw new PruningAborted();
+    }
   }
 
   async #round(everything: boolean): Promise<void> {
     let fullDisk: unknown;
     // A checkpoint that does not fit must not stop the deletes that make room for it.
     const goOn = (error: unknown) => {
-      if (error instanceof PruningAborted) return;
+      if (error instanceof PruningAborted) {
+        return;
+      }
       ignoreFullDisk(error);
       fullDisk = error;
     };
     for (const [partition, progress] of this.#progress) {
       const { log } = partition;
-      if (!everything) this.#maybeTrim(partition, progress);
-      const isDue = everything ? log.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress);
-      if (isDue) await this.#checkpoint(partition, progress).catch(goOn);
+      if (!everything) {
+        this.#maybeTrim(partition, progress);
+      }
+      const isDue = everything
+        ? log.highWatermark > progress.checkpointOffset
+        : this.#isDue(partition, progress);
+      if (isDue) {
+        await this.#checkpoint(partition, progress).catch(goOn);
+      }
       const lacksRoom = fullDisk !== undefined;
       if ((!isDue || lacksRoom) && this.#isSweepDue(partition, progress, lacksRoom)) {
         await this.#sweep(partition, progress, log.fold as GroupFold).catch(goOn);
       }
     }
-    if (fullDisk !== undefined) throw fullDisk;
+    if (fullDisk !== undefined) {
+      throw fullDisk;
+    }
   }
 
   #isDue({ log }: MaintainedPartition, progress: Progress): boolean {
     const entries = log.highWatermark - progress.checkpointOffset;
-    if (entries === 0) return false;
+    if (entries === 0) {
+      return false;
+    }
     const { checkpointMs } = this.#settings;
     const checkpointEntries = this.isLowOnSpace ? 1 : this.#settings.checkpointEntries;
     const age = this.#clock.steady() - progress.checkpointAt;
-    if (entries >= checkpointEntries * 8 && progress.unpruned.length === 0) return true;
-    const isLong = entries >= checkpointEntries || log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
-    if (isLong && age >= checkpointMs) return true;
-    if (age < garbageMs || !hasGarbage(log, progress)) return false;
+    if (entries >= checkpointEntries * 8 && progress.unpruned.length === 0) {
+      return true;
+    }
+    const isLong =
+      entries >= checkpointEntries ||
+      log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
+    if (isLong && age >= checkpointMs) {
+      return true;
+    }
+    if (age < garbageMs || !hasGarbage(log, progress)) {
+      return false;
+    }
     return age >= largeCheckpoint.waitMs || isWorthCheckpoint(log, progress);
   }
 
   /** Whether the periodic scan for deletable topic messages is due. */
-  #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress, lacksRoom: boolean): boolean {
-    // Even a few messages may be large. After a start their number is unknown (infinite), and the first scan follows a
-    // checkpoint instead, unless the disk has no room for checkpoints.
-    if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
+  #isSweepDue(
+    { log: { fold } }: MaintainedPartition,
+    { sweepAt }: Progress,
+    lacksRoom: boolean,
+  ): boolean {
+    // Even a few messages may be large. After a start their number is unknown (infinite), and the
+    // first scan follows a checkpoint instead, unless the disk has no room for checkpoints.
+    if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) {
+      return false;
+    }
     const { sharedEnded } = fold.garbage;
-    if (lacksRoom) return sharedEnded > 0;
-    return sharedEnded > 0 && Number.isFinite(sharedEnded) && (this.isLowOnSpace || this.#clock.steady() >= sweepAt);
+    if (lacksRoom) {
+      return sharedEnded > 0;
+    }
+    return (
+      sharedEnded > 0 &&
+      Number.isFinite(sharedEnded) &&
+      (this.isLowOnSpace || this.#clock.steady() >= sweepAt)
+    );
   }
 
-  /** Asks the leader to drop log history beyond the size or age limit. It takes effect at commit. */
+  /**
+   * Asks the leader to drop log history beyond the size or age limit. It takes effect at commit.
+   */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
     const { log } = partition;
     const { span, fold } = log;
     const hasMessages = fold instanceof GroupFold;
     const history = hasMessages ? this.#keeper.limits() : this.#settings.history;
-    if (history === undefined) return;
+    if (history === undefined) {
+      return;
+    }
     // Followers need the limits too, because they may lead later.
     span.limits = history;
     const knowsNoTime = this.#clock.doubtMs === Number.POSITIVE_INFINITY;
-    if (!partition.isServing || knowsNoTime || this.#keepsMoves(partition, progress)) return;
+    if (!partition.isServing || knowsNoTime || this.#keepsMoves(partition, progress)) {
+      return;
+    }
     const { isLowOnSpace } = this;
     const now = this.#clock.earliest();
-    const bytesMax = isLowOnSpace ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory) : undefined;
+    const bytesMax = isLowOnSpace
+      ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory)
+      : undefined;
     const point = span.dueTrim(now, bytesMax);
-    if (point === undefined) return;
+    if (point === undefined) {
+      return;
+    }
     const { below = 0, at = 0 } = progress.trimRequest ?? {};
     const isNew = point.offset > below;
     const wasRefused = this.#clock.steady() - at >= trimAgainMs && log.logEnd === log.highWatermark;
-    if (!isNew && !wasRefused) return;
+    if (!isNew && !wasRefused) {
+      return;
+    }
     progress.trimRequest = { below: point.offset, at: this.#clock.steady() };
     partition.tell({ type: 'trim', below: point.offset });
-    if (!isNew || !hasMessages || !span.isEarly(point, now)) return;
-    this.#keeper.trimmedEarly({ partition: partition.partition, keptMs: Math.max(0, now - point.at), isLowOnSpace });
+    if (!isNew || !hasMessages || !span.isEarly(point, now)) {
+      return;
+    }
+    this.#keeper.trimmedEarly({
+      partition: partition.partition,
+      keptMs: Math.max(0, now - point.at),
+      isLowOnSpace,
+    });
   }
 
-  /** Whether the history must stay for now, because it may have the only copies of moved dead letters. */
+  /**
+   * Whether the history must stay for now, because it may have the only copies of moved dead
+   * letters.
+   */
   #keepsMoves({ log }: MaintainedPartition, progress: Progress): boolean {
     const now = this.#clock.steady();
     const isNeeded = log.fold instanceof GroupFold && mustMoveAgain(log as PartitionLog<GroupFold>);
@@ -283,22 +401,35 @@ export class Maintenance {
     progress.checkpointAt = this.#clock.steady();
     const groups = log.fold instanceof GroupFold ? log.fold : undefined;
     const blocks = groups?.beginFlush() ?? [];
-    // Take the garbage at the same instant. A group removed while its blocks are written waits for the next checkpoint.
-    if (groups) progress.unpruned.push(groups.garbage.take());
-    const parts = log.fold.takeDirtyParts(new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])));
+    // Take the garbage at the same instant. A group removed while its blocks are written waits for
+    // the next checkpoint.
+    if (groups) {
+      progress.unpruned.push(groups.garbage.take());
+    }
+    const parts = log.fold.takeDirtyParts(
+      new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])),
+    );
     const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
-    // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
+    // Take the cursors now too. Later cursors would delete index blocks that later garbage still
+    // needs.
     const cursors = groups ? cursorsOf(plan, groups) : new Map();
-    const needsLastSweep = groups !== undefined && !groups.sharesMessages && groups.garbage.sharedEnded > 0;
+    const needsLastSweep =
+      groups !== undefined && !groups.sharesMessages && groups.garbage.sharedEnded > 0;
     const pruner = new Pruner(this.#pruned, partition.partition);
     try {
       if (groups) {
-        // First finish a floor move that a full disk interrupted. Rows that it keeps may be in this round's garbage.
+        // First finish a floor move that a full disk interrupted. Rows that it keeps may be in this
+        // round's garbage.
         await pruner.raiseFloor(log, groups, groups.garbage.floor);
-        // Prune before the checkpoint is written. After a crash in between, replay finds the same garbage again.
-        for (const round of progress.unpruned) await pruner.deleteGarbage(round);
+        // Prune before the checkpoint is written. After a crash in between, replay finds the same
+        // garbage again.
+        for (const round of progress.unpruned) {
+          await pruner.deleteGarbage(round);
+        }
         await pruner.deletePassedBlocks(groups, cursors);
-        if (needsLastSweep) await this.#sweep(partition, progress, groups);
+        if (needsLastSweep) {
+          await this.#sweep(partition, progress, groups);
+        }
       }
       await writeCheckpoint(this.#storage, partition.partition, plan);
       // Some parts are encoded only as they are written.
@@ -317,18 +448,34 @@ export class Maintenance {
     }
     // The checkpoint is valid even if the deletes below fail on a full disk.
     await pruner.raiseFloor(log, groups, Math.min(log.trimmed, plan.offset));
-    if (groups) await this.#maybeSweep(partition, progress, groups);
+    if (groups) {
+      await this.#maybeSweep(partition, progress, groups);
+    }
   }
 
-  /** Scans old topic messages and deletes the obsolete ones, if enough may have become obsolete since the last scan. */
-  async #maybeSweep(partition: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
-    // The threshold grows with the rows that the last scan kept, so a row is examined only about twice.
+  /**
+   * Scans old topic messages and deletes the obsolete ones, if enough may have become obsolete
+   * since the last scan.
+   */
+  async #maybeSweep(
+    partition: MaintainedPartition,
+    progress: Progress,
+    fold: GroupFold,
+  ): Promise<void> {
+    // The threshold grows with the rows that the last scan kept, so a row is examined only about
+    // twice.
     const { sharedEnded, sharedRows } = fold.garbage;
-    if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) await this.#sweep(partition, progress, fold);
+    if (sharedEnded >= Math.max(this.#settings.sweepOffsets, sharedRows)) {
+      await this.#sweep(partition, progress, fold);
+    }
   }
 
   /** Deletes the stored topic messages that no topic or subscription needs any more. */
-  async #sweep({ partition, log }: MaintainedPartition, progress: Progress, fold: GroupFold): Promise<void> {
+  async #sweep(
+    { partition, log }: MaintainedPartition,
+    progress: Progress,
+    fold: GroupFold,
+  ): Promise<void> {
     const { garbage } = fold;
     const since = this.#clock.steady();
     const ended = garbage.sharedEnded;
@@ -345,7 +492,9 @@ export class Maintenance {
       garbage.sharedRows = kept;
     } catch (error) {
       garbage.sharedEnded += ended;
-      for (const [from, to] of released) garbage.released.add(from, to);
+      for (const [from, to] of released) {
+        garbage.released.add(from, to);
+      }
       throw error;
     }
     const now = this.#clock.steady();
@@ -355,13 +504,24 @@ export class Maintenance {
 
 /** Whether the partition has obsolete log entries for the next checkpoint to delete. */
 function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
-  return trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty);
+  return (
+    trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty)
+  );
 }
 
 /** Whether the garbage justifies the size of the checkpoint that deletes it. */
-function isWorthCheckpoint({ fold, floor, trimmed }: PartitionLog<Fold>, progress: Progress): boolean {
+function isWorthCheckpoint(
+  { fold, floor, trimmed }: PartitionLog<Fold>,
+  progress: Progress,
+): boolean {
   const { largestPartBytes, unpruned } = progress;
-  if (largestPartBytes < largeCheckpoint.bytes || unpruned.length > 0 || !(fold instanceof GroupFold)) return true;
+  if (
+    largestPartBytes < largeCheckpoint.bytes ||
+    unpruned.length > 0 ||
+    !(fold instanceof GroupFold)
+  ) {
+    return true;
+  }
   const entries = Math.max(0, trimmed - floor) + fold.garbage.count;
   return entries * largeCheckpoint.bytesPerEntry >= largestPartBytes;
 }
@@ -371,7 +531,9 @@ function cursorsOf({ parts }: CheckpointPlan, fold: GroupFold): Map<number, numb
   const cursors = new Map<number, number>();
   for (const { group } of parts) {
     const needed = fold.firstNeeded(group);
-    if (needed !== undefined) cursors.set(group, needed);
+    if (needed !== undefined) {
+      cursors.set(group, needed);
+    }
   }
   return cursors;
 }
@@ -384,11 +546,18 @@ export interface CheckpointPlan {
   readonly blocks: readonly IndexBlock[];
 }
 
-/** The most items saved in one checkpoint transaction. It must be short, because appends wait for it. */
+/**
+ * The most items saved in one checkpoint transaction. It must be short, because appends wait for
+ * it.
+ */
 const sliceParts = 500;
 const sliceBytes = 512 * 1024;
 
-async function writeCheckpoint(storage: StorageAdapter, partition: number, plan: CheckpointPlan): Promise<void> {
+async function writeCheckpoint(
+  storage: StorageAdapter,
+  partition: number,
+  plan: CheckpointPlan,
+): Promise<void> {
   for (const parts of slices<CheckpointPart>(plan.parts, (part) => part.state?.length ?? 0)) {
     await storage.saveCheckpointSlice(partition, plan.offset, parts, []);
   }
@@ -404,10 +573,14 @@ function* slices<T>(items: readonly T[], size: (item: T) => number): Generator<T
   for (const item of items) {
     slice.push(item);
     bytes += size(item);
-    if (slice.length < sliceParts && bytes < sliceBytes) continue;
+    if (slice.length < sliceParts && bytes < sliceBytes) {
+      continue;
+    }
     yield slice;
     slice = [];
     bytes = 0;
   }
-  if (slice.length > 0) yield slice;
+  if (slice.length > 0) {
+    yield slice;
+  }
 }

@@ -1,9 +1,10 @@
 // How a log shrinks although some of its oldest messages are still needed.
 //
-// The problem. Many queues share one log, and their messages end in any order. The simple answer cuts the log at its
-// oldest live message. Then one forgotten dead letter, or one message that is delayed for a month, would keep everything
-// behind it. Deleting each message at its ack is no answer either: a restart replays the log since its checkpoint,
-// followers read it to catch up, and users look at finished messages.
+// The problem. Many queues share one log, and their messages end in any order. The simple answer
+// cuts the log at its oldest live message. Then one forgotten dead letter, or one message that is
+// delayed for a month, would keep everything behind it. Deleting each message at its ack is no
+// answer either: a restart replays the log since its checkpoint, followers read it to catch up, and
+// users look at finished messages.
 //
 // So the log has two parts, and only the newer one is complete:
 //
@@ -11,37 +12,53 @@
 //     only entries     floor       ▲ checkpoint
 //     that are needed
 //
-// The leader appends a `trim` entry when the history exceeds its size or age. Each replica then raises its own floor, up
-// to the trim but never beyond its checkpoint. An entry is deleted in one of three ways:
+// The leader appends a `trim` entry when the history exceeds its size or age. Each replica then
+// raises its own floor, up to the trim but never beyond its checkpoint. An entry is deleted in one
+// of three ways:
 //
-// 1. The floor passes it, and the fold does not need it (`raiseFloor`). Acks go this way, and so do nearly all messages.
-// 2. A queue's message ends when it is already below the floor. The fold notes that in `garbage.ts`, and the next
-//    checkpoint deletes it (`deleteGarbage`).
-// 3. A topic's message is stored once for the topic, its subscriptions and the MQTT sessions, so one reader's ack proves
-//    nothing. There are no reference counts. The fold notes the released ranges, and a sweep later asks for each message
-//    in them whether anybody still needs it (`sweepSharedRows`).
+// 1. The floor passes it, and the fold does not need it (`raiseFloor`). Acks go this way, and so do
+//    nearly all messages.
+// 2. A queue's message ends when it is already below the floor. The fold notes that in
+//    `garbage.ts`, and the next checkpoint deletes it (`deleteGarbage`).
+// 3. A topic's message is stored once for the topic, its subscriptions and the MQTT sessions, so
+//    one reader's ack proves nothing. There are no reference counts. The fold notes the released
+//    ranges, and a sweep later asks for each message in them whether anybody still needs it
+//    (`sweepSharedRows`).
 //
-// The notes are only in memory, so the order of the steps makes a crash harmless (`maintenance.ts`). Garbage is deleted
-// *before* its checkpoint is written: after a crash in between, replay finds the same garbage again. The floor rises
-// *after* the checkpoint, because until then replay needs those entries. The released ranges are lost in a restart, so the
-// first sweep after it examines everything below the floor.
+// The notes are only in memory, so the order of the steps makes a crash harmless
+// (`maintenance.ts`). Garbage is deleted *before* its checkpoint is written: after a crash in
+// between, replay finds the same garbage again. The floor rises *after* the checkpoint, because
+// until then replay needs those entries. The released ranges are lost in a restart, so the first
+// sweep after it examines everything below the floor.
 //
 // All of this runs in slices of a thousand rows, because new entries wait for the same store.
 import { Entry } from '../../../proto/log/log-messages.ts';
-import type { IndexBlock, LogRow, PruneSlice, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
+import type {
+  IndexBlock,
+  LogRow,
+  PruneSlice,
+  StorageAdapter,
+} from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/groups/garbage.ts';
 import type { GroupFold } from '../../core/groups/group-fold.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
-/** Log entries pruned per call to the store, which splits large deletes into transactions by bytes. */
+/**
+ * Log entries pruned per call to the store, which splits large deletes into transactions by bytes.
+ */
 const sliceRows = 1_000;
 const readLimit = { rows: sliceRows, bytes: 4 * 1024 * 1024 };
 const blocksAtOnce = 8;
 
 /** The part of a store that pruning uses. */
-export type PrunedStorage = Pick<StorageAdapter, 'prune' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
+export type PrunedStorage = Pick<
+  StorageAdapter,
+  'prune' | 'readBlocks' | 'readOffsets' | 'readStreams'
+>;
 
-/** Deletes the log entries and index blocks that one partition no longer needs, in small batches. */
+/**
+ * Deletes the log entries and index blocks that one partition no longer needs, in small batches.
+ */
 export class Pruner {
   readonly #storage: PrunedStorage;
   readonly #partition: number;
@@ -52,58 +69,86 @@ export class Pruner {
   }
 
   /**
-   * Deletes obsolete messages from the compacted part of the log, and the remaining messages and index blocks of
-   * deleted groups.
+   * Deletes obsolete messages from the compacted part of the log, and the remaining messages and
+   * index blocks of deleted groups.
    */
   async deleteGarbage({ offsets, intervals, removedGroups, floor }: GarbageRound): Promise<void> {
     await this.#deleteRows(offsets);
     for (const { group, from, to } of intervals) {
       for await (const block of this.#blocks(group, from, to)) {
-        await this.#deleteRows(unpackOffsets(block.offsets, { from }).filter((offset) => offset < to));
+        await this.#deleteRows(
+          unpackOffsets(block.offsets, { from }).filter((offset) => offset < to),
+        );
       }
     }
     for (const { group, hasRows } of removedGroups) {
-      for (let block = await this.#blockAt(group, 0); block !== undefined; block = await this.#blockAt(group, 0)) {
-        if (hasRows) await this.#deleteRows(unpackOffsets(block.offsets).filter((offset) => offset < floor));
+      for (
+        let block = await this.#blockAt(group, 0);
+        block !== undefined;
+        block = await this.#blockAt(group, 0)
+      ) {
+        if (hasRows) {
+          await this.#deleteRows(unpackOffsets(block.offsets).filter((offset) => offset < floor));
+        }
         await this.#deleteBlocks([block]);
       }
     }
   }
 
   /**
-   * Deletes fully consumed blocks of the message offset index. `cursors` maps the id of a group to the first offset
-   * that it still needs.
+   * Deletes fully consumed blocks of the message offset index. `cursors` maps the id of a group to
+   * the first offset that it still needs.
    */
-  async deletePassedBlocks({ matches }: GroupFold, cursors: ReadonlyMap<number, number>): Promise<void> {
+  async deletePassedBlocks(
+    { matches }: GroupFold,
+    cursors: ReadonlyMap<number, number>,
+  ): Promise<void> {
     for (const [group, cursor] of cursors) {
-      if (matches.storedUntil(group) === 0) continue;
+      if (matches.storedUntil(group) === 0) {
+        continue;
+      }
       let passed: IndexBlock[];
       do {
         const blocks = await this.#storage.readBlocks(this.#partition, group, 0, 0, blocksAtOnce);
         passed = blocks.filter((block) => block.lastOffset < cursor);
-        if (passed.length > 0) await this.#deleteBlocks(passed);
+        if (passed.length > 0) {
+          await this.#deleteBlocks(passed);
+        }
       } while (passed.length === blocksAtOnce);
-      if (cursor >= matches.storedUntil(group)) matches.forgetStored(group);
+      if (cursor >= matches.storedUntil(group)) {
+        matches.forgetStored(group);
+      }
     }
   }
 
   /**
-   * Compacts the log up to offset `target`, keeping only the entries that the partition's state (`fold`) still needs.
-   * The catalog passes no state and keeps none.
+   * Compacts the log up to offset `target`, keeping only the entries that the partition's state
+   * (`fold`) still needs. The catalog passes no state and keeps none.
    */
-  async raiseFloor(log: { floor: number }, fold: GroupFold | undefined, target: number): Promise<void> {
+  async raiseFloor(
+    log: { floor: number },
+    fold: GroupFold | undefined,
+    target: number,
+  ): Promise<void> {
     for await (const { found, next } of this.#slices(log.floor, target)) {
-      // Move the garbage floor first. Otherwise a message that ends while the rows are read would never be deleted.
-      if (fold) fold.garbage.floor = next;
+      // Move the garbage floor first. Otherwise a message that ends while the rows are read would
+      // never be deleted.
+      if (fold) {
+        fold.garbage.floor = next;
+      }
       const rows = fold ? await this.#unneeded(fold, found) : found.map(({ offset }) => offset);
       await this.#prune({ rows, floor: next });
       log.floor = next;
     }
   }
 
-  /** Deletes the topic messages in [from, to) that no topic or subscription needs, and returns how many remain. */
+  /**
+   * Deletes the topic messages in [from, to) that no topic or subscription needs, and returns how
+   * many remain.
+   */
   async sweepSharedRows(fold: GroupFold, from: number, to: number): Promise<number> {
-    // A topic shares one stored copy with its subscriptions. There are no reference counts: the address decides.
+    // A topic shares one stored copy with its subscriptions. There are no reference counts: the
+    // address decides.
     let left = 0;
     for await (const { found } of this.#slices(from, to)) {
       const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
@@ -115,7 +160,8 @@ export class Pruner {
   }
 
   /**
-   * Lists the log entries of [start, end) in batches, as offset and queue or topic id. `next` starts the next batch.
+   * Lists the log entries of [start, end) in batches, as offset and queue or topic id. `next`
+   * starts the next batch.
    */
   async *#slices(start: number, end: number) {
     for (let next = start; next < end; ) {
@@ -125,20 +171,35 @@ export class Pruner {
     }
   }
 
-  /** Returns the offsets of the log entries in `found` that the partition's state (`fold`) no longer needs. */
-  async #unneeded(fold: GroupFold, found: readonly Pick<LogRow, 'offset' | 'stream'>[]): Promise<number[]> {
+  /**
+   * Returns the offsets of the log entries in `found` that the partition's state (`fold`) no longer
+   * needs.
+   */
+  async #unneeded(
+    fold: GroupFold,
+    found: readonly Pick<LogRow, 'offset' | 'stream'>[],
+  ): Promise<number[]> {
     // Topic messages may have to be read, because their address decides.
     const unneeded: number[] = [];
     const undecided: number[] = [];
     for (const { offset, stream } of found) {
       const isRetained = fold.isRetained(offset, stream);
-      if (isRetained === undefined) undecided.push(offset);
-      else if (!isRetained) unneeded.push(offset);
+      if (isRetained === undefined) {
+        undecided.push(offset);
+      } else if (!isRetained) {
+        unneeded.push(offset);
+      }
     }
     while (undecided.length > 0) {
       const rows = await this.#storage.readOffsets(this.#partition, undecided, readLimit);
-      if (rows.length === 0) break;
-      for (const row of rows) if (!isRowRetained(fold, row)) unneeded.push(row.offset);
+      if (rows.length === 0) {
+        break;
+      }
+      for (const row of rows) {
+        if (!isRowRetained(fold, row)) {
+          unneeded.push(row.offset);
+        }
+      }
       undecided.splice(0, undecided.findLastIndex((offset) => offset <= rows.at(-1)!.offset) + 1);
     }
     return unneeded.sort((a, b) => a - b);
@@ -148,7 +209,9 @@ export class Pruner {
   async *#blocks(group: number, start: number, end: number): AsyncGenerator<IndexBlock> {
     for (let from = start; from < end; ) {
       const block = await this.#blockAt(group, from);
-      if (block === undefined || block.firstOffset >= end) return;
+      if (block === undefined || block.firstOffset >= end) {
+        return;
+      }
       yield block;
       from = block.lastOffset + 1;
     }
@@ -159,21 +222,33 @@ export class Pruner {
   }
 
   async #deleteRows(offsets: readonly number[]): Promise<void> {
-    for (let at = 0; at < offsets.length; at += sliceRows)
+    for (let at = 0; at < offsets.length; at += sliceRows) {
       await this.#prune({ rows: offsets.slice(at, at + sliceRows) });
+    }
   }
 
   #deleteBlocks(blocks: readonly IndexBlock[]): Promise<void> {
-    return this.#prune({ blocksRemoved: blocks.map(({ group, lane, firstOffset }) => ({ group, lane, firstOffset })) });
+    return this.#prune({
+      blocksRemoved: blocks.map(({ group, lane, firstOffset }) => ({ group, lane, firstOffset })),
+    });
   }
 
   #prune({ rows = [], blocksRemoved = [], floor }: Partial<PruneSlice>): Promise<void> {
-    return this.#storage.prune(this.#partition, { rows, blocksRemoved, blocksRewritten: [], floor });
+    return this.#storage.prune(this.#partition, {
+      rows,
+      blocksRemoved,
+      blocksRewritten: [],
+      floor,
+    });
   }
 }
 
 /** Whether the partition's state still needs a stored log entry, so that it must not be deleted. */
 export function isRowRetained(fold: GroupFold, { offset, stream, bytes }: LogRow): boolean {
   const isRetained = fold.isRetained(offset, stream);
-  return isRetained ?? fold.isRetained(offset, stream, Entry.decode(bytes).message?.address ?? '') ?? false;
+  return (
+    isRetained ??
+    fold.isRetained(offset, stream, Entry.decode(bytes).message?.address ?? '') ??
+    false
+  );
 }

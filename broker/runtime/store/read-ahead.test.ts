@@ -8,7 +8,8 @@ import { ReadAhead } from './read-ahead.ts';
 
 const rowBytes = 100;
 const rowCount = 400;
-const offsetsFrom = (from: number, count: number) => Array.from({ length: count }, (_, i) => from + i);
+const offsetsFrom = (from: number, count: number) =>
+  Array.from({ length: count }, (_, i) => from + i);
 
 /** A store with rows that are matches of every one of five groups. */
 class StoredRows {
@@ -18,7 +19,9 @@ class StoredRows {
 
   async open(): Promise<this> {
     await this.storage.open();
-    await this.storage.append([sampleBatch({ partition: 1, from: 0, count: rowCount, size: rowBytes })]);
+    await this.storage.append([
+      sampleBatch({ partition: 1, from: 0, count: rowCount, size: rowBytes }),
+    ]);
     const offsets = packOffsets(offsetsFrom(0, rowCount));
     const block = { lane: 0, from: 0, firstOffset: 0, lastOffset: rowCount - 1, offsets };
     await this.storage.saveCheckpointSlice(
@@ -41,7 +44,8 @@ class StoredRows {
   }
 }
 
-const found = (rows: readonly { readonly offset: number }[] | undefined) => rows?.map(({ offset }) => offset);
+const found = (rows: readonly { readonly offset: number }[] | undefined) =>
+  rows?.map(({ offset }) => offset);
 
 test('the next rows are ready without another read', async () => {
   const store = await new StoredRows().open();
@@ -83,7 +87,9 @@ test('a receiver of one message at a time gets many read at once, after the firs
   await ahead.begin(1, 1, 0, 1, false);
   await ahead.take(1, 1, [1]);
   await ahead.begin(1, 1, 1, 1, true);
-  for (const offset of offsetsFrom(2, 64)) assert.equal(found(await ahead.take(1, 1, [offset])), [offset]);
+  for (const offset of offsetsFrom(2, 64)) {
+    assert.equal(found(await ahead.take(1, 1, [offset])), [offset]);
+  }
   assert.equal(
     store.reads.map(({ length }) => length),
     [1, 64],
@@ -94,8 +100,9 @@ test('a receiver of 50 messages at a time finds every request whole', async () =
   const store = await new StoredRows().open();
   const ahead = new ReadAhead(store, 1_000_000);
   await ahead.begin(1, 1, -1, 50, true);
-  for (const first of [0, 50])
+  for (const first of [0, 50]) {
     assert.equal(found(await ahead.take(1, 1, offsetsFrom(first, 50))), offsetsFrom(first, 50));
+  }
 });
 
 test('while something is left nothing more is read', async () => {
@@ -108,10 +115,14 @@ test('while something is left nothing more is read', async () => {
 
 test('beyond the allowed bytes the group that was read first loses its rows', async () => {
   const ahead = new ReadAhead(await new StoredRows().open(), 16 * rowBytes);
-  for (const group of [1, 2, 3, 4, 5]) await ahead.begin(1, group, -1, 4, false);
+  for (const group of [1, 2, 3, 4, 5]) {
+    await ahead.begin(1, group, -1, 4, false);
+  }
   assert.is(ahead.bytes, 16 * rowBytes);
   assert.is(await ahead.take(1, 1, [0]), undefined);
-  for (const group of [2, 3, 4, 5]) assert.equal(found(await ahead.take(1, group, [0])), [0]);
+  for (const group of [2, 3, 4, 5]) {
+    assert.equal(found(await ahead.take(1, group, [0])), [0]);
+  }
 });
 
 test('a subscription has separate rows in each partition, even at the same offsets', async () => {
@@ -134,7 +145,10 @@ test('a failed read rejects its caller and all waiting requests', async () => {
     readOffsets: () => Promise.resolve([]),
   };
   const ahead = new ReadAhead(failing, 1_000);
-  const [begun, taken] = await Promise.allSettled([ahead.begin(1, 1, 0, 1, false), ahead.take(1, 1, [1])]);
+  const [begun, taken] = await Promise.allSettled([
+    ahead.begin(1, 1, 0, 1, false),
+    ahead.take(1, 1, [1]),
+  ]);
   assert.is(begun.status, 'rejected');
   assert.is(taken.status, 'rejected');
   assert.is(await ahead.take(1, 1, [1]), undefined);

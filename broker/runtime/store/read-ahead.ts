@@ -14,14 +14,16 @@ interface Ahead {
 }
 
 /**
- * Prefetches the next messages of a group while its consumers work. Without it a consumer of a backlog waits for the
- * disk half of the time. All queues share one byte limit, and the oldest messages are evicted. A queue whose messages
- * were evicted unused starts again with small reads.
+ * Prefetches the next messages of a group while its consumers work. Without it a consumer of a
+ * backlog waits for the disk half of the time. All queues share one byte limit, and the oldest
+ * messages are evicted. A queue whose messages were evicted unused starts again with small reads.
  */
 export class ReadAhead {
   readonly #storage: Store;
   readonly #bytesMax: number;
-  /** Prefetched messages by partition and group. The same offsets can occur in several partitions. */
+  /**
+   * Prefetched messages by partition and group. The same offsets can occur in several partitions.
+   */
   readonly #ahead = new Map<string, Ahead>();
   readonly #reading = new Map<string, Promise<void>>();
   bytes = 0;
@@ -32,28 +34,46 @@ export class ReadAhead {
   }
 
   /**
-   * Takes the messages at `offsets` from the prefetch buffer of a group, up to the first missing one. Undefined if that
-   * gives fewer than half of them.
+   * Takes the messages at `offsets` from the prefetch buffer of a group, up to the first missing
+   * one. Undefined if that gives fewer than half of them.
    */
-  async take(partition: number, group: number, offsets: readonly number[]): Promise<ReadRow[] | undefined> {
+  async take(
+    partition: number,
+    group: number,
+    offsets: readonly number[],
+  ): Promise<ReadRow[] | undefined> {
     const key = keyOf(partition, group);
     await this.#reading.get(key);
     const ahead = this.#ahead.get(key);
-    if (ahead === undefined) return undefined;
+    if (ahead === undefined) {
+      return undefined;
+    }
     this.#forget(key, ahead);
     const { found, rest } = pick(ahead.rows, offsets);
-    if (found.length * 2 < offsets.length) return undefined;
-    if (rest.length > 0) this.#keep(key, rest);
+    if (found.length * 2 < offsets.length) {
+      return undefined;
+    }
+    if (rest.length > 0) {
+      this.#keep(key, rest);
+    }
     return found;
   }
 
   /**
-   * Starts prefetching the messages after `offset`, unless some are left. `asked` is the size of the last request, and
-   * `wasHit` tells whether prefetched messages served it.
+   * Starts prefetching the messages after `offset`, unless some are left. `asked` is the size of
+   * the last request, and `wasHit` tells whether prefetched messages served it.
    */
-  async begin(partition: number, group: number, offset: number, asked: number, wasHit: boolean): Promise<void> {
+  async begin(
+    partition: number,
+    group: number,
+    offset: number,
+    asked: number,
+    wasHit: boolean,
+  ): Promise<void> {
     const key = keyOf(partition, group);
-    if (this.#reading.has(key) || this.#ahead.has(key)) return;
+    if (this.#reading.has(key) || this.#ahead.has(key)) {
+      return;
+    }
     // With a multiple of the request's size, no request finds only a part of its messages.
     const count = wasHit ? Math.ceil(usefulRows / asked) * asked : asked;
     const reading = this.#read(partition, group, offset + 1, count);
@@ -67,9 +87,14 @@ export class ReadAhead {
 
   async #read(partition: number, group: number, from: number, count: number): Promise<void> {
     const run = await storedMatches(this.#storage, partition, group, from, count);
-    if (run === undefined) return;
+    if (run === undefined) {
+      return;
+    }
     const limit = { rows: count, bytes: this.#bytesMax / 4 };
-    this.#keep(keyOf(partition, group), await this.#storage.readOffsets(partition, run.offsets, limit));
+    this.#keep(
+      keyOf(partition, group),
+      await this.#storage.readOffsets(partition, run.offsets, limit),
+    );
   }
 
   #keep(key: string, rows: readonly ReadRow[]): void {
@@ -77,7 +102,9 @@ export class ReadAhead {
     this.#ahead.set(key, { rows, bytes });
     this.bytes += bytes;
     for (const [oldest, ahead] of this.#ahead) {
-      if (this.bytes <= this.#bytesMax) break;
+      if (this.bytes <= this.#bytesMax) {
+        break;
+      }
       this.#forget(oldest, ahead);
     }
   }
@@ -92,13 +119,23 @@ function keyOf(partition: number, group: number): string {
   return `${partition}/${group}`;
 }
 
-/** Splits prefetched messages into the requested ones, up to the first missing offset, and the later ones. */
-function pick(rows: readonly ReadRow[], offsets: readonly number[]): { found: ReadRow[]; rest: readonly ReadRow[] } {
+/**
+ * Splits prefetched messages into the requested ones, up to the first missing offset, and the later
+ * ones.
+ */
+function pick(
+  rows: readonly ReadRow[],
+  offsets: readonly number[],
+): { found: ReadRow[]; rest: readonly ReadRow[] } {
   const found: ReadRow[] = [];
   let index = 0;
   for (const offset of offsets) {
-    while (index < rows.length && rows[index]!.offset < offset) index += 1;
-    if (rows[index]?.offset !== offset) break;
+    while (index < rows.length && rows[index]!.offset < offset) {
+      index += 1;
+    }
+    if (rows[index]?.offset !== offset) {
+      break;
+    }
     found.push(rows[index++]!);
   }
   return { found, rest: rows.slice(index) };

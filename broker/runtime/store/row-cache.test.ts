@@ -19,7 +19,9 @@ test('the newest entries are found by partition and offset', () => {
 
 test('the oldest entries go when there are more bytes than allowed', () => {
   const cache = new RowCache(10 * batchBytes);
-  for (let offset = 0; offset < 50; offset++) cache.add(offset % 3, offset, [entry(offset)]);
+  for (let offset = 0; offset < 50; offset++) {
+    cache.add(offset % 3, offset, [entry(offset)]);
+  }
   assert.is(cache.bytes, 10 * batchBytes);
   assert.is(cache.get(0, 0), undefined);
   assert.is(cache.get(49 % 3, 49)?.[0], 49);
@@ -27,7 +29,9 @@ test('the oldest entries go when there are more bytes than allowed', () => {
 
 test('a small batch counts with the objects around it, which take some hundred bytes', () => {
   const cache = new RowCache(30_000);
-  for (let offset = 0; offset < 200; offset++) cache.add(1, offset, [entry(1, 10)]);
+  for (let offset = 0; offset < 200; offset++) {
+    cache.add(1, offset, [entry(1, 10)]);
+  }
   assert.is(cache.get(1, 99), undefined);
 });
 
@@ -56,8 +60,13 @@ test('a removed chunk is not subtracted again when it is evicted', () => {
   for (let round = 0; round < 50; round++) {
     cache.add(1, round, [entry(1)]);
     cache.add(2, round, [entry(2)]);
-    if (round % 2 === 0) cache.removeFrom(2, round);
-    assert.ok(cache.bytes <= 4 * batchBytes && cache.bytes >= Math.min(3, round) * batchBytes, `${cache.bytes} bytes`);
+    if (round % 2 === 0) {
+      cache.removeFrom(2, round);
+    }
+    assert.ok(
+      cache.bytes <= 4 * batchBytes && cache.bytes >= Math.min(3, round) * batchBytes,
+      `${cache.bytes} bytes`,
+    );
     assert.is(cache.get(2, round)?.[0], round % 2 === 0 ? undefined : 2);
     assert.is(cache.get(1, round)?.[0], 1);
   }
@@ -86,7 +95,9 @@ test('the cost of adding stays constant after a hundred thousand evictions', () 
   const cache = new RowCache(50_000 * cachedBytes(10, 1));
   const adds = 200_000;
   const moved = elementsMovedBy(() => {
-    for (let offset = 0; offset < adds; offset++) cache.add(offset % 2, offset, [entry(1, 10)]);
+    for (let offset = 0; offset < adds; offset++) {
+      cache.add(offset % 2, offset, [entry(1, 10)]);
+    }
   });
   assert.is(cache.get(1, 199_999)?.[0], 1);
   assert.is(cache.get(0, 149_998), undefined);

@@ -35,9 +35,15 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
       await makeHistory(rig);
       const copy = new MemoryStorageAdapter();
       await copy.open();
-      const partition = rig.runtime.queueRunners.find(({ log }) => log.fold.liveTotal > 5)!.partition;
-      async function* withoutOneRow(chunks: AsyncGenerator<SnapshotChunk>): AsyncGenerator<SnapshotChunk> {
-        for await (const chunk of chunks) yield chunk.type === 'rows' ? { ...chunk, rows: chunk.rows.slice(1) } : chunk;
+      const partition = rig.runtime.queueRunners.find(
+        ({ log }) => log.fold.liveTotal > 5,
+      )!.partition;
+      async function* withoutOneRow(
+        chunks: AsyncGenerator<SnapshotChunk>,
+      ): AsyncGenerator<SnapshotChunk> {
+        for await (const chunk of chunks) {
+          yield chunk.type === 'rows' ? { ...chunk, rows: chunk.rows.slice(1) } : chunk;
+        }
       }
       try {
         await installSnapshot(copy, partition, withoutOneRow(rig.runtime.snapshot(partition)));
@@ -51,10 +57,15 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
   ));
 
 /** Yields the first `count` chunks, then fails like a lost connection. */
-async function* brokenOff(chunks: AsyncGenerator<SnapshotChunk>, count: number): AsyncGenerator<SnapshotChunk> {
+async function* brokenOff(
+  chunks: AsyncGenerator<SnapshotChunk>,
+  count: number,
+): AsyncGenerator<SnapshotChunk> {
   let left = count;
   for await (const chunk of chunks) {
-    if (left-- === 0) throw new Error('the connection is lost');
+    if (left-- === 0) {
+      throw new Error('the connection is lost');
+    }
     yield chunk;
   }
 }
@@ -65,14 +76,19 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
       await makeHistory(rig);
       const copy = new MemoryStorageAdapter();
       await copy.open();
-      const partition = rig.runtime.queueRunners.find(({ log }) => log.fold.liveTotal > 5)!.partition;
-      const take = (count: number) => takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count));
+      const partition = rig.runtime.queueRunners.find(
+        ({ log }) => log.fold.liveTotal > 5,
+      )!.partition;
+      const take = (count: number) =>
+        takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count));
       const whole = await take(Number.POSITIVE_INFINITY);
       assert.ok(whole.end > 50);
       for (const count of [0, 1, 2, 3]) {
         assert.equal(await take(count), { floor: 0, end: 0, highWatermark: 0, starts: [] });
         assert.is((await copy.readState(partition))?.end ?? 0, 0);
-        await copy.append([{ partition, baseOffset: 0, leaderEpoch: 9, streams: [], entries: [], crcs: [] }]);
+        await copy.append([
+          { partition, baseOffset: 0, leaderEpoch: 9, streams: [], entries: [], crcs: [] },
+        ]);
       }
       assert.equal(await take(Number.POSITIVE_INFINITY), whole);
     },

@@ -14,7 +14,10 @@ import type { PartitionLog, StoredLog } from '../../core/log/partition-log.ts';
 import { isRowRetained } from './prune.ts';
 import { storedLog } from './stored-rows.ts';
 
-/** A part of a snapshot. The order is: checkpoint, index blocks, retained rows, and the manifest that verifies them. */
+/**
+ * A part of a snapshot. The order is: checkpoint, index blocks, retained rows, and the manifest
+ * that verifies them.
+ */
 export type SnapshotChunk =
   | { readonly type: 'checkpoint'; readonly checkpoint: Checkpoint }
   | { readonly type: 'blocks'; readonly blocks: readonly IndexBlock[] }
@@ -24,36 +27,47 @@ export type SnapshotChunk =
 const chunkLimit = { rows: 1_000, bytes: 512 * 1024 };
 const blocksAtOnce = 32;
 
-/** Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning must be paused. */
+/**
+ * Streams a partition's newest checkpoint and every earlier log entry that is still needed. Pruning
+ * must be paused.
+ */
 export async function* exportSnapshot(
   storage: StorageAdapter,
   partition: number,
   origin: Pick<PartitionLog, 'leaderEpoch' | 'epochs'>,
 ): AsyncGenerator<SnapshotChunk> {
   const checkpoint = await storage.loadCheckpoint(partition, 'newest');
-  if (checkpoint === undefined)
+  if (checkpoint === undefined) {
     throw new StorageError('invalid', `Partition ${partition} has no checkpoint to export.`);
+  }
   yield { type: 'checkpoint', checkpoint };
   const end = checkpoint.offset;
   let retained = noRows;
   // The catalog retains no rows: its checkpoint has all its state.
   const fold = groupsAt(partition, checkpoint);
   if (fold !== undefined) {
-    for await (const blocks of storedBlocks(storage, partition, fold, end)) yield { type: 'blocks', blocks };
+    for await (const blocks of storedBlocks(storage, partition, fold, end)) {
+      yield { type: 'blocks', blocks };
+    }
     for await (const stored of storedLog(storage, partition, 0, end, chunkLimit)) {
       const rows = stored.filter((row) => isRowRetained(fold, row));
-      if (rows.length === 0) continue;
+      if (rows.length === 0) {
+        continue;
+      }
       retained = addRows(retained, rows);
       yield { type: 'rows', rows };
     }
   }
   const epochs = origin.epochs.starts.filter(({ startOffset }) => startOffset < end);
-  yield { type: 'manifest', manifest: { floor: end, end, currentEpoch: origin.leaderEpoch, epochs, retained } };
+  yield {
+    type: 'manifest',
+    manifest: { floor: end, end, currentEpoch: origin.leaderEpoch, epochs, retained },
+  };
 }
 
 /**
- * Replaces a partition with a snapshot and returns its manifest. An interruption leaves the partition empty. Rejects
- * with `invalid` if the snapshot is incomplete.
+ * Replaces a partition with a snapshot and returns its manifest. An interruption leaves the
+ * partition empty. Rejects with `invalid` if the snapshot is incomplete.
  */
 export async function installSnapshot(
   storage: StorageAdapter,
@@ -64,20 +78,26 @@ export async function installSnapshot(
   const blocks: IndexBlock[] = [];
   let checkpoint: Checkpoint | undefined;
   for await (const chunk of chunks) {
-    if (chunk.type === 'checkpoint') checkpoint = chunk.checkpoint;
-    else if (chunk.type === 'blocks') blocks.push(...chunk.blocks);
-    else if (chunk.type === 'rows') await storage.installRows(partition, chunk.rows);
-    else if (checkpoint) {
+    if (chunk.type === 'checkpoint') {
+      checkpoint = chunk.checkpoint;
+    } else if (chunk.type === 'blocks') {
+      blocks.push(...chunk.blocks);
+    } else if (chunk.type === 'rows') {
+      await storage.installRows(partition, chunk.rows);
+    } else if (checkpoint) {
       await storage.finishInstall(partition, chunk.manifest, checkpoint, blocks);
       return chunk.manifest;
     }
   }
-  throw new StorageError('invalid', `The snapshot of partition ${partition} ended before its manifest.`);
+  throw new StorageError(
+    'invalid',
+    `The snapshot of partition ${partition} ended before its manifest.`,
+  );
 }
 
 /**
- * Installs a snapshot received from another node, and returns the new log's offsets and epochs. The log is empty if the
- * snapshot was incomplete or the disk is full. Rejects only if the store fails.
+ * Installs a snapshot received from another node, and returns the new log's offsets and epochs. The
+ * log is empty if the snapshot was incomplete or the disk is full. Rejects only if the store fails.
  */
 export async function takeSnapshot(
   storage: StorageAdapter,
@@ -88,7 +108,9 @@ export async function takeSnapshot(
     const { floor, end, epochs } = await installSnapshot(storage, partition, chunks);
     return { floor, end, highWatermark: end, starts: epochs };
   } catch (error) {
-    if (error instanceof StorageError && error.code !== 'invalid' && error.code !== 'full') throw error;
+    if (error instanceof StorageError && error.code !== 'invalid' && error.code !== 'full') {
+      throw error;
+    }
     await storage.truncate(partition, 0);
     return { floor: 0, end: 0, highWatermark: 0, starts: [] };
   }
@@ -105,8 +127,12 @@ export async function* storedBlocks(
     let from = 0;
     while (from < end) {
       const blocks = await storage.readBlocks(partition, group, 0, from, blocksAtOnce);
-      if (blocks.length > 0) yield blocks;
-      if (blocks.length < blocksAtOnce) break;
+      if (blocks.length > 0) {
+        yield blocks;
+      }
+      if (blocks.length < blocksAtOnce) {
+        break;
+      }
       from = blocks.at(-1)!.lastOffset + 1;
     }
   }
@@ -114,7 +140,9 @@ export async function* storedBlocks(
 
 /** Restores the state of a partition's groups from a checkpoint. Undefined for the catalog. */
 export function groupsAt(partition: number, { header, parts }: Checkpoint): GroupFold | undefined {
-  if (partition === catalogPartition) return undefined;
+  if (partition === catalogPartition) {
+    return undefined;
+  }
   const fold = new GroupFold();
   fold.restore(ReplicaState.decode(header).fold, parts);
   return fold;

@@ -29,7 +29,9 @@ test('the store is asked at first, and then once a second while little is append
 
 test('a disk with plenty of space is asked every five seconds until something is appended', async () => {
   const { journal, asked, watch } = withSpace(2_048 * mebibyte);
-  for (let now = 1_000; now <= 6_000; now += 1_000) await watch.measure(now);
+  for (let now = 1_000; now <= 6_000; now += 1_000) {
+    await watch.measure(now);
+  }
   assert.is(asked.times, 2);
   journal.handedInBytes = 1;
   assert.is(await watch.measure(7_000), 2_048 * mebibyte);
@@ -55,7 +57,10 @@ test('a store that cannot tell its free space is never full, and is still polled
 test('a disk counts as full until clearly more space is free', async () => {
   const room = { freeBytes: 0 };
   const stats = () => Promise.resolve({ bytes: 0, ...room, durability: {} });
-  const watch = new SpaceWatch({ stats } as unknown as StorageAdapter, { handedInBytes: 0 } as Journal);
+  const watch = new SpaceWatch(
+    { stats } as unknown as StorageAdapter,
+    { handedInBytes: 0 } as Journal,
+  );
   const isFullWith = async (mebibytes: number, now: number) => {
     room.freeBytes = mebibytes * mebibyte;
     await watch.measure(now);

@@ -4,9 +4,14 @@ import type { Journal } from './journal.ts';
 
 /** The interval between checks of free disk space. Another program may fill the disk or free it. */
 const checkMs = 1_000;
-/** The interval while nothing is appended and this much space is free. A check wakes three threads. */
+/**
+ * The interval while nothing is appended and this much space is free. A check wakes three threads.
+ */
 const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
-/** Free disk space is rechecked early once appends used this fraction of it. A check costs more than a message. */
+/**
+ * Free disk space is rechecked early once appends used this fraction of it. A check costs more than
+ * a message.
+ */
 const remeasureFraction = 1 / 64;
 
 /** A store that takes longer than this to answer counts as unavailable. */
@@ -21,22 +26,31 @@ export class SpaceWatch {
   /** The total bytes submitted for writing when free disk space was last measured. */
   #measuredBytes = 0;
   /**
-   * Whether the disk is too full for sends. It clears only when twice the required space is free, because each change
-   * moves partition leaders.
+   * Whether the disk is too full for sends. It clears only when twice the required space is free,
+   * because each change moves partition leaders.
    */
   isFull = false;
   /** The last figures that the store reported. */
   stats: StorageStats = { bytes: 0, freeBytes: undefined, durability: {} };
 
-  /** The free space at the last measurement. Undefined if the store cannot tell or has not answered yet. */
+  /**
+   * The free space at the last measurement. Undefined if the store cannot tell or has not answered
+   * yet.
+   */
   get freeBytes(): number | undefined {
     return this.stats.freeBytes;
   }
 
-  /** The time for which the store has not answered. For a local store only writes count, because its readers may be busy. */
+  /**
+   * The time for which the store has not answered. For a local store only writes count, because its
+   * readers may be busy.
+   */
   waitedMs(now: number): number {
     const isServer = !this.#storage.supports.freeBytes;
-    return Math.max(this.#journal.writingMs, isServer && this.#isMeasuring ? now - this.#measuredAt : 0);
+    return Math.max(
+      this.#journal.writingMs,
+      isServer && this.#isMeasuring ? now - this.#measuredAt : 0,
+    );
   }
 
   isAway(now: number): boolean {
@@ -48,14 +62,20 @@ export class SpaceWatch {
     this.#journal = journal;
   }
 
-  /** Measures the free space, or returns undefined if that is not due. Infinity if the store cannot tell. */
+  /**
+   * Measures the free space, or returns undefined if that is not due. Infinity if the store cannot
+   * tell.
+   */
   async measure(now: number): Promise<number | undefined> {
     const { handedInBytes } = this.#journal;
     const appended = handedInBytes - this.#measuredBytes;
     const isResting = appended === 0 && (this.freeBytes ?? 0) >= resting.freeBytes;
     const intervalMs = isResting ? resting.checkMs : checkMs;
-    const isDue = appended > this.#space * remeasureFraction || now - this.#measuredAt >= intervalMs;
-    if (!isDue || this.#isMeasuring) return undefined;
+    const isDue =
+      appended > this.#space * remeasureFraction || now - this.#measuredAt >= intervalMs;
+    if (!isDue || this.#isMeasuring) {
+      return undefined;
+    }
     this.#isMeasuring = true;
     this.#measuredAt = now;
     this.#measuredBytes = handedInBytes;

@@ -5,7 +5,13 @@ import { settled } from '../test/runner-rig.ts';
 import { type RuntimeRig, withRuntime } from '../test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
-const fields = { payload: new Uint8Array(1), contentType: 'text/plain', headers: [], key: '', sequence: undefined };
+const fields = {
+  payload: new Uint8Array(1),
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+  sequence: undefined,
+};
 const maintenance = { history: { bytes: 1_000, ms: 1_000 } };
 
 /** A store that counts the rows that are listed, and the bytes of checkpoints. */
@@ -21,8 +27,12 @@ class CountingStorage extends MemoryStorageAdapter {
     return rows;
   }
 
-  override saveCheckpointSlice(...saved: Parameters<MemoryStorageAdapter['saveCheckpointSlice']>): Promise<void> {
-    for (const { state } of saved[2]) this.savedBytes += state?.length ?? 0;
+  override saveCheckpointSlice(
+    ...saved: Parameters<MemoryStorageAdapter['saveCheckpointSlice']>
+  ): Promise<void> {
+    for (const { state } of saved[2]) {
+      this.savedBytes += state?.length ?? 0;
+    }
     return super.saveCheckpointSlice(...saved);
   }
 }
@@ -35,10 +45,19 @@ async function passSeconds({ clock }: RuntimeRig, seconds: number): Promise<void
 }
 
 /** Acks the next message of a queue or subscription, and returns its id. */
-async function ackOne(calls: Pick<RuntimeRig['router']['queues'], 'receive' | 'settle'>, name: string) {
+async function ackOne(
+  calls: Pick<RuntimeRig['router']['queues'], 'receive' | 'settle'>,
+  name: string,
+) {
   const request = { max: 1, waitMs: 0, leaseMs: 1_000, consumer: 'c' };
   const [delivery] = await calls.receive(ann, name, request, new AbortController().signal);
-  await calls.settle(ann, name, { ack: [delivery!.lease], nack: [], reject: [], extend: [], release: [] });
+  await calls.settle(ann, name, {
+    ack: [delivery!.lease],
+    nack: [],
+    reject: [],
+    extend: [],
+    release: [],
+  });
   return delivery!.id;
 }
 
@@ -53,11 +72,19 @@ test("an ack in one subscription frees its message without reading another subsc
     async (rig) => {
       const { router } = rig;
       await router.topics.create(ann, 'news', { retentionMs: 1_000, partitions: 1 });
-      for (const name of ['read', 'forgotten'])
+      for (const name of ['read', 'forgotten']) {
         await router.subscriptions.put(ann, name, { filter: `news/${name}` }, {});
-      const to = (path: string) => ({ ...fields, dueAt: 0, queue: '', topic: { name: 'news', path } });
+      }
+      const to = (path: string) => ({
+        ...fields,
+        dueAt: 0,
+        queue: '',
+        topic: { name: 'news', path },
+      });
       await router.send(ann, [to('read')], {});
-      for (let count = 0; count < 6; count++) await router.send(ann, Array(500).fill(to('forgotten')), {});
+      for (let count = 0; count < 6; count++) {
+        await router.send(ann, Array(500).fill(to('forgotten')), {});
+      }
       await passSeconds(rig, 120);
       storage.listedRows = 0;
       const id = await ackOne(router.subscriptions, 'read');
@@ -104,7 +131,9 @@ test('single acks do not rewrite many delayed messages, and their space is still
       const dueAt = (at: number) => ({ ...fields, queue: 'reminders', dueAt: at });
       await router.send(ann, Array(6).fill(dueAt(0)), {});
       const later = Array(500).fill(dueAt(clock.now() + 1e9));
-      for (let count = 0; count < 80; count++) await router.send(ann, later, {});
+      for (let count = 0; count < 80; count++) {
+        await router.send(ann, later, {});
+      }
       await passSeconds(rig, 20);
       assert.ok(rig.runtime.runner(partition)!.log.floor > 30_000);
       storage.savedBytes = 0;
@@ -115,7 +144,9 @@ test('single acks do not rewrite many delayed messages, and their space is still
       }
       await passSeconds(rig, 300);
       assert.ok(storage.savedBytes < 20_000, `${storage.savedBytes} bytes were written`);
-      for (const id of ids) assert.not(await isStored(rig, id));
+      for (const id of ids) {
+        assert.not(await isStored(rig, id));
+      }
     },
     { storage, maintenance },
   );

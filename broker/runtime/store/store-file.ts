@@ -6,24 +6,44 @@ export async function unlessMissing<T>(work: Promise<T>): Promise<T | undefined>
   try {
     return await work;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      return undefined;
+    }
     throw error;
   }
 }
 
-/** The node's record of its store, kept in `store.json` because the store itself may be lost or damaged. */
+/**
+ * The node's record of its store, kept in `store.json` because the store itself may be lost or
+ * damaged.
+ */
 export interface StoreFileRecord {
   /** The location of the store. */
   readonly place: string | undefined;
-  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
+  /**
+   * The id of the store's cluster. A single node has one too. Undefined if no node has served from
+   * the store.
+   */
   readonly cluster: string | undefined;
-  /** The store failure that stopped the node. Undefined if there was none, or the operator accepted it. */
+  /**
+   * The store failure that stopped the node. Undefined if there was none, or the operator accepted
+   * it.
+   */
   readonly failure: string | undefined;
-  /** Whether a store failure stopped a node of a cluster, and the store still has the id from before. */
+  /**
+   * Whether a store failure stopped a node of a cluster, and the store still has the id from
+   * before.
+   */
   readonly hasFailedInCluster?: boolean;
-  /** The id of the store. A copy has an id of its own, and a moved file keeps it. Releases before 0.4.0 did not record it. */
+  /**
+   * The id of the store. A copy has an id of its own, and a moved file keeps it. Releases before
+   * 0.4.0 did not record it.
+   */
   readonly storageId?: string | undefined;
-  /** The stores that this folder served before it moved to a copy of them. They lack everything since. */
+  /**
+   * The stores that this folder served before it moved to a copy of them. They lack everything
+   * since.
+   */
   readonly outdated?: readonly OutdatedStore[] | undefined;
 }
 
@@ -35,8 +55,8 @@ export interface OutdatedStore {
 export interface FoundNote extends StoreFileRecord {
   readonly writtenAt: Date;
   /**
-   * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes with each recorded
-   * failure, so a flag left in a service file cannot accept a later one.
+   * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes
+   * with each recorded failure, so a flag left in a service file cannot accept a later one.
    */
   readonly code: string;
 }
@@ -44,13 +64,15 @@ export interface FoundNote extends StoreFileRecord {
 const pathOf = (data: string) => join(data, 'store.json');
 
 /**
- * Reads the store's last known cluster id and failure from `store.json`. Undefined if no node has written the file. An
- * unreadable file counts as a disk failure.
+ * Reads the store's last known cluster id and failure from `store.json`. Undefined if no node has
+ * written the file. An unreadable file counts as a disk failure.
  */
 export async function readStoreNote(data: string): Promise<FoundNote | undefined> {
   const path = pathOf(data);
   const found = await unlessMissing(Promise.all([readFile(path, 'utf8'), stat(path)]));
-  if (found === undefined) return undefined;
+  if (found === undefined) {
+    return undefined;
+  }
   const [text, { mtime: writtenAt }] = found;
   return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
 }
@@ -74,7 +96,8 @@ const unreadable = (path: string, writtenAt: Date): Written => ({
 });
 
 /**
- * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still writes, then rejects.
+ * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still
+ * writes, then rejects.
  */
 export async function writeStoreNote(data: string, note: StoreFileRecord): Promise<void> {
   const failures: unknown[] = [];
@@ -85,16 +108,28 @@ export async function writeStoreNote(data: string, note: StoreFileRecord): Promi
     await sync(file);
   });
   await rename(draft, pathOf(data));
-  if (process.platform !== 'win32') await withFile(data, 'r', sync); // Folders cannot be opened there.
-  if (failures.length > 0) throw failures[0];
+  // Folders cannot be opened there.
+  if (process.platform !== 'win32') {
+    await withFile(data, 'r', sync);
+  }
+  if (failures.length > 0) {
+    throw failures[0];
+  }
 }
 
-/** Deletes `store.json`, which identifies the expected store, so that the node accepts the next store as it is. */
+/**
+ * Deletes `store.json`, which identifies the expected store, so that the node accepts the next
+ * store as it is.
+ */
 export async function forgetStore(data: string): Promise<void> {
   await rm(pathOf(data), { force: true });
 }
 
-async function withFile(path: string, flags: string, use: (file: FileHandle) => Promise<unknown>): Promise<void> {
+async function withFile(
+  path: string,
+  flags: string,
+  use: (file: FileHandle) => Promise<unknown>,
+): Promise<void> {
   await using file = await open(path, flags, 0o600);
   await use(file);
 }

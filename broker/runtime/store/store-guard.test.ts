@@ -21,9 +21,19 @@ const readStorageId = async () => 'same';
 const log = { info: () => {}, warn: () => {} };
 
 /** Calls the guard as a starting node does. The store is a file that is never opened. */
-async function start(data: string, { cluster = 'mine', isAlone = true, accepted, store }: Start = {}) {
+async function start(
+  data: string,
+  { cluster = 'mine', isAlone = true, accepted, store }: Start = {},
+) {
   const file = join(data, 'chasqui.db');
-  const guard = new StoreGuard({ data, store: store ?? `sqlite:${file}`, isAlone, accepted, readStorageId, log });
+  const guard = new StoreGuard({
+    data,
+    store: store ?? `sqlite:${file}`,
+    isAlone,
+    accepted,
+    readStorageId,
+    log,
+  });
   await guard.admit();
   writeFileSync(file, 'data', { flag: 'a' });
   await guard.served(cluster, 'same');
@@ -61,7 +71,9 @@ test('a single node refuses an empty or missing store, and keeps the leftover fi
     await start(data, { accepted, cluster: 'new' });
     rmSync(file);
     assert.is.not(await refusal(start(data, { accepted }), emptied), accepted);
-    for (const name of readdirSync(data)) rmSync(join(data, name));
+    for (const name of readdirSync(data)) {
+      rmSync(join(data, name));
+    }
     await start(data);
   }));
 
@@ -71,7 +83,10 @@ test('a single node refuses foreign data in its store, but accepts a new store U
     const second = 'postgres://ann:secret@db/second';
     await start(data, { store: first });
     await start(data, { store: second, cluster: 'another' });
-    const accepted = await refusal(start(data, { store: second }), /emptied, or belongs to another node/);
+    const accepted = await refusal(
+      start(data, { store: second }),
+      /emptied, or belongs to another node/,
+    );
     await start(data, { store: second.replace('secret', 'changed'), accepted });
     await start(data, { store: second });
   }));
@@ -90,7 +105,8 @@ test('a single node reports a disk failure at each start until it is accepted, a
     await guard.failed(broken);
     assert.is.not(await refusal(start(data, { accepted }), /the disk is broken/), accepted);
     for (const left of ['', '{}', '\0\0\0']) {
-      writeFileSync(join(data, 'store.json'), left); // As a power cut may leave it when its sync failed.
+      // As a power cut may leave it when its sync failed.
+      writeFileSync(join(data, 'store.json'), left);
       await refusal(start(data), /store\.json cannot be read/);
     }
   }));
@@ -99,7 +115,7 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
   for (const order of [
     ['served', 'failed'],
     ['failed', 'served'],
-  ])
+  ]) {
     await withTemporaryFolder(async (data) => {
       const guard = new StoreGuard({
         data,
@@ -110,10 +126,14 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
         log,
       });
       await guard.admit();
-      const note = { served: () => guard.served('ours', 'same'), failed: () => guard.failed(broken) };
+      const note = {
+        served: () => guard.served('ours', 'same'),
+        failed: () => guard.failed(broken),
+      };
       await Promise.all(order.map((each) => note[each as keyof typeof note]()));
       await refusal(start(data, { store: 'postgres://db/x' }), /the disk is broken/);
     });
+  }
 });
 
 test('a database outage, or a failure in a cluster, needs no acceptance', () =>
@@ -128,7 +148,8 @@ test('a database outage, or a failure in a cluster, needs no acceptance', () =>
 test('a node finds its store emptied, damaged or failed, and says so before it touches what is there', () =>
   withTemporaryFolder(async (data) => {
     const settings = testNodeSettings(data, { partitions: 1, localAdmin: false });
-    const run = async (changes: Partial<NodeSettings> = {}) => (await startNode({ ...settings, ...changes })).close();
+    const run = async (changes: Partial<NodeSettings> = {}) =>
+      (await startNode({ ...settings, ...changes })).close();
     const storage = openStorage(settings.store);
     const failing = await startNode(settings, storage);
     storage.append = () => Promise.reject(broken);

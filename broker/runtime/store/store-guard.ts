@@ -21,7 +21,10 @@ export interface StoreGuardOptions {
   readonly store: string;
   /** Whether this is a single node, with the only copy of its data. */
   readonly isAlone: boolean;
-  /** The confirmation code that the operator gave with `--accept-storage`, to start on a failed or replaced store. */
+  /**
+   * The confirmation code that the operator gave with `--accept-storage`, to start on a failed or
+   * replaced store.
+   */
   readonly accepted: string | undefined;
   readonly readStorageId: ReadStorageId;
   readonly log: Pick<Logger, 'warn' | 'info'>;
@@ -31,16 +34,20 @@ export interface StoreGuardOptions {
 const outdatedMax = 16;
 const restoring = 'restore a backup with chasqui storage restore';
 
-/** The node refuses its store until the operator decides. The message is one sentence for the operator. */
+/**
+ * The node refuses its store until the operator decides. The message is one sentence for the
+ * operator.
+ */
 export class StoreRefusal extends Error {
   override readonly name = 'StoreRefusal';
 }
 
 /**
- * Keeps a single node from silently starting on a store that failed, was emptied or belongs to another node. It
- * recognises the data by the cluster id, which backups, copies and renewed stores share. A node of a cluster is not
- * refused for that, because other nodes have the data. Its failure is only recorded, in case the coordinator forgets
- * it. Every node refuses a store that its folder has left for a copy.
+ * Keeps a single node from silently starting on a store that failed, was emptied or belongs to
+ * another node. It recognises the data by the cluster id, which backups, copies and renewed stores
+ * share. A node of a cluster is not refused for that, because other nodes have the data. Its
+ * failure is only recorded, in case the coordinator forgets it. Every node refuses a store that its
+ * folder has left for a copy.
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
@@ -63,23 +70,27 @@ export class StoreGuard {
   }
 
   /**
-   * Rejects with `StoreRefusal` if the store is outdated, failed earlier or has lost its file, unless the operator
-   * accepted that. Call it before opening: SQLite would turn an empty file into a new store and delete its
-   * write-ahead log.
+   * Rejects with `StoreRefusal` if the store is outdated, failed earlier or has lost its file,
+   * unless the operator accepted that. Call it before opening: SQLite would turn an empty file into
+   * a new store and delete its write-ahead log.
    */
   async admit(): Promise<void> {
     const { data, store, isAlone, readStorageId } = this.#options;
     this.#found = await readStoreNote(data);
     this.#outdated = this.#found?.outdated ?? [];
     const moved = await findMove(store, data, readStorageId);
-    if (moved !== undefined) this.#accept(moved.reason, 'name the new store with --store', moved.code);
+    if (moved !== undefined) {
+      this.#accept(moved.reason, 'name the new store with --store', moved.code);
+    }
     const note = await noteOf(store, data);
     if (note !== undefined) {
       this.#note = note;
       this.#cluster = note.cluster;
       this.#storageId = note.storageId;
       const advice = `run chasqui storage verify; then ${restoring}`;
-      if (note.failure !== undefined) this.#accept(failureText(note), advice);
+      if (note.failure !== undefined) {
+        this.#accept(failureText(note), advice);
+      }
       const file = sqliteFile(store);
       if (isAlone && note.cluster !== undefined && file !== undefined && (await isEmpty(file))) {
         this.#accept(`${file} is empty or gone, and this node had data in it`, restoring);
@@ -94,31 +105,45 @@ export class StoreGuard {
     return this.#isAccepted;
   }
 
-  /** A function that deletes the record of the last process's store failure. Undefined if there is none. */
+  /**
+   * A function that deletes the record of the last process's store failure. Undefined if there is
+   * none.
+   */
   get forgetFailure(): (() => Promise<void>) | undefined {
-    if (!this.#note?.hasFailedInCluster) return undefined;
+    if (!this.#note?.hasFailedInCluster) {
+      return undefined;
+    }
     return () => writeStoreNote(this.#options.data, this.#record);
   }
 
   /** Refuses to run a member of a cluster alone, unless the operator gave this code. */
   readonly acceptAlone = (reason: string, code: string): void => {
     // The code of a failure that was just accepted is enough: the option takes only one.
-    if (!this.#isAccepted) this.#accept(reason, 'add its --coordinator', code);
+    if (!this.#isAccepted) {
+      this.#accept(reason, 'add its --coordinator', code);
+    }
   };
 
-  /** Records the store's ids before the node serves. Rejects with `StoreRefusal` if its cluster has changed. */
+  /**
+   * Records the store's ids before the node serves. Rejects with `StoreRefusal` if its cluster has
+   * changed.
+   */
   async served(cluster: string, storageId: string): Promise<void> {
     const { data, isAlone, accepted, log } = this.#options;
     const isSame = this.#cluster === cluster;
     if (isAlone && this.#cluster !== undefined && !isSame) {
       this.#accept('The store was emptied, or belongs to another node', restoring);
     }
-    if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
+    if (accepted !== undefined && !this.#isAccepted) {
+      log.info('there is nothing that --accept-storage would change');
+    }
     const isRecorded = isSame && this.#storageId === storageId && this.#note?.failure === undefined;
     this.#cluster = cluster;
     this.#storageId = storageId;
     this.#updateOutdated();
-    if (this.#failed !== undefined || isRecorded) return;
+    if (this.#failed !== undefined || isRecorded) {
+      return;
+    }
     this.#served = writeStoreNote(data, this.#record).catch((error) => {
       log.warn({ err: error }, 'store.json could not be written');
     });
@@ -128,8 +153,12 @@ export class StoreGuard {
   /** Records a store failure that stops the node, as far as the failing disk allows. Idempotent. */
   async failed(error: unknown): Promise<void> {
     const { data, isAlone, log } = this.#options;
-    if (!isDoubtful(error)) return;
-    const failure = isAlone ? { failure: error.message } : { failure: undefined, hasFailedInCluster: true };
+    if (!isDoubtful(error)) {
+      return;
+    }
+    const failure = isAlone
+      ? { failure: error.message }
+      : { failure: undefined, hasFailedInCluster: true };
     const note = { ...this.#record, ...failure };
     const write = async (): Promise<void> => {
       await this.#served;
@@ -152,28 +181,37 @@ export class StoreGuard {
     };
   }
 
-  /** Counts this store as current, and the folder's last store as outdated if this one is a copy of the same data. */
+  /**
+   * Counts this store as current, and the folder's last store as outdated if this one is a copy of
+   * the same data.
+   */
   #updateOutdated(): void {
     const { place, cluster, storageId } = this.#found ?? {};
-    const isCopy = place !== undefined && cluster === this.#cluster && storageId !== this.#storageId;
+    const isCopy =
+      place !== undefined && cluster === this.#cluster && storageId !== this.#storageId;
     const outdated = isCopy ? [...this.#outdated, { place, storageId }] : this.#outdated;
     this.#outdated = outdated.filter((store) => store.place !== this.#place).slice(-outdatedMax);
   }
 
-  /** Refuses a suspect store with `StoreRefusal`, unless the operator gave the current `--accept-storage` code. */
+  /**
+   * Refuses a suspect store with `StoreRefusal`, unless the operator gave the current
+   * `--accept-storage` code.
+   */
   #accept(reason: string, advice: string, code = this.#note!.code): void {
     const { accepted, log } = this.#options;
     if (accepted === undefined || accepted !== code) {
       throw new StoreRefusal(`${reason}: ${advice}, or start once with --accept-storage ${code}.`);
     }
-    if (!this.#isAccepted) log.warn({ reason }, 'accepted: the node starts with the store as it is');
+    if (!this.#isAccepted) {
+      log.warn({ reason }, 'accepted: the node starts with the store as it is');
+    }
     this.#isAccepted = true;
   }
 }
 
 /**
- * Reads the store's last known cluster id and failure from `store.json`. A file about another store URL is ignored: the
- * operator changed that on purpose.
+ * Reads the store's last known cluster id and failure from `store.json`. A file about another store
+ * URL is ignored: the operator changed that on purpose.
  */
 export async function noteOf(store: string, data: string): Promise<FoundNote | undefined> {
   const note = await readStoreNote(data);
@@ -181,26 +219,37 @@ export async function noteOf(store: string, data: string): Promise<FoundNote | u
 }
 
 /**
- * The location, without user and password, of the store that the node of a data folder last used instead of `store`. An
- * SQLite file counts only if `store` is empty, because a node may have been tried on a backup.
+ * The location, without user and password, of the store that the node of a data folder last used
+ * instead of `store`. An SQLite file counts only if `store` is empty, because a node may have been
+ * tried on a backup.
  */
 export async function otherStoreOf(store: string, data: string): Promise<string | undefined> {
   const place = (await readStoreNote(data).catch(() => undefined))?.place;
-  if (place === undefined || place === placeOf(store, data)) return undefined;
-  return !place.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!)) ? urlOf(place, data) : undefined;
+  if (place === undefined || place === placeOf(store, data)) {
+    return undefined;
+  }
+  return !place.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!))
+    ? urlOf(place, data)
+    : undefined;
 }
 
 /**
- * Finds out whether the node of a data folder has left `store` for a copy. If so, returns a sentence about that, and the
- * code that accepts the old store.
+ * Finds out whether the node of a data folder has left `store` for a copy. If so, returns a
+ * sentence about that, and the code that accepts the old store.
  */
 export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
   const note = await readStoreNote(data).catch(() => undefined);
   const old = note?.outdated?.find(({ place }) => place === placeOf(store, data));
-  if (note?.place === undefined || old === undefined) return undefined;
-  // Another store may be in the old place by now, such as a copy of the copy.
-  if (old.storageId !== undefined && old.storageId !== ((await readStorageId(store)) ?? old.storageId))
+  if (note?.place === undefined || old === undefined) {
     return undefined;
+  }
+  // Another store may be in the old place by now, such as a copy of the copy.
+  if (
+    old.storageId !== undefined &&
+    old.storageId !== ((await readStorageId(store)) ?? old.storageId)
+  ) {
+    return undefined;
+  }
   const reason = `The node of ${data} has moved to ${urlOf(note.place, data)}, and ${urlOf(old.place, data)} lacks everything since`;
   return { reason, code: note.code };
 }
@@ -211,11 +260,14 @@ function failureText({ failure, writtenAt }: FoundNote): string {
 }
 
 /**
- * Whether the error means that stored data may be damaged. An unreachable server or a read-only disk does not count.
+ * Whether the error means that stored data may be damaged. An unreachable server or a read-only
+ * disk does not count.
  */
 function isDoubtful(error: unknown): error is StorageError {
   // Later calls to a failed store carry the first failure as their cause.
-  if (!(error instanceof StorageError)) return false;
+  if (!(error instanceof StorageError)) {
+    return false;
+  }
   return error.code === 'doubtful' || error.code === 'corrupt' || isDoubtful(error.cause);
 }
 
@@ -223,18 +275,27 @@ function sqliteFile(store: string): string | undefined {
   return store.startsWith('sqlite:') ? resolve(store.slice('sqlite:'.length)) : undefined;
 }
 
-/** Identifies a store's location, without password. It stays the same when the whole data folder is moved. */
+/**
+ * Identifies a store's location, without password. It stays the same when the whole data folder is
+ * moved.
+ */
 function placeOf(store: string, data: string): string {
   const file = sqliteFile(store);
-  if (file !== undefined) return `sqlite:${relative(data, file)}`;
-  if (!URL.canParse(store)) return store.slice(0, store.indexOf(':') + 1);
+  if (file !== undefined) {
+    return `sqlite:${relative(data, file)}`;
+  }
+  if (!URL.canParse(store)) {
+    return store.slice(0, store.indexOf(':') + 1);
+  }
   const { protocol, host, pathname } = new URL(store);
   return `${protocol}//${host}${pathname}`;
 }
 
 /** The URL, without user and password, of the store at a location from `placeOf`. */
 function urlOf(place: string, data: string): string {
-  return place.startsWith('sqlite:') ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}` : place;
+  return place.startsWith('sqlite:')
+    ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}`
+    : place;
 }
 
 async function isEmpty(file: string): Promise<boolean> {

@@ -1,6 +1,9 @@
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 
-/** The error with which a replica stops its node: its store has lost entries, or contradicts the cluster. */
+/**
+ * The error with which a replica stops its node: its store has lost entries, or contradicts the
+ * cluster.
+ */
 export class ReplicaTrouble extends Error {
   override readonly name = 'ReplicaTrouble';
   readonly kind: 'rotateStorage' | 'quarantine';
@@ -11,8 +14,13 @@ export class ReplicaTrouble extends Error {
   }
 }
 
-/** Whether the store may have lost entries that it acknowledged (docs/replication.md, rules 22 to 24). */
+/**
+ * Whether the store may have lost entries that it acknowledged (docs/replication.md, rules 22 to
+ * 24).
+ */
 export function isLossOfStore(error: unknown): error is StorageError | ReplicaTrouble {
-  if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage';
+  if (error instanceof ReplicaTrouble) {
+    return error.kind === 'rotateStorage';
+  }
   return error instanceof StorageError && ['failed', 'doubtful', 'corrupt'].includes(error.code);
 }

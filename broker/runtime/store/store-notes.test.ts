@@ -58,7 +58,9 @@ test('overlapping writes are stored in order, and old versions are deleted', asy
 
 test('the two notes are separate, and are no replicas', async () => {
   const storage = await storeWithVersions(20);
-  await storage.append([{ partition: 3, baseOffset: 0, leaderEpoch: 1, streams: [], entries: [], crcs: [] }]);
+  await storage.append([
+    { partition: 3, baseOffset: 0, leaderEpoch: 1, streams: [], entries: [], crcs: [] },
+  ]);
   await StoreNote.ofCommits(storage).write({ 3: [9, 1] });
   const { identity, value } = await reopen(storage);
   assert.is(value?.stamp, 20);
@@ -88,7 +90,10 @@ test('a failed write does not stop the next one', async () => {
   const storage = await storeWithVersions(32);
   const { note } = await reopen(storage);
   failNextAppend(storage);
-  assert.equal(await Promise.all([33, 34].map((stamp) => codeOf(note.write(noteAt(stamp))))), ['full', undefined]);
+  assert.equal(await Promise.all([33, 34].map((stamp) => codeOf(note.write(noteAt(stamp))))), [
+    'full',
+    undefined,
+  ]);
   assert.is((await reopen(storage)).value?.stamp, 34);
 });
 
@@ -116,7 +121,9 @@ test('a copy of a backup keeps the date of that backup, also if it has none', as
   for (const date of [5, undefined]) {
     const storage = new MemoryStorageAdapter();
     await (await reopen(storage)).note.write(noteOf('a'));
-    for (const now of [date, 9]) await markAsBackup(storage, (await reopen(storage)).identity, now);
+    for (const now of [date, 9]) {
+      await markAsBackup(storage, (await reopen(storage)).identity, now);
+    }
     assert.is((await reopen(storage)).value?.backupAt, date);
   }
 });

@@ -7,7 +7,10 @@ import {
 } from '../../../storage-adapters/storage-adapter.ts';
 import { blankNote, type MemberNote } from '../../core/recovery/member-note.ts';
 
-/** Notes are kept in logs with these partition numbers and above, so that every store and every release can hold them. */
+/**
+ * Notes are kept in logs with these partition numbers and above, so that every store and every
+ * release can hold them.
+ */
 export const firstNotePartition = 1_000_000;
 /** A note's log is used for this many versions. Then its other log takes over. */
 const versionsPerLog = 16;
@@ -21,8 +24,9 @@ export function replicasOf({ partitions }: Pick<StorageIdentity, 'partitions'>):
 }
 
 /**
- * A small JSON value that a node keeps in its store (docs/format.md). Each version is appended to one of two logs. A
- * log is emptied only while the other has the newest version, so a crash never loses the value.
+ * A small JSON value that a node keeps in its store (docs/format.md). Each version is appended to
+ * one of two logs. A log is emptied only while the other has the newest version, so a crash never
+ * loses the value.
  */
 export class StoreNote<T> {
   /** Whether `read` met a damaged version, so that its result may be outdated. */
@@ -56,9 +60,12 @@ export class StoreNote<T> {
   async read({ partitions }: StorageIdentity): Promise<T | undefined> {
     let newest: T | undefined;
     for (const log of [0, 1]) {
-      this.#ends[log] = partitions.find(({ partition }) => partition === this.#first + log)?.end ?? 0;
+      this.#ends[log] =
+        partitions.find(({ partition }) => partition === this.#first + log)?.end ?? 0;
       const found = await this.#readLast(log);
-      if (found === undefined || found.version <= this.#version) continue;
+      if (found === undefined || found.version <= this.#version) {
+        continue;
+      }
       this.#version = found.version;
       this.#current = log;
       newest = found.value;
@@ -73,13 +80,20 @@ export class StoreNote<T> {
     return written;
   }
 
-  async #readLast(log: number): Promise<{ readonly version: number; readonly value: T } | undefined> {
+  async #readLast(
+    log: number,
+  ): Promise<{ readonly version: number; readonly value: T } | undefined> {
     for (let end = this.#ends[log]!; end > 0; end--) {
       try {
-        const [row] = await this.#storage.read(this.#first + log, end - 1, end, { rows: 1, bytes: 1 });
+        const [row] = await this.#storage.read(this.#first + log, end - 1, end, {
+          rows: 1,
+          bytes: 1,
+        });
         return JSON.parse(Buffer.from(row!.bytes).toString());
       } catch (error) {
-        if (!(error instanceof StorageError && error.code === 'corrupt')) throw error;
+        if (!(error instanceof StorageError && error.code === 'corrupt')) {
+          throw error;
+        }
         this.isDamaged = true;
       }
     }
@@ -96,11 +110,15 @@ export class StoreNote<T> {
     }
     const bytes = Buffer.from(JSON.stringify({ version: this.#version + 1, value }));
     const rows = { streams: [0], entries: [bytes], crcs: [crc32(bytes)] };
-    await this.#storage.append([{ partition, baseOffset: this.#ends[log]!, leaderEpoch: 1, ...rows }]);
+    await this.#storage.append([
+      { partition, baseOffset: this.#ends[log]!, leaderEpoch: 1, ...rows },
+    ]);
     this.#ends[log]! += 1;
     this.#version += 1;
     this.#current = log;
-    if (!this.isDamaged) return;
+    if (!this.isDamaged) {
+      return;
+    }
     // The damaged version must go, or each start would distrust the note again.
     await this.#storage.truncate(this.#first + 1 - log, 0);
     this.#ends[1 - log] = 0;
@@ -109,16 +127,27 @@ export class StoreNote<T> {
 }
 
 /** Marks a copy of a member's store as a backup. A store that is no member stays as it is. */
-export async function markAsBackup(storage: StorageAdapter, identity: StorageIdentity, now?: number): Promise<void> {
+export async function markAsBackup(
+  storage: StorageAdapter,
+  identity: StorageIdentity,
+  now?: number,
+): Promise<void> {
   const stored = StoreNote.ofMember(storage);
   const note = (await stored.read(identity)) ?? blankNote;
   // A copy of a backup is as old as that backup.
   const backupAt = note.backupAt ?? (note.isBackup ? undefined : now);
-  if (note.place !== undefined) await stored.write({ ...note, isBackup: true, backupAt, token: undefined });
+  if (note.place !== undefined) {
+    await stored.write({ ...note, isBackup: true, backupAt, token: undefined });
+  }
 }
 
 /** Marks a store that was put back from a copy. A single node then begins a new timeline on it. */
-export async function markAsGoneBack(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
+export async function markAsGoneBack(
+  storage: StorageAdapter,
+  identity: StorageIdentity,
+): Promise<void> {
   const stored = StoreNote.ofGoingBack(storage);
-  if (replicasOf(identity).length > 0 && !(await stored.read(identity))) await stored.write(true);
+  if (replicasOf(identity).length > 0 && !(await stored.read(identity))) {
+    await stored.write(true);
+  }
 }

@@ -33,7 +33,12 @@ class StoredBlocks {
 }
 
 test('matches of neighbouring blocks come as one run, which begins behind the match before its first', async () => {
-  const store = new StoredBlocks(blockOf(3, [5, 6]), blockOf(7, [9]), blockOf(10, [12, 15]), blockOf(16, [16]));
+  const store = new StoredBlocks(
+    blockOf(3, [5, 6]),
+    blockOf(7, [9]),
+    blockOf(10, [12, 15]),
+    blockOf(16, [16]),
+  );
   assert.equal(await store.matches(0), { from: 3, offsets: [5, 6, 9, 12, 15, 16] });
   assert.equal(await store.matches(6), { from: 6, offsets: [6, 9, 12, 15, 16] });
   assert.equal(await store.matches(7), { from: 7, offsets: [9, 12, 15, 16] });
@@ -41,13 +46,16 @@ test('matches of neighbouring blocks come as one run, which begins behind the ma
 });
 
 test('no more come than are asked for, and no more blocks are read than they are in', async () => {
-  const store = new StoredBlocks(...Array.from({ length: 40 }, (_, i) => blockOf(2 * i, [2 * i, 2 * i + 1])));
+  const store = new StoredBlocks(
+    ...Array.from({ length: 40 }, (_, i) => blockOf(2 * i, [2 * i, 2 * i + 1])),
+  );
   assert.equal(await store.matches(1, 3), { from: 1, offsets: [1, 2, 3] });
   assert.is(store.read, 2);
 });
 
 test('a run ends at a gap between blocks', async () => {
-  // 85 and 86 had ended when the second block was written, so the interval of 89 starts after 86, not after 81.
+  // 85 and 86 had ended when the second block was written, so the interval of 89 starts after 86,
+  // not after 81.
   const store = new StoredBlocks(blockOf(81, [81]), blockOf(87, [89]), blockOf(90, [92]));
   assert.equal(await store.matches(60), { from: 81, offsets: [81] });
   assert.equal(await store.matches(82), { from: 87, offsets: [89, 92] });

@@ -2,14 +2,18 @@ import type { IndexBlock, StorageAdapter } from '../../../storage-adapters/stora
 import type { MatchRun } from '../../core/groups/known-matches.ts';
 import { unpackOffsets } from '../../core/packed/offset-pack.ts';
 
-/** The number of index blocks read first when a queue's message offsets are looked up. Later reads take more. */
+/**
+ * The number of index blocks read first when a queue's message offsets are looked up. Later reads
+ * take more.
+ */
 const firstBlocks = 2;
 /** A lookup of a queue's message offsets stops reading once it has this many index blocks. */
 const blocksMax = 64;
 
 /**
- * Reads up to `limit` message offsets of a queue, subscription or topic from the stored index, from `from` on.
- * Undefined if there are none. The result ends at a gap between two index blocks: the caller asks again from there.
+ * Reads up to `limit` message offsets of a queue, subscription or topic from the stored index, from
+ * `from` on. Undefined if there are none. The result ends at a gap between two index blocks: the
+ * caller asks again from there.
  */
 export async function storedMatches(
   storage: Pick<StorageAdapter, 'readBlocks'>,
@@ -26,7 +30,9 @@ export async function storedMatches(
     const run = runOf(blocks, from, limit);
     const lastOffset = found.at(-1)?.lastOffset ?? from;
     const isCut = run?.offsets.length === limit || run?.offsets.at(-1) !== lastOffset;
-    if (found.length < count || blocks.length >= blocksMax || isCut) return run;
+    if (found.length < count || blocks.length >= blocksMax || isCut) {
+      return run;
+    }
     position = lastOffset + 1;
   }
 }
@@ -35,14 +41,21 @@ function runOf(blocks: readonly IndexBlock[], from: number, limit: number): Matc
   const offsets: number[] = [];
   let runFrom: number | undefined;
   for (const block of blocks) {
-    // A checkpoint omits messages that had already ended, so its block may not continue the previous one.
+    // A checkpoint omits messages that had already ended, so its block may not continue the
+    // previous one.
     const isBehindGap = offsets.length > 0 && block.from !== offsets.at(-1)! + 1;
-    if (offsets.length >= limit || isBehindGap) break;
+    if (offsets.length >= limit || isBehindGap) {
+      break;
+    }
     const all = unpackOffsets(block.offsets);
     const first = all.findIndex((offset) => offset >= from);
-    if (first < 0) continue;
+    if (first < 0) {
+      continue;
+    }
     runFrom ??= first === 0 ? block.from : all[first - 1]! + 1;
-    for (let i = first; i < all.length && offsets.length < limit; i++) offsets.push(all[i]!);
+    for (let i = first; i < all.length && offsets.length < limit; i++) {
+      offsets.push(all[i]!);
+    }
   }
   return runFrom === undefined ? undefined : { from: runFrom, offsets };
 }

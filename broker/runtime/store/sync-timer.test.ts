@@ -17,7 +17,9 @@ function timerRig() {
 test('one outlier does not change the typical write, and two do', () => {
   const { timer, write } = timerRig();
   assert.is(timer.typical, undefined);
-  for (const ms of [3, 4, 300]) write(ms);
+  for (const ms of [3, 4, 300]) {
+    write(ms);
+  }
   assert.is(timer.typical!.ms, 4);
   write(250, 100);
   const { ms, idleMs, bytes } = timer.typical!;
@@ -26,7 +28,9 @@ test('one outlier does not change the typical write, and two do', () => {
 
 test('after a rest only the last write counts', () => {
   const { time, timer, write } = timerRig();
-  for (const ms of [3, 4, 300]) write(ms);
+  for (const ms of [3, 4, 300]) {
+    write(ms);
+  }
   time.now += 60_000;
   assert.equal([timer.typical!.ms, timer.restedMs], [300, 60_000]);
 });

@@ -1,7 +1,10 @@
 import type { Sync } from '../../core/replica/store-pace.ts';
 import type { Clock } from '../time/clock.ts';
 
-/** The number of finished writes whose median is the typical one. A single outlier then changes nothing. */
+/**
+ * The number of finished writes whose median is the typical one. A single outlier then changes
+ * nothing.
+ */
 const keptMax = 3;
 /** An older write counts only if it is the last one. */
 const keptMs = 2_000;
@@ -28,11 +31,16 @@ export class SyncTimer {
 
   /** The time since the last write ended, or 0 while one is running. */
   get restedMs(): number {
-    if (this.#running.length > 0) return 0;
+    if (this.#running.length > 0) {
+      return 0;
+    }
     return this.#clock.steady() - (this.#finished.at(-1)?.endedAt ?? Number.NEGATIVE_INFINITY);
   }
 
-  /** A typical recent write, or the running one if that has taken longer already. Undefined before the first write. */
+  /**
+   * A typical recent write, or the running one if that has taken longer already. Undefined before
+   * the first write.
+   */
   get typical(): Sync | undefined {
     const now = this.#clock.steady();
     const last = this.#finished.at(-1);
@@ -50,7 +58,9 @@ export class SyncTimer {
       const endedAt = this.#clock.steady();
       this.#running.splice(this.#running.indexOf(begun), 1);
       this.#finished.push(this.#until(endedAt, begun));
-      if (this.#finished.length > keptMax) this.#finished.shift();
+      if (this.#finished.length > keptMax) {
+        this.#finished.shift();
+      }
     };
   }
 

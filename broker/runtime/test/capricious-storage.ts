@@ -26,7 +26,10 @@ export class CapriciousStorage extends MemoryStorageAdapter {
     };
   }
 
-  /** Reads wait until the returned function is called: `readOffsets` before it reads, `read` afterwards. */
+  /**
+   * Reads wait until the returned function is called: `readOffsets` before it reads, `read`
+   * afterwards.
+   */
   holdReads(): () => void {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#readGate = promise;
@@ -36,12 +39,21 @@ export class CapriciousStorage extends MemoryStorageAdapter {
     };
   }
 
-  override async readOffsets(partition: number, offsets: readonly number[], limit: ReadLimit): Promise<LogRow[]> {
+  override async readOffsets(
+    partition: number,
+    offsets: readonly number[],
+    limit: ReadLimit,
+  ): Promise<LogRow[]> {
     await this.#readGate;
     return super.readOffsets(partition, offsets, limit);
   }
 
-  override async read(partition: number, from: number, until: number, limit: ReadLimit): Promise<LogRow[]> {
+  override async read(
+    partition: number,
+    from: number,
+    until: number,
+    limit: ReadLimit,
+  ): Promise<LogRow[]> {
     const rows = await super.read(partition, from, until, limit);
     await this.#readGate;
     return rows;
@@ -53,13 +65,19 @@ export class CapriciousStorage extends MemoryStorageAdapter {
 
   override async append(batches: readonly AppendBatch[]): Promise<void> {
     await this.#gate;
-    const isFull = batches.some(({ partition }) => (partition > 0 ? this.isFull : this.isFullForCatalog));
-    if (isFull) throw new StorageError('full', 'no room');
+    const isFull = batches.some(({ partition }) =>
+      partition > 0 ? this.isFull : this.isFullForCatalog,
+    );
+    if (isFull) {
+      throw new StorageError('full', 'no room');
+    }
     return super.append(batches);
   }
 
   override async truncate(partition: number, end: number): Promise<void> {
-    if (partition > 0 && this.isFull) throw new StorageError('full', 'no room');
+    if (partition > 0 && this.isFull) {
+      throw new StorageError('full', 'no room');
+    }
     return super.truncate(partition, end);
   }
 }

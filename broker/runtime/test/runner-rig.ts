@@ -2,7 +2,11 @@ import { crc32 } from 'node:zlib';
 import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { GroupFold } from '../../core/groups/group-fold.ts';
-import { type AppendedEntries, PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
+import {
+  type AppendedEntries,
+  PartitionLog,
+  type StoredLog,
+} from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
@@ -43,7 +47,9 @@ class ScriptedMachine implements LeaderMachine<Asked> {
 
   step(input: Asked): PartitionEffect[] {
     this.heard.push(input);
-    if (input.type === 'committed') this.#log.advance((input as { end: number }).end, () => {});
+    if (input.type === 'committed') {
+      this.#log.advance((input as { end: number }).end, () => {});
+    }
     return this.effects.splice(0);
   }
 
@@ -52,7 +58,10 @@ class ScriptedMachine implements LeaderMachine<Asked> {
   }
 }
 
-/** The runner on node `a` of three, with a scripted machine. The test plays the coordinator and the other nodes. */
+/**
+ * The runner on node `a` of three, with a scripted machine. The test plays the coordinator and the
+ * other nodes.
+ */
 export class RunnerRig {
   readonly storage: CapriciousStorage;
   readonly runner: PartitionRunner<Asked, GroupFold, ScriptedMachine>;
@@ -76,7 +85,9 @@ export class RunnerRig {
   static async open(entries: readonly IEntry[] = []): Promise<RunnerRig> {
     const storage = new CapriciousStorage();
     const { storageId } = await storage.open();
-    if (entries.length > 0) await storage.append([{ partition, ...batchOf(0, 1, entries) }]);
+    if (entries.length > 0) {
+      await storage.append([{ partition, ...batchOf(0, 1, entries) }]);
+    }
     const rig = new RunnerRig(storage, storageId);
     const identity = { node: 'a', storageId, incarnation: 'a-1' };
     await rig.runner.recover(await storage.readState(partition), identity);
@@ -118,7 +129,13 @@ export class RunnerRig {
 
   /** Lets `b` acknowledge the entries below `end`. */
   async acked(end: number, leaderEpoch: number): Promise<void> {
-    await this.hear('b', { type: 'acked', ...memberB, leaderEpoch, incarnation: 'b-1', end } as MessageOf<'acked'>);
+    await this.hear('b', {
+      type: 'acked',
+      ...memberB,
+      leaderEpoch,
+      incarnation: 'b-1',
+      end,
+    } as MessageOf<'acked'>);
   }
 
   /** Makes the runner a serving leader, with `b` as follower. */
@@ -132,15 +149,30 @@ export class RunnerRig {
   async meetB(leaderEpoch: number): Promise<void> {
     const starts = this.runner.log.epochs.starts.filter((start) => start.leaderEpoch < leaderEpoch);
     const end = this.runner.leading!.startOffset;
-    const identity = { storageId: memberB.storageId, incarnation: 'b-1', attempt: `b-1:${leaderEpoch}` };
+    const identity = {
+      storageId: memberB.storageId,
+      incarnation: 'b-1',
+      attempt: `b-1:${leaderEpoch}`,
+    };
     await this.hear('b', { type: 'hello', ...identity, leaderEpoch, end, starts });
   }
 
   /** Follows `b`, whose log matches up to `end` and who commits its first entry there. */
   async follow(leaderEpoch: number, end: number): Promise<void> {
-    await this.hear('b', { type: 'matched', attempt: this.lastSent('hello').attempt, leaderEpoch, end });
+    await this.hear('b', {
+      type: 'matched',
+      attempt: this.lastSent('hello').attempt,
+      leaderEpoch,
+      end,
+    });
     const batches = [batchOf(end, leaderEpoch, [{ epochStart: {}, timestamp: 1 }])];
-    const append = { leaderEpoch, base: end, previousEpoch: leaderEpoch - 1, batches, highWatermark: end + 1 };
+    const append = {
+      leaderEpoch,
+      base: end,
+      previousEpoch: leaderEpoch - 1,
+      batches,
+      highWatermark: end + 1,
+    };
     await this.hear('b', { type: 'append', append });
   }
 
@@ -163,7 +195,9 @@ export class RunnerRig {
   }
 
   lastSent<T extends PeerMessage['type']>(type: T): MessageOf<T> {
-    return this.sent.map(({ message }) => message).findLast((message) => message.type === type) as MessageOf<T>;
+    return this.sent
+      .map(({ message }) => message)
+      .findLast((message) => message.type === type) as MessageOf<T>;
   }
 
   #tools(): RunnerTools {
@@ -192,7 +226,11 @@ export class RunnerRig {
 const memberB = { node: 'b', storageId: 'b-store' };
 
 /** Entries at consecutive offsets, with their checksums. */
-export function batchOf(baseOffset: number, leaderEpoch: number, entries: readonly IEntry[]): RowBatch {
+export function batchOf(
+  baseOffset: number,
+  leaderEpoch: number,
+  entries: readonly IEntry[],
+): RowBatch {
   const encoded = encodeEntries(entries);
   const crcs = encoded.map((bytes) => crc32(bytes));
   return { baseOffset, leaderEpoch, streams: entries.map(() => 0), entries: encoded, crcs };

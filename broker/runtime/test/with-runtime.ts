@@ -12,7 +12,11 @@ export class TestClock implements Clock {
   setBy = 0;
   doubtMs = 0;
   #steadyNow = 1_000_000;
-  readonly #timers = new Set<{ readonly intervalMs: number; dueAt: number; readonly callback: () => void }>();
+  readonly #timers = new Set<{
+    readonly intervalMs: number;
+    dueAt: number;
+    readonly callback: () => void;
+  }>();
 
   now(): number {
     return this.#steadyNow + this.setBy;
@@ -36,7 +40,9 @@ export class TestClock implements Clock {
   tick(ms: number): void {
     this.#steadyNow += ms;
     for (const timer of [...this.#timers]) {
-      if (timer.dueAt > this.#steadyNow) continue;
+      if (timer.dueAt > this.#steadyNow) {
+        continue;
+      }
       timer.dueAt = this.#steadyNow + timer.intervalMs;
       timer.callback();
     }
@@ -83,7 +89,13 @@ export async function withRuntime<T>(
   await options.beforeStart?.(runtime);
   await runtime.start();
   try {
-    return await use({ runtime, router: new NodeRouter(runtime, 'memory'), clock, storage, failures });
+    return await use({
+      runtime,
+      router: new NodeRouter(runtime, 'memory'),
+      clock,
+      storage,
+      failures,
+    });
   } catch (error) {
     throw failures[0] ?? error;
   } finally {

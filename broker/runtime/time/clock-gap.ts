@@ -1,7 +1,9 @@
 /** Formats the size of a difference between two clocks, such as `45 s` or `60 min`. */
 export function formatClockSpan(ms: number): string {
   const seconds = Math.round(Math.abs(ms) / 1_000);
-  if (seconds < 120) return `${seconds} s`;
+  if (seconds < 120) {
+    return `${seconds} s`;
+  }
   const minutes = Math.round(seconds / 60);
   return minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
 }

@@ -11,7 +11,9 @@ function manualTimers() {
     return () => running.delete(callback);
   };
   const fire = () => {
-    for (const callback of running.keys()) callback();
+    for (const callback of running.keys()) {
+      callback();
+    }
   };
   return { after, fire, delays: () => [...running.values()] };
 }
@@ -46,7 +48,13 @@ test('a timeout gives undefined, and a later error is ignored', async () => {
   assert.is(await waiting, undefined);
 });
 
-for (const end of ['an answer', 'an immediate answer', 'a timeout', 'an abort', 'an earlier abort']) {
+for (const end of [
+  'an answer',
+  'an immediate answer',
+  'a timeout',
+  'an abort',
+  'an earlier abort',
+]) {
   test(`a wait that ends with ${end} unsubscribes once, and leaves no timer or listener`, async () => {
     const { after, fire, delays } = manualTimers();
     const abort = new AbortController();
@@ -54,14 +62,24 @@ for (const end of ['an answer', 'an immediate answer', 'a timeout', 'an abort', 
     let notify = (_value: number) => {};
     const subscribe = (answer: (value: number) => void) => {
       notify = answer;
-      if (end === 'an immediate answer') answer(1);
+      if (end === 'an immediate answer') {
+        answer(1);
+      }
       return () => unsubscribed++;
     };
-    if (end === 'an earlier abort') abort.abort();
+    if (end === 'an earlier abort') {
+      abort.abort();
+    }
     const waiting = withinTime(after, 50, subscribe, abort.signal);
-    if (end === 'an answer') notify(1);
-    if (end === 'a timeout') fire();
-    if (end === 'an abort') abort.abort();
+    if (end === 'an answer') {
+      notify(1);
+    }
+    if (end === 'a timeout') {
+      fire();
+    }
+    if (end === 'an abort') {
+      abort.abort();
+    }
     assert.equal([unsubscribed, delays(), getEventListeners(abort.signal, 'abort')], [1, [], []]);
     notify(2);
     assert.equal([await waiting, unsubscribed], [end.endsWith('answer') ? 1 : undefined, 1]);

@@ -2,13 +2,19 @@
 export interface Clock {
   /** Wall-clock time, in ms since 1970. It can jump, so do not measure durations with it. */
   now(): number;
-  /** The latest date that has certainly passed: `now` minus `doubtMs`, or 0. Messages expire and come due by it. */
+  /**
+   * The latest date that has certainly passed: `now` minus `doubtMs`, or 0. Messages expire and
+   * come due by it.
+   */
   earliest(): number;
-  /** How far `now` may be ahead of the true time, in ms. It is 0 for a confirmed clock, and can be infinite. */
+  /**
+   * How far `now` may be ahead of the true time, in ms. It is 0 for a confirmed clock, and can be
+   * infinite.
+   */
   readonly doubtMs: number;
   /**
-   * Monotonic time in ms, for measuring durations. It ignores changes of the machine's clock, and is valid only in this
-   * process.
+   * Monotonic time in ms, for measuring durations. It ignores changes of the machine's clock, and
+   * is valid only in this process.
    */
   steady(): number;
   /** Wall-clock time minus monotonic time, in ms. It changes when the clock is set. */
@@ -23,7 +29,10 @@ export interface MachineClock extends Pick<Clock, 'steady' | 'every'> {
   date(): number;
 }
 
-/** The operating system's real clocks. This is the only place outside tests that asks the system for the date. */
+/**
+ * The operating system's real clocks. This is the only place outside tests that asks the system for
+ * the date.
+ */
 export const machineClock: MachineClock = {
   date: () => Date.now(),
   steady: () => performance.timeOrigin + performance.now(),
@@ -53,11 +62,11 @@ export const systemAfter: After = (delayMs, callback) => {
 };
 
 /**
- * Waits for `work`. Resolves with undefined once `timeoutMs` have passed or `signal` aborts. The work itself goes on,
- * and its late result or error is ignored.
+ * Waits for `work`. Resolves with undefined once `timeoutMs` have passed or `signal` aborts. The
+ * work itself goes on, and its late result or error is ignored.
  *
- * `work` is a promise, or a function that passes its result to `answer`. Such a function may return a function that
- * unsubscribes, which is called once when the wait ends.
+ * `work` is a promise, or a function that passes its result to `answer`. Such a function may return
+ * a function that unsubscribes, which is called once when the wait ends.
  */
 export function withinTime<T>(
   after: After,
@@ -69,11 +78,15 @@ export function withinTime<T>(
     let isOver = false;
     let unsubscribe: unknown;
     const cleanUp = () => {
-      if (isOver) return;
+      if (isOver) {
+        return;
+      }
       isOver = true;
       stopTimer();
       signal?.removeEventListener('abort', giveUp);
-      if (typeof unsubscribe === 'function') unsubscribe();
+      if (typeof unsubscribe === 'function') {
+        unsubscribe();
+      }
     };
     const answer = (value: T | undefined) => {
       cleanUp();
@@ -92,8 +105,12 @@ export function withinTime<T>(
       fail(error);
     }
     // The work may have answered before it returned its function.
-    if (isOver && typeof unsubscribe === 'function') unsubscribe();
-    if (signal?.aborted) giveUp();
+    if (isOver && typeof unsubscribe === 'function') {
+      unsubscribe();
+    }
+    if (signal?.aborted) {
+      giveUp();
+    }
   });
 }
 

@@ -6,7 +6,10 @@ import type { NodeClock } from './node-clock.ts';
 
 /** How long a difference between clocks must last before it is reported. */
 const reportAfterMs = 5_000;
-/** A difference above this is reported also if the node was heard only briefly. Release 0.4.0 then refuses to start. */
+/**
+ * A difference above this is reported also if the node was heard only briefly. Release 0.4.0 then
+ * refuses to start.
+ */
 const obviousMs = 60_000;
 /** How long a starting node waits for the confirmation of its time before it takes clients. */
 const startMs = 5_000;
@@ -14,9 +17,15 @@ const startLookMs = 50;
 
 export interface ClockTools {
   readonly name: string;
-  /** The node's clock and the peers that it hears. Undefined on a single node, which has nothing to compare. */
+  /**
+   * The node's clock and the peers that it hears. Undefined on a single node, which has nothing to
+   * compare.
+   */
   readonly cluster:
-    | { readonly clock: NodeClock; readonly network: { readonly vitals: ReadonlyMap<string, PeerClock> } }
+    | {
+        readonly clock: NodeClock;
+        readonly network: { readonly vitals: ReadonlyMap<string, PeerClock> };
+      }
     | undefined;
   readonly events: Pick<EventLog, 'note'>;
   readonly after: After;
@@ -40,7 +49,10 @@ interface Gap {
 
 /** Shows a node's clock the clocks of its peers, and finds the machines whose clocks are wrong. */
 export class ClusterClocks {
-  /** Node name → how far its machine's clock is ahead of the cluster's time, in ms. A node that stops stays listed. */
+  /**
+   * Node name → how far its machine's clock is ahead of the cluster's time, in ms. A node that
+   * stops stays listed.
+   */
   wrong: ReadonlyMap<string, number> = new Map();
   dispute: ClockDispute | undefined;
   readonly #tools: ClockTools;
@@ -54,47 +66,74 @@ export class ClusterClocks {
   /** Compares the clocks anew. Call it at each tick. */
   look(): void {
     const { cluster, members: readMembers, canCommitAlone } = this.#tools;
-    if (cluster === undefined) return;
+    if (cluster === undefined) {
+      return;
+    }
     const { clock, network } = cluster;
     const peers = network.vitals;
     const members = readMembers();
     const nodeCount = members?.size ?? Number.POSITIVE_INFINITY;
     clock.compare({ peers: [...peers.values()], nodeCount, canCommitAlone: canCommitAlone() });
-    if (members === undefined) return;
+    if (members === undefined) {
+      return;
+    }
     this.#findWrong(clock, peers, members);
     this.#findDispute(clock, peers);
   }
 
-  /** Compares the clocks at once if the node has heard none yet. A leader must not date an entry before that. */
+  /**
+   * Compares the clocks at once if the node has heard none yet. A leader must not date an entry
+   * before that.
+   */
   heardPeer(): void {
-    if (this.#tools.cluster?.clock.doubtMs === Number.POSITIVE_INFINITY) this.look();
+    if (this.#tools.cluster?.clock.doubtMs === Number.POSITIVE_INFINITY) {
+      this.look();
+    }
   }
 
-  /** Gives a starting node some seconds to have its time confirmed, as long as other nodes are registered. */
+  /**
+   * Gives a starting node some seconds to have its time confirmed, as long as other nodes are
+   * registered.
+   */
   async start(hasPeers: () => boolean): Promise<void> {
     const clock = this.#tools.cluster?.clock;
-    if (clock === undefined) return;
+    if (clock === undefined) {
+      return;
+    }
     const deadline = clock.steady() + startMs;
     this.look();
-    while (!clock.isConfirmed && hasPeers() && clock.steady() < deadline) await pause(this.#tools.after, startLookMs);
+    while (!clock.isConfirmed && hasPeers() && clock.steady() < deadline) {
+      await pause(this.#tools.after, startLookMs);
+    }
   }
 
-  #findWrong(clock: NodeClock, peers: ReadonlyMap<string, PeerClock>, members: ReadonlySet<string>): void {
+  #findWrong(
+    clock: NodeClock,
+    peers: ReadonlyMap<string, PeerClock>,
+    members: ReadonlySet<string>,
+  ): void {
     const now = clock.steady();
     const gaps = this.#gaps;
     const measured = clock.isConfirmed ? this.#measure(clock, peers) : undefined;
     for (const [node, aheadMs] of measured ?? []) {
-      if (agree(aheadMs, 0)) gaps.delete(node);
-      else gaps.set(node, { aheadMs, since: gaps.get(node)?.since ?? now });
+      if (agree(aheadMs, 0)) {
+        gaps.delete(node);
+      } else {
+        gaps.set(node, { aheadMs, since: gaps.get(node)?.since ?? now });
+      }
     }
     for (const [node, { aheadMs }] of gaps) {
       // The last heartbeat before a cut may have been delayed.
       const isProven = measured?.has(node) || this.wrong.has(node) || Math.abs(aheadMs) > obviousMs;
-      if (!isProven || !members.has(node)) gaps.delete(node);
+      if (!isProven || !members.has(node)) {
+        gaps.delete(node);
+      }
     }
     // If most machines were set, the nodes will follow them.
     const isKnown = clock.isConfirmed && !isMost(gaps.size, members.size);
-    const lasting = isKnown ? [...gaps].filter(([, { since }]) => now - since >= reportAfterMs) : [];
+    const lasting = isKnown
+      ? [...gaps].filter(([, { since }]) => now - since >= reportAfterMs)
+      : [];
     this.wrong = new Map(lasting.map(([node, { aheadMs }]) => [node, aheadMs]));
   }
 
@@ -115,18 +154,27 @@ export class ClusterClocks {
     const { doubtMs } = clock;
     const isDisputed = doubtMs > 0 && Number.isFinite(doubtMs);
     if (!isDisputed) {
-      if (this.dispute !== undefined) events.note('clock_undisputed', {});
+      if (this.dispute !== undefined) {
+        events.note('clock_undisputed', {});
+      }
       this.dispute = undefined;
       this.#disputedSince = undefined;
       return;
     }
     this.#disputedSince ??= now;
     const own = clock.told.clock - now;
-    const differing = [...peers].filter(([, peer]) => !agree(offsetOf(peer), own)).map(([node]) => node);
-    if (now - this.#disputedSince < reportAfterMs || differing.length === 0) return;
+    const differing = [...peers]
+      .filter(([, peer]) => !agree(offsetOf(peer), own))
+      .map(([node]) => node);
+    if (now - this.#disputedSince < reportAfterMs || differing.length === 0) {
+      return;
+    }
     const nodes = [name, ...differing].sort();
     if (this.dispute === undefined) {
-      events.note('clock_disputed', { nodes: new Intl.ListFormat('en').format(nodes), gap: formatClockSpan(doubtMs) });
+      events.note('clock_disputed', {
+        nodes: new Intl.ListFormat('en').format(nodes),
+        gap: formatClockSpan(doubtMs),
+      });
     }
     this.dispute = { nodes, byMs: doubtMs };
   }

@@ -2,13 +2,19 @@
 export interface ToldClocks {
   /** The node's own time, in ms since 1970. Clocks that it has only heard do not change it. */
   readonly clock: number;
-  /** The time of the node's machine. It differs from `clock` while the node does not follow its machine. */
+  /**
+   * The time of the node's machine. It differs from `clock` while the node does not follow its
+   * machine.
+   */
   readonly machineClock: number;
   /** Whether `clock` is confirmed. Releases before 0.5.0 never say so. */
   readonly isConfirmed?: boolean | undefined;
 }
 
-/** The clocks in a peer's last heartbeat. A delayed heartbeat makes them seem behind, and never ahead. */
+/**
+ * The clocks in a peer's last heartbeat. A delayed heartbeat makes them seem behind, and never
+ * ahead.
+ */
 export interface PeerClock extends ToldClocks {
   /** When the heartbeat arrived, by this node's monotonic clock. */
   readonly heardAt: number;
@@ -19,40 +25,65 @@ export const agreeMs = 2_000;
 
 export const agree = (a: number, b: number): boolean => Math.abs(a - b) <= agreeMs;
 
-/** A peer's time minus this node's monotonic time. Running clocks are compared by such offsets, which stand still. */
+/**
+ * A peer's time minus this node's monotonic time. Running clocks are compared by such offsets,
+ * which stand still.
+ */
 export const offsetOf = ({ clock, heardAt }: PeerClock): number => clock - heardAt;
 
-export const machineOffsetOf = ({ machineClock, heardAt }: PeerClock): number => machineClock - heardAt;
+export const machineOffsetOf = ({ machineClock, heardAt }: PeerClock): number =>
+  machineClock - heardAt;
 
 export const isMost = (count: number, all: number): boolean => count * 2 > all;
 
 /** Whether most nodes of the cluster, this one included, have the time with this offset. */
-export function isSharedByMost(offset: number, peers: readonly PeerClock[], nodeCount: number): boolean {
+export function isSharedByMost(
+  offset: number,
+  peers: readonly PeerClock[],
+  nodeCount: number,
+): boolean {
   const sharing = peers.filter((peer) => agree(offsetOf(peer), offset));
   return isMost(sharing.length + 1, nodeCount);
 }
 
 /**
- * Whether most nodes of the cluster have another time. A peer whose machine shows this time does not count, because
- * the nodes follow a common jump one after another.
+ * Whether most nodes of the cluster have another time. A peer whose machine shows this time does
+ * not count, because the nodes follow a common jump one after another.
  */
-export function isContradictedByMost(offset: number, peers: readonly PeerClock[], nodeCount: number): boolean {
-  const others = peers.filter((peer) => !agree(offsetOf(peer), offset) && !agree(machineOffsetOf(peer), offset));
+export function isContradictedByMost(
+  offset: number,
+  peers: readonly PeerClock[],
+  nodeCount: number,
+): boolean {
+  const others = peers.filter(
+    (peer) => !agree(offsetOf(peer), offset) && !agree(machineOffsetOf(peer), offset),
+  );
   return isMost(others.length, nodeCount);
 }
 
 /** A peer whose time most nodes of the cluster have, without counting this node. */
-export function peerOfMajority(peers: readonly PeerClock[], nodeCount: number): PeerClock | undefined {
+export function peerOfMajority(
+  peers: readonly PeerClock[],
+  nodeCount: number,
+): PeerClock | undefined {
   const sharing = (one: PeerClock) => peers.filter((peer) => agree(offsetOf(peer), offsetOf(one)));
   return peers.find((peer) => isMost(sharing(peer).length, nodeCount));
 }
 
 /**
- * Whether a node may follow a jump of its machine's clock to this offset. It may if most of the peers that it hears
- * already use the new time, or if the jump `hasLasted` and most of the machines, its own included, show it.
+ * Whether a node may follow a jump of its machine's clock to this offset. It may if most of the
+ * peers that it hears already use the new time, or if the jump `hasLasted` and most of the
+ * machines, its own included, show it.
  */
-export function isJumpShared(offset: number, peers: readonly PeerClock[], hasLasted: boolean): boolean {
+export function isJumpShared(
+  offset: number,
+  peers: readonly PeerClock[],
+  hasLasted: boolean,
+): boolean {
   const nodes = peers.filter((peer) => agree(offsetOf(peer), offset));
   const machines = peers.filter((peer) => agree(machineOffsetOf(peer), offset));
-  return isMost(nodes.length, peers.length) || (hasLasted && isMost(machines.length + 1, peers.length + 1));
+  return (
+    isMost(nodes.length, peers.length) ||
+    (hasLasted && isMost(machines.length + 1, peers.length + 1))
+  );
 }

@@ -6,7 +6,10 @@ import { ExpiryWatch } from './expiry-watch.ts';
 const dayMs = 24 * 3_600_000;
 const endsAt = Date.UTC(2030, 0, 31);
 
-/** Creates a watch, and a function that runs its timer some days before `endsAt` and returns the new events. */
+/**
+ * Creates a watch, and a function that runs its timer some days before `endsAt` and returns the new
+ * events.
+ */
 function createWatch() {
   let now = 0;
   let check = () => {};
@@ -33,7 +36,10 @@ test('an end is reported once at 30 days, 7 days and one day before it, and when
     days.filter((day) => eventsAt(day).length > 0),
     [30, 7, 1],
   );
-  assert.match(eventsAt(0).join(), 'The certificate CN=n1 in node.pem is valid only until 2030-01-31T00:00:00.000Z.');
+  assert.match(
+    eventsAt(0).join(),
+    'The certificate CN=n1 in node.pem is valid only until 2030-01-31T00:00:00.000Z.',
+  );
   assert.equal(eventsAt(-1), []);
 });
 
@@ -41,9 +47,17 @@ test('many tokens give one series for each use, and their events come a few at a
   const { watch, eventsAt } = createWatch();
   const token = (number: number, use: string) => {
     const named = { name: `t${number}`, user: 'ann' };
-    return { id: `${number}`, use, named, dependent: use, lifetimeMs: 90 * dayMs, endsAt: endsAt + number * 1_000 };
+    return {
+      id: `${number}`,
+      use,
+      named,
+      dependent: use,
+      lifetimeMs: 90 * dayMs,
+      endsAt: endsAt + number * 1_000,
+    };
   };
-  watch.tokens = () => Array.from({ length: 15 }, (_, at) => [token(at, 'webhook'), token(at, 'client')]).flat();
+  watch.tokens = () =>
+    Array.from({ length: 15 }, (_, at) => [token(at, 'webhook'), token(at, 'client')]).flat();
   assert.equal([eventsAt(20).length, eventsAt(19).length, eventsAt(18).length], [10, 5, 0]);
   assert.equal(watch.earliestEnds.tokens, { webhook: endsAt / 1_000, client: endsAt / 1_000 });
 });
@@ -56,7 +70,14 @@ test('a token for 7 or 30 days is not reported while it is new', () => {
     const { watch, eventsAt } = createWatch();
     const named = { name: 't', user: 'ann' };
     watch.tokens = () => [
-      { id: '1', use: 'client', named, dependent: 'a client', endsAt, lifetimeMs: lifetime * dayMs },
+      {
+        id: '1',
+        use: 'client',
+        named,
+        dependent: 'a client',
+        endsAt,
+        lifetimeMs: lifetime * dayMs,
+      },
     ];
     assert.equal([eventsAt(lifetime), watch.expiringTokens], [[], { client: 0 }]);
     assert.equal(

@@ -49,18 +49,28 @@ export class ExpiryWatch {
 
   /** The earliest end for each use, in seconds since 1970. */
   get earliestEnds(): { readonly certificates: object; readonly tokens: object } {
-    return { certificates: earliestByUse(this.certificates()), tokens: earliestByUse(this.tokens()) };
+    return {
+      certificates: earliestByUse(this.certificates()),
+      tokens: earliestByUse(this.tokens()),
+    };
   }
 
-  /** For each use, the number of tokens that have ended, or have come within one of the `warningDays` of their end. */
+  /**
+   * For each use, the number of tokens that have ended, or have come within one of the
+   * `warningDays` of their end.
+   */
   get expiringTokens(): object {
     const byUse = Map.groupBy(this.tokens(), ({ use }) => use);
     const isNear = (token: ExpiringToken) => this.#daysLeft(token) !== undefined;
-    const countOf = (tokens: ExpiringToken[]) => new Set(tokens.filter(isNear).map(({ id }) => id)).size;
+    const countOf = (tokens: ExpiringToken[]) =>
+      new Set(tokens.filter(isNear).map(({ id }) => id)).size;
     return Object.fromEntries(Array.from(byUse, ([use, tokens]) => [use, countOf(tokens)]));
   }
 
-  /** The nearest of the `warningDays` that applies. Only the last day may begin in the first half of a lifetime. */
+  /**
+   * The nearest of the `warningDays` that applies. Only the last day may begin in the first half of
+   * a lifetime.
+   */
   #daysLeft({
     endsAt,
     lifetimeMs = Number.POSITIVE_INFINITY,
@@ -76,24 +86,36 @@ export class ExpiryWatch {
   check(): void {
     const reported = new Set<string>();
     let count = 0;
-    const warn = (id: string, credential: Expiring, note: (validTo: string, occurrence: string) => void) => {
+    const warn = (
+      id: string,
+      credential: Expiring,
+      note: (validTo: string, occurrence: string) => void,
+    ) => {
       const { endsAt } = credential;
       const days = this.#daysLeft(credential);
-      if (days === undefined) return;
+      if (days === undefined) {
+        return;
+      }
       const occurrence = `${id}:${endsAt}:${days}`;
       if (!this.#reported.has(occurrence) && !reported.has(occurrence)) {
-        if (++count > eventsAtOnce) return;
+        if (++count > eventsAtOnce) {
+          return;
+        }
         note(new Date(endsAt).toISOString(), occurrence);
       }
       reported.add(occurrence);
     };
     for (const certificate of this.certificates()) {
       const { file, subject } = certificate;
-      warn(file, certificate, (validTo) => this.#events.note('certificate_expires', { subject, file, validTo }));
+      warn(file, certificate, (validTo) =>
+        this.#events.note('certificate_expires', { subject, file, validTo }),
+      );
     }
     for (const token of this.tokens()) {
       const { id, named, dependent } = token;
-      if (named === undefined) continue;
+      if (named === undefined) {
+        continue;
+      }
       // All nodes know the token, so they share one event.
       warn(id, token, (validTo, shared) =>
         this.#events.note('token_expires', { ...named, validTo, dependent }, shared),
@@ -105,6 +127,8 @@ export class ExpiryWatch {
 
 function earliestByUse(credentials: readonly Expiring[]): Record<string, number> {
   const ends: Record<string, number> = {};
-  for (const { use, endsAt } of credentials) ends[use] = Math.min(ends[use] ?? Number.POSITIVE_INFINITY, endsAt / 1000);
+  for (const { use, endsAt } of credentials) {
+    ends[use] = Math.min(ends[use] ?? Number.POSITIVE_INFINITY, endsAt / 1000);
+  }
   return ends;
 }

@@ -4,13 +4,20 @@ import type { NodeClock } from './node-clock.ts';
 
 const lookMs = 1_000;
 
-/** Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function that stops it. */
+/**
+ * Lets the node's date follow the machine's clock, and reports jumps as events. Returns a function
+ * that stops it.
+ */
 export function keepTime(clock: NodeClock, events: Pick<EventLog, 'note'>): () => void {
   return clock.every(lookMs, () => {
     const news = clock.follow();
-    if (news?.type === 'jumped') events.note('clock_set', { change: changeOf(news.byMs) });
-    else if (news?.type === 'followed') events.note('clock_followed', { change: changeOf(news.byMs) });
-    else if (news?.type === 'returned') events.note('clock_restored', {});
+    if (news?.type === 'jumped') {
+      events.note('clock_set', { change: changeOf(news.byMs) });
+    } else if (news?.type === 'followed') {
+      events.note('clock_followed', { change: changeOf(news.byMs) });
+    } else if (news?.type === 'returned') {
+      events.note('clock_restored', {});
+    }
   });
 }
 

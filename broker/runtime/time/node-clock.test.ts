@@ -23,7 +23,11 @@ class Machine {
   constructor(name: string, aheadMs: number, cluster: Cluster) {
     this.aheadMs = aheadMs;
     this.#cluster = cluster;
-    const machine = { date: () => cluster.now + this.aheadMs, steady: () => cluster.now - 77, every: () => () => {} };
+    const machine = {
+      date: () => cluster.now + this.aheadMs,
+      steady: () => cluster.now - 77,
+      every: () => () => {},
+    };
     this.clock = new NodeClock(machine, cluster.names.length > 1);
     const heard = () => this.#heard();
     const network = {
@@ -89,7 +93,9 @@ class Cluster {
       for (const machine of this.running.values()) {
         machine.clocks.look();
         const noticed = machine.clock.follow();
-        if (noticed !== undefined) machine.news.push(`${noticed.type} ${noticed.byMs / hour}`);
+        if (noticed !== undefined) {
+          machine.news.push(`${noticed.type} ${noticed.byMs / hour}`);
+        }
         check?.(machine);
       }
     }
@@ -103,7 +109,10 @@ test('a single node trusts its clock at once, and follows a jump once it has las
     assert.equal(node.range, [0, 0]);
     node.aheadMs = byMs;
     cluster.pass(60);
-    assert.equal([node.news, node.range, node.clocks.wrong.size], [[`jumped ${byMs / hour}`], [0, 0], 0]);
+    assert.equal(
+      [node.news, node.range, node.clocks.wrong.size],
+      [[`jumped ${byMs / hour}`], [0, 0], 0],
+    );
     cluster.pass(10);
     assert.equal([node.news.slice(1), node.range], [[`followed ${byMs / hour}`], [byMs, byMs]]);
   }
@@ -148,8 +157,12 @@ test('a member never follows a clock that only its own machine has, also while i
     const [n1] = cluster.startAll();
     n1.aheadMs = hour;
     cluster.pass(200);
-    for (const { clocks } of cluster.running.values()) assert.equal([...clocks.wrong], [['n1', hour]]);
-    for (const name of cluster.names.slice(1)) cluster.running.delete(name);
+    for (const { clocks } of cluster.running.values()) {
+      assert.equal([...clocks.wrong], [['n1', hour]]);
+    }
+    for (const name of cluster.names.slice(1)) {
+      cluster.running.delete(name);
+    }
     cluster.pass(200);
     assert.equal([n1.news, n1.range], [['jumped 1'], [0, 0]]);
   }
@@ -164,7 +177,9 @@ test('all nodes follow when most machines are set to the same time for a minute,
   cluster.pass(40, ({ range }) => assert.equal(range, [0, 0]));
   assert.is(n3.clocks.wrong.size, 0, 'nobody is accused meanwhile');
   cluster.pass(40);
-  for (const { range } of [n1, n2, n3]) assert.equal(range, [-hour, -hour]);
+  for (const { range } of [n1, n2, n3]) {
+    assert.equal(range, [-hour, -hour]);
+  }
   assert.equal([...n1.clocks.wrong], [['n3', hour]]);
 });
 
@@ -175,11 +190,17 @@ test('in whatever order three nodes start, the true time stays within the range 
       for (const digit of order) {
         cluster.start(`n${digit}`, digit === '2' ? wrongMs : 0);
         cluster.pass(100, ({ range: [earliest, latest] }) => {
-          assert.ok(earliest <= 0 && (latest >= 0 || earliest === -never), `${order}: ${earliest} to ${latest}`);
+          assert.ok(
+            earliest <= 0 && (latest >= 0 || earliest === -never),
+            `${order}: ${earliest} to ${latest}`,
+          );
         });
       }
       for (const { range, clocks } of cluster.running.values()) {
-        assert.equal([range, [...clocks.wrong], clocks.dispute], [[0, 0], [['n2', wrongMs]], undefined]);
+        assert.equal(
+          [range, [...clocks.wrong], clocks.dispute],
+          [[0, 0], [['n2', wrongMs]], undefined],
+        );
       }
     }
   }
@@ -191,11 +212,16 @@ test('one clock against one is a dispute that accuses nobody, and ends when the 
   const n2 = cluster.start('n2', hour);
   cluster.pass(100);
   for (const { range, clocks } of [n1, n2]) {
-    assert.equal([range, clocks.wrong.size, clocks.dispute], [[0, hour], 0, { nodes: ['n1', 'n2'], byMs: hour }]);
+    assert.equal(
+      [range, clocks.wrong.size, clocks.dispute],
+      [[0, hour], 0, { nodes: ['n1', 'n2'], byMs: hour }],
+    );
   }
   n2.aheadMs = 0;
   cluster.pass(3);
-  for (const { range, clock } of [n1, n2]) assert.equal([range, clock.isConfirmed], [[0, 0], true]);
+  for (const { range, clock } of [n1, n2]) {
+    assert.equal([range, clock.isConfirmed], [[0, 0], true]);
+  }
   assert.equal(n1.news, ['clock_disputed', 'clock_undisputed']);
 });
 
@@ -212,14 +238,18 @@ test('a node that is behind keeps dating by the clock of a peer that it has lost
 test('a node that restarts with a wrong clock takes the time of a single confirmed peer, and of two older ones', () => {
   for (const size of [2, 3]) {
     const cluster = new Cluster(size);
-    for (const machine of cluster.startAll()) machine.isOld = size === 3;
+    for (const machine of cluster.startAll()) {
+      machine.isOld = size === 3;
+    }
     const n2 = cluster.start('n2', hour);
     cluster.pass(3);
     assert.equal([n2.range, n2.news], [[0, 0], []]);
     cluster.pass(200, ({ range }) => assert.equal(range, [0, 0]));
     n2.aheadMs = 0;
     cluster.pass(2);
-    for (const { clocks } of cluster.running.values()) assert.is(clocks.wrong.size, 0);
+    for (const { clocks } of cluster.running.values()) {
+      assert.is(clocks.wrong.size, 0);
+    }
   }
 });
 
@@ -233,7 +263,9 @@ test('a node that can commit alone trusts its clock after a minute of silence, a
   assert.equal(n2.range, [hour, hour]);
   const n1 = cluster.start('n1');
   cluster.pass(10);
-  for (const { range } of [n1, n2]) assert.equal(range, [0, hour]);
+  for (const { range } of [n1, n2]) {
+    assert.equal(range, [0, hour]);
+  }
 });
 
 test('two nodes of five that agree have no doubt, although nothing is confirmed', () => {

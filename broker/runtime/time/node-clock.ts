@@ -12,19 +12,26 @@ import {
 
 /** The node ignores a difference up to this between its own time and the system clock. */
 const jitterMs = 100;
-/** The node ignores a change up to this in a peer's time, because heartbeats take more or less long. */
+/**
+ * The node ignores a change up to this in a peer's time, because heartbeats take more or less long.
+ */
 const peerJitterMs = 500;
 /**
- * How long a jump of the system clock must last before a node follows it, unless most peers already have. A wrong clock
- * is often corrected within seconds.
+ * How long a jump of the system clock must last before a node follows it, unless most peers already
+ * have. A wrong clock is often corrected within seconds.
  */
 const lastingMs = 60_000;
-/** How long heartbeats must show another time before a node takes it. After a pause, a node first reads old ones. */
+/**
+ * How long heartbeats must show another time before a node takes it. After a pause, a node first
+ * reads old ones.
+ */
 const steadyOfferMs = 2_000;
 /** A node that can commit alone trusts its own time when it has heard no peer for this long. */
 const aloneMs = 60_000;
 
-/** The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's time. */
+/**
+ * The node's reaction to a jump of the machine's clock, which is `byMs` ahead of the node's time.
+ */
 export interface ClockNews {
   readonly type: 'jumped' | 'returned' | 'followed';
   readonly byMs: number;
@@ -42,25 +49,29 @@ export interface ClockSurroundings {
 /**
  * The time of a node (docs/replication.md, rule 30).
  *
- * Messages expire and come due by dates, and neither can be undone. A node takes its first time from its machine, so
- * one machine that starts an hour ahead could expire an hour of messages.
+ * Messages expire and come due by dates, and neither can be undone. A node takes its first time
+ * from its machine, so one machine that starts an hour ahead could expire an hour of messages.
  *
- * The simple answer is to refuse a node whose clock differs from the running nodes. It fails after an outage, because
- * the wrong node may be the first to start, and would then keep the right ones out. Waiting for a majority fails too: a
- * cluster can serve with one node of three, or with two nodes that disagree.
+ * The simple answer is to refuse a node whose clock differs from the running nodes. It fails after
+ * an outage, because the wrong node may be the first to start, and would then keep the right ones
+ * out. Waiting for a majority fails too: a cluster can serve with one node of three, or with two
+ * nodes that disagree.
  *
  * So no node is refused, and none waits. A node knows instead how uncertain its time is:
  *
- * - Its time is confirmed once most nodes have it, and until most contradict it. Then `now` and `earliest` are equal.
- * - Before that, the true time lies between the earliest and the latest clock that the node hears, because only one of
- *   them is wrong. `now` is the latest, and dates everything. `earliest` decides whether a date has passed. A date can
- *   then be too late, and can pass too late, but never too early. While the node has heard nobody, no date has passed.
- * - An unconfirmed node takes the time of the majority, or of a confirmed peer. From then on it is as good as any other
- *   node: it may lead, and its machine's clock is only a warning.
+ * - Its time is confirmed once most nodes have it, and until most contradict it. Then `now` and
+ *   `earliest` are equal.
+ * - Before that, the true time lies between the earliest and the latest clock that the node hears,
+ *   because only one of them is wrong. `now` is the latest, and dates everything. `earliest`
+ *   decides whether a date has passed. A date can then be too late, and can pass too late, but
+ *   never too early. While the node has heard nobody, no date has passed.
+ * - An unconfirmed node takes the time of the majority, or of a confirmed peer. From then on it is
+ *   as good as any other node: it may lead, and its machine's clock is only a warning.
  *
- * Between these decisions the time advances with the monotonic clock. `follow` moves it to the machine's clock, but
- * after a jump only if the other machines agree. Leases and retry pauses are durations, and must not wait for any of
- * this. A leader measures them by `now`, and shifts them whenever `setBy` changes.
+ * Between these decisions the time advances with the monotonic clock. `follow` moves it to the
+ * machine's clock, but after a jump only if the other machines agree. Leases and retry pauses are
+ * durations, and must not wait for any of this. A leader measures them by `now`, and shifts them
+ * whenever `setBy` changes.
  */
 export class NodeClock implements Clock {
   readonly #machine: MachineClock;
@@ -69,7 +80,10 @@ export class NodeClock implements Clock {
   #isConfirmed: boolean;
   /** How far the latest clock that an unconfirmed node has heard is ahead of its own time. */
   #aheadMs = 0;
-  /** How far the earliest clock that an unconfirmed node has heard is behind its own time. Infinite before the first. */
+  /**
+   * How far the earliest clock that an unconfirmed node has heard is behind its own time. Infinite
+   * before the first.
+   */
   #behindMs: number;
   /** The peers at the last `compare`. */
   #peers: readonly PeerClock[] = [];
@@ -77,9 +91,15 @@ export class NodeClock implements Clock {
   #heardAt: number;
   /** Whether the node needs no peer to decide its time. */
   #decidesAlone: boolean;
-  /** A difference to the system clock that the node has not followed: its size, and when it was seen. */
+  /**
+   * A difference to the system clock that the node has not followed: its size, and when it was
+   * seen.
+   */
   #jump: { readonly byMs: number; readonly since: number } | undefined;
-  /** The time of other nodes that this one is about to take: its offset, and when it was first heard. */
+  /**
+   * The time of other nodes that this one is about to take: its offset, and when it was first
+   * heard.
+   */
   #offer: { readonly offset: number; readonly since: number } | undefined;
 
   /** A single node trusts its machine's clock at the start. A member of a cluster does not. */
@@ -134,30 +154,43 @@ export class NodeClock implements Clock {
   /** Judges the node's time by the clocks of its cluster. A member calls it at each tick. */
   compare({ peers, nodeCount, canCommitAlone }: ClockSurroundings): void {
     this.#peers = peers;
-    if (peers.length > 0) this.#heardAt = this.steady();
+    if (peers.length > 0) {
+      this.#heardAt = this.steady();
+    }
     const isContradicted = isContradictedByMost(this.#own, peers, nodeCount);
-    if (isSharedByMost(this.#own, peers, nodeCount)) this.#isConfirmed = true;
-    else if (isContradicted) this.#isConfirmed = false;
+    if (isSharedByMost(this.#own, peers, nodeCount)) {
+      this.#isConfirmed = true;
+    } else if (isContradicted) {
+      this.#isConfirmed = false;
+    }
 
     const confirmedPeer = isContradicted ? undefined : peers.find(({ isConfirmed }) => isConfirmed);
-    this.#takeTimeOf(this.#isConfirmed ? undefined : (peerOfMajority(peers, nodeCount) ?? confirmedPeer));
+    this.#takeTimeOf(
+      this.#isConfirmed ? undefined : (peerOfMajority(peers, nodeCount) ?? confirmedPeer),
+    );
 
     const isLongAlone = canCommitAlone && this.steady() - this.#heardAt >= aloneMs;
     this.#decidesAlone = nodeCount === 1 || (isLongAlone && !this.#isConfirmed);
-    if (this.#isConfirmed || this.#decidesAlone) this.#endDoubt();
-    else if (peers.length > 0) this.#measureDoubt();
+    if (this.#isConfirmed || this.#decidesAlone) {
+      this.#endDoubt();
+    } else if (peers.length > 0) {
+      this.#measureDoubt();
+    }
   }
 
   /**
-   * Adjusts the node's time to the system clock, and reports jumps. Call it once a second. A small step is followed at
-   * once. A jump is followed when most peers use the new time, or when it has lasted and most system clocks agree.
+   * Adjusts the node's time to the system clock, and reports jumps. Call it once a second. A small
+   * step is followed at once. A jump is followed when most peers use the new time, or when it has
+   * lasted and most system clocks agree.
    */
   follow(): ClockNews | undefined {
     const offset = this.#machineOffset;
     const byMs = offset - this.#own;
     const jump = this.#jump;
     if (agree(offset, this.#own)) {
-      if (Math.abs(byMs) > jitterMs) this.#own = offset;
+      if (Math.abs(byMs) > jitterMs) {
+        this.#own = offset;
+      }
       this.#jump = undefined;
       return jump && { type: 'returned', byMs: jump.byMs };
     }
@@ -165,11 +198,17 @@ export class NodeClock implements Clock {
       this.#jump = { byMs, since: this.steady() };
       return { type: 'jumped', byMs };
     }
-    if (this.#peers.length === 0 && !this.#decidesAlone) return undefined;
-    if (!isJumpShared(offset, this.#peers, this.steady() - jump.since >= lastingMs)) return undefined;
+    if (this.#peers.length === 0 && !this.#decidesAlone) {
+      return undefined;
+    }
+    if (!isJumpShared(offset, this.#peers, this.steady() - jump.since >= lastingMs)) {
+      return undefined;
+    }
     this.#own = offset;
     this.#jump = undefined;
-    if (!this.#isConfirmed) this.#measureDoubt();
+    if (!this.#isConfirmed) {
+      this.#measureDoubt();
+    }
     return { type: 'followed', byMs };
   }
 
@@ -177,20 +216,28 @@ export class NodeClock implements Clock {
     return Math.ceil(this.#machine.date() - this.#machine.steady());
   }
 
-  /** Takes the time of a peer that is known to be right, once its heartbeats have shown it for a while. */
+  /**
+   * Takes the time of a peer that is known to be right, once its heartbeats have shown it for a
+   * while.
+   */
   #takeTimeOf(peer: PeerClock | undefined): void {
     const before = this.#offer;
     this.#offer = undefined;
-    if (peer === undefined) return;
+    if (peer === undefined) {
+      return;
+    }
     const heard = { offset: offsetOf(peer), since: peer.heardAt };
     if (agree(heard.offset, this.#own)) {
       this.#isConfirmed = true;
       return;
     }
-    const { offset, since } = before !== undefined && agree(before.offset, heard.offset) ? before : heard;
+    const { offset, since } =
+      before !== undefined && agree(before.offset, heard.offset) ? before : heard;
     // The latest reading is the one with the least delay.
     this.#offer = { offset: Math.max(offset, heard.offset), since };
-    if (peer.heardAt - since < steadyOfferMs) return;
+    if (peer.heardAt - since < steadyOfferMs) {
+      return;
+    }
     this.#own = Math.ceil(this.#offer.offset);
     this.#isConfirmed = true;
     // The machine's clock has not jumped, so `follow` must not report that.

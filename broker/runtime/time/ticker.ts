@@ -1,12 +1,21 @@
 import type { Clock } from './clock.ts';
 
 const tickMs = 50;
-/** The interval between the ticks of a resting node. No periodic check that goes on at rest needs a shorter one. */
+/**
+ * The interval between the ticks of a resting node. No periodic check that goes on at rest needs a
+ * shorter one.
+ */
 export const restMs = 1_000;
-/** The number of ticks after the last activity before the rest begins. Work in several steps ends meanwhile. */
+/**
+ * The number of ticks after the last activity before the rest begins. Work in several steps ends
+ * meanwhile.
+ */
 const quietTicks = 20;
 
-/** The timer behind all periodic work of a node. It slows down while nothing happens, because each tick costs CPU. */
+/**
+ * The timer behind all periodic work of a node. It slows down while nothing happens, because each
+ * tick costs CPU.
+ */
 export class Ticker {
   readonly #clock: Pick<Clock, 'every'>;
   readonly #tick: () => void;
@@ -30,7 +39,9 @@ export class Ticker {
   /** Reports activity, which ends a rest. */
   wake(): void {
     this.#ticksLeft = quietTicks;
-    if (this.#intervalMs === restMs) this.#setInterval(tickMs);
+    if (this.#intervalMs === restMs) {
+      this.#setInterval(tickMs);
+    }
   }
 
   stop(): void {
@@ -39,12 +50,16 @@ export class Ticker {
   }
 
   #setInterval(intervalMs: number): void {
-    if (intervalMs === this.#intervalMs) return;
+    if (intervalMs === this.#intervalMs) {
+      return;
+    }
     this.#stopTimer();
     this.#intervalMs = intervalMs;
     this.#stopTimer = this.#clock.every(intervalMs, () => {
       this.#tick();
-      if (this.#intervalMs > 0) this.#setInterval(--this.#ticksLeft <= 0 && this.#mayRest() ? restMs : tickMs);
+      if (this.#intervalMs > 0) {
+        this.#setInterval(--this.#ticksLeft <= 0 && this.#mayRest() ? restMs : tickMs);
+      }
     });
   }
 }

@@ -12,50 +12,88 @@ const valueBytesMax = 1024 * 1024;
 
 /** The answers of a partition's leader for the address tree. The leader keeps no state for them. */
 export const addressAnswers = {
-  topicSpans({ log: { fold } }: QuerySource, { ids }: QueryOf<'topicSpans'>): Answers['topicSpans'] {
+  topicSpans(
+    { log: { fold } }: QuerySource,
+    { ids }: QueryOf<'topicSpans'>,
+  ): Answers['topicSpans'] {
     return ids.flatMap((id) => {
       const { trimmed = 0, nextMatchFrom: end = 0 } = fold.topics.get(id) ?? {};
       return end > 0 ? [{ id, trimmed, end, retained: fold.retained.count(id) }] : [];
     });
   },
 
-  async addressSlice(source: QuerySource, query: QueryOf<'addressSlice'>): Promise<Answers['addressSlice']> {
+  async addressSlice(
+    source: QuerySource,
+    query: QueryOf<'addressSlice'>,
+  ): Promise<Answers['addressSlice']> {
     const { kept, keptBytes } = topicIn(source, query.topic);
     const count = Math.min(slice.rows, Math.ceil((slice.bytes * (kept + 1)) / (keptBytes + 1)));
     const offsets = await lastMatches(source, query.topic, query, count);
     const sightings: Sighting[] = [];
     for await (const { offset, entry } of readEntries(source, offsets)) {
       const { address, retain, payload } = entry.message!;
-      sightings.push([withoutMark(address!), offset, entry.timestamp!, retain === true && !payload?.length]);
+      sightings.push([
+        withoutMark(address!),
+        offset,
+        entry.timestamp!,
+        retain === true && !payload?.length,
+      ]);
     }
-    return { sightings: sightings.reverse(), below: offsets.length < count ? query.from : offsets[0]! };
+    return {
+      sightings: sightings.reverse(),
+      below: offsets.length < count ? query.from : offsets[0]!,
+    };
   },
 
-  oldRetained(source: QuerySource, { topic, from }: QueryOf<'oldRetained'>): Answers['oldRetained'] {
+  oldRetained(
+    source: QuerySource,
+    { topic, from }: QueryOf<'oldRetained'>,
+  ): Answers['oldRetained'] {
     const { trimmed } = topicIn(source, topic);
     const sightings: Sighting[] = [];
     let examined = 0;
     for (const { address, offset } of source.log.fold.retained.from(topic, from)) {
-      if (++examined > slice.rows) return { sightings, next: address };
-      if (offset < trimmed) sightings.push([address, offset, 0, false]);
+      if (++examined > slice.rows) {
+        return { sightings, next: address };
+      }
+      if (offset < trimmed) {
+        sightings.push([address, offset, 0, false]);
+      }
     }
     return { sightings, next: undefined };
   },
 
-  async addressValues(source: QuerySource, { offsets }: QueryOf<'addressValues'>): Promise<Answers['addressValues']> {
+  async addressValues(
+    source: QuerySource,
+    { offsets }: QueryOf<'addressValues'>,
+  ): Promise<Answers['addressValues']> {
     const ascending = offsets.toSorted((a, b) => a - b);
     const rows = await source.storage.readOffsets(source.partition, ascending, readAtOnce);
     const { retained, topics } = source.log.fold;
     return rows.flatMap(({ offset, bytes }) => {
       const { timestamp: publishedAt, message } = Entry.decode(bytes);
       const topic = topics.get(message?.stream ?? 0);
-      if (!message || topic === undefined) return [];
+      if (!message || topic === undefined) {
+        return [];
+      }
       const current = retained.get(topic.id, message.address!);
-      if (offset < topic.trimmed && offset !== current?.offset) return [];
+      if (offset < topic.trimmed && offset !== current?.offset) {
+        return [];
+      }
       const sender = { publishedBy: message.publishedBy!, client: message.client || undefined };
       const payload = Uint8Array.from(message.payload!.subarray(0, valueBytesMax / offsets.length));
       const size = message.payload!.length;
-      return [{ offset, topic: topic.id, publishedAt, ...sender, payload, size, isRetained: current !== undefined }];
+      return [
+        {
+          offset,
+          topic: topic.id,
+          publishedAt,
+          ...sender,
+          payload,
+          size,
+          isRetained: current !== undefined,
+        },
+      ];
     });
   },
 };

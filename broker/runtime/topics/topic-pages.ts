@@ -6,25 +6,51 @@ import { lastMatches, matchesFrom } from '../messages/find-matches.ts';
 import { lastCandidates } from '../messages/history-offsets.ts';
 import { pacedSearch, type RowSearch } from '../queries/paced-search.ts';
 import type { Answers, QueryOf, TopicSelection } from '../queries/partition-query.ts';
-import { buildPage, isFull, type QuerySource, readAtOnce, topicIn } from '../queries/query-source.ts';
+import {
+  buildPage,
+  isFull,
+  type QuerySource,
+  readAtOnce,
+  topicIn,
+} from '../queries/query-source.ts';
 
-/** Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or `topic_not_found`. */
-export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPage'>): Promise<Answers['topicPage']> {
+/**
+ * Reads a page of a topic in offset order. Rejects with `invalid_filter`, `invalid_search` or
+ * `topic_not_found`.
+ */
+export async function readTopicPage(
+  source: QuerySource,
+  query: QueryOf<'topicPage'>,
+): Promise<Answers['topicPage']> {
   const { topic, until } = query;
   const isWanted = wantedBy(query, source);
-  return buildPage(Math.max(query.from, topicIn(source, topic).trimmed), until, async (from, page) => {
-    const run = await matchesFrom(source, topic, from, readAtOnce.rows);
-    if (run === undefined) return undefined;
-    const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
-    for (const { offset, bytes } of rows) {
-      if (isFull(page, until)) return offset;
-      page.looks += 1;
-      page.bytes += bytes.length;
-      const row = { offset, bytes };
-      if (await isWanted(row)) page.rows.push(row);
-    }
-    return (rows.length < readAtOnce.rows && rows.length > 0 ? rows.at(-1)!.offset : run.offsets.at(-1)!) + 1;
-  });
+  return buildPage(
+    Math.max(query.from, topicIn(source, topic).trimmed),
+    until,
+    async (from, page) => {
+      const run = await matchesFrom(source, topic, from, readAtOnce.rows);
+      if (run === undefined) {
+        return undefined;
+      }
+      const rows = await source.storage.readOffsets(source.partition, run.offsets, readAtOnce);
+      for (const { offset, bytes } of rows) {
+        if (isFull(page, until)) {
+          return offset;
+        }
+        page.looks += 1;
+        page.bytes += bytes.length;
+        const row = { offset, bytes };
+        if (await isWanted(row)) {
+          page.rows.push(row);
+        }
+      }
+      return (
+        (rows.length < readAtOnce.rows && rows.length > 0
+          ? rows.at(-1)!.offset
+          : run.offsets.at(-1)!) + 1
+      );
+    },
+  );
 }
 
 /** The most messages examined in a search for a topic's latest messages. */
@@ -33,33 +59,53 @@ const examinedMax = 10_000;
 /** The number of messages in one read when a log is read backwards. */
 const sliceRows = 16;
 
-/** Reads the entries at these ascending offsets. If they are too large for one read, the first offsets are removed. */
-export async function readLast({ storage, partition }: QuerySource, offsets: number[]): Promise<readonly ReadRow[]> {
+/**
+ * Reads the entries at these ascending offsets. If they are too large for one read, the first
+ * offsets are removed.
+ */
+export async function readLast(
+  { storage, partition }: QuerySource,
+  offsets: number[],
+): Promise<readonly ReadRow[]> {
   for (;;) {
     const rows = await storage.readOffsets(partition, offsets, readAtOnce);
     const isCut = rows.reduce((sum, { bytes }) => sum + bytes.length, 0) >= readAtOnce.bytes;
-    if (!isCut || rows.at(-1)!.offset === offsets.at(-1)) return rows;
+    if (!isCut || rows.at(-1)!.offset === offsets.at(-1)) {
+      return rows;
+    }
     offsets.splice(0, Math.max(offsets.length - rows.length, 1));
   }
 }
 
-/** Yields the entries of the log from its end, or only the candidates of the queue, subscription or topic with id `of`. */
-export async function* rowsBackwards(source: QuerySource, of: number | undefined): AsyncGenerator<ReadRow> {
+/**
+ * Yields the entries of the log from its end, or only the candidates of the queue, subscription or
+ * topic with id `of`.
+ */
+export async function* rowsBackwards(
+  source: QuerySource,
+  of: number | undefined,
+): AsyncGenerator<ReadRow> {
   const { log } = source;
-  const subject = of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
+  const subject =
+    of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
   let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
   // One entry comes first, because most polls end at the newest.
   for (let count = 1; below > 0; count = sliceRows) {
     await source.pace.giveWay();
-    const offsets = of === undefined ? offsetsBefore(below, count) : await lastOffsetsOf(source, of, below);
+    const offsets =
+      of === undefined ? offsetsBefore(below, count) : await lastOffsetsOf(source, of, below);
     const cached = offsets.flatMap((offset) => {
       const bytes = source.cached(offset);
       return bytes === undefined ? [] : [{ offset, bytes }];
     });
     const rows = cached.length === offsets.length ? cached : await readLast(source, offsets);
     // Older entries are pruned.
-    if (rows.length === 0 && offsets.length !== 1) return;
-    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
+    if (rows.length === 0 && offsets.length !== 1) {
+      return;
+    }
+    for (const { offset, bytes } of rows.toReversed()) {
+      yield { offset, bytes };
+    }
     below = offsets[0]!;
   }
 }
@@ -68,36 +114,57 @@ const offsetsBefore = (below: number, count: number): number[] =>
   Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse();
 
 async function lastOffsetsOf(source: QuerySource, id: number, below: number): Promise<number[]> {
-  if (!source.log.fold.groups.has(id)) return lastMatches(source, id, { from: 0, below }, sliceRows);
+  if (!source.log.fold.groups.has(id)) {
+    return lastMatches(source, id, { from: 0, below }, sliceRows);
+  }
   return (await lastCandidates(source, id, { from: 0, below }, sliceRows)).offsets;
 }
 
 /**
- * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a bad filter or search.
+ * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a
+ * bad filter or search.
  */
-export async function readNewest(source: QuerySource, query: QueryOf<'newest'>): Promise<ReadRow[]> {
+export async function readNewest(
+  source: QuerySource,
+  query: QueryOf<'newest'>,
+): Promise<ReadRow[]> {
   const { topic, limit } = query;
   const isWanted = wantedBy(query, source);
   const found: ReadRow[] = [];
   const examined = { rows: 0, bytes: 0 };
   for await (const row of rowsBackwards(source, topicIn(source, topic).id)) {
-    if (await isWanted(row)) found.push(row);
+    if (await isWanted(row)) {
+      found.push(row);
+    }
     examined.rows += 1;
     examined.bytes += row.bytes.length;
-    if (found.length >= limit || examined.rows >= examinedMax || examined.bytes >= readAtOnce.bytes) break;
+    if (
+      found.length >= limit ||
+      examined.rows >= examinedMax ||
+      examined.bytes >= readAtOnce.bytes
+    ) {
+      break;
+    }
   }
   return found.slice(0, limit);
 }
 
 /**
- * Builds a predicate that selects topic messages by time, address filter and search expression. Throws `invalid_filter`
- * or `invalid_search`.
+ * Builds a predicate that selects topic messages by time, address filter and search expression.
+ * Throws `invalid_filter` or `invalid_search`.
  */
-function wantedBy({ since, filter, search }: Omit<TopicSelection, 'topic'>, source: QuerySource): RowSearch {
+function wantedBy(
+  { since, filter, search }: Omit<TopicSelection, 'topic'>,
+  source: QuerySource,
+): RowSearch {
   const isAddressed = filter === undefined ? () => true : addressTest(filter);
-  if (isAddressed === undefined) throw new BrokerError('invalid_filter');
+  if (isAddressed === undefined) {
+    throw new BrokerError('invalid_filter');
+  }
   const isFound = pacedSearch(source, search);
-  if (since === 0 && filter === undefined) return isFound;
+  if (since === 0 && filter === undefined) {
+    return isFound;
+  }
   return async (row) => {
     await source.pace.giveWay();
     const { timestamp, message } = Entry.decode(row.bytes);

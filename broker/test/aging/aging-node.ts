@@ -64,6 +64,9 @@ export class AgingNode {
     const { data } = this.process;
     return readdirSync(data, { recursive: true, encoding: 'utf8' })
       .filter((name) => !name.startsWith('chasqui.db'))
-      .reduce((sum, name) => sum + (statSync(join(data, name), { throwIfNoEntry: false })?.size ?? 0), 0);
+      .reduce(
+        (sum, name) => sum + (statSync(join(data, name), { throwIfNoEntry: false })?.size ?? 0),
+        0,
+      );
   }
 }

@@ -20,27 +20,43 @@ const keyedRequestsOn = (day: number) =>
 
 const mebibyte = 1024 * 1024;
 /** The growth in four weeks that counts as level. The heap still gains compiled code. */
-const tolerance: Holdings = { heap: 4 * mebibyte, buffers: 3 * mebibyte, store: 2 * mebibyte, descriptors: 3 };
+const tolerance: Holdings = {
+  heap: 4 * mebibyte,
+  buffers: 3 * mebibyte,
+  store: 2 * mebibyte,
+  descriptors: 3,
+};
 
-/** Fails unless the node, once it has tidied up, holds no more than on the best of some earlier days. */
+/**
+ * Fails unless the node, once it has tidied up, holds no more than on the best of some earlier
+ * days.
+ */
 async function expectLevel(node: AgingNode, earlier: readonly Holdings[]): Promise<void> {
   const isLevel = async () => {
     await node.step(10 * 60_000);
     const now = await node.weigh();
     for (const resource of ['heap', 'buffers', 'store', 'descriptors'] as const) {
       const before = Math.min(...earlier.map((holdings) => holdings[resource]));
-      assert.ok(now[resource] <= before + tolerance[resource], `${resource} grew from ${before} to ${now[resource]}`);
+      assert.ok(
+        now[resource] <= before + tolerance[resource],
+        `${resource} grew from ${before} to ${now[resource]}`,
+      );
     }
     return true;
   };
   await waitUntil('the node holds no more than four weeks before', isLevel, { everyMs: 500 });
 }
 
-/** Fails if the node has refused a request for lack of room. The SDK would have hidden that by a retry. */
+/**
+ * Fails if the node has refused a request for lack of room. The SDK would have hidden that by a
+ * retry.
+ */
 async function expectNoRefusal({ process }: AgingNode): Promise<void> {
   const metrics = await (await fetch(process.address + clusterPaths.metrics)).text();
   assert.match(metrics, /^chasqui_messages_accepted_total.* [1-9]/m);
-  const refusals = metrics.match(/^chasqui_(?:http_refusals|items_refused|mqtt_messages_dropped)_total.* [1-9].*/gm);
+  const refusals = metrics.match(
+    /^chasqui_(?:http_refusals|items_refused|mqtt_messages_dropped)_total.* [1-9].*/gm,
+  );
   // The test asks for old results. A worker with results first acks a lease that does not exist.
   const unexpected = (refusals ?? []).filter((line) => !/result_gone|stale_lease/.test(line));
   assert.equal(unexpected, []);
@@ -48,13 +64,16 @@ async function expectNoRefusal({ process }: AgingNode): Promise<void> {
 
 /** Runs `body` with a node of 256 MB and its users. */
 function withDailyUse(body: (node: AgingNode, use: DailyUse) => Promise<void>): Promise<void> {
-  return withNodeProcess({ partitions: limits.partitionsDefault, logLevel: 'error' }, async (nodeProcess) => {
-    const node = new AgingNode(nodeProcess);
-    await node.restart();
-    const use = new DailyUse(node);
-    await use.setUp();
-    await body(node, use);
-  });
+  return withNodeProcess(
+    { partitions: limits.partitionsDefault, logLevel: 'error' },
+    async (nodeProcess) => {
+      const node = new AgingNode(nodeProcess);
+      await node.restart();
+      const use = new DailyUse(node);
+      await use.setUp();
+      await body(node, use);
+    },
+  );
 }
 
 test('in a week of mixed use, a node of 256 MB refuses nothing', () =>
@@ -73,9 +92,15 @@ if (isFullMatrix) {
       for (let day = 1; day <= days; day++) {
         await use.live(day, keyedRequestsOn(day));
         diary.push(await node.weigh());
-        if (process.env.AGING_TABLE) console.log(day, Math.round(process.uptime()), JSON.stringify(diary.at(-1)));
-        if (day === busyDays || day === days) await expectNoRefusal(node);
-        if (day === busyDays) await node.restart();
+        if (process.env.AGING_TABLE) {
+          console.log(day, Math.round(process.uptime()), JSON.stringify(diary.at(-1)));
+        }
+        if (day === busyDays || day === days) {
+          await expectNoRefusal(node);
+        }
+        if (day === busyDays) {
+          await node.restart();
+        }
         await node.step(dayMs);
       }
       assert.ok(use.keys > limits.oneShotKeysMax);

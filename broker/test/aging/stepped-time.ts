@@ -1,4 +1,5 @@
-// Loaded into a node's process with `--import`. It lets the test step the node's time, and weigh its memory.
+// Loaded into a node's process with `--import`. It lets the test step the node's time, and weigh
+// its memory.
 import { isMainThread } from 'node:worker_threads';
 import { machineClock } from '../../runtime/time/clock.ts';
 
@@ -44,14 +45,26 @@ function every(intervalMs: number, callback: () => void): () => void {
 /** Moves both clocks. Each timer that has become due fires once, as on a machine that wakes up. */
 function step({ byMs, collects }: Step): Memory {
   aheadMs += byMs;
-  for (const timer of [...timers]) if (timers.has(timer) && timer.dueAt <= machineClock.steady()) fire(timer);
+  for (const timer of [...timers]) {
+    if (timers.has(timer) && timer.dueAt <= machineClock.steady()) {
+      fire(timer);
+    }
+  }
   // V8 frees buffers in the background. The second collection waits for that.
-  if (collects) for (let round = 0; round < 2; round++) gc!();
+  if (collects) {
+    for (let round = 0; round < 2; round++) {
+      gc!();
+    }
+  }
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return { heap: heapUsed, buffers: arrayBuffers };
 }
 
 if (isMainThread) {
-  Object.assign(machineClock, { date: () => real.date() + aheadMs, steady: () => real.steady() + aheadMs, every });
+  Object.assign(machineClock, {
+    date: () => real.date() + aheadMs,
+    steady: () => real.steady() + aheadMs,
+    every,
+  });
   process.on('message', (request: Step) => process.send!(step(request)));
 }

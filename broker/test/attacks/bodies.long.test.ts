@@ -24,9 +24,13 @@ test('names of Object.prototype properties work like any other name', () =>
         name,
         isAccepted: async () => {
           const found = await Promise.all(
-            ['queues', 'topics', 'subscriptions', 'cluster/nodes'].map((what) => ann('GET', `/v1/${what}/${name}`)),
+            ['queues', 'topics', 'subscriptions', 'cluster/nodes'].map((what) =>
+              ann('GET', `/v1/${what}/${name}`),
+            ),
           );
-          if (found.some(({ status }) => status !== 404)) return true;
+          if (found.some(({ status }) => status !== 404)) {
+            return true;
+          }
           const other = await as(name);
           await other('POST', '/v1/queues', { json: { name } });
           await other('POST', '/v1/topics', { json: { name } });
@@ -35,7 +39,8 @@ test('names of Object.prototype properties work like any other name', () =>
           await other('POST', `/v1/queues/${name}/messages`, { raw });
           const { text } = await ann('GET', `/v1/queues/${name}/messages`);
           const isKept =
-            text.includes(`"payload":{"${name}":{"admin":true}}`) && text.includes(`"headers":{"${name}":"x"}`);
+            text.includes(`"payload":{"${name}":{"admin":true}}`) &&
+            text.includes(`"headers":{"${name}":"x"}`);
           return !isKept || (await other('GET', '/v1/me')).body.admin !== false;
         },
       })),
@@ -68,17 +73,30 @@ test('a name that is a path, a statement or another one in disguise names nothin
     await noneAccepted(
       'strange names',
       strange.flatMap((name) => [
-        { name, isAccepted: async () => (await ann('POST', '/v1/queues', { json: { name } })).status < 400 },
-        { name, isAccepted: async () => (await ann('POST', '/v1/topics', { json: { name } })).status < 400 },
         {
           name,
           isAccepted: async () =>
-            (await ann('PUT', `/v1/subscriptions/${encodeURIComponent(name)}`, { json: { filter: '#' } })).status < 400,
+            (await ann('POST', '/v1/queues', { json: { name } })).status < 400,
         },
         {
           name,
           isAccepted: async () =>
-            (await ann('POST', '/v1/users', { json: { username: name, password: 'long enough' } })).status < 400,
+            (await ann('POST', '/v1/topics', { json: { name } })).status < 400,
+        },
+        {
+          name,
+          isAccepted: async () =>
+            (
+              await ann('PUT', `/v1/subscriptions/${encodeURIComponent(name)}`, {
+                json: { filter: '#' },
+              })
+            ).status < 400,
+        },
+        {
+          name,
+          isAccepted: async () =>
+            (await ann('POST', '/v1/users', { json: { username: name, password: 'long enough' } }))
+              .status < 400,
         },
       ]),
     );

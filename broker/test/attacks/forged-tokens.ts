@@ -2,7 +2,8 @@ import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 
 const attacker = generateKeyPairSync('ed25519');
 const encode = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
-const decode = (segment = ''): Record<string, unknown> => JSON.parse(Buffer.from(segment, 'base64url').toString());
+const decode = (segment = ''): Record<string, unknown> =>
+  JSON.parse(Buffer.from(segment, 'base64url').toString());
 
 const algorithms = [
   'none',
@@ -37,7 +38,10 @@ const keyHints: readonly (object | undefined)[] = [
   { zip: 'DEF' },
 ];
 
-/** Builds tokens for another user from a valid token and public data. The cluster signed none of them. */
+/**
+ * Builds tokens for another user from a valid token and public data. The cluster signed none of
+ * them.
+ */
 export function* forgedTokens(
   good: string,
   publicKey: Uint8Array,
@@ -49,21 +53,29 @@ export function* forgedTokens(
   const signatures: Readonly<Record<string, (signed: string) => string>> = {
     'no signature': () => '',
     'the signature of the good token': () => signature,
-    "the attacker's signature": (signed) => sign(null, Buffer.from(signed), attacker.privateKey).toString('base64url'),
-    'a MAC under the public key': (signed) => createHmac('sha256', publicKey).update(signed).digest('base64url'),
-    'a MAC under the public key as PEM': (signed) => createHmac('sha256', pem).update(signed).digest('base64url'),
+    "the attacker's signature": (signed) =>
+      sign(null, Buffer.from(signed), attacker.privateKey).toString('base64url'),
+    'a MAC under the public key': (signed) =>
+      createHmac('sha256', publicKey).update(signed).digest('base64url'),
+    'a MAC under the public key as PEM': (signed) =>
+      createHmac('sha256', pem).update(signed).digest('base64url'),
     'a MAC under nothing': (signed) => createHmac('sha256', '').update(signed).digest('base64url'),
   };
   for (const alg of algorithms) {
     for (const hint of keyHints) {
       const signed = `${encode({ ...decode(head), alg, ...hint })}.${claims}`;
       for (const [how, made] of Object.entries(signatures)) {
-        yield [`alg ${JSON.stringify(alg)}, ${JSON.stringify(hint)}, ${how}`, `${signed}.${made(signed)}`];
+        yield [
+          `alg ${JSON.stringify(alg)}, ${JSON.stringify(hint)}, ${how}`,
+          `${signed}.${made(signed)}`,
+        ];
       }
     }
   }
   const text = Buffer.from(body ?? '', 'base64url').toString();
-  const twice = Buffer.from(text.replace(/\}$/, `,"sub":${JSON.stringify(victim)}}`)).toString('base64url');
+  const twice = Buffer.from(text.replace(/\}$/, `,"sub":${JSON.stringify(victim)}}`)).toString(
+    'base64url',
+  );
   yield ['a claim twice', `${head}.${twice}.${signature}`];
   yield ['the good signature twice', `${head}.${claims}.${signature}.${signature}`];
   yield ['two tokens in one', `${good},${head}.${claims}.`];

@@ -16,7 +16,11 @@ function asking(address: string, token: string | null): Ask {
   return async (method, path, { json } = {}) => {
     const sent = json === undefined ? {} : { body: JSON.stringify(json) };
     const type = json === undefined ? {} : { 'content-type': 'application/json' };
-    const answer = await fetch(`${address}${path}`, { method, headers: { ...authorization, ...type }, ...sent });
+    const answer = await fetch(`${address}${path}`, {
+      method,
+      headers: { ...authorization, ...type },
+      ...sent,
+    });
     const text = await answer.text();
     return { status: answer.status, body: text.startsWith('{') ? JSON.parse(text) : undefined };
   };
@@ -34,13 +38,18 @@ test('every node refuses a caller without the right, whichever node leads the pa
     };
     const admin = await adminToken(first.address, first.data);
     const callers = await makeCallers(async (username) => {
-      if (username === 'admin') return withToken(admin);
+      if (username === 'admin') {
+        return withToken(admin);
+      }
       const json = { username, password };
       await withToken(null)('POST', '/v1/users', { json });
       return withToken((await withToken(null)('POST', '/v1/sessions', { json })).body.accessToken);
     }, withToken);
     const owner = callers.find(({ is }) => is === 'owner')!;
-    const things = [await makeThings(owner.ask, 'open', false), await makeThings(owner.ask, 'private', true)];
+    const things = [
+      await makeThings(owner.ask, 'open', false),
+      await makeThings(owner.ask, 'private', true),
+    ];
     const document = (await (await fetch(`${first.address}/openapi.json`)).json()) as object;
     await noneAccepted(
       'calls of people without the right to them, at each of three nodes',
@@ -59,14 +68,21 @@ test('every node refuses a caller without the right, whichever node leads the pa
       ),
     );
     for (const { address } of places) {
-      const { status } = await asking(address, tokens.get(owner.ask)!)('GET', `/v1/queues/${things[1]!.queue}`);
+      const { status } = await asking(address, tokens.get(owner.ask)!)(
+        'GET',
+        `/v1/queues/${things[1]!.queue}`,
+      );
       assert.is(status, 200, 'its owner is not');
     }
   }));
 
 test('a token that is deleted at one node gets nothing more at the others, and its leases end', () =>
   withCluster(async ({ nodes, token }) => {
-    const [first, second, third] = [...nodes.values()].map(({ address }) => address) as [string, string, string];
+    const [first, second, third] = [...nodes.values()].map(({ address }) => address) as [
+      string,
+      string,
+      string,
+    ];
     await rightsEndEverywhere([second, third], asking(first, token), token);
   }));
 
@@ -84,7 +100,9 @@ async function rightsEndEverywhere(
   const worker = asking(second, token);
   const elsewhere = asking(third, ownerToken);
   assert.is((await worker('POST', '/v1/queues/thing-work/receive', take)).body.messages.length, 1);
-  const waits = asking(third, token)('POST', '/v1/queues/thing-work/receive', { json: { waitMs: 60_000 } });
+  const waits = asking(third, token)('POST', '/v1/queues/thing-work/receive', {
+    json: { waitMs: 60_000 },
+  });
   const queue = async () => (await elsewhere('GET', '/v1/queues/thing-work')).body;
   await waitUntil('the token waits', async () => (await queue()).counts.leased === 1);
   await owner('DELETE', `/v1/tokens/${id}`);

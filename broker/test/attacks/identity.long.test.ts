@@ -43,12 +43,17 @@ test('every protected route refuses a missing, logged-out or expired token and a
     await admin('PATCH', '/v1/users/bob', { json: { disabled: true } });
     const tokens = { nobody: null, nonsense: 'x', 'logged out': loggedOut, disabled, expired };
     edge.clock.tick(15 * 60_000);
-    const calls = Object.entries((edge.app.swagger() as unknown as Document).paths).flatMap(([path, methods]) =>
-      Object.entries(methods)
-        .filter(([, { security }]) => security === undefined)
-        .map(
-          ([method]) => [method.toUpperCase(), path.replace('{partition}', '1').replaceAll(/\{\w+\}/g, '1-1')] as const,
-        ),
+    const calls = Object.entries((edge.app.swagger() as unknown as Document).paths).flatMap(
+      ([path, methods]) =>
+        Object.entries(methods)
+          .filter(([, { security }]) => security === undefined)
+          .map(
+            ([method]) =>
+              [
+                method.toUpperCase(),
+                path.replace('{partition}', '1').replaceAll(/\{\w+\}/g, '1-1'),
+              ] as const,
+          ),
     );
     assert.ok(calls.length > 40);
     await noneAccepted(
@@ -65,7 +70,9 @@ test('every protected route refuses a missing, logged-out or expired token and a
 test('a failed log-in has the same status, headers and text for known and unknown names', () =>
   withBrokerEdge(async (edge) => {
     const admin = await edge.as('admin');
-    for (const user of ['ann', 'bob']) await logIn(edge, user);
+    for (const user of ['ann', 'bob']) {
+      await logIn(edge, user);
+    }
     await admin('PATCH', '/v1/users/bob', { json: { disabled: true } });
     const answerTo = async (username: string) => {
       const json = { username, password: 'guessed wrong' };
@@ -80,7 +87,10 @@ test('a failed log-in has the same status, headers and text for known and unknow
     await noneAccepted(
       'names that a log-in gives away',
       ['ann', 'bob', 'admin'].flatMap((name) =>
-        Array.from({ length: 5 }, () => ({ name, isAccepted: async () => (await answerTo(name)) !== unknown })),
+        Array.from({ length: 5 }, () => ({
+          name,
+          isAccepted: async () => (await answerTo(name)) !== unknown,
+        })),
       ),
     );
   }));

@@ -9,8 +9,12 @@ import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { noneAccepted } from './none-accepted.ts';
 
 const count = limits.waitingPerUserMax;
-const openFiles = Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]);
-const test = testUnless(openFiles < count + 1_000 ? `${openFiles} files may be open, which are too few` : undefined);
+const openFiles = Number(
+  /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1],
+);
+const test = testUnless(
+  openFiles < count + 1_000 ? `${openFiles} files may be open, which are too few` : undefined,
+);
 
 /** The memory that a node may use for each waiting consumer. */
 const bytesEach = 48 * 1024;
@@ -25,7 +29,11 @@ class IdlePoll {
 
   constructor({ address, token }: NodeProcess) {
     const body = JSON.stringify({ waitMs: limits.waitMsMax });
-    const head = [`POST ${queuePaths.receive('orders')} HTTP/1.1`, 'Host: a', `Authorization: Bearer ${token}`];
+    const head = [
+      `POST ${queuePaths.receive('orders')} HTTP/1.1`,
+      'Host: a',
+      `Authorization: Bearer ${token}`,
+    ];
     const type = ['Content-Type: application/json', `Content-Length: ${body.length}`];
     this.#request = [...head, ...type, '', body].join('\r\n');
     this.#port = Number(new URL(address).port);
@@ -39,12 +47,16 @@ class IdlePoll {
     this.#socket.on('data', (text: unknown) => {
       this.lastAnswer = text as string;
       this.#isAnswered = true;
-      if (!/^connection: close/im.test(this.lastAnswer)) this.#socket.write(this.#request);
+      if (!/^connection: close/im.test(this.lastAnswer)) {
+        this.#socket.write(this.#request);
+      }
     });
     // Some systems refuse so many connections at once, so a refused consumer retries.
     this.#socket.on('error', () => {});
     this.#socket.on('close', () => {
-      if (!this.#isAnswered) this.#begin();
+      if (!this.#isAnswered) {
+        this.#begin();
+      }
     });
   }
 }
@@ -52,9 +64,15 @@ class IdlePoll {
 const residentBytes = ({ pid }: NodeProcess): number =>
   Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024;
 
-async function call(node: NodeProcess, token: string, path: string, body?: object): Promise<Response> {
+async function call(
+  node: NodeProcess,
+  token: string,
+  path: string,
+  body?: object,
+): Promise<Response> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
-  const request = body === undefined ? { headers } : { method: 'POST', headers, body: JSON.stringify(body) };
+  const request =
+    body === undefined ? { headers } : { method: 'POST', headers, body: JSON.stringify(body) };
   return fetch(`${node.address}${path}`, request);
 }
 
@@ -66,12 +84,17 @@ async function waiting(node: NodeProcess): Promise<number> {
 
 test(`${count} receivers that wait keep nobody else from working, one more is refused, and all hear the end of the node`, () =>
   withNodeProcess({}, async (node) => {
-    for (const name of ['orders', 'work']) await call(node, node.token, queuePaths.all, { name });
+    for (const name of ['orders', 'work']) {
+      await call(node, node.token, queuePaths.all, { name });
+    }
     const before = residentBytes(node);
     const polls: IdlePoll[] = [];
     while (polls.length < count) {
       polls.push(...Array.from({ length: 500 }, () => new IdlePoll(node)));
-      await waitUntil(`${polls.length} wait`, async () => (await waiting(node)) >= polls.length * 0.9);
+      await waitUntil(
+        `${polls.length} wait`,
+        async () => (await waiting(node)) >= polls.length * 0.9,
+      );
     }
     await waitUntil('all wait', async () => (await waiting(node)) === count);
     const each = (residentBytes(node) - before) / count;
@@ -83,22 +106,34 @@ test(`${count} receivers that wait keep nobody else from working, one more is re
       [1, 2, 3].map((n) => ({
         name: `receiver ${count + n}`,
         isAccepted: async () => {
-          const { status, headers } = await call(node, node.token, queuePaths.receive('work'), { waitMs: 1_000 });
+          const { status, headers } = await call(node, node.token, queuePaths.receive('work'), {
+            waitMs: 1_000,
+          });
           return status !== 429 || !headers.has('retry-after');
         },
       })),
     );
     for (let payload = 0; payload < 50; payload++) {
-      const sent = await call(node, node.token, queuePaths.messages('work'), { messages: [{ payload }] });
+      const sent = await call(node, node.token, queuePaths.messages('work'), {
+        messages: [{ payload }],
+      });
       assert.is(sent.status, 201);
     }
-    const received = await call(node, node.adminToken, queuePaths.receive('work'), { max: 50, waitMs: 1_000 });
-    assert.is(((await received.json()) as { messages: unknown[] }).messages.length, 50, 'another user has room');
+    const received = await call(node, node.adminToken, queuePaths.receive('work'), {
+      max: 50,
+      waitMs: 1_000,
+    });
+    assert.is(
+      ((await received.json()) as { messages: unknown[] }).messages.length,
+      50,
+      'another user has room',
+    );
 
     const began = performance.now();
     assert.equal(await node.kill('SIGTERM'), { code: 0, signal: null });
     console.log(`the node stopped within ${(performance.now() - began).toFixed()} ms`);
-    const isToldEmpty = ({ lastAnswer }: IdlePoll) => /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastAnswer);
+    const isToldEmpty = ({ lastAnswer }: IdlePoll) =>
+      /^HTTP\/1.1 200 .*\{"messages":\[\]\}$/s.test(lastAnswer);
     await waitUntil('all have heard that there is nothing', () => polls.every(isToldEmpty));
   }));
 

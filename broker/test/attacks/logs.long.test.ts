@@ -12,7 +12,11 @@ test('the log has a line for each thing that happened, none that somebody wrote 
     const call = (method: string, path: string, body: object | undefined, headers = {}) =>
       fetch(`${node.address}${path}`, {
         method,
-        headers: { authorization: `Bearer ${node.token}`, 'content-type': 'application/json', ...headers },
+        headers: {
+          authorization: `Bearer ${node.token}`,
+          'content-type': 'application/json',
+          ...headers,
+        },
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       }).then((answer) => answer.text());
     for (const end of lineEnds) {
@@ -20,7 +24,12 @@ test('the log has a line for each thing that happened, none that somebody wrote 
       const escaped = encodeURIComponent(text);
       await call('POST', '/v1/queues', { name: text });
       await call('DELETE', `/v1/queues/${escaped}`, undefined);
-      await call('POST', `/v1/queues/${escaped}/purge`, {}, { 'x-request-id': escaped, 'user-agent': escaped });
+      await call(
+        'POST',
+        `/v1/queues/${escaped}/purge`,
+        {},
+        { 'x-request-id': escaped, 'user-agent': escaped },
+      );
       await call('POST', '/v1/users', { username: text, password: secrets.password });
       await call('POST', '/v1/sessions', { username: text, password: secrets.password });
       await call('POST', '/v1/sessions/refresh', { refreshToken: text });
@@ -34,14 +43,23 @@ test('the log has a line for each thing that happened, none that somebody wrote 
 
     const lines = node.output.split(/[\n\r\u2028\u0085\v]/).filter((line) => line.trim() !== '');
     const entries = lines.map((line) => JSON.parse(line) as { audit?: string });
-    assert.ok(entries.filter(({ audit }) => audit === 'createQueue').length > lineEnds.length, node.output);
+    assert.ok(
+      entries.filter(({ audit }) => audit === 'createQueue').length > lineEnds.length,
+      node.output,
+    );
     await noneAccepted(
       'lines of a log that are not its own',
-      entries.map((entry) => ({ name: JSON.stringify(entry), isAccepted: async () => entry.audit === 'forged' })),
+      entries.map((entry) => ({
+        name: JSON.stringify(entry),
+        isAccepted: async () => entry.audit === 'forged',
+      })),
     );
-    for (const secret of [...Object.values(secrets), node.token, node.adminToken])
+    for (const secret of [...Object.values(secrets), node.token, node.adminToken]) {
       assert.not(node.output.includes(secret));
-    for (const control of ['\u001b', '\u009b']) assert.not(node.output.includes(control), 'it would steer a terminal');
+    }
+    for (const control of ['\u001b', '\u009b']) {
+      assert.not(node.output.includes(control), 'it would steer a terminal');
+    }
   }));
 
 test.run();

@@ -14,7 +14,9 @@ import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { noneAccepted } from './none-accepted.ts';
 import { rawExchange } from './raw-exchange.ts';
 
-/** Generous timeouts, so that a busy machine does not look like a node that the attack has stopped. */
+/**
+ * Generous timeouts, so that a busy machine does not look like a node that the attack has stopped.
+ */
 const patient = {
   heartbeatMs: 1_000,
   missedHeartbeatsMax: patienceMs / 1_000,
@@ -42,12 +44,16 @@ test('a peer outside the cluster can neither depose a leader nor get an answer',
       b.network.know(new Map([['a', claimed.address]]));
       let answered = 0;
       b.answer = async () => ++answered;
-      const alter = (key: string, value: string) => (said: { set(key: string, value: string): void }) =>
-        said.set(`chasqui-${key}`, value);
+      const alter =
+        (key: string, value: string) => (said: { set(key: string, value: string): void }) =>
+          said.set(`chasqui-${key}`, value);
       const good = { ...claimed, tls: tlsOf('a') };
       const impostors: Readonly<Record<string, Parameters<typeof withRawPeer>[1]>> = {
         'without a certificate': claimed,
-        'with a certificate of another authority': { ...claimed, tls: { ...foreign, ca: tlsOf('b').ca } },
+        'with a certificate of another authority': {
+          ...claimed,
+          tls: { ...foreign, ca: tlsOf('b').ca },
+        },
         'with the certificate of another node': { ...good, tls: tlsOf('c') },
         'with the certificate of the node that is called': { ...good, tls: tlsOf('b') },
         'of another cluster': { ...good, clusterId: 'other' },
@@ -59,7 +65,10 @@ test('a peer outside the cluster can neither depose a leader nor get an answer',
       };
       const isHeard = async (peer: RawPeer): Promise<boolean> => {
         peer.write(newestEpoch);
-        await waitUntil('he is turned away, or welcome', () => peer.ended() !== undefined || peer.isWelcome());
+        await waitUntil(
+          'he is turned away, or welcome',
+          () => peer.ended() !== undefined || peer.isWelcome(),
+        );
         return peer.isWelcome() || b.heard.length > 0;
       };
       try {
@@ -121,10 +130,15 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
         })),
       );
       introduceAll({ a, b, c });
-      await waitUntil('c is connected', () => b.heard.includes('connected c') || c.heard.includes('connected b'));
+      await waitUntil(
+        'c is connected',
+        () => b.heard.includes('connected c') || c.heard.includes('connected b'),
+      );
       assert.not(b.heard.includes('disconnected a'));
     } finally {
-      for (const peer of [a, b, c]) await stopPeer(peer);
+      for (const peer of [a, b, c]) {
+        await stopPeer(peer);
+      }
     }
   }));
 
@@ -135,7 +149,10 @@ function resetRapidly(address: string, count: number): Promise<void> {
     session.on('error', () => {});
     session.on('close', resolve);
     for (let n = 0; n < count; n++) {
-      const stream = session.request({ ':method': 'POST', ':path': '/chasqui.peer.v1.Peer/Exchange' });
+      const stream = session.request({
+        ':method': 'POST',
+        ':path': '/chasqui.peer.v1.Peer/Exchange',
+      });
       stream.on('error', () => {});
       stream.close();
     }
@@ -149,12 +166,17 @@ const frameHead = (length: number, type: number, flags = 0, stream = 0): Buffer 
   Buffer.from([length >> 16, length >> 8, length, type, flags, 0, 0, 0, stream]);
 const settingsFrame = frameHead(0, 4);
 
-const http2 = (...frames: readonly Buffer[]): Buffer => Buffer.concat([http2Preface, settingsFrame, ...frames]);
-const tenThousand = (...frames: readonly Buffer[]): Buffer => Buffer.concat(Array(10_000).fill(Buffer.concat(frames)));
+const http2 = (...frames: readonly Buffer[]): Buffer =>
+  Buffer.concat([http2Preface, settingsFrame, ...frames]);
+const tenThousand = (...frames: readonly Buffer[]): Buffer =>
+  Buffer.concat(Array(10_000).fill(Buffer.concat(frames)));
 const floods: Readonly<Record<string, Buffer>> = {
   'no HTTP/2 at all': Buffer.alloc(100_000, 'x'),
   'an endless header': http2(frameHead(16_000, 1, 0, 1), Buffer.alloc(16_000)),
-  'continuations without end': http2(frameHead(0, 1, 0, 1), tenThousand(frameHead(1, 9, 0, 1), Buffer.alloc(1))),
+  'continuations without end': http2(
+    frameHead(0, 1, 0, 1),
+    tenThousand(frameHead(1, 9, 0, 1), Buffer.alloc(1)),
+  ),
   'a frame longer than any': http2(frameHead(0xffffff, 0, 0, 1)),
   'settings again and again': http2(tenThousand(settingsFrame)),
   'pings again and again': http2(tenThousand(frameHead(8, 6), Buffer.alloc(8))),
@@ -163,12 +185,19 @@ const floods: Readonly<Record<string, Buffer>> = {
 test('floods and malformed frames do not disturb other peers', () =>
   withPeers(
     async ({ a, b }) => {
-      await waitUntil('both are connected', () => a.heard.includes('connected b') && b.heard.includes('connected a'));
+      await waitUntil(
+        'both are connected',
+        () => a.heard.includes('connected b') && b.heard.includes('connected a'),
+      );
       const { address } = b.network;
       const url = `http://${address}`;
       const target = { node: 'b', address };
-      const idle = Array.from({ length: 500 }, () => connect({ host: '127.0.0.1', port: Number(new URL(url).port) }));
-      for (const socket of idle) socket.on('error', () => {});
+      const idle = Array.from({ length: 500 }, () =>
+        connect({ host: '127.0.0.1', port: Number(new URL(url).port) }),
+      );
+      for (const socket of idle) {
+        socket.on('error', () => {});
+      }
       b.network.know(
         new Map([
           ['a', a.network.address],
@@ -180,9 +209,12 @@ test('floods and malformed frames do not disturb other peers', () =>
           await waitUntil('it is welcome', peer.isWelcome);
           await body(peer);
         });
-      const isEnded = (peer: RawPeer) => waitUntil('it is cut off', () => peer.ended() !== undefined);
+      const isEnded = (peer: RawPeer) =>
+        waitUntil('it is cut off', () => peer.ended() !== undefined);
       const attacks: Readonly<Record<string, () => Promise<unknown>>> = {
-        ...Object.fromEntries(Object.entries(floods).map(([name, bytes]) => [name, () => rawExchange(url, bytes)])),
+        ...Object.fromEntries(
+          Object.entries(floods).map(([name, bytes]) => [name, () => rawExchange(url, bytes)]),
+        ),
         'streams that are dropped at once': () => resetRapidly(address, 5_000),
         'a message longer than any': () =>
           asNodeZero(async (peer) => {
@@ -200,12 +232,19 @@ test('floods and malformed frames do not disturb other peers', () =>
           }),
         'parts without end': () =>
           asNodeZero(async (peer) => {
-            const parts = encodeParts(Buffer.alloc(peerSettings.messageBytesMax + 1), peerSettings.pieceBytesMax);
-            for (const part of parts) peer.write(part);
+            const parts = encodeParts(
+              Buffer.alloc(peerSettings.messageBytesMax + 1),
+              peerSettings.pieceBytesMax,
+            );
+            for (const part of parts) {
+              peer.write(part);
+            }
             await isEnded(peer);
           }),
         'a stream again and again': async () => {
-          for (let n = 0; n < 50; n++) await asNodeZero(async () => {});
+          for (let n = 0; n < 50; n++) {
+            await asNodeZero(async () => {});
+          }
         },
       };
       await noneAccepted(
@@ -219,12 +258,15 @@ test('floods and malformed frames do not disturb other peers', () =>
           },
         })),
       );
-      for (const socket of idle) socket.destroy();
-      for (const { heard } of [a, b])
+      for (const socket of idle) {
+        socket.destroy();
+      }
+      for (const { heard } of [a, b]) {
         assert.not(
           heard.some((line) => /^disconnected [ab]$/.test(line)),
           `${heard}`,
         );
+      }
     },
     () => ({ settings: patient }),
   ));

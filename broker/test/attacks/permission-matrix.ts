@@ -26,7 +26,8 @@ const sentences: Readonly<Record<Need, RegExp>> = {
   see: /^any signed-in user$/,
   publish: /^any signed-in user$/,
   watch: /^any signed-in user$/,
-  consume: /^(?:any signed-in user|the holder of the leases|the sender of the message, or a user who may read .*)$/,
+  consume:
+    /^(?:any signed-in user|the holder of the leases|the sender of the message, or a user who may read .*)$/,
   admin: /^the owner of the \w+ or an admin$/,
 };
 
@@ -79,17 +80,26 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`delete${noun}Message`]: { needs: 'admin' },
   [`list${noun}Matches`]: { needs: 'consume' },
   [`get${noun}Postponement`]: { needs: 'consume' },
-  [`postpone${noun}Matches`]: { ...withBoth(mayManageAnd('consume')), json: () => ({ search: 'nothing', forMs: 1 }) },
+  [`postpone${noun}Matches`]: {
+    ...withBoth(mayManageAnd('consume')),
+    json: () => ({ search: 'nothing', forMs: 1 }),
+  },
   [`retryPostponedOf${noun}`]: withBoth(mayManageAnd('consume')),
   [`delete${noun}Matches`]: {
     ...withBoth(mayManageAnd('consume')),
-    json: () => ({ state: 'dead', search: 'nothing', ids: ['1-1'], newestAt: '2030-01-31T12:00:00Z' }),
+    json: () => ({
+      state: 'dead',
+      search: 'nothing',
+      ids: ['1-1'],
+      newestAt: '2030-01-31T12:00:00Z',
+    }),
   },
   [`purge${noun}`]: { needs: 'admin', json: () => ({}) },
   [`delete${noun}`]: { needs: 'admin' },
 });
 
-const has = (needs: Need) => (caller: Caller, isPrivate: boolean) => isPermitted(caller, needs, isPrivate);
+const has = (needs: Need) => (caller: Caller, isPrivate: boolean) =>
+  isPermitted(caller, needs, isPrivate);
 /** A token needs `admin` and another right for these operations. */
 const withBoth = (rule: NonNullable<Row['rule']>): Row => ({
   needs: 'its rule',
@@ -113,7 +123,10 @@ const scheduleRows: Record<string, Row> = {
     rule: (caller, isPrivate) =>
       has('consume')(caller, isPrivate) || (caller.isToken === true && caller.right === 'admin'),
   },
-  updateSchedule: { ...withBoth(({ is }) => is !== undefined), json: () => ({ message: { payload: 2 } }) },
+  updateSchedule: {
+    ...withBoth(({ is }) => is !== undefined),
+    json: () => ({ message: { payload: 2 } }),
+  },
   runSchedule: withBoth(mayManageAnd('publish')),
   deleteSchedule: { needs: 'its rule', rule: has('admin') },
 };
@@ -124,14 +137,22 @@ const table: Readonly<Record<string, Row>> = {
   readyz: { needs: 'nothing' },
   metrics: { needs: 'nothing' },
   openapi: { needs: 'nothing' },
-  register: { needs: 'nothing', json: () => ({ ...credentials, username: 'admin' }), answer: 'user_exists' },
+  register: {
+    needs: 'nothing',
+    json: () => ({ ...credentials, username: 'admin' }),
+    answer: 'user_exists',
+  },
   importUser: {
     needs: 'to be an admin',
     json: () => ({ username: 'admin', passwordHash: `$6$${'A'.repeat(16)}$${'A'.repeat(86)}==` }),
     answer: 'user_exists',
   },
   logIn: { needs: 'nothing', json: () => credentials, answer: 'invalid_credentials' },
-  refresh: { needs: 'nothing', json: () => ({ refreshToken: 'x' }), answer: 'invalid_refresh_token' },
+  refresh: {
+    needs: 'nothing',
+    json: () => ({ refreshToken: 'x' }),
+    answer: 'invalid_refresh_token',
+  },
   me: { needs: 'an account' },
   brokerCauses: { needs: 'an account' },
   stats: { needs: 'an account' },
@@ -144,7 +165,11 @@ const table: Readonly<Record<string, Row>> = {
   myRights: { needs: 'an account' },
   listUsers: { needs: 'to be an admin' },
   getUser: { needs: 'to be an admin', answer: 'user_not_found' },
-  updateUser: { needs: 'to be an admin', json: () => ({ disabled: true }), answer: 'user_not_found' },
+  updateUser: {
+    needs: 'to be an admin',
+    json: () => ({ disabled: true }),
+    answer: 'user_not_found',
+  },
   deleteUser: { needs: 'to be an admin', answer: 'user_not_found' },
   freeUserName: { needs: 'to be an admin', answer: 'user_not_found' },
   handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
@@ -169,26 +194,43 @@ const table: Readonly<Record<string, Row>> = {
   disconnectClient: { needs: 'to be an admin', answer: 'client_not_found' },
   deleteClient: { needs: 'to be an admin', answer: 'client_not_found' },
   listServiceTokens: { needs: 'a session' },
-  createServiceToken: { needs: 'a session', json: () => ({ name: 'mine', pattern: '*', rights: ['admin'] }) },
+  createServiceToken: {
+    needs: 'a session',
+    json: () => ({ name: 'mine', pattern: '*', rights: ['admin'] }),
+  },
   deleteServiceToken: { needs: 'a session', answer: 'token_not_found' },
   listQueues: { needs: 'an account' },
   listTopics: { needs: 'an account' },
   listSubscriptions: { needs: 'an account' },
-  createQueue: { needs: 'to create', json: ({ queue }) => ({ name: queue }), answer: 'queue_exists' },
-  createTopic: { needs: 'to create', json: ({ topic }) => ({ name: topic }), answer: 'topic_exists' },
+  createQueue: {
+    needs: 'to create',
+    json: ({ queue }) => ({ name: queue }),
+    answer: 'queue_exists',
+  },
+  createTopic: {
+    needs: 'to create',
+    json: ({ topic }) => ({ name: topic }),
+    answer: 'topic_exists',
+  },
   sendMessages: { needs: 'publish', json: ({ queue }) => ({ messages: [{ queue, payload: 1 }] }) },
   sendToQueue: { needs: 'publish', json: () => messages },
   getMessage: { needs: 'consume', refusal: 'message_not_found' },
   waitForMessage: { needs: 'consume', refusal: 'message_not_found' },
-  waitForMessages: { needs: 'consume', json: ({ queued }) => ({ ids: [queued] }), refusal: 'message_not_found' },
+  waitForMessages: {
+    needs: 'consume',
+    json: ({ queued }) => ({ ids: [queued] }),
+    refusal: 'message_not_found',
+  },
   findJob: {
     needs: 'its rule',
-    rule: (caller, isPrivate) => has('consume')(caller, isPrivate) || has('publish')(caller, isPrivate),
+    rule: (caller, isPrivate) =>
+      has('consume')(caller, isPrivate) || has('publish')(caller, isPrivate),
     query: () => '?dedupId=a',
   },
   cancelJob: {
     needs: 'its rule',
-    rule: (caller, isPrivate) => has('admin')(caller, isPrivate) || has('publish')(caller, isPrivate),
+    rule: (caller, isPrivate) =>
+      has('admin')(caller, isPrivate) || has('publish')(caller, isPrivate),
     json: () => ({ dedupId: 'a' }),
     answer: 'invalid_options',
   },
@@ -254,47 +296,82 @@ export interface PermissionCase {
   ): Promise<{ readonly refused: boolean; readonly isGood: boolean; readonly code: string }>;
 }
 
-/** Lists all operations of the document. Throws if the table lacks one or disagrees with the document. */
+/**
+ * Lists all operations of the document. Throws if the table lacks one or disagrees with the
+ * document.
+ */
 export function permissionCases(document: object): PermissionCase[] {
   const { paths } = document as { paths: Record<string, Record<string, Operation>> };
   const operations = new Map(
     Object.entries(paths).flatMap(([path, methods]) =>
-      Object.entries(methods).map(([method, operation]) => [operation.operationId, { method, path, ...operation }]),
+      Object.entries(methods).map(([method, operation]) => [
+        operation.operationId,
+        { method, path, ...operation },
+      ]),
     ),
   );
-  for (const id of operations.keys()) if (!(id in table)) throw new Error(`Nobody says who may call ${id}.`);
+  for (const id of operations.keys()) {
+    if (!(id in table)) {
+      throw new Error(`Nobody says who may call ${id}.`);
+    }
+  }
   return Object.entries(table).flatMap(([id, row]) => {
     const { method, path, description } = operations.get(id)!;
     const said = description.split('Permission: ')[1]!.replace(/\.$/, '');
-    if (!sentences[row.needs].test(said)) throw new Error(`${id} needs ${row.needs}, and the document says: ${said}`);
-    const isAboutThings = !/^(?:nothing|an? (?:account|session)|to be an admin|to create)$/.test(row.needs);
+    if (!sentences[row.needs].test(said)) {
+      throw new Error(`${id} needs ${row.needs}, and the document says: ${said}`);
+    }
+    const isAboutThings = !/^(?:nothing|an? (?:account|session)|to be an admin|to create)$/.test(
+      row.needs,
+    );
     return (isAboutThings ? [false, true] : [false]).map((isPrivate) => ({
       name: `${id}${isPrivate ? ' of something private' : ''}`,
       isPrivate,
       isPermitted: (caller) => (row.rule ?? has(row.needs))(caller, isPrivate),
       ask: async (caller, things) => {
-        if ((row.isEndless || row.logsAllOut) && isPermitted(caller, row.needs, isPrivate))
+        if ((row.isEndless || row.logsAllOut) && isPermitted(caller, row.needs, isPrivate)) {
           return { refused: false, isGood: true, code: '' };
+        }
         const json = row.json && { json: row.json(things) };
-        const place = placeOf(path, things, row.name?.(things, caller.name)) + (row.query?.(things) ?? '');
+        const place =
+          placeOf(path, things, row.name?.(things, caller.name)) + (row.query?.(things) ?? '');
         const { status, body } = await caller.ask(method.toUpperCase(), place, json);
         const code = (body?.results ?? body?.refused)?.[0]?.error?.code ?? body?.code;
-        const refused = code !== undefined && ['unauthenticated', 'forbidden', row.refusal].includes(code);
-        return { refused, isGood: status < 300 || [row.answer].flat().includes(code), code: `${status} ${code}` };
+        const refused =
+          code !== undefined && ['unauthenticated', 'forbidden', row.refusal].includes(code);
+        return {
+          refused,
+          isGood: status < 300 || [row.answer].flat().includes(code),
+          code: `${status} ${code}`,
+        };
       },
     }));
   });
 }
 
-/** The expected decision. It follows the documentation and does not use the broker's access table. */
+/**
+ * The expected decision. It follows the documentation and does not use the broker's access table.
+ */
 function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
   const { name, is, right, isToken } = caller;
-  if (needs === 'nothing') return true;
-  if (name === 'nobody') return false;
-  if (needs === 'an account') return true;
-  if (isToken) return isPermittedToToken(right, needs);
-  if (needs === 'to be an admin') return is === 'admin';
-  if (needs === 'a session' || needs === 'to create') return true;
+  if (needs === 'nothing') {
+    return true;
+  }
+  if (name === 'nobody') {
+    return false;
+  }
+  if (needs === 'an account') {
+    return true;
+  }
+  if (isToken) {
+    return isPermittedToToken(right, needs);
+  }
+  if (needs === 'to be an admin') {
+    return is === 'admin';
+  }
+  if (needs === 'a session' || needs === 'to create') {
+    return true;
+  }
   const needed = needs === 'to subscribe' ? 'consume' : needs;
   const hasRight = right !== undefined && (needed === 'see' || includes(right, needed));
   return is !== undefined || hasRight || (needed !== 'admin' && !isPrivate);
@@ -302,20 +379,23 @@ function isPermitted(caller: Caller, needs: Need, isPrivate: boolean): boolean {
 
 /** A token of somebody who may do everything with the thing. */
 function isPermittedToToken(right: Caller['right'], needs: Need): boolean {
-  if (right === undefined || needs === 'a session' || needs === 'to be an admin') return false;
-  if (right === 'all' || needs === 'see') return true;
+  if (right === undefined || needs === 'a session' || needs === 'to be an admin') {
+    return false;
+  }
+  if (right === 'all' || needs === 'see') {
+    return true;
+  }
   return includes(right, needs) || (needs === 'to create' && right === 'admin');
 }
 
-const includes = (right: string, needs: Need): boolean => right === needs || (right === 'consume' && needs === 'watch');
+const includes = (right: string, needs: Need): boolean =>
+  right === needs || (right === 'consume' && needs === 'watch');
 
 function placeOf(path: string, things: Things, name: string | undefined): string {
   // A schedule has the name of its queue.
-  const kind = /^\/v1\/(queue|topic|subscription)s\//.exec(path.replace('/schedules/', '/queues/'))?.[1] as
-    | 'queue'
-    | 'topic'
-    | 'subscription'
-    | undefined;
+  const kind = /^\/v1\/(queue|topic|subscription)s\//.exec(
+    path.replace('/schedules/', '/queues/'),
+  )?.[1] as 'queue' | 'topic' | 'subscription' | undefined;
   const values: Readonly<Record<string, string>> = {
     name: name ?? (kind === undefined ? 'nowhere' : things[kind]),
     id: kind === 'subscription' ? things.published : things.queued,
@@ -328,19 +408,27 @@ function placeOf(path: string, things: Things, name: string | undefined): string
   return path.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key]!);
 }
 
-/** Creates the queue, topic and subscription. Tokens and grants cover all names that begin with `thing`. */
+/**
+ * Creates the queue, topic and subscription. Tokens and grants cover all names that begin with
+ * `thing`.
+ */
 export async function makeThings(owner: Ask, name: string, isPrivate: boolean): Promise<Things> {
   const queue = `thing-${name}`;
   const topic = `thing-${name}`;
   const subscription = `thing-${name}`;
   const made = async (method: string, path: string, json: unknown): Promise<Answer['body']> => {
     const { status, body } = await owner(method, path, { json });
-    if (status !== 201) throw new Error(`${method} ${path}: ${JSON.stringify(body)}`);
+    if (status !== 201) {
+      throw new Error(`${method} ${path}: ${JSON.stringify(body)}`);
+    }
     return body;
   };
   await made('POST', '/v1/queues', { name: queue, private: isPrivate });
   await made('POST', '/v1/topics', { name: topic, private: isPrivate });
-  await made('PUT', `/v1/subscriptions/${subscription}`, { filter: `${topic}/#`, private: isPrivate });
+  await made('PUT', `/v1/subscriptions/${subscription}`, {
+    filter: `${topic}/#`,
+    private: isPrivate,
+  });
   await made('POST', '/v1/schedules', scheduleOf({ queue }));
   const idOf = async (path: string) => (await made('POST', path, messages)).results[0].id;
   return {
@@ -352,7 +440,10 @@ export async function makeThings(owner: Ask, name: string, isPrivate: boolean): 
   };
 }
 
-/** Creates one caller of each kind. `as` logs a user in. `withToken` calls with a token, or without one for `null`. */
+/**
+ * Creates one caller of each kind. `as` logs a user in. `withToken` calls with a token, or without
+ * one for `null`.
+ */
 export async function makeCallers(
   as: (username: string) => Promise<Ask>,
   withToken: (token: string | null) => Ask,

@@ -2,7 +2,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withBrokerEdge } from '../rig/with-broker-edge.ts';
 import { noneAccepted } from './none-accepted.ts';
-import { type Caller, makeCallers, makeThings, type PermissionCase, permissionCases } from './permission-matrix.ts';
+import {
+  type Caller,
+  makeCallers,
+  makeThings,
+  type PermissionCase,
+  permissionCases,
+} from './permission-matrix.ts';
 
 interface Tried {
   readonly name: string;
@@ -13,12 +19,24 @@ interface Tried {
 }
 
 /** Permitted callers go last, because their calls change the state. */
-async function tryCase(one: PermissionCase, callers: readonly Caller[], index: number): Promise<Tried[]> {
-  const things = await makeThings(callers.find(({ is }) => is === 'owner')!.ask, `${index}`, one.isPrivate);
+async function tryCase(
+  one: PermissionCase,
+  callers: readonly Caller[],
+  index: number,
+): Promise<Tried[]> {
+  const things = await makeThings(
+    callers.find(({ is }) => is === 'owner')!.ask,
+    `${index}`,
+    one.isPrivate,
+  );
   const tried: Tried[] = [];
   for (const isPermitted of [false, true]) {
     for (const caller of callers.filter((other) => one.isPermitted(other) === isPermitted)) {
-      tried.push({ name: `${one.name} by ${caller.name}`, isPermitted, ...(await one.ask(caller, things)) });
+      tried.push({
+        name: `${one.name} by ${caller.name}`,
+        isPermitted,
+        ...(await one.ask(caller, things)),
+      });
     }
   }
   return tried;

@@ -1,7 +1,11 @@
 import { connect } from 'node:net';
 
 /** Sends raw bytes to a node. Returns its answer once it closes the connection or stops sending. */
-export function rawExchange(address: string, bytes: string | Buffer, silenceMs = 300): Promise<string> {
+export function rawExchange(
+  address: string,
+  bytes: string | Buffer,
+  silenceMs = 300,
+): Promise<string> {
   const { hostname, port } = new URL(address);
   return new Promise((resolve) => {
     let text = '';

@@ -51,7 +51,7 @@ function pour(node: NodeProcess, chunk: string): Promise<number> {
   const socket = connect({ host: hostname, port: Number(port) });
   let said = '';
   const more = (): void => {
-    while (socket.writable && socket.write(chunk));
+    while (socket.writable && socket.write(chunk)) {}
   };
   return new Promise((resolve) => {
     socket.on('data', (bytes) => {
@@ -83,15 +83,22 @@ async function refusesTooMuch(node: NodeProcess): Promise<void> {
   const manyHeaders = `GET /healthz HTTP/1.1\r\nHost: a\r\n${'X: y\r\n'.repeat(10_000)}\r\n`;
   const attacks: Readonly<Record<string, () => Promise<number>>> = {
     ...Object.fromEntries(
-      ['gzip', 'deflate', 'br', 'gzip, gzip', 'x-gzip', 'zstd'].map((name) => [name, () => send(bomb, name)]),
+      ['gzip', 'deflate', 'br', 'gzip, gzip', 'x-gzip', 'zstd'].map((name) => [
+        name,
+        () => send(bomb, name),
+      ]),
     ),
     'a byte more than any body': () => send(Buffer.alloc(limits.bodyBytesMax + 1, ' ')),
     'chunks as fast as they go': () => pour(node, `10000\r\n${' '.repeat(65_536)}\r\n`),
-    'ten thousand headers': async () => Number((await rawExchange(node.address, manyHeaders)).slice(9, 12)),
+    'ten thousand headers': async () =>
+      Number((await rawExchange(node.address, manyHeaders)).slice(9, 12)),
   };
   await noneAccepted(
     'bodies and headers that are too large',
-    Object.entries(attacks).map(([name, attack]) => ({ name, isAccepted: async () => (await attack()) < 400 })),
+    Object.entries(attacks).map(([name, attack]) => ({
+      name,
+      isAccepted: async () => (await attack()) < 400,
+    })),
   );
 }
 
@@ -111,14 +118,19 @@ test('an endless or oversized request is cut off while other clients are served'
       Array.from({ length: eachKind }, () => ({ name, client: begin(node, head, more) })),
     );
     const headers = { authorization: `Bearer ${node.token}` };
-    for (let n = 0; n < 50; n++) assert.is((await fetch(`${node.address}/v1/me`, { headers })).status, 200);
+    for (let n = 0; n < 50; n++) {
+      assert.is((await fetch(`${node.address}/v1/me`, { headers })).status, 200);
+    }
     await refusesTooMuch(node);
     await waitUntil('all are cut off', () => clients.every(({ client }) => client.isCutOff), {
       deadlineMs: longPatienceMs,
     });
     await noneAccepted(
       'requests that never ended',
-      clients.map(({ name, client }) => ({ name, isAccepted: async () => !/^HTTP\/1\.1 4\d\d /.test(client.said) })),
+      clients.map(({ name, client }) => ({
+        name,
+        isAccepted: async () => !/^HTTP\/1\.1 4\d\d /.test(client.said),
+      })),
     );
   }));
 
@@ -126,22 +138,28 @@ test('a client that never starts or never finishes the TLS handshake is cut off'
   withTemporaryFolder((folder) => {
     const made = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const tls = { ca: made.ca, ...made.nodes.get('n1')! };
-    return withNode({ listen: ['http://127.0.0.1:0', 'https://127.0.0.1:0'], tls }, async ({ running }) => {
-      const port = Number(new URL(running.addresses[1]!).port);
-      const strangers = ['', '\x16\x03\x01\x02'].flatMap((greeting) =>
-        Array.from({ length: eachKind }, () => {
-          const socket = connect({ host: '127.0.0.1', port }).on('error', () => {});
-          socket.resume().write(greeting, 'latin1');
-          return socket;
-        }),
-      );
-      const cutOff = waitUntil('all are cut off', () => strangers.every(({ closed }) => closed));
-      await cutOff.catch(() => {});
-      await noneAccepted(
-        'connections without TLS that stay',
-        strangers.map(({ closed }, index) => ({ name: `stranger ${index}`, isAccepted: async () => !closed })),
-      );
-    });
+    return withNode(
+      { listen: ['http://127.0.0.1:0', 'https://127.0.0.1:0'], tls },
+      async ({ running }) => {
+        const port = Number(new URL(running.addresses[1]!).port);
+        const strangers = ['', '\x16\x03\x01\x02'].flatMap((greeting) =>
+          Array.from({ length: eachKind }, () => {
+            const socket = connect({ host: '127.0.0.1', port }).on('error', () => {});
+            socket.resume().write(greeting, 'latin1');
+            return socket;
+          }),
+        );
+        const cutOff = waitUntil('all are cut off', () => strangers.every(({ closed }) => closed));
+        await cutOff.catch(() => {});
+        await noneAccepted(
+          'connections without TLS that stay',
+          strangers.map(({ closed }, index) => ({
+            name: `stranger ${index}`,
+            isAccepted: async () => !closed,
+          })),
+        );
+      },
+    );
   }));
 
 test.run();

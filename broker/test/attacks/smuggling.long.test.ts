@@ -12,10 +12,17 @@ const framings = (length: number): Readonly<Record<string, readonly string[]>> =
   'chunks and a length': ['Transfer-Encoding: chunked', `Content-Length: ${length}`],
   'chunks by another name': [`Content-Length: ${length}`, 'Transfer-Encoding: xchunked'],
   'chunks and nothing': [`Content-Length: ${length}`, 'Transfer-Encoding: chunked, identity'],
-  'chunks twice': [`Content-Length: ${length}`, 'Transfer-Encoding: chunked', 'Transfer-Encoding: identity'],
+  'chunks twice': [
+    `Content-Length: ${length}`,
+    'Transfer-Encoding: chunked',
+    'Transfer-Encoding: identity',
+  ],
   'chunks after a tab': [`Content-Length: ${length}`, 'Transfer-Encoding:\tchunked'],
   'chunks after a vertical tab': [`Content-Length: ${length}`, 'Transfer-Encoding: \x0bchunked'],
-  'chunks with a space before the colon': [`Content-Length: ${length}`, 'Transfer-Encoding : chunked'],
+  'chunks with a space before the colon': [
+    `Content-Length: ${length}`,
+    'Transfer-Encoding : chunked',
+  ],
   'chunks on a folded line': [`Content-Length: ${length}`, 'Transfer-Encoding:', ' chunked'],
   'chunks hidden by a line feed': [`Content-Length: ${length}`, 'X: y\nTransfer-Encoding: chunked'],
   'two lengths': [`Content-Length: ${length}`, 'Content-Length: 5'],
@@ -44,12 +51,27 @@ test('a request that is hidden in the body of another is never carried out', () 
     const queues = `${address}/v1/queues`;
     await fetch(queues, { method: 'POST', headers, body: '{"name":"victim"}' });
     const lives = async () => (await fetch(`${queues}/victim`, { headers })).status === 200;
-    const hidden = lines('DELETE /v1/queues/victim HTTP/1.1', 'Host: a', `Authorization: Bearer ${token}`, '', '');
+    const hidden = lines(
+      'DELETE /v1/queues/victim HTTP/1.1',
+      'Host: a',
+      `Authorization: Bearer ${token}`,
+      '',
+      '',
+    );
     const post = (framing: readonly string[], body: string) =>
-      lines('POST /v1/sessions HTTP/1.1', 'Host: a', 'Content-Type: application/json', ...framing, '', body);
+      lines(
+        'POST /v1/sessions HTTP/1.1',
+        'Host: a',
+        'Content-Type: application/json',
+        ...framing,
+        '',
+        body,
+      );
     const ended = `0\r\n\r\n${hidden}`;
     const requests = [
-      ...Object.entries(framings(ended.length)).map(([name, framing]) => [name, post(framing, ended)] as const),
+      ...Object.entries(framings(ended.length)).map(
+        ([name, framing]) => [name, post(framing, ended)] as const,
+      ),
       ...Object.entries(chunks).map(
         ([name, body]) => [name, post(['Transfer-Encoding: chunked'], body + hidden)] as const,
       ),
@@ -87,7 +109,8 @@ test('nothing of a request becomes a header of its answer', () =>
       'injected headers',
       requests.map((request) => ({
         name: JSON.stringify(request),
-        isAccepted: async () => /^set-cookie:/im.test(await rawExchange(address, Buffer.from(request, 'latin1'))),
+        isAccepted: async () =>
+          /^set-cookie:/im.test(await rawExchange(address, Buffer.from(request, 'latin1'))),
       })),
     );
   }));

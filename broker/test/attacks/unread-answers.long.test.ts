@@ -23,7 +23,9 @@ const listen = ['http', 'mqtt', 'ws', 'sqs'].map((scheme) => `${scheme}://127.0.
 const peakMbMax = 550;
 const megabyte = Buffer.alloc(1_000_000, 'x');
 
-/** A node, and the connections of a user who reads nothing. The admin is the client that behaves. */
+/**
+ * A node, and the connections of a user who reads nothing. The admin is the client that behaves.
+ */
 class Scene {
   readonly node: NodeProcess;
   readonly sockets: Socket[] = [];
@@ -50,16 +52,25 @@ class Scene {
     return `${line} HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${this.node.token}\r\n${type}${headers}\r\n${body}`;
   }
 
-  /** Opens connections that write `first`, and read at most the first few kilobytes of the answer. */
+  /**
+   * Opens connections that write `first`, and read at most the first few kilobytes of the answer.
+   */
   open(count: number, scheme: string, first: string | Buffer): Socket[] {
     const port = Number(new URL(this.addressOf(scheme)).port);
     const sockets = numbers(count).map(() => connect({ port, host: '127.0.0.1', noDelay: true }));
-    for (const socket of sockets) socket.on('error', () => {}).write(first);
+    for (const socket of sockets) {
+      socket.on('error', () => {}).write(first);
+    }
     this.sockets.push(...sockets);
     return sockets;
   }
 
-  async openWebSockets(count: number, scheme: string, path: string, protocol: string): Promise<Socket[]> {
+  async openWebSockets(
+    count: number,
+    scheme: string,
+    path: string,
+    protocol: string,
+  ): Promise<Socket[]> {
     const key = 'sec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\nsec-websocket-version: 13\r\n';
     const upgrade = `connection: upgrade\r\nupgrade: websocket\r\nsec-websocket-protocol: ${protocol}\r\n${key}`;
     const sockets = this.open(count, scheme, this.request(`GET ${path}`, upgrade));
@@ -72,7 +83,11 @@ class Scene {
     const password = Buffer.from(this.node.token);
     return Buffer.concat([
       codec.generate({ cmd: 'connect', clientId: '', username: 'any', password, keepalive: 0 }),
-      codec.generate({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: 'large/#', qos: 0 }] }),
+      codec.generate({
+        cmd: 'subscribe',
+        messageId: 1,
+        subscriptions: [{ topic: 'large/#', qos: 0 }],
+      }),
     ]);
   }
 
@@ -80,13 +95,19 @@ class Scene {
   async sendLarge(kind: 'topics' | 'queues', count: number): Promise<void> {
     const messages = [{ payloadBase64: megabyte.toString('base64') }];
     const name = kind === 'topics' ? 'large' : 'backlog';
-    for (const _ of numbers(count)) await this.call(`/v1/${kind}/${name}/messages`, { messages });
+    for (const _ of numbers(count)) {
+      await this.call(`/v1/${kind}/${name}/messages`, { messages });
+    }
   }
 
   /** Sends and receives a message as another user, over REST, the SDK's socket and MQTT. */
   async serveOthers(): Promise<void> {
     const { address, adminToken: token } = this.node;
-    await this.call('/v1/queues/work/messages', { messages: [{ payload: 'x'.repeat(100_000) }] }, token);
+    await this.call(
+      '/v1/queues/work/messages',
+      { messages: [{ payload: 'x'.repeat(100_000) }] },
+      token,
+    );
     const { socket, call } = await openSocket({ address, token });
     const { status, body } = await call('receive', { queue: 'work' });
     socket.terminate();
@@ -102,27 +123,48 @@ class Scene {
 }
 
 const answered = (sockets: readonly Socket[]) =>
-  waitUntil('the node has answered', () => sockets.every((socket) => socket.readableLength > 0), slowly);
+  waitUntil(
+    'the node has answered',
+    () => sockets.every((socket) => socket.readableLength > 0),
+    slowly,
+  );
 
-/** Writes `bytes` to each socket so many times. Resolves when the node has taken them, or takes no more. */
-async function flood(scene: Scene, sockets: readonly Socket[], bytes: string | Buffer, times: number): Promise<void> {
+/**
+ * Writes `bytes` to each socket so many times. Resolves when the node has taken them, or takes no
+ * more.
+ */
+async function flood(
+  scene: Scene,
+  sockets: readonly Socket[],
+  bytes: string | Buffer,
+  times: number,
+): Promise<void> {
   const chunk = Buffer.from(bytes);
-  for (const socket of sockets) for (const _ of numbers(times)) socket.write(chunk);
-  const bytesReadByNode = () => Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${scene.node.pid}/io`, 'utf8'))![1]);
+  for (const socket of sockets) {
+    for (const _ of numbers(times)) {
+      socket.write(chunk);
+    }
+  }
+  const bytesReadByNode = () =>
+    Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${scene.node.pid}/io`, 'utf8'))![1]);
   await waitUntil(
     'the node reads no more',
     async () => {
       const before = bytesReadByNode();
-      for (const _ of numbers(5)) await scene.call('/healthz');
+      for (const _ of numbers(5)) {
+        await scene.call('/healthz');
+      }
       return bytesReadByNode() - before < 20_000;
     },
     slowly,
   );
 }
 
-const repeated = (bytes: Buffer, times: number) => Buffer.concat(new Array<Buffer>(times).fill(bytes));
+const repeated = (bytes: Buffer, times: number) =>
+  Buffer.concat(new Array<Buffer>(times).fill(bytes));
 const pings = repeated(frameOf('client', opcodes.ping, '', ''), 10_000);
-const anonymous = (path: string, headers = '') => `GET ${path} HTTP/1.1\r\nhost: a\r\n${headers}\r\n`;
+const anonymous = (path: string, headers = '') =>
+  `GET ${path} HTTP/1.1\r\nhost: a\r\n${headers}\r\n`;
 const sdkSockets = (scene: Scene, count: number) =>
   scene.openWebSockets(count, 'http', callSocket.path, callSocket.framesProtocol);
 const framesOf = (count: number, kind: number, body: string | Buffer) =>
@@ -130,7 +172,11 @@ const framesOf = (count: number, kind: number, body: string | Buffer) =>
 
 function sqsReceive(queue: string, WaitTimeSeconds = 0): string {
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
-  const body = JSON.stringify({ QueueUrl: `http://a/queues/${queue}`, WaitTimeSeconds, MaxNumberOfMessages: 10 });
+  const body = JSON.stringify({
+    QueueUrl: `http://a/queues/${queue}`,
+    WaitTimeSeconds,
+    MaxNumberOfMessages: 10,
+  });
   const signed = `SignedHeaders=host;x-amz-target, Signature=${'0'.repeat(64)}`;
   const headers = [
     `authorization: AWS4-HMAC-SHA256 Credential=any/${time.slice(0, 8)}/local/sqs/aws4_request, ${signed}`,
@@ -144,11 +190,17 @@ function sqsReceive(queue: string, WaitTimeSeconds = 0): string {
 const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
   'pipeline requests for /metrics': (scene) =>
     flood(scene, scene.open(20, 'http', ''), anonymous('/metrics').repeat(2_000), 3),
-  'ask for /docs': (scene) => flood(scene, scene.open(200, 'http', ''), anonymous('/docs/js/scalar.js'), 5),
+  'ask for /docs': (scene) =>
+    flood(scene, scene.open(200, 'http', ''), anonymous('/docs/js/scalar.js'), 5),
   async 'pipeline requests behind long-polls'(scene) {
     const poll = scene.request('POST /v1/queues/empty/receive', '', '{"waitMs":20000}');
-    for (const request of [anonymous('/healthz'), anonymous('/', 'expect: x\r\n'), anonymous('/%')])
+    for (const request of [
+      anonymous('/healthz'),
+      anonymous('/', 'expect: x\r\n'),
+      anonymous('/%'),
+    ]) {
       await flood(scene, scene.open(20, 'http', poll), request.repeat(2_000), 3);
+    }
   },
   async 'follow event streams and feeds'(scene) {
     const follow = (path: string) =>
@@ -161,7 +213,12 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
     }
   },
   "ask for echoes on the SDK's socket": async (scene) =>
-    flood(scene, await sdkSockets(scene, 36), framesOf(255, frameKinds.echo, megabyte.subarray(0, 65_000)), 1),
+    flood(
+      scene,
+      await sdkSockets(scene, 36),
+      framesOf(255, frameKinds.echo, megabyte.subarray(0, 65_000)),
+      1,
+    ),
   async "send pings and invalid calls on the SDK's socket"(scene) {
     const sockets = await sdkSockets(scene, 60);
     await flood(scene, sockets, framesOf(64, frameKinds.echo, megabyte.subarray(0, 65_000)), 1);
@@ -175,10 +232,19 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
     const ping = codec.generate({ cmd: 'pingreq' });
     // Each ping that arrives alone gets a write of its own.
     for (const _ of numbers(300)) {
-      for (const socket of sockets) socket.write(ping);
+      for (const socket of sockets) {
+        socket.write(ping);
+      }
       await new Promise(setImmediate);
     }
-    const message = { topic: 'other/a', payload: '', qos: 1, messageId: 1, dup: false, retain: false } as const;
+    const message = {
+      topic: 'other/a',
+      payload: '',
+      qos: 1,
+      messageId: 1,
+      dup: false,
+      retain: false,
+    } as const;
     await flood(scene, sockets, repeated(codec.generate({ cmd: 'publish', ...message }), 200), 1);
     await flood(scene, sockets, repeated(ping, 20_000), 1);
   },
@@ -199,33 +265,49 @@ const loads: Record<string, (scene: Scene) => Promise<unknown>> = {
 const withScene = (body: (scene: Scene) => Promise<void>) =>
   withNodeProcess({ listen, sqsAnonymousUser: 'ana' }, async (node) => {
     const scene = new Scene(node);
-    for (const name of ['backlog', 'empty', 'work']) await scene.call('/v1/queues', { name });
+    for (const name of ['backlog', 'empty', 'work']) {
+      await scene.call('/v1/queues', { name });
+    }
     await scene.call('/v1/topics', { name: 'large', partitions: 1 });
     try {
       await body(scene);
     } finally {
-      for (const socket of scene.sockets) socket.destroy();
+      for (const socket of scene.sockets) {
+        socket.destroy();
+      }
     }
   });
 
 for (const [name, load] of Object.entries(loads)) {
   test(`clients that ${name} and never read take little memory, and others are served`, () =>
     withScene(async (scene) => {
-      const { peakMb } = await watchLoad(scene.node, () => load(scene).then(() => scene.serveOthers()));
-      if (process.env.SHOW_LOAD) console.log(name, peakMb, 'MB');
+      const { peakMb } = await watchLoad(scene.node, () =>
+        load(scene).then(() => scene.serveOthers()),
+      );
+      if (process.env.SHOW_LOAD) {
+        console.log(name, peakMb, 'MB');
+      }
       assert.ok(peakMb < peakMbMax, `${peakMb} MB`);
     }));
 }
 
-/** Reads 50 kB/s from each socket until the first has read `slowBytes`, and then all at full speed. */
+/**
+ * Reads 50 kB/s from each socket until the first has read `slowBytes`, and then all at full speed.
+ */
 async function readSlowly(sockets: readonly Socket[], slowBytes: number): Promise<void> {
   const pace = setInterval(() => {
-    for (const socket of sockets) socket.read(Math.min(5_000, socket.readableLength) || 1);
+    for (const socket of sockets) {
+      socket.read(Math.min(5_000, socket.readableLength) || 1);
+    }
   }, 100);
-  await waitUntil('the slow part is read', () => sockets[0]!.bytesRead >= slowBytes, slowly).finally(() =>
-    clearInterval(pace),
-  );
-  for (const socket of sockets) socket.resume();
+  await waitUntil(
+    'the slow part is read',
+    () => sockets[0]!.bytesRead >= slowBytes,
+    slowly,
+  ).finally(() => clearInterval(pace));
+  for (const socket of sockets) {
+    socket.resume();
+  }
 }
 
 test('clients that read 50 kB/s stay connected while others wait for memory, and one that reads nothing is closed', () =>
@@ -237,12 +319,18 @@ test('clients that read 50 kB/s stay connected while others wait for memory, and
     const devices = scene.open(20, 'mqtt', scene.subscriber);
     await answered(devices);
     const large = { payloadBase64: Buffer.alloc(4_000_000).toString('base64') };
-    for (const _ of numbers(2)) await scene.call('/v1/topics/large/messages', { messages: [large] });
+    for (const _ of numbers(2)) {
+      await scene.call('/v1/topics/large/messages', { messages: [large] });
+    }
     scene.open(20, 'http', browse);
     const readers = [...browsers, ...devices];
     await readSlowly(readers, 1_100_000);
     const hasAll = (socket: Socket) => socket.bytesRead > 8_000_000;
-    await waitUntil('the readers have all', () => readers.every((one) => hasAll(one) || one.closed), slowly);
+    await waitUntil(
+      'the readers have all',
+      () => readers.every((one) => hasAll(one) || one.closed),
+      slowly,
+    );
     assert.equal([browsers.filter(hasAll).length, devices.filter(hasAll).length], [2, 20]);
     await waitUntil('the other client is closed', () => deaf!.resume().closed);
     assert.not(hasAll(deaf!));
@@ -252,7 +340,11 @@ test('a client that reads its answers may pipeline any number of requests, and t
   withScene(async (scene) => {
     const send = scene.request('POST /v1/queues/work/messages', '', '{"messages":[{"payload":1}]}');
     const last = scene.request('GET /v1/queues/work', 'connection: close\r\n');
-    const [socket] = scene.open(1, 'http', anonymous('/healthz').repeat(10_000) + send.repeat(300) + last);
+    const [socket] = scene.open(
+      1,
+      'http',
+      anonymous('/healthz').repeat(10_000) + send.repeat(300) + last,
+    );
     const answers = await text(socket!);
     assert.is(answers.match(/HTTP\/1.1 20[01] /g)!.length, 10_301);
     assert.match(answers, '"ready":300');

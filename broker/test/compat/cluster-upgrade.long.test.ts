@@ -2,7 +2,13 @@ import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { newestRelease, unpackRelease } from './releases.ts';
-import { returnOthers, runUnderLoad, upgrade, upgradeAndReturnFirst, upgradeFirst } from './upgrade-steps.ts';
+import {
+  returnOthers,
+  runUnderLoad,
+  upgrade,
+  upgradeAndReturnFirst,
+  upgradeFirst,
+} from './upgrade-steps.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 const lastSteps = isFullMatrix ? [returnOthers, upgrade] : [upgradeFirst];

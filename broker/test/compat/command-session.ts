@@ -3,8 +3,8 @@ import type { CommandRig } from '../../../tui/commands/test/with-commands.ts';
 type Row = Record<string, unknown>;
 
 /**
- * One command a line, as a script would run them on a new node. `$lease` and `$id` are fields of the last answer that had them; text
- * after `<<` goes to stdin.
+ * One command a line, as a script would run them on a new node. `$lease` and `$id` are fields of
+ * the last answer that had them; text after `<<` goes to stdin.
  */
 const script = `
 register eve --password-stdin << long password
@@ -150,7 +150,9 @@ export async function runSession({ run, url, folder }: CommandRig): Promise<Comm
   const known: Row = { url, folder };
   for (const command of script.trim().split('\n')) {
     const [typed = '', stdin = ''] = command.split(' << ');
-    const words = typed.split(' ').map((word) => word.replace(/\$(\w+)/, (_, name: string) => String(known[name])));
+    const words = typed
+      .split(' ')
+      .map((word) => word.replace(/\$(\w+)/, (_, name: string) => String(known[name])));
     const ran = await run(words, { stdin: stdin.replaceAll('\\n', '\n') });
     const rows = readRows(ran.out);
     Object.assign(known, ...rows.filter((row) => typeof row === 'object'));
@@ -172,10 +174,16 @@ function readRows(out: string): unknown[] {
 }
 
 function shapeOf(value: unknown): unknown {
-  if (Array.isArray(value)) return distinct(value.map(shapeOf));
-  if (typeof value !== 'object' || value === null) return typeof value;
+  if (Array.isArray(value)) {
+    return distinct(value.map(shapeOf));
+  }
+  if (typeof value !== 'object' || value === null) {
+    return typeof value;
+  }
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, shapeOf(field)]));
 }
 
 const distinct = (shapes: readonly unknown[]): unknown[] =>
-  [...new Set(shapes.map((shape) => JSON.stringify(shape)))].map((text) => JSON.parse(text) as unknown);
+  [...new Set(shapes.map((shape) => JSON.stringify(shape)))].map(
+    (text) => JSON.parse(text) as unknown,
+  );

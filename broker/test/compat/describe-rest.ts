@@ -12,7 +12,11 @@ interface Schema {
 type Content = Readonly<Record<string, { readonly schema: Schema }>>;
 
 interface Operation {
-  readonly parameters?: readonly { readonly in: string; readonly name: string; readonly required?: boolean }[];
+  readonly parameters?: readonly {
+    readonly in: string;
+    readonly name: string;
+    readonly required?: boolean;
+  }[];
   readonly requestBody?: { readonly required?: boolean; readonly content: Content };
   readonly responses: Readonly<Record<string, { readonly content?: Content }>>;
 }
@@ -23,20 +27,39 @@ export interface OpenApiDocument {
 }
 
 /**
- * The fields that callers may send, and those that they can count on in an answer. Each is written so that a change breaks callers
- * only if it takes an entry away: requests list what may be left out, answers what is always there.
+ * The fields that callers may send, and those that they can count on in an answer. Each is written
+ * so that a change breaks callers only if it takes an entry away: requests list what may be left
+ * out, answers what is always there.
  */
 export function describeRest({ paths, components }: OpenApiDocument): Record<string, unknown> {
   const resolve = (schema: Schema): Schema =>
     schema.$ref === undefined ? schema : components.schemas[schema.$ref.split('/').at(-1)!]!;
 
   const describe = (given: Schema, side: 'request' | 'answer'): unknown => {
-    const { type, properties, required = [], items, anyOf, const: only, enum: words } = resolve(given);
-    if (only !== undefined) return JSON.stringify(only);
-    if (words !== undefined) return { anyOf: words.map((word) => JSON.stringify(word)) };
-    if (anyOf !== undefined) return { anyOf: anyOf.map((one) => describe(one, side)) };
-    if (items !== undefined) return { items: describe(items, side) };
-    if (properties === undefined) return type ?? 'any';
+    const {
+      type,
+      properties,
+      required = [],
+      items,
+      anyOf,
+      const: only,
+      enum: words,
+    } = resolve(given);
+    if (only !== undefined) {
+      return JSON.stringify(only);
+    }
+    if (words !== undefined) {
+      return { anyOf: words.map((word) => JSON.stringify(word)) };
+    }
+    if (anyOf !== undefined) {
+      return { anyOf: anyOf.map((one) => describe(one, side)) };
+    }
+    if (items !== undefined) {
+      return { items: describe(items, side) };
+    }
+    if (properties === undefined) {
+      return type ?? 'any';
+    }
     const names = Object.keys(properties);
     const listed = side === 'answer' ? required : names.filter((name) => !required.includes(name));
     return {
@@ -46,7 +69,9 @@ export function describeRest({ paths, components }: OpenApiDocument): Record<str
   };
 
   const describeContent = (content: Content = {}, side: 'request' | 'answer') =>
-    Object.fromEntries(Object.entries(content).map(([type, { schema }]) => [type, describe(schema, side)]));
+    Object.fromEntries(
+      Object.entries(content).map(([type, { schema }]) => [type, describe(schema, side)]),
+    );
 
   const describeOperation = ({ parameters = [], requestBody, responses }: Operation) => ({
     parameters: parameters.map((one) => `${one.in} ${one.name}`),

@@ -17,16 +17,43 @@ const upToLevel8 = { ...upToLevel7, ...programsOfLevel8 };
 const bothEntries = ['client', 'browser'];
 const packages = [
   { name: "today's SDK", dist: 'dist', entries: bothEntries, programs: upToLevel8 },
-  { name: 'the SDK of c4bb6b09', dist: unpackRelease('c4bb6b09').dist, entries: bothEntries, programs: upToLevel4 },
-  { name: 'the SDK of e2a567f4', dist: unpackRelease('e2a567f4').dist, entries: ['client'], programs: upToLevel5 },
-  { name: 'the SDK of 8cfcedac', dist: unpackRelease('8cfcedac').dist, entries: ['client'], programs: upToLevel6 },
-  { name: 'the SDK of 53d98636', dist: unpackRelease('53d98636').dist, entries: ['client'], programs: upToLevel7 },
-  { name: 'the SDK of dbfc4a4f', dist: unpackRelease('dbfc4a4f').dist, entries: ['client'], programs: upToLevel8 },
+  {
+    name: 'the SDK of c4bb6b09',
+    dist: unpackRelease('c4bb6b09').dist,
+    entries: bothEntries,
+    programs: upToLevel4,
+  },
+  {
+    name: 'the SDK of e2a567f4',
+    dist: unpackRelease('e2a567f4').dist,
+    entries: ['client'],
+    programs: upToLevel5,
+  },
+  {
+    name: 'the SDK of 8cfcedac',
+    dist: unpackRelease('8cfcedac').dist,
+    entries: ['client'],
+    programs: upToLevel6,
+  },
+  {
+    name: 'the SDK of 53d98636',
+    dist: unpackRelease('53d98636').dist,
+    entries: ['client'],
+    programs: upToLevel7,
+  },
+  {
+    name: 'the SDK of dbfc4a4f',
+    dist: unpackRelease('dbfc4a4f').dist,
+    entries: ['client'],
+    programs: upToLevel8,
+  },
 ];
 
 for (const { name, dist, entries, programs } of packages) {
   for (const entry of entries) {
-    const sdk: typeof browser = await import(pathToFileURL(join(dist, 'tui/client', `${entry}.js`)).href);
+    const sdk: typeof browser = await import(
+      pathToFileURL(join(dist, 'tui/client', `${entry}.js`)).href
+    );
     for (const [title, program] of Object.entries(programs)) {
       test(`${name}, entry ${entry}: ${title}`, () =>
         withNode({ store: 'memory:' }, async ({ address, adminToken }) => {

@@ -3,19 +3,31 @@ import type { Answer, Ask } from '../faults/cluster/cluster-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 
 /** Makes a REST call at one node and resolves with the body. Rejects unless the call succeeds. */
-export type Call = (method: Ask['method'] | 'PATCH', path: string, body?: object) => Promise<Answer['body']>;
+export type Call = (
+  method: Ask['method'] | 'PATCH',
+  path: string,
+  body?: object,
+) => Promise<Answer['body']>;
 
 /** Uses every kind of request and query that a node forwards to the leader of a queue. */
 export async function useQueue(call: Call, name: string): Promise<void> {
   const queue = `/v1/queues/${name}`;
   await call('POST', '/v1/queues', { name, private: true });
   await call('PATCH', queue, { leaseMs: 600_000 });
-  const messages = [1, 2, 3, 4, 5].map((n) => ({ payload: { n }, key: 'k', headers: { a: 'b' }, ttlMs: 3_600_000 }));
+  const messages = [1, 2, 3, 4, 5].map((n) => ({
+    payload: { n },
+    key: 'k',
+    headers: { a: 'b' },
+    ttlMs: 3_600_000,
+  }));
   await call('POST', `${queue}/messages`, { messages });
   // A leader that is handing over grants no lease, so the call must wait.
   const received = await call('POST', `${queue}/receive`, { max: 5, waitMs: 20_000 });
   const [acked, nacked, rejected, extended, released] = received.messages;
-  assert.equal([acked.payload, acked.key, acked.headers, acked.attempt], [{ n: 1 }, 'k', { a: 'b' }, 1]);
+  assert.equal(
+    [acked.payload, acked.key, acked.headers, acked.attempt],
+    [{ n: 1 }, 'k', { a: 'b' }, 1],
+  );
   const { results } = await call('POST', `${queue}/settle`, {
     ack: [acked.lease],
     nack: [{ lease: nacked.lease, delayMs: 600_000 }],
@@ -24,12 +36,28 @@ export async function useQueue(call: Call, name: string): Promise<void> {
     release: [released.lease],
   });
   assert.equal(pluck(results, 'outcome'), ['acked', 'returned', 'dead', 'extended', 'released']);
-  const counts = { accepted: 5, ready: 1, leased: 1, scheduled: 1, acked: 1, dead: 1, expired: 0, dropped: 0 };
+  const counts = {
+    accepted: 5,
+    ready: 1,
+    leased: 1,
+    scheduled: 1,
+    acked: 1,
+    dead: 1,
+    expired: 0,
+    dropped: 0,
+  };
   assert.equal((await call('GET', queue)).counts, counts);
   assert.is((await call('GET', `${queue}/consumers`)).consumers.length, 1);
-  assert.equal(pluck((await call('GET', `${queue}/messages?state=dead`)).messages, 'error'), ['spoilt']);
-  assert.match(JSON.stringify(await call('GET', `/v1/messages/${rejected.id}?history=true`)), 'spoilt');
-  assert.ok(pluck((await call('GET', '/v1/queues?sort=dead&oldest=true')).queues, 'name').includes(name));
+  assert.equal(pluck((await call('GET', `${queue}/messages?state=dead`)).messages, 'error'), [
+    'spoilt',
+  ]);
+  assert.match(
+    JSON.stringify(await call('GET', `/v1/messages/${rejected.id}?history=true`)),
+    'spoilt',
+  );
+  assert.ok(
+    pluck((await call('GET', '/v1/queues?sort=dead&oldest=true')).queues, 'name').includes(name),
+  );
   await call('GET', '/v1/stats');
   await call('POST', `${queue}/redrive`, {});
   await call('DELETE', `${queue}/messages/${released.id}`);
@@ -44,7 +72,8 @@ export async function useTopic(call: Call, name: string): Promise<void> {
   const subscription = `/v1/subscriptions/${name}`;
   const payloadsAt = async (path: string) => pluck((await call('GET', path)).messages, 'payload');
   await call('POST', '/v1/topics', { name, partitions: 2 });
-  const publish = () => call('POST', '/v1/messages', { messages: [{ topic: name, path: 'a', payload: 1 }] });
+  const publish = () =>
+    call('POST', '/v1/messages', { messages: [{ topic: name, path: 'a', payload: 1 }] });
   await publish();
   assert.equal(await payloadsAt(`${topic}/messages`), [1]);
   assert.equal(await payloadsAt(`${topic}/messages?order=newest`), [1]);
@@ -66,14 +95,21 @@ export async function useTopic(call: Call, name: string): Promise<void> {
   await call('DELETE', topic);
 }
 
-/** Nacks a message as `temporary`, which the first release does not know. Resolves with the attempt of its next delivery. */
+/**
+ * Nacks a message as `temporary`, which the first release does not know. Resolves with the attempt
+ * of its next delivery.
+ */
 export async function attemptAfterTemporaryNack(call: Call, name: string): Promise<number> {
   const queue = `/v1/queues/${name}`;
-  const receive = async () => (await call('POST', `${queue}/receive`, { waitMs: 20_000 })).messages[0];
+  const receive = async () =>
+    (await call('POST', `${queue}/receive`, { waitMs: 20_000 })).messages[0];
   await call('POST', '/v1/queues', { name });
   await call('POST', `${queue}/messages`, { messages: [{ payload: 1 }] });
-  await call('POST', `${queue}/settle`, { nack: [{ lease: (await receive()).lease, delayMs: 10, temporary: true }] });
+  await call('POST', `${queue}/settle`, {
+    nack: [{ lease: (await receive()).lease, delayMs: 10, temporary: true }],
+  });
   return (await receive()).attempt;
 }
 
-const pluck = (rows: readonly Record<string, unknown>[], field: string) => rows.map((row) => row[field]);
+const pluck = (rows: readonly Record<string, unknown>[], field: string) =>
+  rows.map((row) => row[field]);

@@ -22,7 +22,11 @@ function withOldData(store: string, body: (data: string) => Promise<void>): Prom
   });
 }
 
-async function runThisRelease(data: string, settings: Partial<NodeSettings>, use: (admin: Chasqui) => Promise<void>) {
+async function runThisRelease(
+  data: string,
+  settings: Partial<NodeSettings>,
+  use: (admin: Chasqui) => Promise<void>,
+) {
   const node = await startNode(testNodeSettings(data, settings));
   try {
     const nodes = node.addresses[0]!;
@@ -33,14 +37,21 @@ async function runThisRelease(data: string, settings: Partial<NodeSettings>, use
   }
 }
 
-/** Starts an older release and stops it as soon as it serves. Resolves with `served`, or with its output. */
+/**
+ * Starts an older release and stops it as soon as it serves. Resolves with `served`, or with its
+ * output.
+ */
 async function tryRelease({ program }: Release, data: string): Promise<string> {
   const options = ['--data', data, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
-  const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(process.execPath, [program, 'serve', ...options], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   let output = '';
   child.stderr.on('data', (text) => {
     output += text;
-    if (output.includes('"serving"') && !child.killed) child.kill();
+    if (output.includes('"serving"') && !child.killed) {
+      child.kill();
+    }
   });
   await once(child, 'close');
   return child.killed ? 'served' : output;
@@ -52,7 +63,9 @@ const copyAsAfterCrash = (data: string, copy: string) =>
 test('a single node that holds its feature level refuses newer features, and can go back to the first release', () =>
   withOldData('store-format-1', async (data) => {
     await runThisRelease(data, { maxFeatureLevel: 1 }, async (admin) => {
-      const refusal = await admin.queues.create({ name: 'new', description: 'text' }).catch((error) => error);
+      const refusal = await admin.queues
+        .create({ name: 'new', description: 'text' })
+        .catch((error) => error);
       assert.is(refusal.code, 'upgrade_needed');
       await admin.queues.create({ name: 'new' });
       await admin.queue('new').send({ payload: 1 });
@@ -66,7 +79,9 @@ test('after the level has risen the first release stops, at the log and at a che
     withTemporaryFolder(async (crashed) => {
       await runThisRelease(data, {}, async (admin) => {
         await admin.queue('orders').update({ description: 'text' });
-        assert.ok((await admin.clusterEvents()).events.some(({ code }) => code === 'feature_level_raised'));
+        assert.ok(
+          (await admin.clusterEvents()).events.some(({ code }) => code === 'feature_level_raised'),
+        );
         copyAsAfterCrash(data, crashed);
       });
       assert.match(await tryRelease(firstRelease, data), /checkpoint holds no definition/);
@@ -103,7 +118,10 @@ for (const commit of releases.slice(1)) {
           copyAsAfterCrash(data, crashed);
         });
         for (const folder of [data, crashed]) {
-          assert.match(await tryRelease(release, folder), `The data is at feature level ${supportedFeatureLevel}`);
+          assert.match(
+            await tryRelease(release, folder),
+            `The data is at feature level ${supportedFeatureLevel}`,
+          );
           await runThisRelease(folder, {}, async (admin) => {
             assert.is((await admin.queue('new').info()).counts.ready, 2);
           });

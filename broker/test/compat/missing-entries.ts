@@ -1,6 +1,6 @@
 /**
- * Where `current` lacks something that `frozen` has, as paths. Fields and list items may be added, never removed or changed; the order
- * of a list does not count, nor does the nesting of unions.
+ * Where `current` lacks something that `frozen` has, as paths. Fields and list items may be added,
+ * never removed or changed; the order of a list does not count, nor does the nesting of unions.
  */
 export function missingEntries(frozen: unknown, current: unknown, path = ''): string[] {
   if (Array.isArray(frozen)) {
@@ -11,16 +11,25 @@ export function missingEntries(frozen: unknown, current: unknown, path = ''): st
       .map((wanted) => `${path}: ${JSON.stringify(wanted)}`);
   }
   if (typeof frozen === 'object' && frozen !== null) {
-    const fields = (typeof current === 'object' && current !== null ? current : {}) as Record<string, unknown>;
+    const fields = (typeof current === 'object' && current !== null ? current : {}) as Record<
+      string,
+      unknown
+    >;
     return Object.entries(frozen).flatMap(([key, value]) =>
       key in fields ? missingEntries(value, fields[key], `${path}/${key}`) : [`${path}/${key}`],
     );
   }
   // An argument that has become optional takes every command line that it took before.
-  if (path.endsWith('/arity') && frozen === 'many' && current === 'any') return [];
-  return frozen === current ? [] : [`${path}: ${JSON.stringify(frozen)} is now ${JSON.stringify(current)}`];
+  if (path.endsWith('/arity') && frozen === 'many' && current === 'any') {
+    return [];
+  }
+  return frozen === current
+    ? []
+    : [`${path}: ${JSON.stringify(frozen)} is now ${JSON.stringify(current)}`];
 }
 
 /** The members of a union, or else the item alone. */
 const membersOf = (item: unknown): unknown[] =>
-  typeof item === 'object' && item !== null && 'anyOf' in item ? (item.anyOf as unknown[]).flatMap(membersOf) : [item];
+  typeof item === 'object' && item !== null && 'anyOf' in item
+    ? (item.anyOf as unknown[]).flatMap(membersOf)
+    : [item];

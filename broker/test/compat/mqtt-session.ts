@@ -4,8 +4,16 @@ import { ana } from '../mqtt/mqtt-node.ts';
 import { PacketClient } from '../mqtt/packet-client.ts';
 import { withNode } from '../rig/with-node.ts';
 
-/** Fields whose values change from run to run, or are sentences for people. Only their type is frozen. */
-const varying = new Set(['messageId', 'assignedClientIdentifier', 'reasonString', 'messageExpiryInterval']);
+/**
+ * Fields whose values change from run to run, or are sentences for people. Only their type is
+ * frozen.
+ */
+const varying = new Set([
+  'messageId',
+  'assignedClientIdentifier',
+  'reasonString',
+  'messageExpiryInterval',
+]);
 
 /** The feature level whose size limit the frozen answers have. */
 const frozenLevel = 5;
@@ -42,31 +50,47 @@ class Session {
   /** Records a value as JSON, with bytes as text. */
   record(step: string, value: unknown): void {
     const replace = (key: string, field: { type?: string; data?: number[] } | null) => {
-      if (key === 'length' || field === null) return undefined;
-      if (varying.has(key)) return typeof field;
+      if (key === 'length' || field === null) {
+        return undefined;
+      }
+      if (varying.has(key)) {
+        return typeof field;
+      }
       return field?.type === 'Buffer' ? Buffer.from(field.data!).toString() : field;
     };
     this.answers[step] = JSON.parse(JSON.stringify(value ?? 'nothing', replace));
   }
 
   close(): void {
-    for (const { socket } of this.#clients) socket.destroy();
+    for (const { socket } of this.#clients) {
+      socket.destroy();
+    }
   }
 }
 
-/** Speaks MQTT 3.1.1 and 5 with a new node, and returns its answers by step: the form of `mqtt-answers.json`. */
+/**
+ * Speaks MQTT 3.1.1 and 5 with a new node, and returns its answers by step: the form of
+ * `mqtt-answers.json`.
+ */
 export function readMqttAnswers(maxFeatureLevel = frozenLevel): Promise<Record<string, unknown>> {
   const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
-  return withNode({ listen, maxFeatureLevel }, ({ running, token }) => runMqttSession(running.addresses, token));
+  return withNode({ listen, maxFeatureLevel }, ({ running, token }) =>
+    runMqttSession(running.addresses, token),
+  );
 }
 
-async function runMqttSession([nodes, url]: readonly string[], token: string): Promise<Record<string, unknown>> {
+async function runMqttSession(
+  [nodes, url]: readonly string[],
+  token: string,
+): Promise<Record<string, unknown>> {
   await using rest = await connect({ nodes: nodes!, token });
   const answers: Record<string, unknown> = {};
   for (const version of [4, 5] as const) {
     const session = new Session(url!, version, rest);
     try {
-      for (const part of [connections, refusals, deliveries, mapping, persistence]) await part(session);
+      for (const part of [connections, refusals, deliveries, mapping, persistence]) {
+        await part(session);
+      }
     } finally {
       session.close();
     }
@@ -78,8 +102,14 @@ async function runMqttSession([nodes, url]: readonly string[], token: string): P
 async function connections(session: Session): Promise<void> {
   await session.connect('connect without a client id');
   await session.connect('connect with a wrong password', { password: Buffer.from('wrong') });
-  await session.connect('connect without a password', { username: undefined, password: undefined } as never);
-  const first = await session.connect('connect with a client id', { clientId: 'twin', keepalive: 30 });
+  await session.connect('connect without a password', {
+    username: undefined,
+    password: undefined,
+  } as never);
+  const first = await session.connect('connect with a client id', {
+    clientId: 'twin',
+    keepalive: 30,
+  });
   const second = await session.connect('connect with the same client id', { clientId: 'twin' });
   session.record('end of the replaced connection', await first.closed());
   second.send('36 06 0001 61 0001 00');
@@ -136,16 +166,24 @@ async function mapping(session: Session): Promise<void> {
     await client.publish(name, payload, options);
     for await (const message of rest.topic(name.startsWith('/') ? '@mqtt' : topic).read()) {
       const { address, contentType, headers, key } = message;
-      if (message.text() === payload) return session.record(step, { address, contentType, headers, key });
+      if (message.text() === payload) {
+        return session.record(step, { address, contentType, headers, key });
+      }
     }
   };
   await seenByRest('a plain message over REST', `${topic}/a/b`);
   await seenByRest('a name with a leading slash over REST', '/devices/1');
   await client.subscribe(`${topic}/rest/#`);
-  const headers = { kind: 'order', 'mqtt-response-topic': 'answers/1', 'mqtt-correlation-data': btoa('id') };
+  const headers = {
+    kind: 'order',
+    'mqtt-response-topic': 'answers/1',
+    'mqtt-correlation-data': btoa('id'),
+  };
   await rest.topic(topic).publish('rest/1', { payload: { n: 1 }, headers, ttlMs: 3_600_000 });
   await session.take('a message from REST', client, 'publish');
-  if (version === 4) return;
+  if (version === 4) {
+    return;
+  }
 
   const properties = {
     contentType: 'text/csv',
@@ -171,6 +209,10 @@ async function persistence(session: Session): Promise<void> {
   const back = await session.connect('resume the session', options);
   await session.take('the message that waited', back, 'publish');
   await back.disconnect();
-  await session.take('the same message without an ack', await session.connect('resume it again', options), 'publish');
+  await session.take(
+    'the same message without an ack',
+    await session.connect('resume it again', options),
+    'publish',
+  );
   await session.connect('discard the session', { clientId });
 }

@@ -16,16 +16,30 @@ import { unpackRelease } from './releases.ts';
 const { program } = unpackRelease('e2a567f4');
 
 function storage(data: string, ...words: string[]): void {
-  execFileSync(process.execPath, [program, 'storage', ...words, '--data', data, '--config', 'none'], { stdio: 'pipe' });
+  execFileSync(
+    process.execPath,
+    [program, 'storage', ...words, '--data', data, '--config', 'none'],
+    { stdio: 'pipe' },
+  );
 }
 
-async function asAdmin<T>(nodes: string, data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
+async function asAdmin<T>(
+  nodes: string,
+  data: string,
+  use: (admin: Chasqui) => Promise<T>,
+): Promise<T> {
   await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
   return await use(admin);
 }
 
-/** Runs release 0.2.0 and kills it, so that it saves no leases. `use` also gets a promise of the node's last words. */
-async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise<string>) => Promise<T>): Promise<T> {
+/**
+ * Runs release 0.2.0 and kills it, so that it saves no leases. `use` also gets a promise of the
+ * node's last words.
+ */
+async function withOldNode<T>(
+  data: string,
+  use: (admin: Chasqui, ended: Promise<string>) => Promise<T>,
+): Promise<T> {
   const options = [
     '--data',
     data,
@@ -37,12 +51,17 @@ async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise
     'none',
     '--local-admin',
   ];
-  const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn(process.execPath, [program, 'serve', ...options], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   let output = '';
   child.stderr.on('data', (text) => (output += text));
   const ended = once(child, 'close').then(() => output);
   try {
-    await waitUntil('the old release serves', () => output.includes('"serving"'), { ...slowly, seen: () => output });
+    await waitUntil('the old release serves', () => output.includes('"serving"'), {
+      ...slowly,
+      seen: () => output,
+    });
     const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8'));
     return await asAdmin(address, data, (admin) => use(admin, ended));
   } finally {
@@ -51,7 +70,10 @@ async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise
   }
 }
 
-async function withNewNode(data: string, use: (admin: Chasqui, node: NodeProcess) => Promise<void>): Promise<void> {
+async function withNewNode(
+  data: string,
+  use: (admin: Chasqui, node: NodeProcess) => Promise<void>,
+): Promise<void> {
   const node = new NodeProcess(testNodeSettings(data, { logLevel: 'warn' }), 0);
   try {
     await node.start();
@@ -61,8 +83,10 @@ async function withNewNode(data: string, use: (admin: Chasqui, node: NodeProcess
   }
 }
 
-const send = (admin: Chasqui, texts: string[]) => admin.queue('jobs').send(texts.map((payload) => ({ payload })));
-const receive = (admin: Chasqui) => admin.queues.messages.receive('jobs', { max: 9, waitMs: 0, leaseMs: 600_000 });
+const send = (admin: Chasqui, texts: string[]) =>
+  admin.queue('jobs').send(texts.map((payload) => ({ payload })));
+const receive = (admin: Chasqui) =>
+  admin.queues.messages.receive('jobs', { max: 9, waitMs: 0, leaseMs: 600_000 });
 const ack = (admin: Chasqui, held: readonly { lease: string }[], signal?: AbortSignal) =>
   admin.queues.messages.settle('jobs', { ack: held.map(({ lease }) => lease) }, { signal });
 
@@ -103,7 +127,10 @@ test('a store at which release 0.2.0 stops after an old ack opens, and the new m
       const isReported = async () =>
         (await admin.clusterEvents()).events.some(({ code }) => code === 'counts_estimated');
       await waitUntil('the wrong ack is reported', isReported);
-      await waitUntil('a fault run would find it in the log', () => miscountsIn(node.output).length > 0);
+      await waitUntil(
+        'a fault run would find it in the log',
+        () => miscountsIn(node.output).length > 0,
+      );
       const again = await receive(admin);
       assert.equal(
         again.map(({ payload }) => payload),

@@ -1,4 +1,5 @@
-// Nodes no longer speak `chasqui.calls.1`, the WebSocket protocol of release 0.2.0. Its SDK must work over REST.
+// Nodes no longer speak `chasqui.calls.1`, the WebSocket protocol of release 0.2.0. Its SDK must
+// work over REST.
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -19,18 +20,25 @@ async function sendAndWork(name: string, options: sdk.ConnectOptions): Promise<v
   await using client = await old.connect({ ...options, onRetry: (retry) => retries.push(retry) });
   await client.queues.create({ name });
   const payloads = [...Array(20).keys()];
-  for (const payload of payloads) await client.queue(name).send({ payload });
+  for (const payload of payloads) {
+    await client.queue(name).send({ payload });
+  }
   const seen: unknown[] = [];
   const stop = new AbortController();
-  const handle = (job: sdk.ReceivedMessage) => seen.push(job.json()) === payloads.length && stop.abort();
+  const handle = (job: sdk.ReceivedMessage) =>
+    seen.push(job.json()) === payloads.length && stop.abort();
   await client.queue(name).work(handle, { signal: stop.signal });
-  assert.equal([seen, (await client.queue(name).info()).counts.acked, retries], [payloads, payloads.length, []]);
+  assert.equal(
+    [seen, (await client.queue(name).info()).counts.acked, retries],
+    [payloads, payloads.length, []],
+  );
 }
 
 test('the SDK of 0.2.0 sends, receives and acks with each value of `transport`', () =>
   withNode({ store: 'memory:' }, async ({ address, token }) => {
-    for (const transport of [undefined, 'auto', 'rest'] as const)
+    for (const transport of [undefined, 'auto', 'rest'] as const) {
       await sendAndWork(`with-${transport}`, { nodes: address, token, transport });
+    }
   }));
 
 test('it also works if an older node behind the same balancer has offered the old protocol', () =>
@@ -39,8 +47,15 @@ test('it also works if an older node behind the same balancer has offered the ol
     const balancer = createServer((asked, response) => {
       const { method, headers, url } = asked;
       const passedOn = request(address + url, { method, headers, agent: false }, (answer) => {
-        if (headers.upgrade !== undefined) upgrades.push(answer.statusCode);
-        answer.pipe(response.writeHead(answer.statusCode!, { ...answer.headers, 'chasqui-socket': 'chasqui.calls.1' }));
+        if (headers.upgrade !== undefined) {
+          upgrades.push(answer.statusCode);
+        }
+        answer.pipe(
+          response.writeHead(answer.statusCode!, {
+            ...answer.headers,
+            'chasqui-socket': 'chasqui.calls.1',
+          }),
+        );
       });
       asked.pipe(passedOn.on('error', () => response.destroy()));
     });

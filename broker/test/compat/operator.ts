@@ -20,19 +20,32 @@ interface Upgrade {
   /** The release that the nodes start with. */
   readonly release: Release;
   readonly mqtt: boolean;
-  /** A text in the last words of that release when the feature level is too high. No node may end with other words. */
+  /**
+   * A text in the last words of that release when the feature level is too high. No node may end
+   * with other words.
+   */
   readonly refusal: string;
 }
 
-/** Whether the clients have done the work that the tests expect. A quick machine may end the steps before that. */
+/**
+ * Whether the clients have done the work that the tests expect. A quick machine may end the steps
+ * before that.
+ */
 function isEnough({ deliveries }: History, devices: MqttWorkload | undefined): boolean {
-  if (deliveries.length <= 500) return false;
-  if (devices === undefined) return true;
+  if (deliveries.length <= 500) {
+    return false;
+  }
+  if (devices === undefined) {
+    return true;
+  }
   const keyed = deliveries.filter(({ group }) => group === 'keyed');
   return keyed.length > 100 && devices.flows.every(({ sent }) => sent.length >= 100);
 }
 
-/** Runs an operator's steps on three nodes under load. Fails if a guarantee is broken or a node crashes. */
+/**
+ * Runs an operator's steps on three nodes under load. Fails if a guarantee is broken or a node
+ * crashes.
+ */
 export async function operateUnderLoad(
   { release, mqtt, refusal }: Upgrade,
   steps: (operator: Operator, nodes: ThreeNodes) => Promise<void>,
@@ -59,9 +72,13 @@ export async function operateUnderLoad(
     tell: (text) => told.push(text),
   });
   const { anomalies, history } = report;
-  if (failure !== undefined) throw failure;
+  if (failure !== undefined) {
+    throw failure;
+  }
   assert.equal(anomalies.slice(0, 20), [], told.join('\n'));
-  const crashes = told.filter((text) => text.includes('ended by itself') && !text.includes(refusal));
+  const crashes = told.filter(
+    (text) => text.includes('ended by itself') && !text.includes(refusal),
+  );
   assert.equal(crashes, []);
   assert.ok(history.deliveries.length > 500, 'the clients were busy');
   console.log(`${history.sends.length} sends, ${history.deliveries.length} deliveries`);
@@ -85,7 +102,11 @@ export class Operator {
     return waitUntil(what, async () => isSo(await this.status(node)), { everyMs: 500 });
   }
 
-  async restart(node: ServedNode, release: Release | 'new', options: readonly string[] = []): Promise<void> {
+  async restart(
+    node: ServedNode,
+    release: Release | 'new',
+    options: readonly string[] = [],
+  ): Promise<void> {
     await node.stop();
     node.release = release === 'new' ? undefined : release;
     node.ownOptions = options;
@@ -93,7 +114,10 @@ export class Operator {
     await this.#cluster.healthy(longPatienceMs);
   }
 
-  /** Starts a release that is too old for the cluster, waits until it ends with `refusal`, and returns to the new one. */
+  /**
+   * Starts a release that is too old for the cluster, waits until it ends with `refusal`, and
+   * returns to the new one.
+   */
   async tryTooOld(node: ServedNode, release: Release, refusal: string): Promise<void> {
     const log = () => readFileSync(join(this.#cluster.folder, `${node.name}.log`), 'utf8');
     await node.stop();
@@ -106,13 +130,20 @@ export class Operator {
   /** Moves the catalog and two data partitions to a node. */
   async letLead({ name }: ServedNode): Promise<void> {
     for (const partition of [0, 1, 2]) {
-      await waitUntil(`${name} leads ${partition}`, () => this.#cluster.client.moveLeader(partition, name), {
-        everyMs: 500,
-      });
+      await waitUntil(
+        `${name} leads ${partition}`,
+        () => this.#cluster.client.moveLeader(partition, name),
+        {
+          everyMs: 500,
+        },
+      );
     }
   }
 
-  /** Lets a node take partitions, moves them all to the other nodes, and runs `work` while the node has to forward everything. */
+  /**
+   * Lets a node take partitions, moves them all to the other nodes, and runs `work` while the node
+   * has to forward everything.
+   */
   async whileDrained(node: ServedNode, work: () => Promise<void>): Promise<void> {
     const { client } = this.#cluster;
     const { name } = node;
@@ -125,16 +156,22 @@ export class Operator {
     await waitUntil(`${name} drains no more`, () => client.setDraining(name, false));
   }
 
-  /** Runs calls at a node. An election on a busy machine may disturb them: then they run again under a new name. */
+  /**
+   * Runs calls at a node. An election on a busy machine may disturb them: then they run again under
+   * a new name.
+   */
   async use<T>(node: ServedNode, calls: (call: Call, name: string) => Promise<T>): Promise<T> {
-    const epochs = async () => (await this.status(node)).partitions.map(({ leaderEpoch }) => leaderEpoch).join();
+    const epochs = async () =>
+      (await this.status(node)).partitions.map(({ leaderEpoch }) => leaderEpoch).join();
     for (let triesLeft = 10; ; triesLeft--) {
       const before = await epochs();
       try {
         return await calls(this.#callAt(node), `mixed${this.#names++}`);
       } catch (error) {
         const wasDisturbed = /: 503 /.test(String(error)) || (await epochs()) !== before;
-        if (!wasDisturbed || triesLeft === 0) throw error;
+        if (!wasDisturbed || triesLeft === 0) {
+          throw error;
+        }
         await this.until('all partitions are led', node, ({ partitions }) =>
           partitions.every(({ leader }) => leader !== ''),
         );
@@ -142,17 +179,30 @@ export class Operator {
     }
   }
 
-  /** Creates a queue with a description, which needs level 2. Resolves with the description or the refusal. */
+  /**
+   * Creates a queue with a description, which needs level 2. Resolves with the description or the
+   * refusal.
+   */
   describeQueue(node: ServedNode): Promise<string> {
-    const create = (call: Call, name: string) => call('POST', '/v1/queues', { name, description: 'accepted' });
+    const create = (call: Call, name: string) =>
+      call('POST', '/v1/queues', { name, description: 'accepted' });
     return this.use(node, create).then(({ options }) => options.description, String);
   }
 
   #callAt(node: ServedNode): Call {
     return async (method, path, body) => {
-      const answer = await this.#cluster.client.ask(node, { method, path, body, timeoutMs: patienceMs } as Ask);
-      if (answer.status < 300) return answer.body;
-      throw new Error(`${method} ${path} at ${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
+      const answer = await this.#cluster.client.ask(node, {
+        method,
+        path,
+        body,
+        timeoutMs: patienceMs,
+      } as Ask);
+      if (answer.status < 300) {
+        return answer.body;
+      }
+      throw new Error(
+        `${method} ${path} at ${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`,
+      );
     };
   }
 }

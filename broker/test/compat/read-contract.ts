@@ -10,7 +10,10 @@ import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts
 import { withHttpEdge } from '../rig/with-http-edge.ts';
 import { describeRest, type OpenApiDocument } from './describe-rest.ts';
 
-/** Everything that programs, scripts and operators can name, as plain data: the form of `contract.json`. */
+/**
+ * Everything that programs, scripts and operators can name, as plain data: the form of
+ * `contract.json`.
+ */
 export async function readContract(): Promise<Record<string, unknown>> {
   const commands = await loadCommands();
   return {
@@ -35,21 +38,30 @@ export async function readContract(): Promise<Record<string, unknown>> {
 async function readRest(): Promise<unknown> {
   let rest: unknown;
   await withHttpEdge({}, async ({ call }) => {
-    rest = describeRest((await call('GET', '/openapi.json', { token: null })).body as OpenApiDocument);
+    rest = describeRest(
+      (await call('GET', '/openapi.json', { token: null })).body as OpenApiDocument,
+    );
   });
   return rest;
 }
 
 const describeArgument = ({ arity, choices = [] }: Argument<unknown>) => ({ arity, choices });
 
-function describeOptions(options: Readonly<Record<string, Option<unknown>>>): Record<string, unknown> {
+function describeOptions(
+  options: Readonly<Record<string, Option<unknown>>>,
+): Record<string, unknown> {
   return Object.fromEntries(
-    Object.entries(options).map(([key, { short, placeholder, choices = [], repeatable = false }]) => [
-      `--${optionName(key)}`,
-      { short, takesValue: placeholder !== undefined, choices, repeatable },
-    ]),
+    Object.entries(options).map(
+      ([key, { short, placeholder, choices = [], repeatable = false }]) => [
+        `--${optionName(key)}`,
+        { short, takesValue: placeholder !== undefined, choices, repeatable },
+      ],
+    ),
   );
 }
 
-const mapValues = <V, R>(record: Readonly<Record<string, V>>, change: (value: V) => R): Record<string, R> =>
+const mapValues = <V, R>(
+  record: Readonly<Record<string, V>>,
+  change: (value: V) => R,
+): Record<string, R> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value)]));

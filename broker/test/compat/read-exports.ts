@@ -12,19 +12,28 @@ import {
 } from 'typescript/unstable/sync';
 
 /**
- * Reads the names that each entry of the package exports, types included: the form of `exports.json`. `value` lists the
- * members of a name that exists at run time, and `type` those of a type or an instance.
+ * Reads the names that each entry of the package exports, types included: the form of
+ * `exports.json`. `value` lists the members of a name that exists at run time, and `type` those of
+ * a type or an instance.
  */
 export async function readExports(): Promise<Record<string, unknown>> {
-  const entries: Record<string, { default?: string }> = JSON.parse(readFileSync('package.json', 'utf8')).exports;
+  const entries: Record<string, { default?: string }> = JSON.parse(
+    readFileSync('package.json', 'utf8'),
+  ).exports;
   const api = new API();
   try {
-    const { program, checker } = api.updateSnapshot({ openProjects: [resolve('tsconfig.json')] }).getProjects()[0]!;
+    const { program, checker } = api
+      .updateSnapshot({ openProjects: [resolve('tsconfig.json')] })
+      .getProjects()[0]!;
     const found: Record<string, unknown> = {};
     for (const [entry, { default: compiled }] of Object.entries(entries)) {
-      if (compiled === undefined) continue;
+      if (compiled === undefined) {
+        continue;
+      }
       const values = await import(pathToFileURL(compiled).href);
-      const source = program.getSourceFile(resolve(compiled.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts')))!;
+      const source = program.getSourceFile(
+        resolve(compiled.replace(/^\.\/dist\/(.*)\.js$/, '$1.ts')),
+      )!;
       const names = checker.getExportsOfModule(checker.getSymbolAtLocation(source)!);
       found[entry] = Object.fromEntries(
         names.map((one) => [one.name, describeExport(checker, one, one.name in values)]),
@@ -46,22 +55,34 @@ function describeExport(checker: Checker, exported: Name, isValue: boolean): unk
   };
 }
 
-/** The members of a client's fields, such as `chasqui.queues`. Their classes are not exported by name. */
+/**
+ * The members of a client's fields, such as `chasqui.queues`. Their classes are not exported by
+ * name.
+ */
 function partsOf(checker: Checker, client: Type): Record<string, string[]> {
   const fields = checker.getPropertiesOfType(client).filter(isPublic);
-  const parts = fields.map((field) => [field.name, membersOf(checker, checker.getTypeOfSymbol(field)!)] as const);
+  const parts = fields.map(
+    (field) => [field.name, membersOf(checker, checker.getTypeOfSymbol(field)!)] as const,
+  );
   return Object.fromEntries(parts.filter(([, members]) => members.length > 0));
 }
 
 function membersOf(checker: Checker, type: Type): string[] {
-  if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection))) return [];
+  if (!(type.flags & (TypeFlags.Object | TypeFlags.Intersection))) {
+    return [];
+  }
   const members = checker.getPropertiesOfType(type).filter(isPublic);
   return members.map(({ name }) => name.replace(/^__@(\w+)@\d+$/, 'Symbol.$1')).sort();
 }
 
-/** Whether programs may use a member. Members from the language's library, such as those of `Error`, do not count. */
+/**
+ * Whether programs may use a member. Members from the language's library, such as those of `Error`,
+ * do not count.
+ */
 function isPublic({ name, declarations: [declaration] }: Name): boolean {
-  if (/#|^prototype$/.test(name) || declaration?.path.includes('/node_modules/')) return false;
+  if (/#|^prototype$/.test(name) || declaration?.path.includes('/node_modules/')) {
+    return false;
+  }
   const { modifierFlags = 0 } = (declaration?.resolve() ?? {}) as { modifierFlags?: number };
   return (modifierFlags & ModifierFlags.NonPublicAccessibilityModifier) === 0;
 }

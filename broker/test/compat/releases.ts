@@ -2,8 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The commits whose compiled packages are kept here, each with the highest feature level that it supports. */
-const featureLevels = { '1e71801': 1, c4bb6b09: 4, e2a567f4: 5, '8cfcedac': 6, '53d98636': 7, dbfc4a4f: 8 } as const;
+/**
+ * The commits whose compiled packages are kept here, each with the highest feature level that it
+ * supports.
+ */
+const featureLevels = {
+  '1e71801': 1,
+  c4bb6b09: 4,
+  e2a567f4: 5,
+  '8cfcedac': 6,
+  '53d98636': 7,
+  dbfc4a4f: 8,
+} as const;
 
 type Commit = keyof typeof featureLevels;
 
@@ -21,7 +31,8 @@ export interface Release {
 
 /** Unpacks the compiled package of a commit, once. */
 export function unpackRelease(commit: Commit): Release {
-  // Inside `node_modules`, its programs find the packages that they import. `prom-client` is a devDependency only for them.
+  // Inside `node_modules`, its programs find the packages that they import. `prom-client` is a
+  // devDependency only for them.
   const unpacked = `node_modules/.release-${commit}`;
   if (!existsSync(unpacked)) {
     const folder = mkdtempSync(`${unpacked}-`);
@@ -31,7 +42,9 @@ export function unpackRelease(commit: Commit): Release {
     } catch (error) {
       // Another test was faster.
       rmSync(folder, { recursive: true });
-      if (!existsSync(unpacked)) throw error;
+      if (!existsSync(unpacked)) {
+        throw error;
+      }
     }
   }
   const dist = join(process.cwd(), unpacked, 'package', 'dist');

@@ -1,4 +1,5 @@
-// Checks that a released feature level gains no stored field and no option. Its release would erase them.
+// Checks that a released feature level gains no stored field and no option. Its release would erase
+// them.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import protobuf from 'protobufjs';
@@ -6,7 +7,10 @@ import type { OptionTable } from '../../../proto/option-spec.ts';
 
 /** A field or enum value of log.proto, an option, or one choice of an option. */
 export interface StoredField {
-  /** Its line in `released-levels.json`, such as `Message.key = 5: string` or `group option ordered: key`. */
+  /**
+   * Its line in `released-levels.json`, such as `Message.key = 5: string` or
+   * `group option ordered: key`.
+   */
   readonly id: string;
   /** The names under which docs/format.md may describe it. */
   readonly names: readonly string[];
@@ -33,7 +37,11 @@ export async function loadOptionTables(dist: string): Promise<Record<string, Opt
   return {
     group: options.groupOptions,
     topic: options.newTopicOptions,
-    message: { ...options.messageOptions, ...options.queueMessageOptions, ...options.topicMessageOptions },
+    message: {
+      ...options.messageOptions,
+      ...options.queueMessageOptions,
+      ...options.topicMessageOptions,
+    },
     schedule: (await load('schedule-options')).scheduleOptions,
     quota: quotas.quotaSettings ?? quotas.quotaOptions,
   };
@@ -55,17 +63,23 @@ export function fieldsOfOptions(tables: Readonly<Record<string, OptionTable>>): 
 
 /** Lists the fields and enum values in the text of log.proto. */
 export function fieldsOfProto(source: string): StoredField[] {
-  const howToMark = (level: number) => `End its line in log.proto with the comment "feature level ${level}".`;
+  const howToMark = (level: number) =>
+    `End its line in log.proto with the comment "feature level ${level}".`;
   return typesIn(protobuf.parse(source, { keepCase: true }).root).flatMap((type) => {
-    const body = source.slice(source.search(new RegExp(`^ *(?:message|enum) ${type.name}\\b`, 'm')));
+    const body = source.slice(
+      source.search(new RegExp(`^ *(?:message|enum) ${type.name}\\b`, 'm')),
+    );
     const fieldOf = (name: string, number: number, typeText: string): StoredField => {
       const line = new RegExp(`\\b${name} *= *${number}\\b.*`).exec(body)![0];
       const level = Number(/.*feature level (\d+)/i.exec(line)?.[1]) || undefined;
       const names = [name, ...(/^[A-Z]/.test(typeText) ? [typeText] : [])];
       return { id: `${type.name}.${name} = ${number}: ${typeText}`, names, level, howToMark };
     };
-    if (type instanceof protobuf.Enum)
-      return Object.entries(type.values).map(([name, number]) => fieldOf(name, number, 'enum value'));
+    if (type instanceof protobuf.Enum) {
+      return Object.entries(type.values).map(([name, number]) =>
+        fieldOf(name, number, 'enum value'),
+      );
+    }
     return type.fieldsArray.map((field) =>
       fieldOf(field.name, field.id, `${field.repeated ? 'repeated ' : ''}${field.type}`),
     );
@@ -79,7 +93,9 @@ function typesIn({ nestedArray }: protobuf.NamespaceBase): (protobuf.Type | prot
   ]);
 }
 
-/** Returns one sentence, with its remedy, for each field that breaks the rules of docs/format.md. */
+/**
+ * Returns one sentence, with its remedy, for each field that breaks the rules of docs/format.md.
+ */
 export function formatFaults({ fields, released, supportedLevel, page }: StoredFormat): string[] {
   const releasedIds = new Set(Object.values(released).flat());
   const currentIds = new Set(fields.map(({ id }) => id));
@@ -102,5 +118,8 @@ export function formatFaults({ fields, released, supportedLevel, page }: StoredF
     return remedies.length === 0 ? [] : [[fault, ...remedies].join(' ')];
   });
   const gone = [...releasedIds].filter((id) => !currentIds.has(id));
-  return [...added, ...gone.map((id) => `${id} is released, and stores may hold it. Restore it unchanged.`)];
+  return [
+    ...added,
+    ...gone.map((id) => `${id} is released, and stores may hold it. Restore it unchanged.`),
+  ];
 }

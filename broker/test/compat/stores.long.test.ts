@@ -24,19 +24,30 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 
 /** Results last as long as the history, so it must not expire, however old a store gets. */
-const endlessHistory = { ...maintenanceDefaults, history: { bytes: 2 ** 26, ms: Number.POSITIVE_INFINITY } };
+const endlessHistory = {
+  ...maintenanceDefaults,
+  history: { bytes: 2 ** 26, ms: Number.POSITIVE_INFINITY },
+};
 
 /** Receives and acks messages. */
-async function take(group: QueueClient | SubscriptionClient, count: number): Promise<ReceivedMessage[]> {
+async function take(
+  group: QueueClient | SubscriptionClient,
+  count: number,
+): Promise<ReceivedMessage[]> {
   const taken: ReceivedMessage[] = [];
   for await (const message of group.receive()) {
     await message.ack();
-    if (taken.push(message) === count) break;
+    if (taken.push(message) === count) {
+      break;
+    }
   }
   return taken;
 }
 
-/** Runs `body` with a temporary folder, while the clock runs from `date`. A stored delay would otherwise end one day. */
+/**
+ * Runs `body` with a temporary folder, while the clock runs from `date`. A stored delay would
+ * otherwise end one day.
+ */
 function withFolderOn(date: string, body: (folder: string) => Promise<void>): Promise<void> {
   const { now } = Date;
   const shiftMs = Date.parse(date) - now();
@@ -54,18 +65,34 @@ test('a data folder of format 1 (commit 1e71801) opens with everything that was 
       const nodes = node.addresses[0]!;
       await using stranger = await connect({ nodes });
       const logIn = async (username: string) =>
-        connect({ nodes, token: (await stranger.sessions.logIn({ username, password: 'long password' })).accessToken });
+        connect({
+          nodes,
+          token: (await stranger.sessions.logIn({ username, password: 'long password' }))
+            .accessToken,
+        });
       await using ana = await logIn('ana');
       await using bob = await logIn('bob');
 
       const orders = ana.queue('orders');
-      const counted = { accepted: 7, ready: 4, leased: 0, scheduled: 1, acked: 1, dead: 1, expired: 0, dropped: 0 };
+      const counted = {
+        accepted: 7,
+        ready: 4,
+        leased: 0,
+        scheduled: 1,
+        acked: 1,
+        dead: 1,
+        expired: 0,
+        dropped: 0,
+      };
       assert.equal((await orders.info()).counts, counted);
       const [dead] = (await orders.browse({ state: 'dead' })).messages;
       assert.equal([dead!.payload, dead!.error], [{ n: 2 }, 'spoilt']);
 
       const [third, fourth, text, bytes] = await take(orders, 4);
-      assert.equal([third!.json(), third!.attempt, third!.key, third!.headers], [{ n: 3 }, 2, 'k', { kind: 'order' }]);
+      assert.equal(
+        [third!.json(), third!.attempt, third!.key, third!.headers],
+        [{ n: 3 }, 2, 'k', { kind: 'order' }],
+      );
       assert.equal([fourth!.json(), fourth!.attempt], [{ n: 4 }, 1]);
       assert.is(text!.text(), 'Grüße');
       assert.equal([...bytes!.bytes()], [0, 255, 1]);
@@ -105,7 +132,9 @@ test('a data folder of format 2 opens with its descriptions and changed owners, 
 test('a data folder of feature level 3 opens with its key order, priorities, retained messages and MQTT sessions', () =>
   withTemporaryFolder(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-3.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }));
+    const node = await startNode(
+      testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
+    );
     try {
       const [nodes, broker] = node.addresses as [string, string];
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
@@ -132,24 +161,34 @@ test('a data folder of feature level 3 opens with its key order, priorities, ret
     }
   }));
 
-/** Points a paused webhook at a local server. Returns the first push, after checking its signature. */
+/**
+ * Points a paused webhook at a local server. Returns the first push, after checking its signature.
+ */
 async function firstPush(queue: QueueClient): Promise<{ id: string; payload: unknown }> {
   const secret = `whsec_${btoa('s'.repeat(24))}`;
   await using target = createServer().listen(0, '127.0.0.1');
   await once(target, 'listening');
   const pushed = once(target, 'request');
-  await queue.update({ webhook: `http://127.0.0.1:${(target.address() as AddressInfo).port}`, webhookHeaders: {} });
+  await queue.update({
+    webhook: `http://127.0.0.1:${(target.address() as AddressInfo).port}`,
+    webhookHeaders: {},
+  });
   await queue.resume();
   const [request, response] = await pushed;
   const body = await buffer(request);
   response.writeHead(204, { connection: 'close' }).end();
-  return { id: request.headers['webhook-id'], payload: new Webhook(secret).verify(body, request.headers) };
+  return {
+    id: request.headers['webhook-id'],
+    payload: new Webhook(secret).verify(body, request.headers),
+  };
 }
 
 test('a data folder of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
   withTemporaryFolder(async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-4.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] }));
+    const node = await startNode(
+      testNodeSettings(data, { maintenance: endlessHistory, webhookAllow: ['127.0.0.1'] }),
+    );
     try {
       const nodes = node.addresses[0]!;
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
@@ -167,12 +206,18 @@ test('a data folder of feature level 4 opens with its results, schedules, webhoo
         assert.equal([everyMs, paused, runs], [2_000, true, 1]);
         const manual = await admin.schedules.run(name);
         const [old, again] = await take(admin.queue(`${name}-runs`), 2);
-        assert.equal([old!.id, old!.headers['chasqui-due-at']], [lastRun!.messageId, lastRun!.dueAt]);
+        assert.equal(
+          [old!.id, old!.headers['chasqui-due-at']],
+          [lastRun!.messageId, lastRun!.dueAt],
+        );
         assert.equal([again!.id, again!.key, again!.json()], [manual.id, 'k', 'tick']);
 
         const hook = admin.queue(`${name}-hook`);
         const { options } = await hook.info();
-        assert.equal([options.webhook, options.webhookConcurrency], ['https://shop.invalid/hooks', 2]);
+        assert.equal(
+          [options.webhook, options.webhookConcurrency],
+          ['https://shop.invalid/hooks', 2],
+        );
         assert.is((await firstPush(hook)).payload, name);
       }
     } finally {
@@ -202,13 +247,20 @@ test('a data folder of commit c4bb6b09 opens after kill -9 with its messages, re
         const published = await take(admin.subscription(name), 2);
         assert.is(published.map((message) => message.text()).join(), 'off,on');
 
-        const device = await new PacketClient(broker, 4).connect({ ...mqttLogin, clientId: name, clean: false });
+        const device = await new PacketClient(broker, 4).connect({
+          ...mqttLogin,
+          clientId: name,
+          clean: false,
+        });
         assert.equal([device.connack.sessionPresent, await device.payloads(1)], [true, ['on']]);
         await device.subscribe(`${name}/state`);
         assert.equal(await device.payloads(1), ['off']);
         await device.disconnect();
       }
-      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
     } finally {
       await node.close();
     }
@@ -229,16 +281,27 @@ test('a data folder of feature level 5 opens after kill -9 with its grants, quot
         assert.is((await take(admin.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
         assert.is((await admin.users.info(name)).maxQueues, 3);
         const mayPublish = async (path: string) =>
-          (await admin.grants.explain({ username: name, action: 'publish', name: `${name}-fleet/${path}` }))
-            .decisions[0]!.allowed;
-        assert.equal([await mayPublish(`${name}/state`), await mayPublish('other/state')], [true, false]);
+          (
+            await admin.grants.explain({
+              username: name,
+              action: 'publish',
+              name: `${name}-fleet/${path}`,
+            })
+          ).decisions[0]!.allowed;
+        assert.equal(
+          [await mayPublish(`${name}/state`), await mayPublish('other/state')],
+          [true, false],
+        );
       }
     } finally {
       await node.close();
     }
   }));
 
-/** The lease token that commit e2a567f4 gave a consumer, and the `webhook-id` that it sent to a failing target. */
+/**
+ * The lease token that commit e2a567f4 gave a consumer, and the `webhook-id` that it sent to a
+ * failing target.
+ */
 const rememberedByOthers = {
   checkpointed: { lease: '4.12.4.0.8.1.1.3.19c971c98622ca96', webhookId: 'msg_ebfbee73_15_3-4' },
   logged: { lease: '4.27.16.0.8.1.2.3.3d0da4fad0636f26', webhookId: 'msg_ebfbee73_30_1-5' },
@@ -251,14 +314,22 @@ test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedu
     try {
       const nodes = node.addresses[0]!;
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
       assert.ok((await admin.clusterSettings()).closed);
-      assert.ok((await admin.queue('ids').send({ payload: 0, dedupId: '7' })).duplicate, 'packed dedup ids');
+      assert.ok(
+        (await admin.queue('ids').send({ payload: 0, dedupId: '7' })).duplicate,
+        'packed dedup ids',
+      );
       for (const [name, { lease, webhookId }] of Object.entries(rememberedByOthers)) {
         const queue = admin.queue(name);
         const { deadTo, rate, labels } = (await queue.info()).options;
         assert.equal([deadTo, rate, labels], [`${name}-dead`, '1000/d', { team: name }]);
-        assert.equal((await admin.messages.settle(name, { ack: [lease], late: true })).results, [{ outcome: 'acked' }]);
+        assert.equal((await admin.messages.settle(name, { ack: [lease], late: true })).results, [
+          { outcome: 'acked' },
+        ]);
         assert.ok((await queue.send({ payload: 'again', dedupId: 'waiting' })).duplicate);
         assert.is((await take(queue, 1))[0]!.json(), 'waiting');
         assert.is((await queue.retry()).retried, 1);
@@ -267,7 +338,10 @@ test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedu
 
         assert.is((await admin.schedules.get(name)).overlap, 'skip');
         assert.is((await admin.users.info(name)).maxQueues, 3);
-        assert.is((await admin.grants.list({ username: name })).grants[0]!.pattern, `${name}-fleet/%u/#`);
+        assert.is(
+          (await admin.grants.list({ username: name })).grants[0]!.pattern,
+          `${name}-fleet/%u/#`,
+        );
         const hook = admin.queue(`${name}-hook`);
         assert.equal((await hook.info()).webhookHeaderNames, ['x-api-key']);
         assert.equal(await firstPush(hook), { id: webhookId, payload: name });
@@ -277,7 +351,10 @@ test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedu
     }
   }));
 
-/** The values that commit 8cfcedac gave its clients: a lease token, the UUID of a waiting job, and the id of an SQS key. */
+/**
+ * The values that commit 8cfcedac gave its clients: a lease token, the UUID of a waiting job, and
+ * the id of an SQS key.
+ */
 const toldByLevel6 = {
   checkpointed: {
     lease: '4.11.5.2.8.1.1.6063242089653710.db28162029a7c8cb',
@@ -294,16 +371,26 @@ const toldByLevel6 = {
 test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs, $share groups and deleted users', () =>
   withFolderOn('2026-12-28T09:45Z', async (data) => {
     execFileSync('tar', ['-xzf', 'broker/test/compat/store-8cfcedac.tgz', '-C', data]);
-    const node = await startNode(testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }));
+    const node = await startNode(
+      testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }),
+    );
     try {
       const [nodes, broker] = node.addresses as [string, string];
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
       for (const [name, { lease, uuid, accessKeyId }] of Object.entries(toldByLevel6)) {
         const login = { username: name, password: 'long password' };
-        await using user = await connect({ nodes, token: (await admin.sessions.logIn(login)).accessToken });
+        await using user = await connect({
+          nodes,
+          token: (await admin.sessions.logIn(login)).accessToken,
+        });
         const queue = user.queue(name);
-        assert.equal((await user.messages.settle(name, { ack: [lease], late: true })).results, [{ outcome: 'acked' }]);
+        assert.equal((await user.messages.settle(name, { ack: [lease], late: true })).results, [
+          { outcome: 'acked' },
+        ]);
         const again = await queue.send({ payload: 'third', dedupId: 'job' });
         assert.equal([again.duplicate, again.id], [true, (await user.messages.status(uuid)).id]);
         assert.is((await take(queue, 1))[0]!.json(), 'second');
@@ -311,12 +398,22 @@ test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs,
         assert.is((await user.tokens.list())[0]!.accessKeyId, accessKeyId);
         assert.is((await user.users.info()).mqtt5WhenFull, 'refuse');
 
-        const session = { username: name, password: Buffer.from(login.password), clientId: name, clean: false };
+        const session = {
+          username: name,
+          password: Buffer.from(login.password),
+          clientId: name,
+          clean: false,
+        };
         const member = await new PacketClient(broker).connect(session);
-        assert.equal([member.connack.sessionPresent, await member.payloads(1)], [true, ['"shared"']]);
+        assert.equal(
+          [member.connack.sessionPresent, await member.payloads(1)],
+          [true, ['"shared"']],
+        );
         await member.disconnect();
         await admin.sessions.logIn({ username: `aa:bb:${name}`, password: 'old password' });
-        const refusal = await admin.users.register({ ...login, username: `${name}-gone` }).catch((error) => error);
+        const refusal = await admin.users
+          .register({ ...login, username: `${name}-gone` })
+          .catch((error) => error);
         assert.is(refusal.code, 'user_exists');
       }
     } finally {
@@ -365,7 +462,10 @@ test('a data folder of commit 53d98636 opens after kill -9 with its jobs by id, 
     try {
       const nodes = node.addresses[0]!;
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
       for (const name of ['checkpointed', 'logged']) {
         const queue = admin.queue(name);
         const jobs = await Promise.all(['hung', 'unwanted', 'later'].map((id) => queue.find(id)));
@@ -390,7 +490,10 @@ test('a data folder of commit dbfc4a4f opens after kill -9 with its rule of post
     try {
       const nodes = node.addresses[0]!;
       await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
-      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      await waitUntil(
+        'the level rises',
+        async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+      );
 
       for (const name of ['checkpointed', 'logged']) {
         const builds = admin.queue(`${name}-builds`);

@@ -9,11 +9,19 @@ const refusal = `feature level ${supportedFeatureLevel}`;
 
 type Step = (operator: Operator, nodes: ThreeNodes, old: Release) => Promise<void>;
 
-/** Upgrades all nodes while the feature level is held, and then returns the first to the old release. */
-export async function upgradeAndReturnFirst(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
+/**
+ * Upgrades all nodes while the feature level is held, and then returns the first to the old
+ * release.
+ */
+export async function upgradeAndReturnFirst(
+  operator: Operator,
+  nodes: ThreeNodes,
+  old: Release,
+): Promise<void> {
   const [n1, n2, n3] = nodes;
 
-  // One node holds the level for the whole cluster. It is the first new one, and forwards to old leaders.
+  // One node holds the level for the whole cluster. It is the first new one, and forwards to old
+  // leaders.
   await operator.restart(n1, 'new', ['--max-feature-level', `${old.featureLevel}`]);
   await forwardEverything(operator, n1);
   await operator.restart(n2, 'new');
@@ -29,14 +37,22 @@ export async function upgradeAndReturnFirst(operator: Operator, nodes: ThreeNode
 }
 
 /** Returns the second and the third node to the old release. */
-export async function returnOthers(operator: Operator, [, n2, n3]: ThreeNodes, old: Release): Promise<void> {
+export async function returnOthers(
+  operator: Operator,
+  [, n2, n3]: ThreeNodes,
+  old: Release,
+): Promise<void> {
   await operator.restart(n2, old);
   await operator.restart(n3, old);
   assert.is((await operator.status(n3)).featureLevel, old.featureLevel);
 }
 
 /** Upgrades the first node, which is the last old one. */
-export async function upgradeFirst(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
+export async function upgradeFirst(
+  operator: Operator,
+  nodes: ThreeNodes,
+  old: Release,
+): Promise<void> {
   await operator.restart(nodes[0], 'new');
   await expectNewLevel(operator, nodes, old);
 }
@@ -63,18 +79,33 @@ function forwardEverything(operator: Operator, node: ServedNode): Promise<void> 
 /** Fails unless the feature level rises, and the old release is then refused. */
 async function expectNewLevel(operator: Operator, nodes: ThreeNodes, old: Release): Promise<void> {
   for (const node of nodes) {
-    await operator.until('the level rises', node, ({ featureLevel }) => featureLevel === supportedFeatureLevel);
+    await operator.until(
+      'the level rises',
+      node,
+      ({ featureLevel }) => featureLevel === supportedFeatureLevel,
+    );
   }
   await operator.tryTooOld(nodes[2], old, refusal);
 }
 
-/** Takes three nodes of an old release through the steps, under MQTT sessions, a schedule and key order. */
+/**
+ * Takes three nodes of an old release through the steps, under MQTT sessions, a schedule and key
+ * order.
+ */
 export async function runUnderLoad(old: Release, steps: readonly Step[]): Promise<void> {
-  const { history, mqtt } = await operateUnderLoad({ release: old, mqtt: true, refusal }, async (operator, nodes) => {
-    for (const step of steps) await step(operator, nodes, old);
-  });
+  const { history, mqtt } = await operateUnderLoad(
+    { release: old, mqtt: true, refusal },
+    async (operator, nodes) => {
+      for (const step of steps) {
+        await step(operator, nodes, old);
+      }
+    },
+  );
   console.log(mqtt);
   assert.match(mqtt!, /QoS 1 sent \d{3}/, 'the devices were busy');
-  assert.ok(history.deliveries.filter(({ group }) => group === 'keyed').length > 100, 'the ordered queue was busy');
+  assert.ok(
+    history.deliveries.filter(({ group }) => group === 'keyed').length > 100,
+    'the ordered queue was busy',
+  );
   assert.ok(history.schedules[0]!.runs.length > 10, 'the schedule ran');
 }

@@ -16,7 +16,10 @@ import { runUnderLoad, upgrade } from './upgrade-steps.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 const firstRelease = unpackRelease('1e71801');
 
-/** Sends a message to itself through a persistent MQTT session. Resolves with the payload, or the reason of a refusal. */
+/**
+ * Sends a message to itself through a persistent MQTT session. Resolves with the payload, or the
+ * reason of a refusal.
+ */
 async function tryMqtt({ name, mqttAddress }: ServedNode): Promise<string> {
   const client = new PacketClient(mqttAddress!);
   try {
@@ -25,7 +28,9 @@ async function tryMqtt({ name, mqttAddress }: ServedNode): Promise<string> {
       clientId: name,
       properties: { sessionExpiryInterval: 60 },
     });
-    if (connack.reasonCode !== 0) return connack.properties?.reasonString ?? '';
+    if (connack.reasonCode !== 0) {
+      return connack.properties?.reasonString ?? '';
+    }
     await client.subscribe(`upgraded/${name}`);
     await client.publish(`upgraded/${name}`, 'served');
     return (await client.payloads(1))[0]!;
@@ -40,7 +45,11 @@ async function upgradeFirstRelease(operator: Operator, [n1, n2, n3]: ThreeNodes)
   await operator.whileDrained(n1, async () => {
     await operator.use(n1, useQueue);
     await operator.use(n1, useTopic);
-    assert.is(await operator.use(n1, attemptAfterTemporaryNack), 2, 'an old leader counts the attempt');
+    assert.is(
+      await operator.use(n1, attemptAfterTemporaryNack),
+      2,
+      'an old leader counts the attempt',
+    );
   });
   assert.match(await operator.describeQueue(n1), /upgrade_needed.*at level 1: n2 .*, n3 /);
 
@@ -56,21 +65,32 @@ async function upgradeFirstRelease(operator: Operator, [n1, n2, n3]: ThreeNodes)
     assert.is(await operator.use(n1, attemptAfterTemporaryNack), 1);
   });
   await operator.letLead(n3);
-  for (const node of [n1, n2]) assert.match(await tryMqtt(node), 'MQTT starts when every node');
+  for (const node of [n1, n2]) {
+    assert.match(await tryMqtt(node), 'MQTT starts when every node');
+  }
 
   await n3.stop();
   assert.match(await operator.describeQueue(n2), /upgrade_needed.*n3 is down/);
   await operator.restart(n3, 'new');
-  await operator.until('the level rises', n3, ({ featureLevel }) => featureLevel === supportedFeatureLevel);
+  await operator.until(
+    'the level rises',
+    n3,
+    ({ featureLevel }) => featureLevel === supportedFeatureLevel,
+  );
   assert.is(await operator.describeQueue(n3), 'accepted');
-  for (const node of [n1, n2, n3]) await waitUntil('MQTT serves', async () => (await tryMqtt(node)) === 'served');
+  for (const node of [n1, n2, n3]) {
+    await waitUntil('MQTT serves', async () => (await tryMqtt(node)) === 'served');
+  }
 
   // From now on the old release is refused, and leaves the store usable.
   await operator.tryTooOld(n3, firstRelease, levelFence);
 }
 
 test('three nodes of the first release are upgraded one by one under load, and no confirmed message is lost', async () => {
-  await operateUnderLoad({ release: firstRelease, mqtt: false, refusal: levelFence }, upgradeFirstRelease);
+  await operateUnderLoad(
+    { release: firstRelease, mqtt: false, refusal: levelFence },
+    upgradeFirstRelease,
+  );
 });
 
 if (isFullMatrix) {

@@ -31,7 +31,9 @@ interface Compose {
   readonly secrets: Readonly<Record<string, { readonly file: string }>>;
 }
 
-const { services, volumes, secrets }: Compose = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true });
+const { services, volumes, secrets }: Compose = parse(readFileSync('deploy/compose.yaml', 'utf8'), {
+  merge: true,
+});
 const named = (pattern: RegExp) => Object.entries(services).filter(([name]) => pattern.test(name));
 const nodes = named(/^n\d$/);
 const keepers = named(/^zk\d$/);
@@ -62,7 +64,11 @@ async function settingsOf(service: Service, folder: string): Promise<NodeSetting
 
 test('the nodes are three of one cluster, each with a name, a certificate and a volume of its own', () =>
   withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder: join(folder, 'certs'), nodes: ['n1', 'n2', 'n3'], now: Date.now() });
+    const made = makeDevCertificates({
+      folder: join(folder, 'certs'),
+      nodes: ['n1', 'n2', 'n3'],
+      now: Date.now(),
+    });
     writeFileSync(join(folder, 'cluster.secret'), 'hush\n');
     assert.equal(
       nodes.map(([name]) => name),
@@ -95,7 +101,9 @@ test('the nodes are three of one cluster, each with a name, a certificate and a 
         [tls!.ca, tls!.cert, tls!.key].map((path) => join(folder, files.get(path)!)),
         [made.ca, cert, key],
       );
-      for (const file of files.values()) assert.ok(existsSync(join(folder, file)), file);
+      for (const file of files.values()) {
+        assert.ok(existsSync(join(folder, file)), file);
+      }
       assert.is(files.size, 4, 'a node is given no other secrets');
       assert.equal(service.volumes, [`${name}:${settings.data}`]);
     }
@@ -103,16 +111,23 @@ test('the nodes are three of one cluster, each with a name, a certificate and a 
 
 test('one node builds the image, and the others use it without a pull', () => {
   const context = join('deploy', services.n1!.build!.context);
-  assert.ok(existsSync(join(context, services.n1!.build!.dockerfile)) && existsSync(join(context, 'package.json')));
+  assert.ok(
+    existsSync(join(context, services.n1!.build!.dockerfile)) &&
+      existsSync(join(context, 'package.json')),
+  );
   assert.equal(
-    nodes.map(([, { image, build, pull_policy }]) => `${image} ${build !== undefined} ${pull_policy}`),
+    nodes.map(
+      ([, { image, build, pull_policy }]) => `${image} ${build !== undefined} ${pull_policy}`,
+    ),
     ['chasqui true build', 'chasqui false never', 'chasqui false never'],
   );
 });
 
 test('a node waits for its end, and publishes its port on this machine alone', () => {
   const published = nodes.flatMap(([, { ports }]) => ports!);
-  for (const port of published) assert.match(port, /^127\.0\.0\.1:\d+:7470$/);
+  for (const port of published) {
+    assert.match(port, /^127\.0\.0\.1:\d+:7470$/);
+  }
   assert.is(new Set(published).size, 3);
   for (const [, { depends_on, command, healthcheck, stop_grace_period }] of nodes) {
     assert.equal([command, healthcheck], [undefined, undefined], 'those of the image');
@@ -128,7 +143,10 @@ test('a node waits for its end, and publishes its port on this machine alone', (
 test('ZooKeeper is an ensemble of three that keeps what it confirms, old snapshots apart', () => {
   assert.is(keepers.length, 3);
   const members = keepers.map(([name], index) => `server.${index + 1}=${name}:2888:3888;2181`);
-  for (const [index, [name, { image: version, environment: env, volumes: own, healthcheck }]] of keepers.entries()) {
+  for (const [
+    index,
+    [name, { image: version, environment: env, volumes: own, healthcheck }],
+  ] of keepers.entries()) {
     const [, minor, patch] = /^zookeeper:3\.(\d+)\.(\d+)$/.exec(version)!;
     assert.ok(Number(minor) > 9 || (Number(minor) === 9 && Number(patch) >= 4), version);
     assert.is(env.ZOO_MY_ID, index + 1);
@@ -168,12 +186,18 @@ test('it says nothing that compose would not understand', () => {
 });
 
 test('every volume and secret that is declared is used once declared, and the other way round', () => {
-  const used = Object.values(services).flatMap((service) => service.volumes.map((volume) => volume.split(':')[0]!));
+  const used = Object.values(services).flatMap((service) =>
+    service.volumes.map((volume) => volume.split(':')[0]!),
+  );
   assert.equal(used.sort(), Object.keys(volumes).sort());
-  const given = new Set(Object.values(services).flatMap((service) => [...secretFiles(service).values()]));
+  const given = new Set(
+    Object.values(services).flatMap((service) => [...secretFiles(service).values()]),
+  );
   const declared = Object.values(secrets).map(({ file }) => join('deploy', file));
   assert.equal([...given].sort(), declared.sort());
-  for (const path of declared) assert.ok(['certs', '.'].includes(dirname(path)), basename(path));
+  for (const path of declared) {
+    assert.ok(['certs', '.'].includes(dirname(path)), basename(path));
+  }
   assert.is(nodes.length + keepers.length, Object.keys(services).length);
 });
 

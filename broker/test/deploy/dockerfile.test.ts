@@ -18,7 +18,8 @@ const ignored = readFileSync('.dockerignore', 'utf8').trimEnd().split('\n');
 const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
 const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'));
 
-const all = (stage: readonly Instruction[], name: string) => stage.filter((one) => one.name === name);
+const all = (stage: readonly Instruction[], name: string) =>
+  stage.filter((one) => one.name === name);
 const only = (stage: readonly Instruction[], name: string) => {
   const found = all(stage, name);
   assert.is(found.length, 1, `${name} is there once`);
@@ -33,32 +34,56 @@ const commandsOf = (stage: readonly Instruction[]) =>
 
 test('the image has a build stage and a run stage on a named Debian release, and downloads only with apt-get and npm', () => {
   assert.is(stages.length, 2);
-  for (const stage of stages) assert.match(only(stage, 'FROM').rest, /^debian:[a-z]+-slim( AS build)?$/);
+  for (const stage of stages) {
+    assert.match(only(stage, 'FROM').rest, /^debian:[a-z]+-slim( AS build)?$/);
+  }
   assert.equal(all([...build, ...final], 'ADD'), []);
   const known = /^(apt-get (update|install)|npm run release|useradd|install|tar|ln|rm)(?: |$)/;
-  for (const command of commandsOf([...build, ...final])) assert.match(command, known);
+  for (const command of commandsOf([...build, ...final])) {
+    assert.match(command, known);
+  }
 });
 
 test('the build copies only tracked sources, and no secrets', () => {
-  const files = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], {
-    encoding: 'utf8',
-  }).split('\0');
-  const isIgnored = (path: string) => ignored.some((line) => matchesGlob(path.split('/')[0]!, line));
+  const files = execFileSync(
+    'git',
+    ['ls-files', '-z', '--cached', '--others', '--exclude-standard'],
+    {
+      encoding: 'utf8',
+    },
+  ).split('\0');
+  const isIgnored = (path: string) =>
+    ignored.some((line) => matchesGlob(path.split('/')[0]!, line));
   for (const { rest } of all(build, 'COPY')) {
     for (const source of rest.split(' ').slice(0, -1)) {
       assert.ok(source === '.' || files.includes(source), `${source} is in git`);
       assert.not(isIgnored(source), `${source} is ignored`);
     }
   }
-  for (const path of files) assert.not(isIgnored(path), `${path} is ignored`);
-  for (const path of ['node_modules/x', 'dist/x', '.git/config', 'certs/ca.key.pem', 'cluster.secret']) {
+  for (const path of files) {
+    assert.not(isIgnored(path), `${path} is ignored`);
+  }
+  for (const path of [
+    'node_modules/x',
+    'dist/x',
+    '.git/config',
+    'certs/ca.key.pem',
+    'cluster.secret',
+  ]) {
     assert.ok(isIgnored(path), `${path} is not ignored`);
   }
 });
 
 test('the run stage copies the release archive that the build stage unpacks', () => {
-  assert.match(commandsOf(build).join('\n'), /^npm run release -- .*\ntar -xzf dist\/release\/\S+ -C \/opt$/m);
-  assert.equal(only(final, 'COPY'), { name: 'COPY', options: { from: 'build' }, rest: '/opt/chasqui /opt/chasqui' });
+  assert.match(
+    commandsOf(build).join('\n'),
+    /^npm run release -- .*\ntar -xzf dist\/release\/\S+ -C \/opt$/m,
+  );
+  assert.equal(only(final, 'COPY'), {
+    name: 'COPY',
+    options: { from: 'build' },
+    rest: '/opt/chasqui /opt/chasqui',
+  });
 });
 
 test('a release gets the Node that the tests run on', () => {
@@ -68,12 +93,22 @@ test('a release gets the Node that the tests run on', () => {
 
 test('it runs a node as a user of its own, in exec form, and every variable it sets is read', async () => {
   const { rest: user } = only(final, 'USER');
-  assert.ok(commandsOf(final).some((command) => /^useradd --uid 10001 /.test(command) && command.endsWith(` ${user}`)));
-  assert.ok(final.indexOf(only(final, 'USER')) > Math.max(...all(final, 'RUN').map((one) => final.indexOf(one))));
+  assert.ok(
+    commandsOf(final).some(
+      (command) => /^useradd --uid 10001 /.test(command) && command.endsWith(` ${user}`),
+    ),
+  );
+  assert.ok(
+    final.indexOf(only(final, 'USER')) >
+      Math.max(...all(final, 'RUN').map((one) => final.indexOf(one))),
+  );
   const [program, ...none] = execForm(only(final, 'ENTRYPOINT'));
   assert.equal(none, []);
   const link = commandsOf(final).find((command) => command.startsWith('ln -s'));
-  assert.is(link, `ln -s /opt/chasqui/${program} /opt/chasqui/node_modules/.bin/node /usr/local/bin/`);
+  assert.is(
+    link,
+    `ln -s /opt/chasqui/${program} /opt/chasqui/node_modules/.bin/node /usr/local/bin/`,
+  );
   const env = environmentOf(final);
   const settings = await serveSettings(execForm(only(final, 'CMD')), env);
   assert.equal(settings.data, only(final, 'VOLUME').rest);
@@ -88,12 +123,18 @@ test('the health check asks the node at its real address, with any certificate',
     const [program, ...args] = execForm(only(final, 'HEALTHCHECK'));
     assert.is(program, 'node');
     const health = async (data: string) => {
-      const env = { ...process.env, CHASQUI_NODE_DATA: data, CHASQUI_NODE_LISTEN: 'http://0.0.0.0:7470' };
+      const env = {
+        ...process.env,
+        CHASQUI_NODE_DATA: data,
+        CHASQUI_NODE_LISTEN: 'http://0.0.0.0:7470',
+      };
       const [code] = await once(spawn(process.execPath, args, { env, stdio: 'ignore' }), 'exit');
       return code;
     };
     for (const listen of ['http://0.0.0.0:0', 'https://127.0.0.1:0']) {
-      const node = await startNode(testNodeSettings(folder, { listen: [listen], insecure: true, tls }));
+      const node = await startNode(
+        testNodeSettings(folder, { listen: [listen], insecure: true, tls }),
+      );
       const healthBefore = await health(folder);
       const note = await readFile(join(folder, 'node.json'));
       await node.close();
@@ -105,7 +146,9 @@ test('the health check asks the node at its real address, with any certificate',
   }));
 
 test('a form that a shell would take apart is refused', () => {
-  const [[, entry]] = readDockerfile('FROM x\nENTRYPOINT chasqui serve') as [[Instruction, Instruction]];
+  const [[, entry]] = readDockerfile('FROM x\nENTRYPOINT chasqui serve') as [
+    [Instruction, Instruction],
+  ];
   assert.throws(() => execForm(entry));
   assert.throws(() => readDockerfile('FROM x\n  run it'), /not understood/);
   assert.equal(readDockerfile('FROM x AS y\nRUN a \\\n  # b\n  && c\n')[0]![1], {

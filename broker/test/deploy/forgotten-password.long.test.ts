@@ -10,14 +10,22 @@ import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
 import { withCoordinator, zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { type Loose, objectIn, Pod, readManifest, readmeCommands, runInShell } from './kubernetes-pod.ts';
+import {
+  type Loose,
+  objectIn,
+  Pod,
+  readManifest,
+  readmeCommands,
+  runInShell,
+} from './kubernetes-pod.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const steps = (program: string) =>
   commandsOf('docs/troubleshooting.md').filter(
     ({ section, command }) =>
-      section.endsWith('A forgotten admin password') && command.startsWith('kubectl') === (program === 'kubectl'),
+      section.endsWith('A forgotten admin password') &&
+      command.startsWith('kubectl') === (program === 'kubectl'),
   );
 
 test('one start with --local-admin replaces a forgotten password, and a changed password file names that way', () =>
@@ -34,7 +42,9 @@ test('one start with --local-admin replaces a forgotten password, and a changed 
         runCommands(shell, steps('chasqui'), (text) => text.replace('/var/lib/chasqui', node.data)),
       );
       await restart(false);
-      await runInShell(folder, [`chasqui login admin --password-stdin --url ${node.address} < admin.password`]);
+      await runInShell(folder, [
+        `chasqui login admin --password-stdin --url ${node.address} < admin.password`,
+      ]);
       assert.is(node.output.match(/--admin-password-file is ignored/g)?.length, 1);
     }),
   ));
@@ -43,7 +53,9 @@ test('one start with --local-admin replaces a forgotten password, and a changed 
 function patched(command: string): Loose[] {
   const manifest = readManifest('cluster.yaml');
   const containerOf = ({ spec }: Loose) => spec.template.spec.containers[0];
-  const patch = containerOf(JSON.parse(/^kubectl patch statefulset chasqui --patch '(.*)'$/.exec(command)![1]!));
+  const patch = containerOf(
+    JSON.parse(/^kubectl patch statefulset chasqui --patch '(.*)'$/.exec(command)![1]!),
+  );
   const container = containerOf(objectIn(manifest, 'StatefulSet', 'chasqui'));
   assert.is(patch.name, container.name);
   Object.assign(container, patch);
@@ -56,7 +68,9 @@ test('the steps for Kubernetes set the password to that of the secret', () =>
       await using stack = new AsyncDisposableStack();
       const ports = await freePorts(9);
       const start = (manifest: Loose[], n: number) =>
-        stack.use(new Pod(manifest, n, { folder, ip: '127.0.0.1', ports: ports.slice(n * 3), coordinator }));
+        stack.use(
+          new Pod(manifest, n, { folder, ip: '127.0.0.1', ports: ports.slice(n * 3), coordinator }),
+        );
       const { install, logIn } = readmeCommands(ports[0]!);
       await runInShell(folder, install);
       const pods = [0, 1, 2].map((n) => start(readManifest('cluster.yaml'), n));
@@ -67,13 +81,21 @@ test('the steps for Kubernetes set the password to that of the secret', () =>
         pods[0] = start(manifest, 0);
         await pods[0].ready();
       };
-      await runInShell(folder, ['echo not-the-first | tee {secrets,secret-chasqui}/admin.password']);
+      await runInShell(folder, [
+        'echo not-the-first | tee {secrets,secret-chasqui}/admin.password',
+      ]);
       installProgram(join(folder, 'bin'), process.cwd());
       for (const { command } of steps('kubectl')) {
-        const inPod = /^kubectl exec chasqui-0 -- (.*)/.exec(command)?.[1]?.replace(/\/[\w/.]+/g, pods[0]!.local);
-        if (inPod) await runInShell(folder, ['export PATH=$PWD/bin:$PATH HOME=$PWD/data-chasqui-0', inPod]);
-        else if (command === 'kubectl rollout undo statefulset/chasqui') await rollOut(readManifest('cluster.yaml'));
-        else if (command !== 'kubectl rollout status statefulset/chasqui') await rollOut(patched(command));
+        const inPod = /^kubectl exec chasqui-0 -- (.*)/
+          .exec(command)?.[1]
+          ?.replace(/\/[\w/.]+/g, pods[0]!.local);
+        if (inPod) {
+          await runInShell(folder, ['export PATH=$PWD/bin:$PATH HOME=$PWD/data-chasqui-0', inPod]);
+        } else if (command === 'kubectl rollout undo statefulset/chasqui') {
+          await rollOut(readManifest('cluster.yaml'));
+        } else if (command !== 'kubectl rollout status statefulset/chasqui') {
+          await rollOut(patched(command));
+        }
       }
       assert.match(await runInShell(folder, logIn), '"username":"admin"');
     }),

@@ -13,7 +13,13 @@ test('three pods form a cluster in their zones, and a pod that comes back with a
       const manifest = readManifest('cluster.yaml');
       const ports = await freePorts(8);
       const start = (ordinal: number, ip: string) =>
-        new Pod(manifest, ordinal, { folder, ip, ports: ports.splice(0, 2), coordinator, zone: `zone-${ordinal}` });
+        new Pod(manifest, ordinal, {
+          folder,
+          ip,
+          ports: ports.splice(0, 2),
+          coordinator,
+          zone: `zone-${ordinal}`,
+        });
       const { install, logIn } = readmeCommands(ports[0]!);
       await runInShell(folder, install);
       await using first = start(0, '127.0.0.1');
@@ -21,14 +27,20 @@ test('three pods form a cluster in their zones, and a pod that comes back with a
       await using third = start(2, '127.0.0.1');
       await Promise.all([first, second, third].map((pod) => pod.ready()));
       const send = 'chasqui queue send q 1';
-      assert.match(await runInShell(folder, [...logIn, 'chasqui queue create q', send]), /"offset":\d+,"copies":3/);
+      assert.match(
+        await runInShell(folder, [...logIn, 'chasqui queue create q', send]),
+        /"offset":\d+,"copies":3/,
+      );
       assert.is(await third.terminate(), 0);
       // The node that is down keeps its zone.
       const { nodes } = JSON.parse(await runInShell(folder, ['chasqui cluster status']));
       assert.is(nodes.map(({ zone }: { zone: string }) => zone).join(), 'zone-0,zone-1,zone-2');
       await using moved = start(2, '127.0.0.2');
       await moved.ready();
-      assert.match(await runInShell(folder, ['chasqui cluster status --wait', send]), /"offset":\d+,"copies":3/);
+      assert.match(
+        await runInShell(folder, ['chasqui cluster status --wait', send]),
+        /"offset":\d+,"copies":3/,
+      );
     }),
   ));
 

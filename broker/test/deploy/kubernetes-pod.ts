@@ -1,4 +1,5 @@
-// Reads the manifests, and does for a pod of Chasqui what Kubernetes would do. Only paths and addresses differ.
+// Reads the manifests, and does for a pod of Chasqui what Kubernetes would do. Only paths and
+// addresses differ.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -19,14 +20,22 @@ const program = resolve('dist/tui/main.js');
 const image = readDockerfile(readFileSync('deploy/Dockerfile', 'utf8')).at(-1)!;
 
 export function readManifest(file: string): Loose[] {
-  return parseAllDocuments(readFileSync(`deploy/kubernetes/${file}`, 'utf8')).map((document) => document.toJS());
+  return parseAllDocuments(readFileSync(`deploy/kubernetes/${file}`, 'utf8')).map((document) =>
+    document.toJS(),
+  );
 }
 
 export const objectIn = (manifest: Loose[], kind: string, name: string): Loose =>
   manifest.find((object) => object.kind === kind && object.metadata.name === name);
 
-/** The variables of a container, with the pod's `fields` and references such as `$(POD_IP)` filled in. */
-export function variablesOf({ env }: Loose, fields: Readonly<Record<string, string>>): Record<string, string> {
+/**
+ * The variables of a container, with the pod's `fields` and references such as `$(POD_IP)` filled
+ * in.
+ */
+export function variablesOf(
+  { env }: Loose,
+  fields: Readonly<Record<string, string>>,
+): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const { name, value, valueFrom } of env) {
     variables[name] = valueFrom
@@ -36,7 +45,10 @@ export function variablesOf({ env }: Loose, fields: Readonly<Record<string, stri
   return variables;
 }
 
-/** Runs shell commands in `folder`. In place of kubectl, a function copies the files of a secret to `secret-NAME`. */
+/**
+ * Runs shell commands in `folder`. In place of kubectl, a function copies the files of a secret to
+ * `secret-NAME`.
+ */
 export async function runInShell(folder: string, commands: readonly string[]): Promise<string> {
   const script = [
     'set -e',
@@ -45,12 +57,18 @@ export async function runInShell(folder: string, commands: readonly string[]): P
     ...commands,
   ];
   const env = { ...runnerVariables, PATH: process.env.PATH, HOME: folder };
-  return (await promisify(execFile)('bash', ['-c', script.join('\n')], { cwd: folder, env })).stdout;
+  return (await promisify(execFile)('bash', ['-c', script.join('\n')], { cwd: folder, env }))
+    .stdout;
 }
 
 /** The README's commands that create the secret, and those that log in at `port`. */
-export function readmeCommands(port: number): { readonly install: string[]; readonly logIn: string[] } {
-  const all = commandsOf('deploy/kubernetes/README.md').map(({ command }) => command.replace(':7470', `:${port}`));
+export function readmeCommands(port: number): {
+  readonly install: string[];
+  readonly logIn: string[];
+} {
+  const all = commandsOf('deploy/kubernetes/README.md').map(({ command }) =>
+    command.replace(':7470', `:${port}`),
+  );
   const first = all.findIndex((command) => command.startsWith('chasqui login'));
   return { install: all.slice(0, first), logIn: all.slice(first) };
 }
@@ -82,18 +100,33 @@ export class Pod implements AsyncDisposable {
     const { folder, ip, ports, coordinator, zone = '' } = place;
     const name = `chasqui-${ordinal}`;
     const local = (value: string): string => {
-      if (value.startsWith('zookeeper://')) return coordinator!;
-      if (!value.startsWith('/')) return value.replace('0.0.0.0', ip).replace(/:747([012])$/, (_, n) => `:${ports[n]}`);
-      const mount = container.volumeMounts.find(({ mountPath }: Loose) => `${value}/`.startsWith(`${mountPath}/`));
-      if (mount === undefined) throw new Error(`${value} is on no volume`);
-      const secret = volumes.find((volume: Loose) => volume.name === mount.name)?.secret?.secretName;
-      return join(folder, secret ? `secret-${secret}` : `${mount.name}-${name}`, value.slice(mount.mountPath.length));
+      if (value.startsWith('zookeeper://')) {
+        return coordinator!;
+      }
+      if (!value.startsWith('/')) {
+        return value.replace('0.0.0.0', ip).replace(/:747([012])$/, (_, n) => `:${ports[n]}`);
+      }
+      const mount = container.volumeMounts.find(({ mountPath }: Loose) =>
+        `${value}/`.startsWith(`${mountPath}/`),
+      );
+      if (mount === undefined) {
+        throw new Error(`${value} is on no volume`);
+      }
+      const secret = volumes.find((volume: Loose) => volume.name === mount.name)?.secret
+        ?.secretName;
+      return join(
+        folder,
+        secret ? `secret-${secret}` : `${mount.name}-${name}`,
+        value.slice(mount.mountPath.length),
+      );
     };
     const variables = {
       ...environmentOf(image),
       ...variablesOf(container, { 'metadata.name': name, 'status.podIP': ip, [zoneLabel]: zone }),
     };
-    const env = Object.fromEntries(Object.entries(variables).map(([key, value]) => [key, local(value)]));
+    const env = Object.fromEntries(
+      Object.entries(variables).map(([key, value]) => [key, local(value)]),
+    );
     this.#container = container;
     this.#place = place;
     this.local = local;
@@ -111,9 +144,15 @@ export class Pod implements AsyncDisposable {
     const { startupProbe, livenessProbe, readinessProbe } = this.#container;
     for (const { httpGet } of [startupProbe, livenessProbe, readinessProbe]) {
       // Kubernetes repeats a probe too. On a busy machine, a node may lose its peers for a moment.
-      const hasPassedOrEnded = async () => this.#child.exitCode !== null || (await this.#probe(httpGet)) === 200;
-      await waitUntil(`${httpGet.path} passes`, hasPassedOrEnded, { ...slowly, seen: () => this.#output });
-      if (this.#child.exitCode !== null) throw new Error(`The node has ended, and said:\n${this.#output}`);
+      const hasPassedOrEnded = async () =>
+        this.#child.exitCode !== null || (await this.#probe(httpGet)) === 200;
+      await waitUntil(`${httpGet.path} passes`, hasPassedOrEnded, {
+        ...slowly,
+        seen: () => this.#output,
+      });
+      if (this.#child.exitCode !== null) {
+        throw new Error(`The node has ended, and said:\n${this.#output}`);
+      }
     }
   }
 
@@ -132,7 +171,10 @@ export class Pod implements AsyncDisposable {
   async #probe({ path, port, scheme }: Loose): Promise<number> {
     const { containerPort } = this.#container.ports.find(({ name }: Loose) => name === port);
     const url = `${scheme}://${this.#place.ip}:${this.#place.ports[containerPort - 7470]}${path}`;
-    const [response] = await once(get(url, { rejectUnauthorized: false, agent: false }), 'response');
+    const [response] = await once(
+      get(url, { rejectUnauthorized: false, agent: false }),
+      'response',
+    );
     return response.resume().statusCode;
   }
 }

@@ -6,11 +6,20 @@ import { stopMs } from '../../../tui/commands/up/start-child.ts';
 import { parseZooKeeperUrl } from '../../cluster/zookeeper/parse-zookeeper-url.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
-import { type Loose, objectIn, Pod, readManifest, readmeCommands, runInShell, variablesOf } from './kubernetes-pod.ts';
+import {
+  type Loose,
+  objectIn,
+  Pod,
+  readManifest,
+  readmeCommands,
+  runInShell,
+  variablesOf,
+} from './kubernetes-pod.ts';
 
 const single = readManifest('single.yaml');
 const cluster = readManifest('cluster.yaml');
-const podOf = (manifest: Loose[], name: string) => objectIn(manifest, 'StatefulSet', name).spec.template.spec;
+const podOf = (manifest: Loose[], name: string) =>
+  objectIn(manifest, 'StatefulSet', name).spec.template.spec;
 
 test('the single node starts with the secret from the README, passes its probes, and keeps messages over a restart', () =>
   withTemporaryFolder(async (folder) => {
@@ -35,8 +44,13 @@ test('each service, selector and volume refers to something in its manifest', ()
       const service = objectIn(manifest, 'Service', spec.serviceName).spec;
       const names = (items: Loose[]) => items.map((item) => (item.metadata ?? item).name).sort();
       assert.equal([service.selector, spec.selector.matchLabels], [labels, labels], metadata.name);
-      for (const { targetPort } of service.ports) assert.ok(names(containers[0].ports).includes(targetPort));
-      assert.equal(names(containers[0].volumeMounts), names([...volumes, ...spec.volumeClaimTemplates]));
+      for (const { targetPort } of service.ports) {
+        assert.ok(names(containers[0].ports).includes(targetPort));
+      }
+      assert.equal(
+        names(containers[0].volumeMounts),
+        names([...volumes, ...spec.volumeClaimTemplates]),
+      );
     }
   }
 });
@@ -45,12 +59,16 @@ test('the pods of a cluster start together, run on different machines and zones,
   for (const name of ['chasqui', 'zookeeper']) {
     const { replicas, podManagementPolicy, selector } = objectIn(cluster, 'StatefulSet', name).spec;
     assert.equal([replicas, podManagementPolicy], [3, 'Parallel']);
-    assert.equal(podOf(cluster, name).affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution, [
-      { topologyKey: 'kubernetes.io/hostname', labelSelector: selector },
-    ]);
+    assert.equal(
+      podOf(cluster, name).affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution,
+      [{ topologyKey: 'kubernetes.io/hostname', labelSelector: selector }],
+    );
     const [{ topologyKey, labelSelector }] = podOf(cluster, name).topologySpreadConstraints;
     assert.equal([topologyKey, labelSelector], ['topology.kubernetes.io/zone', selector]);
-    assert.equal(objectIn(cluster, 'PodDisruptionBudget', name).spec, { maxUnavailable: 1, selector });
+    assert.equal(objectIn(cluster, 'PodDisruptionBudget', name).spec, {
+      maxUnavailable: 1,
+      selector,
+    });
   }
 });
 
@@ -66,12 +84,17 @@ test('the nodes and the ZooKeeper servers use the host names that Kubernetes giv
   const { ordinals, serviceName } = objectIn(cluster, 'StatefulSet', 'zookeeper').spec;
   const ids: number[] = [0, 1, 2].map((index) => index + ordinals.start);
   const hostOf = (id: number) => `zookeeper-${id}.${serviceName}`;
-  const [nodes, servers] = ['chasqui', 'zookeeper'].map((name) => variablesOf(podOf(cluster, name).containers[0], {}));
+  const [nodes, servers] = ['chasqui', 'zookeeper'].map((name) =>
+    variablesOf(podOf(cluster, name).containers[0], {}),
+  );
   assert.equal(
     parseZooKeeperUrl(nodes!.CHASQUI_NODE_COORDINATOR!).servers,
     ids.map((id) => ({ host: hostOf(id), port: 2181 })),
   );
-  assert.is(servers!.ZOO_SERVERS, ids.map((id) => `server.${id}=${hostOf(id)}:2888:3888;2181`).join(' '));
+  assert.is(
+    servers!.ZOO_SERVERS,
+    ids.map((id) => `server.${id}=${hostOf(id)}:2888:3888;2181`).join(' '),
+  );
   const { clusterIP, publishNotReadyAddresses } = objectIn(cluster, 'Service', serviceName).spec;
   assert.equal([clusterIP, publishNotReadyAddresses], ['None', true]);
 });

@@ -6,7 +6,10 @@ const findMachine = `machine=$MACHINES/\${1#root@}
 [ -d "$machine" ] || { echo "ssh: connect to host \${1#root@} port 22: No route to host" >&2; exit 255; }
 `;
 
-/** A fake ssh. It runs the command locally, with paths and home inside the machine's folder. Only `-qt` gives it the terminal. */
+/**
+ * A fake ssh. It runs the command locally, with paths and home inside the machine's folder. Only
+ * `-qt` gives it the terminal.
+ */
 const ssh = `#!/bin/bash
 set -o pipefail
 [ "$1" = -qt ] && shift || { [ -t 1 ] && { "$0" "$@" | cat; exit; }; }

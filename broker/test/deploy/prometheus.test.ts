@@ -5,20 +5,31 @@ import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { readEnvironmentFile } from './read-unit.ts';
 
-const { global, rule_files: rules, scrape_configs: jobs } = parse(readFileSync('deploy/prometheus.yaml', 'utf8'));
+const {
+  global,
+  rule_files: rules,
+  scrape_configs: jobs,
+} = parse(readFileSync('deploy/prometheus.yaml', 'utf8'));
 
 test('Prometheus reads the nodes of the example, under the name that rules and dashboard ask for, and finds what it needs', () => {
-  const [{ job_name: job, scheme, tls_config: tls, static_configs: hosts, metrics_path: path }, ...none] = jobs;
+  const [
+    { job_name: job, scheme, tls_config: tls, static_configs: hosts, metrics_path: path },
+    ...none
+  ] = jobs;
   assert.equal([none, scheme, path], [[], 'https', undefined]);
   assert.equal(rules, ['alerts.yaml']);
   assert.ok(existsSync(join('deploy', rules[0])));
   assert.is(join('deploy', tls.ca_file), 'certs/ca.pem', 'where the guide lets them be made');
-  const { CHASQUI_NODE_LISTEN: listen } = readEnvironmentFile(readFileSync('deploy/chasqui.env', 'utf8'));
+  const { CHASQUI_NODE_LISTEN: listen } = readEnvironmentFile(
+    readFileSync('deploy/chasqui.env', 'utf8'),
+  );
   assert.is(`${scheme}://${hosts[0].targets[0]}`, listen);
   for (const file of ['alerts.yaml', 'grafana.json']) {
     const named = [...readFileSync(join('deploy', file), 'utf8').matchAll(/job=\\?"([^"\\]*)/g)];
     assert.ok(named.length > 0, file);
-    for (const [, name] of named) assert.is(name, job, file);
+    for (const [, name] of named) {
+      assert.is(name, job, file);
+    }
   }
 });
 

@@ -10,7 +10,10 @@ import { readEnvironmentFile } from './read-unit.ts';
 const test = testUnless(lacksLinux('a shell script'));
 const example = readFileSync('deploy/chasqui.env', 'utf8');
 
-/** Runs provision.sh beside these settings, with stand-ins for ssh and scp. Returns the settings that the machine gets. */
+/**
+ * Runs provision.sh beside these settings, with stand-ins for ssh and scp. Returns the settings
+ * that the machine gets.
+ */
 function provision(settings: string, name = 'n2', address = '192.168.7.2', ...zone: string[]) {
   return withTemporaryFolder(async (folder) => {
     const received = join(folder, 'received.env');
@@ -19,10 +22,14 @@ function provision(settings: string, name = 'n2', address = '192.168.7.2', ...zo
     copyFileSync('deploy/provision.sh', join(folder, 'provision.sh'));
     writeFileSync(join(folder, 'chasqui.env'), settings);
     const env = { PATH: `${folder}:${process.env.PATH}` };
-    const { status, stderr } = spawnSync('sh', [join(folder, 'provision.sh'), name, address, ...zone], {
-      env,
-      encoding: 'utf8',
-    });
+    const { status, stderr } = spawnSync(
+      'sh',
+      [join(folder, 'provision.sh'), name, address, ...zone],
+      {
+        env,
+        encoding: 'utf8',
+      },
+    );
     return {
       status,
       stderr,
@@ -45,7 +52,8 @@ test('a machine gets its own name and address, whichever ones the settings show'
 });
 
 test('a machine gets the zone that is given, instead of that of the settings', async () => {
-  const withZone = (settings: string, zone: string) => provision(settings, 'n2', '192.168.7.2', zone);
+  const withZone = (settings: string, zone: string) =>
+    provision(settings, 'n2', '192.168.7.2', zone);
   for (const settings of [example, `CHASQUI_NODE_ZONE=a\n${example}`]) {
     assert.equal((await withZone(settings, 'b')).got, {
       ...readEnvironmentFile(example),

@@ -11,18 +11,31 @@ export function readDockerfile(text: string): Instruction[][] {
   const stages: Instruction[][] = [];
   for (const line of wholeLines(text)) {
     const [, name, words, rest] = /^([A-Z]+)((?: --[a-z-]+=\S+)*) (.+)$/.exec(line) ?? [];
-    if (name === undefined) throw new Error(`not understood in a Dockerfile: ${line}`);
-    if (name === 'FROM') stages.push([]);
+    if (name === undefined) {
+      throw new Error(`not understood in a Dockerfile: ${line}`);
+    }
+    if (name === 'FROM') {
+      stages.push([]);
+    }
     const options = words!.split(' --').filter((word) => word !== '');
-    stages.at(-1)!.push({ name, rest: rest!, options: Object.fromEntries(options.map((word) => word.split('='))) });
+    stages.at(-1)!.push({
+      name,
+      rest: rest!,
+      options: Object.fromEntries(options.map((word) => word.split('='))),
+    });
   }
   return stages;
 }
 
-/** Parses the exec form, which lets signals reach the program without a shell. Throws for the shell form. */
+/**
+ * Parses the exec form, which lets signals reach the program without a shell. Throws for the shell
+ * form.
+ */
 export function execForm({ rest }: Instruction): string[] {
   const words: unknown = JSON.parse(rest.replace(/^CMD /, ''));
-  if (Array.isArray(words) && words.every((word) => typeof word === 'string')) return words;
+  if (Array.isArray(words) && words.every((word) => typeof word === 'string')) {
+    return words;
+  }
   throw new Error(`not in exec form: ${rest}`);
 }
 
@@ -32,7 +45,9 @@ export function environmentOf(stage: readonly Instruction[]): Record<string, str
   return Object.fromEntries(
     words.map((word) => {
       const [, name, value] = /^([A-Z_]+)=([^'"\\]*)$/.exec(word) ?? [];
-      if (name === undefined) throw new Error(`not understood in ENV: ${word}`);
+      if (name === undefined) {
+        throw new Error(`not understood in ENV: ${word}`);
+      }
       return [name, value!];
     }),
   );

@@ -6,7 +6,10 @@ interface Assignment {
   readonly value: string;
 }
 
-/** Parses a systemd unit file. Refuses syntax that it might misread: continued lines, and keys before a section. */
+/**
+ * Parses a systemd unit file. Refuses syntax that it might misread: continued lines, and keys
+ * before a section.
+ */
 export function readUnit(text: string): Unit {
   const unit = new Map<string, Assignment[]>();
   let section: Assignment[] | undefined;
@@ -16,8 +19,11 @@ export function readUnit(text: string): Unit {
     if (name !== undefined) {
       section = unit.get(name) ?? [];
       unit.set(name, section);
-    } else if (section !== undefined && key !== undefined) section.push({ key, value: value! });
-    else throw new Error(`not understood in a unit: ${line}`);
+    } else if (section !== undefined && key !== undefined) {
+      section.push({ key, value: value! });
+    } else {
+      throw new Error(`not understood in a unit: ${line}`);
+    }
   }
   return unit;
 }
@@ -32,7 +38,9 @@ export function readEnvironmentFile(text: string): Record<string, string> {
   return Object.fromEntries(
     meaningfulLines(text).map((line) => {
       const [, name, value] = /^([A-Z_]+)=([^'"\\]*)$/.exec(line) ?? [];
-      if (name === undefined) throw new Error(`not understood in an environment file: ${line}`);
+      if (name === undefined) {
+        throw new Error(`not understood in an environment file: ${line}`);
+      }
       return [name, value!];
     }),
   );

@@ -20,11 +20,18 @@ export interface SystemFolders {
   readonly credentials: string;
 }
 
-export function runOfService(unit: Unit, folders: SystemFolders, readFile: (path: string) => string): ServiceRun {
-  const values = (key: string) => valuesOf(unit, 'Service', key).map((value) => expanded(value, folders));
+export function runOfService(
+  unit: Unit,
+  folders: SystemFolders,
+  readFile: (path: string) => string,
+): ServiceRun {
+  const values = (key: string) =>
+    valuesOf(unit, 'Service', key).map((value) => expanded(value, folders));
   const one = (key: string) => {
     const [value, ...more] = values(key);
-    if (value === undefined || more.length > 0) throw new Error(`${key}= is not there once`);
+    if (value === undefined || more.length > 0) {
+      throw new Error(`${key}= is not there once`);
+    }
     return value;
   };
   const files = values('EnvironmentFile').map((path) => readEnvironmentFile(readFile(path)));
@@ -43,7 +50,9 @@ export function runOfService(unit: Unit, folders: SystemFolders, readFile: (path
 /** Expands the known specifiers. Refuses any other syntax that systemd would interpret. */
 function expanded(value: string, { state, credentials }: SystemFolders): string {
   const known = value.replaceAll('%S', state).replaceAll('%t/credentials/%n', credentials);
-  if (/[%$'"\\]| {2}/.test(known)) throw new Error(`not understood in a unit: ${value}`);
+  if (/[%$'"\\]| {2}/.test(known)) {
+    throw new Error(`not understood in a unit: ${value}`);
+  }
   return known;
 }
 
@@ -53,6 +62,8 @@ function assignments(value: string): Record<string, string>[] {
 
 function seconds(span: string): number {
   const [, digits] = /^(\d+)s$/.exec(span) ?? [];
-  if (digits === undefined) throw new Error(`not understood as seconds: ${span}`);
+  if (digits === undefined) {
+    throw new Error(`not understood as seconds: ${span}`);
+  }
   return Number(digits);
 }

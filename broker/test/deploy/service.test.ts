@@ -16,13 +16,18 @@ const unitText = readFileSync('deploy/chasqui.service', 'utf8');
 const envText = readFileSync('deploy/chasqui.env', 'utf8');
 
 /** Provides the command and settings that systemd would use on a provisioned machine. */
-function withService(env: string, body: (run: ServiceRun, settings: NodeSettings) => unknown): Promise<void> {
+function withService(
+  env: string,
+  body: (run: ServiceRun, settings: NodeSettings) => unknown,
+): Promise<void> {
   return withTemporaryFolder(async (credentials) => {
     const run = runOfService(readUnit(unitText), { state: '/var/lib', credentials }, (path) => {
       assert.is(path, '/etc/chasqui/chasqui.env');
       return env;
     });
-    for (const { name } of run.credentials) writeFileSync(join(credentials, name), `content of ${name}\n`);
+    for (const { name } of run.credentials) {
+      writeFileSync(join(credentials, name), `content of ${name}\n`);
+    }
     await body(run, await serveSettings(run.command.slice(1), run.env));
   });
 }
@@ -57,8 +62,14 @@ test('the unit runs one of three nodes, over TLS, with the settings of the examp
     assert.equal(state, [settings.data]);
     const loaded = credentials.map(({ name, source }) => [file(name), source]);
     const named = [...new Set(Object.values(env))].filter((value) => value.startsWith(file('')));
-    assert.equal(loaded.map(([path]) => path).sort(), named.sort(), 'what is loaded is used, and nothing else is');
-    for (const { name, source } of credentials) assert.is(source, `/etc/chasqui/${name}`);
+    assert.equal(
+      loaded.map(([path]) => path).sort(),
+      named.sort(),
+      'what is loaded is used, and nothing else is',
+    );
+    for (const { name, source } of credentials) {
+      assert.is(source, `/etc/chasqui/${name}`);
+    }
   }));
 
 test('the example names every variable of a node except the settings file', () => {
@@ -91,7 +102,13 @@ test('the commented-out settings of the example are the defaults', async () => {
 
 test('the unit sandboxes the node, always restarts it and waits for its shutdown', () => {
   const service = (key: string) => valuesOf(readUnit(unitText), 'Service', key).join(' ');
-  for (const key of ['DynamicUser', 'NoNewPrivileges', 'ProtectHome', 'PrivateTmp', 'PrivateDevices']) {
+  for (const key of [
+    'DynamicUser',
+    'NoNewPrivileges',
+    'ProtectHome',
+    'PrivateTmp',
+    'PrivateDevices',
+  ]) {
     assert.is(service(key), 'yes', key);
   }
   assert.is(service('ProtectSystem'), 'strict');
@@ -110,7 +127,8 @@ test('unit syntax that the test parser does not know is refused', () => {
   assert.throws(() => readEnvironmentFile('A="x"'), /not understood/);
   for (const [lines, reason] of [
     ['ExecStart=%h/x', /not understood in a unit: %h/],
-    ['ExecStart=%d/x', /not understood in a unit: %d/], // systemd before 251 does not know it either.
+    // systemd before 251 does not know it either.
+    ['ExecStart=%d/x', /not understood in a unit: %d/],
     ['ExecStart=x $Y', /not understood in a unit: x/],
     ['ExecStart=x\nExecStart=y', /ExecStart= is not there once/],
     ['ExecStart=x\nTimeoutStopSec=1min', /not understood as seconds/],

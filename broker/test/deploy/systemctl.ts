@@ -1,10 +1,18 @@
 /**
- * A fake systemctl for the machine in the folder `MACHINE`. It runs one service from its unit file, as the current user
- * and without sandboxing. `PROGRAM` replaces /opt/chasqui.
+ * A fake systemctl for the machine in the folder `MACHINE`. It runs one service from its unit file,
+ * as the current user and without sandboxing. `PROGRAM` replaces /opt/chasqui.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -33,10 +41,16 @@ function runningPid(): number | undefined {
 }
 
 async function start(): Promise<void> {
-  if (runningPid() !== undefined) return;
+  if (runningPid() !== undefined) {
+    return;
+  }
   const run = service();
-  for (const folder of [credentials, ...run.state]) mkdirSync(folder, { recursive: true });
-  for (const { name, source } of run.credentials) copyFileSync(source, join(credentials, name));
+  for (const folder of [credentials, ...run.state]) {
+    mkdirSync(folder, { recursive: true });
+  }
+  for (const { name, source } of run.credentials) {
+    copyFileSync(source, join(credentials, name));
+  }
   const log = openSync(join(runtime, 'chasqui.log'), 'a');
   const [command, ...args] = run.command as [string, ...string[]];
   const env = { PATH, ...runnerVariables, ...run.env };
@@ -48,9 +62,13 @@ async function start(): Promise<void> {
 
 async function stop(): Promise<void> {
   const pid = runningPid();
-  if (pid === undefined) return;
+  if (pid === undefined) {
+    return;
+  }
   process.kill(pid, 'SIGTERM');
-  await waitUntil('the service has ended at SIGTERM', () => !processIsAlive(pid), { deadlineMs: service().stopMs });
+  await waitUntil('the service has ended at SIGTERM', () => !processIsAlive(pid), {
+    deadlineMs: service().stopMs,
+  });
   rmSync(pidFile);
 }
 

@@ -13,11 +13,15 @@ test('systemd understands all of the unit', () =>
     const file = join(folder, 'chasqui.service');
     const said = (text: string) => {
       writeFileSync(file, text.replaceAll('/opt/chasqui', process.cwd()));
-      return spawnSync('systemd-analyze', ['verify', '--man=no', file], { encoding: 'utf8' }).stderr.split('\n');
+      return spawnSync('systemd-analyze', ['verify', '--man=no', file], {
+        encoding: 'utf8',
+      }).stderr.split('\n');
     };
     // These keys need systemd 254 or 260. Older versions ignore them.
-    const isOld = (line: string) => /Unknown key.*'(?:Restart(?:Steps|MaxDelaySec)|RefreshOnReload)'/.test(line);
-    const ours = (lines: string[]) => lines.filter((line) => line.includes('chasqui.service') && !isOld(line));
+    const isOld = (line: string) =>
+      /Unknown key.*'(?:Restart(?:Steps|MaxDelaySec)|RefreshOnReload)'/.test(line);
+    const ours = (lines: string[]) =>
+      lines.filter((line) => line.includes('chasqui.service') && !isOld(line));
     assert.equal(ours(said(unitText)), []);
     assert.is(ours(said(unitText.replace('ProtectHome', 'ProtectHouse'))).length, 1);
   }));

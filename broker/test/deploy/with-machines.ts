@@ -1,4 +1,12 @@
-import { cpSync, globSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { installProgram } from '../readme/install-program.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
@@ -13,7 +21,10 @@ const shownSubnet = '10.0.0.';
 const machinesMax = 5;
 const parts = ['root', 'etc', 'run', 'var/lib'] as const;
 
-/** Simulated machines, as an operator's workstation sees them. Each is a folder with a loopback address. */
+/**
+ * Simulated machines, as an operator's workstation sees them. Each is a folder with a loopback
+ * address.
+ */
 export interface Machines {
   /** The operator's shell, in a clone and with an empty home. */
   readonly shell: Shell;
@@ -22,10 +33,13 @@ export interface Machines {
 }
 
 /**
- * Provides empty machines. Three run ZooKeeper with `deploy/zoo.cfg`, unless `zookeeper` is false. They end with the
- * shell or this process.
+ * Provides empty machines. Three run ZooKeeper with `deploy/zoo.cfg`, unless `zookeeper` is false.
+ * They end with the shell or this process.
  */
-export function withMachines<T>(body: (machines: Machines) => Promise<T>, { zookeeper = true } = {}): Promise<T> {
+export function withMachines<T>(
+  body: (machines: Machines) => Promise<T>,
+  { zookeeper = true } = {},
+): Promise<T> {
   return withSubnet((subnet) =>
     withTemporaryFolder((folder) => {
       const here = (text: string) =>
@@ -44,11 +58,20 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>, { zook
   );
 }
 
-/** Creates the program's folder, with the machines' addresses in `deploy/`. The compiled code is only linked. */
+/**
+ * Creates the program's folder, with the machines' addresses in `deploy/`. The compiled code is
+ * only linked.
+ */
 function makeProgram(program: string, here: Machines['here']): string {
-  for (const name of ['chasqui', 'deploy']) cpSync(name, join(program, name), { recursive: true });
-  for (const name of ['dist', 'node_modules']) symlinkSync(realpathSync(name), join(program, name));
-  for (const file of globSync(join(program, 'deploy/*.*'))) writeFileSync(file, here(readFileSync(file, 'utf8')));
+  for (const name of ['chasqui', 'deploy']) {
+    cpSync(name, join(program, name), { recursive: true });
+  }
+  for (const name of ['dist', 'node_modules']) {
+    symlinkSync(realpathSync(name), join(program, name));
+  }
+  for (const file of globSync(join(program, 'deploy/*.*'))) {
+    writeFileSync(file, here(readFileSync(file, 'utf8')));
+  }
   return program;
 }
 
@@ -56,14 +79,24 @@ const escaped = (text: string) => text.replaceAll('.', '\\.');
 
 /** Creates the machines and returns their folders. */
 function makeMachines(folder: string, subnet: string): string[] {
-  const places = Array.from({ length: machinesMax }, (_, index) => join(folder, `${subnet}${index + 1}`));
-  for (const place of places) for (const part of parts) mkdirSync(join(place, part), { recursive: true });
+  const places = Array.from({ length: machinesMax }, (_, index) =>
+    join(folder, `${subnet}${index + 1}`),
+  );
+  for (const place of places) {
+    for (const part of parts) {
+      mkdirSync(join(place, part), { recursive: true });
+    }
+  }
   return places;
 }
 
 function showLogs(folder: string, servers: readonly ZooKeeperServer[]): void {
-  for (const { id, output } of servers) console.error(`ZooKeeper ${id}:\n${output}`);
-  for (const log of globSync(join(folder, '*/run/chasqui.log'))) console.error(`${log}:\n${readFileSync(log, 'utf8')}`);
+  for (const { id, output } of servers) {
+    console.error(`ZooKeeper ${id}:\n${output}`);
+  }
+  for (const log of globSync(join(folder, '*/run/chasqui.log'))) {
+    console.error(`${log}:\n${readFileSync(log, 'utf8')}`);
+  }
 }
 
 function desk(folder: string, program: string): Parameters<typeof withShell>[0] {
@@ -82,7 +115,13 @@ function startServers(places: readonly string[], subnet: string): ZooKeeperServe
   const { clientPort, settings } = guideSettings(hosts);
   return places.map((place, index) => {
     const host = hosts[index]!;
-    const server = new ZooKeeperServer({ folder: join(place, 'run'), id: index + 1, clientPort, settings, host });
+    const server = new ZooKeeperServer({
+      folder: join(place, 'run'),
+      id: index + 1,
+      clientPort,
+      settings,
+      host,
+    });
     server.start();
     writeFileSync(join(place, 'run/zookeeper.pid'), `${server.pid}\n`);
     return server;

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 const port = 7470;
 
 /**
- * Reserves a loopback subnet `127.X.Y.` for programs with fixed ports, by listening on its last address. So parallel
- * runs do not collide, and a killed process frees its subnet.
+ * Reserves a loopback subnet `127.X.Y.` for programs with fixed ports, by listening on its last
+ * address. So parallel runs do not collide, and a killed process frees its subnet.
  */
 export async function withSubnet<T>(body: (subnet: string) => Promise<T>): Promise<T> {
   const subnet = `127.${randomInt(1, 255)}.${randomInt(256)}.`;
@@ -14,7 +14,9 @@ export async function withSubnet<T>(body: (subnet: string) => Promise<T>): Promi
   try {
     await once(owner, 'listening');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return withSubnet(body);
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') {
+      return withSubnet(body);
+    }
     throw error;
   }
   try {

@@ -18,11 +18,20 @@ test('ZooKeeper notices a silent leader within a third of a session', () => {
 
 test('compose and Kubernetes give ZooKeeper the times of zoo.cfg', () => {
   const { services } = parse(readFileSync('deploy/compose.yaml', 'utf8'), { merge: true });
-  const objects = parseAllDocuments(readFileSync('deploy/kubernetes/cluster.yaml', 'utf8')).map((one) => one.toJS());
-  const { spec } = objects.find(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'zookeeper');
+  const objects = parseAllDocuments(readFileSync('deploy/kubernetes/cluster.yaml', 'utf8')).map(
+    (one) => one.toJS(),
+  );
+  const { spec } = objects.find(
+    ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'zookeeper',
+  );
   const variables: { name: string; value: string }[] = spec.template.spec.containers[0].env;
   const ofPod = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
-  for (const env of [services.zk1.environment, services.zk2.environment, services.zk3.environment, ofPod]) {
+  for (const env of [
+    services.zk1.environment,
+    services.zk2.environment,
+    services.zk3.environment,
+    ofPod,
+  ]) {
     const times = [env.ZOO_TICK_TIME, env.ZOO_INIT_LIMIT, env.ZOO_SYNC_LIMIT];
     assert.equal(times.map(String), [tickTime, initLimit, syncLimit]);
   }

@@ -11,7 +11,10 @@ const { kills, seed } = killSettings(2);
 test('a cluster whose nodes all lose their power at once loses, doubles and revives nothing that was confirmed', async () => {
   const report = await cutPowerOfAll(kills, seed);
   assert.equal(report.violations, [], `repeat with: SEED=${seed} npm test -- cluster-power-cuts`);
-  assert.ok(report.confirmed > kills * 50 && report.acked > 0, `too little happened: ${JSON.stringify(report)}`);
+  assert.ok(
+    report.confirmed > kills * 50 && report.acked > 0,
+    `too little happened: ${JSON.stringify(report)}`,
+  );
 });
 
 test.run();

@@ -30,7 +30,9 @@ export interface StormReport {
   readonly confirmed: number;
   readonly acked: number;
   readonly violations: readonly string[];
-  /** The send latency of a low-traffic producer between crashes. Undefined if no send was measured. */
+  /**
+   * The send latency of a low-traffic producer between crashes. Undefined if no send was measured.
+   */
   readonly neighbour: SendFigures | undefined;
 }
 
@@ -56,11 +58,16 @@ export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise
 }
 
 /**
- * Sends and acks continuously while the broker is crashed at random moments derived from `seed`. Then drains the queues
- * and reports broken guarantees. A client stays with REST after its socket broke. So every second crash, from the
- * first on, meets a new client that is seen to use its socket.
+ * Sends and acks continuously while the broker is crashed at random moments derived from `seed`.
+ * Then drains the queues and reports broken guarantees. A client stays with REST after its socket
+ * broke. So every second crash, from the first on, meets a new client that is seen to use its
+ * socket.
  */
-export async function stormThrough(stormed: Stormed, interruptions: number, seed: number): Promise<StormReport> {
+export async function stormThrough(
+  stormed: Stormed,
+  interruptions: number,
+  seed: number,
+): Promise<StormReport> {
   await using clients = new AsyncDisposableStack();
   let client = clients.use(await connectTo(stormed));
   const ledger = new StormLedger();
@@ -77,7 +84,9 @@ export async function stormThrough(stormed: Stormed, interruptions: number, seed
   const times: Interruption[] = [];
   const interrupt = async () => {
     if (times.length % 2 === 0) {
-      if (times.length > 0) client = clients.use(await connectTo(stormed));
+      if (times.length > 0) {
+        client = clients.use(await connectTo(stormed));
+      }
       await untilOnSocket(() => ledger.confirmedCount, 2 * queues.length * sendersPerQueue);
     }
     const from = Date.now();
@@ -102,13 +111,28 @@ export async function stormThrough(stormed: Stormed, interruptions: number, seed
     miscounted.push(...(await countAgain(client, queue, ledger)));
   }
   const { confirmedCount, ackedCount } = ledger;
-  const violations = [...ledger.violations(), ...ledger.unsettled(), ...miscounted, ...miscountsIn(stormed.log())];
-  return { interruptions, confirmed: confirmedCount, acked: ackedCount, violations, neighbour: figures };
+  const violations = [
+    ...ledger.violations(),
+    ...ledger.unsettled(),
+    ...miscounted,
+    ...miscountsIn(stormed.log()),
+  ];
+  return {
+    interruptions,
+    confirmed: confirmedCount,
+    acked: ackedCount,
+    violations,
+    neighbour: figures,
+  };
 }
 
-/** Returns the violations, and a complaint if sends were slow. Tests ignore speed, because they share the machine. */
+/**
+ * Returns the violations, and a complaint if sends were slow. Tests ignore speed, because they
+ * share the machine.
+ */
 export function complaintsOf({ violations, neighbour }: StormReport): readonly string[] {
-  const slow = neighbour === undefined ? 'no send of the neighbour was measured' : slownessOf(neighbour);
+  const slow =
+    neighbour === undefined ? 'no send of the neighbour was measured' : slownessOf(neighbour);
   return slow === undefined ? violations : [...violations, slow];
 }
 
@@ -117,7 +141,10 @@ export function describeNeighbour({ neighbour }: StormReport): string {
   return neighbour === undefined ? 'neighbour: nothing was measured' : describeSends(neighbour);
 }
 
-/** Crashes the broker repeatedly, each time after a random number of confirmed sends, with requests in flight. */
+/**
+ * Crashes the broker repeatedly, each time after a random number of confirmed sends, with requests
+ * in flight.
+ */
 async function interruptAtRandom(
   stormed: Stormed,
   ledger: StormLedger,
@@ -136,7 +163,12 @@ async function interruptAtRandom(
 
 let next = 0;
 
-async function send(current: () => Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
+async function send(
+  current: () => Client,
+  queue: string,
+  ledger: StormLedger,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     const n = next++;
     ledger.sending(n, queue);
@@ -146,21 +178,37 @@ async function send(current: () => Client, queue: string, ledger: StormLedger, s
         .send({ payload: payloadOf(n) });
       ledger.confirmed(n, id);
     } catch (error) {
-      // After a retryable error the message may still be delivered. Only a permanent refusal is recorded.
+      // After a retryable error the message may still be delivered. Only a permanent refusal is
+      // recorded.
       const { retryable } = error as { retryable?: boolean };
-      if (retryable === false) ledger.refused(n);
+      if (retryable === false) {
+        ledger.refused(n);
+      }
     }
   }
 }
 
-/** Consumes until aborted. Acks two of every three messages, and lets the third one's lease expire. */
-async function consume(current: () => Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
+/**
+ * Consumes until aborted. Acks two of every three messages, and lets the third one's lease expire.
+ */
+async function consume(
+  current: () => Client,
+  queue: string,
+  ledger: StormLedger,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     const client = current();
-    const deliveries = await client.messages.receive(queue, { max: 50, waitMs: 200 }, { signal }).catch(() => []);
-    for (const { id, payload } of deliveries) ledger.delivered(queue, id, payload);
+    const deliveries = await client.messages
+      .receive(queue, { max: 50, waitMs: 200 }, { signal })
+      .catch(() => []);
+    for (const { id, payload } of deliveries) {
+      ledger.delivered(queue, id, payload);
+    }
     const acked = deliveries.filter((_, index) => index % 3 !== 2);
-    if (acked.length > 0) await ack(client, queue, acked, ledger).catch(() => {});
+    if (acked.length > 0) {
+      await ack(client, queue, acked, ledger).catch(() => {});
+    }
   }
 }
 
@@ -175,27 +223,44 @@ async function ack(
   deliveries: readonly Delivered[],
   ledger: StormLedger,
 ): Promise<void> {
-  for (const { id } of deliveries) ledger.acking(id);
-  const { results } = await client.messages.settle(queue, { ack: deliveries.map(({ lease }) => lease) });
+  for (const { id } of deliveries) {
+    ledger.acking(id);
+  }
+  const { results } = await client.messages.settle(queue, {
+    ack: deliveries.map(({ lease }) => lease),
+  });
   results.forEach((result, index) => {
-    if ('outcome' in result) ledger.ackConfirmed(deliveries[index]!.id);
+    if ('outcome' in result) {
+      ledger.ackConfirmed(deliveries[index]!.id);
+    }
   });
 }
 
 async function drain(client: Client, queue: string, ledger: StormLedger): Promise<void> {
   while (true) {
     const { counts } = await client.queues.info(queue);
-    if (counts.ready + counts.leased + counts.scheduled === 0) return;
+    if (counts.ready + counts.leased + counts.scheduled === 0) {
+      return;
+    }
     const deliveries = await client.messages.receive(queue, { max: 500, waitMs: 1_500 });
-    for (const { id, payload } of deliveries) ledger.delivered(queue, id, payload);
-    if (deliveries.length > 0) await ack(client, queue, deliveries, ledger);
+    for (const { id, payload } of deliveries) {
+      ledger.delivered(queue, id, payload);
+    }
+    if (deliveries.length > 0) {
+      await ack(client, queue, deliveries, ledger);
+    }
   }
 }
 
-/** Checks that a drained queue's accepted and acked counts both equal the number of messages that clients saw. */
+/**
+ * Checks that a drained queue's accepted and acked counts both equal the number of messages that
+ * clients saw.
+ */
 async function countAgain(client: Client, queue: string, ledger: StormLedger): Promise<string[]> {
   const { accepted, acked } = (await client.queues.info(queue)).counts;
   const seen = ledger.countOf(queue);
-  if (accepted === seen && acked === seen) return [];
+  if (accepted === seen && acked === seen) {
+    return [];
+  }
   return [`${queue} counts ${accepted} accepted and ${acked} acked, the clients saw ${seen}`];
 }

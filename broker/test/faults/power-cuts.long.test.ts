@@ -10,7 +10,10 @@ const { kills, seed } = killSettings(3);
 test('a node whose power is cut in the middle of sends and acks loses, doubles and revives nothing that was confirmed', async () => {
   const report = await cutPowerAgainAndAgain(kills, seed);
   assert.equal(report.violations, [], `repeat with: SEED=${seed} npm test -- power-cuts`);
-  assert.ok(report.confirmed > kills * 50 && report.acked > 0, `too little happened: ${JSON.stringify(report)}`);
+  assert.ok(
+    report.confirmed > kills * 50 && report.acked > 0,
+    `too little happened: ${JSON.stringify(report)}`,
+  );
 });
 
 test('the same finds out a node whose SQLite does not sync each commit', async () => {

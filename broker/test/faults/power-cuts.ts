@@ -6,17 +6,31 @@ import { prepareStorm, type StormReport, stormThrough } from './interrupted-stor
 
 type Environment = Readonly<Record<string, string>>;
 
-/** Makes fsync slower than a round trip through the cluster, to expose confirmations that do not wait for it. */
+/**
+ * Makes fsync slower than a round trip through the cluster, to expose confirmations that do not
+ * wait for it.
+ */
 const slowSyncs = { POWER_SYNC_MS: '100' };
 
-/** Simulates repeated power cuts on a node under load. Each loses all or a random part of the unsynced writes. */
-export function cutPowerAgainAndAgain(cuts: number, seed: number, environment: Environment = {}): Promise<StormReport> {
+/**
+ * Simulates repeated power cuts on a node under load. Each loses all or a random part of the
+ * unsynced writes.
+ */
+export function cutPowerAgainAndAgain(
+  cuts: number,
+  seed: number,
+  environment: Environment = {},
+): Promise<StormReport> {
   return withNodeProcess({}, (node) => stormWithCuts([node], node.token, cuts, seed, environment));
 }
 
-/** Simulates repeated power cuts on all three nodes of a loaded cluster at once. ZooKeeper stays up. */
+/**
+ * Simulates repeated power cuts on all three nodes of a loaded cluster at once. ZooKeeper stays up.
+ */
 export function cutPowerOfAll(cuts: number, seed: number): Promise<StormReport> {
-  return withCluster((rig) => stormWithCuts([...rig.nodes.values()], rig.token, cuts, seed, slowSyncs));
+  return withCluster((rig) =>
+    stormWithCuts([...rig.nodes.values()], rig.token, cuts, seed, slowSyncs),
+  );
 }
 
 async function stormWithCuts(

@@ -10,8 +10,14 @@ const shown = 20;
 
 type Storm = readonly [what: string, run: (cuts: number, seed: number) => Promise<StormReport>];
 
-/** Runs power-cut tests on a single node and on a cluster until the time is up. Returns whether all passed. */
-export async function runPowerCuts(options: { readonly minutes: number; readonly seed?: number }): Promise<boolean> {
+/**
+ * Runs power-cut tests on a single node and on a cluster until the time is up. Returns whether all
+ * passed.
+ */
+export async function runPowerCuts(options: {
+  readonly minutes: number;
+  readonly seed?: number;
+}): Promise<boolean> {
   const missing = missingPowerCuts();
   if (missing !== undefined) {
     console.log(`no power cuts: ${missing}`);
@@ -19,12 +25,17 @@ export async function runPowerCuts(options: { readonly minutes: number; readonly
   }
   const storms: Storm[] = [['a node', cutPowerAgainAndAgain]];
   const lacksZookeeper = missingPackage(...zookeeperPackages);
-  if (lacksZookeeper === undefined) storms.push(['a cluster of three at once', cutPowerOfAll]);
-  else console.log(`without clusters: ${lacksZookeeper}`);
+  if (lacksZookeeper === undefined) {
+    storms.push(['a cluster of three at once', cutPowerOfAll]);
+  } else {
+    console.log(`without clusters: ${lacksZookeeper}`);
+  }
   const until = performance.now() + options.minutes * 60_000;
   let violated = 0;
   for (let seed = options.seed ?? randomInt(1_000_000); performance.now() < until; seed++) {
-    for (const [what, run] of storms) violated += show(what, seed, await run(cutsPerSeed, seed));
+    for (const [what, run] of storms) {
+      violated += show(what, seed, await run(cutsPerSeed, seed));
+    }
   }
   return violated === 0;
 }
@@ -32,10 +43,16 @@ export async function runPowerCuts(options: { readonly minutes: number; readonly
 function show(what: string, seed: number, report: StormReport): number {
   const { interruptions, confirmed, acked } = report;
   const violations = complaintsOf(report);
-  console.log(`power of ${what} cut ${interruptions} times, ${confirmed} confirmed, ${acked} acked, seed ${seed}`);
+  console.log(
+    `power of ${what} cut ${interruptions} times, ${confirmed} confirmed, ${acked} acked, seed ${seed}`,
+  );
   console.log(describeNeighbour(report));
   console.log(`violations: ${violations.length}`);
-  for (const violation of violations.slice(0, shown)) console.log(`  ${violation}`);
-  if (violations.length > 0) console.log(`repeat with: npm run faults -- --power --minutes 0.1 --seed ${seed}`);
+  for (const violation of violations.slice(0, shown)) {
+    console.log(`  ${violation}`);
+  }
+  if (violations.length > 0) {
+    console.log(`repeat with: npm run faults -- --power --minutes 0.1 --seed ${seed}`);
+  }
   return violations.length;
 }

@@ -30,14 +30,20 @@ test('a send without an answer may have happened or not', () => {
 });
 
 test('a confirmed message that never comes out is found', () => {
-  assert.match(confirmedOne().violations().join(), /message 1 was confirmed as 7-1 and never came out/);
+  assert.match(
+    confirmedOne().violations().join(),
+    /message 1 was confirmed as 7-1 and never came out/,
+  );
 });
 
 test('a message that came out, was not acked and never came again is found', () => {
   const ledger = confirmedOne();
   ledger.delivered('orders', '7-1', payloadOf(1));
   assert.equal(ledger.violations(), []);
-  assert.match(ledger.unsettled().join(), /message 1 \(7-1\) was confirmed and is gone without an ack/);
+  assert.match(
+    ledger.unsettled().join(),
+    /message 1 \(7-1\) was confirmed and is gone without an ack/,
+  );
   ledger.acking('7-1'); // The response is lost, so the ack may or may not have taken effect.
   assert.equal(ledger.unsettled(), []);
 });
@@ -59,7 +65,10 @@ test('an id that stands for two messages is found', () => {
   ledger.sending(2, 'orders');
   ledger.confirmed(2, '7-1');
   ledger.delivered('orders', '7-1', payloadOf(1));
-  assert.match(ledger.violations().join(), /7-1 was confirmed as message 2 although it is message 1/);
+  assert.match(
+    ledger.violations().join(),
+    /7-1 was confirmed as message 2 although it is message 1/,
+  );
 });
 
 test('a delivery after a confirmed ack is found', () => {

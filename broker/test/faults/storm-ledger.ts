@@ -8,7 +8,8 @@ import { EventEmitter } from 'node:events';
  * 2. No message has two ids, and no two messages share an id.
  * 3. A message is never delivered after its ack was confirmed.
  * 4. Every delivered message was sent to that queue with that payload, and was not refused.
- * 5. After the queues are drained, an ack was sent for every confirmed message. A delivery alone is not enough.
+ * 5. After the queues are drained, an ack was sent for every confirmed message. A delivery alone is
+ *    not enough.
  */
 export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   readonly #sentTo = new Map<number, string>();
@@ -42,16 +43,25 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
     const n = numberIn(payload);
     const sentTo = n === undefined ? undefined : this.#sentTo.get(n);
     if (n === undefined || sentTo === undefined) {
-      this.#violations.push(`${id} came out of ${queue} and nobody sent it: ${JSON.stringify(payload)}`);
+      this.#violations.push(
+        `${id} came out of ${queue} and nobody sent it: ${JSON.stringify(payload)}`,
+      );
       return;
     }
-    if (sentTo !== queue) this.#violations.push(`message ${n} was sent to ${sentTo} and came out of ${queue}`);
-    if (this.#acked.has(id)) this.#violations.push(`message ${n} (${id}) came out after its ack was confirmed`);
+    if (sentTo !== queue) {
+      this.#violations.push(`message ${n} was sent to ${sentTo} and came out of ${queue}`);
+    }
+    if (this.#acked.has(id)) {
+      this.#violations.push(`message ${n} (${id}) came out after its ack was confirmed`);
+    }
     this.#delivered.add(id);
     this.#link(n, id, 'came out');
   }
 
-  /** Records that an ack is about to be sent. From now on the message may be gone, even without a response. */
+  /**
+   * Records that an ack is about to be sent. From now on the message may be gone, even without a
+   * response.
+   */
   acking(id: string): void {
     this.#acking.add(id);
   }
@@ -87,8 +97,8 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   }
 
   /**
-   * Lists confirmed messages that no consumer tried to ack. Once the queues are drained, these count as lost, even if
-   * they were delivered before.
+   * Lists confirmed messages that no consumer tried to ack. Once the queues are drained, these
+   * count as lost, even if they were delivered before.
    */
   unsettled(): string[] {
     return [...this.#receipts]
@@ -99,20 +109,33 @@ export class StormLedger extends EventEmitter<{ confirmed: []; acked: [] }> {
   #link(n: number, id: string, how: string): void {
     const knownId = this.#ids.get(n) ?? id;
     const knownNumber = this.#numbers.get(id) ?? n;
-    if (knownId !== id) this.#violations.push(`message ${n} ${how} as ${id} although it is ${knownId}`);
-    if (knownNumber !== n) this.#violations.push(`${id} ${how} as message ${n} although it is message ${knownNumber}`);
+    if (knownId !== id) {
+      this.#violations.push(`message ${n} ${how} as ${id} although it is ${knownId}`);
+    }
+    if (knownNumber !== n) {
+      this.#violations.push(`${id} ${how} as message ${n} although it is message ${knownNumber}`);
+    }
     this.#ids.set(n, knownId);
     this.#numbers.set(id, knownNumber);
   }
 }
 
-/** Builds a payload from a message number and text derived from it, so that corruption is detectable. */
+/**
+ * Builds a payload from a message number and text derived from it, so that corruption is
+ * detectable.
+ */
 export function payloadOf(n: number): { readonly n: number; readonly text: string } {
   return { n, text: `${n}·`.repeat(1 + (n % 40)) };
 }
 
 function numberIn(payload: unknown): number | undefined {
-  if (typeof payload !== 'object' || payload === null || !('n' in payload) || typeof payload.n !== 'number')
+  if (
+    typeof payload !== 'object' ||
+    payload === null ||
+    !('n' in payload) ||
+    typeof payload.n !== 'number'
+  ) {
     return undefined;
+  }
   return JSON.stringify(payload) === JSON.stringify(payloadOf(payload.n)) ? payload.n : undefined;
 }

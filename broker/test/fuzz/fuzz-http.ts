@@ -32,9 +32,13 @@ class Caller {
 
   async #logIn(): Promise<string> {
     this.#users += 1;
-    const body = JSON.stringify({ username: `${this.#name}-${this.#users}`, password: 'correct horse' });
+    const body = JSON.stringify({
+      username: `${this.#name}-${this.#users}`,
+      password: 'correct horse',
+    });
     const headers = { 'content-type': 'application/json' };
-    const post = (path: string) => fetch(`${this.#address}${path}`, { method: 'POST', headers, body });
+    const post = (path: string) =>
+      fetch(`${this.#address}${path}`, { method: 'POST', headers, body });
     await post('/v1/users');
     const answer = await post('/v1/sessions');
     return ((await answer.json()) as { accessToken: string }).accessToken;
@@ -58,7 +62,9 @@ class Caller {
     const text = await answer.text();
     // Wrong passwords and refresh tokens are 401, too.
     const isLoggedOut = answer.status === 401 && !/^\/v1\/(sessions|me\/password)/.test(path);
-    if (isLoggedOut && this.#token === logIn) this.#token = undefined;
+    if (isLoggedOut && this.#token === logIn) {
+      this.#token = undefined;
+    }
     return { status: answer.status, text };
   }
 
@@ -75,23 +81,43 @@ class Caller {
 const isOvertaken = (text: string): boolean =>
   /"code":"partition_unavailable","detail":"The \w+ (?:was|is being) /.test(text);
 
-/** Sends valid and corrupted requests to every operation of a running node. Throws on an internal error or no answer. */
-export async function fuzzHttp(address: string, runs: number, seed: number, counts: FuzzCounts): Promise<void> {
+/**
+ * Sends valid and corrupted requests to every operation of a running node. Throws on an internal
+ * error or no answer.
+ */
+export async function fuzzHttp(
+  address: string,
+  runs: number,
+  seed: number,
+  counts: FuzzCounts,
+): Promise<void> {
   const document = (await (await fetch(`${address}/openapi.json`)).json()) as object;
   const caller = new Caller(address, `fuzzer-${seed}`);
   await caller.makeThings();
-  const requests = fc.sample(fc.tuple(requestArbitrary(document), fc.boolean()), { numRuns: runs, seed }).values();
+  const requests = fc
+    .sample(fc.tuple(requestArbitrary(document), fc.boolean()), { numRuns: runs, seed })
+    .values();
   const worker = async (): Promise<void> => {
     for (const [drawn, isAimed] of requests) {
-      // Log-outs are skipped, because a new user would have fewer rights to the things created so far.
-      if (drawn.method === 'DELETE' && drawn.path === '/v1/sessions') continue;
+      // Log-outs are skipped, because a new user would have fewer rights to the things created so
+      // far.
+      if (drawn.method === 'DELETE' && drawn.path === '/v1/sessions') {
+        continue;
+      }
       const request = aimed(drawn, isAimed);
       const { status, text } = await caller.call(request).catch((cause) => {
-        throw new Error(`No answer (${cause.cause ?? cause}), seed ${seed}: ${JSON.stringify(request)}`, { cause });
+        throw new Error(
+          `No answer (${cause.cause ?? cause}), seed ${seed}: ${JSON.stringify(request)}`,
+          { cause },
+        );
       });
       counts.add(String(status));
-      if (status >= 500 && !isOvertaken(text)) throw new Error(`${text}, seed ${seed}: ${JSON.stringify(request)}`);
-      if (request.method === 'DELETE' && status === 204) await caller.makeThings();
+      if (status >= 500 && !isOvertaken(text)) {
+        throw new Error(`${text}, seed ${seed}: ${JSON.stringify(request)}`);
+      }
+      if (request.method === 'DELETE' && status === 204) {
+        await caller.makeThings();
+      }
     }
   };
   await Promise.all(Array.from({ length: atOnce }, worker));

@@ -22,10 +22,20 @@ interface Aim {
 /** Points a random call at ids that probably exist, so that it reaches more code. */
 function aimed(call: PeerCall): PeerCall {
   const aim = structuredClone(call) as Aim;
-  if (aim.partition !== undefined) aim.partition = 1 + (aim.partition % partitions);
-  if (aim.input?.group !== undefined) aim.input.group %= ids;
-  if (aim.input?.waitMs !== undefined) aim.input.waitMs = 0;
-  for (const { message } of aim.input?.messages ?? []) if (message) message.stream = (message.stream ?? 0) % ids;
+  if (aim.partition !== undefined) {
+    aim.partition = 1 + (aim.partition % partitions);
+  }
+  if (aim.input?.group !== undefined) {
+    aim.input.group %= ids;
+  }
+  if (aim.input?.waitMs !== undefined) {
+    aim.input.waitMs = 0;
+  }
+  for (const { message } of aim.input?.messages ?? []) {
+    if (message) {
+      message.stream = (message.stream ?? 0) % ids;
+    }
+  }
   return aim as PeerCall;
 }
 
@@ -38,25 +48,35 @@ const damage: fc.Arbitrary<Damage> = fc.oneof(
 /** The call after encoding, damage and decoding. Undefined if it cannot be decoded. */
 function received(call: PeerCall, damaged: Damage): PeerCall | undefined {
   const bytes = Buffer.from(encodeCall(call));
-  if (damaged !== undefined && bytes.length > 0) bytes[damaged[0] % bytes.length] = damaged[1];
+  if (damaged !== undefined && bytes.length > 0) {
+    bytes[damaged[0] % bytes.length] = damaged[1];
+  }
   try {
     return decodeCall(bytes);
   } catch (error) {
-    if (error instanceof Malformed || error instanceof BrokerError) return undefined;
+    if (error instanceof Malformed || error instanceof BrokerError) {
+      return undefined;
+    }
     throw error;
   }
 }
 
 /**
- * Gives up on an answer after some turns of the event loop. Some calls wait for an event, and the clock stands still
- * here.
+ * Gives up on an answer after some turns of the event loop. Some calls wait for an event, and the
+ * clock stands still here.
  */
 async function someTurns(): Promise<{ readonly type: 'nothing yet' }> {
-  for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
+  for (let turn = 0; turn < 20; turn++) {
+    await new Promise((resolve) => setImmediate(resolve));
+  }
   return { type: 'nothing yet' };
 }
 
-async function outcomeOf({ runtime }: RuntimeRig, call: PeerCall, isDamaged: boolean): Promise<string> {
+async function outcomeOf(
+  { runtime }: RuntimeRig,
+  call: PeerCall,
+  isDamaged: boolean,
+): Promise<string> {
   const caller = new AbortController();
   try {
     const answer = answerPeer(runtime, 'n2', call, caller.signal);
@@ -64,21 +84,33 @@ async function outcomeOf({ runtime }: RuntimeRig, call: PeerCall, isDamaged: boo
     const outcome = await Promise.race([answer, someTurns()]);
     return (outcome as { readonly type?: string } | undefined)?.type ?? 'answered';
   } catch (error) {
-    if (error instanceof BrokerError && error.code !== 'internal') return error.code;
+    if (error instanceof BrokerError && error.code !== 'internal') {
+      return error.code;
+    }
     // A damaged call may fail, as long as the node keeps running.
-    if (isDamaged) return 'failed';
+    if (isDamaged) {
+      return 'failed';
+    }
     throw error;
   } finally {
     caller.abort();
   }
 }
 
-/** Sends a node random peer calls, some with a changed byte. Throws if an undamaged call fails or the node stops. */
+/**
+ * Sends a node random peer calls, some with a changed byte. Throws if an undamaged call fails or
+ * the node stops.
+ */
 export async function fuzzPeerCalls(runs: number, seed: number, counts: FuzzCounts): Promise<void> {
   await withRuntime(async (rig) => {
     const actor = { user: 'ann', admin: false };
-    for (let n = 0; n < queues; n++) await rig.router.createQueue(actor, `queue-${n}`, {});
-    const calls = fc.oneof({ weight: 4, arbitrary: partitionRequest }, { weight: 1, arbitrary: peerCall });
+    for (let n = 0; n < queues; n++) {
+      await rig.router.createQueue(actor, `queue-${n}`, {});
+    }
+    const calls = fc.oneof(
+      { weight: 4, arbitrary: partitionRequest },
+      { weight: 1, arbitrary: peerCall },
+    );
     for (const [drawn, damaged] of fc.sample(fc.tuple(calls, damage), { numRuns: runs, seed })) {
       const call = received(aimed(drawn), damaged);
       if (call === undefined) {
@@ -89,7 +121,9 @@ export async function fuzzPeerCalls(runs: number, seed: number, counts: FuzzCoun
       const outcome = await outcomeOf(rig, call, damaged !== undefined).catch((cause) => {
         throw new Error(`A node failed at ${said()}`, { cause });
       });
-      if (rig.failures.length > 0) throw new Error(`A node gave up after ${said()}`, { cause: rig.failures[0] });
+      if (rig.failures.length > 0) {
+        throw new Error(`A node gave up after ${said()}`, { cause: rig.failures[0] });
+      }
       counts.add(`${call.type === 'request' ? call.input.type : call.type}: ${outcome}`);
     }
   });

@@ -8,7 +8,9 @@ test('a node answers thousands of requests of every kind without an internal err
   withNode({}, async ({ address }) => {
     const counts = new FuzzCounts();
     await fuzzHttp(address, 4_000, 1, counts);
-    for (const status of ['200', '201', '400', '404']) assert.ok(counts.of(status) > 10, `${counts}`);
+    for (const status of ['200', '201', '400', '404']) {
+      assert.ok(counts.of(status) > 10, `${counts}`);
+    }
   }));
 
 test.run();

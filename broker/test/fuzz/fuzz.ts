@@ -1,6 +1,6 @@
 /**
- * Fuzzes a node with client and peer calls. Exits with 1 if the node fails or its memory grows, and prints the seed.
- * Usage: npm run fuzz -- --runs 1000000 --seed 1
+ * Fuzzes a node with client and peer calls. Exits with 1 if the node fails or its memory grows, and
+ * prints the seed. Usage: npm run fuzz -- --runs 1000000 --seed 1
  */
 import { parseArgs } from 'node:util';
 import { withNodeProcess } from '../rig/with-node-process.ts';
@@ -23,8 +23,12 @@ async function memoryOf(address: string): Promise<number> {
   return Number(/^process_resident_memory_bytes (\S+)/m.exec(text)?.[1]);
 }
 
-/** The median of the last few measurements. A single one depends on the timing of garbage collection. */
-const typical = (figures: readonly number[]): number => figures.slice(-9).sort((a, b) => a - b)[4] ?? 0;
+/**
+ * The median of the last few measurements. A single one depends on the timing of garbage
+ * collection.
+ */
+const typical = (figures: readonly number[]): number =>
+  figures.slice(-9).sort((a, b) => a - b)[4] ?? 0;
 
 await withNodeProcess({}, async (node) => {
   const http = new FuzzCounts();
@@ -37,11 +41,15 @@ await withNodeProcess({}, async (node) => {
     await fuzzPeerCalls(slice.calls, seed, peers);
     done += slice.requests + slice.calls;
     memory.push(await memoryOf(node.address));
-    if (done >= runs / 3 && settled === 0) settled = typical(memory);
+    if (done >= runs / 3 && settled === 0) {
+      settled = typical(memory);
+    }
     console.log(`${done} of ${runs}, seed ${seed}: the node has ${mebibytes(memory.at(-1)!)} MiB`);
   }
   console.log(`clients: ${http}\nother nodes: ${peers}`);
   if (settled > 0 && typical(memory) > settled * growthMax) {
-    throw new Error(`The memory of the node grew from ${mebibytes(settled)} to ${mebibytes(typical(memory))} MiB.`);
+    throw new Error(
+      `The memory of the node grew from ${mebibytes(settled)} to ${mebibytes(typical(memory))} MiB.`,
+    );
   }
 });

@@ -1,12 +1,22 @@
-// Four workers and their jobs. The jobs are seeded and the workers first take turns, so every run has the same evidence.
-import { type QueueClient, type ReceivedMessage, Reject, type WorkerHandle } from '../../../tui/client/client.ts';
+// Four workers and their jobs. The jobs are seeded and the workers first take turns, so every run
+// has the same evidence.
+import {
+  type QueueClient,
+  type ReceivedMessage,
+  Reject,
+  type WorkerHandle,
+} from '../../../tui/client/client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import type { Scene } from './scene.ts';
 
 export interface Job {
   readonly name: string;
-  readonly payload: { readonly order: number; readonly currency: string; readonly [field: string]: unknown };
+  readonly payload: {
+    readonly order: number;
+    readonly currency: string;
+    readonly [field: string]: unknown;
+  };
 }
 
 /** A fault of the workers. It returns an error for the attempts that it spoils. */
@@ -46,23 +56,28 @@ export class Crew {
   }
 
   /**
-   * Creates the queue `payments`, and tries each job once. With one attempt, the failed jobs are then dead letters. The
-   * workers go on running.
+   * Creates the queue `payments`, and tries each job once. With one attempt, the failed jobs are
+   * then dead letters. The workers go on running.
    */
   static async start(scene: Scene, maxAttempts: number, ...faults: Fault[]): Promise<Crew> {
     const { client } = scene;
     await client.queues.create({ name: 'payments', maxAttempts });
     const crew = new Crew(client.queue('payments'), faults);
     await crew.#queue.send(jobs);
-    for (const turn of jobs.keys()) await crew.#takeTurn(workerNames[turn % workerNames.length]!);
+    for (const turn of jobs.keys()) {
+      await crew.#takeTurn(workerNames[turn % workerNames.length]!);
+    }
     for (const consumer of workerNames) {
       const handle = (message: ReceivedMessage) => {
         const error = crew.#errorOf(message, consumer);
-        if (error) throw new Reject(error);
+        if (error) {
+          throw new Reject(error);
+        }
       };
       crew.#workers.set(consumer, scene.work('payments', handle, { consumer }));
     }
-    const areWaiting = async () => (await client.queues.info('payments')).consumers === workerNames.length;
+    const areWaiting = async () =>
+      (await client.queues.info('payments')).consumers === workerNames.length;
     await waitUntil('all workers wait for jobs', areWaiting);
     return crew;
   }
@@ -81,7 +96,9 @@ export class Crew {
     const job = { name: message.name, payload: message.json() } as Job;
     for (const fault of this.faults) {
       const error = fault(job, worker);
-      if (error === false) continue;
+      if (error === false) {
+        continue;
+      }
       this.failures.set(fault, (this.failures.get(fault) ?? 0) + 1);
       return error;
     }

@@ -1,4 +1,5 @@
-// The incidents in which one kind of message is at fault, and their cures. table.ts explains the table.
+// The incidents in which one kind of message is at fault, and their cures. table.ts explains the
+// table.
 import { test } from 'uvu';
 import { culprits } from './culprits.ts';
 import { cures } from './cures.ts';

@@ -1,4 +1,5 @@
-// The incidents in which one kind of message is the culprit: it floods a queue, is slow, hangs or fails.
+// The incidents in which one kind of message is the culprit: it floods a queue, is slow, hangs or
+// fails.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,25 +14,55 @@ import type { Incident } from './incident.ts';
 import { type Printed, type } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
-const times = <T>(length: number, make: (n: number) => T): T[] => Array.from({ length }, (_, n) => make(n));
-const names = ['Build', 'Test', 'Lint', 'Notify', 'Package', 'Upload', 'Clean', 'UpdateEnvironment'];
+const times = <T>(length: number, make: (n: number) => T): T[] =>
+  Array.from({ length }, (_, n) => make(n));
+const names = [
+  'Build',
+  'Test',
+  'Lint',
+  'Notify',
+  'Package',
+  'Upload',
+  'Clean',
+  'UpdateEnvironment',
+];
 
 /** A job with a name and a project, and with a time and an id that must not be accused. */
 const jobOf = (n: number, fields: object = {}) => ({
   name: names[n % names.length]!,
-  payload: { id: 5_000 + n, at: new Date().toISOString(), project: 100 + ((n * 7) % 23), ...fields },
+  payload: {
+    id: 5_000 + n,
+    at: new Date().toISOString(),
+    project: 100 + ((n * 7) % 23),
+    ...fields,
+  },
 });
 
-/** Sends eight jobs five times a second. It resolves once the queue has a past, with the function that stops it. */
-async function keepSending(scene: Scene, name: string, make: (n: number) => object = jobOf, pastJobs = 200) {
+/**
+ * Sends eight jobs five times a second. It resolves once the queue has a past, with the function
+ * that stops it.
+ */
+async function keepSending(
+  scene: Scene,
+  name: string,
+  make: (n: number) => object = jobOf,
+  pastJobs = 200,
+) {
   const queue = scene.client.queue(name);
   let isSending = true;
   const send = async () => {
-    for (let first = 0; isSending && !scene.signal.aborted; first += 8)
-      await Promise.all([queue.send(times(8, (n) => make(first + n) as ReturnType<typeof jobOf>)), workFor(200)]);
+    for (let first = 0; isSending && !scene.signal.aborted; first += 8) {
+      await Promise.all([
+        queue.send(times(8, (n) => make(first + n) as ReturnType<typeof jobOf>)),
+        workFor(200),
+      ]);
+    }
   };
   const sending = send();
-  await waitUntil('the queue has a past', async () => (await queue.info()).counts.acked >= pastJobs);
+  await waitUntil(
+    'the queue has a past',
+    async () => (await queue.info()).counts.acked >= pastJobs,
+  );
   return async () => {
     isSending = false;
     await sending;
@@ -46,10 +77,16 @@ async function selected(why: Printed): Promise<string[]> {
 
 async function expectOnly(why: Printed, value: string): Promise<void> {
   const messages = await selected(why);
-  assert.ok(messages.length > 0 && messages.every((message) => message.includes(value)), messages.join('\n'));
+  assert.ok(
+    messages.length > 0 && messages.every((message) => message.includes(value)),
+    messages.join('\n'),
+  );
 }
 
-/** A paragraph with a sentence, and below it the search. On a busy machine, a remark on the run time may lie between. */
+/**
+ * A paragraph with a sentence, and below it the search. On a busy machine, a remark on the run time
+ * may lie between.
+ */
 const finding = (heading: string, sentence: string, search: string) =>
   new RegExp(
     `^${heading}[^]*\n +${sentence}\n(?:.*\n)? +chasqui queue browse \\S+ --state \\w+ --search '?${search}'?\n`,
@@ -63,8 +100,11 @@ const flood = (name: string, sentence: string, fields: object): Incident => ({
     let buildMs = 40;
     scene.work('builds', () => workFor(buildMs), { concurrency: 3 });
     const stopSending = await keepSending(scene, 'builds');
-    for (let first = 0; first < 3_000; first += 250)
-      await scene.client.queue('builds').send(times(250, (n) => jobOf(first + n, { ...fields, project: 88213 })));
+    for (let first = 0; first < 3_000; first += 250) {
+      await scene.client
+        .queue('builds')
+        .send(times(250, (n) => jobOf(first + n, { ...fields, project: 88213 })));
+    }
     return {
       causes: [
         finding(
@@ -96,8 +136,11 @@ const oneNameSlow: Incident = {
   async stage(scene) {
     await scene.client.queues.create({ name: 'deploys', lateAfterMs: 3_000 });
     let updateMs = 10;
-    const deploy = ({ name }: ReceivedMessage) => workFor(name === 'UpdateEnvironment' ? updateMs : 10);
-    for (const consumer of ['web-1', 'web-2', 'web-3']) scene.work('deploys', deploy, { consumer, concurrency: 2 });
+    const deploy = ({ name }: ReceivedMessage) =>
+      workFor(name === 'UpdateEnvironment' ? updateMs : 10);
+    for (const consumer of ['web-1', 'web-2', 'web-3']) {
+      scene.work('deploys', deploy, { consumer, concurrency: 2 });
+    }
     // A rise is dated to about five seconds, and the earlier run times must lie before that date.
     const stopSending = await keepSending(scene, 'deploys', jobOf, 600);
     updateMs = 3_000;
@@ -123,15 +166,24 @@ const hangingInput: Incident = {
     const isFixed = Promise.withResolvers<void>();
     scene.signal.addEventListener('abort', () => isFixed.resolve());
     const resize = (message: ReceivedMessage) =>
-      (message.json() as { file: { format: string } }).file.format === 'heic' ? isFixed.promise : workFor(10);
+      (message.json() as { file: { format: string } }).file.format === 'heic'
+        ? isFixed.promise
+        : workFor(10);
     // The workers' own leases are long, so that they also hold on a busy machine.
-    for (const consumer of ['web-1', 'web-2', 'web-3'])
+    for (const consumer of ['web-1', 'web-2', 'web-3']) {
       scene.work('thumbnails', resize, { consumer, concurrency: 9, leaseMs: 600_000 });
-    const formatOf = (n: number) => (n >= 240 && n < 280 && n % 5 === 0 ? 'heic' : ['png', 'jpeg', 'gif'][n % 3]);
-    const stopSending = await keepSending(scene, 'thumbnails', (n) => jobOf(n, { file: { format: formatOf(n) } }));
-    const sentence = 'Jobs with file\\.format heic have run for .* They hold 8 of \\d+ worker slots\\. .*';
+    }
+    const formatOf = (n: number) =>
+      n >= 240 && n < 280 && n % 5 === 0 ? 'heic' : ['png', 'jpeg', 'gif'][n % 3];
+    const stopSending = await keepSending(scene, 'thumbnails', (n) =>
+      jobOf(n, { file: { format: formatOf(n) } }),
+    );
+    const sentence =
+      'Jobs with file\\.format heic have run for .* They hold 8 of \\d+ worker slots\\. .*';
     return {
-      causes: [finding('A worker holds a message too long: 1 queue', sentence, 'json.file.format:heic')],
+      causes: [
+        finding('A worker holds a message too long: 1 queue', sentence, 'json.file.format:heic'),
+      ],
       async repair(why) {
         assert.is((await selected(why)).length, 8);
         isFixed.resolve();
@@ -150,18 +202,31 @@ const webhookHangsForOneShop: Incident = {
     let hangsFor: string | undefined;
     const server = createServer(async (request, answer) => {
       const { shop } = (await json(request)) as { shop: string };
-      if (shop !== hangsFor) answer.end();
+      if (shop !== hangsFor) {
+        answer.end();
+      }
     });
     await once(server.listen({ host: '127.0.0.1', port: 0, signal: scene.signal }), 'listening');
     const webhook = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    const options = { webhook, webhookSecret, leaseMs: 3_000, lateAfterMs: 3_000, retryDelayMs: 3_600_000 };
+    const options = {
+      webhook,
+      webhookSecret,
+      leaseMs: 3_000,
+      lateAfterMs: 3_000,
+      retryDelayMs: 3_600_000,
+    };
     await scene.client.queues.create({ name: 'orders', ...options });
     const shops = ['north', 'south', 'east', 'west', 'centre'];
-    const stopSending = await keepSending(scene, 'orders', (n) => jobOf(n, { shop: shops[n % shops.length] }));
+    const stopSending = await keepSending(scene, 'orders', (n) =>
+      jobOf(n, { shop: shops[n % shops.length] }),
+    );
     hangsFor = 'north';
     const slow = 'Jobs with shop north (take|have run for) \\S+ instead of \\d+ms\\. .*';
     return {
-      causes: [/^.*\n +queue orders: [\s\S]*have shop north\./, finding('Late: 1 queue', slow, 'json.shop:north')],
+      causes: [
+        /^.*\n +queue orders: [\s\S]*have shop north\./,
+        finding('Late: 1 queue', slow, 'json.shop:north'),
+      ],
       async repair(why) {
         assert.not.match(why.text, /webhook down/i);
         hangsFor = undefined;
@@ -191,7 +256,9 @@ function failing<Job>(name: string, made: FailingJobs<Job>): Incident {
       await queue.send(jobs.map((job, n) => ({ payload: made.payloadOf(job), key: `${n}` })));
       let isFixed = false;
       scene.work('tasks', ({ key }) => {
-        if (!isFixed && made.isBad(jobs[Number(key)]!)) throw new Reject('cannot do that');
+        if (!isFixed && made.isBad(jobs[Number(key)]!)) {
+          throw new Reject('cannot do that');
+        }
       });
       return {
         causes: [
@@ -233,7 +300,13 @@ const celeryTask = failing("one of Celery's tasks fails", {
     base64({
       body: base64([[user], {}, { callbacks: null, errbacks: null }]),
       'content-type': 'application/json',
-      headers: { lang: 'py', task, id: crypto.randomUUID(), argsrepr: `(${user},)`, origin: 'gen7@web-1' },
+      headers: {
+        lang: 'py',
+        task,
+        id: crypto.randomUUID(),
+        argsrepr: `(${user},)`,
+        origin: 'gen7@web-1',
+      },
       properties: { body_encoding: 'base64', delivery_info: { routing_key: 'tasks' } },
     }),
   words: 'headers\\.task billing\\.charge',

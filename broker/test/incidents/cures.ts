@@ -16,7 +16,10 @@ interface Job {
   readonly payload: { readonly project: number };
 }
 
-const usualJob = (n: number): Job => ({ name: kinds[n % kinds.length]!, payload: { project: 100 + ((n * 7) % 23) } });
+const usualJob = (n: number): Job => ({
+  name: kinds[n % kinds.length]!,
+  payload: { project: 100 + ((n * 7) % 23) },
+});
 
 /** A queue with its senders, and workers that note each run. */
 class Site {
@@ -40,18 +43,26 @@ class Site {
   async start(): Promise<void> {
     const { client } = this.#scene;
     await client.queues.create({ name: queueName, lateAfterMs: 3_000 });
-    for (const consumer of ['web-1', 'web-2', 'web-3'])
+    for (const consumer of ['web-1', 'web-2', 'web-3']) {
       this.#scene.work(queueName, (message) => this.#run(message), { consumer, concurrency: 2 });
+    }
     this.keepSending(8, usualJob);
-    await waitUntil('the queue has a past', async () => (await client.queues.info(queueName)).counts.acked >= 200);
+    await waitUntil(
+      'the queue has a past',
+      async () => (await client.queues.info(queueName)).counts.acked >= 200,
+    );
   }
 
   /** Sends `count` jobs five times a second. */
   keepSending(count: number, make: (n: number) => Job): void {
     const queue = this.#scene.client.queue(queueName);
     const send = async () => {
-      for (let first = 0; this.isSending && !this.#scene.signal.aborted; first += count)
-        await Promise.all([queue.send(Array.from({ length: count }, (_, n) => make(first + n))), workFor(200)]);
+      for (let first = 0; this.isSending && !this.#scene.signal.aborted; first += count) {
+        await Promise.all([
+          queue.send(Array.from({ length: count }, (_, n) => make(first + n))),
+          workFor(200),
+        ]);
+      }
     };
     this.#senders.push(send());
   }
@@ -60,17 +71,24 @@ class Site {
     const job = { name: message.name, payload: message.json() } as Job;
     const sentAt = new Date(message.publishedAt).getTime();
     this.#runs.set(message.id, (this.#runs.get(message.id) ?? 0) + 1);
-    if (this.#isCulprit(job)) this.#culpritRuns += 1;
-    else this.#latestOther = { sentAt, waitedMs: Date.now() - sentAt };
+    if (this.#isCulprit(job)) {
+      this.#culpritRuns += 1;
+    } else {
+      this.#latestOther = { sentAt, waitedMs: Date.now() - sentAt };
+    }
     return workFor(this.runMs(job));
   }
 
-  /** Follows the advice, and checks the cure while the senders go on. Then it ends the incident, and undoes the cure. */
+  /**
+   * Follows the advice, and checks the cure while the senders go on. Then it ends the incident, and
+   * undoes the cure.
+   */
   async cure(why: Printed): Promise<void> {
     const answer = await why.follow('queue postpone');
     const curedAt = Date.now();
     const culpritRuns = this.#culpritRuns;
-    const isPrompt = () => this.#latestOther.sentAt > curedAt && this.#latestOther.waitedMs < curedWaitMs;
+    const isPrompt = () =>
+      this.#latestOther.sentAt > curedAt && this.#latestOther.waitedMs < curedWaitMs;
     await waitUntil('the other jobs are prompt again', isPrompt, { seen: () => this.#latestOther });
     await waitUntil('a postponed job has its turn', () => this.#culpritRuns > culpritRuns);
     (await type('queue', 'why', queueName)).says(/postponed: matches of \S+ run at \d+\/[sm]\./);

@@ -8,13 +8,15 @@ import type { Scene } from './scene.ts';
 
 const readOnlyDisk: Fault = ({ payload }, worker) =>
   worker === 'web-3' && `EROFS, cannot write receipt ${payload.order}`;
-const yenHasNoCents: Fault = ({ payload }) => payload.currency === 'JPY' && `amount ${payload.total} is not valid`;
+const yenHasNoCents: Fault = ({ payload }) =>
+  payload.currency === 'JPY' && `amount ${payload.total} is not valid`;
 const noPayouts: Fault = ({ name }) => name === 'payout' && 'handler is not a function';
 
 /** A pattern for a whole paragraph. Each argument matches one line. */
 const lines = (...patterns: string[]) => new RegExp(`^${patterns.join('\n +')}$`);
 
-const heading = (error: string, count: number) => new RegExp(`^${error}: 1 queue, ${count} messages `);
+const heading = (error: string, count: number) =>
+  new RegExp(`^${error}: 1 queue, ${count} messages `);
 
 /** The lines of `queue why` below the error, if they blame web-3 and nothing else. */
 const blamesWorker = (count: number) => [
@@ -69,7 +71,9 @@ const badValue = (name: string, fault: Fault, error: string, value: string): Inc
       causes: [heading(error, count)],
       async repair(why) {
         const advice = await why.follow('queue why');
-        expectParagraphs(advice, [lines(`${count} dead letters: ${error}\\.`, ...blamesValue(count, value))]);
+        expectParagraphs(advice, [
+          lines(`${count} dead letters: ${error}\\.`, ...blamesValue(count, value)),
+        ]);
         await fixWorkers(crew, fault, advice);
       },
     };
@@ -96,7 +100,10 @@ const twoCauses: Incident = {
   },
 };
 
-/** Stops the broken worker. Its jobs in yen then fail on the others, and the second advice must cover them too. */
+/**
+ * Stops the broken worker. Its jobs in yen then fail on the others, and the second advice must
+ * cover them too.
+ */
 async function repairOneAfterTheOther(crew: Crew, advice: Printed): Promise<void> {
   const allInYen = jobs.filter(({ payload }) => payload.currency === 'JPY').length;
   await stopWorker(crew, advice.paragraph(/EROFS/), 'redrive');
@@ -120,7 +127,10 @@ const byChance: Incident = {
       async repair(why) {
         const advice = await why.follow('queue why');
         // No such job has been tried again, so nothing shows that a redrive will work.
-        const steps = ['chasqui queue browse payments --state dead', 'Fix the fault first, then: .*'];
+        const steps = [
+          'chasqui queue browse payments --state dead',
+          'Fix the fault first, then: .*',
+        ];
         expectParagraphs(advice, [lines(`${count} dead letters: timeout.*`, ...steps)]);
         await advice.follow('queue redrive');
       },
@@ -129,11 +139,18 @@ const byChance: Incident = {
 };
 
 /** Creates a queue with 12 messages, and fails each of them once. */
-async function failMail({ client }: Scene, queue: string, error: string, maxAttempts = 5): Promise<void> {
+async function failMail(
+  { client }: Scene,
+  queue: string,
+  error: string,
+  maxAttempts = 5,
+): Promise<void> {
   await client.queues.create({ name: queue, maxAttempts });
   await client.queue(queue).send(Array.from({ length: 12 }, (_, n) => ({ payload: n })));
   const messages = await client.queue(queue).receiveBatch({ max: 12 });
-  await Promise.all(messages.map((one) => one.nack({ error: `${error}: job ${one.id}`, delayMs: 3_600_000 })));
+  await Promise.all(
+    messages.map((one) => one.nack({ error: `${error}: job ${one.id}`, delayMs: 3_600_000 })),
+  );
 }
 
 async function deliverMail({ client }: Scene, queue: string): Promise<void> {
@@ -145,7 +162,9 @@ const manyQueues: Incident = {
   name: 'one error in 120 queues',
   async stage(scene) {
     const queues = Array.from({ length: 120 }, (_, n) => `tenant-${n}.mail`);
-    await Promise.all(queues.map((queue, n) => failMail(scene, queue, 'smtp 421 try later', n < 10 ? 2 : 5)));
+    await Promise.all(
+      queues.map((queue, n) => failMail(scene, queue, 'smtp 421 try later', n < 10 ? 2 : 5)),
+    );
     await failMail(scene, 'reminders', 'smtp 550 no such user');
     const other = heading('smtp 550 no such user: job .*', 12);
     return {
@@ -164,7 +183,12 @@ const manyQueues: Incident = {
 export const failingJobs: readonly Incident[] = [
   brokenWorker,
   badValue('a bad field value', yenHasNoCents, 'amount # is not valid', 'currency JPY'),
-  badValue('a bad job name', noPayouts, 'handler is not a function', '(?:the )?(?:job )?name payout'),
+  badValue(
+    'a bad job name',
+    noPayouts,
+    'handler is not a function',
+    '(?:the )?(?:job )?name payout',
+  ),
   twoCauses,
   byChance,
   manyQueues,

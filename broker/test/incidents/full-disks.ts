@@ -20,7 +20,8 @@ function fillDisk(disk: string, leftBytes: number): void {
   writeFileSync(join(disk, 'another-program.log'), Buffer.alloc(bavail * bsize - leftBytes));
 }
 
-const untilRoom = () => waitUntil('the disk has room', async () => !(await type('why')).text.includes('disk'));
+const untilRoom = () =>
+  waitUntil('the disk has room', async () => !(await type('why')).text.includes('disk'));
 
 const fullDisk: DiskIncident = {
   name: 'a full disk',
@@ -46,12 +47,17 @@ const fullAfterRestart: DiskIncident = {
     await client.topics.create({ name: 'camera', retentionBytes: limits.retentionBytesMin });
     await client.subscriptions.put('archive', { filter: 'camera/#' });
     const picture = { payload: new Uint8Array(limits.payloadBytesMax) };
-    for (let sent = 0; sent < 24; sent++) await client.topic('camera').publish('door', picture);
+    for (let sent = 0; sent < 24; sent++) {
+      await client.topic('camera').publish('door', picture);
+    }
     await node.kill('SIGTERM');
     fillDisk(node.data, 2 * mebibyte);
     await node.restart();
     return {
-      causes: [/^The disk of node1 is full: 1 queue and 1 subscription /, /^No consumers: .*\n +sub archive: /],
+      causes: [
+        /^The disk of node1 is full: 1 queue and 1 subscription /,
+        /^No consumers: .*\n +sub archive: /,
+      ],
       hitsBystander: true,
       async repair(why) {
         why.says(/purge a backlog/);
@@ -69,11 +75,14 @@ const fullAfterRestart: DiskIncident = {
 export const fullDisks: readonly DiskIncident[] = [fullDisk, fullAfterRestart];
 
 /** Runs `body` with a node whose data folder is a small disk. */
-export function onSmallDisk(body: (scene: Scene, node: NodeProcess) => Promise<void>): Promise<void> {
+export function onSmallDisk(
+  body: (scene: Scene, node: NodeProcess) => Promise<void>,
+): Promise<void> {
   return withSmallDisk(`${diskBytes}`, (data) =>
     withNodeProcess({ data, store: `sqlite:${join(data, 'chasqui.db')}` }, (node) =>
-      withScene({ nodes: [node.address], token: node.token, onCallToken: node.adminToken }, (scene) =>
-        body(scene, node),
+      withScene(
+        { nodes: [node.address], token: node.token, onCallToken: node.adminToken },
+        (scene) => body(scene, node),
       ),
     ),
   );

@@ -9,8 +9,15 @@ import { expectParagraphs, expectWhy, noProblem } from './incident.ts';
 import { type } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
-/** The events and alerts that tell the truth about a test machine that is overloaded, or short of disk space. */
-const aboutTheMachine = ['node_paused', 'ChasquiDiskIsSlow', ...(isShortOfSpace() ? ['ChasquiDiskFillsUp'] : [])];
+/**
+ * The events and alerts that tell the truth about a test machine that is overloaded, or short of
+ * disk space.
+ */
+const aboutTheMachine = [
+  'node_paused',
+  'ChasquiDiskIsSlow',
+  ...(isShortOfSpace() ? ['ChasquiDiskFillsUp'] : []),
+];
 const sendersPerQueue = 16;
 
 function isShortOfSpace(): boolean {
@@ -18,7 +25,10 @@ function isShortOfSpace(): boolean {
   return bavail * bsize < 2e9;
 }
 
-/** Senders that each wait until their job is done. So the load is as high as the machine allows, and no higher. */
+/**
+ * Senders that each wait until their job is done. So the load is as high as the machine allows, and
+ * no higher.
+ */
 export class Load {
   /** The number of finished jobs, by the name of the queue or subscription. */
   readonly done = new Map<string, number>();
@@ -44,7 +54,9 @@ export class Load {
   /** One job in 500 fails at its first attempt, as jobs do in a healthy system. */
   readonly #handle = (message: ReceivedMessage): void => {
     const payload = Number(message.json());
-    if (payload % 500 === 499 && message.attempt === 1) throw new Error('connection reset');
+    if (payload % 500 === 499 && message.attempt === 1) {
+      throw new Error('connection reset');
+    }
     this.#waiting.get(payload)?.();
     this.#waiting.delete(payload);
   };
@@ -54,7 +66,10 @@ export class Load {
     const sender = async () => {
       while (!this.#isStopping) {
         const payload = this.#sent++;
-        await Promise.all([new Promise<void>((resolve) => this.#waiting.set(payload, resolve)), send(payload)]);
+        await Promise.all([
+          new Promise<void>((resolve) => this.#waiting.set(payload, resolve)),
+          send(payload),
+        ]);
         this.done.set(name, this.done.get(name)! + 1);
       }
     };
@@ -67,7 +82,10 @@ export class Load {
   }
 }
 
-/** The names of the alerts that have ever fired. A scrape that takes too long is the machine's fault, too. */
+/**
+ * The names of the alerts that have ever fired. A scrape that takes too long is the machine's
+ * fault, too.
+ */
 async function firedAlerts(ask: AskPrometheus): Promise<string[]> {
   const missedScrape = (await ask('min_over_time(up[1h]) == 0')).length > 0;
   const excused = [...aboutTheMachine, ...(missedScrape ? ['ChasquiNodeDoesNotServe'] : [])];
@@ -81,15 +99,22 @@ async function warningEvents({ place }: Scene): Promise<unknown[]> {
   return events.filter(({ level, code }) => level !== 'info' && !aboutTheMachine.includes(code));
 }
 
-/** Makes dead letters, to prove that the silence of `why`, the events and the alert rules meant something. */
+/**
+ * Makes dead letters, to prove that the silence of `why`, the events and the alert rules meant
+ * something.
+ */
 async function expectComplaints(scene: Scene, ask: AskPrometheus): Promise<void> {
   await scene.client.queues.create({ name: 'refunds' });
   const queue = scene.client.queue('refunds');
   await queue.send(Array.from({ length: 100 }, (_, payload) => ({ payload })));
-  await Promise.all((await queue.receiveBatch({ max: 100 })).map((message) => message.reject('no such order')));
+  await Promise.all(
+    (await queue.receiveBatch({ max: 100 })).map((message) => message.reject('no such order')),
+  );
   await expectWhy([/^no such order: 1 queue, 100 messages /]);
   await waitUntil('an event warns', async () => (await warningEvents(scene)).length > 0);
-  await waitUntil('the alert fires', async () => (await firedAlerts(ask)).includes('ChasquiDeadLetters'));
+  await waitUntil('the alert fires', async () =>
+    (await firedAlerts(ask)).includes('ChasquiDeadLetters'),
+  );
 }
 
 export function checkHealthyBroker(scene: Scene): Promise<void> {
@@ -103,7 +128,9 @@ export function checkHealthyBroker(scene: Scene): Promise<void> {
       const complaints: string[] = [];
       const isWatched = async () => {
         const { text } = await type('why');
-        if (!noProblem.test(text.trim())) complaints.push(text);
+        if (!noProblem.test(text.trim())) {
+          complaints.push(text);
+        }
         return (await scrapes()) >= enough;
       };
       await waitUntil('Prometheus has watched the load', isWatched, slowly);

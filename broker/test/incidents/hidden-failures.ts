@@ -1,4 +1,5 @@
-// The incidents in which failures are easy to miss or to blame on the wrong thing, and the healthy queues that look alike.
+// The incidents in which failures are easy to miss or to blame on the wrong thing, and the healthy
+// queues that look alike.
 import * as assert from 'uvu/assert';
 import { type ReceivedMessage, Reject } from '../../../tui/client/client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
@@ -8,7 +9,8 @@ import { type } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
 const tenants = ['acme', 'globex', 'initech', 'umbrella', 'hooli', 'stark', 'wayne', 'wonka'];
-const tenantOf = (message: ReceivedMessage): string => (message.json() as { tenant: string }).tenant;
+const tenantOf = (message: ReceivedMessage): string =>
+  (message.json() as { tenant: string }).tenant;
 
 function jobs(length: number) {
   const random = new Random(66);
@@ -18,7 +20,8 @@ function jobs(length: number) {
   }));
 }
 
-const countsOf = async ({ client }: Scene, queue: string) => (await client.queues.info(queue)).counts;
+const countsOf = async ({ client }: Scene, queue: string) =>
+  (await client.queues.info(queue)).counts;
 
 async function allTried(scene: Scene, queue: string): Promise<void> {
   const isIdle = async () => {
@@ -28,7 +31,10 @@ async function allTried(scene: Scene, queue: string): Promise<void> {
   await waitUntil(`all jobs of ${queue} were tried`, isIdle);
 }
 
-/** Starts one worker for each name, and sends jobs once all wait. A job with an error becomes a dead letter. */
+/**
+ * Starts one worker for each name, and sends jobs once all wait. A job with an error becomes a dead
+ * letter.
+ */
 async function runPods(
   scene: Scene,
   names: readonly string[],
@@ -39,23 +45,40 @@ async function runPods(
   const workers = names.map((consumer) => {
     const handle = (job: ReceivedMessage) => {
       const error = errorOf(consumer, job);
-      if (error) throw new Reject(String(error));
+      if (error) {
+        throw new Reject(String(error));
+      }
     };
     return { consumer, handle: scene.work('hooks', handle, { consumer, concurrency: 1 }) };
   });
-  await waitUntil('all pods wait', async () => (await client.queues.info('hooks')).consumers === names.length);
-  for (const job of jobs(200)) await client.queue('hooks').send(job);
+  await waitUntil(
+    'all pods wait',
+    async () => (await client.queues.info('hooks')).consumers === names.length,
+  );
+  for (const job of jobs(200)) {
+    await client.queue('hooks').send(job);
+  }
   await allTried(scene, 'hooks');
   return async (start: string) => {
-    for (const { consumer, handle } of workers) if (consumer.startsWith(start)) await handle.stop();
+    for (const { consumer, handle } of workers) {
+      if (consumer.startsWith(start)) {
+        await handle.stop();
+      }
+    }
   };
 }
 
 const badDeploy: Incident = {
   name: 'seven of nine pods have a bad release',
   async stage(scene) {
-    const pods = [...'abcdefghi'].map((pod, index) => `api-${index < 7 ? '7d9f4' : '5c8b2'}-${pod}`);
-    const stop = await runPods(scene, pods, (pod) => pod.includes('7d9f4') && 'column "vat" does not exist');
+    const pods = [...'abcdefghi'].map(
+      (pod, index) => `api-${index < 7 ? '7d9f4' : '5c8b2'}-${pod}`,
+    );
+    const stop = await runPods(
+      scene,
+      pods,
+      (pod) => pod.includes('7d9f4') && 'column "vat" does not exist',
+    );
     return {
       causes: [/^column "vat" does not exist: .*failures were on api-7d9f4-…, in 7 processes\./s],
       async repair(why) {
@@ -99,9 +122,14 @@ const oddLastError: Incident = {
       causes: [/^amount is not valid: 1 queue, 30 messages/, /^card declined: 1 queue, 1 message/],
       async repair(why) {
         const [worst] = await queue.why();
-        assert.is(worst?.sentence, '31 dead letters, 97% of them: amount is not valid. The newest: card declined.');
+        assert.is(
+          worst?.sentence,
+          '31 dead letters, 97% of them: amount is not valid. The newest: card declined.',
+        );
         error = undefined;
-        for (const paragraph of why.paragraphs) await paragraph.follow('queue redrive');
+        for (const paragraph of why.paragraphs) {
+          await paragraph.follow('queue redrive');
+        }
       },
     };
   },
@@ -114,7 +142,9 @@ const movedLetters: Incident = {
     await client.queues.create({ name: 'tasks-dead' });
     await client.queues.create({ name: 'tasks', deadTo: 'tasks-dead' });
     let isFixed = false;
-    scene.work('tasks', ({ name }) => (name === 'payout' && !isFixed ? Promise.reject(new Reject('no IBAN')) : 0));
+    scene.work('tasks', ({ name }) =>
+      name === 'payout' && !isFixed ? Promise.reject(new Reject('no IBAN')) : 0,
+    );
     const sent = jobs(120);
     const count = sent.filter(({ name }) => name === 'payout').length;
     await client.queue('tasks').send(sent);
@@ -125,7 +155,10 @@ const movedLetters: Incident = {
     return {
       causes: [new RegExp(`^no IBAN: 1 queue, ${count} messages.*${finding}`, 's')],
       async repair(why) {
-        expectParagraphs(await type('queue', 'why', 'tasks-dead'), [/^Keeps up|^Catching up/, /^Holds dead letters/]);
+        expectParagraphs(await type('queue', 'why', 'tasks-dead'), [
+          /^Keeps up|^Catching up/,
+          /^Holds dead letters/,
+        ]);
         const selected = await why.follow('queue browse', '--json', '--count', '200');
         assert.is(selected.text.split('\n').filter((line) => line.startsWith('{')).length, count);
         isFixed = true;
@@ -139,10 +172,20 @@ const killedWorker: Incident = {
   name: 'a message kills its worker',
   async stage(scene) {
     const queue = scene.client.queue('images');
-    await scene.client.queues.create({ name: 'images', maxAttempts: 2, leaseMs: 1_000, retryDelayMs: 0 });
+    await scene.client.queues.create({
+      name: 'images',
+      maxAttempts: 2,
+      leaseMs: 1_000,
+      retryDelayMs: 0,
+    });
     await queue.send({ payload: 'huge' });
-    for (const consumer of ['resize-1', 'resize-2']) await queue.receiveBatch({ consumer, max: 1, waitMs: 20_000 });
-    await waitUntil('the message is dead', async () => (await countsOf(scene, 'images')).dead === 1);
+    for (const consumer of ['resize-1', 'resize-2']) {
+      await queue.receiveBatch({ consumer, max: 1, waitMs: 20_000 });
+    }
+    await waitUntil(
+      'the message is dead',
+      async () => (await countsOf(scene, 'images')).dead === 1,
+    );
     return {
       causes: [/^the lease ran out: 1 queue, 1 message.*The workers crashed/is],
       async repair(why) {
@@ -172,7 +215,10 @@ const shortLease: Incident = {
         await queue.send(jobs(1));
         const [job] = await receive();
         const startedAt = performance.now();
-        await waitUntil('the job has run as long as before', () => performance.now() - startedAt > 1_050);
+        await waitUntil(
+          'the job has run as long as before',
+          () => performance.now() - startedAt > 1_050,
+        );
         await job!.ack();
       },
     };
@@ -185,14 +231,19 @@ const control = (name: string, count: number, fails: (job: number) => boolean): 
   async stage(scene) {
     await scene.client.queues.create({ name: 'mails', retryDelayMs: 3_600_000 });
     let job = 0;
-    scene.work('mails', ({ attempt }) => (attempt === 1 && fails(job++) ? Promise.reject(new Error('ECONNRESET')) : 0));
+    scene.work('mails', ({ attempt }) =>
+      attempt === 1 && fails(job++) ? Promise.reject(new Error('ECONNRESET')) : 0,
+    );
     for (let sent = 0; sent < count; sent += 100) {
       await scene.client.queue('mails').send(jobs(Math.min(100, count)));
       await allTried(scene, 'mails');
       expectParagraphs(await type('why'), [noProblem]);
     }
     assert.ok((await countsOf(scene, 'mails')).scheduled > 0);
-    return { causes: [noProblem], repair: async () => void (await type('queue', 'retry', 'mails')) };
+    return {
+      causes: [noProblem],
+      repair: async () => void (await type('queue', 'retry', 'mails')),
+    };
   },
 });
 

@@ -1,5 +1,5 @@
-// The four checks of each row: the cause is named, nothing innocent is accused, the commands that stand on their own
-// line do no harm, and the printed advice repairs the incident.
+// The four checks of each row: the cause is named, nothing innocent is accused, the commands that
+// stand on their own line do no harm, and the printed advice repairs the incident.
 
 import * as assert from 'uvu/assert';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -9,7 +9,10 @@ import { askAt, bystander, type Scene } from './scene.ts';
 
 /** An incident that has begun. */
 export interface Staged {
-  /** One pattern for each paragraph that `chasqui why` must print, in their order. Any other paragraph is an accusation. */
+  /**
+   * One pattern for each paragraph that `chasqui why` must print, in their order. Any other
+   * paragraph is an accusation.
+   */
   readonly causes: readonly RegExp[];
   /** The nodes that must each give this answer. Default: all. */
   readonly askedNodes?: readonly string[];
@@ -29,19 +32,28 @@ export const noProblem = /^No problem found\.$/;
 /** Fails unless the text has exactly these paragraphs. */
 export function expectParagraphs(printed: Printed, wanted: readonly RegExp[]): void {
   const { paragraphs } = printed;
-  assert.is(paragraphs.length, wanted.length, `something innocent is accused, or a cause is missing:\n${printed.text}`);
-  for (const [index, pattern] of wanted.entries()) paragraphs[index]!.says(pattern);
+  assert.is(
+    paragraphs.length,
+    wanted.length,
+    `something innocent is accused, or a cause is missing:\n${printed.text}`,
+  );
+  for (const [index, pattern] of wanted.entries()) {
+    paragraphs[index]!.says(pattern);
+  }
 }
 
 /**
- * Asks `chasqui why` until it prints each of the paragraphs, and then fails if it prints another one. A cluster gets time
- * to settle, because its passing troubles are real: an election, or a node that stalls on a busy machine.
+ * Asks `chasqui why` until it prints each of the paragraphs, and then fails if it prints another
+ * one. A cluster gets time to settle, because its passing troubles are real: an election, or a node
+ * that stalls on a busy machine.
  */
 export async function expectWhy(wanted: readonly RegExp[], isCluster = false): Promise<Printed> {
   let why = new Printed('');
   const namesAll = async () => {
     why = await type('why');
-    if (isCluster) expectParagraphs(why, wanted);
+    if (isCluster) {
+      expectParagraphs(why, wanted);
+    }
     return wanted.every((pattern) => why.paragraphs.some(({ text }) => pattern.test(text)));
   };
   const options = { ...(isCluster && slowly), seen: () => why.text };
@@ -50,15 +62,24 @@ export async function expectWhy(wanted: readonly RegExp[], isCluster = false): P
   return why;
 }
 
-/** `withTwin` stages the same incident on a second broker. A row needs it if a bare command changes something. */
-export async function checkIncident(scene: Scene, staged: Staged, withTwin?: WithTwin): Promise<void> {
+/**
+ * `withTwin` stages the same incident on a second broker. A row needs it if a bare command changes
+ * something.
+ */
+export async function checkIncident(
+  scene: Scene,
+  staged: Staged,
+  withTwin?: WithTwin,
+): Promise<void> {
   const { causes, askedNodes = scene.place.nodes, hitsBystander } = staged;
   const isCluster = scene.place.nodes.length > 1;
   let why = new Printed('');
   for (const node of askedNodes) {
     askAt(node);
     why = await expectWhy(causes, isCluster);
-    if (!hitsBystander) assert.not.match(why.text, bystander);
+    if (!hitsBystander) {
+      assert.not.match(why.text, bystander);
+    }
   }
   await expectNoHarm(scene, why, withTwin);
   await staged.repair(why);
@@ -67,5 +88,7 @@ export async function checkIncident(scene: Scene, staged: Staged, withTwin?: Wit
     askAt(node);
     await expectWhy([noProblem], isCluster);
   }
-  for (const { name } of (await scene.client.queues.list({ limit: 500 })).queues) await scene.allDone(name);
+  for (const { name } of (await scene.client.queues.list({ limit: 500 })).queues) {
+    await scene.allDone(name);
+  }
 }

@@ -20,8 +20,15 @@ const missing = {
   zookeeper: missingPackage(...zookeeperPackages),
 };
 
-/** Checks the command and the screen on one staging. For these incidents, the keys of the screen change nothing. */
-async function check<Given>(incident: Incident<[Given]>, scene: Scene, given: Given): Promise<void> {
+/**
+ * Checks the command and the screen on one staging. For these incidents, the keys of the screen
+ * change nothing.
+ */
+async function check<Given>(
+  incident: Incident<[Given]>,
+  scene: Scene,
+  given: Given,
+): Promise<void> {
   const staged = await incident.stage(scene, given);
   const repair = async (why: Printed) => {
     await expectOnScreen(incident, scene);
@@ -31,10 +38,19 @@ async function check<Given>(incident: Incident<[Given]>, scene: Scene, given: Gi
 }
 
 for (const incident of fullDisks) {
-  row(titleOf(incident), missing.root, () => onSmallDisk((scene, node) => check(incident, scene, node)));
+  row(titleOf(incident), missing.root, () =>
+    onSmallDisk((scene, node) => check(incident, scene, node)),
+  );
 }
 
-const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions: 3, databases: false };
+const shape = {
+  nodes: 3,
+  more: 0,
+  hasNetwork: true,
+  hasSmallDisk: false,
+  partitions: 3,
+  databases: false,
+};
 
 for (const incident of lostNodes) {
   row(titleOf(incident), missing.root ?? missing.zookeeper, async () => {
@@ -43,7 +59,9 @@ for (const incident of lostNodes) {
       await cluster.start();
       const nodes = cluster.nodes.map(({ url }) => url);
       const token = await registerUser(nodes[0]!);
-      await withScene({ nodes, token, onCallToken: token }, (scene) => check(incident, scene, cluster));
+      await withScene({ nodes, token, onCallToken: token }, (scene) =>
+        check(incident, scene, cluster),
+      );
     } finally {
       await cluster.close(false);
     }

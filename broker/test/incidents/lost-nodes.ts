@@ -52,7 +52,12 @@ const twoDeadNodes: ClusterIncident = {
   },
 };
 
-const cutIncident = (name: string, cut: keyof typeof cuts, cause: RegExp, advice: RegExp): ClusterIncident => ({
+const cutIncident = (
+  name: string,
+  cut: keyof typeof cuts,
+  cause: RegExp,
+  advice: RegExp,
+): ClusterIncident => ({
   name,
   async stage(scene, cluster) {
     const mend = cuts[cut](targetIn(cluster));
@@ -70,7 +75,12 @@ const cutIncident = (name: string, cut: keyof typeof cuts, cause: RegExp, advice
 
 export const lostNodes: readonly ClusterIncident[] = [
   deadNode,
-  cutIncident('a cut-off node', 'from peers and ZooKeeper', /^n3 is cut off \(/, /Repair the network of its machine/),
+  cutIncident(
+    'a cut-off node',
+    'from peers and ZooKeeper',
+    /^n3 is cut off \(/,
+    /Repair the network of its machine/,
+  ),
   cutIncident(
     'one broken link',
     'one link, leaving a bridge',

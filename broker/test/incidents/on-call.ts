@@ -11,7 +11,9 @@ export const onlyLooks =
 
 /** Runs a printed command in a shell, and returns the arguments that `chasqui` gets there. */
 export const wordsOf = (command: string, shell = 'sh'): string[] =>
-  execFileSync(shell, ['-c', `chasqui() { printf '%s\\0' "$@"; }\n${command}`], { encoding: 'utf8' })
+  execFileSync(shell, ['-c', `chasqui() { printf '%s\\0' "$@"; }\n${command}`], {
+    encoding: 'utf8',
+  })
     .split('\0')
     .slice(0, -1);
 
@@ -31,7 +33,10 @@ export class Printed {
       .map((paragraph) => new Printed(paragraph));
   }
 
-  /** The commands that stand on their own line. A person in a hurry runs them without reading the rest. */
+  /**
+   * The commands that stand on their own line. A person in a hurry runs them without reading the
+   * rest.
+   */
   get bareCommands(): string[] {
     return this.text.match(/(?<=^ +)chasqui .*/gm) ?? [];
   }
@@ -55,7 +60,10 @@ export class Printed {
   }
 }
 
-/** Types a command on a terminal, and answers its question with yes. The environment names the broker. */
+/**
+ * Types a command on a terminal, and answers its question with yes. The environment names the
+ * broker.
+ */
 export async function type(...words: string[]): Promise<Printed> {
   const { exitCode, out, err } = await runCommandLine(words, { terminal, answers: ['y'] });
   assert.is(exitCode, 0, `chasqui ${words.join(' ')}:\n${err}`);

@@ -1,4 +1,5 @@
-// The table of incidents on a screen of 80×24. Home names each cause, and at most three keys start the broker's repair.
+// The table of incidents on a screen of 80×24. Home names each cause, and at most three keys start
+// the broker's repair.
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { detailsOf, keyEvents, TestScreen } from '../../../tui/screen/test/with-screen.ts';
@@ -8,7 +9,10 @@ import type { Scene } from './scene.ts';
 interface OnScreen {
   /** The words of the selected cause's details in the first frame. */
   readonly names: RegExp;
-  /** The keys, and the text after them. They repair the incident, or open the view about a cause outside the broker. */
+  /**
+   * The keys, and the text after them. They repair the incident, or open the view about a cause
+   * outside the broker.
+   */
   readonly keys: string;
   readonly answer: RegExp;
   /** The queue whose messages are all acked after the keys, because no fault is left. */
@@ -19,11 +23,19 @@ const redriven = { keys: 'M<enter>', answer: /✔ \d+ dead letters/ };
 const nodesShown = { keys: '<enter>', answer: /\[4 cluster\]/ };
 
 const expected: Readonly<Record<string, OnScreen>> = {
-  'a broken worker': { names: /EROFS.*All 60 failures were on web-3/, keys: 'R', answer: /60 messages ready now/ },
+  'a broken worker': {
+    names: /EROFS.*All 60 failures were on web-3/,
+    keys: 'R',
+    answer: /60 messages ready now/,
+  },
   'a bad field value': { names: /amount # is not valid.*have currency JPY/, ...redriven },
   'a bad job name': { names: /handler is not a function.*name payout/, ...redriven },
   'two causes at once': { names: /EROFS.*on web-3/, ...redriven },
-  'failures by chance': { names: /^(?!.*All \d+).*timeout after # ms/, ...redriven, finishes: 'payments' },
+  'failures by chance': {
+    names: /^(?!.*All \d+).*timeout after # ms/,
+    ...redriven,
+    finishes: 'payments',
+  },
   'one error in 120 queues': {
     names: /smtp 421 try later.*120 queues: 1,440 waiting for a retry, 120 on the last attempt/,
     keys: 'R<enter>',
@@ -35,21 +47,49 @@ const expected: Readonly<Record<string, OnScreen>> = {
     answer: /cannot ack it/,
     finishes: 'reports',
   },
-  'no workers': { names: /No consumers, 50 waiting.*Start the workers/, keys: '<enter>', answer: /▸ ! +invoices/ },
+  'no workers': {
+    names: /No consumers, 50 waiting.*Start the workers/,
+    keys: '<enter>',
+    answer: /▸ ! +invoices/,
+  },
   'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', answer: /1 message ready now/ },
-  'a key at its limit': { names: /Key "acme" is at its limit.*O options/, keys: 'O', answer: /queue update exports/ },
-  "a webhook's target down": { names: /is down.*HTTP 503/, keys: '<enter>', answer: /▸ ✖ +shipments/ },
-  'a full quota': { names: /quota of bob is full.*topic camera/, keys: '<enter>', answer: /▸ .*bob/ },
-  'a used-up memory budget': { names: /memory budget "uploads".*Send fewer large requests/, ...nodesShown },
+  'a key at its limit': {
+    names: /Key "acme" is at its limit.*O options/,
+    keys: 'O',
+    answer: /queue update exports/,
+  },
+  "a webhook's target down": {
+    names: /is down.*HTTP 503/,
+    keys: '<enter>',
+    answer: /▸ ✖ +shipments/,
+  },
+  'a full quota': {
+    names: /quota of bob is full.*topic camera/,
+    keys: '<enter>',
+    answer: /▸ .*bob/,
+  },
+  'a used-up memory budget': {
+    names: /memory budget "uploads".*Send fewer large requests/,
+    ...nodesShown,
+  },
   'a full disk': { names: /The disk of node1 is full.*Enlarge the disk/, ...nodesShown },
-  'a full disk after a restart': { names: /The disk of node1 is full.*purge a backlog/, ...nodesShown },
+  'a full disk after a restart': {
+    names: /The disk of node1 is full.*purge a backlog/,
+    ...nodesShown,
+  },
   'a dead node': { names: /n3 does not answer.*Start the node.*Your data is safe/, ...nodesShown },
   'a cut-off node': { names: /n3 is cut off.*Repair the network/, ...nodesShown },
   'one broken link': { names: /link between n1 and n3 is broken.*Repair the route/, ...nodesShown },
-  'two dead nodes of three': { names: /n[23] does not answer.*newsletter.*Start the node/, ...nodesShown },
+  'two dead nodes of three': {
+    names: /n[23] does not answer.*newsletter.*Start the node/,
+    ...nodesShown,
+  },
 };
 
-async function withHome({ place }: Scene, body: (ui: TestScreen) => Promise<unknown>): Promise<void> {
+async function withHome(
+  { place }: Scene,
+  body: (ui: TestScreen) => Promise<unknown>,
+): Promise<void> {
   await using client = await connect({ nodes: place.nodes[0]!, token: place.onCallToken });
   await using ui = new TestScreen(client);
   await ui.resize(80, 24);
@@ -60,12 +100,18 @@ async function withHome({ place }: Scene, body: (ui: TestScreen) => Promise<unkn
 export function expectOnScreen(incident: { readonly name: string }, scene: Scene): Promise<void> {
   const { names, keys, answer, finishes } = expected[incident.name]!;
   return withHome(scene, async (ui) => {
-    await waitUntil(`the details say ${names}`, () => names.test(detailsOf(ui)), { seen: () => ui.text });
+    await waitUntil(`the details say ${names}`, () => names.test(detailsOf(ui)), {
+      seen: () => ui.text,
+    });
     assert.match(ui.text, /Needs attention.*▸.*Queues.*Topics.*Live feed/s);
     assert.ok(keyEvents(keys).length <= 3);
-    for (const key of keys.match(/<\w+>|./g)!) await ui.press(key);
+    for (const key of keys.match(/<\w+>|./g)!) {
+      await ui.press(key);
+    }
     await ui.until(answer);
-    if (finishes !== undefined) await scene.allDone(finishes);
+    if (finishes !== undefined) {
+      await scene.allDone(finishes);
+    }
   });
 }
 

@@ -9,7 +9,9 @@ import {
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 
-/** The addresses of a broker's nodes, and the tokens of the queues' owner and of the person on call. */
+/**
+ * The addresses of a broker's nodes, and the tokens of the queues' owner and of the person on call.
+ */
 export interface Place {
   readonly nodes: readonly string[];
   readonly token: string;
@@ -41,7 +43,9 @@ export class Scene {
     handler: (message: ReceivedMessage) => unknown = () => {},
     options: WorkOptions = {},
   ): WorkerHandle {
-    const worker = this.client.queue(queue).work(handler, { onError: () => {}, ...options, signal: this.signal });
+    const worker = this.client
+      .queue(queue)
+      .work(handler, { onError: () => {}, ...options, signal: this.signal });
     this.#workers.push(Promise.resolve(worker));
     return worker;
   }
@@ -51,7 +55,8 @@ export class Scene {
     const counts = async () => (await this.client.queues.info(queue)).counts;
     const isDone = async () => {
       const { counts, options } = await this.client.queues.info(queue);
-      // A dead letter that has moved counts as dropped. It must be acked in another queue, or as a new message.
+      // A dead letter that has moved counts as dropped. It must be acked in another queue, or as a
+      // new message.
       return counts.accepted === counts.acked + (options.deadTo ? counts.dropped : 0);
     };
     await waitUntil(`all messages of ${queue} are acked`, isDone, { seen: counts });
@@ -79,7 +84,11 @@ export function withScene(place: Place, body: (scene: Scene) => Promise<void>): 
     const { CHASQUI_CONFIG_DIR, CHASQUI_TOKEN, CHASQUI_URL } = process.env;
     Object.assign(process.env, { CHASQUI_CONFIG_DIR: folder, CHASQUI_TOKEN: place.onCallToken });
     askAt(place.nodes[0]!);
-    await using client = await connect({ nodes: [...place.nodes], token: place.token, timeoutMs: longPatienceMs });
+    await using client = await connect({
+      nodes: [...place.nodes],
+      token: place.token,
+      timeoutMs: longPatienceMs,
+    });
     const scene = new Scene(place, client);
     try {
       await client.queues.create({ name: bystander });
@@ -89,7 +98,9 @@ export function withScene(place: Place, body: (scene: Scene) => Promise<void>): 
     } finally {
       await scene.end();
       // After a twin, the commands ask the first broker again.
-      if (CHASQUI_URL) Object.assign(process.env, { CHASQUI_CONFIG_DIR, CHASQUI_TOKEN, CHASQUI_URL });
+      if (CHASQUI_URL) {
+        Object.assign(process.env, { CHASQUI_CONFIG_DIR, CHASQUI_TOKEN, CHASQUI_URL });
+      }
     }
   });
 }

@@ -1,4 +1,5 @@
-// The incidents of sick nodes, and a healthy cluster. table.ts explains the table. These rows share one cluster.
+// The incidents of sick nodes, and a healthy cluster. table.ts explains the table. These rows share
+// one cluster.
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,14 +18,28 @@ import { Load } from './healthy-broker.ts';
 import { expectWhy, noProblem } from './incident.ts';
 import { type } from './on-call.ts';
 import { askAt, bystander, type Scene, withScene } from './scene.ts';
-import { amongThree, cutAmongFive, LengthyJobs, type Machines, periodMs, type SickIncident } from './sick-nodes.ts';
+import {
+  amongThree,
+  cutAmongFive,
+  LengthyJobs,
+  type Machines,
+  periodMs,
+  type SickIncident,
+} from './sick-nodes.ts';
 import { row } from './table.ts';
 
 const missing =
   (await missingRoot()) ??
   missingSlowDisks() ??
   missingPackage(...zookeeperPackages, ...prometheusPackages, 'libfaketime');
-const shape = { nodes: 3, more: 2, hasNetwork: true, hasSmallDisk: false, partitions: 3, databases: false };
+const shape = {
+  nodes: 3,
+  more: 2,
+  hasNetwork: true,
+  hasSmallDisk: false,
+  partitions: 3,
+  databases: false,
+};
 const patiently = { ...slowly, everyMs: 1_000 };
 
 let shared: (Machines & { readonly token: string }) | undefined;
@@ -69,12 +84,19 @@ async function problemsIn(cluster: FaultCluster): Promise<string[]> {
 }
 
 /** Asks one node, and fails unless `why` and the status name the cause, and nothing else. */
-async function expectNamed({ title, details, advice, line }: SickIncident, node: string): Promise<void> {
+async function expectNamed(
+  { title, details, advice, line }: SickIncident,
+  node: string,
+): Promise<void> {
   askAt(node);
   const [why, status] = await Promise.all([type('why'), type('cluster', 'status')]);
   // A partition does not answer while its leader is silent.
   const causes = why.paragraphs.filter(({ text }) => !/^\d+ partitions? did not answer/.test(text));
-  assert.is(causes.length, 1, `something innocent is accused, or the cause is missing:\n${why.text}`);
+  assert.is(
+    causes.length,
+    1,
+    `something innocent is accused, or the cause is missing:\n${why.text}`,
+  );
   causes[0]!.says(new RegExp(`^${title}[ :]`));
   why.says(details);
   why.says(advice);
@@ -88,18 +110,30 @@ async function expectNamed({ title, details, advice, line }: SickIncident, node:
   }
 }
 
-/** Waits until all nodes have given the right answers for a whole period. A node that stalls by chance restarts that. */
-async function expectNamedEverywhere(incident: SickIncident, nodes: readonly string[]): Promise<void> {
+/**
+ * Waits until all nodes have given the right answers for a whole period. A node that stalls by
+ * chance restarts that.
+ */
+async function expectNamedEverywhere(
+  incident: SickIncident,
+  nodes: readonly string[],
+): Promise<void> {
   const isSteady = async () => {
     const until = performance.now() + (incident.isPeriodic ? periodMs : 0);
-    do for (const node of nodes) await expectNamed(incident, node);
-    while (performance.now() < until);
+    do {
+      for (const node of nodes) {
+        await expectNamed(incident, node);
+      }
+    } while (performance.now() < until);
     return true;
   };
   await waitUntil(`every node says: ${incident.title}`, isSteady, patiently);
 }
 
-async function expectOnHome({ place }: Scene, ...wanted: readonly (string | RegExp)[]): Promise<void> {
+async function expectOnHome(
+  { place }: Scene,
+  ...wanted: readonly (string | RegExp)[]
+): Promise<void> {
   await using client = await connect({ nodes: place.nodes[0]!, token: place.onCallToken });
   await using ui = new TestScreen(client);
   await ui.resize(80, 24);
@@ -112,7 +146,9 @@ function expectAlert({ place }: Scene, labels: Readonly<Record<string, string>>)
   const effects = 'ChasquiLacksCopies|ChasquiDiskFillsUp';
   return withPrometheus(place.nodes.slice(0, 1), async (ask) => {
     const firing = async () => {
-      const alerts = await ask(`sum without (alertstate) (ALERTS{alertstate="firing", alertname!~"${effects}"})`);
+      const alerts = await ask(
+        `sum without (alertstate) (ALERTS{alertstate="firing", alertname!~"${effects}"})`,
+      );
       assert.equal(
         alerts.map(({ metric }) => metric),
         [labels],
@@ -123,10 +159,16 @@ function expectAlert({ place }: Scene, labels: Readonly<Record<string, string>>)
   });
 }
 
-/** Sends a message now and then, so that the stores have something to write. Returns the function that ends this. */
+/**
+ * Sends a message now and then, so that the stores have something to write. Returns the function
+ * that ends this.
+ */
 function keepSending({ client }: Scene): () => Promise<unknown> {
   const sends: Promise<unknown>[] = [];
-  const timer = setInterval(() => sends.push(client.queue(bystander).send({ payload: 'news' })), 500);
+  const timer = setInterval(
+    () => sends.push(client.queue(bystander).send({ payload: 'news' })),
+    500,
+  );
   return () => {
     clearInterval(timer);
     return Promise.all(sends);
@@ -138,16 +180,24 @@ async function check(incident: SickIncident, scene: Scene, machines: Machines): 
   const stopSending = keepSending(scene);
   const repair = await incident.begin(machines, scene);
   try {
-    if (incident.line) await waitUntil('n1 knows', async () => (await problemsIn(cluster)).length > 0, patiently);
+    if (incident.line) {
+      await waitUntil('n1 knows', async () => (await problemsIn(cluster)).length > 0, patiently);
+    }
     const nodes = cluster.nodes.map(({ url }) => url);
     await expectNamedEverywhere(incident, nodes);
     await expectOnHome(scene, incident.title, incident.advice);
-    if (incident.alert) await expectAlert(scene, incident.alert);
+    if (incident.alert) {
+      await expectAlert(scene, incident.alert);
+    }
   } finally {
     await repair();
     await stopSending();
   }
-  await waitUntil('the problem has ended', async () => (await problemsIn(cluster)).length === 0, patiently);
+  await waitUntil(
+    'the problem has ended',
+    async () => (await problemsIn(cluster)).length === 0,
+    patiently,
+  );
   await cluster.healthy(longPatienceMs);
   await scene.sendThroughBystander();
   await expectWhy([noProblem], true);
@@ -156,64 +206,86 @@ async function check(incident: SickIncident, scene: Scene, machines: Machines): 
 const titleOf = ({ name }: { name: string }) =>
   `${name}: why, the status and home name the cause and nothing else, and their advice repairs it`;
 
-row('a healthy cluster has no sick node under heavy load, in a rolling restart or during a drain', missing, () =>
-  onCluster(async (scene, { cluster }) => {
-    const seen = new Set<string>();
-    const look = async () => {
-      for (const problem of await problemsIn(cluster)) seen.add(problem);
-    };
-    {
-      await using load = new Load();
-      await load.start(scene);
-      // The slowest rule needs 15 s.
-      const until = performance.now() + 16_000;
-      await waitUntil('the load has lasted', () => look().then(() => performance.now() > until), patiently);
-      assert.ok(Math.min(...load.done.values()) > 0);
-    }
-    for (const node of cluster.nodes) {
-      await waitUntil('the node drains', () => cluster.client.setDraining(node.name, true));
-      await node.stop();
-      node.start();
-      await cluster.healthy(longPatienceMs);
-      await look();
-      await waitUntil('the drain has ended', () => cluster.client.setDraining(node.name, false));
-    }
-    assert.equal([...seen], []);
-    await expectWhy([noProblem], true);
-  }),
+row(
+  'a healthy cluster has no sick node under heavy load, in a rolling restart or during a drain',
+  missing,
+  () =>
+    onCluster(async (scene, { cluster }) => {
+      const seen = new Set<string>();
+      const look = async () => {
+        for (const problem of await problemsIn(cluster)) {
+          seen.add(problem);
+        }
+      };
+      {
+        await using load = new Load();
+        await load.start(scene);
+        // The slowest rule needs 15 s.
+        const until = performance.now() + 16_000;
+        await waitUntil(
+          'the load has lasted',
+          () => look().then(() => performance.now() > until),
+          patiently,
+        );
+        assert.ok(Math.min(...load.done.values()) > 0);
+      }
+      for (const node of cluster.nodes) {
+        await waitUntil('the node drains', () => cluster.client.setDraining(node.name, true));
+        await node.stop();
+        node.start();
+        await cluster.healthy(longPatienceMs);
+        await look();
+        await waitUntil('the drain has ended', () => cluster.client.setDraining(node.name, false));
+      }
+      assert.equal([...seen], []);
+      await expectWhy([noProblem], true);
+    }),
 );
 
-for (const incident of [...amongThree, cutAmongFive])
-  row(titleOf(incident), missing, () => onCluster((scene, machines) => check(incident, scene, machines)));
+for (const incident of [...amongThree, cutAmongFive]) {
+  row(titleOf(incident), missing, () =>
+    onCluster((scene, machines) => check(incident, scene, machines)),
+  );
+}
 
-row('a single node names its hung store and its slow store, and blames no worker', missingSlowDisks(), () =>
-  withNodeProcess({}, async (node) => {
-    const disk = new SlowDisk(join(node.data, 'disk'));
-    await node.kill('SIGTERM');
-    node.environment = disk.environment;
-    await node.restart();
-    await withScene({ nodes: [node.address], token: node.token, onCallToken: node.adminToken }, async (scene) => {
-      await scene.client.queues.create({ name: 'mails', leaseMs: 1_000, lateAfterMs: 1_000 });
-      await scene.client.queue('mails').send(Array.from({ length: 2_000 }, (_, payload) => ({ payload })));
-      const jobs = new LengthyJobs();
-      const hasQueue = (title: string) => new RegExp(`^${title}: [^]*queue mails: ${title}, so sends and acks are`);
-      try {
-        disk.hang();
-        scene.work('mails', jobs.run, { concurrency: 1 });
-        await expectWhy([hasQueue('The store of node1 hangs')], true);
-        disk.delay(300);
-        await expectWhy([hasQueue('The store of node1 is slow')], true);
-        const hasOneCause = async () => (await type('queue', 'why', 'mails')).paragraphs.length === 1;
-        await waitUntil('the queue names only the store', hasOneCause);
-        (await type('cluster', 'status')).says(/^node node1 +slow store; /m);
-      } finally {
-        disk.heal();
-        jobs.hurry();
-      }
-      await scene.allDone('mails');
-      await expectWhy([noProblem], true);
-    });
-  }),
+row(
+  'a single node names its hung store and its slow store, and blames no worker',
+  missingSlowDisks(),
+  () =>
+    withNodeProcess({}, async (node) => {
+      const disk = new SlowDisk(join(node.data, 'disk'));
+      await node.kill('SIGTERM');
+      node.environment = disk.environment;
+      await node.restart();
+      await withScene(
+        { nodes: [node.address], token: node.token, onCallToken: node.adminToken },
+        async (scene) => {
+          await scene.client.queues.create({ name: 'mails', leaseMs: 1_000, lateAfterMs: 1_000 });
+          await scene.client
+            .queue('mails')
+            .send(Array.from({ length: 2_000 }, (_, payload) => ({ payload })));
+          const jobs = new LengthyJobs();
+          const hasQueue = (title: string) =>
+            new RegExp(`^${title}: [^]*queue mails: ${title}, so sends and acks are`);
+          try {
+            disk.hang();
+            scene.work('mails', jobs.run, { concurrency: 1 });
+            await expectWhy([hasQueue('The store of node1 hangs')], true);
+            disk.delay(300);
+            await expectWhy([hasQueue('The store of node1 is slow')], true);
+            const hasOneCause = async () =>
+              (await type('queue', 'why', 'mails')).paragraphs.length === 1;
+            await waitUntil('the queue names only the store', hasOneCause);
+            (await type('cluster', 'status')).says(/^node node1 +slow store; /m);
+          } finally {
+            disk.heal();
+            jobs.hurry();
+          }
+          await scene.allDone('mails');
+          await expectWhy([noProblem], true);
+        },
+      );
+    }),
 );
 
 test.after(closeCluster);

@@ -51,7 +51,9 @@ function repeat(forMs: number, begin: () => () => void): () => Promise<void> {
   };
 }
 
-/** Jobs that take some time, so that their backlog outlasts the time in which a slow store is found. */
+/**
+ * Jobs that take some time, so that their backlog outlasts the time in which a slow store is found.
+ */
 export class LengthyJobs {
   #jobMs = 100;
 
@@ -145,7 +147,10 @@ const flappingLink: SickIncident = {
 
 export const amongThree = [wrongClock, pauses, flappingLink, slowStore, hungStore];
 
-/** A leader that is not the controller loses both of its followers, but still reaches most nodes. It must be replaced, and be named. */
+/**
+ * A leader that is not the controller loses both of its followers, but still reaches most nodes. It
+ * must be replaced, and be named.
+ */
 export const cutAmongFive: SickIncident = {
   name: 'a cut among five nodes',
   title: 'The links from n\\d to n\\d and n\\d are broken',
@@ -160,14 +165,27 @@ export const cutAmongFive: SickIncident = {
     const victim = (await scene.client.cluster()).controller === 'n3' ? 'n2' : 'n3';
     const findSettled = async () => {
       const { nodes, partitions } = await scene.client.cluster();
-      const isSettled = nodes.every(({ replicas }) => replicas >= 2) && partitions.every(({ target }) => !target);
-      return isSettled && partitions.findLast(({ replicas }) => replicas.some(({ node }) => node === victim));
+      const isSettled =
+        nodes.every(({ replicas }) => replicas >= 2) && partitions.every(({ target }) => !target);
+      return (
+        isSettled &&
+        partitions.findLast(({ replicas }) => replicas.some(({ node }) => node === victim))
+      );
     };
-    const { partition, replicas } = await waitUntil('the new nodes have their copies', findSettled, slowly);
+    const { partition, replicas } = await waitUntil(
+      'the new nodes have their copies',
+      findSettled,
+      slowly,
+    );
     const followers = replicas.map(({ node }) => node).filter((node) => node !== victim);
-    await waitUntil('the node leads the partition', () => cluster.client.moveLeader(partition, victim), slowly);
+    await waitUntil(
+      'the node leads the partition',
+      () => cluster.client.moveLeader(partition, victim),
+      slowly,
+    );
     const mend = cutLinks(cluster.network!, between([victim], followers));
-    const isReplaced = async () => followers.includes((await scene.client.cluster()).partitions[partition]!.leader);
+    const isReplaced = async () =>
+      followers.includes((await scene.client.cluster()).partitions[partition]!.leader);
     await waitUntil('a follower has taken over', isReplaced, { ...slowly, everyMs: 1_000 });
     return mend;
   },

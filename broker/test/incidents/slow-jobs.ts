@@ -1,4 +1,5 @@
-// The incidents in which jobs get slow or their workers die, and a healthy queue whose jobs are always slow.
+// The incidents in which jobs get slow or their workers die, and a healthy queue whose jobs are
+// always slow.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { extname, join } from 'node:path';
@@ -19,14 +20,19 @@ const allSlower: Incident = {
     const queue = scene.client.queue('orders');
     let queryMs = 10;
     let isSending = true;
-    for (const consumer of ['web-1', 'web-2']) scene.work('orders', () => workFor(queryMs), { consumer });
+    for (const consumer of ['web-1', 'web-2']) {
+      scene.work('orders', () => workFor(queryMs), { consumer });
+    }
     const send = async () => {
-      while (isSending && !scene.signal.aborted) await Promise.all([queue.send({ payload: 'order' }), workFor(100)]);
+      while (isSending && !scene.signal.aborted) {
+        await Promise.all([queue.send({ payload: 'order' }), workFor(100)]);
+      }
     };
     const sending = send();
     await waitUntil('the queue has a past', async () => (await queue.info()).counts.acked >= 60);
     queryMs = 1_000;
-    const changed = /Run time rose from \d+ms to \S+, \d+s ago\. Arrivals and workers are as before\./;
+    const changed =
+      /Run time rose from \d+ms to \S+, \d+s ago\. Arrivals and workers are as before\./;
     return {
       causes: [new RegExp(`^Late: 1 queue.*\n +queue orders: Late: [\\s\\S]*${changed.source}`)],
       async repair(why) {
@@ -47,19 +53,26 @@ const killedWorkers: Incident = {
     await scene.client.queues.create({ name: 'tasks', leaseMs: 1_800_000 });
     const queue = scene.client.queue('tasks');
     await queue.send([...jobs(3, 0), ...jobs(20, 1)]);
-    // A long job lasts as long as its worker. It has a process group of its own, so the kill does not reach it.
+    // A long job lasts as long as its worker. It has a process group of its own, so the kill does
+    // not reach it.
     const job = 'read -r isLong; while [ "$isLong" = 1 ] && kill -0 $PPID; do sleep 1; done';
     const args = [program, 'queue', 'work', 'tasks', '--concurrency', '2', '--', 'sh', '-c', job];
     const env = { ...process.env, CHASQUI_TOKEN: scene.place.token };
     const worker = spawn(process.execPath, args, { env, stdio: 'ignore', detached: true });
     const counts = async () => (await queue.info()).counts;
     try {
-      await waitUntil('two long jobs run', async () => (await counts()).ready === 18, { seen: counts });
+      await waitUntil('two long jobs run', async () => (await counts()).ready === 18, {
+        seen: counts,
+      });
     } finally {
       process.kill(-worker.pid!, 'SIGKILL');
     }
     await once(worker, 'exit');
-    await waitUntil('the leases count as no consumer', async () => (await queue.info()).consumers === 0, slowly);
+    await waitUntil(
+      'the leases count as no consumer',
+      async () => (await queue.info()).consumers === 0,
+      slowly,
+    );
     return {
       causes: [
         /^No consumers: 1 queue, 18 messages [\s\S]*2 messages are leased, but no worker has polled or settled for/,
@@ -69,7 +82,9 @@ const killedWorkers: Incident = {
         const { text } = await why.follow('queue browse');
         scene.work('tasks');
         why.says(/take them back/);
-        for (const [id] of text.matchAll(/\b\d+-\d+\b(?!-|T)/g)) await type('queue', 'take-back', 'tasks', id, '--yes');
+        for (const [id] of text.matchAll(/\b\d+-\d+\b(?!-|T)/g)) {
+          await type('queue', 'take-back', 'tasks', id, '--yes');
+        }
         await scene.allDone('tasks');
       },
     };
@@ -89,7 +104,9 @@ const alwaysLong: Incident = {
       started += 1;
       const isSecond = started === 2;
       await workFor(3 * leaseMs);
-      if (!isSecond) return;
+      if (!isSecond) {
+        return;
+      }
       isOverdue.resolve();
       await mayEnd.promise;
     };

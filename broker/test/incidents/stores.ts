@@ -23,7 +23,11 @@ const onDatabase = (body: Body) => async (server: DatabaseServer) =>
 export const stores: readonly Store[] = [
   { name: 'memory', packages: [], provide: (body) => body({ store: 'memory:' }) },
   { name: 'SQLite', packages: [], provide: (body) => body({}) },
-  { name: 'PostgreSQL', packages: postgresPackages, provide: (body) => withPostgres(onDatabase(body)) },
+  {
+    name: 'PostgreSQL',
+    packages: postgresPackages,
+    provide: (body) => withPostgres(onDatabase(body)),
+  },
   { name: 'MariaDB', packages: mariadbPackages, provide: (body) => withMariadb(onDatabase(body)) },
   { name: 'MySQL', packages: mysqlPackages, provide: (body) => withMysql(onDatabase(body)) },
 ];

@@ -1,4 +1,5 @@
-// The incidents in which a retry, a redrive or a take-back does harm until the fault is mended, and one in which it helps.
+// The incidents in which a retry, a redrive or a take-back does harm until the fault is mended, and
+// one in which it helps.
 import { once } from 'node:events';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
@@ -19,15 +20,22 @@ const hangingInput: Incident = {
     let isMended = false;
     const sendNext = () => queue.send({ payload: 'fine', delayMs: 20 });
     const resize = async (message: ReceivedMessage) => {
-      if (isMended) return;
-      // Like a loop that never ends, the broken job keeps its place even after it has lost its lease.
+      if (isMended) {
+        return;
+      }
+      // Like a loop that never ends, the broken job keeps its place even after it has lost its
+      // lease.
       await (message.json() === 'broken' ? once(scene.signal, 'abort') : sendNext());
     };
     const { id } = await queue.send({ payload: 'broken' });
     await sendNext();
     scene.work('thumbnails', resize, { concurrency: 2, leaseMs: 600_000 });
     return {
-      causes: [new RegExp(`^A worker holds a message too long: 1 queue.*\n +queue thumbnails: .* has held ${id}`)],
+      causes: [
+        new RegExp(
+          `^A worker holds a message too long: 1 queue.*\n +queue thumbnails: .* has held ${id}`,
+        ),
+      ],
       async repair(why) {
         why.says(/, then: chasqui queue take-back/);
         isMended = true;
@@ -43,7 +51,9 @@ async function startCalls(scene: Scene, isRefused: (call: number) => boolean) {
   const queue = scene.client.queue('sync');
   let calls = 0;
   scene.work('sync', () => {
-    if (isRefused(calls++)) throw new Error('status 429');
+    if (isRefused(calls++)) {
+      throw new Error('status 429');
+    }
   });
   return async (count: number) => {
     await queue.send(numbered(count));
@@ -76,7 +86,9 @@ const outageOver: Incident = {
   name: 'an outage that is over',
   async stage(scene) {
     const runJobs = await startCalls(scene, (call) => call >= 60 && call < 100);
-    for (const count of [60, 40, 60]) await runJobs(count);
+    for (const count of [60, 40, 60]) {
+      await runJobs(count);
+    }
     return {
       causes: [/^status 429: 1 queue, 40 messages /],
       async repair(why) {
@@ -91,17 +103,28 @@ const outageOver: Incident = {
 const crashingInput: Incident = {
   name: 'a job that crashes its worker',
   async stage(scene) {
-    await scene.client.queues.create({ name: 'imports', leaseMs: limits.leaseMsMin, maxAttempts: 2, retryDelayMs: 0 });
+    await scene.client.queues.create({
+      name: 'imports',
+      leaseMs: limits.leaseMsMin,
+      maxAttempts: 2,
+      retryDelayMs: 0,
+    });
     const queue = scene.client.queue('imports');
     await queue.send({ payload: 'huge' });
     // Each worker takes the job, and is never heard of again.
-    for (const consumer of ['pod-1', 'pod-2']) await queue.receiveBatch({ consumer, waitMs: 20_000 });
+    for (const consumer of ['pod-1', 'pod-2']) {
+      await queue.receiveBatch({ consumer, waitMs: 20_000 });
+    }
     await waitUntil('the job is a dead letter', async () => (await queue.info()).counts.dead === 1);
     return {
       causes: [/: 1 queue, 1 message .*\n +queue imports: 1 dead letter/],
       async repair(why) {
         // A redrive would crash the next worker, which no count of this rig shows.
-        assert.not((await type('queue', 'why', 'imports')).bareCommands.some((line) => line.includes('redrive')));
+        assert.not(
+          (await type('queue', 'why', 'imports')).bareCommands.some((line) =>
+            line.includes('redrive'),
+          ),
+        );
         scene.work('imports');
         await why.follow('queue redrive');
       },
@@ -109,4 +132,9 @@ const crashingInput: Incident = {
   },
 };
 
-export const temptingRepairs: readonly Incident[] = [hangingInput, throttled, outageOver, crashingInput];
+export const temptingRepairs: readonly Incident[] = [
+  hangingInput,
+  throttled,
+  outageOver,
+  crashingInput,
+];

@@ -31,13 +31,16 @@ const hungWorker: Incident = {
       hangs.resolve();
       return once(scene.signal, 'abort');
     };
-    // A worker extends its lease while it hangs. With a long lease, that also holds on a busy machine.
+    // A worker extends its lease while it hangs. With a long lease, that also holds on a busy
+    // machine.
     scene.work('reports', hang, { leaseMs: 600_000 });
     await hangs.promise;
     scene.work('reports', () => {}, { consumer: 'healthy', leaseMs: 600_000 });
     const held = `${hostname()}:${process.pid} has held ${id} for`;
     return {
-      causes: [new RegExp(`^A worker holds a message too long: 1 queue.*\n +queue reports: ${held}`)],
+      causes: [
+        new RegExp(`^A worker holds a message too long: 1 queue.*\n +queue reports: ${held}`),
+      ],
       async repair(why) {
         const advice = await why.follow('queue why');
         expectParagraphs(advice, [new RegExp(`^${held}`)]);
@@ -74,8 +77,12 @@ const blockedKey: Incident = {
     let isFixed = false;
     const handle = (message: ReceivedMessage) => {
       const payload = message.json();
-      if (message.key !== 'order-7') return;
-      if (payload === 2 && !isFixed) throw new Error('no such article');
+      if (message.key !== 'order-7') {
+        return;
+      }
+      if (payload === 2 && !isFixed) {
+        throw new Error('no such article');
+      }
       done.push(payload);
     };
     scene.work('steps', handle, { concurrency: 4 });
@@ -86,7 +93,9 @@ const blockedKey: Incident = {
     await queue.send(steps.slice(0, 20).map((step) => ({ ...step, key: 'order-8' })));
     await waitUntil('another order passes', async () => (await info()).counts.acked === 22);
     return {
-      causes: [/^A failed message blocks its key: 1 queue, 197 messages .*\n +queue steps: Blocked key "order-7"/],
+      causes: [
+        /^A failed message blocks its key: 1 queue, 197 messages .*\n +queue steps: Blocked key "order-7"/,
+      ],
       async repair(why) {
         const advice = await why.follow('queue why');
         expectParagraphs(advice, [/^Blocked key "order-7"/]);
@@ -113,16 +122,23 @@ const keyAtLimit: Incident = {
     scene.signal.addEventListener('abort', () => gate.resolve());
     let started = 0;
     const handle = ({ key }: ReceivedMessage) => {
-      if (key !== 'acme') return undefined;
+      if (key !== 'acme') {
+        return undefined;
+      }
       started += 1;
       return gate.promise;
     };
     scene.work('exports', handle, { concurrency: 8, leaseMs: 600_000 });
     await queue.send(numbered(50).map((job) => ({ ...job, key: 'acme' })));
     await queue.send(numbered(20).map((job) => ({ ...job, key: 'zeta' })));
-    await waitUntil('another customer passes', async () => (await queue.info()).counts.acked === 20);
+    await waitUntil(
+      'another customer passes',
+      async () => (await queue.info()).counts.acked === 20,
+    );
     return {
-      causes: [/^A key is at its limit: 1 queue.*\n +queue exports: Key "acme" is at its limit of 1 leased/],
+      causes: [
+        /^A key is at its limit: 1 queue.*\n +queue exports: Key "acme" is at its limit of 1 leased/,
+      ],
       async repair(why) {
         const advice = await why.follow('queue why');
         expectParagraphs(advice, [/^Key "acme" is at its limit/]);
@@ -143,7 +159,9 @@ const targetDown: Incident = {
   async stage(scene) {
     const statuses = new Map<string, number>();
     for (const [name, status] of Object.entries({ shipments: 503, receipts: 200 })) {
-      const server = createServer(({ headers }, answer) => answer.writeHead(statuses.get(headers.host!)!).end());
+      const server = createServer(({ headers }, answer) =>
+        answer.writeHead(statuses.get(headers.host!)!).end(),
+      );
       await once(server.listen({ host: '127.0.0.1', port: 0, signal: scene.signal }), 'listening');
       const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
       statuses.set(host, status);
@@ -152,7 +170,9 @@ const targetDown: Incident = {
     }
     await scene.allDone('receipts');
     return {
-      causes: [/^The webhook target \S+ is down: 1 queue, 30 messages .*\n +queue shipments: Webhook down: HTTP 503/],
+      causes: [
+        /^The webhook target \S+ is down: 1 queue, 30 messages .*\n +queue shipments: Webhook down: HTTP 503/,
+      ],
       async repair(why) {
         expectParagraphs(await why.follow('queue why'), [/^Webhook down: HTTP 503/]);
         why.says(/Repair the target/);
@@ -172,16 +192,21 @@ const fullQuota: Incident = {
     await bob.topics.create({ name: 'camera' });
     await bob.queues.create({ name: 'uploads' });
     const picture = { payload: 'x'.repeat(mebibyte / 8) };
-    const isRefused = async () => (await outcomeOf(bob.topic('camera').publish('door', picture))) === 'quota_exceeded';
+    const isRefused = async () =>
+      (await outcomeOf(bob.topic('camera').publish('door', picture))) === 'quota_exceeded';
     await waitUntil('the quota refuses a message', isRefused);
     return {
-      causes: [/^The quota of bob is full: 1 queue .*\n +queue uploads: .*the retention of the topic camera/],
+      causes: [
+        /^The quota of bob is full: 1 queue .*\n +queue uploads: .*the retention of the topic camera/,
+      ],
       async repair(why) {
         (await why.follow('user info')).says(/camera/);
         why.says(/raise the quota/);
         await type('user', 'quota', why.says(/quota of (\w+)/), '--max-bytes', '100MiB');
         await using again = await connect(asBob);
-        await waitUntil('the topic takes messages', () => again.topic('camera').publish('door', picture));
+        await waitUntil('the topic takes messages', () =>
+          again.topic('camera').publish('door', picture),
+        );
       },
     };
   },
@@ -200,14 +225,18 @@ const usedUpBudget: Incident = {
     // Large uploads that never finish fill the budget, whatever the size of the heap.
     const uploads = Array.from({ length: limits.bodiesBytesMax / limits.bodyBytesMax }, () => {
       const socket = openConnection(Number(port), host).on('error', () => {});
-      socket.unref().write(`${head.join('\r\n')}\r\ncontent-length: ${limits.bodyBytesMax}\r\n\r\n`);
+      socket
+        .unref()
+        .write(`${head.join('\r\n')}\r\ncontent-length: ${limits.bodyBytesMax}\r\n\r\n`);
       return socket;
     });
     return {
       causes: [/^A user's share of the memory budget "uploads" of node1 is used up/],
       async repair(why) {
         why.says(/Send fewer large requests at once/);
-        for (const socket of uploads) socket.destroy();
+        for (const socket of uploads) {
+          socket.destroy();
+        }
       },
     };
   },

@@ -7,11 +7,20 @@ import * as assert from 'uvu/assert';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 
-const sdk = import.meta.resolve(`../../../tui/client/client.${import.meta.filename.split('.').at(-1)}`);
-const sample = /```js\n(\/\/ imports\.mjs\n.*?)```/s.exec(readFileSync('docs/bullmq.md', 'utf8'))![1]!;
-const program = sample.replace('chasqui-client', sdk).replace('stopGraceMs: 20_000', 'stopGraceMs: 100');
+const sdk = import.meta.resolve(
+  `../../../tui/client/client.${import.meta.filename.split('.').at(-1)}`,
+);
+const sample = /```js\n(\/\/ imports\.mjs\n.*?)```/s.exec(
+  readFileSync('docs/bullmq.md', 'utf8'),
+)![1]!;
+const program = sample
+  .replace('chasqui-client', sdk)
+  .replace('stopGraceMs: 20_000', 'stopGraceMs: 100');
 
-/** Starts the program, and ends it with `signal` once it has printed a line. Returns the lines after `ready`. */
+/**
+ * Starts the program, and ends it with `signal` once it has printed a line. Returns the lines after
+ * `ready`.
+ */
 async function runUntil(line: string, signal: NodeJS.Signals): Promise<string[]> {
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -38,9 +47,14 @@ test('a ported import survives deploys and one kill -9, and is cleaned up once a
     for (const signal of ['SIGTERM', 'SIGTERM', 'SIGKILL', 'SIGTERM', 'SIGKILL'] as const) {
       assert.equal(await runUntil('importing', signal), ['importing big.csv']);
     }
-    assert.equal(await runUntil('deleting', 'SIGTERM'), ['deleting the upload big.csv after: lease_expired']);
+    assert.equal(await runUntil('deleting', 'SIGTERM'), [
+      'deleting the upload big.csv after: lease_expired',
+    ]);
     const countsOf = async (queue: string) => (await run(`queue info ${queue}`)).rows[0].counts;
-    assert.equal([(await countsOf('imports')).dead, (await countsOf('failed-imports')).acked], [0, 1]);
+    assert.equal(
+      [(await countsOf('imports')).dead, (await countsOf('failed-imports')).acked],
+      [0, 1],
+    );
   }));
 
 test.run();

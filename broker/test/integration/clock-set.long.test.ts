@@ -25,10 +25,13 @@ for (const [where, seconds] of [
     withNodeProcess({}, async (node) => {
       const setClock = await withClock(node);
       await using client = await connect({ nodes: node.address, token: node.token });
-      for (const name of ['empty', 'leased', 'kept']) await client.queues.create({ name, leaseMs: 2_000 });
+      for (const name of ['empty', 'leased', 'kept']) {
+        await client.queues.create({ name, leaseMs: 2_000 });
+      }
       await client.queue('kept').send({ payload: 'kept', ttlMs: 600_000 });
       await client.queue('leased').send({ payload: 'leased' });
-      const receive = (queue: string, waitMs: number) => client.queue(queue).receiveBatch({ max: 1, waitMs });
+      const receive = (queue: string, waitMs: number) =>
+        client.queue(queue).receiveBatch({ max: 1, waitMs });
 
       assert.is((await receive('leased', 0)).length, 1);
       const poll = receive('empty', 5_000);
@@ -36,7 +39,10 @@ for (const [where, seconds] of [
       await waitUntil('the node says so', () => node.output.includes('clock_set'));
 
       const { headers } = await fetch(`${node.address}/healthz`);
-      assert.ok(Math.abs(Date.parse(headers.get('date')!) - Date.now()) < 600_000, "answers have the node's time");
+      assert.ok(
+        Math.abs(Date.parse(headers.get('date')!) - Date.now()) < 600_000,
+        "answers have the node's time",
+      );
       assert.is((await poll).length, 0);
       assert.is((await receive('leased', 20_000)).length, 1, 'the lease has ended');
       await client.queue('empty').send({ payload: 'later', delayMs: 1_000 });

@@ -12,10 +12,22 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 /** The node settings for the files that `cert dev` creates. */
-async function certificates(out: string, ...nodes: readonly string[]): Promise<Map<string, ClusterSettings['tls']>> {
-  const { exitCode, rows, err } = await runCommandLine(['cert', 'dev', '--nodes', nodes.join(','), '--out', out]);
+async function certificates(
+  out: string,
+  ...nodes: readonly string[]
+): Promise<Map<string, ClusterSettings['tls']>> {
+  const { exitCode, rows, err } = await runCommandLine([
+    'cert',
+    'dev',
+    '--nodes',
+    nodes.join(','),
+    '--out',
+    out,
+  ]);
   assert.is(exitCode, 0, err);
-  const [{ ca, nodes: made }] = rows as [{ ca: string; nodes: { name: string; cert: string; key: string }[] }];
+  const [{ ca, nodes: made }] = rows as [
+    { ca: string; nodes: { name: string; cert: string; key: string }[] },
+  ];
   return new Map(made.map(({ name, cert, key }) => [name, { ca, cert, key }]));
 }
 
@@ -25,16 +37,20 @@ test('nodes with certificates of one authority are a cluster; one of another is 
       const ours = await certificates(join(folder, 'ours'), 'n1', 'n2');
       const theirs = await certificates(join(folder, 'theirs'), 'n3');
       const settings = { expectNodes: 2, copies: 2, minInSync: 2 };
-      const start = (name: string, tls: ClusterSettings['tls']) => rig.start(name, { ...settings, tls });
+      const start = (name: string, tls: ClusterSettings['tls']) =>
+        rig.start(name, { ...settings, tls });
       await Promise.all([start('n1', ours.get('n1')), start('n2', ours.get('n2'))]);
       rig.token = await registerUser(rig.nodes.get('n1')!.address);
       await rig.settled('n2');
       await rig.call('n1', 'POST', '/v1/queues', { name: 'orders' });
-      const sent = await rig.call('n2', 'POST', '/v1/queues/orders/messages', { messages: [{ payload: 1 }] });
+      const sent = await rig.call('n2', 'POST', '/v1/queues/orders/messages', {
+        messages: [{ payload: 1 }],
+      });
       assert.is(sent.body.results[0].copies, 2);
 
       const third = start('n3', theirs.get('n3')).catch(() => undefined);
-      const refusal = /Node n3 cannot be reached at [\d.:]+: [^\n]*self-signed certificate in certificate chain/;
+      const refusal =
+        /Node n3 cannot be reached at [\d.:]+: [^\n]*self-signed certificate in certificate chain/;
       for (const name of ['n1', 'n2']) {
         const node = rig.nodes.get(name)!;
         await waitUntil(`${name} says that it refuses n3`, () => refusal.test(node.output));
@@ -49,7 +65,9 @@ test('nodes with certificates of one authority are a cluster; one of another is 
         ],
       );
       const n3 = rig.nodes.get('n3')!;
-      const again = await rig.call('n1', 'POST', '/v1/queues/orders/messages', { messages: [{ payload: 2 }] });
+      const again = await rig.call('n1', 'POST', '/v1/queues/orders/messages', {
+        messages: [{ payload: 2 }],
+      });
       assert.is(again.body.results[0].copies, 2);
       await n3.kill('SIGKILL');
       await third;

@@ -9,7 +9,12 @@ import { withZooKeeper, type ZooKeeperEnsemble, zookeeperPackages } from '../rig
 const test = testUnless(missingPackage(...zookeeperPackages));
 
 const queue = '/v1/queues/orders';
-const passing = ['partition_unavailable', 'outcome_unknown', 'not_enough_replicas', 'catalog_unavailable'];
+const passing = [
+  'partition_unavailable',
+  'outcome_unknown',
+  'not_enough_replicas',
+  'catalog_unavailable',
+];
 
 /** Retries a send with the same key until it is confirmed, so the message is stored once. */
 async function send(rig: ClusterRig, node: string, text: string): Promise<{ copies: number }> {
@@ -17,12 +22,21 @@ async function send(rig: ClusterRig, node: string, text: string): Promise<{ copi
   return waitUntil(`${text} is confirmed`, async () => {
     const response = await fetch(`${address}${queue}/messages`, {
       method: 'POST',
-      headers: { authorization: `Bearer ${rig.token}`, 'content-type': 'application/json', 'idempotency-key': text },
+      headers: {
+        authorization: `Bearer ${rig.token}`,
+        'content-type': 'application/json',
+        'idempotency-key': text,
+      },
       body: JSON.stringify({ messages: [{ payload: text }] }),
     });
-    const body = (await response.json()) as { results?: { copies: number; error?: { code: string } }[]; code?: string };
+    const body = (await response.json()) as {
+      results?: { copies: number; error?: { code: string } }[];
+      code?: string;
+    };
     const code = body.results?.[0]?.error?.code ?? body.code;
-    if (code === undefined) return body.results![0]!;
+    if (code === undefined) {
+      return body.results![0]!;
+    }
     assert.ok(passing.includes(code), `${text}: ${code}`);
     return undefined;
   });
@@ -32,16 +46,24 @@ async function send(rig: ClusterRig, node: string, text: string): Promise<{ copi
 async function drain(rig: ClusterRig, node: string): Promise<string[]> {
   const got: string[] = [];
   for (;;) {
-    const { status, body } = await rig.call(node, 'POST', `${queue}/receive`, { max: 100, waitMs: 2_000 });
-    if (status !== 200) continue;
-    if (body.messages.length === 0) return got;
+    const { status, body } = await rig.call(node, 'POST', `${queue}/receive`, {
+      max: 100,
+      waitMs: 2_000,
+    });
+    if (status !== 200) {
+      continue;
+    }
+    if (body.messages.length === 0) {
+      return got;
+    }
     const ack = body.messages.map(({ lease }: { lease: string }) => lease);
     await rig.call(node, 'POST', `${queue}/settle`, { ack });
     got.push(...body.messages.map(({ payload }: { payload: string }) => payload));
   }
 }
 
-const numbered = (count: number, word: string) => Array.from({ length: count }, (_, index) => `${word}-${index}`);
+const numbered = (count: number, word: string) =>
+  Array.from({ length: count }, (_, index) => `${word}-${index}`);
 
 test('every node serves a queue as soon as one node has created it', () =>
   withCluster(async (rig) => {
@@ -50,10 +72,15 @@ test('every node serves a queue as soon as one node has created it', () =>
     await send(rig, 'n2', 'other');
     for (const node of ['n1', 'n2', 'n3']) {
       const { body } = await rig.call(node, 'GET', `${queue}/messages?search=HELL`);
-      assert.equal([body.messages.map(({ payload }: { payload: string }) => payload), body.looked], [['hello'], 2]);
+      assert.equal(
+        [body.messages.map(({ payload }: { payload: string }) => payload), body.looked],
+        [['hello'], 2],
+      );
     }
     assert.equal(await drain(rig, 'n3'), ['hello', 'other']);
-    const status = await Promise.all(['n1', 'n2', 'n3'].map((name) => rig.call(name, 'GET', queue)));
+    const status = await Promise.all(
+      ['n1', 'n2', 'n3'].map((name) => rig.call(name, 'GET', queue)),
+    );
     assert.equal(
       status.map(({ body }) => body.counts),
       Array.from({ length: 3 }, () => status[0]!.body.counts),
@@ -67,10 +94,14 @@ test('a killed leader loses no message, and its copies catch up after the restar
     const { leader } = (await rig.map('n1')).partitions[created.body.partition]!;
     const other = ['n1', 'n2', 'n3'].find((name) => name !== leader)!;
     const before = numbered(20, 'before');
-    for (const text of before) await send(rig, other, text);
+    for (const text of before) {
+      await send(rig, other, text);
+    }
     await rig.nodes.get(leader)!.kill('SIGKILL');
     const after = numbered(20, 'after');
-    for (const text of after) await send(rig, other, text);
+    for (const text of after) {
+      await send(rig, other, text);
+    }
     assert.equal((await drain(rig, other)).sort(), [...before, ...after].sort());
     await rig.start(leader);
     const map = await rig.settled(leader);
@@ -92,7 +123,9 @@ test('a node that was alone brings its messages along, and they survive its disk
     await Promise.all([rig.start('n2'), rig.start('n3')]);
     await waitUntil('every partition has three copies in sync', async () => {
       const { partitions } = await rig.map('n1');
-      return partitions.every(({ replicas }) => replicas.filter(({ inSync }) => inSync).length === 3);
+      return partitions.every(
+        ({ replicas }) => replicas.filter(({ inSync }) => inSync).length === 3,
+      );
     });
     await rig.nodes.get('n1')!.kill('SIGKILL');
     rmSync(rig.nodes.get('n1')!.data, { recursive: true });
@@ -115,7 +148,9 @@ async function sendWithout(ensemble: ZooKeeperEnsemble, rig: ClusterRig): Promis
   });
   assert.match(warning, /^ZooKeeper cannot be reached/);
   assert.not((await rig.map('n2')).coordinatorReachable);
-  for (const text of numbered(5, 'without')) await send(rig, 'n3', text);
+  for (const text of numbered(5, 'without')) {
+    await send(rig, 'n3', text);
+  }
   assert.equal((await drain(rig, 'n1')).sort(), numbered(5, 'without').sort());
 }
 

@@ -24,7 +24,14 @@ let started: Promise<void> | undefined;
 
 /** Starts the cluster that all tests of this file share. */
 async function start(): Promise<void> {
-  const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions, databases: false };
+  const shape = {
+    nodes: 3,
+    more: 0,
+    hasNetwork: true,
+    hasSmallDisk: false,
+    partitions,
+    databases: false,
+  };
   cluster = new FaultCluster(shape, console.log);
   await cluster.start();
   resources = await createResources(cluster.client, [1, 2, 3], partitions);
@@ -37,18 +44,26 @@ async function chooseTarget() {
   started ??= start();
   await started;
   await cluster.healthy(longPatienceMs);
-  const leader: string = (await cluster.client.cluster(cluster.nodes[0]!)).body.partitions[0].leader;
+  const leader: string = (await cluster.client.cluster(cluster.nodes[0]!)).body.partitions[0]
+    .leader;
   const [node, third] = cluster.nodes.filter(({ name }) => name !== leader);
   return { cluster, network: cluster.network!, node: node!, peers: [leader, third!.name] };
 }
 
 /** Waits until `cluster status`, given only this node's address, prints the text. */
 function expectStatus({ url }: ServedNode, text: string): Promise<unknown> {
-  const env = { ...process.env, HOME: cluster.folder, CHASQUI_URL: url, CHASQUI_TOKEN: resources.token };
+  const env = {
+    ...process.env,
+    HOME: cluster.folder,
+    CHASQUI_URL: url,
+    CHASQUI_TOKEN: resources.token,
+  };
   const args = [resolve('dist/tui/main.js'), 'cluster', 'status'];
   let printed = '';
   const print = () =>
-    new Promise<string>((done) => execFile(process.execPath, args, { env }, (_, out, errors) => done(out + errors)));
+    new Promise<string>((done) =>
+      execFile(process.execPath, args, { env }, (_, out, errors) => done(out + errors)),
+    );
   const saysIt = async () => {
     printed = await print();
     return printed.includes(text);
@@ -56,7 +71,11 @@ function expectStatus({ url }: ServedNode, text: string): Promise<unknown> {
   return waitUntil(`the status says "${text}"`, saysIt, { seen: () => printed });
 }
 
-const revocationCuts: CutName[] = ['from peers and ZooKeeper', 'from ZooKeeper only', 'one link, leaving a bridge'];
+const revocationCuts: CutName[] = [
+  'from peers and ZooKeeper',
+  'from ZooKeeper only',
+  'one link, leaving a bridge',
+];
 
 for (const name of revocationCuts) {
   test(`no node accepts a token ten seconds after its revocation, in the cut "${name}"`, async () => {
@@ -67,9 +86,15 @@ for (const name of revocationCuts) {
     try {
       token.revoke();
       const revokedAt = await waitUntil('the revocation is confirmed', () => token.revokedAt);
-      await waitUntil('the token was tried long enough', () => now() > revokedAt + 1.5 * revokedWithinMs);
+      await waitUntil(
+        'the token was tried long enough',
+        () => now() > revokedAt + 1.5 * revokedWithinMs,
+      );
       assert.ok(token.lastAccepted.at > 0, 'the token never worked');
-      assert.ok(token.workedMs! <= revokedWithinMs, `${token.lastAccepted.node} took it for ${token.workedMs} ms`);
+      assert.ok(
+        token.workedMs! <= revokedWithinMs,
+        `${token.lastAccepted.node} took it for ${token.workedMs} ms`,
+      );
     } finally {
       await mend();
     }
@@ -80,7 +105,12 @@ test('a cut-off node ends its connections and waiting calls, and the status blam
   const target = await chooseTarget();
   const { node, peers } = target;
   const { token } = resources;
-  const login = { username: 'storm', password: token, reconnectPeriod: 0, protocolVersion: 5 } as const;
+  const login = {
+    username: 'storm',
+    password: token,
+    reconnectPeriod: 0,
+    protocolVersion: 5,
+  } as const;
   const device = await connectAsync(`mqtt://${node.host}:${node.ports.mqtt}`, login);
   const closed = once(device as never, 'close');
   const { body: idle } = await cluster.client.insist({
@@ -89,7 +119,11 @@ test('a cut-off node ends its connections and waiting calls, and the status blam
     body: { name: 'idle' },
     timeoutMs: patienceMs,
   });
-  const poll = { method: 'POST', path: queuePaths.receive(idle.name), body: { waitMs: 20_000 } } as const;
+  const poll = {
+    method: 'POST',
+    path: queuePaths.receive(idle.name),
+    body: { waitMs: 20_000 },
+  } as const;
   const mend = cuts['from peers only'](target);
   try {
     await waitUntil('the node refuses a waiting receive', async () => {
@@ -97,7 +131,10 @@ test('a cut-off node ends its connections and waiting calls, and the status blam
       return body.code === 'shutting_down';
     });
     await closed;
-    await expectStatus(node, `${node.name} cannot reach ${peers.toSorted().join(' and ')}; they serve all queues`);
+    await expectStatus(
+      node,
+      `${node.name} cannot reach ${peers.toSorted().join(' and ')}; they serve all queues`,
+    );
   } finally {
     device.end(true);
     await mend();

@@ -14,7 +14,12 @@ const test = testUnless(missingPackage(...postgresPackages, ...mariadbPackages))
 
 /** Returns the error of a node that refuses to start. */
 async function refusal(data: string, store: string): Promise<string> {
-  const node = spawnChasqui(['serve', `--data=${data}`, '--listen=http://127.0.0.1:0', `--store=${store}`]);
+  const node = spawnChasqui([
+    'serve',
+    `--data=${data}`,
+    '--listen=http://127.0.0.1:0',
+    `--store=${store}`,
+  ]);
   assert.is(await node.ended, 1, node.err());
   assert.is(node.out(), '');
   assert.not.ok(existsSync(join(data, 'node.json')));
@@ -43,7 +48,10 @@ for (const [name, withServer] of Object.entries(weakServers)) {
         const tables =
           "select table_name from information_schema.tables where table_name in ('node', 'knex_migrations')";
         assert.equal(await server.ask(database, tables), []);
-        assert.match(await acceptedBy(data, url), /^(fsync|innodb_flush_log_at_trx_commit) is \w+ and must be/);
+        assert.match(
+          await acceptedBy(data, url),
+          /^(fsync|innodb_flush_log_at_trx_commit) is \w+ and must be/,
+        );
       }),
     ));
 }

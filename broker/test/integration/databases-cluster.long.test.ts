@@ -9,11 +9,19 @@ import { mariadbPackages, withMariadb } from '../rig/with-mysql.ts';
 import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
-const test = testUnless(missingPackage(...postgresPackages, ...mariadbPackages, ...zookeeperPackages));
+const test = testUnless(
+  missingPackage(...postgresPackages, ...mariadbPackages, ...zookeeperPackages),
+);
 const payloads = Array.from({ length: 4 }, () => randomBytes(limits.payloadBytesMax));
 
-/** Sends the largest messages while one node is down. It catches up, and the two databases deliver them. */
-async function passLargestMessages(rig: ClusterRig, stores: Record<string, string | undefined>): Promise<void> {
+/**
+ * Sends the largest messages while one node is down. It catches up, and the two databases deliver
+ * them.
+ */
+async function passLargestMessages(
+  rig: ClusterRig,
+  stores: Record<string, string | undefined>,
+): Promise<void> {
   const names = Object.keys(stores);
   const start = (name: string) => {
     rig.settings = stores[name] === undefined ? {} : { store: stores[name] };
@@ -29,12 +37,17 @@ async function passLargestMessages(rig: ClusterRig, stores: Record<string, strin
   const queue = chasqui.queue('large');
   await rig.nodes.get('n3')!.kill('SIGTERM');
   await queue.send(payloads.map((payload) => ({ payload })));
-  for (const payload of payloads) await chasqui.topic('lists').publish('devices', { payload });
+  for (const payload of payloads) {
+    await chasqui.topic('lists').publish('devices', { payload });
+  }
   await start('n3');
   await rig.settled('n3');
   for (const name of names) {
     const newest = await rig.call(name, 'GET', '/v1/topics/lists/messages?order=newest');
-    assert.ok(newest.body.messages[0].payloadBase64 === payloads.at(-1)!.toString('base64'), `browsed at ${name}`);
+    assert.ok(
+      newest.body.messages[0].payloadBase64 === payloads.at(-1)!.toString('base64'),
+      `browsed at ${name}`,
+    );
   }
   await rig.nodes.get('n1')!.kill('SIGTERM');
   for (const payload of payloads) {

@@ -13,25 +13,53 @@ import { withShell } from '../readme/with-shell.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { type MysqlRig, mariadbPackages, mysqlPackages, withMariadb, withMysql } from '../rig/with-mysql.ts';
+import {
+  type MysqlRig,
+  mariadbPackages,
+  mysqlPackages,
+  withMariadb,
+  withMysql,
+} from '../rig/with-mysql.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
 
 const tools = ['mariadb-client', 'mysql-client=8.4'];
-const test = testUnless(missingPackage(...postgresPackages, ...mysqlPackages, ...mariadbPackages, ...tools));
+const test = testUnless(
+  missingPackage(...postgresPackages, ...mysqlPackages, ...mariadbPackages, ...tools),
+);
 
-/** Runs the steps of one section of the page. `server` is the URL of the server, without a database. */
-function withSteps(section: string, server: string, home: string, body: (steps: Steps) => Promise<void>) {
+/**
+ * Runs the steps of one section of the page. `server` is the URL of the server, without a database.
+ */
+function withSteps(
+  section: string,
+  server: string,
+  home: string,
+  body: (steps: Steps) => Promise<void>,
+) {
   const { hostname, port, username, password: encoded } = new URL(server);
   const password = decodeURIComponent(encoded);
   const settings = `[client]\nhost=${hostname}\nport=${port}\nprotocol=tcp\nuser=${username}\npassword="${password}"\n`;
   writeFileSync(join(home, '.my.cnf'), settings, { mode: 0o600 });
   writeFileSync(join(home, '.pgpass'), `*:*:*:${username}:${password}\n`, { mode: 0o600 });
   installProgram(join(home, 'bin'), process.cwd());
-  const path = [join(home, 'bin'), dirname(process.execPath), join(mysqlClientFolder, 'bin'), process.env.PATH];
-  const env = { PATH: path.join(':'), HOME: home, PGHOST: hostname, PGPORT: port, PGUSER: username };
+  const path = [
+    join(home, 'bin'),
+    dirname(process.execPath),
+    join(mysqlClientFolder, 'bin'),
+    process.env.PATH,
+  ];
+  const env = {
+    PATH: path.join(':'),
+    HOME: home,
+    PGHOST: hostname,
+    PGPORT: port,
+    PGUSER: username,
+  };
   const sections = readFileSync('docs/databases.md', 'utf8').split(/^#+ /m);
-  const commands = readShellBlocks(sections.find((text) => text.startsWith(`Steps for ${section}`))!);
+  const commands = readShellBlocks(
+    sections.find((text) => text.startsWith(`Steps for ${section}`))!,
+  );
   const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);
   return withShell({ folder: home, env }, (shell) =>
     body({
@@ -51,12 +79,25 @@ async function assertAdvice(data: string, store: string): Promise<void> {
   for (const verb of ['renew', 'set-aside', 'verify']) {
     const { exitCode, err } = await runCommandLine(['storage', verb, '--data', data]);
     assert.is(exitCode, 2, verb);
-    assert.match(err, /last used the store \w+:\/\/127.0.0.1:\d+\/chasqui\. Add its settings file with --config/);
+    assert.match(
+      err,
+      /last used the store \w+:\/\/127.0.0.1:\d+\/chasqui\. Add its settings file with --config/,
+    );
   }
   const config = join(data, 'node.env');
   writeFileSync(config, `CHASQUI_NODE_STORE=${store}\n`);
-  assert.is((await runCommandLine(['storage', 'renew', '--data', data, '--config', config])).exitCode, 0);
-  const { exitCode, err } = await runCommandLine(['storage', 'set-aside', '--data', data, '--config', config]);
+  assert.is(
+    (await runCommandLine(['storage', 'renew', '--data', data, '--config', config])).exitCode,
+    0,
+  );
+  const { exitCode, err } = await runCommandLine([
+    'storage',
+    'set-aside',
+    '--data',
+    data,
+    '--config',
+    config,
+  ]);
   assert.is(exitCode, 2);
   assert.match(err, 'give the node an empty one with --store');
 }
@@ -76,7 +117,9 @@ function followPage(section: string, server: string): Promise<void> {
         const dumped = dump().finally(() => {
           isDumping = false;
         });
-        while (isDumping) await before.queue('orders').send({ payload: 'meanwhile' });
+        while (isDumping) {
+          await before.queue('orders').send({ payload: 'meanwhile' });
+        }
         await dumped;
         await before.queues.create({ name: 'later' });
         await node.close();
@@ -86,7 +129,10 @@ function followPage(section: string, server: string): Promise<void> {
         await using after = await connect({ nodes: node.addresses[0]!, token });
         const [first] = await after.queue('orders').receiveBatch({ max: 1 });
         assert.ok(large.equals(first!.bytes()));
-        assert.is((await after.queues.info('later').catch((error) => error)).code, 'queue_not_found');
+        assert.is(
+          (await after.queues.info('later').catch((error) => error)).code,
+          'queue_not_found',
+        );
       } finally {
         await node.close();
       }
@@ -103,7 +149,9 @@ test('a node on PostgreSQL is backed up under load and restored as its page says
 for (const [section, withServer] of Object.entries({ MySQL: withMysql, MariaDB: withMariadb })) {
   test(`a node on ${section} is backed up under load and restored as its page says`, () =>
     withServer(async (server: MysqlRig) => {
-      const grants = ['chasqui', 'restored'].map((name) => `grant all on ${name}.* to chasqui@'127.0.0.1'`);
+      const grants = ['chasqui', 'restored'].map(
+        (name) => `grant all on ${name}.* to chasqui@'127.0.0.1'`,
+      );
       await server.ask('mysql', ['create database chasqui', ...grants].join(';'));
       await followPage(section, server.url(''));
     }));

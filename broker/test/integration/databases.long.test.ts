@@ -28,8 +28,12 @@ async function sendUntilKilled({ address, process }: Serving, token: string): Pr
     for (let count = 0; process.child.signalCode === null; count++) {
       const payload = `${number}-${count}`;
       const receipt = await orders.send({ payload }).catch(() => undefined);
-      if (receipt !== undefined) confirmed.push(payload);
-      if (confirmed.length === 500) process.child.kill('SIGKILL');
+      if (receipt !== undefined) {
+        confirmed.push(payload);
+      }
+      if (confirmed.length === 500) {
+        process.child.kill('SIGKILL');
+      }
     }
   };
   await Promise.all(Array.from({ length: 20 }, (_, number) => lane(number)));
@@ -42,8 +46,12 @@ async function drain(address: string, token: string): Promise<Set<string>> {
   const got = new Set<string>();
   for (;;) {
     const messages = await chasqui.queue('orders').receiveBatch({ max: 500, waitMs: 1_000 });
-    if (messages.length === 0) return got;
-    for (const message of messages) got.add(String(message.json()));
+    if (messages.length === 0) {
+      return got;
+    }
+    for (const message of messages) {
+      got.add(String(message.json()));
+    }
     await Promise.all(messages.map((message) => message.ack()));
   }
 }
@@ -69,19 +77,29 @@ for (const [name, withServer] of Object.entries(servers)) {
 }
 
 test('a node starts on either database as its page says', async () => {
-  const commands = commandsOf('docs/databases.md').filter(({ command }) => command.startsWith('chasqui serve --store'));
+  const commands = commandsOf('docs/databases.md').filter(({ command }) =>
+    command.startsWith('chasqui serve --store'),
+  );
   const readme = readFileSync('README.md', 'utf8');
-  for (const { command } of commands) assert.ok(readme.includes(command.replace(/ &$/, '')), 'the README has it, too');
+  for (const { command } of commands) {
+    assert.ok(readme.includes(command.replace(/ &$/, '')), 'the README has it, too');
+  }
   assert.is(commands.length, Object.keys(servers).length);
   for (const [name, withServer] of Object.entries(servers)) {
     const ofServer = commands.filter(({ command }) => command.includes(`${name}://`));
     await withServer(async (server) => {
       const url = server.url(await server.createDatabase());
-      const here = (text: string) => text.replace(`${name}://chasqui:secret@localhost/chasqui`, url);
+      const here = (text: string) =>
+        text.replace(`${name}://chasqui:secret@localhost/chasqui`, url);
       await withTemporaryFolder(async (home) => {
         installProgram(join(home, 'bin'), process.cwd());
         const path = [join(home, 'bin'), dirname(process.execPath), process.env.PATH].join(':');
-        const env = { PATH: path, HOME: home, LANG: 'C.UTF-8', CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
+        const env = {
+          PATH: path,
+          HOME: home,
+          LANG: 'C.UTF-8',
+          CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
+        };
         await withShell({ folder: home, env }, (shell) => runCommands(shell, ofServer, here));
       });
     });

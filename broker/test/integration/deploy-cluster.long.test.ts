@@ -16,8 +16,9 @@ const guide = readShellBlocks(readFileSync('deploy/README.md', 'utf8'));
 const start = guide.filter(({ section }) => section === 'Three machines');
 
 /**
- * Checks that a receive brings this payload. It waits for longer than a lease lasts, because a node on a busy machine
- * may lease the message and answer too late. The command then asks another node, or ends with `outcome_unknown`.
+ * Checks that a receive brings this payload. It waits for longer than a lease lasts, because a node
+ * on a busy machine may lease the message and answer too late. The command then asks another node,
+ * or ends with `outcome_unknown`.
  */
 async function receives(shell: Shell, command: string, payload: string): Promise<void> {
   const receive = () => shell.run(`${command} --timeout 60s --json`, slowly);
@@ -42,7 +43,9 @@ test('one machine becomes a node with TLS, accounts by its admin alone, and a ba
         here,
       );
       const there = '--url https://10.0.0.1:7470 --ca certs/ca.pem';
-      const refused = await shell.run(here(`echo 'correct horse' | chasqui register eve --password-stdin ${there}`));
+      const refused = await shell.run(
+        here(`echo 'correct horse' | chasqui register eve --password-stdin ${there}`),
+      );
       assert.match(refused.output, /\(registration_closed\)/);
     },
     { zookeeper: false },

@@ -17,8 +17,15 @@ test('a stop ends a poll at any node of a cluster, and a message that crosses it
     // Two of the three nodes forward the poll to the leader.
     for (const address of addresses) {
       await withProxy(address, async (proxy) => {
-        const client = await connect({ nodes: proxy.address, learnNodes: false, token, transport: 'rest' });
-        for (const _ of [1, 2]) void client.queue('jobs').work(() => {}, { waitMs: 60_000 });
+        const client = await connect({
+          nodes: proxy.address,
+          learnNodes: false,
+          token,
+          transport: 'rest',
+        });
+        for (const _ of [1, 2]) {
+          void client.queue('jobs').work(() => {}, { waitMs: 60_000 });
+        }
         await waitUntil('both poll', async () => (await jobs.consumers())[0]?.waiting === 2);
         proxy.delayMs = 200;
         await jobs.send({ payload: address });

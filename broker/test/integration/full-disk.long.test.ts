@@ -28,15 +28,27 @@ async function lookAround(asker: QueueAsker, waiting: number): Promise<void> {
 function fillDisk(disk: string, leftBytes: number): void {
   const { bavail, bsize } = statfsSync(disk);
   try {
-    writeFileSync(join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - leftBytes)), { flag: 'a' });
+    writeFileSync(join(disk, 'ballast'), Buffer.alloc(Math.max(0, bavail * bsize - leftBytes)), {
+      flag: 'a',
+    });
   } catch (error) {
     // The node may have taken some of the space meanwhile.
-    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') {
+      throw error;
+    }
   }
 }
 
-/** Acks until the disk has no space for the smallest entry. Returns the delivery whose ack was refused. */
-async function exhaust(asker: QueueAsker, disk: string, held: Delivery[], acked: Set<string>): Promise<Delivery> {
+/**
+ * Acks until the disk has no space for the smallest entry. Returns the delivery whose ack was
+ * refused.
+ */
+async function exhaust(
+  asker: QueueAsker,
+  disk: string,
+  held: Delivery[],
+  acked: Set<string>,
+): Promise<Delivery> {
   rmSync(join(disk, 'chasqui.db.reserve'), { force: true });
   fillDisk(disk, 0);
   for (let next = held.shift(); next !== undefined; next = held.shift()) {
@@ -58,12 +70,16 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
       const acked = new Set<string>();
       const trySend = async () => {
         const answer = await asker.send();
-        if (answer.status === 201) confirmed.add(answer.body.results[0].id);
+        if (answer.status === 201) {
+          confirmed.add(answer.body.results[0].id);
+        }
         return answer;
       };
       await asker.create(limits.leaseMsMax);
       // The acks of these messages must use up the room that the write-ahead log keeps ahead.
-      for (let i = 0; i < 300; i++) await trySend();
+      for (let i = 0; i < 300; i++) {
+        await trySend();
+      }
       const held = await asker.receive(250);
       const { pid } = node;
 
@@ -77,7 +93,9 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
       const settled = held.splice(0, 25);
       const { results } = (await asker.settle(settled)).body;
       assert.equal(results, Array(25).fill({ outcome: 'acked' }));
-      for (const { id } of settled) acked.add(id);
+      for (const { id } of settled) {
+        acked.add(id);
+      }
       held.push(...(await asker.receive(20)));
 
       const unsettled = await exhaust(asker, disk, held, acked);
@@ -100,7 +118,9 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
 /** Sends 24 messages of 4 MB. */
 async function buildBacklog(asker: QueueAsker): Promise<void> {
   await asker.create(limits.leaseMsMax);
-  for (let i = 0; i < 24; i++) assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+  for (let i = 0; i < 24; i++) {
+    assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+  }
 }
 
 for (const leftBytes of [0, 2 * mebibyte]) {
@@ -114,19 +134,26 @@ for (const leftBytes of [0, 2 * mebibyte]) {
         fillDisk(disk, leftBytes);
         await node.restart();
         assert.is((await asker.send()).body.code, 'storage_full');
-        await waitUntil('the backlog is named', () => /the queue orders, with 9\d MiB/.test(node.output));
+        await waitUntil('the backlog is named', () =>
+          /the queue orders, with 9\d MiB/.test(node.output),
+        );
 
         fillDisk(disk, 0);
         assert.is((await asker.ask('POST', queuePaths.purge('orders'), {})).status, 200);
         await waitUntil('sends work again', async () => (await asker.send()).status === 201);
-        for (let i = 0; i < 3; i++) assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+        for (let i = 0; i < 3; i++) {
+          assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+        }
       }),
     ));
 }
 
 const freeBytesOf = (disk: string) => statfsSync(disk).bavail * statfsSync(disk).bsize;
 
-/** Opens a read of the store, as a backup does. Until it is closed, SQLite leaves all later writes in its log. */
+/**
+ * Opens a read of the store, as a backup does. Until it is closed, SQLite leaves all later writes
+ * in its log.
+ */
 function holdLog(path: string): Database.Database {
   const reader = new Database(path, { readonly: true });
   reader.exec('begin');
@@ -146,7 +173,9 @@ for (const [messages, isHeld] of [
         const asker = new QueueAsker(node, 'orders');
         await asker.create(limits.leaseMsMax);
         const reader = isHeld ? holdLog(join(disk, 'chasqui.db')) : undefined;
-        for (let i = 0; i < messages; i++) assert.is((await asker.send('x'.repeat(3_000_000))).status, 201);
+        for (let i = 0; i < messages; i++) {
+          assert.is((await asker.send('x'.repeat(3_000_000))).status, 201);
+        }
         await waitUntil('the reserve is kept', () => existsSync(join(disk, 'chasqui.db.reserve')));
         await node.kill('SIGKILL');
         reader?.close();
@@ -160,7 +189,11 @@ for (const [messages, isHeld] of [
 
         assert.is((await asker.ask('POST', queuePaths.purge('orders'), {})).status, 200);
         const seen = () => `${freeBytesOf(disk)} free bytes`;
-        await waitUntil('space is free', () => freeBytesOf(disk) > Math.min(messages, 8) * 2_000_000, { seen });
+        await waitUntil(
+          'space is free',
+          () => freeBytesOf(disk) > Math.min(messages, 8) * 2_000_000,
+          { seen },
+        );
       }),
     ));
 }
@@ -171,7 +204,13 @@ test('a backup to a full disk names that disk, leaves no file, and does not say 
       const asker = new QueueAsker(node, 'orders');
       await asker.create(limits.leaseMsMax);
       await asker.send('x'.repeat(2_000_000));
-      const { err } = await runCommandLine(['storage', 'backup', '--data', node.data, join(disk, 'backup.db')]);
+      const { err } = await runCommandLine([
+        'storage',
+        'backup',
+        '--data',
+        node.data,
+        join(disk, 'backup.db'),
+      ]);
       assert.match(err, new RegExp(`no disk space is left for ${disk}/.*\\(storage_full\\)`));
       assert.equal(readdirSync(disk), []);
     }),

@@ -25,10 +25,14 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 process.env.NODE_OPTIONS = '--max-old-space-size=512';
 process.env.TUNE_COLLECTOR = 'yes';
 
-const test = testUnless(lacksLinux('the memory of a process') ?? missingPackage(...zookeeperPackages));
+const test = testUnless(
+  lacksLinux('the memory of a process') ?? missingPackage(...zookeeperPackages),
+);
 const clients = numbers(200);
 const size = limits.payloadBytesMax;
-const firmware = { messages: [{ payloadBase64: Buffer.alloc(size, 'x').toString('base64'), path: 'new' }] };
+const firmware = {
+  messages: [{ payloadBase64: Buffer.alloc(size, 'x').toString('base64'), path: 'new' }],
+};
 const waitMs = limits.waitMsMax;
 
 type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
@@ -37,7 +41,9 @@ type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
 async function call(node: Node, method: string, path: string, body?: object) {
   const ask = () => askPatiently(method, `${node.address}/v1${path}`, body, node.token);
   let answer = await ask();
-  while (answer.status === 503) answer = await ask();
+  while (answer.status === 503) {
+    answer = await ask();
+  }
   assert.ok(answer.status < 300 || answer.status === 409, JSON.stringify(answer.body));
   return answer.body;
 }
@@ -48,18 +54,33 @@ function readMessage(stream: Readable): Promise<void> {
   return new Promise((resolve, reject) => {
     stream.on('data', (chunk: Buffer) => {
       bytes += chunk.length;
-      if (bytes >= size) resolve();
+      if (bytes >= size) {
+        resolve();
+      }
     });
-    stream.on('error', reject).on('close', () => reject(new Error(`the answer ended after ${bytes} bytes`)));
+    stream
+      .on('error', reject)
+      .on('close', () => reject(new Error(`the answer ended after ${bytes} bytes`)));
   });
 }
 
-/** Makes a request on a connection of its own. A call that gets no room or no leader in time is repeated, as clients do. */
-async function open(url: string, headers: Record<string, string>, body?: object): Promise<IncomingMessage> {
+/**
+ * Makes a request on a connection of its own. A call that gets no room or no leader in time is
+ * repeated, as clients do.
+ */
+async function open(
+  url: string,
+  headers: Record<string, string>,
+  body?: object,
+): Promise<IncomingMessage> {
   const all = { ...(body && { 'content-type': 'application/json' }), ...headers };
   const asked = request(url, { method: body ? 'POST' : 'GET', headers: all, agent: false });
-  const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
-  if (response.statusCode! < 300) return response;
+  const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [
+    IncomingMessage,
+  ];
+  if (response.statusCode! < 300) {
+    return response;
+  }
   const problem = await text(response);
   assert.ok(response.statusCode === 503 || problem.includes('memory budget'), problem);
   refusals += 1;
@@ -71,23 +92,30 @@ const openRest = ({ address, token }: Node, path: string, body?: object, headers
   open(`${address}/v1${path}`, { authorization: `Bearer ${token}`, ...headers }, body);
 
 function addressOf({ data }: Node, scheme: string): string {
-  const { addresses } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as { addresses: string[] };
+  const { addresses } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
+    addresses: string[];
+  };
   return addresses.find((address) => address.startsWith(scheme))!;
 }
 
 async function subscribeAll(node: Node, prefix = 's', leaseMs = 3_600_000): Promise<void> {
   await call(node, 'POST', '/topics', { name: 'firmware', partitions: 1 });
   const subscription = { filter: 'firmware/#', leaseMs };
-  await Promise.all(clients.map((n) => call(node, 'PUT', `/subscriptions/${prefix}${n}`, subscription)));
+  await Promise.all(
+    clients.map((n) => call(node, 'PUT', `/subscriptions/${prefix}${n}`, subscription)),
+  );
 }
 
 const publish = (node: Node) =>
-  openRest(node, '/topics/firmware/messages', firmware, { 'idempotency-key': randomUUID() }).then(text);
+  openRest(node, '/topics/firmware/messages', firmware, { 'idempotency-key': randomUUID() }).then(
+    text,
+  );
 
 /** Publishes one message when all subscriptions have a waiting consumer. */
 async function publishToWaiting(node: Node, prefix = 's'): Promise<void> {
   for (const n of clients) {
-    const consumers = async () => (await call(node, 'GET', `/subscriptions/${prefix}${n}/consumers`)).consumers;
+    const consumers = async () =>
+      (await call(node, 'GET', `/subscriptions/${prefix}${n}/consumers`)).consumers;
     await waitUntil('a consumer waits', async () =>
       (await consumers()).some((one: { waiting: number }) => one.waiting),
     );
@@ -98,28 +126,42 @@ async function publishToWaiting(node: Node, prefix = 's'): Promise<void> {
 async function expectCalm(name: string, node: Node, work: () => Promise<unknown>): Promise<void> {
   refusals = 0;
   const load = await watchLoad(node, work);
-  if (process.env.SHOW_LOAD) console.log(name, JSON.stringify({ ...load, refusals }));
+  if (process.env.SHOW_LOAD) {
+    console.log(name, JSON.stringify({ ...load, refusals }));
+  }
   assert.ok(load.peakMb < 1_000 && load.healthCpuMs < 1_000, JSON.stringify(load));
 }
 
 /** Repeats a long poll whose time runs out on a busy machine. */
 async function pollUntilMessage(node: Node, name: string): Promise<void> {
   const response = await openRest(node, `/subscriptions/${name}/receive`, { waitMs });
-  if (Number(response.headers['content-length']) > size) return readMessage(response);
+  if (Number(response.headers['content-length']) > size) {
+    return readMessage(response);
+  }
   response.resume();
   return pollUntilMessage(node, name);
 }
 
 const receiveWaiting = (node: Node, prefix = 's') =>
-  Promise.all([...clients.map((n) => pollUntilMessage(node, prefix + n)), publishToWaiting(node, prefix)]);
+  Promise.all([
+    ...clients.map((n) => pollUntilMessage(node, prefix + n)),
+    publishToWaiting(node, prefix),
+  ]);
 
 /** Opens the streams as two users, because each may have 100. */
 async function readStreams(node: NodeProcess, pathOf: (n: string) => string): Promise<void> {
-  const headersOf = (at: number) => ({ ...sse, authorization: `Bearer ${at % 2 ? node.token : node.adminToken}` });
-  const streams = await Promise.all(clients.map((n, at) => openRest(node, pathOf(n), undefined, headersOf(at))));
+  const headersOf = (at: number) => ({
+    ...sse,
+    authorization: `Bearer ${at % 2 ? node.token : node.adminToken}`,
+  });
+  const streams = await Promise.all(
+    clients.map((n, at) => openRest(node, pathOf(n), undefined, headersOf(at))),
+  );
   assert.not(streams.some(({ destroyed }) => destroyed));
   await Promise.all([...streams.map(readMessage), publish(node)]);
-  for (const stream of streams) stream.destroy();
+  for (const stream of streams) {
+    stream.destroy();
+  }
 }
 const sse = { accept: 'text/event-stream' };
 
@@ -135,20 +177,33 @@ function connectDevices(node: Node, sessionExpiryInterval = 0): Promise<PacketCl
 
 async function readRetained(node: Node): Promise<void> {
   await call(node, 'POST', '/topics', { name: 'latest' });
-  await call(node, 'POST', '/topics/latest/messages', { messages: [{ ...firmware.messages[0], retain: true }] });
+  await call(node, 'POST', '/topics/latest/messages', {
+    messages: [{ ...firmware.messages[0], retain: true }],
+  });
   const devices = await connectDevices(node);
-  for (const device of devices)
+  for (const device of devices) {
     device.send({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: 'latest/#', qos: 1 }] });
+  }
   await Promise.all(devices.map(({ socket }) => readMessage(socket.removeAllListeners('data'))));
-  for (const { socket } of devices) socket.destroy();
+  for (const { socket } of devices) {
+    socket.destroy();
+  }
 }
 
-async function readMqtt(node: Node, filterOf: (n: string) => string, sessionExpiryInterval = 0): Promise<void> {
+async function readMqtt(
+  node: Node,
+  filterOf: (n: string) => string,
+  sessionExpiryInterval = 0,
+): Promise<void> {
   const devices = await connectDevices(node, sessionExpiryInterval);
-  for (const [n, device] of devices.entries()) await device.subscribe(filterOf(String(n)));
+  for (const [n, device] of devices.entries()) {
+    await device.subscribe(filterOf(String(n)));
+  }
   const arrivals = devices.map(({ socket }) => readMessage(socket.removeAllListeners('data')));
   await Promise.all([...arrivals, publish(node)]);
-  for (const { socket } of devices) socket.destroy();
+  for (const { socket } of devices) {
+    socket.destroy();
+  }
 }
 
 function receiveBySqs(node: Node, n: string): Promise<void> {
@@ -171,20 +226,32 @@ const loads: Record<string, (node: NodeProcess) => Promise<unknown>> = {
   async 'receives from the disk'(node) {
     await publish(node);
     // Later messages push this one out of the cache.
-    for (const _ of numbers(5)) await sendImage(node);
-    await Promise.all(clients.map((n) => openRest(node, `/subscriptions/s${n}/receive`, {}).then(readMessage)));
+    for (const _ of numbers(5)) {
+      await sendImage(node);
+    }
+    await Promise.all(
+      clients.map((n) => openRest(node, `/subscriptions/s${n}/receive`, {}).then(readMessage)),
+    );
   },
   async "receives on the SDK's sockets"(node) {
     const sockets = await Promise.all(numbers(20).map(() => openSocket(node)));
     const receive = async (n: string, at: number): Promise<void> => {
-      const { body } = await sockets[at % 20]!.call('receive', { subscription: `s${n}` }, JSON.stringify({ waitMs }));
+      const { body } = await sockets[at % 20]!.call(
+        'receive',
+        { subscription: `s${n}` },
+        JSON.stringify({ waitMs }),
+      );
       // The wait may run out on a busy machine.
-      if (body.length < size) return receive(n, at);
+      if (body.length < size) {
+        return receive(n, at);
+      }
       assert.ok(body.subarray(body.indexOf('\n') + 1).equals(payload));
     };
     const payload = Buffer.alloc(size, 'x');
     await Promise.all([...clients.map(receive), publishToWaiting(node)]);
-    for (const { socket } of sockets) socket.terminate();
+    for (const { socket } of sockets) {
+      socket.terminate();
+    }
   },
   async 'SQS receives'(node) {
     await publish(node);
@@ -199,21 +266,30 @@ const loads: Record<string, (node: NodeProcess) => Promise<unknown>> = {
 };
 
 const sendImage = (node: Node) =>
-  call(node, 'POST', '/queues/images/messages', { messages: [{ payloadBase64: firmware.messages[0]!.payloadBase64 }] });
+  call(node, 'POST', '/queues/images/messages', {
+    messages: [{ payloadBase64: firmware.messages[0]!.payloadBase64 }],
+  });
 
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0', 'sqs://127.0.0.1:0'];
 const shared = new SharedServer<NodeProcess>((use) =>
   withNodeProcess({ listen, sqsAnonymousUser: 'ana' }, async (node) => {
     await subscribeAll(node);
     await call(node, 'POST', '/queues', { name: 'images' });
-    for (const _ of numbers(3)) await sendImage(node);
+    for (const _ of numbers(3)) {
+      await sendImage(node);
+    }
     await use(node);
   }),
 );
 test.after(() => shared.end());
 
 /** CI runs one load for each protocol. */
-const sample = ['waiting REST receives', "receives on the SDK's sockets", 'SQS receives', 'MQTT subscribers'];
+const sample = [
+  'waiting REST receives',
+  "receives on the SDK's sockets",
+  'SQS receives',
+  'MQTT subscribers',
+];
 
 for (const name of isFullMatrix ? Object.keys(loads) : sample) {
   test(`200 ${name} of 4 MiB are all answered within 1 GB, and the node stays responsive`, async () => {
@@ -228,23 +304,39 @@ for (const name of isFullMatrix ? Object.keys(loads) : sample) {
 test('connections that read nothing are closed while others wait, and sends go on meanwhile', async () => {
   const node = await shared.get();
   const asked = `GET /v1/queues/images/messages HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${node.token}\r\n\r\n`;
-  const deaf = numbers(10).map(() => connect(Number(new URL(node.address).port), '127.0.0.1').on('error', () => {}));
-  for (const socket of deaf) socket.write(asked);
-  await waitUntil('answers begin', () => deaf.filter(({ readableLength }) => readableLength > 0).length > 4, slowly);
+  const deaf = numbers(10).map(() =>
+    connect(Number(new URL(node.address).port), '127.0.0.1').on('error', () => {}),
+  );
+  for (const socket of deaf) {
+    socket.write(asked);
+  }
+  await waitUntil(
+    'answers begin',
+    () => deaf.filter(({ readableLength }) => readableLength > 0).length > 4,
+    slowly,
+  );
   await call(node, 'POST', '/queues/images/messages', { messages: [{ payload: 1 }] });
   await browse(node);
-  for (const socket of deaf) socket.resume();
+  for (const socket of deaf) {
+    socket.resume();
+  }
   await waitUntil('a connection was closed', () => deaf.some(({ closed }) => closed));
-  for (const socket of deaf) socket.destroy();
+  for (const socket of deaf) {
+    socket.destroy();
+  }
 });
 
 if (isFullMatrix) {
   test('200 waiting receives of 4 MiB stay within 1 GB at each node of a cluster, whichever leads', () =>
     withCluster(async ({ nodes, token }) => {
-      const all = Array.from(nodes.values(), ({ address, pid, data }): Node => ({ address, pid, data, token }));
+      const all = Array.from(
+        nodes.values(),
+        ({ address, pid, data }): Node => ({ address, pid, data, token }),
+      );
       // At least one of two nodes forwards the receives.
       for (const [at, node] of all.slice(0, 2).entries()) {
-        // A busy machine may lose a forwarded answer. Its message comes again only when the lease has ended.
+        // A busy machine may lose a forwarded answer. Its message comes again only when the lease
+        // has ended.
         await subscribeAll(node, `n${at}-`, 30_000);
         await expectCalm('cluster', node, () => receiveWaiting(node, `n${at}-`));
       }

@@ -12,29 +12,44 @@ import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=256';
 
-const test = testUnless(lacksLinux('the CPU time of a process') ?? missingPackage(...zookeeperPackages));
+const test = testUnless(
+  lacksLinux('the CPU time of a process') ?? missingPackage(...zookeeperPackages),
+);
 
-const filled = (part: string, bytes = limits.payloadBytesMax - 20): string => part.repeat(bytes / part.length);
+const filled = (part: string, bytes = limits.payloadBytesMax - 20): string =>
+  part.repeat(bytes / part.length);
 const longList = `{"s":[${filled('0,')}5]}`;
 
 /** Sixteen terms that all must be tested, of which only the last can miss. */
 const sixteenTerms = (last: string): string =>
   encodeURIComponent(
-    [...Array.from({ length: limits.searchTermsMax - 1 }, (_, n) => `!json.s:${n + 10}`), last].join(' '),
+    [
+      ...Array.from({ length: limits.searchTermsMax - 1 }, (_, n) => `!json.s:${n + 10}`),
+      last,
+    ].join(' '),
   );
 
 /** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
 async function call(address: string, token: string, path: string, body?: object) {
   const ask = () => askPatiently(body ? 'POST' : 'GET', `${address}/v1${path}`, body, token);
   let answer = await ask();
-  while (answer.status === 503) answer = await ask();
+  while (answer.status === 503) {
+    answer = await ask();
+  }
   assert.ok(answer.status < 300 || answer.status === 409, JSON.stringify(answer.body));
   return answer.body;
 }
 
-async function fillQueue(address: string, token: string, name: string, payloads: readonly string[]): Promise<void> {
+async function fillQueue(
+  address: string,
+  token: string,
+  name: string,
+  payloads: readonly string[],
+): Promise<void> {
   await call(address, token, '/queues', { name });
-  const messages = payloads.map((text) => ({ payloadBase64: Buffer.from(text).toString('base64') }));
+  const messages = payloads.map((text) => ({
+    payloadBase64: Buffer.from(text).toString('base64'),
+  }));
   await call(address, token, `/queues/${name}/messages`, { messages });
 }
 
@@ -45,7 +60,10 @@ test('a search tests the whole of any payload, and the node answers others meanw
       { payloads: [longList], search: 'json.s:5' },
       { payloads: [`{"s":[${filled('{},')}5]}`], search: 'exact.json.s.*:4..6' },
       { payloads: [`{"s":"${filled('\\"')}end"}`], search: sixteenTerms('END') },
-      { payloads: [Buffer.from(`{"s":[${filled('{},', 3_000_000)}"needle"]}`).toString('base64')], search: 'needle' },
+      {
+        payloads: [Buffer.from(`{"s":[${filled('{},', 3_000_000)}"needle"]}`).toString('base64')],
+        search: 'needle',
+      },
       {
         payloads: [...Array(99).fill(`{"s":[${filled('0,', 3_072)}0]}`), '{"s":[5]}'],
         search: sixteenTerms('json.s:5'),
@@ -57,9 +75,14 @@ test('a search tests the whole of any payload, and the node answers others meanw
         const page = await call(address, token, `/queues/q${index}/messages?search=${search}`);
         assert.is(page.messages.length, 1, search);
       });
-      if (process.env.SHOW_LOAD) console.log(index, JSON.stringify(load));
+      if (process.env.SHOW_LOAD) {
+        console.log(index, JSON.stringify(load));
+      }
       // The time also covers the turns that pass while a busy machine delays the probe.
-      assert.ok(load.healthCpuMs < 300 && load.peakMb < 500, `case ${index}: ${JSON.stringify(load)}`);
+      assert.ok(
+        load.healthCpuMs < 300 && load.peakMb < 500,
+        `case ${index}: ${JSON.stringify(load)}`,
+      );
     }
   }));
 
@@ -76,7 +99,10 @@ test('a search stops when its client leaves, also if another node leads the queu
         headers: { authorization: `Bearer ${rig.token}` },
         signal,
       });
-    /** The CPU time that the cluster uses until it has answered a search of one term. Searches share that time evenly. */
+    /**
+     * The CPU time that the cluster uses until it has answered a search of one term. Searches share
+     * that time evenly.
+     */
     const costOfOneTerm = async () => {
       const before = cpuMs();
       await (await search(nodes[0]!, 'json.s:7')).text();
@@ -86,7 +112,9 @@ test('a search stops when its client leaves, also if another node leads the queu
 
     const leaving = new AbortController();
     const before = cpuMs();
-    const asked = [...nodes, ...nodes, ...nodes].map((node) => search(node, sixteenTerms('json.s:7'), leaving.signal));
+    const asked = [...nodes, ...nodes, ...nodes].map((node) =>
+      search(node, sixteenTerms('json.s:7'), leaving.signal),
+    );
     await waitUntil('the searches run', () => cpuMs() > before + 2 * alone, slowly);
     leaving.abort();
     await Promise.allSettled(asked);

@@ -1,4 +1,5 @@
-// Runs the samples in Python and Go of docs/programs.md as they stand there. Only the node's address is replaced.
+// Runs the samples in Python and Go of docs/programs.md as they stand there. Only the node's
+// address is replaced.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -23,7 +24,9 @@ test('the samples in Python and Go have at most 20 lines, and send, receive and 
       CHASQUI_CONFIG_DIR,
       CGO_ENABLED: '0',
     };
-    const samples = [...readFileSync(page, 'utf8').matchAll(/Run `(.* (\S+))`:\n\n```\w+\n([\s\S]*?)```/g)];
+    const samples = [
+      ...readFileSync(page, 'utf8').matchAll(/Run `(.* (\S+))`:\n\n```\w+\n([\s\S]*?)```/g),
+    ];
     assert.equal(
       samples.map(([, , file]) => file),
       ['jobs.py', 'jobs.go'],

@@ -11,7 +11,10 @@ import { withNodeProcess } from '../rig/with-node-process.ts';
 
 const test = testUnless(await missingGuardedDisk());
 
-/** Disables background writes. Otherwise a checkpoint would hit the read-only disk before the test does. */
+/**
+ * Disables background writes. Otherwise a checkpoint would hit the read-only disk before the test
+ * does.
+ */
 const maintenance = { ...maintenanceDefaults, checkpointMs: 3_600_000 };
 const refusals = ['outcome_unknown', 'storage_failed', 'shutting_down'];
 const advice =
@@ -20,12 +23,19 @@ const advice =
 test('a node whose disk turns read-only confirms nothing, logs why and stops without losing data', () =>
   withGuardedDisk(({ folder, meetError, repair }) =>
     withNodeProcess(
-      { data: folder, store: `sqlite:${join(folder, 'chasqui.db')}`, logLevel: 'info', maintenance },
+      {
+        data: folder,
+        store: `sqlite:${join(folder, 'chasqui.db')}`,
+        logLevel: 'info',
+        maintenance,
+      },
       async (node) => {
         const queue = new QueueAsker(node, 'orders');
         await queue.create(limits.leaseMsMax);
         const confirmed: string[] = [];
-        for (let i = 0; i < 30; i++) confirmed.push((await queue.send()).body.results[0].id);
+        for (let i = 0; i < 30; i++) {
+          confirmed.push((await queue.send()).body.results[0].id);
+        }
         const settled = await queue.receive(5);
         const held = await queue.receive(5);
         assert.is((await queue.settle(settled)).status, 200);
@@ -36,7 +46,9 @@ test('a node whose disk turns read-only confirms nothing, logs why and stops wit
         assert.is((await queue.ask('GET', clusterPaths.readyz)).status, 200);
         // The second call may find the node closing or gone.
         const answers = await Promise.allSettled([queue.send(), queue.settle(held)]);
-        const codes = answers.flatMap((one) => (one.status === 'fulfilled' ? [one.value.body.code] : []));
+        const codes = answers.flatMap((one) =>
+          one.status === 'fulfilled' ? [one.value.body.code] : [],
+        );
         assert.ok(codes.length > 0 && codes.every((code) => refusals.includes(code)), `${codes}`);
         await waitUntil('the node has ended', () => !node.runs);
         assert.match(node.output, advice);
@@ -50,9 +62,13 @@ test('a node whose disk turns read-only confirms nothing, logs why and stops wit
         repair();
         await node.restart();
         const left = new Set(await queue.drain());
-        for (const { id } of settled) assert.not(left.has(id), `${id} was settled`);
+        for (const { id } of settled) {
+          assert.not(left.has(id), `${id} was settled`);
+        }
         const unsettled = confirmed.filter((id) => !settled.some((one) => one.id === id));
-        for (const id of unsettled) assert.ok(left.has(id), `${id} was confirmed`);
+        for (const id of unsettled) {
+          assert.ok(left.has(id), `${id} was confirmed`);
+        }
         assert.is((await queue.send()).status, 201);
       },
     ),

@@ -20,7 +20,10 @@ async function moveLeaders(rig: ClusterRig): Promise<void> {
     const { leader, replicas } = (await admin.cluster()).partitions[partition]!;
     const { node } = replicas.find((replica) => replica.node !== leader)!;
     await admin.moveLeader(partition, node);
-    await waitUntil(`${node} leads ${name}`, async () => (await rig.map(node)).partitions[partition]!.leader === node);
+    await waitUntil(
+      `${node} leads ${name}`,
+      async () => (await rig.map(node)).partitions[partition]!.leader === node,
+    );
   }
 }
 
@@ -37,7 +40,9 @@ test('leaders that are moved and a rolling restart under load fail no call of an
   withCluster(async (rig) => {
     const nodes = [...rig.nodes.values()].map(({ address }) => address);
     await using chasqui = await connect({ nodes, token: rig.token });
-    for (const name of queues) await chasqui.queues.create({ name });
+    for (const name of queues) {
+      await chasqui.queues.create({ name });
+    }
     const sent: string[] = [];
     const got: string[] = [];
     const again: string[] = [];
@@ -47,7 +52,9 @@ test('leaders that are moved and a rolling restart under load fail no call of an
       chasqui.queue(name).work(
         async (message) => {
           const text = message.json() as string;
-          if (message.attempt > 1) again.push(text);
+          if (message.attempt > 1) {
+            again.push(text);
+          }
           got.push(text);
         },
         { concurrency: 4, signal: stop.signal, onError: (error) => errors.push(error) },

@@ -18,7 +18,9 @@ test('a controller with a slow disk gives up its roles and its copies, and stand
     const [fast, dying] = names.filter((name) => name !== slow) as [string, string];
     assert.is((await rig.call(fast, 'POST', '/v1/queues', { name: 'orders' })).status, 201);
     const send = async () => {
-      const { status } = await rig.call(fast, 'POST', '/v1/queues/orders/messages', { messages: [{ payload: 'x' }] });
+      const { status } = await rig.call(fast, 'POST', '/v1/queues/orders/messages', {
+        messages: [{ payload: 'x' }],
+      });
       return status === 201;
     };
 
@@ -26,8 +28,12 @@ test('a controller with a slow disk gives up its roles and its copies, and stand
     const isOut = async () => {
       await send();
       const { controller, partitions } = await rig.map(fast);
-      const members = partitions.map(({ replicas }) => replicas.filter(({ inSync }) => inSync).map(({ node }) => node));
-      return controller !== slow && members.every((nodes) => nodes.length === 2 && !nodes.includes(slow));
+      const members = partitions.map(({ replicas }) =>
+        replicas.filter(({ inSync }) => inSync).map(({ node }) => node),
+      );
+      return (
+        controller !== slow && members.every((nodes) => nodes.length === 2 && !nodes.includes(slow))
+      );
     };
     await waitUntil('the slow node is out', isOut, { seen: () => rig.map(fast) });
 

@@ -29,7 +29,12 @@ async function start(folder: string, home: string): Promise<Started> {
     CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
     npm_config_registry: 'http://127.0.0.1:9', // Whoever installs something here fails.
   };
-  const npm = spawn('npm', ['start'], { cwd: folder, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const npm = spawn('npm', ['start'], {
+    cwd: folder,
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let output = '';
   for (const stream of [npm.stdout, npm.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
@@ -39,7 +44,9 @@ async function start(folder: string, home: string): Promise<Started> {
   const note = await waitUntil(
     'the node says where it is',
     () => {
-      if (npm.exitCode !== null) throw new Error(`npm start ended:\n${output}`);
+      if (npm.exitCode !== null) {
+        throw new Error(`npm start ended:\n${output}`);
+      }
       const file = readFileSync(join(home, '.local/share/chasqui/node.json'), 'utf8');
       return JSON.parse(file) as { address: string; pid: number };
     },
@@ -49,12 +56,18 @@ async function start(folder: string, home: string): Promise<Started> {
   return { npm, ...note, output: () => output };
 }
 
-async function withStarted(folder: string, home: string, use: (started: Started) => Promise<void>): Promise<void> {
+async function withStarted(
+  folder: string,
+  home: string,
+  use: (started: Started) => Promise<void>,
+): Promise<void> {
   const started = await start(folder, home);
   try {
     await use(started);
   } finally {
-    if (processIsAlive(started.pid)) process.kill(started.pid, 'SIGKILL');
+    if (processIsAlive(started.pid)) {
+      process.kill(started.pid, 'SIGKILL');
+    }
   }
 }
 
@@ -82,7 +95,11 @@ test('npm start without a terminal is the node, says where it listens, ends at o
         await endedBy(started, () => process.kill(-started.npm.pid!, 'SIGINT'));
       });
       await withStarted(folder, home, async (again) => {
-        assert.is((await fetch(`${again.address}/v1/cluster`)).status, 401, 'it serves, and asks who is there');
+        assert.is(
+          (await fetch(`${again.address}/v1/cluster`)).status,
+          401,
+          'it serves, and asks who is there',
+        );
         await endedBy(again, () => again.npm.kill('SIGTERM'));
       });
     }),

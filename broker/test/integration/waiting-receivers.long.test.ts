@@ -37,7 +37,9 @@ test('a receiver that hangs up while it waits gets nothing leased', () =>
     const { id } = await client.queue('orders').send({ payload: 1 });
     const { ready, leased } = (await client.queues.info('orders')).counts;
     assert.equal({ ready, leased }, { ready: 1, leased: 0 });
-    const { messages } = (await (await receive(node)).json()) as { messages: { id: string; attempt: number }[] };
+    const { messages } = (await (await receive(node)).json()) as {
+      messages: { id: string; attempt: number }[];
+    };
     assert.equal(
       messages.map((message) => [message.id, message.attempt]),
       [[id, 1]],

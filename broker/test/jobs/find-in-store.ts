@@ -4,14 +4,27 @@ import { findJob } from '../../runtime/messages/find-job.ts';
 import { Pace } from '../../runtime/queries/paced-reader.ts';
 import type { QuerySource } from '../../runtime/queries/query-source.ts';
 
-/** Runs the query of `find` against a test leader whose store has pruned all that it may. Returns the job's offset. */
-export async function findInStore(leader: OneQueueLeader, dedupId: string): Promise<number | undefined> {
+/**
+ * Runs the query of `find` against a test leader whose store has pruned all that it may. Returns
+ * the job's offset.
+ */
+export async function findInStore(
+  leader: OneQueueLeader,
+  dedupId: string,
+): Promise<number | undefined> {
   const rowsAt = (offsets: readonly number[]) =>
-    offsets.filter((offset) => leader.isKept(offset)).map((offset) => ({ offset, bytes: leader.rows[offset]! }));
+    offsets
+      .filter((offset) => leader.isKept(offset))
+      .map((offset) => ({ offset, bytes: leader.rows[offset]! }));
   const storage = {
     readOffsets: async (_partition: number, offsets: readonly number[]) => rowsAt(offsets),
-    readBlocks: async (_partition: number, _group: number, _lane: number, from: number, limit: number) =>
-      leader.indexBlocks.filter(({ lastOffset }) => lastOffset >= from).slice(0, limit),
+    readBlocks: async (
+      _partition: number,
+      _group: number,
+      _lane: number,
+      from: number,
+      limit: number,
+    ) => leader.indexBlocks.filter(({ lastOffset }) => lastOffset >= from).slice(0, limit),
     readStreams: async (_partition: number, from: number, until: number) =>
       rowsAt([...leader.rows.keys()].slice(from, until)).map(({ offset, bytes }) => {
         return { offset, stream: Entry.decode(bytes).message?.stream ?? 0 };
@@ -26,6 +39,10 @@ export async function findInStore(leader: OneQueueLeader, dedupId: string): Prom
     pace: new Pace(),
     isStillLeader: () => true,
   };
-  const { offset } = await findJob(source as unknown as QuerySource, { type: 'job', group: 1, dedupId });
+  const { offset } = await findJob(source as unknown as QuerySource, {
+    type: 'job',
+    group: 1,
+    dedupId,
+  });
   return offset;
 }

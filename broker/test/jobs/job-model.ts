@@ -1,6 +1,6 @@
-// The states of a queue's jobs as the manual describes them, beside a real leader. A verb's rule says what must happen
-// at once. Timers may fire a little late, and a full queue chooses its victims, so `compare` takes such changes from the
-// leader, but only where a rule allows them.
+// The states of a queue's jobs as the manual describes them, beside a real leader. A verb's rule
+// says what must happen at once. Timers may fire a little late, and a full queue chooses its
+// victims, so `compare` takes such changes from the leader, but only where a rule allows them.
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../../proto/options.ts';
 import type { Grant } from '../../core/dispatch/lease.ts';
@@ -33,7 +33,10 @@ export interface Job extends JobOptions {
   ttlFrom: number;
   /** The end of the job's own time to live. */
   expiresAt: number;
-  /** Whether `expiresAt` was stored below feature level 8, so that the queue's time to live no longer matters. */
+  /**
+   * Whether `expiresAt` was stored below feature level 8, so that the queue's time to live no
+   * longer matters.
+   */
   isExpiryFinal: boolean;
   diedAt: number;
   grant?: Grant;
@@ -55,7 +58,9 @@ export class JobModel {
   level: number;
   options: Partial<GroupOptions>;
   isPaused = false;
-  postponeRule: { readonly key: string; readonly hasRate: boolean; readonly until: number } | undefined;
+  postponeRule:
+    | { readonly key: string; readonly hasRate: boolean; readonly until: number }
+    | undefined;
   /** The waiting, leased and dead jobs, oldest first. */
   jobs: Job[] = [];
   /** For each dedup id of a queue with a window: the stored message, and the end of its window. */
@@ -72,7 +77,12 @@ export class JobModel {
     this.level = level;
     this.#logged = toGroupOptions('queue', options);
     this.options = options;
-    this.leader = new OneQueueLeader({ ...this.#logged, deadMax: 1_000, sliceMax: 3, featureLevel: () => this.level });
+    this.leader = new OneQueueLeader({
+      ...this.#logged,
+      deadMax: 1_000,
+      sliceMax: 3,
+      featureLevel: () => this.level,
+    });
   }
 
   get now(): number {
@@ -83,7 +93,10 @@ export class JobModel {
     return this.options.dedupUntil === 'end';
   }
 
-  /** Changes options, or pauses the queue. Throws a `BrokerError` if the options contradict each other. */
+  /**
+   * Changes options, or pauses the queue. Throws a `BrokerError` if the options contradict each
+   * other.
+   */
   update(patch: Partial<GroupOptions>, paused = this.isPaused): void {
     this.#logged = { ...toGroupOptions('queue', patch, 1, this.#logged), paused };
     this.options = {
@@ -121,13 +134,16 @@ export class JobModel {
     const live = this.jobs.filter(isLive);
     const liveBytes = live.reduce((sum, { size }) => sum + size, 0);
     return (
-      live.length + count > (this.options.maxLength || never) || liveBytes + bytes > (this.options.maxBytes || never)
+      live.length + count > (this.options.maxLength || never) ||
+      liveBytes + bytes > (this.options.maxBytes || never)
     );
   }
 
   end(job: Job, state: 'dead' | 'acked' | 'expired' | 'dropped'): void {
     Object.assign(job, { state, holdsId: false, diedAt: this.now, waitedUnder: undefined });
-    if (state !== 'dead') this.#ended[state] += 1;
+    if (state !== 'dead') {
+      this.#ended[state] += 1;
+    }
   }
 
   expire(job: Job): void {
@@ -139,19 +155,26 @@ export class JobModel {
     job.attempts += 1;
     job.waitedUnder = undefined;
     const [least, most] = delayMs > 0 ? [delayMs, delayMs] : this.#retryPause(job);
-    if (job.attempts >= (job.maxAttempts ?? this.options.maxAttempts!)) this.end(job, 'dead');
-    else if (this.hasSuccessor(job)) this.end(job, 'dropped');
-    else {
+    if (job.attempts >= (job.maxAttempts ?? this.options.maxAttempts!)) {
+      this.end(job, 'dead');
+    } else if (this.hasSuccessor(job)) {
+      this.end(job, 'dropped');
+    } else {
       job.state = most > 0 ? 'scheduled' : 'ready';
       const scheduled = this.leader.group.scheduled.get(job.offset);
       job.dueAt = scheduled && !scheduled.isPostponed ? scheduled.at : this.now + least;
       const pauseMs = job.dueAt - this.now;
-      assert.ok(pauseMs >= least && pauseMs <= most, `${job.offset} pauses for ${pauseMs} ms, not ${least} to ${most}`);
+      assert.ok(
+        pauseMs >= least && pauseMs <= most,
+        `${job.offset} pauses for ${pauseMs} ms, not ${least} to ${most}`,
+      );
     }
   }
 
   #retryPause(job: Job): [least: number, most: number] {
-    if (job.retryDelayMs) return [job.retryDelayMs, job.retryDelayMs];
+    if (job.retryDelayMs) {
+      return [job.retryDelayMs, job.retryDelayMs];
+    }
     const { retryDelayMs = 0, retryMaxDelayMs, retryJitter = 0 } = this.options;
     const most = Math.min(retryDelayMs * 2 ** (job.attempts - 1), retryMaxDelayMs || retryDelayMs);
     return [most * (1 - retryJitter / 100), most];
@@ -160,7 +183,9 @@ export class JobModel {
   /** The state of a job at the leader. */
   actual({ offset }: Pick<Job, 'offset'>): JobState {
     const state = this.leader.group.stateOf(offset);
-    if (state !== 'waiting') return state;
+    if (state !== 'waiting') {
+      return state;
+    }
     return this.leader.partition.dispatcher(1)?.leases.has(offset) ? 'leased' : 'ready';
   }
 
@@ -173,19 +198,25 @@ export class JobModel {
     }
     this.leader.tick(end - this.now);
     this.compare();
-    for (const job of this.jobs)
+    for (const job of this.jobs) {
       assert.ok(
         this.#nextChangeOf(job) > end - Math.min(ms, lateMs) || ms < lateMs,
         `${job.offset} is still ${job.state}`,
       );
+    }
   }
 
   /** When a timer must change a job. */
   #nextChangeOf(job: Job): number {
-    if (job.state === 'leased') return job.grant!.lease.deadline;
-    if (job.state === 'dead') return this.#deadUntil(job);
+    if (job.state === 'leased') {
+      return job.grant!.lease.deadline;
+    }
+    if (job.state === 'dead') {
+      return this.#deadUntil(job);
+    }
     const dueAt = job.state === 'scheduled' && !this.isBehind(job) ? job.dueAt : never;
-    // The leader looks for expired messages from the oldest on, up to the first one that has time left.
+    // The leader looks for expired messages from the oldest on, up to the first one that has time
+    // left.
     const isShielded = this.jobs.some(
       (older) => older.offset < job.offset && (older.ttlFrom > job.ttlFrom || older.isExpiryFinal),
     );
@@ -196,32 +227,68 @@ export class JobModel {
     return this.options.deadTo ? never : diedAt + (this.options.deadTtlMs || never);
   }
 
-  /** Takes over the changes that timers and limits may have made, and then demands the same state. */
+  /**
+   * Takes over the changes that timers and limits may have made, and then demands the same state.
+   */
   compare(): void {
     const { group } = this.leader;
     // A drop may come before an expiry that would have made room, or after a lease has expired.
     this.#followDrops();
-    for (const job of this.jobs) if (job.state !== this.actual(job)) this.#followTimers(job);
+    for (const job of this.jobs) {
+      if (job.state !== this.actual(job)) {
+        this.#followTimers(job);
+      }
+    }
     this.#followDrops();
     for (const job of this.jobs) {
-      if (isWaiting(job)) followPostponement(this, job);
-      if (job.state === 'scheduled' && job.dueAt <= this.now && this.actual(job) === 'ready') job.state = 'ready';
-      assert.is(this.actual(job), job.state, `job ${job.offset} is ${this.actual(job)}, and should be ${job.state}`);
-      assert.not(job.state === 'ready' && this.isBehind(job), `job ${job.offset} is ready beside the holder of its id`);
-      assert.is(group.uniqueIds?.get(job.offset) !== undefined, job.holdsId, `whether job ${job.offset} holds its id`);
-      if (isLive(job)) assert.is(group.attemptsOfLive(job.offset), job.attempts, `the attempts of job ${job.offset}`);
+      if (isWaiting(job)) {
+        followPostponement(this, job);
+      }
+      if (job.state === 'scheduled' && job.dueAt <= this.now && this.actual(job) === 'ready') {
+        job.state = 'ready';
+      }
+      assert.is(
+        this.actual(job),
+        job.state,
+        `job ${job.offset} is ${this.actual(job)}, and should be ${job.state}`,
+      );
+      assert.not(
+        job.state === 'ready' && this.isBehind(job),
+        `job ${job.offset} is ready beside the holder of its id`,
+      );
+      assert.is(
+        group.uniqueIds?.get(job.offset) !== undefined,
+        job.holdsId,
+        `whether job ${job.offset} holds its id`,
+      );
+      if (isLive(job)) {
+        assert.is(
+          group.attemptsOfLive(job.offset),
+          job.attempts,
+          `the attempts of job ${job.offset}`,
+        );
+      }
     }
     this.jobs = this.jobs.filter((job) => isLive(job) || job.state === 'dead');
-    assert.equal({ acked: group.acked, expired: group.expired, dropped: group.droppedTotal }, this.#ended);
+    assert.equal(
+      { acked: group.acked, expired: group.expired, dropped: group.droppedTotal },
+      this.#ended,
+    );
     assert.is(group.live + group.dead.count, this.jobs.length);
   }
 
   #followTimers(job: Job): void {
     const actual = this.actual(job);
-    if (job.state === 'leased' && job.grant!.lease.deadline <= this.now) this.fail(job);
+    if (job.state === 'leased' && job.grant!.lease.deadline <= this.now) {
+      this.fail(job);
+    }
     const hasExpired = actual === 'expired' || actual === 'dead';
-    if (isWaiting(job) && hasExpired && this.deadlineOf(job) <= this.now) this.expire(job);
-    if (job.state === 'dead' && actual === 'expired' && this.#deadUntil(job) <= this.now) this.end(job, 'expired');
+    if (isWaiting(job) && hasExpired && this.deadlineOf(job) <= this.now) {
+      this.expire(job);
+    }
+    if (job.state === 'dead' && actual === 'expired' && this.#deadUntil(job) <= this.now) {
+      this.end(job, 'expired');
+    }
   }
 
   #followDrops(): void {
@@ -229,10 +296,16 @@ export class JobModel {
     const replaced = dropped.filter((job) => this.hasSuccessor(job));
     const mayOverflow = this.mayOverflow && this.options.overflow === 'drop-oldest';
     // The largest one goes last, so that each drop is needed whatever order the leader has chosen.
-    for (const job of dropped.filter((one) => !replaced.includes(one)).sort((a, b) => a.size - b.size)) {
-      if (mayOverflow && this.isOverWith(0, 0)) this.end(job, 'dropped');
+    for (const job of dropped
+      .filter((one) => !replaced.includes(one))
+      .sort((a, b) => a.size - b.size)) {
+      if (mayOverflow && this.isOverWith(0, 0)) {
+        this.end(job, 'dropped');
+      }
     }
-    for (const job of replaced) this.end(job, 'dropped');
+    for (const job of replaced) {
+      this.end(job, 'dropped');
+    }
   }
 }
 
@@ -252,28 +325,53 @@ const mayExpire = (model: JobModel, job: Job) =>
   heldBackWith(model, job).some((one) => Number.isFinite(model.deadlineOf(one)));
 
 /** Whether a job must not be delivered, because the rule has to postpone it. */
-export const mustWait = (model: JobModel, job: Job): boolean => isCovered(model, job) && !mayExpire(model, job);
+export const mustWait = (model: JobModel, job: Job): boolean =>
+  isCovered(model, job) && !mayExpire(model, job);
 
 /** Takes over the postponement of a job, and its end, where the rule allows them. */
 export function followPostponement(model: JobModel, job: Job): void {
   const scheduled = model.leader.group.scheduled.get(job.offset);
   const { now, postponeRule: rule } = model;
-  const hasNewTime = scheduled?.isPostponed && (job.state !== 'scheduled' || job.dueAt !== scheduled.at);
+  const hasNewTime =
+    scheduled?.isPostponed && (job.state !== 'scheduled' || job.dueAt !== scheduled.at);
   if (hasNewTime) {
     const wasFree = job.state === 'ready' || job.dueAt <= now || job.isPostponed;
-    assert.ok(wasFree && isCovered(model, job), `job ${job.offset} is postponed while it is ${job.state}`);
-    assert.ok(rule!.hasRate || scheduled.at === rule!.until, `job ${job.offset} returns before the rule ends`);
-    assert.ok(scheduled.at <= model.deadlineOf(job), `job ${job.offset} is postponed beyond its expiry`);
-    Object.assign(job, { state: 'scheduled', dueAt: scheduled.at, isPostponed: true, waitedUnder: undefined });
-  } else if (!scheduled?.isPostponed && model.actual(job) === 'ready') followReturn(model, job);
-  if (!scheduled?.isPostponed) job.isPostponed = false;
+    assert.ok(
+      wasFree && isCovered(model, job),
+      `job ${job.offset} is postponed while it is ${job.state}`,
+    );
+    assert.ok(
+      rule!.hasRate || scheduled.at === rule!.until,
+      `job ${job.offset} returns before the rule ends`,
+    );
+    assert.ok(
+      scheduled.at <= model.deadlineOf(job),
+      `job ${job.offset} is postponed beyond its expiry`,
+    );
+    Object.assign(job, {
+      state: 'scheduled',
+      dueAt: scheduled.at,
+      isPostponed: true,
+      waitedUnder: undefined,
+    });
+  } else if (!scheduled?.isPostponed && model.actual(job) === 'ready') {
+    followReturn(model, job);
+  }
+  if (!scheduled?.isPostponed) {
+    job.isPostponed = false;
+  }
 }
 
 /** Notes that a ready job was postponed. With a free turn, that took no time. */
 function followReturn(model: JobModel, job: Job): void {
   const rule = model.postponeRule;
-  const hadFreeTurn = rule?.hasRate && isCovered(model, job) && model.leader.group.returned.get(job.offset)?.at;
-  if (job.isPostponed || hadFreeTurn) job.waitedUnder = rule;
+  const hadFreeTurn =
+    rule?.hasRate && isCovered(model, job) && model.leader.group.returned.get(job.offset)?.at;
+  if (job.isPostponed || hadFreeTurn) {
+    job.waitedUnder = rule;
+  }
   const freesKey = model.options.ordered === 'key' && mayExpire(model, job);
-  if (job.isPostponed && (hadFreeTurn || freesKey)) job.dueAt = Math.min(job.dueAt, model.now);
+  if (job.isPostponed && (hadFreeTurn || freesKey)) {
+    job.dueAt = Math.min(job.dueAt, model.now);
+  }
 }

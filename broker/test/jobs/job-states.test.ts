@@ -1,5 +1,6 @@
-// Draws a queue's options and its operations at random from the tables that define them, and compares a leader with
-// the manual's rules after each step. `SEEDS=1-2000 npm test -- job-states` runs more.
+// Draws a queue's options and its operations at random from the tables that define them, and
+// compares a leader with the manual's rules after each step. `SEEDS=1-2000 npm test -- job-states`
+// runs more.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { groupOptions, messageOptions, queueMessageOptions } from '../../../proto/options.ts';
@@ -14,24 +15,39 @@ const [first = 0, last = first] = process.env.SEEDS?.split('-').map(Number) ?? [
 const steps = 200;
 
 test('every option and every verb of a queue has a rule in the model', async () => {
-  const lacking = (names: readonly string[], rules: object) => names.filter((name) => !Object.hasOwn(rules, name));
+  const lacking = (names: readonly string[], rules: object) =>
+    names.filter((name) => !Object.hasOwn(rules, name));
   assert.equal(lacking(Object.keys(groupOptions), queueOptionRules), []);
-  assert.equal(lacking(Object.keys({ ...messageOptions, ...queueMessageOptions }), messageOptionRules), []);
-  const queueVerbs = (await loadCommands()).flatMap(({ name }) => /^queue (.+)/.exec(name)?.[1] ?? []);
+  assert.equal(
+    lacking(Object.keys({ ...messageOptions, ...queueMessageOptions }), messageOptionRules),
+    [],
+  );
+  const queueVerbs = (await loadCommands()).flatMap(
+    ({ name }) => /^queue (.+)/.exec(name)?.[1] ?? [],
+  );
   assert.ok(queueVerbs.includes('redrive'));
   assert.equal(lacking(queueVerbs, verbRules), []);
 });
 
-/** Makes a queue with random options. One in four begins below the feature level of its repairs and lifetimes. */
+/**
+ * Makes a queue with random options. One in four begins below the feature level of its repairs and
+ * lifetimes.
+ */
 function drawQueue(random: Random): JobModel {
   const level = random.chance(0.25) ? 7 : 8;
   for (;;) {
     const drawn = drawableOptions(level).map(([name, { values }]) => [name, random.pick(values)]);
     const { overflow, ...options } = Object.fromEntries(drawn);
     try {
-      return new JobModel(random, options.maxLength || options.maxBytes ? { ...options, overflow } : options, level);
+      return new JobModel(
+        random,
+        options.maxLength || options.maxBytes ? { ...options, overflow } : options,
+        level,
+      );
     } catch (error) {
-      if (!(error instanceof BrokerError)) throw error;
+      if (!(error instanceof BrokerError)) {
+        throw error;
+      }
     }
   }
 }
@@ -59,7 +75,9 @@ async function run(seed: number): Promise<void> {
 }
 
 test('under any options and operations, each job is in the state that the manual gives it', async () => {
-  for (let seed = first; seed <= last; seed++) await run(seed);
+  for (let seed = first; seed <= last; seed++) {
+    await run(seed);
+  }
 });
 
 test.run();

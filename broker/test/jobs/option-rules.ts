@@ -1,5 +1,10 @@
 // The rule of each option in the model of jobs. An option without a row here fails the test.
-import type { GroupOptions, groupOptions, messageOptions, queueMessageOptions } from '../../../proto/options.ts';
+import type {
+  GroupOptions,
+  groupOptions,
+  messageOptions,
+  queueMessageOptions,
+} from '../../../proto/options.ts';
 import type { Job, JobModel } from './job-model.ts';
 
 /** The reason why an option or a verb cannot change the state of a job. */
@@ -16,12 +21,15 @@ export interface OptionRule<Value = unknown> {
   readonly mayHoldBack?: (model: JobModel, job: Job) => boolean;
 }
 
-const leasedWith = (model: JobModel, { key }: Job) => model.inState('leased').filter((job) => key && job.key === key);
+const leasedWith = (model: JobModel, { key }: Job) =>
+  model.inState('leased').filter((job) => key && job.key === key);
 const isReached = (count: number, limit: number | undefined) => Boolean(limit) && count >= limit!;
 const ofWebhook = { noEffect: 'A webhook is an ordinary consumer.' };
 const forPeople = { noEffect: 'The leader does not read it.' };
 
-export const queueOptionRules: { readonly [K in keyof typeof groupOptions]: OptionRule<GroupOptions[K]> | NoEffect } = {
+export const queueOptionRules: {
+  readonly [K in keyof typeof groupOptions]: OptionRule<GroupOptions[K]> | NoEffect;
+} = {
   leaseMs: { values: [4_000, 60_000] },
   maxAttempts: { values: [1, 2, 4] },
   ttlMs: { values: [0, 0, 6_000, 20_000] },
@@ -42,7 +50,9 @@ export const queueOptionRules: { readonly [K in keyof typeof groupOptions]: Opti
     forbids: (model, job) => model.options.ordered === 'key' && leasedWith(model, job).length > 0,
     mayHoldBack: (model, job) =>
       model.options.ordered === 'key' &&
-      model.inState('ready', 'scheduled', 'leased').some((other) => other !== job && job.key && other.key === job.key),
+      model
+        .inState('ready', 'scheduled', 'leased')
+        .some((other) => other !== job && job.key && other.key === job.key),
   },
   fairBy: { values: ['none', 'key'] },
   rate: {
@@ -57,7 +67,8 @@ export const queueOptionRules: { readonly [K in keyof typeof groupOptions]: Opti
   lateAfterMs: { noEffect: 'Only the diagnosis reads it.' },
   maxLeasedPerKey: {
     values: [0, 0, 1],
-    forbids: (model, job) => isReached(leasedWith(model, job).length, model.options.maxLeasedPerKey),
+    forbids: (model, job) =>
+      isReached(leasedWith(model, job).length, model.options.maxLeasedPerKey),
   },
   private: { noEffect: 'The router checks rights.' },
   description: forPeople,
@@ -69,7 +80,9 @@ export const queueOptionRules: { readonly [K in keyof typeof groupOptions]: Opti
 };
 
 const ofContent = { noEffect: 'It is a part of the content, like the payload.' };
-const ofBackoff = { noEffect: "It shapes a message's own retry delay as the option of the queue shapes the queue's." };
+const ofBackoff = {
+  noEffect: "It shapes a message's own retry delay as the option of the queue shapes the queue's.",
+};
 
 export const messageOptionRules = {
   key: { values: ['', 'x', 'y'] },
@@ -85,4 +98,7 @@ export const messageOptionRules = {
   retryJitter: ofBackoff,
   headers: ofContent,
   contentType: ofContent,
-} as const satisfies Record<keyof typeof messageOptions | keyof typeof queueMessageOptions, OptionRule | NoEffect>;
+} as const satisfies Record<
+  keyof typeof messageOptions | keyof typeof queueMessageOptions,
+  OptionRule | NoEffect
+>;

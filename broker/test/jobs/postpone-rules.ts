@@ -1,4 +1,5 @@
-// The rules of `postpone`, `retry --postponed` and `delete --search` in the model of jobs. Each search selects a key.
+// The rules of `postpone`, `retry --postponed` and `delete --search` in the model of jobs. Each
+// search selects a key.
 import * as assert from 'uvu/assert';
 import { type JobModel, mustWait } from './job-model.ts';
 
@@ -6,20 +7,34 @@ const group = 1;
 const by = 'operator';
 
 export function postpone(model: JobModel): void {
-  if (model.level < 8) return;
+  if (model.level < 8) {
+    return;
+  }
   const { random, leader, now } = model;
   const key = random.pick(['x', 'y']);
   const rate = random.pick(['', '1/s']);
   const forMs = random.pick([2_000, 10_000]);
   model.postponeRule = { key, hasRate: rate !== '', until: now + forMs };
-  const reply = leader.ask({ type: 'postpone', group, search: `key:${key}`, rate, partitions: 1, forMs, by });
+  const reply = leader.ask({
+    type: 'postpone',
+    group,
+    search: `key:${key}`,
+    rate,
+    partitions: 1,
+    forMs,
+    by,
+  });
   assert.is(reply.type, 'done');
   model.compare();
-  for (const job of model.inState('ready')) assert.not(mustWait(model, job), `job ${job.offset} is not postponed`);
+  for (const job of model.inState('ready')) {
+    assert.not(mustWait(model, job), `job ${job.offset} is not postponed`);
+  }
 }
 
 export function retryPostponed(model: JobModel): void {
-  if (model.level < 8) return;
+  if (model.level < 8) {
+    return;
+  }
   model.postponeRule = undefined;
   const jobs = model.inState('scheduled').filter(({ isPostponed }) => isPostponed);
   let retried = 0;
@@ -28,18 +43,31 @@ export function retryPostponed(model: JobModel): void {
     count = reply.type === 'done' ? reply.count : Number.NaN;
   }
   assert.is(retried, jobs.length);
-  for (const job of jobs) Object.assign(job, { state: 'ready', dueAt: model.now });
+  for (const job of jobs) {
+    Object.assign(job, { state: 'ready', dueAt: model.now });
+  }
 }
 
-/** The request names all jobs of a key, as a count from an earlier moment could. Only those in the state may go. */
+/**
+ * The request names all jobs of a key, as a count from an earlier moment could. Only those in the
+ * state may go.
+ */
 export function deleteMatches(model: JobModel): void {
-  if (model.level < 8) return;
+  if (model.level < 8) {
+    return;
+  }
   const key = model.random.pick(['x', 'y']);
   const state = model.random.pick(['ready', 'scheduled', 'dead'] as const);
   const counted = model.jobs.filter((job) => job.key === key);
-  const messages = counted.map(({ offset, size }) => ({ offset, size, from: model.leader.matchFrom(offset) }));
+  const messages = counted.map(({ offset, size }) => ({
+    offset,
+    size,
+    from: model.leader.matchFrom(offset),
+  }));
   const jobs = counted.filter((job) => job.state === state);
   const reply = model.leader.ask({ type: 'deleteMessages', group, state, messages, by });
   assert.equal(reply, { type: 'done', count: jobs.length });
-  for (const job of jobs) model.end(job, 'dropped');
+  for (const job of jobs) {
+    model.end(job, 'dropped');
+  }
 }

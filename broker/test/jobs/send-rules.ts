@@ -10,7 +10,9 @@ const sizes = [10, 10, 15];
 /** The offset of a stored message, `duplicate of N`, or the code of a refusal. */
 function told(reply: ReplyValue): number | string {
   const outcome = reply.type === 'published' ? reply.outcomes[0]! : { refused: reply.type };
-  if ('refused' in outcome) return outcome.refused;
+  if ('refused' in outcome) {
+    return outcome.refused;
+  }
   return outcome.duplicate ? `duplicate of ${outcome.offset}` : outcome.offset;
 }
 
@@ -34,45 +36,92 @@ function drawMessage({ random, isUnique }: JobModel) {
 type Drawn = ReturnType<typeof drawMessage>;
 
 function request({ leader, now }: JobModel, message: Drawn): ReplyValue {
-  const { dedupId, key, priority, owner, ttlMs, delayMs, maxAttempts = 0, retryDelayMs = 0, maxDelayMs } = message;
+  const {
+    dedupId,
+    key,
+    priority,
+    owner,
+    ttlMs,
+    delayMs,
+    maxAttempts = 0,
+    retryDelayMs = 0,
+    maxDelayMs,
+  } = message;
   const retry = maxAttempts || retryDelayMs ? { maxAttempts, retryDelayMs } : null;
-  const replacing = message.replace && { replace: 'own' as const, ...(maxDelayMs && { maxDelayMs }) };
+  const replacing = message.replace && {
+    replace: 'own' as const,
+    ...(maxDelayMs && { maxDelayMs }),
+  };
   const content = { key, size: message.size - key.length, user: owner };
-  return leader.send({ ...content, dedupId, priority, ttlMs, dueAt: delayMs && now + delayMs, retry, ...replacing });
+  return leader.send({
+    ...content,
+    dedupId,
+    priority,
+    ttlMs,
+    dueAt: delayMs && now + delayMs,
+    retry,
+    ...replacing,
+  });
 }
 
 export function send(model: JobModel): void {
   const message = drawMessage(model);
   const answer = told(request(model, message));
-  freeIdOfLateJobs(model, message.dedupId, (holder) => message.replace && holder.owner === message.owner);
+  freeIdOfLateJobs(
+    model,
+    message.dedupId,
+    (holder) => message.replace && holder.owner === message.owner,
+  );
   const answerToId = answerToHeldId(model, message);
-  if (answerToId !== undefined) return void assert.is(answer, answerToId);
+  if (answerToId !== undefined) {
+    return void assert.is(answer, answerToId);
+  }
   const holders = model.holders(message.dedupId);
   const newest = holders.at(-1);
-  // A job whose longest wait is over keeps its turn. The leader may have forgotten when that wait began.
-  const mayStay = message.maxDelayMs && holders.length === 1 && newest!.attempts === 0 && isDue(model, newest!);
-  const hasStayed = mayStay && (typeof answer !== 'number' || !model.leader.log[answer]!.message!.replaces);
+  // A job whose longest wait is over keeps its turn. The leader may have forgotten when that wait
+  // began.
+  const mayStay =
+    message.maxDelayMs && holders.length === 1 && newest!.attempts === 0 && isDue(model, newest!);
+  const hasStayed =
+    mayStay && (typeof answer !== 'number' || !model.leader.log[answer]!.message!.replaces);
   const replaced = hasStayed || newest?.state === 'leased' ? undefined : newest;
   const refusal = refusalOf(model, message, replaced);
-  if (refusal !== undefined) return void assert.is(answer, refusal);
-  if (replaced) model.end(replaced, 'dropped');
+  if (refusal !== undefined) {
+    return void assert.is(answer, refusal);
+  }
+  if (replaced) {
+    model.end(replaced, 'dropped');
+  }
   accept(model, answer, message);
 }
 
-/** The answer to a send that may not have its dedup id. Undefined if the id is free, or the send may replace its job. */
+/**
+ * The answer to a send that may not have its dedup id. Undefined if the id is free, or the send may
+ * replace its job.
+ */
 function answerToHeldId(model: JobModel, { dedupId, replace, owner }: Drawn): string | undefined {
   const window = model.windows.get(dedupId);
-  if (window && window.until > model.now) return `duplicate of ${window.offset}`;
+  if (window && window.until > model.now) {
+    return `duplicate of ${window.offset}`;
+  }
   const newest = model.holders(dedupId).at(-1);
-  if (newest === undefined) return undefined;
-  if (!replace) return `duplicate of ${newest.offset}`;
+  if (newest === undefined) {
+    return undefined;
+  }
+  if (!replace) {
+    return `duplicate of ${newest.offset}`;
+  }
   return newest.owner === owner ? undefined : 'forbidden';
 }
 
 function refusalOf(model: JobModel, message: Drawn, replaced: Job | undefined): string | undefined {
   const lifeMs = Math.min(message.ttlMs || never, model.options.ttlMs || never);
-  if (Math.min(message.delayMs, message.maxDelayMs ?? never) >= lifeMs) return 'expires_before_due';
-  return model.options.overflow !== 'drop-oldest' && exceeds(model, message.size, replaced) ? 'queue_full' : undefined;
+  if (Math.min(message.delayMs, message.maxDelayMs ?? never) >= lifeMs) {
+    return 'expires_before_due';
+  }
+  return model.options.overflow !== 'drop-oldest' && exceeds(model, message.size, replaced)
+    ? 'queue_full'
+    : undefined;
 }
 
 const isDue = ({ now }: JobModel, job: Job) => job.state === 'ready' || job.dueAt <= now;
@@ -81,27 +130,48 @@ function accept(model: JobModel, answer: number | string, message: Drawn): void 
   const { dedupId, ttlMs, delayMs, maxDelayMs } = message;
   const { now, options } = model;
   const job = store(model, answer, message, delayMs);
-  if (ttlMs > 0) job.expiresAt = now + ttlMs;
-  if (ttlMs > 0 && model.level < 8) Object.assign(job, { expiresAt: model.deadlineOf(job), isExpiryFinal: true });
-  if (dedupId && !model.isUnique)
+  if (ttlMs > 0) {
+    job.expiresAt = now + ttlMs;
+  }
+  if (ttlMs > 0 && model.level < 8) {
+    Object.assign(job, { expiresAt: model.deadlineOf(job), isExpiryFinal: true });
+  }
+  if (dedupId && !model.isUnique) {
     model.windows.set(dedupId, { offset: job.offset, until: now + options.dedupWindowMs! });
-  if (!maxDelayMs || job.state !== 'scheduled') return;
+  }
+  if (!maxDelayMs || job.state !== 'scheduled') {
+    return;
+  }
   // The wait of earlier sends counts too.
   job.dueAt = model.leader.group.scheduled.get(job.offset)?.at ?? now;
-  assert.ok(job.dueAt <= now + Math.min(delayMs, maxDelayMs), `job ${job.offset} waits longer than its maxDelayMs`);
+  assert.ok(
+    job.dueAt <= now + Math.min(delayMs, maxDelayMs),
+    `job ${job.offset} waits longer than its maxDelayMs`,
+  );
 }
 
-/** Expires the holders of an id that would not run in time, unless the new message replaces them anyway. */
-function freeIdOfLateJobs(model: JobModel, dedupId: string, isReplaced: (holder: Job) => boolean): void {
+/**
+ * Expires the holders of an id that would not run in time, unless the new message replaces them
+ * anyway.
+ */
+function freeIdOfLateJobs(
+  model: JobModel,
+  dedupId: string,
+  isReplaced: (holder: Job) => boolean,
+): void {
   for (const holder of model.holders(dedupId).reverse()) {
     const nextAttemptAt = Math.max(model.now, holder.state === 'scheduled' ? holder.dueAt : 0);
-    if (!isWaiting(holder) || isReplaced(holder) || nextAttemptAt < model.deadlineOf(holder)) return;
+    if (!isWaiting(holder) || isReplaced(holder) || nextAttemptAt < model.deadlineOf(holder)) {
+      return;
+    }
     model.expire(holder);
   }
 }
 
 function exceeds(model: JobModel, size: number, replaced: Job | undefined): boolean {
-  return replaced && isWaiting(replaced) ? model.isOverWith(0, size - replaced.size) : model.isOverWith(1, size);
+  return replaced && isWaiting(replaced)
+    ? model.isOverWith(0, size - replaced.size)
+    : model.isOverWith(1, size);
 }
 
 function store(
@@ -130,16 +200,23 @@ function store(
 }
 
 export function correct(model: JobModel): void {
-  if (model.level < 8 || model.jobs.length === 0) return;
+  if (model.level < 8 || model.jobs.length === 0) {
+    return;
+  }
   const original = model.random.pick(model.jobs);
   const size = model.random.pick(sizes);
   const answer = told(model.leader.correct(original.offset, { size }));
   model.mayOverflow = false;
   const isDead = original.state === 'dead';
   const isOver = !isDead && model.deadlineOf(original) <= model.now;
-  if (original.state === 'leased' || isOver) return void assert.is(answer, 'message_gone');
-  if (exceeds(model, size, original)) return void assert.is(answer, 'queue_full');
-  const keepsId = model.isUnique && (model.holders(original.dedupId).at(-1) ?? original) === original;
+  if (original.state === 'leased' || isOver) {
+    return void assert.is(answer, 'message_gone');
+  }
+  if (exceeds(model, size, original)) {
+    return void assert.is(answer, 'queue_full');
+  }
+  const keepsId =
+    model.isUnique && (model.holders(original.dedupId).at(-1) ?? original) === original;
   model.end(original, 'dropped');
   const job = store(
     model,
@@ -147,7 +224,11 @@ export function correct(model: JobModel): void {
     { dedupId: keepsId ? original.dedupId : '', key: '', owner: original.owner, size },
     0,
   );
-  if (isDead) return;
+  if (isDead) {
+    return;
+  }
   job.expiresAt = original.expiresAt;
-  if (!original.isExpiryFinal) job.ttlFrom = original.ttlFrom;
+  if (!original.isExpiryFinal) {
+    job.ttlFrom = original.ttlFrom;
+  }
 }

@@ -1,5 +1,6 @@
-// The rule of each `chasqui queue` verb in the model of jobs. A rule makes the verb's request, checks the answer, and
-// changes the model's jobs. The test then compares them with the leader. A verb without a row here fails the test.
+// The rule of each `chasqui queue` verb in the model of jobs. A rule makes the verb's request,
+// checks the answer, and changes the model's jobs. The test then compares them with the leader. A
+// verb without a row here fails the test.
 import * as assert from 'uvu/assert';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import { groupOptions } from '../../../proto/options.ts';
@@ -21,7 +22,9 @@ const group = 1;
 const by = 'operator';
 
 /** The options that the cluster's level allows, with their rules. */
-export function drawableOptions(level: number): [name: string, rule: OptionRule, spec: OptionSpec][] {
+export function drawableOptions(
+  level: number,
+): [name: string, rule: OptionRule, spec: OptionSpec][] {
   return Object.entries<OptionSpec>(groupOptions).flatMap(([name, spec]) => {
     const rule: OptionRule | NoEffect = Reflect.get(queueOptionRules, name);
     return 'values' in rule && (spec.level ?? 1) <= level ? [[name, rule, spec]] : [];
@@ -29,7 +32,9 @@ export function drawableOptions(level: number): [name: string, rule: OptionRule,
 }
 
 function update(model: JobModel): void {
-  const [name, { values }] = model.random.pick(drawableOptions(model.level).filter(([, , { fixed }]) => !fixed));
+  const [name, { values }] = model.random.pick(
+    drawableOptions(model.level).filter(([, , { fixed }]) => !fixed),
+  );
   // Times to live meet most other features.
   const patch = model.random.chance(0.3)
     ? { ttlMs: model.random.pick([0, 6_000, 20_000]) }
@@ -37,7 +42,9 @@ function update(model: JobModel): void {
   try {
     model.update(patch);
   } catch (error) {
-    if (!(error instanceof BrokerError)) throw error;
+    if (!(error instanceof BrokerError)) {
+      throw error;
+    }
   }
 }
 
@@ -54,45 +61,75 @@ function receive(model: JobModel): void {
     user: 'u',
   });
   const reply = model.leader.answers[id];
-  if (reply === undefined) model.leader.tell({ type: 'cancelReceive', group, id });
+  if (reply === undefined) {
+    model.leader.tell({ type: 'cancelReceive', group, id });
+  }
   const grants = reply?.type === 'received' ? reply.grants : [];
-  // A released job is tested only by its next delivery. With a free turn, it is postponed and due in the same step.
-  const hadFreeTurn = ({ offset }: Job) => model.postponeRule?.hasRate && model.leader.group.returned.get(offset)?.at;
+  // A released job is tested only by its next delivery. With a free turn, it is postponed and due
+  // in the same step.
+  const hadFreeTurn = ({ offset }: Job) =>
+    model.postponeRule?.hasRate && model.leader.group.returned.get(offset)?.at;
   for (const grant of grants) {
     const job = model.jobs.find(({ offset }) => offset === grant.lease.offset)!;
     const mayRun = isWaiting(job) && job.dueAt <= model.now && model.deadlineOf(job) > model.now;
-    assert.ok(mayRun && !model.isPaused, `job ${job.offset} is delivered while it is ${job.state}, or too late`);
+    assert.ok(
+      mayRun && !model.isPaused,
+      `job ${job.offset} is delivered while it is ${job.state}, or too late`,
+    );
     assert.not(
       rules.some(({ forbids }) => forbids?.(model, job)),
       `an option forbids the delivery of ${job.offset}`,
     );
-    assert.not(mustWait(model, job) && !hadFreeTurn(job), `job ${job.offset} is delivered, and should be postponed`);
-    assert.equal([grant.lease.attempt, grant.lease.deadline], [job.attempts + 1, model.now + model.options.leaseMs!]);
+    assert.not(
+      mustWait(model, job) && !hadFreeTurn(job),
+      `job ${job.offset} is delivered, and should be postponed`,
+    );
+    assert.equal(
+      [grant.lease.attempt, grant.lease.deadline],
+      [job.attempts + 1, model.now + model.options.leaseMs!],
+    );
     Object.assign(job, { state: 'leased', grant });
     model.deliveredAt.push(model.now);
   }
   // A receive that meets expired messages may end early.
   const metExpired = model.jobs.some((job) => isWaiting(job) && model.deadlineOf(job) <= model.now);
-  if (grants.length > 0 || model.isPaused || metExpired) return;
+  if (grants.length > 0 || model.isPaused || metExpired) {
+    return;
+  }
   for (const job of model.inState('ready')) {
-    const isHeldBack = rules.some(({ forbids, mayHoldBack = forbids }) => mayHoldBack?.(model, job));
-    assert.ok(isHeldBack || model.actual(job) !== 'ready', `job ${job.offset} is ready, and was not delivered`);
+    const isHeldBack = rules.some(({ forbids, mayHoldBack = forbids }) =>
+      mayHoldBack?.(model, job),
+    );
+    assert.ok(
+      isHeldBack || model.actual(job) !== 'ready',
+      `job ${job.offset} is ready, and was not delivered`,
+    );
   }
 }
 
 /** Makes a rule that acts on one of the jobs that `fits`, if there is one. */
-const onOne = (weight: number, fits: (job: Job) => boolean, run: (model: JobModel, job: Job) => void): VerbRule => ({
+const onOne = (
+  weight: number,
+  fits: (job: Job) => boolean,
+  run: (model: JobModel, job: Job) => void,
+): VerbRule => ({
   weight,
   run(model) {
     const jobs = model.jobs.filter(fits);
-    if (jobs.length > 0) run(model, model.random.pick(jobs));
+    if (jobs.length > 0) {
+      run(model, model.random.pick(jobs));
+    }
   },
 });
 
 const isLeased = ({ state }: Job) => state === 'leased';
 
 /** Makes the rule of a way to settle. `change` returns the outcome that the consumer must hear. */
-const settling = (weight: number, action: SettleAction, change: (model: JobModel, job: Job) => string) =>
+const settling = (
+  weight: number,
+  action: SettleAction,
+  change: (model: JobModel, job: Job) => string,
+) =>
   onOne(weight, isLeased, (model, job) => {
     const reply = model.leader.settle([job.grant!], action);
     const outcome = reply.type === 'settled' && reply.outcomes[0]!;
@@ -112,14 +149,24 @@ function nacked(model: JobModel, job: Job): string {
 function released(model: JobModel, job: Job): string {
   job.state = 'ready';
   // A replacement with a `maxDelayMs` may leave the job its first attempt.
-  if (model.hasSuccessor(job) && !model.holders(job.dedupId).at(-1)!.maxDelayMs) model.end(job, 'dropped');
+  if (model.hasSuccessor(job) && !model.holders(job.dedupId).at(-1)!.maxDelayMs) {
+    model.end(job, 'dropped');
+  }
   return 'released';
 }
 
 function takeBack(model: JobModel, job: Job): void {
-  const reply = model.leader.ask({ type: 'takeBack', group, offset: job.offset, attempt: job.attempts + 1, by });
+  const reply = model.leader.ask({
+    type: 'takeBack',
+    group,
+    offset: job.offset,
+    attempt: job.attempts + 1,
+    by,
+  });
   model.fail(job);
-  if (isWaiting(job) && model.deadlineOf(job) <= model.now) model.expire(job);
+  if (isWaiting(job) && model.deadlineOf(job) <= model.now) {
+    model.expire(job);
+  }
   // The rule of postponement may take the job after the answer.
   const isPostponed = model.leader.group.scheduled.get(job.offset)?.isPostponed;
   assert.is(reply.type === 'takenBack' && reply.state, isPostponed ? 'ready' : model.actual(job));
@@ -128,8 +175,15 @@ function takeBack(model: JobModel, job: Job): void {
 function redrive(model: JobModel): void {
   const dead = model.inState('dead');
   const chosen = dead.filter(() => model.random.chance(0.7)).slice(0, 3);
-  if (chosen.length === 0) return;
-  const reply = model.leader.ask({ type: 'redrive', group, offsets: chosen.map(({ offset }) => offset), by });
+  if (chosen.length === 0) {
+    return;
+  }
+  const reply = model.leader.ask({
+    type: 'redrive',
+    group,
+    offsets: chosen.map(({ offset }) => offset),
+    by,
+  });
   model.mayOverflow = false;
   if (
     model.isOverWith(
@@ -144,11 +198,24 @@ function redrive(model: JobModel): void {
   for (const job of chosen.toReversed()) {
     const wantsId = level >= 8 && model.isUnique && job.dedupId !== '';
     const holdsId = wantsId && model.holders(job.dedupId).length === 0;
-    if (wantsId && !holdsId) withoutId += 1;
-    Object.assign(job, { state: 'ready', holdsId, attempts: 0, dueAt: now, expiresAt: never, isExpiryFinal: false });
-    if (level >= 8) job.ttlFrom = now;
-    else if (options.ttlMs) Object.assign(job, { ttlFrom: now, expiresAt: now + options.ttlMs, isExpiryFinal: true });
-    else job.ttlFrom = job.sentAt;
+    if (wantsId && !holdsId) {
+      withoutId += 1;
+    }
+    Object.assign(job, {
+      state: 'ready',
+      holdsId,
+      attempts: 0,
+      dueAt: now,
+      expiresAt: never,
+      isExpiryFinal: false,
+    });
+    if (level >= 8) {
+      job.ttlFrom = now;
+    } else if (options.ttlMs) {
+      Object.assign(job, { ttlFrom: now, expiresAt: now + options.ttlMs, isExpiryFinal: true });
+    } else {
+      job.ttlFrom = job.sentAt;
+    }
   }
   assert.equal(reply, { type: 'done', count: chosen.length, ...(withoutId > 0 && { withoutId }) });
 }
@@ -156,36 +223,60 @@ function redrive(model: JobModel): void {
 function retry(model: JobModel): void {
   const reply = model.leader.ask({ type: 'retry', group, offsets: undefined, delayed: true, by });
   const jobs = model.inState('scheduled').filter((job) => !model.isBehind(job));
-  for (const job of jobs) Object.assign(job, { state: 'ready', dueAt: model.now });
+  for (const job of jobs) {
+    Object.assign(job, { state: 'ready', dueAt: model.now });
+  }
   assert.equal(reply, { type: 'done', count: jobs.length });
 }
 
 function cancel(model: JobModel): void {
   const dedupId = model.random.pick(['a', 'b']);
   const user = model.random.pick([by, ...users]);
-  const reply = model.leader.ask({ type: 'cancel', group, dedupId, by: user, ownFrom: user === by ? undefined : 0 });
+  const reply = model.leader.ask({
+    type: 'cancel',
+    group,
+    dedupId,
+    by: user,
+    ownFrom: user === by ? undefined : 0,
+  });
   const holders = model.holders(dedupId);
   const isAllowed = user === by || holders.every((job) => job.owner === user && isWaiting(job));
-  if (!model.isUnique || !isAllowed) return void assert.is(reply.type, 'refused');
+  if (!model.isUnique || !isAllowed) {
+    return void assert.is(reply.type, 'refused');
+  }
   const jobs = holders.map((job) => ({ offset: job.offset, wasLeased: isLeased(job) }));
   assert.equal(reply, { type: 'cancelled', jobs });
-  for (const job of holders) model.end(job, 'dropped');
+  for (const job of holders) {
+    model.end(job, 'dropped');
+  }
 }
 
-/** `find` gives the holder of an id. Without one, it gives a job that is no older than any dead letter with the id. */
+/**
+ * `find` gives the holder of an id. Without one, it gives a job that is no older than any dead
+ * letter with the id.
+ */
 async function find(model: JobModel): Promise<void> {
   const dedupId = model.random.pick(['a', 'b']);
   const found = (await findInStore(model.leader, dedupId)) ?? -1;
   const holder = model.holders(dedupId).at(-1);
   const letter = model.inState('dead').findLast((job) => job.dedupId === dedupId);
-  if (holder) assert.is(found, holder.offset);
-  else assert.ok(found >= (letter?.offset ?? -1), `find does not see the dead letter ${letter?.offset}`);
+  if (holder) {
+    assert.is(found, holder.offset);
+  } else {
+    assert.ok(
+      found >= (letter?.offset ?? -1),
+      `find does not see the dead letter ${letter?.offset}`,
+    );
+  }
 }
 
 function remove(model: JobModel, job: Job): void {
   const { offset, size } = job;
   const from = model.leader.matchFrom(offset);
-  assert.equal(model.leader.ask({ type: 'deleteMessage', group, offset, from, size, by }), { type: 'done', count: 1 });
+  assert.equal(model.leader.ask({ type: 'deleteMessage', group, offset, from, size, by }), {
+    type: 'done',
+    count: 1,
+  });
   model.end(job, 'dropped');
 }
 
@@ -194,7 +285,9 @@ function purge(model: JobModel): void {
   const reply = model.leader.ask({ type: 'purge', group, scope, by });
   const jobs = model.jobs.filter((job) => scope === 'all' || isLive(job) === (scope === 'waiting'));
   assert.equal(reply, { type: 'done', count: jobs.length });
-  for (const job of jobs) model.end(job, 'dropped');
+  for (const job of jobs) {
+    model.end(job, 'dropped');
+  }
 }
 
 const onlyReads = { noEffect: 'It only reads.' };
@@ -239,13 +332,18 @@ export const verbRules: Readonly<Record<string, VerbRule | NoEffect>> = {
 export const eventRules: Readonly<Record<string, VerbRule>> = {
   time: { weight: 8, run: (model) => model.pass(model.random.pick([300, 3_000, 3_000, 7_000])) },
   checkpoint: { weight: 2, run: (model) => model.leader.checkpoint() },
-  'short history': { weight: 3, run: ({ leader }) => leader.tell({ type: 'trim', below: leader.rows.length }) },
+  'short history': {
+    weight: 3,
+    run: ({ leader }) => leader.tell({ type: 'trim', below: leader.rows.length }),
+  },
   upgrade: { weight: 1, run: (model) => void Object.assign(model, { level: 8 }) },
   crash: {
     weight: 2,
     run(model) {
       model.leader.restart();
-      for (const job of model.inState('leased')) job.state = 'ready';
+      for (const job of model.inState('leased')) {
+        job.state = 'ready';
+      }
     },
   },
 };

@@ -54,13 +54,22 @@ const encode = (packet: Packet, protocolVersion: 4 | 5) =>
 function damage(random: Random, packet: Buffer): Buffer {
   const bytes = [...packet];
   for (let edits = random.between(1, 3); edits > 0; edits--) {
-    const added = random.chance(0.9) ? [random.pick([0, 1, 0x7f, 0x80, 0xff, random.between(0, 255)])] : [];
-    bytes.splice(random.between(0, Math.min(bytes.length, 60)), Number(random.chance(0.9)), ...added);
+    const added = random.chance(0.9)
+      ? [random.pick([0, 1, 0x7f, 0x80, 0xff, random.between(0, 255)])]
+      : [];
+    bytes.splice(
+      random.between(0, Math.min(bytes.length, 60)),
+      Number(random.chance(0.9)),
+      ...added,
+    );
   }
   return Buffer.from(bytes);
 }
 
-/** Decodes the first packet of `bytes`, which arrive in random pieces. Returns the reason if it is refused. */
+/**
+ * Decodes the first packet of `bytes`, which arrive in random pieces. Returns the reason if it is
+ * refused.
+ */
 function decode(random: Random, bytes: Buffer, version: 4 | 5) {
   const splitter = new PacketSplitter();
   try {
@@ -68,11 +77,15 @@ function decode(random: Random, bytes: Buffer, version: 4 | 5) {
       size = random.pick([1, 2, 30, 1000]);
       splitter.push(bytes.subarray(at, at + size));
       const reader = splitter.next(1000);
-      if (reader !== undefined) return reader.header >> 4 === 1 ? decodeConnect(reader) : decodePacket(reader, version);
+      if (reader !== undefined) {
+        return reader.header >> 4 === 1 ? decodeConnect(reader) : decodePacket(reader, version);
+      }
     }
     return 'incomplete';
   } catch (error) {
-    if (error instanceof MqttError) return error.reason;
+    if (error instanceof MqttError) {
+      return error.reason;
+    }
     throw new Error(`${bytes.toString('hex')}: ${error}; ${repeat}`);
   }
 }
@@ -85,7 +98,9 @@ test("the packets of mqtt.js's codec are accepted, and a PUBLISH is encoded to t
       const bytes = encode(packet, version);
       const decoded = decode(random, bytes, version) as Publish;
       assert.is(decoded.type, packet.cmd, repeat);
-      if (packet.cmd === 'publish') assert.ok(encodePublish(version, decoded).equals(bytes), repeat);
+      if (packet.cmd === 'publish') {
+        assert.ok(encodePublish(version, decoded).equals(bytes), repeat);
+      }
     }
   }
 });
@@ -95,13 +110,25 @@ test('a damaged packet is decoded or refused with a reason, whatever bytes follo
   const outcomes = new Set<string>();
   for (let round = 0; round < 20_000; round++) {
     const version = random.pick([4, 5] as const);
-    const bytes = damage(random, encode(random.pick(Object.values(randomPackets(random))), version));
+    const bytes = damage(
+      random,
+      encode(random.pick(Object.values(randomPackets(random))), version),
+    );
     const outcome = decode(random, bytes, version);
     outcomes.add(typeof outcome === 'string' ? outcome : outcome.type);
-    if (outcome !== 'incomplete') assert.equal(decode(random, Buffer.concat([bytes, bytes]), version), outcome, repeat);
+    if (outcome !== 'incomplete') {
+      assert.equal(decode(random, Buffer.concat([bytes, bytes]), version), outcome, repeat);
+    }
   }
-  for (const outcome of ['connect', 'publish', 'malformedPacket', 'protocolError', 'packetTooLarge'])
+  for (const outcome of [
+    'connect',
+    'publish',
+    'malformedPacket',
+    'protocolError',
+    'packetTooLarge',
+  ]) {
     assert.ok(outcomes.has(outcome), outcome);
+  }
 });
 
 test('random conversations cause no internal error, and leave nothing behind', () =>
@@ -120,9 +147,14 @@ test('random conversations cause no internal error, and leave nothing behind', (
       client.socket.end();
       await client.closed();
     };
-    for (let round = 0; round < 20; round++)
+    for (let round = 0; round < 20; round++) {
       await Promise.all([...'abcdefgh'].map((letter) => talk(letter + (round % 5), random.fork())));
-    for (const name of ['connections', 'waiting_bytes{direction="in"}', 'waiting_bytes{direction="out"}']) {
+    }
+    for (const name of [
+      'connections',
+      'waiting_bytes{direction="in"}',
+      'waiting_bytes{direction="out"}',
+    ]) {
       await waitUntil(`${name} is 0; ${repeat}`, async () => (await node.metric(name)) === 0);
     }
     assert.is(await node.metric('connections_closed_total{reason="unspecifiedError"}'), 0, repeat);

@@ -20,10 +20,12 @@ test('an imported password works everywhere, a short one only over MQTT, and an 
     const outcomes = [];
     for (const [index, [right, hash]] of Object.entries(hashes).entries()) {
       const { username: name } = await auth.importUser(admin, `u${index}`, hash);
-      const overMqtt = (password: string) => works(auth.connectDevice({ name, password, from: '' }, () => false));
+      const overMqtt = (password: string) =>
+        works(auth.connectDevice({ name, password, from: '' }, () => false));
       outcomes.push([await overMqtt(right), await works(auth.logIn(name, right))]);
-      for (const wrong of [`${right}x`, right + '\0'.repeat(8)])
+      for (const wrong of [`${right}x`, right + '\0'.repeat(8)]) {
         assert.equal([await overMqtt(wrong), await works(auth.logIn(name, wrong))], [false, false]);
+      }
     }
     assert.equal(outcomes.map(String), ['true,false', 'true,true', 'false,false', 'true,true']);
   }));
@@ -31,8 +33,11 @@ test('an imported password works everywhere, a short one only over MQTT, and an 
 test('wrong passwords for an imported user are throttled', () =>
   withAuth(async ({ auth }) => {
     await auth.importUser(admin, 'door', hashes.mqtt);
-    const attempt = (password: string) => auth.connectDevice({ name: 'door', password, from: '' }, () => false);
-    for (let guess = 0; guess < 10; guess++) await refusalOf(() => attempt(String(guess)));
+    const attempt = (password: string) =>
+      auth.connectDevice({ name: 'door', password, from: '' }, () => false);
+    for (let guess = 0; guess < 10; guess++) {
+      await refusalOf(() => attempt(String(guess)));
+    }
     assert.is(await refusalOf(() => attempt('mqtt')), 'too_many_requests');
   }));
 
@@ -42,15 +47,20 @@ test("an import stores no digest of Mosquitto, needs an admin, and never changes
     const { passwordHash } = catalog.fold.user('door')!;
     assert.ok(passwordHash.startsWith('$mosquitto$7$101$gON/QXdTHkSJUbGg$argon2id$'));
     assert.not.match(passwordHash, hashes.mqtt.slice(-30, -2));
-    for (const name of ['door', 'Door', 'Admin'])
+    for (const name of ['door', 'Door', 'Admin']) {
       assert.is(await refusalOf(() => auth.importUser(admin, name, hashes[''])), 'user_exists');
-    assert.is(await refusalOf(() => auth.importUser({ user: 'door', admin: false }, 'x', hashes.mqtt)), 'forbidden');
+    }
+    assert.is(
+      await refusalOf(() => auth.importUser({ user: 'door', admin: false }, 'x', hashes.mqtt)),
+      'forbidden',
+    );
     assert.is(catalog.fold.user('door')!.passwordHash, passwordHash);
   }));
 
 test('a MAC address is a user name in log-ins, paths and patterns, and a hash has bounded iterations', () =>
   withMqttNode({}, async (node) => {
-    const add = (passwordHash: string) => node.call('POST', '/imported-users', { username: mac, passwordHash });
+    const add = (passwordHash: string) =>
+      node.call('POST', '/imported-users', { username: mac, passwordHash });
     for (const iterations of ['0', '100001', '1e9']) {
       const { message } = await add(hashes.mqtt.replace('101', iterations)).catch((error) => error);
       assert.match(message, 'invalid_request');
@@ -58,8 +68,14 @@ test('a MAC address is a user name in log-ins, paths and patterns, and a hash ha
     }
     await add(hashes.mqtt);
     await node.call('POST', '/topics', { name: 'fleet', private: true });
-    await node.call('PUT', `/grants/${mac}/${encodeURIComponent('fleet/%u/#')}`, { rights: ['publish'] });
-    const device = await node.connect({ username: mac, password: Buffer.from('mqtt'), clientId: 'c' });
+    await node.call('PUT', `/grants/${mac}/${encodeURIComponent('fleet/%u/#')}`, {
+      rights: ['publish'],
+    });
+    const device = await node.connect({
+      username: mac,
+      password: Buffer.from('mqtt'),
+      clientId: 'c',
+    });
     assert.ok((await device.publish(`fleet/${mac}/state`, 'on')) < 0x80);
     assert.is(await device.publish('fleet/AA:BB:CC:00:11:23/state', 'on'), 0x87);
     assert.is((await node.call('GET', `/users/${encodeURIComponent(mac)}`)).username, mac);
@@ -72,8 +88,9 @@ test('imported passwords and names with a colon need feature level 6', () =>
       node.call('POST', '/imported-users', { username: 'door', passwordHash: hashes.mqtt }),
       node.call('POST', '/users', { username: mac, password: 'long password' }),
     ];
-    for (const error of await Promise.all(calls.map((call) => call.catch(String))))
+    for (const error of await Promise.all(calls.map((call) => call.catch(String)))) {
       assert.match(error, 'upgrade_needed');
+    }
   }));
 
 test.run();

@@ -13,20 +13,39 @@ import { PacketClient } from './packet-client.ts';
 
 const test = testUnless(missingPackage('mosquitto'));
 
-/** Runs Mosquitto with its files in `folder` and with further lines of configuration. `body` gets a client of it. */
-async function withMosquitto(folder: string, lines: string, body: (client: PacketClient) => Promise<void>) {
+/**
+ * Runs Mosquitto with its files in `folder` and with further lines of configuration. `body` gets a
+ * client of it.
+ */
+async function withMosquitto(
+  folder: string,
+  lines: string,
+  body: (client: PacketClient) => Promise<void>,
+) {
   const [port] = await freePorts(1);
   const file = join(folder, 'mosquitto.conf');
-  const common = [`user ${userInfo().username}`, 'persistence true', `persistence_location ${folder}/`];
-  writeFileSync(file, [...common, `listener ${port} 127.0.0.1`, 'allow_anonymous true', lines, ''].join('\n'));
+  const common = [
+    `user ${userInfo().username}`,
+    'persistence true',
+    `persistence_location ${folder}/`,
+  ];
+  writeFileSync(
+    file,
+    [...common, `listener ${port} 127.0.0.1`, 'allow_anonymous true', lines, ''].join('\n'),
+  );
   const child = spawn('/usr/sbin/mosquitto', ['-c', file]);
   const ended = once(child, 'exit');
   const output: string[] = [];
   child.stderr.on('data', (bytes) => output.push(String(bytes)));
   try {
-    await waitUntil('Mosquitto runs', () => output.join('').includes(' running') || child.exitCode !== null);
+    await waitUntil(
+      'Mosquitto runs',
+      () => output.join('').includes(' running') || child.exitCode !== null,
+    );
     assert.is(child.exitCode, null, output.join(''));
-    await body(await new PacketClient(`mqtt://127.0.0.1:${port}`, 4).connect({ clientId: 'local' }));
+    await body(
+      await new PacketClient(`mqtt://127.0.0.1:${port}`, 4).connect({ clientId: 'local' }),
+    );
   } finally {
     child.kill();
     await ended;
@@ -69,16 +88,28 @@ test('a default bridge with a narrow token carries messages both ways and report
 
 test('a bridge for # copies all retained messages', () =>
   withNodeAndFolder(async (node, folder) => {
-    const names = ['/devices/1', 'Küche/Licht', ...numbers(3_000).map((n) => `site${Number(n) % 3}/${n}`)];
+    const names = [
+      '/devices/1',
+      'Küche/Licht',
+      ...numbers(3_000).map((n) => `site${Number(n) % 3}/${n}`),
+    ];
     await withMosquitto(folder, '', async (local) => {
-      local.send(...names.map((name, index) => local.message(name, name, { retain: true, qos: index % 4 ? 1 : 0 })));
+      local.send(
+        ...names.map((name, index) =>
+          local.message(name, name, { retain: true, qos: index % 4 ? 1 : 0 }),
+        ),
+      );
       await local.ping();
     });
     const watcher = await node.connect();
     await watcher.subscribe('#', { qos: 0 });
-    await withMosquitto(folder, bridgeTo(node, 'all', ana.password.toString(), '# out 1'), async () => {
-      await watcher.payloads(names.length);
-    });
+    await withMosquitto(
+      folder,
+      bridgeTo(node, 'all', ana.password.toString(), '# out 1'),
+      async () => {
+        await watcher.payloads(names.length);
+      },
+    );
     const reader = await node.connect();
     await reader.subscribe('#', { qos: 0 });
     assert.equal((await reader.payloads(names.length)).sort(), names.sort());

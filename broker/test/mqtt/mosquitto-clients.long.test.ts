@@ -13,15 +13,31 @@ test('mosquitto_sub gets the retained and the missed messages of mosquitto_pub, 
   withMqttNode({}, async (node) => {
     const { hostname, port } = new URL(node.url());
     for (const version of ['mqttv31', 'mqttv311', 'mqttv5']) {
-      const common = ['-h', hostname, '-p', port, '-V', version, '-u', ana.username, '-P', ana.password.toString()];
+      const common = [
+        '-h',
+        hostname,
+        '-p',
+        port,
+        '-V',
+        version,
+        '-u',
+        ana.username,
+        '-P',
+        ana.password.toString(),
+      ];
       const run = async (verb: string, words: string) =>
-        (await promisify(execFile)(`mosquitto_${verb}`, [...common, ...words.split(' ')], { timeout: patienceMs }))
-          .stdout;
+        (
+          await promisify(execFile)(`mosquitto_${verb}`, [...common, ...words.split(' ')], {
+            timeout: patienceMs,
+          })
+        ).stdout;
       await run('pub', `-t home/${version}/kitchen -m 21 -q 1 -r`);
       assert.is(await run('sub', `-t home/${version}/# -C 1 -v`), `home/${version}/kitchen 21\n`);
       const session = `-t door/${version} -q 2 -c -i ${version}`;
       await run('sub', `${session} -E`);
-      for (const qos of [1, 2]) await run('pub', `-t door/${version} -m ${qos} -q ${qos}`);
+      for (const qos of [1, 2]) {
+        await run('pub', `-t door/${version} -m ${qos} -q ${qos}`);
+      }
       assert.is(await run('sub', `${session} -C 2`), '1\n2\n');
     }
   }));
@@ -38,7 +54,16 @@ test('mosquitto_pub logs in by certificate, or by password if it has none', () =
     const tls = { ...made.nodes.get('n1')!, ca: made.ca };
     const listen = ['http://127.0.0.1:0', 'mqtts://127.0.0.1:0'];
     return withMqttNode({ listen, tls, mqttClientCa: made.deviceCa }, async (node) => {
-      const common = ['-L', `${node.url('mqtts')}/home`, '--cafile', made.ca, '-m', '21', '-q', '1'];
+      const common = [
+        '-L',
+        `${node.url('mqtts')}/home`,
+        '--cafile',
+        made.ca,
+        '-m',
+        '21',
+        '-q',
+        '1',
+      ];
       const run = (...words: string[]) =>
         promisify(execFile)('mosquitto_pub', [...common, ...words], { timeout: patienceMs }).then(
           () => 'ok',

@@ -12,7 +12,8 @@ import { PacketClient } from './packet-client.ts';
 export const ana = { username: 'ana', password: Buffer.from('correct horse battery') };
 export const admin = { user: 'admin', admin: true };
 
-export const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
+export const numbers = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => String(index));
 
 /** Replaces a member of an object until the result is disposed. */
 export function replace<T extends object>(target: T, key: keyof T, value: unknown): Disposable {
@@ -61,14 +62,18 @@ export class MqttNode {
       body: body ? JSON.stringify(body) : null,
     });
     const text = await response.text();
-    if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
+    if (!response.ok) {
+      throw new Error(`${method} ${path}: ${text}`);
+    }
     return text && JSON.parse(text);
   }
 
   /** Reads the series `chasqui_mqtt_<name>`. */
   async metric(name: string): Promise<number> {
     const lines = (await (await fetch(`${this.url('http')}/metrics`)).text()).split('\n');
-    return Number(lines.find((line) => line.startsWith(`chasqui_mqtt_${name} `))?.split(' ')[1] ?? 0);
+    return Number(
+      lines.find((line) => line.startsWith(`chasqui_mqtt_${name} `))?.split(' ')[1] ?? 0,
+    );
   }
 
   /** The problems that `client info` shows for a connected client of `ana`, as one text. */
@@ -77,7 +82,9 @@ export class MqttNode {
   }
 
   dropClients(): void {
-    for (const { socket } of this.#clients.splice(0)) socket.destroy();
+    for (const { socket } of this.#clients.splice(0)) {
+      socket.destroy();
+    }
   }
 }
 
@@ -88,7 +95,10 @@ export function withMqttNode(
 ): Promise<void> {
   return withTemporaryFolder(async (data) => {
     const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
-    const running = await startNode(testNodeSettings(data, { listen, logLevel: 'error', ...changes }), storage);
+    const running = await startNode(
+      testNodeSettings(data, { listen, logLevel: 'error', ...changes }),
+      storage,
+    );
     try {
       await registerUser(running.addresses[0]!);
       await body(new MqttNode(running, await adminToken(running.addresses[0]!, data)));
@@ -98,7 +108,10 @@ export function withMqttNode(
   });
 }
 
-/** Returns a function that defines tests which share one node. Each test's clients are dropped when it ends. */
+/**
+ * Returns a function that defines tests which share one node. Each test's clients are dropped when
+ * it ends.
+ */
 export function testsOnOneNode(changes: Partial<NodeSettings> = {}, storage?: StorageAdapter) {
   const server = new SharedServer<MqttNode>((body) => withMqttNode(changes, body, storage));
   test.after(() => server.end());

@@ -12,7 +12,10 @@ import { patienceMs } from '../rig/wait-until.ts';
 
 type PacketOf<Type> = Extract<Packet, { cmd: Type }>;
 
-/** An MQTT client that sends only the packets that a test asks for. Its codec is that of mqtt.js, not the broker's. */
+/**
+ * An MQTT client that sends only the packets that a test asks for. Its codec is that of mqtt.js,
+ * not the broker's.
+ */
 export class PacketClient {
   readonly socket: Socket;
   /** The packets that have arrived and that the test has not taken yet. */
@@ -48,11 +51,16 @@ export class PacketClient {
   async take<Type extends Packet['cmd']>(type: Type): Promise<PacketOf<Type>> {
     const index = () => this.packets.findIndex(({ cmd }) => cmd === type);
     await this.#until(() => index() >= 0 || this.socket.closed);
-    if (index() < 0) assert.unreachable(`closed before ${type}: ${JSON.stringify(this.packets.at(-1))}`);
+    if (index() < 0) {
+      assert.unreachable(`closed before ${type}: ${JSON.stringify(this.packets.at(-1))}`);
+    }
     return this.packets.splice(index(), 1)[0] as PacketOf<Type>;
   }
 
-  /** Waits until the broker closes the connection. Returns the reason code of its DISCONNECT, if it sent one. */
+  /**
+   * Waits until the broker closes the connection. Returns the reason code of its DISCONNECT, if it
+   * sent one.
+   */
   async closed(): Promise<number | undefined> {
     await this.#until(() => this.socket.closed);
     return this.packets.find((packet) => packet.cmd === 'disconnect')?.reasonCode;
@@ -82,12 +90,29 @@ export class PacketClient {
   }
 
   /** Builds a PUBLISH, by default with QoS 1. */
-  message(topic: string, payload: string | Buffer, options: Partial<IPublishPacket> = {}): IPublishPacket {
-    return { cmd: 'publish', topic, payload, qos: 1, dup: false, retain: false, messageId: ++this.#lastId, ...options };
+  message(
+    topic: string,
+    payload: string | Buffer,
+    options: Partial<IPublishPacket> = {},
+  ): IPublishPacket {
+    return {
+      cmd: 'publish',
+      topic,
+      payload,
+      qos: 1,
+      dup: false,
+      retain: false,
+      messageId: ++this.#lastId,
+      ...options,
+    };
   }
 
   /** Publishes with QoS 1, and returns the reason code of the PUBACK. */
-  async publish(topic: string, payload: string | Buffer, options?: Partial<IPublishPacket>): Promise<number> {
+  async publish(
+    topic: string,
+    payload: string | Buffer,
+    options?: Partial<IPublishPacket>,
+  ): Promise<number> {
     this.send(this.message(topic, payload, options));
     return (await this.take('puback')).reasonCode ?? 0;
   }
@@ -97,7 +122,9 @@ export class PacketClient {
     const payloads: string[] = [];
     while (payloads.length < count) {
       const { payload, qos, messageId = 0 } = await this.take('publish');
-      if (qos === 1) this.send({ cmd: 'puback', messageId });
+      if (qos === 1) {
+        this.send({ cmd: 'puback', messageId });
+      }
       payloads.push(payload.toString());
     }
     return payloads;
@@ -114,6 +141,8 @@ export class PacketClient {
   }
 
   async #until(condition: () => boolean): Promise<void> {
-    while (!condition()) await once(this.#events, 'change', { signal: AbortSignal.timeout(patienceMs) });
+    while (!condition()) {
+      await once(this.#events, 'change', { signal: AbortSignal.timeout(patienceMs) });
+    }
   }
 }

@@ -20,7 +20,10 @@ const withFullQuota = (quota: object, body: (node: MqttNode) => Promise<void>) =
 const acceptedBy = async (node: MqttNode) => (await node.call('GET', '/topics/full')).accepted;
 const clientInfo = (node: MqttNode, id: string) => node.call('GET', `/clients/ana/${id}`);
 const waitsWith = (node: MqttNode, id: string, count: number) =>
-  waitUntil('the messages wait', async () => (await clientInfo(node, id)).waitingForQuota === count);
+  waitUntil(
+    'the messages wait',
+    async () => (await clientInfo(node, id)).waitingForQuota === count,
+  );
 
 for (const [protocolVersion, mqtt5WhenFull] of [
   [4, 'refuse'],
@@ -44,20 +47,31 @@ for (const [protocolVersion, mqtt5WhenFull] of [
       await bridge.ping();
       const { why, problems, dropped } = await clientInfo(node, 'bridge');
       assert.equal([why[0], dropped], ['A quota is full. Its messages wait for room: 20.', 1]);
-      assert.match(problems[0].text, /full\/a waits: .*the retention of the topic full.*--retention/);
+      assert.match(
+        problems[0].text,
+        /full\/a waits: .*the retention of the topic full.*--retention/,
+      );
       assert.equal([bridge.packets, await acceptedBy(node)], [[], 1]);
       await node.call('PATCH', '/users/ana', { maxBytes: 0 });
       bridge.send(bridge.message('full/a', '20'));
       assert.equal(await reader.payloads(21), numbers(21));
-      for (const _ of numbers(21)) assert.not.ok((await bridge.take('puback')).reasonCode);
-      assert.equal([await acceptedBy(node), await node.metric('waiting_bytes{direction="in"}')], [22, 0]);
+      for (const _ of numbers(21)) {
+        assert.not.ok((await bridge.take('puback')).reasonCode);
+      }
+      assert.equal(
+        [await acceptedBy(node), await node.metric('waiting_bytes{direction="in"}')],
+        [22, 0],
+      );
     }));
 }
 
 test('a new quota refuses MQTT 5 at once, and drops and counts QoS 0', () =>
   withFullQuota({}, async (node) => {
     const device = await node.connect();
-    device.send(device.message('full/a', '0', { qos: 0 }), device.message('full/a', '2', { qos: 2 }));
+    device.send(
+      device.message('full/a', '0', { qos: 0 }),
+      device.message('full/a', '2', { qos: 2 }),
+    );
     const { reasonCode, properties } = await device.take('pubrec');
     assert.equal([reasonCode, await device.publish('full/a', '1')], [quotaExceeded, quotaExceeded]);
     assert.match(properties!.reasonString!, 'the retention of the topic full');
@@ -83,7 +97,10 @@ test('a quota of an earlier release makes MQTT 5 wait, also with a new limit, un
 test('below feature level 6 a new quota waits, and nobody can choose refusal', () =>
   withMqttNode({ maxFeatureLevel: 5 }, async (node) => {
     assert.is((await node.call('PATCH', '/users/ana', { maxBytes: 1 })).mqtt5WhenFull, 'wait');
-    assert.match(await node.call('PATCH', '/users/ana', { mqtt5WhenFull: 'refuse' }).catch(String), 'upgrade_needed');
+    assert.match(
+      await node.call('PATCH', '/users/ana', { mqtt5WhenFull: 'refuse' }).catch(String),
+      'upgrade_needed',
+    );
   }));
 
 test('a repeat or an early PUBREL does not confirm a waiting QoS 2 message', () =>
@@ -104,18 +121,27 @@ test('a repeat or an early PUBREL does not confirm a waiting QoS 2 message', () 
 test('the node stops reading from a client that has 1 MiB waiting, and others can still clear a retained message', () =>
   withFullQuota({}, async (node) => {
     const camera = await node.connect({ protocolVersion: 4, clientId: 'camera' });
-    for (const _ of numbers(8)) camera.send(camera.message('full/a', Buffer.alloc(400_000)));
+    for (const _ of numbers(8)) {
+      camera.send(camera.message('full/a', Buffer.alloc(400_000)));
+    }
     await waitsWith(node, 'camera', 3);
     const other = await node.connect({ protocolVersion: 4 });
     await other.publish('full/status', '', { retain: true });
     assert.equal([(await clientInfo(node, 'camera')).received, await acceptedBy(node)], [3, 2]);
     await node.call('PATCH', '/users/ana', { maxBytes: 0 });
-    for (const _ of numbers(8)) await camera.take('puback');
+    for (const _ of numbers(8)) {
+      await camera.take('puback');
+    }
   }));
 
 test('a device comes back at a full quota: its will is stored, and its waiting messages are not', () =>
   withFullQuota({}, async (node) => {
-    const will = { topic: 'full/status', payload: Buffer.from('offline'), qos: 1, retain: true } as const;
+    const will = {
+      topic: 'full/status',
+      payload: Buffer.from('offline'),
+      qos: 1,
+      retain: true,
+    } as const;
     const options = { protocolVersion: 4, clientId: 'lamp', will } as const;
     const reader = await node.connect();
     const lamp = await node.connect(options);
@@ -127,14 +153,27 @@ test('a device comes back at a full quota: its will is stored, and its waiting m
     assert.equal([again.connack.returnCode, await reader.payloads(2)], [0, ['online', 'offline']]);
     await node.call('PATCH', '/users/ana', { maxBytes: 0 });
     await again.publish('full/status', 'back');
-    assert.equal([await reader.payloads(1), await node.metric('waiting_bytes{direction="in"}')], [['back'], 0]);
+    assert.equal(
+      [await reader.payloads(1), await node.metric('waiting_bytes{direction="in"}')],
+      [['back'], 0],
+    );
   }));
 
 test('wills pass a full quota only up to a limit, which begins again when the quota has had room', () =>
   withFullQuota({}, async (node) => {
-    const will = { name: 'full/a', payload: Buffer.alloc(willBytesMax / 32), qos: 1, retain: false } as const;
+    const will = {
+      name: 'full/a',
+      payload: Buffer.alloc(willBytesMax / 32),
+      qos: 1,
+      retain: false,
+    } as const;
     const storedOf = async (count: number) => {
-      const results = await node.router.mqttTopics.publish(owner, Array(count).fill(will), undefined, 'will');
+      const results = await node.router.mqttTopics.publish(
+        owner,
+        Array(count).fill(will),
+        undefined,
+        'will',
+      );
       return results.filter((result) => !('error' in result)).length;
     };
     assert.is(await storedOf(40), 32);
@@ -142,14 +181,19 @@ test('wills pass a full quota only up to a limit, which begins again when the qu
     const device = { clientId: 'lamp', will: { topic: 'full/a', payload: Buffer.from('offline') } };
     await node.connect(device);
     assert.is((await node.connect(device)).connack.reasonCode, 0);
-    for (const maxBytes of [2 ** 30, 1]) await node.call('PATCH', '/users/ana', { maxBytes });
+    for (const maxBytes of [2 ** 30, 1]) {
+      await node.call('PATCH', '/users/ana', { maxBytes });
+    }
     assert.is(await storedOf(1), 1);
   }));
 
 test('a metric counts the full quotas by what fills them', () =>
   withFullQuota({}, async (node) => {
     const page = await (await fetch(`${node.url('http')}/metrics`)).text();
-    assert.match(page, /chasqui_quotas_full{stored="dead"} 0\nchasqui_quotas_full{stored="retention"} 1\n/);
+    assert.match(
+      page,
+      /chasqui_quotas_full{stored="dead"} 0\nchasqui_quotas_full{stored="retention"} 1\n/,
+    );
   }));
 
 test('an MQTT 3 message whose topic the quota of queues does not allow waits in order, and MQTT 5 is refused', () =>
@@ -159,7 +203,9 @@ test('an MQTT 3 message whose topic the quota of queues does not allow waits in 
     const waiting = await node.connect({ protocolVersion: 4 });
     const refused = await node.connect();
     await refused.subscribe('#');
-    for (const payload of numbers(3)) waiting.send(waiting.message('second/a', payload));
+    for (const payload of numbers(3)) {
+      waiting.send(waiting.message('second/a', payload));
+    }
     assert.is(await waiting.publish('first/a', 'overtakes'), 0);
     assert.equal([await refused.payloads(1), waiting.packets], [['overtakes'], []]);
     assert.is(await refused.publish('second/a', 'lost'), quotaExceeded);
@@ -177,9 +223,15 @@ test('a connection beyond the quota is refused, but a client may replace its own
     assert.match(connack!.properties!.reasonString!, 'maxConnections of ana allows 1');
     assert.is((await node.connect({ clientId: 'b', protocolVersion: 4 })).connack?.returnCode, 3);
     const again = await node.connect({ clientId: 'a' });
-    assert.equal([again.connack?.reasonCode, (await node.call('GET', '/users/ana')).used.maxConnections], [0, 1]);
+    assert.equal(
+      [again.connack?.reasonCode, (await node.call('GET', '/users/ana')).used.maxConnections],
+      [0, 1],
+    );
     await again.disconnect();
-    await waitUntil('there is room', async () => (await node.connect({ clientId: 'b' })).connack?.reasonCode === 0);
+    await waitUntil(
+      'there is room',
+      async () => (await node.connect({ clientId: 'b' })).connack?.reasonCode === 0,
+    );
   }));
 
 test.run();

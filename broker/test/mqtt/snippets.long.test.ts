@@ -17,7 +17,9 @@ import { pageShowing } from '../rig/with-browser.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';
 
-const test = testUnless(missingPackage('mosquitto-clients', 'python3-paho-mqtt', 'chromium', 'node-red@5.0.7'));
+const test = testUnless(
+  missingPackage('mosquitto-clients', 'python3-paho-mqtt', 'chromium', 'node-red@5.0.7'),
+);
 const username = 'ana';
 const password = 'correct-horse';
 
@@ -34,11 +36,17 @@ function withSnippets(body: (rig: SnippetRig) => Promise<void>): Promise<void> {
     const [mqtt, ws] = await freePorts(2);
     const listen = ['http://127.0.0.1:0', `mqtt://127.0.0.1:${mqtt}`, `ws://127.0.0.1:${ws}`];
     const start = () => startNode(testNodeSettings(join(folder, 'data'), { listen }));
-    const page = readFileSync('docs/mqtt.md', 'utf8').replace(/1883|8083/g, (port) => `${port === '1883' ? mqtt : ws}`);
+    const page = readFileSync('docs/mqtt.md', 'utf8').replace(
+      /1883|8083/g,
+      (port) => `${port === '1883' ? mqtt : ws}`,
+    );
     let node = await start();
     try {
       const request = { method: 'POST', headers: { 'content-type': 'application/json' } };
-      await fetch(`${node.addresses[0]}/v1/users`, { ...request, body: JSON.stringify({ username, password }) });
+      await fetch(`${node.addresses[0]}/v1/users`, {
+        ...request,
+        body: JSON.stringify({ username, password }),
+      });
       await body({
         folder,
         snippet: (language) =>
@@ -47,7 +55,10 @@ function withSnippets(body: (rig: SnippetRig) => Promise<void>): Promise<void> {
             .find((block) => block.startsWith(`${language}\n`))!
             .slice(language.length),
         retain: async (topic, payload) => {
-          const client = await new PacketClient(listen[1]!).connect({ username, password: Buffer.from(password) });
+          const client = await new PacketClient(listen[1]!).connect({
+            username,
+            password: Buffer.from(password),
+          });
           await client.publish(topic, payload, { retain: true });
         },
         restart: async () => {
@@ -68,7 +79,10 @@ async function outputOf(program: string, ...args: string[]): Promise<string> {
 test("the snippets for Mosquitto's commands, mqtt.js and paho each print their message", () =>
   withSnippets(async ({ snippet }) => {
     assert.is(await outputOf('sh', '-ec', snippet('bash')), 'home/kitchen 21\n');
-    assert.is(await outputOf(process.execPath, '--input-type=module', '--eval', snippet('js')), 'home/hall 19\n');
+    assert.is(
+      await outputOf(process.execPath, '--input-type=module', '--eval', snippet('js')),
+      'home/hall 19\n',
+    );
     assert.is(await outputOf('/usr/bin/python3', '-c', snippet('python')), 'home/garden 12\n');
   }));
 
@@ -81,7 +95,9 @@ test('the web page shows a message in a browser', () =>
     };
     await using server = createServer(({ url = '' }, response) => void response.end(files[url]));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const text = await pageShowing(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, ['home/kitchen']);
+    const text = await pageShowing(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, [
+      'home/kitchen',
+    ]);
     assert.is(text.trim(), 'home/kitchen 21');
   }));
 
@@ -97,14 +113,19 @@ test('the flow for Node-RED gets messages, and reconnects by itself after a rest
     };
     writeFileSync(join(folder, 'settings.js'), `module.exports = ${JSON.stringify(settings)};`);
     writeFileSync(join(folder, 'flows.json'), snippet('json'));
-    writeFileSync(join(folder, 'flows_cred.json'), JSON.stringify({ chasqui: { user: username, password } }));
+    writeFileSync(
+      join(folder, 'flows_cred.json'),
+      JSON.stringify({ chasqui: { user: username, password } }),
+    );
     const nodeRed = spawn(process.execPath, [nodeRedProgram, '--userDir', folder, 'flows.json'], {
       cwd: folder,
       env: { HOME: folder },
     });
     const ended = once(nodeRed, 'exit');
     const output: string[] = [];
-    for (const stream of [nodeRed.stdout, nodeRed.stderr]) stream.on('data', (bytes) => output.push(String(bytes)));
+    for (const stream of [nodeRed.stdout, nodeRed.stderr]) {
+      stream.on('data', (bytes) => output.push(String(bytes)));
+    }
     const arrives = async (payload: string) => {
       await retain('home/door', payload);
       await waitUntil(

@@ -23,7 +23,9 @@ test('clean clients of the other nodes miss nothing when a leader is killed, and
     await Promise.all(names.map((node) => rig.start(node, {}, [urlOf(node)])));
     rig.token = await registerUser(rig.nodes.get('n1')!.address);
     const { partitions } = await rig.settled('n1');
-    for (const node of names) await waitUntil('MQTT is enabled', async () => (await rig.map(node)).featureLevel! >= 3);
+    for (const node of names) {
+      await waitUntil('MQTT is enabled', async () => (await rig.map(node)).featureLevel! >= 3);
+    }
     const first = await connect('n1', 'first');
     await first.publish('home', 'creates the topic');
     await first.disconnect();
@@ -37,9 +39,13 @@ test('clean clients of the other nodes miss nothing when a leader is killed, and
     const receiving = receiver.payloads(texts.length);
     const send = async () => {
       for (const text of texts) {
-        if (text === '400') rig.nodes.get(leader)!.kill('SIGKILL');
+        if (text === '400') {
+          rig.nodes.get(leader)!.kill('SIGKILL');
+        }
         sender.send(sender.message(`home/${text}`, text, { retain: true }));
-        if (Number(text) >= 50) await sender.take('puback');
+        if (Number(text) >= 50) {
+          await sender.take('puback');
+        }
       }
     };
     assert.equal((await Promise.all([receiving, send()]))[0], texts);

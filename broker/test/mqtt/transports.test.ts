@@ -15,7 +15,12 @@ const schemes = ['mqtt', 'mqtts', 'ws', 'wss'];
 
 const server = new SharedServer<{ node: MqttNode; ca: Buffer }>((body) =>
   withTemporaryFolder((folder) => {
-    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], hosts: ['127.0.0.1'], now: Date.now() });
+    const { ca, nodes } = makeDevCertificates({
+      folder,
+      nodes: ['n1'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
     const listen = ['http', ...schemes].map((scheme) => `${scheme}://127.0.0.1:0`);
     const settings = {
       listen,
@@ -31,11 +36,18 @@ test.after(() => server.end());
 
 async function connect(scheme: string, options: IClientOptions) {
   const { node, ca } = await server.get();
-  return connectAsync(node.url(scheme), { ca, reconnectPeriod: 0, connectTimeout: patienceMs, ...options }, false);
+  return connectAsync(
+    node.url(scheme),
+    { ca, reconnectPeriod: 0, connectTimeout: patienceMs, ...options },
+    false,
+  );
 }
 
 async function openWebSocket(): Promise<WebSocket> {
-  const socket = new WebSocket(`${(await server.get()).node.url('ws')}/mqtt`, ['other', 'mqttv3.1']);
+  const socket = new WebSocket(`${(await server.get()).node.url('ws')}/mqtt`, [
+    'other',
+    'mqttv3.1',
+  ]);
   await once(socket, 'open');
   return socket;
 }
@@ -52,7 +64,9 @@ for (const [index, scheme] of schemes.entries()) {
     const got: string[] = [];
     client.on('message', (_, payload) => got.push(payload.toString()));
     await client.subscribeAsync(`over/${scheme}`, { qos: 2 });
-    await Promise.all(sent.map((payload) => client.publishAsync(`over/${scheme}`, payload, { qos: 2 })));
+    await Promise.all(
+      sent.map((payload) => client.publishAsync(`over/${scheme}`, payload, { qos: 2 })),
+    );
     await waitUntil('all have arrived', () => got.length >= sent.length);
     assert.ok(got.join() === sent.join());
     await client.endAsync();
@@ -82,14 +96,19 @@ test("behind a trusted proxy, a client's address is the one that the proxy adds"
     clientId: 'proxied',
     wsOptions: { headers: { 'x-forwarded-for': '192.0.2.1, 192.0.2.7' } },
   });
-  assert.match((await server.get()).node.router.clients.local!.get('ana', 'proxied')!.from, '192.0.2.7:');
+  assert.match(
+    (await server.get()).node.router.clients.local!.get('ana', 'proxied')!.from,
+    '192.0.2.7:',
+  );
   await client.endAsync();
 });
 
 test('a packet may span WebSocket frames, and a text frame closes the connection', async () => {
   const socket = await openWebSocket();
   assert.is(socket.protocol, 'mqttv3.1');
-  for (const byte of codec.generate({ cmd: 'connect', clientId: 'frames' })) socket.send(Buffer.of(byte));
+  for (const byte of codec.generate({ cmd: 'connect', clientId: 'frames' })) {
+    socket.send(Buffer.of(byte));
+  }
   assert.is((await once(socket, 'message'))[0].toString('hex'), '20020000');
   socket.send('0');
   await once(socket, 'close');
@@ -99,7 +118,10 @@ test('an endless WebSocket message before CONNECT is cut off', async () => {
   const socket = await openWebSocket();
   socket.send(Buffer.alloc(200_000), { fin: false });
   await once(socket, 'close');
-  assert.is(await (await server.get()).node.metric('connections_closed_total{reason="packetTooLarge"}'), 1);
+  assert.is(
+    await (await server.get()).node.metric('connections_closed_total{reason="packetTooLarge"}'),
+    1,
+  );
 });
 
 test.run();

@@ -1,4 +1,5 @@
-// Two teams share a closed broker. The shop makes one mistake after another, and the lab must notice none of them.
+// Two teams share a closed broker. The shop makes one mistake after another, and the lab must
+// notice none of them.
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,7 +15,11 @@ import { numbers, withMqttNode } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 
 const quotaExceeded = 0x97;
-const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
+const stays = (clientId: string) => ({
+  clientId,
+  clean: false,
+  properties: { sessionExpiryInterval: 600 },
+});
 const picture = Buffer.alloc(200_000);
 const allRights = { rights: ['publish', 'consume', 'admin'] };
 
@@ -41,13 +46,19 @@ const usedBy = async (person: Person) => (await person.call('GET', '/users/me'))
 const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
   async 'slow readers of large retained messages'({ eva }) {
     const camera = await eva.connect();
-    for (const n of numbers(10)) assert.is(await camera.publish(`shop.cam/${n}`, picture, { retain: true }), 0);
-    for (const _ of numbers(20)) (await subscribed(eva, 'shop.cam/#')).socket.pause();
+    for (const n of numbers(10)) {
+      assert.is(await camera.publish(`shop.cam/${n}`, picture, { retain: true }), 0);
+    }
+    for (const _ of numbers(20)) {
+      (await subscribed(eva, 'shop.cam/#')).socket.pause();
+    }
   },
 
   async 'a huge SUBSCRIBE'({ eva }) {
     const client = await eva.connect();
-    const subscriptions = numbers(10_000).map((n) => ({ topic: `shop.cam/device/${n}`, qos: 0 }) as const);
+    const subscriptions = numbers(10_000).map(
+      (n) => ({ topic: `shop.cam/device/${n}`, qos: 0 }) as const,
+    );
     client.send({ cmd: 'subscribe', messageId: 1, subscriptions });
   },
 
@@ -70,7 +81,10 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
     const first = await eva.connect(device);
     const watcher = await subscribed(eva, 'shop.cam/gate');
     await broker.call('PATCH', '/users/eva', { maxBytes: 1_000_000 });
-    await waitUntil('the quota is full', async () => (await first.publish('shop.cam/x', '')) === quotaExceeded);
+    await waitUntil(
+      'the quota is full',
+      async () => (await first.publish('shop.cam/x', '')) === quotaExceeded,
+    );
     first.socket.destroy();
     assert.equal(await watcher.payloads(1), ['offline']);
     assert.is((await eva.connect(device)).connack.reasonCode, 0);
@@ -78,12 +92,16 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
 
   async 'one bridge for both teams'({ broker, ben }) {
     const user = await signUp(broker, 'bridge');
-    for (const prefix of ['shop.*', 'lab.*']) await broker.call('PUT', grantPath('bridge', prefix), allRights);
+    for (const prefix of ['shop.*', 'lab.*']) {
+      await broker.call('PUT', grantPath('bridge', prefix), allRights);
+    }
     await ben.call('POST', '/topics', { name: 'lab.bridged' });
     const bridge = await user.connect({ protocolVersion: 4 });
     const reader = await subscribed(ben, 'lab.bridged/t');
     bridge.send(bridge.message('shop.cam/t', 'waits'));
-    for (const n of numbers(30)) await bridge.publish('lab.bridged/t', n);
+    for (const n of numbers(30)) {
+      await bridge.publish('lab.bridged/t', n);
+    }
     assert.equal(await reader.payloads(30), numbers(30));
   },
 
@@ -96,13 +114,22 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
     await waitUntil('the group drops messages', async () => {
       assert.is(await camera.publish('lab.cam/door', picture), 0);
       await usedBy(leo);
-      return (await leo.call('GET', '/subscriptions?prefix=stopped')).body.subscriptions[0].counts.dropped > 2;
+      return (
+        (await leo.call('GET', '/subscriptions?prefix=stopped')).body.subscriptions[0].counts
+          .dropped > 2
+      );
     });
   },
 
   async 'publishing without a right'({ eva }) {
-    await (await eva.connect({ protocolVersion: 4, clientId: 'lamp' })).publish('lab.sensors/data', 'forged');
-    assert.match(JSON.stringify((await eva.call('GET', '/stats')).body.node.droppedPublishes), 'lab.sensors/data');
+    await (await eva.connect({ protocolVersion: 4, clientId: 'lamp' })).publish(
+      'lab.sensors/data',
+      'forged',
+    );
+    assert.match(
+      JSON.stringify((await eva.call('GET', '/stats')).body.node.droppedPublishes),
+      'lab.sensors/data',
+    );
   },
 
   async "joining the lab's group"({ eva }) {
@@ -130,8 +157,14 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
 
 async function makeEachMistake(broker: Broker): Promise<void> {
   await broker.call('PATCH', '/cluster/settings', { closed: true });
-  const [eva, leo, ben] = await Promise.all([signUp(broker, 'eva'), signUp(broker, 'leo'), signUp(broker, 'ben')]);
-  for (const { name } of [eva, leo]) await broker.call('PUT', grantPath(name, 'shop.*'), allRights);
+  const [eva, leo, ben] = await Promise.all([
+    signUp(broker, 'eva'),
+    signUp(broker, 'leo'),
+    signUp(broker, 'ben'),
+  ]);
+  for (const { name } of [eva, leo]) {
+    await broker.call('PUT', grantPath(name, 'shop.*'), allRights);
+  }
   await broker.call('PUT', grantPath('ben', 'lab.*'), allRights);
   await ben.call('POST', '/topics', { name: 'lab.sensors' });
   await ben.call('POST', '/queues', { name: 'lab.jobs' });
@@ -145,10 +178,13 @@ async function makeEachMistake(broker: Broker): Promise<void> {
     await make({ broker, eva, leo, ben });
     const newcomer = await subscribed(ben, `$share/new${index}/lab.sensors/data`);
     assert.is(await sensor.publish('lab.sensors/data', mistake), 0, mistake);
-    for (const reader of [...readers, newcomer]) assert.equal(await reader.payloads(1), [mistake]);
+    for (const reader of [...readers, newcomer]) {
+      assert.equal(await reader.payloads(1), [mistake]);
+    }
     await newcomer.disconnect();
     await ben.call('POST', '/queues/lab.jobs/messages', { messages: [{ payload: mistake }] });
-    const { messages } = (await ben.call('POST', '/queues/lab.jobs/receive', { leaseMs: 600_000 })).body;
+    const { messages } = (await ben.call('POST', '/queues/lab.jobs/receive', { leaseMs: 600_000 }))
+      .body;
     assert.is(messages[0].payload, mistake);
   }
 }
@@ -158,38 +194,47 @@ test("one team's mistakes stop none of another team's sends, subscriptions and g
 
 const clusterTest = testUnless(missingPackage(...zookeeperPackages));
 
-clusterTest("one team's mistakes stop none of another team's sends, subscriptions and groups, on three nodes", () =>
-  withEmptyCluster(async (rig) => {
-    const urls = (await freePorts(3)).map((port) => `mqtt://127.0.0.1:${port}`);
-    const nodes = await Promise.all(urls.map((url, index) => rig.start(`n${index + 1}`, {}, [url])));
-    const { address } = nodes[0]!;
-    const logIn = () => Promise.any(nodes.map(({ data }) => adminToken(address, data))).catch(() => '');
-    rig.token = await waitUntil('the admin can log in', logIn);
-    await rig.settled('n1');
-    await waitUntil(
-      'the cluster has its level',
-      async () => (await rig.map('n1')).featureLevel === supportedFeatureLevel,
-    );
-    const clients: PacketClient[] = [];
-    const door: Door = {
-      url: () => address,
-      connect(options = {}) {
-        clients.push(new PacketClient(urls[clients.length % urls.length]!, options.protocolVersion));
-        return clients.at(-1)!.connect(options);
-      },
-    };
-    const admin = new Person(door, 'admin', rig.token);
-    const call = async (method: string, path: string, json?: object) => {
-      const { ok, body } = await admin.call(method, path, json);
-      assert.ok(ok, `${method} ${path}: ${body.detail}`);
-      return body;
-    };
-    try {
-      await makeEachMistake({ ...door, call });
-    } finally {
-      for (const { socket } of clients) socket.destroy();
-    }
-  }),
+clusterTest(
+  "one team's mistakes stop none of another team's sends, subscriptions and groups, on three nodes",
+  () =>
+    withEmptyCluster(async (rig) => {
+      const urls = (await freePorts(3)).map((port) => `mqtt://127.0.0.1:${port}`);
+      const nodes = await Promise.all(
+        urls.map((url, index) => rig.start(`n${index + 1}`, {}, [url])),
+      );
+      const { address } = nodes[0]!;
+      const logIn = () =>
+        Promise.any(nodes.map(({ data }) => adminToken(address, data))).catch(() => '');
+      rig.token = await waitUntil('the admin can log in', logIn);
+      await rig.settled('n1');
+      await waitUntil(
+        'the cluster has its level',
+        async () => (await rig.map('n1')).featureLevel === supportedFeatureLevel,
+      );
+      const clients: PacketClient[] = [];
+      const door: Door = {
+        url: () => address,
+        connect(options = {}) {
+          clients.push(
+            new PacketClient(urls[clients.length % urls.length]!, options.protocolVersion),
+          );
+          return clients.at(-1)!.connect(options);
+        },
+      };
+      const admin = new Person(door, 'admin', rig.token);
+      const call = async (method: string, path: string, json?: object) => {
+        const { ok, body } = await admin.call(method, path, json);
+        assert.ok(ok, `${method} ${path}: ${body.detail}`);
+        return body;
+      };
+      try {
+        await makeEachMistake({ ...door, call });
+      } finally {
+        for (const { socket } of clients) {
+          socket.destroy();
+        }
+      }
+    }),
 );
 
 clusterTest.run();

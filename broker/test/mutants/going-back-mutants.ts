@@ -1,7 +1,10 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code
 import type { Mutant } from './mutant.ts';
 
-/** Bugs that show only after a log has gone back: in a restore, on an old disk image, or in a revival. */
+/**
+ * Bugs that show only after a log has gone back: in a restore, on an old disk image, or in a
+ * revival.
+ */
 export const goingBackMutants: readonly Mutant[] = [
   {
     name: 'going back: a restored node continues its old history',

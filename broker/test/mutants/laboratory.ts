@@ -5,7 +5,14 @@ import { join } from 'node:path';
 import { listTestFiles } from '../runner/list-test-files.ts';
 import { runTestFile } from '../runner/run-test-file.ts';
 import { ships } from '../tidy/house-rules.ts';
-import { applyMutant, findMutant, type Killer, type Mutant, type SimulatorRun, type Sources } from './mutant.ts';
+import {
+  applyMutant,
+  findMutant,
+  type Killer,
+  type Mutant,
+  type SimulatorRun,
+  type Sources,
+} from './mutant.ts';
 
 /** The first failure that a killer reported. */
 export interface Kill {
@@ -29,18 +36,22 @@ export class Laboratory {
 
   constructor(folder: string) {
     this.#folder = folder;
-    // A mutant changes one compiled file, and the bundle would hide that from the processes that tests start.
+    // A mutant changes one compiled file, and the bundle would hide that from the processes that
+    // tests start.
     rmSync(join(folder, 'dist/bundle'), { recursive: true, force: true });
     this.#compileCache = join(folder, 'dist/.compile-cache');
-    const paths = globSync('{broker,storage-adapters,proto,tui/client,tui/commands/queues}/**/*.ts', {
-      cwd: folder,
-    }).filter(ships);
+    const paths = globSync(
+      '{broker,storage-adapters,proto,tui/client,tui/commands/queues}/**/*.ts',
+      {
+        cwd: folder,
+      },
+    ).filter(ships);
     this.#sources = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
   }
 
   /**
-   * Returns the compiler's errors. A mutant that uses a stale name would crash, and look killed. One compiler run checks all
-   * mutants that do not overlap.
+   * Returns the compiler's errors. A mutant that uses a stale name would crash, and look killed.
+   * One compiler run checks all mutants that do not overlap.
    */
   async typeErrors(mutants: readonly Mutant[]): Promise<string> {
     const mutated = new Map(this.#sources);
@@ -49,16 +60,25 @@ export class Laboratory {
       if (findMutant(mutant, mutated).length === 1) {
         const { path, text } = applyMutant(mutant, mutated);
         mutated.set(path, text);
-      } else if (findMutant(mutant, this.#sources).length === 1) overlapping.push(mutant);
+      } else if (findMutant(mutant, this.#sources).length === 1) {
+        overlapping.push(mutant);
+      }
     }
-    for (const [path, text] of mutated) writeFileSync(join(this.#folder, path), text);
+    for (const [path, text] of mutated) {
+      writeFileSync(join(this.#folder, path), text);
+    }
     const options = ['--noEmit', '--noUnusedLocals', 'false', '--noUnusedParameters', 'false'];
     const { status, output } = await this.#node(['node_modules/typescript/bin/tsc', ...options]);
-    if (status !== 0) return `The compiler refuses the mutants:\n${output}`;
+    if (status !== 0) {
+      return `The compiler refuses the mutants:\n${output}`;
+    }
     return overlapping.length === 0 ? '' : this.typeErrors(overlapping);
   }
 
-  /** Runs the killer against the mutant. A simulator tries `lastSeed` first. Resolves with undefined if it survives. */
+  /**
+   * Runs the killer against the mutant. A simulator tries `lastSeed` first. Resolves with undefined
+   * if it survives.
+   */
   async kill(mutant: Mutant, lastSeed?: number): Promise<Kill | undefined> {
     const { path, text } = applyMutant(mutant, this.#sources);
     const compiled = join(this.#folder, 'dist', path.replace(/\.ts$/, '.js'));
@@ -74,15 +94,23 @@ export class Laboratory {
 
   /** With `seed`, a simulator runs only that seed. */
   async run(killer: Killer, seed?: number): Promise<Kill | undefined> {
-    if ('test' in killer) return this.#test(killer.test);
-    if ('seams' in killer) return this.#test('seams/seams.long', { SEAMS: killer.seams });
-    return seed === undefined ? this.#simulate(killer, 1) : this.#simulate({ ...killer, seeds: 1 }, seed);
+    if ('test' in killer) {
+      return this.#test(killer.test);
+    }
+    if ('seams' in killer) {
+      return this.#test('seams/seams.long', { SEAMS: killer.seams });
+    }
+    return seed === undefined
+      ? this.#simulate(killer, 1)
+      : this.#simulate({ ...killer, seeds: 1 }, seed);
   }
 
   async #simulate(run: SimulatorRun, from: number): Promise<Kill | undefined> {
     const { simulator, profile, seeds = simulators[simulator].seeds } = run;
     const options = ['--from', `${from}`, '--seeds', `${seeds}`, '--until-anomaly'];
-    if (profile) options.push('--profile', profile);
+    if (profile) {
+      options.push('--profile', profile);
+    }
     // The heap limit ends a mutant that allocates in an endless loop.
     const { status, output } = await this.#node([
       '--max-old-space-size=1024',
@@ -90,14 +118,22 @@ export class Laboratory {
       ...options,
     ]);
     const found = /^seed (\d+): .*/m.exec(output);
-    if (found) return { detail: `${simulator}, ${found[0]}`, seed: Number(found[1]) };
-    if (status === 0) return undefined;
-    throw new Error(`The simulator exited with ${status} and reported no anomaly:\n${output.slice(-2_000)}`);
+    if (found) {
+      return { detail: `${simulator}, ${found[0]}`, seed: Number(found[1]) };
+    }
+    if (status === 0) {
+      return undefined;
+    }
+    throw new Error(
+      `The simulator exited with ${status} and reported no anomaly:\n${output.slice(-2_000)}`,
+    );
   }
 
   async #test(fragment: string, variables: Record<string, string> = {}): Promise<Kill | undefined> {
     const files = listTestFiles(this.#folder).filter(({ source }) => source.includes(fragment));
-    if (files.length === 0) throw new Error(`No test file matches ${fragment}. Update \`killer\` in the table.`);
+    if (files.length === 0) {
+      throw new Error(`No test file matches ${fragment}. Update \`killer\` in the table.`);
+    }
     for (const { source, program } of files) {
       const { failure, output } = await runTestFile(join(this.#folder, program), {
         limitMs,
@@ -105,16 +141,22 @@ export class Laboratory {
         variables,
         compileCache: this.#compileCache,
       });
-      if (failure === undefined) continue;
+      if (failure === undefined) {
+        continue;
+      }
       // uvu prints titles last, so only a cross shows a failure if a later test hangs.
       const title = /FAIL\s+(.*)/.exec(output)?.[1] ?? /✘/.exec(output)?.[0];
-      if (title === undefined) throw new Error(`${source} ${failure}:\n${output.slice(-2_000)}`);
+      if (title === undefined) {
+        throw new Error(`${source} ${failure}:\n${output.slice(-2_000)}`);
+      }
       return { detail: `${source}: ${title}` };
     }
     return undefined;
   }
 
-  #node(args: readonly string[]): Promise<{ readonly status: number | null; readonly output: string }> {
+  #node(
+    args: readonly string[],
+  ): Promise<{ readonly status: number | null; readonly output: string }> {
     const env = { ...process.env, NODE_COMPILE_CACHE: this.#compileCache };
     const options = { cwd: this.#folder, env, timeout: limitMs, killSignal: 'SIGKILL' } as const;
     return new Promise((resolve) => {

@@ -2,7 +2,10 @@ import { featureMutants } from './feature-mutants.ts';
 import { goingBackMutants } from './going-back-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
-/** The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees can fail. */
+/**
+ * The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees
+ * can fail.
+ */
 export const mutants: readonly Mutant[] = [
   {
     name: 'fold: a purge does not update the counts',
@@ -266,7 +269,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'controller: an out-of-sync replica may lead',
     find: 'return live !== undefined && live.storageId === storageId && !live.isDraining && !live.isSuspected;',
-    replace: 'return live !== undefined && storageId.length > 0 && !live.isDraining && !live.isSuspected;',
+    replace:
+      'return live !== undefined && storageId.length > 0 && !live.isDraining && !live.isSuspected;',
     killer: { simulator: 'replicas' },
   },
   ...featureMutants,

@@ -2,7 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { applyMutant, type Mutant } from './mutant.ts';
 
-const mutant: Mutant = { name: 'sum', find: 'add(a, b);', replace: 'a;', killer: { simulator: 'standalone' } };
+const mutant: Mutant = {
+  name: 'sum',
+  find: 'add(a, b);',
+  replace: 'a;',
+  killer: { simulator: 'standalone' },
+};
 
 const apply = (files: Record<string, string>, changes: Partial<Mutant> = {}) =>
   applyMutant({ ...mutant, ...changes }, new Map(Object.entries(files)));

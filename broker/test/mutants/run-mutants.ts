@@ -7,7 +7,9 @@ import { Laboratory } from './laboratory.ts';
 import type { Mutant } from './mutant.ts';
 
 const { only = [''], table } = new Command('npm run mutants --')
-  .description('Puts one bug after another into a copy of the broker. Fails unless a simulator or test detects each.')
+  .description(
+    'Puts one bug after another into a copy of the broker. Fails unless a simulator or test detects each.',
+  )
   .option('--only <text...>', 'run the mutants whose names contain one of these texts')
   .option('--table <file>', 'a module that exports other `mutants`')
   .showHelpAfterError()
@@ -37,7 +39,9 @@ async function shareOut<T>(
 ): Promise<void> {
   const waiting = [...items].values();
   const workOff = async (laboratory: Laboratory) => {
-    for (const item of waiting) await work(item, laboratory).catch((error: Error) => fail(error.message));
+    for (const item of waiting) {
+      await work(item, laboratory).catch((error: Error) => fail(error.message));
+    }
   };
   await Promise.all(laboratories.map(workOff));
 }
@@ -47,9 +51,11 @@ async function killAll(laboratories: readonly Laboratory[]): Promise<Mutant[]> {
   const killed: Mutant[] = [];
   await shareOut(laboratories, chosen, async (mutant, laboratory) => {
     const kill = await laboratory.kill(mutant, seeds[mutant.name]).catch((error: Error) => error);
-    if (kill instanceof Error) fail(`INVALID   ${mutant.name}\n          ${kill.message}`);
-    else if (kill === undefined) fail(`SURVIVED  ${mutant.name}`);
-    else {
+    if (kill instanceof Error) {
+      fail(`INVALID   ${mutant.name}\n          ${kill.message}`);
+    } else if (kill === undefined) {
+      fail(`SURVIVED  ${mutant.name}`);
+    } else {
       console.log(`killed    ${mutant.name}\n          ${kill.detail.slice(0, 160)}`);
       killed.push(mutant);
       seeds[mutant.name] = kill.seed;
@@ -59,24 +65,37 @@ async function killAll(laboratories: readonly Laboratory[]): Promise<Mutant[]> {
 }
 
 /** A kill proves nothing unless the same test or seed passes without the mutant. */
-async function checkUnmutated(laboratories: readonly Laboratory[], killed: readonly Mutant[]): Promise<void> {
-  const distinct = new Map(killed.map((mutant) => [JSON.stringify([mutant.killer, seeds[mutant.name]]), mutant]));
+async function checkUnmutated(
+  laboratories: readonly Laboratory[],
+  killed: readonly Mutant[],
+): Promise<void> {
+  const distinct = new Map(
+    killed.map((mutant) => [JSON.stringify([mutant.killer, seeds[mutant.name]]), mutant]),
+  );
   await shareOut(laboratories, distinct.values(), async ({ name, killer }, laboratory) => {
     const kill = await laboratory.run(killer, seeds[name]);
-    if (kill !== undefined) fail(`FAILS WITHOUT A MUTANT  ${kill.detail}`);
+    if (kill !== undefined) {
+      fail(`FAILS WITHOUT A MUTANT  ${kill.detail}`);
+    }
   });
 }
 
 function recordSeeds(): void {
   const text = `${JSON.stringify(Object.fromEntries(mutants.map(({ name }) => [name, seeds[name]])), null, 2)}\n`;
-  if (table !== undefined || text === readFileSync(seedsFile, 'utf8')) return;
+  if (table !== undefined || text === readFileSync(seedsFile, 'utf8')) {
+    return;
+  }
   writeFileSync(seedsFile, text);
-  console.log(`Updated ${seedsFile}. Commit it, so that the next run need not search for these seeds.`);
+  console.log(
+    `Updated ${seedsFile}. Commit it, so that the next run need not search for these seeds.`,
+  );
 }
 
 async function runMutants(laboratories: readonly Laboratory[]): Promise<void> {
   const typeErrors = await laboratories[0]!.typeErrors(chosen);
-  if (typeErrors !== '') return fail(typeErrors);
+  if (typeErrors !== '') {
+    return fail(typeErrors);
+  }
   const killed = await killAll(laboratories);
   recordSeeds();
   await checkUnmutated(laboratories, killed);
@@ -85,10 +104,14 @@ async function runMutants(laboratories: readonly Laboratory[]): Promise<void> {
 
 /** Makes one copy of the repository for each core, because a copy holds one mutant at a time. */
 function runInCopies(laboratories: readonly Laboratory[]): Promise<void> {
-  if (laboratories.length >= Math.min(availableParallelism(), chosen.length, copiesMax))
+  if (laboratories.length >= Math.min(availableParallelism(), chosen.length, copiesMax)) {
     return runMutants(laboratories);
+  }
   return withRepositoryCopy((folder) => runInCopies([...laboratories, new Laboratory(folder)]));
 }
 
-if (chosen.length === 0) fail('No mutant matches.');
-else await runInCopies([]);
+if (chosen.length === 0) {
+  fail('No mutant matches.');
+} else {
+  await runInCopies([]);
+}

@@ -19,9 +19,12 @@ async function codeOfRefusal(node: NodeProcess): Promise<string> {
     () => 'it serves',
     (error: Error) => error.message,
   );
-  const [, code] = /The store failed at .*SQLITE_IOERR.*--accept-storage (\w+)\./.exec(refusal) ?? [];
+  const [, code] =
+    /The store failed at .*SQLITE_IOERR.*--accept-storage (\w+)\./.exec(refusal) ?? [];
   assert.ok(code, refusal);
-  const verified = spawnChasqui(['storage', 'verify', '--data', node.data], { env: node.environment });
+  const verified = spawnChasqui(['storage', 'verify', '--data', node.data], {
+    env: node.environment,
+  });
   assert.is(await verified.ended, 0, verified.err());
   assert.match(
     verified.err(),
@@ -38,7 +41,9 @@ test('a node whose disk fails a sync stops, begins again when that is accepted, 
         const client = () => connect({ nodes: node.address, token: node.token });
         const send = async (from: number) => {
           await using sender = await client();
-          for (let n = from; n < from + 30; n++) await sender.queue('orders').send({ payload: n });
+          for (let n = from; n < from + 30; n++) {
+            await sender.queue('orders').send({ payload: n });
+          }
         };
         await using admin = await client();
         await admin.queues.create({ name: 'orders' });
@@ -61,7 +66,9 @@ test('a node whose disk fails a sync stops, begins again when that is accepted, 
         await using reader = await client();
         const { messages } = await reader.queue('orders').browse({ state: 'ready', limit: 100 });
         const seen = new Set(messages.map(({ payload }) => payload));
-        for (let n = 0; n < 60; n++) assert.ok(seen.has(n), `${n} was confirmed`);
+        for (let n = 0; n < 60; n++) {
+          assert.ok(seen.has(n), `${n} was confirmed`);
+        }
       });
     }),
   ));

@@ -17,17 +17,22 @@ export class PoweredNodes {
   }
 
   /**
-   * Cuts the power of all nodes and restarts them. Cuts alternate between losing all unsynced data and a random part.
+   * Cuts the power of all nodes and restarts them. Cuts alternate between losing all unsynced data
+   * and a random part.
    */
   async cut(random: Random): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.kill('SIGKILL')));
-    for (const disk of this.#disks) disk.cut(this.#cuts % 2 === 1 ? random : undefined);
+    for (const disk of this.#disks) {
+      disk.cut(this.#cuts % 2 === 1 ? random : undefined);
+    }
     this.#cuts += 1;
     await Promise.all(this.#nodes.map((node) => node.restart()));
   }
 }
 
-/** Restarts running nodes on disks that track which data is synced, so that their power can be cut. */
+/**
+ * Restarts running nodes on disks that track which data is synced, so that their power can be cut.
+ */
 export function withPower<T>(
   nodes: readonly NodeProcess[],
   environment: Readonly<Record<string, string>>,

@@ -11,7 +11,10 @@ const test = testUnless(missingPowerCuts());
 
 interface Bench {
   readonly disk: SyncedDisk;
-  /** Runs JavaScript in the folder, with `fs` and `sync(path)`. The program ends by SIGKILL, as in a power cut. */
+  /**
+   * Runs JavaScript in the folder, with `fs` and `sync(path)`. The program ends by SIGKILL, as in a
+   * power cut.
+   */
   run(program: string): void;
   /** The content of each file that is left. */
   left(): Record<string, string>;
@@ -25,24 +28,36 @@ const before = `
     fs.closeSync(handle);
   };`;
 
-function withBench(files: Readonly<Record<string, string>>, body: (bench: Bench) => void): Promise<void> {
+function withBench(
+  files: Readonly<Record<string, string>>,
+  body: (bench: Bench) => void,
+): Promise<void> {
   return withTemporaryFolder((root) => {
     const folder = join(root, 'folder');
     mkdirSync(folder);
     mkdirSync(join(root, 'disk'));
-    for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
+    for (const [name, content] of Object.entries(files)) {
+      writeFileSync(join(folder, name), content);
+    }
     const disk = new SyncedDisk(folder, join(root, 'disk'));
     const run = (program: string) => {
       const script = `${before}\n${program}\nprocess.kill(process.pid, 'SIGKILL');`;
       const env = { ...process.env, ...disk.environment };
-      const { signal, stderr } = spawnSync(process.execPath, ['-e', script], { cwd: folder, env, encoding: 'utf8' });
+      const { signal, stderr } = spawnSync(process.execPath, ['-e', script], {
+        cwd: folder,
+        env,
+        encoding: 'utf8',
+      });
       assert.is(signal, 'SIGKILL', stderr);
     };
     const left = () =>
       Object.fromEntries(
         readdirSync(folder, { recursive: true, withFileTypes: true })
           .filter((entry) => entry.isFile())
-          .map(({ parentPath, name }) => [join(parentPath, name), readFileSync(join(parentPath, name), 'utf8')])
+          .map(({ parentPath, name }) => [
+            join(parentPath, name),
+            readFileSync(join(parentPath, name), 'utf8'),
+          ])
           .map(([path, content]) => [path!.slice(folder.length + 1), content!]),
       );
     body({ disk, run, left });

@@ -18,9 +18,13 @@ import { missingPackage } from '../rig/test-unless.ts';
 import type { Random } from '../simulation/random.ts';
 
 /** The C file is read from the source tree, because tsc does not copy it. */
-const source = fileURLToPath(new URL('../../../../broker/test/power/unsynced-writes.c', import.meta.url));
+const source = fileURLToPath(
+  new URL('../../../../broker/test/power/unsynced-writes.c', import.meta.url),
+);
 /** Environment that makes SQLite confirm unsynced commits. See `weak-commits.ts`. */
-export const weakCommits = { NODE_OPTIONS: `--import=${new URL('weak-commits.js', import.meta.url)}` };
+export const weakCommits = {
+  NODE_OPTIONS: `--import=${new URL('weak-commits.js', import.meta.url)}`,
+};
 /** The unit that a disk writes atomically. */
 const sectorBytes = 512;
 
@@ -33,48 +37,70 @@ interface Place {
   readonly live: string | undefined;
 }
 
-/** A folder that simulates power cuts. Programs that run with `environment` lose their unsynced writes in it. */
+/**
+ * A folder that simulates power cuts. Programs that run with `environment` lose their unsynced
+ * writes in it.
+ */
 export class SyncedDisk {
   readonly environment: Readonly<Record<string, string>>;
   readonly #folder: string;
   readonly #disk: string;
 
-  /** The current contents of `folder` count as synced. `disk` must be an empty folder for the synced copies. */
+  /**
+   * The current contents of `folder` count as synced. `disk` must be an empty folder for the synced
+   * copies.
+   */
   constructor(folder: string, disk: string) {
     this.#folder = realpathSync(folder);
     this.#disk = join(realpathSync(disk), 'synced');
     const library = join(realpathSync(disk), 'unsynced-writes.so');
-    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl', '-lpthread'], { stdio: 'inherit' });
+    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl', '-lpthread'], {
+      stdio: 'inherit',
+    });
     this.environment = { LD_PRELOAD: library, POWER_FOLDER: this.#folder, POWER_DISK: this.#disk };
     mkdirSync(this.#disk);
     this.#keepAll(this.#folder);
   }
 
   /**
-   * Cuts the power. Kill all writers first. Without `random` all unsynced data is lost. With it a part survives, as on
-   * a real disk: each folder has its old or new names, each file its old or new length and any mix of sectors.
+   * Cuts the power. Kill all writers first. Without `random` all unsynced data is lost. With it a
+   * part survives, as on a real disk: each folder has its old or new names, each file its old or
+   * new length and any mix of sectors.
    */
   cut(random?: Random): void {
     const synced = join(this.#disk, keyOf(this.#folder));
-    const left = this.#whatIsLeft({ synced: existsSync(synced) ? synced : undefined, live: this.#folder }, random);
-    for (const name of readdirSync(this.#folder)) rmSync(join(this.#folder, name), { recursive: true });
+    const left = this.#whatIsLeft(
+      { synced: existsSync(synced) ? synced : undefined, live: this.#folder },
+      random,
+    );
+    for (const name of readdirSync(this.#folder)) {
+      rmSync(join(this.#folder, name), { recursive: true });
+    }
     rmSync(this.#disk, { recursive: true });
     mkdirSync(this.#disk);
-    if (left instanceof Map) writeFolder(left, this.#folder);
+    if (left instanceof Map) {
+      writeFolder(left, this.#folder);
+    }
     this.#keepAll(this.#folder);
   }
 
   #whatIsLeft(place: Place, random: Random | undefined): Buffer | Folder {
     const path = (place.live ?? place.synced)!;
-    if (!statSync(path).isDirectory()) return sectorsLeft(place, random);
-    return new Map(this.#namesLeft(place, random).map(([name, each]) => [name, this.#whatIsLeft(each, random)]));
+    if (!statSync(path).isDirectory()) {
+      return sectorsLeft(place, random);
+    }
+    return new Map(
+      this.#namesLeft(place, random).map(([name, each]) => [name, this.#whatIsLeft(each, random)]),
+    );
   }
 
   #namesLeft({ synced, live }: Place, random: Random | undefined): [string, Place][] {
     if (live !== undefined && random?.chance(0.5)) {
       return readdirSync(live).map((name) => [name, this.#placeOf(join(live, name))]);
     }
-    if (synced === undefined) return [];
+    if (synced === undefined) {
+      return [];
+    }
     return readdirSync(synced).map((name) => {
       const place = { synced: join(synced, name), live: undefined };
       const seen = live === undefined ? undefined : this.#placeOf(join(live, name));
@@ -84,7 +110,9 @@ export class SyncedDisk {
   }
 
   #placeOf(live: string): Place {
-    if (!existsSync(live)) return { synced: undefined, live: undefined };
+    if (!existsSync(live)) {
+      return { synced: undefined, live: undefined };
+    }
     const synced = join(this.#disk, keyOf(live));
     return { synced: existsSync(synced) ? synced : undefined, live };
   }
@@ -109,7 +137,9 @@ export class SyncedDisk {
 
 /** Why the power cannot be cut here; `undefined` when it can. */
 export function missingPowerCuts(): string | undefined {
-  if (process.platform !== 'linux') return 'needs LD_PRELOAD and the inodes of Linux';
+  if (process.platform !== 'linux') {
+    return 'needs LD_PRELOAD and the inodes of Linux';
+  }
   return missingPackage('tcc', 'libc6-dev');
 }
 
@@ -123,7 +153,9 @@ const isSame = (one: string, other: string): boolean => statSync(one).ino === st
 
 function sectorsLeft({ synced, live }: Place, random: Random | undefined): Buffer {
   const before = synced === undefined ? Buffer.alloc(0) : readFileSync(synced);
-  if (random === undefined || live === undefined) return before;
+  if (random === undefined || live === undefined) {
+    return before;
+  }
   const after = readFileSync(live);
   const left = Buffer.alloc(random.pick([before.length, after.length]));
   before.copy(left);
@@ -131,7 +163,9 @@ function sectorsLeft({ synced, live }: Place, random: Random | undefined): Buffe
   for (let at = 0; at < Math.min(left.length, after.length); at += sectorBytes) {
     const sector = after.subarray(at, at + sectorBytes);
     const isWritten = !sector.equals(before.subarray(at, at + sectorBytes));
-    if (isWritten && random.chance(share)) sector.copy(left, at);
+    if (isWritten && random.chance(share)) {
+      sector.copy(left, at);
+    }
   }
   return left;
 }
@@ -142,6 +176,8 @@ function writeFolder(folder: Folder, path: string): void {
     if (content instanceof Map) {
       mkdirSync(inside, { mode: 0o700 });
       writeFolder(content, inside);
-    } else writeFileSync(inside, content, { mode: 0o600 });
+    } else {
+      writeFileSync(inside, content, { mode: 0o600 });
+    }
   }
 }

@@ -9,10 +9,16 @@ import { readShellBlocks, type ShellCommand } from './read-shell-blocks.ts';
 import { runCommands } from './run-commands.ts';
 import { withShell } from './with-shell.ts';
 
-/** Shell code for the address of the node that the README starts. In a test the system chooses its port. */
+/**
+ * Shell code for the address of the node that the README starts. In a test the system chooses its
+ * port.
+ */
 const address = `$(node -p 'require(process.env.HOME + "/.local/share/chasqui/node.json").address')`;
 
-/** Without a terminal, commands print JSON. Then only their exit codes count, and the output of background jobs. */
+/**
+ * Without a terminal, commands print JSON. Then only their exit codes count, and the output of
+ * background jobs.
+ */
 const terminal = missingPackage('bsdutils') === undefined;
 
 /** The state in which the README leaves its reader: a running node with the queue `orders`. */
@@ -22,10 +28,14 @@ export const afterReadme: readonly ShellCommand[] = [
 ].map((step) => ({ ...step, section: 'before the page', line: 0 }));
 
 /**
- * Runs the samples of each page in a terminal, in a copy of the repository. Each page has an empty home, and begins with
- * the commands `before`. JavaScript runs on the Node that started npm, as a reader's would.
+ * Runs the samples of each page in a terminal, in a copy of the repository. Each page has an empty
+ * home, and begins with the commands `before`. JavaScript runs on the Node that started npm, as a
+ * reader's would.
  */
-export function runPages(pages: readonly string[], before: readonly ShellCommand[] = []): Promise<void> {
+export function runPages(
+  pages: readonly string[],
+  before: readonly ShellCommand[] = [],
+): Promise<void> {
   return withRepositoryCopy(async (folder) => {
     const tools = dirname(folder);
     installProgram(join(tools, 'bin'), folder);
@@ -43,7 +53,9 @@ export function runPages(pages: readonly string[], before: readonly ShellCommand
       command: step.command.replaceAll('http://127.0.0.1:7470', address),
     });
     for (const page of pages) {
-      if (page === 'docs/schedules.md') await waitUntil('no sample schedule is due soon', isFarFromSchedules, slowly);
+      if (page === 'docs/schedules.md') {
+        await waitUntil('no sample schedule is due soon', isFarFromSchedules, slowly);
+      }
       await withTemporaryFolder((HOME) =>
         withShell({ folder, env: { ...shared, HOME }, terminal }, (shell) =>
           runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, {
@@ -62,7 +74,10 @@ export function commandsOf(page: string): ShellCommand[] {
   }));
 }
 
-/** Whether the next two minutes are free of 08:00 and 09:30 UTC. A sample schedule would run then, and change the output. */
+/**
+ * Whether the next two minutes are free of 08:00 and 09:30 UTC. A sample schedule would run then,
+ * and change the output.
+ */
 function isFarFromSchedules(): boolean {
   const minuteOfDay = (Date.now() / 60_000) % (24 * 60);
   return [8 * 60, 9 * 60 + 30].every((due) => minuteOfDay < due - 2 || minuteOfDay > due);

@@ -9,7 +9,9 @@ export function installScript(bin: string, name: string, text: string): void {
   chmodSync(program, 0o755);
 }
 
-/** Puts a `chasqui` launcher for the repository's build into `bin`, as installing the package would. */
+/**
+ * Puts a `chasqui` launcher for the repository's build into `bin`, as installing the package would.
+ */
 export function installProgram(bin: string, repository: string): void {
   const main = join(repository, 'dist/tui/main.js');
   installScript(bin, 'chasqui', `#!/bin/sh\nexec '${process.execPath}' '${main}' "$@"\n`);

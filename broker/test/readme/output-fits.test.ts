@@ -32,10 +32,20 @@ test('a note about a retry does not count as output', () => {
 });
 
 test('ids, times, ages and the width of columns may differ', () => {
-  const shown = ['ID   AGE  TRIES  PAYLOAD', '9-8   1s      1  42', 'sent 2026-12-26T17:11:23.439Z, 84 KiB'];
-  const printed = 'ID     AGE   TRIES  PAYLOAD\n11-20  1m3s      1  42\nsent 2027-01-02T03:04:05.006Z, 1.5 MiB\n';
+  const shown = [
+    'ID   AGE  TRIES  PAYLOAD',
+    '9-8   1s      1  42',
+    'sent 2026-12-26T17:11:23.439Z, 84 KiB',
+  ];
+  const printed =
+    'ID     AGE   TRIES  PAYLOAD\n11-20  1m3s      1  42\nsent 2027-01-02T03:04:05.006Z, 1.5 MiB\n';
   assert.ok(outputFits(shown, printed));
-  for (const [right, wrong] of Object.entries({ ' 1  42': ' 2  42', '42': '43', '1m3s': '', TRIES: 'TRY' })) {
+  for (const [right, wrong] of Object.entries({
+    ' 1  42': ' 2  42',
+    '42': '43',
+    '1m3s': '',
+    TRIES: 'TRY',
+  })) {
     assert.not(outputFits(shown, printed.replace(right, wrong)), right);
   }
 });
@@ -48,8 +58,15 @@ test('the duration of an option and the time of day of a schedule must be equal'
 
 test('the ids and leases that were printed are learned for later commands', () => {
   const learned = new Map<string, string>();
-  outputFits(['message  9-8', 'lease  9.7.8.3.8.1.1.4.6e'], 'message 3-2\nlease 3.1.2.2.2.1.1.1.ff', learned);
-  assert.equal(Object.fromEntries(learned), { '9-8': '3-2', '9.7.8.3.8.1.1.4.6e': '3.1.2.2.2.1.1.1.ff' });
+  outputFits(
+    ['message  9-8', 'lease  9.7.8.3.8.1.1.4.6e'],
+    'message 3-2\nlease 3.1.2.2.2.1.1.1.ff',
+    learned,
+  );
+  assert.equal(Object.fromEntries(learned), {
+    '9-8': '3-2',
+    '9.7.8.3.8.1.1.4.6e': '3.1.2.2.2.1.1.1.ff',
+  });
 });
 
 test.run();

@@ -2,7 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readShellBlocks, type ShellCommand } from './read-shell-blocks.ts';
 
-const block = (info: string, ...lines: string[]) => ['Text.', `\`\`\`${info}`, ...lines, '```', 'More.', ''].join('\n');
+const block = (info: string, ...lines: string[]) =>
+  ['Text.', `\`\`\`${info}`, ...lines, '```', 'More.', ''].join('\n');
 
 test('commands begin with a dollar sign, everything else is the output of the one above', () => {
   assert.equal(readShellBlocks(block('sh', '$ echo a', 'a', '', '$ echo b')), [
@@ -12,7 +13,8 @@ test('commands begin with a dollar sign, everything else is the output of the on
 });
 
 test('blocks follow each other in order, and those in other languages are left out', () => {
-  const text = block('sh', '$ one') + block('json', '{}') + block('', 'plain') + block('sh', '$ two');
+  const text =
+    block('sh', '$ one') + block('json', '{}') + block('', 'plain') + block('sh', '$ two');
   assert.equal(
     readShellBlocks(text).map(({ command }) => command),
     ['one', 'two'],
@@ -21,7 +23,10 @@ test('blocks follow each other in order, and those in other languages are left o
 
 test('a program is run as it stands', () => {
   const [{ command, line }] = readShellBlocks(block('ts', 'const x = 1;')) as [ShellCommand];
-  assert.equal([line, command], [2, "cat > program.ts <<'END'\nconst x = 1;\nEND\nnode program.ts"]);
+  assert.equal(
+    [line, command],
+    [2, "cat > program.ts <<'END'\nconst x = 1;\nEND\nnode program.ts"],
+  );
 });
 
 test('a command that ends in a backslash goes on in the next line', () => {
@@ -43,7 +48,10 @@ test('a command knows the heading that it stands under', () => {
 });
 
 test('what could not be tested is refused, with its line', () => {
-  assert.throws(() => readShellBlocks(block('sh no-test', '$ true')), /^line 2: .*marked `sh` and nothing else/);
+  assert.throws(
+    () => readShellBlocks(block('sh no-test', '$ true')),
+    /^line 2: .*marked `sh` and nothing else/,
+  );
   assert.throws(() => readShellBlocks(block('bash', '$ true')), /marked `sh`/);
   assert.throws(() => readShellBlocks(block('sh', 'npm start')), /^line 3: a command begins with/);
   assert.throws(() => readShellBlocks(block('sh')), /^line 2: the block has no command/);
@@ -53,7 +61,9 @@ test('what could not be tested is refused, with its line', () => {
 test('a program that names its file is saved, and the document must run it', () => {
   const program = block('js', '// worker.mjs', 'work();');
   assert.equal(
-    readShellBlocks(`${program}\n${block('sh', '$ node worker.mjs &')}`).map(({ command }) => command),
+    readShellBlocks(`${program}\n${block('sh', '$ node worker.mjs &')}`).map(
+      ({ command }) => command,
+    ),
     ["cat > worker.mjs <<'END'\n// worker.mjs\nwork();\nEND", 'node worker.mjs &'],
   );
   assert.throws(() => readShellBlocks(program), /no command runs worker\.mjs/);

@@ -6,8 +6,9 @@ import type { ShellCommand } from './read-shell-blocks.ts';
 import type { Limit, Shell } from './with-shell.ts';
 
 /**
- * Runs a document's commands in order, and fails at the first error or unexpected output. `here` adapts commands and
- * expected output to the test environment. A command may use a message id or a lease that the document showed earlier.
+ * Runs a document's commands in order, and fails at the first error or unexpected output. `here`
+ * adapts commands and expected output to the test environment. A command may use a message id or a
+ * lease that the document showed earlier.
  */
 export async function runCommands(
   shell: Shell,
@@ -28,16 +29,32 @@ export async function runCommands(
     const typed = here(command).replace(/[\w.-]+/g, (word) => learned.get(word) ?? word);
     const { output, exitCode } = await runUntilSettled(shell, typed, limit);
     assert.is(exitCode, 0, `${where}\nended with ${exitCode}:\n${output}`);
-    assert.ok(wanted.length === 0 || outputFits(wanted, output, learned), `${where}\nprinted:\n${output}`);
+    assert.ok(
+      wanted.length === 0 || outputFits(wanted, output, learned),
+      `${where}\nprinted:\n${output}`,
+    );
   }
 }
 
-/** Runs a command. Repeats a readiness check while it warns, because copies on a busy machine need time to catch up. */
-async function runUntilSettled(shell: Shell, command: string, limit: Limit): ReturnType<Shell['run']> {
+/**
+ * Runs a command. Repeats a readiness check while it warns, because copies on a busy machine need
+ * time to catch up.
+ */
+async function runUntilSettled(
+  shell: Shell,
+  command: string,
+  limit: Limit,
+): ReturnType<Shell['run']> {
   const deadline = performance.now() + limit.deadlineMs;
   for (;;) {
     const ran = await shell.run(command, limit);
-    if (!command.includes('/readyz') || !ran.output.includes('"warning"') || performance.now() > deadline) return ran;
+    if (
+      !command.includes('/readyz') ||
+      !ran.output.includes('"warning"') ||
+      performance.now() > deadline
+    ) {
+      return ran;
+    }
     await pause(500);
   }
 }

@@ -39,7 +39,10 @@ test('a command in the background is waited for until it printed what is expecte
 test('a command in the background that never prints it does not fit', async () => {
   await withTemporaryFolder((folder) =>
     withShell({ folder, env: { ...process.env } }, async ({ start }) => {
-      assert.equal(await start('echo down; true &', ['up'], { deadlineMs: 100 }), { output: 'down\n', fits: false });
+      assert.equal(await start('echo down; true &', ['up'], { deadlineMs: 100 }), {
+        output: 'down\n',
+        fits: false,
+      });
     }),
   );
 });
@@ -50,7 +53,9 @@ test('a command that does not end fails with what it printed, and takes what run
     withShell({ folder, env: { ...process.env } }, async ({ run }) => {
       pid = Number((await run('tail -f /dev/null & echo $!')).output);
       await withClock(async (pass) => {
-        const endless = run('echo begun; touch begun; while :; do sleep 0.01; done', { deadlineMs: 3_000 });
+        const endless = run('echo begun; touch begun; while :; do sleep 0.01; done', {
+          deadlineMs: 3_000,
+        });
         const hasBegun = waitUntil('it has begun', () => existsSync(join(folder, 'begun')));
         await Promise.all([endless, hasBegun.then(() => pass(3_000))]);
       });
@@ -67,7 +72,9 @@ test('what runs in the background ends also when whoever types is killed', async
       process.stdout.write((await run('tail -f /dev/null & echo $!')).output);
       await new Promise(() => {});
     });`;
-  const typist = spawn(process.execPath, ['--input-type=module', '--eval', program], { stdio: ['ignore', 'pipe', 2] });
+  const typist = spawn(process.execPath, ['--input-type=module', '--eval', program], {
+    stdio: ['ignore', 'pipe', 2],
+  });
   const [said] = await once(typist.stdout!, 'data');
   const pid = Number(said);
   assert.ok(processIsAlive(pid));

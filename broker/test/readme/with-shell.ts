@@ -9,8 +9,14 @@ import { openTerminal, type Terminal, visibleText } from './open-terminal.ts';
 import { outputFits } from './output-fits.ts';
 
 export interface Shell {
-  /** Runs a shell command to completion. Without a terminal, its stdin is empty. Variables and the working directory carry over. */
-  run(command: string, limit?: Limit): Promise<{ readonly output: string; readonly exitCode: number }>;
+  /**
+   * Runs a shell command to completion. Without a terminal, its stdin is empty. Variables and the
+   * working directory carry over.
+   */
+  run(
+    command: string,
+    limit?: Limit,
+  ): Promise<{ readonly output: string; readonly exitCode: number }>;
   /** Starts a background command (ending in `&`) and waits for its expected output. */
   start(
     command: string,
@@ -26,7 +32,10 @@ interface ShellOptions {
   readonly env: NodeJS.ProcessEnv;
   /** A cleanup command that runs when the shell exits, even after a failure. */
   readonly atEnd?: string;
-  /** Runs commands in a pseudo-terminal, where they print what a person sees. Background jobs write to a file. */
+  /**
+   * Runs commands in a pseudo-terminal, where they print what a person sees. Background jobs write
+   * to a file.
+   */
   readonly terminal?: boolean;
 }
 
@@ -34,19 +43,27 @@ interface ShellOptions {
 const mark = '\u001e';
 
 /**
- * Runs `body` with one bash session, then stops its background jobs with SIGTERM and waits for them. If the test
- * process is killed, bash sees its input close and cleans up after the current command.
+ * Runs `body` with one bash session, then stops its background jobs with SIGTERM and waits for
+ * them. If the test process is killed, bash sees its input close and cleans up after the current
+ * command.
  */
-export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Promise<T>): Promise<T> {
+export function withShell<T>(
+  options: ShellOptions,
+  body: (shell: Shell) => Promise<T>,
+): Promise<T> {
   const { folder, atEnd = ':' } = options;
   return withTemporaryFolder(async (logs) => {
     const env = { ...runnerVariables, ...options.env };
     const bash = spawn('bash', ['--noprofile', '--norc'], { cwd: folder, env, stdio: 'pipe' });
     const exit = once(bash, 'exit');
-    bash.stdin.write(`exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`);
+    bash.stdin.write(
+      `exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`,
+    );
     try {
       using terminal = options.terminal ? await openTerminal(bash.pid!) : undefined;
-      if (terminal) bash.stdin.write(`exec >${terminal.path} 2>&1\n`);
+      if (terminal) {
+        bash.stdin.write(`exec >${terminal.path} 2>&1\n`);
+      }
       return await body(shellOver(bash, logs, terminal));
     } finally {
       bash.stdin.end();
@@ -70,7 +87,9 @@ function shellOver(bash: ChildProcess, logs: string, terminal?: Terminal): Shell
       `this command ended: ${command}`,
       () => {
         const [output, exitCode] = received.split(mark);
-        return exitCode?.endsWith('\n') ? { output: visibleText(output!), exitCode: Number(exitCode) } : undefined;
+        return exitCode?.endsWith('\n')
+          ? { output: visibleText(output!), exitCode: Number(exitCode) }
+          : undefined;
       },
       limit,
     ).catch(({ message }: Error) => {

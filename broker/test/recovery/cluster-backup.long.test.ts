@@ -15,10 +15,14 @@ test('four nodes that were backed up under load are restored elsewhere with ever
     await operator.send(10);
     const stop = new AbortController();
     const loading = operator.keepBusy(stop.signal);
-    const before = new Map([...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]));
+    const before = new Map(
+      [...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]),
+    );
     const steps = (node: string, isRestore: boolean) => (step: string) =>
       step.includes('restore') === isRestore ? step.replace('n1.db', `${node}.db`) : undefined;
-    for (const node of operator.names) await operator.follow('cluster', heading, node, steps(node, false));
+    for (const node of operator.names) {
+      await operator.follow('cluster', heading, node, steps(node, false));
+    }
     stop.abort();
     const settled = await loading;
 
@@ -27,15 +31,23 @@ test('four nodes that were backed up under load are restored elsewhere with ever
       await operator.ensemble.kill();
       operator.setZooKeeper(ensemble);
       operator.machines = join(operator.folder, 'elsewhere');
-      for (const node of operator.names) await operator.follow('cluster', heading, node, steps(node, true));
-      for (const node of operator.names) await operator.launch(node);
-      for (const node of operator.nodes.values()) await node.waits(/no cluster/);
+      for (const node of operator.names) {
+        await operator.follow('cluster', heading, node, steps(node, true));
+      }
+      for (const node of operator.names) {
+        await operator.launch(node);
+      }
+      for (const node of operator.nodes.values()) {
+        await node.waits(/no cluster/);
+      }
       const [plan] = (await operator.recover('--dry-run')).rows;
       assert.equal(
         [plan.answered, plan.safe, plan.missing[0].why],
         [operator.names, false, 'was restored, or has failed'],
       );
-      assert.equal((await operator.recover('--accept-loss', plan.code)).rows[1], { recovered: true });
+      assert.equal((await operator.recover('--accept-loss', plan.code)).rows[1], {
+        recovered: true,
+      });
       await operator.ready();
       await operator.inSync();
 
@@ -65,25 +77,40 @@ test('backups are tried beside their running cluster, and then restored twice wi
     await operator.found(3, '--partitions', '2');
     await operator.send(3);
     const begunAt = Date.now();
-    for (const node of operator.names)
+    for (const node of operator.names) {
       await operator.chasqui('storage', 'backup', '--data', operator.data(node), `${node}.db`);
+    }
     const endedAt = Date.now();
-    const backedUp = new Map([...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]));
+    const backedUp = new Map(
+      [...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]),
+    );
     await operator.send(1);
 
     await refusedWithSameSecret(operator);
     await operator.follow('cluster', 'Try a restore', 'n1', (step) =>
-      step.replace(/zookeeper:\S+/, operator.ensemble.url('/chasqui-trial')).replace('browse orders', 'browse q0'),
+      step
+        .replace(/zookeeper:\S+/, operator.ensemble.url('/chasqui-trial'))
+        .replace('browse orders', 'browse q0'),
     );
     const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
-    assert.equal(lines.map((line) => JSON.parse(line).payload).sort(), backedUp.get('q0')!.toSorted());
-    for (const { output } of operator.nodes.values()) assert.not.match(output, /node_waits|cluster_recovered/);
+    assert.equal(
+      lines.map((line) => JSON.parse(line).payload).sort(),
+      backedUp.get('q0')!.toSorted(),
+    );
+    for (const { output } of operator.nodes.values()) {
+      assert.not.match(output, /node_waits|cluster_recovered/);
+    }
     await operator.expectAll();
 
-    for (const reason of [/waits for a leader of the catalog/, /without this store, which was restored/]) {
+    for (const reason of [
+      /waits for a leader of the catalog/,
+      /without this store, which was restored/,
+    ]) {
       const backupAt = Date.parse((await restoreAll(operator, reason)).missing[0].backupAt);
       assert.ok(begunAt <= backupAt && backupAt <= endedAt);
-      for (const [queue, payloads] of backedUp) operator.confirmed.set(queue, [...payloads]);
+      for (const [queue, payloads] of backedUp) {
+        operator.confirmed.set(queue, [...payloads]);
+      }
       await operator.send(1);
       await operator.expectAll();
     }
@@ -91,17 +118,26 @@ test('backups are tried beside their running cluster, and then restored twice wi
     assert.not.match(operator.node('n1').output, 'ignores --min-in-sync');
   }));
 
-/** A trial that has a path of its own, but the cluster's secret, is sent to the manual and not into the cluster. */
+/**
+ * A trial that has a path of its own, but the cluster's secret, is sent to the manual and not into
+ * the cluster.
+ */
 async function refusedWithSameSecret(operator: Operator): Promise<void> {
   const place = operator.ensemble.url('/first-trial');
   const recover = () => operator.recover('--coordinator', place, '--wait', '0s');
   const { errors } = await recover();
-  assert.match(errors, `no cluster at ${place}, and no node waits there. Correct --coordinator, or start the nodes`);
+  assert.match(
+    errors,
+    `no cluster at ${place}, and no node waits there. Correct --coordinator, or start the nodes`,
+  );
   assert.not.match(errors, 'stop confirming');
   await operator.chasqui('storage', 'restore', '--data', operator.data('copy'), 'n1.db');
   const copy = await operator.launch('copy', '--node', 'n1', '--coordinator', place);
   await copy.waits(/was restored.*To restore the whole cluster/);
-  assert.match((await recover()).errors, /restored stores of n1 still have its secret.*cluster\.md#try-a-restore/);
+  assert.match(
+    (await recover()).errors,
+    /restored stores of n1 still have its secret.*cluster\.md#try-a-restore/,
+  );
   await copy.ended('SIGKILL');
   operator.nodes.delete('copy');
 }
@@ -109,17 +145,25 @@ async function refusedWithSameSecret(operator: Operator): Promise<void> {
 /** Restores all nodes, and begins the recovery while they start. Returns its plan. */
 async function restoreAll(operator: Operator, reason: RegExp) {
   await operator.stop(operator.names);
-  for (const node of operator.names)
+  for (const node of operator.names) {
     await operator.chasqui('storage', 'restore', '--data', operator.data(node), `${node}.db`);
+  }
   await (await operator.launch('n1', '--copies', '2', '--min-in-sync', '2')).waits(reason);
   const refusing = operator.recover('--wait', '2m');
   await operator.node('n1').waits(/chasqui cluster recover runs|went on without this store/);
-  for (const node of ['n2', 'n3']) await operator.launch(node);
+  for (const node of ['n2', 'n3']) {
+    await operator.launch(node);
+  }
   const { rows, errors } = await refusing;
   const [plan] = rows;
   assert.match(errors, `confirmed messages. Accept the loss with --accept-loss ${plan.code}.`);
-  for (const node of operator.nodes.values()) await node.waits(reason);
-  assert.equal((await operator.recover('--accept-loss', plan.code)).rows, [plan, { recovered: true }]);
+  for (const node of operator.nodes.values()) {
+    await node.waits(reason);
+  }
+  assert.equal((await operator.recover('--accept-loss', plan.code)).rows, [
+    plan,
+    { recovered: true },
+  ]);
   await operator.ready();
   await operator.inSync();
   return plan;

@@ -45,8 +45,9 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     const newest = operator.copyZooKeeperData('newest');
 
     await operator.replaceZooKeeperData(older);
-    for (const name of ['n1', 'n2'])
+    for (const name of ['n1', 'n2']) {
       await (await operator.launch(name, '--local-admin')).waits(/are older than this store/);
+    }
     await operator.replaceZooKeeperData(newest);
     await operator.ready(['n1', 'n2']);
     await operator.send(5);
@@ -54,7 +55,9 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     const [leased] = await before.messages.receive('q0', { leaseMs: 600_000 });
 
     await operator.replaceZooKeeperData(older);
-    for (const name of ['n1', 'n2']) await operator.node(name).waits(/are older than this store/);
+    for (const name of ['n1', 'n2']) {
+      await operator.node(name).waits(/are older than this store/);
+    }
     const { rows, errors } = await operator.recover('--wait', '0s');
     assert.equal(
       [rows[0]?.missing, rows[0]?.safe, rows[1]],
@@ -71,20 +74,30 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     });
     assert.match(await settled.text(), 'stale_lease');
 
-    await (await operator.launch('n3')).waits(/went on without this store.*chasqui storage set-aside/);
+    await (await operator.launch('n3')).waits(
+      /went on without this store.*chasqui storage set-aside/,
+    );
     await operator.stop(['n3']);
     await operator.follow('troubleshooting', 'A store was left out', 'n3');
     const [kept] = filesOf(operator, 'n3', /\.aside-\w+$/);
-    assert.is((await operator.chasqui('storage', 'verify', join(operator.data('n3'), kept!))).exitCode, 0);
+    assert.is(
+      (await operator.chasqui('storage', 'verify', join(operator.data('n3'), kept!))).exitCode,
+      0,
+    );
     await operator.start(['n3']);
     await operator.inSync();
     await operator.stop(['n1']);
     await operator.expectAll();
     const codes = await eventCodes(operator);
-    for (const code of ['cluster_founded', 'node_waits', 'cluster_recovered']) assert.ok(codes.includes(code), code);
+    for (const code of ['cluster_founded', 'node_waits', 'cluster_recovered']) {
+      assert.ok(codes.includes(code), code);
+    }
   }));
 
-/** Fails unless the status lists this node as down, and every partition as lacking a copy, until it is drained. */
+/**
+ * Fails unless the status lists this node as down, and every partition as lacking a copy, until it
+ * is drained.
+ */
 async function expectMissing(operator: Operator, node: string): Promise<void> {
   const { address } = operator.node('n1');
   const token = await adminToken(address, operator.data('n1'));
@@ -92,7 +105,10 @@ async function expectMissing(operator: Operator, node: string): Promise<void> {
   const expect = (down: string, lacking: number) =>
     waitUntil(`${lacking} partitions lack a copy`, async () => {
       const { nodes, underReplicated } = await client.cluster();
-      return nodes.flatMap(({ name, live }) => (live ? [] : [name])).join() === down && underReplicated === lacking;
+      return (
+        nodes.flatMap(({ name, live }) => (live ? [] : [name])).join() === down &&
+        underReplicated === lacking
+      );
     });
   const { partitions } = await client.cluster();
   await expect(node, partitions.length);
@@ -111,8 +127,12 @@ test('a partition that lost all its copies is revived alone, and a node that ret
       return { partition, replicas: replicas.map(({ node }) => node) };
     });
     const ofCatalog = partitions[0]!.replicas;
-    const lostNodes = partitions.find(({ replicas }) => ofCatalog.some((node) => !replicas.includes(node)))!.replicas;
-    const lost = partitions.filter(({ replicas }) => replicas.every((node) => lostNodes.includes(node)));
+    const lostNodes = partitions.find(({ replicas }) =>
+      ofCatalog.some((node) => !replicas.includes(node)),
+    )!.replicas;
+    const lost = partitions.filter(({ replicas }) =>
+      replicas.every((node) => lostNodes.includes(node)),
+    );
     const isLost = (queue: string) =>
       lost.some(({ partition }) => partition === partitionOfQueue(queue, partitions.length - 1));
     const queues = [...operator.confirmed.keys()];
@@ -129,19 +149,25 @@ test('a partition that lost all its copies is revived alone, and a node that ret
     const [{ code, partitions: planned }] = refused.rows;
     assert.equal([refused.exitCode, refused.rows.length], [2, 1]);
     assert.match(refused.errors, `--accept-loss ${code}`);
-    const named = planned.flatMap(({ holds }: { holds: { name: string }[] }) => holds.map(({ name }) => name));
+    const named = planned.flatMap(({ holds }: { holds: { name: string }[] }) =>
+      holds.map(({ name }) => name),
+    );
     assert.equal(named.sort(), queues.filter(isLost).sort());
     assert.is((await operator.recover('--accept-loss', 'another')).exitCode, 2);
     await operator.follow('troubleshooting', 'A partition has no copy left', 'n1');
 
     const lostQueue = queues.find(isLost)!;
     const lostPayloads = operator.confirmed.get(lostQueue)!;
-    for (const queue of queues.filter(isLost)) operator.confirmed.set(queue, []);
+    for (const queue of queues.filter(isLost)) {
+      operator.confirmed.set(queue, []);
+    }
     await operator.inSync();
     await operator.send(2);
     await operator.expectAll();
     const survivors = operator.names.filter((name) => !lostNodes.includes(name));
-    for (const name of survivors) assert.not.match(operator.node(name).output, 'node_waits');
+    for (const name of survivors) {
+      assert.not.match(operator.node(name).output, 'node_waits');
+    }
     assert.ok((await eventCodes(operator)).includes('partitions_revived'));
 
     await operator.start([lostNodes[0]!]);
@@ -153,7 +179,10 @@ test('a partition that lost all its copies is revived alone, and a node that ret
 /** Follows the manual to the payloads of a queue in the file that a node's event names. */
 async function readOldCopy(operator: Operator, node: string, queue: string): Promise<string[]> {
   const [, file] = /are kept as (\S+\.db)\./.exec(operator.node(node).output)!;
-  assert.equal([filesOf(operator, node, /^old-copies/), statSync(file!).mode & 0o777], [[basename(file!)], 0o600]);
+  assert.equal(
+    [filesOf(operator, node, /^old-copies/), statSync(file!).mode & 0o777],
+    [[basename(file!)], 0o600],
+  );
   await operator.follow('troubleshooting', 'A node returns after a revival', node, (step) =>
     step.replace(/old-copies-\w+\.db/, basename(file!)).replace('browse orders', `browse ${queue}`),
   );
@@ -205,12 +234,20 @@ async function cloneNode(operator: Operator): Promise<void> {
 }
 
 async function replaceSecret(operator: Operator): Promise<void> {
-  const steps = readFileSync('docs/secrets.md', 'utf8').match(/^ {4}chasqui cluster replace-secret .*$/m)![0];
-  const args = steps.replaceAll('/etc/chasqui', join(operator.folder, 'etc')).trim().split(' ').slice(1);
+  const steps = readFileSync('docs/secrets.md', 'utf8').match(
+    /^ {4}chasqui cluster replace-secret .*$/m,
+  )![0];
+  const args = steps
+    .replaceAll('/etc/chasqui', join(operator.folder, 'etc'))
+    .trim()
+    .split(' ')
+    .slice(1);
   writeFileSync(join(operator.folder, 'new.secret'), 'a new secret\n');
   assert.match((await operator.chasqui(...args)).errors, 'these nodes still run: n');
   await operator.stop(operator.names);
-  for (const time of ['first', 'second']) assert.is((await operator.chasqui(...args)).exitCode, 0, time);
+  for (const time of ['first', 'second']) {
+    assert.is((await operator.chasqui(...args)).exitCode, 0, time);
+  }
   const withOldSecret = await operator.launch('n1');
   await withOldSecret.ended();
   assert.match(withOldSecret.output, 'the secret is not that of the cluster');
@@ -234,7 +271,9 @@ async function runAlone(operator: Operator): Promise<void> {
     operator.folder,
   );
   await onBackup.ready().finally(() => onBackup.ended('SIGTERM'));
-  await (await operator.launch('n3', '--store', `sqlite:${backup}`)).waits(/went on without this store/);
+  await (await operator.launch('n3', '--store', `sqlite:${backup}`)).waits(
+    /went on without this store/,
+  );
   await operator.stop(['n3']);
 
   const [, code] = /--accept-storage (\w+)/.exec(refused.output)!;

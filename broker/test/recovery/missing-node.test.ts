@@ -4,11 +4,17 @@ import { SimulatedCluster } from './simulated-cluster.ts';
 
 const shape = { nodes: 4, latecomers: 1, copies: 3, minInSync: 2, partitions: 2 };
 
-/** Lets the cluster settle. Returns the wanted copies, the nodes listed as down, and the metric of all nodes. */
+/**
+ * Lets the cluster settle. Returns the wanted copies, the nodes listed as down, and the metric of
+ * all nodes.
+ */
 async function healthOf(cluster: SimulatedCluster, ...running: string[]) {
   await cluster.passMs(5_000, running);
   const { copies, nodes } = await cluster.at('n1', (router) => router.cluster(cluster.world.actor));
-  const lacking = running.reduce((sum, name) => sum + cluster.node(name).runtime!.figures.lackingCopies, 0);
+  const lacking = running.reduce(
+    (sum, name) => sum + cluster.node(name).runtime!.figures.lackingCopies,
+    0,
+  );
   return { copies, down: nodes.filter(({ live }) => !live).map(({ name }) => name), lacking };
 }
 
@@ -56,7 +62,13 @@ test('copies stay missing when one new node has replaced two lost ones', async (
 });
 
 test('a drained node that has the only copy of a partition keeps it', async () => {
-  const cluster = await SimulatedCluster.found({ nodes: 2, latecomers: 0, copies: 1, minInSync: 1, partitions: 2 });
+  const cluster = await SimulatedCluster.found({
+    nodes: 2,
+    latecomers: 0,
+    copies: 1,
+    minInSync: 1,
+    partitions: 2,
+  });
   await cluster.send(1, 3);
   await cluster.kill('n2');
   await drain(cluster, 'n2');

@@ -15,13 +15,18 @@ const refusalOf = (call: Promise<unknown>) =>
     ({ code, message }: BrokerError) => `${code}: ${message}`,
   );
 
-/** The copies and the minimum of each partition, and of the cluster as each of these nodes reports them. */
+/**
+ * The copies and the minimum of each partition, and of the cluster as each of these nodes reports
+ * them.
+ */
 async function copiesOf(cluster: SimulatedCluster, running = names): Promise<string[]> {
   await cluster.passMs(5_000, running);
   const records = [...cluster.coordinator.now.records.values()];
   const found = records.map(({ record }) => `${record.minInSync} of ${record.replicas.length}`);
   for (const name of running) {
-    const { copies, minInSync } = await cluster.at(name, (router) => router.settings(cluster.world.actor));
+    const { copies, minInSync } = await cluster.at(name, (router) =>
+      router.settings(cluster.world.actor),
+    );
     found.push(`${minInSync} of ${copies}`);
   }
   return [...new Set(found)];
@@ -39,7 +44,9 @@ test('only an admin raises the copies, never beyond the usable nodes, and nobody
   await raise(cluster, 2);
   assert.equal(await copiesOf(cluster), ['1 of 2']);
   assert.match(await refusalOf(raise(cluster, 1)), 'copies is 2, and cannot be lowered');
-  for (const _time of ['first', 'second']) await raise(cluster, 3);
+  for (const _time of ['first', 'second']) {
+    await raise(cluster, 3);
+  }
   assert.equal(await copiesOf(cluster), ['2 of 3']);
   const changes = cluster
     .node('n1')
@@ -55,14 +62,17 @@ for (const loss of ['has lost its data', 'was restored from before the raise']) 
   test(`a recovery keeps raised copies when ZooKeeper ${loss}, and needs only two of three stores`, async () => {
     const cluster = await SimulatedCluster.found(oneCopy);
     await cluster.send(1, 5);
-    const backup = loss === 'has lost its data' ? cluster.coordinator.empty : cluster.coordinator.now;
+    const backup =
+      loss === 'has lost its data' ? cluster.coordinator.empty : cluster.coordinator.now;
     await raise(cluster, 3);
     assert.equal(await copiesOf(cluster), ['2 of 3']);
     await cluster.kill(...names);
     cluster.coordinator.restore(backup);
     const { partitions, change } = await cluster.recover(['n1', 'n2']);
     assert.equal([change.cluster.copies, change.cluster.minInSync], [3, 2]);
-    if (loss === 'has lost its data') assert.not(partitions.some(({ risk }) => risk));
+    if (loss === 'has lost its data') {
+      assert.not(partitions.some(({ risk }) => risk));
+    }
     await cluster.serve('n1', 'n2');
     assert.is(await cluster.readyIn(1), 5);
   });

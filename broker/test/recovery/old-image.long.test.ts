@@ -17,7 +17,10 @@ interface Machine {
   readonly client: Chasqui;
   readonly mqttUrl: string;
   takeImage(): Promise<void>;
-  /** Puts the image back, unnoticed by the node. `meanwhile` gets another client, before the first can reach the node. */
+  /**
+   * Puts the image back, unnoticed by the node. `meanwhile` gets another client, before the first
+   * can reach the node.
+   */
   goBack(meanwhile?: (other: Chasqui) => Promise<unknown>): Promise<void>;
 }
 
@@ -29,7 +32,8 @@ function withMachine(body: (machine: Machine) => Promise<void>): Promise<void> {
     const [httpPort, mqttPort] = await freePorts(2);
     const url = `http://127.0.0.1:${httpPort}`;
     const mqttUrl = `mqtt://127.0.0.1:${mqttPort}`;
-    const start = (listen = [url, mqttUrl]) => startNode(testNodeSettings(data, { listen, partitions: 1 }));
+    const start = (listen = [url, mqttUrl]) =>
+      startNode(testNodeSettings(data, { listen, partitions: 1 }));
     let node = await start();
     const takeImage = async () => {
       await node.close();
@@ -58,20 +62,26 @@ function withMachine(body: (machine: Machine) => Promise<void>): Promise<void> {
   });
 }
 
-const messagesOf = (word: string, count: number) => numbers(count).map((n) => ({ payload: `${word} ${n}` }));
+const messagesOf = (word: string, count: number) =>
+  numbers(count).map((n) => ({ payload: `${word} ${n}` }));
 
 /** Sends a new job and acks it with a result. Returns its id. */
 async function completeJob(client: Chasqui): Promise<string> {
   const { id } = await client.queue('jobs').send({ payload: 'new' });
   const messages = await client.messages.receive('jobs', { max: 1 });
-  await client.messages.settle('jobs', { ackWithResult: [{ lease: messages[0]!.lease, result: 'of another' }] });
+  await client.messages.settle('jobs', {
+    ackWithResult: [{ lease: messages[0]!.lease, result: 'of another' }],
+  });
   return id;
 }
 
 async function expectReplaced(wait: Promise<unknown>, id: string): Promise<void> {
   const { code, message } = (await wait) as ChasquiError;
   assert.is(code, 'message_not_found');
-  assert.match(message, `Message ${id} was lost in a restore or recovery, and another message has its id.`);
+  assert.match(
+    message,
+    `Message ${id} was lost in a restore or recovery, and another message has its id.`,
+  );
 }
 
 test('a sender that waits never gets the result of another message with its id', () =>
@@ -79,7 +89,10 @@ test('a sender that waits never gets the result of another message with its id',
     await takeImage();
     const jobs = client.queue('jobs');
     const wait = jobs.send({ payload: 'old' }, { wait: true }).catch((error) => error);
-    const { id } = await waitUntil('the job is stored', async () => (await jobs.browse()).messages[0]);
+    const { id } = await waitUntil(
+      'the job is stored',
+      async () => (await jobs.browse()).messages[0],
+    );
     await goBack(async (other) => assert.is(await completeJob(other), id));
     await expectReplaced(wait, id);
   }));
@@ -136,8 +149,13 @@ test('a feed reports a gap, and then shows the new messages', () =>
     const jobs = client.queue('jobs');
     const seen: unknown[] = [];
     const watch = async () => {
-      for await (const message of jobs.feed({ onOpen: () => seen.push('open'), onDropped: () => seen.push('gap') })) {
-        if (seen.push(message.json()) === 4) return;
+      for await (const message of jobs.feed({
+        onOpen: () => seen.push('open'),
+        onDropped: () => seen.push('gap'),
+      })) {
+        if (seen.push(message.json()) === 4) {
+          return;
+        }
       }
     };
     const watching = watch();
@@ -153,7 +171,8 @@ test('a feed reports a gap, and then shows the new messages', () =>
 
 test('an MQTT session does not begin with the packet ids that its client still holds', () =>
   withMachine(async ({ mqttUrl, takeImage, goBack }) => {
-    const open = () => new PacketClient(mqttUrl, 4).connect({ ...ana, clientId: 'device', clean: false });
+    const open = () =>
+      new PacketClient(mqttUrl, 4).connect({ ...ana, clientId: 'device', clean: false });
     await (await open()).subscribe('news', { qos: 2 });
     await takeImage();
     const packetIds = new Set<number | undefined>();

@@ -4,7 +4,13 @@ import { SimulatedCluster } from './simulated-cluster.ts';
 
 test('backups from before a recovery are restored with the same coordinator, as their nodes advise', async () => {
   const nodes = ['n1', 'n2', 'n3'];
-  const cluster = await SimulatedCluster.found({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 });
+  const cluster = await SimulatedCluster.found({
+    nodes: 3,
+    latecomers: 0,
+    copies: 3,
+    minInSync: 2,
+    partitions: 1,
+  });
   await cluster.send(1, 3);
   const restore = await cluster.backUp();
   cluster.emptyCoordinator();
@@ -17,7 +23,10 @@ test('backups from before a recovery are restored with the same coordinator, as 
     'No node of the cluster at /chasqui runs. Start its nodes',
   );
   await cluster.passMs(2_000, nodes);
-  assert.match(cluster.reasonOf('n1'), 'To restore the whole cluster, start all nodes and run chasqui cluster recover');
+  assert.match(
+    cluster.reasonOf('n1'),
+    'To restore the whole cluster, start all nodes and run chasqui cluster recover',
+  );
   await cluster.recover(nodes);
   await cluster.serve(...nodes);
   assert.is(await cluster.readyIn(1), 3);
@@ -25,7 +34,13 @@ test('backups from before a recovery are restored with the same coordinator, as 
 
 test('backups from before a revival bring the revived partition back', async () => {
   const nodes = ['n1', 'n2'];
-  const cluster = await SimulatedCluster.found({ nodes: 2, latecomers: 0, copies: 1, minInSync: 1, partitions: 1 });
+  const cluster = await SimulatedCluster.found({
+    nodes: 2,
+    latecomers: 0,
+    copies: 1,
+    minInSync: 1,
+    partitions: 1,
+  });
   await cluster.send(1, 3);
   const restore = await cluster.backUp();
   await cluster.kill('n2');

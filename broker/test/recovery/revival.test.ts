@@ -2,10 +2,21 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
-/** Two nodes with single copies. n2 is down, and held two partitions with three messages each. One was revived. */
+/**
+ * Two nodes with single copies. n2 is down, and held two partitions with three messages each. One
+ * was revived.
+ */
 async function afterRevival() {
-  const cluster = await SimulatedCluster.found({ nodes: 2, latecomers: 0, copies: 1, minInSync: 1, partitions: 4 });
-  const ofN2 = [...cluster.coordinator.now.records].filter(([, { record }]) => record.leader === 'n2');
+  const cluster = await SimulatedCluster.found({
+    nodes: 2,
+    latecomers: 0,
+    copies: 1,
+    minInSync: 1,
+    partitions: 4,
+  });
+  const ofN2 = [...cluster.coordinator.now.records].filter(
+    ([, { record }]) => record.leader === 'n2',
+  );
   const [revived = 0, spared = 0] = ofN2.map(([partition]) => partition);
   await cluster.send(revived, 3);
   await cluster.send(spared, 3);
@@ -17,7 +28,10 @@ async function afterRevival() {
   cluster.node('n2').keepAside = async (partitions) => `file ${kept.push(partitions)}`;
   const expectBoth = async () => {
     await cluster.serve('n1', 'n2');
-    assert.equal([await cluster.readyIn(revived), await cluster.readyIn(spared), kept], [1, 3, [[revived]]]);
+    assert.equal(
+      [await cluster.readyIn(revived), await cluster.readyIn(spared), kept],
+      [1, 3, [[revived]]],
+    );
   };
   return { cluster, revived, expectBoth };
 }

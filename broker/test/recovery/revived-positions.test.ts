@@ -6,9 +6,13 @@ import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pum
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 
-const numbered = (word: string, count: number) => Array.from({ length: count }, (_, index) => `${word} ${index}`);
+const numbered = (word: string, count: number) =>
+  Array.from({ length: count }, (_, index) => `${word} ${index}`);
 
-/** Two simulated nodes with single copies. n1 has the catalog and the clients, and n2 has the messages. */
+/**
+ * Two simulated nodes with single copies. n1 has the catalog and the clients, and n2 has the
+ * messages.
+ */
 class Cluster {
   readonly simulated: SimulatedCluster;
   readonly actor: Actor;
@@ -23,7 +27,9 @@ class Cluster {
   }
 
   async publish(name: string, payloads: readonly string[]): Promise<void> {
-    const messages = payloads.map((text) => ({ name, payload: Buffer.from(text), qos: 1, retain: false }) as const);
+    const messages = payloads.map(
+      (text) => ({ name, payload: Buffer.from(text), qos: 1, retain: false }) as const,
+    );
     const results = await this.call(({ mqttTopics }) => mqttTopics.publish(this.actor, messages));
     assert.not.ok(results.some((result) => 'error' in result));
   }
@@ -62,11 +68,20 @@ class Cluster {
         device.ends.push(why);
         pump.stop().then(() => session.detach({ sendWill: false }));
       };
-      const settings = { client: 'device', from: 'here', cleanStart: false, expiryMs: 3_600_000, onEnded };
+      const settings = {
+        client: 'device',
+        from: 'here',
+        cleanStart: false,
+        expiryMs: 3_600_000,
+        onEnded,
+      };
       const session = await sessions.attach(actor, settings);
       await mqttTopics.prepare(actor, 'news');
       const routes = mqttTopics.routesOf(actor, 'news');
-      await session.subscribe([{ filter: 'news', qos: 1, flags: 0, subscriptionId: 0, routes }], []);
+      await session.subscribe(
+        [{ filter: 'news', qos: 1, flags: 0, subscriptionId: 0, routes }],
+        [],
+      );
       const pump: SessionPump = new SessionPump(session, {
         outbox,
         subscriptions: { match: () => ({ qos: 1, retain: false, subscriptionIds: [] }) },
@@ -81,15 +96,28 @@ class Cluster {
   }
 
   async expectSoon(actual: readonly unknown[], expected: readonly unknown[]): Promise<void> {
-    await this.simulated.pass('the expected values', () => actual.length >= expected.length, 20_000);
+    await this.simulated.pass(
+      'the expected values',
+      () => actual.length >= expected.length,
+      20_000,
+    );
     assert.equal(actual, expected);
   }
 }
 
 function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): void {
   test(title, async () => {
-    const simulated = await SimulatedCluster.found({ nodes: 2, latecomers: 0, copies: 1, minInSync: 1, partitions: 1 });
-    await simulated.until('MQTT is enabled', () => simulated.node('n1').runtime!.featureLevel.current > 1);
+    const simulated = await SimulatedCluster.found({
+      nodes: 2,
+      latecomers: 0,
+      copies: 1,
+      minInSync: 1,
+      partitions: 1,
+    });
+    await simulated.until(
+      'MQTT is enabled',
+      () => simulated.node('n1').runtime!.featureLevel.current > 1,
+    );
     await body(new Cluster(simulated));
   });
 }
@@ -98,7 +126,8 @@ testCluster('a live reader gets every message of a revived partition, once', asy
   const seen: string[] = [];
   await cluster.call(async ({ mqttTopics }) => {
     const reader = mqttTopics.openReader({
-      deliver: (messages) => seen.push(...messages.map(({ payload }) => Buffer.from(payload).toString())),
+      deliver: (messages) =>
+        seen.push(...messages.map(({ payload }) => Buffer.from(payload).toString())),
       missed: () => seen.push('missed'),
       revived: () => seen.push('revived'),
     });
@@ -108,13 +137,23 @@ testCluster('a live reader gets every message of a revived partition, once', asy
   await cluster.expectSoon(seen, numbered('old', 8));
   await cluster.losePartition();
   const during = cluster.simulated.node('n1').call((router) => {
-    const message = { name: 'news', payload: Buffer.from('during'), qos: 1, retain: false } as const;
+    const message = {
+      name: 'news',
+      payload: Buffer.from('during'),
+      qos: 1,
+      retain: false,
+    } as const;
     return (router as NodeRouter).mqttTopics.publish(cluster.actor, [message]);
   });
   await cluster.revive();
   await cluster.simulated.wait('the message that waited', during);
   await cluster.publish('news', numbered('new', 3));
-  await cluster.expectSoon(seen, [...numbered('old', 8), 'revived', 'during', ...numbered('new', 3)]);
+  await cluster.expectSoon(seen, [
+    ...numbered('old', 8),
+    'revived',
+    'during',
+    ...numbered('new', 3),
+  ]);
 });
 
 for (const acks of ['no acks', 'acks that wait for a leader', 'late acks']) {
@@ -126,10 +165,14 @@ for (const acks of ['no acks', 'acks that wait for a leader', 'late acks']) {
       await cluster.expectSoon(first.payloads, numbered('old', 8));
       const ackAll = () => cluster.call(async () => first.acks.map((ack) => ack()));
       await cluster.losePartition();
-      if (acks === 'acks that wait for a leader') await ackAll();
+      if (acks === 'acks that wait for a leader') {
+        await ackAll();
+      }
       await cluster.revive();
       await cluster.publish('news', numbered('new', 6));
-      if (acks === 'late acks') await ackAll();
+      if (acks === 'late acks') {
+        await ackAll();
+      }
       await cluster.expectSoon(first.ends, ['revived']);
       const second = await cluster.connect();
       await cluster.publish('news', ['more']);
@@ -140,7 +183,9 @@ for (const acks of ['no acks', 'acks that wait for a leader', 'late acks']) {
 
 testCluster('the address tree shows the addresses of the revived log', async (cluster) => {
   const addresses = async () => {
-    const { rows } = await cluster.call(({ topics }) => topics.addresses(cluster.actor, { under: 'news' }));
+    const { rows } = await cluster.call(({ topics }) =>
+      topics.addresses(cluster.actor, { under: 'news' }),
+    );
     return rows.map(({ address }) => address);
   };
   await cluster.publish('news/old', numbered('old', 8));
@@ -151,18 +196,23 @@ testCluster('the address tree shows the addresses of the revived log', async (cl
   assert.equal(await addresses(), ['news/new']);
 });
 
-testCluster('a feed reports a gap after a revival, and then shows the new messages', async (cluster) => {
-  const { signal } = new AbortController();
-  const poll = (cursor?: string) =>
-    cluster.call((router) => router.feed(cluster.actor, { filter: 'news', cursor, waitMs: 1_000 }, signal));
-  const opened = await poll();
-  await cluster.publish('news', numbered('old', 8));
-  const old = await poll(opened.cursor);
-  await cluster.losePartition();
-  await cluster.revive();
-  const { gap, cursor } = await poll(old.cursor);
-  await cluster.publish('news', numbered('new', 3));
-  assert.equal([old.messages.length, gap, (await poll(cursor)).messages.length], [8, true, 3]);
-});
+testCluster(
+  'a feed reports a gap after a revival, and then shows the new messages',
+  async (cluster) => {
+    const { signal } = new AbortController();
+    const poll = (cursor?: string) =>
+      cluster.call((router) =>
+        router.feed(cluster.actor, { filter: 'news', cursor, waitMs: 1_000 }, signal),
+      );
+    const opened = await poll();
+    await cluster.publish('news', numbered('old', 8));
+    const old = await poll(opened.cursor);
+    await cluster.losePartition();
+    await cluster.revive();
+    const { gap, cursor } = await poll(old.cursor);
+    await cluster.publish('news', numbered('new', 3));
+    assert.equal([old.messages.length, gap, (await poll(cursor)).messages.length], [8, true, 3]);
+  },
+);
 
 test.run();

@@ -10,7 +10,13 @@ import { homePath, type SimulatedNode } from '../simulation/simulated-node.ts';
 import { Simulation } from '../simulation/simulation.ts';
 
 const queues = Array.from({ length: 32 }, (_, index) => `q${index}`);
-const message = { payload: Buffer.from('1'), contentType: 'text/plain', headers: [], key: '', dueAt: 0 };
+const message = {
+  payload: Buffer.from('1'),
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+  dueAt: 0,
+};
 
 /** A simulated cluster without random faults, with the steps of its operator. */
 export class SimulatedCluster extends Simulation {
@@ -18,14 +24,20 @@ export class SimulatedCluster extends Simulation {
 
   /** Starts the founders, and creates one queue in each partition. */
   static async found(shape: CalmShape): Promise<SimulatedCluster> {
-    const cluster = new SimulatedCluster(1, { cluster: true, disaster: true, change: calmCluster(shape) });
+    const cluster = new SimulatedCluster(1, {
+      cluster: true,
+      disaster: true,
+      change: calmCluster(shape),
+    });
     // The simulator's models cannot follow a loss, so the tests count the messages themselves.
     Object.assign(cluster.disaster!, { isUnderWay: true, isLossy: true });
     cluster.ledger.isMuted = true;
     const founders = [...cluster.nodes.keys()].slice(0, shape.nodes - shape.latecomers);
     await cluster.serve(...founders);
     for (let partition = 1; partition <= shape.partitions; partition++) {
-      await cluster.at('n1', (router) => router.createQueue(cluster.world.actor, cluster.queueIn(partition), {}));
+      await cluster.at('n1', (router) =>
+        router.createQueue(cluster.world.actor, cluster.queueIn(partition), {}),
+      );
     }
     return cluster;
   }
@@ -41,7 +53,11 @@ export class SimulatedCluster extends Simulation {
   /** Advances time until `isSo` holds. Meanwhile it starts these nodes whenever they are down. */
   async until(what: string, isSo: () => boolean, running: readonly string[] = []): Promise<void> {
     await this.pass(what, () => {
-      for (const name of running) if (this.node(name).isDown) this.node(name).start();
+      for (const name of running) {
+        if (this.node(name).isDown) {
+          this.node(name).start();
+        }
+      }
       return isSo();
     });
     assert.equal(this.ledger.anomalies, []);
@@ -54,13 +70,21 @@ export class SimulatedCluster extends Simulation {
 
   /** Starts these nodes, and waits until they serve and all listed replicas are in sync. */
   serve(...names: string[]): Promise<void> {
-    return this.until('the nodes serve', () => this.isServing(names.map((name) => this.node(name))), names);
+    return this.until(
+      'the nodes serve',
+      () => this.isServing(names.map((name) => this.node(name))),
+      names,
+    );
   }
 
   /** Kills these nodes, and waits until the coordinator has missed them. */
   kill(...names: string[]): Promise<void> {
-    for (const name of names) this.node(name).crash(true);
-    return this.until('the nodes are missed', () => names.every((name) => !this.coordinator.now.nodes.has(name)));
+    for (const name of names) {
+      this.node(name).crash(true);
+    }
+    return this.until('the nodes are missed', () =>
+      names.every((name) => !this.coordinator.now.nodes.has(name)),
+    );
   }
 
   async at<T>(name: string, work: (router: Router) => Promise<T>): Promise<T> {
@@ -77,7 +101,9 @@ export class SimulatedCluster extends Simulation {
   }
 
   async readyIn(partition: number): Promise<number> {
-    const { counts } = await this.at('n1', (router) => router.getQueue(this.world.actor, this.queueIn(partition)));
+    const { counts } = await this.at('n1', (router) =>
+      router.getQueue(this.world.actor, this.queueIn(partition)),
+    );
     return counts!.ready;
   }
 
@@ -89,21 +115,33 @@ export class SimulatedCluster extends Simulation {
   /** Backs up every node. Returns a function that kills all nodes and restores their backups. */
   async backUp(): Promise<() => Promise<void>> {
     const backups = [...this.nodes.values()].map((node) => ({ node, disk: node.disk.copy() }));
-    for (const { disk } of backups) await markAsBackup(disk.store, await disk.store.open(), this.time.now);
+    for (const { disk } of backups) {
+      await markAsBackup(disk.store, await disk.store.open(), this.time.now);
+    }
     return async () => {
       await this.kill(...this.nodes.keys());
-      for (const { node, disk } of backups) node.disk.replace(disk);
+      for (const { node, disk } of backups) {
+        node.disk.replace(disk);
+      }
     };
   }
 
   /** Takes all data from the coordinator. */
   emptyCoordinator(): void {
     this.coordinator.restore(this.coordinator.empty);
-    for (const node of this.nodes.values()) node.mendSession();
+    for (const node of this.nodes.values()) {
+      node.mendSession();
+    }
   }
 
-  /** Runs `cluster recover` while these nodes run, and returns its plan. Rejects with `RecoveryRefusal`. */
-  async recover(running: readonly string[], { partitions = [] as number[], isDryRun = false } = {}) {
+  /**
+   * Runs `cluster recover` while these nodes run, and returns its plan. Rejects with
+   * `RecoveryRefusal`.
+   */
+  async recover(
+    running: readonly string[],
+    { partitions = [] as number[], isDryRun = false } = {},
+  ) {
     const session = new ModelCoordinatorClient('operator', this.coordinator);
     session.open(() => {});
     const run = async (): Promise<RecoveryPlan> => {
@@ -119,7 +157,9 @@ export class SimulatedCluster extends Simulation {
         inspectAt: async () => undefined,
         say() {},
       });
-      if (!isDryRun) await carryOut(plan!, session.recovery);
+      if (!isDryRun) {
+        await carryOut(plan!, session.recovery);
+      }
       return plan!;
     };
     let isOver = false;
@@ -129,7 +169,9 @@ export class SimulatedCluster extends Simulation {
     });
     planned.catch(() => {});
     await this.until('the recovery ends', () => isOver, running);
-    for (const node of this.nodes.values()) node.mendSession();
+    for (const node of this.nodes.values()) {
+      node.mendSession();
+    }
     return planned;
   }
 }

@@ -29,7 +29,10 @@ export class Served {
   constructor(args: readonly string[], address: string, home: string) {
     this.address = address;
     const env = { ...process.env, HOME: home };
-    this.#child = spawn(process.execPath, [program, 'serve', '--listen', address, ...args], { env, stdio: 'pipe' });
+    this.#child = spawn(process.execPath, [program, 'serve', '--listen', address, ...args], {
+      env,
+      stdio: 'pipe',
+    });
     for (const stream of [this.#child.stdout!, this.#child.stderr!]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output += text;
@@ -43,14 +46,20 @@ export class Served {
 
   /** Waits until the node is ready. Fails if its process ends. */
   async ready(): Promise<void> {
-    await waitUntil('the node is ready', async () => !this.runs || (await fetch(`${this.address}/readyz`)).ok, slowly);
+    await waitUntil(
+      'the node is ready',
+      async () => !this.runs || (await fetch(`${this.address}/readyz`)).ok,
+      slowly,
+    );
     assert.ok(this.runs, this.output);
   }
 
   /** Waits until `/readyz` gives a matching reason, and returns it. Fails if the process ends. */
   async waits(reason: RegExp): Promise<string> {
     const said = await waitUntil(`the node waits: ${reason}`, async () => {
-      if (!this.runs) return this.output;
+      if (!this.runs) {
+        return this.output;
+      }
       const body = (await (await fetch(`${this.address}/readyz`)).json()) as { reason?: string };
       return reason.test(body.reason ?? '') && body.reason;
     });
@@ -61,7 +70,9 @@ export class Served {
   /** Waits until the process ends, and returns its exit code. */
   async ended(signal?: NodeJS.Signals): Promise<number | null> {
     const closed = this.runs && once(this.#child, 'close');
-    if (signal !== undefined) this.#child.kill(signal);
+    if (signal !== undefined) {
+      this.#child.kill(signal);
+    }
     await closed;
     return this.#child.exitCode;
   }
@@ -96,12 +107,20 @@ export class Operator {
   /** The options that name the cluster, as the manual gives them. */
   get access(): string[] {
     const etc = join(this.folder, 'etc');
-    return ['--config', join(etc, 'chasqui.env'), '--cluster-secret-file', join(etc, 'cluster.secret')];
+    return [
+      '--config',
+      join(etc, 'chasqui.env'),
+      '--cluster-secret-file',
+      join(etc, 'cluster.secret'),
+    ];
   }
 
   setZooKeeper(ensemble: ZooKeeperEnsemble, path = '/chasqui'): void {
     this.ensemble = ensemble;
-    writeFileSync(join(this.folder, 'etc/chasqui.env'), `CHASQUI_NODE_COORDINATOR=${ensemble.url(path)}\n`);
+    writeFileSync(
+      join(this.folder, 'etc/chasqui.env'),
+      `CHASQUI_NODE_COORDINATOR=${ensemble.url(path)}\n`,
+    );
   }
 
   node(name: string): Served {
@@ -122,7 +141,9 @@ export class Operator {
 
   /** Starts these nodes, and waits until they are ready. */
   async start(names: readonly string[], ...more: string[]): Promise<void> {
-    for (const name of names) await this.launch(name, ...more);
+    for (const name of names) {
+      await this.launch(name, ...more);
+    }
     await this.ready(names);
   }
 
@@ -140,7 +161,9 @@ export class Operator {
     await this.start(names, '--expect-nodes', String(count), '--partitions', '4', ...more);
     this.token = await registerUser(this.node('n1').address);
     await using client = await this.client();
-    for (const queue of queues) await client.queues.create({ name: queue });
+    for (const queue of queues) {
+      await client.queues.create({ name: queue });
+    }
     await this.inSync();
   }
 
@@ -152,7 +175,10 @@ export class Operator {
   /** Waits until every partition has a leader and all its copies. */
   async inSync(): Promise<void> {
     await using client = await this.client();
-    await waitUntil('all copies are in sync', async () => (await client.cluster()).underReplicated === 0);
+    await waitUntil(
+      'all copies are in sync',
+      async () => (await client.cluster()).underReplicated === 0,
+    );
   }
 
   /** Sends `count` messages to each queue, and notes them once they are confirmed. */
@@ -166,7 +192,10 @@ export class Operator {
     await Promise.all(to.flatMap((queue) => Array.from({ length: count }, () => sendOne(queue))));
   }
 
-  /** Sends, and acks some messages, until `signal` aborts. Returns the payloads that may have been acked. */
+  /**
+   * Sends, and acks some messages, until `signal` aborts. Returns the payloads that may have been
+   * acked.
+   */
   async keepBusy(signal: AbortSignal): Promise<Set<unknown>> {
     const settled = new Set<unknown>();
     await using client = await this.client();
@@ -201,7 +230,9 @@ export class Operator {
 
   /** Fails unless each queue holds exactly its confirmed messages, each once. */
   async expectAll(of: readonly string[] = queues): Promise<void> {
-    for (const queue of of) assert.equal(await this.waiting(queue), this.confirmed.get(queue)!.toSorted(), queue);
+    for (const queue of of) {
+      assert.equal(await this.waiting(queue), this.confirmed.get(queue)!.toSorted(), queue);
+    }
   }
 
   /** Restarts ZooKeeper without its data, or with a copy of it. */
@@ -209,7 +240,9 @@ export class Operator {
     const [server] = this.ensemble.servers;
     await server!.kill();
     rmSync(server!.data, { recursive: true });
-    if (copy !== undefined) cpSync(copy, server!.data, { recursive: true });
+    if (copy !== undefined) {
+      cpSync(copy, server!.data, { recursive: true });
+    }
     await server!.restart();
   }
 
@@ -235,16 +268,28 @@ export class Operator {
     return this.chasqui('cluster', 'recover', ...this.access, '--yes', ...more);
   }
 
-  /** Runs the commands in a section of the manual on the machine of `node`. `choose` selects and adapts them. */
-  async follow(page: string, heading: string, node: string, choose = (command: string): string | undefined => command) {
+  /**
+   * Runs the commands in a section of the manual on the machine of `node`. `choose` selects and
+   * adapts them.
+   */
+  async follow(
+    page: string,
+    heading: string,
+    node: string,
+    choose = (command: string): string | undefined => command,
+  ) {
     const commands = commandsOf(`docs/${page}.md`).flatMap((one) => {
       const command = one.section.endsWith(`: ${heading}`) ? choose(one.command) : undefined;
       return command === undefined ? [] : [{ ...one, command }];
     });
     const env = { PATH: `${this.folder}/bin:${process.env.PATH}`, HOME: this.folder };
     const here = (text: string) =>
-      text.replaceAll('/etc/chasqui', join(this.folder, 'etc')).replace('/var/lib/chasqui', this.data(node));
-    await withShell({ folder: this.folder, env, terminal: true }, (shell) => runCommands(shell, commands, here));
+      text
+        .replaceAll('/etc/chasqui', join(this.folder, 'etc'))
+        .replace('/var/lib/chasqui', this.data(node));
+    await withShell({ folder: this.folder, env, terminal: true }, (shell) =>
+      runCommands(shell, commands, here),
+    );
   }
 }
 
@@ -256,7 +301,9 @@ export function withOperator(body: (operator: Operator) => Promise<void>): Promi
       try {
         await body(operator);
       } catch (error) {
-        for (const [name, { output }] of operator.nodes) console.error(`${name} said:\n${output.slice(-6_000)}`);
+        for (const [name, { output }] of operator.nodes) {
+          console.error(`${name} said:\n${output.slice(-6_000)}`);
+        }
         throw error;
       } finally {
         await operator.stop(operator.names, 'SIGKILL');

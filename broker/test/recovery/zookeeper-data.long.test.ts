@@ -6,7 +6,8 @@ import { type Operator, withOperator } from './with-operator.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
 
-const noCluster = /ZooKeeper has no cluster at zookeeper:\/\/\S+\/chasqui, and this store is a member/;
+const noCluster =
+  /ZooKeeper has no cluster at zookeeper:\/\/\S+\/chasqui, and this store is a member/;
 
 for (const count of isFullMatrix ? [3, 4] : [4]) {
   test(`${count} nodes keep every confirmed message when ZooKeeper is emptied, or its path is mistyped or changed`, () =>
@@ -14,7 +15,9 @@ for (const count of isFullMatrix ? [3, 4] : [4]) {
       await operator.found(count);
       await operator.send(4);
       await emptiedWhileInSync(operator);
-      if (isFullMatrix) await emptiedWhileOneIsBehind(operator, 'SIGTERM');
+      if (isFullMatrix) {
+        await emptiedWhileOneIsBehind(operator, 'SIGTERM');
+      }
       await emptiedWhileOneIsBehind(operator, 'SIGKILL');
       await mistypedPath(operator);
       await moveToAnotherPath(operator);
@@ -23,7 +26,9 @@ for (const count of isFullMatrix ? [3, 4] : [4]) {
 
 async function emptiedWhileInSync(operator: Operator): Promise<void> {
   await operator.replaceZooKeeperData();
-  for (const node of operator.nodes.values()) await node.waits(noCluster);
+  for (const node of operator.nodes.values()) {
+    await node.waits(noCluster);
+  }
   await recoverAll(operator);
 }
 
@@ -36,8 +41,12 @@ async function emptiedWhileOneIsBehind(operator: Operator, signal: NodeJS.Signal
   await operator.replaceZooKeeperData();
   await (await operator.launch('n1', '--expect-nodes', '1')).waits(noCluster);
   await expectRefusal(operator, 'n1');
-  for (const name of others) await operator.launch(name);
-  for (const name of others) await operator.node(name).waits(noCluster);
+  for (const name of others) {
+    await operator.launch(name);
+  }
+  for (const name of others) {
+    await operator.node(name).waits(noCluster);
+  }
   await recoverAll(operator);
 }
 
@@ -45,14 +54,22 @@ async function mistypedPath(operator: Operator): Promise<void> {
   const typo = operator.ensemble.url('/chasqi');
   await operator.stop(['n1']);
   await operator.send(2);
-  const reason = await (await operator.launch('n1', '--coordinator', typo)).waits(/no cluster at \S+\/chasqi,/);
-  assert.match(reason, `which it joined at ${operator.ensemble.url('/chasqui')}. Correct --coordinator`);
+  const reason = await (await operator.launch('n1', '--coordinator', typo)).waits(
+    /no cluster at \S+\/chasqi,/,
+  );
+  assert.match(
+    reason,
+    `which it joined at ${operator.ensemble.url('/chasqui')}. Correct --coordinator`,
+  );
   await expectRefusal(operator, 'n1');
   const [status] = (await operator.chasqui('cluster', 'status', ...asUser(operator, 'n2'))).rows;
   assert.equal([status.nodes[0].stopped, status.nodes[0].waiting], [false, reason]);
   const refused = await operator.recover('--coordinator', typo, '--wait', '0s');
   assert.is(refused.exitCode, 6, refused.errors);
-  assert.match(refused.errors, `The cluster is running at ${operator.ensemble.url('/chasqui')}. Start n1 with`);
+  assert.match(
+    refused.errors,
+    `The cluster is running at ${operator.ensemble.url('/chasqui')}. Start n1 with`,
+  );
   await operator.stop(['n1']);
   await operator.start(['n1']);
   await operator.inSync();
@@ -62,9 +79,17 @@ async function mistypedPath(operator: Operator): Promise<void> {
   await operator.expectAll();
 }
 
-const asUser = (operator: Operator, name: string) => ['--url', operator.node(name).address, '--token', operator.token];
+const asUser = (operator: Operator, name: string) => [
+  '--url',
+  operator.node(name).address,
+  '--token',
+  operator.token,
+];
 
-/** Follows the manual. A new path stands for another ZooKeeper: a node knows its cluster's place only as a URL. */
+/**
+ * Follows the manual. A new path stands for another ZooKeeper: a node knows its cluster's place
+ * only as a URL.
+ */
 async function moveToAnotherPath(operator: Operator): Promise<void> {
   const { ensemble } = operator;
   const follow = (word: string) =>
@@ -75,10 +100,17 @@ async function moveToAnotherPath(operator: Operator): Promise<void> {
   operator.setZooKeeper(ensemble, '/moved');
   await (await operator.launch('n1')).waits(/To move the cluster here, see docs/);
   const { errors } = await operator.recover('--wait', '0s');
-  assert.match(errors, /The cluster is intact at .* delete the old path.*cluster\.md#move-to-another-zookeeper/);
+  assert.match(
+    errors,
+    /The cluster is intact at .* delete the old path.*cluster\.md#move-to-another-zookeeper/,
+  );
   await follow('deleteall');
-  for (const name of operator.names.slice(1)) await operator.launch(name);
-  for (const node of operator.nodes.values()) await node.waits(/no cluster at \S+\/moved/);
+  for (const name of operator.names.slice(1)) {
+    await operator.launch(name);
+  }
+  for (const node of operator.nodes.values()) {
+    await node.waits(/no cluster at \S+\/moved/);
+  }
   await follow('recover');
   await operator.ready();
   await operator.send(1);
@@ -89,7 +121,10 @@ async function expectRefusal(operator: Operator, name: string): Promise<void> {
   const { address } = operator.node(name);
   const headers = { authorization: `Bearer ${operator.token}`, 'content-type': 'application/json' };
   const body = JSON.stringify({ messages: [{ payload: 'never confirmed' }] });
-  assert.is((await fetch(`${address}/v1/queues/q0/messages`, { method: 'POST', headers, body })).status, 503);
+  assert.is(
+    (await fetch(`${address}/v1/queues/q0/messages`, { method: 'POST', headers, body })).status,
+    503,
+  );
   assert.is((await fetch(`${address}/healthz`)).status, 200);
 }
 

@@ -20,7 +20,15 @@ import { isFullMatrix } from '../rig/full-matrix.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { createEmptyRoot, declaredLibraries, missingEmptyRoot } from './empty-root.ts';
-import { assertMessageArrives, type Command, newFolder, release, run, stopwatch, whileServing } from './release-rig.ts';
+import {
+  assertMessageArrives,
+  type Command,
+  newFolder,
+  release,
+  run,
+  stopwatch,
+  whileServing,
+} from './release-rig.ts';
 
 const test = testUnless(missingEmptyRoot ?? missingPackage('tmux'));
 
@@ -32,12 +40,21 @@ async function releasedFile(name: string): Promise<string> {
 }
 
 const anyPort = { CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
-const env = { ...runnerVariables, PATH: '/opt/chasqui:/usr/sbin:/usr/bin', HOME: '/root', LANG: 'C.UTF-8' };
+const env = {
+  ...runnerVariables,
+  PATH: '/opt/chasqui:/usr/sbin:/usr/bin',
+  HOME: '/root',
+  LANG: 'C.UTF-8',
+};
 /** For tests that start the archive's Node without the launcher. */
-const LD_LIBRARY_PATH = '/opt/chasqui/lib/libatomic:/opt/chasqui/lib/libgcc_s:/opt/chasqui/lib/libstdc++';
+const LD_LIBRARY_PATH =
+  '/opt/chasqui/lib/libatomic:/opt/chasqui/lib/libgcc_s:/opt/chasqui/lib/libstdc++';
 
 let unpacked: Promise<string> | undefined;
-/** A root folder with only the C library and /bin/sh, in which the archive is unpacked as /opt/chasqui. */
+/**
+ * A root folder with only the C library and /bin/sh, in which the archive is unpacked as
+ * /opt/chasqui.
+ */
 function rootWithArchive(): Promise<string> {
   unpacked ??= releasedFile(`${ownPackage}.tar.gz`).then(async (archive) => {
     const root = createEmptyRoot('archive', ['libc6']);
@@ -57,7 +74,9 @@ function rootWithArchive(): Promise<string> {
 }
 
 test('in an empty root folder the archive delivers a message, and chasqui up shows its queue on the screen', async () => {
-  const variables = Object.entries({ ...env, ...anyPort, TERM: 'xterm-256color' }).map((pair) => pair.join('='));
+  const variables = Object.entries({ ...env, ...anyPort, TERM: 'xterm-256color' }).map((pair) =>
+    pair.join('='),
+  );
   const command = `env -i ${variables.join(' ')} chroot ${await rootWithArchive()} chasqui up; echo "exit $?"; read _`;
   await withTmuxTerminal({ size: { columns: 100, rows: 30 }, command }, async (terminal) => {
     assert.match(await terminal.until(/orders|exit \d/), 'orders');
@@ -76,7 +95,10 @@ test('the archive can load each of its modules, and the libraries that load on d
     console.log(files.length);`;
   const script = 'cd /opt/chasqui && node_modules/.bin/node --input-type=module --eval "$0"';
   const place = { env: { ...env, LD_LIBRARY_PATH } };
-  assert.ok(Number(await run(['chroot', await rootWithArchive(), 'sh', '-c', script, program], place)) > 300);
+  assert.ok(
+    Number(await run(['chroot', await rootWithArchive(), 'sh', '-c', script, program], place)) >
+      300,
+  );
 });
 
 test("the launcher prefers the system's libraries, and names the package of one that is nowhere", async () => {
@@ -110,22 +132,35 @@ test("the container's command serves from the archive as its own user, and passe
   // The image links `chasqui` and `node` into its PATH, and installs Node's libraries.
   const PATH = `${env.PATH}:/opt/chasqui/node_modules/.bin`;
   const place = { env: { ...env, ...settings, ...anyPort, PATH, LD_LIBRARY_PATH }, data };
-  await whileServing([...container, ...words('ENTRYPOINT'), ...words('CMD')], place, async (address) => {
-    await run([...container, ...words('HEALTHCHECK')], place);
-    for (const page of ['/docs/js/scalar.js', '/openapi.json']) {
-      const response = await fetch(address + page);
-      assert.ok(response.ok && (await response.text()).length > 1_000, page);
-    }
-  });
+  await whileServing(
+    [...container, ...words('ENTRYPOINT'), ...words('CMD')],
+    place,
+    async (address) => {
+      await run([...container, ...words('HEALTHCHECK')], place);
+      for (const page of ['/docs/js/scalar.js', '/openapi.json']) {
+        const response = await fetch(address + page);
+        assert.ok(response.ok && (await response.text()).length > 1_000, page);
+      }
+    },
+  );
 });
 
-/** Creates an empty root folder for dpkg. Its systemctl and deb-systemd-invoke only write to /systemctl.log. */
+/**
+ * Creates an empty root folder for dpkg. Its systemctl and deb-systemd-invoke only write to
+ * /systemctl.log.
+ */
 function createDebianRoot(): string {
   const programs = ['/usr/bin/readlink', '/usr/bin/id', '/usr/bin/rm', '/usr/sbin/useradd'];
   const root = createEmptyRoot('debian', declaredLibraries, ...programs);
-  for (const folder of ['run/systemd/system', 'var/lib/dpkg']) mkdirSync(join(root, folder), { recursive: true });
+  for (const folder of ['run/systemd/system', 'var/lib/dpkg']) {
+    mkdirSync(join(root, folder), { recursive: true });
+  }
   installScript(join(root, 'usr/bin'), 'systemctl', '#!/bin/sh\necho "$*" >> /systemctl.log\n');
-  installScript(join(root, 'usr/bin'), 'deb-systemd-invoke', '#!/bin/sh\necho "by policy: $*" >> /systemctl.log\n');
+  installScript(
+    join(root, 'usr/bin'),
+    'deb-systemd-invoke',
+    '#!/bin/sh\necho "by policy: $*" >> /systemctl.log\n',
+  );
   return root;
 }
 
@@ -136,9 +171,10 @@ async function withService(root: string, body: () => Promise<void>): Promise<voi
   const service = runOfService(unit, { state: '/var/lib', credentials: '' }, read);
   assert.equal(service.credentials, []);
   assert.is(service.env.CHASQUI_NODE_LISTEN, 'http://127.0.0.1:7470');
-  const [, uid, gid] = new RegExp(`^${valuesOf(unit, 'Service', 'User')}:[^:]*:(\\d+):(\\d+)`, 'm').exec(
-    read('etc/passwd'),
-  )!;
+  const [, uid, gid] = new RegExp(
+    `^${valuesOf(unit, 'Service', 'User')}:[^:]*:(\\d+):(\\d+)`,
+    'm',
+  ).exec(read('etc/passwd'))!;
   const data = join(root, service.state[0]!);
   mkdirSync(data, { mode: 0o700 });
   chownSync(data, Number(uid), Number(gid));
@@ -150,13 +186,27 @@ test('the .deb starts a service that delivers a message; removing it keeps the s
   const root = createDebianRoot();
   const deb = await releasedFile(`${ownPackage}.deb`);
   // The libraries are in the root folder, but not in its package database.
-  const options = [`--root=${root}`, `--log=${root}/dpkg.log`, '--force-depends', '--force-unsafe-io'];
+  const options = [
+    `--root=${root}`,
+    `--log=${root}/dpkg.log`,
+    '--force-depends',
+    '--force-unsafe-io',
+  ];
   const systemctlCalls = () => readFileSync(join(root, 'systemctl.log'), 'utf8');
   const printTime = stopwatch('.deb');
   await run(['dpkg', ...options, '--install', deb]);
-  assert.match(systemctlCalls(), /^enable chasqui\ndaemon-reload\nby policy: restart chasqui.service\n$/);
-  assert.match(await run(['dpkg-deb', '--field', deb]), /^Maintainer: .+ <.+@.+>\nInstalled-Size: \d{6}$/m);
-  assert.match(await run(['dpkg-deb', '--contents', deb]), /doc\/chasqui\/changelog.gz\n.*doc\/chasqui\/copyright\n/);
+  assert.match(
+    systemctlCalls(),
+    /^enable chasqui\ndaemon-reload\nby policy: restart chasqui.service\n$/,
+  );
+  assert.match(
+    await run(['dpkg-deb', '--field', deb]),
+    /^Maintainer: .+ <.+@.+>\nInstalled-Size: \d{6}$/m,
+  );
+  assert.match(
+    await run(['dpkg-deb', '--contents', deb]),
+    /doc\/chasqui\/changelog.gz\n.*doc\/chasqui\/copyright\n/,
+  );
   await withService(root, async () => {
     const chasqui: Command = ['chroot', root, '/usr/bin/chasqui'];
     await run([...chasqui, 'login', '--data', '/var/lib/chasqui'], { env });
@@ -180,11 +230,18 @@ function platformOf(file: string): string {
   const header = readFileSync(file);
   const isElf = header.toString('latin1', 1, 4) === 'ELF';
   const machine = isElf ? header.readUInt16LE(18) : header.readUInt32LE(4);
-  const names = { 62: 'linux-x64', 183: 'linux-arm64', 16777223: 'darwin-x64', 16777228: 'darwin-arm64' };
+  const names = {
+    62: 'linux-x64',
+    183: 'linux-arm64',
+    16777223: 'darwin-x64',
+    16777228: 'darwin-arm64',
+  };
   return names[machine as keyof typeof names];
 }
 
-for (const platform of isFullMatrix ? ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] : []) {
+for (const platform of isFullMatrix
+  ? ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64']
+  : []) {
   test(`the archive for ${platform} contains Node and SQLite for that platform`, async () => {
     const folder = newFolder(platform);
     await run(['tar', '-xzf', await releasedFile(`chasqui-${platform}.tar.gz`), '-C', folder]);

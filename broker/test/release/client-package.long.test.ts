@@ -4,7 +4,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withNode } from '../../../tui/client/test/with-node.ts';
 import { isFullMatrix } from '../rig/full-matrix.ts';
-import { installNode, newFolder, npmInstall, release, run, stopwatch, userEnv } from './release-rig.ts';
+import {
+  installNode,
+  newFolder,
+  npmInstall,
+  release,
+  run,
+  stopwatch,
+  userEnv,
+} from './release-rig.ts';
 
 const tarball = join(await release('client'), 'chasqui-client.tgz');
 
@@ -35,17 +43,24 @@ const producerAndWorker = `
   main();`;
 
 /** Runs a producer and a worker in the project on each Node, with `import` and with `require`. */
-function assertProgramsRun(cwd: string, nodes: readonly string[], name = 'chasqui-client'): Promise<void> {
+function assertProgramsRun(
+  cwd: string,
+  nodes: readonly string[],
+  name = 'chasqui-client',
+): Promise<void> {
   const programs = {
     'import.mjs': `import { connect, Reject } from '${name}';`,
-    ...(name !== 'chasqui/client' && { 'require.cjs': `const { connect, Reject } = require('${name}');` }),
+    ...(name !== 'chasqui/client' && {
+      'require.cjs': `const { connect, Reject } = require('${name}');`,
+    }),
   };
   return withNode(async ({ url, tokenOf }) => {
     const env = { ...userEnv, CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') };
     for (const [file, firstLine] of Object.entries(programs)) {
       writeFileSync(join(cwd, file), firstLine + producerAndWorker);
-      for (const node of nodes)
+      for (const node of nodes) {
         assert.is(await run([node, file], { cwd, env }), '1 acked, 1 dead\n', `${node} ${file}`);
+      }
     }
   });
 }
@@ -54,32 +69,48 @@ const printTime = stopwatch('chasqui-client');
 const project = await newProject('project', tarball);
 
 test('the tarball brings undici and nothing else, and runs a producer and a worker', async () => {
-  const installed = readdirSync(join(project, 'node_modules')).filter((name) => !name.startsWith('.'));
+  const installed = readdirSync(join(project, 'node_modules')).filter(
+    (name) => !name.startsWith('.'),
+  );
   assert.equal(installed, ['chasqui-client', 'undici']);
   await assertProgramsRun(project, [process.execPath]);
   printTime();
-  const others = isFullMatrix ? await Promise.all(['20.18.1', '20', '22', '24'].map(installNode)) : ['node'];
+  const others = isFullMatrix
+    ? await Promise.all(['20.18.1', '20', '22', '24'].map(installNode))
+    : ['node'];
   await assertProgramsRun(project, others);
 });
 
 test('the browser entry runs a producer and a worker without undici', async () => {
   const cwd = newFolder('browser');
-  cpSync(join(project, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'), { recursive: true });
+  cpSync(join(project, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'), {
+    recursive: true,
+  });
   await assertProgramsRun(cwd, [process.execPath], 'chasqui-client/browser');
 });
 
 test('import and require share their classes, and a Node that cannot require ES modules gets CommonJS', async () => {
   const program = `import('chasqui-client').then(({ Reject }) => console.log(Reject === require('chasqui-client').Reject))`;
   assert.is(await run([process.execPath, '--eval', program], { cwd: project }), 'true\n');
-  assert.is(await run([process.execPath, '--no-require-module', '--eval', program], { cwd: project }), 'false\n');
+  assert.is(
+    await run([process.execPath, '--no-require-module', '--eval', program], { cwd: project }),
+    'false\n',
+  );
 });
 
 test('the package works when it is installed from a git repository', async () => {
   const cwd = newFolder('repository');
   await run(['tar', '-xzf', tarball, '--strip-components=1'], { cwd });
-  await run(['sh', '-c', 'git init && git add . && git -c user.name=a -c user.email=a@localhost commit -m client'], {
-    cwd,
-  });
+  await run(
+    [
+      'sh',
+      '-c',
+      'git init && git add . && git -c user.name=a -c user.email=a@localhost commit -m client',
+    ],
+    {
+      cwd,
+    },
+  );
   await assertProgramsRun(await newProject('from-git', `git+file://${cwd}`), [process.execPath]);
 });
 
@@ -96,14 +127,30 @@ const typedProgram = `
   }`;
 
 /** Checks a program and the package's declarations under each module resolution. */
-async function assertTypesResolve(cwd: string, tsc: string, resolutions: readonly string[], types: string) {
-  for (const file of ['typed.mts', 'typed.cts', 'typed.ts']) writeFileSync(join(cwd, file), typedProgram);
+async function assertTypesResolve(
+  cwd: string,
+  tsc: string,
+  resolutions: readonly string[],
+  types: string,
+) {
+  for (const file of ['typed.mts', 'typed.cts', 'typed.ts']) {
+    writeFileSync(join(cwd, file), typedProgram);
+  }
   for (const resolution of resolutions) {
     const module = { bundler: 'esnext', node10: 'commonjs' }[resolution] ?? resolution;
     const files = module === resolution ? ['typed.mts', 'typed.cts'] : ['typed.ts'];
-    const compilerOptions = { module, moduleResolution: resolution, target: 'es2022', strict: true, noEmit: true };
+    const compilerOptions = {
+      module,
+      moduleResolution: resolution,
+      target: 'es2022',
+      strict: true,
+      noEmit: true,
+    };
     const libraries = types === '' ? { types: [] } : { types: [types], lib: ['es2022'] };
-    const config = { compilerOptions: { ...compilerOptions, ...libraries, skipLibCheck: false }, files };
+    const config = {
+      compilerOptions: { ...compilerOptions, ...libraries, skipLibCheck: false },
+      files,
+    };
     writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify(config));
     await run([process.execPath, tsc], { cwd });
   }
@@ -111,7 +158,8 @@ async function assertTypesResolve(cwd: string, tsc: string, resolutions: readonl
 
 const ownTsc = resolve('node_modules/typescript/bin/tsc');
 
-test('the types resolve without @types/node', () => assertTypesResolve(project, ownTsc, ['nodenext', 'bundler'], ''));
+test('the types resolve without @types/node', () =>
+  assertTypesResolve(project, ownTsc, ['nodenext', 'bundler'], ''));
 
 test("the test broker's client, its handles and its messages fit a program that imports chasqui-client", async () => {
   const program = `
@@ -125,8 +173,17 @@ test("the test broker's client, its handles and its messages fit a program that 
       await client.queue('q').workBatch(many);
       await untilEmpty(own.queue('q'));
     }`;
-  for (const file of ['tested.mts', 'tested.cts']) writeFileSync(join(project, file), program);
-  const options = ['--ignoreConfig', '--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
+  for (const file of ['tested.mts', 'tested.cts']) {
+    writeFileSync(join(project, file), program);
+  }
+  const options = [
+    '--ignoreConfig',
+    '--noEmit',
+    '--strict',
+    '--skipLibCheck',
+    '--module',
+    'nodenext',
+  ];
   await run([process.execPath, ownTsc, ...options, 'tested.mts', 'tested.cts'], { cwd: project });
 });
 
@@ -134,9 +191,13 @@ test('each type of the REST API is the same as the one that TypeBox derives', as
   const packed = join(project, 'node_modules/chasqui-client/esm');
   const checks = globSync('proto/**/*.d.ts', { cwd: packed }).flatMap((file) => {
     const module = file.replace('.d.ts', '.js');
-    const names = readFileSync(join(packed, file), 'utf8').match(/(?<=^export type )\w+(?= = )/gm) ?? [];
-    const types = (name: string) => [packed, resolve('dist')].map((folder) => `import('${folder}/${module}').${name}`);
-    return names.map((name) => `'same' satisfies Compare<${types(name).join(', ')}, '${name} differs'>;`);
+    const names =
+      readFileSync(join(packed, file), 'utf8').match(/(?<=^export type )\w+(?= = )/gm) ?? [];
+    const types = (name: string) =>
+      [packed, resolve('dist')].map((folder) => `import('${folder}/${module}').${name}`);
+    return names.map(
+      (name) => `'same' satisfies Compare<${types(name).join(', ')}, '${name} differs'>;`,
+    );
   });
   assert.ok(checks.length > 50);
   const same = `
@@ -150,7 +211,10 @@ test('each type of the REST API is the same as the one that TypeBox derives', as
 if (isFullMatrix) {
   test('the types resolve in TypeScript 5 and 7, with and without @types/node', async () => {
     const withTypes = await newProject('with-types', tarball, '@types/node@20');
-    const oldTsc = join(await newProject('typescript', 'typescript@5'), 'node_modules/typescript/bin/tsc');
+    const oldTsc = join(
+      await newProject('typescript', 'typescript@5'),
+      'node_modules/typescript/bin/tsc',
+    );
     const resolutions = ['nodenext', 'node16', 'bundler', 'node10'];
     await assertTypesResolve(project, oldTsc, resolutions, '');
     await assertTypesResolve(withTypes, oldTsc, resolutions, 'node');
@@ -161,9 +225,16 @@ if (isFullMatrix) {
     const cwd = await newProject('whole', `git+file://${process.cwd()}`);
     await assertProgramsRun(cwd, ['node'], 'chasqui/client');
     await npmInstall(cwd, 'node@26');
-    const command = [await installNode('22.12.0'), 'node_modules/.bin/chasqui', '--version'] as const;
+    const command = [
+      await installNode('22.12.0'),
+      'node_modules/.bin/chasqui',
+      '--version',
+    ] as const;
     const XDG_CACHE_HOME = '/dev/null'; // A download would fail.
-    assert.match(await run(command, { cwd, env: { ...userEnv, XDG_CACHE_HOME } }), /^\d+\.\d+\.\d+/);
+    assert.match(
+      await run(command, { cwd, env: { ...userEnv, XDG_CACHE_HOME } }),
+      /^\d+\.\d+\.\d+/,
+    );
   });
 }
 

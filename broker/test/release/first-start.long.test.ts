@@ -22,7 +22,9 @@ const mebibytesMax = 235;
 /** When each compiled file was written. The generated ones are copied, not made. */
 function compiledFiles(folder: string): Map<string, number> {
   const files = readdirSync(join(folder, 'dist'), { recursive: true, withFileTypes: true });
-  const made = files.filter((file) => file.isFile() && !file.parentPath.endsWith(join('proto', 'generated')));
+  const made = files.filter(
+    (file) => file.isFile() && !file.parentPath.endsWith(join('proto', 'generated')),
+  );
   const paths = made.map(({ parentPath, name }) => join(parentPath, name));
   return new Map(paths.map((path) => [path, statSync(path).mtimeMs]));
 }
@@ -31,20 +33,31 @@ function compiledFiles(folder: string): Map<string, number> {
 async function startClone(name: string, PATH: string): Promise<string> {
   const cwd = await newClone(name);
   const home = newFolder(`${name}-home`);
-  const folders = { XDG_DATA_HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_CACHE_HOME: join(home, 'cache') };
+  const folders = {
+    XDG_DATA_HOME: home,
+    XDG_CONFIG_HOME: join(home, 'config'),
+    XDG_CACHE_HOME: join(home, 'cache'),
+  };
   const env = { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
   assert.match(await run(['./chasqui', '--version'], { cwd }).catch(String), 'Run npm start in');
   const printTime = stopwatch(name);
-  await whileServing(['npm', 'start'], { cwd, env, data: join(home, 'chasqui') }, async (address, output) => {
-    await waitUntil('the context is saved', () => output().includes('context '));
-    assert.match(output(), /downloading libraries.*the libraries are ready.*compiling/s);
-    await assertMessageArrives(['./chasqui'], { cwd, env });
-    printTime();
-    await assertServesDocs(address);
-  });
+  await whileServing(
+    ['npm', 'start'],
+    { cwd, env, data: join(home, 'chasqui') },
+    async (address, output) => {
+      await waitUntil('the context is saved', () => output().includes('context '));
+      assert.match(output(), /downloading libraries.*the libraries are ready.*compiling/s);
+      await assertMessageArrives(['./chasqui'], { cwd, env });
+      printTime();
+      await assertServesDocs(address);
+    },
+  );
   const compiled = compiledFiles(cwd);
   assert.ok(compiled.size > 100);
-  assert.not.match(await run(['sh', '-c', 'npm run prestart 2>&1'], { cwd, env }), /downloading|compiling/);
+  assert.not.match(
+    await run(['sh', '-c', 'npm run prestart 2>&1'], { cwd, env }),
+    /downloading|compiling/,
+  );
   assert.equal(compiledFiles(cwd), compiled, 'a second start compiles nothing');
   return cwd;
 }
@@ -53,7 +66,10 @@ let clone: Promise<string> | undefined;
 const startedClone = () => (clone ??= startClone('clone', userEnv.PATH!));
 
 test('npm start in a fresh clone installs little, reports its steps, delivers a message, and builds only once', async () => {
-  const mebibytes = Number.parseInt(await run(['du', '-sm', 'node_modules'], { cwd: await startedClone() }), 10);
+  const mebibytes = Number.parseInt(
+    await run(['du', '-sm', 'node_modules'], { cwd: await startedClone() }),
+    10,
+  );
   assert.ok(mebibytes <= mebibytesMax, `node_modules has ${mebibytes} MiB`);
 });
 
@@ -69,7 +85,10 @@ if (isFullMatrix) {
   });
 
   test('on the oldest Node that the broker supports, npm start downloads no other', async () => {
-    const cwd = await startClone('clone-on-24', `${dirname(await installNode('24.7.0'))}:${userEnv.PATH}`);
+    const cwd = await startClone(
+      'clone-on-24',
+      `${dirname(await installNode('24.7.0'))}:${userEnv.PATH}`,
+    );
     assert.not(existsSync(join(cwd, 'node_modules/node')));
   });
 }

@@ -35,8 +35,15 @@ const repository = once(async () => {
   const cwd = await newClone('repository');
   await run(['git', 'init'], { cwd });
   // npm clones several times, and git would compress all files for each clone.
-  const settings = { 'user.name': 'a', 'user.email': 'a@localhost', 'core.compression': '0', 'pack.window': '0' };
-  for (const setting of Object.entries(settings)) await run(['git', 'config', ...setting], { cwd });
+  const settings = {
+    'user.name': 'a',
+    'user.email': 'a@localhost',
+    'core.compression': '0',
+    'pack.window': '0',
+  };
+  for (const setting of Object.entries(settings)) {
+    await run(['git', 'config', ...setting], { cwd });
+  }
   await run(['sh', '-c', 'git add . && git commit -m a'], { cwd });
   return cwd;
 });
@@ -45,7 +52,9 @@ const sources = {
   'a git URL': async () => `git+file://${await repository()}`,
   'npm pack': once(async () => {
     const folder = newFolder('packed');
-    await run(['npm', 'pack', '--silent', '--pack-destination', folder], { cwd: await repository() });
+    await run(['npm', 'pack', '--silent', '--pack-destination', folder], {
+      cwd: await repository(),
+    });
     return join(folder, readdirSync(folder)[0]!);
   }),
 };
@@ -54,23 +63,46 @@ const sources = {
 async function installSystem({ node, npm }: System): Promise<string> {
   const folder = newFolder(`npm-${npm}`);
   await npmInstall(folder, '--prefix', folder, `npm@${npm}`);
-  return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(delimiter);
+  return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(
+    delimiter,
+  );
 }
 
-/** Runs the sample test of docs/workers.md, as an ES module and as CommonJS. It must leave no file behind. */
+/**
+ * Runs the sample test of docs/workers.md, as an ES module and as CommonJS. It must leave no file
+ * behind.
+ */
 async function assertTestBrokerRuns({ cwd, env }: Required<Place>): Promise<void> {
-  const [, sample] = /## Testing your program\n.*?```js\n(.*?)```/s.exec(readFileSync('docs/workers.md', 'utf8'))!;
+  const [, sample] = /## Testing your program\n.*?```js\n(.*?)```/s.exec(
+    readFileSync('docs/workers.md', 'utf8'),
+  )!;
   writeFileSync(join(cwd, 'orders.test.mjs'), sample!);
-  writeFileSync(join(cwd, 'orders.test.cjs'), sample!.replace(/^import (.*) from (.*);/gm, 'const $1 = require($2);'));
+  writeFileSync(
+    join(cwd, 'orders.test.cjs'),
+    sample!.replace(/^import (.*) from (.*);/gm, 'const $1 = require($2);'),
+  );
   const TMPDIR = join(cwd, 'tmp');
   mkdirSync(TMPDIR);
-  const command = ['node', '--test', '--test-reporter=tap', 'orders.test.mjs', 'orders.test.cjs'] as const;
+  const command = [
+    'node',
+    '--test',
+    '--test-reporter=tap',
+    'orders.test.mjs',
+    'orders.test.cjs',
+  ] as const;
   assert.match(await run(command, { cwd, env: { ...env, TMPDIR } }), '# pass 2\n');
   assert.equal(readdirSync(TMPDIR), []);
 }
 
-/** Runs the first sample of docs/programs.md with each import that the page names for the package `chasqui`. */
-async function assertSdkRuns(chasqui: string, address: string, place: Required<Place>): Promise<void> {
+/**
+ * Runs the first sample of docs/programs.md with each import that the page names for the package
+ * `chasqui`.
+ */
+async function assertSdkRuns(
+  chasqui: string,
+  address: string,
+  place: Required<Place>,
+): Promise<void> {
   const page = readFileSync('docs/programs.md', 'utf8');
   const sample = /```js\n(.*?)```/s.exec(page)![1]!;
   const [, forNode, forBrowser] = /^\| `chasqui` \|.*\| `(.+)` \| `(.+)` \|$/m.exec(page)!;
@@ -78,33 +110,63 @@ async function assertSdkRuns(chasqui: string, address: string, place: Required<P
   const options = JSON.stringify({ nodes: address, token: token.trim() });
   const programs = {
     'node.mjs': sample.replace('chasqui-client', forNode!),
-    'browser.mjs': sample.replace('chasqui-client', forBrowser!).replace('connect()', `connect(${options})`),
+    'browser.mjs': sample
+      .replace('chasqui-client', forBrowser!)
+      .replace('connect()', `connect(${options})`),
     'require.cjs': `console.log(typeof require('${forNode}').connect);`,
   };
   for (const [file, program] of Object.entries(programs)) {
     writeFileSync(join(place.cwd, file), program);
-    assert.match(await run(['node', file], place), file.endsWith('.cjs') ? /^function\n$/ : /^\d+-\d+\n$/);
+    assert.match(
+      await run(['node', file], place),
+      file.endsWith('.cjs') ? /^function\n$/ : /^\d+-\d+\n$/,
+    );
   }
 }
 
-async function assertInstallRuns(source: string, isGlobal: boolean, PATH: string, isTooOld: boolean): Promise<void> {
+async function assertInstallRuns(
+  source: string,
+  isGlobal: boolean,
+  PATH: string,
+  isTooOld: boolean,
+): Promise<void> {
   const cwd = newFolder('user');
-  const folders = { XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: join(cwd, 'config'), XDG_CACHE_HOME: join(cwd, 'cache') };
-  const place = { cwd, env: { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' } };
+  const folders = {
+    XDG_DATA_HOME: cwd,
+    XDG_CONFIG_HOME: join(cwd, 'config'),
+    XDG_CACHE_HOME: join(cwd, 'cache'),
+  };
+  const place = {
+    cwd,
+    env: { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
+  };
   const chasqui = join(cwd, isGlobal ? 'bin/chasqui' : 'node_modules/.bin/chasqui');
   try {
     writeFileSync(join(cwd, 'package.json'), '{}');
     const where = isGlobal ? ['-g', '--prefix', cwd] : [];
-    await run(['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...where, source], place);
-    if (isGlobal) symlinkSync('lib/node_modules', join(cwd, 'node_modules'));
-    await whileServing([chasqui, 'up'], { ...place, data: join(cwd, 'chasqui') }, async (address, output) => {
-      await waitUntil('the context is saved', () => output().includes('context '));
-      assert.is(/is too old\. Downloading Node/.test(output()), isTooOld, output());
-      await assertMessageArrives([chasqui], place);
-      await assertServesDocs(address);
-      await assertSdkRuns(chasqui, address, place);
-    });
-    assert.match(await run(['sh', '-c', '"$0" --version 2>&1', chasqui], place), /^[\d.]+\n$/, 'no second download');
+    await run(
+      ['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...where, source],
+      place,
+    );
+    if (isGlobal) {
+      symlinkSync('lib/node_modules', join(cwd, 'node_modules'));
+    }
+    await whileServing(
+      [chasqui, 'up'],
+      { ...place, data: join(cwd, 'chasqui') },
+      async (address, output) => {
+        await waitUntil('the context is saved', () => output().includes('context '));
+        assert.is(/is too old\. Downloading Node/.test(output()), isTooOld, output());
+        await assertMessageArrives([chasqui], place);
+        await assertServesDocs(address);
+        await assertSdkRuns(chasqui, address, place);
+      },
+    );
+    assert.match(
+      await run(['sh', '-c', '"$0" --version 2>&1', chasqui], place),
+      /^[\d.]+\n$/,
+      'no second download',
+    );
     await assertTestBrokerRuns(place);
   } finally {
     rmSync(cwd, { recursive: true });
@@ -115,7 +177,9 @@ for (const system of systems) {
   const path = once(() => installSystem(system));
   for (const [name, source] of Object.entries(sources)) {
     for (const isGlobal of [true, false]) {
-      if (!isFullMatrix && !(system === systems[0] && name === 'a git URL' && isGlobal)) continue;
+      if (!isFullMatrix && !(system === systems[0] && name === 'a git URL' && isGlobal)) {
+        continue;
+      }
       test(`on Node ${system.node}, chasqui up, the SDK and the test broker run after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
         assertInstallRuns(await source(), isGlobal, await path(), system.isTooOld));
     }

@@ -1,15 +1,28 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 
-/** The environment of a user's terminal: without the clone's programs, and without the variables of an npm script. */
+/**
+ * The environment of a user's terminal: without the clone's programs, and without the variables of
+ * an npm script.
+ */
 export const userEnv: NodeJS.ProcessEnv = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)|^NODE_COMPILE/.test(name))),
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_)|^NODE_COMPILE/.test(name)),
+  ),
   PATH: process.env
     .PATH!.split(delimiter)
     .filter((folder) => !folder.includes('node_modules'))
@@ -24,7 +37,11 @@ export interface Place {
 
 /** Runs a command and returns its output. Rejects with the output if the command fails. */
 export async function run([program, ...args]: Command, place: Place = {}): Promise<string> {
-  const running = promisify(execFile)(program, args, { env: userEnv, maxBuffer: 2 ** 26, ...place });
+  const running = promisify(execFile)(program, args, {
+    env: userEnv,
+    maxBuffer: 2 ** 26,
+    ...place,
+  });
   const { stdout } = await running.catch((error: Error & { stdout: string }) => {
     throw new Error(`${error.message}${error.stdout}`);
   });
@@ -43,16 +60,28 @@ export function newFolder(name: string): string {
 /** Copies the sources as a fresh clone has them, but with uncommitted changes. */
 export async function newClone(name: string): Promise<string> {
   const folder = newFolder(name);
-  const files = (await run(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'])).split('\0');
-  for (const file of files) if (existsSync(file)) cpSync(file, join(folder, file));
+  const files = (
+    await run(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'])
+  ).split('\0');
+  for (const file of files) {
+    if (existsSync(file)) {
+      cpSync(file, join(folder, file));
+    }
+  }
   return folder;
 }
 
-/** Runs `npm run release` for these packages, and returns their folder. The tests have built the program already. */
+/**
+ * Runs `npm run release` for these packages, and returns their folder. The tests have built the
+ * program already.
+ */
 export async function release(...names: readonly string[]): Promise<string> {
   const folder = newFolder('release');
-  const env = { ...userEnv, GZIP: '-1', DPKG_DEB_COMPRESSOR_LEVEL: '1' }; // The usual levels take three times as long.
-  await run(['npm', 'run', '--ignore-scripts', 'release', '--', '--out', folder, ...names], { env });
+  // The usual levels take three times as long.
+  const env = { ...userEnv, GZIP: '-1', DPKG_DEB_COMPRESSOR_LEVEL: '1' };
+  await run(['npm', 'run', '--ignore-scripts', 'release', '--', '--out', folder, ...names], {
+    env,
+  });
   return folder;
 }
 
@@ -68,7 +97,10 @@ export async function installNode(version: string): Promise<string> {
   return join(folder, 'node_modules', name, 'bin/node');
 }
 
-/** Runs `body` while a command serves from the folder `data`. The command must then end cleanly on SIGTERM. */
+/**
+ * Runs `body` while a command serves from the folder `data`. The command must then end cleanly on
+ * SIGTERM.
+ */
 export async function whileServing(
   [program, ...args]: Command,
   place: Place & { readonly data: string },
@@ -77,9 +109,15 @@ export async function whileServing(
   const child = spawn(program, args, { ...place, stdio: ['ignore', 'pipe', 'pipe'] });
   const ended = once(child, 'exit');
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (text) => (output += text));
+  }
   try {
-    const address = await waitUntil('the node is ready', () => readyAddress(child, place.data), slowly);
+    const address = await waitUntil(
+      'the node is ready',
+      () => readyAddress(child, place.data),
+      slowly,
+    );
     assert.is.not(address, 'ended', output);
     await body(address, () => output);
   } finally {
@@ -90,7 +128,9 @@ export async function whileServing(
 }
 
 async function readyAddress(child: ChildProcess, data: string): Promise<string | false> {
-  if (child.exitCode !== null || child.signalCode !== null) return 'ended';
+  if (child.exitCode !== null || child.signalCode !== null) {
+    return 'ended';
+  }
   const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8'));
   return (await fetch(`${address}/readyz`)).ok && address;
 }
@@ -99,7 +139,10 @@ async function readyAddress(child: ChildProcess, data: string): Promise<string |
 export async function assertMessageArrives(chasqui: Command, place: Place): Promise<void> {
   await run([...chasqui, 'queue', 'create', 'orders'], place);
   await run([...chasqui, 'queue', 'send', 'orders', '{"n":1}'], place);
-  assert.equal(JSON.parse(await run([...chasqui, 'queue', 'receive', 'orders', '--ack'], place)).payload, { n: 1 });
+  assert.equal(
+    JSON.parse(await run([...chasqui, 'queue', 'receive', 'orders', '--ack'], place)).payload,
+    { n: 1 },
+  );
 }
 
 /** Checks that a node has the script of the page /docs, with its licence. */
@@ -112,5 +155,8 @@ export async function assertServesDocs(address: string): Promise<void> {
 /** Starts a stopwatch. The returned function prints the time, to compare the packages. */
 export function stopwatch(name: string): () => void {
   const startedAt = performance.now();
-  return () => console.log(`${name}: first message after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
+  return () =>
+    console.log(
+      `${name}: first message after ${((performance.now() - startedAt) / 1000).toFixed(1)} s`,
+    );
 }

@@ -26,7 +26,9 @@ export class FaultInjector {
         this.#world.time.plan(soonMs, () => node.resume());
         return true;
       case 'cut one way': {
-        if (others.length === 0) return false;
+        if (others.length === 0) {
+          return false;
+        }
         const other = this.#world.random.pick(others);
         this.#world.network.cut(node.name, other);
         this.#world.time.plan(soonMs, () => this.#world.network.mend(node.name, other));
@@ -41,7 +43,9 @@ export class FaultInjector {
         return true;
       case 'mend':
         this.#world.network.mendAll();
-        for (const each of this.#nodes.values()) each.reconnect();
+        for (const each of this.#nodes.values()) {
+          each.reconnect();
+        }
         return true;
       case 'session lost':
         node.loseSession();
@@ -70,7 +74,10 @@ export class FaultInjector {
     }
   }
 
-  /** Destroys a store, within the protocol's guarantee: fewer than `minInSync` members may lose theirs. */
+  /**
+   * Destroys a store, within the protocol's guarantee: fewer than `minInSync` members may lose
+   * theirs.
+   */
   #loseStore(kind: 'wipe' | 'poison' | 'old copy', node: ReplicaNode): boolean {
     const { inSync, minInSync } = this.#world.coordinator.now.records.get(0)!.record;
     const isLost = (name: string, storageId: string) => {
@@ -79,50 +86,75 @@ export class FaultInjector {
     };
     const lost = inSync.filter((member) => isLost(member.node, member.storageId)).length;
     // This node counts too, because it may be about to become a member.
-    if (lost + 1 > minInSync - 1) return false;
+    if (lost + 1 > minInSync - 1) {
+      return false;
+    }
     if (kind === 'poison') {
       node.poison();
       return true;
     }
     node.crash(false);
-    if (kind === 'wipe') node.disk.wipe(`${node.name}#${this.#world.fresh()}`);
-    else node.restoreCopy();
+    if (kind === 'wipe') {
+      node.disk.wipe(`${node.name}#${this.#world.fresh()}`);
+    } else {
+      node.restoreCopy();
+    }
     this.#restartLater(node);
     return true;
   }
 
   #restartLater(node: ReplicaNode): void {
     this.#world.time.plan(this.#world.random.between(10, 6_000), () => {
-      if (!node.isUp) node.start();
+      if (!node.isUp) {
+        node.start();
+      }
     });
   }
 
   #move(): boolean {
     const versioned = this.#world.coordinator.now.records.get(0)!;
-    if (versioned.record.target !== undefined || this.#nodes.size <= this.#world.profile.copies) return false;
+    if (versioned.record.target !== undefined || this.#nodes.size <= this.#world.profile.copies) {
+      return false;
+    }
     const left = [...this.#nodes.keys()];
     const target = Array.from({ length: this.#world.profile.copies }, () =>
       left.splice(this.#world.random.between(0, left.length - 1), 1),
     ).flat();
-    this.#world.coordinator.propose(0, beginMove(versioned, target, `move ${this.#world.time.now}`), undefined);
+    this.#world.coordinator.propose(
+      0,
+      beginMove(versioned, target, `move ${this.#world.time.now}`),
+      undefined,
+    );
     return true;
   }
 
-  /** Rolls back a member's disk while another node leads. Without that leader, the loss could not be detected. */
+  /**
+   * Rolls back a member's disk while another node leads. Without that leader, the loss could not be
+   * detected.
+   */
   #rollBack(node: ReplicaNode): boolean {
     const canBeTold = () => {
       const { leader, inSync } = this.#world.coordinator.now.records.get(0)!.record;
-      const isServing = leader !== undefined && this.#nodes.get(leader)!.machine?.leading?.isServing;
+      const isServing =
+        leader !== undefined && this.#nodes.get(leader)!.machine?.leading?.isServing;
       const { storageId } = node.disk.state;
-      const isMember = inSync.some((member) => member.node === node.name && member.storageId === storageId);
-      const areWhole = [...this.#nodes.values()].every(({ machine, disk }) => machine && !disk.isRolledBack);
+      const isMember = inSync.some(
+        (member) => member.node === node.name && member.storageId === storageId,
+      );
+      const areWhole = [...this.#nodes.values()].every(
+        ({ machine, disk }) => machine && !disk.isRolledBack,
+      );
       return isServing && leader !== node.name && isMember && areWhole;
     };
-    if (!canBeTold()) return false;
+    if (!canBeTold()) {
+      return false;
+    }
     node.copyDisk();
     const { storageId } = node.disk.state;
     this.#world.time.plan(this.#world.random.between(100, 2_000), () => {
-      if (!canBeTold() || node.disk.state.storageId !== storageId) return;
+      if (!canBeTold() || node.disk.state.storageId !== storageId) {
+        return;
+      }
       node.crash(true);
       node.rollBack(this.#world.checker.committed.length);
       node.start();

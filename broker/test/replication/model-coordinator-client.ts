@@ -12,7 +12,12 @@ import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import { copyOf } from '../rig/copy-of.ts';
 import { instantMs } from '../simulation/virtual-time.ts';
-import type { CoordinatorState, ModelCoordinator, Registration, Topic } from './model-coordinator.ts';
+import type {
+  CoordinatorState,
+  ModelCoordinator,
+  Registration,
+  Topic,
+} from './model-coordinator.ts';
 
 interface Connection {
   isOpen: boolean;
@@ -34,10 +39,14 @@ export class ModelCoordinatorClient implements Coordinator {
   #connection: Connection = { isOpen: true };
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   #registration: Registration | undefined;
-  /** The incarnation of this session. Undefined before the registration and after the session ends. */
+  /**
+   * The incarnation of this session. Undefined before the registration and after the session ends.
+   */
   #incarnation: string | undefined;
   #lastIncarnation: string | undefined;
-  /** The incarnation that the process knows. It lags if the notification was lost with a connection. */
+  /**
+   * The incarnation that the process knows. It lags if the notification was lost with a connection.
+   */
   #toldIncarnation: string | undefined;
   #sessions = 1;
   #isOpened = false;
@@ -77,14 +86,21 @@ export class ModelCoordinatorClient implements Coordinator {
     announce: (announcement, report, answer) =>
       this.#ask(() => {
         const { announced } = this.#shared;
-        if (announcement === undefined) announced.delete(this.node);
-        else announced.set(this.node, { announcement, report: report && copyOf(report), owner: this });
+        if (announcement === undefined) {
+          announced.delete(this.node);
+        } else {
+          announced.set(this.node, { announcement, report: report && copyOf(report), owner: this });
+        }
         return 'done' as const;
       }, answer),
-    request: (request, answer) => this.#ask(() => this.#shared.request(request, this) ?? ('done' as const), answer),
+    request: (request, answer) =>
+      this.#ask(() => this.#shared.request(request, this) ?? ('done' as const), answer),
     readReports: ({ id }, answer) => {
       const all = () => [...this.#shared.announced.values()];
-      this.#ask(() => all().flatMap((one) => (one.announcement.answered === id ? [one.report!] : [])), answer);
+      this.#ask(
+        () => all().flatMap((one) => (one.announcement.answered === id ? [one.report!] : [])),
+        answer,
+      );
     },
     recover: (change, answer) => this.#attempt(() => this.#shared.recover(change), answer),
   };
@@ -115,26 +131,37 @@ export class ModelCoordinatorClient implements Coordinator {
   /** Breaks the connection. The session expires unless it is mended in time. */
   cut(): void {
     // A client that is not open has no connection to lose.
-    if (!this.#isOpened || !this.#connection.isOpen) return;
+    if (!this.#isOpened || !this.#connection.isOpen) {
+      return;
+    }
     this.#connection.isOpen = false;
     const { time, faults } = this.#shared;
     const cut = this.#connection;
     time.plan(this.#shared.delay(), () => {
-      if (this.#connection === cut) this.#tell({ type: 'session', state: 'suspended' });
+      if (this.#connection === cut) {
+        this.#tell({ type: 'session', state: 'suspended' });
+      }
     });
     time.plan(faults.sessionTimeoutMs, () => {
-      if (this.#connection === cut) this.#expire();
+      if (this.#connection === cut) {
+        this.#expire();
+      }
     });
   }
 
   /** Reconnects: in the old session if it is still alive, otherwise in a new one. */
   mend(): void {
-    if (this.#connection.isOpen || this.#hear === undefined) return;
+    if (this.#connection.isOpen || this.#hear === undefined) {
+      return;
+    }
     this.#connection = { isOpen: true };
     const goOn = () => {
       const isRegistered = this.#registration === undefined || this.#incarnation !== undefined;
-      if (this.#isExpired || !isRegistered) this.#beginSession();
-      else this.#resume();
+      if (this.#isExpired || !isRegistered) {
+        this.#beginSession();
+      } else {
+        this.#resume();
+      }
     };
     const trusts = this.#guard?.();
     this.#isUnchecked = trusts !== undefined;
@@ -144,21 +171,32 @@ export class ModelCoordinatorClient implements Coordinator {
     }
     const connection = this.#connection;
     this.#shared.time.plan(this.#shared.delay(), () => {
-      if (!connection.isOpen) return;
+      if (!connection.isOpen) {
+        return;
+      }
       this.#isUnchecked = !trusts(this.#shared.view);
-      if (this.#isUnchecked) this.#tellLater({ type: 'distrusted' });
-      else goOn();
+      if (this.#isUnchecked) {
+        this.#tellLater({ type: 'distrusted' });
+      } else {
+        goOn();
+      }
     });
   }
 
   /** Ends the session on the server. The client learns of it at once. */
   expire(): void {
-    if (!this.#isOpened) return;
+    if (!this.#isOpened) {
+      return;
+    }
     this.cut();
     this.#expire();
   }
 
-  register(store: StoreIdentity, address: string, answer: (outcome: RegistrationOutcome) => void): void {
+  register(
+    store: StoreIdentity,
+    address: string,
+    answer: (outcome: RegistrationOutcome) => void,
+  ): void {
     this.#insist(() => {
       const incarnation = `${store.storageId}-${store.bootSequence}-${this.#sessions}`;
       const registration = { store, address, zone: this.#zone };
@@ -172,7 +210,11 @@ export class ModelCoordinatorClient implements Coordinator {
       // The process may have a newer incarnation by the time this answer arrives.
       return () => {
         this.#toldIncarnation = this.#lastIncarnation;
-        answer(outcome.type === 'registered' ? { ...outcome, incarnation: this.#lastIncarnation! } : outcome);
+        answer(
+          outcome.type === 'registered'
+            ? { ...outcome, incarnation: this.#lastIncarnation! }
+            : outcome,
+        );
       };
     });
   }
@@ -216,12 +258,18 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 
   watch(partition: number): void {
-    if (this.#watched.has(partition)) return;
+    if (this.#watched.has(partition)) {
+      return;
+    }
     this.#watched.add(partition);
     this.notice(partition, 0);
   }
 
-  read(partition: number, isCurrent: boolean, answer: (versioned: VersionedRecord | undefined) => void): void {
+  read(
+    partition: number,
+    isCurrent: boolean,
+    answer: (versioned: VersionedRecord | undefined) => void,
+  ): void {
     this.#exchange(() => {
       const { records } = this.#look(0, isCurrent);
       this.#later(() => answer(records.get(partition)));
@@ -256,29 +304,45 @@ export class ModelCoordinatorClient implements Coordinator {
 
   /** Fires a watch. Changes before the following read are merged into one event. */
   notice(topic: Topic, sequence: number): void {
-    if (topic === 'recovery' && this.#guard === undefined) return;
-    if (topic === 'cluster' && !this.#shared.wasRaised) return;
-    if (this.#hear === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) return;
+    if (topic === 'recovery' && this.#guard === undefined) {
+      return;
+    }
+    if (topic === 'cluster' && !this.#shared.wasRaised) {
+      return;
+    }
+    if (this.#hear === undefined || (typeof topic === 'number' && !this.#watched.has(topic))) {
+      return;
+    }
     const expected = this.#noticed.get(topic);
     this.#noticed.set(topic, Math.max(expected ?? 0, sequence));
-    if (expected === undefined) this.#later(() => this.#exchange(() => this.#fetch(topic)));
+    if (expected === undefined) {
+      this.#later(() => this.#exchange(() => this.#fetch(topic)));
+    }
   }
 
   #fetch(topic: Topic): void {
     const state = this.#look(this.#noticed.get(topic) ?? 0, false);
     this.#noticed.delete(topic);
     const event = eventOf(topic, state);
-    if (event !== undefined) this.#tellLater(event);
+    if (event !== undefined) {
+      this.#tellLater(event);
+    }
     // A stale server catches up, and then fires its watch.
     const { sequence } = this.#shared.now;
-    if (state.sequence < sequence) this.notice(topic, sequence);
-    if (topic === 'controller' && state.seat === undefined && this.#incarnation !== undefined) this.#run();
+    if (state.sequence < sequence) {
+      this.notice(topic, sequence);
+    }
+    if (topic === 'controller' && state.seat === undefined && this.#incarnation !== undefined) {
+      this.#run();
+    }
   }
 
   /** Tries to become the controller. `from` is the epoch of the controller to replace. */
   #run(from?: number): void {
     this.#exchange(() => {
-      if (this.#incarnation !== undefined) this.#shared.takeSeat(this.node, this.#incarnation, from);
+      if (this.#incarnation !== undefined) {
+        this.#shared.takeSeat(this.node, this.#incarnation, from);
+      }
     });
   }
 
@@ -299,19 +363,25 @@ export class ModelCoordinatorClient implements Coordinator {
     const session = this.#sessions;
     time.plan(faults.sessionTimeoutMs, () => once('unknown'));
     time.plan(this.#shared.delay(), () => {
-      if (this.#isExpired || session !== this.#sessions) return;
+      if (this.#isExpired || session !== this.#sessions) {
+        return;
+      }
       const outcome = work();
       this.#seen = this.#shared.now.sequence;
-      if (!this.#shared.isHealed && this.#shared.random.chance(faults.lostAnswer))
+      if (!this.#shared.isHealed && this.#shared.random.chance(faults.lostAnswer)) {
         time.plan(this.#shared.delay(), () => once('unknown'));
-      else this.#later(() => once(outcome));
+      } else {
+        this.#later(() => once(outcome));
+      }
     });
   }
 
   #once<T>(answer: (value: T) => void): (value: T) => void {
     let isAnswered = false;
     return (value) => {
-      if (!isAnswered && this.#hear !== undefined) answer(value);
+      if (!isAnswered && this.#hear !== undefined) {
+        answer(value);
+      }
       isAnswered = true;
     };
   }
@@ -333,18 +403,28 @@ export class ModelCoordinatorClient implements Coordinator {
     this.#exchange(() => {
       call.result ??= call.work();
       this.#later(() => {
-        if (this.#insistent.delete(call)) call.result!();
+        if (this.#insistent.delete(call)) {
+          call.result!();
+        }
       });
     });
   }
 
   #expire(): void {
-    if (this.#isExpired) return;
+    if (this.#isExpired) {
+      return;
+    }
     this.#isExpired = true;
     this.#shared.removeEphemerals(this);
     // The state may have been replaced, so an answer that was on its way is asked for again.
-    for (const call of this.#insistent) if (!call.isKept) call.result = undefined;
-    if (this.#incarnation !== undefined) this.#shared.expire(this.node, this.#incarnation);
+    for (const call of this.#insistent) {
+      if (!call.isKept) {
+        call.result = undefined;
+      }
+    }
+    if (this.#incarnation !== undefined) {
+      this.#shared.expire(this.node, this.#incarnation);
+    }
     this.#incarnation = undefined;
   }
 
@@ -379,21 +459,35 @@ export class ModelCoordinatorClient implements Coordinator {
       this.#tellLater({ type: 'registered', incarnation });
     }
     this.#tellLater({ type: 'session', state: 'reachable' });
-    for (const call of this.#insistent) this.#try(call);
+    for (const call of this.#insistent) {
+      this.#try(call);
+    }
     this.#noticeAll();
   }
 
   #noticeAll(): void {
     this.#noticed.clear();
-    for (const topic of ['cluster', ...this.#watched, 'nodes', 'controller', 'placement', 'recovery'] as const)
+    for (const topic of [
+      'cluster',
+      ...this.#watched,
+      'nodes',
+      'controller',
+      'placement',
+      'recovery',
+    ] as const) {
       this.notice(topic, 0);
+    }
   }
 
   #exchange(work: () => void): void {
     const connection = this.#connection;
-    if (!connection.isOpen || this.#isUnchecked) return;
+    if (!connection.isOpen || this.#isUnchecked) {
+      return;
+    }
     this.#shared.time.plan(this.#shared.delay(), () => {
-      if (connection.isOpen) work();
+      if (connection.isOpen) {
+        work();
+      }
     });
   }
 
@@ -402,8 +496,12 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 
   #tell(event: CoordinatorEvent): void {
-    if (event.type === 'record' && !this.#watched.has(event.partition)) return;
-    if (event.type === 'registered') this.#toldIncarnation = event.incarnation;
+    if (event.type === 'record' && !this.#watched.has(event.partition)) {
+      return;
+    }
+    if (event.type === 'registered') {
+      this.#toldIncarnation = event.incarnation;
+    }
     this.#hear?.(event);
   }
 
@@ -413,7 +511,9 @@ export class ModelCoordinatorClient implements Coordinator {
     const connection = this.#connection;
     this.#answeredAt = Math.max(time.now + this.#shared.delay(), this.#answeredAt + instantMs);
     time.plan(this.#answeredAt - time.now, () => {
-      if (connection.isOpen) tell();
+      if (connection.isOpen) {
+        tell();
+      }
     });
   }
 }
@@ -430,9 +530,15 @@ function eventOf(
     };
     return { type: 'nodes', nodes, absent: new Map(absent.map((node) => [node, describe(node)])) };
   }
-  if (topic === 'cluster') return cluster && { type: 'cluster', cluster };
-  if (topic === 'controller') return { type: 'controller', seat };
-  if (topic === 'placement' || topic === 'recovery') return { type: topic };
+  if (topic === 'cluster') {
+    return cluster && { type: 'cluster', cluster };
+  }
+  if (topic === 'controller') {
+    return { type: 'controller', seat };
+  }
+  if (topic === 'placement' || topic === 'recovery') {
+    return { type: topic };
+  }
   const versioned = records.get(topic);
   return versioned === undefined ? undefined : { type: 'record', partition: topic, versioned };
 }

@@ -1,5 +1,8 @@
 import { test } from 'uvu';
-import { type CoordinatorKind, coordinatorContract } from '../../cluster/test/coordinator-contract.ts';
+import {
+  type CoordinatorKind,
+  coordinatorContract,
+} from '../../cluster/test/coordinator-contract.ts';
 import { Random } from '../simulation/random.ts';
 import { VirtualTime } from '../simulation/virtual-time.ts';
 import { ModelCoordinator } from './model-coordinator.ts';
@@ -17,7 +20,9 @@ const kind: CoordinatorKind = {
       connect: (node) => new ModelCoordinatorClient(node, model),
       async until(what, condition) {
         for (let steps = 0; !condition(); steps++) {
-          if (time.isEmpty || steps === stepsMax) throw new Error(`it never comes that ${what}`);
+          if (time.isEmpty || steps === stepsMax) {
+            throw new Error(`it never comes that ${what}`);
+          }
           time.step();
         }
       },

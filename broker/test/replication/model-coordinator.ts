@@ -5,7 +5,11 @@ import type {
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import type {
+  Announcement,
+  CoordinatorView,
+  RecoveryRequest,
+} from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
@@ -68,22 +72,35 @@ export interface CoordinatorWatch {
 /** The most changes that a stale server may lack. */
 const statesBehind = 4;
 
-/** ZooKeeper as far as the protocol can see it: one order of changes, sessions, stale reads, lost answers. */
+/**
+ * ZooKeeper as far as the protocol can see it: one order of changes, sessions, stale reads, lost
+ * answers.
+ */
 export class ModelCoordinator {
   readonly time: VirtualTime;
   readonly random: Random;
   faults: CoordinatorFaults;
   readonly #watch: CoordinatorWatch;
-  readonly clients = new Set<{ readonly node: string; expire(): void; notice(topic: Topic, sequence: number): void }>();
+  readonly clients = new Set<{
+    readonly node: string;
+    expire(): void;
+    notice(topic: Topic, sequence: number): void;
+  }>();
   /** The recent states, newest last. */
   #history: CoordinatorState[];
   /** Turns off all faults. */
   isHealed = false;
   /** The state of a new coordinator. */
   readonly empty: CoordinatorState;
-  /** Whether the copies were ever raised. Until then no client reads the settings again, as they cannot have changed. */
+  /**
+   * Whether the copies were ever raised. Until then no client reads the settings again, as they
+   * cannot have changed.
+   */
   wasRaised = false;
-  readonly announced = new Map<string, Ephemeral<{ announcement: Announcement; report: StoreReport | undefined }>>();
+  readonly announced = new Map<
+    string,
+    Ephemeral<{ announcement: Announcement; report: StoreReport | undefined }>
+  >();
   #request: Ephemeral<{ request: RecoveryRequest }> | undefined;
 
   constructor(
@@ -125,7 +142,9 @@ export class ModelCoordinator {
   /** Reads the state. It may be stale, but never older than sequence `from`. */
   look(from: number, isCurrent: boolean): CoordinatorState {
     const newest = this.#history.length - 1;
-    if (isCurrent || this.isHealed || !this.random.chance(this.faults.staleRead)) return this.now;
+    if (isCurrent || this.isHealed || !this.random.chance(this.faults.staleRead)) {
+      return this.now;
+    }
     const oldest = this.#history.findIndex(({ sequence }) => sequence >= from);
     return this.#history[this.random.between(Math.max(0, oldest), newest)]!;
   }
@@ -134,31 +153,55 @@ export class ModelCoordinator {
     return this.isHealed ? 1 : this.random.next() * this.faults.delayMs;
   }
 
-  register(node: string, { store, address, zone }: Registration, incarnation: string): RegistrationOutcome {
+  register(
+    node: string,
+    { store, address, zone }: Registration,
+    incarnation: string,
+  ): RegistrationOutcome {
     const { stores, nodes, draining } = this.now;
     const owner = ownerOfForeignStore(store, node, stores);
-    if (owner !== undefined) return { type: 'foreignStore', node: owner };
+    if (owner !== undefined) {
+      return { type: 'foreignStore', node: owner };
+    }
     const reason = reasonForNewStorageId(store, stores.get(node));
-    if (reason !== undefined) return { type: 'newStorageId', reason };
+    if (reason !== undefined) {
+      return { type: 'newStorageId', reason };
+    }
     const by = nodes.get(node);
-    if (by !== undefined && by.storageId !== store.storageId) return { type: 'taken', by };
-    if (by !== undefined) this.expire(node, by.incarnation);
+    if (by !== undefined && by.storageId !== store.storageId) {
+      return { type: 'taken', by };
+    }
+    if (by !== undefined) {
+      this.expire(node, by.incarnation);
+    }
     const { storageId, bootSequence } = store;
     const boot = store.boots?.at(-1);
     const registered: RegisteredStore = { storageId, bootSequence, boot, isPoisoned: false };
     this.#change({ stores: new Map(this.now.stores).set(node, registered) }, []);
-    this.#enter(node, { incarnation, storageId, address, isDraining: draining.has(node), ...(zone && { zone }) });
+    this.#enter(node, {
+      incarnation,
+      storageId,
+      address,
+      isDraining: draining.has(node),
+      ...(zone && { zone }),
+    });
     return { type: 'registered', incarnation };
   }
 
   /** Registers a process in a new session. Returns the reason if that is refused. */
-  registerAgain(node: string, { store, address, zone }: Registration, incarnation: string): string | undefined {
+  registerAgain(
+    node: string,
+    { store, address, zone }: Registration,
+    incarnation: string,
+  ): string | undefined {
     const registered = this.now.stores.get(node);
     const { storageId, bootSequence } = store;
     if (registered?.storageId !== storageId || registered.bootSequence !== bootSequence) {
       return `store ${registered?.storageId} is registered, opened ${registered?.bootSequence} times`;
     }
-    if (registered.isPoisoned) return 'the store was given up';
+    if (registered.isPoisoned) {
+      return 'the store was given up';
+    }
     this.#enter(node, {
       incarnation,
       storageId,
@@ -171,34 +214,54 @@ export class ModelCoordinator {
 
   poison(node: string, storageId: string): void {
     const store = this.now.stores.get(node);
-    if (store?.storageId !== storageId) return;
-    this.#change({ stores: new Map(this.now.stores).set(node, { ...store, isPoisoned: true }) }, []);
+    if (store?.storageId !== storageId) {
+      return;
+    }
+    this.#change(
+      { stores: new Map(this.now.stores).set(node, { ...store, isPoisoned: true }) },
+      [],
+    );
   }
 
   /** Ends the session of an incarnation. */
   expire(node: string, incarnation: string): void {
-    if (this.now.nodes.get(node)?.incarnation !== incarnation) return;
+    if (this.now.nodes.get(node)?.incarnation !== incarnation) {
+      return;
+    }
     const nodes = new Map(this.now.nodes);
     nodes.delete(node);
     const { seat } = this.now;
-    if (seat?.incarnation !== incarnation) this.#change({ nodes }, ['nodes']);
-    else this.#change({ nodes, seat: undefined }, ['nodes', 'controller']);
+    if (seat?.incarnation !== incarnation) {
+      this.#change({ nodes }, ['nodes']);
+    } else {
+      this.#change({ nodes, seat: undefined }, ['nodes', 'controller']);
+    }
   }
 
   /** Tries to make a node the controller. `from` is the epoch of the controller to replace. */
   takeSeat(node: string, incarnation: string, from?: number): void {
     const { seat, nodes, controllerEpoch } = this.now;
-    if (seat?.controllerEpoch !== from || nodes.get(node)?.incarnation !== incarnation) return;
+    if (seat?.controllerEpoch !== from || nodes.get(node)?.incarnation !== incarnation) {
+      return;
+    }
     const next = controllerEpoch + 1;
-    this.#change({ seat: { node, incarnation, controllerEpoch: next }, controllerEpoch: next }, ['controller']);
+    this.#change({ seat: { node, incarnation, controllerEpoch: next }, controllerEpoch: next }, [
+      'controller',
+    ]);
   }
 
   drain(node: string, isDraining: boolean): void {
     const draining = new Set(this.now.draining);
-    if (isDraining) draining.add(node);
-    else draining.delete(node);
+    if (isDraining) {
+      draining.add(node);
+    } else {
+      draining.delete(node);
+    }
     const live = this.now.nodes.get(node);
-    const nodes = live === undefined ? this.now.nodes : new Map(this.now.nodes).set(node, { ...live, isDraining });
+    const nodes =
+      live === undefined
+        ? this.now.nodes
+        : new Map(this.now.nodes).set(node, { ...live, isDraining });
     this.#change({ draining, nodes }, ['nodes']);
   }
 
@@ -207,15 +270,21 @@ export class ModelCoordinator {
     records: ReadonlyMap<number, PartitionRecord>,
     history = firstTimeline,
   ): 'done' | 'refused' {
-    if (this.now.cluster !== undefined) return 'refused';
+    if (this.now.cluster !== undefined) {
+      return 'refused';
+    }
     this.#change({ cluster, history }, []);
-    for (const [partition, record] of records) this.propose(partition, { version: 0, record, alive: [] }, undefined);
+    for (const [partition, record] of records) {
+      this.propose(partition, { version: 0, record, alive: [] }, undefined);
+    }
     return 'done';
   }
 
   raiseCopies(copies: number): 'done' | 'refused' {
     const { cluster } = this.now;
-    if (cluster === undefined) return 'refused';
+    if (cluster === undefined) {
+      return 'refused';
+    }
     this.wasRaised = true;
     this.#change({ cluster: withCopies(cluster, copies) }, ['cluster']);
     return 'done';
@@ -228,9 +297,15 @@ export class ModelCoordinator {
   ): 'done' | 'refused' {
     const { records, nodes } = this.now;
     const before = records.get(partition);
-    if (version !== (before?.version ?? 0)) return 'refused';
-    if (controllerEpoch !== undefined && controllerEpoch !== this.now.controllerEpoch) return 'refused';
-    if (alive.some(({ node, incarnation }) => nodes.get(node)?.incarnation !== incarnation)) return 'refused';
+    if (version !== (before?.version ?? 0)) {
+      return 'refused';
+    }
+    if (controllerEpoch !== undefined && controllerEpoch !== this.now.controllerEpoch) {
+      return 'refused';
+    }
+    if (alive.some(({ node, incarnation }) => nodes.get(node)?.incarnation !== incarnation)) {
+      return 'refused';
+    }
     const after = { version: version + 1, record };
     const isPlacement = before?.record.replicas.join() !== record.replicas.join();
     const topics: Topic[] = isPlacement ? [partition, 'placement'] : [partition];
@@ -246,7 +321,9 @@ export class ModelCoordinator {
 
   stamp(node: string, incarnation: string | undefined): number | undefined {
     const { nodes, stamps } = this.now;
-    if (incarnation === undefined || nodes.get(node)?.incarnation !== incarnation) return undefined;
+    if (incarnation === undefined || nodes.get(node)?.incarnation !== incarnation) {
+      return undefined;
+    }
     const stamp = (stamps.get(node) ?? 0) + 1;
     this.#change({ stamps: new Map(stamps).set(node, stamp) }, []);
     return stamp;
@@ -259,8 +336,14 @@ export class ModelCoordinator {
 
   /** Removes the request and the announcement of a session that has ended. */
   removeEphemerals(owner: object): void {
-    for (const [node, announced] of this.announced) if (announced.owner === owner) this.announced.delete(node);
-    if (this.#request?.owner !== owner) return;
+    for (const [node, announced] of this.announced) {
+      if (announced.owner === owner) {
+        this.announced.delete(node);
+      }
+    }
+    if (this.#request?.owner !== owner) {
+      return;
+    }
     this.#request = undefined;
     this.#change({}, ['recovery']);
   }
@@ -268,12 +351,16 @@ export class ModelCoordinator {
   /** Whether `recover` would carry out this change now. */
   accepts({ request, records }: RecoveryChange): boolean {
     const versionOf = (partition: number) => this.now.records.get(partition)?.version ?? 0;
-    const isCurrent = [...records].every(([partition, { version }]) => version === versionOf(partition));
+    const isCurrent = [...records].every(
+      ([partition, { version }]) => version === versionOf(partition),
+    );
     return isCurrent && this.#request?.request.id === request.id;
   }
 
   recover(change: RecoveryChange): 'done' | 'refused' {
-    if (!this.accepts(change)) return 'refused';
+    if (!this.accepts(change)) {
+      return 'refused';
+    }
     const { request, cluster, history, records, expected } = change;
     this.#request = undefined;
     const { nodes, controllerEpoch } = this.now;
@@ -286,18 +373,41 @@ export class ModelCoordinator {
       controllerEpoch: controllerEpoch + 1,
     };
     const isWhole = request.partitions === undefined;
-    this.#change({ history, ...(isWhole && forgotten) }, ['recovery', 'cluster', 'placement', 'nodes', 'controller']);
-    for (const [partition, versioned] of records) this.propose(partition, { ...versioned, alive: [] }, undefined);
+    this.#change({ history, ...(isWhole && forgotten) }, [
+      'recovery',
+      'cluster',
+      'placement',
+      'nodes',
+      'controller',
+    ]);
+    for (const [partition, versioned] of records) {
+      this.propose(partition, { ...versioned, alive: [] }, undefined);
+    }
     this.#history = [this.now];
-    for (const client of this.clients) if (isWhole && nodes.has(client.node)) client.expire();
+    for (const client of this.clients) {
+      if (isWhole && nodes.has(client.node)) {
+        client.expire();
+      }
+    }
     return 'done';
   }
 
   /** Restores a backup of the coordinator's data, which ends every session. */
-  restore({ cluster, records, stores, known, draining, zones, history, stamps }: CoordinatorState): void {
+  restore({
+    cluster,
+    records,
+    stores,
+    known,
+    draining,
+    zones,
+    history,
+    stamps,
+  }: CoordinatorState): void {
     this.#change({ cluster, records, stores, known, draining, zones, history, stamps }, []);
     this.#history = [this.now];
-    for (const client of this.clients) client.expire();
+    for (const client of this.clients) {
+      client.expire();
+    }
   }
 
   #enter(node: string, live: RegisteredNode): void {
@@ -309,7 +419,13 @@ export class ModelCoordinator {
   #change(changes: Partial<CoordinatorState>, topics: readonly Topic[]): void {
     const sequence = this.now.sequence + 1;
     this.#history.push({ ...this.now, ...changes, sequence });
-    if (this.#history.length > statesBehind + 1) this.#history.shift();
-    for (const client of this.clients) for (const topic of topics) client.notice(topic, sequence);
+    if (this.#history.length > statesBehind + 1) {
+      this.#history.shift();
+    }
+    for (const client of this.clients) {
+      for (const topic of topics) {
+        client.notice(topic, sequence);
+      }
+    }
   }
 }

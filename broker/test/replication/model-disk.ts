@@ -90,7 +90,9 @@ export class ModelDisk {
     const epochs = new EpochStarts(this.state.starts);
     let { end } = this.state;
     if (write.type === 'truncate') {
-      for (let offset = write.end; offset < end; offset++) rows.delete(offset);
+      for (let offset = write.end; offset < end; offset++) {
+        rows.delete(offset);
+      }
       epochs.truncate(write.end);
       end = write.end;
     } else if (write.type === 'append') {
@@ -100,15 +102,34 @@ export class ModelDisk {
         end = row.offset + 1;
       }
     }
-    const leaderEpoch = Math.max(this.state.leaderEpoch, write.type === 'truncate' ? 0 : write.leaderEpoch);
+    const leaderEpoch = Math.max(
+      this.state.leaderEpoch,
+      write.type === 'truncate' ? 0 : write.leaderEpoch,
+    );
     const noted = Math.min(Math.max(this.state.highWatermark, highWatermark), end);
-    this.state = { ...this.state, rows, starts: [...epochs.starts], end, leaderEpoch, highWatermark: noted };
+    this.state = {
+      ...this.state,
+      rows,
+      starts: [...epochs.starts],
+      end,
+      leaderEpoch,
+      highWatermark: noted,
+    };
   }
 
   prune(floor: number): void {
-    if (floor <= this.state.floor) return;
-    const rows = new Map([...this.state.rows].filter(([offset, row]) => offset >= floor || isRetained(row)));
-    this.state = { ...this.state, rows, floor, highWatermark: Math.max(this.state.highWatermark, floor) };
+    if (floor <= this.state.floor) {
+      return;
+    }
+    const rows = new Map(
+      [...this.state.rows].filter(([offset, row]) => offset >= floor || isRetained(row)),
+    );
+    this.state = {
+      ...this.state,
+      rows,
+      floor,
+      highWatermark: Math.max(this.state.highWatermark, floor),
+    };
   }
 
   /** Replaces the log with a snapshot. The disk keeps its identity. */

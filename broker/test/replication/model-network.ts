@@ -15,7 +15,10 @@ export interface NetworkEnd<Message> {
   disconnected(node: string): void;
 }
 
-/** A network that delays, loses, duplicates and reorders messages. Each direction of a link can be cut. */
+/**
+ * A network that delays, loses, duplicates and reorders messages. Each direction of a link can be
+ * cut.
+ */
 export class ModelNetwork<Message> {
   readonly #time: VirtualTime;
   readonly #random: Random;
@@ -35,7 +38,9 @@ export class ModelNetwork<Message> {
   join(node: string, end: NetworkEnd<Message>): void {
     this.#ends.set(node, end);
     for (const [other, otherEnd] of this.#ends) {
-      if (other === node) continue;
+      if (other === node) {
+        continue;
+      }
       this.#tell(() => this.#ends.get(node) === end && end.connected(other));
       this.#tell(() => this.#ends.get(other) === otherEnd && otherEnd.connected(node));
     }
@@ -44,38 +49,62 @@ export class ModelNetwork<Message> {
   /** Removes a dead process. With `isHeard`, its peers see the disconnection after a delay. */
   leave(node: string, isHeard: boolean): void {
     this.#ends.delete(node);
-    if (!isHeard) return;
-    for (const [other, end] of this.#ends) this.#tell(() => this.#ends.get(other) === end && end.disconnected(node));
+    if (!isHeard) {
+      return;
+    }
+    for (const [other, end] of this.#ends) {
+      this.#tell(() => this.#ends.get(other) === end && end.disconnected(node));
+    }
   }
 
   send(from: string, to: string, message: Message): void {
     const faults = this.#faults;
-    if (this.#cuts.has(`${from} ${to}`)) return;
-    if (!this.isHealed && this.#random.chance(faults.lost)) return;
+    if (this.#cuts.has(`${from} ${to}`)) {
+      return;
+    }
+    if (!this.isHealed && this.#random.chance(faults.lost)) {
+      return;
+    }
     const times = !this.isHealed && this.#random.chance(faults.doubled) ? 2 : 1;
     const sender = this.#ends.get(from);
     for (let time = 0; time < times; time++) {
       this.#time.plan(this.#arrival(from, to) - this.#time.now, () => {
-        if (this.#cuts.has(`${from} ${to}`)) return;
+        if (this.#cuts.has(`${from} ${to}`)) {
+          return;
+        }
         // A message from a dead process may still arrive.
-        if (sender !== undefined) this.#ends.get(to)?.receive(from, message);
+        if (sender !== undefined) {
+          this.#ends.get(to)?.receive(from, message);
+        }
       });
     }
   }
 
-  /** Delivers a call outside the stream: unordered, never duplicated. Calls `missed` if it is lost. */
+  /**
+   * Delivers a call outside the stream: unordered, never duplicated. Calls `missed` if it is lost.
+   */
   carry(from: string, to: string, arrive: () => void, missed: () => void): void {
     const end = this.#ends.get(to);
     const isLost = !this.isHealed && this.#random.chance(this.#faults.lost);
     const delay = this.isHealed ? 1 : this.#random.next() * this.#faults.delayMs;
     this.#time.plan(delay, () => {
-      if (isLost || this.#cuts.has(`${from} ${to}`) || end === undefined || this.#ends.get(to) !== end) missed();
-      else arrive();
+      if (
+        isLost ||
+        this.#cuts.has(`${from} ${to}`) ||
+        end === undefined ||
+        this.#ends.get(to) !== end
+      ) {
+        missed();
+      } else {
+        arrive();
+      }
     });
   }
 
   isReachable(from: string, to: string): boolean {
-    return this.#ends.has(to) && !this.#cuts.has(`${from} ${to}`) && !this.#cuts.has(`${to} ${from}`);
+    return (
+      this.#ends.has(to) && !this.#cuts.has(`${from} ${to}`) && !this.#cuts.has(`${to} ${from}`)
+    );
   }
 
   cut(from: string, to: string): void {
@@ -83,12 +112,16 @@ export class ModelNetwork<Message> {
   }
 
   mend(from: string, to: string): void {
-    if (!this.#cuts.delete(`${from} ${to}`)) return;
+    if (!this.#cuts.delete(`${from} ${to}`)) {
+      return;
+    }
     this.#tell(() => this.#ends.has(to) && this.#ends.get(from)?.connected(to));
   }
 
   mendAll(): void {
-    for (const cut of [...this.#cuts]) this.mend(...(cut.split(' ') as [string, string]));
+    for (const cut of [...this.#cuts]) {
+      this.mend(...(cut.split(' ') as [string, string]));
+    }
   }
 
   #tell(tell: () => unknown): void {
@@ -98,7 +131,9 @@ export class ModelNetwork<Message> {
   #arrival(from: string, to: string): number {
     const delay = this.isHealed ? 1 : this.#random.next() * this.#faults.delayMs;
     const arrival = this.#time.now + delay;
-    if (this.#faults.reorders && !this.isHealed) return arrival;
+    if (this.#faults.reorders && !this.isHealed) {
+      return arrival;
+    }
     const direction = `${from} ${to}`;
     const ordered = Math.max(arrival, (this.#lastArrival.get(direction) ?? 0) + instantMs);
     this.#lastArrival.set(direction, ordered);

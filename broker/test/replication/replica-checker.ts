@@ -53,12 +53,18 @@ export class ReplicaChecker {
     const name = `${node} ${process}`;
     const other = this.#leaders.get(leaderEpoch);
     if (other !== undefined && other !== name) {
-      throw new ReplicaViolation('two leaders in one epoch', `${other} and ${name} in ${leaderEpoch}`);
+      throw new ReplicaViolation(
+        'two leaders in one epoch',
+        `${other} and ${name} in ${leaderEpoch}`,
+      );
     }
     this.#leaders.set(leaderEpoch, name);
     const missing = this.#missing((offset) => this.#nodes.get(node)!.rowAt(offset));
     if (missing !== undefined) {
-      throw new ReplicaViolation('incomplete leader', `${name} of ${leaderEpoch} has not ${describe(missing)}`);
+      throw new ReplicaViolation(
+        'incomplete leader',
+        `${name} of ${leaderEpoch} has not ${describe(missing)}`,
+      );
     }
   }
 
@@ -67,10 +73,16 @@ export class ReplicaChecker {
       const row = this.#nodes.get(node)!.rowAt(offset);
       const known = this.committed[offset];
       // A committed row may have been pruned.
-      if (row === undefined && known !== undefined) continue;
-      if (known === undefined) this.committed[offset] = row!;
-      else if (known.crc !== row!.crc || known.leaderEpoch !== row!.leaderEpoch) {
-        throw new ReplicaViolation('committed entry changed', `${describe(known)} is ${describe(row!)} at ${node}`);
+      if (row === undefined && known !== undefined) {
+        continue;
+      }
+      if (known === undefined) {
+        this.committed[offset] = row!;
+      } else if (known.crc !== row!.crc || known.leaderEpoch !== row!.leaderEpoch) {
+        throw new ReplicaViolation(
+          'committed entry changed',
+          `${describe(known)} is ${describe(row!)} at ${node}`,
+        );
       }
     }
     this.checks += 1;
@@ -80,40 +92,62 @@ export class ReplicaChecker {
     for (let offset = from; offset < until; offset++) {
       const row = this.#nodes.get(node)!.rowAt(offset);
       const known = this.committed[offset];
-      if (known === undefined)
+      if (known === undefined) {
         throw new ReplicaViolation('follower ahead', `${node} commits ${offset} before its leader`);
+      }
       if (row !== undefined && row.crc !== known.crc) {
-        throw new ReplicaViolation('committed entry changed', `${describe(known)} is ${describe(row)} at ${node}`);
+        throw new ReplicaViolation(
+          'committed entry changed',
+          `${describe(known)} is ${describe(row)} at ${node}`,
+        );
       }
     }
     this.checks += 1;
   }
 
-  /** Checks a record: enough members, at least one electable, and each electable one has every committed entry. */
+  /**
+   * Checks a record: enough members, at least one electable, and each electable one has every
+   * committed entry.
+   */
   recordIs({ record }: VersionedRecord): void {
     if (record.inSync.length < record.minInSync) {
-      throw new ReplicaViolation('too few in sync', `${record.inSync.length} of ${record.minInSync}`);
+      throw new ReplicaViolation(
+        'too few in sync',
+        `${record.inSync.length} of ${record.minInSync}`,
+      );
     }
     if (record.minInSync < this.#minInSync) {
-      throw new ReplicaViolation('too few in sync', `minInSync fell from ${this.#minInSync} to ${record.minInSync}`);
+      throw new ReplicaViolation(
+        'too few in sync',
+        `minInSync fell from ${this.#minInSync} to ${record.minInSync}`,
+      );
     }
     this.#minInSync = record.minInSync;
     for (const [name, { disk }] of this.#nodes) {
-      const isMember = record.inSync.some(({ node, storageId }) => node === name && storageId === disk.state.storageId);
-      if (isMember) continue;
+      const isMember = record.inSync.some(
+        ({ node, storageId }) => node === name && storageId === disk.state.storageId,
+      );
+      if (isMember) {
+        continue;
+      }
       disk.isRolledBack = false;
       disk.mustBeTold = false;
     }
     let electable = 0;
     for (const { node, storageId } of record.inSync) {
       const checked = this.#nodes.get(node)!;
-      if (checked.disk.state.storageId !== storageId || checked.isGivenUp) continue;
+      if (checked.disk.state.storageId !== storageId || checked.isGivenUp) {
+        continue;
+      }
       electable += 1;
       const missing = this.#missing((offset) => checked.disk.state.rows.get(offset));
-      if (missing !== undefined)
+      if (missing !== undefined) {
         throw new ReplicaViolation('incomplete candidate', `${node} has not ${describe(missing)}`);
+      }
     }
-    if (electable === 0) throw new ReplicaViolation('global loss', 'no member has the store it had');
+    if (electable === 0) {
+      throw new ReplicaViolation('global loss', 'no member has the store it had');
+    }
     this.checks += 1;
   }
 
@@ -121,13 +155,19 @@ export class ReplicaChecker {
     // A committed row may be missing only if it is below a floor and not retained.
     return this.committed.find((row) => {
       const found = rowAt(row.offset);
-      if (found === undefined) return isRetained(row) || !this.#isPruned(row.offset);
+      if (found === undefined) {
+        return isRetained(row) || !this.#isPruned(row.offset);
+      }
       return found.crc !== row.crc;
     });
   }
 
   #isPruned(offset: number): boolean {
-    for (const { disk } of this.#nodes.values()) if (disk.state.floor > offset) return true;
+    for (const { disk } of this.#nodes.values()) {
+      if (disk.state.floor > offset) {
+        return true;
+      }
+    }
     return false;
   }
 }

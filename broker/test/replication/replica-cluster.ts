@@ -9,7 +9,10 @@ import { ReplicaChecker, ReplicaViolation } from './replica-checker.ts';
 import { ReplicaNode, type ReplicaWorld } from './replica-node.ts';
 import type { ReplicaProfile } from './replica-profile.ts';
 
-/** The nodes, network and coordinator of one simulated partition. Checks every commit, record and confirmation. */
+/**
+ * The nodes, network and coordinator of one simulated partition. Checks every commit, record and
+ * confirmation.
+ */
 export class ReplicaCluster {
   readonly time: VirtualTime;
   readonly nodes = new Map<string, ReplicaNode>();
@@ -36,12 +39,20 @@ export class ReplicaCluster {
     this.time = new VirtualTime(0, random.fork());
     this.network = new ModelNetwork(this.time, random.fork(), profile.network);
     const names = Array.from({ length: profile.nodes }, (_, index) => `n${index + 1}`);
-    this.coordinator = new ModelCoordinator(this.time, random.fork(), profile.coordinator, this.#initialState(names), {
-      changed: (_partition, before, after) => this.#changed(before!, after),
-    });
+    this.coordinator = new ModelCoordinator(
+      this.time,
+      random.fork(),
+      profile.coordinator,
+      this.#initialState(names),
+      {
+        changed: (_partition, before, after) => this.#changed(before!, after),
+      },
+    );
     this.checker = new ReplicaChecker(this.nodes);
     const world = this.#world(names, random.fork());
-    for (const name of names) this.nodes.set(name, new ReplicaNode(name, `${name}#0`, world));
+    for (const name of names) {
+      this.nodes.set(name, new ReplicaNode(name, `${name}#0`, world));
+    }
     this.faults = new FaultInjector(world, this.nodes);
   }
 
@@ -64,7 +75,9 @@ export class ReplicaCluster {
     this.time.plan(until - this.time.now, () => {
       isOver = true;
     });
-    while (!isOver) this.step();
+    while (!isOver) {
+      this.step();
+    }
   }
 
   step(): void {
@@ -80,14 +93,21 @@ export class ReplicaCluster {
     return this.#fresh;
   }
 
-  /** Acts like a long poll: arrives now, and asks for its proof after `waitMs`, if the same leader still serves. */
+  /**
+   * Acts like a long poll: arrives now, and asks for its proof after `waitMs`, if the same leader
+   * still serves.
+   */
   confirmLater(node: ReplicaNode, waitMs: number): void {
     const leading = node.machine?.leading;
-    if (!leading?.isServing) return;
+    if (!leading?.isServing) {
+      return;
+    }
     const logEnd = node.machine!.log.writeEnd;
     const before = this.checker.committed.length;
     this.time.plan(waitMs, () => {
-      if (node.machine?.leading !== leading) return;
+      if (node.machine?.leading !== leading) {
+        return;
+      }
       this.#fresh += 1;
       this.#confirms.set(this.#fresh, before);
       node.confirm(this.#fresh, logEnd);
@@ -101,7 +121,9 @@ export class ReplicaCluster {
   #confirmed(id: number, node: ReplicaNode, isLeader: boolean): void {
     const before = this.#confirms.get(id)!;
     this.#confirms.delete(id);
-    if (!isLeader) return;
+    if (!isLeader) {
+      return;
+    }
     const highWatermark = node.machine!.log.committed;
     if (highWatermark < before) {
       throw new ReplicaViolation(
@@ -117,9 +139,13 @@ export class ReplicaCluster {
       this.elections += 1;
       this.electedAt = this.time.now;
     }
-    const members = record.inSync.map(({ node, storageId }) => `${node}${storageId.slice(node.length)}`);
+    const members = record.inSync.map(
+      ({ node, storageId }) => `${node}${storageId.slice(node.length)}`,
+    );
     const leader = record.leader ?? 'nobody';
-    this.#note(`record ${after.version}: ${leader} leads in ${record.leaderEpoch}, in sync ${members}`);
+    this.#note(
+      `record ${after.version}: ${leader} leads in ${record.leaderEpoch}, in sync ${members}`,
+    );
     this.checker.recordIs(after);
   }
 

@@ -55,7 +55,9 @@ const partition = 0;
 /** The pause before registering again when the node's name is taken. */
 const takenMs = 500;
 
-/** A node with one replica: the real `ReplicaMachine` over models of disk, network and coordinator. */
+/**
+ * A node with one replica: the real `ReplicaMachine` over models of disk, network and coordinator.
+ */
 export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   readonly name: string;
   readonly disk: ModelDisk;
@@ -94,8 +96,12 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
 
   rowAt(offset: number): ReplicaRow | undefined {
     const life = this.#life;
-    if (life?.machine === undefined) return this.disk.state.rows.get(offset);
-    if (offset >= life.machine.log.writeEnd) return undefined;
+    if (life?.machine === undefined) {
+      return this.disk.state.rows.get(offset);
+    }
+    if (offset >= life.machine.log.writeEnd) {
+      return undefined;
+    }
     return life.writes.rowAt(offset);
   }
 
@@ -129,28 +135,39 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   /** Ends the process and loses its pending writes. With `isClean`, its session ends at once. */
   crash(isClean: boolean): void {
     const life = this.#life;
-    if (life === undefined) return;
+    if (life === undefined) {
+      return;
+    }
     life.isDead = true;
     life.writes.stop();
     this.#life = undefined;
     const { network, random } = this.#world;
     network.leave(this.name, random.chance(0.8));
-    if (isClean) life.client.close();
-    else life.client.die();
+    if (isClean) {
+      life.client.close();
+    } else {
+      life.client.die();
+    }
   }
 
   pause(): void {
-    if (this.#life === undefined || this.#life.held !== undefined) return;
+    if (this.#life === undefined || this.#life.held !== undefined) {
+      return;
+    }
     this.#life.held = [];
     this.#life.client.cut();
   }
 
   resume(): void {
     const life = this.#life;
-    if (life?.held === undefined) return;
+    if (life?.held === undefined) {
+      return;
+    }
     const held = life.held;
     life.held = undefined;
-    for (const happen of held) this.#when(life, happen);
+    for (const happen of held) {
+      this.#when(life, happen);
+    }
     this.reconnect();
   }
 
@@ -166,7 +183,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   /** Reconnects to the coordinator: in the old session, or in a new one as another incarnation. */
   reconnect(): void {
     const life = this.#life;
-    if (life !== undefined && life.held === undefined) life.client.mend();
+    if (life !== undefined && life.held === undefined) {
+      life.client.mend();
+    }
   }
 
   /** Takes a backup of the disk, without the pending writes. */
@@ -174,14 +193,22 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.#copy = this.disk.state;
   }
 
-  /** Restores the backup, which by default is from before the last start. The process must be down. */
+  /**
+   * Restores the backup, which by default is from before the last start. The process must be down.
+   */
   restoreCopy(): void {
-    if (this.#copy !== undefined) this.disk.restore(this.#copy);
+    if (this.#copy !== undefined) {
+      this.disk.restore(this.#copy);
+    }
   }
 
-  /** Restores a backup taken during the same process, so the boot sequence does not show the loss. */
+  /**
+   * Restores a backup taken during the same process, so the boot sequence does not show the loss.
+   */
   rollBack(committed: number): void {
-    if (this.#copy === undefined) return;
+    if (this.#copy === undefined) {
+      return;
+    }
     this.disk.mustBeTold = this.#copy.end < committed;
     this.disk.isRolledBack = this.#copy.end < this.disk.state.end;
     this.disk.state = this.#copy;
@@ -190,28 +217,43 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   /** Simulates a disk failure: the process marks its store as failed and restarts. */
   poison(): void {
     const life = this.#life;
-    if (life?.machine === undefined) return;
+    if (life?.machine === undefined) {
+      return;
+    }
     this.disk.hasLost = true;
-    life.client.poison(this.disk.state.storageId, () => life === this.#life && this.#crashAndRestart());
+    life.client.poison(
+      this.disk.state.storageId,
+      () => life === this.#life && this.#crashAndRestart(),
+    );
   }
 
   write(): void {
     const life = this.#life;
     const { log, leading } = life?.machine ?? {};
-    if (life === undefined || log === undefined || leading === undefined) return;
-    if (log.writeEnd - log.committed > uncommittedMax) return;
+    if (life === undefined || log === undefined || leading === undefined) {
+      return;
+    }
+    if (log.writeEnd - log.committed > uncommittedMax) {
+      return;
+    }
     this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
   }
 
   confirm(id: number, logEnd?: number): void {
-    if (this.#life !== undefined) this.#tell(this.#life, { type: 'confirm', id, logEnd });
+    if (this.#life !== undefined) {
+      this.#tell(this.#life, { type: 'confirm', id, logEnd });
+    }
   }
 
   prune(): void {
     const { machine } = this;
-    if (machine === undefined || !this.#life!.writes.isIdle) return;
+    if (machine === undefined || !this.#life!.writes.isIdle) {
+      return;
+    }
     const floor = Math.min(machine.log.committed, this.disk.state.end);
-    if (floor <= machine.log.floor) return;
+    if (floor <= machine.log.floor) {
+      return;
+    }
     this.disk.prune(floor);
     this.#when(this.#life!, () => {
       machine.log.floor = floor;
@@ -220,33 +262,47 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
 
   receive(from: string, message: NodeMessage): void {
     const life = this.#life;
-    if (life === undefined) return;
+    if (life === undefined) {
+      return;
+    }
     this.#when(life, () => {
       const { now } = this.#world.time;
       life.peers.heard(from, now);
-      if (message.type === 'report') life.control.reported(from, { ...message.report, at: now });
-      else if (message.type !== 'ping') this.#step(life, { type: 'peer', from, message });
+      if (message.type === 'report') {
+        life.control.reported(from, { ...message.report, at: now });
+      } else if (message.type !== 'ping') {
+        this.#step(life, { type: 'peer', from, message });
+      }
     });
   }
 
   connected(node: string): void {
     const life = this.#life;
-    if (life === undefined) return;
+    if (life === undefined) {
+      return;
+    }
     this.#when(life, () => life.control.connected(node));
     this.#tell(life, { type: 'connected', node });
   }
 
   disconnected(node: string): void {
     const life = this.#life;
-    if (life === undefined) return;
+    if (life === undefined) {
+      return;
+    }
     this.#when(life, () => life.control.disconnected(node, this.#world.time.now));
     this.#tell(life, { type: 'disconnected', node });
   }
 
   #when(life: Life, happen: () => void): void {
-    if (life.isDead) return;
-    if (life.held !== undefined) life.held.push(happen);
-    else happen();
+    if (life.isDead) {
+      return;
+    }
+    if (life.held !== undefined) {
+      life.held.push(happen);
+    } else {
+      happen();
+    }
   }
 
   #tell(life: Life, input: ReplicaInput): void {
@@ -256,7 +312,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   #step(life: Life, input: ReplicaInput): void {
     const effects = life.machine?.step(input, this.#world.time.now) ?? [];
     for (const effect of effects) {
-      if (life.isDead) return;
+      if (life.isDead) {
+        return;
+      }
       this.#perform(life, effect);
     }
   }
@@ -271,9 +329,11 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     life.client.register({ storageId, bootSequence, boots, isNew }, this.name, (outcome) =>
       this.#when(life, () => {
         const { time, trace } = this.#world;
-        if (outcome.type === 'registered') this.#begin(life, outcome.incarnation);
-        else if (outcome.type === 'taken') time.plan(takenMs, () => !life.isDead && this.#register(life, isNew));
-        else {
+        if (outcome.type === 'registered') {
+          this.#begin(life, outcome.incarnation);
+        } else if (outcome.type === 'taken') {
+          time.plan(takenMs, () => !life.isDead && this.#register(life, isNew));
+        } else {
           assert(outcome.type === 'newStorageId', `${this.name} has the store of another node`);
           trace(() => `${this.name} takes a new storage id: ${outcome.reason}`);
           this.disk.rotate(`${this.name}#${this.#world.fresh()}`);
@@ -286,7 +346,10 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   #begin(life: Life, incarnation: string): void {
     const { time, network } = this.#world;
     const { storageId } = this.disk.state;
-    life.machine = new ReplicaMachine({ node: this.name, storageId, incarnation }, logOf(this.disk.state));
+    life.machine = new ReplicaMachine(
+      { node: this.name, storageId, incarnation },
+      logOf(this.disk.state),
+    );
     this.disk.hasLost = false;
     this.disk.registered();
     life.control.registered(incarnation, time.now);
@@ -317,7 +380,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         return;
       case 'readRecord':
         life.client.read(partition, true, (versioned) => {
-          if (versioned !== undefined) this.#tell(life, { type: 'record', versioned, isCurrent: true });
+          if (versioned !== undefined) {
+            this.#tell(life, { type: 'record', versioned, isCurrent: true });
+          }
         });
         return;
       case 'checkVersion':
@@ -329,9 +394,14 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
         time.plan(profile.diskMs * 2, () => this.#install(life, effect.from));
         return;
       case 'lead':
-        trace(() => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.writeEnd}`);
+        trace(
+          () => `${this.name} leads in ${effect.leaderEpoch} from ${life.machine!.log.writeEnd}`,
+        );
         checker.leads(this.name, life.name, effect.leaderEpoch);
-        this.#tell(life, { type: 'append', batch: batchOf(this.#row(life.machine!.log.writeEnd, effect.leaderEpoch)) });
+        this.#tell(life, {
+          type: 'append',
+          batch: batchOf(this.#row(life.machine!.log.writeEnd, effect.leaderEpoch)),
+        });
         return;
       case 'stepDown':
         trace(() => `${this.name} steps down`);
@@ -385,7 +455,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const rows: ReplicaRow[] = [];
     for (let offset = from; offset < until && rows.length < rowsOfOneRead; offset++) {
       const row = life.isDead ? undefined : this.rowAt(offset);
-      if (row === undefined) break;
+      if (row === undefined) {
+        break;
+      }
       rows.push(row);
     }
     this.#tell(life, { type: 'rowsRead', to, from, batches: rows.map(batchOf) });
@@ -393,7 +465,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
 
   #install(life: Life, from: string): void {
     const { time, random, profile, trace } = this.#world;
-    if (life.isDead) return;
+    if (life.isDead) {
+      return;
+    }
     if (life.held !== undefined || !life.writes.isIdle) {
       time.plan(profile.diskMs + 1, () => this.#install(life, from));
       return;
@@ -426,7 +500,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     const { record } = coordinator.now.records.get(partition)!;
     if (record.leader === this.name && record.leaderEpoch === log.leaderEpoch) {
       const uncovered = record.inSync.find((member) => !leading.view.holds(member));
-      if (uncovered !== undefined) throw new ReplicaViolation('uncovered member', uncovered.node);
+      if (uncovered !== undefined) {
+        throw new ReplicaViolation('uncovered member', uncovered.node);
+      }
     }
     checker.leaderCommits(this.name, from, highWatermark);
   }
@@ -459,7 +535,9 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
 
   #tick(life: Life): void {
     this.#world.time.plan(this.#world.profile.tickMs, () => {
-      if (life.isDead) return;
+      if (life.isDead) {
+        return;
+      }
       this.#tell(life, { type: 'tick' });
       this.#tick(life);
     });
@@ -468,26 +546,45 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
   #control(life: Life): void {
     const { time, random, profile } = this.#world;
     time.plan(random.next() * profile.controllerMs, () => {
-      if (life.isDead) return;
+      if (life.isDead) {
+        return;
+      }
       this.#control(life);
-      if (life.held === undefined) life.control.tick(time.now);
+      if (life.held === undefined) {
+        life.control.tick(time.now);
+      }
     });
   }
 
   /** Keeps sending heartbeats to all nodes, and reports to the controller. */
   #report(life: Life): void {
     const { time, profile, network, names } = this.#world;
-    if (profile.reportMs === undefined) return;
+    if (profile.reportMs === undefined) {
+      return;
+    }
     time.plan(profile.reportMs, () => {
-      if (life.isDead) return;
+      if (life.isDead) {
+        return;
+      }
       this.#report(life);
-      if (life.held !== undefined) return;
-      for (const other of names) if (other !== this.name) network.send(this.name, other, { type: 'ping' });
+      if (life.held !== undefined) {
+        return;
+      }
+      for (const other of names) {
+        if (other !== this.name) {
+          network.send(this.name, other, { type: 'ping' });
+        }
+      }
       const { controller } = life.peers;
-      if (controller === undefined) return;
+      if (controller === undefined) {
+        return;
+      }
       const report = life.peers.report(partition, life.machine!, time.now);
-      if (controller === this.name) life.control.reported(this.name, report);
-      else network.send(this.name, controller, { type: 'report', report });
+      if (controller === this.name) {
+        life.control.reported(this.name, report);
+      } else {
+        network.send(this.name, controller, { type: 'report', report });
+      }
     });
   }
 }

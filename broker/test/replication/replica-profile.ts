@@ -1,4 +1,7 @@
-import { type ControllerSettings, controllerSettings } from '../../core/controller/controller-view.ts';
+import {
+  type ControllerSettings,
+  controllerSettings,
+} from '../../core/controller/controller-view.ts';
 import type { Random } from '../simulation/random.ts';
 import type { CoordinatorFaults } from './model-coordinator.ts';
 import type { NetworkFaults } from './model-network.ts';
@@ -20,7 +23,9 @@ export type Fault =
   | 'move'
   | 'roll back';
 
-/** The parameters of one seed: the size of the cluster, its timing, and the weight of each fault. */
+/**
+ * The parameters of one seed: the size of the cluster, its timing, and the weight of each fault.
+ */
 export interface ReplicaProfile {
   readonly nodes: number;
   readonly copies: number;
@@ -88,7 +93,8 @@ export const calmProfile: ReplicaProfile = {
 };
 
 export function drawReplicaProfile(random: Random): ReplicaProfile {
-  const sometimes = (probability: number, value: number) => (random.chance(probability) ? value : 0);
+  const sometimes = (probability: number, value: number) =>
+    random.chance(probability) ? value : 0;
   const swarm = () => random.pick([0, 0, 0.3, 1, 3]);
   return {
     ...random.pick(shapes),
@@ -141,7 +147,9 @@ export function drawReplicaProfile(random: Random): ReplicaProfile {
   };
 }
 
-/** Profiles that aim at single rules, where random profiles would need too many seeds to find a bug. */
+/**
+ * Profiles that aim at single rules, where random profiles would need too many seeds to find a bug.
+ */
 export const replicaProfiles = {
   any: (profile: ReplicaProfile): ReplicaProfile => profile,
   /** Partial network splits, with many confirm rounds. */
@@ -154,7 +162,15 @@ export const replicaProfiles = {
     confirmEveryMs: 15,
     faultEveryMs: 400,
     diskMs: 1,
-    faults: { ...calm, 'cut one way': 4, isolate: 1, mend: 0.5, 'session lost': 1, pause: 0.5, drain: 0.5 },
+    faults: {
+      ...calm,
+      'cut one way': 4,
+      isolate: 1,
+      mend: 0.5,
+      'session lost': 1,
+      pause: 0.5,
+      drain: 0.5,
+    },
     network: { ...profile.network, delayMs: 20 },
   }),
   /** Frequent restarts, with messages that arrive late. */
@@ -189,7 +205,10 @@ export const replicaProfiles = {
     reportMs: 300,
     coordinator: { ...profile.coordinator, sessionTimeoutMs: 6_000 },
   }),
-  /** A follower's disk silently loses its newest entries. The leader must notice (docs/replication.md, rule 23). */
+  /**
+   * A follower's disk silently loses its newest entries. The leader must notice
+   * (docs/replication.md, rule 23).
+   */
   'old disk': (profile: ReplicaProfile): ReplicaProfile => ({
     ...profile,
     nodes: 3,

@@ -17,7 +17,10 @@ export class ReplicaScenario implements ScenarioWorld {
   #backup: CoordinatorState | undefined;
 
   readonly rules: readonly CommandRule[] = [
-    { pattern: 'cluster of COUNT, COPIES copies, MIN in sync', run: (...given) => this.#build(given, 'whole') },
+    {
+      pattern: 'cluster of COUNT, COPIES copies, MIN in sync',
+      run: (...given) => this.#build(given, 'whole'),
+    },
     {
       pattern: 'cluster of COUNT, COPIES copies, MIN in sync, grown from one',
       run: (...given) => this.#build(given, 'alone'),
@@ -30,7 +33,10 @@ export class ReplicaScenario implements ScenarioWorld {
     { pattern: 'wipe NODE', run: (name) => this.#node(name).disk.wipe(`${name}#another`) },
     { pattern: 'copy disk of NODE', run: (name) => this.#node(name).copyDisk() },
     { pattern: 'put copy back on NODE', run: (name) => this.#node(name).rollBack(0) },
-    { pattern: 'write COUNT on NODE', run: (count, name) => this.#write(Number(count), this.#node(name)) },
+    {
+      pattern: 'write COUNT on NODE',
+      run: (count, name) => this.#write(Number(count), this.#node(name)),
+    },
     { pattern: 'cut NODE -> NODE', run: (from, to) => this.#built.network.cut(from!, to!) },
     { pattern: 'mend all', run: () => this.#built.network.mendAll() },
     { pattern: 'expire session of NODE', run: (name) => this.#node(name).loseSession() },
@@ -43,30 +49,62 @@ export class ReplicaScenario implements ScenarioWorld {
     { pattern: 'restore coordinator', run: () => this.#built.coordinator.restore(this.#backup!) },
     { pattern: 'expect quarantine', run: () => this.#expectQuarantine() },
     { pattern: 'pass MS ms', run: (ms) => this.#built.runUntil(this.#built.time.now + Number(ms)) },
-    { pattern: 'wait until NODE serves', run: (name) => this.#wait(() => this.#built.servingLeader?.name === name) },
-    { pattern: 'wait until nobody leads', run: () => this.#wait(() => this.#record.leader === undefined) },
-    { pattern: 'wait until in sync MANY', run: (names) => this.#wait(() => this.#inSync === names) },
-    { pattern: 'wait until NODE steps down', run: (name) => this.#wait(() => !this.#node(name).machine?.leading) },
+    {
+      pattern: 'wait until NODE serves',
+      run: (name) => this.#wait(() => this.#built.servingLeader?.name === name),
+    },
+    {
+      pattern: 'wait until nobody leads',
+      run: () => this.#wait(() => this.#record.leader === undefined),
+    },
+    {
+      pattern: 'wait until in sync MANY',
+      run: (names) => this.#wait(() => this.#inSync === names),
+    },
+    {
+      pattern: 'wait until NODE steps down',
+      run: (name) => this.#wait(() => !this.#node(name).machine?.leading),
+    },
     { pattern: 'wait until NODE is down', run: (name) => this.#wait(() => !this.#node(name).isUp) },
     {
       pattern: 'wait until NODE is quarantined',
       run: (name) => this.#wait(() => this.#roleOf(name) === 'quarantined'),
     },
-    { pattern: 'wait until committed COUNT', run: (count) => this.#wait(() => this.#committed === Number(count)) },
+    {
+      pattern: 'wait until committed COUNT',
+      run: (count) => this.#wait(() => this.#committed === Number(count)),
+    },
     {
       pattern: 'wait until NODE has COUNT',
       run: (name, count) => this.#wait(() => this.#ends(name!) === `${count} ${count}`),
     },
-    { pattern: 'wait until NODE has the seat', run: (name) => this.#wait(() => this.#node(name).hasSeat) },
-    { pattern: 'expect committed COUNT', run: (count) => this.#expect(String(this.#committed), count!) },
-    { pattern: 'expect leader NODE', run: (name) => this.#expect(this.#record.leader ?? 'nobody', name!) },
-    { pattern: 'expect replicas MANY', run: (names) => this.#expect(this.#record.replicas.join(' '), names!) },
+    {
+      pattern: 'wait until NODE has the seat',
+      run: (name) => this.#wait(() => this.#node(name).hasSeat),
+    },
+    {
+      pattern: 'expect committed COUNT',
+      run: (count) => this.#expect(String(this.#committed), count!),
+    },
+    {
+      pattern: 'expect leader NODE',
+      run: (name) => this.#expect(this.#record.leader ?? 'nobody', name!),
+    },
+    {
+      pattern: 'expect replicas MANY',
+      run: (names) => this.#expect(this.#record.replicas.join(' '), names!),
+    },
     { pattern: 'expect in sync MANY', run: (names) => this.#expect(this.#inSync, names!) },
-    { pattern: 'expect minInSync COUNT', run: (count) => this.#expect(String(this.#record.minInSync), count!) },
+    {
+      pattern: 'expect minInSync COUNT',
+      run: (count) => this.#expect(String(this.#record.minInSync), count!),
+    },
   ];
 
   get #built(): ReplicaCluster {
-    if (this.#cluster === undefined) throw new ScenarioFault('begin with `cluster of …`');
+    if (this.#cluster === undefined) {
+      throw new ScenarioFault('begin with `cluster of …`');
+    }
     return this.#cluster;
   }
 
@@ -99,11 +137,15 @@ export class ReplicaScenario implements ScenarioWorld {
 
   #node(name: string | undefined): ReplicaNode {
     const node = this.#built.nodes.get(name!);
-    if (node === undefined) throw new ScenarioFault(`there is no node ${name}`);
+    if (node === undefined) {
+      throw new ScenarioFault(`there is no node ${name}`);
+    }
     return node;
   }
 
-  /** Acts on the nodes one by one. Time passes in between, which makes the order of events fixed. */
+  /**
+   * Acts on the nodes one by one. Time passes in between, which makes the order of events fixed.
+   */
   #each(names: string | undefined, tell: (node: ReplicaNode) => void): void {
     for (const name of names!.split(' ')) {
       tell(this.#node(name));
@@ -112,7 +154,9 @@ export class ReplicaScenario implements ScenarioWorld {
   }
 
   #write(count: number, node: ReplicaNode): void {
-    for (let written = 0; written < count; written++) node.write();
+    for (let written = 0; written < count; written++) {
+      node.write();
+    }
   }
 
   #loseAnswers(lostAnswer: number): void {
@@ -128,7 +172,11 @@ export class ReplicaScenario implements ScenarioWorld {
   }
 
   #move(target: readonly string[]): void {
-    this.#built.coordinator.propose(0, beginMove(this.#built.versioned, target, 'an operator moves'), undefined);
+    this.#built.coordinator.propose(
+      0,
+      beginMove(this.#built.versioned, target, 'an operator moves'),
+      undefined,
+    );
   }
 
   #roleOf(name: string | undefined): string | undefined {
@@ -144,13 +192,16 @@ export class ReplicaScenario implements ScenarioWorld {
   #wait(isSo: () => boolean): void {
     const until = this.#built.time.now + patienceMs;
     while (!isSo()) {
-      if (this.#built.time.now > until)
+      if (this.#built.time.now > until) {
         throw new ScenarioFault(`not so after ${patienceMs} ms: ${JSON.stringify(this.#record)}`);
+      }
       this.#built.step();
     }
   }
 
   #expect(is: string, expected: string): void {
-    if (is !== expected) throw new ScenarioFault(`it is ${is}`);
+    if (is !== expected) {
+      throw new ScenarioFault(`it is ${is}`);
+    }
   }
 }

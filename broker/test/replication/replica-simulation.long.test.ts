@@ -27,7 +27,9 @@ test('the same seed gives the same run, and another seed a different one', () =>
 });
 
 function assertSound(seed: number, profile: ReplicaProfileName): number {
-  const { violation, checks, elections } = new ReplicaSimulation(seed, { change: replicaProfiles[profile] }).run();
+  const { violation, checks, elections } = new ReplicaSimulation(seed, {
+    change: replicaProfiles[profile],
+  }).run();
   const repeat = `npm run simulate-replicas -- --from ${seed} --seeds 1 --profile '${profile}' --trace`;
   assert.is(violation, undefined, `seed ${seed}; repeat with: ${repeat}\n${violation?.message}`);
   assert.ok(checks > 0, `seed ${seed} checked nothing`);

@@ -22,7 +22,10 @@ const rowsMax = 400;
 /** The time in which the cluster must recover after the last fault. */
 const patienceMs = 60_000;
 
-/** Runs one seed: faults under load, then recovery, then the final checks. Stops at the first violation. */
+/**
+ * Runs one seed: faults under load, then recovery, then the final checks. Stops at the first
+ * violation.
+ */
 export class ReplicaSimulation {
   readonly profile: ReplicaProfile;
   readonly #seed: number;
@@ -32,7 +35,10 @@ export class ReplicaSimulation {
   readonly #faults = new Map<string, number>();
   #isStorm = true;
 
-  constructor(seed: number, { change = (profile: ReplicaProfile) => profile, traceLines = 300 } = {}) {
+  constructor(
+    seed: number,
+    { change = (profile: ReplicaProfile) => profile, traceLines = 300 } = {},
+  ) {
     this.#seed = seed;
     this.#random = new Random(seed);
     this.#trace = new Trace(traceLines);
@@ -49,7 +55,9 @@ export class ReplicaSimulation {
       if (!(error instanceof ReplicaViolation)) {
         const { stack, message } = error as Error;
         violation = new ReplicaViolation('broken invariant', stack ?? message);
-      } else violation = error;
+      } else {
+        violation = error;
+      }
     }
     return {
       seed: this.#seed,
@@ -66,11 +74,15 @@ export class ReplicaSimulation {
 
   #live(): void {
     const { profile } = this;
-    for (const node of this.#cluster.nodes.values()) node.start();
+    for (const node of this.#cluster.nodes.values()) {
+      node.start();
+    }
     this.#repeat(profile.writeEveryMs, () => this.#someNode()?.write());
     this.#repeat(profile.confirmEveryMs, () => {
       const node = this.#someNode();
-      if (node === undefined) return;
+      if (node === undefined) {
+        return;
+      }
       this.#cluster.confirm(node);
       this.#cluster.confirmLater(node, this.#cluster.steps % 500);
     });
@@ -82,7 +94,9 @@ export class ReplicaSimulation {
     this.#comeToRest();
   }
 
-  /** Checks that the cluster has recovered. Retries if a planned change of leader is in progress. */
+  /**
+   * Checks that the cluster has recovered. Retries if a planned change of leader is in progress.
+   */
   #comeToRest(): void {
     for (let tries = 1; ; tries++) {
       try {
@@ -90,8 +104,16 @@ export class ReplicaSimulation {
         return;
       } catch (error) {
         const isChanging = this.#cluster.time.now - this.#cluster.electedAt < 10_000;
-        if (!(error instanceof ReplicaViolation && error.anomaly === 'not alive' && isChanging && tries < 5))
+        if (
+          !(
+            error instanceof ReplicaViolation &&
+            error.anomaly === 'not alive' &&
+            isChanging &&
+            tries < 5
+          )
+        ) {
           throw error;
+        }
         this.#cluster.runUntil(this.#cluster.time.now + 5_000);
       }
     }
@@ -99,8 +121,12 @@ export class ReplicaSimulation {
 
   #repeat(meanMs: number, work: () => void): void {
     this.#cluster.time.plan(this.#random.next() * 2 * meanMs, () => {
-      if (this.#isStorm && this.#cluster.checker.committed.length < rowsMax) work();
-      if (this.#isStorm) this.#repeat(meanMs, work);
+      if (this.#isStorm && this.#cluster.checker.committed.length < rowsMax) {
+        work();
+      }
+      if (this.#isStorm) {
+        this.#repeat(meanMs, work);
+      }
     });
   }
 
@@ -115,7 +141,9 @@ export class ReplicaSimulation {
   #injectFault(): void {
     const kind = this.#random.weighted(this.profile.faults);
     const node = this.#random.pick([...this.#cluster.nodes.values()]);
-    if (!this.#cluster.faults.inject(kind, node)) return;
+    if (!this.#cluster.faults.inject(kind, node)) {
+      return;
+    }
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
     this.#cluster.note(`${kind} ${node.name}`);
   }
@@ -128,7 +156,9 @@ export class ReplicaSimulation {
     for (const node of this.#cluster.nodes.values()) {
       node.isFull = false;
       node.resume();
-      if (!node.isUp) node.start();
+      if (!node.isUp) {
+        node.start();
+      }
       node.reconnect();
       this.#cluster.coordinator.drain(node.name, false);
     }
@@ -138,7 +168,11 @@ export class ReplicaSimulation {
   /** Keeps restarting stopped nodes, as a supervisor would. */
   #repeatHealing(): void {
     this.#cluster.time.plan(1_000, () => {
-      for (const node of this.#cluster.nodes.values()) if (!node.isUp) node.start();
+      for (const node of this.#cluster.nodes.values()) {
+        if (!node.isUp) {
+          node.start();
+        }
+      }
       this.#repeatHealing();
     });
   }
@@ -146,9 +180,15 @@ export class ReplicaSimulation {
   #checkRest(): void {
     const leader = this.#cluster.servingLeader;
     const { record } = this.#cluster.versioned;
-    if (leader === undefined)
-      throw new ReplicaViolation('not alive', `nobody serves; the record is ${JSON.stringify(record)}`);
-    const missing = record.replicas.filter((name) => !record.inSync.some(({ node }) => node === name));
+    if (leader === undefined) {
+      throw new ReplicaViolation(
+        'not alive',
+        `nobody serves; the record is ${JSON.stringify(record)}`,
+      );
+    }
+    const missing = record.replicas.filter(
+      (name) => !record.inSync.some(({ node }) => node === name),
+    );
     const { copies, minInSync, nodes } = this.profile;
     if (record.replicas.length < Math.min(copies, nodes) || record.minInSync !== minInSync) {
       throw new ReplicaViolation(
@@ -157,17 +197,25 @@ export class ReplicaSimulation {
       );
     }
     const untold = [...this.#cluster.nodes.values()].find(({ disk }) => disk.mustBeTold);
-    if (untold !== undefined) throw new ReplicaViolation('broken invariant', `nobody noticed what ${untold.name} lost`);
+    if (untold !== undefined) {
+      throw new ReplicaViolation('broken invariant', `nobody noticed what ${untold.name} lost`);
+    }
     if (missing.length > 0 || record.target !== undefined) {
-      throw new ReplicaViolation('not alive', `not in sync: ${missing}; to be moved to ${record.target}`);
+      throw new ReplicaViolation(
+        'not alive',
+        `not in sync: ${missing}; to be moved to ${record.target}`,
+      );
     }
     const before = this.#cluster.checker.committed.length;
     leader.write();
     const confirm = this.#cluster.confirm(leader);
     this.#cluster.runUntil(this.#cluster.time.now + 5_000);
-    if (this.#cluster.checker.committed.length <= before)
+    if (this.#cluster.checker.committed.length <= before) {
       throw new ReplicaViolation('not alive', 'nothing is committed');
-    if (this.#cluster.isAsked(confirm)) throw new ReplicaViolation('not alive', 'no confirm round ends');
+    }
+    if (this.#cluster.isAsked(confirm)) {
+      throw new ReplicaViolation('not alive', 'no confirm round ends');
+    }
     this.#checkCopies(record);
   }
 

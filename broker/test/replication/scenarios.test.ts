@@ -11,18 +11,29 @@ const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
 
 for (const file of files.sort()) {
   test(`scenario: ${file.replace('.scenario', '').replaceAll('-', ' ')}`, async () => {
-    await runScenario(parseScenario(readFileSync(new URL(file, folder), 'utf8')), new ReplicaScenario());
+    await runScenario(
+      parseScenario(readFileSync(new URL(file, folder), 'utf8')),
+      new ReplicaScenario(),
+    );
   });
 }
 
 /** Runs a scenario and returns its failure. */
 const faultOf = (...lines: string[]): Promise<unknown> =>
-  runScenario(parseScenario(lines.join('\n')), new ReplicaScenario()).catch((fault: unknown) => fault);
+  runScenario(parseScenario(lines.join('\n')), new ReplicaScenario()).catch(
+    (fault: unknown) => fault,
+  );
 
 test('a failed scenario names the line that failed', async () => {
   const opening = ['cluster of 2, 2 copies, 2 in sync', 'start n1 n2', 'wait until n1 serves'];
-  assert.match(String(await faultOf(...opening, 'expect leader n2', 'trace:')), /line 4: expect leader n2: it is n1/);
-  assert.match(String(await faultOf(...opening, 'dance', 'trace:')), /line 4: nobody understands 'dance'/);
+  assert.match(
+    String(await faultOf(...opening, 'expect leader n2', 'trace:')),
+    /line 4: expect leader n2: it is n1/,
+  );
+  assert.match(
+    String(await faultOf(...opening, 'dance', 'trace:')),
+    /line 4: nobody understands 'dance'/,
+  );
   const otherTrace = await faultOf(...opening, 'trace:', 'n2 leads in 1 from 0');
   assert.match(String(otherTrace), /the trace is another one:\n.*n1 leads/s);
 });

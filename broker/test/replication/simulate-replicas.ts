@@ -7,7 +7,9 @@ interface Options extends SeedOptions {
   readonly profile: ReplicaProfileName;
 }
 
-const profiles = new Option('--profile <name>', 'what the seeds overdo').choices(Object.keys(replicaProfiles));
+const profiles = new Option('--profile <name>', 'what the seeds overdo').choices(
+  Object.keys(replicaProfiles),
+);
 const values = seedCommand('simulate-replicas', 2_000)
   .description('Runs the replicas of one partition in simulated time, once for each seed.')
   .addOption(profiles.default('any'))
@@ -24,13 +26,17 @@ let repeated = 0;
 let seeds = 0;
 
 for (let seed = values.from; seed < values.from + values.seeds; seed++) {
-  if (values.untilAnomaly && anomalies.size > 0) break;
+  if (values.untilAnomaly && anomalies.size > 0) {
+    break;
+  }
   seeds += 1;
   const report = new ReplicaSimulation(seed, {
     change,
     ...(values.trace ? { traceLines: Number.POSITIVE_INFINITY } : {}),
   }).run();
-  if (values.trace) console.log(report.trace.join('\n'));
+  if (values.trace) {
+    console.log(report.trace.join('\n'));
+  }
   add(report);
   // One seed in a hundred runs twice, to check that runs are deterministic.
   if (seed % 100 === 0) {
@@ -42,12 +48,20 @@ for (let seed = values.from; seed < values.from + values.seeds; seed++) {
   }
 }
 printTotals();
-if (anomalies.size > 0 || mismatches > 0) process.exitCode = 1;
+if (anomalies.size > 0 || mismatches > 0) {
+  process.exitCode = 1;
+}
 
 function add(report: ReplicaReport): void {
-  for (const key of Object.keys(totals) as (keyof typeof totals)[]) totals[key] += report[key];
-  for (const [fault, count] of report.faults) faults.set(fault, (faults.get(fault) ?? 0) + count);
-  if (report.violation === undefined) return;
+  for (const key of Object.keys(totals) as (keyof typeof totals)[]) {
+    totals[key] += report[key];
+  }
+  for (const [fault, count] of report.faults) {
+    faults.set(fault, (faults.get(fault) ?? 0) + count);
+  }
+  if (report.violation === undefined) {
+    return;
+  }
   const { anomaly, detail } = report.violation;
   anomalies.set(anomaly, (anomalies.get(anomaly) ?? 0) + 1);
   console.log(`seed ${report.seed}: ${anomaly}: ${detail}`);
@@ -58,10 +72,14 @@ function add(report: ReplicaReport): void {
 
 function printTotals(): void {
   const perSecond = Math.round(totals.steps / ((performance.now() - startedAt) / 1000));
-  const list = (counts: ReadonlyMap<string, number>, what: (name: string, count: number) => string) =>
-    [...counts].map(([name, count]) => what(name, count)).join(', ') || 'none';
+  const list = (
+    counts: ReadonlyMap<string, number>,
+    what: (name: string, count: number) => string,
+  ) => [...counts].map(([name, count]) => what(name, count)).join(', ') || 'none';
   console.log(`${seeds} seeds from ${values.from}, ${totals.steps} steps (${perSecond}/s)`);
-  console.log(`${totals.committed} entries committed, ${totals.elections} elections, ${totals.checks} checks`);
+  console.log(
+    `${totals.committed} entries committed, ${totals.elections} elections, ${totals.checks} checks`,
+  );
   console.log(`faults: ${list(faults, (fault, count) => `${fault} ${count}`)}`);
   console.log(`anomalies: ${list(anomalies, (kind, count) => `${kind} in ${count} seeds`)}`);
   console.log(`run twice: ${repeated}, of which differently: ${mismatches}`);

@@ -35,9 +35,17 @@ export class WriteQueue {
   }
 
   push(write: Write): void {
-    if (write.type === 'append') for (const row of rowsOf(write.batches)) this.#rows.set(row.offset, row);
+    if (write.type === 'append') {
+      for (const row of rowsOf(write.batches)) {
+        this.#rows.set(row.offset, row);
+      }
+    }
     if (write.type === 'truncate') {
-      for (const offset of this.#rows.keys()) if (offset >= write.end) this.#rows.delete(offset);
+      for (const offset of this.#rows.keys()) {
+        if (offset >= write.end) {
+          this.#rows.delete(offset);
+        }
+      }
     }
     this.#writes.push(write);
     this.#next();
@@ -53,14 +61,21 @@ export class WriteQueue {
   }
 
   #next(): void {
-    if (this.#isWriting || this.#writes.length === 0) return;
+    if (this.#isWriting || this.#writes.length === 0) {
+      return;
+    }
     this.#isWriting = true;
     const { time, random, diskMs } = this.#owner;
     time.plan(random.next() * diskMs, () => {
-      if (this.#isStopped) return;
+      if (this.#isStopped) {
+        return;
+      }
       this.#isWriting = false;
-      if (this.#writes[0]!.type === 'append' && this.#owner.takeFullDisk()) this.#refuse();
-      else this.#perform();
+      if (this.#writes[0]!.type === 'append' && this.#owner.takeFullDisk()) {
+        this.#refuse();
+      } else {
+        this.#perform();
+      }
     });
   }
 
@@ -69,14 +84,18 @@ export class WriteQueue {
     this.#owner.disk.perform(write, this.#owner.highWatermark());
     if (write.type === 'append') {
       for (const { offset, crc } of rowsOf(write.batches)) {
-        if (this.#rows.get(offset)?.crc === crc) this.#rows.delete(offset);
+        if (this.#rows.get(offset)?.crc === crc) {
+          this.#rows.delete(offset);
+        }
       }
     }
     this.#owner.written();
     this.#next();
   }
 
-  /** Fails all pending writes, including those added before a paused process learns of the failure. */
+  /**
+   * Fails all pending writes, including those added before a paused process learns of the failure.
+   */
   #refuse(): void {
     this.#isWriting = true;
     this.#owner.whenItRuns(() => {

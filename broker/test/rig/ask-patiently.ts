@@ -7,22 +7,35 @@ export interface Answer {
   readonly body: any;
 }
 
-/** The errors of a cluster between two leaders. They say that nothing was done, and that the client should try again. */
+/**
+ * The errors of a cluster between two leaders. They say that nothing was done, and that the client
+ * should try again.
+ */
 const tryAgainCodes = ['catalog_unavailable', 'partition_unavailable', 'not_enough_replicas'];
 
 /**
- * Sends a REST request, and resolves with the answer, whatever its status. Like the SDK, it asks again while the
- * cluster changes a leader: on a busy machine that can happen at any time.
+ * Sends a REST request, and resolves with the answer, whatever its status. Like the SDK, it asks
+ * again while the cluster changes a leader: on a busy machine that can happen at any time.
  */
-export async function askPatiently(method: string, url: string, body?: unknown, token?: string): Promise<Answer> {
-  const headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
+export async function askPatiently(
+  method: string,
+  url: string,
+  body?: unknown,
+  token?: string,
+): Promise<Answer> {
+  const headers = {
+    'content-type': 'application/json',
+    ...(token && { authorization: `Bearer ${token}` }),
+  };
   const request = { method, headers, ...(body !== undefined && { body: JSON.stringify(body) }) };
   const deadline = performance.now() + patienceMs;
   for (;;) {
     const response = await fetch(url, { ...request, signal: AbortSignal.timeout(patienceMs) });
     const text = await response.text();
     const answer = { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
-    if (!tryAgainCodes.includes(answer.body?.code) || performance.now() > deadline) return answer;
+    if (!tryAgainCodes.includes(answer.body?.code) || performance.now() > deadline) {
+      return answer;
+    }
     await pause(100);
   }
 }

@@ -23,14 +23,19 @@ export interface CallOptions {
 export type Call = (method: string, path: string, options?: CallOptions) => Promise<Answer>;
 
 const parse = (contentType: string | undefined, text: string): unknown => {
-  if (text === '') return undefined;
+  if (text === '') {
+    return undefined;
+  }
   return contentType?.endsWith('json') ? JSON.parse(text) : text;
 };
 
 /** All apps have the same document. Building and compiling it takes longer than most tests. */
 let sharedCheck: ReturnType<typeof openapiChecker> | undefined;
 
-/** Returns a function that calls the app without a socket. It checks every response against the OpenAPI document. */
+/**
+ * Returns a function that calls the app without a socket. It checks every response against the
+ * OpenAPI document.
+ */
 export function callerOf(app: ReturnType<typeof buildApp>, token: string | null): Call {
   sharedCheck ??= openapiChecker(app.swagger());
   const check = sharedCheck;
@@ -47,7 +52,11 @@ export function callerOf(app: ReturnType<typeof buildApp>, token: string | null)
       ...(payload === undefined ? {} : { payload }),
     });
     const contentType = String(response.headers['content-type'] ?? '').split(';')[0] || undefined;
-    const answer = { status: response.statusCode, body: parse(contentType, response.body), text: response.body };
+    const answer = {
+      status: response.statusCode,
+      body: parse(contentType, response.body),
+      text: response.body,
+    };
     check({ method, path, contentType, ...answer });
     return { ...answer, headers: response.headers as Record<string, string> };
   };

@@ -10,6 +10,11 @@ export function celeryMessage(task: string, args: readonly unknown[], kwargs: ob
     'content-encoding': 'utf-8',
     'content-type': 'application/json',
     headers: { lang: 'py', task, id, retries: 0, root_id: id, parent_id: null },
-    properties: { correlation_id: id, delivery_mode: 2, body_encoding: 'base64', delivery_tag: randomUUID() },
+    properties: {
+      correlation_id: id,
+      delivery_mode: 2,
+      body_encoding: 'base64',
+      delivery_tag: randomUUID(),
+    },
   });
 }

@@ -5,7 +5,9 @@ import { waitUntil } from './wait-until.ts';
 /** The user that database servers run as. They refuse root, and "nobody" exists on every system. */
 export const serverUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-/** The words with which PostgreSQL refuses to start while a child of its killed process still runs. */
+/**
+ * The words with which PostgreSQL refuses to start while a child of its killed process still runs.
+ */
 const stillInUse = 'is still in use';
 const logCharactersMax = 65_536;
 
@@ -38,7 +40,9 @@ export class DatabaseProcess {
   }
 
   get runs(): boolean {
-    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+    return (
+      this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null
+    );
   }
 
   /** Starts the server with these extra arguments. Resolves when it accepts clients. */
@@ -46,24 +50,35 @@ export class DatabaseProcess {
     const [program] = this.#command;
     let said = this.#spawn(more);
     const greeted = await waitUntil(`${program} serves`, async () => {
-      if (!this.runs && said().includes(stillInUse)) said = this.#spawn(more);
-      if (!this.runs) return this.#child!.stderr!.readableEnded && 'ended';
+      if (!this.runs && said().includes(stillInUse)) {
+        said = this.#spawn(more);
+      }
+      if (!this.runs) {
+        return this.#child!.stderr!.readableEnded && 'ended';
+      }
       await this.#greet();
       return 'serves';
     });
-    if (greeted === 'ended') throw new Error(`${program} ended at its start:\n${this.#output}`);
+    if (greeted === 'ended') {
+      throw new Error(`${program} ended at its start:\n${this.#output}`);
+    }
   }
 
   /** Starts the process. Returns a function that gives the beginning of its log. */
   #spawn(more: readonly string[]): () => string {
     const [program, ...args] = this.#command;
-    const child = spawn(program, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], ...serverUser });
+    const child = spawn(program, [...args, ...more], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      ...serverUser,
+    });
     this.#child = child;
     let said = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.#output = (this.#output + text).slice(-logCharactersMax);
-        if (said.length < logCharactersMax) said += text;
+        if (said.length < logCharactersMax) {
+          said += text;
+        }
       });
     }
     return () => said;
@@ -72,7 +87,9 @@ export class DatabaseProcess {
   /** Resolves when the process has exited. */
   async stop(signal = this.#stopSignal): Promise<void> {
     const child = this.#child;
-    if (child === undefined || !this.runs) return;
+    if (child === undefined || !this.runs) {
+      return;
+    }
     const exit = once(child, 'exit');
     child.kill(signal);
     child.kill('SIGCONT');

@@ -1,7 +1,10 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** A machine's clock that can be set while its program runs. The program must be started with `environment`. */
+/**
+ * A machine's clock that can be set while its program runs. The program must be started with
+ * `environment`.
+ */
 export class FakeClock {
   readonly environment: Readonly<Record<string, string>>;
   readonly #file: string;
@@ -19,7 +22,9 @@ export class FakeClock {
     };
   }
 
-  /** Sets the date so many seconds ahead of the real one. The program sees it within two seconds. */
+  /**
+   * Sets the date so many seconds ahead of the real one. The program sees it within two seconds.
+   */
   set(seconds: number): void {
     writeFileSync(`${this.#file}.new`, `${seconds < 0 ? '' : '+'}${seconds}`);
     renameSync(`${this.#file}.new`, this.#file);

@@ -30,7 +30,9 @@ export interface Follower {
 }
 
 function parseEvent(block: string): ReceivedEvent {
-  const fields = new Map(block.split('\n').map((line) => line.split(/: (.*)/s) as [string, string]));
+  const fields = new Map(
+    block.split('\n').map((line) => line.split(/: (.*)/s) as [string, string]),
+  );
   const data = fields.get('data');
   return {
     event: fields.get('event') ?? 'message',
@@ -47,8 +49,11 @@ function read(answer: IncomingMessage, events: ReceivedEvent[], onComment: () =>
     const blocks = (text + chunk).split('\n\n');
     text = blocks.pop() ?? '';
     for (const block of blocks) {
-      if (block.startsWith(':')) onComment();
-      else if (!block.startsWith('retry: ')) events.push(parseEvent(block));
+      if (block.startsWith(':')) {
+        onComment();
+      } else if (!block.startsWith('retry: ')) {
+        events.push(parseEvent(block));
+      }
     }
   });
 }

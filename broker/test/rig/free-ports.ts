@@ -7,15 +7,18 @@ const lowest = 10_000;
 const beyond = 32_768;
 
 /**
- * Finds free loopback ports for servers that restart on the same port or cannot choose one. An ephemeral port would not
- * do: the system could give it to another test's server while this one is stopped.
+ * Finds free loopback ports for servers that restart on the same port or cannot choose one. An
+ * ephemeral port would not do: the system could give it to another test's server while this one is
+ * stopped.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const held = new Map<number, Server>();
   while (held.size < count) {
     const port = randomInt(lowest, beyond);
     const server = held.has(port) ? undefined : await listen(port);
-    if (server !== undefined) held.set(port, server);
+    if (server !== undefined) {
+      held.set(port, server);
+    }
   }
   await Promise.all([...held.values()].map((server) => once(server.close(), 'close')));
   return [...held.keys()];

@@ -5,8 +5,8 @@ import { withTemporaryFolder } from './temporary-folder.ts';
 import { missingPackage } from './test-unless.ts';
 
 /**
- * A disk that Linux makes read-only after an error, as on most machines. A plain remount cannot do that while files are
- * open.
+ * A disk that Linux makes read-only after an error, as on most machines. A plain remount cannot do
+ * that while files are open.
  */
 export interface GuardedDisk {
   readonly folder: string;
@@ -16,7 +16,8 @@ export interface GuardedDisk {
   repair(): void;
 }
 
-const run = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' }).trim();
+const run = (program: string, ...args: string[]): string =>
+  execFileSync(program, args, { encoding: 'utf8' }).trim();
 
 export function withGuardedDisk(body: (disk: GuardedDisk) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (parent) => {
@@ -54,9 +55,13 @@ function mountImage(image: string, folder: string): void {
 
 /** Returns the reason why this machine cannot create such a disk, or undefined if it can. */
 export async function missingGuardedDisk(): Promise<string | undefined> {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root for a disk in a file';
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) {
+    return 'needs root for a disk in a file';
+  }
   const missing = missingPackage('e2fsprogs');
-  if (missing !== undefined) return missing;
+  if (missing !== undefined) {
+    return missing;
+  }
   return withTemporaryFolder((folder) => {
     const image = join(folder, 'image');
     try {

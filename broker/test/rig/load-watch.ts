@@ -14,16 +14,26 @@ export interface Load {
   readonly peakMb: number;
   /** The slowest answer of /healthz, in ms. */
   readonly healthMs: number;
-  /** The most CPU time of the node's main thread before such an answer, in ms. A busy machine does not prolong it. */
+  /**
+   * The most CPU time of the node's main thread before such an answer, in ms. A busy machine does
+   * not prolong it.
+   */
   readonly healthCpuMs: number;
 }
 
 /** Runs `work`, and meanwhile asks /healthz from a thread of its own. */
-export async function watchLoad({ address, pid }: Watched, work: () => Promise<unknown>): Promise<Load> {
+export async function watchLoad(
+  { address, pid }: Watched,
+  work: () => Promise<unknown>,
+): Promise<Load> {
   // This resets the peak of the resident memory.
   writeFileSync(`/proc/${pid}/clear_refs`, '5');
-  const prober = new Worker(new URL(import.meta.url), { workerData: { watched: { address, pid } } });
-  const failure = once(prober, 'error').then(([cause]) => Promise.reject(new Error('/healthz failed', { cause })));
+  const prober = new Worker(new URL(import.meta.url), {
+    workerData: { watched: { address, pid } },
+  });
+  const failure = once(prober, 'error').then(([cause]) =>
+    Promise.reject(new Error('/healthz failed', { cause })),
+  );
   try {
     await once(prober, 'message');
     await Promise.race([work(), failure]);
@@ -55,4 +65,6 @@ async function probe({ address, pid }: Watched): Promise<void> {
   parentPort!.postMessage(slowest);
 }
 
-if (!isMainThread && workerData?.watched) await probe(workerData.watched);
+if (!isMainThread && workerData?.watched) {
+  await probe(workerData.watched);
+}

@@ -26,7 +26,9 @@ await client.queue(queue).send({ payload: 'the first message opens the connectio
 nextAt = now();
 const timer = setInterval(
   () => {
-    for (; nextAt <= now(); nextAt += everyMs) sends.push(send(nextAt));
+    for (; nextAt <= now(); nextAt += everyMs) {
+      sends.push(send(nextAt));
+    }
   },
   Math.min(everyMs, 5),
 );

@@ -5,7 +5,14 @@ import { sendFigures, slownessOf, undisturbed } from './neighbour.ts';
 const sent = (at: number, ms: number) => ({ at, ms, isConfirmed: true });
 
 test('sends that an interruption delayed, directly or indirectly, do not count', () => {
-  const sends = [sent(0, 5), sent(100, 5), sent(200, 900), sent(300, 800), sent(1_050, 60), sent(1_200, 5)];
+  const sends = [
+    sent(0, 5),
+    sent(100, 5),
+    sent(200, 900),
+    sent(300, 800),
+    sent(1_050, 60),
+    sent(1_200, 5),
+  ];
   const interruption = { from: 150, to: 1_000 };
   assert.equal(undisturbed(sends, [interruption]), [sent(0, 5), sent(100, 5), sent(1_200, 5)]);
 });

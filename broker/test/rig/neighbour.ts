@@ -23,11 +23,14 @@ export interface SendFigures {
   readonly max: number;
 }
 
-const program = new URL(`./neighbour-thread${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`, import.meta.url);
+const program = new URL(
+  `./neighbour-thread${import.meta.url.endsWith('.ts') ? '.ts' : '.js'}`,
+  import.meta.url,
+);
 
 /**
- * A light user beside a heavy workload. Sends one small message at a fixed interval and measures the latency. Runs in
- * its own thread, so work in the caller's thread does not count.
+ * A light user beside a heavy workload. Sends one small message at a fixed interval and measures
+ * the latency. Runs in its own thread, so work in the caller's thread does not count.
  */
 export class Neighbour {
   readonly #thread: Worker;
@@ -59,14 +62,19 @@ export interface Interruption {
 }
 
 /**
- * Returns the sends that no interruption delayed, directly or through an earlier send. `sends` must be in scheduled
- * order.
+ * Returns the sends that no interruption delayed, directly or through an earlier send. `sends` must
+ * be in scheduled order.
  */
-export function undisturbed(sends: readonly TimedSend[], interruptions: readonly Interruption[]): TimedSend[] {
+export function undisturbed(
+  sends: readonly TimedSend[],
+  interruptions: readonly Interruption[],
+): TimedSend[] {
   let disturbedUntil = Number.NEGATIVE_INFINITY;
   return sends.filter(({ at, ms }) => {
     const isHit = interruptions.some(({ from, to }) => at <= to && at + ms >= from);
-    if (!isHit && at > disturbedUntil) return true;
+    if (!isHit && at > disturbedUntil) {
+      return true;
+    }
     disturbedUntil = Math.max(disturbedUntil, at + ms);
     return false;
   });
@@ -77,7 +85,9 @@ const p99MsMax = 5_000;
 
 /** Returns a complaint if the neighbour's latency was too high. */
 export function slownessOf({ p99 }: SendFigures): string | undefined {
-  if (p99 <= p99MsMax) return undefined;
+  if (p99 <= p99MsMax) {
+    return undefined;
+  }
   return `one in a hundred sends of the neighbour took ${Math.round(p99)} ms or more, not ${p99MsMax} at most`;
 }
 
@@ -89,8 +99,11 @@ export function describeSends({ p50, p99, max }: SendFigures): string {
 /** Returns latency percentiles in ms. Throws if a send was refused. */
 export function sendFigures(sends: readonly TimedSend[]): SendFigures {
   const refused = sends.filter(({ isConfirmed }) => !isConfirmed).length;
-  if (refused > 0 || sends.length === 0) throw new Error(`${refused} of ${sends.length} sends were refused`);
+  if (refused > 0 || sends.length === 0) {
+    throw new Error(`${refused} of ${sends.length} sends were refused`);
+  }
   const sorted = sends.map(({ ms }) => ms).sort((a, b) => a - b);
-  const at = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;
+  const at = (share: number) =>
+    sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))]!;
   return { p50: at(0.5), p99: at(0.99), max: sorted.at(-1)! };
 }

@@ -1,7 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import * as assert from 'uvu/assert';
-import { missingNetworkNamespaces, type NetworkNamespaces, withNetworkNamespaces } from './network-namespaces.ts';
+import {
+  missingNetworkNamespaces,
+  type NetworkNamespaces,
+  withNetworkNamespaces,
+} from './network-namespaces.ts';
 import { testUnless } from './test-unless.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -26,15 +30,23 @@ async function firstWordOf({ stdout }: ReturnType<typeof run>): Promise<string> 
 
 /** Runs echo servers in the namespaces `a` and `b`, and gives `body` a function that calls them. */
 function withEchoes(
-  body: (ask: (from: string, to: string) => Promise<string>, network: NetworkNamespaces) => Promise<void>,
+  body: (
+    ask: (from: string, to: string) => Promise<string>,
+    network: NetworkNamespaces,
+  ) => Promise<void>,
 ) {
   return withNetworkNamespaces(['a', 'b'], async (network) => {
     const servers = ['a', 'b'].map((place) => run(network, place, echo));
     try {
       await Promise.all(servers.map(firstWordOf));
-      await body((from, to) => firstWordOf(run(network, from, asker, network.addressOf(to))), network);
+      await body(
+        (from, to) => firstWordOf(run(network, from, asker, network.addressOf(to))),
+        network,
+      );
     } finally {
-      for (const server of servers) server.kill('SIGKILL');
+      for (const server of servers) {
+        server.kill('SIGKILL');
+      }
     }
   });
 }

@@ -18,8 +18,8 @@ const dropTable = '100';
 export const outside = 'outside';
 
 /**
- * Network namespaces on one bridge. A link can be cut silently, in one direction or both: the sender gets a wrong MAC
- * address for its peer.
+ * Network namespaces on one bridge. A link can be cut silently, in one direction or both: the
+ * sender gets a wrong MAC address for its peer.
  */
 export class NetworkNamespaces {
   readonly #bridge: string;
@@ -53,7 +53,19 @@ export class NetworkNamespaces {
       ip('-n', namespace, 'addr', 'add', `${address}/24`, 'dev', 'eth0');
       ip('-n', namespace, 'link', 'set', 'eth0', 'up');
       const gateway = `${this.#subnet}.254`;
-      ip('-n', namespace, 'neigh', 'add', gateway, 'dev', 'eth0', 'lladdr', nowhere, 'nud', 'permanent');
+      ip(
+        '-n',
+        namespace,
+        'neigh',
+        'add',
+        gateway,
+        'dev',
+        'eth0',
+        'lladdr',
+        nowhere,
+        'nud',
+        'permanent',
+      );
       ip('-n', namespace, 'route', 'add', 'default', 'via', gateway, 'table', dropTable);
     }
   }
@@ -71,7 +83,10 @@ export class NetworkNamespaces {
     return name === outside ? `${this.#subnet}.1` : this.#place(name).address;
   }
 
-  /** Returns the prefix that runs a command in the namespace. The command keeps the spawned process id. */
+  /**
+   * Returns the prefix that runs a command in the namespace. The command keeps the spawned process
+   * id.
+   */
   commandIn(name: string): readonly string[] {
     return ['nsenter', `--net=/run/netns/${this.#place(name).namespace}`, '--'];
   }
@@ -85,12 +100,26 @@ export class NetworkNamespaces {
     this.#change(from, to, -1);
   }
 
-  /** Drops all packets from the other namespaces to one TCP port, as a firewall does. Returns a function that undoes it. */
+  /**
+   * Drops all packets from the other namespaces to one TCP port, as a firewall does. Returns a
+   * function that undoes it.
+   */
   closePort(name: string, port: number): () => void {
     const others = [...this.#places.values()].filter((place) => place.name !== name);
-    const rule = ['to', this.addressOf(name), 'ipproto', 'tcp', 'dport', `${port}`, 'table', dropTable];
+    const rule = [
+      'to',
+      this.addressOf(name),
+      'ipproto',
+      'tcp',
+      'dport',
+      `${port}`,
+      'table',
+      dropTable,
+    ];
     const change = (verb: 'add' | 'del') => {
-      for (const { namespace } of others) ip('-n', namespace, 'rule', verb, ...rule);
+      for (const { namespace } of others) {
+        ip('-n', namespace, 'rule', verb, ...rule);
+      }
     };
     change('add');
     return () => change('del');
@@ -113,13 +142,18 @@ export class NetworkNamespaces {
     this.#cuts.set(link, before + by);
     const neighbour = [this.addressOf(to), 'dev', 'eth0'];
     const there = ['-n', this.#place(from).namespace, 'neigh'];
-    if (before === 0) ip(...there, 'replace', ...neighbour, 'lladdr', nowhere, 'nud', 'permanent');
-    else if (before + by === 0) ip(...there, 'del', ...neighbour);
+    if (before === 0) {
+      ip(...there, 'replace', ...neighbour, 'lladdr', nowhere, 'nud', 'permanent');
+    } else if (before + by === 0) {
+      ip(...there, 'del', ...neighbour);
+    }
   }
 
   #place(name: string): Place {
     const place = this.#places.get(name);
-    if (place === undefined) throw new Error(`there is no network namespace for ${name}`);
+    if (place === undefined) {
+      throw new Error(`there is no network namespace for ${name}`);
+    }
     return place;
   }
 }
@@ -148,7 +182,9 @@ export async function withNetworkNamespaces<T>(
 
 /** Returns the reason why this machine cannot create network namespaces, or undefined if it can. */
 export function missingNetworkNamespaces(): string | undefined {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root for network namespaces';
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) {
+    return 'needs root for network namespaces';
+  }
   const network = new NetworkNamespaces(['a']);
   try {
     network.open();

@@ -1,6 +1,11 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { decodeFrame, encodeFrame, type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  type FrameHead,
+  frameKinds,
+} from '../../../proto/calls/call-frames.ts';
 import { callSocket, MessageReader } from '../../../proto/calls/call-socket.ts';
 import type { TestNode } from './with-node.ts';
 
@@ -10,7 +15,9 @@ type Answer = { status: number; head: FrameHead; body: Buffer; parts: number };
 /** A message without its WebSocket header. */
 export function messageOf(kind: number, id: number, head = '', body: Body = ''): Buffer {
   let message: Buffer | undefined;
-  new MessageReader('node', 1e6, (_, payload) => (message = payload)).read(encodeFrame('node', kind, id, head, body));
+  new MessageReader('node', 1e6, (_, payload) => (message = payload)).read(
+    encodeFrame('node', kind, id, head, body),
+  );
   return message!;
 }
 
@@ -18,14 +25,18 @@ export function messageOf(kind: number, id: number, head = '', body: Body = ''):
 export async function openSocket({ address, token }: Pick<TestNode, 'address' | 'token'>) {
   const offers = ['chasqui.calls.9', callSocket.framesProtocol];
   const headers = { authorization: `Bearer ${token}` };
-  const socket = new WebSocket(address.replace('http', 'ws') + callSocket.path, offers, { headers });
+  const socket = new WebSocket(address.replace('http', 'ws') + callSocket.path, offers, {
+    headers,
+  });
   await once(socket, 'open');
   const waiting = new Map<number, (answer: Answer) => void>();
   const parts: Buffer[] = [];
   socket.on('message', (message: Buffer) => {
     const { kind, id, status, head, body } = decodeFrame(message);
     const count = parts.push(body);
-    if (kind === frameKinds.part) return;
+    if (kind === frameKinds.part) {
+      return;
+    }
     const whole = Buffer.concat(parts.splice(0));
     waiting.get(id)?.({ status, head, body: whole, parts: count });
   });

@@ -3,7 +3,9 @@ import * as assert from 'uvu/assert';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { openapiChecker } from './openapi-checker.ts';
 
-const problem = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } };
+const problem = {
+  'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } },
+};
 const document = {
   openapi: '3.1.0',
   paths: {
@@ -21,13 +23,23 @@ const document = {
     },
     '/things/all': {
       get: {
-        responses: { 200: { description: 'All', content: { 'application/json': { schema: { type: 'array' } } } } },
+        responses: {
+          200: {
+            description: 'All',
+            content: { 'application/json': { schema: { type: 'array' } } },
+          },
+        },
       },
     },
   },
   components: {
     schemas: {
-      Thing: { type: 'object', required: ['n'], properties: { n: { type: 'integer' } }, additionalProperties: false },
+      Thing: {
+        type: 'object',
+        required: ['n'],
+        properties: { n: { type: 'integer' } },
+        additionalProperties: false,
+      },
       Problem: { type: 'object', required: ['code'] },
     },
   },
@@ -65,15 +77,32 @@ test('a body that the document does not declare is reported', () => {
 });
 
 test('a code that is not listed, not in the catalogue, or has another status is found', () => {
-  const body = { code: 'message_not_found', status: 404, title: errorCatalogue.message_not_found.sentence };
+  const body = {
+    code: 'message_not_found',
+    status: 404,
+    title: errorCatalogue.message_not_found.sentence,
+  };
   assert.throws(() => check({ ...notFound, body }), /not listed/);
-  assert.throws(() => check({ ...notFound, body: { ...body, code: 'nonsense' } }), /not in the catalogue/);
-  assert.throws(() => check({ ...notFound, body: { ...notFound.body, status: 400 } }), /has status 404, told 400/);
-  assert.throws(() => check({ ...notFound, body: { ...notFound.body, title: 'Oops' } }), /sentence/);
+  assert.throws(
+    () => check({ ...notFound, body: { ...body, code: 'nonsense' } }),
+    /not in the catalogue/,
+  );
+  assert.throws(
+    () => check({ ...notFound, body: { ...notFound.body, status: 400 } }),
+    /has status 404, told 400/,
+  );
+  assert.throws(
+    () => check({ ...notFound, body: { ...notFound.body, title: 'Oops' } }),
+    /sentence/,
+  );
 });
 
 test('an unknown path may answer route_not_found', () => {
-  const body = { code: 'route_not_found', status: 404, title: errorCatalogue.route_not_found.sentence };
+  const body = {
+    code: 'route_not_found',
+    status: 404,
+    title: errorCatalogue.route_not_found.sentence,
+  };
   check({ ...notFound, path: '/other', body });
 });
 

@@ -18,7 +18,10 @@ interface Answer {
 }
 interface OpenApiDocument {
   readonly paths: Readonly<
-    Record<string, Readonly<Record<string, { readonly responses: Readonly<Record<string, Answer>> }>>>
+    Record<
+      string,
+      Readonly<Record<string, { readonly responses: Readonly<Record<string, Answer>> }>>
+    >
   >;
   readonly components: { readonly schemas: Readonly<Record<string, unknown>> };
 }
@@ -44,13 +47,22 @@ const routeless: ReadonlySet<ErrorCode> = new Set([
 
 /** A JSON pointer into the document. */
 export const pointer = (...steps: string[]): string =>
-  steps.map((step) => `/${encodeURIComponent(step.replaceAll('~', '~0').replaceAll('/', '~1'))}`).join('');
+  steps
+    .map((step) => `/${encodeURIComponent(step.replaceAll('~', '~0').replaceAll('/', '~1'))}`)
+    .join('');
 
 const toPattern = (template: string): RegExp =>
-  new RegExp(`^${template.replaceAll(/[.*+?^$()|[\]\\]/g, '\\$&').replaceAll(/\{[^}]+\}/g, '[^/]*')}$`);
+  new RegExp(
+    `^${template.replaceAll(/[.*+?^$()|[\]\\]/g, '\\$&').replaceAll(/\{[^}]+\}/g, '[^/]*')}$`,
+  );
 
-/** Finds the response that the document declares for this exchange, and the pointer to its schema. */
-function findAnswer(paths: OpenApiDocument['paths'], { method, path, status, contentType }: Exchange) {
+/**
+ * Finds the response that the document declares for this exchange, and the pointer to its schema.
+ */
+function findAnswer(
+  paths: OpenApiDocument['paths'],
+  { method, path, status, contentType }: Exchange,
+) {
   // A literal path wins over one with parameters, as in the router.
   const templates = Object.keys(paths).sort((a, b) => a.split('{').length - b.split('{').length);
   // Clients resolve `..` before they send the path.
@@ -58,21 +70,42 @@ function findAnswer(paths: OpenApiDocument['paths'], { method, path, status, con
   const template = templates.find((one) => toPattern(one).test(pathname));
   const verb = method.toLowerCase();
   const answer = template === undefined ? undefined : paths[template]?.[verb]?.responses[status];
-  if (answer === undefined || template === undefined) return undefined;
-  const steps = ['paths', template, verb, 'responses', String(status), 'content', contentType ?? '', 'schema'];
+  if (answer === undefined || template === undefined) {
+    return undefined;
+  }
+  const steps = [
+    'paths',
+    template,
+    verb,
+    'responses',
+    String(status),
+    'content',
+    contentType ?? '',
+    'schema',
+  ];
   return { answer, schema: pointer(...steps) };
 }
 
 /** Returns a function that throws unless a body matches a schema of the document. */
-export function bodyChecker(document: object): (schema: string, body: unknown, where: string) => void {
-  const compile = AjvCompiler()({ [documentId]: { ...document, $id: documentId } }, { customOptions: options });
+export function bodyChecker(
+  document: object,
+): (schema: string, body: unknown, where: string) => void {
+  const compile = AjvCompiler()(
+    { [documentId]: { ...document, $id: documentId } },
+    { customOptions: options },
+  );
   const validators = new Map<string, ReturnType<typeof compile>>();
   return (schema, body, where) => {
-    const validate = validators.get(schema) ?? compile({ schema: { $ref: `${documentId}#${schema}` } } as never);
+    const validate =
+      validators.get(schema) ?? compile({ schema: { $ref: `${documentId}#${schema}` } } as never);
     validators.set(schema, validate);
-    if (validate(body) === true) return;
+    if (validate(body) === true) {
+      return;
+    }
     const errors = JSON.stringify(validate.errors);
-    throw new Error(`${where}: the body does not fit its schema: ${errors}\n${JSON.stringify(body)}`);
+    throw new Error(
+      `${where}: the body does not fit its schema: ${errors}\n${JSON.stringify(body)}`,
+    );
   };
 }
 
@@ -83,16 +116,25 @@ function headFault(
   { contentType, body }: Exchange,
 ): string | undefined {
   if (answer === undefined) {
-    return code !== undefined && routeless.has(code) ? undefined : 'the document has no such answer';
+    return code !== undefined && routeless.has(code)
+      ? undefined
+      : 'the document has no such answer';
   }
-  if (code !== undefined && !answer.description.includes(`\`${code}\``)) return `${code} is not listed`;
-  if (answer.content === undefined) return body === undefined ? undefined : 'the document says there is no body';
-  return answer.content[contentType ?? ''] === undefined ? `the document has no ${contentType} for it` : undefined;
+  if (code !== undefined && !answer.description.includes(`\`${code}\``)) {
+    return `${code} is not listed`;
+  }
+  if (answer.content === undefined) {
+    return body === undefined ? undefined : 'the document says there is no body';
+  }
+  return answer.content[contentType ?? ''] === undefined
+    ? `the document has no ${contentType} for it`
+    : undefined;
 }
 
 /**
- * Returns a function that throws unless a response matches the OpenAPI document. The status must be declared and the
- * body must match its schema. An error code must be listed for the status and agree with the catalogue.
+ * Returns a function that throws unless a response matches the OpenAPI document. The status must be
+ * declared and the body must match its schema. An error code must be listed for the status and
+ * agree with the catalogue.
  */
 export function openapiChecker(document: object): (exchange: Exchange) => void {
   const { paths } = document as OpenApiDocument;
@@ -100,20 +142,30 @@ export function openapiChecker(document: object): (exchange: Exchange) => void {
   return (exchange) => {
     const { contentType, body, status } = exchange;
     const where = `${exchange.method} ${exchange.path} → ${status}`;
-    const code = contentType === 'application/problem+json' ? checkProblem(where, status, body) : undefined;
+    const code =
+      contentType === 'application/problem+json' ? checkProblem(where, status, body) : undefined;
     const found = findAnswer(paths, exchange);
     const fault = headFault(found?.answer, code, exchange);
-    if (fault !== undefined) throw new Error(`${where}: ${fault}`);
-    if (body !== undefined) checkBody(found?.schema ?? pointer('components', 'schemas', 'Problem'), body, where);
+    if (fault !== undefined) {
+      throw new Error(`${where}: ${fault}`);
+    }
+    if (body !== undefined) {
+      checkBody(found?.schema ?? pointer('components', 'schemas', 'Problem'), body, where);
+    }
   };
 }
 
 function checkProblem(where: string, status: number, body: unknown): ErrorCode {
   const { code, status: told, title } = body as { code: string; status: number; title: string };
-  if (!isErrorCode(code)) throw new Error(`${where}: ${code} is not in the catalogue`);
+  if (!isErrorCode(code)) {
+    throw new Error(`${where}: ${code} is not in the catalogue`);
+  }
   const kind = errorCatalogue[code];
-  if (told !== status || kind.status !== status)
+  if (told !== status || kind.status !== status) {
     throw new Error(`${where}: ${code} has status ${kind.status}, told ${told}`);
-  if (title !== kind.sentence) throw new Error(`${where}: the title is not the sentence of ${code}`);
+  }
+  if (title !== kind.sentence) {
+    throw new Error(`${where}: the title is not the sentence of ${code}`);
+  }
   return code;
 }

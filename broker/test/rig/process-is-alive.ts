@@ -11,6 +11,7 @@ export function processIsAlive(pid: number): boolean {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
     return !stat.slice(stat.lastIndexOf(')') + 2).startsWith('Z');
   } catch {
-    return process.platform !== 'linux'; // Other systems have no /proc. On Linux the process just exited.
+    // Other systems have no /proc. On Linux the process just exited.
+    return process.platform !== 'linux';
   }
 }

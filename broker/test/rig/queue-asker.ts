@@ -45,11 +45,14 @@ export class QueueAsker {
   }
 
   async receive(max: number): Promise<Delivery[]> {
-    return (await this.ask('POST', queuePaths.receive(this.#queue), { max, waitMs: 0 })).body.messages;
+    return (await this.ask('POST', queuePaths.receive(this.#queue), { max, waitMs: 0 })).body
+      .messages;
   }
 
   settle(deliveries: readonly Delivery[]): Promise<Answer> {
-    return this.ask('POST', queuePaths.settle(this.#queue), { ack: deliveries.map(({ lease }) => lease) });
+    return this.ask('POST', queuePaths.settle(this.#queue), {
+      ack: deliveries.map(({ lease }) => lease),
+    });
   }
 
   /** Receives all messages and returns their sorted ids. */

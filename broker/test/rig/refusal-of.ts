@@ -5,7 +5,9 @@ export async function refusalOf(work: Promise<unknown>): Promise<string> {
   try {
     await work;
   } catch (error) {
-    if (error instanceof BrokerError) return error.code;
+    if (error instanceof BrokerError) {
+      return error.code;
+    }
     throw error;
   }
   return 'none';

@@ -28,8 +28,12 @@ interface Parameter {
 }
 interface Operation {
   readonly parameters?: readonly Parameter[];
-  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: Schema }>> };
-  readonly responses?: Readonly<Record<string, { readonly content?: Readonly<Record<string, unknown>> }>>;
+  readonly requestBody?: {
+    readonly content: Readonly<Record<string, { readonly schema: Schema }>>;
+  };
+  readonly responses?: Readonly<
+    Record<string, { readonly content?: Readonly<Record<string, unknown>> }>
+  >;
 }
 interface OpenApiDocument {
   readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
@@ -76,16 +80,28 @@ const texts: Readonly<Record<string, fc.Arbitrary<string>>> = {
   'date-time': fc.integer({ min: 0, max: 4e12 }).map((ms) => new Date(ms).toISOString()),
 };
 
-/** fast-check does not support look-aheads. They are removed from the pattern and applied as a filter. */
+/**
+ * fast-check does not support look-aheads. They are removed from the pattern and applied as a
+ * filter.
+ */
 const matching = (pattern: string): fc.Arbitrary<string> =>
   fc
     .stringMatching(new RegExp(pattern.replaceAll(/\(\?![^)]*\)/g, '')))
     .filter((text) => new RegExp(pattern).test(text));
 
-function stringOf({ format, pattern, minLength = 0, maxLength = 40 }: Schema): fc.Arbitrary<string> {
+function stringOf({
+  format,
+  pattern,
+  minLength = 0,
+  maxLength = 40,
+}: Schema): fc.Arbitrary<string> {
   const formatted = texts[format ?? ''];
-  if (formatted !== undefined) return formatted;
-  if (pattern !== undefined) return matching(pattern);
+  if (formatted !== undefined) {
+    return formatted;
+  }
+  if (pattern !== undefined) {
+    return matching(pattern);
+  }
   return fc.oneof(
     fc.string({ unit: anyCharacter, minLength, maxLength: Math.min(maxLength, 60) }),
     fc.base64String({ minLength, maxLength: 40 }),
@@ -93,17 +109,31 @@ function stringOf({ format, pattern, minLength = 0, maxLength = 40 }: Schema): f
 }
 
 /** Values that fit a schema of the document. */
-function fitting(schemas: OpenApiDocument['components']['schemas'], schema: Schema): fc.Arbitrary<unknown> {
+function fitting(
+  schemas: OpenApiDocument['components']['schemas'],
+  schema: Schema,
+): fc.Arbitrary<unknown> {
   const inner = (one: Schema) => fitting(schemas, one);
-  if (schema.$ref !== undefined) return inner(schemas[schema.$ref.split('/').at(-1) ?? ''] ?? {});
-  if ('const' in schema) return fc.constant(schema.const);
-  if (schema.enum !== undefined) return fc.constantFrom(...schema.enum);
-  if (schema.anyOf !== undefined) return fc.oneof(...schema.anyOf.map(inner));
+  if (schema.$ref !== undefined) {
+    return inner(schemas[schema.$ref.split('/').at(-1) ?? ''] ?? {});
+  }
+  if ('const' in schema) {
+    return fc.constant(schema.const);
+  }
+  if (schema.enum !== undefined) {
+    return fc.constantFrom(...schema.enum);
+  }
+  if (schema.anyOf !== undefined) {
+    return fc.oneof(...schema.anyOf.map(inner));
+  }
   switch (schema.type) {
     case 'string':
       return stringOf(schema);
     case 'integer':
-      return fc.integer({ min: schema.minimum ?? -1000, max: Math.min(schema.maximum ?? 1000, 2 ** 31) });
+      return fc.integer({
+        min: schema.minimum ?? -1000,
+        max: Math.min(schema.maximum ?? 1000, 2 ** 31),
+      });
     case 'boolean':
       return fc.boolean();
     case 'array':
@@ -120,8 +150,13 @@ function fitting(schemas: OpenApiDocument['components']['schemas'], schema: Sche
   }
 }
 
-function objectOf({ properties = {}, required = [] }: Schema, inner: (schema: Schema) => fc.Arbitrary<unknown>) {
-  const fields = Object.fromEntries(Object.entries(properties).map(([name, schema]) => [name, inner(schema)]));
+function objectOf(
+  { properties = {}, required = [] }: Schema,
+  inner: (schema: Schema) => fc.Arbitrary<unknown>,
+) {
+  const fields = Object.fromEntries(
+    Object.entries(properties).map(([name, schema]) => [name, inner(schema)]),
+  );
   return fc.record(fields, { requiredKeys: [...required] });
 }
 
@@ -133,24 +168,42 @@ function spoiled(value: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
 }
 
 function spoil(whole: unknown, damage: { name: string; part: unknown; pick: number }): unknown {
-  if (typeof whole !== 'object' || whole === null) return damage.part;
+  if (typeof whole !== 'object' || whole === null) {
+    return damage.part;
+  }
   const keys = Object.keys(whole);
   const key = keys[damage.pick % (keys.length + 1)] ?? damage.name;
   const old = (whole as Record<string, unknown>)[key];
-  const part = damage.pick % 3 === 0 && typeof old === 'object' && old !== null ? spoil(old, damage) : damage.part;
-  if (Array.isArray(whole)) return whole.map((item, index) => (String(index) === key ? part : item));
-  return Object.fromEntries([...Object.entries(whole).filter(([name]) => name !== key), [key, part]]);
+  const part =
+    damage.pick % 3 === 0 && typeof old === 'object' && old !== null
+      ? spoil(old, damage)
+      : damage.part;
+  if (Array.isArray(whole)) {
+    return whole.map((item, index) => (String(index) === key ? part : item));
+  }
+  return Object.fromEntries([
+    ...Object.entries(whole).filter(([name]) => name !== key),
+    [key, part],
+  ]);
 }
 
-function bodyOf(document: OpenApiDocument, { requestBody }: Operation): fc.Arbitrary<string | undefined> {
+function bodyOf(
+  document: OpenApiDocument,
+  { requestBody }: Operation,
+): fc.Arbitrary<string | undefined> {
   const schema = requestBody?.content['application/json']?.schema;
-  if (schema === undefined) return fc.constant(undefined);
+  if (schema === undefined) {
+    return fc.constant(undefined);
+  }
   const good = fitting(document.components.schemas, schema);
   return fc.oneof(
     { weight: 4, arbitrary: good.map((value) => JSON.stringify(value)) },
     { weight: 4, arbitrary: spoiled(good).map((value) => JSON.stringify(value)) },
     { weight: 1, arbitrary: nastyText },
-    { weight: 1, arbitrary: fc.constantFrom(undefined, '{"a":', '\ufeff{}', '{"__proto__":{"x":1}}') },
+    {
+      weight: 1,
+      arbitrary: fc.constantFrom(undefined, '{"a":', '\ufeff{}', '{"__proto__":{"x":1}}'),
+    },
   );
 }
 
@@ -164,7 +217,9 @@ function parameterValues(
       return [name, fc.oneof({ weight: 5, arbitrary: good }, { weight: 1, arbitrary: nastyText })];
     }),
   );
-  return fc.record(values, { requiredKeys: parameters.filter(({ required }) => required).map(({ name }) => name) });
+  return fc.record(values, {
+    requiredKeys: parameters.filter(({ required }) => required).map(({ name }) => name),
+  });
 }
 
 const encode = (text: string): string => encodeURIComponent(text.toWellFormed());
@@ -183,10 +238,17 @@ function requestOf(
   return fc
     .tuple(at('path'), at('query'), at('header'), bodyOf(document, operation))
     .map(([path, query, header, raw]) => {
-      const pairs = Object.entries(query).map(([name, value]) => `${encode(name)}=${encode(value)}`);
-      const filled = template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encode(path[name] ?? ''));
+      const pairs = Object.entries(query).map(
+        ([name, value]) => `${encode(name)}=${encode(value)}`,
+      );
+      const filled = template.replaceAll(/\{(\w+)\}/g, (_, name: string) =>
+        encode(path[name] ?? ''),
+      );
       const headers = Object.fromEntries(
-        Object.entries(header).map(([name, value]) => [name, value.replaceAll(/[^\x20-\x7e\x80-\xff]/g, '?')]),
+        Object.entries(header).map(([name, value]) => [
+          name,
+          value.replaceAll(/[^\x20-\x7e\x80-\xff]/g, '?'),
+        ]),
       );
       return {
         method: method.toUpperCase(),
@@ -201,7 +263,10 @@ function requestOf(
 const isEndless = ({ responses }: Operation): boolean =>
   responses?.['200']?.content?.['text/event-stream'] !== undefined;
 
-/** Generates requests for all operations except endless streams. Some are valid; most have one invalid part. */
+/**
+ * Generates requests for all operations except endless streams. Some are valid; most have one
+ * invalid part.
+ */
 export function requestArbitrary(document: object): fc.Arbitrary<HostileRequest> {
   const api = document as OpenApiDocument;
   const operations = Object.entries(api.paths).flatMap(([template, methods]) =>

@@ -8,12 +8,22 @@ export interface Serving {
   readonly process: Spawned;
 }
 
-/** Runs `chasqui serve` on this store and a free port. Rejects with its output if it does not start. */
-export async function serveAt(data: string, store: string, ...more: readonly string[]): Promise<Serving> {
+/**
+ * Runs `chasqui serve` on this store and a free port. Rejects with its output if it does not start.
+ */
+export async function serveAt(
+  data: string,
+  store: string,
+  ...more: readonly string[]
+): Promise<Serving> {
   const place = [`--data=${data}`, '--listen=http://127.0.0.1:0', '--log-level=error'];
   const process = spawnChasqui(['serve', ...place, `--store=${store}`, ...more]);
   await waitUntil('the node serves', () => process.out() !== '' || process.child.exitCode !== null);
-  if (process.child.exitCode !== null) throw new Error(`it ended: ${process.err()}`);
-  const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as { address: string };
+  if (process.child.exitCode !== null) {
+    throw new Error(`it ended: ${process.err()}`);
+  }
+  const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as {
+    address: string;
+  };
   return { address, process };
 }

@@ -8,7 +8,10 @@ import { lacksLinux, missingPackage } from './test-unless.ts';
 const source = fileURLToPath(new URL('../../../../broker/test/rig/slow-syncs.c', import.meta.url));
 const dayMs = 86_400_000;
 
-/** A disk whose syncs can be slowed while its program runs. The program must be started with `environment`. */
+/**
+ * A disk whose syncs can be slowed while its program runs. The program must be started with
+ * `environment`.
+ */
 export class SlowDisk {
   readonly environment: Readonly<Record<string, string>>;
   readonly #delayFile: string;
@@ -17,7 +20,9 @@ export class SlowDisk {
   constructor(folder: string) {
     mkdirSync(folder, { recursive: true });
     const library = join(folder, 'slow-syncs.so');
-    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl'], { stdio: 'inherit' });
+    execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl'], {
+      stdio: 'inherit',
+    });
     this.#delayFile = join(folder, 'delay');
     this.environment = { LD_PRELOAD: library, SLOW_SYNCS: this.#delayFile };
   }

@@ -6,7 +6,10 @@ import { withTemporaryFolder } from './temporary-folder.ts';
 const mount = (...args: string[]) => spawnSync('mount', args).status === 0;
 
 /** Runs `body` with a folder on its own disk. `size` is written as for mount(8): `6m`. */
-export async function withSmallDisk(size: string, body: (folder: string) => Promise<void>): Promise<void> {
+export async function withSmallDisk(
+  size: string,
+  body: (folder: string) => Promise<void>,
+): Promise<void> {
   await withTemporaryFolder(async (folder) => {
     mountDisk(folder, size);
     try {
@@ -25,7 +28,9 @@ export function mountDisk(folder: string, size: string): void {
 /** With `keeps`, the disk's files are copied into the folder. */
 export function unmountDisk(folder: string, keeps: boolean): void {
   const copy = `${folder}.kept`;
-  if (keeps) cpSync(folder, copy, { recursive: true });
+  if (keeps) {
+    cpSync(folder, copy, { recursive: true });
+  }
   spawnSync('umount', ['--lazy', folder]);
   if (keeps) {
     cpSync(copy, folder, { recursive: true });
@@ -45,9 +50,13 @@ export function protectDisk(folder: string): void {
 /** Returns the reason why this machine cannot mount a small disk, or undefined if it can. */
 export async function missingSmallDisk(): Promise<string | undefined> {
   const reason = 'needs root for a small tmpfs';
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return reason;
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) {
+    return reason;
+  }
   return withTemporaryFolder((folder) => {
-    if (!mount('-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', folder)) return reason;
+    if (!mount('-t', 'tmpfs', '-o', 'size=1m', 'tmpfs', folder)) {
+      return reason;
+    }
     spawnSync('umount', [folder]);
     return undefined;
   });

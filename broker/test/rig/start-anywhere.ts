@@ -16,7 +16,9 @@ export async function startAnywhere<Server extends { readonly process: DatabaseP
       return server;
     } catch (error) {
       await server.process.stop();
-      if (attempt === startsMax) throw error;
+      if (attempt === startsMax) {
+        throw error;
+      }
     }
   }
 }

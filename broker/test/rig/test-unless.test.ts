@@ -3,13 +3,17 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readUvuSummary } from '../runner/read-uvu-summary.ts';
 
-/** Runs two tests under `testUnless(reason)` in a process of their own and reads what it printed. */
+/**
+ * Runs two tests under `testUnless(reason)` in a process of their own and reads what it printed.
+ */
 function summaryUnder(reason: string) {
   const module = new URL('./test-unless.js', import.meta.url).href;
   const program = `import { testUnless } from ${JSON.stringify(module)};
     const test = testUnless(${reason});
     test('a', () => {}); test('b', async () => {}); test.run();`;
-  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], {
+    encoding: 'utf8',
+  });
   return readUvuSummary(stdout);
 }
 

@@ -6,12 +6,18 @@ import { askPatiently } from './ask-patiently.ts';
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
 /** Registers the user `ana` and returns her access token. */
-export async function registerUser(address: string, username = credentials.username): Promise<string> {
+export async function registerUser(
+  address: string,
+  username = credentials.username,
+): Promise<string> {
   await ask(address, userPaths.users, { ...credentials, username });
   return tokenOf(await ask(address, userPaths.sessions, { ...credentials, username }));
 }
 
-/** Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to its data folder. */
+/**
+ * Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to
+ * its data folder.
+ */
 export async function adminToken(address: string, data: string): Promise<string> {
   const refreshToken = readFileSync(join(data, 'admin.token'), 'utf8').trim();
   return tokenOf(await ask(address, userPaths.refresh, { refreshToken }));
@@ -23,6 +29,8 @@ function tokenOf(answer: unknown): string {
 
 async function ask(address: string, path: string, request: unknown): Promise<unknown> {
   const { status, body } = await askPatiently('POST', `${address}${path}`, request);
-  if (status >= 300) throw new Error(`POST ${path} answered ${status}: ${JSON.stringify(body)}`);
+  if (status >= 300) {
+    throw new Error(`POST ${path} answered ${status}: ${JSON.stringify(body)}`);
+  }
   return body;
 }

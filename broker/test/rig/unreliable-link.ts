@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 /**
- * `blackHole` accepts connections and drops all data, like a dead link or a frozen server. `refuse` closes new
- * connections at once. `hold` buffers responses until they may pass.
+ * `blackHole` accepts connections and drops all data, like a dead link or a frozen server. `refuse`
+ * closes new connections at once. `hold` buffers responses until they may pass.
  */
 export type LinkState = 'pass' | 'blackHole' | 'refuse' | 'hold';
 
@@ -33,8 +33,12 @@ export class UnreliableLink {
 
   set state(state: LinkState) {
     this.#state = state;
-    if (state !== 'pass') return;
-    for (const pass of this.#held) pass();
+    if (state !== 'pass') {
+      return;
+    }
+    for (const pass of this.#held) {
+      pass();
+    }
     this.#held = [];
   }
 
@@ -58,7 +62,9 @@ export class UnreliableLink {
   }
 
   cutAll(): void {
-    for (const socket of this.#open) socket.destroy();
+    for (const socket of this.#open) {
+      socket.destroy();
+    }
   }
 
   /** Truncates the next response that is longer than `bytes`, then breaks the connection. */
@@ -94,7 +100,9 @@ export class UnreliableLink {
       socket.on('close', () => this.#open.delete(socket));
     }
     client.on('data', (bytes: Buffer) => {
-      if (this.state === 'blackHole') return;
+      if (this.state === 'blackHole') {
+        return;
+      }
       this.sent.push(bytes);
       if (this.#loseAnswerTo?.(bytes)) {
         this.#loseAnswerTo = undefined;
@@ -103,12 +111,17 @@ export class UnreliableLink {
       server.write(bytes);
     });
     server.on('data', (bytes: Buffer) => {
-      if (this.state === 'hold') this.#held.push(() => this.#passBack(bytes, client));
-      else if (this.state !== 'blackHole') this.#passBack(bytes, client);
+      if (this.state === 'hold') {
+        this.#held.push(() => this.#passBack(bytes, client));
+      } else if (this.state !== 'blackHole') {
+        this.#passBack(bytes, client);
+      }
     });
     client.on('close', () => server.destroy());
     server.on('close', () => {
-      if (this.state !== 'blackHole') client.destroy();
+      if (this.state !== 'blackHole') {
+        client.destroy();
+      }
     });
   }
 
@@ -120,13 +133,18 @@ export class UnreliableLink {
       return;
     }
     const other = this.#rewrite?.(bytes);
-    if (other !== undefined) this.#rewrite = undefined;
+    if (other !== undefined) {
+      this.#rewrite = undefined;
+    }
     client.write(other ?? bytes);
   }
 }
 
 /** Runs `body` with a link in front of a loopback port. */
-export async function withLink<T>(targetPort: number, body: (link: UnreliableLink) => Promise<T>): Promise<T> {
+export async function withLink<T>(
+  targetPort: number,
+  body: (link: UnreliableLink) => Promise<T>,
+): Promise<T> {
   const link = new UnreliableLink(targetPort);
   await link.listen();
   try {

@@ -2,14 +2,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
 /**
- * How long a test waits for anything. A passing test never waits for it. CI may be very busy, and nobody waits for its
- * failures. `CHASQUI_TEST_PATIENCE_MS` sets another time.
+ * How long a test waits for anything. A passing test never waits for it. CI may be very busy, and
+ * nobody waits for its failures. `CHASQUI_TEST_PATIENCE_MS` sets another time.
  */
 export const patienceMs = Number(
   process.env.CHASQUI_TEST_PATIENCE_MS ?? (process.env.CI === 'true' ? 300_000 : 30_000),
 );
 
-/** How long a test waits for work that takes many seconds even on a quiet machine, such as starting a cluster. */
+/**
+ * How long a test waits for work that takes many seconds even on a quiet machine, such as starting
+ * a cluster.
+ */
 export const longPatienceMs = Math.max(300_000, 2 * patienceMs);
 
 /** The options of a wait for such work. */
@@ -23,8 +26,8 @@ interface WaitOptions {
 }
 
 /**
- * The pause between two checks. It grows during a long wait, because checks take CPU from the process under test. After
- * a costly check, such as a command, it grows further.
+ * The pause between two checks. It grows during a long wait, because checks take CPU from the
+ * process under test. After a costly check, such as a command, it grows further.
  */
 function defaultPauseMs(waitedMs: number, checkMs: number): number {
   const afterCheapCheck = Math.min(20 + waitedMs / 20, 100);
@@ -33,8 +36,9 @@ function defaultPauseMs(waitedMs: number, checkMs: number): number {
 }
 
 /**
- * Calls `condition` until it returns something other than `undefined` or `false`, and resolves with that. A condition that throws is called
- * again: the server may not be up yet. Fails at the deadline, with `what` and the last thing it saw.
+ * Calls `condition` until it returns something other than `undefined` or `false`, and resolves with
+ * that. A condition that throws is called again: the server may not be up yet. Fails at the
+ * deadline, with `what` and the last thing it saw.
  */
 export async function waitUntil<T>(
   what: string,
@@ -46,22 +50,31 @@ export async function waitUntil<T>(
   const deadline = startedAt + deadlineMs;
   let cause: unknown;
   for (;;) {
-    // A check that began before the deadline does not count as the last: this process may have been stalled meanwhile.
+    // A check that began before the deadline does not count as the last: this process may have been
+    // stalled meanwhile.
     const checkedAt = performance.now();
     const isLast = checkedAt >= deadline;
     try {
       const value = await condition();
       cause = undefined;
-      if (value !== undefined && value !== false) return value as Exclude<T, undefined | false>;
+      if (value !== undefined && value !== false) {
+        return value as Exclude<T, undefined | false>;
+      }
     } catch (error) {
       cause = error;
     }
-    if (isLast) break;
+    if (isLast) {
+      break;
+    }
     const now = performance.now();
     await pause(everyMs ?? defaultPauseMs(now - startedAt, now - checkedAt));
   }
   const why = cause instanceof Error ? cause.message : `still false: ${condition}`;
   const state =
-    seen === undefined ? '' : `\nlast seen: ${inspect(await Promise.resolve().then(seen).catch(String), { depth: 6 })}`;
-  throw new Error(`gave up after ${deadlineMs} ms waiting until ${what}: ${why}${state}`, { cause });
+    seen === undefined
+      ? ''
+      : `\nlast seen: ${inspect(await Promise.resolve().then(seen).catch(String), { depth: 6 })}`;
+  throw new Error(`gave up after ${deadlineMs} ms waiting until ${what}: ${why}${state}`, {
+    cause,
+  });
 }

@@ -10,11 +10,15 @@ export interface AppParts extends Pick<ListenerContext, 'router' | 'auth' | 'log
   readonly idleMs?: number | undefined;
 }
 
-/** Returns an object whose members are those of the object that `current` returns at that moment. */
+/**
+ * Returns an object whose members are those of the object that `current` returns at that moment.
+ */
 function forwardTo<T extends object>(current: () => T, own: object = {}): T {
   return new Proxy(own, {
     get(_, name) {
-      if (Object.hasOwn(own, name)) return Reflect.get(own, name);
+      if (Object.hasOwn(own, name)) {
+        return Reflect.get(own, name);
+      }
       const member = Reflect.get(current(), name);
       return typeof member === 'function' ? member.bind(current()) : member;
     },
@@ -31,10 +35,17 @@ class ReusableApp {
   constructor(parts: AppParts) {
     this.parts = parts;
     // The app keeps these budgets from its start.
-    const budget = (name: 'connections' | 'uploads' | 'answers') => forwardTo(() => this.parts.router.memory[name]);
-    const budgets = { connections: budget('connections'), uploads: budget('uploads'), answers: budget('answers') };
+    const budget = (name: 'connections' | 'uploads' | 'answers') =>
+      forwardTo(() => this.parts.router.memory[name]);
+    const budgets = {
+      connections: budget('connections'),
+      uploads: budget('uploads'),
+      answers: budget('answers'),
+    };
     this.app = buildApp({
-      router: forwardTo(() => this.parts.router, { memory: forwardTo(() => this.parts.router.memory, budgets) }),
+      router: forwardTo(() => this.parts.router, {
+        memory: forwardTo(() => this.parts.router.memory, budgets),
+      }),
       auth: forwardTo(() => this.parts.auth),
       log: forwardTo(() => this.parts.log),
       now: () => this.parts.now(),
@@ -54,11 +65,18 @@ class ReusableApp {
 
   /** Whether the app has the default settings, and nothing of a test is left in it. */
   get isAsNew(): boolean {
-    return this.parts.idleMs === undefined && this.#openRequests === 0 && !this.#isClosed && !this.app.server.listening;
+    return (
+      this.parts.idleMs === undefined &&
+      this.#openRequests === 0 &&
+      !this.#isClosed &&
+      !this.app.server.listening
+    );
   }
 }
 
-/** Building an app takes longer than most tests, so a test that leaves its app as new passes it on. */
+/**
+ * Building an app takes longer than most tests, so a test that leaves its app as new passes it on.
+ */
 const spare: ReusableApp[] = [];
 
 /** Runs `body` with the HTTP app over `parts`, without a socket. */
@@ -69,7 +87,10 @@ export async function withApp(parts: AppParts, body: (app: App) => Promise<void>
     await reusable.app.ready();
     await body(reusable.app);
   } finally {
-    if (reusable.isAsNew) spare.push(reusable);
-    else await reusable.app.close();
+    if (reusable.isAsNew) {
+      spare.push(reusable);
+    } else {
+      await reusable.app.close();
+    }
   }
 }

@@ -15,7 +15,9 @@ export interface BrokerEdge extends RuntimeRig {
   readonly audited: readonly object[];
   /** Calls without a token. */
   readonly call: Call;
-  /** Creates the user (or the admin) if needed, logs in and returns a caller with that user's token. */
+  /**
+   * Creates the user (or the admin) if needed, logs in and returns a caller with that user's token.
+   */
   as(username: string): Promise<Call>;
 }
 
@@ -29,15 +31,23 @@ export const password = 'correct horse battery staple';
 
 function recordingLog(lines: string[], audited: object[]): ListenerContext['log'] {
   const line = (level: string) => (fields: object, message: string) => {
-    if (message === 'audit') audited.push(fields);
-    else lines.push(`${level} ${message}`);
+    if (message === 'audit') {
+      audited.push(fields);
+    } else {
+      lines.push(`${level} ${message}`);
+    }
   };
-  return { error: line('error'), warn: line('warn'), info: line('info'), debug: line('debug') } as never;
+  return {
+    error: line('error'),
+    warn: line('warn'),
+    info: line('info'),
+    debug: line('debug'),
+  } as never;
 }
 
 /**
- * Runs the HTTP app without sockets over a real router, runtime and auth. The store is in memory, the clock is manual
- * and the password hash is a cheap substitute.
+ * Runs the HTTP app without sockets over a real router, runtime and auth. The store is in memory,
+ * the clock is manual and the password hash is a cheap substitute.
  */
 export function withBrokerEdge(
   body: (edge: BrokerEdge) => Promise<void>,
@@ -66,8 +76,11 @@ export function withBrokerEdge(
       const call = callerOf(app, null);
       const as = async (username: string) => {
         const json = { username, password };
-        if (username === 'admin') await auth.ensureAdmin(password);
-        else await call('POST', '/v1/users', { json });
+        if (username === 'admin') {
+          await auth.ensureAdmin(password);
+        } else {
+          await call('POST', '/v1/users', { json });
+        }
         return callerOf(app, (await call('POST', '/v1/sessions', { json })).body.accessToken);
       };
       return body({ ...rig, app, logged, audited, call, as });

@@ -5,11 +5,19 @@ import type { Readable, Writable } from 'node:stream';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
 
-const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync', 'extensions'].map(
-  (feature) => `--disable-${feature}`,
-);
+const quiet = [
+  'gpu',
+  'quic',
+  'background-networking',
+  'component-update',
+  'sync',
+  'extensions',
+].map((feature) => `--disable-${feature}`);
 
-/** The options of a headless browser that keeps its profile in `folder` and can reach only this machine. */
+/**
+ * The options of a headless browser that keeps its profile in `folder` and can reach only this
+ * machine.
+ */
 const chromiumOptions = (folder: string): string[] => [
   '--headless',
   '--no-first-run',
@@ -29,7 +37,9 @@ export interface Tab {
 // biome-ignore lint/suspicious/noExplicitAny: each method of the protocol has its own result
 type Ask = (method: string, params?: object, sessionId?: string) => Promise<any>;
 
-/** Speaks Chromium's DevTools protocol over its pipes: JSON messages, each followed by a zero byte. */
+/**
+ * Speaks Chromium's DevTools protocol over its pipes: JSON messages, each followed by a zero byte.
+ */
 function devTools(input: Writable, output: Readable): Ask {
   const calls: PromiseWithResolvers<unknown>[] = [];
   let rest = '';
@@ -37,15 +47,22 @@ function devTools(input: Writable, output: Readable): Ask {
     const messages = (rest + text).split('\0');
     rest = messages.pop()!;
     for (const { id, result, error } of messages.map((message) => JSON.parse(message))) {
-      if (error === undefined) calls[id]?.resolve(result);
-      else calls[id]?.reject(new Error(error.message));
+      if (error === undefined) {
+        calls[id]?.resolve(result);
+      } else {
+        calls[id]?.reject(new Error(error.message));
+      }
     }
   });
   output.on('close', () => {
-    for (const call of calls) call.reject(new Error('Chromium has ended'));
+    for (const call of calls) {
+      call.reject(new Error('Chromium has ended'));
+    }
   });
   // The open calls report the end.
-  for (const pipe of [input, output]) pipe.on('error', () => {});
+  for (const pipe of [input, output]) {
+    pipe.on('error', () => {});
+  }
   return (method, params, sessionId) => {
     const id = calls.push(Promise.withResolvers()) - 1;
     input.write(`${JSON.stringify({ id, method, params, sessionId })}\0`);
@@ -61,18 +78,27 @@ async function openTab(ask: Ask, url: string): Promise<Tab> {
     async evaluate(expression) {
       const params = { expression, awaitPromise: true, returnByValue: true };
       const { result, exceptionDetails } = await ask('Runtime.evaluate', params, sessionId);
-      if (exceptionDetails !== undefined) throw new Error(result.description);
+      if (exceptionDetails !== undefined) {
+        throw new Error(result.description);
+      }
       return result.value;
     },
   };
 }
 
-/** Runs headless Chromium, which can reach only this machine. `body` gets a function that opens a tab. */
-export function withBrowser<T>(body: (open: (url: string) => Promise<Tab>) => Promise<T>): Promise<T> {
+/**
+ * Runs headless Chromium, which can reach only this machine. `body` gets a function that opens a
+ * tab.
+ */
+export function withBrowser<T>(
+  body: (open: (url: string) => Promise<Tab>) => Promise<T>,
+): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     // The tabs share one process, which saves seconds.
     const options = [...chromiumOptions(folder), '--remote-debugging-pipe', '--process-per-site'];
-    const browser = spawn('chromium', options, { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
+    const browser = spawn('chromium', options, {
+      stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'],
+    });
     const ended = once(browser, 'close');
     const ask = devTools(browser.stdio[3] as Writable, browser.stdio[4] as Readable);
     try {
@@ -84,7 +110,10 @@ export function withBrowser<T>(body: (open: (url: string) => Promise<Tab>) => Pr
   });
 }
 
-/** Opens a page, and returns its text once that contains all of `wanted`. Scripts may draw a page at any time. */
+/**
+ * Opens a page, and returns its text once that contains all of `wanted`. Scripts may draw a page at
+ * any time.
+ */
 export function pageShowing(url: string, wanted: readonly string[]): Promise<string> {
   return withBrowser(async (open) => {
     const tab = await open(url);
@@ -96,7 +125,10 @@ export function pageShowing(url: string, wanted: readonly string[]): Promise<str
         .replace(/\s+/g, ' ');
       return wanted.every((one) => text.includes(one));
     };
-    await waitUntil(`the page shows ${wanted.join(', ')}`, isShown, { everyMs: 500, seen: () => text.slice(0, 2000) });
+    await waitUntil(`the page shows ${wanted.join(', ')}`, isShown, {
+      everyMs: 500,
+      seen: () => text.slice(0, 2000),
+    });
     return text;
   });
 }

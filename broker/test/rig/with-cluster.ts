@@ -36,7 +36,12 @@ export class ClusterRig {
     const data = join(this.#folder, name);
     const known = this.nodes.get(name);
     const listen = [known?.address ?? 'http://127.0.0.1:0', ...moreUrls];
-    const settings = testNodeSettings(data, { node: name, logLevel: 'warn', listen, ...this.settings });
+    const settings = testNodeSettings(data, {
+      node: name,
+      logLevel: 'warn',
+      listen,
+      ...this.settings,
+    });
     const node = new NodeProcess(
       { ...settings, cluster: cluster === 'alone' ? undefined : this.#clusterSettings(cluster) },
       0,
@@ -91,15 +96,27 @@ export class ClusterRig {
   }
 }
 
-/** Runs `body` with ZooKeeper only. `body` starts the nodes. A test that harms ZooKeeper passes the URL of its own. */
-export function withEmptyCluster<T>(body: (rig: ClusterRig) => Promise<T>, coordinator?: string): Promise<T> {
-  if (coordinator === undefined) return withCoordinator((url) => withEmptyCluster(body, url));
+/**
+ * Runs `body` with ZooKeeper only. `body` starts the nodes. A test that harms ZooKeeper passes the
+ * URL of its own.
+ */
+export function withEmptyCluster<T>(
+  body: (rig: ClusterRig) => Promise<T>,
+  coordinator?: string,
+): Promise<T> {
+  if (coordinator === undefined) {
+    return withCoordinator((url) => withEmptyCluster(body, url));
+  }
   return withTemporaryFolder(async (folder) => {
     const rig = new ClusterRig(folder, coordinator);
     try {
       return await body(rig);
     } catch (error) {
-      for (const [name, { output }] of rig.nodes) if (output !== '') console.error(`${name} said:\n${output}`);
+      for (const [name, { output }] of rig.nodes) {
+        if (output !== '') {
+          console.error(`${name} said:\n${output}`);
+        }
+      }
       throw error;
     } finally {
       await rig.end();

@@ -17,7 +17,11 @@ export const alice: Identity = {
 
 export interface Edge {
   readonly app: App;
-  readonly logged: readonly (readonly [level: string, fields: Record<string, unknown>, message: string])[];
+  readonly logged: readonly (readonly [
+    level: string,
+    fields: Record<string, unknown>,
+    message: string,
+  ])[];
   /** Ends alice's session. */
   endSession(): void;
   /** Number of listeners that wait for a session to end. */
@@ -48,25 +52,40 @@ function scripted<T extends object>(methods: Partial<T>): T {
 /** Returns a router that throws on any method that the script lacks. */
 export function scriptedRouter(script: RouterScript = {}): Router {
   const contact = { isCutOff: false, mustBeInContact: () => {}, onCutOff: () => () => {} };
-  const sound = { notReadyReason: () => undefined, warning: () => undefined, contact, memory: new NodeMemory() };
+  const sound = {
+    notReadyReason: () => undefined,
+    warning: () => undefined,
+    contact,
+    memory: new NodeMemory(),
+  };
   return scripted<Router>({ ...sound, queues: scripted<GroupCalls>(script), ...script });
 }
 
 function recordingLog(lines: [string, Record<string, unknown>, string][]): ListenerContext['log'] {
   const line = (level: string) => (fields: Record<string, unknown>, message: string) =>
     lines.push([level, fields, message]);
-  return { error: line('error'), warn: line('warn'), info: line('info'), debug: line('debug') } as never;
+  return {
+    error: line('error'),
+    warn: line('warn'),
+    info: line('info'),
+    debug: line('debug'),
+  } as never;
 }
 
 function verify(token: string): Identity {
-  if (token === accessToken) return alice;
+  if (token === accessToken) {
+    return alice;
+  }
   throw new BrokerError(token === 'expired' ? 'token_expired' : 'invalid_token');
 }
 
 const verifyAnew = async (token: string) => verify(token);
 
 /** Runs the HTTP app without a socket, over a scripted router and auth. */
-export async function withHttpEdge(script: EdgeScript, body: (edge: Edge) => Promise<void>): Promise<void> {
+export async function withHttpEdge(
+  script: EdgeScript,
+  body: (edge: Edge) => Promise<void>,
+): Promise<void> {
   const logged: [string, Record<string, unknown>, string][] = [];
   const sessionEnds = new Set<() => void>();
   const onSessionEnd: Auth['onSessionEnd'] = (_sessionId, listener) => {
@@ -81,9 +100,17 @@ export async function withHttpEdge(script: EdgeScript, body: (edge: Edge) => Pro
     idleMs: script.idleMs,
   };
   const endSession = () => {
-    for (const end of [...sessionEnds]) end();
+    for (const end of [...sessionEnds]) {
+      end();
+    }
   };
   await withApp(parts, (app) =>
-    body({ app, logged, call: callerOf(app, accessToken), endSession, sessionListeners: () => sessionEnds.size }),
+    body({
+      app,
+      logged,
+      call: callerOf(app, accessToken),
+      endSession,
+      sessionListeners: () => sessionEnds.size,
+    }),
   );
 }

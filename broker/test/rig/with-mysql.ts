@@ -37,11 +37,32 @@ export class MysqlRig {
   constructor(program: Program, folder: string, port: number, more: readonly string[]) {
     this.port = port;
     this.#socket = join(folder, 'socket');
-    const place = [`--datadir=${join(folder, 'data')}`, `--port=${port}`, '--bind-address=127.0.0.1'];
-    const files = [`--socket=${this.#socket}`, `--pid-file=${join(folder, 'pid')}`, `--tmpdir=${folder}`];
-    const sizes = ['--max-allowed-packet=64M', '--innodb-buffer-pool-size=64M', '--max-connections=30'];
+    const place = [
+      `--datadir=${join(folder, 'data')}`,
+      `--port=${port}`,
+      '--bind-address=127.0.0.1',
+    ];
+    const files = [
+      `--socket=${this.#socket}`,
+      `--pid-file=${join(folder, 'pid')}`,
+      `--tmpdir=${folder}`,
+    ];
+    const sizes = [
+      '--max-allowed-packet=64M',
+      '--innodb-buffer-pool-size=64M',
+      '--max-connections=30',
+    ];
     this.process = new DatabaseProcess(
-      [program.path, '--no-defaults', '--skip-name-resolve', ...place, ...files, ...sizes, ...program.args, ...more],
+      [
+        program.path,
+        '--no-defaults',
+        '--skip-name-resolve',
+        ...place,
+        ...files,
+        ...sizes,
+        ...program.args,
+        ...more,
+      ],
       () => this.#askAsRoot('select 1'),
     );
   }
@@ -82,14 +103,22 @@ export class MysqlRig {
     const text = `x'${Buffer.from(bytes).toString('hex')}'`;
     const flipped = Buffer.of(bytes[at]! ^ 4).toString('hex');
     const set = `${name} = insert(${name}, locate(${text}, ${name}) + ${at}, 1, x'${flipped}')`;
-    const [answer] = await this.ask(database, `update ${table} set ${set} where locate(${text}, ${name}) > 0`);
+    const [answer] = await this.ask(
+      database,
+      `update ${table} set ${set} where locate(${text}, ${name}) > 0`,
+    );
     return (answer as { affectedRows: number }).affectedRows;
   }
 
   /** Kills all sessions on the database without warning. */
   async endSessions(database: string): Promise<void> {
-    const sessions = await this.#askAsRoot(`select id from information_schema.processlist where db = '${database}'`);
-    for (const { id } of sessions as { id: number }[]) await this.#askAsRoot(`kill ${id}`).catch(() => {}); // Already ended.
+    const sessions = await this.#askAsRoot(
+      `select id from information_schema.processlist where db = '${database}'`,
+    );
+    // Already ended.
+    for (const { id } of sessions as { id: number }[]) {
+      await this.#askAsRoot(`kill ${id}`).catch(() => {});
+    }
   }
 
   /** Simulates a planned switch-over: sessions stay, and can only read until it is over. */
@@ -99,7 +128,9 @@ export class MysqlRig {
 
   /** Cancels the statements that wait for a lock. Their sessions stay open. */
   async cancelWaiting(database: string): Promise<void> {
-    for (const { session } of await this.#waitersIn(database)) await this.#askAsRoot(`kill query ${session}`);
+    for (const { session } of await this.#waitersIn(database)) {
+      await this.#askAsRoot(`kill query ${session}`);
+    }
   }
 
   /** Returns the id of a transaction that waits for a lock. Each retry has a new id. */
@@ -108,8 +139,9 @@ export class MysqlRig {
   }
 
   /**
-   * Lists the transactions that wait for a lock in this database. The server caches `innodb_trx` for 100 ms, so that
-   * table alone may still show a transaction of the previous test. The list of sessions is always current.
+   * Lists the transactions that wait for a lock in this database. The server caches `innodb_trx`
+   * for 100 ms, so that table alone may still show a transaction of the previous test. The list of
+   * sessions is always current.
    */
   async #waitersIn(database: string): Promise<{ id: unknown; session: number }[]> {
     const sql = `select trx.trx_id as id, live.id as session from information_schema.innodb_trx trx
@@ -125,7 +157,12 @@ export class MysqlRig {
 
   /** Opens a session as root. */
   async openSession(database?: string) {
-    const where = { host: '127.0.0.1', port: this.port, user: 'root', ...(database !== undefined && { database }) };
+    const where = {
+      host: '127.0.0.1',
+      port: this.port,
+      user: 'root',
+      ...(database !== undefined && { database }),
+    };
     const connection = await mysql.createConnection({ ...where, multipleStatements: true });
     connection.on('error', () => {}); // Some tests end its session.
     return {
@@ -147,7 +184,10 @@ export class MysqlRig {
   }
 }
 
-/** Options that make the server several times faster. Data then survives a crash, but not a power cut. */
+/**
+ * Options that make the server several times faster. Data then survives a crash, but not a power
+ * cut.
+ */
 export const hastyMysql = ['--innodb-flush-log-at-trx-commit=2'];
 
 type Body<T> = (server: MysqlRig) => Promise<T>;
@@ -163,7 +203,9 @@ export function withMysql<T>(body: Body<T>, args: readonly string[] = []): Promi
 /** Runs `body` with a server. Prints the server's log if `body` fails. */
 function withServer<T>(program: Program, body: Body<T>, args: readonly string[]): Promise<T> {
   return withTemporaryFolder(async (folder) => {
-    if (serverUser.uid !== undefined) chownSync(folder, serverUser.uid, serverUser.gid);
+    if (serverUser.uid !== undefined) {
+      chownSync(folder, serverUser.uid, serverUser.gid);
+    }
     program.initialize(folder);
     const server = await startAnywhere((port) => new MysqlRig(program, folder, port, args));
     try {
@@ -178,20 +220,32 @@ function withServer<T>(program: Program, body: Body<T>, args: readonly string[])
   });
 }
 
-/** Does the work of `mariadb-install-db`, which would need another package. Omits the help tables. */
+/**
+ * Does the work of `mariadb-install-db`, which would need another package. Omits the help tables.
+ */
 function initializeMariadb(folder: string): void {
   const data = join(folder, 'data');
   const files = ['mysql_system_tables', 'mysql_performance_tables', 'mysql_system_tables_data'];
   const tables = files.map((name) => readFileSync(`/usr/share/mysql/${name}.sql`, 'utf8'));
   mkdirSync(data);
-  if (serverUser.uid !== undefined) chownSync(data, serverUser.uid, serverUser.gid);
-  const input = ['create database mysql;', 'use mysql;', 'set @auth_root_socket = null;', ...tables].join('\n');
+  if (serverUser.uid !== undefined) {
+    chownSync(data, serverUser.uid, serverUser.gid);
+  }
+  const input = [
+    'create database mysql;',
+    'use mysql;',
+    'set @auth_root_socket = null;',
+    ...tables,
+  ].join('\n');
   runOnce(mariadb, ['--bootstrap', `--datadir=${data}`, `--tmpdir=${folder}`], input);
 }
 
 function initializeMysql(folder: string): void {
   const file = join(folder, 'first.sql');
-  writeFileSync(file, "create user root@'127.0.0.1';\ngrant all on *.* to root@'127.0.0.1' with grant option;\n");
+  writeFileSync(
+    file,
+    "create user root@'127.0.0.1';\ngrant all on *.* to root@'127.0.0.1' with grant option;\n",
+  );
   const args = ['--initialize-insecure', '--auto-generate-certs=OFF', `--init-file=${file}`];
   runOnce(mysqld, [...args, `--datadir=${join(folder, 'data')}`, `--tmpdir=${folder}`]);
 }
@@ -202,5 +256,7 @@ function runOnce({ path }: Program, args: readonly string[], input = ''): void {
     encoding: 'utf8',
     ...serverUser,
   });
-  if (status !== 0) throw new Error(`${path} did not make its tables: ${error?.message ?? ''}\n${stderr}`);
+  if (status !== 0) {
+    throw new Error(`${path} did not make its tables: ${error?.message ?? ''}\n${stderr}`);
+  }
 }

@@ -41,12 +41,16 @@ export class NodeProcess {
   }
 
   get pid(): number {
-    if (this.#child?.pid === undefined) throw new Error('the node does not run');
+    if (this.#child?.pid === undefined) {
+      throw new Error('the node does not run');
+    }
     return this.#child.pid;
   }
 
   get runs(): boolean {
-    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+    return (
+      this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null
+    );
   }
 
   /** The node's log, across restarts. */
@@ -57,7 +61,11 @@ export class NodeProcess {
   /** Starts the process. `changes` apply to this start only. */
   async start(changes: Partial<NodeSettings> = {}): Promise<void> {
     const program = fileURLToPath(new URL('node-program.js', import.meta.url));
-    const args = [program, JSON.stringify({ ...this.#settings, ...changes }), `${this.#commitDelayMs}`];
+    const args = [
+      program,
+      JSON.stringify({ ...this.#settings, ...changes }),
+      `${this.#commitDelayMs}`,
+    ];
     const child = spawn(process.execPath, args, {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: { ...process.env, ...this.environment },
@@ -68,18 +76,29 @@ export class NodeProcess {
         this.#output += text;
       });
     }
-    const address = await waitUntil('the node serves', () => (this.runs ? this.#readyAddress() : 'ended'), {
-      ...slowly,
-      seen: () => this.#output,
-    });
-    if (address === 'ended') throw new Error(`the node ended at its start:\n${this.#output}`);
+    const address = await waitUntil(
+      'the node serves',
+      () => (this.runs ? this.#readyAddress() : 'ended'),
+      {
+        ...slowly,
+        seen: () => this.#output,
+      },
+    );
+    if (address === 'ended') {
+      throw new Error(`the node ended at its start:\n${this.#output}`);
+    }
     this.#settings = { ...this.#settings, listen: [address] };
   }
 
-  /** Sends a message to a module that `environment` has loaded into the process, and returns its answer. */
+  /**
+   * Sends a message to a module that `environment` has loaded into the process, and returns its
+   * answer.
+   */
   async ask(request: object): Promise<unknown> {
     this.#child!.send(request);
-    const [answer] = await once(this.#child!, 'message', { signal: AbortSignal.timeout(patienceMs) });
+    const [answer] = await once(this.#child!, 'message', {
+      signal: AbortSignal.timeout(patienceMs),
+    });
     return answer;
   }
 
@@ -96,23 +115,36 @@ export class NodeProcess {
 
   /** Starts the node again with the same address and data. */
   async restart(changes?: Partial<NodeSettings>): Promise<void> {
-    if (this.runs) throw new Error('the node still runs: kill it first');
+    if (this.runs) {
+      throw new Error('the node still runs: kill it first');
+    }
     await this.start(changes);
   }
 
   /** Returns the address in node.json once the node is ready. */
   async #readyAddress(): Promise<string | undefined> {
-    const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as { address: string; pid: number };
-    if (note.pid !== this.#child?.pid) return undefined; // A killed process left this file.
+    const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
+      address: string;
+      pid: number;
+    };
+    if (note.pid !== this.#child?.pid) {
+      return undefined; // A killed process left this file.
+    }
     return (await fetch(`${note.address}/readyz`)).ok ? note.address : undefined;
   }
 }
 
 /** Runs `body` with a node process. Fails unless the node then exits with code 0 on SIGTERM. */
-export async function withNodeProcess<T>(changes: ProcessChanges, body: (node: NodeProcess) => Promise<T>): Promise<T> {
+export async function withNodeProcess<T>(
+  changes: ProcessChanges,
+  body: (node: NodeProcess) => Promise<T>,
+): Promise<T> {
   return withTemporaryFolder(async (data) => {
     const { commitDelayMs = 0, ...settings } = changes;
-    const node = new NodeProcess(testNodeSettings(data, { logLevel: 'warn', ...settings }), commitDelayMs);
+    const node = new NodeProcess(
+      testNodeSettings(data, { logLevel: 'warn', ...settings }),
+      commitDelayMs,
+    );
     try {
       await node.start();
       node.token = await registerUser(node.address);
@@ -121,7 +153,9 @@ export async function withNodeProcess<T>(changes: ProcessChanges, body: (node: N
       await endCleanly(node);
       return result;
     } catch (error) {
-      if (node.output !== '') console.error(`the node said:\n${node.output}`);
+      if (node.output !== '') {
+        console.error(`the node said:\n${node.output}`);
+      }
       throw error;
     } finally {
       await node.kill('SIGKILL');
@@ -130,10 +164,16 @@ export async function withNodeProcess<T>(changes: ProcessChanges, body: (node: N
 }
 
 async function endCleanly(node: NodeProcess): Promise<void> {
-  if (!node.runs) return;
+  if (!node.runs) {
+    return;
+  }
   const late = AbortSignal.timeout(patienceMs);
   const aborted = once(late, 'abort').then(() => undefined);
   const exit = await Promise.race([node.kill('SIGTERM'), aborted]);
-  if (exit === undefined) throw new Error('the node did not end after SIGTERM');
-  if (exit.code !== 0) throw new Error(`the node ended with ${JSON.stringify(exit)} after SIGTERM`);
+  if (exit === undefined) {
+    throw new Error('the node did not end after SIGTERM');
+  }
+  if (exit.code !== 0) {
+    throw new Error(`the node ended with ${JSON.stringify(exit)} after SIGTERM`);
+  }
 }

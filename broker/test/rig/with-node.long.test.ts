@@ -31,7 +31,10 @@ test('a node in a process of its own is killed and started again on its data, at
     assert.is(node.address, address);
     assert.is.not(node.pid, firstPid);
     assert.is((await client.queues.info('orders')).name, 'orders');
-    assert.is((JSON.parse(readFileSync(join(node.data, 'node.json'), 'utf8')) as { pid: number }).pid, node.pid);
+    assert.is(
+      (JSON.parse(readFileSync(join(node.data, 'node.json'), 'utf8')) as { pid: number }).pid,
+      node.pid,
+    );
     pid = node.pid;
   });
   assert.not(processIsAlive(pid));

@@ -14,7 +14,10 @@ export interface TestNode {
   readonly running: RunningNode;
 }
 
-/** Default settings of a test node: few partitions, cheap password hashes, no log, a free port and a store in `data`. */
+/**
+ * Default settings of a test node: few partitions, cheap password hashes, no log, a free port and a
+ * store in `data`.
+ */
 export function testNodeSettings(data: string, changes: Partial<NodeSettings> = {}): NodeSettings {
   return {
     node: 'node1',
@@ -31,21 +34,38 @@ export function testNodeSettings(data: string, changes: Partial<NodeSettings> = 
   };
 }
 
-/** Runs `body` with a real node in this process. Fails if the closed node does not release its address. */
-export async function withNode<T>(changes: Partial<NodeSettings>, body: (node: TestNode) => Promise<T>): Promise<T> {
-  const { startNode } = await import('../../main.ts'); // Loaded late: many tests need only the settings.
+/**
+ * Runs `body` with a real node in this process. Fails if the closed node does not release its
+ * address.
+ */
+export async function withNode<T>(
+  changes: Partial<NodeSettings>,
+  body: (node: TestNode) => Promise<T>,
+): Promise<T> {
+  // Loaded late: many tests need only the settings.
+  const { startNode } = await import('../../main.ts');
   return withTemporaryFolder(async (data) => {
     const running = await startNode(testNodeSettings(data, changes));
     const address = running.addresses[0]!;
     let result: T;
     try {
       const token = await registerUser(address);
-      result = await body({ address, token, adminToken: await adminToken(address, data), data, running });
+      result = await body({
+        address,
+        token,
+        adminToken: await adminToken(address, data),
+        data,
+        running,
+      });
     } finally {
       await running.close();
     }
-    if (existsSync(join(data, 'node.json'))) throw new Error('the closed node still says where it is');
-    if (await answers(address)) throw new Error(`the closed node still answers at ${address}`);
+    if (existsSync(join(data, 'node.json'))) {
+      throw new Error('the closed node still says where it is');
+    }
+    if (await answers(address)) {
+      throw new Error(`the closed node still answers at ${address}`);
+    }
     return result;
   });
 }

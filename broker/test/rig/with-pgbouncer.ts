@@ -21,7 +21,9 @@ export function withPgbouncer(
   body: (host: string) => Promise<void>,
 ): Promise<void> {
   return withTemporaryFolder(async (folder) => {
-    if (serverUser.uid !== undefined) chownSync(folder, serverUser.uid, serverUser.gid);
+    if (serverUser.uid !== undefined) {
+      chownSync(folder, serverUser.uid, serverUser.gid);
+    }
     const { username, password } = new URL(server.url('postgres'));
     writeFileSync(join(folder, 'users'), `"${username}" "${decodeURIComponent(password)}"\n`);
     const start = (port: number): Pooler => {

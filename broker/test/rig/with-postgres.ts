@@ -63,7 +63,11 @@ export class PostgresRig {
 
   /** Kills all sessions on the database without warning. */
   async endSessions(database: string): Promise<void> {
-    await this.ask('postgres', 'select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [database]);
+    await this.ask(
+      'postgres',
+      'select pg_terminate_backend(pid) from pg_stat_activity where datname = $1',
+      [database],
+    );
   }
 
   /** Simulates a planned switch-over: sessions end, and new ones can only read until it is over. */
@@ -71,13 +75,20 @@ export class PostgresRig {
     await this.ask('postgres', `alter system set default_transaction_read_only = ${isReadOnly}`);
     await this.ask('postgres', 'select pg_reload_conf()');
     const others = "backend_type = 'client backend' and pid <> pg_backend_pid()";
-    await this.ask('postgres', `select pg_terminate_backend(pid) from pg_stat_activity where ${others}`);
+    await this.ask(
+      'postgres',
+      `select pg_terminate_backend(pid) from pg_stat_activity where ${others}`,
+    );
   }
 
   /** Cancels the statements that wait for a lock. Their sessions stay open. */
   async cancelWaiting(database: string): Promise<void> {
     const waiting = "datname = $1 and wait_event_type = 'Lock'";
-    await this.ask('postgres', `select pg_cancel_backend(pid) from pg_stat_activity where ${waiting}`, [database]);
+    await this.ask(
+      'postgres',
+      `select pg_cancel_backend(pid) from pg_stat_activity where ${waiting}`,
+      [database],
+    );
   }
 
   /** Identifies a transaction that waits for a lock. Each retry gives a new value. */
@@ -87,7 +98,11 @@ export class PostgresRig {
     return (await this.ask('postgres', sql, [database]))[0]?.transaction;
   }
 
-  async ask(database: string, sql: string, values: unknown[] = []): Promise<Record<string, unknown>[]> {
+  async ask(
+    database: string,
+    sql: string,
+    values: unknown[] = [],
+  ): Promise<Record<string, unknown>[]> {
     const session = await this.openSession(database);
     try {
       return await session.ask(sql, values);
@@ -98,7 +113,10 @@ export class PostgresRig {
 
   /** Opens a session that is never the victim of a deadlock. */
   async openSession(database: string) {
-    const client = new pg.Client({ connectionString: this.url(database), options: '-c deadlock_timeout=1h' });
+    const client = new pg.Client({
+      connectionString: this.url(database),
+      options: '-c deadlock_timeout=1h',
+    });
     client.on('error', () => {}); // Some tests end its session.
     await client.connect();
     return {
@@ -108,7 +126,10 @@ export class PostgresRig {
   }
 }
 
-/** Options that make the server several times faster. Data then survives a crash, but not a power cut. */
+/**
+ * Options that make the server several times faster. Data then survives a crash, but not a power
+ * cut.
+ */
 export const hastyPostgres = ['-c', 'fsync=off'];
 
 /** Runs `body` with a server. Prints the server's log if `body` fails. */
@@ -117,7 +138,9 @@ export async function withPostgres<T>(
   args: readonly string[] = [],
 ): Promise<T> {
   return withTemporaryFolder(async (folder) => {
-    if (serverUser.uid !== undefined) chownSync(folder, serverUser.uid, serverUser.gid);
+    if (serverUser.uid !== undefined) {
+      chownSync(folder, serverUser.uid, serverUser.gid);
+    }
     const data = join(folder, 'data');
     writeFileSync(join(folder, 'password'), password);
     initialize(data, join(folder, 'password'));
@@ -134,16 +157,36 @@ export async function withPostgres<T>(
 }
 
 function initialize(data: string, passwordFile: string): void {
-  const args = ['-D', data, '-U', user, '-A', 'scram-sha-256', '-E', 'UTF8', '--no-locale', '--no-sync'];
-  const { status, stderr } = spawnSync(postgresProgram('initdb'), [...args, `--pwfile=${passwordFile}`], {
-    encoding: 'utf8',
-    cwd: '/',
-    ...serverUser,
-  });
-  if (status !== 0) throw new Error(`initdb failed:\n${stderr}`);
+  const args = [
+    '-D',
+    data,
+    '-U',
+    user,
+    '-A',
+    'scram-sha-256',
+    '-E',
+    'UTF8',
+    '--no-locale',
+    '--no-sync',
+  ];
+  const { status, stderr } = spawnSync(
+    postgresProgram('initdb'),
+    [...args, `--pwfile=${passwordFile}`],
+    {
+      encoding: 'utf8',
+      cwd: '/',
+      ...serverUser,
+    },
+  );
+  if (status !== 0) {
+    throw new Error(`initdb failed:\n${stderr}`);
+  }
 }
 
-/** Returns the path of one of PostgreSQL's programs. Debian keeps each version in a folder of its own, and none on the PATH. */
+/**
+ * Returns the path of one of PostgreSQL's programs. Debian keeps each version in a folder of its
+ * own, and none on the PATH.
+ */
 export function postgresProgram(name: string): string {
   const versions = existsSync('/usr/lib/postgresql') ? readdirSync('/usr/lib/postgresql') : [];
   const newest = versions.map(Number).sort((a, b) => b - a)[0];

@@ -14,18 +14,28 @@ const scrapeMs = 250;
 export const scrapesUntilFiring = 8;
 
 /** Answers a query with the labels and the value of each series. */
-export type AskPrometheus = (query: string) => Promise<{ metric: Record<string, string>; value: [number, string] }[]>;
+export type AskPrometheus = (
+  query: string,
+) => Promise<{ metric: Record<string, string>; value: [number, string] }[]>;
 
 function configFor(nodes: readonly string[]) {
   return {
     global: { scrape_interval: `${scrapeMs}ms`, evaluation_interval: `${scrapeMs}ms` },
     rule_files: ['alerts.yaml'],
-    scrape_configs: [{ job_name: 'chasqui', static_configs: [{ targets: nodes.map((url) => new URL(url).host) }] }],
+    scrape_configs: [
+      { job_name: 'chasqui', static_configs: [{ targets: nodes.map((url) => new URL(url).host) }] },
+    ],
   };
 }
 
-/** Runs `body` with a Prometheus that reads these nodes, and evaluates the rules of `deploy/alerts.yaml`. */
-export function withPrometheus(nodes: readonly string[], body: (ask: AskPrometheus) => Promise<void>): Promise<void> {
+/**
+ * Runs `body` with a Prometheus that reads these nodes, and evaluates the rules of
+ * `deploy/alerts.yaml`.
+ */
+export function withPrometheus(
+  nodes: readonly string[],
+  body: (ask: AskPrometheus) => Promise<void>,
+): Promise<void> {
   return withTemporaryFolder(async (folder) => {
     const rules = readFileSync('deploy/alerts.yaml', 'utf8');
     const hurried = rules.replace(/^( +for:) \w+$/gm, `$1 ${scrapesUntilFiring * scrapeMs}ms`);
@@ -33,11 +43,17 @@ export function withPrometheus(nodes: readonly string[], body: (ask: AskPromethe
     writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify(configFor(nodes)));
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const args = [`--web.listen-address=${address}`, '--log.level=error'];
-    const child = spawn(join(prometheusFolder, 'bin/prometheus'), args, { cwd: folder, stdio: 'inherit' });
+    const child = spawn(join(prometheusFolder, 'bin/prometheus'), args, {
+      cwd: folder,
+      stdio: 'inherit',
+    });
     const ended = once(child, 'exit');
     const ask: AskPrometheus = async (query) => {
-      const answer = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
-      return ((await answer.json()) as { data: { result: Awaited<ReturnType<AskPrometheus>> } }).data.result;
+      const answer = await fetch(
+        `http://${address}/api/v1/query?${new URLSearchParams({ query })}`,
+      );
+      return ((await answer.json()) as { data: { result: Awaited<ReturnType<AskPrometheus>> } })
+        .data.result;
     };
     try {
       await waitUntil('Prometheus answers', () => ask('up'), slowly);

@@ -7,7 +7,9 @@ import { waitUntil } from './wait-until.ts';
 import { type FaultProxy, withProxy } from './with-proxy.ts';
 
 /** Runs a server that counts its requests, behind a proxy. */
-async function withServer(body: (proxy: FaultProxy, handled: () => number) => Promise<void>): Promise<void> {
+async function withServer(
+  body: (proxy: FaultProxy, handled: () => number) => Promise<void>,
+): Promise<void> {
   let handled = 0;
   const server = createServer((_, response) => {
     handled += 1;

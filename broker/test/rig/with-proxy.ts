@@ -3,8 +3,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 /**
- * The proxy's treatment of responses. `swallow` drops them and keeps the connection open. `cut` breaks the connection
- * at the first byte, after the server did the work.
+ * The proxy's treatment of responses. `swallow` drops them and keeps the connection open. `cut`
+ * breaks the connection at the first byte, after the server did the work.
  */
 export type Fate = 'pass' | 'swallow' | 'cut';
 
@@ -52,19 +52,26 @@ export class FaultProxy {
   set requests(fate: RequestFate) {
     this.#requests = fate;
     for (const client of this.#clients) {
-      if (fate === 'hold') client.pause();
-      else client.resume();
+      if (fate === 'hold') {
+        client.pause();
+      } else {
+        client.resume();
+      }
     }
   }
 
   /** Breaks every open connection. */
   cutAll(): void {
-    for (const socket of this.#open) socket.destroy();
+    for (const socket of this.#open) {
+      socket.destroy();
+    }
   }
 
   /** Sends a TCP reset on every open connection, as after a crash. */
   resetAll(): void {
-    for (const socket of this.#open) socket.resetAndDestroy();
+    for (const socket of this.#open) {
+      socket.resetAndDestroy();
+    }
   }
 
   async listen(): Promise<void> {
@@ -84,7 +91,11 @@ export class FaultProxy {
       client.destroy();
       return;
     }
-    const upstream = connect({ host: this.target.hostname, port: Number(this.target.port), noDelay: true });
+    const upstream = connect({
+      host: this.target.hostname,
+      port: Number(this.target.port),
+      noDelay: true,
+    });
     for (const socket of [client, upstream]) {
       this.#open.add(socket);
       socket.on('error', () => {}); // Only the close event matters.
@@ -94,14 +105,18 @@ export class FaultProxy {
     let isLosing = this.#requests === 'swallow';
     client.on('data', (chunk) => {
       isLosing ||= this.#requests === 'swallow';
-      if (!isLosing) upstream.write(chunk);
+      if (!isLosing) {
+        upstream.write(chunk);
+      }
     });
     this.#clients.add(client);
     client.on('close', () => {
       this.#clients.delete(client);
       upstream.destroy();
     });
-    if (this.#requests === 'hold') client.pause();
+    if (this.#requests === 'hold') {
+      client.pause();
+    }
     this.#passBack(upstream, client);
   }
 
@@ -109,24 +124,39 @@ export class FaultProxy {
     let earlier = Promise.resolve();
     let swallowed = false;
     upstream.on('data', (chunk) => {
-      if (--this.#untilCut === 0) this.#next = 'cut';
+      if (--this.#untilCut === 0) {
+        this.#next = 'cut';
+      }
       const fate = this.#next ?? this.responses;
       this.#next = undefined;
-      if (fate === 'cut') client.destroy();
-      if (fate === 'swallow') swallowed = true;
-      if (fate !== 'pass') return;
+      if (fate === 'cut') {
+        client.destroy();
+      }
+      if (fate === 'swallow') {
+        swallowed = true;
+      }
+      if (fate !== 'pass') {
+        return;
+      }
       const { delayMs } = this;
-      earlier = earlier.then(() => (delayMs > 0 ? pause(delayMs) : undefined)).then(() => void client.write(chunk));
+      earlier = earlier
+        .then(() => (delayMs > 0 ? pause(delayMs) : undefined))
+        .then(() => void client.write(chunk));
     });
     upstream.on('close', async () => {
       await earlier;
-      if (!swallowed) client.end();
+      if (!swallowed) {
+        client.end();
+      }
     });
   }
 }
 
 /** Runs `body` with a proxy in front of `target` (`http://HOST:PORT`). */
-export async function withProxy<T>(target: string, body: (proxy: FaultProxy) => Promise<T>): Promise<T> {
+export async function withProxy<T>(
+  target: string,
+  body: (proxy: FaultProxy) => Promise<T>,
+): Promise<T> {
   const proxy = new FaultProxy(target);
   await proxy.listen();
   try {

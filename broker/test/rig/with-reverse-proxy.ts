@@ -38,12 +38,17 @@ export const haproxy = (settings: string): ProxyProgram => ({
 });
 
 /** Starts a proxy and runs `body` with its URL. */
-export function withReverseProxy<T>(program: ProxyProgram, body: (url: string) => Promise<T>): Promise<T> {
+export function withReverseProxy<T>(
+  program: ProxyProgram,
+  body: (url: string) => Promise<T>,
+): Promise<T> {
   return withTemporaryFolder(async (folder) => {
     const [port] = (await freePorts(1)) as [number];
     const file = join(folder, 'proxy.conf');
     writeFileSync(file, program.settings(port, folder));
-    const proxy = spawn(program.command, program.args(file), { stdio: ['ignore', 'ignore', 'pipe'] });
+    const proxy = spawn(program.command, program.args(file), {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     let said = '';
     proxy.stderr.setEncoding('utf8').on('data', (text: string) => {
       said += text;

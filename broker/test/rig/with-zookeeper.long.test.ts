@@ -16,8 +16,13 @@ test('a standalone server answers, also after a kill and a restart', () =>
 test('an ensemble elects a new leader when its leader is killed or paused, and stops with the test', async () => {
   const pids: number[] = [];
   await withZooKeeper({ servers: 3 }, async (ensemble) => {
-    for (const { pid } of ensemble.servers) pids.push(pid);
-    assert.match(ensemble.url('/x'), /^zookeeper:\/\/127\.0\.0\.1:\d+,127\.0\.0\.1:\d+,127\.0\.0\.1:\d+\/x$/);
+    for (const { pid } of ensemble.servers) {
+      pids.push(pid);
+    }
+    assert.match(
+      ensemble.url('/x'),
+      /^zookeeper:\/\/127\.0\.0\.1:\d+,127\.0\.0\.1:\d+,127\.0\.0\.1:\d+\/x$/,
+    );
     const first = await ensemble.leader();
     await first.kill();
     const second = await ensemble.leader();
@@ -31,7 +36,9 @@ test('an ensemble elects a new leader when its leader is killed or paused, and s
     second.resume();
     await waitUntil('it follows', async () => (await second.mode()) === 'follower');
   });
-  for (const pid of pids) assert.throws(() => process.kill(pid, 0), /ESRCH/);
+  for (const pid of pids) {
+    assert.throws(() => process.kill(pid, 0), /ESRCH/);
+  }
 });
 
 test.run();

@@ -10,7 +10,9 @@ import { ZooKeeperServer } from './zookeeper-server.ts';
 interface EnsembleOptions {
   /** Number of servers; 1 means standalone. */
   readonly servers?: number;
-  /** ZooKeeper's tick. A session may last 2 to 100 ticks here; ZooKeeper's default maximum is 20. */
+  /**
+   * ZooKeeper's tick. A session may last 2 to 100 ticks here; ZooKeeper's default maximum is 20.
+   */
   readonly tickMs?: number;
 }
 
@@ -39,8 +41,12 @@ export class ZooKeeperEnsemble {
   /** The server that leads, or the only one. Waits for an election. */
   leader(): Promise<ZooKeeperServer> {
     return waitUntil('a ZooKeeper server leads', async () => {
-      const modes = await Promise.all(this.servers.map((server) => (server.runs ? server.mode() : undefined)));
-      return this.servers.find((_, index) => modes[index] === 'leader' || modes[index] === 'standalone');
+      const modes = await Promise.all(
+        this.servers.map((server) => (server.runs ? server.mode() : undefined)),
+      );
+      return this.servers.find(
+        (_, index) => modes[index] === 'leader' || modes[index] === 'standalone',
+      );
     });
   }
 
@@ -60,7 +66,11 @@ export async function withZooKeeper<T>(
     try {
       return await body(ensemble);
     } catch (error) {
-      for (const { id, output } of ensemble.servers) if (output !== '') console.error(`ZooKeeper ${id}:\n${output}`);
+      for (const { id, output } of ensemble.servers) {
+        if (output !== '') {
+          console.error(`ZooKeeper ${id}:\n${output}`);
+        }
+      }
       throw error;
     } finally {
       await ensemble.kill();
@@ -79,17 +89,24 @@ export function shareZooKeeper<T>(body: () => Promise<T>): Promise<T> {
   });
 }
 
-/** Runs `body` with an unused URL for `--coordinator`. It is for tests that leave ZooKeeper itself alone. */
+/**
+ * Runs `body` with an unused URL for `--coordinator`. It is for tests that leave ZooKeeper itself
+ * alone.
+ */
 export function withCoordinator<T>(body: (url: string) => Promise<T>): Promise<T> {
   const shared = process.env[sharedVariable];
-  if (shared !== undefined) return body(`${shared}/chasqui-${randomUUID()}`);
+  if (shared !== undefined) {
+    return body(`${shared}/chasqui-${randomUUID()}`);
+  }
   return withZooKeeper({ tickMs: 500 }, (ensemble) => body(ensemble.url('/chasqui')));
 }
 
 /** Runs `body` with an ensemble that may be shared. */
 export type WithServers = <T>(body: (ensemble: ZooKeeperEnsemble) => Promise<T>) => Promise<T>;
 
-/** Shares one ensemble among `bodies` calls. It starts for the first call and stops after the last. */
+/**
+ * Shares one ensemble among `bodies` calls. It starts for the first call and stops after the last.
+ */
 export function sharedZooKeeper(options: EnsembleOptions, bodies: number): WithServers {
   const started = Promise.withResolvers<ZooKeeperEnsemble>();
   const done = Promise.withResolvers<void>();
@@ -114,28 +131,48 @@ export function sharedZooKeeper(options: EnsembleOptions, bodies: number): WithS
 }
 
 /** Starts an ensemble on loopback. The caller must kill it. */
-export async function startEnsemble(folder: string, count: number, tickMs: number): Promise<ZooKeeperEnsemble> {
+export async function startEnsemble(
+  folder: string,
+  count: number,
+  tickMs: number,
+): Promise<ZooKeeperEnsemble> {
   for (let attempt = 1; ; attempt++) {
     const ensemble = await placeEnsemble(join(folder, `${attempt}`), count, tickMs);
-    for (const server of ensemble.servers) server.start();
+    for (const server of ensemble.servers) {
+      server.start();
+    }
     try {
       await ensemble.ready();
       return ensemble;
     } catch (error) {
       await ensemble.kill();
-      if (attempt === startsMax) throw error;
+      if (attempt === startsMax) {
+        throw error;
+      }
     }
   }
 }
 
-async function placeEnsemble(folder: string, count: number, tickMs: number): Promise<ZooKeeperEnsemble> {
+async function placeEnsemble(
+  folder: string,
+  count: number,
+  tickMs: number,
+): Promise<ZooKeeperEnsemble> {
   const ports = await freePorts(3 * count);
   const ids = Array.from({ length: count }, (_, index) => index + 1);
-  const members = ids.map((id) => `server.${id}=127.0.0.1:${ports[3 * id - 2]}:${ports[3 * id - 1]}`);
+  const members = ids.map(
+    (id) => `server.${id}=127.0.0.1:${ports[3 * id - 2]}:${ports[3 * id - 1]}`,
+  );
   const settings = ensembleSettings(tickMs, members);
   return new ZooKeeperEnsemble(
     ids.map(
-      (id) => new ZooKeeperServer({ folder: join(folder, `${id}`), id, clientPort: ports[3 * id - 3]!, settings }),
+      (id) =>
+        new ZooKeeperServer({
+          folder: join(folder, `${id}`),
+          id,
+          clientPort: ports[3 * id - 3]!,
+          settings,
+        }),
     ),
   );
 }
@@ -150,7 +187,12 @@ export function ensembleInNamespaces(
   return new ZooKeeperEnsemble(
     names.map((name, index) => {
       const place = { host: network.addressOf(name), command: network.commandIn(name) };
-      return new ZooKeeperServer({ folder: join(folder, name), id: index + 1, ...shared, ...place });
+      return new ZooKeeperServer({
+        folder: join(folder, name),
+        id: index + 1,
+        ...shared,
+        ...place,
+      });
     }),
   );
 }

@@ -1,6 +1,9 @@
 import { renameSync, writeFileSync } from 'node:fs';
 
-/** The clock of a machine, which a test can set through libfaketime. The program must be started with `environment`. */
+/**
+ * The clock of a machine, which a test can set through libfaketime. The program must be started
+ * with `environment`.
+ */
 export class WrongClock {
   readonly environment: Readonly<Record<string, string>>;
   readonly #file: string;

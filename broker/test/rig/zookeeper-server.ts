@@ -37,11 +37,16 @@ export interface ServerPlace {
 /** The mode that a serving server reports. */
 export type ServerMode = 'standalone' | 'leader' | 'follower';
 
-/** One process of ZooKeeper, on loopback or in a network namespace. Its data outlives the process. */
+/**
+ * One process of ZooKeeper, on loopback or in a network namespace. Its data outlives the process.
+ */
 export class ZooKeeperServer {
   readonly id: number;
   readonly clientPort: number;
-  /** The folder with the server's snapshots and transaction logs. It may be replaced while the server is down. */
+  /**
+   * The folder with the server's snapshots and transaction logs. It may be replaced while the
+   * server is down.
+   */
   readonly data: string;
   readonly #host: string;
   readonly #command: readonly string[];
@@ -69,11 +74,15 @@ export class ZooKeeperServer {
   }
 
   get runs(): boolean {
-    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+    return (
+      this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null
+    );
   }
 
   get pid(): number {
-    if (this.#child?.pid === undefined) throw new Error(`ZooKeeper server ${this.id} does not run`);
+    if (this.#child?.pid === undefined) {
+      throw new Error(`ZooKeeper server ${this.id} does not run`);
+    }
     return this.#child.pid;
   }
 
@@ -84,9 +93,19 @@ export class ZooKeeperServer {
 
   /** Spawns the process. Use `ready` to wait until it serves. */
   start(): void {
-    if (this.runs) throw new Error(`ZooKeeper server ${this.id} runs already`);
+    if (this.runs) {
+      throw new Error(`ZooKeeper server ${this.id} runs already`);
+    }
     const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-    const [program, ...args] = [...this.#command, 'java', ...javaOptions, '-cp', classPath, main, this.#config];
+    const [program, ...args] = [
+      ...this.#command,
+      'java',
+      ...javaOptions,
+      '-cp',
+      classPath,
+      main,
+      this.#config,
+    ];
     const child = spawn(program!, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -105,7 +124,9 @@ export class ZooKeeperServer {
       async () => (this.runs ? await this.mode() : 'ended'),
       { everyMs: 50 },
     );
-    if (mode === 'ended') throw new Error(`ZooKeeper server ${this.id} ended at its start:\n${this.#output}`);
+    if (mode === 'ended') {
+      throw new Error(`ZooKeeper server ${this.id} ended at its start:\n${this.#output}`);
+    }
     return mode;
   }
 
@@ -122,7 +143,9 @@ export class ZooKeeperServer {
     try {
       socket.write(word);
       let answer = '';
-      for await (const chunk of socket.setEncoding('utf8')) answer += chunk;
+      for await (const chunk of socket.setEncoding('utf8')) {
+        answer += chunk;
+      }
       return answer;
     } finally {
       socket.destroy();
@@ -132,7 +155,9 @@ export class ZooKeeperServer {
   /** Sends a signal and waits until the process exits, even if it is paused. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     const child = this.#child;
-    if (child === undefined || !this.runs) return;
+    if (child === undefined || !this.runs) {
+      return;
+    }
     const exit = once(child, 'exit');
     child.kill(signal);
     child.kill('SIGCONT');

@@ -44,13 +44,19 @@ testFleet(
     assert.is(await device.publish(fleet, 'forged'), notAuthorized);
     assert.is(await ben.publish(`${fleet}/${ben.name}/web`, 'here'), undefined);
     assert.is(await ben.publish(`${fleet}/${leo.name}/web`, 'forged'), 'forbidden');
-    const will = (user: string) => ({ will: { topic: `${fleet}/${user}/state`, payload: Buffer.from('gone') } });
+    const will = (user: string) => ({
+      will: { topic: `${fleet}/${user}/state`, payload: Buffer.from('gone') },
+    });
     assert.is((await ben.connect(will(leo.name))).connack.reasonCode, notAuthorized);
     const watcher = await owner.connect();
     await watcher.subscribe(`${fleet}/#`);
     (await ben.connect(will(ben.name))).socket.destroy();
     assert.equal(await watcher.payloads(1), ['gone']);
-    assert.is(await device.subscribe(`${fleet}/${ben.name}/#`), notAuthorized, 'publish does not include consume');
+    assert.is(
+      await device.subscribe(`${fleet}/${ben.name}/#`),
+      notAuthorized,
+      'publish does not include consume',
+    );
   },
 );
 
@@ -58,14 +64,19 @@ testFleet(
   '%c matches only the client id of an MQTT connection, and an id with a wildcard or a slash matches nothing',
   async ({ owner, ben }, fleet) => {
     await grant(owner, '*', `${fleet}/%c/#`, 'publish', 'consume');
-    assert.is(await (await ben.connect({ clientId: 'lamp' })).publish(`${fleet}/lamp/on`, '1'), accepted);
+    assert.is(
+      await (await ben.connect({ clientId: 'lamp' })).publish(`${fleet}/lamp/on`, '1'),
+      accepted,
+    );
     for (const clientId of ['+', '#', '*', 'lamp/on', '%u']) {
       const client = await ben.connect({ clientId });
       assert.is(await client.publish(`${fleet}/lamp/on`, '1'), notAuthorized, clientId);
       assert.is(await client.publish(`${fleet}/${ben.name}/on`, '1'), notAuthorized, clientId);
       assert.is(await client.subscribe(`${fleet}/lamp/#`), notAuthorized, clientId);
     }
-    for (const level of ['%c', '', 'undefined']) assert.is(await ben.publish(`${fleet}/${level}/on`, '1'), 'forbidden');
+    for (const level of ['%c', '', 'undefined']) {
+      assert.is(await ben.publish(`${fleet}/${level}/on`, '1'), 'forbidden');
+    }
   },
 );
 
@@ -77,18 +88,32 @@ for (const persistent of [false, true]) {
       await grant(owner, ben.name, `${fleet}/%u/#`, 'consume');
       await grant(owner, ben.name, `${fleet}/+/open`, 'consume');
       const source = await owner.connect();
-      const names = [`${leo.name}/secret`, `${ben.name}/open`, `${leo.name}/open`, `${ben.name}/own`];
-      for (const name of names) await source.publish(`${fleet}/${name}`, name, { retain: true });
+      const names = [
+        `${leo.name}/secret`,
+        `${ben.name}/open`,
+        `${leo.name}/open`,
+        `${ben.name}/own`,
+      ];
+      for (const name of names) {
+        await source.publish(`${fleet}/${name}`, name, { retain: true });
+      }
       for (const filter of ['#', `${fleet}/#`, '+/+/+']) {
-        const session = persistent ? { clientId: filter, clean: false, properties: { sessionExpiryInterval: 60 } } : {};
+        const session = persistent
+          ? { clientId: filter, clean: false, properties: { sessionExpiryInterval: 60 } }
+          : {};
         const reader = await ben.connect(session);
         assert.is(await reader.subscribe(filter), 1);
         assert.equal((await reader.payloads(3)).sort(), names.slice(1).sort(), filter);
-        // Messages of one write reach the readers as one run, for which the node checks rights in a shorter way.
+        // Messages of one write reach the readers as one run, for which the node checks rights in a
+        // shorter way.
         source.send(
-          ...[names[1]!, names[0]!, ...names.slice(2)].map((name) => source.message(`${fleet}/${name}`, `new ${name}`)),
+          ...[names[1]!, names[0]!, ...names.slice(2)].map((name) =>
+            source.message(`${fleet}/${name}`, `new ${name}`),
+          ),
         );
-        for (const _ of names) await source.take('puback');
+        for (const _ of names) {
+          await source.take('puback');
+        }
         assert.equal(
           await reader.payloads(3),
           names.slice(1).map((name) => `new ${name}`),
@@ -100,16 +125,21 @@ for (const persistent of [false, true]) {
   );
 }
 
-testFleet('the session of an absent client collects no messages of others', async ({ owner, ben, leo }, fleet) => {
-  await grant(owner, '*', `${fleet}/%u/#`, 'consume');
-  const session = { clientId: 'phone', clean: false, properties: { sessionExpiryInterval: 60 } };
-  const phone = await ben.connect(session);
-  await phone.subscribe(`${fleet}/#`);
-  await phone.disconnect();
-  for (const user of [leo, ben, leo]) await owner.publish(`${fleet}/${user.name}/x`, user.name);
-  assert.is((await ben.call('GET', `/clients/${ben.name}/phone`)).body.waiting, 1);
-  assert.equal(await (await ben.connect(session)).payloads(1), [ben.name]);
-});
+testFleet(
+  'the session of an absent client collects no messages of others',
+  async ({ owner, ben, leo }, fleet) => {
+    await grant(owner, '*', `${fleet}/%u/#`, 'consume');
+    const session = { clientId: 'phone', clean: false, properties: { sessionExpiryInterval: 60 } };
+    const phone = await ben.connect(session);
+    await phone.subscribe(`${fleet}/#`);
+    await phone.disconnect();
+    for (const user of [leo, ben, leo]) {
+      await owner.publish(`${fleet}/${user.name}/x`, user.name);
+    }
+    assert.is((await ben.call('GET', `/clients/${ben.name}/phone`)).body.waiting, 1);
+    assert.equal(await (await ben.connect(session)).payloads(1), [ben.name]);
+  },
+);
 
 testFleet('the session of an absent client follows a new grant', async ({ owner, ben }, fleet) => {
   const session = { clientId: 'logger', clean: false, properties: { sessionExpiryInterval: 60 } };
@@ -128,7 +158,9 @@ testFleet(
   'a new token with the same pattern resumes a session with a wider filter, and a narrower one does not',
   async ({ owner }, fleet) => {
     const connect = async (pattern: string) => {
-      const { token } = (await owner.call('POST', '/tokens', { name: 'lamp', pattern, rights: ['consume'] })).body;
+      const { token } = (
+        await owner.call('POST', '/tokens', { name: 'lamp', pattern, rights: ['consume'] })
+      ).body;
       const session = { clientId: 'lamp', clean: false, properties: { sessionExpiryInterval: 60 } };
       return owner.connect({ ...session, password: Buffer.from(token) });
     };
@@ -144,9 +176,11 @@ testFleet(
   'a subscription and a $share need a grant for their whole filter, and stop when it ends',
   async ({ owner, ben }, fleet) => {
     await grant(owner, ben.name, `${fleet}/%u/#`, 'consume');
-    const subscribe = (filter: string) => ben.call('PUT', `/subscriptions/of-${ben.name}`, { filter });
-    for (const wide of [`${fleet}/#`, `${fleet}/*/x`, `${fleet}/#/${ben.name}`])
+    const subscribe = (filter: string) =>
+      ben.call('PUT', `/subscriptions/of-${ben.name}`, { filter });
+    for (const wide of [`${fleet}/#`, `${fleet}/*/x`, `${fleet}/#/${ben.name}`]) {
       assert.is((await subscribe(wide)).status, 403);
+    }
     assert.is((await subscribe(`${fleet}/${ben.name}/#`)).status, 201);
     const member = await ben.connect();
     assert.is(await member.subscribe(`$share/g/${fleet}/#`), notAuthorized);
@@ -167,50 +201,71 @@ testFleet(
     await grant(owner, ben.name, `${fleet}/+/open`, 'consume');
     const feeds = await Promise.all(
       ['#', `${fleet}/#`].map(async (filter) =>
-        query({ filter, cursor: (await ben.call('GET', `/feed?${query({ filter })}`)).body.cursor }),
+        query({
+          filter,
+          cursor: (await ben.call('GET', `/feed?${query({ filter })}`)).body.cursor,
+        }),
       ),
     );
     const source = await owner.connect();
     const own = [`${fleet}/${ben.name}/x`, `${fleet}/${leo.name}/open`];
-    for (const name of [...own, `${fleet}/a/secret`, `${fleet}/c/secret`, `${fleet}/z/secret`])
+    for (const name of [...own, `${fleet}/a/secret`, `${fleet}/c/secret`, `${fleet}/z/secret`]) {
       await source.publish(name, 'x', { retain: true });
-    for (const feed of feeds) assert.equal(addressesOf(await ben.call('GET', `/feed?${feed}`)), own);
+    }
+    for (const feed of feeds) {
+      assert.equal(addressesOf(await ben.call('GET', `/feed?${feed}`)), own);
+    }
     assert.equal(addressesOf(await ben.call('GET', `/topics/${fleet}/messages`)), own);
-    assert.equal(addressesOf(await leo.call('GET', `/topics/${fleet}/messages?search=x`)), own.slice(1));
-    assert.is((await ben.call('GET', `/topics/${fleet}/messages?search=x`)).status, 403, 'it would search secrets too');
+    assert.equal(
+      addressesOf(await leo.call('GET', `/topics/${fleet}/messages?search=x`)),
+      own.slice(1),
+    );
+    assert.is(
+      (await ben.call('GET', `/topics/${fleet}/messages?search=x`)).status,
+      403,
+      'it would search secrets too',
+    );
     for (const filter of ['#', `${fleet}/#`]) {
       const found: string[] = [];
       for (let cursor: string | undefined = ''; cursor !== undefined; ) {
-        const page = await ben.call('GET', `/retained?${query({ filter, limit: '1', ...(cursor && { cursor }) })}`);
+        const page = await ben.call(
+          'GET',
+          `/retained?${query({ filter, limit: '1', ...(cursor && { cursor }) })}`,
+        );
         found.push(...addressesOf(page).filter((address) => address.startsWith(fleet)));
         cursor = page.body.cursor;
         assert.not.match(Buffer.from(cursor ?? '', 'base64url').toString(), 'secret');
       }
       assert.equal(found, own);
     }
-    const [secret] = (await owner.call('GET', `/topics/${fleet}/messages?${query({ filter: `${fleet}/a/#` })}`)).body
-      .messages;
+    const [secret] = (
+      await owner.call('GET', `/topics/${fleet}/messages?${query({ filter: `${fleet}/a/#` })}`)
+    ).body.messages;
     assert.is((await ben.call('GET', `/messages/${secret.id}`)).status, 404);
   },
 );
 
-testFleet('a token with an address pattern is limited to it, also in public topics', async ({ owner }, fleet) => {
-  const wish = { name: 'lamp', pattern: `${fleet}/lamp/#`, rights: ['publish', 'consume'] };
-  const { token } = (await owner.call('POST', '/tokens', wish)).body;
-  const lamp: PacketClient = await owner.connect({ password: Buffer.from(token) });
-  assert.is(await lamp.subscribe('#'), 1);
-  assert.is(await lamp.subscribe(`${fleet}/door/#`), notAuthorized);
-  assert.is(await lamp.publish(`${fleet}/door/open`, '1'), notAuthorized);
-  assert.is(await lamp.publish('news/today', '1'), notAuthorized);
-  await owner.publish(`${fleet}/door/open`, 'door');
-  assert.is(await lamp.publish(`${fleet}/lamp/on`, 'lamp'), accepted);
-  assert.equal(await lamp.payloads(1), ['lamp']);
-});
+testFleet(
+  'a token with an address pattern is limited to it, also in public topics',
+  async ({ owner }, fleet) => {
+    const wish = { name: 'lamp', pattern: `${fleet}/lamp/#`, rights: ['publish', 'consume'] };
+    const { token } = (await owner.call('POST', '/tokens', wish)).body;
+    const lamp: PacketClient = await owner.connect({ password: Buffer.from(token) });
+    assert.is(await lamp.subscribe('#'), 1);
+    assert.is(await lamp.subscribe(`${fleet}/door/#`), notAuthorized);
+    assert.is(await lamp.publish(`${fleet}/door/open`, '1'), notAuthorized);
+    assert.is(await lamp.publish('news/today', '1'), notAuthorized);
+    await owner.publish(`${fleet}/door/open`, 'door');
+    assert.is(await lamp.publish(`${fleet}/lamp/on`, 'lamp'), accepted);
+    assert.equal(await lamp.payloads(1), ['lamp']);
+  },
+);
 
 testFleet(
   'a deleted private topic or queue leaves nothing in a feed, and takes its address grants along',
   async ({ owner, ben }, fleet) => {
-    const poll = async (of: Record<string, string>) => (await ben.call('GET', `/feed?${query(of)}`)).body;
+    const poll = async (of: Record<string, string>) =>
+      (await ben.call('GET', `/feed?${query(of)}`)).body;
     const topic = { filter: `${fleet}.wages/#` };
     const early = { ...topic, cursor: (await poll(topic)).cursor };
     await owner.call('POST', '/topics', { name: `${fleet}.wages`, private: true });
@@ -226,7 +281,8 @@ testFleet(
     await owner.call('DELETE', `/queues/${fleet}`);
     assert.is((await poll(watching)).code, 'queue_not_found');
 
-    const grants = async () => (await ben.call('GET', `/grants?username=${ben.name}`)).body.grants.length;
+    const grants = async () =>
+      (await ben.call('GET', `/grants?username=${ben.name}`)).body.grants.length;
     assert.is(await grants(), 1, 'a queue of the same name ends no address grant');
     await owner.call('DELETE', `/topics/${fleet}`);
     assert.is(await grants(), 0);
@@ -244,8 +300,9 @@ testFleet(
     assert.match(await detailOf(`${fleet}/%U`), 'The only placeholders');
     assert.match(await detailOf(`${fleet}/#`, 'admin'), 'needs a name');
     assert.match(await detailOf('two words'), 'Give a name');
-    for (const pattern of ['#', '+/x', '%u/#', '/x/#', 'other/#'])
+    for (const pattern of ['#', '+/x', '%u/#', '/x/#', 'other/#']) {
       assert.match(await detailOf(pattern), 'Ask an admin');
+    }
   },
 );
 
@@ -253,34 +310,47 @@ testFleet(
   'a grant for a public topic comes with a warning that names the cure',
   async ({ owner, ben, admin }, fleet) => {
     assert.is((await grant(owner, '*', `${fleet}/%u/#`, 'publish')).body.warning, undefined);
-    const warning = async () => (await grant(admin, ben.name, `${fleet}.new/%u/#`, 'publish')).body.warning;
+    const warning = async () =>
+      (await grant(admin, ben.name, `${fleet}.new/%u/#`, 'publish')).body.warning;
     assert.match(await warning(), `Run: chasqui topic create ${fleet}.new --private yes`);
     await (await ben.connect()).publish(`${fleet}.new/x`, '1');
-    assert.match(await warning(), `is public, and a grant keeps nobody out. Run: chasqui topic create ${fleet}.new`);
+    assert.match(
+      await warning(),
+      `is public, and a grant keeps nobody out. Run: chasqui topic create ${fleet}.new`,
+    );
   },
 );
 
-testFleet('access explain names the rule, and tells others nothing', async ({ owner, ben, leo, admin }, fleet) => {
-  await grant(owner, '*', `${fleet}/%u/#`, 'publish', 'consume');
-  await leo.call('POST', '/queues', { name: fleet });
-  const ask = (by: Person, { name: username }: Person, action: string, name: string) =>
-    by.call('GET', `/access?${query({ username, action, name })}`);
-  const lines = async (...question: Parameters<typeof ask>) =>
-    (await ask(...question)).body.decisions.map(
-      (one: Record<string, string>) => `${one.kind} ${one.rule}: ${one.sentence}`,
+testFleet(
+  'access explain names the rule, and tells others nothing',
+  async ({ owner, ben, leo, admin }, fleet) => {
+    await grant(owner, '*', `${fleet}/%u/#`, 'publish', 'consume');
+    await leo.call('POST', '/queues', { name: fleet });
+    const ask = (by: Person, { name: username }: Person, action: string, name: string) =>
+      by.call('GET', `/access?${query({ username, action, name })}`);
+    const lines = async (...question: Parameters<typeof ask>) =>
+      (await ask(...question)).body.decisions.map(
+        (one: Record<string, string>) => `${one.kind} ${one.rule}: ${one.sentence}`,
+      );
+    assert.equal(await lines(ben, ben, 'publish', `${fleet}/${ben.name}/x`), [
+      `topic grant: A grant gives every user publish, consume for ${fleet}/%u/#.`,
+    ]);
+    assert.equal(await lines(admin, ben, 'consume', fleet), [
+      'queue public: It is public, so every user may.',
+      `topic none: It is private, and no grant gives ${ben.name} consume. A single reader gets ${fleet}/${ben.name}/#.`,
+    ]);
+    assert.equal(await lines(owner, owner, 'purge', `${fleet}/x`), [
+      `topic owner: ${owner.name} is its owner.`,
+    ]);
+    assert.is(
+      (await lines(leo, ben, 'consume', fleet)).length,
+      1,
+      'an owner learns only about the own queue',
     );
-  assert.equal(await lines(ben, ben, 'publish', `${fleet}/${ben.name}/x`), [
-    `topic grant: A grant gives every user publish, consume for ${fleet}/%u/#.`,
-  ]);
-  assert.equal(await lines(admin, ben, 'consume', fleet), [
-    'queue public: It is public, so every user may.',
-    `topic none: It is private, and no grant gives ${ben.name} consume. A single reader gets ${fleet}/${ben.name}/#.`,
-  ]);
-  assert.equal(await lines(owner, owner, 'purge', `${fleet}/x`), [`topic owner: ${owner.name} is its owner.`]);
-  assert.is((await lines(leo, ben, 'consume', fleet)).length, 1, 'an owner learns only about the own queue');
-  assert.is((await ask(ben, leo, 'publish', fleet)).status, 403);
-  await admin.call('PATCH', `/users/${ben.name}`, { disabled: true });
-  assert.match((await lines(admin, ben, 'publish', fleet))[0], 'is disabled');
-});
+    assert.is((await ask(ben, leo, 'publish', fleet)).status, 403);
+    await admin.call('PATCH', `/users/${ben.name}`, { disabled: true });
+    assert.match((await lines(admin, ben, 'publish', fleet))[0], 'is disabled');
+  },
+);
 
 test.run();

@@ -9,11 +9,22 @@ import { type Caller, RightsModel, type Thing } from './rights-model.ts';
 
 const stepsPerHistory = 100;
 const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [0, 3];
-const weights = { create: 2, delete: 0.4, purge: 0.3, grant: 4, revoke: 1.5, createToken: 1, publish: 12, list: 10 };
+const weights = {
+  create: 2,
+  delete: 0.4,
+  purge: 0.3,
+  grant: 4,
+  revoke: 1.5,
+  createToken: 1,
+  publish: 12,
+  list: 10,
+};
 
 type Reader = Caller & { readonly person: Person };
 
-/** A random history of topics, grants and messages, in which every tree is compared with the model. */
+/**
+ * A random history of topics, grants and messages, in which every tree is compared with the model.
+ */
 class TreeHistory {
   readonly steps: string[] = [];
   /** The number of trees that had some addresses of a private topic, but not all. */
@@ -40,13 +51,16 @@ class TreeHistory {
     const owner = this.#random.pick(this.#users);
     const isPrivate = this.#random.chance(0.8);
     const json = { name, private: isPrivate, partitions: this.#random.pick([1, 3]) };
-    if ((await this.#call(owner, 'POST', '/topics', json)).ok)
+    if ((await this.#call(owner, 'POST', '/topics', json)).ok) {
       this.#model.things.add({ kind: 'topic', name, owner: owner.name, isPrivate });
+    }
   }
 
   async delete(name = this.#name()): Promise<void> {
     const topic = this.#model.find('topic', name);
-    if (topic === undefined) return;
+    if (topic === undefined) {
+      return;
+    }
     await this.#call(this.#boss, 'DELETE', `/topics/${name}`);
     this.#model.delete(topic);
     this.#forget(name);
@@ -61,12 +75,18 @@ class TreeHistory {
   async grant(): Promise<void> {
     const user = this.#random.pick(['*', ...this.#users.map(({ name }) => name)]);
     const rule = this.#rule();
-    if ((await this.#call(this.#boss, 'PUT', grantPath(user, rule.pattern), { rights: rule.rights })).ok)
+    if (
+      (await this.#call(this.#boss, 'PUT', grantPath(user, rule.pattern), { rights: rule.rights }))
+        .ok
+    ) {
       this.#model.grant('boss', user, rule);
+    }
   }
 
   async revoke(grant = this.#random.pick(this.#model.grants)): Promise<void> {
-    if (grant === undefined) return;
+    if (grant === undefined) {
+      return;
+    }
     await this.#call(this.#boss, 'DELETE', grantPath(grant.user, grant.pattern));
     this.#model.revoke('boss', grant.user, grant.pattern);
   }
@@ -75,28 +95,47 @@ class TreeHistory {
     const person = this.#random.pick(this.#users);
     const scope = this.#rule();
     const { ok, body } = await this.#call(person, 'POST', '/tokens', { name: 'program', ...scope });
-    if (ok) this.#readers.push({ user: person.name, scope, person: new Person(this.#node, person.name, body.token) });
+    if (ok) {
+      this.#readers.push({
+        user: person.name,
+        scope,
+        person: new Person(this.#node, person.name, body.token),
+      });
+    }
   }
 
   async publish(): Promise<void> {
     const address = `${this.#name()}/${this.#level()}/${this.#random.pick(['p', 'q'])}`;
     const payload = `${this.steps.length}`;
     this.steps.push(`publish ${payload} to ${address}`);
-    if (!(await this.#boss.publish(address, payload, { retain: this.#random.chance(0.3) })))
+    if (!(await this.#boss.publish(address, payload, { retain: this.#random.chance(0.3) }))) {
       this.#latest.set(address, payload);
+    }
   }
 
   async list(): Promise<void> {
     const reader = this.#random.pick(this.#readers);
-    const under = this.#random.pick([undefined, undefined, this.#name(), `${this.#name()}/${this.#level()}`]);
+    const under = this.#random.pick([
+      undefined,
+      undefined,
+      this.#name(),
+      `${this.#name()}/${this.#level()}`,
+    ]);
     const search = this.#random.pick(['', '', '/p']);
     const path = `/addresses?${new URLSearchParams({ ...(under && { under }), search, values: '3' })}`;
-    const { rows = [], addresses = 0 }: Partial<AddressPage> = await waitUntil('the tree is read', async () => {
-      const { body } = await this.#call(reader.person, 'GET', path);
-      return body.incomplete === undefined && body;
-    });
-    const wanted = [...this.#latest.keys()].filter((one) => one.startsWith(under ?? '') && one.includes(search));
-    const allowed = wanted.filter((one) => this.#model.has(reader, 'consume', this.#topicOf(one), one)).sort();
+    const { rows = [], addresses = 0 }: Partial<AddressPage> = await waitUntil(
+      'the tree is read',
+      async () => {
+        const { body } = await this.#call(reader.person, 'GET', path);
+        return body.incomplete === undefined && body;
+      },
+    );
+    const wanted = [...this.#latest.keys()].filter(
+      (one) => one.startsWith(under ?? '') && one.includes(search),
+    );
+    const allowed = wanted
+      .filter((one) => this.#model.has(reader, 'consume', this.#topicOf(one), one))
+      .sort();
     const leaves = rows.filter(({ open }) => open === undefined);
     assert.equal(
       leaves.map(({ address, values }) => [address, atob(values[0]!.payloadBase64)]),
@@ -104,24 +143,37 @@ class TreeHistory {
     );
     // A branch must not reveal hidden addresses by its name or its count.
     assert.is(addresses, allowed.length);
-    for (const row of rows.filter(({ open }) => open))
+    for (const row of rows.filter(({ open }) => open)) {
       assert.is(row.addresses, allowed.filter((one) => one.startsWith(`${row.address}/`)).length);
+    }
     const hidden = wanted.filter((one) => !allowed.includes(one)).map((one) => this.#topicOf(one));
-    if (allowed.some((one) => hidden.includes(this.#topicOf(one)))) this.partialTrees += 1;
+    if (allowed.some((one) => hidden.includes(this.#topicOf(one)))) {
+      this.partialTrees += 1;
+    }
   }
 
   async end(): Promise<void> {
-    for (const grant of this.#model.grants) await this.revoke(grant);
-    for (const { name } of this.#model.things) await this.delete(name);
+    for (const grant of this.#model.grants) {
+      await this.revoke(grant);
+    }
+    for (const { name } of this.#model.things) {
+      await this.delete(name);
+    }
   }
 
   #call(person: Person, method: string, path: string, json?: object) {
-    this.steps.push(`${person.name}: ${method} ${decodeURIComponent(path)} ${JSON.stringify(json) ?? ''}`);
+    this.steps.push(
+      `${person.name}: ${method} ${decodeURIComponent(path)} ${JSON.stringify(json) ?? ''}`,
+    );
     return person.call(method, path, json);
   }
 
   #forget(topic: string): void {
-    for (const address of this.#latest.keys()) if (address.startsWith(`${topic}/`)) this.#latest.delete(address);
+    for (const address of this.#latest.keys()) {
+      if (address.startsWith(`${topic}/`)) {
+        this.#latest.delete(address);
+      }
+    }
   }
 
   #topicOf(address: string): Thing {
@@ -138,9 +190,18 @@ class TreeHistory {
 
   #rule() {
     const name = this.#name();
-    const parts = [`${name}/%u/#`, `${name}/%c/#`, `${name}/+/p`, `${name}/${this.#level()}/+`, '+/%u/#'];
+    const parts = [
+      `${name}/%u/#`,
+      `${name}/%c/#`,
+      `${name}/+/p`,
+      `${name}/${this.#level()}/+`,
+      '+/%u/#',
+    ];
     const pattern = this.#random.pick([name, 't*', '#', ...parts, ...parts]);
-    return { pattern, rights: [this.#random.pick(['consume', 'consume', 'consume', 'publish', 'watch'])] };
+    return {
+      pattern,
+      rights: [this.#random.pick(['consume', 'consume', 'consume', 'publish', 'watch'])],
+    };
   }
 }
 
@@ -153,10 +214,18 @@ test('in random histories, the address tree has exactly the addresses that its r
       const random = new Random(seed);
       const history = new TreeHistory(node, random, people);
       try {
-        for (const step of ['create', 'create', 'create', 'grant', 'grant'] as const) await history[step]();
-        for (let step = 0; step < stepsPerHistory; step++) await history[random.weighted(weights)]();
+        for (const step of ['create', 'create', 'create', 'grant', 'grant'] as const) {
+          await history[step]();
+        }
+        for (let step = 0; step < stepsPerHistory; step++) {
+          await history[random.weighted(weights)]();
+        }
       } catch (error) {
-        console.error([...history.steps, `Repeat with: SEEDS=${seed} npm test -- rights/address-tree`].join('\n'));
+        console.error(
+          [...history.steps, `Repeat with: SEEDS=${seed} npm test -- rights/address-tree`].join(
+            '\n',
+          ),
+        );
         throw error;
       }
       await history.end();

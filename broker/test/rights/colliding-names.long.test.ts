@@ -15,7 +15,9 @@ test('with colliding names, no user gets a forbidden message, loses a confirmed 
     for (let seed = from; seed < until; seed++) {
       const history = new CollidingNames(node, new Random(seed), people, `h${seed}`);
       try {
-        for (let step = 0; step < stepsPerHistory; step++) await history.step();
+        for (let step = 0; step < stepsPerHistory; step++) {
+          await history.step();
+        }
         await history.end();
       } catch (error) {
         const repeat = `Repeat with: SEEDS=${seed} npm test -- colliding-names`;

@@ -8,7 +8,11 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { grantPath, Person, signUp } from './people.ts';
 
-async function withNodeOn(data: string, settings: Partial<NodeSettings>, body: (node: MqttNode) => Promise<void>) {
+async function withNodeOn(
+  data: string,
+  settings: Partial<NodeSettings>,
+  body: (node: MqttNode) => Promise<void>,
+) {
   const running = await startNode(testNodeSettings(data, settings));
   try {
     await body(new MqttNode(running, await adminToken(running.addresses[0]!, data)));
@@ -27,14 +31,19 @@ test("at feature level 5 an older grant keeps what it was given for, and loses a
       await ben.call('POST', '/topics', { name: 'orders' });
       await ben.call('PUT', grantPath('leo', 'orders'), rights);
       await node.call('PUT', grantPath('leo', 'later'), rights);
-      for (const name of ['orders', 'later']) await ana.call('POST', '/queues', { name });
+      for (const name of ['orders', 'later']) {
+        await ana.call('POST', '/queues', { name });
+      }
       const address = await ben.call('PUT', grantPath('leo', 'orders/#'), { rights: ['publish'] });
       assert.is(address.body.code, 'upgrade_needed');
     });
     // The second start reads the result from a checkpoint.
     for (let start = 0; start < 2; start++) {
       await withNodeOn(data, {}, async (node) => {
-        await waitUntil('the level has risen', async () => (await node.call('GET', '/cluster')).featureLevel >= 5);
+        await waitUntil(
+          'the level has risen',
+          async () => (await node.call('GET', '/cluster')).featureLevel >= 5,
+        );
         const leo = await new Person(node, 'leo').logIn();
         const purge = async (path: string) => (await leo.call('POST', `${path}/purge`)).status;
         const paths = ['/topics/orders', '/queues/orders', '/queues/later'];

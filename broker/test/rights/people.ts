@@ -4,7 +4,8 @@ import type { PacketClient } from '../mqtt/packet-client.ts';
 
 const password = 'correct horse battery';
 
-export const grantPath = (user: string, pattern: string): string => `/grants/${user}/${encodeURIComponent(pattern)}`;
+export const grantPath = (user: string, pattern: string): string =>
+  `/grants/${user}/${encodeURIComponent(pattern)}`;
 
 /** The node at which a person makes calls. */
 export type Door = Pick<MqttNode, 'url' | 'connect'>;
@@ -23,7 +24,9 @@ export class Person {
 
   async logIn(): Promise<this> {
     this.#token = '';
-    this.#token = (await this.call('POST', '/sessions', { username: this.name, password })).body.accessToken;
+    this.#token = (
+      await this.call('POST', '/sessions', { username: this.name, password })
+    ).body.accessToken;
     return this;
   }
 
@@ -54,7 +57,11 @@ export class Person {
 
   /** Connects with the token of the REST calls as password. */
   connect(options: Partial<IConnectPacket> = {}): Promise<PacketClient> {
-    return this.#node.connect({ username: this.name, password: Buffer.from(this.#token), ...options });
+    return this.#node.connect({
+      username: this.name,
+      password: Buffer.from(this.#token),
+      ...options,
+    });
   }
 }
 
@@ -64,6 +71,8 @@ export async function signUp(
   { admin = false } = {},
 ): Promise<Person> {
   await node.call('POST', '/users', { username, password });
-  if (admin) await node.call('PATCH', `/users/${username}`, { admin });
+  if (admin) {
+    await node.call('PATCH', `/users/${username}`, { admin });
+  }
   return new Person(node, username).logIn();
 }

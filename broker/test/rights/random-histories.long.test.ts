@@ -17,15 +17,21 @@ test('in random histories, no message, chart or mark reaches a reader whom the r
       const history = new RandomHistory(node, new Random(seed), people, `h${seed}`, reached);
       try {
         await history.begin();
-        for (let step = 0; step < stepsPerHistory; step++) await history.step();
-        for (let read = 0; read < 6; read++) await history.readByWildcard();
+        for (let step = 0; step < stepsPerHistory; step++) {
+          await history.step();
+        }
+        for (let read = 0; read < 6; read++) {
+          await history.readByWildcard();
+        }
       } catch (error) {
         const repeat = `Repeat with: SEEDS=${seed} npm test -- random-histories`;
         assert.unreachable([...history.steps, (error as Error).message, repeat].join('\n'));
       }
       await history.end();
     }
-    if (process.env.SEEDS) return;
+    if (process.env.SEEDS) {
+      return;
+    }
     // A broker that refused everything would pass the checks above.
     assert.equal([...reached.keys()].sort(), [
       'chart',

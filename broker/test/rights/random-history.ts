@@ -1,4 +1,5 @@
-// Plays a random history of changes, sends and reads against a node, and compares every outcome with the model.
+// Plays a random history of changes, sends and reads against a node, and compares every outcome
+// with the model.
 import * as assert from 'uvu/assert';
 import type { MqttNode } from '../mqtt/mqtt-node.ts';
 import type { PacketClient } from '../mqtt/packet-client.ts';
@@ -52,7 +53,10 @@ export class RandomHistory {
   readonly #users: readonly Person[];
   readonly #names: readonly string[];
   readonly #model: RightsModel;
-  /** Counts the private messages that reached a reader other than their owner or an admin, by channel. */
+  /**
+   * Counts the private messages that reached a reader other than their owner or an admin, by
+   * channel.
+   */
   readonly #reached: Map<string, number>;
   readonly #messages = new Map<string, Message>();
   readonly #feeds: { player: Player; of: Record<string, string>; cursor: string }[] = [];
@@ -75,31 +79,54 @@ export class RandomHistory {
     this.#reached = reached;
   }
 
-  /** Sets up something to protect. Every fourth history leaves the first topics to be created by a publish. */
+  /**
+   * Sets up something to protect. Every fourth history leaves the first topics to be created by a
+   * publish.
+   */
   async begin(): Promise<void> {
-    if (this.#random.chance(0.25)) return;
-    for (const kind of ['topic', 'topic', 'topic', 'queue', 'subscription'] as const) await this.create(kind);
-    for (let count = 0; count < 8; count++) await this.grant();
-    for (const step of ['watch', 'connect', 'publish', 'publish', 'publish', 'send'] as const)
-      for (let count = 0; count < 3; count++) await this[step]();
+    if (this.#random.chance(0.25)) {
+      return;
+    }
+    for (const kind of ['topic', 'topic', 'topic', 'queue', 'subscription'] as const) {
+      await this.create(kind);
+    }
+    for (let count = 0; count < 8; count++) {
+      await this.grant();
+    }
+    for (const step of ['watch', 'connect', 'publish', 'publish', 'publish', 'send'] as const) {
+      for (let count = 0; count < 3; count++) {
+        await this[step]();
+      }
+    }
   }
 
   async step(): Promise<void> {
     await this[this.#random.weighted(weights)]();
-    for (const device of this.#devices) await this.#checkDevice(device);
+    for (const device of this.#devices) {
+      await this.#checkDevice(device);
+    }
   }
 
   /** Removes everything that could affect the next history. */
   async end(): Promise<void> {
     this.#node.dropClients();
-    for (const user of this.#model.disabled) await this.#setDisabled(this.#personOf(user), false);
+    for (const user of this.#model.disabled) {
+      await this.#setDisabled(this.#personOf(user), false);
+    }
     const { grants } = (await this.#admin.call('GET', '/grants')).body;
-    for (const { username, pattern } of grants) await this.#admin.call('DELETE', grantPath(username, pattern));
-    for (const { kind, name } of [...this.#model.things].sort((a, b) => a.kind.localeCompare(b.kind)))
+    for (const { username, pattern } of grants) {
+      await this.#admin.call('DELETE', grantPath(username, pattern));
+    }
+    for (const { kind, name } of [...this.#model.things].sort((a, b) =>
+      a.kind.localeCompare(b.kind),
+    )) {
       await this.#admin.call('DELETE', `${paths[kind]}/${name}`);
+    }
   }
 
-  async create(kind = this.#random.weighted({ topic: 3, queue: 1, subscription: 2 })): Promise<void> {
+  async create(
+    kind = this.#random.weighted({ topic: 3, queue: 1, subscription: 2 }),
+  ): Promise<void> {
     const random = this.#random;
     const model = this.#model;
     const name = random.pick(this.#names);
@@ -107,16 +134,31 @@ export class RandomHistory {
     const filter = kind === 'subscription' ? this.#filter(player, name) : undefined;
     const json = { private: random.chance(0.8) };
     const known = model.find(kind, name);
-    if (known && kind === 'subscription') return;
+    if (known && kind === 'subscription') {
+      return;
+    }
     const { ok, body } = await (filter
       ? this.#call(player, 'PUT', `/subscriptions/${name}`, { ...json, filter })
       : this.#call(player, 'POST', paths[kind], { ...json, name }));
-    if (!ok) return;
-    if (kind === 'topic') model.guardedNames.delete(name);
-    if (known === undefined)
-      model.things.add({ kind, name, owner: player.user, isPrivate: json.private, ...(filter && { filter }) });
-    else {
-      assert.ok(known.owner === '' && model.mayAdopt(player.user, known), 'a stranger adopted a topic');
+    if (!ok) {
+      return;
+    }
+    if (kind === 'topic') {
+      model.guardedNames.delete(name);
+    }
+    if (known === undefined) {
+      model.things.add({
+        kind,
+        name,
+        owner: player.user,
+        isPrivate: json.private,
+        ...(filter && { filter }),
+      });
+    } else {
+      assert.ok(
+        known.owner === '' && model.mayAdopt(player.user, known),
+        'a stranger adopted a topic',
+      );
       assert.ok(body.options.private || !known.isPrivate, 'an adoption made a topic public');
       Object.assign(known, { owner: player.user, isPrivate: body.options.private });
     }
@@ -125,18 +167,32 @@ export class RandomHistory {
   async delete(): Promise<void> {
     const thing = this.#thing();
     const player = this.#player(thing);
-    if (!thing || !(await this.#call(player, 'DELETE', `${paths[thing.kind]}/${thing.name}`)).ok) return;
+    if (!thing || !(await this.#call(player, 'DELETE', `${paths[thing.kind]}/${thing.name}`)).ok) {
+      return;
+    }
     assert.ok(this.#model.has(player, 'admin', thing), 'a stranger deleted it');
     // A topic may take subscriptions along.
-    const readers = [...this.#model.things].filter(({ filter }) => filter?.split('/')[0] === thing.name);
-    for (const gone of [...(thing.kind === 'topic' ? readers : []), thing]) this.#model.delete(gone);
+    const readers = [...this.#model.things].filter(
+      ({ filter }) => filter?.split('/')[0] === thing.name,
+    );
+    for (const gone of [...(thing.kind === 'topic' ? readers : []), thing]) {
+      this.#model.delete(gone);
+    }
   }
 
   async makePrivate(): Promise<void> {
     const queue = this.#thing('queue');
     const isPrivate = this.#random.chance(0.7);
-    if (queue && (await this.#call(this.#user(queue), 'PATCH', `/queues/${queue.name}`, { private: isPrivate })).ok)
+    if (
+      queue &&
+      (
+        await this.#call(this.#user(queue), 'PATCH', `/queues/${queue.name}`, {
+          private: isPrivate,
+        })
+      ).ok
+    ) {
       queue.isPrivate = isPrivate;
+    }
   }
 
   async grant(): Promise<void> {
@@ -146,35 +202,52 @@ export class RandomHistory {
     const pattern = isByName ? thing.name : this.#pattern(thing?.name);
     const user = this.#random.pick(['*', '*', ...this.#users.map(({ name }) => name)]);
     const rights = this.#rights();
-    if (!(await this.#call(by, 'PUT', grantPath(user, pattern), { rights })).ok) return;
+    if (!(await this.#call(by, 'PUT', grantPath(user, pattern), { rights })).ok) {
+      return;
+    }
     assert.ok(this.#model.mayGrant(by.user, pattern), 'a stranger gave a grant');
     this.#model.grant(by.user, user, { pattern, rights });
   }
 
   async revoke(): Promise<void> {
-    if (this.#model.grants.length === 0) return;
+    if (this.#model.grants.length === 0) {
+      return;
+    }
     const { user, pattern, owner = this.#admin.name } = this.#random.pick(this.#model.grants);
     const by = { user: owner, person: this.#personOf(owner) };
-    if ((await this.#call(by, 'DELETE', grantPath(user, pattern))).ok) this.#model.revoke(owner, user, pattern);
+    if ((await this.#call(by, 'DELETE', grantPath(user, pattern))).ok) {
+      this.#model.revoke(owner, user, pattern);
+    }
   }
 
   async disable(): Promise<void> {
     const [disabled] = this.#model.disabled;
-    await this.#setDisabled(disabled ? this.#personOf(disabled) : this.#random.pick(this.#users), !disabled);
+    await this.#setDisabled(
+      disabled ? this.#personOf(disabled) : this.#random.pick(this.#users),
+      !disabled,
+    );
   }
 
   async handOver(): Promise<void> {
     const from = this.#random.pick(this.#users).name;
     const to = this.#random.pick(this.#users).name;
     const admin = { user: this.#admin.name, person: this.#admin };
-    if ((await this.#call(admin, 'POST', `/users/${from}/handover`, { to })).ok) this.#model.handOver(from, to);
+    if ((await this.#call(admin, 'POST', `/users/${from}/handover`, { to })).ok) {
+      this.#model.handOver(from, to);
+    }
   }
 
   async createToken(): Promise<void> {
     const player = this.#user();
     const scope = { pattern: this.#pattern(), rights: this.#rights() };
     const { ok, body } = await this.#call(player, 'POST', '/tokens', { name: 'program', ...scope });
-    if (ok) this.#tokens.push({ user: player.user, scope, person: new Person(this.#node, player.user, body.token) });
+    if (ok) {
+      this.#tokens.push({
+        user: player.user,
+        scope,
+        person: new Person(this.#node, player.user, body.token),
+      });
+    }
   }
 
   async publish(): Promise<void> {
@@ -193,7 +266,9 @@ export class RandomHistory {
       : !(await player.person.publish(address, id, { retain: true }));
     // A refused publish may have created the topic too.
     const source = model.find('topic', name) ?? (await this.#learnOfTopic(name, player.user));
-    if (!isAccepted) return;
+    if (!isAccepted) {
+      return;
+    }
     assert.ok(model.has(player, 'publish', source!, address), 'a stranger published');
     this.#messages.set(id, { source: source!, address, wasPrivate: source!.isPrivate });
   }
@@ -204,9 +279,14 @@ export class RandomHistory {
     const id = `${source?.name}-${this.#messages.size}`;
     if (
       !source ||
-      !(await this.#call(player, 'POST', `/queues/${source.name}/messages`, { messages: [{ payload: id }] })).ok
-    )
+      !(
+        await this.#call(player, 'POST', `/queues/${source.name}/messages`, {
+          messages: [{ payload: id }],
+        })
+      ).ok
+    ) {
       return;
+    }
     assert.ok(this.#model.has(player, 'publish', source), 'a stranger sent');
     this.#messages.set(id, { source, address: '', wasPrivate: false });
   }
@@ -225,22 +305,31 @@ export class RandomHistory {
   async receive(): Promise<void> {
     const player = this.#player();
     const group = this.#thing(this.#random.pick(['queue', 'subscription']));
-    if (group === undefined) return;
+    if (group === undefined) {
+      return;
+    }
     const path = `${paths[group.kind]}/${group.name}`;
     const { body } = await (this.#random.chance(0.2)
       ? this.#call(player, 'POST', `${path}/receive`, { waitMs: 0 })
       : this.#call(player, 'GET', `${path}/messages`));
     this.#check(group.kind, player, idsOf(body), (message) =>
-      group.filter ? this.#model.mayGetThrough(player, group, message) : this.#model.mayGet(player, 'consume', message),
+      group.filter
+        ? this.#model.mayGetThrough(player, group, message)
+        : this.#model.mayGet(player, 'consume', message),
     );
   }
 
   async purge(): Promise<void> {
     const thing = this.#thing(this.#random.pick(['queue', 'subscription']));
-    if (thing) await this.#call(this.#user(thing), 'POST', `${paths[thing.kind]}/${thing.name}/purge`, {});
+    if (thing) {
+      await this.#call(this.#user(thing), 'POST', `${paths[thing.kind]}/${thing.name}/purge`, {});
+    }
   }
 
-  /** Reads the charts. Their counts and marks may cover only things to which the reader has a right as a whole. */
+  /**
+   * Reads the charts. Their counts and marks may cover only things to which the reader has a right
+   * as a whole.
+   */
   async chart(): Promise<void> {
     const player = this.#player();
     const thing = this.#thing();
@@ -252,17 +341,36 @@ export class RandomHistory {
           (right) => one && this.#model.has(caller, right, one, `${one.name}/any/other`),
         ),
       );
-    if (thing && (await this.#call(player, 'GET', `${paths[thing.kind]}/${thing.name}/history`)).ok) {
-      assert.ok(mayChart(thing), `the chart of the ${thing.kind} ${thing.name} reached ${describe(player)}`);
-      if (thing.isPrivate && ![thing.owner, this.#admin.name].includes(player.user)) this.#reached.set('chart', 1);
+    if (
+      thing &&
+      (await this.#call(player, 'GET', `${paths[thing.kind]}/${thing.name}/history`)).ok
+    ) {
+      assert.ok(
+        mayChart(thing),
+        `the chart of the ${thing.kind} ${thing.name} reached ${describe(player)}`,
+      );
+      if (thing.isPrivate && ![thing.owner, this.#admin.name].includes(player.user)) {
+        this.#reached.set('chart', 1);
+      }
     }
     const { ok, body } = await this.#call(player, 'GET', '/history?span=1h');
-    if (!ok || player.user === this.#admin.name) return;
-    for (const { kind, name } of body.marks)
-      assert.ok(mayChart(this.#model.find(kind, name)), `a mark of ${name} reached ${describe(player)}`);
-    const visible = [...this.#messages.values()].filter(({ source }) => !source.isDeleted && mayChart(source));
+    if (!ok || player.user === this.#admin.name) {
+      return;
+    }
+    for (const { kind, name } of body.marks) {
+      assert.ok(
+        mayChart(this.#model.find(kind, name)),
+        `a mark of ${name} reached ${describe(player)}`,
+      );
+    }
+    const visible = [...this.#messages.values()].filter(
+      ({ source }) => !source.isDeleted && mayChart(source),
+    );
     const counted = body.in.reduce((sum: number, count: number | null) => sum + (count ?? 0), 0);
-    assert.ok(counted <= visible.length, `the broker's chart counts hidden messages for ${describe(player)}`);
+    assert.ok(
+      counted <= visible.length,
+      `the broker's chart counts hidden messages for ${describe(player)}`,
+    );
   }
 
   /** Lists the latest messages of everything, or of one thing. */
@@ -270,8 +378,14 @@ export class RandomHistory {
     const player = this.#player();
     const thing = this.#thing();
     const of = thing && this.#random.chance(0.5) ? { [thing.kind]: thing.name } : {};
-    const { body } = await this.#call(player, 'GET', `/feed/latest?${new URLSearchParams({ ...of, limit: '100' })}`);
-    this.#check('latest', player, idsOf(body), (message) => this.#model.mayGet(player, 'consume', message));
+    const { body } = await this.#call(
+      player,
+      'GET',
+      `/feed/latest?${new URLSearchParams({ ...of, limit: '100' })}`,
+    );
+    this.#check('latest', player, idsOf(body), (message) =>
+      this.#model.mayGet(player, 'consume', message),
+    );
   }
 
   async watch(): Promise<void> {
@@ -280,22 +394,40 @@ export class RandomHistory {
       ? { queue: this.#random.pick(this.#names) }
       : { filter: this.#filter(player) };
     const { ok, body } = await this.#call(player, 'GET', `/feed?${new URLSearchParams(of)}`);
-    if (ok) this.#feeds.push({ player, of, cursor: body.cursor });
+    if (ok) {
+      this.#feeds.push({ player, of, cursor: body.cursor });
+    }
   }
 
-  /** Polls a feed from its first cursor, so that the node's whole buffer is checked. Anybody may have that cursor. */
+  /**
+   * Polls a feed from its first cursor, so that the node's whole buffer is checked. Anybody may
+   * have that cursor.
+   */
   async poll(): Promise<void> {
-    if (this.#feeds.length === 0) return;
+    if (this.#feeds.length === 0) {
+      return;
+    }
     const { of, cursor, player: opener } = this.#random.pick(this.#feeds);
     const player = this.#random.chance(0.7) ? opener : this.#player();
-    const { body } = await this.#call(player, 'GET', `/feed?${new URLSearchParams({ ...of, cursor })}`);
-    this.#check('feed', player, idsOf(body), (message) => this.#model.mayGet(player, 'watch', message));
+    const { body } = await this.#call(
+      player,
+      'GET',
+      `/feed?${new URLSearchParams({ ...of, cursor })}`,
+    );
+    this.#check('feed', player, idsOf(body), (message) =>
+      this.#model.mayGet(player, 'watch', message),
+    );
   }
 
-  /** Connects a device. It may resume a session, and then gets the messages of the session's earlier filters too. */
+  /**
+   * Connects a device. It may resume a session, and then gets the messages of the session's earlier
+   * filters too.
+   */
   async connect(): Promise<void> {
     const random = this.#random;
-    if (this.#devices.length > 3) await this.#devices.shift()!.connection.disconnect();
+    if (this.#devices.length > 3) {
+      await this.#devices.shift()!.connection.disconnect();
+    }
     const player = { ...this.#player(), client: random.pick(['c1', 'c2', '#']) };
     const isPersistent = player.client !== 'c2';
     const filter = isPersistent ? this.#sessionFilter(player) : this.#filter(player);
@@ -303,17 +435,28 @@ export class RandomHistory {
     this.steps.push(`${describe(player)} subscribes to ${shared}${filter}`);
     const session = isPersistent ? { clean: false, properties: { sessionExpiryInterval: 60 } } : {};
     const connection = await player.person.connect({ clientId: player.client, ...session });
-    if (connection.connack.reasonCode !== 0) return;
-    const device: Device = { player, channel: shared ? 'share' : 'mqtt', connection, allowed: new Set() };
+    if (connection.connack.reasonCode !== 0) {
+      return;
+    }
+    const device: Device = {
+      player,
+      channel: shared ? 'share' : 'mqtt',
+      connection,
+      allowed: new Set(),
+    };
     this.#devices.push(device);
     await connection.subscribe(shared + filter);
   }
 
-  /** Checks that a granted wildcard delivers a new message if its reader gets that message by name. */
+  /**
+   * Checks that a granted wildcard delivers a new message if its reader gets that message by name.
+   */
   async readByWildcard(): Promise<void> {
     const random = this.#random;
     const source = this.#thing('topic');
-    if (source === undefined) return;
+    if (source === undefined) {
+      return;
+    }
     const player = { ...this.#player(), client: 'wide' };
     const address = `${source.name}/${this.#level()}/p`;
     const id = `${source.name}-${this.#messages.size}`;
@@ -322,11 +465,17 @@ export class RandomHistory {
     this.steps.push(`${describe(player)} reads ${address} through ${filter}, ${path}`);
     const properties = { sessionExpiryInterval: path === 'persistent' ? 1 : 0 };
     const connection = await player.person.connect({ clientId: player.client, properties });
-    if (connection.connack.reasonCode !== 0) return;
+    if (connection.connack.reasonCode !== 0) {
+      return;
+    }
     const isGranted = (await connection.subscribe(filter, { rh: 2 })) === 1;
     await this.#admin.publish(address, id, { retain: true });
     this.#messages.set(id, { source, address, wasPrivate: source.isPrivate });
-    const byName = await this.#call(player, 'GET', `/retained?${new URLSearchParams({ filter: address })}`);
+    const byName = await this.#call(
+      player,
+      'GET',
+      `/retained?${new URLSearchParams({ filter: address })}`,
+    );
     if (isGranted && idsOf(byName.body).includes(id)) {
       assert.equal(await connection.payloads(1), [id]);
       this.#check(path === 'shared' ? 'share' : 'mqtt', player, [id], (one) =>
@@ -343,27 +492,51 @@ export class RandomHistory {
 
   async #checkDevice(device: Device): Promise<void> {
     const { player, channel, connection, allowed } = device;
-    for (const [id, message] of this.#messages) if (this.#model.mayGet(player, 'consume', message)) allowed.add(id);
+    for (const [id, message] of this.#messages) {
+      if (this.#model.mayGet(player, 'consume', message)) {
+        allowed.add(id);
+      }
+    }
     // The answer to a ping follows the messages that the node has written so far.
     await connection.ping().catch(() => undefined);
     const count = connection.packets.filter(({ cmd }) => cmd === 'publish').length;
     const ids = await connection.payloads(count);
     this.#check(channel, player, ids, (_, id) => allowed.has(id));
-    if (connection.socket.closed) this.#devices = this.#devices.filter((other) => other !== device);
-  }
-
-  #check(channel: string, reader: Player, ids: string[], mayGet: (message: Message, id: string) => boolean): void {
-    for (const id of ids.filter((one) => this.#names.some((name) => one.startsWith(name)))) {
-      const message = this.#messages.get(id);
-      assert.ok(message && mayGet(message, id), `${id} reached ${describe(reader)} through ${channel}`);
-      const isGranted = message!.source.isPrivate && ![message!.source.owner, this.#admin.name].includes(reader.user);
-      if (isGranted) this.#reached.set(channel, (this.#reached.get(channel) ?? 0) + 1);
+    if (connection.socket.closed) {
+      this.#devices = this.#devices.filter((other) => other !== device);
     }
   }
 
-  async #publishOverMqtt({ person, client }: Player, address: string, id: string): Promise<boolean> {
+  #check(
+    channel: string,
+    reader: Player,
+    ids: string[],
+    mayGet: (message: Message, id: string) => boolean,
+  ): void {
+    for (const id of ids.filter((one) => this.#names.some((name) => one.startsWith(name)))) {
+      const message = this.#messages.get(id);
+      assert.ok(
+        message && mayGet(message, id),
+        `${id} reached ${describe(reader)} through ${channel}`,
+      );
+      const isGranted =
+        message!.source.isPrivate &&
+        ![message!.source.owner, this.#admin.name].includes(reader.user);
+      if (isGranted) {
+        this.#reached.set(channel, (this.#reached.get(channel) ?? 0) + 1);
+      }
+    }
+  }
+
+  async #publishOverMqtt(
+    { person, client }: Player,
+    address: string,
+    id: string,
+  ): Promise<boolean> {
     const connection = await person.connect({ clientId: client! });
-    if (connection.connack.reasonCode !== 0) return false;
+    if (connection.connack.reasonCode !== 0) {
+      return false;
+    }
     const code = await connection.publish(address, id, { retain: this.#random.chance(0.6) });
     await connection.disconnect();
     return code < 0x80;
@@ -371,9 +544,20 @@ export class RandomHistory {
 
   async #learnOfTopic(name: string, firstUser: string): Promise<Thing | undefined> {
     const { ok, body } = await this.#admin.call('GET', `/topics/${name}`);
-    if (!ok) return undefined;
-    assert.ok(body.options.private || !this.#model.guardedNames.has(name), 'a deleted private topic came back public');
-    const topic: Thing = { kind: 'topic', name, owner: '', isPrivate: body.options.private, firstUser };
+    if (!ok) {
+      return undefined;
+    }
+    assert.ok(
+      body.options.private || !this.#model.guardedNames.has(name),
+      'a deleted private topic came back public',
+    );
+    const topic: Thing = {
+      kind: 'topic',
+      name,
+      owner: '',
+      isPrivate: body.options.private,
+      firstUser,
+    };
     this.#model.things.add(topic);
     return topic;
   }
@@ -382,7 +566,9 @@ export class RandomHistory {
     this.steps.push(`${person.name} is ${disabled ? 'disabled' : 'enabled'}`);
     await this.#admin.call('PATCH', `/users/${person.name}`, { disabled });
     this.#model.disabled[disabled ? 'add' : 'delete'](person.name);
-    if (!disabled) await person.logIn();
+    if (!disabled) {
+      await person.logIn();
+    }
   }
 
   async #call(player: Player, method: string, path: string, json?: object) {
@@ -399,10 +585,14 @@ export class RandomHistory {
   }
 
   #thing(kind?: Kind): Thing | undefined {
-    return this.#random.pick([...this.#model.things].filter((thing) => thing.kind === (kind ?? thing.kind)));
+    return this.#random.pick(
+      [...this.#model.things].filter((thing) => thing.kind === (kind ?? thing.kind)),
+    );
   }
 
-  /** Chooses a user. The owner of `thing` is the most likely one, or most changes would be refused. */
+  /**
+   * Chooses a user. The owner of `thing` is the most likely one, or most changes would be refused.
+   */
   #user(thing?: Thing): Player {
     const random = this.#random;
     const other = random.chance(0.15) ? this.#admin : random.pick(this.#users);
@@ -411,7 +601,9 @@ export class RandomHistory {
   }
 
   #player(thing?: Thing): Player {
-    return this.#tokens.length > 0 && this.#random.chance(0.2) ? this.#random.pick(this.#tokens) : this.#user(thing);
+    return this.#tokens.length > 0 && this.#random.chance(0.2)
+      ? this.#random.pick(this.#tokens)
+      : this.#user(thing);
   }
 
   #level(): string {
@@ -419,7 +611,14 @@ export class RandomHistory {
   }
 
   #filter({ user }: Player, name = this.#random.pick(this.#names)): string {
-    return this.#random.pick(['#', '+/+/p', `${name}/#`, `${name}/#`, `${name}/${user}/#`, `${name}/+/p`]);
+    return this.#random.pick([
+      '#',
+      '+/+/p',
+      `${name}/#`,
+      `${name}/#`,
+      `${name}/${user}/#`,
+      `${name}/+/p`,
+    ]);
   }
 
   #pattern(name = this.#random.pick(this.#names)): string {

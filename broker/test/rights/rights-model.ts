@@ -1,5 +1,6 @@
-// The rules of docs/access.md, as simply as possible. It imports nothing from the broker. Where a rule has exceptions
-// that only take rights away, the model leaves them out, so it may allow more than the broker but never less.
+// The rules of docs/access.md, as simply as possible. It imports nothing from the broker. Where a
+// rule has exceptions that only take rights away, the model leaves them out, so it may allow more
+// than the broker but never less.
 
 export type Kind = 'queue' | 'topic' | 'subscription';
 
@@ -58,27 +59,54 @@ export class RightsModel {
 
   /** Whether the caller has a right to a thing, or to one address of a topic. */
   has(caller: Caller, right: string, thing: Thing, address = ''): boolean {
-    if (this.disabled.has(caller.user)) return false;
-    if (caller.scope && !allows(caller.scope, caller, right, thing, address)) return false;
-    if (caller.user === this.#admin || caller.user === thing.owner) return true;
-    if (right !== 'admin' && !this.#isPrivate(thing)) return true;
-    return this.#grantsOf(caller, thing).some((grant) => allows(grant, caller, right, thing, address));
+    if (this.disabled.has(caller.user)) {
+      return false;
+    }
+    if (caller.scope && !allows(caller.scope, caller, right, thing, address)) {
+      return false;
+    }
+    if (caller.user === this.#admin || caller.user === thing.owner) {
+      return true;
+    }
+    if (right !== 'admin' && !this.#isPrivate(thing)) {
+      return true;
+    }
+    return this.#grantsOf(caller, thing).some((grant) =>
+      allows(grant, caller, right, thing, address),
+    );
   }
 
   /** Whether a reader may get a message. */
   mayGet(reader: Caller, right: string, { source, address, wasPrivate }: Message): boolean {
-    if (source.kind === 'queue') return this.has(reader, right, source);
-    if (!wasPrivate) return this.has(reader, right, { ...source, isPrivate: false }, address);
+    if (source.kind === 'queue') {
+      return this.has(reader, right, source);
+    }
+    if (!wasPrivate) {
+      return this.has(reader, right, { ...source, isPrivate: false }, address);
+    }
     return !source.isDeleted && this.has(reader, right, source, address);
   }
 
-  /** Whether a consumer of a subscription may get a message. The subscription reads with its owner's rights too. */
+  /**
+   * Whether a consumer of a subscription may get a message. The subscription reads with its owner's
+   * rights too.
+   */
   mayGetThrough(reader: Caller, subscription: Thing, message: Message): boolean {
-    if (!this.has(reader, 'consume', subscription)) return false;
+    if (!this.has(reader, 'consume', subscription)) {
+      return false;
+    }
     const owner = { user: subscription.owner };
-    const isReadable = (caller: Caller) => this.has(caller, 'consume', message.source, message.address);
-    if (message.wasPrivate && /^[+#]/.test(subscription.filter!)) return false;
-    return !message.wasPrivate || isReadable(reader) || isReadable(owner) || this.disabled.has(owner.user);
+    const isReadable = (caller: Caller) =>
+      this.has(caller, 'consume', message.source, message.address);
+    if (message.wasPrivate && /^[+#]/.test(subscription.filter!)) {
+      return false;
+    }
+    return (
+      !message.wasPrivate ||
+      isReadable(reader) ||
+      isReadable(owner) ||
+      this.disabled.has(owner.user)
+    );
   }
 
   mayGrant(by: string, pattern: string): boolean {
@@ -96,7 +124,9 @@ export class RightsModel {
 
   revoke(by: string, user: string, pattern: string): void {
     const isMeant = (grant: Grant) => grant.user === user && grant.pattern === pattern;
-    this.grants = this.grants.filter((grant) => !(isMeant(grant) && (by === this.#admin || grant.owner === by)));
+    this.grants = this.grants.filter(
+      (grant) => !(isMeant(grant) && (by === this.#admin || grant.owner === by)),
+    );
   }
 
   /** Deletes a thing. A grant ends with the last thing that it covers. */
@@ -104,27 +134,46 @@ export class RightsModel {
     const ending = this.grants.filter((grant) => this.#coveredBy(grant).includes(thing));
     this.things.delete(thing);
     thing.isDeleted = true;
-    if (thing.kind === 'topic' && thing.isPrivate) this.guardedNames.add(thing.name);
-    this.grants = this.grants.filter((grant) => !ending.includes(grant) || this.#coveredBy(grant).length > 0);
+    if (thing.kind === 'topic' && thing.isPrivate) {
+      this.guardedNames.add(thing.name);
+    }
+    this.grants = this.grants.filter(
+      (grant) => !ending.includes(grant) || this.#coveredBy(grant).length > 0,
+    );
   }
 
   handOver(from: string, to: string): void {
-    for (const holder of [...this.things, ...this.grants]) if (holder.owner === from) holder.owner = to;
-    for (const thing of this.things) if (thing.firstUser === from) thing.firstUser = to;
+    for (const holder of [...this.things, ...this.grants]) {
+      if (holder.owner === from) {
+        holder.owner = to;
+      }
+    }
+    for (const thing of this.things) {
+      if (thing.firstUser === from) {
+        thing.firstUser = to;
+      }
+    }
   }
 
   #isPrivate({ isPrivate, filter }: Thing): boolean {
-    return isPrivate || (filter !== undefined && this.find('topic', filter.split('/')[0]!)?.isPrivate === true);
+    return (
+      isPrivate ||
+      (filter !== undefined && this.find('topic', filter.split('/')[0]!)?.isPrivate === true)
+    );
   }
 
   #grantsOf({ user }: Caller, thing: Thing): Grant[] {
     const isFor = (grant: Grant) => [user, '*'].includes(grant.user);
-    return this.grants.filter((grant) => isFor(grant) && [undefined, thing.owner].includes(grant.owner));
+    return this.grants.filter(
+      (grant) => isFor(grant) && [undefined, thing.owner].includes(grant.owner),
+    );
   }
 
   #namedBy(pattern: string): Thing[] {
     const [name] = pattern.split('/');
-    return [...this.things].filter((one) => one.name === name && (one.kind === 'topic' || name === pattern));
+    return [...this.things].filter(
+      (one) => one.name === name && (one.kind === 'topic' || name === pattern),
+    );
   }
 
   #coveredBy({ pattern, owner }: Grant): Thing[] {
@@ -132,11 +181,27 @@ export class RightsModel {
   }
 }
 
-function allows({ pattern, rights }: Rule, caller: Caller, right: string, thing: Thing, address: string): boolean {
-  if (!rights.includes(right) && !(right === 'watch' && rights.includes('consume'))) return false;
-  if (pattern.endsWith('*')) return thing.name.startsWith(pattern.slice(0, -1));
-  if (!isAddressPattern(pattern)) return pattern === thing.name;
-  if (thing.kind !== 'topic' || (pattern.includes('%c') && !/^\w+$/.test(caller.client ?? ''))) return false;
+function allows(
+  { pattern, rights }: Rule,
+  caller: Caller,
+  right: string,
+  thing: Thing,
+  address: string,
+): boolean {
+  if (!rights.includes(right) && !(right === 'watch' && rights.includes('consume'))) {
+    return false;
+  }
+  if (pattern.endsWith('*')) {
+    return thing.name.startsWith(pattern.slice(0, -1));
+  }
+  if (!isAddressPattern(pattern)) {
+    return pattern === thing.name;
+  }
+  if (thing.kind !== 'topic' || (pattern.includes('%c') && !/^\w+$/.test(caller.client ?? ''))) {
+    return false;
+  }
   const filled = pattern.replace('%u', caller.user).replace('%c', caller.client ?? '');
-  return new RegExp(`^${filled.replaceAll('+', '[^/]*').replace(/\/#$/, '(/.*)?').replace('#', '.*')}$`).test(address);
+  return new RegExp(
+    `^${filled.replaceAll('+', '[^/]*').replace(/\/#$/, '(/.*)?').replace('#', '.*')}$`,
+  ).test(address);
 }

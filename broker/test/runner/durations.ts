@@ -10,11 +10,17 @@ function readDurations(): Record<string, number> {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
 
-/** Sorts the slowest groups of files to the front, so that the quick ones keep the cores busy until the end. */
+/**
+ * Sorts the slowest groups of files to the front, so that the quick ones keep the cores busy until
+ * the end.
+ */
 export function slowestFirst(groups: readonly TestFile[][]): TestFile[][] {
   const durations = readDurations();
   const secondsOf = (group: readonly TestFile[]) =>
-    group.reduce((sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 0.5)), 0);
+    group.reduce(
+      (sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 0.5)),
+      0,
+    );
   return groups.toSorted((a, b) => secondsOf(b) - secondsOf(a));
 }
 
@@ -22,9 +28,13 @@ export function slowestFirst(groups: readonly TestFile[][]): TestFile[][] {
 export function saveDurations(results: readonly NamedResult[]): void {
   const durations = readDurations();
   for (const { source, seconds, passed, failed } of results) {
-    if (passed > 0 && failed === 0) durations[source] = Math.round(seconds);
+    if (passed > 0 && failed === 0) {
+      durations[source] = Math.round(seconds);
+    }
   }
-  const slow = Object.entries(durations).filter(([source, seconds]) => seconds >= slowSeconds && existsSync(source));
+  const slow = Object.entries(durations).filter(
+    ([source, seconds]) => seconds >= slowSeconds && existsSync(source),
+  );
   slow.sort(([a], [b]) => (a < b ? -1 : 1));
   writeFileSync(path, `${JSON.stringify(Object.fromEntries(slow), null, 2)}\n`);
 }

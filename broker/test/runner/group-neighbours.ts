@@ -3,8 +3,9 @@ import { importsFile } from './imports-package.ts';
 import type { TestFile } from './list-test-files.ts';
 
 /**
- * A quick file belongs to the first of these places that matches its path. The tests of a place use much the same code.
- * Split a place whose tests need more than a minute, because the whole run would wait for it.
+ * A quick file belongs to the first of these places that matches its path. The tests of a place use
+ * much the same code. Split a place whose tests need more than a minute, because the whole run
+ * would wait for it.
  */
 const neighbourhoods = [
   /^tui\/screen\/messages\//,
@@ -21,18 +22,26 @@ const neighbourhoods = [
 /** The start of a quick file that changes its process in a way that it cannot undo. */
 const ownProcessLine = '// Needs its own process';
 
-/** The simulator lowers bounds in the schemas of the REST API, so the files that load it keep to themselves. */
+/**
+ * The simulator lowers bounds in the schemas of the REST API, so the files that load it keep to
+ * themselves.
+ */
 const simulator = 'broker/test/simulation/simulation.ts';
 
 function keyOf({ source, program, isLong }: TestFile): string | undefined {
-  if (isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)) return source;
-  if (source.startsWith('broker/test/') && importsFile(program, simulator)) return simulator;
+  if (isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)) {
+    return source;
+  }
+  if (source.startsWith('broker/test/') && importsFile(program, simulator)) {
+    return simulator;
+  }
   return neighbourhoods.find((place) => place.test(source))?.source;
 }
 
 /**
- * Groups the files that share a process, because loading and warming up the code takes longer than most tests. The
- * groups and their order are the same in every run. A long file is a group of its own.
+ * Groups the files that share a process, because loading and warming up the code takes longer than
+ * most tests. The groups and their order are the same in every run. A long file is a group of its
+ * own.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
   return [...Map.groupBy(files, keyOf).values()];

@@ -2,12 +2,17 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { programOf } from './list-test-files.ts';
 
-/** The imports of each file, by its path and time of change. Hundreds of tests import the same files. */
+/**
+ * The imports of each file, by its path and time of change. Hundreds of tests import the same
+ * files.
+ */
 const specifiersByFile = new Map<string, string[]>();
 
 function specifiersOf(file: string): string[] {
   const changedAt = statSync(file, { throwIfNoEntry: false })?.mtimeMs;
-  if (changedAt === undefined) return [];
+  if (changedAt === undefined) {
+    return [];
+  }
   const key = `${file} ${changedAt}`;
   if (!specifiersByFile.has(key)) {
     const imports = readFileSync(file, 'utf8').matchAll(/\b(?:from|import)[ (]['"]([^'"]+)['"]/g);
@@ -19,20 +24,28 @@ function specifiersOf(file: string): string[] {
   return specifiersByFile.get(key)!;
 }
 
-/** The packages and the paths of the files that a program imports, itself or through those files. */
+/**
+ * The packages and the paths of the files that a program imports, itself or through those files.
+ */
 function importsOf(program: string): Set<string> {
   const found = new Set([resolve(program)]);
   for (const file of found) {
-    if (!isAbsolute(file)) continue;
+    if (!isAbsolute(file)) {
+      continue;
+    }
     for (const specifier of specifiersOf(file)) {
-      if (/^\..*\.(?:js|tsx?)$/.test(specifier)) found.add(resolve(dirname(file), specifier));
-      else if (!isAbsolute(specifier)) found.add(specifier);
+      if (/^\..*\.(?:js|tsx?)$/.test(specifier)) {
+        found.add(resolve(dirname(file), specifier));
+      } else if (!isAbsolute(specifier)) {
+        found.add(specifier);
+      }
     }
   }
   return found;
 }
 
-export const importsPackage = (program: string, name: string): boolean => importsOf(program).has(name);
+export const importsPackage = (program: string, name: string): boolean =>
+  importsOf(program).has(name);
 
 export const importsFile = (program: string, source: string): boolean =>
   importsOf(program).has(resolve(programOf(source)));

@@ -1,10 +1,16 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 
-/** The environment variable that marks everything a test file starts, whatever process group or session it hides in. */
+/**
+ * The environment variable that marks everything a test file starts, whatever process group or
+ * session it hides in.
+ */
 export const testRunMark = 'CHASQUI_TEST_RUN';
 
-/** The variables of the test runner. A test that builds a child's environment from scratch must pass them on. */
+/**
+ * The variables of the test runner. A test that builds a child's environment from scratch must pass
+ * them on.
+ */
 export const runnerVariables = {
   [testRunMark]: process.env[testRunMark],
   NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
@@ -12,16 +18,21 @@ export const runnerVariables = {
 };
 
 /**
- * Returns the ids of processes that a test file left running. On Linux they are found by `testRunMark`, elsewhere by
- * the process group. Zombies do not count: they hold no resources.
+ * Returns the ids of processes that a test file left running. On Linux they are found by
+ * `testRunMark`, elsewhere by the process group. Zombies do not count: they hold no resources.
  */
 export function leftoverProcesses(group: number, mark: string): number[] {
   return markedProcesses(mark) ?? (groupIsAlive(group) ? [-group] : []);
 }
 
-/** Returns the ids of the other processes with this mark, or undefined on a system that does not show them. */
+/**
+ * Returns the ids of the other processes with this mark, or undefined on a system that does not
+ * show them.
+ */
 export function markedProcesses(mark: string): number[] | undefined {
-  if (!existsSync('/proc/self/environ')) return undefined;
+  if (!existsSync('/proc/self/environ')) {
+    return undefined;
+  }
   const marked = Buffer.from(`${testRunMark}=${mark}\0`);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

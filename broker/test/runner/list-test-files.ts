@@ -5,11 +5,21 @@ export interface TestFile {
   readonly source: string;
   /** The file that Node runs: the source itself, or its compiled form. */
   readonly program: string;
-  /** Whether the file is named `*.long.test.ts`: it needs more than Node, or much time. A plain `npm test` leaves it out. */
+  /**
+   * Whether the file is named `*.long.test.ts`: it needs more than Node, or much time. A plain
+   * `npm test` leaves it out.
+   */
   readonly isLong: boolean;
 }
 
-export const sourceFolders = ['tui', 'broker', 'storage-adapters', 'proto', 'migrations', 'examples'] as const;
+export const sourceFolders = [
+  'tui',
+  'broker',
+  'storage-adapters',
+  'proto',
+  'migrations',
+  'examples',
+] as const;
 
 /** Whether the runner itself runs from the source. The tests then do so too. */
 export const isFromSource = import.meta.filename.endsWith('.ts');

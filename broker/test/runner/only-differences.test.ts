@@ -14,7 +14,9 @@ for (const [kind, actual, expected] of [
 ] as const) {
   test(`a comparison of two long ${kind} shows the line that differs, with its neighbours`, () => {
     const shown = onlyDifferences(stripVTControlCharacters(compare(actual, expected)));
-    for (const word of ['line999', 'changed', 'line1000', 'line1001', 'equal lines']) assert.match(shown, word);
+    for (const word of ['line999', 'changed', 'line1000', 'line1001', 'equal lines']) {
+      assert.match(shown, word);
+    }
     assert.ok(shown.split('\n').length < 30, shown);
   });
 }

@@ -15,11 +15,17 @@ export interface Request {
 /** Exits with 2 for invalid arguments. */
 export function parseArguments(): Request {
   const command = new Command('npm test --')
-    .description('Runs the quick test files, or all files whose paths contain one of the fragments.')
+    .description(
+      'Runs the quick test files, or all files whose paths contain one of the fragments.',
+    )
     .argument('[path-fragment...]')
     .option('--full', 'add the long files, which need system packages or much time')
     .option('--long-only', 'run only long files')
-    .addOption(new Option('--no-long', 'leave out long files, even if a fragment matches').conflicts('longOnly'))
+    .addOption(
+      new Option('--no-long', 'leave out long files, even if a fragment matches').conflicts(
+        'longOnly',
+      ),
+    )
     .option('--watch', 'build and run again whenever a source file changes')
     .option('--save-durations', 'record which files are slow, so that later runs start them first')
     .showHelpAfterError()
@@ -32,9 +38,15 @@ export function parseArguments(): Request {
 export const isPlainRun = ({ fragments, full, longOnly }: Request): boolean =>
   fragments.length === 0 && !full && !longOnly;
 
-export function selectFiles(files: readonly TestFile[], { fragments, full, longOnly, long }: Request): TestFile[] {
+export function selectFiles(
+  files: readonly TestFile[],
+  { fragments, full, longOnly, long }: Request,
+): TestFile[] {
   const withLong = long && (full || longOnly || fragments.length > 0);
   return files
     .filter(({ isLong }) => (isLong ? withLong : !longOnly))
-    .filter(({ source }) => fragments.length === 0 || fragments.some((fragment) => source.includes(fragment)));
+    .filter(
+      ({ source }) =>
+        fragments.length === 0 || fragments.some((fragment) => source.includes(fragment)),
+    );
 }

@@ -22,12 +22,18 @@ export function readUvuSummary(output: string): UvuSummary | undefined {
   let passed = 0;
   const skips: Skip[] = [];
   const blocks = [...text.matchAll(summaryBlock)];
-  if (blocks.length === 0) return undefined;
+  if (blocks.length === 0) {
+    return undefined;
+  }
   for (const [, inBlock, passedInBlock, skippedInBlock] of blocks) {
     total += Number(inBlock);
     passed += Number(passedInBlock);
-    if (Number(skippedInBlock) > 0) skips.push({ count: Number(skippedInBlock), reason: 'test.skip or test.only' });
+    if (Number(skippedInBlock) > 0) {
+      skips.push({ count: Number(skippedInBlock), reason: 'test.skip or test.only' });
+    }
   }
-  for (const [, count, reason] of text.matchAll(skippedLine)) skips.push({ count: Number(count), reason: reason! });
+  for (const [, count, reason] of text.matchAll(skippedLine)) {
+    skips.push({ count: Number(count), reason: reason! });
+  }
   return { total, passed, skips };
 }

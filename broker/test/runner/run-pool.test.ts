@@ -31,7 +31,12 @@ test('a cluster waits for its turn, and later jobs pass it', async () => {
 });
 
 test('a job that changes the network waits for those that need it steady, and the other way round', async () => {
-  assert.equal(await runningAtEachStart('wnxa', { jobs: 3, clusters: 1 }), ['w', 'wx', 'wxa', 'an']);
+  assert.equal(await runningAtEachStart('wnxa', { jobs: 3, clusters: 1 }), [
+    'w',
+    'wx',
+    'wxa',
+    'an',
+  ]);
   assert.equal(await runningAtEachStart('nwa', { jobs: 3, clusters: 1 }), ['n', 'na', 'aw']);
 });
 

@@ -22,7 +22,10 @@ async function withFixtures(body: (fixture: Fixture) => Promise<void>): Promise<
       folder,
       run(source, limits) {
         const program = join(folder, 'fixture.test.js');
-        writeFileSync(program, `import { test } from 'uvu';\nimport fs from 'node:fs';\n${source}\n`);
+        writeFileSync(
+          program,
+          `import { test } from 'uvu';\nimport fs from 'node:fs';\n${source}\n`,
+        );
         return runTestFile(program, { limitMs: patienceMs, ...limits });
       },
     });
@@ -41,7 +44,8 @@ test('a file whose tests all pass is green, with its counts', () =>
 
 test('the stack of a failure names the line in the TypeScript source', () =>
   withFixtures(async ({ run }) => {
-    const { output } = await run(`import { waitUntil } from '${import.meta.resolve('../rig/wait-until.js')}';
+    const { output } =
+      await run(`import { waitUntil } from '${import.meta.resolve('../rig/wait-until.js')}';
       test('a', () => waitUntil('never', () => false, { deadlineMs: 0 })); test.run();`);
     const [, path, line] = /\((\S+wait-until\.ts):(\d+):/.exec(output)!;
     assert.match(readFileSync(path!, 'utf8').split('\n')[Number(line) - 1]!, 'gave up after');
@@ -49,7 +53,10 @@ test('the stack of a failure names the line in the TypeScript source', () =>
 
 test('property tests are seeded, also when only a helper imports fast-check', () =>
   withFixtures(async ({ folder, run }) => {
-    writeFileSync(join(folder, 'inner.js'), `export { default as fc } from 'fast-check'; import './outer.js';`);
+    writeFileSync(
+      join(folder, 'inner.js'),
+      `export { default as fc } from 'fast-check'; import './outer.js';`,
+    );
     writeFileSync(join(folder, 'outer.js'), `export * from './inner.js';`);
     const { output } = await run(`import { fc } from './outer.js';
       test('a', () => console.log('seed', fc.readConfigureGlobal().seed + '.')); test.run();`);
@@ -58,7 +65,9 @@ test('property tests are seeded, also when only a helper imports fast-check', ()
 
 test('a failing test is counted, and the ones that passed with it', () =>
   withFixtures(async ({ run }) => {
-    const result = await run(`test('a', () => {}); test('b', () => { throw new Error('no'); }); test.run();`);
+    const result = await run(
+      `test('a', () => {}); test('b', () => { throw new Error('no'); }); test.run();`,
+    );
     assert.is(result.failure, '1 of 2 failed');
     assert.is(result.passed, 1);
     assert.is(result.failed, 1);
@@ -88,7 +97,9 @@ test('a throw outside a test fails the file', () =>
 
 test('a throw in before, which uvu itself lets pass, fails the file', () =>
   withFixtures(async ({ run }) => {
-    const result = await run(`test.before(() => { throw new Error('set-up'); }); test('a', () => {}); test.run();`);
+    const result = await run(
+      `test.before(() => { throw new Error('set-up'); }); test('a', () => {}); test.run();`,
+    );
     assert.is(result.failure, '1 of 1 failed');
   }));
 
@@ -100,9 +111,12 @@ test('a promise that never settles fails the file when nothing keeps it alive', 
 
 test('a promise that never settles behind a timer is killed at the limit', () =>
   withFixtures(async ({ run }) => {
-    const result = await run(`setInterval(() => {}, 1000); test('a', () => new Promise(() => {})); test.run();`, {
-      limitMs: 700,
-    });
+    const result = await run(
+      `setInterval(() => {}, 1000); test('a', () => new Promise(() => {})); test.run();`,
+      {
+        limitMs: 700,
+      },
+    );
     assert.is(result.failure, 'did not end within 0.7 s');
     assert.is(result.failed, 1);
   }));
@@ -115,7 +129,9 @@ test('a file that keeps running after a failed test is ended, and shows that fai
 
 test('a file that keeps running after its tests passed is ended, and fails', () =>
   withFixtures(async ({ run }) => {
-    const result = await run(`setInterval(() => {}, 1000); test('a', () => {}); test.run();`, { exitMs: 0 });
+    const result = await run(`setInterval(() => {}, 1000); test('a', () => {}); test.run();`, {
+      exitMs: 0,
+    });
     assert.match(result.failure!, /^kept running after its last test/);
     assert.is(result.failed, 1);
   }));
@@ -145,7 +161,10 @@ test('a hanging child process is killed with its group at the limit', () =>
        test('a', () => new Promise(() => {})); test.run();`;
     // On a busy machine the limit may come before the child has started.
     for (let seconds = 1; !existsSync(pidFile); seconds *= 2) {
-      assert.is((await run(source, { limitMs: seconds * 1_000 })).failure, `did not end within ${seconds} s`);
+      assert.is(
+        (await run(source, { limitMs: seconds * 1_000 })).failure,
+        `did not end within ${seconds} s`,
+      );
     }
     assert.not(processIsAlive(Number(readFileSync(pidFile, 'utf8'))));
   }));
@@ -178,20 +197,25 @@ test('test.only counts what it leaves out as skipped', () =>
     assert.equal(result.skips, [{ count: 1, reason: 'test.skip or test.only' }]);
   }));
 
-testUnless(lacksLinux('/proc'))('in a shared process, a leftover process is blamed on the file that started it', () =>
-  withFixtures(async ({ folder }) => {
-    const leak = `import { spawn } from 'node:child_process'; spawn('sleep', ['600'], { stdio: 'ignore' }).unref();`;
-    const programs = ['', leak, ''].map((source, index) => {
-      const program = join(folder, `${index}.test.js`);
-      writeFileSync(program, `import { test } from 'uvu'; ${source} test('a', () => {}); test.run();`);
-      return program;
-    });
-    const results = await runTestFiles(programs, { limitMs: patienceMs, leftoversMs: 0 });
-    assert.equal(
-      results.map(({ failure }) => failure),
-      [undefined, 'left 1 process(es) running'],
-    );
-  }),
+testUnless(lacksLinux('/proc'))(
+  'in a shared process, a leftover process is blamed on the file that started it',
+  () =>
+    withFixtures(async ({ folder }) => {
+      const leak = `import { spawn } from 'node:child_process'; spawn('sleep', ['600'], { stdio: 'ignore' }).unref();`;
+      const programs = ['', leak, ''].map((source, index) => {
+        const program = join(folder, `${index}.test.js`);
+        writeFileSync(
+          program,
+          `import { test } from 'uvu'; ${source} test('a', () => {}); test.run();`,
+        );
+        return program;
+      });
+      const results = await runTestFiles(programs, { limitMs: patienceMs, leftoversMs: 0 });
+      assert.equal(
+        results.map(({ failure }) => failure),
+        [undefined, 'left 1 process(es) running'],
+      );
+    }),
 );
 
 test('a file that was not built fails', () =>
@@ -204,7 +228,9 @@ test('a file that was not built fails', () =>
 test('a server that a test starts as another user gets through to a folder of its own', () =>
   withFixtures(async ({ run }) => {
     const mode = "fs.statSync(process.env.TMPDIR + '/..').mode & 0o777";
-    const result = await run(`test('a', () => { if ((${mode}) !== 0o711) throw new Error('closed'); }); test.run();`);
+    const result = await run(
+      `test('a', () => { if ((${mode}) !== 0o711) throw new Error('closed'); }); test.run();`,
+    );
     assert.is(result.failure, undefined);
   }));
 

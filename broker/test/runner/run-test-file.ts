@@ -59,8 +59,15 @@ const cleanEnd = { exitCode: 0, signalName: null, killedBecause: undefined, left
 const extension = extname(import.meta.filename);
 const seedProperties = import.meta.resolve(`./seed-properties${extension}`);
 const loadTsx = import.meta.resolve(`./load-tsx${extension}`);
-/** These options save about a quarter of a short test's CPU time. The other cores are busy with other files. */
-const garbageOptions = ['--single-threaded-gc', '--min-semi-space-size=32', '--initial-old-space-size=256'];
+/**
+ * These options save about a quarter of a short test's CPU time. The other cores are busy with
+ * other files.
+ */
+const garbageOptions = [
+  '--single-threaded-gc',
+  '--min-semi-space-size=32',
+  '--initial-old-space-size=256',
+];
 const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
@@ -69,13 +76,22 @@ const runInTurn = fileURLToPath(import.meta.resolve(`./run-in-turn${extension}`)
 // biome-ignore lint/suspicious/noControlCharactersInRegex: no test prints this character
 const turnLine = /\u001d(\d+)\n/;
 
-/** Runs one test file in a process group, home and temporary folder of its own, and judges how it ended. */
+/**
+ * Runs one test file in a process group, home and temporary folder of its own, and judges how it
+ * ended.
+ */
 export async function runTestFile(program: string, options: RunOptions): Promise<FileResult> {
   return (await runTestFiles([program], options))[0]!;
 }
 
-/** Runs test files in one process, until one fails. Returns the results of the files that have started, at least one. */
-export async function runTestFiles(programs: readonly string[], options: RunOptions): Promise<FileResult[]> {
+/**
+ * Runs test files in one process, until one fails. Returns the results of the files that have
+ * started, at least one.
+ */
+export async function runTestFiles(
+  programs: readonly string[],
+  options: RunOptions,
+): Promise<FileResult[]> {
   const startedAt = performance.now();
   if (!existsSync(programs[0]!)) {
     const failure = `${programs[0]} is missing: is the build current?`;
@@ -113,7 +129,9 @@ export async function runTestFiles(programs: readonly string[], options: RunOpti
 /** Splits the output of a process by file. A process that runs a single file has one turn. */
 function turnsIn(output: string): Turn[] {
   const [before, ...parts] = output.split(turnLine);
-  if (parts.length === 0) return [{ fromMs: 0, output: before! }];
+  if (parts.length === 0) {
+    return [{ fromMs: 0, output: before! }];
+  }
   return Array.from({ length: parts.length / 2 }, (_, index) => ({
     fromMs: Number(parts[2 * index]),
     output: parts[2 * index + 1]!,
@@ -123,8 +141,12 @@ function turnsIn(output: string): Turn[] {
 /** Node's options for the modules that must load before these tests. */
 function preloadsFor(programs: readonly string[]): string[] {
   const options: string[] = [];
-  if (programs.some((program) => importsPackage(program, 'fast-check'))) options.push('--import', seedProperties);
-  if (programs.flatMap(importedFiles).some((file) => file.endsWith('.tsx'))) options.push('--import', loadTsx);
+  if (programs.some((program) => importsPackage(program, 'fast-check'))) {
+    options.push('--import', seedProperties);
+  }
+  if (programs.flatMap(importedFiles).some((file) => file.endsWith('.tsx'))) {
+    options.push('--import', loadTsx);
+  }
   return options;
 }
 
@@ -137,12 +159,21 @@ async function runToItsEnd(
   const mark = randomUUID();
   const child = spawn(
     process.execPath,
-    [...garbageOptions, ...preloadsFor(programs), ...(programs.length > 1 ? [runInTurn] : []), ...programs],
+    [
+      ...garbageOptions,
+      ...preloadsFor(programs),
+      ...(programs.length > 1 ? [runInTurn] : []),
+      ...programs,
+    ],
     {
       cwd: options.root,
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...testEnvironment(folder, mark), ...options.variables, NODE_COMPILE_CACHE: options.compileCache },
+      env: {
+        ...testEnvironment(folder, mark),
+        ...options.variables,
+        NODE_COMPILE_CACHE: options.compileCache,
+      },
     },
   );
   const { limitMs, exitMs = patienceMs, leftoversMs = 30_000 } = options;
@@ -165,23 +196,34 @@ async function runToItsEnd(
       beginFile();
       onTurn(output());
     }
-    const summary = chunk.includes('Duration:') ? readUvuSummary(turnsIn(output()).at(-1)!.output) : undefined;
-    if (summary === undefined) return;
+    const summary = chunk.includes('Duration:')
+      ? readUvuSummary(turnsIn(output()).at(-1)!.output)
+      : undefined;
+    if (summary === undefined) {
+      return;
+    }
     const failed = summary.total - summary.passed;
     // A failed test often leaves a server open. That is no second fault, and not worth a wait.
-    if (failed > 0) killAfter(afterFailureMs, `${failed} of ${summary.total} failed`);
-    else killAfter(exitMs, 'kept running after its last test: is a server, store or timer left open?');
+    if (failed > 0) {
+      killAfter(afterFailureMs, `${failed} of ${summary.total} failed`);
+    } else {
+      killAfter(exitMs, 'kept running after its last test: is a server, store or timer left open?');
+    }
   };
   child.stdout!.on('data', watchForSummary);
   options.signal?.addEventListener('abort', killAll);
   try {
-    const [exitCode, signalName] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+    const [exitCode, signalName] = (await once(child, 'exit')) as [
+      number | null,
+      NodeJS.Signals | null,
+    ];
     const ended = { exitCode, signalName, killedBecause };
     child.stdout!.off('data', watchForSummary);
     clearTimeout(limit);
     const leftovers = exitCode === 0 ? await waitForLeftovers(child.pid!, mark, leftoversMs) : 0;
     killAll();
-    await Promise.race([closed, pause(1_000, undefined, { ref: false })]); // An escaped process may hold the pipe.
+    // An escaped process may hold the pipe.
+    await Promise.race([closed, pause(1_000, undefined, { ref: false })]);
     child.stdout?.destroy();
     child.stderr?.destroy();
     return { ...ended, leftovers, output: output() };
@@ -196,14 +238,16 @@ async function waitForLeftovers(group: number, mark: string, graceMs: number): P
   const deadline = performance.now() + graceMs;
   for (;;) {
     const count = leftoverProcesses(group, mark).length;
-    if (count === 0 || performance.now() >= deadline) return count;
+    if (count === 0 || performance.now() >= deadline) {
+      return count;
+    }
     await pause(50);
   }
 }
 
 /**
- * Hides the user's contexts, tokens, settings and terminal from tests. Also hides `CI`, because Ink draws nothing when
- * it is set.
+ * Hides the user's contexts, tokens, settings and terminal from tests. Also hides `CI`, because Ink
+ * draws nothing when it is set.
  */
 function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   const withheld =
@@ -216,7 +260,8 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   return {
     TZ: 'UTC', // The recorded frames have no zone.
     ...Object.fromEntries(inherited),
-    AWS_EC2_METADATA_DISABLED: 'true', // The SQS client would otherwise ask the machine for credentials.
+    // The SQS client would otherwise ask the machine for credentials.
+    AWS_EC2_METADATA_DISABLED: 'true',
     HOME: home,
     TMPDIR: temporary,
     CHASQUI_TEST_PATIENCE_MS: String(patienceMs),
@@ -229,8 +274,12 @@ function collectOutput(child: ChildProcess): () => string {
   let text = '';
   const add = (chunk: string) => {
     text += chunk;
-    if (text.length < 2 * outputLengthMax) return;
-    const fileStart = text.includes('\u001d') ? text.indexOf('\n', text.lastIndexOf('\u001d')) + 1 : 0;
+    if (text.length < 2 * outputLengthMax) {
+      return;
+    }
+    const fileStart = text.includes('\u001d')
+      ? text.indexOf('\n', text.lastIndexOf('\u001d')) + 1
+      : 0;
     text = text.slice(0, fileStart) + text.slice(fileStart).slice(-outputLengthMax);
   };
   child.stdout!.setEncoding('utf8').on('data', add);
@@ -243,20 +292,34 @@ function judge(ended: Ended, seconds: number): FileResult {
   const { total, passed, skips } = summary ?? { total: 0, passed: 0, skips: [] };
   const failure = reasonOfFailure(ended, summary !== undefined, total, passed, skips);
   const failed = failure === undefined ? 0 : Math.max(1, total - passed);
-  return { passed, failed, skips, seconds, output: withSourcePositions(onlyDifferences(ended.output)), failure };
+  return {
+    passed,
+    failed,
+    skips,
+    seconds,
+    output: withSourcePositions(onlyDifferences(ended.output)),
+    failure,
+  };
 }
 
-/** Points stack frames at the TypeScript sources. `--enable-source-maps` would cost every process about 10 % more CPU. */
+/**
+ * Points stack frames at the TypeScript sources. `--enable-source-maps` would cost every process
+ * about 10 % more CPU.
+ */
 function withSourcePositions(output: string): string {
   return output.replace(
     /file:\/\/(\/[^\s:]+\.js):(\d+):(\d+)/g,
     (frame, path: string, line: string, column: string) => {
-      if (!existsSync(`${path}.map`)) return frame;
+      if (!existsSync(`${path}.map`)) {
+        return frame;
+      }
       const origin = new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8'))).findOrigin(
         Number(line),
         Number(column),
       );
-      if (!('fileName' in origin)) return frame;
+      if (!('fileName' in origin)) {
+        return frame;
+      }
       return `${join(dirname(path), origin.fileName)}:${origin.lineNumber}:${origin.columnNumber}`;
     },
   );
@@ -269,13 +332,26 @@ function reasonOfFailure(
   passed: number,
   skips: readonly Skip[],
 ): string | undefined {
-  if (ended.killedBecause !== undefined) return ended.killedBecause;
-  if (ended.signalName !== null) return `ended by ${ended.signalName}`;
-  if (!hasSummary)
+  if (ended.killedBecause !== undefined) {
+    return ended.killedBecause;
+  }
+  if (ended.signalName !== null) {
+    return `ended by ${ended.signalName}`;
+  }
+  if (!hasSummary) {
     return `printed no summary (exit code ${ended.exitCode}): is test.run() missing, or a promise never settled?`;
-  if (passed !== total) return `${total - passed} of ${total} failed`;
-  if (ended.exitCode !== 0) return `exit code ${ended.exitCode} although every test passed`;
-  if (ended.leftovers > 0) return `left ${ended.leftovers} process(es) running`;
-  if (total === 0 && skips.length === 0) return 'registers no test';
+  }
+  if (passed !== total) {
+    return `${total - passed} of ${total} failed`;
+  }
+  if (ended.exitCode !== 0) {
+    return `exit code ${ended.exitCode} although every test passed`;
+  }
+  if (ended.leftovers > 0) {
+    return `left ${ended.leftovers} process(es) running`;
+  }
+  if (total === 0 && skips.length === 0) {
+    return 'registers no test';
+  }
   return undefined;
 }

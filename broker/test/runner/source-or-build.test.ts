@@ -7,12 +7,15 @@ const files = listTestFiles('.');
 const named = (name: string) => files.find(({ source }) => source.endsWith(name))!;
 
 test('tests of the core, the router and the screen need no build', () => {
-  for (const name of ['/queue-partition.test.ts', '/node-router.test.ts', 'views/frames.test.ts'])
+  for (const name of ['/queue-partition.test.ts', '/node-router.test.ts', 'views/frames.test.ts']) {
     assert.not(needsBuild(named(name)), name);
+  }
 });
 
 test('a test needs the build if it or its rig starts the program', () => {
-  for (const name of ['/install-once.test.ts', '/pipes.long.test.ts']) assert.ok(needsBuild(named(name)), name);
+  for (const name of ['/install-once.test.ts', '/pipes.long.test.ts']) {
+    assert.ok(needsBuild(named(name)), name);
+  }
 });
 
 test.run();

@@ -14,12 +14,20 @@ export interface OneNode {
   start(): Promise<void>;
 }
 
-export async function onOneNode(rows: RunningRows, body: (broker: OneNode) => Promise<void>): Promise<void> {
+export async function onOneNode(
+  rows: RunningRows,
+  body: (broker: OneNode) => Promise<void>,
+): Promise<void> {
   const ports = await choosePorts();
   const listen = [urlOf(ports, 'http'), urlOf(ports, 'mqtt'), urlOf(ports, 'sqs')];
   await withNodeProcess({ listen, partitions, webhookAllow: ['127.0.0.1'] }, (node) => {
     const all = Array.from({ length: partitions }, (_, index) => index + 1);
-    const stage = new Stage(ports, node.token, all.slice(partitions / 2), all.slice(0, partitions / 2));
+    const stage = new Stage(
+      ports,
+      node.token,
+      all.slice(partitions / 2),
+      all.slice(0, partitions / 2),
+    );
     stage.adminToken = node.adminToken;
     return rows.run(stage, () => body({ stage, node, start: () => node.restart({ listen }) }));
   });
@@ -29,7 +37,10 @@ export interface TwoNodes {
   readonly stage: Stage;
   readonly operator: Operator;
   readonly adminToken: string;
-  /** The node that leads the rows' partitions. The other one leads the catalog, and usually has the clients. */
+  /**
+   * The node that leads the rows' partitions. The other one leads the catalog, and usually has the
+   * clients.
+   */
   readonly struck: string;
   /** The struck node's link to ZooKeeper, if the shape asks for one. */
   readonly link: UnreliableLink | undefined;
@@ -45,22 +56,28 @@ interface TwoNodesShape {
   readonly isForCut?: boolean;
 }
 
-/** The failure of a column in which a node stood still for so long that its peer may have taken its partitions. */
+/**
+ * The failure of a column in which a node stood still for so long that its peer may have taken its
+ * partitions.
+ */
 class FailureAfterStall extends Error {}
 
 const stallInLog = /"event":"node_paused"|"why":"silent: /;
 const stagingsMax = 3;
 
 /**
- * Runs a column, and stages it anew if it has failed after a stall. A column expects one mishap, and a busy machine can
- * add a failover that moves leaders and ends leases. The fault runs test such stalls. Any other failure is final.
+ * Runs a column, and stages it anew if it has failed after a stall. A column expects one mishap,
+ * and a busy machine can add a failover that moves leaders and ends leases. The fault runs test
+ * such stalls. Any other failure is final.
  */
 export async function withoutStall(runColumn: () => Promise<void>): Promise<void> {
   for (let staging = 1; ; staging++) {
     try {
       return await runColumn();
     } catch (error) {
-      if (!(error instanceof FailureAfterStall) || staging === stagingsMax) throw error;
+      if (!(error instanceof FailureAfterStall) || staging === stagingsMax) {
+        throw error;
+      }
       console.error(`A node stood still, so this is staged again: ${error.message}`);
     }
   }
@@ -85,7 +102,8 @@ export function onTwoNodes(
       return ['--coordinator', url.href];
     };
     const ports = new Map<string, Ports>();
-    const founding = `--expect-nodes 2 --copies ${copies} --min-in-sync 1 --partitions ${partitions}`.split(' ');
+    const founding =
+      `--expect-nodes 2 --copies ${copies} --min-in-sync 1 --partitions ${partitions}`.split(' ');
     const settings = '--local-admin --webhook-allow 127.0.0.1 --log-level warn'.split(' ');
     const launch = async (name: string) => {
       const own = ports.get(name) ?? (await choosePorts());
@@ -99,7 +117,8 @@ export function onTwoNodes(
     operator.token = await registerUser(operator.node('n1').address);
     await operator.inSync();
     // The node that leads the catalog may have one data partition less.
-    const isBalanced = async () => Math.abs((await partitionsLedBy(operator, 'n1')).length - partitions / 2) <= 1;
+    const isBalanced = async () =>
+      Math.abs((await partitionsLedBy(operator, 'n1')).length - partitions / 2) <= 1;
     await waitUntil('each node leads about half of the partitions', isBalanced, slowly);
     const spared = await leaderOfCatalog(operator);
     const struck = operator.names.find((name) => name !== spared)!;
@@ -111,7 +130,11 @@ export function onTwoNodes(
     );
     const takenOver = (wanted: readonly number[]) => {
       const leadsAll = (led: number[]) => wanted.every((partition) => led.includes(partition));
-      return waitUntil(`${spared} leads ${wanted}`, () => partitionsLedBy(operator, spared).then(leadsAll), slowly);
+      return waitUntil(
+        `${spared} leads ${wanted}`,
+        () => partitionsLedBy(operator, spared).then(leadsAll),
+        slowly,
+      );
     };
     const admin = await adminToken(operator.node(spared).address, operator.data(spared));
     const start = () => launch(struck);
@@ -119,9 +142,13 @@ export function onTwoNodes(
     stage.adminToken = admin;
     const firstProcesses = [...operator.nodes.values()];
     try {
-      await rows.run(stage, () => body({ stage, operator, adminToken: admin, struck, link, start, takenOver }));
+      await rows.run(stage, () =>
+        body({ stage, operator, adminToken: admin, struck, link, start, takenOver }),
+      );
     } catch (cause) {
-      const hasStalled = [...firstProcesses, ...operator.nodes.values()].some(({ output }) => stallInLog.test(output));
+      const hasStalled = [...firstProcesses, ...operator.nodes.values()].some(({ output }) =>
+        stallInLog.test(output),
+      );
       throw hasStalled ? new FailureAfterStall((cause as Error).message, { cause }) : cause;
     }
   });

@@ -5,10 +5,15 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { type Clients, type Payload, roundSize } from './clients.ts';
 import type { Stage } from './stage.ts';
 
-/** The state that a mishap keeps of the messages that clients hold. With `nothing`, the log has gone back. */
+/**
+ * The state that a mishap keeps of the messages that clients hold. With `nothing`, the log has gone
+ * back.
+ */
 export type Kept = 'leases' | 'messages' | 'nothing';
 
-/** `payloadOf` gives payloads of one size for numbers that have five digits and are this far apart. */
+/**
+ * `payloadOf` gives payloads of one size for numbers that have five digits and are this far apart.
+ */
 const numberStep = 40;
 
 /** The offset up to which `padLog` fills a log. */
@@ -50,18 +55,26 @@ export class Cell {
 
   /** Creates a queue in a partition of its own. */
   async createQueue(options: Omit<CreateQueue, 'name'> = {}, kind?: 'spared') {
-    const { name } = await this.client.queues.create({ name: this.stage.newName(kind), ...options });
+    const { name } = await this.client.queues.create({
+      name: this.stage.newName(kind),
+      ...options,
+    });
     return this.client.queue<Payload>(name);
   }
 
   /**
-   * Fills a log up to a fixed offset, so that the next old and new messages meet. A row needs this if the number of its
-   * other entries depends on timing. `sendFillers` sends messages that no client of the row gets.
+   * Fills a log up to a fixed offset, so that the next old and new messages meet. A row needs this
+   * if the number of its other entries depends on timing. `sendFillers` sends messages that no
+   * client of the row gets.
    */
   async padLog(sendFillers: (count: number) => Promise<Receipt[]>): Promise<void> {
-    if (this.keeps !== 'nothing') return;
+    if (this.keeps !== 'nothing') {
+      return;
+    }
     const [first] = await sendFillers(1);
-    if (first!.offset < paddedEnd) await sendFillers(paddedEnd - first!.offset);
+    if (first!.offset < paddedEnd) {
+      await sendFillers(paddedEnd - first!.offset);
+    }
   }
 
   /** Whether the message was sent before the mishap. */
@@ -74,35 +87,54 @@ export class Cell {
     this.#ledger.delivered('', String(payload.n), payload);
   }
 
-  /** Records a name that others remember. No other message may ever have it, and this message no other name. */
+  /**
+   * Records a name that others remember. No other message may ever have it, and this message no
+   * other name.
+   */
   named(payload: Payload, name: string): void {
     this.#names.delivered('', name, payload);
   }
 
-  /** Waits for the ack or reject of a lease from before the mishap, checks its outcome, and returns whether it counted. */
+  /**
+   * Waits for the ack or reject of a lease from before the mishap, checks its outcome, and returns
+   * whether it counted.
+   */
   async settleOld(settling: Promise<unknown>): Promise<boolean> {
     const outcome = await settling.then(
       () => 'settled',
       (error) => (error.code === 'stale_lease' ? 'stale' : Promise.reject(error)),
     );
-    if (this.keeps === 'nothing') assert.is(outcome, 'stale', 'a lease from before the mishap settled a new message');
-    if (this.keeps === 'leases') assert.is(outcome, 'settled', 'a lease from before the mishap was lost');
+    if (this.keeps === 'nothing') {
+      assert.is(outcome, 'stale', 'a lease from before the mishap settled a new message');
+    }
+    if (this.keeps === 'leases') {
+      assert.is(outcome, 'settled', 'a lease from before the mishap was lost');
+    }
     return outcome === 'settled';
   }
 
   async sendOld(clients: Clients): Promise<void> {
     const payloads = this.#nextPayloads();
-    for (const { n } of payloads) this.#old.add(n);
+    for (const { n } of payloads) {
+      this.#old.add(n);
+    }
     this.#oldIds = await clients.send(payloads);
-    if (this.keeps !== 'nothing') this.#confirm(payloads);
+    if (this.keeps !== 'nothing') {
+      this.#confirm(payloads);
+    }
   }
 
-  /** Sends further messages. After going back, the first of them must get the ids of old ones, or the cell proves nothing. */
+  /**
+   * Sends further messages. After going back, the first of them must get the ids of old ones, or
+   * the cell proves nothing.
+   */
   async sendNew(clients: Clients): Promise<void> {
     const payloads = this.#nextPayloads();
     const ids = await clients.send(payloads);
     this.#confirm(payloads);
-    if (this.keeps !== 'nothing' || this.#oldIds.length === 0) return;
+    if (this.keeps !== 'nothing' || this.#oldIds.length === 0) {
+      return;
+    }
     const met = ids.filter((id) => this.#oldIds.includes(id));
     assert.ok(met.length >= roundSize / 2, `too few offsets met: old ${this.#oldIds}, new ${ids}`);
     this.#oldIds = [];
@@ -113,14 +145,19 @@ export class Cell {
     const payloads = this.#nextPayloads();
     const answer = await clients.send(payloads).then(() => 'the messages were confirmed', String);
     assert.match(answer, reason, `expected a refusal with ${reason}, but got: ${answer}`);
-    for (const { n } of payloads) this.#ledger.refused(n);
+    for (const { n } of payloads) {
+      this.#ledger.refused(n);
+    }
   }
 
   /** Waits until each confirmed message has arrived. Fails if the ledgers show a broken promise. */
   async expectArrivals(): Promise<void> {
-    const expectNone = (violations: string[]) => assert.ok(violations.length === 0, violations.join('; '));
+    const expectNone = (violations: string[]) =>
+      assert.ok(violations.length === 0, violations.join('; '));
     await waitUntil('all confirmed messages have arrived', () => {
-      if (this.#names.violations().length === 0) expectNone(this.#ledger.violations());
+      if (this.#names.violations().length === 0) {
+        expectNone(this.#ledger.violations());
+      }
       return true;
     });
     expectNone(this.#names.violations());
@@ -129,12 +166,16 @@ export class Cell {
   #nextPayloads(): Payload[] {
     return Array.from({ length: roundSize }, () => {
       this.#number += numberStep;
-      for (const ledger of [this.#ledger, this.#names]) ledger.sending(this.#number, '');
+      for (const ledger of [this.#ledger, this.#names]) {
+        ledger.sending(this.#number, '');
+      }
       return payloadOf(this.#number);
     });
   }
 
   #confirm(payloads: readonly Payload[]): void {
-    for (const { n } of payloads) this.#ledger.confirmed(n, String(n));
+    for (const { n } of payloads) {
+      this.#ledger.confirmed(n, String(n));
+    }
   }
 }

@@ -45,7 +45,8 @@ function restart(rows: RunningRows, signal: NodeJS.Signals): Promise<void> {
 
 function restore(rows: RunningRows): Promise<void> {
   return onOneNode(rows, async ({ stage, node, start }) => {
-    // The backup has this message. Only the new history makes its lease stale, which tokens without a stamp rely on.
+    // The backup has this message. Only the new history makes its lease stale, which tokens without
+    // a stamp rely on.
     await using client = await stage.connect();
     const kept = client.queue((await client.queues.create({ name: stage.newName('spared') })).name);
     await kept.send({ payload: 'kept' });
@@ -56,21 +57,35 @@ function restore(rows: RunningRows): Promise<void> {
     await node.kill('SIGKILL');
     await runCommand(['storage', 'restore', '--data', node.data, backup]);
     await start();
-    assert.is(await held!.ack().catch((error) => error.code), 'stale_lease', 'the restore began no new history');
+    assert.is(
+      await held!.ack().catch((error) => error.code),
+      'stale_lease',
+      'the restore began no new history',
+    );
     await rows.goOn();
   });
 }
 
-/** Puts an old copy of the data folder back, which the node cannot notice. `epoch` compares its next epoch with the old leases'. */
+/**
+ * Puts an old copy of the data folder back, which the node cannot notice. `epoch` compares its next
+ * epoch with the old leases'.
+ */
 function putBackImage(rows: RunningRows, epoch: 'same' | 'later'): Promise<void> {
   return withTemporaryFolder((image) =>
     onOneNode(rows, async ({ node, start }) => {
-      // A frozen node gives the image of one moment. A killed one begins the next epoch twice: now, and on the image.
-      if (epoch === 'same') await node.kill('SIGKILL');
-      else process.kill(node.pid, 'SIGSTOP');
+      // A frozen node gives the image of one moment. A killed one begins the next epoch twice: now,
+      // and on the image.
+      if (epoch === 'same') {
+        await node.kill('SIGKILL');
+      } else {
+        process.kill(node.pid, 'SIGSTOP');
+      }
       cpSync(node.data, image, { recursive: true });
-      if (epoch === 'same') await start();
-      else process.kill(node.pid, 'SIGCONT');
+      if (epoch === 'same') {
+        await start();
+      } else {
+        process.kill(node.pid, 'SIGCONT');
+      }
       await rows.hold();
       await node.kill('SIGKILL');
       rmSync(node.data, { recursive: true });
@@ -92,32 +107,46 @@ function killLeader(rows: RunningRows): Promise<void> {
 }
 
 function drainLeader(rows: RunningRows): Promise<void> {
-  return onTwoNodes(rows, { copies: 2 }, async ({ stage, operator, adminToken, struck, takenOver }) => {
-    await rows.hold();
-    const led = await partitionsLedBy(operator, struck);
-    await using admin = await stage.connect({ token: adminToken });
-    await admin.drainNode(struck);
-    await takenOver(led);
-    await rows.goOn();
-  });
+  return onTwoNodes(
+    rows,
+    { copies: 2 },
+    async ({ stage, operator, adminToken, struck, takenOver }) => {
+      await rows.hold();
+      const led = await partitionsLedBy(operator, struck);
+      await using admin = await stage.connect({ token: adminToken });
+      await admin.drainNode(struck);
+      await takenOver(led);
+      await rows.goOn();
+    },
+  );
 }
 
-/** The clients' node loses ZooKeeper, and with it its peer. It sends its clients away, and later returns by itself. */
+/**
+ * The clients' node loses ZooKeeper, and with it its peer. It sends its clients away, and later
+ * returns by itself.
+ */
 function cutOff(rows: RunningRows): Promise<void> {
-  return onTwoNodes(rows, { copies: 2, isForCut: true }, async ({ stage, operator, struck, link }) => {
-    await rows.hold();
-    link!.state = 'blackHole';
-    await operator.node(struck).waits(/cut off/);
-    await expectRefusals(stage);
-    link!.state = 'pass';
-    link!.cutAll();
-    await operator.ready([struck]);
-    await operator.inSync();
-    await rows.goOn();
-  });
+  return onTwoNodes(
+    rows,
+    { copies: 2, isForCut: true },
+    async ({ stage, operator, struck, link }) => {
+      await rows.hold();
+      link!.state = 'blackHole';
+      await operator.node(struck).waits(/cut off/);
+      await expectRefusals(stage);
+      link!.state = 'pass';
+      link!.cutAll();
+      await operator.ready([struck]);
+      await operator.inSync();
+      await rows.goOn();
+    },
+  );
 }
 
-/** Revives the rows' partitions empty, but not one more partition of the missing node. Then that node returns with its disk. */
+/**
+ * Revives the rows' partitions empty, but not one more partition of the missing node. Then that
+ * node returns with its disk.
+ */
 function revive(rows: RunningRows): Promise<void> {
   return onTwoNodes(rows, { copies: 1 }, async ({ stage, operator, struck, start, takenOver }) => {
     await using client = await stage.connect();
@@ -125,15 +154,22 @@ function revive(rows: RunningRows): Promise<void> {
     operator.confirmed.set(other.name, []);
     await operator.send(3, [other.name]);
     await rows.hold();
-    const lost = (await partitionsLedBy(operator, struck)).filter((partition) => partition !== other.partition);
+    const lost = (await partitionsLedBy(operator, struck)).filter(
+      (partition) => partition !== other.partition,
+    );
     await operator.stop([struck], 'SIGKILL');
 
     const chosen = lost.flatMap((partition) => ['--partition', String(partition)]);
-    // The command refuses until ZooKeeper has missed the node, and while the controller reacts to that.
+    // The command refuses until ZooKeeper has missed the node, and while the controller reacts to
+    // that.
     const recover = async () => {
       const { rows: plans, errors: refusal } = await operator.recover(...chosen, '--dry-run');
       assert.ok(plans.length > 0, refusal);
-      const { exitCode, errors } = await operator.recover(...chosen, '--accept-loss', plans[0].code);
+      const { exitCode, errors } = await operator.recover(
+        ...chosen,
+        '--accept-loss',
+        plans[0].code,
+      );
       assert.is(exitCode, 0, errors);
       return true;
     };
@@ -151,7 +187,9 @@ function fillQuota(rows: RunningRows): Promise<void> {
   return onOneNode(rows, async ({ stage, node }) => {
     await using admin = await stage.connect({ token: node.adminToken });
     await using client = await stage.connect();
-    const filler = client.queue((await client.queues.create({ name: stage.newName('spared') })).name);
+    const filler = client.queue(
+      (await client.queues.create({ name: stage.newName('spared') })).name,
+    );
     const refusal = () => filler.send({ payload: 'filler' }).then(() => undefined, String);
     await rows.hold();
     await admin.users.update('ana', { maxBytes: 1 });
@@ -164,7 +202,10 @@ function fillQuota(rows: RunningRows): Promise<void> {
   });
 }
 
-/** Follows the manual: the programs start with a new token, and then the old one is revoked. Nobody repairs anything. */
+/**
+ * Follows the manual: the programs start with a new token, and then the old one is revoked. Nobody
+ * repairs anything.
+ */
 function replaceToken(rows: RunningRows): Promise<void> {
   return onOneNode(rows, async ({ stage }) => {
     await rows.hold();
@@ -176,7 +217,10 @@ function replaceToken(rows: RunningRows): Promise<void> {
   });
 }
 
-/** The owner leaves. A successor takes everything over and starts the programs, and a stranger takes the freed name. */
+/**
+ * The owner leaves. A successor takes everything over and starts the programs, and a stranger takes
+ * the freed name.
+ */
 function deleteUser(rows: RunningRows): Promise<void> {
   return onOneNode(rows, async ({ stage, node }) => {
     await using admin = await stage.connect({ token: node.adminToken });

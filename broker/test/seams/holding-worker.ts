@@ -1,4 +1,8 @@
-import type { QueueClient, ReceivedMessage, SubscriptionClient } from '../../../tui/client/client.ts';
+import type {
+  QueueClient,
+  ReceivedMessage,
+  SubscriptionClient,
+} from '../../../tui/client/client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import type { Cell } from './cell.ts';
 import { leaseMs, type Payload, roundSize } from './clients.ts';
@@ -11,7 +15,10 @@ interface Options {
   readonly onDone?: (message: ReceivedMessage<Payload>) => void;
 }
 
-/** Starts an SDK worker whose first jobs last until after the mishap. They fill all its places, so new messages wait. */
+/**
+ * Starts an SDK worker whose first jobs last until after the mishap. They fill all its places, so
+ * new messages wait.
+ */
 export function startHoldingWorker(
   cell: Cell,
   group: QueueClient<Payload> | SubscriptionClient<Payload>,
@@ -25,11 +32,14 @@ export function startHoldingWorker(
   };
   const finishLate = async (message: ReceivedMessage<Payload>) => {
     await gate.promise;
-    if (await cell.settleOld(message.ack(results ? { result: message.json() } : {}))) done(message);
+    if (await cell.settleOld(message.ack(results ? { result: message.json() } : {}))) {
+      done(message);
+    }
   };
   const handle = async (message: ReceivedMessage<Payload>) => {
-    if (held.length === concurrency) done(message);
-    else {
+    if (held.length === concurrency) {
+      done(message);
+    } else {
       held.push(finishLate(message));
       await held.at(-1)!.catch(() => {}); // `letGo` reports the error.
     }
@@ -41,7 +51,10 @@ export function startHoldingWorker(
   const seen = async () => ({ held: held.length, ...(await group.info()).counts });
   return {
     hold: () => waitUntil('the worker holds its jobs', () => held.length === concurrency, { seen }),
-    /** Acks the old jobs while a second consumer holds half of the waiting messages. That consumer then gives them back. */
+    /**
+     * Acks the old jobs while a second consumer holds half of the waiting messages. That consumer
+     * then gives them back.
+     */
     async letGo() {
       const taken = await group.receiveBatch({ max: concurrency / 2, leaseMs });
       gate.resolve();

@@ -8,7 +8,10 @@ import type { Stage } from './stage.ts';
 /** The longest step of a row. It is longer than a wait, whose error says more. */
 const stepMs = 3 * patienceMs;
 
-/** The rows of one column. They take each step together. A row that fails takes no further step, and the others go on. */
+/**
+ * The rows of one column. They take each step together. A row that fails takes no further step, and
+ * the others go on.
+ */
 export class RunningRows {
   /** The failure of each row that has failed. */
   readonly #failures = new Map<Row, string>();
@@ -24,12 +27,19 @@ export class RunningRows {
     this.#keeps = keeps;
   }
 
-  /** Opens the rows, runs `body`, and closes their clients while the broker still runs. Fails if a cell has failed. */
+  /**
+   * Opens the rows, runs `body`, and closes their clients while the broker still runs. Fails if a
+   * cell has failed.
+   */
   async run(stage: Stage, body: () => Promise<void>): Promise<void> {
     await stage.replaceToken();
     try {
-      for (const row of this.#rows) this.#cells.set(row, new Cell(stage, this.#keeps, await stage.connect()));
-      await this.#step('opening', async (cell, row) => this.#clients.set(row, await row.open(cell)));
+      for (const row of this.#rows) {
+        this.#cells.set(row, new Cell(stage, this.#keeps, await stage.connect()));
+      }
+      await this.#step('opening', async (cell, row) =>
+        this.#clients.set(row, await row.open(cell)),
+      );
       await body();
     } finally {
       await Promise.all([...this.#cells.values()].map(({ cleanup }) => cleanup.disposeAsync()));
@@ -78,10 +88,16 @@ export class RunningRows {
     const take = async (row: Row, cell: Cell) => {
       let hasEnded = false;
       const stepping = (async () => void (await step(cell, row)))();
-      const late = waitUntil('the step ends', () => hasEnded, { deadlineMs: stepMs }).then(() => undefined);
-      const failure = await Promise.race([cell.failed, stepping, late]).catch((error: Error) => error);
+      const late = waitUntil('the step ends', () => hasEnded, { deadlineMs: stepMs }).then(
+        () => undefined,
+      );
+      const failure = await Promise.race([cell.failed, stepping, late]).catch(
+        (error: Error) => error,
+      );
       hasEnded = true;
-      if (failure !== undefined) this.#failures.set(row, `${row.name} × ${this.#column}, ${when}: ${failure.message}`);
+      if (failure !== undefined) {
+        this.#failures.set(row, `${row.name} × ${this.#column}, ${when}: ${failure.message}`);
+      }
     };
     const running = [...this.#cells].filter(([row]) => !this.#failures.has(row));
     await Promise.all(running.map(([row, cell]) => take(row, cell)));

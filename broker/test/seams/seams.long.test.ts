@@ -1,5 +1,5 @@
-// The table of seams: each way in which messages travel (a row) goes through each mishap (a column), with clients that
-// stay alive. `SEAMS=restore npm test -- seams` runs one column.
+// The table of seams: each way in which messages travel (a row) goes through each mishap (a
+// column), with clients that stay alive. `SEAMS=restore npm test -- seams` runs one column.
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
@@ -16,7 +16,9 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 
 for (const name of chosen) {
   const { keeps, run } = columns[name];
-  const applying = rows.filter((row) => !skippedCells.some((cell) => cell.row === row && cell.column === name));
+  const applying = rows.filter(
+    (row) => !skippedCells.some((cell) => cell.row === row && cell.column === name),
+  );
   test(`${name}: every confirmed message arrives, nothing old settles anything new, and no name repeats`, () =>
     withoutStall(() => run(new RunningRows(name, applying, keeps))));
 }

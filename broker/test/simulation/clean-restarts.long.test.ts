@@ -19,18 +19,35 @@ for (const cluster of [false, true]) {
       const simulation = new Simulation(seed, {
         cluster,
         change: (profile) => {
-          const slow = <T>(consumers: readonly T[]) => consumers.map((habits) => ({ ...habits, isSlow: true }));
-          const topics = profile.topics && { ...profile.topics, consumers: slow(profile.topics.consumers) };
-          const faults = { faultEveryMs: 4_000, faultWeights: { ...profile.faultWeights, stop: 6 } };
-          return { ...profile, ...faults, durationMs: 20_000, topics, consumers: slow(profile.consumers) };
+          const slow = <T>(consumers: readonly T[]) =>
+            consumers.map((habits) => ({ ...habits, isSlow: true }));
+          const topics = profile.topics && {
+            ...profile.topics,
+            consumers: slow(profile.topics.consumers),
+          };
+          const faults = {
+            faultEveryMs: 4_000,
+            faultWeights: { ...profile.faultWeights, stop: 6 },
+          };
+          return {
+            ...profile,
+            ...faults,
+            durationMs: 20_000,
+            topics,
+            consumers: slow(profile.consumers),
+          };
         },
       });
       assert.equal((await simulation.run()).anomalies, [], `seed ${seed}`);
       for (const partition of simulation.models.keys()) {
         for (const { bytes } of simulation.history.log(partition)) {
           const { returned, leases } = Entry.decode(bytes);
-          if (returned?.messages?.[0]?.reason === 'resumed') seen.resumed += 1;
-          if (leases?.leases?.[0]?.leftMs) seen.kept += 1;
+          if (returned?.messages?.[0]?.reason === 'resumed') {
+            seen.resumed += 1;
+          }
+          if (leases?.leases?.[0]?.leftMs) {
+            seen.kept += 1;
+          }
         }
       }
     }
@@ -38,18 +55,30 @@ for (const cluster of [false, true]) {
   });
 }
 
-/** Stops all nodes for longer than a lease, `gapMs` apart. Returns the queues whose lease was not kept. */
+/**
+ * Stops all nodes for longer than a lease, `gapMs` apart. Returns the queues whose lease was not
+ * kept.
+ */
 async function stopEverything(seed: number, copies: number, gapMs: number): Promise<string[]> {
   const random = new Random(seed);
-  const calm = calmCluster({ nodes: 3, latecomers: 0, copies, minInSync: Math.min(copies, 2), partitions: 3 });
+  const calm = calmCluster({
+    nodes: 3,
+    latecomers: 0,
+    copies,
+    minInSync: Math.min(copies, 2),
+    partitions: 3,
+  });
   const simulation = new Simulation(seed, { cluster: true, change: calm });
   const { actor, time, ledger } = simulation.world;
   const nodes = [...simulation.nodes.values()];
   const call = async <T>(work: (router: Router) => Promise<T>) =>
     (await simulation.wait('a call', nodes[0]!.call(work)))!;
   const request = { max: 1, waitMs: 0, leaseMs: 60_000, consumer: 'worker' };
-  const receive = (queue: string) => call(({ queues }) => queues.receive(actor, queue, request, never));
-  for (const node of nodes) node.start();
+  const receive = (queue: string) =>
+    call(({ queues }) => queues.receive(actor, queue, request, never));
+  for (const node of nodes) {
+    node.start();
+  }
   await simulation.pass('a cluster', () => simulation.isServing());
   await simulation.pass('the newest level', () =>
     nodes.every(({ runtime }) => runtime!.featureLevel.current >= leasesFeatureLevel),
@@ -57,22 +86,37 @@ async function stopEverything(seed: number, copies: number, gapMs: number): Prom
   const leases = new Map<string, string>();
   for (const queue of ['a', 'b', 'c', 'd', 'e', 'f']) {
     await call((router) => router.createQueue(actor, queue, {}));
-    const message = { queue, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
+    const message = {
+      queue,
+      contentType: 'text/plain',
+      headers: [],
+      key: '',
+      dueAt: 0,
+      sequence: undefined,
+    };
     ledger.sendAsked(queue, { target: queue, dueAt: 0, dedupId: undefined, at: time.now });
     await call((router) => router.send(actor, [{ ...message, payload: Buffer.from(queue) }], {}));
     leases.set(queue, (await receive(queue))[0]!.lease);
   }
-  const stops = nodes.map((node, index) => time.wait(index * gapMs + random.between(0, 20)).then(() => node.stop()));
+  const stops = nodes.map((node, index) =>
+    time.wait(index * gapMs + random.between(0, 20)).then(() => node.stop()),
+  );
   await simulation.wait('the stops', Promise.all(stops));
   await simulation.wait('the downtime', time.wait(90_000));
-  for (const node of nodes) void time.wait(random.between(0, 2_000)).then(() => node.start());
+  for (const node of nodes) {
+    void time.wait(random.between(0, 2_000)).then(() => node.start());
+  }
   await simulation.pass('a cluster again', () => simulation.isServing());
   await simulation.wait('a while', time.wait(1_000));
   const faults: string[] = [];
   for (const [queue, lease] of leases) {
     const again = await receive(queue);
-    const [result] = await call(({ queues }) => queues.settle(actor, queue, { ...nothing, ack: [lease] }));
-    if (again.length > 0 || 'error' in result!) faults.push(queue);
+    const [result] = await call(({ queues }) =>
+      queues.settle(actor, queue, { ...nothing, ack: [lease] }),
+    );
+    if (again.length > 0 || 'error' in result!) {
+      faults.push(queue);
+    }
   }
   return [...faults, ...ledger.anomalies.map(({ kind, detail }) => `${kind}: ${detail}`)];
 }
@@ -82,7 +126,9 @@ for (const copies of [1, 3]) {
     test(`leases outlast a stop of all nodes, ${gapMs} ms apart, with ${copies} of each partition`, async () => {
       const faults: string[] = [];
       for (let seed = 1; seed <= seeds; seed++) {
-        for (const fault of await stopEverything(seed, copies, gapMs)) faults.push(`seed ${seed}: ${fault}`);
+        for (const fault of await stopEverything(seed, copies, gapMs)) {
+          faults.push(`seed ${seed}: ${fault}`);
+        }
       }
       assert.is(faults.join(), '');
     });

@@ -48,7 +48,9 @@ export class ClientCalls {
   /** Calls without a delay or a timeout, so a call that is never answered shows as `stuck`. */
   #direct<T>(work: Work<T>, random: Random, node: SimulatedNode): Promise<T> {
     const answer = node.call(work);
-    if (!this.#losesAnswer(random)) return answer;
+    if (!this.#losesAnswer(random)) {
+      return answer;
+    }
     answer.catch(() => undefined);
     return this.#breakAfter(random.between(0, 200));
   }
@@ -65,7 +67,9 @@ export class ClientCalls {
 
   #losesAnswer(random: Random): boolean {
     const isLost = !this.isHealed && random.chance(this.#profile.lostAnswers);
-    if (isLost) this.#observer.count('answer lost');
+    if (isLost) {
+      this.#observer.count('answer lost');
+    }
     return isLost;
   }
 
@@ -76,7 +80,13 @@ export class ClientCalls {
   }
 }
 
-const nested: ReadonlySet<string> = new Set(['queues', 'subscriptions', 'topics', 'schedules', 'matches']);
+const nested: ReadonlySet<string> = new Set([
+  'queues',
+  'subscriptions',
+  'topics',
+  'schedules',
+  'matches',
+]);
 
 type Calls = Readonly<Record<string, (...given: unknown[]) => Promise<unknown>>>;
 
@@ -87,8 +97,11 @@ function routerProxy(call: <T>(work: Work<T>) => Promise<T>): Router {
       {},
       {
         get: (_target, name: string) => {
-          if (nested.has(name)) return part((router) => (find(router) as Record<string, unknown>)[name]);
-          return (...given: unknown[]) => call((router) => (find(router) as Calls)[name]!(...given));
+          if (nested.has(name)) {
+            return part((router) => (find(router) as Record<string, unknown>)[name]);
+          }
+          return (...given: unknown[]) =>
+            call((router) => (find(router) as Calls)[name]!(...given));
         },
       },
     );
@@ -96,11 +109,19 @@ function routerProxy(call: <T>(work: Work<T>) => Promise<T>): Router {
 }
 
 function describeAnswer(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(describeAnswer).join(', ')}]`;
-  if (typeof value !== 'object' || value === null) return value === undefined ? 'done' : String(value);
+  if (Array.isArray(value)) {
+    return `[${value.map(describeAnswer).join(', ')}]`;
+  }
+  if (typeof value !== 'object' || value === null) {
+    return value === undefined ? 'done' : String(value);
+  }
   const { id, attempt, outcome, error, name, items, counts } = value as Record<string, unknown>;
-  if (Array.isArray(items)) return describeAnswer(items);
-  if (error) return (error as { code: string }).code;
+  if (Array.isArray(items)) {
+    return describeAnswer(items);
+  }
+  if (error) {
+    return (error as { code: string }).code;
+  }
   const of = [
     outcome,
     id,

@@ -10,7 +10,8 @@ const shapes = [
 ];
 
 export function drawClusterProfile(random: Random): Profile {
-  const sometimes = (probability: number, value: number) => (random.chance(probability) ? value : 0);
+  const sometimes = (probability: number, value: number) =>
+    random.chance(probability) ? value : 0;
   const swarm = () => random.pick([0, 0, 0.3, 1, 3]);
   const rarely = () => random.pick([0, 0, 0.3, 1]);
   const shape = random.pick(shapes);
@@ -64,9 +65,14 @@ export function drawClusterProfile(random: Random): Profile {
 /** Makes some topics private. Queues become private later, while they are in use. */
 function withPrivateTopics(profile: Profile, random: Random): Profile {
   const { topics } = profile;
-  if (topics === undefined) return profile;
+  if (topics === undefined) {
+    return profile;
+  }
   return {
     ...profile,
-    topics: { ...topics, topics: topics.topics.map((one) => ({ ...one, isPrivate: random.chance(0.5) })) },
+    topics: {
+      ...topics,
+      topics: topics.topics.map((one) => ({ ...one, isPrivate: random.chance(0.5) })),
+    },
   };
 }

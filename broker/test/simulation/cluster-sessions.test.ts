@@ -20,27 +20,52 @@ class Cluster extends Simulation {
     return Array.from(this.models.get(1)!.published, ({ payload }) => payload);
   }
 
-  attach(node: string, clients: readonly string[], more: Partial<Attachment> = {}, token: Partial<Actor> = {}) {
+  attach(
+    node: string,
+    clients: readonly string[],
+    more: Partial<Attachment> = {},
+    token: Partial<Actor> = {},
+  ) {
     const attach = async ({ sessions }: NodeRouter, client: string) => {
-      const message = { name: 'gone', payload: Buffer.from(client), qos: 1, retain: false } as const;
+      const message = {
+        name: 'gone',
+        payload: Buffer.from(client),
+        qos: 1,
+        retain: false,
+      } as const;
       const onEnded = (why: string) => {
         this.ends.push(`${client} ${why}`);
         session.detach({ sendWill: true });
       };
-      const settings = { client, from: node, cleanStart: false, expiryMs: 3_600_000, will: { message, delayMs: 0 } };
+      const settings = {
+        client,
+        from: node,
+        cleanStart: false,
+        expiryMs: 3_600_000,
+        will: { message, delayMs: 0 },
+      };
       const session: ClientSession = await sessions.attach(
         { ...this.world.actor, ...token },
         { ...settings, ...more, onEnded },
       );
     };
-    const attachAll = (router: unknown) => Promise.all(clients.map((client) => attach(router as NodeRouter, client)));
+    const attachAll = (router: unknown) =>
+      Promise.all(clients.map((client) => attach(router as NodeRouter, client)));
     return this.wait('the CONNACKs', this.nodes.get(node)!.call(attachAll));
   }
 
-  /** Begins a CONNECT whose entry is committed, and whose answer waits for `resume`. That resolves with the outcome. */
+  /**
+   * Begins a CONNECT whose entry is committed, and whose answer waits for `resume`. That resolves
+   * with the outcome.
+   */
   async stallAttach(node: string, client: string, answer: 'lost' | 'late') {
     const gate = Promise.withResolvers<void>();
-    const message = { name: 'gone', payload: Buffer.from('stalled'), qos: 1, retain: false } as const;
+    const message = {
+      name: 'gone',
+      payload: Buffer.from('stalled'),
+      qos: 1,
+      retain: false,
+    } as const;
     let isCommitted = false;
     const outcome = this.nodes.get(node)!.call((router) => {
       const { sessions } = router as NodeRouter;
@@ -50,9 +75,17 @@ class Cluster extends Simulation {
         await append(entry);
         isCommitted = true;
         await gate.promise;
-        if (answer === 'lost') throw new BrokerError('outcome_unknown');
+        if (answer === 'lost') {
+          throw new BrokerError('outcome_unknown');
+        }
       };
-      const attachment = { ...clean, client, from: node, will: { message, delayMs: 0 }, onEnded: () => {} };
+      const attachment = {
+        ...clean,
+        client,
+        from: node,
+        will: { message, delayMs: 0 },
+        onEnded: () => {},
+      };
       return sessions.attach(this.world.actor, attachment).then(
         () => 'accepted',
         ({ code }) => code,
@@ -74,7 +107,9 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
   test(title, async () => {
     const change = calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 });
     const cluster = new Cluster(1, { cluster: true, change });
-    for (const node of cluster.nodes.values()) node.start();
+    for (const node of cluster.nodes.values()) {
+      node.start();
+    }
     await cluster.pass('the cluster is created', () => cluster.isServing());
     await body(cluster).finally(() => assert.equal(cluster.ledger.anomalies, []));
   });
@@ -96,46 +131,64 @@ for (const dead of ['n1', 'n2', 'n3']) {
   );
 }
 
-testCluster('a token takes over a session on another node only if it covers that session', async (cluster) => {
-  const tokenFor = (pattern: string) => ({ scope: { pattern, rights: ['publish', 'consume'] } }) as const;
-  const holdings = () => ({ token: undefined, filters: [{ filter: 'gone/#' }], will: undefined });
-  await cluster.attach('n1', ['clean'], { ...clean, holdings });
-  await cluster.attach('n1', ['stored']);
-  for (const client of ['clean', 'stored']) {
-    const attachment = { ...clean, client, from: 'n2', onEnded: () => {} };
-    const attach = (router: unknown) =>
-      (router as NodeRouter).sessions.attach({ ...cluster.world.actor, ...tokenFor('news') }, attachment).catch(String);
-    assert.match(String(await cluster.wait('the refusal', cluster.nodes.get('n2')!.call(attach))), 'does not cover');
-  }
-  assert.equal([cluster.ends, cluster.wills], [[], []]);
-  await cluster.attach('n2', ['clean', 'stored'], clean, tokenFor('gone'));
-  assert.equal(cluster.ends.toSorted(), ['clean takenOver', 'stored takenOver']);
-});
+testCluster(
+  'a token takes over a session on another node only if it covers that session',
+  async (cluster) => {
+    const tokenFor = (pattern: string) =>
+      ({ scope: { pattern, rights: ['publish', 'consume'] } }) as const;
+    const holdings = () => ({ token: undefined, filters: [{ filter: 'gone/#' }], will: undefined });
+    await cluster.attach('n1', ['clean'], { ...clean, holdings });
+    await cluster.attach('n1', ['stored']);
+    for (const client of ['clean', 'stored']) {
+      const attachment = { ...clean, client, from: 'n2', onEnded: () => {} };
+      const attach = (router: unknown) =>
+        (router as NodeRouter).sessions
+          .attach({ ...cluster.world.actor, ...tokenFor('news') }, attachment)
+          .catch(String);
+      assert.match(
+        String(await cluster.wait('the refusal', cluster.nodes.get('n2')!.call(attach))),
+        'does not cover',
+      );
+    }
+    assert.equal([cluster.ends, cluster.wills], [[], []]);
+    await cluster.attach('n2', ['clean', 'stored'], clean, tokenFor('gone'));
+    assert.equal(cluster.ends.toSorted(), ['clean takenOver', 'stored takenOver']);
+  },
+);
 
-testCluster('1,000 clients stay connected and send no will while the coordinator is away for 60 s', async (cluster) => {
-  for (const name of cluster.nodes.keys())
-    await cluster.attach(
-      name,
-      Array.from({ length: 334 }, (_, n) => `${name}-${n}`),
-    );
-  for (const node of cluster.nodes.values()) node.cutSession();
-  await cluster.passMs(60_000);
-  for (const node of cluster.nodes.values()) {
-    node.mendSession();
-    await cluster.passMs(3_000);
-  }
-  await cluster.passMs(2 * nodeGoneMs);
-  assert.equal([cluster.wills, cluster.ends], [[], []]);
-});
+testCluster(
+  '1,000 clients stay connected and send no will while the coordinator is away for 60 s',
+  async (cluster) => {
+    for (const name of cluster.nodes.keys()) {
+      await cluster.attach(
+        name,
+        Array.from({ length: 334 }, (_, n) => `${name}-${n}`),
+      );
+    }
+    for (const node of cluster.nodes.values()) {
+      node.cutSession();
+    }
+    await cluster.passMs(60_000);
+    for (const node of cluster.nodes.values()) {
+      node.mendSession();
+      await cluster.passMs(3_000);
+    }
+    await cluster.passMs(2 * nodeGoneMs);
+    assert.equal([cluster.wills, cluster.ends], [[], []]);
+  },
+);
 
-testCluster('a node that was frozen for too long closes its connections, and repeats no will', async (cluster) => {
-  await cluster.attach('n2', ['frozen']);
-  cluster.nodes.get('n2')!.pause();
-  await cluster.pass('the will', () => cluster.wills.length > 0);
-  cluster.nodes.get('n2')!.resume();
-  await cluster.passMs(nodeGoneMs);
-  assert.equal([cluster.wills, cluster.ends], [['frozen'], ['frozen detached']]);
-});
+testCluster(
+  'a node that was frozen for too long closes its connections, and repeats no will',
+  async (cluster) => {
+    await cluster.attach('n2', ['frozen']);
+    cluster.nodes.get('n2')!.pause();
+    await cluster.pass('the will', () => cluster.wills.length > 0);
+    cluster.nodes.get('n2')!.resume();
+    await cluster.passMs(nodeGoneMs);
+    assert.equal([cluster.wills, cluster.ends], [['frozen'], ['frozen detached']]);
+  },
+);
 
 testCluster('a CONNECT whose answer is lost is accepted by its retry', async (cluster) => {
   const resume = await cluster.stallAttach('n2', 'lamp', 'lost');
@@ -143,26 +196,36 @@ testCluster('a CONNECT whose answer is lost is accepted by its retry', async (cl
 });
 
 for (const answer of ['lost', 'late'] as const) {
-  testCluster(`a replaced CONNECT whose answer is ${answer} is not recorded again`, async (cluster) => {
-    const resume = await cluster.stallAttach('n2', 'lamp', answer);
-    await cluster.attach('n1', ['lamp']);
-    assert.equal([await resume(), cluster.wills, cluster.ends], ['stale_lease', ['stalled'], []]);
-  });
+  testCluster(
+    `a replaced CONNECT whose answer is ${answer} is not recorded again`,
+    async (cluster) => {
+      const resume = await cluster.stallAttach('n2', 'lamp', answer);
+      await cluster.attach('n1', ['lamp']);
+      assert.equal([await resume(), cluster.wills, cluster.ends], ['stale_lease', ['stalled'], []]);
+    },
+  );
 
-  testCluster(`a CONNECT whose answer is ${answer} is refused when its will has been sent`, async (cluster) => {
-    const resume = await cluster.stallAttach('n2', 'lamp', answer);
-    const judgeGone = (router: unknown) => {
-      const { log } = (router as NodeRouter).sessions;
-      return log.runtime.sharedCatalog.catchUp().then(() => log.detach([...log.catalog.clients.values()][0]!));
-    };
-    await cluster.wait('the will', cluster.nodes.get('n1')!.call(judgeGone));
-    await cluster.passMs(1_000);
-    assert.equal([await resume(), cluster.wills], ['stale_lease', ['stalled']]);
-  });
+  testCluster(
+    `a CONNECT whose answer is ${answer} is refused when its will has been sent`,
+    async (cluster) => {
+      const resume = await cluster.stallAttach('n2', 'lamp', answer);
+      const judgeGone = (router: unknown) => {
+        const { log } = (router as NodeRouter).sessions;
+        return log.runtime.sharedCatalog
+          .catchUp()
+          .then(() => log.detach([...log.catalog.clients.values()][0]!));
+      };
+      await cluster.wait('the will', cluster.nodes.get('n1')!.call(judgeGone));
+      await cluster.passMs(1_000);
+      assert.equal([await resume(), cluster.wills], ['stale_lease', ['stalled']]);
+    },
+  );
 }
 
 testCluster('a will passes a full quota through every node', async (cluster) => {
-  for (const node of cluster.nodes.keys()) await cluster.attach(node, [node]);
+  for (const node of cluster.nodes.keys()) {
+    await cluster.attach(node, [node]);
+  }
   await cluster.attach('n1', ['n1']);
   const fill = async (router: unknown) => {
     const { runtime, catalog } = (router as NodeRouter).sessions.log;
@@ -174,23 +237,34 @@ testCluster('a will passes a full quota through every node', async (cluster) => 
   await cluster.wait('the quota', cluster.nodes.get('n1')!.call(fill));
   await cluster.passMs(2_000);
   const { length } = cluster.wills;
-  for (const node of cluster.nodes.keys()) await cluster.attach(node, [node]);
+  for (const node of cluster.nodes.keys()) {
+    await cluster.attach(node, [node]);
+  }
   assert.equal(cluster.wills.slice(length), ['n1', 'n2', 'n3']);
 });
 
-testCluster('a clean client is taken over across nodes, and is let in without a majority', async (cluster) => {
-  await cluster.attach('n1', ['earlier']);
-  for (const node of ['n1', 'n2']) await cluster.attach(node, ['clean'], clean);
-  assert.equal(cluster.ends, ['clean takenOver']);
-  for (const node of ['n1', 'n2']) cluster.nodes.get(node)!.crash(false);
-  const { now } = cluster.time;
-  await cluster.attach('n3', ['clean', 'earlier'], clean);
-  assert.ok(cluster.time.now - now < 5_000);
-  for (const node of ['n1', 'n2']) cluster.nodes.get(node)!.start();
-  await cluster.pass(
-    'the earlier session ends',
-    () => cluster.nodes.get('n3')!.runtime!.catalog.log.fold.clients.size === 0,
-  );
-});
+testCluster(
+  'a clean client is taken over across nodes, and is let in without a majority',
+  async (cluster) => {
+    await cluster.attach('n1', ['earlier']);
+    for (const node of ['n1', 'n2']) {
+      await cluster.attach(node, ['clean'], clean);
+    }
+    assert.equal(cluster.ends, ['clean takenOver']);
+    for (const node of ['n1', 'n2']) {
+      cluster.nodes.get(node)!.crash(false);
+    }
+    const { now } = cluster.time;
+    await cluster.attach('n3', ['clean', 'earlier'], clean);
+    assert.ok(cluster.time.now - now < 5_000);
+    for (const node of ['n1', 'n2']) {
+      cluster.nodes.get(node)!.start();
+    }
+    await cluster.pass(
+      'the earlier session ends',
+      () => cluster.nodes.get('n3')!.runtime!.catalog.log.fold.clients.size === 0,
+    );
+  },
+);
 
 test.run();

@@ -27,40 +27,55 @@ function testCluster(title: string, body: (cluster: Cluster) => Promise<void>): 
   test(title, async () => {
     const change = calmCluster({ nodes: 3, latecomers: 0, copies: 1, minInSync: 1, partitions: 3 });
     const cluster = new Cluster(1, { cluster: true, change });
-    for (const node of cluster.nodes.values()) node.start();
+    for (const node of cluster.nodes.values()) {
+      node.start();
+    }
     await cluster.pass('the cluster is created', () => cluster.isServing());
     // Below the level of MQTT, a node asks no peer for its clients.
-    const hasLevel = ({ runtime }: SimulatedNode) => runtime!.featureLevel.current >= mqttFeatureLevel;
-    await cluster.pass('the feature level has risen', () => [...cluster.nodes.values()].every(hasLevel));
+    const hasLevel = ({ runtime }: SimulatedNode) =>
+      runtime!.featureLevel.current >= mqttFeatureLevel;
+    await cluster.pass('the feature level has risen', () =>
+      [...cluster.nodes.values()].every(hasLevel),
+    );
     await body(cluster);
   });
 }
 
 const message = { payload: Buffer.from('1'), contentType: 'text/plain', headers: [], key: '' };
 
-testCluster('every node explains a route alike, and names a partition whose leader is frozen', async (cluster) => {
-  const { actor } = cluster;
-  const explain = (node: string) => cluster.at(node, (router) => router.explainRoute(actor, { address: 'news/1' }));
-  const { partitions } = await cluster.at('n2', ({ topics }) => topics.create(actor, 'news', {}));
-  const leader = cluster.leaderOf(partitions[0]!)!;
-  await cluster.at('n2', ({ subscriptions }) =>
-    subscriptions.put(actor, 'all', { filter: 'news/#' }, { maxLength: 1 }),
-  );
-  const published = { ...message, queue: '', topic: { name: 'news', path: '1' }, dueAt: 0, sequence: undefined };
-  await cluster.at('n3', (router) => router.send(actor, [published]));
-  for (const node of cluster.nodes.keys()) {
-    const { receivers, refusal, notes } = await explain(node);
-    assert.equal(
-      [receivers.map(({ name, cause }) => `${name} ${cause}`), refusal, notes],
-      [['all full'], undefined, []],
+testCluster(
+  'every node explains a route alike, and names a partition whose leader is frozen',
+  async (cluster) => {
+    const { actor } = cluster;
+    const explain = (node: string) =>
+      cluster.at(node, (router) => router.explainRoute(actor, { address: 'news/1' }));
+    const { partitions } = await cluster.at('n2', ({ topics }) => topics.create(actor, 'news', {}));
+    const leader = cluster.leaderOf(partitions[0]!)!;
+    await cluster.at('n2', ({ subscriptions }) =>
+      subscriptions.put(actor, 'all', { filter: 'news/#' }, { maxLength: 1 }),
     );
-  }
-  assert.is.not(leader, 'n1');
-  cluster.nodes.get(leader)!.pause();
-  const { receivers, refusal, notes } = await explain('n1');
-  assert.equal([receivers[0]?.gets, refusal?.code], [true, 'partition_unavailable']);
-  assert.equal(notes, [`The node ${leader} is down. Its MQTT clients may be missing.`]);
-});
+    const published = {
+      ...message,
+      queue: '',
+      topic: { name: 'news', path: '1' },
+      dueAt: 0,
+      sequence: undefined,
+    };
+    await cluster.at('n3', (router) => router.send(actor, [published]));
+    for (const node of cluster.nodes.keys()) {
+      const { receivers, refusal, notes } = await explain(node);
+      assert.equal(
+        [receivers.map(({ name, cause }) => `${name} ${cause}`), refusal, notes],
+        [['all full'], undefined, []],
+      );
+    }
+    assert.is.not(leader, 'n1');
+    cluster.nodes.get(leader)!.pause();
+    const { receivers, refusal, notes } = await explain('n1');
+    assert.equal([receivers[0]?.gets, refusal?.code], [true, 'partition_unavailable']);
+    assert.equal(notes, [`The node ${leader} is down. Its MQTT clients may be missing.`]);
+  },
+);
 
 testCluster(
   'a list of schedules does not wait for a frozen leader, and shows its schedules as pending',
@@ -68,12 +83,18 @@ testCluster(
     const { actor } = cluster;
     const expected: boolean[] = [];
     for (const queue of ['a', 'b', 'c', 'd']) {
-      const { partition } = await cluster.at('n1', (router) => router.createQueue(actor, queue, {}));
-      await cluster.at('n1', ({ schedules }) => schedules.create(actor, queue, { queue, cron: '@yearly', message }));
+      const { partition } = await cluster.at('n1', (router) =>
+        router.createQueue(actor, queue, {}),
+      );
+      await cluster.at('n1', ({ schedules }) =>
+        schedules.create(actor, queue, { queue, cron: '@yearly', message }),
+      );
       expected.push(cluster.leaderOf(partition) === 'n2');
     }
     cluster.nodes.get('n2')!.pause();
-    const { items } = await cluster.at('n1', ({ schedules }) => schedules.list(actor, { limit: 9 }));
+    const { items } = await cluster.at('n1', ({ schedules }) =>
+      schedules.list(actor, { limit: 9 }),
+    );
     assert.equal([items.map(({ pending }) => pending), new Set(expected).size], [expected, 2]);
   },
 );
@@ -84,12 +105,16 @@ testCluster(
     const actor = { user: 'ana', admin: false };
     const queueAt = new Map<string | undefined, string>();
     for (const queue of 'abcdefgh') {
-      const { partition } = await cluster.at('n1', (router) => router.createQueue(actor, queue, {}));
+      const { partition } = await cluster.at('n1', (router) =>
+        router.createQueue(actor, queue, {}),
+      );
       queueAt.set(cluster.leaderOf(partition), queue);
     }
     const { sharedCatalog } = cluster.nodes.get('n1')!.runtime!;
     const id = await cluster.at('n1', () => sharedCatalog.append({ userDefined: { name: 'ana' } }));
-    await cluster.at('n1', () => sharedCatalog.append({ userDefined: { id, name: 'ana', quotas: { maxBytes: 303 } } }));
+    await cluster.at('n1', () =>
+      sharedCatalog.append({ userDefined: { id, name: 'ana', quotas: { maxBytes: 303 } } }),
+    );
     const send = async (node: string, leader: string) => {
       const sent = { ...message, queue: queueAt.get(leader)!, dueAt: 0, sequence: undefined };
       const [result] = await cluster.at(node, (router) => router.send(actor, [sent]));
@@ -100,9 +125,15 @@ testCluster(
       return cluster.at('n1', () => new Promise<void>((resolve) => runtime.after(ms, resolve)));
     };
     const nodes = [...cluster.nodes.keys()];
-    for (const leader of nodes) assert.is(await send('n2', leader), 'stored');
+    for (const leader of nodes) {
+      assert.is(await send('n2', leader), 'stored');
+    }
     await pass(1_000);
-    for (const node of nodes) for (const leader of nodes) assert.is(await send(node, leader), 'quota_exceeded');
+    for (const node of nodes) {
+      for (const leader of nodes) {
+        assert.is(await send(node, leader), 'quota_exceeded');
+      }
+    }
     cluster.nodes.get('n3')!.pause();
     await pass(5_000);
     assert.is(await send('n1', 'n2'), 'quota_exceeded');

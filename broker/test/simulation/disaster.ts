@@ -17,7 +17,12 @@ import type { Participant, World } from './world.ts';
 
 export const otherPath = '/chasqi';
 
-const weights = { 'ZooKeeper emptied': 3, 'ZooKeeper goes back': 4, 'another path': 1, 'all copies lost': 1 };
+const weights = {
+  'ZooKeeper emptied': 3,
+  'ZooKeeper goes back': 4,
+  'another path': 1,
+  'all copies lost': 1,
+};
 
 export interface DisasterTargets {
   readonly profile: Profile;
@@ -32,12 +37,21 @@ export interface DisasterTargets {
   note(line: string): void;
 }
 
-/** Strikes a cluster with one mishap, then acts as its operator, and checks each recovery plan against the truth. */
+/**
+ * Strikes a cluster with one mishap, then acts as its operator, and checks each recovery plan
+ * against the truth.
+ */
 export class Disaster implements Participant {
   readonly name = 'disaster';
-  /** Whether the coordinator's records may be untrue, so that they cannot be checked or used to choose faults. */
+  /**
+   * Whether the coordinator's records may be untrue, so that they cannot be checked or used to
+   * choose faults.
+   */
   isUnderWay = false;
-  /** Whether a loss was accepted. The models cannot follow that, so only the disks are checked from then on. */
+  /**
+   * Whether a loss was accepted. The models cannot follow that, so only the disks are checked from
+   * then on.
+   */
   isLossy = false;
   /** The number of times that a loss was accepted. */
   losses = 0;
@@ -57,21 +71,30 @@ export class Disaster implements Participant {
     this.#world = world;
     this.#random = random;
     this.#home = world.coordinators.get(homePath)!;
-    this.#safe = new Set(Array.from({ length: world.profile.partitions + 1 }, (_, partition) => partition));
+    this.#safe = new Set(
+      Array.from({ length: world.profile.partitions + 1 }, (_, partition) => partition),
+    );
   }
 
   async run(): Promise<void> {
-    if (this.#restores) return this.#restoreUnderClients();
+    if (this.#restores) {
+      return this.#restoreUnderClients();
+    }
     const { time, profile } = this.#world;
     await time.wait(this.#random.between(0, profile.durationMs / 2));
     const snapshot = this.#home.now;
     await time.wait(this.#random.between(0, profile.durationMs / 3));
     const kind = this.#random.weighted(weights);
     this.#happen(kind);
-    if (kind === 'another path') return this.#mistypePath();
+    if (kind === 'another path') {
+      return this.#mistypePath();
+    }
     this.isUnderWay = true;
-    if (kind === 'all copies lost') this.#wipeInSyncCopies();
-    else await this.#loseRecords(kind === 'ZooKeeper emptied' ? this.#home.empty : snapshot);
+    if (kind === 'all copies lost') {
+      this.#wipeInSyncCopies();
+    } else {
+      await this.#loseRecords(kind === 'ZooKeeper emptied' ? this.#home.empty : snapshot);
+    }
     await this.#operateUntil(() => this.#world.world.isEnding);
   }
 
@@ -83,7 +106,10 @@ export class Disaster implements Participant {
     }
   }
 
-  /** Puts back backups of different moments, or images of one moment that also include ZooKeeper and go unnoticed. */
+  /**
+   * Puts back backups of different moments, or images of one moment that also include ZooKeeper and
+   * go unnoticed.
+   */
   async #restoreUnderClients(): Promise<void> {
     const { time, profile, world, nodes } = this.#world;
     const random = this.#random;
@@ -100,7 +126,9 @@ export class Disaster implements Participant {
     const records = this.#home.now;
     for (const node of nodes.values()) {
       copies.set(node, areImages ? node.disk.copy() : await backUp(node));
-      if (!areImages) await time.wait(random.between(0, 500));
+      if (!areImages) {
+        await time.wait(random.between(0, 500));
+      }
     }
     await time.wait(random.between(500, profile.durationMs / 4 + 500));
     this.#happen(areImages ? 'images restored' : 'backups restored');
@@ -113,23 +141,34 @@ export class Disaster implements Participant {
     // The sessions of the old processes end first.
     await time.wait(profile.coordinator.sessionTimeoutMs + 1_000);
     this.absent.clear();
-    if (areImages) this.#home.restore(records);
-    else if (random.chance(0.5)) this.#home.restore(this.#home.empty);
+    if (areImages) {
+      this.#home.restore(records);
+    } else if (random.chance(0.5)) {
+      this.#home.restore(this.#home.empty);
+    }
     await this.#operateUntil(() => hasSurvived);
     await survivor.drain();
   }
 
-  /** Checks the disks of an idle cluster: in-sync copies are equal, and safe partitions have lost nothing. */
+  /**
+   * Checks the disks of an idle cluster: in-sync copies are equal, and safe partitions have lost
+   * nothing.
+   */
   compareDisks(): void {
     const { nodes, ledger } = this.#world;
     for (const [partition, { record }] of this.#home.now.records) {
-      const [first = [], ...others] = record.inSync.map(({ node }) => nodes.get(node)!.disk.log(partition));
+      const [first = [], ...others] = record.inSync.map(({ node }) =>
+        nodes.get(node)!.disk.log(partition),
+      );
       const differing = others.flatMap((log) =>
         first.filter((row) => row && log[row.offset] && !isSameRow(row, log[row.offset]!)),
       );
-      if (differing.length > 0)
+      if (differing.length > 0) {
         ledger.insist('diverged', `partition ${partition} has ${said(differing[0]!)} only once`);
-      if (this.#safe.has(partition)) this.#requireAll(partition, record.leader!);
+      }
+      if (this.#safe.has(partition)) {
+        this.#requireAll(partition, record.leader!);
+      }
     }
   }
 
@@ -146,20 +185,34 @@ export class Disaster implements Participant {
     const nodes = [...this.#world.nodes.values()];
     const replace = (by: ModelCoordinator['now']) => {
       this.#home.restore(by);
-      for (const node of nodes) node.mendSession();
+      for (const node of nodes) {
+        node.mendSession();
+      }
     };
     const truth = this.#home.now;
-    if (this.#random.chance(0.3)) for (const node of nodes) node.crash(false);
+    if (this.#random.chance(0.3)) {
+      for (const node of nodes) {
+        node.crash(false);
+      }
+    }
     replace(state);
     if (state.cluster === undefined && this.#random.chance(0.15)) {
       await this.#world.time.wait(this.#random.between(100, 5_000));
       this.#happen('ZooKeeper gets its data back');
       return replace(truth);
     }
-    for (let left = this.#random.pick([0, 0, 1, 1, 2]); left > 0; left--) this.absent.add(this.#random.pick(nodes));
-    for (const node of this.absent) if (this.#random.chance(0.7)) node.crash();
+    for (let left = this.#random.pick([0, 0, 1, 1, 2]); left > 0; left--) {
+      this.absent.add(this.#random.pick(nodes));
+    }
+    for (const node of this.absent) {
+      if (this.#random.chance(0.7)) {
+        node.crash();
+      }
+    }
     // The others go on running, without ZooKeeper.
-    for (const node of this.absent) node.cutSession();
+    for (const node of this.absent) {
+      node.cutSession();
+    }
   }
 
   #wipeInSyncCopies(): void {
@@ -169,12 +222,18 @@ export class Disaster implements Participant {
     // A cluster without any catalog needs a backup.
     const hasCatalog = ({ name, disk }: SimulatedNode) =>
       !members.includes(name) && !disk.hasLost && disk.log(0).length > 0;
-    if (![...nodes.values()].some(hasCatalog)) return;
+    if (![...nodes.values()].some(hasCatalog)) {
+      return;
+    }
     this.#acceptLoss([...this.#safe]);
-    for (const node of members) nodes.get(node)!.loseDisk('wipe');
+    for (const node of members) {
+      nodes.get(node)!.loseDisk('wipe');
+    }
   }
 
-  /** Starts a node with a wrong path. It must serve nothing, and no recovery may be possible there. */
+  /**
+   * Starts a node with a wrong path. It must serve nothing, and no recovery may be possible there.
+   */
   async #mistypePath(): Promise<void> {
     const { nodes, time, ledger } = this.#world;
     const node = this.#random.pick([...nodes.values()]);
@@ -182,11 +241,16 @@ export class Disaster implements Participant {
     node.crash();
     await time.wait(this.#random.between(3_000, 6_000));
     await this.#withPlan(otherPath, async ({ answered }) => {
-      if (this.#wasHomeLive)
-        ledger.insist('broken invariant', `a recovery of ${answered} was planned at a mistyped path`);
+      if (this.#wasHomeLive) {
+        ledger.insist(
+          'broken invariant',
+          `a recovery of ${answered} was planned at a mistyped path`,
+        );
+      }
     });
-    if (this.#world.coordinators.get(otherPath)!.now.cluster)
+    if (this.#world.coordinators.get(otherPath)!.now.cluster) {
       ledger.insist('two leaders', `${node.name} founded a cluster`);
+    }
     node.path = homePath;
     node.crash();
   }
@@ -195,24 +259,39 @@ export class Disaster implements Participant {
 
   async #operate(): Promise<void> {
     const { announcements } = this.#home.view;
-    const waits = (...reasons: string[]) => announcements.filter(({ reason = '' }) => reasons.includes(reason));
+    const waits = (...reasons: string[]) =>
+      announcements.filter(({ reason = '' }) => reasons.includes(reason));
     const isLost = this.isLossy && lostPartitions(this.#home.view).length > 0;
-    if (isLost || waits('missing', 'older').length > 0)
+    if (isLost || waits('missing', 'older').length > 0) {
       await this.#withPlan(homePath, (...plan) => this.#decide(...plan));
-    else if (this.#world.world.isEnding) this.absent.clear();
-    if (this.#attempts > 4) this.absent.clear();
-    if (!this.#world.world.isEnding || this.#home.view.request !== undefined) return;
-    for (const { node } of waits('leftOut')) this.#setAside(this.#world.nodes.get(node)!);
+    } else if (this.#world.world.isEnding) {
+      this.absent.clear();
+    }
+    if (this.#attempts > 4) {
+      this.absent.clear();
+    }
+    if (!this.#world.world.isEnding || this.#home.view.request !== undefined) {
+      return;
+    }
+    for (const { node } of waits('leftOut')) {
+      this.#setAside(this.#world.nodes.get(node)!);
+    }
   }
 
-  /** Lets a store that the cluster refuses join empty, once the cluster no longer needs anything of that node. */
+  /**
+   * Lets a store that the cluster refuses join empty, once the cluster no longer needs anything of
+   * that node.
+   */
   #setAside(node: SimulatedNode): void {
     this.#happen('store set aside');
     this.#home.announced.delete(node.name);
     node.loseDisk('wipe');
   }
 
-  async #withPlan(place: string, use: (plan: RecoveryPlan, session: ModelCoordinatorClient) => Promise<void>) {
+  async #withPlan(
+    place: string,
+    use: (plan: RecoveryPlan, session: ModelCoordinatorClient) => Promise<void>,
+  ) {
     const { coordinators, time, profile } = this.#world;
     const session = new ModelCoordinatorClient('operator', coordinators.get(place)!);
     session.open(() => {});
@@ -224,10 +303,21 @@ export class Disaster implements Participant {
     const after = (ms: number, callback: () => void) => time.plan(ms, callback);
     try {
       const id = `recovery-${++this.#attempts}`;
-      const plan = await prepareRecovery({ ...given, id, place, calls: session.recovery, after, inspectAt });
-      if (plan !== undefined) await use(plan, session);
+      const plan = await prepareRecovery({
+        ...given,
+        id,
+        place,
+        calls: session.recovery,
+        after,
+        inspectAt,
+      });
+      if (plan !== undefined) {
+        await use(plan, session);
+      }
     } catch (error) {
-      if (!(error instanceof RecoveryRefusal)) throw error;
+      if (!(error instanceof RecoveryRefusal)) {
+        throw error;
+      }
       this.#world.note(`recovery refused: ${error.message}`);
     } finally {
       session.close();
@@ -240,7 +330,9 @@ export class Disaster implements Participant {
     this.#world.note(
       `plan with ${plan.answered}: ${plan.partitions.map(({ node, risk }) => `${node} ${risk ?? 'safe'}`)}`,
     );
-    const areIntact = [...nodes.values()].every(({ name, disk }) => plan.answered.includes(name) && !disk.hasEverLost);
+    const areIntact = [...nodes.values()].every(
+      ({ name, disk }) => plan.answered.includes(name) && !disk.hasEverLost,
+    );
     if (areIntact && unsafe.length > 0 && !this.isLossy) {
       ledger.insist(
         'broken invariant',
@@ -248,21 +340,36 @@ export class Disaster implements Participant {
       );
     }
     for (const { partition, node, risk } of plan.partitions) {
-      if (risk === undefined && this.#safe.has(partition)) this.#requireAll(partition, node);
+      if (risk === undefined && this.#safe.has(partition)) {
+        this.#requireAll(partition, node);
+      }
     }
-    if (this.#random.chance(0.15)) return this.#happen('recovery interrupted');
+    if (this.#random.chance(0.15)) {
+      return this.#happen('recovery interrupted');
+    }
     // An operator first waits for nodes that have only crashed.
-    if (unsafe.length > 0 && this.absent.size < 2 && this.#attempts < 3) return;
-    if (unsafe.length > 0) this.#acceptLoss(unsafe.map(({ partition }) => partition));
+    if (unsafe.length > 0 && this.absent.size < 2 && this.#attempts < 3) {
+      return;
+    }
+    if (unsafe.length > 0) {
+      this.#acceptLoss(unsafe.map(({ partition }) => partition));
+    }
     await carryOut(plan, session.recovery);
-    const whole = plan.missing.length === 0 ? 'recovery with all nodes' : 'recovery with some nodes';
-    this.#happen(plan.change.request.partitions ? 'revival' : unsafe.length > 0 ? 'unsafe recovery' : whole);
+    const whole =
+      plan.missing.length === 0 ? 'recovery with all nodes' : 'recovery with some nodes';
+    this.#happen(
+      plan.change.request.partitions ? 'revival' : unsafe.length > 0 ? 'unsafe recovery' : whole,
+    );
     this.absent.clear();
-    for (const node of nodes.values()) node.mendSession();
+    for (const node of nodes.values()) {
+      node.mendSession();
+    }
   }
 
   #acceptLoss(partitions: readonly number[]): void {
-    for (const partition of partitions) this.#safe.delete(partition);
+    for (const partition of partitions) {
+      this.#safe.delete(partition);
+    }
     this.isLossy = true;
     this.losses += 1;
     this.#world.ledger.isMuted = true;
@@ -271,8 +378,12 @@ export class Disaster implements Participant {
   #requireAll(partition: number, node: string): void {
     const { history, nodes, ledger } = this.#world;
     const missing = history.missing(partition, nodes.get(node)!.disk);
-    if (missing !== undefined)
-      ledger.insist('lost', `partition ${partition} is called safe, and ${node} lacks ${said(missing)}`);
+    if (missing !== undefined) {
+      ledger.insist(
+        'lost',
+        `partition ${partition} is called safe, and ${node} lacks ${said(missing)}`,
+      );
+    }
   }
 }
 

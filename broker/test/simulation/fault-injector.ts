@@ -19,7 +19,9 @@ export interface FaultTargets {
   readonly disaster?: { readonly isUnderWay: boolean } | undefined;
 }
 
-/** Injects faults into nodes, disks, the network and the coordinator. Most faults end by themselves. */
+/**
+ * Injects faults into nodes, disks, the network and the coordinator. Most faults end by themselves.
+ */
 export class FaultInjector {
   readonly #world: FaultTargets;
   readonly #random: Random;
@@ -79,7 +81,9 @@ export class FaultInjector {
     const others = [...nodes.keys()].filter((other) => other !== name);
     if (kind === 'mend') {
       streams.mendAll();
-      for (const each of nodes.values()) each.mendSession();
+      for (const each of nodes.values()) {
+        each.mendSession();
+      }
     } else if (kind === 'cut one way') {
       const other = this.#random.pick(others);
       streams.cut(name, other);
@@ -94,16 +98,23 @@ export class FaultInjector {
   }
 
   async #loseStore(kind: StoreLoss, node: SimulatedNode): Promise<boolean> {
-    if (kind === 'wipe' || kind === 'old copy') return node.loseDisk(kind);
-    if (!node.isUp) return false;
-    if (kind === 'bit flip') return node.disk.damage(this.#random);
+    if (kind === 'wipe' || kind === 'old copy') {
+      return node.loseDisk(kind);
+    }
+    if (!node.isUp) {
+      return false;
+    }
+    if (kind === 'bit flip') {
+      return node.disk.damage(this.#random);
+    }
     node.disk.failsNext = true;
     node.disk.hasLost = true;
     return true;
   }
 
   /**
-   * Whether this node may lose its store. The protocol tolerates fewer than `minInSync` lost stores in an in-sync set.
+   * Whether this node may lose its store. The protocol tolerates fewer than `minInSync` lost stores
+   * in an in-sync set.
    */
   #mayLose(node: SimulatedNode): boolean {
     const { coordinator, nodes } = this.#world;
@@ -117,7 +128,9 @@ export class FaultInjector {
       [...coordinator.now.records.values()].every(({ record: { inSync, replicas, minInSync } }) => {
         // This node may be about to join the in-sync set. So may a replica with undetected damage.
         const coming = replicas.filter((name) => !inSync.some((member) => member.node === name));
-        const damaged = coming.filter((name) => name !== node.name && nodes.get(name)!.disk.hasLost);
+        const damaged = coming.filter(
+          (name) => name !== node.name && nodes.get(name)!.disk.hasLost,
+        );
         return inSync.filter(isLost).length + damaged.length + 1 <= minInSync - 1;
       })
     );

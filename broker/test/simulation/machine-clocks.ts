@@ -4,7 +4,10 @@ import type { Random } from './random.ts';
 import type { SimulationOptions } from './simulation-types.ts';
 import type { World } from './world.ts';
 
-/** Returns the clocks of a simulated machine, whose date can be set. Timers stop when `isOver` returns true. */
+/**
+ * Returns the clocks of a simulated machine, whose date can be set. Timers stop when `isOver`
+ * returns true.
+ */
 export function machineClockOf(
   time: { readonly now: number; plan(delayMs: number, happen: () => void): unknown },
   aheadMs: () => number,
@@ -16,7 +19,9 @@ export function machineClockOf(
     every: (intervalMs, callback) => {
       let isOff = false;
       const again = () => {
-        if (isOff || isOver()) return;
+        if (isOff || isOver()) {
+          return;
+        }
         callback();
         time.plan(intervalMs, again);
       };
@@ -31,8 +36,8 @@ export function machineClockOf(
 const dayMs = 86_400_000;
 
 /**
- * In half of all seeds, sets the date of one machine or of all by up to a day, and restores it at the end. No jump
- * lasts a minute, so no node may follow it.
+ * In half of all seeds, sets the date of one machine or of all by up to a day, and restores it at
+ * the end. No jump lasts a minute, so no node may follow it.
  */
 export async function setClocks(
   world: Pick<World, 'isEnding' | 'time'>,
@@ -41,21 +46,33 @@ export async function setClocks(
   count: (fault: string) => void,
 ): Promise<void> {
   const meanMs = random.pick([300, 2_000]);
-  if (random.chance(0.5)) return;
+  if (random.chance(0.5)) {
+    return;
+  }
   while (!world.isEnding) {
     await world.time.wait(random.between(1, 2 * meanMs));
     const aheadMs = random.chance(0.3) ? 0 : random.between(-dayMs, dayMs);
     const struck = random.chance(0.3) ? machines : [random.pick(machines)];
-    for (const machine of struck) machine.setAheadMs = aheadMs;
+    for (const machine of struck) {
+      machine.setAheadMs = aheadMs;
+    }
     count('clock set');
   }
-  for (const machine of machines) machine.setAheadMs = 0;
+  for (const machine of machines) {
+    machine.setAheadMs = 0;
+  }
 }
 
-/** The error of a clock that is wrong at a start. It is longer than the delays and times to live of a run. */
+/**
+ * The error of a clock that is wrong at a start. It is longer than the delays and times to live of
+ * a run.
+ */
 const wrongAtStartMs = 5_000;
 
-/** The error of the clock that is wrong at a start in this seed, or 0. Only plain runs of a cluster have one. */
+/**
+ * The error of the clock that is wrong at a start in this seed, or 0. Only plain runs of a cluster
+ * have one.
+ */
 export function wrongClockMsOf(seed: number, options: SimulationOptions): number {
   const { cluster, change, unique, deadTo, disaster, restores } = options;
   const isPlain = cluster && !change && !unique && !deadTo && !disaster && !restores;
@@ -63,8 +80,9 @@ export function wrongClockMsOf(seed: number, options: SimulationOptions): number
 }
 
 /**
- * Makes a profile long enough for both wrong clocks, and small enough for a dispute. It leaves out topics, because the
- * models of seeks and backfills take an entry's timestamp for the time by which the leader has decided.
+ * Makes a profile long enough for both wrong clocks, and small enough for a dispute. It leaves out
+ * topics, because the models of seeks and backfills take an entry's timestamp for the time by which
+ * the leader has decided.
  */
 export function forWrongClocks(profile: Profile): Profile {
   const shape = { nodes: 3, latecomers: 0, copies: 3, minInSync: 2 };
@@ -72,8 +90,8 @@ export function forWrongClocks(profile: Profile): Profile {
 }
 
 /**
- * Gives one machine a clock that is ahead, later one that is behind, and kills all nodes each time. Another node then
- * stays down for a while, so that the wrong clock is not outvoted at once.
+ * Gives one machine a clock that is ahead, later one that is behind, and kills all nodes each time.
+ * Another node then stays down for a while, so that the wrong clock is not outvoted at once.
  */
 export async function startWithWrongClock(
   world: Pick<World, 'isEnding' | 'time'>,
@@ -85,9 +103,13 @@ export async function startWithWrongClock(
   const late = random.pick(machines.filter((machine) => machine !== wrong));
   for (const aheadMs of [wrongAtStartMs, -wrongAtStartMs]) {
     await world.time.wait(random.between(1_000, 3_000));
-    if (world.isEnding) return;
+    if (world.isEnding) {
+      return;
+    }
     wrong.wrongAtStartMs = aheadMs;
-    for (const machine of machines) machine.crash();
+    for (const machine of machines) {
+      machine.crash();
+    }
     count('wrong clock at a start');
     const until = world.time.now + random.between(10_000, 14_000);
     while (!world.isEnding && world.time.now < until) {

@@ -1,6 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ContractNode, testPeerNetwork } from '../../replication/test/peer-network-contract.ts';
+import {
+  type ContractNode,
+  testPeerNetwork,
+} from '../../replication/test/peer-network-contract.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { ProcessTime } from './process-time.ts';
@@ -42,7 +45,9 @@ testPeerNetwork({
       for (let steps = 0; !isSo(); steps++) {
         assert.ok(steps < stepsMax, `gave up waiting until ${what}`);
         await new Promise((resolve) => setImmediate(resolve));
-        if (!time.isEmpty) time.step();
+        if (!time.isEmpty) {
+          time.step();
+        }
       }
     };
     const a = join('a');

@@ -1,6 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type PeerCall, type PeerEnd, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
+import {
+  type PeerCall,
+  type PeerEnd,
+  type PeerNetwork,
+  PeerUnreachable,
+} from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
@@ -47,7 +52,9 @@ function setUp({ lost = 0, brokenSnapshot = 0 } = {}) {
   const run = async () => {
     for (;;) {
       await new Promise((resolve) => setImmediate(resolve));
-      if (time.isEmpty) return;
+      if (time.isEmpty) {
+        return;
+      }
       time.step();
     }
   };
@@ -191,21 +198,28 @@ test('a snapshot arrives chunk by chunk, or breaks off and its sender hears of i
     b.snapshot = async function* () {
       isHeld = true;
       try {
-        for (let chunk = 0; chunk < 20; chunk++) yield { type: 'rows', rows: [] };
+        for (let chunk = 0; chunk < 20; chunk++) {
+          yield { type: 'rows', rows: [] };
+        }
       } finally {
         isHeld = false;
       }
     };
     const chunks: unknown[] = [];
     const take = async () => {
-      for await (const chunk of a.network.snapshot('b', 3)) chunks.push(chunk);
+      for await (const chunk of a.network.snapshot('b', 3)) {
+        chunks.push(chunk);
+      }
       return 'whole';
     };
     const outcome = outcomeOf(take());
     await run();
     assert.not(isHeld);
-    if (brokenSnapshot === 0) assert.is(chunks.length, 20);
-    else assert.instance(outcome.value, PeerUnreachable);
+    if (brokenSnapshot === 0) {
+      assert.is(chunks.length, 20);
+    } else {
+      assert.instance(outcome.value, PeerUnreachable);
+    }
   }
 });
 

@@ -75,7 +75,11 @@ export class ModelPeerNetwork {
   connect(
     node: string,
     process: ProcessTime,
-    say: SayVitals = () => ({ clock: process.now, machineClock: process.now, freeBytes: undefined }),
+    say: SayVitals = () => ({
+      clock: process.now,
+      machineClock: process.now,
+      freeBytes: undefined,
+    }),
     history = () => '',
   ): PeerNetwork {
     const caller = { node, process, history };
@@ -90,15 +94,20 @@ export class ModelPeerNetwork {
       },
       open: (end) => this.#open({ ...caller, end, say, known: new Set(), asked: new Map() }),
       close: async () => {
-        if (mine() !== undefined) this.leave(node, true);
+        if (mine() !== undefined) {
+          this.leave(node, true);
+        }
       },
       know: (nodes) => {
         const socket = mine();
-        if (socket !== undefined) this.#know(socket, new Set(nodes.keys()));
+        if (socket !== undefined) {
+          this.#know(socket, new Set(nodes.keys()));
+        }
       },
       send: (to, partition, message) => {
-        if (mine()?.known.has(to))
+        if (mine()?.known.has(to)) {
           this.streams.send(node, to, { partition, message: copyOf(message), history: history() });
+        }
       },
       call: (to, call, signal) => this.#call(caller, to, copyOf(call), signal),
       snapshot: (from, partition) => this.#snapshot(caller, from, partition),
@@ -110,9 +119,15 @@ export class ModelPeerNetwork {
     const socket = this.#sockets.get(node);
     this.#sockets.delete(node);
     this.streams.leave(node, isHeard);
-    for (const { gone } of socket?.asked.values() ?? []) gone();
+    for (const { gone } of socket?.asked.values() ?? []) {
+      gone();
+    }
     for (const { asked } of this.#sockets.values()) {
-      for (const [controller, { from }] of asked) if (from === node) controller.abort();
+      for (const [controller, { from }] of asked) {
+        if (from === node) {
+          controller.abort();
+        }
+      }
     }
   }
 
@@ -121,43 +136,76 @@ export class ModelPeerNetwork {
     this.#sockets.set(node, socket);
     this.streams.join(node, {
       receive: (from, { partition, message, history = '' }) =>
-        process.when(() => history === socket.history() && end.receive(from, partition, copyOf(message))),
+        process.when(
+          () => history === socket.history() && end.receive(from, partition, copyOf(message)),
+        ),
       connected: (other) => process.when(() => socket.known.has(other) && end.connected(other)),
-      disconnected: (other) => process.when(() => socket.known.has(other) && end.disconnected(other)),
+      disconnected: (other) =>
+        process.when(() => socket.known.has(other) && end.disconnected(other)),
     });
     // Only whole nodes need heartbeats. A test of the network alone runs until no event is left.
-    if (socket.say().reach !== undefined) this.#missHeartbeats(socket, new Map());
+    if (socket.say().reach !== undefined) {
+      this.#missHeartbeats(socket, new Map());
+    }
   }
 
-  /** Ends the stream to each peer that has been silent for a while, and opens it again when the peer is back. */
+  /**
+   * Ends the stream to each peer that has been silent for a while, and opens it again when the peer
+   * is back.
+   */
   #missHeartbeats(socket: Socket, missed: Map<string, number>): void {
     const { heartbeatMs, missedHeartbeatsMax } = peerSettings;
-    if (this.#sockets.get(socket.node) !== socket) return;
+    if (this.#sockets.get(socket.node) !== socket) {
+      return;
+    }
     for (const other of new Set([...socket.known, ...missed.keys()])) {
-      if (other === socket.node) continue;
+      if (other === socket.node) {
+        continue;
+      }
       const before = missed.get(other) ?? 0;
       const isHeard = this.#hears(socket, other);
       missed.set(other, isHeard ? 0 : before + 1);
-      if (isHeard && before > missedHeartbeatsMax) socket.end.connected(other);
-      if (!isHeard && before === missedHeartbeatsMax) socket.end.disconnected(other);
+      if (isHeard && before > missedHeartbeatsMax) {
+        socket.end.connected(other);
+      }
+      if (!isHeard && before === missedHeartbeatsMax) {
+        socket.end.disconnected(other);
+      }
     }
     socket.process.plan(heartbeatMs, () => this.#missHeartbeats(socket, missed));
   }
 
-  /** Whether the heartbeats of `other` arrive. A stream needs both directions, and two nodes that know each other. */
+  /**
+   * Whether the heartbeats of `other` arrive. A stream needs both directions, and two nodes that
+   * know each other.
+   */
   #hears({ node, known }: Socket, other: string): boolean {
     const peer = this.#sockets.get(other);
-    if (peer === undefined || other === node || peer.process.isPaused) return false;
+    if (peer === undefined || other === node || peer.process.isPaused) {
+      return false;
+    }
     return known.has(other) && peer.known.has(node) && this.streams.isReachable(other, node);
   }
 
-  /** Returns the peers' current vitals directly. Simulating each heartbeat would cost too many events. */
+  /**
+   * Returns the peers' current vitals directly. Simulating each heartbeat would cost too many
+   * events.
+   */
   #vitalsFor(socket: Socket | undefined): ReadonlyMap<string, PeerVitals> {
     const vitals = new Map<string, PeerVitals>();
     for (const other of socket?.known ?? []) {
-      if (!this.#hears(socket!, other)) continue;
-      const { clock, machineClock, isConfirmed, freeBytes, reach, pace } = this.#sockets.get(other)!.say();
-      const heard = { heardAt: socket!.process.now, isCallable: !this.closedPorts.has(other), reach, pace };
+      if (!this.#hears(socket!, other)) {
+        continue;
+      }
+      const { clock, machineClock, isConfirmed, freeBytes, reach, pace } = this.#sockets
+        .get(other)!
+        .say();
+      const heard = {
+        heardAt: socket!.process.now,
+        isCallable: !this.closedPorts.has(other),
+        reach,
+        pace,
+      };
       vitals.set(other, { clock, machineClock, isConfirmed, freeBytes, ...heard });
     }
     return vitals;
@@ -169,7 +217,9 @@ export class ModelPeerNetwork {
     socket.known = known;
     for (const other of added) {
       const arrived = () => {
-        if (this.#sockets.has(other)) socket.process.when(() => socket.end.connected(other));
+        if (this.#sockets.has(other)) {
+          socket.process.when(() => socket.end.connected(other));
+        }
       };
       this.streams.carry(other, socket.node, arrived, () => {});
     }
@@ -185,7 +235,12 @@ export class ModelPeerNetwork {
         () => {},
       );
     });
-    return this.#exchange(caller, to, (end) => end.answer(caller.node, call, atCallee.signal), atCallee);
+    return this.#exchange(
+      caller,
+      to,
+      (end) => end.answer(caller.node, call, atCallee.signal),
+      atCallee,
+    );
   }
 
   async *#snapshot(caller: Caller, from: string, partition: number): AsyncGenerator<SnapshotChunk> {
@@ -202,9 +257,13 @@ export class ModelPeerNetwork {
           throw new PeerUnreachable(from, true);
         }
         // A restarted sender does not know this snapshot.
-        if (this.#sockets.get(from) !== sender) throw new PeerUnreachable(from, true);
+        if (this.#sockets.get(from) !== sender) {
+          throw new PeerUnreachable(from, true);
+        }
         const result = await this.#exchange(caller, from, next);
-        if (result.done) return;
+        if (result.done) {
+          return;
+        }
         yield result.value;
       }
     } finally {
@@ -224,20 +283,33 @@ export class ModelPeerNetwork {
     return new Promise((resolve, reject) => {
       let isOver = false;
       const settle = (settlement: () => void) => {
-        if (!isOver) process.when(settlement);
+        if (!isOver) {
+          process.when(settlement);
+        }
         isOver = true;
       };
       const fail = (wasHeard: boolean) => {
         this.#count(wasHeard ? 'call without an answer' : 'call to nobody');
-        process.plan(this.#unreachableMs(), () => settle(() => reject(new PeerUnreachable(to, wasHeard))));
+        process.plan(this.#unreachableMs(), () =>
+          settle(() => reject(new PeerUnreachable(to, wasHeard))),
+        );
       };
       const gone = () => fail(true);
       const socket = this.#sockets.get(to);
-      if (this.closedPorts.has(to)) return fail(false);
-      if (socket === undefined || socket.history() !== history() || !this.streams.isReachable(node, to))
+      if (this.closedPorts.has(to)) {
         return fail(false);
+      }
+      if (
+        socket === undefined ||
+        socket.history() !== history() ||
+        !this.streams.isReachable(node, to)
+      ) {
+        return fail(false);
+      }
       const answer = (settlement: () => void) => {
-        if (!socket.asked.delete(controller) || socket.process.isDead) return;
+        if (!socket.asked.delete(controller) || socket.process.isDead) {
+          return;
+        }
         this.streams.carry(to, node, () => settle(settlement), gone);
       };
       const asked = () => {
@@ -267,5 +339,7 @@ function copyOfError(error: unknown): Error {
       ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
     });
   }
-  return new BrokerError('internal', { detail: String(error instanceof Error ? (error.stack ?? error) : error) });
+  return new BrokerError('internal', {
+    detail: String(error instanceof Error ? (error.stack ?? error) : error),
+  });
 }

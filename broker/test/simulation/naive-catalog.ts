@@ -24,7 +24,10 @@ export interface NaiveDefinition {
   readonly definedAt: number;
 }
 
-/** A simple model of the catalog: the queues, topics and subscriptions that exist. It imports nothing from core. */
+/**
+ * A simple model of the catalog: the queues, topics and subscriptions that exist. It imports
+ * nothing from core.
+ */
 export class NaiveCatalog {
   readonly #standing = new Map<string, NaiveDefinition>();
   /** Ids of queues that were removed because they were empty. */
@@ -32,10 +35,15 @@ export class NaiveCatalog {
 
   applyBytes(offset: number, bytes: Uint8Array): void {
     const { groupDefined, groupRemoved, topicDefined, topicRemoved } = Entry.decode(bytes);
-    if (groupDefined) this.#defineGroup(offset, groupDefined);
-    else if (topicDefined) this.#defineTopic(offset, topicDefined);
-    else if (groupRemoved) this.#removeGroup(groupRemoved);
-    else if (topicRemoved) this.#removeTopic(topicRemoved.id ?? 0);
+    if (groupDefined) {
+      this.#defineGroup(offset, groupDefined);
+    } else if (topicDefined) {
+      this.#defineTopic(offset, topicDefined);
+    } else if (groupRemoved) {
+      this.#removeGroup(groupRemoved);
+    } else if (topicRemoved) {
+      this.#removeTopic(topicRemoved.id ?? 0);
+    }
   }
 
   get definitions(): NaiveDefinition[] {
@@ -53,18 +61,28 @@ export class NaiveCatalog {
 
   /** Returns the partitions that must hold a definition, out of `count`. */
   placesOf({ kind, name, filter, partitions }: NaiveDefinition, count: number): number[] {
-    if (kind === 'queue') return [partitionOfQueue(name, count)];
-    if (kind === 'topic') return partitionsOfTopic(name, partitions, count);
+    if (kind === 'queue') {
+      return [partitionOfQueue(name, count)];
+    }
+    if (kind === 'topic') {
+      return partitionsOfTopic(name, partitions, count);
+    }
     const [first] = filter.split('/');
-    if (isWildcard(first!)) return Array.from({ length: count }, (_, index) => index + 1);
+    if (isWildcard(first!)) {
+      return Array.from({ length: count }, (_, index) => index + 1);
+    }
     const topic = this.named('topic', first!);
     return topic === undefined ? [] : partitionsOfTopic(topic.name, topic.partitions, count);
   }
 
   /** Describes the offset and time from which this partition fills a new subscription. */
   fillOf({ start }: NaiveDefinition, partition: number): string {
-    if (start === undefined) return 'nothing';
-    if (start.earliest || start.time > 0) return `0 ${start.time}`;
+    if (start === undefined) {
+      return 'nothing';
+    }
+    if (start.earliest || start.time > 0) {
+      return `0 ${start.time}`;
+    }
     const offset = start.offsets.get(partition);
     return offset === undefined ? 'nothing' : `${offset} 0`;
   }
@@ -76,12 +94,18 @@ export class NaiveCatalog {
     if (id) {
       const known = this.named(kind, name ?? '');
       const isAsKnown = !ifDefinedAt || ifDefinedAt === known?.definedAt;
-      if (known?.id === id && isAsKnown) this.#stand({ ...known, isPrivate: access.isPrivate, definedAt: offset });
+      if (known?.id === id && isAsKnown) {
+        this.#stand({ ...known, isPrivate: access.isPrivate, definedAt: offset });
+      }
       return;
     }
-    if (this.named(kind, name ?? '') !== undefined) return;
+    if (this.named(kind, name ?? '') !== undefined) {
+      return;
+    }
     const [first] = (filter ?? '').split('/');
-    if (filter && !isWildcard(first!) && this.named('topic', first!) === undefined) return;
+    if (filter && !isWildcard(first!) && this.named('topic', first!) === undefined) {
+      return;
+    }
     this.#stand({
       kind,
       id: offset,
@@ -96,7 +120,9 @@ export class NaiveCatalog {
 
   #defineTopic(offset: number, defined: NonNullable<IEntry['topicDefined']>): void {
     const { id, name, partitions } = defined;
-    if (id || this.named('topic', name ?? '') !== undefined) return;
+    if (id || this.named('topic', name ?? '') !== undefined) {
+      return;
+    }
     this.#stand({
       kind: 'topic',
       id: offset,
@@ -111,18 +137,28 @@ export class NaiveCatalog {
 
   #removeGroup({ id, ifDefinedAt }: NonNullable<IEntry['groupRemoved']>): void {
     const known = this.definitions.find((one) => one.id === id);
-    if (known === undefined || (ifDefinedAt && ifDefinedAt !== known.definedAt)) return;
-    if (ifDefinedAt) this.removedAsEmpty.add(known.id);
+    if (known === undefined || (ifDefinedAt && ifDefinedAt !== known.definedAt)) {
+      return;
+    }
+    if (ifDefinedAt) {
+      this.removedAsEmpty.add(known.id);
+    }
     this.#remove(known.id);
   }
 
   #removeTopic(id: number): void {
     const topic = this.definitions.find((one) => one.id === id);
-    if (topic !== undefined && this.readersOf(topic.name).length === 0) this.#remove(id);
+    if (topic !== undefined && this.readersOf(topic.name).length === 0) {
+      this.#remove(id);
+    }
   }
 
   #remove(id: number): void {
-    for (const [key, definition] of this.#standing) if (definition.id === id) this.#standing.delete(key);
+    for (const [key, definition] of this.#standing) {
+      if (definition.id === id) {
+        this.#standing.delete(key);
+      }
+    }
   }
 
   #stand(definition: NaiveDefinition): void {
@@ -138,8 +174,14 @@ function isWildcard(level: string): boolean {
   return level === '*' || level === '+' || level === '#';
 }
 
-function startOf({ earliest, time, offsets }: NonNullable<NonNullable<IEntry['groupDefined']>['start']>): NaiveStart {
+function startOf({
+  earliest,
+  time,
+  offsets,
+}: NonNullable<NonNullable<IEntry['groupDefined']>['start']>): NaiveStart {
   const pairs = new Map<number, number>();
-  for (let index = 0; index < (offsets ?? []).length; index += 2) pairs.set(offsets![index]!, offsets![index + 1]!);
+  for (let index = 0; index < (offsets ?? []).length; index += 2) {
+    pairs.set(offsets![index]!, offsets![index + 1]!);
+  }
   return { earliest: earliest ?? false, time: time ?? 0, offsets: pairs };
 }

@@ -12,7 +12,9 @@ test('literals match themselves, * and + exactly one level, # any number of them
     ['#', 'orders/new'],
     ['#/*', 'orders'],
   ] as const;
-  for (const [filter, address] of matches) assert.ok(matchesNaively(filter, address), `${filter} and ${address}`);
+  for (const [filter, address] of matches) {
+    assert.ok(matchesNaively(filter, address), `${filter} and ${address}`);
+  }
   const others = [
     ['orders', 'orders/new'],
     ['orders/*', 'orders'],
@@ -21,7 +23,9 @@ test('literals match themselves, * and + exactly one level, # any number of them
     ['#/urgent', 'orders/new'],
     ['#/*/*', 'orders'],
   ] as const;
-  for (const [filter, address] of others) assert.not.ok(matchesNaively(filter, address), `${filter} and ${address}`);
+  for (const [filter, address] of others) {
+    assert.not.ok(matchesNaively(filter, address), `${filter} and ${address}`);
+  }
 });
 
 test.run();

@@ -37,22 +37,31 @@ type Settled = NonNullable<IEntry['settled']>;
 type Returned = NonNullable<IEntry['returned']>;
 
 /**
- * A simple model of a data partition, the reference for the broker's core. It imports nothing from core. It refuses
- * every entry that a correct leader could not have written.
+ * A simple model of a data partition, the reference for the broker's core. It imports nothing from
+ * core. It refuses every entry that a correct leader could not have written.
  */
 
 export class NaivePartition {
-  /** The number of entries about packed dedup ids. They change nothing here: each id counts for its whole window. */
+  /**
+   * The number of entries about packed dedup ids. They change nothing here: each id counts for its
+   * whole window.
+   */
   dedupEntries = 0;
   readonly queues = new Map<number, NaiveQueue>();
   readonly inboxes = new NaiveInboxes();
   readonly schedules = new NaiveSchedules();
   readonly #sequences = new Set<string>();
-  readonly #byOffset = new Map<number, { readonly queue: NaiveQueue; readonly message: NaiveMessage }>();
+  readonly #byOffset = new Map<
+    number,
+    { readonly queue: NaiveQueue; readonly message: NaiveMessage }
+  >();
   readonly #topics: NaiveTopics;
   /** Largest difference between the clocks of two leaders. */
   readonly #skewMs: number;
-  /** The latest time that a right clock shows. It is known only if a wrong clock may have dated the entry. */
+  /**
+   * The latest time that a right clock shows. It is known only if a wrong clock may have dated the
+   * entry.
+   */
   #rightTime = Number.POSITIVE_INFINITY;
   #end = 0;
   #trimmed = 0;
@@ -84,7 +93,10 @@ export class NaivePartition {
     return this.#topics.publishedAt(offset);
   }
 
-  /** Applies an entry. With `rightTime`, a message must neither expire nor come due before that time. */
+  /**
+   * Applies an entry. With `rightTime`, a message must neither expire nor come due before that
+   * time.
+   */
   applyBytes(offset: number, bytes: Uint8Array, rightTime = Number.POSITIVE_INFINITY): void {
     this.#rightTime = rightTime;
     this.apply(offset, Entry.decode(bytes));
@@ -93,8 +105,13 @@ export class NaivePartition {
   apply(offset: number, entry: IEntry): void {
     must(offset === this.#end, `entry ${offset} follows entry ${this.#end - 1}`);
     this.#end = offset + 1;
-    if (entry.message) this.#accept(offset, entry, entry.message);
-    else if (!this.#applyToGroup(entry) && !this.#applyToTopic(offset, entry) && !this.#applyToPartition(entry)) {
+    if (entry.message) {
+      this.#accept(offset, entry, entry.message);
+    } else if (
+      !this.#applyToGroup(entry) &&
+      !this.#applyToTopic(offset, entry) &&
+      !this.#applyToPartition(entry)
+    ) {
       must(
         this.schedules.apply(entry) || this.inboxes.apply(entry),
         `entry ${offset} is of no kind that a data partition has`,
@@ -104,27 +121,44 @@ export class NaivePartition {
 
   #applyToGroup(entry: IEntry): boolean {
     const { settled, returned, due, redriven, purged } = entry;
-    if (settled) this.#settle(settled, Math.min(entry.timestamp ?? 0, this.#rightTime));
-    else if (returned) this.#giveBack(returned);
-    else if (due) this.#due(due.group ?? 0, due.offsets ?? [], entry.timestamp ?? 0, Boolean(due.by));
-    else if (redriven) this.#redrive(redriven, entry.timestamp ?? 0);
-    else if (purged) this.#purge(purged.group ?? 0, purged.scope ?? PurgeScope.PURGE_UNSPECIFIED);
-    else return this.#applySeek(entry) || this.#applyPostponing(entry);
+    if (settled) {
+      this.#settle(settled, Math.min(entry.timestamp ?? 0, this.#rightTime));
+    } else if (returned) {
+      this.#giveBack(returned);
+    } else if (due) {
+      this.#due(due.group ?? 0, due.offsets ?? [], entry.timestamp ?? 0, Boolean(due.by));
+    } else if (redriven) {
+      this.#redrive(redriven, entry.timestamp ?? 0);
+    } else if (purged) {
+      this.#purge(purged.group ?? 0, purged.scope ?? PurgeScope.PURGE_UNSPECIFIED);
+    } else {
+      return this.#applySeek(entry) || this.#applyPostponing(entry);
+    }
     return true;
   }
 
   #applyPostponing({ postponeRule, postponed, timestamp }: IEntry): boolean {
-    if (postponeRule) setPostponeRule(this.#live(postponeRule.group ?? 0), postponeRule);
-    else if (postponed) postpone(this.#live(postponed.group ?? 0), postponed, timestamp ?? 0);
-    else return false;
+    if (postponeRule) {
+      setPostponeRule(this.#live(postponeRule.group ?? 0), postponeRule);
+    } else if (postponed) {
+      postpone(this.#live(postponed.group ?? 0), postponed, timestamp ?? 0);
+    } else {
+      return false;
+    }
     return true;
   }
 
   #leave({ group, isFirst, leases }: NonNullable<IEntry['leases']>): void {
     const { left } = this.#live(group ?? 0);
-    if (isFirst) left.clear();
+    if (isFirst) {
+      left.clear();
+    }
     for (const { offset, attempt, leaderEpoch, deadline } of leases ?? []) {
-      left.set(offset ?? 0, { attempt: attempt ?? 0, leaderEpoch: leaderEpoch ?? 0, deadline: deadline ?? 0 });
+      left.set(offset ?? 0, {
+        attempt: attempt ?? 0,
+        leaderEpoch: leaderEpoch ?? 0,
+        deadline: deadline ?? 0,
+      });
     }
   }
 
@@ -138,50 +172,88 @@ export class NaivePartition {
 
   #applySeek({ seekBegun, sought, timestamp }: IEntry): boolean {
     const now = timestamp ?? 0;
-    if (seekBegun) beginSeek(this.#live(seekBegun.group ?? 0), this.#end - 1, seekBegun, now);
-    else if (sought) applySought(this.#live(sought.group ?? 0), sought, this.#topics.kept, now);
-    else return false;
+    if (seekBegun) {
+      beginSeek(this.#live(seekBegun.group ?? 0), this.#end - 1, seekBegun, now);
+    } else if (sought) {
+      applySought(this.#live(sought.group ?? 0), sought, this.#topics.kept, now);
+    } else {
+      return false;
+    }
     return true;
   }
 
-  #applyToTopic(offset: number, { topicDefined, topicRemoved, topicTrimmed, filled, timestamp }: IEntry): boolean {
-    if (topicDefined) this.#topics.define(topicDefined);
-    else if (topicRemoved) this.#topics.remove(topicRemoved.id ?? 0);
-    else if (topicTrimmed) this.#topics.trim(topicTrimmed, timestamp ?? 0);
-    else if (filled) this.#fill(offset, filled, timestamp ?? 0);
-    else return false;
+  #applyToTopic(
+    offset: number,
+    { topicDefined, topicRemoved, topicTrimmed, filled, timestamp }: IEntry,
+  ): boolean {
+    if (topicDefined) {
+      this.#topics.define(topicDefined);
+    } else if (topicRemoved) {
+      this.#topics.remove(topicRemoved.id ?? 0);
+    } else if (topicTrimmed) {
+      this.#topics.trim(topicTrimmed, timestamp ?? 0);
+    } else if (filled) {
+      this.#fill(offset, filled, timestamp ?? 0);
+    } else {
+      return false;
+    }
     return true;
   }
 
   #applyToPartition(entry: IEntry): boolean {
     const { groupDefined, groupSealed, groupRemoved, trimmed, leases, epochStart } = entry;
-    if (groupDefined) this.#define(groupDefined);
-    else if (groupSealed) this.#seal(groupSealed);
-    else if (leases) this.#leave(leases);
-    else if (epochStart) this.#adopt();
-    else if (groupRemoved) this.#remove(groupRemoved.id ?? 0);
-    else if (trimmed) this.#trim(trimmed.below ?? 0);
-    else if (entry.dedupRule) this.dedupEntries += 1;
-    else return Boolean(entry.movedAgain ?? entry.leaderConfirmed);
+    if (groupDefined) {
+      this.#define(groupDefined);
+    } else if (groupSealed) {
+      this.#seal(groupSealed);
+    } else if (leases) {
+      this.#leave(leases);
+    } else if (epochStart) {
+      this.#adopt();
+    } else if (groupRemoved) {
+      this.#remove(groupRemoved.id ?? 0);
+    } else if (trimmed) {
+      this.#trim(trimmed.below ?? 0);
+    } else if (entry.dedupRule) {
+      this.dedupEntries += 1;
+    } else {
+      return Boolean(entry.movedAgain ?? entry.leaderConfirmed);
+    }
     return true;
   }
 
-  messageAt(offset: number): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
+  messageAt(
+    offset: number,
+  ): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
     return this.#byOffset.get(offset);
   }
 
-  /** Finds the message in a subscription with this name. Prefers the existing subscription to a deleted one. */
-  matchAt(name: string, offset: number): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
+  /**
+   * Finds the message in a subscription with this name. Prefers the existing subscription to a
+   * deleted one.
+   */
+  matchAt(
+    name: string,
+    offset: number,
+  ): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
     let last: { queue: NaiveQueue; message: NaiveMessage } | undefined;
     for (const queue of this.queues.values()) {
-      const message = queue.filter !== '' && queue.name === name && queue.messages.find((one) => one.offset === offset);
-      if (message && (last === undefined || !queue.isRemoved)) last = { queue, message };
+      const message =
+        queue.filter !== '' &&
+        queue.name === name &&
+        queue.messages.find((one) => one.offset === offset);
+      if (message && (last === undefined || !queue.isRemoved)) {
+        last = { queue, message };
+      }
     }
     return last;
   }
 
   /** Finds the message in the group with this id. */
-  matchOf(group: number, offset: number): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
+  matchOf(
+    group: number,
+    offset: number,
+  ): { readonly queue: NaiveQueue; readonly message: NaiveMessage } | undefined {
     const queue = this.queues.get(group);
     const message = queue?.messages.find((one) => one.offset === offset);
     return queue && message && { queue, message };
@@ -190,27 +262,41 @@ export class NaivePartition {
   #accept(offset: number, entry: IEntry, message: NonNullable<IEntry['message']>): void {
     if (message.producer) {
       const identity = `${message.oneShot ? 'key' : 'producer'} ${message.producer} ${message.sequence ?? 0}`;
-      must(!this.#sequences.has(identity), `${identity} is in the log twice, the second time at ${offset}`);
+      must(
+        !this.#sequences.has(identity),
+        `${identity} is in the log twice, the second time at ${offset}`,
+      );
       this.#sequences.add(identity);
     }
     const dueAt = message.dueAt ?? 0;
     must(!message.expiresAt || message.expiresAt > dueAt, `${offset} expires before it is due`);
-    if (message.address) this.#publish(offset, entry, message);
-    else this.#enqueue(offset, entry, message);
+    if (message.address) {
+      this.#publish(offset, entry, message);
+    } else {
+      this.#enqueue(offset, entry, message);
+    }
   }
 
   #enqueue(offset: number, entry: IEntry, message: NonNullable<IEntry['message']>): void {
     const queue = this.#live(message.stream ?? 0);
     must(queue.filter === '', `${offset} is for ${queue.name}, which is a subscription`);
-    must(queue.sealedFor === 0, `${offset} is taken by queue ${queue.id}, which is being deleted because it was empty`);
+    must(
+      queue.sealedFor === 0,
+      `${offset} is taken by queue ${queue.id}, which is being deleted because it was empty`,
+    );
     const dedupId = message.dedupId ?? '';
-    const other = dedupId === '' ? undefined : queue.messages.findLast((one) => one.dedupId === dedupId);
+    const other =
+      dedupId === '' ? undefined : queue.messages.findLast((one) => one.dedupId === dedupId);
     const sentAt = entry.timestamp ?? 0;
     must(
-      !other || queue.hasUniqueIds || other.publishedAt + queue.leastWindow <= sentAt + this.#skewMs,
+      !other ||
+        queue.hasUniqueIds ||
+        other.publishedAt + queue.leastWindow <= sentAt + this.#skewMs,
       `${offset} repeats the dedup id of ${other?.offset}`,
     );
-    if (message.run) this.schedules.sent(message.run, queue.name, sentAt);
+    if (message.run) {
+      this.schedules.sent(message.run, queue.name, sentAt);
+    }
     const unique = meetHolders(queue, offset, message, sentAt);
     const size = sizeOf(message);
     const held = liveIn(queue);
@@ -227,7 +313,9 @@ export class NaivePartition {
       dueAt: message.dueAt ?? 0,
       expiresAt: message.expiresAt ?? 0,
     });
-    if (queue.hasUniqueIds) accepted.unique = unique;
+    if (queue.hasUniqueIds) {
+      accepted.unique = unique;
+    }
     this.#byOffset.set(offset, { queue, message: accepted });
   }
 
@@ -255,25 +343,38 @@ export class NaivePartition {
     this.inboxes.publish(published, message);
     for (const queue of this.queues.values()) {
       const isReader = queue.filter !== '' && !queue.isRemoved && queue.filling === undefined;
-      if (isReader && reachesNaively(queue.filter, published)) accept(queue, published);
+      if (isReader && reachesNaively(queue.filter, published)) {
+        accept(queue, published);
+      }
     }
   }
 
   /** Applies one slice of a fill. It must name exactly the retained messages that match. */
-  #fill(offset: number, { group, messages, until, done }: NonNullable<IEntry['filled']>, now: number): void {
+  #fill(
+    offset: number,
+    { group, messages, until, done }: NonNullable<IEntry['filled']>,
+    now: number,
+  ): void {
     const queue = this.#live(group ?? 0);
     const { filling } = queue;
     must(filling !== undefined, `subscription ${queue.name} is filled already`);
     const end = until ?? 0;
-    must(end >= filling.from && (done ? end === offset : end < offset), `a slice at ${offset} reaches to ${end}`);
+    must(
+      end >= filling.from && (done ? end === offset : end < offset),
+      `a slice at ${offset} reaches to ${end}`,
+    );
     const expected = this.#topics.kept.filter((one) => {
-      const isInSlice = one.offset >= filling.from && one.offset < end && one.publishedAt >= filling.time;
+      const isInSlice =
+        one.offset >= filling.from && one.offset < end && one.publishedAt >= filling.time;
       return isInSlice && reachesNaively(queue.filter, one);
     });
     const offsets = (messages ?? []).map((one) => one.offset ?? 0);
-    for (const one of expected)
+    for (const one of expected) {
       must(offsets.includes(one.offset), `${queue.name} is not given ${one.offset}`, 'missed');
-    for (const [index, one] of (messages ?? []).entries()) acceptFilled(queue, expected[index], one, now);
+    }
+    for (const [index, one] of (messages ?? []).entries()) {
+      acceptFilled(queue, expected[index], one, now);
+    }
     queue.filling = done ? undefined : { ...filling, from: end };
   }
 
@@ -282,38 +383,62 @@ export class NaivePartition {
     const inOrder = inIntervals(queue, settled.intervals ?? []);
     const exceptions = (settled.exceptions ?? []).map((offset) => exceptionAt(queue, offset));
     const all = [...inOrder, ...exceptions];
-    must(new Set(all).size === all.length && all.length > 0, 'a settling entry names a message twice, or none');
+    must(
+      new Set(all).size === all.length && all.length > 0,
+      'a settling entry names a message twice, or none',
+    );
     mustBeSaid(all, settled.count ?? 0, settled.bytes ?? 0);
     const outcome = settled.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
-    if (outcome === Outcome.DROPPED_OVERFLOW) mustBeTooMuch(queue, all);
+    if (outcome === Outcome.DROPPED_OVERFLOW) {
+      mustBeTooMuch(queue, all);
+    }
     must(
       !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),
       `${queue.name} acks a blocked message`,
     );
-    if (outcome === Outcome.DEAD) this.#bury(queue, settled, all, now);
-    else this.#endAll(queue, all, outcome, now);
+    if (outcome === Outcome.DEAD) {
+      this.#bury(queue, settled, all, now);
+    } else {
+      this.#endAll(queue, all, outcome, now);
+    }
   }
 
   #endAll(queue: NaiveQueue, all: readonly NaiveMessage[], outcome: number, now: number): void {
-    if (outcome === Outcome.DROPPED_CANCELLED && queue.hasUniqueIds) noteReplaced(queue, all, now);
-    if (outcome === Outcome.EXPIRED) for (const message of all) mustHaveExpired(queue, message, now, false);
-    for (const message of all) end(message, outcome);
+    if (outcome === Outcome.DROPPED_CANCELLED && queue.hasUniqueIds) {
+      noteReplaced(queue, all, now);
+    }
+    if (outcome === Outcome.EXPIRED) {
+      for (const message of all) {
+        mustHaveExpired(queue, message, now, false);
+      }
+    }
+    for (const message of all) {
+      end(message, outcome);
+    }
   }
 
   #bury(queue: NaiveQueue, settled: Settled, all: readonly NaiveMessage[], now: number): void {
     const letters = settled.dead ?? [];
     const offsets = letters.map(({ offset }) => offset ?? 0);
     must(isAscending(offsets), 'dead letters ascend');
-    must(offsets.length === all.length, `${all.length} messages die and ${offsets.length} dead letters say why`);
+    must(
+      offsets.length === all.length,
+      `${all.length} messages die and ${offsets.length} dead letters say why`,
+    );
     for (const letter of letters) {
       const message = all.find(({ offset }) => offset === letter.offset);
       must(message !== undefined, `the dead letter ${letter.offset} is none of those that die`);
       must(message.state !== 'dead', `${message.offset} of queue ${queue.id} dies twice`);
       must(message.size === letter.size, `the dead letter ${letter.offset} has the wrong size`);
       const isExpired = letter.reason === 'expired';
-      if (isExpired) mustHaveExpired(queue, message, now, true);
+      if (isExpired) {
+        mustHaveExpired(queue, message, now, true);
+      }
       const attempts = message.attempts + (isExpired ? 0 : 1);
-      must((letter.attempts ?? 0) === attempts, `the dead letter ${letter.offset} has the wrong attempts`);
+      must(
+        (letter.attempts ?? 0) === attempts,
+        `the dead letter ${letter.offset} has the wrong attempts`,
+      );
       const reasons = ['rejected', 'attempts_exhausted', 'expired'];
       must(reasons.includes(letter.reason ?? ''), `a reason ${letter.reason}`);
       if (letter.reason === 'attempts_exhausted') {
@@ -335,7 +460,9 @@ export class NaivePartition {
     const named = new Set(messages.map(({ offset }) => offset ?? 0));
     must(isAscending([...named]) && named.size === messages.length, 'returned messages ascend');
     must(messages.length > 0, 'an entry gives back nothing');
-    for (const { offset } of inOrder) must(named.has(offset), `${offset} leaves the order and is not named`);
+    for (const { offset } of inOrder) {
+      must(named.has(offset), `${offset} leaves the order and is not named`);
+    }
     for (const one of messages) {
       const message = find(queue, one.offset ?? 0);
       const isResumed = one.reason === 'resumed';
@@ -343,10 +470,16 @@ export class NaivePartition {
         isResumed ? isLive(message) : message.state === 'waiting',
         `${message.offset} is given back and is ${message.state}`,
       );
-      must(message.isException || inOrder.includes(message), `${message.offset} is given back without its interval`);
+      must(
+        message.isException || inOrder.includes(message),
+        `${message.offset} is given back without its interval`,
+      );
       must(one.size === message.size, `${message.offset} is given back with the wrong size`);
       const attempts = message.attempts + 1 - 2 * Number(isResumed);
-      must(one.attempts === attempts, `${message.offset} is given back with ${one.attempts} attempts`);
+      must(
+        one.attempts === attempts,
+        `${message.offset} is given back with ${one.attempts} attempts`,
+      );
       must(!isBlocked(queue, message), `${message.offset} is given back while its key is blocked`);
       const allowed = message.maxAttempts || queue.mostAttempts;
       must(one.attempts < allowed, `${message.offset} is given back after its last attempt`);
@@ -366,7 +499,9 @@ export class NaivePartition {
       const message = find(queue, offset);
       must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
       must(!isBehind(queue, message), `${offset} comes due while an earlier message holds its id`);
-      if (isEarly && !message.hasFailed && !message.isPostponed) message.wasHurried = true;
+      if (isEarly && !message.hasFailed && !message.isPostponed) {
+        message.wasHurried = true;
+      }
       // A postponement ends early for a message that would expire behind it.
       const freesKey = message.isPostponed && queue.isOrdered && message.key !== '';
       message.isPostponed = false;
@@ -400,7 +535,9 @@ export class NaivePartition {
       message.joined = ++queue.joins;
       message.reason = '';
     }
-    for (const job of redriven.jobs ?? []) regainId(queue, find(queue, job.offset ?? 0), job.dedupId ?? '');
+    for (const job of redriven.jobs ?? []) {
+      regainId(queue, find(queue, job.offset ?? 0), job.dedupId ?? '');
+    }
   }
 
   #purge(group: number, scope: number): void {
@@ -408,10 +545,15 @@ export class NaivePartition {
     must(scope >= PurgeScope.PURGE_WAITING && scope <= PurgeScope.PURGE_ALL, `a purge of ${scope}`);
     for (const message of queue.messages) {
       const isWaiting = isLive(message);
-      if (scope !== PurgeScope.PURGE_DEAD && isWaiting) end(message, Outcome.DROPPED_PURGED);
-      else if (scope !== PurgeScope.PURGE_WAITING && message.state === 'dead') end(message, Outcome.DROPPED_PURGED);
+      if (scope !== PurgeScope.PURGE_DEAD && isWaiting) {
+        end(message, Outcome.DROPPED_PURGED);
+      } else if (scope !== PurgeScope.PURGE_WAITING && message.state === 'dead') {
+        end(message, Outcome.DROPPED_PURGED);
+      }
     }
-    if (scope !== PurgeScope.PURGE_DEAD) queue.seek = undefined;
+    if (scope !== PurgeScope.PURGE_DEAD) {
+      queue.seek = undefined;
+    }
   }
 
   #define(defined: NonNullable<IEntry['groupDefined']>): void {
@@ -428,7 +570,9 @@ export class NaivePartition {
     must(!known.isRemoved, `queue ${id} is defined again after its removal`);
     must(definedAt >= known.definedAt, `queue ${id} falls back to the definition of ${definedAt}`);
     known.definedAt = definedAt;
-    if (definedAt > known.sealedFor) known.sealedFor = 0;
+    if (definedAt > known.sealedFor) {
+      known.sealedFor = 0;
+    }
     known.isPaused = defined.options?.paused ?? false;
     known.isThrottled ||= Boolean(defined.options?.rate || defined.options?.maxLeased);
     known.mostLeaseMs = Math.max(known.mostLeaseMs, defined.options?.leaseMs ?? 0);
@@ -451,26 +595,39 @@ export class NaivePartition {
     queue.isRemoved = true;
     const held = queue.messages.filter(isHeld);
     queue.heldAtRemoval = held.length;
-    for (const message of held) end(message, Outcome.DROPPED_DELETED);
+    for (const message of held) {
+      end(message, Outcome.DROPPED_DELETED);
+    }
   }
 
-  /** Seals a queue for deletion. A newer definition voids the seal, whether it comes before or after. */
+  /**
+   * Seals a queue for deletion. A newer definition voids the seal, whether it comes before or
+   * after.
+   */
   #seal({ group, definedAt }: NonNullable<IEntry['groupSealed']>): void {
     const queue = this.#live(group ?? 0);
     must(queue.filter === '', `subscription ${queue.name} is sealed`);
     must(!queue.messages.some(isHeld), `queue ${queue.id} is sealed and not empty`);
     const sealedFor = definedAt ?? 0;
-    if (sealedFor >= queue.definedAt) queue.sealedFor = Math.max(queue.sealedFor, sealedFor);
+    if (sealedFor >= queue.definedAt) {
+      queue.sealedFor = Math.max(queue.sealedFor, sealedFor);
+    }
   }
 
   #trim(below: number): void {
-    must(below >= this.#trimmed && below <= this.#end, `history is trimmed below ${below} after ${this.#trimmed}`);
+    must(
+      below >= this.#trimmed && below <= this.#end,
+      `history is trimmed below ${below} after ${this.#trimmed}`,
+    );
     this.#trimmed = below;
   }
 
   #live(id: number): NaiveQueue {
     const queue = this.queues.get(id);
-    must(queue !== undefined && !queue.isRemoved, `an entry about queue ${id}, which is not in this partition`);
+    must(
+      queue !== undefined && !queue.isRemoved,
+      `an entry about queue ${id}, which is not in this partition`,
+    );
     return queue;
   }
 }

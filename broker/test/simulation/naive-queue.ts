@@ -18,7 +18,10 @@ export interface NaiveMessage {
   readonly payload: string;
   readonly publishedAt: number;
   state: NaiveState;
-  /** Whether the message left log order by being scheduled, returned or dead. It is then settled by its offset. */
+  /**
+   * Whether the message left log order by being scheduled, returned or dead. It is then settled by
+   * its offset.
+   */
   isException: boolean;
   attempts: number;
   dueAt: number;
@@ -36,7 +39,10 @@ export interface NaiveMessage {
   wasPostponed?: boolean;
   /** Whether a user made the message ready before its first due time. */
   wasHurried?: boolean;
-  /** In a queue with unique ids: the sender's numbering, and whether an earlier message held the id at its arrival. */
+  /**
+   * In a queue with unique ids: the sender's numbering, and whether an earlier message held the id
+   * at its arrival.
+   */
   unique?: { readonly producer: string; readonly sequence: number; readonly metHolder: boolean };
   /** The time of the entry that replaced the message. */
   replacedAt?: number;
@@ -47,7 +53,10 @@ export interface NaiveMessage {
   readonly priority: number;
   /** The message's own attempt limit; 0 for none. */
   readonly maxAttempts: number;
-  /** Counts up in the order in which messages join their key. Infinity until a delayed message is due. */
+  /**
+   * Counts up in the order in which messages join their key. Infinity until a delayed message is
+   * due.
+   */
   joined: number;
   readonly wasDelayed: boolean;
   /** The reason why the message is dead or dropped. */
@@ -86,7 +95,9 @@ export interface NaiveQueue {
   readonly fill: string;
   isPaused: boolean;
   /** The rule of postponement. Its search is one word. */
-  postponeRule?: { readonly word: string; readonly hasRate: boolean; readonly until: number } | undefined;
+  postponeRule?:
+    | { readonly word: string; readonly hasRate: boolean; readonly until: number }
+    | undefined;
   readonly isOrdered: boolean;
   readonly isFair: boolean;
   /** Whether a dedup id is held until its message ends. */
@@ -109,8 +120,8 @@ export interface NaiveQueue {
   leastWindow: number;
   mostWindow: number;
   /**
-   * Lowest and highest size limit among the group's definitions; Infinity for none. The highest applies only if all of
-   * them refuse at the limit.
+   * Lowest and highest size limit among the group's definitions; Infinity for none. The highest
+   * applies only if all of them refuse at the limit.
    */
   readonly least: NaiveAmount;
   readonly most: NaiveAmount;
@@ -122,7 +133,9 @@ export interface NaiveQueue {
   definedAt: number;
   /** The size limit of the newest definition. */
   limit: NaiveAmount;
-  /** All accepted messages, by offset. A message that a seek redelivered appears in its newest form. */
+  /**
+   * All accepted messages, by offset. A message that a seek redelivered appears in its newest form.
+   */
   readonly messages: NaiveMessage[];
   /** Ended messages that a seek redelivered. Each still counts separately. */
   readonly former: NaiveMessage[];
@@ -137,7 +150,9 @@ export interface NaiveQueue {
   moves: number;
   movedAt: number;
   movedTime: number;
-  /** Catalog offset of the definition for which the empty queue is sealed; 0 if it is not sealed. */
+  /**
+   * Catalog offset of the definition for which the empty queue is sealed; 0 if it is not sealed.
+   */
   sealedFor: number;
   isRemoved: boolean;
   /** Number of messages in the group when it was deleted. */
@@ -172,13 +187,18 @@ export const limitOf = (options: Options): NaiveAmount => ({
   bytes: options?.maxBytes || Number.POSITIVE_INFINITY,
 });
 
-export const refusesAbove = (options: Options): NaiveAmount => limitOf(options?.dropOldest ? {} : options);
+export const refusesAbove = (options: Options): NaiveAmount =>
+  limitOf(options?.dropOldest ? {} : options);
 
 /** Whether the group drops old messages at its limit. A subscription never refuses a publisher. */
 export const dropsOldest = (options: Options, filter: string): boolean =>
   filter === '' ? (options?.dropOldest ?? false) : Boolean(options?.maxLength || options?.maxBytes);
 
-export function lower(amount: NaiveAmount, other: NaiveAmount, choose: (a: number, b: number) => number): void {
+export function lower(
+  amount: NaiveAmount,
+  other: NaiveAmount,
+  choose: (a: number, b: number) => number,
+): void {
   amount.count = choose(amount.count, other.count);
   amount.bytes = choose(amount.bytes, other.bytes);
 }
@@ -188,10 +208,15 @@ export function liveIn({ messages }: NaiveQueue): NaiveAmount {
   return { count: live.length, bytes: live.reduce((sum, { size }) => sum + size, 0) };
 }
 
-/** Checks that no more messages are dropped than the limit requires. Dead letters have their own limit. */
+/**
+ * Checks that no more messages are dropped than the limit requires. Dead letters have their own
+ * limit.
+ */
 export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): void {
   const going = all.filter(({ state }) => state !== 'dead');
-  if (going.length === 0) return;
+  if (going.length === 0) {
+    return;
+  }
   must(queue.dropsOldest, `queue ${queue.id} drops what is too much and was never told to`);
   const { count, bytes } = liveIn(queue);
   const sizes = going.map(({ size }) => size);
@@ -202,7 +227,8 @@ export function mustBeTooMuch(queue: NaiveQueue, all: readonly NaiveMessage[]): 
   must(
     going.every(
       ({ offset, priority }) =>
-        offset !== queue.nextFrom - 1 || queue.messages.some((other) => isLive(other) && other.priority > priority),
+        offset !== queue.nextFrom - 1 ||
+        queue.messages.some((other) => isLive(other) && other.priority > priority),
     ),
     `queue ${queue.id} drops its newest message`,
   );
@@ -215,8 +241,20 @@ export function mustBeSaid(all: readonly NaiveMessage[], count: number, bytes: n
   must(bytes === found, `a settling entry says ${bytes} bytes of messages of ${found}`);
 }
 
-export function countsOf({ messages }: { readonly messages: readonly NaiveMessage[] }): NaiveCounts {
-  const counts = { accepted: 0, waiting: 0, scheduled: 0, dead: 0, acked: 0, expired: 0, dropped: 0 };
+export function countsOf({
+  messages,
+}: {
+  readonly messages: readonly NaiveMessage[];
+}): NaiveCounts {
+  const counts = {
+    accepted: 0,
+    waiting: 0,
+    scheduled: 0,
+    dead: 0,
+    acked: 0,
+    expired: 0,
+    dropped: 0,
+  };
   for (const { state } of messages) {
     counts.accepted += 1;
     counts[state] += 1;
@@ -224,19 +262,32 @@ export function countsOf({ messages }: { readonly messages: readonly NaiveMessag
   return counts;
 }
 
-/** Returns the time from which the message must not be delivered, by the most lenient definition. */
-export function deadlineOf(queue: NaiveQueue, { publishedAt, expiresAt, wasRedriven, ttlFrom }: NaiveMessage): number {
+/**
+ * Returns the time from which the message must not be delivered, by the most lenient definition.
+ */
+export function deadlineOf(
+  queue: NaiveQueue,
+  { publishedAt, expiresAt, wasRedriven, ttlFrom }: NaiveMessage,
+): number {
   const ofQueue = (ttlFrom ?? publishedAt) + queue.mostTtl;
-  if (expiresAt === 0) return ofQueue;
+  if (expiresAt === 0) {
+    return ofQueue;
+  }
   return wasRedriven ? expiresAt : Math.min(expiresAt, ofQueue);
 }
 
-export function mustHaveExpired(queue: NaiveQueue, message: NaiveMessage, now: number, isDead: boolean): void {
+export function mustHaveExpired(
+  queue: NaiveQueue,
+  message: NaiveMessage,
+  now: number,
+  isDead: boolean,
+): void {
   const { offset, publishedAt, expiresAt, wasRedriven, ttlFrom = publishedAt } = message;
   const own = expiresAt || Number.POSITIVE_INFINITY;
   const earliest = wasRedriven && expiresAt > 0 ? own : Math.min(own, ttlFrom + queue.leastTtl);
   // A new send expires a unique job that could only run too late.
-  const nextAttemptAt = queue.hasUniqueIds && message.state === 'scheduled' ? Math.max(now, message.dueAt) : now;
+  const nextAttemptAt =
+    queue.hasUniqueIds && message.state === 'scheduled' ? Math.max(now, message.dueAt) : now;
   must(nextAttemptAt >= earliest, `${offset} expires at ${now}, not at ${earliest}`, 'early');
   must(queue.deadOnExpiry.has(isDead), `${offset} of queue ${queue.id} expires the other way`);
 }
@@ -246,8 +297,9 @@ export function intervalsNeeded(queue: NaiveQueue): number {
   let count = 0;
   let gap: 'below' | 'closed' | 'open' = 'below';
   for (const message of queue.messages) {
-    if (message.state === 'waiting' && !message.isException) gap = 'closed';
-    else if (gap === 'closed') {
+    if (message.state === 'waiting' && !message.isException) {
+      gap = 'closed';
+    } else if (gap === 'closed') {
       gap = 'open';
       count += 1;
     }
@@ -256,14 +308,23 @@ export function intervalsNeeded(queue: NaiveQueue): number {
 }
 
 /**
- * Whether an earlier message of the same key has not ended. Undefined if the order is not specified: a seek has mixed
- * redelivered messages with delayed or redriven ones.
+ * Whether an earlier message of the same key has not ended. Undefined if the order is not
+ * specified: a seek has mixed redelivered messages with delayed or redriven ones.
  */
-export function isBlocked(queue: NaiveQueue, { key, offset, joined }: NaiveMessage): boolean | undefined {
-  if (!queue.isOrdered || key === '') return false;
+export function isBlocked(
+  queue: NaiveQueue,
+  { key, offset, joined }: NaiveMessage,
+): boolean | undefined {
+  if (!queue.isOrdered || key === '') {
+    return false;
+  }
   const same = [...queue.former, ...queue.messages].filter((other) => other.key === key);
-  if (queue.moves === 0) return same.some((other) => isLive(other) && other.joined < joined);
-  if (same.some(({ wasDelayed, wasRedriven }) => wasDelayed || wasRedriven)) return undefined;
+  if (queue.moves === 0) {
+    return same.some((other) => isLive(other) && other.joined < joined);
+  }
+  if (same.some(({ wasDelayed, wasRedriven }) => wasDelayed || wasRedriven)) {
+    return undefined;
+  }
   return same.some((other) => isLive(other) && other.offset < offset);
 }
 
@@ -277,21 +338,35 @@ export function isLive({ state }: NaiveMessage): boolean {
 }
 
 /**
- * Returns the messages in log order that the intervals [previous match + 1, offset + 1) cover. Without `isExact` an
- * interval may start later; a remaining gap then shows as a leak.
+ * Returns the messages in log order that the intervals [previous match + 1, offset + 1) cover.
+ * Without `isExact` an interval may start later; a remaining gap then shows as a leak.
  */
-export function inIntervals(queue: NaiveQueue, flat: readonly number[], { isExact = true } = {}): NaiveMessage[] {
-  must(flat.length % 2 === 0 && isAscending(flat), `intervals ascend and do not touch: ${flat.join(' ')}`);
+export function inIntervals(
+  queue: NaiveQueue,
+  flat: readonly number[],
+  { isExact = true } = {},
+): NaiveMessage[] {
+  must(
+    flat.length % 2 === 0 && isAscending(flat),
+    `intervals ascend and do not touch: ${flat.join(' ')}`,
+  );
   const found: NaiveMessage[] = [];
   for (let index = 0; index < flat.length; index += 2) {
     const from = flat[index]!;
     const to = flat[index + 1]!;
-    const isInside = ({ offset, from: begin }: NaiveMessage) => begin !== undefined && offset >= from && offset < to;
+    const isInside = ({ offset, from: begin }: NaiveMessage) =>
+      begin !== undefined && offset >= from && offset < to;
     const inside = queue.messages.filter(isInside);
-    must(inside.at(-1)?.offset === to - 1, `[${from}, ${to}) of queue ${queue.id} does not end at a message`);
+    must(
+      inside.at(-1)?.offset === to - 1,
+      `[${from}, ${to}) of queue ${queue.id} does not end at a message`,
+    );
     for (const message of inside) {
       const isInOrder = message.state === 'waiting' && !message.isException;
-      must(isInOrder, `[${from}, ${to}) of queue ${queue.id} holds ${message.offset}: ${message.state}`);
+      must(
+        isInOrder,
+        `[${from}, ${to}) of queue ${queue.id} holds ${message.offset}: ${message.state}`,
+      );
     }
     const firstFrom = inside[0]?.from;
     must(
@@ -305,7 +380,10 @@ export function inIntervals(queue: NaiveQueue, flat: readonly number[], { isExac
 
 export function exceptionAt(queue: NaiveQueue, offset: number): NaiveMessage {
   const message = find(queue, offset);
-  must(message.isException && isHeld(message), `${offset} of queue ${queue.id} is ${message.state}, no exception`);
+  must(
+    message.isException && isHeld(message),
+    `${offset} of queue ${queue.id} is ${message.state}, no exception`,
+  );
   return message;
 }
 
@@ -318,16 +396,22 @@ export function find(queue: NaiveQueue, offset: number): NaiveMessage {
 export function end(message: NaiveMessage, outcome: number): void {
   must(isHeld(message), `${message.offset} ends as ${outcome} and is ${message.state}`);
   const reason = droppedReasons[outcome];
-  if (outcome === Outcome.ACKED) message.state = 'acked';
-  else if (outcome === Outcome.EXPIRED) message.state = 'expired';
-  else {
+  if (outcome === Outcome.ACKED) {
+    message.state = 'acked';
+  } else if (outcome === Outcome.EXPIRED) {
+    message.state = 'expired';
+  } else {
     must(reason !== undefined, `an outcome ${outcome}`);
     message.state = 'dropped';
     message.reason = reason;
   }
 }
 
-export function newQueue(id: number, definedAt: number, defined: NonNullable<IEntry['groupDefined']>): NaiveQueue {
+export function newQueue(
+  id: number,
+  definedAt: number,
+  defined: NonNullable<IEntry['groupDefined']>,
+): NaiveQueue {
   const { name, filter, fill, options } = defined;
   const from = fill?.from ?? 0;
   const time = fill?.time ?? 0;
@@ -396,7 +480,19 @@ export function accept(queue: NaiveQueue, message: Acceptable): NaiveMessage {
 
 function acceptedFrom(
   queue: NaiveQueue,
-  { offset, size, payload, publishedAt, dedupId, dueAt, expiresAt, topic, key, priority, maxAttempts }: Acceptable,
+  {
+    offset,
+    size,
+    payload,
+    publishedAt,
+    dedupId,
+    dueAt,
+    expiresAt,
+    topic,
+    key,
+    priority,
+    maxAttempts,
+  }: Acceptable,
   from: number | undefined,
 ): NaiveMessage {
   return {
@@ -431,17 +527,30 @@ export function acceptFilled(
   said: IFilledMessage,
   now: number,
 ): void {
-  must(expected && expected.offset === said.offset, `${queue.name} is given ${said.offset}`, 'misdirected');
+  must(
+    expected && expected.offset === said.offset,
+    `${queue.name} is given ${said.offset}`,
+    'misdirected',
+  );
   accept(queue, asSaid(expected, said, now));
 }
 
-/** Adds a redelivered message as a new one, outside log order. Its earlier form stays in the counts. */
-export function acceptAgain(queue: NaiveQueue, published: NaivePublished, said: IFilledMessage, now: number): void {
+/**
+ * Adds a redelivered message as a new one, outside log order. Its earlier form stays in the counts.
+ */
+export function acceptAgain(
+  queue: NaiveQueue,
+  published: NaivePublished,
+  said: IFilledMessage,
+  now: number,
+): void {
   const { messages } = queue;
   const { offset } = published;
   const place = messages.findIndex((one) => one.offset >= offset);
   const [before] = messages[place]?.offset === offset ? messages.splice(place, 1) : [];
-  if (before !== undefined) queue.former.push(before);
+  if (before !== undefined) {
+    queue.former.push(before);
+  }
   const from = before?.from ?? (offset >= queue.nextFrom ? queue.nextFrom : undefined);
   queue.nextFrom = Math.max(queue.nextFrom, offset + 1);
   const accepted = acceptedFrom(queue, asSaid(published, said, now), from);
@@ -453,7 +562,12 @@ export function acceptAgain(queue: NaiveQueue, published: NaivePublished, said: 
 function asSaid(expected: NaivePublished, said: IFilledMessage, now: number): NaivePublished {
   const { offset, size, publishedAt, expiresAt } = expected;
   const dueAt = expected.dueAt > now ? expected.dueAt : 0;
-  const facts = [said.size ?? 0, said.publishedAt ?? 0, said.expiresAt ?? 0, said.dueAt ?? 0].join();
+  const facts = [
+    said.size ?? 0,
+    said.publishedAt ?? 0,
+    said.expiresAt ?? 0,
+    said.dueAt ?? 0,
+  ].join();
   must(facts === [size, publishedAt, expiresAt, dueAt].join(), `${offset} is given as ${facts}`);
   return { ...expected, dueAt };
 }
@@ -464,7 +578,9 @@ export function payloadOf({ payload }: NonNullable<IEntry['message']>): string {
 
 export function sizeOf(message: NonNullable<IEntry['message']>): number {
   let size = (message.payload?.length ?? 0) + (message.key?.length ?? 0);
-  for (const { name, value } of message.headers ?? []) size += (name?.length ?? 0) + (value?.length ?? 0);
+  for (const { name, value } of message.headers ?? []) {
+    size += (name?.length ?? 0) + (value?.length ?? 0);
+  }
   return size;
 }
 

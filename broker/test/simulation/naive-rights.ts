@@ -32,15 +32,21 @@ export class NaiveRights {
     const { grantDefined, featureLevelRaised } = Entry.decode(bytes);
     const before = this.#states.at(-1)!;
     const places = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
-    const owners = new Map(places.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]));
+    const owners = new Map(
+      places.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]),
+    );
     const grants = new Map(before.grants);
     if (grantDefined) {
       const key = `${grantDefined.user} ${grantDefined.grant?.pattern} ${grantDefined.owner ?? ''}`;
-      if (!grants.get(key)?.length) this.#givenAt.set(key, this.end);
+      if (!grants.get(key)?.length) {
+        this.#givenAt.set(key, this.end);
+      }
       grants.set(key, grantDefined.grant?.rights ?? []);
     }
     const level = Math.max(this.#level, featureLevelRaised?.level ?? 0);
-    if (this.#level < 5 && level >= 5) this.#limitToOwners(grants);
+    if (this.#level < 5 && level >= 5) {
+      this.#limitToOwners(grants);
+    }
     this.#level = level;
     this.#states.push({ owners, grants });
   }
@@ -49,28 +55,45 @@ export class NaiveRights {
   #limitToOwners(grants: Map<string, readonly string[]>): void {
     for (const [key, rights] of [...grants]) {
       const named = this.#catalog.definitions.find(({ name }) => name === key.split(' ')[1]);
-      if (named === undefined || named.id > this.#givenAt.get(key)!) continue;
+      if (named === undefined || named.id > this.#givenAt.get(key)!) {
+        continue;
+      }
       grants.delete(key);
       grants.set(`${key}${named.owner}`, rights);
     }
   }
 
   /**
-   * Whether the user had the right sometimes, and always, between two offsets. An undefined `right` means any right.
+   * Whether the user had the right sometimes, and always, between two offsets. An undefined `right`
+   * means any right.
    */
   between(
     from: number,
     until: number,
-    { user, right, name }: { readonly user: string; readonly right: string | undefined; readonly name: string },
+    {
+      user,
+      right,
+      name,
+    }: { readonly user: string; readonly right: string | undefined; readonly name: string },
   ): { readonly sometimes: boolean; readonly always: boolean } {
     const mayAt = ({ owners, grants }: State): boolean => {
-      if (!owners.has(name)) return false;
+      if (!owners.has(name)) {
+        return false;
+      }
       const owner = owners.get(name);
-      if (owner === undefined || owner === user) return true;
+      if (owner === undefined || owner === user) {
+        return true;
+      }
       return [...grants].some(([key, rights]) => {
         const [whose, pattern] = key.split(' ') as [string, string];
-        const isNamed = pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
-        return whose === user && isNamed && (right === undefined ? rights.length > 0 : rights.includes(right));
+        const isNamed = pattern.endsWith('*')
+          ? name.startsWith(pattern.slice(0, -1))
+          : name === pattern;
+        return (
+          whose === user &&
+          isNamed &&
+          (right === undefined ? rights.length > 0 : rights.includes(right))
+        );
       });
     };
     const verdicts = this.#states.slice(from, until + 1).map(mayAt);

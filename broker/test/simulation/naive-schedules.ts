@@ -4,11 +4,16 @@ import { must } from './naive-violation.ts';
 
 type Definition = NonNullable<IEntry['scheduleDefined']>;
 
-/** The beginning of the payload of each simulated schedule. No other client sends such a payload. */
+/**
+ * The beginning of the payload of each simulated schedule. No other client sends such a payload.
+ */
 export const scheduledPayload = 'scheduled by ';
 
 /** The cron expressions of simulated schedules, with the time between two of their runs. */
-export const cronPeriods: Readonly<Record<string, number>> = { '* * * * * *': 1_000, '*/2 * * * * *': 2_000 };
+export const cronPeriods: Readonly<Record<string, number>> = {
+  '* * * * * *': 1_000,
+  '*/2 * * * * *': 2_000,
+};
 
 export interface NaiveSchedule {
   definition: Definition;
@@ -22,8 +27,9 @@ export interface NaiveSchedule {
 const periodOf = ({ everyMs, cron }: Definition): number => everyMs || cronPeriods[cron ?? '']!;
 
 /**
- * A simple model of a partition's schedules. It imports nothing from core. Each due time must be sent or skipped exactly
- * once, in order, and not early. Times may be left out only after a run that was too late.
+ * A simple model of a partition's schedules. It imports nothing from core. Each due time must be
+ * sent or skipped exactly once, in order, and not early. Times may be left out only after a run
+ * that was too late.
  */
 export class NaiveSchedules {
   readonly standing = new Map<number, NaiveSchedule>();
@@ -31,20 +37,33 @@ export class NaiveSchedules {
 
   /** Applies an entry about a schedule. Returns false for any other entry. */
   apply({ scheduleDefined, scheduleRemoved, runSkipped, timestamp }: IEntry): boolean {
-    if (scheduleDefined) this.#define(scheduleDefined);
-    else if (runSkipped) this.#skip(runSkipped, timestamp ?? 0);
-    else if (scheduleRemoved) {
-      must(this.standing.delete(scheduleRemoved.id ?? 0), `the unknown schedule ${scheduleRemoved.id} is removed`);
+    if (scheduleDefined) {
+      this.#define(scheduleDefined);
+    } else if (runSkipped) {
+      this.#skip(runSkipped, timestamp ?? 0);
+    } else if (scheduleRemoved) {
+      must(
+        this.standing.delete(scheduleRemoved.id ?? 0),
+        `the unknown schedule ${scheduleRemoved.id} is removed`,
+      );
       this.#removed.add(scheduleRemoved.id ?? 0);
-    } else return false;
+    } else {
+      return false;
+    }
     return true;
   }
 
   /** Applies the run that a message of this queue carries. */
   sent(run: IRun, queue: string, now: number): void {
     const schedule = run.dueAt ? this.#advance(run, now) : this.standing.get(run.schedule ?? 0);
-    if (schedule === undefined) return;
-    must(schedule.definition.queue === queue, `schedule ${run.schedule} sends to ${queue}`, 'misdirected');
+    if (schedule === undefined) {
+      return;
+    }
+    must(
+      schedule.definition.queue === queue,
+      `schedule ${run.schedule} sends to ${queue}`,
+      'misdirected',
+    );
     schedule.sent += 1;
   }
 
@@ -59,8 +78,12 @@ export class NaiveSchedules {
       skipped: 0,
     };
     const timing = (one: Definition) => `${one.cron} ${one.everyMs} ${one.nextAt}`;
-    must((definition.catalogOffset ?? 0) >= (known.definition.catalogOffset ?? 0), `schedule ${id} falls back`);
-    const nextAt = timing(definition) === timing(known.definition) ? known.nextAt : (definition.nextAt ?? 0);
+    must(
+      (definition.catalogOffset ?? 0) >= (known.definition.catalogOffset ?? 0),
+      `schedule ${id} falls back`,
+    );
+    const nextAt =
+      timing(definition) === timing(known.definition) ? known.nextAt : (definition.nextAt ?? 0);
     this.standing.set(id, { ...known, definition, nextAt });
   }
 
@@ -72,7 +95,9 @@ export class NaiveSchedules {
       const last = schedule.dueTimes.at(-1) ?? 0;
       schedule.nextAt = run.nextAt ?? 0;
       must(
-        dueAt <= last && schedule.nextAt > last && schedule.nextAt <= last + periodOf(schedule.definition),
+        dueAt <= last &&
+          schedule.nextAt > last &&
+          schedule.nextAt <= last + periodOf(schedule.definition),
         what,
         'lost',
       );
@@ -88,7 +113,11 @@ export class NaiveSchedules {
     const schedule = this.standing.get(id ?? 0);
     must(schedule !== undefined, `schedule ${id} runs and does not exist`, 'phantom');
     must(!schedule.definition.paused, `schedule ${id} runs while it is paused`, 'unpaused');
-    must(dueAt === schedule.nextAt, `schedule ${id} runs for ${dueAt} instead of ${schedule.nextAt}`, 'doubled');
+    must(
+      dueAt === schedule.nextAt,
+      `schedule ${id} runs for ${dueAt} instead of ${schedule.nextAt}`,
+      'doubled',
+    );
     must(dueAt <= now, `schedule ${id} runs for ${dueAt} at ${now}`, 'early');
     return schedule;
   }
@@ -98,7 +127,11 @@ export class NaiveSchedules {
     const dueAt = run.dueAt ?? 0;
     const nextAt = run.nextAt ?? 0;
     const period = periodOf(schedule.definition);
-    must(dueAt > (schedule.dueTimes.at(-1) ?? 0), `schedule ${run.schedule} runs for ${dueAt} again`, 'doubled');
+    must(
+      dueAt > (schedule.dueTimes.at(-1) ?? 0),
+      `schedule ${run.schedule} runs for ${dueAt} again`,
+      'doubled',
+    );
     const latest = (now - dueAt > limits.scheduleLateMsMax ? now : dueAt) + period;
     const fits = nextAt > dueAt && nextAt <= latest && (nextAt - dueAt) % period === 0;
     must(fits, `schedule ${run.schedule} goes from ${dueAt} to ${nextAt} at ${now}`, 'lost');

@@ -17,14 +17,25 @@ import { must } from './naive-violation.ts';
 export function beginSeek(queue: NaiveQueue, offset: number, begun: ISeekBegun, now: number): void {
   const from = begun.from ?? 0;
   must(queue.filter !== '', `queue ${queue.id} is moved`);
-  must(!queue.filling && !queue.seek, `subscription ${queue.name} is moved while it is filled or moved already`);
+  must(
+    !queue.filling && !queue.seek,
+    `subscription ${queue.name} is moved while it is filled or moved already`,
+  );
   must(from <= offset, `subscription ${queue.name} is moved to ${from} by the entry ${offset}`);
   queue.moves += 1;
   queue.movedAt = offset;
   queue.movedTime = now;
-  for (const message of queue.messages) if (isHeld(message)) message.moves = queue.moves;
+  for (const message of queue.messages) {
+    if (isHeld(message)) {
+      message.moves = queue.moves;
+    }
+  }
   if (from === offset) {
-    for (const message of queue.messages) if (isLive(message)) end(message, Outcome.DROPPED_SEEK);
+    for (const message of queue.messages) {
+      if (isLive(message)) {
+        end(message, Outcome.DROPPED_SEEK);
+      }
+    }
     return;
   }
   const ended = new Set(queue.messages.filter((message) => !isHeld(message)));
@@ -32,15 +43,23 @@ export function beginSeek(queue: NaiveQueue, offset: number, begun: ISeekBegun, 
 }
 
 /**
- * Applies one slice of a seek. It must skip exactly the waiting messages before the position, and redeliver the ended
- * ones after it.
+ * Applies one slice of a seek. It must skip exactly the waiting messages before the position, and
+ * redeliver the ended ones after it.
  */
-export function applySought(queue: NaiveQueue, sought: ISought, kept: readonly NaivePublished[], now: number): void {
+export function applySought(
+  queue: NaiveQueue,
+  sought: ISought,
+  kept: readonly NaivePublished[],
+  now: number,
+): void {
   const { seek } = queue;
   must(seek !== undefined, `subscription ${queue.name} is not being moved`);
   const until = sought.until ?? 0;
   must(until >= seek.next, `a slice of ${queue.name} reaches back to ${until}`);
-  must(Boolean(sought.done) === until >= seek.until, `a slice of ${queue.name} up to ${until} is not the last one`);
+  must(
+    Boolean(sought.done) === until >= seek.until,
+    `a slice of ${queue.name} up to ${until} is not the last one`,
+  );
   const slice = { ...seek, until: Math.min(until, seek.until) };
   passOver(queue, slice, sought);
   comeAgain(queue, slice, sought, kept, now);
@@ -49,19 +68,32 @@ export function applySought(queue: NaiveQueue, sought: ISought, kept: readonly N
 
 type Place = Pick<NaivePublished, 'offset' | 'publishedAt'>;
 
-const isInSlice = ({ next, until }: NaiveSeek, { offset }: Place) => offset >= next && offset < until;
+const isInSlice = ({ next, until }: NaiveSeek, { offset }: Place) =>
+  offset >= next && offset < until;
 
-const isBefore = ({ from, time }: NaiveSeek, { offset, publishedAt }: Place) => offset < from || publishedAt < time;
+const isBefore = ({ from, time }: NaiveSeek, { offset, publishedAt }: Place) =>
+  offset < from || publishedAt < time;
 
-function passOver(queue: NaiveQueue, slice: NaiveSeek, { intervals, exceptions, count, bytes }: ISought): void {
+function passOver(
+  queue: NaiveQueue,
+  slice: NaiveSeek,
+  { intervals, exceptions, count, bytes }: ISought,
+): void {
   const inOrder = inIntervals(queue, intervals ?? [], { isExact: false });
   const over = [...inOrder, ...(exceptions ?? []).map((offset) => exceptionAt(queue, offset))];
-  const expected = queue.messages.filter((one) => isLive(one) && isInSlice(slice, one) && isBefore(slice, one));
+  const expected = queue.messages.filter(
+    (one) => isLive(one) && isInSlice(slice, one) && isBefore(slice, one),
+  );
   const said = over.map(({ offset }) => offset).sort((a, b) => a - b);
   const wanted = expected.map(({ offset }) => offset);
-  must(said.join() === wanted.join(), `${queue.name} passes over ${said.join()} and not ${wanted.join()}`);
+  must(
+    said.join() === wanted.join(),
+    `${queue.name} passes over ${said.join()} and not ${wanted.join()}`,
+  );
   mustBeSaid(over, count ?? 0, bytes ?? 0);
-  for (const message of over) end(message, Outcome.DROPPED_SEEK);
+  for (const message of over) {
+    end(message, Outcome.DROPPED_SEEK);
+  }
 }
 
 function comeAgain(
@@ -73,13 +105,17 @@ function comeAgain(
 ): void {
   const said = new Map((again ?? []).map((one) => [one.offset ?? 0, one]));
   for (const published of kept) {
-    if (!isInSlice(slice, published) || !reachesNaively(queue.filter, published)) continue;
+    if (!isInSlice(slice, published) || !reachesNaively(queue.filter, published)) {
+      continue;
+    }
     const { offset } = published;
     const before = queue.messages.find((one) => one.offset === offset);
     const one = said.get(offset);
     said.delete(offset);
     const may =
-      !isBefore(slice, published) && !(before && isHeld(before)) && now < deadlineOf(queue, published, 'most');
+      !isBefore(slice, published) &&
+      !(before && isHeld(before)) &&
+      now < deadlineOf(queue, published, 'most');
     const hadEnded = before === undefined || slice.ended.has(before);
     if (one === undefined) {
       const mustCome = may && hadEnded && now < deadlineOf(queue, published, 'least');
@@ -92,7 +128,11 @@ function comeAgain(
   must(said.size === 0, `${queue.name} is given ${[...said.keys()].join()}`, 'misdirected');
 }
 
-function deadlineOf(queue: NaiveQueue, { publishedAt, expiresAt }: NaivePublished, which: 'least' | 'most'): number {
+function deadlineOf(
+  queue: NaiveQueue,
+  { publishedAt, expiresAt }: NaivePublished,
+  which: 'least' | 'most',
+): number {
   const ofQueue = publishedAt + (which === 'least' ? queue.leastTtl : queue.mostTtl);
   return Math.min(ofQueue, expiresAt || Number.POSITIVE_INFINITY);
 }

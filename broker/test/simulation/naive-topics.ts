@@ -66,26 +66,36 @@ export class NaiveTopics {
   publish(published: Omit<NaivePublished, 'topic'>, stream: number): NaivePublished {
     const topic = this.#live(stream);
     const { offset, address, dedupId, publishedAt, expiresAt } = published;
-    must(address.split('/')[0] === topic.name, `${offset} of topic ${topic.name} has the address ${address}`);
-    const other = dedupId === '' ? undefined : topic.messages.findLast((one) => one.dedupId === dedupId);
+    must(
+      address.split('/')[0] === topic.name,
+      `${offset} of topic ${topic.name} has the address ${address}`,
+    );
+    const other =
+      dedupId === '' ? undefined : topic.messages.findLast((one) => one.dedupId === dedupId);
     must(
       !other || other.publishedAt + limits.dedupWindowMsDefault <= publishedAt,
       `${offset} repeats the dedup id of ${other?.offset}`,
     );
     const isInTime =
-      topic.mostTtl === Number.POSITIVE_INFINITY || (expiresAt > 0 && expiresAt <= publishedAt + topic.mostTtl);
+      topic.mostTtl === Number.POSITIVE_INFINITY ||
+      (expiresAt > 0 && expiresAt <= publishedAt + topic.mostTtl);
     must(isInTime, `${offset} of topic ${topic.name} outlives what is published there`);
     const message = { ...published, topic };
     topic.messages.push(message);
-    if (message.retain && message.payload === '') topic.retained.delete(address);
-    else if (message.retain) topic.retained.set(address, message);
+    if (message.retain && message.payload === '') {
+      topic.retained.delete(address);
+    } else if (message.retain) {
+      topic.retained.set(address, message);
+    }
     this.#byOffset.set(offset, message);
     return message;
   }
 
   /** The messages that can be read now. */
   get kept(): NaivePublished[] {
-    return [...this.#byOffset.values()].filter(({ topic, offset }) => !topic.isRemoved && offset >= topic.trimmed);
+    return [...this.#byOffset.values()].filter(
+      ({ topic, offset }) => !topic.isRemoved && offset >= topic.trimmed,
+    );
   }
 
   define({ id = 0, name, options, catalogOffset }: Body<'topicDefined'>): void {
@@ -96,7 +106,15 @@ export class NaiveTopics {
     const known = this.topics.get(id ?? 0);
     if (known === undefined) {
       const spans = { leastMs: ms, mostMs: ms, leastBytes: bytes, mostBytes: bytes, mostTtl: ttl };
-      const topic = { id: id ?? 0, name: name ?? '', definedAt, ...spans, messages: [], trimmed: 0, isRemoved: false };
+      const topic = {
+        id: id ?? 0,
+        name: name ?? '',
+        definedAt,
+        ...spans,
+        messages: [],
+        trimmed: 0,
+        isRemoved: false,
+      };
       this.topics.set(topic.id, { ...topic, retained: new Map() });
       return;
     }
@@ -118,15 +136,24 @@ export class NaiveTopics {
   trim({ topic: id, below = 0 }: Body<'topicTrimmed'>, now: number): void {
     const topic = this.#live(id ?? 0);
     const end = below ?? 0;
-    const hasExpired = ({ retain, expiresAt }: NaivePublished) => retain && expiresAt > 0 && expiresAt <= now;
-    for (const message of topic.retained.values()) if (hasExpired(message)) topic.retained.delete(message.address);
-    const hasReason = end > topic.trimmed || (end === topic.trimmed && topic.messages.some(hasExpired));
+    const hasExpired = ({ retain, expiresAt }: NaivePublished) =>
+      retain && expiresAt > 0 && expiresAt <= now;
+    for (const message of topic.retained.values()) {
+      if (hasExpired(message)) {
+        topic.retained.delete(message.address);
+      }
+    }
+    const hasReason =
+      end > topic.trimmed || (end === topic.trimmed && topic.messages.some(hasExpired));
     must(hasReason, `topic ${topic.name} is trimmed below ${end} after ${topic.trimmed}`);
     let bytes = 0;
     for (const message of topic.messages.toReversed()) {
       bytes += message.size;
-      if (message.offset >= end || message.offset < topic.trimmed) continue;
-      const isBeyond = now - message.publishedAt > topic.leastMs - this.#skewMs || bytes > topic.leastBytes;
+      if (message.offset >= end || message.offset < topic.trimmed) {
+        continue;
+      }
+      const isBeyond =
+        now - message.publishedAt > topic.leastMs - this.#skewMs || bytes > topic.leastBytes;
       const what = `${message.offset} of topic ${topic.name}, ${now - message.publishedAt} ms and ${bytes} bytes old`;
       must(isBeyond, `${what}, is trimmed`, 'trimmed early');
     }
@@ -135,7 +162,10 @@ export class NaiveTopics {
 
   #live(id: number): NaiveTopic {
     const topic = this.topics.get(id);
-    must(topic !== undefined && !topic.isRemoved, `an entry about topic ${id}, which is not in this partition`);
+    must(
+      topic !== undefined && !topic.isRemoved,
+      `an entry about topic ${id}, which is not in this partition`,
+    );
     return topic;
   }
 }

@@ -11,6 +11,12 @@ export class NaiveViolation extends Error {
   }
 }
 
-export function must(condition: unknown, message: string, kind: AnomalyClass = 'unfaithful log'): asserts condition {
-  if (!condition) throw new NaiveViolation(kind, message);
+export function must(
+  condition: unknown,
+  message: string,
+  kind: AnomalyClass = 'unfaithful log',
+): asserts condition {
+  if (!condition) {
+    throw new NaiveViolation(kind, message);
+  }
 }

@@ -3,13 +3,19 @@ import { ReplicaTrouble } from '../../runtime/store/store-loss.ts';
 import type { SimulatedDisk } from './simulated-disk.ts';
 
 export function causeOf(error: Error): string {
-  if (error instanceof ReplicaTrouble) return error.kind;
+  if (error instanceof ReplicaTrouble) {
+    return error.kind;
+  }
   return error instanceof StorageError ? error.code : error.message;
 }
 
 /** Whether an injected disk fault explains the error. */
 export function isExplained(error: Error, disk: SimulatedDisk): boolean {
-  if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage' && disk.hasLost;
-  if (!(error instanceof StorageError)) return false;
+  if (error instanceof ReplicaTrouble) {
+    return error.kind === 'rotateStorage' && disk.hasLost;
+  }
+  if (!(error instanceof StorageError)) {
+    return false;
+  }
   return error.code === 'failed' || (error.code === 'corrupt' && disk.isDamaged);
 }

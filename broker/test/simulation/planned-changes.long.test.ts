@@ -10,11 +10,20 @@ import { codeOf, type World } from './world.ts';
 const names = ['n1', 'n2', 'n3'];
 const queue = 'orders';
 const partition = 1;
-const plainMessage = { queue, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
+const plainMessage = {
+  queue,
+  contentType: 'text/plain',
+  headers: [],
+  key: '',
+  dueAt: 0,
+  sequence: undefined,
+};
 const [firstSeed = 1, lastSeed = firstSeed] = process.env.SEEDS?.split('-').map(Number) ?? [1, 150];
 const testPath = 'broker/test/simulation/planned-changes';
 
-/** Stands in for a node's listener: at shutdown it ends the long polls and waits for the open calls. */
+/**
+ * Stands in for a node's listener: at shutdown it ends the long polls and waits for the open calls.
+ */
 class Listener {
   readonly closing = new AbortController();
   readonly #open = new Set<Promise<unknown>>();
@@ -27,13 +36,17 @@ class Listener {
   /** Resolves with undefined if the cluster refuses the call. */
   async call<T>(work: (router: Router, signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
     const { signal } = this.closing;
-    if (signal.aborted) return undefined;
+    if (signal.aborted) {
+      return undefined;
+    }
     const answer = this.#node.call((router) => work(router, signal));
     this.#open.add(answer);
     try {
       return await answer;
     } catch (error) {
-      if (codeOf(error) === undefined) throw error;
+      if (codeOf(error) === undefined) {
+        throw error;
+      }
       return undefined;
     } finally {
       this.#open.delete(answer);
@@ -46,7 +59,10 @@ class Listener {
   }
 }
 
-/** A producer and consumers that use all nodes, and note each message that comes again or cannot be acked. */
+/**
+ * A producer and consumers that use all nodes, and note each message that comes again or cannot be
+ * acked.
+ */
 class Clients {
   readonly listeners: Map<string, Listener>;
   readonly faults: string[] = [];
@@ -77,8 +93,11 @@ class Clients {
       const text = `${queue} ${number}`;
       const message = { ...plainMessage, payload: Buffer.from(text) };
       ledger.sendAsked(text, { target: queue, dueAt: 0, dedupId: undefined, at: time.now });
-      const [result] = (await this.anyListener.call((router) => router.send(actor, [message], {}))) ?? [];
-      if (result && !('error' in result)) this.#confirmed.push(text);
+      const [result] =
+        (await this.anyListener.call((router) => router.send(actor, [message], {}))) ?? [];
+      if (result && !('error' in result)) {
+        this.#confirmed.push(text);
+      }
       await time.wait(5);
     }
   }
@@ -88,11 +107,18 @@ class Clients {
     const request = { max: 1, waitMs: 500, leaseMs: 20_000, consumer: name };
     while (this.isSending || this.#confirmed.some((text) => !this.delivered.has(text))) {
       const listener = this.listeners.get(name)!;
-      const [one] = (await listener.call(({ queues }, signal) => queues.receive(actor, queue, request, signal))) ?? [];
+      const [one] =
+        (await listener.call(({ queues }, signal) =>
+          queues.receive(actor, queue, request, signal),
+        )) ?? [];
       await time.wait(this.#random.between(1, one ? 60 : 10));
-      if (one === undefined) continue;
+      if (one === undefined) {
+        continue;
+      }
       const text = Buffer.from(one.payload).toString();
-      if (this.delivered.has(text) || one.attempt > 1) this.faults.push(`${text}: again, attempt ${one.attempt}`);
+      if (this.delivered.has(text) || one.attempt > 1) {
+        this.faults.push(`${text}: again, attempt ${one.attempt}`);
+      }
       this.delivered.add(text);
       await this.#ack(one.lease, text);
     }
@@ -103,13 +129,18 @@ class Clients {
     const request = { ack: [lease], nack: [], reject: [], extend: [], release: [] };
     const codes: string[] = [];
     do {
-      const [result] = (await this.anyListener.call(({ queues }) => queues.settle(actor, queue, request))) ?? [];
-      if (result && !('error' in result)) return;
+      const [result] =
+        (await this.anyListener.call(({ queues }) => queues.settle(actor, queue, request))) ?? [];
+      if (result && !('error' in result)) {
+        return;
+      }
       codes.push(result?.error.code ?? 'refused');
       await time.wait(20);
     } while (codes.at(-1) !== 'stale_lease');
     // After any other refusal, an earlier try may have acked the message.
-    if (codes.slice(0, -1).every((code) => code === 'partition_unavailable')) this.faults.push(`${text}: stale_lease`);
+    if (codes.slice(0, -1).every((code) => code === 'partition_unavailable')) {
+      this.faults.push(`${text}: stale_lease`);
+    }
   }
 }
 
@@ -118,13 +149,18 @@ async function changeUnderLoad(seed: number): Promise<string[]> {
   const random = new Random(seed);
   const calm = calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 1 });
   const network = { delayMs: random.pick([1, 5, 20]), lost: 0, doubled: 0, reorders: false };
-  const simulation = new Simulation(seed, { cluster: true, change: (drawn) => ({ ...calm(drawn), network }) });
+  const simulation = new Simulation(seed, {
+    cluster: true,
+    change: (drawn) => ({ ...calm(drawn), network }),
+  });
   const { actor, time, ledger } = simulation.world;
   const clients = new Clients(simulation, random);
   const soon = () => time.wait(random.next() * 8 * network.delayMs);
   const moveLeader = async () => {
     await soon();
-    await clients.anyListener.call((router) => router.moveLeader(actor, partition, random.pick(names)));
+    await clients.anyListener.call((router) =>
+      router.moveLeader(actor, partition, random.pick(names)),
+    );
   };
   const restart = async (name: string) => {
     await soon();
@@ -135,13 +171,18 @@ async function changeUnderLoad(seed: number): Promise<string[]> {
     clients.listeners.set(name, new Listener(node));
   };
 
-  for (const node of simulation.nodes.values()) node.start();
+  for (const node of simulation.nodes.values()) {
+    node.start();
+  }
   await simulation.pass('a cluster', () => simulation.isServing());
   const created = clients.anyListener.call((router) => router.createQueue(actor, queue, {}));
   await simulation.wait('a queue', created);
   const running = clients.run();
   for (let round = 0; round < 3; round++) {
-    await simulation.wait('a change', Promise.all([moveLeader(), moveLeader(), restart(random.pick(names))]));
+    await simulation.wait(
+      'a change',
+      Promise.all([moveLeader(), moveLeader(), restart(random.pick(names))]),
+    );
     await simulation.pass('all copies', () => simulation.isServing());
   }
   clients.isSending = false;
@@ -152,7 +193,11 @@ async function changeUnderLoad(seed: number): Promise<string[]> {
 
 test('a restart during a move of the leader costs no message an attempt, and delivers none twice', async () => {
   for (let seed = firstSeed; seed <= lastSeed; seed++) {
-    assert.equal(await changeUnderLoad(seed), [], `repeat with: SEEDS=${seed} npm test -- ${testPath}`);
+    assert.equal(
+      await changeUnderLoad(seed),
+      [],
+      `repeat with: SEEDS=${seed} npm test -- ${testPath}`,
+    );
   }
 });
 

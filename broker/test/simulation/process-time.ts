@@ -1,6 +1,9 @@
 import { instantMs, type VirtualTime } from './virtual-time.ts';
 
-/** Virtual time for one process. Events wait while it is paused (SIGSTOP) and are dropped after it dies. */
+/**
+ * Virtual time for one process. Events wait while it is paused (SIGSTOP) and are dropped after it
+ * dies.
+ */
 export class ProcessTime {
   readonly #time: VirtualTime;
   #isDead = false;
@@ -28,7 +31,9 @@ export class ProcessTime {
     let isOff = false;
     this.#time.plan(delayMs, () => {
       this.when(() => {
-        if (!isOff) happen();
+        if (!isOff) {
+          happen();
+        }
       });
     });
     return () => {
@@ -38,9 +43,14 @@ export class ProcessTime {
 
   /** Runs `happen` now, or after the pause. Does nothing if the process is dead. */
   when(happen: () => void): void {
-    if (this.#isDead) return;
-    if (this.#held === undefined) happen();
-    else this.#held.push(happen);
+    if (this.#isDead) {
+      return;
+    }
+    if (this.#held === undefined) {
+      happen();
+    } else {
+      this.#held.push(happen);
+    }
   }
 
   pause(): void {

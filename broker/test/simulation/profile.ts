@@ -25,12 +25,21 @@ export type Fault =
   | StoreLoss
   | 'drain';
 
-/** Faults that lose durable data. They never hit more replicas of a partition at once than the protocol tolerates. */
+/**
+ * Faults that lose durable data. They never hit more replicas of a partition at once than the
+ * protocol tolerates.
+ */
 export type StoreLoss = 'wipe' | 'old copy' | 'bit flip' | 'failed write';
 
-/** The parameters of one seed: nodes, clients and faults. Each seed omits some faults and exaggerates others. */
+/**
+ * The parameters of one seed: nodes, clients and faults. Each seed omits some faults and
+ * exaggerates others.
+ */
 export interface Profile {
-  /** One node with the built-in coordinator. Its clients have no network delay, which allows stricter checks. */
+  /**
+   * One node with the built-in coordinator. Its clients have no network delay, which allows
+   * stricter checks.
+   */
   readonly isStandalone: boolean;
   readonly nodes: number;
   /** Number of nodes that join after the cluster was created. */
@@ -83,7 +92,10 @@ export interface Profile {
   readonly consumers: readonly ConsumerHabits[];
   readonly administrators: readonly AdministratorHabits[];
   readonly topics: TopicProfile | undefined;
-  /** Replaces the MQTT devices by a client that retries messages early. No seed draws it, so none changes its course. */
+  /**
+   * Replaces the MQTT devices by a client that retries messages early. No seed draws it, so none
+   * changes its course.
+   */
   readonly retries?: boolean;
   /** Adds a client that postpones and deletes the matches of searches. No seed draws it. */
   readonly postpones?: boolean;
@@ -103,10 +115,14 @@ const clusterOfOne = {
   guests: [],
 };
 
-/** Draws the profile of a standalone node. Topics have their own generator, so they do not change the queue workload of a seed. */
+/**
+ * Draws the profile of a standalone node. Topics have their own generator, so they do not change
+ * the queue workload of a seed.
+ */
 export function drawProfile(source: Random): Profile {
   const random = source.fork();
-  const sometimes = (probability: number, value: () => number) => (random.chance(probability) ? value() : 0);
+  const sometimes = (probability: number, value: () => number) =>
+    random.chance(probability) ? value() : 0;
   const queueCount = random.between(2, 7);
   const pauseMs = random.pick([20, 100, 400]);
   const durationMs = random.between(4_000, 12_000);
@@ -147,7 +163,13 @@ export function drawProfile(source: Random): Profile {
 
 function drawCaps(random: Random): Profile['caps'] {
   const cap = () => random.between(2, 12);
-  const caps = { returnedMax: cap(), scheduledMax: cap(), deadMax: cap(), leasedMax: cap(), sliceMax: cap() };
+  const caps = {
+    returnedMax: cap(),
+    scheduledMax: cap(),
+    deadMax: cap(),
+    leasedMax: cap(),
+    sliceMax: cap(),
+  };
   return { ...caps, inboxMessagesMax: caps.deadMax, connectedInboxMessagesMax: 2 * caps.deadMax };
 }
 

@@ -33,12 +33,17 @@ export class Random {
     let place = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
     for (const [key, weight] of entries) {
       place -= weight;
-      if (place < 0) return key;
+      if (place < 0) {
+        return key;
+      }
     }
     return entries.at(-1)![0];
   }
 
-  /** Returns an independent generator. Draws in one part of a simulation then do not shift the draws in another. */
+  /**
+   * Returns an independent generator. Draws in one part of a simulation then do not shift the draws
+   * in another.
+   */
   fork(): Random {
     return new Random(Math.floor(this.next() * 2 ** 32));
   }

@@ -10,7 +10,8 @@ import { attempt, pause } from './world.ts';
 
 /** Two in three messages are acked with a result, which names the message and the delivery. */
 const hasResult = (offset: number): boolean => offset % 3 !== 0;
-const resultOf = ({ id, lease }: Delivery) => (hasResult(Number(id.split('-')[1])) ? `${id} ${lease}` : undefined);
+const resultOf = ({ id, lease }: Delivery) =>
+  hasResult(Number(id.split('-')[1])) ? `${id} ${lease}` : undefined;
 
 interface Asked {
   readonly partition: number;
@@ -40,9 +41,17 @@ class Waiter {
       const query = { ids: [...asked.keys()], waitMs: this.#random.between(0, 1_000) };
       if (asked.size > 0) {
         await attempt(world, `waits for ${query.ids}`, [], async (router) => {
-          const { ends, refused } = await router.messageEnds(world.actor, query, new AbortController().signal);
-          for (const end of ends) this.#note(end.id, this.#checkEnd(end, asked.get(end.id)!));
-          for (const { id, error } of refused) this.#note(id, this.#checkRefusal(error.code, asked.get(id)!));
+          const { ends, refused } = await router.messageEnds(
+            world.actor,
+            query,
+            new AbortController().signal,
+          );
+          for (const end of ends) {
+            this.#note(end.id, this.#checkEnd(end, asked.get(end.id)!));
+          }
+          for (const { id, error } of refused) {
+            this.#note(id, this.#checkRefusal(error.code, asked.get(id)!));
+          }
         });
       }
       await pause(world, this.#random, 300);
@@ -52,55 +61,95 @@ class Waiter {
   /** Chooses messages of one queue: any, or only unfinished ones, for which the call must wait. */
   #choose(): Map<string, Asked> {
     for (const [partition, { queues }] of this.#simulation.models) {
-      for (const queue of queues.values()) if (queue.filter === '') this.#queues.set(queue, partition);
+      for (const queue of queues.values()) {
+        if (queue.filter === '') {
+          this.#queues.set(queue, partition);
+        }
+      }
     }
-    if (this.#queues.size === 0) return new Map();
+    if (this.#queues.size === 0) {
+      return new Map();
+    }
     const [queue, partition] = this.#random.pick([...this.#queues]);
     const takesAny = this.#random.chance(0.5);
-    // The model knows a message as soon as it is on disk. A client learns its id only after the commit.
+    // The model knows a message as soon as it is on disk. A client learns its id only after the
+    // commit.
     const folded = this.#simulation.foldOf(partition)?.groups.get(queue.id)?.nextMatchFrom ?? 0;
     const end = Math.max(folded, this.#committedEnds.get(queue) ?? 0);
     this.#committedEnds.set(queue, end);
     const committed = queue.messages.filter(({ offset }) => offset < end);
-    const messages = committed.filter(({ state }) => takesAny || state === 'waiting' || state === 'scheduled');
+    const messages = committed.filter(
+      ({ state }) => takesAny || state === 'waiting' || state === 'scheduled',
+    );
     const chosen = messages.slice(0, 8).map(() => this.#random.pick(messages));
-    return new Map(chosen.map((message) => [`${partition}-${message.offset}`, { partition, queue, message }]));
+    return new Map(
+      chosen.map((message) => [`${partition}-${message.offset}`, { partition, queue, message }]),
+    );
   }
 
   #note(id: string, [kind, isRight]: readonly [kind: string, isRight: boolean]): void {
     this.#seen.set(kind, (this.#seen.get(kind) ?? 0) + 1);
-    if (!isRight) this.#simulation.ledger.report('miscounted', `the answer for ${id} is wrong: ${kind}`);
+    if (!isRight) {
+      this.#simulation.ledger.report('miscounted', `the answer for ${id} is wrong: ${kind}`);
+    }
   }
 
   #checkEnd({ id, state, result }: EndedMessage, asked: Asked): [string, boolean] {
     const { partition, queue, message } = asked;
     const isDeleted = !this.#simulation.models.get(partition)!.queues.has(queue.id);
-    if (state === 'dead') return [state, message.deaths > 0];
-    if (state === 'dropped' && isDeleted) return [state, message.state !== 'acked' && message.state !== 'expired'];
-    if (state !== 'acked') return [state, message.state === state];
-    if (result === undefined) return [state, message.state === state && !hasResult(message.offset)];
+    if (state === 'dead') {
+      return [state, message.deaths > 0];
+    }
+    if (state === 'dropped' && isDeleted) {
+      return [state, message.state !== 'acked' && message.state !== 'expired'];
+    }
+    if (state !== 'acked') {
+      return [state, message.state === state];
+    }
+    if (result === undefined) {
+      return [state, message.state === state && !hasResult(message.offset)];
+    }
     const text = Buffer.from(result.payload).toString();
-    const kind = message.offset < this.#historyStart(partition) ? 'result of an old message' : 'result';
+    const kind =
+      message.offset < this.#historyStart(partition) ? 'result of an old message' : 'result';
     return [kind, text === this.#storedResult(asked)?.text && text.startsWith(`"${id} `)];
   }
 
-  /** A result may be gone only if its ack is older than the history. Any other end may go with its message. */
+  /**
+   * A result may be gone only if its ack is older than the history. Any other end may go with its
+   * message.
+   */
   #checkRefusal(code: string, asked: Asked): [string, boolean] {
     const needed = this.#storedResult(asked)?.at ?? asked.message.offset;
     const isLive = ['waiting', 'scheduled'].includes(asked.message.state);
     const isDeleted = !this.#simulation.models.get(asked.partition)!.queues.has(asked.queue.id);
-    return [code, code === 'result_gone' && (!isLive || isDeleted) && needed < this.#historyStart(asked.partition)];
+    return [
+      code,
+      code === 'result_gone' &&
+        (!isLive || isDeleted) &&
+        needed < this.#historyStart(asked.partition),
+    ];
   }
 
   #historyStart(partition: number): number {
-    return Math.max(this.#simulation.models.get(partition)!.trimmed, this.#simulation.movedAt.get(partition) ?? 0);
+    return Math.max(
+      this.#simulation.models.get(partition)!.trimmed,
+      this.#simulation.movedAt.get(partition) ?? 0,
+    );
   }
 
-  #storedResult({ partition, message }: Asked): { readonly at: number; readonly text: string } | undefined {
-    for (const { offset, stream, bytes } of this.#simulation.history.log(partition).slice(message.offset)) {
+  #storedResult({
+    partition,
+    message,
+  }: Asked): { readonly at: number; readonly text: string } | undefined {
+    for (const { offset, stream, bytes } of this.#simulation.history
+      .log(partition)
+      .slice(message.offset)) {
       const results = stream === 0 ? Entry.decode(bytes).settled?.results : undefined;
       const result = results?.find((one) => one.offset === message.offset);
-      if (result) return { at: offset, text: Buffer.from(result.payload!).toString() };
+      if (result) {
+        return { at: offset, text: Buffer.from(result.payload!).toString() };
+      }
     }
     return undefined;
   }
@@ -121,11 +170,21 @@ for (const cluster of [false, true]) {
           consumers: profile.consumers.map((habits) => ({ ...habits, resultOf })),
         }),
       });
-      for (const place of [0, 1, 2]) void new Waiter(simulation, new Random(seed * 3 + place), seen).run();
+      for (const place of [0, 1, 2]) {
+        void new Waiter(simulation, new Random(seed * 3 + place), seen).run();
+      }
       const { anomalies } = await simulation.run();
       assert.equal(anomalies, [], `seed ${seed}`);
     }
-    const kinds = ['acked', 'result', 'result of an old message', 'dead', 'expired', 'dropped', 'result_gone'];
+    const kinds = [
+      'acked',
+      'result',
+      'result of an old message',
+      'dead',
+      'expired',
+      'dropped',
+      'result_gone',
+    ];
     assert.equal([...seen.keys()].sort(), kinds.sort());
   });
 }

@@ -19,6 +19,8 @@ export function seedCommand(name: string, seeds: number): Command {
 }
 
 function wholeNumber(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  if (!/^\d{1,15}$/.test(text)) {
+    throw new InvalidArgumentError('It must be a whole number.');
+  }
   return Number(text);
 }

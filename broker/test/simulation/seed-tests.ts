@@ -15,6 +15,8 @@ export async function runSeed(seed: number, cluster: boolean): Promise<string> {
 /** Registers a test that runs the seeds `from` to `to`. */
 export function testSeeds(from: number, to: number, cluster: boolean): void {
   test(`seeds ${from} to ${to} of a simulated ${cluster ? 'cluster' : 'standalone node'} show no anomaly`, async () => {
-    for (let seed = from; seed <= to; seed++) await runSeed(seed, cluster);
+    for (let seed = from; seed <= to; seed++) {
+      await runSeed(seed, cluster);
+    }
   });
 }

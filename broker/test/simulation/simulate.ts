@@ -13,7 +13,9 @@ interface Options extends SeedOptions {
 }
 
 const values = seedCommand('simulate', 200)
-  .description('Runs a node, or a whole cluster, with its clients in simulated time, once for each seed.')
+  .description(
+    'Runs a node, or a whole cluster, with its clients in simulated time, once for each seed.',
+  )
   .option('--cluster', 'several nodes', false)
   .option(
     '--disasters',
@@ -50,7 +52,9 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 }
 
 for (let seed = values.from; seed < values.from + values.seeds; seed++) {
-  if (isInterrupted || (values.untilAnomaly && anomalies.size > 0)) break;
+  if (isInterrupted || (values.untilAnomaly && anomalies.size > 0)) {
+    break;
+  }
   seeds += 1;
   const report = await run(seed, values.trace ? { traceLines: Number.POSITIVE_INFINITY } : {});
   add(report);
@@ -60,17 +64,23 @@ for (let seed = values.from; seed < values.from + values.seeds; seed++) {
     const again = await run(seed);
     if (again.traceHash !== report.traceHash) {
       mismatches += 1;
-      console.log(`seed ${seed} ran differently the second time: ${report.traceHash} and ${again.traceHash}`);
+      console.log(
+        `seed ${seed} ran differently the second time: ${report.traceHash} and ${again.traceHash}`,
+      );
     }
   }
-  if (values.trace) console.log(report.trace.join('\n'));
+  if (values.trace) {
+    console.log(report.trace.join('\n'));
+  }
   if (performance.now() - toldAt >= progressMs) {
     console.error(`… ${seeds} of ${values.seeds} seeds`);
     toldAt = performance.now();
   }
 }
 printTotals();
-if (anomalies.size > 0 || mismatches > 0) process.exitCode = 1;
+if (anomalies.size > 0 || mismatches > 0) {
+  process.exitCode = 1;
+}
 
 function run(seed: number, options: { traceLines?: number } = {}): Promise<SimulationReport> {
   const { retries = false, postpones = false } = values;
@@ -87,24 +97,40 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
 
 /** The given flags that change the course of a seed, each followed by a space. */
 function modeFlags(): string {
-  const modes = ['cluster', 'disasters', 'restores', 'retries', 'postpones', 'deadTo', 'unique'] as const;
+  const modes = [
+    'cluster',
+    'disasters',
+    'restores',
+    'retries',
+    'postpones',
+    'deadTo',
+    'unique',
+  ] as const;
   return modes.map((mode) => (values[mode] ? `--${mode.replace('T', '-t')} ` : '')).join('');
 }
 
 function add(report: SimulationReport): void {
-  for (const key of Object.keys(totals) as (keyof typeof totals)[]) totals[key] += report[key];
-  for (const [fault, count] of report.faults) faults.set(fault, (faults.get(fault) ?? 0) + count);
+  for (const key of Object.keys(totals) as (keyof typeof totals)[]) {
+    totals[key] += report[key];
+  }
+  for (const [fault, count] of report.faults) {
+    faults.set(fault, (faults.get(fault) ?? 0) + count);
+  }
   for (const { kind, detail } of report.anomalies.slice(0, 1)) {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
-    console.log(`  repeat: npm run simulate -- ${modeFlags()}--from ${report.seed} --seeds 1 --trace`);
+    console.log(
+      `  repeat: npm run simulate -- ${modeFlags()}--from ${report.seed} --seeds 1 --trace`,
+    );
   }
 }
 
 function printTotals(): void {
   const seconds = (performance.now() - startedAt) / 1000;
   const perSecond = Math.round(totals.steps / seconds);
-  console.log(`${seeds} seeds from ${values.from}, ${(totals.virtualMs / 3_600_000).toFixed(1)} simulated hours`);
+  console.log(
+    `${seeds} seeds from ${values.from}, ${(totals.virtualMs / 3_600_000).toFixed(1)} simulated hours`,
+  );
   console.log(
     `${totals.steps} steps (${perSecond}/s), ${totals.calls} calls, ${totals.entries} entries, ${totals.checks} checks`,
   );

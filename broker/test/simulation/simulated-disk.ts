@@ -24,8 +24,8 @@ export interface DiskCopy {
 }
 
 /**
- * The state that survives a crash: the store, and an unpruned copy of the log for the checks. After a snapshot install,
- * that copy starts with the retained rows.
+ * The state that survives a crash: the store, and an unpruned copy of the log for the checks. After
+ * a snapshot install, that copy starts with the retained rows.
  */
 export class SimulatedDisk {
   store: MemoryStorageAdapter;
@@ -46,7 +46,10 @@ export class SimulatedDisk {
   readonly installedAt = new Map<number, number>();
   /** Partitions whose log was removed, for example to install a snapshot. */
   readonly emptied = new Set<number>();
-  /** The unpruned logs. `replace` creates a new map, so writes in progress do not reach the new disk. */
+  /**
+   * The unpruned logs. `replace` creates a new map, so writes in progress do not reach the new
+   * disk.
+   */
   #logs = new Map<number, CommittedRow[]>();
   readonly #onCommit: (partition: number, rows: readonly CommittedRow[]) => void;
   readonly #onTruncate: (partition: number, end: number) => void;
@@ -85,27 +88,35 @@ export class SimulatedDisk {
   async append(batches: readonly AppendBatch[]): Promise<void> {
     const logs = this.#logs;
     await this.store.append(batches);
-    for (const batch of batches) this.#record(logs, batch);
+    for (const batch of batches) {
+      this.#record(logs, batch);
+    }
   }
 
   async truncate(partition: number, end: number): Promise<void> {
     const log = this.#logs.get(partition);
     await this.store.truncate(partition, end);
-    if (log !== undefined) log.length = Math.min(log.length, end);
+    if (log !== undefined) {
+      log.length = Math.min(log.length, end);
+    }
     this.#onTruncate(partition, end);
   }
 
   async open(): Promise<StorageIdentity> {
     const { store } = this;
     const identity = await store.open();
-    if (store === this.store) this.storageId = identity.storageId;
+    if (store === this.store) {
+      this.storageId = identity.storageId;
+    }
     return identity;
   }
 
   async renewStorageId(): Promise<string> {
     const { store } = this;
     const storageId = await store.renewStorageId();
-    if (store !== this.store) return storageId;
+    if (store !== this.store) {
+      return storageId;
+    }
     this.storageId = storageId;
     this.hasLost = false;
     this.#hasRenewed = true;
@@ -133,9 +144,13 @@ export class SimulatedDisk {
     this.isDamaged = isDamaged;
     this.#logs = new Map([...logs].map(([partition, log]) => [partition, [...log]]));
     this.installedAt.clear();
-    for (const [partition, offset] of installedAt) this.installedAt.set(partition, offset);
+    for (const [partition, offset] of installedAt) {
+      this.installedAt.set(partition, offset);
+    }
     this.emptied.clear();
-    for (const partition of emptied) this.emptied.add(partition);
+    for (const partition of emptied) {
+      this.emptied.add(partition);
+    }
   }
 
   /** Flips a bit in a random entry or checkpoint part. Returns false if there is none. */
@@ -152,7 +167,9 @@ export class SimulatedDisk {
 
   /** Flips a bit in these bytes. Returns false if they are not stored. */
   damageBytes(bytes: Uint8Array): boolean {
-    if (this.store.flipBit(bytes) === 0) return false;
+    if (this.store.flipBit(bytes) === 0) {
+      return false;
+    }
     this.isDamaged = true;
     this.hasLost = true;
     return true;
@@ -167,14 +184,18 @@ export class SimulatedDisk {
 
   installed(partition: number, rows: readonly LogRow[]): void {
     const log = this.#logs.get(partition)!;
-    for (const { offset, leaderEpoch, stream, bytes } of rows) log[offset] = { offset, leaderEpoch, stream, bytes };
+    for (const { offset, leaderEpoch, stream, bytes } of rows) {
+      log[offset] = { offset, leaderEpoch, stream, bytes };
+    }
   }
 
   async finishInstall(...install: Parameters<StorageAdapter['finishInstall']>): Promise<void> {
     const { store } = this;
     const [partition, { end }] = install;
     await store.finishInstall(...install);
-    if (store !== this.store) return;
+    if (store !== this.store) {
+      return;
+    }
     this.#logs.get(partition)!.length = end;
     this.installedAt.set(partition, end);
     this.#onInstall(partition);
@@ -190,7 +211,9 @@ export class SimulatedDisk {
       bytes: new Uint8Array(bytes),
     }));
     log.push(...rows);
-    if (rows.length > 0) this.#onCommit(batch.partition, rows);
+    if (rows.length > 0) {
+      this.#onCommit(batch.partition, rows);
+    }
   }
 }
 

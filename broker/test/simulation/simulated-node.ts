@@ -85,7 +85,10 @@ export class SimulatedNode {
   /** The disk as it was before this process began. */
   #backup: DiskCopy | undefined;
   #boot: Boot | undefined;
-  /** The last process whose failure was reported. A failure during the start would otherwise be reported twice. */
+  /**
+   * The last process whose failure was reported. A failure during the start would otherwise be
+   * reported twice.
+   */
   #failedBoot: Boot | undefined;
 
   constructor(name: string, skewMs: number, random: Random, around: NodeSurroundings) {
@@ -126,7 +129,9 @@ export class SimulatedNode {
     this.boots += 1;
     this.#around.started(this);
     this.setAheadMs = this.wrongAtStartMs;
-    if (this.#around.profile.faultWeights['old copy']) this.#backup = this.disk.copy();
+    if (this.#around.profile.faultWeights['old copy']) {
+      this.#backup = this.disk.copy();
+    }
     const boot = this.#newBoot(isAlone);
     this.#boot = boot;
     const died = new Promise<never>((_, reject) => boot.lost.add(reject));
@@ -144,20 +149,26 @@ export class SimulatedNode {
   /** Kills the process. With `isHeard`, its peers see the connections close. */
   crash(isHeard = this.#random.chance(0.8)): void {
     const boot = this.#boot;
-    if (boot === undefined) return;
+    if (boot === undefined) {
+      return;
+    }
     this.#around.ends();
     this.#boot = undefined;
     boot.process.die();
     boot.storage.crash();
     boot.session.die();
     this.#around.network.leave(this.name, isHeard);
-    for (const lose of boot.lost) lose(new AnswerLost());
+    for (const lose of boot.lost) {
+      lose(new AnswerLost());
+    }
   }
 
   /** Crashes the node and replaces its disk. Returns false if there is no old copy. */
   loseDisk(kind: 'wipe' | 'old copy'): boolean {
     const disk = kind === 'wipe' ? emptyDisk() : this.#backup;
-    if (disk === undefined) return false;
+    if (disk === undefined) {
+      return false;
+    }
     this.crash(false);
     this.disk.replace(disk);
     return true;
@@ -166,15 +177,21 @@ export class SimulatedNode {
   /** Shut down as on SIGTERM. */
   async stop(): Promise<void> {
     const boot = this.#boot;
-    if (boot?.router === undefined || boot.isStopping || boot.process.isPaused) return;
+    if (boot?.router === undefined || boot.isStopping || boot.process.isPaused) {
+      return;
+    }
     boot.isStopping = true;
     const died = new Promise<never>((_, reject) => boot.lost.add(reject));
     try {
       await Promise.race([boot.runtime.close(), died]);
     } catch (error) {
-      if (!(error instanceof AnswerLost)) this.#failed(boot, error);
+      if (!(error instanceof AnswerLost)) {
+        this.#failed(boot, error);
+      }
     }
-    if (this.#boot === boot) this.crash(true);
+    if (this.#boot === boot) {
+      this.crash(true);
+    }
   }
 
   pause(): void {
@@ -184,7 +201,9 @@ export class SimulatedNode {
 
   resume(): void {
     const boot = this.#boot;
-    if (boot === undefined || !boot.process.isPaused) return;
+    if (boot === undefined || !boot.process.isPaused) {
+      return;
+    }
     boot.process.resume();
     boot.session.mend();
   }
@@ -194,7 +213,9 @@ export class SimulatedNode {
   }
 
   mendSession(): void {
-    if (!this.isPaused) this.#boot?.session.mend();
+    if (!this.isPaused) {
+      this.#boot?.session.mend();
+    }
   }
 
   loseSession(): void {
@@ -205,7 +226,9 @@ export class SimulatedNode {
   /** Rejects with `AnswerLost` when the process dies meanwhile, or is not there. */
   call<T>(work: (router: Router) => Promise<T>): Promise<T> {
     const boot = this.#boot;
-    if (boot?.router === undefined) return Promise.reject(new AnswerLost({ wasHeard: false }));
+    if (boot?.router === undefined) {
+      return Promise.reject(new AnswerLost({ wasHeard: false }));
+    }
     const { router } = boot;
     return new Promise<T>((resolve, reject) => {
       boot.lost.add(reject);
@@ -220,7 +243,13 @@ export class SimulatedNode {
   #newBoot(isAlone: boolean): Boot {
     const { time, coordinators, count } = this.#around;
     const process = new ProcessTime(time);
-    const storage = new SimulatedStorage(this.disk, process, this.#random.fork(), () => this.faults, count);
+    const storage = new SimulatedStorage(
+      this.disk,
+      process,
+      this.#random.fork(),
+      () => this.faults,
+      count,
+    );
     const session = new ModelCoordinatorClient(this.name, coordinators.get(this.path)!, this.zone);
     const boot = {
       process,
@@ -242,7 +271,11 @@ export class SimulatedNode {
     return whole;
   }
 
-  #clusterOf({ session, process, clock }: Pick<Boot, 'session' | 'process' | 'clock'>): Surroundings {
+  #clusterOf({
+    session,
+    process,
+    clock,
+  }: Pick<Boot, 'session' | 'process' | 'clock'>): Surroundings {
     const { profile, network } = this.#around;
     const { copies, minInSync, partitions, controller } = profile;
     return {
@@ -263,7 +296,9 @@ export class SimulatedNode {
         address: this.name,
         place: this.path,
         keepAside: (_storage, partitions) => this.keepAside(partitions),
-        forgetFailure: this.hasFailed ? async () => void Object.assign(this, { hasFailed: false }) : undefined,
+        forgetFailure: this.hasFailed
+          ? async () => void Object.assign(this, { hasFailed: false })
+          : undefined,
         expectNodes: profile.nodes - profile.latecomers,
         controller,
         newCluster: () => ({ id: 'simulated', partitions, copies, minInSync }),
@@ -277,7 +312,8 @@ export class SimulatedNode {
     onFailure: (error: Error) => void,
   ): NodeRuntime {
     const { profile } = this.#around;
-    const { checkpointEntries, checkpointMs, historyBytes, historyMs, partitions, rowCacheBytes } = profile;
+    const { checkpointEntries, checkpointMs, historyBytes, historyMs, partitions, rowCacheBytes } =
+      profile;
     return new NodeRuntime({
       name: this.name,
       ...surroundings,
@@ -305,21 +341,33 @@ export class SimulatedNode {
   }
 
   #failedToStart(boot: Boot, error: unknown): void {
-    if (error instanceof AnswerLost) return;
-    const isFull = (error instanceof StorageError || error instanceof BrokerError) && /full/.test(error.code);
-    if (isFull) this.#around.count('start refused by a full disk');
-    else this.#failed(boot, error);
-    if (this.#boot === boot) this.crash(true);
+    if (error instanceof AnswerLost) {
+      return;
+    }
+    const isFull =
+      (error instanceof StorageError || error instanceof BrokerError) && /full/.test(error.code);
+    if (isFull) {
+      this.#around.count('start refused by a full disk');
+    } else {
+      this.#failed(boot, error);
+    }
+    if (this.#boot === boot) {
+      this.crash(true);
+    }
   }
 
   #failed(boot: Boot, reason: unknown): void {
-    if (boot.process.isDead || this.#failedBoot === boot) return;
+    if (boot.process.isDead || this.#failedBoot === boot) {
+      return;
+    }
     this.#failedBoot = boot;
     this.hasFailed ||= reason instanceof StorageError && reason.code === 'corrupt';
     this.#around.failed(this, reason instanceof Error ? reason : new Error(String(reason)));
     // A real node also exits after a fatal error.
     this.#around.time.plan(0, () => {
-      if (this.#boot === boot) this.crash(true);
+      if (this.#boot === boot) {
+        this.crash(true);
+      }
     });
   }
 }
@@ -335,13 +383,15 @@ function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTi
       ...coordinator.recovery,
       inspect: (answer) => coordinator.recovery.inspect(held(answer)),
       stamp: (answer) => coordinator.recovery.stamp(held(answer)),
-      announce: (announcement, report, answer) => coordinator.recovery.announce(announcement, report, held(answer)),
+      announce: (announcement, report, answer) =>
+        coordinator.recovery.announce(announcement, report, held(answer)),
     },
     open: (hear) => coordinator.open(held(hear)),
     close: () => coordinator.close(),
     register: (store, address, answer) => coordinator.register(store, address, held(answer)),
     poison: (storageId, answer) => coordinator.poison(storageId, held(answer)),
-    setDraining: (node, isDraining, answer) => coordinator.setDraining(node, isDraining, held(answer)),
+    setDraining: (node, isDraining, answer) =>
+      coordinator.setDraining(node, isDraining, held(answer)),
     readCluster: (answer) => coordinator.readCluster(held(answer)),
     createCluster: (cluster, records, answer, history) =>
       coordinator.createCluster(cluster, records, held(answer), history),
@@ -352,6 +402,7 @@ function heldCoordinator(coordinator: ModelCoordinatorClient, process: ProcessTi
     readAll: (answer) => coordinator.readAll(held(answer)),
     propose: (partition, proposal, answer, controllerEpoch) =>
       coordinator.propose(partition, proposal, held(answer), controllerEpoch),
-    checkVersion: (partition, version, answer) => coordinator.checkVersion(partition, version, held(answer)),
+    checkVersion: (partition, version, answer) =>
+      coordinator.checkVersion(partition, version, held(answer)),
   };
 }

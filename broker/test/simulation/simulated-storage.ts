@@ -43,8 +43,8 @@ interface Answer {
 }
 
 /**
- * One boot's view of a disk. Writes take effect in call order and are answered later, also in order. Reads see the disk
- * at some instant between call and answer, and may overtake each other.
+ * One boot's view of a disk. Writes take effect in call order and are answered later, also in
+ * order. Reads see the disk at some instant between call and answer, and may overtake each other.
  */
 export class SimulatedStorage implements StorageAdapter {
   readonly supports = { durable: true, freeBytes: true, exactBytes: true } as const;
@@ -73,16 +73,23 @@ export class SimulatedStorage implements StorageAdapter {
   }
 
   /**
-   * Keeps a random prefix of the pending writes, each whole, and stops answering. Returns how many were kept and lost.
+   * Keeps a random prefix of the pending writes, each whole, and stops answering. Returns how many
+   * were kept and lost.
    */
   crash(): { readonly kept: number; readonly lost: number } {
     this.#isDead = true;
     const kept = this.#random.between(0, this.#writes.length);
     const lost = this.#writes.length - kept;
-    if (kept > 0) this.#count('write kept, answer lost');
-    if (lost > 0) this.#count('write lost');
+    if (kept > 0) {
+      this.#count('write kept, answer lost');
+    }
+    if (lost > 0) {
+      this.#count('write lost');
+    }
     // The memory store applies a write synchronously.
-    for (const write of this.#writes.splice(0).slice(0, kept)) write.commit().catch(() => undefined);
+    for (const write of this.#writes.splice(0).slice(0, kept)) {
+      write.commit().catch(() => undefined);
+    }
     void this.#disk.store.close();
     return { kept, lost };
   }
@@ -108,7 +115,10 @@ export class SimulatedStorage implements StorageAdapter {
   }
 
   append(batches: readonly AppendBatch[]): Promise<void> {
-    const bytes = batches.reduce((sum, { entries }) => sum + entries.reduce((all, entry) => all + entry.length, 0), 0);
+    const bytes = batches.reduce(
+      (sum, { entries }) => sum + entries.reduce((all, entry) => all + entry.length, 0),
+      0,
+    );
     return this.#write(bytes, () => this.#disk.append(batches), true);
   }
 
@@ -141,18 +151,28 @@ export class SimulatedStorage implements StorageAdapter {
     blocks: readonly IndexBlock[],
   ): Promise<void> {
     const bytes = parts.reduce((sum, { state }) => sum + (state?.length ?? 0), 0);
-    return this.#write(bytes, () => this.#disk.store.saveCheckpointSlice(partition, offset, parts, blocks));
+    return this.#write(bytes, () =>
+      this.#disk.store.saveCheckpointSlice(partition, offset, parts, blocks),
+    );
   }
 
   completeCheckpoint(partition: number, offset: number, header: Uint8Array): Promise<void> {
-    return this.#write(header.length, () => this.#disk.store.completeCheckpoint(partition, offset, header));
+    return this.#write(header.length, () =>
+      this.#disk.store.completeCheckpoint(partition, offset, header),
+    );
   }
 
   loadCheckpoint(partition: number, which: 'newest' | 'previous'): Promise<Checkpoint | undefined> {
     return this.#read(() => this.#disk.store.loadCheckpoint(partition, which));
   }
 
-  readBlocks(partition: number, group: number, lane: number, from: number, limit: number): Promise<IndexBlock[]> {
+  readBlocks(
+    partition: number,
+    group: number,
+    lane: number,
+    from: number,
+    limit: number,
+  ): Promise<IndexBlock[]> {
     return this.#read(() => this.#disk.store.readBlocks(partition, group, lane, from, limit));
   }
 
@@ -204,7 +224,9 @@ export class SimulatedStorage implements StorageAdapter {
 
   #read<T>(look: () => Promise<T>): Promise<T> {
     const isSlow = this.#random.chance(this.#faults().slowRead);
-    if (isSlow) this.#count('slow read');
+    if (isSlow) {
+      this.#count('slow read');
+    }
     const draw = () => this.#random.between(0, this.#faults().readMs * (isSlow ? 100 : 1));
     return new Promise((resolve, reject) => {
       this.#plan(draw(), () => {
@@ -224,7 +246,9 @@ export class SimulatedStorage implements StorageAdapter {
   }
 
   #writeNext(): void {
-    if (this.#isWriting || this.#writes.length === 0) return;
+    if (this.#isWriting || this.#writes.length === 0) {
+      return;
+    }
     this.#isWriting = true;
     this.#plan(this.#random.between(0, this.#faults().writeMs) + this.#disk.slowMs, () => {
       const write = this.#writes.shift()!;
@@ -240,7 +264,9 @@ export class SimulatedStorage implements StorageAdapter {
       return Promise.reject(new StorageError('full', 'the simulated disk is full'));
     }
     this.#disk.freeBytes -= write.bytes;
-    if (!write.isAppend || !this.#fails()) return write.commit();
+    if (!write.isAppend || !this.#fails()) {
+      return write.commit();
+    }
     this.#count('append failed, outcome unknown');
     const done = this.#random.chance(0.5) ? write.commit() : Promise.resolve();
     return done.then(() => {
@@ -257,17 +283,23 @@ export class SimulatedStorage implements StorageAdapter {
   /** Answers are given in the order of the writes. */
   #answer(write: Write, effect: Promise<unknown>): void {
     effect.catch(() => undefined);
-    const answer: Answer = { give: () => effect.then(write.resolve as (value: unknown) => void, write.reject) };
+    const answer: Answer = {
+      give: () => effect.then(write.resolve as (value: unknown) => void, write.reject),
+    };
     this.#answers.push(answer);
     this.#plan(this.#random.between(0, this.#faults().writeMs), () => {
       const place = this.#answers.indexOf(answer);
-      for (const due of this.#answers.splice(0, place + 1)) due.give();
+      for (const due of this.#answers.splice(0, place + 1)) {
+        due.give();
+      }
     });
   }
 
   #plan(delayMs: number, happen: () => void): void {
     this.#time.plan(delayMs, () => {
-      if (!this.#isDead) happen();
+      if (!this.#isDead) {
+        happen();
+      }
     });
   }
 }

@@ -21,11 +21,19 @@ export interface SimulationOptions {
   readonly cluster?: boolean;
   /** Whether a cluster meets a mishap that needs its operator. Default: in every fourth seed. */
   readonly disaster?: boolean;
-  /** Whether that mishap is a restore of all stores under living clients. Default: in every twelfth seed. */
+  /**
+   * Whether that mishap is a restore of all stores under living clients. Default: in every twelfth
+   * seed.
+   */
   readonly restores?: boolean;
-  /** Adds a client that sets `deadTo`. It replaces the disasters, and changes the course of a seed. */
+  /**
+   * Adds a client that sets `deadTo`. It replaces the disasters, and changes the course of a seed.
+   */
   readonly deadTo?: boolean | undefined;
-  /** Gives all queues unique ids, and lets producers replace messages. It changes the course of a seed. */
+  /**
+   * Gives all queues unique ids, and lets producers replace messages. It changes the course of a
+   * seed.
+   */
   readonly unique?: boolean | undefined;
   readonly change?: (drawn: Profile) => Profile;
   /** Number of trace lines that the report keeps. */

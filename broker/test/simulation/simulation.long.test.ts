@@ -7,7 +7,9 @@ for (const { name, cluster, last } of [
   { name: 'standalone node', cluster: false, last: isFullMatrix ? 100 : 40 },
   { name: 'cluster', cluster: true, last: isFullMatrix ? 60 : 20 },
 ]) {
-  for (let from = 1; from <= last; from += 20) testSeeds(from, Math.min(from + 19, last), cluster);
+  for (let from = 1; from <= last; from += 20) {
+    testSeeds(from, Math.min(from + 19, last), cluster);
+  }
 
   test(`the same seed repeats the run of a ${name}, and another seed does not`, async () => {
     const hashes = [await runSeed(1, cluster), await runSeed(last, cluster)];

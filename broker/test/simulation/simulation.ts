@@ -24,7 +24,12 @@ import { Retrier } from './clients/retrier.ts';
 import { drawClusterProfile } from './cluster-profile.ts';
 import { Disaster, otherPath } from './disaster.ts';
 import { FaultInjector } from './fault-injector.ts';
-import { forWrongClocks, setClocks, startWithWrongClock, wrongClockMsOf } from './machine-clocks.ts';
+import {
+  forWrongClocks,
+  setClocks,
+  startWithWrongClock,
+  wrongClockMsOf,
+} from './machine-clocks.ts';
 import { ModelPeerNetwork, type StreamMessage } from './model-peer-network.ts';
 import { NaiveCatalog } from './naive-catalog.ts';
 import { NaivePartition } from './naive-partition.ts';
@@ -45,7 +50,10 @@ const startOfTime = 1_700_000_000_000;
 /** Default timeout of a wait, in virtual time. */
 const patienceMs = 120_000;
 
-/** Runs real nodes and their clients in virtual time, determined by one seed. Stops at the first anomaly. */
+/**
+ * Runs real nodes and their clients in virtual time, determined by one seed. Stops at the first
+ * anomaly.
+ */
 export class Simulation {
   readonly profile: Profile;
   readonly time: VirtualTime;
@@ -58,7 +66,10 @@ export class Simulation {
   readonly world: World;
   readonly clientCalls: ClientCalls;
   readonly #seed: number;
-  /** The error of one clock at its node's starts, or 0. Things may then happen that much late, but not early. */
+  /**
+   * The error of one clock at its node's starts, or 0. Things may then happen that much late, but
+   * not early.
+   */
   readonly #wrongClockMs: number;
   readonly #random: Random;
   readonly #trace: Trace;
@@ -81,7 +92,12 @@ export class Simulation {
   #steps = 0;
 
   constructor(seed: number, options: SimulationOptions = {}) {
-    const { cluster = false, change = (drawn) => drawn, traceLines = 400, hear = () => {} } = options;
+    const {
+      cluster = false,
+      change = (drawn) => drawn,
+      traceLines = 400,
+      hear = () => {},
+    } = options;
     this.#seed = seed;
     this.#hear = hear;
     this.#trace = new Trace(traceLines);
@@ -100,10 +116,14 @@ export class Simulation {
     const clusterRules = {
       skewMs: 2 * (this.profile.skewMs + this.#wrongClockMs),
       earlyMs: 2 * this.profile.skewMs,
-      leaderEpoch: (partition: number) => this.coordinator.now.records.get(partition)?.record.leaderEpoch ?? 0,
+      leaderEpoch: (partition: number) =>
+        this.coordinator.now.records.get(partition)?.record.leaderEpoch ?? 0,
     };
     this.ledger = new Ledger(this.models, this.profile.isStandalone ? undefined : clusterRules);
-    this.history = new CommittedHistory({ report, committed: (partition, rows) => this.#committed(partition, rows) });
+    this.history = new CommittedHistory({
+      report,
+      committed: (partition, rows) => this.#committed(partition, rows),
+    });
     this.coordinator = new ModelCoordinator(
       this.time,
       this.#random.fork(),
@@ -111,7 +131,13 @@ export class Simulation {
       {},
       { changed: (...change) => this.#recordChanged(...change) },
     );
-    const other = new ModelCoordinator(this.time, new Random(seed + 7), this.profile.coordinator, {}, { changed() {} });
+    const other = new ModelCoordinator(
+      this.time,
+      new Random(seed + 7),
+      this.profile.coordinator,
+      {},
+      { changed() {} },
+    );
     this.coordinators = new Map([
       [homePath, this.coordinator],
       [otherPath, other],
@@ -121,23 +147,38 @@ export class Simulation {
     this.peers = new ModelPeerNetwork(this.streams, this.#random.fork(), this.profile.calls, count);
     this.#checker = new ClusterChecker(this.nodes, this.history, report);
     this.#makeNodes(count);
-    this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.note(line) });
+    this.clientCalls = new ClientCalls(this.time, this.profile, {
+      count,
+      trace: (line) => this.note(line),
+    });
     this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld(options.unique === true);
-    const { disaster = seed % 4 === 0 && options.change === undefined && !options.deadTo } = options;
+    const { disaster = seed % 4 === 0 && options.change === undefined && !options.deadTo } =
+      options;
     const { restores = options.disaster === undefined && disaster && seed % 12 === 0 } = options;
-    this.disaster = cluster && (disaster || restores) ? new Disaster(this, new Random(seed + 8), restores) : undefined;
+    this.disaster =
+      cluster && (disaster || restores)
+        ? new Disaster(this, new Random(seed + 8), restores)
+        : undefined;
     this.#addClients();
     if (slowness !== undefined) {
       const disks = [...this.nodes.values()].map(({ disk }) => disk);
-      this.#participants.push({ name: 'disks', run: () => slowDisks(this.world, new Random(seed + 48), disks, count) });
+      this.#participants.push({
+        name: 'disks',
+        run: () => slowDisks(this.world, new Random(seed + 48), disks, count),
+      });
     }
-    if (options.deadTo) this.#participants.push(new DeadToSetter(this, new Random(seed + 32)));
+    if (options.deadTo) {
+      this.#participants.push(new DeadToSetter(this, new Random(seed + 32)));
+    }
   }
 
   async run(): Promise<SimulationReport> {
     const onRejection = (reason: unknown) => {
-      this.ledger.report('broken invariant', reason instanceof Error ? (reason.stack ?? '') : String(reason));
+      this.ledger.report(
+        'broken invariant',
+        reason instanceof Error ? (reason.stack ?? '') : String(reason),
+      );
     };
     process.on('unhandledRejection', onRejection);
     const caps = { ...limits };
@@ -163,17 +204,24 @@ export class Simulation {
 
   /** Returns the fold of a data partition on the node that the coordinator names as its leader. */
   readonly foldOf = (partition: number) => {
-    const leader = this.profile.isStandalone ? 'n1' : this.coordinator.now.records.get(partition)?.record.leader;
-    return leader === undefined ? undefined : this.nodes.get(leader)!.runtime?.runner(partition)?.log.fold;
+    const leader = this.profile.isStandalone
+      ? 'n1'
+      : this.coordinator.now.records.get(partition)?.record.leader;
+    return leader === undefined
+      ? undefined
+      : this.nodes.get(leader)!.runtime?.runner(partition)?.log.fold;
   };
 
   /** Whether the node is a replica of the partition, or the target of a move. */
   isReplica(node: string, partition: number): boolean {
-    const { replicas = [], target = [] } = this.coordinator.now.records.get(partition)?.record ?? {};
+    const { replicas = [], target = [] } =
+      this.coordinator.now.records.get(partition)?.record ?? {};
     return this.profile.isStandalone || replicas.includes(node) || target.includes(node);
   }
 
-  /** Partition → highest offset below which a snapshot may have dropped the history on some node. */
+  /**
+   * Partition → highest offset below which a snapshot may have dropped the history on some node.
+   */
   get movedAt(): ReadonlyMap<number, number> {
     const moved = new Map<number, number>();
     for (const { disk } of this.nodes.values()) {
@@ -185,11 +233,17 @@ export class Simulation {
   }
 
   /** Advances time until `isDone` returns true. Reports `stuck` after `atMostMs`. */
-  async pass(what: string | (() => string), isDone: () => boolean, atMostMs = patienceMs): Promise<void> {
+  async pass(
+    what: string | (() => string),
+    isDone: () => boolean,
+    atMostMs = patienceMs,
+  ): Promise<void> {
     const deadline = this.time.now + atMostMs;
     while (!isDone() && !this.#isOver) {
       if (this.time.isEmpty || this.time.now > deadline) {
-        const nodes = [...this.nodes.values()].filter(({ isUp }) => !isUp).map(({ name }) => `${name} is not up`);
+        const nodes = [...this.nodes.values()]
+          .filter(({ isUp }) => !isUp)
+          .map(({ name }) => `${name} is not up`);
         const waited = typeof what === 'string' ? what : what();
         this.ledger.insist('stuck', [waited, ...nodes, ...this.#unserved()].join('; '));
         return;
@@ -202,7 +256,10 @@ export class Simulation {
     try {
       this.time.step();
     } catch (error) {
-      this.ledger.report('broken invariant', error instanceof Error ? (error.stack ?? error.message) : String(error));
+      this.ledger.report(
+        'broken invariant',
+        error instanceof Error ? (error.stack ?? error.message) : String(error),
+      );
     }
     this.#steps += 1;
     await turn();
@@ -210,10 +267,16 @@ export class Simulation {
   }
 
   #look(): void {
-    if (!this.disaster?.isLossy) this.#checker.look();
+    if (!this.disaster?.isLossy) {
+      this.#checker.look();
+    }
     for (const { name, runtime } of this.nodes.values()) {
-      const [group] = runtime?.queueRunners.find(({ log }) => log.fold.miscounted.size > 0)?.log.fold.miscounted ?? [];
-      if (group !== undefined) this.ledger.insist('unfaithful log', `at ${name}, an entry contradicts ${group}`);
+      const [group] =
+        runtime?.queueRunners.find(({ log }) => log.fold.miscounted.size > 0)?.log.fold
+          .miscounted ?? [];
+      if (group !== undefined) {
+        this.ledger.insist('unfaithful log', `at ${name}, an entry contradicts ${group}`);
+      }
     }
   }
 
@@ -227,7 +290,10 @@ export class Simulation {
         isDone = true;
       },
       (error) => {
-        this.ledger.report('unexpected error', `${what}: ${error instanceof Error ? error.stack : error}`);
+        this.ledger.report(
+          'unexpected error',
+          `${what}: ${error instanceof Error ? error.stack : error}`,
+        );
         isDone = true;
       },
     );
@@ -242,19 +308,29 @@ export class Simulation {
 
   async #run(): Promise<void> {
     const { durationMs, isStandalone } = this.profile;
-    const founders = [...this.nodes.values()].slice(0, this.profile.nodes - this.profile.latecomers);
-    for (const node of founders) node.start();
+    const founders = [...this.nodes.values()].slice(
+      0,
+      this.profile.nodes - this.profile.latecomers,
+    );
+    for (const node of founders) {
+      node.start();
+    }
     // Faults also hit the first start of a standalone node.
-    if (!isStandalone) await this.pass('the cluster is created', () => this.isServing(founders));
+    if (!isStandalone) {
+      await this.pass('the cluster is created', () => this.isServing(founders));
+    }
     const alive = new Set<Participant>();
     for (const participant of this.#participants) {
       alive.add(participant);
       participant.run().then(
         () => alive.delete(participant),
-        (error) => this.ledger.report('unexpected error', `${participant.name}: ${error?.stack ?? error}`),
+        (error) =>
+          this.ledger.report('unexpected error', `${participant.name}: ${error?.stack ?? error}`),
       );
     }
-    for (const node of this.nodes.values()) this.#keepRunning(node);
+    for (const node of this.nodes.values()) {
+      this.#keepRunning(node);
+    }
     const end = this.time.now + durationMs;
     await this.pass('time itself', () => this.time.now >= end, durationMs + 60_000);
     this.#isEnding = true;
@@ -264,8 +340,11 @@ export class Simulation {
       () => (this.disaster?.isLossy ? !alive.has(this.disaster) : alive.size === 0),
       2 * patienceMs,
     );
-    if (!this.disaster?.isLossy) await this.audit();
-    else if (!this.#isOver) this.disaster.compareDisks();
+    if (!this.disaster?.isLossy) {
+      await this.audit();
+    } else if (!this.#isOver) {
+      this.disaster.compareDisks();
+    }
   }
 
   /** Compares all answers of the idle nodes with the log, then drains all messages. */
@@ -276,7 +355,9 @@ export class Simulation {
     this.#restartsNodes = !this.profile.isStandalone;
     await (this.profile.isStandalone ? auditStandalone : auditCluster)(this, this.#random.fork());
     this.#checker.compareFolds();
-    if (this.#wrongClockMs > 0) this.ledger.checkDates(this.profile.skewMs + 1);
+    if (this.#wrongClockMs > 0) {
+      this.ledger.checkDates(this.profile.skewMs + 1);
+    }
   }
 
   #heal(): void {
@@ -289,7 +370,13 @@ export class Simulation {
     this.peers.closedPorts.clear();
     for (const node of this.nodes.values()) {
       node.disk.freeBytes = Number.POSITIVE_INFINITY;
-      node.faults = { ...this.profile.storage, writeMs: 1, readMs: 1, slowRead: 0, failedAppend: 0 };
+      node.faults = {
+        ...this.profile.storage,
+        writeMs: 1,
+        readMs: 1,
+        slowRead: 0,
+        failedAppend: 0,
+      };
       node.disk.failsNext = false;
       node.resume();
       node.mendSession();
@@ -302,17 +389,25 @@ export class Simulation {
     return [...this.coordinator.now.records].flatMap(([partition, { record }]) => {
       const { leader, leaderEpoch, inSync, replicas, target } = record;
       const who = `partition ${partition} of ${replicas}, led by ${leader} in ${leaderEpoch}`;
-      if (target !== undefined) return [`${who}, moves to ${target}`];
-      if (inSync.length < replicas.length) return [`${who}, has ${inSync.map(({ node }) => node)} in sync`];
+      if (target !== undefined) {
+        return [`${who}, moves to ${target}`];
+      }
+      if (inSync.length < replicas.length) {
+        return [`${who}, has ${inSync.map(({ node }) => node)} in sync`];
+      }
       const { runtime } = leader === undefined ? { runtime: undefined } : this.nodes.get(leader)!;
       const runner = partition === 0 ? runtime?.catalog : runtime?.runner(partition);
       return runner?.isServing ? [] : [`${who}, is not served`];
     });
   }
 
-  /** Whether these nodes are up, and every partition has a serving leader and all replicas in sync. */
+  /**
+   * Whether these nodes are up, and every partition has a serving leader and all replicas in sync.
+   */
   isServing(nodes: readonly SimulatedNode[] = [...this.nodes.values()]): boolean {
-    if (!this.profile.isStandalone && !this.isCreated()) return false;
+    if (!this.profile.isStandalone && !this.isCreated()) {
+      return false;
+    }
     return nodes.every(({ isUp }) => isUp) && this.#unserved().length === 0;
   }
 
@@ -322,25 +417,38 @@ export class Simulation {
     await this.pass('rest', () => this.time.now >= until);
   }
 
-  /** Restarts the node whenever it is down. This continues during a cluster's audit, which may find a damaged disk. */
+  /**
+   * Restarts the node whenever it is down. This continues during a cluster's audit, which may find
+   * a damaged disk.
+   */
   async #keepRunning(node: SimulatedNode): Promise<void> {
     const random = this.#random.fork();
     while (!this.#isOver) {
-      await this.time.wait(random.between(20, this.#isEnding || this.profile.isStandalone ? 300 : 3_000));
-      if (node.isDown && this.#restartsNodes && !this.disaster?.absent.has(node)) await node.start();
+      await this.time.wait(
+        random.between(20, this.#isEnding || this.profile.isStandalone ? 300 : 3_000),
+      );
+      if (node.isDown && this.#restartsNodes && !this.disaster?.absent.has(node)) {
+        await node.start();
+      }
     }
   }
 
   async #injectFaults(): Promise<void> {
     const random = this.#random.fork();
     const { faultEveryMs, faultWeights } = this.profile;
-    if (faultEveryMs === 0 || !Object.values(faultWeights).some(Boolean)) return;
+    if (faultEveryMs === 0 || !Object.values(faultWeights).some(Boolean)) {
+      return;
+    }
     while (!this.#isEnding) {
       await this.time.wait(random.between(1, 2 * faultEveryMs));
-      if (this.#isEnding) return;
+      if (this.#isEnding) {
+        return;
+      }
       const kind = random.weighted(faultWeights);
       const node = random.pick([...this.nodes.values()]);
-      if (!(await this.#injector.inject(kind, node))) continue;
+      if (!(await this.#injector.inject(kind, node))) {
+        continue;
+      }
       this.count(kind);
       this.note(`${kind} ${node.name}`);
     }
@@ -356,28 +464,39 @@ export class Simulation {
       failed: (node, error) => this.#failed(node, error),
       ends: () => this.#look(),
       started: ({ boots }) => {
-        if (isStandalone) this.ledger.nodeStarted(boots);
+        if (isStandalone) {
+          this.ledger.nodeStarted(boots);
+        }
       },
       // With a single replica, an entry is committed as soon as it is stored.
       stored: ({ name, disk }, partition, rows) => {
-        if (isStandalone) this.history.reached(name, partition, rows[0]!.offset, rows.at(-1)!.offset + 1, disk);
+        if (isStandalone) {
+          this.history.reached(name, partition, rows[0]!.offset, rows.at(-1)!.offset + 1, disk);
+        }
       },
       truncated: () => {
-        if (isStandalone) this.ledger.report('unfaithful log', 'a standalone node truncated its log');
+        if (isStandalone) {
+          this.ledger.report('unfaithful log', 'a standalone node truncated its log');
+        }
       },
       count,
       trace: (line) => this.note(line),
     };
     for (let index = 1; index <= this.profile.nodes; index++) {
       const name = `n${index}`;
-      this.nodes.set(name, new SimulatedNode(name, this.#random.between(-skewMs, skewMs), this.#random.fork(), around));
+      this.nodes.set(
+        name,
+        new SimulatedNode(name, this.#random.between(-skewMs, skewMs), this.#random.fork(), around),
+      );
     }
   }
 
   #failed({ name, disk, path }: SimulatedNode, error: Error): void {
     this.note(`${name} gives up: ${causeOf(error)}`);
-    const isExpected = this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
-    const isDistrust = error instanceof RecordsDistrusted && (this.disaster?.isUnderWay || path === otherPath);
+    const isExpected =
+      this.mayQuarantine && error instanceof ReplicaTrouble && error.kind === 'quarantine';
+    const isDistrust =
+      error instanceof RecordsDistrusted && (this.disaster?.isUnderWay || path === otherPath);
     if (!isExpected && !isDistrust && !isExplained(error, disk)) {
       this.ledger.insist('broken invariant', `${name}: ${error.stack ?? error.message}`);
     }
@@ -392,18 +511,39 @@ export class Simulation {
     const machines = [...this.nodes.values()];
     const count = (fault: string) => this.count(fault);
     const changeClocks = this.#wrongClockMs > 0 ? startWithWrongClock : setClocks;
-    add({ name: 'clocks', run: () => changeClocks(this.world, new Random(this.#seed + 2), machines, count) });
-    if (this.profile.topics) add(new LiveClient(this, new Random(this.#seed + 3)));
+    add({
+      name: 'clocks',
+      run: () => changeClocks(this.world, new Random(this.#seed + 2), machines, count),
+    });
+    if (this.profile.topics) {
+      add(new LiveClient(this, new Random(this.#seed + 3)));
+    }
     const devices = this.profile.topics && !this.profile.retries ? [4, 5] : [];
-    for (const n of devices) add(new Device(`device-${n}`, this, new Random(this.#seed + n)));
-    if (this.#seed % 2 === 0) add(new Planner(this, new Random(this.#seed + 6)));
-    if (this.profile.postpones) add(new Postponer(this, new Random(this.#seed + 33)));
-    if (this.profile.retries) add(new Retrier(this, new Random(this.#seed + 32)));
-    if (this.disaster) add(this.disaster);
-    if (this.profile.guests.length === 0) return;
+    for (const n of devices) {
+      add(new Device(`device-${n}`, this, new Random(this.#seed + n)));
+    }
+    if (this.#seed % 2 === 0) {
+      add(new Planner(this, new Random(this.#seed + 6)));
+    }
+    if (this.profile.postpones) {
+      add(new Postponer(this, new Random(this.#seed + 33)));
+    }
+    if (this.profile.retries) {
+      add(new Retrier(this, new Random(this.#seed + 32)));
+    }
+    if (this.disaster) {
+      add(this.disaster);
+    }
+    if (this.profile.guests.length === 0) {
+      return;
+    }
     const random = new Random(this.#seed + 1);
-    const guests = this.profile.guests.map((name) => new Guest(name, this.world, this, random.fork()));
-    for (const one of [...guests, new Host(this.world, this, random.fork(), guests)]) add(one);
+    const guests = this.profile.guests.map(
+      (name) => new Guest(name, this.world, this, random.fork()),
+    );
+    for (const one of [...guests, new Host(this.world, this, random.fork(), guests)]) {
+      add(one);
+    }
   }
 
   #makeWorld(hasUniqueIds: boolean): World {
@@ -425,36 +565,57 @@ export class Simulation {
       get isEnding() {
         return isEnding();
       },
-      call: (what, work) => this.clientCalls.call(what, work, random, random.pick([...this.nodes.values()])),
+      call: (what, work) =>
+        this.clientCalls.call(what, work, random, random.pick([...this.nodes.values()])),
     };
   }
 
-  #recordChanged(partition: number, before: VersionedRecord | undefined, after: VersionedRecord): void {
+  #recordChanged(
+    partition: number,
+    before: VersionedRecord | undefined,
+    after: VersionedRecord,
+  ): void {
     const { leader, leaderEpoch, inSync, replicas, target } = after.record;
     const members = inSync.map(({ node }) => node);
     const moving = target === undefined ? '' : ` to ${target}`;
-    this.note(`record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`);
+    this.note(
+      `record ${partition}: ${leader ?? 'nobody'} leads in ${leaderEpoch}, ${members} of ${replicas}${moving}`,
+    );
     if (before?.record.leaderEpoch !== leaderEpoch) {
       this.count('leader change');
       this.ledger.leaderChanged();
     }
     // Outdated records are untrue, and may even give an epoch to a second leader.
-    if (this.disaster?.isUnderWay && (this.disaster.isLossy || this.coordinator.now.history.recoveries === 0)) return;
+    if (
+      this.disaster?.isUnderWay &&
+      (this.disaster.isLossy || this.coordinator.now.history.recoveries === 0)
+    ) {
+      return;
+    }
     this.#checker.recordChanged(partition, before, after);
-    if (this.hasOnlySlowDisks) this.#checker.checkReturns(partition, after, this.time.now);
+    if (this.hasOnlySlowDisks) {
+      this.#checker.checkReturns(partition, after, this.time.now);
+    }
   }
 
   #committed(partition: number, rows: readonly CommittedRow[]): void {
     const model = this.models.get(partition);
     this.note(`partition ${partition} has ${rows[0]!.offset} … ${rows.at(-1)!.offset}`);
-    if (this.#isOver) return;
+    if (this.#isOver) {
+      return;
+    }
     const hasWrongClock = [...this.nodes.values()].some((node) => node.wrongAtStartMs !== 0);
     const rightTime = hasWrongClock ? this.time.now + this.profile.skewMs : undefined;
     for (const { offset, bytes } of rows) {
       try {
-        if (model === undefined) this.catalog.applyBytes(offset, bytes);
-        else model.applyBytes(offset, bytes, rightTime);
-        if (partition === 0) this.rights.applied(bytes);
+        if (model === undefined) {
+          this.catalog.applyBytes(offset, bytes);
+        } else {
+          model.applyBytes(offset, bytes, rightTime);
+        }
+        if (partition === 0) {
+          this.rights.applied(bytes);
+        }
       } catch (error) {
         const kind = error instanceof NaiveViolation ? error.kind : 'unfaithful log';
         this.ledger.report(kind, `partition ${partition}, entry ${offset}: ${error}`);
@@ -478,7 +639,10 @@ export class Simulation {
       steps: this.#steps,
       calls: this.clientCalls.count,
       checks: this.ledger.checks + this.history.checks + this.#checker.checks,
-      entries: this.history.partitions.reduce((sum, partition) => sum + this.history.log(partition).length, 0),
+      entries: this.history.partitions.reduce(
+        (sum, partition) => sum + this.history.log(partition).length,
+        0,
+      ),
       virtualMs: this.time.now - startOfTime,
       faults: this.#faults,
       anomalies: this.ledger.anomalies,

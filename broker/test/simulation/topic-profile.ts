@@ -25,7 +25,9 @@ export function drawTopicProfile(
   partitions: number,
   drawConsumer: (random: Random, pauseMs: number) => ConsumerHabits,
 ): TopicProfile | undefined {
-  if (!random.chance(topicsShare)) return undefined;
+  if (!random.chance(topicsShare)) {
+    return undefined;
+  }
   const pauseMs = random.pick([20, 100, 400]);
   const styles = ['sequenced', 'keyed', 'plain'] as const;
   return {

@@ -1,4 +1,6 @@
-/** The events of a run: a hash of all lines, to check determinism, and the text of the last ones. */
+/**
+ * The events of a run: a hash of all lines, to check determinism, and the text of the last ones.
+ */
 export class Trace {
   readonly #kept: string[] = [];
   readonly #keep: number;
@@ -12,10 +14,14 @@ export class Trace {
   add(line: string): void {
     this.lines += 1;
     let hash = this.#hash;
-    for (let index = 0; index < line.length; index++) hash = Math.imul(hash ^ line.charCodeAt(index), 0x01000193);
+    for (let index = 0; index < line.length; index++) {
+      hash = Math.imul(hash ^ line.charCodeAt(index), 0x01000193);
+    }
     this.#hash = Math.imul(hash ^ 10, 0x01000193);
     this.#kept.push(line);
-    if (this.#kept.length > 2 * this.#keep) this.#kept.splice(0, this.#keep);
+    if (this.#kept.length > 2 * this.#keep) {
+      this.#kept.splice(0, this.#keep);
+    }
   }
 
   get hash(): string {

@@ -10,10 +10,15 @@ for (const cluster of [false, true]) {
       const simulation = new Simulation(seed, { cluster, unique: true });
       const repeat = `npm run simulate -- ${cluster ? '--cluster ' : ''}--unique --from ${seed} --seeds 1 --trace`;
       assert.equal((await simulation.run()).anomalies, [], `repeat with: ${repeat}`);
-      for (const model of simulation.models.values()) queues.push(...model.queues.values());
+      for (const model of simulation.models.values()) {
+        queues.push(...model.queues.values());
+      }
     }
     const seen = countEvents(queues);
-    assert.ok(seen.replaced > 20 && !Object.values(seen).includes(0), `too little happened: ${JSON.stringify(seen)}`);
+    assert.ok(
+      seen.replaced > 20 && !Object.values(seen).includes(0),
+      `too little happened: ${JSON.stringify(seen)}`,
+    );
   });
 }
 
@@ -21,7 +26,9 @@ function countEvents(queues: readonly NaiveQueue[]) {
   const messages = queues.flatMap((queue) => queue.messages);
   return {
     replaced: messages.filter(({ replacedAt }) => replacedAt).length,
-    behind: messages.filter(({ unique, dueAt, publishedAt }) => unique?.metHolder && dueAt === publishedAt).length,
+    behind: messages.filter(
+      ({ unique, dueAt, publishedAt }) => unique?.metHolder && dueAt === publishedAt,
+    ).length,
     deleted: messages.filter(({ dedupId, reason }) => dedupId && reason === 'deleted').length,
     limitedQueues: queues.filter(({ maxLeasedPerKey }) => maxLeasedPerKey > 0).length,
   };

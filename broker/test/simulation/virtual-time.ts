@@ -8,8 +8,8 @@ interface Planned {
 }
 
 /**
- * The smallest delay that keeps two events in order. A timestamp in ms has a floating-point resolution of a quarter of
- * this.
+ * The smallest delay that keeps two events in order. A timestamp in ms has a floating-point
+ * resolution of a quarter of this.
  */
 export const instantMs = 0.001;
 
@@ -35,7 +35,9 @@ export class VirtualTime {
       at: this.now + Math.max(0, delayMs),
       tie: this.#random.next(),
       happen: () => {
-        if (!isOff) happen();
+        if (!isOff) {
+          happen();
+        }
       },
     });
     return () => {
@@ -61,7 +63,9 @@ export class VirtualTime {
     let place = heap.push(planned) - 1;
     while (place > 0) {
       const parent = (place - 1) >>> 1;
-      if (!isBefore(planned, heap[parent]!)) break;
+      if (!isBefore(planned, heap[parent]!)) {
+        break;
+      }
       heap[place] = heap[parent]!;
       place = parent;
     }
@@ -72,7 +76,9 @@ export class VirtualTime {
     const heap = this.#heap;
     const first = heap[0]!;
     const last = heap.pop()!;
-    if (heap.length > 0) this.#sink(last);
+    if (heap.length > 0) {
+      this.#sink(last);
+    }
     return first;
   }
 
@@ -81,9 +87,15 @@ export class VirtualTime {
     let place = 0;
     for (;;) {
       let child = 2 * place + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child += 1;
-      if (!isBefore(heap[child]!, planned)) break;
+      if (child >= heap.length) {
+        break;
+      }
+      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) {
+        child += 1;
+      }
+      if (!isBefore(heap[child]!, planned)) {
+        break;
+      }
       heap[place] = heap[child]!;
       place = child;
     }

@@ -72,19 +72,26 @@ export class NameRegister {
     this.#time = time;
   }
 
-  /** Runs a deletion. The name is `unsure` afterwards, because a concurrent creation may have come later. */
+  /**
+   * Runs a deletion. The name is `unsure` afterwards, because a concurrent creation may have come
+   * later.
+   */
   async remove(name: string, removal: () => Promise<'done' | 'refused' | 'lost'>): Promise<void> {
     this.set(name, 'unsure');
     this.#beingRemoved.set(name, (this.#beingRemoved.get(name) ?? 0) + 1);
     const outcome = await removal();
     this.#beingRemoved.set(name, this.#beingRemoved.get(name)! - 1);
     this.set(name, 'unsure');
-    if (outcome === 'lost') this.#removedBy.set(name, this.#time.now + lostCallMs);
+    if (outcome === 'lost') {
+      this.#removedBy.set(name, this.#time.now + lostCallMs);
+    }
   }
 
   set(name: string, existence: Existence): void {
     this.#existence.set(name, existence);
-    if (existence !== 'present') this.#removals.set(name, this.removals(name) + 1);
+    if (existence !== 'present') {
+      this.#removals.set(name, this.removals(name) + 1);
+    }
   }
 
   existence(name: string): Existence {
@@ -93,7 +100,9 @@ export class NameRegister {
 
   /** Whether a deletion may be in progress. */
   mayGo(name: string): boolean {
-    return (this.#beingRemoved.get(name) ?? 0) > 0 || this.#time.now < (this.#removedBy.get(name) ?? 0);
+    return (
+      (this.#beingRemoved.get(name) ?? 0) > 0 || this.#time.now < (this.#removedBy.get(name) ?? 0)
+    );
   }
 
   /** Returns a counter that rises whenever the name may have been deleted. */
@@ -136,11 +145,18 @@ export async function attempt(
     await world.call(what, work);
     return 'done';
   } catch (error) {
-    if (error instanceof AnswerLost) return 'lost';
+    if (error instanceof AnswerLost) {
+      return 'lost';
+    }
     const code = codeOf(error);
-    if (code === 'outcome_unknown' || code === 'storage_failed') return 'lost';
+    if (code === 'outcome_unknown' || code === 'storage_failed') {
+      return 'lost';
+    }
     if (code === undefined || !(expected.includes(code) || isTransient(code))) {
-      world.ledger.report('unexpected error', `${what}: ${error instanceof Error ? (error.stack ?? error) : error}`);
+      world.ledger.report(
+        'unexpected error',
+        `${what}: ${error instanceof Error ? (error.stack ?? error) : error}`,
+      );
     }
     return 'refused';
   }

@@ -19,18 +19,44 @@ import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { nginx, withReverseProxy } from '../rig/with-reverse-proxy.ts';
-import { createKey, endpointOf, type Key, region, type SqsNode, sqsClient, withSqsNode } from './sqs-node.ts';
+import {
+  createKey,
+  endpointOf,
+  type Key,
+  region,
+  type SqsNode,
+  sqsClient,
+  withSqsNode,
+} from './sqs-node.ts';
 
 const forPython = ['python3-boto3', 'python3-celery', 'python3-pycurl', 'celery=5.6'];
-const forPhp = ['php-cli', 'php-xml', 'php-symfony-amazon-sqs-messenger', 'php-symfony-event-dispatcher'];
+const forPhp = [
+  'php-cli',
+  'php-xml',
+  'php-symfony-amazon-sqs-messenger',
+  'php-symfony-event-dispatcher',
+];
 const test = testUnless(missingPackage(...forPython, ...forPhp, 'awscli', 'nginx'));
 const page = 'docs/sqs.md';
 const python = '/usr/bin/python3';
-const celeryWorker = ['-m', 'celery', '-A', 'tasks', 'worker', '--pool', 'solo', '--loglevel', 'info'];
-const trusting = (ca: string) => ({ requestHandler: { httpsAgent: new Agent({ ca: readFileSync(ca) }) } });
+const celeryWorker = [
+  '-m',
+  'celery',
+  '-A',
+  'tasks',
+  'worker',
+  '--pool',
+  'solo',
+  '--loglevel',
+  'info',
+];
+const trusting = (ca: string) => ({
+  requestHandler: { httpsAgent: new Agent({ ca: readFileSync(ca) }) },
+});
 
 /** Points a sample at the test's node. */
-const here = ({ endpoint }: SqsNode, text: string) => text.replaceAll('127.0.0.1:9324', new URL(endpoint).host);
+const here = ({ endpoint }: SqsNode, text: string) =>
+  text.replaceAll('127.0.0.1:9324', new URL(endpoint).host);
 
 const textAfter = (heading: string) => readFileSync(page, 'utf8').split(`## ${heading}\n`)[1]!;
 const blockAfter = (heading: string) => textAfter(heading).split(/```\w*\n/)[1]!;
@@ -67,7 +93,9 @@ async function runUntil(
   const child = spawn(program!, args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const exit = once(child, 'exit');
   let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (chunk) => (output += chunk));
+  }
   try {
     await waitUntil('the work is done', () => texts.every((text) => output.includes(text)), {
       ...slowly,
@@ -89,7 +117,9 @@ test('every sample names the endpoint, also those that no test runs', () => {
     .find((part) => part.startsWith('Clients'))!
     .split('\n### ');
   assert.is(samples.length, 8);
-  for (const sample of samples.slice(1)) assert.match(sample, /(endpoint.*|sqs:\/\/.*)127\.0\.0\.1:9324/);
+  for (const sample of samples.slice(1)) {
+    assert.match(sample, /(endpoint.*|sqs:\/\/.*)127\.0\.0\.1:9324/);
+  }
 });
 
 test('the commands of the page work, with the AWS CLI', () =>
@@ -119,7 +149,10 @@ try:
 except client.exceptions.QueueDoesNotExist:
     print("missing")`;
     const output = await runPython(node, sampleOf(node, 'boto3') + more);
-    assert.is(output, "invoice 7\na InvalidMessageContents\nTrue True 1\n{'team': 'a&b'}\nmissing\n");
+    assert.is(
+      output,
+      "invoice 7\na InvalidMessageContents\nTrue True 1\n{'team': 'a&b'}\nmissing\n",
+    );
   }));
 
 test('a Celery worker runs tasks, and deletes their messages', () =>
@@ -137,9 +170,21 @@ test('a Celery worker runs tasks, and deletes their messages', () =>
 test('sqs-consumer handles and deletes messages that REST sent', () =>
   withSqsNode({}, async (node) => {
     await node.rest('POST', '/queues', { name: 'emails' });
-    await node.rest('POST', '/queues/emails/messages', { messages: [{ payload: { to: 1 } }, { payload: { to: 2 } }] });
-    const program = [process.execPath, '--input-type=module', '--eval', sampleOf(node, 'sqs-consumer')];
-    await runUntil(environmentOf(node), program, ['{"to":1}', '{"to":2}'], acked(node, 'emails', 2));
+    await node.rest('POST', '/queues/emails/messages', {
+      messages: [{ payload: { to: 1 } }, { payload: { to: 2 } }],
+    });
+    const program = [
+      process.execPath,
+      '--input-type=module',
+      '--eval',
+      sampleOf(node, 'sqs-consumer'),
+    ];
+    await runUntil(
+      environmentOf(node),
+      program,
+      ['{"to":1}', '{"to":2}'],
+      acked(node, 'emails', 2),
+    );
   }));
 
 test('Symfony Messenger creates its queue, and its worker handles and deletes messages', () =>
@@ -167,13 +212,26 @@ test('Symfony Messenger creates its queue, and its worker handles and deletes me
 
 /** Starts `chasqui serve` on a data folder, as a process of its own. */
 async function serve(data: string, args: readonly string[]) {
-  const process = spawnChasqui(['serve', `--data=${data}`, '--config=none', '--partitions=2', ...args]);
-  const note = () => JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')).addresses as string[];
+  const process = spawnChasqui([
+    'serve',
+    `--data=${data}`,
+    '--config=none',
+    '--partitions=2',
+    ...args,
+  ]);
+  const note = () =>
+    JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')).addresses as string[];
   const stop = async () => {
     const closed = once(process.child, 'close');
-    if (process.child.kill('SIGTERM')) await closed;
+    if (process.child.kill('SIGTERM')) {
+      await closed;
+    }
   };
-  const addresses = await waitUntil('the node serves', () => process.out() !== '' && note(), slowly);
+  const addresses = await waitUntil(
+    'the node serves',
+    () => process.out() !== '' && note(),
+    slowly,
+  );
   return { addresses, log: () => process.out() + process.err(), [Symbol.asyncDispose]: stop };
 }
 
@@ -182,7 +240,10 @@ test("over TLS by the page's commands, queue URLs begin with https, and a Celery
     const [certArgs, serveArgs] = textAfter('TLS with your own CA')
       .match(/(?<=^ {4}chasqui ).*/gm)!
       .map((line) =>
-        line.replace(/[\d.]+:\d+|broker\.example/g, (host) => `127.0.0.1${host.includes(':') ? ':0' : ''}`),
+        line.replace(
+          /[\d.]+:\d+|broker\.example/g,
+          (host) => `127.0.0.1${host.includes(':') ? ':0' : ''}`,
+        ),
       )
       .map((line) => line.split(' ').map((word) => word.replace(/^certs/, join(folder, 'certs'))));
     assert.is(await spawnChasqui(certArgs!).ended, 0);
@@ -190,26 +251,39 @@ test("over TLS by the page's commands, queue URLs begin with https, and a Celery
     const key = await createKey(node.addresses[0]!, await registerUser(node.addresses[0]!));
     const endpoint = endpointOf(node.addresses);
     const ca = join(folder, 'certs/ca.pem');
-    const { QueueUrl } = await sqsClient(endpoint, key, trusting(ca)).createQueue({ QueueName: 'jobs' });
+    const { QueueUrl } = await sqsClient(endpoint, key, trusting(ca)).createQueue({
+      QueueName: 'jobs',
+    });
     assert.match(QueueUrl!, /^https:\/\/127\.0\.0\.1:\d+\/0{12}\/jobs$/);
 
     const sample = blockAfter('Celery over TLS');
     assert.match(sample, '@broker.example:9324', 'a sample without an endpoint would call AWS');
-    writeFileSync(join(folder, 'tasks.py'), sample.replace('broker.example:9324', new URL(endpoint).host));
+    writeFileSync(
+      join(folder, 'tasks.py'),
+      sample.replace('broker.example:9324', new URL(endpoint).host),
+    );
     const env = { ...environmentOf({ key, node: { data: folder } }), AWS_CA_BUNDLE: ca };
-    await promisify(execFile)(celeryPython, ['-c', 'from tasks import add\nadd.delay(2, 40)'], { env });
+    await promisify(execFile)(celeryPython, ['-c', 'from tasks import add\nadd.delay(2, 40)'], {
+      env,
+    });
     await runUntil(env, [celeryPython, ...celeryWorker], ['s: 42'], async () => {});
   }));
 
 test('behind nginx with TLS, the samples of both pages keep the signature, the scheme and the largest message', () =>
   withSqsNode({ trustedProxies: ['127.0.0.1'] }, async (node) => {
     const folder = join(node.node.data, 'certs');
-    const { ca } = makeDevCertificates({ folder, nodes: ['n1'], hosts: ['127.0.0.1'], now: Date.now() });
+    const { ca } = makeDevCertificates({
+      folder,
+      nodes: ['n1'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
     const own = sampleOf(node, 'Behind a proxy')
       .replace(/^server \{|\}\n$/g, '')
       .replaceAll('/etc/chasqui/certs', folder);
     const general = /```nginx\n(.*?)```/s.exec(readFileSync('docs/production.md', 'utf8'))![1]!;
-    const mixed = own.split('location')[0] + general.replace('127.0.0.1:7470', new URL(node.endpoint).host);
+    const mixed =
+      own.split('location')[0] + general.replace('127.0.0.1:7470', new URL(node.endpoint).host);
     for (const server of [own, mixed]) {
       const host = `127.0.0.1:${(await freePorts(1))[0]}`;
       await withReverseProxy(nginx(server.replace('listen 8443', `listen ${host}`)), async () => {
@@ -235,7 +309,9 @@ test('a key and a hidden message outlast a restart, and the log has the changes 
       Attributes: { KmsMasterKeyId: 'alias/a', VisibilityTimeout: '3600' },
     });
     await before.sendMessage({ ...at, MessageBody: 'x' });
-    const [{ ReceiptHandle }] = (await before.receiveMessage(at)).Messages as [{ ReceiptHandle: string }];
+    const [{ ReceiptHandle }] = (await before.receiveMessage(at)).Messages as [
+      { ReceiptHandle: string },
+    ];
     await first[Symbol.asyncDispose]();
     assert.match(first.log(), /sqs:CreateQueue.*ana.*worker.*jobs/);
     assert.match(first.log(), 'they protect nothing');
@@ -245,7 +321,10 @@ test('a key and a hidden message outlast a restart, and the log has the changes 
     assert.is((await after.receiveMessage(at)).Messages, undefined);
     await after.changeMessageVisibility({ ...at, ReceiptHandle, VisibilityTimeout: 0 });
     assert.is((await after.receiveMessage(at)).Messages!.length, 1);
-    const { Attributes } = await after.getQueueAttributes({ ...at, AttributeNames: ['KmsMasterKeyId'] });
+    const { Attributes } = await after.getQueueAttributes({
+      ...at,
+      AttributeNames: ['KmsMasterKeyId'],
+    });
     assert.equal(Attributes, { KmsMasterKeyId: 'alias/a' });
   }));
 

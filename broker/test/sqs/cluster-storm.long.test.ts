@@ -13,7 +13,9 @@ const names = ['n1', 'n2', 'n3'];
 const groups = [...'abcdef'];
 const queues = ['orders.fifo', 'mails'];
 
-/** SQS clients that send numbered messages in groups and consume them, through all nodes in turn. */
+/**
+ * SQS clients that send numbered messages in groups and consume them, through all nodes in turn.
+ */
 class Storm {
   /** The number of confirmed messages, by queue and group. */
   readonly sent = new Map<string, number>();
@@ -39,7 +41,9 @@ class Storm {
   }
 
   connect(name: string): SQS {
-    const { addresses } = JSON.parse(readFileSync(join(this.#rig.nodes.get(name)!.data, 'node.json'), 'utf8'));
+    const { addresses } = JSON.parse(
+      readFileSync(join(this.#rig.nodes.get(name)!.data, 'node.json'), 'utf8'),
+    );
     return this.#clients.set(name, sqsClient(endpointOf(addresses), this.#key)).get(name)!;
   }
 
@@ -53,10 +57,14 @@ class Storm {
     const attempt = async () => {
       const clients = [...this.#clients.values()];
       try {
-        return { answer: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!) };
+        return {
+          answer: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!),
+        };
       } catch (error) {
         const { $metadata, message } = error as Error & { $metadata?: { httpStatusCode?: number } };
-        if (![undefined, 200, 503].includes($metadata?.httpStatusCode)) this.surprises.push(message);
+        if (![undefined, 200, 503].includes($metadata?.httpStatusCode)) {
+          this.surprises.push(message);
+        }
         throw error;
       }
     };
@@ -92,7 +100,9 @@ class Storm {
         this.received.set(stream, [...(this.received.get(stream) ?? []), Number(Body)]);
         return { Id: `${index}`, ReceiptHandle };
       });
-      if (Entries.length > 0) await this.#insist((sqs) => sqs.deleteMessageBatch({ QueueUrl, Entries }));
+      if (Entries.length > 0) {
+        await this.#insist((sqs) => sqs.deleteMessageBatch({ QueueUrl, Entries }));
+      }
     }
   }
 
@@ -100,8 +110,12 @@ class Storm {
   async progress(): Promise<void> {
     const before = new Map(this.sent);
     const hasMoved = ([stream, count]: [string, number]) => count >= (before.get(stream) ?? 0) + 9;
-    const allMoved = () => this.sent.size === queues.length * groups.length && [...this.sent].every(hasMoved);
-    await waitUntil('all groups move on', allMoved, { ...slowly, seen: () => [this.sent, this.surprises] });
+    const allMoved = () =>
+      this.sent.size === queues.length * groups.length && [...this.sent].every(hasMoved);
+    await waitUntil('all groups move on', allMoved, {
+      ...slowly,
+      seen: () => [this.sent, this.surprises],
+    });
   }
 }
 
@@ -109,7 +123,8 @@ async function runFaults(rig: ClusterRig, storm: Storm): Promise<void> {
   const { partition } = (await rig.call('n1', 'GET', '/v1/queues/orders.fifo')).body;
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
     await storm.progress();
-    const leader = (await rig.settled('n1')).partitions.find((one) => one.partition === partition)!.leader!;
+    const leader = (await rig.settled('n1')).partitions.find((one) => one.partition === partition)!
+      .leader!;
     await storm.kill(leader, signal);
     await storm.progress();
     await storm.start(leader);
@@ -129,14 +144,18 @@ test('SQS clients on three nodes lose nothing and keep the order of each group, 
         sqs.createQueue({ QueueName, Attributes: { FifoQueue: `${QueueName.endsWith('.fifo')}` } }),
       );
     await Promise.all(names.flatMap((name) => create(storm.connect(name))));
-    const producers = Promise.all(queues.flatMap((queue) => groups.map((group) => storm.produce(queue, group))));
+    const producers = Promise.all(
+      queues.flatMap((queue) => groups.map((group) => storm.produce(queue, group))),
+    );
     const consumers = Promise.all([...queues, ...queues].map((queue) => storm.consume(queue)));
-    const countsOf = async (queue: string) => (await rig.call('n1', 'GET', `/v1/queues/${queue}`)).body.counts;
+    const countsOf = async (queue: string) =>
+      (await rig.call('n1', 'GET', `/v1/queues/${queue}`)).body.counts;
     try {
       await runFaults(rig, storm);
       storm.isSending = false;
       await producers;
-      const isDone = async () => (await Promise.all(queues.map(countsOf))).every((one) => one.acked === one.accepted);
+      const isDone = async () =>
+        (await Promise.all(queues.map(countsOf))).every((one) => one.acked === one.accepted);
       await waitUntil('all messages are deleted', isDone, slowly);
     } finally {
       Object.assign(storm, { isSending: false, isOver: true });
@@ -145,10 +164,14 @@ test('SQS clients on three nodes lose nothing and keep the order of each group, 
     assert.equal(storm.surprises, []);
     let fifoMessages = 0;
     for (const [stream, count] of storm.sent) {
-      // A message may come again, also late, if its first answer was slow. So the first deliveries show the order.
+      // A message may come again, also late, if its first answer was slow. So the first deliveries
+      // show the order.
       const firsts = [...new Set(storm.received.get(stream))];
-      if (stream.includes('.fifo')) fifoMessages += count;
-      else firsts.sort((a, b) => a - b);
+      if (stream.includes('.fifo')) {
+        fifoMessages += count;
+      } else {
+        firsts.sort((a, b) => a - b);
+      }
       assert.equal(firsts, [...Array(count).keys()], stream);
     }
     assert.is((await countsOf('orders.fifo')).accepted, fifoMessages);

@@ -6,34 +6,47 @@ const sqsTest = testsOnOneNode();
 const allOf = async ({ sqs }: SqsNode, at: { QueueUrl: string }): Promise<Record<string, string>> =>
   (await sqs.getQueueAttributes({ ...at, AttributeNames: ['All'] })).Attributes!;
 
-sqsTest('a new queue has the defaults of SQS, and is an ordinary queue without labels', async (node) => {
-  const { name, at, arn } = await node.queue();
-  assert.is(at.QueueUrl, `${node.endpoint}/000000000000/${name}`);
-  const { CreatedTimestamp, LastModifiedTimestamp, ...others } = await allOf(node, at);
-  assert.match(CreatedTimestamp!, /^\d{10}$/);
-  assert.is(LastModifiedTimestamp, CreatedTimestamp);
-  assert.equal(others, {
-    QueueArn: arn,
-    VisibilityTimeout: '30',
-    MessageRetentionPeriod: '345600',
-    DelaySeconds: '0',
-    ReceiveMessageWaitTimeSeconds: '0',
-    MaximumMessageSize: '1048576',
-    SqsManagedSseEnabled: 'false',
-    ApproximateNumberOfMessages: '0',
-    ApproximateNumberOfMessagesNotVisible: '0',
-    ApproximateNumberOfMessagesDelayed: '0',
-  });
-  const { options } = await node.rest('GET', `/queues/${name}`);
-  assert.equal([options.maxAttempts, options.ttlMs, options.labels], [1000, 345_600_000, undefined]);
-});
+sqsTest(
+  'a new queue has the defaults of SQS, and is an ordinary queue without labels',
+  async (node) => {
+    const { name, at, arn } = await node.queue();
+    assert.is(at.QueueUrl, `${node.endpoint}/000000000000/${name}`);
+    const { CreatedTimestamp, LastModifiedTimestamp, ...others } = await allOf(node, at);
+    assert.match(CreatedTimestamp!, /^\d{10}$/);
+    assert.is(LastModifiedTimestamp, CreatedTimestamp);
+    assert.equal(others, {
+      QueueArn: arn,
+      VisibilityTimeout: '30',
+      MessageRetentionPeriod: '345600',
+      DelaySeconds: '0',
+      ReceiveMessageWaitTimeSeconds: '0',
+      MaximumMessageSize: '1048576',
+      SqsManagedSseEnabled: 'false',
+      ApproximateNumberOfMessages: '0',
+      ApproximateNumberOfMessagesNotVisible: '0',
+      ApproximateNumberOfMessagesDelayed: '0',
+    });
+    const { options } = await node.rest('GET', `/queues/${name}`);
+    assert.equal(
+      [options.maxAttempts, options.ttlMs, options.labels],
+      [1000, 345_600_000, undefined],
+    );
+  },
+);
 
-sqsTest('a call of SNS is told that there is no SNS, and not that its signature is wrong', async (node) => {
-  const authorization = `AWS4-HMAC-SHA256 Credential=k/20300101/us-east-1/sns/aws4_request, SignedHeaders=host, Signature=0`;
-  const headers = { authorization, 'content-type': 'application/x-www-form-urlencoded' };
-  const answer = await fetch(node.endpoint, { method: 'POST', headers, body: 'Action=CreateTopic' });
-  assert.match(await answer.text(), /InvalidAction.*has no SNS/s);
-});
+sqsTest(
+  'a call of SNS is told that there is no SNS, and not that its signature is wrong',
+  async (node) => {
+    const authorization = `AWS4-HMAC-SHA256 Credential=k/20300101/us-east-1/sns/aws4_request, SignedHeaders=host, Signature=0`;
+    const headers = { authorization, 'content-type': 'application/x-www-form-urlencoded' };
+    const answer = await fetch(node.endpoint, {
+      method: 'POST',
+      headers,
+      body: 'Action=CreateTopic',
+    });
+    assert.match(await answer.text(), /InvalidAction.*has no SNS/s);
+  },
+);
 
 sqsTest('a retention period limits dead letters only if CreateQueue has named it', async (node) => {
   for (const [attributes, deadTtlMs] of [
@@ -76,16 +89,24 @@ sqsTest(
     assert.is(options.labels['sqs.no-effect.KmsMasterKeyId'], 'alias/jobs');
     const emptied = Object.fromEntries(Object.keys(wanted).map((attribute) => [attribute, '']));
     await node.sqs.setQueueAttributes({ ...at, Attributes: emptied });
-    assert.equal({ ...(await allOf(node, at)), LastModifiedTimestamp: before.LastModifiedTimestamp }, before);
+    assert.equal(
+      { ...(await allOf(node, at)), LastModifiedTimestamp: before.LastModifiedTimestamp },
+      before,
+    );
   },
 );
 
 sqsTest(
   'creating a queue again compares only the given attributes, also if many workers do it at once',
   async ({ sqs }) => {
-    const create = (Attributes = {}) => errorOf(sqs.createQueue({ QueueName: 'shared', Attributes }));
+    const create = (Attributes = {}) =>
+      errorOf(sqs.createQueue({ QueueName: 'shared', Attributes }));
     const wanted = { VisibilityTimeout: '1800', DelaySeconds: '1' };
-    assert.equal(await Promise.all([create(wanted), create(wanted), create(wanted)]), ['none', 'none', 'none']);
+    assert.equal(await Promise.all([create(wanted), create(wanted), create(wanted)]), [
+      'none',
+      'none',
+      'none',
+    ]);
     assert.is(await create(), 'none');
     assert.is(await create({ VisibilityTimeout: '1800' }), 'none');
     assert.is(await create({ DelaySeconds: '2' }), 'QueueNameExists');
@@ -114,10 +135,15 @@ sqsTest('bad names and attributes get the errors of SQS, and create nothing', as
     ['bad', redrive(`${fifo.arn}-missing`), 'InvalidParameterValue'],
   ];
   for (const [QueueName, Attributes, error] of cases) {
-    assert.is(await errorOf(node.sqs.createQueue({ QueueName, Attributes })), error, JSON.stringify(Attributes));
+    assert.is(
+      await errorOf(node.sqs.createQueue({ QueueName, Attributes })),
+      error,
+      JSON.stringify(Attributes),
+    );
   }
   assert.is((await node.sqs.listQueues({ QueueNamePrefix: 'bad' })).QueueUrls, undefined);
-  const set = (Attributes: object) => errorOf(node.sqs.setQueueAttributes({ ...fifo.at, Attributes }));
+  const set = (Attributes: object) =>
+    errorOf(node.sqs.setQueueAttributes({ ...fifo.at, Attributes }));
   assert.is(await set({ FifoQueue: 'false' }), 'InvalidAttributeValue');
   assert.is(await set(redrive(fifo.arn)), 'InvalidParameterValue');
 });
@@ -133,41 +159,71 @@ sqsTest('maxReceiveCount may be a text or a number, and comes back as a number',
     assert.equal(JSON.parse(RedrivePolicy!), { deadLetterTargetArn: dead.arn, maxReceiveCount: 7 });
     sources.push(at.QueueUrl);
   }
-  assert.equal((await node.sqs.listDeadLetterSourceQueues(dead.at)).queueUrls!.sort(), sources.sort());
+  assert.equal(
+    (await node.sqs.listDeadLetterSourceQueues(dead.at)).queueUrls!.sort(),
+    sources.sort(),
+  );
   assert.equal((await node.sqs.listDeadLetterSourceQueues({ QueueUrl: sources[0] })).queueUrls, []);
 });
 
 sqsTest('queues of any origin are listed by prefix and in pages', async (node) => {
-  for (const name of ['page.a', 'page.b', 'page.c']) await node.rest('POST', '/queues', { name });
+  for (const name of ['page.a', 'page.b', 'page.c']) {
+    await node.rest('POST', '/queues', { name });
+  }
   const query = { QueueNamePrefix: 'page.', MaxResults: 2 };
   const first = await node.sqs.listQueues(query);
   const second = await node.sqs.listQueues({ ...query, NextToken: first.NextToken });
   assert.equal([first.QueueUrls!.length, second.NextToken], [2, undefined]);
   assert.equal(second.QueueUrls, [`${node.endpoint}/000000000000/page.c`]);
-  assert.is((await allOf(node, { QueueUrl: second.QueueUrls![0]! })).MessageRetentionPeriod, '1209600');
+  assert.is(
+    (await allOf(node, { QueueUrl: second.QueueUrls![0]! })).MessageRetentionPeriod,
+    '1209600',
+  );
   assert.is(await errorOf(node.sqs.listQueues({ NextToken: 'nonsense' })), 'InvalidParameterValue');
 });
 
-sqsTest('a URL has the host by which the client came, and any host or account finds the queue', async (node) => {
-  const { name } = await node.queue();
-  const { text } = await node.json('GetQueueUrl', { QueueName: name }, { headers: { host: 'broker:9324' } });
-  assert.equal(JSON.parse(text), { QueueUrl: `http://broker:9324/000000000000/${name}` });
-  assert.is((await node.json('PurgeQueue', { QueueUrl: `https://queues.invalid/123456789012/${name}/` })).status, 200);
-});
+sqsTest(
+  'a URL has the host by which the client came, and any host or account finds the queue',
+  async (node) => {
+    const { name } = await node.queue();
+    const { text } = await node.json(
+      'GetQueueUrl',
+      { QueueName: name },
+      { headers: { host: 'broker:9324' } },
+    );
+    assert.equal(JSON.parse(text), { QueueUrl: `http://broker:9324/000000000000/${name}` });
+    assert.is(
+      (await node.json('PurgeQueue', { QueueUrl: `https://queues.invalid/123456789012/${name}/` }))
+        .status,
+      200,
+    );
+  },
+);
 
-sqsTest('tags are labels, change one by one, and survive changes at the same time', async (node) => {
-  const { QueueUrl } = await node.sqs.createQueue({ QueueName: 'tagged', tags: { empty: '', quotes: '""', old: '1' } });
-  const keys = ['a', 'b', 'c', 'd', 'e'];
-  await Promise.all(keys.map((key) => node.sqs.tagQueue({ QueueUrl, Tags: { [key]: key } })));
-  await node.sqs.untagQueue({ QueueUrl, TagKeys: ['old', 'unknown'] });
-  await node.rest('PATCH', '/queues/tagged', { labels: { team: 'shop' } });
-  const { Tags } = await node.sqs.listQueueTags({ QueueUrl });
-  assert.equal(Tags, { empty: '', quotes: '""', team: 'shop', ...Object.fromEntries(keys.map((key) => [key, key])) });
-  const many = Object.fromEntries(Array.from({ length: 43 }, (_, index) => [`tag${index}`, 'x']));
-  for (const bad of [many, { 'sqs.DelaySeconds': '5' }, { '': 'x' }, { long: 'x'.repeat(257) }]) {
-    assert.is(await errorOf(node.sqs.tagQueue({ QueueUrl, Tags: bad })), 'InvalidParameterValue');
-  }
-});
+sqsTest(
+  'tags are labels, change one by one, and survive changes at the same time',
+  async (node) => {
+    const { QueueUrl } = await node.sqs.createQueue({
+      QueueName: 'tagged',
+      tags: { empty: '', quotes: '""', old: '1' },
+    });
+    const keys = ['a', 'b', 'c', 'd', 'e'];
+    await Promise.all(keys.map((key) => node.sqs.tagQueue({ QueueUrl, Tags: { [key]: key } })));
+    await node.sqs.untagQueue({ QueueUrl, TagKeys: ['old', 'unknown'] });
+    await node.rest('PATCH', '/queues/tagged', { labels: { team: 'shop' } });
+    const { Tags } = await node.sqs.listQueueTags({ QueueUrl });
+    assert.equal(Tags, {
+      empty: '',
+      quotes: '""',
+      team: 'shop',
+      ...Object.fromEntries(keys.map((key) => [key, key])),
+    });
+    const many = Object.fromEntries(Array.from({ length: 43 }, (_, index) => [`tag${index}`, 'x']));
+    for (const bad of [many, { 'sqs.DelaySeconds': '5' }, { '': 'x' }, { long: 'x'.repeat(257) }]) {
+      assert.is(await errorOf(node.sqs.tagQueue({ QueueUrl, Tags: bad })), 'InvalidParameterValue');
+    }
+  },
+);
 
 sqsTest('a mistyped label counts as the default', async (node) => {
   const { name, at } = await node.queue();
@@ -176,32 +232,47 @@ sqsTest('a mistyped label counts as the default', async (node) => {
   assert.is((await node.receive(at)).length, 1);
 });
 
-sqsTest('the counts tell ready, hidden and delayed messages apart, and a purge drops all three', async (node) => {
-  const { at } = await node.queue();
-  for (const DelaySeconds of [0, 0, 0, 900, 900, 3600])
-    await node.sqs.sendMessage({ ...at, MessageBody: 'x', DelaySeconds });
-  await node.receive({ ...at, MaxNumberOfMessages: 1 });
-  const counts = async () => {
-    const all = await allOf(node, at);
-    return ['', 'NotVisible', 'Delayed'].map((state) => all[`ApproximateNumberOfMessages${state}`]);
-  };
-  assert.equal(await counts(), ['2', '1', '3']);
-  await node.sqs.purgeQueue(at);
-  assert.equal(await counts(), ['0', '0', '0']);
-});
+sqsTest(
+  'the counts tell ready, hidden and delayed messages apart, and a purge drops all three',
+  async (node) => {
+    const { at } = await node.queue();
+    for (const DelaySeconds of [0, 0, 0, 900, 900, 3600]) {
+      await node.sqs.sendMessage({ ...at, MessageBody: 'x', DelaySeconds });
+    }
+    await node.receive({ ...at, MaxNumberOfMessages: 1 });
+    const counts = async () => {
+      const all = await allOf(node, at);
+      return ['', 'NotVisible', 'Delayed'].map(
+        (state) => all[`ApproximateNumberOfMessages${state}`],
+      );
+    };
+    assert.equal(await counts(), ['2', '1', '3']);
+    await node.sqs.purgeQueue(at);
+    assert.equal(await counts(), ['0', '0', '0']);
+  },
+);
 
 sqsTest('a missing queue has the exact error type and the older code', async (node) => {
   const { name, at } = await node.queue();
   await node.sqs.deleteQueue(at);
   const error = await node.sqs.getQueueUrl({ QueueName: name }).catch((thrown) => thrown);
-  assert.equal([error.name, error.Code], ['QueueDoesNotExist', 'AWS.SimpleQueueService.NonExistentQueue']);
-  assert.is((await node.json('DeleteQueue', at)).code, 'AWS.SimpleQueueService.NonExistentQueue;Sender');
+  assert.equal(
+    [error.name, error.Code],
+    ['QueueDoesNotExist', 'AWS.SimpleQueueService.NonExistentQueue'],
+  );
+  assert.is(
+    (await node.json('DeleteQueue', at)).code,
+    'AWS.SimpleQueueService.NonExistentQueue;Sender',
+  );
   assert.is(await errorOf(node.sqs.sendMessage({ ...at, MessageBody: 'x' })), 'QueueDoesNotExist');
 });
 
 sqsTest('operations that Chasqui lacks name the command to use', async (node) => {
   assert.match((await node.json('AddPermission', {})).text, /UnsupportedOperation.*chasqui grant/);
-  assert.match((await node.json('StartMessageMoveTask', {})).text, /UnsupportedOperation.*chasqui queue move/);
+  assert.match(
+    (await node.json('StartMessageMoveTask', {})).text,
+    /UnsupportedOperation.*chasqui queue move/,
+  );
   assert.is((await node.json('constructor', {})).code, 'InvalidAction;Sender');
 });
 

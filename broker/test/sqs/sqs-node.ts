@@ -1,7 +1,13 @@
-// A node with an SQS listener, and clients of it. Each client has a loopback endpoint, a region and its own keys.
+// A node with an SQS listener, and clients of it. Each client has a loopback endpoint, a region and
+// its own keys.
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { type Message, type ReceiveMessageCommandInput, SQS, type SQSClientConfig } from '@aws-sdk/client-sqs';
+import {
+  type Message,
+  type ReceiveMessageCommandInput,
+  SQS,
+  type SQSClientConfig,
+} from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import type { NodeSettings } from '../../main.ts';
 import { askPatiently } from '../rig/ask-patiently.ts';
@@ -23,9 +29,20 @@ export const endpointOf = (addresses: readonly string[]): string =>
   addresses.find((address) => address.startsWith('sqs'))!.replace('sqs', 'http');
 
 /** Creates a client that does not retry, unless `config` says so. */
-export function sqsClient(endpoint: string, key: Omit<Key, 'id'>, config: SQSClientConfig = {}): SQS {
+export function sqsClient(
+  endpoint: string,
+  key: Omit<Key, 'id'>,
+  config: SQSClientConfig = {},
+): SQS {
   const credentials = { accessKeyId: key.accessKeyId, secretAccessKey: key.secretAccessKey };
-  return new SQS({ endpoint, region, credentials, useQueueUrlAsEndpoint: false, maxAttempts: 1, ...config });
+  return new SQS({
+    endpoint,
+    region,
+    credentials,
+    useQueueUrlAsEndpoint: false,
+    maxAttempts: 1,
+    ...config,
+  });
 }
 
 export async function createKey(address: string, token: string, scope: object = {}): Promise<Key> {
@@ -80,34 +97,57 @@ export class SqsNode {
   /** Receives up to ten messages with all their attributes, without waiting. */
   async receive(input: ReceiveMessageCommandInput): Promise<Message[]> {
     const all = { MessageAttributeNames: ['All'], MessageSystemAttributeNames: ['All' as const] };
-    return (await this.sqs.receiveMessage({ MaxNumberOfMessages: 10, ...all, ...input })).Messages ?? [];
+    return (
+      (await this.sqs.receiveMessage({ MaxNumberOfMessages: 10, ...all, ...input })).Messages ?? []
+    );
   }
 
   next(input: ReceiveMessageCommandInput): Promise<Message> {
-    return waitUntil('a message comes', async () => (await this.receive({ WaitTimeSeconds: 5, ...input }))[0]);
+    return waitUntil(
+      'a message comes',
+      async () => (await this.receive({ WaitTimeSeconds: 5, ...input }))[0],
+    );
   }
 
   async counts(name: string) {
     return (await this.rest('GET', `/queues/${name}`)).counts;
   }
 
-  /** Posts a body that the SDK has signed. Without a header `x-amz-target`, that is the Query protocol. */
-  async raw(body: string | Buffer, { path = '/', signedAt, tamper, sent, ...rest }: RawRequest = {}) {
+  /**
+   * Posts a body that the SDK has signed. Without a header `x-amz-target`, that is the Query
+   * protocol.
+   */
+  async raw(
+    body: string | Buffer,
+    { path = '/', signedAt, tamper, sent, ...rest }: RawRequest = {},
+  ) {
     const { host, hostname, port } = new URL(this.endpoint);
     const { pathname, searchParams } = new URL(path, this.endpoint);
     const given = { host, 'content-type': 'application/x-www-form-urlencoded', ...rest.headers };
-    const unsigned = { method: 'POST', protocol: 'http:', hostname, path: pathname, headers: given, body };
+    const unsigned = {
+      method: 'POST',
+      protocol: 'http:',
+      hostname,
+      path: pathname,
+      headers: given,
+      body,
+    };
     const signer = await this.sqs.config.signer();
     const query = Object.fromEntries(searchParams);
-    const { headers } = await signer.sign({ ...unsigned, query }, signedAt && { signingDate: signedAt });
+    const { headers } = await signer.sign(
+      { ...unsigned, query },
+      signedAt && { signingDate: signedAt },
+    );
     tamper?.(headers);
-    return new Promise<{ status: number; code: string | undefined; text: string }>((resolve, reject) => {
-      const call = request({ hostname, port, path, method: 'POST', headers }, async (answer) => {
-        const code = answer.headers['x-amzn-query-error'] as string | undefined;
-        resolve({ status: answer.statusCode!, code, text: await text(answer) });
-      });
-      call.on('error', reject).end(sent ?? body);
-    });
+    return new Promise<{ status: number; code: string | undefined; text: string }>(
+      (resolve, reject) => {
+        const call = request({ hostname, port, path, method: 'POST', headers }, async (answer) => {
+          const code = answer.headers['x-amzn-query-error'] as string | undefined;
+          resolve({ status: answer.statusCode!, code, text: await text(answer) });
+        });
+        call.on('error', reject).end(sent ?? body);
+      },
+    );
   }
 
   form(fields: Record<string, string>, request?: RawRequest) {
@@ -116,11 +156,17 @@ export class SqsNode {
 
   json(operation: string, input: unknown, request?: RawRequest) {
     const headers = { 'x-amz-target': `AmazonSQS.${operation}`, ...request?.headers };
-    return this.raw(typeof input === 'string' ? input : JSON.stringify(input), { ...request, headers });
+    return this.raw(typeof input === 'string' ? input : JSON.stringify(input), {
+      ...request,
+      headers,
+    });
   }
 }
 
-export function withSqsNode(changes: Partial<NodeSettings>, body: (node: SqsNode) => Promise<void>): Promise<void> {
+export function withSqsNode(
+  changes: Partial<NodeSettings>,
+  body: (node: SqsNode) => Promise<void>,
+): Promise<void> {
   return withNode({ listen: sqsListen, logLevel: 'error', ...changes }, async (node) => {
     const rig = new SqsNode(node, await createKey(node.address, node.token));
     await body(rig).finally(() => rig.sqs.destroy());
@@ -131,5 +177,6 @@ export function withSqsNode(changes: Partial<NodeSettings>, body: (node: SqsNode
 export function testsOnOneNode(changes: Partial<NodeSettings> = {}) {
   const server = new SharedServer<SqsNode>((body) => withSqsNode(changes, body));
   test.after(() => server.end());
-  return (title: string, body: (node: SqsNode) => Promise<void>) => test(title, async () => body(await server.get()));
+  return (title: string, body: (node: SqsNode) => Promise<void>) =>
+    test(title, async () => body(await server.get()));
 }

@@ -11,9 +11,13 @@ export interface Source {
 
 /** Lists a file's imports that break the import rules of its folder, as `file: problem`. */
 export function findForbiddenImports({ path, text }: Source): string[] {
-  if (/\.test\.tsx?$|\/test\//.test(path)) return [];
+  if (/\.test\.tsx?$|\/test\//.test(path)) {
+    return [];
+  }
   const room = roomOf(path);
-  if (room === undefined) return [`${path}: belongs to no room of broker/test/tidy/import-rules.ts`];
+  if (room === undefined) {
+    return [`${path}: belongs to no room of broker/test/tidy/import-rules.ts`];
+  }
   return readImports(text)
     .filter((found) => !mayImport(room, path, found))
     .map((found) => `${path}: ${room.at[0]} may not import ${found.specifier} (${found.kind})`);
@@ -28,9 +32,14 @@ export function resolveImport(path: string, specifier: string): string | undefin
   return specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : undefined;
 }
 
-/** The npm package of an import: `@fastify/swagger/x` → `@fastify/swagger`. Undefined if built-in or relative. */
+/**
+ * The npm package of an import: `@fastify/swagger/x` → `@fastify/swagger`. Undefined if built-in or
+ * relative.
+ */
 export function packageOf(specifier: string): string | undefined {
-  if (specifier.startsWith('.') || isNodeModule(specifier) || specifier === '(computed)') return undefined;
+  if (specifier.startsWith('.') || isNodeModule(specifier) || specifier === '(computed)') {
+    return undefined;
+  }
   return specifier
     .split('/')
     .slice(0, specifier.startsWith('@') ? 2 : 1)
@@ -39,18 +48,30 @@ export function packageOf(specifier: string): string | undefined {
 
 function mayImport(room: Room, path: string, found: Import): boolean {
   const { specifier } = found;
-  if (specifier === '(computed)') return room.packages.includes(specifier);
-  if (isNodeModule(specifier)) return typeof room.node === 'boolean' ? room.node : room.node.includes(specifier);
+  if (specifier === '(computed)') {
+    return room.packages.includes(specifier);
+  }
+  if (isNodeModule(specifier)) {
+    return typeof room.node === 'boolean' ? room.node : room.node.includes(specifier);
+  }
   const target = resolveImport(path, specifier);
-  if (target === undefined) return isAllowed(room.packages, found.kind, (place) => place === packageOf(specifier));
-  if (/\.test\.tsx?$/.test(target)) return false;
+  if (target === undefined) {
+    return isAllowed(room.packages, found.kind, (place) => place === packageOf(specifier));
+  }
+  if (/\.test\.tsx?$/.test(target)) {
+    return false;
+  }
   return (
     room.at.some((place) => isWithin(target, place)) ||
     isAllowed(room.ours, found.kind, (place) => isWithin(target, place))
   );
 }
 
-function isAllowed(list: readonly string[], kind: Import['kind'], fits: (place: string) => boolean): boolean {
+function isAllowed(
+  list: readonly string[],
+  kind: Import['kind'],
+  fits: (place: string) => boolean,
+): boolean {
   return list.some((item) => {
     const [, only, place] = /^(?:(type|dynamic):)?(.*)$/.exec(item)!;
     return fits(place!) && (only === undefined || only === kind);

@@ -1,5 +1,5 @@
-// `node broker/test/tidy/count-lines.ts [CHECKOUT]` prints the lines of code in each folder outside tui/.
-// Tests, comments, blank lines and generated code do not count.
+// `node broker/test/tidy/count-lines.ts [CHECKOUT]` prints the lines of code in each folder outside
+// tui/. Tests, comments, blank lines and generated code do not count.
 import { isTest } from './house-rules.ts';
 import { withoutComments } from './read-imports.ts';
 import { readSources } from './read-sources.ts';
@@ -7,9 +7,13 @@ import { readSources } from './read-sources.ts';
 const folders = new Map<string, { files: number; lines: number }>();
 const total = { files: 0, lines: 0 };
 for (const { path, text } of readSources(process.argv[2] ?? '.')) {
-  if (isTest(path) || /^tui\/|\/(test|conformance)\//.test(path)) continue;
+  if (isTest(path) || /^tui\/|\/(test|conformance)\//.test(path)) {
+    continue;
+  }
   const folder = /^(?:broker\/)?[^/]+(?=\/)/.exec(path)![0];
-  if (!folders.has(folder)) folders.set(folder, { files: 0, lines: 0 });
+  if (!folders.has(folder)) {
+    folders.set(folder, { files: 0, lines: 0 });
+  }
   const lines = withoutComments(text).match(/^.*\S/gm)?.length ?? 0;
   for (const sum of [folders.get(folder)!, total]) {
     sum.files += 1;

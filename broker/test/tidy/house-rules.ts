@@ -5,15 +5,23 @@ import { withoutComments } from './read-imports.ts';
 interface HouseRule {
   readonly name: string;
   readonly appliesTo: (path: string) => boolean;
-  /** The pattern that source files must not contain. Comments are searched only if `inComments` is set. */
+  /**
+   * The pattern that source files must not contain. Comments are searched only if `inComments` is
+   * set.
+   */
   readonly forbids: RegExp;
   readonly inComments?: boolean;
 }
 
 export const isTest = (path: string): boolean => /\.test\.tsx?$/.test(path);
-/** Whether a file is production code. Tests, benchmarks and examples may use any package and throw plain errors. */
+/**
+ * Whether a file is production code. Tests, benchmarks and examples may use any package and throw
+ * plain errors.
+ */
 export const ships = (path: string): boolean =>
-  !isTest(path) && !/(?:^|\/)(?:test|bench|conformance)\//.test(path) && !path.startsWith('examples/');
+  !isTest(path) &&
+  !/(?:^|\/)(?:test|bench|conformance)\//.test(path) &&
+  !path.startsWith('examples/');
 
 const isOwnChecker = (path: string): boolean => path.startsWith('broker/test/tidy');
 
@@ -25,7 +33,8 @@ export const houseRules: readonly HouseRule[] = [
   },
   {
     name: 'a span is measured by a steady clock, and dates come from the clock of the node: runtime/time/clock.ts',
-    appliesTo: (path) => path.startsWith('broker/') && ships(path) && path !== 'broker/runtime/time/clock.ts',
+    appliesTo: (path) =>
+      path.startsWith('broker/') && ships(path) && path !== 'broker/runtime/time/clock.ts',
     forbids: /\bDate\.now\(\)|\bnew Date\(\)/,
   },
   {
@@ -35,7 +44,8 @@ export const houseRules: readonly HouseRule[] = [
   },
   {
     name: 'no test is left out or singled out in the code',
-    appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),
+    appliesTo: (path) =>
+      isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),
     forbids: /\btest\.(?:only|skip)\(/,
   },
   {
@@ -45,7 +55,8 @@ export const houseRules: readonly HouseRule[] = [
   },
   {
     name: 'uvu lets a throw in before pass: set up with withX(async (x) => …)',
-    appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),
+    appliesTo: (path) =>
+      isTest(path) && !isOwnChecker(path) && !path.startsWith('broker/test/runner/'),
     forbids: /\btest\.before(?:\.each)?\(/,
   },
   {
@@ -66,7 +77,11 @@ export function findBrokenRules(source: Source): string[] {
     .filter((rule) => rule.appliesTo(path) && rule.forbids.test(rule.inComments ? text : code))
     .map((rule) => `${path}: ${rule.name}`);
   const stem = basename(path).replace(/(?:\.long)?(?:\.test|\.bench)?\.tsx?$/, '');
-  if (emptyNames.test(stem)) broken.push(`${path}: the name says nothing of what is inside`);
-  if (isTest(path) && !/\.run\(\)/.test(code)) broken.push(`${path}: a test file ends with test.run()`);
+  if (emptyNames.test(stem)) {
+    broken.push(`${path}: the name says nothing of what is inside`);
+  }
+  if (isTest(path) && !/\.run\(\)/.test(code)) {
+    broken.push(`${path}: a test file ends with test.run()`);
+  }
   return broken;
 }

@@ -1,14 +1,18 @@
 /**
- * The import rules for the folders (ending in `/`) and files in `at`. The first matching rule set applies. Its files
- * may import each other and the listed modules only. Tests and `test/` folders may import anything.
+ * The import rules for the folders (ending in `/`) and files in `at`. The first matching rule set
+ * applies. Its files may import each other and the listed modules only. Tests and `test/` folders
+ * may import anything.
  */
 export interface Room {
   readonly at: readonly string[];
-  /** Repository paths that may be imported. The prefix `type:` allows only type imports, `dynamic:` only `import()`. */
+  /**
+   * Repository paths that may be imported. The prefix `type:` allows only type imports, `dynamic:`
+   * only `import()`.
+   */
   readonly ours: readonly string[];
   /**
-   * The npm packages that may be imported. `type:` and `dynamic:` restrict the kind of import. `(computed)` allows
-   * paths chosen at run time, such as plugins.
+   * The npm packages that may be imported. `type:` and `dynamic:` restrict the kind of import.
+   * `(computed)` allows paths chosen at run time, such as plugins.
    */
   readonly packages: readonly string[];
   /** The Node.js built-in modules that may be imported: all, none, or a list. */
@@ -19,7 +23,10 @@ const coreErrors = ['broker/core/broker-error.ts', 'broker/core/assert.ts'];
 const storageContract = 'storage-adapters/storage-adapter.ts';
 const sdkEntries = ['tui/client/client.ts', 'tui/client/internal.ts'];
 const belowCommands = ['tui/operations/', 'tui/text/', ...sdkEntries, 'proto/'];
-/** The screen runs a command as a form (a verb), describes its error, and itself fails as a command does. */
+/**
+ * The screen runs a command as a form (a verb), describes its error, and itself fails as a command
+ * does.
+ */
 const belowScreen = [
   'tui/commands/verb.ts',
   'tui/commands/verbs.ts',
@@ -101,7 +108,13 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/cluster/'],
-    ours: ['broker/core/', 'proto/', 'broker/metrics/', 'type:broker/runtime/', `type:${storageContract}`],
+    ours: [
+      'broker/core/',
+      'proto/',
+      'broker/metrics/',
+      'type:broker/runtime/',
+      `type:${storageContract}`,
+    ],
     packages: ['type:pino'],
     node: true,
   },
@@ -231,7 +244,14 @@ export const rooms: readonly Room[] = [
       'proto/',
       ...coreErrors,
     ],
-    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', '(computed)', 'type:pino', 'typebox'],
+    packages: [
+      'fastify',
+      '@fastify/ajv-compiler',
+      '@fastify/swagger',
+      '(computed)',
+      'type:pino',
+      'typebox',
+    ],
     node: true,
   },
   {
@@ -248,7 +268,13 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/offline/'],
-    ours: ['broker/core/', 'broker/runtime/', 'broker/cluster/zookeeper/', 'storage-adapters/', 'proto/'],
+    ours: [
+      'broker/core/',
+      'broker/runtime/',
+      'broker/cluster/zookeeper/',
+      'storage-adapters/',
+      'proto/',
+    ],
     packages: ['@peculiar/asn1-schema', '@peculiar/asn1-x509'],
     node: true,
   },
@@ -284,11 +310,26 @@ export const rooms: readonly Room[] = [
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
-  { at: ['tui/operations/'], ours: ['tui/text/', ...sdkEntries, 'proto/'], packages: [], node: true },
-  { at: ['tui/bundled-program.ts'], ours: ['tui/run-cli.ts'], packages: ['(computed)'], node: true },
+  {
+    at: ['tui/operations/'],
+    ours: ['tui/text/', ...sdkEntries, 'proto/'],
+    packages: [],
+    node: true,
+  },
+  {
+    at: ['tui/bundled-program.ts'],
+    ours: ['tui/run-cli.ts'],
+    packages: ['(computed)'],
+    node: true,
+  },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
-    at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/', 'tui/commands/cluster/'],
+    at: [
+      'tui/commands/serve/',
+      'tui/commands/storage/',
+      'tui/commands/cert/',
+      'tui/commands/cluster/',
+    ],
     ours: [
       'tui/commands/',
       ...belowCommands,
@@ -310,7 +351,12 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['tui/commands/', 'tui/run-cli.ts'],
-    ours: ['tui/commands/', ...belowCommands, 'type:tui/screen/broker-connection.ts', 'dynamic:tui/screen/'],
+    ours: [
+      'tui/commands/',
+      ...belowCommands,
+      'type:tui/screen/broker-connection.ts',
+      'dynamic:tui/screen/',
+    ],
     packages: ['commander', 'string-width'],
     node: true,
   },
@@ -340,6 +386,11 @@ export const rooms: readonly Room[] = [
     packages: [],
     node: true,
   },
-  { at: ['examples/nestjs/'], ours: [], packages: ['@nestjs/common', '@nestjs/core', 'chasqui-client'], node: true },
+  {
+    at: ['examples/nestjs/'],
+    ours: [],
+    packages: ['@nestjs/common', '@nestjs/core', 'chasqui-client'],
+    node: true,
+  },
   { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

@@ -10,15 +10,18 @@ export function findLongFunctions({ path, text }: Source, linesMax: number): str
   const lines = text.split('\n');
   const found: string[] = [];
   for (const [index, line] of lines.entries()) {
-    if (!opensFunction(lines, index)) continue;
+    if (!opensFunction(lines, index)) {
+      continue;
+    }
     const indent = indentOf(line);
     const length = lines
       .slice(index + 1)
       .findIndex((next) => indentOf(next) === indent && next.trimStart().startsWith('}'));
     const start = startOf(lines, index);
     const total = lines.slice(start, index + length + 2).filter((one) => !isComment(one)).length;
-    if (length >= 0 && total > linesMax)
+    if (length >= 0 && total > linesMax) {
       found.push(`${path}:${start + 1}: a function of ${total} lines (at most ${linesMax})`);
+    }
   }
   return found;
 }
@@ -30,18 +33,28 @@ const method =
 
 function opensFunction(lines: readonly string[], index: number): boolean {
   const line = lines[index]!.trim();
-  if (!line.endsWith('{')) return false;
+  if (!line.endsWith('{')) {
+    return false;
+  }
   const first = lines[startOf(lines, index)]!.trim();
-  if (statement.test(first)) return false;
-  return line.endsWith('=> {') || line.startsWith(')') || declaration.test(first) || method.test(line);
+  if (statement.test(first)) {
+    return false;
+  }
+  return (
+    line.endsWith('=> {') || line.startsWith(')') || declaration.test(first) || method.test(line)
+  );
 }
 
 /** The index of the line where a function's signature begins, given the line where it ends. */
 function startOf(lines: readonly string[], index: number): number {
-  if (!lines[index]!.trimStart().startsWith(')')) return index;
+  if (!lines[index]!.trimStart().startsWith(')')) {
+    return index;
+  }
   const indent = indentOf(lines[index]!);
   let start = index - 1;
-  while (start > 0 && (lines[start]!.trim() === '' || indentOf(lines[start]!) > indent)) start -= 1;
+  while (start > 0 && (lines[start]!.trim() === '' || indentOf(lines[start]!) > indent)) {
+    start -= 1;
+  }
   return start;
 }
 

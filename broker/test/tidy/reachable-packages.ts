@@ -6,12 +6,18 @@ const loadedBy = (text = ''): string[] =>
   readImports(text).flatMap(({ specifier, kind }) => (kind === 'value' ? specifier : []));
 
 /** Our files that `entry` loads at once, directly or not, each with its text. */
-export function reachableFiles(sources: readonly Source[], entry: string): Map<string, string | undefined> {
+export function reachableFiles(
+  sources: readonly Source[],
+  entry: string,
+): Map<string, string | undefined> {
   const texts = new Map(sources.map(({ path, text }) => [path, text]));
   const files = new Map([[entry, texts.get(entry)]]);
   for (const [path, text] of files) {
-    for (const target of loadedBy(text).flatMap((specifier) => resolveImport(path, specifier) ?? []))
+    for (const target of loadedBy(text).flatMap(
+      (specifier) => resolveImport(path, specifier) ?? [],
+    )) {
       files.set(target, texts.get(target));
+    }
   }
   return files;
 }

@@ -21,7 +21,10 @@ interface Scene {
   readonly target: Target;
 }
 
-export function withScene(body: (scene: Scene) => Promise<void>, settings: Partial<NodeSettings> = allowing) {
+export function withScene(
+  body: (scene: Scene) => Promise<void>,
+  settings: Partial<NodeSettings> = allowing,
+) {
   return withTarget((target) =>
     withNode(settings, async (node) => {
       await using client = await clientOf(node.address, node.token);
@@ -37,7 +40,9 @@ export async function fillQueue(
   options: Partial<GroupOptions> = {},
 ) {
   await client.queues.create({ name: 'q', ...hookTo(target), leaseMs: hour, ...options });
-  await Promise.all(Array.from({ length: count }, (_, payload) => client.queue('q').send({ payload })));
+  await Promise.all(
+    Array.from({ length: count }, (_, payload) => client.queue('q').send({ payload })),
+  );
 }
 
 export const countsReach = (client: Chasqui, state: 'acked' | 'dead', count: number) =>
@@ -47,4 +52,6 @@ export const countsReach = (client: Chasqui, state: 'acked' | 'dead', count: num
   });
 
 export const causeAppears = (client: Chasqui, cause: string) =>
-  waitUntil(`the verdict is ${cause}`, async () => (await client.queues.why('q')).find((one) => one.cause === cause));
+  waitUntil(`the verdict is ${cause}`, async () =>
+    (await client.queues.why('q')).find((one) => one.cause === cause),
+  );

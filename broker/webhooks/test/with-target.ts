@@ -26,7 +26,9 @@ export class Target {
   answer: (request: Received) => number | undefined = () => 204;
   url = '';
   port = 0;
-  readonly #server = http.createServer((request, response) => this.#record(request, response).catch(() => {}));
+  readonly #server = http.createServer((request, response) =>
+    this.#record(request, response).catch(() => {}),
+  );
 
   async listen(host: string, port: number): Promise<void> {
     this.#server.on('connection', () => this.connections++);
@@ -56,15 +58,27 @@ export class Target {
 
   async #record(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
     const headers = request.headers as Record<string, string>;
-    const received = { path: request.url!, headers, body: await buffer(request), at: performance.now(), response };
+    const received = {
+      path: request.url!,
+      headers,
+      body: await buffer(request),
+      at: performance.now(),
+      response,
+    };
     this.requests.push(received);
     this.mostOpen = Math.max(this.mostOpen, this.open.length);
     const status = this.answer(received);
-    if (status !== undefined) response.writeHead(status).end();
+    if (status !== undefined) {
+      response.writeHead(status).end();
+    }
   }
 }
 
-export async function withTarget<T>(body: (target: Target) => Promise<T>, host = '127.0.0.1', port = 0): Promise<T> {
+export async function withTarget<T>(
+  body: (target: Target) => Promise<T>,
+  host = '127.0.0.1',
+  port = 0,
+): Promise<T> {
   const target = new Target();
   await target.listen(host, port);
   try {

@@ -2,7 +2,10 @@
 export const contextColors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan'] as const;
 export type ContextColor = (typeof contextColors)[number];
 
-/** The safeguards of a saved connection in the terminal UI: its colour, and whether deleting needs a typed name. */
+/**
+ * The safeguards of a saved connection in the terminal UI: its colour, and whether deleting needs a
+ * typed name.
+ */
 export interface ContextMark {
   readonly color?: ContextColor;
   /** Whether the screen makes the user type a resource's name before it deletes or purges it. */

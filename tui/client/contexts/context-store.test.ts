@@ -49,8 +49,12 @@ test('a context can be forgotten; without the current one there is none', () =>
 
 test('unusual context names have no special meaning', () =>
   withStore(async (store) => {
-    for (const name of ['__proto__', 'constructor', 'ä b']) await store.save(name, local);
-    for (const name of ['__proto__', 'constructor', 'ä b']) assert.equal((await store.get(name)).context, local);
+    for (const name of ['__proto__', 'constructor', 'ä b']) {
+      await store.save(name, local);
+    }
+    for (const name of ['__proto__', 'constructor', 'ä b']) {
+      assert.equal((await store.get(name)).context, local);
+    }
     assert.is((await rejection(store.get('toString'))).code, 'unauthenticated');
   }));
 
@@ -84,7 +88,11 @@ test('concurrent changes are applied one after the other', () =>
 test('a lock whose holder is gone is taken over', () =>
   withStore(async (store) => {
     await store.save('a', local);
-    const abandoned = [`${2 ** 30} ${Date.now()} x`, `${process.pid} ${Date.now() - 3600_000} x`, 'rubbish'];
+    const abandoned = [
+      `${2 ** 30} ${Date.now()} x`,
+      `${process.pid} ${Date.now() - 3600_000} x`,
+      'rubbish',
+    ];
     for (const content of abandoned) {
       await writeFile(`${store.file}.lock`, content);
       await store.save('b', local);
@@ -97,12 +105,18 @@ test('a client of a context saves what it renews, and the next client uses it', 
   await withScriptedNode(
     ({ path, body, headers }) => {
       if (path === '/v1/sessions/refresh') {
-        if (body.refreshToken !== `r${refreshes + 1}`) return problem('invalid_refresh_token');
+        if (body.refreshToken !== `r${refreshes + 1}`) {
+          return problem('invalid_refresh_token');
+        }
         refreshes++;
         const expiresAt = new Date(Date.now() + 900_000).toISOString();
-        return { body: { accessToken: `a${refreshes}`, refreshToken: `r${refreshes + 1}`, expiresAt } };
+        return {
+          body: { accessToken: `a${refreshes}`, refreshToken: `r${refreshes + 1}`, expiresAt },
+        };
       }
-      return headers.authorization === `Bearer a${refreshes}` ? { body: {} } : problem('token_expired');
+      return headers.authorization === `Bearer a${refreshes}`
+        ? { body: {} }
+        : problem('token_expired');
     },
     (node) =>
       withStore((store) =>
@@ -113,7 +127,10 @@ test('a client of a context saves what it renews, and the next client uses it', 
           await Promise.all(clients.map((client) => client.users.me()));
           assert.is(refreshes, 1);
           const { context } = await store.get();
-          assert.equal([context.refreshToken, context.accessToken, context.username], ['r2', 'a1', 'admin']);
+          assert.equal(
+            [context.refreshToken, context.accessToken, context.username],
+            ['r2', 'a1', 'admin'],
+          );
           await using later = await connect({ context: 'local' });
           await later.users.me();
           assert.equal([refreshes, later.context, later.nodes], [1, 'local', [node.url]]);
@@ -136,12 +153,14 @@ test('the environment is used in its order: address, then context, then the curr
         });
       assert.equal(await nodesWith({}), ['a', 'http://a:1']);
       assert.equal(await nodesWith({ CHASQUI_CONTEXT: 'b' }), ['b', 'http://b:1']);
-      assert.equal(await nodesWith({ CHASQUI_URL: 'http://c:1, http://d:1', CHASQUI_CONTEXT: 'b' }), [
-        undefined,
-        'http://c:1',
-        'http://d:1',
+      assert.equal(
+        await nodesWith({ CHASQUI_URL: 'http://c:1, http://d:1', CHASQUI_CONTEXT: 'b' }),
+        [undefined, 'http://c:1', 'http://d:1'],
+      );
+      assert.equal(await nodesWith({ CHASQUI_URL: 'http://c:1' }, { context: 'b' }), [
+        'b',
+        'http://b:1',
       ]);
-      assert.equal(await nodesWith({ CHASQUI_URL: 'http://c:1' }, { context: 'b' }), ['b', 'http://b:1']);
       assert.equal(await nodesWith({ CHASQUI_TOKEN: 't' }), [undefined, 'http://a:1']);
     }),
   ));

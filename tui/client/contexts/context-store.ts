@@ -7,7 +7,10 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
 import { contentOf, withFileLock } from './file-lock.ts';
 
-/** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
+/**
+ * A saved client connection. Without a refresh token the access token is used as it is (a service
+ * token).
+ */
 export interface Context extends ContextMark {
   /** Node addresses that the user gave. Discovery never removes them. */
   readonly nodes: readonly string[];
@@ -31,23 +34,27 @@ export interface Contexts {
 }
 
 /**
- * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed the timeout of a token
- * refresh, which holds the lock.
+ * Age at which a lock on `contexts.json` counts as abandoned and is taken over. It must exceed the
+ * timeout of a token refresh, which holds the lock.
  */
 const staleLockMs = 30_000;
 
 /**
- * Returns the user's config folder: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`, else
- * `~/.config/chasqui`.
+ * Returns the user's config folder: `$CHASQUI_CONFIG_DIR`, else `chasqui` in `$XDG_CONFIG_HOME`,
+ * else `~/.config/chasqui`.
  */
-export function configFolder(env: Readonly<Record<string, string | undefined>> = process.env): string {
-  if (env.CHASQUI_CONFIG_DIR) return env.CHASQUI_CONFIG_DIR;
+export function configFolder(
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): string {
+  if (env.CHASQUI_CONFIG_DIR) {
+    return env.CHASQUI_CONFIG_DIR;
+  }
   return join(env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'chasqui');
 }
 
 /**
- * Reads and writes the saved connections in `contexts.json`, which only its owner may read. The file is replaced
- * atomically, so readers need no lock.
+ * Reads and writes the saved connections in `contexts.json`, which only its owner may read. The
+ * file is replaced atomically, so readers need no lock.
  */
 export class ContextStore {
   readonly folder: string;
@@ -76,19 +83,29 @@ export class ContextStore {
   async get(name?: string): Promise<{ name: string; context: Context }> {
     const { current, contexts } = await this.read();
     const wanted = name ?? current;
-    if (wanted === undefined)
+    if (wanted === undefined) {
       throw new ChasquiError('unauthenticated', {
-        detail: 'There is no current context: run `chasqui login`, or set CHASQUI_URL and CHASQUI_TOKEN.',
+        detail:
+          'There is no current context: run `chasqui login`, or set CHASQUI_URL and CHASQUI_TOKEN.',
       });
-    if (!Object.hasOwn(contexts, wanted))
-      throw new ChasquiError('unauthenticated', { detail: `There is no context named ${JSON.stringify(wanted)}.` });
+    }
+    if (!Object.hasOwn(contexts, wanted)) {
+      throw new ChasquiError('unauthenticated', {
+        detail: `There is no context named ${JSON.stringify(wanted)}.`,
+      });
+    }
     return { name: wanted, context: contexts[wanted]! };
   }
 
   /**
-   * Adds or replaces a saved connection, keeping its colour and delete protection. The first one becomes the default.
+   * Adds or replaces a saved connection, keeping its colour and delete protection. The first one
+   * becomes the default.
    */
-  async save(name: string, context: Context, options: { readonly makeCurrent?: boolean } = {}): Promise<void> {
+  async save(
+    name: string,
+    context: Context,
+    options: { readonly makeCurrent?: boolean } = {},
+  ): Promise<void> {
     await this.change((all) => {
       const current = options.makeCurrent ? name : (all.current ?? name);
       const marked = { ...markOf(all.contexts[name]), ...context };
@@ -105,27 +122,34 @@ export class ContextStore {
     await this.change((all) => ({ ...all, current: name }));
   }
 
-  /** Removes a saved connection and returns whether it existed. If it was the default, no default remains. */
+  /**
+   * Removes a saved connection and returns whether it existed. If it was the default, no default
+   * remains.
+   */
   async remove(name: string): Promise<boolean> {
     let found = false;
     await this.change(({ current, contexts }) => {
       const { [name]: removed, ...others } = contexts;
       found = removed !== undefined;
-      return current === undefined || current === name ? { contexts: others } : { current, contexts: others };
+      return current === undefined || current === name
+        ? { contexts: others }
+        : { current, contexts: others };
     });
     return found;
   }
 
   /**
-   * Updates the file of saved connections under a lock between processes. Writes nothing if `change` returns its
-   * argument.
+   * Updates the file of saved connections under a lock between processes. Writes nothing if
+   * `change` returns its argument.
    */
   async change(change: (all: Contexts) => Contexts | Promise<Contexts>): Promise<Contexts> {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     return withFileLock(`${this.file}.lock`, staleLockMs, async () => {
       const before = await this.read();
       const after = await change(before);
-      if (after !== before) await this.#write(after);
+      if (after !== before) {
+        await this.#write(after);
+      }
       return after;
     });
   }
@@ -133,7 +157,11 @@ export class ContextStore {
   async #write(all: Contexts): Promise<void> {
     const draft = `${this.file}.${randomBytes(6).toString('hex')}`;
     try {
-      await writeFile(draft, `${JSON.stringify(all, undefined, 2)}\n`, { flag: 'wx', mode: 0o600, flush: true });
+      await writeFile(draft, `${JSON.stringify(all, undefined, 2)}\n`, {
+        flag: 'wx',
+        mode: 0o600,
+        flush: true,
+      });
       await rename(draft, this.file);
     } catch (error) {
       await rm(draft, { force: true });
@@ -149,21 +177,33 @@ function parseContexts(text: string, file: string): Contexts {
   } catch {
     throw damaged(file, 'it is not JSON');
   }
-  if (!isRecord(value) || !isRecord(value.contexts)) throw damaged(file, 'it has no `contexts`');
-  if (value.current !== undefined && typeof value.current !== 'string')
+  if (!isRecord(value) || !isRecord(value.contexts)) {
+    throw damaged(file, 'it has no `contexts`');
+  }
+  if (value.current !== undefined && typeof value.current !== 'string') {
     throw damaged(file, '`current` is not a string');
-  for (const [name, context] of Object.entries(value.contexts))
-    if (!isContext(context)) throw damaged(file, `the context ${JSON.stringify(name)} has a field of the wrong kind`);
+  }
+  for (const [name, context] of Object.entries(value.contexts)) {
+    if (!isContext(context)) {
+      throw damaged(file, `the context ${JSON.stringify(name)} has a field of the wrong kind`);
+    }
+  }
   return value as unknown as Contexts;
 }
 
 function isContext(value: unknown): value is Context {
-  if (!isRecord(value)) return false;
+  if (!isRecord(value)) {
+    return false;
+  }
   const { nodes, learned = [], color: _color, protected: _protected, ...texts } = value;
   const isText = (one: unknown) => typeof one === 'string';
   const isList = (one: unknown): one is unknown[] => Array.isArray(one) && one.every(isText);
   return (
-    isContextMark(value) && isList(nodes) && nodes.length > 0 && isList(learned) && Object.values(texts).every(isText)
+    isContextMark(value) &&
+    isList(nodes) &&
+    nodes.length > 0 &&
+    isList(learned) &&
+    Object.values(texts).every(isText)
   );
 }
 
@@ -172,7 +212,9 @@ function isRecord(value: unknown): value is Record<string, unknown> {
 }
 
 function damaged(file: string, why: string): ChasquiError {
-  return new ChasquiError('invalid_request', { detail: `The file ${file} is damaged: ${why}. Repair or remove it.` });
+  return new ChasquiError('invalid_request', {
+    detail: `The file ${file} is damaged: ${why}. Repair or remove it.`,
+  });
 }
 
 /**
@@ -186,7 +228,8 @@ export async function readAuthority(file: string): Promise<string> {
     return text;
   } catch (cause) {
     const { syscall, message } = cause as NodeJS.ErrnoException;
-    const why = syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----)' : message;
+    const why =
+      syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----)' : message;
     const detail = `${file} is not a CA certificate: ${why}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }

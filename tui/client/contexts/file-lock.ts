@@ -6,16 +6,22 @@ import { textOf } from '../../../proto/text/text-file.ts';
 const pollMs = 25;
 
 /**
- * Runs `action` while holding the lock file `path`, whose folder must exist. A lock is taken over if its process is
- * gone or it is older than `staleMs`. So `action` must take less than `staleMs`.
+ * Runs `action` while holding the lock file `path`, whose folder must exist. A lock is taken over
+ * if its process is gone or it is older than `staleMs`. So `action` must take less than `staleMs`.
  */
-export async function withFileLock<T>(path: string, staleMs: number, action: () => Promise<T>): Promise<T> {
+export async function withFileLock<T>(
+  path: string,
+  staleMs: number,
+  action: () => Promise<T>,
+): Promise<T> {
   const own = await acquire(path, staleMs);
   try {
     return await action();
   } finally {
     // Remove only our own lock. Another process may have taken over a lock that we held too long.
-    if ((await contentOf(path)) === own) await rm(path, { force: true });
+    if ((await contentOf(path)) === own) {
+      await rm(path, { force: true });
+    }
   }
 }
 
@@ -25,14 +31,20 @@ async function acquire(path: string, staleMs: number): Promise<string> {
   const draft = `${path}.${id}`;
   try {
     while (true) {
-      // Each try gets a new date. After a long wait the lock would otherwise be stale from the start.
+      // Each try gets a new date. After a long wait the lock would otherwise be stale from the
+      // start.
       const own = `${process.pid} ${Date.now()} ${id}`;
       await writeFile(draft, own, { mode: 0o600 });
       // A hard link appears with its content or not at all, so nobody reads a half-written lock.
-      if (await tryLink(draft, path)) return own;
+      if (await tryLink(draft, path)) {
+        return own;
+      }
       const held = await contentOf(path);
-      if (held !== undefined && isStale(held, staleMs)) await takeAway(path, held);
-      else await sleep(pollMs);
+      if (held !== undefined && isStale(held, staleMs)) {
+        await takeAway(path, held);
+      } else {
+        await sleep(pollMs);
+      }
     }
   } finally {
     await rm(draft, { force: true });
@@ -44,29 +56,38 @@ async function tryLink(draft: string, path: string): Promise<boolean> {
     await link(draft, path);
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') {
+      return false;
+    }
     throw error;
   }
 }
 
 /**
- * Removes the stale lock whose content is `held`. If another process replaced it first, restores that process's lock.
+ * Removes the stale lock whose content is `held`. If another process replaced it first, restores
+ * that process's lock.
  */
 async function takeAway(path: string, held: string): Promise<void> {
   const aside = `${path}.${randomBytes(8).toString('hex')}`;
   try {
     await rename(path, aside);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      return;
+    }
     throw error;
   }
-  if ((await contentOf(aside)) !== held) await tryLink(aside, path);
+  if ((await contentOf(aside)) !== held) {
+    await tryLink(aside, path);
+  }
   await rm(aside, { force: true });
 }
 
 function isStale(held: string, staleMs: number): boolean {
   const [pid, since] = held.split(' ').map(Number);
-  return Number.isNaN(pid) || Number.isNaN(since) || Date.now() - since! > staleMs || !isAlive(pid!);
+  return (
+    Number.isNaN(pid) || Number.isNaN(since) || Date.now() - since! > staleMs || !isAlive(pid!)
+  );
 }
 
 export function isAlive(pid: number): boolean {
@@ -83,7 +104,9 @@ export async function contentOf(path: string): Promise<string | undefined> {
   try {
     return textOf(await readFile(path));
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') {
+      return undefined;
+    }
     throw error;
   }
 }

@@ -46,12 +46,18 @@ export function checkDefinitions(input: unknown): Checked {
   const report: Report = (path, message) => void issues.push({ path, message });
   const sections = kinds.map((kind) => `${kind}s`);
   const definitions: Record<string, Item[]> = {};
-  if (!isMapping(input)) report('', `Definitions are a mapping with some of these lists: ${sections.join(', ')}.`);
+  if (!isMapping(input)) {
+    report('', `Definitions are a mapping with some of these lists: ${sections.join(', ')}.`);
+  }
   for (const [section, list] of Object.entries(isMapping(input) ? input : {})) {
     const kind = kinds[sections.indexOf(section)];
-    if (kind === undefined) report(`/${section}`, unknownName(section, 'section', sections));
-    else if (Array.isArray(list)) definitions[section] = checkList(kind, list, report);
-    else if (list !== undefined) report(`/${section}`, `${section} must be a list. Write [] for an empty one.`);
+    if (kind === undefined) {
+      report(`/${section}`, unknownName(section, 'section', sections));
+    } else if (Array.isArray(list)) {
+      definitions[section] = checkList(kind, list, report);
+    } else if (list !== undefined) {
+      report(`/${section}`, `${section} must be a list. Write [] for an empty one.`);
+    }
   }
   return { definitions, issues };
 }
@@ -69,26 +75,42 @@ function checkList(kind: Kind, list: readonly unknown[], report: Report): Item[]
       continue;
     }
     const item = readFields(fieldsOf[kind], kind, given, reportHere);
-    if (isValid) checkTogether(kind, item, reportHere);
-    if (isValid && items.has(keyOf(kind, item))) reportHere('', `The ${kind} ${nameOf(kind, item)} is defined twice.`);
-    if (isValid) items.set(keyOf(kind, item), item);
+    if (isValid) {
+      checkTogether(kind, item, reportHere);
+    }
+    if (isValid && items.has(keyOf(kind, item))) {
+      reportHere('', `The ${kind} ${nameOf(kind, item)} is defined twice.`);
+    }
+    if (isValid) {
+      items.set(keyOf(kind, item), item);
+    }
   }
   return [...items.values()];
 }
 
-function readFields(table: DefinitionFields, noun: string, given: Item, report: Report): Record<string, unknown> {
+function readFields(
+  table: DefinitionFields,
+  noun: string,
+  given: Item,
+  report: Report,
+): Record<string, unknown> {
   const fields = new Map(Object.entries(table));
   const item: Record<string, unknown> = {};
   for (const [name, written] of Object.entries(given).filter(([, value]) => value !== undefined)) {
     const field = fields.get(name);
     const { value, rule } = field ? readValue(field, written) : {};
-    if (field === undefined) report(name, unknownName(name, `field of a ${noun}`, [...fields.keys()]));
-    else if (value === undefined)
+    if (field === undefined) {
+      report(name, unknownName(name, `field of a ${noun}`, [...fields.keys()]));
+    } else if (value === undefined) {
       report(name, `${name} must be ${rule}${isShown(field) ? `, not ${quote(written)}` : ''}.`);
-    else item[name] = value;
+    } else {
+      item[name] = value;
+    }
   }
   for (const [name, { required }] of fields) {
-    if (required && given[name] === undefined) report('', `This ${noun} has no ${name}.`);
+    if (required && given[name] === undefined) {
+      report('', `This ${noun} has no ${name}.`);
+    }
   }
   return item;
 }
@@ -97,37 +119,67 @@ function readFields(table: DefinitionFields, noun: string, given: Item, report: 
 function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report): void {
   for (const [name, field] of entriesOf(kind)) {
     const isSet = name in item && item[name] !== unsetValue(field);
-    if (isSet && !isInEffect(field, item)) report(name, `${name} needs ${field.needs!.join(' or ')}.`);
+    if (isSet && !isInEffect(field, item)) {
+      report(name, `${name} needs ${field.needs!.join(' or ')}.`);
+    }
   }
-  if (typeof item.filter === 'string') item.filter = storedFilter(item.filter);
-  if (item.labels) item.labels = mergeLabels(item.labels as Labels);
-  if (item.rate === '0') item.rate = '';
-  if (item.rate && parseRate(String(item.rate)) === undefined)
+  if (typeof item.filter === 'string') {
+    item.filter = storedFilter(item.filter);
+  }
+  if (item.labels) {
+    item.labels = mergeLabels(item.labels as Labels);
+  }
+  if (item.rate === '0') {
+    item.rate = '';
+  }
+  if (item.rate && parseRate(String(item.rate)) === undefined) {
     report('rate', `rate must be ${rateRule}, not ${quote(item.rate)}.`);
+  }
   const headersFault = webhookHeadersFault(item.webhookHeaders as Record<string, string>);
-  if (headersFault) report('webhookHeaders', `webhookHeaders ${headersFault}.`);
+  if (headersFault) {
+    report('webhookHeaders', `webhookHeaders ${headersFault}.`);
+  }
   const contradiction = retryContradiction(item);
-  if (contradiction !== undefined) report('', contradiction);
+  if (contradiction !== undefined) {
+    report('', contradiction);
+  }
   const fault = kind === 'grant' && patternFault(String(item.pattern));
-  if (fault) report('pattern', fault);
-  if (kind === 'schedule') checkSchedule(item, report);
+  if (fault) {
+    report('pattern', fault);
+  }
+  if (kind === 'schedule') {
+    checkSchedule(item, report);
+  }
 }
 
 function checkSchedule(item: Record<string, unknown>, report: Report): void {
-  if (Boolean(item.cron) === Boolean(item.everyMs)) report('', 'A schedule needs either cron or everyMs.');
-  if (item.timezone === 'UTC') item.timezone = '';
+  if (Boolean(item.cron) === Boolean(item.everyMs)) {
+    report('', 'A schedule needs either cron or everyMs.');
+  }
+  if (item.timezone === 'UTC') {
+    item.timezone = '';
+  }
   const given = item.message as Item;
   const inMessage: Report = (field, sentence) => report(`message${field && `/${field}`}`, sentence);
   const message = readFields(messageFields, 'message', given, inMessage);
   const { payload, payloadBase64, contentType } = message;
-  if ((given.payload === undefined) === (given.payloadBase64 === undefined))
+  if ((given.payload === undefined) === (given.payloadBase64 === undefined)) {
     inMessage('', 'A message needs either payload or payloadBase64.');
-  else if (payload !== undefined && typeof payload !== 'string' && contentType && !isJsonContent(String(contentType)))
+  } else if (
+    payload !== undefined &&
+    typeof payload !== 'string' &&
+    contentType &&
+    !isJsonContent(String(contentType))
+  ) {
     inMessage('payload', `A payload of the type ${contentType} must be text in quotes.`);
-  else if (payload !== undefined || payloadBase64 !== undefined) item.message = canonicalMessage(message);
+  } else if (payload !== undefined || payloadBase64 !== undefined) {
+    item.message = canonicalMessage(message);
+  }
 }
 
-const booleans = new Map<unknown, boolean>([true, 'yes', false, 'no'].map((word, index) => [word, index < 2]));
+const booleans = new Map<unknown, boolean>(
+  [true, 'yes', false, 'no'].map((word, index) => [word, index < 2]),
+);
 
 const digits = (typed: string) => (/^\d+$/.test(typed) ? Number(typed) : undefined);
 const numberTypes = {
@@ -139,12 +191,23 @@ const numberTypes = {
   },
 };
 
-/** Checks and converts the value of a field. `value` is undefined if it is invalid. `rule` describes a valid one. */
-export function readValue(field: DefinitionField, given: unknown): { value: unknown; rule: string } {
-  const check = (isValid: boolean, rule: string, value = given) => ({ value: isValid ? value : undefined, rule });
+/**
+ * Checks and converts the value of a field. `value` is undefined if it is invalid. `rule` describes
+ * a valid one.
+ */
+export function readValue(
+  field: DefinitionField,
+  given: unknown,
+): { value: unknown; rule: string } {
+  const check = (isValid: boolean, rule: string, value = given) => ({
+    value: isValid ? value : undefined,
+    rule,
+  });
   switch (field.type) {
     case 'text': {
-      if (typeof given !== 'string') return check(false, 'text in quotes');
+      if (typeof given !== 'string') {
+        return check(false, 'text in quotes');
+      }
       const [pattern, rule] = field.form ?? ['', `at most ${field.max} characters long`];
       return check([...given].length <= field.max && new RegExp(pattern).test(given), rule);
     }
@@ -158,7 +221,8 @@ export function readValue(field: DefinitionField, given: unknown): { value: unkn
       return check(isValid, `a list with some of ${rights.join(', ')}`, known);
     }
     case 'headers': {
-      const isValid = isMapping(given) && Object.values(given).every((one) => typeof one === 'string');
+      const isValid =
+        isMapping(given) && Object.values(given).every((one) => typeof one === 'string');
       return check(isValid, 'a mapping of names to texts. Put numbers in quotes');
     }
     case 'message':
@@ -178,16 +242,24 @@ export function readValue(field: DefinitionField, given: unknown): { value: unkn
 }
 
 /** Whether an error may repeat the field's value. Payloads and headers can contain secrets too. */
-const isShown = ({ secret, type }: DefinitionField) => !secret && type !== 'json' && type !== 'headers';
+const isShown = ({ secret, type }: DefinitionField) =>
+  !secret && type !== 'json' && type !== 'headers';
 
 function quote(value: unknown): string {
-  if (value === null) return 'empty';
-  if (typeof value === 'object') return Array.isArray(value) ? 'this list' : 'a mapping';
+  if (value === null) {
+    return 'empty';
+  }
+  if (typeof value === 'object') {
+    return Array.isArray(value) ? 'this list' : 'a mapping';
+  }
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
 }
 
-/** The sentence for an unknown name. It suggests a near match, such as `leaseMs` for `lease` or `maxBytes` for `max-bytes`. */
+/**
+ * The sentence for an unknown name. It suggests a near match, such as `leaseMs` for `lease` or
+ * `maxBytes` for `max-bytes`.
+ */
 function unknownName(name: string, what: string, known: readonly string[]): string {
   const stem = (word: string) => word.toLowerCase().replace(/[-_\s]|m?s$/g, '');
   const meant = known.find((each) => stem(each) === stem(name));

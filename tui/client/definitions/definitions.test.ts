@@ -10,14 +10,25 @@ import { withNodeAndClient } from '../test/with-node.ts';
 import { checkDefinitions } from './check-definitions.ts';
 
 const lines = (changes: readonly Change[]) =>
-  changes.map(({ action, kind, name, reason }) => `${action} ${kind} ${name}${reason ? `: ${reason}` : ''}`);
+  changes.map(
+    ({ action, kind, name, reason }) => `${action} ${kind} ${name}${reason ? `: ${reason}` : ''}`,
+  );
 
 const shop = {
   users: [{ name: 'admin', admin: true }, { name: 'ana' }, { name: 'leo', disabled: true }],
   topics: [{ name: 'shop', owner: 'admin', partitions: 2, private: true }],
   queues: [{ name: 'shop', owner: 'leo', leaseMs: 5_000, ordered: 'key' }],
   subscriptions: [{ name: 'eu', owner: 'ana', filter: 'shop/*/#', private: true }],
-  schedules: [{ name: 'shop', owner: 'ana', queue: 'shop', cron: '0 3 * * *', paused: true, message: { payload: 1 } }],
+  schedules: [
+    {
+      name: 'shop',
+      owner: 'ana',
+      queue: 'shop',
+      cron: '0 3 * * *',
+      paused: true,
+      message: { payload: 1 },
+    },
+  ],
   grants: [{ user: 'ana', pattern: 'shop*', rights: ['publish', 'consume'] }],
 } satisfies DefinitionSet;
 
@@ -38,12 +49,18 @@ test('applied definitions are exported as they were, and applying them again cha
       subscriptions: [{ name: 'eu', owner: 'ANA', filter: 'shop/#/+', start: 'earliest' }],
       grants: [{ user: 'Ana', pattern: 'shop*', rights: ['consume', 'publish'] }],
     };
-    for (const same of [shop, spelledOtherwise]) assert.equal(await definitions.apply(same), []);
+    for (const same of [shop, spelledOtherwise]) {
+      assert.equal(await definitions.apply(same), []);
+    }
   }));
 
 function anyValue(spec: OptionSpec): fc.Arbitrary<unknown> {
-  if (spec.type === 'choice') return fc.constantFrom(...spec.choices);
-  if ('min' in spec && spec.type !== 'text') return fc.constantFrom(spec.min, spec.max);
+  if (spec.type === 'choice') {
+    return fc.constantFrom(...spec.choices);
+  }
+  if ('min' in spec && spec.type !== 'text') {
+    return fc.constantFrom(spec.min, spec.max);
+  }
   return spec.type === 'boolean' ? fc.boolean() : fc.constantFrom('', '0', '5/s');
 }
 
@@ -54,13 +71,21 @@ test('one apply takes a queue or subscription from any options to any others', (
       ([name, { fixed }]) => !fixed && !name.startsWith('webhook') && name !== 'maxLeasedPerKey',
     );
     const values = Object.fromEntries(changeable.map(([name, spec]) => [name, anyValue(spec)]));
-    const options = fc.record({ ...values, deadTo: fc.constantFrom('', 'dead') }, { requiredKeys: [] });
+    const options = fc.record(
+      { ...values, deadTo: fc.constantFrom('', 'dead') },
+      { requiredKeys: [] },
+    );
     const sets = options
       .map((given) => ({
         queues: [{ name: 'q', ...given }, { name: 'dead' }],
         subscriptions: [{ name: 's', filter: 't', ...given }],
       }))
-      .chain((both) => fc.constantFrom<DefinitionSet>({ queues: both.queues }, { subscriptions: both.subscriptions }))
+      .chain((both) =>
+        fc.constantFrom<DefinitionSet>(
+          { queues: both.queues },
+          { subscriptions: both.subscriptions },
+        ),
+      )
       .filter((set) => checkDefinitions(set).issues.length === 0);
     await definitions.apply({ topics: [{ name: 't' }], queues: [{ name: 'dead' }] });
     const property = fc.asyncProperty(sets, async (set) => {
@@ -90,30 +115,58 @@ test('a schedule keeps the exact payload through an export, and one apply change
       { payload: null },
       { payload: long, contentType: 'application/json' },
     ];
-    const bytesOf = async (name: string) => Buffer.from(payloadBytes((await schedules.get(name)).message));
-    const timings = [{ cron: '0 3 * * *', timezone: 'America/Lima' }, { cron: '0 4 * * *' }, { everyMs: 3600_000 }];
+    const bytesOf = async (name: string) =>
+      Buffer.from(payloadBytes((await schedules.get(name)).message));
+    const timings = [
+      { cron: '0 3 * * *', timezone: 'America/Lima' },
+      { cron: '0 4 * * *' },
+      { everyMs: 3600_000 },
+    ];
     for (const [index, message] of messages.entries()) {
-      await schedules.create(`s${index}`, { queue: 'q', paused: true, ...timings[index % 3], message });
+      await schedules.create(`s${index}`, {
+        queue: 'q',
+        paused: true,
+        ...timings[index % 3],
+        message,
+      });
       const exported = (await definitions.export()).schedules!.at(-1)!;
       const copy = { schedules: [JSON.parse(JSON.stringify({ ...exported, name: 'copy' }))] };
       await definitions.apply(copy);
       assert.equal(await definitions.apply(copy), []);
       const { cron, timezone, everyMs, message: original } = await schedules.get(`s${index}`);
       const made = await schedules.get('copy');
-      assert.equal([made.cron, made.timezone, made.everyMs, made.message], [cron, timezone, everyMs, original]);
+      assert.equal(
+        [made.cron, made.timezone, made.everyMs, made.message],
+        [cron, timezone, everyMs, original],
+      );
       assert.equal(await bytesOf('copy'), await bytesOf(`s${index}`));
     }
     assert.equal(await bytesOf('copy'), long);
-    const kept = { name: 's2', queue: 'q', everyMs: 3600_000, message: { payloadBase64: 'cGluZw==' } };
-    const changes = lines(await definitions.apply({ queues: [], schedules: [kept] }, { prune: true }));
-    assert.equal(changes.slice(-2), ['delete schedule s5', 'keep queue q: The schedule s2 needs it.']);
+    const kept = {
+      name: 's2',
+      queue: 'q',
+      everyMs: 3600_000,
+      message: { payloadBase64: 'cGluZw==' },
+    };
+    const changes = lines(
+      await definitions.apply({ queues: [], schedules: [kept] }, { prune: true }),
+    );
+    assert.equal(changes.slice(-2), [
+      'delete schedule s5',
+      'keep queue q: The schedule s2 needs it.',
+    ]);
     assert.is((await schedules.get('s2')).paused, true);
   }));
 
 test('a filter is accepted and stored by the same rules as on a node', () => {
-  const levels = fc.array(fc.constantFrom('a', '', '*', '+', '#', 'a*', '\n'), { minLength: 1, maxLength: 6 });
+  const levels = fc.array(fc.constantFrom('a', '', '*', '+', '#', 'a*', '\n'), {
+    minLength: 1,
+    maxLength: 6,
+  });
   const property = fc.property(levels.map(formatLevels), (filter) => {
-    const { subscriptions } = checkDefinitions({ subscriptions: [{ name: 's', filter }] }).definitions;
+    const { subscriptions } = checkDefinitions({
+      subscriptions: [{ name: 's', filter }],
+    }).definitions;
     assert.is(subscriptions![0]?.filter, parseFilter(filter)?.join('/'));
   });
   fc.assert(property, { numRuns: 1_000 });
@@ -125,7 +178,12 @@ test('one difference that cannot be applied stops all others', () =>
     const wanted: DefinitionSet = {
       users: [{ name: 'admin' }, { name: 'me' }],
       topics: [{ name: 'shop' }],
-      queues: [{ name: 'new' }, { name: 'shop' }, { name: 'left', owner: 'leo' }, { name: 'lost', owner: 'eve' }],
+      queues: [
+        { name: 'new' },
+        { name: 'shop' },
+        { name: 'left', owner: 'leo' },
+        { name: 'lost', owner: 'eve' },
+      ],
       subscriptions: [
         { name: 'eu', filter: 'shop/#' },
         { name: 'us', filter: 'shops/#' },
@@ -146,7 +204,10 @@ test('one difference that cannot be applied stops all others', () =>
       ],
     );
     assert.equal(await definitions.export(), shop);
-    assert.match(await definitions.apply(null as never).then(String, String), 'Nothing was changed. Definitions are');
+    assert.match(
+      await definitions.apply(null as never).then(String, String),
+      'Nothing was changed. Definitions are',
+    );
   }));
 
 test('pruning deletes only what is empty and not needed, and only of the listed kinds', () =>
@@ -164,7 +225,9 @@ test('pruning deletes only what is empty and not needed, and only of the listed 
       ],
       grants: [granted, { ...granted, pattern: 'old' }],
     });
-    for (const name of ['dead', 'used']) await client.queue(name).send({ payload: 1 });
+    for (const name of ['dead', 'used']) {
+      await client.queue(name).send({ payload: 1 });
+    }
     await (await client.queue('dead').receiveBatch())[0]!.reject('bad');
     await client.topic('read').publish('a', { payload: 1 });
     await client.topics.purge('read');
@@ -174,7 +237,9 @@ test('pruning deletes only what is empty and not needed, and only of the listed 
     const plan = await definitions.plan(nothing, { prune: true });
     await client.queue('late').send({ payload: 1 });
     const done: Change[] = [];
-    for await (const change of definitions.carryOut(plan)) done.push(change);
+    for await (const change of definitions.carryOut(plan)) {
+      done.push(change);
+    }
     assert.equal(lines(done), [
       'delete grant ana/old',
       'keep subscription behind: It has 1 message.',
@@ -199,10 +264,15 @@ test('pruning deletes only what is empty and not needed, and only of the listed 
 test('a user who is not an admin exports no secrets of others, and prunes only their own things', () =>
   withNodeAndClient(async (admin, node) => {
     await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
-    await admin.definitions.apply({ queues: [{ name: 'open' }, { name: 'secret', private: true }] });
+    await admin.definitions.apply({
+      queues: [{ name: 'open' }, { name: 'secret', private: true }],
+    });
     await ana.definitions.apply({ queues: [{ name: 'mine', owner: 'ana' }] });
     const { queues, users, grants } = await ana.definitions.export();
-    assert.equal([queues!.map(({ name }) => name), users, grants], [['mine', 'open'], undefined, undefined]);
+    assert.equal(
+      [queues!.map(({ name }) => name), users, grants],
+      [['mine', 'open'], undefined, undefined],
+    );
     const wanted = { users: [{ name: 'bob' }], queues: [{ name: 'gift', owner: 'admin' }] };
     assert.equal(lines(await ana.definitions.plan(wanted, { prune: true })), [
       'conflict user bob: Only an admin can apply users.',
@@ -215,7 +285,10 @@ test('a user who is not an admin exports no secrets of others, and prunes only t
 test("a schedule's message may have the name of a job", () =>
   withNodeAndClient(async ({ definitions, schedules }) => {
     const message = { name: 'report', payload: 1 };
-    const set = { queues: [{ name: 'q' }], schedules: [{ name: 's', queue: 'q', cron: '0 3 * * *', message }] };
+    const set = {
+      queues: [{ name: 'q' }],
+      schedules: [{ name: 's', queue: 'q', cron: '0 3 * * *', message }],
+    };
     await definitions.apply(set);
     assert.equal((await schedules.get('s')).message.headers, { 'chasqui-name': 'report' });
     assert.equal(await definitions.apply(set), []);

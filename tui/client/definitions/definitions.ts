@@ -5,21 +5,43 @@ import { repeatIfLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import { type DefinitionClients, kindCalls } from './kind-calls.ts';
-import { type BrokerState, type Change, type Existing, planChanges, referencedKeys } from './plan-changes.ts';
+import {
+  type BrokerState,
+  type Change,
+  type Existing,
+  planChanges,
+  referencedKeys,
+} from './plan-changes.ts';
 import { Secret } from './secret.ts';
-import { type DefinitionSet, isSameUser, keyOf, kinds, needsAdmin, withoutDefaults } from './sections.ts';
+import {
+  type DefinitionSet,
+  isSameUser,
+  keyOf,
+  kinds,
+  needsAdmin,
+  withoutDefaults,
+} from './sections.ts';
 
 export interface PlanOptions extends CallOptions {
-  /** Deletes the empty resources that are not in the definitions. Without a `queues` list, no queue is deleted, and so on. */
+  /**
+   * Deletes the empty resources that are not in the definitions. Without a `queues` list, no queue
+   * is deleted, and so on.
+   */
   readonly prune?: boolean | undefined;
-  /** Called with a warning for each existing schedule whose cron expression is ambiguous. Default: `console.warn`. */
+  /**
+   * Called with a warning for each existing schedule whose cron expression is ambiguous. Default:
+   * `console.warn`.
+   */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 /** The maximum number of concurrent changes. */
 const batchMax = 32;
 
-/** Exports and applies the definitions of a broker: users, topics, queues, subscriptions, schedules and grants. */
+/**
+ * Exports and applies the definitions of a broker: users, topics, queues, subscriptions, schedules
+ * and grants.
+ */
 export class Definitions {
   readonly #api: DefinitionClients;
 
@@ -27,15 +49,22 @@ export class Definitions {
     this.#api = api;
   }
 
-  /** Returns all definitions that you may see, without defaults and secrets. Only admins get users and grants. */
+  /**
+   * Returns all definitions that you may see, without defaults and secrets. Only admins get users
+   * and grants.
+   */
   async export(options: CallOptions = {}): Promise<DefinitionSet> {
     const { existing, isAdmin, isClosed } = await this.#read(options);
     const all = [...existing.values()];
     const needed = new Set(all.flatMap(({ item }) => referencedKeys(item)));
-    const exported = all.filter(({ kind, item, isAutomatic }) => !isAutomatic || needed.has(keyOf(kind, item)));
+    const exported = all.filter(
+      ({ kind, item, isAutomatic }) => !isAutomatic || needed.has(keyOf(kind, item)),
+    );
     const sections = readableKinds(isAdmin).map((kind) => [
       `${kind}s`,
-      exported.filter((one) => one.kind === kind).map(({ item }) => withoutDefaults(kind, item, isClosed)),
+      exported
+        .filter((one) => one.kind === kind)
+        .map(({ item }) => withoutDefaults(kind, item, isClosed)),
     ]);
     return Object.fromEntries(sections);
   }
@@ -44,16 +73,27 @@ export class Definitions {
    * Lists the differences between definitions and the broker. Changes nothing.
    * @throws ChasquiError `invalid_request`, with an issue for each mistake in the definitions.
    */
-  async plan(wanted: DefinitionSet, { prune = false, onWarning = console.warn, ...options }: PlanOptions = {}) {
+  async plan(
+    wanted: DefinitionSet,
+    { prune = false, onWarning = console.warn, ...options }: PlanOptions = {},
+  ) {
     const { definitions, issues } = checkDefinitions(wanted);
-    if (issues.length > 0) throw refusal(issues);
+    if (issues.length > 0) {
+      throw refusal(issues);
+    }
     const state = await this.#read(options);
     const plan = planChanges(definitions, state, prune);
     for (const { name, cron = '', timezone = '', everyMs } of definitions.schedules ?? []) {
-      const change = plan.find((one) => one.name === name && one.fields.some(({ field }) => isTiming(field)));
+      const change = plan.find(
+        (one) => one.name === name && one.fields.some(({ field }) => isTiming(field)),
+      );
       const warning = state.existing.get(keyOf('schedule', { name }))?.item.warning;
-      if (change === undefined && warning) printRejection('onWarning', onWarning(String(warning)));
-      if (change === undefined) continue;
+      if (change === undefined && warning) {
+        printRejection('onWarning', onWarning(String(warning)));
+      }
+      if (change === undefined) {
+        continue;
+      }
       // A node of an older release cannot check times.
       const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, options);
       Object.assign(change, await times.catch(ignoring('route_not_found')).catch(asConflict));
@@ -62,37 +102,63 @@ export class Definitions {
   }
 
   /**
-   * Makes the broker match the definitions, and returns the changes. A second call changes nothing, even if both calls
-   * run at the same time.
+   * Makes the broker match the definitions, and returns the changes. A second call changes nothing,
+   * even if both calls run at the same time.
    * @throws ChasquiError `invalid_request` for a mistake or a conflict. Nothing is changed then.
    */
-  async apply(wanted: DefinitionSet, { prune, onWarning, ...options }: PlanOptions = {}): Promise<Change[]> {
+  async apply(
+    wanted: DefinitionSet,
+    { prune, onWarning, ...options }: PlanOptions = {},
+  ): Promise<Change[]> {
     const done: Change[] = [];
-    for await (const change of this.carryOut(await this.plan(wanted, { ...options, prune, onWarning }), options))
+    for await (const change of this.carryOut(
+      await this.plan(wanted, { ...options, prune, onWarning }),
+      options,
+    )) {
       done.push(change);
+    }
     return done.filter(({ action }) => prune || action !== 'keep');
   }
 
   /**
-   * Makes the changes of a plan, several at a time, and yields the completed ones in order. After an error it starts no
-   * more changes, and the completed ones stay. If messages have arrived in a resource since the plan was made, it is
-   * not deleted, and its change has the action `keep`.
+   * Makes the changes of a plan, several at a time, and yields the completed ones in order. After
+   * an error it starts no more changes, and the completed ones stay. If messages have arrived in a
+   * resource since the plan was made, it is not deleted, and its change has the action `keep`.
    * @throws ChasquiError `invalid_request` before the first change, if the plan has a conflict.
    */
-  async *carryOut(plan: readonly Change[], options: CallOptions = {}): AsyncGenerator<Change, void, undefined> {
+  async *carryOut(
+    plan: readonly Change[],
+    options: CallOptions = {},
+  ): AsyncGenerator<Change, void, undefined> {
     const conflicts = plan.filter(({ action }) => action === 'conflict');
-    if (conflicts.length > 0) throw refusal(conflicts.map(({ path = '', reason = '' }) => ({ path, message: reason })));
+    if (conflicts.length > 0) {
+      throw refusal(conflicts.map(({ path = '', reason = '' }) => ({ path, message: reason })));
+    }
     const { username } = await this.#api.users.me(options);
     for (const batch of batchesOf(plan)) {
-      const outcomes = await Promise.allSettled(batch.map((change) => this.#make(change, username, options)));
-      for (const outcome of outcomes) if (outcome.status === 'fulfilled') yield outcome.value;
-      for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+      const outcomes = await Promise.allSettled(
+        batch.map((change) => this.#make(change, username, options)),
+      );
+      for (const outcome of outcomes) {
+        if (outcome.status === 'fulfilled') {
+          yield outcome.value;
+        }
+      }
+      for (const outcome of outcomes) {
+        if (outcome.status === 'rejected') {
+          throw outcome.reason;
+        }
+      }
     }
   }
 
   async #make(change: Change, me: string, options: CallOptions): Promise<Change> {
-    if (change.action === 'create' || change.action === 'update') await this.#write(change, me, options);
-    if (change.action !== 'delete') return change;
+    if (change.action === 'create' || change.action === 'update') {
+      await this.#write(change, me, options);
+    }
+    if (change.action !== 'delete') {
+      return change;
+    }
     const calls = kindCalls(this.#api, options)[change.kind];
     const reason = await repeatIfLost(async () => calls.remove?.(change.name))
       .catch(ignoring(`${change.kind}_not_found`))
@@ -100,20 +166,36 @@ export class Definitions {
     return typeof reason === 'string' ? { ...change, action: 'keep', reason } : change;
   }
 
-  async #write({ action, kind, name, fields }: Change, me: string, options: CallOptions): Promise<void> {
+  async #write(
+    { action, kind, name, fields }: Change,
+    me: string,
+    options: CallOptions,
+  ): Promise<void> {
     const calls = kindCalls(this.#api, options)[kind];
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
     );
     // An update changes only the labels that it names.
     const oldLabels = Object.keys(fields.find(({ field }) => field === 'labels')?.from ?? {});
-    if (values.labels) values.labels = { ...Object.fromEntries(oldLabels.map((old) => [old, ''])), ...values.labels };
+    if (values.labels) {
+      values.labels = {
+        ...Object.fromEntries(oldLabels.map((old) => [old, ''])),
+        ...values.labels,
+      };
+    }
     // The owner of a grant is a limit, so nothing is handed over.
-    if (kind === 'grant') return void (await calls[action as 'create' | 'update'](name, { owner, ...values }));
-    if (action === 'create') await calls.create(name, values);
-    else if (Object.keys(values).length > 0) await calls.update(name, values);
+    if (kind === 'grant') {
+      return void (await calls[action as 'create' | 'update'](name, { owner, ...values }));
+    }
+    if (action === 'create') {
+      await calls.create(name, values);
+    } else if (Object.keys(values).length > 0) {
+      await calls.update(name, values);
+    }
     const from = fields.find(({ field }) => field === 'owner')?.from ?? me;
-    if (owner === undefined || isSameUser(owner, from)) return;
+    if (owner === undefined || isSameUser(owner, from)) {
+      return;
+    }
     const handover = { to: String(owner), pattern: name, kind: kind as 'queue' };
     await repeatIfLost(() => this.#api.users.handOver(String(from), handover, options));
   }
@@ -128,24 +210,31 @@ export class Definitions {
     const calls = kindCalls(this.#api, options);
     const existing = new Map<string, Existing>();
     for (const kind of readableKinds(isAdmin)) {
-      for (const found of await calls[kind].list()) existing.set(keyOf(kind, found.item), { kind, ...found });
+      for (const found of await calls[kind].list()) {
+        existing.set(keyOf(kind, found.item), { kind, ...found });
+      }
     }
     return { existing, user: username, isAdmin, isClosed: closed };
   }
 }
 
 /**
- * Splits a plan into batches of independent changes: neighbours with the same kind and action. Users go one by one,
- * because a node limits how many passwords it hashes at a time. A change of `deadTo` waits for the changes before it.
+ * Splits a plan into batches of independent changes: neighbours with the same kind and action.
+ * Users go one by one, because a node limits how many passwords it hashes at a time. A change of
+ * `deadTo` waits for the changes before it.
  */
 function batchesOf(plan: readonly Change[]): Change[][] {
   const batches: Change[][] = [];
   for (const change of plan) {
     const last = batches.at(-1) ?? [];
     const isAlike = last[0]?.kind === change.kind && last[0].action === change.action;
-    const isAlone = change.kind === 'user' || change.fields.some(({ field, to }) => field === 'deadTo' && to);
-    if (isAlike && !isAlone && last.length < batchMax) last.push(change);
-    else batches.push([change]);
+    const isAlone =
+      change.kind === 'user' || change.fields.some(({ field, to }) => field === 'deadTo' && to);
+    if (isAlike && !isAlone && last.length < batchMax) {
+      last.push(change);
+    } else {
+      batches.push([change]);
+    }
   }
   return batches;
 }
@@ -155,9 +244,14 @@ const asConflict = (error: ChasquiError) =>
   error.status === 400 ? { action: 'conflict', reason: error.message } : Promise.reject(error);
 const readableKinds = (isAdmin: boolean) => kinds.filter((kind) => isAdmin || !needsAdmin(kind));
 
-/** Returns a node's reason for not deleting a resource that has just come into use. Throws any other error. */
+/**
+ * Returns a node's reason for not deleting a resource that has just come into use. Throws any other
+ * error.
+ */
 function reasonIfInUse(error: unknown): string {
-  if (error instanceof ChasquiError && ['queue_not_empty', 'topic_in_use'].includes(error.code)) return error.message;
+  if (error instanceof ChasquiError && ['queue_not_empty', 'topic_in_use'].includes(error.code)) {
+    return error.message;
+  }
   throw error;
 }
 

@@ -36,30 +36,62 @@ interface KindCalls {
   list(): Promise<Found[]>;
   create(name: string, fields: Item): Promise<unknown>;
   update(name: string, fields: Item): Promise<unknown>;
-  /** Deletes a resource if it is empty. Otherwise resolves with a sentence that says why it is not. */
+  /**
+   * Deletes a resource if it is empty. Otherwise resolves with a sentence that says why it is not.
+   */
   remove?(name: string): Promise<unknown>;
 }
 
-const counted = (count: number, noun: string) => `It has ${count} ${noun}${count === 1 ? '' : 's'}.`;
+const counted = (count: number, noun: string) =>
+  `It has ${count} ${noun}${count === 1 ? '' : 's'}.`;
 const notCounted = 'Its messages cannot be counted now.';
 
 function groupContent(group: Queue | Subscription): string | undefined {
   const { ready, leased, scheduled, dead } = group.counts;
-  if (group.pending || ('filling' in group && (group.filling || group.seeking))) return notCounted;
-  if (ready + leased + scheduled > 0) return counted(ready + leased + scheduled, 'message');
-  if (dead > 0) return counted(dead, 'dead letter');
+  if (group.pending || ('filling' in group && (group.filling || group.seeking))) {
+    return notCounted;
+  }
+  if (ready + leased + scheduled > 0) {
+    return counted(ready + leased + scheduled, 'message');
+  }
+  if (dead > 0) {
+    return counted(dead, 'dead letter');
+  }
   return group.consumers > 0 ? counted(group.consumers, 'consumer') : undefined;
 }
 
 function topicContent({ pending, kept, retained }: Topic): string | undefined {
-  if (pending) return notCounted;
-  return kept > 0 ? counted(kept, 'message') : retained ? counted(retained, 'retained message') : undefined;
+  if (pending) {
+    return notCounted;
+  }
+  return kept > 0
+    ? counted(kept, 'message')
+    : retained
+      ? counted(retained, 'retained message')
+      : undefined;
 }
 
 function foundGroup(group: Queue | Subscription): Found {
-  const { name, owner, options, webhookStopped, webhookHeaderNames, tokenOutdated, deadToOutdated } = group;
-  const item = { name, owner, webhookStopped, ...('filter' in group && { filter: group.filter }), ...options };
-  return { item: { ...item, webhookHeaderNames, tokenOutdated, deadToOutdated }, whyNotEmpty: groupContent(group) };
+  const {
+    name,
+    owner,
+    options,
+    webhookStopped,
+    webhookHeaderNames,
+    tokenOutdated,
+    deadToOutdated,
+  } = group;
+  const item = {
+    name,
+    owner,
+    webhookStopped,
+    ...('filter' in group && { filter: group.filter }),
+    ...options,
+  };
+  return {
+    item: { ...item, webhookHeaderNames, tokenOutdated, deadToOutdated },
+    whyNotEmpty: groupContent(group),
+  };
 }
 
 function foundTopic(topic: Topic): Found {
@@ -88,20 +120,24 @@ export function kindCalls(api: DefinitionClients, call: CallOptions): Record<Kin
       list: () => listAll(topics, call, (page) => page.topics.map(foundTopic)),
       create: (name, fields) => topics.create({ name, ...fields }, { ...call, ifNotExists: true }),
       update: (name, fields) => topics.update(name, fields, call),
-      remove: async (name) => topicContent(await topics.info(name, call)) ?? topics.remove(name, call),
+      remove: async (name) =>
+        topicContent(await topics.info(name, call)) ?? topics.remove(name, call),
     },
     queue: {
       list: () => listAll(queues, call, (page) => page.queues.map(foundGroup)),
       create: (name, fields) => queues.create({ name, ...fields }, { ...call, ifNotExists: true }),
       update: (name, fields) => queues.update(name, fields, call),
       remove: async (name) =>
-        groupContent(await queues.info(name, call)) ?? queues.remove(name, { ...call, ifEmpty: true }),
+        groupContent(await queues.info(name, call)) ??
+        queues.remove(name, { ...call, ifEmpty: true }),
     },
     subscription: {
-      list: () => listAll(subscriptions, call, (page) => page.subscriptions.filter(isOfUser).map(foundGroup)),
+      list: () =>
+        listAll(subscriptions, call, (page) => page.subscriptions.filter(isOfUser).map(foundGroup)),
       create: (name, fields) => subscriptions.put(name, fields as { filter: string }, call),
       update: (name, fields) => subscriptions.update(name, fields, call),
-      remove: async (name) => groupContent(await subscriptions.info(name, call)) ?? subscriptions.remove(name, call),
+      remove: async (name) =>
+        groupContent(await subscriptions.info(name, call)) ?? subscriptions.remove(name, call),
     },
   };
 }
@@ -110,40 +146,66 @@ export function kindCalls(api: DefinitionClients, call: CallOptions): Record<Kin
 const isOfUser = ({ owner }: Subscription) => !owner.startsWith('$');
 
 function foundSchedule({ timezone, message, ...rest }: Schedule): Found {
-  return { item: { ...rest, ...(timezone !== 'UTC' && { timezone }), message: canonicalMessage(message) } };
+  return {
+    item: { ...rest, ...(timezone !== 'UTC' && { timezone }), message: canonicalMessage(message) },
+  };
 }
 
 function scheduleCalls({ schedules }: DefinitionClients, call: CallOptions): KindCalls {
   // `cron` and `everyMs` replace each other, so the one that is reset is not sent.
   const toSchedule = ({ cron, everyMs, message, ...rest }: Item) => {
     const timing = { cron: cron || undefined, everyMs: everyMs || undefined };
-    return { ...rest, ...timing, message: message && outgoingMessage(message as Item) } as NewSchedule;
+    return {
+      ...rest,
+      ...timing,
+      message: message && outgoingMessage(message as Item),
+    } as NewSchedule;
   };
   return {
     list: () =>
-      listAll(schedules, call, (page) => page.schedules.map(foundSchedule)).catch((error: unknown) => {
-        // A node of an older release has no schedules.
-        if (error instanceof ChasquiError && error.code === 'route_not_found') return [];
-        throw error;
-      }),
-    create: (name, fields) => schedules.create(name, toSchedule(fields), { ...call, ifNotExists: true }),
+      listAll(schedules, call, (page) => page.schedules.map(foundSchedule)).catch(
+        (error: unknown) => {
+          // A node of an older release has no schedules.
+          if (error instanceof ChasquiError && error.code === 'route_not_found') {
+            return [];
+          }
+          throw error;
+        },
+      ),
+    create: (name, fields) =>
+      schedules.create(name, toSchedule(fields), { ...call, ifNotExists: true }),
     update: (name, fields) => schedules.update(name, toSchedule(fields), call),
     remove: (name) => schedules.remove(name, call),
   };
 }
 
 function foundGrant({ username, pattern, rights: given, owner }: Grant): Found {
-  return { item: { user: username, pattern, rights: rights.filter((right) => given.includes(right)), owner } };
+  return {
+    item: {
+      user: username,
+      pattern,
+      rights: rights.filter((right) => given.includes(right)),
+      owner,
+    },
+  };
 }
 
-function accessCalls({ users, grants }: DefinitionClients, call: CallOptions): Record<'user' | 'grant', KindCalls> {
+function accessCalls(
+  { users, grants }: DefinitionClients,
+  call: CallOptions,
+): Record<'user' | 'grant', KindCalls> {
   const split = (name: string) => name.split(/\/(.*)/s, 2) as [user: string, pattern: string];
   const putGrant = (name: string, fields: Item) =>
-    grants.put(...split(name), fields.rights as [], { ...call, owner: fields.owner as string | undefined });
+    grants.put(...split(name), fields.rights as [], {
+      ...call,
+      owner: fields.owner as string | undefined,
+    });
   return {
     user: {
       list: () =>
-        listAll(users, call, (page) => page.users.map((user) => ({ item: { ...user, name: user.username } }))),
+        listAll(users, call, (page) =>
+          page.users.map((user) => ({ item: { ...user, name: user.username } })),
+        ),
       async create(username, { passwordHash, ...fields }) {
         // Nobody learns the random password. An admin sets a real one later.
         const password = crypto.randomUUID();
@@ -164,7 +226,10 @@ function accessCalls({ users, grants }: DefinitionClients, call: CallOptions): R
         const [username, pattern] = split(name);
         const ofUser = { list: (query: object) => grants.list({ ...query, username }, call) };
         const all = await listAll(ofUser, call, (page) => page.grants.map(foundGrant));
-        await putGrant(name, { ...fields, owner: all.findLast(({ item }) => item.pattern === pattern)?.item.owner });
+        await putGrant(name, {
+          ...fields,
+          owner: all.findLast(({ item }) => item.pattern === pattern)?.item.owner,
+        });
       },
       remove: (name) => grants.remove(...split(name), call),
     },

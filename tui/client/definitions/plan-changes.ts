@@ -55,7 +55,10 @@ export interface Existing {
 }
 
 export interface BrokerState {
-  /** The definitions that the user may see, by `keyOf`. Users and grants are included only for admins. */
+  /**
+   * The definitions that the user may see, by `keyOf`. Users and grants are included only for
+   * admins.
+   */
   readonly existing: ReadonlyMap<string, Existing>;
   readonly user: string;
   readonly isAdmin: boolean;
@@ -65,22 +68,31 @@ export interface BrokerState {
 
 type Lookup = (kind: Kind, name: unknown) => Item | undefined;
 
-/** Lists the changes that make a broker match checked definitions, in the order in which they can be made. */
+/**
+ * Lists the changes that make a broker match checked definitions, in the order in which they can be
+ * made.
+ */
 export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: boolean): Change[] {
   const defined = new Map(
     kinds.flatMap((kind) =>
-      (itemsOf(wanted, kind) ?? []).map((item) => [keyOf(kind, item), withPrivacy(kind, item, state)]),
+      (itemsOf(wanted, kind) ?? []).map((item) => [
+        keyOf(kind, item),
+        withPrivacy(kind, item, state),
+      ]),
     ),
   );
-  const find: Lookup = (kind, name) => defined.get(keyOf(kind, { name })) ?? existingItem(state, kind, name);
+  const find: Lookup = (kind, name) =>
+    defined.get(keyOf(kind, { name })) ?? existingItem(state, kind, name);
   const changes = kinds.flatMap((kind) =>
     (itemsOf(wanted, kind) ?? []).flatMap((item, index) => {
       const change = compare(kind, item, state, find);
       return change === undefined ? [] : [{ ...change, path: `/${kind}s/${index}` }];
     }),
   );
-  // A queue goes after the target of its dead letters. Then no step makes a cycle, even if the file reverses a chain.
-  const depthOf = ({ kind, name }: Change) => deadChainOf(find(kind, name), (queue) => find('queue', queue)).size;
+  // A queue goes after the target of its dead letters. Then no step makes a cycle, even if the file
+  // reverses a chain.
+  const depthOf = ({ kind, name }: Change) =>
+    deadChainOf(find(kind, name), (queue) => find('queue', queue)).size;
   changes.sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind) || depthOf(a) - depthOf(b));
   const extra = [...state.existing].filter(
     ([key, { kind, isAutomatic }]) => !defined.has(key) && !isAutomatic && itemsOf(wanted, kind),
@@ -91,22 +103,35 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
 const existingItem = ({ existing }: BrokerState, kind: Kind, name: unknown) =>
   existing.get(keyOf(kind, { name }))?.item;
 
-/** Fills in an omitted `private` for a closed broker: an existing resource keeps its value, and a new one is private. */
+/**
+ * Fills in an omitted `private` for a closed broker: an existing resource keeps its value, and a
+ * new one is private.
+ */
 function withPrivacy(kind: Kind, item: Item, state: BrokerState): Item {
-  if (!state.isClosed) return item;
-  return { ...item, private: item.private ?? existingItem(state, kind, item.name)?.private ?? true };
+  if (!state.isClosed) {
+    return item;
+  }
+  return {
+    ...item,
+    private: item.private ?? existingItem(state, kind, item.name)?.private ?? true,
+  };
 }
 
 function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Change | undefined {
   // A subscription to a private topic is always private.
-  const item = find('topic', topicOf(given))?.private ? { ...given, private: true } : withPrivacy(kind, given, state);
+  const item = find('topic', topicOf(given))?.private
+    ? { ...given, private: true }
+    : withPrivacy(kind, given, state);
   const existing = state.existing.get(keyOf(kind, item));
-  const createsQueue = find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
+  const createsQueue =
+    find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
   const differences = existing && [
     ...differencesOf(kind, existing.item, withImpliedOptions(item)),
     ...restartsOf(existing.item, item, createsQueue && kind === 'schedule', state),
   ];
-  if (differences?.length === 0) return undefined;
+  if (differences?.length === 0) {
+    return undefined;
+  }
   const named = { kind, name: nameOf(kind, item) };
   // A `create` turns an automatic topic into an ordinary one.
   const change: Change =
@@ -120,15 +145,22 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
 function creationFields(kind: Kind, item: Item, { isClosed }: BrokerState): FieldChange[] {
   const set = withoutDefaults(kind, item, isClosed);
   return entriesOf(kind).flatMap(([field, spec]) =>
-    spec.inName || !(field in set) ? [] : [{ field, to: spec.secret ? new Secret(set[field]) : set[field] }],
+    spec.inName || !(field in set)
+      ? []
+      : [{ field, to: spec.secret ? new Secret(set[field]) : set[field] }],
   );
 }
 
 function differencesOf(kind: Kind, before: Item, after: Item): FieldChange[] {
   return entriesOf(kind).flatMap(([field, spec]): FieldChange[] => {
-    const isIgnored = spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
-    if (isIgnored || !isInEffect(spec, after)) return [];
-    if (spec.secret) return isSecretSent(field, before, after) ? [{ field, to: new Secret(after[field]) }] : [];
+    const isIgnored =
+      spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
+    if (isIgnored || !isInEffect(spec, after)) {
+      return [];
+    }
+    if (spec.secret) {
+      return isSecretSent(field, before, after) ? [{ field, to: new Secret(after[field]) }] : [];
+    }
     const from = before[field] ?? unsetValue(spec);
     const to = after[field] ?? unsetValue(spec);
     return isSame(field, from, to) ? [] : [{ field, from, to }];
@@ -151,18 +183,29 @@ function referencesOf(item: Item): [Kind, string][] {
     ['user', item.owner],
     ['user', item.user === everyUser ? undefined : item.user],
   ] as const;
-  return all.flatMap(([kind, name]) => (typeof name === 'string' && name !== reservedTopic ? [[kind, name]] : []));
+  return all.flatMap(([kind, name]) =>
+    typeof name === 'string' && name !== reservedTopic ? [[kind, name]] : [],
+  );
 }
 
-export const referencedKeys = (item: Item) => referencesOf(item).map(([kind, name]) => keyOf(kind, { name }));
+export const referencedKeys = (item: Item) =>
+  referencesOf(item).map(([kind, name]) => keyOf(kind, { name }));
 
 /** Says why a change cannot be made. Undefined if it can, as far as a client can tell. */
-function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup): string | undefined {
+function conflictOf(
+  change: Change,
+  item: Item,
+  state: BrokerState,
+  find: Lookup,
+): string | undefined {
   const { action, kind, name, fields } = change;
   const changed = (field: string) => fields.find((one) => one.field === field);
-  const fixed = entriesOf(kind).flatMap(([field, spec]) => (spec.fixed && changed(field) ? [field] : []));
+  const fixed = entriesOf(kind).flatMap(([field, spec]) =>
+    spec.fixed && changed(field) ? [field] : [],
+  );
   const owner = changed('owner')?.to;
-  const isHandedOver = owner !== undefined && (action === 'update' || !isSameUser(owner, state.user));
+  const isHandedOver =
+    owner !== undefined && (action === 'update' || !isSameUser(owner, state.user));
   const missing = referencesOf(item).find(
     ([other, named]) => (other !== 'user' || state.isAdmin) && !find(other, named),
   );
@@ -191,10 +234,16 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
       'A new webhook needs a webhookSecret. Add it to the definition, or set the webhook with a command first.',
     ],
     [
-      changed('webhook')?.to !== changed('webhook')?.from && item.webhook && hasHeaders && !item.webhookHeaders,
+      changed('webhook')?.to !== changed('webhook')?.from &&
+        item.webhook &&
+        hasHeaders &&
+        !item.webhookHeaders,
       'A new URL does not get the old webhookHeaders. Add them to the definition, or write webhookHeaders: {}.',
     ],
-    [kind === 'queue' && deadChainOf(item, (queue) => find(kind, queue)).has(name), 'deadTo makes a cycle.'],
+    [
+      kind === 'queue' && deadChainOf(item, (queue) => find(kind, queue)).has(name),
+      'deadTo makes a cycle.',
+    ],
     [missing, `There is no ${missing?.join(' ')}. Define it too.`],
   ];
   return conflicts.find(([applies]) => applies)?.[1];
@@ -206,51 +255,94 @@ function disablingLast(changes: readonly Change[]): Change[] {
   const last: Change[] = [];
   const first = changes.flatMap((change) => {
     const fields = change.fields.filter(({ field, to }) => field !== disabling.field || !to);
-    if (change.action === 'conflict' || fields.length === change.fields.length) return [change];
+    if (change.action === 'conflict' || fields.length === change.fields.length) {
+      return [change];
+    }
     last.push({ ...change, action: 'update', fields: [disabling] });
     return change.action === 'create' || fields.length > 0 ? [{ ...change, fields }] : [];
   });
   return [...first, ...last];
 }
 
-/** Plans `delete` or `keep` for each definition that only the broker has. A subscription goes before its topic. */
-function planRemovals(extra: ReadonlyMap<string, Existing>, wanted: DefinitionSet, state: BrokerState, prune: boolean) {
+/**
+ * Plans `delete` or `keep` for each definition that only the broker has. A subscription goes before
+ * its topic.
+ */
+function planRemovals(
+  extra: ReadonlyMap<string, Existing>,
+  wanted: DefinitionSet,
+  state: BrokerState,
+  prune: boolean,
+) {
   const neededBy = new Map<string, string>();
   const retain = (kind: Kind, item: Item) => {
     const needed = referencedKeys(item);
     // Deleting a resource also deletes the grants for its exact name, and for its addresses.
-    if (kind === 'grant' && wanted.grants)
-      needed.push(...kinds.map((other) => keyOf(other, { name: nameOfPattern(String(item.pattern)) })));
-    for (const key of needed) neededBy.set(key, `The ${kind} ${nameOf(kind, item)} needs it.`);
+    if (kind === 'grant' && wanted.grants) {
+      needed.push(
+        ...kinds.map((other) => keyOf(other, { name: nameOfPattern(String(item.pattern)) })),
+      );
+    }
+    for (const key of needed) {
+      neededBy.set(key, `The ${kind} ${nameOf(kind, item)} needs it.`);
+    }
   };
-  for (const kind of kinds) for (const item of itemsOf(wanted, kind) ?? []) retain(kind, item);
-  for (const [key, { kind, item }] of state.existing) if (!extra.has(key)) retain(kind, item);
+  for (const kind of kinds) {
+    for (const item of itemsOf(wanted, kind) ?? []) {
+      retain(kind, item);
+    }
+  }
+  for (const [key, { kind, item }] of state.existing) {
+    if (!extra.has(key)) {
+      retain(kind, item);
+    }
+  }
   const ordered = [...extra].sort(([, a], [, b]) => kinds.indexOf(b.kind) - kinds.indexOf(a.kind));
   return ordered.map(([key, { kind, item, whyNotEmpty }]): Change => {
     const named = { kind, name: nameOf(kind, item), fields: [] };
-    if (!prune) return { action: 'keep', ...named };
-    const foreign = state.isAdmin || item.owner === state.user ? undefined : `It belongs to ${item.owner}.`;
+    if (!prune) {
+      return { action: 'keep', ...named };
+    }
+    const foreign =
+      state.isAdmin || item.owner === state.user ? undefined : `It belongs to ${item.owner}.`;
     const reason =
-      kind === 'user' ? 'Only chasqui user rm deletes a user.' : (foreign ?? whyNotEmpty ?? neededBy.get(key));
-    if (reason === undefined) return { action: 'delete', ...named };
+      kind === 'user'
+        ? 'Only chasqui user rm deletes a user.'
+        : (foreign ?? whyNotEmpty ?? neededBy.get(key));
+    if (reason === undefined) {
+      return { action: 'delete', ...named };
+    }
     retain(kind, item);
     return { action: 'keep', ...named, reason };
   });
 }
 
 /**
- * The fields to send although they do not differ, because sending them takes over or restarts a webhook, `deadTo` or schedule.
- * `createsQueue` is true if the same plan creates the queue of this schedule.
+ * The fields to send although they do not differ, because sending them takes over or restarts a
+ * webhook, `deadTo` or schedule. `createsQueue` is true if the same plan creates the queue of this
+ * schedule.
  */
-function restartsOf(before: Item, after: Item, createsQueue: boolean, state: BrokerState): FieldChange[] {
+function restartsOf(
+  before: Item,
+  after: Item,
+  createsQueue: boolean,
+  state: BrokerState,
+): FieldChange[] {
   const { paused, owner = before.owner } = after;
-  const resumes = before.paused ? createsQueue && paused === undefined : before.stopped === 'token_ended' && !paused;
-  if (resumes) return [{ field: 'paused', from: before.paused, to: false }];
+  const resumes = before.paused
+    ? createsQueue && paused === undefined
+    : before.stopped === 'token_ended' && !paused;
+  if (resumes) {
+    return [{ field: 'paused', from: before.paused, to: false }];
+  }
   const due = new Set(fieldsToTakeOver(before));
-  // A hand-over usually takes the right from the user who set them. Another user's queue may be a new one of the old name.
+  // A hand-over usually takes the right from the user who set them. Another user's queue may be a
+  // new one of the old name.
   if (!isSameUser(owner, before.owner)) {
     due.add('webhook');
-    if (existingItem(state, 'queue', before.deadTo)?.owner === before.owner) due.add('deadTo');
+    if (existingItem(state, 'queue', before.deadTo)?.owner === before.owner) {
+      due.add('deadTo');
+    }
   }
   const wanted: Item = { missed: 'once', ...after };
   const same = [...due].filter((field) => before[field] && before[field] === wanted[field]);

@@ -1,4 +1,5 @@
-// Normalizes the message of a schedule, so that the one in a file can be compared with the one on a broker.
+// Normalizes the message of a schedule, so that the one in a file can be compared with the one on a
+// broker.
 
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
@@ -12,12 +13,19 @@ const binary = 'application/octet-stream';
 
 /** Removes a message's defaults, and makes its payload readable if that loses nothing. */
 export function canonicalMessage(message: Item): Item {
-  const { payload, payloadBase64, contentType = payloadBase64 === undefined ? json : binary } = message;
+  const {
+    payload,
+    payloadBase64,
+    contentType = payloadBase64 === undefined ? json : binary,
+  } = message;
   const isJson = isJsonContent(String(contentType));
-  const bytes = typeof payload === 'string' && !isJson ? encodeUtf8(payload) : payloadBytes(message);
+  const bytes =
+    typeof payload === 'string' && !isJson ? encodeUtf8(payload) : payloadBytes(message);
   const content = readable(bytes, isJson) ?? { payloadBase64: encodeBase64(bytes) };
   const named = message.name ? { [jobNameHeader]: message.name } : {};
-  const headers = Object.entries({ ...(message.headers as Item), ...named }).sort(([a], [b]) => (a < b ? -1 : 1));
+  const headers = Object.entries({ ...(message.headers as Item), ...named }).sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  );
   const options: Item = {
     ...message,
     headers: headers.length > 0 && Object.fromEntries(headers),
@@ -27,11 +35,18 @@ export function canonicalMessage(message: Item): Item {
   return { ...content, ...Object.fromEntries(given.map((name) => [name, options[name]])) };
 }
 
-/** The payload as a JSON value or as text. Undefined for other bytes, and for numbers that parsing could round. */
+/**
+ * The payload as a JSON value or as text. Undefined for other bytes, and for numbers that parsing
+ * could round.
+ */
 function readable(bytes: Uint8Array, isJson: boolean): { payload: unknown } | undefined {
   const text = decodeUtf8(bytes);
-  if (!isJson) return /[^\P{Cc}\t\n]|\ufffd/u.test(text) ? undefined : { payload: text };
-  if (/[\d.]{16}|\de[+-]?\d{3}/i.test(text.replace(/"(?:[^"\\]|\\.)*"/g, ''))) return undefined;
+  if (!isJson) {
+    return /[^\P{Cc}\t\n]|\ufffd/u.test(text) ? undefined : { payload: text };
+  }
+  if (/[\d.]{16}|\de[+-]?\d{3}/i.test(text.replace(/"(?:[^"\\]|\\.)*"/g, ''))) {
+    return undefined;
+  }
   try {
     return { payload: JSON.parse(text) };
   } catch {
@@ -41,12 +56,18 @@ function readable(bytes: Uint8Array, isJson: boolean): { payload: unknown } | un
 
 /** Converts a canonical message to the form that the SDK sends. */
 export function outgoingMessage({ payloadBase64, ...message }: Item): Item {
-  return payloadBase64 === undefined ? message : { ...message, payload: decodeBase64(String(payloadBase64)) };
+  return payloadBase64 === undefined
+    ? message
+    : { ...message, payload: decodeBase64(String(payloadBase64)) };
 }
 
-/** Whether a value is JSON whose numbers are exact. A parser has rounded any integer beyond 2^53 already. */
+/**
+ * Whether a value is JSON whose numbers are exact. A parser has rounded any integer beyond 2^53
+ * already.
+ */
 export function isExactJson(value: unknown): boolean {
-  const exact = (_: string, one: unknown) => (typeof one === 'number' && !(Math.abs(one) < 2 ** 53) ? 1n : one);
+  const exact = (_: string, one: unknown) =>
+    typeof one === 'number' && !(Math.abs(one) < 2 ** 53) ? 1n : one;
   try {
     // It throws for a bigint and for a cycle.
     return JSON.stringify(value, exact) !== undefined;

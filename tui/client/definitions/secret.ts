@@ -17,9 +17,14 @@ export class Secret {
   }
 }
 
-/** Whether an update sends a secret field. Its value cannot be compared, but the URL and the headers' names can. */
+/**
+ * Whether an update sends a secret field. Its value cannot be compared, but the URL and the
+ * headers' names can.
+ */
 export function isSecretSent(field: string, before: Item, after: Item): boolean {
-  if (!after[field] || field !== 'webhookHeaders') return Boolean(after[field]) && !before.webhook;
+  if (!after[field] || field !== 'webhookHeaders') {
+    return Boolean(after[field]) && !before.webhook;
+  }
   const had = (before.webhookHeaderNames ?? []) as string[];
   const wanted = Object.keys(after[field]);
   return before.webhook !== after.webhook || String(had.toSorted()) !== String(wanted.toSorted());

@@ -1,4 +1,5 @@
-// The shape of a definitions file. The options come from the tables of proto/options.ts, so a new one needs no line here.
+// The shape of a definitions file. The options come from the tables of proto/options.ts, so a new
+// one needs no line here.
 import type { Right } from '../../../proto/access-table.ts';
 import type { ScheduleMessage } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -16,7 +17,10 @@ import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mos
 
 interface Owned {
   readonly name: string;
-  /** If absent, the owner stays. A new resource then belongs to the user who applies the definitions. */
+  /**
+   * If absent, the owner stays. A new resource then belongs to the user who applies the
+   * definitions.
+   */
   readonly owner?: string;
 }
 
@@ -66,7 +70,9 @@ export type DefinitionField = (
   readonly fixed?: true;
   readonly secret?: true;
   readonly needs?: readonly string[];
-  /** The field stays as it is if a definition leaves it out. Other fields return to their default. */
+  /**
+   * The field stays as it is if a definition leaves it out. Other fields return to their default.
+   */
   readonly keptIfAbsent?: true;
   readonly unset?: number;
   /** The field is used at creation, and is never compared or exported. */
@@ -105,9 +111,15 @@ export type DefinitionFields = Readonly<Record<string, DefinitionField>>;
 /** An option as a field of a subscription. An option for queues only can have just one value. */
 function subscriptionField(spec: OptionSpec): DefinitionField {
   const { subscriptionValue: value } = spec;
-  if (value === undefined) return spec;
+  if (value === undefined) {
+    return spec;
+  }
   const range = spec.type === 'choice' ? { choices: [value] } : { min: value, max: value };
-  return { ...spec, ...range, ...(spec.default !== undefined && { default: value }) } as DefinitionField;
+  return {
+    ...spec,
+    ...range,
+    ...(spec.default !== undefined && { default: value }),
+  } as DefinitionField;
 }
 
 export const messageFields: DefinitionFields = {
@@ -124,14 +136,19 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
     admin: flag,
     disabled: flag,
     ...quotaSettings,
-    passwordHash: { ...text(mosquittoHashPattern, mosquittoHashRule), secret: true, onlyAtCreation: true },
+    passwordHash: {
+      ...text(mosquittoHashPattern, mosquittoHashRule),
+      secret: true,
+      onlyAtCreation: true,
+    },
   },
   topic: {
     ...owned,
     name: { ...text(limits.topicPattern, nameRule), ...inName },
     ...mapOptions(
       newTopicOptions,
-      (spec, name): DefinitionField => (name in changeableTopicOptions ? spec : { ...spec, fixed: true }),
+      (spec, name): DefinitionField =>
+        name in changeableTopicOptions ? spec : { ...spec, fixed: true },
     ),
   },
   queue: { ...owned, ...groupOptions },
@@ -149,7 +166,10 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
     message: { type: 'message', required: true },
   },
   grant: {
-    user: { ...text(`^\\*$|${limits.usernamePattern}`, `* for every user, or ${userRule}`), ...inName },
+    user: {
+      ...text(`^\\*$|${limits.usernamePattern}`, `* for every user, or ${userRule}`),
+      ...inName,
+    },
     pattern: { ...text('', 'a name, a prefix followed by *, or an address pattern'), ...inName },
     rights: { type: 'rights', required: true },
     owner: { ...owned.owner, fixed: true },
@@ -162,25 +182,36 @@ export const entriesOf = (kind: Kind) => Object.entries(fieldsOf[kind]);
 /** One definition of any kind. */
 export type Item = Readonly<Record<string, unknown>>;
 
-export const itemsOf = (set: DefinitionSet, kind: Kind) => set[`${kind}s`] as readonly Item[] | undefined;
-export const nameOf = (kind: Kind, item: Item) => String(kind === 'grant' ? `${item.user}/${item.pattern}` : item.name);
+export const itemsOf = (set: DefinitionSet, kind: Kind) =>
+  set[`${kind}s`] as readonly Item[] | undefined;
+export const nameOf = (kind: Kind, item: Item) =>
+  String(kind === 'grant' ? `${item.user}/${item.pattern}` : item.name);
 
-export const isSameUser = (a: unknown, b: unknown) => String(a).toLowerCase() === String(b).toLowerCase();
+export const isSameUser = (a: unknown, b: unknown) =>
+  String(a).toLowerCase() === String(b).toLowerCase();
 
 /** Whether only admins can read and apply this kind. */
 export const needsAdmin = (kind: Kind) => kind === 'user' || kind === 'grant';
 
 /** The key by which a definition is found. User names ignore case. */
 export function keyOf(kind: Kind, item: Item): string {
-  if (kind === 'grant') return `grant ${String(item.user).toLowerCase()}/${item.pattern}`;
+  if (kind === 'grant') {
+    return `grant ${String(item.user).toLowerCase()}/${item.pattern}`;
+  }
   return `${kind} ${kind === 'user' ? String(item.name).toLowerCase() : item.name}`;
 }
 
 /** The value of a field that is not set. Sending it resets the field. */
 export function unsetValue(field: DefinitionField): unknown {
-  if (field.default !== undefined) return field.default;
-  if (field.type === 'choice') return field.choices[0];
-  if (field.type === 'headers') return {};
+  if (field.default !== undefined) {
+    return field.default;
+  }
+  if (field.type === 'choice') {
+    return field.choices[0];
+  }
+  if (field.type === 'headers') {
+    return {};
+  }
   return field.type === 'text' ? '' : (field.unset ?? 0);
 }
 
@@ -188,7 +219,10 @@ export function unsetValue(field: DefinitionField): unknown {
 export const isInEffect = ({ needs }: DefinitionField, item: Item): boolean =>
   needs?.some((other) => item[other]) ?? true;
 
-/** Copies the known fields of a definition that differ from their defaults and have an effect. A closed broker needs `private` too. */
+/**
+ * Copies the known fields of a definition that differ from their defaults and have an effect. A
+ * closed broker needs `private` too.
+ */
 export function withoutDefaults(kind: Kind, item: Item, isClosed = false): Item {
   const isSet = ([name, field]: [string, DefinitionField]) =>
     item[name] !== undefined &&
@@ -201,8 +235,12 @@ export function withoutDefaults(kind: Kind, item: Item, isClosed = false): Item 
   );
 }
 
-/** Normalizes a filter as a node does: `+` becomes `*`, and adjacent wildcards are sorted and keep only one `#`. */
+/**
+ * Normalizes a filter as a node does: `+` becomes `*`, and adjacent wildcards are sorted and keep
+ * only one `#`.
+ */
 export function storedFilter(filter: string): string {
-  const sorted = (run: string) => '*/'.repeat(run.split(/[*+]/).length - 1) + (run.includes('#') ? '#/' : '');
+  const sorted = (run: string) =>
+    '*/'.repeat(run.split(/[*+]/).length - 1) + (run.includes('#') ? '#/' : '');
   return `${filter}/`.replace(/(?:[*+#]\/)+/g, sorted).slice(0, -1);
 }

@@ -11,8 +11,8 @@ import { type Pass, withClock } from '../test/with-clock.ts';
 const program = join(import.meta.dirname, '../test/crashing-consumer.js');
 
 /**
- * Starts the program again whenever it ends, as a service manager does. The node's time passes only after a crash, so
- * no lease of a running consumer ends. Returns a function that stops it.
+ * Starts the program again whenever it ends, as a service manager does. The node's time passes only
+ * after a crash, so no lease of a running consumer ends. Returns a function that stops it.
  */
 function superviseConsumer(pass: Pass, ...args: string[]): () => Promise<void> {
   let isStopped = false;
@@ -21,7 +21,9 @@ function superviseConsumer(pass: Pass, ...args: string[]): () => Promise<void> {
     for (;;) {
       await once(child, 'exit');
       await pass(2_000);
-      if (isStopped) return;
+      if (isStopped) {
+        return;
+      }
       child = spawn(process.execPath, [program, ...args], { stdio: 'inherit' });
     }
   })();

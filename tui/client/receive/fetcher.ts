@@ -10,33 +10,42 @@ export interface ReceiveOptions {
   readonly signal?: AbortSignal | undefined;
   /** Lease of each message in ms; default: that of the queue or subscription. */
   readonly leaseMs?: number | undefined;
-  /** How long one long-poll waits for a message, in ms; default 10 s. The first three wait at most 1 s. */
+  /**
+   * How long one long-poll waits for a message, in ms; default 10 s. The first three wait at most 1
+   * s.
+   */
   readonly waitMs?: number | undefined;
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
-   * client before.
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
+   * has answered this client before.
    */
   readonly retryForMs?: number | undefined;
 }
 
 export interface FetcherOptions extends Omit<ReceiveOptions, 'signal'>, RetryBudgetOptions {
-  /** Whether the consumer stores results. The fetcher then checks that it can, before it fetches a message. */
+  /**
+   * Whether the consumer stores results. The fetcher then checks that it can, before it fetches a
+   * message.
+   */
   readonly results?: boolean | undefined;
   /** Whether the consumer reads payloads that are raw bytes, as `ReceivedMessage` does. */
   readonly takesRaw?: boolean;
 }
 
 /**
- * A consumer's first polls are short. They go over REST until the client has found the leader and opened its socket,
- * and a poll over REST holds two connections of its own.
+ * A consumer's first polls are short. They go over REST until the client has found the leader and
+ * opened its socket, and a poll over REST holds two connections of its own.
  */
 const firstPolls = { count: 3, waitMs: 1_000 };
 
 /** Fetches messages from one queue or subscription, and retries during outages. */
 export class Fetcher {
-  /** Whether the answer to a poll was lost. Its messages, if it had any, stay leased until their leases expire. */
+  /**
+   * Whether the answer to a poll was lost. Its messages, if it had any, stay leased until their
+   * leases expire.
+   */
   hasLostAnswer = false;
   readonly #group: string;
   readonly #messages: GroupMessages;
@@ -53,8 +62,10 @@ export class Fetcher {
   }
 
   /**
-   * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails temporarily.
-   * @param until the latest end of the wait, and of a pause after a failure, by `performance.now()`.
+   * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails
+   * temporarily.
+   * @param until the latest end of the wait, and of a pause after a failure, by
+   * `performance.now()`.
    * @param signal ends this poll. It must also abort when the fetcher's own signal does.
    * @throws ChasquiError
    */
@@ -69,18 +80,28 @@ export class Fetcher {
         await this.#messages.requireResults(this.#group, { signal });
         this.#canStoreResults = true;
       }
-      const longestMs = this.#answeredPolls < firstPolls.count ? firstPolls.waitMs : Number.POSITIVE_INFINITY;
+      const longestMs =
+        this.#answeredPolls < firstPolls.count ? firstPolls.waitMs : Number.POSITIVE_INFINITY;
       const leftMs = Math.min(longestMs, Math.max(0, Math.round(until - performance.now())));
-      const request = { max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer } as ReceiveRequest;
+      const request = {
+        max,
+        waitMs: leftMs < waitMs ? leftMs : waitMs,
+        leaseMs,
+        consumer,
+      } as ReceiveRequest;
       const receive = this.#options.takesRaw ? GroupMessages.receiveRaw : GroupMessages.receiveJson;
-      const { messages, repeated } = await receive(this.#messages, this.#group, request, { signal });
+      const { messages, repeated } = await receive(this.#messages, this.#group, request, {
+        signal,
+      });
       this.hasLostAnswer ||= repeated;
       this.#retries.answered();
       this.#answeredPolls += 1;
       return messages;
     } catch (error) {
       this.hasLostAnswer ||= error instanceof ChasquiError && error.code === 'outcome_unknown';
-      if (!signal.aborted) await this.#retries.pauseAfter(error, until);
+      if (!signal.aborted) {
+        await this.#retries.pauseAfter(error, until);
+      }
       return undefined;
     }
   }

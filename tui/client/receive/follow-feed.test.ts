@@ -22,19 +22,28 @@ function pages(...answers: (Partial<FeedPage> | Scripted)[]) {
   const script = ({ path }: Asked): Scripted => {
     asked.push(new URLSearchParams(path.split('?')[1]));
     const answer = answers[at++] ?? problem('queue_not_found');
-    if ('status' in answer || 'drop' in answer) return answer;
+    if ('status' in answer || 'drop' in answer) {
+      return answer;
+    }
     return { body: { messages: [], cursor: `c${at}`, dropped: 0, ...answer } };
   };
   return { script, asked };
 }
 
 test('a feed yields messages one by one and continues from its cursor', async () => {
-  const { script, asked } = pages({}, { messages: [message(1), message(2)] }, {}, { messages: [message(3)] });
+  const { script, asked } = pages(
+    {},
+    { messages: [message(1), message(2)] },
+    {},
+    { messages: [message(3)] },
+  );
   await withClient(script, async ({ client }) => {
     const seen: unknown[] = [];
     for await (const one of client.queue('jobs').feed({ waitMs: 10 })) {
       seen.push([one.id, one.json(), one.queue, one.address, one.dueAt]);
-      if (seen.length === 3) break;
+      if (seen.length === 3) {
+        break;
+      }
     }
     assert.equal(
       seen,
@@ -51,17 +60,23 @@ test('a feed yields messages one by one and continues from its cursor', async ()
 });
 
 test('a feed may pause between its calls, and what comes meanwhile is in the next answer', async () => {
-  const { script } = pages({}, { messages: [message(1)] }, { messages: [message(2), message(3)] }, {});
+  const { script } = pages(
+    {},
+    { messages: [message(1)] },
+    { messages: [message(2), message(3)] },
+    {},
+  );
   await withClient(script, async ({ client }) => {
     const seen: [unknown, number][] = [];
     const start = performance.now();
     let hasTurnEnded = false;
     for await (const one of client.queue('jobs').feed({ pauseMs: 40 })) {
       seen.push([one.json(), performance.now() - start]);
-      if (seen.length === 2)
+      if (seen.length === 2) {
         setImmediate(() => {
           hasTurnEnded = true;
         });
+      }
       if (seen.length === 3) {
         assert.not(hasTurnEnded, 'one answer has no pause in it');
         break;
@@ -71,12 +86,17 @@ test('a feed may pause between its calls, and what comes meanwhile is in the nex
       seen.map(([n]) => n),
       [1, 2, 3],
     );
-    assert.ok(seen[0]![1] >= 39 && seen[1]![1] >= 79, 'two calls after the first, each after a pause');
+    assert.ok(
+      seen[0]![1] >= 39 && seen[1]![1] >= 79,
+      'two calls after the first, each after a pause',
+    );
     const aborter = new AbortController();
     const stopped = client
       .queue('jobs')
       .feed({ pauseMs: 60_000, signal: aborter.signal, onOpen: () => aborter.abort() });
-    for await (const _ of stopped) assert.unreachable();
+    for await (const _ of stopped) {
+      assert.unreachable();
+    }
   });
 });
 
@@ -89,10 +109,15 @@ test('topics, subscriptions and filters are looked at like queues', async () => 
       client.subscription('s').feed(),
       client.feed('#'),
     ];
-    for (const feed of feeds) assert.is((await rejection(feed.next())).code, 'queue_not_found');
+    for (const feed of feeds) {
+      assert.is((await rejection(feed.next())).code, 'queue_not_found');
+    }
     assert.equal(
       asked.map((query) => Object.fromEntries(query)),
-      [{ queue: 'q' }, { topic: 't' }, { subscription: 's' }, { filter: '#' }].map((of) => ({ ...of, waitMs: '0' })),
+      [{ queue: 'q' }, { topic: 't' }, { subscription: 's' }, { filter: '#' }].map((of) => ({
+        ...of,
+        waitMs: '0',
+      })),
     );
   });
 });
@@ -113,7 +138,9 @@ test('a feed survives a lost response, a temporary refusal and a node that forgo
     });
     const error = await rejection(
       (async () => {
-        for await (const one of feed) heard.push(one.json());
+        for await (const one of feed) {
+          heard.push(one.json());
+        }
       })(),
     );
     assert.is(error.code, 'queue_not_found');
@@ -144,7 +171,9 @@ test('a feed ends with its signal, in the middle of a page too, and with its cli
     async ({ client }) => {
       let closed: Promise<void> | undefined;
       const onOpen = () => void setImmediate(() => (closed = client.close()));
-      for await (const _ of client.queue('jobs').feed({ onOpen })) assert.unreachable();
+      for await (const _ of client.queue('jobs').feed({ onOpen })) {
+        assert.unreachable();
+      }
       await closed;
     },
   );
@@ -156,7 +185,8 @@ test('a feed on a real node continues after a restart and reports the gap', () =
       await client.queues.create({ name: 'jobs' });
       const jobs = client.queue('jobs');
       const heard: unknown[] = [];
-      const send = (n: number) => void jobs.send({ payload: n }).catch((error) => heard.push(error));
+      const send = (n: number) =>
+        void jobs.send({ payload: n }).catch((error) => heard.push(error));
       const feed = jobs.feed({
         onOpen: () => send(1),
         onDropped: (count) => {
@@ -166,7 +196,9 @@ test('a feed on a real node continues after a restart and reports the gap', () =
       });
       for await (const one of feed) {
         heard.push(one.json());
-        if (one.json() === 2) break;
+        if (one.json() === 2) {
+          break;
+        }
         await node.restart();
       }
       assert.equal(heard, [1, 'dropped undefined', 2]);

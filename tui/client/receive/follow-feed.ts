@@ -14,24 +14,34 @@ export interface FeedOptions {
   /** How long one long-poll waits for a message, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
-   * client before.
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
+   * has answered this client before.
    */
   readonly retryForMs?: number | undefined;
   /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
   readonly pauseMs?: number | undefined;
-  /** Called when the live feed has opened. The feed yields the messages that the broker accepts from then on. */
+  /**
+   * Called when the live feed has opened. The feed yields the messages that the broker accepts from
+   * then on.
+   */
   readonly onOpen?: (() => void) | undefined;
   /**
-   * Called when the feed skipped messages. `count` is `undefined` if the number is unknown, for example after a node
-   * restart.
+   * Called when the feed skipped messages. `count` is `undefined` if the number is unknown, for
+   * example after a node restart.
    */
   readonly onDropped?: ((count: number | undefined) => void) | undefined;
 }
 
 export const feedUsage: Usage<FeedOptions> = {
   call: 'feed(…)',
-  takes: { signal: true, waitMs: true, retryForMs: true, pauseMs: true, onOpen: true, onDropped: true },
+  takes: {
+    signal: true,
+    waitMs: true,
+    retryForMs: true,
+    pauseMs: true,
+    onOpen: true,
+    onDropped: true,
+  },
 };
 
 /** A message seen in a live feed, as it was accepted. It may have been consumed since. */
@@ -59,7 +69,9 @@ export class FeedMessage<Payload = unknown> extends PublishedMessage<Payload> {
   }
 }
 
-/** The source of a live feed of new messages: a queue, a subscription, a topic or an address filter. */
+/**
+ * The source of a live feed of new messages: a queue, a subscription, a topic or an address filter.
+ */
 export type FeedOf =
   | { readonly queue: string }
   | { readonly subscription: string }
@@ -80,9 +92,13 @@ export async function* followFeed<Payload>(
 ): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
   const { signal, onDropped } = options;
   for await (const { messages, dropped, gap } of pagesOf(calls, of, options)) {
-    if (gap === true || dropped > 0) printRejection('onDropped', onDropped?.(gap === true ? undefined : dropped));
+    if (gap === true || dropped > 0) {
+      printRejection('onDropped', onDropped?.(gap === true ? undefined : dropped));
+    }
     for (const message of messages) {
-      if (signal.aborted) return;
+      if (signal.aborted) {
+        return;
+      }
       yield new FeedMessage(message);
     }
   }
@@ -91,7 +107,12 @@ export async function* followFeed<Payload>(
 async function* pagesOf(
   calls: AuthorizedCalls,
   of: FeedOf,
-  { waitMs = limits.waitMsDefault, pauseMs = 0, onOpen, ...options }: FeedOptions & RetryBudgetOptions,
+  {
+    waitMs = limits.waitMsDefault,
+    pauseMs = 0,
+    onOpen,
+    ...options
+  }: FeedOptions & RetryBudgetOptions,
 ): AsyncGenerator<FeedPage, void, undefined> {
   const { signal } = options;
   const retries = new RetryBudget(options);
@@ -101,12 +122,18 @@ async function* pagesOf(
     try {
       const page = await pollFeed(calls, query, signal);
       retries.answered();
-      if (cursor === undefined) printRejection('onOpen', onOpen?.());
+      if (cursor === undefined) {
+        printRejection('onOpen', onOpen?.());
+      }
       cursor = page.cursor;
       yield page;
-      if (pauseMs > 0) await sleep(pauseMs, signal).catch(() => {});
+      if (pauseMs > 0) {
+        await sleep(pauseMs, signal).catch(() => {});
+      }
     } catch (error) {
-      if (signal.aborted) return;
+      if (signal.aborted) {
+        return;
+      }
       await retries.pauseAfter(error);
     }
   }
@@ -118,7 +145,14 @@ function pollFeed(
   signal: AbortSignal,
 ): Promise<FeedPage> {
   // A retry is safe: the same cursor gives the same messages.
-  const call = { method: 'GET', path: feedPaths.feed, repeatable: true, resultField: 'cursor', signal } as const;
-  const isEmpty = ({ messages, dropped, gap }: FeedPage) => messages.length === 0 && dropped === 0 && gap === undefined;
+  const call = {
+    method: 'GET',
+    path: feedPaths.feed,
+    repeatable: true,
+    resultField: 'cursor',
+    signal,
+  } as const;
+  const isEmpty = ({ messages, dropped, gap }: FeedPage) =>
+    messages.length === 0 && dropped === 0 && gap === undefined;
   return calls.poll(query.waitMs, (waitMs) => ({ ...call, query: { ...query, waitMs } }), isEmpty);
 }

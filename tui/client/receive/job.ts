@@ -6,7 +6,11 @@ export interface Interruption extends Error {
   readonly kind: 'timeout' | 'stop' | 'lease_lost' | 'cancelled';
 }
 
-export function interruption(kind: 'timeout' | 'stop', message: string, cause?: unknown): Interruption {
+export function interruption(
+  kind: 'timeout' | 'stop',
+  message: string,
+  cause?: unknown,
+): Interruption {
   const name = kind === 'timeout' ? 'TimeoutError' : 'AbortError';
   // The stack would show only a timer of the SDK.
   return Object.assign(new Error(message, { cause }), { name, kind, stack: `${name}: ${message}` });
@@ -61,14 +65,19 @@ export class JobRun {
   /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */
   run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
     return new Promise((resolve) => {
-      const timeOut = () => this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
+      const timeOut = () =>
+        this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
       const until = timeoutMs && performance.now() + timeoutMs;
       const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
       const finish = (end: JobEnd) => {
         // A handler that blocks the event loop ends before its timer can fire.
-        if (until && performance.now() > until) timeOut();
+        if (until && performance.now() > until) {
+          timeOut();
+        }
         this.#abandonSoon = undefined;
-        for (const cancel of cancels) cancel();
+        for (const cancel of cancels) {
+          cancel();
+        }
         resolve(end);
       };
       this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
@@ -79,7 +88,10 @@ export class JobRun {
 
 /** The second argument of a handler. It notes in its job whether the handler takes the signal. */
 export class JobContext {
-  /** The property `signal`. It is an own property, so that a spread copies it. A getter for each job would be slow. */
+  /**
+   * The property `signal`. It is an own property, so that a spread copies it. A getter for each job
+   * would be slow.
+   */
   static readonly #signal = {
     enumerable: true,
     get(this: JobContext): AbortSignal {

@@ -4,14 +4,20 @@ import { after } from '../transport/timers.ts';
 import { continuesAs } from './continues-as.ts';
 import { ReceivedMessage } from './received-message.ts';
 
-/** A lease that is being kept. Its times are in `performance.now()` ms, because the node's clock may differ from ours. */
+/**
+ * A lease that is being kept. Its times are in `performance.now()` ms, because the node's clock may
+ * differ from ours.
+ */
 interface KeptLease {
   readonly message: ReceivedMessage;
   onLost: (error: ChasquiError) => void;
   until: number;
   extendAt: number;
   isExtending?: boolean;
-  /** Whether `until` was moved because this process was blocked. That happens once for each extension. */
+  /**
+   * Whether `until` was moved because this process was blocked. That happens once for each
+   * extension.
+   */
   hadLastChance?: boolean;
   /** Why the last extension failed. */
   failure?: unknown;
@@ -36,23 +42,32 @@ export class LeaseKeeper {
     this.#extendMs = Math.min(leaseMs / 3, extendMsMax);
   }
 
-  /** Starts extending the message's lease periodically. Calls `onLost` once if the lease ends anyway. */
+  /**
+   * Starts extending the message's lease periodically. Calls `onLost` once if the lease ends
+   * anyway.
+   */
   hold(message: ReceivedMessage, onLost: (error: ChasquiError) => void = () => {}): void {
     const known = this.#held.get(message.id);
-    if (known?.message === message) known.onLost = onLost;
-    else {
-      if (known !== undefined) this.#lose(known, new ChasquiError('stale_lease'));
+    if (known?.message === message) {
+      known.onLost = onLost;
+    } else {
+      if (known !== undefined) {
+        this.#lose(known, new ChasquiError('stale_lease'));
+      }
       this.#begin(message, onLost);
     }
   }
 
   /**
-   * Gives the lease of a new delivery to the held message that it repeats. A node that crashed has forgotten its leases,
-   * and may deliver a job to the worker that still runs it. Returns false if there is no such message.
+   * Gives the lease of a new delivery to the held message that it repeats. A node that crashed has
+   * forgotten its leases, and may deliver a job to the worker that still runs it. Returns false if
+   * there is no such message.
    */
   adopt(again: ReceivedMessage): boolean {
     const { message, onLost } = this.#held.get(again.id) ?? {};
-    if (message === undefined || message.settled || !continuesAs(message, again)) return false;
+    if (message === undefined || message.settled || !continuesAs(message, again)) {
+      return false;
+    }
     ReceivedMessage.takeLease(message, again);
     this.#begin(message, onLost!);
     return true;
@@ -77,7 +92,9 @@ export class LeaseKeeper {
     const now = performance.now();
     const extendAt = now + this.#extendMs;
     this.#held.set(message.id, { message, onLost, until: now + this.#leaseMs, extendAt });
-    if (this.#cancelTimer === undefined) this.#lookAt(extendAt);
+    if (this.#cancelTimer === undefined) {
+      this.#lookAt(extendAt);
+    }
   }
 
   #lookAt(time: number): void {
@@ -93,18 +110,28 @@ export class LeaseKeeper {
         held.hadLastChance = true;
         held.until = now + lastChanceMs;
       }
-      if (held.until <= now) this.#lose(held, new ChasquiError('stale_lease', { cause: held.failure ?? noAnswer() }));
+      if (held.until <= now) {
+        this.#lose(held, new ChasquiError('stale_lease', { cause: held.failure ?? noAnswer() }));
+      }
       // Extensions that are nearly due share the request.
-      else if (held.extendAt <= now + this.#extendMs / 4) void this.#extend(held, now);
-      if (held.until > now) next = Math.min(next, held.until, held.extendAt);
+      else if (held.extendAt <= now + this.#extendMs / 4) {
+        void this.#extend(held, now);
+      }
+      if (held.until > now) {
+        next = Math.min(next, held.until, held.extendAt);
+      }
     }
     this.#cancelTimer = undefined;
-    if (this.#held.size > 0) this.#lookAt(next);
+    if (this.#held.size > 0) {
+      this.#lookAt(next);
+    }
   }
 
   async #extend(held: KeptLease, asked: number): Promise<void> {
     held.extendAt = asked + this.#extendMs;
-    if (held.isExtending || held.message.settled) return;
+    if (held.isExtending || held.message.settled) {
+      return;
+    }
     held.isExtending = true;
     try {
       await held.message.extend(this.#leaseMs).catch((error) => this.#extendLate(held, error));
@@ -112,14 +139,18 @@ export class LeaseKeeper {
       held.hadLastChance = false;
     } catch (error) {
       held.failure = error;
-      if (isStale(error)) this.#lose(held, error);
+      if (isStale(error)) {
+        this.#lose(held, error);
+      }
     }
     held.isExtending = false;
   }
 
   /** Resumes a lease that has run out, if the node allows that. Otherwise throws `error`. */
   async #extendLate(held: KeptLease, error: unknown): Promise<void> {
-    if (!isStale(error) || !this.#isOpen(held)) throw error;
+    if (!isStale(error) || !this.#isOpen(held)) {
+      throw error;
+    }
     await held.message.extend(this.#leaseMs, { late: true }).catch(() => Promise.reject(error));
   }
 
@@ -129,7 +160,9 @@ export class LeaseKeeper {
   }
 
   #lose(held: KeptLease, error: ChasquiError): void {
-    if (!this.#isOpen(held)) return;
+    if (!this.#isOpen(held)) {
+      return;
+    }
     this.drop(held.message);
     held.onLost(error);
   }
@@ -138,4 +171,5 @@ export class LeaseKeeper {
 const isStale = (error: unknown): error is ChasquiError =>
   error instanceof ChasquiError && error.code === 'stale_lease';
 
-const noAnswer = () => new ChasquiError('timed_out', { detail: 'No node answered before the lease expired.' });
+const noAnswer = () =>
+  new ChasquiError('timed_out', { detail: 'No node answered before the lease expired.' });

@@ -25,7 +25,9 @@ test("a busy worker goes on with its owner's new queue, and stops at another use
     const seen: unknown[] = [];
     const replaceQueue = async (message: { json(): unknown }) => {
       seen.push(message.json());
-      if (seen.length === 3) return void worker.stop();
+      if (seen.length === 3) {
+        return void worker.stop();
+      }
       await ana.queues.remove('jobs');
       await (seen.length === 1 ? createJobs(ana, 'second') : createJobs(ben, 'foreign'));
     };
@@ -51,7 +53,9 @@ test("a loop stops at another user's subscription of its name", () =>
   }));
 
 test('a new queue is neither accepted nor refused while no node says who owns it', async () => {
-  const guard = new OwnerGuard({ id: 7, owner: 'ana' }, () => Promise.reject(new ChasquiError('catalog_unavailable')));
+  const guard = new OwnerGuard({ id: 7, owner: 'ana' }, () =>
+    Promise.reject(new ChasquiError('catalog_unavailable')),
+  );
   assert.is(await guard.accept('1.8.0'), false);
   assert.equal([guard.knows('1.7.0'), guard.knows('1.8.0')], [true, false]);
 });

@@ -10,8 +10,8 @@ export interface GroupIdentity {
 const groupOfLease = (lease: string): string | undefined => /^\d+\.(\d+)\./.exec(lease)?.[1];
 
 /**
- * Keeps a consumer from the queue or subscription that another user has created under its name. A consumer that waits hears
- * of the deletion, but a busy one asks by name again later.
+ * Keeps a consumer from the queue or subscription that another user has created under its name. A
+ * consumer that waits hears of the deletion, but a busy one asks by name again later.
  */
 export class OwnerGuard {
   readonly #owner: string;
@@ -32,14 +32,17 @@ export class OwnerGuard {
   }
 
   /**
-   * Accepts the new queue or subscription of a lease, if it has the same owner. Returns false if no node can say that now.
+   * Accepts the new queue or subscription of a lease, if it has the same owner. Returns false if no
+   * node can say that now.
    * @throws ChasquiError
    */
   async accept(lease: string): Promise<boolean> {
     const found = await this.#find().catch((error) =>
       error instanceof ChasquiError && !error.retryable ? Promise.reject(error) : undefined,
     );
-    if (found === undefined) return false;
+    if (found === undefined) {
+      return false;
+    }
     if (found.owner !== this.#owner) {
       const detail = `It was deleted, and its name now belongs to ${found.owner}. To use the new one, start the consumer again.`;
       throw new ChasquiError(this.#notFound, { detail });

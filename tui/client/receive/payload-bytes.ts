@@ -8,11 +8,15 @@ export interface PayloadJson {
   readonly payloadText?: string | undefined;
 }
 
-/** Whether a payload is the stored bytes, as in a delivery from the socket. Parsed JSON is never a view of bytes. */
+/**
+ * Whether a payload is the stored bytes, as in a delivery from the socket. Parsed JSON is never a
+ * view of bytes.
+ */
 export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.isView(payload);
 
 /**
- * Locates the payloads in the bytes of a response. The search is lazy, because most programs only need parsed values.
+ * Locates the payloads in the bytes of a response. The search is lazy, because most programs only
+ * need parsed values.
  */
 class AnswerPayloads {
   readonly #json: Uint8Array;
@@ -32,19 +36,24 @@ class AnswerPayloads {
 }
 
 /**
- * Cuts a payload out of a JSON response, with the white space around it. A node adds none, so that space belongs to the
- * payload.
+ * Cuts a payload out of a JSON response, with the white space around it. A node adds none, so that
+ * space belongs to the payload.
  */
 function withSpaceAround(json: Uint8Array, { start, end }: Span): Uint8Array {
   let from = start;
   let to = end;
-  while (json[from - 1]! <= 0x20) from -= 1;
-  while (json[to]! <= 0x20) to += 1;
+  while (json[from - 1]! <= 0x20) {
+    from -= 1;
+  }
+  while (json[to]! <= 0x20) {
+    to += 1;
+  }
   return json.subarray(from, to);
 }
 
 /**
- * A base class whose constructor returns its argument. A subclass thereby adds private fields to an existing object.
+ * A base class whose constructor returns its argument. A subclass thereby adds private fields to an
+ * existing object.
  */
 class SameObject {
   constructor(object: object) {
@@ -54,8 +63,9 @@ class SameObject {
 }
 
 /**
- * Remembers, on a parsed message, where its payload's original text is in the response. It uses private fields, which
- * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
+ * Remembers, on a parsed message, where its payload's original text is in the response. It uses
+ * private fields, which `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add
+ * a quarter to the parsing time.
  */
 class PayloadOrigin extends SameObject {
   readonly #payloads: AnswerPayloads;
@@ -75,32 +85,47 @@ class PayloadOrigin extends SameObject {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 /**
- * Links each message of the parsed response `body` to its payload's original text in `json`, because parsing loses long
- * numbers, spaces and repeated names.
+ * Links each message of the parsed response `body` to its payload's original text in `json`,
+ * because parsing loses long numbers, spaces and repeated names.
  */
 export function keepPayloadText(json: Uint8Array, body: unknown): void {
-  if (!isObject(body)) return;
+  if (!isObject(body)) {
+    return;
+  }
   const { messages, message, schedules } = body as Readonly<Record<string, unknown>>;
   if (Array.isArray(messages)) {
     const payloads = new AnswerPayloads(json, ['messages', '*', 'payload']);
-    for (const [place, message] of messages.entries())
-      if (isObject(message) && 'payload' in message) new PayloadOrigin(message, payloads, place);
-  } else if ('payload' in body) new PayloadOrigin(body, new AnswerPayloads(json, ['payload']), 0);
-  else if (isObject(message)) new PayloadOrigin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
-  else if (Array.isArray(schedules)) {
+    for (const [place, message] of messages.entries()) {
+      if (isObject(message) && 'payload' in message) {
+        new PayloadOrigin(message, payloads, place);
+      }
+    }
+  } else if ('payload' in body) {
+    new PayloadOrigin(body, new AnswerPayloads(json, ['payload']), 0);
+  } else if (isObject(message)) {
+    new PayloadOrigin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
+  } else if (Array.isArray(schedules)) {
     const payloads = new AnswerPayloads(json, ['schedules', '*', 'message', 'payload']);
-    for (const [place, schedule] of schedules.entries()) new PayloadOrigin(schedule.message, payloads, place);
+    for (const [place, schedule] of schedules.entries()) {
+      new PayloadOrigin(schedule.message, payloads, place);
+    }
   }
 }
 
 /**
- * Returns a payload's bytes as they were sent, or encodes its value again if the message object is not from a response.
- * Do not modify the bytes: they may share memory with the response.
+ * Returns a payload's bytes as they were sent, or encodes its value again if the message object is
+ * not from a response. Do not modify the bytes: they may share memory with the response.
  */
 export function payloadBytes(message: PayloadJson): Uint8Array {
   const { payload, payloadBase64, payloadText } = message;
-  if (isRaw(payload)) return payload;
-  if (payloadBase64 !== undefined) return decodeBase64(payloadBase64);
-  if (payloadText !== undefined) return encodeUtf8(payloadText);
+  if (isRaw(payload)) {
+    return payload;
+  }
+  if (payloadBase64 !== undefined) {
+    return decodeBase64(payloadBase64);
+  }
+  if (payloadText !== undefined) {
+    return encodeUtf8(payloadText);
+  }
   return PayloadOrigin.textOf(message) ?? encodeUtf8(JSON.stringify(payload));
 }

@@ -29,8 +29,8 @@ interface SchemaIssue {
 /** The options of a handle for a queue, topic or subscription. */
 export interface HandleOptions<Input = unknown, Output = Input> {
   /**
-   * Checks each payload and gives it its type. A send whose payload does not match the schema is refused. A received
-   * message that does not match becomes a dead letter.
+   * Checks each payload and gives it its type. A send whose payload does not match the schema is
+   * refused. A received message that does not match becomes a dead letter.
    */
   readonly schema?: PayloadSchema<Input, Output> | undefined;
 }
@@ -43,44 +43,69 @@ const issuesMax = 10;
 /** Checks the payloads that one handle sends and receives. */
 export class PayloadCheck {
   readonly #schema: PayloadSchema['~standard'];
-  /** Resolves when all sends so far have been checked. Undefined unless an asynchronous check is running. */
+  /**
+   * Resolves when all sends so far have been checked. Undefined unless an asynchronous check is
+   * running.
+   */
   #latest: Promise<unknown> | undefined;
 
-  /** Returns the check for a handle, or undefined if it has no schema. @throws ChasquiError `invalid_request` */
-  static of(kind: string, options: HandleOptions<unknown, unknown> | undefined): PayloadCheck | undefined {
+  /**
+   * Returns the check for a handle, or undefined if it has no schema. @throws ChasquiError
+   * `invalid_request`
+   */
+  static of(
+    kind: string,
+    options: HandleOptions<unknown, unknown> | undefined,
+  ): PayloadCheck | undefined {
     // Catches `queue(name, schema)`, which would otherwise check nothing.
-    if (Object(options)['~standard'] !== undefined)
+    if (Object(options)['~standard'] !== undefined) {
       throw wrongField('/schema', 'goes into the options: write { schema }');
+    }
     // As a callback of `map`, the method gets an index here.
-    if (typeof options !== 'number') knownOptions(options, { call: `${kind}(name, …)`, takes: { schema: true } });
+    if (typeof options !== 'number') {
+      knownOptions(options, { call: `${kind}(name, …)`, takes: { schema: true } });
+    }
     return options?.schema === undefined ? undefined : new PayloadCheck(options.schema);
   }
 
   private constructor(schema: PayloadSchema) {
-    if (schema?.['~standard']?.version !== 1)
+    if (schema?.['~standard']?.version !== 1) {
       throw wrongField('/schema', 'is not a Standard Schema: use one of Zod, Valibot or ArkType');
+    }
     this.#schema = schema['~standard'];
   }
 
-  /** Wraps `send` so that it gets only valid messages. They keep their order, even with an asynchronous schema. */
+  /**
+   * Wraps `send` so that it gets only valid messages. They keep their order, even with an
+   * asynchronous schema.
+   */
   before<T>(send: Send<T>): Send<T> {
     return (message) => this.#send(message, send);
   }
 
   async #send<T>(message: OutgoingMessage, send: Send<T>): Promise<T> {
     const result = this.#schema.validate(asReceived(message));
-    if (this.#latest === undefined && !(result instanceof Promise)) return send(ifFits(message, result));
+    if (this.#latest === undefined && !(result instanceof Promise)) {
+      return send(ifFits(message, result));
+    }
     // The receipt is wrapped, so that the next message does not wait for it.
-    const passed = Promise.all([result, this.#latest]).then(([one]) => ({ receipt: send(ifFits(message, one)) }));
+    const passed = Promise.all([result, this.#latest]).then(([one]) => ({
+      receipt: send(ifFits(message, one)),
+    }));
     const latest = Promise.allSettled([passed, this.#latest]).then(() => {
-      if (this.#latest === latest) this.#latest = undefined;
+      if (this.#latest === latest) {
+        this.#latest = undefined;
+      }
     });
     this.#latest = latest;
     return (await passed).receipt;
   }
 
   /** Returns the messages with a valid payload. The others become dead letters. */
-  async keepFitting(messages: readonly ReceivedMessage[], options: WorkOptions = {}): Promise<ReceivedMessage[]> {
+  async keepFitting(
+    messages: readonly ReceivedMessage[],
+    options: WorkOptions = {},
+  ): Promise<ReceivedMessage[]> {
     const fits = await Promise.all(messages.map((message) => this.#admit(message, options)));
     return messages.filter((_, place) => fits[place]);
   }
@@ -88,12 +113,17 @@ export class PayloadCheck {
   async #admit(message: ReceivedMessage, { onError, backoff }: WorkOptions): Promise<boolean> {
     try {
       const result = await this.#schema.validate(parsed(message));
-      if (result.issues !== undefined) throw new Reject(sentenceOf(issuesOf(result.issues)));
+      if (result.issues !== undefined) {
+        throw new Reject(sentenceOf(issuesOf(result.issues)));
+      }
       PublishedMessage.keepChecked(message, result.value);
       return true;
     } catch (error) {
-      // If the schema itself throws, the message may be valid. It is retried, as after a failed handler.
-      await settleFailure(message, error, backoff).catch((failure: unknown) => onError?.(failure, message));
+      // If the schema itself throws, the message may be valid. It is retried, as after a failed
+      // handler.
+      await settleFailure(message, error, backoff).catch((failure: unknown) =>
+        onError?.(failure, message),
+      );
       onError?.(error, message);
       return false;
     }
@@ -103,15 +133,24 @@ export class PayloadCheck {
 /** The payload as a consumer will parse it. A Date, for example, arrives as text. */
 function asReceived(message: OutgoingMessage | undefined): unknown {
   const { payload, contentType } = message ?? {};
-  if (payload === undefined) throw wrongField('/payload', 'is missing: write send({ payload: … })');
-  const isText = typeof payload === 'string' && contentType !== undefined && !isJsonContent(contentType);
-  if (isText || ArrayBuffer.isView(payload) || isAnyArrayBuffer(payload))
-    throw wrongField('/payload', 'is not a JSON value: send bytes and plain text through a handle without a schema');
+  if (payload === undefined) {
+    throw wrongField('/payload', 'is missing: write send({ payload: … })');
+  }
+  const isText =
+    typeof payload === 'string' && contentType !== undefined && !isJsonContent(contentType);
+  if (isText || ArrayBuffer.isView(payload) || isAnyArrayBuffer(payload)) {
+    throw wrongField(
+      '/payload',
+      'is not a JSON value: send bytes and plain text through a handle without a schema',
+    );
+  }
   return JSON.parse(encodeJson(payload, '/payload'));
 }
 
 function ifFits(message: OutgoingMessage, result: Result): OutgoingMessage {
-  if (result.issues === undefined) return message;
+  if (result.issues === undefined) {
+    return message;
+  }
   const issues = issuesOf(result.issues);
   throw new ChasquiError('invalid_request', { detail: sentenceOf(issues), issues });
 }

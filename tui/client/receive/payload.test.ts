@@ -12,13 +12,19 @@ import type { PublishedMessage } from './published-message.ts';
 const contentType = 'application/json';
 
 /** Collects `count` feed messages while `send` runs. */
-async function watch(client: Chasqui, count: number, send: () => Promise<unknown>): Promise<FeedMessage[]> {
+async function watch(
+  client: Chasqui,
+  count: number,
+  send: () => Promise<unknown>,
+): Promise<FeedMessage[]> {
   const opened = Promise.withResolvers<void>();
   const shown = (async () => {
     const messages: FeedMessage[] = [];
     for await (const message of client.queue('q').feed({ onOpen: opened.resolve })) {
       messages.push(message);
-      if (messages.length === count) break;
+      if (messages.length === count) {
+        break;
+      }
     }
     return messages;
   })();
@@ -32,7 +38,9 @@ test('any JSON text that is sent as bytes comes back byte by byte, white space a
     await client.queues.create({ name: 'q' });
     await client.topics.create({ name: 't' });
     const texts = fc.sample(
-      fc.tuple(fc.constantFrom('', '\n '), jsonText, fc.constantFrom('', '\r\n')).map((parts) => parts.join('')),
+      fc
+        .tuple(fc.constantFrom('', '\n '), jsonText, fc.constantFrom('', '\r\n'))
+        .map((parts) => parts.join('')),
       100,
     );
     const messages = texts.map((text) => ({ payload: Buffer.from(text), contentType }));
@@ -52,7 +60,9 @@ test('any JSON text that is sent as bytes comes back byte by byte, white space a
     check('receive', await client.queue('q').receiveBatch({ max: texts.length }));
     await client.topic('t').publish('', messages);
     const kept: PublishedMessage[] = [];
-    for await (const message of client.topic('t').read()) kept.push(message);
+    for await (const message of client.topic('t').read()) {
+      kept.push(message);
+    }
     check('topic', kept);
   }));
 
@@ -82,8 +92,12 @@ test('binary payloads arrive as bytes', () =>
     ];
     await queue.send(payloads.map((payload) => ({ payload })));
     await queue.send({ payload: new Blob([bytes]) });
-    for (const message of await queue.receiveBatch({ max: 10 }))
-      assert.equal([message.contentType, ...message.bytes()], ['application/octet-stream', ...bytes]);
+    for (const message of await queue.receiveBatch({ max: 10 })) {
+      assert.equal(
+        [message.contentType, ...message.bytes()],
+        ['application/octet-stream', ...bytes],
+      );
+    }
     assert.is((await queue.info()).counts.leased, payloads.length + 1);
   }));
 
@@ -112,10 +126,16 @@ test('a value that would arrive as another one is refused, with its path', () =>
         assert.equal([error.code, error.issues[0]?.path], ['invalid_request', path]);
         assert.match(error.message, says);
         const plain = await rejection(client.messages.send([{ queue: 'q', payload }]));
-        assert.equal([plain.code, plain.issues[0]?.path], ['invalid_request', `/messages/0${path}`]);
+        assert.equal(
+          [plain.code, plain.issues[0]?.path],
+          ['invalid_request', `/messages/0${path}`],
+        );
       }
       const headers = new Map([['a', 'b']]) as never;
-      assert.match((await rejection(client.queue('q').send({ payload: 1, headers }))).message, /Object\.fromEntries/);
+      assert.match(
+        (await rejection(client.queue('q').send({ payload: 1, headers }))).message,
+        /Object\.fromEntries/,
+      );
       assert.is(node.askedOf('/v1/messages').length, 0);
     },
   ));
@@ -125,9 +145,14 @@ test('values inside an object become JSON as JavaScript does it', () =>
     await client.queues.create({ name: 'q' });
     const at = new Date(0);
     const own = { toJSON: () => ({ own: {} }) };
-    await client.queue('q').send({ payload: { at, own, none: undefined, nan: Number.NaN, call: () => 1, empty: {} } });
+    await client
+      .queue('q')
+      .send({ payload: { at, own, none: undefined, nan: Number.NaN, call: () => 1, empty: {} } });
     const [message] = await client.queue('q').receiveBatch();
-    assert.is(message!.text(), '{"at":"1970-01-01T00:00:00.000Z","own":{"own":{}},"nan":null,"empty":{}}');
+    assert.is(
+      message!.text(),
+      '{"at":"1970-01-01T00:00:00.000Z","own":{"own":{}},"nan":null,"empty":{}}',
+    );
   }));
 
 test('a bigint in any other request is a ChasquiError too', () =>

@@ -16,8 +16,9 @@ export interface PrefetcherOptions extends FetcherOptions {
 /**
  * Fetches the messages of one consumer, ahead of time if the program is fast.
  *
- * A crash costs an attempt of every leased message, including buffered ones. So the prefetcher prefetches only while the
- * program settles quickly, and never together with a message that failed before.
+ * A crash costs an attempt of every leased message, including buffered ones. So the prefetcher
+ * prefetches only while the program settles quickly, and never together with a message that failed
+ * before.
  */
 export class Prefetcher {
   readonly #group: string;
@@ -25,11 +26,19 @@ export class Prefetcher {
   readonly #settler: Settler;
   readonly #options: PrefetcherOptions;
   readonly #pace = new Pace();
-  /** Whether the last response contained redelivered messages. More may follow, so prefetching is off. */
+  /**
+   * Whether the last response contained redelivered messages. More may follow, so prefetching is
+   * off.
+   */
   #sawRedelivery = false;
   #watched: { readonly lease: string; readonly answered: () => void } | undefined;
 
-  constructor(group: string, messages: GroupMessages, settler: Settler, options: PrefetcherOptions) {
+  constructor(
+    group: string,
+    messages: GroupMessages,
+    settler: Settler,
+    options: PrefetcherOptions,
+  ) {
     this.#group = group;
     this.#fetcher = new Fetcher(group, messages, { ...options, takesRaw: true });
     this.#settler = settler;
@@ -37,45 +46,61 @@ export class Prefetcher {
   }
 
   /**
-   * How many messages to fetch. The consumer can start `now` messages immediately, and has room for `max` including
-   * prefetched ones.
+   * How many messages to fetch. The consumer can start `now` messages immediately, and has room for
+   * `max` including prefetched ones.
    */
   sizeOf(now: number, max: number): number {
-    const size = this.#sawRedelivery || max === now ? now : Math.min(Math.max(now, this.#pace.recent), max);
+    const size =
+      this.#sawRedelivery || max === now ? now : Math.min(Math.max(now, this.#pace.recent), max);
     return Math.min(size, limits.receiveMax);
   }
 
   /**
-   * Fetches up to `size` messages, a result of `sizeOf`. The consumer can start `now` of them immediately. Returns none
-   * if the long-poll times out, is aborted or fails temporarily.
+   * Fetches up to `size` messages, a result of `sizeOf`. The consumer can start `now` of them
+   * immediately. Returns none if the long-poll times out, is aborted or fails temporarily.
    * @throws ChasquiError
    */
   async fetch(now: number, size: number, signal?: Signal): Promise<ReceivedMessage[]> {
     const deliveries = await this.#fetcher.poll(size, undefined, signal);
-    if (!deliveries?.length) return [];
+    if (!deliveries?.length) {
+      return [];
+    }
     const messages = deliveries.map(
-      (delivery) => new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),
+      (delivery) =>
+        new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),
     );
-    if (!this.#options.guard.knows(messages[0]!.lease) && !(await this.#acceptsNewGroup(messages))) return [];
+    if (
+      !this.#options.guard.knows(messages[0]!.lease) &&
+      !(await this.#acceptsNewGroup(messages))
+    ) {
+      return [];
+    }
     this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
-    if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
+    if (this.#sawRedelivery && messages.length > now) {
+      await releaseAll(messages.splice(now));
+    }
     return this.#options.admit?.(messages) ?? messages;
   }
 
-  /** Checks messages from a new queue or subscription of the same name. Releases them unless they are accepted. */
+  /**
+   * Checks messages from a new queue or subscription of the same name. Releases them unless they
+   * are accepted.
+   */
   async #acceptsNewGroup(messages: readonly ReceivedMessage[]): Promise<boolean> {
     let isAccepted = false;
     try {
       isAccepted = await this.#options.guard.accept(messages[0]!.lease);
       return isAccepted;
     } finally {
-      if (!isAccepted) await releaseAll(messages);
+      if (!isAccepted) {
+        await releaseAll(messages);
+      }
     }
   }
 
   /**
-   * Resolves when the request that acks or otherwise settles this message has ended, even with an error. Only the
-   * promise of the latest call resolves.
+   * Resolves when the request that acks or otherwise settles this message has ended, even with an
+   * error. Only the promise of the latest call resolves.
    */
   settlementOf({ lease }: ReceivedMessage): Promise<void> {
     return new Promise((answered) => {
@@ -85,9 +110,15 @@ export class Prefetcher {
 
   readonly #settle = (settlement: Settlement): Promise<Settled> => {
     const answer = this.#settler.settle(settlement);
-    if (settlement.kind === 'extend') return answer;
-    if (settlement.kind !== 'release') this.#pace.settled();
-    if (settlement.lease === this.#watched?.lease) answer.then(this.#watched.answered, this.#watched.answered);
+    if (settlement.kind === 'extend') {
+      return answer;
+    }
+    if (settlement.kind !== 'release') {
+      this.#pace.settled();
+    }
+    if (settlement.lease === this.#watched?.lease) {
+      answer.then(this.#watched.answered, this.#watched.answered);
+    }
     return answer;
   };
 }
@@ -97,7 +128,10 @@ export async function releaseAll(messages: Iterable<ReceivedMessage>): Promise<v
   await Promise.allSettled([...messages].filter((one) => !one.settled).map((one) => one.release()));
 }
 
-/** The time window in which a consumer's settled messages are counted, to decide how many to prefetch. */
+/**
+ * The time window in which a consumer's settled messages are counted, to decide how many to
+ * prefetch.
+ */
 const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
@@ -108,17 +142,23 @@ export class Pace {
 
   settled(): void {
     const at = Math.floor(performance.now());
-    if (this.#counts.at(-1)?.at !== at) this.#forget(at).push({ at, count: 0 });
+    if (this.#counts.at(-1)?.at !== at) {
+      this.#forget(at).push({ at, count: 0 });
+    }
     this.#counts.at(-1)!.count += 1;
     this.#sum += 1;
   }
 
   #forget(now: number) {
-    while (this.#counts.length > 0 && this.#counts[0]!.at < now - windowMs) this.#sum -= this.#counts.shift()!.count;
+    while (this.#counts.length > 0 && this.#counts[0]!.at < now - windowMs) {
+      this.#sum -= this.#counts.shift()!.count;
+    }
     return this.#counts;
   }
 
-  /** Number of messages that the consumer settled in the last `windowMs`: a measure of its speed. */
+  /**
+   * Number of messages that the consumer settled in the last `windowMs`: a measure of its speed.
+   */
   get recent(): number {
     this.#forget(Math.floor(performance.now()));
     return this.#sum;

@@ -6,20 +6,27 @@ import { warningsOf } from '../test/warnings-of.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
-const errorOf = (call: Promise<unknown>): Promise<string> => call.then(String, (error) => error.message);
+const errorOf = (call: Promise<unknown>): Promise<string> =>
+  call.then(String, (error) => error.message);
 
 test('the waiting sender and the status show a progress, which keeps the end of its lease and goes with it', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
     const seen: unknown[] = [];
-    const reply = jobs.request({ payload: 1 }, { timeoutMs: 600_000, onProgress: (value) => seen.push(value) });
+    const reply = jobs.request(
+      { payload: 1 },
+      { timeoutMs: 600_000, onProgress: (value) => seen.push(value) },
+    );
     const [first] = await jobs.receiveBatch({ waitMs: 30_000, leaseMs: 600_000 });
     const status = async () => (await client.messages.status(first!.id)).groups[0]!;
     for (const [at, value] of [0, { done: 'ñ' }, null].entries()) {
       first!.progress(value);
       await waitUntil('the sender sees the progress', () => seen.length > at);
-      assert.equal([(await status()).progress, (await status()).leaseUntil], [value, first!.leaseUntil.toISOString()]);
+      assert.equal(
+        [(await status()).progress, (await status()).leaseUntil],
+        [value, first!.leaseUntil.toISOString()],
+      );
     }
     await first!.nack();
     const [second] = await jobs.receiveBatch({ waitMs: 30_000 });
@@ -34,11 +41,17 @@ test('a wrong progress is dropped by the SDK and refused by the node, and an ext
     const jobs = client.queue('jobs');
     await jobs.send({ payload: 1 });
     const [message] = await jobs.receiveBatch();
-    const extend = (fields: object) => jobs.settle({ extend: [{ lease: message!.lease, ...fields }] });
+    const extend = (fields: object) =>
+      jobs.settle({ extend: [{ lease: message!.lease, ...fields }] });
     await extend({ progress: 'ñ'.repeat(511) });
-    assert.match(await errorOf(extend({ progress: 'ñ'.repeat(512) })), 'progress has more than 1024 bytes');
+    assert.match(
+      await errorOf(extend({ progress: 'ñ'.repeat(512) })),
+      'progress has more than 1024 bytes',
+    );
     assert.match(await errorOf(extend({})), 'leaseMs is required');
-    const warnings = await warningsOf(() => [0 / 0, 'ñ'.repeat(512), 1n].map((value) => message!.progress(value)));
+    const warnings = await warningsOf(() =>
+      [0 / 0, 'ñ'.repeat(512), 1n].map((value) => message!.progress(value)),
+    );
     assert.is(warnings.length, 1);
     assert.match(warnings[0]!, /jobs: a progress was dropped.*progress is NaN/);
   }));
@@ -50,7 +63,8 @@ test('a sender who has lost the right to a private queue sees the state of the m
     const { id } = await ana.queue('jobs').send({ payload: 1 });
     const [message] = await client.queue('jobs').receiveBatch();
     await client.queue('jobs').settle({ extend: [{ lease: message!.lease, progress: 5 }] });
-    const shownTo = async (reader: typeof client) => (await reader.messages.status(id)).groups[0]?.progress;
+    const shownTo = async (reader: typeof client) =>
+      (await reader.messages.status(id)).groups[0]?.progress;
     assert.is(await shownTo(ana), 5);
     await client.queue('jobs').update({ private: true });
     await client.grants.put('ana', 'jobs', ['watch']);
@@ -70,7 +84,11 @@ function recordingReporter(answer: () => Promise<unknown>) {
 
 test('a tight loop makes two requests, and the second has the newest values', async () => {
   const { requests, reporter } = recordingReporter(async () => {});
-  for (let done = 0; done < 10_000; done++) for (const lease of ['a', 'b', 'c']) reporter.report(lease, done);
+  for (let done = 0; done < 10_000; done++) {
+    for (const lease of ['a', 'b', 'c']) {
+      reporter.report(lease, done);
+    }
+  }
   reporter.forget('c');
   await waitUntil('the second request is sent', () => requests.length > 1);
   const newest = ['b', 'a'].map((lease) => ({ lease, progress: 9_999 }));
@@ -78,7 +96,9 @@ test('a tight loop makes two requests, and the second has the newest values', as
 });
 
 test('a broker that knows no progress is asked once, and the handler gets no error', async () => {
-  const { requests, reporter } = recordingReporter(() => Promise.reject(new ChasquiError('invalid_request')));
+  const { requests, reporter } = recordingReporter(() =>
+    Promise.reject(new ChasquiError('invalid_request')),
+  );
   for (let done = 0; done < 100; done++) {
     reporter.report('a', done);
     await new Promise(setImmediate);

@@ -22,7 +22,10 @@ export class PublishedMessage<Payload = unknown> {
     message.#checked = { value };
   }
 
-  /** Whether two deliveries are of one message. The id alone does not tell, because it can repeat after a restore. */
+  /**
+   * Whether two deliveries are of one message. The id alone does not tell, because it can repeat
+   * after a restore.
+   */
   static areSame(one: PublishedMessage, other: PublishedMessage): boolean {
     return one.id === other.id && one.#json.publishedAt === other.#json.publishedAt;
   }
@@ -76,16 +79,23 @@ export class PublishedMessage<Payload = unknown> {
   }
 
   /**
-   * Parses the payload as JSON. Integers too large for a number are rounded, or returned as `bigint` with that option.
-   * If the handle has a schema, returns the schema's output instead.
+   * Parses the payload as JSON. Integers too large for a number are rounded, or returned as
+   * `bigint` with that option. If the handle has a schema, returns the schema's output instead.
    * @throws SyntaxError when it is not JSON.
    */
   json<T extends Payload = Payload>(options?: { readonly bigint?: boolean }): T {
-    const bigint = options && knownOptions(options, { call: 'json(…)', takes: { bigint: true } }).bigint;
-    if (this.#checked !== undefined) return this.#checked.value as T;
-    if (bigint) return parseWithBigints(this.text()) as T;
+    const bigint =
+      options && knownOptions(options, { call: 'json(…)', takes: { bigint: true } }).bigint;
+    if (this.#checked !== undefined) {
+      return this.#checked.value as T;
+    }
+    if (bigint) {
+      return parseWithBigints(this.text()) as T;
+    }
     const { payload } = this.#json;
-    if (payload !== undefined && !isRaw(payload)) return payload as T;
+    if (payload !== undefined && !isRaw(payload)) {
+      return payload as T;
+    }
     this.#parsed ??= JSON.parse(this.text());
     return this.#parsed as T;
   }

@@ -11,13 +11,17 @@ export interface ReceiveLoopParts {
   readonly max: number;
 }
 
-/** How long a consumer's next fetch waits for a redelivered message to be settled, so that it is handled alone. */
+/**
+ * How long a consumer's next fetch waits for a redelivered message to be settled, so that it is
+ * handled alone.
+ */
 const aloneMs = 1_000;
 const end = { done: true, value: undefined } as const;
 
 /**
- * An async iterator over received messages. It prefetches for fast programs and releases unsettled messages when the
- * loop is left. It is not a generator, because the extra promises of a generator would double the cost of receiving.
+ * An async iterator over received messages. It prefetches for fast programs and releases unsettled
+ * messages when the loop is left. It is not a generator, because the extra promises of a generator
+ * would double the cost of receiving.
  */
 export class ReceiveLoop<Payload = unknown>
   implements AsyncIterableIterator<ReceivedMessage<Payload>, void, undefined>, AsyncDisposable
@@ -25,7 +29,9 @@ export class ReceiveLoop<Payload = unknown>
   readonly #signal: AbortSignal;
   readonly #open: () => Promise<ReceiveLoopParts | undefined>;
   readonly #onEnd: () => void;
-  /** Prefetched messages that the application has not got yet. Their leases are extended meanwhile. */
+  /**
+   * Prefetched messages that the application has not got yet. Their leases are extended meanwhile.
+   */
   readonly #waiting: ReceivedMessage[] = [];
   /** Messages given to the program that may still be unsettled. */
   #handed: ReceivedMessage[] = [];
@@ -34,7 +40,10 @@ export class ReceiveLoop<Payload = unknown>
   #ended = false;
   /** Resolves when the program has settled the last redelivered message. */
   #settledAlone: Promise<void> | undefined;
-  /** Whether the application seems to collect messages before it settles any. Fetches then never wait for an ack. */
+  /**
+   * Whether the application seems to collect messages before it settles any. Fetches then never
+   * wait for an ack.
+   */
   #isCollecting = false;
 
   /**
@@ -42,7 +51,11 @@ export class ReceiveLoop<Payload = unknown>
    * @param open called once, by the first `next`. Returning `undefined` ends the loop.
    * @param onEnd called once when the loop ends.
    */
-  constructor(signal: AbortSignal, open: () => Promise<ReceiveLoopParts | undefined>, onEnd: () => void) {
+  constructor(
+    signal: AbortSignal,
+    open: () => Promise<ReceiveLoopParts | undefined>,
+    onEnd: () => void,
+  ) {
     this.#signal = signal;
     this.#open = open;
     this.#onEnd = onEnd;
@@ -72,7 +85,9 @@ export class ReceiveLoop<Payload = unknown>
       this.#ended = true;
       this.#onEnd();
     }
-    for (const message of this.#waiting) this.#parts?.keeper.drop(message);
+    for (const message of this.#waiting) {
+      this.#parts?.keeper.drop(message);
+    }
     await releaseAll([...this.#handed.splice(0), ...this.#waiting.splice(0)]);
   }
 
@@ -84,11 +99,17 @@ export class ReceiveLoop<Payload = unknown>
   #take(): ReceivedMessage<Payload> | undefined {
     while (!this.#ended && !this.#signal.aborted) {
       const message = this.#waiting.shift();
-      if (message === undefined) return undefined;
+      if (message === undefined) {
+        return undefined;
+      }
       // A message whose lease was lost may be with another consumer by now.
-      if (!this.#parts!.keeper.drop(message)) continue;
+      if (!this.#parts!.keeper.drop(message)) {
+        continue;
+      }
       this.#handed.push(message);
-      if (message.attempt > 1) this.#settledAlone = this.#parts!.prefetcher.settlementOf(message);
+      if (message.attempt > 1) {
+        this.#settledAlone = this.#parts!.prefetcher.settlementOf(message);
+      }
       return message as ReceivedMessage<Payload>;
     }
     return undefined;
@@ -102,7 +123,9 @@ export class ReceiveLoop<Payload = unknown>
       });
       await this.#fetching;
       const message = this.#take();
-      if (message !== undefined) return { done: false, value: message };
+      if (message !== undefined) {
+        return { done: false, value: message };
+      }
     }
     return this.return();
   }
@@ -110,7 +133,9 @@ export class ReceiveLoop<Payload = unknown>
   async #fetch(): Promise<void> {
     try {
       this.#parts ??= await this.#open();
-      if (this.#parts === undefined) return await this.leave();
+      if (this.#parts === undefined) {
+        return await this.leave();
+      }
       await this.#leaveAlone();
       this.#forgetOld();
       const { prefetcher, keeper, max } = this.#parts;
@@ -119,7 +144,9 @@ export class ReceiveLoop<Payload = unknown>
         this.#waiting.push(message);
       }
       // Release messages that arrived after the loop was left.
-      if (this.#ended) await this.leave();
+      if (this.#ended) {
+        await this.leave();
+      }
     } catch (error) {
       await this.leave();
       throw error;
@@ -127,23 +154,28 @@ export class ReceiveLoop<Payload = unknown>
   }
 
   /**
-   * Waits briefly for a redelivered message to be settled before the next fetch, so that a crash costs only this
-   * message a delivery attempt.
+   * Waits briefly for a redelivered message to be settled before the next fetch, so that a crash
+   * costs only this message a delivery attempt.
    */
   async #leaveAlone(): Promise<void> {
-    // A program that collects messages before settling them would always time out, so it waits only once.
-    if (this.#settledAlone === undefined || this.#isCollecting) return;
+    // A program that collects messages before settling them would always time out, so it waits only
+    // once.
+    if (this.#settledAlone === undefined || this.#isCollecting) {
+      return;
+    }
     const late = new AbortController();
     const cancel = after(aloneMs, () => late.abort());
-    await unlessAborted(this.#settledAlone, eitherSignal(late.signal, this.#signal)).catch(() => {});
+    await unlessAborted(this.#settledAlone, eitherSignal(late.signal, this.#signal)).catch(
+      () => {},
+    );
     cancel();
     this.#settledAlone = undefined;
     this.#isCollecting = late.signal.aborted;
   }
 
   /**
-   * Stops tracking delivered messages that are settled, and the oldest ones beyond a node's limit of leases. This
-   * bounds memory if a program never settles.
+   * Stops tracking delivered messages that are settled, and the oldest ones beyond a node's limit
+   * of leases. This bounds memory if a program never settles.
    */
   #forgetOld(): void {
     this.#handed = this.#handed.filter((one) => !one.settled).slice(-limits.leasedMax);

@@ -11,10 +11,15 @@ import type { ReceivedMessage } from './received-message.ts';
 const settlePath = '/v1/queues/jobs/settle';
 
 /** Settles message after message until several were fetched at once; returns the first of these. */
-async function untilAhead(queue: ScriptedQueue, loop: AsyncIterableIterator<ReceivedMessage, void>) {
+async function untilAhead(
+  queue: ScriptedQueue,
+  loop: AsyncIterableIterator<ReceivedMessage, void>,
+) {
   for (;;) {
     const { value: message } = await loop.next();
-    if (message === undefined || queue.received.at(-1)!.max !== 1) return message!;
+    if (message === undefined || queue.received.at(-1)!.max !== 1) {
+      return message!;
+    }
     await message.ack();
   }
 }
@@ -27,10 +32,14 @@ test('the loop yields messages one by one and ends with its signal', async () =>
   await withClient(queue.script, async ({ client }) => {
     const aborter = new AbortController();
     const seen: unknown[] = [];
-    for await (const message of client.queue('jobs').receive({ signal: aborter.signal, max: 2, consumer: 'me' })) {
+    for await (const message of client
+      .queue('jobs')
+      .receive({ signal: aborter.signal, max: 2, consumer: 'me' })) {
       seen.push(message.json());
       await message.ack();
-      if (seen.length === 3) aborter.abort();
+      if (seen.length === 3) {
+        aborter.abort();
+      }
     }
     assert.equal(seen, [1, 2, 3]);
     assert.equal(queue.leases('ack'), ['lease-1', 'lease-2', 'lease-3']);
@@ -106,13 +115,21 @@ test('a program that is slow holds one message, however many it may fetch', asyn
 test('nothing waits beside a message that has failed before, and what was fetched with it is given back', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(...numbers(1_000));
-  for (const n of numbers(1_000)) if (n > 500) queue.attempts.set(n, 2);
+  for (const n of numbers(1_000)) {
+    if (n > 500) {
+      queue.attempts.set(n, 2);
+    }
+  }
   await withClient(queue.script, async ({ client }) => {
     const loop = client.queue('jobs').receive({ max: 100 });
     let isAlone = false;
     for await (const message of loop) {
-      if (message.attempt > 1) isAlone = queue.leased === 1;
-      if (message.attempt > 1) break;
+      if (message.attempt > 1) {
+        isAlone = queue.leased === 1;
+      }
+      if (message.attempt > 1) {
+        break;
+      }
       await message.ack();
     }
     assert.ok(isAlone);
@@ -123,7 +140,9 @@ test('nothing waits beside a message that has failed before, and what was fetche
 test('a message that has failed before is settled before the next one comes, unless the program wants several first', async () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1, 2, 3);
-  for (const n of [1, 2, 3]) queue.attempts.set(n, 2);
+  for (const n of [1, 2, 3]) {
+    queue.attempts.set(n, 2);
+  }
   await withClient(queue.script, async ({ client }) => {
     const loop = client.queue('jobs').receive();
     const first = (await loop.next()).value as ReceivedMessage;
@@ -142,7 +161,9 @@ test('messages that arrive during an abort are released', async () => {
   const body = gate();
   await withClient(
     async (asked) => {
-      if (!asked.path.endsWith('/receive')) return queue.script(asked);
+      if (!asked.path.endsWith('/receive')) {
+        return queue.script(asked);
+      }
       headersSent.open();
       return { ...(await queue.receive(asked)), bodyAfter: body.opened };
     },
@@ -167,7 +188,10 @@ test('concurrent settlements share a request, and each has its own result', asyn
   queue.stale.add('lease-4');
   await withClient(queue.script, async ({ client, node }) => {
     const messages = await client.queue('jobs').receiveBatch({ max: 6 });
-    const [first, second, third, fourth, fifth, sixth] = messages as [ReceivedMessage, ...ReceivedMessage[]] &
+    const [first, second, third, fourth, fifth, sixth] = messages as [
+      ReceivedMessage,
+      ...ReceivedMessage[],
+    ] &
       ReceivedMessage[];
     const outcomes = await Promise.allSettled([
       first!.ack(),
@@ -200,7 +224,9 @@ test('a settlement is sent again after a lost answer; a lease that has ended sin
   await withClient(
     async (asked) => {
       const scripted = await queue.script(asked);
-      if (asked.path !== settlePath || lost++ > 0) return scripted;
+      if (asked.path !== settlePath || lost++ > 0) {
+        return scripted;
+      }
       queue.stale.add('lease-1');
       return { drop: true };
     },
@@ -221,16 +247,25 @@ test('a lease whose partition cannot answer is settled a little later, and holds
     async (asked) => {
       const mayAnswer = asked.path !== settlePath || !asked.body.ack.includes('lease-1');
       const code = mayAnswer ? undefined : troubles.shift();
-      if (code === undefined) return queue.script(asked);
+      if (code === undefined) {
+        return queue.script(asked);
+      }
       const others = asked.body.ack.filter((lease: string) => lease !== 'lease-1');
-      const answer = queue.settle({ ...asked, body: { ack: others } }) as { body: { results: unknown[] } };
-      answer.body.results.splice(asked.body.ack.indexOf('lease-1'), 0, { lease: 'lease-1', error: { code } });
+      const answer = queue.settle({ ...asked, body: { ack: others } }) as {
+        body: { results: unknown[] };
+      };
+      answer.body.results.splice(asked.body.ack.indexOf('lease-1'), 0, {
+        lease: 'lease-1',
+        error: { code },
+      });
       return answer;
     },
     async ({ client }) => {
       const messages = await client.queue('jobs').receiveBatch({ max: 3 });
       const ended: number[] = [];
-      await Promise.all(messages.map((message) => message.ack().then(() => ended.push(message.json()))));
+      await Promise.all(
+        messages.map((message) => message.ack().then(() => ended.push(message.json()))),
+      );
       assert.equal(ended, [2, 3, 1]);
       assert.equal(queue.leases('ack'), ['lease-1', 'lease-2', 'lease-3']);
     },
@@ -244,8 +279,12 @@ test('a settlement with an unknown outcome is retried, and stays unknown if the 
   await withClient(
     async (asked) => {
       const [lease] = asked.body?.ack ?? [];
-      if (!unsure.delete(lease)) return queue.script(asked);
-      if (lease === 'lease-1') queue.stale.add(lease);
+      if (!unsure.delete(lease)) {
+        return queue.script(asked);
+      }
+      if (lease === 'lease-1') {
+        queue.stale.add(lease);
+      }
       return { body: { results: [{ lease, error: { code: 'outcome_unknown' } }] } };
     },
     async ({ client }) => {
@@ -265,9 +304,13 @@ test('an ack whose answer was lost, and whose lease has ended since, is done whe
   await withClient(
     async (asked) => {
       const state = states[asked.path.replace('/v1/messages/', '')];
-      if (state !== undefined) return { body: { groups: [{ kind: 'queue', name: 'jobs', state, attempts: 1 }] } };
+      if (state !== undefined) {
+        return { body: { groups: [{ kind: 'queue', name: 'jobs', state, attempts: 1 }] } };
+      }
       const [lease] = asked.body?.ack ?? [];
-      if (lease === undefined || queue.stale.has(lease)) return queue.script(asked);
+      if (lease === undefined || queue.stale.has(lease)) {
+        return queue.script(asked);
+      }
       queue.stale.add(lease);
       return { body: { results: [{ lease, error: { code: 'outcome_unknown' } }] } };
     },
@@ -305,7 +348,10 @@ test('reasons are cut to what a node takes, and wrong numbers are refused before
     const [message] = await client.queue('jobs').receiveBatch();
     assert.is((await rejection(message!.nack({ delayMs: Number.NaN }))).code, 'invalid_request');
     assert.is((await rejection(message!.extend(10))).issues[0]!.path, '/leaseMs');
-    assert.is((await rejection(client.queue('jobs').receive({ max: 0 }).next())).code, 'invalid_request');
+    assert.is(
+      (await rejection(client.queue('jobs').receive({ max: 0 }).next())).code,
+      'invalid_request',
+    );
     await message!.reject(`x${'ä'.repeat(1000)}`);
     assert.is(queue.settled[0]!.reason, `x${'ä'.repeat(511)}`);
   });
@@ -316,8 +362,11 @@ test('the loop goes on through refusals and cut connections once it has begun', 
   let failures = 0;
   await withClient(
     (asked: Asked) => {
-      const failing = asked.path.endsWith('/receive') && queue.received.length === 1 && failures < 4;
-      if (!failing) return queue.script(asked);
+      const failing =
+        asked.path.endsWith('/receive') && queue.received.length === 1 && failures < 4;
+      if (!failing) {
+        return queue.script(asked);
+      }
       failures++;
       queue.push(2);
       return failures % 2 === 0 ? { drop: true } : problem('shutting_down');
@@ -327,7 +376,9 @@ test('the loop goes on through refusals and cut connections once it has begun', 
       const seen: unknown[] = [];
       for await (const message of client.queue('jobs').receive({ max: 1 })) {
         seen.push(message.json());
-        if (seen.length === 2) break;
+        if (seen.length === 2) {
+          break;
+        }
       }
       assert.equal([seen, failures], [[1, 2], 4]);
     },
@@ -370,7 +421,9 @@ test('leases of prefetched messages are extended, and a message whose lease is l
     for await (const message of loop) {
       rest.push(message.json());
       await message.ack();
-      if (rest.length === 3) break;
+      if (rest.length === 3) {
+        break;
+      }
     }
     assert.not(rest.includes(last));
   });
@@ -382,11 +435,15 @@ test('leaving during an outage does not wait long for releases', async () => {
   queue.push(1, 2);
   await withClient(
     async (asked) => {
-      if (asked.path === settlePath) await never.opened;
+      if (asked.path === settlePath) {
+        await never.opened;
+      }
       return queue.script(asked);
     },
     async ({ client }) => {
-      for await (const _ of client.queue('jobs').receive()) break;
+      for await (const _ of client.queue('jobs').receive()) {
+        break;
+      }
       await client.close();
       never.open();
     },

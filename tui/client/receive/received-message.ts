@@ -15,8 +15,14 @@ export interface NackOptions {
   readonly temporary?: boolean | undefined;
 }
 
-const ackUsage: Usage<AckOptions> = { call: 'ack(…)', takes: { result: true, contentType: true, late: true } };
-const nackUsage: Usage<NackOptions> = { call: 'nack(…)', takes: { delayMs: true, error: true, temporary: true } };
+const ackUsage: Usage<AckOptions> = {
+  call: 'ack(…)',
+  takes: { result: true, contentType: true, late: true },
+};
+const nackUsage: Usage<NackOptions> = {
+  call: 'nack(…)',
+  takes: { delayMs: true, error: true, temporary: true },
+};
 
 /** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
 export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload> {
@@ -44,13 +50,22 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     this.#settle = settle;
   }
 
-  /** Acks a message for a worker. `onSent` is called when the ack leaves this process, before the node has stored it. */
+  /**
+   * Acks a message for a worker. `onSent` is called when the ack leaves this process, before the
+   * node has stored it.
+   */
   static ackForWorker(message: ReceivedMessage, onSent: () => void): Promise<unknown> {
     return message.#end({ kind: 'ack', lease: message.lease, message, onSent });
   }
 
-  /** Calls `action` once the node has confirmed that this settled message has the outcome `wanted`. */
-  static whenConfirmed(message: ReceivedMessage, wanted: 'acked' | 'dead', action: () => void): void {
+  /**
+   * Calls `action` once the node has confirmed that this settled message has the outcome `wanted`.
+   */
+  static whenConfirmed(
+    message: ReceivedMessage,
+    wanted: 'acked' | 'dead',
+    action: () => void,
+  ): void {
     message.#ending?.then(({ outcome }) => outcome === wanted && action()).catch(() => {});
   }
 
@@ -75,20 +90,26 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return this.#delivery.takenBack ?? 0;
   }
 
-  /** Whether a failure of this attempt makes the message a dead letter. Always false with a node of an older release. */
+  /**
+   * Whether a failure of this attempt makes the message a dead letter. Always false with a node of
+   * an older release.
+   */
   get lastAttempt(): boolean {
     return this.#delivery.lastAttempt === true;
   }
 
   /**
-   * Whether this message probably crashes its consumers. Handle no other message at the same time, because a crash
-   * would cost that message an attempt too.
+   * Whether this message probably crashes its consumers. Handle no other message at the same time,
+   * because a crash would cost that message an attempt too.
    */
   get alone(): boolean {
     return this.#delivery.alone === true;
   }
 
-  /** The pause that follows a `nack` without a delay. Undefined unless the message or its queue has a retry delay. */
+  /**
+   * The pause that follows a `nack` without a delay. Undefined unless the message or its queue has
+   * a retry delay.
+   */
   get retryPauseMs(): number | undefined {
     return this.#delivery.retryPauseMs;
   }
@@ -115,13 +136,19 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Marks the message as done, with a `result` for its sender if you give one. An invalid result leaves the message
-   * unsettled. Every way to settle rejects with ChasquiError `stale_lease` if the lease is no longer valid.
+   * Marks the message as done, with a `result` for its sender if you give one. An invalid result
+   * leaves the message unsettled. Every way to settle rejects with ChasquiError `stale_lease` if
+   * the lease is no longer valid.
    */
   ack(options?: AckOptions): Promise<void> {
-    if (options !== undefined) knownOptions(options, ackUsage);
-    if (options?.result !== undefined) return this.#ackWithResult(options);
-    // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
+    if (options !== undefined) {
+      knownOptions(options, ackUsage);
+    }
+    if (options?.result !== undefined) {
+      return this.#ackWithResult(options);
+    }
+    // The cast hides the result. Hiding it with another promise would cost as much as the ack
+    // itself.
     return this.#end(
       { kind: 'ack', lease: this.lease, message: this },
       options?.late,
@@ -129,9 +156,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Marks this attempt as failed. The message is delivered again after `delayMs`, or else after `retryPauseMs`. `error`
-   * is stored with it. Use `temporary` if the message is not at fault: no attempt is counted, and the pause grows with
-   * each such failure in a row.
+   * Marks this attempt as failed. The message is delivered again after `delayMs`, or else after
+   * `retryPauseMs`. `error` is stored with it. Use `temporary` if the message is not at fault: no
+   * attempt is counted, and the pause grows with each such failure in a row.
    */
   async nack(given: NackOptions = {}): Promise<void> {
     const options = knownOptions(given, nackUsage);
@@ -142,7 +169,13 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
         : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
     const temporary = options.temporary ? { temporary: true } : {};
     this.#failure = options.error;
-    this.#outcome = await this.#end({ kind: 'nack', lease: this.lease, ...delayMs, ...error, ...temporary });
+    this.#outcome = await this.#end({
+      kind: 'nack',
+      lease: this.lease,
+      ...delayMs,
+      ...error,
+      ...temporary,
+    });
   }
 
   /** Makes the message a dead letter at once. */
@@ -161,8 +194,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Extends the lease to `leaseMs` from now. Returns its new end. With `late`, it can also resume a lease that has
-   * expired.
+   * Extends the lease to `leaseMs` from now. Returns its new end. With `late`, it can also resume a
+   * lease that has expired.
    */
   async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
@@ -172,21 +205,27 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
       leaseMs,
       ...(options?.late && { late: true }),
     });
-    if (leaseUntil !== undefined) this.#leaseUntil = new Date(leaseUntil);
+    if (leaseUntil !== undefined) {
+      this.#leaseUntil = new Date(leaseUntil);
+    }
     return this.leaseUntil;
   }
 
   /**
-   * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only the newest value is
-   * sent, in the background. The value is kept only while the lease lasts.
+   * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only
+   * the newest value is sent, in the background. The value is kept only while the lease lasts.
    * It never throws: a value that is too large or has no JSON form is dropped with a warning.
    */
   progress(value: unknown): void {
-    if (!this.settled) this.#progress?.report(this.lease, value);
+    if (!this.settled) {
+      this.#progress?.report(this.lease, value);
+    }
   }
 
   async #ackWithResult(options: AckOptions): Promise<void> {
-    if (this.address !== undefined) throw wrongField('/result', 'is for queues only');
+    if (this.address !== undefined) {
+      throw wrongField('/result', 'is for queues only');
+    }
     await this.#end(
       { kind: 'ackWithResult', lease: this.lease, message: this, ...encodeResult(options) },
       options.late,
@@ -202,6 +241,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
 /** Returns `value` if it is an integer in range. @throws ChasquiError `invalid_request` */
 export function checked(name: string, value: number, min: number, max: number): number {
-  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  if (Number.isInteger(value) && value >= min && value <= max) {
+    return value;
+  }
   throw wrongField(`/${name}`, `is not an integer from ${min} to ${max}`);
 }

@@ -24,7 +24,8 @@ test('a job runs once although the token of its worker is replaced and revoked',
 
     ({ token } = await tokenFor(client, 'new'));
     await client.tokens.remove(old.id);
-    // The new token does not cover this queue, so its message returns as soon as the node acts on the revocation.
+    // The new token does not cover this queue, so its message returns as soon as the node acts on
+    // the revocation.
     const [returned] = await client.queue('witness').receiveBatch({ waitMs: 30_000 });
     assert.is(returned?.attempt, 1);
     const again = await jobs.receiveBatch({ waitMs: 1_000 });

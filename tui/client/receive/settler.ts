@@ -17,12 +17,22 @@ export type Settlement = { readonly late?: true } & (
   | {
       readonly kind: 'ack';
       readonly lease: string;
-      /** The message, to look up the outcome after a lost response and to recognise its next delivery. */
+      /**
+       * The message, to look up the outcome after a lost response and to recognise its next
+       * delivery.
+       */
       readonly message: DeliveredMessage;
-      /** Called when the ack leaves this process. Such an ack does not wait for the answers to earlier ones. */
+      /**
+       * Called when the ack leaves this process. Such an ack does not wait for the answers to
+       * earlier ones.
+       */
       readonly onSent?: () => void;
     }
-  | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly message: DeliveredMessage } & EncodedResult)
+  | ({
+      readonly kind: 'ackWithResult';
+      readonly lease: string;
+      readonly message: DeliveredMessage;
+    } & EncodedResult)
   | { readonly kind: 'release'; readonly lease: string }
   | {
       readonly kind: 'nack';
@@ -46,7 +56,10 @@ interface Pending {
   failures: number;
   /** The refusal of an ack that is now tried as a late one. */
   stale?: ChasquiError;
-  /** The lease of a later delivery of the acked message. It is used if the ack's own lease has ended. */
+  /**
+   * The lease of a later delivery of the acked message. It is used if the ack's own lease has
+   * ended.
+   */
   nextLease?: string | undefined;
 }
 
@@ -55,8 +68,8 @@ export interface SettlerOptions {
   readonly timeoutMs: number;
   readonly backoff: Backoff;
   /**
-   * The length of a worker's leases. Its settlements are retried for at least that long, and an ack whose lease has
-   * ended is tried once more as a late ack.
+   * The length of a worker's leases. Its settlements are retried for at least that long, and an ack
+   * whose lease has ended is tried once more as a late ack.
    */
   readonly workerLeaseMs?: number;
 }
@@ -65,7 +78,13 @@ export interface SettlerOptions {
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as const;
 
 /** The errors with which a node refuses a whole batch of settlements because of one of them. */
-const refusalsOfOne = ['invalid_request', 'upgrade_needed', 'payload_too_large', 'batch_too_large', 'body_too_large'];
+const refusalsOfOne = [
+  'invalid_request',
+  'upgrade_needed',
+  'payload_too_large',
+  'batch_too_large',
+  'body_too_large',
+];
 
 /** The most requests in flight. */
 const openMax = 16;
@@ -74,8 +93,8 @@ const openMax = 16;
 const resultsLengthMax = 1024 * 1024;
 
 /**
- * Batches the settlements of one queue or subscription. A lease whose partition is unavailable is retried later and
- * does not block the others.
+ * Batches the settlements of one queue or subscription. A lease whose partition is unavailable is
+ * retried later and does not block the others.
  */
 export class Settler {
   readonly progress: ProgressReporter;
@@ -83,7 +102,10 @@ export class Settler {
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
   readonly #batcher: Batcher<Pending>;
-  /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
+  /**
+   * Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost
+   * response.
+   */
   readonly #pausing = new Set<Promise<void>>();
   /** A worker's acks that have no outcome yet, by the id of their message. */
   readonly #acks = new BusyMap<string, Pending>();
@@ -101,44 +123,62 @@ export class Settler {
 
   /**
    * Adds an ack or another action on a lease to the next batch. Resolves with the node's result.
-   * @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown` when an answer was
-   * lost.
+   * @throws (rejects with) ChasquiError `stale_lease` when the lease has ended, `outcome_unknown`
+   * when an answer was lost.
    */
   settle(settlement: Settlement): Promise<Settled> {
     const since = performance.now();
     return new Promise((resolve, reject) => {
       const pending = { settlement, since, resolve, reject, repeated: false, failures: 0 };
-      if ('message' in settlement && this.#options.workerLeaseMs) this.#acks.set(settlement.message.id, pending);
+      if ('message' in settlement && this.#options.workerLeaseMs) {
+        this.#acks.set(settlement.message.id, pending);
+      }
       this.#batcher.add(pending);
     });
   }
 
   /**
-   * Gives the lease of a new delivery to the open ack of the same message, so that a job that is done does not run
-   * again. Returns false if there is no such ack.
+   * Gives the lease of a new delivery to the open ack of the same message, so that a job that is
+   * done does not run again. Returns false if there is no such ack.
    */
   adopt(again: DeliveredMessage): boolean {
     const pending = this.#acks.get(again.id);
     const message = pending && messageOf(pending);
-    if (message === undefined || !continuesAs(message, again)) return false;
+    if (message === undefined || !continuesAs(message, again)) {
+      return false;
+    }
     pending!.nextLease = again.lease;
     return true;
   }
 
-  /** Forgets an ack that is not tried again, and gives back a lease that it has adopted but not used. */
+  /**
+   * Forgets an ack that is not tried again, and gives back a lease that it has adopted but not
+   * used.
+   */
   #forget(pending: Pending): void {
     const id = messageOf(pending)?.id;
-    if (id !== undefined && this.#acks.get(id) === pending) this.#acks.delete(id);
-    if (pending.nextLease !== undefined) this.settle({ kind: 'release', lease: pending.nextLease }).catch(() => {});
+    if (id !== undefined && this.#acks.get(id) === pending) {
+      this.#acks.delete(id);
+    }
+    if (pending.nextLease !== undefined) {
+      this.settle({ kind: 'release', lease: pending.nextLease }).catch(() => {});
+    }
   }
 
-  /** Gives the open settlements at most `ms` from now, and each later one `ms` too, so that a worker can stop. */
+  /**
+   * Gives the open settlements at most `ms` from now, and each later one `ms` too, so that a worker
+   * can stop.
+   */
   hurry(ms = this.#options.timeoutMs): void {
     this.#hurry?.cancel();
     const cancel = after(ms, () => {
       const open = this.#aborter;
       this.#aborter = new Aborter();
-      open.abort(new ChasquiError('outcome_unknown', { detail: 'The worker stopped before a node answered.' }));
+      open.abort(
+        new ChasquiError('outcome_unknown', {
+          detail: 'The worker stopped before a node answered.',
+        }),
+      );
     });
     this.#hurry = { since: performance.now(), ms, cancel };
   }
@@ -155,30 +195,45 @@ export class Settler {
 
   /** The options of a call that is no release. */
   get #call() {
-    return { signal: this.#aborter.signal, timeoutMs: Math.min(this.#options.timeoutMs, this.#hurry?.ms ?? Infinity) };
+    return {
+      signal: this.#aborter.signal,
+      timeoutMs: Math.min(this.#options.timeoutMs, this.#hurry?.ms ?? Infinity),
+    };
   }
 
   async #deliver(batch: readonly Pending[]): Promise<void> {
-    const sorted = batch.toSorted((a, b) => kinds.indexOf(a.settlement.kind) - kinds.indexOf(b.settlement.kind));
+    const sorted = batch.toSorted(
+      (a, b) => kinds.indexOf(a.settlement.kind) - kinds.indexOf(b.settlement.kind),
+    );
     try {
       const onlyReleases = batch.every(({ settlement }) => settlement.kind === 'release');
       const onSent = () => {
-        for (const pending of batch) onSentOf(pending)?.();
+        for (const pending of batch) {
+          onSentOf(pending)?.();
+        }
       };
       const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { ...this.#call, onSent };
-      const { results, repeated } = await this.#messages.settle(this.#group, requestOf(batch), options);
+      const { results, repeated } = await this.#messages.settle(
+        this.#group,
+        requestOf(batch),
+        options,
+      );
       for (const [at, pending] of sorted.entries()) {
         pending.repeated ||= repeated;
         this.#decide(pending, results[at]);
       }
     } catch (error) {
-      if (this.#withoutTemporary(batch, error)) return;
+      if (this.#withoutTemporary(batch, error)) {
+        return;
+      }
       if (batch.length > 1 && error instanceof ChasquiError && refusalsOfOne.includes(error.code)) {
         // Halving finds the settlement at fault, and lets the others through.
         await this.#deliver(batch.slice(0, batch.length >> 1));
         return this.#deliver(batch.slice(batch.length >> 1));
       }
-      for (const pending of batch) this.#failed(pending, error);
+      for (const pending of batch) {
+        this.#failed(pending, error);
+      }
     }
   }
 
@@ -186,20 +241,28 @@ export class Settler {
   #failed(pending: Pending, error: unknown): void {
     if (error instanceof ChasquiError && this.#options.workerLeaseMs !== undefined) {
       pending.repeated ||= error.code === 'outcome_unknown';
-      if (this.#again(pending, error)) return;
+      if (this.#again(pending, error)) {
+        return;
+      }
     }
     // A node that takes no late acks refuses the whole request.
     this.#refuse(pending, pending.stale ?? error);
   }
 
   /**
-   * Turns a batch of `temporary` nacks into releases if an older node refused that field. Neither counts a delivery attempt.
-   * Returns whether the batch is retried.
+   * Turns a batch of `temporary` nacks into releases if an older node refused that field. Neither
+   * counts a delivery attempt. Returns whether the batch is retried.
    */
   #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
-    const areTemporary = batch.every(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
-    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || !areTemporary) return false;
-    for (const pending of batch) pending.settlement = { kind: 'release', lease: pending.settlement.lease };
+    const areTemporary = batch.every(
+      ({ settlement }) => settlement.kind === 'nack' && settlement.temporary,
+    );
+    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || !areTemporary) {
+      return false;
+    }
+    for (const pending of batch) {
+      pending.settlement = { kind: 'release', lease: pending.settlement.lease };
+    }
     this.#batcher.putBack(batch);
     return true;
   }
@@ -212,38 +275,66 @@ export class Settler {
     }
     const error =
       result === undefined
-        ? new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per lease.' })
+        ? new ChasquiError('outcome_unknown', {
+            detail: 'The answer does not have one result per lease.',
+          })
         : errorOfItem(result.error);
     pending.repeated ||= mayHaveHappened(error);
-    if (!this.#again(pending, error) && !this.#ackAnew(pending, error)) this.#refuse(pending, error);
+    if (!this.#again(pending, error) && !this.#ackAnew(pending, error)) {
+      this.#refuse(pending, error);
+    }
   }
 
-  /** Repeats a worker's ack whose lease has ended: with an adopted lease, or else as a late ack. Returns whether it does. */
+  /**
+   * Repeats a worker's ack whose lease has ended: with an adopted lease, or else as a late ack.
+   * Returns whether it does.
+   */
   #ackAnew(pending: Pending, error: ChasquiError): boolean {
     const { settlement, nextLease } = pending;
-    if (!this.#options.workerLeaseMs || error.code !== 'stale_lease' || !('message' in settlement)) return false;
-    if (settlement.late && nextLease === undefined) return false;
+    if (
+      !this.#options.workerLeaseMs ||
+      error.code !== 'stale_lease' ||
+      !('message' in settlement)
+    ) {
+      return false;
+    }
+    if (settlement.late && nextLease === undefined) {
+      return false;
+    }
     pending.stale = error;
     pending.nextLease = undefined;
-    pending.settlement = nextLease === undefined ? { ...settlement, late: true } : { ...settlement, lease: nextLease };
+    pending.settlement =
+      nextLease === undefined ? { ...settlement, late: true } : { ...settlement, lease: nextLease };
     this.#batcher.add(pending);
     return true;
   }
 
   #refuse(pending: Pending, error: unknown): void {
     this.#forget(pending);
-    if (!pending.repeated) pending.reject(error);
-    else if (error instanceof ChasquiError && error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
-    else pending.reject(unknownOutcome(error));
+    if (!pending.repeated) {
+      pending.reject(error);
+    } else if (error instanceof ChasquiError && error.code === 'stale_lease') {
+      this.#track(this.#lookUp(pending, error));
+    } else {
+      pending.reject(unknownOutcome(error));
+    }
   }
 
-  /** Handles a stale lease after a lost response: the message's status shows whether our ack succeeded. */
+  /**
+   * Handles a stale lease after a lost response: the message's status shows whether our ack
+   * succeeded.
+   */
   async #lookUp(pending: Pending, error: ChasquiError): Promise<void> {
     const { resolve, reject } = pending;
     const id = messageOf(pending)?.id;
-    const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
-    if (isAcked) resolve({ outcome: 'acked' });
-    else reject(unknownOutcome(error));
+    const isAcked =
+      id !== undefined &&
+      (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
+    if (isAcked) {
+      resolve({ outcome: 'acked' });
+    } else {
+      reject(unknownOutcome(error));
+    }
   }
 
   #track(work: Promise<void>): void {
@@ -253,35 +344,57 @@ export class Settler {
     this.#pausing.add(tracked);
   }
 
-  /** Schedules a retry of a failed ack or other settlement. Returns false if none can help, or its time is up. */
+  /**
+   * Schedules a retry of a failed ack or other settlement. Returns false if none can help, or its
+   * time is up.
+   */
   #again(pending: Pending, error: ChasquiError): boolean {
-    if (!mayHaveHappened(error) && !isTemporaryRefusal(error)) return false;
-    const delayMs = Math.max(error.retryAfterMs ?? 0, backoffMs(this.#options.backoff, ++pending.failures));
-    if (performance.now() + delayMs > this.#deadlineOf(pending)) return false;
+    if (!mayHaveHappened(error) && !isTemporaryRefusal(error)) {
+      return false;
+    }
+    const delayMs = Math.max(
+      error.retryAfterMs ?? 0,
+      backoffMs(this.#options.backoff, ++pending.failures),
+    );
+    if (performance.now() + delayMs > this.#deadlineOf(pending)) {
+      return false;
+    }
     const retry = () => this.#batcher.add(pending);
-    this.#track(sleep(delayMs, this.#aborter.signal).then(retry, () => this.#failed(pending, error)));
+    this.#track(
+      sleep(delayMs, this.#aborter.signal).then(retry, () => this.#failed(pending, error)),
+    );
     return true;
   }
 
   #deadlineOf({ settlement, since }: Pending): number {
     const { timeoutMs, workerLeaseMs = 0 } = this.#options;
-    const own = since + (settlement.kind === 'release' ? releaseTimeoutMs : Math.max(timeoutMs, workerLeaseMs));
+    const own =
+      since +
+      (settlement.kind === 'release' ? releaseTimeoutMs : Math.max(timeoutMs, workerLeaseMs));
     return this.#hurry ? Math.min(own, Math.max(since, this.#hurry.since) + this.#hurry.ms) : own;
   }
 }
 
-const messageOf = ({ settlement }: Pending) => ('message' in settlement ? settlement.message : undefined);
-const onSentOf = ({ settlement }: Pending) => (settlement.kind === 'ack' ? settlement.onSent : undefined);
+const messageOf = ({ settlement }: Pending) =>
+  'message' in settlement ? settlement.message : undefined;
+const onSentOf = ({ settlement }: Pending) =>
+  settlement.kind === 'ack' ? settlement.onSent : undefined;
 
 function batchSize(waiting: readonly Pending[], open: number): number {
-  if (open >= openMax || (open > 0 && !waiting.some(onSentOf))) return 0;
+  if (open >= openMax || (open > 0 && !waiting.some(onSentOf))) {
+    return 0;
+  }
   const most = Math.min(waiting.length, limits.settleMax);
   let size = 0;
   for (let length = 0; size < most && length < resultsLengthMax; size++) {
     const { settlement } = waiting[size]!;
     // `late` applies to a whole request.
-    if (settlement.late !== waiting[0]!.settlement.late) break;
-    if (settlement.kind === 'ackWithResult') length += settlement.resultBase64.length;
+    if (settlement.late !== waiting[0]!.settlement.late) {
+      break;
+    }
+    if (settlement.kind === 'ackWithResult') {
+      length += settlement.resultBase64.length;
+    }
   }
   return size;
 }
@@ -291,18 +404,25 @@ function requestOf(batch: readonly Pending[]): SettleRequest {
   for (const { settlement } of batch) {
     const { kind } = settlement;
     request[kind] ??= [];
-    request[kind].push(kind === 'ack' || kind === 'release' ? settlement.lease : fieldsOf(settlement));
+    request[kind].push(
+      kind === 'ack' || kind === 'release' ? settlement.lease : fieldsOf(settlement),
+    );
   }
   return { ...request, ...(batch[0]?.settlement.late && { late: true }) };
 }
 
-const fieldsOf = ({ kind: _kind, message: _message, late: _late, ...fields }: Settlement & { message?: unknown }) =>
-  fields;
+const fieldsOf = ({
+  kind: _kind,
+  message: _message,
+  late: _late,
+  ...fields
+}: Settlement & { message?: unknown }) => fields;
 
 /** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */
 function unknownOutcome(cause: unknown): ChasquiError {
-  if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown')
+  if (!(cause instanceof ChasquiError) || cause.code === 'outcome_unknown') {
     return new ChasquiError('outcome_unknown', { cause, detail: (cause as Error).message });
+  }
   const detail =
     cause.code === 'stale_lease'
       ? 'An answer was lost and the lease has ended since: most likely this call settled it.'
@@ -310,7 +430,9 @@ function unknownOutcome(cause: unknown): ChasquiError {
   return new ChasquiError('outcome_unknown', { detail, cause });
 }
 
-/** Keeps one batcher of acks and other settlements per queue or subscription, created on first use. */
+/**
+ * Keeps one batcher of acks and other settlements per queue or subscription, created on first use.
+ */
 export class Settlers {
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
@@ -332,7 +454,10 @@ export class Settlers {
 
   /** Creates a settler for one worker, which must wait for it by itself. */
   ofWorker(group: string, workerLeaseMs: number): Settler {
-    return new Settler(group, GroupMessages.ofWorker(this.#messages), { ...this.#options, workerLeaseMs });
+    return new Settler(group, GroupMessages.ofWorker(this.#messages), {
+      ...this.#options,
+      workerLeaseMs,
+    });
   }
 
   /** Resolves when no settlement is pending. */

@@ -22,7 +22,9 @@ for (const transport of ['rest', 'auto'] as const) {
           });
           const busy = gate();
           const goal = done + 300 + round * 7;
-          for (const { name } of queues) void client.queue(name).work(() => ++done === goal && busy.open());
+          for (const { name } of queues) {
+            void client.queue(name).work(() => ++done === goal && busy.open());
+          }
           await busy.opened;
           await client.close();
           assert.equal(await totals(queues), { leased: 0, dead: 0, acked: done });

@@ -11,17 +11,24 @@ test('an aborted batch and a closed loop give back the messages that were on the
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       const queues = await filledQueues(admin, 1, 2);
-      const client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
+      const client = await connect({
+        nodes: proxy.address,
+        learnNodes: false,
+        refreshToken: adminToken,
+      });
       const jobs = client.queue('jobs-0');
       await jobs.info();
       proxy.delayMs = 100;
       const stop = new AbortController();
-      const untilLeased = () => waitUntil('it is leased', async () => (await totals(queues)).leased === 1);
+      const untilLeased = () =>
+        waitUntil('it is leased', async () => (await totals(queues)).leased === 1);
       const batch = jobs.receiveBatch({ signal: stop.signal });
       await untilLeased();
       stop.abort('enough');
       // On a busy machine the answer may have come before the abort.
-      await batch.then(([message]) => message!.release()).catch((reason) => assert.is(reason, 'enough'));
+      await batch
+        .then(([message]) => message!.release())
+        .catch((reason) => assert.is(reason, 'enough'));
       assert.is((await totals(queues)).leased, 0);
       const next = jobs.receive().next();
       await untilLeased();
@@ -38,11 +45,20 @@ test('only the caller of a poll can end it', () =>
     const bob = await tokenOf('bob');
     const headersOf = (token: string) => ({ authorization: `Bearer ${token}` });
     const headers = { ...headersOf(ann), 'content-type': 'application/json', [pollHeader]: 'p1' };
-    const poll = fetch(url + queuePaths.receive('jobs'), { method: 'POST', headers, body: '{"waitMs":60000}' });
+    const poll = fetch(url + queuePaths.receive('jobs'), {
+      method: 'POST',
+      headers,
+      body: '{"waitMs":60000}',
+    });
     await waitUntil('it waits', async () => (await admin.queue('jobs').consumers()).length === 1);
     const end = async (token: string, id: string) =>
-      (await fetch(url + pollPaths.one(id), { method: 'DELETE', headers: headersOf(token) })).json();
-    assert.equal([await end(bob, 'p1'), await end(ann, 'p2')], [{ ended: false }, { ended: false }]);
+      (
+        await fetch(url + pollPaths.one(id), { method: 'DELETE', headers: headersOf(token) })
+      ).json();
+    assert.equal(
+      [await end(bob, 'p1'), await end(ann, 'p2')],
+      [{ ended: false }, { ended: false }],
+    );
     assert.equal(await end(ann, 'p1'), { ended: true });
     assert.equal(await (await poll).json(), { messages: [] });
     assert.equal(await end(ann, 'p1'), { ended: false });
@@ -52,7 +68,11 @@ test('a stop gives up a poll that the node neither ends nor answers', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });
-      await using client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
+      await using client = await connect({
+        nodes: proxy.address,
+        learnNodes: false,
+        refreshToken: adminToken,
+      });
       const stop = new AbortController();
       const batch = client.queue('jobs').receiveBatch({ waitMs: 60_000, signal: stop.signal });
       await waitUntil('it waits', async () => (await admin.queue('jobs').consumers()).length === 1);

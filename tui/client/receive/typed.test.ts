@@ -3,7 +3,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { type Chasqui, connect, type Handler, type QueueClient, type ReceivedMessage, Reject } from '../client.ts';
+import {
+  type Chasqui,
+  connect,
+  type Handler,
+  type QueueClient,
+  type ReceivedMessage,
+  Reject,
+} from '../client.ts';
 import { rejection } from '../test/rejection.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
@@ -17,7 +24,10 @@ const schemas = {
   Valibot: v.object({ id: v.number(), items: v.array(v.object({ count: v.number() })) }),
   ArkType: type({ id: 'number', items: type({ count: 'number' }).array() }),
 };
-const Dated = z.object({ at: z.iso.datetime().transform((text) => new Date(text)), tries: z.number().default(1) });
+const Dated = z.object({
+  at: z.iso.datetime().transform((text) => new Date(text)),
+  tries: z.number().default(1),
+});
 
 const good: Order = { id: 1, items: [{ count: 2 }] };
 const bad = { id: 2, items: [{ count: 1 }, { count: 'many' }] };
@@ -36,17 +46,27 @@ test('each library refuses a wrong send with its path, and makes a wrong message
     for (const [library, schema] of Object.entries(schemas)) {
       const orders = chasqui.queue<Order>('q', { schema });
       const { code, issues } = await rejection(orders.send({ payload: bad as never }));
-      assert.equal([code, issues.map(({ path }) => path)], ['invalid_request', ['/payload/items/1/count']], library);
+      assert.equal(
+        [code, issues.map(({ path }) => path)],
+        ['invalid_request', ['/payload/items/1/count']],
+        library,
+      );
       await chasqui.queue('q').send({ payload: bad });
       await orders.send({ payload: good });
       const done = new AbortController();
       const seen: unknown[] = [];
       const onError = (error: unknown) => seen.push(error instanceof Reject);
-      await orders.work((message) => seen.push(message.json()) && done.abort(), { signal: done.signal, onError });
+      await orders.work((message) => seen.push(message.json()) && done.abort(), {
+        signal: done.signal,
+        onError,
+      });
       assert.equal(seen, [true, good], library);
       const errors = await deadErrors(chasqui);
       assert.is(errors.length, 1);
-      assert.match(errors[0]!, /^The payload does not fit the schema: payload\/items\/1\/count: .*number/);
+      assert.match(
+        errors[0]!,
+        /^The payload does not fit the schema: payload\/items\/1\/count: .*number/,
+      );
       await orders.purge({ scope: 'dead' });
     }
   }));
@@ -70,17 +90,30 @@ test("loops and batches get the schema's output, and never a message that is not
       assert.is(message.json().at.getTime(), 0);
       break;
     }
-    assert.equal(await deadErrors(chasqui), Array(2).fill('The payload does not fit the schema: it is not JSON.'));
+    assert.equal(
+      await deadErrors(chasqui),
+      Array(2).fill('The payload does not fit the schema: it is not JSON.'),
+    );
   }));
 
 test('a payload is checked as its consumer will read it', () =>
   withQueue(async (chasqui) => {
     const dates = chasqui.queue('q', { schema: z.object({ 'a/b': z.date() }) });
-    assert.is((await rejection(dates.send({ payload: { 'a/b': new Date() } }))).issues[0]!.path, '/payload/a~1b');
+    assert.is(
+      (await rejection(dates.send({ payload: { 'a/b': new Date() } }))).issues[0]!.path,
+      '/payload/a~1b',
+    );
     const anything = chasqui.queue('q', { schema: z.any() });
-    for (const message of [{ payload: new Uint8Array(1) }, { payload: 'a', contentType: 'text/plain' }])
+    for (const message of [
+      { payload: new Uint8Array(1) },
+      { payload: 'a', contentType: 'text/plain' },
+    ]) {
       assert.match((await rejection(anything.send(message))).message, 'is not a JSON value');
-    assert.match((await rejection(anything.send(undefined as never))).message, 'payload is missing');
+    }
+    assert.match(
+      (await rejection(anything.send(undefined as never))).message,
+      'payload is missing',
+    );
   }));
 
 test('with an asynchronous schema a list keeps its order, and only its wrong messages are refused', () =>
@@ -88,8 +121,12 @@ test('with an asynchronous schema a list keeps its order, and only its wrong mes
     const first = Promise.withResolvers<void>();
     // The check of the first message ends last.
     const isPositive = async (n: number) => {
-      if (n === 1) await first.promise;
-      if (n === 3) setImmediate(first.resolve);
+      if (n === 1) {
+        await first.promise;
+      }
+      if (n === 3) {
+        setImmediate(first.resolve);
+      }
       return n > 0;
     };
     const queue = chasqui.queue('q', { schema: v.pipeAsync(v.number(), v.checkAsync(isPositive)) });
@@ -112,7 +149,11 @@ test('a message is retried, and is no dead letter, when the schema itself throws
       v.checkAsync(() => Promise.reject(new Error('database down'))),
     );
     const done = new AbortController();
-    const options = { signal: done.signal, onError: () => done.abort(), backoff: { baseMs: 600_000, maxMs: 600_000 } };
+    const options = {
+      signal: done.signal,
+      onError: () => done.abort(),
+      backoff: { baseMs: 600_000, maxMs: 600_000 },
+    };
     await chasqui.queue('q', { schema }).work(() => {}, options);
     const { counts } = await chasqui.queue('q').info();
     assert.equal([counts.scheduled, counts.dead, counts.acked], [1, 0, 0]);
@@ -124,7 +165,10 @@ test('a schema checks what a topic publishes and what a subscription receives', 
     const subscription = chasqui.subscription('s', { schema: schemas.Zod });
     await subscription.put({ filter: 't/#' });
     const topic = chasqui.topic('t', { schema: schemas.Zod });
-    assert.is((await rejection(topic.publish('a', { payload: bad as never }))).code, 'invalid_request');
+    assert.is(
+      (await rejection(topic.publish('a', { payload: bad as never }))).code,
+      'invalid_request',
+    );
     await chasqui.topic('t').publish('a', { payload: bad });
     await topic.publish('a', { payload: good });
     assert.equal(
@@ -136,9 +180,13 @@ test('a schema checks what a topic publishes and what a subscription receives', 
 
 test('a schema in the wrong place, or of another kind, is refused at once', async () => {
   await using chasqui = await connect({ nodes: 'http://a.invalid' });
-  for (const schema of Object.values(schemas))
+  for (const schema of Object.values(schemas)) {
     assert.throws(() => chasqui.queue('q', schema as never), /write \{ schema \}/);
-  assert.throws(() => chasqui.queue('q', { schema: { type: 'object' } as never }), /not a Standard Schema/);
+  }
+  assert.throws(
+    () => chasqui.queue('q', { schema: { type: 'object' } as never }),
+    /not a Standard Schema/,
+  );
 });
 
 test('the functions that return handles work as callbacks of map', async () => {
@@ -147,11 +195,13 @@ test('the functions that return handles work as callbacks of map', async () => {
     ['a', 'b'].map(chasqui.queue, chasqui),
     ['a', 'b'].map(chasqui.topic, chasqui),
     ['a', 'b'].map(chasqui.subscription, chasqui),
-  ])
+  ]) {
     assert.is(handles[1]!.name, 'b');
+  }
 });
 
-// The functions below are never called. The build fails if a line after `@ts-expect-error` compiles.
+// The functions below are never called. The build fails if a line after `@ts-expect-error`
+// compiles.
 
 export async function typedHandles(chasqui: Chasqui): Promise<QueueClient> {
   const orders = chasqui.queue<Order>('q');
@@ -169,12 +219,20 @@ export async function typedHandles(chasqui: Chasqui): Promise<QueueClient> {
   await orders.work((() => {}) as Handler<string>);
   await orders.work((() => {}) as Handler);
   // @ts-expect-error
-  for await (const message of orders.receive()) message.json().missing;
-  for await (const message of orders.feed()) message.json().id satisfies number;
-  for (const message of await chasqui.subscription<Order>('s').receiveBatch()) message.json().id satisfies number;
+  for await (const message of orders.receive()) {
+    message.json().missing;
+  }
+  for await (const message of orders.feed()) {
+    message.json().id satisfies number;
+  }
+  for (const message of await chasqui.subscription<Order>('s').receiveBatch()) {
+    message.json().id satisfies number;
+  }
   // @ts-expect-error
   await chasqui.topic<Order>('t').publish('a', { payload: bad });
-  for await (const message of chasqui.topic<Order>('t').read()) message.json().id satisfies number;
+  for await (const message of chasqui.topic<Order>('t').read()) {
+    message.json().id satisfies number;
+  }
   return orders;
 }
 
@@ -185,8 +243,12 @@ export async function inferredTypes(chasqui: Chasqui): Promise<void> {
   await chasqui.queue('q', { schema: schemas.Valibot }).send({ payload: bad });
   // @ts-expect-error
   await chasqui.queue('q', { schema: schemas.ArkType }).send({ payload: bad });
-  await chasqui.queue('q', { schema: schemas.Valibot }).work((message) => message.json().id satisfies number);
-  await chasqui.queue('q', { schema: schemas.ArkType }).work((message) => message.json().id satisfies number);
+  await chasqui
+    .queue('q', { schema: schemas.Valibot })
+    .work((message) => message.json().id satisfies number);
+  await chasqui
+    .queue('q', { schema: schemas.ArkType })
+    .work((message) => message.json().id satisfies number);
   // @ts-expect-error
   await chasqui.queue('q', { schema: Dated }).send({ payload: { at: new Date() } });
   await chasqui.queue('q', { schema: Dated }).work((message) => message.json().at satisfies Date);

@@ -12,7 +12,11 @@ test('a full batch starts at once, and the rest waits `waitMs` from its first me
   withWorker(async ({ queue, jobs, options, pass }) => {
     queue.push(1, 2, 3, 4);
     const batches: unknown[] = [];
-    void jobs.workBatch((messages) => batches.push(payloadsOf(messages)), { ...options, size: 3, waitMs: 100 });
+    void jobs.workBatch((messages) => batches.push(payloadsOf(messages)), {
+      ...options,
+      size: 3,
+      waitMs: 100,
+    });
     await waitUntil('it asks for more', () => queue.received.length === 3);
     await pass(95);
     queue.push(5);
@@ -36,7 +40,9 @@ test('single messages of a batch fail or are settled by the handler, and its end
         fail(first!, new Reject('no use'));
         fail(second!, 'later');
         await third!.ack();
-        if (first!.json() === 5) fail({} as never, 'a stranger');
+        if (first!.json() === 5) {
+          fail({} as never, 'a stranger');
+        }
       },
       { ...options, size: 4 },
     );
@@ -84,7 +90,11 @@ test('a message that crashes its consumers gets a batch of its own', () =>
     queue.push(1, 2, 3);
     queue.alone.add(1);
     const batches: unknown[][] = [];
-    void jobs.workBatch((messages) => batches.push(payloadsOf(messages)), { ...options, size: 2, waitMs: 100 });
+    void jobs.workBatch((messages) => batches.push(payloadsOf(messages)), {
+      ...options,
+      size: 2,
+      waitMs: 100,
+    });
     await waitUntil('all are acked', () => queue.leases('ack').length === 3);
     assert.equal(batches, [[1], [2, 3]]);
   }));

@@ -25,7 +25,8 @@ async function printed(method: 'warn' | 'error', action: () => Promise<void>): P
 
 test('the first line of a failure has its type, code, message and causes', () => {
   class Declined extends Error {}
-  const refused = (port: number) => Object.assign(new Error(`connect ECONNREFUSED :${port}`), { code: 'ECONNREFUSED' });
+  const refused = (port: number) =>
+    Object.assign(new Error(`connect ECONNREFUSED :${port}`), { code: 'ECONNREFUSED' });
   const circular = new Error('round');
   circular.cause = circular;
   const cases: [unknown, string][] = [
@@ -43,11 +44,15 @@ test('the first line of a failure has its type, code, message and causes', () =>
       'TypeError: fetch failed; caused by AggregateError; caused by connect ECONNREFUSED :1; caused by connect ECONNREFUSED :2',
     ],
   ];
-  for (const [thrown, line] of cases) assert.is(failureText(thrown).split('\n')[0], line);
+  for (const [thrown, line] of cases) {
+    assert.is(failureText(thrown).split('\n')[0], line);
+  }
 });
 
 test('a long message leaves room for its cause and the stack', () => {
-  const text = failureText(new RangeError('😀'.repeat(5_000), { cause: new Error('я'.repeat(5_000)) }));
+  const text = failureText(
+    new RangeError('😀'.repeat(5_000), { cause: new Error('я'.repeat(5_000)) }),
+  );
   assert.ok(Buffer.byteLength(text) <= limits.reasonBytesMax);
   assert.match(text, /^RangeError: 😀+; caused by я+\n {2}at /u);
 });
@@ -60,12 +65,20 @@ test('no thrown value harms the other jobs, even if onError throws too', async (
       const jobs = client.queue<number>('jobs');
       await jobs.send([0, 1, 2, 3, 4, 5].map((payload) => ({ payload })));
       const onError = (_: unknown, message: { json(): unknown }) => {
-        if (message.json() === 0) throw new Error('no log');
+        if (message.json() === 0) {
+          throw new Error('no log');
+        }
         return Promise.reject(new Error('no log'));
       };
-      void jobs.work((job) => job.json() in thrown && Promise.reject(thrown[job.json()]), { concurrency: 6, onError });
+      void jobs.work((job) => job.json() in thrown && Promise.reject(thrown[job.json()]), {
+        concurrency: 6,
+        onError,
+      });
       const counts = async () => (await jobs.info()).counts;
-      await waitUntil('all have ended', async () => (await counts()).dead === 4 && (await counts()).acked === 2);
+      await waitUntil(
+        'all have ended',
+        async () => (await counts()).dead === 4 && (await counts()).acked === 2,
+      );
       const letters = (await jobs.browse({ state: 'dead' })).messages;
       const { reason, error } = letters.find(({ payload }) => payload === 1)!;
       assert.equal([reason, error], ['rejected', 'Hi \ufffd']);
@@ -79,13 +92,28 @@ test('a node that refuses a batch because of one settlement still gets the other
   queue.push(1, 2, 3, 4, 5);
   await withClient(
     (asked) =>
-      /refused|temporary/.test(JSON.stringify(asked.body)) ? problem('invalid_request') : queue.script(asked),
+      /refused|temporary/.test(JSON.stringify(asked.body))
+        ? problem('invalid_request')
+        : queue.script(asked),
     async ({ client }) => {
       const [a, b, c, d, e] = await client.queue('jobs').receiveBatch({ max: 5 });
-      const settling = [a!.ack(), b!.nack({ error: 'refused' }), c!.nack({ temporary: true }), d!.reject(), e!.ack()];
-      const failed = (await Promise.allSettled(settling)).map(({ status }) => status === 'rejected');
+      const settling = [
+        a!.ack(),
+        b!.nack({ error: 'refused' }),
+        c!.nack({ temporary: true }),
+        d!.reject(),
+        e!.ack(),
+      ];
+      const failed = (await Promise.allSettled(settling)).map(
+        ({ status }) => status === 'rejected',
+      );
       assert.equal(failed, [false, true, false, false, false]);
-      assert.equal(queue.settled.map(({ kind }) => kind).sort(), ['ack', 'ack', 'reject', 'release']);
+      assert.equal(queue.settled.map(({ kind }) => kind).sort(), [
+        'ack',
+        'ack',
+        'reject',
+        'release',
+      ]);
     },
   );
 });
@@ -141,7 +169,10 @@ test('an unknown option and a backoff of another form get a warning, and the wor
   const lines = await printed('warn', () =>
     withWorker(async ({ queue, jobs, options }) => {
       queue.push(1);
-      const foreign = { limiter: { max: 1 }, backoff: { type: 'exponential', delay: 1_000 } } as object;
+      const foreign = {
+        limiter: { max: 1 },
+        backoff: { type: 'exponential', delay: 1_000 },
+      } as object;
       void jobs.work(() => Promise.reject('no'), { ...options, ...foreign });
       await waitUntil('it has failed', () => queue.leases('nack').length === 1);
     }),

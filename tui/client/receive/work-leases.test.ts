@@ -17,7 +17,10 @@ const never = new Promise<never>(() => {});
 const isSettle = ({ path }: Asked) => path.endsWith('/settle');
 const codesOf = (errors: readonly unknown[]) => errors.map((error) => (error as ChasquiError).code);
 
-/** Moves the clock of `withClock` without running its timers, as a handler does that blocks the event loop. */
+/**
+ * Moves the clock of `withClock` without running its timers, as a handler does that blocks the
+ * event loop.
+ */
 function block(ms: number): void {
   const { now } = performance;
   performance.now = () => now() + ms;
@@ -29,7 +32,9 @@ function withNumberedLeases(queue: ScriptedQueue): Script {
   return async (asked) => {
     const answer = await queue.script(asked);
     const { messages = [] } = answer.body as { messages?: { lease: string }[] };
-    for (const message of messages) message.lease += `-${++deliveries}`;
+    for (const message of messages) {
+      message.lease += `-${++deliveries}`;
+    }
     return answer;
   };
 }
@@ -44,7 +49,9 @@ test('the signal fires at the end of the lease, although the extension still wai
     withClient(script, async ({ client }) => {
       const signals: AbortSignal[] = [];
       const options = { leaseMs: 1_500, onError() {} };
-      void client.queue('jobs').work((_, { signal }) => signals.push(signal) && once(signal, 'abort'), options);
+      void client
+        .queue('jobs')
+        .work((_, { signal }) => signals.push(signal) && once(signal, 'abort'), options);
       await waitUntil('it runs', () => signals[0]);
       await pass(1_495);
       assert.not(signals[0]!.aborted);
@@ -80,7 +87,9 @@ test('an ack is retried for the length of its lease, beyond the timeout of the c
       async ({ client, node }) => {
         const heard: unknown[] = [];
         const onError = (error: unknown) => heard.push(error);
-        void client.queue('jobs').work(() => {}, { leaseMs: 600_000, onError, onDone: () => heard.push('done') });
+        void client
+          .queue('jobs')
+          .work(() => {}, { leaseMs: 600_000, onError, onDone: () => heard.push('done') });
         await waitUntil('the ack is refused', () => node.asked.some(isSettle));
         await pass(3_000);
         isDown = false;
@@ -100,7 +109,11 @@ test('with the broker away, close() ends two seconds after the grace time', () =
       (asked) => (isSettle(asked) ? never : queue.script(asked)),
       async ({ client, node }) => {
         const errors: unknown[] = [];
-        const options = { leaseMs: 600_000, stopGraceMs: 500, onError: (error: unknown) => errors.push(error) };
+        const options = {
+          leaseMs: 600_000,
+          stopGraceMs: 500,
+          onError: (error: unknown) => errors.push(error),
+        };
         void client.queue('jobs').work(() => {}, options);
         await waitUntil('the ack has left', () => node.asked.some(isSettle));
         const closed = client.close();
@@ -154,7 +167,11 @@ for (const concurrency of [1, 2]) {
         heard.push('run');
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200);
       };
-      void jobs.work(handler, { concurrency, onDone: () => heard.push('done'), onError: (error) => heard.push(error) });
+      void jobs.work(handler, {
+        concurrency,
+        onDone: () => heard.push('done'),
+        onError: (error) => heard.push(error),
+      });
       await waitUntil('it has ended', () => heard.length > 1);
       assert.equal(heard, ['run', 'done']);
     }));
@@ -172,7 +189,9 @@ test('the quick jobs of a busy worker share their fetches and their acks', () =>
     let done = 0;
     const handler = ({ leaseUntil }: ReceivedMessage) => {
       fetches.set(Number(leaseUntil), (fetches.get(Number(leaseUntil)) ?? 0) + 1);
-      if (++done === 200) stop.abort();
+      if (++done === 200) {
+        stop.abort();
+      }
     };
     await jobs.work(handler, { concurrency: 20, signal: stop.signal });
     assert.equal(
@@ -188,9 +207,15 @@ test('a job that is delivered again while its ack is open is acked with the new 
   const deliver = withNumberedLeases(queue);
   const adopted = gate();
   const script: Script = async (asked) => {
-    if (queue.received.length === 2 && !isSettle(asked)) adopted.open();
-    if (asked.body?.ack?.includes('lease-1-1') && !asked.body.late) queue.push(1);
-    if (isSettle(asked)) await adopted.opened;
+    if (queue.received.length === 2 && !isSettle(asked)) {
+      adopted.open();
+    }
+    if (asked.body?.ack?.includes('lease-1-1') && !asked.body.late) {
+      queue.push(1);
+    }
+    if (isSettle(asked)) {
+      await adopted.opened;
+    }
     return deliver(asked);
   };
   return withClient(script, async ({ client }) => {
@@ -209,7 +234,9 @@ test('a node without late acks leaves the error stale_lease', () => {
     (asked) => (asked.body?.late ? problem('upgrade_needed') : queue.script(asked)),
     async ({ client }) => {
       const heard: unknown[] = [];
-      void client.queue('jobs').work(() => {}, { onError: (error) => heard.push(error), onDone: () => heard.push({}) });
+      void client
+        .queue('jobs')
+        .work(() => {}, { onError: (error) => heard.push(error), onDone: () => heard.push({}) });
       await waitUntil('it is refused', () => heard.length > 0);
       assert.equal(codesOf(heard), ['stale_lease']);
     },
@@ -221,18 +248,25 @@ test('a lease that ended while the process was blocked is resumed, and its handl
   queue.push(1);
   queue.stale.add('lease-1');
   const script: Script = (asked) => {
-    if (asked.body?.late) queue.stale.clear();
+    if (asked.body?.late) {
+      queue.stale.clear();
+    }
     return queue.script(asked);
   };
   return withClock((pass) =>
     withClient(script, async ({ client }) => {
       const end = gate();
       const signals: AbortSignal[] = [];
-      void client.queue('jobs').work((_, { signal }) => signals.push(signal) && end.opened, { leaseMs: 1_200 });
+      void client
+        .queue('jobs')
+        .work((_, { signal }) => signals.push(signal) && end.opened, { leaseMs: 1_200 });
       await waitUntil('it runs', () => signals[0]);
       block(2_000);
       await pass(400);
-      await waitUntil('it is extended', () => signals[0]!.aborted || queue.leases('extend').length === 1);
+      await waitUntil(
+        'it is extended',
+        () => signals[0]!.aborted || queue.leases('extend').length === 1,
+      );
       end.open();
       assert.not(signals[0]!.aborted);
       await waitUntil('it is acked', () => queue.leases('ack').length === 1);
@@ -244,7 +278,10 @@ test('a handler that returns because its lease is lost is not acked, and onError
   withWorker(async ({ queue, jobs, options, pass, errors }) => {
     queue.push(1);
     queue.stale.add('lease-1');
-    const worker = jobs.work((_, { signal }) => once(signal, 'abort').then(() => queue.stale.clear()), options);
+    const worker = jobs.work(
+      (_, { signal }) => once(signal, 'abort').then(() => queue.stale.clear()),
+      options,
+    );
     await waitUntil('it runs', () => worker.running === 1);
     await pass(queue.leaseMs / 3);
     await waitUntil('it is reported', () => errors.length + queue.settled.length > 0);
@@ -267,7 +304,9 @@ test('timers run between jobs that block the process, and quick jobs share one r
       const seen: unknown[] = [];
       const handler = (message: ReceivedMessage) => {
         seen.push(message.json());
-        if (message.json() !== 'slow') return;
+        if (message.json() !== 'slow') {
+          return;
+        }
         block(300);
         setImmediate(() => seen.push('next round'));
       };
@@ -288,7 +327,11 @@ test('a worker with a prefetch never asks for no message, however its clock jump
     const { now } = performance;
     let reads = 0;
     performance.now = () => now() + 60 * Math.floor(++reads / 23);
-    void jobs.work(() => new Promise(setImmediate), { ...options, prefetch: 10, leaseMs: 3_600_000 });
+    void jobs.work(() => new Promise(setImmediate), {
+      ...options,
+      prefetch: 10,
+      leaseMs: 3_600_000,
+    });
     await waitUntil('all are acked', () => queue.leases('ack').length === 200);
     assert.not(queue.received.some(({ max }) => max === 0));
   }));
@@ -299,7 +342,9 @@ test('a job that a crashed node delivers again runs once, and is acked with its 
   return withClient(withNumberedLeases(queue), async ({ client }) => {
     const end = gate();
     const started: ReceivedMessage[] = [];
-    void client.queue('jobs').work((message) => started.push(message) && end.opened, { concurrency: 2 });
+    void client
+      .queue('jobs')
+      .work((message) => started.push(message) && end.opened, { concurrency: 2 });
     await waitUntil('it runs', () => started.length === 1);
     queue.push(1);
     await waitUntil('it has come again', () => started.at(-1)!.lease === 'lease-1-2');

@@ -29,11 +29,17 @@ test('at its timeout a job is told, and fails even if it returns; only a Reject 
     const kinds: unknown[] = [];
     void jobs.work(
       async (message, { signal }) => {
-        if (message.json() === 'quick') return;
+        if (message.json() === 'quick') {
+          return;
+        }
         await once(signal, 'abort');
         kinds.push(signal.reason.kind);
-        if (message.json() === 'rejects') throw new Reject('declined');
-        if (message.json() === 'throws') throw new Error('aborted');
+        if (message.json() === 'rejects') {
+          throw new Reject('declined');
+        }
+        if (message.json() === 'throws') {
+          throw new Error('aborted');
+        }
       },
       { ...options, concurrency: 4, timeoutMs: 100 },
     );
@@ -67,7 +73,8 @@ test('a handler that hangs is abandoned, and with `concurrency` of them the work
     const hung = gate();
     const started: unknown[] = [];
     const handler = (message: { json(): unknown }) =>
-      started.push(message.json()) === 1 && hung.opened.then(() => Promise.reject(new Error('late')));
+      started.push(message.json()) === 1 &&
+      hung.opened.then(() => Promise.reject(new Error('late')));
     void jobs.work(handler, { ...options, timeoutMs: 100 });
     await waitUntil('it runs', () => started.length === 1);
     await pass(100 + abandonMs - 5);
@@ -91,9 +98,15 @@ test('a stop lets jobs end as usual for the grace time, and then gives the other
       async (message, { signal }) => {
         signals.push(signal);
         await stopped.opened;
-        if (message.json() === 'fails') throw new Error('bad luck');
-        if (message.json() === 'loops') await once(signal, 'abort');
-        if (message.json() === 'hangs') await never;
+        if (message.json() === 'fails') {
+          throw new Error('bad luck');
+        }
+        if (message.json() === 'loops') {
+          await once(signal, 'abort');
+        }
+        if (message.json() === 'hangs') {
+          await never;
+        }
       },
       { ...options, concurrency: 4, stopGraceMs: 100 },
     );
@@ -163,10 +176,14 @@ test('deleting a message cancels its job, also for a worker that may only consum
 
 test('a handler that the client waits for at its close still gets the reply to a request', () =>
   withNodeAndClient(async (admin, { url, adminToken }) => {
-    for (const name of ['jobs', 'double']) await admin.queues.create({ name });
+    for (const name of ['jobs', 'double']) {
+      await admin.queues.create({ name });
+    }
     await admin.queue('jobs').send({ payload: 21 });
     const client = await connect({ nodes: url, refreshToken: adminToken });
-    void client.queue('jobs').work((job) => client.queue('double').request({ payload: job.json() }), { results: true });
+    void client
+      .queue('jobs')
+      .work((job) => client.queue('double').request({ payload: job.json() }), { results: true });
     const [request] = await admin.queue('double').receiveBatch({ waitMs: 60_000 });
     const closed = client.close();
     await request!.ack({ result: 42 });
@@ -186,7 +203,10 @@ test('`retryForMs` covers the start of the work', async () => {
         const work = client
           .queue('jobs')
           .work(() => stop.abort(), { retryForMs: Number.POSITIVE_INFINITY, signal: stop.signal });
-        await Promise.race([work, waitUntil('it asks again', async () => requests > 1 || (await pass(100)))]);
+        await Promise.race([
+          work,
+          waitUntil('it asks again', async () => requests > 1 || (await pass(100))),
+        ]);
         await work;
         assert.equal(queue.leases('ack'), ['lease-1']);
       },
@@ -198,7 +218,13 @@ test('`retryForMs` covers the start of the work', async () => {
 
 test('a time limit or a batch size out of range is refused by name', () =>
   withWorker(async ({ jobs }) => {
-    const wrong = [{ timeoutMs: 0 }, { timeoutMs: '5s' }, { stopGraceMs: -1 }, { size: 501 }, { waitMs: Number.NaN }];
+    const wrong = [
+      { timeoutMs: 0 },
+      { timeoutMs: '5s' },
+      { stopGraceMs: -1 },
+      { size: 501 },
+      { waitMs: Number.NaN },
+    ];
     for (const options of wrong) {
       const error: ChasquiError = await rejection(jobs.workBatch(() => {}, options as never));
       assert.is(error.issues[0]?.path, `/${Object.keys(options)[0]}`);

@@ -8,41 +8,44 @@ export interface WorkOptions extends ReceiveOptions {
   /** How many calls of the handler run at once; default 1. */
   readonly concurrency?: number | undefined;
   /**
-   * The maximum number of messages to fetch ahead. The worker fetches ahead only while its handlers are quick. The
-   * default of 0 leaves waiting messages to other workers.
+   * The maximum number of messages to fetch ahead. The worker fetches ahead only while its handlers
+   * are quick. The default of 0 leaves waiting messages to other workers.
    */
   readonly prefetch?: number | undefined;
   /**
-   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It doubles with each
-   * attempt. Default: from 1 s up to 5 min.
+   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It
+   * doubles with each attempt. Default: from 1 s up to 5 min.
    */
   readonly backoff?: Backoff | undefined;
   /**
-   * Stores the handler's return value as the message's result: a JSON value or bytes, up to 64 KiB. Any other value
-   * makes the message a dead letter. For queues only.
+   * Stores the handler's return value as the message's result: a JSON value or bytes, up to 64 KiB.
+   * Any other value makes the message a dead letter. For queues only.
    */
   readonly results?: boolean | undefined;
   /**
-   * Time limit of one call of the handler, in ms. After that time, the handler's signal is aborted and the attempt
-   * fails. Default: no limit.
+   * Time limit of one call of the handler, in ms. After that time, the handler's signal is aborted
+   * and the attempt fails. Default: no limit.
    */
   readonly timeoutMs?: number | undefined;
   /**
-   * How long running handlers may continue after a stop, in ms. After that time, their signal is aborted and their
-   * messages are released. By default the signal is aborted at once, and the message of a handler that returns is still
-   * acked.
+   * How long running handlers may continue after a stop, in ms. After that time, their signal is
+   * aborted and their messages are released. By default the signal is aborted at once, and the
+   * message of a handler that returns is still acked.
    */
   readonly stopGraceMs?: number | undefined;
   /**
-   * Called when a handler fails or a settlement fails. After a failed settlement the message is delivered again.
-   * Default: prints the error with `console.error`.
+   * Called when a handler fails or a settlement fails. After a failed settlement the message is
+   * delivered again. Default: prints the error with `console.error`.
    */
   readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
-  /** Called when the node has confirmed the ack of a job. `result` is the handler's return value. */
+  /**
+   * Called when the node has confirmed the ack of a job. `result` is the handler's return value.
+   */
   readonly onDone?: ((message: ReceivedMessage, result: unknown) => void) | undefined;
   /**
-   * Called when the node has confirmed that a job's failure made it a dead letter, and never for a job that will run
-   * again. A job that dies without its worker, as after a crash in its last attempt, calls nothing: use `deadTo` for that.
+   * Called when the node has confirmed that a job's failure made it a dead letter, and never for a
+   * job that will run again. A job that dies without its worker, as after a crash in its last
+   * attempt, calls nothing: use `deadTo` for that.
    */
   readonly onDead?: ((message: ReceivedMessage, error: unknown) => void) | undefined;
 }
@@ -63,24 +66,36 @@ const names =
   'signal concurrency timeoutMs stopGraceMs onError onDone onDead backoff prefetch leaseMs waitMs consumer retryForMs';
 
 /**
- * Checks the options of a worker, and warns about ignored ones. `own` is the option that only this method has.
+ * Checks the options of a worker, and warns about ignored ones. `own` is the option that only this
+ * method has.
  * @throws ChasquiError `invalid_request`
  */
-export function checkOptions(options: WorkOptions, method: string, own: 'results' | 'size'): CheckedOptions {
+export function checkOptions(
+  options: WorkOptions,
+  method: string,
+  own: 'results' | 'size',
+): CheckedOptions {
   const known = [...names.split(' '), own];
-  for (const name of Object.keys(options).filter((one) => !known.includes(one)))
+  for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
     console.warn(
       `chasqui: ${method}() ignores the unknown option ${JSON.stringify(name)}. It takes ${known.join(', ')}.`,
     );
+  }
   checked('concurrency', options.concurrency ?? 1, 1, limits.leasedMax);
   checked('prefetch', options.prefetch ?? 0, 0, limits.leasedMax - 1);
   checked('timeoutMs', options.timeoutMs ?? 1, 1, limits.delayMsMax);
   checked('stopGraceMs', options.stopGraceMs ?? 0, 0, limits.delayMsMax);
   const backoff = options.backoff ?? undefined;
   const isUsable = backoff === undefined || (backoff.baseMs >= 0 && backoff.maxMs >= 0);
-  if (!isUsable) console.warn(`chasqui: ${method}() ignores this backoff. Write { baseMs: 1000, maxMs: 300000 }.`);
-  const report = async (error: unknown, message: ReceivedMessage) => (options.onError ?? print)(error, message);
-  const done = async (message: ReceivedMessage, result: unknown) => options.onDone!(message, result);
+  if (!isUsable) {
+    console.warn(
+      `chasqui: ${method}() ignores this backoff. Write { baseMs: 1000, maxMs: 300000 }.`,
+    );
+  }
+  const report = async (error: unknown, message: ReceivedMessage) =>
+    (options.onError ?? print)(error, message);
+  const done = async (message: ReceivedMessage, result: unknown) =>
+    options.onDone!(message, result);
   const dead = async (message: ReceivedMessage, error: unknown) => options.onDead!(message, error);
   return {
     ...options,
@@ -88,17 +103,24 @@ export function checkOptions(options: WorkOptions, method: string, own: 'results
     timeoutMs: options.timeoutMs ?? undefined,
     stopGraceMs: options.stopGraceMs ?? undefined,
     backoff: isUsable ? backoff : undefined,
-    onError: (error, message) => void report(error, message).catch((own) => print(own, message, 'onError threw ')),
+    onError: (error, message) =>
+      void report(error, message).catch((own) => print(own, message, 'onError threw ')),
     onDone:
       options.onDone &&
-      ((message, result) => done(message, result).catch((own) => print(own, message, 'onDone threw '))),
+      ((message, result) =>
+        done(message, result).catch((own) => print(own, message, 'onDone threw '))),
     onDead:
-      options.onDead && ((message, error) => dead(message, error).catch((own) => print(own, message, 'onDead threw '))),
+      options.onDead &&
+      ((message, error) =>
+        dead(message, error).catch((own) => print(own, message, 'onDead threw '))),
   };
 }
 
 function print(error: unknown, { group, id, attempt }: ReceivedMessage, lead = ''): void {
-  // An error may quote a payload, which must neither steer the terminal nor forge a line of the log.
-  const text = failureText(error).replace(/\n *|\p{Cc}/gu, (found) => (found[0] === '\n' ? '\n  ' : '\ufffd'));
+  // An error may quote a payload, which must neither steer the terminal nor forge a line of the
+  // log.
+  const text = failureText(error).replace(/\n *|\p{Cc}/gu, (found) =>
+    found[0] === '\n' ? '\n  ' : '\ufffd',
+  );
   console.error(`chasqui: ${group} ${id}, attempt ${attempt}: ${lead}${text}`);
 }

@@ -20,8 +20,12 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
     const work = client.queue('jobs').work(
       (message) => {
         const payload = message.json();
-        if (payload === 'hopeless') throw new Reject('no such order');
-        if (payload !== 'good') throw new Error(`${payload} luck`);
+        if (payload === 'hopeless') {
+          throw new Reject('no such order');
+        }
+        if (payload !== 'good') {
+          throw new Error(`${payload} luck`);
+        }
       },
       {
         signal: aborter.signal,
@@ -35,7 +39,11 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
     await work;
     const of = (lease: string) => queue.settled.find((one) => one.lease === `lease-${lease}`)!;
     assert.equal(of('good'), { kind: 'ack', lease: 'lease-good' });
-    assert.equal(of('hopeless'), { kind: 'reject', lease: 'lease-hopeless', reason: 'no such order' });
+    assert.equal(of('hopeless'), {
+      kind: 'reject',
+      lease: 'lease-hopeless',
+      reason: 'no such order',
+    });
     assert.is(of('bad').kind, 'nack');
     assert.match(of('bad').error!, /^bad luck\n {2}at .*work\.test/);
     assert.ok(of('bad').delayMs! >= 50 && of('bad').delayMs! <= 100);
@@ -49,7 +57,9 @@ test('the next job starts before an ack is answered, 16 acks at most stay open, 
   queue.push(...Array(30).keys());
   const synced = gate();
   const script = async (asked: Asked) => {
-    if (asked.path.endsWith('/settle')) await synced.opened;
+    if (asked.path.endsWith('/settle')) {
+      await synced.opened;
+    }
     return queue.script(asked);
   };
   await withClient(script, async ({ client, node }) => {
@@ -115,7 +125,9 @@ test('stopping tells the handlers, waits for them, and gives back what was fetch
           started++;
           await done.opened;
           told.push(signal.reason);
-          if (message.json() === 2) throw signal.reason;
+          if (message.json() === 2) {
+            throw signal.reason;
+          }
         },
         { concurrency: 2, signal: aborter.signal },
       )
@@ -144,16 +156,24 @@ test('messages are fetched ahead while the handlers are quick, and given back at
     const aborter = new AbortController();
     const isLastOfResponse = (n: number) => {
       const sizes = queue.received.map(({ max }) => Number(max));
-      return sizes.some((_, index) => sizes.slice(0, index + 1).reduce((sum, size) => sum + size) === n + 1);
+      return sizes.some(
+        (_, index) => sizes.slice(0, index + 1).reduce((sum, size) => sum + size) === n + 1,
+      );
     };
     let last = 0;
-    // Only a handler knows that a response has arrived. The node counts its messages as leased before that.
+    // Only a handler knows that a response has arrived. The node counts its messages as leased
+    // before that.
     const handler = (message: ReceivedMessage) => {
       last = message.json<number>();
-      if (!isLastOfResponse(last) || last === 99) aborter.abort();
+      if (!isLastOfResponse(last) || last === 99) {
+        aborter.abort();
+      }
     };
     await client.queue('jobs').work(handler, { prefetch: 20, signal: aborter.signal });
-    assert.ok(queue.leases('release').includes(`lease-${last + 1}`), `the last handled message is ${last}`);
+    assert.ok(
+      queue.leases('release').includes(`lease-${last + 1}`),
+      `the last handled message is ${last}`,
+    );
   }).finally(() => clock.mock.restore());
 });
 
@@ -169,7 +189,9 @@ test('a message whose consumers were lost again and again is handled alone', asy
       async (message) => {
         running.add(message.json());
         await client.cluster();
-        if (running.has(3)) beside.push(...running);
+        if (running.has(3)) {
+          beside.push(...running);
+        }
         running.delete(message.json());
       },
       { concurrency: 2, signal: aborter.signal },
@@ -187,7 +209,9 @@ test('leases are extended while the handler runs', async () => {
   await withClient(queue.script, async ({ client }) => {
     const aborter = new AbortController();
     const done = gate();
-    const work = client.queue('jobs').work(() => done.opened, { leaseMs: 1_000, signal: aborter.signal });
+    const work = client
+      .queue('jobs')
+      .work(() => done.opened, { leaseMs: 1_000, signal: aborter.signal });
     await waitUntil('it was extended twice', () => queue.leases('extend').length >= 2);
     assert.is(queue.settled[0]!.leaseMs, 1_000);
     done.open();
@@ -247,7 +271,9 @@ test('a permanent failure ends the work after its handlers', async () => {
   const done = gate();
   await withClient(
     (asked) => {
-      if (!asked.path.endsWith('/receive') || queue.received.length === 0) return queue.script(asked);
+      if (!asked.path.endsWith('/receive') || queue.received.length === 0) {
+        return queue.script(asked);
+      }
       done.open();
       return problem('queue_not_found');
     },

@@ -22,7 +22,10 @@ test('a paused worker leaves new messages to others, ends its running job, and g
     const end = gate();
     const done: unknown[] = [];
     await jobs.send({ payload: 1 });
-    const worker = jobs.work(() => end.opened, { concurrency: 2, onDone: (message) => done.push(message.json()) });
+    const worker = jobs.work(() => end.opened, {
+      concurrency: 2,
+      onDone: (message) => done.push(message.json()),
+    });
     const isWaiting = async () => (await jobs.consumers()).some(({ waiting }) => waiting > 0);
     await waitUntil('it runs and polls', async () => worker.running === 1 && (await isWaiting()));
     assert.is(worker.state, 'polling');
@@ -59,7 +62,11 @@ test('a worker is unreachable while its node is away', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });
-      await using client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
+      await using client = await connect({
+        nodes: proxy.address,
+        learnNodes: false,
+        refreshToken: adminToken,
+      });
       const worker = client.queue('jobs').work(() => {}, { waitMs: 200 });
       await waitUntil('it polls', async () => (await admin.queue('jobs').consumers()).length === 1);
       proxy.refusing = true;
@@ -75,17 +82,28 @@ test('onDone follows the answer to an ack, also to one of the handler, and follo
   queue.push('returns', 'acks', 'nacks', 'throws');
   const stored = gate();
   return withClient(
-    async (asked) => (asked.path.endsWith('/settle') && (await stored.opened)) || queue.script(asked),
+    async (asked) =>
+      (asked.path.endsWith('/settle') && (await stored.opened)) || queue.script(asked),
     async ({ client, node }) => {
       const done: unknown[] = [];
       void client.queue('jobs').work(
         (message) => {
-          if (message.json() === 'throws') throw new Error('bad luck');
-          if (message.json() === 'acks') void message.ack();
-          if (message.json() === 'nacks') void message.nack();
+          if (message.json() === 'throws') {
+            throw new Error('bad luck');
+          }
+          if (message.json() === 'acks') {
+            void message.ack();
+          }
+          if (message.json() === 'nacks') {
+            void message.nack();
+          }
           return 42;
         },
-        { concurrency: 4, onError() {}, onDone: (message, result) => done.push(`${message.json()} ${result}`) },
+        {
+          concurrency: 4,
+          onError() {},
+          onDone: (message, result) => done.push(`${message.json()} ${result}`),
+        },
       );
       await waitUntil('an ack has left', () => node.askedOf('/v1/queues/jobs/settle').length > 0);
       assert.equal(done, []);
@@ -110,11 +128,18 @@ test('a handler can wait for close(), and its job is acked', () => {
 test('a handler that is no function is refused before a message is taken', () =>
   withWorker(async ({ queue, jobs }) => {
     const refusal = async (worker: Promise<void>) => (await rejection(worker)).message;
-    assert.match(await refusal(jobs.work('./processor.js' as never)), 'import the file, and write work(async');
+    assert.match(
+      await refusal(jobs.work('./processor.js' as never)),
+      'import the file, and write work(async',
+    );
     assert.match(await refusal(jobs.workBatch('./processor.js' as never)), 'write workBatch(');
-    for (const given of [undefined, {}, [() => {}]])
+    for (const given of [undefined, {}, [() => {}]]) {
       assert.match(await refusal(jobs.work(given as never)), 'not a function');
-    assert.match(await refusal(jobs.work({ concurrency: 2 } as never)), 'concurrency is not a handler');
+    }
+    assert.match(
+      await refusal(jobs.work({ concurrency: 2 } as never)),
+      'concurrency is not a handler',
+    );
     assert.equal(queue.received, []);
   }));
 
@@ -132,7 +157,10 @@ test('a job runs in the handler of its name, and an unknown name makes a dead le
     // @ts-expect-error The payload belongs to the other name.
     void (() => media.send({ name: 'mail', payload: { width: 80 } }));
     await plain.send({ payload: 0 });
-    assert.match((await rejection(plain.send({ name: '', payload: 0 }))).message, 'name must be a text');
+    assert.match(
+      (await rejection(plain.send({ name: '', payload: 0 }))).message,
+      'name must be a text',
+    );
     const seen: unknown[] = [];
     void media.work(
       {
@@ -146,10 +174,13 @@ test('a job runs in the handler of its name, and an unknown name makes a dead le
       ['resize', 80, 'small'],
       ['mail', 'ana'],
     ]);
-    assert.equal((await plain.browse({ state: 'dead' })).messages.map(({ error }) => error).sort(), [
-      'The job has no name: send it with a name, or with the header chasqui-name. This worker handles: resize, mail.',
-      'There is no handler for the job "toString". This worker handles: resize, mail.',
-    ]);
+    assert.equal(
+      (await plain.browse({ state: 'dead' })).messages.map(({ error }) => error).sort(),
+      [
+        'The job has no name: send it with a name, or with the header chasqui-name. This worker handles: resize, mail.',
+        'There is no handler for the job "toString". This worker handles: resize, mail.',
+      ],
+    );
   }));
 
 test('stop() waits for the running job and its ack, aborts nothing, and takes no further message', () =>
@@ -165,7 +196,10 @@ test('stop() waits for the running job and its ack, aborts nothing, and takes no
     await jobs.info();
     end.open();
     const { acked, ready } = (await stopped).counts;
-    assert.equal([acked, ready, signals.map(({ aborted }) => aborted), await worker], [1, 1, [false], undefined]);
+    assert.equal(
+      [acked, ready, signals.map(({ aborted }) => aborted), await worker],
+      [1, 1, [false], undefined],
+    );
   }));
 
 test('after stop(), a job is still aborted by the signal or by the grace time, and may itself call stop()', async () => {
@@ -179,8 +213,11 @@ test('after stop(), a job is still aborted by the signal or by the grace time, a
       const worker = jobs.work(handle, { ...options, stopGraceMs });
       await waitUntil('it stops', () => worker.state === 'stopped');
       assert.is(worker.running, 1);
-      if (stopGraceMs === undefined) stop();
-      else await pass(stopGraceMs);
+      if (stopGraceMs === undefined) {
+        stop();
+      } else {
+        await pass(stopGraceMs);
+      }
       await worker.stop();
     });
   }
@@ -228,9 +265,13 @@ test('a paused worker keeps its process alive, and no failing callback ends it',
       await worker;
       console.log(worker.state);`;
     const env = { ...process.env, TOKEN: node.adminToken };
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--eval', program], { env });
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--eval', program], {
+      env,
+    });
     assert.is(stdout, 'stopped\n');
-    for (const name of ['onTokens', 'onRetry', 'onDone']) assert.match(stderr, `${name} threw`);
+    for (const name of ['onTokens', 'onRetry', 'onDone']) {
+      assert.match(stderr, `${name} threw`);
+    }
   }));
 
 test.run();

@@ -1,7 +1,8 @@
 /**
- * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`: `pause()` was called,
- * or the worker waits for a handler that ignores its aborted signal. `unreachable`: no node answers. `stopped`: it
- * takes no more messages, but its last jobs may still run.
+ * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`:
+ * `pause()` was called, or the worker waits for a handler that ignores its aborted signal.
+ * `unreachable`: no node answers. `stopped`: it takes no more messages, but its last jobs may still
+ * run.
  */
 export type WorkerState = 'polling' | 'paused' | 'unreachable' | 'stopped';
 
@@ -10,8 +11,8 @@ export interface WorkerControls {
   /** The number of calls of the handler that have not ended. */
   readonly running: number;
   /**
-   * How many calls of the handler run at once. If you lower the number, calls that are already running are not
-   * interrupted.
+   * How many calls of the handler run at once. If you lower the number, calls that are already
+   * running are not interrupted.
    * @throws ChasquiError `invalid_request` when it is set out of range.
    */
   concurrency: number;
@@ -19,13 +20,16 @@ export interface WorkerControls {
   pause(): void;
   resume(): void;
   /**
-   * Takes no more messages, and resolves when the running jobs have ended and are acked. It aborts them only after
-   * `stopGraceMs`, if that option is set. Inside a handler of this worker, it resolves at once.
+   * Takes no more messages, and resolves when the running jobs have ended and are acked. It aborts
+   * them only after `stopGraceMs`, if that option is set. Inside a handler of this worker, it
+   * resolves at once.
    */
   stop(): Promise<void>;
 }
 
-/** A running worker. As a promise, it resolves when the worker has stopped and its jobs have ended. */
+/**
+ * A running worker. As a promise, it resolves when the worker has stopped and its jobs have ended.
+ */
 export interface WorkerHandle extends Promise<void>, WorkerControls {}
 
 /** Creates a worker and runs it. If `create` throws, the handle rejects. */
@@ -46,7 +50,10 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
   return Object.defineProperties(run(), {
     state: { get: () => worker.state },
     running: { get: () => worker.running },
-    concurrency: { get: () => worker.concurrency, set: (value: number) => (worker.concurrency = value) },
+    concurrency: {
+      get: () => worker.concurrency,
+      set: (value: number) => (worker.concurrency = value),
+    },
     pause: { value: () => worker.pause() },
     stop: { value: () => worker.stop() },
     resume: { value: () => worker.resume() },

@@ -21,18 +21,21 @@ import type { WorkerControls, WorkerState } from './worker-handle.ts';
 export type { WorkOptions } from './work-options.ts';
 
 /**
- * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to make it a dead letter.
- * The return value is ignored, unless the option `results` is set.
+ * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to
+ * make it a dead letter. The return value is ignored, unless the option `results` is set.
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,
-  /** `signal` fires at the timeout, at a stop, or when the lease is lost. Its `reason.kind` says which. */
+  /**
+   * `signal` fires at the timeout, at a stop, or when the lease is lost. Its `reason.kind` says
+   * which.
+   */
   context: { readonly signal: AbortSignal },
 ) => unknown;
 
 /**
- * Processes several messages. If the handler returns, all messages are acked. If it throws, all of them fail. The
- * exception is any message that it has passed to `fail`.
+ * Processes several messages. If the handler returns, all messages are acked. If it throws, all of
+ * them fail. The exception is any message that it has passed to `fail`.
  */
 export type BatchHandler<Payload = unknown> = (
   messages: ReceivedMessage<Payload>[],
@@ -67,7 +70,10 @@ export interface WorkerOptions extends CheckedOptions {
 }
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
-/** The most acks for each place of a worker that the node has not confirmed yet. A crash of the node repeats their jobs. */
+/**
+ * The most acks for each place of a worker that the node has not confirmed yet. A crash of the node
+ * repeats their jobs.
+ */
 const unconfirmedPerPlace = 16;
 const endOfPoll = new Error('The worker has ended its poll.');
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
@@ -79,7 +85,10 @@ export class Worker implements WorkerControls {
   #parts: WorkerParts | undefined;
   #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
-  /** The number of places that are taken: by a running handler, or by a job whose settlement has not left. */
+  /**
+   * The number of places that are taken: by a running handler, or by a job whose settlement has not
+   * left.
+   */
   #taken = 0;
   /** The running jobs, by their first message. */
   readonly #jobs = new BusyMap<ReceivedMessage, JobRun>();
@@ -106,8 +115,8 @@ export class Worker implements WorkerControls {
   #cancelGrace: (() => void) | undefined;
   #cancelBatchWait: (() => void) | undefined;
   /**
-   * Whether the last fetch returned a message that probably crashes consumers. The worker then handles one message at a
-   * time.
+   * Whether the last fetch returned a message that probably crashes consumers. The worker then
+   * handles one message at a time.
    */
   #oneByOne = false;
   /** Frees the places of the acks that left in this turn. */
@@ -122,8 +131,12 @@ export class Worker implements WorkerControls {
   }
 
   get state(): WorkerState {
-    if (this.#stopping) return 'stopped';
-    if (this.#isPaused) return 'paused';
+    if (this.#stopping) {
+      return 'stopped';
+    }
+    if (this.#isPaused) {
+      return 'paused';
+    }
     return this.#options.isUnreachable() ? 'unreachable' : 'polling';
   }
 
@@ -136,7 +149,9 @@ export class Worker implements WorkerControls {
   }
 
   set concurrency(value: number) {
-    if (value === this.#concurrency) return;
+    if (value === this.#concurrency) {
+      return;
+    }
     this.#concurrency = checked('concurrency', value, 1, limits.leasedMax);
     this.#replan();
   }
@@ -152,14 +167,20 @@ export class Worker implements WorkerControls {
   }
 
   async stop(): Promise<void> {
-    if (this.#options.stopGraceMs === undefined) this.#stopTaking();
-    else if (!this.#stopping) this.#stop(undefined);
+    if (this.#options.stopGraceMs === undefined) {
+      this.#stopTaking();
+    } else if (!this.#stopping) {
+      this.#stop(undefined);
+    }
     // A handler would wait for itself.
-    if (![...this.#jobs.values()].some(({ isCaller }) => isCaller)) await this.#ended;
+    if (![...this.#jobs.values()].some(({ isCaller }) => isCaller)) {
+      await this.#ended;
+    }
   }
 
   /**
-   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers and their acks.
+   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers
+   * and their acks.
    * @throws ChasquiError
    */
   run(): Promise<void> {
@@ -182,11 +203,17 @@ export class Worker implements WorkerControls {
     const stopListening = onAbort(signal, () => this.#stop(signal.reason));
     try {
       this.#parts = await open(eitherSignal(signal, this.#taking.signal));
-      while (this.#parts !== undefined && !this.#stopping) await this.#round(this.#parts);
+      while (this.#parts !== undefined && !this.#stopping) {
+        await this.#round(this.#parts);
+      }
     } finally {
-      if (!this.#stopping) this.#stop(signal.reason);
+      if (!this.#stopping) {
+        this.#stop(signal.reason);
+      }
       await this.#releaseWaiting();
-      while (this.#taken > 0) await this.#untilWoken();
+      while (this.#taken > 0) {
+        await this.#untilWoken();
+      }
       await this.#parts?.settler.idle();
       stopListening();
       this.#cancelGrace?.();
@@ -194,7 +221,9 @@ export class Worker implements WorkerControls {
   }
 
   #stopTaking(): void {
-    if (!this.#stopping) this.#parts?.settler.hurry();
+    if (!this.#stopping) {
+      this.#parts?.settler.hurry();
+    }
     this.#stopping = true;
     this.#taking.abort();
     this.#cancelBatchWait?.();
@@ -203,20 +232,31 @@ export class Worker implements WorkerControls {
 
   /** Stops taking messages, and aborts the running jobs after the grace time. */
   #stop(cause: unknown): void {
-    if (this.#willInterrupt) return;
+    if (this.#willInterrupt) {
+      return;
+    }
     this.#willInterrupt = true;
     this.#stopTaking();
     const { stopGraceMs, timeoutMs } = this.#options;
     const reason = interruption('stop', 'The worker stopped before the job was done.', cause);
     const interrupt = () => {
       this.#isInterrupted = true;
-      if (stopGraceMs !== undefined) this.#parts?.settler.hurry(releaseTimeoutMs);
-      for (const job of this.#jobs.values())
-        if (stopGraceMs !== undefined) job.expire(reason);
-        else job.aborter.abort(timeoutMs === undefined ? cause : reason);
+      if (stopGraceMs !== undefined) {
+        this.#parts?.settler.hurry(releaseTimeoutMs);
+      }
+      for (const job of this.#jobs.values()) {
+        if (stopGraceMs !== undefined) {
+          job.expire(reason);
+        } else {
+          job.aborter.abort(timeoutMs === undefined ? cause : reason);
+        }
+      }
     };
-    if (stopGraceMs === undefined) interrupt();
-    else this.#cancelGrace = after(stopGraceMs, interrupt);
+    if (stopGraceMs === undefined) {
+      interrupt();
+    } else {
+      this.#cancelGrace = after(stopGraceMs, interrupt);
+    }
   }
 
   /** Ends the open poll, which asks for a number of messages that no longer fits. */
@@ -244,22 +284,34 @@ export class Worker implements WorkerControls {
   }
 
   #releaseWaiting(): Promise<void> {
-    for (const message of this.#waiting) this.#keeper.drop(message);
+    for (const message of this.#waiting) {
+      this.#keeper.drop(message);
+    }
     return releaseAll(this.#waiting.splice(0));
   }
 
   async #round({ prefetcher, keeper, settler, prefetch }: WorkerParts): Promise<void> {
-    if (this.#isPaused && this.#waiting.length > 0) return this.#releaseWaiting();
+    if (this.#isPaused && this.#waiting.length > 0) {
+      return this.#releaseWaiting();
+    }
     const { batch } = this.#options;
-    const places = this.#oneByOne ? 1 - this.#taken : (this.#concurrency - this.#taken) * batch.size;
+    const places = this.#oneByOne
+      ? 1 - this.#taken
+      : (this.#concurrency - this.#taken) * batch.size;
     const free = Math.max(0, places - this.#waiting.length);
-    const size = prefetcher.sizeOf(free, this.#oneByOne ? free : places + prefetch - this.#waiting.length);
-    if (this.#isPaused || size <= 0) return this.#untilWoken();
+    const size = prefetcher.sizeOf(
+      free,
+      this.#oneByOne ? free : places + prefetch - this.#waiting.length,
+    );
+    if (this.#isPaused || size <= 0) {
+      return this.#untilWoken();
+    }
     const fetched = await prefetcher.fetch(free, size, this.#poll.signal);
     const messages = fetched.filter((one) => !keeper.adopt(one) && !settler.adopt(one));
     this.#oneByOne = messages.some(({ alone }) => alone);
-    if (this.#oneByOne && messages.length + this.#taken + this.#waiting.length > 1)
+    if (this.#oneByOne && messages.length + this.#taken + this.#waiting.length > 1) {
       await releaseAll(messages.splice(0));
+    }
     for (const message of messages) {
       keeper.hold(message);
       this.#waiting.push(message);
@@ -282,7 +334,9 @@ export class Worker implements WorkerControls {
     const { size, waitMs } = this.#options.batch;
     while (this.#mayStart && this.#taken + this.#starting < this.#concurrency) {
       const left = this.#waiting.length - this.#starting * size;
-      if (left <= 0) return;
+      if (left <= 0) {
+        return;
+      }
       if (left < size && !isDue) {
         this.#cancelBatchWait ??= after(waitMs, () => {
           this.#cancelBatchWait = undefined;
@@ -301,8 +355,11 @@ export class Worker implements WorkerControls {
     this.#starting -= 1;
     const next = this.#mayStart ? this.#waiting.splice(0, this.#options.batch.size) : [];
     const messages = next.filter((message) => this.#keeper.holds(message));
-    if (messages.length > 0) void this.#takePlace(messages);
-    else this.#goOn();
+    if (messages.length > 0) {
+      void this.#takePlace(messages);
+    } else {
+      this.#goOn();
+    }
   };
 
   async #takePlace(messages: readonly ReceivedMessage[]): Promise<void> {
@@ -318,44 +375,75 @@ export class Worker implements WorkerControls {
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
     const job = new JobRun(this.#options.closing);
     this.#jobs.set(messages[0]!, job);
-    for (const message of messages)
+    for (const message of messages) {
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
+    }
     const failed: JobEnd[] = [];
     const context = new JobContext(job, (message, error) => {
-      if (!messages.includes(message)) throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+      if (!messages.includes(message)) {
+        throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+      }
       failed[messages.indexOf(message)] = { error };
     });
     const trace = traceJob(messages);
     const call = () => this.#handler([...messages], context);
     this.#calls += 1;
-    const end = await job.run(trace === undefined ? call : () => trace.run(call), this.#options.timeoutMs);
+    const end = await job.run(
+      trace === undefined ? call : () => trace.run(call),
+      this.#options.timeoutMs,
+    );
     this.#calls -= 1;
     const endings = messages.map((message, place) => {
       // A Reject counts even when it is late: a retry would repeat what must not be repeated.
-      const isLate = job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
-      const own = failed[place] ?? (isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job));
-      if ('error' in own) trace?.fail(place, own.error);
+      const isLate =
+        job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
+      const own =
+        failed[place] ??
+        (isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job));
+      if ('error' in own) {
+        trace?.fail(place, own.error);
+      }
       return this.#conclude(message, own, job);
     });
     trace?.end();
-    if (end.abandoned !== undefined) this.#abandon(end.abandoned, messages[0]!);
+    if (end.abandoned !== undefined) {
+      this.#abandon(end.abandoned, messages[0]!);
+    }
     // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
-    if (!this.#options.results) this.#jobs.delete(messages[0]!);
-    for (const ending of endings) await ending;
+    if (!this.#options.results) {
+      this.#jobs.delete(messages[0]!);
+    }
+    for (const ending of endings) {
+      await ending;
+    }
     this.#jobs.delete(messages[0]!);
   }
 
-  /** Turns a return into a failure if the lease is lost and the handler was told: it may have left its work undone. */
+  /**
+   * Turns a return into a failure if the lease is lost and the handler was told: it may have left
+   * its work undone.
+   */
   #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: JobRun): JobEnd {
-    if ('error' in end || message.settled || this.#keeper.holds(message)) return end;
-    if (!hasSignal || !aborter.signal.aborted) return end;
+    if ('error' in end || message.settled || this.#keeper.holds(message)) {
+      return end;
+    }
+    if (!hasSignal || !aborter.signal.aborted) {
+      return end;
+    }
     const { reason } = aborter.signal;
     return { error: reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease') };
   }
 
   /** Fires the signal of a job that has lost its last lease. */
-  async #lost(job: JobRun, all: readonly ReceivedMessage[], last: ReceivedMessage, error: ChasquiError): Promise<void> {
-    if (all.some((message) => !message.settled && this.#keeper.holds(message))) return;
+  async #lost(
+    job: JobRun,
+    all: readonly ReceivedMessage[],
+    last: ReceivedMessage,
+    error: ChasquiError,
+  ): Promise<void> {
+    if (all.some((message) => !message.settled && this.#keeper.holds(message))) {
+      return;
+    }
     // An error with a cause means that no node answers.
     const isDeleted = error.cause === undefined && (await this.#options.isDeleted(last));
     job.aborter.abort(Object.assign(error, { kind: isDeleted ? 'cancelled' : 'lease_lost' }));
@@ -366,7 +454,9 @@ export class Worker implements WorkerControls {
       this.#abandoned -= 1;
       this.#goOn();
     });
-    if (++this.#abandoned !== this.#concurrency || this.#stopping) return;
+    if (++this.#abandoned !== this.#concurrency || this.#stopping) {
+      return;
+    }
     const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Pass the handler's signal to everything that it awaits.`;
     this.#options.onError(new ChasquiError('limit_reached', { detail }), message);
   }
@@ -374,37 +464,59 @@ export class Worker implements WorkerControls {
   /** Reports a failure, and settles the message unless the handler has done so. */
   #conclude(message: ReceivedMessage, end: JobEnd, job: JobRun): Promise<void> | undefined {
     const report = (error: unknown) => this.#options.onError(error, message);
-    if ('error' in end) report(end.error);
-    else if (this.#options.results && !message.settled) {
+    if ('error' in end) {
+      report(end.error);
+    } else if (this.#options.results && !message.settled) {
       const acked = ackWithResult(message, end, job.aborter.signal, report).catch(report);
       return acked.then(() => this.#settle(message, end, job, report));
     }
     return this.#settle(message, end, job, report);
   }
 
-  #settle(message: ReceivedMessage, end: JobEnd, { overdue }: JobRun, report: (error: unknown) => void) {
+  #settle(
+    message: ReceivedMessage,
+    end: JobEnd,
+    { overdue }: JobRun,
+    report: (error: unknown) => void,
+  ) {
     const { onDone, onDead, backoff } = this.#options;
     const isHeld = this.#keeper.drop(message);
     // A handler that gives up because of the stop costs the message no attempt.
-    const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
+    const isFree =
+      this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
     let settling: Promise<void> | undefined;
-    if (!message.settled && !('error' in end)) settling = this.#ack(message, report);
-    else if (!message.settled && isHeld)
-      settling = (isFree ? message.release() : settleFailure(message, end.error, backoff)).catch(report);
-    if (onDone) ReceivedMessage.whenConfirmed(message, 'acked', () => onDone(message, end.result));
-    if (onDead) ReceivedMessage.whenConfirmed(message, 'dead', () => onDead(message, causeOfDeath(message, end)));
+    if (!message.settled && !('error' in end)) {
+      settling = this.#ack(message, report);
+    } else if (!message.settled && isHeld) {
+      settling = (isFree ? message.release() : settleFailure(message, end.error, backoff)).catch(
+        report,
+      );
+    }
+    if (onDone) {
+      ReceivedMessage.whenConfirmed(message, 'acked', () => onDone(message, end.result));
+    }
+    if (onDead) {
+      ReceivedMessage.whenConfirmed(message, 'dead', () =>
+        onDead(message, causeOfDeath(message, end)),
+      );
+    }
     return settling;
   }
 
-  /** Acks a message. Resolves as soon as the ack has left, so that the next job need not wait for the node's disk. */
+  /**
+   * Acks a message. Resolves as soon as the ack has left, so that the next job need not wait for
+   * the node's disk.
+   */
   #ack(message: ReceivedMessage, report: (error: unknown) => void): Promise<void> {
     return new Promise((resolve) => {
-      const mayGoOn = ++this.#unconfirmed <= unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
+      const mayGoOn =
+        ++this.#unconfirmed <= unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
       const answered = () => {
         resolve();
         this.#unconfirmed -= 1;
       };
-      // The ack is written by the end of this turn. A prefetched job must not start before, because it may crash.
+      // The ack is written by the end of this turn. A prefetched job must not start before, because
+      // it may crash.
       const onSent = () => (this.#waiting.length > 0 ? this.#freeSoon(resolve) : resolve());
       const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, onSent) : message.ack();
       acked.then(answered, (error) => {
@@ -416,31 +528,51 @@ export class Worker implements WorkerControls {
 
   /** Frees a place in the next turn. Places that are freed together are refilled by one fetch. */
   #freeSoon(free: () => void): void {
-    if (this.#leftAcks.push(free) > 1) return;
+    if (this.#leftAcks.push(free) > 1) {
+      return;
+    }
     soon(() => {
-      for (const one of this.#leftAcks.splice(0)) one();
+      for (const one of this.#leftAcks.splice(0)) {
+        one();
+      }
     });
   }
 }
 
-/** The error that a handler has thrown. If it has settled the message itself, an error with the text that it gave. */
+/**
+ * The error that a handler has thrown. If it has settled the message itself, an error with the text
+ * that it gave.
+ */
 function causeOfDeath(message: ReceivedMessage, end: JobEnd): unknown {
-  return 'error' in end ? end.error : new Error(ReceivedMessage.failureOf(message) ?? 'The handler gave no reason.');
+  return 'error' in end
+    ? end.error
+    : new Error(ReceivedMessage.failureOf(message) ?? 'The handler gave no reason.');
 }
 
-/** Makes a message a dead letter if `error` is a `Reject`. Otherwise the message is retried after a pause. */
-export function settleFailure(message: ReceivedMessage, error: unknown, backoff = nackBackoff): Promise<void> {
-  if (error instanceof Reject) return message.reject(error.message);
-  const delayMs = message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
+/**
+ * Makes a message a dead letter if `error` is a `Reject`. Otherwise the message is retried after a
+ * pause.
+ */
+export function settleFailure(
+  message: ReceivedMessage,
+  error: unknown,
+  backoff = nackBackoff,
+): Promise<void> {
+  if (error instanceof Reject) {
+    return message.reject(error.message);
+  }
+  const delayMs =
+    message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
   return message.nack({ delayMs, error: failureText(error) });
 }
 
 /**
- * Acks a message with a result. If the result is invalid, the message becomes a dead letter and the error is thrown: a
- * retry would repeat the work and fail again, and a plain ack would hide the loss from the sender.
+ * Acks a message with a result. If the result is invalid, the message becomes a dead letter and the
+ * error is thrown: a retry would repeat the work and fail again, and a plain ack would hide the
+ * loss from the sender.
  *
- * If the node's disk is full, it calls `onFullDisk` once and retries. When `signal` aborts, it releases the message
- * and returns false.
+ * If the node's disk is full, it calls `onFullDisk` once and retries. When `signal` aborts, it
+ * releases the message and returns false.
  */
 export async function ackWithResult(
   message: ReceivedMessage,
@@ -453,13 +585,22 @@ export async function ackWithResult(
       await message.ack(options);
       return true;
     } catch (error) {
-      if (!message.settled)
-        await message.reject(`The work is done, but its result is invalid. ${(error as Error).message}`);
-      if (!(error instanceof ChasquiError) || error.code !== 'storage_full') throw error;
-      if (tries === 1) onFullDisk(error);
+      if (!message.settled) {
+        await message.reject(
+          `The work is done, but its result is invalid. ${(error as Error).message}`,
+        );
+      }
+      if (!(error instanceof ChasquiError) || error.code !== 'storage_full') {
+        throw error;
+      }
+      if (tries === 1) {
+        onFullDisk(error);
+      }
     }
     await sleep(backoffMs(fullDiskBackoff, tries), signal).catch(() => {});
-    if (signal.aborted) return message.release().then(() => false);
+    if (signal.aborted) {
+      return message.release().then(() => false);
+    }
   }
 }
 

@@ -15,17 +15,30 @@ import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
-/** REST calls that manage grants. A grant gives a user rights to private resources or to those of other owners. */
+/**
+ * REST calls that manage grants. A grant gives a user rights to private resources or to those of
+ * other owners.
+ */
 export class Grants extends RestCalls {
-  /** Lists your own grants or, with `name`, the grants on a resource that you own. Admins see all grants. */
+  /**
+   * Lists your own grants or, with `name`, the grants on a resource that you own. Admins see all
+   * grants.
+   */
   list(query: ListGrantsQuery = {}, options: CallOptions = {}): Promise<GrantPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: accessPaths.grants, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: accessPaths.grants,
+      query,
+      repeatable: true,
+    });
   }
 
   /**
-   * Grants rights to a user, or with `*` to every user. `pattern` is a name, a prefix followed by `*`, or an address
-   * pattern such as `fleet/%u/#`. An owner may grant rights only to the exact names and the addresses of their own
-   * resources. An admin may limit a grant to the resources of one `owner`.
+   * Grants rights to a user, or with `*` to every user. `pattern` is a name, a prefix followed by
+   * `*`, or an address pattern such as `fleet/%u/#`. An owner may grant rights only to the exact
+   * names and the addresses of their own resources. An admin may limit a grant to the resources of
+   * one `owner`.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
   put(
@@ -41,7 +54,13 @@ export class Grants extends RestCalls {
 
   /** Says whether a user may do an action to a name or an address, and by which rule. */
   explain(query: AccessQuery, options: CallOptions = {}): Promise<AccessExplanation> {
-    return this.calls.ask({ ...options, method: 'GET', path: accessPaths.explain, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: accessPaths.explain,
+      query,
+      repeatable: true,
+    });
   }
 
   /** Removes a grant if it exists. For admins and the resource's owner. */
@@ -56,16 +75,32 @@ export class ServiceTokens extends RestCalls {
   /** Creates a token. The result contains its secret, which is never shown again. */
   create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
     const body = encodeJson(request);
-    return this.calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: accessPaths.tokens,
+      body,
+      repeatable: false,
+    });
   }
 
   async list(options: CallOptions = {}): Promise<ServiceToken[]> {
-    const asked = { ...options, method: 'GET', path: accessPaths.tokens, repeatable: true } as const;
+    const asked = {
+      ...options,
+      method: 'GET',
+      path: accessPaths.tokens,
+      repeatable: true,
+    } as const;
     return (await this.calls.ask<ServiceTokenList>(asked)).tokens;
   }
 
   /** Revokes a service token. @throws ChasquiError `token_not_found` */
   async remove(id: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: accessPaths.token(id), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: accessPaths.token(id),
+      repeatable: false,
+    });
   }
 }

@@ -9,24 +9,34 @@ export interface Pause {
   readonly isWanted: () => boolean;
 }
 
-/** How long a long job, such as a redrive, retries a failed step: enough time to restart a node or ZooKeeper. */
+/**
+ * How long a long job, such as a redrive, retries a failed step: enough time to restart a node or
+ * ZooKeeper.
+ */
 const patienceMs = 600_000;
 const againMs = 1_000;
 
 /**
- * Retries an idempotent step of a long job, so that an unattended job survives an outage. `isAgain` tells the step that
- * an earlier try may have succeeded. Rejects with the last error.
+ * Retries an idempotent step of a long job, so that an unattended job survives an outage. `isAgain`
+ * tells the step that an earlier try may have succeeded. Rejects with the last error.
  */
-export async function askPatiently<T>(pause: Pause, ask: (isAgain: boolean) => Promise<T>): Promise<T> {
+export async function askPatiently<T>(
+  pause: Pause,
+  ask: (isAgain: boolean) => Promise<T>,
+): Promise<T> {
   const until = pause.now() + patienceMs;
   for (let isAgain = false; ; ) {
     try {
       return await ask(isAgain);
     } catch (error) {
-      if (!isTemporary(error) || pause.now() >= until) throw error;
+      if (!isTemporary(error) || pause.now() >= until) {
+        throw error;
+      }
       isAgain ||= mayHaveHappened(error);
       await waitUntil(pause, pause.now() + againMs);
-      if (!pause.isWanted()) throw error;
+      if (!pause.isWanted()) {
+        throw error;
+      }
     }
   }
 }
@@ -37,5 +47,7 @@ function isTemporary(error: unknown): error is ChasquiError {
 
 /** Waits until the clock shows `time`, or the job is cancelled. */
 export async function waitUntil({ now, wait, isWanted }: Pause, time: number): Promise<void> {
-  while (isWanted() && now() < time) await wait(time - now());
+  while (isWanted() && now() < time) {
+    await wait(time - now());
+  }
 }

@@ -13,32 +13,57 @@ test('with ifNotExists a program creates its queue and its topic at each start',
   withNodeAndClient(async ({ queues, topics }) => {
     const again = { ifNotExists: true };
     for (let start = 1; start <= 2; start += 1) {
-      assert.is((await queues.create({ name: 'jobs', maxAttempts: 3 }, again)).options.maxAttempts, 3);
-      assert.is((await topics.create({ name: 'sales', partitions: 2, ttlMs: 1_000 }, again)).partitions.length, 2);
+      assert.is(
+        (await queues.create({ name: 'jobs', maxAttempts: 3 }, again)).options.maxAttempts,
+        3,
+      );
+      assert.is(
+        (await topics.create({ name: 'sales', partitions: 2, ttlMs: 1_000 }, again)).partitions
+          .length,
+        2,
+      );
     }
     assert.is(
       (await queues.create({ name: 'jobs' }, again)).options.maxAttempts,
       3,
       'what is left out may be anything',
     );
-    assert.is((await rejection(queues.create({ name: 'jobs', maxAttempts: 3 }))).code, 'queue_exists');
+    assert.is(
+      (await rejection(queues.create({ name: 'jobs', maxAttempts: 3 }))).code,
+      'queue_exists',
+    );
   }));
 
 test('with ifNotExists and other options the error names the first difference', () =>
   withNodeAndClient(async ({ queues, topics }) => {
     const again = { ifNotExists: true };
     await queues.create({ name: 'jobs', maxAttempts: 3 });
-    const queue = await rejection(queues.create({ name: 'jobs', private: false, maxAttempts: 5, ttlMs: 9 }, again));
-    assert.equal([queue.code, queue.detail], ['queue_exists', 'It already exists with maxAttempts 3, not 5.']);
+    const queue = await rejection(
+      queues.create({ name: 'jobs', private: false, maxAttempts: 5, ttlMs: 9 }, again),
+    );
+    assert.equal(
+      [queue.code, queue.detail],
+      ['queue_exists', 'It already exists with maxAttempts 3, not 5.'],
+    );
     await topics.create({ name: 'sales', partitions: 2 });
     const topic = await rejection(topics.create({ name: 'sales', partitions: 4 }, again));
-    assert.equal([topic.code, topic.detail], ['topic_exists', 'It already exists with partitions 2, not 4.']);
+    assert.equal(
+      [topic.code, topic.detail],
+      ['topic_exists', 'It already exists with partitions 2, not 4.'],
+    );
   }));
 
 const ifNotExists = { ifNotExists: true };
 // Nothing is sent to these queues, so the URL is never called.
-const hook = { webhook: 'http://127.0.0.1:9/geheim', webhookSecret: `whsec_${'geheimXY'.repeat(4)}` };
-const tick = { queue: 'jobs', cron: '@yearly', message: { payload: { a: 'geheim' }, headers: { b: '1', a: '2' } } };
+const hook = {
+  webhook: 'http://127.0.0.1:9/geheim',
+  webhookSecret: `whsec_${'geheimXY'.repeat(4)}`,
+};
+const tick = {
+  queue: 'jobs',
+  cron: '@yearly',
+  message: { payload: { a: 'geheim' }, headers: { b: '1', a: '2' } },
+};
 
 /** Runs a test with an admin's client of a node that accepts webhooks on this machine. */
 const withAdmin = (body: (admin: Chasqui, nodes: string) => Promise<void>) =>
@@ -48,11 +73,25 @@ const withAdmin = (body: (admin: Chasqui, nodes: string) => Promise<void>) =>
   });
 
 async function startUp({ queues, topics, subscriptions, schedules }: Chasqui): Promise<void> {
-  const unset = { ordered: 'none', maxLeased: 0, retryJitter: 0, description: '', rate: '0' } as const;
+  const unset = {
+    ordered: 'none',
+    maxLeased: 0,
+    retryJitter: 0,
+    description: '',
+    rate: '0',
+  } as const;
   await queues.create({ name: 'jobs', ...unset, ...hook, webhookConcurrency: 0 }, ifNotExists);
   await topics.create({ name: 'sales', description: '' }, ifNotExists);
-  await subscriptions.put('eu', { filter: 'sales/+', start: 'earliest', ...unset, ...hook }, ifNotExists);
-  await schedules.create('tick', { ...tick, timezone: '', overlap: 'allow', paused: false }, ifNotExists);
+  await subscriptions.put(
+    'eu',
+    { filter: 'sales/+', start: 'earliest', ...unset, ...hook },
+    ifNotExists,
+  );
+  await schedules.create(
+    'tick',
+    { ...tick, timezone: '', overlap: 'allow', paused: false },
+    ifNotExists,
+  );
 }
 
 const definitions = {
@@ -76,7 +115,9 @@ test('replicas start at once and again, and a difference is reported without a s
       rejection(schedules.create('tick', { ...tick, message: { payload: 'geheim' } }, ifNotExists)),
     ]);
     assert.equal(
-      errors.map(({ code, message }) => `${code} ${message.replace('It already exists with ', '')}`),
+      errors.map(
+        ({ code, message }) => `${code} ${message.replace('It already exists with ', '')}`,
+      ),
       [
         'queue_exists another webhook.',
         'subscription_exists maxLeased 0, not 2.',
@@ -88,7 +129,10 @@ test('replicas start at once and again, and a difference is reported without a s
 
 test('a queue that has just changed its owner can be pruned at once', () =>
   withAdmin(async (admin) => {
-    await admin.definitions.apply({ users: [{ name: 'ana' }], queues: [{ name: 'hers', owner: 'ana' }] });
+    await admin.definitions.apply({
+      users: [{ name: 'ana' }],
+      queues: [{ name: 'hers', owner: 'ana' }],
+    });
     assert.is((await admin.queues.info('hers')).pending, false);
     await admin.definitions.apply({ queues: [] }, { prune: true });
     assert.equal((await admin.queues.list()).queues, []);
@@ -103,7 +147,10 @@ test('replicas apply and prune the same definitions at once', () =>
       subscriptions: [{ name: 'eu', filter: 'sales/+' }],
       grants: [{ user: 'ana', pattern: 'jobs', rights: ['publish'] }],
     } satisfies DefinitionSet;
-    for (const set of [all, { topics: [], queues: [], subscriptions: [], schedules: [], grants: [] }]) {
+    for (const set of [
+      all,
+      { topics: [], queues: [], subscriptions: [], schedules: [], grants: [] },
+    ]) {
       await Promise.all([1, 2, 3, 4].map(() => admin.definitions.apply(set, { prune: true })));
       const left = await admin.definitions.plan(set, { prune: true });
       assert.equal(
@@ -122,20 +169,31 @@ for (const [how, start] of Object.entries({
       const ids: string[] = [];
       const rights = ['admin', 'publish', 'consume'] as const;
       const clientOf = async (name: string, days: number) => {
-        const { id, token } = await admin.tokens.create({ name, rights: [...rights], lifetimeMs: days * 86_400_000 });
+        const { id, token } = await admin.tokens.create({
+          name,
+          rights: [...rights],
+          lifetimeMs: days * 86_400_000,
+        });
         ids.push(id);
         return connect({ nodes, token });
       };
       const stops = async () => {
         const groups = [await admin.queues.info('jobs'), await admin.subscriptions.info('eu')];
-        return [...groups.map((one) => one.webhookStopped), (await admin.schedules.get('tick')).stopped].map(Boolean);
+        return [
+          ...groups.map((one) => one.webhookStopped),
+          (await admin.schedules.get('tick')).stopped,
+        ].map(Boolean);
       };
       await using first = await clientOf('shop', 30);
       await start(first);
       await using next = await clientOf('shop', 20);
       await using brief = await clientOf('look', 1);
-      for (const client of [next, first, brief]) await start(client);
-      for (const id of [ids[0]!, ids[2]!]) await admin.tokens.remove(id);
+      for (const client of [next, first, brief]) {
+        await start(client);
+      }
+      for (const id of [ids[0]!, ids[2]!]) {
+        await admin.tokens.remove(id);
+      }
       assert.equal(await stops(), [false, false, false]);
       await admin.tokens.remove(ids[1]!);
       assert.equal(await stops(), [true, true, true]);
@@ -162,7 +220,10 @@ for (const [how, declare] of Object.entries(declarations)) {
   test(`${how} moves deadTo to the next token, also after a revocation, and leaves a user's webhook alone`, () =>
     withAdmin(async (admin, nodes) => {
       const deploy = async () => {
-        const { id, token } = await admin.tokens.create({ name: 'shop', rights: ['admin', 'publish', 'consume'] });
+        const { id, token } = await admin.tokens.create({
+          name: 'shop',
+          rights: ['admin', 'publish', 'consume'],
+        });
         await using program = await connect({ nodes, token });
         await declare(program);
         return id;
@@ -170,7 +231,9 @@ for (const [how, declare] of Object.entries(declarations)) {
       const stops = async () => {
         const queue = await admin.queues.info('jobs');
         const subscription = await admin.subscriptions.info('all');
-        return [queue.deadToOutdated, subscription.deadToOutdated, queue.webhookStopped].map(Boolean);
+        return [queue.deadToOutdated, subscription.deadToOutdated, queue.webhookStopped].map(
+          Boolean,
+        );
       };
       await admin.queues.create({ name: deadTo });
       const first = await deploy();
@@ -196,7 +259,8 @@ for (const [how, declare] of Object.entries(declarations)) {
       await admin.topic('sales').publish('eu', { payload: 1 });
       const subscription = admin.subscription('all');
       await (await subscription.receiveBatch({ max: 1, waitMs: 20_000 }))[0]!.reject();
-      const isRefused = async () => JSON.stringify(await subscription.why()).includes('queue_not_found');
+      const isRefused = async () =>
+        JSON.stringify(await subscription.why()).includes('queue_not_found');
       await waitUntil('the dead letter stays', isRefused);
     }));
 }
@@ -209,8 +273,12 @@ test('a stored schedule with an ambiguous timing can be applied and resumed, wit
     const timing = { cron: '0 12 * * ? *', timezone: 'BST' };
     const stored = runtime.catalog.log.fold.schedules.get('tick')!;
     await runtime.sharedCatalog.append({ scheduleDefined: { ...stored, ...timing } });
-    const token = (await call('POST', '/v1/sessions', { json: { username: 'alice', password } })).body.accessToken;
-    await using client = await connect({ nodes: await app.listen({ host: '127.0.0.1', port: 0 }), token });
+    const token = (await call('POST', '/v1/sessions', { json: { username: 'alice', password } }))
+      .body.accessToken;
+    await using client = await connect({
+      nodes: await app.listen({ host: '127.0.0.1', port: 0 }),
+      token,
+    });
     const same = { ...tick, ...timing };
     const warnings = await warningsOf(async () => {
       assert.equal(await client.definitions.apply({ schedules: [{ name: 'tick', ...same }] }), []);
@@ -226,7 +294,10 @@ test('a stored schedule with an ambiguous timing can be applied and resumed, wit
       ['01:12', '02:12', '03:12'],
     );
     assert.is((await rejection(client.schedules.create('copy', same))).code, 'invalid_cron');
-    assert.is((await rejection(client.schedules.update('tick', { cron: '@daily' }))).code, 'invalid_timezone');
+    assert.is(
+      (await rejection(client.schedules.update('tick', { cron: '@daily' }))).code,
+      'invalid_timezone',
+    );
   }));
 
 test('below feature level 5, overlap and the new periods of rates are refused, and the old ones work', () =>
@@ -235,7 +306,9 @@ test('below feature level 5, overlap and the new periods of rates are refused, a
     await client.queues.create({ name: 'jobs', rate: '5/h' });
     await client.schedules.create('tick', { ...tick, overlap: 'allow' });
     const rates = ['5/d', '5/1h'].map((rate) => client.queues.update('jobs', { rate }));
-    const errors = await Promise.all([...rates, client.schedules.update('tick', { overlap: 'skip' })].map(rejection));
+    const errors = await Promise.all(
+      [...rates, client.schedules.update('tick', { overlap: 'skip' })].map(rejection),
+    );
     assert.equal(
       errors.map(({ code }) => code),
       Array(3).fill('upgrade_needed'),

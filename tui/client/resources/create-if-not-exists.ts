@@ -8,14 +8,17 @@ import type { CallOptions } from '../transport/transport.ts';
 
 export interface CreateOptions extends CallOptions {
   /**
-   * Succeed if the resource already exists with the same options. If an option differs, the error names it. Omitted
-   * options, secrets and `paused` are not compared. If your previous token set up the webhook, `deadTo` or schedule,
-   * your current token takes it over.
+   * Succeed if the resource already exists with the same options. If an option differs, the error
+   * names it. Omitted options, secrets and `paused` are not compared. If your previous token set up
+   * the webhook, `deadTo` or schedule, your current token takes it over.
    */
   readonly ifNotExists?: boolean;
 }
 
-/** Returns the known options of a call that creates a resource. `call` shows it, with `…` among the resource's fields. */
+/**
+ * Returns the known options of a call that creates a resource. `call` shows it, with `…` among the
+ * resource's fields.
+ */
 export function createOptions(options: CreateOptions, kind: Kind, call: string): CreateOptions {
   return knownOptions(options, {
     call: call.replace(', … })', ' }, …)'),
@@ -33,7 +36,10 @@ interface Creation<View> {
   readonly optionsOf: (found: View) => Item;
 }
 
-/** Returns the node's refusal if it has this code. After a lost answer, it is the cause of an `outcome_unknown`. */
+/**
+ * Returns the node's refusal if it has this code. After a lost answer, it is the cause of an
+ * `outcome_unknown`.
+ */
 function refusalOf(error: unknown, code: string): ChasquiError | undefined {
   const refusal = isUnknown(error) ? error.cause : error;
   return refusal instanceof ChasquiError && refusal.code === code ? refusal : undefined;
@@ -44,32 +50,53 @@ export const ignoring = (code: string) => (error: unknown) =>
   refusalOf(error, code) ? undefined : Promise.reject(error);
 
 /** Creates a resource, or returns the existing one if its options match. */
-export async function createIfNotExists<View extends Item>(creation: Creation<View>): Promise<View> {
+export async function createIfNotExists<View extends Item>(
+  creation: Creation<View>,
+): Promise<View> {
   const { kind, create, find, update, wanted, optionsOf } = creation;
   try {
     return await create();
   } catch (error) {
     const refusal = refusalOf(error, `${kind}_exists`);
-    if (refusal === undefined) throw error;
+    if (refusal === undefined) {
+      throw error;
+    }
     const found = await find();
-    const [detail] = Object.keys(wanted).flatMap((name) => differenceOf(kind, name, optionsOf(found), wanted));
+    const [detail] = Object.keys(wanted).flatMap((name) =>
+      differenceOf(kind, name, optionsOf(found), wanted),
+    );
     const { code, about, status, requestId } = refusal;
-    if (detail) throw new ChasquiError(code, { about, status, requestId, detail, cause: error });
+    if (detail) {
+      throw new ChasquiError(code, { about, status, requestId, detail, cause: error });
+    }
     // A program takes over only the options that it declares. It declares a schedule as a whole.
     const due = fieldsToTakeOver(found).filter((field) => kind === 'schedule' || wanted[field]);
-    if (due.length === 0) return found;
-    const patch = Object.fromEntries(due.map((field) => [field, wanted[field] ?? optionsOf(found)[field]]));
+    if (due.length === 0) {
+      return found;
+    }
+    const patch = Object.fromEntries(
+      due.map((field) => [field, wanted[field] ?? optionsOf(found)[field]]),
+    );
     return (await update?.(patch).catch(ignoring('forbidden'))) ?? found;
   }
 }
 
-/** Describes how an option differs, if it does. A URL or a message is not shown, because it may contain a secret. */
+/**
+ * Describes how an option differs, if it does. A URL or a message is not shown, because it may
+ * contain a secret.
+ */
 function differenceOf(kind: Kind, name: string, found: Item, { [name]: given }: Item): string | [] {
   const field = fieldsOf[kind][name];
-  if (given === undefined || !field || field.secret || field.onlyAtCreation) return [];
+  if (given === undefined || !field || field.secret || field.onlyAtCreation) {
+    return [];
+  }
   const values = [found[name] ?? unsetValue(field), name === 'rate' && given === '0' ? '' : given];
-  if (name === 'labels') values[1] = mergeLabels(found.labels as Labels, given as Labels);
+  if (name === 'labels') {
+    values[1] = mergeLabels(found.labels as Labels, given as Labels);
+  }
   const [from, to] = values.map((value) => JSON.stringify(value));
-  if (from === to) return [];
+  if (from === to) {
+    return [];
+  }
   return `It already exists with ${['webhook', 'message'].includes(name) ? `another ${name}` : `${name} ${from}, not ${to}`}.`;
 }

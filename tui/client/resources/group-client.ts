@@ -11,7 +11,13 @@ import type {
   SettleRequest,
   TakeBackResult,
 } from '../../../proto/http/messages.ts';
-import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch, WorkerInfo } from '../../../proto/http/queues.ts';
+import type {
+  Consumer,
+  PurgeRequest,
+  PurgeResult,
+  QueueOptionsPatch,
+  WorkerInfo,
+} from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
@@ -23,7 +29,12 @@ import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
 import { checked, ReceivedMessage } from '../receive/received-message.ts';
 import type { Settlers } from '../receive/settler.ts';
-import { type CheckedOptions, checkOptions, type WorkBatchOptions, type WorkOptions } from '../receive/work-options.ts';
+import {
+  type CheckedOptions,
+  checkOptions,
+  type WorkBatchOptions,
+  type WorkOptions,
+} from '../receive/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
 import { startWorker, type WorkerHandle } from '../receive/worker-handle.ts';
 import type { Backoff } from '../transport/backoff.ts';
@@ -31,8 +42,18 @@ import { doubtsAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { CountOptions, DeleteMatchesOptions, Matches, PostponeOptions } from './group-matches.ts';
-import { GroupMessages, type RetryOptions, type SearchOptions, type TakeBackOptions } from './group-messages.ts';
+import type {
+  CountOptions,
+  DeleteMatchesOptions,
+  Matches,
+  PostponeOptions,
+} from './group-matches.ts';
+import {
+  GroupMessages,
+  type RetryOptions,
+  type SearchOptions,
+  type TakeBackOptions,
+} from './group-messages.ts';
 import type { Groups, WhyOptions } from './groups.ts';
 import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
@@ -44,7 +65,10 @@ export interface ConsumerContext {
   readonly messages: Messages;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
-  /** One function per running consumer, which resolves when it has stopped. Closing the client calls them all. */
+  /**
+   * One function per running consumer, which resolves when it has stopped. Closing the client calls
+   * them all.
+   */
   readonly leaving: Set<() => Promise<void>>;
   /** Whether no node answers the client. */
   readonly isUnreachable: () => boolean;
@@ -60,7 +84,8 @@ export interface GroupDependencies<View> {
 
 export interface LoopOptions extends ReceiveOptions {
   /**
-   * The maximum number of messages to fetch at a time. Default 10. A consumer that settles slowly gets one at a time.
+   * The maximum number of messages to fetch at a time. Default 10. A consumer that settles slowly
+   * gets one at a time.
    */
   readonly max?: number | undefined;
 }
@@ -84,7 +109,9 @@ interface GroupFacts extends GroupIdentity {
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
 
-/** How long the signal of a lost lease may wait for the answer to whether its message was deleted. */
+/**
+ * How long the signal of a lost lease may wait for the answer to whether its message was deleted.
+ */
 const lookUpMs = 1_000;
 
 /** The operations that queues and subscriptions share. */
@@ -95,7 +122,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   readonly #receiving: ConsumerContext;
   readonly #check: PayloadCheck | undefined;
 
-  constructor(name: string, { groups, settlers, receiving }: GroupDependencies<View>, check?: PayloadCheck) {
+  constructor(
+    name: string,
+    { groups, settlers, receiving }: GroupDependencies<View>,
+    check?: PayloadCheck,
+  ) {
     this.name = name;
     this.#groups = groups;
     this.#settlers = settlers;
@@ -104,9 +135,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Yields messages until the loop is left. Settle each with `ack`, `nack`, `reject` or `release` before its lease
-   * ends. Leaving the loop releases unsettled and prefetched messages without counting an attempt.
-   * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
+   * Yields messages until the loop is left. Settle each with `ack`, `nack`, `reject` or `release`
+   * before its lease ends. Leaving the loop releases unsettled and prefetched messages without
+   * counting an attempt.
+   * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
+   * `invalid_token`, …
    */
   receive(given: LoopOptions = {}): ReceiveLoop<Payload> {
     const options = knownOptions(given, loopUsage);
@@ -117,10 +150,13 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       const max = checked('max', options.max ?? 10, 1, limits.receiveMax);
       leaving.add(leave);
       const group = await this.#findUntil(signal, options);
-      if (group === undefined) return undefined;
+      if (group === undefined) {
+        return undefined;
+      }
       const { leaseMs = group.options.leaseMs } = options;
       const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, signal);
-      // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
+      // No prefetching with a single attempt: a crash would turn buffered messages into dead
+      // letters.
       const keeper = new LeaseKeeper(leaseMs, this.#receiving.extendMsMax);
       return { prefetcher, keeper, max: group.options.maxAttempts === 1 ? 1 : max };
     };
@@ -129,34 +165,51 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`, or if none matched
-   * the schema.
+   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`,
+   * or if none matched the schema.
    * @throws (rejects with) ChasquiError
    */
   async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage<Payload>[]> {
     const { signal, timeoutMs, requestId, ...fields } = options;
-    const request = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+    const request = Object.fromEntries(
+      Object.entries(fields).filter(([, value]) => value !== undefined),
+    );
     const settler = this.#settlers.of(this.name);
-    const { messages: deliveries } = await GroupMessages.receiveRaw(this.#groups.messages, this.name, request, {
-      signal,
-      timeoutMs,
-      requestId,
-    });
+    const { messages: deliveries } = await GroupMessages.receiveRaw(
+      this.#groups.messages,
+      this.name,
+      request,
+      {
+        signal,
+        timeoutMs,
+        requestId,
+      },
+    );
     const messages = deliveries.map(
-      (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement), settler.progress),
+      (one) =>
+        new ReceivedMessage(
+          this.name,
+          one,
+          (settlement) => settler.settle(settlement),
+          settler.progress,
+        ),
     );
     return ((await this.#check?.keepFitting(messages)) ?? messages) as ReceivedMessage<Payload>[];
   }
 
   /**
-   * Calls the handler for each message until `signal` aborts, then waits for the running handlers. If the handler
-   * returns, the message is acked. If it throws, the message is retried after a growing pause. If it throws `Reject`,
-   * the message becomes a dead letter. Leases are extended while handlers run. If you pass an object of handlers, the
-   * name of each message selects its handler. The returned promise also has members that control the worker.
-   * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
-   * `invalid_token`, …
+   * Calls the handler for each message until `signal` aborts, then waits for the running handlers.
+   * If the handler returns, the message is acked. If it throws, the message is retried after a
+   * growing pause. If it throws `Reject`, the message becomes a dead letter. Leases are extended
+   * while handlers run. If you pass an object of handlers, the name of each message selects its
+   * handler. The returned promise also has members that control the worker.
+   * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`,
+   * `subscription_not_found`, `invalid_token`, …
    */
-  work(handler: Handler<Payload> | NamedHandlers<Record<string, Payload>>, options: WorkOptions = {}): WorkerHandle {
+  work(
+    handler: Handler<Payload> | NamedHandlers<Record<string, Payload>>,
+    options: WorkOptions = {},
+  ): WorkerHandle {
     return startWorker(() => {
       const handle = handlerOf(handler);
       const one: BatchHandler = (messages, context) => handle(messages[0]!, context);
@@ -165,15 +218,22 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Works like `work`, but calls the handler with up to `size` messages. `fail(message, error)` fails one of them.
+   * Works like `work`, but calls the handler with up to `size` messages. `fail(message, error)`
+   * fails one of them.
    * @throws (rejects with) ChasquiError as `work`
    */
   workBatch(handler: BatchHandler<Payload>, options: WorkBatchOptions = {}): WorkerHandle {
     return startWorker(() => {
-      if (typeof handler !== 'function') throw notAFunction(handler, 'workBatch(async (messages) => …)');
+      if (typeof handler !== 'function') {
+        throw notAFunction(handler, 'workBatch(async (messages) => …)');
+      }
       const size = checked('size', options.size ?? 10, 1, limits.receiveMax);
       const waitMs = checked('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
-      const shared = { ...checkOptions(options, 'workBatch', 'size'), waitMs: undefined, results: false };
+      const shared = {
+        ...checkOptions(options, 'workBatch', 'size'),
+        waitMs: undefined,
+        results: false,
+      };
       return this.#worker(handler as BatchHandler, shared, { size, waitMs });
     });
   }
@@ -183,20 +243,45 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const signal = eitherSignal(options.signal, closing);
     const open = async (taking: AbortSignal) => {
       const group = await this.#findUntil(taking, options);
-      if (group === undefined) return undefined;
+      if (group === undefined) {
+        return undefined;
+      }
       const { leaseMs = group.options.leaseMs } = options;
       const settler = this.#settlers.ofWorker(this.name, leaseMs);
       const messages = GroupMessages.ofWorker(this.#groups.messages);
-      const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, taking, settler, messages);
-      // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
+      const prefetcher = this.#prefetcher(
+        group,
+        { ...options, leaseMs },
+        taking,
+        settler,
+        messages,
+      );
+      // No prefetching with a single attempt: a crash would turn buffered messages into dead
+      // letters.
       const prefetch = group.options.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
-      return { prefetcher, keeper: new LeaseKeeper(leaseMs, this.#receiving.extendMsMax), settler, prefetch };
+      return {
+        prefetcher,
+        keeper: new LeaseKeeper(leaseMs, this.#receiving.extendMsMax),
+        settler,
+        prefetch,
+      };
     };
     const isDeleted = ({ id }: ReceivedMessage) => this.#isDeleted(id);
-    return new Worker(handler, { ...options, signal, closing, leaving, batch, open, isUnreachable, isDeleted });
+    return new Worker(handler, {
+      ...options,
+      signal,
+      closing,
+      leaving,
+      batch,
+      open,
+      isUnreachable,
+      isDeleted,
+    });
   }
 
-  /** Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first. */
+  /**
+   * Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first.
+   */
   why(options?: WhyOptions): Promise<Reason[]> {
     return this.#groups.why(this.name, options);
   }
@@ -235,16 +320,20 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Settles messages by their lease tokens. Returns one result per lease, in the order ack, nack, reject, extend,
-   * release.
+   * Settles messages by their lease tokens. Returns one result per lease, in the order ack, nack,
+   * reject, extend, release.
    */
-  async settle(request: SettleRequest, options?: CallOptions): Promise<(Settled | SettleRefused)[]> {
+  async settle(
+    request: SettleRequest,
+    options?: CallOptions,
+  ): Promise<(Settled | SettleRefused)[]> {
     return (await this.#groups.messages.settle(this.name, request, options)).results;
   }
 
   /**
-   * Yields the messages that match every search term, without consuming them. An empty text matches all. Example terms:
-   * `declined`, `key:order-42`, `header.type:invoice`, `address:orders/#`, `after:2h`, `!test`.
+   * Yields the messages that match every search term, without consuming them. An empty text matches
+   * all. Example terms: `declined`, `key:order-42`, `header.type:invoice`, `address:orders/#`,
+   * `after:2h`, `!test`.
    * @throws ChasquiError `invalid_search` with the position of the mistake.
    */
   search(text: string, options?: SearchOptions): AsyncGenerator<BrowsedMessage, void, undefined> {
@@ -256,14 +345,17 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return this.#groups.messages.browse(this.name, query, options);
   }
 
-  /** Returns one page of the acked, expired and dropped messages with their results, newest first. */
+  /**
+   * Returns one page of the acked, expired and dropped messages with their results, newest first.
+   */
   finished(query?: FinishedQuery, options?: CallOptions): Promise<FinishedPage> {
     return this.#groups.messages.finished(this.name, query, options);
   }
 
   /**
-   * Takes a message back from a worker that hangs. This counts as a failed attempt. The worker may still finish the job,
-   * but cannot ack it. Its job's `signal` aborts at the next extension of the lease.
+   * Takes a message back from a worker that hangs. This counts as a failed attempt. The worker may
+   * still finish the job, but cannot ack it. Its job's `signal` aborts at the next extension of the
+   * lease.
    * @throws ChasquiError `not_leased`, `forbidden`.
    */
   takeBack(id: string, options?: TakeBackOptions): Promise<TakeBackResult> {
@@ -276,21 +368,25 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Redrives dead letters in batches, at most `perSecond`, so that consumers are not flooded. Yields the progress after
-   * each batch. Leave the loop or abort `signal` to stop.
+   * Redrives dead letters in batches, at most `perSecond`, so that consumers are not flooded.
+   * Yields the progress after each batch. Leave the loop or abort `signal` to stop.
    */
   redriveAtRate(options: RedriveOptions = {}): AsyncGenerator<RedriveStep, void, undefined> {
     return redriveLetters(this.#groups, this.name, options);
   }
 
-  /** Makes messages that wait for a retry ready now: all, or those chosen by `ids` or `search`. Attempts are kept. */
+  /**
+   * Makes messages that wait for a retry ready now: all, or those chosen by `ids` or `search`.
+   * Attempts are kept.
+   */
   retry(options?: RetryOptions): Promise<{ retried: number }> {
     return this.#groups.messages.retry(this.name, options);
   }
 
   /**
-   * Makes the matches of a search wait, so that the other messages go first: the ready ones, and those that become
-   * ready during `forMs`. It replaces an earlier rule. `retry({ postponed: true })` undoes it.
+   * Makes the matches of a search wait, so that the other messages go first: the ready ones, and
+   * those that become ready during `forMs`. It replaces an earlier rule.
+   * `retry({ postponed: true })` undoes it.
    * @throws ChasquiError `invalid_search`, `forbidden`, `upgrade_needed`.
    */
   postpone(search: string, options?: PostponeOptions): Promise<Postponement> {
@@ -310,7 +406,10 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return this.#groups.messages.matches.count(this.name, search, options);
   }
 
-  /** Deletes the messages that `countMatches` has found. Those that are leased or in another state by now stay. */
+  /**
+   * Deletes the messages that `countMatches` has found. Those that are leased or in another state
+   * by now stay.
+   */
   deleteMatches(matches: Matches, options?: DeleteMatchesOptions): Promise<{ deleted: number }> {
     return this.#groups.messages.matches.delete(this.name, matches, options);
   }
@@ -321,15 +420,22 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /** Fetches the queue or subscription. Returns `undefined` if `signal` aborts first. */
-  async #findUntil(signal: AbortSignal, { retryForMs }: ReceiveOptions): Promise<GroupFacts | undefined> {
+  async #findUntil(
+    signal: AbortSignal,
+    { retryForMs }: ReceiveOptions,
+  ): Promise<GroupFacts | undefined> {
     const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
     while (!signal.aborted) {
       try {
         return await this.#groups.info(this.name, { signal });
       } catch (error) {
-        if (signal.aborted) break;
+        if (signal.aborted) {
+          break;
+        }
         // The call has used up the client's timeout, unless another server answered it.
-        if (retryForMs === undefined && !doubtsAddress(error)) throw error;
+        if (retryForMs === undefined && !doubtsAddress(error)) {
+          throw error;
+        }
         await retries.pauseAfter(error);
       }
     }
@@ -337,8 +443,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   async #isDeleted(id: string): Promise<boolean> {
-    const status = await this.#receiving.messages.status(id, { timeoutMs: lookUpMs }).catch(() => undefined);
-    return status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true;
+    const status = await this.#receiving.messages
+      .status(id, { timeoutMs: lookUpMs })
+      .catch(() => undefined);
+    return (
+      status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true
+    );
   }
 
   #prefetcher(
@@ -352,6 +462,13 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
     const guard = new OwnerGuard(group, () => this.#groups.info(this.name));
-    return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit, guard });
+    return new Prefetcher(this.name, messages, settler, {
+      ...options,
+      signal,
+      backoff,
+      timeoutMs,
+      admit,
+      guard,
+    });
   }
 }

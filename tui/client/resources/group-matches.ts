@@ -26,8 +26,8 @@ export interface IdPage {
 export type PageRequest = Pick<MatchesQuery, 'limit' | 'cursor'>;
 
 /**
- * Yields the pages of a search, until it has examined `lookedMax` messages. With the number of messages at the start
- * as that limit, it ends although others arrive.
+ * Yields the pages of a search, until it has examined `lookedMax` messages. With the number of
+ * messages at the start as that limit, it ends although others arrive.
  */
 export async function* matchPages<Page extends IdPage>(
   read: (request: PageRequest) => Promise<Page>,
@@ -35,11 +35,16 @@ export async function* matchPages<Page extends IdPage>(
 ): AsyncGenerator<Page, void, undefined> {
   let cursor: string | undefined;
   for (let left = lookedMax; left > 0; ) {
-    const page = await read({ limit: Math.min(limits.matchesMax, left), ...(cursor !== undefined && { cursor }) });
+    const page = await read({
+      limit: Math.min(limits.matchesMax, left),
+      ...(cursor !== undefined && { cursor }),
+    });
     yield page;
     left -= page.looked;
     cursor = page.cursor;
-    if (cursor === undefined) return;
+    if (cursor === undefined) {
+      return;
+    }
   }
 }
 
@@ -63,11 +68,16 @@ export interface Matches {
 
 export interface DeleteMatchesOptions extends CallOptions {
   /** Called after each page with the numbers of matches that were deleted and tried so far. */
-  readonly onProgress?: ((progress: { readonly deleted: number; readonly tried: number }) => void) | undefined;
+  readonly onProgress?:
+    | ((progress: { readonly deleted: number; readonly tried: number }) => void)
+    | undefined;
 }
 
 export interface PostponeOptions extends CallOptions {
-  /** The rate at which matches run, such as `5/s`. Default: they wait until the rule ends, and then return at once. */
+  /**
+   * The rate at which matches run, such as `5/s`. Default: they wait until the rule ends, and then
+   * return at once.
+   */
   readonly rate?: string | undefined;
   /** How long the rule covers further matches, in ms. Default: an hour. */
   readonly forMs?: number | undefined;
@@ -94,7 +104,9 @@ const postponeUsage: Usage<PostponeOptions> = {
 /** The pause between two questions whether a new rule has caught up. */
 const pollMs = 100;
 
-/** REST calls that count, delete and postpone the matches of a search in queues or subscriptions. */
+/**
+ * REST calls that count, delete and postpone the matches of a search in queues or subscriptions.
+ */
 export class GroupMatches {
   readonly #calls: AuthorizedCalls;
   readonly #paths: GroupPaths;
@@ -106,7 +118,13 @@ export class GroupMatches {
 
   /** Returns one page of the ids of matches. */
   page(group: string, query: MatchesQuery, options: CallOptions = {}): Promise<MatchesPage> {
-    return this.#ask({ ...options, method: 'GET', path: this.#paths.matches(group), query, repeatable: true });
+    return this.#ask({
+      ...options,
+      method: 'GET',
+      path: this.#paths.matches(group),
+      query,
+      repeatable: true,
+    });
   }
 
   async count(group: string, search: string, given: CountOptions = {}): Promise<Matches> {
@@ -115,8 +133,12 @@ export class GroupMatches {
     const pages: MatchesPage[] = [];
     let count = 0;
     let looked = 0;
-    for await (const page of matchPages((request) => this.page(group, { ...request, state, search }, options))) {
-      if (page.ids.length > 0) pages.push(page);
+    for await (const page of matchPages((request) =>
+      this.page(group, { ...request, state, search }, options),
+    )) {
+      if (page.ids.length > 0) {
+        pages.push(page);
+      }
       count += page.ids.length;
       looked += page.looked;
       printRejection('onLooked', onLooked?.(looked));
@@ -124,15 +146,29 @@ export class GroupMatches {
     return { search, state, count, looked, pages };
   }
 
-  async delete(group: string, matches: Matches, given: DeleteMatchesOptions = {}): Promise<{ deleted: number }> {
+  async delete(
+    group: string,
+    matches: Matches,
+    given: DeleteMatchesOptions = {},
+  ): Promise<{ deleted: number }> {
     const { onProgress, signal, ...options } = knownOptions(given, deleteUsage);
     if (!Array.isArray(matches?.pages)) {
-      throw new ChasquiError('invalid_request', { detail: 'Write deleteMatches(await queue.countMatches(search)).' });
+      throw new ChasquiError('invalid_request', {
+        detail: 'Write deleteMatches(await queue.countMatches(search)).',
+      });
     }
     const { search, state, pages } = matches;
-    const newestAt = pages.reduce((newest, page) => (page.newestAt > newest ? page.newestAt : newest), '');
+    const newestAt = pages.reduce(
+      (newest, page) => (page.newestAt > newest ? page.newestAt : newest),
+      '',
+    );
     // The calls get no signal: a page that has started must finish to be counted.
-    const call = { ...options, method: 'POST', path: this.#paths.deleteMatches(group), repeatable: true } as const;
+    const call = {
+      ...options,
+      method: 'POST',
+      path: this.#paths.deleteMatches(group),
+      repeatable: true,
+    } as const;
     let deleted = 0;
     let tried = 0;
     for (const { ids } of pages) {
@@ -145,12 +181,22 @@ export class GroupMatches {
     return { deleted };
   }
 
-  async postpone(group: string, search: string, given: PostponeOptions = {}): Promise<Postponement> {
+  async postpone(
+    group: string,
+    search: string,
+    given: PostponeOptions = {},
+  ): Promise<Postponement> {
     const { rate, forMs, onProgress, ...options } = knownOptions(given, postponeUsage);
     mustSearch(search);
     const body = encodeJson({ search, rate, forMs } as PostponeRequest);
     const path = this.#paths.postpone(group);
-    let state = await this.#ask<Postponement>({ ...options, method: 'POST', path, body, repeatable: true });
+    let state = await this.#ask<Postponement>({
+      ...options,
+      method: 'POST',
+      path,
+      body,
+      repeatable: true,
+    });
     while (state.rule?.caughtUp === false) {
       printRejection('onProgress', onProgress?.(state));
       await sleep(pollMs, options.signal);
@@ -160,12 +206,28 @@ export class GroupMatches {
   }
 
   postponement(group: string, options: CallOptions = {}): Promise<Postponement> {
-    return this.#ask({ ...options, method: 'GET', path: this.#paths.postponement(group), repeatable: true });
+    return this.#ask({
+      ...options,
+      method: 'GET',
+      path: this.#paths.postponement(group),
+      repeatable: true,
+    });
   }
 
-  /** Ends the rule, and makes all postponed messages ready. `onRetried` gets their number so far. */
-  async retryPostponed(group: string, { signal, ...options }: CallOptions, onRetried?: (count: number) => void) {
-    const call = { ...options, method: 'POST', path: this.#paths.retryPostponed(group), repeatable: true } as const;
+  /**
+   * Ends the rule, and makes all postponed messages ready. `onRetried` gets their number so far.
+   */
+  async retryPostponed(
+    group: string,
+    { signal, ...options }: CallOptions,
+    onRetried?: (count: number) => void,
+  ) {
+    const call = {
+      ...options,
+      method: 'POST',
+      path: this.#paths.retryPostponed(group),
+      repeatable: true,
+    } as const;
     let retried = 0;
     for (let more = true; more; ) {
       signal?.throwIfAborted();
@@ -187,6 +249,10 @@ export class GroupMatches {
 }
 
 function mustSearch(search: unknown): void {
-  if (typeof search === 'string' && search.trim() !== '') return;
-  throw new ChasquiError('invalid_search', { detail: 'The search is empty. Name what to look for.' });
+  if (typeof search === 'string' && search.trim() !== '') {
+    return;
+  }
+  throw new ChasquiError('invalid_search', {
+    detail: 'The search is empty. Name what to look for.',
+  });
 }

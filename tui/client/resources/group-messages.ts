@@ -53,23 +53,39 @@ interface IdSelection {
 }
 
 /**
- * Timeout for giving a message back unprocessed. It is short so that a program can exit during an outage. The leases
- * expire anyway.
+ * Timeout for giving a message back unprocessed. It is short so that a program can exit during an
+ * outage. The leases expire anyway.
  */
 export const releaseTimeoutMs = 2_000;
 
 type SettleOptions = OwnCallOptions & Pick<RestCall, 'onSent'>;
 
-const receiveUsage: Usage<OwnCallOptions> = { call: 'receive(name, request, …)', takes: callOptions };
-const settleUsage: Usage<SettleOptions> = { call: 'settle(request, …)', takes: { ...callOptions, onSent: true } };
+const receiveUsage: Usage<OwnCallOptions> = {
+  call: 'receive(name, request, …)',
+  takes: callOptions,
+};
+const settleUsage: Usage<SettleOptions> = {
+  call: 'settle(request, …)',
+  takes: { ...callOptions, onSent: true },
+};
 const searchUsage: Usage<SearchOptions> = {
   call: 'search(text, …)',
   takes: { state: true, onLooked: true, ...callOptions },
 };
-const takeBackUsage: Usage<TakeBackOptions> = { call: 'takeBack(id, …)', takes: { attempt: true, ...callOptions } };
+const takeBackUsage: Usage<TakeBackOptions> = {
+  call: 'takeBack(id, …)',
+  takes: { attempt: true, ...callOptions },
+};
 const retryUsage: Usage<RetryOptions> = {
   call: 'retry(…)',
-  takes: { ids: true, search: true, delayed: true, postponed: true, onRetried: true, ...callOptions },
+  takes: {
+    ids: true,
+    search: true,
+    delayed: true,
+    postponed: true,
+    onRetried: true,
+    ...callOptions,
+  },
   isHarmful: (_name, { ids, search }) => !ids && search === undefined,
 };
 
@@ -86,7 +102,10 @@ export class GroupMessages {
     this.matches = new GroupMatches(calls, paths);
   }
 
-  /** The same calls for a worker, whose receives and settlements the program's `onRetry` cannot give up. */
+  /**
+   * The same calls for a worker, whose receives and settlements the program's `onRetry` cannot give
+   * up.
+   */
   static ofWorker(messages: GroupMessages): GroupMessages {
     const own = new GroupMessages(messages.#calls, messages.#paths);
     own.#isOfWorker = true;
@@ -94,40 +113,66 @@ export class GroupMessages {
   }
 
   /**
-   * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried at only one other
-   * node, because each lost response may lock messages until their leases expire. `outcome_unknown` means that this may
-   * have happened. An abort ends the poll, and gives back the messages that were on their way.
+   * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried
+   * at only one other node, because each lost response may lock messages until their leases expire.
+   * `outcome_unknown` means that this may have happened. An abort ends the poll, and gives back the
+   * messages that were on their way.
    */
-  async receive(group: string, request: ReceiveRequest = {}, options: OwnCallOptions = {}): Promise<Delivery[]> {
-    return (await GroupMessages.receiveJson(this, group, request, knownOptions(options, receiveUsage))).messages;
+  async receive(
+    group: string,
+    request: ReceiveRequest = {},
+    options: OwnCallOptions = {},
+  ): Promise<Delivery[]> {
+    return (
+      await GroupMessages.receiveJson(this, group, request, knownOptions(options, receiveUsage))
+    ).messages;
   }
 
   /** Works like `receive`, but also says whether the request was repeated after a lost response. */
-  static receiveJson(from: GroupMessages, group: string, request: ReceiveRequest, options: OwnCallOptions) {
+  static receiveJson(
+    from: GroupMessages,
+    group: string,
+    request: ReceiveRequest,
+    options: OwnCallOptions,
+  ) {
     return from.#receive('receiveJson', group, request, options);
   }
 
   /**
-   * Works like `receiveJson`, but names this process. Each `payload` may be the stored bytes, which saves parsing and
-   * base64.
+   * Works like `receiveJson`, but names this process. Each `payload` may be the stored bytes, which
+   * saves parsing and base64.
    */
-  static receiveRaw(from: GroupMessages, group: string, request: ReceiveRequest, options: OwnCallOptions) {
+  static receiveRaw(
+    from: GroupMessages,
+    group: string,
+    request: ReceiveRequest,
+    options: OwnCallOptions,
+  ) {
     const process = from.#calls.takesProcess ? processName() : undefined;
     return from.#receive('receive', group, process ? { process, ...request } : request, options);
   }
 
-  async #receive(kind: MessageCall['kind'], group: string, request: ReceiveRequest, options: OwnCallOptions) {
+  async #receive(
+    kind: MessageCall['kind'],
+    group: string,
+    request: ReceiveRequest,
+    options: OwnCallOptions,
+  ) {
     const { body, repeated } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
-    if (!options.signal?.aborted) return { messages, repeated };
+    if (!options.signal?.aborted) {
+      return { messages, repeated };
+    }
     const release = messages.map(({ lease }) => lease);
-    if (release.length > 0) await this.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
+    if (release.length > 0) {
+      await this.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
+    }
     throw options.signal.reason;
   }
 
   /**
-   * Settles leased messages in one request. Returns one result per lease, in the order ack, nack, reject, extend,
-   * release, and whether the request was repeated after a lost response.
+   * Settles leased messages in one request. Returns one result per lease, in the order ack, nack,
+   * reject, extend, release, and whether the request was repeated after a lost response.
    */
   async settle(
     group: string,
@@ -143,42 +188,64 @@ export class GroupMessages {
    * @throws ChasquiError `upgrade_needed`, or `invalid_request` for a subscription.
    */
   async requireResults(group: string, options: OwnCallOptions): Promise<void> {
-    if (this.#paths !== queuePaths) throw wrongField('/results', 'is for queues only');
-    await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch((cause: unknown) => {
-      // A node of an older release does not know the field.
-      const isOld = cause instanceof ChasquiError && cause.code === 'invalid_request';
-      throw isOld ? new ChasquiError('upgrade_needed', { cause }) : cause;
-    });
+    if (this.#paths !== queuePaths) {
+      throw wrongField('/results', 'is for queues only');
+    }
+    await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch(
+      (cause: unknown) => {
+        // A node of an older release does not know the field.
+        const isOld = cause instanceof ChasquiError && cause.code === 'invalid_request';
+        throw isOld ? new ChasquiError('upgrade_needed', { cause }) : cause;
+      },
+    );
   }
 
   /** Whether the message was acked in this queue or subscription. */
   async isAcked(group: string, id: string, options: OwnCallOptions = {}): Promise<boolean> {
-    const call = { ...options, method: 'GET', path: messagePaths.one(id), repeatable: true } as const;
-    const { groups } = await this.#calls.ask<MessageStatus>({ ...call, isOfWorker: this.#isOfWorker });
+    const call = {
+      ...options,
+      method: 'GET',
+      path: messagePaths.one(id),
+      repeatable: true,
+    } as const;
+    const { groups } = await this.#calls.ask<MessageStatus>({
+      ...call,
+      isOfWorker: this.#isOfWorker,
+    });
     return groups.some(({ name, state }) => name === group && state === 'acked');
   }
 
   /**
-   * Returns one page of messages, by default the ready ones, without consuming them. A search can return an empty page
-   * before its end: continue while there is a cursor.
+   * Returns one page of messages, by default the ready ones, without consuming them. A search can
+   * return an empty page before its end: continue while there is a cursor.
    */
   browse(group: string, query: BrowseQuery = {}, options: CallOptions = {}): Promise<BrowsePage> {
     const path = this.#paths.messages(group);
     return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
-  /** Searches a queue or subscription page by page and yields the messages found. An empty text finds all. */
+  /**
+   * Searches a queue or subscription page by page and yields the messages found. An empty text
+   * finds all.
+   */
   async *search(
     group: string,
     text: string,
     options: SearchOptions = {},
   ): AsyncGenerator<BrowsedMessage, void, undefined> {
     const { state, onLooked, ...call } = knownOptions(options, searchUsage);
-    const query = { ...(text === '' ? {} : { search: text }), ...(state === undefined ? {} : { state }) };
+    const query = {
+      ...(text === '' ? {} : { search: text }),
+      ...(state === undefined ? {} : { state }),
+    };
     let looked = 0;
     let cursor: string | undefined;
     do {
-      const page = await this.browse(group, { ...query, ...(cursor === undefined ? {} : { cursor }) }, call);
+      const page = await this.browse(
+        group,
+        { ...query, ...(cursor === undefined ? {} : { cursor }) },
+        call,
+      );
       looked += page.looked ?? page.messages.length;
       printRejection('onLooked', onLooked?.(looked));
       yield* page.messages;
@@ -186,13 +253,23 @@ export class GroupMessages {
     } while (cursor !== undefined);
   }
 
-  /** Returns one page of the acked, expired and dropped messages, newest first. Continue while there is a cursor. */
-  finished(group: string, query: FinishedQuery = {}, options: CallOptions = {}): Promise<FinishedPage> {
+  /**
+   * Returns one page of the acked, expired and dropped messages, newest first. Continue while there
+   * is a cursor.
+   */
+  finished(
+    group: string,
+    query: FinishedQuery = {},
+    options: CallOptions = {},
+  ): Promise<FinishedPage> {
     const path = this.#paths.finished(group);
     return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
   }
 
-  /** Ends the lease of a message as a failed attempt. @throws ChasquiError `not_leased`, `forbidden`. */
+  /**
+   * Ends the lease of a message as a failed attempt. @throws ChasquiError `not_leased`,
+   * `forbidden`.
+   */
   async takeBack(group: string, id: string, given: TakeBackOptions = {}): Promise<TakeBackResult> {
     const { attempt, ...options } = knownOptions(given, takeBackUsage);
     const path = this.#paths.takeBack(group, id);
@@ -211,8 +288,15 @@ export class GroupMessages {
     await this.#calls.call({ ...options, method: 'DELETE', path, repeatable: false });
   }
 
-  /** Makes dead letters ready again: those in `ids`, or all. @throws ChasquiError `not_dead`, `seek_in_progress`. */
-  redrive(group: string, ids?: readonly string[], options: CallOptions = {}): Promise<RedriveResult> {
+  /**
+   * Makes dead letters ready again: those in `ids`, or all. @throws ChasquiError `not_dead`,
+   * `seek_in_progress`.
+   */
+  redrive(
+    group: string,
+    ids?: readonly string[],
+    options: CallOptions = {},
+  ): Promise<RedriveResult> {
     const body = encodeJson(ids === undefined ? {} : { ids });
     const path = this.#paths.redrive(group);
     return this.#calls.ask({ ...options, method: 'POST', path, body, repeatable: false });
@@ -220,16 +304,36 @@ export class GroupMessages {
 
   /** Makes retrying messages ready now: those in `ids`, those that `search` finds, or all. */
   async retry(group: string, given: RetryOptions = {}): Promise<{ retried: number }> {
-    const { ids, search, delayed, postponed, onRetried, ...options } = knownOptions(given, retryUsage);
-    if (ids && search !== undefined) throw wrongField('/search', 'cannot be combined with ids');
+    const { ids, search, delayed, postponed, onRetried, ...options } = knownOptions(
+      given,
+      retryUsage,
+    );
+    if (ids && search !== undefined) {
+      throw wrongField('/search', 'cannot be combined with ids');
+    }
     const isChosen = ids !== undefined || search !== undefined;
-    if (postponed && (isChosen || delayed)) throw wrongField('/postponed', 'cannot be combined with other choices');
-    if (postponed) return this.matches.retryPostponed(group, options, onRetried);
-    const call = { ...options, method: 'POST', path: this.#paths.retry(group), repeatable: false } as const;
+    if (postponed && (isChosen || delayed)) {
+      throw wrongField('/postponed', 'cannot be combined with other choices');
+    }
+    if (postponed) {
+      return this.matches.retryPostponed(group, options, onRetried);
+    }
+    const call = {
+      ...options,
+      method: 'POST',
+      path: this.#paths.retry(group),
+      repeatable: false,
+    } as const;
     const ask = (ids?: readonly string[]) =>
       this.#calls.ask<{ retried: number }>({ ...call, body: encodeJson({ ids, delayed }) });
-    if (!isChosen) return ask();
-    const read = this.idReader(group, { state: delayed ? 'scheduled' : 'retrying', search }, options);
+    if (!isChosen) {
+      return ask();
+    }
+    const read = this.idReader(
+      group,
+      { state: delayed ? 'scheduled' : 'retrying', search },
+      options,
+    );
     let retried = 0;
     for await (const page of ids ? [{ ids }] : matchPages(read)) {
       for (let start = 0; start < page.ids.length; start += limits.settleMax) {
@@ -240,26 +344,44 @@ export class GroupMessages {
     return { retried };
   }
 
-  /** Returns a function that reads the ids of matches. Below feature level 8, it reads whole messages for them. */
+  /**
+   * Returns a function that reads the ids of matches. Below feature level 8, it reads whole
+   * messages for them.
+   */
   idReader(group: string, { state, search }: IdSelection, options: CallOptions) {
     let isOld = false;
     return async (request: PageRequest): Promise<IdPage> => {
       const query = { ...request, state, ...(search && { search }) };
       try {
-        if (!isOld) return await this.matches.page(group, query, options);
+        if (!isOld) {
+          return await this.matches.page(group, query, options);
+        }
       } catch (error) {
         isOld = error instanceof ChasquiError && error.code === 'upgrade_needed';
-        if (!isOld) throw error;
+        if (!isOld) {
+          throw error;
+        }
       }
       const limit = Math.min(limits.browsePayloadsMax, request.limit!);
-      const { messages, looked = messages.length, cursor } = await this.browse(group, { ...query, limit }, options);
+      const {
+        messages,
+        looked = messages.length,
+        cursor,
+      } = await this.browse(group, { ...query, limit }, options);
       return { ids: messages.map(({ id }) => id), looked, cursor };
     };
   }
 
-  #carry(kind: MessageCall['kind'], name: string, request: object, options: SettleOptions, waitMs?: number) {
+  #carry(
+    kind: MessageCall['kind'],
+    name: string,
+    request: object,
+    options: SettleOptions,
+    waitMs?: number,
+  ) {
     const { signal, timeoutMs, requestId, onSent } = options;
-    const group = this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
+    const group =
+      this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
     // A subscription has no one leader, because its partitions depend on its topics.
     const place = group.queue === undefined ? undefined : group;
     const repeatable = kind === 'settle' ? true : 'once';

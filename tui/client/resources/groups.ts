@@ -18,7 +18,10 @@ import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
 
 export interface WhyOptions extends CallOptions {
-  /** Adds `causes`: the failures by cause, and what sets each apart from the successes. The node reads a sample. */
+  /**
+   * Adds `causes`: the failures by cause, and what sets each apart from the successes. The node
+   * reads a sample.
+   */
   readonly compare?: boolean | undefined;
 }
 
@@ -41,62 +44,126 @@ export class Groups<View> extends RestCalls {
    * @throws ChasquiError `queue_not_found`, `subscription_not_found`.
    */
   info(name: string, options: CallOptions = {}): Promise<View> {
-    return this.calls.ask({ ...options, method: 'GET', path: this.paths.one(name), repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.paths.one(name),
+      repeatable: true,
+    });
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */
   async why(name: string, given: WhyOptions = {}): Promise<Reason[]> {
     const { compare, ...options } = knownOptions(given, whyUsage);
-    const call = { ...options, method: 'GET', path: this.paths.why(name), repeatable: true } as const;
-    if (!compare) return await this.calls.ask(call);
-    return await this.calls.ask<Reason[]>({ ...call, query: { compare } }).catch((error: unknown) => {
-      // A node of an older release refuses the parameter.
-      if (error instanceof ChasquiError && error.code === 'invalid_request') return this.calls.ask<Reason[]>(call);
-      throw error;
-    });
+    const call = {
+      ...options,
+      method: 'GET',
+      path: this.paths.why(name),
+      repeatable: true,
+    } as const;
+    if (!compare) {
+      return await this.calls.ask(call);
+    }
+    return await this.calls
+      .ask<Reason[]>({ ...call, query: { compare } })
+      .catch((error: unknown) => {
+        // A node of an older release refuses the parameter.
+        if (error instanceof ChasquiError && error.code === 'invalid_request') {
+          return this.calls.ask<Reason[]>(call);
+        }
+        throw error;
+      });
   }
 
-  /** Fetches the backlog and the counts of a queue or subscription over time, with events and errors. */
+  /**
+   * Fetches the backlog and the counts of a queue or subscription over time, with events and
+   * errors.
+   */
   history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
-    return this.calls.ask({ ...options, method: 'GET', path: this.paths.history(name), query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.paths.history(name),
+      query,
+      repeatable: true,
+    });
   }
 
   /** Pauses delivery. Sending still works. @throws ChasquiError `forbidden`. */
   async pause(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'POST', path: this.paths.pause(name), repeatable: true });
+    await this.calls.call({
+      ...options,
+      method: 'POST',
+      path: this.paths.pause(name),
+      repeatable: true,
+    });
   }
 
   /** Resumes delivery from a paused queue or subscription. @throws ChasquiError `forbidden`. */
   async resume(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'POST', path: this.paths.resume(name), repeatable: true });
+    await this.calls.call({
+      ...options,
+      method: 'POST',
+      path: this.paths.resume(name),
+      repeatable: true,
+    });
   }
 
-  /** Changes the given options of a queue or subscription and keeps the others. @throws ChasquiError `forbidden`. */
+  /**
+   * Changes the given options of a queue or subscription and keeps the others. @throws ChasquiError
+   * `forbidden`.
+   */
   update(name: string, patch: QueueOptionsPatch, options: CallOptions = {}): Promise<View> {
     const body = encodeJson(patch);
-    return this.calls.ask({ ...options, method: 'PATCH', path: this.paths.one(name), body, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'PATCH',
+      path: this.paths.one(name),
+      body,
+      repeatable: true,
+    });
   }
 
-  /** Deletes the waiting messages (default), the dead letters, or both. @throws ChasquiError `forbidden`. */
+  /**
+   * Deletes the waiting messages (default), the dead letters, or both. @throws ChasquiError
+   * `forbidden`.
+   */
   purge(name: string, request: PurgeRequest = {}, options: CallOptions = {}): Promise<PurgeResult> {
     const body = encodeJson(request);
-    return this.calls.ask({ ...options, method: 'POST', path: this.paths.purge(name), body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: this.paths.purge(name),
+      body,
+      repeatable: false,
+    });
   }
 
   /** Lists the current consumers. */
   async consumers(name: string, options: CallOptions = {}): Promise<Consumer[]> {
     const path = this.paths.consumers(name);
-    return (await this.calls.ask<ConsumerList>({ ...options, method: 'GET', path, repeatable: true })).consumers;
+    return (
+      await this.calls.ask<ConsumerList>({ ...options, method: 'GET', path, repeatable: true })
+    ).consumers;
   }
 
-  /** Lists the attempts of each worker, also of those that have left. @throws ChasquiError `forbidden`. */
+  /**
+   * Lists the attempts of each worker, also of those that have left. @throws ChasquiError
+   * `forbidden`.
+   */
   async workers(name: string, options: CallOptions = {}): Promise<WorkerInfo[]> {
     const path = this.paths.workers(name);
-    return (await this.calls.ask<WorkerList>({ ...options, method: 'GET', path, repeatable: true })).workers;
+    return (await this.calls.ask<WorkerList>({ ...options, method: 'GET', path, repeatable: true }))
+      .workers;
   }
 
   /** Deletes the queue or subscription with its messages. @throws ChasquiError `forbidden`. */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: this.paths.one(name), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: this.paths.one(name),
+      repeatable: false,
+    });
   }
 }

@@ -24,17 +24,31 @@ const withLosingClient = (body: (admin: Chasqui, lost: Set<string>) => Promise<v
 
 test('ifNotExists returns the new queue, topic, subscription or schedule when the first answer is lost', () =>
   withLosingClient(async ({ queues, topics, subscriptions, schedules }, lost) => {
-    assert.is((await queues.create({ name: 'jobs', maxAttempts: 3 }, ifNotExists)).options.maxAttempts, 3);
-    assert.is((await topics.create({ name: 'sales', partitions: 2 }, ifNotExists)).partitions.length, 2);
-    assert.is((await subscriptions.put('eu', { filter: 'sales/#', start: 'earliest' }, ifNotExists)).name, 'eu');
+    assert.is(
+      (await queues.create({ name: 'jobs', maxAttempts: 3 }, ifNotExists)).options.maxAttempts,
+      3,
+    );
+    assert.is(
+      (await topics.create({ name: 'sales', partitions: 2 }, ifNotExists)).partitions.length,
+      2,
+    );
+    assert.is(
+      (await subscriptions.put('eu', { filter: 'sales/#', start: 'earliest' }, ifNotExists)).name,
+      'eu',
+    );
     assert.is((await schedules.create('tick', tick, ifNotExists)).queue, 'jobs');
     assert.is(lost.size, 4);
   }));
 
 test('after a lost answer, ifNotExists still names a difference, and a plain create has an unknown outcome', () =>
   withLosingClient(async ({ queues }) => {
-    assert.is((await rejection(queues.create({ name: 'jobs', maxAttempts: 3 }))).code, 'outcome_unknown');
-    const { code, detail } = await rejection(queues.create({ name: 'jobs', maxAttempts: 5 }, ifNotExists));
+    assert.is(
+      (await rejection(queues.create({ name: 'jobs', maxAttempts: 3 }))).code,
+      'outcome_unknown',
+    );
+    const { code, detail } = await rejection(
+      queues.create({ name: 'jobs', maxAttempts: 5 }, ifNotExists),
+    );
     assert.equal([code, detail], ['queue_exists', 'It already exists with maxAttempts 3, not 5.']);
   }));
 
@@ -49,7 +63,11 @@ test('definitions are created, changed, handed over and pruned when each first a
       grants: [{ user: 'bob', pattern: 'jobs', rights: ['publish'] }],
     });
     const nothing = { topics: [], queues: [], subscriptions: [], schedules: [], grants: [] };
-    for (const wanted of [definitionsWith('first', 'ana'), definitionsWith('second', 'bob'), nothing]) {
+    for (const wanted of [
+      definitionsWith('first', 'ana'),
+      definitionsWith('second', 'bob'),
+      nothing,
+    ]) {
       assert.ok((await definitions.apply(wanted, { prune: true })).length >= 4);
       const left = await definitions.plan(wanted, { prune: true });
       assert.equal(
@@ -61,8 +79,14 @@ test('definitions are created, changed, handed over and pruned when each first a
 
 const password = 'another long password';
 
-/** The repeatable calls, in an order in which each finds what it needs. `direct` loses no answer. */
-function repeatableCalls(admin: Chasqui, direct: Chasqui, url: string): Record<string, () => Promise<unknown>> {
+/**
+ * The repeatable calls, in an order in which each finds what it needs. `direct` loses no answer.
+ */
+function repeatableCalls(
+  admin: Chasqui,
+  direct: Chasqui,
+  url: string,
+): Record<string, () => Promise<unknown>> {
   const { queues, topics, subscriptions, schedules, users, grants, messages } = admin;
   const jobs = admin.queue('jobs');
   const leased = async () => {
@@ -73,7 +97,8 @@ function repeatableCalls(admin: Chasqui, direct: Chasqui, url: string): Record<s
     send: () => jobs.send([{ payload: 1 }, { payload: 2 }]),
     sendWithKey: () => messages.send([{ queue: 'jobs', payload: 3 }], { idempotencyKey: 'k' }),
     publish: () => admin.topic('sales').publish('eu', { payload: 1 }),
-    extend: async () => admin.queue('own').settle({ extend: [{ lease: (await leased()).lease, leaseMs: 600_000 }] }),
+    extend: async () =>
+      admin.queue('own').settle({ extend: [{ lease: (await leased()).lease, leaseMs: 600_000 }] }),
     async ended() {
       const { id, lease } = await leased();
       await direct.queue('own').settle({ ack: [lease] });
@@ -97,14 +122,34 @@ function repeatableCalls(admin: Chasqui, direct: Chasqui, url: string): Record<s
     revoke: () => grants.remove('eve', 'jobs'),
     feedTicket: () => admin.feedTicket({ queue: 'jobs' }),
     settings: () => admin.updateClusterSettings({ closed: true }),
-    readQueue: () => Promise.all([queues.list(), jobs.info(), jobs.why(), jobs.browse(), jobs.consumers()]),
-    readTopic: () => Promise.all([topics.list(), topics.read('sales'), topics.addresses(), subscriptions.list()]),
-    readChart: () => Promise.all([admin.history(), queues.history('jobs'), topics.history('sales'), admin.stats()]),
+    readQueue: () =>
+      Promise.all([queues.list(), jobs.info(), jobs.why(), jobs.browse(), jobs.consumers()]),
+    readTopic: () =>
+      Promise.all([topics.list(), topics.read('sales'), topics.addresses(), subscriptions.list()]),
+    readChart: () =>
+      Promise.all([
+        admin.history(),
+        queues.history('jobs'),
+        topics.history('sales'),
+        admin.stats(),
+      ]),
     readAccess: () =>
-      Promise.all([users.list(), users.info('eve'), users.rights(), grants.list(), admin.tokens.list()]),
+      Promise.all([
+        users.list(),
+        users.info('eve'),
+        users.rights(),
+        grants.list(),
+        admin.tokens.list(),
+      ]),
     readCluster: () =>
-      Promise.all([admin.clusterEvents(), admin.clusterSettings(), admin.ready(), admin.clients.list()]),
-    readSchedules: () => Promise.all([schedules.list(), schedules.get('tick'), schedules.times({ cron: '@daily' })]),
+      Promise.all([
+        admin.clusterEvents(),
+        admin.clusterSettings(),
+        admin.ready(),
+        admin.clients.list(),
+      ]),
+    readSchedules: () =>
+      Promise.all([schedules.list(), schedules.get('tick'), schedules.times({ cron: '@daily' })]),
   };
 }
 
@@ -119,15 +164,25 @@ test('every repeatable call succeeds when its first answer is lost, and takes ef
       schedules: [{ name: 'tick', ...tick }],
     });
     const run = async (url: string, lost: Set<string>) => {
-      await using admin = await connect({ nodes: url, token, learnNodes: false, backoff: { baseMs: 1, maxMs: 1 } });
+      await using admin = await connect({
+        nodes: url,
+        token,
+        learnNodes: false,
+        backoff: { baseMs: 1, maxMs: 1 },
+      });
       for (const [name, call] of Object.entries(repeatableCalls(admin, direct, url))) {
         const before = lost.size;
         await call().catch((error) => assert.unreachable(`${name}: ${error}`));
         assert.ok(lost.size > before, `${name} lost no answer`);
       }
       // A single node refuses these calls. Its refusal can only be known from the second try.
-      for (const call of [admin.drainNode('a'), admin.undrainNode('a'), admin.moveLeader(1, 'a')].map(rejection))
+      for (const call of [
+        admin.drainNode('a'),
+        admin.undrainNode('a'),
+        admin.moveLeader(1, 'a'),
+      ].map(rejection)) {
         assert.match(((await call).cause as ChasquiError).code, /^node_/);
+      }
     };
     await withLostAnswers(address, run, { reads: true });
     assert.is((await direct.queues.info('jobs')).counts.ready, 3);
@@ -137,7 +192,12 @@ test('every repeatable call succeeds when its first answer is lost, and takes ef
 test('a settlement whose answer is lost takes effect once, and an ack finds out that it did', () =>
   withNode({ store: 'memory:' }, ({ address, token }) =>
     withLostAnswers(address, async (url) => {
-      await using client = await connect({ nodes: url, token, learnNodes: false, backoff: { baseMs: 1, maxMs: 1 } });
+      await using client = await connect({
+        nodes: url,
+        token,
+        learnNodes: false,
+        backoff: { baseMs: 1, maxMs: 1 },
+      });
       await client.queues.create({ name: 'q', leaseMs: 600_000 }, ifNotExists);
       const queue = client.queue('q');
       assert.is((await rejection(queue.receiveBatch({ max: 5 }))).code, 'outcome_unknown');
@@ -146,8 +206,11 @@ test('a settlement whose answer is lost takes effect once, and an ack finds out 
       await acked!.ack();
       await answered!.ack({ result: 7 });
       const others = [nacked!.nack({ delayMs: 600_000 }), rejected!.reject(), released!.release()];
-      for (const outcome of await Promise.allSettled(others))
-        if (outcome.status === 'rejected') assert.is(outcome.reason.code, 'outcome_unknown');
+      for (const outcome of await Promise.allSettled(others)) {
+        if (outcome.status === 'rejected') {
+          assert.is(outcome.reason.code, 'outcome_unknown');
+        }
+      }
       const { counts } = await queue.info();
       assert.equal([counts.acked, counts.scheduled, counts.dead, counts.ready], [2, 1, 1, 1]);
     }),

@@ -24,7 +24,10 @@ import { GroupMessages } from './group-messages.ts';
 import { decodeEnd, type EndedMessage } from './results.ts';
 
 export interface SendOptions extends CallOptions {
-  /** Sending the same batch again with the same key creates no duplicates. With a key, the client retries by itself. */
+  /**
+   * Sending the same batch again with the same key creates no duplicates. With a key, the client
+   * retries by itself.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -38,8 +41,8 @@ const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
 };
 
 /**
- * Low-level REST calls that send messages, look them up and consume them from queues. Most programs use
- * `chasqui.queue(name)` or `chasqui.topic(name)`.
+ * Low-level REST calls that send messages, look them up and consume them from queues. Most programs
+ * use `chasqui.queue(name)` or `chasqui.topic(name)`.
  */
 export class Messages extends GroupMessages {
   readonly #calls: AuthorizedCalls;
@@ -56,26 +59,54 @@ export class Messages extends GroupMessages {
    * Sends a batch. Returns one result per message, in order.
    * @throws ChasquiError when the batch as a whole was refused.
    */
-  async send(messages: readonly OutgoingJson[], options: SendOptions = {}): Promise<(Receipt | Refused)[]> {
+  async send(
+    messages: readonly OutgoingJson[],
+    options: SendOptions = {},
+  ): Promise<(Receipt | Refused)[]> {
     const { idempotencyKey, ...rest } = knownOptions(options, sendUsage);
     const repeatable = idempotencyKey !== undefined;
     const body = encodeJson({ messages });
-    // Payloads are checked singly too: inside an object, NaN silently becomes null and a function is left out.
-    for (const [place, { payload }] of messages.entries())
-      if (typeof payload === 'number' || typeof payload === 'function' || isErrorOrPattern(payload))
+    // Payloads are checked singly too: inside an object, NaN silently becomes null and a function
+    // is left out.
+    for (const [place, { payload }] of messages.entries()) {
+      if (
+        typeof payload === 'number' ||
+        typeof payload === 'function' ||
+        isErrorOrPattern(payload)
+      ) {
         encodeJson(payload, `/messages/${place}/payload`);
-    const answer = await this.#calls.carry({ ...rest, kind: 'sendJson', body, idempotencyKey, repeatable });
+      }
+    }
+    const answer = await this.#calls.carry({
+      ...rest,
+      kind: 'sendJson',
+      body,
+      idempotencyKey,
+      repeatable,
+    });
     const { results, repeated } = sendAnswerOf(answer);
     return repeated ? results.map(withoutOwnRetry) : results;
   }
 
   /**
    * Replaces a waiting message or a dead letter of a queue with a corrected one, in one step.
-   * @throws ChasquiError `message_gone` if the original is leased or has ended, `queue_full`, `upgrade_needed`.
+   * @throws ChasquiError `message_gone` if the original is leased or has ended, `queue_full`,
+   * `upgrade_needed`.
    */
-  correct(queue: string, id: string, message: CorrectionJson, options: CallOptions = {}): Promise<CorrectResult> {
+  correct(
+    queue: string,
+    id: string,
+    message: CorrectionJson,
+    options: CallOptions = {},
+  ): Promise<CorrectResult> {
     const body = encodeJson({ messages: [message] });
-    const call = { ...options, method: 'POST', path: queuePaths.correct(queue, id), body, repeatable: true } as const;
+    const call = {
+      ...options,
+      method: 'POST',
+      path: queuePaths.correct(queue, id),
+      body,
+      repeatable: true,
+    } as const;
     return this.#calls.ask({ ...call, headers: { 'idempotency-key': randomId() } });
   }
 
@@ -84,30 +115,45 @@ export class Messages extends GroupMessages {
     body: string | Uint8Array,
     options: CallOptions & Pick<RestCall, 'repeatable' | 'headers' | 'place' | 'onSent'>,
   ): Promise<SendAnswer> {
-    const call = { ...options, method: 'POST', path: messagePaths.all, body, isAnswer: hasResults } as const;
+    const call = {
+      ...options,
+      method: 'POST',
+      path: messagePaths.all,
+      body,
+      isAnswer: hasResults,
+    } as const;
     return sendAnswerOf(await this.#calls.call(call));
   }
 
   /**
-   * Returns a message's state and, with `history`, its past events. It also takes the `MessageId` of SQS.
+   * Returns a message's state and, with `history`, its past events. It also takes the `MessageId`
+   * of SQS.
    * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
     const { history, payloadText, ...rest } = knownOptions(options, statusUsage);
     const query = { history, payloadText };
     const ask = (name: string): Promise<MessageStatus> =>
-      this.#calls.ask({ ...rest, method: 'GET', path: messagePaths.one(name), query, repeatable: true });
+      this.#calls.ask({
+        ...rest,
+        method: 'GET',
+        path: messagePaths.one(name),
+        query,
+        repeatable: true,
+      });
     return ask(id).catch((error) => {
       // A node before 0.3.0 takes only the plain id.
       const plain = fromMessageUuid(id);
-      if (plain !== id && error instanceof ChasquiError && error.code === 'invalid_message_id') return ask(plain);
+      if (plain !== id && error instanceof ChasquiError && error.code === 'invalid_message_id') {
+        return ask(plain);
+      }
       throw error;
     });
   }
 
   /**
-   * Waits until a message of a queue is acked, dead, expired or dropped, and returns its result if it has one. The wait
-   * continues during a change of leader or an outage.
+   * Waits until a message of a queue is acked, dead, expired or dropped, and returns its result if
+   * it has one. The wait continues during a change of leader or an outage.
    * @throws ChasquiError `result_gone`, `message_not_found`, `timed_out`.
    */
   async ended<Result = unknown>(id: string, options?: WaitOptions): Promise<EndedMessage<Result>> {

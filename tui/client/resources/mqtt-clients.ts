@@ -1,21 +1,49 @@
-import type { DisconnectResult, ListClientsQuery, MqttClient, MqttClientPage } from '../../../proto/http/clients.ts';
+import type {
+  DisconnectResult,
+  ListClientsQuery,
+  MqttClient,
+  MqttClientPage,
+} from '../../../proto/http/clients.ts';
 import { clientPaths } from '../../../proto/http/paths.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
-/** REST calls that show and manage the MQTT clients of all nodes. A user manages their own clients, and an admin all. */
+/**
+ * REST calls that show and manage the MQTT clients of all nodes. A user manages their own clients,
+ * and an admin all.
+ */
 export class MqttClients extends RestCalls {
-  /** Returns one page of the clients that are connected or have a session. Pass its `cursor` to get the next page. */
+  /**
+   * Returns one page of the clients that are connected or have a session. Pass its `cursor` to get
+   * the next page.
+   */
   list(query: ListClientsQuery = {}, options: CallOptions = {}): Promise<MqttClientPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: clientPaths.all, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: clientPaths.all,
+      query,
+      repeatable: true,
+    });
   }
 
-  /** Fetches a client's state, and why it may get no messages. @throws ChasquiError `client_not_found`, `forbidden`. */
+  /**
+   * Fetches a client's state, and why it may get no messages. @throws ChasquiError
+   * `client_not_found`, `forbidden`.
+   */
   info(user: string, client: string, options: CallOptions = {}): Promise<MqttClient> {
-    return this.calls.ask({ ...options, method: 'GET', path: clientPaths.one(user, client), repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: clientPaths.one(user, client),
+      repeatable: true,
+    });
   }
 
-  /** Closes a client's connection. A persistent session stays. @throws ChasquiError `client_not_found`, `forbidden`. */
+  /**
+   * Closes a client's connection. A persistent session stays. @throws ChasquiError
+   * `client_not_found`, `forbidden`.
+   */
   disconnect(user: string, client: string, options: CallOptions = {}): Promise<DisconnectResult> {
     return this.calls.ask({
       ...options,
@@ -25,8 +53,16 @@ export class MqttClients extends RestCalls {
     });
   }
 
-  /** Disconnects a client, and deletes its session and messages. @throws ChasquiError `client_not_found`, `forbidden`. */
+  /**
+   * Disconnects a client, and deletes its session and messages. @throws ChasquiError
+   * `client_not_found`, `forbidden`.
+   */
   async remove(user: string, client: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: clientPaths.one(user, client), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: clientPaths.one(user, client),
+      repeatable: false,
+    });
   }
 }

@@ -13,10 +13,19 @@ export type NamedJob<Jobs> = {
 
 /** The calls of a queue's handle that send and run jobs, with a payload type for each name. */
 export interface NamedQueue<Jobs> {
-  send<Result = unknown>(job: NamedJob<Jobs>, options: SendAndWaitOptions): Promise<EndedReceipt<Result>>;
-  send<Result = unknown>(jobs: readonly NamedJob<Jobs>[], options: SendAndWaitOptions): Promise<EndedReceipt<Result>[]>;
+  send<Result = unknown>(
+    job: NamedJob<Jobs>,
+    options: SendAndWaitOptions,
+  ): Promise<EndedReceipt<Result>>;
+  send<Result = unknown>(
+    jobs: readonly NamedJob<Jobs>[],
+    options: SendAndWaitOptions,
+  ): Promise<EndedReceipt<Result>[]>;
   send(job: NamedJob<Jobs>, options?: CallOptions): Promise<Receipt>;
   send(jobs: readonly NamedJob<Jobs>[], options?: CallOptions): Promise<Receipt[]>;
-  request<Result = unknown>(job: NamedJob<Jobs>, options?: Omit<SendAndWaitOptions, 'wait'>): Promise<Result>;
+  request<Result = unknown>(
+    job: NamedJob<Jobs>,
+    options?: Omit<SendAndWaitOptions, 'wait'>,
+  ): Promise<Result>;
   work(handlers: NamedHandlers<Jobs>, options?: WorkOptions): WorkerHandle;
 }

@@ -31,7 +31,10 @@ test('a page that polls a job sees its end, although other traffic has pushed th
     const witness = await makeNoise(1);
     await waitUntil('the history has moved past the job', async () => {
       await makeNoise(20_000);
-      assert.equal([await statusOf(id), (await jobs.find('import-7'))?.state], ['leased', 'leased']);
+      assert.equal(
+        [await statusOf(id), (await jobs.find('import-7'))?.state],
+        ['leased', 'leased'],
+      );
       return (await statusOf(witness)) === 'message_gone';
     });
     assert.is(await statusOf(id), 'leased');

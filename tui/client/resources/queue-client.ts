@@ -5,7 +5,13 @@ import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
-import { type EndedReceipt, expiringAfter, replyOf, type SendAndWaitOptions, withEnds } from '../send/send-and-wait.ts';
+import {
+  type EndedReceipt,
+  expiringAfter,
+  replyOf,
+  type SendAndWaitOptions,
+  withEnds,
+} from '../send/send-and-wait.ts';
 import { type Sender, sendAll } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
@@ -28,8 +34,9 @@ export interface QueueDependencies extends GroupDependencies<Queue> {
 }
 
 /**
- * A handle for one queue. It holds no resources, so you can create as many as you like. `Input` is the type of the
- * payloads that it sends, and `Output` of those that it receives. They differ only if a schema converts values.
+ * A handle for one queue. It holds no resources, so you can create as many as you like. `Input` is
+ * the type of the payloads that it sends, and `Output` of those that it receives. They differ only
+ * if a schema converts values.
  */
 export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Queue, Output> {
   readonly #parts: QueueDependencies;
@@ -42,32 +49,41 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   }
 
   /**
-   * Sends one message or a list. Resolves when they are durable. Retries never create duplicates. Concurrent sends
-   * share a request and keep their order. A refused message does not stop the other messages of a list. If some are
-   * refused, the error's `results` has the outcome of each. With `wait: true` it resolves when the messages are
-   * finished, with their states and results.
-   * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`, …;
-   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
+   * Sends one message or a list. Resolves when they are durable. Retries never create duplicates.
+   * Concurrent sends share a request and keep their order. A refused message does not stop the
+   * other messages of a list. If some are refused, the error's `results` has the outcome of each.
+   * With `wait: true` it resolves when the messages are finished, with their states and results.
+   * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`,
+   * …; `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send
+   * buffer is full.
    */
-  send<Result = unknown>(message: OutgoingMessage<Input>, options: SendAndWaitOptions): Promise<EndedReceipt<Result>>;
+  send<Result = unknown>(
+    message: OutgoingMessage<Input>,
+    options: SendAndWaitOptions,
+  ): Promise<EndedReceipt<Result>>;
   send<Result = unknown>(
     messages: readonly OutgoingMessage<Input>[],
     options: SendAndWaitOptions,
   ): Promise<EndedReceipt<Result>[]>;
   send(message: OutgoingMessage<Input>, options?: CallOptions): Promise<Receipt>;
   send(messages: readonly OutgoingMessage<Input>[], options?: CallOptions): Promise<Receipt[]>;
-  send(one: OutgoingMessage | readonly OutgoingMessage[], given?: CallOptions): Promise<Receipt | Receipt[]> {
+  send(
+    one: OutgoingMessage | readonly OutgoingMessage[],
+    given?: CallOptions,
+  ): Promise<Receipt | Receipt[]> {
     const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
     const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
     const checked = this.#check?.before(send) ?? send;
-    if (!(options as SendAndWaitOptions | undefined)?.wait) return sendAll(sender, one, checked);
+    if (!(options as SendAndWaitOptions | undefined)?.wait) {
+      return sendAll(sender, one, checked);
+    }
     return withEnds(messages, checked, (sendOne) => sendAll(sender, one, sendOne), options!);
   }
 
   /**
-   * Sends a request and returns the reply: the result of a worker that runs with `results: true`. Unless it has its own
-   * `ttlMs`, the request expires at the timeout, which is 30 s by default.
+   * Sends a request and returns the reply: the result of a worker that runs with `results: true`.
+   * Unless it has its own `ttlMs`, the request expires at the timeout, which is 30 s by default.
    * @throws (rejects with) ChasquiError `not_acked`, `timed_out`, or an error of `send`.
    */
   async request<Result = unknown>(
@@ -75,39 +91,55 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     options: Omit<SendAndWaitOptions, 'wait'> = {},
   ): Promise<Result> {
     const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
-    return replyOf(await this.send<Result>(expiringAfter(timeoutMs, message), { ...options, timeoutMs, wait: true }));
+    return replyOf(
+      await this.send<Result>(expiringAfter(timeoutMs, message), {
+        ...options,
+        timeoutMs,
+        wait: true,
+      }),
+    );
   }
 
   /**
-   * Finds the newest job with a dedup id, with its state, progress and result. It finds an unfinished unique job at
-   * once, and any other job as far as the history reaches. Resolves to undefined if there is none that you may read.
+   * Finds the newest job with a dedup id, with its state, progress and result. It finds an
+   * unfinished unique job at once, and any other job as far as the history reaches. Resolves to
+   * undefined if there is none that you may read.
    */
   find<Result = unknown>(dedupId: string, options?: CallOptions): Promise<Job<Result> | undefined> {
     return this.#parts.groups.findJob(this.name, dedupId, options);
   }
 
   /**
-   * Drops every unfinished job with a dedup id, and frees the id. A worker that has such a job may still finish it.
-   * @throws ChasquiError `invalid_options` unless the queue has `dedupUntil: 'end'`, `forbidden`, `outcome_unknown`.
+   * Drops every unfinished job with a dedup id, and frees the id. A worker that has such a job may
+   * still finish it.
+   * @throws ChasquiError `invalid_options` unless the queue has `dedupUntil: 'end'`, `forbidden`,
+   * `outcome_unknown`.
    */
   cancel(dedupId: string, options?: CallOptions): Promise<CancelResult> {
     return this.#parts.groups.cancelJob(this.name, dedupId, options);
   }
 
-  /** Returns this handle with a payload type for each name of a job: `named<{ resize: Picture; mail: Mail }>()`. */
+  /**
+   * Returns this handle with a payload type for each name of a job:
+   * `named<{ resize: Picture; mail: Mail }>()`.
+   */
   named<Jobs>(): NamedQueue<Jobs> {
     return this as unknown as NamedQueue<Jobs>;
   }
 
   /**
    * Watches new messages without consuming them. Leave the loop to stop.
-   * @throws ChasquiError on a permanent error: `queue_not_found` also when the queue is deleted, `invalid_token`, …
+   * @throws ChasquiError on a permanent error: `queue_not_found` also when the queue is deleted,
+   * `invalid_token`, …
    */
   feed(options: FeedOptions = {}): AsyncGenerator<FeedMessage<Input>, void, undefined> {
     return this.#parts.feed({ queue: this.name }, options);
   }
 
-  /** Deletes the queue with its messages. @throws ChasquiError `queue_not_empty` with `ifEmpty`, `forbidden`. */
+  /**
+   * Deletes the queue with its messages. @throws ChasquiError `queue_not_empty` with `ifEmpty`,
+   * `forbidden`.
+   */
   remove(options?: CallOptions & { readonly ifEmpty?: boolean }): Promise<void> {
     return this.#parts.groups.remove(this.name, options);
   }

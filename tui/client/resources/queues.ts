@@ -11,7 +11,10 @@ import { decodeEnd } from './results.ts';
 
 /** The state of a job that was found by its dedup id. */
 export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {
-  /** The worker's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack had none. */
+  /**
+   * The worker's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack had
+   * none.
+   */
   readonly result?: Result;
 }
 
@@ -28,7 +31,12 @@ export class Queues extends Groups<Queue> {
     options: CallOptions = {},
   ): Promise<Job<Result> | undefined> {
     const path = `${queuePaths.job(queue)}?${new URLSearchParams({ dedupId, base64: 'true' })}`;
-    const { job } = await this.calls.ask<{ job?: JobJson }>({ ...options, method: 'GET', path, repeatable: true });
+    const { job } = await this.calls.ask<{ job?: JobJson }>({
+      ...options,
+      method: 'GET',
+      path,
+      repeatable: true,
+    });
     return job && decodeEnd<Result>(job as MessageEnd);
   }
 
@@ -36,7 +44,13 @@ export class Queues extends Groups<Queue> {
   cancelJob(queue: string, dedupId: string, options: CallOptions = {}): Promise<CancelResult> {
     const body = encodeJson({ dedupId });
     // A repeated call could cancel a newer job, and would not tell what the first one did.
-    return this.calls.ask({ ...options, method: 'POST', path: queuePaths.cancel(queue), body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: queuePaths.cancel(queue),
+      body,
+      repeatable: false,
+    });
   }
 
   /**
@@ -44,26 +58,63 @@ export class Queues extends Groups<Queue> {
    * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
   create(queue: CreateQueue, given: CreateOptions = {}): Promise<Queue> {
-    const { ifNotExists = false, ...options } = createOptions(given, 'queue', 'queues.create({ name, … })');
+    const { ifNotExists = false, ...options } = createOptions(
+      given,
+      'queue',
+      'queues.create({ name, … })',
+    );
     const body = encodeJson(queue);
     const create = () =>
-      this.calls.ask<Queue>({ ...options, method: 'POST', path: this.paths.all, body, repeatable: ifNotExists });
-    if (!ifNotExists) return create();
+      this.calls.ask<Queue>({
+        ...options,
+        method: 'POST',
+        path: this.paths.all,
+        body,
+        repeatable: ifNotExists,
+      });
+    if (!ifNotExists) {
+      return create();
+    }
     const { name, ...wanted } = queue;
     const find = () => this.info(name, options);
     const update = (patch: object) => this.update(name, patch, options);
-    return createIfNotExists({ kind: 'queue', create, find, update, wanted, optionsOf: (found) => found.options });
+    return createIfNotExists({
+      kind: 'queue',
+      create,
+      find,
+      update,
+      wanted,
+      optionsOf: (found) => found.options,
+    });
   }
 
   /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListQueuesQuery = {}, options: CallOptions = {}): Promise<QueuePage> {
-    return this.calls.ask({ ...options, method: 'GET', path: this.paths.all, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.paths.all,
+      query,
+      repeatable: true,
+    });
   }
 
-  /** Deletes the queue and its messages. @throws ChasquiError `queue_not_found`, `forbidden`, `queue_not_empty`. */
-  override async remove(name: string, options: CallOptions & { readonly ifEmpty?: boolean } = {}): Promise<void> {
+  /**
+   * Deletes the queue and its messages. @throws ChasquiError `queue_not_found`, `forbidden`,
+   * `queue_not_empty`.
+   */
+  override async remove(
+    name: string,
+    options: CallOptions & { readonly ifEmpty?: boolean } = {},
+  ): Promise<void> {
     const { ifEmpty, ...rest } = options;
     const path = this.paths.one(name);
-    await this.calls.call({ ...rest, method: 'DELETE', path, query: { ifEmpty }, repeatable: false });
+    await this.calls.call({
+      ...rest,
+      method: 'DELETE',
+      path,
+      query: { ifEmpty },
+      repeatable: false,
+    });
   }
 }

@@ -28,23 +28,28 @@ function rig(options: { readonly gone?: readonly string[]; readonly wantedUntil?
       redrive: async (ids: readonly string[]) => {
         calls.push({ at: time, ids });
         time += 20;
-        if (ids.some((id) => gone.includes(id))) throw new ChasquiError('not_dead');
+        if (ids.some((id) => gone.includes(id))) {
+          throw new ChasquiError('not_dead');
+        }
         return { redriven: ids.length };
       },
     },
   };
 }
 
-const letters = (count: number): string[] => Array.from({ length: count }, (_, index) => `1-${index}`);
+const letters = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `1-${index}`);
 const pageOf = (count: number) => [{ ids: letters(count), looked: count }];
 
 async function countOf(redriving: Redrive): Promise<number> {
   let count = 0;
-  for await (const { redriven } of redriveAtRate(redriving)) count = redriven;
+  for await (const { redriven } of redriveAtRate(redriving)) {
+    count = redriven;
+  }
   return count;
 }
 
-for (const perSecond of [1, 7, 100, 2_000])
+for (const perSecond of [1, 7, 100, 2_000]) {
   test(`in no second more than ${perSecond} are made ready, and not many fewer`, async () => {
     const { calls, redriving } = rig();
     const total = Math.min(5 * perSecond, 3_000);
@@ -60,6 +65,7 @@ for (const perSecond of [1, 7, 100, 2_000])
     }
     assert.ok(calls.at(-1)!.at <= (1000 * total) / perSecond + 50);
   });
+}
 
 test('without a rate nothing waits', async () => {
   const { calls, redriving } = rig();
@@ -100,8 +106,13 @@ test('a search tells how far it is also where it finds nothing, and ends with th
     return answers[cursors.length - 1]!;
   }, 25);
   const steps: string[] = [];
-  for await (const { redriven, looked } of redriveAtRate({ ...rig().redriving, pages, perSecond: 10 }))
+  for await (const { redriven, looked } of redriveAtRate({
+    ...rig().redriving,
+    pages,
+    perSecond: 10,
+  })) {
     steps.push(`${looked}: ${redriven}`);
+  }
   assert.equal(steps, ['10: 0', '15: 1', '20: 2', '30: 3']);
   assert.equal(cursors, [undefined, 'b', 'c']);
 });
@@ -113,12 +124,20 @@ test('a redrive survives an outage and counts a batch with a lost response once'
   const redrive = async (ids: readonly string[]) => {
     tries += 1;
     if (tries === 2) {
-      for (const id of ids) done.add(id);
+      for (const id of ids) {
+        done.add(id);
+      }
       throw new ChasquiError('outcome_unknown');
     }
-    if (tries > 2 && tries < 30) throw new ChasquiError('partition_unavailable');
-    if (ids.some((id) => done.has(id))) throw new ChasquiError('not_dead');
-    for (const id of ids) done.add(id);
+    if (tries > 2 && tries < 30) {
+      throw new ChasquiError('partition_unavailable');
+    }
+    if (ids.some((id) => done.has(id))) {
+      throw new ChasquiError('not_dead');
+    }
+    for (const id of ids) {
+      done.add(id);
+    }
     return { redriven: ids.length };
   };
   assert.is(await countOf({ ...redriving, redrive, pages: pageOf(100), perSecond: 100 }), 100);
@@ -131,9 +150,15 @@ test('letters that went one by one before an outage are counted', async () => {
   const done = new Set<string>();
   let refusals = 0;
   const redrive = async (ids: readonly string[]) => {
-    if (ids.length > 1 || ids.some((id) => done.has(id))) throw new ChasquiError('not_dead');
-    if (done.size === 5 && refusals++ === 0) throw new ChasquiError('partition_unavailable');
-    for (const id of ids) done.add(id);
+    if (ids.length > 1 || ids.some((id) => done.has(id))) {
+      throw new ChasquiError('not_dead');
+    }
+    if (done.size === 5 && refusals++ === 0) {
+      throw new ChasquiError('partition_unavailable');
+    }
+    for (const id of ids) {
+      done.add(id);
+    }
     return { redriven: ids.length };
   };
   assert.is(await countOf({ ...redriving, redrive, pages: pageOf(10), perSecond: 100 }), 10);

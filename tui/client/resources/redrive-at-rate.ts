@@ -6,7 +6,9 @@ import type { Groups } from './groups.ts';
 
 /** A redrive with a rate sizes its batches for about this many calls per second. */
 const callsPerSecond = 10;
-/** Most dead letters per redrive call: large enough to save calls, small enough to show progress. */
+/**
+ * Most dead letters per redrive call: large enough to save calls, small enough to show progress.
+ */
 const batchMax = 50;
 
 export interface RedriveOptions {
@@ -23,13 +25,17 @@ export interface RedriveOptions {
 const usage: Usage<RedriveOptions> = {
   call: 'redriveAtRate(…)',
   takes: { ids: true, search: true, perSecond: true, signal: true },
-  isHarmful: (name, { ids, search }) => !ids && search === undefined && !Object.hasOwn(callOptions, name),
+  isHarmful: (name, { ids, search }) =>
+    !ids && search === undefined && !Object.hasOwn(callOptions, name),
 };
 
 /** The progress of a redrive. */
 export interface RedriveStep {
   readonly redriven: number;
-  /** The unique jobs among them that run without their dedup id, because another job holds it. Absent if none does. */
+  /**
+   * The unique jobs among them that run without their dedup id, because another job holds it.
+   * Absent if none does.
+   */
   readonly withoutId?: number;
   /** Number of dead letters that the redrive has examined so far, matching its search or not. */
   readonly looked: number;
@@ -40,13 +46,21 @@ interface Counted {
   readonly counts: { readonly dead: number };
 }
 
-/** Redrives the dead letters of a queue or subscription in batches, and yields the progress after each. */
+/**
+ * Redrives the dead letters of a queue or subscription in batches, and yields the progress after
+ * each.
+ */
 export async function* redriveLetters(
   groups: Groups<Counted>,
   name: string,
   options: RedriveOptions,
 ): AsyncGenerator<RedriveStep, void, undefined> {
-  const { ids, search, perSecond = Number.POSITIVE_INFINITY, signal } = knownOptions(options, usage);
+  const {
+    ids,
+    search,
+    perSecond = Number.POSITIVE_INFINITY,
+    signal,
+  } = knownOptions(options, usage);
   const total = ids?.length ?? (await groups.info(name, { signal })).counts.dead;
   const pause: Pause = {
     now: () => performance.now(),
@@ -61,7 +75,9 @@ export async function* redriveLetters(
   try {
     yield* redriveAtRate({ pages, total, perSecond, redrive, pause });
   } catch (error) {
-    if (pause.isWanted()) throw error;
+    if (pause.isWanted()) {
+      throw error;
+    }
   }
 }
 
@@ -80,8 +96,8 @@ export interface Redrive {
 }
 
 /**
- * Redrives the dead letters of each page in batches, and pauses between them to keep the rate. The client sets the pace,
- * so the job ends with it, and nodes keep no state for it.
+ * Redrives the dead letters of each page in batches, and pauses between them to keep the rate. The
+ * client sets the pace, so the job ends with it, and nodes keep no state for it.
  */
 export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, void, undefined> {
   const { pages, total, perSecond, pause } = job;
@@ -93,7 +109,9 @@ export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, 
   for await (const { ids, looked } of pages) {
     for (let start = 0; start < ids.length; start += batchSize) {
       await waitUntil(pause, nextBatchAt);
-      if (!pause.isWanted()) return;
+      if (!pause.isWanted()) {
+        return;
+      }
       const batch = ids.slice(start, start + batchSize);
       const batchMs = Math.ceil((1000 * batch.length) / perSecond);
       nextBatchAt = pause.now() + batchMs;
@@ -103,8 +121,12 @@ export async function* redriveAtRate(job: Redrive): AsyncGenerator<RedriveStep, 
       yield progress(lookedBefore + lookedInPage);
     }
     lookedBefore += looked;
-    if (ids.length === 0) yield progress(lookedBefore);
-    if (!pause.isWanted()) return;
+    if (ids.length === 0) {
+      yield progress(lookedBefore);
+    }
+    if (!pause.isWanted()) {
+      return;
+    }
   }
 }
 
@@ -118,10 +140,14 @@ function sum(one: Redriven, other: Redriven): Redriven {
 const noLongerDead: readonly unknown[] = ['not_dead', 'message_not_found', 'message_gone'];
 
 /**
- * Redrives dead letters, and skips any that are no longer dead. After a lost answer, such a letter was probably redriven
- * by our own earlier try, so it counts.
+ * Redrives dead letters, and skips any that are no longer dead. After a lost answer, such a letter
+ * was probably redriven by our own earlier try, so it counts.
  */
-async function redriveBatch(job: Redrive, ids: readonly string[], wasAnswerLost = false): Promise<Redriven> {
+async function redriveBatch(
+  job: Redrive,
+  ids: readonly string[],
+  wasAnswerLost = false,
+): Promise<Redriven> {
   let isAnswerLost = wasAnswerLost;
   try {
     return await askPatiently(job.pause, (isAgain) => {
@@ -129,11 +155,17 @@ async function redriveBatch(job: Redrive, ids: readonly string[], wasAnswerLost 
       return job.redrive(ids);
     });
   } catch (error) {
-    if (!noLongerDead.includes((error as { code?: unknown }).code)) throw error;
+    if (!noLongerDead.includes((error as { code?: unknown }).code)) {
+      throw error;
+    }
   }
-  if (ids.length === 1) return { redriven: isAnswerLost ? 1 : 0 };
+  if (ids.length === 1) {
+    return { redriven: isAnswerLost ? 1 : 0 };
+  }
   // The batch is repeated letter by letter, to get past the one that failed it.
   let done: Redriven = { redriven: 0 };
-  for (const id of ids) done = sum(done, await redriveBatch(job, [id], isAnswerLost));
+  for (const id of ids) {
+    done = sum(done, await redriveBatch(job, [id], isAnswerLost));
+  }
   return done;
 }

@@ -31,7 +31,10 @@ const errorOf = (call: Promise<unknown>): Promise<ChasquiError> =>
     (error) => error,
   );
 
-/** Runs `body` with a proxy that answers 504 after `timeoutMs`, and counts its connections and timeouts. */
+/**
+ * Runs `body` with a proxy that answers 504 after `timeoutMs`, and counts its connections and
+ * timeouts.
+ */
 async function withProxy(
   to: string,
   timeoutMs: number,
@@ -61,14 +64,23 @@ async function withProxy(
 
 test("a request returns the worker's return value, and fails with the reason of a dead letter", () =>
   withJobs(async ({ jobs }) => {
-    const answers: Record<string, unknown> = { json: { n: 1 }, text: 'ñ', bytes: Buffer.of(255), null: null };
-    const handle = (kind: string) => (kind === 'bad' ? Promise.reject(new Reject('no such kind')) : answers[kind]);
+    const answers: Record<string, unknown> = {
+      json: { n: 1 },
+      text: 'ñ',
+      bytes: Buffer.of(255),
+      null: null,
+    };
+    const handle = (kind: string) =>
+      kind === 'bad' ? Promise.reject(new Reject('no such kind')) : answers[kind];
     void jobs.work((message) => handle(message.json()), { results: true });
     for (const kind of [...Object.keys(answers), 'nothing']) {
       assert.equal(await jobs.request({ payload: kind }), answers[kind]);
     }
     const { code, message } = await errorOf(jobs.request({ payload: 'bad' }));
-    assert.equal([code, message], ['not_acked', 'The request is a dead letter (rejected): no such kind']);
+    assert.equal(
+      [code, message],
+      ['not_acked', 'The request is a dead letter (rejected): no such kind'],
+    );
   }));
 
 test('without `results`, a return value is not stored, however large or strange it is', () =>
@@ -92,8 +104,9 @@ test('with `results`, a value that cannot be stored makes a dead letter, and the
     const onError = (error: unknown) => heard.push((error as ChasquiError).code);
     void jobs.work((message) => values[message.json<number>()], { results: true, onError });
     const ends = await jobs.send([{ payload: 0 }, { payload: 1 }], { wait: true });
-    for (const { state, error } of ends)
+    for (const { state, error } of ends) {
       assert.match(`${state}: ${error}`, 'dead: The work is done, but its result is');
+    }
     await waitUntil('both errors are reported', () => heard.length === 2);
     assert.equal(heard, ['result_too_large', 'invalid_request']);
   }));
@@ -144,14 +157,19 @@ test('a thousand requests share a few connections, and an unanswered one holds u
         const double = (payload: number) => doubler.request({ payload }, { timeoutMs: 300_000 });
         await double(0);
         // The clock stands still, so a request that waited for the open long-poll would never end.
-        for (let n = 0; n < 20; n++) assert.is(await double(n), n * 2);
+        for (let n = 0; n < 20; n++) {
+          assert.is(await double(n), n * 2);
+        }
         const numbers = Array.from({ length: 1_000 }, (_, n) => n);
         const doubled = await Promise.all(numbers.map(double));
         assert.equal(
           doubled,
           numbers.map((n) => n * 2),
         );
-        assert.ok(counts.connections > 1 && counts.connections <= 11, `${counts.connections} connections`);
+        assert.ok(
+          counts.connections > 1 && counts.connections <= 11,
+          `${counts.connections} connections`,
+        );
       }),
     ),
   ));
@@ -199,7 +217,11 @@ test('a nearly full disk takes plain acks but no results, and a worker waits for
       await using client = await connect({ nodes, token: await registerUser(nodes) });
       await client.queues.create({ name: 'jobs' });
       const jobs = client.queue('jobs');
-      const [plain, answered, stopped] = await jobs.send([{ payload: 0 }, { payload: 1 }, { payload: 2 }]);
+      const [plain, answered, stopped] = await jobs.send([
+        { payload: 0 },
+        { payload: 1 },
+        { payload: 2 },
+      ]);
       storage.freeBytes = 1_000_000;
       await waitUntil('the disk is full', async () => (await client.cluster()).storage.full);
       const handled: unknown[] = [];

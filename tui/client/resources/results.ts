@@ -1,4 +1,10 @@
-import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8, isAnyArrayBuffer } from '../../../proto/bytes.ts';
+import {
+  decodeBase64,
+  decodeUtf8,
+  encodeBase64,
+  encodeUtf8,
+  isAnyArrayBuffer,
+} from '../../../proto/bytes.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -8,19 +14,28 @@ import { encodeJson, wrongField } from '../send/encode-json.ts';
 
 export interface AckOptions {
   /**
-   * The answer for the sender, up to 64 KiB: a JSON value, bytes, or text with a `contentType` that is not JSON. For
-   * queues only.
+   * The answer for the sender, up to 64 KiB: a JSON value, bytes, or text with a `contentType` that
+   * is not JSON. For queues only.
    */
   readonly result?: unknown;
-  /** The result's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
+  /**
+   * The result's media type. Default: `application/json`, or `application/octet-stream` for bytes.
+   */
   readonly contentType?: string | undefined;
-  /** Lets the ack succeed after the lease has expired, unless the message was delivered again or is finished. */
+  /**
+   * Lets the ack succeed after the lease has expired, unless the message was delivered again or is
+   * finished.
+   */
   readonly late?: boolean | undefined;
 }
 
 /** How a message of a queue has ended. */
-export interface EndedMessage<Result = unknown> extends Omit<MessageEnd, 'result' | 'resultBase64'> {
-  /** The consumer's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack had none. */
+export interface EndedMessage<Result = unknown>
+  extends Omit<MessageEnd, 'result' | 'resultBase64'> {
+  /**
+   * The consumer's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack
+   * had none.
+   */
   readonly result?: Result;
 }
 
@@ -29,17 +44,21 @@ export type EncodedResult = Required<Pick<AckWithResult, 'resultBase64' | 'conte
 const mediaType = /^[\w!#$&^.+-]+\/[\w!#$&^.+-]+(?:\s*;[\x20-\x7e]*)?$/;
 
 /**
- * Encodes a result. It repeats the node's checks, because one invalid result would fail its whole batch of acks.
+ * Encodes a result. It repeats the node's checks, because one invalid result would fail its whole
+ * batch of acks.
  * @throws ChasquiError `invalid_request`, `result_too_large`
  */
 export function encodeResult({ result, contentType: given }: AckOptions): EncodedResult {
   const view = isAnyArrayBuffer(result) ? new Uint8Array(result) : result;
-  const contentType = given ?? (ArrayBuffer.isView(view) ? 'application/octet-stream' : 'application/json');
+  const contentType =
+    given ?? (ArrayBuffer.isView(view) ? 'application/octet-stream' : 'application/json');
   if (!mediaType.test(contentType) || contentType.length > limits.contentTypeLengthMax) {
     throw wrongField('/contentType', 'is not a media type such as text/plain');
   }
   const bytes = bytesOf(view, isJsonContent(contentType));
-  if (bytes.length > limits.resultBytesMax) throw new ChasquiError('result_too_large');
+  if (bytes.length > limits.resultBytesMax) {
+    throw new ChasquiError('result_too_large');
+  }
   if (isJsonContent(contentType) && isNestedDeeper(bytes, limits.jsonDepthMax)) {
     throw wrongField('/result', 'is nested too deeply');
   }
@@ -48,11 +67,15 @@ export function encodeResult({ result, contentType: given }: AckOptions): Encode
 
 function bytesOf(result: unknown, isJson: boolean): Uint8Array {
   if (!ArrayBuffer.isView(result)) {
-    return encodeUtf8(typeof result === 'string' && !isJson ? result : encodeJson(result, '/result'));
+    return encodeUtf8(
+      typeof result === 'string' && !isJson ? result : encodeJson(result, '/result'),
+    );
   }
   const bytes = new Uint8Array(result.buffer, result.byteOffset, result.byteLength);
   try {
-    if (isJson) JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
+    if (isJson) {
+      JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes));
+    }
   } catch (cause) {
     throw wrongField('/result', 'is not JSON, although its contentType says so', cause);
   }
@@ -61,15 +84,31 @@ function bytesOf(result: unknown, isJson: boolean): Uint8Array {
 
 /** Decodes the base64 result of an ended message. */
 export function decodeEnd<Result>({ resultBase64, ...end }: MessageEnd): EndedMessage<Result> {
-  if (resultBase64 === undefined) return end as EndedMessage<Result>;
+  if (resultBase64 === undefined) {
+    return end as EndedMessage<Result>;
+  }
   const { contentType = '' } = end;
   const bytes = decodeBase64(resultBase64);
-  if (isJsonContent(contentType)) return { ...end, result: JSON.parse(decodeUtf8(bytes)) };
+  if (isJsonContent(contentType)) {
+    return { ...end, result: JSON.parse(decodeUtf8(bytes)) };
+  }
   return { ...end, result: (/^text\//i.test(contentType) ? decodeUtf8(bytes) : bytes) as Result };
 }
 
-/** Describes how a message has ended, as the rest of a sentence: `is a dead letter (rejected): no stock`. */
-export function endText({ state, reason, error }: Pick<MessageEnd, 'state' | 'reason' | 'error'>): string {
-  const what = { acked: 'was acked', dead: 'is a dead letter', expired: 'has expired', dropped: 'was dropped' }[state];
+/**
+ * Describes how a message has ended, as the rest of a sentence:
+ * `is a dead letter (rejected): no stock`.
+ */
+export function endText({
+  state,
+  reason,
+  error,
+}: Pick<MessageEnd, 'state' | 'reason' | 'error'>): string {
+  const what = {
+    acked: 'was acked',
+    dead: 'is a dead letter',
+    expired: 'has expired',
+    dropped: 'was dropped',
+  }[state];
   return `${what}${reason ? ` (${reason})` : ''}${error ? `: ${error}` : '.'}`;
 }

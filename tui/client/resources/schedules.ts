@@ -1,6 +1,11 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { schedulePaths } from '../../../proto/http/paths.ts';
-import type { CreateSchedule, ListSchedulesQuery, Schedule, SchedulePage } from '../../../proto/http/schedules.ts';
+import type {
+  CreateSchedule,
+  ListSchedulesQuery,
+  Schedule,
+  SchedulePage,
+} from '../../../proto/http/schedules.ts';
 import { canonicalMessage } from '../definitions/schedule-message.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
@@ -9,17 +14,24 @@ import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 
-/** The definition of a schedule. Give `cron` or `everyMs`. docs/commands.md#schedules explains the fields. */
+/**
+ * The definition of a schedule. Give `cron` or `everyMs`. docs/commands.md#schedules explains the
+ * fields.
+ */
 export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
   /** The message of each run, as in `send`. A delay counts from the run. */
-  readonly message: Omit<OutgoingMessage, 'deliverAt' | 'dedupId' | 'replace' | 'maxDelayMs' | 'retain'>;
+  readonly message: Omit<
+    OutgoingMessage,
+    'deliverAt' | 'dedupId' | 'replace' | 'maxDelayMs' | 'retain'
+  >;
 }
 
 /** REST calls that manage schedules. A schedule sends a message to a queue at each due time. */
 export class Schedules extends RestCalls {
   /**
    * Creates a schedule and returns it.
-   * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
+   * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`,
+   * `invalid_options`
    */
   async create(name: string, schedule: NewSchedule, given: CreateOptions = {}) {
     const { ifNotExists, ...options } = createOptions(
@@ -27,48 +39,107 @@ export class Schedules extends RestCalls {
       'schedule',
       'schedules.create(name, { queue, message, … })',
     );
-    const call = { ...options, path: schedulePaths.all, body: await encodeSchedule({ ...schedule, name }) };
-    const create = () => this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
-    if (!ifNotExists) return create();
+    const call = {
+      ...options,
+      path: schedulePaths.all,
+      body: await encodeSchedule({ ...schedule, name }),
+    };
+    const create = () =>
+      this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
+    if (!ifNotExists) {
+      return create();
+    }
     const find = () => this.get(name, options);
     const update = (patch: object) => this.update(name, patch, options);
     const { paused: _, timezone, message, ...fields } = JSON.parse(call.body);
-    const wanted = { ...fields, timezone: timezone || undefined, message: message && canonicalMessage(message) };
+    const wanted = {
+      ...fields,
+      timezone: timezone || undefined,
+      message: message && canonicalMessage(message),
+    };
     const optionsOf = (found: Schedule) => ({ ...found, message: canonicalMessage(found.message) });
-    const made = await createIfNotExists({ kind: 'schedule', create, find, update, wanted, optionsOf });
-    if (made.warning) console.warn(`chasqui: ${made.warning}`);
+    const made = await createIfNotExists({
+      kind: 'schedule',
+      create,
+      find,
+      update,
+      wanted,
+      optionsOf,
+    });
+    if (made.warning) {
+      console.warn(`chasqui: ${made.warning}`);
+    }
     return made;
   }
 
-  /** Checks a timing and lists its next three times. @throws ChasquiError `invalid_cron`, `invalid_timezone` */
+  /**
+   * Checks a timing and lists its next three times. @throws ChasquiError `invalid_cron`,
+   * `invalid_timezone`
+   */
   times(query: Pick<NewSchedule, 'cron' | 'timezone' | 'everyMs'>, options: CallOptions = {}) {
     const call = { ...options, path: schedulePaths.times, query, repeatable: true };
     return this.calls.ask<{ nextTimes: string[] }>({ ...call, method: 'GET' });
   }
 
-  /** Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page has none. */
+  /**
+   * Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page
+   * has none.
+   */
   list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
-    return this.calls.ask({ ...options, method: 'GET', path: schedulePaths.all, query, repeatable: true });
-  }
-
-  /** Fetches a schedule's definition, next time and last run. @throws ChasquiError `schedule_not_found`, `forbidden` */
-  get(name: string, options: CallOptions = {}): Promise<Schedule> {
-    return this.calls.ask({ ...options, method: 'GET', path: schedulePaths.one(name), repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: schedulePaths.all,
+      query,
+      repeatable: true,
+    });
   }
 
   /**
-   * Changes the given fields of a schedule and keeps the others. `{ paused: true }` pauses it. `cron` and `everyMs`
-   * replace each other, and a message is replaced as a whole. The queue cannot be changed.
-   * @throws ChasquiError `schedule_not_found`, `forbidden`, and the errors of `create`
+   * Fetches a schedule's definition, next time and last run. @throws ChasquiError
+   * `schedule_not_found`, `forbidden`
    */
-  async update(name: string, patch: Partial<NewSchedule>, options: CallOptions = {}): Promise<Schedule> {
-    const body = await encodeSchedule(patch);
-    return this.calls.ask({ ...options, method: 'PATCH', path: schedulePaths.one(name), body, repeatable: true });
+  get(name: string, options: CallOptions = {}): Promise<Schedule> {
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: schedulePaths.one(name),
+      repeatable: true,
+    });
   }
 
-  /** Deletes a schedule. The messages that it has sent stay. @throws ChasquiError `schedule_not_found`, `forbidden` */
+  /**
+   * Changes the given fields of a schedule and keeps the others. `{ paused: true }` pauses it.
+   * `cron` and `everyMs` replace each other, and a message is replaced as a whole. The queue cannot
+   * be changed.
+   * @throws ChasquiError `schedule_not_found`, `forbidden`, and the errors of `create`
+   */
+  async update(
+    name: string,
+    patch: Partial<NewSchedule>,
+    options: CallOptions = {},
+  ): Promise<Schedule> {
+    const body = await encodeSchedule(patch);
+    return this.calls.ask({
+      ...options,
+      method: 'PATCH',
+      path: schedulePaths.one(name),
+      body,
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Deletes a schedule. The messages that it has sent stay. @throws ChasquiError
+   * `schedule_not_found`, `forbidden`
+   */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: schedulePaths.one(name), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: schedulePaths.one(name),
+      repeatable: false,
+    });
   }
 
   /**
@@ -76,14 +147,25 @@ export class Schedules extends RestCalls {
    * @throws ChasquiError `schedule_not_found`, `forbidden`, `queue_not_found`, `queue_full`
    */
   run(name: string, options: CallOptions = {}): Promise<Receipt> {
-    return this.calls.ask({ ...options, method: 'POST', path: schedulePaths.run(name), repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: schedulePaths.run(name),
+      repeatable: false,
+    });
   }
 }
 
-async function encodeSchedule({ message, ...fields }: Partial<NewSchedule> & { name?: string }): Promise<string> {
+async function encodeSchedule({
+  message,
+  ...fields
+}: Partial<NewSchedule> & { name?: string }): Promise<string> {
   const json = encodeJson(fields);
-  if (!message) return json;
-  const payload = message.payload instanceof Blob ? await message.payload.arrayBuffer() : message.payload;
+  if (!message) {
+    return json;
+  }
+  const payload =
+    message.payload instanceof Blob ? await message.payload.arrayBuffer() : message.payload;
   // Each encoded field begins with a comma.
   const encoded = encodeMessage('', { ...message, payload });
   return `{"message":{${payloadField(encoded)}${encoded.fields}}${json === '{}' ? '' : ','}${json.slice(1)}`;

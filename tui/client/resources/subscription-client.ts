@@ -17,7 +17,10 @@ export interface SubscriptionDependencies extends GroupDependencies<Subscription
 }
 
 /** A handle for one subscription. It works like a queue without `send`, and holds no resources. */
-export class SubscriptionClient<Input = unknown, Output = Input> extends GroupClient<Subscription, Output> {
+export class SubscriptionClient<Input = unknown, Output = Input> extends GroupClient<
+  Subscription,
+  Output
+> {
   readonly #subscriptions: Subscriptions;
   readonly #feed: OpenFeed;
 
@@ -44,7 +47,8 @@ export class SubscriptionClient<Input = unknown, Output = Input> extends GroupCl
   }
 
   /**
-   * Moves the subscription's read position forwards or back. Returns how many messages that affected.
+   * Moves the subscription's read position forwards or back. Returns how many messages that
+   * affected.
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(to: SubscriptionStart, options?: CallOptions): Promise<SeekResult> {

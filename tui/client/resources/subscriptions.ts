@@ -12,7 +12,12 @@ import { storedFilter } from '../definitions/sections.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists, createOptions, ignoring } from './create-if-not-exists.ts';
+import {
+  type CreateOptions,
+  createIfNotExists,
+  createOptions,
+  ignoring,
+} from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
 /** REST calls that manage subscriptions. */
@@ -22,19 +27,34 @@ export class Subscriptions extends Groups<Subscription> {
   }
 
   /**
-   * Creates a subscription. It gets the matching messages from now on, or from `start`. An existing subscription keeps
-   * its position and takes the given options. With `ifNotExists`, they are only compared.
-   * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`, `subscription_exists` when it has
-   * another filter or start, `forbidden` when it is someone else's.
+   * Creates a subscription. It gets the matching messages from now on, or from `start`. An existing
+   * subscription keeps its position and takes the given options. With `ifNotExists`, they are only
+   * compared.
+   * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`,
+   * `subscription_exists` when it has another filter or start, `forbidden` when it is someone
+   * else's.
    */
   put(name: string, request: PutSubscription, given: CreateOptions = {}): Promise<Subscription> {
-    const { ifNotExists, ...options } = createOptions(given, 'subscription', 'subscriptions.put(name, { filter, … })');
-    const call = { ...options, path: this.paths.one(name), body: encodeJson(request), repeatable: true };
-    if (!ifNotExists) return this.calls.ask({ ...call, method: 'PUT' });
+    const { ifNotExists, ...options } = createOptions(
+      given,
+      'subscription',
+      'subscriptions.put(name, { filter, … })',
+    );
+    const call = {
+      ...options,
+      path: this.paths.one(name),
+      body: encodeJson(request),
+      repeatable: true,
+    };
+    if (!ifNotExists) {
+      return this.calls.ask({ ...call, method: 'PUT' });
+    }
     const find = () => this.info(name, options);
     const update = (patch: object) => this.update(name, patch, options);
     const create = async () => {
-      if (await find().catch(ignoring('subscription_not_found'))) throw new ChasquiError('subscription_exists');
+      if (await find().catch(ignoring('subscription_not_found'))) {
+        throw new ChasquiError('subscription_exists');
+      }
       return this.put(name, request, options);
     };
     const wanted = { ...request, filter: storedFilter(request.filter) };
@@ -43,17 +63,32 @@ export class Subscriptions extends Groups<Subscription> {
   }
 
   /**
-   * Moves a subscription's read position. Waiting messages before `to` are dropped. Settled messages after it are
-   * delivered again if the topics still have them.
+   * Moves a subscription's read position. Waiting messages before `to` are dropped. Settled
+   * messages after it are delivered again if the topics still have them.
    * @throws ChasquiError `invalid_start`, `seek_in_progress`, `forbidden`.
    */
   seek(name: string, to: SubscriptionStart, options: CallOptions = {}): Promise<SeekResult> {
     const body = encodeJson({ to });
-    return this.calls.ask({ ...options, method: 'POST', path: subscriptionPaths.seek(name), body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: subscriptionPaths.seek(name),
+      body,
+      repeatable: false,
+    });
   }
 
-  /** Returns one page of subscriptions, by name. Pass its `cursor` to get the next page. The last page has none. */
+  /**
+   * Returns one page of subscriptions, by name. Pass its `cursor` to get the next page. The last
+   * page has none.
+   */
   list(query: ListSubscriptionsQuery = {}, options: CallOptions = {}): Promise<SubscriptionPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: this.paths.all, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: this.paths.all,
+      query,
+      repeatable: true,
+    });
   }
 }

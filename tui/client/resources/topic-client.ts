@@ -1,6 +1,10 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
-import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../../proto/http/topics.ts';
+import type {
+  Topic,
+  TopicMessage as TopicMessageJson,
+  TopicOptionsPatch,
+} from '../../../proto/http/topics.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
@@ -53,15 +57,20 @@ export class TopicClient<Payload = unknown> {
   }
 
   /**
-   * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they are durable. Retries
-   * never create duplicates. The topic stores messages of one `key` (default: the path) in order. Concurrent calls
-   * share a request. A refused message does not stop the other messages of a list. If some are refused, the error's
-   * `results` has the outcome of each.
-   * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`, …;
-   * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
+   * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they
+   * are durable. Retries never create duplicates. The topic stores messages of one `key` (default:
+   * the path) in order. Concurrent calls share a request. A refused message does not stop the other
+   * messages of a list. If some are refused, the error's `results` has the outcome of each.
+   * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`,
+   * …; `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send
+   * buffer is full.
    */
   publish(path: string, message: OutgoingMessage<Payload>, options?: CallOptions): Promise<Receipt>;
-  publish(path: string, messages: readonly OutgoingMessage<Payload>[], options?: CallOptions): Promise<Receipt[]>;
+  publish(
+    path: string,
+    messages: readonly OutgoingMessage<Payload>[],
+    options?: CallOptions,
+  ): Promise<Receipt[]>;
   publish(
     path: string,
     one: OutgoingMessage | readonly OutgoingMessage[],
@@ -74,35 +83,52 @@ export class TopicClient<Payload = unknown> {
   }
 
   /**
-   * Yields the messages up to the end of the topic, without consuming them. They are ordered within each
-   * partition. The signal and the timeout apply to each page.
+   * Yields the messages up to the end of the topic, without consuming them. They are ordered within
+   * each partition. The signal and the timeout apply to each page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_search`, …
    */
   async *read(options: ReadOptions = {}): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
     const { from, filter, search, ...call } = knownOptions(options, readUsage);
     const query = {
-      ...(from === undefined ? {} : { from: from instanceof Date ? from.toISOString() : String(from) }),
+      ...(from === undefined
+        ? {}
+        : { from: from instanceof Date ? from.toISOString() : String(from) }),
       ...(filter === undefined ? {} : { filter }),
       ...(search === undefined ? {} : { search }),
     };
     let cursor: string | undefined;
     do {
-      const page = await this.#topics.read(this.name, cursor === undefined ? query : { ...query, cursor }, call);
-      for (const message of page.messages) yield new TopicMessage(message);
+      const page = await this.#topics.read(
+        this.name,
+        cursor === undefined ? query : { ...query, cursor },
+        call,
+      );
+      for (const message of page.messages) {
+        yield new TopicMessage(message);
+      }
       cursor = page.cursor;
     } while (cursor !== undefined);
   }
 
   /**
-   * Yields the retained message of each address whose path matches, such as `kitchen/#`. Default: all addresses.
+   * Yields the retained message of each address whose path matches, such as `kitchen/#`. Default:
+   * all addresses.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, …
    */
-  async *latest(path = '#', options?: CallOptions): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
+  async *latest(
+    path = '#',
+    options?: CallOptions,
+  ): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
     const filter = path === '' ? this.name : `${this.name}/${path}`;
     let cursor: string | undefined;
     do {
-      const page = await this.#topics.latest(cursor === undefined ? { filter } : { filter, cursor }, options);
-      for (const message of page.messages) yield new TopicMessage(message);
+      const page = await this.#topics.latest(
+        cursor === undefined ? { filter } : { filter, cursor },
+        options,
+      );
+      for (const message of page.messages) {
+        yield new TopicMessage(message);
+      }
       cursor = page.cursor;
     } while (cursor !== undefined);
   }
@@ -124,7 +150,10 @@ export class TopicClient<Payload = unknown> {
     return this.#topics.update(this.name, patch, options);
   }
 
-  /** Deletes all messages of the topic. Subscriptions keep their backlog. @throws ChasquiError `forbidden`. */
+  /**
+   * Deletes all messages of the topic. Subscriptions keep their backlog. @throws ChasquiError
+   * `forbidden`.
+   */
   purge(options?: CallOptions): Promise<PurgeResult> {
     return this.#topics.purge(this.name, options);
   }
@@ -147,7 +176,10 @@ export class TopicMessage<Payload = unknown> extends PublishedMessage<Payload> {
     this.#json = json;
   }
 
-  /** The message's position in its partition. Pass it as the `from` option of a topic read to start here. */
+  /**
+   * The message's position in its partition. Pass it as the `from` option of a topic read to start
+   * here.
+   */
   get offset(): number {
     return this.#json.offset;
   }

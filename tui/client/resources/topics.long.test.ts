@@ -12,7 +12,9 @@ const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 
 test('topics are created, listed, changed, read and deleted', () =>
   withNodeAndClient(async (client) => {
-    for (const name of ['a1', 'a2', 'b1']) await client.topics.create({ name });
+    for (const name of ['a1', 'a2', 'b1']) {
+      await client.topics.create({ name });
+    }
     assert.is((await rejection(client.topics.create({ name: 'a1' }))).code, 'topic_exists');
     const page = await client.topics.list({ prefix: 'a', limit: 1 });
     const next = await client.topics.list({ prefix: 'a', limit: 1, cursor: page.cursor! });
@@ -41,7 +43,9 @@ test('a topic is read page by page, from an offset or a time, with a filter', ()
     await orders.publish('us/created', { payload: 'last' });
     const read = async (options?: Parameters<typeof orders.read>[0]) => {
       const messages = [];
-      for await (const message of orders.read(options)) messages.push(message);
+      for await (const message of orders.read(options)) {
+        messages.push(message);
+      }
       return messages;
     };
     const all = await read();
@@ -49,7 +53,10 @@ test('a topic is read page by page, from an offset or a time, with a filter', ()
       all.map((message) => message.json()),
       [...numbers(250), 'last'],
     );
-    assert.equal([all[0]?.address, all[0]?.key, all[0]?.offset], ['orders/eu/created', 'k', receipts[0]?.offset]);
+    assert.equal(
+      [all[0]?.address, all[0]?.key, all[0]?.offset],
+      ['orders/eu/created', 'k', receipts[0]?.offset],
+    );
     assert.is((await read({ from: receipts[240]!.offset })).length, 11);
     assert.is((await read({ filter: 'orders/us/#' })).length, 1);
     assert.is((await read({ from: all[0]!.publishedAt })).length, 251);
@@ -77,7 +84,10 @@ test('a subscription does what a queue does: receive, work, settle, browse, redr
     );
     await orders.publish('us/created', { payload: 'not mine' });
     for await (const message of sub.receive({ max: 1 })) {
-      assert.equal([message.json(), message.address, message.group], [0, 'orders/eu/created', 'eu']);
+      assert.equal(
+        [message.json(), message.address, message.group],
+        [0, 'orders/eu/created', 'eu'],
+      );
       await message.ack();
       break;
     }
@@ -94,8 +104,13 @@ test('a subscription does what a queue does: receive, work, settle, browse, redr
     );
     const found: unknown[] = [];
     const looked: number[] = [];
-    const search = sub.search('broken !key:x', { state: 'dead', onLooked: (count) => looked.push(count) });
-    for await (const { payload } of search) found.push(payload);
+    const search = sub.search('broken !key:x', {
+      state: 'dead',
+      onLooked: (count) => looked.push(count),
+    });
+    for await (const { payload } of search) {
+      found.push(payload);
+    }
     assert.equal([found, looked], [[1], [1]]);
     assert.equal(await sub.redrive([one!.id]), { redriven: 1 });
     await sub.removeMessage(one!.id);
@@ -106,12 +121,17 @@ test('a subscription does what a queue does: receive, work, settle, browse, redr
     const aborter = new AbortController();
     const work = sub.work(
       (message) => {
-        if (message.json() === 3) throw new Error('bad luck');
+        if (message.json() === 3) {
+          throw new Error('bad luck');
+        }
       },
       { signal: aborter.signal },
     );
     const counts = async () => (await sub.info()).counts;
-    await waitUntil('all are decided', async () => (await counts()).ready + (await counts()).leased === 0);
+    await waitUntil(
+      'all are decided',
+      async () => (await counts()).ready + (await counts()).leased === 0,
+    );
     aborter.abort();
     await work;
     const { accepted, acked, dead, dropped } = await counts();
@@ -130,7 +150,9 @@ async function drain(client: Chasqui, name: string): Promise<number[]> {
   const got: number[] = [];
   for (;;) {
     const messages = await client.subscription(name).receiveBatch({ max: 500 });
-    if (messages.length === 0) return got;
+    if (messages.length === 0) {
+      return got;
+    }
     got.push(...messages.map((message) => message.json<number>()));
     await Promise.all(messages.map((message) => message.ack()));
   }
@@ -140,22 +162,33 @@ test('answers cut off in a storm of messages to topics and queues: each subscrip
   withNodeAndClient(async (admin, node) => {
     await admin.topics.create({ name: 'orders', partitions: 5 });
     await admin.queues.create({ name: 'orders' });
-    for (const name of ['one', 'two'])
+    for (const name of ['one', 'two']) {
       await admin.subscriptions.put(name, { filter: name === 'one' ? 'orders/#' : '#' });
+    }
     const token = await node.tokenOf('ada');
     await withProxy(node.url, async (proxy) => {
       let cuts = 0;
       const onRetry = () => cuts++;
       const backoff = { baseMs: 2, maxMs: 20 };
-      await using client = await connect({ nodes: proxy.address, learnNodes: false, token, backoff, onRetry });
+      await using client = await connect({
+        nodes: proxy.address,
+        learnNodes: false,
+        token,
+        backoff,
+        onRetry,
+      });
       await sendUntilOnSocket(client);
       let next = 0;
       const sender = async () => {
         while (next < 1_500) {
           const payload = next++;
-          if (payload % 60 === 0) proxy.once('cut');
+          if (payload % 60 === 0) {
+            proxy.once('cut');
+          }
           await client.topic('orders').publish('x', { payload, key: `k${payload % 40}` });
-          if (payload % 5 === 0) await client.queue('orders').send({ payload });
+          if (payload % 5 === 0) {
+            await client.queue('orders').send({ payload });
+          }
         }
       };
       await Promise.all(numbers(50).map(sender));

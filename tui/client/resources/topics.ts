@@ -26,36 +26,77 @@ export class Topics extends RestCalls {
    * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
   create(topic: CreateTopic, given: CreateOptions = {}): Promise<Topic> {
-    const { ifNotExists = false, ...options } = createOptions(given, 'topic', 'topics.create({ name, … })');
+    const { ifNotExists = false, ...options } = createOptions(
+      given,
+      'topic',
+      'topics.create({ name, … })',
+    );
     const body = encodeJson(topic);
     const create = () =>
-      this.calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });
-    if (!ifNotExists) return create();
+      this.calls.ask<Topic>({
+        ...options,
+        method: 'POST',
+        path: topicPaths.all,
+        body,
+        repeatable: ifNotExists,
+      });
+    if (!ifNotExists) {
+      return create();
+    }
     const { name, ...wanted } = topic;
     const find = () => this.info(name, options);
     const optionsOf = (found: Topic) => ({ ...found.options, partitions: found.partitions.length });
     return createIfNotExists({ create, find, kind: 'topic', wanted, optionsOf });
   }
 
-  /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */
+  /**
+   * Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has
+   * none.
+   */
   list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.all,
+      query,
+      repeatable: true,
+    });
   }
 
   /** Fetches the number of messages published over time. */
   history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.history(name), query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.history(name),
+      query,
+      repeatable: true,
+    });
   }
 
   /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */
   info(name: string, options: CallOptions = {}): Promise<Topic> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.one(name),
+      repeatable: true,
+    });
   }
 
-  /** Changes the given options of a topic and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
+  /**
+   * Changes the given options of a topic and keeps the others. @throws ChasquiError
+   * `topic_not_found`, `forbidden`.
+   */
   update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
     const body = encodeJson(patch);
-    return this.calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'PATCH',
+      path: topicPaths.one(name),
+      body,
+      repeatable: true,
+    });
   }
 
   /**
@@ -63,39 +104,74 @@ export class Topics extends RestCalls {
    * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: topicPaths.one(name), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: topicPaths.one(name),
+      repeatable: false,
+    });
   }
 
   /**
-   * Deletes all messages of a topic. Subscriptions keep their backlog. Waits while a subscription is being
-   * backfilled with older messages.
+   * Deletes all messages of a topic. Subscriptions keep their backlog. Waits while a subscription
+   * is being backfilled with older messages.
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
   purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {
-    return this.calls.ask({ ...options, method: 'POST', path: topicPaths.purge(name), repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: topicPaths.purge(name),
+      repeatable: false,
+    });
   }
 
   /**
-   * Reads one page of a topic's messages without consuming them. Continue while there is a cursor, even after an empty
-   * page.
+   * Reads one page of a topic's messages without consuming them. Continue while there is a cursor,
+   * even after an empty page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
-  read(name: string, query: ReadTopicQuery = {}, options: CallOptions = {}): Promise<TopicMessages> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.messages(name), query, repeatable: true });
+  read(
+    name: string,
+    query: ReadTopicQuery = {},
+    options: CallOptions = {},
+  ): Promise<TopicMessages> {
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.messages(name),
+      query,
+      repeatable: true,
+    });
   }
 
   /**
-   * Reads one page of the retained messages whose addresses match a filter, such as `home/#`. Continue while there is a
-   * cursor, even after an empty page.
+   * Reads one page of the retained messages whose addresses match a filter, such as `home/#`.
+   * Continue while there is a cursor, even after an empty page.
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
   latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.retained,
+      query,
+      repeatable: true,
+    });
   }
 
-  /** Lists one page of the address tree: each address that you may read, with its latest message, retained or not. */
+  /**
+   * Lists one page of the address tree: each address that you may read, with its latest message,
+   * retained or not.
+   */
   addresses(query: AddressesQuery = {}, options: CallOptions = {}): Promise<AddressPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.addresses, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.addresses,
+      query,
+      repeatable: true,
+    });
   }
 
   /**
@@ -103,6 +179,12 @@ export class Topics extends RestCalls {
    * @throws ChasquiError `invalid_address`, `forbidden` if you have no right to see the topic.
    */
   explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
-    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.explain, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: topicPaths.explain,
+      query,
+      repeatable: true,
+    });
   }
 }

@@ -22,16 +22,34 @@ import type { CallOptions } from '../transport/transport.ts';
 
 /** REST calls that manage user accounts. */
 export class Users extends RestCalls {
-  /** Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
+  /**
+   * Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`,
+   * `weak_password`.
+   */
   register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(credentials);
-    return this.calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: userPaths.users,
+      body,
+      repeatable: false,
+    });
   }
 
-  /** Creates a user with a password hash of Mosquitto. For admins. @throws ChasquiError `user_exists`. */
+  /**
+   * Creates a user with a password hash of Mosquitto. For admins. @throws ChasquiError
+   * `user_exists`.
+   */
   importUser(user: ImportedUser, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(user);
-    return this.calls.ask({ ...options, method: 'POST', path: userPaths.import, body, repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path: userPaths.import,
+      body,
+      repeatable: false,
+    });
   }
 
   /** Returns the user whose token this client uses. */
@@ -39,61 +57,119 @@ export class Users extends RestCalls {
     return this.calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
   }
 
-  /** Returns a user with quotas and their use; by default yourself. Only admins may ask about others. */
+  /**
+   * Returns a user with quotas and their use; by default yourself. Only admins may ask about
+   * others.
+   */
   info(username = 'me', options: CallOptions = {}): Promise<User> {
-    return this.calls.ask({ ...options, method: 'GET', path: userPaths.user(username), repeatable: true });
-  }
-
-  /** Lists the actions that you may do to a queue, subscription or topic or, without one, to the cluster. */
-  rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
-    return this.calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: userPaths.user(username),
+      repeatable: true,
+    });
   }
 
   /**
-   * Changes your password. Your other sessions end, and your tokens for programs stay. An admin may omit the current
-   * password.
+   * Lists the actions that you may do to a queue, subscription or topic or, without one, to the
+   * cluster.
+   */
+  rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: userPaths.rights,
+      query,
+      repeatable: true,
+    });
+  }
+
+  /**
+   * Changes your password. Your other sessions end, and your tokens for programs stay. An admin may
+   * omit the current password.
    * @throws ChasquiError `invalid_credentials`, `weak_password`.
    */
   async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
     const body = encodeJson(change);
-    await this.calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'PUT',
+      path: userPaths.password,
+      body,
+      repeatable: false,
+    });
   }
 
   /** Returns one page of users. For admins. */
   list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
-    return this.calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'GET',
+      path: userPaths.users,
+      query,
+      repeatable: true,
+    });
   }
 
   /** Gives a user's queues, topics and subscriptions to another user. For admins. */
-  handOver(username: string, handover: Handover, options: CallOptions = {}): Promise<HandoverCounts> {
+  handOver(
+    username: string,
+    handover: Handover,
+    options: CallOptions = {},
+  ): Promise<HandoverCounts> {
     const path = userPaths.handover(username);
-    return this.calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'POST',
+      path,
+      body: encodeJson(handover),
+      repeatable: false,
+    });
   }
 
   /**
-   * Changes a user; for admins. A new password revokes the user's sessions and tokens. A quota of 0 removes the quota.
+   * Changes a user; for admins. A new password revokes the user's sessions and tokens. A quota of 0
+   * removes the quota.
    * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
    */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
     const body = encodeJson(patch);
-    return this.calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
+    return this.calls.ask({
+      ...options,
+      method: 'PATCH',
+      path: userPaths.user(username),
+      body,
+      repeatable: true,
+    });
   }
 
   /**
-   * Deletes a user with their tokens, grants and MQTT sessions; for admins. The name stays reserved.
+   * Deletes a user with their tokens, grants and MQTT sessions; for admins. The name stays
+   * reserved.
    * @throws ChasquiError `user_not_found`, `user_in_use`, `forbidden`
    */
   delete(username: string, options: CallOptions = {}): Promise<RemovedUser> {
-    return this.calls.ask({ ...options, method: 'DELETE', path: userPaths.user(username), repeatable: false });
+    return this.calls.ask({
+      ...options,
+      method: 'DELETE',
+      path: userPaths.user(username),
+      repeatable: false,
+    });
   }
 
   /**
-   * Lets the name of a deleted user be taken again; for admins. Grants with `%u` let a new user of this name read the
-   * data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.
+   * Lets the name of a deleted user be taken again; for admins. Grants with `%u` let a new user of
+   * this name read the data that the deleted user left at those addresses. Old client certificates
+   * with this name log in as the new user.
    * @throws ChasquiError `user_not_found`, `user_exists`, `user_in_use`
    */
   async freeName(username: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: userPaths.reservation(username), repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: userPaths.reservation(username),
+      repeatable: false,
+    });
   }
 }
 
@@ -105,12 +181,23 @@ export class Sessions extends RestCalls {
    */
   async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
     const body = encodeJson(credentials);
-    const call = { ...options, method: 'POST', path: userPaths.sessions, body, repeatable: true } as const;
+    const call = {
+      ...options,
+      method: 'POST',
+      path: userPaths.sessions,
+      body,
+      repeatable: true,
+    } as const;
     return tokensOf(await this.calls.call(call));
   }
 
   /** Ends the session of the token this client uses. */
   async logOut(options: CallOptions = {}): Promise<void> {
-    await this.calls.call({ ...options, method: 'DELETE', path: userPaths.sessions, repeatable: false });
+    await this.calls.call({
+      ...options,
+      method: 'DELETE',
+      path: userPaths.sessions,
+      repeatable: false,
+    });
   }
 }

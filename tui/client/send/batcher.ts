@@ -1,8 +1,8 @@
 import { soon } from '../transport/timers.ts';
 
 /**
- * Collects items into batches without a timer. It sends at the end of the current event loop turn. Items added while a
- * batch is in flight form the next batch.
+ * Collects items into batches without a timer. It sends at the end of the current event loop turn.
+ * Items added while a batch is in flight form the next batch.
  */
 export class Batcher<Item> {
   readonly #sizeOf: (waiting: readonly Item[], open: number) => number;
@@ -14,11 +14,14 @@ export class Batcher<Item> {
 
   /**
    * Creates a batcher.
-   * @param sizeOf returns how many of the waiting items form the next batch, beside `open` batches in flight. At least
-   * one if none is in flight.
+   * @param sizeOf returns how many of the waiting items form the next batch, beside `open` batches
+   * in flight. At least one if none is in flight.
    * @param deliver processes a batch completely. It must not reject.
    */
-  constructor(sizeOf: (waiting: readonly Item[], open: number) => number, deliver: (batch: Item[]) => Promise<void>) {
+  constructor(
+    sizeOf: (waiting: readonly Item[], open: number) => number,
+    deliver: (batch: Item[]) => Promise<void>,
+  ) {
     this.#sizeOf = sizeOf;
     this.#deliver = deliver;
   }
@@ -35,12 +38,19 @@ export class Batcher<Item> {
 
   /** Resolves when no item is waiting or in flight. */
   async idle(): Promise<void> {
-    if (this.#isWaking || this.#open > 0) await new Promise<void>((resolve) => this.#idle.push(resolve));
+    if (this.#isWaking || this.#open > 0) {
+      await new Promise<void>((resolve) => this.#idle.push(resolve));
+    }
   }
 
-  /** Forms batches later in this turn, so that callers that just got their result can add their next item. */
+  /**
+   * Forms batches later in this turn, so that callers that just got their result can add their next
+   * item.
+   */
   #wake(): void {
-    if (!this.#isWaking) soon(this.#run);
+    if (!this.#isWaking) {
+      soon(this.#run);
+    }
     this.#isWaking = true;
   }
 
@@ -48,11 +58,17 @@ export class Batcher<Item> {
     this.#isWaking = false;
     while (this.#waiting.length > 0) {
       const size = this.#sizeOf(this.#waiting, this.#open);
-      if (size === 0) break;
+      if (size === 0) {
+        break;
+      }
       this.#open += 1;
       void this.#deliver(this.#waiting.splice(0, size)).then(this.#ended);
     }
-    if (this.#open === 0) for (const resolve of this.#idle.splice(0)) resolve();
+    if (this.#open === 0) {
+      for (const resolve of this.#idle.splice(0)) {
+        resolve();
+      }
+    }
   };
 
   readonly #ended = (): void => {

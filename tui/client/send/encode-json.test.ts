@@ -11,7 +11,9 @@ test('an error inside a payload keeps its name and message', () => {
 test('an Error or a RegExp of another realm, as in Jest, does not arrive as {}', () => {
   const error = runInNewContext('new RangeError("no stock")');
   assert.is(encodeJson({ error }), '{"error":{"name":"RangeError","message":"no stock"}}');
-  for (const value of [error, runInNewContext('/a/')]) assert.throws(() => encodeJson(value), /would arrive as {}/);
+  for (const value of [error, runInNewContext('/a/')]) {
+    assert.throws(() => encodeJson(value), /would arrive as {}/);
+  }
 });
 
 test.run();

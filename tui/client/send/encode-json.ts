@@ -6,32 +6,45 @@ const hidesContent =
 
 const typeOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 
-/** Whether a value is an Error. `instanceof` alone misses those of another realm, such as Node's own errors in Jest. */
-const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === 'Error';
+/**
+ * Whether a value is an Error. `instanceof` alone misses those of another realm, such as Node's own
+ * errors in Jest.
+ */
+const isError = (value: unknown): value is Error =>
+  value instanceof Error || typeOf(value) === 'Error';
 
 /** Whether a value is an Error or a RegExp, for which `JSON.stringify` may write `{}`. */
-export const isErrorOrPattern = (value: unknown): boolean => isError(value) || typeOf(value) === 'RegExp';
+export const isErrorOrPattern = (value: unknown): boolean =>
+  isError(value) || typeOf(value) === 'RegExp';
 
 /**
  * Encodes a value as JSON. `path` points to its place in the request, for error messages.
- * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that would arrive empty.
+ * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that
+ * would arrive empty.
  */
 export function encodeJson(value: unknown, path = ''): string {
-  if (typeof value === 'number' && !Number.isFinite(value))
+  if (typeof value === 'number' && !Number.isFinite(value)) {
     throw wrongField(path, `is ${value}, which JSON cannot represent`);
+  }
   let json: string | undefined;
   try {
     json = JSON.stringify(value);
   } catch (error) {
-    if (!(error instanceof TypeError || error instanceof RangeError)) throw error;
+    if (!(error instanceof TypeError || error instanceof RangeError)) {
+      throw error;
+    }
     throw wrongField(
       pathOfFailure(value, path),
       `cannot be written as JSON: ${error.message.replace(/\.?(?:\n.*)?$/s, '')}`,
       error,
     );
   }
-  if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
-  if (json === '{}' && isErrorOrPattern(value)) throw arrivesEmpty(path, value);
+  if (json === undefined) {
+    throw wrongField(path, 'is not a JSON value nor bytes');
+  }
+  if (json === '{}' && isErrorOrPattern(value)) {
+    throw arrivesEmpty(path, value);
+  }
   return typeof value !== 'string' && json.includes('{}') ? encodeHiddenContent(value, path) : json;
 }
 
@@ -41,11 +54,18 @@ export function wrongField(path: string, message: string, cause?: unknown): Chas
   return new ChasquiError('invalid_request', { detail, issues: [{ path, message }], cause });
 }
 
-/** Encodes JSON with objects that would silently become `{}`: an Error keeps name and message, a Map or Set throws. */
+/**
+ * Encodes JSON with objects that would silently become `{}`: an Error keeps name and message, a Map
+ * or Set throws.
+ */
 function encodeHiddenContent(value: unknown, path: string): string {
   return visitAll(value, path, (each, at) => {
-    if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);
-    return isError(each) && Object.keys(each).length === 0 ? { name: each.name, message: each.message } : each;
+    if (hidesContent.test(Object.prototype.toString.call(each))) {
+      throw arrivesEmpty(at, each);
+    }
+    return isError(each) && Object.keys(each).length === 0
+      ? { name: each.name, message: each.message }
+      : each;
   });
 }
 
@@ -62,12 +82,18 @@ function pathOfFailure(value: unknown, path: string): string {
 }
 
 /** Encodes a value with `visit` as the replacer of `JSON.stringify`, and tells it each path. */
-function visitAll(value: unknown, path: string, visit: (each: unknown, path: string) => unknown): string {
+function visitAll(
+  value: unknown,
+  path: string,
+  visit: (each: unknown, path: string) => unknown,
+): string {
   const paths = new Map<unknown, string>();
   return JSON.stringify(value, function (this: unknown, name: string, each: unknown) {
     const around = paths.get(this);
     const at = around === undefined ? path : `${around}/${name}`;
-    if (typeof each === 'object') paths.set(each, at);
+    if (typeof each === 'object') {
+      paths.set(each, at);
+    }
     return visit(each, at);
   });
 }

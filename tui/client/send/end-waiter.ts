@@ -15,7 +15,10 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait, in ms. Default: for ever. */
   readonly timeoutMs?: number | undefined;
-  /** Called with each new progress that the wait sees, and the message's id. If it fails, the wait rejects. */
+  /**
+   * Called with each new progress that the wait sees, and the message's id. If it fails, the wait
+   * rejects.
+   */
   readonly onProgress?: ((progress: unknown, id: string) => void) | undefined;
 }
 
@@ -31,19 +34,28 @@ const waitUsage: Usage<WaitOptions> = {
   takes: { signal: true, timeoutMs: true, onProgress: true },
 };
 
-/** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
+/**
+ * A poll without callers stops after this time. Stopping at once would close a connection that the
+ * next wait needs.
+ */
 const idleMs = 200;
 
 interface Caller extends Pick<DigestWait, 'onProgress' | 'isDuplicate'> {
   /** The last progress that the caller got, as JSON. */
   progress?: string;
-  /** The digest of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
+  /**
+   * The digest of the awaited message, from its sender or else from the first answer. Nodes before
+   * 0.3.0 give none.
+   */
   digest: string | undefined;
   resolve(end: MessageEnd): void;
   reject(this: void, error: unknown): void;
 }
 
-/** Waits until messages are acked, dead, expired or dropped. Concurrent waits share long-polls, which survive outages. */
+/**
+ * Waits until messages are acked, dead, expired or dropped. Concurrent waits share long-polls,
+ * which survive outages.
+ */
 export class EndWaiter {
   readonly #calls: AuthorizedCalls;
   readonly #options: RetryBudgetOptions;
@@ -54,7 +66,9 @@ export class EndWaiter {
     this.#calls = calls;
     this.#options = options;
     const close = () => {
-      for (const poll of this.#polls) poll.stop(closedError());
+      for (const poll of this.#polls) {
+        poll.stop(closedError());
+      }
     };
     options.signal.addEventListener('abort', close, { once: true });
   }
@@ -63,10 +77,16 @@ export class EndWaiter {
   wait(id: string, options: DigestWait = {}): Promise<MessageEnd> {
     // A shared poll cannot carry the `requestId` that other calls take.
     const { digest, isDuplicate, requestId: _, ...own } = options as DigestWait & CallOptions;
-    const { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress } = knownOptions(own, waitUsage);
+    const {
+      signal,
+      timeoutMs = Number.POSITIVE_INFINITY,
+      onProgress,
+    } = knownOptions(own, waitUsage);
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      if (this.#options.signal.aborted) throw closedError();
+      if (this.#options.signal.aborted) {
+        throw closedError();
+      }
       const poll = this.#pollFor(id);
       const withCleanup =
         <T>(settle: (value: T) => void) =>
@@ -76,8 +96,16 @@ export class EndWaiter {
           poll.remove(id, caller);
           settle(value);
         };
-      const caller = { digest, isDuplicate, onProgress, resolve: withCleanup(resolve), reject: withCleanup(reject) };
-      const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
+      const caller = {
+        digest,
+        isDuplicate,
+        onProgress,
+        resolve: withCleanup(resolve),
+        reject: withCleanup(reject),
+      };
+      const stopTimer = Number.isFinite(timeoutMs)
+        ? after(timeoutMs, () => caller.reject(timedOut(id)))
+        : undefined;
       const stopListening = signal && onAbort(signal, () => caller.reject(signal.reason));
       poll.add(id, caller);
     });
@@ -86,10 +114,18 @@ export class EndWaiter {
   #pollFor(id: string): SharedPoll {
     // Checked here, because one invalid id would fail the other waits of its poll.
     const [, digits, offset] = /^(0|[1-9]\d{0,6})-(0|[1-9]\d{0,15})$/.exec(id) ?? [];
-    if (!Number.isSafeInteger(Number(offset))) throw new ChasquiError('invalid_message_id');
+    if (!Number.isSafeInteger(Number(offset))) {
+      throw new ChasquiError('invalid_message_id');
+    }
     const partition = Number(digits);
-    for (const poll of this.#polls) if (poll.partition === partition && poll.hasRoom) return poll;
-    const poll: SharedPoll = new SharedPoll(this.#calls, partition, this.#options, () => this.#polls.delete(poll));
+    for (const poll of this.#polls) {
+      if (poll.partition === partition && poll.hasRoom) {
+        return poll;
+      }
+    }
+    const poll: SharedPoll = new SharedPoll(this.#calls, partition, this.#options, () =>
+      this.#polls.delete(poll),
+    );
     this.#polls.add(poll);
     return poll;
   }
@@ -100,10 +136,19 @@ function timedOut(id: string): ChasquiError {
   return new ChasquiError('timed_out', { detail, about: `message ${id}` });
 }
 
-/** The error of a refused wait. A node denies that a hidden message exists, but a receipt has proved that it does. */
-function refusalOf({ isDuplicate, digest }: Caller, id: string, error: Refused['error']): ChasquiError {
+/**
+ * The error of a refused wait. A node denies that a hidden message exists, but a receipt has proved
+ * that it does.
+ */
+function refusalOf(
+  { isDuplicate, digest }: Caller,
+  id: string,
+  error: Refused['error'],
+): ChasquiError {
   const about = `message ${id}`;
-  if (!isDuplicate || digest !== undefined || error.code !== 'message_not_found') return errorOfItem(error, about);
+  if (!isDuplicate || digest !== undefined || error.code !== 'message_not_found') {
+    return errorOfItem(error, about);
+  }
   const detail = `Another sender's job ${id} has this dedup id, so nothing was sent. Reading its result needs the right consume.`;
   return new ChasquiError('forbidden', { detail, about });
 }
@@ -114,8 +159,8 @@ function replaced(id: string): ChasquiError {
 }
 
 /**
- * The long-poll for up to 500 messages of one partition. New ids start a second call with all ids, and the node then
- * ends the first. So at most two calls are open, and no connection is closed.
+ * The long-poll for up to 500 messages of one partition. New ids start a second call with all ids,
+ * and the node then ends the first. So at most two calls are open, and no connection is closed.
  */
 class SharedPoll {
   readonly partition: number;
@@ -133,11 +178,20 @@ class SharedPoll {
   #needsDigests = false;
   #cancelStop = () => {};
 
-  constructor(calls: AuthorizedCalls, partition: number, options: RetryBudgetOptions, onStop: () => void) {
+  constructor(
+    calls: AuthorizedCalls,
+    partition: number,
+    options: RetryBudgetOptions,
+    onStop: () => void,
+  ) {
     this.partition = partition;
     this.#calls = calls;
     this.#onStop = onStop;
-    this.#retries = new RetryBudget({ ...options, signal: this.#signal, retryForMs: Number.POSITIVE_INFINITY });
+    this.#retries = new RetryBudget({
+      ...options,
+      signal: this.#signal,
+      retryForMs: Number.POSITIVE_INFINITY,
+    });
   }
 
   get hasRoom(): boolean {
@@ -153,14 +207,24 @@ class SharedPoll {
 
   remove(id: string, caller: Caller): void {
     const callers = this.#callers.get(id);
-    if (!callers?.delete(caller)) return;
-    if (callers.size === 0) this.#callers.delete(id);
-    if (this.#callers.size === 0) this.#cancelStop = after(idleMs, () => this.stop(undefined));
+    if (!callers?.delete(caller)) {
+      return;
+    }
+    if (callers.size === 0) {
+      this.#callers.delete(id);
+    }
+    if (this.#callers.size === 0) {
+      this.#cancelStop = after(idleMs, () => this.stop(undefined));
+    }
   }
 
   /** Cancels the open calls, and rejects the callers with `error`. */
   stop(error: unknown): void {
-    for (const callers of this.#callers.values()) for (const caller of callers) caller.reject(error);
+    for (const callers of this.#callers.values()) {
+      for (const caller of callers) {
+        caller.reject(error);
+      }
+    }
     this.#cancelStop();
     this.#stopping.abort();
     this.#onStop();
@@ -168,13 +232,18 @@ class SharedPoll {
 
   /** Starts a call at the end of this turn of the event loop, unless an open one has all ids. */
   #plan(): void {
-    if (this.#isPlanned) return;
+    if (this.#isPlanned) {
+      return;
+    }
     this.#isPlanned = true;
     soon(() => {
       this.#isPlanned = false;
       const ids = [...this.#callers.keys()];
-      const isCovered = !this.#needsDigests && [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
-      if (ids.length > 0 && !isCovered && this.#open.size < 2) void this.#call(ids);
+      const isCovered =
+        !this.#needsDigests && [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
+      if (ids.length > 0 && !isCovered && this.#open.size < 2) {
+        void this.#call(ids);
+      }
     });
   }
 
@@ -184,33 +253,57 @@ class SharedPoll {
     const isForDigests = this.#needsDigests;
     this.#needsDigests = false;
     try {
-      const { ends, refused, digests = {}, progress = {} } = await this.#ask(ids, isForDigests ? 0 : this.#waitMs);
+      const {
+        ends,
+        refused,
+        digests = {},
+        progress = {},
+      } = await this.#ask(ids, isForDigests ? 0 : this.#waitMs);
       this.#retries.answered();
-      for (const [id, digest] of Object.entries(digests)) this.#compare(id, digest);
-      for (const [id, value] of Object.entries(progress)) this.#showProgress(id, value);
-      for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
+      for (const [id, digest] of Object.entries(digests)) {
+        this.#compare(id, digest);
+      }
+      for (const [id, value] of Object.entries(progress)) {
+        this.#showProgress(id, value);
+      }
+      for (const end of ends) {
+        for (const caller of this.#callers.get(end.id) ?? []) {
+          caller.resolve(end);
+        }
+      }
       for (const { id, error } of refused) {
-        for (const caller of this.#callers.get(id) ?? []) caller.reject(refusalOf(caller, id, error));
+        for (const caller of this.#callers.get(id) ?? []) {
+          caller.reject(refusalOf(caller, id, error));
+        }
       }
     } catch (error) {
       this.#needsDigests ||= isForDigests;
-      if (!this.#signal.aborted) await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
+      if (!this.#signal.aborted) {
+        await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
+      }
     }
     this.#open.delete(asked);
     this.#plan();
   }
 
-  /** The length of a call's wait. A new progress does not end the wait, so it is short while a caller wants progress. */
+  /**
+   * The length of a call's wait. A new progress does not end the wait, so it is short while a
+   * caller wants progress.
+   */
   get #waitMs(): number {
     const callers = [...this.#callers.values()].flatMap((set) => [...set]);
-    return callers.some(({ onProgress }) => onProgress) ? limits.progressEveryMs : limits.waitMsDefault;
+    return callers.some(({ onProgress }) => onProgress)
+      ? limits.progressEveryMs
+      : limits.waitMsDefault;
   }
 
   #showProgress(id: string, value: unknown): void {
     const json = JSON.stringify(value);
     for (const caller of this.#callers.get(id) ?? []) {
       const show = async () => caller.onProgress?.(value, id);
-      if (caller.progress !== json) show().catch(caller.reject);
+      if (caller.progress !== json) {
+        show().catch(caller.reject);
+      }
       caller.progress = json;
     }
   }
@@ -219,13 +312,21 @@ class SharedPoll {
   #compare(id: string, digest: string): void {
     for (const caller of this.#callers.get(id) ?? []) {
       caller.digest ??= digest;
-      if (caller.digest !== digest) caller.reject(replaced(id));
+      if (caller.digest !== digest) {
+        caller.reject(replaced(id));
+      }
     }
   }
 
   #ask(ids: string[], longestMs: number): Promise<MessageEnds> {
     const place = { partition: this.partition };
-    const call = { method: 'POST', path: messagePaths.ends, repeatable: true, place, signal: this.#signal } as const;
+    const call = {
+      method: 'POST',
+      path: messagePaths.ends,
+      repeatable: true,
+      place,
+      signal: this.#signal,
+    } as const;
     const callFor = (waitMs: number) => {
       const body: EndsRequest = { ids, waitMs, waiter: this.#waiter, base64: true };
       return { ...call, body: JSON.stringify(body), resultField: 'ends' };

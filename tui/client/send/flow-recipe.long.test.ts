@@ -25,7 +25,10 @@ const large = {
     await albums.request({ payload: ${JSON.stringify(files)} }, { timeoutMs: 300_000 })))`,
 };
 
-/** Runs a sample, and expects the result of every child, with this many failed attempts of the parent. */
+/**
+ * Runs a sample, and expects the result of every child, with this many failed attempts of the
+ * parent.
+ */
 function expectAllResults(sample: string, failures: number): Promise<void> {
   return withNode(async (node) => {
     const env = { ...process.env, CHASQUI_URL: node.url, CHASQUI_TOKEN: await node.tokenOf('ada') };
@@ -39,10 +42,13 @@ function expectAllResults(sample: string, failures: number): Promise<void> {
   });
 }
 
-test('a parent gets the results of 100 children of 1 MB', () => expectAllResults(sampleWith(large), 0));
+test('a parent gets the results of 100 children of 1 MB', () =>
+  expectAllResults(sampleWith(large), 0));
 
 test('a parent that has failed after its large children gets their results in its next attempt', () => {
-  const failOnce = { 'const failed =': "if (job.attempt === 1) throw new Error('crash');\nconst failed =" };
+  const failOnce = {
+    'const failed =': "if (job.attempt === 1) throw new Error('crash');\nconst failed =",
+  };
   return expectAllResults(sampleWith({ ...large, ...failOnce }), 1);
 });
 

@@ -16,7 +16,8 @@ test('a message that the program gave up on while no node was up is never sent',
     (asked) => log.accept(asked),
     async ({ client, node }) => {
       const queue = client.queue('orders');
-      // The first time the client does not know the number of partitions yet, the second time it does.
+      // The first time the client does not know the number of partitions yet, the second time it
+      // does.
       for (const round of ['new', 'known']) {
         await node.stop();
         const givenUp = rejection(queue.send({ payload: 'given up' }, { timeoutMs: 50 }));
@@ -39,9 +40,13 @@ test('closing does not wait for a node once the program gave up on every message
     await withClient(
       (asked) => log.accept(asked),
       async ({ client, node }) => {
-        if (isKnown) await client.queue('orders').send({ payload: 1 });
+        if (isKnown) {
+          await client.queue('orders').send({ payload: 1 });
+        }
         await node.stop();
-        const sent = [1, 2].map((payload) => rejection(client.queue('orders').send({ payload }, { timeoutMs: 50 })));
+        const sent = [1, 2].map((payload) =>
+          rejection(client.queue('orders').send({ payload }, { timeoutMs: 50 })),
+        );
         await Promise.all(sent);
         await client.close();
       },
@@ -56,10 +61,21 @@ test("an aborted list rejects with the signal's reason, whatever value that is",
     (asked) => log.accept(asked),
     async ({ client }) => {
       const list = [{ payload: 1 }, { payload: 2 }];
-      for (const reason of ['SIGTERM', null, 0, { id: '1-1' }, runInNewContext('new Error("of another realm")')]) {
+      for (const reason of [
+        'SIGTERM',
+        null,
+        0,
+        { id: '1-1' },
+        runInNewContext('new Error("of another realm")'),
+      ]) {
         const options = { signal: AbortSignal.abort(reason) };
-        const sends = [client.queue('orders').send(list, options), client.topic('sales').publish('eu', list, options)];
-        for (const outcome of await Promise.allSettled(sends)) assert.equal(outcome, { status: 'rejected', reason });
+        const sends = [
+          client.queue('orders').send(list, options),
+          client.topic('sales').publish('eu', list, options),
+        ];
+        for (const outcome of await Promise.allSettled(sends)) {
+          assert.equal(outcome, { status: 'rejected', reason });
+        }
       }
       assert.equal(log.accepted, []);
     },
@@ -72,9 +88,14 @@ test('in the results of a refused list, an aborted message is an error too', asy
     (asked) => log.accept(asked),
     async ({ client }) => {
       const list = [{ payload: Number.NaN }, { payload: 2 }];
-      const { results } = await rejection(client.queue('orders').send(list, { signal: AbortSignal.abort('SIGTERM') }));
+      const { results } = await rejection(
+        client.queue('orders').send(list, { signal: AbortSignal.abort('SIGTERM') }),
+      );
       const [invalid, aborted] = results as ChasquiError[];
-      assert.equal([invalid!.code, aborted!.code, aborted!.cause], ['invalid_request', 'outcome_unknown', 'SIGTERM']);
+      assert.equal(
+        [invalid!.code, aborted!.code, aborted!.cause],
+        ['invalid_request', 'outcome_unknown', 'SIGTERM'],
+      );
     },
   );
 });
@@ -119,7 +140,10 @@ test('a list listens to its signal once, and no longer than it is being sent', a
 
 test("a send's own timeout names the refusal that has delayed it", async () => {
   const error = { code: 'storage_full', retryAfterMs: 1_000 };
-  for (const refusal of [problem('storage_full', error), { status: 207, body: { results: [{ error }] } }]) {
+  for (const refusal of [
+    problem('storage_full', error),
+    { status: 207, body: { results: [{ error }] } },
+  ]) {
     await withClock((pass) =>
       withClient(
         () => refusal,
@@ -131,7 +155,10 @@ test("a send's own timeout names the refusal that has delayed it", async () => {
           await waitUntil('it is repeated', () => pass(10).then(() => sends().length > 1));
           await pass(10_000);
           const { message, cause } = await failed;
-          assert.equal([cause.code, message], ['storage_full', `Not confirmed within 10000 ms (${cause.message})`]);
+          assert.equal(
+            [cause.code, message],
+            ['storage_full', `Not confirmed within 10000 ms (${cause.message})`],
+          );
         },
       ),
     );

@@ -1,7 +1,10 @@
 import type { Aborter } from '../transport/aborter.ts';
 import type { Unsent } from './unsent.ts';
 
-/** A batch that is being sent, until each of its messages has a final answer or needs a new sequence number. */
+/**
+ * A batch that is being sent, until each of its messages has a final answer or needs a new sequence
+ * number.
+ */
 export interface OpenRequest {
   /** The messages without a final answer. */
   items: Unsent[];
@@ -13,9 +16,14 @@ export interface OpenRequest {
   producerId: string;
   /** The first sequence number of `items` in each of their partitions. */
   readonly firsts: Map<number, number>;
-  /** The partitions that will never see the numbers of returned messages, because the whole request was refused. */
+  /**
+   * The partitions that will never see the numbers of returned messages, because the whole request
+   * was refused.
+   */
   gaps?: readonly number[];
-  /** Whether the first try is on its way or has succeeded. Only then may a further request follow. */
+  /**
+   * Whether the first try is on its way or has succeeded. Only then may a further request follow.
+   */
   isSmooth: boolean;
   /** Cancels the current try or pause. */
   aborter: Aborter;
@@ -25,10 +33,16 @@ export interface OpenRequest {
 
 export function findFirsts({ items, firsts }: OpenRequest): void {
   firsts.clear();
-  for (const { partition, sequence } of items) if (!firsts.has(partition)) firsts.set(partition, sequence);
+  for (const { partition, sequence } of items) {
+    if (!firsts.has(partition)) {
+      firsts.set(partition, sequence);
+    }
+  }
 }
 
-/** The lowest undecided sequence number of a request's producer, for each partition of the request. */
+/**
+ * The lowest undecided sequence number of a request's producer, for each partition of the request.
+ */
 export function decidedBelow(
   { producerId, firsts }: OpenRequest,
   open: readonly OpenRequest[],

@@ -15,11 +15,17 @@ interface Send {
   readonly body: Buffer;
   readonly isPacked: boolean;
   readonly response: ServerResponse;
-  /** Passes the request to the node. With `isAnswered` false, the client's connection breaks instead of the answer. */
+  /**
+   * Passes the request to the node. With `isAnswered` false, the client's connection breaks instead
+   * of the answer.
+   */
   forward(isAnswered?: boolean): Promise<void>;
 }
 
-/** Runs a real node with the queue `orders` behind a proxy. `meddle` decides the fate of each send request. */
+/**
+ * Runs a real node with the queue `orders` behind a proxy. `meddle` decides the fate of each send
+ * request.
+ */
 function withMeddler(meddle: (send: Send) => unknown, body: (client: Chasqui) => Promise<void>) {
   return withNode(async ({ url, adminToken }) => {
     const proxy = createServer(async (incoming, response) => {
@@ -29,11 +35,22 @@ function withMeddler(meddle: (send: Send) => unknown, body: (client: Chasqui) =>
         const outgoing = request(url + incoming.url, { method, headers }).end(body);
         const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
         const bytes = await buffer(answer);
-        if (isAnswered) response.writeHead(answer.statusCode!, answer.headers).end(bytes);
-        else response.destroy();
+        if (isAnswered) {
+          response.writeHead(answer.statusCode!, answer.headers).end(bytes);
+        } else {
+          response.destroy();
+        }
       };
-      if (incoming.url !== messagePaths.all) await forward();
-      else await meddle({ body, response, forward, isPacked: headers['content-type'] === packedBatchType });
+      if (incoming.url !== messagePaths.all) {
+        await forward();
+      } else {
+        await meddle({
+          body,
+          response,
+          forward,
+          isPacked: headers['content-type'] === packedBatchType,
+        });
+      }
     });
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
     try {
@@ -53,7 +70,9 @@ const numbers = (count: number) => Array.from({ length: count }, (_, index) => i
 
 async function payloadsIn(client: Chasqui): Promise<unknown[]> {
   const payloads: unknown[] = [];
-  for await (const { payload } of client.messages.search('orders', '')) payloads.push(payload);
+  for await (const { payload } of client.messages.search('orders', '')) {
+    payloads.push(payload);
+  }
   return payloads.slice(1);
 }
 
@@ -61,8 +80,11 @@ test('a request that overtakes another is stored after it', async () => {
   let held: Send | undefined;
   let sends = 0;
   const swapTwo = (send: Send) => {
-    if (++sends === 2) held = send;
-    else return Promise.all([send.forward(), sends === 3 && held!.forward()]);
+    if (++sends === 2) {
+      held = send;
+    } else {
+      return Promise.all([send.forward(), sends === 3 && held!.forward()]);
+    }
     return undefined;
   };
   await withMeddler(swapTwo, async (client) => {
@@ -74,7 +96,12 @@ test('a request that overtakes another is stored after it', async () => {
 for (const seed of [1, 2, 3]) {
   test(`lost, doubled and refused requests leave each message once and in order (seed ${seed})`, async () => {
     const roll = dice(seed);
-    const refusal = JSON.stringify({ type: 'about:blank', title: '', status: 429, code: 'too_many_requests' });
+    const refusal = JSON.stringify({
+      type: 'about:blank',
+      title: '',
+      status: 429,
+      code: 'too_many_requests',
+    });
     const fates: ((send: Send) => unknown)[] = [
       ({ response }) => response.destroy(),
       ({ response }) => response.writeHead(429).end(refusal),
@@ -84,7 +111,9 @@ for (const seed of [1, 2, 3]) {
     await withMeddler(
       (send) => fates[roll(8)]?.(send) ?? send.forward(),
       async (client) => {
-        const receipts = await client.queue('orders').send(numbers(6_000).map((payload) => ({ payload })));
+        const receipts = await client
+          .queue('orders')
+          .send(numbers(6_000).map((payload) => ({ payload })));
         assert.equal(await payloadsIn(client), numbers(6_000));
         assert.ok(receipts.every(({ offset }, index) => offset === receipts[0]!.offset + index));
       },
@@ -97,7 +126,9 @@ for (const seed of [1, 2]) {
     const roll = dice(seed);
     const aborters = numbers(1_500).map(() => new AbortController());
     const refuseEach = (code: string) => (send: Send) => {
-      const { messages } = JSON.parse(send.body.toString().split('\n')[0]!) as { messages: { payload: number[] }[] };
+      const { messages } = JSON.parse(send.body.toString().split('\n')[0]!) as {
+        messages: { payload: number[] }[];
+      };
       const results = messages.flatMap(({ payload }) => payload.map(() => ({ error: { code } })));
       return send.response.writeHead(207).end(JSON.stringify({ results }));
     };
@@ -110,8 +141,12 @@ for (const seed of [1, 2]) {
     ];
     let isCalm = true;
     const meddle = (send: Send) => {
-      if (isCalm) return send.forward();
-      for (let count = 0; count < 20; count++) aborters[roll(aborters.length)]!.abort({ code: 'cancelled' });
+      if (isCalm) {
+        return send.forward();
+      }
+      for (let count = 0; count < 20; count++) {
+        aborters[roll(aborters.length)]!.abort({ code: 'cancelled' });
+      }
       return fates[roll(10)]?.(send) ?? send.forward();
     };
     await withMeddler(meddle, async (client) => {
@@ -127,8 +162,13 @@ for (const seed of [1, 2]) {
       );
       for (const [payload, outcome] of outcomes.entries()) {
         const code = outcome.status === 'fulfilled' ? 'ok' : outcome.reason.code;
-        if (code === 'cancelled' || code === 'outcome_unknown') continue;
-        assert.ok(['ok', 'queue_not_found', 'body_too_large'].includes(code), `${payload}: ${code}`);
+        if (code === 'cancelled' || code === 'outcome_unknown') {
+          continue;
+        }
+        assert.ok(
+          ['ok', 'queue_not_found', 'body_too_large'].includes(code),
+          `${payload}: ${code}`,
+        );
         assert.is(stored.includes(payload), code === 'ok', `${payload}: ${code}`);
       }
     });
@@ -137,10 +177,13 @@ for (const seed of [1, 2]) {
 
 test('messages keep their order when a proxy refuses large requests', () =>
   withMeddler(
-    ({ body, response, forward }) => (body.length > 1_500 ? response.writeHead(413).end() : forward()),
+    ({ body, response, forward }) =>
+      body.length > 1_500 ? response.writeHead(413).end() : forward(),
     async (client) => {
       const long = (payload: number) => (payload === 7 ? 'x'.repeat(1_000) : payload);
-      await client.queue('orders').send(numbers(300).map((payload) => ({ payload: long(payload) })));
+      await client
+        .queue('orders')
+        .send(numbers(300).map((payload) => ({ payload: long(payload) })));
       assert.equal(await payloadsIn(client), numbers(300).map(long));
     },
   ));

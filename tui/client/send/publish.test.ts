@@ -10,7 +10,10 @@ import { type ClientRig, withClient } from '../test/with-client.ts';
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
 const infoPath = topicPaths.one('orders');
 
-/** A node with the topic `orders` in three partitions; `send` answers what is sent, in place of the log. */
+/**
+ * A node with the topic `orders` in three partitions; `send` answers what is sent, in place of the
+ * log.
+ */
 async function withTopic(
   action: (rig: ClientRig & { log: ScriptedLog }) => Promise<void>,
   send: (log: ScriptedLog, asked: Asked) => Scripted | undefined = () => undefined,
@@ -41,7 +44,16 @@ test('a publish carries topic and path, and fetches the partition count once', (
     assert.equal(
       sends().map(({ body }) => body.messages),
       [
-        [{ topic: 'orders', path: 'eu/created', payload: 1, key: 'order-42', sequence: 0, partition }],
+        [
+          {
+            topic: 'orders',
+            path: 'eu/created',
+            payload: 1,
+            key: 'order-42',
+            sequence: 0,
+            partition,
+          },
+        ],
         [
           { topic: 'orders', payload: 2, sequence: first, partition: there },
           { topic: 'orders', payload: 3, sequence: first + 1, partition: there },
@@ -83,14 +95,17 @@ test('a topic that is not there rejects its own messages only, and is asked for 
 test('a topic deleted and made again with another number of partitions gets what is published next, once', () =>
   withTopic(async ({ client, log, node }) => {
     const orders = client.topic('orders');
-    const publishAll = () => Promise.all(numbers(20).map((n) => orders.publish('x', { payload: n, key: `k${n}` })));
+    const publishAll = () =>
+      Promise.all(numbers(20).map((n) => orders.publish('x', { payload: n, key: `k${n}` })));
     await publishAll();
     for (const [index, spread] of [7, 1, 5].entries()) {
       log.makeTopic('orders', spread);
       const receipts = await publishAll();
       const there = log.accepted.filter(({ generation }) => generation === index + 2);
       assert.equal(there.map(({ payload }) => payload).sort(), numbers(20).sort());
-      for (const [n, { offset }] of receipts.entries()) assert.is(log.accepted[offset]?.payload, n);
+      for (const [n, { offset }] of receipts.entries()) {
+        assert.is(log.accepted[offset]?.payload, n);
+      }
     }
     log.deleteTopic('orders');
     assert.is((await rejection(orders.publish('x', { payload: 1 }))).code, 'topic_not_found');
@@ -103,7 +118,10 @@ test('a lost response and a recreated topic give outcome_unknown', async () => {
     async ({ client, log, sends }) => {
       const orders = client.topic('orders');
       const key = movedKey(3, 1);
-      assert.is((await rejection(orders.publish('x', { payload: 'lost', key }))).code, 'outcome_unknown');
+      assert.is(
+        (await rejection(orders.publish('x', { payload: 'lost', key }))).code,
+        'outcome_unknown',
+      );
       assert.is(sends().length, 2, 'asking again cannot tell more');
       await orders.publish('x', { payload: 'next', key });
       assert.equal(
@@ -112,7 +130,9 @@ test('a lost response and a recreated topic give outcome_unknown', async () => {
       );
     },
     (log) => {
-      if (!losing) return undefined;
+      if (!losing) {
+        return undefined;
+      }
       losing = false;
       log.makeTopic('orders', 1);
       return { drop: true };
@@ -125,8 +145,12 @@ test('a topic lookup is retried after a temporary error, and a forbidden one fai
   const log = new ScriptedLog();
   log.makeTopic('orders', 3);
   const script = (asked: Asked): Scripted => {
-    if (asked.path === topicPaths.one('secret')) return problem('forbidden');
-    if (asked.path === infoPath && fails-- > 0) return fails === 1 ? { drop: true } : problem('partition_unavailable');
+    if (asked.path === topicPaths.one('secret')) {
+      return problem('forbidden');
+    }
+    if (asked.path === infoPath && fails-- > 0) {
+      return fails === 1 ? { drop: true } : problem('partition_unavailable');
+    }
     return log.topicInfo(asked) ?? log.accept(asked);
   };
   await withClient(script, async ({ client, node }) => {
@@ -144,7 +168,9 @@ test('an invalid name or path is refused before anything is sent', () =>
     assert.is((await rejection(client.topic('a/b').publish('x', message))).code, 'invalid_name');
     const long = await rejection(client.topic('orders').publish('x'.repeat(1025), message));
     assert.equal([long.code, long.issues[0]?.path], ['invalid_request', '/path']);
-    const missing = await rejection(client.topic('orders').publish(undefined as unknown as string, message));
+    const missing = await rejection(
+      client.topic('orders').publish(undefined as unknown as string, message),
+    );
     assert.equal([missing.code, missing.issues[0]?.path], ['invalid_request', '/path']);
     assert.is(node.asked.length, 0);
   }));

@@ -30,7 +30,16 @@ test('a replaced message tells its waiting sender and its history, and a later o
     assert.equal([duplicate.id, duplicate.duplicate], [third.id, true]);
     await leased!.ack();
     assert.is((await jobs.receiveBatch({ waitMs: 30_000 }))[0]?.json(), 3);
-    const counts = { accepted: 3, ready: 0, leased: 1, scheduled: 0, acked: 1, dead: 0, expired: 0, dropped: 1 };
+    const counts = {
+      accepted: 3,
+      ready: 0,
+      leased: 1,
+      scheduled: 0,
+      acked: 1,
+      dead: 0,
+      expired: 0,
+      dropped: 1,
+    };
     assert.equal((await jobs.info()).counts, counts);
   }));
 
@@ -51,9 +60,18 @@ test('replace and dedupUntil are refused wherever they would have no effect', ()
     await client.topics.create({ name: 'news' });
     const plain = client.queue('plain');
     assert.match(await errorOf(plain.send(job(1))), /^invalid_options.*dedupUntil: end/);
-    assert.match(await errorOf(plain.send({ payload: 1, replace: true })), 'replace needs a dedupId');
-    assert.match(await errorOf(client.topic('news').publish('a', job(1))), 'replace goes with a queue');
-    assert.match(await errorOf(plain.update({ dedupUntil: 'end' })), 'dedupUntil cannot be changed');
+    assert.match(
+      await errorOf(plain.send({ payload: 1, replace: true })),
+      'replace needs a dedupId',
+    );
+    assert.match(
+      await errorOf(client.topic('news').publish('a', job(1))),
+      'replace goes with a queue',
+    );
+    assert.match(
+      await errorOf(plain.update({ dedupUntil: 'end' })),
+      'dedupUntil cannot be changed',
+    );
     const subscribing = client.subscription('all').put({ filter: 'news/#', dedupUntil: 'end' });
     assert.match(await errorOf(subscribing), 'dedupUntil is for queues only');
   }));
@@ -61,13 +79,23 @@ test('replace and dedupUntil are refused wherever they would have no effect', ()
 test('below feature level 6, unique ids and replace are refused, and a handler with progress runs as usual', () =>
   withNode({ store: 'memory:', maxFeatureLevel: 5 }, async ({ address, token }) => {
     await using client = await connect({ nodes: address, token });
-    assert.match(await errorOf(client.queues.create({ name: 'jobs', dedupUntil: 'end' })), /^upgrade_needed/);
-    const withOlderOption = client.queues.create({ name: 'jobs', dedupUntil: 'end', rate: '1000/d' });
+    assert.match(
+      await errorOf(client.queues.create({ name: 'jobs', dedupUntil: 'end' })),
+      /^upgrade_needed/,
+    );
+    const withOlderOption = client.queues.create({
+      name: 'jobs',
+      dedupUntil: 'end',
+      rate: '1000/d',
+    });
     assert.match(await errorOf(withOlderOption), /^upgrade_needed/);
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
     assert.match(await errorOf(jobs.send(job(1))), /^upgrade_needed/);
-    assert.match(await errorOf(jobs.settle({ extend: [{ lease: 'none', progress: 1 }] })), /^upgrade_needed/);
+    assert.match(
+      await errorOf(jobs.settle({ extend: [{ lease: 'none', progress: 1 }] })),
+      /^upgrade_needed/,
+    );
     void jobs.work((message) => message.progress(1));
     assert.is((await jobs.send({ payload: 2 }, { wait: true })).state, 'acked');
   }));
@@ -78,7 +106,10 @@ test('maxDelayMs shortens the delay of a replacement, and needs replace', () =>
     const jobs = client.queue('jobs');
     await jobs.send({ ...job(1), delayMs: 3_600_000, maxDelayMs: 1 });
     assert.is((await jobs.receiveBatch({ waitMs: 30_000 }))[0]?.json(), 1);
-    assert.match(await errorOf(jobs.send({ payload: 2, maxDelayMs: 1 })), /maxDelayMs.* needs replace/);
+    assert.match(
+      await errorOf(jobs.send({ payload: 2, maxDelayMs: 1 })),
+      /maxDelayMs.* needs replace/,
+    );
   }));
 
 test('a message shows its dedup id when it is browsed, received, finished or asked for', () =>
@@ -91,8 +122,9 @@ test('a message shows its dedup id when it is browsed, received, finished or ask
     const [received] = await jobs.receiveBatch();
     await received!.ack();
     const [finished] = (await jobs.finished()).messages;
-    for (const shown of [browsed, received, finished, await client.messages.status(id)])
+    for (const shown of [browsed, received, finished, await client.messages.status(id)]) {
       assert.is(shown?.dedupId, dedupId);
+    }
   }));
 
 test.run();

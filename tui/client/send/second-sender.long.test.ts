@@ -14,11 +14,17 @@ test('after a lost answer, a new unique job is no duplicate, and an ignored one 
   withNodeAndClient(async (client, node) => {
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
     await withLostAnswers(node.url, async (url, lost) => {
-      await using sender = await connect({ nodes: url, token: await publishToken(client, 'web'), learnNodes: false });
+      await using sender = await connect({
+        nodes: url,
+        token: await publishToken(client, 'web'),
+        learnNodes: false,
+      });
       const first = await sender.queue('jobs').send(job);
       assert.equal(Object.keys(first), ['id', 'partition', 'offset', 'copies']);
       assert.equal(await sender.queue('jobs').send(job), { ...first, duplicate: true });
-      const [keyed] = await sender.messages.send([{ ...job, queue: 'jobs', dedupId: 'b' }], { idempotencyKey: 'k' });
+      const [keyed] = await sender.messages.send([{ ...job, queue: 'jobs', dedupId: 'b' }], {
+        idempotencyKey: 'k',
+      });
       assert.equal(Object.keys(keyed!), Object.keys(first));
       assert.is(lost.size, 3);
     });
@@ -28,7 +34,10 @@ test("a second sender that may not read the first one's result is told so", () =
   withNodeAndClient(async (client, node) => {
     await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
     await using one = await connect({ nodes: node.url, token: await publishToken(client, 'one') });
-    await using other = await connect({ nodes: node.url, token: await publishToken(client, 'other') });
+    await using other = await connect({
+      nodes: node.url,
+      token: await publishToken(client, 'other'),
+    });
     const { id } = await one.queue('jobs').send(job);
     const error = await other.queue('jobs').send(job, { wait: true }).catch(Object);
     assert.is(error.code, 'forbidden');

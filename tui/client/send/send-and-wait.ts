@@ -22,8 +22,9 @@ export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 type SendOne = (message: OutgoingMessage) => Promise<Receipt>;
 
 /**
- * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later payloads of a long
- * list may push the first results out of the history. `sendAll` must send each message with its argument.
+ * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later
+ * payloads of a long list may push the first results out of the history. `sendAll` must send each
+ * message with its argument.
  */
 export async function withEnds(
   messages: Messages,
@@ -37,13 +38,20 @@ export async function withEnds(
   const ends = new Map<Receipt, Promise<EndedReceipt>>();
   const endOf = async (receipt: Receipt): Promise<EndedReceipt> => {
     const own = { digest: digests.get(receipt), isDuplicate: receipt.duplicate };
-    const wait: DigestWait = { ...own, signal: over.signal, onProgress, timeoutMs: until - performance.now() };
+    const wait: DigestWait = {
+      ...own,
+      signal: over.signal,
+      onProgress,
+      timeoutMs: until - performance.now(),
+    };
     return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
   };
   const sendAndStartWaiting = async (message: OutgoingMessage) => {
     const sentAt = performance.now();
     const receipt = await send(message);
-    const end = receipt.duplicate ? endOfJoined(receipt, { message, sentAt, send, endOf }) : endOf(receipt);
+    const end = receipt.duplicate
+      ? endOfJoined(receipt, { message, sentAt, send, endOf })
+      : endOf(receipt);
     // It is awaited below. Until then a rejection must not count as unhandled.
     end.catch(() => {});
     ends.set(receipt, end);
@@ -51,7 +59,9 @@ export async function withEnds(
   };
   try {
     const sent = await sendAll(sendAndStartWaiting);
-    return await (Array.isArray(sent) ? Promise.all(sent.map((receipt) => ends.get(receipt)!)) : ends.get(sent)!);
+    return await (Array.isArray(sent)
+      ? Promise.all(sent.map((receipt) => ends.get(receipt)!))
+      : ends.get(sent)!);
   } catch (error) {
     over.abort(error);
     throw error;
@@ -69,15 +79,22 @@ interface JoinedSend {
   readonly endOf: (receipt: Receipt) => Promise<EndedReceipt>;
 }
 
-/** Waits for the earlier job with the dedup id. If that one expires first, sends the message for the rest of its time. */
+/**
+ * Waits for the earlier job with the dedup id. If that one expires first, sends the message for the
+ * rest of its time.
+ */
 async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
   const end = await joined.endOf(receipt);
   const hasExpired = end.state === 'expired' || end.reason === 'expired';
   const rest = hasExpired ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
-  if (rest === undefined) return end;
+  if (rest === undefined) {
+    return end;
+  }
   const again = await joined.send(rest);
   // A dedup window outlasts its job.
-  if (again.id === receipt.id) return end;
+  if (again.id === receipt.id) {
+    return end;
+  }
   return again.duplicate ? endOfJoined(again, joined) : joined.endOf(again);
 }
 
@@ -85,20 +102,32 @@ async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedR
 function olderBy(ms: number, message: OutgoingMessage): OutgoingMessage | undefined {
   const { ttlMs, delayMs } = message;
   const passedMs = Math.ceil(ms);
-  if (ttlMs !== undefined && ttlMs <= passedMs) return undefined;
+  if (ttlMs !== undefined && ttlMs <= passedMs) {
+    return undefined;
+  }
   const delay = delayMs && { delayMs: Math.max(0, delayMs - passedMs) };
   return { ...message, ...delay, ...(ttlMs && { ttlMs: ttlMs - passedMs }) };
 }
 
-/** Gives a request a time to live, so that no worker starts on it after its caller has given up or died. */
-export function expiringAfter<T>(timeoutMs: number, message: OutgoingMessage<T>): OutgoingMessage<T> {
-  if (message?.ttlMs !== undefined || timeoutMs > limits.ttlMsMax) return message;
+/**
+ * Gives a request a time to live, so that no worker starts on it after its caller has given up or
+ * died.
+ */
+export function expiringAfter<T>(
+  timeoutMs: number,
+  message: OutgoingMessage<T>,
+): OutgoingMessage<T> {
+  if (message?.ttlMs !== undefined || timeoutMs > limits.ttlMsMax) {
+    return message;
+  }
   return { ...message, ttlMs: Math.max(1, Math.ceil(timeoutMs)) };
 }
 
 /** The result of a request. @throws ChasquiError `not_acked` */
 export function replyOf<Result>(end: EndedMessage<Result>): Result {
-  if (end.state === 'acked') return end.result as Result;
+  if (end.state === 'acked') {
+    return end.result as Result;
+  }
   throw new ChasquiError('not_acked', {
     detail: `The request ${endText(end)}`,
     about: `message ${end.id}`,

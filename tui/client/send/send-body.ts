@@ -19,10 +19,15 @@ export function jsonBody(producerId: string, batch: readonly NumberedMessage[]):
 
 /** A message's payload as a field of JSON. */
 export function payloadField({ payload }: EncodedMessage): string {
-  return typeof payload === 'string' ? `"payload":${payload}` : `"payloadBase64":"${encodeBase64(payload)}"`;
+  return typeof payload === 'string'
+    ? `"payload":${payload}`
+    : `"payloadBase64":"${encodeBase64(payload)}"`;
 }
 
-/** Builds the body of a send request as a packed batch. `decidedBelow` has a sequence number for each partition. */
+/**
+ * Builds the body of a send request as a packed batch. `decidedBelow` has a sequence number for
+ * each partition.
+ */
 export function packedBody(
   producerId: string,
   batch: readonly NumberedMessage[],
@@ -36,11 +41,15 @@ export function packedBody(
       previous?.fields === message.fields &&
       previous.partition === message.partition &&
       previous.sequence + 1 === message.sequence;
-    head += continues ? `,${message.size}` : `${previous ? ']},' : ''}${fieldsOf(message)},"payload":[${message.size}`;
+    head += continues
+      ? `,${message.size}`
+      : `${previous ? ']},' : ''}${fieldsOf(message)},"payload":[${message.size}`;
     previous = message;
   }
   head += ']}]}\n';
-  if (batch.length === 1 && typeof batch[0]!.payload === 'string') return head + batch[0]!.payload;
+  if (batch.length === 1 && typeof batch[0]!.payload === 'string') {
+    return head + batch[0]!.payload;
+  }
   const size = batch.reduce((sum, message) => sum + message.size, utf8Length(head));
   return joinPieces([head, ...batch.map(({ payload }) => payload)], size);
 }
@@ -51,28 +60,41 @@ function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): stri
 }
 
 /**
- * Results of a send. `repeated` is true after a lost response: the results may then describe the earlier request that
- * this one repeated.
+ * Results of a send. `repeated` is true after a lost response: the results may then describe the
+ * earlier request that this one repeated.
  */
 export type SendAnswer = SendResults & Omit<MessageAnswer, 'body'>;
 
 /** @throws ChasquiError `outcome_unknown` if the answer has no results. */
 export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
-  if (!hasResults(answer.body))
-    throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
-  const { results, requestId = answer.requestId } = answer.body as SendResults & { requestId?: string };
+  if (!hasResults(answer.body)) {
+    throw new ChasquiError('outcome_unknown', {
+      detail: 'The answer did not come from a Chasqui node.',
+    });
+  }
+  const { results, requestId = answer.requestId } = answer.body as SendResults & {
+    requestId?: string;
+  };
   return { results, repeated: answer.repeated, requestId, node: answer.node };
 }
 
-/** The result of a send that the client itself has repeated. A message that an earlier try stored is no duplicate. */
+/**
+ * The result of a send that the client itself has repeated. A message that an earlier try stored is
+ * no duplicate.
+ */
 export function withoutOwnRetry<Result extends Receipt | Refused>(result: Result): Result {
-  if (!('repeated' in result)) return result;
+  if (!('repeated' in result)) {
+    return result;
+  }
   const { duplicate: _duplicate, repeated: _repeated, ...receipt } = result as Receipt;
   return receipt as Result;
 }
 
 /** Returns one result per message, from results in which a run stands for several receipts. */
-export function expandRuns(results: readonly (Receipt | Refused | ReceiptRun)[], max: number): (Receipt | Refused)[] {
+export function expandRuns(
+  results: readonly (Receipt | Refused | ReceiptRun)[],
+  max: number,
+): (Receipt | Refused)[] {
   const expanded: (Receipt | Refused)[] = [];
   for (const result of results) {
     if (!('count' in result)) {
@@ -80,7 +102,11 @@ export function expandRuns(results: readonly (Receipt | Refused | ReceiptRun)[],
       continue;
     }
     const { partition, copies, count } = result;
-    for (let offset = result.offset; offset < result.offset + count && expanded.length <= max; offset++) {
+    for (
+      let offset = result.offset;
+      offset < result.offset + count && expanded.length <= max;
+      offset++
+    ) {
       expanded.push({ id: `${partition}-${offset}`, partition, offset, copies });
     }
   }

@@ -9,12 +9,23 @@ interface Tried {
   readonly isUncertain: boolean;
 }
 
-/** The next step for a message: a retry with the same sequence number, one with a new number, or its final error. */
+/**
+ * The next step for a message: a retry with the same sequence number, one with a new number, or its
+ * final error.
+ */
 type Verdict = 'repeat' | 'renumber' | ChasquiError;
 
-const numberLost: ReadonlySet<ErrorCode> = new Set(['unknown_producer', 'sequence_stale', 'sequence_gap']);
+const numberLost: ReadonlySet<ErrorCode> = new Set([
+  'unknown_producer',
+  'sequence_stale',
+  'sequence_gap',
+]);
 /** Refusals that depend only on the message, so every try gets them. */
-const inherent: ReadonlySet<ErrorCode> = new Set(['payload_too_large', 'invalid_options', 'invalid_address']);
+const inherent: ReadonlySet<ErrorCode> = new Set([
+  'payload_too_large',
+  'invalid_options',
+  'invalid_address',
+]);
 const spoiling: ReadonlySet<ErrorCode> = new Set([
   'invalid_json',
   'invalid_request',
@@ -27,9 +38,15 @@ const spoiling: ReadonlySet<ErrorCode> = new Set([
 /** Decides what follows a message's error. `msLeft` is the time until the message times out. */
 export function judge(item: Tried, error: ChasquiError, msLeft: number): Verdict {
   const inTime = (error.retryAfterMs ?? 0) < msLeft;
-  if (inTime && (mayHaveHappened(error) || isTemporaryRefusal(error))) return 'repeat';
-  if (item.isUncertain && !inherent.has(error.code)) return unknownOutcome(error);
-  if (inTime && (isNumberLost(error) || isPlaceLost(item, error))) return 'renumber';
+  if (inTime && (mayHaveHappened(error) || isTemporaryRefusal(error))) {
+    return 'repeat';
+  }
+  if (item.isUncertain && !inherent.has(error.code)) {
+    return unknownOutcome(error);
+  }
+  if (inTime && (isNumberLost(error) || isPlaceLost(item, error))) {
+    return 'renumber';
+  }
   return error.code === 'sequence_early' ? waitedTooLong() : error;
 }
 
@@ -38,7 +55,10 @@ export function isNumberLost({ code }: ChasquiError): boolean {
   return numberLost.has(code);
 }
 
-/** Whether a publish failed because its topic was deleted or recreated, so its cached partitions are stale. */
+/**
+ * Whether a publish failed because its topic was deleted or recreated, so its cached partitions are
+ * stale.
+ */
 export function isPlaceLost({ route }: Tried, { code }: ChasquiError): boolean {
   return route.isTopic && code === 'topic_not_found';
 }
@@ -48,7 +68,9 @@ export function spoilsBatch(error: unknown): boolean {
   return error instanceof ChasquiError && spoiling.has(error.code);
 }
 
-/** Whether a packed batch was refused for its form: by a proxy, or by a node of an older release. */
+/**
+ * Whether a packed batch was refused for its form: by a proxy, or by a node of an older release.
+ */
 export function refusesPacked(error: unknown): boolean {
   return error instanceof ChasquiError && error.status === 415;
 }
@@ -70,7 +92,11 @@ export function waitedTooLong(): ChasquiError {
 }
 
 /** The error of a send that has timed out. `cause` is the last error that its lane has met. */
-export function notConfirmed({ sent }: { readonly sent: boolean }, timeoutMs: number, cause?: Error): ChasquiError {
+export function notConfirmed(
+  { sent }: { readonly sent: boolean },
+  timeoutMs: number,
+  cause?: Error,
+): ChasquiError {
   const detail = `Not confirmed within ${timeoutMs} ms${cause === undefined ? '.' : ` (${cause.message})`}`;
   return new ChasquiError(sent ? 'outcome_unknown' : 'timed_out', { detail, cause });
 }

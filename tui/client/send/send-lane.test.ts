@@ -26,7 +26,8 @@ class Request {
   constructor(call: MessageCall) {
     const [head, packed] = String(call.body).split('\n');
     this.head = JSON.parse(head!);
-    this.payloads = packed?.slice(1, -1).split('""') ?? this.head.messages.map(({ payload }) => payload);
+    this.payloads =
+      packed?.slice(1, -1).split('""') ?? this.head.messages.map(({ payload }) => payload);
     this.call = call;
   }
 
@@ -35,7 +36,9 @@ class Request {
     this.call.onSent!();
     const results = this.payloads.map((_, offset) => {
       const code = codes[offset] ?? codes.at(-1)!;
-      return code === 'ok' ? { id: `1-${offset}`, partition: 1, offset, copies: 1 } : { error: { code } };
+      return code === 'ok'
+        ? { id: `1-${offset}`, partition: 1, offset, copies: 1 }
+        : { error: { code } };
     });
     this.result.resolve({ body: { results }, repeated, requestId: undefined });
   }
@@ -59,7 +62,8 @@ class Rig {
     this.sender = new Sender(
       { carry, refusedBy() {} },
       {
-        cluster: async () => ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
+        cluster: async () =>
+          ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
         spreadOf: async () => 1,
         timeoutMs: 300_000,
         backoff: { baseMs: 0, maxMs: 0 },
@@ -70,7 +74,10 @@ class Rig {
     );
   }
 
-  /** Sends to a queue, or to a topic if the name begins with `t`. Resolves with `ok` or the code of the error. */
+  /**
+   * Sends to a queue, or to a topic if the name begins with `t`. Resolves with `ok` or the code of
+   * the error.
+   */
   send(name: string, payload: string, options?: CallOptions): Promise<string> {
     const sent = name.startsWith('t')
       ? this.sender.publish({ topic: name, path: '' }, { payload }, options)
@@ -81,25 +88,37 @@ class Rig {
     );
   }
 
-  /** Sends enough messages for a request beside an open one. Resolves with their distinct outcomes. */
+  /**
+   * Sends enough messages for a request beside an open one. Resolves with their distinct outcomes.
+   */
   async sendMany(name: string, payload: string): Promise<string> {
     const outcomes = await Promise.all(Array.from({ length: 400 }, () => this.send(name, payload)));
     return [...new Set(outcomes)].join();
   }
 
   async next(): Promise<Request> {
-    for (const until = performance.now() + patienceMs; this.requests.length === 0; await nextTurn())
+    for (
+      const until = performance.now() + patienceMs;
+      this.requests.length === 0;
+      await nextTurn()
+    ) {
       assert.ok(performance.now() < until, 'no request came');
+    }
     return this.requests.shift()!;
   }
 
   /** Returns the requests that the sender makes without any further answer or pause. */
   async made(): Promise<Request[]> {
-    for (let turns = 0; turns < 5; turns++) await nextTurn();
+    for (let turns = 0; turns < 5; turns++) {
+      await nextTurn();
+    }
     return this.requests.splice(0);
   }
 
-  /** Accepts all requests until the sender is closed. Returns their payloads, each run of equal ones once. */
+  /**
+   * Accepts all requests until the sender is closed. Returns their payloads, each run of equal ones
+   * once.
+   */
   async acceptRest(): Promise<string[]> {
     const payloads: string[] = [];
     let isClosed = false;
@@ -122,7 +141,10 @@ test('a retry without its given-up first message does not make the leader wait f
   await rig.next();
   aborter.abort();
   const { head, payloads } = await rig.next();
-  assert.equal([payloads, Object.values(head.decidedBelow!)], [['wanted'], [head.messages[0]!.sequence]]);
+  assert.equal(
+    [payloads, Object.values(head.decidedBelow!)],
+    [['wanted'], [head.messages[0]!.sequence]],
+  );
 });
 
 test('a request is repeated as JSON although another one has already met the refusal of packed batches', async () => {
@@ -130,7 +152,9 @@ test('a request is repeated as JSON although another one has already met the ref
   const outcome = rig.send('a', 'first');
   const first = await rig.next();
   void rig.sendMany('b', 'second');
-  for (const request of [...(await rig.made()), first]) request.refuse('invalid_request', 415);
+  for (const request of [...(await rig.made()), first]) {
+    request.refuse('invalid_request', 415);
+  }
   await rig.acceptRest();
   assert.is(await outcome, 'ok');
 });
@@ -172,7 +196,9 @@ test('a message that is given up just as the lookup of its topic ends is never s
     void rig.send('topic', 'wanted');
     await rig.made();
     spread.resolve(1);
-    for (let step = 0; step < steps; step++) await undefined;
+    for (let step = 0; step < steps; step++) {
+      await undefined;
+    }
     aborter.abort();
     const live = (await rig.made()).filter(({ call }) => !call.signal!.aborted);
     assert.equal(live[0]?.payloads, ['wanted'], `after ${steps} steps`);
@@ -188,11 +214,15 @@ test('a new producer begins only after the requests of the old one have ended', 
   first.answer(['unknown_producer'], { repeated: true });
   void rig.sendMany('b', 'third');
   assert.equal((await rig.made()).length, 0);
-  for (const request of open) request.answer();
+  for (const request of open) {
+    request.answer();
+  }
   assert.equal(await rig.acceptRest(), ['third']);
 });
 
-/** Opens a request with two messages to `a`, and later requests with the messages of `sendLater`. */
+/**
+ * Opens a request with two messages to `a`, and later requests with the messages of `sendLater`.
+ */
 async function openSeveral(sendLater: (rig: Rig) => unknown) {
   const rig = new Rig();
   void rig.send('a', 'first');
@@ -204,7 +234,9 @@ async function openSeveral(sendLater: (rig: Rig) => unknown) {
 
 test('requests that wait at the leader for a request that was too large are recalled at once', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('a', 'third'));
-  for (const { call } of later) call.onSent!();
+  for (const { call } of later) {
+    call.onSent!();
+  }
   first.refuse('body_too_large', 413);
   await nextTurn();
   assert.ok(later.every(({ call }) => call.signal!.aborted));
@@ -213,21 +245,27 @@ test('requests that wait at the leader for a request that was too large are reca
 
 test('a request with a lost answer does not overtake one that was too large', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('a', 'third'));
-  for (const request of later) request.answer(['sequence_early'], { repeated: true });
+  for (const request of later) {
+    request.answer(['sequence_early'], { repeated: true });
+  }
   first.refuse('body_too_large', 413);
   assert.equal(await rig.acceptRest(), ['first', 'second', 'third']);
 });
 
 test('a request with a lost answer keeps its numbers in the partitions that a too large one did not touch', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
-  for (const request of later) request.answer(['outcome_unknown']);
+  for (const request of later) {
+    request.answer(['outcome_unknown']);
+  }
   first.refuse('body_too_large', 413);
   assert.equal((await rig.next()).head, later[0]!.head);
 });
 
 test('a batch that was too large is halved although the request beside it succeeds', async () => {
   const { rig, first, later } = await openSeveral((rig) => rig.sendMany('b', 'third'));
-  for (const request of later) request.answer();
+  for (const request of later) {
+    request.answer();
+  }
   first.refuse('body_too_large', 413);
   assert.equal((await rig.next()).payloads, ['first']);
 });
@@ -237,7 +275,9 @@ test('a message that missed its topic is not sent again behind later ones that f
   const outcome = rig.send('topic', 'first');
   const first = await rig.next();
   void rig.sendMany('topic', 'second');
-  for (const request of await rig.made()) request.answer();
+  for (const request of await rig.made()) {
+    request.answer();
+  }
   first.answer(['topic_not_found']);
   assert.equal(await rig.acceptRest(), []);
   assert.is(await outcome, 'topic_not_found');
@@ -274,7 +314,9 @@ test('a message whose time ends while it waits at the leader has timed out', asy
   const rig = new Rig({ timeoutMs: 300 });
   const outcome = rig.send('a', 'first');
   const until = performance.now() + 300;
-  while (performance.now() <= until) await nextTurn();
+  while (performance.now() <= until) {
+    await nextTurn();
+  }
   rig.requests[0]?.answer(['sequence_early']);
   assert.is(await outcome, 'timed_out');
 });
@@ -284,31 +326,45 @@ test('a stalled queue holds up no other queue, keeps its order, and shares reque
     const rig = new Rig();
     void rig.send('a', 'a1');
     const stalled = await rig.next();
-    for (const payload of ['a2', 'b1', 'c1', 'b2']) void rig.send(payload[0]!, payload);
+    for (const payload of ['a2', 'b1', 'c1', 'b2']) {
+      void rig.send(payload[0]!, payload);
+    }
     await pass(1_250);
     const [b, c, ...more] = await rig.made();
     assert.equal([b!.payloads, c!.payloads, more], [['b1', 'b2'], ['c1'], []]);
     b!.answer();
     await rig.made();
-    for (const payload of ['a3', 'b3', 'c2', 'd1']) void rig.send(payload[0]!, payload);
+    for (const payload of ['a3', 'b3', 'c2', 'd1']) {
+      void rig.send(payload[0]!, payload);
+    }
     const shared = await rig.next();
     assert.equal(shared.payloads, ['b3', 'd1']);
-    for (const request of [shared, c!, stalled]) request.answer();
+    for (const request of [shared, c!, stalled]) {
+      request.answer();
+    }
     const rest = await rig.made();
     assert.equal(rest.map(({ payloads }) => payloads.join()).sort(), ['a2,a3', 'c2']);
     assert.ok(rest.some(({ head }) => head.producerId === stalled.head.producerId));
-    for (const request of rest) request.answer();
+    for (const request of rest) {
+      request.answer();
+    }
     await rig.made();
-    for (const payload of ['a4', 'b4', 'c3']) void rig.send(payload[0]!, payload);
+    for (const payload of ['a4', 'b4', 'c3']) {
+      void rig.send(payload[0]!, payload);
+    }
     assert.equal((await rig.next()).payloads, ['a4', 'b4', 'c3']);
   }));
 
 test('a queue that shared a request with a refused one goes on alone', () =>
   withClock(async (pass) => {
     const rig = new Rig();
-    for (const payload of ['a1', 'b1']) void rig.send(payload[0]!, payload);
+    for (const payload of ['a1', 'b1']) {
+      void rig.send(payload[0]!, payload);
+    }
     (await rig.next()).answer(['not_enough_replicas', 'ok']);
-    for (const payload of ['a2', 'b2']) void rig.send(payload[0]!, payload);
+    for (const payload of ['a2', 'b2']) {
+      void rig.send(payload[0]!, payload);
+    }
     await pass(1_250);
     assert.equal(
       (await rig.made()).map(({ payloads }) => payloads.join()),
@@ -343,7 +399,9 @@ test('while answers are slow, a send waits 4 ms for its request, and eight reque
   withClock(async (pass) => {
     const rig = await afterAnswerIn(50, pass);
     for (let step = 1; step <= 10; step++) {
-      for (const payload of ['x', 'y']) void rig.send('a', payload);
+      for (const payload of ['x', 'y']) {
+        void rig.send('a', payload);
+      }
       await pass(3);
       assert.equal(await rig.made(), []);
       await pass(1);
@@ -382,21 +440,35 @@ test('under random stalls, each queue has its messages stored once and in order'
         const before = number.replace(/\d+$/, (sequence) => String(Number(sequence) - 1));
         return before.endsWith(' -1') || stored.has(before) || numbers.includes(before);
       };
-      if (!numbers.every(isNext)) return request.answer(['sequence_early']);
-      for (const [at, number] of numbers.entries()) stored.set(number, stored.get(number) ?? request.payloads[at]!);
+      if (!numbers.every(isNext)) {
+        return request.answer(['sequence_early']);
+      }
+      for (const [at, number] of numbers.entries()) {
+        stored.set(number, stored.get(number) ?? request.payloads[at]!);
+      }
       request.answer([isLost ? 'outcome_unknown' : 'ok']);
     };
     for (let step = 0; step < 300 || stored.size < sent.length; step++) {
       const queue = 'abcd'[random(4)]!;
-      if (step < 300) sent.push(queue + step);
-      if (step < 300) void rig.send(queue, queue + step);
+      if (step < 300) {
+        sent.push(queue + step);
+      }
+      if (step < 300) {
+        void rig.send(queue, queue + step);
+      }
       await pass(100);
       const due = rig.requests.filter(() => random(100) < 15);
-      for (const request of due) serve(rig.requests.splice(rig.requests.indexOf(request), 1)[0]!, random(100) < 30);
+      for (const request of due) {
+        serve(rig.requests.splice(rig.requests.indexOf(request), 1)[0]!, random(100) < 30);
+      }
     }
-    const byQueue = (payloads: string[]) => payloads.toSorted((one, other) => one[0]!.localeCompare(other[0]!));
+    const byQueue = (payloads: string[]) =>
+      payloads.toSorted((one, other) => one[0]!.localeCompare(other[0]!));
     assert.equal(byQueue([...stored.values()]), byQueue(sent));
-    assert.ok(new Set([...stored.keys()].map((number) => number.split(' ')[0])).size > 2, 'several lanes were used');
+    assert.ok(
+      new Set([...stored.keys()].map((number) => number.split(' ')[0])).size > 2,
+      'several lanes were used',
+    );
   }));
 
 test.run();

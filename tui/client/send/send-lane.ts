@@ -1,15 +1,17 @@
 // How the SDK stores each message once and in order, although answers get lost.
 //
-// The problem. When a request gets no answer, the client cannot know whether the node has stored it. Sending it again may
-// store it twice, and giving up may lose it. So each message gets a sequence number under the lane's random producer id.
-// A partition remembers the numbers that it has stored, and confirms a repetition without storing it.
+// The problem. When a request gets no answer, the client cannot know whether the node has stored
+// it. Sending it again may store it twice, and giving up may lose it. So each message gets a
+// sequence number under the lane's random producer id. A partition remembers the numbers that it
+// has stored, and confirms a repetition without storing it.
 //
-// The simple way to keep the order is one request at a time. But then the node idles while the client prepares a batch,
-// and the client idles while the node syncs. So two full requests may be open. And with a slow disk or a distant node, each
-// send would first wait for the answer to the one before. So while answers are slow, a further request opens every few
-// milliseconds, up to the node's limit (`slow-answer-pace.ts`). If one overtakes another, the leader holds it back
-// (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first. Older nodes always get one
-// request at a time.
+// The simple way to keep the order is one request at a time. But then the node idles while the
+// client prepares a batch, and the client idles while the node syncs. So two full requests may be
+// open. And with a slow disk or a distant node, each send would first wait for the answer to the
+// one before. So while answers are slow, a further request opens every few milliseconds, up to the
+// node's limit (`slow-answer-pace.ts`). If one overtakes another, the leader holds it back
+// (`request-order.ts`). After a failure, the requests are repeated one at a time, oldest first.
+// Older nodes always get one request at a time.
 //
 //     waiting ──number──▶ in an open request ──receipt or final error──▶ done
 //        ▲                    │     │   ▲
@@ -18,17 +20,20 @@
 //
 // Everything turns on one question: may an earlier try have stored this message (`isUncertain`)?
 //
-// - If so, the message keeps its number to the end. If the node no longer knows that number, the send fails with
-//   `outcome_unknown`, because a new number could store the message twice.
-// - If not, the message may be *returned*, and get a new number. That happens when the node has forgotten the producer,
-//   when the topic was recreated, or when one bad message has failed the whole batch, which is then halved. No request
-//   opens until the open ones have ended. The returned messages then go first, so that they keep their order.
+// - If so, the message keeps its number to the end. If the node no longer knows that number, the
+//   send fails with `outcome_unknown`, because a new number could store the message twice.
+// - If not, the message may be *returned*, and get a new number. That happens when the node has
+//   forgotten the producer, when the topic was recreated, or when one bad message has failed the
+//   whole batch, which is then halved. No request opens until the open ones have ended. The
+//   returned messages then go first, so that they keep their order.
 //
-// Numbers count per partition. So the client computes the partition of a topic's message, and sends it along. If the topic
-// was recreated meanwhile, the node refuses the message, and the client fetches the topic again.
+// Numbers count per partition. So the client computes the partition of a topic's message, and sends
+// it along. If the topic was recreated meanwhile, the node refuses the message, and the client
+// fetches the topic again.
 //
-// A lane is one line, so a partition without a leader would hold up the sends to all others. `send-lanes.ts` therefore
-// moves the waiting messages of other partitions to lanes of their own, once a request has been open for a second.
+// A lane is one line, so a partition without a leader would hold up the sends to all others.
+// `send-lanes.ts` therefore moves the waiting messages of other partitions to lanes of their own,
+// once a request has been open for a second.
 import { randomId } from '../../../proto/bytes.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
@@ -44,7 +49,14 @@ import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
-import { expandRuns, jsonBody, packedBody, type SendAnswer, sendAnswerOf, withoutOwnRetry } from './send-body.ts';
+import {
+  expandRuns,
+  jsonBody,
+  packedBody,
+  type SendAnswer,
+  sendAnswerOf,
+  withoutOwnRetry,
+} from './send-body.ts';
 import {
   isNumberLost,
   isPlaceLost,
@@ -56,7 +68,15 @@ import {
   waitedTooLong,
 } from './send-errors.ts';
 import { SlowAnswerPace } from './slow-answer-pace.ts';
-import { batchSize, digests, forgetPlace, msLeft, partitionOf, type SendRoute, type Unsent } from './unsent.ts';
+import {
+  batchSize,
+  digests,
+  forgetPlace,
+  msLeft,
+  partitionOf,
+  type SendRoute,
+  type Unsent,
+} from './unsent.ts';
 
 export type Carrier = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 
@@ -75,20 +95,32 @@ export interface SendLaneOptions {
   /** How long sending one message may take, including retries, in ms. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
-  /** Called when the send of a message has succeeded, failed or been cancelled, to free its space in the buffer. */
+  /**
+   * Called when the send of a message has succeeded, failed or been cancelled, to free its space in
+   * the buffer.
+   */
   readonly onDone: (item: Unsent, isConfirmed: boolean) => void;
 }
 
-/** The open requests under a flood. While the node stores one, the client prepares the next. More only make batches smaller. */
+/**
+ * The open requests under a flood. While the node stores one, the client prepares the next. More
+ * only make batches smaller.
+ */
 const openMax = 2;
-/** Under a flood, a request beside an open one needs this many messages or bytes, to be worth its cost. */
+/**
+ * Under a flood, a request beside an open one needs this many messages or bytes, to be worth its
+ * cost.
+ */
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
 
 const withdrawn = new Error('The request was withdrawn.');
 
-/** An idempotent producer. A sequence number is never used for two messages, and a retry keeps its number. */
+/**
+ * An idempotent producer. A sequence number is never used for two messages, and a retry keeps its
+ * number.
+ */
 export class SendLane {
   /** The last error that has made the oldest request wait. */
   trouble: Error | undefined;
@@ -96,18 +128,30 @@ export class SendLane {
   readonly #options: SendLaneOptions;
   readonly #facts: ClusterFacts;
   #unconfirmed = 0;
-  /** Partition → the next sequence number of `#producerId`. Invariant: it only grows, until the producer changes. */
+  /**
+   * Partition → the next sequence number of `#producerId`. Invariant: it only grows, until the
+   * producer changes.
+   */
   readonly #nextNumber = new Map<number, number>();
-  /** The open requests, oldest first. Invariant: they end in this order, and only the oldest is repeated. */
+  /**
+   * The open requests, oldest first. Invariant: they end in this order, and only the oldest is
+   * repeated.
+   */
   readonly #open: OpenRequest[] = [];
-  /** The messages without a number, in the order of their sends. Invariant: no node has stored any of them. */
+  /**
+   * The messages without a number, in the order of their sends. Invariant: no node has stored any
+   * of them.
+   */
   #waiting: Unsent[] = [];
   /**
-   * Messages that need a new sequence number. They are sent first, once no request is open. Invariant: no node has
-   * stored any of them, and no further request opens while there are some.
+   * Messages that need a new sequence number. They are sent first, once no request is open.
+   * Invariant: no node has stored any of them, and no further request opens while there are some.
    */
   #returned: Unsent[] = [];
-  /** The `gaps` of the requests that have ended. No open request can have stored anything in these partitions. */
+  /**
+   * The `gaps` of the requests that have ended. No open request can have stored anything in these
+   * partitions.
+   */
   readonly #gaps = new Set<number>();
   /** The returned messages whose topic was deleted or recreated, with their errors. */
   readonly #missedTopic = new Map<Unsent, ChasquiError>();
@@ -136,9 +180,15 @@ export class SendLane {
     return this.#open[0]?.openedAt ?? Number.POSITIVE_INFINITY;
   }
 
-  /** The messages that a request has taken, and that are not finished. Later messages must not overtake them. */
+  /**
+   * The messages that a request has taken, and that are not finished. Later messages must not
+   * overtake them.
+   */
   get underway(): Unsent[] {
-    return [...this.#open.flatMap(({ items, returned }) => [...items, ...returned]), ...this.#returned];
+    return [
+      ...this.#open.flatMap(({ items, returned }) => [...items, ...returned]),
+      ...this.#returned,
+    ];
   }
 
   get waiting(): readonly Unsent[] {
@@ -161,20 +211,32 @@ export class SendLane {
 
   /** Resolves when no message is waiting or being sent. */
   async idle(): Promise<void> {
-    if (this.#isWaking || this.#open.length > 0) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+    if (this.#isWaking || this.#open.length > 0) {
+      await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+    }
   }
 
-  /** Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it never will be. */
+  /**
+   * Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it
+   * never will be.
+   */
   giveUp(item: Unsent, error: unknown): void {
     this.#reject(item, error);
     const request = this.#open.find(({ items }) => items.includes(item));
     const mustGoWithout = !item.sent && request?.producerId !== '';
-    if (mustGoWithout || request?.items.every(({ done }) => done)) request?.aborter.abort(withdrawn);
+    if (mustGoWithout || request?.items.every(({ done }) => done)) {
+      request?.aborter.abort(withdrawn);
+    }
   }
 
-  /** Opens requests at the end of this turn of the event loop, so that the program can add more messages before. */
+  /**
+   * Opens requests at the end of this turn of the event loop, so that the program can add more
+   * messages before.
+   */
   #wake(): void {
-    if (this.#isWaking) return;
+    if (this.#isWaking) {
+      return;
+    }
     this.#isWaking = true;
     soon(() => {
       this.#isWaking = false;
@@ -183,35 +245,60 @@ export class SendLane {
         this.#gaps.clear();
         this.#missedTopic.clear();
       }
-      while (this.#mayOpen()) this.#openRequest();
-      if (this.#open.length === 0) for (const resolve of this.#idleWaiters.splice(0)) resolve();
+      while (this.#mayOpen()) {
+        this.#openRequest();
+      }
+      if (this.#open.length === 0) {
+        for (const resolve of this.#idleWaiters.splice(0)) {
+          resolve();
+        }
+      }
     });
   }
 
   #mayOpen(): boolean {
-    if (this.#open.length === 0) return this.#waiting.length > 0;
-    if (!this.#facts.isPacked || this.#waiting.length === 0 || this.#returned.length > 0) return false;
-    if (this.#open.length >= limits.openRequestsMax) return false;
+    if (this.#open.length === 0) {
+      return this.#waiting.length > 0;
+    }
+    if (!this.#facts.isPacked || this.#waiting.length === 0 || this.#returned.length > 0) {
+      return false;
+    }
+    if (this.#open.length >= limits.openRequestsMax) {
+      return false;
+    }
     // The node keeps the order only among the requests of one producer.
     const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
-    if (!this.#open.every(mayBeFollowed)) return false;
-    if (this.#isWorthSharing(this.#waiting.length)) return this.#open.length < openMax;
+    if (!this.#open.every(mayBeFollowed)) {
+      return false;
+    }
+    if (this.#isWorthSharing(this.#waiting.length)) {
+      return this.#open.length < openMax;
+    }
     return this.#pace.isNextDue(this.#open);
   }
 
   /** Whether the first `count` waiting messages are worth a request beside another. */
   #isWorthSharing(count: number): boolean {
-    if (count >= sharedBatchMin.messages) return true;
-    return this.#waiting.slice(0, count).reduce((sum, { bytes }) => sum + bytes, 0) >= sharedBatchMin.bytes;
+    if (count >= sharedBatchMin.messages) {
+      return true;
+    }
+    return (
+      this.#waiting.slice(0, count).reduce((sum, { bytes }) => sum + bytes, 0) >=
+      sharedBatchMin.bytes
+    );
   }
 
   #openRequest(): void {
-    // A program that waits for its sends has no further messages. So they are spread over the free requests.
+    // A program that waits for its sends has no further messages. So they are spread over the free
+    // requests.
     const share = this.#facts.isPacked
       ? this.#waiting.length / Math.max(1, openMax - this.#open.length)
       : Number.POSITIVE_INFINITY;
-    const max = Math.min(this.#batchMax, this.#isWorthSharing(share) ? share : this.#waiting.length);
+    const max = Math.min(
+      this.#batchMax,
+      this.#isWorthSharing(share) ? share : this.#waiting.length,
+    );
     const items = this.#stillWanted(this.#waiting.splice(0, batchSize(this.#waiting, max)));
     const bytes = items.reduce((sum, item) => sum + item.bytes, 0);
     const aborter = new Aborter();
@@ -226,9 +313,14 @@ export class SendLane {
       isSmooth: false,
     };
     this.#open.push(request);
-    if (this.#facts.partitionCount !== undefined && items.every(({ route }) => route.spread !== undefined)) {
+    if (
+      this.#facts.partitionCount !== undefined &&
+      items.every(({ route }) => route.spread !== undefined)
+    ) {
       this.#begin(request, items);
-    } else void this.#beginUnrouted(request, items);
+    } else {
+      void this.#beginUnrouted(request, items);
+    }
   }
 
   async #beginUnrouted(request: OpenRequest, batch: readonly Unsent[]): Promise<void> {
@@ -240,19 +332,29 @@ export class SendLane {
     this.#begin(request, batch);
   }
 
-  /** Numbers a request and makes its first try. A plain success ends it, and anything else goes on in `#finish`. */
+  /**
+   * Numbers a request and makes its first try. A plain success ends it, and anything else goes on
+   * in `#finish`.
+   */
   #begin(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#number(request);
     void this.#try(request).then((delayMs) => {
       request.isSmooth &&= request.items.length + request.returned.length === 0;
-      if (!request.isSmooth || this.#open[0] !== request) return void this.#finish(request, batch, delayMs);
-      if (this.#returned.length === 0) this.#renumberings = 0;
+      if (!request.isSmooth || this.#open[0] !== request) {
+        return void this.#finish(request, batch, delayMs);
+      }
+      if (this.#returned.length === 0) {
+        this.#renumberings = 0;
+      }
       this.#pace.answered(request);
       this.#end(request, batch);
     });
   }
 
-  /** Waits for the earlier requests, repeats this one until each message has its answer, and ends it. */
+  /**
+   * Waits for the earlier requests, repeats this one until each message has its answer, and ends
+   * it.
+   */
   async #finish(request: OpenRequest, batch: readonly Unsent[], delayMs: number): Promise<void> {
     await this.#untilOldest(request);
     for (let failures = 1; request.items.length > 0; failures++) {
@@ -261,12 +363,16 @@ export class SendLane {
       findFirsts(request);
       delayMs = await this.#try(request);
     }
-    if (this.#returned.length === 0) await this.#slowRenumbering(request);
+    if (this.#returned.length === 0) {
+      await this.#slowRenumbering(request);
+    }
     this.#end(request, batch);
   }
 
   async #untilOldest(request: OpenRequest): Promise<void> {
-    if (this.#open[0] !== request) await new Promise<void>((resolve) => (request.onOldest = resolve));
+    if (this.#open[0] !== request) {
+      await new Promise<void>((resolve) => (request.onOldest = resolve));
+    }
   }
 
   #pause({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
@@ -276,8 +382,11 @@ export class SendLane {
 
   /** Pauses if new sequence numbers did not help the last time. */
   async #slowRenumbering(request: OpenRequest): Promise<void> {
-    this.#renumberings = request.returned.length > 0 && request.gaps === undefined ? this.#renumberings + 1 : 0;
-    if (this.#renumberings < 2) return;
+    this.#renumberings =
+      request.returned.length > 0 && request.gaps === undefined ? this.#renumberings + 1 : 0;
+    if (this.#renumberings < 2) {
+      return;
+    }
     request.items = request.returned; // Lets `giveUp` end the pause.
     await this.#pause(request, 1);
   }
@@ -285,7 +394,9 @@ export class SendLane {
   /** Ends the oldest request, which began with `batch`. */
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
-    if (!request.aborter.aborted) this.trouble = undefined;
+    if (!request.aborter.aborted) {
+      this.trouble = undefined;
+    }
     this.#open[0]?.onOldest?.();
     this.#wake();
     if (request.returned.length + this.#returned.length === 0) {
@@ -294,29 +405,47 @@ export class SendLane {
     }
     const returned = new Set(request.returned);
     for (const item of batch) {
-      if (returned.has(item)) this.#returned.push(item);
-      else if (item.sent && item.route.isTopic) this.#rejectOvertaken(item);
+      if (returned.has(item)) {
+        this.#returned.push(item);
+      } else if (item.sent && item.route.isTopic) {
+        this.#rejectOvertaken(item);
+      }
     }
-    for (const partition of request.gaps ?? []) this.#gaps.add(partition);
+    for (const partition of request.gaps ?? []) {
+      this.#gaps.add(partition);
+    }
     // The leaders would hold these requests for a second, and then refuse them.
     for (const { items, aborter } of this.#open) {
-      if (items.every(({ partition }) => this.#gaps.has(partition))) aborter.abort(withdrawn);
+      if (items.every(({ partition }) => this.#gaps.has(partition))) {
+        aborter.abort(withdrawn);
+      }
     }
   }
 
-  /** Rejects the returned messages that missed their topic, if a later message with their key may have reached it. */
+  /**
+   * Rejects the returned messages that missed their topic, if a later message with their key may
+   * have reached it.
+   */
   #rejectOvertaken({ route, key }: Unsent): void {
     for (const item of this.#returned) {
-      const error = item.route === route && item.key === key ? this.#missedTopic.get(item) : undefined;
-      if (error !== undefined) this.#reject(item, error);
+      const error =
+        item.route === route && item.key === key ? this.#missedTopic.get(item) : undefined;
+      if (error !== undefined) {
+        this.#reject(item, error);
+      }
     }
   }
 
-  /** Removes the messages that must not be sent now: cancelled ones, and ones that would overtake a returned message. */
+  /**
+   * Removes the messages that must not be sent now: cancelled ones, and ones that would overtake a
+   * returned message.
+   */
   #prepareTry(request: OpenRequest): void {
     request.aborter = new Aborter();
     for (const item of request.items) {
-      if (this.#gaps.has(item.partition)) Object.assign(item, { sent: false, isUncertain: false });
+      if (this.#gaps.has(item.partition)) {
+        Object.assign(item, { sent: false, isUncertain: false });
+      }
     }
     this.#stillWanted(request.items.filter(({ sent }) => !sent));
     const wanted = request.items.every(({ done }) => done)
@@ -327,14 +456,21 @@ export class SendLane {
     request.items = wanted.filter((item) => !mustWait(item));
   }
 
-  /** Sends the request once, and keeps the messages that must be repeated in it. Returns the pause that the node wants. */
+  /**
+   * Sends the request once, and keeps the messages that must be repeated in it. Returns the pause
+   * that the node wants.
+   */
   #try(request: OpenRequest): Promise<number> {
-    if (request.items.length === 0) return Promise.resolve(0);
+    if (request.items.length === 0) {
+      return Promise.resolve(0);
+    }
     const isPacked = this.#facts.isPacked;
     return unlessAborted(this.#call(request), request.aborter.signal)
       .then((answer) => this.#answered(request, answer))
       .catch((error) => {
-        if (error !== withdrawn) this.#failed(request, error, isPacked && refusesPacked(error));
+        if (error !== withdrawn) {
+          this.#failed(request, error, isPacked && refusesPacked(error));
+        }
         return 0;
       });
   }
@@ -344,8 +480,11 @@ export class SendLane {
     const { items } = request;
     const answer = sendAnswerOf(given);
     const results = expandRuns(answer.results, items.length);
-    if (results.length !== items.length)
-      throw new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per message.' });
+    if (results.length !== items.length) {
+      throw new ChasquiError('outcome_unknown', {
+        detail: 'The answer does not have one result per message.',
+      });
+    }
     request.items = [];
     let delayMs = 0;
     for (let at = 0; at < items.length; at++) {
@@ -354,20 +493,36 @@ export class SendLane {
       if ('error' in result) {
         item.isUncertain ||= answer.repeated;
         delayMs = Math.max(delayMs, this.#refused(request, item, result, answer));
-      } else this.#resolve(request, item, withoutOwnRetry(result));
+      } else {
+        this.#resolve(request, item, withoutOwnRetry(result));
+      }
     }
     return delayMs;
   }
 
-  /** Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the node wants. */
-  #refused(request: OpenRequest, item: Unsent, result: Refused, { node, requestId }: SendAnswer): number {
+  /**
+   * Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the
+   * node wants.
+   */
+  #refused(
+    request: OpenRequest,
+    item: Unsent,
+    result: Refused,
+    { node, requestId }: SendAnswer,
+  ): number {
     const { name, isTopic } = item.route;
     const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`, requestId);
-    if (node !== undefined && pointsElsewhere(error)) this.#calls.refusedBy(node);
+    if (node !== undefined && pointsElsewhere(error)) {
+      this.#calls.refusedBy(node);
+    }
     item.isUncertain ||= mayHaveHappened(error);
     item.sent = item.isUncertain;
-    if (isNumberLost(error)) this.#resetProducer(request);
-    if (isPlaceLost(item, error)) forgetPlace(item.route);
+    if (isNumberLost(error)) {
+      this.#resetProducer(request);
+    }
+    if (isPlaceLost(item, error)) {
+      forgetPlace(item.route);
+    }
     const verdict = judge(item, error, item.until - performance.now());
     if (verdict instanceof ChasquiError) {
       this.#reject(item, verdict);
@@ -375,23 +530,35 @@ export class SendLane {
     }
     this.trouble = error;
     (verdict === 'repeat' ? request.items : request.returned).push(item);
-    if (isPlaceLost(item, error)) this.#missedTopic.set(item, error);
+    if (isPlaceLost(item, error)) {
+      this.#missedTopic.set(item, error);
+    }
     return error.retryAfterMs ?? 0;
   }
 
-  /** Returns the messages that still need sending. Drops cancelled ones, and fails the sends that have timed out. */
+  /**
+   * Returns the messages that still need sending. Drops cancelled ones, and fails the sends that
+   * have timed out.
+   */
   #stillWanted(batch: readonly Unsent[]): Unsent[] {
     const now = performance.now();
     return batch.filter((item) => {
-      if (!item.done && item.until <= now) this.#reject(item, waitedTooLong());
+      if (!item.done && item.until <= now) {
+        this.#reject(item, waitedTooLong());
+      }
       return !item.done;
     });
   }
 
-  /** Fetches the partition counts needed to route a request. Rejects the messages that cannot be routed. */
+  /**
+   * Fetches the partition counts needed to route a request. Rejects the messages that cannot be
+   * routed.
+   */
   async #learnRoutes(request: OpenRequest): Promise<void> {
     const { items: batch } = request;
-    if (batch.length === 0 || this.#returned.length > 0) return;
+    if (batch.length === 0 || this.#returned.length > 0) {
+      return;
+    }
     const signal = toAbortSignal(request.aborter.signal);
     try {
       if (this.#facts.partitionCount === undefined) {
@@ -404,7 +571,9 @@ export class SendLane {
         this.#facts.isPacked = featureLevel >= openRequestsFeatureLevel;
       }
     } catch (error) {
-      if (error !== withdrawn) this.#failed(request, error, false);
+      if (error !== withdrawn) {
+        this.#failed(request, error, false);
+      }
       return;
     }
     const unrouted = batch.filter(({ route }) => route.spread === undefined);
@@ -412,12 +581,20 @@ export class SendLane {
     await Promise.all([...routes].map((route) => this.#learnSpread(route, unrouted, signal)));
   }
 
-  async #learnSpread(route: SendRoute, batch: readonly Unsent[], signal: AbortSignal): Promise<void> {
+  async #learnSpread(
+    route: SendRoute,
+    batch: readonly Unsent[],
+    signal: AbortSignal,
+  ): Promise<void> {
     try {
       const asked = this.#options.spreadOf(route.name, { timeoutMs: msLeft(batch), signal });
       route.spread = await unlessAborted(asked, signal);
     } catch (error) {
-      for (const item of batch) if (item.route === route) this.#reject(item, error);
+      for (const item of batch) {
+        if (item.route === route) {
+          this.#reject(item, error);
+        }
+      }
     }
   }
 
@@ -449,58 +626,87 @@ export class SendLane {
       signal: request.aborter.signal,
       onRetry: (error) => (this.trouble = error),
       onSent: () => {
-        for (const item of items) item.sent = true;
+        for (const item of items) {
+          item.sent = true;
+        }
       },
     });
   }
 
-  /** Handles a request that failed as a whole: its messages are rejected, or returned for smaller requests. */
+  /**
+   * Handles a request that failed as a whole: its messages are rejected, or returned for smaller
+   * requests.
+   */
   #failed(request: OpenRequest, error: unknown, needsJson: boolean): void {
     const { items } = request;
     request.items = [];
     request.isSmooth = false;
     const mayRetry = needsJson || (items.length > 1 && spoilsBatch(error));
-    if (needsJson) this.#facts.isPacked = false;
-    else if (mayRetry) this.#batchMax = Math.ceil(items.length / 2);
+    if (needsJson) {
+      this.#facts.isPacked = false;
+    } else if (mayRetry) {
+      this.#batchMax = Math.ceil(items.length / 2);
+    }
     for (const item of items) {
-      if (item.isUncertain && !isUnknown(error)) this.#reject(item, unknownOutcome(error));
-      else if (!mayRetry) this.#reject(item, error);
-      else request.returned.push(Object.assign(item, { sent: false }));
+      if (item.isUncertain && !isUnknown(error)) {
+        this.#reject(item, unknownOutcome(error));
+      } else if (!mayRetry) {
+        this.#reject(item, error);
+      } else {
+        request.returned.push(Object.assign(item, { sent: false }));
+      }
     }
     if (!mayRetry) {
       this.#rejectOverdue(error);
       return;
     }
-    // No partition saw these numbers. A partition refuses a new producer whose sequence does not start at 0.
-    request.gaps = items.filter(({ isUncertain }) => !isUncertain).map(({ partition }) => partition);
+    // No partition saw these numbers. A partition refuses a new producer whose sequence does not
+    // start at 0.
+    request.gaps = items
+      .filter(({ isUncertain }) => !isUncertain)
+      .map(({ partition }) => partition);
     this.#resetProducer(request);
   }
 
   /** Rejects the waiting messages that timed out behind a failed request. They were never sent. */
   #rejectOverdue(cause: unknown): void {
     const now = performance.now();
-    const error = isUnknown(cause) ? new ChasquiError('unreachable', { detail: cause.message, cause }) : cause;
-    for (const item of this.#waiting) if (item.until <= now) this.#reject(item, error);
+    const error = isUnknown(cause)
+      ? new ChasquiError('unreachable', { detail: cause.message, cause })
+      : cause;
+    for (const item of this.#waiting) {
+      if (item.until <= now) {
+        this.#reject(item, error);
+      }
+    }
     this.#waiting = this.#waiting.filter(({ done }) => !done);
   }
 
   /** Begins a new producer, unless that has happened since the request was numbered. */
   #resetProducer({ producerId }: OpenRequest): void {
-    if (producerId !== this.#producerId) return;
+    if (producerId !== this.#producerId) {
+      return;
+    }
     this.#producerId = randomId();
     this.#nextNumber.clear();
   }
 
   #resolve({ producerId }: OpenRequest, item: Unsent, receipt: Receipt): void {
-    if (item.done) return;
+    if (item.done) {
+      return;
+    }
     // The receipt of a duplicate may name another producer's message with the same dedup id.
-    if (item.isAwaited && !receipt.duplicate) digests.set(receipt, digestOfNumbered(producerId, item.sequence));
+    if (item.isAwaited && !receipt.duplicate) {
+      digests.set(receipt, digestOfNumbered(producerId, item.sequence));
+    }
     item.resolve(receipt);
     this.#done(item, true);
   }
 
   #reject(item: Unsent, error: unknown): void {
-    if (item.done) return;
+    if (item.done) {
+      return;
+    }
     item.reject(error);
     this.#done(item, false);
   }

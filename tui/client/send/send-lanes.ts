@@ -13,12 +13,12 @@ const stallMs = 1_000;
 const sweepMs = 250;
 
 /**
- * The lanes of a client. All sends share one lane, until it stalls. The stalled lane then keeps the partitions of its
- * open requests, and every other waiting partition gets a lane of its own. A partition returns to the shared lane with
- * a receipt that leaves its lane empty.
+ * The lanes of a client. All sends share one lane, until it stalls. The stalled lane then keeps the
+ * partitions of its open requests, and every other waiting partition gets a lane of its own. A
+ * partition returns to the shared lane with a receipt that leaves its lane empty.
  *
- * Invariant: the unconfirmed messages of a queue or topic are all in one lane, which keeps their order. Only messages
- * without a sequence number change their lane, so none is stored twice.
+ * Invariant: the unconfirmed messages of a queue or topic are all in one lane, which keeps their
+ * order. Only messages without a sequence number change their lane, so none is stored twice.
  */
 export class SendLanes {
   readonly #calls: Carrier;
@@ -43,16 +43,22 @@ export class SendLanes {
   add(item: Unsent): void {
     this.#laneOf(item).add(item);
     // A single message cannot wait behind another, so it needs no timer.
-    if (++this.#unconfirmed > 1 && this.#sweepTimer === undefined) this.#planSweep();
+    if (++this.#unconfirmed > 1 && this.#sweepTimer === undefined) {
+      this.#planSweep();
+    }
   }
 
   /** Resolves when no message is waiting or being sent. */
   async idle(): Promise<void> {
-    do await Promise.all(this.#lanes.map((lane) => lane.idle()));
-    while (this.#unconfirmed > 0);
+    do {
+      await Promise.all(this.#lanes.map((lane) => lane.idle()));
+    } while (this.#unconfirmed > 0);
   }
 
-  /** Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it never will be. */
+  /**
+   * Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it
+   * never will be.
+   */
   giveUp(item: Unsent, error: unknown): void {
     this.#laneOf(item).giveUp(item, error);
   }
@@ -62,16 +68,24 @@ export class SendLanes {
     this.giveUp(item, notConfirmed(item, timeoutMs, this.#laneOf(item).trouble));
   }
 
-  /** Lets other messages time out while a request goes on for this one, whose timeout is longer than the client's. */
+  /**
+   * Lets other messages time out while a request goes on for this one, whose timeout is longer than
+   * the client's.
+   */
   watchDeadlines(item: Unsent): void {
     this.#patient.add(item);
   }
 
   #laneOf(item: Unsent): SendLane {
-    return this.#apart.size === 0 ? this.#shared : (this.#apart.get(this.#homeOf(item)) ?? this.#shared);
+    return this.#apart.size === 0
+      ? this.#shared
+      : (this.#apart.get(this.#homeOf(item)) ?? this.#shared);
   }
 
-  /** The partition that decides a message's lane. All messages of a topic count for its first partition. */
+  /**
+   * The partition that decides a message's lane. All messages of a topic count for its first
+   * partition.
+   */
   #homeOf({ route }: Unsent): number {
     route.home ??= partitionOfQueue(route.name, this.#facts.partitionCount!);
     return route.home;
@@ -80,8 +94,12 @@ export class SendLanes {
   #freeLane(): SendLane {
     const used = new Set(this.#apart.values()).add(this.#shared);
     const free = this.#lanes.find((lane) => !used.has(lane));
-    if (free !== undefined) return free;
-    this.#lanes.push(new SendLane(this.#calls, this.#facts, { ...this.#options, onDone: this.#onDone }));
+    if (free !== undefined) {
+      return free;
+    }
+    this.#lanes.push(
+      new SendLane(this.#calls, this.#facts, { ...this.#options, onDone: this.#onDone }),
+    );
     return this.#lanes.at(-1)!;
   }
 
@@ -94,16 +112,24 @@ export class SendLanes {
   readonly #sweep = (): void => {
     this.#planSweep();
     const now = performance.now();
-    if (this.#patient.size > 0) this.#giveUpOverdue(now);
+    if (this.#patient.size > 0) {
+      this.#giveUpOverdue(now);
+    }
     // While no node answers, further lanes would only open further connections.
-    if (this.#facts.partitionCount === undefined || this.#options.isUnreachable()) return;
-    for (const lane of this.#lanes.filter(({ busySince }) => now - busySince >= stallMs)) this.#split(lane);
+    if (this.#facts.partitionCount === undefined || this.#options.isUnreachable()) {
+      return;
+    }
+    for (const lane of this.#lanes.filter(({ busySince }) => now - busySince >= stallMs)) {
+      this.#split(lane);
+    }
   };
 
   #giveUpOverdue(now: number): void {
     for (const item of this.#lanes.flatMap(({ underway, waiting }) => underway.concat(waiting))) {
       const isOverdue = !item.done && item.until <= now && !this.#patient.has(item);
-      if (isOverdue) this.timeOut(item, this.#options.timeoutMs);
+      if (isOverdue) {
+        this.timeOut(item, this.#options.timeoutMs);
+      }
     }
   }
 
@@ -113,21 +139,33 @@ export class SendLanes {
     const underway = stalled.underway.filter((item) => this.#laneOf(item) === stalled);
     const held = new Set(underway.map((item) => this.#homeOf(item)));
     const isFree = (item: Unsent) => !item.done && !held.has(this.#homeOf(item));
-    if (!stalled.waiting.some(isFree)) return;
-    for (const home of held) this.#apart.set(home, stalled);
-    if (stalled === this.#shared) this.#shared = this.#freeLane();
+    if (!stalled.waiting.some(isFree)) {
+      return;
+    }
+    for (const home of held) {
+      this.#apart.set(home, stalled);
+    }
+    if (stalled === this.#shared) {
+      this.#shared = this.#freeLane();
+    }
     const moved = new Set<number>();
     for (const item of stalled.takeWaiting(isFree)) {
       const home = this.#homeOf(item);
-      if (!moved.has(home)) this.#apart.set(home, this.#freeLane());
+      if (!moved.has(home)) {
+        this.#apart.set(home, this.#freeLane());
+      }
       moved.add(home);
       this.#laneOf(item).add(item);
     }
   }
 
   readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
-    if (isConfirmed && this.#apart.size > 0 && this.#laneOf(item).isEmpty) this.#apart.delete(this.#homeOf(item));
-    if (this.#patient.size > 0) this.#patient.delete(item);
+    if (isConfirmed && this.#apart.size > 0 && this.#laneOf(item).isEmpty) {
+      this.#apart.delete(this.#homeOf(item));
+    }
+    if (this.#patient.size > 0) {
+      this.#patient.delete(item);
+    }
     if (--this.#unconfirmed === 0 && this.#sweepTimer !== undefined) {
       clearTimeout(this.#sweepTimer);
       this.#sweepTimer = undefined;

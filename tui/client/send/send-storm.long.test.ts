@@ -8,12 +8,18 @@ import { ScriptedLog } from '../test/scripted-log.ts';
 import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
 
-const refusedEach = (asked: Asked, code: 'partition_unavailable' | 'too_many_requests' | 'outcome_unknown'): Scripted =>
-  problem(code, { results: asked.body.messages.map(() => ({ error: { code } })) });
+const refusedEach = (
+  asked: Asked,
+  code: 'partition_unavailable' | 'too_many_requests' | 'outcome_unknown',
+): Scripted => problem(code, { results: asked.body.messages.map(() => ({ error: { code } })) });
 
-/** A faulty node: it loses responses before and after the work, refuses messages and forgets producers. */
+/**
+ * A faulty node: it loses responses before and after the work, refuses messages and forgets
+ * producers.
+ */
 function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: Asked) => Scripted {
-  const accept = (asked: Asked) => log.accept(asked, () => (roll(15) === 0 ? 'too_many_requests' : undefined));
+  const accept = (asked: Asked) =>
+    log.accept(asked, () => (roll(15) === 0 ? 'too_many_requests' : undefined));
   const withoutWork: ((asked: Asked) => Scripted)[] = [
     () => ({ drop: true }),
     () => problem('shutting_down'),
@@ -27,10 +33,14 @@ function worstDay(log: ScriptedLog, roll: (below: number) => number): (asked: As
   ];
   return (asked) => {
     const info = log.topicInfo(asked);
-    if (info !== undefined) return roll(4) === 0 ? { drop: true } : info;
+    if (info !== undefined) {
+      return roll(4) === 0 ? { drop: true } : info;
+    }
     log.forgetProducers(15);
     const fate = roll(10);
-    return withoutWork[fate]?.(asked) ?? afterWork[fate - 4]?.(asked, accept(asked)) ?? accept(asked);
+    return (
+      withoutWork[fate]?.(asked) ?? afterWork[fate - 4]?.(asked, accept(asked)) ?? accept(asked)
+    );
   };
 }
 
@@ -75,13 +85,22 @@ function judge(
   let unknown = 0;
   for (const { n, outcome } of outcomes) {
     if (outcome.status === 'fulfilled') {
-      assert.is(log.accepted[outcome.value.offset]!.payload, n, `seed ${seed}: the receipt of ${n} is another's`);
+      assert.is(
+        log.accepted[outcome.value.offset]!.payload,
+        n,
+        `seed ${seed}: the receipt of ${n} is another's`,
+      );
     } else if (outcome.reason.code === 'topic_not_found') {
-      // A later message with the same key may have reached the new topic, so this one was not sent again.
+      // A later message with the same key may have reached the new topic, so this one was not sent
+      // again.
       assert.not.ok(payloads.includes(n), `seed ${seed}: the refused message ${n} is stored`);
       unknown++;
     } else {
-      assert.is((outcome.reason as ChasquiError).code, 'outcome_unknown', `seed ${seed}: message ${n}`);
+      assert.is(
+        (outcome.reason as ChasquiError).code,
+        'outcome_unknown',
+        `seed ${seed}: message ${n}`,
+      );
       unknown++;
     }
   }
@@ -113,20 +132,31 @@ test('under random faults, confirmed messages are stored and none is duplicated'
 
 test('no message is lost or duplicated with partitioned topics among the queues', () =>
   storms((log, roll) => {
-    for (const n of [0, 1, 2]) log.makeTopic(`t${n}`, 1 + n * 3);
-    return { script: worstDay(log, roll), send: (client, payload) => sendAnywhere(client, payload, roll) };
+    for (const n of [0, 1, 2]) {
+      log.makeTopic(`t${n}`, 1 + n * 3);
+    }
+    return {
+      script: worstDay(log, roll),
+      send: (client, payload) => sendAnywhere(client, payload, roll),
+    };
   }));
 
 test('no message is duplicated while topics are recreated with other partition counts', () =>
   storms((log, roll) => {
     const remake = () => log.makeTopic(`t${roll(3)}`, 1 + roll(8));
-    for (const n of [0, 1, 2]) log.makeTopic(`t${n}`, 1 + n * 3);
+    for (const n of [0, 1, 2]) {
+      log.makeTopic(`t${n}`, 1 + n * 3);
+    }
     const script = worstDay(log, roll);
     return {
       script: (asked) => {
-        if (roll(4) === 0) remake();
+        if (roll(4) === 0) {
+          remake();
+        }
         const answer = script(asked);
-        if (roll(4) === 0) remake();
+        if (roll(4) === 0) {
+          remake();
+        }
         return answer;
       },
       send: (client, payload) => sendAnywhere(client, payload, roll),
@@ -134,9 +164,15 @@ test('no message is duplicated while topics are recreated with other partition c
   }));
 
 /** Sends to a random queue or topic. Their partitions overlap. */
-function sendAnywhere(client: Chasqui, payload: number, roll: (below: number) => number): Promise<Receipt> {
+function sendAnywhere(
+  client: Chasqui,
+  payload: number,
+  roll: (below: number) => number,
+): Promise<Receipt> {
   const n = roll(6);
-  if (n > 2) return client.queue(`t${n - 3}`).send({ payload });
+  if (n > 2) {
+    return client.queue(`t${n - 3}`).send({ payload });
+  }
   return client.topic(`t${n}`).publish('x', { payload, key: `k${roll(20)}` });
 }
 

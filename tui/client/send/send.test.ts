@@ -11,14 +11,17 @@ import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
-const payloads = (asked: Asked) => asked.body.messages.map((one: { payload: unknown }) => one.payload);
+const payloads = (asked: Asked) =>
+  asked.body.messages.map((one: { payload: unknown }) => one.payload);
 
 test('a lone send goes out at once, with identity, and gives its receipt', async () => {
   const log = new ScriptedLog();
   await withClient(
     (asked) => log.accept(asked),
     async ({ client, sends, node }) => {
-      const receipt = await client.queue('orders').send({ payload: { n: 1 }, key: 'k', headers: { a: 'b' } });
+      const receipt = await client
+        .queue('orders')
+        .send({ payload: { n: 1 }, key: 'k', headers: { a: 'b' } });
       const partition = partitionOfQueue('orders', 32);
       assert.equal(receipt, { id: `${partition}-0`, partition, offset: 0, copies: 1 });
       const [asked] = sends();
@@ -38,7 +41,9 @@ test('sends during a request form the next batch, across queues, at most 500', a
   const first = gate();
   await withClient(
     async (asked) => {
-      if (log.accepted.length === 0) await first.opened;
+      if (log.accepted.length === 0) {
+        await first.opened;
+      }
       return log.accept(asked);
     },
     async ({ client, sends }) => {
@@ -63,7 +68,9 @@ test('numbers are consecutive in each partition', async () => {
     (asked) => log.accept(asked),
     async ({ client }) => {
       const queues = ['a', 'b', 'c', 'd'];
-      for (const _ of numbers(3)) await Promise.all(queues.map((queue) => client.queue(queue).send({ payload: 0 })));
+      for (const _ of numbers(3)) {
+        await Promise.all(queues.map((queue) => client.queue(queue).send({ payload: 0 })));
+      }
       const next = new Map<number, number>();
       for (const { queue, sequence } of log.accepted) {
         const partition = partitionOfQueue(queue!, 32);
@@ -91,7 +98,9 @@ test('a lost answer is asked for again under the same numbers, and nothing is do
       );
       assert.is(log.accepted.length, 10);
       assert.is(sends().length, 4);
-      for (const again of sends().slice(1)) assert.equal(again.body, sends()[0]!.body);
+      for (const again of sends().slice(1)) {
+        assert.equal(again.body, sends()[0]!.body);
+      }
     },
   );
 });
@@ -104,7 +113,10 @@ test('a refused message rejects its own promise only, and its number is not used
       const queue = client.queue('orders');
       const sent = ['a', 'bad', 'b'].map((payload) => queue.send({ payload }));
       const error = await rejection(sent[1]!);
-      assert.equal([error.code, error.status, error.about], ['queue_not_found', 404, 'queue orders']);
+      assert.equal(
+        [error.code, error.status, error.about],
+        ['queue_not_found', 404, 'queue orders'],
+      );
       await Promise.all([sent[0], sent[2], queue.send({ payload: 'c' })]);
       assert.equal(
         log.accepted.map((one) => [one.payload, one.sequence]),
@@ -122,7 +134,12 @@ test('the error of a list has the result of each message', async () => {
   await withClient(
     () => ({
       status: 207,
-      body: { results: [{ id: '1-5', partition: 1, offset: 5, copies: 1 }, { error: { code: 'limit_reached' } }] },
+      body: {
+        results: [
+          { id: '1-5', partition: 1, offset: 5, copies: 1 },
+          { error: { code: 'limit_reached' } },
+        ],
+      },
     }),
     async ({ client }) => {
       const error = await rejection(client.queue('orders').send([{ payload: 1 }, { payload: 2 }]));
@@ -160,9 +177,13 @@ test('a temporary refusal is retried with the same sequence number', async () =>
   let refusals = 2;
   await withClient(
     (asked) => {
-      if (refusals-- <= 0 || log.accepted.length === 0) return log.accept(asked);
+      if (refusals-- <= 0 || log.accepted.length === 0) {
+        return log.accept(asked);
+      }
       const error = { code: 'partition_unavailable', retryAfterMs: 5 };
-      return problem('partition_unavailable', { results: asked.body.messages.map(() => ({ error })) });
+      return problem('partition_unavailable', {
+        results: asked.body.messages.map(() => ({ error })),
+      });
     },
     async ({ client, sends }) => {
       await client.queue('orders').send({ payload: 1 });
@@ -183,12 +204,21 @@ test('a first message that is refused twice and then loses its answer is stored 
   let refusals = 2;
   await withClient(
     (asked) => {
-      // The third try succeeds but loses its response. Only with sequence number 0 can a retry learn the outcome.
-      if (refusals === 0) log.accept(asked);
-      if (refusals-- === 0) return { drop: true };
-      if (refusals < 0) return log.accept(asked);
+      // The third try succeeds but loses its response. Only with sequence number 0 can a retry
+      // learn the outcome.
+      if (refusals === 0) {
+        log.accept(asked);
+      }
+      if (refusals-- === 0) {
+        return { drop: true };
+      }
+      if (refusals < 0) {
+        return log.accept(asked);
+      }
       const error = { code: 'partition_unavailable', retryAfterMs: 5 };
-      return problem('partition_unavailable', { results: asked.body.messages.map(() => ({ error })) });
+      return problem('partition_unavailable', {
+        results: asked.body.messages.map(() => ({ error })),
+      });
     },
     async ({ client, sends }) => {
       await client.queue('orders').send({ payload: 1 });
@@ -208,12 +238,16 @@ test('an unknown outcome of one message is asked again under its own number', as
   await withClient(
     (asked) => {
       const { body } = log.accept(asked) as { body: { results: unknown[] } };
-      if (once) body.results[1] = { error: { code: 'outcome_unknown' } };
+      if (once) {
+        body.results[1] = { error: { code: 'outcome_unknown' } };
+      }
       once = false;
       return { status: 207, body };
     },
     async ({ client, sends }) => {
-      const receipts = await client.queue('orders').send(['a', 'b', 'c'].map((payload) => ({ payload })));
+      const receipts = await client
+        .queue('orders')
+        .send(['a', 'b', 'c'].map((payload) => ({ payload })));
       assert.equal(
         receipts.map((receipt) => receipt.offset),
         [0, 1, 2],
@@ -230,7 +264,9 @@ test('an unknown producer begins again under a new id at 0', async () => {
   let forgotten = '';
   await withClient(
     (asked) => {
-      if (forgotten !== asked.body.producerId) return log.accept(asked);
+      if (forgotten !== asked.body.producerId) {
+        return log.accept(asked);
+      }
       const error = { code: 'unknown_producer' };
       return problem('unknown_producer', { results: asked.body.messages.map(() => ({ error })) });
     },
@@ -274,8 +310,9 @@ test('a message that spoils its batch is found, and only it is refused', async (
   const log = new ScriptedLog();
   await withClient(
     (asked) => {
-      if (payloads(asked).includes('bad'))
+      if (payloads(asked).includes('bad')) {
         return problem('invalid_request', { issues: [{ path: '/x', message: 'is bad' }] });
+      }
       return log.accept(asked);
     },
     async ({ client }) => {
@@ -284,7 +321,9 @@ test('a message that spoils its batch is found, and only it is refused', async (
       const outcomes = await Promise.allSettled(sent);
       const rejected = outcomes.flatMap((one, at) => (one.status === 'rejected' ? [at] : []));
       assert.equal(rejected, [123]);
-      assert.equal((outcomes[123] as PromiseRejectedResult).reason.issues, [{ path: '/x', message: 'is bad' }]);
+      assert.equal((outcomes[123] as PromiseRejectedResult).reason.issues, [
+        { path: '/x', message: 'is bad' },
+      ]);
       assert.equal(
         log.accepted.map((one) => one.payload),
         numbers(300).filter((n) => n !== 123),
@@ -318,10 +357,12 @@ test('a field that is wrong is refused before anything is sent', async () => {
         (await rejection(client.queue('q').send({ n: 1 } as never))).message,
         /write send\(\{ payload: … \}\)/,
       );
-      for (const name of ['', '../x', 'a b', 'x'.repeat(129)])
+      for (const name of ['', '../x', 'a b', 'x'.repeat(129)]) {
         assert.is((await rejection(client.queue(name).send({ payload: 1 }))).code, 'invalid_name');
+      }
       assert.is(
-        (await rejection(client.queue('q').send({ payload: 'x'.repeat(4 * 1024 * 1024 - 1) }))).code,
+        (await rejection(client.queue('q').send({ payload: 'x'.repeat(4 * 1024 * 1024 - 1) })))
+          .code,
         'payload_too_large',
       );
       assert.is(node.asked.length, 0);
@@ -346,8 +387,20 @@ test('bytes, text of another type and instants travel as the contract has them',
       assert.equal(sends()[0]!.body.messages, [
         { queue: 'q', payloadBase64: 'AQID', contentType: 'application/octet-stream', sequence: 0 },
         { queue: 'q', payloadBase64: 'cGxhaW4=', contentType: 'text/plain', sequence: 1 },
-        { queue: 'q', payload: 'json', contentType: 'application/cloudevents+json; charset=utf-8', sequence: 2 },
-        { queue: 'q', payload: null, deliverAt: '2030-01-02T03:04:05.678Z', ttlMs: 5, dedupId: 'd', sequence: 3 },
+        {
+          queue: 'q',
+          payload: 'json',
+          contentType: 'application/cloudevents+json; charset=utf-8',
+          sequence: 2,
+        },
+        {
+          queue: 'q',
+          payload: null,
+          deliverAt: '2030-01-02T03:04:05.678Z',
+          ttlMs: 5,
+          dedupId: 'd',
+          sequence: 3,
+        },
       ]);
     },
   );
@@ -429,7 +482,9 @@ test('a send that times out on its way has an unknown outcome', () =>
       },
       async ({ client, sends }) => {
         const error = rejection(client.queue('q').send({ payload: 1 }, { timeoutMs: 500 }));
-        await waitUntil('the first request is on its way', () => sends().length > 0, { everyMs: 2 });
+        await waitUntil('the first request is on its way', () => sends().length > 0, {
+          everyMs: 2,
+        });
         await pass(500);
         assert.is((await error).code, 'outcome_unknown');
         closed.open();

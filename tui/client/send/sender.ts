@@ -5,7 +5,12 @@ import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
+import {
+  type EncodedMessage,
+  encodeMessage,
+  encodePath,
+  type OutgoingMessage,
+} from './outgoing-message.ts';
 import type { Carrier } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
 import type { SendRoute, Unsent } from './unsent.ts';
@@ -20,7 +25,10 @@ export interface Address {
   readonly path: string;
 }
 
-/** Estimated memory of an unconfirmed message in addition to its bytes. It counts against the send buffer. */
+/**
+ * Estimated memory of an unconfirmed message in addition to its bytes. It counts against the send
+ * buffer.
+ */
 const overheadBytes = 256;
 const routesMax = 100_000;
 const namePattern = new RegExp(limits.namePattern);
@@ -49,7 +57,9 @@ export class Sender {
 
   /** Resolves when the send buffer can take another message. */
   async room(): Promise<void> {
-    while (!this.hasCapacity) await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
+    while (!this.hasCapacity) {
+      await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve));
+    }
   }
 
   /**
@@ -66,7 +76,11 @@ export class Sender {
   }
 
   /** Adds a message for a topic to the send buffer. Resolves with the broker's receipt. */
-  publish({ topic, path }: Address, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
+  publish(
+    { topic, path }: Address,
+    message: OutgoingMessage,
+    options?: CallOptions,
+  ): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
       const encoded = encodeMessage(route.start + encodePath(path), message, traceHeaders());
@@ -76,7 +90,10 @@ export class Sender {
     }
   }
 
-  /** Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish closing. */
+  /**
+   * Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish
+   * closing.
+   */
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#ownLanes().idle();
@@ -84,9 +101,14 @@ export class Sender {
 
   /** The client's lanes. In Cloudflare Workers each incoming request needs its own. */
   #ownLanes(): SendLanes {
-    if (this.#areLanesUsable()) return this.#lanes!;
+    if (this.#areLanesUsable()) {
+      return this.#lanes!;
+    }
     this.#areLanesUsable = markRequest();
-    this.#lanes = new SendLanes(this.#calls, { ...this.#options, onDone: (item) => this.#release(item) });
+    this.#lanes = new SendLanes(this.#calls, {
+      ...this.#options,
+      onDone: (item) => this.#release(item),
+    });
     return this.#lanes;
   }
 
@@ -94,10 +116,15 @@ export class Sender {
     const noun = isTopic ? 'topic' : 'queue';
     // The reserved topic has one partition, and does not exist before its first message.
     const isReserved = isTopic && name === reservedTopic;
-    if (!isReserved && !namePattern.test(name))
-      throw new ChasquiError('invalid_name', { detail: `${JSON.stringify(name)} cannot be the name of a ${noun}.` });
+    if (!isReserved && !namePattern.test(name)) {
+      throw new ChasquiError('invalid_name', {
+        detail: `${JSON.stringify(name)} cannot be the name of a ${noun}.`,
+      });
+    }
     const routes = isTopic ? this.#topics : this.#queues;
-    if (routes.size >= routesMax) routes.clear();
+    if (routes.size >= routesMax) {
+      routes.clear();
+    }
     const start = `{"${noun}":${JSON.stringify(name)}`;
     const route: SendRoute = {
       name,
@@ -110,12 +137,20 @@ export class Sender {
     return route;
   }
 
-  #take(route: SendRoute, key: string, message: EncodedMessage, options: CallOptions | undefined): Promise<Receipt> {
-    if (this.#isClosed) throw closedError();
-    if (!this.hasCapacity)
+  #take(
+    route: SendRoute,
+    key: string,
+    message: EncodedMessage,
+    options: CallOptions | undefined,
+  ): Promise<Receipt> {
+    if (this.#isClosed) {
+      throw closedError();
+    }
+    if (!this.hasCapacity) {
       throw new ChasquiError('limit_reached', {
         detail: `${this.#options.unsentBytesMax} bytes wait to be sent already: await some sends first.`,
       });
+    }
     const { fields, payload, size } = message;
     const bytes = fields.length + size;
     const promise = new Promise<Receipt>(keepDecision);
@@ -140,22 +175,32 @@ export class Sender {
     };
     this.#unsentBytes += bytes + overheadBytes;
     this.#ownLanes().add(item);
-    if (options?.signal === undefined && options?.timeoutMs === undefined) return promise;
+    if (options?.signal === undefined && options?.timeoutMs === undefined) {
+      return promise;
+    }
     return this.#watch(item, promise, options);
   }
 
   /**
-   * Awaits one message's receipt, and gives up at its own abort signal or timeout. A shared request continues for the
-   * other messages.
+   * Awaits one message's receipt, and gives up at its own abort signal or timeout. A shared request
+   * continues for the other messages.
    */
-  async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
+  async #watch(
+    item: Unsent,
+    promise: Promise<Receipt>,
+    { signal, timeoutMs }: CallOptions,
+  ): Promise<Receipt> {
     const lanes = this.#lanes!;
     const abort = () => lanes.giveUp(item, signal!.reason);
     const timeOut = () => lanes.timeOut(item, timeoutMs!);
-    if (timeoutMs! > this.#options.timeoutMs) lanes.watchDeadlines(item);
+    if (timeoutMs! > this.#options.timeoutMs) {
+      lanes.watchDeadlines(item);
+    }
     const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
     const stopListening = signal && onAbort(signal, abort);
-    if (signal?.aborted) abort();
+    if (signal?.aborted) {
+      abort();
+    }
     try {
       return await promise;
     } finally {
@@ -166,14 +211,17 @@ export class Sender {
 
   #release(item: Unsent): void {
     this.#unsentBytes -= item.bytes + overheadBytes;
-    if (this.#capacityWaiters.length > 0 && this.hasCapacity)
-      for (const resolve of this.#capacityWaiters.splice(0)) resolve();
+    if (this.#capacityWaiters.length > 0 && this.hasCapacity) {
+      for (const resolve of this.#capacityWaiters.splice(0)) {
+        resolve();
+      }
+    }
   }
 }
 
 /**
- * A shared slot that captures `resolve` and `reject` of each new send promise. A closure per promise would cost more
- * than the rest of a send.
+ * A shared slot that captures `resolve` and `reject` of each new send promise. A closure per
+ * promise would cost more than the rest of a send.
  */
 const decision: { resolve: (receipt: Receipt) => void; reject: (error: unknown) => void } = {
   resolve: () => {},
@@ -184,13 +232,18 @@ function keepDecision(resolve: (receipt: Receipt) => void, reject: (error: unkno
   decision.reject = reject;
 }
 
-/** Sends one message or a list. Tries every message of a list, then rejects with the first refusal, if any. */
+/**
+ * Sends one message or a list. Tries every message of a list, then rejects with the first refusal,
+ * if any.
+ */
 export function sendAll(
   sender: Sender,
   one: OutgoingMessage | readonly OutgoingMessage[],
   send: (message: OutgoingMessage) => Promise<Receipt>,
 ): Promise<Receipt | Receipt[]> {
-  if (isList(one)) return sendList(sender, one, send);
+  if (isList(one)) {
+    return sendList(sender, one, send);
+  }
   return one?.payload instanceof Blob ? readBlob(one).then(send) : send(one);
 }
 
@@ -201,7 +254,9 @@ async function sendList(
 ): Promise<Receipt[]> {
   const sent: Promise<Receipt>[] = [];
   for (const message of messages) {
-    if (!sender.hasCapacity) await sender.room();
+    if (!sender.hasCapacity) {
+      await sender.room();
+    }
     const one = send(message?.payload instanceof Blob ? await readBlob(message) : message);
     // The result is awaited below. Until then a rejection must not count as unhandled.
     one.catch(() => {});
@@ -209,9 +264,13 @@ async function sendList(
   }
   const outcomes = await Promise.allSettled(sent);
   const refused = outcomes.filter((outcome) => outcome.status === 'rejected');
-  if (refused.length === 0) return Promise.all(sent);
+  if (refused.length === 0) {
+    return Promise.all(sent);
+  }
   const first: unknown = refused[0]!.reason;
-  if (!(first instanceof ChasquiError)) throw first;
+  if (!(first instanceof ChasquiError)) {
+    throw first;
+  }
   throw new ChasquiError(first.code, {
     detail: `${refused.length} of ${messages.length} messages were not accepted; the first: ${first.message}`,
     retryAfterMs: first.retryAfterMs,
@@ -222,10 +281,17 @@ async function sendList(
   });
 }
 
-/** The entry of one message in `results`. An abort's reason can be any value, and must not look like a receipt. */
+/**
+ * The entry of one message in `results`. An abort's reason can be any value, and must not look like
+ * a receipt.
+ */
 function receiptOrError(outcome: PromiseSettledResult<Receipt>): Receipt | Error {
-  if (outcome.status === 'fulfilled') return outcome.value;
-  if (outcome.reason instanceof Error) return outcome.reason;
+  if (outcome.status === 'fulfilled') {
+    return outcome.value;
+  }
+  if (outcome.reason instanceof Error) {
+    return outcome.reason;
+  }
   const detail = 'The send was aborted before it was confirmed.';
   return new ChasquiError('outcome_unknown', { detail, cause: outcome.reason });
 }
@@ -234,16 +300,21 @@ async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {
   return { ...message, payload: await (message.payload as Blob).arrayBuffer() };
 }
 
-function isList(one: OutgoingMessage | readonly OutgoingMessage[]): one is readonly OutgoingMessage[] {
+function isList(
+  one: OutgoingMessage | readonly OutgoingMessage[],
+): one is readonly OutgoingMessage[] {
   return Array.isArray(one);
 }
 
 /**
- * Returns a function that tells whether the code still runs for the same incoming request. Only Cloudflare Workers
- * have such requests: their timers and fetches end with them, and no other request may touch their streams.
+ * Returns a function that tells whether the code still runs for the same incoming request. Only
+ * Cloudflare Workers have such requests: their timers and fetches end with them, and no other
+ * request may touch their streams.
  */
 function markRequest(): () => boolean {
-  if (globalThis.navigator?.userAgent !== 'Cloudflare-Workers') return () => true;
+  if (globalThis.navigator?.userAgent !== 'Cloudflare-Workers') {
+    return () => true;
+  }
   let mark = new Response('');
   return () => {
     try {

@@ -1,15 +1,17 @@
 import { after } from '../transport/timers.ts';
 import type { OpenRequest } from './open-request.ts';
 
-/** Answers that take longer count as slow. Further requests then follow each other at this distance. */
+/**
+ * Answers that take longer count as slow. Further requests then follow each other at this distance.
+ */
 const gapMs = 4;
 /** A request has stalled when it takes this many times as long as the last one. */
 const stallFactor = 3;
 
 /**
- * Decides when a few messages get a request beside the open ones, instead of waiting for their answers. That pays off
- * while answers are regularly slow. Behind a stalled request it would do harm: only waiting messages can move to another
- * lane, or be cancelled for sure.
+ * Decides when a few messages get a request beside the open ones, instead of waiting for their
+ * answers. That pays off while answers are regularly slow. Behind a stalled request it would do
+ * harm: only waiting messages can move to another lane, or be cancelled for sure.
  */
 export class SlowAnswerPace {
   readonly #onDue: () => void;
@@ -26,14 +28,23 @@ export class SlowAnswerPace {
     this.#answerMs = performance.now() - openedAt;
   }
 
-  /** Whether a further request may open now. `open` has at least one request, and the oldest comes first. */
+  /**
+   * Whether a further request may open now. `open` has at least one request, and the oldest comes
+   * first.
+   */
   isNextDue(open: readonly OpenRequest[]): boolean {
     const now = performance.now();
     const hasStalled = now - open[0]!.openedAt > stallFactor * this.#answerMs;
-    if (this.#answerMs <= gapMs || hasStalled) return false;
+    if (this.#answerMs <= gapMs || hasStalled) {
+      return false;
+    }
     const leftMs = open.at(-1)!.openedAt + gapMs - now;
-    if (leftMs <= 0) return true;
-    if (!this.#isPlanned) this.#plan(leftMs);
+    if (leftMs <= 0) {
+      return true;
+    }
+    if (!this.#isPlanned) {
+      this.#plan(leftMs);
+    }
     return false;
   }
 

@@ -9,9 +9,14 @@ export interface SendRoute {
   readonly isTopic: boolean;
   /** The start of each message's JSON, such as `{"queue":"orders"`. */
   readonly start: string;
-  /** Number of partitions that the destination is spread over: 1 for a queue, undefined for a topic until fetched. */
+  /**
+   * Number of partitions that the destination is spread over: 1 for a queue, undefined for a topic
+   * until fetched.
+   */
   spread: number | undefined;
-  /** The partition of the destination queue or topic, if it has only one and the client knows it. */
+  /**
+   * The partition of the destination queue or topic, if it has only one and the client knows it.
+   */
   partition: number | undefined;
   /** The first partition of the destination, once it was needed to choose a lane. */
   home?: number;
@@ -35,9 +40,14 @@ export interface Unsent extends EncodedMessage {
   sequence: number;
   /** Whether a node may have accepted the message: it left this machine and was not refused. */
   sent: boolean;
-  /** Whether an earlier try may have been stored. A new sequence number could then create a duplicate. */
+  /**
+   * Whether an earlier try may have been stored. A new sequence number could then create a
+   * duplicate.
+   */
   isUncertain: boolean;
-  /** The partition that the message goes to. The producer's sequence numbers count per partition. */
+  /**
+   * The partition that the message goes to. The producer's sequence numbers count per partition.
+   */
   partition: number;
   /** Whether the message's promise is settled, by a response or by cancellation. */
   done: boolean;
@@ -52,9 +62,13 @@ export function forgetPlace(topic: SendRoute): void {
 }
 
 export function partitionOf({ route, key }: Unsent, partitions: number): number {
-  if (route.partition !== undefined) return route.partition;
+  if (route.partition !== undefined) {
+    return route.partition;
+  }
   const partition = partitionOfTopicMessage(route.name, route.spread!, key, partitions);
-  if (route.spread === 1) route.partition = partition;
+  if (route.spread === 1) {
+    route.partition = partition;
+  }
   return partition;
 }
 
@@ -64,7 +78,9 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
   let size = 0;
   while (size < waiting.length && size < max) {
     bytes += waiting[size]!.bytes;
-    if (bytes > limits.batchBytesMax && size > 0) break;
+    if (bytes > limits.batchBytesMax && size > 0) {
+      break;
+    }
     size++;
   }
   return size;
@@ -72,5 +88,8 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
 
 /** The time until the last message of a batch times out, in ms. */
 export function msLeft(batch: readonly Unsent[]): number {
-  return Math.max(1, batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now());
+  return Math.max(
+    1,
+    batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now(),
+  );
 }

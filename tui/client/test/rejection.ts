@@ -5,7 +5,9 @@ export async function rejection(promise: Promise<unknown>): Promise<ChasquiError
   try {
     await promise;
   } catch (error) {
-    if (error instanceof ChasquiError) return error;
+    if (error instanceof ChasquiError) {
+      return error;
+    }
     throw error;
   }
   throw new Error('It was fulfilled.');

@@ -1,5 +1,9 @@
 import { topicPaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue, partitionOfTopicMessage, partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
+import {
+  partitionOfQueue,
+  partitionOfTopicMessage,
+  partitionsOfTopic,
+} from '../../../proto/log/partition-hash.ts';
 import { type Asked, problem, type Scripted } from './scripted-node.ts';
 
 interface Sent {
@@ -59,21 +63,34 @@ export class ScriptedLog {
   /** Answers a request for a topic's info. Returns `undefined` for other requests. */
   topicInfo({ method, path }: Asked): Scripted | undefined {
     const prefix = topicPaths.one('');
-    if (method !== 'GET' || !path.startsWith(prefix)) return undefined;
+    if (method !== 'GET' || !path.startsWith(prefix)) {
+      return undefined;
+    }
     const name = path.slice(prefix.length);
     const topic = this.#topics.get(name);
-    if (topic === undefined) return problem('topic_not_found');
+    if (topic === undefined) {
+      return problem('topic_not_found');
+    }
     return { body: { name, partitions: partitionsOfTopic(name, topic.spread, partitions) } };
   }
 
-  /** Evicts producers that were idle for the last `requests` requests, as a broker with full tables does. */
+  /**
+   * Evicts producers that were idle for the last `requests` requests, as a broker with full tables
+   * does.
+   */
   forgetProducers(requests: number): void {
-    for (const [key, { writtenBy }] of this.#remembered)
-      if (writtenBy < this.#requests - requests) this.#remembered.delete(key);
+    for (const [key, { writtenBy }] of this.#remembered) {
+      if (writtenBy < this.#requests - requests) {
+        this.#remembered.delete(key);
+      }
+    }
   }
 
   /** Handles a send. `refusal` returns the error code for a message that should be refused. */
-  accept({ body }: Asked, refusal: (payload: unknown) => string | undefined = () => undefined): Scripted {
+  accept(
+    { body }: Asked,
+    refusal: (payload: unknown) => string | undefined = () => undefined,
+  ): Scripted {
     this.#requests++;
     const previous = new Map<number, number>();
     const unknown = new Set<number>();
@@ -83,13 +100,21 @@ export class ScriptedLog {
       const before = previous.get(partition);
       previous.set(partition, message.sequence);
       const isKnown = this.#remembered.has(`${body.producerId}/${partition}`);
-      if (before === undefined && !isKnown && message.sequence !== 0) unknown.add(partition);
-      if (before !== undefined && message.sequence !== before + 1) return { error: { code: 'sequence_gap' } };
-      if (unknown.has(partition)) return { error: { code: 'unknown_producer' } };
+      if (before === undefined && !isKnown && message.sequence !== 0) {
+        unknown.add(partition);
+      }
+      if (before !== undefined && message.sequence !== before + 1) {
+        return { error: { code: 'sequence_gap' } };
+      }
+      if (unknown.has(partition)) {
+        return { error: { code: 'unknown_producer' } };
+      }
       const generation = this.#topics.get(message.topic ?? '')?.generation ?? 0;
       const isThere = message.topic === undefined || (generation > 0 && partition === place);
-      return this.#judge({ ...message, producerId: body.producerId, generation }, partition, (payload) =>
-        isThere ? refusal(payload) : 'topic_not_found',
+      return this.#judge(
+        { ...message, producerId: body.producerId, generation },
+        partition,
+        (payload) => (isThere ? refusal(payload) : 'topic_not_found'),
       );
     });
     const accepted = results.filter((one) => one.error === undefined).length;
@@ -97,19 +122,36 @@ export class ScriptedLog {
   }
 
   #partitionOf({ queue, topic, key, path = '' }: Sent): number {
-    if (topic === undefined) return partitionOfQueue(queue!, partitions);
-    return partitionOfTopicMessage(topic, this.#topics.get(topic)?.spread ?? 1, key || path, partitions);
+    if (topic === undefined) {
+      return partitionOfQueue(queue!, partitions);
+    }
+    return partitionOfTopicMessage(
+      topic,
+      this.#topics.get(topic)?.spread ?? 1,
+      key || path,
+      partitions,
+    );
   }
 
-  #judge(message: Accepted, partition: number, refusal: (payload: unknown) => string | undefined): Judged {
+  #judge(
+    message: Accepted,
+    partition: number,
+    refusal: (payload: unknown) => string | undefined,
+  ): Judged {
     const key = `${message.producerId}/${partition}`;
     const { sequence } = message;
     const known = this.#remembered.get(key);
     const before = known?.offsets.get(sequence);
-    if (before !== undefined) return { ...receipt(partition, before), duplicate: true, repeated: true } as Judged;
-    if (known !== undefined && sequence <= known.last) return { error: { code: 'sequence_stale' } };
+    if (before !== undefined) {
+      return { ...receipt(partition, before), duplicate: true, repeated: true } as Judged;
+    }
+    if (known !== undefined && sequence <= known.last) {
+      return { error: { code: 'sequence_stale' } };
+    }
     const code = refusal(message.payload);
-    if (code !== undefined) return { error: { code } };
+    if (code !== undefined) {
+      return { error: { code } };
+    }
     const offset = this.accepted.push(message) - 1;
     const remembered = known ?? { last: -1, writtenBy: 0, offsets: new Map() };
     remembered.last = sequence;

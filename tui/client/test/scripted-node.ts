@@ -42,7 +42,10 @@ export interface ToldCluster {
   readonly partitions?: readonly { readonly partition: number; readonly leader: string }[];
 }
 
-/** An HTTP server that answers by script. It ends polls and answers discovery requests itself, reporting 32 partitions. */
+/**
+ * An HTTP server that answers by script. It ends polls and answers discovery requests itself,
+ * reporting 32 partitions.
+ */
 export class ScriptedNode {
   /** All requests in order, except discovery requests. */
   readonly asked: Asked[] = [];
@@ -116,20 +119,26 @@ export class ScriptedNode {
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const chunks: Buffer[] = [];
     try {
-      for await (const chunk of request) chunks.push(chunk as Buffer);
+      for await (const chunk of request) {
+        chunks.push(chunk as Buffer);
+      }
     } catch {
       return; // Cut by `stop`.
     }
     const text = Buffer.concat(chunks).toString();
     const { method = '', url: path = '', headers } = request;
     // The client probes its connections beside a long-poll, at times that no script can foresee.
-    if (path === clusterPaths.healthz) return reply(request, response, { status: 204 });
+    if (path === clusterPaths.healthz) {
+      return reply(request, response, { status: 204 });
+    }
     const one: Asked = { method, path, headers, body: text === '' ? undefined : JSON.parse(text) };
     if (path.startsWith(pollPaths.one(''))) {
       this.#polls.get(path)?.();
       return reply(request, response, { body: { ended: this.#polls.has(path) } });
     }
-    if (this.#sockets !== undefined) response.setHeader(callSocket.protocolsHeader, callSocket.framesProtocol);
+    if (this.#sockets !== undefined) {
+      response.setHeader(callSocket.protocolsHeader, callSocket.framesProtocol);
+    }
     const isWho = path === clusterPaths.cluster;
     (isWho ? this.askedWho : this.asked).push(one);
     await reply(request, response, isWho ? this.#who() : await this.#unlessEnded(one));
@@ -138,7 +147,9 @@ export class ScriptedNode {
   #unlessEnded(asked: Asked): Promise<Scripted> {
     const id = asked.headers[pollHeader];
     return new Promise((resolve, reject) => {
-      if (id !== undefined) this.#polls.set(pollPaths.one(String(id)), () => resolve({ body: { messages: [] } }));
+      if (id !== undefined) {
+        this.#polls.set(pollPaths.one(String(id)), () => resolve({ body: { messages: [] } }));
+      }
       Promise.resolve(this.script(asked)).then(resolve, reject);
     });
   }
@@ -149,7 +160,10 @@ export class ScriptedNode {
   }
 }
 
-export async function withScriptedNode(script: Script, action: (node: ScriptedNode) => Promise<void>): Promise<void> {
+export async function withScriptedNode(
+  script: Script,
+  action: (node: ScriptedNode) => Promise<void>,
+): Promise<void> {
   const node = new ScriptedNode(script);
   await node.start();
   try {
@@ -159,7 +173,11 @@ export async function withScriptedNode(script: Script, action: (node: ScriptedNo
   }
 }
 
-async function reply(request: IncomingMessage, response: ServerResponse, scripted: Scripted): Promise<void> {
+async function reply(
+  request: IncomingMessage,
+  response: ServerResponse,
+  scripted: Scripted,
+): Promise<void> {
   const {
     status = 200,
     body,
@@ -190,6 +208,13 @@ async function reply(request: IncomingMessage, response: ServerResponse, scripte
 /** An error response in a node's format. */
 export function problem(code: ErrorCode, more: Record<string, unknown> = {}): Scripted {
   const { status, sentence } = errorCatalogue[code];
-  const body = { type: 'about:blank', title: sentence, status, code, requestId: 'request-1', ...more };
+  const body = {
+    type: 'about:blank',
+    title: sentence,
+    status,
+    code,
+    requestId: 'request-1',
+    ...more,
+  };
   return { status, body, headers: { 'content-type': 'application/problem+json' } };
 }

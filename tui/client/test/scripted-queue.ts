@@ -10,9 +10,18 @@ export interface SettledLease {
   readonly leaseMs?: number;
 }
 
-const outcomes = { ack: 'acked', nack: 'returned', reject: 'dead', extend: 'extended', release: 'released' } as const;
+const outcomes = {
+  ack: 'acked',
+  nack: 'returned',
+  reject: 'dead',
+  extend: 'extended',
+  release: 'released',
+} as const;
 
-/** A scripted queue that delivers pushed payloads and records their settlements. The lease of `x` is `lease-x`. */
+/**
+ * A scripted queue that delivers pushed payloads and records their settlements. The lease of `x` is
+ * `lease-x`.
+ */
 export class ScriptedQueue {
   readonly name: string;
   readonly settled: SettledLease[] = [];
@@ -37,7 +46,9 @@ export class ScriptedQueue {
 
   push(...payloads: unknown[]): void {
     this.#ready.push(...payloads);
-    for (const wake of this.#wake.splice(0)) wake();
+    for (const wake of this.#wake.splice(0)) {
+      wake();
+    }
   }
 
   get waiting(): number {
@@ -58,19 +69,28 @@ export class ScriptedQueue {
   }
 
   readonly script = async (asked: Asked): Promise<Scripted> => {
-    if (asked.path === queuePaths.one(this.name))
+    if (asked.path === queuePaths.one(this.name)) {
       return { body: { name: this.name, options: { leaseMs: this.leaseMs } } };
-    if (asked.path === queuePaths.receive(this.name)) return this.receive(asked);
-    if (asked.path === queuePaths.settle(this.name)) return this.settle(asked);
+    }
+    if (asked.path === queuePaths.receive(this.name)) {
+      return this.receive(asked);
+    }
+    if (asked.path === queuePaths.settle(this.name)) {
+      return this.settle(asked);
+    }
     return problem('route_not_found');
   };
 
   async receive({ body }: Asked): Promise<Scripted> {
     this.received.push(body);
-    if (this.#ready.length === 0 && body.waitMs > 0) await new Promise<void>((resolve) => this.#wake.push(resolve));
+    if (this.#ready.length === 0 && body.waitMs > 0) {
+      await new Promise<void>((resolve) => this.#wake.push(resolve));
+    }
     const payloads = this.#ready.splice(0, body.max ?? 1);
     this.#given += payloads.length;
-    for (const payload of payloads) this.#payloads.set(`lease-${payload}`, payload);
+    for (const payload of payloads) {
+      this.#payloads.set(`lease-${payload}`, payload);
+    }
     const messages = payloads.map((payload) => ({
       id: `1-${payload}`,
       lease: `lease-${payload}`,
@@ -90,11 +110,17 @@ export class ScriptedQueue {
     const results = (Object.keys(outcomes) as (keyof typeof outcomes)[]).flatMap((kind) =>
       (body[kind] ?? []).map((one: string | Omit<SettledLease, 'kind'>) => {
         const fields: Omit<SettledLease, 'kind'> = typeof one === 'string' ? { lease: one } : one;
-        if (this.stale.has(fields.lease)) return this.#refuse(fields.lease, body.late);
+        if (this.stale.has(fields.lease)) {
+          return this.#refuse(fields.lease, body.late);
+        }
         this.settled.push({ kind, ...fields });
-        if (kind === 'release') released.push(this.#payloads.get(fields.lease));
+        if (kind === 'release') {
+          released.push(this.#payloads.get(fields.lease));
+        }
         const leaseUntil =
-          kind === 'extend' ? { leaseUntil: new Date(Date.now() + fields.leaseMs!).toISOString() } : {};
+          kind === 'extend'
+            ? { leaseUntil: new Date(Date.now() + fields.leaseMs!).toISOString() }
+            : {};
         return { outcome: outcomes[kind], ...leaseUntil };
       }),
     );
@@ -103,7 +129,9 @@ export class ScriptedQueue {
   }
 
   #refuse(lease: string, late: boolean | undefined) {
-    if (late) this.refused.add(lease);
+    if (late) {
+      this.refused.add(lease);
+    }
     return { lease, error: { code: 'stale_lease' } };
   }
 }

@@ -1,7 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { decodeFrame, encodeFrame, type Frame, frameKinds } from '../../../proto/calls/call-frames.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  type Frame,
+  frameKinds,
+} from '../../../proto/calls/call-frames.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 
 /** A script, as far as a socket can follow it. */
@@ -31,29 +36,52 @@ export class ScriptedSockets {
       webSocket.on('error', () => {});
       webSocket.on('message', (message: Buffer) => {
         const frame = decodeFrame(message);
-        if (frame.kind === frameKinds.token) headers.authorization = `Bearer ${frame.body}`;
-        else if (frame.kind === frameKinds.echo) answer(socket, frame, 200, frame.body);
-        else void this.#call(webSocket, socket, frame, { ...headers });
+        if (frame.kind === frameKinds.token) {
+          headers.authorization = `Bearer ${frame.body}`;
+        } else if (frame.kind === frameKinds.echo) {
+          answer(socket, frame, 200, frame.body);
+        } else {
+          void this.#call(webSocket, socket, frame, { ...headers });
+        }
       });
     });
   }
 
   cut(): void {
-    for (const socket of this.#open) drop(socket);
+    for (const socket of this.#open) {
+      drop(socket);
+    }
   }
 
-  async #call(webSocket: WebSocket, socket: Duplex, frame: Frame, headers: IncomingMessage['headers']): Promise<void> {
+  async #call(
+    webSocket: WebSocket,
+    socket: Duplex,
+    frame: Frame,
+    headers: IncomingMessage['headers'],
+  ): Promise<void> {
     this.calls += 1;
-    const asked = { method: 'POST', path: pathOf(frame), headers, body: JSON.parse(String(frame.body)) };
+    const asked = {
+      method: 'POST',
+      path: pathOf(frame),
+      headers,
+      body: JSON.parse(String(frame.body)),
+    };
     const scripted = await this.#script(asked);
-    if (webSocket.readyState !== webSocket.OPEN) return;
-    if (scripted.drop || scripted.cut) drop(socket);
-    else answer(socket, frame, scripted.status ?? 200, scripted.text ?? JSON.stringify(scripted.body));
+    if (webSocket.readyState !== webSocket.OPEN) {
+      return;
+    }
+    if (scripted.drop || scripted.cut) {
+      drop(socket);
+    } else {
+      answer(socket, frame, scripted.status ?? 200, scripted.text ?? JSON.stringify(scripted.body));
+    }
   }
 }
 
 function pathOf({ head: { queue, subscription } }: Frame): string {
-  if (queue !== undefined) return queuePaths.settle(queue);
+  if (queue !== undefined) {
+    return queuePaths.settle(queue);
+  }
   return subscription === undefined ? messagePaths.all : subscriptionPaths.settle(subscription);
 }
 
@@ -61,7 +89,10 @@ function answer(socket: Duplex, { id }: Frame, status: number, body: string | Bu
   socket.write(encodeFrame('node', frameKinds.answer, id, '', body, status));
 }
 
-/** Loses the open calls of a socket. It is retired first, or its client would stay with REST for a minute. */
+/**
+ * Loses the open calls of a socket. It is retired first, or its client would stay with REST for a
+ * minute.
+ */
 function drop(socket: Duplex): void {
   socket.write(encodeFrame('node', frameKinds.retire, 0));
   socket.destroy();

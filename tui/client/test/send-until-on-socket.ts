@@ -7,7 +7,9 @@ export async function sendUntilOnSocket(client: Chasqui): Promise<void> {
   let sent = 0;
   let isOver = false;
   const keepSending = async () => {
-    for (; !isOver; sent++) await client.queue('warm-up').send({ payload: sent });
+    for (; !isOver; sent++) {
+      await client.queue('warm-up').send({ payload: sent });
+    }
   };
   await Promise.all([keepSending(), untilOnSocket(() => sent, 3).finally(() => (isOver = true))]);
 }

@@ -17,7 +17,12 @@ export async function withClient(
   options: ConnectOptions = {},
 ): Promise<void> {
   await withScriptedNode(script, async (node) => {
-    const client = await connect({ nodes: node.url, token: 't', backoff: { baseMs: 1, maxMs: 5 }, ...options });
+    const client = await connect({
+      nodes: node.url,
+      token: 't',
+      backoff: { baseMs: 1, maxMs: 5 },
+      ...options,
+    });
     try {
       await action({ client, node, sends: () => node.askedOf(messagePaths.all) });
     } finally {

@@ -8,8 +8,9 @@ export type Pass = (ms: number) => Promise<void>;
 const stepMs = 5;
 
 /**
- * Runs `body` with virtual time in this process: global timers, `Date` and `performance.now()` advance only in `pass`.
- * Sockets stay real, so no timeout ends while a test waits for them. Create and close clients and nodes inside `body`.
+ * Runs `body` with virtual time in this process: global timers, `Date` and `performance.now()`
+ * advance only in `pass`. Sockets stay real, so no timeout ends while a test waits for them. Create
+ * and close clients and nodes inside `body`.
  */
 export async function withClock(body: (pass: Pass) => Promise<void>): Promise<void> {
   // `waitUntil` cannot give up while the clock stands still.

@@ -7,7 +7,10 @@ export class MemberNode extends ScriptedNode {
   draining = false;
   /** The liveness that other nodes report for this one. Default: whether it is up. */
   live: boolean | undefined;
-  /** Whether the node and the others cannot reach each other. They report each other without an address. */
+  /**
+   * Whether the node and the others cannot reach each other. They report each other without an
+   * address.
+   */
   isCutOff = false;
   /** Whether the node has left the cluster for good. */
   isRemoved = false;
@@ -39,9 +42,15 @@ export async function withCluster(
     return {
       nodes: members.map((node) => {
         const { url, isUp, live = isUp, draining } = node;
-        return { name: url, draining, ...(reached.includes(node) ? { address: url, live } : unreached) };
+        return {
+          name: url,
+          draining,
+          ...(reached.includes(node) ? { address: url, live } : unreached),
+        };
       }),
-      partitions: reached.flatMap(({ url, leads }) => leads.map((partition) => ({ partition, leader: url }))),
+      partitions: reached.flatMap(({ url, leads }) =>
+        leads.map((partition) => ({ partition, leader: url })),
+      ),
     };
   };
   const clients: Chasqui[] = [];

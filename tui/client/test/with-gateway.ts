@@ -1,5 +1,10 @@
 import { once } from 'node:events';
-import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  request as httpRequest,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -18,7 +23,10 @@ export class Gateway {
   dropsMessages = false;
   /** All connections are cut in place of every so many answers. */
   cutEvery = Number.POSITIVE_INFINITY;
-  /** The numbers of granted upgrades, of messages passed to clients, of the gateway's own answers, and of probes. */
+  /**
+   * The numbers of granted upgrades, of messages passed to clients, of the gateway's own answers,
+   * and of probes.
+   */
   readonly seen = { upgrades: 0, messages: 0, refusals: 0, probes: 0 };
   #answers = 0;
   readonly #node: string;
@@ -26,7 +34,9 @@ export class Gateway {
   readonly #silent = new WeakSet<Socket>();
   readonly #upstreams = new Set<() => void>();
   readonly #server = createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
-    this.#forward(request, response).catch(() => this.#silent.has(request.socket) || response.destroy());
+    this.#forward(request, response).catch(
+      () => this.#silent.has(request.socket) || response.destroy(),
+    );
   });
 
   constructor(node: string) {
@@ -43,13 +53,22 @@ export class Gateway {
 
   /** Breaks every open connection. */
   cut(): void {
-    for (const socket of this.#clients) socket.destroy();
+    for (const socket of this.#clients) {
+      socket.destroy();
+    }
   }
 
-  /** Forgets every open connection without telling its client, as a NAT does at a restart. New connections work. */
+  /**
+   * Forgets every open connection without telling its client, as a NAT does at a restart. New
+   * connections work.
+   */
   goSilent(): void {
-    for (const socket of this.#clients) this.#silent.add(socket);
-    for (const end of this.#upstreams) end();
+    for (const socket of this.#clients) {
+      this.#silent.add(socket);
+    }
+    for (const end of this.#upstreams) {
+      end();
+    }
   }
 
   async listen(): Promise<void> {
@@ -64,9 +83,14 @@ export class Gateway {
   async #forward(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, headers, url, socket } = request;
     const body = await buffer(request);
-    if (this.delayMs > 0) await pause(this.delayMs);
-    if (this.#silent.has(socket) || socket.destroyed) return;
-    const own = this.answer ?? (body.length > this.bodyBytesMax ? { status: 413, text: '' } : undefined);
+    if (this.delayMs > 0) {
+      await pause(this.delayMs);
+    }
+    if (this.#silent.has(socket) || socket.destroyed) {
+      return;
+    }
+    const own =
+      this.answer ?? (body.length > this.bodyBytesMax ? { status: 413, text: '' } : undefined);
     if (own !== undefined) {
       this.seen.refusals += 1;
       return void response.writeHead(own.status).end(own.text ?? '404 page not found');
@@ -78,10 +102,17 @@ export class Gateway {
     try {
       const [answer] = await once(upstream.end(body), 'response');
       const answered = await buffer(answer);
-      if (this.delayMs > 0) await pause(this.delayMs);
-      if (url === '/healthz') this.seen.probes += 1;
-      if (++this.#answers % this.cutEvery === 0) this.cut();
-      else if (!this.#silent.has(socket)) response.writeHead(answer.statusCode, answer.headers).end(answered);
+      if (this.delayMs > 0) {
+        await pause(this.delayMs);
+      }
+      if (url === '/healthz') {
+        this.seen.probes += 1;
+      }
+      if (++this.#answers % this.cutEvery === 0) {
+        this.cut();
+      } else if (!this.#silent.has(socket)) {
+        response.writeHead(answer.statusCode, answer.headers).end(answered);
+      }
     } finally {
       this.#upstreams.delete(end);
     }
@@ -89,21 +120,34 @@ export class Gateway {
 
   #upgrade(request: IncomingMessage, socket: Socket): void {
     socket.on('error', () => {});
-    if (this.#silent.has(socket)) return;
-    if (this.answer !== undefined) return void socket.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n');
+    if (this.#silent.has(socket)) {
+      return;
+    }
+    if (this.answer !== undefined) {
+      return void socket.end('HTTP/1.1 404 Not Found\r\ncontent-length: 0\r\n\r\n');
+    }
     const { authorization = '', 'sec-websocket-protocol': protocol } = request.headers;
-    const upstream = new WebSocket(this.#node + request.url, protocol, { headers: { authorization } });
+    const upstream = new WebSocket(this.#node + request.url, protocol, {
+      headers: { authorization },
+    });
     const end = () => upstream.terminate();
     this.#upstreams.add(end);
     socket.on('close', end);
     upstream.on('error', () => {});
     upstream.on('close', () => {
       this.#upstreams.delete(end);
-      if (!this.#silent.has(socket)) void pause(this.delayMs).then(() => socket.destroySoon());
+      if (!this.#silent.has(socket)) {
+        void pause(this.delayMs).then(() => socket.destroySoon());
+      }
     });
     const relay = (client: WebSocket) => this.#relay(socket, client, upstream);
     upstream.on('open', () =>
-      new WebSocketServer({ noServer: true }).handleUpgrade(request, socket, Buffer.alloc(0), relay),
+      new WebSocketServer({ noServer: true }).handleUpgrade(
+        request,
+        socket,
+        Buffer.alloc(0),
+        relay,
+      ),
     );
   }
 
@@ -111,12 +155,20 @@ export class Gateway {
     this.seen.upgrades += 1;
     const passes = () => !this.dropsMessages && !this.#silent.has(socket);
     const passTo = (send: (message: Buffer) => void) => async (message: Buffer) => {
-      if (message.length > this.messageBytesMax) return void socket.destroy();
-      if (this.delayMs > 0) await pause(this.delayMs);
-      if (passes()) send(message);
+      if (message.length > this.messageBytesMax) {
+        return void socket.destroy();
+      }
+      if (this.delayMs > 0) {
+        await pause(this.delayMs);
+      }
+      if (passes()) {
+        send(message);
+      }
     };
     const toClient = (message: Buffer) => {
-      if (++this.#answers % this.cutEvery === 0) return this.cut();
+      if (++this.#answers % this.cutEvery === 0) {
+        return this.cut();
+      }
       this.seen.messages += 1;
       client.send(message);
     };
@@ -131,7 +183,10 @@ export class Gateway {
 }
 
 /** Runs `body` with a gateway in front of the node at `node`. */
-export async function withGateway(node: string, body: (gateway: Gateway) => Promise<void>): Promise<void> {
+export async function withGateway(
+  node: string,
+  body: (gateway: Gateway) => Promise<void>,
+): Promise<void> {
   const gateway = new Gateway(node);
   await gateway.listen();
   try {

@@ -15,11 +15,18 @@ export interface Ledger {
 }
 
 interface LedgerOptions extends Pick<ConnectOptions, 'transport'> {
-  readonly queue: { readonly name: string; readonly maxAttempts: number; readonly leaseMs?: number };
+  readonly queue: {
+    readonly name: string;
+    readonly maxAttempts: number;
+    readonly leaseMs?: number;
+  };
   readonly prepare?: (gateway: Gateway) => void;
 }
 
-/** Runs a producer and a worker behind a gateway. Every confirmed job must be stored once and run, and none may die. */
+/**
+ * Runs a producer and a worker behind a gateway. Every confirmed job must be stored once and run,
+ * and none may die.
+ */
 export function withLedger(
   node: { readonly address: string; readonly token: string },
   { queue, transport, prepare }: LedgerOptions,
@@ -28,7 +35,12 @@ export function withLedger(
   return withGateway(node.address, async (gateway) => {
     prepare?.(gateway);
     const outages: Outage[] = [];
-    const shared = { token: node.token, learnNodes: false, timeoutMs: 120_000, backoff: { baseMs: 20, maxMs: 200 } };
+    const shared = {
+      token: node.token,
+      learnNodes: false,
+      timeoutMs: 120_000,
+      backoff: { baseMs: 20, maxMs: 200 },
+    };
     await using direct = await connect({ ...shared, nodes: node.address });
     await using client = await connect({
       ...shared,
@@ -40,23 +52,34 @@ export function withLedger(
     const jobs = client.queue<{ id: number; text: string }>(queue.name);
     const ran = new Set<number>();
     const stop = new AbortController();
-    const work = jobs.work((job) => ran.add(job.json().id), { signal: stop.signal, concurrency: 4, onError() {} });
+    const work = jobs.work((job) => ran.add(job.json().id), {
+      signal: stop.signal,
+      concurrency: 4,
+      onError() {},
+    });
     let sent = 0;
     const pass = async (count: number, bytes = 0) => {
-      for (let left = count; left > 0; left--) await jobs.send({ payload: { id: sent++, text: 'x'.repeat(bytes) } });
+      for (let left = count; left > 0; left--) {
+        await jobs.send({ payload: { id: sent++, text: 'x'.repeat(bytes) } });
+      }
       const isEmpty = async () => {
         const { acked, dead } = (await direct.queues.info(queue.name)).counts;
         return acked + dead >= sent;
       };
       await Promise.race([work, waitUntil('all jobs have ended', isEmpty, { deadlineMs: 60_000 })]);
       const { acked, dead, ready, leased } = (await direct.queues.info(queue.name)).counts;
-      assert.equal({ ran: ran.size, acked, dead, left: ready + leased }, { ran: sent, acked: sent, dead: 0, left: 0 });
+      assert.equal(
+        { ran: ran.size, acked, dead, left: ready + leased },
+        { ran: sent, acked: sent, dead: 0, left: 0 },
+      );
     };
     const sendDirectly = () => direct.queue(queue.name).send({ payload: { id: sent++ } });
     // The first message is the answer to the greeting.
     const untilOnSocket = async () => {
       const { messages } = gateway.seen;
-      await waitUntil('the socket is used', () => pass(3).then(() => gateway.seen.messages > messages + 6));
+      await waitUntil('the socket is used', () =>
+        pass(3).then(() => gateway.seen.messages > messages + 6),
+      );
     };
     try {
       await body({ gateway, outages, pass, sendDirectly, untilOnSocket });

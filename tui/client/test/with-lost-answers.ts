@@ -4,8 +4,9 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 /**
- * Runs `body` with a proxy that loses the first answer to each write, after the node has done the work. `lost` lists
- * these calls by method, path and body. With `reads`, it loses the first answer to each read too.
+ * Runs `body` with a proxy that loses the first answer to each write, after the node has done the
+ * work. `lost` lists these calls by method, path and body. With `reads`, it loses the first answer
+ * to each read too.
  */
 export async function withLostAnswers(
   node: string,
@@ -16,11 +17,15 @@ export async function withLostAnswers(
   const proxy = createServer(async (request, response) => {
     const { method, headers, url } = request;
     const content = await buffer(request);
-    const [answer] = await once(httpRequest(node + url, { method, headers }).end(content), 'response');
+    const [answer] = await once(
+      httpRequest(node + url, { method, headers }).end(content),
+      'response',
+    );
     const answered = await buffer(answer);
     const write = `${method} ${url} ${content}`;
-    if ((method === 'GET' && !reads) || lost.has(write))
+    if ((method === 'GET' && !reads) || lost.has(write)) {
       return void response.writeHead(answer.statusCode, answer.headers).end(answered);
+    }
     lost.add(write);
     response.destroy();
   });

@@ -19,14 +19,24 @@ export interface NodeUnderTest {
 
 const password = 'correct horse';
 
-/** A real node in this process, in an empty folder; in memory unless `store` names a place in the folder. */
+/**
+ * A real node in this process, in an empty folder; in memory unless `store` names a place in the
+ * folder.
+ */
 export async function withNode(
   action: (node: NodeUnderTest) => Promise<void>,
   store: (folder: string) => string = () => 'memory:',
 ): Promise<void> {
   await withTemporaryFolder(async (folder) => {
     const start = (listen: string) =>
-      startNode(testNodeSettings(folder, { node: 'a', store: store(folder), listen: [listen], partitions: 8 }));
+      startNode(
+        testNodeSettings(folder, {
+          node: 'a',
+          store: store(folder),
+          listen: [listen],
+          partitions: 8,
+        }),
+      );
     let node = await start(`http://127.0.0.1:${(await freePorts(1))[0]}`);
     const [url] = node.addresses as [string];
     const restart = async () => {

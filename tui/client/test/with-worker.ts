@@ -22,7 +22,14 @@ export function withWorker(action: (rig: WorkerRig) => Promise<void>): Promise<v
   const options = { signal: aborter.signal, onError: (error: unknown) => errors.push(error) };
   return withClock((pass) =>
     withClient(queue.script, ({ client }) =>
-      action({ queue, jobs: client.queue('jobs'), options, errors, pass, stop: () => aborter.abort() }),
+      action({
+        queue,
+        jobs: client.queue('jobs'),
+        options,
+        errors,
+        pass,
+        stop: () => aborter.abort(),
+      }),
     ),
   );
 }

@@ -7,7 +7,10 @@ export interface Signal {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
-/** Cancels the SDK's own calls. Each request needs one, and an `AbortController` takes five times as long. */
+/**
+ * Cancels the SDK's own calls. Each request needs one, and an `AbortController` takes five times as
+ * long.
+ */
 export class Aborter implements Signal {
   readonly signal: Signal = this;
   aborted = false;
@@ -15,14 +18,20 @@ export class Aborter implements Signal {
   #listeners: (() => void)[] = [];
 
   abort(reason: unknown): void {
-    if (this.aborted) return;
+    if (this.aborted) {
+      return;
+    }
     this.aborted = true;
     this.reason = reason;
-    for (const listener of this.#listeners.splice(0)) listener();
+    for (const listener of this.#listeners.splice(0)) {
+      listener();
+    }
   }
 
   throwIfAborted(): void {
-    if (this.aborted) throw this.reason;
+    if (this.aborted) {
+      throw this.reason;
+    }
   }
 
   addEventListener(_type: 'abort', listener: () => void): void {
@@ -36,7 +45,9 @@ export class Aborter implements Signal {
 
 /** Returns a real `AbortSignal` that follows `signal`, for the SDK's public methods. */
 export function toAbortSignal(signal: Signal): AbortSignal {
-  if (signal.aborted) return AbortSignal.abort(signal.reason);
+  if (signal.aborted) {
+    return AbortSignal.abort(signal.reason);
+  }
   const controller = new AbortController();
   signal.addEventListener('abort', () => controller.abort(signal.reason));
   return controller.signal;

@@ -7,14 +7,22 @@ import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './m
 import type { TokenSource } from './token-source.ts';
 import type { Answer, FirstTry, RestCall, Transport } from './transport.ts';
 
-/** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
+/**
+ * Errors that a new token may fix: the token expired, or the user logged in again in another
+ * window.
+ */
 const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
 
-/** Adds the access token to each call. When a node refuses the token, renews it and retries once. */
+/**
+ * Adds the access token to each call. When a node refuses the token, renews it and retries once.
+ */
 export class AuthorizedCalls {
   readonly #transport: Transport;
   readonly #tokens: TokenSource;
-  /** Longest long-poll to ask for. After a proxy cuts one off, it is half of the time that this poll lasted. */
+  /**
+   * Longest long-poll to ask for. After a proxy cuts one off, it is half of the time that this poll
+   * lasted.
+   */
   #longestPollMs: number;
 
   constructor(transport: Transport, tokens: TokenSource, longestPollMs = Number.POSITIVE_INFINITY) {
@@ -28,7 +36,10 @@ export class AuthorizedCalls {
     return this.#tokens.hasToken;
   }
 
-  /** The longest pause between two extensions of a lease. A lease outlasts a replaced token only for a short time. */
+  /**
+   * The longest pause between two extensions of a lease. A lease outlasts a replaced token only for
+   * a short time.
+   */
   get extendMsMax(): number {
     return this.#tokens.isReplaceable ? limits.tokenHandOverMs / 3 : Number.POSITIVE_INFINITY;
   }
@@ -44,7 +55,9 @@ export class AuthorizedCalls {
    */
   carry(call: MessageCall): Promise<MessageAnswer> {
     const token = this.#tokens.fresh;
-    return token === undefined ? this.#overRest(call) : this.#transport.tryOnSocket(call, token, this.#overRest);
+    return token === undefined
+      ? this.#overRest(call)
+      : this.#transport.tryOnSocket(call, token, this.#overRest);
   }
 
   /** Records that the node at `url` refused a message that another node may take. */
@@ -53,9 +66,16 @@ export class AuthorizedCalls {
   }
 
   readonly #overRest = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
-    if (!isReceive(call)) return this.call(restCallOf(call), first);
+    if (!isReceive(call)) {
+      return this.call(restCallOf(call), first);
+    }
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
-    const answer = await this.#poll(call.waitMs ?? 0, (waitMs) => restCallOf(call, waitMs), isEmpty, first);
+    const answer = await this.#poll(
+      call.waitMs ?? 0,
+      (waitMs) => restCallOf(call, waitMs),
+      isEmpty,
+      first,
+    );
     return { ...answer, requestId: undefined };
   };
 
@@ -67,10 +87,16 @@ export class AuthorizedCalls {
     try {
       return await this.#callWithToken(call, first);
     } catch (error) {
-      if (!call.isOfWorker || error instanceof ChasquiError || call.signal?.aborted) throw error;
-      // A worker shares the renewal of the token with the program's calls, and `onRetry` may have ended it.
+      if (!call.isOfWorker || error instanceof ChasquiError || call.signal?.aborted) {
+        throw error;
+      }
+      // A worker shares the renewal of the token with the program's calls, and `onRetry` may have
+      // ended it.
       printThrow('the renewal of the token', error);
-      throw new ChasquiError('unreachable', { detail: 'The access token could not be renewed.', cause: error });
+      throw new ChasquiError('unreachable', {
+        detail: 'The access token could not be renewed.',
+        cause: error,
+      });
     }
   }
 
@@ -79,18 +105,26 @@ export class AuthorizedCalls {
     try {
       return await this.#transport.call(call, token, first);
     } catch (error) {
-      if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) throw error;
+      if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) {
+        throw error;
+      }
       const renewed = await this.#tokens.renew(token);
-      if (renewed === undefined) throw error;
+      if (renewed === undefined) {
+        throw error;
+      }
       return this.#transport.call(call, renewed);
     }
   }
 
   /**
-   * Long-polls for up to `waitMs`, in several shorter polls if a proxy cuts one off. `callFor` builds the request for a
-   * given wait, and `isEmpty` recognises a response without data.
+   * Long-polls for up to `waitMs`, in several shorter polls if a proxy cuts one off. `callFor`
+   * builds the request for a given wait, and `isEmpty` recognises a response without data.
    */
-  async poll<T>(waitMs: number, callFor: (waitMs: number) => RestCall, isEmpty: (body: T) => boolean): Promise<T> {
+  async poll<T>(
+    waitMs: number,
+    callFor: (waitMs: number) => RestCall,
+    isEmpty: (body: T) => boolean,
+  ): Promise<T> {
     return (await this.#poll(waitMs, callFor, isEmpty)).body;
   }
 
@@ -109,8 +143,11 @@ export class AuthorizedCalls {
       const { status, body, bytes } = answer;
       repeated ||= answer.repeated;
       first = undefined;
-      if (status === 504) this.#longestPollMs = Math.floor((performance.now() - begun) / 2);
-      else if (waits === leftMs || !isEmpty(body as T)) return { body: withPayloadText<T>(body, bytes), repeated };
+      if (status === 504) {
+        this.#longestPollMs = Math.floor((performance.now() - begun) / 2);
+      } else if (waits === leftMs || !isEmpty(body as T)) {
+        return { body: withPayloadText<T>(body, bytes), repeated };
+      }
     }
   }
 

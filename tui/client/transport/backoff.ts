@@ -6,15 +6,22 @@ export interface Backoff {
 }
 
 /**
- * The wait after failure number `failures` (from 1). It is shortened at random by up to half, so clients do not retry
- * together.
+ * The wait after failure number `failures` (from 1). It is shortened at random by up to half, so
+ * clients do not retry together.
  */
-export function backoffMs(backoff: Backoff, failures: number, random: () => number = Math.random): number {
+export function backoffMs(
+  backoff: Backoff,
+  failures: number,
+  random: () => number = Math.random,
+): number {
   const whole = Math.min(backoff.maxMs, backoff.baseMs * 2 ** Math.min(failures - 1, 40));
   return Math.round(whole / 2 + (random() * whole) / 2);
 }
 
-/** The longest pause while nodes answer, but cannot serve a call yet. An election takes only seconds. */
+/**
+ * The longest pause while nodes answer, but cannot serve a call yet. An election takes only
+ * seconds.
+ */
 const failoverMsMax = 2_000;
 
 /** Shortens a backoff, so that a client finds a new leader soon after its election. */

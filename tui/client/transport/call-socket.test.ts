@@ -14,7 +14,10 @@ const { Receiver } = createRequire(import.meta.url)('ws');
 const kindNames = new Map(Object.entries(frameKinds).map(([name, kind]) => [kind as number, name]));
 const receive = { kind: 'receive', group: { queue: 'q' } } as const;
 
-/** A socket whose other end is the test. The library `ws` reads the frames there. The first call has the id 2. */
+/**
+ * A socket whose other end is the test. The library `ws` reads the frames there. The first call has
+ * the id 2.
+ */
 function open({ echoes = true } = {}) {
   const written: string[] = [];
   const seen = { writes: 0, holdsProcess: false };
@@ -32,7 +35,11 @@ function open({ echoes = true } = {}) {
   const stream = new Duplex({ read() {}, write });
   const hold = (holds: boolean) => () => (seen.holdsProcess = holds);
   const socket = new CallSocket(
-    Object.assign(stream, { ref: hold(true), unref: hold(false), setTimeout: () => stream }) as never as Socket,
+    Object.assign(stream, {
+      ref: hold(true),
+      unref: hold(false),
+      setTimeout: () => stream,
+    }) as never as Socket,
     'a',
   );
   /** Passes bytes through a buffer that is overwritten afterwards, as the real one is. */
@@ -56,7 +63,9 @@ function open({ echoes = true } = {}) {
     });
     return { isTaken, outcomes };
   };
-  if (echoes) answer(1, '');
+  if (echoes) {
+    answer(1, '');
+  }
   written.length = 0;
   return { socket, seen, written, call, arrive, answer };
 }
@@ -102,11 +111,16 @@ test('payloads and refusals outlive the read buffer, and calls use REST while a 
   answer(2, '{"messages":[{"payload":2}]}\nhi');
   answer(3, '{"code":"forbidden"}', 403);
   const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
-  for (const part of parts) arrive(encodeFrame('node', frameKinds.part, 4, '', part));
+  for (const part of parts) {
+    arrive(encodeFrame('node', frameKinds.part, 4, '', part));
+  }
   assert.not(call().isTaken);
   answer(4, 'end');
   assert.is(String(small.outcomes[0].messages[0].payload), 'hi');
-  assert.equal([refused.outcomes[0].status, String(refused.outcomes[0].body)], [403, '{"code":"forbidden"}']);
+  assert.equal(
+    [refused.outcomes[0].status, String(refused.outcomes[0].body)],
+    [403, '{"code":"forbidden"}'],
+  );
   assert.is(String(large.outcomes[0].messages[0].payload), '123456789end');
   assert.ok(call().isTaken);
   socket.destroy();
@@ -121,7 +135,10 @@ test('an aborted send ends at once, and an aborted receive is cancelled and stil
   assert.equal([sent.outcomes, polled.outcomes, written.at(-1)], [['aborted'], [], 'cancel 3']);
   answer(2, '{}');
   answer(3, '{"messages":[]}\n');
-  assert.equal([sent.outcomes, polled.outcomes, socket.isUsable], [['aborted'], [{ messages: [] }], true]);
+  assert.equal(
+    [sent.outcomes, polled.outcomes, socket.isUsable],
+    [['aborted'], [{ messages: [] }], true],
+  );
   socket.destroy();
 });
 

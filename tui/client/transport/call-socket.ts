@@ -1,5 +1,10 @@
 import type { Socket } from 'node:net';
-import { decodeFrame, encodeFrame, frameKinds, unpackDeliveries } from '../../../proto/calls/call-frames.ts';
+import {
+  decodeFrame,
+  encodeFrame,
+  frameKinds,
+  unpackDeliveries,
+} from '../../../proto/calls/call-frames.ts';
 import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
@@ -9,7 +14,10 @@ import { after, onAbort } from './timers.ts';
 
 /** A call without an answer. */
 interface OpenCall {
-  /** Undefined once the try has ended. The map's discarded tables would keep its messages through two collections. */
+  /**
+   * Undefined once the try has ended. The map's discarded tables would keep its messages through
+   * two collections.
+   */
   attempt: SocketTry | undefined;
   /** Whether the answer may carry leased messages. */
   readonly leases: boolean;
@@ -19,24 +27,40 @@ interface OpenCall {
 }
 
 const sweepMs = 250;
-/** A socket without calls is closed after this long, so that a forgotten client does not hold it for ever. */
+/**
+ * A socket without calls is closed after this long, so that a forgotten client does not hold it for
+ * ever.
+ */
 const unusedMsMax = 15 * 60_000;
-/** While an answer has this many parts, new calls use REST, so that they need not wait behind it. */
+/**
+ * While an answer has this many parts, new calls use REST, so that they need not wait behind it.
+ */
 const largeAnswerParts = 8;
 const headLengthMax = 1_024;
 const frameBytesMax = callSocket.messageBytesMax + 8;
 const echoId = 1;
 const normalClosure = new Uint8Array([0x03, 0xe8]);
 
-/** The client's end of a WebSocket that carries calls. It keeps the process alive only while a try waits. */
+/**
+ * The client's end of a WebSocket that carries calls. It keeps the process alive only while a try
+ * waits.
+ */
 export class CallSocket {
-  /** Resolves with whether the socket failed: it lost its echo, broke with open calls, or left a call unanswered. */
+  /**
+   * Resolves with whether the socket failed: it lost its echo, broke with open calls, or left a
+   * call unanswered.
+   */
   readonly closed: Promise<boolean>;
   /** The number of chunks received, heartbeats included. */
   heard = 0;
   readonly #socket: Socket;
-  readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) => this.#take(...message));
-  /** The calls without an answer, by id. A call that was given up keeps its place, because the node still counts it. */
+  readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) =>
+    this.#take(...message),
+  );
+  /**
+   * The calls without an answer, by id. A call that was given up keeps its place, because the node
+   * still counts it.
+   */
   readonly #calls = new Map<number, OpenCall>();
   /** The number of calls whose try has not ended. */
   #waiting = 0;
@@ -65,11 +89,16 @@ export class CallSocket {
       socket.once('close', () => {
         clearInterval(keepAlive);
         resolve(this.#hasFailed || !this.#hasEcho || (!this.#isRetired && this.isWaiting));
-        for (const open of this.#calls.values()) this.#end(open)?.onFailure(new ExchangeError('failed', true, cause));
+        for (const open of this.#calls.values()) {
+          this.#end(open)?.onFailure(new ExchangeError('failed', true, cause));
+        }
       });
     });
-    // The echo proves that a message of the size of a part passes both ways, before any call depends on that.
-    socket.write(encodeFrame('client', frameKinds.echo, echoId, '', ' '.repeat(callSocket.partBytes)));
+    // The echo proves that a message of the size of a part passes both ways, before any call
+    // depends on that.
+    socket.write(
+      encodeFrame('client', frameKinds.echo, echoId, '', ' '.repeat(callSocket.partBytes)),
+    );
   }
 
   get isOpen(): boolean {
@@ -90,24 +119,45 @@ export class CallSocket {
   call(attempt: SocketTry): boolean {
     const { call, token, begun, timeoutMs } = attempt;
     this.#retireIfStale(begun);
-    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || this.#parts.length >= largeAnswerParts;
+    const isFull =
+      this.#calls.size >= callSocket.openCallsMax / 2 || this.#parts.length >= largeAnswerParts;
     const head = headOf(call);
     const isLarge = head.length > headLengthMax || call.body.length > frameBytesMax;
-    if (!this.#hasEcho || !this.isUsable || isFull || isLarge) return false;
+    if (!this.#hasEcho || !this.isUsable || isFull || isLarge) {
+      return false;
+    }
     const id = ++this.#lastId;
     const frame = encodeFrame('client', frameKinds[call.kind], id, head, call.body);
-    if (frame.length > frameBytesMax) return false;
-    if (token !== this.#token) this.#write(encodeFrame('client', frameKinds.token, 0, '', token));
+    if (frame.length > frameBytesMax) {
+      return false;
+    }
+    if (token !== this.#token) {
+      this.#write(encodeFrame('client', frameKinds.token, 0, '', token));
+    }
     this.#token = token;
     this.#usedAt = begun;
-    if (call.kind === 'settle') this.#writeSoon(frame);
-    else this.#write(frame);
+    if (call.kind === 'settle') {
+      this.#writeSoon(frame);
+    } else {
+      this.#write(frame);
+    }
     const stopListening = call.signal && onAbort(call.signal, () => this.#abort(id, open));
-    const open: OpenCall = { attempt, leases: isReceive(call), stopListening, stopTimers: undefined };
+    const open: OpenCall = {
+      attempt,
+      leases: isReceive(call),
+      stopListening,
+      stopTimers: undefined,
+    };
     this.#calls.set(id, open);
-    if (++this.#waiting === 1) this.#socket.ref();
-    if (timeoutMs < sweepMs) this.#startTimers(id, open);
-    if (!this.#isSweepDue) setTimeout(this.#sweep, sweepMs).unref();
+    if (++this.#waiting === 1) {
+      this.#socket.ref();
+    }
+    if (timeoutMs < sweepMs) {
+      this.#startTimers(id, open);
+    }
+    if (!this.#isSweepDue) {
+      setTimeout(this.#sweep, sweepMs).unref();
+    }
     this.#isSweepDue = true;
     call.onSent?.();
     return true;
@@ -126,7 +176,9 @@ export class CallSocket {
   /** Takes no more calls, and closes once the open ones are answered. */
   retire(): Promise<unknown> {
     this.#isRetired = true;
-    if (this.#waiting === 0) this.destroy();
+    if (this.#waiting === 0) {
+      this.destroy();
+    }
     return this.closed;
   }
 
@@ -135,22 +187,36 @@ export class CallSocket {
     this.#socket.destroy();
   }
 
-  /** Breaks a silent socket. Its calls are cancelled first: if the node still reads, it releases their messages. */
+  /**
+   * Breaks a silent socket. Its calls are cancelled first: if the node still reads, it releases
+   * their messages.
+   */
   giveUp(): void {
     this.#hasFailed = true;
-    for (const [id, { leases }] of this.#calls) if (leases) this.#cancel(id);
+    for (const [id, { leases }] of this.#calls) {
+      if (leases) {
+        this.#cancel(id);
+      }
+    }
     this.#socket.destroy(new Error('the connection has gone silent'));
   }
 
   #write(frame: Buffer | undefined): void {
     const bytes = this.#held && frame ? Buffer.concat([this.#held, frame]) : (this.#held ?? frame);
     this.#held = undefined;
-    if (bytes !== undefined && this.isOpen) this.#socket.write(bytes);
+    if (bytes !== undefined && this.isOpen) {
+      this.#socket.write(bytes);
+    }
   }
 
-  /** Writes a frame after the pending promises. A worker's next receive follows its ack, and both share a write. */
+  /**
+   * Writes a frame after the pending promises. A worker's next receive follows its ack, and both
+   * share a write.
+   */
   #writeSoon(frame: Buffer): void {
-    if (this.#held !== undefined) this.#write(undefined);
+    if (this.#held !== undefined) {
+      this.#write(undefined);
+    }
     this.#held = frame;
     void Promise.resolve().then(() => process.nextTick(() => this.#write(undefined)));
   }
@@ -162,21 +228,35 @@ export class CallSocket {
     this.#keptAliveAt = now;
   }
 
-  /** Retires a socket that is long unused, or that a proxy or the node may have dropped while the process was suspended. */
+  /**
+   * Retires a socket that is long unused, or that a proxy or the node may have dropped while the
+   * process was suspended.
+   */
   #retireIfStale(now: number): void {
-    if (now - this.#usedAt > unusedMsMax || now - this.#keptAliveAt > callSocket.keepAliveMs * 1.5) void this.retire();
+    if (
+      now - this.#usedAt > unusedMsMax ||
+      now - this.#keptAliveAt > callSocket.keepAliveMs * 1.5
+    ) {
+      void this.retire();
+    }
   }
 
   /** Gives timers to the calls that are still open. Most calls are answered before. */
   readonly #sweep = (): void => {
     this.#isSweepDue = false;
-    for (const [id, open] of this.#calls) this.#startTimers(id, open);
+    for (const [id, open] of this.#calls) {
+      this.#startTimers(id, open);
+    }
   };
 
   #startTimers(id: number, open: OpenCall): void {
-    if (open.attempt === undefined || open.stopTimers !== undefined) return;
+    if (open.attempt === undefined || open.stopTimers !== undefined) {
+      return;
+    }
     const { begun, timeoutMs, onSilence } = open.attempt;
-    const cancelTimeout = after(begun + timeoutMs - performance.now(), () => this.#giveUpCall(id, open, 'timed out'));
+    const cancelTimeout = after(begun + timeoutMs - performance.now(), () =>
+      this.#giveUpCall(id, open, 'timed out'),
+    );
     const stopWatching = onSilence?.(() => this.#giveUpCall(id, open, 'does not answer'));
     open.stopTimers = () => {
       cancelTimeout();
@@ -184,10 +264,15 @@ export class CallSocket {
     };
   }
 
-  /** Ends an aborted call. A receive still waits for its answer, which may already carry leased messages. */
+  /**
+   * Ends an aborted call. A receive still waits for its answer, which may already carry leased
+   * messages.
+   */
   #abort(id: number, open: OpenCall): void {
     const giveUp = () => this.#giveUpCall(id, open, 'aborted');
-    if (!open.leases) return void giveUp();
+    if (!open.leases) {
+      return void giveUp();
+    }
     this.#cancel(id);
     // This timer also runs in a test with a fake clock.
     AbortSignal.timeout(patienceMs.usual).addEventListener('abort', giveUp);
@@ -195,11 +280,17 @@ export class CallSocket {
 
   #giveUpCall(id: number, open: OpenCall, reason: ExchangeError['reason']): void {
     const attempt = this.#end(open);
-    if (attempt === undefined) return;
-    if (open.leases) this.#cancel(id);
+    if (attempt === undefined) {
+      return;
+    }
+    if (open.leases) {
+      this.#cancel(id);
+    }
     this.#hasFailed ||= reason === 'timed out';
     // A call without an answer may mean that the connection is dead.
-    if (this.#isRetired || reason !== 'aborted') void this.retire();
+    if (this.#isRetired || reason !== 'aborted') {
+      void this.retire();
+    }
     attempt.onFailure(new ExchangeError(reason, true));
   }
 
@@ -210,31 +301,46 @@ export class CallSocket {
   /** Ends the try of a call. Returns it, unless it had ended before. */
   #end(open: OpenCall): SocketTry | undefined {
     const { attempt } = open;
-    if (attempt === undefined) return undefined;
+    if (attempt === undefined) {
+      return undefined;
+    }
     open.attempt = undefined;
     open.stopTimers?.();
     open.stopListening?.();
-    if (--this.#waiting === 0) this.#socket.unref();
+    if (--this.#waiting === 0) {
+      this.#socket.unref();
+    }
     return attempt;
   }
 
   #take(opcode: number, payload: Buffer): void {
-    if (opcode === opcodes.close) this.destroy();
-    else if (opcode === opcodes.ping) this.#write(frameOf('client', opcodes.pong, '', payload));
-    else if (opcode !== opcodes.pong) this.#takeFrame(payload);
+    if (opcode === opcodes.close) {
+      this.destroy();
+    } else if (opcode === opcodes.ping) {
+      this.#write(frameOf('client', opcodes.pong, '', payload));
+    } else if (opcode !== opcodes.pong) {
+      this.#takeFrame(payload);
+    }
   }
 
   #takeFrame(message: Buffer): void {
     const { kind, id, status, head, body } = decodeFrame(message);
-    if (kind === frameKinds.retire) this.#isRetired = true;
-    else if (kind === frameKinds.part) this.#parts.push(Buffer.from(body));
-    else if (kind !== frameKinds.answer) throw new Error(`the node sent a message of the unknown kind ${kind}`);
-    else if (id === echoId) {
+    if (kind === frameKinds.retire) {
+      this.#isRetired = true;
+    } else if (kind === frameKinds.part) {
+      this.#parts.push(Buffer.from(body));
+    } else if (kind !== frameKinds.answer) {
+      throw new Error(`the node sent a message of the unknown kind ${kind}`);
+    } else if (id === echoId) {
       this.#parts.length = 0;
       this.#hasEcho = true;
       this.#socket.setTimeout(0);
-    } else this.#takeAnswer(id, status, head.requestId, body);
-    if (this.#isRetired) void this.retire();
+    } else {
+      this.#takeAnswer(id, status, head.requestId, body);
+    }
+    if (this.#isRetired) {
+      void this.retire();
+    }
   }
 
   #takeAnswer(id: number, status: number, requestId: string | undefined, lastPart: Buffer): void {
@@ -246,20 +352,32 @@ export class CallSocket {
     if (open?.attempt !== undefined && isResult) {
       const result = parseResult(open.attempt.call, body);
       this.#end(open)!.onResult(result, requestId);
-    } else if (open !== undefined) this.#end(open)?.onFailure({ status, body, header: () => undefined });
+    } else if (open !== undefined) {
+      this.#end(open)?.onFailure({ status, body, header: () => undefined });
+    }
     this.#calls.delete(id);
   }
 }
 
 function parseResult({ kind }: MessageCall, body: Buffer): unknown {
-  if (kind === 'receive') return { messages: unpackDeliveries(body) };
+  if (kind === 'receive') {
+    return { messages: unpackDeliveries(body) };
+  }
   const result = JSON.parse(body.toString());
-  if (kind === 'receiveJson') keepPayloadText(body, result);
+  if (kind === 'receiveJson') {
+    keepPayloadText(body, result);
+  }
   return result;
 }
 
 function headOf({ group, requestId, idempotencyKey }: MessageCall): string {
-  if (requestId === undefined && idempotencyKey === undefined) return group === undefined ? '' : JSON.stringify(group);
+  if (requestId === undefined && idempotencyKey === undefined) {
+    return group === undefined ? '' : JSON.stringify(group);
+  }
   // The node closes a socket for a value that is no text.
-  return JSON.stringify({ ...group, requestId: requestId?.toString(), idempotencyKey: idempotencyKey?.toString() });
+  return JSON.stringify({
+    ...group,
+    requestId: requestId?.toString(),
+    idempotencyKey: idempotencyKey?.toString(),
+  });
 }

@@ -8,7 +8,8 @@ export interface CallOptions {
   /** Timeout of the call including its retries, in ms. Default 30 s. */
   readonly timeoutMs?: number | undefined;
   /**
-   * An id for the node's log and for errors: 1 to 128 printable ASCII characters. By default each request gets its own.
+   * An id for the node's log and for errors: 1 to 128 printable ASCII characters. By default each
+   * request gets its own.
    */
   readonly requestId?: string | undefined;
 }
@@ -27,20 +28,26 @@ export interface RestCall extends OwnCallOptions {
   readonly body?: string | Uint8Array | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /**
-   * Whether the call is idempotent and may be retried after a lost response. `once` allows one retry at another node.
+   * Whether the call is idempotent and may be retried after a lost response. `once` allows one
+   * retry at another node.
    */
   readonly repeatable: boolean | 'once';
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
   /** Whether the answer may carry leased messages. An abort then waits for it. */
   readonly leases?: boolean | undefined;
-  /** The queue or partition that the call concerns. Its leader is tried first, which saves a hop. */
+  /**
+   * The queue or partition that the call concerns. Its leader is tried first, which saves a hop.
+   */
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /** Called with the error of each try that is repeated. */
   readonly onRetry?: ((error: Error) => void) | undefined;
-  /** Whether a worker makes this call by itself. An error that the program's `onRetry` throws is then only printed. */
+  /**
+   * Whether a worker makes this call by itself. An error that the program's `onRetry` throws is
+   * then only printed.
+   */
   readonly isOfWorker?: boolean | undefined;
   /** A field that every result of a node has. A response without it comes from another server. */
   readonly resultField?: string | undefined;
@@ -68,11 +75,17 @@ export const callFields: Record<keyof RestCall, true> = {
 
 export interface Answer {
   readonly status: number;
-  /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
+  /**
+   * The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status
+   * 504).
+   */
   readonly body: unknown;
   /** The response body before parsing. */
   readonly bytes: Uint8Array;
-  /** Whether the call was retried after a lost response, so an earlier try may already have taken effect. */
+  /**
+   * Whether the call was retried after a lost response, so an earlier try may already have taken
+   * effect.
+   */
   readonly repeated: boolean;
   /** Address of the node that responded. */
   readonly node: string;

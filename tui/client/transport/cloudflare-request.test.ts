@@ -11,17 +11,27 @@ test('in Cloudflare Workers a kept client sends, although the fetch of another r
     const ended = gate();
     let request = 0;
     const fetchOfRequest = async (address: string, init: RequestInit) => {
-      if (request === 1) reached.open();
-      if (request === 1) await ended.opened;
+      if (request === 1) {
+        reached.open();
+      }
+      if (request === 1) {
+        await ended.opened;
+      }
       return fetch(address, init);
     };
-    await using kept = await connect({ nodes: url, token: await tokenOf('ann'), fetch: fetchOfRequest });
+    await using kept = await connect({
+      nodes: url,
+      token: await tokenOf('ann'),
+      fetch: fetchOfRequest,
+    });
     await kept.queues.create({ name: 'q' });
     const { Response } = globalThis;
     class ResponseOfRequest extends Response {
       readonly #request = request;
       override readonly clone = () => {
-        if (this.#request !== request) throw new Error('This stream belongs to another request.');
+        if (this.#request !== request) {
+          throw new Error('This stream belongs to another request.');
+        }
         return this;
       };
     }

@@ -19,7 +19,9 @@ const queues = 6;
 const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
 const queueOf = (payload: number): string => `q${payload % queues}`;
 
-/** Three scripted nodes that share one log. Lost leaders, late requests and crashes come at random. */
+/**
+ * Three scripted nodes that share one log. Lost leaders, late requests and crashes come at random.
+ */
 class StormyCluster {
   readonly log = new ScriptedLog();
   readonly #roll: Roll;
@@ -36,11 +38,15 @@ class StormyCluster {
   /** Resolves when all pending work has finished. */
   async settled(): Promise<void> {
     await this.#moving;
-    for (const doIt of this.#late.splice(0)) doIt();
+    for (const doIt of this.#late.splice(0)) {
+      doIt();
+    }
   }
 
   answer(asked: Asked, nodes: readonly MemberNode[]): Scripted | Promise<Scripted> {
-    if (asked.path === clusterPaths.readyz) return { body: { status: 'ok' } };
+    if (asked.path === clusterPaths.readyz) {
+      return { body: { status: 'ok' } };
+    }
     this.#misfortunes(nodes);
     const fates: (() => Scripted)[] = [
       () => ({ drop: true }),
@@ -65,20 +71,35 @@ class StormyCluster {
 
   /** Injects faults that do not depend on the request. */
   #misfortunes(nodes: readonly MemberNode[]): void {
-    if (this.#roll(4) === 0) this.#late.shift()?.();
-    for (const [partition, left] of this.#leaderless) {
-      if (left === 0) this.#leaderless.delete(partition);
-      else this.#leaderless.set(partition, left - 1);
+    if (this.#roll(4) === 0) {
+      this.#late.shift()?.();
     }
-    if (this.#roll(12) === 0) this.#leaderless.set(partitionOfQueue(queueOf(this.#roll(queues)), 32), this.#roll(6));
-    if (this.#roll(15) === 0) this.#move(nodes[this.#roll(nodes.length)]!, nodes);
+    for (const [partition, left] of this.#leaderless) {
+      if (left === 0) {
+        this.#leaderless.delete(partition);
+      } else {
+        this.#leaderless.set(partition, left - 1);
+      }
+    }
+    if (this.#roll(12) === 0) {
+      this.#leaderless.set(partitionOfQueue(queueOf(this.#roll(queues)), 32), this.#roll(6));
+    }
+    if (this.#roll(15) === 0) {
+      this.#move(nodes[this.#roll(nodes.length)]!, nodes);
+    }
   }
 
-  /** Kills or restarts a node. The last node restarts at a new address. One configured node always stays up. */
+  /**
+   * Kills or restarts a node. The last node restarts at a new address. One configured node always
+   * stays up.
+   */
   #move(node: MemberNode, nodes: readonly MemberNode[]): void {
     this.#moving = this.#moving.then(async () => {
-      if (!node.isUp) await (node === nodes.at(-1) ? node.start() : node.restart());
-      else if (nodes.slice(0, 2).some((other) => other !== node && other.isUp)) await node.stop();
+      if (!node.isUp) {
+        await (node === nodes.at(-1) ? node.start() : node.restart());
+      } else if (nodes.slice(0, 2).some((other) => other !== node && other.isUp)) {
+        await node.stop();
+      }
     });
   }
 
@@ -87,18 +108,23 @@ class StormyCluster {
     return { drop: true };
   }
 
-  /** Accepts messages, except in leaderless partitions. With `unknownAs`, accepted messages get that error. */
+  /**
+   * Accepts messages, except in leaderless partitions. With `unknownAs`, accepted messages get that
+   * error.
+   */
   #accept(asked: Asked, unknownAs?: 'outcome_unknown'): Scripted {
     const partitionAt = (message: Message) => partitionOfQueue(message.queue, 32);
     const all: Message[] = asked.body.messages;
     const open = all.filter((message) => !this.#leaderless.has(partitionAt(message)));
-    const { results } = this.log.accept({ ...asked, body: { ...asked.body, messages: open } }).body as {
+    const { results } = this.log.accept({ ...asked, body: { ...asked.body, messages: open } })
+      .body as {
       results: unknown[];
     };
     const unsure = unknownAs === undefined ? undefined : partitionAt(all[this.#roll(all.length)]!);
     const judged = all.map((message) => {
-      if (this.#leaderless.has(partitionAt(message)))
+      if (this.#leaderless.has(partitionAt(message))) {
         return { error: { code: 'partition_unavailable', retryAfterMs: 1 } };
+      }
       const result = results.shift();
       return partitionAt(message) === unsure ? { error: { code: unknownAs } } : result;
     });
@@ -110,8 +136,12 @@ class StormyCluster {
 async function sendAll(client: Chasqui, roll: Roll) {
   const sent: Promise<unknown>[] = [];
   for (let payload = 0; payload < messagesPerSeed; payload++) {
-    if (payload >= inFlightMax) await sent[payload - inFlightMax]!.catch(() => {});
-    for (let turns = roll(8); turns > 0; turns--) await nextTurn();
+    if (payload >= inFlightMax) {
+      await sent[payload - inFlightMax]!.catch(() => {});
+    }
+    for (let turns = roll(8); turns > 0; turns--) {
+      await nextTurn();
+    }
     sent.push(client.queue(queueOf(payload)).send({ payload }));
   }
   return Promise.allSettled(sent);
@@ -126,7 +156,9 @@ async function storm(seed: number): Promise<number> {
     (asked) => cluster.answer(asked, nodes),
     async (rig) => {
       nodes = rig.nodes;
-      for (const node of nodes) node.offerSocket();
+      for (const node of nodes) {
+        node.offerSocket();
+      }
       const client = await rig.connect({ nodes: nodes.slice(0, 2).map(({ url }) => url) });
       const outcomes = await sendAll(client, dice(seed + 1));
       await cluster.settled();
@@ -136,11 +168,17 @@ async function storm(seed: number): Promise<number> {
   return nodes.reduce((sum, { socketCalls }) => sum + socketCalls, 0);
 }
 
-function judge(seed: number, log: ScriptedLog, outcomes: readonly PromiseSettledResult<unknown>[]): void {
+function judge(
+  seed: number,
+  log: ScriptedLog,
+  outcomes: readonly PromiseSettledResult<unknown>[],
+): void {
   const accepted = log.accepted.map(({ payload }) => payload as number);
   assert.is(new Set(accepted).size, accepted.length, `seed ${seed}: nothing is there twice`);
   for (const [payload, outcome] of outcomes.entries()) {
-    if (outcome.status === 'rejected') assert.unreachable(`seed ${seed}: ${payload} failed: ${outcome.reason}`);
+    if (outcome.status === 'rejected') {
+      assert.unreachable(`seed ${seed}: ${payload} failed: ${outcome.reason}`);
+    }
     const { offset } = (outcome as PromiseFulfilledResult<{ offset: number }>).value;
     assert.is(accepted[offset], payload, `seed ${seed}: the receipt of ${payload} is another's`);
   }
@@ -157,7 +195,9 @@ function judge(seed: number, log: ScriptedLog, outcomes: readonly PromiseSettled
 test('under random faults of three nodes, each message is confirmed and stored once, in order', async () => {
   const seeds = Number(process.env.STORM_SEEDS ?? 10);
   let socketCalls = 0;
-  for (let seed = 1; seed <= seeds; seed++) socketCalls += await storm(seed);
+  for (let seed = 1; seed <= seeds; seed++) {
+    socketCalls += await storm(seed);
+  }
   assert.ok(socketCalls >= seeds, `only ${socketCalls} calls came on a socket`);
 });
 

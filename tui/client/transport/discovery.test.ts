@@ -25,8 +25,12 @@ test('after the first answer of one node a client knows and uses all', () =>
     const client = await rig.connect();
     assert.equal(client.nodes, [rig.nodes[0]!.url]);
     await learned(client, urlsOf(rig));
-    for (const node of rig.nodes) node.asked.length = 0;
-    for (let n = 0; n < 9; n++) await client.users.me();
+    for (const node of rig.nodes) {
+      node.asked.length = 0;
+    }
+    for (let n = 0; n < 9; n++) {
+      await client.users.me();
+    }
     assert.equal(
       rig.nodes.map(({ asked }) => asked.length),
       [3, 3, 3],
@@ -56,11 +60,17 @@ test('a call of cluster() also discovers the nodes, in one request', () =>
 
 test('no call waits for a discovery that hangs or fails', async () => {
   const never = gate();
-  for (const told of [{ bodyAfter: never.opened, body: {} }, { status: 500, body: 'x' }, { drop: true }]) {
+  for (const told of [
+    { bodyAfter: never.opened, body: {} },
+    { status: 500, body: 'x' },
+    { drop: true },
+  ]) {
     const node = new ScriptedNode(serve, () => told);
     await node.start();
     const client = await connect({ nodes: node.url, token: 't' });
-    for (let n = 0; n < 3; n++) await client.users.me();
+    for (let n = 0; n < 3; n++) {
+      await client.users.me();
+    }
     await waitUntil('it has asked', () => node.askedWho.length > 0);
     assert.equal(client.nodes, [node.url]);
     await client.close();
@@ -72,7 +82,9 @@ test('no call waits for a discovery that hangs or fails', async () => {
 test('an anonymous client runs no discovery', () =>
   withCluster(2, serve, async (rig) => {
     const client = await rig.connect({ token: undefined });
-    for (let n = 0; n < 3; n++) await client.sessions.logIn({ username: 'u', password: 'p' });
+    for (let n = 0; n < 3; n++) {
+      await client.sessions.logIn({ username: 'u', password: 'p' });
+    }
     assert.equal([rig.nodes[0]!.askedWho.length, client.nodes.length], [0, 1]);
   }));
 
@@ -83,10 +95,14 @@ test('nodes that are draining or not live are left alone while there are others,
     third!.live = false;
     const client = await rig.connect();
     await learned(client, urlsOf(rig));
-    for (let n = 0; n < 5; n++) await client.users.me();
+    for (let n = 0; n < 5; n++) {
+      await client.users.me();
+    }
     assert.equal([second!.asked.length, third!.asked.length], [0, 0]);
     await rig.nodes[0]!.stop();
-    for (let n = 0; n < 4; n++) await client.users.me();
+    for (let n = 0; n < 4; n++) {
+      await client.users.me();
+    }
     assert.ok(second!.asked.length > 0);
   }));
 
@@ -116,7 +132,9 @@ test('an address that was given is never forgotten, whatever the nodes say', () 
     withCluster(2, serve, async (rig) => {
       const client = await rig.connect({ nodes: [rig.nodes[0]!.url, aside.url] });
       // The node outside the cluster reports no members.
-      for (let n = 0; n < 2; n++) await client.cluster();
+      for (let n = 0; n < 2; n++) {
+        await client.cluster();
+      }
       assert.is(client.nodes.length, 3);
       assert.ok(client.nodes.includes(aside.url));
       await Promise.all(rig.nodes.map((node) => node.stop()));
@@ -131,19 +149,34 @@ test('an unreachable or invalid learned address costs at most one try', async ()
   const stopped = new ScriptedNode(serve);
   await stopped.start();
   await stopped.stop();
-  const strange = [stopped.url, 'nonsense', 'ftp://127.0.0.1', 'http://0.0.0.0:7470', 'http://10.0.0.1:7470'];
+  const strange = [
+    stopped.url,
+    'nonsense',
+    'ftp://127.0.0.1',
+    'http://0.0.0.0:7470',
+    'http://10.0.0.1:7470',
+  ];
   told = [node.url, ...strange].map((address) => ({ address, live: true }));
   const failedAt: string[] = [];
-  const client = await connect({ nodes: node.url, token: 't', onRetry: (retry) => failedAt.push(retry.node) });
+  const client = await connect({
+    nodes: node.url,
+    token: 't',
+    onRetry: (retry) => failedAt.push(retry.node),
+  });
   await learned(client, [node.url, stopped.url]);
-  for (let n = 0; n < 10; n++) await client.users.me();
+  for (let n = 0; n < 10; n++) {
+    await client.users.me();
+  }
   assert.equal(failedAt, [stopped.url]);
   await client.close();
   await node.stop();
 });
 
 test('however many nodes it is told of, a client uses a bounded number', async () => {
-  const many = Array.from({ length: 500 }, (_, n) => ({ address: `http://127.0.0.1:${n + 1}`, live: false }));
+  const many = Array.from({ length: 500 }, (_, n) => ({
+    address: `http://127.0.0.1:${n + 1}`,
+    live: false,
+  }));
   const node = new ScriptedNode(serve, () => ({ nodes: many }));
   await node.start();
   const client = await connect({ nodes: node.url, token: 't' });
@@ -164,7 +197,10 @@ test('a context keeps what was learned of it: the next client lives without the 
         await once.users.me();
         await once.close();
         const { context } = await store.get('c');
-        assert.equal([context.nodes, context.learned], [[first!.url], others.map(({ url }) => url)]);
+        assert.equal(
+          [context.nodes, context.learned],
+          [[first!.url], others.map(({ url }) => url)],
+        );
         await first!.stop();
         const later = await connect();
         await later.users.me();

@@ -5,7 +5,9 @@ import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts'
 import type { Node } from './node.ts';
 import { onAbort, sleep } from './timers.ts';
 
-/** How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls. */
+/**
+ * How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls.
+ */
 export const patienceMs = { usual: 3_000, olderNode: 500 };
 const askAgainMs = 100;
 
@@ -13,8 +15,8 @@ const processName = Math.random().toString(36).slice(2);
 let polls = 0;
 
 /**
- * Sends a receive request. When its signal aborts, asks the node to end the poll and still waits for the answer, which
- * may already carry leased messages.
+ * Sends a receive request. When its signal aborts, asks the node to end the poll and still waits
+ * for the answer, which may already carry leased messages.
  * @throws (rejects with) ExchangeError
  */
 export async function exchangePoll(node: Node, request: HttpRequest): Promise<HttpAnswer> {
@@ -25,14 +27,21 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
   const giveUpAfter = (ms: number) => AbortSignal.timeout(ms).addEventListener('abort', giveUp);
   let isSent = false;
   const end = () => {
-    if (!isSent) return giveUp();
+    if (!isSent) {
+      return giveUp();
+    }
     giveUpAfter(patienceMs.usual);
     askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(patienceMs.olderNode));
   };
   const headers = { ...request.headers, [pollHeader]: id };
   const stopListening = request.signal && onAbort(request.signal, end);
   try {
-    return await exchange(node.pool, { ...request, headers, signal: over.signal, onSent: () => (isSent = true) });
+    return await exchange(node.pool, {
+      ...request,
+      headers,
+      signal: over.signal,
+      onSent: () => (isSent = true),
+    });
   } finally {
     stopListening?.();
     giveUp();
@@ -40,10 +49,15 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
 }
 
 /**
- * Asks until a node has ended the poll. The question may overtake the poll, or a load balancer may give it to another
- * node. Rejects if the node cannot end polls.
+ * Asks until a node has ended the poll. The question may overtake the poll, or a load balancer may
+ * give it to another node. Rejects if the node cannot end polls.
  */
-async function askToEnd({ pool, address }: Node, id: string, poll: HttpRequest, signal: Signal): Promise<void> {
+async function askToEnd(
+  { pool, address }: Node,
+  id: string,
+  poll: HttpRequest,
+  signal: Signal,
+): Promise<void> {
   const { 'content-type': _, ...headers } = poll.headers;
   const path = address.prefix + pollPaths.one(id);
   for (;;) {
@@ -55,8 +69,12 @@ async function askToEnd({ pool, address }: Node, id: string, poll: HttpRequest, 
       timeoutMs: patienceMs.usual,
       signal,
     });
-    if (answer.status !== 200) throw new Error(`The node answered with status ${answer.status}.`);
-    if (JSON.parse(decodeUtf8(answer.body)).ended) return;
+    if (answer.status !== 200) {
+      throw new Error(`The node answered with status ${answer.status}.`);
+    }
+    if (JSON.parse(decodeUtf8(answer.body)).ended) {
+      return;
+    }
     await sleep(askAgainMs, signal);
   }
 }

@@ -19,13 +19,17 @@ const read = (client: Chasqui) => client.users.me();
 /** A call that is not idempotent. */
 const write = (client: Chasqui) => client.queues.create({ name: 'q' });
 
-/** Gives `answer` to the first request and success to later ones. Returns how the client reacted. */
+/**
+ * Gives `answer` to the first request and success to later ones. Returns how the client reacted.
+ */
 async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<unknown>) {
   const retries: Retry[] = [];
   const asked: number[] = [];
   let outcome = '';
   const script: MemberScript = ({ path }, index) => {
-    if (path === clusterPaths.readyz) return fine;
+    if (path === clusterPaths.readyz) {
+      return fine;
+    }
     asked.push(index);
     return asked.length === 1 ? answer : fine;
   };
@@ -46,7 +50,9 @@ async function afterFirst(answer: Scripted, ask: (client: Chasqui) => Promise<un
   return { outcome, again: paused, elsewhere: asked.length > 1 && asked[0] !== asked[1] };
 }
 
-/** The expected handling of a read and of a non-idempotent write, by the first node's error code. */
+/**
+ * The expected handling of a read and of a non-idempotent write, by the first node's error code.
+ */
 const courses: Partial<Record<ErrorCode, { read: string; write: string }>> = {
   shutting_down: { read: 'at once', write: 'at once' },
   catalog_unavailable: { read: 'at once', write: 'at once' },
@@ -74,7 +80,9 @@ test('each error code is retried as the retry table says', async () => {
     const mayHaveHappened = retryRules[code]?.done === 'maybe';
     const refused = mayHaveHappened ? 'outcome_unknown' : code;
     assert.is(writing.outcome, ofWrite === 'never' ? refused : 'done', code);
-    if (ofRead !== 'never') assert.ok(reading.elsewhere, `${code}: the same node was asked again`);
+    if (ofRead !== 'never') {
+      assert.ok(reading.elsewhere, `${code}: the same node was asked again`);
+    }
   }
 });
 
@@ -115,10 +123,17 @@ test('a call fails over when a foreign server answers', async () => {
     { status: 302 },
   ];
   for (const other of others) {
-    assert.equal(await afterFirst(other, write), { outcome: 'done', again: 'at once', elsewhere: true });
+    assert.equal(await afterFirst(other, write), {
+      outcome: 'done',
+      again: 'at once',
+      elsewhere: true,
+    });
   }
   // A proxy's error does not tell whether the node acted.
-  assert.is((await afterFirst({ status: 502, body: 'bad gateway' }, write)).outcome, 'outcome_unknown');
+  assert.is(
+    (await afterFirst({ status: 502, body: 'bad gateway' }, write)).outcome,
+    'outcome_unknown',
+  );
   assert.is((await afterFirst({ status: 502, body: 'bad gateway' }, read)).outcome, 'done');
 });
 
@@ -143,7 +158,11 @@ test('when all are down the error names each address and why', () =>
     async (rig) => {
       const urls = rig.nodes.map(({ url }) => url);
       // The backoff exceeds the timeout, so each node is tried once.
-      const client = await rig.connect({ nodes: urls, timeoutMs: 3_600_000, backoff: { baseMs: 1e8, maxMs: 1e8 } });
+      const client = await rig.connect({
+        nodes: urls,
+        timeoutMs: 3_600_000,
+        backoff: { baseMs: 1e8, maxMs: 1e8 },
+      });
       await Promise.all(rig.nodes.map((node) => node.stop()));
       for (const ask of [read, write]) {
         const error = await rejection(ask(client));
@@ -158,7 +177,10 @@ test('a node that is down is left alone, and asked in the background whether it 
   const script: MemberScript = (_, index) => (index === 0 && isBroken ? { drop: true } : fine);
   await withCluster(2, script, async ({ nodes, connect: open }) => {
     const heard: Retry[] = [];
-    const client = await open({ nodes: nodes.map(({ url }) => url), onRetry: (retry) => heard.push(retry) });
+    const client = await open({
+      nodes: nodes.map(({ url }) => url),
+      onRetry: (retry) => heard.push(retry),
+    });
     const calls = () => nodes[0]!.askedOf(userPaths.me).length;
     const probes = () => nodes[0]!.askedOf(clusterPaths.readyz).length;
     await waitUntil('it was asked again', async () => {
@@ -178,7 +200,9 @@ test('a node that is down is left alone, and asked in the background whether it 
 test('a node that is starting is not used before it says that it serves', async () => {
   let isReady = false;
   const script: MemberScript = ({ path }, index) => {
-    if (index === 1 || isReady) return fine;
+    if (index === 1 || isReady) {
+      return fine;
+    }
     return path === clusterPaths.readyz
       ? { status: 503, body: { status: 'unavailable', reason: 'reading the log' } }
       : problem('shutting_down');
@@ -202,7 +226,9 @@ test('a short timeout does not mark a node as failed', async () => {
   const never = gate();
   let isSlow = true;
   const script: MemberScript = async (_, index) => {
-    if (index === 0 && isSlow) await never.opened;
+    if (index === 0 && isSlow) {
+      await never.opened;
+    }
     return fine;
   };
   await withCluster(2, script, async ({ nodes, connect: open }) => {
@@ -213,7 +239,9 @@ test('a short timeout does not mark a node as failed', async () => {
       return calls() > 0;
     });
     isSlow = false;
-    for (let n = 0; n < 4; n++) await read(client);
+    for (let n = 0; n < 4; n++) {
+      await read(client);
+    }
     assert.ok(calls() > 1, 'it is used as before');
     never.open();
   });
@@ -226,7 +254,9 @@ test('concurrent calls all finish while a node dies', () =>
     async (rig) => {
       const client = await rig.connect({ nodes: rig.nodes.map(({ url }) => url) });
       const calls = Array.from({ length: 60 }, () => read(client));
-      await waitUntil('the first answers are there', () => rig.nodes.every(({ asked }) => asked.length > 0));
+      await waitUntil('the first answers are there', () =>
+        rig.nodes.every(({ asked }) => asked.length > 0),
+      );
       await rig.nodes[1]!.stop();
       await Promise.all([...calls, ...Array.from({ length: 60 }, () => read(client))]);
     },
@@ -249,21 +279,37 @@ async function withLeavingNode(action: (rig: LeavingRig) => Promise<void>): Prom
   const accept = (asked: Asked): Scripted => {
     const before = log.accepted.length;
     const answer = log.accept(asked);
-    for (const { payload } of log.accepted.slice(before)) push(payload as number);
+    for (const { payload } of log.accepted.slice(before)) {
+      push(payload as number);
+    }
     return answer;
   };
   const script: MemberScript = async (asked, index) => {
-    if (asked.path === clusterPaths.readyz) return leaving.has(index) ? { status: 503, body: {} } : fine;
-    if (leaving.has(index)) return problem('shutting_down', { retryAfterMs: 60_000 });
-    if (asked.path === messagePaths.all) return accept(asked);
-    if (asked.path !== queuePaths.receive('jobs')) return queue.script(asked);
-    if (queue.waiting === 0) await new Promise<void>((resolve) => waiting.set(index, resolve));
-    if (leaving.has(index)) return { body: { messages: [] }, headers: { connection: 'close' } };
+    if (asked.path === clusterPaths.readyz) {
+      return leaving.has(index) ? { status: 503, body: {} } : fine;
+    }
+    if (leaving.has(index)) {
+      return problem('shutting_down', { retryAfterMs: 60_000 });
+    }
+    if (asked.path === messagePaths.all) {
+      return accept(asked);
+    }
+    if (asked.path !== queuePaths.receive('jobs')) {
+      return queue.script(asked);
+    }
+    if (queue.waiting === 0) {
+      await new Promise<void>((resolve) => waiting.set(index, resolve));
+    }
+    if (leaving.has(index)) {
+      return { body: { messages: [] }, headers: { connection: 'close' } };
+    }
     return queue.receive({ ...asked, body: { ...asked.body, waitMs: 0 } });
   };
   const push = (payload: number): void => {
     queue.push(payload);
-    for (const wake of waiting.values()) wake();
+    for (const wake of waiting.values()) {
+      wake();
+    }
   };
   const leave = (index: number): void => {
     leaving.add(index);
@@ -288,7 +334,9 @@ test('a rolling restart under load loses no call and delivers nothing twice', ()
     let isOver = false;
     let sent = 0;
     const sender = async () => {
-      while (!isOver) await client.queue('jobs').send({ payload: sent++ });
+      while (!isOver) {
+        await client.queue('jobs').send({ payload: sent++ });
+      }
     };
     const sending = Promise.all([sender(), sender(), sender()]);
     for (const index of [0, 1, 2, 0, 1, 2]) {
@@ -333,7 +381,11 @@ test('a client that is closed during a retry says so', () =>
     1,
     () => ({ drop: true }),
     async ({ nodes }) => {
-      const client = await connect({ nodes: nodes[0]!.url, token: 't', backoff: { baseMs: 50, maxMs: 50 } });
+      const client = await connect({
+        nodes: nodes[0]!.url,
+        token: 't',
+        backoff: { baseMs: 50, maxMs: 50 },
+      });
       const error = rejection(read(client));
       await waitUntil('it has failed once', () => nodes[0]!.asked.length > 0);
       await client.close();

@@ -4,8 +4,8 @@ import type { Pool, PoolRequest, ResponseHandler } from './pool.ts';
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 /**
- * Sends a node's requests with `fetch`, behind the interface of undici's pool. `fetch` does not tell whether a failed
- * request was sent, so every request counts as sent.
+ * Sends a node's requests with `fetch`, behind the interface of undici's pool. `fetch` does not
+ * tell whether a failed request was sent, so every request counts as sent.
  */
 export class FetchPool implements Pool {
   readonly #origin: string;
@@ -29,7 +29,9 @@ export class FetchPool implements Pool {
   }
 
   destroy(): Promise<void> {
-    for (const aborter of this.#running.keys()) aborter.abort(new Error('the client was closed'));
+    for (const aborter of this.#running.keys()) {
+      aborter.abort(new Error('the client was closed'));
+    }
     return this.close();
   }
 
@@ -53,7 +55,9 @@ function initOf({ method, headers, body }: PoolRequest, signal: AbortSignal): Re
   // A page cannot choose its user agent.
   const { 'user-agent': _, [pollHeader]: poll, ...others } = { ...headers };
   // An older node allows a page no other header for the id of a poll.
-  if (poll !== undefined) others['x-request-id'] ??= poll;
+  if (poll !== undefined) {
+    others['x-request-id'] ??= poll;
+  }
   // Without `no-store`, a browser delays a GET while another tab waits for the same URL.
   const options = { cache: 'no-store', redirect: 'manual' } as const;
   return {
@@ -74,11 +78,22 @@ function checkedHeaders(headers: Record<string, string>): Headers {
   }
 }
 
-/** Adds the likely reasons to a browser's network error, which never has one. Other runtimes give it as `cause`. */
+/**
+ * Adds the likely reasons to a browser's network error, which never has one. Other runtimes give it
+ * as `cause`.
+ */
 function explained(error: Error): Error {
-  if (!(error instanceof TypeError)) return error;
-  if (error.cause instanceof Error) return error.cause;
+  if (!(error instanceof TypeError)) {
+    return error;
+  }
+  if (error.cause instanceof Error) {
+    return error.cause;
+  }
   const { location } = globalThis as { readonly location?: { readonly origin: string } };
-  if (location === undefined) return error;
-  return new Error(`the node is down, or was started without --allow-origin ${location.origin}`, { cause: error });
+  if (location === undefined) {
+    return error;
+  }
+  return new Error(`the node is down, or was started without --allow-origin ${location.origin}`, {
+    cause: error,
+  });
 }

@@ -9,7 +9,10 @@ import { type ClientRig, withClient } from '../test/with-client.ts';
 
 type Fate = (accept: () => Scripted) => Scripted;
 
-/** Runs `body` with a client on the socket. `sendWith` sends one message, whose tries meet these fates in turn. */
+/**
+ * Runs `body` with a client on the socket. `sendWith` sends one message, whose tries meet these
+ * fates in turn.
+ */
 function withSocket(
   body: (
     rig: ClientRig,
@@ -29,7 +32,9 @@ function withSocket(
   const action = async (rig: ClientRig) => {
     const queue = rig.client.queue('q');
     rig.node.offerSocket();
-    await waitUntil('the socket is used', () => queue.send({ payload: 'warm' }).then(() => rig.node.socketCalls > 0));
+    await waitUntil('the socket is used', () =>
+      queue.send({ payload: 'warm' }).then(() => rig.node.socketCalls > 0),
+    );
     const sendWith = (...given: Fate[]) => {
       fates = given;
       tries.length = 0;
@@ -43,7 +48,10 @@ function withSocket(
 test('a final refusal on the socket is not sent again', () =>
   withSocket(async ({ node }, sendWith, tries) => {
     const { code, requestId } = await rejection(sendWith(() => problem('forbidden')));
-    assert.equal([code, requestId, tries.length, node.socketCalls], ['forbidden', 'request-1', 1, 2]);
+    assert.equal(
+      [code, requestId, tries.length, node.socketCalls],
+      ['forbidden', 'request-1', 1, 2],
+    );
   }));
 
 test('a temporary refusal on the socket counts as the first failure, and the retry has the same number', () => {
@@ -60,7 +68,10 @@ test('a temporary refusal on the socket counts as the first failure, and the ret
 test('a send whose socket is lost after the work is stored once', () =>
   withSocket(async (_rig, sendWith, tries, log) => {
     await sendWith((accept) => ({ ...accept(), drop: true }));
-    assert.equal([tries.length, log.accepted.filter(({ payload }) => payload === 'one').length], [2, 1]);
+    assert.equal(
+      [tries.length, log.accepted.filter(({ payload }) => payload === 'one').length],
+      [2, 1],
+    );
   }));
 
 test('a send whose socket is lost stays uncertain when its retry is refused', () =>

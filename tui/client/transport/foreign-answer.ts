@@ -4,10 +4,15 @@ import { ChasquiError } from '../chasqui-error.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import type { Failure } from './retry-rules.ts';
 
-/** Most characters that an error message quotes from the response of a server that is not a Chasqui node. */
+/**
+ * Most characters that an error message quotes from the response of a server that is not a Chasqui
+ * node.
+ */
 const shownMax = 80;
 
-/** The statuses that refuse a request for its size or form. The same request would be refused again. */
+/**
+ * The statuses that refuse a request for its size or form. The same request would be refused again.
+ */
 const refusalsOfRequest = [413, 414, 415, 431];
 const doubts = new WeakSet<ChasquiError>();
 
@@ -15,31 +20,47 @@ const doubts = new WeakSet<ChasquiError>();
 export const doubtsAddress = (error: unknown): boolean => doubts.has(error as ChasquiError);
 
 /**
- * Converts a response from a proxy or another server into the nearest error code. The message says which server
- * answered. Once a node has answered the client (`hasMetNode`), its address is right, and such a response is an outage.
+ * Converts a response from a proxy or another server into the nearest error code. The message says
+ * which server answered. Once a node has answered the client (`hasMetNode`), its address is right,
+ * and such a response is an outage.
  */
 export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: boolean): Failure {
   const { status } = answer;
   const retryAfterMs = secondsOf(answer.header('retry-after'));
   const options = { status, about, retryAfterMs, detail: sentenceOf(answer, hasMetNode) };
   const code = codeOf(status);
-  if (refusalsOfRequest.includes(status)) return { error: new ChasquiError(code, options), rule: undefined };
+  if (refusalsOfRequest.includes(status)) {
+    return { error: new ChasquiError(code, options), rule: undefined };
+  }
   const error = new ChasquiError(code === 'internal' && hasMetNode ? 'unreachable' : code, options);
-  if (!error.retryable) doubts.add(error);
+  if (!error.retryable) {
+    doubts.add(error);
+  }
   // A proxy that answers 408 or 5xx may have passed the request on to the node.
   const done = status === 408 || status >= 500 ? 'maybe' : 'no';
-  return { error, rule: { done, again: error.retryable ? 'elsewhere' : 'others', avoidsNode: true } };
+  return {
+    error,
+    rule: { done, again: error.retryable ? 'elsewhere' : 'others', avoidsNode: true },
+  };
 }
 
 /**
- * Maps the HTTP status from a proxy or another server to an error code. Proxies answer 502 to 504 by themselves, so the
- * request may or may not have reached a node.
+ * Maps the HTTP status from a proxy or another server to an error code. Proxies answer 502 to 504
+ * by themselves, so the request may or may not have reached a node.
  */
 function codeOf(status: number): ErrorCode {
-  if (status === 413) return 'body_too_large';
-  if (status === 414 || status === 431) return 'headers_too_large';
-  if (status === 429) return 'too_many_requests';
-  if (status >= 502 && status <= 504) return 'outcome_unknown';
+  if (status === 413) {
+    return 'body_too_large';
+  }
+  if (status === 414 || status === 431) {
+    return 'headers_too_large';
+  }
+  if (status === 429) {
+    return 'too_many_requests';
+  }
+  if (status >= 502 && status <= 504) {
+    return 'outcome_unknown';
+  }
   return 'internal';
 }
 
@@ -47,14 +68,26 @@ function sentenceOf({ status, header, body }: HttpAnswer, hasMetNode: boolean): 
   const name = shown(header('server') ?? '');
   const location = header('location');
   const proxy = name === '' ? 'A proxy' : `A proxy (${name})`;
-  if (status === 413)
+  if (status === 413) {
     return `${proxy} refused the request as too large: raise its limit for bodies, or send less at once.`;
-  if (status === 414 || status === 431) return `${proxy} refused the headers of the request as too large.`;
-  if (status === 429) return `${proxy} refused the request: too many at once.`;
-  if (status >= 502 && status <= 504) return `${proxy} answered with status ${status}: no Chasqui node answered it.`;
+  }
+  if (status === 414 || status === 431) {
+    return `${proxy} refused the headers of the request as too large.`;
+  }
+  if (status === 429) {
+    return `${proxy} refused the request: too many at once.`;
+  }
+  if (status >= 502 && status <= 504) {
+    return `${proxy} answered with status ${status}: no Chasqui node answered it.`;
+  }
   const title = shown(/<title[^>]*>([^<]*)/i.exec(decodeUtf8(body))?.[1] ?? '');
-  const what = [name, title === '' ? '' : JSON.stringify(title)].filter((one) => one !== '').join(' ');
-  const who = what === '' ? 'A server that is not a Chasqui node' : `A server that is not a Chasqui node, ${what},`;
+  const what = [name, title === '' ? '' : JSON.stringify(title)]
+    .filter((one) => one !== '')
+    .join(' ');
+  const who =
+    what === ''
+      ? 'A server that is not a Chasqui node'
+      : `A server that is not a Chasqui node, ${what},`;
   const to = location === undefined ? '' : ` and leads to ${shown(location)}`;
   return `${who} answered with status ${status}${to}.${hasMetNode ? '' : ' Is this the address of a node?'}`;
 }
@@ -64,8 +97,13 @@ function shown(text: string): string {
   return line.length > shownMax ? `${line.slice(0, shownMax)}…` : line;
 }
 
-/** Converts a `Retry-After` header from seconds to ms. Ignores the date form, which common proxies do not use. */
+/**
+ * Converts a `Retry-After` header from seconds to ms. Ignores the date form, which common proxies
+ * do not use.
+ */
 function secondsOf(header: string | undefined): number | undefined {
   const seconds = Number(header);
-  return header !== undefined && Number.isFinite(seconds) && seconds >= 0 ? seconds * 1000 : undefined;
+  return header !== undefined && Number.isFinite(seconds) && seconds >= 0
+    ? seconds * 1000
+    : undefined;
 }

@@ -21,7 +21,9 @@ test('while one node is frozen, clients leave it before a try times out, and go 
     const loops = queues.map((queue) => queue.receive());
     const round = async () => {
       await Promise.all(queues.map((queue) => queue.send({ payload: 'x' })));
-      for (const { value } of await Promise.all(loops.map((loop) => loop.next()))) await value!.ack();
+      for (const { value } of await Promise.all(loops.map((loop) => loop.next()))) {
+        await value!.ack();
+      }
     };
     await round();
     const { pid, address } = rig.nodes.get('n2')!;

@@ -28,7 +28,10 @@ async function throughFaults({ gateway, pass, outages }: Ledger): Promise<void> 
   );
 }
 
-/** A poll's timeout is two minutes, and `pass` waits for one. So only the watch of the path can end the silence. */
+/**
+ * A poll's timeout is two minutes, and `pass` waits for one. So only the watch of the path can end
+ * the silence.
+ */
 async function throughSilence({ gateway, pass }: Ledger): Promise<void> {
   gateway.goSilent();
   await pass(3);
@@ -49,7 +52,10 @@ test('every confirmed job runs behind a gateway that goes silent, drops messages
       }),
       withLedger(node, { queue: queueOf('rest'), transport: 'rest' }, async (ledger) => {
         await ledger.pass(3);
-        await waitUntil('the connection beside the poll is open', () => ledger.gateway.seen.probes > 0);
+        await waitUntil(
+          'the connection beside the poll is open',
+          () => ledger.gateway.seen.probes > 0,
+        );
         await throughSilence(ledger);
         await throughFaults(ledger);
       }),

@@ -12,19 +12,26 @@ const oneAttempt = { name: 'jobs', maxAttempts: 1 };
 
 test("a worker and its sends outlast a gateway's own answers, and no job loses its only attempt", () =>
   withNode(inMemory, (node) =>
-    withLedger(node, { queue: oneAttempt, transport: 'rest' }, async ({ gateway, pass, sendDirectly }) => {
-      await pass(1);
-      const statuses = [404, 403, 408, 421, 302, 500, 503, 200].map((status) => ({ status }));
-      for (const answer of [...statuses, { status: 404, text: '{"code":"NotFound"}' }]) {
-        gateway.answer = answer;
-        // The worker's poll ends with a job, so its ack and its next poll meet the answer too.
-        const passed = Promise.all([sendDirectly(), pass(2)]);
-        const refusals = gateway.seen.refusals + 4;
-        await Promise.race([passed, waitUntil('calls are refused', () => gateway.seen.refusals >= refusals)]);
-        gateway.answer = undefined;
-        await passed;
-      }
-    }),
+    withLedger(
+      node,
+      { queue: oneAttempt, transport: 'rest' },
+      async ({ gateway, pass, sendDirectly }) => {
+        await pass(1);
+        const statuses = [404, 403, 408, 421, 302, 500, 503, 200].map((status) => ({ status }));
+        for (const answer of [...statuses, { status: 404, text: '{"code":"NotFound"}' }]) {
+          gateway.answer = answer;
+          // The worker's poll ends with a job, so its ack and its next poll meet the answer too.
+          const passed = Promise.all([sendDirectly(), pass(2)]);
+          const refusals = gateway.seen.refusals + 4;
+          await Promise.race([
+            passed,
+            waitUntil('calls are refused', () => gateway.seen.refusals >= refusals),
+          ]);
+          gateway.answer = undefined;
+          await passed;
+        }
+      },
+    ),
   ));
 
 test('a worker takes no JSON of another server for the answer of a node', () =>
@@ -43,7 +50,10 @@ test('a worker takes no JSON of another server for the answer of a node', () =>
       for (const text of ['', '{"maintenance":true}']) {
         gateway.answer = { status: 200, text };
         const refusals = gateway.seen.refusals + 2;
-        await Promise.race([next, waitUntil('polls are refused', () => gateway.seen.refusals >= refusals)]);
+        await Promise.race([
+          next,
+          waitUntil('polls are refused', () => gateway.seen.refusals >= refusals),
+        ]);
       }
       gateway.answer = undefined;
       await client.queue('q').send({ payload: 1 });
@@ -58,8 +68,16 @@ test('a worker waits for a gateway that has no route yet, while a single call sa
       await direct.queues.create({ name: 'q' });
       await direct.queue('q').send({ payload: 1 });
       gateway.answer = { status: 404 };
-      await using client = await connect({ nodes: gateway.url, token, timeoutMs: 3_600_000, onOutage() {} });
-      assert.match((await rejection(client.queues.list())).message, 'status 404. Is this the address of a node?');
+      await using client = await connect({
+        nodes: gateway.url,
+        token,
+        timeoutMs: 3_600_000,
+        onOutage() {},
+      });
+      assert.match(
+        (await rejection(client.queues.list())).message,
+        'status 404. Is this the address of a node?',
+      );
       assert.is(gateway.seen.refusals, 1);
       const stop = new AbortController();
       const work = client.queue('q').work(() => stop.abort(), { signal: stop.signal });
@@ -73,25 +91,38 @@ test('a worker waits for a gateway that has no route yet, while a single call sa
 test('large jobs with one attempt pass a gateway that limits the messages of a socket', () =>
   withNode(inMemory, (node) => {
     const prepare = (gateway: Gateway) => (gateway.messageBytesMax = 32 * 1024);
-    return withLedger(node, { queue: oneAttempt, prepare }, async ({ gateway, pass, untilOnSocket }) => {
-      await untilOnSocket();
-      const { messages } = gateway.seen;
-      await pass(5, 100_000);
-      assert.ok(gateway.seen.messages >= messages + 20, 'the jobs came on the socket, in parts');
-      assert.is(gateway.seen.upgrades, 1);
-    });
+    return withLedger(
+      node,
+      { queue: oneAttempt, prepare },
+      async ({ gateway, pass, untilOnSocket }) => {
+        await untilOnSocket();
+        const { messages } = gateway.seen;
+        await pass(5, 100_000);
+        assert.ok(gateway.seen.messages >= messages + 20, 'the jobs came on the socket, in parts');
+        assert.is(gateway.seen.upgrades, 1);
+      },
+    );
   }));
 
 test('no call is made on a socket that loses its messages, or passes only tiny ones', () =>
   withNode(inMemory, async (node) => {
-    for (const [name, fault] of Object.entries({ lost: { dropsMessages: true }, tiny: { messageBytesMax: 4_096 } })) {
+    for (const [name, fault] of Object.entries({
+      lost: { dropsMessages: true },
+      tiny: { messageBytesMax: 4_096 },
+    })) {
       const prepare = (gateway: Gateway) => Object.assign(gateway, fault);
-      await withLedger(node, { queue: { ...oneAttempt, name }, prepare }, async ({ gateway, pass }) => {
-        await waitUntil('a socket is opened', () => pass(3).then(() => gateway.seen.upgrades > 0));
-        await pass(10);
-        await pass(3, 10_000);
-        assert.equal([gateway.seen.upgrades, gateway.seen.messages], [1, 0]);
-      });
+      await withLedger(
+        node,
+        { queue: { ...oneAttempt, name }, prepare },
+        async ({ gateway, pass }) => {
+          await waitUntil('a socket is opened', () =>
+            pass(3).then(() => gateway.seen.upgrades > 0),
+          );
+          await pass(10);
+          await pass(3, 10_000);
+          assert.equal([gateway.seen.upgrades, gateway.seen.messages], [1, 0]);
+        },
+      );
     }
   }));
 
@@ -99,13 +130,21 @@ test('sends and acks are split for a gateway that limits bodies, and a message t
   withNode(inMemory, ({ address, token }) =>
     withGateway(address, async (gateway) => {
       gateway.bodyBytesMax = 1_000;
-      await using client = await connect({ nodes: gateway.url, token, learnNodes: false, transport: 'rest' });
+      await using client = await connect({
+        nodes: gateway.url,
+        token,
+        learnNodes: false,
+        transport: 'rest',
+      });
       await client.queues.create({ name: 'q' });
       const queue = client.queue('q');
       await queue.send(Array.from({ length: 60 }, () => ({ payload: 'x'.repeat(50) })));
       await Promise.all((await queue.receiveBatch({ max: 60 })).map((message) => message.ack()));
       assert.is((await queue.info()).counts.acked, 60);
-      assert.is((await rejection(queue.send({ payload: 'x'.repeat(1_000) }))).code, 'body_too_large');
+      assert.is(
+        (await rejection(queue.send({ payload: 'x'.repeat(1_000) }))).code,
+        'body_too_large',
+      );
       for (const status of [414, 431]) {
         gateway.answer = { status };
         assert.is((await rejection(queue.work(() => {}))).code, 'headers_too_large');

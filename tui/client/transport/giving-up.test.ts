@@ -12,14 +12,18 @@ import type { Retry } from './transport.ts';
 
 const mine = new Error('I give up');
 const onRetry = ({ failures }: Retry) => {
-  if (failures >= 2) throw mine;
+  if (failures >= 2) {
+    throw mine;
+  }
 };
 const refusing: Script = () => problem('partition_unavailable');
 
 /** Runs `action` with a function that returns the errors that were printed so far. */
 async function withPrinted(action: (printed: () => unknown[]) => Promise<void>): Promise<void> {
   const print = mock.method(console, 'error', () => {});
-  await action(() => print.mock.calls.map((call) => call.arguments[1])).finally(() => print.mock.restore());
+  await action(() => print.mock.calls.map((call) => call.arguments[1])).finally(() =>
+    print.mock.restore(),
+  );
 }
 
 test('a throw of onRetry ends a read with that error', () =>
@@ -98,9 +102,15 @@ test('a worker goes on if onRetry gives up the renewal of its token', () =>
     let renewals = 0;
     const script: Script = (asked) => {
       const isRenewal = asked.path === userPaths.refresh;
-      if (isRenewal && [2, 3].includes(++renewals)) return refusing(asked);
-      if (isRenewal) return { body: { accessToken: `t${renewals}`, expiresAt: '2999-01-01T00:00:00Z' } };
-      return asked.path.endsWith('/receive') && renewals < 4 ? problem('token_expired') : queue.script(asked);
+      if (isRenewal && [2, 3].includes(++renewals)) {
+        return refusing(asked);
+      }
+      if (isRenewal) {
+        return { body: { accessToken: `t${renewals}`, expiresAt: '2999-01-01T00:00:00Z' } };
+      }
+      return asked.path.endsWith('/receive') && renewals < 4
+        ? problem('token_expired')
+        : queue.script(asked);
     };
     await withClient(
       script,

@@ -16,8 +16,8 @@ export interface HttpRequest {
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /**
-   * Registers a callback for when the node stops responding during this request. Returns a function that unregisters
-   * it.
+   * Registers a callback for when the node stops responding during this request. Returns a function
+   * that unregisters it.
    */
   readonly onSilence?: ((callback: () => void) => () => void) | undefined;
 }
@@ -43,23 +43,33 @@ export class ExchangeError extends Error {
   }
 }
 
-/** The `User-Agent` header. Its process id tells the node which calls come from the same program. */
+/**
+ * The `User-Agent` header. Its process id tells the node which calls come from the same program.
+ */
 export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
 
 /**
- * Sends one HTTP request. An abort is ignored once the response has begun, because the response may contain leased
- * messages.
+ * Sends one HTTP request. An abort is ignored once the response has begun, because the response may
+ * contain leased messages.
  * @throws (rejects with) ExchangeError
  */
-export function exchange(dispatcher: Pick<Pool, 'dispatch'>, request: HttpRequest): Promise<HttpAnswer> {
+export function exchange(
+  dispatcher: Pick<Pool, 'dispatch'>,
+  request: HttpRequest,
+): Promise<HttpAnswer> {
   const { method, path, headers, body, isPoll } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
-    if (!running.ended) dispatcher.dispatch({ method, path, headers, body, isPoll }, running);
+    if (!running.ended) {
+      dispatcher.dispatch({ method, path, headers, body, isPoll }, running);
+    }
   });
 }
 
-/** Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a failed one was sent. */
+/**
+ * Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a
+ * failed one was sent.
+ */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #stopListening: (() => void) | undefined;
   readonly #onSent: HttpRequest['onSent'];
@@ -83,13 +93,19 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#onSent = onSent;
     this.#resolve = resolve;
     this.#reject = reject;
-    if (timeoutMs !== undefined) this.#cancelTimeout = after(timeoutMs, () => this.#giveUp('timed out'));
+    if (timeoutMs !== undefined) {
+      this.#cancelTimeout = after(timeoutMs, () => this.#giveUp('timed out'));
+    }
     this.#stopWatching = onSilence?.(() => this.#giveUp('does not answer'));
-    if (signal?.aborted) this.#giveUp('aborted');
+    if (signal?.aborted) {
+      this.#giveUp('aborted');
+    }
   }
 
   readonly #onAbort = (): void => {
-    if (this.#status === 0) this.#giveUp('aborted');
+    if (this.#status === 0) {
+      this.#giveUp('aborted');
+    }
   };
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
@@ -101,7 +117,11 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#onSent?.();
   }
 
-  onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Record<string, unknown>): void {
+  onResponseStart(
+    _: Dispatcher.DispatchController,
+    status: number,
+    headers: Record<string, unknown>,
+  ): void {
     this.#status = status;
     this.#headers = headers;
   }
@@ -111,8 +131,11 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    if (!this.#end()) return;
-    const header = (name: string) => (typeof this.#headers[name] === 'string' ? this.#headers[name] : undefined);
+    if (!this.#end()) {
+      return;
+    }
+    const header = (name: string) =>
+      typeof this.#headers[name] === 'string' ? this.#headers[name] : undefined;
     this.#resolve({
       status: this.#status,
       header,
@@ -121,18 +144,24 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseError(_: Dispatcher.DispatchController, cause: Error): void {
-    if (this.#end()) this.#reject(new ExchangeError('failed', this.#controller !== undefined, cause));
+    if (this.#end()) {
+      this.#reject(new ExchangeError('failed', this.#controller !== undefined, cause));
+    }
   }
 
   #giveUp(reason: Exclude<ExchangeError['reason'], 'failed'>): void {
-    if (!this.#end()) return;
+    if (!this.#end()) {
+      return;
+    }
     const error = new ExchangeError(reason, this.#controller !== undefined);
     this.#reject(error);
     this.#controller?.abort(error);
   }
 
   #end(): boolean {
-    if (this.ended) return false;
+    if (this.ended) {
+      return false;
+    }
     this.ended = true;
     this.#cancelTimeout?.();
     this.#stopWatching?.();
@@ -155,7 +184,9 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 function describe(error: Error): string {
-  if (error instanceof AggregateError && error.errors.length > 0) return describe(error.errors[0]);
+  if (error instanceof AggregateError && error.errors.length > 0) {
+    return describe(error.errors[0]);
+  }
   const { code, message } = error as NodeJS.ErrnoException;
   return reasons[code ?? ''] ?? (message === '' ? (code ?? 'connection lost') : message);
 }

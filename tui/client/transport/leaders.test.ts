@@ -14,7 +14,8 @@ const serve = ({ path, body }: Asked) =>
     ? { status: 201, body: { results: body.messages.map(() => receipt) } }
     : { body: { messages: [], results: [] } };
 
-const countsOf = ({ nodes }: ClusterRig, path: string) => nodes.map((node) => node.askedOf(path).length);
+const countsOf = ({ nodes }: ClusterRig, path: string) =>
+  nodes.map((node) => node.askedOf(path).length);
 
 /** A client that has learned the partition leaders. */
 async function connected(rig: ClusterRig) {
@@ -32,8 +33,9 @@ test('calls on a queue go to the leader of its partition', () =>
       await client.messages.receive('jobs', { waitMs: 0 });
       await client.messages.settle('jobs', {});
     }
-    for (const path of [messagePaths.all, queuePaths.receive('jobs'), queuePaths.settle('jobs')])
+    for (const path of [messagePaths.all, queuePaths.receive('jobs'), queuePaths.settle('jobs')]) {
       assert.equal(countsOf(rig, path), [0, 0, 4], path);
+    }
   }));
 
 test('a subscription, and a partition that nobody is known to lead, are asked for in turn', () =>
@@ -44,7 +46,9 @@ test('a subscription, and a partition that nobody is known to lead, are asked fo
       await client.subscriptions.messages.receive('jobs', { waitMs: 0 });
       await client.queues.messages.receive('mail', { waitMs: 0 });
     }
-    const asked = [subscriptionPaths.receive('jobs'), queuePaths.receive('mail')].map((path) => countsOf(rig, path));
+    const asked = [subscriptionPaths.receive('jobs'), queuePaths.receive('mail')].map((path) =>
+      countsOf(rig, path),
+    );
     assert.equal(
       asked.map((counts) => Math.max(...counts) < 3),
       [true, true],
@@ -56,8 +60,9 @@ test('messages of one request that go to several partitions go to the nodes in t
     rig.nodes[1]!.leads = [partition];
     rig.nodes[0]!.leads = [other];
     const client = await connected(rig);
-    for (let n = 0; n < 4; n++)
+    for (let n = 0; n < 4; n++) {
       await Promise.all(['jobs', 'mail'].map((name) => client.queue(name).send({ payload: n })));
+    }
     assert.equal(countsOf(rig, messagePaths.all), [2, 2]);
   }));
 
@@ -67,12 +72,20 @@ test('another node is tried at once when the leader is down', () =>
     leader!.leads = [partition];
     const client = await connected(rig);
     await leader!.stop();
-    for (let n = 0; n < 3; n++) await client.queue('jobs').send({ payload: n });
+    for (let n = 0; n < 3; n++) {
+      await client.queue('jobs').send({ payload: n });
+    }
     leader!.draining = true;
     await leader!.restart();
     await client.cluster();
-    for (let n = 0; n < 3; n++) await client.queue('jobs').send({ payload: n });
-    assert.is(leader!.askedOf(messagePaths.all).length, 0, 'nor is one that gives up what it leads');
+    for (let n = 0; n < 3; n++) {
+      await client.queue('jobs').send({ payload: n });
+    }
+    assert.is(
+      leader!.askedOf(messagePaths.all).length,
+      0,
+      'nor is one that gives up what it leads',
+    );
   }));
 
 test.run();

@@ -12,21 +12,27 @@ export interface ReportedLeaders {
 }
 
 /**
- * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is harmless, because any node
- * forwards.
+ * The last known leader of each partition. Calling the leader saves a hop. A wrong guess is
+ * harmless, because any node forwards.
  */
 export class Leaders {
   #partitionCount = 0;
   #urls: ReadonlyMap<number, string> = new Map();
 
   learn({ partitionCount, addresses }: ReportedLeaders): void {
-    const known = [...addresses].map(([partition, address]) => [partition, parseNodeAddress(address)?.url] as const);
+    const known = [...addresses].map(
+      ([partition, address]) => [partition, parseNodeAddress(address)?.url] as const,
+    );
     this.#partitionCount = partitionCount;
     this.#urls = new Map(known.filter((one): one is [number, string] => one[1] !== undefined));
   }
 
   urlOf(place: Place | undefined): string | undefined {
-    if (place === undefined || this.#urls.size === 0) return undefined;
-    return this.#urls.get('queue' in place ? partitionOfQueue(place.queue, this.#partitionCount) : place.partition);
+    if (place === undefined || this.#urls.size === 0) {
+      return undefined;
+    }
+    return this.#urls.get(
+      'queue' in place ? partitionOfQueue(place.queue, this.#partitionCount) : place.partition,
+    );
   }
 }

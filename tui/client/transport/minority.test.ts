@@ -23,10 +23,15 @@ const pollsAt = (node: MemberNode) => node.askedOf(queuePaths.receive('jobs')).l
 /** Fetches the cluster's status until this node has given it. */
 async function hearFrom(node: MemberNode, client: Chasqui): Promise<void> {
   const before = node.askedWho.length;
-  await waitUntil('the node has reported', () => client.cluster().then(() => node.askedWho.length > before));
+  await waitUntil('the node has reported', () =>
+    client.cluster().then(() => node.askedWho.length > before),
+  );
 }
 
-/** Connects while the first node leads the queue. Then cuts that node off, and the last node takes over. */
+/**
+ * Connects while the first node leads the queue. Then cuts that node off, and the last node takes
+ * over.
+ */
 async function connectAndCut(rig: ClusterRig): Promise<Chasqui> {
   const [first, , last] = rig.nodes;
   first!.leads = [partition];
@@ -72,7 +77,9 @@ test('a cut-off node that still claims to lead gets no polls, and gets them agai
       const [first, , last] = rig.nodes;
       const client = await connectAndCut(rig);
       await hearFrom(first!, client);
-      for (let n = 0; n < 4; n++) await poll(client);
+      for (let n = 0; n < 4; n++) {
+        await poll(client);
+      }
       await hearFrom(last!, client);
       await poll(client);
       assert.is(pollsAt(first!), 0);
@@ -83,11 +90,19 @@ test('a cut-off node that still claims to lead gets no polls, and gets them agai
     }),
   ));
 
-const refusals: ErrorCode[] = ['not_enough_replicas', 'partition_unavailable', 'shutting_down', 'outcome_unknown'];
+const refusals: ErrorCode[] = [
+  'not_enough_replicas',
+  'partition_unavailable',
+  'shutting_down',
+  'outcome_unknown',
+];
 
 test('after a leader has refused a call or a message, the retry and the next sends go to other nodes', async () => {
   for (const code of refusals) {
-    for (const refusal of [problem(code), { status: 207, body: { results: [{ error: { code } }] } }]) {
+    for (const refusal of [
+      problem(code),
+      { status: 207, body: { results: [{ error: { code } }] } },
+    ]) {
       const log = new ScriptedLog();
       await withCluster(
         3,
@@ -97,8 +112,13 @@ test('after a leader has refused a call or a message, the retry and the next sen
           // The first send fetches the cluster's status. It must not reveal the cut.
           rig.nodes[0]!.isCutOff = false;
           rig.nodes[2]!.leads = [];
-          for (const payload of [0, 1, 2, 3]) await client.queue('jobs').send({ payload });
-          assert.equal([code, rig.nodes[0]!.askedOf(messagePaths.all).length, log.accepted.length], [code, 1, 4]);
+          for (const payload of [0, 1, 2, 3]) {
+            await client.queue('jobs').send({ payload });
+          }
+          assert.equal(
+            [code, rig.nodes[0]!.askedOf(messagePaths.all).length, log.accepted.length],
+            [code, 1, 4],
+          );
         },
       );
     }

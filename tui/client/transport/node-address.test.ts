@@ -20,8 +20,17 @@ test('addresses are normalised', () => {
 });
 
 test('a URL that cannot belong to a node is refused', () => {
-  for (const text of ['', 'localhost:7470', 'ftp://x', 'http://u:p@x', 'http://:p@x', 'http://x?y', 'http://x#y'])
+  for (const text of [
+    '',
+    'localhost:7470',
+    'ftp://x',
+    'http://u:p@x',
+    'http://:p@x',
+    'http://x?y',
+    'http://x#y',
+  ]) {
     assert.is(parseNodeAddress(text), undefined, text);
+  }
 });
 
 test('from https no http is learned, not even on this machine', () => {
@@ -47,7 +56,9 @@ test('from another machine its own loopback address is not learned: here it is a
 });
 
 test('a wildcard address is not learned', () => {
-  for (const everywhere of ['http://0.0.0.0:7470', 'http://[::]:7470']) assert.not.ok(isUsed(everywhere, 'http://a'));
+  for (const everywhere of ['http://0.0.0.0:7470', 'http://[::]:7470']) {
+    assert.not.ok(isUsed(everywhere, 'http://a'));
+  }
 });
 
 test.run();

@@ -6,36 +6,54 @@ export interface NodeAddress {
   readonly prefix: string;
 }
 
-/** Parses an http(s) URL without query, fragment or credentials. Returns `undefined` for anything else. */
+/**
+ * Parses an http(s) URL without query, fragment or credentials. Returns `undefined` for anything
+ * else.
+ */
 export function parseNodeAddress(text: string): NodeAddress | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (url === undefined || !/^https?:$/.test(url.protocol)) return undefined;
-  if (url.search !== '' || url.hash !== '' || url.username !== '' || url.password !== '') return undefined;
+  if (url === undefined || !/^https?:$/.test(url.protocol)) {
+    return undefined;
+  }
+  if (url.search !== '' || url.hash !== '' || url.username !== '' || url.password !== '') {
+    return undefined;
+  }
   const prefix = url.pathname.replace(/\/+$/, '');
   return { url: url.origin + prefix, origin: url.origin, prefix };
 }
 
 /**
- * Whether the client may send its token to an address learned from the node at `reporter`. It must be as safe from
- * eavesdropping as the configured addresses (`given`), and must not be a wildcard or a remote node's loopback.
+ * Whether the client may send its token to an address learned from the node at `reporter`. It must
+ * be as safe from eavesdropping as the configured addresses (`given`), and must not be a wildcard
+ * or a remote node's loopback.
  */
-export function mayLearn(learned: NodeAddress, reporter: NodeAddress, given: readonly NodeAddress[]): boolean {
+export function mayLearn(
+  learned: NodeAddress,
+  reporter: NodeAddress,
+  given: readonly NodeAddress[],
+): boolean {
   const { hostname } = new URL(learned.origin);
   // A wildcard address does not say how to reach the node.
-  if (hostname === '0.0.0.0' || hostname === '[::]') return false;
-  if (isLoopback(learned) && !isLoopback(reporter)) return false;
+  if (hostname === '0.0.0.0' || hostname === '[::]') {
+    return false;
+  }
+  if (isLoopback(learned) && !isLoopback(reporter)) {
+    return false;
+  }
   return protectionOf(learned) >= requiredProtection(given);
 }
 
 /** Protection from eavesdropping: 0 for plain HTTP over a network, 1 for loopback, 2 for TLS. */
 function protectionOf(address: NodeAddress): number {
-  if (address.origin.startsWith('https:')) return 2;
+  if (address.origin.startsWith('https:')) {
+    return 2;
+  }
   return isLoopback(address) ? 1 : 0;
 }
 
 /**
- * The protection level (0 plain HTTP, 1 loopback, 2 TLS) that a discovered node address needs: TLS if any configured
- * address has it, otherwise the weakest configured level.
+ * The protection level (0 plain HTTP, 1 loopback, 2 TLS) that a discovered node address needs: TLS
+ * if any configured address has it, otherwise the weakest configured level.
  */
 function requiredProtection(given: readonly NodeAddress[]): number {
   const levels = given.map(protectionOf);

@@ -16,17 +16,26 @@ export interface DiscoveryOptions {
 }
 
 const refreshAfterMs = 60_000;
-/** Delay before the client fetches the cluster's node list again, after a node or the last fetch failed. */
+/**
+ * Delay before the client fetches the cluster's node list again, after a node or the last fetch
+ * failed.
+ */
 const againAfterMs = 1_000;
-/** Delays between the fetches while a node or a leader is missing, or the reports cannot be believed. */
+/**
+ * Delays between the fetches while a node or a leader is missing, or the reports cannot be
+ * believed.
+ */
 const whileUnsettled: Backoff = { baseMs: 2_000, maxMs: 15_000 };
 const learnTimeoutMs = 5_000;
-/** How long a closing client waits for a running fetch of the cluster's node list, to save it for the next client. */
+/**
+ * How long a closing client waits for a running fetch of the cluster's node list, to save it for
+ * the next client.
+ */
 const lingerMs = 250;
 
 /**
- * Fetches the cluster's node list in the background: after the client's first response, about once a minute, and more
- * often while nodes fail. It runs only while the client makes calls.
+ * Fetches the cluster's node list in the background: after the client's first response, about once
+ * a minute, and more often while nodes fail. It runs only while the client makes calls.
  */
 export class NodeDiscovery implements NodeWatcher {
   readonly #calls: AuthorizedCalls;
@@ -48,7 +57,9 @@ export class NodeDiscovery implements NodeWatcher {
     this.#onLearned = options.onLearned;
     this.#mayLearn = options.learnNodes;
     // Nodes describe the cluster only to authenticated clients.
-    if (this.#mayLearn && calls.hasToken) transport.watch(this);
+    if (this.#mayLearn && calls.hasToken) {
+      transport.watch(this);
+    }
   }
 
   /** Fetches the cluster's state and learns its nodes and leaders. */
@@ -56,7 +67,12 @@ export class NodeDiscovery implements NodeWatcher {
     this.#dueAt = Number.POSITIVE_INFINITY;
     let dueInMs = againAfterMs;
     try {
-      const call = { ...options, method: 'GET', path: clusterPaths.cluster, repeatable: true } as const;
+      const call = {
+        ...options,
+        method: 'GET',
+        path: clusterPaths.cluster,
+        repeatable: true,
+      } as const;
       const { body, node } = await this.#calls.call(call);
       this.#unsettled = this.#learn(body as Cluster, node) ? 0 : this.#unsettled + 1;
       this.#saveLearned();
@@ -69,9 +85,14 @@ export class NodeDiscovery implements NodeWatcher {
   }
 
   answered(): void {
-    if (performance.now() < this.#dueAt || this.#closing.signal.aborted) return;
+    if (performance.now() < this.#dueAt || this.#closing.signal.aborted) {
+      return;
+    }
     // A background discovery may fail silently: the known nodes stay in use.
-    this.#asking ??= this.cluster({ signal: this.#closing.signal, timeoutMs: learnTimeoutMs }).then(nothing, nothing);
+    this.#asking ??= this.cluster({ signal: this.#closing.signal, timeoutMs: learnTimeoutMs }).then(
+      nothing,
+      nothing,
+    );
     void this.#asking.finally(() => {
       this.#asking = undefined;
     });
@@ -83,24 +104,39 @@ export class NodeDiscovery implements NodeWatcher {
 
   /** Stops discovering cluster nodes. Resolves when the learned addresses are saved. */
   async close(): Promise<void> {
-    if (this.#asking !== undefined && this.#onLearned !== undefined) await this.#linger(this.#asking);
+    if (this.#asking !== undefined && this.#onLearned !== undefined) {
+      await this.#linger(this.#asking);
+    }
     this.#closing.abort();
     await this.#saving;
   }
 
-  /** Takes in a node's report. Returns whether the cluster is settled: it has all its nodes and leaders. */
+  /**
+   * Takes in a node's report. Returns whether the cluster is settled: it has all its nodes and
+   * leaders.
+   */
   #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): boolean {
     // An empty node list means that the responding node does not know the cluster.
-    if (!this.#mayLearn || this.#closing.signal.aborted || nodes.length === 0) return true;
+    if (!this.#mayLearn || this.#closing.signal.aborted || nodes.length === 0) {
+      return true;
+    }
     const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
-    const addresses = new Map(partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']));
+    const addresses = new Map(
+      partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']),
+    );
     const isBelieved = this.#transport.learn(nodes, { partitionCount, addresses }, reporter);
-    return isBelieved && nodes.every(({ live }) => live) && partitions.every(({ leader }) => leader !== '');
+    return (
+      isBelieved &&
+      nodes.every(({ live }) => live) &&
+      partitions.every(({ leader }) => leader !== '')
+    );
   }
 
   #saveLearned(): void {
     const { learned } = this.#transport;
-    if (!this.#mayLearn || textOf(learned) === this.#known) return;
+    if (!this.#mayLearn || textOf(learned) === this.#known) {
+      return;
+    }
     this.#known = textOf(learned);
     // If saving fails, the next client learns the addresses again.
     this.#saving = this.#saving.then(() => this.#onLearned?.(learned)).catch(nothing);

@@ -21,13 +21,20 @@ async function askedAt(
   const end = gate();
   const nodes: number[] = [];
   const script = async (asked: Asked, index: number) => {
-    if (asked.path === path) nodes.push(index);
-    if (index === nodes[0]) await end.opened;
+    if (asked.path === path) {
+      nodes.push(index);
+    }
+    if (index === nodes[0]) {
+      await end.opened;
+    }
     return { body: asked.path === clusterPaths.readyz ? { status: 'ok' } : { messages: [] } };
   };
   await withClock((pass) =>
     withCluster(2, script, async (rig) => {
-      const client = await rig.connect({ nodes: rig.nodes.map(({ url }) => url), learnNodes: false });
+      const client = await rig.connect({
+        nodes: rig.nodes.map(({ url }) => url),
+        learnNodes: false,
+      });
       const answered = ask(client);
       await waitUntil('a node has the request', () => nodes.length > 0);
       await meanwhile(pass, answered);
@@ -43,7 +50,8 @@ const read = (client: Chasqui) => client.users.me();
 const receive = (client: Chasqui) => client.queue('q').receiveBatch({ waitMs: 20_000 });
 
 test('a call and a long-poll at a frozen node go on at another one within seconds', async () => {
-  const within = (ms: number) => (pass: Pass, answered: Promise<unknown>) => pass(ms).then(() => answered);
+  const within = (ms: number) => (pass: Pass, answered: Promise<unknown>) =>
+    pass(ms).then(() => answered);
   assert.equal((await askedAt(userPaths.me, read, within(2_000))).sort(), [0, 1]);
   assert.equal((await askedAt(queuePaths.receive('q'), receive, within(3_000))).sort(), [0, 1]);
 });
@@ -52,15 +60,23 @@ test('a slow call is not given up while its node answers probes, ready or not, a
   withClock(async (pass) => {
     let probes = 0;
     let givenUp = 0;
-    const health = new NodeHealth(async () => ({ status: ++probes % 2 === 0 ? 200 : 503 }), nothing);
+    const health = new NodeHealth(
+      async () => ({ status: ++probes % 2 === 0 ? 200 : 503 }),
+      nothing,
+    );
     const stops = [1, 2, 3].map(() => health.watch(1_000, () => givenUp++));
     await pass(5_000);
-    for (const stop of stops) stop();
+    for (const stop of stops) {
+      stop();
+    }
     assert.equal([probes, givenUp, health.isDown], [5, 0, false]);
   }));
 
 test('a node that left the cluster, and so cannot be asked any more, counts as silent', async () => {
-  const health = new NodeHealth(() => Promise.reject(new Error('The connections are closed.')), nothing);
+  const health = new NodeHealth(
+    () => Promise.reject(new Error('The connections are closed.')),
+    nothing,
+  );
   await new Promise<void>((silent) => health.watch(1, silent));
 });
 

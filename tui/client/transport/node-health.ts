@@ -10,7 +10,8 @@ const steps = 4;
 const stepMs = 250;
 
 /**
- * The client's own judgement of one node, from the outcomes of calls and from one probe that all calls share.
+ * The client's own judgement of one node, from the outcomes of calls and from one probe that all
+ * calls share.
  *
  *     up ──a call fails, or waits while the probe gets no answer──▶ down
  *     up ◀──a call succeeds, or after a cooldown the probe says "ready"── down
@@ -20,7 +21,9 @@ const stepMs = 250;
 export class NodeHealth {
   /** Why the last call to this node failed, for error messages. */
   trouble: string | undefined;
-  /** The time until which the client avoids this node after a failure, in `performance.now()` ms. */
+  /**
+   * The time until which the client avoids this node after a failure, in `performance.now()` ms.
+   */
   cooldownUntil = 0;
   readonly #askReady: () => Promise<{ readonly status: number }>;
   readonly #onChange: () => void;
@@ -30,7 +33,10 @@ export class NodeHealth {
   /** The running probe. It resolves with whether the node has answered. */
   #probing: Promise<boolean> | undefined;
 
-  /** `askReady` sends the probe. `onChange` is called at each failure, and at the first answer after one. */
+  /**
+   * `askReady` sends the probe. `onChange` is called at each failure, and at the first answer after
+   * one.
+   */
   constructor(askReady: () => Promise<{ readonly status: number }>, onChange: () => void) {
     this.#askReady = askReady;
     this.#onChange = onChange;
@@ -50,34 +56,43 @@ export class NodeHealth {
   }
 
   /**
-   * Marks the node as down, so that calls avoid it for a cooldown. Failures during the cooldown do not extend it.
+   * Marks the node as down, so that calls avoid it for a cooldown. Failures during the cooldown do
+   * not extend it.
    * @param atLeastMs the wait that the node asked for.
    */
   failed(why: string, atLeastMs = 0): void {
     this.trouble = why;
     if (!this.isDown || performance.now() >= this.cooldownUntil) {
       this.#failures++;
-      this.cooldownUntil = performance.now() + Math.max(atLeastMs, backoffMs(cooldown, this.#failures));
+      this.cooldownUntil =
+        performance.now() + Math.max(atLeastMs, backoffMs(cooldown, this.#failures));
     }
     this.#onChange();
   }
 
   answered(): void {
     this.#heardAt = performance.now();
-    if (!this.isDown) return;
+    if (!this.isDown) {
+      return;
+    }
     this.trouble = undefined;
     this.#failures = 0;
     this.#onChange();
   }
 
-  /** Checks in the background whether a node that is down is ready again, once its cooldown is over. */
+  /**
+   * Checks in the background whether a node that is down is ready again, once its cooldown is over.
+   */
   recheck(): void {
-    if (this.isDown && performance.now() >= this.cooldownUntil) void this.#probe();
+    if (this.isDown && performance.now() >= this.cooldownUntil) {
+      void this.#probe();
+    }
   }
 
   /**
-   * Watches the node while a call waits. A slow call proves nothing, so the node is probed after each `quietMs` without
-   * any answer. Calls back once if the probe gets none either. Returns a function that stops watching.
+   * Watches the node while a call waits. A slow call proves nothing, so the node is probed after
+   * each `quietMs` without any answer. Calls back once if the probe gets none either. Returns a
+   * function that stops watching.
    */
   watch(quietMs: number, onSilence: () => void): () => void {
     let isOver = false;
@@ -85,12 +100,18 @@ export class NodeHealth {
     const leftMs = () => this.#heardAt + quietMs - performance.now();
     const look = async () => {
       const answers = leftMs() > 0 || (await this.#answersSoon());
-      if (isOver) return;
-      if (answers) lookAgain();
-      else onSilence();
+      if (isOver) {
+        return;
+      }
+      if (answers) {
+        lookAgain();
+      } else {
+        onSilence();
+      }
     };
     const lookAgain = () => {
-      // Silence before this call counts too, or a call that failed over would wait twice. Quick calls need no probe.
+      // Silence before this call counts too, or a call that failed over would wait twice. Quick
+      // calls need no probe.
       timer = setTimeout(look, Math.max(Math.min(stepMs, quietMs), leftMs()));
     };
     lookAgain();
@@ -102,10 +123,13 @@ export class NodeHealth {
 
   async #answersSoon(): Promise<boolean> {
     const probing = this.#probe();
-    // Wait in steps: if our own event loop was blocked, only one step is lost and the response is still read.
+    // Wait in steps: if our own event loop was blocked, only one step is lost and the response is
+    // still read.
     for (let step = 0; step < steps; step++) {
       const answers = await Promise.race([probing, sleep(stepMs)]);
-      if (answers !== undefined) return answers;
+      if (answers !== undefined) {
+        return answers;
+      }
     }
     return false;
   }
@@ -122,11 +146,16 @@ export class NodeHealth {
     try {
       const { status } = await this.#askReady();
       this.#heardAt = performance.now();
-      if (wasDown && status === 200) this.answered();
-      else if (wasDown) this.failed(`not ready (status ${status})`);
+      if (wasDown && status === 200) {
+        this.answered();
+      } else if (wasDown) {
+        this.failed(`not ready (status ${status})`);
+      }
       return true;
     } catch (error) {
-      if (wasDown) this.failed((error as Error).message);
+      if (wasDown) {
+        this.failed((error as Error).message);
+      }
       return false;
     }
   }

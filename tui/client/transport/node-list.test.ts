@@ -4,7 +4,10 @@ import { NodeList } from './node-list.ts';
 import { undiciPools } from './undici-pool.ts';
 
 test('a retry goes to a healthy node again, not to an untried node that has failed', async () => {
-  const list = new NodeList({ nodes: ['http://a.invalid', 'http://b.invalid'], openPool: undiciPools() });
+  const list = new NodeList({
+    nodes: ['http://a.invalid', 'http://b.invalid'],
+    openPool: undiciPools(),
+  });
   const frozen = list.next(new Set());
   const healthy = list.next(new Set());
   frozen.health.failed('does not answer', 3_600_000);

@@ -23,32 +23,47 @@ export interface KnownNodes {
   readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
 
-/** Most node addresses that a client keeps, because each may cost a connection. No cluster is this large. */
+/**
+ * Most node addresses that a client keeps, because each may cost a connection. No cluster is this
+ * large.
+ */
 const nodesMax = 64;
 
-/** The configured and the learned nodes of a client. Calls use them round robin, and failed nodes last. */
+/**
+ * The configured and the learned nodes of a client. Calls use them round robin, and failed nodes
+ * last.
+ */
 export class NodeList {
   readonly #openPool: OpenPool;
   readonly #given: readonly Node[];
   #nodes: readonly Node[];
-  /** Nodes that the client no longer uses for new calls, but that may still have calls in flight. */
+  /**
+   * Nodes that the client no longer uses for new calls, but that may still have calls in flight.
+   */
   readonly #leaving = new Set<Node>();
   #outage: OutageReport | undefined;
   #turn = 0;
 
   /**
    * Builds the client's node list from the configured addresses and those discovered earlier.
-   * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none, or there are too
-   * many.
+   * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none,
+   * or there are too many.
    */
   constructor({ nodes, learned = [], openPool, onOutage }: KnownNodes) {
     this.#outage = new OutageReport(onOutage);
     this.#openPool = openPool;
     const addresses = new Map(nodes.map(toAddress).map((address) => [address.url, address]));
-    if (addresses.size === 0) throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
-    if (addresses.size > nodesMax)
-      throw new ChasquiError('invalid_request', { detail: `The list of nodes has more than ${nodesMax} addresses.` });
-    this.#given = [...addresses.values()].map((address) => new Node(address, openPool, this.#onChange));
+    if (addresses.size === 0) {
+      throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
+    }
+    if (addresses.size > nodesMax) {
+      throw new ChasquiError('invalid_request', {
+        detail: `The list of nodes has more than ${nodesMax} addresses.`,
+      });
+    }
+    this.#given = [...addresses.values()].map(
+      (address) => new Node(address, openPool, this.#onChange),
+    );
     this.#nodes = this.#given;
     const given = new Set(addresses.keys());
     const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
@@ -85,24 +100,40 @@ export class NodeList {
   }
 
   /**
-   * Picks the node for a call's next try: the one at URL `best` if it is healthy and untried, otherwise round robin. If
-   * all nodes have failed, picks the one whose cooldown ends first.
+   * Picks the node for a call's next try: the one at URL `best` if it is healthy and untried,
+   * otherwise round robin. If all nodes have failed, picks the one whose cooldown ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
-    if (this.#nodes.length === 1) return this.#nodes[0]!;
-    const wanted = this.#nodes.find((node) => node.url === best && node.isFirstChoice && !tried.has(node));
+    if (this.#nodes.length === 1) {
+      return this.#nodes[0]!;
+    }
+    const wanted = this.#nodes.find(
+      (node) => node.url === best && node.isFirstChoice && !tried.has(node),
+    );
     const chosen = wanted ?? this.#choose(tried);
-    if (wanted === undefined) this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
-    for (const node of this.#nodes) if (node !== chosen) node.health.recheck();
+    if (wanted === undefined) {
+      this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
+    }
+    for (const node of this.#nodes) {
+      if (node !== chosen) {
+        node.health.recheck();
+      }
+    }
     return chosen;
   }
 
-  /** Whether a call has an untried node to fail over to. Failed nodes count only if no node is healthy. */
+  /**
+   * Whether a call has an untried node to fail over to. Failed nodes count only if no node is
+   * healthy.
+   */
   hasOther(tried: ReadonlySet<Node>): boolean {
     return this.#usable().some((node) => !tried.has(node));
   }
 
-  /** The healthy nodes, or all if none is healthy. A failed node may be frozen, and trying it would cost seconds. */
+  /**
+   * The healthy nodes, or all if none is healthy. A failed node may be frozen, and trying it would
+   * cost seconds.
+   */
   #usable(): readonly Node[] {
     const healthy = this.#nodes.filter((node) => !node.isDown);
     return healthy.length > 0 ? healthy : this.#nodes;
@@ -114,40 +145,57 @@ export class NodeList {
   }
 
   /**
-   * Takes in the members that a node reported. A node that reaches no majority may be the one that is cut off: its
-   * report only adds addresses. Returns whether the report's leaders can be believed.
+   * Takes in the members that a node reported. A node that reaches no majority may be the one that
+   * is cut off: its report only adds addresses. Returns whether the report's leaders can be
+   * believed.
    */
   learn(members: readonly ReportedNode[], reporterUrl: string): boolean {
     const hasMajority = members.filter(({ live }) => live).length > members.length / 2;
     const reporter = this.at(reporterUrl);
     const listed = new Map<string, ReportedNode>();
-    for (const member of members) listed.set(parseNodeAddress(member.address)?.url ?? '', member);
+    for (const member of members) {
+      listed.set(parseNodeAddress(member.address)?.url ?? '', member);
+    }
     // A member without an address may be any of the known nodes.
     const mayForget = hasMajority && members.every(({ address }) => address !== '');
-    this.#learnAddresses([...listed.keys(), ...(mayForget ? [] : this.learned)], toAddress(reporterUrl));
+    this.#learnAddresses(
+      [...listed.keys(), ...(mayForget ? [] : this.learned)],
+      toAddress(reporterUrl),
+    );
     for (const node of this.#nodes) {
       node.name = listed.get(node.url)?.name ?? node.name;
-      if (!hasMajority) continue;
+      if (!hasMajority) {
+        continue;
+      }
       const member = listed.get(node.url) ?? members.find(({ name }) => name === node.name);
       // A configured address may be that of a proxy.
-      node.isPreferred = member === undefined ? this.#given.includes(node) : member.live && !member.draining;
+      node.isPreferred =
+        member === undefined ? this.#given.includes(node) : member.live && !member.draining;
     }
-    if (!hasMajority && reporter !== undefined) reporter.isPreferred = false;
+    if (!hasMajority && reporter !== undefined) {
+      reporter.isPreferred = false;
+    }
     return hasMajority && reporter?.health.isRefusing !== true;
   }
 
   /** Replaces the learned addresses. Skips new ones that are unsafe to send a token to. */
   #learnAddresses(urls: readonly string[], reporter: NodeAddress): void {
     const given = this.#given.map(({ address }) => address);
-    const addresses = [...new Set(urls)].map(parseNodeAddress).filter((address) => address !== undefined);
+    const addresses = [...new Set(urls)]
+      .map(parseNodeAddress)
+      .filter((address) => address !== undefined);
     const others = addresses.filter(({ url }) => !given.some((address) => address.url === url));
-    const safe = others.filter((address) => this.at(address.url) !== undefined || mayLearn(address, reporter, given));
+    const safe = others.filter(
+      (address) => this.at(address.url) !== undefined || mayLearn(address, reporter, given),
+    );
     this.#replaceLearned(safe.slice(0, nodesMax - given.length));
   }
 
   /** Lists each node with its last failure, for an error message. */
   troubles(): string {
-    return this.#nodes.map(({ route, health }) => `${route}: ${health.trouble ?? 'not tried'}`).join('; ');
+    return this.#nodes
+      .map(({ route, health }) => `${route}: ${health.trouble ?? 'not tried'}`)
+      .join('; ');
   }
 
   /** Ends idle connections at once and running calls with an error. */
@@ -157,8 +205,11 @@ export class NodeList {
   }
 
   readonly #onChange = ({ isDown }: Node): void => {
-    if (!isDown) this.#outage?.answered();
-    else if (this.#nodes.every((node) => node.isDown)) this.#outage?.failed(this.troubles());
+    if (!isDown) {
+      this.#outage?.answered();
+    } else if (this.#nodes.every((node) => node.isDown)) {
+      this.#outage?.failed(this.troubles());
+    }
   };
 
   #choose(tried: ReadonlySet<Node>): Node {
@@ -168,8 +219,12 @@ export class NodeList {
     const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
     const choice = inTurn.filter((node) => candidates.includes(node));
     const healthy = choice.filter((node) => !node.isDown);
-    const best = healthy.find((node) => node.isFirstChoice) ?? healthy.find((node) => node.isPreferred) ?? healthy[0];
-    const isSooner = (node: Node, other: Node) => node.health.cooldownUntil < other.health.cooldownUntil;
+    const best =
+      healthy.find((node) => node.isFirstChoice) ??
+      healthy.find((node) => node.isPreferred) ??
+      healthy[0];
+    const isSooner = (node: Node, other: Node) =>
+      node.health.cooldownUntil < other.health.cooldownUntil;
     return best ?? choice.reduce((first, node) => (isSooner(node, first) ? node : first));
   }
 
@@ -182,7 +237,9 @@ export class NodeList {
     });
     this.#nodes = [...this.#given, ...nodes];
     this.#turn %= this.#nodes.length;
-    for (const node of before.values()) this.#retire(node);
+    for (const node of before.values()) {
+      this.#retire(node);
+    }
   }
 
   /** Closes a node's connections after its running calls have finished. */
@@ -195,7 +252,9 @@ export class NodeList {
 
 function toAddress(text: string): NodeAddress {
   const address = parseNodeAddress(text);
-  if (address !== undefined) return address;
+  if (address !== undefined) {
+    return address;
+  }
   throw new ChasquiError('invalid_request', {
     detail: `${JSON.stringify(text)} is not the address of a node: write ${withScheme(text) ?? 'http://HOST:PORT'}.`,
   });

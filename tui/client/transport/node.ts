@@ -39,7 +39,9 @@ export class Node {
 
   /** The way to the node, for error messages. */
   get route(): string {
-    return this.pool.proxy === undefined ? this.url : `${this.url} through the proxy ${this.pool.proxy}`;
+    return this.pool.proxy === undefined
+      ? this.url
+      : `${this.url} through the proxy ${this.pool.proxy}`;
   }
 
   get isDown(): boolean {

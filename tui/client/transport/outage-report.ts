@@ -24,18 +24,24 @@ export class OutageReport {
     this.#onOutage = onOutage;
   }
 
-  /** Records a failure that leaves no healthy node. `troubles` lists the nodes with their failures. */
+  /**
+   * Records a failure that leaves no healthy node. `troubles` lists the nodes with their failures.
+   */
   failed(troubles: string): void {
     const now = performance.now();
     this.#since ??= now;
-    if (this.#error !== undefined || now - this.#since < shortestMs) return;
+    if (this.#error !== undefined || now - this.#since < shortestMs) {
+      return;
+    }
     this.#error = new ChasquiError('unreachable', { detail: troubles });
     this.#tell({ isOver: false, error: this.#error, lastedMs: Math.round(now - this.#since) });
   }
 
   answered(): void {
     const error = this.#error;
-    if (error) this.#tell({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });
+    if (error) {
+      this.#tell({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });
+    }
     this.#since = undefined;
     this.#error = undefined;
   }
@@ -46,6 +52,9 @@ export class OutageReport {
 }
 
 function print({ isOver, error, lastedMs }: Outage): void {
-  if (isOver) console.warn(`chasqui: the broker answers again after ${Math.round(lastedMs / 1000)} s.`);
-  else console.warn(`chasqui: no node answers; trying again (${error.message})`);
+  if (isOver) {
+    console.warn(`chasqui: the broker answers again after ${Math.round(lastedMs / 1000)} s.`);
+  } else {
+    console.warn(`chasqui: no node answers; trying again (${error.message})`);
+  }
 }

@@ -68,7 +68,9 @@ test('a frozen node is reported, but its calls are kept, and go on when it wakes
 test('a socket with open calls and no heartbeat is dead if new connections work', async () => {
   let isDead = false;
   const { watch } = watchOf(answers, answers);
-  void watch.findsDead({ isOpen: true, isWaiting: true, heard: 0 }).then((found) => (isDead = found));
+  void watch
+    .findsDead({ isOpen: true, isWaiting: true, heard: 0 })
+    .then((found) => (isDead = found));
   await waitUntil('it is found dead', () => isDead);
 });
 

@@ -1,4 +1,5 @@
-// These timers stay real when a test fakes the global ones, because the network keeps real time too.
+// These timers stay real when a test fakes the global ones, because the network keeps real time
+// too.
 import { setTimeout } from 'node:timers/promises';
 
 /** The parts of a node's connections that a `PathWatch` uses. */
@@ -18,11 +19,19 @@ export interface WatchedPath {
 }
 
 /** The times of a watch, in steps. A step is a second, and a node's heartbeat comes every three. */
-const steps = { firstProbe: 0.1, betweenProbes: 3, answer: 2, heartbeat: 3, inFlight: 0.25, silentSocket: 4 };
+const steps = {
+  firstProbe: 0.1,
+  betweenProbes: 3,
+  answer: 2,
+  heartbeat: 3,
+  inFlight: 0.25,
+  silentSocket: 4,
+};
 
 /**
- * Finds connections that were dropped without a word, as after the restart of a NAT, within ten seconds. Silence alone
- * proves nothing, because the node may be slow. A connection is dead only if it stays silent while new ones work.
+ * Finds connections that were dropped without a word, as after the restart of a NAT, within ten
+ * seconds. Silence alone proves nothing, because the node may be slow. A connection is dead only if
+ * it stays silent while new ones work.
  */
 export class PathWatch {
   readonly #path: WatchedPath;
@@ -44,25 +53,41 @@ export class PathWatch {
   addPoll(): () => void {
     const poll = {};
     this.#polls.add(poll);
-    if (!this.#isWatchingPolls) void this.#watchPolls();
+    if (!this.#isWatchingPolls) {
+      void this.#watchPolls();
+    }
     return () => {
-      if (this.#polls.delete(poll) && !this.hasPolls) this.#path.onIdle?.();
+      if (this.#polls.delete(poll) && !this.hasPolls) {
+        this.#path.onIdle?.();
+      }
     };
   }
 
-  /** Resolves with true when a socket with open calls has lost its heartbeats, and with false when it has closed. */
-  async findsDead(socket: { readonly isOpen: boolean; readonly isWaiting: boolean; readonly heard: number }) {
+  /**
+   * Resolves with true when a socket with open calls has lost its heartbeats, and with false when
+   * it has closed.
+   */
+  async findsDead(socket: {
+    readonly isOpen: boolean;
+    readonly isWaiting: boolean;
+    readonly heard: number;
+  }) {
     for (let silentSteps = 0; socket.isOpen; ) {
       const { heard } = socket;
       const isSilent = () => socket.isOpen && socket.isWaiting && socket.heard === heard;
       await this.#wait(1);
       silentSteps = isSilent() ? silentSteps + 1 : 0;
-      if (silentSteps >= steps.silentSocket && (await this.#isDead(isSilent))) return true;
+      if (silentSteps >= steps.silentSocket && (await this.#isDead(isSilent))) {
+        return true;
+      }
     }
     return false;
   }
 
-  /** A long-poll is silent by design. So a second connection, which shares its fate, is probed in its place. */
+  /**
+   * A long-poll is silent by design. So a second connection, which shares its fate, is probed in
+   * its place.
+   */
   async #watchPolls(): Promise<void> {
     this.#isWatchingPolls = true;
     await this.#wait(steps.firstProbe);
@@ -78,25 +103,40 @@ export class PathWatch {
     let isLost = true;
     const onAnswer = (status: number) => {
       isLost = false;
-      if (status === 200 && this.#polls.has(poll)) this.#path.onHeard();
+      if (status === 200 && this.#polls.has(poll)) {
+        this.#path.onHeard();
+      }
     };
-    // A NAT answers a connection that it has forgotten with a reset. The long-poll sends nothing, so it gets none.
+    // A NAT answers a connection that it has forgotten with a reset. The long-poll sends nothing,
+    // so it gets none.
     const onError = ({ code }: NodeJS.ErrnoException) => (isLost = code === 'ECONNRESET');
-    await Promise.race([this.#path.probeOld(over.signal).then(onAnswer, onError), this.#wait(steps.answer)]);
-    if (await this.#isDead(() => isLost && this.#polls.has(poll))) this.#path.giveUp();
+    await Promise.race([
+      this.#path.probeOld(over.signal).then(onAnswer, onError),
+      this.#wait(steps.answer),
+    ]);
+    if (await this.#isDead(() => isLost && this.#polls.has(poll))) {
+      this.#path.giveUp();
+    }
     over.abort();
   }
 
-  /** Whether a connection stays silent for a whole heartbeat, while the node answers before and after it. */
+  /**
+   * Whether a connection stays silent for a whole heartbeat, while the node answers before and
+   * after it.
+   */
   async #isDead(isSilent: () => boolean): Promise<boolean> {
     for (let answers = 0; isSilent(); ) {
-      if (answers === 2) return true;
+      if (answers === 2) {
+        return true;
+      }
       if (await this.#answersAnew()) {
         answers += 1;
         await this.#wait(answers === 1 ? steps.heartbeat : steps.inFlight);
       } else {
         answers = 0;
-        if (isSilent()) this.#path.onSilent();
+        if (isSilent()) {
+          this.#path.onSilent();
+        }
         await this.#wait(steps.inFlight);
       }
     }

@@ -1,6 +1,8 @@
 /** The connections to one node. The interface is the part of undici's pool that the client uses. */
 export interface Pool {
-  /** The host and port of the proxy through which the connections go, if the environment names one. */
+  /**
+   * The host and port of the proxy through which the connections go, if the environment names one.
+   */
   readonly proxy?: string | undefined;
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
   /** Makes the next requests on new connections. The running ones finish on theirs. */

@@ -3,10 +3,15 @@ import { exchange, userAgent } from './http-exchange.ts';
 import { PathWatch } from './path-watch.ts';
 import type { NodePath, Pool, PoolRequest, ResponseHandler } from './pool.ts';
 
-/** Opens a set of connections to one node. With `pipelining: 0`, each request gets a new connection. */
+/**
+ * Opens a set of connections to one node. With `pipelining: 0`, each request gets a new connection.
+ */
 export type OpenConnections = (options?: { readonly pipelining: 0 }) => Dispatcher;
 
-/** Whether Jest, Vitest or Sinon has replaced the timers. undici then cannot reuse a connection, or finish closing. */
+/**
+ * Whether Jest, Vitest or Sinon has replaced the timers. undici then cannot reuse a connection, or
+ * finish closing.
+ */
 export const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate ?? {});
 
 /** The REST connections to one node. When one of them turns out to be dead, all are replaced. */
@@ -39,28 +44,41 @@ export class RestPool implements Pool {
       giveUp: () => {
         this.#renewProbing();
         onDead();
-        for (const old of this.#leaving) old.destroy(new Error('the connection has gone silent')).catch(() => {});
+        for (const old of this.#leaving) {
+          old.destroy(new Error('the connection has gone silent')).catch(() => {});
+        }
       },
     });
   }
 
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean {
-    if (hasFakeTimers()) return this.#dispatchOn(this.#singleUse, request, handler);
-    if (request.isPoll) handler.onEnd = this.watch.addPoll();
+    if (hasFakeTimers()) {
+      return this.#dispatchOn(this.#singleUse, request, handler);
+    }
+    if (request.isPoll) {
+      handler.onEnd = this.watch.addPoll();
+    }
     return this.#dispatchOn(this.#reusing, request, handler);
   }
 
   renew(): void {
-    if (this.#isEnded) return;
+    if (this.#isEnded) {
+      return;
+    }
     this.#leave(this.#reusing);
     this.#reusing = this.#open();
     // The probed connection must be as old as the long-polls that it stands for.
-    if (this.watch.hasPolls) this.#isProbingOld = true;
-    else this.#renewProbing();
+    if (this.watch.hasPolls) {
+      this.#isProbingOld = true;
+    } else {
+      this.#renewProbing();
+    }
   }
 
   #renewProbing(): void {
-    if (this.#isEnded) return;
+    if (this.#isEnded) {
+      return;
+    }
     this.#isProbingOld = false;
     this.#leave(this.#probing);
     this.#probing = this.#open();
@@ -78,7 +96,9 @@ export class RestPool implements Pool {
     this.#isEnded = true;
     const all = [this.#reusing, this.#probing, this.#singleUse, ...this.#leaving];
     const ended = Promise.allSettled(all.map((connections) => connections[how]()));
-    if (!hasFakeTimers()) await ended;
+    if (!hasFakeTimers()) {
+      await ended;
+    }
   }
 
   /** Closes connections after their open calls. */
@@ -88,15 +108,27 @@ export class RestPool implements Pool {
     connections.close().then(forget, forget);
   }
 
-  #dispatchOn(connections: Dispatcher, { method, path, headers, body }: PoolRequest, handler: ResponseHandler) {
-    return connections.dispatch({ origin: this.#path.origin, method, path, headers, body }, handler);
+  #dispatchOn(
+    connections: Dispatcher,
+    { method, path, headers, body }: PoolRequest,
+    handler: ResponseHandler,
+  ) {
+    return connections.dispatch(
+      { origin: this.#path.origin, method, path, headers, body },
+      handler,
+    );
   }
 
   async #probe(connections: Dispatcher, signal: AbortSignal): Promise<number> {
     const pool: Pick<Pool, 'dispatch'> = {
       dispatch: (request, handler) => this.#dispatchOn(connections, request, handler),
     };
-    const request = { method: 'GET', path: this.#path.probePath, headers: { 'user-agent': userAgent }, body: null };
+    const request = {
+      method: 'GET',
+      path: this.#path.probePath,
+      headers: { 'user-agent': userAgent },
+      body: null,
+    };
     return (await exchange(pool, { ...request, signal })).status;
   }
 }

@@ -10,8 +10,8 @@ export interface RetryBudgetOptions {
   /** How long a consumer or live feed retries if no node has answered it yet, in ms. */
   readonly timeoutMs: number;
   /**
-   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
-   * client before.
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node
+   * has answered this client before.
    */
   readonly retryForMs?: number | undefined;
   /** Called before the first pause of an outage. */
@@ -38,18 +38,29 @@ export class RetryBudget {
 
   /**
    * Waits until the next retry is due or the signal aborts.
-   * @throws `error` if it is not retryable or the time is used up, or if the pause would last beyond `until`.
+   * @throws `error` if it is not retryable or the time is used up, or if the pause would last
+   * beyond `until`.
    */
   async pauseAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
-    if (!(error instanceof ChasquiError) || !(error.retryable || doubtsAddress(error))) throw error;
+    if (!(error instanceof ChasquiError) || !(error.retryable || doubtsAddress(error))) {
+      throw error;
+    }
     const { backoff, signal, timeoutMs, onOutage } = this.#options;
     // A long-poll whose response was lost did reach a node, so its time does not count as outage.
-    if (error.code === 'outcome_unknown') this.#triedSince += performance.now() - this.#askedSince;
-    if (this.#failures++ === 0 && this.#answered) this.#triedSince = performance.now();
+    if (error.code === 'outcome_unknown') {
+      this.#triedSince += performance.now() - this.#askedSince;
+    }
+    if (this.#failures++ === 0 && this.#answered) {
+      this.#triedSince = performance.now();
+    }
     const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);
     const { retryForMs = this.#answered ? Number.POSITIVE_INFINITY : timeoutMs } = this.#options;
-    if (performance.now() + delayMs > Math.min(until, this.#triedSince + retryForMs)) throw error;
-    if (this.#failures === 1) printRejection('onOutage', onOutage?.(error));
+    if (performance.now() + delayMs > Math.min(until, this.#triedSince + retryForMs)) {
+      throw error;
+    }
+    if (this.#failures === 1) {
+      printRejection('onOutage', onOutage?.(error));
+    }
     await sleep(delayMs, signal).catch(() => {});
     this.#askedSince = performance.now();
   }

@@ -3,15 +3,15 @@ import type { ChasquiError } from '../chasqui-error.ts';
 
 export interface RetryRule {
   /**
-   * Whether the failed call took effect. After `maybe`, only idempotent calls are retried, with the same key or
-   * sequence numbers.
+   * Whether the failed call took effect. After `maybe`, only idempotent calls are retried, with the
+   * same key or sequence numbers.
    */
   readonly done: 'no' | 'maybe';
   /**
    * When to retry.
    *
-   * `elsewhere`: at once at another node, and after a pause when all were tried. The node may be cut off from the
-   * others, so other calls prefer those too.
+   * `elsewhere`: at once at another node, and after a pause when all were tried. The node may be
+   * cut off from the others, so other calls prefer those too.
    *
    * `others`: at once at another node, but the error is final when all nodes agree.
    *
@@ -36,7 +36,8 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   shutting_down: { done: 'no', again: 'elsewhere', avoidsNode: true },
   catalog_unavailable: { done: 'no', again: 'elsewhere' },
   storage_failed: { done: 'no', again: 'others', avoidsNode: true },
-  // A lagging node that does not know a new session yet gives the same error as for an ended session.
+  // A lagging node that does not know a new session yet gives the same error as for an ended
+  // session.
   invalid_token: { done: 'no', again: 'others' },
   invalid_refresh_token: { done: 'no', again: 'others' },
   partition_unavailable: { done: 'no', again: 'elsewhere' },
@@ -52,8 +53,8 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
 };
 
 /**
- * Decides how to retry after a node did not respond: at another node, avoiding this one for a while. If the request
- * left this machine (`wasSent`), it may have taken effect.
+ * Decides how to retry after a node did not respond: at another node, avoiding this one for a
+ * while. If the request left this machine (`wasSent`), it may have taken effect.
  */
 export const lostRule = (wasSent: boolean): RetryRule => ({
   done: wasSent ? 'maybe' : 'no',
@@ -64,12 +65,16 @@ export const lostRule = (wasSent: boolean): RetryRule => ({
 /** Whether the call had no effect and may succeed unchanged a little later. */
 export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolean {
   const rule = retryRules[code];
-  if (rule?.done !== 'no') return false;
+  if (rule?.done !== 'no') {
+    return false;
+  }
   return rule.again === 'elsewhere' || rule.again === 'later' || retryAfterMs !== undefined;
 }
 
 /** Whether another node may succeed where a node gave this error. */
-export const pointsElsewhere = ({ code }: ChasquiError): boolean => retryRules[code]?.again === 'elsewhere';
+export const pointsElsewhere = ({ code }: ChasquiError): boolean =>
+  retryRules[code]?.again === 'elsewhere';
 
 /** Whether a call that failed with this error may still have taken effect. */
-export const mayHaveHappened = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';
+export const mayHaveHappened = ({ code }: ChasquiError): boolean =>
+  retryRules[code]?.done === 'maybe';

@@ -8,14 +8,20 @@ import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 /** How long the client stays with REST after a refused upgrade or a failed socket. */
 const refusedMs = 60_000;
 
-/** The REST connections to one node, and a WebSocket for send, receive and settle once the node has announced one. */
+/**
+ * The REST connections to one node, and a WebSocket for send, receive and settle once the node has
+ * announced one.
+ */
 export class SocketPool implements NodePool {
   readonly #rest: RestPool;
   readonly #upgrade: (token: string) => Promise<CallSocket>;
   /** The open sockets. Only the last one takes new calls. */
   readonly #sockets = new Set<CallSocket>();
   #current: CallSocket | undefined;
-  /** Whether the node has announced the protocol since the last socket ended. An ended socket may mean a stopped node. */
+  /**
+   * Whether the node has announced the protocol since the last socket ended. An ended socket may
+   * mean a stopped node.
+   */
   #isAnnounced = false;
   /** The earliest time of the next upgrade, in `performance.now()` ms. */
   #upgradeAt = 0;
@@ -32,16 +38,26 @@ export class SocketPool implements NodePool {
 
   noteAnswer({ header }: HttpAnswer): void {
     const protocols = header(callSocket.protocolsHeader)?.split(',');
-    if (protocols?.some((one) => one.trim() === callSocket.framesProtocol)) this.#isAnnounced = true;
+    if (protocols?.some((one) => one.trim() === callSocket.framesProtocol)) {
+      this.#isAnnounced = true;
+    }
   }
 
   /** The second call opens the socket. A script that makes only one never pays for it. */
   callOnSocket(attempt: SocketTry): boolean {
-    if (hasFakeTimers()) return false;
-    if (this.#current?.isUsable) return this.#current.call(attempt);
-    if (this.#current !== undefined) this.#isAnnounced = false;
+    if (hasFakeTimers()) {
+      return false;
+    }
+    if (this.#current?.isUsable) {
+      return this.#current.call(attempt);
+    }
+    if (this.#current !== undefined) {
+      this.#isAnnounced = false;
+    }
     this.#current = undefined;
-    if (this.#isAnnounced && attempt.begun >= this.#upgradeAt) this.#open(attempt.token).catch(() => {});
+    if (this.#isAnnounced && attempt.begun >= this.#upgradeAt) {
+      this.#open(attempt.token).catch(() => {});
+    }
     return false;
   }
 
@@ -57,14 +73,18 @@ export class SocketPool implements NodePool {
 
   destroy(): Promise<void> {
     this.#isEnded = true;
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets) {
+      socket.destroy();
+    }
     return this.#rest.destroy();
   }
 
   async #open(token: string): Promise<void> {
     this.#upgradeAt = performance.now() + refusedMs;
     const opened = await this.#upgrade(token);
-    if (this.#isEnded) return opened.destroy();
+    if (this.#isEnded) {
+      return opened.destroy();
+    }
     this.#sockets.add(opened);
     this.#current = opened;
     this.#upgradeAt = 0;
@@ -72,9 +92,13 @@ export class SocketPool implements NodePool {
     this.#rest.renew();
     void opened.closed.then((hasFailed) => {
       this.#sockets.delete(opened);
-      if (hasFailed) this.#upgradeAt = performance.now() + refusedMs;
+      if (hasFailed) {
+        this.#upgradeAt = performance.now() + refusedMs;
+      }
     });
-    if (!(await this.#rest.watch.findsDead(opened))) return;
+    if (!(await this.#rest.watch.findsDead(opened))) {
+      return;
+    }
     opened.giveUp();
     this.#rest.renew();
   }

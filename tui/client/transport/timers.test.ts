@@ -20,7 +20,9 @@ test('a call that may take 30 days waits for its answer', async () => {
     async ({ client }) => {
       const late = rejection(client.queue('q').send({ payload: 1 }, { timeoutMs: 20 }));
       const patient = client.queue('q').send({ payload: 2 }, { timeoutMs: thirtyDaysMs });
-      const single = client.messages.send([{ queue: 'q', payload: 3 }], { timeoutMs: thirtyDaysMs });
+      const single = client.messages.send([{ queue: 'q', payload: 3 }], {
+        timeoutMs: thirtyDaysMs,
+      });
       await late;
       answer.open();
       await patient;
@@ -36,7 +38,10 @@ test('a combined signal keeps its sources through a garbage collection', async (
     await nextTurn();
     gc();
     console.log(source.deref() ? 'kept' : 'collected');`;
-  assert.is((await promisify(execFile)(process.execPath, ['--expose-gc', '--eval', program])).stdout, 'kept\n');
+  assert.is(
+    (await promisify(execFile)(process.execPath, ['--expose-gc', '--eval', program])).stdout,
+    'kept\n',
+  );
 });
 
 test.run();

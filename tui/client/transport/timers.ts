@@ -17,10 +17,14 @@ export function after(ms: number, action: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
-/** Waits for `ms`, however long that is. Rejects with the reason of `signal` when it fires first. */
+/**
+ * Waits for `ms`, however long that is. Rejects with the reason of `signal` when it fires first.
+ */
 export function sleep(ms: number, signal?: Signal): Promise<void> {
   return new Promise((resolve, reject) => {
-    if (signal?.aborted) return reject(signal.reason);
+    if (signal?.aborted) {
+      return reject(signal.reason);
+    }
     const stopListening =
       signal &&
       onAbort(signal, () => {
@@ -47,8 +51,11 @@ export function holdProcess(): () => void {
 
 /** Calls `action` at the end of this turn of the event loop. */
 export function soon(action: () => void): void {
-  if (immediate === undefined) setTimeout(action, 0);
-  else immediate(action);
+  if (immediate === undefined) {
+    setTimeout(action, 0);
+  } else {
+    immediate(action);
+  }
 }
 
 export const nextTurn = (): Promise<void> => new Promise(soon);
@@ -56,7 +63,9 @@ export const nextTurn = (): Promise<void> => new Promise(soon);
 /** Settles as `promise` does, or rejects with the reason of the signal when that fires before. */
 export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T> {
   return new Promise((resolve, reject) => {
-    if (signal.aborted) reject(signal.reason);
+    if (signal.aborted) {
+      reject(signal.reason);
+    }
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
     promise.then(resolve, reject);
   });
@@ -65,12 +74,15 @@ export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T
 const actionsOf = new WeakMap<Signal, Set<() => void>>();
 
 function runActions(this: Signal): void {
-  for (const action of actionsOf.get(this)!) action();
+  for (const action of actionsOf.get(this)!) {
+    action();
+  }
 }
 
 /**
- * Calls `action` when the signal aborts. Returns a function that cancels it. All actions share one listener, because a
- * signal searches its listeners each time that one is added, and Node warns of more than ten.
+ * Calls `action` when the signal aborts. Returns a function that cancels it. All actions share one
+ * listener, because a signal searches its listeners each time that one is added, and Node warns of
+ * more than ten.
  */
 export function onAbort(signal: Signal, action: () => void): () => void {
   if (signal instanceof Aborter) {
@@ -78,19 +90,28 @@ export function onAbort(signal: Signal, action: () => void): () => void {
     return () => signal.removeEventListener('abort', action);
   }
   const actions = actionsOf.get(signal) ?? new Set();
-  if (actions.size === 0) signal.addEventListener('abort', runActions);
+  if (actions.size === 0) {
+    signal.addEventListener('abort', runActions);
+  }
   actionsOf.set(signal, actions.add(action));
   return () => {
-    if (actions.delete(action) && actions.size === 0) signal.removeEventListener('abort', runActions);
+    if (actions.delete(action) && actions.size === 0) {
+      signal.removeEventListener('abort', runActions);
+    }
   };
 }
 
-/** The sources of each combined signal. Node 20 would collect an `AbortSignal.timeout` that nothing else holds. */
+/**
+ * The sources of each combined signal. Node 20 would collect an `AbortSignal.timeout` that nothing
+ * else holds.
+ */
 const sourcesOf = new WeakMap<AbortSignal, AbortSignal[]>();
 
 /** Returns a signal that aborts when either signal does. */
 export function eitherSignal(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
-  if (one === undefined) return other;
+  if (one === undefined) {
+    return other;
+  }
   const either = AbortSignal.any([other, one]);
   sourcesOf.set(either, [other, one]);
   return either;

@@ -6,13 +6,22 @@ import type { Answer } from './transport.ts';
 /** Supplies the access token for each call. */
 export interface TokenSource {
   readonly hasToken: boolean;
-  /** Whether the application may replace the token, and revoke the old one, without telling the client. */
+  /**
+   * Whether the application may replace the token, and revoke the old one, without telling the
+   * client.
+   */
   readonly isReplaceable?: boolean;
   /** The token that `current` would return without waiting. Undefined if there is none. */
   readonly fresh: string | undefined;
-  /** The token to send; `undefined` for a call without one. Renews it first when it is about to expire. */
+  /**
+   * The token to send; `undefined` for a call without one. Renews it first when it is about to
+   * expire.
+   */
   current(): Promise<string | undefined>;
-  /** Gets a new access token to replace the one that a node refused. Undefined if there is no way to get one. */
+  /**
+   * Gets a new access token to replace the one that a node refused. Undefined if there is no way to
+   * get one.
+   */
   renew(refused: string): Promise<string | undefined>;
 }
 
@@ -21,7 +30,9 @@ export function fixedToken(token: string | undefined): TokenSource {
     hasToken: token !== undefined,
     fresh: undefined as string | undefined,
     async current() {
-      if (token !== undefined) source.fresh ??= trimmedToken(token);
+      if (token !== undefined) {
+        source.fresh ??= trimmedToken(token);
+      }
       return source.fresh;
     },
     renew: async () => undefined,
@@ -35,8 +46,11 @@ export function fixedToken(token: string | undefined): TokenSource {
  */
 function trimmedToken(given: string): string {
   const token = given.trim();
-  if (/^[\x21-\x7e]+$/.test(token)) return token;
-  const detail = 'The access token is empty, or has a space, a line break or another character that no token has.';
+  if (/^[\x21-\x7e]+$/.test(token)) {
+    return token;
+  }
+  const detail =
+    'The access token is empty, or has a space, a line break or another character that no token has.';
   throw new ChasquiError('invalid_request', { detail });
 }
 
@@ -47,20 +61,27 @@ export interface HeldTokens {
 }
 
 /**
- * Smallest clock difference between client and node for which a token's expiry is corrected. Smaller clock differences
- * are ignored, because an HTTP date has only whole seconds.
+ * Smallest clock difference between client and node for which a token's expiry is corrected.
+ * Smaller clock differences are ignored, because an HTTP date has only whole seconds.
  */
 const clockErrorMs = 5_000;
 
-/** Returns the tokens of a response, with `expiresAt` converted from the node's clock to this machine's. */
+/**
+ * Returns the tokens of a response, with `expiresAt` converted from the node's clock to this
+ * machine's.
+ */
 export function tokensOf({ body, sentAt = '' }: Pick<Answer, 'body' | 'sentAt'>): Tokens {
   const tokens = body as Tokens;
   const aheadMs = Date.now() - Date.parse(sentAt);
-  if (!(Math.abs(aheadMs) > clockErrorMs)) return tokens;
+  if (!(Math.abs(aheadMs) > clockErrorMs)) {
+    return tokens;
+  }
   return { ...tokens, expiresAt: new Date(Date.parse(tokens.expiresAt) + aheadMs).toISOString() };
 }
 
-/** An access token is renewed this long before it expires, so it cannot expire while a call travels. */
+/**
+ * An access token is renewed this long before it expires, so it cannot expire while a call travels.
+ */
 const aheadMs = 30_000;
 /** Pause after a failed renewal, while the old token is still valid. */
 const againAfterMs = 5_000;
@@ -71,14 +92,19 @@ export class RefreshedToken implements TokenSource {
   /** Fetches and saves new tokens. `refused` is the access token that must be replaced. */
   readonly #exchange: (refused: string | undefined) => Promise<HeldTokens>;
   #token: string | undefined;
-  /** When to renew the access token, in `performance.now()` ms, because the wall clock may be wrong or jump. */
+  /**
+   * When to renew the access token, in `performance.now()` ms, because the wall clock may be wrong
+   * or jump.
+   */
   #renewAt = 0;
   #expiresAt = 0;
   #renewing: Promise<string> | undefined;
 
   constructor(held: HeldTokens, exchange: (refused: string | undefined) => Promise<HeldTokens>) {
     this.#exchange = exchange;
-    if (held.accessToken !== undefined) this.#hold(held);
+    if (held.accessToken !== undefined) {
+      this.#hold(held);
+    }
   }
 
   get fresh(): string | undefined {
@@ -89,14 +115,18 @@ export class RefreshedToken implements TokenSource {
     try {
       return this.fresh ?? (await this.renew(this.#token));
     } catch (error) {
-      if (this.#token === undefined || performance.now() >= this.#expiresAt) throw error;
+      if (this.#token === undefined || performance.now() >= this.#expiresAt) {
+        throw error;
+      }
       this.#renewAt = performance.now() + againAfterMs;
       return this.#token;
     }
   }
 
   async renew(refused: string | undefined): Promise<string> {
-    if (this.#token !== undefined && this.#token !== refused) return this.#token;
+    if (this.#token !== undefined && this.#token !== refused) {
+      return this.#token;
+    }
     this.#renewing ??= this.#exchange(refused)
       .then((held) => this.#hold(held))
       .finally(() => {
@@ -106,9 +136,14 @@ export class RefreshedToken implements TokenSource {
   }
 
   #hold(held: HeldTokens): string {
-    if (held.accessToken === undefined) throw new ChasquiError('unauthenticated');
+    if (held.accessToken === undefined) {
+      throw new ChasquiError('unauthenticated');
+    }
     this.#token = held.accessToken;
-    const left = held.expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(held.expiresAt) - Date.now();
+    const left =
+      held.expiresAt === undefined
+        ? Number.POSITIVE_INFINITY
+        : Date.parse(held.expiresAt) - Date.now();
     this.#expiresAt = performance.now() + left;
     // A short-lived token is still used for nine tenths of its life.
     this.#renewAt = this.#expiresAt - Math.min(aheadMs, left / 10);
@@ -116,7 +151,10 @@ export class RefreshedToken implements TokenSource {
   }
 }
 
-/** A token source for a refresh token that the application stores. `onTokens` is awaited after each rotation. */
+/**
+ * A token source for a refresh token that the application stores. `onTokens` is awaited after each
+ * rotation.
+ */
 export function refreshedToken(
   refreshToken: string,
   refresh: (refreshToken: string) => Promise<Tokens>,
@@ -135,19 +173,26 @@ export function refreshedToken(
 export type FetchToken = () => string | Promise<string>;
 
 /**
- * A token source that asks the application. If `fetchToken` fails, the call fails with `unreachable`, so feeds and
- * consumers try again. A ChasquiError that it throws is passed on.
+ * A token source that asks the application. If `fetchToken` fails, the call fails with
+ * `unreachable`, so feeds and consumers try again. A ChasquiError that it throws is passed on.
  */
 export function fetchedToken(fetchToken: FetchToken): TokenSource {
   const source = new RefreshedToken({}, async () => {
     try {
       const token = await fetchToken();
-      if (typeof token !== 'string') throw new TypeError('it returned no text');
+      if (typeof token !== 'string') {
+        throw new TypeError('it returned no text');
+      }
       return { accessToken: trimmedToken(token) };
     } catch (cause) {
-      if (cause instanceof ChasquiError) throw cause;
+      if (cause instanceof ChasquiError) {
+        throw cause;
+      }
       const why = cause instanceof Error ? cause.message : String(cause);
-      throw new ChasquiError('unreachable', { detail: `The \`token\` function failed: ${why}`, cause });
+      throw new ChasquiError('unreachable', {
+        detail: `The \`token\` function failed: ${why}`,
+        cause,
+      });
     }
   });
   return Object.assign(source, { isReplaceable: true });

@@ -18,12 +18,18 @@ class ScriptedSessions {
   readonly #valid = new Set(['r1']);
 
   readonly script = ({ path, body, headers }: Asked): Scripted => {
-    if (path === '/v1/sessions/refresh') return this.#refresh(body.refreshToken);
-    return headers.authorization === `Bearer ${this.good}` ? { body: {} } : problem('token_expired');
+    if (path === '/v1/sessions/refresh') {
+      return this.#refresh(body.refreshToken);
+    }
+    return headers.authorization === `Bearer ${this.good}`
+      ? { body: {} }
+      : problem('token_expired');
   };
 
   #refresh(refreshToken: string): Scripted {
-    if (!this.#valid.has(refreshToken)) return problem('invalid_refresh_token');
+    if (!this.#valid.has(refreshToken)) {
+      return problem('invalid_refresh_token');
+    }
     this.refreshes++;
     this.#valid.add(`r${this.refreshes + 1}`);
     this.good = `a${this.refreshes}`;
@@ -104,12 +110,18 @@ test('a refresh is asked again after a lost answer', async () => {
   await withScriptedNode(
     (asked) => {
       const answer = sessions.script(asked);
-      if (!lost) return answer;
+      if (!lost) {
+        return answer;
+      }
       lost = false;
       return { drop: true };
     },
     async (node) => {
-      await using client = await connect({ nodes: node.url, refreshToken: 'r1', backoff: { baseMs: 1, maxMs: 1 } });
+      await using client = await connect({
+        nodes: node.url,
+        refreshToken: 'r1',
+        backoff: { baseMs: 1, maxMs: 1 },
+      });
       await client.users.me();
       assert.is(sessions.refreshes, 2);
     },
@@ -124,7 +136,10 @@ test('a refresh token that has ended is the error of the call', async () => {
   });
 });
 
-/** Models token rotation: the previous token gives the same successor again, and an older one ends the session. */
+/**
+ * Models token rotation: the previous token gives the same successor again, and an older one ends
+ * the session.
+ */
 class StrictSessions {
   generation = 1;
   hasEnded = false;
@@ -136,9 +151,13 @@ class StrictSessions {
       this.hasEnded = true;
       return problem('invalid_refresh_token');
     }
-    if (presented === this.generation) this.generation++;
+    if (presented === this.generation) {
+      this.generation++;
+    }
     const expiresAt = new Date(Date.now() + 900_000).toISOString();
-    return { body: { accessToken: `a${++this.#access}`, refreshToken: `r${this.generation}`, expiresAt } };
+    return {
+      body: { accessToken: `a${++this.#access}`, refreshToken: `r${this.generation}`, expiresAt },
+    };
   }
 }
 
@@ -146,8 +165,9 @@ test('a refresh that two nodes are asked for logs nobody out: not after a lost a
   const sessions = new StrictSessions();
   let asked = 0;
   const script = (one: Asked): Scripted => {
-    if (one.path !== userPaths.refresh)
+    if (one.path !== userPaths.refresh) {
       return one.headers.authorization === 'Bearer stale' ? problem('token_expired') : { body: {} };
+    }
     const answer = sessions.refresh(one);
     return asked++ % 2 === 0 ? { ...answer, drop: true } : answer;
   };
@@ -173,15 +193,21 @@ test('a node that has not heard of a session yet logs nobody out: another one is
   const sessions = new StrictSessions();
   let late = 0;
   const script = (one: Asked, index: number): Scripted => {
-    if (one.path === userPaths.refresh) return index === 0 ? problem('invalid_refresh_token') : sessions.refresh(one);
-    if (index > 0) return { body: {} };
+    if (one.path === userPaths.refresh) {
+      return index === 0 ? problem('invalid_refresh_token') : sessions.refresh(one);
+    }
+    if (index > 0) {
+      return { body: {} };
+    }
     late++;
     return problem('invalid_token');
   };
   return withCluster(2, script, async (rig) => {
     const nodes = rig.nodes.map(({ url }) => url);
     const client = await rig.connect({ nodes, token: undefined, refreshToken: 'r1' });
-    for (let n = 0; n < 6; n++) await client.users.me();
+    for (let n = 0; n < 6; n++) {
+      await client.users.me();
+    }
     assert.ok(late > 0);
   });
 });
@@ -222,7 +248,9 @@ test('a client whose clock is wrong fetches a new access token no more often tha
       (asked) => ({ ...sessions.script(asked), headers }),
       async (node) => {
         await using client = await connect({ nodes: node.url, refreshToken: 'r1' });
-        for (let call = 0; call < 3; call++) await client.users.me();
+        for (let call = 0; call < 3; call++) {
+          await client.users.me();
+        }
         assert.is(sessions.refreshes, 1);
       },
     );

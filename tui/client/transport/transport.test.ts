@@ -5,12 +5,22 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { type ConnectOptions, connect } from '../connect.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
-import { problem, type Script, type ScriptedNode, withScriptedNode } from '../test/scripted-node.ts';
+import {
+  problem,
+  type Script,
+  type ScriptedNode,
+  withScriptedNode,
+} from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 import type { Retry } from './transport.ts';
 
-const user = { username: 'ada', admin: false, disabled: false, createdAt: '2026-01-01T00:00:00.000Z' };
+const user = {
+  username: 'ada',
+  admin: false,
+  disabled: false,
+  createdAt: '2026-01-01T00:00:00.000Z',
+};
 
 /** An address at which nothing listens. */
 async function withDeadAddress(action: (url: string) => Promise<void>): Promise<void> {
@@ -28,28 +38,45 @@ async function withTwoNodes(
   scripts: readonly [Script, Script],
   action: (first: ScriptedNode, second: ScriptedNode) => Promise<void>,
 ): Promise<void> {
-  await withScriptedNode(scripts[0], (first) => withScriptedNode(scripts[1], (second) => action(first, second)));
+  await withScriptedNode(scripts[0], (first) =>
+    withScriptedNode(scripts[1], (second) => action(first, second)),
+  );
 }
 
 const fast: ConnectOptions = { token: 't', backoff: { baseMs: 1, maxMs: 5 } };
 const hourMs = 3_600_000;
 /** The backoff exceeds the timeout, so there is no retry. */
-const oneTry: ConnectOptions = { timeoutMs: hourMs, backoff: { baseMs: 5 * hourMs, maxMs: 5 * hourMs } };
+const oneTry: ConnectOptions = {
+  timeoutMs: hourMs,
+  backoff: { baseMs: 5 * hourMs, maxMs: 5 * hourMs },
+};
 
 test('calls go to the nodes in turn', async () => {
   const serve: Script = () => ({ body: user });
   await withTwoNodes([serve, serve], async (first, second) => {
-    // On a very busy machine a node can look silent, and is then left out. Such a round does not count.
+    // On a very busy machine a node can look silent, and is then left out. Such a round does not
+    // count.
     await waitUntil('twenty calls need no retry', async () => {
       let retries = 0;
-      for (const node of [first, second]) node.asked.length = 0;
-      await using client = await connect({ ...fast, nodes: [first.url, `${second.url}/`], onRetry: () => retries++ });
-      for (let n = 0; n < 20; n++) assert.equal(await client.users.me(), user);
+      for (const node of [first, second]) {
+        node.asked.length = 0;
+      }
+      await using client = await connect({
+        ...fast,
+        nodes: [first.url, `${second.url}/`],
+        onRetry: () => retries++,
+      });
+      for (let n = 0; n < 20; n++) {
+        assert.equal(await client.users.me(), user);
+      }
       assert.equal(client.nodes, [first.url, second.url]);
       return retries === 0;
     });
     // The discovery request takes a turn too.
-    assert.ok(Math.abs(first.asked.length - second.asked.length) <= 2, `${first.asked.length} of 20`);
+    assert.ok(
+      Math.abs(first.asked.length - second.asked.length) <= 2,
+      `${first.asked.length} of 20`,
+    );
   });
 });
 
@@ -59,12 +86,21 @@ test('a node that is not there is left out, for writes too', async () => {
       () => ({ status: 201, body: {} }),
       async (node) => {
         const heard: Retry[] = [];
-        await using client = await connect({ ...fast, nodes: [dead, node.url], onRetry: (retry) => heard.push(retry) });
-        for (let n = 0; n < 6; n++) await client.queues.create({ name: `q${n}` });
+        await using client = await connect({
+          ...fast,
+          nodes: [dead, node.url],
+          onRetry: (retry) => heard.push(retry),
+        });
+        for (let n = 0; n < 6; n++) {
+          await client.queues.create({ name: `q${n}` });
+        }
         assert.is(node.asked.length, 6);
         // The node is avoided after its first failure.
         assert.is(heard.length, 1);
-        assert.equal([heard[0]!.node, heard[0]!.delayMs, heard[0]!.error.code], [dead, 0, 'unreachable']);
+        assert.equal(
+          [heard[0]!.node, heard[0]!.delayMs, heard[0]!.error.code],
+          [dead, 0, 'unreachable'],
+        );
       },
     );
   });
@@ -111,7 +147,9 @@ test('a write that may have happened is not repeated, and its outcome is unknown
         () => client.messages.receive('q'),
         () => client.users.register({ username: 'u', password: 'password' }),
       ];
-      for (const call of calls) assert.is((await rejection(call())).code, 'outcome_unknown');
+      for (const call of calls) {
+        assert.is((await rejection(call())).code, 'outcome_unknown');
+      }
       assert.is(node.asked.length, calls.length);
     },
   );
@@ -123,7 +161,10 @@ test('with an Idempotency-Key a batch is sent again', async () => {
   await withClient(
     () => (cuts-- > 0 ? { drop: true } : { status: 201, body: { results } }),
     async ({ client, sends }) => {
-      assert.equal(await client.messages.send([{ queue: 'q', payload: 1 }], { idempotencyKey: 'k' }), results);
+      assert.equal(
+        await client.messages.send([{ queue: 'q', payload: 1 }], { idempotencyKey: 'k' }),
+        results,
+      );
       assert.equal(
         sends().map((asked) => asked.headers['idempotency-key']),
         ['k', 'k'],
@@ -137,8 +178,12 @@ test('reads and writes wait out a temporary refusal for as long as the node says
   const heard: Retry[] = [];
   await withClient(
     () => {
-      if (refusals-- === 2) return { status: 429, body: 'of a proxy', headers: { 'retry-after': '0.04' } };
-      return refusals === 0 ? problem('partition_unavailable', { retryAfterMs: 20 }) : { status: 201, body: {} };
+      if (refusals-- === 2) {
+        return { status: 429, body: 'of a proxy', headers: { 'retry-after': '0.04' } };
+      }
+      return refusals === 0
+        ? problem('partition_unavailable', { retryAfterMs: 20 })
+        : { status: 201, body: {} };
     },
     async ({ client }) => {
       const startedAt = performance.now();
@@ -161,7 +206,10 @@ test('a wait beyond the deadline is not begun', async () => {
     () => problem('too_many_requests', { retryAfterMs: 2 * hourMs }),
     async ({ client, node }) => {
       const error = await rejection(client.users.me());
-      assert.equal([error.code, error.retryAfterMs, node.asked.length], ['too_many_requests', 2 * hourMs, 1]);
+      assert.equal(
+        [error.code, error.retryAfterMs, node.asked.length],
+        ['too_many_requests', 2 * hourMs, 1],
+      );
     },
     { timeoutMs: hourMs },
   );
@@ -169,9 +217,15 @@ test('a wait beyond the deadline is not begun', async () => {
 
 test('a limit is retried only when the node says when', async () => {
   await withClient(
-    () => ({ ...problem('limit_reached', { detail: 'There are 100000 queues.' }), headers: { 'retry-after': '1' } }),
+    () => ({
+      ...problem('limit_reached', { detail: 'There are 100000 queues.' }),
+      headers: { 'retry-after': '1' },
+    }),
     async ({ client, node }) => {
-      assert.is((await rejection(client.queues.create({ name: 'q' }))).message, 'There are 100000 queues.');
+      assert.is(
+        (await rejection(client.queues.create({ name: 'q' }))).message,
+        'There are 100000 queues.',
+      );
       assert.is(node.asked.length, 1);
     },
   );
@@ -186,9 +240,10 @@ test('no answer before the deadline: a read has timed out, of a write the outcom
         return {};
       },
       async ({ client, node }) => {
-        const errors = [client.users.me({ timeoutMs: 300 }), client.queues.purge('q', {}, { timeoutMs: 300 })].map(
-          rejection,
-        );
+        const errors = [
+          client.users.me({ timeoutMs: 300 }),
+          client.queues.purge('q', {}, { timeoutMs: 300 }),
+        ].map(rejection);
         await waitUntil('the node has both calls', () => node.asked.length === 2);
         await pass(300);
         assert.equal(
@@ -206,7 +261,9 @@ test('a last try that the deadline cuts off does not hide why the others failed'
     let tries = 0;
     await withClient(
       async () => {
-        if (++tries > 1) await never.opened;
+        if (++tries > 1) {
+          await never.opened;
+        }
         return problem('shutting_down');
       },
       async ({ client }) => {
@@ -226,7 +283,9 @@ test('an abort rejects with its reason, during a call and during a wait', async 
   const never = gate();
   await withClient(
     async ({ path }) => {
-      if (path === '/v1/me') return problem('shutting_down', { retryAfterMs: 5_000 });
+      if (path === '/v1/me') {
+        return problem('shutting_down', { retryAfterMs: 5_000 });
+      }
       asked.open();
       await never.opened;
       return {};
@@ -234,7 +293,9 @@ test('an abort rejects with its reason, during a call and during a wait', async 
     async ({ client }) => {
       const reason = new RangeError('changed my mind');
       const calling = new AbortController();
-      const call = client.queues.info('q', { signal: calling.signal }).catch((error: unknown) => error);
+      const call = client.queues
+        .info('q', { signal: calling.signal })
+        .catch((error: unknown) => error);
       await asked.opened;
       calling.abort(reason);
       assert.is(await call, reason);
@@ -242,7 +303,12 @@ test('an abort rejects with its reason, during a call and during a wait', async 
       const wait = client.users.me({ signal: waiting.signal }).catch((error: unknown) => error);
       setImmediate(() => waiting.abort(reason));
       assert.is(await wait, reason);
-      assert.is(await client.users.me({ signal: AbortSignal.abort(reason) }).catch((error: unknown) => error), reason);
+      assert.is(
+        await client.users
+          .me({ signal: AbortSignal.abort(reason) })
+          .catch((error: unknown) => error),
+        reason,
+      );
       never.open();
     },
   );
@@ -250,7 +316,8 @@ test('an abort rejects with its reason, during a call and during a wait', async 
 
 test('the message of a refusal names the invalid field', () =>
   withClient(
-    () => problem('invalid_request', { issues: [{ path: '/body/name', message: 'must be string' }] }),
+    () =>
+      problem('invalid_request', { issues: [{ path: '/body/name', message: 'must be string' }] }),
     async ({ client }) => {
       const { message } = await rejection(client.queues.create({ name: 'q' }));
       assert.is(message, 'A field of the request is not valid. name must be string.');
@@ -282,34 +349,48 @@ test('a refusal carries what the node said', async () => {
 
 test('answers of a later version, and of something that is no node, become the nearest code', async () => {
   const answers: [Awaited<ReturnType<Script>>, string][] = [
-    [{ status: 418, body: { type: 'about:blank', code: 'no_tea', detail: 'Only coffee.' } }, 'invalid_request'],
+    [
+      { status: 418, body: { type: 'about:blank', code: 'no_tea', detail: 'Only coffee.' } },
+      'invalid_request',
+    ],
     [{ status: 507, body: { type: 'about:blank', code: 'no_room' } }, 'internal'],
     [{ status: 404, body: { code: 'NotFound' } }, 'internal'],
     [{ status: 404, body: 'not found' }, 'internal'],
     [{ status: 502, body: '<html>' }, 'unreachable'],
   ];
-  for (const [answer, code] of answers)
+  for (const [answer, code] of answers) {
     await withClient(
       () => answer,
       async ({ client }) => {
         const error = await rejection(client.users.me());
         assert.is(error.code, code);
-        if (code === 'invalid_request') assert.is(error.message, 'no_tea: Only coffee.');
+        if (code === 'invalid_request') {
+          assert.is(error.message, 'no_tea: Only coffee.');
+        }
       },
       oneTry,
     );
+  }
 });
 
 test('an error says what answered in the place of a node', async () => {
   const page = '<html><head><title>Log in\u0007 \u2013 Hotel</title></head></html>';
   const answers: [Awaited<ReturnType<Script>>, string, RegExp][] = [
-    [{ status: 413, headers: { server: 'nginx' } }, 'body_too_large', /^A proxy \(nginx\) refused .* too large: /],
+    [
+      { status: 413, headers: { server: 'nginx' } },
+      'body_too_large',
+      /^A proxy \(nginx\) refused .* too large: /,
+    ],
     [{ status: 431 }, 'headers_too_large', /^A proxy refused the headers/],
     [{ status: 504 }, 'unreachable', /^A proxy answered with status 504: /],
     [{ text: page }, 'internal', /, "Log in – Hotel", answered with status 200\. /],
-    [{ status: 302, headers: { location: 'https://sso' } }, 'internal', /status 302 and leads to https:\/\/sso\. /],
+    [
+      { status: 302, headers: { location: 'https://sso' } },
+      'internal',
+      /status 302 and leads to https:\/\/sso\. /,
+    ],
   ];
-  for (const [answer, code, message] of answers)
+  for (const [answer, code, message] of answers) {
     await withClient(
       () => answer,
       async ({ client }) => {
@@ -319,12 +400,14 @@ test('an error says what answered in the place of a node', async () => {
       },
       oneTry,
     );
+  }
 });
 
 test('an answer to a send that has no results leaves its outcome open', async () => {
   await withClient(
     () => ({ body: {} }),
-    async ({ client }) => assert.is((await rejection(client.queue('q').send({ payload: 1 }))).code, 'outcome_unknown'),
+    async ({ client }) =>
+      assert.is((await rejection(client.queue('q').send({ payload: 1 }))).code, 'outcome_unknown'),
   );
 });
 
@@ -364,7 +447,10 @@ test('a connection that fails before the request has sent nothing: the next node
     () => ({ status: 201, body: {} }),
     async (node) => {
       // TLS to a plain port: the connection opens, but the request is never sent.
-      await using client = await connect({ ...fast, nodes: [node.url.replace('http', 'https'), node.url] });
+      await using client = await connect({
+        ...fast,
+        nodes: [node.url.replace('http', 'https'), node.url],
+      });
       await client.queues.create({ name: 'a' });
       await client.queues.create({ name: 'b' });
       assert.is(node.asked.length, 2);
@@ -384,8 +470,9 @@ test('a value that HTTP cannot carry is refused at once', async () => {
 });
 
 test('an invalid address is refused and named', async () => {
-  for (const nodes of ['localhost:7470', 'ftp://x', 'http://u:p@x', 'http://x?y', []])
+  for (const nodes of ['localhost:7470', 'ftp://x', 'http://u:p@x', 'http://x?y', []]) {
     assert.is((await rejection(connect({ nodes }))).code, 'invalid_request');
+  }
 });
 
 test.run();

@@ -8,7 +8,13 @@ import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
-import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
+import {
+  ExchangeError,
+  exchange,
+  type HttpAnswer,
+  type HttpRequest,
+  userAgent,
+} from './http-exchange.ts';
 import { Leaders, type ReportedLeaders } from './leaders.ts';
 import type { MessageAnswer, MessageCall, SocketTry } from './message-call.ts';
 import type { Node } from './node.ts';
@@ -53,7 +59,8 @@ export interface FirstTry {
 interface RetryState {
   readonly deadline: number;
   /**
-   * The nodes that this call's next retry avoids: those tried since the last backoff pause, and the last one before it.
+   * The nodes that this call's next retry avoids: those tried since the last backoff pause, and the
+   * last one before it.
    */
   readonly tried: Set<Node>;
   pauses: number;
@@ -63,13 +70,18 @@ interface RetryState {
 
 /** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
-/** A node is probed after this long without a response, during a normal call and during a long-poll. */
+/**
+ * A node is probed after this long without a response, during a normal call and during a long-poll.
+ */
 const quietMs = { call: 1_000, poll: 2_000 } as const;
 /** A request that times out marks its node as failed only if it waited at least this long. */
 const conclusiveMs = 1_000;
 const noNodes: ReadonlySet<Node> = new Set();
 
-/** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
+/**
+ * Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an
+ * effect.
+ */
 export class Transport {
   /** Whether a node has said that its cluster takes the field `process` in a receive. */
   takesProcess = false;
@@ -78,7 +90,10 @@ export class Transport {
   readonly #options: TransportOptions;
   #watcher: NodeWatcher | undefined;
   #closed = false;
-  /** Whether a node has answered this client. Until then, another server's answer suggests a wrong address. */
+  /**
+   * Whether a node has answered this client. Until then, another server's answer suggests a wrong
+   * address.
+   */
   #hasMetNode = false;
 
   constructor(known: KnownNodes, options: TransportOptions) {
@@ -109,30 +124,44 @@ export class Transport {
     this.#watcher = watcher;
   }
 
-  /** Takes in the nodes and leaders that the node at `reporter` reported. Returns whether it believes the leaders. */
+  /**
+   * Takes in the nodes and leaders that the node at `reporter` reported. Returns whether it
+   * believes the leaders.
+   */
   learn(members: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): boolean {
     const isBelieved = !this.#closed && this.#nodes.learn(members, reporter);
-    if (isBelieved) this.#leaders.learn(leaders);
+    if (isBelieved) {
+      this.#leaders.learn(leaders);
+    }
     return isBelieved;
   }
 
-  /** Records that the node at `url` refused what another node may serve. The next calls prefer other nodes. */
+  /**
+   * Records that the node at `url` refused what another node may serve. The next calls prefer other
+   * nodes.
+   */
   refusedBy(url: string): void {
     this.#nodes.at(url)?.health.refused();
     this.#watcher?.lost();
   }
 
-  /** Makes the first try of a call on the socket. If that brings no result, `overRest` goes on with the call. */
+  /**
+   * Makes the first try of a call on the socket. If that brings no result, `overRest` goes on with
+   * the call.
+   */
   tryOnSocket(
     call: MessageCall,
     token: string,
     overRest: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
   ): Promise<MessageAnswer> {
-    if (this.#closed || call.signal?.aborted) return overRest(call);
+    if (this.#closed || call.signal?.aborted) {
+      return overRest(call);
+    }
     return new Promise((resolve) => {
       const node = this.#nodes.next(noNodes, this.#leaders.urlOf(call.place));
       const begun = performance.now();
-      const goOn = (outcome?: FirstTry['outcome']) => resolve(overRest(call, { node, token, begun, outcome }));
+      const goOn = (outcome?: FirstTry['outcome']) =>
+        resolve(overRest(call, { node, token, begun, outcome }));
       const attempt: SocketTry = {
         call,
         token,
@@ -145,13 +174,15 @@ export class Transport {
           this.#answered(node);
         },
       };
-      if (!node.pool.callOnSocket?.(attempt)) goOn();
+      if (!node.pool.callOnSocket?.(attempt)) {
+        goOn();
+      }
     });
   }
 
   /**
-   * Makes a REST call, with retries and failover to other nodes until its timeout. The outcome of `first` counts as
-   * that of its first try.
+   * Makes a REST call, with retries and failover to other nodes until its timeout. The outcome of
+   * `first` counts as that of its first try.
    * @throws ChasquiError, or the reason of `signal`.
    */
   async call(call: RestCall, token?: string, first?: FirstTry): Promise<Answer> {
@@ -167,7 +198,9 @@ export class Transport {
     let before: ChasquiError | undefined;
     for (let failures = 1; ; failures++) {
       const given = failures === 1 ? first : undefined;
-      if (given?.outcome === undefined) this.#throwIfEnded(call);
+      if (given?.outcome === undefined) {
+        this.#throwIfEnded(call);
+      }
       const node = given?.node ?? this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
       const outcome = await this.#try(node, call, headers, retry.deadline, given);
       if (!('error' in outcome)) {
@@ -178,29 +211,43 @@ export class Transport {
       const { error, rule } = outcome;
       repeated ||= rule?.done === 'maybe';
       const delayMs = this.#delayMs(node, outcome, call, retry);
-      if (delayMs === undefined || performance.now() + delayMs >= retry.deadline)
+      if (delayMs === undefined || performance.now() + delayMs >= retry.deadline) {
         throw this.#finalError(call, error, before, repeated);
+      }
       before = error;
       call.onRetry?.(error);
       this.#announceRetry(call, { node: node.url, error, failures, delayMs }, repeated);
-      if (delayMs > 0) await sleep(delayMs, call.signal);
+      if (delayMs > 0) {
+        await sleep(delayMs, call.signal);
+      }
     }
   }
 
   /**
-   * Sends one GET to every known node, without retries, and returns the results by node URL. A node that fails is left
-   * out. This does not change which nodes the client prefers.
+   * Sends one GET to every known node, without retries, and returns the results by node URL. A node
+   * that fails is left out. This does not change which nodes the client prefers.
    */
   async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
-    const request = { method: 'GET', headers: headersOf(call, token), body: null, timeoutMs: this.#timeoutMs(call) };
+    const request = {
+      method: 'GET',
+      headers: headersOf(call, token),
+      body: null,
+      timeoutMs: this.#timeoutMs(call),
+    };
     const asked = this.#nodes.all.map(async ({ url, pool, address }) => {
-      const answer = await exchange(pool, { ...request, path: address.prefix + call.path, signal: call.signal });
+      const answer = await exchange(pool, {
+        ...request,
+        path: address.prefix + call.path,
+        signal: call.signal,
+      });
       const body = parse(decodeUtf8(answer.body));
       return isSuccess(answer.status, body, call) ? [[url, body] as const] : [];
     });
     const outcomes = await Promise.allSettled(asked);
     this.#throwIfEnded(call);
-    return new Map(outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])));
+    return new Map(
+      outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])),
+    );
   }
 
   async close(): Promise<void> {
@@ -210,21 +257,28 @@ export class Transport {
 
   /**
    * Calls the program's `onRetry`, which may throw to give up a call that the program made.
-   * @throws the program's error, or `outcome_unknown` if the call is a write that lost an answer (`repeated`).
+   * @throws the program's error, or `outcome_unknown` if the call is a write that lost an answer
+   * (`repeated`).
    */
   #announceRetry(call: RestCall, retry: Retry, repeated: boolean): void {
     try {
       printRejection('onRetry', this.#options.onRetry?.(retry));
     } catch (thrown) {
-      if (call.isOfWorker) printThrow('onRetry', thrown);
-      else if (repeated && call.method !== 'GET') throw lostAnswer(retry.error, thrown);
-      else throw thrown;
+      if (call.isOfWorker) {
+        printThrow('onRetry', thrown);
+      } else if (repeated && call.method !== 'GET') {
+        throw lostAnswer(retry.error, thrown);
+      } else {
+        throw thrown;
+      }
     }
   }
 
   #throwIfEnded({ signal }: RestCall): void {
     signal?.throwIfAborted();
-    if (this.#closed) throw closedError();
+    if (this.#closed) {
+      throw closedError();
+    }
   }
 
   #timeoutMs({ timeoutMs, waitMs = 0 }: RestCall | MessageCall): number {
@@ -232,17 +286,31 @@ export class Transport {
   }
 
   /**
-   * The delay before the next try: 0 if another node may do better, otherwise a growing pause. `undefined` means no
-   * retry.
+   * The delay before the next try: 0 if another node may do better, otherwise a growing pause.
+   * `undefined` means no retry.
    */
-  #delayMs(node: Node, { error, rule }: Failure, call: RestCall, retry: RetryState): number | undefined {
+  #delayMs(
+    node: Node,
+    { error, rule }: Failure,
+    call: RestCall,
+    retry: RetryState,
+  ): number | undefined {
     retry.tried.add(node);
-    if (rule === undefined || this.#closed || (rule.done === 'maybe' && !this.#mayRepeat(call, retry)))
+    if (
+      rule === undefined ||
+      this.#closed ||
+      (rule.done === 'maybe' && !this.#mayRepeat(call, retry))
+    ) {
       return undefined;
+    }
     const oneByOne = rule.again === 'elsewhere' || rule.again === 'others';
-    if (oneByOne && this.#nodes.hasOther(retry.tried)) return 0;
+    if (oneByOne && this.#nodes.hasOther(retry.tried)) {
+      return 0;
+    }
     const needsRetryAfter = rule.again === 'others' || rule.again === 'retryAfter';
-    if (needsRetryAfter && error.retryAfterMs === undefined) return undefined;
+    if (needsRetryAfter && error.retryAfterMs === undefined) {
+      return undefined;
+    }
     retry.tried.clear();
     retry.tried.add(node);
     const isFailover = rule.again === 'elsewhere' && !this.#nodes.areAllDown;
@@ -255,7 +323,9 @@ export class Transport {
   }
 
   #mayRepeat({ repeatable }: RestCall, retry: RetryState): boolean {
-    if (repeatable !== 'once') return repeatable;
+    if (repeatable !== 'once') {
+      return repeatable;
+    }
     const isFirst = !retry.isRepeated;
     retry.isRepeated = true;
     return isFirst && this.#nodes.hasOther(retry.tried);
@@ -270,9 +340,13 @@ export class Transport {
   ): Promise<Omit<Answer, 'repeated' | 'node'> | Failure> {
     const begun = given?.begun ?? performance.now();
     const timeoutMs = tryTimeoutMs(call, deadline - begun);
-    if (given?.outcome instanceof ExchangeError) return this.#lost(node, given.outcome, timeoutMs);
+    if (given?.outcome instanceof ExchangeError) {
+      return this.#lost(node, given.outcome, timeoutMs);
+    }
     try {
-      if (given?.outcome !== undefined) return this.#classify(node, call, given.outcome, 0);
+      if (given?.outcome !== undefined) {
+        return this.#classify(node, call, given.outcome, 0);
+      }
       const request = {
         method: call.method,
         path: node.address.prefix + call.path + queryText(call.query),
@@ -284,7 +358,9 @@ export class Transport {
         onSent: call.onSent,
         onSilence: this.#onSilence(node, call),
       };
-      const answer = await (call.leases && call.signal ? exchangePoll(node, request) : exchange(node.pool, request));
+      const answer = await (call.leases && call.signal
+        ? exchangePoll(node, request)
+        : exchange(node.pool, request));
       node.pool.noteAnswer?.(answer);
       this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
       return this.#classify(node, call, answer, performance.now() - begun);
@@ -294,11 +370,16 @@ export class Transport {
   }
 
   /**
-   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
-   * is no other node, or the call cannot be retried.
+   * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is
+   * impossible: there is no other node, or the call cannot be retried.
    */
-  #onSilence({ health }: Node, { repeatable, waitMs = 0 }: RestCall | MessageCall): HttpRequest['onSilence'] {
-    if (this.#nodes.count === 1 || repeatable === false) return undefined;
+  #onSilence(
+    { health }: Node,
+    { repeatable, waitMs = 0 }: RestCall | MessageCall,
+  ): HttpRequest['onSilence'] {
+    if (this.#nodes.count === 1 || repeatable === false) {
+      return undefined;
+    }
     const isPoll = waitMs > 0;
     return (callback) => health.watch(isPoll ? quietMs.poll : quietMs.call, callback);
   }
@@ -314,30 +395,44 @@ export class Transport {
       this.#answered(node);
       return { status, body, bytes, sentAt, requestId };
     }
-    if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt, requestId };
+    if (isCutPoll(answer, body, call, tookMs)) {
+      return { status, body: undefined, bytes, sentAt, requestId };
+    }
     const about = `${call.method} ${call.path}`;
     const { error, rule } = isProblem(body)
       ? refusalOf(status, body, about)
       : foreignFailure(answer, about, this.#hasMetNode);
-    if (rule?.again === 'elsewhere' && isProblem(body)) this.refusedBy(node.url);
-    if (rule?.avoidsNode) this.#failed(node, error);
-    else this.#answered(node);
+    if (rule?.again === 'elsewhere' && isProblem(body)) {
+      this.refusedBy(node.url);
+    }
+    if (rule?.avoidsNode) {
+      this.#failed(node, error);
+    } else {
+      this.#answered(node);
+    }
     return { error, rule };
   }
 
   #lost(node: Node, cause: unknown, timeoutMs: number): Failure {
-    const lost = cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
+    const lost =
+      cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
     const options = { detail: `${node.route}: ${lost.message}`, cause };
-    if (isRefusedByUndici(lost.cause)) return { error: new ChasquiError('invalid_request', options), rule: undefined };
+    if (isRefusedByUndici(lost.cause)) {
+      return { error: new ChasquiError('invalid_request', options), rule: undefined };
+    }
     const code = lost.reason === 'timed out' && lost.wasSent ? 'timed_out' : 'unreachable';
     const error = new ChasquiError(code, options);
     const isConclusive =
       lost.reason === 'failed' ||
       lost.reason === 'does not answer' ||
       (lost.reason === 'timed out' && timeoutMs >= conclusiveMs);
-    if (isConclusive) this.#failed(node, error, lost.message);
+    if (isConclusive) {
+      this.#failed(node, error, lost.message);
+    }
     // The other connections may be as dead as this one, and each would cost another timeout.
-    if (isConclusive && lost.reason !== 'failed') node.pool.renew?.();
+    if (isConclusive && lost.reason !== 'failed') {
+      node.pool.renew?.();
+    }
     return { error, rule: lostRule(lost.wasSent) };
   }
 
@@ -352,37 +447,63 @@ export class Transport {
   }
 
   /**
-   * Chooses the error to throw when a call's retries end, from its `last` error and the one `before`. A write that lost
-   * a response (`repeated`) gives `outcome_unknown`.
+   * Chooses the error to throw when a call's retries end, from its `last` error and the one
+   * `before`. A write that lost a response (`repeated`) gives `outcome_unknown`.
    */
-  #finalError(call: RestCall, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
+  #finalError(
+    call: RestCall,
+    last: ChasquiError,
+    before: ChasquiError | undefined,
+    repeated: boolean,
+  ): ChasquiError {
     // If the deadline cut off the last try, the error before it is more informative.
     const error = last.code === 'timed_out' && before !== undefined ? before : last;
     const options = { cause: error, requestId: error.requestId };
-    if (repeated && call.method !== 'GET') return error.code === 'outcome_unknown' ? error : lostAnswer(error, error);
-    if (error.code === 'outcome_unknown') return new ChasquiError('unreachable', { ...options, detail: error.message });
+    if (repeated && call.method !== 'GET') {
+      return error.code === 'outcome_unknown' ? error : lostAnswer(error, error);
+    }
+    if (error.code === 'outcome_unknown') {
+      return new ChasquiError('unreachable', { ...options, detail: error.message });
+    }
     const isLost = error.code === 'unreachable' && error.cause instanceof ExchangeError;
-    return isLost ? new ChasquiError('unreachable', { ...options, detail: this.#nodes.troubles() }) : error;
+    return isLost
+      ? new ChasquiError('unreachable', { ...options, detail: this.#nodes.troubles() })
+      : error;
   }
 }
 
-/** The error of a write that is given up after an answer was lost. `last` is the error of its last try. */
+/**
+ * The error of a write that is given up after an answer was lost. `last` is the error of its last
+ * try.
+ */
 function lostAnswer(last: ChasquiError, cause: unknown): ChasquiError {
   const detail = `The answer was lost, so it may have taken effect (${last.message})`;
   return new ChasquiError('outcome_unknown', { cause, requestId: last.requestId, detail });
 }
 
-/** The timeout of one try of a call that has `leftMs` in all. A call that cannot be retried waits until its deadline. */
+/**
+ * The timeout of one try of a call that has `leftMs` in all. A call that cannot be retried waits
+ * until its deadline.
+ */
 function tryTimeoutMs({ repeatable, waitMs = 0 }: RestCall | MessageCall, leftMs: number): number {
   return repeatable === true ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
 }
 
-function headersOf({ body, headers, requestId }: RestCall, token: string | undefined): HttpRequest['headers'] {
+function headersOf(
+  { body, headers, requestId }: RestCall,
+  token: string | undefined,
+): HttpRequest['headers'] {
   const all: Record<string, string> = { 'user-agent': userAgent };
-  if (body !== undefined) all['content-type'] = 'application/json';
-  if (requestId !== undefined) all['x-request-id'] = requestId;
+  if (body !== undefined) {
+    all['content-type'] = 'application/json';
+  }
+  if (requestId !== undefined) {
+    all['x-request-id'] = requestId;
+  }
   Object.assign(all, headers);
-  if (token !== undefined) all.authorization = `Bearer ${token}`;
+  if (token !== undefined) {
+    all.authorization = `Bearer ${token}`;
+  }
   return all;
 }
 
@@ -392,16 +513,23 @@ function isRefusedByUndici(cause: unknown): boolean {
 }
 
 /**
- * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call accepts with any status.
+ * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call
+ * accepts with any status.
  */
 function isSuccess(status: number, body: unknown, call: RestCall): boolean {
   // A 2xx response with other text comes from another server.
-  const fits = call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
+  const fits =
+    call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
   return (status >= 200 && status < 300 && fits) || call.isAnswer?.(body) === true;
 }
 
 /** Whether a proxy ended a long-poll with status 504 before its wait was over. */
-function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: RestCall, tookMs: number): boolean {
+function isCutPoll(
+  { status }: HttpAnswer,
+  body: unknown,
+  { waitMs = 0 }: RestCall,
+  tookMs: number,
+): boolean {
   // Polling again is safe: no message had arrived, and the node sees the connection close.
   return status === 504 && !isProblem(body) && tookMs < waitMs;
 }
@@ -412,37 +540,59 @@ function refusalOf(status: number, problem: Problem, about: string): Failure {
 }
 
 /**
- * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and undefined for none.
+ * Parses a response body that starts as a JSON object or array. Returns other text unchanged, and
+ * undefined for none.
  * @throws SyntaxError for truncated JSON, which then counts as a lost response.
  */
 function parse(text: string): unknown {
-  if (text === '') return undefined;
+  if (text === '') {
+    return undefined;
+  }
   const first = text[0];
   return first === '{' || first === '[' ? JSON.parse(text) : text;
 }
 
 function queryText(query: RestCall['query']): string {
-  if (query === undefined) return '';
+  if (query === undefined) {
+    return '';
+  }
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) {
-    if (value === undefined) continue;
-    for (const one of Array.isArray(value) ? value : [value]) parameters.append(name, String(one));
+    if (value === undefined) {
+      continue;
+    }
+    for (const one of Array.isArray(value) ? value : [value]) {
+      parameters.append(name, String(one));
+    }
   }
   return parameters.size === 0 ? '' : `?${parameters}`;
 }
 
-/** The options with which a program tries to choose some messages. The digits come from a text or a list. */
+/**
+ * The options with which a program tries to choose some messages. The digits come from a text or a
+ * list.
+ */
 const choice = /^(\d+|(message|job)?ids?|search|filter|key|state|scope|before|if_?empty)$/i;
 
 /**
- * Warns about the options of a program that have reached a REST call, because its method does not know them.
- * @throws ChasquiError `invalid_request` if a call that cannot be repeated would act on more than the program meant.
+ * Warns about the options of a program that have reached a REST call, because its method does not
+ * know them.
+ * @throws ChasquiError `invalid_request` if a call that cannot be repeated would act on more than
+ * the program meant.
  */
-function checkCall(call: { method: string; path: string; repeatable: unknown }, fields: object): void {
+function checkCall(
+  call: { method: string; path: string; repeatable: unknown },
+  fields: object,
+): void {
   for (const name in call) {
-    if (Object.hasOwn(fields, name) || call[name as 'path'] === undefined) continue;
-    const what = /^\d+$/.test(name) ? 'a text or a list in place of its options' : `the option ${JSON.stringify(name)}`;
-    const advice = 'Write { signal, timeoutMs, requestId } as the last argument, and everything else before it.';
+    if (Object.hasOwn(fields, name) || call[name as 'path'] === undefined) {
+      continue;
+    }
+    const what = /^\d+$/.test(name)
+      ? 'a text or a list in place of its options'
+      : `the option ${JSON.stringify(name)}`;
+    const advice =
+      'Write { signal, timeoutMs, requestId } as the last argument, and everything else before it.';
     if (call.repeatable === false && choice.test(name)) {
       const detail = `${call.method} ${call.path} does not take ${what}, and would act on everything. ${advice}`;
       throw new ChasquiError('invalid_request', { detail });

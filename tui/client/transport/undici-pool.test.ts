@@ -14,10 +14,17 @@ import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
 import { proxyFor } from './env-proxy.ts';
 
-/** Runs a program that has `connect`, and returns its output. `before` runs before the SDK is loaded. */
+/**
+ * Runs a program that has `connect`, and returns its output. `before` runs before the SDK is
+ * loaded.
+ */
 async function outputOf(before: string, program: string, env: NodeJS.ProcessEnv): Promise<string> {
   const text = `${before}; const { connect } = await import('${import.meta.resolve('../client.js')}'); ${program}`;
-  return (await promisify(execFile)(process.execPath, ['--eval', text], { env: { ...process.env, ...env } })).stdout;
+  return (
+    await promisify(execFile)(process.execPath, ['--eval', text], {
+      env: { ...process.env, ...env },
+    })
+  ).stdout;
 }
 
 test('a client sends, acks and closes while timers are faked as Jest does it', () =>
@@ -32,7 +39,10 @@ test('a client sends, acks and closes while timers are faked as Jest does it', (
       await client.close();
       process.stdout.write(counts.acked + ' acked');`;
     assert.is(
-      await outputOf(fakeTimers, program, { CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') }),
+      await outputOf(fakeTimers, program, {
+        CHASQUI_URL: url,
+        CHASQUI_TOKEN: await tokenOf('ann'),
+      }),
       '2 acked',
     );
   }));
@@ -40,20 +50,27 @@ test('a client sends, acks and closes while timers are faked as Jest does it', (
 test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node cannot list them', () =>
   withTemporaryFolder(async (folder) => {
     const make = (name: string) =>
-      makeDevCertificates({ folder: join(folder, name), nodes: ['n'], hosts: ['127.0.0.1'], now: Date.now() });
+      makeDevCertificates({
+        folder: join(folder, name),
+        nodes: ['n'],
+        hosts: ['127.0.0.1'],
+        now: Date.now(),
+      });
     const extra = make('extra');
     const own = make('own');
     const { cert, key } = extra.nodes.get('n')!;
-    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_, response) =>
-      response.end('{"status":"ok"}'),
+    const server = createServer(
+      { cert: readFileSync(cert), key: readFileSync(key) },
+      (_, response) => response.end('{"status":"ok"}'),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     try {
       const CHASQUI_URL = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
       const env = { CHASQUI_URL, CHASQUI_CA: own.ca, NODE_EXTRA_CA_CERTS: extra.ca };
       const program = 'console.log((await (await connect()).ready()).status)';
-      for (const before of ['', `delete process.getBuiltinModule('tls').getCACertificates`])
+      for (const before of ['', `delete process.getBuiltinModule('tls').getCACertificates`]) {
         assert.is(await outputOf(before, program, env), 'ok\n');
+      }
     } finally {
       server.close();
     }
@@ -102,12 +119,23 @@ test('a node on another machine is reached through HTTP_PROXY, a local one direc
 test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node is told to use them', () => {
   const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: 'plain', HTTPS_PROXY: 'secure' };
   const origin = 'https://mq.example.org';
-  assert.equal([proxyFor(origin, env), proxyFor('http://mq.example.org', env)], ['secure', 'plain']);
+  assert.equal(
+    [proxyFor(origin, env), proxyFor('http://mq.example.org', env)],
+    ['secure', 'plain'],
+  );
   assert.is(proxyFor(origin, { ...env, NODE_USE_ENV_PROXY: '' }), undefined);
-  for (const NO_PROXY of ['*', 'a, MQ.example.org', '.example.org', '*.example.org', 'example.org:443'])
+  for (const NO_PROXY of [
+    '*',
+    'a, MQ.example.org',
+    '.example.org',
+    '*.example.org',
+    'example.org:443',
+  ]) {
     assert.is(proxyFor(origin, { ...env, NO_PROXY }), undefined, NO_PROXY);
-  for (const NO_PROXY of ['ample.org', 'example.org:80', ','])
+  }
+  for (const NO_PROXY of ['ample.org', 'example.org:80', ',']) {
     assert.is(proxyFor(origin, { ...env, NO_PROXY }), 'secure', NO_PROXY);
+  }
 });
 
 test.run();

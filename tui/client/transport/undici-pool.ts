@@ -11,30 +11,54 @@ import { upgrade } from './upgrade.ts';
 
 const connectTimeoutMs = 3_000;
 
-/** Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that Node trusts. */
+/**
+ * Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that
+ * Node trusts.
+ */
 export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
-  const connect = { timeout: connectTimeoutMs, ...(ca !== undefined && trusting([...defaultAuthorities(), ca])) };
-  // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
+  const connect = {
+    timeout: connectTimeoutMs,
+    ...(ca !== undefined && trusting([...defaultAuthorities(), ca])),
+  };
+  // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets
+  // its own deadlines.
   const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
-  const proxied = { ...options, requestTls: connect, proxyTls: { timeout: connectTimeoutMs }, proxyTunnel: false };
+  const proxied = {
+    ...options,
+    requestTls: connect,
+    proxyTls: { timeout: connectTimeoutMs },
+    proxyTunnel: false,
+  };
   return (path) => {
     const uri = proxyFor(path.origin);
     const open: OpenConnections = (own) =>
-      uri ? new ProxyAgent({ ...proxied, ...own, uri }) : new Pool(path.origin, { ...options, ...own });
+      uri
+        ? new ProxyAgent({ ...proxied, ...own, uri })
+        : new Pool(path.origin, { ...options, ...own });
     const rest = new RestPool(path, open, () => pool.renew());
     rest.proxy = uri && new URL(uri).host;
-    const openSocket = (token: string) => upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
-    const pool: RestPool | SocketPool = transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
+    const openSocket = (token: string) =>
+      upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
+    const pool: RestPool | SocketPool =
+      transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
     return pool;
   };
 }
 
-/** The TLS options for these CAs. Without one secure context, each new connection would parse them all, for up to 60 ms. */
+/**
+ * The TLS options for these CAs. Without one secure context, each new connection would parse them
+ * all, for up to 60 ms.
+ */
 const trusting = (ca: string[]) => ({ ca, secureContext: tls.createSecureContext({ ca }) });
 
-/** The CAs that Node trusts without the option `ca`. Node 20 cannot list those of `NODE_EXTRA_CA_CERTS`. */
+/**
+ * The CAs that Node trusts without the option `ca`. Node 20 cannot list those of
+ * `NODE_EXTRA_CA_CERTS`.
+ */
 function defaultAuthorities(): readonly string[] {
-  if (tls.getCACertificates !== undefined) return tls.getCACertificates();
+  if (tls.getCACertificates !== undefined) {
+    return tls.getCACertificates();
+  }
   try {
     return [...tls.rootCertificates, readFileSync(process.env.NODE_EXTRA_CA_CERTS ?? '', 'utf8')];
   } catch {

@@ -21,7 +21,9 @@ const outcomeOf = (...given: Parameters<typeof upgrade>) =>
 
 function grantOf(request: string): string {
   const key = /sec-websocket-key: (.*)/.exec(request)![1];
-  const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
+  const accept = createHash('sha1')
+    .update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`)
+    .digest('base64');
   const headers = `Upgrade: WebSocket\r\nConnection: keep-alive, Upgrade\r\nSec-WebSocket-Accept: ${accept}`;
   return `HTTP/1.1 101 Switching Protocols\r\n${headers}\r\nSec-WebSocket-Protocol: ${callSocket.framesProtocol}\r\n\r\n`;
 }
@@ -29,7 +31,9 @@ function grantOf(request: string): string {
 test('an upgrade counts only if its answer is what RFC 6455 demands', async () => {
   let change: readonly [string, string] = ['', ''];
   const server = createServer((socket) => {
-    socket.on('error', () => {}).once('data', (request) => socket.write(grantOf(String(request)).replace(...change)));
+    socket
+      .on('error', () => {})
+      .once('data', (request) => socket.write(grantOf(String(request)).replace(...change)));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/v1/socket`);
@@ -45,7 +49,9 @@ test('an upgrade counts only if its answer is what RFC 6455 demands', async () =
   try {
     assert.is(await outcomeOf(url, {}, 't'), 'granted');
     assert.match(await outcomeOf(url, {}, 't\r\nx: y'), 'cannot hold this token');
-    for (change of wrongs) assert.match(await outcomeOf(url, {}, 't'), 'not granted', change[0]);
+    for (change of wrongs) {
+      assert.match(await outcomeOf(url, {}, 't'), 'not granted', change[0]);
+    }
   } finally {
     server.close();
   }
@@ -53,13 +59,19 @@ test('an upgrade counts only if its answer is what RFC 6455 demands', async () =
 
 test('a socket over TLS needs a known CA and the right host name', () =>
   withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n'], hosts: ['127.0.0.1'], now: Date.now() });
+    const made = makeDevCertificates({
+      folder,
+      nodes: ['n'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
     const { cert, key } = made.nodes.get('n')!;
     const sockets = new ScriptedSockets(() => ({}));
     const server = createHttps({ cert: readFileSync(cert), key: readFileSync(key) });
     server.on('upgrade', (request, socket) => sockets.accept(request, socket));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const urlOf = (host: string) => new URL(`https://${host}:${(server.address() as AddressInfo).port}/v1/socket`);
+    const urlOf = (host: string) =>
+      new URL(`https://${host}:${(server.address() as AddressInfo).port}/v1/socket`);
     const ca = readFileSync(made.ca, 'utf8');
     try {
       const socket = await upgrade(urlOf('127.0.0.1'), { ca }, 't');

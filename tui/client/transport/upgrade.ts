@@ -8,16 +8,26 @@ import { userAgent } from './http-exchange.ts';
 /** How long the upgrade and the echo after it may stall. */
 const stallMs = 10_000;
 const answerBytesMax = 16_384;
-/** All sockets read into this buffer, which saves an allocation for each read. No reader keeps a part of it. */
+/**
+ * All sockets read into this buffer, which saves an allocation for each read. No reader keeps a
+ * part of it.
+ */
 const readBuffer = Buffer.allocUnsafe(65_536);
 
 /**
- * Opens a WebSocket at `url`. `options` are those of the REST connections, so certificates get the same checks.
+ * Opens a WebSocket at `url`. `options` are those of the REST connections, so certificates get the
+ * same checks.
  * @throws (rejects with) Error if the connection fails, or the server does not grant the upgrade.
  */
-export function upgrade(url: URL, options: buildConnector.BuildOptions, token: string): Promise<CallSocket> {
+export function upgrade(
+  url: URL,
+  options: buildConnector.BuildOptions,
+  token: string,
+): Promise<CallSocket> {
   return new Promise((resolve, reject) => {
-    if (!/^[\x21-\x7e]+$/.test(token)) throw new Error('A header cannot hold this token.');
+    if (!/^[\x21-\x7e]+$/.test(token)) {
+      throw new Error('A header cannot hold this token.');
+    }
     const key = randomBytes(16).toString('base64');
     let socket: Socket;
     let calls: CallSocket | undefined;
@@ -25,25 +35,37 @@ export function upgrade(url: URL, options: buildConnector.BuildOptions, token: s
     const readAnswer = (chunk: Buffer) => {
       answer += chunk.toString('latin1');
       const end = answer.indexOf('\r\n\r\n');
-      if (end < 0 && answer.length < answerBytesMax) return;
-      if (end < 0 || !isGranted(answer.slice(0, end), key)) return void socket.destroy();
+      if (end < 0 && answer.length < answerBytesMax) {
+        return;
+      }
+      if (end < 0 || !isGranted(answer.slice(0, end), key)) {
+        return void socket.destroy();
+      }
       calls = new CallSocket(socket, token);
       resolve(calls);
       calls.read(Buffer.from(answer.slice(end + 4), 'latin1'));
     };
     const callback = (size: number) => {
-      if (calls === undefined) readAnswer(readBuffer.subarray(0, size));
-      else calls.read(readBuffer.subarray(0, size));
+      if (calls === undefined) {
+        readAnswer(readBuffer.subarray(0, size));
+      } else {
+        calls.read(readBuffer.subarray(0, size));
+      }
       return true;
     };
     const connect = buildConnector({ ...options, onread: { buffer: readBuffer, callback } });
     const { protocol, host, hostname, port } = url;
-    connect({ protocol, host, port, hostname: hostname.replace(/^\[|\]$/g, '') }, (error, connected) => {
-      if (error !== null) return reject(error);
-      socket = connected.unref().setTimeout(stallMs, () => socket.destroy());
-      socket.once('close', () => reject(new Error('The upgrade was not granted.')));
-      socket.write(requestOf(url, key, token));
-    });
+    connect(
+      { protocol, host, port, hostname: hostname.replace(/^\[|\]$/g, '') },
+      (error, connected) => {
+        if (error !== null) {
+          return reject(error);
+        }
+        socket = connected.unref().setTimeout(stallMs, () => socket.destroy());
+        socket.once('close', () => reject(new Error('The upgrade was not granted.')));
+        socket.write(requestOf(url, key, token));
+      },
+    );
   });
 }
 

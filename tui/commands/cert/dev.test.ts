@@ -9,7 +9,18 @@ import { runCommandLine } from '../test/with-commands.ts';
 test('cert dev makes what is missing, says what is where, and changes nothing the second time', () =>
   withTemporaryFolder(async (folder) => {
     const out = join(folder, 'certs');
-    const command = ['cert', 'dev', '--nodes', 'n1, n2', '--out', out, '--host', '10.0.0.1', '--host', 'a.example'];
+    const command = [
+      'cert',
+      'dev',
+      '--nodes',
+      'n1, n2',
+      '--out',
+      out,
+      '--host',
+      '10.0.0.1',
+      '--host',
+      'a.example',
+    ];
     const { exitCode, rows } = await runCommandLine(command);
     assert.is(exitCode, 0);
     const [{ ca, nodes, made }] = rows;
@@ -64,9 +75,18 @@ test('without names, or with one that no node or host can have, it says so and m
       [['--nodes', 'n1,'], /A node cannot be called ""/],
       [['--devices', '../lamp'], /A device cannot be called "\.\.\/lamp"/],
       [['--nodes', '../n1'], /A node cannot be called "\.\.\/n1"/],
-      [['--nodes', 'n1', '--host', '*.example'], /"\*\.example" is neither the name of a host nor an address/],
+      [
+        ['--nodes', 'n1', '--host', '*.example'],
+        /"\*\.example" is neither the name of a host nor an address/,
+      ],
     ] as const) {
-      const { exitCode, err } = await runCommandLine(['cert', 'dev', '--out', join(folder, 'certs'), ...wrong]);
+      const { exitCode, err } = await runCommandLine([
+        'cert',
+        'dev',
+        '--out',
+        join(folder, 'certs'),
+        ...wrong,
+      ]);
       assert.is(exitCode, 2, err);
       assert.match(err, sentence);
       assert.equal(readdirSync(folder), []);

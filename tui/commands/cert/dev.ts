@@ -19,7 +19,9 @@ interface Made {
   /** The CA for `--mqtt-client-ca`. Undefined if no device was named. */
   readonly deviceCa: string | undefined;
   readonly devices: readonly Omit<NodeFiles, 'options'>[];
-  /** The certificate and key files that were written because they were missing or no longer valid. */
+  /**
+   * The certificate and key files that were written because they were missing or no longer valid.
+   */
   readonly made: readonly string[];
 }
 
@@ -40,22 +42,50 @@ export const dev = defineCommand({
     out: text('folder', `Folder for the files; default ${defaultFolder}`),
     host: repeated('name', 'A host name or address to put into each certificate; nodes need none'),
   },
-  examples: ['chasqui cert dev --nodes n1,n2,n3', 'chasqui cert dev --nodes n4 --out certs --host broker.example'],
+  examples: [
+    'chasqui cert dev --nodes n1,n2,n3',
+    'chasqui cert dev --nodes n4 --out certs --host broker.example',
+  ],
   client: false,
   view: () => textView(madeText),
-  async run({ options: { nodes = '', devices = '', out = defaultFolder, host: hosts } }): Promise<Made> {
-    if (nodes + devices === '') throw usageError('Name the nodes: --nodes n1,n2,n3. Or name users: --devices lamp1.');
+  async run({
+    options: { nodes = '', devices = '', out = defaultFolder, host: hosts },
+  }): Promise<Made> {
+    if (nodes + devices === '') {
+      throw usageError('Name the nodes: --nodes n1,n2,n3. Or name users: --devices lamp1.');
+    }
     const now = Date.now();
     const { makeDevCertificates } = await import('../../../broker/offline/dev-certificates.ts');
     try {
-      const made = makeDevCertificates({ folder: out, nodes: split(nodes), devices: split(devices), hosts, now });
+      const made = makeDevCertificates({
+        folder: out,
+        nodes: split(nodes),
+        devices: split(devices),
+        hosts,
+        now,
+      });
       const files = [...made.nodes].map(([name, { cert, key }]): NodeFiles => {
-        const words = ['--node', name, '--peer-ca', made.ca, '--peer-cert', cert, '--peer-key', key];
+        const words = [
+          '--node',
+          name,
+          '--peer-ca',
+          made.ca,
+          '--peer-cert',
+          cert,
+          '--peer-key',
+          key,
+        ];
         return { name, cert, key, options: words.map(shellWord).join(' ') };
       });
-      return { ...made, nodes: files, devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })) };
+      return {
+        ...made,
+        nodes: files,
+        devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })),
+      };
     } catch (error) {
-      throw hasCode(error, 'invalid_name') ? usageError((error as { detail?: string }).detail ?? '') : error;
+      throw hasCode(error, 'invalid_name')
+        ? usageError((error as { detail?: string }).detail ?? '')
+        : error;
     }
   },
 });

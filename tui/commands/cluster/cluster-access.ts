@@ -8,7 +8,10 @@ const { coordinator, clusterSecretFile } = clusterOptions;
 
 /** The options of a command that works on ZooKeeper itself. The cluster's secret authorises it. */
 export const accessOptions = {
-  coordinator: { ...coordinator, describe: 'ZooKeeper and path of the cluster: zookeeper://HOST,HOST/PATH' },
+  coordinator: {
+    ...coordinator,
+    describe: 'ZooKeeper and path of the cluster: zookeeper://HOST,HOST/PATH',
+  },
   clusterSecretFile,
   config: storeOptions.config,
 } satisfies OptionSet;
@@ -17,12 +20,19 @@ export const accessOptions = {
 export function clusterAccess(typed: ValuesOf<typeof accessOptions>, shellEnv: Env) {
   const env = nodeVariables(typed, shellEnv);
   // The options that this command lacks are undefined, as if they had been left out.
-  const options = typed as Partial<ValuesOf<typeof clusterOptions>> as ValuesOf<typeof clusterOptions>;
+  const options = typed as Partial<ValuesOf<typeof clusterOptions>> as ValuesOf<
+    typeof clusterOptions
+  >;
   const given = { ...options, ...fromVariables(clusterOptions, options, env) };
   const secretFile = given.clusterSecretFile && fromHome(given.clusterSecretFile, env);
   const peer = { peerCa: undefined, peerCert: undefined, peerKey: undefined };
-  const settings = clusterSettings({ ...given, ...peer, clusterSecretFile: secretFile, node: 'operator' }, env);
-  if (settings !== undefined) return settings;
+  const settings = clusterSettings(
+    { ...given, ...peer, clusterSecretFile: secretFile, node: 'operator' },
+    env,
+  );
+  if (settings !== undefined) {
+    return settings;
+  }
   throw usageError(
     "Name the cluster: add --coordinator zookeeper://HOST,HOST/PATH, or --config with a node's settings.",
   );

@@ -3,7 +3,12 @@ import * as assert from 'uvu/assert';
 import type { Cluster } from '../../client/client.ts';
 import { clusterText, isWorthALine } from './cluster-text.ts';
 
-const node = { address: 'http://127.0.0.1:7470', version: '1', startedAt: '2026-01-01T00:00:00.000Z', leads: 1 };
+const node = {
+  address: 'http://127.0.0.1:7470',
+  version: '1',
+  startedAt: '2026-01-01T00:00:00.000Z',
+  leads: 1,
+};
 const living = { ...node, replicas: 3, live: true, draining: false };
 const sound = { leaderEpoch: 1, minInSync: 2, highWatermark: 5, logEnd: 5 };
 const copy = (name: string, inSync: boolean, lag?: number) => ({
@@ -71,7 +76,8 @@ test('the status can list every partition, and shows an unreachable coordinator'
 test('during an upgrade the status names the nodes that the next feature level waits for', () => {
   const [n1, n2, down] = cluster.nodes;
   const nodes = [{ ...n1!, featureLevel: 2 }, { ...n2!, featureLevel: 1 }, down!];
-  const textAt = (featureLevel: number) => clusterText({ ...cluster, nodes, featureLevel }, isWorthALine);
+  const textAt = (featureLevel: number) =>
+    clusterText({ ...cluster, nodes, featureLevel }, isWorthALine);
   assert.match(textAt(1), /^features +level 1; level 2 waits for n2, n3$/m);
   assert.match(textAt(2), /^features +level 2$/m);
 });

@@ -13,14 +13,26 @@ export function clusterText(
   cluster: ClusterReport,
   listed: (partition: Partition, cluster: Cluster) => boolean,
 ): string {
-  const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage, findings = [] } = cluster;
+  const {
+    id,
+    coordinator,
+    coordinatorReachable,
+    controller,
+    nodes,
+    partitions,
+    storage,
+    findings = [],
+  } = cluster;
   const reach = coordinatorReachable
     ? ''
     : ', not reachable: a partition refuses sends while a node with one of its copies is down';
   const drained = nodes.filter(({ draining }) => draining);
   return details([
     ['cluster', id],
-    ['view', coordinator === 'standalone' ? undefined : cluster.node && `as ${cluster.node} sees it`],
+    [
+      'view',
+      coordinator === 'standalone' ? undefined : cluster.node && `as ${cluster.node} sees it`,
+    ],
     ...findings.map(({ text }) => ['problem', text] as const),
     ['coordinator', `${coordinator}${reach}`],
     ['controller', controller],
@@ -37,16 +49,26 @@ export function clusterText(
   ]);
 }
 
-export function isWorthALine({ leader, replicas, target }: Partition, { copies = 0 }: Cluster): boolean {
-  return leader === '' || target !== undefined || replicas.length < copies || replicas.some(({ inSync }) => !inSync);
+export function isWorthALine(
+  { leader, replicas, target }: Partition,
+  { copies = 0 }: Cluster,
+): boolean {
+  return (
+    leader === '' ||
+    target !== undefined ||
+    replicas.length < copies ||
+    replicas.some(({ inSync }) => !inSync)
+  );
 }
 
 /**
- * Formats the cluster's feature level (its compatibility version). During an upgrade, names the nodes that keep it from
- * rising.
+ * Formats the cluster's feature level (its compatibility version). During an upgrade, names the
+ * nodes that keep it from rising.
  */
 function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined {
-  if (featureLevel === undefined) return undefined;
+  if (featureLevel === undefined) {
+    return undefined;
+  }
   const highest = Math.max(...nodes.map((node) => node.featureLevel ?? 0));
   const behind = nodes.filter((node) => node.featureLevel !== highest).map(({ name }) => name);
   const isWaiting = highest > featureLevel && behind.length > 0;
@@ -54,7 +76,18 @@ function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined 
 }
 
 function nodeText(node: ReportedNode, cluster: Cluster): string {
-  const { address, version, startedAt, live, stopped, cutOff, draining, leads, replicas, freeBytes } = node;
+  const {
+    address,
+    version,
+    startedAt,
+    live,
+    stopped,
+    cutOff,
+    draining,
+    leads,
+    replicas,
+    freeBytes,
+  } = node;
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
   const sickness = sicknessOf(cluster, node.name)?.state;
   const trouble =
@@ -64,39 +97,70 @@ function nodeText(node: ReportedNode, cluster: Cluster): string {
     (stopped && 'stopped: it was shut down on purpose') ||
     (!live && 'down: it does not answer');
   const prefix = sickness === undefined || node.intermittent ? '' : `${sickness}; `;
-  if (trouble) return `${prefix}${trouble}, ${load}${draining ? ', drains' : ''}`;
+  if (trouble) {
+    return `${prefix}${trouble}, ${load}${draining ? ', drains' : ''}`;
+  }
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
   return `${prefix}${address}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
 }
 
-/** Lists the nodes of each zone. If the layout survives the loss of a zone, says so. Otherwise a finding says why not. */
+/**
+ * Lists the nodes of each zone. If the layout survives the loss of a zone, says so. Otherwise a
+ * finding says why not.
+ */
 function zonesText(cluster: ClusterReport): string | undefined {
-  const zones = [...nodesByZone(cluster)].map(([zone, names]) => `${zone} (${names.join(', ')})`).join(', ');
-  if (zones === '') return undefined;
-  if (cluster.underReplicated > 0 || cluster.findings?.some(({ kind }) => kind === 'zones')) return zones;
-  const doubt = cluster.coordinatorServers === undefined ? ', but the nodes know only one ZooKeeper server' : '';
+  const zones = [...nodesByZone(cluster)]
+    .map(([zone, names]) => `${zone} (${names.join(', ')})`)
+    .join(', ');
+  if (zones === '') {
+    return undefined;
+  }
+  if (cluster.underReplicated > 0 || cluster.findings?.some(({ kind }) => kind === 'zones')) {
+    return zones;
+  }
+  const doubt =
+    cluster.coordinatorServers === undefined
+      ? ', but the nodes know only one ZooKeeper server'
+      : '';
   return `${zones}; the copies survive the loss of any one zone${doubt}`;
 }
 
-function partitionsText({ partitionCount, partitions, underReplicated, refusingSends = 0 }: Cluster): string {
+function partitionsText({
+  partitionCount,
+  partitions,
+  underReplicated,
+  refusingSends = 0,
+}: Cluster): string {
   const leaderless = partitions.filter(({ leader }) => leader === '').length;
   const moving = partitions.filter(({ target }) => target !== undefined).length;
   const facts = [
-    underReplicated === 0 ? 'all have a leader and their copies' : `${underReplicated} are missing a copy or a leader`,
-    ...(refusingSends > 0 ? [`${refusingSends} refuse sends for lack of copies or disk space`] : []),
+    underReplicated === 0
+      ? 'all have a leader and their copies'
+      : `${underReplicated} are missing a copy or a leader`,
+    ...(refusingSends > 0
+      ? [`${refusingSends} refuse sends for lack of copies or disk space`]
+      : []),
     ...(leaderless > 0 ? [`${leaderless} without a leader`] : []),
     ...(moving > 0 ? [`${moving} on the move`] : []),
   ];
   return `${partitionCount} and the catalog; ${facts.join(', ')}`;
 }
 
-function partitionText({ leader, leaderEpoch, replicas, target }: Partition, { copies: wanted = 0 }: Cluster): string {
+function partitionText(
+  { leader, leaderEpoch, replicas, target }: Partition,
+  { copies: wanted = 0 }: Cluster,
+): string {
   const led = leader === '' ? 'no leader' : `${leader} leads in ${leaderEpoch}`;
   const copies = replicas.map(({ node, inSync, lag }) => {
-    if (inSync) return node;
+    if (inSync) {
+      return node;
+    }
     return `${node} (${lag === undefined ? 'not in sync' : `${lag} behind`})`;
   });
-  const lacking = replicas.length > 0 && replicas.length < wanted ? `; ${replicas.length} of ${wanted} copies` : '';
+  const lacking =
+    replicas.length > 0 && replicas.length < wanted
+      ? `; ${replicas.length} of ${wanted} copies`
+      : '';
   const move = target === undefined ? '' : `, moves to ${target.join(', ')}`;
   return `${led}; ${copies.join(', ') || 'no copies known'}${move}${lacking}`;
 }

@@ -1,4 +1,5 @@
-// Tells from the cluster's status how far a drain has come. The rules are the controller's (docs/replication.md, rule 27).
+// Tells from the cluster's status how far a drain has come. The rules are the controller's
+// (docs/replication.md, rule 27).
 import type { Cluster } from '../../client/client.ts';
 import { listText } from '../../operations/cluster-findings.ts';
 import { counted } from '../../text/numbers.ts';
@@ -11,9 +12,15 @@ export const partitionsOn = ({ partitions }: Cluster, name: string): Partition[]
 export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && node.live);
 
-/** Whether the cluster needs nothing of a node any more. Only a partition's leader knows for sure where its copies are. */
+/**
+ * Whether the cluster needs nothing of a node any more. Only a partition's leader knows for sure
+ * where its copies are.
+ */
 export function isRemovable(cluster: Cluster, name: string): boolean {
-  return partitionsOn(cluster, name).length === 0 && cluster.partitions.every(({ leader }) => leader !== '');
+  return (
+    partitionsOn(cluster, name).length === 0 &&
+    cluster.partitions.every(({ leader }) => leader !== '')
+  );
 }
 
 /** Whether a drained node has a copy that is moving, or that a running node can take. */
@@ -21,12 +28,14 @@ export function hasCopiesToMove(cluster: Cluster, name: string): boolean {
   const usable = cluster.nodes.filter(({ live, draining }) => live && !draining);
   const hasSpareNode = ({ replicas }: Partition) =>
     usable.some((other) => !replicas.some(({ node }) => node === other.name));
-  return partitionsOn(cluster, name).some((partition) => partition.target !== undefined || hasSpareNode(partition));
+  return partitionsOn(cluster, name).some(
+    (partition) => partition.target !== undefined || hasSpareNode(partition),
+  );
 }
 
 /**
- * Says why the drain of a node cannot finish until an operator acts, and what to do. Undefined if it can finish. The
- * drain need not have begun.
+ * Says why the drain of a node cannot finish until an operator acts, and what to do. Undefined if
+ * it can finish. The drain need not have begun.
  */
 export function drainObstacle(cluster: Cluster, name: string): string | undefined {
   const held = partitionsOn(cluster, name);
@@ -40,7 +49,9 @@ export function drainObstacle(cluster: Cluster, name: string): string | undefine
   }
   const staying = stayingNodes(cluster, name);
   const needed = nodesNeeded(cluster, name);
-  if (staying.length >= needed) return undefined;
+  if (staying.length >= needed) {
+    return undefined;
+  }
   const rest = staying.length === 0 ? 'no other node' : `only ${listText(staying)}`;
   const lack = needed - staying.length;
   const more = lack === 1 ? 'a node' : `${lack} nodes`;
@@ -53,12 +64,17 @@ const stayingNodes = ({ nodes }: Cluster, drained: string): string[] =>
 /** The number of other nodes that the partitions of a drained node need. */
 function nodesNeeded(cluster: Cluster, name: string): number {
   const runs = isLive(cluster, name);
-  // The copy of a running node is only ever moved. That of a node that is down is dropped, if the others can confirm.
-  const needOf = ({ replicas, target, minInSync }: Partition) => (runs ? (target ?? replicas).length : minInSync);
+  // The copy of a running node is only ever moved. That of a node that is down is dropped, if the
+  // others can confirm.
+  const needOf = ({ replicas, target, minInSync }: Partition) =>
+    runs ? (target ?? replicas).length : minInSync;
   return Math.max(0, ...partitionsOn(cluster, name).map(needOf));
 }
 
-/** The nodes that are down and that a drain needs. The drain waits and does not fail, because they may be restarting. */
+/**
+ * The nodes that are down and that a drain needs. The drain waits and does not fail, because they
+ * may be restarting.
+ */
 export function nodesAwaitedByDrain(cluster: Cluster, name: string): string[] {
   const staying = stayingNodes(cluster, name);
   const down = staying.filter((other) => !isLive(cluster, other));
@@ -71,14 +87,20 @@ export function nodesAwaitedByDrain(cluster: Cluster, name: string): string[] {
 export function leftText(cluster: Cluster, name: string): string {
   const left = `${counted(partitionsOn(cluster, name).length, 'partition')} left`;
   const down = nodesAwaitedByDrain(cluster, name);
-  if (down.length === 0) return left;
+  if (down.length === 0) {
+    return left;
+  }
   return `${left}; too few nodes can take the copies while ${listText(down)} ${down.length === 1 ? 'is' : 'are'} down`;
 }
 
 /** The state of a node's drain, for the cluster's status. */
 export function drainText(cluster: Cluster, name: string): string {
-  if (isRemovable(cluster, name)) return `finished: ${name} can be removed`;
+  if (isRemovable(cluster, name)) {
+    return `finished: ${name} can be removed`;
+  }
   const obstacle = drainObstacle(cluster, name);
-  if (obstacle !== undefined) return `cannot finish. ${obstacle}`;
+  if (obstacle !== undefined) {
+    return `cannot finish. ${obstacle}`;
+  }
   return leftText(cluster, name);
 }

@@ -11,15 +11,29 @@ import { drainObstacle } from './drain-progress.ts';
 import { awaitedIn } from './wait-for-cluster.ts';
 
 /**
- * A cluster with one partition for each list of copies, such as `n1 n2 (n3)`. A copy in brackets is not in sync, and
- * the first running one leads. `states` has one entry for each node.
+ * A cluster with one partition for each list of copies, such as `n1 n2 (n3)`. A copy in brackets is
+ * not in sync, and the first running one leads. `states` has one entry for each node.
  */
-function clusterOf(lists: readonly string[], states: Record<string, Partial<ReportedNode>>): ClusterReport {
-  const about = { address: '', version: '1', live: true, draining: false, leads: 0, replicas: 0, unreachable: [] };
+function clusterOf(
+  lists: readonly string[],
+  states: Record<string, Partial<ReportedNode>>,
+): ClusterReport {
+  const about = {
+    address: '',
+    version: '1',
+    live: true,
+    draining: false,
+    leads: 0,
+    replicas: 0,
+    unreachable: [],
+  };
   const nodes = Object.entries(states).map(([name, state]) => ({ name, ...about, ...state }));
   const partitions = lists.map((list, partition) => {
-    const replicas = list.split(' ').map((copy) => ({ node: copy.replace(/[()]/g, ''), inSync: copy[0] !== '(' }));
-    const leader = replicas.find(({ node, inSync }) => inSync && states[node]!.live !== false)?.node ?? '';
+    const replicas = list
+      .split(' ')
+      .map((copy) => ({ node: copy.replace(/[()]/g, ''), inSync: copy[0] !== '(' }));
+    const leader =
+      replicas.find(({ node, inSync }) => inSync && states[node]!.live !== false)?.node ?? '';
     const minInSync = Math.min(2, replicas.length);
     return { partition, leader, leaderEpoch: 1, replicas, minInSync, highWatermark: 0, logEnd: 0 };
   });
@@ -47,9 +61,14 @@ interface Told {
 }
 
 /** Runs `body` with a node that answers with a made-up status, and counts the calls that drain. */
-async function withStatus(cluster: ClusterReport, body: (node: Told) => Promise<void>): Promise<void> {
+async function withStatus(
+  cluster: ClusterReport,
+  body: (node: Told) => Promise<void>,
+): Promise<void> {
   const server = createServer(({ method }, response) => {
-    if (method !== 'GET') told.drains += 1;
+    if (method !== 'GET') {
+      told.drains += 1;
+    }
     response.setHeader('content-type', 'application/json').end(JSON.stringify(told.cluster));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -65,21 +84,37 @@ async function withStatus(cluster: ClusterReport, body: (node: Told) => Promise<
 }
 
 test('a drain cannot finish if too few nodes stay, or if the node is down and has the only copy', () => {
-  const obstacle = (...cluster: Parameters<typeof clusterOf>) => drainObstacle(clusterOf(...cluster), 'n2');
+  const obstacle = (...cluster: Parameters<typeof clusterOf>) =>
+    drainObstacle(clusterOf(...cluster), 'n2');
   assert.is(obstacle(['n1 n2 n3'], fourNodes), undefined);
   assert.is(obstacle(['n2'], { n1: {}, n2: {} }), undefined);
   assert.is(obstacle(['n1 (n2) n3'], { n1: {}, n2: down, n3: {} }), undefined);
-  assert.match(obstacle(['n1 n2 n3'], { ...fourNodes, n4: drained })!, 'needs 3 nodes, and only n1 and n3 would stay');
-  assert.match(obstacle(['n1 n2'], { n1: drained, n2: {} })!, 'no other node would stay. Add 2 nodes');
+  assert.match(
+    obstacle(['n1 n2 n3'], { ...fourNodes, n4: drained })!,
+    'needs 3 nodes, and only n1 and n3 would stay',
+  );
+  assert.match(
+    obstacle(['n1 n2'], { n1: drained, n2: {} })!,
+    'no other node would stay. Add 2 nodes',
+  );
   assert.match(obstacle(['n1 n2'], { n1: {}, n2: down })!, 'needs 2 nodes, and only n1 would stay');
-  assert.match(obstacle(['n2', 'n1'], { n1: {}, n2: down })!, 'a complete copy of 1 partition. Start n2');
+  assert.match(
+    obstacle(['n2', 'n1'], { n1: {}, n2: down })!,
+    'a complete copy of 1 partition. Start n2',
+  );
 });
 
 test('the status says how far each drain has come', () => {
   const textOf = (cluster: ClusterReport) => clusterText(cluster, () => false);
   assert.match(textOf(three), /drain of n2 +cannot finish\. A partition needs 3 nodes/);
-  assert.match(textOf(clusterOf(['n1 n2 n3', 'n1 n3 n4'], fourNodes)), /drain of n2 +1 partition left/);
-  assert.match(textOf(clusterOf(['n1 n3 n4'], fourNodes)), /drain of n2 +finished: n2 can be removed/);
+  assert.match(
+    textOf(clusterOf(['n1 n2 n3', 'n1 n3 n4'], fourNodes)),
+    /drain of n2 +1 partition left/,
+  );
+  assert.match(
+    textOf(clusterOf(['n1 n3 n4'], fourNodes)),
+    /drain of n2 +finished: n2 can be removed/,
+  );
 });
 
 test('a drain that needs a node that is down names that node, in the status and while it waits', () => {
@@ -91,7 +126,10 @@ test('a drain that needs a node that is down names that node, in the status and 
   );
   assert.equal([...awaitedIn(cluster).values()], [`Waiting for the drain of n2: ${holdUp}.`]);
   const withSpare = clusterOf(['n1 n2 n3'], { ...fourNodes, n4: down, n5: {} });
-  assert.equal([...awaitedIn(withSpare).values()], ['Waiting for the drain of n2: 1 partition left.']);
+  assert.equal(
+    [...awaitedIn(withSpare).values()],
+    ['Waiting for the drain of n2: 1 partition left.'],
+  );
 });
 
 test('a wait names each node that is behind with its reason, and no other', () => {
@@ -107,16 +145,22 @@ test('a wait names each node that is behind with its reason, and no other', () =
     [{}, 'it is catching up.'],
   ] as const;
   for (const [n3, reason] of reasons) {
-    assert.equal(awaited(clusterOf(['n1 n2 (n3)'], { n1: {}, n2: {}, n3 })), [`Waiting for n3: ${reason}`]);
+    assert.equal(awaited(clusterOf(['n1 n2 (n3)'], { n1: {}, n2: {}, n3 })), [
+      `Waiting for n3: ${reason}`,
+    ]);
   }
   const afterRecovery = { ...clusterOf(['n1 n2'], { n1: {}, n2: {}, n3: down }), copies: 3 };
   assert.equal(awaited(afterRecovery), ['Waiting for n3: it is down.']);
-  assert.equal(awaited(clusterOf(['n2', 'n1'], { n1: {}, n2: down })), ['Waiting for n2: it is down.']);
+  assert.equal(awaited(clusterOf(['n2', 'n1'], { n1: {}, n2: down })), [
+    'Waiting for n2: it is down.',
+  ]);
 });
 
 test('drain --wait and status --wait return when the last copy has left the node', () =>
   withStatus(clusterOf(['n1 n2 n3'], fourNodes), async (node) => {
-    const waits = ['drain n2', 'status'].map((verb) => startCommandLine(`cluster ${verb} --wait ${node.where}`));
+    const waits = ['drain n2', 'status'].map((verb) =>
+      startCommandLine(`cluster ${verb} --wait ${node.where}`),
+    );
     const said = 'Waiting for the drain of n2: 1 partition left.\n';
     await waitUntil('both wait', () => waits.every(({ shell }) => shell.err() === said));
     node.cluster = clusterOf(['n1 n4 n3'], fourNodes);
@@ -137,12 +181,15 @@ test('among three nodes a drain says why it cannot finish, its --wait fails, and
   }));
 
 test('drain --wait drains a failed node again once it has left the in-sync set, and ends if the drain is cancelled', () =>
-  withStatus(clusterOf(['n1 (n2) n3'], { n1: {}, n2: { ...down, ...drained }, n3: {} }), async (node) => {
-    const waiting = startCommandLine(`cluster drain n2 --wait ${node.where}`);
-    await waitUntil('it drains again', () => node.drains >= 2);
-    node.cluster = clusterOf(['n1 n2 n3'], { ...fourNodes, n2: {} });
-    assert.is((await waiting.ended).exitCode, 6);
-    assert.match(waiting.shell.err(), 'Somebody has cancelled it.');
-  }));
+  withStatus(
+    clusterOf(['n1 (n2) n3'], { n1: {}, n2: { ...down, ...drained }, n3: {} }),
+    async (node) => {
+      const waiting = startCommandLine(`cluster drain n2 --wait ${node.where}`);
+      await waitUntil('it drains again', () => node.drains >= 2);
+      node.cluster = clusterOf(['n1 n2 n3'], { ...fourNodes, n2: {} });
+      assert.is((await waiting.ended).exitCode, 6);
+      assert.match(waiting.shell.err(), 'Somebody has cancelled it.');
+    },
+  ));
 
 test.run();

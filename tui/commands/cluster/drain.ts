@@ -25,20 +25,34 @@ export const drain = defineCommand({
   arguments: { node: one('Name of the node', 'node') },
   options: {
     undo: flag('Cancel the drain'),
-    wait: flag('Wait until the node can be removed; fails if the drain cannot finish', { shellOnly: true }),
+    wait: flag('Wait until the node can be removed; fails if the drain cannot finish', {
+      shellOnly: true,
+    }),
   },
-  examples: ['chasqui cluster drain n2', 'chasqui cluster drain n2 --wait', 'chasqui cluster drain n2 --undo'],
+  examples: [
+    'chasqui cluster drain n2',
+    'chasqui cluster drain n2 --wait',
+    'chasqui cluster drain n2 --undo',
+  ],
   client: true,
   needs: () => ({ action: 'manageNodes' }),
   async question({ args: { node }, options: { undo }, context }) {
-    if (undo) return `Cancel the drain of ${node}?`;
+    if (undo) {
+      return `Cancel the drain of ${node}?`;
+    }
     const obstacle = await obstacleNow(node, context);
-    if (obstacle !== undefined) return `Drain ${node}? The drain cannot finish. ${obstacle}`;
+    if (obstacle !== undefined) {
+      return `Drain ${node}? The drain cannot finish. ${obstacle}`;
+    }
     return `Drain ${node}? Its leaders move at once, its copies after a minute.`;
   },
   view: () => text(rowText),
   async run({ args: { node }, options: { undo, wait }, context }): Promise<DrainRow> {
-    if (undo && wait) throw usageError('Give either --wait or --undo. To wait for copies, use cluster status --wait.');
+    if (undo && wait) {
+      throw usageError(
+        'Give either --wait or --undo. To wait for copies, use cluster status --wait.',
+      );
+    }
     const client = await context.client();
     if (undo) {
       await client.undrainNode(node, context.call);
@@ -55,20 +69,32 @@ export const drain = defineCommand({
 });
 
 function rowText({ node, draining, obstacle, removable }: DrainRow): string {
-  if (!draining) return `Drain cancelled: ${node} takes work again.`;
-  if (removable) return `${node} has no copies left, and can be removed.`;
-  if (obstacle !== undefined) return `Draining ${node}, but the drain cannot finish. ${obstacle}`;
+  if (!draining) {
+    return `Drain cancelled: ${node} takes work again.`;
+  }
+  if (removable) {
+    return `${node} has no copies left, and can be removed.`;
+  }
+  if (obstacle !== undefined) {
+    return `Draining ${node}, but the drain cannot finish. ${obstacle}`;
+  }
   return `Draining ${node}: its work moves to the other nodes.`;
 }
 
-/** Looks for an obstacle once. The drain does not depend on the status, so a failure to read it is no error. */
+/**
+ * Looks for an obstacle once. The drain does not depend on the status, so a failure to read it is
+ * no error.
+ */
 async function obstacleNow(node: string, context: CommandContext): Promise<string | undefined> {
   const client = await context.client();
   const cluster = await client.cluster(context.call).catch(() => undefined);
   return cluster && drainObstacle(cluster, node);
 }
 
-/** An obstacle ends the wait only if it is seen this often in a row. A node that stalls for a moment looks down. */
+/**
+ * An obstacle ends the wait only if it is seen this often in a row. A node that stalls for a moment
+ * looks down.
+ */
 const obstacleLooks = 3;
 
 async function waitUntilRemovable(node: string, context: CommandContext): Promise<void> {
@@ -77,22 +103,31 @@ async function waitUntilRemovable(node: string, context: CommandContext): Promis
   let blockedLooks = 0;
   await waitForCluster(context, async (cluster) => {
     const isCancelled = cluster.nodes.some(({ name, draining }) => name === node && !draining);
-    if (!isCancelled && isRemovable(cluster, node)) return true;
+    if (!isCancelled && isRemovable(cluster, node)) {
+      return true;
+    }
     const obstacle = isCancelled ? 'Somebody has cancelled it.' : drainObstacle(cluster, node);
     blockedLooks = obstacle === undefined ? 0 : blockedLooks + 1;
     if (blockedLooks >= obstacleLooks) {
       const stays = isCancelled ? '' : ` ${node} stays drained until you use --undo.`;
-      throw new CommandError('drain_blocked', `The drain of ${node} cannot finish. ${obstacle}${stays}`);
+      throw new CommandError(
+        'drain_blocked',
+        `The drain of ${node} cannot finish. ${obstacle}${stays}`,
+      );
     }
     hasRun ||= isLive(cluster, node);
-    // A node that had only just failed was still in sync, so the first call could not drop its copies.
-    if (!hasRun && !isCancelled && hasNeedlessCopies(cluster, node)) await client.drainNode(node, context.call);
+    // A node that had only just failed was still in sync, so the first call could not drop its
+    // copies.
+    if (!hasRun && !isCancelled && hasNeedlessCopies(cluster, node)) {
+      await client.drainNode(node, context.call);
+    }
     return false;
   });
 }
 
 function hasNeedlessCopies(cluster: Cluster, name: string): boolean {
   return partitionsOn(cluster, name).some(
-    ({ replicas, target }) => target === undefined && replicas.some(({ node, inSync }) => node === name && !inSync),
+    ({ replicas, target }) =>
+      target === undefined && replicas.some(({ node, inSync }) => node === name && !inSync),
   );
 }

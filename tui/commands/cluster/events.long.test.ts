@@ -20,7 +20,10 @@ const event = (id: string): ClusterEvents['events'][number] => {
   };
 };
 
-/** Runs a node that serves these pages of events, with the page number as cursor. An undefined page gets no answer. */
+/**
+ * Runs a node that serves these pages of events, with the page number as cursor. An undefined page
+ * gets no answer.
+ */
 async function withTellingNode(
   pages: readonly (readonly string[] | undefined)[],
   body: (command: string, asked: () => number) => Promise<void>,
@@ -32,7 +35,9 @@ async function withTellingNode(
       return;
     }
     const ids = pages[asked++];
-    if (asked <= pages.length && ids === undefined) return;
+    if (asked <= pages.length && ids === undefined) {
+      return;
+    }
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ events: (ids ?? pages.at(-1)!).map(event), cursor: `${asked}` }));
   }).listen(0, '127.0.0.1');
@@ -49,7 +54,10 @@ async function withTellingNode(
 test('events are a table at a terminal, and JSON lines in a pipe', () =>
   withTellingNode([['n2'], ['n2']], async (command) => {
     const { out } = await runCommandLine(command, { terminal: { stdout: true } });
-    assert.match(out, /^TIME +NODE +LEVEL +EVENT\n2026-01-01T00:00:00.000Z +n1 +info +Node n2 has stopped\.\n$/);
+    assert.match(
+      out,
+      /^TIME +NODE +LEVEL +EVENT\n2026-01-01T00:00:00.000Z +n1 +info +Node n2 has stopped\.\n$/,
+    );
     assert.equal((await runCommandLine(command)).rows, [event('n2')]);
   }));
 

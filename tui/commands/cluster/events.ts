@@ -47,12 +47,16 @@ export const events = defineCommand({
       const ask = (options: CallOptions) => client.clusterEvents(defined({ cursor }), options);
       const page = await (cursor === undefined ? ask(context.call) : untilAnswered(context, ask));
       for (const event of page.events) {
-        if (shown.has(event.id)) continue;
+        if (shown.has(event.id)) {
+          continue;
+        }
         shown.add(event.id);
         yield event;
       }
       cursor = page.cursor;
-      if (!follow) return;
+      if (!follow) {
+        return;
+      }
       await wait(againMs, undefined, { signal: context.signal });
     }
   },

@@ -16,7 +16,10 @@ export const lead = defineCommand({
   client: true,
   needs: () => ({ action: 'manageNodes' }),
   view: () =>
-    text(({ partition, leader }: { partition: number; leader: string }) => `${leader} leads partition ${partition}.`),
+    text(
+      ({ partition, leader }: { partition: number; leader: string }) =>
+        `${leader} leads partition ${partition}.`,
+    ),
   async run({ args: { partition, node }, context }) {
     const client = await context.client();
     await client.moveLeader(partition, node, context.call);

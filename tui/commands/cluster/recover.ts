@@ -19,7 +19,8 @@ type RecoveryRow = Plan | { readonly recovered: boolean };
 
 export const recover = defineCommand({
   name: 'cluster recover',
-  summary: "Rebuild ZooKeeper's records from the stores, or revive partitions that lost all in-sync copies",
+  summary:
+    "Rebuild ZooKeeper's records from the stores, or revive partitions that lost all in-sync copies",
   details: [
     "Start all nodes first. The command talks only to ZooKeeper, and needs the cluster's secret instead of a login.",
     'It shows its plan before it changes anything. If confirmed messages may be lost, the plan has a code for --accept-loss.',
@@ -31,7 +32,10 @@ export const recover = defineCommand({
     ...accessOptions,
     dryRun: flag('Only show the plan'),
     acceptLoss: textOption('code', 'Carry out a plan that is not safe; the plan shows the code'),
-    partition: repeated('number', 'Revive only this lost partition, repeatable; default all that are lost'),
+    partition: repeated(
+      'number',
+      'Revive only this lost partition, repeatable; default all that are lost',
+    ),
     nodes: repeated('names', 'All nodes of the cluster, if the stores do not list them'),
     wait: duration('How long to wait for nodes that do not answer; default 20s'),
     yes: confirmFlag,
@@ -45,15 +49,30 @@ export const recover = defineCommand({
   view: () => text(rowText),
   async *run({ options, context }): AsyncGenerator<RecoveryRow> {
     const { coordinator, secret, copies, minInSync } = clusterAccess(options, context.shell.env);
-    const given = { nodes: itemsOf(options.nodes), partitions: itemsOf(options.partition).map(partitionOf) };
+    const given = {
+      nodes: itemsOf(options.nodes),
+      partitions: itemsOf(options.partition).map(partitionOf),
+    };
     const { openOperatorSession } = await import('../../../broker/offline/operator-session.ts');
-    using session = await unlessRefused((async () => openOperatorSession(coordinator, secret, context.signal))());
-    const asked = { ...given, copies, minInSync, waitMs: options.wait ?? waitMs, say: context.note };
+    using session = await unlessRefused(
+      (async () => openOperatorSession(coordinator, secret, context.signal))(),
+    );
+    const asked = {
+      ...given,
+      copies,
+      minInSync,
+      waitMs: options.wait ?? waitMs,
+      say: context.note,
+    };
     const plan = await unlessRefused(session.plan(asked));
-    if (plan === undefined) return yield { recovered: false };
+    if (plan === undefined) {
+      return yield { recovered: false };
+    }
     const row = planRow(plan);
     yield row;
-    if (options.dryRun) return;
+    if (options.dryRun) {
+      return;
+    }
     if (row.code !== undefined && options.acceptLoss !== row.code) {
       throw new CommandError('not_confirmed', unacceptedText(row, options.acceptLoss));
     }
@@ -63,22 +82,27 @@ export const recover = defineCommand({
   },
 });
 
-const itemsOf = (lists: readonly string[]) => lists.flatMap((list) => list.split(',')).filter((item) => item !== '');
+const itemsOf = (lists: readonly string[]) =>
+  lists.flatMap((list) => list.split(',')).filter((item) => item !== '');
 
 function partitionOf(typed: string): number {
-  if (/^\d+$/.test(typed)) return Number(typed);
+  if (/^\d+$/.test(typed)) {
+    return Number(typed);
+  }
   throw usageError(`--partition: "${typed}" is not the number of a partition.`);
 }
 
 function unacceptedText({ missing, code }: Plan, given: string | undefined): string {
   const silent = missing.filter(({ why }) => why === 'did not answer').map(({ node }) => node);
   const other = given === undefined ? '' : ' The code that you gave belongs to another plan.';
-  const accept = silent.length > 0 ? `Start ${silent.join(', ')}, or accept the loss` : 'Accept the loss';
+  const accept =
+    silent.length > 0 ? `Start ${silent.join(', ')}, or accept the loss` : 'Accept the loss';
   return `Nothing was changed: this plan may lose confirmed messages.${other} ${accept} with --accept-loss ${code}.`;
 }
 
 function planRow({ answered, missing, partitions, lacking, change }: RecoveryPlan) {
-  const named = (definitions: RecoveryPlan['lacking']) => definitions.map(({ kind, name }) => ({ kind, name }));
+  const named = (definitions: RecoveryPlan['lacking']) =>
+    definitions.map(({ kind, name }) => ({ kind, name }));
   const atRisk = partitions.flatMap(({ partition, risk, isEmpty }) =>
     risk === undefined ? [] : [[partition, isEmpty]],
   );
@@ -89,21 +113,37 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
     scope: change.request.partitions === undefined ? 'cluster' : 'partitions',
     answered,
     missing: missing.map(({ node, why, backupAt }) => {
-      return { node, why, backupAt: backupAt === undefined ? undefined : new Date(backupAt).toISOString() };
+      return {
+        node,
+        why,
+        backupAt: backupAt === undefined ? undefined : new Date(backupAt).toISOString(),
+      };
     }),
     partitions: partitions.map(({ partition, node, isEmpty, risk, definitions }) => {
-      return { partition, node, empty: isEmpty, safe: risk === undefined, risk, holds: named(definitions) };
+      return {
+        partition,
+        node,
+        empty: isEmpty,
+        safe: risk === undefined,
+        risk,
+        holds: named(definitions),
+      };
     }),
     lacking: named(lacking),
     /** The number of nodes that must be added before sends are confirmed. */
-    nodesNeeded: Math.max(0, ...[...change.records.values()].map(({ record }) => record.minInSync - answered.length)),
+    nodesNeeded: Math.max(
+      0,
+      ...[...change.records.values()].map(({ record }) => record.minInSync - answered.length),
+    ),
     safe: isSafe,
     code: isSafe ? undefined : crc32(loss).toString(16).padStart(8, '0'),
   };
 }
 
 function rowText(row: RecoveryRow): string {
-  if ('scope' in row) return planText(row);
+  if ('scope' in row) {
+    return planText(row);
+  }
   return row.recovered
     ? 'Recovered. The nodes continue by themselves; chasqui cluster status --wait returns when all copies are in sync.'
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
@@ -115,29 +155,54 @@ const movesText = [
   'Messages that "queue move" moved between two backups may be in neither queue.',
 ];
 
-function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, safe, code }: Plan): string {
+function planText({
+  scope,
+  answered,
+  missing,
+  partitions,
+  lacking,
+  nodesNeeded,
+  safe,
+  code,
+}: Plan): string {
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
     `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
     `  ${partition === 0 ? 'the catalog: users, rights, MQTT sessions and all definitions' : namesText(holds)}`,
   ]);
-  if (lacking.length > 0)
-    lines.push('Newer than the catalog, and deleted with their messages:', `  ${namesText(lacking)}`);
-  if (scope === 'cluster' && !safe && answered.length > 1) lines.push(...movesText);
-  if (nodesNeeded > 0)
-    lines.push(`Nothing is served until you add ${countText(nodesNeeded, 'node')}. Empty ones will do.`);
+  if (lacking.length > 0) {
+    lines.push(
+      'Newer than the catalog, and deleted with their messages:',
+      `  ${namesText(lacking)}`,
+    );
+  }
+  if (scope === 'cluster' && !safe && answered.length > 1) {
+    lines.push(...movesText);
+  }
+  if (nodesNeeded > 0) {
+    lines.push(
+      `Nothing is served until you add ${countText(nodesNeeded, 'node')}. Empty ones will do.`,
+    );
+  }
   return [
     details([
       [
         'plan',
-        scope === 'cluster' ? "rebuild ZooKeeper's records" : `revive ${countText(partitions.length, 'partition')}`,
+        scope === 'cluster'
+          ? "rebuild ZooKeeper's records"
+          : `revive ${countText(partitions.length, 'partition')}`,
       ],
       ['answered', answered.join(', ')],
       ...missingRows(missing),
-      ['safe', `${partitions.length - atRisk.length} of ${countText(partitions.length, 'partition')}`],
+      [
+        'safe',
+        `${partitions.length - atRisk.length} of ${countText(partitions.length, 'partition')}`,
+      ],
     ]),
     ...lines,
-    safe ? 'No confirmed message is lost.' : 'Confirmed messages may be lost, and settled ones may be delivered again.',
+    safe
+      ? 'No confirmed message is lost.'
+      : 'Confirmed messages may be lost, and settled ones may be delivered again.',
     ...(safe ? [] : [`To carry out this plan, use --accept-loss ${code}.`]),
   ].join('\n');
 }
@@ -151,12 +216,16 @@ function missingRows(missing: Plan['missing']): [string, string][] {
   const rows = missing.flatMap(({ node, backupAt }): [string, string][] =>
     backupAt === undefined ? [] : [['restored', `${node} from a backup of ${backupAt}`]],
   );
-  if (others.length > 0 || rows.length === 0) rows.push(['missing', others.join('; ') || 'none']);
+  if (others.length > 0 || rows.length === 0) {
+    rows.push(['missing', others.join('; ') || 'none']);
+  }
   return rows;
 }
 
 function namesText(all: Plan['lacking']): string {
   const names = all.slice(0, namesMax).map(({ kind, name }) => `${kind} ${safeText(name)}`);
-  if (all.length > namesMax) names.push(`and ${all.length - namesMax} more; --json lists all`);
+  if (all.length > namesMax) {
+    names.push(`and ${all.length - namesMax} more; --json lists all`);
+  }
   return names.join(', ') || 'no queue, topic or MQTT session';
 }

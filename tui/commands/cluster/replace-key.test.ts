@@ -51,7 +51,11 @@ test('a new key stops the schedules and webhooks of signed tokens, but not those
       await run(logIn);
       const withToken = async (options: string) =>
         ` --token ${(await run(`token create ${options} --admin --publish --consume`)).rows[0].token}`;
-      const makers = { signed: await withToken('signed'), short: await withToken('short --short'), login: '' };
+      const makers = {
+        signed: await withToken('signed'),
+        short: await withToken('short --short'),
+        login: '',
+      };
       for (const [name, maker] of Object.entries(makers)) {
         await run(`queue create ${name} --webhook ${url}/hook --webhook-secret ${secret}${maker}`);
         await run(`schedule create ${name} --queue ${name} --every 1d ping${maker}`);
@@ -77,7 +81,10 @@ test('a login through the data folder waits for the new admin.token', () =>
     const renewed = readFileSync(file, 'utf8');
     writeFileSync(file, old);
     const { ended } = startCommandLine(`login --data ${folder}/data --context owner`);
-    await waitUntil('the old token is tried', async () => (await new ContextStore().read()).contexts.owner);
+    await waitUntil(
+      'the old token is tried',
+      async () => (await new ContextStore().read()).contexts.owner,
+    );
     writeFileSync(file, renewed);
     assert.is((await ended).exitCode, 0);
   }));
@@ -87,7 +94,8 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
     async ({ run, folder, url, addresses }) => {
       await run('queue create q');
       await run('queue send q 1');
-      const create = async (words: string): Promise<string> => (await run(`token create ${words}`)).rows[0].token;
+      const create = async (words: string): Promise<string> =>
+        (await run(`token create ${words}`)).rows[0].token;
       const signed = await create('signed --consume --publish');
       // A lease would wait for another token of its user that may settle it.
       const short = await create('short --watch --publish --short');
@@ -98,8 +106,16 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       const device = (secret: string) =>
         new PacketClient(addresses[1]!).connect({ username: 'ana', password: Buffer.from(secret) });
       const [endingDevice, ...devices] = await Promise.all([signed, short, password].map(device));
-      const headers = { authorization: `Bearer ${signed}`, 'content-type': 'application/json', expect: '100-continue' };
-      const unfinished = request(`${url}/v1/queues/q/messages`, { method: 'POST', headers, agent: false });
+      const headers = {
+        authorization: `Bearer ${signed}`,
+        'content-type': 'application/json',
+        expect: '100-continue',
+      };
+      const unfinished = request(`${url}/v1/queues/q/messages`, {
+        method: 'POST',
+        headers,
+        agent: false,
+      });
       await once(unfinished, 'continue');
 
       await run(`login --data ${folder}/data`);
@@ -109,9 +125,14 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       assert.is(answer.resume().statusCode, 401);
       await waitUntil('the stream ends', () => endingStream.hasEnded);
       assert.is(await endingDevice!.closed(), 0x87);
-      for (const one of devices) await one.ping().then(() => one.disconnect());
+      for (const one of devices) {
+        await one.ping().then(() => one.disconnect());
+      }
       await run(`login --data ${folder}/data`);
-      await waitUntil('the lease ends', async () => (await run('queue receive q')).rows.length === 1);
+      await waitUntil(
+        'the lease ends',
+        async () => (await run('queue receive q')).rows.length === 1,
+      );
       assert.not.ok(stream.hasEnded);
       stream.vanish();
     },

@@ -16,7 +16,8 @@ export const replaceKey = defineCommand({
   examples: ['chasqui cluster replace-key', 'chasqui cluster replace-key --yes --json'],
   client: true,
   needs: () => ({ action: 'manageNodes' }),
-  question: () => 'Replace the signing key? Everybody is logged out, and all tokens are revoked except short ones.',
+  question: () =>
+    'Replace the signing key? Everybody is logged out, and all tokens are revoked except short ones.',
   view: () => text(replacementText),
   async run({ context }) {
     await context.confirm();
@@ -24,16 +25,26 @@ export const replaceKey = defineCommand({
   },
 });
 
-function replacementText({ endedSessions, endedTokens, olderTokens, keptTokens }: KeyReplacement): string {
+function replacementText({
+  endedSessions,
+  endedTokens,
+  olderTokens,
+  keptTokens,
+}: KeyReplacement): string {
   const list = (title: string, tokens: KeyReplacement['endedTokens']) =>
-    tokens.length === 0 ? [] : [title, ...tokens.map(({ id, username, name }) => `  ${name} of ${username} (${id})`)];
+    tokens.length === 0
+      ? []
+      : [title, ...tokens.map(({ id, username, name }) => `  ${name} of ${username} (${id})`)];
   return [
     `The signing key is replaced. ${countText(endedSessions, 'session')} ended, yours too: log in again with chasqui login.`,
     ...list(
       'These tokens are revoked, with their SQS keys. Their users make new ones with chasqui token create:',
       endedTokens,
     ),
-    ...list('These older tokens stay listed, but are revoked unless they begin with cq_:', olderTokens),
+    ...list(
+      'These older tokens stay listed, but are revoked unless they begin with cq_:',
+      olderTokens,
+    ),
     `Still valid: passwords and ${countText(keptTokens.length, 'short token')}.`,
   ].join('\n');
 }

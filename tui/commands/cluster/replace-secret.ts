@@ -23,9 +23,17 @@ export const replaceSecret = defineCommand({
   async run({ args: { file }, options, context }) {
     const { coordinator, secret: before } = clusterAccess(options, context.shell.env);
     const secret = readSecret(file, 'The new secret');
-    if (secret === '') throw usageError(`${file} is empty. Write the new secret into it.`);
-    if (secret === before) throw usageError(`${file} has the old secret. Name that with --cluster-secret-file only.`);
+    if (secret === '') {
+      throw usageError(`${file} is empty. Write the new secret into it.`);
+    }
+    if (secret === before) {
+      throw usageError(`${file} has the old secret. Name that with --cluster-secret-file only.`);
+    }
     const { replaceClusterSecret } = await import('../../../broker/offline/operator-session.ts');
-    return { znodes: await unlessRefused((async () => replaceClusterSecret(coordinator, before, secret))()) };
+    return {
+      znodes: await unlessRefused(
+        (async () => replaceClusterSecret(coordinator, before, secret))(),
+      ),
+    };
   },
 });

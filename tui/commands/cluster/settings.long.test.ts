@@ -12,11 +12,17 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
     const defaults = { closed: false, dropsAbsentQos0: false, ...history, copies: 1, minInSync: 1 };
     assert.equal((await run('cluster settings')).rows, [defaults]);
     assert.match((await run('cluster settings --closed yes')).err, 'Only an admin may do this.');
-    assert.match((await run('cluster settings --copies 3 --yes')).err, /^[^\n]*Only an admin may do this/);
+    assert.match(
+      (await run('cluster settings --copies 3 --yes')).err,
+      /^[^\n]*Only an admin may do this/,
+    );
     await run(`login --data ${folder}/data`);
     assert.is((await run('cluster settings --closed ja')).exitCode, 2);
     assert.match((await run('cluster settings --history 5s')).err, 'From 1m to 30d, not 5s.');
-    assert.match((await run('cluster settings --copies 3 --yes')).err, 'copies needs 3 nodes, but only 1 node runs');
+    assert.match(
+      (await run('cluster settings --copies 3 --yes')).err,
+      'copies needs 3 nodes, but only 1 node runs',
+    );
     await run('cluster settings --keep-absent-qos0 no --history 2d --history-bytes 1GiB');
     const { out } = await run('cluster settings --closed yes', { terminal: { stdout: true } });
     assert.match(
@@ -37,7 +43,10 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
     assert.is((await run('topic create @mqtt')).rows[0].options.private, true);
     assert.is((await run('topic publish /a/b 1')).exitCode, 0);
     assert.match((await run('topic publish /a/b 1 --context bob')).err, 'forbidden');
-    assert.match((await run('user rm bob --yes')).err, 'bob owns the queue team.a, the queue other.');
+    assert.match(
+      (await run('user rm bob --yes')).err,
+      'bob owns the queue team.a, the queue other.',
+    );
     await run('user handover bob admin');
     assert.match((await run('user rm bob')).err, 'this needs --yes');
     assert.is((await run('user rm bob --yes')).rows[0].endedGrants, 1);
@@ -69,7 +78,8 @@ test('the right to adopt an automatic topic moves with a handover', () =>
     assert.is((await node.call('POST', '/users/ana/handover', { to: 'bob' })).topics, 1);
     const { automatic, owner } = await node.call('GET', '/topics/home');
     assert.equal([automatic, owner], [true, '']);
-    const adopt = (user: string) => refusalOf(node.router.topics.create({ user, admin: false }, 'home', {}));
+    const adopt = (user: string) =>
+      refusalOf(node.router.topics.create({ user, admin: false }, 'home', {}));
     assert.equal([await adopt('ana'), await adopt('bob')], ['forbidden', 'none']);
   }));
 

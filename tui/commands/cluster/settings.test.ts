@@ -6,21 +6,39 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommandLine } from '../test/with-commands.ts';
 
-const nodes = [{ live: true }, { live: true }, { live: true }, { live: false }, { live: true, draining: true }];
+const nodes = [
+  { live: true },
+  { live: true },
+  { live: true },
+  { live: false },
+  { live: true, draining: true },
+];
 
-/** Runs `cluster settings` as an admin at a fake node with these settings. Returns the result and the patches sent. */
+/**
+ * Runs `cluster settings` as an admin at a fake node with these settings. Returns the result and
+ * the patches sent.
+ */
 async function runAt(settings: object, options: string, featureLevel = 8) {
   const patches: unknown[] = [];
   const server = createServer(async (request, response) => {
-    if (request.method === 'PATCH') patches.push(await json(request));
+    if (request.method === 'PATCH') {
+      patches.push(await json(request));
+    }
     const isAboutSettings = request.url!.includes('/settings');
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify(isAboutSettings ? settings : { actions: ['manageNodes'], nodes, featureLevel }));
+    response.end(
+      JSON.stringify(
+        isAboutSettings ? settings : { actions: ['manageNodes'], nodes, featureLevel },
+      ),
+    );
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   try {
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    return { ...(await runCommandLine(`cluster settings ${options} --url ${url} --token x`)), patches };
+    return {
+      ...(await runCommandLine(`cluster settings ${options} --url ${url} --token x`)),
+      patches,
+    };
   } finally {
     server.closeAllConnections();
     server.close();
@@ -32,7 +50,10 @@ const oneCopy = { ...older, copies: 1, minInSync: 1 };
 
 test('the command says that minInSync will rise before it raises the copies, and waits for a yes', async () => {
   const unconfirmed = await runAt(oneCopy, '--copies 3');
-  assert.match(unconfirmed.err, /3 copies instead of 1\..* Min in sync rises from 1 to 2 .*needs --yes/s);
+  assert.match(
+    unconfirmed.err,
+    /3 copies instead of 1\..* Min in sync rises from 1 to 2 .*needs --yes/s,
+  );
   assert.equal(unconfirmed.patches, []);
   const confirmed = await runAt(oneCopy, '--copies 3 --yes');
   assert.match(confirmed.err, 'Min in sync rises from 1 to 2');
@@ -52,7 +73,10 @@ test('the present number of copies needs no yes, and a cluster below level 8 is 
 
 test('more copies than usable nodes are refused before any warning or question', async () => {
   const { err, patches } = await runAt(oneCopy, '--copies 4');
-  assert.match(err, /^chasqui: --copies needs 4 nodes, but only 3 nodes run and are not draining\. .*\n$/);
+  assert.match(
+    err,
+    /^chasqui: --copies needs 4 nodes, but only 3 nodes run and are not draining\. .*\n$/,
+  );
   assert.equal(patches, []);
 });
 

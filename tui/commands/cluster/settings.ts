@@ -12,7 +12,13 @@ import { details, text } from '../print/view.ts';
 import { canAsk } from '../shell/shell.ts';
 
 const yesOrNo = (describe: string) => choice('answer', ['no', 'yes'], describe);
-const answersOf = ({ closed, dropsAbsentQos0, historyMs, historyBytes, copies }: ClusterSettings) => ({
+const answersOf = ({
+  closed,
+  dropsAbsentQos0,
+  historyMs,
+  historyBytes,
+  copies,
+}: ClusterSettings) => ({
   closed: closed ? 'yes' : 'no',
   keepAbsentQos0: dropsAbsentQos0 ? 'no' : 'yes',
   ...(historyMs && { history: durationText(historyMs) }),
@@ -27,8 +33,13 @@ export const settings = defineCommand({
     'Closing a broker changes nothing that exists. The command lists what stays public. Raising the copies cannot be undone, so the command asks first. With three or more copies, a message needs at least two before it is confirmed.',
   arguments: {},
   options: {
-    closed: yesOrNo('New queues, topics and subscriptions are private, and creating one needs a grant'),
-    keepAbsentQos0: { ...yesOrNo('The session of an absent MQTT client keeps QoS 0 messages'), label: 'absent QoS 0' },
+    closed: yesOrNo(
+      'New queues, topics and subscriptions are private, and creating one needs a grant',
+    ),
+    keepAbsentQos0: {
+      ...yesOrNo('The session of an absent MQTT client keeps QoS 0 messages'),
+      label: 'absent QoS 0',
+    },
     history: duration('How long finished messages and their results are kept', {
       min: limits.historyMsMin,
       max: limits.historyMsMax,
@@ -37,7 +48,11 @@ export const settings = defineCommand({
       min: limits.historyBytesMin,
       max: limits.historyBytesMax,
     }),
-    copies: integer('Raise the number of copies of each partition, at most to the number of nodes', 1, copiesMax),
+    copies: integer(
+      'Raise the number of copies of each partition, at most to the number of nodes',
+      1,
+      copiesMax,
+    ),
     yes: confirmFlag,
   },
   examples: [
@@ -47,16 +62,22 @@ export const settings = defineCommand({
     'chasqui cluster settings --copies 3',
   ],
   client: true,
-  current: async (_values, { client, call }) => answersOf(await (await client()).clusterSettings(call)),
+  current: async (_values, { client, call }) =>
+    answersOf(await (await client()).clusterSettings(call)),
   view: () => text(settingsText),
   async question({ options, context }) {
     const warning = await raiseWarning(options.copies, context);
     return warning && `${warning} Go on?`;
   },
-  async run({ options: { closed, keepAbsentQos0: keeps, history, historyBytes, copies, yes }, context }) {
+  async run({
+    options: { closed, keepAbsentQos0: keeps, history, historyBytes, copies, yes },
+    context,
+  }) {
     const { client, call } = context;
     const warning = await raiseWarning(copies, context);
-    if (warning !== undefined) await confirmRaise(warning, yes, context);
+    if (warning !== undefined) {
+      await confirmRaise(warning, yes, context);
+    }
     const patch = defined({
       closed: closed && closed === 'yes',
       dropsAbsentQos0: keeps && keeps === 'no',
@@ -64,42 +85,74 @@ export const settings = defineCommand({
       historyBytes,
       copies,
     });
-    if (Object.keys(patch).length === 0) return (await client()).clusterSettings(call);
+    if (Object.keys(patch).length === 0) {
+      return (await client()).clusterSettings(call);
+    }
     const changed = await (await client()).updateClusterSettings(patch, call);
-    if (warning !== undefined)
-      context.note('The new copies are being made. To wait for them: chasqui cluster status --wait');
+    if (warning !== undefined) {
+      context.note(
+        'The new copies are being made. To wait for them: chasqui cluster status --wait',
+      );
+    }
     return changed;
   },
 });
 
 /**
- * Says what raising the copies to `wanted` will do. Undefined if that is not more than the cluster has.
+ * Says what raising the copies to `wanted` will do. Undefined if that is not more than the cluster
+ * has.
  * @throws CommandError if the cluster would refuse it.
  */
-async function raiseWarning(wanted: number | undefined, context: CommandContext): Promise<string | undefined> {
-  if (wanted === undefined) return undefined;
+async function raiseWarning(
+  wanted: number | undefined,
+  context: CommandContext,
+): Promise<string | undefined> {
+  if (wanted === undefined) {
+    return undefined;
+  }
   const { client, call } = context;
   const { copies, minInSync } = await (await client()).clusterSettings(call);
-  if (copies !== undefined && wanted <= copies) return undefined;
-  // The change may reach another node than this question. An older one would only say that the field is unknown.
+  if (copies !== undefined && wanted <= copies) {
+    return undefined;
+  }
+  // The change may reach another node than this question. An older one would only say that the
+  // field is unknown.
   const { featureLevel = firstFeatureLevel, nodes } = await (await client()).cluster(call);
   if (featureLevel < moreCopiesFeatureLevel || copies === undefined || minInSync === undefined) {
     const need = `This needs feature level ${moreCopiesFeatureLevel}, and the cluster is at level ${featureLevel}.`;
-    throw new CommandError('upgrade_needed', `${need} Run the new release on every node, without --max-feature-level.`);
+    throw new CommandError(
+      'upgrade_needed',
+      `${need} Run the new release on every node, without --max-feature-level.`,
+    );
   }
   await mustBeAllowed({ action: 'manageNodes' }, context);
   const lack = lackOfNodes(wanted, nodes.filter(({ live, draining }) => live && !draining).length);
-  if (lack !== undefined) throw new CommandError('invalid_request', `--copies ${lack}.`);
+  if (lack !== undefined) {
+    throw new CommandError('invalid_request', `--copies ${lack}.`);
+  }
   const raise = `Each partition gets ${wanted} copies instead of ${copies}. This cannot be undone.`;
   const raised = minInSyncAfterRaise(minInSync, wanted);
-  if (raised === minInSync) return raise;
+  if (raised === minInSync) {
+    return raise;
+  }
   return `${raise} Min in sync rises from ${minInSync} to ${raised} as each partition gets its copies: it then refuses sends while fewer than ${raised} copies are in sync.`;
 }
 
-/** Asks before the copies are raised. Where the command cannot or need not ask, it prints the warning instead. */
-async function confirmRaise(warning: string, isConfirmed: boolean, context: CommandContext): Promise<void> {
-  if (context.screen !== undefined) return;
-  if (isConfirmed || !canAsk(context.shell)) context.note(warning);
+/**
+ * Asks before the copies are raised. Where the command cannot or need not ask, it prints the
+ * warning instead.
+ */
+async function confirmRaise(
+  warning: string,
+  isConfirmed: boolean,
+  context: CommandContext,
+): Promise<void> {
+  if (context.screen !== undefined) {
+    return;
+  }
+  if (isConfirmed || !canAsk(context.shell)) {
+    context.note(warning);
+  }
   await context.confirm();
 }
 
@@ -111,10 +164,12 @@ function settingsText(settings: ClusterSettings): string {
     historyBytes = 'unknown',
     copies = 'unknown',
   } = answersOf(settings);
-  const lists = Object.entries(settings.stillPublic ?? {}).map(([kinds, { count, names }]): [string, string] => {
-    const more = count > names.length ? ` and ${count - names.length} more` : '';
-    return [`public ${kinds}`, count === 0 ? 'none' : `${count}: ${names.join(', ')}${more}`];
-  });
+  const lists = Object.entries(settings.stillPublic ?? {}).map(
+    ([kinds, { count, names }]): [string, string] => {
+      const more = count > names.length ? ` and ${count - names.length} more` : '';
+      return [`public ${kinds}`, count === 0 ? 'none' : `${count}: ${names.join(', ')}${more}`];
+    },
+  );
   return details([
     ['closed', closed],
     ['keep absent QoS 0', keepAbsentQos0],

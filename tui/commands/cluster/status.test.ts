@@ -19,15 +19,30 @@ async function withToldNode(body: (node: Told) => Promise<void>): Promise<void> 
   const server = createServer((_, response) => {
     told.asked += 1;
     told.silences -= 1;
-    if (told.silences >= 0) return;
+    if (told.silences >= 0) {
+      return;
+    }
     const storage = { kind: 'memory', bytes: 0, full: false, durability: {} };
-    const cluster = { id: 'c', coordinator: 'zookeeper', coordinatorReachable: true, partitionCount: 1, storage };
+    const cluster = {
+      id: 'c',
+      coordinator: 'zookeeper',
+      coordinatorReachable: true,
+      partitionCount: 1,
+      storage,
+    };
     response.setHeader('content-type', 'application/json');
-    response.end(JSON.stringify({ ...cluster, underReplicated: told.lacking, nodes: [], partitions: [] }));
+    response.end(
+      JSON.stringify({ ...cluster, underReplicated: told.lacking, nodes: [], partitions: [] }),
+    );
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const told: Told = { command: `cluster status --url ${url} --token x`, lacking: 1, asked: 0, silences: 0 };
+  const told: Told = {
+    command: `cluster status --url ${url} --token x`,
+    lacking: 1,
+    asked: 0,
+    silences: 0,
+  };
   try {
     await body(told);
   } finally {

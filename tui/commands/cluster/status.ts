@@ -31,24 +31,33 @@ export const status = defineCommand({
     text((cluster: ClusterReport) => clusterText(cluster, partitions ? () => true : isWorthALine)),
   async *run({ options, context }) {
     const client = await context.client();
-    const first = options.wait ? await waitForCluster(context, isSettled) : await clusterReport(client, context.call);
+    const first = options.wait
+      ? await waitForCluster(context, isSettled)
+      : await clusterReport(client, context.call);
     yield first;
-    if (!options.watch) return;
+    if (!options.watch) {
+      return;
+    }
     let shown = shapeOf(first);
     for await (const cluster of watchCluster(context)) {
-      if (shapeOf(cluster) !== shown) yield cluster;
+      if (shapeOf(cluster) !== shown) {
+        yield cluster;
+      }
       shown = shapeOf(cluster);
     }
   },
 });
 
-/** Whether no copy is missing or about to move. A drain that cannot finish does not count, or the wait would not end. */
+/**
+ * Whether no copy is missing or about to move. A drain that cannot finish does not count, or the
+ * wait would not end.
+ */
 const isSettled = (cluster: ClusterReport): boolean =>
   cluster.underReplicated === 0 && nodesThatDrain(cluster).length === 0;
 
 /**
- * Summarises the parts of the cluster status whose change is worth showing. Log positions are left out, because all
- * traffic changes them.
+ * Summarises the parts of the cluster status whose change is worth showing. Log positions are left
+ * out, because all traffic changes them.
  */
 function shapeOf(cluster: ClusterReport): string {
   const { nodes, partitions, controller, coordinatorReachable, storage, findings } = cluster;
@@ -58,5 +67,12 @@ function shapeOf(cluster: ClusterReport): string {
   // The measurements of a sick node change all the time too.
   const members = nodes.map(({ problems: _, ...node }) => node);
   const problems = findings?.map(({ kind, short, text }) => (kind === 'node' ? short : text));
-  return JSON.stringify([members, places, controller, coordinatorReachable, storage.full, problems]);
+  return JSON.stringify([
+    members,
+    places,
+    controller,
+    coordinatorReachable,
+    storage.full,
+    problems,
+  ]);
 }

@@ -3,10 +3,15 @@ import type { CallOptions } from '../../client/client.ts';
 import { askPatiently } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
 
-/** Default timeout of each call of a command that watches the cluster. The call is then repeated. */
+/**
+ * Default timeout of each call of a command that watches the cluster. The call is then repeated.
+ */
 const answerMs = 5_000;
 
-/** Repeats a call while nodes are slow, down or starting, for commands that watch a cluster in trouble. */
+/**
+ * Repeats a call while nodes are slow, down or starting, for commands that watch a cluster in
+ * trouble.
+ */
 export function untilAnswered<T>(
   { common, call, signal }: CommandContext,
   ask: (options: CallOptions) => Promise<T>,

@@ -35,13 +35,18 @@ complete -F _chasqui chasqui
 
 /** Builds a bash `case` pattern for the command words that take a subcommand, such as `queue`. */
 function nounPattern(commands: readonly AnyCommand[]): string {
-  const nouns = new Set(commands.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])));
+  const nouns = new Set(
+    commands.map(nounAndVerb).flatMap(([noun, verb]) => (verb === undefined ? [] : [noun])),
+  );
   return [...nouns].map((noun) => `|${noun}`).join('');
 }
 
 interface Offer {
   readonly words: readonly string[];
-  /** The kind of resource, such as queue, whose names shell completion looks up while the user types. */
+  /**
+   * The kind of resource, such as queue, whose names shell completion looks up while the user
+   * types.
+   */
   readonly names?: NamedThing | undefined;
 }
 
@@ -51,8 +56,8 @@ const arms = (entries: Iterable<readonly [place: string, Offer]>): string[] =>
   });
 
 /**
- * Maps the words typed so far to their completions: `''` to the nouns, `queue` to its verbs, `queue send` to options
- * and queue names.
+ * Maps the words typed so far to their completions: `''` to the nouns, `queue` to its verbs,
+ * `queue send` to options and queue names.
  */
 function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
   const places = new Map<string, Offer>();
@@ -63,7 +68,9 @@ function wordsByPlace(commands: readonly AnyCommand[]): Map<string, Offer> {
   for (const command of commands) {
     const [noun, verb] = nounAndVerb(command);
     add('', noun);
-    if (verb !== undefined) add(noun, verb);
+    if (verb !== undefined) {
+      add(noun, verb);
+    }
     const parameters = Object.values(command.arguments);
     const choices = parameters.flatMap((argument) => argument.choices ?? []);
     const options = Object.keys(optionsOf(command)).map((key) => `--${optionName(key)}`);
@@ -84,11 +91,13 @@ function valuesByOption(commands: readonly AnyCommand[]): [place: string, Offer]
 }
 
 /**
- * Builds the bash completion's `case` arms for options such as `--context`, which take the same kind of name in every
- * command.
+ * Builds the bash completion's `case` arms for options such as `--context`, which take the same
+ * kind of name in every command.
  */
 function namesByOption(commands: readonly AnyCommand[]): string[] {
   const options = commands.flatMap((command) => Object.entries(optionsOf(command)));
-  const naming = new Map(options.flatMap(([key, { names }]) => (names === undefined ? [] : [[key, names] as const])));
+  const naming = new Map(
+    options.flatMap(([key, { names }]) => (names === undefined ? [] : [[key, names] as const])),
+  );
   return [...naming].map(([key, names]) => `    *' --${optionName(key)}') names=${names} ;;`);
 }

@@ -4,17 +4,22 @@ import { choice, namedThings, optionalChoice, text } from '../option.ts';
 import { plain } from '../print/view.ts';
 
 const shells = ['bash', 'zsh', 'fish'] as const;
-const zshUnderstandsBash = 'autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n';
+const zshUnderstandsBash =
+  'autoload -U +X compinit && compinit\nautoload -U +X bashcompinit && bashcompinit\n';
 
 /**
- * Defines the shell `completion` command. `load` supplies all commands lazily, because this one is among them. `nouns`
- * has the description of each command group.
+ * Defines the shell `completion` command. `load` supplies all commands lazily, because this one is
+ * among them. `nouns` has the description of each command group.
  */
-export const completionOf = (load: () => Promise<AnyCommand[]>, nouns: Readonly<Record<string, string>>): AnyCommand =>
+export const completionOf = (
+  load: () => Promise<AnyCommand[]>,
+  nouns: Readonly<Record<string, string>>,
+): AnyCommand =>
   defineCommand({
     name: 'completion',
     summary: 'Print a script that completes commands in your shell',
-    details: 'The script asks the node of the current context for the names of queues and the like as you type them.',
+    details:
+      'The script asks the node of the current context for the names of queues and the like as you type them.',
     arguments: { shell: optionalChoice(shells, 'Your shell') },
     options: {
       names: choice(
@@ -37,9 +42,13 @@ export const completionOf = (load: () => Promise<AnyCommand[]>, nouns: Readonly<
         const { liveNames } = await import('./live-names.ts');
         return (await liveNames(names, prefix, context)).map((name) => `${name}\n`).join('');
       }
-      if (shell === undefined) throw usageError(`Name your shell: ${shells.join(', ')}.`);
+      if (shell === undefined) {
+        throw usageError(`Name your shell: ${shells.join(', ')}.`);
+      }
       const commands = await load();
-      if (shell === 'fish') return (await import('./fish-completion.ts')).fishCompletion(commands, nouns);
+      if (shell === 'fish') {
+        return (await import('./fish-completion.ts')).fishCompletion(commands, nouns);
+      }
       const script = (await import('./bash-completion.ts')).bashCompletion(commands);
       return shell === 'zsh' ? zshUnderstandsBash + script : script;
     },

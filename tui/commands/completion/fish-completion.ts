@@ -4,14 +4,21 @@ import type { NamedThing, Option } from '../option.ts';
 
 const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${words.join(' ')}`;
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
-const rule = (condition: string, rest: string): string => `complete -c chasqui -n ${quote(condition)} ${rest}`;
+const rule = (condition: string, rest: string): string =>
+  `complete -c chasqui -n ${quote(condition)} ${rest}`;
 
 /** Builds the fish command substitution that fetches resource names for tab completion. */
 const live = (thing: NamedThing): string =>
   `(chasqui completion --names ${thing} --prefix (commandline -ct) 2>/dev/null)`;
 
-/** Generates the completion script for the fish shell, with a rule for each noun, verb, option and choice. */
-export function fishCompletion(commands: readonly AnyCommand[], nouns: Readonly<Record<string, string>>): string {
+/**
+ * Generates the completion script for the fish shell, with a rule for each noun, verb, option and
+ * choice.
+ */
+export function fishCompletion(
+  commands: readonly AnyCommand[],
+  nouns: Readonly<Record<string, string>>,
+): string {
   const summaries = new Map(
     commands.map((command) => {
       const [noun, verb] = nounAndVerb(command);
@@ -20,7 +27,9 @@ export function fishCompletion(commands: readonly AnyCommand[], nouns: Readonly<
   );
   const lines = [
     'complete -c chasqui -f',
-    ...[...summaries].map(([noun, summary]) => rule('__fish_use_subcommand', `-a ${noun} -d ${quote(summary)}`)),
+    ...[...summaries].map(([noun, summary]) =>
+      rule('__fish_use_subcommand', `-a ${noun} -d ${quote(summary)}`),
+    ),
     ...commands.flatMap((command) => rulesOf(command, commands)),
   ];
   return `${lines.join('\n')}\n`;
@@ -30,7 +39,9 @@ function rulesOf(command: AnyCommand, all: readonly AnyCommand[]): string[] {
   const [noun, verb] = nounAndVerb(command);
   const here = verb === undefined ? seen(noun) : `${seen(noun)}; and ${seen(verb)}`;
   const choices = Object.values(command.arguments).flatMap((argument) => argument.choices ?? []);
-  const named = Object.values(command.arguments).flatMap(({ names }) => (names === undefined ? [] : [live(names)]));
+  const named = Object.values(command.arguments).flatMap(({ names }) =>
+    names === undefined ? [] : [live(names)],
+  );
   return [
     ...(verb === undefined ? [] : [verbRule(noun, verb, command, all)]),
     ...(choices.length === 0 ? [] : [rule(here, `-a ${quote(choices.join(' '))}`)]),
@@ -39,7 +50,12 @@ function rulesOf(command: AnyCommand, all: readonly AnyCommand[]): string[] {
   ];
 }
 
-function verbRule(noun: string, verb: string, { summary }: AnyCommand, all: readonly AnyCommand[]): string {
+function verbRule(
+  noun: string,
+  verb: string,
+  { summary }: AnyCommand,
+  all: readonly AnyCommand[],
+): string {
   const verbs = all.map(nounAndVerb).flatMap(([one, another]) => (one === noun ? [another!] : []));
   return rule(`${seen(noun)}; and not ${seen(...verbs)}`, `-a ${verb} -d ${quote(summary)}`);
 }

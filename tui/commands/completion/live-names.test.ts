@@ -24,7 +24,9 @@ test('completion prints the names that have the typed prefix', () =>
 
 test('a name that a shell could take for a command or an option is not offered', () =>
   withCommands(async ({ run, url }) => {
-    for (const name of ['$(reboot)', 'a b', '`x`', '--yes', 'fine']) await run(['context', 'add', '--', name, url]);
+    for (const name of ['$(reboot)', 'a b', '`x`', '--yes', 'fine']) {
+      await run(['context', 'add', '--', name, url]);
+    }
     assert.is((await run('completion --names context')).out, 'bob\nana\nfine\n');
   }));
 

@@ -7,16 +7,24 @@ import type { Env } from '../shell/shell.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
 
 /**
- * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist
- * yet. With only --url or CHASQUI_URL, it is named after the address.
+ * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current
+ * one. It need not exist yet. With only --url or CHASQUI_URL, it is named after the address.
  */
-export async function contextOf(common: CommonValues, env: Env, store: ContextStore): Promise<NamedContext> {
+export async function contextOf(
+  common: CommonValues,
+  env: Env,
+  store: ContextStore,
+): Promise<NamedContext> {
   const { name, context } = await savedOrNew(common, env, store);
   const ca = (await authorityOf(common.ca, env)) ?? context.ca;
   return { name, context: ca === undefined ? context : { ...context, ca } };
 }
 
-async function savedOrNew({ url, context }: CommonValues, env: Env, store: ContextStore): Promise<NamedContext> {
+async function savedOrNew(
+  { url, context }: CommonValues,
+  env: Env,
+  store: ContextStore,
+): Promise<NamedContext> {
   const all = await store.read();
   const { current, contexts } = all;
   const wantedUrl = url ?? (context === undefined ? env.CHASQUI_URL || undefined : undefined);
@@ -24,7 +32,9 @@ async function savedOrNew({ url, context }: CommonValues, env: Env, store: Conte
   const name = wantedName ?? (wantedUrl === undefined ? current : undefined);
   const saved = name === undefined || !Object.hasOwn(contexts, name) ? undefined : contexts[name];
   const nameFor = (url: string) => freeName(nameOf(url), all, (context) => leadsTo(context, url));
-  if (wantedUrl === undefined) return { name: name ?? nameFor(defaultUrl), context: saved ?? { nodes: [defaultUrl] } };
+  if (wantedUrl === undefined) {
+    return { name: name ?? nameFor(defaultUrl), context: saved ?? { nodes: [defaultUrl] } };
+  }
   const nodes = nodesOf(wantedUrl);
   const { learned, cluster, ...known } = saved ?? { nodes };
   return { name: name ?? nameFor(nodes[0]!), context: { ...known, nodes } };
@@ -34,28 +44,43 @@ async function savedOrNew({ url, context }: CommonValues, env: Env, store: Conte
 const nameOf = (url: string): string => (URL.canParse(url) ? new URL(url).host : url);
 
 /**
- * Picks a name for a saved connection: the first of `wanted`, `wanted-2`, `wanted-3` … that is unused or already
- * belongs to this node.
+ * Picks a name for a saved connection: the first of `wanted`, `wanted-2`, `wanted-3` … that is
+ * unused or already belongs to this node.
  */
-export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (context: Context) => boolean): string {
+export function freeName(
+  wanted: string,
+  { contexts }: Contexts,
+  isOfThisNode: (context: Context) => boolean,
+): string {
   for (let count = 1; ; count += 1) {
     const name = count === 1 ? wanted : `${wanted}-${count}`;
-    if (!Object.hasOwn(contexts, name) || isOfThisNode(contexts[name]!)) return name;
+    if (!Object.hasOwn(contexts, name) || isOfThisNode(contexts[name]!)) {
+      return name;
+    }
   }
 }
 
 /**
- * Chooses the context for a login that must not replace the login of another user: `bob@local` if `local` belongs to
- * somebody else. It gets the addresses of the given context, and its colour and protection unless it has its own.
+ * Chooses the context for a login that must not replace the login of another user: `bob@local` if
+ * `local` belongs to somebody else. It gets the addresses of the given context, and its colour and
+ * protection unless it has its own.
  */
-export function contextForUser(username: string, { name, context }: NamedContext, all: Contexts): NamedContext {
-  if ((context.username ?? context.refreshToken ?? context.accessToken ?? username) === username)
+export function contextForUser(
+  username: string,
+  { name, context }: NamedContext,
+  all: Contexts,
+): NamedContext {
+  if ((context.username ?? context.refreshToken ?? context.accessToken ?? username) === username) {
     return { name, context };
+  }
   const prefix = `${context.username}@`;
   const broker = name.startsWith(prefix) ? name.slice(prefix.length) : name;
   const first = all.contexts[broker];
-  const isFirstUser = first?.username === username && context.nodes.some((node) => leadsTo(first, node));
-  const own = isFirstUser ? broker : freeName(`${username}@${broker}`, all, (other) => other.username === username);
+  const isFirstUser =
+    first?.username === username && context.nodes.some((node) => leadsTo(first, node));
+  const own = isFirstUser
+    ? broker
+    : freeName(`${username}@${broker}`, all, (other) => other.username === username);
   return { name: own, context: { ...context, ...markOf(all.contexts[own]) } };
 }
 
@@ -64,7 +89,8 @@ export function leadsTo({ nodes, learned = [] }: Context, address: string): bool
   return [...nodes, ...learned].some((node) => originOf(node) === originOf(address));
 }
 
-const originOf = (address: string): string => (URL.canParse(address) ? new URL(address).origin : address);
+const originOf = (address: string): string =>
+  URL.canParse(address) ? new URL(address).origin : address;
 
 /** Logs in and stores the session's tokens in a saved connection (context). */
 export async function saveSession(

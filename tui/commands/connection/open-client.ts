@@ -1,5 +1,11 @@
 import type { Chasqui, ConnectOptions } from '../../client/client.ts';
-import { type Context, ContextStore, type Contexts, joinAuthorities, readAuthority } from '../../client/internal.ts';
+import {
+  type Context,
+  ContextStore,
+  type Contexts,
+  joinAuthorities,
+  readAuthority,
+} from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
@@ -20,9 +26,18 @@ interface Retries {
 }
 
 /** Creates the client that the options and the environment select. Makes no request. */
-export async function openClient(common: CommonValues, env: Env, note: Note, retries?: Retries): Promise<Chasqui> {
+export async function openClient(
+  common: CommonValues,
+  env: Env,
+  note: Note,
+  retries?: Retries,
+): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
-  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note, retries), transport: 'rest' });
+  return connect({
+    ...(await connectionOf(common, env)),
+    ...retryOptions(common, note, retries),
+    transport: 'rest',
+  });
 }
 
 /** A client without a token, to register and log in with. */
@@ -36,11 +51,13 @@ export async function openAnonymousClient(
 }
 
 /**
- * Chooses the connection: --url or --context, then the environment, then the current saved connection. A given token
- * replaces the saved login.
+ * Chooses the connection: --url or --context, then the environment, then the current saved
+ * connection. A given token replaces the saved login.
  */
 async function connectionOf({ url, ca, token, context }: Where, env: Env): Promise<ConnectOptions> {
-  if (url !== undefined && context !== undefined) throw usageError('Give either --url or --context.');
+  if (url !== undefined && context !== undefined) {
+    throw usageError('Give either --url or --context.');
+  }
   const givenToken = token ?? (context === undefined ? env.CHASQUI_TOKEN || undefined : undefined);
   const givenUrl = url ?? (context === undefined ? env.CHASQUI_URL || undefined : undefined);
   const givenCa = await authorityOf(ca, env);
@@ -49,53 +66,80 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
     return { nodes, ca: givenCa ?? (await authorityFor(nodes)), token: givenToken };
   }
   const name = context ?? (env.CHASQUI_CONTEXT || undefined);
-  if (givenToken === undefined) return { context: name, ca: givenCa };
+  if (givenToken === undefined) {
+    return { context: name, ca: givenCa };
+  }
   const saved = (await new ContextStore().get(name)).context;
   return { nodes: saved.nodes, ca: joinAuthorities(saved.ca, givenCa), token: givenToken };
 }
 
 async function authorityFor(nodes: readonly string[]): Promise<string | undefined> {
-  const saved = await new ContextStore().read().catch(() => undefined); // --url also works if the saved contexts are damaged.
+  // --url also works if the saved contexts are damaged.
+  const saved = await new ContextStore().read().catch(() => undefined);
   return saved && savedAuthority(nodes, saved);
 }
 
 /** Reads the CA certificate that --ca or CHASQUI_CA names, as PEM. */
 export async function authorityOf(file: string | undefined, env: Env): Promise<string | undefined> {
   const named = file ?? (env.CHASQUI_CA || undefined);
-  if (named === undefined) return undefined;
+  if (named === undefined) {
+    return undefined;
+  }
   return readAuthority(named);
 }
 
 /** Splits a comma-separated list of node URLs. */
 export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
 
-/** The client's timeout and retry options. The first retry prints a note, or the command would seem to hang. */
-function retryOptions({ timeout }: CommonValues, note: Note, { waits, onUnreachable }: Retries = {}): ConnectOptions {
+/**
+ * The client's timeout and retry options. The first retry prints a note, or the command would seem
+ * to hang.
+ */
+function retryOptions(
+  { timeout }: CommonValues,
+  note: Note,
+  { waits, onUnreachable }: Retries = {},
+): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
   let told = false;
   return {
     timeoutMs,
     onOutage() {},
     onRetry({ error, delayMs }) {
-      if (told || delayMs === 0) return;
+      if (told || delayMs === 0) {
+        return;
+      }
       told = true;
       const limit = waits ? '' : ` for up to ${durationText(timeoutMs)}`;
       note(`${error.message.replace(/(; try again)?\.$/, '')}; trying again${limit}`);
-      if (error.code === 'unreachable') onUnreachable?.();
+      if (error.code === 'unreachable') {
+        onUnreachable?.();
+      }
     },
   };
 }
 
 /**
- * Finds the CA certificate (PEM) for node addresses that the user typed, in the saved connection with such an address.
- * Falls back to the current connection, which may be the same cluster.
+ * Finds the CA certificate (PEM) for node addresses that the user typed, in the saved connection
+ * with such an address. Falls back to the current connection, which may be the same cluster.
  */
-function savedAuthority(nodes: readonly string[], { current, contexts }: Contexts): string | undefined {
-  const hosts = nodes.filter((url) => url.startsWith('https:') && URL.canParse(url)).map((url) => new URL(url).host);
-  if (hosts.length === 0) return undefined;
+function savedAuthority(
+  nodes: readonly string[],
+  { current, contexts }: Contexts,
+): string | undefined {
+  const hosts = nodes
+    .filter((url) => url.startsWith('https:') && URL.canParse(url))
+    .map((url) => new URL(url).host);
+  if (hosts.length === 0) {
+    return undefined;
+  }
   const leadsThere = ({ nodes, learned = [] }: Context): boolean =>
     [...nodes, ...learned].some((url) => URL.canParse(url) && hosts.includes(new URL(url).host));
-  const known = Object.values(contexts).find((context) => context.ca !== undefined && leadsThere(context));
-  if (known !== undefined) return known.ca;
+  const known = Object.values(contexts).find(
+    (context) => context.ca !== undefined && leadsThere(context),
+  );
+  if (known !== undefined) {
+    return known.ca;
+  }
   return current === undefined ? undefined : contexts[current]?.ca;
 }

@@ -4,10 +4,15 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { closedUrl, runUntilError, startCommandLine, withCommands } from '../test/with-commands.ts';
 
-const advice = /The context gone does not answer, but bob does: `chasqui context use bob` switches to it\./;
+const advice =
+  /The context gone does not answer, but bob does: `chasqui context use bob` switches to it\./;
 
 const useDeadContext = async () =>
-  new ContextStore().save('gone', { nodes: [await closedUrl()], accessToken: 'old' }, { makeCurrent: true });
+  new ContextStore().save(
+    'gone',
+    { nodes: [await closedUrl()], accessToken: 'old' },
+    { makeCurrent: true },
+  );
 
 test('while the current context does not answer, a command names one that does, at once and in its error', () =>
   withCommands(async () => {
@@ -25,11 +30,17 @@ test('while the current context does not answer, a command names one that does, 
 test('no other context is named if the user chose the connection, or if none answers', () =>
   withCommands(async () => {
     await useDeadContext();
-    assert.match((await runUntilError(/chasqui up/, 'queue ls --context gone')).err, /^(?!.*switches).*chasqui up/s);
+    assert.match(
+      (await runUntilError(/chasqui up/, 'queue ls --context gone')).err,
+      /^(?!.*switches).*chasqui up/s,
+    );
     const store = new ContextStore();
     await store.remove('ana');
     await store.save('bob', { nodes: [await closedUrl()] });
-    assert.match((await runUntilError(/chasqui up/, 'queue ls')).err, /^(?!.*switches).*chasqui up/s);
+    assert.match(
+      (await runUntilError(/chasqui up/, 'queue ls')).err,
+      /^(?!.*switches).*chasqui up/s,
+    );
   }));
 
 test.run();

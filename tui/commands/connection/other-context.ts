@@ -9,17 +9,24 @@ const isOnThisMachine = (url: string): boolean =>
   URL.canParse(url) && /^(?:127(?:\.\d+){3}|localhost|\[::1\])$/.test(new URL(url).hostname);
 
 /**
- * Names a saved context of this machine that answers, for a command whose current context does not. Returns nothing if
- * the user chose the connection. The probes carry no token.
+ * Names a saved context of this machine that answers, for a command whose current context does not.
+ * Returns nothing if the user chose the connection. The probes carry no token.
  */
-export async function adviseOtherContext(common: CommonValues, env: Env): Promise<string | undefined> {
+export async function adviseOtherContext(
+  common: CommonValues,
+  env: Env,
+): Promise<string | undefined> {
   const { url, context, token } = common;
-  if (url || context || token || env.CHASQUI_URL || env.CHASQUI_CONTEXT || env.CHASQUI_TOKEN) return undefined;
+  if (url || context || token || env.CHASQUI_URL || env.CHASQUI_CONTEXT || env.CHASQUI_TOKEN) {
+    return undefined;
+  }
   const { probeNodes } = await import('../contexts/contexts.ts');
   const { leadsTo } = await import('./context-of.ts');
   const { current, contexts } = await new ContextStore().read();
   const silent = current === undefined ? undefined : contexts[current];
-  if (silent === undefined) return undefined;
+  if (silent === undefined) {
+    return undefined;
+  }
   const probes = Object.entries(contexts)
     .map(([name, { nodes, ca }]) => ({ name, ca, nodes: nodes.filter(isOnThisMachine) }))
     .filter(({ nodes }) => nodes.length > 0 && !nodes.some((node) => leadsTo(silent, node)))
@@ -33,7 +40,9 @@ export async function adviseOtherContext(common: CommonValues, env: Env): Promis
   // The context that was saved first wins, such as `local` before `bob@local`.
   for (const probe of probes) {
     const name = await probe;
-    if (name === undefined) continue;
+    if (name === undefined) {
+      continue;
+    }
     return `The context ${current} does not answer, but ${name} does: \`chasqui context use ${shellWord(name)}\` switches to it.`;
   }
   return undefined;

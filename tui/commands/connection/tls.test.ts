@@ -10,7 +10,12 @@ import { verbs } from '../verbs.ts';
 
 test('a context remembers its CA, also for --url, --ca adds to it, and an unknown CA is refused', () =>
   withTemporaryFolder(async (folder) => {
-    const made = makeDevCertificates({ folder, nodes: ['n1'], hosts: ['127.0.0.1'], now: Date.now() });
+    const made = makeDevCertificates({
+      folder,
+      nodes: ['n1'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
     process.env.CHASQUI_CA = made.ca;
     const tls = { ...made.nodes.get('n1')!, ca: made.ca };
     await withCommands(
@@ -30,7 +35,10 @@ test('a context remembers its CA, also for --url, --ca adds to it, and an unknow
         process.env.CHASQUI_CONFIG_DIR = join(home, 'config');
         assert.is(stranger.exitCode, 7, stranger.err);
         assert.match(stranger.err, /its certificate is signed by an unknown authority/);
-        assert.is((await run(`cluster status --url ${url} --ca ${made.ca} --context x`)).exitCode, 2);
+        assert.is(
+          (await run(`cluster status --url ${url} --ca ${made.ca} --context x`)).exitCode,
+          2,
+        );
         assert.is((await run(`queue ls --url ${url} --ca ${join(home, 'missing')}`)).exitCode, 2);
 
         const add = (values: Record<string, string>) =>
@@ -38,12 +46,21 @@ test('a context remembers its CA, also for --url, --ca adds to it, and an unknow
         for (const [nodes, reason] of [
           [[url], /certificate is signed by an unknown authority\. Give the CA file/],
           [[url.replace('https', 'http')], /If it uses TLS, write https/],
-        ] as const)
+        ] as const) {
           await assertRejects(add({ url: nodes[0] }), reason);
+        }
         assert.is((await add({ url, ca: made.ca })).sentence, 'Context screen added.');
 
-        await new ContextStore().save('bare', { nodes: [url], accessToken: token }, { makeCurrent: true });
-        assert.is((await runUntilError(/unreachable/, 'whoami')).exitCode, 7, 'this context has no CA');
+        await new ContextStore().save(
+          'bare',
+          { nodes: [url], accessToken: token },
+          { makeCurrent: true },
+        );
+        assert.is(
+          (await runUntilError(/unreachable/, 'whoami')).exitCode,
+          7,
+          'this context has no CA',
+        );
         for (const how of ['', ' --context bare', ` --token ${token}`]) {
           assert.is((await run(`whoami --ca ${made.ca}${how}`)).exitCode, 0, how);
           assert.is((await run(`whoami${how}`, { env: { CHASQUI_CA: made.ca } })).exitCode, 0, how);

@@ -11,7 +11,8 @@ import { findContext, markContext, newContext, probeNodes } from './contexts.ts'
 export const ls = defineCommand({
   name: 'context ls',
   summary: 'List saved connections',
-  details: 'NODES are the addresses that you gave. LEARNED are the other nodes that the cluster last reported.',
+  details:
+    'NODES are the addresses that you gave. LEARNED are the other nodes that the cluster last reported.',
   arguments: {},
   options: {},
   examples: ['chasqui context ls'],
@@ -22,7 +23,8 @@ export const ls = defineCommand({
       { title: 'NAME', cell: ({ name }) => name },
       {
         title: 'USER',
-        cell: ({ username = '', loggedIn }) => (loggedIn ? username : `${username} (logged out)`.trim()),
+        cell: ({ username = '', loggedIn }) =>
+          loggedIn ? username : `${username} (logged out)`.trim(),
       },
       { title: 'NODES', cell: ({ nodes }) => nodes.join(', ') },
       { title: 'LEARNED', cell: ({ learned }) => learned.join(', ') },
@@ -39,7 +41,8 @@ export const use = defineCommand({
   options: {},
   examples: ['chasqui context use local'],
   client: false,
-  view: () => textView(({ name }: { readonly name: string }) => `Context ${name} is the current one.`),
+  view: () =>
+    textView(({ name }: { readonly name: string }) => `Context ${name} is the current one.`),
   async run({ args: { context: name } }) {
     const store = new ContextStore();
     const { nodes } = await findContext(store, name);
@@ -59,11 +62,18 @@ export const add = defineCommand({
   summary: 'Save a connection',
   arguments: {
     context: one('Name of the context'),
-    url: { ...many('Addresses of nodes'), label: 'nodes', hint: 'Such as http://10.0.0.7:7470; one is enough' },
+    url: {
+      ...many('Addresses of nodes'),
+      label: 'nodes',
+      hint: 'Such as http://10.0.0.7:7470; one is enough',
+    },
   },
   options: {
     use: flag('Make it the current one', { shellOnly: true }),
-    ca: text('file', 'CA certificate of the nodes, for a private CA', { label: 'CA file', rare: true }),
+    ca: text('file', 'CA certificate of the nodes, for a private CA', {
+      label: 'CA file',
+      rare: true,
+    }),
     ifNotExists: flag('Succeed if it already exists', { shellOnly: true }),
   },
   examples: ['chasqui context add test http://10.0.0.7:7470', 'chasqui login ana --context test'],
@@ -71,18 +81,30 @@ export const add = defineCommand({
   sentence: ([added]: readonly Added[]) => `Context ${added!.name} added.`,
   view: () =>
     textView(({ name, added }: Added) =>
-      added ? `Context ${name} added. Log in with: chasqui login --context ${name}` : `Context ${name} exists already.`,
+      added
+        ? `Context ${name} added. Log in with: chasqui login --context ${name}`
+        : `Context ${name} exists already.`,
     ),
-  async run({ args: { context: name, url: nodes }, options, context: { screen, note } }): Promise<Added> {
+  async run({
+    args: { context: name, url: nodes },
+    options,
+    context: { screen, note },
+  }): Promise<Added> {
     const store = new ContextStore();
     try {
       const context = await newContext(store, name, { nodes, ca: options.ca });
       // A script may add a context before its nodes run.
-      if (screen) for (const failure of await probeNodes(context)) note(failure);
+      if (screen) {
+        for (const failure of await probeNodes(context)) {
+          note(failure);
+        }
+      }
       await store.save(name, context, { makeCurrent: options.use });
       return { name, nodes, added: true };
     } catch (error) {
-      if (!options.ifNotExists || !hasCode<CommandErrorCode>(error, 'context_exists')) throw error;
+      if (!options.ifNotExists || !hasCode<CommandErrorCode>(error, 'context_exists')) {
+        throw error;
+      }
       return { name, nodes: (await findContext(store, name)).nodes, added: false };
     }
   },
@@ -114,8 +136,9 @@ export const mark = defineCommand({
       return `Context ${name}: ${how.join(', ')}.`;
     }),
   async run({ args: { context: name }, options, context }): Promise<Marked> {
-    if (options.color === undefined && options.protected === undefined)
+    if (options.color === undefined && options.protected === undefined) {
       throw usageError(context.screen ? 'Nothing was changed.' : 'Give --color or --protected.');
+    }
     const isProtected = options.protected === undefined ? undefined : options.protected === 'yes';
     const wanted = { color: options.color, protected: isProtected };
     return { name, ...(await markContext(new ContextStore(), name, wanted)) };
@@ -126,7 +149,10 @@ export const rm = defineCommand({
   name: 'context rm',
   summary: 'Forget a saved connection',
   arguments: { context: one('Name of the context', 'context') },
-  options: { yes: confirmFlag, ifExists: flag('Succeed if it does not exist', { shellOnly: true }) },
+  options: {
+    yes: confirmFlag,
+    ifExists: flag('Succeed if it does not exist', { shellOnly: true }),
+  },
   examples: ['chasqui context rm test --yes'],
   client: false,
   async question({ args: { context: name } }) {
@@ -143,7 +169,9 @@ export const rm = defineCommand({
       await findContext(store, name);
       await context.confirm();
     } catch (error) {
-      if (ifExists && hasCode<CommandErrorCode>(error, 'context_not_found')) return { name, removed: false };
+      if (ifExists && hasCode<CommandErrorCode>(error, 'context_not_found')) {
+        return { name, removed: false };
+      }
       throw error;
     }
     return { name, removed: await store.remove(name) };

@@ -1,22 +1,40 @@
-import { type Context, type ContextColor, type ContextMark, type ContextStore, markOf } from '../../client/internal.ts';
+import {
+  type Context,
+  type ContextColor,
+  type ContextMark,
+  type ContextStore,
+  markOf,
+} from '../../client/internal.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
 
 /** Returns the saved connection (context) of this name. @throws CommandError `context_not_found` */
 export async function findContext(store: ContextStore, name: string): Promise<Context> {
   const { contexts } = await store.read();
-  if (Object.hasOwn(contexts, name)) return contexts[name]!;
-  throw new CommandError('context_not_found', `There is no context ${name}; see chasqui context ls.`);
+  if (Object.hasOwn(contexts, name)) {
+    return contexts[name]!;
+  }
+  throw new CommandError(
+    'context_not_found',
+    `There is no context ${name}; see chasqui context ls.`,
+  );
 }
 
-/** Checks the length and the characters of a name for a saved connection. @throws CommandError `usage` */
+/**
+ * Checks the length and the characters of a name for a saved connection. @throws CommandError
+ * `usage`
+ */
 export function checkContextName(name: string): void {
-  if (!/^[A-Za-z0-9._:@-]{1,128}$/.test(name)) throw usageError(`"${name}" is not a name: A-Z a-z 0-9 . _ : @ - only.`);
+  if (!/^[A-Za-z0-9._:@-]{1,128}$/.test(name)) {
+    throw usageError(`"${name}" is not a name: A-Z a-z 0-9 . _ : @ - only.`);
+  }
 }
 
 /** Checks that a node address is an http(s) URL. @throws CommandError `usage` */
 export function checkNodeAddress(node: string): void {
-  if (URL.canParse(node) && /^https?:$/.test(new URL(node).protocol)) return;
+  if (URL.canParse(node) && /^https?:$/.test(new URL(node).protocol)) {
+    return;
+  }
   throw usageError(`"${node}" is not the address of a node: write http://HOST:PORT.`);
 }
 
@@ -28,19 +46,30 @@ interface ContextAddresses {
 
 /**
  * Validates a new named connection (context) and returns it, without saving it.
- * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no
- * certificate
+ * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request`
+ * when `ca` is no certificate
  */
-export async function newContext(store: ContextStore, name: string, { nodes, ca }: ContextAddresses): Promise<Context> {
+export async function newContext(
+  store: ContextStore,
+  name: string,
+  { nodes, ca }: ContextAddresses,
+): Promise<Context> {
   checkContextName(name);
-  for (const node of nodes) checkNodeAddress(node);
+  for (const node of nodes) {
+    checkNodeAddress(node);
+  }
   const { contexts } = await store.read();
-  if (Object.hasOwn(contexts, name)) throw new CommandError('context_exists', `There is a context ${name} already.`);
+  if (Object.hasOwn(contexts, name)) {
+    throw new CommandError('context_exists', `There is a context ${name} already.`);
+  }
   const authority = await authorityOf(ca, {});
   return { nodes, ...(authority === undefined ? {} : { ca: authority }) };
 }
 
-/** Changes to a saved connection's display colour and delete protection. Omitted fields keep their value. */
+/**
+ * Changes to a saved connection's display colour and delete protection. Omitted fields keep their
+ * value.
+ */
 export interface WantedMark {
   readonly color?: ContextColor | 'none' | undefined;
   readonly protected?: boolean | undefined;
@@ -50,7 +79,11 @@ export interface WantedMark {
  * Changes a saved connection's display colour and delete protection, and returns the result.
  * @throws (rejects with) CommandError `context_not_found`
  */
-export async function markContext(store: ContextStore, name: string, wanted: WantedMark): Promise<ContextMark> {
+export async function markContext(
+  store: ContextStore,
+  name: string,
+  wanted: WantedMark,
+): Promise<ContextMark> {
   await findContext(store, name);
   const { contexts } = await store.change((all) => {
     const { color: before, ...rest } = all.contexts[name]!;
@@ -67,7 +100,10 @@ export async function markContext(store: ContextStore, name: string, wanted: Wan
 
 const probeMs = 5_000;
 
-/** Tries each node once, and describes each failure. @throws CommandError `unreachable` if no node answers */
+/**
+ * Tries each node once, and describes each failure. @throws CommandError `unreachable` if no node
+ * answers
+ */
 export async function probeNodes({ nodes, ca }: Context): Promise<string[]> {
   const { connect } = await import('../../client/client.ts');
   const probe = async (node: string): Promise<string[]> => {
@@ -85,13 +121,17 @@ export async function probeNodes({ nodes, ca }: Context): Promise<string[]> {
     );
   };
   const failures = (await Promise.all(nodes.map(probe))).flat();
-  if (failures.length === nodes.length) throw new CommandError('unreachable', failures.join(' '));
+  if (failures.length === nodes.length) {
+    throw new CommandError('unreachable', failures.join(' '));
+  }
   return failures;
 }
 
 function failureText(node: string, { message }: Error): string {
   const text = (message.startsWith(node) ? message : `${node}: ${message}`).replace(/\.$/, '');
-  if (/certificate/i.test(text)) return `${text}. Give the CA file that signed it.`;
+  if (/certificate/i.test(text)) {
+    return `${text}. Give the CA file that signed it.`;
+  }
   // A TLS server closes a plain connection without an answer.
   const mayBeTls = node.startsWith('http://') && text.endsWith('other side closed');
   return mayBeTls ? `${text}. If it uses TLS, write https://.` : `${text}.`;

@@ -6,7 +6,8 @@ import { type Item, type Kind, keyOf } from '../../client/internal.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { CommandError } from '../command-error.ts';
 
-export const invalid = (place: string, cause: string) => new CommandError('invalid_definitions', `${place}: ${cause}`);
+export const invalid = (place: string, cause: string) =>
+  new CommandError('invalid_definitions', `${place}: ${cause}`);
 
 /** The sentence that says how to give a grant that the import has left out. */
 export const grantByHand = (user: string, pattern: string, rights: readonly Right[]): string =>
@@ -41,7 +42,9 @@ export class Conversion {
 
   /** Adds a definition. Returns false if its name is taken. */
   protected define(kind: Kind, item: Item, path: string): boolean {
-    if (this.find(kind, item)) return false;
+    if (this.find(kind, item)) {
+      return false;
+    }
     this.#defined.set(keyOf(kind, item), item);
     this.definitions[`${kind}s`] ??= [];
     this.#origins.set(`/${kind}s/${this.definitions[`${kind}s`]!.push(item) - 1}`, path);
@@ -51,7 +54,9 @@ export class Conversion {
   /** Adds a user. Returns false, and lists the user as skipped, if the name is invalid or taken. */
   protected defineUser(user: Item, path: string): boolean {
     const name = String(user.name);
-    if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) return true;
+    if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) {
+      return true;
+    }
     this.skip(
       'user',
       name,
@@ -65,7 +70,9 @@ export class Conversion {
   protected grant(user: unknown, pattern: string, right: Right, path: string): void {
     this.define('grant', { user, pattern, rights: [] }, path);
     const rights = this.find('grant', { user, pattern })!.rights as Right[];
-    if (!rights.includes(right)) rights.push(right);
+    if (!rights.includes(right)) {
+      rights.push(right);
+    }
   }
 
   protected skip(kind: string, name: string, path: string, reason: string): void {

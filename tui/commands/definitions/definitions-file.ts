@@ -1,6 +1,16 @@
 // Reads and writes a definitions file, YAML or JSON, and finds the line of a mistake in it.
 
-import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
+import {
+  Document,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+  type YAMLError,
+} from 'yaml';
 import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { escapeBare } from '../../../proto/text/escape-bare.ts';
 import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text/text-file.ts';
@@ -17,7 +27,10 @@ import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
 const mistakesShownMax = 20;
-/** The most uses of one anchor. Uses inside other anchors multiply, so a small file cannot grow without limit. */
+/**
+ * The most uses of one anchor. Uses inside other anchors multiply, so a small file cannot grow
+ * without limit.
+ */
 const aliasesMax = 100_000;
 const starHint = 'A value that begins with * needs quotes.';
 
@@ -33,7 +46,10 @@ export interface DefinitionsFile {
  * Reads and checks a file, or stdin for `-`.
  * @throws CommandError `file_unreadable`, `invalid_definitions`
  */
-export async function readDefinitionsFile(file: string, context: CommandContext): Promise<DefinitionsFile> {
+export async function readDefinitionsFile(
+  file: string,
+  context: CommandContext,
+): Promise<DefinitionsFile> {
   const name = file === '-' ? 'stdin' : file;
   const text = await readText(name, file === '-' ? context.shell.stdin : readFile(file));
   const files = await readMosquitto(name, text, (other) => readText(other, readFile(other)));
@@ -41,29 +57,53 @@ export async function readDefinitionsFile(file: string, context: CommandContext)
   try {
     return definitionsOf(name, text, context, mosquitto);
   } catch (error) {
-    // Text from a web page has no-break spaces. As indentation or after a colon, they cause misleading errors.
+    // Text from a web page has no-break spaces. As indentation or after a colon, they cause
+    // misleading errors.
     const line = lineMatching(text, /^[ -]*(?:"?\w+"?:)? *\u00a0/);
-    throw line ? invalid(`${name}:${line}`, 'The line has a no-break space. Replace it with an ordinary one.') : error;
+    throw line
+      ? invalid(
+          `${name}:${line}`,
+          'The line has a no-break space. Replace it with an ordinary one.',
+        )
+      : error;
   }
 }
 
-/** Converts Mosquitto's files. @throws CommandError `forbidden`, `upgrade_needed` if the import could only fail */
-async function convertMosquitto(files: MosquittoFiles, { client, call }: CommandContext): Promise<Conversion> {
+/**
+ * Converts Mosquitto's files. @throws CommandError `forbidden`, `upgrade_needed` if the import
+ * could only fail
+ */
+async function convertMosquitto(
+  files: MosquittoFiles,
+  { client, call }: CommandContext,
+): Promise<Conversion> {
   const broker = await (await client()).definitions.export(call);
-  if (files.settings === undefined) return fromMosquitto(files, broker);
-  if (broker.users === undefined)
+  if (files.settings === undefined) {
+    return fromMosquitto(files, broker);
+  }
+  if (broker.users === undefined) {
     throw new CommandError(
       'forbidden',
       'Only an admin can import mosquitto.conf. Log in as one: a token is not enough.',
     );
+  }
   const { featureLevel = 0 } = await (await client()).cluster(call);
-  if (featureLevel >= importFeatureLevel) return fromMosquitto(files, broker);
+  if (featureLevel >= importFeatureLevel) {
+    return fromMosquitto(files, broker);
+  }
   const sentence = `Importing mosquitto.conf needs feature level ${importFeatureLevel}. Upgrade every node.`;
   throw new CommandError('upgrade_needed', sentence);
 }
 
-/** Parses and checks a file's text. Throws the last mistake, and prints the earlier ones as notes. */
-function definitionsOf(name: string, text: string, context: CommandContext, mosquitto?: Conversion): DefinitionsFile {
+/**
+ * Parses and checks a file's text. Throws the last mistake, and prints the earlier ones as notes.
+ */
+function definitionsOf(
+  name: string,
+  text: string,
+  context: CommandContext,
+  mosquitto?: Conversion,
+): DefinitionsFile {
   const parsed = mosquitto ? undefined : parse(name, text);
   const value = parsed?.value;
   const inFile = (path: string) => (parsed ? `${name}:${parsed.lineOf(path)}` : path);
@@ -74,28 +114,59 @@ function definitionsOf(name: string, text: string, context: CommandContext, mosq
   const { definitions, issues } = checkDefinitions(filled);
   const mistakes = [
     ...(converted?.issues ?? unset).map(({ path, message }) => invalid(inFile(path), message)),
-    ...issues.slice(0, mistakesShownMax).map(({ path, message }) => invalid(placeOf(path), message)),
+    ...issues
+      .slice(0, mistakesShownMax)
+      .map(({ path, message }) => invalid(placeOf(path), message)),
   ].slice(0, mistakesShownMax);
   const last = mistakes.pop();
-  for (const { message } of mistakes) context.note(`chasqui: ${message}`);
-  if (last !== undefined) throw last;
-  const skipped = (converted?.skipped ?? []).map(({ path, ...rest }) => ({ ...rest, at: inFile(path) }));
+  for (const { message } of mistakes) {
+    context.note(`chasqui: ${message}`);
+  }
+  if (last !== undefined) {
+    throw last;
+  }
+  const skipped = (converted?.skipped ?? []).map(({ path, ...rest }) => ({
+    ...rest,
+    at: inFile(path),
+  }));
   return { definitions, skipped, placeOf };
 }
 
-/** Copies parsed definitions, and replaces `${NAME}` in their secret fields. Adds the mistakes to `issues`. */
-function withVariables(value: unknown, env: NodeJS.ProcessEnv, issues: Issue[], path = ''): unknown {
+/**
+ * Copies parsed definitions, and replaces `${NAME}` in their secret fields. Adds the mistakes to
+ * `issues`.
+ */
+function withVariables(
+  value: unknown,
+  env: NodeJS.ProcessEnv,
+  issues: Issue[],
+  path = '',
+): unknown {
   // Only paths such as /queues/0/field/header, and their beginnings, can lead to a secret.
-  const [matched, field] = /^(?:\/(?:queue|subscription)s(?:\/\d+(?:\/(\w+)(?:\/[^/]*)?)?)?)?$/.exec(path) ?? [];
-  if (matched === undefined || (field && !fieldsOf.queue[field]?.secret)) return value;
-  const inner = (one: unknown, step: string | number) => withVariables(one, env, issues, `${path}/${step}`);
-  if (Array.isArray(value)) return value.map(inner);
-  if (isMapping(value)) return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, inner(one, key)]));
-  if (!field || typeof value !== 'string') return value;
+  const [matched, field] =
+    /^(?:\/(?:queue|subscription)s(?:\/\d+(?:\/(\w+)(?:\/[^/]*)?)?)?)?$/.exec(path) ?? [];
+  if (matched === undefined || (field && !fieldsOf.queue[field]?.secret)) {
+    return value;
+  }
+  const inner = (one: unknown, step: string | number) =>
+    withVariables(one, env, issues, `${path}/${step}`);
+  if (Array.isArray(value)) {
+    return value.map(inner);
+  }
+  if (isMapping(value)) {
+    return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, inner(one, key)]));
+  }
+  if (!field || typeof value !== 'string') {
+    return value;
+  }
   return value.replace(/\$\$\{|\$\{(?:(\w+)\})?/g, (found, name?: string) => {
     const text = found === '$${' ? '${' : name && Object.hasOwn(env, name) && env[name]?.trim();
-    const cause = name ? `the variable ${name}, which is unset or empty` : `\${NAME} for a variable, or $\${ for \${`;
-    if (!text) issues.push({ path, message: `${field} needs ${cause}.` });
+    const cause = name
+      ? `the variable ${name}, which is unset or empty`
+      : `\${NAME} for a variable, or $\${ for \${`;
+    if (!text) {
+      issues.push({ path, message: `${field} needs ${cause}.` });
+    }
     return text || found;
   });
 }
@@ -105,9 +176,13 @@ export function toYaml(value: unknown): string {
   visit(document, {
     Scalar(_, node) {
       // Without quotes, this name in a payload would be read as YAML's merge key.
-      if (node.value === '<<') node.type = 'QUOTE_DOUBLE';
+      if (node.value === '<<') {
+        node.type = 'QUOTE_DOUBLE';
+      }
       // Escapes work only in double quotes.
-      if (typeof node.value === 'string' && escapeLines(node.value) !== node.value) node.type = 'QUOTE_DOUBLE';
+      if (typeof node.value === 'string' && escapeLines(node.value) !== node.value) {
+        node.type = 'QUOTE_DOUBLE';
+      }
     },
   });
   return escapeLines(document.toString({ lineWidth: 0 }));
@@ -116,24 +191,34 @@ export function toYaml(value: unknown): string {
 const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeBare);
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
-  const tooLarge = () => invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
+  const tooLarge = () =>
+    invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
   const bytes = await readAtMost(stream, fileBytesMax, tooLarge);
   const line = invalidLineOf(bytes);
-  if (line > 0) throw invalid(`${name}:${line}`, notText);
+  if (line > 0) {
+    throw invalid(`${name}:${line}`, notText);
+  }
   return textOf(bytes);
 }
 
 /** Parses YAML, of which JSON is a subset. */
 function parse(name: string, text: string) {
   const lineCounter = new LineCounter();
-  const document = parseDocument(text, { lineCounter, merge: true, prettyErrors: false, logLevel: 'error' });
+  const document = parseDocument(text, {
+    lineCounter,
+    merge: true,
+    prettyErrors: false,
+    logLevel: 'error',
+  });
   const lineAt = (offset: number) => Math.max(1, lineCounter.linePos(offset).line);
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) {
     const line = lineAt(error.pos[0]);
     throw invalid(`${name}:${line}`, syntaxCause(error, text.split('\n', line).at(-1)!));
   }
-  if (document.contents === null) throw invalid(name, 'The file is empty. `chasqui defs export` writes one.');
+  if (document.contents === null) {
+    throw invalid(name, 'The file is empty. `chasqui defs export` writes one.');
+  }
   try {
     const value: unknown = document.toJS({ maxAliasCount: aliasesMax });
     return { value, lineOf: (path: string) => lineAt(offsetOf(document, path)) };
@@ -152,22 +237,37 @@ function parse(name: string, text: string) {
 
 /** Explains a syntax error in `line`. The parser's own words would hide the usual causes. */
 function syntaxCause({ code, message }: YAMLError, line: string): string {
-  if (code === 'MULTIPLE_DOCS') return 'A second document begins here. Put all definitions into one.';
-  if (/^\s*```/.test(line)) return 'Remove the ``` lines of Markdown.';
-  if (/^\s*\/[/*]/.test(line)) return 'A comment begins with #.';
-  if (code === 'MULTILINE_IMPLICIT_KEY') return 'A colon and a space are missing, or the indentation is wrong.';
+  if (code === 'MULTIPLE_DOCS') {
+    return 'A second document begins here. Put all definitions into one.';
+  }
+  if (/^\s*```/.test(line)) {
+    return 'Remove the ``` lines of Markdown.';
+  }
+  if (/^\s*\/[/*]/.test(line)) {
+    return 'A comment begins with #.';
+  }
+  if (code === 'MULTILINE_IMPLICIT_KEY') {
+    return 'A colon and a space are missing, or the indentation is wrong.';
+  }
   return `${message}.${code === 'BAD_ALIAS' ? ` ${starHint}` : ''}`;
 }
 
-/** The offset in the text of the value at a JSON pointer, or of its nearest ancestor. A field begins at its name. */
+/**
+ * The offset in the text of the value at a JSON pointer, or of its nearest ancestor. A field begins
+ * at its name.
+ */
 function offsetOf(document: Document, path: string): number {
   let node: unknown = document.contents;
   let offset = document.contents?.range?.[0] ?? 0;
   for (const step of path.split('/').slice(1)) {
-    const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step) : undefined;
+    const pair = isMap(node)
+      ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step)
+      : undefined;
     node = isSeq(node) ? node.items[Number(step)] : pair?.value;
     const start = pair?.key ?? node;
-    if (isNode(start)) offset = start.range?.[0] ?? offset;
+    if (isNode(start)) {
+      offset = start.range?.[0] ?? offset;
+    }
   }
   return offset;
 }

@@ -10,16 +10,25 @@ export type ChangeRow = (Omit<Change, 'path'> | Omit<Skipped, 'path'>) & { reado
 
 function withUnit(kind: Kind, field: string, value: unknown): unknown {
   const { type } = fieldsOf[kind][field]!;
-  if (typeof value !== 'number' || value === 0) return value;
-  if (type === 'duration') return durationText(value);
+  if (typeof value !== 'number' || value === 0) {
+    return value;
+  }
+  if (type === 'duration') {
+    return durationText(value);
+  }
   return type === 'size' && value % 1024 === 0 ? sizeText(value) : value;
 }
 
 export function withUnits(definitions: DefinitionSet): Record<string, Item[] | undefined> {
   const convert = (kind: Kind, item: Item) =>
-    Object.fromEntries(Object.entries(item).map(([field, value]) => [field, withUnit(kind, field, value)]));
+    Object.fromEntries(
+      Object.entries(item).map(([field, value]) => [field, withUnit(kind, field, value)]),
+    );
   return Object.fromEntries(
-    kinds.map((kind) => [`${kind}s`, itemsOf(definitions, kind)?.map((item) => convert(kind, item))]),
+    kinds.map((kind) => [
+      `${kind}s`,
+      itemsOf(definitions, kind)?.map((item) => convert(kind, item)),
+    ]),
   );
 }
 
@@ -37,7 +46,9 @@ export function rowText(row: ChangeRow): string {
   return [
     `${signs[action]} ${kind} ${name}${reason === undefined ? '' : `: ${reason}`}${place}`,
     ...fields.map(({ field, from, to }) => {
-      if (from === to) return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
+      if (from === to) {
+        return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
+      }
       return `    ${field}: ${from === undefined ? '' : `${valueText(field, from)} → `}${valueText(field, to)}`;
     }),
     ...('nextTimes' in row ? [`    next runs: ${row.nextTimes?.join(', ')}`] : []),

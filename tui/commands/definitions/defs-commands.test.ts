@@ -19,7 +19,11 @@ const asAdmin = (body: (rig: CommandRig) => Promise<void>) =>
       await rig.run(`login --data ${join(rig.folder, 'data')}`);
       await body(rig);
     },
-    { localAdmin: true, webhookAllow: ['127.0.0.1'], listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] },
+    {
+      localAdmin: true,
+      webhookAllow: ['127.0.0.1'],
+      listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'],
+    },
   );
 
 const unchanged = new SharedServer<CommandRig>(asAdmin);
@@ -27,8 +31,13 @@ const unchanged = new SharedServer<CommandRig>(asAdmin);
 test('an export as YAML or JSON rebuilds the broker elsewhere, without the things that MQTT made for itself', async () => {
   const exports: string[] = [];
   await asAdmin(async ({ run, addresses }) => {
-    const device = await new PacketClient(addresses[1]!).connect({ username: 'ana', password: Buffer.from(password) });
-    for (const filter of ['home/#', 'unread/#', '/slash', '$share/crew/home/#']) await device.subscribe(filter);
+    const device = await new PacketClient(addresses[1]!).connect({
+      username: 'ana',
+      password: Buffer.from(password),
+    });
+    for (const filter of ['home/#', 'unread/#', '/slash', '$share/crew/home/#']) {
+      await device.subscribe(filter);
+    }
     await run('queue create 007 --lease 90s --max-bytes 2MiB --description no --context bob');
     await run('schedule create tick --queue 007 --every 1d {"<<":{"n":"1"}}');
     await run('sub create lamps home/*/lamp');
@@ -36,7 +45,10 @@ test('an export as YAML or JSON rebuilds the broker elsewhere, without the thing
     assert.equal((await run('defs apply - --prune --dry-run', { stdin: exports[0]! })).rows, []);
     await device.disconnect();
   });
-  assert.match(exports[0]!, '  - name: "007"\n    owner: bob\n    leaseMs: 1m30s\n    maxBytes: 2MiB\n');
+  assert.match(
+    exports[0]!,
+    '  - name: "007"\n    owner: bob\n    leaseMs: 1m30s\n    maxBytes: 2MiB\n',
+  );
   assert.not.match(exports.join(), /unread|@mqtt|share|argon|password/);
   await asAdmin(async ({ run }) => {
     assert.is((await run('defs apply -', { stdin: exports[0]! })).err, '4 created.\n');
@@ -49,22 +61,37 @@ test('diff and a dry run change nothing, and a refusal of the node names its lin
     const file = join(folder, 'broker.yaml');
     await run('queue create jobs --max-attempts 9');
     await run('queue create old');
-    writeFileSync(file, 'queues:\n  - name: jobs\n    leaseMs: 2m\n  - name: new\n    description: "\\e[2J"\n');
-    const changes = '~ queue jobs\n    leaseMs: 30s → 2m\n    maxAttempts: 9 → 5\n+ queue new\n    description: ␛[2J\n';
+    writeFileSync(
+      file,
+      'queues:\n  - name: jobs\n    leaseMs: 2m\n  - name: new\n    description: "\\e[2J"\n',
+    );
+    const changes =
+      '~ queue jobs\n    leaseMs: 30s → 2m\n    maxAttempts: 9 → 5\n+ queue new\n    description: ␛[2J\n';
     assert.is((await run(`defs apply ${file} --dry-run`, terminal)).out, changes);
-    assert.is((await run(`defs diff ${file}`, terminal)).out, `${changes}= queue old: Only on the broker.\n`);
+    assert.is(
+      (await run(`defs diff ${file}`, terminal)).out,
+      `${changes}= queue old: Only on the broker.\n`,
+    );
     assert.is((await run(`defs diff ${file} --exit-code`)).exitCode, 6);
     const refused = await run(`defs apply ${file} --context bob`);
-    assert.equal([refused.exitCode, refused.err.includes(`${file}:2: queue jobs: Only the owner`)], [5, true]);
+    assert.equal(
+      [refused.exitCode, refused.err.includes(`${file}:2: queue jobs: Only the owner`)],
+      [5, true],
+    );
     assert.is((await run(`defs apply ${file}`)).err, '1 created, 1 updated.\n');
     assert.is((await run(`defs diff ${file} --exit-code`)).exitCode, 0);
     const fixed = await run('defs apply -', {
       stdin: 'queues:\n- name: more\n- name: old\n  ordered: key',
       ...terminal,
     });
-    assert.match(fixed.out, /^! queue old: ordered cannot be changed.* \(stdin:3\)\n {4}ordered: none → key\n$/);
+    assert.match(
+      fixed.out,
+      /^! queue old: ordered cannot be changed.* \(stdin:3\)\n {4}ordered: none → key\n$/,
+    );
     assert.equal([fixed.exitCode, (await run('queue info more')).exitCode], [6, 4]);
-    const partly = await run('defs apply -', { stdin: 'topics:\n- name: a\n- name: b\n  partitions: 60\n- name: c' });
+    const partly = await run('defs apply -', {
+      stdin: 'topics:\n- name: a\n- name: b\n  partitions: 60\n- name: c',
+    });
     assert.equal([partly.exitCode, partly.rows.length], [3, 2]);
     assert.match(partly.err, /stdin:3: topic b: .*partitions\. Other changes: 2 created/);
   }));
@@ -78,7 +105,10 @@ test('a dry run shows the next three times of a schedule, and finds a bad cron e
       ...terminal,
     });
     assert.match(good.out, /next runs: (\S+T08:00:00.000Z(, |\n)){3}/);
-    assert.is((await run('defs diff -', { stdin: stdin('everyMs: 1h') })).rows[1].nextTimes.length, 3);
+    assert.is(
+      (await run('defs diff -', { stdin: stdin('everyMs: 1h') })).rows[1].nextTimes.length,
+      3,
+    );
     for (const [timing, expected] of [
       ['cron: 61 * * * *', 'stdin:3: The minute cannot be 61'],
       ['cron: 0 12 * * ? *', 'Write "0 12 * * *"'],
@@ -102,17 +132,28 @@ test("a webhook's secret is never exported or shown, survives an apply, and ends
     const webhook = `http://127.0.0.1:${(target.address() as AddressInfo).port}`;
     const webhookSecret = `whsec_${btoa('s'.repeat(24))}`;
     const apply = (options: object, given = {}) =>
-      run('defs apply -', { stdin: JSON.stringify({ queues: [{ name: 'q', ...options }] }), ...given });
+      run('defs apply -', {
+        stdin: JSON.stringify({ queues: [{ name: 'q', ...options }] }),
+        ...given,
+      });
     assert.match((await apply({ webhook })).err, 'A new webhook needs a webhookSecret');
     const whole = { webhook, webhookSecret, webhookConcurrency: 2 };
     const created = await apply(whole, terminal);
     const exported = await run('defs export');
     assert.match(created.out, 'webhookSecret: "(secret)"');
     assert.not.match(created.out + exported.out, 'whsec');
-    for (const same of [await run('defs apply -', { stdin: exported.out }), await apply({}), await apply(whole)])
+    for (const same of [
+      await run('defs apply -', { stdin: exported.out }),
+      await apply({}),
+      await apply(whole),
+    ]) {
       assert.is(same.err, 'Nothing to change.\n');
+    }
     await apply({ webhook: `${webhook}/new` });
-    const [[{ url, headers }]] = await Promise.all([once(target, 'request'), run('queue send q 1')]);
+    const [[{ url, headers }]] = await Promise.all([
+      once(target, 'request'),
+      run('queue send q 1'),
+    ]);
     assert.equal([url, new Webhook(webhookSecret).verify('1', headers)], ['/new', 1]);
     await apply({ webhook: '' });
     assert.is((await run('queue info q')).rows[0].options.webhook, undefined);
@@ -150,15 +191,24 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     );
     const [{ users, queues, subscriptions, grants }] = (await run('defs export --json')).rows;
     const own = { owner: 'admin', private: true };
-    assert.equal(users.slice(-3), [{ name: 'billing' }, { name: 'bob' }, { name: 'ops', admin: true }]);
-    assert.equal(queues, [{ name: 'mail-out', ...own, ttlMs: 60_000, expiredTo: 'dead', maxLength: 100 }]);
+    assert.equal(users.slice(-3), [
+      { name: 'billing' },
+      { name: 'bob' },
+      { name: 'ops', admin: true },
+    ]);
+    assert.equal(queues, [
+      { name: 'mail-out', ...own, ttlMs: 60_000, expiredTo: 'dead', maxLength: 100 },
+    ]);
     assert.equal(subscriptions, [
       { name: 'audit', ...own, filter: 'shop/#/refunded' },
       { name: 'audit.2', ...own, filter: 'amq.fanout/#' },
       { name: 'invoices', ...own, filter: 'shop/*/paid', maxAttempts: 3 },
     ]);
     assert.equal(grants, [{ user: 'billing', pattern: 'mail.*', rights: ['publish'] }]);
-    assert.match(out, 'a part of shop. To give it anyway: chasqui grant add billing shop --publish');
+    assert.match(
+      out,
+      'a part of shop. To give it anyway: chasqui grant add billing shop --publish',
+    );
     assert.is((await run(command)).err, 'Nothing to change.\n');
   }));
 
@@ -183,7 +233,9 @@ test('a file is read the same with a byte order mark, other line ends, UTF-16, a
 
 test('the file that the manual shows can be applied', async () => {
   const [, stdin] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/definitions.md', 'utf8'))!;
-  await asAdmin(async ({ run }) => assert.match((await run('defs apply -', { stdin: stdin! })).err, /^\d created/));
+  await asAdmin(async ({ run }) =>
+    assert.match((await run('defs apply -', { stdin: stdin! })).err, /^\d created/),
+  );
 });
 
 test('a mistake is reported with its file, line and cause', async () => {
@@ -206,10 +258,16 @@ test('a mistake is reported with its file, line and cause', async () => {
     ['queues: []\n---\ntopics: []', 'stdin:2: A second document'],
     ['{"queues": [\n{"name": "a"}\n{"name": "b"}]}', 'stdin:3: Missing ,'],
     ['{"rabbit_version": "4",\n"queues": [{}]}', 'stdin:2: This entry of queues has no name'],
-    [`${queue}max-attempts: 3`, 'stdin:3: "max-attempts" is not a field of a queue. Write maxAttempts.'],
+    [
+      `${queue}max-attempts: 3`,
+      'stdin:3: "max-attempts" is not a field of a queue. Write maxAttempts.',
+    ],
     [`${queue}lease: 3s`, 'Write leaseMs.'],
     [`${queue}__proto__: 1`, 'stdin:3: "__proto__" is not a field'],
-    [`${queue}leaseMs: 30`, 'stdin:3: leaseMs must be 1000 to 43200000 milliseconds, or a time such as 30s, not 30.'],
+    [
+      `${queue}leaseMs: 30`,
+      'stdin:3: leaseMs must be 1000 to 43200000 milliseconds, or a time such as 30s, not 30.',
+    ],
     [`${queue}leaseMs: 5s\n    leaseMs: 6s`, 'stdin:4: Map keys must be unique'],
     [`${queue}overflow: drop-oldest`, 'stdin:3: overflow needs maxLength or maxBytes'],
     [`${queue}retryJitter: 5`, 'stdin:2: retryMaxDelayMs and retryJitter need a retryDelayMs'],
@@ -219,12 +277,21 @@ test('a mistake is reported with its file, line and cause', async () => {
     [`${subscription}start: latest`, 'stdin:2: This subscription has no filter'],
     [`${queue}webhookSecret: [whsec_x]`, 'stdin:3: webhookSecret must be text in quotes. ('],
     [`${schedule}message: { payload: 1 }`, 'stdin:2: A schedule needs either cron or everyMs'],
-    [`${schedule}everyMs: 1h\n    message:\n      payload: 12345678901234567891`, 'stdin:6: payload must be JSON with'],
-    [Buffer.from(`${queue}description: Perú`, 'latin1'), 'stdin:3: This is neither UTF-8 nor UTF-16'],
+    [
+      `${schedule}everyMs: 1h\n    message:\n      payload: 12345678901234567891`,
+      'stdin:6: payload must be JSON with',
+    ],
+    [
+      Buffer.from(`${queue}description: Perú`, 'latin1'),
+      'stdin:3: This is neither UTF-8 nor UTF-16',
+    ],
   ];
   for (const [stdin, expected] of mistakes) {
     const { exitCode, err } = await run('defs apply -', { stdin });
-    assert.ok(exitCode === 2 && err.includes(expected) && err.includes('(invalid_definitions)'), `${expected}: ${err}`);
+    assert.ok(
+      exitCode === 2 && err.includes(expected) && err.includes('(invalid_definitions)'),
+      `${expected}: ${err}`,
+    );
   }
   assert.match(
     (await run('defs diff no-such.yaml')).err,

@@ -8,7 +8,9 @@ import { plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { type ChangeRow, countsText, rowText, withUnits } from './definitions-text.ts';
 
-const file = one('A YAML or JSON file, a RabbitMQ export, or a mosquitto.conf or its acl_file; - is stdin');
+const file = one(
+  'A YAML or JSON file, a RabbitMQ export, or a mosquitto.conf or its acl_file; - is stdin',
+);
 
 const exportDefinitions = defineCommand({
   name: 'defs export',
@@ -22,8 +24,12 @@ const exportDefinitions = defineCommand({
   view: () => plain((yaml: string | DefinitionSet) => yaml as string),
   async run({ context: { client, call, common, note } }) {
     const definitions = await (await client()).definitions.export(call);
-    if (definitions.users === undefined) note('Only an admin gets users, grants and all private definitions.');
-    if (common.json) return definitions;
+    if (definitions.users === undefined) {
+      note('Only an admin gets users, grants and all private definitions.');
+    }
+    if (common.json) {
+      return definitions;
+    }
     return (await import('./definitions-file.ts')).toYaml(withUnits(definitions));
   },
 });
@@ -45,8 +51,11 @@ export const diff = defineCommand({
     yield* source.skipped;
     yield* plan.map((change) => toRow(source, change));
     const differences = plan.filter(({ action }) => action !== 'keep').length;
-    if (differences === 0) context.note('The broker has everything as the file defines it.');
-    else if (options.exitCode) throw new CommandError('definitions_differ', `${countText(differences, 'difference')}.`);
+    if (differences === 0) {
+      context.note('The broker has everything as the file defines it.');
+    } else if (options.exitCode) {
+      throw new CommandError('definitions_differ', `${countText(differences, 'difference')}.`);
+    }
   },
 });
 
@@ -70,12 +79,17 @@ export const apply = defineCommand({
   async *run({ args, options: { dryRun, prune }, context }) {
     const { source, plan: all } = await planFile(args.file, prune, context);
     const plan = all.filter(({ action }) => prune || action !== 'keep');
-    const conflicts = plan.filter(({ action }) => action === 'conflict').map((change) => toRow(source, change));
+    const conflicts = plan
+      .filter(({ action }) => action === 'conflict')
+      .map((change) => toRow(source, change));
     yield* source.skipped;
     yield* conflicts;
     if (conflicts.length > 0) {
       const sentence = `Nothing was changed: ${countText(conflicts.length, 'difference')} cannot be applied.`;
-      throw new CommandError('definitions_differ', `${sentence} ${conflicts[0]!.at}: ${conflicts[0]!.reason}`);
+      throw new CommandError(
+        'definitions_differ',
+        `${sentence} ${conflicts[0]!.at}: ${conflicts[0]!.reason}`,
+      );
     }
     if (dryRun) {
       yield* plan.map((change) => toRow(source, change));
@@ -83,8 +97,11 @@ export const apply = defineCommand({
     }
     const done = yield* carryOut(source, plan, context);
     context.note(`${countsText(done, true) || 'Nothing to change'}.`);
-    if (done.some(lacksPassword))
-      context.note('New users without a password cannot log in until `chasqui user passwd NAME` gives them one.');
+    if (done.some(lacksPassword)) {
+      context.note(
+        'New users without a password cannot log in until `chasqui user passwd NAME` gives them one.',
+      );
+    }
   },
 });
 
@@ -96,7 +113,11 @@ async function planFile(name: string, prune: boolean, context: CommandContext) {
   const { client, call, note } = context;
   return {
     source,
-    plan: await (await client()).definitions.plan(source.definitions, { ...call, prune, onWarning: note }),
+    plan: await (await client()).definitions.plan(source.definitions, {
+      ...call,
+      prune,
+      onWarning: note,
+    }),
   };
 }
 
@@ -105,7 +126,11 @@ function toRow(source: DefinitionsFile, { path, ...change }: Change): ChangeRow 
 }
 
 /** Makes the changes and returns them. An error names the definition that the node refused. */
-async function* carryOut(source: DefinitionsFile, plan: readonly Change[], context: CommandContext) {
+async function* carryOut(
+  source: DefinitionsFile,
+  plan: readonly Change[],
+  context: CommandContext,
+) {
   const { definitions } = await context.client();
   const done: Change[] = [];
   try {
@@ -116,14 +141,22 @@ async function* carryOut(source: DefinitionsFile, plan: readonly Change[], conte
     return done;
   } catch (error) {
     const failed = plan.find(({ name }, index) => name !== done[index]?.name);
-    if (failed === undefined) throw error;
+    if (failed === undefined) {
+      throw error;
+    }
     const { at, kind, name } = toRow(source, failed);
     const { code, message } = describeError(error);
     const others = countsText(done, true);
     const sentence = `${at === undefined ? '' : `${at}: `}${kind} ${name}: ${message}`;
-    if (others === '') throw new CommandError(code as CommandError['code'], sentence, { cause: error });
-    throw new CommandError('partly_done', `${sentence} Other changes: ${others}. Apply again to continue.`, {
-      cause: error,
-    });
+    if (others === '') {
+      throw new CommandError(code as CommandError['code'], sentence, { cause: error });
+    }
+    throw new CommandError(
+      'partly_done',
+      `${sentence} Other changes: ${others}. Apply again to continue.`,
+      {
+        cause: error,
+      },
+    );
   }
 }

@@ -31,7 +31,10 @@ const withAdmin = (body: (rig: Rig) => Promise<void>, settings: Partial<NodeSett
         return rig.run(['defs', 'apply', join(rig.folder, Object.keys(files)[0]!), ...options]);
       };
       const logIn: Rig['logIn'] = async (username, secret) => {
-        const client = await new PacketClient(rig.addresses[1]!).connect({ username, password: Buffer.from(secret) });
+        const client = await new PacketClient(rig.addresses[1]!).connect({
+          username,
+          password: Buffer.from(secret),
+        });
         client.socket.destroy();
         return client.connack.reasonCode;
       };
@@ -74,26 +77,40 @@ test('mosquitto.conf brings new users with their passwords, changes no other pas
       '7 days',
       'with a bridge',
     ];
-    for (const note of notes) assert.ok(plan.out.includes(note), note);
-    for (const { out, err } of [plan, done, await run('defs export')])
+    for (const note of notes) {
+      assert.ok(plan.out.includes(note), note);
+    }
+    for (const { out, err } of [plan, done, await run('defs export')]) {
       assert.not.match(out + err, /gON\/|85WwVK|-secret/);
-    for (const user of ['door', 'AA:BB:CC:00:11:22']) assert.is(await logIn(user, 'mqtt'), 0);
-    for (const user of ['ana', 'admin']) assert.is(await logIn(user, 'mqtt'), 0x86);
+    }
+    for (const user of ['door', 'AA:BB:CC:00:11:22']) {
+      assert.is(await logIn(user, 'mqtt'), 0);
+    }
+    for (const user of ['ana', 'admin']) {
+      assert.is(await logIn(user, 'mqtt'), 0x86);
+    }
     assert.is(await logIn('ana', password), 0);
     assert.is((await apply(files)).err, 'Nothing to change.\n');
-    assert.is((await run('defs apply -', { stdin: (await run('defs export')).out })).err, 'Nothing to change.\n');
+    assert.is(
+      (await run('defs apply -', { stdin: (await run('defs export')).out })).err,
+      'Nothing to change.\n',
+    );
   }));
 
 test("one user's deny takes a pattern only from that user, and without an ACL everybody may use every topic", () =>
   withAdmin(async ({ apply }) => {
-    const grantsOf = async (files: Record<string, string>) => namesOf(await apply(files, '--dry-run'), 'grant');
+    const grantsOf = async (files: Record<string, string>) =>
+      namesOf(await apply(files, '--dry-run'), 'grant');
     const acl = 'pattern readwrite tracks/%u/#\nuser guest\ntopic deny tracks/#';
     assert.equal(await grantsOf({ conf, passwd: passwords('a', 'guest', 'b'), acl }), [
       'a/tracks/%u/#',
       'b/tracks/%u/#',
     ]);
     const open = 'listener 1883\npassword_file passwd\nallow_anonymous true';
-    assert.equal(await grantsOf({ conf: open, passwd: passwords('a') }), ['a/#', 'mqtt-anonymous/#']);
+    assert.equal(await grantsOf({ conf: open, passwd: passwords('a') }), [
+      'a/#',
+      'mqtt-anonymous/#',
+    ]);
     assert.equal(await grantsOf({ conf: `${open}\nplugin security.so` }), []);
   }));
 
@@ -101,20 +118,30 @@ test('nobody gets # if a setting may limit rights in an unknown way, and the pla
   withAdmin(async ({ apply }) => {
     const planWith = (lines: string) => {
       const files = { passwd: passwords('a'), acl: 'user a\ntopic #\ntopic read shop/#' };
-      return apply({ conf: `listener 1883\npassword_file passwd\n${lines}`, ...files }, '--dry-run');
+      return apply(
+        { conf: `listener 1883\npassword_file passwd\n${lines}`, ...files },
+        '--dry-run',
+      );
     };
-    for (const lines of ['plugin_load rights r.so\nplugin_use rights', 'mount_point a/', 'setting_of_2030 on']) {
+    for (const lines of [
+      'plugin_load rights r.so\nplugin_use rights',
+      'mount_point a/',
+      'setting_of_2030 on',
+    ]) {
       const plan = await planWith(lines);
       assert.equal(namesOf(plan, 'grant'), [], lines);
       assert.match(plan.out, "chasqui grant add a '#' --publish --consume");
     }
     assert.equal(namesOf(await planWith('acl_file acl\nplugin r.so'), 'grant'), ['a/shop/#']);
-    assert.equal(namesOf(await planWith('max_keepalive 60\nrequire_certificate false'), 'grant'), ['a/#']);
+    assert.equal(namesOf(await planWith('max_keepalive 60\nrequire_certificate false'), 'grant'), [
+      'a/#',
+    ]);
   }));
 
 test("a listener's own setting decides whether anonymous clients get a user", () =>
   withAdmin(async ({ apply }) => {
-    const usersOf = async (text: string) => namesOf(await apply({ conf: text }, '--dry-run'), 'user');
+    const usersOf = async (text: string) =>
+      namesOf(await apply({ conf: text }, '--dry-run'), 'user');
     const closed = 'allow_anonymous true\nlistener 1883\nlistener_allow_anonymous false';
     assert.equal(await usersOf(closed), []);
     assert.equal(await usersOf(`${closed}\nlistener 1884`), ['mqtt-anonymous']);
@@ -129,7 +156,11 @@ test("a copied folder is never mixed up with this machine's, and the plan lists 
     assert.equal(namesOf(alone, 'grant'), []);
     assert.match(alone.out, `mosquitto.conf, ${local}/`);
     const included = 'listener 1883\npassword_file /etc/elsewhere/conf.d/passwd';
-    const both = await apply({ ...copy, 'copy/conf.d/a.conf': included, 'copy/conf.d/passwd': passwords('a') });
+    const both = await apply({
+      ...copy,
+      'copy/conf.d/a.conf': included,
+      'copy/conf.d/passwd': passwords('a'),
+    });
     assert.match(both.err, /mosquitto.conf:1: include_dir can mean this machine's .*, or its copy/);
     const corrected = await apply({ 'copy/mosquitto.conf': 'include_dir conf.d' }, '--dry-run');
     assert.equal(namesOf(corrected, 'grant'), ['a/#']);
@@ -139,21 +170,33 @@ test("a copied folder is never mixed up with this machine's, and the plan lists 
 test('a file that cannot be imported is refused with its place and the way out, and changes nothing', () =>
   withAdmin(async ({ apply, run }) => {
     const refusals: [Record<string, string>, RegExp][] = [
-      [{ conf, acl: '', passwd: passwords('door', 'Door') }, /passwd:2: The users Door and door differ only by case/],
-      [{ conf, passwd: passwords('door', 'Ana') }, /passwd:2: The users Ana and ana differ only by case/],
+      [
+        { conf, acl: '', passwd: passwords('door', 'Door') },
+        /passwd:2: The users Door and door differ only by case/,
+      ],
+      [
+        { conf, passwd: passwords('door', 'Ana') },
+        /passwd:2: The users Ana and ana differ only by case/,
+      ],
       [{ conf, passwd: passwords('door'), acl: 'user DOOR' }, /acl:1: The users DOOR and door/],
       [{ conf, passwd: passwords('door', 'door'), acl: '' }, /passwd:2: .* a second password/],
       [{ passwd: passwords('door') }, /a password file of Mosquitto. Apply the mosquitto.conf/],
       [{ conf: `${conf}\nlistener 1884\nacl_file passwd` }, /conf:5: Chasqui has one set of users/],
       [{ conf: 'acl_file /nowhere/rights' }, /conf:1: There is no acl_file .* copy it to/],
-      [{ acl: 'pattern tracks/%u/#\nuser guest\ntopic deny tracks/#' }, /acl:1: .*acl:3 denies a part of this pattern/],
+      [
+        { acl: 'pattern tracks/%u/#\nuser guest\ntopic deny tracks/#' },
+        /acl:1: .*acl:3 denies a part of this pattern/,
+      ],
     ];
     for (const [files, cause] of refusals) {
       const { exitCode, err } = await apply(files);
       assert.match(err, cause);
       assert.is(exitCode, 2);
     }
-    assert.match((await apply({ conf, acl: '' }, '--context', 'bob')).err, 'Only an admin can import');
+    assert.match(
+      (await apply({ conf, acl: '' }, '--context', 'bob')).err,
+      'Only an admin can import',
+    );
     assert.is((await run('user ls')).rows.length, 3);
   }));
 

@@ -1,4 +1,5 @@
-// Finds and reads the files of Mosquitto: `mosquitto.conf`, the files that it includes, its ACL and its passwords.
+// Finds and reads the files of Mosquitto: `mosquitto.conf`, the files that it includes, its ACL and
+// its passwords.
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { invalid } from './conversion.ts';
@@ -22,7 +23,10 @@ export interface MosquittoFiles {
   readonly settings?: readonly MosquittoSetting[];
   /** The files and folders that were read. Undefined if only an ACL file was given. */
   readonly paths?: readonly string[];
-  /** An `include_dir` outside the folder of `mosquitto.conf`. If that file is a copy, it may be the wrong machine's. */
+  /**
+   * An `include_dir` outside the folder of `mosquitto.conf`. If that file is a copy, it may be the
+   * wrong machine's.
+   */
   readonly foreignFolder?: MosquittoSetting | undefined;
   readonly acl?: readonly MosquittoLine[] | undefined;
   readonly passwords?: readonly MosquittoLine[] | undefined;
@@ -41,16 +45,29 @@ export const isAclFile = (text: string): boolean =>
   /^[ \t]*(?:user|topic|pattern)\s/m.test(text) && !yamlField.test(text);
 
 export function linesOf(file: string, text: string): MosquittoLine[] {
-  const lines = text.split('\n').map((words, index) => ({ words: words.trim(), at: `${file}:${index + 1}` }));
+  const lines = text
+    .split('\n')
+    .map((words, index) => ({ words: words.trim(), at: `${file}:${index + 1}` }));
   return lines.filter(({ words }) => /^[^#]/.test(words));
 }
 
-/** Reads the files that belong to `file`, whose content is `text`. Undefined if it is not a file of Mosquitto. */
-export async function readMosquitto(file: string, text: string, read: ReadText): Promise<MosquittoFiles | undefined> {
+/**
+ * Reads the files that belong to `file`, whose content is `text`. Undefined if it is not a file of
+ * Mosquitto.
+ */
+export async function readMosquitto(
+  file: string,
+  text: string,
+  read: ReadText,
+): Promise<MosquittoFiles | undefined> {
   const start = `${file}:1`;
   const lines = linesOf(file, text);
-  if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) throw invalid(file, passwordFile);
-  if (!usualSetting.test(text) || yamlField.test(text)) return isAclFile(text) ? { start, acl: lines } : undefined;
+  if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) {
+    throw invalid(file, passwordFile);
+  }
+  if (!usualSetting.test(text) || yamlField.test(text)) {
+    return isAclFile(text) ? { start, acl: lines } : undefined;
+  }
   const settings: MosquittoSetting[] = [];
   const paths = [file];
   let foreignFolder: MosquittoSetting | undefined;
@@ -61,35 +78,54 @@ export async function readMosquitto(file: string, text: string, read: ReadText):
     }
     const folder = locate(setting, file);
     const included = filesIn(folder, setting);
-    if (!isInside(dirname(file), folder)) foreignFolder ??= setting;
+    if (!isInside(dirname(file), folder)) {
+      foreignFolder ??= setting;
+    }
     paths.push(join(folder, sep), ...included);
-    for (const other of included) settings.push(...settingsOf(other, await read(other)));
+    for (const other of included) {
+      settings.push(...settingsOf(other, await read(other)));
+    }
   }
   const linesNamedBy = async (key: string) => {
     const named = settings.filter((setting) => setting.key === key);
     const [path, other] = new Set(named.map((setting) => locate(setting, file)));
     const cause = `Chasqui has one set of users and rights for all listeners. Join the files of ${key}, or remove one.`;
-    if (other !== undefined) throw invalid(named.at(-1)!.at, cause);
-    if (path === undefined) return undefined;
+    if (other !== undefined) {
+      throw invalid(named.at(-1)!.at, cause);
+    }
+    if (path === undefined) {
+      return undefined;
+    }
     paths.push(path);
     return linesOf(path, await read(path));
   };
   const acl = await linesNamedBy('acl_file');
-  return { start, settings, paths, foreignFolder, acl, passwords: await linesNamedBy('password_file') };
+  return {
+    start,
+    settings,
+    paths,
+    foreignFolder,
+    acl,
+    passwords: await linesNamedBy('password_file'),
+  };
 }
 
 function settingsOf(file: string, text: string): MosquittoSetting[] {
   return linesOf(file, text).map(({ words, at }) => {
     // Mosquitto 2.1 also takes the two files as options of its own plugins.
-    const [, key, value = ''] = /^(?:plugin_opt_(?=(?:acl|password)_file))?([\w.-]+)\s+(.+)$/.exec(words) ?? [];
-    if (key === undefined) throw invalid(at, 'Write the name of a setting, a space, and its value.');
+    const [, key, value = ''] =
+      /^(?:plugin_opt_(?=(?:acl|password)_file))?([\w.-]+)\s+(.+)$/.exec(words) ?? [];
+    if (key === undefined) {
+      throw invalid(at, 'Write the name of a setting, a space, and its value.');
+    }
     return { key, value, at };
   });
 }
 
 /**
- * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the working folder. Last
- * come the ends of the path beside `mosquitto.conf`, for the paths of a container or another machine.
+ * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the
+ * working folder. Last come the ends of the path beside `mosquitto.conf`, for the paths of a
+ * container or another machine.
  */
 function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   const beside = join(dirname(conf), basename(value));
@@ -98,19 +134,32 @@ function locate({ key, value, at }: MosquittoSetting, conf: string): string {
     .filter(Boolean)
     .map((_, index, steps) => join(dirname(conf), ...steps.slice(index)))
     .find(existsSync);
-  const found = [isAbsolute(value) ? value : join(dirname(conf), value), value].find(existsSync) ?? copy;
-  if (found === undefined) throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
-  if (copy === undefined || isInside(dirname(conf), found) || realpathSync(found) === realpathSync(copy)) return found;
-  const wayOut = 'For the second one, write its path here. For the first one, move the second one away.';
+  const found =
+    [isAbsolute(value) ? value : join(dirname(conf), value), value].find(existsSync) ?? copy;
+  if (found === undefined) {
+    throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
+  }
+  if (
+    copy === undefined ||
+    isInside(dirname(conf), found) ||
+    realpathSync(found) === realpathSync(copy)
+  ) {
+    return found;
+  }
+  const wayOut =
+    'For the second one, write its path here. For the first one, move the second one away.';
   throw invalid(at, `${key} can mean this machine's ${found}, or its copy ${copy}. ${wayOut}`);
 }
 
-const isInside = (folder: string, path: string) => join(resolve(path), sep).startsWith(join(resolve(folder), sep));
+const isInside = (folder: string, path: string) =>
+  join(resolve(path), sep).startsWith(join(resolve(folder), sep));
 
 function filesIn(folder: string, setting: MosquittoSetting): string[] {
   try {
     const names = readdirSync(folder).filter((name) => name.endsWith('.conf'));
-    return names.sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare).map((name) => join(folder, name));
+    return names
+      .sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare)
+      .map((name) => join(folder, name));
   } catch (error) {
     throw invalid(setting.at, (error as Error).message);
   }

@@ -1,4 +1,5 @@
-// Follows "Moving from Mosquitto" in docs/coming-from.md. Only its ports and the folder of Mosquitto are replaced.
+// Follows "Moving from Mosquitto" in docs/coming-from.md. Only its ports and the folder of
+// Mosquitto are replaced.
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,17 +16,30 @@ import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const test = testUnless(missingPackage('mosquitto', 'mosquitto-clients'));
 
-const shell = async (command: string, cwd: string) => (await promisify(exec)(command, { cwd })).stdout.trim();
+const shell = async (command: string, cwd: string) =>
+  (await promisify(exec)(command, { cwd })).stdout.trim();
 const connect = (url: string, username: string, password: string) =>
-  new PacketClient(url, 4).connect({ username, password: Buffer.from(password), clientId: username });
+  new PacketClient(url, 4).connect({
+    username,
+    password: Buffer.from(password),
+    clientId: username,
+  });
 
-/** Writes the files of a Mosquitto with the users `ana` and `lamp`. Their hashes are of both kinds. */
+/**
+ * Writes the files of a Mosquitto with the users `ana` and `lamp`. Their hashes are of both kinds.
+ */
 async function writeMosquitto(folder: string, port: number): Promise<void> {
   const main = [`user ${userInfo().username}`, 'persistence true', 'include_dir conf.d', ''];
   mkdirSync(join(folder, 'conf.d'));
   writeFileSync(join(folder, 'mosquitto.conf'), main.join('\n'));
-  writeFileSync(join(folder, 'conf.d/own.conf'), `listener ${port} 127.0.0.1\npassword_file passwd\nacl_file acl\n`);
-  writeFileSync(join(folder, 'acl'), 'pattern readwrite shop/%u/#\nuser ana\ntopic readwrite shop/#\n');
+  writeFileSync(
+    join(folder, 'conf.d/own.conf'),
+    `listener ${port} 127.0.0.1\npassword_file passwd\nacl_file acl\n`,
+  );
+  writeFileSync(
+    join(folder, 'acl'),
+    'pattern readwrite shop/%u/#\nuser ana\ntopic readwrite shop/#\n',
+  );
   await shell(
     'mosquitto_passwd -H sha512 -c -b passwd ana old-password && mosquitto_passwd -b passwd lamp mqtt',
     folder,
@@ -62,20 +76,34 @@ async function move({ run, folder, addresses }: CommandRig): Promise<void> {
   await writeMosquitto(folder, port!);
   {
     await using old = await startMosquitto(folder, oldUrl);
-    old.ana.send(...numbers(2_000).map((n) => old.ana.message(`shop/item${n}/config`, n, { retain: true, qos: 0 })));
+    old.ana.send(
+      ...numbers(2_000).map((n) =>
+        old.ana.message(`shop/item${n}/config`, n, { retain: true, qos: 0 }),
+      ),
+    );
     await old.ana.ping();
   }
   await run(`login --data ${join(folder, 'data')}`);
   for (const command of page.match(/(?<=^ {4}chasqui ).+/gm)!) {
     const asks = command.startsWith('user create') ? ' --password-stdin' : '';
-    const { exitCode, err } = await run(command.replaceAll("'", '') + asks, { stdin: 'correct-horse' });
+    const { exitCode, err } = await run(command.replaceAll("'", '') + asks, {
+      stdin: 'correct-horse',
+    });
     assert.is(exitCode, 0, `${command}: ${err}`);
   }
   appendFileSync(join(folder, 'mosquitto.conf'), /```conf\n([^`]+)/.exec(page)![1]!);
   await using bridged = await startMosquitto(folder, oldUrl);
-  const counts = () => Promise.all(page.match(/(?<=^ {4})mosquitto_sub .+/gm)!.map((line) => shell(line, folder)));
-  await waitUntil('the bridge has copied all', async () => (await run('topic info shop')).rows[0].retained === 2_000);
-  await waitUntil('both brokers count 2,000', async () => String(await counts()) === '2000,2000', slowly);
+  const counts = () =>
+    Promise.all(page.match(/(?<=^ {4})mosquitto_sub .+/gm)!.map((line) => shell(line, folder)));
+  await waitUntil(
+    'the bridge has copied all',
+    async () => (await run('topic info shop')).rows[0].retained === 2_000,
+  );
+  await waitUntil(
+    'both brokers count 2,000',
+    async () => String(await counts()) === '2000,2000',
+    slowly,
+  );
 
   const lamp = await connect(newUrl, 'lamp', 'mqtt');
   await lamp.subscribe('shop/lamp/set');

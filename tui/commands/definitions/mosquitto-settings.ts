@@ -1,4 +1,5 @@
-// Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these become notes.
+// Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these
+// become notes.
 import type { Skipped } from './conversion.ts';
 import type { MosquittoSetting } from './mosquitto-files.ts';
 
@@ -14,12 +15,16 @@ const reasons: Readonly<Record<string, string>> = {
   connection: 'Chasqui opens no bridges. Let the other broker connect to Chasqui.',
   mount_point: 'Chasqui adds no prefix to topic names. These clients must write it themselves.',
   require_certificate: 'Chasqui also lets in a client with a password and no certificate.',
-  use_identity_as_username: 'Each common name needs a user. Only those in the password or ACL file are created.',
+  use_identity_as_username:
+    'Each common name needs a user. Only those in the password or ACL file are created.',
 };
 /** The settings that are converted, or that only concern Mosquitto's own process. */
 const unlisted =
   /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|(?:listener_)?allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
-/** The other settings that are known to leave rights alone: limits, details of connections, and bridges. */
+/**
+ * The other settings that are known to leave rights alone: limits, details of connections, and
+ * bridges.
+ */
 const withoutRights = [
   /^(?:(?:global_)?max_|tls_|ciphers|websockets_|retain_|queue_|persistent_|upgrade_|store_|set_|sys_|socket_|packet_)/,
   /^(?:memory_limit|message_size_limit|retry_interval|connection_messages|capath|dhparamfile|bind_interface|http_dir)$/,
@@ -36,20 +41,30 @@ const isListener = ({ key }: MosquittoSetting) => key === 'listener' || key === 
 /** The first setting that may limit rights in a way that the import does not understand. */
 export const unknownAccessSetting = (settings: readonly MosquittoSetting[]) =>
   settings.find(
-    ({ key, value }) => value !== 'false' && ![unlisted, ...withoutRights].some((known) => known.test(key)),
+    ({ key, value }) =>
+      value !== 'false' && ![unlisted, ...withoutRights].some((known) => known.test(key)),
   );
 
-/** Whether any listener lets anonymous clients in. Mosquitto does so by default only without a listener. */
+/**
+ * Whether any listener lets anonymous clients in. Mosquitto does so by default only without a
+ * listener.
+ */
 export function allowsAnonymous(settings: readonly MosquittoSetting[]): boolean {
   const listeners = listenersOf(settings);
-  if (listeners.length === 0) return (lastValue(settings, 'allow_anonymous') ?? 'true') === 'true';
+  if (listeners.length === 0) {
+    return (lastValue(settings, 'allow_anonymous') ?? 'true') === 'true';
+  }
   const isPerListener = lastValue(settings, 'per_listener_settings') === 'true';
   const valueFor = (own: readonly MosquittoSetting[]) =>
-    lastValue(own, 'listener_allow_anonymous') ?? lastValue(isPerListener ? own : settings, 'allow_anonymous');
+    lastValue(own, 'listener_allow_anonymous') ??
+    lastValue(isPerListener ? own : settings, 'allow_anonymous');
   return listeners.some(({ own }) => valueFor(own) === 'true');
 }
 
-/** Lists the listeners, and the settings without an equivalent. It repeats no value that may be a password. */
+/**
+ * Lists the listeners, and the settings without an equivalent. It repeats no value that may be a
+ * password.
+ */
 export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
   const note = ({ key, at }: MosquittoSetting, name: string, reason: string): Skipped => ({
     action: 'skip',
@@ -58,21 +73,31 @@ export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
     reason,
     path: at,
   });
-  const explained = settings.filter(({ key, value }) => Object.hasOwn(reasons, key) && value !== 'false');
+  const explained = settings.filter(
+    ({ key, value }) => Object.hasOwn(reasons, key) && value !== 'false',
+  );
   const others = settings.filter(({ key }) => !Object.hasOwn(reasons, key) && !unlisted.test(key));
   const otherKeys = [...new Set(others.map(({ key }) => key))].join(', ');
   return [
-    ...listenersOf(settings).map(({ start, own }) => note(start, start.value, listenAdvice(start, own))),
+    ...listenersOf(settings).map(({ start, own }) =>
+      note(start, start.value, listenAdvice(start, own)),
+    ),
     ...explained.map((setting) => note(setting, setting.value, reasons[setting.key]!)),
-    ...others.slice(0, 1).map((first) => note({ ...first, key: 'settings' }, otherKeys, 'These are not imported.')),
+    ...others
+      .slice(0, 1)
+      .map((first) => note({ ...first, key: 'settings' }, otherKeys, 'These are not imported.')),
   ];
 }
 
 /** Groups the settings by listener. Settings before the first `listener` line belong to `port`. */
-function listenersOf(settings: readonly MosquittoSetting[]): { start: MosquittoSetting; own: MosquittoSetting[] }[] {
+function listenersOf(
+  settings: readonly MosquittoSetting[],
+): { start: MosquittoSetting; own: MosquittoSetting[] }[] {
   const groups: MosquittoSetting[][] = [[]];
   for (const setting of settings) {
-    if (setting.key === 'listener') groups.push([]);
+    if (setting.key === 'listener') {
+      groups.push([]);
+    }
     groups.at(-1)!.push(setting);
   }
   return groups.flatMap((own) => own.filter(isListener).map((start) => ({ start, own })));
@@ -80,13 +105,16 @@ function listenersOf(settings: readonly MosquittoSetting[]): { start: MosquittoS
 
 function listenAdvice({ value }: MosquittoSetting, own: readonly MosquittoSetting[]): string {
   const [port, host = lastValue(own, 'bind_address') ?? '0.0.0.0'] = value.split(/\s+/);
-  if (port === '0') return 'Chasqui does not listen on Unix sockets.';
+  if (port === '0') {
+    return 'Chasqui does not listen on Unix sockets.';
+  }
   const cert = lastValue(own, 'certfile');
   const scheme = `${lastValue(own, 'protocol') === 'websockets' ? 'ws' : 'mqtt'}${cert ? 's' : ''}`;
   const options = [
     `--listen ${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`,
     cert && `--tls-cert ${cert} --tls-key ${lastValue(own, 'keyfile') ?? 'FILE'}`,
-    lastValue(own, 'use_identity_as_username') === 'true' && `--mqtt-client-ca ${lastValue(own, 'cafile') ?? 'FILE'}`,
+    lastValue(own, 'use_identity_as_username') === 'true' &&
+      `--mqtt-client-ca ${lastValue(own, 'cafile') ?? 'FILE'}`,
     !cert && !/^(?:127\.|::1$|localhost$)/.test(host) && '--insecure',
   ];
   return `Add \`${options.filter(Boolean).join(' ')}\` to \`chasqui serve\`.`;

@@ -36,12 +36,18 @@ const filters = ['#', 'home/#', '+/door/+', '/devices/#', 'phones/+/1', 'weather
 
 async function connect(url: string, user: string, clientId: string): Promise<PacketClient> {
   const client = new PacketClient(url);
-  await client.connect({ clientId, ...(user && { username: user, password: Buffer.from(password) }) });
+  await client.connect({
+    clientId,
+    ...(user && { username: user, password: Buffer.from(password) }),
+  });
   assert.is(client.connack.reasonCode, 0, `${user} at ${url}`);
   return client;
 }
 
-/** Lets each user subscribe to each filter, then publish to each name. Lists the accepted and the delivered messages. */
+/**
+ * Lets each user subscribe to each filter, then publish to each name. Lists the accepted and the
+ * delivered messages.
+ */
 async function play(url: string, expectedCount = 0): Promise<string[]> {
   const readers: [string, PacketClient][] = [];
   const accepted: string[] = [];
@@ -54,7 +60,11 @@ async function play(url: string, expectedCount = 0): Promise<string[]> {
   }
   for (const user of users) {
     const writer = await connect(url, user, `id-${user}`);
-    for (const name of names) if ((await writer.publish(name, user)) < 0x80) accepted.push(`${user} writes ${name}`);
+    for (const name of names) {
+      if ((await writer.publish(name, user)) < 0x80) {
+        accepted.push(`${user} writes ${name}`);
+      }
+    }
     await writer.disconnect();
   }
   const outcome = () => [
@@ -66,9 +76,15 @@ async function play(url: string, expectedCount = 0): Promise<string[]> {
     ),
   ];
   // After a timeout, the caller's comparison shows what is missing.
-  await waitUntil('all messages have arrived', () => outcome().length >= expectedCount).catch(() => {});
-  for (const [, reader] of readers) await reader.ping();
-  for (const [, reader] of readers) await reader.disconnect();
+  await waitUntil('all messages have arrived', () => outcome().length >= expectedCount).catch(
+    () => {},
+  );
+  for (const [, reader] of readers) {
+    await reader.ping();
+  }
+  for (const [, reader] of readers) {
+    await reader.disconnect();
+  }
   return outcome().sort();
 }
 
@@ -89,16 +105,25 @@ async function playInMosquitto(): Promise<string[]> {
 
 test('with an imported ACL file, the same clients write and read the same messages as in Mosquitto', async () => {
   const expected = await playInMosquitto();
-  assert.ok(expected.includes('panel on # reads /devices/door/1 of door') && !expected.includes('bob writes home'));
+  assert.ok(
+    expected.includes('panel on # reads /devices/door/1 of door') &&
+      !expected.includes('bob writes home'),
+  );
   await withCommands(
     async ({ run, folder, addresses }) => {
       await run(`login --data ${join(folder, 'data')}`);
       const { exitCode, err } = await run(`defs apply ${aclFile}`);
       assert.is(exitCode, 0, err);
-      for (const user of ['door', 'panel']) await run(`user passwd ${user} --password-stdin`, { stdin: password });
+      for (const user of ['door', 'panel']) {
+        await run(`user passwd ${user} --password-stdin`, { stdin: password });
+      }
       assert.equal(await play(addresses[1]!, expected.length), expected);
     },
-    { localAdmin: true, listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'], mqttAnonymousUser: 'mqtt-anonymous' },
+    {
+      localAdmin: true,
+      listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'],
+      mqttAnonymousUser: 'mqtt-anonymous',
+    },
   );
 });
 

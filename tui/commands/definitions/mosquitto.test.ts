@@ -6,7 +6,9 @@ import { withCommands } from '../test/with-commands.ts';
 import { fromMosquitto } from './mosquitto.ts';
 import { isAclFile, linesOf } from './mosquitto-files.ts';
 
-/** Converts lines that are separated by semicolons. The notes leave out those about the whole file. */
+/**
+ * Converts lines that are separated by semicolons. The notes leave out those about the whole file.
+ */
 function convert(lines: string, broker: DefinitionSet = {}) {
   const { definitions, skipped, issues } = fromMosquitto(
     { start: '', acl: linesOf('', lines.replaceAll('; ', '\n')) },
@@ -16,7 +18,9 @@ function convert(lines: string, broker: DefinitionSet = {}) {
   return {
     grants: definitions.grants!.map(({ user, pattern, rights }) => `${user} ${pattern} ${rights}`),
     topics: definitions.topics?.filter((topic) => topic.private).map(({ name }) => name),
-    notes: skipped.filter(({ path }) => path).map(({ path, reason }) => `${path.slice(1)}: ${reason}`),
+    notes: skipped
+      .filter(({ path }) => path)
+      .map(({ path, reason }) => `${path.slice(1)}: ${reason}`),
     mistakes: issues.map(({ path }) => path.slice(1)),
   };
 }
@@ -34,14 +38,28 @@ test('a deny leaves out each line that it would beat in Mosquitto, and no other'
     'pattern read x/#; pattern deny x/%u; user a; topic read x/#': ['a x/# consume'],
     'topic deny #; pattern read x/%u': ['* x/%u consume'],
   };
-  for (const [lines, grants] of Object.entries(left)) assert.equal(convert(lines).grants, grants, lines);
-  assert.match(convert('user a; topic x/#; topic deny x/y').notes[0]!, '2: Left out. :3 denies a part of it');
+  for (const [lines, grants] of Object.entries(left)) {
+    assert.equal(convert(lines).grants, grants, lines);
+  }
+  assert.match(
+    convert('user a; topic x/#; topic deny x/y').notes[0]!,
+    '2: Left out. :3 denies a part of it',
+  );
   assert.equal(convert('pattern x/%u/#; user a; topic deny x/#').mistakes, ['1']);
 });
 
 test('a line without an equivalent gives no grant and is listed, and its topic still becomes private', () => {
-  const lines = ['topic lamp', 'topic read', 'topic x/%u', 'topic y/a*', 'topic read $SYS/#', 'pattern $share/g/x/#'];
-  const { grants, topics, notes } = convert(`user a; ${lines.join('; ')}; user A; topic z/#; user b c; topic z/#`);
+  const lines = [
+    'topic lamp',
+    'topic read',
+    'topic x/%u',
+    'topic y/a*',
+    'topic read $SYS/#',
+    'pattern $share/g/x/#',
+  ];
+  const { grants, topics, notes } = convert(
+    `user a; ${lines.join('; ')}; user A; topic z/#; user b c; topic z/#`,
+  );
   assert.equal([grants, topics], [[], ['lamp', 'read', 'x', 'y', 'z']]);
   assert.equal(
     notes.map((note) => Number.parseInt(note, 10)).sort((a, b) => a - b),
@@ -58,7 +76,9 @@ test('a grant that may allow more than its line comes with a note', () => {
     'user boss; topic x/#': 'is an admin here',
     'user ana; topic x/#': '%u stands for Ana',
   };
-  for (const [lines, note] of Object.entries(notes)) assert.match(convert(lines, broker).notes.join(), note);
+  for (const [lines, note] of Object.entries(notes)) {
+    assert.match(convert(lines, broker).notes.join(), note);
+  }
 });
 
 test('a user with the name of the anonymous user does not share its lines', () => {
@@ -67,9 +87,18 @@ test('a user with the name of the anonymous user does not share its lines', () =
 });
 
 test('a line that Mosquitto refuses or misreads is a mistake', () => {
-  const lines = ['user', 'topic', 'topic raed x/y', 'topic x/a b', 'topic deny x/# # no', 'topic x/a+', 'Topic x/y'];
-  for (const line of [...lines, 'topic deny\tx/#', 'topic deny\u00a0x/#'])
+  const lines = [
+    'user',
+    'topic',
+    'topic raed x/y',
+    'topic x/a b',
+    'topic deny x/# # no',
+    'topic x/a+',
+    'Topic x/y',
+  ];
+  for (const line of [...lines, 'topic deny\tx/#', 'topic deny\u00a0x/#']) {
     assert.equal(convert(`user a; ${line}`).mistakes, ['2'], line);
+  }
 });
 
 test('YAML whose text looks like an ACL line is not an ACL file', () => {
@@ -86,19 +115,31 @@ test('an ACL file keeps the options of existing users and topics, and its grants
       const command = 'defs apply tui/commands/definitions/test/mosquitto.acl';
       const { exitCode, err, rows } = await run(command);
       assert.is(exitCode, 0, err);
-      assert.is(rows.find(({ name }) => name === '$SYS/#').at, 'tui/commands/definitions/test/mosquitto.acl:13');
+      assert.is(
+        rows.find(({ name }) => name === '$SYS/#').at,
+        'tui/commands/definitions/test/mosquitto.acl:13',
+      );
       assert.is((await run(command)).err, 'Nothing to change.\n');
       const [{ users, topics, grants }] = (await run('defs export --json')).rows;
-      const named = (list: { name: string }[], wanted: string) => list.find(({ name }) => name === wanted);
+      const named = (list: { name: string }[], wanted: string) =>
+        list.find(({ name }) => name === wanted);
       assert.equal(named(users, 'door'), { name: 'door', disabled: true });
-      assert.equal(named(topics, 'home'), { name: 'home', owner: 'admin', retentionMs: 25_920_000_000, private: true });
+      assert.equal(named(topics, 'home'), {
+        name: 'home',
+        owner: 'admin',
+        retentionMs: 25_920_000_000,
+        private: true,
+      });
       assert.equal(named(topics, '@mqtt'), { name: '@mqtt', owner: 'admin', private: true });
       assert.is(grants.length, 8);
       const stdin = (await run('defs export')).out;
       assert.is((await run('defs apply - --prune', { stdin: 'grants: []' })).err, '8 deleted.\n');
       assert.is((await run('defs apply -', { stdin })).err, '8 created.\n');
       assert.equal((await run('defs export --json')).rows[0].grants, grants);
-      assert.match((await run('defs diff -', { stdin: 'user a\r\ntopic raed x/y' })).err, 'stdin:2: Write "user NAME"');
+      assert.match(
+        (await run('defs diff -', { stdin: 'user a\r\ntopic raed x/y' })).err,
+        'stdin:2: Write "user NAME"',
+      );
     },
     { localAdmin: true },
   ));
@@ -110,16 +151,22 @@ test("an export keeps an owner's grant limited to that owner, also when its righ
       await run('grant add bob fleet/%u/# --publish');
       await run(`login --data ${join(folder, 'data')}`);
       const exported = async () => (await run('defs export --json')).rows[0].grants;
-      const apply = (grants: object[], more = '') => run(`defs apply -${more}`, { stdin: JSON.stringify({ grants }) });
+      const apply = (grants: object[], more = '') =>
+        run(`defs apply -${more}`, { stdin: JSON.stringify({ grants }) });
       const grant = { user: 'bob', pattern: 'fleet/%u/#', rights: ['publish'] };
       assert.equal(await exported(), [{ ...grant, owner: 'ana' }]);
       await apply([], ' --prune');
       assert.is((await apply([{ ...grant, owner: 'ana' }])).err, '1 created.\n');
       assert.is((await apply([{ ...grant, rights: ['consume'] }])).err, '1 updated.\n');
       assert.equal(await exported(), [{ ...grant, rights: ['consume'], owner: 'ana' }]);
-      const pruned = await run('defs apply - --prune', { stdin: JSON.stringify({ topics: [], grants: [grant] }) });
+      const pruned = await run('defs apply - --prune', {
+        stdin: JSON.stringify({ topics: [], grants: [grant] }),
+      });
       assert.match(pruned.out, 'The grant bob/fleet/%u/# needs it.');
-      assert.match((await apply([{ ...grant, pattern: 'fleet/*' }])).err, 'stdin:1: An address pattern has no *');
+      assert.match(
+        (await apply([{ ...grant, pattern: 'fleet/*' }])).err,
+        'stdin:1: An address pattern has no *',
+      );
     },
     { localAdmin: true },
   ));

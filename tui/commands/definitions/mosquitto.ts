@@ -1,4 +1,5 @@
-// Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never allows more.
+// Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never
+// allows more.
 import type { Right } from '../../../proto/access-table.ts';
 import {
   addressPatternFault,
@@ -31,7 +32,8 @@ const ruleLine = /^(topic|pattern) +(?:(read|write|readwrite|deny) \s*(.+)|(\S+)
 const hashForm = new RegExp(mosquittoHashPattern);
 const namesShownMax = 10;
 const reasons = {
-  wildcard: 'A wildcard must be a whole level, and # must be the last one. A comment needs a line of its own.',
+  wildcard:
+    'A wildcard must be a whole level, and # must be the last one. A comment needs a line of its own.',
   file: 'Every user may still read $SYS, and use public topics that no line names. `chasqui cluster settings --closed yes` makes new topics private. `chasqui serve --registration closed` stops strangers from becoming users.',
   anonymous: `This line is only for clients without a user name. To let them in, use \`chasqui serve --mqtt-anonymous-user ${anonymous}\`. They then also get all pattern lines, whatever their deny lines say.`,
   syntax:
@@ -39,7 +41,8 @@ const reasons = {
   will: "A device whose will is outside its rights cannot connect. Mosquitto lets it in. Grant each will's topic.",
   retention:
     'A new topic keeps all messages for 7 days, up to 1 GiB. Mosquitto keeps only retained ones. `chasqui topic update NAME --retention 1h` keeps less.',
-  noAcl: 'There is no acl_file, so each of these users gets a grant for #. It holds for all topics, also private ones.',
+  noAcl:
+    'There is no acl_file, so each of these users gets a grant for #. It holds for all topics, also private ones.',
   messages:
     'Retained messages and sessions are not imported. Copy the messages with a bridge, whose user needs grants to publish and consume. See docs/coming-from.md#moving-from-mosquitto.',
   allowAnonymous: `Add \`--mqtt-anonymous-user ${anonymous}\` to \`chasqui serve\`. That holds for all listeners.`,
@@ -49,27 +52,44 @@ const reasons = {
   otherHash: `The password is not imported, because it is not ${mosquittoHashRule}. Set it with \`chasqui user passwd\`. For passwords in plain text, first run \`mosquitto_passwd -U\`.`,
 };
 
-/** Converts the files. They set no options, so users and topics keep their options from `broker`. */
+/**
+ * Converts the files. They set no options, so users and topics keep their options from `broker`.
+ */
 export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Conversion =>
   new MosquittoConversion(files, broker);
 
 class MosquittoConversion extends Conversion {
   readonly #files: MosquittoFiles;
-  /** A setting that may limit rights in an unknown way. If there is one, nobody gets a grant for `#`. */
+  /**
+   * A setting that may limit rights in an unknown way. If there is one, nobody gets a grant for
+   * `#`.
+   */
   readonly #doubt: MosquittoSetting | undefined;
   readonly #existing = new Map<string, Item>();
 
   constructor(files: MosquittoFiles, broker: DefinitionSet) {
     super();
     this.#files = files;
-    this.#doubt = unknownAccessSetting(files.settings ?? []) ?? (files.acl ? undefined : files.foreignFolder);
-    if (files.paths) this.skip('files', 'read', files.start, files.paths.join(', '));
-    for (const kind of ['user', 'topic'] as const)
-      for (const item of itemsOf(broker, kind) ?? []) this.#existing.set(keyOf(kind, item), item);
+    this.#doubt =
+      unknownAccessSetting(files.settings ?? []) ?? (files.acl ? undefined : files.foreignFolder);
+    if (files.paths) {
+      this.skip('files', 'read', files.start, files.paths.join(', '));
+    }
+    for (const kind of ['user', 'topic'] as const) {
+      for (const item of itemsOf(broker, kind) ?? []) {
+        this.#existing.set(keyOf(kind, item), item);
+      }
+    }
     this.definitions.grants = [];
-    if (files.passwords) this.#convertPasswords(files.passwords);
-    if (files.settings) this.#convertSettings(files.settings);
-    if (files.acl) this.#convertAcl(files.acl);
+    if (files.passwords) {
+      this.#convertPasswords(files.passwords);
+    }
+    if (files.settings) {
+      this.#convertSettings(files.settings);
+    }
+    if (files.acl) {
+      this.#convertAcl(files.acl);
+    }
     this.skip('file', files.settings ? 'mosquitto.conf' : 'acl_file', files.start, reasons.file);
   }
 
@@ -85,23 +105,37 @@ class MosquittoConversion extends Conversion {
     return (this.definitions.users ?? []).map(({ name }) => String(name));
   }
 
-  /** Defines the users of a password file. No note repeats a line, because it may hold a password. */
+  /**
+   * Defines the users of a password file. No note repeats a line, because it may hold a password.
+   */
   #convertPasswords(lines: readonly MosquittoLine[]): void {
     const kept: string[] = [];
     for (const { words, at } of lines) {
-      const [, name, hash = ''] = /^(.+):(\$\w+\$.+\$.+)$/.exec(words) ?? /^(.+?):(.*)$/.exec(words) ?? [];
-      if (name === undefined) this.issues.push({ path: at, message: 'Write a name, a colon and a hash.' });
-      else if (this.find('user', { name })?.name === name)
-        this.issues.push({ path: at, message: `The user ${name} has a second password here. Remove one.` });
-      else if (this.#userNamed(name, at) === undefined) continue;
-      else if (!this.#isNew('user', { name })) kept.push(name);
-      else if (hashForm.test(hash)) Object.assign(this.find('user', { name })!, { passwordHash: hash });
-      else this.skip('user', name, at, reasons.otherHash);
+      const [, name, hash = ''] =
+        /^(.+):(\$\w+\$.+\$.+)$/.exec(words) ?? /^(.+?):(.*)$/.exec(words) ?? [];
+      if (name === undefined) {
+        this.issues.push({ path: at, message: 'Write a name, a colon and a hash.' });
+      } else if (this.find('user', { name })?.name === name) {
+        this.issues.push({
+          path: at,
+          message: `The user ${name} has a second password here. Remove one.`,
+        });
+      } else if (this.#userNamed(name, at) === undefined) {
+        continue;
+      } else if (!this.#isNew('user', { name })) {
+        kept.push(name);
+      } else if (hashForm.test(hash)) {
+        Object.assign(this.find('user', { name })!, { passwordHash: hash });
+      } else {
+        this.skip('user', name, at, reasons.otherHash);
+      }
     }
     const { start } = this.#files;
     const more = kept.length > namesShownMax ? ` and ${kept.length - namesShownMax} more` : '';
     const keptNames = kept.slice(0, namesShownMax).join(', ') + more;
-    if (kept.length > 0) this.skip('users', keptNames, start, 'They exist already, and keep their Chasqui password.');
+    if (kept.length > 0) {
+      this.skip('users', keptNames, start, 'They exist already, and keep their Chasqui password.');
+    }
     this.skip('file', 'password_file', start, reasons.shortPassword);
   }
 
@@ -110,12 +144,23 @@ class MosquittoConversion extends Conversion {
     this.skipped.push(...notesOn(settings));
     if (allowsAnonymous(settings)) {
       this.define('user', this.#asOnBroker('user', anonymous), start);
-      this.skip('allow_anonymous', 'true', start, `${reasons.allowAnonymous}${passwords ? '' : ` ${reasons.anyName}`}`);
+      this.skip(
+        'allow_anonymous',
+        'true',
+        start,
+        `${reasons.allowAnonymous}${passwords ? '' : ` ${reasons.anyName}`}`,
+      );
     }
     this.skip('messages', 'retained', start, reasons.messages);
-    if (acl) return;
-    if (!this.#doubt) this.skip('file', 'acl_file', start, reasons.noAcl);
-    for (const user of this.#userNames()) this.#grant({ user, access: 'readwrite', filter: '#', at: start });
+    if (acl) {
+      return;
+    }
+    if (!this.#doubt) {
+      this.skip('file', 'acl_file', start, reasons.noAcl);
+    }
+    for (const user of this.#userNames()) {
+      this.#grant({ user, access: 'readwrite', filter: '#', at: start });
+    }
   }
 
   #convertAcl(lines: readonly MosquittoLine[]): void {
@@ -124,10 +169,13 @@ class MosquittoConversion extends Conversion {
       rules.filter(({ access }) => access === 'deny'),
       ({ user }) => user,
     );
-    for (const rule of rules) this.#convert(rule, denials);
+    for (const rule of rules) {
+      this.#convert(rule, denials);
+    }
     const { start } = this.#files;
-    if (this.definitions.topics?.some((topic) => this.#isNew('topic', topic)))
+    if (this.definitions.topics?.some((topic) => this.#isNew('topic', topic))) {
       this.skip('topics', 'retention', start, reasons.retention);
+    }
     this.skip('messages', 'wills', start, reasons.will);
   }
 
@@ -138,20 +186,30 @@ class MosquittoConversion extends Conversion {
     let user = settings === undefined || allowsAnonymous(settings) ? anonymous : undefined;
     for (const { words, at } of lines) {
       const [, name] = /^user \s*(.+)$/.exec(words) ?? [];
-      const [, kind = '', access = 'readwrite', spaced = '', filter = spaced] = ruleLine.exec(words) ?? [];
-      if (name !== undefined) user = this.#userNamed(name, at);
-      else if (kind === '') this.issues.push({ path: at, message: reasons.syntax });
-      else if (/[^/][+#]|\+[^/]|#./.test(filter)) this.issues.push({ path: at, message: reasons.wildcard });
-      else rules.push({ kind, user: kind === 'pattern' ? everyUser : user, access, filter, at });
+      const [, kind = '', access = 'readwrite', spaced = '', filter = spaced] =
+        ruleLine.exec(words) ?? [];
+      if (name !== undefined) {
+        user = this.#userNamed(name, at);
+      } else if (kind === '') {
+        this.issues.push({ path: at, message: reasons.syntax });
+      } else if (/[^/][+#]|\+[^/]|#./.test(filter)) {
+        this.issues.push({ path: at, message: reasons.wildcard });
+      } else {
+        rules.push({ kind, user: kind === 'pattern' ? everyUser : user, access, filter, at });
+      }
     }
     return rules;
   }
 
   /** Defines a user at the first mention. Returns undefined if the name has no equivalent. */
   #userNamed(name: string, at: string): string | undefined {
-    if (name.toLowerCase() === anonymous) return void this.skip('user', name, at, 'The name is for anonymous clients.');
+    if (name.toLowerCase() === anonymous) {
+      return void this.skip('user', name, at, 'The name is for anonymous clients.');
+    }
     const defined = this.find('user', { name });
-    if (defined?.name === name) return name;
+    if (defined?.name === name) {
+      return name;
+    }
     const user = defined ?? this.#asOnBroker('user', name);
     if (user.name !== name && this.#files.settings) {
       this.issues.push({
@@ -160,9 +218,15 @@ class MosquittoConversion extends Conversion {
       });
       return undefined;
     }
-    if (!this.defineUser({ ...user, name }, at)) return undefined;
-    if (user.admin) this.skip('user', name, at, 'This user is an admin here, so no grant limits it.');
-    if (user.name !== name) this.skip('user', name, at, `%u stands for ${user.name} here.`);
+    if (!this.defineUser({ ...user, name }, at)) {
+      return undefined;
+    }
+    if (user.admin) {
+      this.skip('user', name, at, 'This user is an admin here, so no grant limits it.');
+    }
+    if (user.name !== name) {
+      this.skip('user', name, at, `%u stands for ${user.name} here.`);
+    }
     return name;
   }
 
@@ -170,24 +234,41 @@ class MosquittoConversion extends Conversion {
     const { kind, user, access, filter, at } = rule;
     const note = (reason: string) => this.skip(kind, filter, at, reason);
     const name = topicOfPattern(filter);
-    if (name !== undefined && !/^\$(?:SYS|share)(?:\/|$)/.test(filter))
+    if (name !== undefined && !/^\$(?:SYS|share)(?:\/|$)/.test(filter)) {
       this.define('topic', { ...this.#asOnBroker('topic', name), private: true }, at);
+    }
     const fault = access === 'deny' ? undefined : faultOf(rule, denials.get(user) ?? []);
-    if (fault !== undefined) note(`Left out. ${fault}`);
-    if (fault !== undefined || access === 'deny') return;
-    if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) note(reasons.anonymous);
-    if (name === undefined && !this.#isWithheld(filter))
+    if (fault !== undefined) {
+      note(`Left out. ${fault}`);
+    }
+    if (fault !== undefined || access === 'deny') {
+      return;
+    }
+    if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) {
+      note(reasons.anonymous);
+    }
+    if (name === undefined && !this.#isWithheld(filter)) {
       note('It holds for all topics, also private ones, but fences no public topic.');
-    if (/[^/]%[uc]|%[uc][^/]/.test(filter)) note('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
+    }
+    if (/[^/]%[uc]|%[uc][^/]/.test(filter)) {
+      note('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
+    }
     const users = user === everyUser ? this.#usersOfPattern(rule, denials) : [user];
-    for (const one of users) this.#grant({ ...rule, user: one });
+    for (const one of users) {
+      this.#grant({ ...rule, user: one });
+    }
   }
 
-  /** The users who get a pattern: `*`, or each user by name if some must not get it. A user's deny beats a pattern. */
+  /**
+   * The users who get a pattern: `*`, or each user by name if some must not get it. A user's deny
+   * beats a pattern.
+   */
   #usersOfPattern({ filter, at }: Rule, denials: Denials): string[] {
     const denialOf = (user: string) => denialAgainst(filter, denials.get(user) ?? []);
     const denied = this.#userNames().filter((user) => user !== anonymous && denialOf(user));
-    if (denied.length === 0) return [everyUser];
+    if (denied.length === 0) {
+      return [everyUser];
+    }
     const cause = `${denialOf(denied[0]!)!.at} denies a part of this pattern to ${denied[0]}, and grants only add.`;
     if (!this.#files.passwords) {
       const wayOut =
@@ -197,18 +278,27 @@ class MosquittoConversion extends Conversion {
     }
     const reason = `Left out for ${denied.join(', ')}. ${cause} The other users get it by name, so a new user needs a grant.`;
     this.skip('pattern', filter, at, reason);
-    return this.#userNames().filter((user) => !denialOf(user) && !(user === anonymous && filter.includes('%u')));
+    return this.#userNames().filter(
+      (user) => !denialOf(user) && !(user === anonymous && filter.includes('%u')),
+    );
   }
 
   #grant({ user, access, filter, at }: Omit<Rule, 'kind'>): void {
     const rights: Right[] =
       access === 'readwrite' ? ['publish', 'consume'] : [access === 'read' ? 'consume' : 'publish'];
     if (!this.#isWithheld(filter)) {
-      for (const right of rights) this.grant(user, filter, right, at);
+      for (const right of rights) {
+        this.grant(user, filter, right, at);
+      }
       return;
     }
     const cause = `Left out, because the import cannot tell how ${this.#doubt!.key} limits rights.`;
-    this.skip('grant', `${user}/${filter}`, this.#doubt!.at, `${cause} ${grantByHand(user!, filter, rights)}`);
+    this.skip(
+      'grant',
+      `${user}/${filter}`,
+      this.#doubt!.at,
+      `${cause} ${grantByHand(user!, filter, rights)}`,
+    );
   }
 
   /** Whether a filter stands for all topics, and the files leave a doubt about rights. */
@@ -219,27 +309,45 @@ class MosquittoConversion extends Conversion {
 
 /** Says why a line cannot become a grant. Undefined if it can. */
 function faultOf({ kind, user, filter }: Rule, denials: readonly Rule[]): string | undefined {
-  if (user === undefined) return 'Its user cannot log in here.';
-  if (/^\$SYS(?:\/|$)/.test(filter)) return 'No grant applies to $SYS. Every user may read it.';
-  if (kind === 'topic' && /%[uc]/.test(filter)) return 'Mosquitto fills in %u and %c only in a pattern line.';
-  if (!isAddressPattern(filter)) return `A grant cannot end at the first level. ${filter}/# also allows all below it.`;
+  if (user === undefined) {
+    return 'Its user cannot log in here.';
+  }
+  if (/^\$SYS(?:\/|$)/.test(filter)) {
+    return 'No grant applies to $SYS. Every user may read it.';
+  }
+  if (kind === 'topic' && /%[uc]/.test(filter)) {
+    return 'Mosquitto fills in %u and %c only in a pattern line.';
+  }
+  if (!isAddressPattern(filter)) {
+    return `A grant cannot end at the first level. ${filter}/# also allows all below it.`;
+  }
   const denial = denialAgainst(filter, denials);
-  const denied = denial && `${denial.at} denies a part of it, and grants only add. List the allowed parts instead.`;
+  const denied =
+    denial &&
+    `${denial.at} denies a part of it, and grants only add. List the allowed parts instead.`;
   return addressPatternFault(filter) ?? denied;
 }
 
 const denialAgainst = (filter: string, denials: readonly Rule[]) =>
-  denials.find((one) => overlap(one.user === everyUser ? filter : filter.replaceAll('%u', one.user!), one.filter));
+  denials.find((one) =>
+    overlap(one.user === everyUser ? filter : filter.replaceAll('%u', one.user!), one.filter),
+  );
 
 /** Whether some topic name may match both filters. A level with `%u` or `%c` may be anything. */
 function overlap(a: string, b: string): boolean {
-  if (/^[+#]/.test(a) && b.startsWith('$')) return false;
+  if (/^[+#]/.test(a) && b.startsWith('$')) {
+    return false;
+  }
   const left = a.split('/');
   const right = b.split('/');
   for (let index = 0; index < Math.max(left.length, right.length); index++) {
     const pair = [left[index], right[index]];
-    if (pair.includes('#')) return true;
-    if (pair.includes(undefined) || (pair[0] !== pair[1] && !/\+|%[uc]/.test(pair.join('/')))) return false;
+    if (pair.includes('#')) {
+      return true;
+    }
+    if (pair.includes(undefined) || (pair[0] !== pair[1] && !/\+|%[uc]/.test(pair.join('/')))) {
+      return false;
+    }
   }
   return true;
 }

@@ -8,16 +8,30 @@ export interface DeadLetterRoute {
 }
 
 /**
- * The one queue that gets every dead letter of a route. Undefined if there are several or none, or if that depends on the
- * message. `type` and `bindings` are those of the route's exchange.
+ * The one queue that gets every dead letter of a route. Undefined if there are several or none, or
+ * if that depends on the message. `type` and `bindings` are those of the route's exchange.
  */
-export function onlyQueueOf({ exchange, key }: DeadLetterRoute, type: unknown, bindings: readonly Item[]) {
-  if (exchange === '') return key;
-  if (type !== 'fanout' && type !== 'direct' && type !== 'topic') return undefined;
+export function onlyQueueOf(
+  { exchange, key }: DeadLetterRoute,
+  type: unknown,
+  bindings: readonly Item[],
+) {
+  if (exchange === '') {
+    return key;
+  }
+  if (type !== 'fanout' && type !== 'direct' && type !== 'topic') {
+    return undefined;
+  }
   const takesAll = ({ routing_key: bound = '' }: Item) => {
-    if (type === 'fanout' || (type === 'topic' && bound === '#')) return true;
-    if (key === undefined) return false;
-    return type === 'topic' ? matchesWords(String(bound).split('.'), key.split('.')) : bound === key;
+    if (type === 'fanout' || (type === 'topic' && bound === '#')) {
+      return true;
+    }
+    if (key === undefined) {
+      return false;
+    }
+    return type === 'topic'
+      ? matchesWords(String(bound).split('.'), key.split('.'))
+      : bound === key;
   };
   const used = key === undefined ? bindings : bindings.filter(takesAll);
   const [only, other] = new Set(used.map(({ destination }) => String(destination)));
@@ -31,8 +45,11 @@ function matchesWords(pattern: readonly string[], words: readonly string[]): boo
   let matched = [true, ...words.map(() => false)];
   for (const part of pattern) {
     const first = matched.indexOf(true);
-    const isNext = (count: number) => matched[count - 1] === true && (part === '*' || part === words[count - 1]);
-    matched = matched.map((_, count) => (part === '#' ? first >= 0 && count >= first : isNext(count)));
+    const isNext = (count: number) =>
+      matched[count - 1] === true && (part === '*' || part === words[count - 1]);
+    matched = matched.map((_, count) =>
+      part === '#' ? first >= 0 && count >= first : isNext(count),
+    );
   }
   return matched.at(-1)!;
 }

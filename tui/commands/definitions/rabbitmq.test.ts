@@ -24,8 +24,9 @@ test('a permission becomes grants only if they allow no more than it does', () =
     '^[ab]$': undefined,
     '^a$|b': undefined,
   };
-  for (const [expression, patterns] of Object.entries(expected))
+  for (const [expression, patterns] of Object.entries(expected)) {
     assert.equal(grantPatterns(expression), patterns, expression);
+  }
 });
 
 test('several virtual hosts become prefixes, which also confine the grants', () => {
@@ -44,14 +45,20 @@ test('several virtual hosts become prefixes, which also confine the grants', () 
     ['default.a', 'test.a', 'default.b-'],
   );
   assert.equal(definitions.users, [{ name: 'old', admin: true }]);
-  assert.equal(definitions.grants, [{ user: 'old', pattern: 'default.*', rights: ['publish', 'consume'] }]);
+  assert.equal(definitions.grants, [
+    { user: 'old', pattern: 'default.*', rights: ['publish', 'consume'] },
+  ]);
   assert.match(notesOf(skipped), 'Another definition has taken the name default.b-.');
 });
 
 test('a star in the key of a direct exchange does not become a wildcard', () => {
   const { definitions, skipped } = fromRabbitMq({
     queues: [{ name: 'a' }],
-    bindings: ['*', 'eu.paid'].map((key) => ({ source: 'amq.direct', destination: 'a', routing_key: key })),
+    bindings: ['*', 'eu.paid'].map((key) => ({
+      source: 'amq.direct',
+      destination: 'a',
+      routing_key: key,
+    })),
   });
   assert.equal(definitions.subscriptions, [{ name: 'a', filter: 'amq.direct/eu/paid' }]);
   assert.equal(
@@ -60,7 +67,9 @@ test('a star in the key of a direct exchange does not become a wildcard', () => 
   );
 });
 
-/** Converts one queue with policies that all match it. The first policy has the highest priority. */
+/**
+ * Converts one queue with policies that all match it. The first policy has the highest priority.
+ */
 function convertQueue(given: object, ...definitions: object[]) {
   const { definitions: converted, skipped } = fromRabbitMq({
     queues: [{ name: 'q', arguments: given }],
@@ -72,17 +81,27 @@ function convertQueue(given: object, ...definitions: object[]) {
     })),
   });
   const { name: _, ...options } = converted.queues![0]!;
-  return { options, notes: skipped.filter(({ kind }) => kind === 'queue').map(({ reason }) => reason) };
+  return {
+    options,
+    notes: skipped.filter(({ kind }) => kind === 'queue').map(({ reason }) => reason),
+  };
 }
 
 test("a policy with a key that does not fit the queue's type is passed over, and the next one applies", () => {
-  const unfit = { quorum: ['queue-mode', 'ha-mode', 'max-age'], classic: ['delivery-limit'], stream: ['max-length'] };
+  const unfit = {
+    quorum: ['queue-mode', 'ha-mode', 'max-age'],
+    classic: ['delivery-limit'],
+    stream: ['max-length'],
+  };
   for (const [type, keys] of Object.entries(unfit)) {
     for (const key of keys) {
       const policies = [{ [key]: 3, 'max-length-bytes': 1 }, { 'max-length-bytes': 2 }];
       const { options, notes } = convertQueue({ 'x-queue-type': type }, ...policies);
       assert.equal(options, { maxBytes: 2, overflow: 'drop-oldest' });
-      assert.is(notes[0], `The policy p0 is passed over, as in RabbitMQ: ${key} does not fit a ${type} queue.`);
+      assert.is(
+        notes[0],
+        `The policy p0 is passed over, as in RabbitMQ: ${key} does not fit a ${type} queue.`,
+      );
     }
   }
   assert.equal(convertQueue({}, { 'queue-mode': 'lazy', 'message-ttl': 2000 }), {
@@ -93,8 +112,10 @@ test("a policy with a key that does not fit the queue's type is passed over, and
 
 test("a policy's overflow beats the argument only in a quorum queue", () => {
   const overflowOf = (type: string) =>
-    convertQueue({ 'x-queue-type': type, 'x-overflow': 'drop-head' }, { 'max-length': 1, overflow: 'reject-publish' })
-      .options.overflow;
+    convertQueue(
+      { 'x-queue-type': type, 'x-overflow': 'drop-head' },
+      { 'max-length': 1, overflow: 'reject-publish' },
+    ).options.overflow;
   assert.equal(['quorum', 'classic'].map(overflowOf), [undefined, 'drop-oldest']);
 });
 
@@ -103,7 +124,9 @@ test('a delivery limit or timeout beyond our range becomes the highest value, no
   for (const limit of [-1, 1000]) {
     assert.equal(convertQueue(quorum(limit)), {
       options: { maxAttempts: 1000 },
-      notes: [`delivery-limit ${limit} has no equivalent. It becomes the highest maxAttempts, 1000.`],
+      notes: [
+        `delivery-limit ${limit} has no equivalent. It becomes the highest maxAttempts, 1000.`,
+      ],
     });
   }
   assert.equal(convertQueue(quorum(0)).options, { maxAttempts: 1 });
@@ -119,20 +142,34 @@ test('a permission follows a queue to all its subscriptions, and a grant that co
       { user: 'other', read: '^audit\\..*' },
     ],
     queues: [{ name: 'audit' }],
-    bindings: ['a', 'b'].map((key) => ({ source: 'amq.topic', destination: 'audit', routing_key: key })),
+    bindings: ['a', 'b'].map((key) => ({
+      source: 'amq.topic',
+      destination: 'audit',
+      routing_key: key,
+    })),
   });
   assert.equal(
     definitions.grants!.map(({ user, pattern }) => `${user} ${pattern}`),
     ['worker audit', 'worker audit.2', 'other audit.*'],
   );
-  assert.match(notesOf(skipped), 'audit.2 comes from audit, which read did not match. Narrow the grant.');
+  assert.match(
+    notesOf(skipped),
+    'audit.2 comes from audit, which read did not match. Narrow the grant.',
+  );
 });
 
 /** Converts a file in which `intern` may read `read` in the virtual host `shop`. */
 function convertIntern(file: object, read = '.*') {
   const permissions = [{ user: 'intern', vhost: 'shop', read }];
-  const { definitions, skipped } = fromRabbitMq({ users: [{ name: 'intern' }], permissions, ...file });
-  return { patterns: (definitions.grants ?? []).map(({ pattern }) => pattern), notes: notesOf(skipped) };
+  const { definitions, skipped } = fromRabbitMq({
+    users: [{ name: 'intern' }],
+    permissions,
+    ...file,
+  });
+  return {
+    patterns: (definitions.grants ?? []).map(({ pattern }) => pattern),
+    notes: notesOf(skipped),
+  };
 }
 
 test('a grant never reaches into another virtual host whose prefix begins alike', () => {
@@ -140,18 +177,32 @@ test('a grant never reaches into another virtual host whose prefix begins alike'
   const queues = [orders, { name: 'cards', vhost: 'shop.prod' }];
   const { patterns, notes } = convertIntern({ queues });
   assert.equal(patterns, ['shop.orders']);
-  assert.match(notes, /reach into the virtual host shop.prod.*chasqui grant add intern 'shop.\*' --consume/);
+  assert.match(
+    notes,
+    /reach into the virtual host shop.prod.*chasqui grant add intern 'shop.\*' --consume/,
+  );
   assert.equal(convertIntern({ queues }, '^prod\\.cards$').patterns, []);
-  assert.equal(convertIntern({ queues: [orders], vhosts: [{ name: 'shop.prod' }] }).patterns, ['shop.orders']);
+  assert.equal(convertIntern({ queues: [orders], vhosts: [{ name: 'shop.prod' }] }).patterns, [
+    'shop.orders',
+  ]);
   assert.equal(convertIntern({ queues: [{ name: 'cards', vhost: '/' }] }).patterns, []);
 });
 
 test('a grant for * comes with a warning, and is left out if a topic permission limits its user', () => {
-  const file = { queues: [{ name: 'orders', vhost: 'shop' }], exchanges: [{ name: 'sales', vhost: 'shop' }] };
+  const file = {
+    queues: [{ name: 'orders', vhost: 'shop' }],
+    exchanges: [{ name: 'sales', vhost: 'shop' }],
+  };
   const limitedTo = (read: string) =>
-    convertIntern({ ...file, topic_permissions: [{ user: 'intern', vhost: 'shop', exchange: 'sales', read }] });
+    convertIntern({
+      ...file,
+      topic_permissions: [{ user: 'intern', vhost: 'shop', exchange: 'sales', read }],
+    });
   assert.equal(limitedTo('.*').patterns, ['*']);
-  assert.match(limitedTo('.*').notes, 'A grant for * also holds for names that are not in this file');
+  assert.match(
+    limitedTo('.*').notes,
+    'A grant for * also holds for names that are not in this file',
+  );
   assert.equal(limitedTo('^eu').patterns, ['orders']);
   assert.match(limitedTo('^eu').notes, "chasqui grant add intern '*' --consume");
 });
@@ -162,11 +213,19 @@ test('an overflow that RabbitMQ keeps as dead letters is refused by a queue, and
   assert.equal(options, { maxLength: 2 });
   assert.match(notes[0]!, 'refuses new messages');
   const bindings = [{ source: 'amq.fanout', destination: 'q' }];
-  assert.match(notesOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped), 'it is lost');
+  assert.match(
+    notesOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped),
+    'it is lost',
+  );
 });
 
 test('a dead letter exchange becomes deadTo only if every dead letter goes to one queue', () => {
-  const cases: [exchange: string, key: string | undefined, bound: Record<string, string>, deadTo?: string][] = [
+  const cases: [
+    exchange: string,
+    key: string | undefined,
+    bound: Record<string, string>,
+    deadTo?: string,
+  ][] = [
     ['', 'a', {}, 'a'],
     ['', undefined, {}],
     ['', 'missing', {}],
@@ -184,12 +243,18 @@ test('a dead letter exchange becomes deadTo only if every dead letter goes to on
     const given = { 'x-dead-letter-exchange': source, 'x-dead-letter-routing-key': key };
     const { definitions, skipped } = fromRabbitMq({
       queues: [{ name: 'q', arguments: given }, { name: 'a' }, { name: 'b' }],
-      bindings: Object.entries(bound).map(([destination, routing_key]) => ({ source, destination, routing_key })),
+      bindings: Object.entries(bound).map(([destination, routing_key]) => ({
+        source,
+        destination,
+        routing_key,
+      })),
     });
     const label = JSON.stringify([source, key, bound]);
     assert.is(definitions.queues![0]!.deadTo, deadTo, label);
     assert.is(notesOf(skipped).includes('set deadTo'), deadTo === undefined, label);
-    if (deadTo) assert.ok(definitions.queues!.map(({ name }) => name).includes(deadTo), label);
+    if (deadTo) {
+      assert.ok(definitions.queues!.map(({ name }) => name).includes(deadTo), label);
+    }
   }
 });
 

@@ -32,23 +32,34 @@ const requiredFields = new Map<string, readonly string[]>([
   ['permissions', ['user']],
 ]);
 /** The exchanges that every virtual host has. A file binds to them without defining them. */
-const builtInExchanges = new Map(['direct', 'fanout', 'topic'].map((type) => [`amq.${type}`, type]));
+const builtInExchanges = new Map(
+  ['direct', 'fanout', 'topic'].map((type) => [`amq.${type}`, type]),
+);
 /** Global parameters that only describe the RabbitMQ cluster. */
 const clusterFacts = ['cluster_name', 'internal_cluster_id', 'cluster_tags'];
 const rightsOf = { write: 'publish', read: 'consume', configure: 'admin' } as const;
 const reasons = {
-  admin: 'An administrator becomes an admin, who may use everything on this broker, also what is not in this file.',
+  admin:
+    'An administrator becomes an admin, who may use everything on this broker, also what is not in this file.',
   open: 'The file has none. Unless the broker is closed, every user may use the imported queues and topics.',
   wider:
     "write for a queue's name also allows sending to it, and read for an exchange's name also allows reading its messages.",
 };
 
-/** Whether a parsed file is RabbitMQ's: it names a version or a virtual host, and has no list that only Chasqui knows. */
+/**
+ * Whether a parsed file is RabbitMQ's: it names a version or a virtual host, and has no list that
+ * only Chasqui knows.
+ */
 export function isRabbitMq(value: unknown): value is Item {
-  if (!isMapping(value) || ['topics', 'subscriptions', 'schedules', 'grants'].some((list) => list in value))
+  if (
+    !isMapping(value) ||
+    ['topics', 'subscriptions', 'schedules', 'grants'].some((list) => list in value)
+  ) {
     return false;
+  }
   const entries = Object.values(value).flat();
-  const namesHost = 'vhosts' in value || entries.some((entry) => isMapping(entry) && 'vhost' in entry);
+  const namesHost =
+    'vhosts' in value || entries.some((entry) => isMapping(entry) && 'vhost' in entry);
   return namesHost || 'rabbit_version' in value || 'rabbitmq_version' in value;
 }
 
@@ -59,7 +70,10 @@ class RabbitMqConversion extends Conversion {
   /** The definitions whose name differs from the one that RabbitMQ's permissions match. */
   readonly #renamed: { readonly original: string; readonly name: string }[] = [];
   /** The topic of each exchange, by `vhost/exchange`. */
-  readonly #topics = new Map<string, { readonly name: string | undefined; readonly type: unknown }>();
+  readonly #topics = new Map<
+    string,
+    { readonly name: string | undefined; readonly type: unknown }
+  >();
   /** The bindings of the queues that are not converted yet, by `vhost/queue`. */
   readonly #bindings = new Map<string, (ConvertedItem & { readonly filter: string })[]>();
   /** The converted queues, by `vhost/queue`. */
@@ -69,25 +83,37 @@ class RabbitMqConversion extends Conversion {
   /** The queues of the file that have become both a subscription and a queue. */
   readonly #twins = new Set<ConvertedItem>();
   readonly #hosts: ReadonlySet<string>;
-  /** RabbitMQ denies access by default. So if the file has permissions, everything in it is private. */
+  /**
+   * RabbitMQ denies access by default. So if the file has permissions, everything in it is private.
+   */
   readonly #privacy: Item;
 
   constructor(file: Item) {
     super();
-    for (const [section, list] of Object.entries(file)) this.#readSection(section, list);
+    for (const [section, list] of Object.entries(file)) {
+      this.#readSection(section, list);
+    }
     const hosts = ['queues', 'exchanges', 'bindings'].flatMap((section) =>
       this.#all(section).map(({ vhost }) => vhost),
     );
     this.#hosts = new Set([...hosts, ...this.#all('vhosts').map(({ item }) => String(item.name))]);
     this.#privacy = this.#all('permissions').length > 0 ? { private: true } : {};
-    for (const user of this.#all('users')) this.#convertUser(user);
+    for (const user of this.#all('users')) {
+      this.#convertUser(user);
+    }
     // The default exchange has the empty name, and only sends to queues by their names.
-    for (const exchange of this.#all('exchanges').filter(({ item }) => item.name !== ''))
+    for (const exchange of this.#all('exchanges').filter(({ item }) => item.name !== '')) {
       this.#convertExchange(exchange, String(exchange.item.name), exchange.item.type ?? 'direct');
-    for (const binding of this.#all('bindings').filter(({ item }) => item.source !== '')) this.#convertBinding(binding);
-    for (const queue of this.#all('queues')) this.#convertQueue(queue);
-    for (const binding of [...this.#bindings.values()].flat())
+    }
+    for (const binding of this.#all('bindings').filter(({ item }) => item.source !== '')) {
+      this.#convertBinding(binding);
+    }
+    for (const queue of this.#all('queues')) {
+      this.#convertQueue(queue);
+    }
+    for (const binding of [...this.#bindings.values()].flat()) {
       this.#skip('binding', binding, 'Its queue is not in the file.');
+    }
     this.#convertDeadLetters();
     this.#convertPermissions();
     this.#skipTheRest();
@@ -95,14 +121,22 @@ class RabbitMqConversion extends Conversion {
 
   #readSection(section: string, list: unknown): void {
     if (!Array.isArray(list)) {
-      if (requiredFields.has(section)) this.issues.push({ path: `/${section}`, message: `${section} must be a list.` });
+      if (requiredFields.has(section)) {
+        this.issues.push({ path: `/${section}`, message: `${section} must be a list.` });
+      }
       return;
     }
     const entries = list.flatMap((item: unknown, index) => {
       const path = `/${section}/${index}`;
-      const missing = requiredFields.get(section)?.find((field) => !isMapping(item) || typeof item[field] !== 'string');
-      if (missing !== undefined) this.issues.push({ path, message: `This entry of ${section} has no ${missing}.` });
-      return missing === undefined && isMapping(item) ? [{ item, path, vhost: String(item.vhost ?? '/') }] : [];
+      const missing = requiredFields
+        .get(section)
+        ?.find((field) => !isMapping(item) || typeof item[field] !== 'string');
+      if (missing !== undefined) {
+        this.issues.push({ path, message: `This entry of ${section} has no ${missing}.` });
+      }
+      return missing === undefined && isMapping(item)
+        ? [{ item, path, vhost: String(item.vhost ?? '/') }]
+        : [];
     });
     this.#sections.set(section, entries);
   }
@@ -112,7 +146,10 @@ class RabbitMqConversion extends Conversion {
   }
 
   #skip(kind: string, { item, path }: ConvertedItem, reason: string): void {
-    const name = item.source === undefined ? (item.name ?? item.user ?? '') : `${item.source} → ${item.destination}`;
+    const name =
+      item.source === undefined
+        ? (item.name ?? item.user ?? '')
+        : `${item.source} → ${item.destination}`;
     this.skip(kind, String(name), path, reason);
   }
 
@@ -121,7 +158,10 @@ class RabbitMqConversion extends Conversion {
     return this.#hosts.size > 1 ? `${validName(vhost.replace(/^\//, '') || 'default')}.` : '';
   }
 
-  /** Defines a topic, queue or subscription under a valid name. Returns that name, or undefined if it is taken. */
+  /**
+   * Defines a topic, queue or subscription under a valid name. Returns that name, or undefined if
+   * it is taken.
+   */
   #defineNamed(kind: Kind, entry: ConvertedItem, given: string, fields: Item): string | undefined {
     const word = kind === 'topic' ? 'exchange' : 'queue';
     const name = (this.#prefixOf(entry.vhost) + validName(given)).slice(0, limits.nameLengthMax);
@@ -129,9 +169,13 @@ class RabbitMqConversion extends Conversion {
       this.#skip(word, entry, `Another definition has taken the name ${name}.`);
       return undefined;
     }
-    if (!name.endsWith(given)) this.#skip(word, entry, `The name is not valid in Chasqui, and becomes ${name}.`);
+    if (!name.endsWith(given)) {
+      this.#skip(word, entry, `The name is not valid in Chasqui, and becomes ${name}.`);
+    }
     const original = this.#prefixOf(entry.vhost) + (entry.item.name ?? given);
-    if (name !== original) this.#renamed.push({ original, name });
+    if (name !== original) {
+      this.#renamed.push({ original, name });
+    }
     this.#named.push({ name, vhost: entry.vhost });
     return name;
   }
@@ -139,21 +183,38 @@ class RabbitMqConversion extends Conversion {
   #convertUser(entry: ConvertedItem): void {
     const { name, tags, limits: userLimits } = entry.item;
     const admin = /(?:^|,)\s*administrator\s*(?:,|$)/.test(String(tags));
-    if (!this.defineUser({ name, admin }, entry.path)) return;
-    if (admin) this.#skip('user', entry, reasons.admin);
-    if (isMapping(userLimits) && Object.keys(userLimits).length > 0)
+    if (!this.defineUser({ name, admin }, entry.path)) {
+      return;
+    }
+    if (admin) {
+      this.#skip('user', entry, reasons.admin);
+    }
+    if (isMapping(userLimits) && Object.keys(userLimits).length > 0) {
       this.#skip('user', entry, 'Chasqui has no limits for a single user.');
+    }
   }
 
   /** Defines a topic for an exchange. */
   #convertExchange(entry: ConvertedItem, given: string, type: unknown): void {
     const isKnown = [...builtInExchanges.values()].includes(String(type));
-    if (!isKnown) this.#skip('exchange', entry, `The type ${type} has no equivalent. Filters match only addresses.`);
+    if (!isKnown) {
+      this.#skip(
+        'exchange',
+        entry,
+        `The type ${type} has no equivalent. Filters match only addresses.`,
+      );
+    }
     const name = isKnown ? this.#defineNamed('topic', entry, given, {}) : undefined;
     this.#topics.set(`${entry.vhost}/${given}`, { name, type });
     const { definition } = policiesFor(this.#policies(entry), given, 'exchanges')[0] ?? {};
-    for (const key of Object.keys({ ...(entry.item.arguments as object), ...(definition as object) }))
-      if (/alternate|federation/.test(key)) this.#skip('exchange', entry, `${key} has no equivalent.`);
+    for (const key of Object.keys({
+      ...(entry.item.arguments as object),
+      ...(definition as object),
+    })) {
+      if (/alternate|federation/.test(key)) {
+        this.#skip('exchange', entry, `${key} has no equivalent.`);
+      }
+    }
   }
 
   /** Converts a binding to a filter, and stores it for `#convertQueue`. */
@@ -162,16 +223,21 @@ class RabbitMqConversion extends Conversion {
     const exchange = `${entry.vhost}/${source}`;
     const queue = `${entry.vhost}/${destination}`;
     const builtIn = builtInExchanges.get(String(source));
-    if (builtIn !== undefined && !this.#topics.has(exchange)) this.#convertExchange(entry, String(source), builtIn);
+    if (builtIn !== undefined && !this.#topics.has(exchange)) {
+      this.#convertExchange(entry, String(source), builtIn);
+    }
     const { name, type } = this.#topics.get(exchange) ?? {};
     const filter = name && filterOf(name, type, String(key));
     const known = this.#bindings.get(queue) ?? [];
-    if (target === 'exchange') this.#skip('binding', entry, 'A topic cannot forward to another topic.');
-    else if (name === undefined) this.#skip('binding', entry, 'Its exchange has no equivalent, or is not in the file.');
-    else if (filter === undefined)
+    if (target === 'exchange') {
+      this.#skip('binding', entry, 'A topic cannot forward to another topic.');
+    } else if (name === undefined) {
+      this.#skip('binding', entry, 'Its exchange has no equivalent, or is not in the file.');
+    } else if (filter === undefined) {
       this.#skip('binding', entry, `The routing key ${key} cannot be written as a filter.`);
-    else if (!known.some((other) => other.filter === filter))
+    } else if (!known.some((other) => other.filter === filter)) {
       this.#bindings.set(queue, [...known, { ...entry, filter }]);
+    }
   }
 
   #policies({ vhost }: ConvertedItem): Item[] {
@@ -185,15 +251,27 @@ class RabbitMqConversion extends Conversion {
     this.#bindings.delete(`${entry.vhost}/${name}`);
     const kind = bindings.length > 0 ? 'subscription' : 'queue';
     const { options, notes, deadRoute } = queueOptions(entry.item, this.#policies(entry), kind);
-    for (const note of notes) this.#skip('queue', entry, note);
+    for (const note of notes) {
+      this.#skip('queue', entry, note);
+    }
     const names = bindings.flatMap(({ filter }, index) => {
       const numbered = index === 0 ? name : `${name}.${index + 1}`;
       return this.#defineNamed('subscription', entry, numbered, { filter, ...options }) ?? [];
     });
     const own = kind === 'queue' && this.#defineNamed(kind, entry, name, options);
-    this.#queues.set(`${entry.vhost}/${name}`, { entry, kind, names: own ? [own] : names, deadRoute });
-    if (bindings.length > 1)
-      this.#skip('queue', entry, `A subscription has one filter, so its bindings become ${names.join(', ')}.`);
+    this.#queues.set(`${entry.vhost}/${name}`, {
+      entry,
+      kind,
+      names: own ? [own] : names,
+      deadRoute,
+    });
+    if (bindings.length > 1) {
+      this.#skip(
+        'queue',
+        entry,
+        `A subscription has one filter, so its bindings become ${names.join(', ')}.`,
+      );
+    }
   }
 
   /** Sets `deadTo` where all dead letters go to one queue, and never come back. */
@@ -201,47 +279,77 @@ class RabbitMqConversion extends Conversion {
     const sources = [...this.#queues.values()].filter(({ deadRoute }) => deadRoute !== undefined);
     const targets = new Map(sources.map((source) => [source, this.#deadLetterQueueOf(source)]));
     const keyOf = ({ entry }: ConvertedQueue) => `${entry.vhost}/${entry.item.name}`;
-    const links = new Map([...targets].map(([from, to]) => [keyOf(from), { deadTo: to && keyOf(to) }]));
+    const links = new Map(
+      [...targets].map(([from, to]) => [keyOf(from), { deadTo: to && keyOf(to) }]),
+    );
     const moves = [...targets].flatMap(([source, target]) => {
-      const returns = deadChainOf(links.get(keyOf(source)), (key) => links.get(key)).has(keyOf(source));
+      const returns = deadChainOf(links.get(keyOf(source)), (key) => links.get(key)).has(
+        keyOf(source),
+      );
       const deadTo = target && !returns ? this.#asQueue(target) : undefined;
-      if (deadTo !== undefined) return [{ source, deadTo }];
+      if (deadTo !== undefined) {
+        return [{ source, deadTo }];
+      }
       const cause = returns ? 'leads back to this queue' : 'does not lead to exactly one queue';
-      const outcome = 'Dead letters stay in their queue, and can be redriven. To move them to a queue, set deadTo.';
-      this.#skip('queue', source.entry, `dead-letter-exchange "${source.deadRoute!.exchange}" ${cause}. ${outcome}`);
+      const outcome =
+        'Dead letters stay in their queue, and can be redriven. To move them to a queue, set deadTo.';
+      this.#skip(
+        'queue',
+        source.entry,
+        `dead-letter-exchange "${source.deadRoute!.exchange}" ${cause}. ${outcome}`,
+      );
       return [];
     });
     for (const { source, deadTo } of moves) {
-      for (const name of source.names) Object.assign(this.find(source.kind, { name })!, { deadTo });
-      if (this.#twins.has(source.entry)) Object.assign(this.find('queue', { name: source.names[0] })!, { deadTo });
+      for (const name of source.names) {
+        Object.assign(this.find(source.kind, { name })!, { deadTo });
+      }
+      if (this.#twins.has(source.entry)) {
+        Object.assign(this.find('queue', { name: source.names[0] })!, { deadTo });
+      }
     }
   }
 
   #deadLetterQueueOf({ entry: { vhost }, deadRoute }: ConvertedQueue): ConvertedQueue | undefined {
     const { exchange } = deadRoute!;
-    const bindings = this.#all('bindings').filter((one) => one.vhost === vhost && one.item.source === exchange);
+    const bindings = this.#all('bindings').filter(
+      (one) => one.vhost === vhost && one.item.source === exchange,
+    );
     const items = bindings.map(({ item }) => item);
     const name = onlyQueueOf(deadRoute!, this.#topics.get(`${vhost}/${exchange}`)?.type, items);
     return name === undefined ? undefined : this.#queues.get(`${vhost}/${name}`);
   }
 
-  /** The name of the queue that takes dead letters for `target`. A subscription cannot, so it gets a queue of its name. */
+  /**
+   * The name of the queue that takes dead letters for `target`. A subscription cannot, so it gets a
+   * queue of its name.
+   */
   #asQueue({ entry, kind, names: [name] }: ConvertedQueue): string | undefined {
-    if (name === undefined || kind === 'queue' || this.#twins.has(entry)) return name;
+    if (name === undefined || kind === 'queue' || this.#twins.has(entry)) {
+      return name;
+    }
     const { options } = queueOptions(entry.item, this.#policies(entry), 'queue');
-    if (!this.define('queue', { name, ...options, ...this.#privacy }, entry.path)) return undefined;
+    if (!this.define('queue', { name, ...options, ...this.#privacy }, entry.path)) {
+      return undefined;
+    }
     this.#twins.add(entry);
-    this.#skip('queue', entry, `The queue ${name} gets the dead letters. The subscription gets published messages.`);
+    this.#skip(
+      'queue',
+      entry,
+      `The queue ${name} gets the dead letters. The subscription gets published messages.`,
+    );
     return name;
   }
 
   #convertPermissions(): void {
     for (const entry of this.#all('permissions')) {
-      if (!this.find('user', { name: entry.item.user }))
+      if (!this.find('user', { name: entry.item.user })) {
         this.#skip('permission', entry, 'Its user has no equivalent, or is not in the file.');
-      else if (this.#hosts.size === 1 && !this.#hosts.has(entry.vhost))
+      } else if (this.#hosts.size === 1 && !this.#hosts.has(entry.vhost)) {
         this.#skip('permission', entry, `Its virtual host ${entry.vhost} is not in the file.`);
-      else this.#convertPermission(entry);
+      } else {
+        this.#convertPermission(entry);
+      }
     }
   }
 
@@ -250,24 +358,40 @@ class RabbitMqConversion extends Conversion {
     for (const [field, right] of Object.entries(rightsOf)) {
       for (const pattern of this.#withinBounds(entry, field, right)) {
         this.grant(entry.item.user, pattern, right, entry.path);
-        if (pattern.endsWith('*')) openEnded.add(pattern);
+        if (pattern.endsWith('*')) {
+          openEnded.add(pattern);
+        }
       }
     }
-    const reach = "also holds for names that are not in this file, such as other teams' private queues.";
-    if (openEnded.size > 0) this.#skip('permission', entry, `A grant for ${[...openEnded].join(' or ')} ${reach}`);
+    const reach =
+      "also holds for names that are not in this file, such as other teams' private queues.";
+    if (openEnded.size > 0) {
+      this.#skip('permission', entry, `A grant for ${[...openEnded].join(' or ')} ${reach}`);
+    }
   }
 
-  /** The grant patterns for one field of a permission. A pattern that allows too much is replaced by the allowed names. */
+  /**
+   * The grant patterns for one field of a permission. A pattern that allows too much is replaced by
+   * the allowed names.
+   */
   #withinBounds(entry: ConvertedItem, field: string, right: Right): string[] {
     const barred = this.#barredNames(entry, field);
-    const own = this.#named.flatMap(({ name, vhost }) => (vhost === entry.vhost && !barred.has(name) ? [name] : []));
+    const own = this.#named.flatMap(({ name, vhost }) =>
+      vhost === entry.vhost && !barred.has(name) ? [name] : [],
+    );
     return this.#withRenamed(entry, field).flatMap((pattern) => {
       const [, cause] = [...barred].find(([name]) => covers(pattern, name)) ?? [];
-      if (cause === undefined) return [pattern];
+      if (cause === undefined) {
+        return [pattern];
+      }
       const names = own.filter((name) => covers(pattern, name));
       const instead = names.length > 0 ? ' The allowed names of this file get a grant each.' : '';
       const byHand = grantByHand(String(entry.item.user), pattern, [right]);
-      this.#skip('permission', entry, `${field} for ${pattern} is left out: ${cause}.${instead} ${byHand}`);
+      this.#skip(
+        'permission',
+        entry,
+        `${field} for ${pattern} is left out: ${cause}.${instead} ${byHand}`,
+      );
       return names;
     });
   }
@@ -275,13 +399,24 @@ class RabbitMqConversion extends Conversion {
   /** The names and prefixes that one field of a permission must not reach, each with the reason. */
   #barredNames({ item, vhost }: ConvertedItem, field: string): Map<string, string> {
     const barred = new Map<string, string>();
-    const bar = (name: string, host: string) => barred.set(name, `it would reach into the virtual host ${host}`);
+    const bar = (name: string, host: string) =>
+      barred.set(name, `it would reach into the virtual host ${host}`);
     // The `*` makes sure that only a prefix covers it.
-    for (const host of this.#hosts) if (host !== vhost) bar(`${this.#prefixOf(host)}*`, host);
-    for (const other of this.#named) if (other.vhost !== vhost) bar(other.name, other.vhost);
+    for (const host of this.#hosts) {
+      if (host !== vhost) {
+        bar(`${this.#prefixOf(host)}*`, host);
+      }
+    }
+    for (const other of this.#named) {
+      if (other.vhost !== vhost) {
+        bar(other.name, other.vhost);
+      }
+    }
     for (const { item: limit, vhost: host } of this.#all('topic_permissions')) {
       const isOwn = limit.user === item.user && host === vhost;
-      if (!isOwn || !(field in limit) || grantPatterns(String(limit[field]))?.includes('*')) continue;
+      if (!isOwn || !(field in limit) || grantPatterns(String(limit[field]))?.includes('*')) {
+        continue;
+      }
       const name = this.#topics.get(`${vhost}/${limit.exchange}`)?.name;
       const topic = name ?? this.#prefixOf(vhost) + validName(String(limit.exchange));
       barred.set(topic, `a topic permission allows only a part of ${topic}`);
@@ -289,13 +424,20 @@ class RabbitMqConversion extends Conversion {
     return barred;
   }
 
-  /** The grant patterns for one field of a permission, and the new names of the things that it matched. */
+  /**
+   * The grant patterns for one field of a permission, and the new names of the things that it
+   * matched.
+   */
   #withRenamed(entry: ConvertedItem, field: string): string[] {
     const patterns = this.#patternsOf(entry, field);
     const isCovered = (name: string) => patterns.some((pattern) => covers(pattern, name));
-    const changed = this.#renamed.filter(({ original, name }) => isCovered(original) !== isCovered(name));
+    const changed = this.#renamed.filter(
+      ({ original, name }) => isCovered(original) !== isCovered(name),
+    );
     for (const { original, name } of changed) {
-      const outcome = isCovered(name) ? 'did not match. Narrow the grant' : 'matched. It gets a grant too';
+      const outcome = isCovered(name)
+        ? 'did not match. Narrow the grant'
+        : 'matched. It gets a grant too';
       this.#skip('permission', entry, `${name} comes from ${original}, which ${field} ${outcome}.`);
     }
     return [...patterns, ...changed.map(({ name }) => name).filter((name) => !isCovered(name))];
@@ -305,23 +447,40 @@ class RabbitMqConversion extends Conversion {
   #patternsOf(entry: ConvertedItem, field: string): string[] {
     const expression = String(entry.item[field] ?? '');
     const patterns = grantPatterns(expression);
-    if (patterns === undefined)
+    if (patterns === undefined) {
       this.#skip(
         'permission',
         entry,
         `${field} "${expression}" cannot become a grant: it is not a list of names and prefixes.`,
       );
-    if (field === 'write' && patterns?.includes('amq.default'))
-      this.#skip('permission', entry, 'Chasqui has no default exchange. Grant publish for the queues themselves.');
-    return (patterns ?? []).filter((each) => each !== 'amq.default').map((each) => this.#prefixOf(entry.vhost) + each);
+    }
+    if (field === 'write' && patterns?.includes('amq.default')) {
+      this.#skip(
+        'permission',
+        entry,
+        'Chasqui has no default exchange. Grant publish for the queues themselves.',
+      );
+    }
+    return (patterns ?? [])
+      .filter((each) => each !== 'amq.default')
+      .map((each) => this.#prefixOf(entry.vhost) + each);
   }
 
   #skipTheRest(): void {
-    if (this.#all('permissions').length > 0) this.skip('file', 'permissions', '/permissions', reasons.wider);
-    else if (this.#named.length > 0) this.skip('file', 'permissions', '', reasons.open);
+    if (this.#all('permissions').length > 0) {
+      this.skip('file', 'permissions', '/permissions', reasons.wider);
+    } else if (this.#named.length > 0) {
+      this.skip('file', 'permissions', '', reasons.open);
+    }
     for (const entry of this.#all('vhosts')) {
       const prefix = this.#prefixOf(String(entry.item.name));
-      if (prefix) this.#skip('vhost', entry, `Chasqui has no virtual hosts. Its names get the prefix "${prefix}".`);
+      if (prefix) {
+        this.#skip(
+          'vhost',
+          entry,
+          `Chasqui has no virtual hosts. Its names get the prefix "${prefix}".`,
+        );
+      }
     }
     for (const entry of this.#all('policies')) {
       const outcome = patternOf(entry.item)
@@ -330,9 +489,16 @@ class RabbitMqConversion extends Conversion {
       this.#skip('policy', entry, `Chasqui has no policies. ${outcome}`);
     }
     for (const [section, entries] of this.#sections) {
-      if (requiredFields.has(section)) continue;
-      for (const entry of entries.filter(({ item }) => !clusterFacts.includes(String(item.name))))
-        this.#skip(String(entry.item.component ?? section.replace(/s$/, '')), entry, 'It has no equivalent.');
+      if (requiredFields.has(section)) {
+        continue;
+      }
+      for (const entry of entries.filter(({ item }) => !clusterFacts.includes(String(item.name)))) {
+        this.#skip(
+          String(entry.item.component ?? section.replace(/s$/, '')),
+          entry,
+          'It has no equivalent.',
+        );
+      }
     }
   }
 }
@@ -342,10 +508,16 @@ const covers = (pattern: string, name: string): boolean =>
 
 const validName = (name: string): string => name.replace(/[^\w.-]/g, '-').replace(/^\.{0,2}$/, '-');
 
-/** Converts a binding to a filter: the words of its routing key become levels. Undefined if a word cannot be a level. */
+/**
+ * Converts a binding to a filter: the words of its routing key become levels. Undefined if a word
+ * cannot be a level.
+ */
 function filterOf(topic: string, type: unknown, key: string): string | undefined {
-  if (type === 'fanout') return `${topic}/#`;
+  if (type === 'fanout') {
+    return `${topic}/#`;
+  }
   const words = key === '' ? [] : key.split('.');
-  const isLevel = (word: string) => !/[*+#\p{Cc}]/u.test(word) || (type === 'topic' && /^[*#]$/.test(word));
+  const isLevel = (word: string) =>
+    !/[*+#\p{Cc}]/u.test(word) || (type === 'topic' && /^[*#]$/.test(word));
   return words.every(isLevel) ? [topic, ...words].join('/') : undefined;
 }

@@ -10,7 +10,12 @@ import { type CommandRig, startCommandLine, withCommands } from '../test/with-co
 
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
 
-async function everything({ queues, topics, subscriptions, schedules }: Chasqui): Promise<string[]> {
+async function everything({
+  queues,
+  topics,
+  subscriptions,
+  schedules,
+}: Chasqui): Promise<string[]> {
   const q = await queues.list();
   const t = await topics.list();
   const s = await subscriptions.list();
@@ -23,14 +28,21 @@ async function everything({ queues, topics, subscriptions, schedules }: Chasqui)
 }
 
 /** Runs the demo until each of its resources has messages. `body` must stop it. */
-async function withDemo(command: string, body: (rig: CommandRig & Demo) => Promise<void>): Promise<void> {
+async function withDemo(
+  command: string,
+  body: (rig: CommandRig & Demo) => Promise<void>,
+): Promise<void> {
   await withCommands(async (rig) => {
     await using chasqui = await connect({ context: 'ana' });
     const demo = startCommandLine(command);
     await waitUntil('messages flow everywhere', async () => {
-      const groups = [...(await chasqui.queues.list()).queues, ...(await chasqui.subscriptions.list()).subscriptions];
+      const groups = [
+        ...(await chasqui.queues.list()).queues,
+        ...(await chasqui.subscriptions.list()).subscriptions,
+      ];
       return (
-        groups.length === 8 && groups.every(({ counts }) => counts.accepted > 0 && counts.accepted >= counts.acked)
+        groups.length === 8 &&
+        groups.every(({ counts }) => counts.accepted > 0 && counts.accepted >= counts.acked)
       );
     });
     await body({ ...rig, chasqui, demo });
@@ -44,7 +56,10 @@ interface Demo {
 
 test('the demo makes traffic until Ctrl-C and leaves nothing behind', () =>
   withDemo('demo', async ({ chasqui, demo }) => {
-    await waitUntil('something is received', async () => (await chasqui.queues.info('demo.orders')).counts.acked > 0);
+    await waitUntil(
+      'something is received',
+      async () => (await chasqui.queues.info('demo.orders')).counts.acked > 0,
+    );
     demo.shell.interrupt();
     const { exitCode, err, out } = await demo.ended;
     assert.equal([exitCode, out], [130, '']);
@@ -77,7 +92,10 @@ test('with --keep the demo data stays, also after the next demo', () =>
     assert.ok(kept.every((name) => name.startsWith('demo.')));
     await chasqui.queues.remove('demo.mail');
     assert.is((await run('demo --for 50ms')).exitCode, 0);
-    assert.equal(new Set(await everything(chasqui)), new Set(kept.filter((name) => name !== 'demo.mail')));
+    assert.equal(
+      new Set(await everything(chasqui)),
+      new Set(kept.filter((name) => name !== 'demo.mail')),
+    );
   }));
 
 test('the demo continues when one of its resources is deleted', () =>
@@ -96,14 +114,21 @@ test('the demo continues when one of its resources is deleted', () =>
 
 test('with an MQTT address the devices are MQTT clients, and their token is revoked at the end', () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
-    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    const { accessToken } = await node.call('POST', '/sessions', {
+      ...ana,
+      password: String(ana.password),
+    });
     await using chasqui = await connect({ nodes: node.url('http'), token: accessToken });
     await createDemoResources(chasqui, {});
     const stop = new AbortController();
     const traffic = runTraffic(chasqui, stop.signal, { mqttAddress: node.url(), tell: () => {} });
     await waitUntil('the dashboard gets the report of a device', async () => {
       const { clients } = await chasqui.clients.list();
-      return clients.length === 8 && clients.some(({ received }) => received) && clients.some(({ sent }) => sent);
+      return (
+        clients.length === 8 &&
+        clients.some(({ received }) => received) &&
+        clients.some(({ sent }) => sent)
+      );
     }).finally(() => stop.abort());
     await traffic;
     assert.equal(await chasqui.tokens.list(), []);

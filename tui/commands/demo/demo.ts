@@ -19,7 +19,10 @@ export const demo = defineCommand({
   arguments: {},
   options: {
     for: duration('Stop after this time; otherwise at Ctrl-C'),
-    mqtt: textOption('url', "The broker's mqtt:// address; the devices then connect to it as MQTT clients"),
+    mqtt: textOption(
+      'url',
+      "The broker's mqtt:// address; the devices then connect to it as MQTT clients",
+    ),
     keep: flag('Keep everything that the demo created'),
   },
   examples: ['chasqui demo', 'chasqui demo --for 5m --keep'],
@@ -27,8 +30,9 @@ export const demo = defineCommand({
   stopsCleanly: ({ for: ms }) => ms === undefined,
   view: () => text(() => ''),
   async run({ options: { for: ms, keep, mqtt }, context }) {
-    if (mqtt !== undefined && URL.parse(mqtt)?.protocol !== 'mqtt:')
+    if (mqtt !== undefined && URL.parse(mqtt)?.protocol !== 'mqtt:') {
       throw usageError('--mqtt takes an address such as mqtt://127.0.0.1:1883.');
+    }
     const client = await context.client();
     const ended = new AbortController();
     const made = await createDemoResources(client, context.call);
@@ -37,12 +41,19 @@ export const demo = defineCommand({
       context.note('Sending and receiving; chasqui ui shows it.');
       const tell = ({ text: line, cure }: DemoLine): void => {
         context.note(line);
-        if (cure) context.note(`Ask chasqui why, then: ${cure.command}`);
+        if (cure) {
+          context.note(`Ask chasqui why, then: ${cure.command}`);
+        }
       };
-      await runTraffic(client, AbortSignal.any([ended.signal, context.signal]), { mqttAddress: mqtt, tell });
+      await runTraffic(client, AbortSignal.any([ended.signal, context.signal]), {
+        mqttAddress: mqtt,
+        tell,
+      });
     } finally {
       cancel?.();
-      if (!keep) await removeDemoResources(client, made, { signal: context.forced });
+      if (!keep) {
+        await removeDemoResources(client, made, { signal: context.forced });
+      }
       context.note(keep ? 'Demo data kept.' : 'Demo data removed.');
     }
     context.signal.throwIfAborted();

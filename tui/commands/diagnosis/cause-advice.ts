@@ -7,17 +7,28 @@ import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
 import { adviceLines, type PrintedAdvice, printedAdvice } from './advice-lines.ts';
 
-/** `repair` is the advice of an error whose messages must not be tried again before it was followed. */
+/**
+ * `repair` is the advice of an error whose messages must not be tried again before it was followed.
+ */
 type AdvisedCause = FailureCause & PrintedAdvice & { readonly repair?: string };
-type AdvisedReason = Omit<Reason, 'causes'> & PrintedAdvice & { readonly causes?: readonly AdvisedCause[] };
+type AdvisedReason = Omit<Reason, 'causes'> &
+  PrintedAdvice & { readonly causes?: readonly AdvisedCause[] };
 
-/** Adds the advice to a reason and to each of its errors. The reason gets the advice of its commonest error. */
+/**
+ * Adds the advice to a reason and to each of its errors. The reason gets the advice of its
+ * commonest error.
+ */
 export function withAdvice(reason: Reason, group: Named, context: CommandContext): AdvisedReason {
-  const advise = (failure?: FailureCause) => printedAdvice(adviceOf(reason, group, failure), context);
+  const advise = (failure?: FailureCause) =>
+    printedAdvice(adviceOf(reason, group, failure), context);
   const { causes: failures, ...plain } = reason;
   const causes = failures?.map((failure) => {
     const printed = advise(failure);
-    return { ...failure, ...printed, ...(!printed.next && { repair: printed.advice.replace(/\.$/, '') }) };
+    return {
+      ...failure,
+      ...printed,
+      ...(!printed.next && { repair: printed.advice.replace(/\.$/, '') }),
+    };
   });
   return { ...plain, ...(causes && { causes }), ...advise(failures?.[0]) };
 }
@@ -25,13 +36,16 @@ export function withAdvice(reason: Reason, group: Named, context: CommandContext
 /** The lines of a reason on a terminal. Each error has its own lines. */
 export function reasonText(reason: AdvisedReason): string {
   const { cause, sentence, facts, causes = [] } = reason;
-  if (causes.length === 0) return block(sentence, [...findingsOf(reason), ...adviceLines(reason)]);
+  if (causes.length === 0) {
+    return block(sentence, [...findingsOf(reason), ...adviceLines(reason)]);
+  }
   // The sentence of `failing` also has the share of failed attempts.
   const isWhole = cause === 'failing' && causes.length === 1;
   const blocks = causes.map((one) =>
     block(isWhole ? sentence : one.sentence, [...findingsOf(reason, one), ...adviceLines(one)]),
   );
-  const others = Number(facts.dead ?? facts.retrying) - causes.reduce((sum, { count }) => sum + count, 0);
+  const others =
+    Number(facts.dead ?? facts.retrying) - causes.reduce((sum, { count }) => sum + count, 0);
   if (others > 0 && causes.length >= listedCausesMax) {
     const about = causes.some(({ isEstimate }) => isEstimate) ? 'About ' : '';
     blocks.push(`${about}${thousandsText(others)} more with other errors.`);
@@ -39,4 +53,5 @@ export function reasonText(reason: AdvisedReason): string {
   return blocks.join('\n');
 }
 
-const block = (sentence: string, lines: readonly string[]): string => [sentence, ...lines].map(safeText).join('\n  ');
+const block = (sentence: string, lines: readonly string[]): string =>
+  [sentence, ...lines].map(safeText).join('\n  ');

@@ -18,20 +18,36 @@ const withBroker = (body: Body) =>
     await body(rig.run, client, rig);
   });
 
-/** Sends one message for each error, and fails it once. It then waits for a retry, or is dead if it has one attempt. */
-async function fail(client: Chasqui, queue: string, errors: readonly string[], maxAttempts = 5): Promise<void> {
+/**
+ * Sends one message for each error, and fails it once. It then waits for a retry, or is dead if it
+ * has one attempt.
+ */
+async function fail(
+  client: Chasqui,
+  queue: string,
+  errors: readonly string[],
+  maxAttempts = 5,
+): Promise<void> {
   for (let start = 0; start < errors.length; start += 100) {
     const batch = errors.slice(start, start + 100);
     await client.messages.send(batch.map((payload) => ({ queue, payload, maxAttempts })));
     const received = await client.queues.messages.receive(queue, { max: batch.length });
-    const nack = received.map(({ lease, payload }) => ({ lease, error: String(payload), delayMs: hour }));
+    const nack = received.map(({ lease, payload }) => ({
+      lease,
+      error: String(payload),
+      delayMs: hour,
+    }));
     await client.queues.messages.settle(queue, { nack });
   }
 }
 
-const smtpErrors = (count: number) => Array.from({ length: count }, (_, n) => `smtp 421 try later, id ${n}`);
+const smtpErrors = (count: number) =>
+  Array.from({ length: count }, (_, n) => `smtp 421 try later, id ${n}`);
 
-/** Five queues with 3 retrying messages of one error. The first also has 2 dead letters of it, and another error. */
+/**
+ * Five queues with 3 retrying messages of one error. The first also has 2 dead letters of it, and
+ * another error.
+ */
 async function stageMail(client: Chasqui): Promise<void> {
   for (const name of ['mail-1', 'mail-2', 'mail-3', 'mail-4', 'mail-5']) {
     await client.queues.create({ name });
@@ -53,7 +69,9 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
   withBroker(async (run, client) => {
     await stageMail(client);
     await client.queues.create({ name: 'invoices' });
-    await client.messages.send(Array.from({ length: 50 }, () => ({ queue: 'invoices', payload: 1 })));
+    await client.messages.send(
+      Array.from({ length: 50 }, () => ({ queue: 'invoices', payload: 1 })),
+    );
     const { out } = await run('why --table');
     const lines = [
       `smtp 421 try later, id #: 5 queues, 17 messages (cause ${smtp})`,
@@ -71,7 +89,10 @@ test('why lists the worst cause first, with the totals of all its queues', () =>
       `  Fix the fault first, then: chasqui cause redrive ${smtp}`,
     ];
     assert.equal(out.split('\n').slice(0, lines.length), lines);
-    assert.match(out, /^smtp 550 no such user: 1 queue, 2 messages.*^No consumers: 1 queue, 50 messages/ms);
+    assert.match(
+      out,
+      /^smtp 550 no such user: 1 queue, 2 messages.*^No consumers: 1 queue, 50 messages/ms,
+    );
     assert.match((await run('why --count 1')).err, '2 more causes.');
     assert.is((await run(`why ${smtp}`)).rows[0].affected.length, 5);
   }));
@@ -80,7 +101,9 @@ test('an error of a subscription is counted over all its partitions', () =>
   withBroker(async (run, client) => {
     await client.topics.create({ name: 'news', partitions: 4 });
     await client.subscriptions.put('mailer', { filter: 'news/#' });
-    for (let n = 0; n < 12; n++) await client.topic('news').publish('daily', { payload: n, key: `key-${n}` });
+    for (let n = 0; n < 12; n++) {
+      await client.topic('news').publish('daily', { payload: n, key: `key-${n}` });
+    }
     for (let left = 12; left > 0; left--) {
       const [message] = await client.subscription('mailer').receiveBatch({ waitMs: 10_000 });
       await message!.reject(`smtp 421 try later, id ${left}`);
@@ -130,11 +153,15 @@ test('more errors than a partition reads are sampled, and the totals say so', ()
   withBroker(async (run, client) => {
     await client.queues.create({ name: 'mail' });
     const count = 2 * limits.errorsCountedMax;
-    const errors = Array.from({ length: count }, (_, n) => (n % 2 === 0 ? 'disk is broken' : 'out of memory'));
+    const errors = Array.from({ length: count }, (_, n) =>
+      n % 2 === 0 ? 'disk is broken' : 'out of memory',
+    );
     await fail(client, 'mail', errors, 1);
     const { rows, err } = await run('why');
     assert.equal([rows.length, rows[0].estimated], [2, true]);
-    for (const { dead } of rows) assert.ok(Math.abs(dead - count / 2) < count / 50, `${dead} dead letters`);
+    for (const { dead } of rows) {
+      assert.ok(Math.abs(dead - count / 2) < count / 50, `${dead} dead letters`);
+    }
     assert.match(err, 'sampled in 1 queue');
     assert.match((await run('why --table')).out, /1 queue, about [\d,]+ messages/);
   }));
@@ -164,7 +191,10 @@ test('retry first shows how many messages are on their last attempt, and touches
   withBroker(async (run, client) => {
     await stageMail(client);
     const refused = await run(`cause retry ${smtp}`);
-    assert.match(refused.err, /15 messages in 5 queues\. 5 are on their last attempt.*needs --yes/s);
+    assert.match(
+      refused.err,
+      /15 messages in 5 queues\. 5 are on their last attempt.*needs --yes/s,
+    );
     assert.is((await client.queues.info('mail-1')).retrying, 4);
     assert.is((await run(`cause retry ${smtp} -y`)).rows.length, 5);
     const { retrying, counts } = await client.queues.info('mail-1');
@@ -174,8 +204,13 @@ test('retry first shows how many messages are on their last attempt, and touches
 test('redrive first shows how many dead letters it takes, and leaves those of other causes', () =>
   withBroker(async (run, client) => {
     await stageMail(client);
-    assert.match((await run(`cause redrive ${smtp}`)).err, /2 dead letters in 1 queue\..*needs --yes/s);
-    assert.equal((await run(`cause redrive ${smtp} -y`)).rows, [{ kind: 'queue', name: 'mail-1', redriven: 2 }]);
+    assert.match(
+      (await run(`cause redrive ${smtp}`)).err,
+      /2 dead letters in 1 queue\..*needs --yes/s,
+    );
+    assert.equal((await run(`cause redrive ${smtp} -y`)).rows, [
+      { kind: 'queue', name: 'mail-1', redriven: 2 },
+    ]);
     const { messages } = await client.queue('mail-1').browse({ state: 'dead' });
     assert.equal([messages.length, messages[0]!.error], [1, 'smtp 550 no such user']);
   }));
@@ -185,18 +220,28 @@ test('resume lists the paused queues of a cause and asks, also after their retri
     await stageMail(client);
     await client.queues.create({ name: 'archive' });
     await client.queues.pause('archive');
-    assert.match((await run(`cause pause ${smtp}`)).err, /5 queues\..*15 messages\. 5 are on their last.*--yes/s);
+    assert.match(
+      (await run(`cause pause ${smtp}`)).err,
+      /5 queues\..*15 messages\. 5 are on their last.*--yes/s,
+    );
     await run(`cause pause ${smtp} -y`);
     await client.queue('mail-5').retry();
-    assert.match((await run(`cause resume ${smtp}`)).err, /^Paused: 5 queues\.\n( {2}queue mail-\d\n){5}.*--yes/);
+    assert.match(
+      (await run(`cause resume ${smtp}`)).err,
+      /^Paused: 5 queues\.\n( {2}queue mail-\d\n){5}.*--yes/,
+    );
     assert.is((await run(`cause resume ${smtp} -y`)).rows.length, 5);
-    assert.equal((await run('cause resume -y')).rows, [{ kind: 'queue', name: 'archive', paused: false }]);
+    assert.equal((await run('cause resume -y')).rows, [
+      { kind: 'queue', name: 'archive', paused: false },
+    ]);
   }));
 
 test('on the screen, a cause command acts only on the queues that its question showed', () =>
   withBroker(async (_run, client) => {
     await stageMail(client);
-    for (const name of ['mail-1', 'mail-2']) await client.queues.pause(name);
+    for (const name of ['mail-1', 'mail-2']) {
+      await client.queues.pause(name);
+    }
     const call = verbs['cause resume'].prepare({ cause: smtp });
     assert.match((await call.question(client))!, 'Paused: 2 queues.');
     await client.queues.pause('mail-3');
@@ -206,29 +251,43 @@ test('on the screen, a cause command acts only on the queues that its question s
 
 test('a queue without room for its dead letters is named, and the other queues are redriven', () =>
   withBroker(async (run, client) => {
-    for (const name of ['full', 'other']) await client.queues.create({ name });
+    for (const name of ['full', 'other']) {
+      await client.queues.create({ name });
+    }
     await fail(client, 'full', smtpErrors(60), 1);
     await fail(client, 'other', smtpErrors(1), 1);
     await run('queue update full --max-length 55');
     const { out, err, exitCode } = await run(`cause redrive ${smtp} -y --table`);
     assert.is(out, 'queue other: 1 dead letter ready again.\n');
-    assert.match(err, /queue full: only 50 dead letters ready again\.\nchasqui: full: .*limit_reached/);
+    assert.match(
+      err,
+      /queue full: only 50 dead letters ready again\.\nchasqui: full: .*limit_reached/,
+    );
     assert.is.not(exitCode, 0);
     await client.queues.create({ name: 'third' });
     await fail(client, 'third', smtpErrors(1), 1);
-    assert.match((await verbs['cause redrive'].prepare({ cause: smtp }).run(client)).sentence, 'failed, first full: ');
+    assert.match(
+      (await verbs['cause redrive'].prepare({ cause: smtp }).run(client)).sentence,
+      'failed, first full: ',
+    );
   }));
 
 test('pause spares a working queue with a dead letter, and stops a queue whose messages all die', () =>
   withBroker(async (run, client) => {
-    for (const name of ['good', 'dying']) await client.queues.create({ name });
+    for (const name of ['good', 'dying']) {
+      await client.queues.create({ name });
+    }
     await client.messages.send(Array.from({ length: 60 }, () => ({ queue: 'good', payload: 1 })));
     const received = await client.queues.messages.receive('good', { max: 60 });
     await client.queues.messages.settle('good', { ack: received.map(({ lease }) => lease) });
     await fail(client, 'good', smtpErrors(1), 1);
     await client.queue('dying').send({ payload: 1 });
-    for (const message of await client.queue('dying').receiveBatch()) await message.reject(smtpErrors(1)[0]);
-    await waitUntil('the chart has the failure', async () => (await client.queues.history('dying')).failed.includes(1));
+    for (const message of await client.queue('dying').receiveBatch()) {
+      await message.reject(smtpErrors(1)[0]);
+    }
+    await waitUntil('the chart has the failure', async () =>
+      (await client.queues.history('dying')).failed.includes(1),
+    );
     const { rows, err } = await run(`cause pause ${smtp} -y`);
     assert.equal(rows, [{ kind: 'queue', name: 'dying', paused: true }]);
     assert.match(err, 'Left running, with few recent failures: 1 queue.');
@@ -244,7 +303,9 @@ test('pause stops a slow queue whose last job died more than two minutes ago', (
     );
     client.queues.history = async (name, query, call) => {
       const chartData = await history(name, query, call);
-      return (query?.span ?? '2m') === '2m' ? { ...chartData, failed: chartData.failed.map(() => 0) } : chartData;
+      return (query?.span ?? '2m') === '2m'
+        ? { ...chartData, failed: chartData.failed.map(() => 0) }
+        : chartData;
     };
     await verbs['cause pause'].prepare({ cause: smtp }).run(client);
     assert.is((await client.queues.info('slow')).paused, true);
@@ -265,7 +326,9 @@ test('the repair of a blocked key retries only the message that blocks it', () =
     await client.queues.create({ name: 'steps', ordered: 'key' });
     const { id } = await client.queue('steps').send({ payload: 1, key: 'order-7' });
     await client.queue('steps').send({ payload: 2, key: 'order-7' });
-    for (const message of await client.queue('steps').receiveBatch()) await message.nack({ delayMs: hour });
+    for (const message of await client.queue('steps').receiveBatch()) {
+      await message.nack({ delayMs: hour });
+    }
     const { affected } = (await run('why')).rows.find(({ kind }) => kind === 'blocked_key');
     assert.is(affected[0].steps[0].afterRepair, `chasqui queue retry steps ${id}`);
   }));
@@ -273,7 +336,10 @@ test('the repair of a blocked key retries only the message that blocks it', () =
 test('a cause command leaves out the queues that the user may not change', () =>
   withBroker(async (run, client) => {
     await stageMail(client);
-    assert.match((await run(`cause retry ${smtp} -y --context bob`)).err, /admin right to 5 queues.*forbidden/);
+    assert.match(
+      (await run(`cause retry ${smtp} -y --context bob`)).err,
+      /admin right to 5 queues.*forbidden/,
+    );
     await run('grant add bob mail-2 --admin');
     const { rows, err } = await run(`cause retry ${smtp} -y --context bob`);
     assert.match(err, /admin right to 4 queues.*3 messages in 1 queue\./s);
@@ -283,7 +349,12 @@ test('a cause command leaves out the queues that the user may not change', () =>
 test('a list of only the nodes names no queue, and says that no partition was counted', () =>
   withBroker(async (_run, client) => {
     await stageMail(client);
-    assert.equal(await client.why({ nodesOnly: true }), { causes: [], total: 0, sampled: 0, missingPartitions: 4 });
+    assert.equal(await client.why({ nodesOnly: true }), {
+      causes: [],
+      total: 0,
+      sampled: 0,
+      missingPartitions: 4,
+    });
   }));
 
 test('a name in place of an id, and a cause that is no error, are refused with the way out', () =>
@@ -292,7 +363,10 @@ test('a name in place of an id, and a cause that is no error, are refused with t
     await client.queues.create({ name: 'orders' });
     await client.queue('orders').send({ payload: 1 });
     const [{ id }] = (await run('why')).rows;
-    assert.match((await run(`cause retry ${id} -y`)).err, 'is not an error of messages. Start the workers.');
+    assert.match(
+      (await run(`cause retry ${id} -y`)).err,
+      'is not an error of messages. Start the workers.',
+    );
   }));
 
 test.run();

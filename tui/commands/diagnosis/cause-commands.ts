@@ -40,7 +40,8 @@ const causeArgument = one('Id of the cause, as chasqui why prints it');
 export const retry = defineCommand({
   name: 'cause retry',
   summary: 'Make the messages of one error ready now, in all queues',
-  details: 'Messages that failed with other errors keep waiting. The command first shows how many it will retry.',
+  details:
+    'Messages that failed with other errors keep waiting. The command first shows how many it will retry.',
   arguments: { cause: causeArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui cause retry 5f3a9c1e'],
@@ -50,17 +51,24 @@ export const retry = defineCommand({
   sentence: (rows: readonly (Group & { retried: number })[]) =>
     `${counted(total(rows.map(({ retried }) => retried)), 'message')} ready now in ${countGroups(rows)}.`,
   view: () =>
-    text((row: Group & { retried: number }) => `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`),
+    text(
+      (row: Group & { retried: number }) =>
+        `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`,
+    ),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planRetry);
-    yield* forEach(groups, context, (handle) => handle.retry({ ...context.call, search: `cause:${args.cause}` }));
+    yield* forEach(groups, context, (handle) =>
+      handle.retry({ ...context.call, search: `cause:${args.cause}` }),
+    );
   },
 });
 
 async function planRetry(id: string, context: CommandContext): Promise<Plan> {
   const cause = await findError(id, 'retry', context);
   const { groups, leftOut } = allowed(cause.affected.filter(({ retrying }) => retrying));
-  if (groups.length === 0) return { groups, notes: ['No message of this cause waits for a retry.'] };
+  if (groups.length === 0) {
+    return { groups, notes: ['No message of this cause waits for a retry.'] };
+  }
   const amount = `${amountText(groups, 'retrying', 'message')} in ${countGroups(groups)}`;
   return { groups, notes: [...leftOut, `${cause.title}: ${amount}. ${lastAttemptText(groups)}`] };
 }
@@ -78,20 +86,34 @@ export const redrive = defineCommand({
   sentence: (rows: readonly (Group & { redriven: number })[]) =>
     `${counted(total(rows.map(({ redriven }) => redriven)), 'dead letter')} ready again in ${countGroups(rows)}.`,
   view: () =>
-    text((row: Group & { redriven: number }) => `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`),
+    text(
+      (row: Group & { redriven: number }) =>
+        `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`,
+    ),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planRedrive);
-    yield* forEach(groups, context, (handle, group) => redriveCause(args.cause, handle, group, context));
+    yield* forEach(groups, context, (handle, group) =>
+      redriveCause(args.cause, handle, group, context),
+    );
   },
 });
 
-async function redriveCause(id: string, handle: Handle, group: Group, { signal, note }: CommandContext) {
+async function redriveCause(
+  id: string,
+  handle: Handle,
+  group: Group,
+  { signal, note }: CommandContext,
+) {
   let redriven = 0;
   try {
-    for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal })) redriven = step.redriven;
+    for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal })) {
+      redriven = step.redriven;
+    }
     return { redriven };
   } catch (error) {
-    if (redriven > 0) note(`${nameOf(group)}: only ${counted(redriven, 'dead letter')} ready again.`);
+    if (redriven > 0) {
+      note(`${nameOf(group)}: only ${counted(redriven, 'dead letter')} ready again.`);
+    }
     throw error;
   }
 }
@@ -99,20 +121,32 @@ async function redriveCause(id: string, handle: Handle, group: Group, { signal, 
 async function planRedrive(id: string, context: CommandContext): Promise<Plan> {
   const cause = await findError(id, 'redrive', context);
   const { groups, leftOut } = allowed(cause.affected.filter(({ dead }) => dead));
-  if (groups.length === 0) return { groups, notes: ['This cause has no dead letters.'] };
+  if (groups.length === 0) {
+    return { groups, notes: ['This cause has no dead letters.'] };
+  }
   const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
   const warnings: string[] = [];
   for (const { name } of groups.filter(({ kind }) => kind === 'queue')) {
     const warning = await takenIdsText(name, { search: `cause:${id}` }, context);
-    if (warning !== undefined) warnings.push(warning);
+    if (warning !== undefined) {
+      warnings.push(warning);
+    }
   }
-  return { groups, notes: [...leftOut, `${cause.title}: ${amount}. Each gets all its attempts again.`, ...warnings] };
+  return {
+    groups,
+    notes: [
+      ...leftOut,
+      `${cause.title}: ${amount}. Each gets all its attempts again.`,
+      ...warnings,
+    ],
+  };
 }
 
 export const pause = defineCommand({
   name: 'cause pause',
   summary: 'Pause the queues and subscriptions of one cause',
-  details: 'Their messages then use up no more attempts. A queue that works apart from a few failures is not paused.',
+  details:
+    'Their messages then use up no more attempts. A queue that works apart from a few failures is not paused.',
   arguments: { cause: causeArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui cause pause 5f3a9c1e'],
@@ -123,9 +157,12 @@ export const pause = defineCommand({
   view: () => text((row: Group) => `${nameOf(row)} is paused.`),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planPause);
-    yield* forEach(groups, context, (handle) => handle.pause(context.call).then(() => ({ paused: true })));
-    if (groups.length > 0 && !context.screen)
+    yield* forEach(groups, context, (handle) =>
+      handle.pause(context.call).then(() => ({ paused: true })),
+    );
+    if (groups.length > 0 && !context.screen) {
       context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', args.cause])}`);
+    }
   },
 });
 
@@ -134,27 +171,54 @@ async function planPause(id: string, context: CommandContext): Promise<Plan> {
   const running = cause.affected.filter(({ paused }) => !paused);
   const failing: AffectedGroup[] = [];
   const working: AffectedGroup[] = [];
-  for (const group of running) ((await needsPause(group, context)) ? failing : working).push(group);
+  for (const group of running) {
+    ((await needsPause(group, context)) ? failing : working).push(group);
+  }
   const { groups, leftOut } = allowed(failing);
-  const spared = working.length > 0 ? [`Left running, with few recent failures: ${countGroups(working)}.`] : [];
-  if (groups.length === 0)
-    return { groups, notes: [['This cause has no queue or subscription left to pause.', ...spared].join(' ')] };
+  const spared =
+    working.length > 0 ? [`Left running, with few recent failures: ${countGroups(working)}.`] : [];
+  if (groups.length === 0) {
+    return {
+      groups,
+      notes: [['This cause has no queue or subscription left to pause.', ...spared].join(' ')],
+    };
+  }
   const waiting = `Waiting for a retry: ${amountText(groups, 'retrying', 'message')}. ${lastAttemptText(groups)}`;
   const heading = `${cause.title}: ${countGroups(groups)}.`;
-  return { groups, notes: [...leftOut, heading, ...(sum(groups, 'retrying') > 0 ? [waiting] : []), ...spared] };
+  return {
+    groups,
+    notes: [...leftOut, heading, ...(sum(groups, 'retrying') > 0 ? [waiting] : []), ...spared],
+  };
 }
 
-/** Whether a queue has more than a few failures. One dead letter makes it red, so its recent attempts decide then. */
-async function needsPause(group: AffectedGroup, { client, call }: CommandContext): Promise<boolean> {
-  if (group.severity === 'fine') return false;
-  if (group.problem !== 'dead_letters') return true;
+/**
+ * Whether a queue has more than a few failures. One dead letter makes it red, so its recent
+ * attempts decide then.
+ */
+async function needsPause(
+  group: AffectedGroup,
+  { client, call }: CommandContext,
+): Promise<boolean> {
+  if (group.severity === 'fine') {
+    return false;
+  }
+  if (group.problem !== 'dead_letters') {
+    return true;
+  }
   const { queues, subscriptions } = await client();
   // A slow queue may have had no attempt in the shorter spans.
   for (const span of ['2m', '1h', '1d'] as const) {
-    const chartData = await (group.kind === 'queue' ? queues : subscriptions).history(group.name, { span }, call);
-    const recent = (measure: 'failed' | 'done') => total(chartData[measure].map((count) => count ?? 0));
+    const chartData = await (group.kind === 'queue' ? queues : subscriptions).history(
+      group.name,
+      { span },
+      call,
+    );
+    const recent = (measure: 'failed' | 'done') =>
+      total(chartData[measure].map((count) => count ?? 0));
     const attempts = recent('failed') + recent('done');
-    if (attempts > 0) return (100 * recent('failed')) / attempts >= failingMin.percent;
+    if (attempts > 0) {
+      return (100 * recent('failed')) / attempts >= failingMin.percent;
+    }
   }
   return false;
 }
@@ -162,7 +226,8 @@ async function needsPause(group: AffectedGroup, { client, call }: CommandContext
 export const resume = defineCommand({
   name: 'cause resume',
   summary: 'Resume the paused queues and subscriptions of one cause, or all',
-  details: 'The command lists them and asks, because somebody may have paused one for another reason.',
+  details:
+    'The command lists them and asks, because somebody may have paused one for another reason.',
   arguments: { cause: optional('Id of the cause; none means all that are paused') },
   options: { yes: confirmFlag },
   examples: ['chasqui cause resume 5f3a9c1e', 'chasqui cause resume'],
@@ -173,56 +238,104 @@ export const resume = defineCommand({
   view: () => text((row: Group) => `${nameOf(row)} delivers messages.`),
   async *run({ args, context }) {
     const groups = await confirmed({ args, context }, planResume);
-    yield* forEach(groups, context, (handle) => handle.resume(context.call).then(() => ({ paused: false })));
-    if (args.cause !== undefined) await noteStillPaused(groups, context);
+    yield* forEach(groups, context, (handle) =>
+      handle.resume(context.call).then(() => ({ paused: false })),
+    );
+    if (args.cause !== undefined) {
+      await noteStillPaused(groups, context);
+    }
   },
 });
 
 async function planResume(id: string | undefined, context: CommandContext): Promise<Plan> {
   const { groups, leftOut } =
-    id === undefined ? { groups: await allPaused(context), leftOut: [] } : allowed(await pausedOf(id, context));
-  if (groups.length === 0) return { groups, notes: ['Nothing to resume.'] };
+    id === undefined
+      ? { groups: await allPaused(context), leftOut: [] }
+      : allowed(await pausedOf(id, context));
+  if (groups.length === 0) {
+    return { groups, notes: ['Nothing to resume.'] };
+  }
   const names = groups.map((group) => `  ${nameOf(group)}`);
   return { groups, notes: [...leftOut, `Paused: ${countGroups(groups)}.`, ...names] };
 }
 
-/** Counts the queues that stay paused. Once its retries are due, a paused queue belongs only to its latest error. */
+/**
+ * Counts the queues that stay paused. Once its retries are due, a paused queue belongs only to its
+ * latest error.
+ */
 async function noteStillPaused(resumed: readonly Group[], context: CommandContext): Promise<void> {
   const names = new Set(resumed.map(nameOf));
   const others = (await allPaused(context)).filter((group) => !names.has(nameOf(group)));
   const command = context.screen ? ':cause resume' : commandLine(context, ['cause', 'resume']);
-  if (others.length > 0) context.note(`Still paused: ${countGroups(others)}. To list and resume them, run ${command}`);
+  if (others.length > 0) {
+    context.note(`Still paused: ${countGroups(others)}. To list and resume them, run ${command}`);
+  }
 }
 
-/** A shell has printed the plan before it asks. The screen shows the start of the plan in the question. */
-async function questionOf<Id>(question: string, { args, context }: Asked<Id>, plan: Planner<Id>): Promise<string> {
-  if (!context.screen) return question;
+/**
+ * A shell has printed the plan before it asks. The screen shows the start of the plan in the
+ * question.
+ */
+async function questionOf<Id>(
+  question: string,
+  { args, context }: Asked<Id>,
+  plan: Planner<Id>,
+): Promise<string> {
+  if (!context.screen) {
+    return question;
+  }
   const { groups, notes } = await planOnce(args, () => plan(args.cause, context));
-  if (groups.length === 0) throw usageError(notes[0]!);
-  const more = notes.length > notesInQuestion ? [`  and ${thousandsText(notes.length - notesInQuestion)} more`] : [];
+  if (groups.length === 0) {
+    throw usageError(notes[0]!);
+  }
+  const more =
+    notes.length > notesInQuestion
+      ? [`  and ${thousandsText(notes.length - notesInQuestion)} more`]
+      : [];
   return [...notes.slice(0, notesInQuestion), ...more, question].join('\n');
 }
 
 /** Prints a plan, and returns its queues and subscriptions once the user has agreed. */
-async function confirmed<Id>({ args, context }: Asked<Id>, plan: Planner<Id>): Promise<readonly Group[]> {
+async function confirmed<Id>(
+  { args, context }: Asked<Id>,
+  plan: Planner<Id>,
+): Promise<readonly Group[]> {
   const { groups, notes } = await planOnce(args, () => plan(args.cause, context));
-  if (groups.length === 0 || !context.screen) for (const note of notes) context.note(note);
-  if (groups.length > 0) await context.confirm();
+  if (groups.length === 0 || !context.screen) {
+    for (const note of notes) {
+      context.note(note);
+    }
+  }
+  if (groups.length > 0) {
+    await context.confirm();
+  }
   return groups;
 }
 
 async function findError(id: string, verb: string, context: CommandContext): Promise<BrokerCause> {
   const cause = await findCause(id, verb, context);
-  if (cause.kind === 'error') return cause;
+  if (cause.kind === 'error') {
+    return cause;
+  }
   throw usageError(`The cause "${cause.title}" is not an error of messages. ${cause.advice}`);
 }
 
-/** Keeps the queues and subscriptions that the user may change. `leftOut` has a note that counts the others. */
-function allowed(wanted: readonly AffectedGroup[]): { groups: readonly AffectedGroup[]; leftOut: string[] } {
+/**
+ * Keeps the queues and subscriptions that the user may change. `leftOut` has a note that counts the
+ * others.
+ */
+function allowed(wanted: readonly AffectedGroup[]): {
+  groups: readonly AffectedGroup[];
+  leftOut: string[];
+} {
   const others = wanted.filter(({ mayChange }) => !mayChange);
-  if (others.length === 0) return { groups: wanted, leftOut: [] };
+  if (others.length === 0) {
+    return { groups: wanted, leftOut: [] };
+  }
   const sentence = `You lack the admin right to ${countGroups(others)} of this cause`;
-  if (others.length === wanted.length) throw new CommandError('forbidden', `${sentence}. Ask an owner or an admin.`);
+  if (others.length === wanted.length) {
+    throw new CommandError('forbidden', `${sentence}. Ask an owner or an admin.`);
+  }
   return {
     groups: wanted.filter(({ mayChange }) => mayChange),
     leftOut: [`${sentence}. The command leaves them out.`],
@@ -231,8 +344,13 @@ function allowed(wanted: readonly AffectedGroup[]): { groups: readonly AffectedG
 
 async function pausedOf(id: string, context: CommandContext): Promise<AffectedGroup[]> {
   const cause = await findCause(id, 'resume', context).catch((error: unknown) => {
-    if (!(error instanceof CommandError && error.code === 'cause_not_found')) throw error;
-    throw new CommandError(error.code, `No current cause has the id ${id}. Leave it out to list all paused queues.`);
+    if (!(error instanceof CommandError && error.code === 'cause_not_found')) {
+      throw error;
+    }
+    throw new CommandError(
+      error.code,
+      `No current cause has the id ${id}. Leave it out to list all paused queues.`,
+    );
   });
   return cause.affected.filter(({ paused }) => paused);
 }
@@ -241,10 +359,17 @@ async function allPaused({ client, call }: CommandContext): Promise<Group[]> {
   const { queues, subscriptions } = await client();
   const search = 'is:paused';
   const groups: Group[] = [];
-  for await (const { name } of pageByPage(Infinity, 'queues', (page) => queues.list({ ...page, search }, call)))
+  for await (const { name } of pageByPage(Infinity, 'queues', (page) =>
+    queues.list({ ...page, search }, call),
+  )) {
     groups.push({ kind: 'queue', name });
-  const pages = pageByPage(Infinity, 'subscriptions', (page) => subscriptions.list({ ...page, search }, call));
-  for await (const { name } of pages) groups.push({ kind: 'subscription', name });
+  }
+  const pages = pageByPage(Infinity, 'subscriptions', (page) =>
+    subscriptions.list({ ...page, search }, call),
+  );
+  for await (const { name } of pages) {
+    groups.push({ kind: 'subscription', name });
+  }
   return groups;
 }
 
@@ -275,7 +400,9 @@ async function* forEach<Result>(
     try {
       yield { kind, name, ...(await act(handleOf(client, { kind, name }), { kind, name })) };
     } catch (error) {
-      if (!(error instanceof ChasquiError && ofOneGroup.includes(error.code))) throw error;
+      if (!(error instanceof ChasquiError && ofOneGroup.includes(error.code))) {
+        throw error;
+      }
       yield { id: name, error: { code: error.code, detail: error.detail } };
     }
     context.signal.throwIfAborted();
@@ -296,7 +423,8 @@ function countGroups(groups: readonly Group[]): string {
   return groupsText(queues, groups.length - queues);
 }
 
-const isEstimated = (groups: readonly AffectedGroup[]): boolean => groups.some(({ estimated }) => estimated);
+const isEstimated = (groups: readonly AffectedGroup[]): boolean =>
+  groups.some(({ estimated }) => estimated);
 
 const amountText = (groups: readonly AffectedGroup[], field: Counted, noun: string): string =>
   `${isEstimated(groups) ? 'about ' : ''}${counted(sum(groups, field), noun)}`;
@@ -304,8 +432,11 @@ const amountText = (groups: readonly AffectedGroup[], field: Counted, noun: stri
 function lastAttemptText(groups: readonly AffectedGroup[]): string {
   const count = sum(groups, 'lastAttempt');
   const about = isEstimated(groups) ? 'About ' : '';
-  if (count === 0)
-    return about ? 'None of the sampled messages is on its last attempt.' : 'None is on its last attempt.';
+  if (count === 0) {
+    return about
+      ? 'None of the sampled messages is on its last attempt.'
+      : 'None is on its last attempt.';
+  }
   const state = count === 1 ? 'is on its last attempt' : 'are on their last attempt';
   return `${about}${thousandsText(count)} ${state}, so another failure makes a dead letter.`;
 }

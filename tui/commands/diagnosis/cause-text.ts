@@ -3,7 +3,12 @@ import { generalAdvice } from '../../../proto/diagnosis/advice.ts';
 import type { Advice } from '../../../proto/diagnosis/cause-row.ts';
 import type { AffectedGroup, BrokerCause, Reason } from '../../client/client.ts';
 import { totalsText } from '../../operations/broker-causes.ts';
-import { adviceOfBroker, examine, groupNameOf, withExamined } from '../../operations/examine-group.ts';
+import {
+  adviceOfBroker,
+  examine,
+  groupNameOf,
+  withExamined,
+} from '../../operations/examine-group.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
@@ -28,33 +33,57 @@ interface AdvisedCause extends Omit<BrokerCause, 'affected'> {
 const keyOf = ({ kind, name }: AffectedGroup): string => `${kind} ${name}`;
 
 /** Adds the findings and the advice of the worst queues and subscriptions to their causes. */
-export async function withFindings(causes: readonly BrokerCause[], context: CommandContext): Promise<AdvisedCause[]> {
+export async function withFindings(
+  causes: readonly BrokerCause[],
+  context: CommandContext,
+): Promise<AdvisedCause[]> {
   const { queues, subscriptions } = await context.client();
   const verdicts = new Map<string, readonly Reason[]>();
   const asked = worstGroups(causes).map(async (group) => {
     const calls = group.kind === 'queue' ? queues : subscriptions;
     // The cause is still listed if its queue has just been deleted, or does not answer.
-    verdicts.set(keyOf(group), await calls.why(group.name, { ...context.call, compare: true }).catch(() => []));
+    verdicts.set(
+      keyOf(group),
+      await calls.why(group.name, { ...context.call, compare: true }).catch(() => []),
+    );
   });
   await Promise.all(asked);
   return causes.map((cause) => advised(cause, verdicts, context));
 }
 
-/** Chooses the groups to examine. Among equally severe ones, the causes take turns, so that a wide one hides no other. */
+/**
+ * Chooses the groups to examine. Among equally severe ones, the causes take turns, so that a wide
+ * one hides no other.
+ */
 function worstGroups(causes: readonly BrokerCause[]): AffectedGroup[] {
   const severities = ['failure', 'warning', 'fine'];
   const ranked = causes
     .filter((cause) => adviceOfBroker(cause) === undefined)
     .flatMap(({ affected }) => affected.map((group, place) => ({ group, place })))
-    .sort((a, b) => severities.indexOf(a.group.severity) - severities.indexOf(b.group.severity) || a.place - b.place);
-  return [...new Map(ranked.map(({ group }) => [keyOf(group), group])).values()].slice(0, examinedMax);
+    .sort(
+      (a, b) =>
+        severities.indexOf(a.group.severity) - severities.indexOf(b.group.severity) ||
+        a.place - b.place,
+    );
+  return [...new Map(ranked.map(({ group }) => [keyOf(group), group])).values()].slice(
+    0,
+    examinedMax,
+  );
 }
 
-function advised(listed: BrokerCause, verdicts: Map<string, readonly Reason[]>, context: CommandContext): AdvisedCause {
+function advised(
+  listed: BrokerCause,
+  verdicts: Map<string, readonly Reason[]>,
+  context: CommandContext,
+): AdvisedCause {
   const print = (advice: Advice) => printedAdvice(advice, context);
   const ofBroker = adviceOfBroker(listed);
-  if (ofBroker) return { ...listed, steps: [print(ofBroker)], commands: print(ofBroker).look };
-  const examined = listed.affected.map((group) => examine(listed, group, verdicts.get(keyOf(group)) ?? []));
+  if (ofBroker) {
+    return { ...listed, steps: [print(ofBroker)], commands: print(ofBroker).look };
+  }
+  const examined = listed.affected.map((group) =>
+    examine(listed, group, verdicts.get(keyOf(group)) ?? []),
+  );
   const cause = withExamined(listed, examined);
   const affected = cause.affected.map((group, index): AdvisedGroup => {
     const found = examined[index];
@@ -65,21 +94,41 @@ function advised(listed: BrokerCause, verdicts: Map<string, readonly Reason[]>, 
   const steps = isAlone && worst?.steps ? [] : adviceForAll(cause).map(print);
   const looks = worst ? [commandLine(context, [groupNameOf(worst).noun, 'why', worst.name])] : [];
   const ofSteps = (isAlone && worst?.steps) || steps;
-  const commands = [...looks, ...ofSteps.flatMap(({ look, command }) => [...look, command ?? []].flat())];
+  const commands = [
+    ...looks,
+    ...ofSteps.flatMap(({ look, command }) => [...look, command ?? []].flat()),
+  ];
   const advice = (isAlone && worst?.steps?.[0]?.advice) || cause.advice;
   return { ...cause, advice, affected, steps, commands: [...new Set(commands)] };
 }
 
-/** The advice for all queues of a cause. Evidence from a few of them does not make a repair of all safe. */
-function adviceForAll({ id, kind, facts, advice: text, retrying, dead, affected }: BrokerCause): Advice[] {
+/**
+ * The advice for all queues of a cause. Evidence from a few of them does not make a repair of all
+ * safe.
+ */
+function adviceForAll({
+  id,
+  kind,
+  facts,
+  advice: text,
+  retrying,
+  dead,
+  affected,
+}: BrokerCause): Advice[] {
   // A quota can be full without a queue.
-  if (affected.length === 0) return [generalAdvice(kind, facts)];
+  if (affected.length === 0) {
+    return [generalAdvice(kind, facts)];
+  }
   const repairAll = (verb: string): Advice => ({
     text,
     repair: { command: ['cause', verb, id], isSafe: false, isForScripts: verb === 'resume' },
   });
-  if (kind === 'paused') return [repairAll('resume')];
-  const repairs = [retrying && repairAll('retry'), dead && repairAll('redrive')].filter((each) => !!each);
+  if (kind === 'paused') {
+    return [repairAll('resume')];
+  }
+  const repairs = [retrying && repairAll('retry'), dead && repairAll('redrive')].filter(
+    (each) => !!each,
+  );
   return repairs.length > 0 ? repairs : [{ text }];
 }
 
@@ -94,16 +143,24 @@ export function causeText(cause: AdvisedCause): string {
     ...commands.slice(0, 1),
     ...ofAll,
   ]);
-  return [`${heading} (cause ${id})`, ...[...details, ...ofGroups, ...lines].map((line) => `  ${line}`)]
+  return [
+    `${heading} (cause ${id})`,
+    ...[...details, ...ofGroups, ...lines].map((line) => `  ${line}`),
+  ]
     .map(safeText)
     .join('\n');
 }
 
-/** The lines of one group. Without a finding of its own, it does not repeat the advice of a group above it. */
+/**
+ * The lines of one group. Without a finding of its own, it does not repeat the advice of a group
+ * above it.
+ */
 function groupLines(group: AdvisedGroup, above: readonly AdvisedGroup[]): string[] {
   const { name, sentence, findings = [], steps = [] } = group;
   const isRepeated =
-    steps.length > 0 && findings.length === 0 && above.some((other) => other.steps?.[0]?.advice === steps[0]!.advice);
+    steps.length > 0 &&
+    findings.length === 0 &&
+    above.some((other) => other.steps?.[0]?.advice === steps[0]!.advice);
   const below = isRepeated ? [] : [...findings, ...new Set(steps.flatMap(adviceLines))];
   return [`${groupNameOf(group).noun} ${name}: ${sentence}`, ...below.map((line) => `  ${line}`)];
 }

@@ -11,11 +11,20 @@ import { runCommandLine, withCommands } from '../test/with-commands.ts';
 const onTerminal = { terminal: { stdout: true } };
 const ownProcess = `${hostname()}:${process.pid}`;
 
-/** Sends 90 payments to `q`. Two workers take turns, and reject the payments for which `errorOf` returns a text. */
-async function pay(chasqui: Chasqui, badCurrency: string, errorOf: (n: number, consumer: string) => string | false) {
+/**
+ * Sends 90 payments to `q`. Two workers take turns, and reject the payments for which `errorOf`
+ * returns a text.
+ */
+async function pay(
+  chasqui: Chasqui,
+  badCurrency: string,
+  errorOf: (n: number, consumer: string) => string | false,
+) {
   const queue = chasqui.queue('q');
   await Promise.all(
-    Array.from({ length: 90 }, (_, n) => queue.send({ payload: { n, currency: n % 3 ? 'EUR' : badCurrency } })),
+    Array.from({ length: 90 }, (_, n) =>
+      queue.send({ payload: { n, currency: n % 3 ? 'EUR' : badCurrency } }),
+    ),
   );
   for (let n = 0; n < 90; n++) {
     const consumer = n % 2 ? 'web-1' : 'web-2';
@@ -29,7 +38,11 @@ test('why shows each cause with its own advice, and no redrive at once without e
   withCommands(async ({ run }) => {
     await run('queue create q');
     await using chasqui = await connect({ context: 'ana' });
-    await pay(chasqui, 'JPY', (n) => (n % 3 === 0 && 'amount is not valid') || (n === 1 && 'timeout'));
+    await pay(
+      chasqui,
+      'JPY',
+      (n) => (n % 3 === 0 && 'amount is not valid') || (n === 1 && 'timeout'),
+    );
     const { out } = await run('queue why q', onTerminal);
     assert.equal(out.replace(/cause:\w{8}/g, 'cause:ID').split('\n'), [
       '30 dead letters: amount is not valid.',
@@ -129,9 +142,12 @@ const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise
 
 test('if the comparison takes too long, why prints the causes without it, and says so', () => {
   const reason = { cause: 'falling_behind', severity: 'warning', sentence: 'Late.', facts: {} };
-  const answer = ({ path }: Asked) => (path.includes('compare') ? problem('timed_out') : { body: [reason] });
+  const answer = ({ path }: Asked) =>
+    path.includes('compare') ? problem('timed_out') : { body: [reason] };
   return withCluster(1, answer, async ({ nodes: [node] }) => {
-    const { exitCode, rows, err } = await runCommandLine(`queue why q --url ${node!.url} --token x`);
+    const { exitCode, rows, err } = await runCommandLine(
+      `queue why q --url ${node!.url} --token x`,
+    );
     assert.equal([exitCode, rows[0]?.sentence], [0, 'Late.'], err);
     assert.match(err, 'too slow to compare the messages');
   });

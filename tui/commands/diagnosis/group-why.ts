@@ -23,14 +23,24 @@ export const why = (kind: GroupKind) =>
     async *run({ args: { name }, context }) {
       const { client, call } = context;
       const groups = kind.calls(await client());
-      const reasons = await groups.why(name, { ...call, compare: true }).catch(async (error: unknown) => {
-        if (hasCode(error, 'route_not_found')) return verdict(healthFromCounts(await groups.info(name, call)), false);
-        if (!hasCode(error, 'timed_out')) throw error;
-        // A busy node reads its sample slowly, but knows the causes at once.
-        const uncompared = await groups.why(name, call);
-        context.note('The node was too slow to compare the messages. To see who is at fault, add --timeout 1m.');
-        return uncompared;
-      });
-      for (const reason of reasons) yield withAdvice(reason, { noun: kind.noun, name }, context);
+      const reasons = await groups
+        .why(name, { ...call, compare: true })
+        .catch(async (error: unknown) => {
+          if (hasCode(error, 'route_not_found')) {
+            return verdict(healthFromCounts(await groups.info(name, call)), false);
+          }
+          if (!hasCode(error, 'timed_out')) {
+            throw error;
+          }
+          // A busy node reads its sample slowly, but knows the causes at once.
+          const uncompared = await groups.why(name, call);
+          context.note(
+            'The node was too slow to compare the messages. To see who is at fault, add --timeout 1m.',
+          );
+          return uncompared;
+        });
+      for (const reason of reasons) {
+        yield withAdvice(reason, { noun: kind.noun, name }, context);
+      }
     },
   });

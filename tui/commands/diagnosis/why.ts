@@ -16,7 +16,13 @@ export const why = defineCommand({
   details:
     'A cause is an error that messages share, a node, a link, a disk, a quota, or a problem such as missing consumers. The ten worst queues are examined as by `queue why`. The exit code is 0 even if the command finds a problem.',
   arguments: { cause: optional('Id of one cause, to list all its queues and subscriptions') },
-  options: { count: integer(`The most causes to list; default ${limits.causesListed}`, 1, limits.pageLimitMax) },
+  options: {
+    count: integer(
+      `The most causes to list; default ${limits.causesListed}`,
+      1,
+      limits.pageLimitMax,
+    ),
+  },
   examples: ['chasqui why', 'chasqui why 5f3a9c1e', "chasqui why --json | jq -r '.title'"],
   client: true,
   view: () => text(causeText),
@@ -28,32 +34,64 @@ export const why = defineCommand({
     const answer = await askCauses(count === undefined ? {} : { limit: count }, context);
     yield* await withFindings(answer.causes, context);
     const more = answer.total - answer.causes.length;
-    if (more > 0) context.note(`${counted(more, 'more cause')}. --count lists more.`);
-    if (answer.total === 0 && answer.missingPartitions === 0) context.note('No problem found.');
+    if (more > 0) {
+      context.note(`${counted(more, 'more cause')}. --count lists more.`);
+    }
+    if (answer.total === 0 && answer.missingPartitions === 0) {
+      context.note('No problem found.');
+    }
   },
 });
 
 /** Fetches causes, and notes what their totals leave out. */
-async function askCauses(query: { cause?: string; limit?: number }, context: CommandContext): Promise<BrokerCauses> {
-  const answer = await brokerCauses(await context.client(), query, context.call).catch((error: unknown) => {
-    if (!hasCode(error, 'route_not_found')) throw error;
-    const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
-    throw new CommandError('upgrade_needed', sentence);
-  });
+async function askCauses(
+  query: { cause?: string; limit?: number },
+  context: CommandContext,
+): Promise<BrokerCauses> {
+  const answer = await brokerCauses(await context.client(), query, context.call).catch(
+    (error: unknown) => {
+      if (!hasCode(error, 'route_not_found')) {
+        throw error;
+      }
+      const sentence = 'The node is too old to list causes. Use chasqui queue ls --sort trouble.';
+      throw new CommandError('upgrade_needed', sentence);
+    },
+  );
   const { missingPartitions, sampled } = answer;
-  if (missingPartitions > 0)
-    context.note(`${counted(missingPartitions, 'partition')} did not answer, so the totals may be too low.`);
-  if (sampled > 0) context.note(`Errors were sampled in ${counted(sampled, 'queue')}, so a rare cause may be missing.`);
+  if (missingPartitions > 0) {
+    context.note(
+      `${counted(missingPartitions, 'partition')} did not answer, so the totals may be too low.`,
+    );
+  }
+  if (sampled > 0) {
+    context.note(
+      `Errors were sampled in ${counted(sampled, 'queue')}, so a rare cause may be missing.`,
+    );
+  }
   return answer;
 }
 
-/** Fetches one cause with all its queues and subscriptions. `verb` is the command that a queue's name would suit. */
-export async function findCause(id: string, verb: string, context: CommandContext): Promise<BrokerCause> {
+/**
+ * Fetches one cause with all its queues and subscriptions. `verb` is the command that a queue's
+ * name would suit.
+ */
+export async function findCause(
+  id: string,
+  verb: string,
+  context: CommandContext,
+): Promise<BrokerCause> {
   if (!/^[\da-f]{8}$/.test(id)) {
     const meant = commandLine(context, ['queue', verb, id]);
-    throw usageError(`"${id}" is not the id of a cause, which chasqui why prints. For one queue, run ${meant}`);
+    throw usageError(
+      `"${id}" is not the id of a cause, which chasqui why prints. For one queue, run ${meant}`,
+    );
   }
   const [cause] = (await askCauses({ cause: id }, context)).causes;
-  if (cause !== undefined) return cause;
-  throw new CommandError('cause_not_found', `No current cause has the id ${id}. chasqui why lists the causes.`);
+  if (cause !== undefined) {
+    return cause;
+  }
+  throw new CommandError(
+    'cause_not_found',
+    `No current cause has the id ${id}. chasqui why lists the causes.`,
+  );
 }

@@ -11,8 +11,12 @@ export const explain = defineCommand({
   summary: 'Say who would get a message, and who would not and why',
   details:
     'Nothing is published. The list has the subscriptions and MQTT clients whose filter begins with the topic or a wildcard, if you may see them. The exit code is 0 even if nobody would get the message.',
-  arguments: { address: one('Topic and path, like shop/eu/created, or an MQTT topic name', 'topic') },
-  options: { key: textOption('key', 'The key of the message, which chooses the partition', { rare: true }) },
+  arguments: {
+    address: one('Topic and path, like shop/eu/created, or an MQTT topic name', 'topic'),
+  },
+  options: {
+    key: textOption('key', 'The key of the message, which chooses the partition', { rare: true }),
+  },
   examples: [
     'chasqui route explain shop/eu/created',
     "chasqui route explain shop/eu/created --json | jq -r '.receivers[] | select(.gets).name'",

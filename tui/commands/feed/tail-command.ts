@@ -13,7 +13,11 @@ interface Tail {
   readonly argument: Argument<string>;
   /** Arguments for the examples in the help. */
   readonly examples: readonly string[];
-  open(client: Chasqui, name: string, options: FeedOptions): AsyncGenerator<FeedMessage, void, undefined>;
+  open(
+    client: Chasqui,
+    name: string,
+    options: FeedOptions,
+  ): AsyncGenerator<FeedMessage, void, undefined>;
 }
 
 /** Defines the `tail` command for queues, subscriptions or topics. */
@@ -37,21 +41,30 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
       const { count = Number.POSITIVE_INFINITY, timeout } = options;
       const client = await context.client();
       const idle = new AbortController();
-      const startTimer = () => (timeout === undefined ? undefined : after(timeout, () => idle.abort()));
+      const startTimer = () =>
+        timeout === undefined ? undefined : after(timeout, () => idle.abort());
       const signal = AbortSignal.any([context.signal, idle.signal]);
       const onDropped = (dropped: number | undefined) => {
         context.note(
-          dropped === undefined ? 'Some messages may be missing here.' : `${dropped} messages are missing here.`,
+          dropped === undefined
+            ? 'Some messages may be missing here.'
+            : `${dropped} messages are missing here.`,
         );
       };
       let shown = 0;
       let stopTimer = startTimer();
       try {
-        const feed = open(client, name, { signal, onDropped, onOpen: () => context.note(`Watching ${name}.`) });
+        const feed = open(client, name, {
+          signal,
+          onDropped,
+          onOpen: () => context.note(`Watching ${name}.`),
+        });
         for await (const message of feed) {
           yield message.toJSON();
           shown += 1;
-          if (shown >= count) return;
+          if (shown >= count) {
+            return;
+          }
           stopTimer?.();
           stopTimer = startTimer();
         }
@@ -59,7 +72,12 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
         stopTimer?.();
       }
       context.signal.throwIfAborted();
-      if (shown === 0) throw new CommandError('nothing_received', `Nothing came within ${durationText(timeout ?? 0)}.`);
+      if (shown === 0) {
+        throw new CommandError(
+          'nothing_received',
+          `Nothing came within ${durationText(timeout ?? 0)}.`,
+        );
+      }
     },
   });
 

@@ -1,5 +1,9 @@
 import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
-import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/text/address-pattern.ts';
+import {
+  everyUser,
+  isAddressPattern,
+  topicOfPattern,
+} from '../../../proto/text/address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { pageByPage } from '../../operations/page-by-page.ts';
@@ -19,16 +23,25 @@ export const rightOptions = {
 /** Lists the rights whose flags are set. @throws CommandError `usage` when there is none */
 export function toRights(typed: ValuesOf<typeof rightOptions>): Right[] {
   const rights = allRights.filter((name) => typed[name]);
-  if (rights.length === 0) throw usageError('Give at least one right: --publish, --consume, --admin, --watch.');
+  if (rights.length === 0) {
+    throw usageError('Give at least one right: --publish, --consume, --admin, --watch.');
+  }
   return rights;
 }
 
 export const ls = defineCommand({
   name: 'grant ls',
   summary: 'List who has which rights',
-  arguments: { username: optional('Name of the user, or * for the grants to every user; default all, for admins') },
+  arguments: {
+    username: optional(
+      'Name of the user, or * for the grants to every user; default all, for admins',
+    ),
+  },
   options: {
-    name: text('name', 'Only rights to the queue, topic or subscription of this name; for its owner and admins'),
+    name: text(
+      'name',
+      'Only rights to the queue, topic or subscription of this name; for its owner and admins',
+    ),
     count: integer('Maximum number to list'),
   },
   examples: ['chasqui grant ls', 'chasqui grant ls ana', 'chasqui grant ls --name bills'],
@@ -42,9 +55,15 @@ export const ls = defineCommand({
       { title: 'OWNED BY', cell: ({ owner }) => owner ?? 'anybody' },
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
     ]),
-  async *run({ args: { username }, options: { name, count = Number.POSITIVE_INFINITY }, context: { client, call } }) {
+  async *run({
+    args: { username },
+    options: { name, count = Number.POSITIVE_INFINITY },
+    context: { client, call },
+  }) {
     const { grants } = await client();
-    yield* pageByPage(count, 'grants', (page) => grants.list({ ...defined({ username, name }), ...page }, call));
+    yield* pageByPage(count, 'grants', (page) =>
+      grants.list({ ...defined({ username, name }), ...page }, call),
+    );
   },
 });
 
@@ -82,9 +101,12 @@ export const add = defineCommand({
   sentence: ([grant]) => grant!.warning ?? grantText(grant!),
   async run({ args: { username, pattern }, options, context: { client, call, note } }) {
     const grant = await (await client()).grants.put(username, pattern, toRights(options), call);
-    if (grant.warning) note(`Warning: ${grant.warning}`);
-    if (pattern.includes('%c'))
+    if (grant.warning) {
+      note(`Warning: ${grant.warning}`);
+    }
+    if (pattern.includes('%c')) {
       note('Clients choose their own id, so %c is no identity. Only %u is fixed by the log-in.');
+    }
     return grant;
   },
 });
@@ -106,14 +128,21 @@ export const explain = defineCommand({
     name: one('Name of a queue, topic or subscription, an address, or an MQTT filter'),
   },
   options: { client: text('id', 'The MQTT client id, for grants with %c') },
-  examples: ['chasqui access explain ana publish owntracks/ana/phone', 'chasqui access explain ana purge bills'],
+  examples: [
+    'chasqui access explain ana publish owntracks/ana/phone',
+    'chasqui access explain ana purge bills',
+  ],
   client: true,
   view: () => textView(decisionText),
   sentence: (rows) => rows.map(decisionText).join(' '),
   async *run({ args: { username, action: typed, name }, options, context: { client, call } }) {
     const action = explainedActions.find((one) => one === typed);
-    if (action === undefined) throw usageError(`The action is one of ${explainedActions.join(', ')}.`);
-    yield* (await (await client()).grants.explain({ username, action, name, ...defined(options) }, call)).decisions;
+    if (action === undefined) {
+      throw usageError(`The action is one of ${explainedActions.join(', ')}.`);
+    }
+    yield* (
+      await (await client()).grants.explain({ username, action, name, ...defined(options) }, call)
+    ).decisions;
   },
 });
 
@@ -124,7 +153,10 @@ function decisionText({ allowed, kind, name, sentence }: AccessDecision): string
 interface Revoked {
   readonly username: string;
   readonly pattern: string;
-  /** The names that match the pattern and that the user owns. An owner needs no grant. Absent if there are none. */
+  /**
+   * The names that match the pattern and that the user owns. An owner needs no grant. Absent if
+   * there are none.
+   */
   readonly stillOwns?: readonly string[];
 }
 
@@ -145,13 +177,17 @@ async function ownedUnder(
     subscription: (await client.subscriptions.list(query, call)).subscriptions,
   };
   return Object.entries(lists).flatMap(([kind, list]) =>
-    list.filter(({ name }) => names.endsWith('*') || name === names).map(({ name }) => `${kind} ${name}`),
+    list
+      .filter(({ name }) => names.endsWith('*') || name === names)
+      .map(({ name }) => `${kind} ${name}`),
   );
 }
 
 function revokedText({ username, pattern, stillOwns }: Revoked): string {
   const revoked = `Nothing is granted to ${username} for ${pattern}.`;
-  if (stillOwns === undefined) return revoked;
+  if (stillOwns === undefined) {
+    return revoked;
+  }
   const cure = `chasqui user handover ${username} SUCCESSOR`;
   return `${revoked}\n${username} still owns, and may use and share: ${stillOwns.join(', ')}. An admin ends that with: ${cure}`;
 }
@@ -170,7 +206,8 @@ export const rm = defineCommand({
   view: () => textView(revokedText),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);
-    const stillOwns = args.username === everyUser ? [] : await ownedUnder(await client(), args, call);
+    const stillOwns =
+      args.username === everyUser ? [] : await ownedUnder(await client(), args, call);
     return { ...args, ...(stillOwns.length > 0 && { stillOwns }) };
   },
 });

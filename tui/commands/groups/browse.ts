@@ -40,9 +40,15 @@ export const browse = (kind: GroupKind) =>
         search === undefined
           ? `No message of this ${kind.word} is ${state}.`
           : `No ${state} message matches the search.`;
-      return (state === 'finished' ? table(empty, finishedColumns) : table(empty, columnsOf(state))) as View<Listed>;
+      return (
+        state === 'finished' ? table(empty, finishedColumns) : table(empty, columnsOf(state))
+      ) as View<Listed>;
     },
-    async *run({ args: { name }, options: { state = 'ready', search, count = countDefault }, context }) {
+    async *run({
+      args: { name },
+      options: { state = 'ready', search, count = countDefault },
+      context,
+    }) {
       const groups = kind.calls(await context.client());
       let since: string | undefined;
       const askFinished = async (query: FinishedQuery) => {
@@ -53,11 +59,17 @@ export const browse = (kind: GroupKind) =>
       const isMore = yield* searchWithProgress<Listed>(context, count, {
         text: search,
         ask: (page) =>
-          state === 'finished' ? askFinished(page) : groups.messages.browse(name, { ...page, state }, context.call),
+          state === 'finished'
+            ? askFinished(page)
+            : groups.messages.browse(name, { ...page, state }, context.call),
         countAll: async () => countsOf(await groups.info(name, context.call))[state],
       });
-      if (isMore) context.note(`There are more; raise --count to see them.`);
-      if (since !== undefined) context.note(`The history has the messages sent since ${since}, ${ageText(since)} ago.`);
+      if (isMore) {
+        context.note(`There are more; raise --count to see them.`);
+      }
+      if (since !== undefined) {
+        context.note(`The history has the messages sent since ${since}, ${ageText(since)} ago.`);
+      }
     },
   });
 
@@ -65,7 +77,12 @@ type Listed = BrowsedMessage | FinishedMessage;
 
 /** The most messages that a search in each state has to read. */
 function countsOf({ counts, retrying = 0 }: GroupView) {
-  return { ...counts, retrying, blocking: counts.ready, finished: counts.acked + counts.expired + counts.dropped };
+  return {
+    ...counts,
+    retrying,
+    blocking: counts.ready,
+    finished: counts.acked + counts.expired + counts.dropped,
+  };
 }
 
 const firstColumns: readonly TableColumn<Listed>[] = [
@@ -75,7 +92,12 @@ const firstColumns: readonly TableColumn<Listed>[] = [
 ];
 
 const lastColumns: readonly TableColumn<Listed>[] = [
-  { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
+  {
+    title: 'PRIORITY',
+    align: 'right',
+    isOptional: true,
+    cell: ({ priority }) => String(priority ?? ''),
+  },
   { title: 'KEY', cell: ({ key = '' }) => key },
   { title: 'DEDUP ID', isLeftOutIfEmpty: true, cell: ({ dedupId = '' }) => dedupId },
   { title: 'PAYLOAD', cell: payloadSummary },
@@ -83,7 +105,11 @@ const lastColumns: readonly TableColumn<Listed>[] = [
 
 const columnsOf = (state: keyof typeof stateColumns): TableColumn<BrowsedMessage>[] => [
   ...firstColumns,
-  { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
+  {
+    title: 'ATTEMPTS',
+    align: 'right',
+    cell: (one) => String(one.attempts + Number(one.state === 'leased')),
+  },
   ...stateColumns[state],
   ...lastColumns,
 ];
@@ -93,14 +119,22 @@ const resultOf = ({ resultContentType = '', resultBase64 }: FinishedMessage): st
 
 const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
   ...firstColumns,
-  { title: 'END', cell: ({ state, reason }) => (reason === undefined ? state : `${state}: ${reason}`) },
-  { title: 'ENDED', align: 'right', cell: ({ endedAt }) => (endedAt === undefined ? '' : `${ageText(endedAt)} ago`) },
+  {
+    title: 'END',
+    cell: ({ state, reason }) => (reason === undefined ? state : `${state}: ${reason}`),
+  },
+  {
+    title: 'ENDED',
+    align: 'right',
+    cell: ({ endedAt }) => (endedAt === undefined ? '' : `${ageText(endedAt)} ago`),
+  },
   { title: 'RESULT', isLeftOutIfEmpty: true, cell: resultOf },
   ...lastColumns,
 ];
 
 const errorOf = ({ reason, error = reasonText(reason) }: BrowsedMessage) => error;
-const causeOf = ({ reason, error }: BrowsedMessage) => [reasonText(reason), error].filter(Boolean).join(': ');
+const causeOf = ({ reason, error }: BrowsedMessage) =>
+  [reasonText(reason), error].filter(Boolean).join(': ');
 const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
 const due = { title: 'DUE IN', cell: ({ dueAt }: BrowsedMessage) => ageText(dueAt, -1) } as const;
 const isPostponed = {
@@ -110,7 +144,13 @@ const isPostponed = {
 } as const;
 
 const stateColumns = {
-  ready: [{ title: 'BLOCKED BY', isOptional: true, cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy }],
+  ready: [
+    {
+      title: 'BLOCKED BY',
+      isOptional: true,
+      cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy,
+    },
+  ],
   blocking: [
     { title: 'STATE', cell: ({ state }: BrowsedMessage) => state },
     { title: 'BLOCKS', cell: ({ blocks = 0 }: BrowsedMessage) => String(blocks) },

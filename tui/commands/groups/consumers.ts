@@ -7,7 +7,10 @@ import type { GroupKind } from './group-kind.ts';
 
 type Row = Partial<Consumer & WorkerInfo>;
 
-const numberColumn = (title: string, field: 'waiting' | 'leased' | 'acks' | 'failures'): TableColumn<Row> => ({
+const numberColumn = (
+  title: string,
+  field: 'waiting' | 'leased' | 'acks' | 'failures',
+): TableColumn<Row> => ({
   title,
   align: 'right',
   cell: (row) => String(row[field] ?? '?'),
@@ -36,7 +39,8 @@ const consumerColumns: readonly TableColumn<Row>[] = [
   {
     title: 'PROCESS',
     isOptional: true,
-    cell: ({ processes = [] }) => (processes.length > 1 ? `${processes.length}, see --workers` : processes.join()),
+    cell: ({ processes = [] }) =>
+      processes.length > 1 ? `${processes.length}, see --workers` : processes.join(),
   },
 ];
 
@@ -44,8 +48,15 @@ const workerColumns: readonly TableColumn<Row>[] = [
   { title: 'WORKER', cell: ({ name = '' }) => name },
   userColumn,
   ...attemptColumns,
-  { title: 'STATE', cell: ({ hasLeft, lastAt }) => (hasLeft ? `left, last seen ${ageText(lastAt)} ago` : 'here') },
-  { title: 'PROCESS', isOptional: true, cell: ({ name, process = '' }) => (process === name ? '' : process) },
+  {
+    title: 'STATE',
+    cell: ({ hasLeft, lastAt }) => (hasLeft ? `left, last seen ${ageText(lastAt)} ago` : 'here'),
+  },
+  {
+    title: 'PROCESS',
+    isOptional: true,
+    cell: ({ name, process = '' }) => (process === name ? '' : process),
+  },
 ];
 
 export const consumers = (kind: GroupKind) =>

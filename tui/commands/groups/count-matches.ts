@@ -22,6 +22,8 @@ export async function countMatches(
 
 /** Returns a search that is not empty. `whole` is the command that acts on all messages. */
 export function requiredSearch(search: string | undefined, whole: string): string {
-  if (search?.trim()) return search;
+  if (search?.trim()) {
+    return search;
+  }
   throw usageError(`--search must name what to look for. For all messages, use ${whole}.`);
 }

@@ -9,7 +9,10 @@ import { noteNoMatch } from '../print/search-progress.ts';
 import { countMatches, requiredSearch } from './count-matches.ts';
 import type { GroupKind } from './group-kind.ts';
 
-/** The messages that `delete --search` is for. `args` is the object that its question and its run share. */
+/**
+ * The messages that `delete --search` is for. `args` is the object that its question and its run
+ * share.
+ */
 interface Selection extends Pick<Matches, 'search' | 'state'> {
   readonly args: { readonly name: string };
 }
@@ -40,21 +43,40 @@ export function selectionOf(
   { search, state, ifDead }: Choices,
 ): Selection | undefined {
   if (search === undefined) {
-    if (state !== undefined) throw usageError(`--state needs --search. For all messages, use ${noun} purge.`);
-    if (args.id.length === 0) throw usageError('Name the messages by their ids, or find them with --search.');
+    if (state !== undefined) {
+      throw usageError(`--state needs --search. For all messages, use ${noun} purge.`);
+    }
+    if (args.id.length === 0) {
+      throw usageError('Name the messages by their ids, or find them with --search.');
+    }
     return undefined;
   }
-  if (args.id.length > 0) throw usageError('Name messages or search for them, not both.');
-  if (ifDead) throw usageError('With --search, write --state dead instead of --if-dead.');
+  if (args.id.length > 0) {
+    throw usageError('Name messages or search for them, not both.');
+  }
+  if (ifDead) {
+    throw usageError('With --search, write --state dead instead of --if-dead.');
+  }
   return { args, search: requiredSearch(search, `${noun} purge`), state: state ?? 'ready' };
 }
 
-function matchesOf(kind: GroupKind, { args, ...selection }: Selection, context: CommandContext): Promise<Matches> {
+function matchesOf(
+  kind: GroupKind,
+  { args, ...selection }: Selection,
+  context: CommandContext,
+): Promise<Matches> {
   return planOnce(args, () => countMatches(kind, { name: args.name, ...selection }, context));
 }
 
-/** The question of `delete --search`. A shell prints the examples before it, because its questions have one line. */
-export async function deletionQuestion(kind: GroupKind, selection: Selection, context: CommandContext) {
+/**
+ * The question of `delete --search`. A shell prints the examples before it, because its questions
+ * have one line.
+ */
+export async function deletionQuestion(
+  kind: GroupKind,
+  selection: Selection,
+  context: CommandContext,
+) {
   const { count, looked } = await matchesOf(kind, selection, context);
   const found = `${thousandsText(count)} of ${counted(looked, nounOf(selection.state))} match.`;
   const question = `${found} Delete them from ${kind.word} ${selection.args.name}?`;
@@ -62,7 +84,11 @@ export async function deletionQuestion(kind: GroupKind, selection: Selection, co
   return [question, ...examples].join('\n');
 }
 
-async function exampleLines(kind: GroupKind, selection: Selection, context: CommandContext): Promise<string[]> {
+async function exampleLines(
+  kind: GroupKind,
+  selection: Selection,
+  context: CommandContext,
+): Promise<string[]> {
   const { args, search, state } = selection;
   const wanted = Math.min(examplesShown, (await matchesOf(kind, selection, context)).count);
   const group = kind.group(await context.client(), args.name);
@@ -70,27 +96,41 @@ async function exampleLines(kind: GroupKind, selection: Selection, context: Comm
   const lines: string[] = [];
   for await (const message of messages) {
     const payload = payloadText(message).replace(/\s+/g, ' ');
-    lines.push(`${message.id}  ${payload.slice(0, exampleLength)}${payload.length > exampleLength ? '…' : ''}`);
-    if (lines.length === wanted) break;
+    lines.push(
+      `${message.id}  ${payload.slice(0, exampleLength)}${payload.length > exampleLength ? '…' : ''}`,
+    );
+    if (lines.length === wanted) {
+      break;
+    }
   }
   return lines;
 }
 
-/** Deletes the counted matches. After an interrupt or an error, prints how far it came and throws. */
-export async function deleteMatches(kind: GroupKind, selection: Selection, context: CommandContext) {
+/**
+ * Deletes the counted matches. After an interrupt or an error, prints how far it came and throws.
+ */
+export async function deleteMatches(
+  kind: GroupKind,
+  selection: Selection,
+  context: CommandContext,
+) {
   const { args, search, state } = selection;
   const { name } = args;
   const group = kind.group(await context.client(), name);
   await mustBeAllowed({ action: 'deleteMessage', kind: kind.word, name }, context);
   const matches = await matchesOf(kind, selection, context);
-  if (matches.count === 0) await noteNoMatch(context, search, (page) => group.browse({ ...page, state }, context.call));
-  else if (!context.screen) {
+  if (matches.count === 0) {
+    await noteNoMatch(context, search, (page) => group.browse({ ...page, state }, context.call));
+  } else if (!context.screen) {
     context.note(`Found ${counted(matches.count, nounOf(state))}, such as:`);
-    for (const line of await exampleLines(kind, selection, context)) context.note(`  ${line}`);
+    for (const line of await exampleLines(kind, selection, context)) {
+      context.note(`  ${line}`);
+    }
     await context.confirm();
   }
   let deleted = 0;
-  const soFar = () => `${thousandsText(deleted)} of ${counted(matches.count, nounOf(state))} deleted`;
+  const soFar = () =>
+    `${thousandsText(deleted)} of ${counted(matches.count, nounOf(state))} deleted`;
   try {
     using progress = new ProgressLine(context);
     await group.deleteMatches(matches, {
@@ -101,7 +141,9 @@ export async function deleteMatches(kind: GroupKind, selection: Selection, conte
       },
     });
   } catch (error) {
-    const rest = context.signal.aborted ? 'the others are as they were' : 'the call that failed may have deleted more';
+    const rest = context.signal.aborted
+      ? 'the others are as they were'
+      : 'the call that failed may have deleted more';
     context.note(`${soFar()}; ${rest}.`);
     throw error;
   }
@@ -109,6 +151,9 @@ export async function deleteMatches(kind: GroupKind, selection: Selection, conte
 }
 
 export function deletedText({ state, matched, deleted }: DeletedMatches): string {
-  const left = matched > deleted ? ` ${thousandsText(matched - deleted)} had left that state since the count.` : '';
+  const left =
+    matched > deleted
+      ? ` ${thousandsText(matched - deleted)} had left that state since the count.`
+      : '';
   return `${counted(deleted, nounOf(state))} deleted.${left}`;
 }

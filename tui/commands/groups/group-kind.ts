@@ -13,7 +13,10 @@ import { optionColumns } from '../option-flags.ts';
 import { details, type TableColumn, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
-/** Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined only once. */
+/**
+ * Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined
+ * only once.
+ */
 export interface GroupKind extends ResourceKind<GroupView> {
   readonly noun: 'queue' | 'sub';
   readonly word: 'queue' | 'subscription';
@@ -27,10 +30,14 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
     // Left out of the request unless it is given, because an older node would refuse it.
     why: { ...flag('Add the worst cause of trouble'), absent: undefined },
   },
-  examples: [`chasqui ${noun} ls --sort trouble --count 10`, `chasqui ${noun} ls --search 'billing is:dead'`],
+  examples: [
+    `chasqui ${noun} ls --sort trouble --count 10`,
+    `chasqui ${noun} ls --search 'billing is:dead'`,
+  ],
 });
 
-export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
+export const groupContent = (view: GroupView): string =>
+  countText(waitingIn(view) + view.counts.dead, 'message');
 
 const countColumn = (state: keyof GroupView['counts']): TableColumn<GroupView> => ({
   title: state.toUpperCase(),
@@ -52,10 +59,18 @@ export function groupTable<View extends GroupView>(
       { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
       { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
       { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
-      ...(options.why || options.sort === 'trouble' || options.sort === 'severity' ? [whyColumn] : []),
+      ...(options.why || options.sort === 'trouble' || options.sort === 'severity'
+        ? [whyColumn]
+        : []),
       ...optionColumns(groupOptions),
       ...(options.oldest || options.sort === 'oldest'
-        ? [{ title: 'OLDEST', align: 'right', cell: ({ oldestAt }: GroupView) => ageText(oldestAt) } as const]
+        ? [
+            {
+              title: 'OLDEST',
+              align: 'right',
+              cell: ({ oldestAt }: GroupView) => ageText(oldestAt),
+            } as const,
+          ]
         : []),
     ]);
 }
@@ -66,29 +81,53 @@ const whyColumn: TableColumn<GroupView> = {
 };
 
 /** Adds the search to the rule of postponement in a view, if the user may read the messages. */
-export async function withRuleSearch(kind: GroupKind, view: GroupView, { client, call }: CommandContext) {
-  if (view.postponeRule === undefined) return view;
+export async function withRuleSearch(
+  kind: GroupKind,
+  view: GroupView,
+  { client, call }: CommandContext,
+) {
+  if (view.postponeRule === undefined) {
+    return view;
+  }
   try {
     const { rule } = await kind.group(await client(), view.name).postponement(call);
     return { ...view, postponeRule: { ...view.postponeRule, search: rule?.search } };
   } catch (error) {
-    if (hasCode(error, 'forbidden')) return view;
+    if (hasCode(error, 'forbidden')) {
+      return view;
+    }
     throw error;
   }
 }
 
-const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
+const states = [
+  'ready',
+  'leased',
+  'scheduled',
+  'dead',
+  'acked',
+  'expired',
+  'dropped',
+  'accepted',
+] as const;
 
 /** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
 export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]): string {
-  const hasNoEffect = Object.keys(view.options.labels ?? {}).some((name) => name.startsWith(noEffectPrefix));
+  const hasNoEffect = Object.keys(view.options.labels ?? {}).some((name) =>
+    name.startsWith(noEffectPrefix),
+  );
   return details([
     ['name', view.name],
     ['owner', view.owner],
     ['created', view.createdAt],
     ...own,
     ...optionDetails(groupOptions, view.options),
-    ['warning', hasNoEffect ? `The labels ${noEffectPrefix}* are only stored. They protect nothing.` : undefined],
+    [
+      'warning',
+      hasNoEffect
+        ? `The labels ${noEffectPrefix}* are only stored. They protect nothing.`
+        : undefined,
+    ],
     ['webhook headers', view.webhookHeaderNames?.join(', ')],
     ['webhook set by', view.webhookSetBy],
     ['webhook stopped', view.webhookStopped && webhookStopText(view.webhookStopped)],
@@ -100,11 +139,17 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['size', bytesText(view.bytes)],
     ['oldest', view.oldestAt],
     ['waiting time', view.readySince && `${ageText(view.readySince)} for the oldest ready message`],
-    ['run time', view.meanRunMs === undefined ? undefined : `${runTimeWords(view.meanRunMs)} on average`],
+    [
+      'run time',
+      view.meanRunMs === undefined ? undefined : `${runTimeWords(view.meanRunMs)} on average`,
+    ],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],
     ['out', `${rateText(view.rates.outPerSecond)}/s`],
     ['send to ack', view.sendToAck && ackTimeText(view.sendToAck)],
     ['consumers', view.consumers],
-    ['pending', view.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
+    [
+      'pending',
+      view.pending ? 'yes, its definition has not reached its partitions yet' : undefined,
+    ],
   ]);
 }

@@ -8,9 +8,12 @@ const onTerminal = { terminal: { stdout: true } };
 test('why names a key at its limit, and its advice lets the next message of that key run', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --max-leased-per-key 1');
-    for (const key of ['acme', 'acme', 'zeta']) await run(`queue send q 1 --key ${key}`);
+    for (const key of ['acme', 'acme', 'zeta']) {
+      await run(`queue send q 1 --key ${key}`);
+    }
     await using chasqui = await connect({ context: 'ana' });
-    const receive = async () => (await chasqui.queue('q').receiveBatch({ max: 9 })).map(({ key }) => key).sort();
+    const receive = async () =>
+      (await chasqui.queue('q').receiveBatch({ max: 9 })).map(({ key }) => key).sort();
     assert.equal(await receive(), ['acme', 'zeta']);
     const { out } = await run('queue why q', onTerminal);
     assert.match(out, 'Key "acme" is at its limit of 1 leased.');
@@ -22,8 +25,14 @@ test('why names a key at its limit, and its advice lets the next message of that
 test('a queue that is not fair by key cannot get a limit for each key', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');
-    assert.match((await run('queue update q --max-leased-per-key 1')).err, 'only a new queue can get');
-    assert.match((await run('queue create r --fair-by none --max-leased-per-key 1')).err, 'needs fairBy: key');
+    assert.match(
+      (await run('queue update q --max-leased-per-key 1')).err,
+      'only a new queue can get',
+    );
+    assert.match(
+      (await run('queue create r --fair-by none --max-leased-per-key 1')).err,
+      'needs fairBy: key',
+    );
   }));
 
 test('definitions with a limit for each key can be applied again', () =>

@@ -33,7 +33,10 @@ export const purge = (kind: GroupKind) =>
     arguments: { name: kind.argument },
     options: {
       yes: confirmFlag,
-      scope: { ...choice('which', scopes, 'Messages to delete; default waiting'), initial: 'waiting' },
+      scope: {
+        ...choice('which', scopes, 'Messages to delete; default waiting'),
+        initial: 'waiting',
+      },
     },
     examples: [
       `chasqui ${kind.noun} purge ${kind.example}`,
@@ -43,7 +46,8 @@ export const purge = (kind: GroupKind) =>
     needs: right(kind, 'purge'),
     async question({ args: { name }, options: { scope = 'waiting' }, context }) {
       const view = await kind.calls(await context.client()).info(name, context.call);
-      const count = (scope === 'dead' ? 0 : waitingIn(view)) + (scope === 'waiting' ? 0 : view.counts.dead);
+      const count =
+        (scope === 'dead' ? 0 : waitingIn(view)) + (scope === 'waiting' ? 0 : view.counts.dead);
       return `Delete ${countText(count, scope === 'dead' ? 'dead letter' : 'message')} of ${kind.word} ${name}?`;
     },
     view: () =>
@@ -55,36 +59,43 @@ export const purge = (kind: GroupKind) =>
       const groups = kind.calls(await context.client());
       await context.confirm();
       const purged = await groups.purge(name, { scope }, context.call);
-      if (purged.dropped > 0) await noteRemains(kind.word, context);
+      if (purged.dropped > 0) {
+        await noteRemains(kind.word, context);
+      }
       return { name, scope, ...purged };
     },
   });
 
-const pauseCommand = (verb: 'pause' | 'resume', summary: string, done: string) => (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} ${verb}`,
-    summary: `${summary} ${kind.word}`,
-    details: 'During a pause, sending and settling still work. Consumers wait.',
-    arguments: { name: kind.argument },
-    options: {},
-    examples: [`chasqui ${kind.noun} ${verb} ${kind.example}`],
-    client: true,
-    needs: right(kind, 'pause'),
-    view: () => text(({ name }: { readonly name: string }) => `${kind.Word} ${name} ${done}.`),
-    async run({ args: { name }, context }) {
-      await kind.calls(await context.client())[verb](name, context.call);
-      return { name, paused: verb === 'pause' };
-    },
-  });
+const pauseCommand =
+  (verb: 'pause' | 'resume', summary: string, done: string) => (kind: GroupKind) =>
+    defineCommand({
+      name: `${kind.noun} ${verb}`,
+      summary: `${summary} ${kind.word}`,
+      details: 'During a pause, sending and settling still work. Consumers wait.',
+      arguments: { name: kind.argument },
+      options: {},
+      examples: [`chasqui ${kind.noun} ${verb} ${kind.example}`],
+      client: true,
+      needs: right(kind, 'pause'),
+      view: () => text(({ name }: { readonly name: string }) => `${kind.Word} ${name} ${done}.`),
+      async run({ args: { name }, context }) {
+        await kind.calls(await context.client())[verb](name, context.call);
+        return { name, paused: verb === 'pause' };
+      },
+    });
 
 export const pause = pauseCommand('pause', 'Pause delivery from a', 'is paused');
 export const resume = pauseCommand('resume', 'Resume delivery from a paused', 'delivers messages');
 
 type Deleted = { readonly id: string } | DeletedMatches;
 
-const rowText = (row: Deleted): string => ('id' in row ? `Message ${row.id} deleted.` : deletedText(row));
+const rowText = (row: Deleted): string =>
+  'id' in row ? `Message ${row.id} deleted.` : deletedText(row);
 
-/** Defines the `delete` command, which deletes messages of a queue or subscription by id or by a search. */
+/**
+ * Defines the `delete` command, which deletes messages of a queue or subscription by id or by a
+ * search.
+ */
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,
@@ -96,7 +107,11 @@ export const deleteMessages = (kind: GroupKind) =>
       yes: confirmFlag,
       ifDead: flag('Check each message first, and leave it if it is not a dead letter'),
       search: searchOption,
-      state: choice('state', deletedStates, 'With --search: the state of the messages; default ready'),
+      state: choice(
+        'state',
+        deletedStates,
+        'With --search: the state of the messages; default ready',
+      ),
     },
     examples: [
       `chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`,
@@ -107,7 +122,9 @@ export const deleteMessages = (kind: GroupKind) =>
     question({ args, options, context }) {
       const { name, id } = args;
       const selection = selectionOf(kind, args, options);
-      if (selection) return deletionQuestion(kind, selection, context);
+      if (selection) {
+        return deletionQuestion(kind, selection, context);
+      }
       return `Delete ${id.length === 1 ? `message ${id[0]}` : `${id.length} messages`} of ${kind.word} ${name}?`;
     },
     sentence: (rows: readonly Deleted[]) =>
@@ -117,7 +134,9 @@ export const deleteMessages = (kind: GroupKind) =>
       const selection = selectionOf(kind, args, options);
       if (selection) {
         const matches = await deleteMatches(kind, selection, context);
-        if (matches.deleted > 0) await noteRemains(kind.word, context);
+        if (matches.deleted > 0) {
+          await noteRemains(kind.word, context);
+        }
         yield matches;
         return;
       }
@@ -136,21 +155,34 @@ async function* deleteByIds(
   let deleted = 0;
   for (const [index, id] of ids.entries()) {
     try {
-      if (ifDead) await deadLetter(kind, { name, id }, context);
-      else if (context.screen) await shownMessage(id, context);
+      if (ifDead) {
+        await deadLetter(kind, { name, id }, context);
+      } else if (context.screen) {
+        await shownMessage(id, context);
+      }
       await messages.remove(name, id, context.call);
       deleted += 1;
       yield { id, deleted: true };
     } catch (error) {
       yield { id, error: refusalOfItem(error) };
     }
-    context.screen?.onProgress?.({ done: index + 1, total: ids.length, text: 'Deleting', ids: [id] });
+    context.screen?.onProgress?.({
+      done: index + 1,
+      total: ids.length,
+      text: 'Deleting',
+      ids: [id],
+    });
   }
   // On the screen, a failure needs the room.
-  if (deleted >= (context.screen ? ids.length : 1)) await noteRemains(kind.word, context);
+  if (deleted >= (context.screen ? ids.length : 1)) {
+    await noteRemains(kind.word, context);
+  }
 }
 
-/** Error codes that concern only one of the messages given to a command. The others may still succeed. */
+/**
+ * Error codes that concern only one of the messages given to a command. The others may still
+ * succeed.
+ */
 const ofOneItem: readonly ErrorCode[] = [
   'message_not_found',
   'message_gone',
@@ -160,12 +192,15 @@ const ofOneItem: readonly ErrorCode[] = [
 ];
 
 /**
- * Converts an error about one item of a command, such as an unknown message id, to the code and detail to print.
+ * Converts an error about one item of a command, such as an unknown message id, to the code and
+ * detail to print.
  * @throws the error itself when it is not about the item
  */
 export function refusalOfItem(error: unknown): Refused['error'] {
   const code = ofOneItem.find((one) => hasCode(error, one));
-  if (code === undefined) throw error;
+  if (code === undefined) {
+    throw error;
+  }
   return { code, detail: (error as { detail?: string }).detail };
 }
 
@@ -177,7 +212,9 @@ export async function deadLetter(
 ): Promise<MessageStatus> {
   const message = await shownMessage(id, context);
   const state = message.groups.find((group) => group.kind === word && group.name === name)?.state;
-  if (state === 'dead') return message;
+  if (state === 'dead') {
+    return message;
+  }
   throw new CommandError(
     'not_dead',
     `Message ${id} is not a dead letter of ${name}${state ? `: it is ${state}` : ''}.`,
@@ -187,11 +224,19 @@ export async function deadLetter(
 /** The name of the value in which the screen passes the publish time of a selected message. */
 export const publishTimeName = (id: string): string => `publishedAt ${id}`;
 
-/** Reads a message. Throws if the screen has shown another message with this id, as it can before a restore. */
-export async function shownMessage(id: string, { client, call, screen }: CommandContext): Promise<MessageStatus> {
+/**
+ * Reads a message. Throws if the screen has shown another message with this id, as it can before a
+ * restore.
+ */
+export async function shownMessage(
+  id: string,
+  { client, call, screen }: CommandContext,
+): Promise<MessageStatus> {
   const message = await (await client()).messages.status(id, call);
   const shownAt = screen?.values[publishTimeName(id)] ?? message.publishedAt;
-  if (shownAt === message.publishedAt) return message;
+  if (shownAt === message.publishedAt) {
+    return message;
+  }
   const detail = `Message ${id} was lost in a restore or recovery. Another message has its id.`;
   throw new ChasquiError('message_not_found', { detail });
 }

@@ -10,7 +10,10 @@ function succeeded(ran: Ran): Ran {
 
 /** Sends messages to q. Four of five have the project 7. */
 async function flood({ run }: CommandRig, count: number): Promise<void> {
-  const stdin = Array.from({ length: count }, (_, n) => `{"project":${n % 5 === 4 ? 1 : 7},"n":${n}}\n`).join('');
+  const stdin = Array.from(
+    { length: count },
+    (_, n) => `{"project":${n % 5 === 4 ? 1 : 7},"n":${n}}\n`,
+  ).join('');
   succeeded(await run('queue send q --lines -', { stdin }));
 }
 
@@ -21,14 +24,23 @@ test('postpone makes the matches wait, shows its rule, and retry --postponed und
     succeeded(await rig.run('queue create q'));
     await flood(rig, 2_500);
     succeeded(await rig.run('queue send q {"project":7} --delay 1d'));
-    assert.is((await rig.run('queue postpone q --search json.project:7')).exitCode > 0, true, 'it asks');
-    const { out } = succeeded(await rig.run('queue postpone q --search json.project:7 --yes --table'));
+    assert.is(
+      (await rig.run('queue postpone q --search json.project:7')).exitCode > 0,
+      true,
+      'it asks',
+    );
+    const { out } = succeeded(
+      await rig.run('queue postpone q --search json.project:7 --yes --table'),
+    );
     assert.match(
       out,
       /^2,000 postponed, until .*\d\d:\d\d\. 500 are ready\.\n.*all at once.*\nUndo: chasqui queue retry q --postponed/,
     );
     const { postponed, postponeRule, retrying, counts } = await infoOf(rig);
-    assert.equal([postponed, retrying, counts.scheduled, postponeRule.search], [2_000, 0, 2_001, 'json.project:7']);
+    assert.equal(
+      [postponed, retrying, counts.scheduled, postponeRule.search],
+      [2_000, 0, 2_001, 'json.project:7'],
+    );
     const [first] = succeeded(await rig.run('queue browse q --state scheduled --count 1')).rows;
     assert.equal([first.postponed, first.attempts], [true, 0]);
     const { rows } = succeeded(await rig.run('queue receive q --count 3'));
@@ -36,9 +48,14 @@ test('postpone makes the matches wait, shows its rule, and retry --postponed und
       rows.map(({ payload }) => payload.n),
       [4, 9, 14],
     );
-    assert.equal(succeeded(await rig.run('queue retry q --postponed')).rows, [{ name: 'q', retried: 2_000 }]);
+    assert.equal(succeeded(await rig.run('queue retry q --postponed')).rows, [
+      { name: 'q', retried: 2_000 },
+    ]);
     const after = await infoOf(rig);
-    assert.equal([after.counts.scheduled, after.postponeRule, after.postponed], [1, undefined, undefined]);
+    assert.equal(
+      [after.counts.scheduled, after.postponeRule, after.postponed],
+      [1, undefined, undefined],
+    );
   }));
 
 test('delete --search deletes the matches in one state, and no running job', () =>
@@ -50,7 +67,11 @@ test('delete --search deletes the matches in one state, and no running job', () 
     const ran = succeeded(await rig.run('queue delete q --search json.project:7 --yes'));
     assert.equal(ran.rows, [{ name: 'q', state: 'ready', matched: 1_998, deleted: 1_998 }]);
     assert.is(ran.err.match(/"project":7/g)?.length, 3);
-    assert.is(succeeded(await rig.run('queue delete q --search json.project:7 --state dead --yes')).rows[0].deleted, 1);
+    assert.is(
+      succeeded(await rig.run('queue delete q --search json.project:7 --state dead --yes')).rows[0]
+        .deleted,
+      1,
+    );
     succeeded(await rig.run(['queue', 'ack', 'q', running.lease]));
     const { counts } = await infoOf(rig);
     assert.equal([counts.ready, counts.dead, counts.dropped], [500, 0, 1_999]);
@@ -68,7 +89,9 @@ test('an empty search, and options that contradict each other, are refused', () 
       ['postpone', 'q', '--search', 'a', '--rate', 'slow', '--yes'],
       ['retry', 'q', '--postponed', '--search', 'a'],
     ];
-    for (const words of wrong) assert.is((await rig.run(['queue', ...words])).exitCode, 2, words.join(' '));
+    for (const words of wrong) {
+      assert.is((await rig.run(['queue', ...words])).exitCode, 2, words.join(' '));
+    }
   }));
 
 test('below feature level 8 the new verbs need an upgrade, and a redrive still takes a search', () =>
@@ -76,12 +99,19 @@ test('below feature level 8 the new verbs need an upgrade, and a redrive still t
     async (rig) => {
       succeeded(await rig.run('queue create q'));
       await flood(rig, 5);
-      for (const verb of ['postpone q --search 7 --yes', 'delete q --search 7 --yes', 'retry q --postponed']) {
+      for (const verb of [
+        'postpone q --search 7 --yes',
+        'delete q --search 7 --yes',
+        'retry q --postponed',
+      ]) {
         assert.match((await rig.run(`queue ${verb} --json`)).err, 'upgrade_needed');
       }
       const { rows } = succeeded(await rig.run('queue receive q --count 5'));
       succeeded(await rig.run(['queue', 'reject', 'q', ...rows.map(({ lease }) => lease)]));
-      assert.is(succeeded(await rig.run('queue redrive q --search json.project:7')).rows[0].redriven, 4);
+      assert.is(
+        succeeded(await rig.run('queue redrive q --search json.project:7')).rows[0].redriven,
+        4,
+      );
     },
     { maxFeatureLevel: 7 },
   ));

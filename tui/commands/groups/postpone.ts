@@ -22,7 +22,9 @@ const rate: Option<string | undefined> = {
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
-    if (parseRate(typed) === undefined) throw usageError(`"${typed}" is not a rate; write it like 5/s, 30/m or 5/h.`);
+    if (parseRate(typed) === undefined) {
+      throw usageError(`"${typed}" is not a rate; write it like 5/s, 30/m or 5/h.`);
+    }
     return typed;
   },
 };
@@ -40,10 +42,15 @@ export const postpone = (kind: GroupKind) =>
     options: {
       search: { ...searchOption, required: true },
       rate,
-      for: duration('How long the rule covers further matches; default 1h', { min: 1_000, max: limits.delayMsMax }),
+      for: duration('How long the rule covers further matches; default 1h', {
+        min: 1_000,
+        max: limits.delayMsMax,
+      }),
       yes: confirmFlag,
     },
-    examples: [`chasqui ${kind.noun} postpone ${kind.example} --search json.project:88213 --rate 5/s --for 1h`],
+    examples: [
+      `chasqui ${kind.noun} postpone ${kind.example} --search json.project:88213 --rate 5/s --for 1h`,
+    ],
     client: true,
     deletesNothing: true,
     needs: right(kind, 'deleteMessage'),
@@ -52,7 +59,9 @@ export const postpone = (kind: GroupKind) =>
       const { rule } = await kind.group(await context.client(), name).postponement(context.call);
       const { count, looked } = await countMatches(kind, { name, search, state: 'ready' }, context);
       const period = durationText(options.for ?? limits.postponeMsDefault);
-      const fate = options.rate ? `will run at ${options.rate}.` : `will wait until that time is over. ${allAtOnce}`;
+      const fate = options.rate
+        ? `will run at ${options.rate}.`
+        : `will wait until that time is over. ${allAtOnce}`;
       return [
         rule && `This replaces the rule ${ruleText(rule)}. Its other messages keep their times.`,
         `${thousandsText(count)} of ${counted(looked, 'waiting message')} match.`,
@@ -69,14 +78,24 @@ export const postpone = (kind: GroupKind) =>
       await context.confirm();
       const undo = `chasqui ${kind.noun} retry ${shellLine([name])} --postponed`;
       const state = await withProgress(context, undo, (onProgress) =>
-        group.postpone(search, { ...context.call, rate: options.rate, forMs: options.for, onProgress }),
+        group.postpone(search, {
+          ...context.call,
+          rate: options.rate,
+          forMs: options.for,
+          onProgress,
+        }),
       );
-      if (state.rule?.count === 0) await noteNoMatch(context, search, (page) => group.browse(page, context.call));
+      if (state.rule?.count === 0) {
+        await noteNoMatch(context, search, (page) => group.browse(page, context.call));
+      }
       return { name, ...state, undo };
     },
   });
 
-/** Shows how many messages are postponed so far. After an interrupt or an error, says that the rule stays. */
+/**
+ * Shows how many messages are postponed so far. After an interrupt or an error, says that the rule
+ * stays.
+ */
 async function withProgress(
   context: CommandContext,
   undo: string,
@@ -90,14 +109,18 @@ async function withProgress(
       progress.show(count, count + ready, `${thousandsText(count)} postponed`);
     });
   } catch (error) {
-    if (count !== undefined) context.note(`${thousandsText(count)} postponed so far. The rule goes on. Undo: ${undo}`);
+    if (count !== undefined) {
+      context.note(`${thousandsText(count)} postponed so far. The rule goes on. Undo: ${undo}`);
+    }
     throw error;
   }
 }
 
 function resultText({ rule, ready }: Postponement): string[] {
   const readyNow = `${thousandsText(ready)} ${ready === 1 ? 'is' : 'are'} ready.`;
-  if (rule === undefined) return [`The rule has ended already. ${readyNow}`];
+  if (rule === undefined) {
+    return [`The rule has ended already. ${readyNow}`];
+  }
   const { count, lastDueAt, leftExpiring, leftOverLimit } = rule;
   const last = lastDueAt && `, ${rule.rate ? 'the last ' : ''}until ${clockText(lastDueAt)}`;
   const lines = [
@@ -106,7 +129,8 @@ function resultText({ rule, ready }: Postponement): string[] {
     rule.rate === undefined && allAtOnce,
     leftExpiring > 0 &&
       `${thousandsText(leftExpiring)} left ready: they, or messages of their key, would have expired.`,
-    leftOverLimit > 0 && `${thousandsText(leftOverLimit)} left ready: too many messages are scheduled (scheduledMax).`,
+    leftOverLimit > 0 &&
+      `${thousandsText(leftOverLimit)} left ready: too many messages are scheduled (scheduledMax).`,
   ];
   return lines.filter((line) => line !== false);
 }

@@ -25,16 +25,28 @@ interface RunnerOptions {
   readonly context: CommandContext;
 }
 
-/** The exit code with which a handler program asks for a retry that counts no delivery attempt (EX_TEMPFAIL). */
+/**
+ * The exit code with which a handler program asks for a retry that counts no delivery attempt
+ * (EX_TEMPFAIL).
+ */
 const tryAgain = 75;
 
-/** The time between SIGTERM and SIGKILL for a program whose time is up. It is gone before its message is retried. */
+/**
+ * The time between SIGTERM and SIGKILL for a program whose time is up. It is gone before its
+ * message is retried.
+ */
 const killAfterMs = abandonMs - 1_000;
 
-/** The end of a program's stderr that is searched for an exception, and the longest wait for it after the exit. */
+/**
+ * The end of a program's stderr that is searched for an exception, and the longest wait for it
+ * after the exit.
+ */
 const stderrTail = { bytes: 64 * 1024, waitMs: 250 };
 
-/** Runs the user's program once per message for the `work` command, and decides when to stop consuming. */
+/**
+ * Runs the user's program once per message for the `work` command, and decides when to stop
+ * consuming.
+ */
 export class ProgramRunner {
   /** Fires when no more messages are to be taken. */
   readonly stopped: AbortSignal;
@@ -57,14 +69,18 @@ export class ProgramRunner {
   }
 
   /**
-   * Runs the user's program on one message, and acks or nacks it by the exit code. `signal` stops the program.
+   * Runs the user's program on one message, and acks or nacks it by the exit code. `signal` stops
+   * the program.
    */
   async handle(message: ReceivedMessage, signal: AbortSignal): Promise<void> {
     const { count = Number.POSITIVE_INFINITY, stopGrace } = this.#options;
     if (this.#taken >= count) {
       await message.release();
-      // Keep this slot occupied. The worker would otherwise fetch and release the message in a tight loop.
-      if (!this.stopped.aborted) await once(this.stopped, 'abort');
+      // Keep this slot occupied. The worker would otherwise fetch and release the message in a
+      // tight loop.
+      if (!this.stopped.aborted) {
+        await once(this.stopped, 'abort');
+      }
       return;
     }
     this.#taken += 1;
@@ -73,16 +89,25 @@ export class ProgramRunner {
     try {
       const end = await this.#run(message, signal);
       // The program was told to end, so even exit code 0 does not show that its work is done.
-      if (signal.reason?.kind === 'lease_lost') throw signal.reason;
+      if (signal.reason?.kind === 'lease_lost') {
+        throw signal.reason;
+      }
       await this.#settle(message, end, signal);
     } catch (error) {
       this.#fail(error);
-      if (!message.settled) await message.release();
+      if (!message.settled) {
+        await message.release();
+      }
     } finally {
       this.#running -= 1;
-      if (this.#taken < count) this.#waitForWork();
-      // The grace time is for a stop from outside. It must not cut off the last programs of a count.
-      else if (this.#running === 0 || stopGrace === undefined) this.#stop.abort();
+      if (this.#taken < count) {
+        this.#waitForWork();
+      }
+      // The grace time is for a stop from outside. It must not cut off the last programs of a
+      // count.
+      else if (this.#running === 0 || stopGrace === undefined) {
+        this.#stop.abort();
+      }
     }
   }
 
@@ -98,23 +123,33 @@ export class ProgramRunner {
   finish(): void {
     this.#cancelIdle();
     const { context, timeout } = this.#options;
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#failure !== undefined) {
+      throw this.#failure;
+    }
     const givenBack = this.#taken - this.#done - this.#dead;
     const dead = this.#dead === 0 ? '' : `, ${countText(this.#dead, 'dead letter')}`;
     context.note(`${this.#done} done, ${givenBack} given back${dead}`);
     context.signal.throwIfAborted();
-    if (this.#taken > 0 || timeout === undefined) return;
+    if (this.#taken > 0 || timeout === undefined) {
+      return;
+    }
     throw new CommandError('nothing_received', `Nothing came within ${durationText(timeout)}.`);
   }
 
   #tellStop(): void {
-    if (this.#running === 0) return;
-    this.#options.context.note(`waiting for ${countText(this.#running, 'program')}; another Ctrl-C kills`);
+    if (this.#running === 0) {
+      return;
+    }
+    this.#options.context.note(
+      `waiting for ${countText(this.#running, 'program')}; another Ctrl-C kills`,
+    );
   }
 
   #waitForWork(): void {
     const { timeout } = this.#options;
-    if (timeout === undefined || this.#running > 0) return;
+    if (timeout === undefined || this.#running > 0) {
+      return;
+    }
     this.#cancelIdle();
     this.#cancelIdle = after(timeout, () => this.#stop.abort());
   }
@@ -136,19 +171,35 @@ export class ProgramRunner {
     const keepsOutput = this.#options.results;
     const killsLate = (jobTimeout ?? stopGrace) !== undefined;
     const stdin = message.bytes();
-    return runProgram({ command, args, stdin, env, keepsOutput, stop: signal, killsLate, kill: forced });
+    return runProgram({
+      command,
+      args,
+      stdin,
+      env,
+      keepsOutput,
+      stop: signal,
+      killsLate,
+      kill: forced,
+    });
   }
 
-  /** Acks a message, with the program's output as its result if there is any. Invalid output makes a dead letter. */
+  /**
+   * Acks a message, with the program's output as its result if there is any. Invalid output makes a
+   * dead letter.
+   */
   async #ack(message: ReceivedMessage, output: Buffer, signal: AbortSignal): Promise<void> {
     // JSON that is nested too deeply for a message is stored as text.
     const raw = isNestedDeeper(output, limits.jsonDepthMax);
     const { contentType } = outgoingPayload(output, { raw, contentType: undefined });
     try {
       const options = output.length === 0 ? {} : { result: output, contentType };
-      if (await ackWithResult(message, options, signal, (error) => this.heard(error, message))) this.#done += 1;
+      if (await ackWithResult(message, options, signal, (error) => this.heard(error, message))) {
+        this.#done += 1;
+      }
     } finally {
-      if (message.outcome?.outcome === 'dead') this.#dead += 1;
+      if (message.outcome?.outcome === 'dead') {
+        this.#dead += 1;
+      }
     }
   }
 
@@ -157,23 +208,38 @@ export class ProgramRunner {
     const { id, attempt } = message;
     const { kind } = (signal.reason ?? {}) as Partial<Interruption>;
     const isLate = kind === 'timeout' || kind === 'stop';
-    if (end.exitCode === 0 && !isLate) return this.#ack(message, end.output, AbortSignal.any([signal, this.stopped]));
-    if (context.forced.aborted || kind === 'stop') return message.release();
-    const error = isLate ? `timed out after ${durationText(jobTimeout!)}, ${endText(end)}` : endText(end);
+    if (end.exitCode === 0 && !isLate) {
+      return this.#ack(message, end.output, AbortSignal.any([signal, this.stopped]));
+    }
+    if (context.forced.aborted || kind === 'stop') {
+      return message.release();
+    }
+    const error = isLate
+      ? `timed out after ${durationText(jobTimeout!)}, ${endText(end)}`
+      : endText(end);
     const temporary = end.exitCode === tryAgain && !isLate;
     const delayMs = temporary ? 0 : (message.retryPauseMs ?? backoffMs(backoff, attempt));
     await message.nack({ delayMs, error, temporary });
     const isDead = message.outcome?.outcome === 'dead';
-    if (isDead) this.#dead += 1;
+    if (isDead) {
+      this.#dead += 1;
+    }
     const pauseMs = message.outcome?.delayMs ?? delayMs;
     const givenBack = `given back for ${pauseMs === 0 ? 'now' : durationText(pauseMs)}`;
     const uncounted = temporary ? ', not counted as an attempt' : '';
-    context.note(`${id}, attempt ${attempt}: ${error}; ${isDead ? 'now a dead letter' : givenBack}${uncounted}`);
+    context.note(
+      `${id}, attempt ${attempt}: ${error}; ${isDead ? 'now a dead letter' : givenBack}${uncounted}`,
+    );
   }
 
-  /** Stops consuming if the handler program cannot be started, as every message would fail. Rethrows other errors. */
+  /**
+   * Stops consuming if the handler program cannot be started, as every message would fail. Rethrows
+   * other errors.
+   */
   #fail(error: unknown): void {
-    if (!(error instanceof CommandError)) throw error;
+    if (!(error instanceof CommandError)) {
+      throw error;
+    }
     this.#failure = error;
     this.#stop.abort();
   }
@@ -195,15 +261,27 @@ interface ProgramRun {
 }
 
 export type ProgramEnd =
-  | { readonly exitCode: number; readonly signal?: undefined; readonly output: Buffer; readonly exception?: string }
+  | {
+      readonly exitCode: number;
+      readonly signal?: undefined;
+      readonly output: Buffer;
+      readonly exception?: string;
+    }
   | { readonly exitCode?: undefined; readonly signal: string };
 
 function endText(end: ProgramEnd): string {
-  if (end.exitCode === undefined) return `ended by ${end.signal}`;
-  return end.exception ? `${end.exception} (exit code ${end.exitCode})` : `exit code ${end.exitCode}`;
+  if (end.exitCode === undefined) {
+    return `ended by ${end.signal}`;
+  }
+  return end.exception
+    ? `${end.exception} (exit code ${end.exitCode})`
+    : `exit code ${end.exitCode}`;
 }
 
-/** Passes a program's stderr on. The result finds the exception of a Python traceback in it, after the program's exit. */
+/**
+ * Passes a program's stderr on. The result finds the exception of a Python traceback in it, after
+ * the program's exit.
+ */
 function watchStderr(stderr: Socket): () => Promise<string | undefined> {
   let tail = Buffer.alloc(0);
   stderr.on('data', (chunk: Buffer) => {
@@ -217,7 +295,9 @@ function watchStderr(stderr: Socket): () => Promise<string | undefined> {
     const cancel = after(stderrTail.waitMs, resolve);
     await ended;
     cancel();
-    if (!stderr.destroyed) stderr.unref();
+    if (!stderr.destroyed) {
+      stderr.unref();
+    }
     const exception = exceptionIn(stripVTControlCharacters(tail.toString()));
     return exception && firstLine(exception);
   };
@@ -229,8 +309,8 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Runs a program with our stdout and stderr. It gets its own process group, so Ctrl-C at the terminal does not reach
- * it.
+ * Runs a program with our stdout and stderr. It gets its own process group, so Ctrl-C at the
+ * terminal does not reach it.
  * @throws CommandError `failure` when it cannot be started
  */
 async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
@@ -244,30 +324,46 @@ async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
   child.stdout?.on('data', (chunk: Buffer) => {
     // One byte beyond the limit shows that the output is too large.
     const length = Math.min(output.length + chunk.length, limits.resultBytesMax + 1);
-    if (length > output.length) output = Buffer.concat([output, chunk], length);
+    if (length > output.length) {
+      output = Buffer.concat([output, chunk], length);
+    }
   });
   const { promise, resolve, reject } = Promise.withResolvers<ProgramEnd>();
   const signalGroup = (signal: NodeJS.Signals) => (): void => {
-    if (child.pid !== undefined) ignoreGone(() => process.kill(-child.pid!, signal));
+    if (child.pid !== undefined) {
+      ignoreGone(() => process.kill(-child.pid!, signal));
+    }
   };
   const end = signalGroup('SIGKILL');
   let cancelKill = () => {};
   const terminate = () => {
     signalGroup('SIGTERM')();
-    if (killsLate) cancelKill = after(killAfterMs, end);
+    if (killsLate) {
+      cancelKill = after(killAfterMs, end);
+    }
   };
   child.once('error', (error: NodeJS.ErrnoException) => {
     reject(
-      new CommandError('failure', `${command} cannot be started: ${reasons[error.code ?? ''] ?? error.message}.`, {
-        cause: error,
-      }),
+      new CommandError(
+        'failure',
+        `${command} cannot be started: ${reasons[error.code ?? ''] ?? error.message}.`,
+        {
+          cause: error,
+        },
+      ),
     );
   });
   const findException = watchStderr(child.stderr as Socket);
-  const outputEnded = new Promise((done) => (child.stdout ? child.stdout.once('close', done) : done(undefined)));
+  const outputEnded = new Promise((done) =>
+    child.stdout ? child.stdout.once('close', done) : done(undefined),
+  );
   child.once('exit', async (exitCode: number | null, signal: string | null) => {
     const [exception] = await Promise.all([findException(), outputEnded]);
-    resolve(signal === null ? { exitCode: exitCode ?? 1, output, ...(exception && { exception }) } : { signal });
+    resolve(
+      signal === null
+        ? { exitCode: exitCode ?? 1, output, ...(exception && { exception }) }
+        : { signal },
+    );
   });
   child.stdin!.on('error', () => {}); // A program need not read its payload.
   child.stdin!.end(stdin);
@@ -286,6 +382,8 @@ function ignoreGone(act: () => void): void {
   try {
     act();
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') {
+      throw error;
+    }
   }
 }

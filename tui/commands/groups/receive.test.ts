@@ -4,7 +4,14 @@ import { problem, type Scripted, withScriptedNode } from '../../client/test/scri
 import { startCommandLine } from '../test/with-commands.ts';
 
 const times = { leaseUntil: '2030-01-01T00:00:30.000Z', publishedAt: '2030-01-01T00:00:00.000Z' };
-const message = { id: '1-1', lease: 'l', attempt: 1, contentType: 'application/json', payload: 7, ...times };
+const message = {
+  id: '1-1',
+  lease: 'l',
+  attempt: 1,
+  contentType: 'application/json',
+  payload: 7,
+  ...times,
+};
 const one: Scripted = { body: { messages: [message] } };
 /** The transport does not retry this error without a `Retry-After`, so it reaches the command. */
 const outage = problem('storage_full');
@@ -15,14 +22,18 @@ async function receiveFrom(answers: Scripted[], options: string) {
   await withScriptedNode(
     () => answers.shift()!,
     async ({ url }) => {
-      result = await startCommandLine(`queue receive q --raw ${options} --url ${url} --token x`).ended;
+      result = await startCommandLine(`queue receive q --raw ${options} --url ${url} --token x`)
+        .ended;
     },
   );
   return result;
 }
 
 test('receive retries during an outage once a node has answered, and says so once', async () => {
-  const { exitCode, out, err } = await receiveFrom([one, outage, outage, one], '--count 2 --timeout 1h');
+  const { exitCode, out, err } = await receiveFrom(
+    [one, outage, outage, one],
+    '--count 2 --timeout 1h',
+  );
   assert.equal([exitCode, out], [0, '7\n7\n']);
   assert.match(err, /^[^\n]*; trying again\n$/);
 });

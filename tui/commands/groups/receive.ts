@@ -54,18 +54,28 @@ export const receive = (kind: GroupKind) =>
       const groups = kind.calls(await context.client());
       const { signal } = context;
       const onOutage = ({ message }: Error) => context.note(`${message}; trying again`);
-      const fetcher = new Fetcher(name, groups.messages, { ...retrying, leaseMs: lease, consumer, signal, onOutage });
+      const fetcher = new Fetcher(name, groups.messages, {
+        ...retrying,
+        leaseMs: lease,
+        consumer,
+        signal,
+        onOutage,
+      });
       const acker = await OutputAcker.open(groups, name, { context, ack, lease });
       try {
         let left = count;
         while (left > 0) {
           const size = Math.min(left, acker.size, batchMax);
           const batch = await nextBatch(fetcher, size, waitMs, signal);
-          if (batch.length === 0) break;
+          if (batch.length === 0) {
+            break;
+          }
           yield* acker.rows(batch, batch.length < size);
           left -= batch.length;
         }
-        if (left === count) throw nothingReceived(waitMs, fetcher);
+        if (left === count) {
+          throw nothingReceived(waitMs, fetcher);
+        }
         await acker.finish();
       } finally {
         await acker.close();
@@ -77,14 +87,20 @@ function nothingReceived(waitMs: number, { hasLostAnswer }: Fetcher): CommandErr
   const doubt = hasLostAnswer
     ? ' An answer was lost. If it had messages, they come again when their leases expire.'
     : '';
-  return new CommandError('nothing_received', `Nothing came within ${durationText(waitMs)}.${doubt}`);
+  return new CommandError(
+    'nothing_received',
+    `Nothing came within ${durationText(waitMs)}.${doubt}`,
+  );
 }
 
 function rawPayload(delivery: Delivery, asLine: boolean): Uint8Array {
   const bytes = payloadBytes(delivery);
-  if (!asLine) return bytes;
+  if (!asLine) {
+    return bytes;
+  }
   // JSON means the same on one line. Other payloads keep their line breaks.
-  const line = delivery.payloadBase64 === undefined ? Buffer.from(onOneLine(decodeUtf8(bytes))) : bytes;
+  const line =
+    delivery.payloadBase64 === undefined ? Buffer.from(onOneLine(decodeUtf8(bytes))) : bytes;
   return Buffer.concat([line, Buffer.from('\n')]);
 }
 
@@ -92,11 +108,19 @@ function rawPayload(delivery: Delivery, asLine: boolean): Uint8Array {
  * Returns up to `max` messages, or none if `waitMs` pass first.
  * @throws ChasquiError, or the reason of an interrupt
  */
-async function nextBatch(fetcher: Fetcher, max: number, waitMs: number, signal: AbortSignal): Promise<Delivery[]> {
+async function nextBatch(
+  fetcher: Fetcher,
+  max: number,
+  waitMs: number,
+  signal: AbortSignal,
+): Promise<Delivery[]> {
   const until = performance.now() + waitMs;
   for (;;) {
     const batch = await fetcher.poll(max, until);
-    if (batch === undefined) signal.throwIfAborted();
-    else if (batch.length > 0 || performance.now() >= until) return batch;
+    if (batch === undefined) {
+      signal.throwIfAborted();
+    } else if (batch.length > 0 || performance.now() >= until) {
+      return batch;
+    }
   }
 }

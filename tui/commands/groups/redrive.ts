@@ -15,13 +15,16 @@ import type { GroupKind } from './group-kind.ts';
 import { noteTakenIds, takenIdsText } from './taken-ids.ts';
 
 const rate: Option<number | undefined> = {
-  describe: 'Rate limit, such as 100/s or 30/m; default none. Ctrl-C stops and leaves the rest as dead letters',
+  describe:
+    'Rate limit, such as 100/s or 30/m; default none. Ctrl-C stops and leaves the rest as dead letters',
   hint: 'Such as 100/s or 30/m; empty for no limit',
   placeholder: 'rate',
   absent: undefined,
   parse: (typed) => {
     const perSecond = rateOf(typed);
-    if (perSecond === undefined) throw usageError(`"${typed}" is not a rate; write it like 100/s, 30/m or 5/h.`);
+    if (perSecond === undefined) {
+      throw usageError(`"${typed}" is not a rate; write it like 100/s, 30/m or 5/h.`);
+    }
     return perSecond;
   },
 };
@@ -40,10 +43,15 @@ export const redrive = (kind: GroupKind) =>
     client: true,
     needs: right(kind, 'redrive'),
     async question({ args: { name, id: ids }, options: { search }, context }) {
-      const warning = kind.noun === 'queue' ? await takenIdsText(name, { ids, search }, context) : undefined;
+      const warning =
+        kind.noun === 'queue' ? await takenIdsText(name, { ids, search }, context) : undefined;
       const lead = warning === undefined ? '' : `${warning} `;
-      if (search !== undefined) return `${lead}Redrive the dead letters of ${name} that match ${search}?`;
-      const count = ids.length || (await kind.calls(await context.client()).info(name, context.call)).counts.dead;
+      if (search !== undefined) {
+        return `${lead}Redrive the dead letters of ${name} that match ${search}?`;
+      }
+      const count =
+        ids.length ||
+        (await kind.calls(await context.client()).info(name, context.call)).counts.dead;
       return `${lead}Redrive ${countText(count, 'dead letter')} of ${name}?`;
     },
     view: () =>
@@ -52,29 +60,50 @@ export const redrive = (kind: GroupKind) =>
           `${countText(redriven, 'dead letter')} of ${kind.word} ${name} ready again${withoutId ? `, ${withoutId} without a dedup id` : ''}.`,
       ),
     async run({ args: { name, id: ids }, options: { rate: perSecond, search }, context }) {
-      if (search !== undefined && ids.length > 0) throw usageError('Name dead letters or search for them, not both.');
+      if (search !== undefined && ids.length > 0) {
+        throw usageError('Name dead letters or search for them, not both.');
+      }
       const client = await context.client();
       const { messages } = kind.calls(client);
-      if (kind.noun === 'queue') await noteTakenIds(name, { ids, search }, context);
-      // The screen's list may be out of date, so its ids are redriven with the call that skips missing letters.
+      if (kind.noun === 'queue') {
+        await noteTakenIds(name, { ids, search }, context);
+      }
+      // The screen's list may be out of date, so its ids are redriven with the call that skips
+      // missing letters.
       if (perSecond !== undefined || search !== undefined || (context.screen && ids.length > 1)) {
         const named = ids.length > 0 ? ids : undefined;
         const { signal } = context;
-        const steps = kind.group(client, name).redriveAtRate({ ids: named, search, perSecond, signal });
+        const steps = kind
+          .group(client, name)
+          .redriveAtRate({ ids: named, search, perSecond, signal });
         const result = await followRedrive(steps, ids, context);
-        if (result.redriven === 0)
-          await noteNoMatch(context, search, (page) => messages.browse(name, { ...page, state: 'dead' }, context.call));
+        if (result.redriven === 0) {
+          await noteNoMatch(context, search, (page) =>
+            messages.browse(name, { ...page, state: 'dead' }, context.call),
+          );
+        }
         return { name, ...result };
       }
       return { name, ...(await redriveAtOnce(messages, name, ids, context)) };
     },
   });
 
-/** Checks the options of `retry`. `choices` counts the ways in which it selects messages: by ids and by a search. */
-function checkChoices(choices: number, { delayed, postponed }: Record<'delayed' | 'postponed', boolean>): void {
-  if (choices > 1) throw usageError('Name messages or search for them, not both.');
-  if (postponed && (choices > 0 || delayed))
-    throw usageError('--postponed takes all postponed messages. Leave out ids, --search and --delayed.');
+/**
+ * Checks the options of `retry`. `choices` counts the ways in which it selects messages: by ids and
+ * by a search.
+ */
+function checkChoices(
+  choices: number,
+  { delayed, postponed }: Record<'delayed' | 'postponed', boolean>,
+): void {
+  if (choices > 1) {
+    throw usageError('Name messages or search for them, not both.');
+  }
+  if (postponed && (choices > 0 || delayed)) {
+    throw usageError(
+      '--postponed takes all postponed messages. Leave out ids, --search and --delayed.',
+    );
+  }
 }
 
 export const retry = (kind: GroupKind) =>
@@ -87,37 +116,68 @@ export const retry = (kind: GroupKind) =>
       delayed: flag('Also take messages that were sent with a delay'),
       postponed: flag('Undo postpone instead: end its rule, and take only the postponed messages'),
     },
-    examples: [`chasqui ${kind.noun} retry ${kind.example}`, `chasqui ${kind.noun} retry ${kind.example} 7-1234`],
+    examples: [
+      `chasqui ${kind.noun} retry ${kind.example}`,
+      `chasqui ${kind.noun} retry ${kind.example} 7-1234`,
+    ],
     client: true,
     needs: right(kind, 'redrive'),
-    view: () => text(({ retried }: { readonly retried: number }) => `${countText(retried, 'message')} ready now.`),
+    view: () =>
+      text(
+        ({ retried }: { readonly retried: number }) =>
+          `${countText(retried, 'message')} ready now.`,
+      ),
     async run({ args: { name, id }, options: { search, delayed, postponed }, context }) {
       checkChoices(Number(search !== undefined) + Number(id.length > 0), { delayed, postponed });
       const group = kind.group(await context.client(), name);
-      if (postponed) return { name, retried: await retryPostponed(group, context) };
-      const retried = await followRetry(group, { ids: id.length > 0 ? id : undefined, search, delayed }, context);
+      if (postponed) {
+        return { name, retried: await retryPostponed(group, context) };
+      }
+      const retried = await followRetry(
+        group,
+        { ids: id.length > 0 ? id : undefined, search, delayed },
+        context,
+      );
       const state = delayed ? 'scheduled' : 'retrying';
-      if (retried === 0) await noteNoMatch(context, search, (page) => group.browse({ ...page, state }, context.call));
-      if (retried < Math.max(1, id.length)) context.note('Delayed messages need --delayed, and dead letters redrive.');
+      if (retried === 0) {
+        await noteNoMatch(context, search, (page) =>
+          group.browse({ ...page, state }, context.call),
+        );
+      }
+      if (retried < Math.max(1, id.length)) {
+        context.note('Delayed messages need --delayed, and dead letters redrive.');
+      }
       return { name, retried };
     },
   });
 
 type Group = ReturnType<GroupKind['group']>;
 
-/** Runs a retry, with a progress bar if the `total` is known. On an interrupt or an error, prints the count so far. */
-async function followRetry(group: Group, options: RetryOptions, context: CommandContext, total?: number) {
+/**
+ * Runs a retry, with a progress bar if the `total` is known. On an interrupt or an error, prints
+ * the count so far.
+ */
+async function followRetry(
+  group: Group,
+  options: RetryOptions,
+  context: CommandContext,
+  total?: number,
+) {
   let retried = 0;
   const soFar = () => `${countText(retried, 'message')} ready`;
   try {
     using progress = new ProgressLine(context);
     const onRetried = (count: number) => {
       retried = count;
-      if (total !== undefined) progress.show(count, Math.max(total, count), soFar());
+      if (total !== undefined) {
+        progress.show(count, Math.max(total, count), soFar());
+      }
     };
     return (await group.retry({ ...context.call, ...options, onRetried })).retried;
   } catch (error) {
-    if (retried > 0) context.note(`${soFar()}; the others are as they were.`);
+    if (retried > 0) {
+      context.note(`${soFar()}; the others are as they were.`);
+    }
     throw error;
   }
 }
@@ -125,13 +185,22 @@ async function followRetry(group: Group, options: RetryOptions, context: Command
 async function retryPostponed(group: Group, context: CommandContext): Promise<number> {
   const { postponed, rule } = await group.postponement(context.call);
   const retried = await followRetry(group, { postponed: true }, context, postponed);
-  if (rule !== undefined) context.note('The rule has ended.');
+  if (rule !== undefined) {
+    context.note('The rule has ended.');
+  }
   return retried;
 }
 
 /** Redrives the dead letters with these ids, or all if there is no id. */
-async function redriveAtOnce(messages: GroupMessages, name: string, ids: readonly string[], { call }: CommandContext) {
-  if (ids.length === 0) return messages.redrive(name, undefined, call);
+async function redriveAtOnce(
+  messages: GroupMessages,
+  name: string,
+  ids: readonly string[],
+  { call }: CommandContext,
+) {
+  if (ids.length === 0) {
+    return messages.redrive(name, undefined, call);
+  }
   let redriven = 0;
   let withoutId = 0;
   for (let start = 0; start < ids.length; start += limits.settleMax) {
@@ -142,7 +211,9 @@ async function redriveAtOnce(messages: GroupMessages, name: string, ids: readonl
   return { redriven, ...(withoutId > 0 && { withoutId }) };
 }
 
-/** Shows the progress of a redrive. On an interrupt or an error, prints the count so far and throws. */
+/**
+ * Shows the progress of a redrive. On an interrupt or an error, prints the count so far and throws.
+ */
 async function followRedrive(
   steps: AsyncIterable<RedriveStep>,
   ids: readonly string[],
@@ -163,7 +234,9 @@ async function followRedrive(
     context.signal.throwIfAborted();
     return { redriven, ...(withoutId > 0 && { withoutId }) };
   } catch (error) {
-    if (redriven > 0 || context.signal.aborted) context.note(`${soFar()}; the others are as they were.`);
+    if (redriven > 0 || context.signal.aborted) {
+      context.note(`${soFar()}; the others are as they were.`);
+    }
     throw error;
   }
 }

@@ -2,19 +2,27 @@ import { durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 
 /**
- * Says what remains of deleted messages, and for how long. A subscription shares its messages with their
- * topics, so it deletes no payload at all.
+ * Says what remains of deleted messages, and for how long. A subscription shares its messages with
+ * their topics, so it deletes no payload at all.
  */
-export async function noteRemains(kind: 'queue' | 'subscription' | 'topic', context: CommandContext): Promise<void> {
+export async function noteRemains(
+  kind: 'queue' | 'subscription' | 'topic',
+  context: CommandContext,
+): Promise<void> {
   // The deletion has succeeded, so a failure here must not fail the command.
-  const settings = await (await context.client()).clusterSettings(context.call).catch(() => undefined);
-  const time = settings?.historyMs ? `for up to ${durationText(settings.historyMs)}` : 'until that is trimmed';
+  const settings = await (await context.client())
+    .clusterSettings(context.call)
+    .catch(() => undefined);
+  const time = settings?.historyMs
+    ? `for up to ${durationText(settings.historyMs)}`
+    : 'until that is trimmed';
   const sentences = {
     queue: `Deleted payloads stay readable in the history ${time}.`,
     subscription: `Deleted payloads stay readable in their topics, and in the history ${time}.`,
     topic: `Deleted payloads stay readable in subscriptions that hold them, and in the history ${time}.`,
   };
   // The screen has one line for the whole result.
-  const short = kind === 'subscription' ? 'Payloads stay in their topics.' : `Payloads stay readable ${time}.`;
+  const short =
+    kind === 'subscription' ? 'Payloads stay in their topics.' : `Payloads stay readable ${time}.`;
   context.note(context.screen ? short : sentences[kind]);
 }

@@ -1,6 +1,13 @@
-// The steps of `resend --waiting`, which replaces a message that consumers may receive at any moment.
+// The steps of `resend --waiting`, which replaces a message that consumers may receive at any
+// moment.
 import { searchTerm } from '../../../proto/text/search-term.ts';
-import type { BrowsedMessage, BrowseQuery, MessageStatus, Queue, Subscription } from '../../client/client.ts';
+import type {
+  BrowsedMessage,
+  BrowseQuery,
+  MessageStatus,
+  Queue,
+  Subscription,
+} from '../../client/client.ts';
 import { waitingIn } from '../../operations/group-view.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
@@ -13,18 +20,33 @@ export interface QueuedMessage {
   readonly place: MessageStatus['groups'][number];
 }
 
-/** Fetches a ready or scheduled message of a queue. @throws CommandError if it is in another state */
-export async function waitingMessage(name: string, id: string, context: CommandContext): Promise<QueuedMessage> {
+/**
+ * Fetches a ready or scheduled message of a queue. @throws CommandError if it is in another state
+ */
+export async function waitingMessage(
+  name: string,
+  id: string,
+  context: CommandContext,
+): Promise<QueuedMessage> {
   const message = await shownMessage(id, context);
   const place = message.groups.find((group) => group.kind === 'queue' && group.name === name);
-  if (place === undefined) throw new CommandError('message_not_found', `Queue ${name} has no message ${id}.`);
+  if (place === undefined) {
+    throw new CommandError('message_not_found', `Queue ${name} has no message ${id}.`);
+  }
   const { state } = place;
-  if (state === 'ready' || state === 'scheduled') return { message, place };
-  const fact = state === 'leased' || state === 'acked' ? `ran meanwhile, and is ${state}` : `is ${state}`;
+  if (state === 'ready' || state === 'scheduled') {
+    return { message, place };
+  }
+  const fact =
+    state === 'leased' || state === 'acked' ? `ran meanwhile, and is ${state}` : `is ${state}`;
   throw new CommandError('message_gone', `Message ${id} ${fact}. Nothing was sent.`);
 }
 
-async function* browsed(name: string, query: BrowseQuery, context: CommandContext): AsyncGenerator<BrowsedMessage> {
+async function* browsed(
+  name: string,
+  query: BrowseQuery,
+  context: CommandContext,
+): AsyncGenerator<BrowsedMessage> {
   const queue = (await context.client()).queue(name);
   let cursor: string | undefined;
   do {
@@ -34,24 +56,41 @@ async function* browsed(name: string, query: BrowseQuery, context: CommandContex
   } while (cursor);
 }
 
-/** Counts the messages of the same key that wait behind this one. Only the first message of a key knows its count. */
-async function countBehind({ message, place }: QueuedMessage, context: CommandContext): Promise<number> {
+/**
+ * Counts the messages of the same key that wait behind this one. Only the first message of a key
+ * knows its count.
+ */
+async function countBehind(
+  { message, place }: QueuedMessage,
+  context: CommandContext,
+): Promise<number> {
   const { blocks = 0, blockedBy, name, state } = place;
-  if (blockedBy === undefined || state !== 'ready') return blocks;
+  if (blockedBy === undefined || state !== 'ready') {
+    return blocks;
+  }
   const first = await (await context.client()).messages.status(blockedBy, context.call);
   let behind = first.groups[0]?.blocks ?? 0;
   const search = searchTerm('key', message.key);
   for await (const other of browsed(name, { state, ...(search && { search }) }, context)) {
-    if (other.blockedBy === blockedBy) behind -= 1;
-    if (other.id === message.id) break;
+    if (other.blockedBy === blockedBy) {
+      behind -= 1;
+    }
+    if (other.id === message.id) {
+      break;
+    }
   }
   return Math.max(0, behind);
 }
 
 /** Says how many messages of its key will overtake a correction. Undefined if none will. */
-export async function overtakingText(queued: QueuedMessage, context: CommandContext): Promise<string | undefined> {
+export async function overtakingText(
+  queued: QueuedMessage,
+  context: CommandContext,
+): Promise<string | undefined> {
   const count = await countBehind(queued, context);
-  if (count === 0) return undefined;
+  if (count === 0) {
+    return undefined;
+  }
   return `The correction cannot keep its place: ${countText(count, 'message')} with the key ${queued.message.key} will overtake it.`;
 }
 
@@ -64,9 +103,14 @@ export function keptDueTime(queued: QueuedMessage | undefined) {
 // The rest serves a correction in two steps: for a subscription, or below feature level 8.
 
 /** The time to live with which a correction expires when its original would have. */
-export async function keptExpiry(queued: QueuedMessage | undefined, { client, call }: CommandContext) {
+export async function keptExpiry(
+  queued: QueuedMessage | undefined,
+  { client, call }: CommandContext,
+) {
   const expiresAt = queued?.place.expiresAt;
-  if (expiresAt === undefined) return {};
+  if (expiresAt === undefined) {
+    return {};
+  }
   // The node's clock counts, and this machine's may differ.
   const { at } = await (await client()).stats({ scope: 'names' }, call);
   return { ttlMs: Math.max(1, Date.parse(expiresAt) - Date.parse(at)) };
@@ -75,51 +119,93 @@ export async function keptExpiry(queued: QueuedMessage | undefined, { client, ca
 /** Refuses a correction for which a full queue or subscription would drop another message. */
 export function mustHaveRoom(group: Queue | Subscription, bytes: number): void {
   const { maxLength, maxBytes, overflow } = group.options;
-  const isFull = (maxLength > 0 && waitingIn(group) >= maxLength) || (maxBytes > 0 && group.bytes + bytes > maxBytes);
-  if (!isFull || overflow !== 'drop-oldest') return;
+  const isFull =
+    (maxLength > 0 && waitingIn(group) >= maxLength) ||
+    (maxBytes > 0 && group.bytes + bytes > maxBytes);
+  if (!isFull || overflow !== 'drop-oldest') {
+    return;
+  }
   const detail = `${group.name} would drop another message for the correction. Raise its limit, or wait for room.`;
   throw new CommandError('queue_full', detail);
 }
 
 /** The dedup id of a message, if its queue keeps jobs unique. */
 async function uniqueIdOf({ message: { dedupId }, place }: QueuedMessage, context: CommandContext) {
-  if (dedupId === '') return undefined;
+  if (dedupId === '') {
+    return undefined;
+  }
   const { options } = await (await context.client()).queues.info(place.name, context.call);
-  if (options.dedupUntil !== 'end') return undefined;
-  if (dedupId !== undefined) return dedupId;
-  throw new CommandError('upgrade_needed', 'This node does not report the dedup id of a unique job. Upgrade it.');
+  if (options.dedupUntil !== 'end') {
+    return undefined;
+  }
+  if (dedupId !== undefined) {
+    return dedupId;
+  }
+  throw new CommandError(
+    'upgrade_needed',
+    'This node does not report the dedup id of a unique job. Upgrade it.',
+  );
 }
 
-/** Warns that the sender of a unique job loses it to the user who corrects it. Undefined if that does not apply. */
-export async function newSenderText(queued: QueuedMessage, context: CommandContext): Promise<string | undefined> {
-  if ((await uniqueIdOf(queued, context)) === undefined) return undefined;
+/**
+ * Warns that the sender of a unique job loses it to the user who corrects it. Undefined if that
+ * does not apply.
+ */
+export async function newSenderText(
+  queued: QueuedMessage,
+  context: CommandContext,
+): Promise<string | undefined> {
+  if ((await uniqueIdOf(queued, context)) === undefined) {
+    return undefined;
+  }
   const { publishedBy } = queued.message;
   const { username } = await (await context.client()).users.me(context.call);
-  if (username === publishedBy) return undefined;
+  if (username === publishedBy) {
+    return undefined;
+  }
   return `The correction will be your job. To cancel or replace it, ${publishedBy} must own the queue or have the right admin.`;
 }
 
 /** The fields that make a send replace a unique job atomically. Undefined for other messages. */
 export async function replacingFields(queued: QueuedMessage | undefined, context: CommandContext) {
   const dedupId = queued && (await uniqueIdOf(queued, context));
-  if (queued === undefined || dedupId === undefined) return undefined;
+  if (queued === undefined || dedupId === undefined) {
+    return undefined;
+  }
   const { id } = queued.message;
-  // `replace` drops the newest job with the id. That is another one if this job was redriven, or has a successor.
-  const newest = await (await context.client()).queue(queued.place.name).find(dedupId, context.call);
-  if (newest !== undefined && newest.id !== id && ['ready', 'scheduled', 'leased'].includes(newest.state)) {
+  // `replace` drops the newest job with the id. That is another one if this job was redriven, or
+  // has a successor.
+  const newest = await (await context.client())
+    .queue(queued.place.name)
+    .find(dedupId, context.call);
+  if (
+    newest !== undefined &&
+    newest.id !== id &&
+    ['ready', 'scheduled', 'leased'].includes(newest.state)
+  ) {
     const detail = `The newer job ${newest.id} has the dedup id of ${id}. Edit that one, or delete it.`;
     throw new CommandError('message_gone', detail);
   }
   return { dedupId, replace: true };
 }
 
-/** Deletes the original after its correction is stored, unless a consumer has it. Says what happened to it. */
-export async function removeOriginal({ message: { id }, place }: QueuedMessage, context: CommandContext) {
+/**
+ * Deletes the original after its correction is stored, unless a consumer has it. Says what happened
+ * to it.
+ */
+export async function removeOriginal(
+  { message: { id }, place }: QueuedMessage,
+  context: CommandContext,
+) {
   const { messages, queues } = await context.client();
   const { state, reason, attempts } = (await messages.status(id, context.call)).groups[0]!;
   const ran = state === 'leased' || state === 'acked' || attempts > place.attempts;
-  if (state === 'leased' || state === 'acked' || state === 'expired') return { deleted: false, ran };
-  if (state === 'dropped') return { deleted: reason === 'replaced', ran };
+  if (state === 'leased' || state === 'acked' || state === 'expired') {
+    return { deleted: false, ran };
+  }
+  if (state === 'dropped') {
+    return { deleted: reason === 'replaced', ran };
+  }
   await queues.messages.remove(place.name, id, context.call);
   return { deleted: true, ran };
 }

@@ -50,7 +50,10 @@ const changeable = { key, delayMs, ttlMs, headers, contentType };
 /** The content types that sending infers from the payload, so that a resend need not state them. */
 const detectedTypes = ['application/json', 'text/plain; charset=utf-8'];
 
-/** Converts a message to the values that prefill the terminal UI's resend form. A binary payload is left empty. */
+/**
+ * Converts a message to the values that prefill the terminal UI's resend form. A binary payload is
+ * left empty.
+ */
 export function messageValues(message: Partial<OriginalMessage>): TypedValues {
   const payload = utf8Of(payloadBytes(message)) ?? '';
   const isDetected = detectedTypes[isJson(payload) ? 0 : 1] === message.contentType;
@@ -77,14 +80,20 @@ async function originalOf(
   isWaiting: boolean,
   context: CommandContext,
 ): Promise<Original> {
-  if (!isWaiting) return { message: await deadLetter(kind, args, context), queued: undefined };
-  if (kind.noun === 'sub') throw usageError('--waiting is only for queues: other subscriptions share the message.');
+  if (!isWaiting) {
+    return { message: await deadLetter(kind, args, context), queued: undefined };
+  }
+  if (kind.noun === 'sub') {
+    throw usageError('--waiting is only for queues: other subscriptions share the message.');
+  }
   const queued = await waitingMessage(args.name, args.id, context);
   return { message: queued.message, queued };
 }
 
 const typedPayload = (argument: string | undefined, { shell }: CommandContext) =>
-  argument === undefined ? undefined : readPayload({ argument, file: undefined, stdin: shell.stdin });
+  argument === undefined
+    ? undefined
+    : readPayload({ argument, file: undefined, stdin: shell.stdin });
 
 export const resend = (kind: GroupKind) =>
   defineCommand({
@@ -111,15 +120,23 @@ export const resend = (kind: GroupKind) =>
     client: true,
     needs: right(kind, 'deleteMessage'),
     async current(args, context) {
-      const { message: letter } = await originalOf(kind, args, context.screen?.values.waiting === 'yes', context);
+      const { message: letter } = await originalOf(
+        kind,
+        args,
+        context.screen?.values.waiting === 'yes',
+        context,
+      );
       // A form sends only the values that differ from these, so `waiting` must start as no.
       const values: TypedValues = { ...messageValues(letter), waiting: 'no' };
       return 'payload' in letter ? { ...values, payload: prettyJson(values.payload!) } : values;
     },
     async question({ args, options, context }) {
-      if (kind.noun === 'sub') return undefined;
+      if (kind.noun === 'sub') {
+        return undefined;
+      }
       const { message, queued } = await originalOf(kind, args, options.waiting, context);
-      const overtaking = queued && options.key === undefined ? await overtakingText(queued, context) : undefined;
+      const overtaking =
+        queued && options.key === undefined ? await overtakingText(queued, context) : undefined;
       return [overtaking, idWarningOf(message)].filter(Boolean).join(' ') || undefined;
     },
     view: () => text(resentText),
@@ -138,11 +155,17 @@ export const resend = (kind: GroupKind) =>
         ...outgoingPayload(typed ?? payloadBytes(letter), { raw: false, contentType: type }),
       };
       const warning = !context.screen && idWarningOf(letter);
-      if (warning) context.note(warning);
-      const corrected = kind.noun === 'queue' && (await correct(args.name, original, correction, context));
-      const resent = corrected || (await sendAndDelete(kind, args.name, original, correction, context));
+      if (warning) {
+        context.note(warning);
+      }
+      const corrected =
+        kind.noun === 'queue' && (await correct(args.name, original, correction, context));
+      const resent =
+        corrected || (await sendAndDelete(kind, args.name, original, correction, context));
       yield resent;
-      if (!('error' in resent) && !context.screen) await noteRemains(kind.word, context);
+      if (!('error' in resent) && !context.screen) {
+        await noteRemains(kind.word, context);
+      }
     },
   });
 
@@ -151,20 +174,38 @@ function idWarningOf({ groups }: MessageStatus): string | undefined {
   return holder === undefined ? undefined : takenIdText(holder);
 }
 
-/** Corrects a message of a queue in one step. Undefined if the cluster is below feature level 8, and cannot do that. */
-async function correct(name: string, original: Original, correction: CorrectionJson, context: CommandContext) {
+/**
+ * Corrects a message of a queue in one step. Undefined if the cluster is below feature level 8, and
+ * cannot do that.
+ */
+async function correct(
+  name: string,
+  original: Original,
+  correction: CorrectionJson,
+  context: CommandContext,
+) {
   const { id } = original.message;
   try {
-    const receipt = await (await context.client()).messages.correct(name, id, correction, context.call);
+    const receipt = await (await context.client()).messages.correct(
+      name,
+      id,
+      correction,
+      context.call,
+    );
     const replaced = original.queued ? { original: id, ran: false } : { deadLetter: id };
     return { ...receipt, ...replaced, deleted: true } satisfies Resent;
   } catch (error) {
-    if (hasCode(error, 'upgrade_needed') || hasCode(error, 'route_not_found')) return undefined;
+    if (hasCode(error, 'upgrade_needed') || hasCode(error, 'route_not_found')) {
+      return undefined;
+    }
     throw error;
   }
 }
 
-/** Corrects a message in two steps. It sends first, so a failure in between leaves two messages instead of none. */
+/**
+ * Corrects a message in two steps. It sends first, so a failure in between leaves two messages
+ * instead of none.
+ */
 async function sendAndDelete(
   kind: GroupKind,
   name: string,
@@ -175,9 +216,13 @@ async function sendAndDelete(
   const groups = kind.calls(await context.client());
   const group = await groups.info(name, context.call);
   const replacing = await replacingFields(queued, context);
-  if (replacing === undefined) mustHaveRoom(group, payloadBytes(correction).length);
+  if (replacing === undefined) {
+    mustHaveRoom(group, payloadBytes(correction).length);
+  }
   const newSender = queued && (await newSenderText(queued, context));
-  if (newSender) context.note(newSender);
+  if (newSender) {
+    context.note(newSender);
+  }
   // Several subscriptions may hold the same dead letter, and correct it differently.
   const scope = kind.noun === 'sub' ? `-${group.id}` : '';
   const message = {
@@ -188,11 +233,16 @@ async function sendAndDelete(
     ...replacing,
   };
   const sent = (await sendBatch(context, [message], randomUUID()))[0]!;
-  if ('error' in sent) return sent;
+  if ('error' in sent) {
+    return sent;
+  }
   return finish(sent, letter.id, queued, () => groups.messages.remove(name, letter.id), context);
 }
 
-/** Deletes the original of a correction that is stored. An original that is gone already is no error. */
+/**
+ * Deletes the original of a correction that is stored. An original that is gone already is no
+ * error.
+ */
 async function finish(
   sent: Receipt,
   id: string,
@@ -200,11 +250,18 @@ async function finish(
   remove: () => Promise<void>,
   context: CommandContext,
 ): Promise<Resent> {
-  const removal = queued ? removeOriginal(queued, context) : remove().then(() => ({ deleted: true, ran: false }));
+  const removal = queued
+    ? removeOriginal(queued, context)
+    : remove().then(() => ({ deleted: true, ran: false }));
   const { deleted, ran } = await removal.catch((error: unknown) => {
-    if (hasCode(error, 'message_not_found') || hasCode(error, 'message_gone')) return { deleted: false, ran: false };
+    if (hasCode(error, 'message_not_found') || hasCode(error, 'message_gone')) {
+      return { deleted: false, ran: false };
+    }
     const { message } = describeError(error);
-    throw new CommandError('partly_done', `Resent as ${sent.id}, but deleting ${id} failed: ${message}`);
+    throw new CommandError(
+      'partly_done',
+      `Resent as ${sent.id}, but deleting ${id} failed: ${message}`,
+    );
   });
   return queued ? { ...sent, original: id, deleted, ran } : { ...sent, deadLetter: id, deleted };
 }
@@ -216,12 +273,15 @@ function resentText(resent: Resent): string {
     : `Resent as ${id}${resent.withoutId ? ' without its dedup id' : ''}`;
   if ('original' in resent) {
     const { original, ran } = resent;
-    if (ran)
+    if (ran) {
       return `${sent}, but ${original} ran meanwhile${deleted ? '. It is deleted now' : ', and was not deleted'}.`;
+    }
     return deleted
       ? `${sent}, which replaces ${original}.`
       : `${sent}. ${original} has ended meanwhile, and may have run.`;
   }
-  if (deleted) return `${sent}, dead letter ${resent.deadLetter} deleted.`;
+  if (deleted) {
+    return `${sent}, dead letter ${resent.deadLetter} deleted.`;
+  }
   return `${sent}. Somebody else removed ${resent.deadLetter} meanwhile, and may have redriven it.`;
 }

@@ -11,7 +11,10 @@ async function feedSlowly(command: string, lines: readonly string[]): Promise<vo
   const { shell, ended } = startCommandLine(command, { stdin });
   for (const [index, line] of lines.entries()) {
     stdin.write(`${line}\n`);
-    await waitUntil(`${command} has handled line ${index + 1}`, () => shell.out().split('\n').length > index + 1);
+    await waitUntil(
+      `${command} has handled line ${index + 1}`,
+      () => shell.out().split('\n').length > index + 1,
+    );
   }
   stdin.end();
   const { exitCode, err } = await ended;
@@ -33,7 +36,8 @@ test('on a terminal, a sentence says what became of each message', () =>
     await run('queue create q --lease 1h');
     await run('queue send q 1');
     const { lease } = (await run('queue receive q')).rows[0];
-    const said = async (verb: string) => (await run(`queue ${verb} q ${lease}`, { terminal: { stdout: true } })).out;
+    const said = async (verb: string) =>
+      (await run(`queue ${verb} q ${lease}`, { terminal: { stdout: true } })).out;
     assert.match(await said('extend'), /^Lease \S+: extended until \S+Z\.\n$/);
     assert.is(await said('reject'), `Lease ${lease}: the message is now a dead letter.\n`);
   }));
@@ -43,7 +47,9 @@ test('more leases than fit one request are settled, and so is the line of the la
     await run('queue create q --lease 1h');
     await run('queue send q --lines -', { stdin: '1\n'.repeat(limits.settleMax + 2) });
     const [first, ...others] = (await run(`queue receive q --count ${limits.settleMax + 2}`)).rows;
-    await run(`queue ack q - ${first.lease}`, { stdin: others.map(({ lease }) => lease).join('\n') });
+    await run(`queue ack q - ${first.lease}`, {
+      stdin: others.map(({ lease }) => lease).join('\n'),
+    });
     await run('queue send q -', { stdin: Buffer.alloc(limits.payloadBytesMax, '"') });
     const { out } = await run('queue receive q');
     const stdin = new PassThrough({ objectMode: true });
@@ -58,10 +64,16 @@ test('ack and extend count after the lease with --late', () =>
     await run('queue create q --lease 1s --retry-delay 1h');
     await run('queue send q --lines -', { stdin: '1\n2\n' });
     const [first, second] = (await run('queue receive q --count 2')).rows;
-    await waitUntil('the leases ran out', async () => (await run('queue info q')).rows[0].counts.scheduled === 2);
+    await waitUntil(
+      'the leases ran out',
+      async () => (await run('queue info q')).rows[0].counts.scheduled === 2,
+    );
     assert.is((await run(`queue ack q ${first.lease}`)).exitCode, 6);
     assert.is((await run(`queue ack q ${first.lease} --late`)).rows[0].outcome, 'acked');
-    assert.is((await run(`queue extend q ${second.lease} --by 1h --late`)).rows[0].outcome, 'extended');
+    assert.is(
+      (await run(`queue extend q ${second.lease} --by 1h --late`)).rows[0].outcome,
+      'extended',
+    );
     const { ready, leased, scheduled, acked } = (await run('queue info q')).rows[0].counts;
     assert.equal([ready, leased, scheduled, acked], [0, 1, 0, 1]);
   }));
@@ -69,7 +81,12 @@ test('ack and extend count after the lease with --late', () =>
 test('nack and reject both take their text as --error or as --reason', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --max-attempts 1');
-    for (const words of ['nack --error a', 'nack --reason b', 'reject --error c', 'reject --reason d']) {
+    for (const words of [
+      'nack --error a',
+      'nack --reason b',
+      'reject --error c',
+      'reject --reason d',
+    ]) {
       await run('queue send q 1');
       const [{ lease }] = (await run('queue receive q')).rows;
       assert.is((await run(`queue ${words} --error x --reason y q ${lease}`)).exitCode, 2);

@@ -14,7 +14,10 @@ import type { GroupKind } from './group-kind.ts';
 interface SettleVerb<O extends OptionSet> {
   readonly summary: string;
   readonly details?: string;
-  /** The words that report a successful ack, nack or similar command, printed before the number of messages. */
+  /**
+   * The words that report a successful ack, nack or similar command, printed before the number of
+   * messages.
+   */
   readonly done: string;
   readonly options: O;
   /** Options for the example in the help. */
@@ -24,7 +27,10 @@ interface SettleVerb<O extends OptionSet> {
 }
 
 const settleCommand =
-  <O extends OptionSet>(verb: keyof SettleRequest, { done, example = '', request, ...help }: SettleVerb<O>) =>
+  <O extends OptionSet>(
+    verb: keyof SettleRequest,
+    { done, example = '', request, ...help }: SettleVerb<O>,
+  ) =>
   (kind: GroupKind) =>
     defineCommand({
       ...help,
@@ -52,16 +58,22 @@ const settleCommand =
     });
 
 const acking = { summary: 'Settle messages as done', done: 'Acked' };
-const late = flag('Succeed even if a lease has expired, unless the message was delivered again', { shellOnly: true });
+const late = flag('Succeed even if a lease has expired, unless the message was delivered again', {
+  shellOnly: true,
+});
 const plainAck = settleCommand('ack', { ...acking, options: { late } });
 const queueAck = settleCommand('ack', {
   ...acking,
   options: {
     late,
-    result: text('payload', 'Result for the sender: JSON or any text, up to 64 KiB', { shellOnly: true }),
+    result: text('payload', 'Result for the sender: JSON or any text, up to 64 KiB', {
+      shellOnly: true,
+    }),
   },
   request(leases, { result }) {
-    if (result === undefined) return { ack: leases };
+    if (result === undefined) {
+      return { ack: leases };
+    }
     const typed = outgoingPayload(Buffer.from(result), { raw: false, contentType: undefined });
     const { payloadBase64: resultBase64, contentType } = typed;
     return { ackWithResult: leases.map((lease) => ({ lease, resultBase64, contentType })) };
@@ -71,8 +83,13 @@ const queueAck = settleCommand('ack', {
 export const ack = (kind: GroupKind) => (kind.noun === 'queue' ? queueAck : plainAck)(kind);
 
 /** The text that a nack or a rejection stores. Both commands take it as --error and as --reason. */
-function failureText({ error, reason }: Record<'error' | 'reason', string | undefined>): string | undefined {
-  if (error !== undefined && reason !== undefined) throw usageError('Give either --error or --reason.');
+function failureText({
+  error,
+  reason,
+}: Record<'error' | 'reason', string | undefined>): string | undefined {
+  if (error !== undefined && reason !== undefined) {
+    throw usageError('Give either --error or --reason.');
+  }
   return error ?? reason;
 }
 
@@ -87,7 +104,10 @@ export const nack = settleCommand('nack', {
   },
   example: '--delay 30s --error "no stock"',
   request: (leases, options) => ({
-    nack: leases.map((lease) => ({ lease, ...defined({ delayMs: options.delay, error: failureText(options) }) })),
+    nack: leases.map((lease) => ({
+      lease,
+      ...defined({ delayMs: options.delay, error: failureText(options) }),
+    })),
   }),
 });
 
@@ -110,11 +130,17 @@ export const extend = settleCommand('extend', {
   options: {
     late,
     by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`),
-    progress: text('value', 'Progress for the sender: JSON or any text, up to 1 KiB', { shellOnly: true }),
+    progress: text('value', 'Progress for the sender: JSON or any text, up to 1 KiB', {
+      shellOnly: true,
+    }),
   },
   example: '--by 5m',
   request: (leases, { by = limits.leaseMsDefault, progress }) => ({
-    extend: leases.map((lease) => ({ lease, leaseMs: by, progress: progress && jsonOrText(progress) })),
+    extend: leases.map((lease) => ({
+      lease,
+      leaseMs: by,
+      progress: progress && jsonOrText(progress),
+    })),
   }),
 });
 
@@ -149,13 +175,17 @@ const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   });
 
 /**
- * Acks or otherwise settles leases, and yields a result for each, in order. A batch never waits for more input,
- * because its leases would run out.
+ * Acks or otherwise settles leases, and yields a result for each, in order. A batch never waits for
+ * more input, because its leases would run out.
  * @throws CommandError at a line of stdin that has no lease, after settling the leases before it
  */
 async function* settleLeases(
   { client, call, shell }: CommandContext,
-  { kind, name, leases }: { readonly kind: GroupKind; readonly name: string; readonly leases: readonly string[] },
+  {
+    kind,
+    name,
+    leases,
+  }: { readonly kind: GroupKind; readonly name: string; readonly leases: readonly string[] },
   requestOf: (leases: string[]) => SettleRequest,
 ): AsyncGenerator<SettledLease, void, undefined> {
   const { messages } = kind.calls(await client());
@@ -165,26 +195,37 @@ async function* settleLeases(
   };
   let count = 0;
   for await (const { found, wrongLine } of readLeases(leases, shell.stdin)) {
-    for (let at = 0; at < found.length; at += limits.settleMax)
+    for (let at = 0; at < found.length; at += limits.settleMax) {
       yield* await settle(found.slice(at, at + limits.settleMax));
+    }
     count += found.length;
-    if (wrongLine !== undefined) throw wrongLineError(wrongLine, count);
+    if (wrongLine !== undefined) {
+      throw wrongLineError(wrongLine, count);
+    }
   }
 }
 
 function wrongLineError(line: number, before: number): CommandError {
   const fault = `Line ${line} of stdin is neither a lease nor a message with a \`lease\`.`;
-  if (before === 0) return usageError(`${fault} Nothing was settled.`);
+  if (before === 0) {
+    return usageError(`${fault} Nothing was settled.`);
+  }
   return new CommandError(
     'partly_done',
     `${fault} The command settled ${countText(before, 'lease')} before it and none after it.`,
   );
 }
 
-/** Reports a stale lease after a lost response as `outcome_unknown`: our own first try probably settled it. */
+/**
+ * Reports a stale lease after a lost response as `outcome_unknown`: our own first try probably
+ * settled it.
+ */
 function explain(result: Settled | SettleRefused, repeated: boolean): Settled | SettleRefused {
-  if (!repeated || !('error' in result) || result.error.code !== 'stale_lease') return result;
-  const detail = 'An answer was lost and the lease has ended since: most likely this command settled it.';
+  if (!repeated || !('error' in result) || result.error.code !== 'stale_lease') {
+    return result;
+  }
+  const detail =
+    'An answer was lost and the lease has ended since: most likely this command settled it.';
   return { ...result, error: { code: 'outcome_unknown', detail } };
 }
 
@@ -195,23 +236,39 @@ interface LeaseGroup {
   readonly wrongLine?: number | undefined;
 }
 
-/** Yields the leases in the arguments. `-` reads stdin: one lease per line, or the output of `receive --json`. */
-async function* readLeases(typed: readonly string[], stdin: Readable): AsyncGenerator<LeaseGroup, void, undefined> {
+/**
+ * Yields the leases in the arguments. `-` reads stdin: one lease per line, or the output of
+ * `receive --json`.
+ */
+async function* readLeases(
+  typed: readonly string[],
+  stdin: Readable,
+): AsyncGenerator<LeaseGroup, void, undefined> {
   const dash = typed.indexOf('-');
   yield { found: dash < 0 ? typed : typed.slice(0, dash) };
-  if (dash < 0) return;
+  if (dash < 0) {
+    return;
+  }
   // A line of `receive` is longer than its payload, which JSON may have escaped.
-  for await (const lines of readPayloadLines({ argument: '-', file: undefined, stdin }, limits.bodyBytesMax)) {
+  for await (const lines of readPayloadLines(
+    { argument: '-', file: undefined, stdin },
+    limits.bodyBytesMax,
+  )) {
     const leases = lines.map(({ bytes }) => leaseOfLine(Buffer.from(bytes).toString().trim()));
     const wrong = leases.indexOf(undefined);
-    yield { found: (wrong < 0 ? leases : leases.slice(0, wrong)) as string[], wrongLine: lines[wrong]?.number };
+    yield {
+      found: (wrong < 0 ? leases : leases.slice(0, wrong)) as string[],
+      wrongLine: lines[wrong]?.number,
+    };
   }
   yield { found: typed.slice(dash).filter((lease) => lease !== '-') };
 }
 
 /** Extracts the lease token from a line of stdin. Returns undefined if it has none. */
 function leaseOfLine(line: string): string | undefined {
-  if (!line.startsWith('{')) return /^[\w.-]+$/.test(line) ? line : undefined;
+  if (!line.startsWith('{')) {
+    return /^[\w.-]+$/.test(line) ? line : undefined;
+  }
   try {
     const { lease } = JSON.parse(line) as { lease?: unknown };
     return typeof lease === 'string' ? lease : undefined;

@@ -20,12 +20,17 @@ test('a hung worker loses its message, and its signal aborts at the next extensi
       await finish.promise;
     };
     const stop = new AbortController();
-    const worker = chasqui.queue('q').work(hang, { consumer: 'web-3', signal: stop.signal, onError: () => {} });
+    const worker = chasqui
+      .queue('q')
+      .work(hang, { consumer: 'web-3', signal: stop.signal, onError: () => {} });
     await waitUntil('the worker has the message', () => signals.length > 0);
     await run('queue pause q');
     assert.match((await run(`queue take-back q ${id} --context bob`)).err, 'forbidden');
     const { out } = await run(`queue take-back q ${id}`, onTerminal);
-    assert.match(out, `Took ${id} back from web-3. Attempt 1 counts as failed, and the message is ready again.`);
+    assert.match(
+      out,
+      `Took ${id} back from web-3. Attempt 1 counts as failed, and the message is ready again.`,
+    );
     assert.match(out, 'may still finish');
     await waitUntil('the signal aborts', () => signals[0]!.aborted);
     finish.resolve();
@@ -45,17 +50,23 @@ test('a worker with free places that gets a taken-back message again stops the o
     const done: number[] = [];
     const hangTwice: Handler = async ({ attempt }, { signal }) => {
       runs.push({ attempt, signal });
-      if (attempt < 3) await once(signal, 'abort');
+      if (attempt < 3) {
+        await once(signal, 'abort');
+      }
     };
     const onDone = ({ attempt }: { attempt: number }) => done.push(attempt);
-    const worker = chasqui.queue('q').work(hangTwice, { concurrency: 4, onDone, onError: () => {} });
+    const worker = chasqui
+      .queue('q')
+      .work(hangTwice, { concurrency: 4, onDone, onError: () => {} });
     for (const attempt of [1, 2]) {
       await waitUntil(`attempt ${attempt} runs`, () => runs.length === attempt);
       assert.is((await run(`queue take-back q ${id}`)).rows[0].state, 'ready');
     }
     await waitUntil('the job is done', () => done.length > 0);
     await worker.stop();
-    const ends = runs.map(({ attempt, signal }) => `${attempt} ${signal.reason?.kind ?? 'finished'}`);
+    const ends = runs.map(
+      ({ attempt, signal }) => `${attempt} ${signal.reason?.kind ?? 'finished'}`,
+    );
     assert.equal([ends, done], [['1 lease_lost', '2 lease_lost', '3 finished'], [3]]);
   }));
 
@@ -65,14 +76,17 @@ test('taking back a last attempt needs a confirmation, which says that it is the
     await run('queue send q 1');
     const [{ id, lease }] = (await run('queue receive q --json')).rows;
     const unconfirmed = await run(`queue take-back q ${id}`);
-    assert.match(unconfirmed.err, `Message ${id} is on its last attempt, and will become a dead letter.`);
+    assert.match(
+      unconfirmed.err,
+      `Message ${id} is on its last attempt, and will become a dead letter.`,
+    );
     assert.is((await run('queue info q')).rows[0].counts.leased, 1);
     assert.is((await run(`queue take-back q ${id} --yes`)).rows[0].state, 'dead');
     assert.is.not((await run(`queue ack q ${lease} --late`)).exitCode, 0);
     assert.match((await run('queue browse q --state dead', onTerminal)).out, 'taken back');
   }));
 
-for (const isLeased of [true, false])
+for (const isLeased of [true, false]) {
   test(`the screen spares an attempt that began after its question about a ${isLeased ? 'leased' : 'ready'} message`, () =>
     withCommands(async ({ run }) => {
       await run(`queue create q --max-attempts ${isLeased ? 2 : 1}`);
@@ -81,11 +95,14 @@ for (const isLeased of [true, false])
       const held = isLeased ? await client.queue('q').receiveBatch() : [];
       const call = verbs['queue take-back'].prepare({ name: 'q', id });
       assert.not.match((await call.question(client))!, 'last attempt');
-      for (const message of held) await message.nack({ delayMs: 0 });
+      for (const message of held) {
+        await message.nack({ delayMs: 0 });
+      }
       await client.queue('q').receiveBatch({ waitMs: 10_000 });
       assert.is(await call.run(client).catch(({ code }) => code), 'not_leased');
       assert.is((await client.queues.info('q')).counts.leased, 1);
     }));
+}
 
 test('a user who may not read the message is warned that its attempt may be the last', () =>
   withCommands(async ({ run, url }) => {
@@ -95,7 +112,10 @@ test('a user who may not read the message is warned that its attempt may be the 
     await using client = await connect({ context: 'ana' });
     const { token } = await client.tokens.create({ name: 'ops', rights: ['admin'] });
     const asOps = { env: { CHASQUI_URL: url, CHASQUI_TOKEN: token } };
-    assert.match((await run(`queue take-back q ${id}`, asOps)).err, /may be on its last attempt.*needs --yes/);
+    assert.match(
+      (await run(`queue take-back q ${id}`, asOps)).err,
+      /may be on its last attempt.*needs --yes/,
+    );
     assert.is((await run(`queue take-back q ${id} --yes`, asOps)).rows[0].state, 'dead');
     assert.match((await run(`queue take-back q ${id}000 --yes`)).err, 'not_leased');
     assert.match((await run(`queue take-back nowhere ${id}`)).err, 'queue_not_found');
@@ -118,7 +138,11 @@ test('a user who may read a subscription but not its topic can take a message ba
     const [{ id }] = (await run('topic publish news/eu 1')).rows;
     await run('sub receive all');
     await using client = await connect({ context: 'ana' });
-    const { token } = await client.tokens.create({ name: 'ops', rights: ['admin', 'consume'], pattern: 'all' });
+    const { token } = await client.tokens.create({
+      name: 'ops',
+      rights: ['admin', 'consume'],
+      pattern: 'all',
+    });
     const asOps = { env: { CHASQUI_URL: url, CHASQUI_TOKEN: token } };
     assert.match((await run(`sub take-back all ${id}`, asOps)).err, /may be on its last attempt/);
     assert.is((await run(`sub take-back all ${id} --yes`, asOps)).rows[0].state, 'ready');

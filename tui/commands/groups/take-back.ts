@@ -39,17 +39,25 @@ export const takeBack = (kind: GroupKind) =>
       const { messages } = kind.calls(await context.client());
       const leases = await leasesOf(kind, args, context);
       const last = lastAttemptText(leases);
-      if (last !== undefined && !yes && !context.screen && !canAsk(context.shell))
+      if (last !== undefined && !yes && !context.screen && !canAsk(context.shell)) {
         throw new CommandError('not_confirmed', `${last} Without a terminal, this needs --yes.`);
-      if (last !== undefined) await context.confirm();
+      }
+      if (last !== undefined) {
+        await context.confirm();
+      }
       for (const { id, attempt, error: refusal } of leases) {
         if (refusal !== undefined) {
           yield { id, error: refusal };
           continue;
         }
         try {
-          // The attempt that the user saw is named, because the next one may be the last, or have a healthy worker.
-          yield { id, ...(await messages.takeBack(args.name, id, { ...context.call, attempt })), warning };
+          // The attempt that the user saw is named, because the next one may be the last, or have a
+          // healthy worker.
+          yield {
+            id,
+            ...(await messages.takeBack(args.name, id, { ...context.call, attempt })),
+            warning,
+          };
         } catch (error) {
           yield { id, error: refusalOfItem(error) };
         }
@@ -61,45 +69,85 @@ export const takeBack = (kind: GroupKind) =>
 interface SeenLease {
   readonly id: string;
   readonly attempt?: number;
-  /** Whether the running attempt is the last one. It is `unknown` to a user who may not read the message. */
+  /**
+   * Whether the running attempt is the last one. It is `unknown` to a user who may not read the
+   * message.
+   */
   readonly isLast?: 'yes' | 'no' | 'unknown';
   /** The reason why there is nothing to take back. */
   readonly error?: Refused['error'];
 }
 
 /** Reads the running attempt of each message, once for the question and the run. */
-function leasesOf(kind: GroupKind, args: { name: string; id: readonly string[] }, context: CommandContext) {
+function leasesOf(
+  kind: GroupKind,
+  args: { name: string; id: readonly string[] },
+  context: CommandContext,
+) {
   return planOnce(args, async () => {
     const leases: SeenLease[] = [];
-    for (const id of args.id) leases.push(await leaseOf(kind, args.name, id, context));
+    for (const id of args.id) {
+      leases.push(await leaseOf(kind, args.name, id, context));
+    }
     return leases;
   });
 }
 
-async function leaseOf(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
+async function leaseOf(
+  kind: GroupKind,
+  name: string,
+  id: string,
+  context: CommandContext,
+): Promise<SeenLease> {
   try {
-    const group = (await shownMessage(id, context)).groups.find((one) => one.kind === kind.word && one.name === name);
+    const group = (await shownMessage(id, context)).groups.find(
+      (one) => one.kind === kind.word && one.name === name,
+    );
     // The node knows whether the name or the id is wrong.
-    if (group === undefined) return { id };
-    if (group.state !== 'leased') return { id, error: { code: 'not_leased' } };
+    if (group === undefined) {
+      return { id };
+    }
+    if (group.state !== 'leased') {
+      return { id, error: { code: 'not_leased' } };
+    }
     return { id, attempt: group.attempts + 1, isLast: group.lastAttempt ? 'yes' : 'no' };
   } catch (thrown) {
     const error = refusalOfItem(thrown);
     // A message that the user may not read is reported as missing, without a detail.
-    return error.code === 'message_not_found' && !error.detail ? hiddenLease(kind, name, id, context) : { id, error };
+    return error.code === 'message_not_found' && !error.detail
+      ? hiddenLease(kind, name, id, context)
+      : { id, error };
   }
 }
 
-/** Looks for a message without a status among the leased ones. A reader of a subscription may lack the right to its topic. */
-async function hiddenLease(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
+/**
+ * Looks for a message without a status among the leased ones. A reader of a subscription may lack
+ * the right to its topic.
+ */
+async function hiddenLease(
+  kind: GroupKind,
+  name: string,
+  id: string,
+  context: CommandContext,
+): Promise<SeenLease> {
   const { messages } = kind.calls(await context.client());
   try {
     for await (const found of messages.search(name, id, { ...context.call, state: 'leased' })) {
-      if (found.id === id) return { id, attempt: found.attempts + 1, isLast: 'unknown' };
+      if (found.id === id) {
+        return { id, attempt: found.attempts + 1, isLast: 'unknown' };
+      }
     }
-    return { id, error: { code: 'not_leased', detail: `The ${kind.word} ${name} has no leased message ${id}.` } };
+    return {
+      id,
+      error: {
+        code: 'not_leased',
+        detail: `The ${kind.word} ${name} has no leased message ${id}.`,
+      },
+    };
   } catch (error) {
-    if (hasCode(error, 'forbidden')) return { id, isLast: 'unknown' };
+    if (hasCode(error, 'forbidden')) {
+      return { id, isLast: 'unknown' };
+    }
     throw error;
   }
 }
@@ -111,7 +159,9 @@ function lastAttemptText(leases: readonly SeenLease[]): string | undefined {
 
 function unknownText(leases: readonly SeenLease[]): string | undefined {
   const unknown = leases.filter(({ isLast }) => isLast === 'unknown');
-  if (unknown.length === 0) return undefined;
+  if (unknown.length === 0) {
+    return undefined;
+  }
   return unknown.length === 1
     ? `Message ${unknown[0]!.id} is missing or hidden from you. It may be on its last attempt, and become a dead letter.`
     : `${unknown.length} messages are missing or hidden from you. They may be on their last attempt, and become dead letters.`;
@@ -119,7 +169,9 @@ function unknownText(leases: readonly SeenLease[]): string | undefined {
 
 function knownLastText(leases: readonly SeenLease[]): string | undefined {
   const last = leases.filter(({ isLast }) => isLast === 'yes');
-  if (last.length === 0) return undefined;
+  if (last.length === 0) {
+    return undefined;
+  }
   return last.length === 1
     ? `Message ${last[0]!.id} is on its last attempt, and will become a dead letter.`
     : `${last.length} messages are on their last attempt, and will become dead letters.`;

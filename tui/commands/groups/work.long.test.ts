@@ -39,7 +39,16 @@ test('the program gets the payload on stdin and the message in its environment; 
 test('a worker that has taken --count messages does not keep fetching others while its programs run', () =>
   withCommands(async (rig) => {
     await fill(rig, 'first', 'second');
-    const { ended, err } = work('--count', '1', '--concurrency', '2', '--', process.execPath, '-e', '');
+    const { ended, err } = work(
+      '--count',
+      '1',
+      '--concurrency',
+      '2',
+      '--',
+      process.execPath,
+      '-e',
+      '',
+    );
     assert.is(await ended, 0, err());
     const metrics = await (await fetch(`${rig.url}/metrics`)).text();
     assert.match(metrics, /^chasqui_messages_delivered_total [12]$/m);
@@ -65,8 +74,14 @@ test('exit code 75 counts no attempt; the last attempt of another one makes a de
     const { ended, err } = work('--count', '5', '--', 'sh', '-c', script);
     assert.is(await ended, 0, err());
     const told = err().split('\n');
-    assert.match(told[0]!, /attempt 1: exit code 75; given back for now, not counted as an attempt$/);
-    assert.match(told[1]!, /attempt 1: exit code 75; given back for 1s, not counted as an attempt$/);
+    assert.match(
+      told[0]!,
+      /attempt 1: exit code 75; given back for now, not counted as an attempt$/,
+    );
+    assert.match(
+      told[1]!,
+      /attempt 1: exit code 75; given back for 1s, not counted as an attempt$/,
+    );
     assert.match(told[2]!, /attempt 1: exit code 3; given back for \d/);
     assert.match(told[3]!, /attempt 2: exit code 3; given back for \d/);
     assert.match(told[4]!, /attempt 3: exit code 3; now a dead letter$/);
@@ -79,8 +94,16 @@ test('exit code 75 counts no attempt; the last attempt of another one makes a de
 test('the exception of a Python traceback is the error, and stderr is passed on', () =>
   withCommands(async (rig) => {
     await fill(rig, '1');
-    const traceback = 'Traceback (most recent call last):\n  File "job.py", line 3\n    run()\nKeyError: amount';
-    const { ended, err } = work('--count', '1', '--', 'sh', '-c', `echo 'starting\n${traceback}' >&2; exit 1`);
+    const traceback =
+      'Traceback (most recent call last):\n  File "job.py", line 3\n    run()\nKeyError: amount';
+    const { ended, err } = work(
+      '--count',
+      '1',
+      '--',
+      'sh',
+      '-c',
+      `echo 'starting\n${traceback}' >&2; exit 1`,
+    );
     assert.is(await ended, 0, err());
     assert.match(err(), `starting\n${traceback}\n`);
     const [message] = (await rig.run('queue browse q --state retrying')).rows;
@@ -163,7 +186,14 @@ test('the program is told the headers, and whether this is the last attempt', ()
     await run('queue create q');
     await run('queue send q 1 --header day=monday --max-attempts 1');
     await run('queue send q 2');
-    const { ended, out, err } = work('--count', '2', '--', 'sh', '-c', 'echo "$CHASQUI_HEADERS $CHASQUI_LAST_ATTEMPT"');
+    const { ended, out, err } = work(
+      '--count',
+      '2',
+      '--',
+      'sh',
+      '-c',
+      'echo "$CHASQUI_HEADERS $CHASQUI_LAST_ATTEMPT"',
+    );
     assert.is(await ended, 0, err());
     assert.is(out(), '{"day":"monday"} true\n{} false\n');
   }));
@@ -179,7 +209,16 @@ for (const [trap, ending] of [
         await rig.run('queue send q 1');
         const { args, pidFile, go } = waitingProgram(rig);
         const program = [...args.slice(0, -1), `trap '${trap}' TERM; ${args.at(-1)}`];
-        const ended = rig.run(['queue', 'work', 'q', '--count', '1', '--job-timeout', '1s', ...program]);
+        const ended = rig.run([
+          'queue',
+          'work',
+          'q',
+          '--count',
+          '1',
+          '--job-timeout',
+          '1s',
+          ...program,
+        ]);
         await waitUntil('the program runs', () => existsSync(pidFile));
         await pass(trap === '' ? 5_000 : 1_000);
         await ended.finally(go);
@@ -210,7 +249,10 @@ test('a program that cannot be started stops the work at the first message, whic
     await fill(rig, '1', '2');
     const { ended, err } = work('--', 'no-such-program');
     assert.is(await ended, 1);
-    assert.match(err(), /chasqui: no-such-program cannot be started: there is no such program\. \(failure\)\n$/);
+    assert.match(
+      err(),
+      /chasqui: no-such-program cannot be started: there is no such program\. \(failure\)\n$/,
+    );
     assert.equal(
       (await rig.run('queue browse q')).rows.map(({ attempts }) => attempts),
       [0, 0],

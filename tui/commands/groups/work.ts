@@ -6,7 +6,9 @@ import { text as textView } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
 import { ProgramRunner } from './program-runner.ts';
 
-const results = flag("Store each program's stdout as the result of its message; more than 64 KiB makes a dead letter");
+const results = flag(
+  "Store each program's stdout as the result of its message; more than 64 KiB makes a dead letter",
+);
 
 export const work = (kind: GroupKind) =>
   defineCommand({
@@ -30,7 +32,9 @@ export const work = (kind: GroupKind) =>
       stopGrace: duration('After Ctrl-C or SIGTERM, stop programs that still run after this time', {
         max: limits.delayMsMax,
       }),
-      lease: duration(`How long a message is held before it is extended; default the ${kind.word}'s`),
+      lease: duration(
+        `How long a message is held before it is extended; default the ${kind.word}'s`,
+      ),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
       ...(kind.noun === 'queue' ? { results } : {}),
     },

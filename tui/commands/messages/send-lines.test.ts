@@ -30,17 +30,22 @@ test('a line that cannot be sent ends the command, which says its number and how
 
 test('under an idempotency key the same lines can be sent again once the wrong one is corrected', () => {
   const lines = numbers(1200);
-  return withFile(lines.with(699, 'x'.repeat(2 ** 22 + 1)).join('\n'), async ({ run, file, ready }) => {
-    const send = `queue send q --lines --idempotency-key monday -f ${file}`;
-    assert.match((await run(send)).err, /Line 700: .*500 messages before it were sent/);
-    await writeFile(file, lines.join('\n'));
-    assert.equal([(await run(send)).exitCode, await ready()], [0, 1200]);
-  });
+  return withFile(
+    lines.with(699, 'x'.repeat(2 ** 22 + 1)).join('\n'),
+    async ({ run, file, ready }) => {
+      const send = `queue send q --lines --idempotency-key monday -f ${file}`;
+      assert.match((await run(send)).err, /Line 700: .*500 messages before it were sent/);
+      await writeFile(file, lines.join('\n'));
+      assert.equal([(await run(send)).exitCode, await ready()], [0, 1200]);
+    },
+  );
 });
 
 test('with a JSON type a file is checked to its end before anything is sent', () =>
   withFile(numbers(2000).with(1499, 'oops').join('\n'), async ({ run, file, ready }) => {
-    const { exitCode, err } = await run(`queue send q --lines -f ${file} --content-type application/json`);
+    const { exitCode, err } = await run(
+      `queue send q --lines -f ${file} --content-type application/json`,
+    );
     assert.equal([exitCode, await ready()], [2, 0]);
     assert.match(err, /Line 1500: The payload is not JSON.* Nothing was sent/);
   }));
@@ -76,29 +81,38 @@ test('two values for one header are refused', () =>
 
 test('a payload that begins with a dash goes after two', () =>
   withFile('', async ({ run }) => {
-    assert.match((await run(['queue', 'send', 'q', '- buy milk'])).err, /write -- before a value that begins with -/);
+    assert.match(
+      (await run(['queue', 'send', 'q', '- buy milk'])).err,
+      /write -- before a value that begins with -/,
+    );
     assert.is((await run(['queue', 'send', 'q', '--', '- buy milk'])).exitCode, 0);
     assert.is((await run('queue receive q --raw')).out, '- buy milk');
   }));
 
 test('a single typed line is sent, unless it is the name of a file', () =>
   withFile('', async ({ run, file }) => {
-    for (const line of ['{"to":"a.example"}', 'buy milk', '1.5'])
+    for (const line of ['{"to":"a.example"}', 'buy milk', '1.5']) {
       assert.is((await run(['queue', 'send', 'q', '--lines', line])).exitCode, 0, line);
+    }
     assert.is((await run(['queue', 'send', 'q', '--lines', file])).exitCode, 2);
   }));
 
 test('a note names the first line that is not UTF-8', () =>
   withFile('', async ({ run, file }) => {
     await writeFile(file, 'tea\n["café"]\nmaté\n', 'latin1');
-    assert.match((await run(`queue send q --lines -f ${file}`)).err, /^Line 2 is not valid UTF-8.*\n$/);
+    assert.match(
+      (await run(`queue send q --lines -f ${file}`)).err,
+      /^Line 2 is not valid UTF-8.*\n$/,
+    );
   }));
 
 test('leases are read as PowerShell saves them, in UTF-16', () =>
   withFile('1\n2', async ({ run, file }) => {
     await run(`queue send q --lines -f ${file}`);
     const { out } = await run('queue receive q --count 2');
-    const { exitCode, rows } = await run('queue ack q -', { stdin: Buffer.from(`\ufeff${out}`, 'utf16le') });
+    const { exitCode, rows } = await run('queue ack q -', {
+      stdin: Buffer.from(`\ufeff${out}`, 'utf16le'),
+    });
     assert.equal([exitCode, rows.length], [0, 2]);
   }));
 

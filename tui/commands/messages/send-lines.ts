@@ -8,7 +8,12 @@ import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
 import { looksLikeBrokenJson, outgoingPayload } from '../parse/outgoing-payload.ts';
-import { type PayloadLine, type PayloadSource, payloadTooLarge, readPayloadLines } from '../parse/read-payload.ts';
+import {
+  type PayloadLine,
+  type PayloadSource,
+  payloadTooLarge,
+  readPayloadLines,
+} from '../parse/read-payload.ts';
 
 /** Fields that all messages of one command share. */
 export type SharedFields = Omit<OutgoingJson, 'payload' | 'payloadBase64' | 'contentType'>;
@@ -20,19 +25,22 @@ interface LinesOptions {
   readonly dedupId: string | undefined;
   readonly idempotencyKey: string;
   /**
-   * Whether to wait for input until each batch of messages is full. An idempotency key needs the same batches on every
-   * run, however the input arrives.
+   * Whether to wait for input until each batch of messages is full. An idempotency key needs the
+   * same batches on every run, however the input arrives.
    */
   readonly fill: boolean;
 }
 
 type RefusedLine = Refused & { readonly line: number };
 
-/** Converts one input line to a message to send. @throws CommandError that says which line is wrong */
+/**
+ * Converts one input line to a message to send. @throws CommandError that says which line is wrong
+ */
 type ReadLine = (line: PayloadLine) => OutgoingJson;
 
 /**
- * Sends each input line as a message and yields a result for each. Stops at the first line that cannot be sent.
+ * Sends each input line as a message and yields a result for each. Stops at the first line that
+ * cannot be sent.
  * @throws CommandError `partly_done` with the number of that line when others were sent
  */
 export async function* sendLines(
@@ -41,16 +49,23 @@ export async function* sendLines(
   options: LinesOptions,
 ): AsyncGenerator<Receipt | RefusedLine, void, undefined> {
   refuseFileName(source);
-  if (options.dedupId !== undefined) throw usageError('--dedup-id is for one message, not for --lines.');
+  if (options.dedupId !== undefined) {
+    throw usageError('--dedup-id is for one message, not for --lines.');
+  }
   const readLine = lineReader(context, options);
-  const wantsJson = !options.raw && options.contentType !== undefined && isJsonContent(options.contentType);
+  const wantsJson =
+    !options.raw && options.contentType !== undefined && isJsonContent(options.contentType);
   const lines = wantsJson ? await checkedLines(source, readLine) : readPayloadLines(source);
   const sender = new BatchSender(context, options);
   for await (const batch of gatherBatches(lines, options)) {
     const { messages, fault } = readBatch(batch, readLine);
     // Sending part of a batch would use up the idempotency key of the whole batch.
-    if (fault === undefined || !options.fill) yield* await sender.send(batch, messages);
-    if (fault !== undefined) throw afterSending(sender.sent, fault, options);
+    if (fault === undefined || !options.fill) {
+      yield* await sender.send(batch, messages);
+    }
+    if (fault !== undefined) {
+      throw afterSending(sender.sent, fault, options);
+    }
   }
 }
 
@@ -66,16 +81,30 @@ class BatchSender {
     this.#key = idempotencyKey;
   }
 
-  /** Sends one batch. `messages[i]` comes from `lines[i]`, and there may be more lines than messages. */
-  async send(lines: readonly PayloadLine[], messages: readonly OutgoingJson[]): Promise<(Receipt | RefusedLine)[]> {
-    if (messages.length === 0) return [];
+  /**
+   * Sends one batch. `messages[i]` comes from `lines[i]`, and there may be more lines than
+   * messages.
+   */
+  async send(
+    lines: readonly PayloadLine[],
+    messages: readonly OutgoingJson[],
+  ): Promise<(Receipt | RefusedLine)[]> {
+    if (messages.length === 0) {
+      return [];
+    }
     this.#batches += 1;
     try {
       const results = await sendBatch(this.#context, messages, `${this.#key}.${this.#batches}`);
       this.sent += results.filter((result) => !('error' in result)).length;
-      return results.map((result, place) => ('error' in result ? { line: lines[place]!.number, ...result } : result));
+      return results.map((result, place) =>
+        'error' in result ? { line: lines[place]!.number, ...result } : result,
+      );
     } catch (error) {
-      if (this.sent > 0) this.#context.note(`Sent ${countText(this.sent, 'message')} before line ${lines[0]!.number}.`);
+      if (this.sent > 0) {
+        this.#context.note(
+          `Sent ${countText(this.sent, 'message')} before line ${lines[0]!.number}.`,
+        );
+      }
       throw error;
     }
   }
@@ -83,18 +112,28 @@ class BatchSender {
 
 /** Refuses the name of a file as payload: the name would be sent, not the content. */
 function refuseFileName({ argument }: PayloadSource): void {
-  if (argument === undefined || argument === '-' || argument.includes('\n')) return;
-  const looksLikePath = /^[^\s"{[]*(?:[/\\]|\.[a-z])\S*$/i.test(argument) && !argument.includes('://');
-  if (!looksLikePath && !existsSync(argument)) return;
+  if (argument === undefined || argument === '-' || argument.includes('\n')) {
+    return;
+  }
+  const looksLikePath =
+    /^[^\s"{[]*(?:[/\\]|\.[a-z])\S*$/i.test(argument) && !argument.includes('://');
+  if (!looksLikePath && !existsSync(argument)) {
+    return;
+  }
   throw usageError(`--lines reads a file with -f, or stdin with -. Write --lines -f ${argument}`);
 }
 
-function lineReader({ note }: CommandContext, { fields, raw, contentType }: LinesOptions): ReadLine {
+function lineReader(
+  { note }: CommandContext,
+  { fields, raw, contentType }: LinesOptions,
+): ReadLine {
   let isNoted = false;
   let isEncodingNoted = raw || contentType !== undefined;
   return ({ number, bytes }) => {
     try {
-      if (bytes.length > limits.payloadBytesMax) throw payloadTooLarge();
+      if (bytes.length > limits.payloadBytesMax) {
+        throw payloadTooLarge();
+      }
       const payload = outgoingPayload(bytes, { raw, contentType });
       if (!isNoted && looksLikeBrokenJson(bytes, payload, { raw, contentType })) {
         isNoted = true;
@@ -110,7 +149,9 @@ function lineReader({ note }: CommandContext, { fields, raw, contentType }: Line
       }
       return { ...fields, ...payload };
     } catch (error) {
-      if (error instanceof CommandError) throw new CommandError(error.code, `Line ${number}: ${error.message}`);
+      if (error instanceof CommandError) {
+        throw new CommandError(error.code, `Line ${number}: ${error.message}`);
+      }
       throw error;
     }
   };
@@ -126,7 +167,9 @@ function readBatch(
     try {
       messages.push(readLine(line));
     } catch (error) {
-      if (error instanceof CommandError) return { messages, fault: error };
+      if (error instanceof CommandError) {
+        return { messages, fault: error };
+      }
       throw error;
     }
   }
@@ -134,7 +177,9 @@ function readBatch(
 }
 
 function afterSending(sent: number, fault: CommandError, { fill }: LinesOptions): CommandError {
-  if (sent === 0) return new CommandError(fault.code, `${fault.message} Nothing was sent.`);
+  if (sent === 0) {
+    return new CommandError(fault.code, `${fault.message} Nothing was sent.`);
+  }
   const rest = fill
     ? 'Correct the line and send all again under the same key.'
     : 'Correct the line and go on from there.';
@@ -145,19 +190,32 @@ function afterSending(sent: number, fault: CommandError, { fill }: LinesOptions)
 }
 
 /**
- * Validates a whole file, then returns its lines. A pipe may never end, so its lines are returned unchecked.
+ * Validates a whole file, then returns its lines. A pipe may never end, so its lines are returned
+ * unchecked.
  * @throws CommandError that says which line is wrong
  */
-async function checkedLines(source: PayloadSource, readLine: ReadLine): Promise<AsyncIterable<PayloadLine[]>> {
+async function checkedLines(
+  source: PayloadSource,
+  readLine: ReadLine,
+): Promise<AsyncIterable<PayloadLine[]>> {
   const { argument, file = argument, stdin } = source;
-  const isNamed = file !== undefined && file !== '-' && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+  const isNamed =
+    file !== undefined &&
+    file !== '-' &&
+    statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   // Stdin is a file after `<`, and can be read only once.
-  if (!isNamed && !((file ?? '-') === '-' && stdin instanceof ReadStream)) return readPayloadLines(source);
+  if (!isNamed && !((file ?? '-') === '-' && stdin instanceof ReadStream)) {
+    return readPayloadLines(source);
+  }
   const kept: PayloadLine[][] = [];
   for await (const lines of readPayloadLines(source)) {
     const { fault } = readBatch(lines, readLine);
-    if (fault !== undefined) throw new CommandError(fault.code, `${fault.message} Nothing was sent.`);
-    if (!isNamed) kept.push(lines);
+    if (fault !== undefined) {
+      throw new CommandError(fault.code, `${fault.message} Nothing was sent.`);
+    }
+    if (!isNamed) {
+      kept.push(lines);
+    }
   }
   return isNamed ? readPayloadLines(source) : Readable.from(kept);
 }

@@ -9,16 +9,26 @@ import { flagsOf } from '../option-flags.ts';
 /** The flags of every command that sends. */
 export const sendOptions = {
   file: text('file', 'Read the payload from a file; - is stdin', { short: 'f', shellOnly: true }),
-  lines: flag('Send each line of the file (-f) or of stdin (-) as a message of its own', { shellOnly: true }),
-  raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', { shellOnly: true }),
-  ...flagsOf(messageOptions),
-  idempotencyKey: text('key', 'If you repeat the command with the same key, the messages are stored only once', {
+  lines: flag('Send each line of the file (-f) or of stdin (-) as a message of its own', {
     shellOnly: true,
   }),
+  raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', {
+    shellOnly: true,
+  }),
+  ...flagsOf(messageOptions),
+  idempotencyKey: text(
+    'key',
+    'If you repeat the command with the same key, the messages are stored only once',
+    {
+      shellOnly: true,
+    },
+  ),
 };
 
 export const payloadArgument: Argument<string | undefined> = {
-  ...optional('The payload. If you leave it out, the command reads it from a pipe; - always reads stdin'),
+  ...optional(
+    'The payload. If you leave it out, the command reads it from a pipe; - always reads stdin',
+  ),
   hint: 'JSON or any text',
   multiline: true,
   required: true,
@@ -26,8 +36,12 @@ export const payloadArgument: Argument<string | undefined> = {
 
 export const topicName = new RegExp(limits.topicPattern);
 
-/** Converts a user's address or filter to its stored form: a leading `/`, as MQTT allows, maps to a built-in topic. */
-export const storedForm = (typed: string): string => (typed.startsWith('/') ? addressOfName(typed) : typed);
+/**
+ * Converts a user's address or filter to its stored form: a leading `/`, as MQTT allows, maps to a
+ * built-in topic.
+ */
+export const storedForm = (typed: string): string =>
+  typed.startsWith('/') ? addressOfName(typed) : typed;
 
 /**
  * Splits a publish address: `orders/eu/created` is the topic `orders` and the path `eu/created`.
@@ -38,7 +52,10 @@ export function parseAddress(typed: string): { readonly topic: string; readonly 
   const topic = firstLevel(address);
   if (!topicName.test(topic) || address === `${topic}/`) {
     const detail = `${JSON.stringify(typed)} is not a valid address. An MQTT name that does not begin with a topic goes after ${reservedTopic}/.`;
-    throw new CommandError('invalid_address', `${errorCatalogue.invalid_address.sentence} ${detail}`);
+    throw new CommandError(
+      'invalid_address',
+      `${errorCatalogue.invalid_address.sentence} ${detail}`,
+    );
   }
   return address === topic ? { topic } : { topic, path: address.slice(topic.length + 1) };
 }

@@ -7,7 +7,11 @@ import type { CommandContext } from '../command.ts';
 import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
-import { looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/outgoing-payload.ts';
+import {
+  looksLikeBrokenJson,
+  type OutgoingPayload,
+  outgoingPayload,
+} from '../parse/outgoing-payload.ts';
 import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
@@ -21,14 +25,25 @@ type Target =
 
 type SendVerb = 'Sent' | 'Published';
 
-/** Formats the confirmation of a sent message. Only the terminal UI passes the destination (`to`) and the delay. */
-export function receiptText(verb: SendVerb, { id, copies, duplicate }: Receipt, to?: string, delayMs?: number): string {
+/**
+ * Formats the confirmation of a sent message. Only the terminal UI passes the destination (`to`)
+ * and the delay.
+ */
+export function receiptText(
+  verb: SendVerb,
+  { id, copies, duplicate }: Receipt,
+  to?: string,
+  delayMs?: number,
+): string {
   const sent = `${verb} ${id}${to ? ` to ${to}` : ''}`;
-  if (duplicate === true) return `${sent}, stored once although it arrived twice.`;
+  if (duplicate === true) {
+    return `${sent}, stored once although it arrived twice.`;
+  }
   return `${sent}, ${copies} ${copies === 1 ? 'copy' : 'copies'}${delayMs ? `, due in ${durationText(delayMs)}` : ''}.`;
 }
 
-export const receiptView = (verb: SendVerb): TextView<Receipt> => textView((receipt) => receiptText(verb, receipt));
+export const receiptView = (verb: SendVerb): TextView<Receipt> =>
+  textView((receipt) => receiptText(verb, receipt));
 
 /** Sends one payload, or each line of the input. Yields a receipt or a refusal for each message. */
 export async function* sendPayloads(
@@ -48,12 +63,16 @@ export async function* sendPayloads(
     });
     return;
   }
-  yield* await sendBatch(context, [{ ...fields, ...(await givenPayload(context, argument, options)) }], idempotencyKey);
+  yield* await sendBatch(
+    context,
+    [{ ...fields, ...(await givenPayload(context, argument, options)) }],
+    idempotencyKey,
+  );
 }
 
 /**
- * Reads one payload from an argument, a file or stdin, and detects its content type. A JSON file with a byte order mark
- * or in UTF-16 is converted. Other files keep their bytes.
+ * Reads one payload from an argument, a file or stdin, and detects its content type. A JSON file
+ * with a byte order mark or in UTF-16 is converted. Other files keep their bytes.
  */
 export async function givenPayload(
   context: CommandContext,
@@ -62,18 +81,34 @@ export async function givenPayload(
 ): Promise<OutgoingPayload> {
   const { file, raw, contentType } = options;
   const bytes = await readPayload(sourceOf(context, argument, file));
-  if (argument !== undefined && argument !== '-') return outgoingPayload(bytes, options);
+  if (argument !== undefined && argument !== '-') {
+    return outgoingPayload(bytes, options);
+  }
   const mayBeJson = !raw && (contentType === undefined || isJsonContent(contentType));
   const decoded = mayBeJson ? decodeText(bytes) : bytes;
   const payload = outgoingPayload(decoded, options);
   const hint = 'lines' in options ? ' --lines sends each line as a message.' : '';
-  if (looksLikeBrokenJson(decoded, payload, options))
-    context.note(`The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`);
-  return decoded === bytes || isJsonContent(payload.contentType) ? payload : outgoingPayload(bytes, options);
+  if (looksLikeBrokenJson(decoded, payload, options)) {
+    context.note(
+      `The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`,
+    );
+  }
+  return decoded === bytes || isJsonContent(payload.contentType)
+    ? payload
+    : outgoingPayload(bytes, options);
 }
 
-function sourceOf({ shell, screen }: CommandContext, argument?: string, file?: string): PayloadSource {
-  return { argument, file, stdin: shell.stdin, isPiped: !shell.terminal.stdin && screen === undefined };
+function sourceOf(
+  { shell, screen }: CommandContext,
+  argument?: string,
+  file?: string,
+): PayloadSource {
+  return {
+    argument,
+    file,
+    stdin: shell.stdin,
+    isPiped: !shell.terminal.stdin && screen === undefined,
+  };
 }
 
 function sharedFields(target: Target, options: SendValues): SharedFields {

@@ -7,8 +7,21 @@ import { one } from '../option.ts';
 import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queues/message-view.ts';
 
-function placeDetails(place: MessageStatus['groups'][number]): (readonly [label: string, text: string])[] {
-  const { attempts, consumer, events = [], eventsMissing, expiresAt, kind, leaseUntil, name, reason, state } = place;
+function placeDetails(
+  place: MessageStatus['groups'][number],
+): (readonly [label: string, text: string])[] {
+  const {
+    attempts,
+    consumer,
+    events = [],
+    eventsMissing,
+    expiresAt,
+    kind,
+    leaseUntil,
+    name,
+    reason,
+    state,
+  } = place;
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
   const why = reason === undefined ? '' : `, ${reasonText(reason)}`;
@@ -22,8 +35,12 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
         ? `dead letter, moved to ${movedTo.queue}`
         : `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
-    ...(place.progress === undefined ? [] : [['', `progress ${progressText(place.progress)}`] as const]),
-    ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
+    ...(place.progress === undefined
+      ? []
+      : [['', `progress ${progressText(place.progress)}`] as const]),
+    ...(eventsMissing
+      ? [['', 'earlier events are no longer in the log, or too far back'] as const]
+      : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
   ];
 }
@@ -33,7 +50,10 @@ export const status = defineCommand({
   summary: 'Show the state, the past events and the result of a message',
   arguments: { id: one('Id of the message, like 7-1234, or its MessageId in SQS') },
   options: {},
-  examples: ['chasqui message status 7-1234', "chasqui message status 7-1234 --json | jq -r '.groups[].state'"],
+  examples: [
+    'chasqui message status 7-1234',
+    "chasqui message status 7-1234 --json | jq -r '.groups[].state'",
+  ],
   client: true,
   view: () =>
     text((message: MessageStatus | (MessageStatus & ResultFields)) =>

@@ -9,12 +9,26 @@ import { startCommandLine, withCommands } from '../test/with-commands.ts';
 test('queue send --wait prints the output of the program that queue work --results ran', () =>
   withCommands(async ({ run }) => {
     await run('queue create jobs');
-    const worker = run(['queue', 'work', 'jobs', '--results', '--count', '4', '--', 'tr', 'a-z', 'A-Z']);
+    const worker = run([
+      'queue',
+      'work',
+      'jobs',
+      '--results',
+      '--count',
+      '4',
+      '--',
+      'tr',
+      'a-z',
+      'A-Z',
+    ]);
     const one = await run('queue send jobs hello --wait');
     assert.equal([one.exitCode, one.out], [0, 'HELLO\n']);
     assert.is((await run('queue send jobs --lines - --wait', { stdin: 'a\nb\n' })).out, 'A\nB\n');
     const json = await run('queue send jobs [12345678901234567890] --wait --json');
-    assert.match(json.out, /"state":"acked","contentType":"application\/json","result":\[12345678901234567890\]}/);
+    assert.match(
+      json.out,
+      /"state":"acked","contentType":"application\/json","result":\[12345678901234567890\]}/,
+    );
     assert.is((await worker).exitCode, 0);
   }));
 
@@ -52,7 +66,9 @@ test('message status and a wait in a terminal show the progress of a leased mess
       'progress {"step":"a\\u009b"}',
     );
     const { shell, ended } = startCommandLine(`message wait ${id}`, { terminal: { stderr: true } });
-    await waitUntil('the wait shows the progress', () => shell.err().includes(`${id}: progress {"step"`));
+    await waitUntil('the wait shows the progress', () =>
+      shell.err().includes(`${id}: progress {"step"`),
+    );
     await run(`queue ack jobs ${lease}`);
     assert.is((await ended).exitCode, 0);
   }));
@@ -69,7 +85,10 @@ test('a wait says that it retries, and names no time limit that it does not have
 
 test('an unknown message is reported in one sentence', () =>
   withCommands(async ({ run }) => {
-    assert.match((await run('message wait 99-1')).err, /^chasqui: 99-1: There is no such message, it is not/);
+    assert.match(
+      (await run('message wait 99-1')).err,
+      /^chasqui: 99-1: There is no such message, it is not/,
+    );
   }));
 
 test('a result cannot send control sequences to the terminal', () =>

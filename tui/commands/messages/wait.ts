@@ -19,7 +19,10 @@ export const resultView = () =>
 
 type AwaitedId = Pick<Receipt, 'id' | 'duplicate'>;
 
-/** Waits until each message has ended, and yields the outcomes in order. Any outcome but an ack counts as refused. */
+/**
+ * Waits until each message has ended, and yields the outcomes in order. Any outcome but an ack
+ * counts as refused.
+ */
 export function endsOf(
   context: CommandContext,
   messages: Iterable<AwaitedId> | AsyncIterable<Receipt | Refused>,
@@ -27,9 +30,13 @@ export function endsOf(
 ): AsyncIterable<MessageEnd | Refused> {
   let count = 0;
   const end = (row: AwaitedId | Refused) => {
-    if (isRefused(row)) return row;
+    if (isRefused(row)) {
+      return row;
+    }
     // After a Ctrl-C the user needs the id to wait again.
-    if (count++ === 0 && context.shell.terminal.stderr) context.note(`Waiting for ${row.id}…`);
+    if (count++ === 0 && context.shell.terminal.stderr) {
+      context.note(`Waiting for ${row.id}…`);
+    }
     return endOf(context, row, timeoutMs);
   };
   return Readable.from(messages).map(end, { concurrency: limits.endsPerCallMax });
@@ -46,12 +53,19 @@ async function endOf(
     const onProgress = context.shell.terminal.stderr ? show : undefined;
     const options = { ...context.call, timeoutMs, onProgress, isDuplicate: duplicate };
     const end = await messages.endedRaw(id, options);
-    if (end.state !== 'acked') return { ...end, error: { code: 'not_acked', detail: `It ${endText(end)}` } };
-    if (end.resultBase64 === undefined && !context.common.json) context.note(`${id} was acked without a result.`);
+    if (end.state !== 'acked') {
+      return { ...end, error: { code: 'not_acked', detail: `It ${endText(end)}` } };
+    }
+    if (end.resultBase64 === undefined && !context.common.json) {
+      context.note(`${id} was acked without a result.`);
+    }
     return end;
   } catch (error) {
-    if (!(error instanceof ChasquiError)) throw error;
-    const detail = error.code === 'timed_out' ? `To wait again, run: chasqui message wait ${id}` : error.detail;
+    if (!(error instanceof ChasquiError)) {
+      throw error;
+    }
+    const detail =
+      error.code === 'timed_out' ? `To wait again, run: chasqui message wait ${id}` : error.detail;
     return { id, error: { code: error.code, detail } };
   }
 }
@@ -63,7 +77,10 @@ export const wait = defineCommand({
     'The exit code is 0 if the message was acked, and 6 if it is a dead letter, has expired or was dropped. --json prints the state too.',
   arguments: { id: many('Ids of the messages, like 7-1234') },
   options: { timeout: duration('Stop waiting after this time; otherwise at Ctrl-C') },
-  examples: ['chasqui message wait 7-1234', 'chasqui message wait 7-1234 7-1235 --timeout 1m --json'],
+  examples: [
+    'chasqui message wait 7-1234',
+    'chasqui message wait 7-1234 7-1235 --timeout 1m --json',
+  ],
   client: true,
   view: resultView,
   run({ args, options, context }) {

@@ -8,10 +8,18 @@ import { type CommandRig, password, withCommands } from '../test/with-commands.t
 
 const settings = { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] };
 const terminal = { terminal: { stdin: true, stdout: true, stderr: true } };
-const persistent = { clean: false, properties: { sessionExpiryInterval: 3_600, receiveMaximum: 1 } };
+const persistent = {
+  clean: false,
+  properties: { sessionExpiryInterval: 3_600, receiveMaximum: 1 },
+};
 
 const connect = ({ addresses }: CommandRig, username: string, clientId: string, more = {}) =>
-  new PacketClient(addresses[1]!).connect({ username, clientId, password: Buffer.from(password), ...more });
+  new PacketClient(addresses[1]!).connect({
+    username,
+    clientId,
+    password: Buffer.from(password),
+    ...more,
+  });
 
 test('users manage their own clients, and an admin chooses between users who have the same client id', () =>
   withCommands(async (rig) => {
@@ -19,12 +27,25 @@ test('users manage their own clients, and an admin chooses between users who hav
     const asAdmin = `--url ${url} --token ${await adminToken(url, join(folder, 'data'))}`;
     await connect(rig, 'ana', 'lamp');
     const ofBob = await connect(rig, 'bob', 'lamp');
-    const names = async (options: string) => (await run(`client ls ${options}`)).rows.map(({ name }) => name);
-    assert.equal([await names('--state connected'), await names(asAdmin)], [['ana/lamp'], ['ana/lamp', 'bob/lamp']]);
-    assert.equal([await names('--state away'), await names(`--search !ANA ${asAdmin}`)], [[], ['bob/lamp']]);
+    const names = async (options: string) =>
+      (await run(`client ls ${options}`)).rows.map(({ name }) => name);
+    assert.equal(
+      [await names('--state connected'), await names(asAdmin)],
+      [['ana/lamp'], ['ana/lamp', 'bob/lamp']],
+    );
+    assert.equal(
+      [await names('--state away'), await names(`--search !ANA ${asAdmin}`)],
+      [[], ['bob/lamp']],
+    );
     assert.is((await run('client disconnect lamp --user bob')).exitCode, 5);
-    assert.match((await run(`client disconnect lamp ${asAdmin}`)).err, 'ana, bob. Choose one with --user');
-    assert.is((await run(`client disconnect lamp --user BOB ${asAdmin}`)).rows[0].disconnected, true);
+    assert.match(
+      (await run(`client disconnect lamp ${asAdmin}`)).err,
+      'ana, bob. Choose one with --user',
+    );
+    assert.is(
+      (await run(`client disconnect lamp --user BOB ${asAdmin}`)).rows[0].disconnected,
+      true,
+    );
     assert.is(await ofBob.closed(), 0x98);
     for (const id of ['a/b?c %', '..', 'ü:\u202e']) {
       await connect(rig, 'ana', id);
@@ -43,8 +64,12 @@ test('info says why a client gets nothing, and its messages wait until its sessi
     await run('queue create jobs');
     await run('topic create secret --private yes --context bob');
     const lamp = await connect(rig, 'ana', 'lamp', persistent);
-    for (const filter of ['home/#', 'home/Lamp', 'home/*', 'jobs', 'quiet', 'secret']) await lamp.subscribe(filter);
-    for (const payload of '123') await lamp.publish('home/lamp', payload);
+    for (const filter of ['home/#', 'home/Lamp', 'home/*', 'jobs', 'quiet', 'secret']) {
+      await lamp.subscribe(filter);
+    }
+    for (const payload of '123') {
+      await lamp.publish('home/lamp', payload);
+    }
     await lamp.take('publish');
     const { why, problems } = await info();
     assert.equal(why, [
@@ -57,7 +82,10 @@ test('info says why a client gets nothing, and its messages wait until its sessi
     assert.match(problems[0].text, 'secret');
     await run('client disconnect lamp');
     await waitUntil('the session is detached', async () => (await info()).expiresAt);
-    assert.equal([(await info()).waiting, (await run('client disconnect lamp')).rows[0].disconnected], [3, false]);
+    assert.equal(
+      [(await info()).waiting, (await run('client disconnect lamp')).rows[0].disconnected],
+      [3, false],
+    );
     assert.is((await run('client rm lamp')).exitCode, 2);
     assert.is((await run('client rm lamp --yes')).exitCode, 0);
     assert.is((await run('client info lamp')).exitCode, 4);
@@ -68,13 +96,17 @@ test('rm deletes many clients or none, and prune deletes only the ones that have
   withCommands(async (rig) => {
     const { run } = rig;
     const ids = async (line: string) => (await run(line)).rows.map(({ client }) => client);
-    for (const id of ['a', 'b', 'c', 'd']) await (await connect(rig, 'ana', id, persistent)).disconnect();
+    for (const id of ['a', 'b', 'c', 'd']) {
+      await (await connect(rig, 'ana', id, persistent)).disconnect();
+    }
     await (await connect(rig, 'bob', 'e', persistent)).disconnect();
     await connect(rig, 'ana', 'here', persistent);
     const mistyped = await run('client rm a typo --yes');
     assert.equal([mistyped.exitCode, /typo/.test(mistyped.err)], [4, true]);
     assert.equal(await ids('client rm a b a --yes'), ['a', 'b']);
-    for (const line of ['client prune 1ms', 'client prune soon --yes']) assert.is((await run(line)).exitCode, 2, line);
+    for (const line of ['client prune 1ms', 'client prune soon --yes']) {
+      assert.is((await run(line)).exitCode, 2, line);
+    }
     assert.equal(await ids('client prune 1h --yes'), []);
     assert.equal(await ids('client prune 1ms --yes'), ['c', 'd']);
     assert.equal([await ids('client ls'), await ids('client ls --context bob')], [['here'], ['e']]);

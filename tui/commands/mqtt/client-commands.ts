@@ -13,12 +13,17 @@ import { parseDuration } from '../parse/duration.ts';
 import { details, table, text } from '../print/view.ts';
 
 const clientArguments = { client: one('The client id') };
-const userOption = { user: textOption('name', 'The user of the client; needed if several users have this client id') };
+const userOption = {
+  user: textOption('name', 'The user of the client; needed if several users have this client id'),
+};
 const needs = () => ({ action: 'manageOwnClients' }) as const;
 
 type ClientName = Pick<MqttClient, 'user' | 'client'>;
 
-/** Looks up the MQTT client whose id a command was given. Throws if there is none, or several users have that id. */
+/**
+ * Looks up the MQTT client whose id a command was given. Throws if there is none, or several users
+ * have that id.
+ */
 async function findClient({
   args: { client },
   options,
@@ -26,11 +31,14 @@ async function findClient({
 }: Invocation<typeof clientArguments, typeof userOption>): Promise<MqttClient> {
   const query = { client, limit: 10, ...defined({ owner: options.user }) };
   const { clients, downNodes } = await (await context.client()).clients.list(query, context.call);
-  if (clients.length === 1) return clients[0]!;
-  if (clients.length > 1)
+  if (clients.length === 1) {
+    return clients[0]!;
+  }
+  if (clients.length > 1) {
     throw usageError(
       `Several users have this client id: ${clients.map(({ user }) => user).join(', ')}. Choose one with --user.`,
     );
+  }
   const hint = downNodes.length > 0 ? ` ${downText(downNodes)}` : '';
   throw new CommandError(
     'client_not_found',
@@ -41,12 +49,16 @@ async function findClient({
 export const ls = defineCommand({
   name: 'client ls',
   summary: 'List the MQTT clients of all nodes',
-  details: 'A client that is away is listed while it has a session. An admin sees the clients of all users.',
+  details:
+    'A client that is away is listed while it has a session. An admin sees the clients of all users.',
   arguments: {},
   options: {
     user: textOption('name', 'Only the clients of this user'),
     state: choice('state', ['connected', 'away'], 'Only clients in this state'),
-    search: textOption('words', 'Only clients whose user or id contains all these words; ! negates one'),
+    search: textOption(
+      'words',
+      'Only clients whose user or id contains all these words; ! negates one',
+    ),
     count: integer('Show at most this many; default all'),
   },
   examples: ['chasqui client ls', 'chasqui client ls --state away --search sensor'],
@@ -68,17 +80,29 @@ export const ls = defineCommand({
     const query = defined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
     yield* pageByPage(count, 'rows', async (page) => {
-      const { clients: rows, cursor, downNodes } = await clients.list({ ...query, ...page }, context.call);
-      if (downNodes.length > 0 && page.cursor === undefined) context.note(downText(downNodes));
+      const {
+        clients: rows,
+        cursor,
+        downNodes,
+      } = await clients.list({ ...query, ...page }, context.call);
+      if (downNodes.length > 0 && page.cursor === undefined) {
+        context.note(downText(downNodes));
+      }
       return { rows, cursor };
     });
   },
 });
 
 function clientDetails(view: MqttClient): string {
-  const facts = Object.entries({ client: [safeText(view.client)], user: [view.user], ...clientFacts(view, String) });
+  const facts = Object.entries({
+    client: [safeText(view.client)],
+    user: [view.user],
+    ...clientFacts(view, String),
+  });
   return details(
-    facts.flatMap(([label, lines]) => lines.map((line, index) => [index === 0 ? label : '', line] as const)),
+    facts.flatMap(([label, lines]) =>
+      lines.map((line, index) => [index === 0 ? label : '', line] as const),
+    ),
   );
 }
 
@@ -123,10 +147,14 @@ const rmArguments = { ...clientArguments, more: { ...any('More client ids'), she
 const deletedView = () => text(({ client }: ClientName) => `Client ${safeText(client)} deleted.`);
 
 /** Looks up all clients that `client rm` was given, so that a mistyped id deletes nothing. */
-async function findClients(invocation: Invocation<typeof rmArguments, typeof userOption>): Promise<MqttClient[]> {
+async function findClients(
+  invocation: Invocation<typeof rmArguments, typeof userOption>,
+): Promise<MqttClient[]> {
   const { client: first, more } = invocation.args;
   const found: MqttClient[] = [];
-  for (const client of new Set([first, ...more])) found.push(await findClient({ ...invocation, args: { client } }));
+  for (const client of new Set([first, ...more])) {
+    found.push(await findClient({ ...invocation, args: { client } }));
+  }
   return found;
 }
 
@@ -147,21 +175,27 @@ export const rm = defineCommand({
   async question(invocation) {
     const found = await findClients(invocation);
     const messages = found.reduce((sum, { waiting, inFlight }) => sum + waiting + inFlight, 0);
-    const what = found.length === 1 ? `session of client ${found[0]!.client}` : `sessions of ${found.length} clients`;
+    const what =
+      found.length === 1
+        ? `session of client ${found[0]!.client}`
+        : `sessions of ${found.length} clients`;
     return `Delete the ${what} with ${countText(messages, 'message')}?`;
   },
   view: deletedView,
   async *run(invocation) {
     const found = await findClients(invocation);
     await invocation.context.confirm();
-    for (const client of found) yield await remove(client, invocation.context);
+    for (const client of found) {
+      yield await remove(client, invocation.context);
+    }
   },
 });
 
 export const prune = defineCommand({
   name: 'client prune',
   summary: 'Delete the sessions of MQTT clients that have been away for a time',
-  details: 'Their filters and waiting messages are deleted. An admin deletes the sessions of all users.',
+  details:
+    'Their filters and waiting messages are deleted. An admin deletes the sessions of all users.',
   arguments: {
     away: {
       ...one('Delete sessions whose client has been away for at least this time, such as 30d'),
@@ -178,10 +212,15 @@ export const prune = defineCommand({
   async *run({ args: { away }, options: { user }, context }) {
     await context.confirm();
     const { clients } = await context.client();
-    const isOld = ({ disconnectedAt = '' }: MqttClient) => Date.parse(disconnectedAt) <= Date.now() - Number(away);
-    // Each small page is deleted as soon as it is read, so that a client has little time to return in between.
+    const isOld = ({ disconnectedAt = '' }: MqttClient) =>
+      Date.parse(disconnectedAt) <= Date.now() - Number(away);
+    // Each small page is deleted as soon as it is read, so that a client has little time to return
+    // in between.
     const deletePage = async (page: PageRequest) => {
-      const listed = await clients.list({ ...defined({ owner: user }), connected: false, ...page }, context.call);
+      const listed = await clients.list(
+        { ...defined({ owner: user }), connected: false, ...page },
+        context.call,
+      );
       return {
         rows: await Promise.all(listed.clients.filter(isOld).map((old) => remove(old, context))),
         cursor: listed.cursor,

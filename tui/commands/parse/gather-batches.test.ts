@@ -11,7 +11,9 @@ const small = (count: number) => Array.from({ length: count }, () => Buffer.from
 
 async function sizes(fill: boolean, ...groups: Uint8Array[][]): Promise<number[]> {
   const found: number[] = [];
-  for await (const batch of gatherBatches(groupsOf(...groups), { fill })) found.push(batch.length);
+  for await (const batch of gatherBatches(groupsOf(...groups), { fill })) {
+    found.push(batch.length);
+  }
   return found;
 }
 

@@ -8,12 +8,20 @@ const bytes = (text: string) => Buffer.from(text);
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 
 test('JSON goes as JSON, in its own text', () => {
-  const texts = [' {"n":1}\n', '{"id":1688888483063664642,"id":1.10}', '6063e25', '"text"', 'null', '[\r\n]'];
-  for (const text of texts)
+  const texts = [
+    ' {"n":1}\n',
+    '{"id":1688888483063664642,"id":1.10}',
+    '6063e25',
+    '"text"',
+    'null',
+    '[\r\n]',
+  ];
+  for (const text of texts) {
     assert.equal(outgoingPayload(bytes(text), guessed), {
       payloadBase64: base64(text),
       contentType: 'application/json',
     });
+  }
 });
 
 test('other text goes as text, byte for byte', () => {
@@ -29,14 +37,16 @@ test('invalid UTF-8 is sent as bytes', () => {
 });
 
 test('a content type decides: JSON must be JSON, anything else is bytes', () => {
-  const typed = (contentType: string, text: string) => outgoingPayload(bytes(text), { raw: false, contentType });
+  const typed = (contentType: string, text: string) =>
+    outgoingPayload(bytes(text), { raw: false, contentType });
   for (const type of [
     'application/json',
     'application/cloudevents+json; charset=utf-8',
     'text/csv',
     'application/jsonl',
-  ])
+  ]) {
     assert.equal(typed(type, '1'), { payloadBase64: base64('1'), contentType: type });
+  }
   assert.not.throws(() => typed('application/jsonl', 'nope'));
   assert.throws(() => typed('application/json', 'nope'), isUsage);
 });
@@ -49,7 +59,10 @@ test('raw sends JSON as text and keeps a content type', () => {
 });
 
 test('JSON that is nested deeper than a node takes is refused', () => {
-  assert.throws(() => outgoingPayload(bytes('['.repeat(1001) + ']'.repeat(1001)), guessed), isUsage);
+  assert.throws(
+    () => outgoingPayload(bytes('['.repeat(1001) + ']'.repeat(1001)), guessed),
+    isUsage,
+  );
 });
 
 test('text that begins like a list or an object, or is a number that JSON does not have, was perhaps meant as JSON', () => {
@@ -59,8 +72,9 @@ test('text that begins like a list or an object, or is a number that JSON does n
     assert.ok(doubtful(text), text);
     assert.not(doubtful(text, { ...guessed, raw: true }), text);
   }
-  for (const text of ['started', 'Nancy', '12 monkeys', '"a" is a letter', '', '{"n":1}'])
+  for (const text of ['started', 'Nancy', '12 monkeys', '"a" is a letter', '', '{"n":1}']) {
     assert.not(doubtful(text), text);
+  }
 });
 
 function isUsage(error: unknown): boolean {

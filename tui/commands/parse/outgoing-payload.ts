@@ -16,38 +16,52 @@ interface PayloadOptions {
 }
 
 /**
- * Encodes a payload for sending and detects its content type: JSON, text or bytes. --content-type and --raw override
- * the detection.
+ * Encodes a payload for sending and detects its content type: JSON, text or bytes. --content-type
+ * and --raw override the detection.
  * @throws CommandError `usage`
  */
-export function outgoingPayload(bytes: Uint8Array, { raw, contentType }: PayloadOptions): OutgoingPayload {
-  const payloadBase64 = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64');
+export function outgoingPayload(
+  bytes: Uint8Array,
+  { raw, contentType }: PayloadOptions,
+): OutgoingPayload {
+  const payloadBase64 = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString(
+    'base64',
+  );
   const text = utf8Of(bytes);
   const wantsJson = !raw && contentType !== undefined && isJsonContent(contentType);
   if (!raw && (wantsJson || contentType === undefined)) {
     if (text !== undefined && isJson(text)) {
-      if (isNestedDeeper(bytes, limits.jsonDepthMax))
-        throw usageError(`The JSON is nested deeper than ${limits.jsonDepthMax} levels; --raw sends it as text.`);
+      if (isNestedDeeper(bytes, limits.jsonDepthMax)) {
+        throw usageError(
+          `The JSON is nested deeper than ${limits.jsonDepthMax} levels; --raw sends it as text.`,
+        );
+      }
       return { payloadBase64, contentType: contentType ?? 'application/json' };
     }
-    if (wantsJson) throw usageError(`The payload is not JSON, which ${contentType} promises.`);
+    if (wantsJson) {
+      throw usageError(`The payload is not JSON, which ${contentType} promises.`);
+    }
   }
   return {
     payloadBase64,
-    contentType: contentType ?? (text === undefined ? 'application/octet-stream' : 'text/plain; charset=utf-8'),
+    contentType:
+      contentType ??
+      (text === undefined ? 'application/octet-stream' : 'text/plain; charset=utf-8'),
   };
 }
 
 /**
- * Whether a text payload was probably meant as JSON: it begins with `[` or `{`, or is NaN or Infinity. Always false
- * with --raw or --content-type.
+ * Whether a text payload was probably meant as JSON: it begins with `[` or `{`, or is NaN or
+ * Infinity. Always false with --raw or --content-type.
  */
 export function looksLikeBrokenJson(
   bytes: Uint8Array,
   payload: OutgoingPayload,
   { raw, contentType }: PayloadOptions,
 ): boolean {
-  if (raw || contentType !== undefined || !payload.contentType.startsWith('text/')) return false;
+  if (raw || contentType !== undefined || !payload.contentType.startsWith('text/')) {
+    return false;
+  }
   const start = Buffer.from(bytes.subarray(0, 100)).toString('latin1');
   return /^\s*(?:[[{]|-?(?:NaN|Infinity)\s*,?\s*$)/.test(start);
 }

@@ -15,8 +15,9 @@ const text = async (source: PayloadSource) => Buffer.from(await readPayload(sour
 
 async function lines(source: PayloadSource): Promise<string[]> {
   const read: string[] = [];
-  for await (const group of readPayloadLines(source))
+  for await (const group of readPayloadLines(source)) {
     read.push(...group.map(({ bytes }) => Buffer.from(bytes).toString()));
+  }
   return read;
 }
 
@@ -34,7 +35,9 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   try {
     await work;
   } catch (error) {
-    if (error instanceof CommandError) return error.code;
+    if (error instanceof CommandError) {
+      return error.code;
+    }
     throw error;
   }
   return 'none';
@@ -45,7 +48,9 @@ test('a payload comes from the argument, a file or stdin, byte for byte', async 
   assert.is(await text({ ...none, argument: '-', stdin: stdin('he', 'llo\n') }), 'hello\n');
   assert.is(await text({ ...none, file: '-', stdin: stdin('x') }), 'x');
   assert.is(await text({ ...none, argument: '' }), '');
-  await withFile('from a file\n', async (file) => assert.is(await text({ ...none, file }), 'from a file\n'));
+  await withFile('from a file\n', async (file) =>
+    assert.is(await text({ ...none, file }), 'from a file\n'),
+  );
 });
 
 test('the payload must have exactly one source', async () => {
@@ -64,12 +69,20 @@ test('more than the limit is refused before it is all read', async () => {
   let produced = 0;
   const endless = Readable.from(
     (function* () {
-      for (;;) yield Buffer.alloc(64 * 1024, ++produced);
+      for (;;) {
+        yield Buffer.alloc(64 * 1024, ++produced);
+      }
     })(),
   );
-  assert.is(await codeOf(readPayload({ ...none, argument: '-', stdin: endless })), 'payload_too_large');
+  assert.is(
+    await codeOf(readPayload({ ...none, argument: '-', stdin: endless })),
+    'payload_too_large',
+  );
   assert.ok(produced < 90, `${produced} pieces of 64 KiB were read`);
-  assert.is((await readPayload({ ...none, argument: '-', stdin: stdin(Buffer.alloc(2 ** 22)) })).length, 2 ** 22);
+  assert.is(
+    (await readPayload({ ...none, argument: '-', stdin: stdin(Buffer.alloc(2 ** 22)) })).length,
+    2 ** 22,
+  );
 });
 
 test('lines are split wherever the pieces were cut, empty ones left out', async () => {
@@ -86,15 +99,22 @@ test('lines are split wherever the pieces were cut, empty ones left out', async 
 test('lines that came together are handed on together, at once', async () => {
   const source = { ...none, argument: '-', stdin: stdin('a\nb\nc', 'd\n', 'e') };
   const groups: string[][] = [];
-  for await (const group of readPayloadLines(source))
+  for await (const group of readPayloadLines(source)) {
     groups.push(group.map(({ bytes }) => Buffer.from(bytes).toString()));
+  }
   assert.equal(groups, [['a', 'b'], ['cd'], ['e']]);
 });
 
 test('a line knows its number; one that is longer than a payload is the last that is read', async () => {
-  const source = { ...none, argument: '-', stdin: stdin('a\n\n \t\nb\n', Buffer.alloc(2 ** 23, 'a'), '\nc\n') };
+  const source = {
+    ...none,
+    argument: '-',
+    stdin: stdin('a\n\n \t\nb\n', Buffer.alloc(2 ** 23, 'a'), '\nc\n'),
+  };
   const numbers: number[][] = [];
-  for await (const group of readPayloadLines(source)) numbers.push(group.map(({ number }) => number));
+  for await (const group of readPayloadLines(source)) {
+    numbers.push(group.map(({ number }) => number));
+  }
   assert.equal(numbers, [[1, 4], [5]]);
 });
 
@@ -147,7 +167,10 @@ test('a carriage return ends a line only in a file without line feeds', async ()
 });
 
 test('joined files each lose their byte order mark', async () => {
-  assert.equal(await lines({ ...none, file: '-', stdin: stdin('\ufeff1\r\n\ufeff2\r\n') }), ['1', '2']);
+  assert.equal(await lines({ ...none, file: '-', stdin: stdin('\ufeff1\r\n\ufeff2\r\n') }), [
+    '1',
+    '2',
+  ]);
 });
 
 test.run();

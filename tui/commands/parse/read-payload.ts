@@ -9,7 +9,9 @@ export interface PayloadSource {
   readonly argument: string | undefined;
   readonly file: string | undefined;
   readonly stdin: AsyncIterable<Uint8Array | string>;
-  /** Whether stdin is a pipe or a file. It is then read if there is neither an argument nor a file. */
+  /**
+   * Whether stdin is a pipe or a file. It is then read if there is neither an argument nor a file.
+   */
   readonly isPiped?: boolean;
 }
 
@@ -21,14 +23,22 @@ export function readPayload(source: PayloadSource): Promise<Buffer> {
   return readAtMost(open(source), limits.payloadBytesMax, payloadTooLarge);
 }
 
-/** Reads a stream to its end. Throws the error of `tooLarge` as soon as it has more than `bytesMax`. */
-export async function readAtMost(stream: PayloadSource['stdin'], bytesMax: number, tooLarge: () => Error) {
+/**
+ * Reads a stream to its end. Throws the error of `tooLarge` as soon as it has more than `bytesMax`.
+ */
+export async function readAtMost(
+  stream: PayloadSource['stdin'],
+  bytesMax: number,
+  tooLarge: () => Error,
+) {
   const pieces: Buffer[] = [];
   let size = 0;
   for await (const piece of stream) {
     pieces.push(Buffer.from(piece));
     size += pieces.at(-1)!.length;
-    if (size > bytesMax) throw tooLarge();
+    if (size > bytesMax) {
+      throw tooLarge();
+    }
   }
   return Buffer.concat(pieces);
 }
@@ -43,8 +53,8 @@ export interface PayloadLine {
 }
 
 /**
- * Yields the non-blank lines without their line ends, grouped as they arrived. Reading may stop at a line that exceeds
- * `bytesMax`.
+ * Yields the non-blank lines without their line ends, grouped as they arrived. Reading may stop at
+ * a line that exceeds `bytesMax`.
  * @throws CommandError `usage`, `file_unreadable`
  */
 export async function* readPayloadLines(
@@ -58,7 +68,9 @@ export async function* readPayloadLines(
     const end = whole.lastIndexOf('\n') + 1;
     const { lines, count } = splitLines(whole.subarray(0, end), number);
     number += count;
-    if (lines.length > 0) yield lines;
+    if (lines.length > 0) {
+      yield lines;
+    }
     rest = whole.subarray(end);
     // One extra byte is allowed for the carriage return of a CRLF.
     if (rest.length > bytesMax + 1) {
@@ -66,23 +78,38 @@ export async function* readPayloadLines(
       return;
     }
   }
-  // Excel for Mac ends lines with a carriage return alone. In a file that has line feeds, it is part of the line.
-  if (number === 0) rest = Buffer.from(rest.map((byte) => (byte === 0x0d ? 0x0a : byte)));
+  // Excel for Mac ends lines with a carriage return alone. In a file that has line feeds, it is
+  // part of the line.
+  if (number === 0) {
+    rest = Buffer.from(rest.map((byte) => (byte === 0x0d ? 0x0a : byte)));
+  }
   const { lines } = splitLines(Buffer.concat([rest, Buffer.from('\n')]), number);
-  if (lines.length > 0) yield lines;
+  if (lines.length > 0) {
+    yield lines;
+  }
 }
 
-/** Splits input that ends with a line feed into numbered payload lines. `before` is the number of earlier lines. */
-function splitLines(bytes: Buffer, before: number): { readonly lines: PayloadLine[]; readonly count: number } {
+/**
+ * Splits input that ends with a line feed into numbered payload lines. `before` is the number of
+ * earlier lines.
+ */
+function splitLines(
+  bytes: Buffer,
+  before: number,
+): { readonly lines: PayloadLine[]; readonly count: number } {
   const lines: PayloadLine[] = [];
   let start = 0;
   let count = 0;
   for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
     // Files that were joined with `cat` each bring their byte order mark.
-    const text = withoutMark(bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end));
+    const text = withoutMark(
+      bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end),
+    );
     start = end + 1;
     count += 1;
-    if (!isBlank(text)) lines.push({ number: before + count, bytes: text, length: text.length });
+    if (!isBlank(text)) {
+      lines.push({ number: before + count, bytes: text, length: text.length });
+    }
   }
   return { lines, count };
 }
@@ -92,34 +119,60 @@ const isBlank = (text: Buffer): boolean => text.every((byte) => byte === 0x20 ||
 export const payloadTooLarge = (): CommandError =>
   new CommandError('payload_too_large', errorCatalogue.payload_too_large.sentence);
 
-async function* open({ argument, file, stdin, isPiped }: PayloadSource): AsyncGenerator<Buffer, void, undefined> {
-  if (argument !== undefined && file !== undefined)
+async function* open({
+  argument,
+  file,
+  stdin,
+  isPiped,
+}: PayloadSource): AsyncGenerator<Buffer, void, undefined> {
+  if (argument !== undefined && file !== undefined) {
     throw usageError('Give the payload once: as an argument or with -f.');
+  }
   const from = argument ?? file;
-  if (from === undefined) yield* readUnlessEmpty(isPiped ? stdin : undefined);
-  else if (from === '-') for await (const piece of stdin) yield Buffer.from(piece as Uint8Array);
-  else if (file === undefined) yield Buffer.from(from);
-  else yield* readFile(file);
+  if (from === undefined) {
+    yield* readUnlessEmpty(isPiped ? stdin : undefined);
+  } else if (from === '-') {
+    for await (const piece of stdin) {
+      yield Buffer.from(piece as Uint8Array);
+    }
+  } else if (file === undefined) {
+    yield Buffer.from(from);
+  } else {
+    yield* readFile(file);
+  }
 }
 
-/** Streams the stdin of a command that got no payload. An empty one, as in a cron job, means that it was forgotten. */
-async function* readUnlessEmpty(stdin: PayloadSource['stdin'] | undefined): AsyncGenerator<Buffer, void, undefined> {
+/**
+ * Streams the stdin of a command that got no payload. An empty one, as in a cron job, means that it
+ * was forgotten.
+ */
+async function* readUnlessEmpty(
+  stdin: PayloadSource['stdin'] | undefined,
+): AsyncGenerator<Buffer, void, undefined> {
   let size = 0;
   for await (const piece of stdin ?? []) {
     size += piece.length;
     yield Buffer.from(piece as Uint8Array);
   }
-  if (size === 0) throw usageError('Give the payload as an argument, with -f FILE, or as - for stdin.');
+  if (size === 0) {
+    throw usageError('Give the payload as an argument, with -f FILE, or as - for stdin.');
+  }
 }
 
 /** Streams a file. @throws CommandError `file_unreadable` */
 export async function* readFile(file: string): AsyncGenerator<Buffer, void, undefined> {
   try {
-    for await (const piece of createReadStream(file)) yield piece as Buffer;
+    for await (const piece of createReadStream(file)) {
+      yield piece as Buffer;
+    }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === undefined) throw error;
+    if (code === undefined) {
+      throw error;
+    }
     const reason = message.replace(`${code}: `, '').split(',')[0];
-    throw new CommandError('file_unreadable', `${file} cannot be read: ${reason}.`, { cause: error });
+    throw new CommandError('file_unreadable', `${file} cannot be read: ${reason}.`, {
+      cause: error,
+    });
   }
 }

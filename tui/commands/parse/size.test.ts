@@ -16,16 +16,18 @@ test('a size is written with a unit or without', () => {
 });
 
 test('an invalid size is refused with an example', () => {
-  for (const wrong of ['', 'much', '-1', '1.5GiB', '1KB', '1 GiB', '1e6'])
+  for (const wrong of ['', 'much', '-1', '1.5GiB', '1KB', '1 GiB', '1e6']) {
     assert.throws(
       () => parseSize(wrong),
       (error: CommandError) => /is not a size; write it like/.test(error.message),
     );
+  }
 });
 
 test('a size that was written out is read as the same', () => {
-  for (const bytes of [0, 1, 1023, 1024, 1_000_000, 65_536, 1024 ** 3, 3 * 1024 ** 4])
+  for (const bytes of [0, 1, 1023, 1024, 1_000_000, 65_536, 1024 ** 3, 3 * 1024 ** 4]) {
     assert.is(parseSize(sizeText(bytes)), bytes);
+  }
   assert.equal([0, 1_000_000, 65_536, 1024 ** 3].map(sizeText), ['0', '1000000', '64KiB', '1GiB']);
 });
 

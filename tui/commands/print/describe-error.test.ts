@@ -14,20 +14,35 @@ test('an error says what is special about this case, and which command helps', (
   );
   assert.match(said('unauthenticated'), /`chasqui login` .* CHASQUI_URL/);
   const refused = { detail: 'http://10.0.0.1:7470: connection refused' };
-  assert.match(said('unreachable', refused), /connection refused\. `chasqui up` starts a node here/);
-  assert.match(said('unreachable', { detail: 'of an authority that is not known here' }), /here\. .*--ca FILE\.$/);
+  assert.match(
+    said('unreachable', refused),
+    /connection refused\. `chasqui up` starts a node here/,
+  );
+  assert.match(
+    said('unreachable', { detail: 'of an authority that is not known here' }),
+    /here\. .*--ca FILE\.$/,
+  );
   assert.is(said('queue_exists'), 'A queue of this name exists already.');
 });
 
 test('a refusal gives one reason', () => {
-  assert.is(said('forbidden', { detail: 'Only an admin may do this.' }), 'Only an admin may do this.');
+  assert.is(
+    said('forbidden', { detail: 'Only an admin may do this.' }),
+    'Only an admin may do this.',
+  );
   assert.is(said('forbidden'), 'Only the owner or an admin may do this.');
-  assert.is(said('user_not_found', { detail: 'There is no user named eve.' }), 'There is no user named eve.');
+  assert.is(
+    said('user_not_found', { detail: 'There is no user named eve.' }),
+    'There is no user named eve.',
+  );
 });
 
 test('the rules of the schema are told only where the code does not say what is wrong', () => {
   const issues = [{ path: '/path/id', message: 'must match pattern "^[0-9]$"' }];
-  assert.is(said('invalid_message_id', { issues }), 'A message id looks like 7-1234: its partition and its offset.');
+  assert.is(
+    said('invalid_message_id', { issues }),
+    'A message id looks like 7-1234: its partition and its offset.',
+  );
   assert.match(said('invalid_request', { issues }), /\/path\/id must match pattern/);
 });
 

@@ -14,7 +14,10 @@ export interface ErrorReport {
   readonly retryAfterMs?: number;
 }
 
-/** The shape of the SDK's `ChasquiError`. Matching by shape avoids loading the SDK just to report an error. */
+/**
+ * The shape of the SDK's `ChasquiError`. Matching by shape avoids loading the SDK just to report an
+ * error.
+ */
 type NodeError = Error & ChasquiErrorOptions & { readonly code: string };
 
 function isNodeError(error: unknown): error is NodeError {
@@ -25,18 +28,29 @@ export function describeError(error: unknown): ErrorReport {
   if (error instanceof CommandError) {
     return { code: error.code, message: error.message, exitCode: exitCodeOf(error.code) };
   }
-  if (isNodeError(error)) return describeNodeError(error);
+  if (isNodeError(error)) {
+    return describeNodeError(error);
+  }
   const message = error instanceof Error ? error.message : String(error);
   return { code: 'failure', message, exitCode: exitCodeOf('failure') };
 }
 
-function describeNodeError({ code, detail, about, requestId, retryAfterMs, issues = [] }: NodeError): ErrorReport {
+function describeNodeError({
+  code,
+  detail,
+  about,
+  requestId,
+  retryAfterMs,
+  issues = [],
+}: NodeError): ErrorReport {
   // Other codes concern one field, and their sentence already names it.
-  const wrong = code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
-  // The catalogue's sentence would blame the broker or a request body here, so only the detail is shown.
-  // `about` is absent if the client refused the request before sending it.
+  const wrong =
+    code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
+  // The catalogue's sentence would blame the broker or a request body here, so only the detail is
+  // shown. `about` is absent if the client refused the request before sending it.
   const isSaidByDetail =
-    detail !== undefined && (code === 'internal' || (code === 'invalid_request' && about === undefined));
+    detail !== undefined &&
+    (code === 'internal' || (code === 'invalid_request' && about === undefined));
   return {
     ...describeRefusal(code, detail),
     message:
@@ -53,19 +67,26 @@ export const describeRefusal = (code: string, detail: string | undefined): Error
   exitCode: exitCodeOf(code),
 });
 
-/** Builds an error message from the code's standard sentence, the detail and the suggested next step. */
+/**
+ * Builds an error message from the code's standard sentence, the detail and the suggested next
+ * step.
+ */
 function refusalSentence(code: string, detail: string | undefined): string {
-  if (!isErrorCode(code)) return detail ?? code;
+  if (!isErrorCode(code)) {
+    return detail ?? code;
+  }
   const { sentence } = errorCatalogue[code];
   // The standard sentence of `forbidden` names only one of many reasons.
   const isEnough =
-    code === 'forbidden' || detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
+    code === 'forbidden' ||
+    detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
   const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
   const next = nextStep(code, detail);
   return next === undefined ? said : `${said}${/[.?]$/.test(said) ? '' : '.'} ${next}`;
 }
 
-const logIn = '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
+const logIn =
+  '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
 
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
@@ -80,9 +101,15 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
 
 /** Suggests the command that helps with an error. */
 function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
-  if (code !== 'unreachable') return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
-  if (detail?.includes('authority')) return 'Name its authority with --ca FILE.';
-  if (!detail?.includes('refused') || detail.includes('`chasqui ')) return undefined;
+  if (code !== 'unreachable') {
+    return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
+  }
+  if (detail?.includes('authority')) {
+    return 'Name its authority with --ca FILE.';
+  }
+  if (!detail?.includes('refused') || detail.includes('`chasqui ')) {
+    return undefined;
+  }
   const [address = defaultUrl] =
     /http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:\d+)?(?=: connection refused)/.exec(detail) ?? [];
   const start = address === defaultUrl ? 'chasqui up' : `chasqui up --listen ${address}`;

@@ -4,7 +4,9 @@ import type { CommandContext } from '../command.ts';
 const barCells = 24;
 const betweenMs = 100;
 
-/** A progress bar on one line of stderr. It is shown only on a terminal. The screen draws its own. */
+/**
+ * A progress bar on one line of stderr. It is shown only on a terminal. The screen draws its own.
+ */
 export class ProgressLine implements Disposable {
   readonly #context: CommandContext;
   #shownAt = Number.NEGATIVE_INFINITY;
@@ -18,17 +20,23 @@ export class ProgressLine implements Disposable {
     const { shell, common, screen } = this.#context;
     screen?.onProgress?.({ done, total: of, text: detail, ids });
     const now = performance.now();
-    if (!shell.terminal.stderr || common.quiet || now - this.#shownAt < betweenMs) return;
+    if (!shell.terminal.stderr || common.quiet || now - this.#shownAt < betweenMs) {
+      return;
+    }
     this.#shownAt = now;
     this.#isThere = true;
     const full = Math.floor((barCells * done) / Math.max(1, of));
     const bar = '█'.repeat(full).padEnd(barCells, '░');
-    shell.writeError(`\r\x1b[K${bar} ${Math.floor((100 * done) / Math.max(1, of))} %  ${safeText(detail)}`);
+    shell.writeError(
+      `\r\x1b[K${bar} ${Math.floor((100 * done) / Math.max(1, of))} %  ${safeText(detail)}`,
+    );
   }
 
   /** Erases the progress bar. Call it before writing other output. */
   clear(): void {
-    if (this.#isThere) this.#context.shell.writeError('\r\x1b[K');
+    if (this.#isThere) {
+      this.#context.shell.writeError('\r\x1b[K');
+    }
     this.#isThere = false;
   }
 

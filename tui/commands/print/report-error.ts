@@ -13,7 +13,11 @@ export interface Refused {
 
 export function isRefused(row: unknown): row is Refused {
   const error: unknown = (row as Partial<Refused> | undefined)?.error;
-  return typeof error === 'object' && error !== null && typeof (error as { code?: unknown }).code === 'string';
+  return (
+    typeof error === 'object' &&
+    error !== null &&
+    typeof (error as { code?: unknown }).code === 'string'
+  );
 }
 
 /** Prints an error on stderr, as JSON with --json. Returns the exit code. */
@@ -22,13 +26,24 @@ export function reportError(error: unknown, shell: Shell, json: boolean): number
 }
 
 /** Prints a refused item on stderr. Returns the exit code. */
-export function reportRefused({ id, lease, line, error }: Refused, shell: Shell, json: boolean): number {
+export function reportRefused(
+  { id, lease, line, error }: Refused,
+  shell: Shell,
+  json: boolean,
+): number {
   const subject = id ?? lease ?? (line === undefined ? undefined : `line ${line}`);
-  return write(describeRefusal(error.code, error.detail), subject === undefined ? '' : `${subject}: `, shell, json);
+  return write(
+    describeRefusal(error.code, error.detail),
+    subject === undefined ? '' : `${subject}: `,
+    shell,
+    json,
+  );
 }
 
 function write(report: ErrorReport, place: string, shell: Shell, json: boolean): number {
-  const line = json ? safeJson({ error: report }) : safeText(`chasqui: ${place}${report.message} (${report.code})`);
+  const line = json
+    ? safeJson({ error: report })
+    : safeText(`chasqui: ${place}${report.message} (${report.code})`);
   shell.writeError(`${line}\n`);
   return report.exitCode;
 }

@@ -20,14 +20,23 @@ interface Given {
 
 async function printed(view: View<Row>, rows: readonly Row[], given: Given): Promise<string> {
   let out = '';
-  const target = { json: false, quiet: false, terminal: true, columns: 80, styled: false, ...given };
+  const target = {
+    json: false,
+    quiet: false,
+    terminal: true,
+    columns: 80,
+    styled: false,
+    ...given,
+  };
   const printer = rowPrinter(view, {
     ...target,
     writeOut: async (piece) => {
       out += typeof piece === 'string' ? piece : new TextDecoder('latin1').decode(piece);
     },
   });
-  for (const row of rows) await printer.write(row);
+  for (const row of rows) {
+    await printer.write(row);
+  }
   await printer.end();
   return out;
 }

@@ -3,7 +3,9 @@ import { jsonLine } from './json-line.ts';
 import type { TableText } from './table-text.ts';
 import type { PlainView, TableView, TextView, View } from './view.ts';
 
-/** Prints a command's results, one item (row) at a time. `write` resolves when the item is written. */
+/**
+ * Prints a command's results, one item (row) at a time. `write` resolves when the item is written.
+ */
 export interface RowPrinter<Row> {
   write(row: Row): Promise<void>;
   end(): Promise<void>;
@@ -26,15 +28,22 @@ const firstRows = 500;
 const nothing = async (): Promise<void> => {};
 
 /**
- * Creates the printer for a command's results: a table or text on a terminal or with --table, JSON lines in a pipe or
- * with --json. Raw output, such as a script, stays raw in a pipe.
+ * Creates the printer for a command's results: a table or text on a terminal or with --table, JSON
+ * lines in a pipe or with --json. Raw output, such as a script, stays raw in a pipe.
  */
 export function rowPrinter<Row>(view: View<Row>, target: PrintTarget): RowPrinter<Row> {
-  if (view.kind === 'plain' && !target.json) return plainPrinter(view, target);
-  if (target.json || !(target.terminal || target.table)) {
-    return { write: (row) => target.writeOut(`${jsonLine(row, target.terminal, target.decode)}\n`), end: nothing };
+  if (view.kind === 'plain' && !target.json) {
+    return plainPrinter(view, target);
   }
-  return view.kind === 'table' ? tablePrinter(view, target) : textPrinter(view as TextView<Row>, target);
+  if (target.json || !(target.terminal || target.table)) {
+    return {
+      write: (row) => target.writeOut(`${jsonLine(row, target.terminal, target.decode)}\n`),
+      end: nothing,
+    };
+  }
+  return view.kind === 'table'
+    ? tablePrinter(view, target)
+    : textPrinter(view as TextView<Row>, target);
 }
 
 function textPrinter<Row>(view: TextView<Row>, target: PrintTarget): RowPrinter<Row> {
@@ -46,9 +55,13 @@ function plainPrinter<Row>(view: PlainView<Row>, target: PrintTarget): RowPrinte
   return {
     write(row) {
       const shown = view.show(row);
-      if (!target.terminal) return target.writeOut(shown);
+      if (!target.terminal) {
+        return target.writeOut(shown);
+      }
       const text = typeof shown === 'string' ? shown : new TextDecoder().decode(shown);
-      if (text !== '') isInLine = !text.endsWith('\n');
+      if (text !== '') {
+        isInLine = !text.endsWith('\n');
+      }
       return target.writeOut(safeLines(text));
     },
     // On a terminal, the shell's prompt gets a line of its own.
@@ -71,11 +84,16 @@ function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinte
   return {
     async write(row) {
       waiting.push(row);
-      if (lines !== undefined || waiting.length === firstRows) await flush();
+      if (lines !== undefined || waiting.length === firstRows) {
+        await flush();
+      }
     },
     async end() {
-      if (waiting.length > 0) await flush();
-      else if (lines === undefined && !target.quiet) await target.writeOut(`${view.empty}\n`);
+      if (waiting.length > 0) {
+        await flush();
+      } else if (lines === undefined && !target.quiet) {
+        await target.writeOut(`${view.empty}\n`);
+      }
     },
   };
 }

@@ -16,7 +16,10 @@ interface Search<Message> {
   countAll(): Promise<number>;
 }
 
-/** Yields up to `count` messages, with a progress bar while pages come back empty. Returns whether there are more. */
+/**
+ * Yields up to `count` messages, with a progress bar while pages come back empty. Returns whether
+ * there are more.
+ */
 export async function* searchWithProgress<Message extends PayloadJson>(
   context: CommandContext,
   count: number,
@@ -27,11 +30,14 @@ export async function* searchWithProgress<Message extends PayloadJson>(
   let found = 0;
   let total: number | undefined;
   const ask = async (request: PageRequest) => {
-    const page = await search.ask(search.text === undefined ? request : { ...request, search: search.text });
+    const page = await search.ask(
+      search.text === undefined ? request : { ...request, search: search.text },
+    );
     found += page.messages.length;
     looked += page.looked ?? 0;
-    if (page.messages.length > 0) progress.clear();
-    else if (page.cursor !== undefined) {
+    if (page.messages.length > 0) {
+      progress.clear();
+    } else if (page.cursor !== undefined) {
       total ??= await search.countAll();
       // New messages may have arrived since they were counted.
       progress.show(looked, Math.max(total, looked), `${countText(looked, 'message')} looked at`);
@@ -40,12 +46,21 @@ export async function* searchWithProgress<Message extends PayloadJson>(
   };
   const isMore = yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   progress.clear();
-  if (found === 0) await noteNoMatch(context, search.text, search.ask);
+  if (found === 0) {
+    await noteNoMatch(context, search.text, search.ask);
+  }
   return isMore;
 }
 
 /** Prints advice about a search that has found nothing, if there is any. */
-export async function noteNoMatch(context: CommandContext, search: string | undefined, ask: AskPage): Promise<void> {
-  const advice = search === undefined || context.common.quiet ? undefined : await explainNoMatch(search, ask);
-  if (advice !== undefined) context.note(advice);
+export async function noteNoMatch(
+  context: CommandContext,
+  search: string | undefined,
+  ask: AskPage,
+): Promise<void> {
+  const advice =
+    search === undefined || context.common.quiet ? undefined : await explainNoMatch(search, ask);
+  if (advice !== undefined) {
+    context.note(advice);
+  }
 }

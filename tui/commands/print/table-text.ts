@@ -8,21 +8,30 @@ const ellipsis = '…';
 
 /** Truncates `text` to `width` columns, ending with an ellipsis. */
 export function fitText(text: string, width: number): string {
-  if (stringWidth(text) <= width) return text;
+  if (stringWidth(text) <= width) {
+    return text;
+  }
   let kept = '';
   let used = 0;
   for (const { segment } of new Intl.Segmenter().segment(text)) {
     const next = stringWidth(segment);
-    if (used + next > width - 1) break;
+    if (used + next > width - 1) {
+      break;
+    }
     kept += segment;
     used += next;
   }
   return width > 0 ? kept + ellipsis : '';
 }
 
-/** Cuts a cell to `width` columns. A name keeps its start and its end, because names often differ only there. */
+/**
+ * Cuts a cell to `width` columns. A name keeps its start and its end, because names often differ
+ * only there.
+ */
 function cutCell(cell: string, width: number): string {
-  if (cell.length <= width || !/^[!-~]+$/.test(cell)) return fitText(cell, width);
+  if (cell.length <= width || !/^[!-~]+$/.test(cell)) {
+    return fitText(cell, width);
+  }
   const end = cell.slice(-Math.floor(width / 2));
   return fitText(cell, width - end.length) + end;
 }
@@ -32,8 +41,15 @@ const shortWidth = 24;
 /** The least width of a cut column. */
 const cutWidthMin = 12;
 
-/** Narrows the long columns until the last one fits. A long last column, such as a payload, needs only its start. */
-function fitWidths(widths: readonly number[], columns: number, isUncut: (index: number) => unknown): readonly number[] {
+/**
+ * Narrows the long columns until the last one fits. A long last column, such as a payload, needs
+ * only its start.
+ */
+function fitWidths(
+  widths: readonly number[],
+  columns: number,
+  isUncut: (index: number) => unknown,
+): readonly number[] {
   const last = widths.findLastIndex((width) => width > 0);
   const capped = (cap: number) =>
     widths.map((width, index) =>
@@ -44,7 +60,9 @@ function fitWidths(widths: readonly number[], columns: number, isUncut: (index: 
       .slice(0, last)
       .reduce((sum, width) => sum + width + gap.length, Math.min(widths[last] ?? 0, shortWidth));
   let cap = Math.min(columns, Math.max(...widths));
-  while (cap > cutWidthMin && needed(cap) > columns) cap -= 1;
+  while (cap > cutWidthMin && needed(cap) > columns) {
+    cap -= 1;
+  }
   return capped(cap);
 }
 
@@ -55,7 +73,10 @@ interface TableOptions {
   readonly heading: boolean;
 }
 
-/** Formats a table. The first rows set the column widths. A wider cell in a later row shifts the rest of that row. */
+/**
+ * Formats a table. The first rows set the column widths. A wider cell in a later row shifts the
+ * rest of that row.
+ */
 export class TableText<Row> {
   readonly #columns: readonly TableColumn<Row>[];
   readonly #options: TableOptions;
@@ -63,14 +84,18 @@ export class TableText<Row> {
 
   constructor(columns: readonly TableColumn<Row>[], options: TableOptions) {
     // Optional columns go last, where an empty one leaves no gap.
-    this.#columns = columns.toSorted((a, b) => Number(a.isOptional ?? false) - Number(b.isOptional ?? false));
+    this.#columns = columns.toSorted(
+      (a, b) => Number(a.isOptional ?? false) - Number(b.isOptional ?? false),
+    );
     this.#options = options;
   }
 
   /** Formats rows as lines. The first call includes the heading. */
   render(rows: readonly Row[]): string {
     const cells = rows.map((row) => this.#columns.map((column) => safeText(column.cell(row))));
-    if (this.#widths !== undefined) return this.#lines(cells);
+    if (this.#widths !== undefined) {
+      return this.#lines(cells);
+    }
     const isEmpty = (index: number) => cells.every((row) => row[index] === '');
     const titles = this.#columns.map(({ title, isOptional, isLeftOutIfEmpty }, index) =>
       (isOptional || isLeftOutIfEmpty) && isEmpty(index) ? '' : title,
@@ -82,7 +107,9 @@ export class TableText<Row> {
   }
 
   #heading(titles: readonly string[]): string {
-    if (!this.#options.heading) return '';
+    if (!this.#options.heading) {
+      return '';
+    }
     const line = this.#line(titles);
     return `${this.#options.styled ? styleText('bold', line, { validateStream: false }) : line}\n`;
   }
@@ -93,13 +120,19 @@ export class TableText<Row> {
 
   #line(cells: readonly string[]): string {
     const natural = cells.map((cell, index) => Math.max(this.#widths![index]!, stringWidth(cell)));
-    const widths = fitWidths(natural, this.#options.columns, (index) => this.#columns[index]!.isUncut);
+    const widths = fitWidths(
+      natural,
+      this.#options.columns,
+      (index) => this.#columns[index]!.isUncut,
+    );
     const padded = cells.map((whole, index) => {
       const cell = cutCell(whole, widths[index]!);
       const room = ' '.repeat(widths[index]! - stringWidth(cell));
       return this.#columns[index]!.align === 'right' ? room + cell : cell + room;
     });
-    const shown = padded.filter((cell, index) => cell !== '' || !this.#columns[index]!.isLeftOutIfEmpty);
+    const shown = padded.filter(
+      (cell, index) => cell !== '' || !this.#columns[index]!.isLeftOutIfEmpty,
+    );
     return fitText(shown.join(gap).trimEnd(), this.#options.columns);
   }
 }

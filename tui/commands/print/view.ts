@@ -1,10 +1,15 @@
-/** Describes how a command's results are shown. The printer escapes all text, so a view may include untrusted text. */
+/**
+ * Describes how a command's results are shown. The printer escapes all text, so a view may include
+ * untrusted text.
+ */
 export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
 
 export interface TableColumn<Row> {
   readonly title: string;
   readonly align?: 'right';
-  /** Marks a table column whose title is hidden while its cells are empty. Such columns come last. */
+  /**
+   * Marks a table column whose title is hidden while its cells are empty. Such columns come last.
+   */
   readonly isOptional?: true;
   /** Marks a table column that keeps its place, but takes no room while its cells are empty. */
   readonly isLeftOutIfEmpty?: true;
@@ -20,7 +25,10 @@ export interface TableView<Row> {
   readonly empty: string;
 }
 
-/** An output format that prints each result as a few lines of text on a terminal, and as JSON in a pipe. */
+/**
+ * An output format that prints each result as a few lines of text on a terminal, and as JSON in a
+ * pipe.
+ */
 export interface TextView<Row> {
   readonly kind: 'text';
   readonly show: (row: Row) => string;
@@ -32,21 +40,31 @@ export interface PlainView<Row> {
   readonly show: (row: Row) => string | Uint8Array;
 }
 
-export const table = <Row>(empty: string, columns: readonly TableColumn<Row>[]): TableView<Row> => ({
+export const table = <Row>(
+  empty: string,
+  columns: readonly TableColumn<Row>[],
+): TableView<Row> => ({
   kind: 'table',
   columns,
   empty,
 });
 export const text = <Row>(show: (row: Row) => string): TextView<Row> => ({ kind: 'text', show });
-export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<Row> => ({ kind: 'plain', show });
+export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<Row> => ({
+  kind: 'plain',
+  show,
+});
 
 /**
- * Formats `label  value` lines with the values in one column. Absent values are left out. Each further line of a value
- * begins with a bar, so that it cannot pass for a row.
+ * Formats `label value` lines with the values in one column. Absent values are left out. Each
+ * further line of a value begins with a bar, so that it cannot pass for a row.
  */
-export function details(entries: readonly (readonly [label: string, value: string | number | undefined])[]): string {
+export function details(
+  entries: readonly (readonly [label: string, value: string | number | undefined])[],
+): string {
   const present = entries.filter(([, value]) => value !== undefined);
   const width = Math.max(0, ...present.map(([label]) => label.length));
   const lineBreak = `\n${' '.repeat(width)}  │ `;
-  return present.map(([label, value]) => `${label.padEnd(width)}  ${value}`.replaceAll('\n', lineBreak)).join('\n');
+  return present
+    .map(([label, value]) => `${label.padEnd(width)}  ${value}`.replaceAll('\n', lineBreak))
+    .join('\n');
 }

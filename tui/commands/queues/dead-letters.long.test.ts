@@ -27,7 +27,8 @@ async function rejectOne(run: Run, group = 'queue', name = 'q'): Promise<void> {
   await ok(run, `${group} reject ${name} ${lease}`);
 }
 
-const countsOf = async (run: Run, queue: string) => (await ok(run, `queue info ${queue}`))[0].counts;
+const countsOf = async (run: Run, queue: string) =>
+  (await ok(run, `queue info ${queue}`))[0].counts;
 const arrived = (run: Run, count: number) =>
   waitUntil(`${count} letters arrive`, async () => (await countsOf(run, 'dlq')).ready === count);
 const stays = (run: Run, reason: string) =>
@@ -40,14 +41,22 @@ test('a dead letter moves to another queue, and comes back as it was sent', () =
     await ok(run, 'queue create dlq');
     await ok(run, 'queue create q --dead-to dlq');
     const payload = '{"n":  12345678901234567890}';
-    await ok(run, ['queue', 'send', 'q', payload, ...'--key k --header a=1 --priority 4 --max-attempts 2'.split(' ')]);
+    await ok(run, [
+      'queue',
+      'send',
+      'q',
+      payload,
+      ...'--key k --header a=1 --priority 4 --max-attempts 2'.split(' '),
+    ]);
     const contentOf = async () =>
       (await ok(run, 'queue browse q')).map(({ id, publishedAt, dedupId, ...rest }) => rest);
     const sent = await contentOf();
     for (const _round of [1, 2]) {
       await rejectOne(run);
       await arrived(run, 1);
-      assert.equal(await ok(run, 'queue move dlq q'), [{ from: 'dlq', to: 'q', moved: 1, left: 0 }]);
+      assert.equal(await ok(run, 'queue move dlq q'), [
+        { from: 'dlq', to: 'q', moved: 1, left: 0 },
+      ]);
       assert.equal(await contentOf(), sent);
     }
     assert.is((await run('queue receive q --raw')).out, payload);
@@ -55,10 +64,19 @@ test('a dead letter moves to another queue, and comes back as it was sent', () =
 
 test("a subscription's dead letters name it and their address, also those from before the option", () =>
   withCommands(async ({ run }) => {
-    for (const command of ['queue create dlq', 'topic create t --partitions 3', 'sub create dlq t/#'])
+    for (const command of [
+      'queue create dlq',
+      'topic create t --partitions 3',
+      'sub create dlq t/#',
+    ]) {
       await ok(run, command);
-    for (const path of ['a', 'b', 'c']) await ok(run, `topic publish t/${path} 1`);
-    for (const _letter of [1, 2, 3]) await rejectOne(run, 'sub', 'dlq');
+    }
+    for (const path of ['a', 'b', 'c']) {
+      await ok(run, `topic publish t/${path} 1`);
+    }
+    for (const _letter of [1, 2, 3]) {
+      await rejectOne(run, 'sub', 'dlq');
+    }
     await ok(run, 'sub update dlq --dead-to dlq');
     await arrived(run, 3);
     const facts = (await ok(run, 'queue browse dlq')).map(
@@ -71,9 +89,14 @@ test('a missing target and a cycle are refused, and an empty text removes the op
   withCommands(async ({ run }) => {
     await refused(run, 'queue create a --dead-to typo', /Create that queue first/);
     await refused(run, 'queue create a --dead-to a', /cycle/);
-    for (const words of ['a', 'b --dead-to a', 'c --dead-to b']) await ok(run, `queue create ${words}`);
+    for (const words of ['a', 'b --dead-to a', 'c --dead-to b']) {
+      await ok(run, `queue create ${words}`);
+    }
     await refused(run, 'queue update a --dead-to c', /cycle/);
-    assert.is((await ok(run, ['queue', 'update', 'b', '--dead-to', '']))[0].options.deadTo, undefined);
+    assert.is(
+      (await ok(run, ['queue', 'update', 'b', '--dead-to', '']))[0].options.deadTo,
+      undefined,
+    );
     await ok(run, 'queue update a --dead-to c');
   }));
 
@@ -109,8 +132,13 @@ test('moving needs the rights of the user who set the option and of the owner, a
 
 test('moving stops when the token that set the option is deleted', () =>
   withCommands(async ({ run, url }) => {
-    for (const name of ['q', 'dlq']) await ok(run, `queue create ${name}`);
-    const [{ id, token }] = await ok(run, 'token create deploy --for * --admin --consume --publish');
+    for (const name of ['q', 'dlq']) {
+      await ok(run, `queue create ${name}`);
+    }
+    const [{ id, token }] = await ok(
+      run,
+      'token create deploy --for * --admin --consume --publish',
+    );
     await using client = await connect({ nodes: url, token });
     await client.queues.update('q', { deadTo: 'dlq' });
     await ok(run, `token rm -- ${id}`);
@@ -123,7 +151,10 @@ test('a definitions file may list targets last and reverse a chain, but has no c
   withCommands(async ({ run, folder }) => {
     const file = join(folder, 'defs.json');
     const define = (targets: Record<string, string>) => {
-      const queues = Object.entries(targets).map(([name, deadTo]) => ({ name, ...(deadTo && { deadTo }) }));
+      const queues = Object.entries(targets).map(([name, deadTo]) => ({
+        name,
+        ...(deadTo && { deadTo }),
+      }));
       writeFileSync(file, JSON.stringify({ queues }));
     };
     await using client = await connect();
@@ -135,11 +166,16 @@ test('a definitions file may list targets last and reverse a chain, but has no c
       define(targets);
       await ok(run, ['defs', 'apply', file]);
       const exported = await client.definitions.export();
-      assert.equal(Object.fromEntries(exported.queues!.map(({ name, deadTo = '' }) => [name, deadTo])), targets);
+      assert.equal(
+        Object.fromEntries(exported.queues!.map(({ name, deadTo = '' }) => [name, deadTo])),
+        targets,
+      );
       assert.equal(await client.definitions.plan(exported), []);
     }
     const reasonsFor = async (deadTo: string) =>
-      (await client.definitions.plan({ queues: [{ name: 'b', deadTo }] })).flatMap(({ reason }) => reason ?? []);
+      (await client.definitions.plan({ queues: [{ name: 'b', deadTo }] })).flatMap(
+        ({ reason }) => reason ?? [],
+      );
     assert.equal(await reasonsFor('a'), ['deadTo makes a cycle.']);
     assert.equal(await reasonsFor('typo'), ['There is no queue typo. Define it too.']);
   }));
@@ -153,11 +189,15 @@ test('queue move takes a count, keeps the order, and leaves the messages that th
     await ok(run, 'queue send from later --delay 1h');
     await refused(run, 'queue move from from', /different/);
     await refused(run, 'queue move from typo', /queue_not_found/);
-    assert.equal(await ok(run, 'queue move from to --count 3'), [{ from: 'from', to: 'to', moved: 3, left: 228 }]);
+    assert.equal(await ok(run, 'queue move from to --count 3'), [
+      { from: 'from', to: 'to', moved: 3, left: 228 },
+    ]);
     await refused(run, 'queue move from to', /queue_full/);
     assert.is((await countsOf(run, 'from')).ready, 80);
     await ok(run, 'queue update to --max-length 0');
-    assert.equal(await ok(run, 'queue move from to'), [{ from: 'from', to: 'to', moved: 80, left: 1 }]);
+    assert.equal(await ok(run, 'queue move from to'), [
+      { from: 'from', to: 'to', moved: 80, left: 1 },
+    ]);
     const moved = await ok(run, 'queue receive to --count 230');
     assert.equal(
       moved.map(({ payload }) => payload),
@@ -167,7 +207,9 @@ test('queue move takes a count, keeps the order, and leaves the messages that th
 
 test('message status takes a UUID, and says where a dead letter has moved', () =>
   withCommands(async ({ run }) => {
-    for (const words of ['create dlq', 'create q --dead-to dlq']) await ok(run, `queue ${words}`);
+    for (const words of ['create dlq', 'create q --dead-to dlq']) {
+      await ok(run, `queue ${words}`);
+    }
     const [{ id }] = await ok(run, 'queue send q 1');
     const [{ uuid }] = await ok(run, `message status ${id}`);
     await rejectOne(run);
@@ -185,7 +227,9 @@ for (const [maxFeatureLevel, what, count] of [
   test(`queue move ${what}`, () =>
     withCommands(
       async ({ run }) => {
-        for (const name of ['from', 'to']) await ok(run, `queue create ${name}`);
+        for (const name of ['from', 'to']) {
+          await ok(run, `queue create ${name}`);
+        }
         const [{ id }] = await ok(run, 'queue send from 1');
         await ok(run, `queue send to 1 --dedup-id moved-${id}`);
         await ok(run, 'queue move from to');
@@ -197,7 +241,9 @@ for (const [maxFeatureLevel, what, count] of [
 
 test('queue move takes more bytes than fit one request, and two at once make no duplicate', () =>
   withCommands(async ({ run }) => {
-    for (const name of ['from', 'to']) await ok(run, `queue create ${name}`);
+    for (const name of ['from', 'to']) {
+      await ok(run, `queue create ${name}`);
+    }
     await using client = await connect();
     const payload = new Uint8Array(limits.payloadBytesMax).fill(200);
     await client.queue('from').send(Array.from({ length: 3 }, () => ({ payload })));

@@ -9,7 +9,8 @@ test('a description is stored, shown escaped, kept by other changes, limited in 
   withCommands(async ({ run }) => {
     const text = 'Año\n\u001b[2J';
     for (const [noun, ...more] of [['queue'], ['topic'], ['sub', 'a/#']] as const) {
-      const update = (description: string) => run([noun, 'update', 'a', '--description', description]);
+      const update = (description: string) =>
+        run([noun, 'update', 'a', '--description', description]);
       await run([noun, 'create', 'a', ...more, '--description', text]);
       assert.is((await run(`${noun} update a --ttl 1h`)).rows[0].options.description, text);
       assert.match((await run(`${noun} info a`, { terminal })).out, /description +Año␊␛\[2J\n/);
@@ -23,7 +24,8 @@ test('a description is stored, shown escaped, kept by other changes, limited in 
 
 test('a description needs feature level 2, unless it is empty', () => {
   for (const kind of ['groupDefined', 'topicDefined']) {
-    const levelOf = (description: string) => levelNeededBy({ [kind]: { options: { ttlMs: 1, description } } });
+    const levelOf = (description: string) =>
+      levelNeededBy({ [kind]: { options: { ttlMs: 1, description } } });
     assert.equal([levelOf(''), levelOf('x')], [1, 2]);
   }
 });

@@ -46,7 +46,10 @@ test('cancel drops a running job together with its replacement, and frees the id
     const [job] = await queue.receiveBatch();
     const second = await queue.send({ payload: 2, dedupId: 'a', replace: true });
     const { out } = await run('queue cancel q a', onTerminal);
-    assert.match(out, `Cancelled ${first.id} and ${second.id}. The worker of ${first.id} may still finish it.`);
+    assert.match(
+      out,
+      `Cancelled ${first.id} and ${second.id}. The worker of ${first.id} may still finish it.`,
+    );
     assert.is(await job!.ack().catch(({ code }) => code), 'stale_lease');
     assert.equal(await queue.cancel('a'), { cancelled: [] });
     assert.not((await queue.send({ payload: 3, dedupId: 'a' })).duplicate);
@@ -69,7 +72,10 @@ test('a sender finds and cancels only its own jobs, and cannot cancel one that r
         ({ cancelled }) => cancelled.length,
         ({ code }) => code,
       );
-    assert.equal([await cancel('hers'), await cancel('running'), await cancel('his')], ['forbidden', 'forbidden', 1]);
+    assert.equal(
+      [await cancel('hers'), await cancel('running'), await cancel('his')],
+      ['forbidden', 'forbidden', 1],
+    );
   }));
 
 test('a repaired job keeps its id for its sender, or the command says first that another job holds it', () =>
@@ -83,14 +89,19 @@ test('a repaired job keeps its id for its sender, or the command says first that
     };
     const corrected = await sendAndReject('a');
     const taken = await sendAndReject('c');
-    for (const dedupId of ['b', 'c', 'd']) await sendAndReject(dedupId);
+    for (const dedupId of ['b', 'c', 'd']) {
+      await sendAndReject(dedupId);
+    }
     const [newer] = (await run('queue send q 3 --dedup-id c')).rows;
     await run('queue send q 3 --dedup-id d');
     const [{ id }] = (await run(`queue resend q ${corrected} 2`)).rows;
     assert.match((await run(`queue resend q ${corrected} 2`)).err, 'not_dead');
     assert.is((await run('queue find q a --context bob')).rows[0].id, id);
     const without = await run(`queue resend q ${taken} 2`);
-    assert.equal([without.rows[0].withoutId, without.err.includes(`The job ${newer.id} holds that`)], [true, true]);
+    assert.equal(
+      [without.rows[0].withoutId, without.err.includes(`The job ${newer.id} holds that`)],
+      [true, true],
+    );
     const redriven = await run('queue redrive q', onTerminal);
     assert.match(redriven.err, '2 jobs of q will run without a dedup id.');
     assert.match(redriven.out, '3 dead letters of queue q ready again, 2 without a dedup id.');
@@ -106,9 +117,14 @@ test('a repaired job keeps its id for its sender, or the command says first that
 test('correcting a waiting message of a full queue drops no other', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --max-length 3 --overflow drop-oldest');
-    for (const payload of [1, 2]) await run(`queue send q ${payload}`);
+    for (const payload of [1, 2]) {
+      await run(`queue send q ${payload}`);
+    }
     const [{ id }] = (await run('queue send q 3')).rows;
-    assert.match((await run(`queue resend q ${id} 30 --waiting`, onTerminal)).out, `which replaces ${id}.`);
+    assert.match(
+      (await run(`queue resend q ${id} 30 --waiting`, onTerminal)).out,
+      `which replaces ${id}.`,
+    );
     assert.equal(
       (await run('queue browse q')).rows.map(({ payload }) => payload),
       [1, 2, 30],
@@ -119,11 +135,16 @@ test('a second deletion says that the payload remains, and a token is told which
   withCommands(async ({ run, url }) => {
     await run('queue create q --private');
     const [{ id }] = (await run('queue send q 1')).rows;
-    assert.match((await run(`queue delete q ${id} --yes`)).err, 'stay readable in the history for up to 1h');
+    assert.match(
+      (await run(`queue delete q ${id} --yes`)).err,
+      'stay readable in the history for up to 1h',
+    );
     assert.match((await run(`queue delete q ${id} --yes`, onTerminal)).err, 'has ended already');
     const [{ token }] = (await run('token create app --admin')).rows;
     await using chasqui = await connect({ nodes: url, token });
-    const refusal = await chasqui.queues.update('q', { private: false }).catch((error: Error) => error.message);
+    const refusal = await chasqui.queues
+      .update('q', { private: false })
+      .catch((error: Error) => error.message);
     assert.match(refusal as string, 'To keep it, give private: true.');
   }));
 
@@ -148,7 +169,10 @@ test('below feature level 8, a correction takes two steps, and is refused if it 
       const [{ id }] = (await run('queue send q 1')).rows;
       const [corrected] = (await run(`queue resend q ${id} 10 --waiting`)).rows;
       await run('queue send q 2');
-      assert.match((await run(`queue resend q ${corrected.id} 11 --waiting`)).err, 'would drop another message');
+      assert.match(
+        (await run(`queue resend q ${corrected.id} 11 --waiting`)).err,
+        'would drop another message',
+      );
       assert.equal(
         (await run('queue browse q')).rows.map(({ payload }) => payload),
         [10, 2],
@@ -162,12 +186,20 @@ test('onDead is called once for each confirmed dead letter, and not for a retry 
     await run('queue create q --max-attempts 2 --retry-delay 1ms');
     await using chasqui = await connect({ context: 'ana' });
     const queue = chasqui.queue('q');
-    await queue.send([{ payload: 'throws' }, { payload: 'rejects' }, { payload: 'hangs', maxAttempts: 1 }]);
+    await queue.send([
+      { payload: 'throws' },
+      { payload: 'rejects' },
+      { payload: 'hangs', maxAttempts: 1 },
+    ]);
     const deaths: string[] = [];
     let isHanging = false;
     const handler: Handler = async (job, { signal }) => {
-      if (job.json() === 'rejects') return job.reject('by hand');
-      if (job.json() === 'throws') throw new Error('broken');
+      if (job.json() === 'rejects') {
+        return job.reject('by hand');
+      }
+      if (job.json() === 'throws') {
+        throw new Error('broken');
+      }
       isHanging = true;
       await once(signal, 'abort');
       throw signal.reason;
@@ -176,11 +208,15 @@ test('onDead is called once for each confirmed dead letter, and not for a retry 
       concurrency: 3,
       stopGraceMs: 0,
       onError: () => {},
-      onDead: (job, error) => deaths.push(`${job.json()} ${job.attempt} ${(error as Error).message}`),
+      onDead: (job, error) =>
+        deaths.push(`${job.json()} ${job.attempt} ${(error as Error).message}`),
     });
     await waitUntil('two jobs are dead, and one hangs', () => deaths.length === 2 && isHanging);
     await worker.stop();
-    assert.equal([deaths.sort(), (await queue.info()).counts.ready], [['rejects 1 by hand', 'throws 2 broken'], 1]);
+    assert.equal(
+      [deaths.sort(), (await queue.info()).counts.ready],
+      [['rejects 1 by hand', 'throws 2 broken'], 1],
+    );
   }));
 
 test.run();

@@ -6,7 +6,10 @@ import { noteRemains } from '../groups/remains.ts';
 import { one } from '../option.ts';
 import { text } from '../print/view.ts';
 
-const jobArguments = { name: one('Name of the queue', 'queue'), dedupId: one('Dedup id of the job') };
+const jobArguments = {
+  name: one('Name of the queue', 'queue'),
+  dedupId: one('Dedup id of the job'),
+};
 
 function jobText({ id, state, attempts, dueAt, progress, reason, error, result }: Job): string {
   const facts = [
@@ -31,15 +34,23 @@ export const find = defineCommand({
   view: () => text(jobText),
   async run({ args: { name, dedupId }, context: { client, call } }) {
     const job = await (await client()).queue(name).find(dedupId, call);
-    if (job === undefined)
-      throw new CommandError('message_not_found', 'The history has no job with this dedup id that you may read.');
-    if (!(job.result instanceof Uint8Array)) return job;
+    if (job === undefined) {
+      throw new CommandError(
+        'message_not_found',
+        'The history has no job with this dedup id that you may read.',
+      );
+    }
+    if (!(job.result instanceof Uint8Array)) {
+      return job;
+    }
     return { ...job, result: undefined, resultBase64: Buffer.from(job.result).toString('base64') };
   },
 });
 
 function cancelledText({ cancelled }: CancelResult): string {
-  if (cancelled.length === 0) return 'No unfinished job has this dedup id.';
+  if (cancelled.length === 0) {
+    return 'No unfinished job has this dedup id.';
+  }
   const running = cancelled.find(({ wasLeased }) => wasLeased);
   const warning = running ? ` The worker of ${running.id} may still finish it.` : '';
   return `Cancelled ${cancelled.map(({ id }) => id).join(' and ')}.${warning}`;
@@ -57,7 +68,9 @@ export const cancel = defineCommand({
   view: () => text(cancelledText),
   async run({ args: { name, dedupId }, context }) {
     const result = await (await context.client()).queue(name).cancel(dedupId, context.call);
-    if (result.cancelled.length > 0) await noteRemains('queue', context);
+    if (result.cancelled.length > 0) {
+      await noteRemains('queue', context);
+    }
     return result;
   },
 });

@@ -1,6 +1,11 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
-import type { BrowsedMessage, Delivery, FeedMessageJson, MessageStatus } from '../../client/client.ts';
+import type {
+  BrowsedMessage,
+  Delivery,
+  FeedMessageJson,
+  MessageStatus,
+} from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { payloadSummary, payloadText } from '../../text/payload-text.ts';
@@ -11,7 +16,9 @@ import { details } from '../print/view.ts';
 type ShownMessage = Delivery | BrowsedMessage | MessageStatus;
 
 /** The labelled fields that every view of a message shows. */
-export const messageDetails = (message: ShownMessage): (readonly [string, string | undefined])[] => [
+export const messageDetails = (
+  message: ShownMessage,
+): (readonly [string, string | undefined])[] => [
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
   ['key', message.key],
@@ -19,9 +26,13 @@ export const messageDetails = (message: ShownMessage): (readonly [string, string
   ...optionDetails(deliveryOptions, message),
   [
     'type',
-    message.payloadBase64 === undefined && message.contentType === 'application/json' ? undefined : message.contentType,
+    message.payloadBase64 === undefined && message.contentType === 'application/json'
+      ? undefined
+      : message.contentType,
   ],
-  ...Object.entries(message.headers ?? {}).map(([name, value]) => ['header', `${name}=${value}`] as const),
+  ...Object.entries(message.headers ?? {}).map(
+    ([name, value]) => ['header', `${name}=${value}`] as const,
+  ),
   ['payload', payloadText(message)],
   ['decoded', decodedText(message)],
 ];
@@ -34,11 +45,20 @@ function decodedText(message: ShownMessage): string | undefined {
 /** Formats a message as one output line of the `tail` commands, which watch new messages. */
 export function feedLine(message: FeedMessageJson): string {
   const { publishedAt, id, address, key } = message;
-  const fields = [publishedAt, id, address, key === undefined ? undefined : `key=${key}`, payloadSummary(message)];
+  const fields = [
+    publishedAt,
+    id,
+    address,
+    key === undefined ? undefined : `key=${key}`,
+    payloadSummary(message),
+  ];
   return safeText(fields.filter((field) => field !== undefined).join('  '));
 }
 
-/** A received message for a terminal. With `isLeased`, includes the lease that is needed to settle it. */
+/**
+ * A received message for a terminal. With `isLeased`, includes the lease that is needed to settle
+ * it.
+ */
 export function deliveryText(delivery: Delivery, isLeased: boolean): string {
   const { id, attempt, leaseUntil, lease } = delivery;
   return `${details([

@@ -20,9 +20,16 @@ export const move = defineCommand({
   examples: ['chasqui queue move orders-dead orders --count 10'],
   client: true,
   needs: ({ from }) => ({ action: 'receive', kind: 'queue', name: from }),
-  view: () => text(({ moved, left }: Moved) => `Moved ${countText(moved, 'message')}, ${left} left.`),
-  async run({ args: { from, to }, options: { count = Number.POSITIVE_INFINITY }, context: { client, call, note } }) {
-    if (from === to) throw usageError('Name two different queues.');
+  view: () =>
+    text(({ moved, left }: Moved) => `Moved ${countText(moved, 'message')}, ${left} left.`),
+  async run({
+    args: { from, to },
+    options: { count = Number.POSITIVE_INFINITY },
+    context: { client, call, note },
+  }) {
+    if (from === to) {
+      throw usageError('Name two different queues.');
+    }
     const { queues } = await client();
     const target = (await client()).queue(to);
     // Messages that die again may come back meanwhile, so the end is fixed now.
@@ -31,16 +38,21 @@ export const move = defineCommand({
     while (moved < total) {
       const request = { max: Math.min(100, total - moved), waitMs: 1_000, leaseMs: 30_000 };
       const batch = await queues.messages.receive(from, request, call);
-      if (batch.length === 0) break;
+      if (batch.length === 0) {
+        break;
+      }
       const dedupIds = dedupIdsOf(await client(), batch, call);
       const send = async (message: Delivery, at: number) =>
         target.send(copyOf(message, to, (await dedupIds)[at]!), call);
       const sent = await Promise.allSettled(batch.map(send));
-      const leases = (status: string) => batch.filter((_, at) => sent[at]!.status === status).map(({ lease }) => lease);
+      const leases = (status: string) =>
+        batch.filter((_, at) => sent[at]!.status === status).map(({ lease }) => lease);
       await queues.messages.settle(from, { ack: leases('fulfilled'), release: leases('rejected') });
       moved += leases('fulfilled').length;
       const failure = sent.find((result) => result.status === 'rejected');
-      if (failure === undefined) continue;
+      if (failure === undefined) {
+        continue;
+      }
       note(`Moved ${countText(moved, 'message')}. The others stay in ${from}.`);
       throw failure.reason;
     }
@@ -50,23 +62,33 @@ export const move = defineCommand({
 });
 
 /**
- * The dedup ids of the copies. A message's id can repeat after a restore, so its time is added. A message without a
- * UUID keeps the form of release 0.2.0, which may have begun to move it.
+ * The dedup ids of the copies. A message's id can repeat after a restore, so its time is added. A
+ * message without a UUID keeps the form of release 0.2.0, which may have begun to move it.
  */
-async function dedupIdsOf({ messages }: Chasqui, batch: readonly Delivery[], call: CallOptions): Promise<string[]> {
+async function dedupIdsOf(
+  { messages }: Chasqui,
+  batch: readonly Delivery[],
+  call: CallOptions,
+): Promise<string[]> {
   const hasUuid = async ({ id }: Delivery) => (await messages.status(id, call)).uuid !== undefined;
   const offsetOf = ({ id }: Delivery) => Number(id.split('-')[1]);
   // All messages after one with a UUID have one too.
-  const allHaveOne = await hasUuid(batch.reduce((oldest, one) => (offsetOf(one) < offsetOf(oldest) ? one : oldest)));
+  const allHaveOne = await hasUuid(
+    batch.reduce((oldest, one) => (offsetOf(one) < offsetOf(oldest) ? one : oldest)),
+  );
   const dedupIdOf = async (message: Delivery) =>
     `moved-${message.id}${allHaveOne || (await hasUuid(message)) ? `-${message.publishedAt}` : ''}`;
   return Promise.all(batch.map(dedupIdOf));
 }
 
-/** The copy of a message for the queue `to`. A dead letter that returns to its own queue loses the added headers. */
+/**
+ * The copy of a message for the queue `to`. A dead letter that returns to its own queue loses the
+ * added headers.
+ */
 function copyOf(message: Delivery, to: string, dedupId: string) {
   const { contentType, headers: all = {} } = message;
-  const isKept = (name: string) => all[`${deadHeaderPrefix}queue`] !== to || !name.startsWith(deadHeaderPrefix);
+  const isKept = (name: string) =>
+    all[`${deadHeaderPrefix}queue`] !== to || !name.startsWith(deadHeaderPrefix);
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
   return { ...keptFields(message), payload: payloadBytes(message), contentType, headers, dedupId };
 }

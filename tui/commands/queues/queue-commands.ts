@@ -57,7 +57,9 @@ export const send = defineCommand({
     ...sendOptions,
     replace: flag(`${replace.summary}. ${replace.details}`, { shellOnly: true }),
     ...flagsOf({ maxDelayMs }, () => true),
-    wait: flag('Wait until the message is finished, or until --timeout, and print its result', { shellOnly: true }),
+    wait: flag('Wait until the message is finished, or until --timeout, and print its result', {
+      shellOnly: true,
+    }),
   },
   examples: [
     `chasqui queue send orders '{"n":1}' --key order-42`,
@@ -69,7 +71,8 @@ export const send = defineCommand({
   needs: ({ queue }) => ({ action: 'send', kind: 'queue', name: queue }),
   view: ({ wait }): View<Receipt | MessageEnd> =>
     (wait ? resultView() : receiptView('Sent')) as View<Receipt | MessageEnd>,
-  sentence: ([receipt], { args, options }) => receiptText('Sent', receipt as Receipt, args.queue, options.delay),
+  sentence: ([receipt], { args, options }) =>
+    receiptText('Sent', receipt as Receipt, args.queue, options.delay),
   run({ args: { queue, payload }, options, context }) {
     const replacing = options.replace && ({ replace: true } as const);
     const target = { queue, ...replacing, ...readFlags({ maxDelayMs }, options) };

@@ -10,12 +10,24 @@ test('the commands create, show, change, pause, run and delete a schedule', () =
   withCommands(async ({ run }) => {
     await run('queue create reports');
     const payload = '{"n":12345678901234567890}';
-    const create = [...'schedule create leap --queue reports --timezone America/Lima --cron'.split(' '), '0 3 29 2 *'];
-    const created = await run([...create, '--key', 'k', '--ttl', '1h', '--header', 'a=\u001b[2J', payload], terminal);
-    assert.match(created.out, /^Schedule leap created. Next run: (2\d+-02-29T08:00:00.000Z(, then |\.\n$)){3}/);
+    const create = [
+      ...'schedule create leap --queue reports --timezone America/Lima --cron'.split(' '),
+      '0 3 29 2 *',
+    ];
+    const created = await run(
+      [...create, '--key', 'k', '--ttl', '1h', '--header', 'a=\u001b[2J', payload],
+      terminal,
+    );
+    assert.match(
+      created.out,
+      /^Schedule leap created. Next run: (2\d+-02-29T08:00:00.000Z(, then |\.\n$)){3}/,
+    );
     const again = 'schedule create leap --queue reports --every 1h x';
     assert.is((await run(again)).exitCode, 6);
-    assert.match((await run(`${again} --if-not-exists`, terminal)).out, /^Schedule leap exists already/);
+    assert.match(
+      (await run(`${again} --if-not-exists`, terminal)).out,
+      /^Schedule leap exists already/,
+    );
     await run('schedule run leap');
     const listed = await run('schedule ls', terminal);
     assert.match(listed.out, /\nleap +reports +0 3 29 2 \* America\/Lima +in \w+ +\w+ ago\n/);
@@ -33,7 +45,11 @@ test('the commands create, show, change, pause, run and delete a schedule', () =
       assert.match(out, new RegExp(`${line}\n`));
     }
     assert.ok(out.includes(payload) && !out.includes('\u001b[2J'), out);
-    assert.match((await run('queue receive reports')).out, payload, 'a change of options keeps the bytes');
+    assert.match(
+      (await run('queue receive reports')).out,
+      payload,
+      'a change of options keeps the bytes',
+    );
     await run(['schedule', 'update', 'leap', '--header', '', 'text']);
     const { message, paused } = (await run('schedule resume leap')).rows[0];
     assert.equal(
@@ -63,7 +79,10 @@ test('a schedule reads a payload as a send does', () =>
     const stdin = Buffer.from('\ufeff{"n":1}\r\n', 'utf16le');
     const [{ message }] = (await run('schedule create s --queue q --every 1d -', { stdin })).rows;
     assert.equal([message.contentType, message.payload], ['application/json', { n: 1 }]);
-    assert.match((await run('schedule update s -', { stdin: '{n:1}' })).err, 'begins like JSON but is not valid JSON');
+    assert.match(
+      (await run('schedule update s -', { stdin: '{n:1}' })).err,
+      'begins like JSON but is not valid JSON',
+    );
     assert.is((await run('schedule update s a --content-type application/json-seq')).exitCode, 0);
   }));
 
@@ -72,19 +91,29 @@ test('a worker gets the messages of a schedule that the SDK created, and a list 
     await using chasqui = await connect();
     await chasqui.queues.create({ name: 'jobs' });
     const message = { payload: new Blob(['{"n":  1.0}']), contentType: 'application/json' };
-    const { nextAt } = await chasqui.schedules.create('poll', { queue: 'jobs', cron: '* * * * * *', message });
+    const { nextAt } = await chasqui.schedules.create('poll', {
+      queue: 'jobs',
+      cron: '* * * * * *',
+      message,
+    });
     const [received] = await chasqui.queues.messages.receive('jobs', { waitMs: 60_000 });
     assert.equal(received!.headers, { 'chasqui-schedule': 'poll', 'chasqui-due-at': nextAt });
     const [listed] = (await chasqui.schedules.list()).schedules;
     assert.is(String(payloadBytes(listed!.message)), '{"n":  1.0}');
-    assert.equal((await chasqui.schedules.update('poll', { message: { payload: [2] } })).message.payload, [2]);
+    assert.equal(
+      (await chasqui.schedules.update('poll', { message: { payload: [2] } })).message.payload,
+      [2],
+    );
   }));
 
 test('below feature level 4, a schedule is refused with upgrade_needed', () =>
   withCommands(
     async ({ run }) => {
       await run('queue create q');
-      assert.match((await run('schedule create s --queue q --every 1h 1 --json')).err, 'upgrade_needed');
+      assert.match(
+        (await run('schedule create s --queue q --every 1h 1 --json')).err,
+        'upgrade_needed',
+      );
     },
     { maxFeatureLevel: 3 },
   ));

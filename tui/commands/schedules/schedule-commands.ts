@@ -13,7 +13,14 @@ import { confirmFlag } from '../confirm.ts';
 import { messageValues } from '../groups/resend.ts';
 import { payloadArgument, sendOptions } from '../messages/send-options.ts';
 import { givenPayload, receiptView } from '../messages/send-payloads.ts';
-import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
+import {
+  flag,
+  integer,
+  type OptionSet,
+  one,
+  text as textOption,
+  type ValuesOf,
+} from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
@@ -21,8 +28,13 @@ import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands
 const named = { name: one('Name of the schedule', 'schedule') };
 
 /** Copies options, and overrides some properties of each. */
-const mapFlags = <S extends OptionSet>(flags: S, change: (option: OptionSet[string]) => object): S =>
-  Object.fromEntries(Object.entries(flags).map(([key, one]) => [key, { ...one, ...change(one) }])) as S;
+const mapFlags = <S extends OptionSet>(
+  flags: S,
+  change: (option: OptionSet[string]) => object,
+): S =>
+  Object.fromEntries(
+    Object.entries(flags).map(([key, one]) => [key, { ...one, ...change(one) }]),
+  ) as S;
 
 const timingFlags = flagsOf(scheduleOptions);
 const messageFlags = {
@@ -32,8 +44,15 @@ const messageFlags = {
 };
 type MessageValues = ValuesOf<typeof messageFlags>;
 
-async function payloadOf(context: CommandContext, argument: string | undefined, options: MessageValues) {
-  const given = await givenPayload(context, argument, { ...options, contentType: options.contentType || undefined });
+async function payloadOf(
+  context: CommandContext,
+  argument: string | undefined,
+  options: MessageValues,
+) {
+  const given = await givenPayload(context, argument, {
+    ...options,
+    contentType: options.contentType || undefined,
+  });
   return { payload: payloadBytes(given), contentType: given.contentType };
 }
 
@@ -51,10 +70,17 @@ const stateView = (done: string) =>
 export const create = defineCommand({
   name: 'schedule create',
   summary: 'Create a schedule, which sends a message again and again',
-  details: 'Give --queue, and --cron or --every. At each due time the message is sent once, in your name.',
-  arguments: { name: { ...one('Name of the schedule'), shownAs: 'schedule' }, payload: payloadArgument },
+  details:
+    'Give --queue, and --cron or --every. At each due time the message is sent once, in your name.',
+  arguments: {
+    name: { ...one('Name of the schedule'), shownAs: 'schedule' },
+    payload: payloadArgument,
+  },
   options: {
-    queue: textOption('name', 'The queue that gets the messages', { names: 'queue', required: true }),
+    queue: textOption('name', 'The queue that gets the messages', {
+      names: 'queue',
+      required: true,
+    }),
     ...timingFlags,
     paused: flag('Create it paused', { rare: true }),
     ...messageFlags,
@@ -68,7 +94,9 @@ export const create = defineCommand({
   view: () => stateView('created'),
   async run({ args: { name, payload }, options, context }) {
     const { queue, paused } = options;
-    if (queue === undefined) throw usageError('Name the queue that gets the messages, with --queue.');
+    if (queue === undefined) {
+      throw usageError('Name the queue that gets the messages, with --queue.');
+    }
     const message = {
       ...readFlags(scheduleMessageOptions, options),
       ...(await payloadOf(context, payload, options)),
@@ -79,9 +107,13 @@ export const create = defineCommand({
     try {
       return { ...(await (options.ifNotExists ? repeatIfLost(create) : create())), created: true };
     } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) throw error;
+      if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) {
+        throw error;
+      }
       const found = await schedules.get(name, context.call);
-      if (found.warning) context.note(found.warning);
+      if (found.warning) {
+        context.note(found.warning);
+      }
       return { ...found, created: false };
     }
   },
@@ -108,9 +140,14 @@ export const ls = defineCommand({
       { title: 'NEXT', cell: (schedule) => nextText(schedule, relativeText) },
       { title: 'LAST RUN', cell: (schedule) => lastRunText(schedule, relativeText) },
     ]),
-  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
+  async *run({
+    options: { count = Number.POSITIVE_INFINITY, ...query },
+    context: { client, call },
+  }) {
     const { schedules } = await client();
-    yield* pageByPage(count, 'schedules', (page) => schedules.list({ ...defined(query), ...page }, call));
+    yield* pageByPage(count, 'schedules', (page) =>
+      schedules.list({ ...defined(query), ...page }, call),
+    );
   },
 });
 
@@ -125,7 +162,9 @@ export const info = defineCommand({
     text((schedule: Schedule) => {
       const facts = Object.entries({ name: [schedule.name], ...scheduleFacts(schedule, String) });
       return details(
-        facts.flatMap(([label, lines]) => lines.map((line, at) => [at === 0 ? label : '', line] as const)),
+        facts.flatMap(([label, lines]) =>
+          lines.map((line, at) => [at === 0 ? label : '', line] as const),
+        ),
       );
     }),
   run: async ({ args, context }) => (await context.client()).schedules.get(args.name, context.call),
@@ -146,30 +185,57 @@ async function changedMessage(
   context: CommandContext,
 ) {
   const clearsHeaders = given.header.length === 1 && given.header[0] === '';
-  const options = readFlags(scheduleMessageOptions, { ...given, header: clearsHeaders ? [] : given.header });
+  const options = readFlags(scheduleMessageOptions, {
+    ...given,
+    header: clearsHeaders ? [] : given.header,
+  });
   const hasPayload = (argument ?? given.file) !== undefined;
-  if (!hasPayload && !clearsHeaders && Object.keys(options).length === 0) return undefined;
+  if (!hasPayload && !clearsHeaders && Object.keys(options).length === 0) {
+    return undefined;
+  }
   const { message } = await (await context.client()).schedules.get(name, context.call);
   const { payloadBase64: _, ...kept } = message;
   // A content type that the user once chose also applies to a new payload.
   const typed = { ...given, contentType: given.contentType ?? messageValues(message).contentType };
-  const payload = hasPayload ? await payloadOf(context, argument, typed) : { payload: payloadBytes(message) };
+  const payload = hasPayload
+    ? await payloadOf(context, argument, typed)
+    : { payload: payloadBytes(message) };
   const contentType = options.contentType || kept.contentType;
-  return withoutEmpty({ ...kept, ...(clearsHeaders && { headers: {} }), ...options, contentType, ...payload });
+  return withoutEmpty({
+    ...kept,
+    ...(clearsHeaders && { headers: {} }),
+    ...options,
+    contentType,
+    ...payload,
+  });
 }
 
 export const update = defineCommand({
   name: 'schedule update',
   summary: 'Change the times or the message of a schedule',
-  details: "--cron and --every replace each other. An empty value removes an option of the message: --key ''.",
+  details:
+    "--cron and --every replace each other. An empty value removes an option of the message: --key ''.",
   arguments: { ...named, payload: { ...payloadArgument, required: false } },
-  options: { ...clearable(timingFlags), ...clearable(messageFlags), file: messageFlags.file, raw: messageFlags.raw },
-  examples: ["chasqui schedule update nightly --cron '30 4 * * MON-FRI'", `chasqui schedule update nightly '{"n":2}'`],
+  options: {
+    ...clearable(timingFlags),
+    ...clearable(messageFlags),
+    file: messageFlags.file,
+    raw: messageFlags.raw,
+  },
+  examples: [
+    "chasqui schedule update nightly --cron '30 4 * * MON-FRI'",
+    `chasqui schedule update nightly '{"n":2}'`,
+  ],
   client: true,
   async current({ name }, { client, call }) {
     const schedule = await (await client()).schedules.get(name, call);
     const { delay, ttl } = typedValues(scheduleMessageOptions, schedule.message);
-    return { ...typedValues(scheduleOptions, schedule), ...messageValues(schedule.message), delay: delay!, ttl: ttl! };
+    return {
+      ...typedValues(scheduleOptions, schedule),
+      ...messageValues(schedule.message),
+      delay: delay!,
+      ttl: ttl!,
+    };
   },
   view: () => stateView('changed'),
   async run({ args: { name, payload }, options, context }) {
@@ -178,8 +244,11 @@ export const update = defineCommand({
       ...withoutEmpty(readFlags(scheduleOptions, options)),
       ...defined({ timezone: options.timezone, message }),
     };
-    if (Object.keys(patch).length === 0)
-      throw usageError(context.screen ? 'Nothing was changed.' : 'Give a payload, or an option such as --cron.');
+    if (Object.keys(patch).length === 0) {
+      throw usageError(
+        context.screen ? 'Nothing was changed.' : 'Give a payload, or an option such as --cron.',
+      );
+    }
     return (await context.client()).schedules.update(name, patch, context.call);
   },
 });
@@ -192,12 +261,21 @@ const pauseCommand = (verb: 'pause' | 'resume', help: { summary: string; details
     options: {},
     examples: [`chasqui schedule ${verb} nightly`],
     client: true,
-    view: () => (verb === 'pause' ? text(({ name }: Schedule) => `Schedule ${name} paused.`) : stateView('resumed')),
+    view: () =>
+      verb === 'pause'
+        ? text(({ name }: Schedule) => `Schedule ${name} paused.`)
+        : stateView('resumed'),
     run: async ({ args, context }) =>
-      (await context.client()).schedules.update(args.name, { paused: verb === 'pause' }, context.call),
+      (await context.client()).schedules.update(
+        args.name,
+        { paused: verb === 'pause' },
+        context.call,
+      ),
   });
 
-export const pause = pauseCommand('pause', { summary: 'Pause a schedule: it sends nothing until it is resumed' });
+export const pause = pauseCommand('pause', {
+  summary: 'Pause a schedule: it sends nothing until it is resumed',
+});
 export const resume = pauseCommand('resume', {
   summary: 'Resume a paused schedule',
   details: 'Runs that were due during the pause are not sent.',
@@ -236,7 +314,9 @@ export const rm = defineCommand({
       await (options.ifExists ? repeatIfLost(remove) : remove());
       return { name, deleted: true };
     } catch (error) {
-      if (options.ifExists && hasCode(error, 'schedule_not_found')) return { name, deleted: false };
+      if (options.ifExists && hasCode(error, 'schedule_not_found')) {
+        return { name, deleted: false };
+      }
       throw error;
     }
   },

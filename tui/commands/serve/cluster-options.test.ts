@@ -5,7 +5,9 @@ import { clusterOptions, clusterSettings } from './cluster-options.ts';
 
 type Given = Parameters<typeof clusterSettings>[0];
 
-const none = Object.fromEntries(Object.keys(clusterOptions).map((key) => [key, undefined])) as unknown as Given;
+const none = Object.fromEntries(
+  Object.keys(clusterOptions).map((key) => [key, undefined]),
+) as unknown as Given;
 const one = { ...none, node: 'n1', coordinator: 'zookeeper://zk1,zk2/chasqui' };
 const env = { CHASQUI_NODE_CLUSTER_SECRET: 'hush' };
 

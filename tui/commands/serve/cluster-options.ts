@@ -22,16 +22,27 @@ export function clusterSettings(
   env: Readonly<Record<string, string | undefined>>,
 ): ClusterSettings | undefined {
   const { coordinator = alone, expectNodes = defaults.expectNodes } = given;
-  if (coordinator === alone) return undefined;
-  if (!coordinator.startsWith('zookeeper://')) {
-    throw usageError(`"${coordinator}" is no coordinator; write standalone: or zookeeper://HOST,HOST/PATH.`);
+  if (coordinator === alone) {
+    return undefined;
   }
-  if (given.node === undefined) throw usageError('Every node of a cluster has a name of its own: add --node NAME.');
+  if (!coordinator.startsWith('zookeeper://')) {
+    throw usageError(
+      `"${coordinator}" is no coordinator; write standalone: or zookeeper://HOST,HOST/PATH.`,
+    );
+  }
+  if (given.node === undefined) {
+    throw usageError('Every node of a cluster has a name of its own: add --node NAME.');
+  }
   const copies = given.copies ?? Math.min(defaults.copies, expectNodes);
   const minInSync = given.minInSync ?? Math.min(defaults.minInSync, copies);
-  if (copies > copiesMax) throw usageError(`--copies: at most ${copiesMax}.`);
-  if (minInSync > copies)
-    throw usageError(`--min-in-sync ${minInSync} of --copies ${copies}: it cannot exceed the copies.`);
+  if (copies > copiesMax) {
+    throw usageError(`--copies: at most ${copiesMax}.`);
+  }
+  if (minInSync > copies) {
+    throw usageError(
+      `--min-in-sync ${minInSync} of --copies ${copies}: it cannot exceed the copies.`,
+    );
+  }
   return {
     coordinator,
     peerListen: given.peerListen ?? defaults.peerListen,
@@ -49,19 +60,25 @@ export function clusterSettings(
 }
 
 function zoneName(given: string): string {
-  if (/^[A-Za-z0-9._-]{1,64}$/.test(given)) return given;
+  if (/^[A-Za-z0-9._-]{1,64}$/.test(given)) {
+    return given;
+  }
   throw usageError(`A zone cannot be called "${given}": 1 to 64 characters of A-Z a-z 0-9 . _ -`);
 }
 
 function secretOf(file: string | undefined, variable: string | undefined): string {
   const secret = file === undefined ? (variable ?? '') : readSecret(file, '--cluster-secret-file');
-  if (secret !== '') return secret;
-  throw usageError(`The nodes of a cluster share a secret: add --cluster-secret-file FILE, or set ${secretVariable}.`);
+  if (secret !== '') {
+    return secret;
+  }
+  throw usageError(
+    `The nodes of a cluster share a secret: add --cluster-secret-file FILE, or set ${secretVariable}.`,
+  );
 }
 
 /**
- * Reads a cluster's secret. It is never converted, because any file works as a secret, and running nodes depend on its
- * bytes. `what` names it in an error. @throws CommandError `usage`
+ * Reads a cluster's secret. It is never converted, because any file works as a secret, and running
+ * nodes depend on its bytes. `what` names it in an error. @throws CommandError `usage`
  */
 export function readSecret(file: string, what: string): string {
   try {
@@ -72,7 +89,11 @@ export function readSecret(file: string, what: string): string {
 }
 
 function tlsOf({ peerCa: ca, peerCert: cert, peerKey: key }: Given): ClusterSettings['tls'] {
-  if (ca === undefined && cert === undefined && key === undefined) return undefined;
-  if (ca !== undefined && cert !== undefined && key !== undefined) return { ca, cert, key };
+  if (ca === undefined && cert === undefined && key === undefined) {
+    return undefined;
+  }
+  if (ca !== undefined && cert !== undefined && key !== undefined) {
+    return { ca, cert, key };
+  }
   throw usageError('--peer-ca, --peer-cert and --peer-key belong together.');
 }

@@ -11,7 +11,10 @@ export interface Parent {
   tell(serving: Serving): void;
 }
 
-/** Watches the parent process through the IPC channel. @throws CommandError `usage` if there is no channel */
+/**
+ * Watches the parent process through the IPC channel. @throws CommandError `usage` if there is no
+ * channel
+ */
 export function followParent(): Parent {
   if (process.channel === undefined || !process.connected) {
     throw usageError('--stop-with-parent is for programs that start a node with an IPC channel.');
@@ -20,7 +23,9 @@ export function followParent(): Parent {
   const end = () => gone.abort();
   process.once('disconnect', end);
   process.on('message', (message) => {
-    if (message === stayMessage) process.off('disconnect', end);
+    if (message === stayMessage) {
+      process.off('disconnect', end);
+    }
   });
   return {
     gone: gone.signal,

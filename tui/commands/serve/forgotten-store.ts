@@ -13,20 +13,25 @@ export interface StorePlace {
 const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
 
 /**
- * Refuses to create an empty store at `now` if there is one at `before`, where earlier versions looked with the same
- * settings.
+ * Refuses to create an empty store at `now` if there is one at `before`, where earlier versions
+ * looked with the same settings.
  * @throws CommandError `usage`
  */
 export function refuseForgottenStore(now: StorePlace, before: StorePlace): void {
-  const hasData = (data: string): boolean => storeFiles.some((file) => existsSync(join(data, file)));
+  const hasData = (data: string): boolean =>
+    storeFiles.some((file) => existsSync(join(data, file)));
   refuse(now.data, before.data, hasData);
   const file = sqliteFile(now);
   const fileBefore = sqliteFile(before);
-  if (file !== undefined && fileBefore !== undefined) refuse(file, fileBefore, existsSync);
+  if (file !== undefined && fileBefore !== undefined) {
+    refuse(file, fileBefore, existsSync);
+  }
 }
 
 function refuse(now: string, before: string, hasStore: (path: string) => boolean): void {
-  if (now === before || hasStore(now) || !hasStore(before)) return;
+  if (now === before || hasStore(now) || !hasStore(before)) {
+    return;
+  }
   throw usageError(
     `There is no store in ${now}, which the settings name, but in ${before}, where earlier versions looked. Write the path in quotes: '${before}' to keep that store, or '${now}' to start with an empty one.`,
   );

@@ -43,7 +43,11 @@ test('an option overrides a variable, and a variable the default', () => {
 });
 
 test('a list in a variable is separated by commas, a switch is true or false', () => {
-  const env = { ...home, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:1,http://[::1]:2', CHASQUI_NODE_INSECURE: 'true' };
+  const env = {
+    ...home,
+    CHASQUI_NODE_LISTEN: 'http://127.0.0.1:1,http://[::1]:2',
+    CHASQUI_NODE_INSECURE: 'true',
+  };
   assert.equal(nodeSettings(none, env, false).listen, ['http://127.0.0.1:1', 'http://[::1]:2']);
   assert.is(nodeSettings(none, env, false).insecure, true);
   assert.is(nodeSettings(none, { ...home, CHASQUI_NODE_INSECURE: '0' }, false).insecure, false);
@@ -52,27 +56,43 @@ test('a list in a variable is separated by commas, a switch is true or false', (
 test('a named proxy closes registration unless it was opened', () => {
   const proxied = { ...none, trustedProxies: ['127.0.0.1'] };
   assert.is(nodeSettings(proxied, home, false).registration, 'closed');
-  assert.is(nodeSettings(none, { ...home, CHASQUI_NODE_TRUSTED_PROXIES: '::1' }, false).registration, 'closed');
+  assert.is(
+    nodeSettings(none, { ...home, CHASQUI_NODE_TRUSTED_PROXIES: '::1' }, false).registration,
+    'closed',
+  );
   assert.is(nodeSettings({ ...proxied, registration: 'open' }, home, false).registration, 'open');
 });
 
 test('an MQTT setting that could have no effect is refused', () => {
-  const settingsOf = (options: Partial<NodeOptions>) => nodeSettings({ ...none, ...options }, home, false);
+  const settingsOf = (options: Partial<NodeOptions>) =>
+    nodeSettings({ ...none, ...options }, home, false);
   assert.throws(() => settingsOf({ mqttUnknownUsers: 'anonymous' }), /needs --mqtt-anonymous-user/);
   assert.throws(
     () => settingsOf({ mqttClientCa: 'ca.pem', listen: ['mqtt://127.0.0.1'] }),
     /needs an address with TLS/,
   );
   assert.throws(() => settingsOf({ mqttClientCa: '', listen: ['wss://127.0.0.1'] }), /is empty/);
-  assert.is(settingsOf({ mqttClientCa: '~/ca.pem', listen: ['wss://127.0.0.1'] }).mqttClientCa, '/nowhere/ana/ca.pem');
+  assert.is(
+    settingsOf({ mqttClientCa: '~/ca.pem', listen: ['wss://127.0.0.1'] }).mqttClientCa,
+    '/nowhere/ana/ca.pem',
+  );
 });
 
 test('beyond loopback registration is closed unless it was opened', () => {
   const listen = ['http://127.0.0.1:7470', 'http://0.0.0.0:7470'];
   assert.is(nodeSettings({ ...none, listen }, home, false).registration, 'closed');
-  assert.is(nodeSettings({ ...none, listen, registration: 'open' }, home, false).registration, 'open');
-  assert.is(nodeSettings({ ...none, listen: ['http://localhost:1'] }, home, false).registration, 'open');
-  assert.is(nodeSettings({ ...none, listen: ['http://127.evil.example:1'] }, home, false).registration, 'closed');
+  assert.is(
+    nodeSettings({ ...none, listen, registration: 'open' }, home, false).registration,
+    'open',
+  );
+  assert.is(
+    nodeSettings({ ...none, listen: ['http://localhost:1'] }, home, false).registration,
+    'open',
+  );
+  assert.is(
+    nodeSettings({ ...none, listen: ['http://127.evil.example:1'] }, home, false).registration,
+    'closed',
+  );
 });
 
 test('a wrong value is a usage error that names the variable', () => {

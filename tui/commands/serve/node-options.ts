@@ -6,33 +6,52 @@ import { type CommandError, usageError } from '../command-error.ts';
 import type { Option, OptionSet, ValuesOf } from '../option.ts';
 import { clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
-import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
+import {
+  type ConfigFile,
+  type Env,
+  fromHome,
+  mergeVariables,
+  readConfigFile,
+  variableName,
+} from './node-variables.ts';
 import { unlessRefused } from './run-node.ts';
 import { settingFlags, toFields } from './setting-rows.ts';
 
 /** Options that say where a node keeps its data. */
 export const storeOptions = settingFlags(storeSettingTable);
 
-/** The command-line options of a node. Each has an environment variable, such as `CHASQUI_NODE_LOG_LEVEL`. */
+/**
+ * The command-line options of a node. Each has an environment variable, such as
+ * `CHASQUI_NODE_LOG_LEVEL`.
+ */
 export const nodeOptions = settingFlags(settingTable);
 export type NodeOptions = ValuesOf<typeof nodeOptions>;
 
-/** The options that locate a node's database for the `storage` commands, with --plugin for other database types. */
+/**
+ * The options that locate a node's database for the `storage` commands, with --plugin for other
+ * database types.
+ */
 export const anyStoreOptions = { ...storeOptions, plugin: nodeOptions.plugin } satisfies OptionSet;
 
 export type ServeSettings = NodeSettings;
 
-const variables: ReadonlySet<string> = new Set([...Object.keys(nodeOptions).map(variableName), secretVariable]);
+const variables: ReadonlySet<string> = new Set([
+  ...Object.keys(nodeOptions).map(variableName),
+  secretVariable,
+]);
 
 /** Reads the node's settings file, if it has one. @throws CommandError `usage` */
-export const configFile = ({ config }: Pick<NodeOptions, 'config'>, env: Env): ConfigFile | undefined =>
-  readConfigFile(config, env, variables);
+export const configFile = (
+  { config }: Pick<NodeOptions, 'config'>,
+  env: Env,
+): ConfigFile | undefined => readConfigFile(config, env, variables);
 
 type StoreOptions = ValuesOf<typeof storeOptions>;
 
 /**
  * Merges a node's variables from the environment and the settings file.
- * @throws CommandError `usage`, also if they name no existing store but did as earlier versions parsed them
+ * @throws CommandError `usage`, also if they name no existing store but did as earlier versions
+ * parsed them
  */
 export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
   const file = configFile({ config: typed.config }, env);
@@ -47,8 +66,8 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
 }
 
 /**
- * Builds a node's settings. Options override variables, which override defaults. With `localAdmin`, the node keeps an
- * admin token in its data folder.
+ * Builds a node's settings. Options override variables, which override defaults. With `localAdmin`,
+ * the node keeps an admin token in its data folder.
  * @throws CommandError `usage`
  */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
@@ -64,7 +83,8 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     listen,
     partitions: given.partitions,
     localAdmin,
-    registration: given.registration ?? (loopback && given.trustedProxies.length === 0 ? 'open' : 'closed'),
+    registration:
+      given.registration ?? (loopback && given.trustedProxies.length === 0 ? 'open' : 'closed'),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     cluster: clusterSettings(given, env),
@@ -72,39 +92,67 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
 }
 
 /** Refuses MQTT settings that lack another setting. */
-function checkMqtt({ mqttAnonymousUser, mqttUnknownUsers, mqttClientCa, listen }: NodeOptions): void {
-  if (mqttUnknownUsers === 'anonymous' && mqttAnonymousUser === undefined)
+function checkMqtt({
+  mqttAnonymousUser,
+  mqttUnknownUsers,
+  mqttClientCa,
+  listen,
+}: NodeOptions): void {
+  if (mqttUnknownUsers === 'anonymous' && mqttAnonymousUser === undefined) {
     throw usageError('--mqtt-unknown-users anonymous needs --mqtt-anonymous-user USER.');
-  if (mqttClientCa === '') throw usageError('--mqtt-client-ca is empty: name a file, or leave it out.');
-  if (mqttClientCa !== undefined && !listen.some((url) => /^(mqtts|wss):$/.test(listenUrl(url).protocol)))
-    throw usageError('--mqtt-client-ca needs an address with TLS: add --listen mqtts://… or wss://…');
+  }
+  if (mqttClientCa === '') {
+    throw usageError('--mqtt-client-ca is empty: name a file, or leave it out.');
+  }
+  if (
+    mqttClientCa !== undefined &&
+    !listen.some((url) => /^(mqtts|wss):$/.test(listenUrl(url).protocol))
+  ) {
+    throw usageError(
+      '--mqtt-client-ca needs an address with TLS: add --listen mqtts://… or wss://…',
+    );
+  }
 }
 
 function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<NodeSettings, 'tls'> {
-  if (cert !== undefined && key !== undefined) return { tls: { cert, key, ca } };
-  if (cert === undefined && key === undefined && ca === undefined) return {};
+  if (cert !== undefined && key !== undefined) {
+    return { tls: { cert, key, ca } };
+  }
+  if (cert === undefined && key === undefined && ca === undefined) {
+    return {};
+  }
   throw usageError('--tls-cert and --tls-key belong together.');
 }
 
 /** The data folder and store that a node would use with these options. */
-export const storePlace = (typed: StoreOptions, env: Env): StorePlace => placeOf(typed, env, fromHome);
+export const storePlace = (typed: StoreOptions, env: Env): StorePlace =>
+  placeOf(typed, env, fromHome);
 
 /**
  * Locates the store for a `storage` command, as `serve` would.
- * @throws CommandError `usage` if the settings name no store, and the node of the data folder uses another one
+ * @throws CommandError `usage` if the settings name no store, and the node of the data folder uses
+ * another one
  */
 export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StorePlace> {
   const env = nodeVariables(typed, shellEnv);
   const place = storePlace(typed, env);
   const { store: named = typed.store } = fromVariables(storeOptions, typed, env);
-  if (named !== undefined) return place;
+  if (named !== undefined) {
+    return place;
+  }
   const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
   await unlessRefused(requireDefaultStore(place.store, place.data));
   return place;
 }
 
-/** Locates a node's database with `locateStore`. Loads the plugins that it or `otherStores` need. */
-export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shellEnv: Env, ...otherStores: string[]) {
+/**
+ * Locates a node's database with `locateStore`. Loads the plugins that it or `otherStores` need.
+ */
+export async function prepareStore(
+  typed: ValuesOf<typeof anyStoreOptions>,
+  shellEnv: Env,
+  ...otherStores: string[]
+) {
   const env = nodeVariables(typed, shellEnv);
   const place = await locateStore(typed, shellEnv);
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
@@ -114,10 +162,16 @@ export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shel
   return place;
 }
 
-function placeOf(typed: StoreOptions, env: Env, expand: (path: string, env: Env) => string): StorePlace {
+function placeOf(
+  typed: StoreOptions,
+  env: Env,
+  expand: (path: string, env: Env) => string,
+): StorePlace {
   const given = { ...typed, ...fromVariables(storeOptions, typed, env) };
   // Usually an unset shell variable. An empty path would mean the current directory.
-  if (given.data === '') throw usageError('--data is empty: name a folder, or leave it out.');
+  if (given.data === '') {
+    throw usageError('--data is empty: name a folder, or leave it out.');
+  }
   const data = resolve(given.data === undefined ? defaultData(env) : expand(given.data, env));
   const [, file] = /^sqlite:(.+)$/s.exec(given.store ?? '') ?? [];
   const store = file === undefined ? given.store : `sqlite:${expand(file, env)}`;
@@ -126,37 +180,55 @@ function placeOf(typed: StoreOptions, env: Env, expand: (path: string, env: Env)
 
 /** Replaces `~` in all options that name files. */
 function withFilesFromHome(given: NodeOptions, env: Env): NodeOptions {
-  const named = Object.entries<Option<unknown>>(nodeOptions).filter(([, { placeholder }]) => placeholder === 'file');
+  const named = Object.entries<Option<unknown>>(nodeOptions).filter(
+    ([, { placeholder }]) => placeholder === 'file',
+  );
   const expanded = named.map(([key]) => {
     const value = given[key as keyof NodeOptions];
-    if (Array.isArray(value)) return [key, value.map((path: string) => fromHome(path, env))];
+    if (Array.isArray(value)) {
+      return [key, value.map((path: string) => fromHome(path, env))];
+    }
     return [key, typeof value === 'string' ? fromHome(value, env) : value];
   });
   return { ...given, ...Object.fromEntries(expanded) };
 }
 
 function nodeName(given = 'node1'): string {
-  if (/^[A-Za-z0-9._-]{1,64}$/.test(given)) return given;
+  if (/^[A-Za-z0-9._-]{1,64}$/.test(given)) {
+    return given;
+  }
   throw usageError(`A node cannot be called "${given}": 1 to 64 characters of A-Z a-z 0-9 . _ -`);
 }
 
 /** Reads from environment variables the options that were not given on the command line. */
-export function fromVariables<S extends OptionSet>(options: S, typed: ValuesOf<S>, env: Env): Partial<ValuesOf<S>> {
+export function fromVariables<S extends OptionSet>(
+  options: S,
+  typed: ValuesOf<S>,
+  env: Env,
+): Partial<ValuesOf<S>> {
   const found: Record<string, unknown> = {};
   for (const [key, option] of Object.entries<Option<unknown>>(options)) {
     const name = variableName(key);
     const value = env[name];
     const absent = JSON.stringify(typed[key]) === JSON.stringify(option.absent);
-    if (absent && value !== undefined && value !== '') found[key] = parseVariable(name, option, value);
+    if (absent && value !== undefined && value !== '') {
+      found[key] = parseVariable(name, option, value);
+    }
   }
   return found as Partial<ValuesOf<S>>;
 }
 
 function parseVariable(name: string, option: Option<unknown>, value: string): unknown {
-  if (option.repeatable === true) return value.split(',');
+  if (option.repeatable === true) {
+    return value.split(',');
+  }
   if (option.placeholder === undefined) {
-    if (['1', 'true'].includes(value.toLowerCase())) return true;
-    if (['0', 'false'].includes(value.toLowerCase())) return false;
+    if (['1', 'true'].includes(value.toLowerCase())) {
+      return true;
+    }
+    if (['0', 'false'].includes(value.toLowerCase())) {
+      return false;
+    }
     throw usageError(`${name}: "${value}" is neither true nor false.`);
   }
   try {
@@ -167,12 +239,16 @@ function parseVariable(name: string, option: Option<unknown>, value: string): un
 }
 
 function defaultData(env: Env): string {
-  const home = env.XDG_DATA_HOME ? env.XDG_DATA_HOME : join(env.HOME ?? homedir(), '.local', 'share');
+  const home = env.XDG_DATA_HOME
+    ? env.XDG_DATA_HOME
+    : join(env.HOME ?? homedir(), '.local', 'share');
   return join(home, 'chasqui');
 }
 
 function listenUrl(address: string): URL {
-  if (URL.canParse(address)) return new URL(address);
+  if (URL.canParse(address)) {
+    return new URL(address);
+  }
   throw usageError(`"${address}" is not an address to listen on; write ${defaultUrl}.`);
 }
 

@@ -56,7 +56,10 @@ test('a trailing comment is told apart from a "#" inside a value', () => {
 test('a line that would be misread is refused with its number', () => {
   assert.match(refusal('A=1\nlog-level: warn'), 'FILE, line 2: write CHASQUI_NODE_LOG_LEVEL=warn');
   assert.match(refusal('A=1\n\nB="x\nC=2'), 'FILE, line 3: the quote " is not closed');
-  assert.match(refusal('A=C:\\data'), 'line 1: a "\\" before "d" gets lost: put the value in single quotes');
+  assert.match(
+    refusal('A=C:\\data'),
+    'line 1: a "\\" before "d" gets lost: put the value in single quotes',
+  );
   assert.match(refusal('A=“/srv”'), 'begins or ends with U+201C');
   assert.match(refusal('A=/srv\u00a0'), 'begins or ends with U+00A0');
 });

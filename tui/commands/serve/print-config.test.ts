@@ -17,13 +17,22 @@ const printed = (
     const ran = await runCommandLine(['serve', '--print-config', ...options], {
       env: { CHASQUI_CONFIG_DIR: folder, HOME: folder, ...env },
     });
-    const rows = ran.rows.map(({ setting, value, from }) => [setting, [value, from.replace(path, 'FILE')]]);
+    const rows = ran.rows.map(({ setting, value, from }) => [
+      setting,
+      [value, from.replace(path, 'FILE')],
+    ]);
     return { ...ran, err: ran.err.replace(path, 'FILE'), settings: Object.fromEntries(rows) };
   });
 
 test('an option counts more than a variable, a variable more than the file, the file more than the default', async () => {
   const { exitCode, settings } = await printed(
-    ['# of this machine', 'CHASQUI_NODE_LOG_LEVEL=warn', 'CHASQUI_NODE_NAME=file', 'CHASQUI_NODE_PARTITIONS=8', ''],
+    [
+      '# of this machine',
+      'CHASQUI_NODE_LOG_LEVEL=warn',
+      'CHASQUI_NODE_NAME=file',
+      'CHASQUI_NODE_PARTITIONS=8',
+      '',
+    ],
     ['--partitions', '4'],
     { CHASQUI_NODE_NAME: 'variable', CHASQUI_NODE_PARTITIONS: '16' },
   );
@@ -36,7 +45,9 @@ test('an option counts more than a variable, a variable more than the file, the 
 });
 
 test('the password of a database is not printed', async () => {
-  const { out, settings } = await printed(['CHASQUI_NODE_STORE=postgres://chasqui:geheim@db/chasqui']);
+  const { out, settings } = await printed([
+    'CHASQUI_NODE_STORE=postgres://chasqui:geheim@db/chasqui',
+  ]);
   assert.equal(settings.store, ['postgres://chasqui@db/chasqui', 'FILE']);
   assert.not.match(out, /geheim/);
 });
@@ -49,9 +60,17 @@ test('an unknown setting or a malformed line stops the start and is named', asyn
       /^chasqui: CHASQUI_NODE_LOGLEVEL in FILE is no setting of a node; there are .*LOG_LEVEL/,
     ],
     [['#', 'log-level: warn'], {}, /^chasqui: FILE, line 2: write CHASQUI_NODE_LOG_LEVEL=warn/],
-    [['CHASQUI_NODE_PARTITIONS=many'], {}, /^chasqui: CHASQUI_NODE_PARTITIONS: "many" is not a whole number/],
+    [
+      ['CHASQUI_NODE_PARTITIONS=many'],
+      {},
+      /^chasqui: CHASQUI_NODE_PARTITIONS: "many" is not a whole number/,
+    ],
     [['CHASQUI_NODE_PARTITIONS=1001'], {}, /"1001" is not a whole number from 1 to 1000/],
-    [[], { CHASQUI_NODE_PORTS: '1' }, /^chasqui: CHASQUI_NODE_PORTS in the environment is no setting/],
+    [
+      [],
+      { CHASQUI_NODE_PORTS: '1' },
+      /^chasqui: CHASQUI_NODE_PORTS in the environment is no setting/,
+    ],
     [
       [],
       { CHASQUI_NODE_CONFIG: '/nowhere/node.env' },
@@ -66,16 +85,23 @@ test('an unknown setting or a malformed line stops the start and is named', asyn
 });
 
 test('a file from Windows is read, also in UTF-16, and one in Latin-1 is refused with its line', async () => {
-  const text = '\ufeffCHASQUI_NODE_DATA=/srv/b\u00fccher#2\r\nCHASQUI_NODE_LOG_LEVEL=WARN # comment\r\n';
+  const text =
+    '\ufeffCHASQUI_NODE_DATA=/srv/b\u00fccher#2\r\nCHASQUI_NODE_LOG_LEVEL=WARN # comment\r\n';
   const { settings } = await printed(Buffer.from(text));
   assert.equal([settings.data[0], settings['log-level'][0]], ['/srv/b\u00fccher#2', 'warn']);
   assert.equal((await printed(Buffer.from(text, 'utf16le'))).settings.data[0], settings.data[0]);
-  assert.match((await printed(Buffer.from(text, 'latin1'))).err, /FILE, line 1: This is neither UTF-8 nor UTF-16/);
+  assert.match(
+    (await printed(Buffer.from(text, 'latin1'))).err,
+    /FILE, line 1: This is neither UTF-8 nor UTF-16/,
+  );
 });
 
 test('a comment after a path, or a "#" in a secret, is refused without showing the secret', async () => {
   const comment = await printed(['', 'CHASQUI_NODE_DATA=/srv/disk # the large one']);
-  assert.match(comment.err, /FILE, line 2: put the comment on a line of its own, or the value in quotes/);
+  assert.match(
+    comment.err,
+    /FILE, line 2: put the comment on a line of its own, or the value in quotes/,
+  );
   const secret = await printed(['CHASQUI_NODE_CLUSTER_SECRET=gehe#im']);
   assert.match(secret.err, /line 1: put the secret in quotes if "#" belongs to it/);
   assert.not.match(secret.err, /gehe|im\b/);
@@ -90,14 +116,20 @@ test('a node refuses to create an empty store where earlier versions read its se
     };
     const disk = join(folder, 'disk');
     const begin = (value: string) => printed([`CHASQUI_NODE_DATA=${value}`]);
-    assert.is((await begin(`${disk}#2`)).settings.data[0], `${disk}#2`, 'there was no store before');
+    assert.is(
+      (await begin(`${disk}#2`)).settings.data[0],
+      `${disk}#2`,
+      'there was no store before',
+    );
     await store('disk');
     const { exitCode, err } = await begin(`${disk}#2`);
     assert.is(exitCode, 2);
     assert.ok(err.includes(`no store in ${disk}#2,`) && err.includes(`but in ${disk}, where`), err);
     const advised = [...err.matchAll(/'(.*?)'/g)].map(([, path]) => path!);
     assert.equal(advised, [disk, `${disk}#2`]);
-    for (const path of advised) assert.is((await begin(`'${path}'`)).settings.data[0], path);
+    for (const path of advised) {
+      assert.is((await begin(`'${path}'`)).settings.data[0], path);
+    }
     await store('disk#2');
     assert.is((await begin(`${disk}#2`)).settings.data[0], `${disk}#2`);
   }));
@@ -125,8 +157,15 @@ test('~ is the folder of the user, unless there is a store in a folder of that n
   }));
 
 test('without a file, or with none, there are the defaults; what Kubernetes sets is left alone', async () => {
-  const ofKubernetes = { CHASQUI_NODE_SERVICE_HOST: '10.0.0.1', CHASQUI_NODE_PORT: 'tcp://10.0.0.1:7470' };
-  const { settings } = await printed(['CHASQUI_NODE_LOG_LEVEL=warn'], ['--config', 'none'], ofKubernetes);
+  const ofKubernetes = {
+    CHASQUI_NODE_SERVICE_HOST: '10.0.0.1',
+    CHASQUI_NODE_PORT: 'tcp://10.0.0.1:7470',
+  };
+  const { settings } = await printed(
+    ['CHASQUI_NODE_LOG_LEVEL=warn'],
+    ['--config', 'none'],
+    ofKubernetes,
+  );
   assert.equal(settings['log-level'], ['info', 'default']);
 });
 

@@ -2,7 +2,13 @@ import { optionName } from '../../text/option-text.ts';
 import { withoutPassword } from '../storage/without-password.ts';
 import { serveOptions } from '../up/serve-command.ts';
 import { alone } from './cluster-options.ts';
-import { configFile, type NodeOptions, nodeOptions, nodeSettings, nodeVariables } from './node-options.ts';
+import {
+  configFile,
+  type NodeOptions,
+  nodeOptions,
+  nodeSettings,
+  nodeVariables,
+} from './node-options.ts';
 import { type Env, variableName } from './node-variables.ts';
 
 /** One setting of a node. */
@@ -13,8 +19,15 @@ export interface ConfigRow {
   readonly from: string;
 }
 
-/** The settings that `serve` would use. Settings without a value are left out. @throws CommandError `usage` */
-export function configRows(typed: NodeOptions, env: Env, localAdmin: boolean): readonly ConfigRow[] {
+/**
+ * The settings that `serve` would use. Settings without a value are left out. @throws CommandError
+ * `usage`
+ */
+export function configRows(
+  typed: NodeOptions,
+  env: Env,
+  localAdmin: boolean,
+): readonly ConfigRow[] {
   const variables = nodeVariables(typed, env);
   const file = configFile(typed, env);
   const effective: Readonly<Record<string, unknown>> = {
@@ -23,8 +36,12 @@ export function configRows(typed: NodeOptions, env: Env, localAdmin: boolean): r
   };
   const sourceOf = (key: keyof NodeOptions): string => {
     const name = variableName(key);
-    if (JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent)) return `--${optionName(key)}`;
-    if (env[name]) return name;
+    if (JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent)) {
+      return `--${optionName(key)}`;
+    }
+    if (env[name]) {
+      return name;
+    }
     return file?.variables[name] ? file.path : 'default';
   };
   return (Object.keys(nodeOptions) as (keyof NodeOptions)[]).flatMap((key) => {

@@ -29,10 +29,20 @@ function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
     withTemporaryFolder(async (folder) => {
       const spawned: Spawned[] = [];
       const serve = ({ data, cluster, options = [] }: Start) => {
-        const place = [`--data=${join(folder, data)}`, '--listen=http://127.0.0.1:0', '--log-level=silent'];
-        const among = [`--coordinator=${coordinator}-${cluster}`, '--peer-listen=127.0.0.1:0', '--expect-nodes=1'];
+        const place = [
+          `--data=${join(folder, data)}`,
+          '--listen=http://127.0.0.1:0',
+          '--log-level=silent',
+        ];
+        const among = [
+          `--coordinator=${coordinator}-${cluster}`,
+          '--peer-listen=127.0.0.1:0',
+          '--expect-nodes=1',
+        ];
         const args = ['serve', ...place, ...(cluster === undefined ? [] : among), ...options];
-        const process = spawnChasqui(args, { env: { CHASQUI_NODE_CLUSTER_SECRET: 'a secret of tests' } });
+        const process = spawnChasqui(args, {
+          env: { CHASQUI_NODE_CLUSTER_SECRET: 'a secret of tests' },
+        });
         spawned.push(process);
         return process;
       };
@@ -49,7 +59,9 @@ function withPlace(body: (place: Place) => Promise<void>): Promise<void> {
           },
         });
       } finally {
-        for (const { child } of spawned) child.kill('SIGKILL');
+        for (const { child } of spawned) {
+          child.kill('SIGKILL');
+        }
       }
     }),
   );
@@ -63,12 +75,26 @@ async function stop({ child, ended }: Spawned): Promise<void> {
 test('a node that does not fit its cluster refuses to start, and says why in one sentence', () =>
   withPlace(async ({ started, refusal }) => {
     await stop(await started({ data: 'alone', options: ['--partitions=4'] }));
-    const first = await started({ data: 'first', cluster: 'a', options: ['--node=n1', '--partitions=4'] });
+    const first = await started({
+      data: 'first',
+      cluster: 'a',
+      options: ['--node=n1', '--partitions=4'],
+    });
 
     const foreign = await refusal({ data: 'alone', cluster: 'a', options: ['--node=n2'] });
-    assert.match(foreign.said, /^chasqui: The store belongs to cluster \S+, and this is \S+\. \(data_in_use\)\n$/);
-    const other = await refusal({ data: 'second', cluster: 'a', options: ['--node=n2', '--partitions=8'] });
-    assert.match(other.said, /^chasqui: There are 4 partitions, not 8: .* leave --partitions out\. \(usage\)\n$/);
+    assert.match(
+      foreign.said,
+      /^chasqui: The store belongs to cluster \S+, and this is \S+\. \(data_in_use\)\n$/,
+    );
+    const other = await refusal({
+      data: 'second',
+      cluster: 'a',
+      options: ['--node=n2', '--partitions=8'],
+    });
+    assert.match(
+      other.said,
+      /^chasqui: There are 4 partitions, not 8: .* leave --partitions out\. \(usage\)\n$/,
+    );
 
     await stop(first);
     const taken = await refusal({ data: 'first', cluster: 'a', options: ['--node=n4'] });

@@ -17,8 +17,9 @@ export interface Serving {
 }
 
 /**
- * Runs a node in this process. Yields its addresses once it serves. Ends after a clean shutdown, which the first
- * interrupt or `stop` begins. @throws CommandError if the node cannot start or fails
+ * Runs a node in this process. Yields its addresses once it serves. Ends after a clean shutdown,
+ * which the first interrupt or `stop` begins. @throws CommandError if the node cannot start or
+ * fails
  */
 export async function* runNode(
   settings: NodeSettings,
@@ -36,40 +37,68 @@ export async function* runNode(
       throw stopped.aborted ? error : refusalToStart(error);
     });
     tuneCollector(settings);
-    yield { addresses: node.addresses, data: settings.data, pid: process.pid, registration: settings.registration };
+    yield {
+      addresses: node.addresses,
+      data: settings.data,
+      pid: process.pid,
+      registration: settings.registration,
+    };
     failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {
     stopReloading();
     await node?.close();
   }
-  if (failure !== undefined) throw new CommandError('node_failed', `The node cannot go on: ${failure.message}`);
+  if (failure !== undefined) {
+    throw new CommandError('node_failed', `The node cannot go on: ${failure.message}`);
+  }
 }
 
 /** Converts an error from starting a node or opening its store to a CommandError. */
 export function refusalToStart(error: unknown): unknown {
   // Errors are matched by name, because broker classes are not imported here.
-  const { name, code, reason, message } = error as { name?: string; code?: string; reason?: string; message: string };
-  if (name === 'StorageError' && code === 'in_use') return new CommandError('data_in_use', message, { cause: error });
-  if (name === 'StorageError' && code === 'invalid') return new CommandError('usage', message, { cause: error });
-  if (name === 'AbortError') return error;
-  if (name === 'RecoveryRefusal') return new CommandError('recovery_refused', message);
-  if (name === 'StoreRefusal') return new CommandError('store_refused', message);
+  const { name, code, reason, message } = error as {
+    name?: string;
+    code?: string;
+    reason?: string;
+    message: string;
+  };
+  if (name === 'StorageError' && code === 'in_use') {
+    return new CommandError('data_in_use', message, { cause: error });
+  }
+  if (name === 'StorageError' && code === 'invalid') {
+    return new CommandError('usage', message, { cause: error });
+  }
+  if (name === 'AbortError') {
+    return error;
+  }
+  if (name === 'RecoveryRefusal') {
+    return new CommandError('recovery_refused', message);
+  }
+  if (name === 'StoreRefusal') {
+    return new CommandError('store_refused', message);
+  }
   if (name === 'SettingError' || name === 'ZooKeeperUrlError' || name === 'PluginError') {
     return new CommandError('usage', message);
   }
-  if (name === 'PeerNetworkError' || name === 'ListenError')
+  if (name === 'PeerNetworkError' || name === 'ListenError') {
     return new CommandError(reason === 'address_in_use' ? reason : 'usage', message);
+  }
   return new CommandError('node_failed', message, { cause: error });
 }
 
-/** Awaits an operation on a node's database. Its errors get the same words as those of a starting node. */
+/**
+ * Awaits an operation on a node's database. Its errors get the same words as those of a starting
+ * node.
+ */
 export async function unlessRefused<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
     const { name, code, message } = error as Error & { code?: string };
     // A backup may run out of space while its node is well.
-    if (name === 'StorageError' && code === 'full') throw new CommandError('storage_full', message, { cause: error });
+    if (name === 'StorageError' && code === 'full') {
+      throw new CommandError('storage_full', message, { cause: error });
+    }
     throw refusalToStart(error);
   }
 }

@@ -27,7 +27,10 @@ test('a node that something keeps from stopping ends at the second signal', () =
       node.child.kill('SIGTERM');
       await waitUntil('it stops', () => !existsSync(join(folder, 'node.json')));
       const handledAt = performance.now();
-      await waitUntil('the next signal counts as a second one', () => performance.now() > handledAt + apartMs);
+      await waitUntil(
+        'the next signal counts as a second one',
+        () => performance.now() > handledAt + apartMs,
+      );
       assert.is(node.child.exitCode, null, 'the listener keeps it');
       node.child.kill('SIGTERM');
       assert.is(await node.ended, 130);

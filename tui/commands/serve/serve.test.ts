@@ -7,13 +7,21 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { defaultUrl } from '../../../proto/node-settings.ts';
-import { runCommandLine, type Started, startCommandLine, withCommands } from '../test/with-commands.ts';
+import {
+  runCommandLine,
+  type Started,
+  startCommandLine,
+  withCommands,
+} from '../test/with-commands.ts';
 
 const quiet = ['--log-level', 'silent'];
 const anywhere = ['--listen', 'http://127.0.0.1:0'];
 
 /** Runs the command during `use`, then interrupts it and expects exit code 0. */
-async function whileRunning(command: readonly string[], use: (serving: Started) => Promise<void>): Promise<void> {
+async function whileRunning(
+  command: readonly string[],
+  use: (serving: Started) => Promise<void>,
+): Promise<void> {
   const started = startCommandLine(command);
   const ended = started.ended.then(({ err }) => err);
   const first = waitUntil('it serves', () => started.shell.out() !== '');
@@ -30,7 +38,13 @@ async function whileRunning(command: readonly string[], use: (serving: Started) 
 test('serve on a folder that is in use says so in one sentence', () =>
   withTemporaryFolder((data) =>
     whileRunning(['serve', '--data', data, ...anywhere, ...quiet], async () => {
-      const { exitCode, err, out } = await runCommandLine(['serve', '--data', data, ...anywhere, ...quiet]);
+      const { exitCode, err, out } = await runCommandLine([
+        'serve',
+        '--data',
+        data,
+        ...anywhere,
+        ...quiet,
+      ]);
       assert.is(exitCode, 6);
       const sentence = `${join(data, 'chasqui.db')} is in use by another process; stop that node first`;
       assert.is(err, `chasqui: ${sentence} (data_in_use)\n`);
@@ -42,9 +56,21 @@ test('serve and up on an address that is taken say what to do', () =>
   withCommands(async ({ url, folder }) => {
     for (const command of ['serve', 'up']) {
       const data = join(folder, command);
-      const ran = await runCommandLine([command, '--data', data, '--listen', url, '--store', 'memory:', ...quiet]);
+      const ran = await runCommandLine([
+        command,
+        '--data',
+        data,
+        '--listen',
+        url,
+        '--store',
+        'memory:',
+        ...quiet,
+      ]);
       assert.is(ran.exitCode, 6);
-      assert.match(ran.err, /^chasqui: Something else listens on [\d.:]+ already: stop it, or choose another --listen/);
+      assert.match(
+        ran.err,
+        /^chasqui: Something else listens on [\d.:]+ already: stop it, or choose another --listen/,
+      );
       assert.match(ran.err, /\(address_in_use\)\n$/);
     }
   }));
@@ -56,7 +82,16 @@ test('up takes a free port when nobody named one and the default is taken, and k
     // If another program already has the port, that serves the test equally well.
     await Promise.race([once(server, 'listening'), once(server, 'error')]).catch(() => undefined);
     try {
-      const command = ['up', '--mqtt-port', '0', '--data', join(folder, 'other'), '--store', 'memory:', ...quiet];
+      const command = [
+        'up',
+        '--mqtt-port',
+        '0',
+        '--data',
+        join(folder, 'other'),
+        '--store',
+        'memory:',
+        ...quiet,
+      ];
       let first: unknown;
       await whileRunning(command, async ({ shell }) => {
         assert.match(shell.err(), `${defaultUrl} is taken: the node gets a free port`);
@@ -65,7 +100,9 @@ test('up takes a free port when nobody named one and the default is taken, and k
         assert.is((await fetch(`${addresses[0]}/readyz`)).status, 200);
         first = addresses[0];
       });
-      await whileRunning(command, async ({ shell }) => assert.equal(JSON.parse(shell.out()).addresses[0], first));
+      await whileRunning(command, async ({ shell }) =>
+        assert.equal(JSON.parse(shell.out()).addresses[0], first),
+      );
     } finally {
       server.close();
     }
@@ -77,7 +114,13 @@ test('up where a node runs already says where, makes the context and leaves the 
     assert.is(exitCode, 0);
     assert.match(err, 'A node runs on this data folder already');
     assert.equal(rows, [
-      { addresses: [url], data: join(folder, 'data'), pid: process.pid, attached: true, context: 'local' },
+      {
+        addresses: [url],
+        data: join(folder, 'data'),
+        pid: process.pid,
+        attached: true,
+        context: 'local',
+      },
     ]);
     assert.is((await runCommandLine('whoami --context local')).rows[0].admin, true);
   }));
@@ -88,16 +131,33 @@ test('a file that a setting names and nobody can use stops the start, is named, 
     const missing = join(folder, 'missing');
     const short = join(folder, 'short');
     writeFileSync(short, 'horse\n');
-    const peers = ['--node=n1', '--coordinator=zookeeper://127.0.0.1:1/x', '--cluster-secret-file', short];
+    const peers = [
+      '--node=n1',
+      '--coordinator=zookeeper://127.0.0.1:1/x',
+      '--cluster-secret-file',
+      short,
+    ];
     for (const [wrong, sentence] of [
       [
         [...peers, '--peer-ca', missing, '--peer-cert', short, '--peer-key', short],
         `--peer-ca ${missing}: there is no such file.`,
       ],
-      [['--admin-password-file', missing], `--admin-password-file ${missing}: there is no such file.`],
-      [['--admin-password-file', folder], `--admin-password-file ${folder}: that is a folder, not a file.`],
-      [['--admin-password-file', short], `--admin-password-file ${short}: A password has 8 to 1024 bytes.`],
-      [['--tls-cert', short, '--tls-key', short, '--tls-ca', missing], `--tls-ca ${missing}: there is no such file.`],
+      [
+        ['--admin-password-file', missing],
+        `--admin-password-file ${missing}: there is no such file.`,
+      ],
+      [
+        ['--admin-password-file', folder],
+        `--admin-password-file ${folder}: that is a folder, not a file.`,
+      ],
+      [
+        ['--admin-password-file', short],
+        `--admin-password-file ${short}: A password has 8 to 1024 bytes.`,
+      ],
+      [
+        ['--tls-cert', short, '--tls-key', short, '--tls-ca', missing],
+        `--tls-ca ${missing}: there is no such file.`,
+      ],
       [['--data', ''], '--data is empty: name a folder, or leave it out.'],
     ] as const) {
       const ran = await runCommandLine(['serve', '--data', data, ...anywhere, ...quiet, ...wrong]);
@@ -109,22 +169,40 @@ test('a file that a setting names and nobody can use stops the start, is named, 
 test('invalid options of serve and up are usage errors that name valid values', () =>
   withTemporaryFolder(async (data) => {
     for (const [wrong, sentence] of [
-      [['--bogus'], /^chasqui: Unknown option '--bogus'; see chasqui (serve|up) --help\. \(usage\)\n$/],
+      [
+        ['--bogus'],
+        /^chasqui: Unknown option '--bogus'; see chasqui (serve|up) --help\. \(usage\)\n$/,
+      ],
       [['extra'], /^chasqui: Too many arguments/],
       [['--partitions', 'many'], /partitions/],
-      [['--listen', 'gopher://x'], /No listener speaks "gopher:\/\/x"; an address begins with one of http:\/\//],
+      [
+        ['--listen', 'gopher://x'],
+        /No listener speaks "gopher:\/\/x"; an address begins with one of http:\/\//,
+      ],
       [['--listen', 'http://0.0.0.0:0'], /not a loopback address[\s\S]*--insecure/],
-      [['--store', 'oracle:x'], /no store of the kind "oracle:"; a store begins with one of memory:, sqlite:/],
+      [
+        ['--store', 'oracle:x'],
+        /no store of the kind "oracle:"; a store begins with one of memory:, sqlite:/,
+      ],
     ] as const) {
       for (const command of ['serve', 'up']) {
         const listen = wrong[0] === '--listen' ? [] : ['--listen', 'http://127.0.0.1:0'];
-        const { exitCode, err, out } = await runCommandLine([command, '--data', data, ...listen, ...quiet, ...wrong]);
+        const { exitCode, err, out } = await runCommandLine([
+          command,
+          '--data',
+          data,
+          ...listen,
+          ...quiet,
+          ...wrong,
+        ]);
         assert.is(exitCode, 2, err);
         assert.match(err, sentence);
         assert.is(err.trimEnd().split('\n').length, 1, err);
         assert.is(out, '');
       }
-      if (wrong[1]?.startsWith('gopher:')) assert.equal(readdirSync(data), [], 'nothing was made for it');
+      if (wrong[1]?.startsWith('gopher:')) {
+        assert.equal(readdirSync(data), [], 'nothing was made for it');
+      }
     }
   }));
 

@@ -15,11 +15,15 @@ export const serve = defineCommand({
     'Ctrl-C or SIGTERM stops the node cleanly, and a second signal stops it at once. Without a terminal, SIGHUP reloads the certificates. Every option has a variable, such as CHASQUI_NODE_DATA for --data. --config reads a file of such variables. Options override variables, and variables override the file.',
   arguments: {},
   options: withAllSettings({
-    printConfig: flag('Print each setting and where it comes from, and start nothing', { group: 'Advanced' }),
+    printConfig: flag('Print each setting and where it comes from, and start nothing', {
+      group: 'Advanced',
+    }),
     localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine', {
       group: 'Access and TLS',
     }),
-    stopWithParent: flag('Stop when the parent process ends; needs an IPC channel', { group: 'Advanced' }),
+    stopWithParent: flag('Stop when the parent process ends; needs an IPC channel', {
+      group: 'Advanced',
+    }),
   }),
   examples: [
     'chasqui serve',
@@ -34,7 +38,11 @@ export const serve = defineCommand({
       yield* configRows(options, context.shell.env, options.localAdmin);
       return;
     }
-    const settings = nodeSettings(options, nodeVariables(options, context.shell.env), options.localAdmin);
+    const settings = nodeSettings(
+      options,
+      nodeVariables(options, context.shell.env),
+      options.localAdmin,
+    );
     const parent = options.stopWithParent ? followParent() : undefined;
     for await (const serving of runNode(settings, context, parent?.gone)) {
       announceOwnNode(serving, context);

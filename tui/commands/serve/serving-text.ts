@@ -16,21 +16,41 @@ export function servingText({ addresses, data, registration, context, attached }
           ['log in', `chasqui login USER ${at}`],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
-    ['stop', attached === true ? undefined : `Ctrl-C in the foreground, or chasqui down --data ${shellWord(data)}`],
+    [
+      'stop',
+      attached === true
+        ? undefined
+        : `Ctrl-C in the foreground, or chasqui down --data ${shellWord(data)}`,
+    ],
   ]);
 }
 
-/** Repeats a startup text on stderr if stdout is a pipe and gets JSON, so that a log has it in readable form. */
+/**
+ * Repeats a startup text on stderr if stdout is a pipe and gets JSON, so that a log has it in
+ * readable form.
+ */
 export function noteServing(text: string, { shell, note }: CommandContext): void {
-  if (shell.terminal.stdout) return;
-  for (const line of text.split('\n')) note(line);
+  if (shell.terminal.stdout) {
+    return;
+  }
+  for (const line of text.split('\n')) {
+    note(line);
+  }
 }
 
-/** Prints the startup text of a node in this process. The node serves on if stdout is full, closed or not read. */
+/**
+ * Prints the startup text of a node in this process. The node serves on if stdout is full, closed
+ * or not read.
+ */
 export function announceOwnNode(serving: Serving, context: CommandContext): void {
   const { terminal, writeOut } = context.shell;
   noteServing(servingText(serving), context);
-  rowPrinter(text(servingText), { ...terminal, ...context.common, terminal: terminal.stdout, writeOut })
+  rowPrinter(text(servingText), {
+    ...terminal,
+    ...context.common,
+    terminal: terminal.stdout,
+    writeOut,
+  })
     .write(serving)
     .catch(async () => {
       const { stderrOutput } = await import('../../../broker/main.ts');

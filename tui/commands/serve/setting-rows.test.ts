@@ -7,7 +7,9 @@ import { secretVariable } from './cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings } from './node-options.ts';
 import { variableName } from './node-variables.ts';
 
-const none = Object.fromEntries(Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent])) as NodeOptions;
+const none = Object.fromEntries(
+  Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent]),
+) as NodeOptions;
 
 /** Values for the settings that do not take just any text. */
 const texts: Readonly<Record<string, string>> = {
@@ -16,20 +18,37 @@ const texts: Readonly<Record<string, string>> = {
 };
 
 function someValue(name: string, spec: SettingSpec): string {
-  if (spec.type === 'flag') return 'true';
-  if (spec.type === 'integer') return '2';
-  if (spec.type === 'duration') return `${spec.min}ms`;
-  if (spec.type === 'choice') return spec.choices.at(-1)!;
-  if (spec.type === 'list' && spec.items) return spec.items === 'range' ? '10.0.0.0/8' : 'https://app.example.com';
+  if (spec.type === 'flag') {
+    return 'true';
+  }
+  if (spec.type === 'integer') {
+    return '2';
+  }
+  if (spec.type === 'duration') {
+    return `${spec.min}ms`;
+  }
+  if (spec.type === 'choice') {
+    return spec.choices.at(-1)!;
+  }
+  if (spec.type === 'list' && spec.items) {
+    return spec.items === 'range' ? '10.0.0.0/8' : 'https://app.example.com';
+  }
   return texts[name] ?? (name === 'data' ? '/data' : name);
 }
 
 test('each setting goes from its variable into the settings, and from there into the arguments of a node', () => {
   const rows = Object.entries<SettingSpec>(settingTable).filter(([, { field }]) => field !== false);
-  const env = Object.fromEntries(rows.map(([name, spec]) => [variableName(name), someValue(name, spec)]));
+  const env = Object.fromEntries(
+    rows.map(([name, spec]) => [variableName(name), someValue(name, spec)]),
+  );
   const settings = nodeSettings(none, { ...env, [secretVariable]: 'secret' }, false);
-  const words = rows.map(([name, spec]) => (spec.type === 'flag' ? '' : `=${someValue(name, spec)}`));
-  assert.equal(serveArguments(settings), ['serve', ...rows.map(([name], i) => `--${optionName(name)}${words[i]}`)]);
+  const words = rows.map(([name, spec]) =>
+    spec.type === 'flag' ? '' : `=${someValue(name, spec)}`,
+  );
+  assert.equal(serveArguments(settings), [
+    'serve',
+    ...rows.map(([name], i) => `--${optionName(name)}${words[i]}`),
+  ]);
 });
 
 test.run();

@@ -1,6 +1,15 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, constants, existsSync, openSync, readFileSync, readSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  openSync,
+  readFileSync,
+  readSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
@@ -10,7 +19,9 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 const test = testUnless(process.platform === 'linux' ? undefined : 'needs /dev/full');
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
 
-/** A plugin that logs 2 MB at each SIGUSR2, which is more than a pipe and the node hold together. */
+/**
+ * A plugin that logs 2 MB at each SIGUSR2, which is more than a pipe and the node hold together.
+ */
 const noisyListener = `export default {
   socket: 'listener',
   scheme: 'noisy',
@@ -27,22 +38,49 @@ interface Rig {
   logOneLine(): void;
 }
 
-/** Runs a node whose stdout and stderr go to `output`, and expects it to stop cleanly after `body`. */
-async function withNodeOn(data: string, verb: string, output: number, body: (rig: Rig) => Promise<void>) {
+/**
+ * Runs a node whose stdout and stderr go to `output`, and expects it to stop cleanly after `body`.
+ */
+async function withNodeOn(
+  data: string,
+  verb: string,
+  output: number,
+  body: (rig: Rig) => Promise<void>,
+) {
   const plugin = join(data, 'noisy.mjs');
   writeFileSync(plugin, noisyListener);
   const listen = ['--plugin', plugin, '--listen', 'http://127.0.0.1:0', '--listen', 'noisy://here'];
-  const args = [join(import.meta.dirname, '../../main.js'), verb, '--data', data, '--config', 'none', ...listen];
+  const args = [
+    join(import.meta.dirname, '../../main.js'),
+    verb,
+    '--data',
+    data,
+    '--config',
+    'none',
+    ...listen,
+  ];
   const env = { ...process.env, CHASQUI_CONFIG_DIR: data };
-  const node = spawn(process.execPath, args, { env, detached: true, stdio: ['ignore', output, output] });
+  const node = spawn(process.execPath, args, {
+    env,
+    detached: true,
+    stdio: ['ignore', output, output],
+  });
   const exit = once(node, 'exit');
   try {
     await waitUntil('the node serves', () => existsSync(join(data, 'node.json')));
     const contexts = join(data, 'contexts.json');
-    if (verb === 'up') await waitUntil('up has logged in', () => readFileSync(contexts, 'utf8').includes('"username"'));
+    if (verb === 'up') {
+      await waitUntil('up has logged in', () =>
+        readFileSync(contexts, 'utf8').includes('"username"'),
+      );
+    }
     const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8'));
     const dropped = async () =>
-      Number(/^chasqui_log_lines_dropped_total (\d+)/m.exec(await (await fetch(`${address}/metrics`)).text())![1]);
+      Number(
+        /^chasqui_log_lines_dropped_total (\d+)/m.exec(
+          await (await fetch(`${address}/metrics`)).text(),
+        )![1],
+      );
     const flood = async () => {
       const before = await dropped();
       node.kill('SIGUSR2');
@@ -62,13 +100,17 @@ async function withNodeOn(data: string, verb: string, output: number, body: (rig
 /** Repeats a read or a write of a pipe until it would block. */
 function untilBlocked(action: () => unknown): void {
   assert.throws(() => {
-    for (;;) action();
+    for (;;) {
+      action();
+    }
   }, /EAGAIN/);
 }
 
 for (const verb of ['serve', 'up']) {
   test(`${verb} on a full disk serves, counts the lines that it drops, and stops cleanly`, () =>
-    withTemporaryFolder((data) => withNodeOn(data, verb, openSync('/dev/full', 'w'), ({ flood }) => flood())));
+    withTemporaryFolder((data) =>
+      withNodeOn(data, verb, openSync('/dev/full', 'w'), ({ flood }) => flood()),
+    ));
 }
 
 test('a node serves while its pipe is full or closed, logs again for a new reader, and stops on a full pipe', () =>

@@ -46,23 +46,36 @@ export const register = defineCommand({
     await using client = await openAnonymousClient(where.context, common, note);
     const registerWith = ({ users }: typeof client) => {
       const create = () => users.register({ username, password }, call);
-      if (!options.ifNotExists) return create();
+      if (!options.ifNotExists) {
+        return create();
+      }
       return repeatIfLost(create).catch((error: unknown): undefined => {
-        if (!hasCode(error, 'user_exists')) throw error;
+        if (!hasCode(error, 'user_exists')) {
+          throw error;
+        }
         note(`User ${username} exists already.`);
       });
     };
     try {
       return await registerWith(client);
     } catch (error) {
-      const token = common.token || shell.env.CHASQUI_TOKEN || where.context.refreshToken || where.context.accessToken;
-      if (!token || !hasCode(error, 'registration_closed')) throw error;
+      const token =
+        common.token ||
+        shell.env.CHASQUI_TOKEN ||
+        where.context.refreshToken ||
+        where.context.accessToken;
+      if (!token || !hasCode(error, 'registration_closed')) {
+        throw error;
+      }
       return await registerWith(await context.client());
     }
   },
 });
 
-/** Timeout for discovering the cluster's nodes after a login. It is short because this step is optional. */
+/**
+ * Timeout for discovering the cluster's nodes after a login. It is short because this step is
+ * optional.
+ */
 const learnTimeoutMs = 2_000;
 
 export interface LoggedIn {
@@ -81,9 +94,13 @@ export const login = defineCommand({
   arguments: { username: { ...optional('Name of the user'), required: true } },
   options: {
     passwordStdin,
-    data: text('folder', 'Use the session that a node on this machine keeps in its data folder (serve --local-admin)', {
-      shellOnly: true,
-    }),
+    data: text(
+      'folder',
+      'Use the session that a node on this machine keeps in its data folder (serve --local-admin)',
+      {
+        shellOnly: true,
+      },
+    ),
   },
   examples: [
     'chasqui login ana',
@@ -99,37 +116,67 @@ export const login = defineCommand({
         `Logged in as ${username} at ${nodes.join(', ')}; context ${context}.`,
     ),
   async run({ args, options, context }): Promise<LoggedIn> {
-    if (options.data !== undefined) return await logInAsOwner(options.data, args.username, context);
-    const { context: saved } = await contextOf(context.common, context.shell.env, new ContextStore());
+    if (options.data !== undefined) {
+      return await logInAsOwner(options.data, args.username, context);
+    }
+    const { context: saved } = await contextOf(
+      context.common,
+      context.shell.env,
+      new ContextStore(),
+    );
     const username = args.username ?? (await askUsername(context, saved.username));
     const password = await passwordReader(context, options.passwordStdin).read('Password');
     return await logInAs(username, password, context);
   },
 });
 
-/** Logs in and stores the tokens in the named or the current context. On the screen, each user has their own. */
-async function logInAs(username: string, password: string, context: CommandContext): Promise<LoggedIn> {
+/**
+ * Logs in and stores the tokens in the named or the current context. On the screen, each user has
+ * their own.
+ */
+async function logInAs(
+  username: string,
+  password: string,
+  context: CommandContext,
+): Promise<LoggedIn> {
   const { shell, common, call, note } = context;
   const store = new ContextStore();
   const wanted = await contextOf(common, shell.env, store);
   // A login on the screen must not change the broker or the user of shells.
   const makeCurrent = context.screen === undefined;
-  const { name, context: saved } = makeCurrent ? wanted : contextForUser(username, wanted, await store.read());
+  const { name, context: saved } = makeCurrent
+    ? wanted
+    : contextForUser(username, wanted, await store.read());
   await using client = await openAnonymousClient(saved, common, note);
-  await saveSession(client, { name, context: saved }, { username, password }, { ...call, makeCurrent });
+  await saveSession(
+    client,
+    { name, context: saved },
+    { username, password },
+    { ...call, makeCurrent },
+  );
   return { username, context: name, nodes: await learnNodes(name, context) };
 }
 
-/** Logs in as admin without a password, using the token that a local node keeps in its data folder. */
-async function logInAsOwner(data: string, username: string | undefined, context: CommandContext): Promise<LoggedIn> {
-  if (username !== undefined) throw usageError('Name a user, or log in as admin with --data: not both.');
+/**
+ * Logs in as admin without a password, using the token that a local node keeps in its data folder.
+ */
+async function logInAsOwner(
+  data: string,
+  username: string | undefined,
+  context: CommandContext,
+): Promise<LoggedIn> {
+  if (username !== undefined) {
+    throw usageError('Name a user, or log in as admin with --data: not both.');
+  }
   const { signal } = context;
   // systemd reports a service as started seconds before the node writes its address.
   const node = await pollUntil(() => findLocalNode(data, signal), {
     deadlineMs: existsSync(data) ? startMs : 0,
     signal,
   });
-  if (node === undefined) throw new CommandError('unreachable', `No node serves on the data folder ${data}.`);
+  if (node === undefined) {
+    throw new CommandError('unreachable', `No node serves on the data folder ${data}.`);
+  }
   const name = context.common.context ?? (await localContextFor(node));
   await saveLocalContext([node.address], data, context, name);
   const store = new ContextStore();
@@ -139,21 +186,37 @@ async function logInAsOwner(data: string, username: string | undefined, context:
 }
 
 /**
- * After a login, adds all of the cluster's node addresses to the saved connection. The login succeeds even if this
- * fails.
+ * After a login, adds all of the cluster's node addresses to the saved connection. The login
+ * succeeds even if this fails.
  */
-async function learnNodes(name: string, { common, call }: CommandContext): Promise<readonly string[]> {
+async function learnNodes(
+  name: string,
+  { common, call }: CommandContext,
+): Promise<readonly string[]> {
   const { connect } = await import('../../client/client.ts');
-  await using client = await connect({ context: name, timeoutMs: common.timeout ?? learnTimeoutMs, onOutage() {} });
+  await using client = await connect({
+    context: name,
+    timeoutMs: common.timeout ?? learnTimeoutMs,
+    onOutage() {},
+  });
   await client.cluster(call).catch(() => {});
   return client.nodes;
 }
 
-async function askUsername({ shell, signal }: CommandContext, saved: string | undefined): Promise<string> {
-  if (!canAsk(shell)) throw usageError('Without a terminal, name the user: chasqui login USER.');
-  const typed = (await shell.ask(saved === undefined ? 'User: ' : `User [${saved}]: `, signal))?.trim();
+async function askUsername(
+  { shell, signal }: CommandContext,
+  saved: string | undefined,
+): Promise<string> {
+  if (!canAsk(shell)) {
+    throw usageError('Without a terminal, name the user: chasqui login USER.');
+  }
+  const typed = (
+    await shell.ask(saved === undefined ? 'User: ' : `User [${saved}]: `, signal)
+  )?.trim();
   const username = typed === '' ? saved : typed;
-  if (username === undefined) throw usageError('No user was named.');
+  if (username === undefined) {
+    throw usageError('No user was named.');
+  }
   return username;
 }
 
@@ -176,9 +239,13 @@ export const logout = defineCommand({
     const opened = await client();
     await opened.sessions.logOut(call);
     const name = opened.context;
-    if (name === undefined) return {};
+    if (name === undefined) {
+      return {};
+    }
     await new ContextStore().change((all) => {
-      const { accessToken, expiresAt, refreshToken, ...emptied } = all.contexts[name] ?? { nodes: opened.nodes };
+      const { accessToken, expiresAt, refreshToken, ...emptied } = all.contexts[name] ?? {
+        nodes: opened.nodes,
+      };
       return { ...all, contexts: { ...all.contexts, [name]: emptied } };
     });
     return { context: name };
@@ -208,6 +275,10 @@ export const whoami = defineCommand({
     ),
   async run({ context }) {
     const client = await context.client();
-    return { ...(await client.users.me(context.call)), context: client.context, nodes: client.nodes };
+    return {
+      ...(await client.users.me(context.call)),
+      context: client.context,
+      nodes: client.nodes,
+    };
   },
 });

@@ -4,31 +4,45 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { ClosedPipe, type Interrupt, type Shell } from './shell.ts';
 
-/** Two signals within this time count as one: npm forwards a signal that the terminal has already sent to the child. */
+/**
+ * Two signals within this time count as one: npm forwards a signal that the terminal has already
+ * sent to the child.
+ */
 const sameSignalMs = 50;
 const signals: readonly Interrupt[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
- * Wraps this process's streams, environment and signals for commands. Create only one, because it adds listeners to
- * stdout and stderr.
+ * Wraps this process's streams, environment and signals for commands. Create only one, because it
+ * adds listeners to stdout and stderr.
  */
 export function processShell(): Shell {
   const { stdin, stdout, stderr, env } = process;
-  // Without a listener, a closed pipe would crash the process with a stack trace. `writeOut` reports it instead.
+  // Without a listener, a closed pipe would crash the process with a stack trace. `writeOut`
+  // reports it instead.
   stdout.on('error', () => {});
   stderr.on('error', () => {});
   let written = 0;
   const interrupts = new Set<(signal: Interrupt) => void>();
   const reloads = new Set<() => void>();
   const tell = (signal: Interrupt): void => {
-    for (const listener of interrupts) listener(signal);
+    for (const listener of interrupts) {
+      listener(signal);
+    }
   };
   const hangUp = (): void => {
-    if (reloads.size === 0) tell('SIGHUP');
-    for (const listener of reloads) listener();
+    if (reloads.size === 0) {
+      tell('SIGHUP');
+    }
+    for (const listener of reloads) {
+      listener();
+    }
   };
   const handlers = signals.map(
-    (signal) => [signal, onceWithin(sameSignalMs, signal === 'SIGHUP' ? hangUp : () => tell(signal))] as const,
+    (signal) =>
+      [
+        signal,
+        onceWithin(sameSignalMs, signal === 'SIGHUP' ? hangUp : () => tell(signal)),
+      ] as const,
   );
   const ask = (question: string, signal: AbortSignal, echo: boolean) =>
     askTerminal({ question, signal, echo, interrupt: () => tell('SIGINT') });
@@ -50,7 +64,9 @@ export function processShell(): Shell {
     writeOut: (text) =>
       new Promise((resolve, reject) => {
         stdout.write(text, (error) => {
-          if (error) return reject(isClosedPipe(error) ? new ClosedPipe(error) : error);
+          if (error) {
+            return reject(isClosedPipe(error) ? new ClosedPipe(error) : error);
+          }
           written += Buffer.byteLength(text);
           resolve();
         });
@@ -61,15 +77,25 @@ export function processShell(): Shell {
     ask: (question, signal) => ask(question, signal, true),
     askSecret: (question, signal) => ask(question, signal, false),
     onInterrupt(listener) {
-      if (interrupts.size === 0) for (const [signal, handler] of handlers) process.on(signal, handler);
+      if (interrupts.size === 0) {
+        for (const [signal, handler] of handlers) {
+          process.on(signal, handler);
+        }
+      }
       interrupts.add(listener);
       return () => {
         interrupts.delete(listener);
-        if (interrupts.size === 0) for (const [signal, handler] of handlers) process.off(signal, handler);
+        if (interrupts.size === 0) {
+          for (const [signal, handler] of handlers) {
+            process.off(signal, handler);
+          }
+        }
       };
     },
     onReload(listener) {
-      if (hasControllingTerminal()) return () => {};
+      if (hasControllingTerminal()) {
+        return () => {};
+      }
       reloads.add(listener);
       return () => reloads.delete(listener);
     },
@@ -79,7 +105,9 @@ export function processShell(): Shell {
 /** The buffer size of stdout, assuming Linux defaults. 0 if it is neither a pipe nor a socket. */
 function pipeBytes(): number {
   const kind = fstatSync(1, { throwIfNoEntry: false });
-  if (kind?.isFIFO()) return 64 * 1024;
+  if (kind?.isFIFO()) {
+    return 64 * 1024;
+  }
   return kind?.isSocket() ? 256 * 1024 : 0;
 }
 
@@ -97,11 +125,17 @@ const isClosedPipe = (error: NodeJS.ErrnoException): boolean =>
   error.code === 'EPIPE' || error.code === 'ERR_STREAM_DESTROYED';
 
 /** Calls `action` at once, and not again within `ms`. */
-export function onceWithin(ms: number, action: () => void, now: () => number = () => performance.now()): () => void {
+export function onceWithin(
+  ms: number,
+  action: () => void,
+  now: () => number = () => performance.now(),
+): () => void {
   let last = Number.NEGATIVE_INFINITY;
   return () => {
     const at = now();
-    if (at - last < ms) return;
+    if (at - last < ms) {
+      return;
+    }
     last = at;
     action();
   };
@@ -114,11 +148,18 @@ interface TerminalQuestion {
   readonly interrupt: () => void;
 }
 
-function askTerminal({ question, signal, echo, interrupt }: TerminalQuestion): Promise<string | undefined> {
+function askTerminal({
+  question,
+  signal,
+  echo,
+  interrupt,
+}: TerminalQuestion): Promise<string | undefined> {
   signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<string | undefined>();
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
-  if (!echo) process.stderr.write(question);
+  if (!echo) {
+    process.stderr.write(question);
+  }
   const lines = createInterface({
     input: process.stdin,
     output: echo ? process.stderr : silent,
@@ -133,15 +174,22 @@ function askTerminal({ question, signal, echo, interrupt }: TerminalQuestion): P
   return promise.finally(() => {
     signal.removeEventListener('abort', abort);
     lines.close();
-    if (!echo) process.stderr.write('\n');
+    if (!echo) {
+      process.stderr.write('\n');
+    }
   });
 }
 
-/** Whether this process may use its terminal now. False for a background job (`&`), which would be suspended. */
+/**
+ * Whether this process may use its terminal now. False for a background job (`&`), which would be
+ * suspended.
+ */
 function isInForeground(): boolean {
   try {
-    const [group, foregroundGroup] = process.platform === 'linux' ? groupsFromProc() : groupsFromPs();
-    // 0 or less: the terminal has no job control, or its foreground group is outside this container.
+    const [group, foregroundGroup] =
+      process.platform === 'linux' ? groupsFromProc() : groupsFromPs();
+    // 0 or less: the terminal has no job control, or its foreground group is outside this
+    // container.
     return !(foregroundGroup! > 0) || group === foregroundGroup;
   } catch {
     return true;
@@ -159,6 +207,8 @@ function groupsFromProc(): ProcessGroups {
 }
 
 function groupsFromPs(): ProcessGroups {
-  const fields = execFileSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], { encoding: 'utf8' });
+  const fields = execFileSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], {
+    encoding: 'utf8',
+  });
   return fields.trim().split(/\s+/).map(Number);
 }

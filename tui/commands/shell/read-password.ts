@@ -6,23 +6,29 @@ import { flag, one } from '../option.ts';
 import { readAtMost } from '../parse/read-payload.ts';
 import { canAsk } from './shell.ts';
 
-/** Reads passwords from a hidden prompt, stdin or a form. Arguments are never used, because other users can see them. */
+/**
+ * Reads passwords from a hidden prompt, stdin or a form. Arguments are never used, because other
+ * users can see them.
+ */
 export interface PasswordReader {
   /**
    * Reads one password from a hidden prompt or from the next line of stdin.
-   * @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line is missing.
+   * @throws CommandError `usage` when there is neither a terminal nor --password-stdin, or a line
+   * is missing.
    */
   read(question: string): Promise<string>;
   /**
-   * Reads a password that may be omitted. Returns undefined for an empty answer, or if stdin has only one line: that
-   * line is left for the next read.
+   * Reads a password that may be omitted. Returns undefined for an empty answer, or if stdin has
+   * only one line: that line is left for the next read.
    */
   readOptional(question: string): Promise<string | undefined>;
   /** Reads a new password. A terminal asks twice to catch typos. Stdin gives one line. */
   readNew(question: string): Promise<string>;
 }
 
-export const passwordStdin = flag('Read the password from stdin instead of asking', { shellOnly: true });
+export const passwordStdin = flag('Read the password from stdin instead of asking', {
+  shellOnly: true,
+});
 export const newPassword = one(`At least ${limits.passwordBytesMin} characters`);
 
 export function passwordReader(context: CommandContext, fromStdin: boolean): PasswordReader {
@@ -39,12 +45,16 @@ export function passwordReader(context: CommandContext, fromStdin: boolean): Pas
 
 function fromPrompt({ shell, signal }: CommandContext): PasswordReader {
   const readOptional = async (question: string): Promise<string | undefined> => {
-    if (!canAsk(shell)) throw usageError('Without a terminal, the password comes from stdin: use --password-stdin.');
+    if (!canAsk(shell)) {
+      throw usageError('Without a terminal, the password comes from stdin: use --password-stdin.');
+    }
     return (await shell.askSecret(`${question}: `, signal)) || undefined;
   };
   const read = async (question: string): Promise<string> => {
     const answer = await readOptional(question);
-    if (answer === undefined) throw usageError('No password was given.');
+    if (answer === undefined) {
+      throw usageError('No password was given.');
+    }
     return answer;
   };
   return {
@@ -52,8 +62,9 @@ function fromPrompt({ shell, signal }: CommandContext): PasswordReader {
     readOptional,
     async readNew(question) {
       const password = await read(question);
-      if ((await read(`${question} again`)) !== password)
+      if ((await read(`${question} again`)) !== password) {
         throw usageError('The two passwords differ; nothing was changed.');
+      }
       return password;
     },
   };
@@ -67,7 +78,9 @@ function fromLines({ shell }: CommandContext): PasswordReader {
   };
   const read = async (question: string): Promise<string> => {
     const line = (await lines()).shift();
-    if (line === undefined || line === '') throw usageError(`stdin ended before: ${question.toLowerCase()}.`);
+    if (line === undefined || line === '') {
+      throw usageError(`stdin ended before: ${question.toLowerCase()}.`);
+    }
     return line;
   };
   const readOptional = async (): Promise<string | undefined> => {
@@ -78,12 +91,14 @@ function fromLines({ shell }: CommandContext): PasswordReader {
 }
 
 /**
- * Most bytes to read from stdin: enough for two passwords with their line ends. A large file that is piped in by
- * mistake fails at once.
+ * Most bytes to read from stdin: enough for two passwords with their line ends. A large file that
+ * is piped in by mistake fails at once.
  */
 const bytesMax = 2 * (limits.passwordBytesMax + 2);
 
 async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<string> {
-  const bytes = await readAtMost(stdin, bytesMax, () => usageError('stdin holds more than a password.'));
+  const bytes = await readAtMost(stdin, bytesMax, () =>
+    usageError('stdin holds more than a password.'),
+  );
   return textOf(bytes);
 }

@@ -21,7 +21,9 @@ export interface Shell {
     readonly stdin: boolean;
     readonly stdout: boolean;
     readonly stderr: boolean;
-    /** Whether the process may use its terminal now. False for a background job of a shell (`&`). */
+    /**
+     * Whether the process may use its terminal now. False for a background job of a shell (`&`).
+     */
     readonly foreground: boolean;
     /** The width of stdout, in characters. */
     readonly columns: number;
@@ -32,13 +34,16 @@ export interface Shell {
   readonly pipeBytes: number;
   /** How many bytes were written to stdout. */
   written(): number;
-  /** Writes to stdout. Resolves when it is written; rejects with `ClosedPipe` or another error of the stream. */
+  /**
+   * Writes to stdout. Resolves when it is written; rejects with `ClosedPipe` or another error of
+   * the stream.
+   */
   writeOut(text: string | Uint8Array): Promise<void>;
   /** Writes to stderr. Errors are ignored, because they could not be reported anywhere. */
   writeError(text: string): void;
   /**
-   * Prompts on stderr and reads one line from the terminal. Returns `undefined` on Ctrl-D. Rejects when `signal`
-   * aborts. Ctrl-C counts as an interrupt.
+   * Prompts on stderr and reads one line from the terminal. Returns `undefined` on Ctrl-D. Rejects
+   * when `signal` aborts. Ctrl-C counts as an interrupt.
    */
   ask(question: string, signal: AbortSignal): Promise<string | undefined>;
   /** Prompts for one line, such as a password, without showing the typed characters. */
@@ -46,8 +51,9 @@ export interface Shell {
   /** Calls back on each SIGINT, SIGTERM or SIGHUP; returns the unsubscribe. */
   onInterrupt(listener: (signal: Interrupt) => void): () => void;
   /**
-   * Calls back on each SIGHUP, which then no longer interrupts. Returns a function that unsubscribes. Does nothing if
-   * the process has a terminal, where SIGHUP means that the terminal was closed.
+   * Calls back on each SIGHUP, which then no longer interrupts. Returns a function that
+   * unsubscribes. Does nothing if the process has a terminal, where SIGHUP means that the terminal
+   * was closed.
    */
   onReload(listener: () => void): () => void;
 }
@@ -56,4 +62,5 @@ export interface Shell {
 export const canAsk = (shell: Shell): boolean => shell.terminal.stdin && shell.terminal.stderr;
 
 /** Whether the full-screen UI can be opened. */
-export const hasScreen = ({ terminal }: Shell): boolean => terminal.stdin && terminal.stdout && terminal.foreground;
+export const hasScreen = ({ terminal }: Shell): boolean =>
+  terminal.stdin && terminal.stdout && terminal.foreground;

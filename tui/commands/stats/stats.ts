@@ -23,14 +23,18 @@ export const stats = defineCommand({
   async *run({ args: { queue: names }, options: { follow, count = 10 }, context }) {
     const client = await context.client();
     const scope =
-      names.length === 0 ? { scope: 'top' as const, limit: count } : { scope: 'names' as const, names: [...names] };
+      names.length === 0
+        ? { scope: 'top' as const, limit: count }
+        : { scope: 'names' as const, names: [...names] };
     let cursor: string | undefined;
     do {
       const answer = await client.stats(
         { ...scope, ...defined({ cursor }), ...(cursor === undefined ? {} : { waitMs }) },
         context.call,
       );
-      if (answer.cursor !== cursor) yield answer;
+      if (answer.cursor !== cursor) {
+        yield answer;
+      }
       cursor = answer.cursor;
     } while (follow);
   },

@@ -24,15 +24,22 @@ interface Folded {
 }
 
 /** Folds each partition's log up to its end, or up to the end in `until`. */
-function foldsOf(store: string, until?: ReadonlyMap<number, Folded>): Promise<ReadonlyMap<number, Folded>> {
+function foldsOf(
+  store: string,
+  until?: ReadonlyMap<number, Folded>,
+): Promise<ReadonlyMap<number, Folded>> {
   return withExistingStore(store, async (storage, { partitions }) => {
     const folds = new Map<number, Folded>();
     for (const state of partitions) {
       const { partition } = state;
       const end = until?.get(partition)?.end ?? state.end;
-      const log = new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+      const log = new PartitionLog<Fold>(
+        partition === catalogPartition ? new CatalogFold() : new GroupFold(),
+      );
       for await (const rows of storedLog(storage, partition, 0, end)) {
-        for (const { offset, bytes } of rows) log.replay(offset, bytes);
+        for (const { offset, bytes } of rows) {
+          log.replay(offset, bytes);
+        }
       }
       folds.set(partition, { end, hash: String(log.fold.hash()) });
     }
@@ -55,7 +62,9 @@ test('a backup that is made under load has every message that was confirmed befo
           const n = next++;
           await client.queue('orders').send({ payload: n });
           confirmed.push(n);
-          if (confirmed.length === messages) before.resolve();
+          if (confirmed.length === messages) {
+            before.resolve();
+          }
         }
       };
       const before = Promise.withResolvers<void>();
@@ -80,7 +89,9 @@ test('a backup that is made under load has every message that was confirmed befo
       const { counts } = await client.queues.info('orders');
       for await (const message of client.queue('orders').receive()) {
         received.add(message.json());
-        if (received.size === counts.ready) break;
+        if (received.size === counts.ready) {
+          break;
+        }
       }
       assert.equal(
         confirmed.filter((n) => !received.has(n)),
@@ -103,12 +114,19 @@ test('a backup comes to the same state as the store that it was made of while me
       await Promise.all(Array.from({ length: messages }, (_, n) => orders.send({ payload: n })));
       const ended = new AbortController();
       const send = async () => {
-        for (let n = 0; !ended.signal.aborted; n++) await orders.send({ payload: n });
+        for (let n = 0; !ended.signal.aborted; n++) {
+          await orders.send({ payload: n });
+        }
       };
       const settle = async () => {
-        for await (const message of orders.receive({ signal: ended.signal })) await message.ack();
+        for await (const message of orders.receive({ signal: ended.signal })) {
+          await message.ack();
+        }
       };
-      const traffic = [send(), settle().catch((error: unknown) => assert.ok(ended.signal.aborted, String(error)))];
+      const traffic = [
+        send(),
+        settle().catch((error: unknown) => assert.ok(ended.signal.aborted, String(error))),
+      ];
       const { exitCode, err } = await runCommandLine(['storage', 'backup', file, '--store', store]);
       assert.is(exitCode, 0, err);
       ended.abort();
@@ -122,11 +140,20 @@ test('a backup comes to the same state as the store that it was made of while me
 test('without a store there is nothing to back up, and nothing is made', () =>
   withTemporaryFolder(async (folder) => {
     const to = join(folder, 'backup.db');
-    const { exitCode, err } = await runCommandLine(['storage', 'backup', to, '--data', join(folder, 'none')]);
+    const { exitCode, err } = await runCommandLine([
+      'storage',
+      'backup',
+      to,
+      '--data',
+      join(folder, 'none'),
+    ]);
     assert.is(exitCode, 2);
     assert.match(err, /There is no store at .*chasqui\.db/);
     assert.not(existsSync(to));
-    assert.match((await runCommandLine(['storage', 'backup', to, '--store', 'postgres://db/x'])).err, /pg_dump/);
+    assert.match(
+      (await runCommandLine(['storage', 'backup', to, '--store', 'postgres://db/x'])).err,
+      /pg_dump/,
+    );
   }));
 
 test.run();

@@ -42,7 +42,9 @@ export const backup = defineCommand({
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
-    const bytes = await unlessRefused(backUpStore(store, file, { signal: context.signal, onProgress }, new Date()));
+    const bytes = await unlessRefused(
+      backUpStore(store, file, { signal: context.signal, onProgress }, new Date()),
+    );
     return { store: withoutPassword(store), file, bytes };
   },
 });

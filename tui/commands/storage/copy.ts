@@ -31,10 +31,16 @@ export const copy = defineCommand({
     ),
     acceptWeakDurability: nodeOptions.acceptWeakDurability,
   },
-  examples: ['chasqui storage copy --to-file new-store.url', 'chasqui storage copy --to sqlite:/mnt/new/chasqui.db'],
+  examples: [
+    'chasqui storage copy --to-file new-store.url',
+    'chasqui storage copy --to sqlite:/mnt/new/chasqui.db',
+  ],
   client: false,
   view: () => text(copiedText),
-  async run({ options: { to: typed, toFile, acceptWeakDurability, ...place }, context }): Promise<Copied> {
+  async run({
+    options: { to: typed, toFile, acceptWeakDurability, ...place },
+    context,
+  }): Promise<Copied> {
     const to = toFile === undefined ? typed : readUrl(toFile);
     if (to === undefined || (typed !== undefined && toFile !== undefined)) {
       throw usageError('Say where to: either --to URL or --to-file FILE.');
@@ -42,7 +48,8 @@ export const copy = defineCommand({
     const { store: from } = await prepareStore(place, context.shell.env, to);
     const { copyStore } = await import('../../../broker/offline/copy-store.ts');
     using progress = new ProgressLine(context);
-    const onProgress = (done: number, of: number, rows: number) => progress.show(done, of, countText(rows, 'row'));
+    const onProgress = (done: number, of: number, rows: number) =>
+      progress.show(done, of, countText(rows, 'row'));
     const options = { signal: context.signal, onProgress, acceptWeakDurability };
     const copied = await unlessRefused(copyStore(from, to, options));
     return { from: withoutPassword(from), to: withoutPassword(to), ...copied };

@@ -5,7 +5,11 @@ import { withRuntime } from '../../../broker/runtime/test/with-runtime.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { hastyMysql, mariadbPackages, withMariadb } from '../../../broker/test/rig/with-mysql.ts';
-import { hastyPostgres, postgresPackages, withPostgres } from '../../../broker/test/rig/with-postgres.ts';
+import {
+  hastyPostgres,
+  postgresPackages,
+  withPostgres,
+} from '../../../broker/test/rig/with-postgres.ts';
 import { openStorage } from '../../../storage-adapters/open-storage.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
@@ -33,12 +37,18 @@ async function storage(verb: string, store: string, ...args: string[]) {
 
 /** Everything that a client can see in the store. */
 const contentsOf = (store: string) =>
-  withRuntime(contents, { storage: openStorage(store, { acceptWeakDurability: true }), maintenance });
+  withRuntime(contents, {
+    storage: openStorage(store, { acceptWeakDurability: true }),
+    maintenance,
+  });
 
 test('a stopped node moves from SQLite to PostgreSQL, from there to MariaDB and back, with all that it has', () =>
   withServers(({ postgres, mysql }) =>
     withTemporaryFolder(async (folder) => {
-      const [first, last] = ['first', 'last'].map((name) => `sqlite:${join(folder, name)}`) as [string, string];
+      const [first, last] = ['first', 'last'].map((name) => `sqlite:${join(folder, name)}`) as [
+        string,
+        string,
+      ];
       await withRuntime(makeHistory, { storage: openStorage(first), maintenance });
       for (const [from, to] of [
         [first, postgres],
@@ -55,7 +65,9 @@ test('a stopped node moves from SQLite to PostgreSQL, from there to MariaDB and 
         assert.is((await storage('renew', to)).rows[0].before, there.rows[0].storageId);
       }
       const expected = await contentsOf(first);
-      for (const store of [postgres, mysql, last]) assert.equal(await contentsOf(store), expected);
+      for (const store of [postgres, mysql, last]) {
+        assert.equal(await contentsOf(store), expected);
+      }
     }),
   ));
 

@@ -14,7 +14,10 @@ export const info = defineCommand({
   details: 'It changes nothing. For a running node use chasqui cluster status.',
   arguments: {},
   options: anyStoreOptions,
-  examples: ['chasqui storage info', 'chasqui storage info --store sqlite:/var/lib/chasqui/chasqui.db'],
+  examples: [
+    'chasqui storage info',
+    'chasqui storage info --store sqlite:/var/lib/chasqui/chasqui.db',
+  ],
   client: false,
   view: () => text(infoText),
   async run({ options, context }): Promise<Info> {
@@ -24,7 +27,17 @@ export const info = defineCommand({
   },
 });
 
-function infoText({ store, storageId, cluster, partitions, copies, entries, bytes, freeBytes, durability }: Info) {
+function infoText({
+  store,
+  storageId,
+  cluster,
+  partitions,
+  copies,
+  entries,
+  bytes,
+  freeBytes,
+  durability,
+}: Info) {
   return details([
     ['store', store],
     ['storage id', storageId],

@@ -10,10 +10,13 @@ import { runCommandLine } from '../test/with-commands.ts';
 test('the store of a node that runs is left alone; a stopped one is shown, verified and copied', () =>
   withTemporaryFolder(async (folder) => {
     const data = join(folder, 'data');
-    const storage = (verb: string, ...args: string[]) => runCommandLine(['storage', verb, '--data', data, ...args]);
+    const storage = (verb: string, ...args: string[]) =>
+      runCommandLine(['storage', verb, '--data', data, ...args]);
     const node = await startNode(testNodeSettings(data));
     try {
-      for (const verb of ['info', 'verify', 'renew']) assert.is((await storage(verb)).exitCode, 6, verb);
+      for (const verb of ['info', 'verify', 'renew']) {
+        assert.is((await storage(verb)).exitCode, 6, verb);
+      }
     } finally {
       await node.close();
     }
@@ -27,7 +30,10 @@ test('the store of a node that runs is left alone; a stopped one is shown, verif
     assert.is(info.rows[0].durability.synchronous, 'FULL');
     assert.is(verified.rows.length, info.rows[0].copies);
     assert.is(copied.rows[0].rows, info.rows[0].entries);
-    assert.is((await runCommandLine(['storage', 'info', '--store', to])).rows[0].cluster, info.rows[0].cluster);
+    assert.is(
+      (await runCommandLine(['storage', 'info', '--store', to])).rows[0].cluster,
+      info.rows[0].cluster,
+    );
   }));
 
 test('a command that would work on another store than the node uses is refused, and its advice works', () =>
@@ -42,7 +48,14 @@ test('a command that would work on another store than the node uses is refused, 
     const file = join(folder, 'backup.db');
     const config = join(folder, 'node.env');
     await writeFile(config, `CHASQUI_NODE_STORE=${store}\n`);
-    for (const args of [['info'], ['verify'], ['renew'], ['backup', file], ['restore', file], ['set-aside']]) {
+    for (const args of [
+      ['info'],
+      ['verify'],
+      ['renew'],
+      ['backup', file],
+      ['restore', file],
+      ['set-aside'],
+    ]) {
       const { exitCode, err } = await storage(...args);
       assert.is(exitCode, 2, args[0]);
       assert.match(err, `last used the store ${store}. Add its settings file with --config FILE`);

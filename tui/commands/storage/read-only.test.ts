@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
@@ -13,26 +21,35 @@ import { runCommandLine } from '../test/with-commands.ts';
 
 const storage = (...args: string[]) => runCommandLine(['storage', ...args]);
 
-/** The hashes of a folder's files, and its time of change, which also shows a file that came and went. */
+/**
+ * The hashes of a folder's files, and its time of change, which also shows a file that came and
+ * went.
+ */
 function stateOf(folder: string) {
   const hashOf = (name: string) =>
     createHash('sha256')
       .update(readFileSync(join(folder, name)))
       .digest('hex');
-  return { changedAt: statSync(folder).mtimeMs, files: readdirSync(folder).map((name) => [name, hashOf(name)]) };
+  return {
+    changedAt: statSync(folder).mtimeMs,
+    files: readdirSync(folder).map((name) => [name, hashOf(name)]),
+  };
 }
 
 test('verify, info, copy and restore read a backup or a store in a read-only folder, and change nothing there', () =>
   withTemporaryFolder(async (folder) => {
     const data = join(folder, 'data');
     const shelf = join(folder, 'shelf ?#%20');
-    const shelve = (name: string, part = '') => copyFileSync(join(data, `chasqui.db${part}`), join(shelf, name + part));
+    const shelve = (name: string, part = '') =>
+      copyFileSync(join(data, `chasqui.db${part}`), join(shelf, name + part));
     mkdirSync(shelf);
     const node = await startNode(testNodeSettings(data));
     try {
       await node.router.createQueue({ user: 'ann', admin: false }, 'orders', {});
       await storage('backup', join(shelf, 'backup'), '--data', data);
-      for (const part of ['', '-wal']) shelve('killed', part);
+      for (const part of ['', '-wal']) {
+        shelve('killed', part);
+      }
     } finally {
       await node.close();
     }
@@ -51,7 +68,9 @@ test('verify, info, copy and restore read a backup or a store in a read-only fol
           await storage('restore', file, '--data', join(folder, name)),
           await storage('verify', '--data', join(folder, name)),
         ];
-        for (const { exitCode, err } of runs) assert.is(exitCode, 0, `${name}: ${err}`);
+        for (const { exitCode, err } of runs) {
+          assert.is(exitCode, 0, `${name}: ${err}`);
+        }
         assert.ok(runs[0]!.rows.length > 1, name);
         assert.is(runs[4]!.rows.length, runs[0]!.rows.length, name);
         assert.equal(stateOf(shelf), before, name);
@@ -62,8 +81,8 @@ test('verify, info, copy and restore read a backup or a store in a read-only fol
   }));
 
 const badEntries = {
-  'breaks a rule of the state': [{ trimmed: { below: 1 } }, { trimmed: { below: 0 } }].map((entry) =>
-    Entry.encode(entry).finish(),
+  'breaks a rule of the state': [{ trimmed: { below: 1 } }, { trimmed: { below: 0 } }].map(
+    (entry) => Entry.encode(entry).finish(),
   ),
   'cannot be decoded': [Uint8Array.of(0xff)],
 };
@@ -74,7 +93,11 @@ for (const [fault, entries] of Object.entries(badEntries)) {
       await (await startNode(testNodeSettings(data))).close();
       await withExistingStore(`sqlite:${join(data, 'chasqui.db')}`, (store, { partitions }) => {
         const { partition, end, currentEpoch } = partitions[1]!;
-        const rows = { entries, streams: entries.map(() => 0), crcs: entries.map((entry) => crc32(entry)) };
+        const rows = {
+          entries,
+          streams: entries.map(() => 0),
+          crcs: entries.map((entry) => crc32(entry)),
+        };
         return store.append([{ partition, baseOffset: end, leaderEpoch: currentEpoch, ...rows }]);
       });
       const { exitCode, out } = await storage('verify', '--data', data);

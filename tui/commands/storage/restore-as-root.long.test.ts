@@ -18,7 +18,9 @@ test('files that root restores belong to the owner of the data folder', () =>
     mkdirSync(data);
     chownSync(data, 1234, 1234);
     assert.is((await runCommandLine(['storage', 'restore', file, '--data', data])).exitCode, 0);
-    for (const name of readdirSync(data)) assert.is(statSync(join(data, name)).uid, 1234, name);
+    for (const name of readdirSync(data)) {
+      assert.is(statSync(join(data, name)).uid, 1234, name);
+    }
   }));
 
 test.run();

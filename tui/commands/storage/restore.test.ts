@@ -37,7 +37,10 @@ test('a backup is verified and restored over a store or into an empty folder, bu
       const again = await startNode(testNodeSettings(place));
       try {
         await again.router.getQueue(ann, 'before');
-        assert.is((await again.router.getQueue(ann, 'after').catch((error) => error)).code, 'queue_not_found');
+        assert.is(
+          (await again.router.getQueue(ann, 'after').catch((error) => error)).code,
+          'queue_not_found',
+        );
       } finally {
         await again.close();
       }
@@ -72,7 +75,10 @@ test('an invalid backup or target is named, and the old store stays', () =>
         ['restore', foreign, '--store', 'postgres://db/x'],
         /in a database server: copy the backup there with chasqui storage copy/,
       ],
-      [['backup', join(folder, 'none', 'backup.db'), '--data', folder], /There is no folder .*none to write to/],
+      [
+        ['backup', join(folder, 'none', 'backup.db'), '--data', folder],
+        /There is no folder .*none to write to/,
+      ],
       [['verify', empty], /the file is empty/],
     ] as const) {
       const { exitCode, err } = await runCommandLine(['storage', ...args]);

@@ -31,7 +31,12 @@ export const restore = defineCommand({
     const { restoreStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
-    const work = restoreStore(file, store, { data, now: new Date(), signal: context.signal, onProgress });
+    const work = restoreStore(file, store, {
+      data,
+      now: new Date(),
+      signal: context.signal,
+      onProgress,
+    });
     return { store, file, ...(await unlessRefused(work)) };
   },
 });

@@ -15,12 +15,20 @@ export const setAside = defineCommand({
   options: storeOptions,
   examples: ['chasqui storage set-aside --data /var/lib/chasqui'],
   client: false,
-  view: () => text(({ file }: { readonly file: string }) => `The store is kept as ${file}. The node starts empty.`),
+  view: () =>
+    text(
+      ({ file }: { readonly file: string }) =>
+        `The store is kept as ${file}. The node starts empty.`,
+    ),
   async run({ options, context }) {
     const { data, store } = await locateStore(options, context.shell.env);
     const { setStoreAside } = await import('../../../broker/offline/backups.ts');
-    const file = await unlessRefused(setStoreAside(store, { data, now: new Date(), label: 'aside' }));
-    if (file !== undefined) return { file };
+    const file = await unlessRefused(
+      setStoreAside(store, { data, now: new Date(), label: 'aside' }),
+    );
+    if (file !== undefined) {
+      return { file };
+    }
     throw usageError(
       `There is no store at ${store}. Name the node's folder with --data, or its settings with --config.`,
     );

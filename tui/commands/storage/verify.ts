@@ -25,19 +25,24 @@ export const verify = defineCommand({
       { title: 'PARTITION', align: 'right', cell: ({ partition }) => String(partition) },
       { title: 'ROWS', align: 'right', cell: ({ rows }) => String(rows) },
       { title: 'SIZE', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
-      { title: 'REPLAYED', align: 'right', cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)) },
+      {
+        title: 'REPLAYED',
+        align: 'right',
+        cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)),
+      },
     ]),
   async *run({ args: { file }, options, context }) {
     const store = file === undefined ? options.store : `sqlite:${resolve(file)}`;
     const place = await prepareStore({ ...options, store }, context.shell.env);
     const found = await verified(place.store, context);
     yield* found;
-    if (file === undefined)
+    if (file === undefined) {
       await noteFailure(
         place,
         found.some((one) => 'error' in one),
         context,
       );
+    }
   },
 });
 
@@ -62,7 +67,9 @@ async function noteFailure(
 ): Promise<void> {
   const { failureOf } = await import('../../../broker/offline/verify-store.ts');
   const failure = await failureOf(store, data);
-  if (failure === undefined) return;
+  if (failure === undefined) {
+    return;
+  }
   note(`The node refuses to start because its store failed: ${failure.reason}`);
   note(
     isDamaged

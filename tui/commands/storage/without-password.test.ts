@@ -28,7 +28,10 @@ const onLinux = testUnless(lacksLinux('/proc'));
 
 onLinux('the process list does not show the password of a store', () =>
   withTemporaryFolder(async (data) => {
-    await using database = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+    await using database = createServer((socket) => socket.on('error', () => {}).resume()).listen(
+      0,
+      '127.0.0.1',
+    );
     await once(database, 'listening');
     const place = `127.0.0.1:${(database.address() as AddressInfo).port}/x`;
     const store = `postgres://ana:secret@${place}`;

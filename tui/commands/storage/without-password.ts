@@ -1,17 +1,29 @@
 const url = /^([a-z][a-z0-9+.-]*:\/\/)(?:([^/?#]*)@)?([^/?#]*)(.*)$/is;
 
-/** A store URL without its password. If it is unclear where the password ends, only the scheme is shown. */
+/**
+ * A store URL without its password. If it is unclear where the password ends, only the scheme is
+ * shown.
+ */
 export function withoutPassword(store: string): string {
   const [, scheme, credentials, host = '', rest = ''] = url.exec(store) ?? [];
-  if (scheme === undefined) return store;
-  if (/[@#]|password=/i.test(rest) || (credentials === undefined && host.includes(':'))) return `${scheme}…`;
+  if (scheme === undefined) {
+    return store;
+  }
+  if (/[@#]|password=/i.test(rest) || (credentials === undefined && host.includes(':'))) {
+    return `${scheme}…`;
+  }
   const user = credentials === undefined ? '' : `${credentials.replace(/:.*/s, '')}@`;
   return `${scheme}${user}${host}${rest}`;
 }
 
-/** Hides the passwords in this process's URL arguments from tools such as `ps`. `process.argv` keeps them. */
+/**
+ * Hides the passwords in this process's URL arguments from tools such as `ps`. `process.argv` keeps
+ * them.
+ */
 export function hidePasswordArguments(): void {
   const args = process.argv.slice(2);
   const shown = args.map((arg) => arg.replace(/[a-z]:\/\/.*(?:@|password=).*/is, withoutPassword));
-  if (shown.some((arg, index) => arg !== args[index])) process.title = ['chasqui', ...shown].join(' ');
+  if (shown.some((arg, index) => arg !== args[index])) {
+    process.title = ['chasqui', ...shown].join(' ');
+  }
 }

@@ -27,8 +27,12 @@ import { startOption } from './start-position.ts';
 const flags = flagsOf(groupOptions, (spec) => spec.subscriptionValue !== undefined);
 
 function startText(start: SubscriptionStart): string {
-  if (typeof start === 'string') return start;
-  if ('time' in start) return start.time;
+  if (typeof start === 'string') {
+    return start;
+  }
+  if ('time' in start) {
+    return start.time;
+  }
   return Object.entries(start.offsets)
     .map(([partition, offset]) => `${partition}:${offset}`)
     .join(',');
@@ -46,7 +50,9 @@ export const subscriptionKind: GroupKind = {
   rm: {},
   calls: (client) => client.subscriptions,
   group: (client, name) => client.subscription(name),
-  table: groupTable<Subscription>('There are no subscriptions.', [{ title: 'FILTER', cell: ({ filter }) => filter }]),
+  table: groupTable<Subscription>('There are no subscriptions.', [
+    { title: 'FILTER', cell: ({ filter }) => filter },
+  ]),
   details: (view: Subscription) =>
     groupDetails(view, [
       ['filter', view.filter],
@@ -68,7 +74,10 @@ export const create = defineCommand({
   ].join('\n'),
   arguments: {
     name: { ...one('Name of the subscription'), shownAs: 'sub' },
-    filter: { ...one('Addresses to match'), hint: 'Such as orders/#; * is one level, # any number' },
+    filter: {
+      ...one('Addresses to match'),
+      hint: 'Such as orders/#; * is one level, # any number',
+    },
   },
   options: {
     start: { ...startOption, initial: 'latest' },
@@ -91,14 +100,25 @@ export const create = defineCommand({
         ...readFlags(groupOptions, options),
       };
       const made = await subscriptions.put(name, request, context.call);
-      if (!/[/*+#]/.test(filter))
-        context.note(`This leaves out messages with a path; ${shellWord(`${filter}/#`)} matches all of ${filter}.`);
-      if (/^[*+#]/.test(filter)) context.note('Private topics are left out: subscribe to each of them by its name.');
-      if ((options.private === false || context.screen?.values.private === 'no') && made.options.private)
+      if (!/[/*+#]/.test(filter)) {
+        context.note(
+          `This leaves out messages with a path; ${shellWord(`${filter}/#`)} matches all of ${filter}.`,
+        );
+      }
+      if (/^[*+#]/.test(filter)) {
+        context.note('Private topics are left out: subscribe to each of them by its name.');
+      }
+      if (
+        (options.private === false || context.screen?.values.private === 'no') &&
+        made.options.private
+      ) {
         context.note(`${name} is private, because it reads a private topic.`);
+      }
       return made;
     } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'subscription_exists')) throw error;
+      if (!options.ifNotExists || !hasCode(error, 'subscription_exists')) {
+        throw error;
+      }
       return subscriptions.info(name, context.call);
     }
   },
@@ -123,7 +143,8 @@ export const seek = defineCommand({
     to: {
       ...startOption,
       required: true,
-      describe: 'Where: latest, earliest for all kept messages, a time, 2h for two hours ago, or partition:offset,…',
+      describe:
+        'Where: latest, earliest for all kept messages, a time, 2h for two hours ago, or partition:offset,…',
     },
     yes: confirmFlag,
   },
@@ -140,7 +161,9 @@ export const seek = defineCommand({
   },
   view: () => text(soughtText),
   async run({ args: { name }, options: { to }, context }): Promise<Sought> {
-    if (to === undefined) throw usageError('Give the position with --to: latest, earliest, a time or offsets.');
+    if (to === undefined) {
+      throw usageError('Give the position with --to: latest, earliest, a time or offsets.');
+    }
     const { subscriptions } = await context.client();
     await context.confirm();
     return { name, ...(await subscriptions.seek(name, to, context.call)) };

@@ -26,7 +26,12 @@ export interface ShellGiven {
 
 /** An in-memory shell for tests. By default no stream is a terminal. */
 export function memoryShell(given: ShellGiven = {}): MemoryShell {
-  const { stdin = '', terminal = {}, answers = [], readerLeavesAfter = Number.POSITIVE_INFINITY } = given;
+  const {
+    stdin = '',
+    terminal = {},
+    answers = [],
+    readerLeavesAfter = Number.POSITIVE_INFINITY,
+  } = given;
   const interrupts = new Set<(signal: Interrupt) => void>();
   const questions: string[] = [];
   let out = '';
@@ -40,11 +45,21 @@ export function memoryShell(given: ShellGiven = {}): MemoryShell {
   return {
     env: given.env ?? {},
     stdin: stdin instanceof Readable ? stdin : Readable.from([Buffer.from(stdin as string)]),
-    terminal: { stdin: false, stdout: false, stderr: false, foreground: true, columns: 80, styled: false, ...terminal },
+    terminal: {
+      stdin: false,
+      stdout: false,
+      stderr: false,
+      foreground: true,
+      columns: 80,
+      styled: false,
+      ...terminal,
+    },
     pipeBytes: given.pipeBytes ?? 0,
     written: () => out.length,
     async writeOut(text) {
-      if (writes++ >= readerLeavesAfter) throw new ClosedPipe(undefined);
+      if (writes++ >= readerLeavesAfter) {
+        throw new ClosedPipe(undefined);
+      }
       const written = typeof text === 'string' ? text : Buffer.from(text).toString('latin1');
       out += written;
       await given.onWrite?.(written);
@@ -63,7 +78,9 @@ export function memoryShell(given: ShellGiven = {}): MemoryShell {
     err: () => err,
     questions,
     interrupt(signal = 'SIGINT') {
-      for (const listener of interrupts) listener(signal);
+      for (const listener of interrupts) {
+        listener(signal);
+      }
     },
   };
 }

@@ -52,6 +52,8 @@ function spawnProgram(file: string, args: readonly string[], given: SpawnGiven):
   });
   child.stdin!.on('error', () => {}); // It need not read.
   child.stdin!.end(stdin);
-  const ended = once(child, 'close').then(([code, signal]) => (code ?? signal) as number | NodeJS.Signals);
+  const ended = once(child, 'close').then(
+    ([code, signal]) => (code ?? signal) as number | NodeJS.Signals,
+  );
   return { child, pid: child.pid!, out: () => out, err: () => err, ended };
 }

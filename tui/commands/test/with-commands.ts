@@ -31,24 +31,34 @@ export const password = 'long password';
 export const closedUrl = async () => `http://127.0.0.1:${(await freePorts(1))[0]}`;
 
 /**
- * A node in memory and a folder of its own for contexts, with the users ana and bob logged in: `--context bob` is Bob, without it
- * Ana acts.
+ * A node in memory and a folder of its own for contexts, with the users ana and bob logged in:
+ * `--context bob` is Bob, without it Ana acts.
  */
 export async function withCommands(
   body: (rig: CommandRig) => Promise<void>,
   settings: Partial<NodeSettings> = {},
 ): Promise<void> {
   await withTemporaryFolder(async (folder) => {
-    const node = await startNode(testNodeSettings(join(folder, 'data'), { store: 'memory:', ...settings }));
+    const node = await startNode(
+      testNodeSettings(join(folder, 'data'), { store: 'memory:', ...settings }),
+    );
     const before = { ...process.env };
     process.env.CHASQUI_CONFIG_DIR = join(folder, 'config');
-    for (const name of ['CHASQUI_URL', 'CHASQUI_TOKEN', 'CHASQUI_CONTEXT']) delete process.env[name];
+    for (const name of ['CHASQUI_URL', 'CHASQUI_TOKEN', 'CHASQUI_CONTEXT']) {
+      delete process.env[name];
+    }
     const url = node.addresses[0]!;
     try {
-      if (settings.registration !== 'closed') await logInUsers(url);
+      if (settings.registration !== 'closed') {
+        await logInUsers(url);
+      }
       await body({ url, addresses: node.addresses, folder, run: runCommandLine });
     } finally {
-      for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
+      for (const name of Object.keys(process.env)) {
+        if (!(name in before)) {
+          delete process.env[name];
+        }
+      }
       Object.assign(process.env, before);
       await node.close();
     }
@@ -64,21 +74,35 @@ async function logInUsers(url: string): Promise<void> {
           stdin: password,
         },
       );
-      if (exitCode !== 0) throw new Error(`${verb} ${user}: ${err}`);
+      if (exitCode !== 0) {
+        throw new Error(`${verb} ${user}: ${err}`);
+      }
     }
   }
 }
 
 /** Runs a command in this process with an in-memory shell. Starts no node. */
-export async function runCommandLine(command: string | readonly string[], given: ShellGiven = {}): Promise<Ran> {
+export async function runCommandLine(
+  command: string | readonly string[],
+  given: ShellGiven = {},
+): Promise<Ran> {
   return startCommandLine(command, given).ended;
 }
 
-/** Runs a command that fails only at its --timeout. The timeout grows until a busy machine gives the expected error. */
-export async function runUntilError(expected: RegExp, command: string, given: ShellGiven = {}): Promise<Ran> {
+/**
+ * Runs a command that fails only at its --timeout. The timeout grows until a busy machine gives the
+ * expected error.
+ */
+export async function runUntilError(
+  expected: RegExp,
+  command: string,
+  given: ShellGiven = {},
+): Promise<Ran> {
   for (let timeoutMs = 200; ; timeoutMs *= 4) {
     const ran = await runCommandLine(`${command} --timeout ${timeoutMs}ms`, given);
-    if (expected.test(ran.err) || timeoutMs > 30_000) return ran;
+    if (expected.test(ran.err) || timeoutMs > 30_000) {
+      return ran;
+    }
   }
 }
 
@@ -88,19 +112,24 @@ export interface Started {
 }
 
 /** Starts a long-running command. Its shell can be inspected and interrupted. */
-export function startCommandLine(command: string | readonly string[], given: ShellGiven = {}): Started {
+export function startCommandLine(
+  command: string | readonly string[],
+  given: ShellGiven = {},
+): Started {
   const shell = memoryShell({ env: process.env, ...given });
-  const ended = runCli(typeof command === 'string' ? command.split(' ') : command, shell).then((exitCode) => ({
-    exitCode,
-    out: shell.out(),
-    err: shell.err(),
-    get rows() {
-      return shell
-        .out()
-        .split('\n')
-        .filter((line) => line !== '')
-        .map((line) => JSON.parse(line) as Row);
-    },
-  }));
+  const ended = runCli(typeof command === 'string' ? command.split(' ') : command, shell).then(
+    (exitCode) => ({
+      exitCode,
+      out: shell.out(),
+      err: shell.err(),
+      get rows() {
+        return shell
+          .out()
+          .split('\n')
+          .filter((line) => line !== '')
+          .map((line) => JSON.parse(line) as Row);
+      },
+    }),
+  );
   return { shell, ended };
 }

@@ -11,9 +11,13 @@ import { plain, table, text as textView, type View } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
-  for: text('pattern', 'A name, a prefix followed by *, or an address pattern such as fleet/dev1/#; default all', {
-    label: 'queues and topics',
-  }),
+  for: text(
+    'pattern',
+    'A name, a prefix followed by *, or an address pattern such as fleet/dev1/#; default all',
+    {
+      label: 'queues and topics',
+    },
+  ),
   ...rightOptions,
   expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };
@@ -24,18 +28,29 @@ function tokensNamed(tokens: readonly ServiceToken[], word: string): readonly Se
   return byId.length > 0 ? byId : tokens.filter(({ name }) => name === word);
 }
 
-/** The id of the one token that a word names. An id need not be listed, because another node may just have made it. */
+/**
+ * The id of the one token that a word names. An id need not be listed, because another node may
+ * just have made it.
+ */
 function idNamed(tokens: readonly ServiceToken[], word: string): string {
   const found = tokensNamed(tokens, word);
-  if (found.length > 1)
-    throw usageError(`${found.length} tokens are named ${word}. Choose an id from chasqui token ls ${word}.`);
+  if (found.length > 1) {
+    throw usageError(
+      `${found.length} tokens are named ${word}. Choose an id from chasqui token ls ${word}.`,
+    );
+  }
   const id = found[0]?.id ?? tokenIdIn(word) ?? word;
-  if (!/^[\w-]{22}$/.test(id)) throw notFound(word);
+  if (!/^[\w-]{22}$/.test(id)) {
+    throw notFound(word);
+  }
   return id;
 }
 
 const notFound = (word: string) =>
-  new CommandError('token_not_found', `You have no token with the id, name or accessKeyId ${word}.`);
+  new CommandError(
+    'token_not_found',
+    `You have no token with the id, name or accessKeyId ${word}.`,
+  );
 
 export const ls = defineCommand({
   name: 'token ls',
@@ -55,7 +70,9 @@ export const ls = defineCommand({
   async *run({ args: { token }, context: { client, call } }) {
     const all = await (await client()).tokens.list(call);
     const found = token === undefined ? all : tokensNamed(all, token);
-    if (token !== undefined && found.length === 0) throw notFound(token);
+    if (token !== undefined && found.length === 0) {
+      throw notFound(token);
+    }
     yield* found;
   },
 });
@@ -75,7 +92,9 @@ export const create = defineCommand({
     ...tokenOptions,
     short: flag('Make a token of 47 characters, for MQTT devices with little memory'),
     sqs: flag('Make an access key for SQS clients', { label: 'for SQS' }),
-    raw: flag('Write only the token, also in a pipe; with --sqs, the two AWS_ variables', { shellOnly: true }),
+    raw: flag('Write only the token, also in a pipe; with --sqs, the two AWS_ variables', {
+      shellOnly: true,
+    }),
   },
   examples: [
     "chasqui token create shop --for 'orders.*' --publish",
@@ -84,7 +103,8 @@ export const create = defineCommand({
   ],
   client: true,
   needs: () => ({ action: 'manageTokens' }),
-  sentence: ([token]: readonly NewServiceToken[]) => `Token ${token!.name} created. It is shown only once.`,
+  sentence: ([token]: readonly NewServiceToken[]) =>
+    `Token ${token!.name} created. It is shown only once.`,
   view: ({ raw }): View<NewServiceToken> =>
     raw ? plain((created) => `${secretText(created)}\n`) : textView(createdText),
   async run({ args: { name }, options, context: { client, call } }) {

@@ -1,5 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
-import { changeableTopicOptions, newTopicOptions, topicMessageOptions, topicOptions } from '../../../proto/options.ts';
+import {
+  changeableTopicOptions,
+  newTopicOptions,
+  topicMessageOptions,
+  topicOptions,
+} from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
@@ -13,7 +18,13 @@ import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { noteRemains } from '../groups/remains.ts';
-import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../messages/send-options.ts';
+import {
+  parseAddress,
+  payloadArgument,
+  sendOptions,
+  storedForm,
+  topicName,
+} from '../messages/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../messages/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
@@ -48,7 +59,10 @@ function topicDetails(topic: Topic): string {
     ['size', bytesText(topic.bytes)],
     ['retained', topic.retained && countText(topic.retained, 'message')],
     ['in', `${rateText(topic.inPerSecond)}/s`],
-    ['pending', topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
+    [
+      'pending',
+      topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined,
+    ],
   ]);
 }
 
@@ -60,10 +74,16 @@ export const topicKind: ResourceKind<Topic> & Creatable = {
   example: 'orders',
   create: {
     table: newTopicOptions,
-    examples: ['chasqui topic create orders', 'chasqui topic create readings --partitions 8 --retention 1d'],
+    examples: [
+      'chasqui topic create orders',
+      'chasqui topic create readings --partitions 8 --retention 1d',
+    ],
   },
   ls: {},
-  update: { table: changeableTopicOptions, examples: ['chasqui topic update orders --retention 30d'] },
+  update: {
+    table: changeableTopicOptions,
+    examples: ['chasqui topic update orders --retention 30d'],
+  },
   rm: {
     details:
       'Refused while a subscription names this topic in its filter. Delete the subscription first. A subscription whose owner may no longer read the topic is deleted with it.',
@@ -97,7 +117,9 @@ export const purge = defineCommand({
     const { topics } = await context.client();
     await context.confirm();
     const purged = await topics.purge(name, context.call);
-    if (purged.dropped > 0) await noteRemains('topic', context);
+    if (purged.dropped > 0) {
+      await noteRemains('topic', context);
+    }
     return { name, ...purged };
   },
 });
@@ -113,18 +135,31 @@ export const publish = defineCommand({
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
   },
-  options: { ...sendOptions, retain: flag(`${retain.summary}. ${retain.details}`, { hint: retain.summary }) },
+  options: {
+    ...sendOptions,
+    retain: flag(`${retain.summary}. ${retain.details}`, { hint: retain.summary }),
+  },
   examples: [
     `chasqui topic publish orders/eu/created --key order-42 '{"n":1}'`,
     'chasqui topic publish readings/hall --lines - < readings.ndjson',
     'chasqui topic publish home/kitchen/temperature --retain 21',
   ],
   client: true,
-  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address && storedForm(address).split('/')[0] }),
+  needs: ({ address }) => ({
+    action: 'send',
+    kind: 'topic',
+    name: address && storedForm(address).split('/')[0],
+  }),
   view: () => receiptView('Published'),
-  sentence: ([receipt], { args, options }) => receiptText('Published', receipt!, args.address, options.delay),
+  sentence: ([receipt], { args, options }) =>
+    receiptText('Published', receipt!, args.address, options.delay),
   run: ({ args: { address, payload }, options, context }) =>
-    sendPayloads(context, { ...parseAddress(address), ...(options.retain && { retain: true }) }, payload, options),
+    sendPayloads(
+      context,
+      { ...parseAddress(address), ...(options.retain && { retain: true }) },
+      payload,
+      options,
+    ),
 });
 
 export const clear = defineCommand({
@@ -135,35 +170,51 @@ export const clear = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui topic clear home/kitchen/temperature', 'chasqui topic clear home/door --yes'],
   client: true,
-  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address && storedForm(address).split('/')[0] }),
-  question: ({ args: { address } }) => `Clear the retained message of ${address}? Subscribers get an empty message.`,
-  view: () => text(({ address }: { address: string }) => `Retained message of ${safeText(address)} cleared.`),
+  needs: ({ address }) => ({
+    action: 'send',
+    kind: 'topic',
+    name: address && storedForm(address).split('/')[0],
+  }),
+  question: ({ args: { address } }) =>
+    `Clear the retained message of ${address}? Subscribers get an empty message.`,
+  view: () =>
+    text(({ address }: { address: string }) => `Retained message of ${safeText(address)} cleared.`),
   async run({ args: { address }, context }) {
     const { topic, path = '' } = parseAddress(address);
     const client = await context.client();
     await context.confirm();
-    return { address, ...(await client.topic(topic).publish(path, { payload: new Uint8Array(), retain: true })) };
+    return {
+      address,
+      ...(await client.topic(topic).publish(path, { payload: new Uint8Array(), retain: true })),
+    };
   },
 });
 
 const countDefault = 100;
 
 const from: Option<string | undefined> = {
-  describe: 'Begin at an offset, a time, or 2h for two hours ago; default the first message that is kept',
+  describe:
+    'Begin at an offset, a time, or 2h for two hours ago; default the first message that is kept',
   placeholder: 'where',
   absent: undefined,
   parse: (typed) => {
     const [, named, offset] = /^(offset:)?(\d{1,15})$/.exec(typed) ?? [];
     if (offset !== undefined) {
       const time = named === undefined ? unixTime(offset) : undefined;
-      if (time === undefined) return offset;
+      if (time === undefined) {
+        return offset;
+      }
       throw usageError(
         `${typed} looks like a Unix time. For messages since then, write --from ${time}; for that offset, --from offset:${typed}.`,
       );
     }
     const time = instantOf(typed, Date.now());
-    if (time !== undefined) return time;
-    throw usageError(`"${typed}" is not an offset, a time like 2030-01-31T12:00:00Z or a duration like 2h.`);
+    if (time !== undefined) {
+      return time;
+    }
+    throw usageError(
+      `"${typed}" is not an offset, a time like 2030-01-31T12:00:00Z or a duration like 2h.`,
+    );
   },
 };
 
@@ -197,8 +248,9 @@ export const read = defineCommand({
     ]),
   async *run({ args: { topic }, options, context }) {
     const { count = countDefault, newest, search, ...place } = options;
-    if (newest && (place.from ?? search) !== undefined)
+    if (newest && (place.from ?? search) !== undefined) {
       throw usageError('--newest cannot be combined with --from or --search.');
+    }
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
     const isMore = yield* searchWithProgress(context, count, {
@@ -206,14 +258,17 @@ export const read = defineCommand({
       ask: (page) => topics.read(topic, { ...query, ...page }, context.call),
       countAll: async () => (await topics.info(topic, context.call)).kept,
     });
-    if (isMore) context.note('There are more; see further with --count or --from.');
+    if (isMore) {
+      context.note('There are more; see further with --count or --from.');
+    }
   },
 });
 
 export const latest = defineCommand({
   name: 'topic latest',
   summary: 'Show the retained message of each address',
-  details: 'A message is retained if it was published with --retain, or with the retain flag of MQTT.',
+  details:
+    'A message is retained if it was published with --retain, or with the retain flag of MQTT.',
   arguments: { filter: one('Name of the topic, an address, or a filter in quotes', 'topic') },
   options: { count: integer('Show at most this many; default all') },
   examples: [
@@ -242,5 +297,7 @@ export const tail = tailCommand({
   argument: one('Name of the topic, or a filter of addresses in quotes', 'topic'),
   examples: ['orders', "'orders/*/created'", "'#' --json | jq -r '.address'"],
   open: (client, what, options) =>
-    topicName.test(what) ? client.topic(what).feed(options) : client.feed(storedForm(what), options),
+    topicName.test(what)
+      ? client.topic(what).feed(options)
+      : client.feed(storedForm(what), options),
 });

@@ -5,7 +5,9 @@ import { withCommands } from '../test/with-commands.ts';
 test('topic tree shows the latest values, and topic clear removes a retained one', () =>
   withCommands(async ({ run }) => {
     await run('topic create home');
-    for (const words of ['home/door --retain open', 'home/lamp 1', 'home/lamp 2']) await run(`topic publish ${words}`);
+    for (const words of ['home/door --retain open', 'home/lamp 1', 'home/lamp 2']) {
+      await run(`topic publish ${words}`);
+    }
     const tree = async () => (await run('topic tree home', { terminal: { stdout: true } })).out;
     assert.match(await tree(), /home .*\(2 addresses\)\n {2}door .*open\n {2}lamp .* 2\n/);
     assert.is((await run('topic clear home/door --yes')).exitCode, 0);
@@ -14,8 +16,11 @@ test('topic tree shows the latest values, and topic clear removes a retained one
   }));
 
 test('the address tree waits until every node can answer for it', () =>
-  withCommands(async ({ run }) => assert.match((await run('topic tree --json')).err, 'upgrade_needed'), {
-    maxFeatureLevel: 4,
-  }));
+  withCommands(
+    async ({ run }) => assert.match((await run('topic tree --json')).err, 'upgrade_needed'),
+    {
+      maxFeatureLevel: 4,
+    },
+  ));
 
 test.run();

@@ -22,7 +22,11 @@ export const tree = defineCommand({
     search: text('words', 'Only addresses that contain all these words; ! negates one'),
     count: integer('Show at most this many rows; default all'),
   },
-  examples: ['chasqui topic tree', 'chasqui topic tree home/kitchen', 'chasqui topic tree --search battery'],
+  examples: [
+    'chasqui topic tree',
+    'chasqui topic tree home/kitchen',
+    'chasqui topic tree --search battery',
+  ],
   client: true,
   stopsWithReader: true,
   view: () =>
@@ -32,15 +36,26 @@ export const tree = defineCommand({
       { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => paceText(inPerSecond) },
       { title: 'VALUE', cell: valueText },
     ]),
-  async *run({ args: { address }, options: { search, count = Number.POSITIVE_INFINITY }, context }) {
+  async *run({
+    args: { address },
+    options: { search, count = Number.POSITIVE_INFINITY },
+    context,
+  }) {
     const query = defined({ under: address && storedForm(address).replace(/\/#?$/, ''), search });
     const { topics } = await context.client();
     const ask = async (page: PageRequest) => {
       let answer = await topics.addresses({ ...query, ...page }, context.call);
       // A very busy topic is never read to its end.
-      for (let tries = 0; page.cursor === undefined && answer.incomplete === 'reading' && tries < 20; tries++)
+      for (
+        let tries = 0;
+        page.cursor === undefined && answer.incomplete === 'reading' && tries < 20;
+        tries++
+      ) {
         answer = await pause(300).then(() => topics.addresses({ ...query, ...page }, context.call));
-      if (answer.incomplete && page.cursor === undefined) context.note(incompleteText[answer.incomplete]);
+      }
+      if (answer.incomplete && page.cursor === undefined) {
+        context.note(incompleteText[answer.incomplete]);
+      }
       return answer;
     };
     yield* pageByPage(count, 'rows', ask, limits.pageLimitMax);

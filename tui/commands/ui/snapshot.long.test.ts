@@ -15,12 +15,21 @@ test('a snapshot is one frame of the screen, in the size that was asked for, wit
       [80, 24],
       [120, 40],
     ] as const) {
-      const { exitCode, err, out } = await run(`ui --snapshot --view queues --size ${columns}x${rows}`);
+      const { exitCode, err, out } = await run(
+        `ui --snapshot --view queues --size ${columns}x${rows}`,
+      );
       assert.equal([exitCode, err], [0, '']);
       assert.is(rowsOf(out).length, rows);
       assert.ok(rowsOf(out).every((row) => textWidth(row) <= columns));
-      for (const part of [/● live/, /\[1 queues/, /▸ ! +orders +1 /, /\[ready 1\]/, /order-42.*"n": 1/s])
+      for (const part of [
+        /● live/,
+        /\[1 queues/,
+        /▸ ! +orders +1 /,
+        /\[ready 1\]/,
+        /order-42.*"n": 1/s,
+      ]) {
         assert.match(out, part);
+      }
       assert.not.match(out.replaceAll('\n', ''), /\p{Cc}/u);
     }
   }));
@@ -34,14 +43,26 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     await chasqui.topic('orders').publish('eu/created', { payload: { n: 1 } });
     const topics = await run('ui --snapshot --view topics --size 120x40');
     assert.match(topics.out, /topics \(1\)\][\s\S]*▸ orders +2 +\d+ B +1 /);
-    assert.match(topics.out, / \d+-\d+ .*eu\/created [\s\S]*subscription [\s\S]*eu-dashboard +orders\/eu\/#/);
+    assert.match(
+      topics.out,
+      / \d+-\d+ .*eu\/created [\s\S]*subscription [\s\S]*eu-dashboard +orders\/eu\/#/,
+    );
     const subscriptions = await run('ui --snapshot --view subscriptions --size 80x24');
-    assert.match(subscriptions.out, /▸ ! +eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*"n": 0/);
+    assert.match(
+      subscriptions.out,
+      /▸ ! +eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*"n": 0/,
+    );
     const cluster = await run('ui --snapshot --view cluster --size 80x24');
-    assert.match(cluster.out, /Nodes[\s\S]*Your data [\s\S]*● live +■[\s\S]*Partition 0 \(catalog\)/);
+    assert.match(
+      cluster.out,
+      /Nodes[\s\S]*Your data [\s\S]*● live +■[\s\S]*Partition 0 \(catalog\)/,
+    );
     const home = await run('ui --snapshot --view home --size 120x40');
 
-    assert.match(home.out, /▸ ! No consumers +eu-dashboard.*No consumers, 2 waiting[\s\S]*└ eu-dashboard +2 /);
+    assert.match(
+      home.out,
+      /▸ ! No consumers +eu-dashboard.*No consumers, 2 waiting[\s\S]*└ eu-dashboard +2 /,
+    );
     const users = await run('ui users --snapshot --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);
     const none = await run('ui --snapshot --view topics --context bob --size 80x24');

@@ -13,8 +13,11 @@ export const sizeOption: Option<{ columns: number; rows: number } | undefined> =
   absent: undefined,
   parse: (typed) => {
     const [, columns, rows] = (/^(\d{1,4})x(\d{1,4})$/.exec(typed) ?? []).map(Number);
-    if (columns === undefined || rows === undefined || columns > sideMax || rows > sideMax)
-      throw usageError(`"${typed}" is not a size; write it like 120x40, each side at most ${sideMax}.`);
+    if (columns === undefined || rows === undefined || columns > sideMax || rows > sideMax) {
+      throw usageError(
+        `"${typed}" is not a size; write it like 120x40, each side at most ${sideMax}.`,
+      );
+    }
     return { columns, rows };
   },
 };
@@ -31,8 +34,18 @@ export async function snapshot(wanted: SnapshotWanted, context: CommandContext):
   const client = await context.client();
   const { takeSnapshot } = await import('../../screen/snapshot.ts');
   const contextName = client.context ?? client.nodes[0]!;
-  const { size = { columns: 120, rows: 40 }, view = 'queues', color, readOnly: isReadOnly } = wanted;
+  const {
+    size = { columns: 120, rows: 40 },
+    view = 'queues',
+    color,
+    readOnly: isReadOnly,
+  } = wanted;
   const mark = await markOfContext(contextName);
   const options = { client, contextName, mark, view, isReadOnly };
-  return await takeSnapshot(options, { width: size.columns, height: size.rows }, color, context.signal);
+  return await takeSnapshot(
+    options,
+    { width: size.columns, height: size.rows },
+    color,
+    context.signal,
+  );
 }

@@ -35,25 +35,46 @@ export const ui = defineCommand({
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
   },
-  examples: ['chasqui ui', 'chasqui ui map --context test', 'chasqui ui --snapshot --size 80x24 > screen.txt'],
+  examples: [
+    'chasqui ui',
+    'chasqui ui map --context test',
+    'chasqui ui --snapshot --size 80x24 > screen.txt',
+  ],
   client: true,
   view: () => plain((frame: string) => `${frame}\n`),
   async run({ args, options: { snapshot: once, ...options }, context }) {
-    const [view, other] = new Set([args.view, options.view].flatMap((word) => (word ? [viewNamed(word)] : [])));
-    if (other !== undefined) throw usageError('Name only one view.');
+    const [view, other] = new Set(
+      [args.view, options.view].flatMap((word) => (word ? [viewNamed(word)] : [])),
+    );
+    if (other !== undefined) {
+      throw usageError('Name only one view.');
+    }
     const shown = { ...options, view };
-    if (once) return await snapshot(shown, context);
-    if (shown.size !== undefined || shown.color) throw usageError('--size and --color are for --snapshot.');
+    if (once) {
+      return await snapshot(shown, context);
+    }
+    if (shown.size !== undefined || shown.color) {
+      throw usageError('--size and --color are for --snapshot.');
+    }
     if (!hasScreen(context.shell)) {
       const { stdin, stdout } = context.shell.terminal;
       const where = stdin && stdout ? 'its terminal in the foreground, without &' : 'a terminal';
       const sentence = `The screen needs ${where}; chasqui --help lists the commands for scripts.`;
       throw new CommandError('no_terminal', sentence);
     }
-    const chosen = { view: shown.view, isReadOnly: shown.readOnly, noMouse: shown.noMouse, hasBell: shown.bell };
-    if (!(await needsNode(context))) await openOnContext(context, chosen);
-    else if (await wantsNode(context)) await upOnScreen(localPlan(context), context, chosen);
-    else await openOnContexts(context, chosen);
+    const chosen = {
+      view: shown.view,
+      isReadOnly: shown.readOnly,
+      noMouse: shown.noMouse,
+      hasBell: shown.bell,
+    };
+    if (!(await needsNode(context))) {
+      await openOnContext(context, chosen);
+    } else if (await wantsNode(context)) {
+      await upOnScreen(localPlan(context), context, chosen);
+    } else {
+      await openOnContexts(context, chosen);
+    }
     return undefined;
   },
 });
@@ -64,45 +85,85 @@ async function openOnContext(context: CommandContext, shown: ScreenFlags): Promi
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   const logInAsOwner = await ownerHere(unsaved, context);
   // Log in first: a client that is created without a session never picks one up later.
-  if (unsaved.context.refreshToken === undefined) await logInAsOwner?.().catch(() => {});
+  if (unsaved.context.refreshToken === undefined) {
+    await logInAsOwner?.().catch(() => {});
+  }
   const client = await context.client();
   const contextName = client.context ?? unsaved.name;
   await openScreen({ client, contextName, logInAsOwner, unsaved, note, ...shown });
 }
 
 /**
- * Returns a function that logs in to a local node as admin without a password. Undefined if the user gave a URL or a
- * token.
+ * Returns a function that logs in to a local node as admin without a password. Undefined if the
+ * user gave a URL or a token.
  */
-async function ownerHere(saved: NamedContext, context: CommandContext): Promise<(() => Promise<void>) | undefined> {
+async function ownerHere(
+  saved: NamedContext,
+  context: CommandContext,
+): Promise<(() => Promise<void>) | undefined> {
   const { token, url } = context.common;
   const { CHASQUI_TOKEN, CHASQUI_URL } = context.shell.env;
-  if (token !== undefined || url !== undefined || CHASQUI_TOKEN || CHASQUI_URL) return undefined;
+  if (token !== undefined || url !== undefined || CHASQUI_TOKEN || CHASQUI_URL) {
+    return undefined;
+  }
   return await ownerOf(saved, localPlan(context).settings.data, context);
 }
 
-/** Opens the terminal UI on the list of saved connections, where the user can choose or add a broker. */
-async function openOnContexts({ common, note, shell }: CommandContext, shown: ScreenFlags): Promise<void> {
+/**
+ * Opens the terminal UI on the list of saved connections, where the user can choose or add a
+ * broker.
+ */
+async function openOnContexts(
+  { common, note, shell }: CommandContext,
+  shown: ScreenFlags,
+): Promise<void> {
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(unsaved.context, common, note);
-  await openScreen({ client, contextName: unsaved.name, unsaved, note, ...shown, view: 'contexts' });
+  await openScreen({
+    client,
+    contextName: unsaved.name,
+    unsaved,
+    note,
+    ...shown,
+    view: 'contexts',
+  });
 }
 
-/** Whether to offer starting a node: there is no saved connection, or the local node is not running. */
+/**
+ * Whether to offer starting a node: there is no saved connection, or the local node is not running.
+ */
 async function needsNode({ common, shell }: CommandContext): Promise<boolean> {
-  if ((common.url ?? common.context ?? (shell.env.CHASQUI_URL || shell.env.CHASQUI_CONTEXT || undefined)) !== undefined)
+  if (
+    (common.url ??
+      common.context ??
+      (shell.env.CHASQUI_URL || shell.env.CHASQUI_CONTEXT || undefined)) !== undefined
+  ) {
     return false;
+  }
   const { current, contexts } = await new ContextStore().read();
-  return current === undefined || (current === localContext && !(await isRunning(contexts[localContext]!)));
+  return (
+    current === undefined ||
+    (current === localContext && !(await isRunning(contexts[localContext]!)))
+  );
 }
 
 async function wantsNode({ shell, signal }: CommandContext): Promise<boolean> {
-  const answer = await shell.ask('No broker is running. Start one here? (n: connect to another) [Y/n] ', signal);
-  if (answer !== undefined) return /^(y(es)?)?$/i.test(answer.trim());
-  throw new CommandError('no_context', 'There is no node to look at: use chasqui up, or chasqui login --url URL.');
+  const answer = await shell.ask(
+    'No broker is running. Start one here? (n: connect to another) [Y/n] ',
+    signal,
+  );
+  if (answer !== undefined) {
+    return /^(y(es)?)?$/i.test(answer.trim());
+  }
+  throw new CommandError(
+    'no_context',
+    'There is no node to look at: use chasqui up, or chasqui login --url URL.',
+  );
 }
 
 function localPlan({ shell }: CommandContext): NodePlan {
-  const none = Object.fromEntries(Object.entries(nodeOptions).map(([key, option]) => [key, option.absent]));
+  const none = Object.fromEntries(
+    Object.entries(nodeOptions).map(([key, option]) => [key, option.absent]),
+  );
   return planNode(none as ValuesOf<typeof nodeOptions>, shell.env);
 }

@@ -1,6 +1,6 @@
 /**
- * The terminal UI's views, in the order of their shortcut keys from `0`. `home` lists queues and subscriptions,
- * `cluster` lists nodes, and `contexts` lists saved connections.
+ * The terminal UI's views, in the order of their shortcut keys from `0`. `home` lists queues and
+ * subscriptions, `cluster` lists nodes, and `contexts` lists saved connections.
  */
 export const views = [
   'home',

@@ -10,7 +10,10 @@ test('down spares a program that got the process id of a crashed node', () =>
   withTemporaryFolder(async (data) => {
     const other = spawn('cat');
     try {
-      await writeFile(join(data, 'node.json'), JSON.stringify({ address: 'http://127.0.0.1:0', pid: other.pid }));
+      await writeFile(
+        join(data, 'node.json'),
+        JSON.stringify({ address: 'http://127.0.0.1:0', pid: other.pid }),
+      );
       assert.match((await runCommandLine(['down', '--data', data])).err, /No node runs on/);
       assert.is(other.signalCode, null);
     } finally {

@@ -14,7 +14,8 @@ interface Stopped {
 }
 
 /**
- * How long `chasqui down` waits for the broker to exit. A node first finishes its requests, then writes a checkpoint.
+ * How long `chasqui down` waits for the broker to exit. A node first finishes its requests, then
+ * writes a checkpoint.
  */
 const stopMs = 60_000;
 
@@ -28,10 +29,16 @@ export const down = defineCommand({
   client: false,
   view: () => text(({ data }: Stopped) => `Stopped. The data is kept in ${data}.`),
   async run({ options, context: { shell, signal } }): Promise<Stopped> {
-    const { data } = storePlace({ ...options, store: undefined }, nodeVariables(options, shell.env));
+    const { data } = storePlace(
+      { ...options, store: undefined },
+      nodeVariables(options, shell.env),
+    );
     const { pid } = (await readHeldNote(data)) ?? (await listeningNode(data)) ?? {};
     if (pid === undefined || !isAlive(pid)) {
-      throw new CommandError('unreachable', `No node runs on ${data}. Name its folder with --data.`);
+      throw new CommandError(
+        'unreachable',
+        `No node runs on ${data}. Name its folder with --data.`,
+      );
     }
     process.kill(pid, 'SIGTERM');
     const isGone = async () => !isAlive(pid) || undefined;
@@ -46,8 +53,8 @@ export const down = defineCommand({
 });
 
 /**
- * Returns the node recorded in a data folder's `node.json`, if its TCP port is in use. A crashed node leaves that file
- * behind, and another program may have its process id by now.
+ * Returns the node recorded in a data folder's `node.json`, if its TCP port is in use. A crashed
+ * node leaves that file behind, and another program may have its process id by now.
  */
 async function listeningNode(data: string): Promise<LocalNode | undefined> {
   const node = await readNote(data);

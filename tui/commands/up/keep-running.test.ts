@@ -2,7 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { keepRunning } from './keep-running.ts';
 
-/** Fake processes that exit after the given times, on a manual clock. One that lives for 0 ms was stopped on request. */
+/**
+ * Fake processes that exit after the given times, on a manual clock. One that lives for 0 ms was
+ * stopped on request.
+ */
 function lives(...livedMs: readonly number[]) {
   let at = 0;
   let started = 0;
@@ -11,7 +14,9 @@ function lives(...livedMs: readonly number[]) {
     started += 1;
     return {
       get ended(): Promise<void> {
-        if (lived === undefined) return new Promise(() => {});
+        if (lived === undefined) {
+          return new Promise(() => {});
+        }
         at += lived;
         return Promise.resolve();
       },
@@ -20,19 +25,24 @@ function lives(...livedMs: readonly number[]) {
       stop: async () => {},
     };
   };
-  return new Promise<{ readonly started: number; readonly givenUp: string | undefined }>((resolve) => {
-    keepRunning(start(), {
-      startAgain: async () => start(),
-      hasEnded: () => {},
-      servesAgain: () => started > livedMs.length && resolve({ started, givenUp: undefined }),
-      isGivenUp: (givenUp) => resolve({ started, givenUp }),
-      now: () => at,
-    });
-  });
+  return new Promise<{ readonly started: number; readonly givenUp: string | undefined }>(
+    (resolve) => {
+      keepRunning(start(), {
+        startAgain: async () => start(),
+        hasEnded: () => {},
+        servesAgain: () => started > livedMs.length && resolve({ started, givenUp: undefined }),
+        isGivenUp: (givenUp) => resolve({ started, givenUp }),
+        now: () => at,
+      });
+    },
+  );
 }
 
 test('a process that keeps crashing is given up after its sixth exit', async () => {
-  assert.equal(await lives(1, 1, 1, 1, 1, 1, 1, 1), { started: 6, givenUp: 'it ended 6 times: why' });
+  assert.equal(await lives(1, 1, 1, 1, 1, 1, 1, 1), {
+    started: 6,
+    givenUp: 'it ended 6 times: why',
+  });
 });
 
 test('a process that ran for long is always restarted', async () => {

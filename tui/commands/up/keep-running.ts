@@ -27,14 +27,24 @@ export interface Kept<R extends Running> {
   leave(): void;
 }
 
-/** A supervised process that exits within this time of its start counts towards the crash loop limit. */
+/**
+ * A supervised process that exits within this time of its start counts towards the crash loop
+ * limit.
+ */
 const soonMs = 60_000;
 const soonMax = 5;
 
-/** Throws the reason why an ended process stays down, if there is one. `soon` counts its early exits in a row. */
+/**
+ * Throws the reason why an ended process stays down, if there is one. `soon` counts its early exits
+ * in a row.
+ */
 function requireRestartable(ended: Running, soon: number): void {
-  if (ended.wasStopped?.()) throw new Error(ended.endReason());
-  if (soon > soonMax) throw new Error(`it ended ${soon} times: ${ended.endReason()}`);
+  if (ended.wasStopped?.()) {
+    throw new Error(ended.endReason());
+  }
+  if (soon > soonMax) {
+    throw new Error(`it ended ${soon} times: ${ended.endReason()}`);
+  }
 }
 
 /** Restarts a process whenever it exits unexpectedly. */
@@ -46,17 +56,23 @@ export function keepRunning<R extends Running>(first: R, keeping: RestartHooks<R
     for (let soon = 0; ; ) {
       const since = now();
       await running.ended;
-      if (stopping.signal.aborted) return;
+      if (stopping.signal.aborted) {
+        return;
+      }
       soon = now() - since < soonMs ? soon + 1 : 0;
       requireRestartable(running, soon);
       hasEnded(running.endReason() ?? '');
       running = await startAgain(stopping.signal);
-      if (stopping.signal.aborted) return running.stop();
+      if (stopping.signal.aborted) {
+        return running.stop();
+      }
       servesAgain?.(running);
     }
   };
   const kept = keep().catch((error: Error) => {
-    if (!stopping.signal.aborted) isGivenUp(error.message);
+    if (!stopping.signal.aborted) {
+      isGivenUp(error.message);
+    }
   });
   return {
     get running() {

@@ -9,12 +9,22 @@ import { closedUrl, withCommands } from '../test/with-commands.ts';
 test('up takes the context local only if no other broker answers there', () =>
   withCommands(
     async ({ url, folder, run }) => {
-      const up = async (name: string) => (await run(['up', '--data', join(folder, name)])).rows[0].context;
-      await new ContextStore().save('local', { nodes: [await closedUrl()], cluster: 'gone' }, { makeCurrent: true });
+      const up = async (name: string) =>
+        (await run(['up', '--data', join(folder, name)])).rows[0].context;
+      await new ContextStore().save(
+        'local',
+        { nodes: [await closedUrl()], cluster: 'gone' },
+        { makeCurrent: true },
+      );
       assert.is(await up('data'), 'local');
-      const other = await startNode(testNodeSettings(join(folder, 'other'), { store: 'memory:', localAdmin: true }));
+      const other = await startNode(
+        testNodeSettings(join(folder, 'other'), { store: 'memory:', localAdmin: true }),
+      );
       try {
-        assert.equal([await up('other'), await up('other'), await up('data')], ['local-2', 'local-2', 'local']);
+        assert.equal(
+          [await up('other'), await up('other'), await up('data')],
+          ['local-2', 'local-2', 'local'],
+        );
       } finally {
         await other.close();
       }

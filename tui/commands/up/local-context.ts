@@ -13,8 +13,8 @@ export const localContext = 'local';
 const tokenMs = 5_000;
 
 /**
- * Saves a connection (context) to these local nodes as admin. Keeps its login if that still works. Otherwise logs in
- * with the token in the data folder.
+ * Saves a connection (context) to these local nodes as admin. Keeps its login if that still works.
+ * Otherwise logs in with the token in the data folder.
  */
 export async function saveLocalContext(
   nodes: readonly string[],
@@ -24,14 +24,20 @@ export async function saveLocalContext(
 ): Promise<void> {
   const store = new ContextStore();
   const { ca, cluster } = (await readNote(data)) ?? {};
-  const place = { nodes, ...(ca === undefined ? {} : { ca }), ...(cluster === undefined ? {} : { cluster }) };
+  const place = {
+    nodes,
+    ...(ca === undefined ? {} : { ca }),
+    ...(cluster === undefined ? {} : { cluster }),
+  };
   const { contexts } = await store.read();
   const saved = contexts[name];
   if (saved?.refreshToken !== undefined) {
     // The learned addresses belong to the node that this context pointed to before.
     const { learned, ca: _ca, cluster: _cluster, ...session } = saved;
     await store.save(name, { ...session, ...place });
-    if (await worksAsAdmin(name, context)) return;
+    if (await worksAsAdmin(name, context)) {
+      return;
+    }
   }
   const logIn = async () => {
     await store.save(name, { ...place, refreshToken: await readAdminToken(data, context.signal) });
@@ -52,30 +58,41 @@ export async function saveLocalContext(
 const localAdmin = 'admin';
 
 /**
- * Returns a function that logs in again as admin through the data folder. Returns undefined if the saved connection
- * belongs to another node or user.
+ * Returns a function that logs in again as admin through the data folder. Returns undefined if the
+ * saved connection belongs to another node or user.
  */
 export async function ownerOf(
   { context: { nodes, username = localAdmin }, name }: NamedContext,
   data: string,
   context: CommandContext,
 ): Promise<(() => Promise<void>) | undefined> {
-  const node = await readNote(data).catch(() => undefined); // A user who cannot read the folder is not its owner.
-  if (node === undefined || !nodes.includes(node.address) || username !== localAdmin) return undefined;
+  // A user who cannot read the folder is not its owner.
+  const node = await readNote(data).catch(() => undefined);
+  if (node === undefined || !nodes.includes(node.address) || username !== localAdmin) {
+    return undefined;
+  }
   return () => saveLocalContext([node.address], data, context, name);
 }
 
 /**
- * Chooses the name of a local node's saved connection: `local`, or `local-2` and so on if another node has that name. A
- * node keeps the name when its TCP port changes.
+ * Chooses the name of a local node's saved connection: `local`, or `local-2` and so on if another
+ * node has that name. A node keeps the name when its TCP port changes.
  */
-export async function localContextFor({ address, cluster }: Pick<LocalNode, 'address' | 'cluster'>): Promise<string> {
+export async function localContextFor({
+  address,
+  cluster,
+}: Pick<LocalNode, 'address' | 'cluster'>): Promise<string> {
   return freeName(localContext, await new ContextStore().read(), (context) =>
-    context.cluster === undefined || cluster === undefined ? leadsTo(context, address) : context.cluster === cluster,
+    context.cluster === undefined || cluster === undefined
+      ? leadsTo(context, address)
+      : context.cluster === cluster,
   );
 }
 
-/** Chooses the context of a single node for `up`. The node takes `local`, unless another broker still answers there. */
+/**
+ * Chooses the context of a single node for `up`. The node takes `local`, unless another broker
+ * still answers there.
+ */
 export async function contextForUp(address: string, data: string): Promise<string> {
   const { local } = (await new ContextStore().read()).contexts;
   const isFree = local === undefined || leadsTo(local, address) || !(await isRunning(local));
@@ -93,20 +110,33 @@ export async function shellsNote(name: string): Promise<string> {
   return current === name ? '' : `. Shells stay with ${current} until: chasqui context use ${name}`;
 }
 
-/** Whether a saved connection is still logged in as an admin. Its session may have ended or belong to another node. */
+/**
+ * Whether a saved connection is still logged in as an admin. Its session may have ended or belong
+ * to another node.
+ */
 async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boolean> {
   const { connect } = await import('../../client/client.ts');
   await using client = await connect({ context: name, onOutage() {} });
   try {
     return (await client.users.me(call)).admin;
   } catch (error) {
-    const codes = ['unauthenticated', 'invalid_token', 'token_expired', 'invalid_refresh_token'] as const;
-    if (codes.some((code) => hasCode(error, code))) return false;
+    const codes = [
+      'unauthenticated',
+      'invalid_token',
+      'token_expired',
+      'invalid_refresh_token',
+    ] as const;
+    if (codes.some((code) => hasCode(error, code))) {
+      return false;
+    }
     throw error;
   }
 }
 
-/** Reads the admin token. Polls, because a node of an older release writes the file after it becomes ready. */
+/**
+ * Reads the admin token. Polls, because a node of an older release writes the file after it becomes
+ * ready.
+ */
 async function readAdminToken(data: string, signal: AbortSignal): Promise<string> {
   const file = join(data, 'admin.token');
   const read = async (): Promise<string | undefined> => {
@@ -118,7 +148,9 @@ async function readAdminToken(data: string, signal: AbortSignal): Promise<string
     }
   };
   const token = await pollUntil(read, { deadlineMs: tokenMs, signal });
-  if (token !== undefined) return token;
+  if (token !== undefined) {
+    return token;
+  }
   throw new CommandError(
     'unauthenticated',
     `The node keeps no session for you in ${file}: it was started without --local-admin, or by someone else. Use chasqui login.`,

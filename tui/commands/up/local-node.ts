@@ -20,10 +20,15 @@ const startingMs = 10_000;
 const probeMs = 2_000;
 
 /** Finds the node that runs on this data folder. Waits for a node that is still starting. */
-export async function findLocalNode(data: string, signal: AbortSignal): Promise<LocalNode | undefined> {
+export async function findLocalNode(
+  data: string,
+  signal: AbortSignal,
+): Promise<LocalNode | undefined> {
   const isDecided = async (): Promise<{ node: LocalNode | undefined } | undefined> => {
     const node = await readNote(data);
-    if (node === undefined || !isAlive(node.pid)) return { node: undefined };
+    if (node === undefined || !isAlive(node.pid)) {
+      return { node: undefined };
+    }
     return (await isReady(node.address, node.ca)) ? { node } : undefined;
   };
   return (await pollUntil(isDecided, { deadlineMs: startingMs, signal }))?.node;
@@ -31,10 +36,16 @@ export async function findLocalNode(data: string, signal: AbortSignal): Promise<
 
 /** Whether a node is ready at this address. `ca` is its CA certificate, as PEM. */
 export async function isReady(address: string, ca?: string): Promise<boolean> {
-  const { get } = address.startsWith('https:') ? await import('node:https') : await import('node:http');
+  const { get } = address.startsWith('https:')
+    ? await import('node:https')
+    : await import('node:http');
   return new Promise((resolve) => {
     // The global agent may use a proxy, and this node is on this machine.
-    const options = { agent: false, signal: AbortSignal.timeout(probeMs), ...(ca === undefined ? {} : { ca }) };
+    const options = {
+      agent: false,
+      signal: AbortSignal.timeout(probeMs),
+      ...(ca === undefined ? {} : { ca }),
+    };
     const request = get(`${address}/readyz`, options, (answer) => {
       answer.destroy();
       resolve(answer.statusCode === 200);
@@ -44,13 +55,16 @@ export async function isReady(address: string, ca?: string): Promise<boolean> {
 }
 
 /**
- * Reads a local node's address and pid from node.json in its data folder. Returns undefined if there is none.
+ * Reads a local node's address and pid from node.json in its data folder. Returns undefined if
+ * there is none.
  * @throws CommandError `file_unreadable`
  */
 export async function readNote(data: string): Promise<LocalNode | undefined> {
   try {
     const note = JSON.parse(await readFile(join(data, 'node.json'), 'utf8')) as Partial<LocalNode>;
-    return typeof note.address === 'string' && typeof note.pid === 'number' ? (note as LocalNode) : undefined;
+    return typeof note.address === 'string' && typeof note.pid === 'number'
+      ? (note as LocalNode)
+      : undefined;
   } catch (error) {
     refuseWithoutRight(error, data);
     return undefined; // The file is missing or truncated. Starting a node reports any real problem.
@@ -59,11 +73,14 @@ export async function readNote(data: string): Promise<LocalNode | undefined> {
 
 /**
  * Turns a file permission error into advice for the user. Ignores other errors.
- * @throws CommandError `file_unreadable` when the error says that this user may not read the data folder
+ * @throws CommandError `file_unreadable` when the error says that this user may not read the data
+ * folder
  */
 export function refuseWithoutRight(error: unknown, data: string): void {
   const { code } = error as NodeJS.ErrnoException;
-  if (code !== 'EACCES' && code !== 'EPERM') return;
+  if (code !== 'EACCES' && code !== 'EPERM') {
+    return;
+  }
   throw new CommandError(
     'file_unreadable',
     `You may not read the data folder ${data} (${code}). Do this as the user who runs the node, or log in with a password: chasqui login USER --url ADDRESS`,

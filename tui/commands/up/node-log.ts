@@ -10,11 +10,16 @@ export class NodeLog {
   readonly descriptor: number;
   readonly #start: number;
 
-  /** Opens the file for a child process's output. A large log is first renamed, for example to `node.log.1`. */
+  /**
+   * Opens the file for a child process's output. A large log is first renamed, for example to
+   * `node.log.1`.
+   */
   constructor(data: string, name = 'node.log') {
     mkdirSync(data, { recursive: true, mode: 0o700 });
     this.file = join(data, name);
-    if (sizeOf(this.file) > bytesMax) renameSync(this.file, `${this.file}.1`);
+    if (sizeOf(this.file) > bytesMax) {
+      renameSync(this.file, `${this.file}.1`);
+    }
     this.#start = sizeOf(this.file);
     this.descriptor = openSync(this.file, 'a', 0o600);
   }

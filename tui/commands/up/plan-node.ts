@@ -4,13 +4,20 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CommandContext } from '../command.ts';
-import { type NodeOptions, nodeSettings, nodeVariables, type ServeSettings } from '../serve/node-options.ts';
+import {
+  type NodeOptions,
+  nodeSettings,
+  nodeVariables,
+  type ServeSettings,
+} from '../serve/node-options.ts';
 import { variableName } from '../serve/node-variables.ts';
 
 /** The settings of the local node that `chasqui up` starts if none is running. */
 export interface NodePlan {
   readonly settings: ServeSettings;
-  /** Whether the node may listen on any free TCP port, because the user gave no address for REST. */
+  /**
+   * Whether the node may listen on any free TCP port, because the user gave no address for REST.
+   */
   readonly anyPort: boolean;
 }
 
@@ -34,13 +41,17 @@ export function planNode(
   return { settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen }, anyPort };
 }
 
-/** The MQTT address of the local node with this index. The node takes another port if that one is in use. */
+/**
+ * The MQTT address of the local node with this index. The node takes another port if that one is in
+ * use.
+ */
 export function localMqttAddress(index: number, firstPort = 1883): string {
   return `mqtt://127.0.0.1:${firstPort === 0 ? 0 : firstPort + index}?fallback`;
 }
 
 /** The SQS address of the local node with this index, if `--sqs` asks for one. */
-export const localSqsAddresses = (index: number, sqs: boolean) => (sqs ? [`sqs://127.0.0.1:${9324 + index}`] : []);
+export const localSqsAddresses = (index: number, sqs: boolean) =>
+  sqs ? [`sqs://127.0.0.1:${9324 + index}`] : [];
 
 /** Replaces the REST address of a local node, which is its first. */
 export function withRestAddress(settings: ServeSettings, address: string): ServeSettings {
@@ -48,34 +59,51 @@ export function withRestAddress(settings: ServeSettings, address: string): Serve
 }
 
 /**
- * Chooses a listen address if the user gave none: the last one of this data folder, else the default address, else a
- * free port.
+ * Chooses a listen address if the user gave none: the last one of this data folder, else the
+ * default address, else a free port.
  */
-export async function withFreePort({ settings, anyPort }: NodePlan, { note }: CommandContext): Promise<ServeSettings> {
-  if (!anyPort) return settings;
+export async function withFreePort(
+  { settings, anyPort }: NodePlan,
+  { note }: CommandContext,
+): Promise<ServeSettings> {
+  if (!anyPort) {
+    return settings;
+  }
   const usual = await usualAddress(settings.data);
-  if (usual !== undefined) return withRestAddress(settings, usual);
+  if (usual !== undefined) {
+    return withRestAddress(settings, usual);
+  }
   const [address] = settings.listen as [string];
-  if (await isFree(address)) return settings;
+  if (await isFree(address)) {
+    return settings;
+  }
   note(`${address} is taken: the node gets a free port, and keeps it`);
   return withRestAddress(settings, address.replace(/\d+$/, '0'));
 }
 
-/** Path of the file in a data folder that keeps the node's last listen address, so that restarts keep the same URL. */
+/**
+ * Path of the file in a data folder that keeps the node's last listen address, so that restarts
+ * keep the same URL.
+ */
 const fileOf = (data: string): string => join(data, 'address');
 
 /**
- * Saves a local node's address in its data folder, for the next start. A failure to write is ignored: the node works
- * without the file.
+ * Saves a local node's address in its data folder, for the next start. A failure to write is
+ * ignored: the node works without the file.
  */
 export async function rememberAddress(data: string, address: string): Promise<void> {
   await writeFile(fileOf(data), `${address}\n`, { mode: 0o600 }).catch(() => {});
 }
 
-/** The address that the node of this data folder last listened on. Undefined if there is none or it is taken. */
+/**
+ * The address that the node of this data folder last listened on. Undefined if there is none or it
+ * is taken.
+ */
 export async function usualAddress(data: string): Promise<string | undefined> {
   const address = (await readFile(fileOf(data), 'utf8').catch(() => '')).trim();
-  return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isFree(address)) ? address : undefined;
+  return /^https?:\/\/127\.0\.0\.1:\d+$/.test(address) && (await isFree(address))
+    ? address
+    : undefined;
 }
 
 export async function isFree(address: string): Promise<boolean> {

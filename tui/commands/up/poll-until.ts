@@ -8,8 +8,8 @@ interface PollUntilOptions {
 const everyMs = 50;
 
 /**
- * Polls until `find` returns a value, or returns `undefined` at the deadline. Used for other processes, which send no
- * notification.
+ * Polls until `find` returns a value, or returns `undefined` at the deadline. Used for other
+ * processes, which send no notification.
  */
 export async function pollUntil<T>(
   find: () => Promise<T | undefined>,
@@ -19,7 +19,9 @@ export async function pollUntil<T>(
   for (;;) {
     options.signal.throwIfAborted();
     const found = await find();
-    if (found !== undefined || performance.now() >= deadline) return found;
+    if (found !== undefined || performance.now() >= deadline) {
+      return found;
+    }
     await pause(everyMs, undefined, { signal: options.signal });
   }
 }

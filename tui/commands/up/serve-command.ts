@@ -10,24 +10,33 @@ export const serveOptions = (settings: ServeSettings): Readonly<Record<string, u
 });
 
 /**
- * The arguments that run a node with these settings. Secrets are left out, because all users of a machine can see
- * arguments.
+ * The arguments that run a node with these settings. Secrets are left out, because all users of a
+ * machine can see arguments.
  */
 export function serveArguments(settings: ServeSettings): string[] {
   const secret = hasPassword(settings) ? { store: undefined } : {};
-  const words = Object.entries({ ...serveOptions(settings), ...secret }).flatMap(([name, value]) => {
-    if (value === undefined || value === false) return [];
-    if (value === true) return [`--${name}`];
-    return [value].flat().map((one) => `--${name}=${one}`);
-  });
+  const words = Object.entries({ ...serveOptions(settings), ...secret }).flatMap(
+    ([name, value]) => {
+      if (value === undefined || value === false) {
+        return [];
+      }
+      if (value === true) {
+        return [`--${name}`];
+      }
+      return [value].flat().map((one) => `--${name}=${one}`);
+    },
+  );
   return ['serve', ...words];
 }
 
 /**
- * Builds the environment of a node's child process: `env` without node settings, plus the secrets, which must not
- * appear in its arguments.
+ * Builds the environment of a node's child process: `env` without node settings, plus the secrets,
+ * which must not appear in its arguments.
  */
-export function serveEnvironment(settings: ServeSettings, env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
+export function serveEnvironment(
+  settings: ServeSettings,
+  env: NodeJS.ProcessEnv = process.env,
+): NodeJS.ProcessEnv {
   const { cluster, store } = settings;
   const others = Object.entries(env).filter(([name]) => !name.startsWith('CHASQUI_NODE_'));
   return {

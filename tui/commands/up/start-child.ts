@@ -37,8 +37,8 @@ interface StartChildOptions {
 export const stopMs = 15_000;
 
 /**
- * Starts `chasqui serve` and waits until it is ready. The node exits when our IPC channel closes, even after kill -9.
- * It gets its own process group, so Ctrl-C at the terminal does not reach it.
+ * Starts `chasqui serve` and waits until it is ready. The node exits when our IPC channel closes,
+ * even after kill -9. It gets its own process group, so Ctrl-C at the terminal does not reach it.
  * @throws CommandError `node_failed` with the node's error, or the reason of the signal
  */
 export async function startChild(
@@ -47,55 +47,90 @@ export async function startChild(
 ): Promise<ChildNode> {
   const log = new NodeLog(settings.data);
   const program = join(import.meta.dirname, '..', '..', `main${extname(import.meta.filename)}`);
-  const child = spawn(process.execPath, [program, ...serveArguments(settings), '--stop-with-parent'], {
-    env: serveEnvironment(settings),
-    stdio: ['ignore', log.descriptor, log.descriptor, 'ipc'],
-    detached: true,
-  });
+  const child = spawn(
+    process.execPath,
+    [program, ...serveArguments(settings), '--stop-with-parent'],
+    {
+      env: serveEnvironment(settings),
+      stdio: ['ignore', log.descriptor, log.descriptor, 'ipc'],
+      detached: true,
+    },
+  );
   log.close();
-  if (child.pid !== undefined) spawned?.(child.pid);
+  if (child.pid !== undefined) {
+    spawned?.(child.pid);
+  }
   const ended = once(child, 'exit').then(() => {});
   const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
   const stop = async (): Promise<void> => {
-    if (hasEnded()) return;
+    if (hasEnded()) {
+      return;
+    }
     child.kill('SIGTERM');
     const killTimer = setTimeout(() => child.kill('SIGKILL'), stopMs);
     await ended;
     clearTimeout(killTimer);
   };
   const release = async (): Promise<void> => {
-    if (hasEnded()) return;
+    if (hasEnded()) {
+      return;
+    }
     await new Promise((sent) => child.send(stayMessage, sent));
     child.disconnect();
     child.unref();
   };
   const looking = waits && setInterval(() => tellWaiting(log, waits), 1_000);
-  const serving = Promise.race([once(child, 'message', { signal }), ended]).finally(() => clearInterval(looking));
+  const serving = Promise.race([once(child, 'message', { signal }), ended]).finally(() =>
+    clearInterval(looking),
+  );
   const first = await serving.catch(async (error: unknown) => {
     await stop();
     throw signal.aborted ? signal.reason : error;
   });
-  if (first === undefined) throw new CommandError('node_failed', exitReason(log));
+  if (first === undefined) {
+    throw new CommandError('node_failed', exitReason(log));
+  }
   const [{ addresses }] = first as [{ readonly addresses: readonly string[] }];
   const wasStopped = (): boolean => child.exitCode === 0;
   const endReason = (): string | undefined => {
-    if (wasStopped()) return 'it was stopped';
+    if (wasStopped()) {
+      return 'it was stopped';
+    }
     return hasEnded() ? exitReason(log, child.signalCode) : undefined;
   };
-  return { address: addresses[0]!, addresses, pid: child.pid!, ended, stop, release, endReason, wasStopped };
+  return {
+    address: addresses[0]!,
+    addresses,
+    pid: child.pid!,
+    ended,
+    stop,
+    release,
+    endReason,
+    wasStopped,
+  };
 }
 
 function tellWaiting(log: NodeLog, waits: (reason: string) => void): void {
-  const [, reason] = /"event":"node_waits","reason":("(?:[^"\\]|\\.)*")/.exec(log.tail().reverse().join()) ?? [];
-  if (reason !== undefined) waits(JSON.parse(reason));
+  const [, reason] =
+    /"event":"node_waits","reason":("(?:[^"\\]|\\.)*")/.exec(log.tail().reverse().join()) ?? [];
+  if (reason !== undefined) {
+    waits(JSON.parse(reason));
+  }
 }
 
-/** Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named instead. */
+/**
+ * Finds the reason for a node's exit in its log. A killed node logs none, so the signal is named
+ * instead.
+ */
 function exitReason(log: NodeLog, signal: NodeJS.Signals | null = null): string {
   const tail = log.tail();
-  const said = tail.findLast((line) => line.startsWith('chasqui: '))?.replace(/^chasqui: (.*) \(\w+\)$/, '$1');
+  const said = tail
+    .findLast((line) => line.startsWith('chasqui: '))
+    ?.replace(/^chasqui: (.*) \(\w+\)$/, '$1');
   const more = `see ${log.file}`;
-  if (said === undefined && signal !== null) return `${signal} ended it (${more})`;
+  if (said === undefined && signal !== null) {
+    return `${signal} ended it (${more})`;
+  }
   return said === undefined
     ? `The node exited without an error message; ${more}: ${tail.join(' / ')}`
     : `${said} (${more})`;

@@ -11,10 +11,14 @@ import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from '.
 import { type ChildNode, startChild } from './start-child.ts';
 
 /**
- * Opens the terminal UI on the node of this data folder. Starts one if there is none, and stops it afterwards unless
- * the user wants to keep it.
+ * Opens the terminal UI on the node of this data folder. Starts one if there is none, and stops it
+ * afterwards unless the user wants to keep it.
  */
-export async function upOnScreen(plan: NodePlan, context: CommandContext, shown: ScreenFlags): Promise<void> {
+export async function upOnScreen(
+  plan: NodePlan,
+  context: CommandContext,
+  shown: ScreenFlags,
+): Promise<void> {
   const { data } = plan.settings;
   const node = await attachOrStart(plan, context);
   let isKept = false;
@@ -29,11 +33,16 @@ export async function upOnScreen(plan: NodePlan, context: CommandContext, shown:
     const screen = { contextName, logInAsOwner, mqttAddress, nodeNote, startedHere, ...shown };
     isKept = await openLocalScreen(screen, context);
   } finally {
-    if (node.child !== undefined) await (isKept ? keepChild : stopChild)(node.child, data, context);
+    if (node.child !== undefined) {
+      await (isKept ? keepChild : stopChild)(node.child, data, context);
+    }
   }
 }
 
-/** Opens the screen on the saved context of a broker on this machine. Returns whether the broker should keep running. */
+/**
+ * Opens the screen on the saved context of a broker on this machine. Returns whether the broker
+ * should keep running.
+ */
 export async function openLocalScreen(
   options: Omit<OpenScreenOptions, 'client' | 'note'> & { readonly nodeNote: string },
   { shell, common, note }: CommandContext,
@@ -52,17 +61,23 @@ interface FoundNode extends Pick<LocalNode, 'address' | 'addresses'> {
 async function attachOrStart(plan: NodePlan, context: CommandContext): Promise<FoundNode> {
   const { data } = plan.settings;
   const running = await findLocalNode(data, context.signal);
-  if (running !== undefined) return running;
+  if (running !== undefined) {
+    return running;
+  }
   context.note(`starting a node, data in ${data} …`);
   try {
     const child = await keepNode(await withFreePort(plan, context), context);
-    if (plan.anyPort) await rememberAddress(data, child.address);
+    if (plan.anyPort) {
+      await rememberAddress(data, child.address);
+    }
     return { address: child.address, addresses: child.addresses, child };
   } catch (error) {
     context.signal.throwIfAborted();
     // Another process may have started a node at the same moment.
     const other = await findLocalNode(data, context.signal);
-    if (other === undefined) throw error;
+    if (other === undefined) {
+      throw error;
+    }
     return other;
   }
 }
@@ -75,19 +90,30 @@ async function keepChild(child: KeptNode, data: string, { note }: CommandContext
 
 async function stopChild(child: KeptNode, data: string, { note }: CommandContext): Promise<void> {
   const reason = child.endReason();
-  if (reason !== undefined) note(`the node had ended: ${reason}`);
+  if (reason !== undefined) {
+    note(`the node had ended: ${reason}`);
+  }
   await child.stop();
-  if (reason === undefined) note(`node stopped, data kept in ${data}`);
+  if (reason === undefined) {
+    note(`node stopped, data kept in ${data}`);
+  }
 }
 
 export type KeptNode = Pick<ChildNode, 'address' | 'addresses' | 'endReason' | 'stop' | 'release'>;
 
-/** Starts a node as a child process and restarts it after a crash, because the terminal UI needs it. */
-async function keepNode(settings: ServeSettings, { note, signal }: CommandContext): Promise<KeptNode> {
+/**
+ * Starts a node as a child process and restarts it after a crash, because the terminal UI needs it.
+ */
+async function keepNode(
+  settings: ServeSettings,
+  { note, signal }: CommandContext,
+): Promise<KeptNode> {
   const first = await startChild(settings, { signal });
   const { address, addresses } = first;
   // A node on port 0 must come back at its first address, because the screen is connected there.
-  const again = /^https?:.*:0\/?$/.test(settings.listen[0]!) ? withRestAddress(settings, address) : settings;
+  const again = /^https?:.*:0\/?$/.test(settings.listen[0]!)
+    ? withRestAddress(settings, address)
+    : settings;
   const kept = keepRunning(first, {
     startAgain: (stopped) => startChild(again, { signal: stopped }),
     hasEnded: (why) => note(`The node is down and will restart: ${why}`),
@@ -97,5 +123,11 @@ async function keepNode(settings: ServeSettings, { note, signal }: CommandContex
     kept.leave();
     return kept.running.release();
   };
-  return { address, addresses, endReason: () => kept.running.endReason(), stop: () => kept.stop(), release };
+  return {
+    address,
+    addresses,
+    endReason: () => kept.running.endReason(),
+    stop: () => kept.stop(),
+    release,
+  };
 }

@@ -37,22 +37,32 @@ export const up = defineCommand({
       ),
       group: 'MQTT',
     },
-    sqs: flag('Also serve SQS clients, at http://127.0.0.1:9324; further nodes take the next ports'),
+    sqs: flag(
+      'Also serve SQS clients, at http://127.0.0.1:9324; further nodes take the next ports',
+    ),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   }),
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,
-  view: () => text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
+  view: () =>
+    text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
   async *run({ options: { nodes, noMouse, mqttPort, sqs, ...options }, context }) {
     if (nodes !== undefined) {
-      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort, sqs), context, {
-        noMouse,
-      });
+      yield* upCluster(
+        planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort, sqs),
+        context,
+        {
+          noMouse,
+        },
+      );
       return;
     }
     const { terminal, env } = context.shell;
     // The log of a background job would get between the user's commands.
-    const isQuiet = terminal.stderr && !hasScreen(context.shell) && !nodeVariables(options, env).CHASQUI_NODE_LOG_LEVEL;
+    const isQuiet =
+      terminal.stderr &&
+      !hasScreen(context.shell) &&
+      !nodeVariables(options, env).CHASQUI_NODE_LOG_LEVEL;
     const plan = planNode(
       { ...options, logLevel: options.logLevel ?? (isQuiet ? 'warn' : undefined) },
       env,
@@ -61,13 +71,20 @@ export const up = defineCommand({
     );
     const { data } = plan.settings;
     const cluster = await findRunningCluster(data, context);
-    if (cluster !== undefined) yield* upAttached(cluster, { data }, context, { noMouse });
-    else if (hasScreen(context.shell)) await upOnScreen(plan, context, { noMouse });
-    else yield* upInForeground(plan, context);
+    if (cluster !== undefined) {
+      yield* upAttached(cluster, { data }, context, { noMouse });
+    } else if (hasScreen(context.shell)) {
+      await upOnScreen(plan, context, { noMouse });
+    } else {
+      yield* upInForeground(plan, context);
+    }
   },
 });
 
-async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGenerator<Serving, void, undefined> {
+async function* upInForeground(
+  plan: NodePlan,
+  context: CommandContext,
+): AsyncGenerator<Serving, void, undefined> {
   const { data } = plan.settings;
   const running = await findLocalNode(data, context.signal);
   if (running !== undefined) {
@@ -79,18 +96,26 @@ async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGe
     return;
   }
   for await (const serving of runNode(await withFreePort(plan, context), context)) {
-    if (plan.anyPort) await rememberAddress(data, serving.addresses[0]!);
+    if (plan.anyPort) {
+      await rememberAddress(data, serving.addresses[0]!);
+    }
     announceOwnNode(await withContext(serving, context), context);
   }
 }
 
-async function* announce(serving: Serving, context: CommandContext): AsyncGenerator<Serving, void, undefined> {
+async function* announce(
+  serving: Serving,
+  context: CommandContext,
+): AsyncGenerator<Serving, void, undefined> {
   const named = await withContext(serving, context);
   noteServing(servingText(named), context);
   yield named;
 }
 
-/** Saves an admin connection to the started node, and adds its name. The node runs even if that fails. */
+/**
+ * Saves an admin connection to the started node, and adds its name. The node runs even if that
+ * fails.
+ */
 async function withContext(serving: Serving, context: CommandContext): Promise<Serving> {
   try {
     const name = await contextForUp(serving.addresses[0]!, serving.data);

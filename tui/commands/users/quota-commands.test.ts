@@ -25,13 +25,20 @@ test('an admin sets and removes quotas, and a user sees their use', () =>
     assert.equal([refused.exitCode, /maxQueues of bob/.test(refused.err)], [9, true]);
     assert.is((await run('user quota bob --max-queues 0 --context bob')).exitCode, 5);
     assert.is((await run('user quota bob')).exitCode, 2);
-    assert.is((await run('user quota bob --max-bytes 0 --max-queues 0', terminal)).out, 'Quotas of bob: none.\n');
+    assert.is(
+      (await run('user quota bob --max-bytes 0 --max-queues 0', terminal)).out,
+      'Quotas of bob: none.\n',
+    );
   }));
 
 test('definitions carry quotas, also those of the admin who applies them', () =>
   asAdmin(async ({ run }) => {
-    const stdin = 'users:\n  - { name: admin, admin: true, maxSchedules: 9 }\n  - { name: eve, maxBytes: 2GiB }\n';
-    assert.match((await run('defs apply - --dry-run', { stdin, ...terminal })).out, 'maxSchedules: 0 → 9');
+    const stdin =
+      'users:\n  - { name: admin, admin: true, maxSchedules: 9 }\n  - { name: eve, maxBytes: 2GiB }\n';
+    assert.match(
+      (await run('defs apply - --dry-run', { stdin, ...terminal })).out,
+      'maxSchedules: 0 → 9',
+    );
     assert.is((await run('defs apply -', { stdin })).exitCode, 0);
     assert.is((await run('defs apply -', { stdin })).err, 'Nothing to change.\n');
     assert.match((await run('defs export')).out, '  - name: eve\n    maxBytes: 2GiB\n');
@@ -45,7 +52,9 @@ test('a choice to wait survives a new limit, an export, and a file without it', 
     await run('user quota bob --max-bytes 1KiB --mqtt5-when-full wait');
     await run('defs apply -', { stdin: 'users: [{ name: bob, maxBytes: 2KiB }]' });
     assert.match((await run('defs export')).out, '    maxBytes: 2KiB\n    mqtt5WhenFull: wait\n');
-    await run('defs apply -', { stdin: 'users: [{ name: bob, maxBytes: 2KiB, mqtt5WhenFull: refuse }]' });
+    await run('defs apply -', {
+      stdin: 'users: [{ name: bob, maxBytes: 2KiB, mqtt5WhenFull: refuse }]',
+    });
     assert.match((await run('user info bob', terminal)).out, /MQTT 5 when full +refuse/);
   }));
 

@@ -37,7 +37,10 @@ export const ls = defineCommand({
   client: true,
   stopsWithReader: true,
   view: () => userTable,
-  async *run({ options: { count = Number.POSITIVE_INFINITY, deleted, ...names }, context: { client, call } }) {
+  async *run({
+    options: { count = Number.POSITIVE_INFINITY, deleted, ...names },
+    context: { client, call },
+  }) {
     const { users } = await client();
     const query = { ...defined(names), ...(deleted && { deleted }) };
     yield* pageByPage(count, 'users', (page) => users.list({ ...query, ...page }, call));
@@ -66,7 +69,8 @@ export const info = defineCommand({
         ...fillerLines(user).map((line, index) => [index === 0 ? 'filled by' : '', line] as const),
       ]),
     ),
-  run: async ({ args, context: { client, call } }) => (await client()).users.info(args.username, call),
+  run: async ({ args, context: { client, call } }) =>
+    (await client()).users.info(args.username, call),
 });
 
 export const quota = defineCommand({
@@ -75,15 +79,24 @@ export const quota = defineCommand({
   details: 'Only the given quotas change. 0 removes a quota.',
   arguments: { username: one('Name of the user', 'user') },
   options: forUpdate(quotaSettings),
-  examples: ['chasqui user quota ana --max-bytes 1GiB --max-queues 50', 'chasqui user quota ana --max-bytes 0'],
+  examples: [
+    'chasqui user quota ana --max-bytes 1GiB --max-queues 50',
+    'chasqui user quota ana --max-bytes 0',
+  ],
   client: true,
   needs: () => ({ action: 'manageUsers' }),
   current: async ({ username }, { client, call }) =>
     typedValues(quotaSettings, await (await client()).users.info(username, call)),
-  view: () => text((user: User) => `Quotas of ${user.username}: ${optionSummary(quotaSettings, user) || 'none'}.`),
+  view: () =>
+    text(
+      (user: User) =>
+        `Quotas of ${user.username}: ${optionSummary(quotaSettings, user) || 'none'}.`,
+    ),
   async run({ args, options, context: { client, call } }) {
     const patch = readFlags(quotaSettings, options);
-    if (Object.keys(patch).length === 0) throw usageError('Name a quota to change, such as --max-bytes 1GiB.');
+    if (Object.keys(patch).length === 0) {
+      throw usageError('Name a quota to change, such as --max-bytes 1GiB.');
+    }
     return (await client()).users.update(args.username, patch, call);
   },
 });
@@ -140,7 +153,8 @@ export const disable = patchCommand({
     'The user is logged out at once, and all tokens of the user are revoked. Messages that are leased to the user become ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
   question: (name) => `Disable ${name}? All their sessions and tokens are revoked.`,
-  done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} are revoked`,
+  done: ({ endedTokens = 0 }) =>
+    `is disabled; all sessions and ${countText(endedTokens, 'token')} are revoked`,
 });
 
 export const enable = patchCommand({
@@ -160,7 +174,8 @@ export const rm = defineCommand({
   examples: ['chasqui user rm ana'],
   client: true,
   needs: () => ({ action: 'manageUsers' }),
-  question: ({ args }) => `Delete ${args.username}? All their tokens, grants and MQTT sessions are deleted too.`,
+  question: ({ args }) =>
+    `Delete ${args.username}? All their tokens, grants and MQTT sessions are deleted too.`,
   view: () =>
     text(
       ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
@@ -185,7 +200,8 @@ export const free = defineCommand({
   client: true,
   needs: () => ({ action: 'manageUsers' }),
   question: ({ args }) => `Free the name ${args.username}? ${inheritance}`,
-  view: () => text(({ username }: { readonly username: string }) => `The name ${username} is free.`),
+  view: () =>
+    text(({ username }: { readonly username: string }) => `The name ${username} is free.`),
   async run({ args, context: { client, call, confirm } }) {
     await confirm();
     await (await client()).users.freeName(args.username, call);
@@ -196,7 +212,8 @@ export const free = defineCommand({
 export const handover = defineCommand({
   name: 'user handover',
   summary: 'Give what a user owns to another user; for admins',
-  details: 'Changes the owner of queues, topics and subscriptions. Their messages, options and grants stay.',
+  details:
+    'Changes the owner of queues, topics and subscriptions. Their messages, options and grants stay.',
   arguments: {
     username: one('The current owner', 'user'),
     to: one('The new owner', 'user'),
@@ -278,7 +295,10 @@ export const passwd = defineCommand({
       ? await reader.readOptional('Current password (an admin may leave it empty)')
       : await reader.read('Current password');
     const newPassword = await reader.readNew('New password');
-    await users.changePassword({ ...(currentPassword ? { currentPassword } : {}), newPassword }, context.call);
+    await users.changePassword(
+      { ...(currentPassword ? { currentPassword } : {}), newPassword },
+      context.call,
+    );
     return { username, keptTokens: (await tokens.list(context.call)).length };
   },
 });

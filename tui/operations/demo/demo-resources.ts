@@ -8,23 +8,38 @@ type DemoResource = readonly [
   make: (client: Chasqui, call: CallOptions) => Promise<unknown>,
 ];
 
-function queue(name: string, options: Omit<Parameters<Chasqui['queues']['create']>[0], 'name'>): DemoResource {
+function queue(
+  name: string,
+  options: Omit<Parameters<Chasqui['queues']['create']>[0], 'name'>,
+): DemoResource {
   return ['queues', name, ({ queues }, call) => queues.create({ name, ...options }, call)];
 }
 
 function topic(name: string, partitions: number): DemoResource {
-  return ['topics', name, ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call)];
+  return [
+    'topics',
+    name,
+    ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call),
+  ];
 }
 
 /** A demo subscription. Its messages expire, because --keep leaves it without a consumer. */
 function subscription(name: string, filter: string): DemoResource {
-  return ['subscriptions', name, (client, call) => client.subscriptions.put(name, { filter, ttlMs: 300_000 }, call)];
+  return [
+    'subscriptions',
+    name,
+    (client, call) => client.subscriptions.put(name, { filter, ttlMs: 300_000 }, call),
+  ];
 }
 
 /** A demo schedule. Its messages expire, because --keep leaves it running without a consumer. */
 function schedule(name: string, queue: string, everyMs: number): DemoResource {
   const message = { payload: { report: 'sales' }, ttlMs: 300_000 };
-  return ['schedules', name, ({ schedules }, call) => schedules.create(name, { queue, everyMs, message }, call)];
+  return [
+    'schedules',
+    name,
+    ({ schedules }, call) => schedules.create(name, { queue, everyMs, message }, call),
+  ];
 }
 
 const resources: readonly DemoResource[] = [
@@ -32,7 +47,11 @@ const resources: readonly DemoResource[] = [
   queue('demo.mail', { maxAttempts: 5, description: 'Three workers send mails' }),
   queue('demo.thumbnails', { maxAttempts: 5, description: 'Pictures of all customers' }),
   queue('demo.payments', { retryDelayMs: 40_000, description: 'Payments of the orders' }),
-  queue('demo.accounts', { ordered: 'key', retryDelayMs: 25_000, description: 'In order for each account' }),
+  queue('demo.accounts', {
+    ordered: 'key',
+    retryDelayMs: 25_000,
+    description: 'In order for each account',
+  }),
   schedule('demo.report', 'demo.mail', 10_000),
   topic('demo.shop', 2),
   topic('demo.sensors', 1),
@@ -41,35 +60,54 @@ const resources: readonly DemoResource[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/** Creates the missing demo resources and returns them. Skips a resource if the broker is too old for it. */
-export async function createDemoResources(client: Chasqui, call: CallOptions): Promise<readonly DemoResource[]> {
+/**
+ * Creates the missing demo resources and returns them. Skips a resource if the broker is too old
+ * for it.
+ */
+export async function createDemoResources(
+  client: Chasqui,
+  call: CallOptions,
+): Promise<readonly DemoResource[]> {
   const made: DemoResource[] = [];
   for (const resource of resources) {
     const [kind, name, make] = resource;
-    const found = kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
+    const found =
+      kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
     try {
       await found.catch(async (error: unknown) => {
-        if (!isMissing(error)) throw error;
+        if (!isMissing(error)) {
+          throw error;
+        }
         await make(client, call);
         made.push(resource);
       });
     } catch (error) {
-      if (!hasCode(error, 'upgrade_needed') && !hasCode(error, 'route_not_found')) throw error;
+      if (!hasCode(error, 'upgrade_needed') && !hasCode(error, 'route_not_found')) {
+        throw error;
+      }
     }
   }
   return made;
 }
 
-/** Removes resources in reverse order, so subscriptions go before their topics. Ignores missing resources. */
+/**
+ * Removes resources in reverse order, so subscriptions go before their topics. Ignores missing
+ * resources.
+ */
 export async function removeDemoResources(
   client: Chasqui,
   made: readonly DemoResource[],
   call: CallOptions,
 ): Promise<void> {
-  for (const [kind, name] of made.toReversed())
-    await client[kind].remove(name, call).catch((error: unknown) => isMissing(error) || Promise.reject(error));
+  for (const [kind, name] of made.toReversed()) {
+    await client[kind]
+      .remove(name, call)
+      .catch((error: unknown) => isMissing(error) || Promise.reject(error));
+  }
 }
 
 export function isMissing(error: unknown): boolean {
-  return (['queue', 'topic', 'subscription', 'schedule'] as const).some((kind) => hasCode(error, `${kind}_not_found`));
+  return (['queue', 'topic', 'subscription', 'schedule'] as const).some((kind) =>
+    hasCode(error, `${kind}_not_found`),
+  );
 }

@@ -1,4 +1,5 @@
-// The shop of the demo: what it sends, and who handles that. All is healthy until the story sets a fault.
+// The shop of the demo: what it sends, and who handles that. All is healthy until the story sets a
+// fault.
 import type { Chasqui } from '../../client/client.ts';
 import { Reject } from '../../client/internal.ts';
 import type { connectDevices } from './demo-devices.ts';
@@ -14,7 +15,12 @@ const currencies = ['EUR', 'JPY', 'USD'] as const;
 const steps = ['created', 'paid', 'shipped'] as const;
 
 const order = (n: number) => ({
-  payload: { order: 1000 + n, customer: customers[n % 4]!, total: (n * 37) % 900, currency: currencies[n % 3]! },
+  payload: {
+    order: 1000 + n,
+    customer: customers[n % 4]!,
+    total: (n * 37) % 900,
+    currency: currencies[n % 3]!,
+  },
   key: `customer-${n % 4}`,
 });
 
@@ -25,7 +31,10 @@ export const picture = (n: number, customer: string = customers[n % 4]!) => ({
 /** A number that swings slowly around `middle`, with one decimal. */
 const wave = (n: number, middle: number, swing: number): number =>
   Math.round(10 * (middle + swing * Math.sin(n / 40 + middle))) / 10;
-const climate = (celsius: number) => (n: number) => ({ temperature: wave(n, celsius, 2), humidity: wave(n, 50, 8) });
+const climate = (celsius: number) => (n: number) => ({
+  temperature: wave(n, celsius, 2),
+  humidity: wave(n, 50, 8),
+});
 
 /** The demo's devices: the path of each one's address, and its nth report. */
 const devices = Object.entries<(n: number) => unknown>({
@@ -40,28 +49,38 @@ const devices = Object.entries<(n: number) => unknown>({
 
 interface Source {
   readonly perSecond: number;
-  readonly send: (client: Chasqui, n: number, mqtt?: Awaited<ReturnType<typeof connectDevices>>) => Promise<unknown>;
+  readonly send: (
+    client: Chasqui,
+    n: number,
+    mqtt?: Awaited<ReturnType<typeof connectDevices>>,
+  ) => Promise<unknown>;
 }
 
 export const sources: readonly Source[] = [
   { perSecond: 5, send: (client, n) => client.queue('demo.orders').send(order(n)) },
-  { perSecond: 5, send: (client, n) => client.queue('demo.mail').send({ payload: { to: customers[n % 4]! } }) },
+  {
+    perSecond: 5,
+    send: (client, n) => client.queue('demo.mail').send({ payload: { to: customers[n % 4]! } }),
+  },
   { perSecond: 3, send: (client, n) => client.queue('demo.thumbnails').send(picture(n)) },
   { perSecond: 1, send: (client, n) => client.queue('demo.payments').send(order(n)) },
   {
     perSecond: 1,
-    send: (client, n) => client.queue('demo.accounts').send({ key: `acct-${n % 5}`, payload: { add: (n * 37) % 90 } }),
+    send: (client, n) =>
+      client.queue('demo.accounts').send({ key: `acct-${n % 5}`, payload: { add: (n * 37) % 90 } }),
   },
   {
     perSecond: 2,
-    send: (client, n) => client.topic('demo.shop').publish(`${n % 3 ? 'eu' : 'us'}/${steps[n % 3]}`, order(n)),
+    send: (client, n) =>
+      client.topic('demo.shop').publish(`${n % 3 ? 'eu' : 'us'}/${steps[n % 3]}`, order(n)),
   },
   {
     perSecond: 3,
     send: async (client, n, mqtt) => {
       const [path, report] = devices[n % devices.length]!;
-      if (!mqtt?.publish(path, report(n)))
+      if (!mqtt?.publish(path, report(n))) {
         await client.topic('demo.sensors').publish(path, { payload: report(n), retain: true });
+      }
     },
   },
 ];
@@ -77,13 +96,17 @@ export interface Sink {
 }
 
 function rejectYen(payload: string, faults: Faults): void {
-  if (faults.currency === 0 || !payload.includes('"JPY"')) return;
+  if (faults.currency === 0 || !payload.includes('"JPY"')) {
+    return;
+  }
   faults.currency -= 1;
   throw new Reject('amount is not valid');
 }
 
 function failOnDisk(_payload: string, faults: Faults): void {
-  if (faults.worker === 0) return;
+  if (faults.worker === 0) {
+    return;
+  }
   faults.worker -= 1;
   throw new Reject('EROFS, read-only file system');
 }

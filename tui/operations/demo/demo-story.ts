@@ -1,5 +1,6 @@
-// The story of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each chapter waits for its repair,
-// and for the queue to be healthy again. The demo only causes the trouble: the node finds it as it would any other.
+// The story of the demo. A healthy shop runs, and then one thing goes wrong at a time. Each chapter
+// waits for its repair, and for the queue to be healthy again. The demo only causes the trouble:
+// the node finds it as it would any other.
 import { severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
@@ -30,7 +31,10 @@ interface Stage {
 
 interface Chapter {
   readonly queue: string;
-  /** The lines for the start of the trouble, for the time at which it can be repaired, and for its end. */
+  /**
+   * The lines for the start of the trouble, for the time at which it can be repaired, and for its
+   * end.
+   */
   readonly lines: Readonly<Record<'begun' | 'curable' | 'over', string>>;
   readonly cure: Cure;
   begin(stage: Stage): unknown;
@@ -65,7 +69,10 @@ const flood: Chapter = {
   async begin({ queue, call }) {
     // A broker that is too old to postpone refuses this call, and gets no flood.
     await queue.postponement(call);
-    await comesTrue(async () => (await queue.info(call)).counts.acked >= jobsBeforeFlood, call.signal);
+    await comesTrue(
+      async () => (await queue.info(call)).counts.acked >= jobsBeforeFlood,
+      call.signal,
+    );
     const pictures = Array.from({ length: floodSize }, (_, n) => picture(n, flooder));
     await queue.send(pictures, call);
   },
@@ -76,7 +83,10 @@ const flood: Chapter = {
   repair: ({ queue, call }) => queue.postpone(floodSearch, { ...call, rate: '1/s' }),
 };
 
-/** A chapter in which a worker fails a number of jobs. The demo then mends the worker, and leaves the dead letters. */
+/**
+ * A chapter in which a worker fails a number of jobs. The demo then mends the worker, and leaves
+ * the dead letters.
+ */
 const failure = (queue: string, fault: keyof Faults, lines: Chapter['lines']): Chapter => ({
   queue,
   lines,
@@ -102,7 +112,10 @@ const chapters: readonly Chapter[] = [
   }),
 ];
 
-/** Tells the story once. A chapter is left out if the broker refuses it, for example because its queue was deleted. */
+/**
+ * Tells the story once. A chapter is left out if the broker refuses it, for example because its
+ * queue was deleted.
+ */
 export async function tellStory(
   client: Chasqui,
   faults: Faults,
@@ -124,27 +137,42 @@ export async function tellStory(
 async function play(chapter: Chapter, stage: Stage, tell: (line: DemoLine) => void): Promise<void> {
   const { lines, cure } = chapter;
   const { signal } = stage.call;
-  const isHealthy = async () => (await stage.queue.why(stage.call)).every((reason) => severityOf(reason) === 'fine');
+  const isHealthy = async () =>
+    (await stage.queue.why(stage.call)).every((reason) => severityOf(reason) === 'fine');
   await stage.queue.info(stage.call);
   await chapter.begin(stage);
   tell({ text: lines.begun, isTrouble: true });
-  if (await comesTrue(() => chapter.isCurable(stage), signal)) tell({ text: lines.curable, isTrouble: true, cure });
+  if (await comesTrue(() => chapter.isCurable(stage), signal)) {
+    tell({ text: lines.curable, isTrouble: true, cure });
+  }
   if (!(await comesTrue(isHealthy, signal))) {
     tell({ text: `The demo has waited long enough, and ${cure.effect} itself.`, isTrouble: true });
     await chapter.repair(stage);
-    if (!(await comesTrue(isHealthy, signal))) return;
+    if (!(await comesTrue(isHealthy, signal))) {
+      return;
+    }
   }
   tell({ text: lines.over, isTrouble: false });
 }
 
-/** Waits for a state of the broker. Returns false if it has not come in time. An outage counts as "not yet". */
-async function comesTrue(check: () => boolean | Promise<boolean>, signal: AbortSignal): Promise<boolean> {
+/**
+ * Waits for a state of the broker. Returns false if it has not come in time. An outage counts as
+ * "not yet".
+ */
+async function comesTrue(
+  check: () => boolean | Promise<boolean>,
+  signal: AbortSignal,
+): Promise<boolean> {
   for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += lookEveryMs) {
     signal.throwIfAborted();
     try {
-      if (await check()) return true;
+      if (await check()) {
+        return true;
+      }
     } catch (error) {
-      if (!(error instanceof ChasquiError && error.retryable)) throw error;
+      if (!(error instanceof ChasquiError && error.retryable)) {
+        throw error;
+      }
     }
     await pause(lookEveryMs, signal);
   }
@@ -152,5 +180,7 @@ async function comesTrue(check: () => boolean | Promise<boolean>, signal: AbortS
 }
 
 function unlessRefused(error: unknown): void {
-  if (!(error instanceof ChasquiError)) throw error;
+  if (!(error instanceof ChasquiError)) {
+    throw error;
+  }
 }

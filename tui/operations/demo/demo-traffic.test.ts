@@ -1,4 +1,5 @@
-// The story in virtual time. The tutorial's test follows it on a real node, and checks what the node finds.
+// The story in virtual time. The tutorial's test follows it on a real node, and checks what the
+// node finds.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, ChasquiError } from '../../client/client.ts';
@@ -26,7 +27,9 @@ class CountingQueue {
   readonly #freePlaces: Place[] = [];
 
   get trouble(): string | undefined {
-    if (this.#dead.length > 0) return 'dead_letters';
+    if (this.#dead.length > 0) {
+      return 'dead_letters';
+    }
     return this.#waiting.length > 40 ? 'falling_behind' : undefined;
   }
 
@@ -46,21 +49,27 @@ class CountingQueue {
   }
 
   async postpone(search: string): Promise<void> {
-    this.#waiting = this.#waiting.filter(({ payload }) => `json.customer:${payload.customer}` !== search);
+    this.#waiting = this.#waiting.filter(
+      ({ payload }) => `json.customer:${payload.customer}` !== search,
+    );
   }
 
   redrive(): Promise<void> {
     return this.send(this.#dead.splice(0));
   }
 
-  work(handler: Place['handler'], { concurrency = 1, consumer, signal }: WorkOptions): Promise<unknown> {
+  work(
+    handler: Place['handler'],
+    { concurrency = 1, consumer, signal }: WorkOptions,
+  ): Promise<unknown> {
     this.#freePlaces.push(...Array.from({ length: concurrency }, () => ({ consumer, handler })));
     return new Promise((resolve) => signal!.addEventListener('abort', resolve));
   }
 
   #deliver(): void {
-    while (this.#freePlaces.length > 0 && this.#waiting.length > 0)
+    while (this.#freePlaces.length > 0 && this.#waiting.length > 0) {
       void this.#run(this.#freePlaces.shift()!, this.#waiting.shift()!);
+    }
   }
 
   async #run(place: Place, job: Job): Promise<void> {
@@ -77,13 +86,18 @@ class CountingQueue {
 type Queues = (name: string) => CountingQueue;
 
 /**
- * Runs the demo for some virtual seconds. `onLine` is a user who takes a second to read each line. Returns the lines,
- * and each change of the list of queues in trouble.
+ * Runs the demo for some virtual seconds. `onLine` is a user who takes a second to read each line.
+ * Returns the lines, and each change of the list of queues in trouble.
  */
 async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) => unknown) {
   const queues = new Map<string, CountingQueue>();
-  const queue: Queues = (name) => queues.get(name) ?? queues.set(name, new CountingQueue()).get(name)!;
-  const client = { queue, topic: () => ({ publish: async () => {} }), subscription: () => new CountingQueue() };
+  const queue: Queues = (name) =>
+    queues.get(name) ?? queues.set(name, new CountingQueue()).get(name)!;
+  const client = {
+    queue,
+    topic: () => ({ publish: async () => {} }),
+    subscription: () => new CountingQueue(),
+  };
   const lines: DemoLine[] = [];
   const troubles: string[] = [];
   const tell = (line: DemoLine): void => {
@@ -96,7 +110,9 @@ async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) 
     for (let ms = 0; ms < 1_000 * seconds; ms += 250) {
       await pass(250);
       const names = [...queues].flatMap(([name, { trouble }]) => (trouble ? name : [])).join();
-      if (names !== troubles.at(-1)) troubles.push(names);
+      if (names !== troubles.at(-1)) {
+        troubles.push(names);
+      }
     }
     stop.abort();
     await traffic;
@@ -106,20 +122,31 @@ async function runDemo(seconds: number, onLine: (line: DemoLine, queue: Queues) 
 
 test('one thing goes wrong at a time, and the demo itself repairs what the user leaves alone', async () => {
   const { queue, lines, troubles } = await runDemo(150, ({ cure }, named) => {
-    if (cure?.key === 'postpone') return named('demo.thumbnails').postpone(/--search (\S+)/.exec(cure.command)![1]!);
+    if (cure?.key === 'postpone') {
+      return named('demo.thumbnails').postpone(/--search (\S+)/.exec(cure.command)![1]!);
+    }
     return cure?.command === 'chasqui queue redrive demo.mail' && named('demo.mail').redrive();
   });
   assert.equal(troubles, ['', 'demo.thumbnails', '', 'demo.orders', '', 'demo.mail', '']);
-  assert.equal(new Set(queue('demo.orders').failures.map(({ payload }) => payload.currency)), new Set(['JPY']));
-  assert.equal(new Set(queue('demo.mail').failures.map(({ consumer }) => consumer)), new Set(['mailer-3']));
+  assert.equal(
+    new Set(queue('demo.orders').failures.map(({ payload }) => payload.currency)),
+    new Set(['JPY']),
+  );
+  assert.equal(
+    new Set(queue('demo.mail').failures.map(({ consumer }) => consumer)),
+    new Set(['mailer-3']),
+  );
   assert.is(lines.filter(({ text }) => text.includes('waited long enough')).length, 1);
   assert.match(lines.at(-1)!.text, 'That was all.');
-  for (const name of ['demo.payments', 'demo.accounts']) assert.ok(queue(name).handled > 150, name);
+  for (const name of ['demo.payments', 'demo.accounts']) {
+    assert.ok(queue(name).handled > 150, name);
+  }
 });
 
 test('a broker that cannot postpone gets no flood, and the story goes on', async () => {
   const { troubles } = await runDemo(22, (_, queue) => {
-    queue('demo.thumbnails').postponement = () => Promise.reject(new ChasquiError('upgrade_needed'));
+    queue('demo.thumbnails').postponement = () =>
+      Promise.reject(new ChasquiError('upgrade_needed'));
   });
   assert.equal(troubles, ['', 'demo.orders']);
 });

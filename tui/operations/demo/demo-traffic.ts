@@ -14,11 +14,17 @@ interface TrafficOptions {
 }
 
 /**
- * Sends and receives demo messages until the signal aborts, and tells the story meanwhile. Survives outages and deleted
- * resources. Any other failure ends it.
+ * Sends and receives demo messages until the signal aborts, and tells the story meanwhile. Survives
+ * outages and deleted resources. Any other failure ends it.
  */
-export async function runTraffic(client: Chasqui, signal: AbortSignal, options: TrafficOptions): Promise<void> {
-  await using mqtt = await connectDevices(client, options.mqttAddress, 'demo.sensors').catch(() => undefined);
+export async function runTraffic(
+  client: Chasqui,
+  signal: AbortSignal,
+  options: TrafficOptions,
+): Promise<void> {
+  await using mqtt = await connectDevices(client, options.mqttAddress, 'demo.sensors').catch(
+    () => undefined,
+  );
   const faults: Faults = { currency: 0, worker: 0 };
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
@@ -32,7 +38,9 @@ export async function runTraffic(client: Chasqui, signal: AbortSignal, options: 
     () => tellStory(client, faults, options.tell, over),
   ].map((flow) =>
     throughOutages(flow, over).catch((error: unknown) => {
-      if (!isMissing(error) && !over.aborted) failed.abort(error);
+      if (!isMissing(error) && !over.aborted) {
+        failed.abort(error);
+      }
     }),
   );
   await Promise.all(flows);
@@ -42,7 +50,8 @@ export async function runTraffic(client: Chasqui, signal: AbortSignal, options: 
 }
 
 /**
- * Pause before a failed demo producer or consumer restarts. It can be short, because the client has already retried.
+ * Pause before a failed demo producer or consumer restarts. It can be short, because the client has
+ * already retried.
  */
 const againMs = 1_000;
 
@@ -51,7 +60,9 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
     try {
       return await flow();
     } catch (error) {
-      if (!(error instanceof ChasquiError && error.retryable)) throw error;
+      if (!(error instanceof ChasquiError && error.retryable)) {
+        throw error;
+      }
       await pause(againMs, signal);
     }
   }
@@ -59,17 +70,32 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
 
 const headStartMs = 300;
 
-/** Sends at a rate that rises and falls like real traffic. The average is a quarter above `perSecond`. */
-async function produce(send: (n: number) => Promise<unknown>, perSecond: number, signal: AbortSignal): Promise<void> {
+/**
+ * Sends at a rate that rises and falls like real traffic. The average is a quarter above
+ * `perSecond`.
+ */
+async function produce(
+  send: (n: number) => Promise<unknown>,
+  perSecond: number,
+  signal: AbortSignal,
+): Promise<void> {
   // The consumers get a head start, so that no queue begins with the warning that it has none.
   await pause(headStartMs, signal);
   for (let n = 0; !signal.aborted; n += 1) {
     await send(n);
-    await pause((1_000 / perSecond) * (1 + 0.6 * Math.sin(performance.now() / 4_000 + perSecond)), signal);
+    await pause(
+      (1_000 / perSecond) * (1 + 0.6 * Math.sin(performance.now() / 4_000 + perSecond)),
+      signal,
+    );
   }
 }
 
-async function consume(client: Chasqui, sink: Sink, faults: Faults, signal: AbortSignal): Promise<void> {
+async function consume(
+  client: Chasqui,
+  sink: Sink,
+  faults: Faults,
+  signal: AbortSignal,
+): Promise<void> {
   const { kind, name, consumer, workMs, check } = sink;
   const group = kind === 'queue' ? client.queue(name) : client.subscription(name);
   await group.work(

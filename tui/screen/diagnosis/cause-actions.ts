@@ -1,7 +1,13 @@
 // The keys of a cause. Each acts on the cause's own messages and queues.
 
 import type { BrokerCause } from '../../client/client.ts';
-import { adviceOfBroker, type Examined, examine, groupNameOf, withExamined } from '../../operations/examine-group.ts';
+import {
+  adviceOfBroker,
+  type Examined,
+  examine,
+  groupNameOf,
+  withExamined,
+} from '../../operations/examine-group.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { openDeadLetters } from '../messages/dead-letters.ts';
@@ -10,29 +16,47 @@ import type { Action } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
 import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { fetchGroup, groupActions, type ListedGroup, readComparison } from '../views/queues/queues.ts';
+import {
+  fetchGroup,
+  groupActions,
+  type ListedGroup,
+  readComparison,
+} from '../views/queues/queues.ts';
 import { showResource } from '../views/resource-page.ts';
 import { isOfCluster } from './causes.ts';
 
 /** Reads the queue or subscription that a cause affects most. */
-export function readWorstGroup(screen: Screen, { affected: [worst] }: BrokerCause): Reading<ListedGroup> | undefined {
+export function readWorstGroup(
+  screen: Screen,
+  { affected: [worst] }: BrokerCause,
+): Reading<ListedGroup> | undefined {
   const fetch = (call: PollCall) => fetchGroup(screen.client, groupNameOf(worst!), call);
   return worst && screen.read(`group ${worst.kind} ${worst.name}`, fetch, { delayMs: 60 });
 }
 
 /**
- * Reads the findings and the advice for the queue or subscription that a cause affects most. The findings are read less
- * often than the list of causes. If a finding repeats a count, the cause gets the finding's older counts, so the two agree.
+ * Reads the findings and the advice for the queue or subscription that a cause affects most. The
+ * findings are read less often than the list of causes. If a finding repeats a count, the cause
+ * gets the finding's older counts, so the two agree.
  */
-export function readExamined(screen: Screen, listed: BrokerCause): { cause: BrokerCause; worst?: Examined } {
+export function readExamined(
+  screen: Screen,
+  listed: BrokerCause,
+): { cause: BrokerCause; worst?: Examined } {
   const [group] = listed.affected;
-  if (group === undefined || adviceOfBroker(listed)) return { cause: listed };
+  if (group === undefined || adviceOfBroker(listed)) {
+    return { cause: listed };
+  }
   const worst =
     examine(listed, group, readComparison(screen, groupNameOf(group))) ??
     examine(listed, group, readWorstGroup(screen, listed)?.value?.why ?? []);
-  if (worst === undefined) return { cause: listed };
+  if (worst === undefined) {
+    return { cause: listed };
+  }
   const count = thousandsText(worst.group.messages ?? 0);
-  const isCountedTwice = worst.findings.some((finding) => listed.kind === 'error' || finding.includes(count));
+  const isCountedTwice = worst.findings.some(
+    (finding) => listed.kind === 'error' || finding.includes(count),
+  );
   return { cause: isCountedTwice ? withExamined(listed, [worst]) : listed, worst };
 }
 
@@ -41,13 +65,26 @@ export function repairsOf(screen: Screen, listed: BrokerCause): Action[] {
   const { cause, worst } = readExamined(screen, listed);
   const { id, kind, queues, subscriptions, affected } = cause;
   const count = queues + subscriptions;
-  if (kind === 'error') return errorRepairs(screen, cause);
-  if (kind === 'paused' && count > 1)
-    return [onAll(screen, id, { verb: 'cause resume', key: 'resume', label: `resume ${thousandsText(count)}` })];
+  if (kind === 'error') {
+    return errorRepairs(screen, cause);
+  }
+  if (kind === 'paused' && count > 1) {
+    return [
+      onAll(screen, id, {
+        verb: 'cause resume',
+        key: 'resume',
+        label: `resume ${thousandsText(count)}`,
+      }),
+    ];
+  }
   const [key] = worst?.advice[0]?.key ?? [];
-  if (key === 'postpone') return [offeredPostponement(screen, worst!)];
-  const isRepair = (action: Action) => action.key === key || (key === 'deadLetters' && action.key === 'redriveAll');
-  const actions = kind === 'blocked_key' ? retryOfBlocker(screen, cause) : actionsOnWorst(screen, cause);
+  if (key === 'postpone') {
+    return [offeredPostponement(screen, worst!)];
+  }
+  const isRepair = (action: Action) =>
+    action.key === key || (key === 'deadLetters' && action.key === 'redriveAll');
+  const actions =
+    kind === 'blocked_key' ? retryOfBlocker(screen, cause) : actionsOnWorst(screen, cause);
   const ofWorst = key === undefined ? [] : actions.filter(isRepair);
   return ofWorst.map((action) => ({
     ...action,
@@ -67,11 +104,21 @@ export function causeActions(screen: Screen, cause: BrokerCause): Action[] {
 /** The action that opens the view with more about a cause. */
 export function openAction(screen: Screen, cause: BrokerCause): Action {
   const { kind, facts, affected } = cause;
-  const open = (label: string, run: () => void): Action => ({ key: 'open', label, inFooter: true, run });
-  if (kind === 'quota_full') return open('see the quota', () => screen.show('users', String(facts.user)));
-  if (kind === 'dropped_publishes') return open('see the clients', () => screen.show('clients'));
-  if (isOfCluster(cause) || affected.length === 0)
+  const open = (label: string, run: () => void): Action => ({
+    key: 'open',
+    label,
+    inFooter: true,
+    run,
+  });
+  if (kind === 'quota_full') {
+    return open('see the quota', () => screen.show('users', String(facts.user)));
+  }
+  if (kind === 'dropped_publishes') {
+    return open('see the clients', () => screen.show('clients'));
+  }
+  if (isOfCluster(cause) || affected.length === 0) {
     return open('see the nodes', () => screen.show('cluster', facts.node?.toString()));
+  }
   const { noun, name } = groupNameOf(affected[0]!);
   return open('go there', () => showResource(screen, noun, name));
 }
@@ -82,7 +129,10 @@ function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
   return value && !isGone ? groupActions(screen, groupNameOf(cause.affected[0]!).noun, value) : [];
 }
 
-/** The action that postpones the culprit of a wait, as the advice offers it. Its question shows the counts. */
+/**
+ * The action that postpones the culprit of a wait, as the advice offers it. Its question shows the
+ * counts.
+ */
 function offeredPostponement(screen: Screen, { group, advice }: Examined): Action {
   const { noun, name } = groupNameOf(group);
   const { command } = advice[0]!.repair!;
@@ -101,12 +151,25 @@ function offeredPostponement(screen: Screen, { group, advice }: Examined): Actio
 /** The action that retries only the message that blocks a key. */
 function retryOfBlocker(screen: Screen, cause: BrokerCause): Action[] {
   const group = readWorstGroup(screen, cause)?.value;
-  if (group === undefined) return [];
+  if (group === undefined) {
+    return [];
+  }
   const { noun, name } = groupNameOf(cause.affected[0]!);
-  const id = String(group.why.find((reason) => reason.cause === 'blocked_key')?.facts.message ?? '');
-  const refusal = (id === '' || !group.retrying) && 'No message that blocks a key waits for a retry.';
+  const id = String(
+    group.why.find((reason) => reason.cause === 'blocked_key')?.facts.message ?? '',
+  );
+  const refusal =
+    (id === '' || !group.retrying) && 'No message that blocks a key waits for a retry.';
   const label = `retry ${id}`.trim();
-  return [verbAction(screen, { verb: `${noun} retry`, key: 'retry', label, refusal, values: { name, id } })];
+  return [
+    verbAction(screen, {
+      verb: `${noun} retry`,
+      key: 'retry',
+      label,
+      refusal,
+      values: { name, id },
+    }),
+  ];
 }
 
 /** An action on all queues of a cause. Its question shows their number. */
@@ -119,14 +182,35 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   const isOne = cause.queues + cause.subscriptions === 1;
   const search = `cause:${id}`;
   const about = cause.estimated ? '~' : '';
-  const repair = (key: 'retry' | 'pause' | 'resume', label: string, refusal: string | false): Action => {
-    if (!isOne) return onAll(screen, id, { verb: `cause ${key}`, key, label, refusal });
+  const repair = (
+    key: 'retry' | 'pause' | 'resume',
+    label: string,
+    refusal: string | false,
+  ): Action => {
+    if (!isOne) {
+      return onAll(screen, id, { verb: `cause ${key}`, key, label, refusal });
+    }
     const values = key === 'retry' ? { name, id: '', search } : { name };
-    return verbAction(screen, { verb: `${noun} ${key}`, key, label, refusal, values, inFooter: true });
+    return verbAction(screen, {
+      verb: `${noun} ${key}`,
+      key,
+      label,
+      refusal,
+      values,
+      inFooter: true,
+    });
   };
   const noDead = dead === 0 && 'This cause has no dead letters.';
-  const redrive = { key: 'redriveAll', label: `redrive ${about}${thousandsText(dead)}`, refusal: noDead } as const;
-  const redriveOne = redriveMany({ noun, name }, `${about}${counted(dead, 'dead letter')} with this error`, { search });
+  const redrive = {
+    key: 'redriveAll',
+    label: `redrive ${about}${thousandsText(dead)}`,
+    refusal: noDead,
+  } as const;
+  const redriveOne = redriveMany(
+    { noun, name },
+    `${about}${counted(dead, 'dead letter')} with this error`,
+    { search },
+  );
   const withDead = groupNameOf(affected.find((group) => group.dead) ?? affected[0]!);
   const showDead = () => openDeadLetters(screen, withDead.noun, withDead.name, search);
   const isPaused = affected.some(({ paused }) => paused);

@@ -57,14 +57,21 @@ export const causeDetails = (screen: Screen, list: CauseList): CauseDetails => (
     const isLit = screen.focused(screen.pages[0]) === list;
     const [worst] = cause.affected;
     const chart = worst && readChart(screen, undefined, worst);
-    const series = chart?.series.filter(({ name }) => isCharted(name, cause, size.height >= roomyHeight));
+    const series = chart?.series.filter(({ name }) =>
+      isCharted(name, cause, size.height >= roomyHeight),
+    );
     // The sentence above the curve counts the messages already.
     const waitingText = worst?.messages === undefined ? undefined : '';
     const curve = chart && { ...chart, series: series!, waitingText };
     return {
-      title: [span(`${sign} `, token), span(isTitleCut(cause, size.width) ? 'Cause' : cause.title, 'title')],
+      title: [
+        span(`${sign} `, token),
+        span(isTitleCut(cause, size.width) ? 'Cause' : cause.title, 'title'),
+      ],
       lines: arranged(partsOf(screen, cause, size.width), curve, worst?.name ?? '', size),
-      foot: isLit ? keysLine(screen, cause, size.width - 2) : [span('0', 'key'), span(' goes to the causes', 'muted')],
+      foot: isLit
+        ? keysLine(screen, cause, size.width - 2)
+        : [span('0', 'key'), span(' goes to the causes', 'muted')],
     };
   },
 });
@@ -75,14 +82,21 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
   const { cause, worst: examined } = readExamined(screen, listed);
   const [worst] = cause.affected;
   const isError = cause.kind === 'error';
-  const isOwn = ({ error }: { error: string }) => causeIdOf(error) === cause.id || errorWords(error) === cause.title;
+  const isOwn = ({ error }: { error: string }) =>
+    causeIdOf(error) === cause.id || errorWords(error) === cause.title;
   const firstError = isError && readChart(screen, undefined, worst!)?.errors.find(isOwn)?.firstAt;
   const since = firstError || examined?.since;
   const where = cause.queues + cause.subscriptions > 1 ? `In ${worst!.name}: ` : '';
-  const findings = examined?.findings.flatMap((sentence) => paragraph(where + sentence, width, 'title'));
+  const findings = examined?.findings.flatMap((sentence) =>
+    paragraph(where + sentence, width, 'title'),
+  );
   const measured = cause.details ? paragraph(cause.details.join(' '), width) : [];
-  const start = since && `Since ${timeOfDayText(Date.parse(since))}, ${agoText(screen, since)} ago.`;
-  const summary = [...paragraph(summaryText(cause), width), ...(start ? paragraph(start, width) : [])];
+  const start =
+    since && `Since ${timeOfDayText(Date.parse(since))}, ${agoText(screen, since)} ago.`;
+  const summary = [
+    ...paragraph(summaryText(cause), width),
+    ...(start ? paragraph(start, width) : []),
+  ];
   return [
     { need: 2, lines: isTitleCut(cause, width) ? paragraph(cause.title, width, 'title') : [] },
     { need: 0, lines: measured },
@@ -98,22 +112,39 @@ function partsOf(screen: Screen, listed: BrokerCause, width: number): Part[] {
 const agoText = ({ connection }: Screen, since: string): string =>
   shortDurationText(connection.now() - Date.parse(since));
 
-/** Arranges the parts above the curve of the queue `name`. A small pane has one row for the curve. */
-function arranged(parts: readonly Part[], curve: Chart | undefined, name: string, { width, height }: Size): Line[] {
-  const spaced = parts.map(({ need, lines }) => ({ need, lines: lines.length > 0 ? [...lines, []] : [] }));
+/**
+ * Arranges the parts above the curve of the queue `name`. A small pane has one row for the curve.
+ */
+function arranged(
+  parts: readonly Part[],
+  curve: Chart | undefined,
+  name: string,
+  { width, height }: Size,
+): Line[] {
+  const spaced = parts.map(({ need, lines }) => ({
+    need,
+    lines: lines.length > 0 ? [...lines, []] : [],
+  }));
   const textRows = curve ? height - chartRowsMin : height;
-  const essentialLines = spaced.filter(({ need }) => need <= essential).flatMap(({ lines }) => lines);
-  if (height < roomyHeight || essentialLines.length > textRows)
+  const essentialLines = spaced
+    .filter(({ need }) => need <= essential)
+    .flatMap(({ lines }) => lines);
+  if (height < roomyHeight || essentialLines.length > textRows) {
     return fitted([...parts, { need: 4, lines: curve ? [sparkRow(curve, width)] : [] }], height);
+  }
   const text = fitted(spaced, textRows);
-  if (curve === undefined) return text;
+  if (curve === undefined) {
+    return text;
+  }
   const chart = chartLines({ ...curve, marks: [] }, { width, height: height - text.length });
   // The name of the queue takes the row of the marks.
   return [...text, [span(` ${name}`, 'muted')], ...chart.slice(1)];
 }
 
 const isCharted = (measure: string, { kind }: BrokerCause, isRoomy: boolean): boolean =>
-  kind === 'error' ? measure === 'failed' || (isRoomy && measure === 'done') : measure === 'backlog';
+  kind === 'error'
+    ? measure === 'failed' || (isRoomy && measure === 'done')
+    : measure === 'backlog';
 
 const sparkRow = (curve: Chart, width: number): Line => [span(' '), ...sparkLine(curve, width - 4)];
 
@@ -123,7 +154,10 @@ function fitted(parts: readonly Part[], height: number): Line[] {
   let left = height;
   for (const part of parts.toSorted((a, b) => a.need - b.need)) {
     // Half a sentence is worth its rows only in the first parts.
-    rows.set(part, part.lines.length <= left || part.need <= essential ? part.lines.slice(0, left) : []);
+    rows.set(
+      part,
+      part.lines.length <= left || part.need <= essential ? part.lines.slice(0, left) : [],
+    );
     left -= rows.get(part)!.length;
   }
   return parts.flatMap((part) => rows.get(part)!);
@@ -136,10 +170,17 @@ function summaryText(cause: BrokerCause): string {
   const amounts =
     cause.kind === 'error'
       ? errorAmounts(cause, isMany)
-      : [isMany ? messages && counted(messages, 'message') : affected[0]?.sentence.replace(/\.$/, '')];
+      : [
+          isMany
+            ? messages && counted(messages, 'message')
+            : affected[0]?.sentence.replace(/\.$/, ''),
+        ];
   const counts =
-    amounts.filter(Boolean).join(', ') || (cause.kind === 'error' && 'the failed messages are ready again');
-  const subject = [isMany ? groupsText(queues, subscriptions) : affected[0]?.name, counts].filter(Boolean).join(': ');
+    amounts.filter(Boolean).join(', ') ||
+    (cause.kind === 'error' && 'the failed messages are ready again');
+  const subject = [isMany ? groupsText(queues, subscriptions) : affected[0]?.name, counts]
+    .filter(Boolean)
+    .join(': ');
   return subject ? `${subject}.` : cause.advice;
 }
 
@@ -152,23 +193,31 @@ function errorAmounts(cause: BrokerCause, isMany: boolean) {
     retrying && `${about}${thousandsText(retrying)} waiting for a retry`,
     lastAttempt && `${about}${thousandsText(lastAttempt)} on the last attempt`,
     dead && `${about}${deadLetterWords(dead)}`,
-    moved > 0 && `${about}${deadLetterWords(moved, isMany ? 'other queues' : affected[0]?.movedTo)}`,
+    moved > 0 &&
+      `${about}${deadLetterWords(moved, isMany ? 'other queues' : affected[0]?.movedTo)}`,
   ];
 }
 
 /** Whether the data is safe, for a cause that lies in the cluster. */
 function safetyLines({ connection }: Screen, cause: BrokerCause, width: number): Line[] {
   const { value, error } = connection.cluster();
-  if (!isOfCluster(cause) || value === undefined || error !== undefined) return [];
+  if (!isOfCluster(cause) || value === undefined || error !== undefined) {
+    return [];
+  }
   const { text, token } = safetyOf(value);
   return paragraph(text, width, token);
 }
 
 /** The worst queues and subscriptions of a cause that has several. */
-function groupLines({ queues, subscriptions, affected: listed }: BrokerCause, width: number): Line[] {
+function groupLines(
+  { queues, subscriptions, affected: listed }: BrokerCause,
+  width: number,
+): Line[] {
   const affected = listed.slice(0, groupsShown);
   const more = queues + subscriptions - affected.length;
-  if (affected.length < 2) return [];
+  if (affected.length < 2) {
+    return [];
+  }
   const lines = affected.map(({ name, sentence }) => [
     span(` ${name}  `, 'accent'),
     span(truncateText(sentence, Math.max(1, width - name.length - 4))),
@@ -176,22 +225,34 @@ function groupLines({ queues, subscriptions, affected: listed }: BrokerCause, wi
   return more > 0 ? [...lines, [span(` and ${thousandsText(more)} more`, 'muted')]] : lines;
 }
 
-/** The way out: that of the worst queue, once its verdict is known. A repair that is safe now is green. */
+/**
+ * The way out: that of the worst queue, once its verdict is known. A repair that is safe now is
+ * green.
+ */
 function adviceLines(cause: BrokerCause, examined: Examined | undefined, width: number): Line[] {
   const { text = cause.advice, repair } = examined?.advice[0] ?? {};
   return text === '' ? [] : paragraph(text, width, repair?.isSafe ? 'ok' : 'muted');
 }
 
 /** One message of the cause, if the user may read it. */
-function exampleLines(screen: Screen, { id, kind }: BrokerCause, worst: AffectedGroup, width: number): Line[] {
+function exampleLines(
+  screen: Screen,
+  { id, kind }: BrokerCause,
+  worst: AffectedGroup,
+  width: number,
+): Line[] {
   const query =
     kind === 'error'
       ? ({ state: worst.retrying ? 'retrying' : 'dead', search: `cause:${id}` } as const)
       : ({ state: rowOf(kind)?.example ?? 'ready' } as const);
   const fetch = async (call: PollCall) =>
-    (await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)).messages.map(toMessage);
+    (
+      await groupClient(screen, groupNameOf(worst)).browse({ ...query, limit: 1 }, call)
+    ).messages.map(toMessage);
   const options = { delayMs: 60, everyMs: exampleEveryMs };
-  const [message] = screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ?? [];
+  const [message] =
+    screen.read(`example ${id} ${worst.kind} ${worst.name} ${query.state}`, fetch, options).value ??
+    [];
   const start = [span(` ${message?.id}  `, 'muted')];
   return message ? [[...start, ...summaryLine(message, width - lineWidth(start) - 1)]] : [];
 }
@@ -205,6 +266,8 @@ function keysLine(screen: Screen, cause: BrokerCause, width: number): Line {
       span(`${index > 0 ? '  ' : ''}${keyLabel(keysOf(key)[0]!)}`, 'key'),
       span(` ${label}`),
     ]);
-  while (items.length > 1 && lineWidth(items.flat()) > width) items.pop();
+  while (items.length > 1 && lineWidth(items.flat()) > width) {
+    items.pop();
+  }
   return items.flat();
 }

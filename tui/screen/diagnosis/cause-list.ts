@@ -34,7 +34,8 @@ export class CauseList extends List<BrokerCause> {
       isUrgent: () => true,
       id: ({ id }) => id,
       rows,
-      total: () => (this.search === '' ? shown.length + (readCauses(screen).value?.unlisted ?? 0) : 0),
+      total: () =>
+        this.search === '' ? shown.length + (readCauses(screen).value?.unlisted ?? 0) : 0,
       searchText: ({ title, affected }) => `${title} ${affected.map(({ name }) => name).join(' ')}`,
       lines: { line: rowLine, spoken: spokenRow },
       empty: () => ['✔ Nothing needs attention.'],
@@ -58,17 +59,24 @@ export class CauseList extends List<BrokerCause> {
 }
 
 /** Sorts causes as they were `shown`. New ones come last. */
-function inOrderOf(shown: readonly BrokerCause[], causes: readonly BrokerCause[]): readonly BrokerCause[] {
+function inOrderOf(
+  shown: readonly BrokerCause[],
+  causes: readonly BrokerCause[],
+): readonly BrokerCause[] {
   const places = new Map(shown.map(({ id }, index) => [id, index]));
   const placeOf = ({ id }: BrokerCause) => places.get(id) ?? shown.length;
   return causes.toSorted((a, b) => placeOf(a) - placeOf(b));
 }
 
 /**
- * Keeps the causes in the order in which they were `shown`, because the broker ranks errors by counts that keep
- * changing. A cause that is new, or whose severity has changed, takes the place that the broker gives it.
+ * Keeps the causes in the order in which they were `shown`, because the broker ranks errors by
+ * counts that keep changing. A cause that is new, or whose severity has changed, takes the place
+ * that the broker gives it.
  */
-export function withoutSwaps(shown: readonly BrokerCause[], causes: readonly BrokerCause[]): readonly BrokerCause[] {
+export function withoutSwaps(
+  shown: readonly BrokerCause[],
+  causes: readonly BrokerCause[],
+): readonly BrokerCause[] {
   const severities = new Map(shown.map(({ id, severity }) => [id, severity]));
   const isKnown = ({ id, severity }: BrokerCause) => severities.get(id) === severity;
   const known = Map.groupBy(inOrderOf(shown, causes.filter(isKnown)), ({ severity }) => severity);
@@ -81,12 +89,19 @@ function titleOf(screen: Screen): Line {
   return [span('Needs attention', 'title'), span(causes.length > 1 ? ` ── ${count}` : '', 'muted')];
 }
 
-const spokenRow = (cause: BrokerCause): string => `${cause.severity}: ${cause.title} ${scopeText(cause)}`;
+const spokenRow = (cause: BrokerCause): string =>
+  `${cause.severity}: ${cause.title} ${scopeText(cause)}`;
 
-/** A cause's title, and its scope at the right end. The title is cut first, because the details show all of it. */
+/**
+ * A cause's title, and its scope at the right end. The title is cut first, because the details show
+ * all of it.
+ */
 function rowLine(cause: BrokerCause, width: number): Line {
   const { sign, token } = severityLooks[cause.severity];
   const scope = truncateName(scopeText(cause), Math.max(14, width - 4 - textWidth(cause.title)));
   const end = scope && `  ${scope}`;
-  return [...fitLine([span(`${sign} `, token), span(cause.title)], width - textWidth(end)), span(end)];
+  return [
+    ...fitLine([span(`${sign} `, token), span(cause.title)], width - textWidth(end)),
+    span(end),
+  ];
 }

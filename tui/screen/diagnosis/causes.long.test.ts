@@ -11,14 +11,18 @@ async function fail(client: Chasqui, name: string, ...errors: string[]): Promise
   await client.queues.create({ name, retryDelayMs: 600_000 }).catch(() => {});
   for (const error of errors) {
     await client.queue(name).send({ payload: { to: 'ada@example.test' } });
-    for (const message of await client.queue(name).receiveBatch({ max: 1 })) await message.nack({ error });
+    for (const message of await client.queue(name).receiveBatch({ max: 1 })) {
+      await message.nack({ error });
+    }
   }
 }
 
 const tenants = ['a.mail', 'b.mail', 'c.mail', 'd.mail', 'e.mail'];
 
 async function failTenants(client: Chasqui): Promise<void> {
-  for (const name of tenants) await fail(client, name, 'smtp 421 try later', 'smtp 421 try later');
+  for (const name of tenants) {
+    await fail(client, name, 'smtp 421 try later', 'smtp 421 try later');
+  }
   await fail(client, 'a.mail', 'unknown country');
 }
 
@@ -26,9 +30,15 @@ const retrying = async (client: Chasqui, name: string) => (await client.queues.i
 
 test('one error in many queues is one row, and R shows their number before it retries only that error', () =>
   withScreen({ given: failTenants }, async (ui, client) => {
-    assert.match(await ui.resize(80, 24), /▸ ✖ smtp 421 try later +5 queues.*Queues.*Topics.*Live feed/s);
-    const details = /5 queues: 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
-    await waitUntil('the details are complete', () => details.test(detailsOf(ui)), { seen: () => ui.text });
+    assert.match(
+      await ui.resize(80, 24),
+      /▸ ✖ smtp 421 try later +5 queues.*Queues.*Topics.*Live feed/s,
+    );
+    const details =
+      /5 queues: 10 waiting for a retry\. Since \d\d:.*ada@example.test.*failed .*R retry 10/;
+    await waitUntil('the details are complete', () => details.test(detailsOf(ui)), {
+      seen: () => ui.text,
+    });
     assert.match(await ui.press('R'), /10 messages in 5 queues.*Retry them now/s);
     assert.is(await retrying(client, 'e.mail'), 2);
     await ui.press('<enter>');
@@ -37,19 +47,28 @@ test('one error in many queues is one row, and R shows their number before it re
   }));
 
 test('R on an error of a single queue leaves its other errors waiting', () =>
-  withScreen({ given: (client) => fail(client, 'pay', 'no bank', 'no bank', 'no card') }, async (ui, client) => {
-    assert.match(await ui.press('R'), '2 messages ready now');
-    assert.is(await retrying(client, 'pay'), 1);
-  }));
+  withScreen(
+    { given: (client) => fail(client, 'pay', 'no bank', 'no bank', 'no card') },
+    async (ui, client) => {
+      assert.match(await ui.press('R'), '2 messages ready now');
+      assert.is(await retrying(client, 'pay'), 1);
+    },
+  ));
 
 test('R on a blocked key retries only the message that blocks it', async () => {
   const given = async (client: Chasqui) => {
     await client.queues.create({ name: 'steps', ordered: 'key', retryDelayMs: 600_000 });
-    await client.queue('steps').send(['order-7', 'order-7', 'order-8'].map((key) => ({ key, payload: 1 })));
-    for (const message of await client.queue('steps').receiveBatch({ max: 3 })) await message.nack({ error: 'no' });
+    await client
+      .queue('steps')
+      .send(['order-7', 'order-7', 'order-8'].map((key) => ({ key, payload: 1 })));
+    for (const message of await client.queue('steps').receiveBatch({ max: 3 })) {
+      await message.nack({ error: 'no' });
+    }
   };
   await withScreen({ given }, async (ui, client) => {
-    for (let row = 0; row < 3 && !/▸ ! A failed message blocks/.test(ui.text); row++) await ui.press('j');
+    for (let row = 0; row < 3 && !/▸ ! A failed message blocks/.test(ui.text); row++) {
+      await ui.press('j');
+    }
     await ui.until(/R retry \d+-\d+/);
     assert.match(await ui.press('R'), '1 message ready now');
     assert.is(await retrying(client, 'steps'), 1);
@@ -60,7 +79,9 @@ test('an action on many queues reports the ones that failed', () =>
   withScreen({ given: failTenants }, async (ui, client) => {
     const pause = client.queues.pause.bind(client.queues);
     client.queues.pause = async (name, call) => {
-      if (name === 'c.mail') await client.queues.remove(name);
+      if (name === 'c.mail') {
+        await client.queues.remove(name);
+      }
       return await pause(name, call);
     };
     await ui.press('z<enter>');
@@ -72,7 +93,9 @@ test('a red cause says when such messages succeed again', async () => {
     await fail(client, 'pay', ...Array<string>(10).fill('database is down'));
     for (let acks = 0; acks < 20; acks++) {
       await client.queue('pay').send({ payload: { to: 'ada@example.test' } });
-      for (const message of await client.queue('pay').receiveBatch({ max: 1 })) await message.ack();
+      for (const message of await client.queue('pay').receiveBatch({ max: 1 })) {
+        await message.ack();
+      }
     }
   };
   await withScreen({ given }, async (ui) => {
@@ -86,7 +109,8 @@ test('a key that is pressed twice does not repair the cause that moves under the
     await fail(client, 'second', 'disk is slow');
     // The retried messages leave the queue, and their cause leaves the list.
     const retry = client.queues.messages.retry.bind(client.queues.messages);
-    client.queues.messages.retry = (...call) => retry(...call).finally(() => client.queues.remove('first'));
+    client.queues.messages.retry = (...call) =>
+      retry(...call).finally(() => client.queues.remove('first'));
   };
   await withScreen({ given }, async (ui, client) => {
     assert.match(await ui.press('RR'), 'The cursor has just moved');
@@ -100,8 +124,9 @@ test('D opens the dead letters of a subscription whose cause is selected, whiche
     await client.topics.create({ name: 'shop' });
     await client.subscriptions.put('billing', { filter: 'shop/#' });
     await client.topic('shop').publish('paid', { payload: 1 });
-    for (const message of await client.subscription('billing').receiveBatch({ max: 1 }))
+    for (const message of await client.subscription('billing').receiveBatch({ max: 1 })) {
       await message.reject('no card');
+    }
   };
   await withScreen({ given }, async (ui) => {
     assert.match(detailsOf(ui), 'D dead letters');
@@ -116,7 +141,9 @@ test('D shows only the dead letters of the selected cause, and M redrives only t
     await client.queues.create({ name: 'orders' });
     for (const error of ['no card', 'no card', 'no stock']) {
       await client.queue('orders').send({ payload: 1 });
-      for (const message of await client.queue('orders').receiveBatch({ max: 1 })) await message.reject(error);
+      for (const message of await client.queue('orders').receiveBatch({ max: 1 })) {
+        await message.reject(error);
+      }
     }
   };
   await withScreen({ given }, async (ui, client) => {
@@ -142,17 +169,21 @@ test('a node that is too old to list causes gets a row for each finding, and its
 });
 
 test('the title names the worst cause in every view, and only a new red cause rings a bell that is on', () =>
-  withScreen({ view: 'events', given: (client) => fail(client, 'old', 'was there') }, async (ui, client) => {
-    const causeIs = (title: string) => waitUntil(title, () => ui.title === `${title} - chasqui local`);
-    await causeIs('✖ was there (old)');
-    await fail(client, 'quiet', 'not heard', 'not heard');
-    await causeIs('✖ not heard (quiet)');
-    assert.match(await ui.press(':bell<enter>'), 'now rings the bell');
-    assert.is(ui.rings, 0);
-    await fail(client, 'loud', 'heard', 'heard', 'heard');
-    await causeIs('✖ heard (loud)');
-    await ui.press('<ctrl-r>');
-    assert.is(ui.rings, 1);
-  }));
+  withScreen(
+    { view: 'events', given: (client) => fail(client, 'old', 'was there') },
+    async (ui, client) => {
+      const causeIs = (title: string) =>
+        waitUntil(title, () => ui.title === `${title} - chasqui local`);
+      await causeIs('✖ was there (old)');
+      await fail(client, 'quiet', 'not heard', 'not heard');
+      await causeIs('✖ not heard (quiet)');
+      assert.match(await ui.press(':bell<enter>'), 'now rings the bell');
+      assert.is(ui.rings, 0);
+      await fail(client, 'loud', 'heard', 'heard', 'heard');
+      await causeIs('✖ heard (loud)');
+      await ui.press('<ctrl-r>');
+      assert.is(ui.rings, 1);
+    },
+  ));
 
 test.run();

@@ -1,4 +1,5 @@
-// The rows of "Needs attention": the broker's causes, and the few problems that only the screen's other data shows.
+// The rows of "Needs attention": the broker's causes, and the few problems that only the screen's
+// other data shows.
 import { nodeRowOf } from '../../../proto/diagnosis/node-causes.ts';
 import { sicknessRowOf } from '../../../proto/diagnosis/sick-nodes.ts';
 import { rankOf, severityOf } from '../../../proto/diagnosis/verdict.ts';
@@ -27,14 +28,18 @@ const groupsPerSecond = 2_000;
 
 /** Whether a cause lies in a node, a link, a disk or the coordinator. */
 export const isOfCluster = ({ kind }: BrokerCause): boolean =>
-  kind.startsWith('node_') || nodeRowOf(kind)?.breaks !== undefined || sicknessRowOf(kind) !== undefined;
+  kind.startsWith('node_') ||
+  nodeRowOf(kind)?.breaks !== undefined ||
+  sicknessRowOf(kind) !== undefined;
 
 /** Reads the causes that need attention, the worst first. */
 export function readCauses(screen: Screen): Reading<Causes> {
   const { droppedPublishes = [] } = screen.connection.totals().value ?? {};
   const reading = screen.read('causes', (call) => fetchCauses(screen, call), paceOf(screen));
   const { value, error } = reading;
-  if (value === undefined && error === undefined) return reading;
+  if (value === undefined && error === undefined) {
+    return reading;
+  }
   const listed = value?.causes ?? [];
   const isExplained = error === undefined && listed.some(isOfCluster);
   const dropped = droppedPublishes.map(({ user, sentence }, index) =>
@@ -54,13 +59,20 @@ export function readCauses(screen: Screen): Reading<Causes> {
 /** The time at which the causes of a large broker were last due. */
 const lastRound = () => ({ at: Date.now() });
 
-/** Asks a large broker less often, and still less often while only the window's title needs the answer. */
+/**
+ * Asks a large broker less often, and still less often while only the window's title needs the
+ * answer.
+ */
 function paceOf(screen: Screen): PollOptions {
   const { queues = 0, subscriptions = 0 } = screen.connection.totals().value ?? {};
   const seconds = Math.min(Math.ceil((queues + subscriptions) / groupsPerSecond), 10);
-  if (seconds <= 1) return {};
+  if (seconds <= 1) {
+    return {};
+  }
   const round = screen.keep(lastRound);
-  if (Date.now() - round.at >= seconds * (screen.view?.name === 'home' ? 1_000 : 6_000)) round.at = Date.now();
+  if (Date.now() - round.at >= seconds * (screen.view?.name === 'home' ? 1_000 : 6_000)) {
+    round.at = Date.now();
+  }
   return { version: String(round.at) };
 }
 
@@ -70,17 +82,27 @@ async function fetchCauses(screen: Screen, call: PollCall): Promise<Causes> {
     const causes = all.filter(({ severity }) => severity !== 'fine');
     return { causes, unlisted: causes.length < all.length ? 0 : total - all.length };
   } catch (error) {
-    if (!hasCode(error, 'route_not_found')) throw error;
+    if (!hasCode(error, 'route_not_found')) {
+      throw error;
+    }
     return await fetchFindings(screen, call);
   }
 }
 
-/** Makes a row of each finding about the worst queues and subscriptions, for a node that is too old to list causes. */
+/**
+ * Makes a row of each finding about the worst queues and subscriptions, for a node that is too old
+ * to list causes.
+ */
 async function fetchFindings(screen: Screen, call: PollCall): Promise<Causes> {
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;
-  const lists = await Promise.all([fetchWindow(screen, 'queue', query, call), fetchWindow(screen, 'sub', query, call)]);
+  const lists = await Promise.all([
+    fetchWindow(screen, 'queue', query, call),
+    fetchWindow(screen, 'sub', query, call),
+  ]);
   const findings = lists
-    .flatMap(({ items }) => items.flatMap((group) => troublesIn(group.why).map((reason) => ({ group, reason }))))
+    .flatMap(({ items }) =>
+      items.flatMap((group) => troublesIn(group.why).map((reason) => ({ group, reason }))),
+    )
     .sort((a, b) => rankOf(a.reason) - rankOf(b.reason));
   const causes = findings.map(({ group, reason }) => {
     const { name, paused } = group;
@@ -92,35 +114,57 @@ async function fetchFindings(screen: Screen, call: PollCall): Promise<Causes> {
       severity,
       title: reason.sentence,
       [`${kind}s`]: 1,
-      affected: [{ kind, name, severity, problem: reason.cause, sentence: '', paused, mayChange: true }],
+      affected: [
+        { kind, name, severity, problem: reason.cause, sentence: '', paused, mayChange: true },
+      ],
     });
   });
-  const isCut = lists.some(({ items, total }) => total > items.length && troublesIn(items.at(-1)!.why).length > 0);
+  const isCut = lists.some(
+    ({ items, total }) => total > items.length && troublesIn(items.at(-1)!.why).length > 0,
+  );
   return { causes, unlisted: isCut ? undefined : 0 };
 }
 
 /** The problems in the cluster's status, such as a missing copy or little disk space. */
 function causesOfCluster(screen: Screen): BrokerCause[] {
   const cluster = screen.connection.cluster().value;
-  return (cluster === undefined ? [] : clusterProblems(cluster)).map(({ about, short, text, isSevere, select }) =>
-    ownCause({
-      id: `${about} ${short}`,
-      kind: 'node_status',
-      severity: isSevere ? 'failure' : 'warning',
-      title: short,
-      advice: text,
-      facts: { node: select },
-    }),
+  return (cluster === undefined ? [] : clusterProblems(cluster)).map(
+    ({ about, short, text, isSevere, select }) =>
+      ownCause({
+        id: `${about} ${short}`,
+        kind: 'node_status',
+        severity: isSevere ? 'failure' : 'warning',
+        title: short,
+        advice: text,
+        facts: { node: select },
+      }),
   );
 }
 
-function ownCause(given: Pick<BrokerCause, 'id' | 'kind' | 'title'> & Partial<BrokerCause>): BrokerCause {
-  return { severity: 'warning', advice: '', facts: {}, queues: 0, subscriptions: 0, affected: [], ...given };
+function ownCause(
+  given: Pick<BrokerCause, 'id' | 'kind' | 'title'> & Partial<BrokerCause>,
+): BrokerCause {
+  return {
+    severity: 'warning',
+    advice: '',
+    facts: {},
+    queues: 0,
+    subscriptions: 0,
+    affected: [],
+    ...given,
+  };
 }
 
-/** The queue, subscription or user that a cause concerns, or the number of queues and subscriptions. */
+/**
+ * The queue, subscription or user that a cause concerns, or the number of queues and subscriptions.
+ */
 export function scopeText({ queues, subscriptions, affected, facts }: BrokerCause): string {
-  if (queues + subscriptions <= 1) return affected[0]?.name ?? String(facts.user ?? '');
-  const parts = [queues > 0 && counted(queues, 'queue'), subscriptions > 0 && counted(subscriptions, 'sub')];
+  if (queues + subscriptions <= 1) {
+    return affected[0]?.name ?? String(facts.user ?? '');
+  }
+  const parts = [
+    queues > 0 && counted(queues, 'queue'),
+    subscriptions > 0 && counted(subscriptions, 'sub'),
+  ];
   return parts.filter(Boolean).join(', ');
 }

@@ -1,5 +1,6 @@
-// Takes every row of the tables of causes through `queue why`, `chasqui why`, home, the map and the reference page.
-// The node, its routes, the commands and the screen are real. Only the facts that the rules judge come from a case.
+// Takes every row of the tables of causes through `queue why`, `chasqui why`, home, the map and the
+// reference page. The node, its routes, the commands and the screen are real. Only the facts that
+// the rules judge come from a case.
 
 import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
@@ -21,15 +22,28 @@ import { calmQueue, nodeCases, queueCases, secret } from './test/cause-cases.ts'
 const onTerminal = { terminal: { stdout: true } };
 const reference = readFileSync('docs/queue-rules.md', 'utf8').split('\n');
 
-/** The causes whose JSON field `command` already changed something in the first release that had them. */
-const changedFromTheStart = ['full', 'paused', 'dead_not_moved', 'key_at_limit', 'failing', 'dead_letters'];
+/**
+ * The causes whose JSON field `command` already changed something in the first release that had
+ * them.
+ */
+const changedFromTheStart = [
+  'full',
+  'paused',
+  'dead_not_moved',
+  'key_at_limit',
+  'failing',
+  'dead_letters',
+];
 
 /** Fails unless a text has each of the parts. A full stop may give way to the next step. */
 function expectParts(place: string, text: string, ...parts: string[]): void {
-  for (const part of parts) assert.ok(text.includes(part.replace(/\.$/, '')), `${place} lacks "${part}":\n${text}`);
+  for (const part of parts) {
+    assert.ok(text.includes(part.replace(/\.$/, '')), `${place} lacks "${part}":\n${text}`);
+  }
 }
 
-const referenceRow = (cause: string) => reference.find((line) => line.startsWith(`| \`${cause}\` |`)) ?? '';
+const referenceRow = (cause: string) =>
+  reference.find((line) => line.startsWith(`| \`${cause}\` |`)) ?? '';
 
 /** Opens a new screen of 80×24, and returns the words of home's details and of the map. */
 async function lookAtScreen(): Promise<{ home: string; map: string }> {
@@ -39,7 +53,10 @@ async function lookAtScreen(): Promise<{ home: string; map: string }> {
   await ui.resize(80, 24);
   const home = detailsOf(ui);
   await ui.press('F');
-  return { home, map: ui.frame.picture.panes[0]!.lines.map(lineText).join(' ').replace(/ +/g, ' ') };
+  return {
+    home,
+    map: ui.frame.picture.panes[0]!.lines.map(lineText).join(' ').replace(/ +/g, ' '),
+  };
 }
 
 async function checkQueueCause(cause: string, says: string, { run }: CommandRig): Promise<void> {
@@ -57,7 +74,9 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
   const documented = referenceRow(cause === 'sick_node' ? reason.facts.problem : cause);
   assert.ok(documented.endsWith(`| ${text} |`), `the reference page lacks "${text}"`);
   const listed = (await run('why')).rows;
-  if (isHarmless) return assert.equal(listed, []);
+  if (isHarmless) {
+    return assert.equal(listed, []);
+  }
   assert.equal(
     listed.map(({ kind, advice }) => [kind, advice]),
     [[cause, text]],
@@ -68,8 +87,11 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
     expectParts(line, out, says, text, ...commands);
     assert.match(/chasqui .*/.exec(out)![0], onlyLooks);
   }
-  if (!changedFromTheStart.includes(cause))
-    for (const command of [reason.command, ...listed[0].commands]) assert.match(command, onlyLooks);
+  if (!changedFromTheStart.includes(cause)) {
+    for (const command of [reason.command, ...listed[0].commands]) {
+      assert.match(command, onlyLooks);
+    }
+  }
   const { home, map } = await lookAtScreen();
   expectParts('home', home, listed[0].title, says, text);
   expectParts('the map', map, says, text, key ? `${keysOf(key[0])[0]} ${key[1]}` : '');
@@ -79,7 +101,9 @@ async function checkQueueCause(cause: string, says: string, { run }: CommandRig)
 async function checkPrivacy(cause: string, client: Chasqui): Promise<void> {
   const reasons = await client.queues.why('q');
   assert.is(reasons.at(-1)!.cause, cause);
-  for (const name of Object.keys(reasons.at(-1)!.facts)) assert.is(rowOf(cause)!.facts[name], 'public');
+  for (const name of Object.keys(reasons.at(-1)!.facts)) {
+    assert.is(rowOf(cause)!.facts[name], 'public');
+  }
   assert.not.match(JSON.stringify([reasons, await client.why()]), secret);
 }
 
@@ -111,7 +135,11 @@ test('each cause of the broker has the same words and the same advice everywhere
       mock.method(NodeRouter.prototype, 'cluster', async function (this: NodeRouter, actor: never) {
         const view = await describe.call(this, actor);
         const [own] = view.nodes;
-        return { ...view, nodes: [own, { ...own, name: 'n2' }, { ...own, name: 'n3', ...n3 }], ...cluster };
+        return {
+          ...view,
+          nodes: [own, { ...own, name: 'n2' }, { ...own, name: 'n3', ...n3 }],
+          ...cluster,
+        };
       });
       const { rows } = await run('why');
       const { text } = nodeRowOf(cause)!.advise(rows[0].facts);
@@ -119,7 +147,9 @@ test('each cause of the broker has the same words and the same advice everywhere
         rows.map(({ kind, title, advice }) => [kind, title, advice]),
         [[cause, says, text]],
       );
-      for (const command of rows[0].commands) assert.match(command, onlyLooks);
+      for (const command of rows[0].commands) {
+        assert.match(command, onlyLooks);
+      }
       expectParts('why', (await run('why', onTerminal)).out, says, text);
       expectParts('home', (await lookAtScreen()).home, says, text);
       expectParts('the reference page', referenceRow(cause), nodeRowOf(cause)!.advise({}).text);

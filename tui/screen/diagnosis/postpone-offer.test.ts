@@ -10,7 +10,14 @@ import { withScreen } from '../test/with-screen.ts';
 import { calmQueue, queueCases } from './test/cause-cases.ts';
 
 const search = 'json.project:88213';
-const flood: WaitFinding = { kind: 'flood', state: 'ready', search, of: 5, isSample: false, sentence: 'A flood.' };
+const flood: WaitFinding = {
+  kind: 'flood',
+  state: 'ready',
+  search,
+  of: 5,
+  isSample: false,
+  sentence: 'A flood.',
+};
 
 function offerFor(finding: WaitFinding, facts: Record<string, number>): string | undefined {
   const reason = { cause: 'falling_behind', since: null, sentence: '', facts, findings: [finding] };
@@ -20,8 +27,18 @@ function offerFor(finding: WaitFinding, facts: Record<string, number>): string |
 test.after.each(() => mock.restoreAll());
 
 test('the offer leaves most of the workers to the others, and needs a culprit', () => {
-  assert.is(offerFor(flood, { outPerSecond: 30, arrivalsBefore: 8 }), `queue postpone q --search ${search} --rate 5/s`);
-  const slow = { ...flood, kind: 'slow', state: 'leased', having: 11, of: 12, runMs: 25_000 } as const;
+  assert.is(
+    offerFor(flood, { outPerSecond: 30, arrivalsBefore: 8 }),
+    `queue postpone q --search ${search} --rate 5/s`,
+  );
+  const slow = {
+    ...flood,
+    kind: 'slow',
+    state: 'leased',
+    having: 11,
+    of: 12,
+    runMs: 25_000,
+  } as const;
   assert.match(offerFor(slow, { outPerSecond: 2 })!, /--rate 6\/m$/);
   assert.is(offerFor({ ...flood, kind: 'uncompared' }, { outPerSecond: 30 }), undefined);
 });
@@ -29,12 +46,21 @@ test('the offer leaves most of the workers to the others, and needs a culprit', 
 test('on home, P postpones the culprit and shows the counts and the undo', () => {
   const given = async (client: Chasqui) => {
     await client.queues.create({ name: 'builds' });
-    await client.queue('builds').send([88213, 88213, 88213, 7].map((project) => ({ payload: { project } })));
-    mock.method(LeaderSurvey.prototype, 'health', () => ({ ...calmQueue, ...queueCases.falling_behind!.health }));
+    await client
+      .queue('builds')
+      .send([88213, 88213, 88213, 7].map((project) => ({ payload: { project } })));
+    mock.method(LeaderSurvey.prototype, 'health', () => ({
+      ...calmQueue,
+      ...queueCases.falling_behind!.health,
+    }));
     const { why } = Groups.prototype;
-    mock.method(Groups.prototype, 'why', async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
-      return (await why.apply(this, asked)).map((reason) => ({ ...reason, findings: [flood] }));
-    });
+    mock.method(
+      Groups.prototype,
+      'why',
+      async function (this: Groups<unknown>, ...asked: Parameters<typeof why>) {
+        return (await why.apply(this, asked)).map((reason) => ({ ...reason, findings: [flood] }));
+      },
+    );
   };
   return withScreen({ given }, async (ui, client) => {
     await ui.resize(80, 24);

@@ -22,7 +22,9 @@ const withDeadLetter = (ageMs: number): Health => ({
 });
 
 test('the order of causes, their signs and their colours agree', () => {
-  const looks = causes.map((cause) => lookOf(reason(cause))).map(({ sign, token }) => `${sign} ${token}`);
+  const looks = causes
+    .map((cause) => lookOf(reason(cause)))
+    .map(({ sign, token }) => `${sign} ${token}`);
   assert.equal(
     looks.filter((look, index) => look !== looks[index - 1]),
     ['✖ danger', '! warn', '✔ ok'],

@@ -1,5 +1,11 @@
 import { adviceOf, anyQueue } from '../../../proto/diagnosis/advice.ts';
-import { type Reason, rankOf, rowOf, type Severity, severityOf } from '../../../proto/diagnosis/verdict.ts';
+import {
+  type Reason,
+  rankOf,
+  rowOf,
+  type Severity,
+  severityOf,
+} from '../../../proto/diagnosis/verdict.ts';
 import type { Queue, Subscription } from '../../client/client.ts';
 import { keysOf } from '../keys.ts';
 import { isLeaderless } from '../messages/message.ts';
@@ -24,12 +30,17 @@ const oldDeadLetters: VerdictLook = { sign: '·', token: 'muted' };
 /** The sign and colour of a finding. */
 export function lookOf(reason: Reason): VerdictLook {
   const severity = severityOf(reason);
-  return severity === 'fine' && reason.cause === 'dead_letters' ? oldDeadLetters : severityLooks[severity];
+  return severity === 'fine' && reason.cause === 'dead_letters'
+    ? oldDeadLetters
+    : severityLooks[severity];
 }
 
 /** Wraps a sentence behind its sign. Only the sign has the colour. */
 export function signedLines({ sign, token }: VerdictLook, text: string, width: number): Line[] {
-  return wrapWords(text, width - 3).map((words, row) => [span(` ${row === 0 ? sign : ' '} `, token), span(words)]);
+  return wrapWords(text, width - 3).map((words, row) => [
+    span(` ${row === 0 ? sign : ' '} `, token),
+    span(words),
+  ]);
 }
 
 type Count = 'ready' | 'leased' | 'retrying' | 'dead';
@@ -37,26 +48,41 @@ type Count = 'ready' | 'leased' | 'retrying' | 'dead';
 /** The count of messages that a finding is about. A finding about a node or a quota has none. */
 function countOf({ cause }: Reason): Count | undefined {
   const { countedBy, example, edge } = rowOf(cause) ?? {};
-  if (edge === 'dead') return 'dead';
-  if (example === 'leased') return 'leased';
-  if (countedBy === 'retrying') return 'retrying';
+  if (edge === 'dead') {
+    return 'dead';
+  }
+  if (example === 'leased') {
+    return 'leased';
+  }
+  if (countedBy === 'retrying') {
+    return 'retrying';
+  }
   return countedBy !== undefined || cause === 'full' ? 'ready' : undefined;
 }
 
 /** The colour of a figure that shows these counts: that of the worst trouble about one of them. */
 export function countToken(why: readonly Reason[], ...counts: readonly Count[]): Token | undefined {
-  const trouble = troublesIn(why).find((reason) => counts.some((count) => count === countOf(reason)));
+  const trouble = troublesIn(why).find((reason) =>
+    counts.some((count) => count === countOf(reason)),
+  );
   return trouble && lookOf(trouble).token;
 }
 
 /** The colour of a figure that adds up all waiting messages. */
-export const waitingToken = (why: readonly Reason[]) => countToken(why, 'ready', 'leased', 'retrying');
+export const waitingToken = (why: readonly Reason[]) =>
+  countToken(why, 'ready', 'leased', 'retrying');
 
-/** A figure of a queue or subscription, or `?` while it has no leader, because nobody knows the figure then. */
+/**
+ * A figure of a queue or subscription, or `?` while it has no leader, because nobody knows the
+ * figure then.
+ */
 export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
   group !== undefined && isLeaderless(group) ? '?' : text;
 
-/** The node's sentence, followed by the advice and the key that helps. `compared` has the results of a comparison. */
+/**
+ * The node's sentence, followed by the advice and the key that helps. `compared` has the results of
+ * a comparison.
+ */
 export function reasonText(reason: Reason, compared = reason): string {
   const { text, key } = adviceOf(compared, anyQueue, compared.causes?.[0]);
   return [reason.sentence, text, key && `${keysOf(key[0])[0]} ${key[1]}`].filter(Boolean).join(' ');
@@ -64,6 +90,10 @@ export function reasonText(reason: Reason, compared = reason): string {
 
 /** The findings that need attention, worst first. An older node lists them in another order. */
 export function troublesIn(why: readonly Reason[]): readonly Reason[] {
-  if (why[0]?.cause === 'keeping_up') return [];
-  return why.filter((reason) => severityOf(reason) !== 'fine').sort((a, b) => rankOf(a) - rankOf(b));
+  if (why[0]?.cause === 'keeping_up') {
+    return [];
+  }
+  return why
+    .filter((reason) => severityOf(reason) !== 'fine')
+    .sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -13,7 +13,9 @@ const onTerminal = { terminal: { stdout: true } };
 async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): Promise<void> {
   await client.queues.create({ name });
   const queue = client.queue(name);
-  await queue.send(Array.from({ length: 96 }, (_, n) => ({ payload: { currency: n % 3 ? 'EUR' : bad } })));
+  await queue.send(
+    Array.from({ length: 96 }, (_, n) => ({ payload: { currency: n % 3 ? 'EUR' : bad } })),
+  );
   const messages = await queue.receiveBatch({ max: 96 });
   await Promise.all(messages.map((message, n) => (n % 3 ? message.ack() : message.reject(error))));
 }
@@ -21,8 +23,11 @@ async function pay(client: Chasqui, name: string, error: string, bad = 'JPY'): P
 test.after.each(() => mock.restoreAll());
 
 test('home shows a long error, its finding and its advice whole, also on a small screen', () => {
-  const error = 'the payment provider has refused this charge and gives no usable reason '.repeat(2).trim();
-  const given = (client: Chasqui) => pay(client, 'payments.europe.cards.settlement', error, 'Japanese yen');
+  const error = 'the payment provider has refused this charge and gives no usable reason '
+    .repeat(2)
+    .trim();
+  const given = (client: Chasqui) =>
+    pay(client, 'payments.europe.cards.settlement', error, 'Japanese yen');
   return withScreen({ given }, async (ui) => {
     for (const [width, height] of [
       [80, 24],
@@ -33,7 +38,11 @@ test('home shows a long error, its finding and its advice whole, also on a small
       await ui.until(/All 32/);
       const details = detailsOf(ui);
       assert.ok(details.includes(errorLine(error)), ui.text);
-      assert.match(details, /All 32 have currency .?Japanese yen.?\. None of the \d+ that succeeded did\./, ui.text);
+      assert.match(
+        details,
+        /All 32 have currency .?Japanese yen.?\. None of the \d+ that succeeded did\./,
+        ui.text,
+      );
       assert.match(details, 'Make the workers accept such messages.', ui.text);
     }
   });
@@ -43,10 +52,13 @@ test('chasqui why gives each of the ten worst queues its own finding', () =>
   withCommands(async ({ run }) => {
     await using client = await connect({ context: 'ana' });
     const currencies = [...'ABCDEFGHIJK'].map((letter) => `XX${letter}`);
-    await Promise.all(currencies.map((bad) => pay(client, `pay-${bad}`, 'amount is not valid', bad)));
+    await Promise.all(
+      currencies.map((bad) => pay(client, `pay-${bad}`, 'amount is not valid', bad)),
+    );
     const { out } = await run('why', onTerminal);
-    for (const bad of currencies.slice(0, 10))
+    for (const bad of currencies.slice(0, 10)) {
       assert.match(out, `queue pay-${bad}: 32 dead letters.\n    All 32 have currency ${bad}.`);
+    }
     assert.match(out, 'and 1 more');
   }));
 
@@ -56,13 +68,22 @@ test('an answer or a pane has the numbers of one reading, although a message fai
     await pay(client, 'pay', 'amount is not valid');
     // The first reading of each answer counts one dead letter less than the comparison.
     const { ask } = LeaderSurvey.prototype;
-    mock.method(LeaderSurvey.prototype, 'ask', async function (this: LeaderSurvey, ...given: Parameters<typeof ask>) {
-      const answer = await ask.apply(this, given);
-      return 'symptoms' in given[1] ? JSON.parse(JSON.stringify(answer).replaceAll('"dead":32', '"dead":31')) : answer;
-    });
+    mock.method(
+      LeaderSurvey.prototype,
+      'ask',
+      async function (this: LeaderSurvey, ...given: Parameters<typeof ask>) {
+        const answer = await ask.apply(this, given);
+        return 'symptoms' in given[1]
+          ? JSON.parse(JSON.stringify(answer).replaceAll('"dead":32', '"dead":31'))
+          : answer;
+      },
+    );
     assert.is((await client.why()).causes[0]!.dead, 31);
     const [reason] = (await run('queue why pay')).rows;
-    assert.equal([reason.facts.dead, reason.sentence], [32, '32 dead letters: amount is not valid.']);
+    assert.equal(
+      [reason.facts.dead, reason.sentence],
+      [32, '32 dead letters: amount is not valid.'],
+    );
     await using ui = new TestScreen(client);
     await ui.until(/All 32/);
     for (const text of [(await run('why', onTerminal)).out, detailsOf(ui)]) {

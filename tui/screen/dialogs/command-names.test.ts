@@ -8,7 +8,8 @@ import { namesOf } from './command-names.ts';
 /** The commands that make no sense on a screen, by the reason. */
 const onlyInShells: Readonly<Record<string, RegExp>> = {
   'starts a process or a screen': /^(up|serve|ui)$/,
-  'works on the files of a node, or on ZooKeeper': /^(storage .*|cert dev|cluster (recover|replace-secret))$/,
+  'works on the files of a node, or on ZooKeeper':
+    /^(storage .*|cert dev|cluster (recover|replace-secret))$/,
   'reads or prints a file': /^(defs .*|completion)$/,
   'needs the id of a cause; on home, the keys of the selected cause run it': /^cause /,
   'logs everybody out, also the screen': /^cluster replace-key$/,
@@ -26,9 +27,13 @@ test(': finds each command of the command line from any view, unless it is liste
     const missing: string[] = [];
     await ui.press(':');
     for (const { name } of await loadCommands()) {
-      if (Object.values(onlyInShells).some((names) => names.test(name))) continue;
+      if (Object.values(onlyInShells).some((names) => names.test(name))) {
+        continue;
+      }
       const first = firstFor(ui, name);
-      if (!namesOf(first).includes(name)) missing.push(`${name}: ${first}`);
+      if (!namesOf(first).includes(name)) {
+        missing.push(`${name}: ${first}`);
+      }
     }
     assert.equal(missing, []);
   }));
@@ -45,8 +50,13 @@ test(': finds a verb by other words, and prefers the open view', () =>
       'queue list': 'queue ls',
     };
     await ui.press(':');
-    for (const [typed, name] of Object.entries(wanted)) assert.is(firstFor(ui, typed), name);
-    assert.match(await ui.press('<escape>:work<enter>'), /\[1 queues.*select a queue, then press C/s);
+    for (const [typed, name] of Object.entries(wanted)) {
+      assert.is(firstFor(ui, typed), name);
+    }
+    assert.match(
+      await ui.press('<escape>:work<enter>'),
+      /\[1 queues.*select a queue, then press C/s,
+    );
     assert.match(await ui.press(':work<enter>'), 'Ack each by key');
   }));
 

@@ -8,15 +8,25 @@ import { keyLabel } from '../terminal/input.ts';
 /** Verbs that need no selection, because their form asks for everything. */
 export const formVerbs = (Object.keys(verbs) as VerbName[]).filter(
   (name) =>
-    /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name) ||
-    ['schedule create', 'route explain', 'client prune'].includes(name),
+    /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(
+      name,
+    ) || ['schedule create', 'route explain', 'client prune'].includes(name),
 );
 
-/** The verbs of a view, each with its key. A verb without a key only shows something that the view shows too. */
+/**
+ * The verbs of a view, each with its key. A verb without a key only shows something that the view
+ * shows too.
+ */
 type KeysByVerb = Readonly<Record<string, keyof typeof keyTable | undefined>>;
 
-const shown = (...names: string[]): KeysByVerb => Object.fromEntries(names.map((name) => [name, undefined]));
-const ofResources: KeysByVerb = { ...shown('ls', 'info'), update: 'options', history: 'history', tail: 'feed' };
+const shown = (...names: string[]): KeysByVerb =>
+  Object.fromEntries(names.map((name) => [name, undefined]));
+const ofResources: KeysByVerb = {
+  ...shown('ls', 'info'),
+  update: 'options',
+  history: 'history',
+  tail: 'feed',
+};
 const ofGroups: KeysByVerb = {
   ...ofResources,
   ...shown('why', 'consumers', 'browse'),
@@ -30,20 +40,38 @@ const ofGroups: KeysByVerb = {
   resend: 'resend',
 };
 
-/** The places of the verbs that need a view: the command's noun, the view, the thing to select, and the verbs. */
+/**
+ * The places of the verbs that need a view: the command's noun, the view, the thing to select, and
+ * the verbs.
+ */
 const places: readonly (readonly [noun: string, view: string, row: string, verbs: KeysByVerb])[] = [
   ['queue', 'queues', 'a queue', ofGroups],
   ['sub', 'subscriptions', 'a subscription', ofGroups],
   ['topic', 'topics', 'a topic', { ...ofResources, ...shown('read') }],
   ['topic', 'clients', 'an address', shown('latest', 'tree')],
   ['message', 'queues', 'a message', { status: 'open' }],
-  ['schedule', 'schedules', 'a schedule', { ...shown('ls', 'info'), update: 'options', rm: 'delete' }],
+  [
+    'schedule',
+    'schedules',
+    'a schedule',
+    { ...shown('ls', 'info'), update: 'options', rm: 'delete' },
+  ],
   ['schedule', 'schedules', 'a schedule', { pause: 'pause', resume: 'resume', run: 'send' }],
-  ['client', 'clients', 'an MQTT client', { ...shown('ls', 'info'), disconnect: 'delete', rm: 'delete' }],
+  [
+    'client',
+    'clients',
+    'an MQTT client',
+    { ...shown('ls', 'info'), disconnect: 'delete', rm: 'delete' },
+  ],
   ['cluster', 'cluster', 'a node', shown('status')],
   ['cluster', 'events', 'an event', shown('events')],
   ['user', 'users', 'a user', shown('ls')],
-  ['context', 'contexts', 'a context', { ...shown('ls'), use: 'useContext', mark: 'options', rm: 'delete' }],
+  [
+    'context',
+    'contexts',
+    'a context',
+    { ...shown('ls'), use: 'useContext', mark: 'options', rm: 'delete' },
+  ],
   ['', 'contexts', 'a context', shown('whoami')],
   ['', 'home', 'a queue', shown('why', 'stats', 'history')],
 ];
@@ -57,9 +85,14 @@ export const isCommandName = (name: string): boolean =>
 
 /** Whether typed text is the start of a command, or of one of its words. */
 export const isPartOfCommand = (typed: string): boolean =>
-  [...Object.keys(verbs), ...placed.map(({ name }) => name)].some((name) => ` ${name}`.includes(` ${typed}`));
+  [...Object.keys(verbs), ...placed.map(({ name }) => name)].some((name) =>
+    ` ${name}`.includes(` ${typed}`),
+  );
 
-/** An action for each verb that needs a view. It opens the view and names the key. The open view's come first. */
+/**
+ * An action for each verb that needs a view. It opens the view and names the key. The open view's
+ * come first.
+ */
 export function placeActions(screen: Screen, here: readonly Action[]): Action[] {
   const isOpen = ({ view }: { view: string }) => Number(view === screen.view?.name);
   return placed
@@ -67,8 +100,11 @@ export function placeActions(screen: Screen, here: readonly Action[]): Action[] 
     .map(({ name, view, row, key }) => {
       const step = key && `select ${row}, then press ${keyLabel(keysOf(key)[0]!)}`;
       const run: Action['run'] = (signal) => {
-        const feed = key === 'feed' && screen.view?.name === view && here.find((each) => each.key === key);
-        if (feed && !feed.refusal) return feed.run(signal);
+        const feed =
+          key === 'feed' && screen.view?.name === view && here.find((each) => each.key === key);
+        if (feed && !feed.refusal) {
+          return feed.run(signal);
+        }
         screen.show(view);
         return step && screen.activity.tell('note', `For ${name}, ${step}.`);
       };

@@ -31,15 +31,21 @@ export function exportActions(
 ): Action[] {
   const save = async (): Promise<void> => {
     const path = resolve(fileName.replaceAll('/', '_'));
-    await writeFile(path, await bytes(), { flag: 'wx', mode: isSecret ? 0o600 : 0o666 }).catch((error) => {
-      throw error.code === 'EEXIST' ? new Error(`${path} already exists. Move it away first.`) : error;
-    });
+    await writeFile(path, await bytes(), { flag: 'wx', mode: isSecret ? 0o600 : 0o666 }).catch(
+      (error) => {
+        throw error.code === 'EEXIST'
+          ? new Error(`${path} already exists. Move it away first.`)
+          : error;
+      },
+    );
     screen.activity.tell('ok', `Saved as ${path}.`);
   };
   const pipe = (): void => {
     const history = screen.keep(pipeHistory);
     const onEnter = async (command: string) => {
-      if (command.trim() !== '') showOutput(screen, command, await bytes());
+      if (command.trim() !== '') {
+        showOutput(screen, command, await bytes());
+      }
     };
     openPrompt(screen, {
       sign: '|',
@@ -51,10 +57,20 @@ export function exportActions(
   };
   const otherWay = isSecret ? 'press V and select it' : 'press w to save it';
   return [
-    { key: 'copy', label: 'copy', inFooter: true, run: async () => screen.copy(await bytes(), name, otherWay) },
+    {
+      key: 'copy',
+      label: 'copy',
+      inFooter: true,
+      run: async () => screen.copy(await bytes(), name, otherWay),
+    },
     { key: 'save', label: 'save', inFooter: true, run: save },
     { key: 'pipe', label: 'pipe', inFooter: true, run: pipe },
-    { key: 'pager', label: 'pager', inFooter: true, run: async () => showInPager(screen.terminal, await readable()) },
+    {
+      key: 'pager',
+      label: 'pager',
+      inFooter: true,
+      run: async () => showInPager(screen.terminal, await readable()),
+    },
   ];
 }
 
@@ -71,10 +87,20 @@ function showOutput(screen: Screen, command: string, input: Uint8Array): void {
           .replaceAll('\t', '  ');
         wrapped = { key, lines: wrapText(text, width - 2).map((row) => [span(` ${row.text}`)]) };
       }
-      const state = span(`  ${result.ending ?? 'running …'}`, result.ending === 'done' ? 'muted' : 'warn');
+      const state = span(
+        `  ${result.ending ?? 'running …'}`,
+        result.ending === 'done' ? 'muted' : 'warn',
+      );
       return { title: [span(`| ${command}`, 'title'), state], lines: wrapped.lines };
     },
-    () => [{ key: 'copy', label: 'copy', inFooter: true, run: () => screen.copy(result.output, 'the output') }],
+    () => [
+      {
+        key: 'copy',
+        label: 'copy',
+        inFooter: true,
+        run: () => screen.copy(result.output, 'the output'),
+      },
+    ],
   );
   screen.open({ ...pageOf(pane), onClose: result.stop });
 }

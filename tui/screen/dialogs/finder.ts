@@ -9,7 +9,14 @@ import type { Screen } from '../screen.ts';
 import { clamp, type Size } from '../terminal/box.ts';
 import { keyLabel } from '../terminal/input.ts';
 import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
-import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '../terminal/text-field.ts';
+import {
+  editField,
+  emptyField,
+  fieldKeys,
+  fieldLine,
+  fieldOf,
+  oneLine,
+} from '../terminal/text-field.ts';
 import { formVerbs, namesOf, placeActions } from './command-names.ts';
 
 interface FinderEntry {
@@ -38,12 +45,16 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
     chosen = clamp(chosen + by, 0, found().length - 1);
   };
   const setField = (edited: typeof field): void => {
-    if (edited.value.length <= 300) field = edited;
+    if (edited.value.length <= 300) {
+      field = edited;
+    }
     chosen = 0;
   };
   const rows = (all: readonly FinderEntry[], { width, height }: Size): Line[] => {
     const top = Math.max(0, chosen - height + 1);
-    const [, ...lines] = tableLines(columns, all.slice(top, top + height), width - 3, { search: field.value });
+    const [, ...lines] = tableLines(columns, all.slice(top, top + height), width - 3, {
+      search: field.value,
+    });
     return lines.map((cells, row) => {
       const line = fitLine([span(top + row === chosen ? '▸ ' : '  '), ...cells], width);
       return top + row === chosen
@@ -57,7 +68,11 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
       const size = { width, height: height - 1 };
       chosen = clamp(chosen, 0, all.length - 1);
       const entry = all[chosen];
-      const prompt = spread([span(' > ', 'key'), ...fieldLine(field, width - 4)], [span(`${hint} `, 'muted')], width);
+      const prompt = spread(
+        [span(' > ', 'key'), ...fieldLine(field, width - 4)],
+        [span(`${hint} `, 'muted')],
+        width,
+      );
       const spoken = entry && `${entry.name} ${entry.keys}: ${entry.refusal ?? entry.about}`;
       return {
         title: [span(title, 'title')],
@@ -66,7 +81,8 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
       };
     },
     edit: (edit) => setField(editField(field, oneLine(edit))),
-    isLoading: () => screen.connection.polls.isLoading('palette') || (below?.isLoading?.() ?? false),
+    isLoading: () =>
+      screen.connection.polls.isLoading('palette') || (below?.isLoading?.() ?? false),
     actions: () => {
       const entry = found()[chosen];
       const run: Action['run'] = (signal) => {
@@ -74,7 +90,13 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
         return entry?.run(signal);
       };
       return [
-        { key: 'open', label: 'run', inFooter: true, refusal: entry ? entry.refusal : 'Nothing is selected.', run },
+        {
+          key: 'open',
+          label: 'run',
+          inFooter: true,
+          refusal: entry ? entry.refusal : 'Nothing is selected.',
+          run,
+        },
         {
           key: 'nextPane',
           label: 'complete',
@@ -95,7 +117,11 @@ const keysColumn: Column<FinderEntry> = {
   text: ({ keys }) => keys,
   token: (entry) => dimIfRefused(entry) ?? 'key',
 };
-const moveKeys = new Set<Action['key']>([...moveActions(0, () => {}).map(({ key }) => key), 'back', 'palette']);
+const moveKeys = new Set<Action['key']>([
+  ...moveActions(0, () => {}).map(({ key }) => key),
+  'back',
+  'palette',
+]);
 const recentCommands = (): string[] => [];
 
 const webhookAction = (screen: Screen): Action =>
@@ -103,28 +129,41 @@ const webhookAction = (screen: Screen): Action =>
     verb: 'queue create',
     name: 'webhook create',
     label: 'Create a queue that pushes its messages to a URL',
-    form: { title: 'Create a queue with a webhook', fields: ['queue', 'webhook'], values: { webhook: 'https:// …' } },
+    form: {
+      title: 'Create a queue with a webhook',
+      fields: ['queue', 'webhook'],
+      values: { webhook: 'https:// …' },
+    },
     onDone: (_, { queue }) => screen.show('queues', queue?.trim()),
   });
 
-/** Everything that has a name: the actions of this page, then those of all views, the remaining verbs, and options. */
+/**
+ * Everything that has a name: the actions of this page, then those of all views, the remaining
+ * verbs, and options.
+ */
 function namedEntries(screen: Screen, here: readonly Action[], typed: string): FinderEntry[] {
   const actions = [
     ...here.filter(({ key }) => !moveKeys.has(key)),
     ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
-    ...formVerbs.map((verb) => verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') })),
+    ...formVerbs.map((verb) =>
+      verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') }),
+    ),
     webhookAction(screen),
     ...placeActions(screen, here),
   ];
   // There are many options, so one is offered only if its name contains the last typed word.
   const word = typed.toLowerCase().split(' ').at(-1)!;
-  const options = word.length < 3 ? [] : actions.flatMap((action) => optionActions(screen, action, word));
-  return [...Map.groupBy([...actions, ...options], ({ name, label }) => name ?? label)].map(([name, [action]]) => {
-    const { key, label, run } = action!;
-    const meaning = typeof key === 'number' ? 'Open this view' : key && key !== 'open' && keyTable[key].meaning;
-    const about = Object.hasOwn(verbs, name) ? verbs[name as VerbName].summary : meaning || label;
-    return { name, keys: keysText(action!), about, refusal: screen.refusalOf(action!), run };
-  });
+  const options =
+    word.length < 3 ? [] : actions.flatMap((action) => optionActions(screen, action, word));
+  return [...Map.groupBy([...actions, ...options], ({ name, label }) => name ?? label)].map(
+    ([name, [action]]) => {
+      const { key, label, run } = action!;
+      const meaning =
+        typeof key === 'number' ? 'Open this view' : key && key !== 'open' && keyTable[key].meaning;
+      const about = Object.hasOwn(verbs, name) ? verbs[name as VerbName].summary : meaning || label;
+      return { name, keys: keysText(action!), about, refusal: screen.refusalOf(action!), run };
+    },
+  );
 }
 
 /** How well typed text fits a name. 0 is best, and -1 is no match. */
@@ -168,7 +207,12 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
     columns: [
       { title: '', cut: 'middle', minWidth: 24, text: ({ name }) => name, token: dimIfRefused },
       keysColumn,
-      { title: '', cut: 'end', text: ({ about, refusal }) => refusal ?? about, token: dimIfRefused },
+      {
+        title: '',
+        cut: 'end',
+        text: ({ about, refusal }) => refusal ?? about,
+        token: dimIfRefused,
+      },
     ],
     entries: (typed) =>
       namedEntries(screen, here(), typed || (recent[0] ?? ''))
@@ -178,7 +222,9 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
         .map(({ entry }) => remembered(entry)),
     empty: (typed, { width }) =>
       paragraph(
-        screen.connection.polls.isLoading('palette') ? 'Searching …' : `No command or name matches "${typed}".`,
+        screen.connection.polls.isLoading('palette')
+          ? 'Searching …'
+          : `No command or name matches "${typed}".`,
         width,
       ),
   });
@@ -193,7 +239,9 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
       const action = bound.find((each) => screen.refusalOf(each) === undefined) ?? bound[0];
       const refusal = noEffectText(keys[0], false);
       const entry = { ...elsewhere, refusal, keys: keys.map(keyLabel).join(' '), about: meaning };
-      return action === undefined ? entry : { ...entry, refusal: screen.refusalOf(action), run: action.run };
+      return action === undefined
+        ? entry
+        : { ...entry, refusal: screen.refusalOf(action), run: action.run };
     });
     const named = namedEntries(screen, actions, '').filter(({ keys }) => /^\d*$/.test(keys));
     return [
@@ -209,7 +257,10 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
   openFinder(screen, {
     title: 'Keys',
     hint: 'type to search all keys and commands',
-    columns: [keysColumn, { title: '', cut: 'end', text: ({ about }) => about, token: dimIfRefused }],
+    columns: [
+      keysColumn,
+      { title: '', cut: 'end', text: ({ about }) => about, token: dimIfRefused },
+    ],
     entries: (typed) => {
       const isKey = ({ keys }: FinderEntry) => Number(keys.split(' ').includes(typed));
       const matches = matcher(typed);
@@ -220,11 +271,16 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
             .sort((a, b) => isKey(b) - isKey(a));
     },
     empty: (typed, size) =>
-      typed === '' ? keyColumns(screen, here(), size) : paragraph(`No key matches "${typed}".`, size.width),
+      typed === ''
+        ? keyColumns(screen, here(), size)
+        : paragraph(`No key matches "${typed}".`, size.width),
   });
 }
 
-/** The keys of this place in columns. Keys that are refused now are dim, and are left out if space is short. */
+/**
+ * The keys of this place in columns. Keys that are refused now are dim, and are left out if space
+ * is short.
+ */
 function keyColumns(screen: Screen, actions: readonly Action[], { width, height }: Size): Line[] {
   const works = (action: Action): boolean => screen.refusalOf(action) === undefined;
   const all = Object.keys(keyTable).flatMap((key) => {
@@ -234,10 +290,14 @@ function keyColumns(screen: Screen, actions: readonly Action[], { width, height 
   const columnCount = clamp(Math.floor(width / 26), 3, 4);
   const fitting = [all, all.filter(works)].find(({ length }) => length < columnCount * height);
   const isShort = fitting === undefined;
-  const shown = fitting ?? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1);
+  const shown =
+    fitting ?? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1);
   const cell = (keys: string, label: string, isDim = false): Line =>
     fitLine(
-      [span(`${keys.padStart(isShort ? 5 : 9)} `, isDim ? 'muted' : 'key'), span(label, isDim ? 'muted' : undefined)],
+      [
+        span(`${keys.padStart(isShort ? 5 : 9)} `, isDim ? 'muted' : 'key'),
+        span(label, isDim ? 'muted' : undefined),
+      ],
       Math.floor(width / columnCount),
     );
   const cells = [
@@ -258,14 +318,22 @@ function keyColumns(screen: Screen, actions: readonly Action[], { width, height 
     columnCount,
     width,
   );
-  if (!isShort && grouped.length <= height) return grouped.length < height ? [[], ...grouped] : grouped;
+  if (!isShort && grouped.length <= height) {
+    return grouped.length < height ? [[], ...grouped] : grouped;
+  }
   const rows = Math.ceil(cells.length / columnCount);
-  const lines = Array.from({ length: rows }, (_, row) => cells.filter((_cell, index) => index % rows === row).flat());
+  const lines = Array.from({ length: rows }, (_, row) =>
+    cells.filter((_cell, index) => index % rows === row).flat(),
+  );
   return rows < height ? [[], ...lines] : lines;
 }
 
 /** Arranges the keys of the help under headings. Each group goes to the shortest column. */
-function groupedKeys(cells: readonly (readonly [Meaning, Line])[], columnCount: number, width: number): Line[] {
+function groupedKeys(
+  cells: readonly (readonly [Meaning, Line])[],
+  columnCount: number,
+  width: number,
+): Line[] {
   const columns = Array.from({ length: columnCount }, (): Line[] => []);
   for (const [heading, group] of Map.groupBy(cells, ([key]) => groupOf(key))) {
     const column = columns.reduce((a, b) => (b.length < a.length ? b : a));

@@ -13,16 +13,25 @@ test('a form makes the secret of a new webhook, shows it once, and keeps it when
         await using client = await connect();
         await using ui = new TestScreen(client, { view: 'queues' });
         assert.match(await ui.press(':webhook<enter>hooks<enter>'), 'is not a URL');
-        assert.match(await ui.press(`<tab>${target.url}<enter>y`), /Webhook secret of hooks.*shown only once/s);
+        assert.match(
+          await ui.press(`<tab>${target.url}<enter>y`),
+          /Webhook secret of hooks.*shown only once/s,
+        );
         assert.not.match(await ui.press('<escape>@'), 'whsec_');
-        assert.not.match(await ui.press(`<escape>:update --webhook<enter>${target.url}2<enter>`), 'whsec_');
+        assert.not.match(
+          await ui.press(`<escape>:update --webhook<enter>${target.url}2<enter>`),
+          'whsec_',
+        );
         await run('queue send hooks 1');
         const [request] = await target.received(1);
         assert.equal(
           [request!.path, new Webhook(ui.copied[0]!).verify(request!.body, request!.headers)],
           ['/hook2', 1],
         );
-        assert.match(await ui.press(`cplain<enter>:update --webhook<enter>${target.url}<enter>`), 'secret of plain');
+        assert.match(
+          await ui.press(`cplain<enter>:update --webhook<enter>${target.url}<enter>`),
+          'secret of plain',
+        );
       },
       { webhookAllow: ['127.0.0.1'] },
     ),
@@ -47,22 +56,36 @@ test(': finds an option, and opens its form at that field, under the heading of 
   }));
 
 test('on a closed broker, the forms that create propose private, and send what they show', () =>
-  withScreen({ given: (client) => client.updateClusterSettings({ closed: true }) }, async (ui, client) => {
-    for (const noun of ['queue', 'topic', 'sub'])
-      assert.match(await ui.press(`<escape>:${noun} create<enter>`), /Private +│ ○ no {2}● yes/);
-    await ui.press('<escape>cclosed<enter>:queue create --private<enter>n<up><up><up><up>open<enter>');
-    assert.equal(
-      (await client.queues.list()).queues.map(({ name, options }) => `${name} ${options.private}`),
-      ['closed true', 'open false'],
-    );
-  }));
+  withScreen(
+    { given: (client) => client.updateClusterSettings({ closed: true }) },
+    async (ui, client) => {
+      for (const noun of ['queue', 'topic', 'sub']) {
+        assert.match(await ui.press(`<escape>:${noun} create<enter>`), /Private +│ ○ no {2}● yes/);
+      }
+      await ui.press(
+        '<escape>cclosed<enter>:queue create --private<enter>n<up><up><up><up>open<enter>',
+      );
+      assert.equal(
+        (await client.queues.list()).queues.map(
+          ({ name, options }) => `${name} ${options.private}`,
+        ),
+        ['closed true', 'open false'],
+      );
+    },
+  ));
 
 test('the form of a schedule shows its next runs in its time zone, or why there are none', () =>
-  withScreen({ view: 'schedules', given: (client) => client.queues.create({ name: 'q' }) }, async (ui) => {
-    assert.match(await ui.press('cn<tab>1<tab>q<tab>0 25 1 1 *'), 'The hour cannot be 25.');
-    const text = await ui.press('<ctrl-u>0 3 1 1 *<tab>America/Lima');
-    assert.match(text, /Next runs in America\/Lima:.*\n.*(\w{3} \d{4}-01-01 03:00(, )?){3}/);
-    assert.match(await ui.press('<enter>:schedule update --every<enter>1h'), /Next runs in UTC:.*\n.*\d\d:\d\d/);
-  }));
+  withScreen(
+    { view: 'schedules', given: (client) => client.queues.create({ name: 'q' }) },
+    async (ui) => {
+      assert.match(await ui.press('cn<tab>1<tab>q<tab>0 25 1 1 *'), 'The hour cannot be 25.');
+      const text = await ui.press('<ctrl-u>0 3 1 1 *<tab>America/Lima');
+      assert.match(text, /Next runs in America\/Lima:.*\n.*(\w{3} \d{4}-01-01 03:00(, )?){3}/);
+      assert.match(
+        await ui.press('<enter>:schedule update --every<enter>1h'),
+        /Next runs in UTC:.*\n.*\d\d:\d\d/,
+      );
+    },
+  ));
 
 test.run();

@@ -35,12 +35,20 @@ export interface FormSpec {
   command?(values: Values): string;
   /** Reads a text of two lines that says what these values would do. */
   readonly preview?: ((values: Values) => Reading<string>) | undefined;
-  /** Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves the cursor. */
+  /**
+   * Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves
+   * the cursor.
+   */
   submit(values: Values, signal: AbortSignal): unknown;
 }
 
 /** A field for a form that no verb defines. */
-export function formField(name: string, label: string, hint: string, more: Partial<Field> = {}): Field {
+export function formField(
+  name: string,
+  label: string,
+  hint: string,
+  more: Partial<Field> = {},
+): Field {
   return { name, label, hint, kind: 'text', initial: '', required: true, rare: false, ...more };
 }
 
@@ -61,7 +69,10 @@ const formWidth = 76;
 /** The rows below the fields: a blank one, and two for the hint or the error. */
 const hintRows = 3;
 
-/** The form model: labels in a column, one hint for the current field, and rare fields behind "more". */
+/**
+ * The form model: labels in a column, one hint for the current field, and rare fields behind
+ * "more".
+ */
 class Form implements Pane {
   readonly #screen: Screen;
   readonly #spec: FormSpec;
@@ -85,7 +96,9 @@ class Form implements Pane {
         field.kind === 'multiline' || value.endsWith('/') ? fieldOf(value) : proposedField(value),
       );
     }
-    const common = spec.fields.filter((field) => !field.rare || this.#text(field).value !== field.initial);
+    const common = spec.fields.filter(
+      (field) => !field.rare || this.#text(field).value !== field.initial,
+    );
     this.#rare = spec.fields.filter((field) => !common.includes(field));
     this.#fields = [...common, ...this.#rare];
     this.#shown = common.length;
@@ -103,8 +116,15 @@ class Form implements Pane {
 
   place(area: Area): Area {
     const width = Math.min(formWidth, area.width);
-    const rows = [this.#intro(width - 2), ...this.#fieldRows(width - 2), this.#preview(width - 2)].flat().length;
-    return centered(area, { width, height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2 });
+    const rows = [
+      this.#intro(width - 2),
+      ...this.#fieldRows(width - 2),
+      this.#preview(width - 2),
+    ].flat().length;
+    return centered(area, {
+      width,
+      height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2,
+    });
   }
 
   draw({ width, height }: Size): Box {
@@ -124,20 +144,40 @@ class Form implements Pane {
     const field = this.#field;
     const text = this.#text(field);
     this.#error = undefined;
-    if (field.kind === 'choice') this.#texts.set(field.name, fieldOf(choose(field.choices ?? [], text.value, edit)));
-    else this.#texts.set(field.name, editField(text, field.kind === 'multiline' ? edit : oneLine(edit)));
+    if (field.kind === 'choice') {
+      this.#texts.set(field.name, fieldOf(choose(field.choices ?? [], text.value, edit)));
+    } else {
+      this.#texts.set(
+        field.name,
+        editField(text, field.kind === 'multiline' ? edit : oneLine(edit)),
+      );
+    }
   }
 
   actions(): Action[] {
     const { length } = this.#fields;
     const multiline: Action[] = [
-      { key: 'newLine', label: 'new line', inFooter: true, run: () => this.edit({ kind: 'insert', text: '\n' }) },
+      {
+        key: 'newLine',
+        label: 'new line',
+        inFooter: true,
+        run: () => this.edit({ kind: 'insert', text: '\n' }),
+      },
       { key: 'editor', label: 'editor', inFooter: true, run: () => this.#useEditor() },
     ];
     return [
       { key: 'open', label: 'confirm', inFooter: true, run: (signal) => this.#submit(signal) },
-      { key: 'nextPane', label: 'next field', inFooter: length > 1, run: () => this.#goTo((this.#index + 1) % length) },
-      { key: 'previousPane', label: 'previous field', run: () => this.#goTo((this.#index || this.#shown) - 1) },
+      {
+        key: 'nextPane',
+        label: 'next field',
+        inFooter: length > 1,
+        run: () => this.#goTo((this.#index + 1) % length),
+      },
+      {
+        key: 'previousPane',
+        label: 'previous field',
+        run: () => this.#goTo((this.#index || this.#shown) - 1),
+      },
       { key: 'down', label: 'down', run: () => this.#step('line-down', 1) },
       { key: 'up', label: 'up', run: () => this.#step('line-up', -1) },
       ...(this.#field.kind === 'multiline' ? multiline : []),
@@ -167,19 +207,27 @@ class Form implements Pane {
 
   #goTo(index: number): void {
     this.#index = clamp(index, 0, this.#fields.length - 1);
-    if (this.#index >= this.#shown) this.#shown = this.#fields.length;
+    if (this.#index >= this.#shown) {
+      this.#shown = this.#fields.length;
+    }
   }
 
   /** Moves to the next line of the field, or to the next field if there is no such line. */
   #step(by: 'line-up' | 'line-down', fields: number): void {
     const text = this.#text(this.#field);
-    if (editField(text, { kind: 'move', by }).cursor === text.cursor) this.#goTo(this.#index + fields);
-    else this.edit({ kind: 'move', by });
+    if (editField(text, { kind: 'move', by }).cursor === text.cursor) {
+      this.#goTo(this.#index + fields);
+    } else {
+      this.edit({ kind: 'move', by });
+    }
   }
 
   async #useEditor(): Promise<void> {
     const field = this.#field;
-    this.#texts.set(field.name, fieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)));
+    this.#texts.set(
+      field.name,
+      fieldOf(await editInEditor(this.#screen.terminal, this.#text(field).value)),
+    );
   }
 
   /** Returns false after an error, which drops the keys that were typed ahead. */
@@ -191,8 +239,13 @@ class Form implements Pane {
       this.#screen.close(page);
       return true;
     } catch (error) {
-      const index = error instanceof FieldError ? this.#fields.findIndex(({ name }) => name === error.field) : -1;
-      if (index >= 0) this.#goTo(index);
+      const index =
+        error instanceof FieldError
+          ? this.#fields.findIndex(({ name }) => name === error.field)
+          : -1;
+      if (index >= 0) {
+        this.#goTo(index);
+      }
       this.#error = errorText(error);
       return false;
     }
@@ -200,8 +253,12 @@ class Form implements Pane {
 
   #cancel(): void {
     const kept = this.#screen.keep(drafts);
-    if (this.#spec.keepsDraft) kept.set(this.#draftKey, this.#values);
-    if (kept.size > draftsMax) kept.delete(kept.keys().next().value!);
+    if (this.#spec.keepsDraft) {
+      kept.set(this.#draftKey, this.#values);
+    }
+    if (kept.size > draftsMax) {
+      kept.delete(kept.keys().next().value!);
+    }
     this.#screen.close();
   }
 
@@ -218,9 +275,13 @@ class Form implements Pane {
   }
 
   #preview(width: number): Line[] {
-    if (this.#spec.preview === undefined) return [];
+    if (this.#spec.preview === undefined) {
+      return [];
+    }
     const { value, error } = this.#spec.preview(this.#values);
-    const lines = error ? paragraph(errorText(error), width, 'warn') : paragraph(value ?? '…', width, 'accent');
+    const lines = error
+      ? paragraph(errorText(error), width, 'warn')
+      : paragraph(value ?? '…', width, 'accent');
     return [[], lines[0] ?? [], lines[1] ?? []];
   }
 
@@ -228,11 +289,19 @@ class Form implements Pane {
     const { kind, name } = this.#field;
     const { value } = this.#text(this.#field);
     const hint = name === 'payload' && value !== '' ? payloadHint(value) : this.#field.hint;
-    if (this.#error !== undefined) return [[], ...paragraph(`✖ ${this.#error}`, width, 'danger').slice(0, 5)];
-    return [[], ...paragraph(kind === 'choice' ? `${hint} (← → choose)` : hint, width, 'muted').slice(0, 2)];
+    if (this.#error !== undefined) {
+      return [[], ...paragraph(`✖ ${this.#error}`, width, 'danger').slice(0, 5)];
+    }
+    return [
+      [],
+      ...paragraph(kind === 'choice' ? `${hint} (← → choose)` : hint, width, 'muted').slice(0, 2),
+    ];
   }
 
-  /** The lines of each visible field, then the line for "more". Each group of rare fields has a heading. */
+  /**
+   * The lines of each visible field, then the line for "more". Each group of rare fields has a
+   * heading.
+   */
   #fieldRows(width: number): Line[][] {
     const labelWidth = Math.max(4, ...this.#fields.map(({ label }) => label.length));
     const rows = (index: number, label: string, lines: readonly Line[]): Line[] => {
@@ -240,15 +309,29 @@ class Form implements Pane {
       const bar = isCurrent ? span('┃ ', 'accent') : span('│ ', 'border');
       const start = (row: number) =>
         span(` ${fitText(row === 0 ? label : '', labelWidth)} `, isCurrent ? 'title' : undefined);
-      return lines.map((line, row) => clickable(fitLine([start(row), bar, ...line], width), () => this.#goTo(index)));
+      return lines.map((line, row) =>
+        clickable(fitLine([start(row), bar, ...line], width), () => this.#goTo(index)),
+      );
     };
     const blocks = this.#fields.slice(0, this.#shown).map((field, index) => {
-      const isFirst = field.group && field === this.#rare.find(({ group }) => group === field.group);
-      const heading = isFirst ? [[span(` ── ${field.group} `.padEnd(width - 1, '─'), 'muted')]] : [];
-      const lines = valueLines(field, this.#text(field), width - labelWidth - 5, index === this.#index);
+      const isFirst =
+        field.group && field === this.#rare.find(({ group }) => group === field.group);
+      const heading = isFirst
+        ? [[span(` ── ${field.group} `.padEnd(width - 1, '─'), 'muted')]]
+        : [];
+      const lines = valueLines(
+        field,
+        this.#text(field),
+        width - labelWidth - 5,
+        index === this.#index,
+      );
       return [...heading, ...rows(index, field.label, lines)];
     });
-    const hidden = [...new Set(this.#fields.slice(this.#shown).map(({ label, group = label }) => group.toLowerCase()))];
+    const hidden = [
+      ...new Set(
+        this.#fields.slice(this.#shown).map(({ label, group = label }) => group.toLowerCase()),
+      ),
+    ];
     return hidden.length === 0
       ? blocks
       : [...blocks, rows(this.#shown, 'more', [[span(`↓ ${hidden.join(', ')}`, 'muted')]])];
@@ -257,11 +340,18 @@ class Form implements Pane {
 
 function payloadHint(text: string): string {
   const size = bytesText(Buffer.byteLength(text));
-  if (isJson(text)) return `JSON, ${size}`;
+  if (isJson(text)) {
+    return `JSON, ${size}`;
+  }
   return /^\s*[{[]/.test(text) ? `Not valid JSON, ${size}` : `Text, ${size}`;
 }
 
-function valueLines({ kind, name, choices = [] }: Field, text: TextField, width: number, isCurrent: boolean): Line[] {
+function valueLines(
+  { kind, name, choices = [] }: Field,
+  text: TextField,
+  width: number,
+  isCurrent: boolean,
+): Line[] {
   if (kind === 'choice') {
     const all = choices.map((each) =>
       each === text.value ? span(`● ${each}  `, 'title') : span(`○ ${each}  `, 'muted'),
@@ -278,10 +368,17 @@ function valueLines({ kind, name, choices = [] }: Field, text: TextField, width:
   return Array.from({ length: height }, (_, row) => lines[row] ?? []);
 }
 
-/** Applies a key to a choice. Space and the arrows cycle, and a letter picks the choice that starts with it. */
+/**
+ * Applies a key to a choice. Space and the arrows cycle, and a letter picks the choice that starts
+ * with it.
+ */
 function choose(choices: readonly string[], value: string, edit: TextEdit): string {
-  if (edit.kind === 'delete') return value;
-  if (edit.kind === 'insert' && edit.text !== ' ') return choices.find((each) => each.startsWith(edit.text)) ?? value;
+  if (edit.kind === 'delete') {
+    return value;
+  }
+  if (edit.kind === 'insert' && edit.text !== ' ') {
+    return choices.find((each) => each.startsWith(edit.text)) ?? value;
+  }
   const by = edit.kind === 'move' && edit.by === 'character-left' ? -1 : 1;
   return choices.at((choices.indexOf(value) + by) % choices.length) ?? value;
 }

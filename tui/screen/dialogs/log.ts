@@ -24,15 +24,23 @@ function logPage(screen: Screen): Page {
     searchText: ({ command = '', text }) => `${command} ${text}`,
     columns: [
       { title: `time${zoneSuffix()}`, text: ({ at }) => timeOfDayText(at), token: () => 'muted' },
-      { title: '', text: ({ tone }) => toneSigns[tone][0], token: ({ tone }) => toneSigns[tone][1] },
+      {
+        title: '',
+        text: ({ tone }) => toneSigns[tone][0],
+        token: ({ tone }) => toneSigns[tone][1],
+      },
       { title: 'command', cut: 'end', text: ({ command, text }) => command ?? `# ${text}` },
     ],
-    empty: () => ['Nothing yet. Each of your actions appears here with the command that does the same in a shell.'],
-    copy: ({ command, text }) => (command === undefined ? [text, 'the text'] : [command, 'the command']),
+    empty: () => [
+      'Nothing yet. Each of your actions appears here with the command that does the same in a shell.',
+    ],
+    copy: ({ command, text }) =>
+      command === undefined ? [text, 'the text'] : [command, 'the command'],
   });
   const result = new TextPane(({ width }) => {
     const { command = '', text = '', tone = 'note', requestId } = list.selected ?? {};
-    const request = requestId === undefined ? [] : paragraph(`Request ${requestId}`, width, 'muted');
+    const request =
+      requestId === undefined ? [] : paragraph(`Request ${requestId}`, width, 'muted');
     const lines = [
       ...paragraph(text, width, toneSigns[tone][1]),
       ...request,

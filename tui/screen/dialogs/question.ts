@@ -18,13 +18,19 @@ export interface Question {
   readonly answers: readonly Choice[];
   /** The index of the answer on which the cursor starts. */
   readonly chosen?: number;
-  /** Whether only the first answer is harmless. Pasted text then cannot move the cursor away from it. */
+  /**
+   * Whether only the first answer is harmless. Pasted text then cannot move the cursor away from
+   * it.
+   */
   readonly isRisky?: boolean;
   /** Called after Esc has closed the question. */
   readonly onCancel?: (() => void) | undefined;
 }
 
-/** The answer that changes nothing. It drops the keys that were typed ahead, because they may be pasted text. */
+/**
+ * The answer that changes nothing. It drops the keys that were typed ahead, because they may be
+ * pasted text.
+ */
 export const declining = ({ activity }: Screen, label: string, onCancel?: () => void): Choice => ({
   label,
   note: 'Changes nothing. ↓ goes to the next answer.',
@@ -38,14 +44,30 @@ export const declining = ({ activity }: Screen, label: string, onCancel?: () => 
 export const protectedText = 'This context is protected.';
 
 /** Makes a change at once, or after a question if the context is protected. */
-export function askIfProtected(screen: Screen, change: Choice, signal: AbortSignal, onCancel?: () => void): unknown {
-  if (!screen.connection.mark.protected) return change.run(signal);
+export function askIfProtected(
+  screen: Screen,
+  change: Choice,
+  signal: AbortSignal,
+  onCancel?: () => void,
+): unknown {
+  if (!screen.connection.mark.protected) {
+    return change.run(signal);
+  }
   const { text = `${change.label}?`, ...answer } = change;
   const answers = [declining(screen, 'Cancel', onCancel), answer];
-  return ask(screen, { title: change.label, text: `${protectedText} ${text}`, answers, isRisky: true, onCancel });
+  return ask(screen, {
+    title: change.label,
+    text: `${protectedText} ${text}`,
+    answers,
+    isRisky: true,
+    onCancel,
+  });
 }
 
-/** Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a question. */
+/**
+ * Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a
+ * question.
+ */
 export function ask(screen: Screen, question: Question): void {
   const { title, text, answers, chosen: first = 0, isRisky = false, onCancel } = question;
   let chosen = Math.max(0, first);
@@ -63,7 +85,11 @@ export function ask(screen: Screen, question: Question): void {
     const above = asked === undefined ? [] : [...paragraph(asked, width).slice(0, height - 2), []];
     const top = Math.max(0, above.length + chosen + 1 - height);
     const below = answer.note === undefined ? [] : [[], [span(` ${answer.note}`, 'muted')]];
-    return [...above, ...answers.map((each, index) => answerLine(each, index, width)).slice(top), ...below];
+    return [
+      ...above,
+      ...answers.map((each, index) => answerLine(each, index, width)).slice(top),
+      ...below,
+    ];
   };
   const confirm: Action['run'] = (signal) => {
     screen.close();
@@ -74,7 +100,10 @@ export function ask(screen: Screen, question: Question): void {
     onCancel?.();
   };
   const pane: Pane = {
-    draw: ({ width, height }) => ({ title: [span(title, 'title')], lines: linesFor(answers[chosen]!, width, height) }),
+    draw: ({ width, height }) => ({
+      title: [span(title, 'title')],
+      lines: linesFor(answers[chosen]!, width, height),
+    }),
     actions: () => [
       { key: 'open', label: 'confirm', inFooter: true, run: confirm },
       { key: 'down', label: 'next choice', inFooter: answers.length > 1, run: () => move(1) },

@@ -8,6 +8,8 @@ export async function allPages<Field extends string, Page extends PageOf<Field>>
   ask: (request: PageRequest) => Promise<Page>,
 ): Promise<Page[Field][number][]> {
   const rows: Page[Field][number][] = [];
-  for await (const row of pageByPage(rowsMax, field, ask)) rows.push(row);
+  for await (const row of pageByPage(rowsMax, field, ask)) {
+    rows.push(row);
+  }
   return rows;
 }

@@ -19,7 +19,8 @@ const name = 'acme.production.billing.invoices.generate-pdf.high.eu-1';
 
 test('the numbers in the rows do not decide which columns a table has', () => {
   for (let width = 30; width < 100; width++) {
-    const titles = (leased: number) => lineText(tableLines(columns, [{ name, leased }], width)[0]!).replace(/ +/g, ' ');
+    const titles = (leased: number) =>
+      lineText(tableLines(columns, [{ name, leased }], width)[0]!).replace(/ +/g, ' ');
     assert.equal([titles(1), titles(999_999)], [titles(0), titles(0)], `at ${width} columns`);
   }
 });

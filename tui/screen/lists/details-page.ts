@@ -20,11 +20,13 @@ interface Parts<Row> {
 /** A page with a list and the details of its selected row. */
 export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
   const details = new TextPane(({ width }) => {
-    const { title = [], facts = {} } = list.selected === undefined ? {} : parts.details(screen, list.selected);
+    const { title = [], facts = {} } =
+      list.selected === undefined ? {} : parts.details(screen, list.selected);
     return { title, lines: factLines(facts, width) };
   });
   const list: List<Row> = new List(screen, {
-    actions: (row) => (row ? [{ key: 'open', label: 'details', run: () => screen.focus(details) }] : []),
+    actions: (row) =>
+      row ? [{ key: 'open', label: 'details', run: () => screen.focus(details) }] : [],
     ...parts.list,
     onMove: () => {
       details.top = 0;
@@ -33,12 +35,17 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
   return {
     layout: (area) => {
       const row = list.selected;
-      if (row === undefined) return [[list, area]];
+      if (row === undefined) {
+        return [[list, area]];
+      }
       const listRows = list.rows.length + 3;
       const spare = parts.spare?.(screen, row);
-      const factRows = factLines(parts.details(screen, row).facts, Math.min(74, area.width - 2)).length + 2;
+      const factRows =
+        factLines(parts.details(screen, row).facts, Math.min(74, area.width - 2)).length + 2;
       const beside = place([list, details], splitColumns(area, area.width - 76));
-      if (area.width >= sideBySideWidth) return withSpare(beside, Math.max(listRows, factRows), spare);
+      if (area.width >= sideBySideWidth) {
+        return withSpare(beside, Math.max(listRows, factRows), spare);
+      }
       const [upper, lower] = splitRows(area, clamp(listRows, 6, Math.floor(area.height / 2)));
       return [[list, upper], ...withSpare([[details, lower]], factRows, spare)];
     },

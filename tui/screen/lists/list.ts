@@ -23,7 +23,10 @@ export interface RowsQuery {
 /** The source of a list's rows. */
 type ListSource<Row> =
   | {
-      /** All rows, usually from `screen.read`. A source that loads page by page must supply `wanted` rows. */
+      /**
+       * All rows, usually from `screen.read`. A source that loads page by page must supply `wanted`
+       * rows.
+       */
       rows(query: { readonly search: string; readonly wanted: number }): Reading<readonly Row[]>;
       /** The text that the list searches. Without it, `rows` must apply the search. */
       searchText?(row: Row): string;
@@ -50,7 +53,9 @@ export type ListSpec<Row> = ListSource<Row> & {
   readonly lines?: RowLines<Row>;
   /** The name of the order in which the source delivers rows, such as `name`. */
   readonly order?: string;
-  /** The paragraphs of an empty list. One that starts with a key and two spaces teaches that key. */
+  /**
+   * The paragraphs of an empty list. One that starts with a key and two spaces teaches that key.
+   */
   empty(): readonly string[];
   /** The colour of these paragraphs. */
   readonly emptyToken?: Token;
@@ -61,11 +66,16 @@ export type ListSpec<Row> = ListSource<Row> & {
   scope?(): string;
   /** The end at which the cursor stays while rows arrive. Otherwise the cursor stays on its row. */
   follows?(): 'first' | 'last' | undefined;
-  /** Whether the first rows matter most. A cursor that the user has not used never scrolls them out of sight. */
+  /**
+   * Whether the first rows matter most. A cursor that the user has not used never scrolls them out
+   * of sight.
+   */
   readonly isRanking?: boolean;
   /** The text of a line above a row, where the list lacks rows. */
   gapAbove?(row: Row): string | undefined;
-  /** Whether the cursor jumps to this row when it ranks first and the user has not used the cursor. */
+  /**
+   * Whether the cursor jumps to this row when it ranks first and the user has not used the cursor.
+   */
   isUrgent?(row: Row): boolean;
   /** Called before the user moves the cursor. */
   onMove?(by: number): void;
@@ -100,11 +110,16 @@ export class List<Row> implements Pane {
   #top = 0;
   #height = 10;
   #visible: readonly Row[] = [];
-  /** The widths of the columns. They start afresh when the user changes the scope, the search or the size. */
+  /**
+   * The widths of the columns. They start afresh when the user changes the scope, the search or the
+   * size.
+   */
   #layout = { key: '', widths: new Map<string, number>() };
   /** Whether the user has chosen the selected row, or acted on it. */
   #isHeld = false;
-  /** The time at which the cursor went to another row by itself. Infinity while that row is loading. */
+  /**
+   * The time at which the cursor went to another row by itself. Infinity while that row is loading.
+   */
   #jumpedAt = -Infinity;
   readonly #marks = new Set<string>();
   /** The user who set the marks. */
@@ -142,7 +157,9 @@ export class List<Row> implements Pane {
   }
 
   set search(text: string) {
-    if (text.trim() === this.#search) return;
+    if (text.trim() === this.#search) {
+      return;
+    }
     this.#search = text.trim();
     this.#visible = [];
     this.#reload(this.#search === '' ? this.#here() : 'first');
@@ -156,7 +173,9 @@ export class List<Row> implements Pane {
   holdCursor(): boolean {
     const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
     // The screen still shows the old row, so the cursor's jump is cancelled.
-    if (this.#jumpedAt === Infinity) this.#reload(this.#here());
+    if (this.#jumpedAt === Infinity) {
+      this.#reload(this.#here());
+    }
     this.#isHeld = true;
     this.#jumpedAt = -Infinity;
     return wasSeen;
@@ -164,23 +183,31 @@ export class List<Row> implements Pane {
 
   /** Selects a row as soon as it is loaded. Clears a search that hides the row. */
   select(id: string): void {
-    if (!this.rows.some((row) => this.#spec.id(row) === id)) this.#search = '';
+    if (!this.rows.some((row) => this.#spec.id(row) === id)) {
+      this.#search = '';
+    }
     this.#reload({ around: id });
   }
 
   move(by: number): void {
     this.#spec.onMove?.(by);
     const { length } = this.rows;
-    if (!Number.isFinite(by) && !this.#isLoaded(by)) this.#reload(by < 0 ? 'first' : 'last');
-    else this.#index = clamp(this.#index + by, 0, length - 1);
+    if (!Number.isFinite(by) && !this.#isLoaded(by)) {
+      this.#reload(by < 0 ? 'first' : 'last');
+    } else {
+      this.#index = clamp(this.#index + by, 0, length - 1);
+    }
     this.#isHeld = by !== -Infinity;
     const isNearEdge = !this.#isLoaded(this.#height) || !this.#isLoaded(-this.#height);
-    if (isNearEdge && !this.isLoading()) this.#request = ++requestCount;
+    if (isNearEdge && !this.isLoading()) {
+      this.#request = ++requestCount;
+    }
   }
 
   actions(): Action[] {
     const { actions, id, noun, copy = (each: Row) => [id(each), id(each)] as const } = this.#spec;
-    const canMark = typeof this.#spec.canMark === 'function' ? this.#spec.canMark() : this.#spec.canMark;
+    const canMark =
+      typeof this.#spec.canMark === 'function' ? this.#spec.canMark() : this.#spec.canMark;
     const row = this.selected;
     const refusal = row === undefined && `No ${noun} is selected.`;
     const inFooter = row !== undefined;
@@ -193,7 +220,13 @@ export class List<Row> implements Pane {
         run: () => this.#setSearch(''),
       },
       ...(actions?.(row) ?? []),
-      { key: 'copy', label: 'copy', refusal, inFooter, run: () => this.#screen.copy(...copy(row!)) },
+      {
+        key: 'copy',
+        label: 'copy',
+        refusal,
+        inFooter,
+        run: () => this.#screen.copy(...copy(row!)),
+      },
       { key: 'search', label: 'filter', inFooter, isInstant: true, run: () => this.#askSearch() },
       this.#columns.some(({ sort }) => sort) && {
         key: 'sort',
@@ -201,8 +234,19 @@ export class List<Row> implements Pane {
         isInstant: true,
         run: () => this.#askOrder(),
       },
-      canMark && { key: 'mark', label: 'mark', refusal, inFooter, run: () => this.#mark([row!], 1) },
-      canMark && { key: 'markAll', label: 'mark all', refusal, run: () => this.#mark(this.rows, 0) },
+      canMark && {
+        key: 'mark',
+        label: 'mark',
+        refusal,
+        inFooter,
+        run: () => this.#mark([row!], 1),
+      },
+      canMark && {
+        key: 'markAll',
+        label: 'mark all',
+        refusal,
+        run: () => this.#mark(this.rows, 0),
+      },
       ...moveActions(
         this.#height,
         (by) => this.move(by),
@@ -218,9 +262,15 @@ export class List<Row> implements Pane {
     const reading = this.#load();
     const { items, start, total } = this.#window;
     const title = this.#title(width);
-    if (items.length === 0) return { title, lines: this.#emptyLines(reading, { width, height }) };
+    if (items.length === 0) {
+      return { title, lines: this.#emptyLines(reading, { width, height }) };
+    }
     const cursor = start + this.#index;
-    this.#top = clamp(clamp(this.#top, cursor - this.#height + 1, cursor), start, start + items.length - this.#height);
+    this.#top = clamp(
+      clamp(this.#top, cursor - this.#height + 1, cursor),
+      start,
+      start + items.length - this.#height,
+    );
     const first = this.#top - start;
     this.#visible = items.slice(first, first + this.#height);
     const { headings, cells } = this.#visibleLines(width - 3);
@@ -234,9 +284,15 @@ export class List<Row> implements Pane {
     const position = `${marks}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
     return {
       title,
-      foot: [reading.error === undefined ? span(position, 'muted') : span(`not current · ${position}`, 'warn')],
+      foot: [
+        reading.error === undefined
+          ? span(position, 'muted')
+          : span(`not current · ${position}`, 'warn'),
+      ],
       lines: [...headings, ...rows.flat().slice(hidden, hidden + this.#height)],
-      spoken: this.#spec.lines?.spoken(items[this.#index]!) ?? spokenRow(this.#columns, items[this.#index]!),
+      spoken:
+        this.#spec.lines?.spoken(items[this.#index]!) ??
+        spokenRow(this.#columns, items[this.#index]!),
     };
   }
 
@@ -244,11 +300,15 @@ export class List<Row> implements Pane {
   #visibleLines(width: number): { headings: Line[]; cells: Line[] } {
     const { lines } = this.#spec;
     if (lines !== undefined) {
-      const cells = this.#visible.map((row) => underlined(fitLine(lines.line(row, width), width), this.#search));
+      const cells = this.#visible.map((row) =>
+        underlined(fitLine(lines.line(row, width), width), this.#search),
+      );
       return { headings: [], cells };
     }
     const key = `${width} ${this.#scope} ${this.#search}`;
-    if (key !== this.#layout.key) this.#layout = { key, widths: new Map() };
+    if (key !== this.#layout.key) {
+      this.#layout = { key, widths: new Map() };
+    }
     const [titles, ...cells] = tableLines(this.#columns, this.#visible, width, {
       widths: this.#layout.widths,
       search: this.#search,
@@ -280,38 +340,67 @@ export class List<Row> implements Pane {
     if (value !== undefined && value !== this.#answer && !isTooEarly) {
       this.#answer = value;
       this.#takeAnswer(value, reading.isUnasked);
-      if (this.#target !== undefined) return this.#load();
-    } else if (error !== undefined && this.#target !== undefined) this.#window = noRows;
+      if (this.#target !== undefined) {
+        return this.#load();
+      }
+    } else if (error !== undefined && this.#target !== undefined) {
+      this.#window = noRows;
+    }
     const end = this.#spec.follows?.();
-    if (end !== undefined) this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
+    if (end !== undefined) {
+      this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
+    }
     return reading;
   }
 
-  /** Drops the marks if the user has changed. A login from a shell can do that without a new connection. */
+  /**
+   * Drops the marks if the user has changed. A login from a shell can do that without a new
+   * connection.
+   */
   #checkMarker(): void {
     if (this.#marks.size === 0) {
       this.#marker = undefined;
       return;
     }
-    const { value, error } = this.#screen.read('marker', (call) => this.#screen.client.users.me(call));
+    const { value, error } = this.#screen.read('marker', (call) =>
+      this.#screen.client.users.me(call),
+    );
     this.#marker ??= value?.username;
-    if (value !== undefined && value.username !== this.#marker) this.unmarkAll();
-    if (error !== undefined && isLoggedOut(error)) this.unmarkAll();
+    if (value !== undefined && value.username !== this.#marker) {
+      this.unmarkAll();
+    }
+    if (error !== undefined && isLoggedOut(error)) {
+      this.unmarkAll();
+    }
   }
 
-  /** Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on the first page. */
+  /**
+   * Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on
+   * the first page.
+   */
   #takeAnswer(answer: ListWindow<Row> | readonly Row[], isUnasked = false): void {
     const { id, isRanking, isUrgent } = this.#spec;
-    const expected = isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
+    const expected =
+      isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
     this.#take('items' in answer ? answer : this.#arrange(answer));
-    if (!isRanking) return;
+    if (!isRanking) {
+      return;
+    }
     const row = this.#window.items[this.#index];
     const hasJumped = expected !== undefined && row !== undefined && id(row) !== id(expected);
-    if (hasJumped || this.#jumpedAt === Infinity) this.#jumpedAt = performance.now();
+    if (hasJumped || this.#jumpedAt === Infinity) {
+      this.#jumpedAt = performance.now();
+    }
     const [first] = this.#window.items;
     const allowedRows = first !== undefined && isUrgent?.(first) ? 1 : this.#height;
     // A dialog such as the help can run an action on the row that was selected when it opened.
-    if (this.#isHeld || this.#screen.page.isDialog || this.#window.start + this.#index < allowedRows) return;
+    if (
+      this.#isHeld ||
+      this.#screen.page.isDialog ||
+      this.#window.start + this.#index < allowedRows
+    ) {
+      return;
+    }
     this.#jumpedAt = Infinity;
     this.#reload('first');
   }
@@ -319,7 +408,9 @@ export class List<Row> implements Pane {
   #read(): Reading<ListWindow<Row> | readonly Row[]> {
     const spec = this.#spec;
     const search = this.#search;
-    if ('rows' in spec) return spec.rows({ search, wanted: this.#index + 2 * this.#height });
+    if ('rows' in spec) {
+      return spec.rows({ search, wanted: this.#index + 2 * this.#height });
+    }
     const sort = typeof this.#order?.sort === 'string' ? this.#order.sort : undefined;
     const limit = () => clamp(4 * this.#height, 40, 500);
     return this.#screen.read(`list ${this.#request}`, (call) =>
@@ -328,15 +419,21 @@ export class List<Row> implements Pane {
   }
 
   #arrange(all: readonly Row[]): ListWindow<Row> {
-    const searchText = 'rows' in this.#spec && this.#search !== '' ? this.#spec.searchText : undefined;
+    const searchText =
+      'rows' in this.#spec && this.#search !== '' ? this.#spec.searchText : undefined;
     const matches = matcher(this.#search);
     const items = all.filter((row) => searchText === undefined || matches(searchText(row)));
     const sort = this.#order?.sort;
-    if (typeof sort === 'function') items.sort((a, b) => compare(sort(a), sort(b)));
+    if (typeof sort === 'function') {
+      items.sort((a, b) => compare(sort(a), sort(b)));
+    }
     return { items, start: 0, total: items.length };
   }
 
-  /** Replaces the rows. The cursor goes to the target, or stays on its row, or goes to the next row that is left. */
+  /**
+   * Replaces the rows. The cursor goes to the target, or stays on its row, or goes to the next row
+   * that is left.
+   */
   #take(window: ListWindow<Row>): void {
     const { id } = this.#spec;
     const target = this.#target;
@@ -347,12 +444,21 @@ export class List<Row> implements Pane {
       ...this.#window.items.slice(this.#index).map(id),
     ];
     const kept = candidates.map((each) => indexes.get(each)).find((index) => index !== undefined);
-    const wanted = typeof target === 'string' ? { first: 0, last: Infinity }[target] : (kept ?? cursor - window.start);
+    const wanted =
+      typeof target === 'string'
+        ? { first: 0, last: Infinity }[target]
+        : (kept ?? cursor - window.start);
     this.#index = clamp(wanted, 0, window.items.length - 1);
-    if (this.#top > 0) this.#top += window.start + this.#index - cursor;
+    if (this.#top > 0) {
+      this.#top += window.start + this.#index - cursor;
+    }
     this.#window = window;
     this.#target = undefined;
-    for (const mark of this.#marks) if (!indexes.has(mark)) this.#marks.delete(mark);
+    for (const mark of this.#marks) {
+      if (!indexes.has(mark)) {
+        this.#marks.delete(mark);
+      }
+    }
   }
 
   #reload(target: RowsQuery['at']): void {
@@ -378,7 +484,9 @@ export class List<Row> implements Pane {
   #mark(rows: readonly Row[], moveBy: number): void {
     const ids = rows.map(this.#spec.id);
     const change = ids.every((id) => this.#marks.has(id)) ? 'delete' : 'add';
-    for (const id of ids) this.#marks[change](id);
+    for (const id of ids) {
+      this.#marks[change](id);
+    }
     this.move(moveBy);
   }
 
@@ -401,7 +509,10 @@ export class List<Row> implements Pane {
 
   #askOrder(): void {
     const { order = 'default' } = this.#spec;
-    const columns = [undefined, ...this.#columns.filter(({ sort, title }) => sort !== undefined && title !== order)];
+    const columns = [
+      undefined,
+      ...this.#columns.filter(({ sort, title }) => sort !== undefined && title !== order),
+    ];
     const answers = columns.map((column) => ({
       label: column?.title ?? order,
       run: () => {
@@ -432,23 +543,38 @@ export class List<Row> implements Pane {
     const rowId = id(this.#window.items[index]!);
     const isSelected = index === this.#index;
     const line = fitLine(
-      [span(isSelected && isFocused ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
+      [
+        span(isSelected && isFocused ? '▸' : ' '),
+        span(this.#marks.has(rowId) ? '●' : ' ', 'accent'),
+        ...cells,
+      ],
       width,
     );
     const styled = line.map(
-      (each): Span => (isFocused ? { ...each, isSelected } : { ...each, token: each.token ?? 'selected-elsewhere' }),
+      (each): Span =>
+        isFocused
+          ? { ...each, isSelected }
+          : { ...each, token: each.token ?? 'selected-elsewhere' },
     );
     return clickable(isSelected && (isFocused || this.#isHeld) ? styled : line, () => {
       const now = this.rows.findIndex((row) => id(row) === rowId);
-      if (now >= 0) this.move(now - this.#index);
+      if (now >= 0) {
+        this.move(now - this.#index);
+      }
     });
   }
 
   #emptyLines({ value, error }: Reading<unknown>, { width, height }: Size): Line[] {
-    if (error !== undefined) return paragraph(errorText(error), width, 'danger');
-    if (value === undefined) return paragraph('Loading …', width, 'muted');
+    if (error !== undefined) {
+      return paragraph(errorText(error), width, 'danger');
+    }
+    if (value === undefined) {
+      return paragraph('Loading …', width, 'muted');
+    }
     const texts =
-      this.#search === '' ? this.#spec.empty() : [`No ${this.#spec.noun} matches the filter.`, 'Esc  clear the filter'];
+      this.#search === ''
+        ? this.#spec.empty()
+        : [`No ${this.#spec.noun} matches the filter.`, 'Esc  clear the filter'];
     const lines = texts.flatMap((text): Line[] => {
       const [, key, rest] = /^(\S+)( {2}.*)/.exec(text) ?? [];
       return key === undefined
@@ -468,7 +594,10 @@ function compare(a: string | number, b: string | number): number {
 
 /** A row for a screen reader: `name orders, ready 40, dead 2`. */
 function spokenRow<Row>(columns: readonly Column<Row>[], row: Row): string {
-  const cells = columns.map(({ title, text, spoken = text }) => ({ title, value: truncateText(spoken(row), 200) }));
+  const cells = columns.map(({ title, text, spoken = text }) => ({
+    title,
+    value: truncateText(spoken(row), 200),
+  }));
   return cells
     .filter(({ value }) => value !== nothing && /[\p{L}\p{N}]/u.test(value))
     .map(({ title, value }) => `${title} ${value}`)

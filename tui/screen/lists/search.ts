@@ -14,15 +14,22 @@ export function matcher(search: string): (text: string) => boolean {
   const words = wordsOf(search);
   return (text) => {
     const lower = text.toLowerCase();
-    return words.every((word) => (word.startsWith('!') ? !lower.includes(word.slice(1)) : lower.includes(word)));
+    return words.every((word) =>
+      word.startsWith('!') ? !lower.includes(word.slice(1)) : lower.includes(word),
+    );
   };
 }
 
 /** Underlines the words of a search in a line. */
 export function underlined(line: Line, search: string): Line {
   const words = wordsOf(search).filter((word) => !word.startsWith('!'));
-  if (words.length === 0) return line;
-  const pattern = new RegExp(`(${words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')})`, 'i');
+  if (words.length === 0) {
+    return line;
+  }
+  const pattern = new RegExp(
+    `(${words.map((word) => word.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')})`,
+    'i',
+  );
   return line.flatMap((each): Span[] =>
     each.text.split(pattern).map((text, index) => ({ ...each, text, isMatch: index % 2 === 1 })),
   );
@@ -51,7 +58,9 @@ const lengthMax = 1_000;
 /** Puts an entry at the start of a history. */
 export function remember(history: string[], entry: string): void {
   const others = history.filter((each) => each !== entry).slice(0, historyMax - 1);
-  if (entry !== '') history.splice(0, history.length, entry, ...others);
+  if (entry !== '') {
+    history.splice(0, history.length, entry, ...others);
+  }
 }
 
 /** Asks for one line of text, in the place of the status line. */
@@ -76,7 +85,9 @@ export function openPrompt(screen: Screen, prompt: Prompt): void {
     },
     edit: (edit) => {
       const edited = editField(field, oneLine(edit));
-      if (edited.value.length <= lengthMax) field = edited;
+      if (edited.value.length <= lengthMax) {
+        field = edited;
+      }
       position = -1;
       prompt.onChange?.(field.value);
     },
@@ -97,8 +108,17 @@ export function openPrompt(screen: Screen, prompt: Prompt): void {
         run: () => history.length > 0 && recall(1),
       },
       { key: 'down', label: 'down', run: () => (position < 0 ? prompt.onDown?.() : recall(-1)) },
-      { key: 'back', label: 'cancel', isInstant: true, inFooter: true, run: closing(() => prompt.onCancel?.()) },
+      {
+        key: 'back',
+        label: 'cancel',
+        isInstant: true,
+        inFooter: true,
+        run: closing(() => prompt.onCancel?.()),
+      },
     ],
   };
-  screen.open({ isDialog: true, layout: (area) => [[pane, { ...area, top: area.top + area.height, height: 1 }]] });
+  screen.open({
+    isDialog: true,
+    layout: (area) => [[pane, { ...area, top: area.top + area.height, height: 1 }]],
+  });
 }

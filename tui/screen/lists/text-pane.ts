@@ -32,7 +32,9 @@ export class TextPane implements Pane {
     this.top = clamp(this.top, 0, this.#topMax);
     const end = this.top + size.height;
     const foot =
-      this.#topMax > 0 ? [span(`line ${thousandsText(end)} of ${thousandsText(box.lines.length)}`, 'muted')] : [];
+      this.#topMax > 0
+        ? [span(`line ${thousandsText(end)} of ${thousandsText(box.lines.length)}`, 'muted')]
+        : [];
     return { foot, ...box, lines: box.lines.slice(this.top, end) };
   }
 

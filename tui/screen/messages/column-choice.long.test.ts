@@ -5,10 +5,14 @@ import { withScreen } from '../test/with-screen.ts';
 import { givenDeadLetters, givenQueue, readyAndDead } from './test/given.ts';
 
 const invoices = (count: number) =>
-  Array.from({ length: count }, (_, id) => ({ payload: { customer: { id, country: id % 10 === 1 ? 'DE' : 'X Y' } } }));
+  Array.from({ length: count }, (_, id) => ({
+    payload: { customer: { id, country: id % 10 === 1 ? 'DE' : 'X Y' } },
+  }));
 
-const withQueues = (given: (client: Chasqui) => Promise<unknown>, body: Parameters<typeof withScreen>[1]) =>
-  withScreen({ view: 'queues', given }, body);
+const withQueues = (
+  given: (client: Chasqui) => Promise<unknown>,
+  body: Parameters<typeof withScreen>[1],
+) => withScreen({ view: 'queues', given }, body);
 
 test('a chosen column is counted, and one key filters by its cell', () =>
   withQueues(
@@ -16,7 +20,10 @@ test('a chosen column is counted, and one key filters by its cell', () =>
     async (ui) => {
       await ui.press('<tab>>>');
       assert.not.match(await ui.until(/customer\.country +X Y █{7} 180 +DE █ 20 /), 'sample');
-      assert.match(await ui.press('='), /json\.customer\.country:"X Y".*X Y █{8} 180 .* 1 of 180 /s);
+      assert.match(
+        await ui.press('='),
+        /json\.customer\.country:"X Y".*X Y █{8} 180 .* 1 of 180 /s,
+      );
       assert.match(await ui.press('<escape>/id=17<enter>'), /json\.customer\.id:17 .* 1 of 1 /s);
       assert.not.match(await ui.press('<escape><escape>'), 'X Y █');
     },
@@ -24,7 +31,12 @@ test('a chosen column is counted, and one key filters by its cell', () =>
 
 test('a field can be chosen among payloads of different shapes', () =>
   withQueues(
-    (client) => givenQueue(client, [{ payload: { kind: '7' } }, { payload: { kind: 7, more: 1 } }, { payload: 1 }]),
+    (client) =>
+      givenQueue(client, [
+        { payload: { kind: '7' } },
+        { payload: { kind: 7, more: 1 } },
+        { payload: 1 },
+      ]),
     async (ui) => {
       assert.match(await ui.press('<tab>>'), /kind +7 █+ 2 +\(none\) █+ 1 /);
       assert.match(await ui.press('='), /json\.kind:"7".* 1 of 1 /s);
@@ -37,7 +49,10 @@ test('counts of a long list say that they are a sample, and a deletion counts al
     async (ui) => {
       await ui.press('<tab>>>');
       await ui.until(/DE █ 200 +sample of 2,000/);
-      assert.match(await ui.press('=<ctrl-x>'), /2,250 of 2,500 ready messages match.*▸ Keep.*Delete matches/s);
+      assert.match(
+        await ui.press('=<ctrl-x>'),
+        /2,250 of 2,500 ready messages match.*▸ Keep.*Delete matches/s,
+      );
       await ui.press('<escape>/customer.id=2400<enter><ctrl-x><down><enter>');
       await ui.until(/No message matches.*1 ready message deleted/s);
     },

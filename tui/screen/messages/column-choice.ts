@@ -14,30 +14,46 @@ const isSame = (a: MessageColumn, b: MessageColumn | undefined): boolean =>
 
 const barWidth = 8;
 
-/** The column that the user has chosen in a list of messages. Its values are counted, and a key filters by its cell. */
+/**
+ * The column that the user has chosen in a list of messages. Its values are counted, and a key
+ * filters by its cell.
+ */
 export class ColumnChoice {
   chosen: MessageColumn | undefined;
   readonly #list: List<Message>;
-  #counted: { rows: readonly Message[]; column: MessageColumn; counts: [value: string, count: number][] } | undefined;
+  #counted:
+    | { rows: readonly Message[]; column: MessageColumn; counts: [value: string, count: number][] }
+    | undefined;
 
   constructor(list: List<Message>) {
     this.#list = list;
   }
 
-  /** Highlights the chosen column, and keeps it in sight. Among payloads of different shapes, it adds the column. */
+  /**
+   * Highlights the chosen column, and keeps it in sight. Among payloads of different shapes, it
+   * adds the column.
+   */
   highlight(columns: readonly MessageColumn[]): readonly MessageColumn[] {
     const { chosen } = this;
-    if (chosen === undefined) return columns;
+    if (chosen === undefined) {
+      return columns;
+    }
     const { selected } = this.#list;
-    const all = columns.some((each) => isSame(each, chosen)) ? columns : columns.toSpliced(-1, 0, chosen);
+    const all = columns.some((each) => isSame(each, chosen))
+      ? columns
+      : columns.toSpliced(-1, 0, chosen);
     return all.map((column) => {
-      if (!isSame(column, chosen)) return column;
+      if (!isSame(column, chosen)) {
+        return column;
+      }
       const token = (row: Message) => (row === selected ? 'tab' : column.token?.(row));
       return { ...column, drop: undefined, titleToken: 'tab', token };
     });
   }
 
-  /** The actions that choose among `fixed` and the fields of the selected message, and that filter. */
+  /**
+   * The actions that choose among `fixed` and the fields of the selected message, and that filter.
+   */
   actions(fixed: readonly MessageColumn[]): Action[] {
     const { chosen } = this;
     const { selected } = this.#list;
@@ -58,12 +74,22 @@ export class ColumnChoice {
         run: chosen ? () => this.#filter(chosen) : next,
       },
       { key: 'nextColumn', label: 'column', inFooter: true, refusal, run: next },
-      { key: 'previousColumn', label: 'previous column', refusal, run: choose(columns.at(Math.max(0, at) - 1)) },
-      ...(chosen ? [{ key: 'back', label: 'hide counts', isInstant: true, run: choose(undefined) } as const] : []),
+      {
+        key: 'previousColumn',
+        label: 'previous column',
+        refusal,
+        run: choose(columns.at(Math.max(0, at) - 1)),
+      },
+      ...(chosen
+        ? [{ key: 'back', label: 'hide counts', isInstant: true, run: choose(undefined) } as const]
+        : []),
     ];
   }
 
-  /** Draws a bar for each of the most frequent values. `isSample` says that only some messages are loaded. */
+  /**
+   * Draws a bar for each of the most frequent values. `isSample` says that only some messages are
+   * loaded.
+   */
   barLine(width: number, isSample: boolean): Line {
     const { rows } = this.#list;
     const column = this.chosen!;
@@ -78,10 +104,17 @@ export class ColumnChoice {
     for (const [index, [value, count]] of counts.entries()) {
       const bar = '█'.repeat(Math.round((barWidth * count) / rows.length)) || '▏';
       const label = truncateText(value || '(none)', Math.floor(width / 4));
-      const part = [span(`  ${label} `), span(bar, 'accent'), span(` ${thousandsText(count)}`, 'title')];
+      const part = [
+        span(`  ${label} `),
+        span(bar, 'accent'),
+        span(` ${thousandsText(count)}`, 'title'),
+      ];
       const others = span(`  +${thousandsText(counts.length - index)} more`, 'muted');
-      const needed = lineWidth([...line, ...part, ...(index < counts.length - 1 ? [others] : []), ...note]) + 2;
-      if (index > 0 && needed > width) return spread([...line, others], note, width);
+      const needed =
+        lineWidth([...line, ...part, ...(index < counts.length - 1 ? [others] : []), ...note]) + 2;
+      if (index > 0 && needed > width) {
+        return spread([...line, others], note, width);
+      }
       line.push(...part);
     }
     return spread(line, note, width);
@@ -90,13 +123,19 @@ export class ColumnChoice {
   #filter(column: MessageColumn): void {
     const { selected, search } = this.#list;
     const term = column.text(selected!) === '' ? undefined : column.term?.(selected!);
-    if (term === undefined) throw new Error('No search can find this cell: it is empty, too long or too odd. Try /.');
-    if (!` ${search} `.includes(` ${term} `)) this.#list.search = `${search} ${term}`;
+    if (term === undefined) {
+      throw new Error('No search can find this cell: it is empty, too long or too odd. Try /.');
+    }
+    if (!` ${search} `.includes(` ${term} `)) {
+      this.#list.search = `${search} ${term}`;
+    }
   }
 }
 
 function choosableColumns(fixed: readonly MessageColumn[], message: Message): MessageColumn[] {
   const fields = jsonOf(message) ? [...fieldsOf(message).keys()] : [];
-  const filled = fixed.filter(({ term, text }) => term !== undefined && !['', nothing].includes(text(message)));
+  const filled = fixed.filter(
+    ({ term, text }) => term !== undefined && !['', nothing].includes(text(message)),
+  );
   return [...filled, ...fields.map((field) => fieldColumn(field))];
 }

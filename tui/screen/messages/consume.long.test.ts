@@ -13,7 +13,10 @@ const withOrders = (count: number, body: Parameters<typeof withScreen>[1]) =>
 
 /** Waits until `count` messages are ready, and checks that none has used an attempt. */
 async function assertUntouched(client: Chasqui, count: number): Promise<void> {
-  await waitUntil('the messages are back', async () => (await client.queues.info('orders')).counts.ready === count);
+  await waitUntil(
+    'the messages are back',
+    async () => (await client.queues.info('orders')).counts.ready === count,
+  );
   const { messages } = await client.queue('orders').browse({ limit: 50 });
   assert.equal(
     messages.map(({ attempts }) => attempts),
@@ -52,9 +55,13 @@ test('the lease of a held message does not end', () =>
     await client.queues.update('orders', { leaseMs: 3_000 });
     await ui.press('<ctrl-r>C<enter>');
     await ui.until(/1 held/);
-    const leased = async () => (await client.queue('orders').browse({ state: 'leased' })).messages[0];
+    const leased = async () =>
+      (await client.queue('orders').browse({ state: 'leased' })).messages[0];
     const { leaseUntil } = (await leased())!;
-    await waitUntil('the lease is extended', async () => ((await leased())?.leaseUntil ?? '') > leaseUntil!);
+    await waitUntil(
+      'the lease is extended',
+      async () => ((await leased())?.leaseUntil ?? '') > leaseUntil!,
+    );
     await ui.press('<escape>');
     await assertUntouched(client, 1);
   }));
@@ -99,7 +106,10 @@ test('a view without a list of messages receives and acks in place, and shares i
       layout: () => [],
       actions: () => groupActions(screen, 'queue', items[0]),
     });
-    await using ui = new TestScreen(client, { view: 'plain', views: [{ name: 'plain', open }, queuesView] });
+    await using ui = new TestScreen(client, {
+      view: 'plain',
+      views: [{ name: 'plain', open }, queuesView],
+    });
     assert.match(await ui.press('r'), /Received \S+ Settle it within .*1000/);
     await ui.press('ar1a');
     assert.is((await client.queues.info('orders')).counts.acked, 2);

@@ -15,7 +15,10 @@ import { MessageList, messageColumns } from './message-list.ts';
 export const heldMax = 20;
 /** The most messages that stay in the list after an automatic ack. */
 const ackedMax = 100;
-/** The length of a long poll. It is never aborted, because messages in a lost answer would each cost an attempt. */
+/**
+ * The length of a long poll. It is never aborted, because messages in a lost answer would each cost
+ * an attempt.
+ */
 const waitMs = 1_000;
 
 /** Asks how to ack, and then consumes until the page is closed. */
@@ -27,10 +30,14 @@ export async function askToConsume(
 ): Promise<void> {
   const kind = group.noun === 'sub' ? 'subscription' : 'queue';
   const { actions } = await screen.client.users.rights({ kind, name: group.name }, { signal });
-  if (!actions.includes('receive')) throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
+  if (!actions.includes('receive')) {
+    throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
+  }
   const isProtected = screen.connection.mark.protected === true;
   const start = (acksAll: boolean) => () => {
-    if (acksAll && isProtected) throw new Error(`${protectedText} Ack by key.`);
+    if (acksAll && isProtected) {
+      throw new Error(`${protectedText} Ack by key.`);
+    }
     new Consumer(screen, group, acksAll).open(leaseMs);
   };
   ask(screen, {
@@ -39,8 +46,16 @@ export async function askToConsume(
     isRisky: true,
     answers: [
       ...(isProtected ? [declining(screen, 'Cancel')] : []),
-      { label: 'Ack each by key', note: 'Esc gives back the messages that you have not acked.', run: start(false) },
-      { label: 'Ack all automatically', note: 'An acked message is gone. This cannot be undone.', run: start(true) },
+      {
+        label: 'Ack each by key',
+        note: 'Esc gives back the messages that you have not acked.',
+        run: start(false),
+      },
+      {
+        label: 'Ack all automatically',
+        note: 'An acked message is gone. This cannot be undone.',
+        run: start(true),
+      },
     ],
   });
 }
@@ -66,23 +81,43 @@ class Consumer {
     const { activity, connection } = this.#screen;
     const { noun, name } = this.#group;
     const list = this.#list();
-    const keeping = setInterval(() => this.#leases.extendAll(this.#group, leaseMs).catch(() => {}), leaseMs / 3);
+    const keeping = setInterval(
+      () => this.#leases.extendAll(this.#group, leaseMs).catch(() => {}),
+      leaseMs / 3,
+    );
     const received = this.#receive();
     const giveBack = async (): Promise<void> => {
       const count = await this.#leases.releaseAll(this.#group);
-      activity.tell('ok', `Stopped consuming ${name}.${count > 0 ? ` Gave back ${counted(count, 'message')}.` : ''}`);
+      activity.tell(
+        'ok',
+        `Stopped consuming ${name}.${count > 0 ? ` Gave back ${counted(count, 'message')}.` : ''}`,
+      );
     };
     const onClose = (): void => {
       this.#isStopped = true;
       clearInterval(keeping);
-      const givenBack = giveBack().catch((error: unknown) => activity.tell('error', errorText(error)));
+      const givenBack = giveBack().catch((error: unknown) =>
+        activity.tell('error', errorText(error)),
+      );
       const ended = () => Promise.all([givenBack, received]);
       connection.onLeave.add(ended);
       void ended().then(() => connection.onLeave.delete(ended));
     };
-    const cancel: Action = { key: 'back', label: 'stop consuming', inFooter: true, run: () => this.#screen.close() };
+    const cancel: Action = {
+      key: 'back',
+      label: 'stop consuming',
+      inFooter: true,
+      run: () => this.#screen.close(),
+    };
     this.#screen.open({ layout: (area) => list.place(area), actions: () => [cancel], onClose });
-    const command = shellLine(['chasqui', noun, 'receive', name, '--follow', ...(this.#acksAll ? ['--ack'] : [])]);
+    const command = shellLine([
+      'chasqui',
+      noun,
+      'receive',
+      name,
+      '--follow',
+      ...(this.#acksAll ? ['--ack'] : []),
+    ]);
     activity.tell('ok', `Consuming ${name}.`, { command });
   }
 
@@ -116,7 +151,9 @@ class Consumer {
 
   get #state(): string {
     const held = this.#leases.of(this.#group).length;
-    if (held >= heldMax) return `${held} held: ack some to get more`;
+    if (held >= heldMax) {
+      return `${held} held: ack some to get more`;
+    }
     return this.#acksAll
       ? `${thousandsText(this.#ackedCount)} acked automatically`
       : `${held} held, at most ${heldMax}`;
@@ -138,8 +175,12 @@ class Consumer {
 
   async #receiveOnce(max: number): Promise<void> {
     const messages = await this.#leases.take(this.#group, { max, waitMs });
-    if (messages.length === 0) return;
-    if (this.#isStopped) return void (await this.#leases.settle(this.#group, 'release', messages));
+    if (messages.length === 0) {
+      return;
+    }
+    if (this.#isStopped) {
+      return void (await this.#leases.settle(this.#group, 'release', messages));
+    }
     if (this.#acksAll) {
       const acked = await this.#leases.settle(this.#group, 'ack', messages);
       this.#acked = [...this.#acked, ...acked].slice(-ackedMax);

@@ -4,10 +4,18 @@ import type { Chasqui, OutgoingMessage } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
 import { givenDeadLetters, givenQueue, orders, readyAndDead } from './test/given.ts';
 
-const withLetters = (messages: readonly OutgoingMessage[], body: Parameters<typeof withScreen>[1], isSteady = false) =>
-  withScreen({ view: 'queues', isSteady, given: (client) => givenDeadLetters(client, messages) }, body);
+const withLetters = (
+  messages: readonly OutgoingMessage[],
+  body: Parameters<typeof withScreen>[1],
+  isSteady = false,
+) =>
+  withScreen(
+    { view: 'queues', isSteady, given: (client) => givenDeadLetters(client, messages) },
+    body,
+  );
 
-const withHeaders = (count: number) => orders(count).map((message) => ({ ...message, headers: { type: 'invoice' } }));
+const withHeaders = (count: number) =>
+  orders(count).map((message) => ({ ...message, headers: { type: 'invoice' } }));
 
 test('dead letters, the life of one and the form that repairs it look as recorded', () =>
   withLetters(
@@ -25,9 +33,14 @@ test('dead letters, the life of one and the form that repairs it look as recorde
 
 test('after a repair the inspector goes on to the next letter, and no letter is sent twice', () =>
   withLetters(withHeaders(2), async (ui, client) => {
-    assert.match(await ui.press('D<enter>E<enter>'), /"order": 1001.*Resent as \S+, dead letter \S+ deleted/s);
+    assert.match(
+      await ui.press('D<enter>E<enter>'),
+      /"order": 1001.*Resent as \S+, dead letter \S+ deleted/s,
+    );
     assert.match(await ui.press('E<enter>E'), 'is no longer in this list');
-    for (const key of 'md') assert.match(await ui.press(key), 'is no longer in this list');
+    for (const key of 'md') {
+      assert.match(await ui.press(key), 'is no longer in this list');
+    }
     const { messages } = await client.queue('orders').browse();
     assert.equal(
       messages.map(({ key, payload, headers }) => ({ key, payload, headers })),
@@ -85,7 +98,10 @@ test('a Python traceback is listed with its exception', () =>
 
 test('marks, a cause or a search decide which letters are redriven or deleted', () =>
   withLetters(orders(20), async (ui, client) => {
-    assert.match(await ui.press('Dmm'), /18 +all causes.*14 +rejected: card declined.*4 +rejected: no stock/s);
+    assert.match(
+      await ui.press('Dmm'),
+      /18 +all causes.*14 +rejected: card declined.*4 +rejected: no stock/s,
+    );
     assert.match(await ui.press('  m'), 'Redrive 2 marked dead letters of orders?');
     await ui.press('<enter>');
     await ui.until(/16 +all causes/);
@@ -106,7 +122,9 @@ test('errors that differ only in a number are one cause, and its keys act on jus
   const given = async (client: Chasqui) => {
     await givenQueue(client, orders(3));
     const batch = await client.messages.receive('orders', { max: 3 });
-    await client.messages.settle('orders', { reject: batch.map(({ lease }, n) => ({ lease, reason: errors[n]! })) });
+    await client.messages.settle('orders', {
+      reject: batch.map(({ lease }, n) => ({ lease, reason: errors[n]! })),
+    });
   };
   await withScreen({ view: 'queues', given }, async (ui, client) => {
     assert.match(await ui.press('Dl'), /▸ +2 +rejected: amount # is not valid.*amount 18 is/s);
@@ -146,8 +164,15 @@ test('a letter that is about to be deleted cannot be redriven or resent, but its
     { view: 'queues', undoMs: 600_000, given: (client) => givenDeadLetters(client, orders(3)) },
     async (ui, client) => {
       await ui.press('Dd<down><enter>');
-      for (const keys of ['m', 'M', 'E', '<escape>M', '0:queue redrive<enter>orders<enter><enter>'])
+      for (const keys of [
+        'm',
+        'M',
+        'E',
+        '<escape>M',
+        '0:queue redrive<enter>orders<enter><enter>',
+      ]) {
         assert.match(await ui.press(keys), 'A deletion in orders is under way.');
+      }
       await ui.press('1Djm');
       assert.equal(await readyAndDead(client), [1, 2]);
     },

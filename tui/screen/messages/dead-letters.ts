@@ -10,33 +10,58 @@ import { clickable, span } from '../terminal/line.ts';
 import { errorOf, type GroupName, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
-import { deleteMatchesAction, idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
+import {
+  deleteMatchesAction,
+  idsOf,
+  redriveMany,
+  repairActions,
+  selectionOf,
+} from './repair-actions.ts';
 
-/** Opens the dead letters of a queue or subscription. `scope` is a search that limits the page to some of them. */
-export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string, scope = ''): void {
+/**
+ * Opens the dead letters of a queue or subscription. `scope` is a search that limits the page to
+ * some of them.
+ */
+export function openDeadLetters(
+  screen: Screen,
+  noun: GroupName['noun'],
+  name: string,
+  scope = '',
+): void {
   screen.open(new DeadLetters(screen, { noun, name }, scope));
 }
 
 /** The text by which the node, too, groups a dead letter. */
 const failureOf = ({ error, reason }: Message): string => error || reason || '';
 
-/** The title of a cause. It begins with the reason if all letters share one: `no attempts left: card declined`. */
+/**
+ * The title of a cause. It begins with the reason if all letters share one:
+ * `no attempts left: card declined`.
+ */
 function titleOf({ error, items }: ErrorGroup<Message>): string {
   const { reason, error: firstError } = items[0]!;
-  if (!firstError) return reasonText(reason);
+  if (!firstError) {
+    return reasonText(reason);
+  }
   return reason && items.every((letter) => letter.reason === reason)
     ? `${reasonText(reason)}: ${errorWords(error)}`
     : error;
 }
 
-/** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
+/**
+ * The dead letters of a queue or subscription: their causes, and below them the letters of the
+ * chosen cause.
+ */
 class DeadLetters implements Page {
   readonly #screen: Screen;
   readonly #group: GroupName;
   readonly #scope: string;
   readonly #loader: MessageLoader;
   readonly #list: MessageList;
-  /** The loaded letters by the id of their cause, the most frequent cause first. The key `undefined` has all letters. */
+  /**
+   * The loaded letters by the id of their cause, the most frequent cause first. The key `undefined`
+   * has all letters.
+   */
   #byCause = new Map<string | undefined, readonly Message[]>([[undefined, []]]);
   #titles = new Map<string | undefined, string>();
   #cause: string | undefined;
@@ -50,17 +75,29 @@ class DeadLetters implements Page {
     this.#loader = new MessageLoader(screen);
     const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
-      title: () => [span(this.#titles.get(this.#cause) ?? (this.#search === '' ? 'All causes' : 'Matches'), 'title')],
+      title: () => [
+        span(
+          this.#titles.get(this.#cause) ?? (this.#search === '' ? 'All causes' : 'Matches'),
+          'title',
+        ),
+      ],
       noun: 'dead letter',
       canMark: true,
       loader: this.#loader,
       rows: () => this.#read(),
       total: () => this.#listedCount,
       columns: () => [age, attempts, ...(this.#hasSeveralErrors ? [cause] : [])],
-      empty: () => [`${group.name} has no dead letters${scope && ' with this cause'}.`, 'Esc  go back'],
+      empty: () => [
+        `${group.name} has no dead letters${scope && ' with this cause'}.`,
+        'Esc  go back',
+      ],
       actions: (letters, onDone) => {
         const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];
-        return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(2, 0, this.#redriveAll());
+        return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(
+          2,
+          0,
+          this.#redriveAll(),
+        );
       },
     });
   }
@@ -85,7 +122,9 @@ class DeadLetters implements Page {
 
   /** The search that selects the listed letters. It is empty until the user has searched. */
   get #listedSearch(): string {
-    if (this.#list.search === '') return '';
+    if (this.#list.search === '') {
+      return '';
+    }
     return this.#cause === undefined ? this.#search : `${this.#search} cause:${this.#cause}`;
   }
 
@@ -97,8 +136,13 @@ class DeadLetters implements Page {
   #read() {
     const client = groupClient(this.#screen, this.#group);
     const key = `dead letters ${this.#group.noun} ${this.#group.name}`;
-    const { value: counts, error } = this.#screen.read(key, async (call) => (await client.info(call)).counts);
-    if (counts === undefined) return { value: undefined, error, isLoading: true };
+    const { value: counts, error } = this.#screen.read(
+      key,
+      async (call) => (await client.info(call)).counts,
+    );
+    if (counts === undefined) {
+      return { value: undefined, error, isLoading: true };
+    }
     this.#count = counts.dead;
     const reading = this.#loader.read({
       key,
@@ -113,9 +157,13 @@ class DeadLetters implements Page {
     if (all !== undefined && all !== this.#byCause.get(undefined)) {
       const causes = groupByCause(all, failureOf);
       this.#byCause = new Map([[undefined, all]]);
-      for (const { id, items } of causes) this.#byCause.set(id, items);
+      for (const { id, items } of causes) {
+        this.#byCause.set(id, items);
+      }
       this.#titles = new Map(causes.map((cause) => [cause.id, titleOf(cause)]));
-      if (!this.#byCause.has(this.#cause)) this.#cause = undefined;
+      if (!this.#byCause.has(this.#cause)) {
+        this.#cause = undefined;
+      }
     }
     return { ...reading, value: all && this.#byCause.get(this.#cause) };
   }
@@ -129,7 +177,8 @@ class DeadLetters implements Page {
   get #hasSeveralErrors(): boolean {
     const letters = this.#byCause.get(this.#cause)!;
     return letters.some(
-      (letter) => (errorOf(letter) || letter.reason) !== (errorOf(letters[0]!) || letters[0]!.reason),
+      (letter) =>
+        (errorOf(letter) || letter.reason) !== (errorOf(letters[0]!) || letters[0]!.reason),
     );
   }
 
@@ -146,13 +195,25 @@ class DeadLetters implements Page {
     const { rows } = this.#list;
     const search = this.#search;
     const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
-    const rest = search === '' ? `${thousandsText(this.#count - this.#byCause.get(undefined)!.length)} more` : 'More';
+    const rest =
+      search === ''
+        ? `${thousandsText(this.#count - this.#byCause.get(undefined)!.length)} more`
+        : 'More';
     const note = `${rest} are not loaded and stay. To reach them, choose "all causes" and search for the cause with /.`;
     const use =
       this.#cause === undefined
-        ? redriveMany(this.#group, search && this.#loader.hasMore ? 'all matching dead letters' : count, { search })
+        ? redriveMany(
+            this.#group,
+            search && this.#loader.hasMore ? 'all matching dead letters' : count,
+            { search },
+          )
         : redriveMany(this.#group, count, { id: idsOf(rows) }, this.#loader.hasMore ? note : '');
-    return verbAction(this.#screen, { ...use, key: 'redriveAll', name: 'redrive all', inFooter: true });
+    return verbAction(this.#screen, {
+      ...use,
+      key: 'redriveAll',
+      name: 'redrive all',
+      inFooter: true,
+    });
   }
 
   #deleteAll(): VerbUse {

@@ -27,29 +27,52 @@ test('a feed follows, pauses on a move, searches, opens a message and says why i
   }));
 
 test('a feed opens with the latest messages of its queue or filter, also with consumed ones', () =>
-  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(2)) }, async (ui, client) => {
-    for (const message of await client.queue('orders').receiveBatch({ max: 2 })) await message.ack();
-    await ui.press('f');
-    await ui.until(/● following.* 1000 .*\n.*▸ .* 1001 /s);
-    await client.queue('orders').send({ payload: 'new' });
-    await ui.until(/1 seen.*▸ [^\n]*new.* 3 of 3 /s);
-    await client.topics.create({ name: 'shop' });
-    for (const path of ['eu', 'us']) await client.topic('shop').publish(path, { payload: `sold in ${path}` });
-    for (const filter of ['shop/eu/#', '*/eu']) {
-      await ui.press('<escape>');
-      openFeed(ui.screen, { filter });
-      await ui.until(/Live feed of [^\n]*eu.*sold in eu.* 1 of 1 /s);
-    }
-  }));
+  withScreen(
+    { view: 'queues', given: (client) => givenQueue(client, orders(2)) },
+    async (ui, client) => {
+      for (const message of await client.queue('orders').receiveBatch({ max: 2 })) {
+        await message.ack();
+      }
+      await ui.press('f');
+      await ui.until(/● following.* 1000 .*\n.*▸ .* 1001 /s);
+      await client.queue('orders').send({ payload: 'new' });
+      await ui.until(/1 seen.*▸ [^\n]*new.* 3 of 3 /s);
+      await client.topics.create({ name: 'shop' });
+      for (const path of ['eu', 'us']) {
+        await client.topic('shop').publish(path, { payload: `sold in ${path}` });
+      }
+      for (const filter of ['shop/eu/#', '*/eu']) {
+        await ui.press('<escape>');
+        openFeed(ui.screen, { filter });
+        await ui.until(/Live feed of [^\n]*eu.*sold in eu.* 1 of 1 /s);
+      }
+    },
+  ));
 
-/** Opens a feed that gets these payloads at once. A number or `undefined` is a gap that the node reports. */
-function openScriptedFeed(ui: TestScreen, client: Chasqui, script: readonly (object | number | undefined)[]): void {
-  const common = { address: 'shop/eu', publishedAt: '2030-01-01T11:59:58.250Z', publishedBy: 'ana', contentType: '' };
+/**
+ * Opens a feed that gets these payloads at once. A number or `undefined` is a gap that the node
+ * reports.
+ */
+function openScriptedFeed(
+  ui: TestScreen,
+  client: Chasqui,
+  script: readonly (object | number | undefined)[],
+): void {
+  const common = {
+    address: 'shop/eu',
+    publishedAt: '2030-01-01T11:59:58.250Z',
+    publishedBy: 'ana',
+    contentType: '',
+  };
   client.feed = async function* (_, options) {
     options?.onOpen?.();
-    for (const [index, payload] of script.entries())
-      if (typeof payload === 'object') yield new FeedMessage({ ...common, id: `3-${index}`, payload });
-      else options?.onDropped?.(payload);
+    for (const [index, payload] of script.entries()) {
+      if (typeof payload === 'object') {
+        yield new FeedMessage({ ...common, id: `3-${index}`, payload });
+      } else {
+        options?.onDropped?.(payload);
+      }
+    }
   };
   openFeed(ui.screen, { filter: 'shop/#' });
 }

@@ -27,7 +27,9 @@ export const pathColumn = (screen: Screen): Column<Message> => ({
   text: ({ address = '' }) => address.slice(address.indexOf('/') + 1),
 });
 
-/** The most messages, and payload bytes, that a feed keeps. A paused feed holds half as much again. */
+/**
+ * The most messages, and payload bytes, that a feed keeps. A paused feed holds half as much again.
+ */
 const rowsMax = 5_000;
 const bytesMax = 8 * 1024 * 1024;
 /** The most earlier messages with which a feed opens. */
@@ -36,7 +38,10 @@ const latestMax = 50;
 const drawMs = 250;
 const chartSeconds = 16;
 
-/** Shows the latest messages, and new ones as they arrive, without consuming them. Moving the cursor pauses it. */
+/**
+ * Shows the latest messages, and new ones as they arrive, without consuming them. Moving the cursor
+ * pauses it.
+ */
 class Feed implements Page {
   readonly #screen: Screen;
   readonly #list: MessageList;
@@ -60,7 +65,9 @@ class Feed implements Page {
     this.#screen = screen;
     const name = 'queue' in source ? source.queue : source.filter;
     const address =
-      'queue' in source ? [] : [spansTopics(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
+      'queue' in source
+        ? []
+        : [spansTopics(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
@@ -97,13 +104,17 @@ class Feed implements Page {
 
   #read(search: string) {
     const last = this.#found;
-    if (search === '') return { value: this.#rows, error: this.#error };
+    if (search === '') {
+      return { value: this.#rows, error: this.#error };
+    }
     try {
       if (last.search !== search || last.among !== this.#rows) {
         const matches = messageMatcher(search, this.#screen.connection.now());
         const examined = new Set(last.search === search ? last.among : []);
         const matched = new Set(last.rows);
-        const rows = this.#rows.filter((row) => (examined.has(row) ? matched.has(row) : matches(row)));
+        const rows = this.#rows.filter((row) =>
+          examined.has(row) ? matched.has(row) : matches(row),
+        );
         this.#found = { search, among: this.#rows, rows };
       }
       return { value: this.#found.rows, error: this.#error };
@@ -120,7 +131,8 @@ class Feed implements Page {
       pauseMs: 100,
       onOpen: () => {
         this.#openedAt = connection.now();
-        // The latest messages are optional: an older node has none, and the topic may not exist yet.
+        // The latest messages are optional: an older node has none, and the topic may not exist
+        // yet.
         this.#showLatest(source).catch(() => {});
         redraw();
       },
@@ -129,7 +141,10 @@ class Feed implements Page {
         this.#skipped += count;
       },
     };
-    const feed = 'queue' in source ? client.queue(source.queue).feed(options) : client.feed(source.filter, options);
+    const feed =
+      'queue' in source
+        ? client.queue(source.queue).feed(options)
+        : client.feed(source.filter, options);
     for await (const message of feed) {
       const second = Math.floor(message.publishedAt.getTime() / 1000);
       this.#perSecond.set(second, (this.#perSecond.get(second) ?? 0) + 1 + (skipped || 0));
@@ -147,12 +162,16 @@ class Feed implements Page {
   }
 
   #pause(isPaused: boolean): void {
-    this.#seenAtPause = isPaused ? (this.#seenAtPause ?? this.#seen - this.#arrived.length) : undefined;
+    this.#seenAtPause = isPaused
+      ? (this.#seenAtPause ?? this.#seen - this.#arrived.length)
+      : undefined;
     this.#showArrived();
   }
 
   #showArrived(): void {
-    if (this.#arrived.length === 0) return;
+    if (this.#arrived.length === 0) {
+      return;
+    }
     if (this.#seenAtPause === undefined) {
       const all = withoutRepeats([...this.#rows, ...this.#arrived.splice(0)]);
       this.#rows = all.slice(excess(all, 1));
@@ -163,13 +182,19 @@ class Feed implements Page {
         this.#skipped += 1;
       }
     }
-    for (const second of [...this.#perSecond.keys()].slice(0, -2 * chartSeconds)) this.#perSecond.delete(second);
+    for (const second of [...this.#perSecond.keys()].slice(0, -2 * chartSeconds)) {
+      this.#perSecond.delete(second);
+    }
   }
 
   #statusLine(width: number): Line {
-    if (this.#error !== undefined) return [span(` ✖ The feed has ended. ${errorText(this.#error)}`, 'danger')];
+    if (this.#error !== undefined) {
+      return [span(` ✖ The feed has ended. ${errorText(this.#error)}`, 'danger')];
+    }
     const openedAt = this.#openedAt;
-    if (openedAt === undefined) return [span(' ○ opening …', 'warn')];
+    if (openedAt === undefined) {
+      return [span(' ○ opening …', 'warn')];
+    }
     // The newest half second may still be on its way.
     const first = Math.floor((this.#screen.connection.now() - 500) / 1000) - chartSeconds;
     const samples = Array.from({ length: chartSeconds }, (_, index) =>
@@ -180,25 +205,41 @@ class Feed implements Page {
         ? span(' ● following', 'ok')
         : span(` ‖ paused, ${thousandsText(this.#seen - this.#seenAtPause)} new`, 'warn'),
       span(`  ${thousandsText(this.#seen)} seen, `, 'muted'),
-      this.#skipped === 0 ? span('none skipped', 'muted') : span(skippedText(this.#skipped), 'danger'),
+      this.#skipped === 0
+        ? span('none skipped', 'muted')
+        : span(skippedText(this.#skipped), 'danger'),
     ];
-    return spread(state, rateLine([{ name: 'in', perSecond: samples.at(-1) ?? 0, samples }], chartSeconds), width - 1);
+    return spread(
+      state,
+      rateLine([{ name: 'in', perSecond: samples.at(-1) ?? 0, samples }], chartSeconds),
+      width - 1,
+    );
   }
 }
 
 const spansTopics = (filter: string): boolean => /^[*+#]/.test(filter);
 
 /** Fetches the latest messages of a source, newest first. */
-async function latestOf({ client, connection }: Screen, source: FeedSource, signal: AbortSignal): Promise<Message[]> {
+async function latestOf(
+  { client, connection }: Screen,
+  source: FeedSource,
+  signal: AbortSignal,
+): Promise<Message[]> {
   const limit = latestMax;
-  if ('queue' in source) return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
+  if ('queue' in source) {
+    return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
+  }
   const { filter } = source;
   if (spansTopics(filter)) {
     const { messages } = await client.latestMessages({ limit }, { signal });
     const published = messages.filter(({ queue }) => queue === undefined).map(toMessage);
     return published.filter(messageMatcher(`address:${filter}`, connection.now()));
   }
-  const { messages } = await client.topics.read(filter.split('/')[0]!, { filter, order: 'newest', limit }, { signal });
+  const { messages } = await client.topics.read(
+    filter.split('/')[0]!,
+    { filter, order: 'newest', limit },
+    { signal },
+  );
   return messages.map(toMessage);
 }
 

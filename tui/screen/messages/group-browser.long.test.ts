@@ -16,8 +16,14 @@ test('a message is sent, received, extended, released, nacked, rejected, redrive
     assert.match(await ui.press('r'), /\[leased 1\].* you .*✔ Received/s);
     assert.match(await ui.press('e330m<enter>'), /5h +you/);
     assert.match(await ui.press('b'), '[ready 1]');
-    assert.match(await ui.press('rx<tab>no stock<enter>rXunknown<enter>h'), /\[dead 1\].*unknown +2 /s);
-    assert.match(await ui.press('<tab><enter>'), /attempt 1 failed.*no stock.*dead letter after 2 attempts.*unknown/s);
+    assert.match(
+      await ui.press('rx<tab>no stock<enter>rXunknown<enter>h'),
+      /\[dead 1\].*unknown +2 /s,
+    );
+    assert.match(
+      await ui.press('<tab><enter>'),
+      /attempt 1 failed.*no stock.*dead letter after 2 attempts.*unknown/s,
+    );
     await ui.press('m<escape>ra');
     assert.is((await client.queues.info('orders')).counts.acked, 1);
   }));
@@ -25,7 +31,9 @@ test('a message is sent, received, extended, released, nacked, rejected, redrive
 test('the view of a leased message shows its progress', () =>
   withQueue(orders(1), async (ui, client) => {
     const [message] = await client.queue('orders').receiveBatch();
-    await client.queue('orders').settle({ extend: [{ lease: message!.lease, progress: { done: 3 } }] });
+    await client
+      .queue('orders')
+      .settle({ extend: [{ lease: message!.lease, progress: { done: 3 } }] });
     await ui.press('<ctrl-r><tab><right>');
     await ui.until(/\[leased 1\]/);
     await ui.press('<enter>');
@@ -53,7 +61,9 @@ test("marked leases are settled together, and a lost lease or another consumer's
     assert.match(await ui.press('rrr<tab>Ga'), 'Only worker-7 can settle this message.');
     const { messages } = await client.queue('orders').browse({ state: 'leased' });
     await ui.press('*');
-    await client.queue('orders').removeMessage(messages.find(({ consumer }) => consumer === 'ui')!.id);
+    await client
+      .queue('orders')
+      .removeMessage(messages.find(({ consumer }) => consumer === 'ui')!.id);
     await ui.press('a');
     const { acked, leased } = (await client.queues.info('orders')).counts;
     assert.equal([acked, leased], [2, 1]);
@@ -85,21 +95,27 @@ test('the screen says when a lease has ended', () =>
 
 test('the preview follows the cursor, and long numbers stay exact when shown, copied and resent', () => {
   const json = '{"id": 12345678901234567890, "price":1.10}';
-  return withQueue([...orders(1), { ...jsonText(json), headers: { note: 'a\nb' } }], async (ui, client) => {
-    assert.match(ui.text, /order 1000 .*"order": 1000/s);
-    assert.match(await ui.press('<tab>jy'), /"id": 12345678901234567890,.*✔ Copied \d+-\d+\./s);
-    assert.equal(ui.copied, [json]);
-    await ui.press('E<enter>');
-    const copy = (await client.queue('orders').receiveBatch({ max: 3 }))[1]!;
-    assert.equal([copy.text(), copy.headers], [json, { note: 'a\nb' }]);
-  });
+  return withQueue(
+    [...orders(1), { ...jsonText(json), headers: { note: 'a\nb' } }],
+    async (ui, client) => {
+      assert.match(ui.text, /order 1000 .*"order": 1000/s);
+      assert.match(await ui.press('<tab>jy'), /"id": 12345678901234567890,.*✔ Copied \d+-\d+\./s);
+      assert.equal(ui.copied, [json]);
+      await ui.press('E<enter>');
+      const copy = (await client.queue('orders').receiveBatch({ max: 3 }))[1]!;
+      assert.equal([copy.text(), copy.headers], [json, { note: 'a\nb' }]);
+    },
+  );
 });
 
 test('the inspector turns to other messages, changes the format and scrolls through a large payload', () =>
   withQueue(
     [{ payload: Array(20_000).fill(7), ttlMs: 19_800_000 }, { payload: Buffer.from([0, 255, 65]) }],
     async (ui) => {
-      assert.match(await ui.press('<tab><enter>'), 'queue orders: ready, not delivered yet, expires in 5h');
+      assert.match(
+        await ui.press('<tab><enter>'),
+        'queue orders: ready, not delivered yet, expires in 5h',
+      );
       assert.match(await ui.press('G'), /│ \] .*line 20,007 of 20,007/s);
       assert.match(await ui.press('n'), /shown as bytes.*00 ff 41 +··A/s);
       assert.match(await ui.press('n'), 'There is no next message.');
@@ -113,7 +129,9 @@ test('a message that a consumer takes stays readable, and no key acts on it or o
     await ui.press('<tab><enter>');
     await (await client.queue('orders').receiveBatch())[0]!.ack();
     await ui.until(/no longer in the list.*queue orders: acked.*"order": 1000/s);
-    for (const key of 'dE') assert.match(await ui.press(key), 'is no longer in this list');
+    for (const key of 'dE') {
+      assert.match(await ui.press(key), 'is no longer in this list');
+    }
     assert.match(await ui.press('n'), '"order": 1001');
     await ui.press('d<down><enter>');
     await ui.until(/✔ Message \S+ deleted/);
@@ -139,7 +157,9 @@ test('a long search shows its progress and its first matches, and Esc stops it',
     const browse = messages.browse.bind(messages);
     const secondPage = Promise.withResolvers<AbortSignal>();
     messages.browse = (name, query, call) =>
-      query?.search && query.cursor ? new Promise(() => secondPage.resolve(call!.signal!)) : browse(name, query, call);
+      query?.search && query.cursor
+        ? new Promise(() => secondPage.resolve(call!.signal!))
+        : browse(name, query, call);
     ui.session.input(keyEvents('<tab>/customer<enter>'));
     const signal = await secondPage.promise;
     ui.session.update();
@@ -150,13 +170,16 @@ test('a long search shows its progress and its first matches, and Esc stops it',
 
 test('control characters and wide characters in a message stay inside their panes', () => {
   const text = '\u001b[2J\u202e日本語👩‍👩‍👧\t\n'.repeat(5);
-  return withQueue([{ payload: { [text]: text }, key: text, headers: { note: text } }], async (ui) => {
-    await ui.resize(60, 16);
-    for (const keys of ['<tab>', '<enter>', 'vG', 'v']) {
-      assert.not.match((await ui.press(keys)).replaceAll('\n', ''), /[\p{Cc}\u202e]/u);
-      assert.ok(ui.frame.rows.every((line) => lineWidth(line) === 60));
-    }
-  });
+  return withQueue(
+    [{ payload: { [text]: text }, key: text, headers: { note: text } }],
+    async (ui) => {
+      await ui.resize(60, 16);
+      for (const keys of ['<tab>', '<enter>', 'vG', 'v']) {
+        assert.not.match((await ui.press(keys)).replaceAll('\n', ''), /[\p{Cc}\u202e]/u);
+        assert.ok(ui.frame.rows.every((line) => lineWidth(line) === 60));
+      }
+    },
+  );
 });
 
 test('a blocked key is shown with the message that blocks it, and a message with its priority', () =>
@@ -172,17 +195,32 @@ test('a blocked key is shown with the message that blocks it, and a message with
   }));
 
 test('a queue at its limits counts its leases as used, and says why r gets nothing', () =>
-  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(3)) }, async (ui, client) => {
-    await client.queues.update('orders', { maxLeased: 1, maxLength: 3 });
-    assert.match(await ui.press('rr'), /orders +3 of 3 .*2 ready in orders, but only 1 may be leased at once/s);
-  }));
+  withScreen(
+    { view: 'queues', given: (client) => givenQueue(client, orders(3)) },
+    async (ui, client) => {
+      await client.queues.update('orders', { maxLeased: 1, maxLength: 3 });
+      assert.match(
+        await ui.press('rr'),
+        /orders +3 of 3 .*2 ready in orders, but only 1 may be leased at once/s,
+      );
+    },
+  ));
 
 test('a queue without a leader shows no count', () =>
-  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(1)) }, async (ui, client) => {
-    const page = await client.queues.list();
-    const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
-    client.queues.list = async () => ({ ...page, queues: page.queues.map((queue) => ({ ...queue, why })) });
-    assert.match(await ui.press('<ctrl-r>'), /orders( +\?){8}.*\[ready\] leased +scheduled +finished +dead /s);
-  }));
+  withScreen(
+    { view: 'queues', given: (client) => givenQueue(client, orders(1)) },
+    async (ui, client) => {
+      const page = await client.queues.list();
+      const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+      client.queues.list = async () => ({
+        ...page,
+        queues: page.queues.map((queue) => ({ ...queue, why })),
+      });
+      assert.match(
+        await ui.press('<ctrl-r>'),
+        /orders( +\?){8}.*\[ready\] leased +scheduled +finished +dead /s,
+      );
+    },
+  ));
 
 test.run();

@@ -26,7 +26,10 @@ import {
 type GroupTab = BrowseState | 'retrying' | 'live' | 'finished';
 type Counts = Partial<Record<GroupTab, number | undefined>>;
 
-const isPostponed = { title: 'postponed', text: ({ postponed }: Message) => (postponed ? 'yes' : '') };
+const isPostponed = {
+  title: 'postponed',
+  text: ({ postponed }: Message) => (postponed ? 'yes' : ''),
+};
 
 const noMessages = { value: [] };
 
@@ -38,7 +41,9 @@ export class GroupBrowser {
   readonly #parent: ParentList<Queue | Subscription>;
   readonly #leases: Leases;
   readonly #loader: MessageLoader;
-  /** The user's choice of tab. `received` is the leased tab for as long as the user holds a lease. */
+  /**
+   * The user's choice of tab. `received` is the leased tab for as long as the user holds a lease.
+   */
   #choice: { readonly name: string; readonly tab: GroupTab | 'received' } | undefined;
   /** The tab that is open while the user has chosen none. */
   #suggested: { readonly name: string; readonly tab: GroupTab } | undefined;
@@ -53,9 +58,15 @@ export class GroupBrowser {
     this.#leases = screen.keep(leasesOf);
     this.#loader = new MessageLoader(screen);
     this.#passing = new FlowingMessages(screen);
-    const { age, left, consumer, due, cause, error, attempts, address, end } = messageColumns(screen);
+    const { age, left, consumer, due, cause, error, attempts, address, end } =
+      messageColumns(screen);
     const columns = {
-      live: [{ title: `time${zoneSuffix()}`, text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
+      live: [
+        {
+          title: `time${zoneSuffix()}`,
+          text: ({ publishedAt }: Message) => preciseTime(publishedAt),
+        },
+      ],
       ready: [age, attempts],
       leased: [left, consumer, attempts],
       retrying: [{ ...due, title: 'next in' }, { ...attempts, drop: undefined }, error],
@@ -71,8 +82,10 @@ export class GroupBrowser {
       parent,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
-      total: () => (this.pane.search === '' && this.#loader.hasMore ? this.#counts[this.#tab] : undefined),
-      follows: () => (this.pane.hasFocus && (this.#tab !== 'live' || this.#hasMoved) ? undefined : 'first'),
+      total: () =>
+        this.pane.search === '' && this.#loader.hasMore ? this.#counts[this.#tab] : undefined,
+      follows: () =>
+        this.pane.hasFocus && (this.#tab !== 'live' || this.#hasMoved) ? undefined : 'first',
       onMove: (by) => {
         this.#hasMoved = this.#tab === 'live' && by !== -Infinity;
       },
@@ -91,13 +104,18 @@ export class GroupBrowser {
     const selected = this.#parent.selected;
     const actions: Action[] = [
       this.#retry(this.pane.marked),
-      ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
+      ...(this.pane.hasFocus
+        ? []
+        : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
       sendAction(screen, group),
       { ...receiveAction(screen, group, selected, (id) => this.#showReceived(id)), inFooter: true },
       // A search limits `M` also while the list of queues has the focus.
       ...this.#matchActions().filter(({ key }) => key === 'redriveAll'),
       ...watchActions(screen, noun, selected),
-      ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
+      ...this.#tabs().actions.map((action) => ({
+        ...action,
+        inFooter: action.inFooter && this.pane.hasFocus,
+      })),
     ];
     const refusal = noSelectionText(noun);
     return selected === undefined ? actions.map((action) => ({ ...action, refusal })) : actions;
@@ -121,7 +139,12 @@ export class GroupBrowser {
     const onKey = { key: 'redriveAll', label: 'redrive matches', inFooter: true } as const;
     return [
       ...(this.#tab === 'dead' && search ? [verbAction(screen, { ...redrive, ...onKey })] : []),
-      deleteMatchesAction(screen, this.#group, this.#tab, search && hidesRetrying ? `${search} attempts:0` : search),
+      deleteMatchesAction(
+        screen,
+        this.#group,
+        this.#tab,
+        search && hidesRetrying ? `${search} attempts:0` : search,
+      ),
       postponeAction(screen, this.#group, { search }),
     ];
   }
@@ -130,26 +153,43 @@ export class GroupBrowser {
   #actionsOn(messages: readonly Message[], onDone?: () => void): Action[] {
     const screen = this.#screen;
     const group = this.#group;
-    if (!this.#isRepairable) return [editAction(screen, messages, group)];
-    const isHeldByOthers = messages.length > 0 && messages.every(({ state, lease }) => state === 'leased' && !lease);
+    if (!this.#isRepairable) {
+      return [editAction(screen, messages, group)];
+    }
+    const isHeldByOthers =
+      messages.length > 0 && messages.every(({ state, lease }) => state === 'leased' && !lease);
     return [
       this.#retry(onDone ? messages : this.pane.marked, onDone),
       ...this.#leases.actions(group, messages, onDone),
       ...(isHeldByOthers ? [takeBackAction(screen, group, messages)] : []),
-      ...repairActions(screen, group, messages, { onDone }).toSpliced(1, 0, ...(onDone ? [] : this.#matchActions())),
+      ...repairActions(screen, group, messages, { onDone }).toSpliced(
+        1,
+        0,
+        ...(onDone ? [] : this.#matchActions()),
+      ),
     ];
   }
 
-  /** The action that retries these messages now. Without any, it retries all, or all that match the tab's search. */
+  /**
+   * The action that retries these messages now. Without any, it retries all, or all that match the
+   * tab's search.
+   */
   #retry(messages: readonly Message[], onDone = () => this.pane.unmarkAll()): Action {
     const isOpen = this.#tab === 'retrying';
     const search = isOpen && messages.length === 0 ? this.pane.search : '';
-    const action = retryAction(this.#screen, this.#group, this.#counts.retrying, { messages, search, onDone });
+    const action = retryAction(this.#screen, this.#group, this.#counts.retrying, {
+      messages,
+      search,
+      onDone,
+    });
     const refusal = 'Only messages of the tab "retrying" can be retried.';
     return messages.length > 0 && !isOpen ? { ...action, refusal } : action;
   }
 
-  /** The counts of the tabs, in their order. A node of an older version does not count retrying messages. */
+  /**
+   * The counts of the tabs, in their order. A node of an older version does not count retrying
+   * messages.
+   */
   get #counts(): Counts {
     const { selected } = this.#parent;
     const known = selected && !isLeaderless(selected) ? selected : undefined;
@@ -161,53 +201,82 @@ export class GroupBrowser {
   }
 
   get #liveNote(): string | undefined {
-    if (this.#tab !== 'live') return undefined;
-    if (this.#hasMoved) return 'paused, g follows again';
+    if (this.#tab !== 'live') {
+      return undefined;
+    }
+    if (this.#hasMoved) {
+      return 'paused, g follows again';
+    }
     return this.#passing.isSample ? 'a sample; f shows all' : 'as they pass through';
   }
 
-  /** Chooses the most useful tab. The choice stays while the user is in the list, or has searched or marked rows. */
+  /**
+   * Chooses the most useful tab. The choice stays while the user is in the list, or has searched or
+   * marked rows.
+   */
   #suggest(): GroupTab {
     const { selected } = this.#parent;
-    if (selected === undefined) return 'ready';
+    if (selected === undefined) {
+      return 'ready';
+    }
     const { name, why = [], retrying } = selected;
     const last = this.#suggested?.name === name ? this.#suggested.tab : undefined;
-    const isFailing = last === 'retrying' || why.some(({ cause }) => cause === 'failing' || cause === 'blocked_key');
+    const isFailing =
+      last === 'retrying' ||
+      why.some(({ cause }) => cause === 'failing' || cause === 'blocked_key');
     const isLive = isFlowing(selected, last === 'live' ? 5 : 2) && this.#passing.refused !== name;
     const isHung = why.some(({ cause }) => cause === 'held_too_long');
     const tab = isFailing && retrying ? 'retrying' : isHung ? 'leased' : isLive ? 'live' : 'ready';
-    if (last && (last === tab || this.pane.search || this.pane.hasMarks || this.pane.hasFocus)) return last;
+    if (last && (last === tab || this.pane.search || this.pane.hasMarks || this.pane.hasFocus)) {
+      return last;
+    }
     this.#suggested = { name, tab };
     return tab;
   }
 
   get #tab(): GroupTab {
     const group = this.#group;
-    if (this.#choice?.name !== group.name) this.#choice = undefined;
+    if (this.#choice?.name !== group.name) {
+      this.#choice = undefined;
+    }
     const tab = this.#choice?.tab ?? this.#suggest();
-    if (tab !== 'received') return tab;
+    if (tab !== 'received') {
+      return tab;
+    }
     return this.#leases.of(group).length > 0 ? 'leased' : 'ready';
   }
 
   #tabs() {
     const { selected } = this.#parent;
     const hasLive = this.#tab === 'live' || (selected !== undefined && isFlowing(selected, 5));
-    return messageTabs<GroupTab>({ ...(hasLive && { live: undefined }), ...this.#counts }, this.#tab, (tab) => {
-      this.#choice = { name: this.#group.name, tab };
-    });
+    return messageTabs<GroupTab>(
+      { ...(hasLive && { live: undefined }), ...this.#counts },
+      this.#tab,
+      (tab) => {
+        this.#choice = { name: this.#group.name, tab };
+      },
+    );
   }
 
   #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
-    if (this.#parent.selected === undefined) return noMessages;
+    if (this.#parent.selected === undefined) {
+      return noMessages;
+    }
     const { counts, rates } = this.#parent.selected;
     const group = this.#group;
     const state = this.#tab;
     this.#hasMoved &&= state === 'live' && this.pane.hasFocus;
-    if (state === 'live') return this.#passing.read(group, rates.inPerSecond, search, this.#hasMoved);
-    if (state === 'finished') return this.#readFinished(counts, { search, wanted });
+    if (state === 'live') {
+      return this.#passing.read(group, rates.inPerSecond, search, this.#hasMoved);
+    }
+    if (state === 'finished') {
+      return this.#readFinished(counts, { search, wanted });
+    }
     // The node lists retrying messages as scheduled, too. They have had an attempt.
     const hidesRetrying = state === 'scheduled' && Boolean(this.#counts.retrying);
-    if (hidesRetrying && this.#counts.scheduled === 0) return noMessages;
+    if (hidesRetrying && this.#counts.scheduled === 0) {
+      return noMessages;
+    }
     const arrange = (listed: Message[], isComplete: boolean) =>
       this.#leases.merge(group, listed, isComplete || search !== '');
     return this.#loader.read({
@@ -216,17 +285,25 @@ export class GroupBrowser {
       wanted,
       total: this.#counts[state] ?? 0,
       page: (query, call) => groupClient(this.#screen, group).browse({ ...query, state }, call),
-      ...(hidesRetrying && { isListed: ({ attempts, postponed }) => !attempts || postponed === true }),
-      // Extending a lease, or an attempt that fails again, changes no count. So these tabs have no version.
+      ...(hidesRetrying && {
+        isListed: ({ attempts, postponed }) => !attempts || postponed === true,
+      }),
+      // Extending a lease, or an attempt that fails again, changes no count. So these tabs have no
+      // version.
       ...(state === 'leased' && { arrange }),
       ...(state !== 'leased' && state !== 'retrying' && { version: Object.values(counts).join() }),
     });
   }
 
-  #readFinished({ acked, expired, dropped }: Queue['counts'], query: { search: string; wanted: number }) {
+  #readFinished(
+    { acked, expired, dropped }: Queue['counts'],
+    query: { search: string; wanted: number },
+  ) {
     const group = this.#group;
     const total = acked + expired + dropped;
-    if (total === 0) return noMessages;
+    if (total === 0) {
+      return noMessages;
+    }
     return this.#loader.read({
       ...query,
       key: `${group.noun} ${group.name} finished`,
@@ -242,17 +319,27 @@ export class GroupBrowser {
   }
 }
 
-/** The action that retries `messages` now, or else the matches of `search`, or else all that wait for a retry. */
+/**
+ * The action that retries `messages` now, or else the matches of `search`, or else all that wait
+ * for a retry.
+ */
 export function retryAction(
   screen: Screen,
   { noun, name }: GroupName,
   retrying: number | undefined,
-  { messages = [], search = '', onDone }: { messages?: readonly Message[]; search?: string; onDone?: () => void } = {},
+  {
+    messages = [],
+    search = '',
+    onDone,
+  }: { messages?: readonly Message[]; search?: string; onDone?: () => void } = {},
 ): Action {
   return verbAction(screen, {
     verb: `${noun} retry`,
     key: 'retry',
-    label: messages.length > 0 ? `retry ${thousandsText(messages.length)} now` : `retry ${search && 'matches '}now`,
+    label:
+      messages.length > 0
+        ? `retry ${thousandsText(messages.length)} now`
+        : `retry ${search && 'matches '}now`,
     inFooter: true,
     values: { name, id: idsOf(messages), search },
     refusal: !retrying && `No message of ${name} waits for a retry.`,
@@ -271,7 +358,9 @@ export function receiveAction(
   // False drops an ack that was typed ahead, so that it does not hit another message.
   const run = async (signal: AbortSignal): Promise<boolean> => {
     const id = await screen.keep(leasesOf).receive(group, signal, show === undefined);
-    if (id !== undefined) show?.(id);
+    if (id !== undefined) {
+      show?.(id);
+    }
     return id !== undefined;
   };
   const change = { label: 'Receive', text: `Take a message of ${name} from its consumers?`, run };
@@ -283,7 +372,8 @@ export function receiveAction(
     refusal:
       selected === undefined
         ? noSelectionText(noun)
-        : selected.paused && `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
+        : selected.paused &&
+          `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
     run: (signal) => askIfProtected(screen, change, signal),
   };
 }
@@ -327,26 +417,43 @@ export function watchActions(
       key: 'redriveAll',
       refusal: dead === 0 && `${name} has no dead letters.`,
     }),
-    feedAction(screen, selected && 'filter' in selected ? { filter: selected.filter } : { queue: name }),
+    feedAction(
+      screen,
+      selected && 'filter' in selected ? { filter: selected.filter } : { queue: name },
+    ),
   ];
 }
 
-function emptyTexts(group: Queue | Subscription | undefined, tab: GroupTab, counts: Counts): string[] {
-  if (group === undefined) return ['The messages of the selected row appear here.'];
+function emptyTexts(
+  group: Queue | Subscription | undefined,
+  tab: GroupTab,
+  counts: Counts,
+): string[] {
+  if (group === undefined) {
+    return ['The messages of the selected row appear here.'];
+  }
   const { options } = group;
   const texts = {
     live: ['Messages appear here as they pass through. Watching does not take them.'],
-    retrying: ['No message waits for a retry.', 'A message that failed waits here until its next attempt.'],
+    retrying: [
+      'No message waits for a retry.',
+      'A message that failed waits here until its next attempt.',
+    ],
     ready: [
       'No message is ready.',
-      'filter' in group ? `Messages that are published to ${group.filter} arrive here.` : 'p  send one',
+      'filter' in group
+        ? `Messages that are published to ${group.filter} arrive here.`
+        : 'p  send one',
       ...(counts.dead ? [`D  repair ${counted(counts.dead, 'dead letter')}`] : []),
     ],
     leased: ['No message is leased.', 'r  receive one'],
     scheduled: counts.scheduled
       ? ['Too many retrying messages come first.', '/  search for a scheduled one']
       : ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
-    finished: ['No finished message is in the history.', 'Acked, expired and dropped messages appear here.'],
+    finished: [
+      'No finished message is in the history.',
+      'Acked, expired and dropped messages appear here.',
+    ],
     dead: [
       'No dead letters.',
       `A message becomes a dead letter if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,

@@ -16,14 +16,19 @@ async function readyOrders(client: Chasqui): Promise<number[]> {
 test('a failing queue opens on its errors, and R retries the marked, the matching, the open or all messages', () =>
   withRetrying(12, async (ui, client) => {
     await client.queue('orders').send({ payload: { order: 1 }, delayMs: 3_600_000 });
-    await ui.until(/\[retrying 12\].*last error.* 1 +database is down +customer-0.*attempt 1 failed.*"order": 1000/s);
+    await ui.until(
+      /\[retrying 12\].*last error.* 1 +database is down +customer-0.*attempt 1 failed.*"order": 1000/s,
+    );
     assert.not.match(ui.text, 'database.js');
     assert.match(await ui.press('<tab> j R'), '2 messages ready now');
     assert.equal(await readyOrders(client), [1000, 1002]);
     assert.match(await ui.press('g<enter>'), 'database.js');
     await ui.press('R<escape>/key:customer-2<enter>R');
     assert.equal(await readyOrders(client), [1000, 1001, 1002, 1005, 1008, 1011]);
-    assert.match(await ui.press('<escape>hh R'), 'Only messages of the tab "retrying" can be retried.');
+    assert.match(
+      await ui.press('<escape>hh R'),
+      'Only messages of the tab "retrying" can be retried.',
+    );
     assert.match(await ui.press('l<escape>R'), '6 messages ready now');
     assert.match(await ui.press('R'), 'No message of orders waits for a retry.');
     assert.is((await client.queues.info('orders')).counts.scheduled, 1);
@@ -31,7 +36,10 @@ test('a failing queue opens on its errors, and R retries the marked, the matchin
 
 test('a retrying message is not also counted or listed as scheduled, and has a count at 80 columns', () =>
   withRetrying(12, async (ui, client) => {
-    assert.match(await ui.resize(80, 24), /leased +retry +sched .*▸ ✖ +orders +· +· +12 +· .*12\] scheduled 0/s);
+    assert.match(
+      await ui.resize(80, 24),
+      /leased +retry +sched .*▸ ✖ +orders +· +· +12 +· .*12\] scheduled 0/s,
+    );
     const row = ui.frame.rows.find((line) => line.some(({ text }) => text.startsWith('orders  ')))!;
     const red = row.filter(({ token }) => token === 'danger').map(({ text }) => text.trim());
     assert.equal(red, ['✖', '12']);
@@ -63,47 +71,64 @@ test('marks give a user no right to retry or delete', () =>
     await using ui = new TestScreen(bob, { view: 'queues' });
     await ui.until(/\[retrying 12\]/);
     await ui.press('<tab>*');
-    for (const key of 'Rd') assert.match(await ui.press(key), /12 marked.*You lack the admin right to orders/s);
+    for (const key of 'Rd') {
+      assert.match(await ui.press(key), /12 marked.*You lack the admin right to orders/s);
+    }
     assert.is((await client.queues.info('orders')).retrying, 12);
   }));
 
 test('a wide screen shows the life of the selected message in a third pane', () =>
   withRetrying(12, async (ui) => {
     await ui.resize(200, 60);
-    assert.match(await ui.press('<tab>j'), /╭ Message \d+-\d+ .*attempt 1 failed.*Key +customer-1.*"order": 1001/s);
+    assert.match(
+      await ui.press('<tab>j'),
+      /╭ Message \d+-\d+ .*attempt 1 failed.*Key +customer-1.*"order": 1001/s,
+    );
     assert.match(await ui.press('+'), /│ ── \d+-\d+ ─.*attempt 1 failed.*"order": 1001/s);
   }));
 
 /** Runs a test with a worker that acks every order. `send` resolves when the worker has done so. */
 const withFlow = (
-  body: (ui: TestScreen, client: Chasqui, send: (...texts: string[]) => Promise<void>) => Promise<void>,
+  body: (
+    ui: TestScreen,
+    client: Chasqui,
+    send: (...texts: string[]) => Promise<void>,
+  ) => Promise<void>,
 ) =>
-  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(10)) }, async (ui, client) => {
-    const stop = new AbortController();
-    const working = client.queue('orders').work(async () => {}, { signal: stop.signal, concurrency: 50 });
-    const send = async (...texts: string[]): Promise<void> => {
-      await client.queue('orders').send(texts.map((payload) => ({ payload })));
-      await waitUntil('all are acked', async () => {
-        const { acked, accepted } = (await client.queues.info('orders')).counts;
-        return acked === accepted;
-      });
-    };
-    // Rates fade with time, and the test must not depend on that.
-    const read = ui.screen.read.bind(ui.screen);
-    const rates = { inPerSecond: 1_000, outPerSecond: 1_000 };
-    const flowing = (answer: unknown) => {
-      for (const row of (answer as { items?: object[] } | undefined)?.items ?? []) Object.assign(row, { rates, why });
-      return answer as never;
-    };
-    const why = [{ cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' }];
-    ui.screen.read = (key, fetch, options) => read(key, async (call) => flowing(await fetch(call)), options);
-    try {
-      await body(ui, client, send);
-    } finally {
-      stop.abort();
-      await working;
-    }
-  });
+  withScreen(
+    { view: 'queues', given: (client) => givenQueue(client, orders(10)) },
+    async (ui, client) => {
+      const stop = new AbortController();
+      const working = client
+        .queue('orders')
+        .work(async () => {}, { signal: stop.signal, concurrency: 50 });
+      const send = async (...texts: string[]): Promise<void> => {
+        await client.queue('orders').send(texts.map((payload) => ({ payload })));
+        await waitUntil('all are acked', async () => {
+          const { acked, accepted } = (await client.queues.info('orders')).counts;
+          return acked === accepted;
+        });
+      };
+      // Rates fade with time, and the test must not depend on that.
+      const read = ui.screen.read.bind(ui.screen);
+      const rates = { inPerSecond: 1_000, outPerSecond: 1_000 };
+      const flowing = (answer: unknown) => {
+        for (const row of (answer as { items?: object[] } | undefined)?.items ?? []) {
+          Object.assign(row, { rates, why });
+        }
+        return answer as never;
+      };
+      const why = [{ cause: 'keeping_up', since: null, facts: {}, sentence: 'Keeps up.' }];
+      ui.screen.read = (key, fetch, options) =>
+        read(key, async (call) => flowing(await fetch(call)), options);
+      try {
+        await body(ui, client, send);
+      } finally {
+        stop.abort();
+        await working;
+      }
+    },
+  );
 
 test('a healthy queue shows its messages as they pass, takes none, and shows a sample of a flood', () =>
   withFlow(async (ui, _, send) => {
@@ -144,7 +169,9 @@ test('the feed of a healthy queue ends with its view, and a user who may not wat
       const handle = queue(name);
       const feed = handle.feed.bind(handle);
       handle.feed = (options) => {
-        if (signals.push(options!.signal!) > 1) throw new ChasquiError('forbidden');
+        if (signals.push(options!.signal!) > 1) {
+          throw new ChasquiError('forbidden');
+        }
         return feed(options);
       };
       return handle;

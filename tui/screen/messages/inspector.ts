@@ -14,8 +14,14 @@ import { keyOrderText, type Message } from './message.ts';
 import { lifeLines } from './message-events.ts';
 import { bytesShownAs, formatsOf, jsonOf, payloadLines } from './payload.ts';
 
-/** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */
-export type MessageActions = (messages: readonly Message[], onDone?: () => void) => readonly Action[];
+/**
+ * Builds the actions on some messages of a list. An action that may have removed them calls
+ * `onDone`.
+ */
+export type MessageActions = (
+  messages: readonly Message[],
+  onDone?: () => void,
+) => readonly Action[];
 
 /** The actions that copy, save, page and pipe a payload. */
 export function payloadActions(screen: Screen, message: Message): Action[] {
@@ -32,7 +38,12 @@ export function payloadActions(screen: Screen, message: Message): Action[] {
 }
 
 /** The lines above a payload: the message's history, then its key, headers and other facts. */
-export function headLines(screen: Screen, message: Message, width: number, format = formatsOf(message)[0]): Line[] {
+export function headLines(
+  screen: Screen,
+  message: Message,
+  width: number,
+  format = formatsOf(message)[0],
+): Line[] {
   const { address, key, headers = {}, contentType, bytes, retain } = message;
   const facts = {
     Address: retain ? `${address} (retained)` : address,
@@ -56,15 +67,21 @@ export function openInspector(
   const inspector = new Inspector(screen, list, actions);
   screen.open({
     layout: (area) => {
-      if (area.width < 160) return [[inspector, area]];
-      return place([{ draw: drawList }, inspector], splitColumns(area, Math.floor(0.4 * area.width)));
+      if (area.width < 160) {
+        return [[inspector, area]];
+      }
+      return place(
+        [{ draw: drawList }, inspector],
+        splitColumns(area, Math.floor(0.4 * area.width)),
+      );
     },
   });
 }
 
 /**
- * Shows a message's history, headers and payload. If the user's action removes the message from its list, the next
- * one is shown. If anything else removes it, it stays readable and its actions are refused.
+ * Shows a message's history, headers and payload. If the user's action removes the message from its
+ * list, the next one is shown. If anything else removes it, it stays readable and its actions are
+ * refused.
  */
 class Inspector implements Pane {
   readonly #screen: Screen;
@@ -96,7 +113,9 @@ class Inspector implements Pane {
     this.#followList();
     const list = this.#list;
     const isGone = this.#isGone;
-    const gone = isGone && { refusal: `${this.#message.id} is no longer in this list. Esc goes back.` };
+    const gone = isGone && {
+      refusal: `${this.#message.id} is no longer in this list. Esc goes back.`,
+    };
     const advance = (): void => {
       this.#mayAdvance = true;
     };
@@ -104,7 +123,9 @@ class Inspector implements Pane {
       key,
       label: key,
       inFooter: key === 'next',
-      refusal: list.rows[list.rows.indexOf(list.selected!) + by] === undefined && `There is no ${key} message.`,
+      refusal:
+        list.rows[list.rows.indexOf(list.selected!) + by] === undefined &&
+        `There is no ${key} message.`,
       run: () => {
         list.move(by);
         this.#show(list.selected!);
@@ -126,16 +147,22 @@ class Inspector implements Pane {
   }
 
   #followList(): void {
-    if (this.isLoading()) return;
+    if (this.isLoading()) {
+      return;
+    }
     const next = this.#list.selected;
     // The list may have changed to another tab. A repeated key must not reach a message there.
     const advances = this.#mayAdvance && next?.state === this.#message.state;
-    if (next !== undefined && (advances || !this.#isGone)) this.#show(next);
+    if (next !== undefined && (advances || !this.#isGone)) {
+      this.#show(next);
+    }
     this.#mayAdvance = false;
   }
 
   #show(message: Message): void {
-    if (message.id !== this.#message.id) this.#text.top = 0;
+    if (message.id !== this.#message.id) {
+      this.#text.top = 0;
+    }
     this.#message = message;
   }
 
@@ -145,7 +172,9 @@ class Inspector implements Pane {
     const format = formats[this.#formatIndex % formats.length]!;
     const bytes = bytesShownAs(this.#message, format);
     const drawn = `${id} ${format} ${width}`;
-    if (this.#payload?.key !== drawn) this.#payload = { key: drawn, lines: payloadLines(bytes, format, width) };
+    if (this.#payload?.key !== drawn) {
+      this.#payload = { key: drawn, lines: payloadLines(bytes, format, width) };
+    }
     const payload = this.#payload.lines;
     const head = headLines(this.#screen, this.#message, width, format);
     const lines: LazyLines = {
@@ -156,7 +185,10 @@ class Inspector implements Pane {
       ],
     };
     return {
-      title: [span(`Message ${id}`, 'title'), span(this.#isGone ? '  no longer in the list' : '', 'warn')],
+      title: [
+        span(`Message ${id}`, 'title'),
+        span(this.#isGone ? '  no longer in the list' : '', 'warn'),
+      ],
       lines,
     };
   }

@@ -15,7 +15,13 @@ import { summaryOf } from './payload.ts';
 const consumer = 'ui';
 
 /** The ways to settle a lease, each with the title of its form if it has one. */
-const settlements = { ack: '', nack: 'Nack', reject: 'Reject', extend: 'Extend the lease of', release: '' };
+const settlements = {
+  ack: '',
+  nack: 'Nack',
+  reject: 'Reject',
+  extend: 'Extend the lease of',
+  release: '',
+};
 
 interface HeldMessage {
   readonly group: GroupName;
@@ -24,12 +30,17 @@ interface HeldMessage {
 }
 
 function whyNothingCame({ name, counts, paused, options }: Queue | Subscription): string {
-  if (counts.ready === 0) return `No message is ready in ${name}.`;
+  if (counts.ready === 0) {
+    return `No message is ready in ${name}.`;
+  }
   const { maxLeased, maxLeasedPerKey, rate, ordered } = options;
   const ready = `${thousandsText(counts.ready)} ready in ${name}, but`;
-  if (paused) return `${ready} it is paused. Z resumes.`;
-  if (maxLeased && counts.leased >= maxLeased)
+  if (paused) {
+    return `${ready} it is paused. Z resumes.`;
+  }
+  if (maxLeased && counts.leased >= maxLeased) {
     return `${ready} only ${thousandsText(maxLeased)} may be leased at once.`;
+  }
   const causes = [
     rate && `delivery is limited to ${rate}`,
     maxLeasedPerKey && `only ${thousandsText(maxLeasedPerKey)} of one key may be leased at once`,
@@ -41,7 +52,10 @@ function whyNothingCame({ name, counts, paused, options }: Queue | Subscription)
 /** Creates the leases that all views share, for `screen.keep`. */
 export const leasesOf = (screen: Screen): Leases => new Leases(screen);
 
-/** The messages that the user has received and not yet settled. They are released when the connection closes. */
+/**
+ * The messages that the user has received and not yet settled. They are released when the
+ * connection closes.
+ */
 export class Leases {
   readonly #screen: Screen;
   /** The connection that holds the leases. The screen may have gone on to another. */
@@ -59,32 +73,59 @@ export class Leases {
 
   /** The received messages of a queue or subscription, newest first. */
   of({ name }: GroupName): Message[] {
-    return [...this.#held.values()].flatMap(({ group, message }) => (group.name === name ? [message] : [])).reverse();
+    return [...this.#held.values()]
+      .flatMap(({ group, message }) => (group.name === name ? [message] : []))
+      .reverse();
   }
 
   /** Leases messages, and holds them. */
-  async take(group: GroupName, request: { max: number; waitMs?: number }, call: CallOptions = {}): Promise<Message[]> {
+  async take(
+    group: GroupName,
+    request: { max: number; waitMs?: number },
+    call: CallOptions = {},
+  ): Promise<Message[]> {
     const { client } = this.#connection.broker;
     const { messages } = group.noun === 'queue' ? client.queues : client.subscriptions;
     return (await messages.receive(group.name, { ...request, consumer }, call)).map((delivery) => {
       const { id, lease, attempt } = delivery;
-      const message = { ...toMessage(delivery), lease, state: 'leased', attempts: attempt - 1 } as const;
+      const message = {
+        ...toMessage(delivery),
+        lease,
+        state: 'leased',
+        attempts: attempt - 1,
+      } as const;
       // A message comes again if its leader has died. Only the new lease is valid.
-      for (const old of this.of(group)) if (old.id === id) this.#drop(old.lease!);
+      for (const old of this.of(group)) {
+        if (old.id === id) {
+          this.#drop(old.lease!);
+        }
+      }
       this.#hold(group, message);
       return message;
     });
   }
 
-  /** Receives one message, and returns its id. `showsPayload` is for a view without a list of messages. */
-  async receive(group: GroupName, signal: AbortSignal, showsPayload = false): Promise<string | undefined> {
+  /**
+   * Receives one message, and returns its id. `showsPayload` is for a view without a list of
+   * messages.
+   */
+  async receive(
+    group: GroupName,
+    signal: AbortSignal,
+    showsPayload = false,
+  ): Promise<string | undefined> {
     const { activity, client, connection } = this.#screen;
     const { noun, name } = group;
     const requestId = randomUUID();
     const logged = { command: shellLine(['chasqui', noun, 'receive', name]), requestId };
     const [message] = await this.take(group, { max: 1 }, { signal, requestId });
-    if (message === undefined)
-      return void activity.tell('note', whyNothingCame(await groupClient({ client }, group).info({ signal })), logged);
+    if (message === undefined) {
+      return void activity.tell(
+        'note',
+        whyNothingCame(await groupClient({ client }, group).info({ signal })),
+        logged,
+      );
+    }
     const { id, leaseUntil = '' } = message;
     const payload = showsPayload ? ` ${truncateText(summaryOf(message), 100)}` : '';
     const left = timeLeftText(Date.parse(leaseUntil) - connection.now());
@@ -94,13 +135,28 @@ export class Leases {
   }
 
   /** Acks or releases messages, and returns the ones whose lease was still valid. */
-  async settle(group: GroupName, how: 'ack' | 'release', messages: readonly Message[]): Promise<Message[]> {
-    if (messages.length === 0) return [];
+  async settle(
+    group: GroupName,
+    how: 'ack' | 'release',
+    messages: readonly Message[],
+  ): Promise<Message[]> {
+    if (messages.length === 0) {
+      return [];
+    }
     const leases = messages.map(({ lease }) => lease!);
     // After a release that fails, the leases end by themselves.
-    if (how === 'release') for (const lease of leases) this.#drop(lease);
-    const results = await groupClient(this.#connection.broker, group).settle({ [how]: leases }, { timeoutMs: 4_000 });
-    for (const lease of leases) this.#drop(lease);
+    if (how === 'release') {
+      for (const lease of leases) {
+        this.#drop(lease);
+      }
+    }
+    const results = await groupClient(this.#connection.broker, group).settle(
+      { [how]: leases },
+      { timeoutMs: 4_000 },
+    );
+    for (const lease of leases) {
+      this.#drop(lease);
+    }
     return messages.filter((_, index) => 'outcome' in results[index]!);
   }
 
@@ -111,12 +167,20 @@ export class Leases {
 
   async extendAll(group: GroupName, leaseMs: number): Promise<void> {
     const extend = this.of(group).map(({ lease }) => ({ lease: lease!, leaseMs }));
-    if (extend.length === 0) return;
-    const results = await groupClient(this.#connection.broker, group).settle({ extend }, { timeoutMs: leaseMs });
+    if (extend.length === 0) {
+      return;
+    }
+    const results = await groupClient(this.#connection.broker, group).settle(
+      { extend },
+      { timeoutMs: leaseMs },
+    );
     this.#settled(results.map((result, index) => ({ ...result, lease: extend[index]!.lease })));
   }
 
-  /** Puts the user's messages at the start of the node's list of leases. A complete list also shows which are lost. */
+  /**
+   * Puts the user's messages at the start of the node's list of leases. A complete list also shows
+   * which are lost.
+   */
   merge(group: GroupName, listed: readonly Message[], isComplete: boolean): Message[] {
     const own = this.of(group).filter(({ id }) => {
       const row = listed.find((each) => each.id === id);
@@ -156,8 +220,11 @@ export class Leases {
   #settled(rows: readonly unknown[]): void {
     for (const { lease, leaseUntil, outcome } of rows as ({ lease: string } & Partial<Settled>)[]) {
       const held = this.#held.get(lease);
-      if (held !== undefined && leaseUntil !== undefined) this.#hold(held.group, { ...held.message, leaseUntil });
-      else if (outcome !== undefined) this.#drop(lease);
+      if (held !== undefined && leaseUntil !== undefined) {
+        this.#hold(held.group, { ...held.message, leaseUntil });
+      } else if (outcome !== undefined) {
+        this.#drop(lease);
+      }
     }
   }
 
@@ -169,7 +236,10 @@ export class Leases {
       activity.tell('note', `Your lease of ${id} has expired. That counts as a failed attempt.`);
     };
     clearTimeout(this.#held.get(lease)?.expiry);
-    const expiry = setTimeout(expire, Math.max(0, Date.parse(leaseUntil) - this.#connection.now())).unref();
+    const expiry = setTimeout(
+      expire,
+      Math.max(0, Date.parse(leaseUntil) - this.#connection.now()),
+    ).unref();
     this.#held.set(lease, { group, message, expiry });
   }
 

@@ -14,7 +14,9 @@ test('the life of a message shows its result once it is acked', () =>
     assert.match(await ui.press('<enter><enter>'), 'not delivered yet');
     const [message] = await client.queue('jobs').receiveBatch();
     await message!.ack({ result: { sum: 3 } });
-    await waitUntil('the result is shown', async () => (await ui.press('')).includes('result {"sum":3}'));
+    await waitUntil('the result is shown', async () =>
+      (await ui.press('')).includes('result {"sum":3}'),
+    );
   }));
 
 test.run();

@@ -25,35 +25,54 @@ const signs = {
 };
 
 /** The local time of day, with milliseconds. */
-export const preciseTime = (instant: string): string => timeOfDayText(Date.parse(instant)) + instant.slice(19, 23);
+export const preciseTime = (instant: string): string =>
+  timeOfDayText(Date.parse(instant)) + instant.slice(19, 23);
 /** The local date as 2030-01-31, which is the Swedish format. */
 const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
 /**
- * Draws the history of a message: its publication, what happened in each queue and subscription that got it, and the
- * MQTT clients of its address. `isLatest` is for the newest message of an address: it changes often, so its events are
- * not fetched.
+ * Draws the history of a message: its publication, what happened in each queue and subscription
+ * that got it, and the MQTT clients of its address. `isLatest` is for the newest message of an
+ * address: it changes often, so its events are not fetched.
  */
-export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
+export function lifeLines(
+  screen: Screen,
+  message: Message,
+  width: number,
+  isLatest = false,
+): Line[] {
   const now = screen.connection.now();
   const day = dayOf(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
-  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readEvents(screen, message.id);
+  const { deliveries, result, error } = isLatest
+    ? readLatest(screen, message)
+    : readEvents(screen, message.id);
   const end = span(' └ ', 'muted');
-  if (error !== undefined) return [...lines, ...hanging([end], errorText(error), width)];
+  if (error !== undefined) {
+    return [...lines, ...hanging([end], errorText(error), width)];
+  }
   const clients = clientTexts(screen, message, isLatest ? 3 : 20);
   const receivers = [deliveries ?? [], clients ?? []].flat();
-  if (receivers.length === 0) lines.push(...hanging([end], deliveries && clients ? nobody : '…', width));
+  if (receivers.length === 0) {
+    lines.push(...hanging([end], deliveries && clients ? nobody : '…', width));
+  }
   const linesOf = (receiver: Delivery | string): Line[] => {
-    const [branch, stem] = receiver === receivers.at(-1) ? [end, '     '] : [span(' ├ ', 'muted'), ' │   '];
-    if (typeof receiver === 'string') return hanging([branch, span('→ ', 'accent')], receiver, width, stem);
+    const [branch, stem] =
+      receiver === receivers.at(-1) ? [end, '     '] : [span(' ├ ', 'muted'), ' │   '];
+    if (typeof receiver === 'string') {
+      return hanging([branch, span('→ ', 'accent')], receiver, width, stem);
+    }
     const state = hanging([branch, signs[receiver.state]], stateText(receiver, now), width, stem);
     return [...state, ...eventLines(receiver, day, stem, width)];
   };
   lines.push(...receivers.flatMap(linesOf));
-  if (result) lines.push(...hanging([span('     result ', 'muted')], shortened(resultText(result)), width, '     '));
+  if (result) {
+    lines.push(
+      ...hanging([span('     result ', 'muted')], shortened(resultText(result)), width, '     '),
+    );
+  }
   return lines;
 }
 
@@ -61,38 +80,74 @@ function senderText({ publishedAt, publishedBy, client }: Message, now: number):
   return `${shortDurationText(now - Date.parse(publishedAt))} ago, by ${publishedBy}${client ? `, MQTT client ${client}` : ''}`;
 }
 
-function eventLines({ events = [], eventsMissing }: Delivery, day: string, stem: string, width: number): Line[] {
+function eventLines(
+  { events = [], eventsMissing }: Delivery,
+  day: string,
+  stem: string,
+  width: number,
+): Line[] {
   const lines = events.flatMap((event) => {
     const time = `${dayOf(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
     return hanging([span(`${stem}${time} `, 'muted')], eventText(event), width, stem);
   });
-  return eventsMissing ? [[span(`${stem}earlier events are no longer known`, 'muted')], ...lines] : lines;
+  return eventsMissing
+    ? [[span(`${stem}earlier events are no longer known`, 'muted')], ...lines]
+    : lines;
 }
 
-/** The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node answers with an `error`. */
+/**
+ * The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node answers with
+ * an `error`.
+ */
 export function mqttReceivers(screen: Screen, receives: string, limit: number) {
-  const fetch = (call: PollCall) => screen.client.clients.list({ receives, limit, part: 'first' }, call);
-  const { value, error } = screen.read(`receivers ${limit} ${receives}`, fetch, { everyMs: 3_000, delayMs: 100 });
-  if (value === undefined) return error === undefined ? undefined : { clients: [], more: 0, error };
+  const fetch = (call: PollCall) =>
+    screen.client.clients.list({ receives, limit, part: 'first' }, call);
+  const { value, error } = screen.read(`receivers ${limit} ${receives}`, fetch, {
+    everyMs: 3_000,
+    delayMs: 100,
+  });
+  if (value === undefined) {
+    return error === undefined ? undefined : { clients: [], more: 0, error };
+  }
   return { clients: value.clients, more: Math.max(0, (value.total ?? 0) - limit) };
 }
 
-/** Describes the MQTT clients that subscribe to a message's address now. Deliveries to them are not recorded. */
-function clientTexts(screen: Screen, { address, publishedAt }: Message, limit: number): string[] | undefined {
-  if (address === undefined) return [];
+/**
+ * Describes the MQTT clients that subscribe to a message's address now. Deliveries to them are not
+ * recorded.
+ */
+function clientTexts(
+  screen: Screen,
+  { address, publishedAt }: Message,
+  limit: number,
+): string[] | undefined {
+  if (address === undefined) {
+    return [];
+  }
   const receivers = mqttReceivers(screen, address, limit);
-  if (receivers?.error) return ['MQTT clients cannot be listed here'];
-  const texts = receivers?.clients.map(({ name, filters, connected, connectedAt = '', waiting }) => {
-    const own = filters.find(({ filter }) =>
-      matchesMqttFilter(parseShare(filter)?.filter ?? filter, nameOfAddress(address)),
-    );
-    const state = connected ? connectedAt > publishedAt && 'connected after this message' : `away, ${waiting} waiting`;
-    return [`MQTT client ${name}: filter ${own?.filter}, QoS ${own?.qos}`, state].filter(Boolean).join(', ');
-  });
+  if (receivers?.error) {
+    return ['MQTT clients cannot be listed here'];
+  }
+  const texts = receivers?.clients.map(
+    ({ name, filters, connected, connectedAt = '', waiting }) => {
+      const own = filters.find(({ filter }) =>
+        matchesMqttFilter(parseShare(filter)?.filter ?? filter, nameOfAddress(address)),
+      );
+      const state = connected
+        ? connectedAt > publishedAt && 'connected after this message'
+        : `away, ${waiting} waiting`;
+      return [`MQTT client ${name}: filter ${own?.filter}, QoS ${own?.qos}`, state]
+        .filter(Boolean)
+        .join(', ');
+    },
+  );
   return receivers?.more ? [...texts!, `and ${receivers.more} more MQTT clients`] : texts;
 }
 
-/** Polls the state of an address's newest message. The poll outlives the message, so the pane does not flicker. */
+/**
+ * Polls the state of an address's newest message. The poll outlives the message, so the pane does
+ * not flicker.
+ */
 function readLatest(screen: Screen, { id, address }: Message) {
   const fetch = async (call: PollCall) => (await screen.client.messages.status(id, call)).groups;
   const { value, error } = screen.read(`latest ${address}`, fetch, { delayMs: 100 });
@@ -103,17 +158,29 @@ const nobody = 'no subscription got it, and no MQTT client that you can see subs
 const resultLengthMax = 1_000;
 
 const shortened = (text: string): string =>
-  text.length <= resultLengthMax ? text : `${text.slice(0, resultLengthMax)}… (chasqui message wait prints all of it)`;
+  text.length <= resultLengthMax
+    ? text
+    : `${text.slice(0, resultLengthMax)}… (chasqui message wait prints all of it)`;
 
-/** Polls a message's state. The node reads its log for the history, so that is fetched only after a change. */
+/**
+ * Polls a message's state. The node reads its log for the history, so that is fetched only after a
+ * change.
+ */
 function readEvents(screen: Screen, id: string) {
   const { messages } = screen.client;
-  const { value, error } = screen.read(`state ${id}`, async (call) => (await messages.status(id, call)).groups);
+  const { value, error } = screen.read(
+    `state ${id}`,
+    async (call) => (await messages.status(id, call)).groups,
+  );
   const history =
     value &&
-    screen.read(`history ${id}`, async (call) => (await messages.status(id, { ...call, history: true })).groups, {
-      version: value.map(({ name, state, attempts }) => [name, state, attempts]).join(),
-    }).value;
+    screen.read(
+      `history ${id}`,
+      async (call) => (await messages.status(id, { ...call, history: true })).groups,
+      {
+        version: value.map(({ name, state, attempts }) => [name, state, attempts]).join(),
+      },
+    ).value;
   const result =
     value &&
     screen.read(`result ${id}`, (call) => resultOf(screen.client, { id, groups: value }, call), {
@@ -122,7 +189,8 @@ function readEvents(screen: Screen, id: string) {
   const deliveries = value
     ?.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))
     .map((delivery): Delivery => {
-      const { events = [], eventsMissing = false } = history?.find(({ name }) => name === delivery.name) ?? {};
+      const { events = [], eventsMissing = false } =
+        history?.find(({ name }) => name === delivery.name) ?? {};
       return { ...delivery, events, eventsMissing };
     });
   return { deliveries, result, error };
@@ -136,7 +204,9 @@ function stateText(delivery: Delivery, now: number): string {
     consumer === undefined ? state : `${state} by ${consumer}`,
     leaseUntil && `${left(leaseUntil)} left`,
     delivery.progress !== undefined && `progress ${progressText(delivery.progress)}`,
-    state === 'scheduled' && dueAt && `due in ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
+    state === 'scheduled' &&
+      dueAt &&
+      `due in ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
     attempts > 0
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',

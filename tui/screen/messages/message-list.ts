@@ -30,13 +30,17 @@ import { ShownFields } from './typed-search.ts';
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
 
-interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
+interface MessageListSpec
+  extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
   readonly loader?: MessageLoader;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
   columns(): readonly MessageColumn[];
   readonly actions: MessageActions;
-  /** Whether the list is one pane of many. It then has no id, key or size, and a preview only if it is tall. */
+  /**
+   * Whether the list is one pane of many. It then has no id, key or size, and a preview only if it
+   * is tall.
+   */
   readonly isCompact?: boolean;
   /** The text in the lower border, while the rows are a stream that no loader fetches. */
   streamNote?(): string | undefined;
@@ -51,7 +55,11 @@ export class MessageList extends List<Message> {
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
   /** The chosen column and the known fields. They belong to one scope of the list. */
   #table:
-    | { readonly scope: string | undefined; readonly choice: ColumnChoice; readonly fields: ShownFields }
+    | {
+        readonly scope: string | undefined;
+        readonly choice: ColumnChoice;
+        readonly fields: ShownFields;
+      }
     | undefined;
 
   constructor(screen: Screen, spec: MessageListSpec) {
@@ -62,14 +70,21 @@ export class MessageList extends List<Message> {
       id: ({ id }) => id,
       gapAbove: ({ skipped = 0 }) => (skipped === 0 ? undefined : skippedText(skipped)),
       rows: (query) => {
-        const wantsAll = this.#rowsBeforeJump !== undefined || this.#current.choice.chosen !== undefined;
+        const wantsAll =
+          this.#rowsBeforeJump !== undefined || this.#current.choice.chosen !== undefined;
         return spec.rows(wantsAll ? { ...query, wanted: Infinity } : query);
       },
       columns: (visible) =>
         this.#current.choice.highlight([
-          ...(spec.isCompact ? spec.columns() : [idColumn, ...spec.columns(), ...optionalColumns, sizeColumn]),
+          ...(spec.isCompact
+            ? spec.columns()
+            : [idColumn, ...spec.columns(), ...optionalColumns, sizeColumn]),
           // In a narrow list, the payload gives way to the last error.
-          ...payloads.of(visible, `${spec.scope?.()} ${this.search}`, spec.columns().some(isError) ? 3 : undefined),
+          ...payloads.of(
+            visible,
+            `${spec.scope?.()} ${this.search}`,
+            spec.columns().some(isError) ? 3 : undefined,
+          ),
         ]),
       actions: (message) => this.#actionsOn(message),
     });
@@ -77,15 +92,18 @@ export class MessageList extends List<Message> {
     this.#spec = spec;
   }
 
-  /** Whether the list has the focus within its view. A dialog over the view does not change that. */
+  /**
+   * Whether the list has the focus within its view. A dialog over the view does not change that.
+   */
   get hasFocus(): boolean {
     return this.#screen.focused(this.#screen.pages[0]) === this;
   }
 
   get #current() {
     const scope = this.#spec.scope?.();
-    if (this.#table === undefined || this.#table.scope !== scope)
+    if (this.#table === undefined || this.#table.scope !== scope) {
       this.#table = { scope, choice: new ColumnChoice(this), fields: new ShownFields() };
+    }
     return this.#table;
   }
 
@@ -119,35 +137,50 @@ export class MessageList extends List<Message> {
         return action.run(signal);
       },
     });
-    const ofList = super.actions().map((action) => (action.key === 'search' ? withFields(action) : action));
-    const ofTable = this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : [];
+    const ofList = super
+      .actions()
+      .map((action) => (action.key === 'search' ? withFields(action) : action));
+    const ofTable =
+      this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : [];
     // A narrow footer has room for the table's keys only if they come before the list's own.
     const actions = ofList.toSpliced(
       ofList.findLastIndex(({ key }) => key === 'copy'),
       0,
       ...ofTable,
     );
-    return this.#spec.parent?.isLoading() ? actions.map((action) => ({ ...action, isInstant: false })) : actions;
+    return this.#spec.parent?.isLoading()
+      ? actions.map((action) => ({ ...action, isInstant: false }))
+      : actions;
   }
 
   override move(by: number): void {
     super.move(by);
-    this.#rowsBeforeJump = by === Infinity && this.#spec.loader?.hasMore ? this.rows.length : undefined;
+    this.#rowsBeforeJump =
+      by === Infinity && this.#spec.loader?.hasMore ? this.rows.length : undefined;
   }
 
   /** Places the list. A wide screen gets a further pane for the selected message. */
   place(area: Area): Placed[] {
-    if (this.#screen.size.width < 190) return [[this, area]];
-    return place([this, this.#sidePane], splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width))));
+    if (this.#screen.size.width < 190) {
+      return [[this, area]];
+    }
+    return place(
+      [this, this.#sidePane],
+      splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width))),
+    );
   }
 
   override draw({ width, height }: Size, isFocused: boolean): Box {
     if (this.#rowsBeforeJump !== undefined && this.rows.length !== this.#rowsBeforeJump) {
-      if (this.rows.length > this.#rowsBeforeJump) super.move(Infinity);
+      if (this.rows.length > this.#rowsBeforeJump) {
+        super.move(Infinity);
+      }
       this.#rowsBeforeJump = undefined;
     }
     const screen = this.#screen;
-    const hasSide = screen.pages.some((page) => screen.layout(page).some(([pane]) => pane === this.#sidePane));
+    const hasSide = screen.pages.some((page) =>
+      screen.layout(page).some(([pane]) => pane === this.#sidePane),
+    );
     const message = hasSide || height < (this.#spec.isCompact ? 20 : 4) ? undefined : this.selected;
     const rowsMax = Math.min(height - 2, Math.ceil(0.68 * height), Math.max(13, height - 11));
     const listHeight = message
@@ -155,7 +188,9 @@ export class MessageList extends List<Message> {
       : height;
     const box = this.#drawTable({ width, height: listHeight }, isFocused);
     const foot = this.#foot(box.foot ?? []);
-    if (message === undefined) return { ...box, foot };
+    if (message === undefined) {
+      return { ...box, foot };
+    }
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
       [span(` ${`── ${message.id} `.padEnd(width - 2, '─')}`, 'border')],
@@ -167,46 +202,71 @@ export class MessageList extends List<Message> {
   /** Draws the rows, and above them the counts of the chosen column. */
   #drawTable({ width, height }: Size, isFocused: boolean): Box {
     const { choice } = this.#current;
-    if (choice.chosen === undefined || this.rows.length === 0 || height < 3)
+    if (choice.chosen === undefined || this.rows.length === 0 || height < 3) {
       return super.draw({ width, height }, isFocused);
+    }
     const box = super.draw({ width, height: height - 1 }, isFocused);
-    const isSample = this.#spec.streamNote?.() !== undefined || (this.#spec.loader?.hasMore ?? true);
+    const isSample =
+      this.#spec.streamNote?.() !== undefined || (this.#spec.loader?.hasMore ?? true);
     return { ...box, lines: [choice.barLine(width, isSample), ...box.lines] };
   }
 
   #drawSide(size: Size): Box {
     const message = this.selected;
-    if (message === undefined) return { title: [], lines: [[], [span(' No message is selected.', 'muted')]] };
-    return { title: [span(`Message ${message.id}`, 'title')], lines: this.#details(message, size, headLines) };
+    if (message === undefined) {
+      return { title: [], lines: [[], [span(' No message is selected.', 'muted')]] };
+    }
+    return {
+      title: [span(`Message ${message.id}`, 'title')],
+      lines: this.#details(message, size, headLines),
+    };
   }
 
-  /** Draws the payload, and above it the history if there is room. A long history is cut in the middle. */
+  /**
+   * Draws the payload, and above it the history if there is room. A long history is cut in the
+   * middle.
+   */
   #details(
     message: Message,
     { width, height }: Size,
     headOf: (screen: Screen, message: Message, width: number) => Line[],
   ): Line[] {
-    const room = height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
-    // In a feed that follows its newest message, each history would be replaced before it is loaded.
-    const isRacing = this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
+    const room =
+      height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
+    // In a feed that follows its newest message, each history would be replaced before it is
+    // loaded.
+    const isRacing =
+      this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
     const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
-    if (head.length > room) head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
+    if (head.length > room) {
+      head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
+    }
     const payload = previewLines(message, { width, height: height - head.length });
     return [...head, ...payload.map((line) => underlined(line, this.search))];
   }
 
   #foot(position: Line): Line {
     const note = this.#spec.streamNote?.();
-    if (note !== undefined) return [span(note, 'muted')];
+    if (note !== undefined) {
+      return [span(note, 'muted')];
+    }
     const { selected, rows, search } = this;
     const { progress, hasMore, frozenAt } = this.#spec.loader ?? {};
-    if (progress !== undefined) return [span(progress, 'warn')];
+    if (progress !== undefined) {
+      return [span(progress, 'warn')];
+    }
     const age =
-      frozenAt === undefined ? [] : [span(`as of ${timeOfDayText(frozenAt)}, Ctrl-R searches again `, 'warn')];
-    if (selected === undefined) return age;
-    if (search !== '' || (hasMore && this.#spec.total?.() === undefined))
+      frozenAt === undefined
+        ? []
+        : [span(`as of ${timeOfDayText(frozenAt)}, Ctrl-R searches again `, 'warn')];
+    if (selected === undefined) {
+      return age;
+    }
+    if (search !== '' || (hasMore && this.#spec.total?.() === undefined)) {
       return [...age, ...position, span(hasMore ? '+' : '', 'muted')];
-    const isAtLimit = selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
+    }
+    const isAtLimit =
+      selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
     return isAtLimit ? [span('/ searches the rest · ', 'muted'), ...position] : position;
   }
 
@@ -217,7 +277,9 @@ export class MessageList extends List<Message> {
     const actions: MessageActions = (messages, onDone) =>
       this.#spec
         .actions(messages, onDone)
-        .map((action) => (isStale ? { ...action, refusal: 'The list is not current. Ctrl-R tries again.' } : action));
+        .map((action) =>
+          isStale ? { ...action, refusal: 'The list is not current. Ctrl-R tries again.' } : action,
+        );
     const open = (): void => {
       // Any move pauses a feed, so the message stays in the list.
       this.move(0);
@@ -225,12 +287,17 @@ export class MessageList extends List<Message> {
     };
     const refusal = message === undefined && `No ${noun} is selected.`;
     const opening: Action = { key: 'open', label: 'open', inFooter: true, refusal, run: open };
-    if (message === undefined) return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
+    if (message === undefined) {
+      return [opening, ...actions([]).map((action) => ({ ...action, refusal }))];
+    }
     const { marked } = this;
     return [
       opening,
       ...actions(marked.length > 0 ? marked : [message]),
-      ...payloadActions(this.#screen, message).map((action) => ({ ...action, inFooter: action.key === 'copy' })),
+      ...payloadActions(this.#screen, message).map((action) => ({
+        ...action,
+        inFooter: action.key === 'copy',
+      })),
     ];
   }
 }
@@ -245,15 +312,21 @@ function withoutStacks(lines: readonly Line[]): Line[] {
   });
 }
 
-export const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : thousandsText(count)} skipped`;
+export const skippedText = (count: number): string =>
+  `${Number.isNaN(count) ? 'some' : thousandsText(count)} skipped`;
 
 const isError = ({ text }: Column<Message>): boolean => text === errorOf;
 
-/** The search for a message's error. The line that stands for a cut-off traceback is no part of its text. */
+/**
+ * The search for a message's error. The line that stands for a cut-off traceback is no part of its
+ * text.
+ */
 function errorTerm(message: Message) {
   const { error = '', reason } = message;
   const line = errorOf(message);
-  return error.includes(line) ? searchTerm('error', line || reason) : searchTerm('cause', causeIdOf(error));
+  return error.includes(line)
+    ? searchTerm('error', line || reason)
+    : searchTerm('cause', causeIdOf(error));
 }
 
 const idColumn: Column<Message> = { title: 'id', text: ({ id }) => id };
@@ -281,7 +354,13 @@ const optionalColumns: readonly MessageColumn[] = [
     text: ({ priority }) => String(priority ?? ''),
     term: ({ priority }) => `priority:${priority}`,
   },
-  { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key, term: ({ key }) => searchTerm('key', key) },
+  {
+    title: 'key',
+    cut: 'end',
+    drop: 2,
+    text: ({ key = '' }) => key,
+    term: ({ key }) => searchTerm('key', key),
+  },
   {
     title: 'dedup',
     cut: 'end',
@@ -297,13 +376,18 @@ export function messageColumns({ connection }: Screen) {
   const until = (instant = '') => Date.parse(instant) - connection.now();
   const time = { align: 'right', minWidth: 4 } as const;
   return {
-    age: { ...time, title: 'age', text: ({ publishedAt }) => shortDurationText(-until(publishedAt)) },
+    age: {
+      ...time,
+      title: 'age',
+      text: ({ publishedAt }) => shortDurationText(-until(publishedAt)),
+    },
     due: { ...time, title: 'due in', text: ({ dueAt }) => timeLeftText(until(dueAt) || 0) },
     left: {
       ...time,
       title: 'left',
       text: ({ leaseUntil }) => timeLeftText(until(leaseUntil) || 0),
-      token: ({ lease, leaseUntil }) => (lease && until(leaseUntil) < 10_000 ? 'danger' : undefined),
+      token: ({ lease, leaseUntil }) =>
+        lease && until(leaseUntil) < 10_000 ? 'danger' : undefined,
     },
     consumer: {
       title: 'consumer',
@@ -318,7 +402,14 @@ export function messageColumns({ connection }: Screen) {
       text: (message) => countText(attemptsOf(message)),
       term: (message) => `attempts:${attemptsOf(message)}`,
     },
-    error: { title: 'last error', cut: 'end', minWidth: 18, text: errorOf, token: () => 'warn', term: errorTerm },
+    error: {
+      title: 'last error',
+      cut: 'end',
+      minWidth: 18,
+      text: errorOf,
+      token: () => 'warn',
+      term: errorTerm,
+    },
     cause: {
       title: 'cause',
       cut: 'end',
@@ -361,9 +452,11 @@ export function messageTabs<Tab extends string>(
   const go = (by: number) => () => choose(tabs.at((tabs.indexOf(open) + by) % tabs.length)!);
   return {
     title: (width: number): Line =>
-      [[span('Messages ', 'title'), ...line(tabs, thousandsText)], line(tabs, shortText), line(used, shortText)].find(
-        (title) => lineWidth(title) <= width,
-      ) ?? line([open], shortText),
+      [
+        [span('Messages ', 'title'), ...line(tabs, thousandsText)],
+        line(tabs, shortText),
+        line(used, shortText),
+      ].find((title) => lineWidth(title) <= width) ?? line([open], shortText),
     actions: [
       { key: 'right', label: 'next tab', inFooter: true, run: go(1) },
       { key: 'left', label: 'previous tab', run: go(-1) },

@@ -33,7 +33,10 @@ interface MessageRequest {
   arrange?(messages: Message[], isComplete: boolean): Message[];
 }
 
-/** Loads a list of messages page by page, and keeps it current. A long search shows its matches as they come. */
+/**
+ * Loads a list of messages page by page, and keeps it current. A long search shows its matches as
+ * they come.
+ */
 export class MessageLoader {
   /** Whether the node has messages, or matches, that are not loaded. */
   hasMore = false;
@@ -44,7 +47,9 @@ export class MessageLoader {
   frozenAt: number | undefined;
   #fetchedAt: number | undefined;
   readonly #screen: Screen;
-  #partial: { readonly key: string; readonly found: Message[]; readonly looked: number } | undefined;
+  #partial:
+    | { readonly key: string; readonly found: Message[]; readonly looked: number }
+    | undefined;
 
   constructor(screen: Screen) {
     this.#screen = screen;
@@ -53,20 +58,28 @@ export class MessageLoader {
   read(request: MessageRequest): Reading<readonly Message[]> {
     const { search, total } = request;
     const key = `messages ${request.key} ${search}`;
-    const wanted = search === '' ? Math.min(loadedMax, Math.ceil(request.wanted / step) * step) : loadedMax;
+    const wanted =
+      search === '' ? Math.min(loadedMax, Math.ceil(request.wanted / step) * step) : loadedMax;
     // A long search does not start again with each new message.
     const isFrozen = search !== '' && total > loadedMax;
     this.frozenAt = isFrozen ? this.#fetchedAt : undefined;
     const version = isFrozen ? '' : request.version;
-    const reading = this.#screen.read(key, (call) => this.#fetch({ ...request, key, wanted }, call), {
-      delayMs: search === '' ? 60 : 100,
-      ...(version !== undefined && { version: `${version} ${wanted}`, everyMs: 250 }),
-      ...(wanted === loadedMax && total > 500 && { everyMs: 3_000 }),
-    });
+    const reading = this.#screen.read(
+      key,
+      (call) => this.#fetch({ ...request, key, wanted }, call),
+      {
+        delayMs: search === '' ? 60 : 100,
+        ...(version !== undefined && { version: `${version} ${wanted}`, everyMs: 250 }),
+        ...(wanted === loadedMax && total > 500 && { everyMs: 3_000 }),
+      },
+    );
     this.hasFailed = reading.error !== undefined;
     const partial = reading.isLoading && this.#partial?.key === key ? this.#partial : undefined;
-    this.progress = partial && `Searched ${thousandsText(partial.looked)} of ${thousandsText(total)}. Esc stops.`;
-    if (reading.value !== undefined || !partial?.found.length) return reading;
+    this.progress =
+      partial && `Searched ${thousandsText(partial.looked)} of ${thousandsText(total)}. Esc stops.`;
+    if (reading.value !== undefined || !partial?.found.length) {
+      return reading;
+    }
     this.hasMore = true;
     return { value: partial.found };
   }
@@ -79,15 +92,26 @@ export class MessageLoader {
     this.#partial = undefined;
     do {
       const limit = Math.min(limits.browsePayloadsMax, isListed ? Infinity : wanted - found.length);
-      const answer = await page({ limit, ...(search && { search }), ...(cursor && { cursor }) }, call);
+      const answer = await page(
+        { limit, ...(search && { search }), ...(cursor && { cursor }) },
+        call,
+      );
       call.signal?.throwIfAborted();
       found = found.concat(answer.messages.map(toMessage).filter(isListed ?? Boolean));
       looked += answer.looked ?? answer.messages.length;
       cursor = answer.cursor;
-      if (search !== '') this.#partial = { key, found, looked };
+      if (search !== '') {
+        this.#partial = { key, found, looked };
+      }
       this.#screen.redraw();
-      if (isListed && search === '' && (found.length >= total || looked >= loadedMax)) break;
-    } while (cursor && found.length < wanted && found.reduce((sum, { bytes }) => sum + bytes.length, 0) < bytesMax);
+      if (isListed && search === '' && (found.length >= total || looked >= loadedMax)) {
+        break;
+      }
+    } while (
+      cursor &&
+      found.length < wanted &&
+      found.reduce((sum, { bytes }) => sum + bytes.length, 0) < bytesMax
+    );
     this.#partial = undefined;
     this.#fetchedAt = Date.now();
     this.hasMore = cursor !== undefined;

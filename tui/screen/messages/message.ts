@@ -1,19 +1,32 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
 import { withoutFrames } from '../../../proto/diagnosis/error-pattern.ts';
-import type { BrowsedMessage, FinishedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
+import type {
+  BrowsedMessage,
+  FinishedMessage,
+  MessageStatus,
+  Queue,
+  Subscription,
+} from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import type { Screen } from '../screen.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> &
-  Partial<Omit<BrowsedMessage, 'state'>> & { readonly state?: (BrowsedMessage | FinishedMessage)['state'] };
+  Partial<Omit<BrowsedMessage, 'state'>> & {
+    readonly state?: (BrowsedMessage | FinishedMessage)['state'];
+  };
 
-/** A message of a queue, subscription, topic or feed. Its payload is kept as bytes, so long numbers stay exact. */
+/**
+ * A message of a queue, subscription, topic or feed. Its payload is kept as bytes, so long numbers
+ * stay exact.
+ */
 export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> {
   readonly bytes: Buffer;
   readonly isJson: boolean;
   /** The lease token, if this screen has received the message. */
   readonly lease?: string;
-  /** In a feed: the number of messages that are missing above this one. NaN if nobody counted them. */
+  /**
+   * In a feed: the number of messages that are missing above this one. NaN if nobody counted them.
+   */
   skipped?: number;
 }
 
@@ -33,25 +46,44 @@ export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: 
   noun === 'queue' ? client.queue(name) : client.subscription(name);
 
 /** Whether a partition of a queue or subscription has no leader. Its counts are unknown then. */
-export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]?.cause === 'no_leader';
+export const isLeaderless = ({ why }: Queue | Subscription): boolean =>
+  why?.[0]?.cause === 'no_leader';
 
-/** The number of messages that were sent with a delay, or postponed. The node's count `scheduled` also includes the retrying ones. */
-export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): number => counts.scheduled - retrying;
+/**
+ * The number of messages that were sent with a delay, or postponed. The node's count `scheduled`
+ * also includes the retrying ones.
+ */
+export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): number =>
+  counts.scheduled - retrying;
 
 /** The last error of a message's consumer, in one line and without its stack. */
-export const errorOf = ({ error = '' }: Message): string => withoutFrames(error).trimStart().split('\n', 1)[0]!;
+export const errorOf = ({ error = '' }: Message): string =>
+  withoutFrames(error).trimStart().split('\n', 1)[0]!;
 
-/** A message's place among the messages of its key. Empty unless it waits for another, or others wait for it. */
+/**
+ * A message's place among the messages of its key. Empty unless it waits for another, or others
+ * wait for it.
+ */
 export function keyOrderText({ blocks, blockedBy }: Message): string {
-  if (blockedBy !== undefined) return `blocked by ${blockedBy}`;
+  if (blockedBy !== undefined) {
+    return `blocked by ${blockedBy}`;
+  }
   return blocks === undefined ? '' : `blocks ${blocks}`;
 }
 
 /** The number of deliveries. The node counts a running one only when it ends. */
-export const attemptsOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
-  attempts + Number(state === 'leased');
+export const attemptsOf = ({
+  attempts = 0,
+  state,
+}: {
+  readonly attempts?: number;
+  readonly state?: string;
+}): number => attempts + Number(state === 'leased');
 
-/** Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is invalid. */
+/**
+ * Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is
+ * invalid.
+ */
 export function messageMatcher(search: string, now: number): (message: Message) => boolean {
   const matches = parseSearch(search, now);
   return ({
@@ -66,7 +98,15 @@ export function messageMatcher(search: string, now: number): (message: Message) 
     bytes,
   }) => {
     const named = Object.entries(headers).map(([name, value]) => ({ name, value }));
-    const message = { key, address, dedupId, publishedBy, lane: priority, headers: named, payload: bytes };
+    const message = {
+      key,
+      address,
+      dedupId,
+      publishedBy,
+      lane: priority,
+      headers: named,
+      payload: bytes,
+    };
     return matches({ id, timestamp: Date.parse(publishedAt), message });
   };
 }

@@ -26,7 +26,10 @@ export const fieldColumn = (field: string, title = field || 'payload'): MessageC
   },
 });
 
-/** Chooses the columns for the payloads of one list: one for each field, until a row of another shape is shown. */
+/**
+ * Chooses the columns for the payloads of one list: one for each field, until a row of another
+ * shape is shown.
+ */
 export class PayloadColumns {
   #scope: string | undefined;
   /** The paths of the fields that all rows share. Empty once they differ. */
@@ -34,16 +37,24 @@ export class PayloadColumns {
 
   /** `drop` lets a narrow list drop all of them. Otherwise the first field stays. */
   of(visible: readonly Message[], scope: string, drop?: number): MessageColumn[] {
-    if (scope !== this.#scope) this.#paths = undefined;
+    if (scope !== this.#scope) {
+      this.#paths = undefined;
+    }
     this.#scope = scope;
     for (const fields of visible.map(fieldsOf)) {
       this.#paths ??= [...fields.keys()];
-      const isAlike = fields.size === this.#paths.length && this.#paths.every((path) => fields.has(path));
-      if (!isAlike || fields.has('')) this.#paths = [];
+      const isAlike =
+        fields.size === this.#paths.length && this.#paths.every((path) => fields.has(path));
+      if (!isAlike || fields.has('')) {
+        this.#paths = [];
+      }
     }
     const paths = this.#paths ?? [];
-    if (paths.length === 0)
-      return [{ title: 'payload', cut: 'end', minWidth: 24, drop, text: summaryOf, line: summaryLine }];
+    if (paths.length === 0) {
+      return [
+        { title: 'payload', cut: 'end', minWidth: 24, drop, text: summaryOf, line: summaryLine },
+      ];
+    }
     return labelsOf(paths).map((title, at) => ({
       ...fieldColumn(paths[at]!, title),
       // The last fields go first. The first three outlast the key and the attempts.

@@ -7,10 +7,12 @@ import type { Message } from './message.ts';
 import { fieldsOf, formatsOf, payloadLines, previewLines } from './payload.ts';
 import { fieldColumn } from './payload-columns.ts';
 
-const message = (payload: string, isJson = true) => ({ bytes: Buffer.from(payload), isJson }) as Message;
+const message = (payload: string, isJson = true) =>
+  ({ bytes: Buffer.from(payload), isJson }) as Message;
 
 test('the preview indents JSON only if all of it fits', () => {
-  const preview = (height: number) => previewLines(message('{"a":1,"b":2}'), { width: 40, height }).map(lineText);
+  const preview = (height: number) =>
+    previewLines(message('{"a":1,"b":2}'), { width: 40, height }).map(lineText);
   assert.equal(preview(4), [' {', '   "a": 1,', '   "b": 2', ' }']);
   assert.equal(preview(3), [' { "a": 1, "b": 2 }']);
 });
@@ -36,9 +38,15 @@ test('a Celery message shows its task and its arguments, and their columns can b
     'kwargs.currency': 'JPY',
   });
   assert.is(fieldColumn('kwargs.currency').term!(task), 'json.body.1.currency:JPY');
-  assert.match(previewLines(task, { width: 80, height: 50 }).map(lineText).join('\n'), '"currency": "JPY"');
+  assert.match(
+    previewLines(task, { width: 80, height: 50 }).map(lineText).join('\n'),
+    '"currency": "JPY"',
+  );
   const payloadBase64 = Buffer.from(payload).toString('base64');
-  assert.is(payloadSummary({ payloadBase64, contentType: 'text/plain' }), 'billing.charge [4711] {"currency":"JPY"}');
+  assert.is(
+    payloadSummary({ payloadBase64, contentType: 'text/plain' }),
+    'billing.charge [4711] {"currency":"JPY"}',
+  );
 });
 
 test.run();

@@ -16,11 +16,20 @@ export type Format = 'JSON' | 'JSON from base64' | 'text' | 'bytes';
 
 const recognised = new WeakMap<Buffer, boolean>();
 
-/** Whether a payload is JSON by its type, or is a JSON object or list. MQTT 3.1.1 has no content types. */
+/**
+ * Whether a payload is JSON by its type, or is a JSON object or list. MQTT 3.1.1 has no content
+ * types.
+ */
 function hasJson({ bytes, isJson }: Message): boolean {
-  if (isJson || !/^\s*[[{]/.test(bytes.toString('latin1', 0, 64))) return isJson;
-  if (!recognised.has(bytes))
-    recognised.set(bytes, isUtf8(bytes) && !isNestedDeeper(bytes, limits.jsonDepthMax) && isJsonText(bytes.toString()));
+  if (isJson || !/^\s*[[{]/.test(bytes.toString('latin1', 0, 64))) {
+    return isJson;
+  }
+  if (!recognised.has(bytes)) {
+    recognised.set(
+      bytes,
+      isUtf8(bytes) && !isNestedDeeper(bytes, limits.jsonDepthMax) && isJsonText(bytes.toString()),
+    );
+  }
   return recognised.get(bytes)!;
 }
 
@@ -29,7 +38,9 @@ const unwrapped = new WeakMap<Buffer, Buffer | undefined>();
 /** The JSON that a payload is, or holds in base64. Undefined for other payloads. */
 export function jsonOf(message: Message): Buffer | undefined {
   const { bytes } = message;
-  if (hasJson(message)) return bytes;
+  if (hasJson(message)) {
+    return bytes;
+  }
   if (!unwrapped.has(bytes)) {
     const json = unwrappedPayload(bytes);
     unwrapped.set(bytes, json && Buffer.from(json));
@@ -40,16 +51,24 @@ export function jsonOf(message: Message): Buffer | undefined {
 /** The formats in which a payload can be shown, the best first. */
 export function formatsOf(message: Message): readonly [Format, ...Format[]] {
   const { bytes } = message;
-  if (hasJson(message)) return ['JSON', 'text', 'bytes'];
-  if (jsonOf(message) !== undefined) return ['JSON from base64', 'text', 'bytes'];
-  const hasControlBytes = bytes.subarray(0, 1024).some((byte) => byte < 9 || (byte > 13 && byte < 32));
+  if (hasJson(message)) {
+    return ['JSON', 'text', 'bytes'];
+  }
+  if (jsonOf(message) !== undefined) {
+    return ['JSON from base64', 'text', 'bytes'];
+  }
+  const hasControlBytes = bytes
+    .subarray(0, 1024)
+    .some((byte) => byte < 9 || (byte > 13 && byte < 32));
   return hasControlBytes || !isUtf8(bytes) ? ['bytes', 'text'] : ['text', 'bytes'];
 }
 
 /** Cuts a JSON token to about `length` characters. A string stays a valid token. */
 function cutToken(token: string, length: number): string {
   const isCut = token.length > length && token.startsWith('"');
-  return isCut ? `${token.slice(0, length).replace(/\\+(u\w{0,3})?$/, '')}…"` : token.slice(0, length);
+  return isCut
+    ? `${token.slice(0, length).replace(/\\+(u\w{0,3})?$/, '')}…"`
+    : token.slice(0, length);
 }
 
 /** The JSON tokens in about the first `length` characters. */
@@ -59,12 +78,17 @@ function firstTokens(json: Buffer, length: number): string[] {
   for (const token of tokensOf(json)) {
     tokens.push(cutToken(token, length));
     left -= token.length;
-    if (left <= 0) break;
+    if (left <= 0) {
+      break;
+    }
   }
   return tokens;
 }
 
-/** The values of a payload by their paths, such as `ENERGY.Power`. A payload that is no JSON object has the path ''. */
+/**
+ * The values of a payload by their paths, such as `ENERGY.Power`. A payload that is no JSON object
+ * has the path ''.
+ */
 type PayloadFields = ReadonlyMap<string, string>;
 
 const fieldsMax = 24;
@@ -74,9 +98,12 @@ const knownFields = new WeakMap<Buffer, PayloadFields>();
 
 export function fieldsOf(message: Message): PayloadFields {
   const { bytes } = message;
-  if (knownFields.has(bytes)) return knownFields.get(bytes)!;
+  if (knownFields.has(bytes)) {
+    return knownFields.get(bytes)!;
+  }
   const [format] = formatsOf(message);
-  const plain = () => (format === 'text' ? bytes.toString('utf8', 0, valueLengthMax) : hex(bytes.subarray(0, 64)));
+  const plain = () =>
+    format === 'text' ? bytes.toString('utf8', 0, valueLengthMax) : hex(bytes.subarray(0, 64));
   const fields = jsonOf(message) ? jsonFieldsOf(message) : [{ name: '', value: plain() }];
   knownFields.set(bytes, new Map(fields.map(({ name, value }) => [name, value])));
   return knownFields.get(bytes)!;
@@ -85,7 +112,9 @@ export function fieldsOf(message: Message): PayloadFields {
 export const isTime = (value: string): boolean => /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
 const unquoted = (token: string): string => (/^"../s.test(token) ? JSON.parse(token) : token);
 
-/** A field of a JSON payload. `name` and `value` are for people, and `path` and `json` for a search. */
+/**
+ * A field of a JSON payload. `name` and `value` are for people, and `path` and `json` for a search.
+ */
 interface JsonField {
   readonly name: string;
   readonly value: string;
@@ -93,15 +122,26 @@ interface JsonField {
   readonly json: string;
 }
 
-/** The fields of a payload that a list shows. For a Celery message, these are its task and its arguments. */
+/**
+ * The fields of a payload that a list shows. For a Celery message, these are its task and its
+ * arguments.
+ */
 export function jsonFieldsOf(message: Message): JsonField[] {
   const json = jsonOf(message);
-  if (json === undefined) return [];
+  if (json === undefined) {
+    return [];
+  }
   const task = celeryTaskOf(message.bytes);
-  if (task === undefined) return jsonFields(json);
+  if (task === undefined) {
+    return jsonFields(json);
+  }
   const under = (label: string, path: readonly string[], value: string) =>
     jsonFields(Buffer.from(value)).map((field) => {
-      return { ...field, name: field.name ? `${label}.${field.name}` : label, path: [...path, ...field.path] };
+      return {
+        ...field,
+        name: field.name ? `${label}.${field.name}` : label,
+        path: [...path, ...field.path],
+      };
     });
   return [
     ...under('task', ['headers', 'task'], JSON.stringify(task.name)),
@@ -110,18 +150,28 @@ export function jsonFieldsOf(message: Message): JsonField[] {
   ];
 }
 
-/** The first fields of JSON text. A list is one value. Times come last, because the row already has one. */
+/**
+ * The first fields of JSON text. A list is one value. Times come last, because the row already has
+ * one.
+ */
 function jsonFields(json: Buffer): JsonField[] {
   const tokens: string[] = [];
-  for (const token of tokensOf(json)) if (tokens.push(cutToken(token, valueLengthMax)) === tokensMax) break;
+  for (const token of tokensOf(json)) {
+    if (tokens.push(cutToken(token, valueLengthMax)) === tokensMax) {
+      break;
+    }
+  }
   const fields: JsonField[] = [];
   const path: string[] = [];
   for (let at = 0; at < tokens.length && fields.length < fieldsMax; at++) {
     const token = tokens[at]!;
-    if (token === '{' && tokens[at + 1] !== '}') path.push('');
-    else if (token === '}') path.pop();
-    else if (tokens[at + 1] === ':') path[path.length - 1] = unquoted(token);
-    else if (token !== ',' && token !== ':') {
+    if (token === '{' && tokens[at + 1] !== '}') {
+      path.push('');
+    } else if (token === '}') {
+      path.pop();
+    } else if (tokens[at + 1] === ':') {
+      path[path.length - 1] = unquoted(token);
+    } else if (token !== ',' && token !== ':') {
       const end = endOfValue(tokens, at);
       const text = tokens.slice(at, end + 1).join('');
       const name = path.map((step) => truncateText(step, 40)).join('.');
@@ -137,12 +187,16 @@ function endOfValue(tokens: readonly string[], start: number): number {
   let depth = 0;
   for (let at = start; at < tokens.length; at++) {
     depth += Number('[{'.includes(tokens[at]!)) - Number(']}'.includes(tokens[at]!));
-    if (depth === 0) return at;
+    if (depth === 0) {
+      return at;
+    }
   }
   return tokens.length;
 }
 
-/** The names to show for paths. Neighbours in one object name it once: `ENERGY.Power`, `.Voltage`. */
+/**
+ * The names to show for paths. Neighbours in one object name it once: `ENERGY.Power`, `.Voltage`.
+ */
 export function labelsOf(paths: readonly string[]): string[] {
   const parentOf = (path = '') => path.slice(0, Math.max(0, path.lastIndexOf('.')));
   return paths.map((path, at) =>
@@ -157,25 +211,37 @@ function pairsOf(message: Message, valueWidth: number, before = message): Line[]
   return Array.from(fields, ([path, value], at) => [
     span(at === 0 ? '' : ' · ', 'muted'),
     span(path && `${labels[at]} `, 'json-name'),
-    span(truncateText(value, valueWidth), fieldsOf(before).get(path) === value ? undefined : 'changed'),
+    span(
+      truncateText(value, valueWidth),
+      fieldsOf(before).get(path) === value ? undefined : 'changed',
+    ),
   ]);
 }
 
 /** A payload as text: `order 2748 · customer Ada Lovelace · total 216`. */
-export const summaryOf = (message: Message): string => lineText(pairsOf(message, valueLengthMax).flat());
+export const summaryOf = (message: Message): string =>
+  lineText(pairsOf(message, valueLengthMax).flat());
 
-/** A payload in at most `width` columns. It ends with the number of fields that do not fit, such as `+3`. */
+/**
+ * A payload in at most `width` columns. It ends with the number of fields that do not fit, such as
+ * `+3`.
+ */
 export function summaryLine(message: Message, width: number, before?: Message): Line {
   const whole = pairsOf(message, width, before);
-  if (lineWidth(whole.flat()) <= width) return whole.flat();
+  if (lineWidth(whole.flat()) <= width) {
+    return whole.flat();
+  }
   // One long value must not hide the other fields.
-  const pairs = whole.length === 1 ? whole : pairsOf(message, Math.max(16, Math.floor(width / 3)), before);
+  const pairs =
+    whole.length === 1 ? whole : pairsOf(message, Math.max(16, Math.floor(width / 3)), before);
   const first = (count: number): Line => [
     ...pairs.slice(0, count).flat(),
     span(count < pairs.length ? ` +${pairs.length - count}` : '', 'muted'),
   ];
   let count = 1;
-  while (count < pairs.length && lineWidth(first(count + 1)) <= width) count += 1;
+  while (count < pairs.length && lineWidth(first(count + 1)) <= width) {
+    count += 1;
+  }
   return lineWidth(first(count)) <= width ? first(count) : fitLine(whole[0]!, width);
 }
 
@@ -184,11 +250,13 @@ export function previewLines(message: Message, { width, height }: Size): Line[] 
   const { bytes } = message;
   const room = width * height;
   const json = jsonOf(message);
-  if (json === undefined)
+  if (json === undefined) {
     return payloadLines(bytes.subarray(0, 4 * room), formatsOf(message)[0], width).slice(0, height);
+  }
   const pretty = prettyJson(firstTokens(json, room).join(''));
   const indented = rowsOf(pretty, width);
-  const rows = indented.length <= height ? indented : wrapWords(pretty.replace(/\n */g, ' '), width - 2);
+  const rows =
+    indented.length <= height ? indented : wrapWords(pretty.replace(/\n */g, ' '), width - 2);
   return jsonLines(rows).slice(0, height);
 }
 
@@ -198,7 +266,9 @@ export const bytesShownAs = (message: Message, format: Format): Buffer =>
 
 /** A whole payload. It may have half a million lines, so only the visible ones are drawn. */
 export function payloadLines(bytes: Buffer, format: Format, width: number): LazyLines {
-  if (format === 'JSON' || format === 'JSON from base64') return jsonLines(rowsOf(prettyJson(bytes.toString()), width));
+  if (format === 'JSON' || format === 'JSON from base64') {
+    return jsonLines(rowsOf(prettyJson(bytes.toString()), width));
+  }
   if (format === 'text') {
     const rows = rowsOf(bytes.toString(), width);
     return lazyLines(rows.length, (row) => [span(rows[row]!)]);
@@ -216,17 +286,22 @@ export function payloadLines(bytes: Buffer, format: Format, width: number): Lazy
 
 const hex = (bytes: Buffer): string => bytes.toString('hex').replace(/..(?!$)/g, '$& ');
 
-const rowsOf = (text: string, width: number): string[] => wrapText(text, width - 2).map((row) => row.text);
+const rowsOf = (text: string, width: number): string[] =>
+  wrapText(text, width - 2).map((row) => row.text);
 
 const lazyLines = (length: number, line: (row: number) => Line): LazyLines => ({
   length,
   slice: (from, to) =>
-    Array.from({ length: Math.min(to, length) - from }, (_, row) => [span(' '), ...line(from + row)]),
+    Array.from({ length: Math.min(to, length) - from }, (_, row) => [
+      span(' '),
+      ...line(from + row),
+    ]),
 });
 
 /** Colours rows of JSON. A string may continue over several rows. */
 function jsonLines(rows: readonly string[]): LazyLines {
-  // Each row gets a prefix that restores the state of the row before: inside a string, and after a backslash.
+  // Each row gets a prefix that restores the state of the row before: inside a string, and after a
+  // backslash.
   const prefixes = [''];
   for (const row of rows) {
     const text = prefixes.at(-1) + row;
@@ -243,7 +318,11 @@ function jsonLines(rows: readonly string[]): LazyLines {
 }
 
 function jsonToken(part: string, next = ''): Token | undefined {
-  if (part.startsWith('"')) return next.startsWith(':') ? 'json-name' : 'json-string';
-  if (/^[-\d]/.test(part)) return 'json-number';
+  if (part.startsWith('"')) {
+    return next.startsWith(':') ? 'json-name' : 'json-string';
+  }
+  if (/^[-\d]/.test(part)) {
+    return 'json-number';
+  }
   return /^\w/.test(part) ? 'json-literal' : undefined;
 }

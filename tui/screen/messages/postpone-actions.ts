@@ -17,14 +17,22 @@ export function postponeAction(
     key: 'postpone',
     label: 'postpone',
     values: { name },
-    form: { title: `Postpone messages of ${name}`, values, focus: values.search ? 'rate' : 'search' },
+    form: {
+      title: `Postpone messages of ${name}`,
+      values,
+      focus: values.search ? 'rate' : 'search',
+    },
     refusal: name === '' && 'No queue or subscription is selected.',
     isJob: true,
   });
 }
 
 /** The action that undoes a postponement. */
-export function undoPostponeAction(screen: Screen, { noun, name }: GroupName, group?: Queue | Subscription): Action {
+export function undoPostponeAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  group?: Queue | Subscription,
+): Action {
   return verbAction(screen, {
     verb: `${noun} retry`,
     name: `${noun} retry --postponed`,
@@ -37,12 +45,23 @@ export function undoPostponeAction(screen: Screen, { noun, name }: GroupName, gr
   });
 }
 
-/** The lines about the postponed messages of a group and its rule. Only readers get the rule's search. */
-export function postponementFacts(screen: Screen, named: GroupName, group: Queue | Subscription): string[] {
+/**
+ * The lines about the postponed messages of a group and its rule. Only readers get the rule's
+ * search.
+ */
+export function postponementFacts(
+  screen: Screen,
+  named: GroupName,
+  group: Queue | Subscription,
+): string[] {
   const { postponed, postponeRule } = group;
   const count = postponed ? [`${thousandsText(postponed)} of the scheduled are postponed`] : [];
-  if (postponeRule === undefined) return count;
+  if (postponeRule === undefined) {
+    return count;
+  }
   const key = `postponement ${named.noun} ${named.name} ${postponeRule.since}`;
-  const { value } = screen.read(key, (call) => groupClient(screen, named).postponement(call), { everyMs: 60_000 });
+  const { value } = screen.read(key, (call) => groupClient(screen, named).postponement(call), {
+    everyMs: 60_000,
+  });
   return [`postpones ${ruleText({ ...postponeRule, search: value?.rule?.search })}`, ...count];
 }

@@ -4,8 +4,10 @@ import type { Chasqui } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
 import { type givenQueue, givenRetrying, orders } from './test/given.ts';
 
-const withQueues = (given: (client: Chasqui) => Promise<unknown>, body: Parameters<typeof withScreen>[1]) =>
-  withScreen({ view: 'queues', given }, body);
+const withQueues = (
+  given: (client: Chasqui) => Promise<unknown>,
+  body: Parameters<typeof withScreen>[1],
+) => withScreen({ view: 'queues', given }, body);
 
 const payloadsOf = async (client: Chasqui, state: 'ready' | 'scheduled' = 'ready') =>
   (await client.queue('orders').browse({ state })).messages.map(({ payload }) => payload);
@@ -19,24 +21,32 @@ const queueWith =
   };
 
 test('a correction replaces a delayed message, and keeps its due time and expiry', () =>
-  withQueues(queueWith({}, [{ payload: 1, delayMs: 3_600_000, ttlMs: 7_200_000 }]), async (ui, client) => {
-    const place = async () => {
-      const [message] = (await client.queue('orders').browse({ state: 'scheduled' })).messages;
-      return (await client.messages.status(message!.id)).groups[0]!;
-    };
-    const before = await place();
-    assert.match(await ui.press('<tab>lllE'), /Edit and replace.*keeps the due time and the expiry/s);
-    assert.match(await ui.press('0<enter>'), /✔ Resent as \S+, which replaces/);
-    const after = await place();
-    assert.equal([await payloadsOf(client, 'scheduled'), after.dueAt], [[10], before.dueAt]);
-    assert.ok(Math.abs(Date.parse(after.expiresAt!) - Date.parse(before.expiresAt!)) < 30_000);
-  }));
+  withQueues(
+    queueWith({}, [{ payload: 1, delayMs: 3_600_000, ttlMs: 7_200_000 }]),
+    async (ui, client) => {
+      const place = async () => {
+        const [message] = (await client.queue('orders').browse({ state: 'scheduled' })).messages;
+        return (await client.messages.status(message!.id)).groups[0]!;
+      };
+      const before = await place();
+      assert.match(
+        await ui.press('<tab>lllE'),
+        /Edit and replace.*keeps the due time and the expiry/s,
+      );
+      assert.match(await ui.press('0<enter>'), /✔ Resent as \S+, which replaces/);
+      const after = await place();
+      assert.equal([await payloadsOf(client, 'scheduled'), after.dueAt], [[10], before.dueAt]);
+      assert.ok(Math.abs(Date.parse(after.expiresAt!) - Date.parse(before.expiresAt!)) < 30_000);
+    },
+  ));
 
 test('the correction of a retrying message is ready at once', () =>
   withQueues(
     (client) => givenRetrying(client, [{ payload: 1 }]),
     async (ui, client) => {
-      if (!ui.text.includes('[retrying')) await ui.press('ll');
+      if (!ui.text.includes('[retrying')) {
+        await ui.press('ll');
+      }
       assert.match(await ui.press('<tab>E'), 'keeps the expiry, and is ready');
       await ui.press('0<enter>');
       assert.equal([await payloadsOf(client), await payloadsOf(client, 'scheduled')], [[10], []]);
@@ -58,11 +68,14 @@ test('the form counts the messages of the key that will overtake a correction, a
 });
 
 test('the correction of a unique job keeps its dedup id', () =>
-  withQueues(queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]), async (ui, client) => {
-    assert.match(await ui.press('<tab>E0<enter>'), 'which replaces');
-    assert.ok((await client.queue('orders').send({ payload: 2, dedupId: 'page-7' })).duplicate);
-    assert.equal(await payloadsOf(client), [10]);
-  }));
+  withQueues(
+    queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]),
+    async (ui, client) => {
+      assert.match(await ui.press('<tab>E0<enter>'), 'which replaces');
+      assert.ok((await client.queue('orders').send({ payload: 2, dedupId: 'page-7' })).duplicate);
+      assert.equal(await payloadsOf(client), [10]);
+    },
+  ));
 
 test('a job is found by its dedup id, and cancelled', () => {
   const jobs = [41, 42].map((payload) => ({ payload, dedupId: `remind-${payload}` }));
@@ -76,16 +89,22 @@ test('a job is found by its dedup id, and cancelled', () => {
 });
 
 test('the correction of a redriven job does not drop the newer job that has its dedup id', () =>
-  withQueues(queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]), async (ui, client) => {
-    const queue = client.queue('orders');
-    await ui.press('<tab>E0');
-    await (await queue.receiveBatch())[0]!.reject('bad');
-    const newer = await queue.send({ payload: 2, dedupId: 'page-7' });
-    await queue.redrive();
-    assert.match(await ui.press('<enter>'), /will run without its dedup id.*▸ Cancel/s);
-    assert.match(await ui.press('<down><enter>'), /Resent as \S+ without its dedup id/);
-    assert.equal([await payloadsOf(client), (await queue.find('page-7'))?.id], [[2, 10], newer.id]);
-  }));
+  withQueues(
+    queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]),
+    async (ui, client) => {
+      const queue = client.queue('orders');
+      await ui.press('<tab>E0');
+      await (await queue.receiveBatch())[0]!.reject('bad');
+      const newer = await queue.send({ payload: 2, dedupId: 'page-7' });
+      await queue.redrive();
+      assert.match(await ui.press('<enter>'), /will run without its dedup id.*▸ Cancel/s);
+      assert.match(await ui.press('<down><enter>'), /Resent as \S+ without its dedup id/);
+      assert.equal(
+        [await payloadsOf(client), (await queue.find('page-7'))?.id],
+        [[2, 10], newer.id],
+      );
+    },
+  ));
 
 test('nothing is sent if the original has run while it was edited', () =>
   withQueues(queueWith({}, orders(1)), async (ui, client) => {
@@ -117,14 +136,21 @@ test('a leased message and the message of a subscription are copied, and the for
   withQueues(queueWith({}, orders(1)), async (ui, client) => {
     assert.match(await ui.press('r<tab>E'), /send a copy.*A consumer of orders gets the copy/s);
     await client.topics.create({ name: 'shop' });
-    for (const name of ['billing', 'stock']) await client.subscriptions.put(name, { filter: 'shop/#' });
+    for (const name of ['billing', 'stock']) {
+      await client.subscriptions.put(name, { filter: 'shop/#' });
+    }
     await client.topic('shop').publish('eu', { payload: 1 });
-    assert.match(await ui.press('<escape>3<tab>E'), 'Every subscriber of shop/eu gets the copy: billing, stock.');
+    assert.match(
+      await ui.press('<escape>3<tab>E'),
+      'Every subscriber of shop/eu gets the copy: billing, stock.',
+    );
   }));
 
 test('b takes the selected message back from another consumer', () =>
   withQueues(queueWith({ leaseMs: 3_600_000 }, orders(2)), async (ui, client) => {
-    const [first, second] = await client.queue('orders').receiveBatch({ max: 2, consumer: 'worker-7' });
+    const [first, second] = await client
+      .queue('orders')
+      .receiveBatch({ max: 2, consumer: 'worker-7' });
     assert.match(await ui.press('<ctrl-r><tab>ljb'), `message ${second!.id}?`);
     await ui.press('<down><enter>');
     await ui.until(/\[leased 1\]/);

@@ -11,17 +11,30 @@ import { formatsOf } from './payload.ts';
 
 type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
 
-export const idsOf = (messages: readonly NamedMessage[]): string => messages.map(({ id }) => id).join('\n');
+export const idsOf = (messages: readonly NamedMessage[]): string =>
+  messages.map(({ id }) => id).join('\n');
 
-/** The values that name messages to a verb that deletes them. The publish times tell them from later ones with their ids. */
+/**
+ * The values that name messages to a verb that deletes them. The publish times tell them from later
+ * ones with their ids.
+ */
 export const selectionOf = (messages: readonly NamedMessage[]): Values => ({
   id: idsOf(messages),
   ...Object.fromEntries(messages.map(({ id, publishedAt }) => [publishTimeName(id), publishedAt])),
 });
 
 /** A redrive of several dead letters. It asks for a rate, and runs in the background. */
-export function redriveMany({ noun, name }: GroupName, what: string, values: Values = {}, note = ''): VerbUse {
-  const form = { title: 'Redrive', text: `Redrive ${what} of ${name}?${note && `\n${note}`}`, fields: ['rate'] };
+export function redriveMany(
+  { noun, name }: GroupName,
+  what: string,
+  values: Values = {},
+  note = '',
+): VerbUse {
+  const form = {
+    title: 'Redrive',
+    text: `Redrive ${what} of ${name}?${note && `\n${note}`}`,
+    fields: ['rate'],
+  };
   return {
     verb: `${noun} redrive`,
     label: 'redrive all',
@@ -32,12 +45,18 @@ export function redriveMany({ noun, name }: GroupName, what: string, values: Val
   };
 }
 
-/** The actions on messages of a queue or subscription. `alternatives` are further answers to "Delete?". */
+/**
+ * The actions on messages of a queue or subscription. `alternatives` are further answers to
+ * "Delete?".
+ */
 export function repairActions(
   screen: Screen,
   group: GroupName,
   messages: readonly Message[],
-  { onDone = () => {}, alternatives = [] }: { onDone?: (() => void) | undefined; alternatives?: readonly VerbUse[] },
+  {
+    onDone = () => {},
+    alternatives = [],
+  }: { onDone?: (() => void) | undefined; alternatives?: readonly VerbUse[] },
 ): Action[] {
   const { noun, name } = group;
   const isDead = messages[0]?.state === 'dead';
@@ -67,13 +86,31 @@ export function repairActions(
 }
 
 /** The action that takes messages back from the workers that hold them. */
-export function takeBackAction(screen: Screen, { noun, name }: GroupName, messages: readonly Message[]): Action {
+export function takeBackAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  messages: readonly Message[],
+): Action {
   const values = { name, ...selectionOf(messages) };
-  return verbAction(screen, { verb: `${noun} take-back`, key: 'release', label: 'take back', inFooter: true, values });
+  return verbAction(screen, {
+    verb: `${noun} take-back`,
+    key: 'release',
+    label: 'take back',
+    inFooter: true,
+    values,
+  });
 }
 
-/** The action that counts the matches of a search in one state, asks, and then deletes only the counted messages. */
-export function deleteMatchesAction(screen: Screen, { noun, name }: GroupName, state: string, search: string): Action {
+/**
+ * The action that counts the matches of a search in one state, asks, and then deletes only the
+ * counted messages.
+ */
+export function deleteMatchesAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  state: string,
+  search: string,
+): Action {
   return verbAction(screen, {
     verb: `${noun} delete`,
     key: 'deleteMatches',
@@ -87,20 +124,38 @@ export function deleteMatchesAction(screen: Screen, { noun, name }: GroupName, s
   });
 }
 
-/** The action that replaces a dead letter or a queue's waiting message, and sends a copy of any other message. */
-export function editAction(screen: Screen, messages: readonly Message[], group?: GroupName, onDone = () => {}): Action {
+/**
+ * The action that replaces a dead letter or a queue's waiting message, and sends a copy of any
+ * other message.
+ */
+export function editAction(
+  screen: Screen,
+  messages: readonly Message[],
+  group?: GroupName,
+  onDone = () => {},
+): Action {
   const run: Action['run'] = async (signal) => {
     const message = messages[0]!;
     const replacement = group && (await replacementOf(screen, group, message, signal));
-    const use = replacement ? { ...replacement, onDone } : await copyOf(screen, message, group?.name ?? '', signal);
+    const use = replacement
+      ? { ...replacement, onDone }
+      : await copyOf(screen, message, group?.name ?? '', signal);
     return runVerb(screen, use, signal);
   };
   const name = group ? `${group.noun} resend` : 'edit and send a copy';
   return { key: 'resend', label: 'edit', name, changes: true, refusal: editRefusal(messages), run };
 }
 
-/** The use of `resend` for a message. Undefined if its state, or the user's rights, allow only a copy. */
-async function replacementOf({ client }: Screen, group: GroupName, message: Message, signal: AbortSignal) {
+/**
+ * The use of `resend` for a message. Undefined if its state, or the user's rights, allow only a
+ * copy.
+ */
+async function replacementOf(
+  { client }: Screen,
+  group: GroupName,
+  message: Message,
+  signal: AbortSignal,
+) {
   const { noun, name } = group;
   const { id, address } = message;
   const verb = `${noun} resend` as const;
@@ -111,29 +166,51 @@ async function replacementOf({ client }: Screen, group: GroupName, message: Mess
     values: { name, ...selectionOf([message]), waiting: 'no' },
   } as const;
   // A feed does not know the state of its messages.
-  const state = message.state ?? (await client.messages.status(id, { signal }).catch(() => {}))?.groups[0]?.state;
+  const state =
+    message.state ??
+    (await client.messages.status(id, { signal }).catch(() => {}))?.groups[0]?.state;
   if (message.state === 'dead' || (state === 'dead' && address === undefined)) {
     const sends =
-      address === undefined ? `Sends a new message to ${name}` : 'Publishes it to all matching subscriptions';
-    return { ...use, form: { title: `Edit and resend ${id}`, text: `${sends}, then deletes the dead letter.` } };
+      address === undefined
+        ? `Sends a new message to ${name}`
+        : 'Publishes it to all matching subscriptions';
+    return {
+      ...use,
+      form: { title: `Edit and resend ${id}`, text: `${sends}, then deletes the dead letter.` },
+    };
   }
   const isWaiting = address === undefined && (state === 'ready' || state === 'scheduled');
-  if (!isWaiting || (await verbs[verb].refusal(client, use.values)) !== undefined) return undefined;
+  if (!isWaiting || (await verbs[verb].refusal(client, use.values)) !== undefined) {
+    return undefined;
+  }
   const values = { ...use.values, waiting: 'yes' };
   const overtaking = await verbs[verb].prepare(values).question(client);
-  const kept = message.attempts ? 'keeps the expiry, and is ready at once' : 'keeps the due time and the expiry';
+  const kept = message.attempts
+    ? 'keeps the expiry, and is ready at once'
+    : 'keeps the due time and the expiry';
   const text = `Replaces it with a new message, which ${kept}.${overtaking ? `\n${overtaking}` : ''}`;
   return { ...use, values, form: { title: `Edit and replace ${id}`, text } };
 }
 
 /** The use of the verb that sends a copy, to the message's topic address or else to `queue`. */
-async function copyOf({ client }: Screen, message: Message, queue: string, signal: AbortSignal): Promise<VerbUse> {
+async function copyOf(
+  { client }: Screen,
+  message: Message,
+  queue: string,
+  signal: AbortSignal,
+): Promise<VerbUse> {
   const { id, address, bytes } = message;
   const route =
-    address === undefined ? undefined : await client.topics.explain({ address }, { signal }).catch(() => {});
+    address === undefined
+      ? undefined
+      : await client.topics.explain({ address }, { signal }).catch(() => {});
   const names = route?.receivers.filter(({ gets }) => gets).map(({ name }) => name) ?? [];
-  const such = names.length > 0 ? `: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and others' : ''}` : '';
-  const receivers = address === undefined ? `A consumer of ${queue}` : `Every subscriber of ${address}`;
+  const such =
+    names.length > 0
+      ? `: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and others' : ''}`
+      : '';
+  const receivers =
+    address === undefined ? `A consumer of ${queue}` : `Every subscriber of ${address}`;
   const form = {
     title: `Edit and send a copy of ${id}`,
     text: `${receivers} gets the copy${such}. The original stays as it is.`,
@@ -144,6 +221,11 @@ async function copyOf({ client }: Screen, message: Message, queue: string, signa
 }
 
 function editRefusal(messages: readonly Message[]): string | false {
-  if (messages.length !== 1) return 'Only one message can be edited at a time. Unmark the others.';
-  return formatsOf(messages[0]!)[0] === 'bytes' && 'A binary payload cannot be edited here. w saves it as a file.';
+  if (messages.length !== 1) {
+    return 'Only one message can be edited at a time. Unmark the others.';
+  }
+  return (
+    formatsOf(messages[0]!)[0] === 'bytes' &&
+    'A binary payload cannot be edited here. w saves it as a file.'
+  );
 }

@@ -28,15 +28,24 @@ test('a topic is read from its start or from an offset, and is searched as a who
 
 test('retained messages have a tab of their own', () =>
   withScreen({ view: 'topics', given }, async (ui, client) => {
-    for (const path of ['door', 'lamp']) await client.topic('shop').publish(path, { payload: 'on', retain: true });
+    for (const path of ['door', 'lamp']) {
+      await client.topic('shop').publish(path, { payload: 'on', retain: true });
+    }
     await ui.until(/retained 2/);
-    assert.match(await ui.press('<tab>h/address:*/lamp<enter>'), /\[retained 2\].* lamp .* 1 of 1 /s);
+    assert.match(
+      await ui.press('<tab>h/address:*/lamp<enter>'),
+      /\[retained 2\].* lamp .* 1 of 1 /s,
+    );
   }));
 
 test('a subscription delivers like a queue, and the life of its message names every subscription', () =>
   withScreen({ view: 'subscriptions', given }, async (ui) => {
     const text = await ui.press('/billing<enter>rXlate<enter>D<enter>');
-    assert.match(text, /subscription billing: dead.*late.*subscription mail: ready.*Address +shop\/eu/s, text);
+    assert.match(
+      text,
+      /subscription billing: dead.*late.*subscription mail: ready.*Address +shop\/eu/s,
+      text,
+    );
     assert.match(await ui.press('E<enter>'), 'Resent as');
   }));
 

@@ -15,10 +15,18 @@ const noMessages = { value: [] };
 
 export function publishAction(screen: Screen, topic: string): Action {
   const form = { title: `Publish to ${topic}`, values: { address: topic }, focus: 'payload' };
-  return verbAction(screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form });
+  return verbAction(screen, {
+    verb: 'topic publish',
+    key: 'send',
+    label: 'publish',
+    inFooter: true,
+    form,
+  });
 }
 
-/** The history of the selected topic, from either end or from an offset, and its retained messages. */
+/**
+ * The history of the selected topic, from either end or from an offset, and its retained messages.
+ */
 export class TopicBrowser {
   readonly pane: MessageList;
   readonly #screen: Screen;
@@ -37,7 +45,8 @@ export class TopicBrowser {
       parent,
       scope: () => `${this.#name} ${this.#tab}`,
       rows: (query) => this.#read(query),
-      total: () => (this.pane.search === '' && !this.#tab.startsWith('from') ? this.#total : undefined),
+      total: () =>
+        this.pane.search === '' && !this.#tab.startsWith('from') ? this.#total : undefined,
       follows: () => (this.pane.hasFocus ? undefined : 'first'),
       columns: () => [messageColumns(screen).age, pathColumn(screen)],
       empty: () =>
@@ -55,7 +64,10 @@ export class TopicBrowser {
       publishAction(this.#screen, name),
       feedAction(this.#screen, { filter: `${name}/#` }),
       { label: 'read from an offset', name: 'topic read', run: () => this.#askStart() },
-      ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
+      ...this.#tabs().actions.map((action) => ({
+        ...action,
+        inFooter: action.inFooter && this.pane.hasFocus,
+      })),
     ].map((action) => ({ ...action, refusal: name === '' && 'No topic is selected.' }));
   }
 
@@ -64,7 +76,9 @@ export class TopicBrowser {
   }
 
   get #tab(): TopicTab {
-    if (this.#choice?.name !== this.#name) this.#choice = undefined;
+    if (this.#choice?.name !== this.#name) {
+      this.#choice = undefined;
+    }
     return this.#choice?.tab ?? 'newest';
   }
 
@@ -76,7 +90,12 @@ export class TopicBrowser {
     const retained = this.#parent.selected?.retained;
     // The node searches only from the oldest message on.
     const open = this.#tab === 'newest' && this.pane.search !== '' ? 'oldest' : this.#tab;
-    const counts = { newest: undefined, oldest: undefined, [open]: undefined, ...(retained ? { retained } : {}) };
+    const counts = {
+      newest: undefined,
+      oldest: undefined,
+      [open]: undefined,
+      ...(retained ? { retained } : {}),
+    };
     return messageTabs<TopicTab>(counts, open, (tab) => {
       this.pane.search = '';
       this.#choice = { name: this.#name, tab };
@@ -85,12 +104,15 @@ export class TopicBrowser {
 
   #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
     const topic = this.#parent.selected;
-    if (topic === undefined) return noMessages;
+    if (topic === undefined) {
+      return noMessages;
+    }
     const { topics } = this.#screen.client;
     const { name, accepted, kept } = topic;
     const tab = this.#tab;
     const [, from] = tab.split('from ');
-    const start = tab === 'newest' && search === '' ? ({ order: 'newest' } as const) : from && { from };
+    const start =
+      tab === 'newest' && search === '' ? ({ order: 'newest' } as const) : from && { from };
     return this.#loader.read({
       key: `topic ${name} ${tab}`,
       search,
@@ -98,8 +120,13 @@ export class TopicBrowser {
       total: this.#total,
       version: `${accepted} ${kept} ${topic.retained}`,
       page: async (query, call) => {
-        if (tab !== 'retained')
-          return await topics.read(name, { ...query, ...(query.cursor === undefined && start) }, call);
+        if (tab !== 'retained') {
+          return await topics.read(
+            name,
+            { ...query, ...(query.cursor === undefined && start) },
+            call,
+          );
+        }
         const { search: _, ...paging } = query;
         const matches = messageMatcher(search, this.#screen.connection.now());
         const page = await topics.latest({ ...paging, filter: `${name}/#` }, call);
@@ -114,7 +141,11 @@ export class TopicBrowser {
     openForm(this.#screen, {
       title: `Read ${name}`,
       fields: [
-        formField('from', 'From', 'An offset, such as 120 for the message 7-120, or a time: 2030-01-31T12:00:00Z'),
+        formField(
+          'from',
+          'From',
+          'An offset, such as 120 for the message 7-120, or a time: 2030-01-31T12:00:00Z',
+        ),
       ],
       submit: async (values, signal) => {
         const from = values.from!.trim();

@@ -3,7 +3,13 @@ import * as assert from 'uvu/assert';
 import type { Message } from './message.ts';
 import { ShownFields } from './typed-search.ts';
 
-const payload = { order_id: 1, name: 'a', customer: { id: 1, country: 'DE' }, shop: { id: 2 }, 'a.b': 1 };
+const payload = {
+  order_id: 1,
+  name: 'a',
+  customer: { id: 1, country: 'DE' },
+  shop: { id: 2 },
+  'a.b': 1,
+};
 const fields = new ShownFields();
 fields.add([{ bytes: Buffer.from(JSON.stringify(payload)), isJson: true } as Message]);
 
@@ -18,8 +24,9 @@ test("a column's name in a search becomes the term of its field", () => {
     ['a.b:1', 'json.a%2Eb:1'],
     ['not.shown:1', 'json.not.shown:1'],
     ['key=7', 'key:7'],
-  ] as const)
+  ] as const) {
     assert.is(fields.searchOf(typed), search);
+  }
 });
 
 test('words, quoted text, ambiguous names and the terms of the node stay as they are', () => {
@@ -30,8 +37,9 @@ test('words, quoted text, ambiguous names and the terms of the node stay as they
     'id=1',
     'page=2',
     'json.order_id:"x order_id=1"',
-  ])
+  ]) {
     assert.is(fields.searchOf(typed), typed);
+  }
 });
 
 test.run();

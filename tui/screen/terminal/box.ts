@@ -39,8 +39,11 @@ export function centered(area: Area, size: Size): Area {
   return { left, top: area.top + Math.floor((area.height - height) / 2), width, height };
 }
 
-export const contains = ({ left, top, width, height }: Area, column: number, row: number): boolean =>
-  column >= left && column < left + width && row >= top && row < top + height;
+export const contains = (
+  { left, top, width, height }: Area,
+  column: number,
+  row: number,
+): boolean => column >= left && column < left + width && row >= top && row < top + height;
 
 /** The space inside the border. An area of one row has no border. */
 export const insideOf = ({ width, height }: Size): Size =>
@@ -48,12 +51,20 @@ export const insideOf = ({ width, height }: Size): Size =>
 
 /** A title or a foot, cut to fit into a border of this inner width. */
 export const borderLabel = (line: Line, width: number): Line =>
-  lineWidth(line) === 0 ? [] : [span(' '), ...fitLine(line, Math.min(lineWidth(line), width - 2)), span(' ')];
+  lineWidth(line) === 0
+    ? []
+    : [span(' '), ...fitLine(line, Math.min(lineWidth(line), width - 2)), span(' ')];
 
 /** Draws a box of this outer size as rows. */
-export function withBorder({ title, foot = [], lines }: Box, size: Size, isFocused: boolean): Line[] {
+export function withBorder(
+  { title, foot = [], lines }: Box,
+  size: Size,
+  isFocused: boolean,
+): Line[] {
   const { width, height } = insideOf(size);
-  if (size.height === 1) return [fitLine(lines[0] ?? [], width)];
+  if (size.height === 1) {
+    return [fitLine(lines[0] ?? [], width)];
+  }
   const border = (text: string) => span(text, isFocused ? 'border-focused' : 'border');
   const rule = (beside: Line) => border('─'.repeat(Math.max(0, width - lineWidth(beside))));
   const upper = borderLabel(title, width);
@@ -61,7 +72,11 @@ export function withBorder({ title, foot = [], lines }: Box, size: Size, isFocus
   const side = border('│');
   return [
     [border('╭'), ...upper, rule(upper), border('╮')],
-    ...Array.from({ length: height }, (_, row) => [side, ...fitLine(lines[row] ?? [], width), side]),
+    ...Array.from({ length: height }, (_, row) => [
+      side,
+      ...fitLine(lines[row] ?? [], width),
+      side,
+    ]),
     [border('╰'), rule(lower), ...lower, border('╯')],
   ];
 }
@@ -72,4 +87,5 @@ export const isTooSmall = ({ width, height }: Size): boolean =>
   width < smallestSize.width || height < smallestSize.height;
 
 /** Limits a value to a range. `min` wins if the range is empty. */
-export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));
+export const clamp = (value: number, min: number, max: number): number =>
+  Math.max(min, Math.min(max, value));

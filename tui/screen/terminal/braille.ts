@@ -10,6 +10,10 @@ export const dotBits = [
 /** The dots of a Braille cell, counted from its top left. Any other character gives `undefined`. */
 export function dotsOf(cell: string): { column: number; row: number }[] | undefined {
   const bits = cell.charCodeAt(0) - emptyCell;
-  if (bits < 0 || bits > 0xff) return undefined;
-  return dotBits.flatMap((rows, column) => rows.flatMap((bit, row) => (bits & bit ? [{ column, row }] : [])));
+  if (bits < 0 || bits > 0xff) {
+    return undefined;
+  }
+  return dotBits.flatMap((rows, column) =>
+    rows.flatMap((bit, row) => (bits & bit ? [{ column, row }] : [])),
+  );
 }

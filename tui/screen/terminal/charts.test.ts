@@ -4,7 +4,10 @@ import { inTimeZone } from '../test/in-time-zone.ts';
 import { type Chart, chartLines, inAndOut, minuteSparkline, rateLine } from './charts.ts';
 import { lineText, lineWidth } from './line.ts';
 
-const series = inAndOut({ inPerSecond: 25, outPerSecond: 5 }, { in: [0, 100, 0, null, 0], out: [0, 50, 1, null, 0] });
+const series = inAndOut(
+  { inPerSecond: 25, outPerSecond: 5 },
+  { in: [0, 100, 0, null, 0], out: [0, 50, 1, null, 0] },
+);
 
 const chart: Chart = {
   from: new Date(2030, 0, 1, 12).getTime(),
@@ -28,7 +31,10 @@ const flat = (steps: number, stepSeconds: number, from: number): Chart => ({
 });
 
 test('each curve has its own round top, zero is a thin line, and unknown steps are dots', () => {
-  const doubled = chart.series.map((one) => ({ ...one, samples: one.samples.flatMap((sample) => [sample, sample]) }));
+  const doubled = chart.series.map((one) => ({
+    ...one,
+    samples: one.samples.flatMap((sample) => [sample, sample]),
+  }));
   assert.equal(draw({ ...chart, series: doubled }, 28, 5).slice(0, 4), [
     ' waiting    49 ⣀⣿⣿·⣿┌ 50',
     ' in        0/s ⣀⣿⣀·⣀┌ 100/s',
@@ -56,7 +62,10 @@ test('a burst of one second reaches its real height at every width', () => {
 });
 
 test('a chart fills its area, and its values do not choose its layout', () => {
-  const idle = { ...chart, series: chart.series.map(({ name }) => ({ name, samples: [0, 0, 0, 0, 0] })) };
+  const idle = {
+    ...chart,
+    series: chart.series.map(({ name }) => ({ name, samples: [0, 0, 0, 0, 0] })),
+  };
   for (const height of [5, 8, 9, 20]) {
     for (const width of [40, 118]) {
       const [lines, idleLines] = [chart, idle].map((each) => chartLines(each, { width, height }));
@@ -75,18 +84,35 @@ test('the ticks are round local times that move to the left, and the zone has a 
   const [first, later] = [7_000, 11_000].map((ms) => axis(flat(120, 1, noon + ms)));
   assert.match(first!, /^ time UTC\+5:30 +└12:00:30 +└12:01:00 +└12:01:30 +now$/);
   assert.is(later!.indexOf('└12:01:00'), first!.indexOf('└12:01:00') - 2);
-  assert.equal(axis(flat(120, 30, noon + 90_000)).match(/(?<=└)\S+/g), ['12:10', '12:20', '12:30', '12:40', '12:50']);
-  assert.equal(axis(flat(144, 600, noon + 600_000)).match(/(?<=└)\S+/g), ['18:00', '00:00', '06:00']);
+  assert.equal(axis(flat(120, 30, noon + 90_000)).match(/(?<=└)\S+/g), [
+    '12:10',
+    '12:20',
+    '12:30',
+    '12:40',
+    '12:50',
+  ]);
+  assert.equal(axis(flat(144, 600, noon + 600_000)).match(/(?<=└)\S+/g), [
+    '18:00',
+    '00:00',
+    '06:00',
+  ]);
 });
 
 test('each arrow has words, and marks that are close share an arrow', () => {
   const marksAt = (width: number, ...marks: [number, string][]) =>
-    draw({ ...chart, marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })) }, width, 12)[0]!;
+    draw(
+      { ...chart, marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })) },
+      width,
+      12,
+    )[0]!;
   assert.is(
     marksAt(123, [0, 'paused'], [3_800, 'purged'], [3_900, 'resumed'], [4_950, 'n1 down']),
     `${' '.repeat(15)}▼ paused${' '.repeat(54)}purged, resumed ▼${' '.repeat(12)}n1 down ▼`,
   );
-  const many = Array.from({ length: 9 }, (_, index): [number, string] => [4_000 + index, `queue-${index} paused`]);
+  const many = Array.from({ length: 9 }, (_, index): [number, string] => [
+    4_000 + index,
+    `queue-${index} paused`,
+  ]);
   assert.match(marksAt(60, ...many), /^ +queue-8 paused \+8 more ▼$/);
 });
 

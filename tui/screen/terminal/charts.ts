@@ -2,11 +2,23 @@ import type { Measure, TimeMeasure } from '../../../proto/diagnosis/chart-spans.
 import { runTimeWords } from '../../../proto/diagnosis/words.ts';
 import { shortRateText, shortText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';
-import { curveRows, type Label, labelLine, type Stroke, scaleLabel, timeTicks, unknown, zoneName } from './curves.ts';
+import {
+  curveRows,
+  type Label,
+  labelLine,
+  type Stroke,
+  scaleLabel,
+  timeTicks,
+  unknown,
+  zoneName,
+} from './curves.ts';
 import { type Line, span } from './line.ts';
 import { textWidth, truncateText } from './text-width.ts';
 
-/** The number of messages in each second, oldest first. `null` is a second about which nothing is known. */
+/**
+ * The number of messages in each second, oldest first. `null` is a second about which nothing is
+ * known.
+ */
 export type Samples = readonly (number | null)[];
 
 /** One direction of traffic. */
@@ -23,19 +35,32 @@ const lastOf = (samples: Samples, count: number): Samples =>
 const topOf = (series: readonly ChartSeries[], seconds: number): number =>
   highest(series.flatMap(({ samples }) => lastOf(samples, seconds)));
 
-/** The height of a sample, from 0 to `highestLevel`. Only zero is at the bottom, so that any traffic shows. */
+/**
+ * The height of a sample, from 0 to `highestLevel`. Only zero is at the bottom, so that any traffic
+ * shows.
+ */
 const levelOf = (sample: number, top: number, highestLevel: number): number =>
   sample > 0 ? clamp(Math.round((sample / top) * highestLevel), 1, highestLevel) : 0;
 
-/** Draws a bar for each sample in one row. Blocks have more heights than Braille. A full one would touch the row above. */
+/**
+ * Draws a bar for each sample in one row. Blocks have more heights than Braille. A full one would
+ * touch the row above.
+ */
 const bars = (samples: Samples, top: number): string =>
-  samples.map((sample) => (sample === null ? unknown : '▁▂▂▃▄▅▆▇'[levelOf(sample, top, 7)])).join('');
+  samples
+    .map((sample) => (sample === null ? unknown : '▁▂▂▃▄▅▆▇'[levelOf(sample, top, 7)]))
+    .join('');
 
-/** The last minute in twelve bars. Each shows the busiest of its five seconds. Empty if nothing came. */
+/**
+ * The last minute in twelve bars. Each shows the busiest of its five seconds. Empty if nothing
+ * came.
+ */
 export function minuteSparkline(samples: Samples): string {
   const minute = lastOf(samples, 60);
   const parts = Array.from({ length: 12 }, (_, index) => minute.slice(5 * index, 5 * index + 5));
-  const peaks = parts.map((part) => (part.every((sample) => sample === null) ? null : highest(part)));
+  const peaks = parts.map((part) =>
+    part.every((sample) => sample === null) ? null : highest(part),
+  );
   return highest(minute) === 0 ? '' : bars(peaks, highest(minute));
 }
 
@@ -49,23 +74,36 @@ export function rateLine(series: readonly ChartSeries[], seconds: number): Line 
   ]);
 }
 
-/** The figures of a period. `from` is in ms since 1970. The samples are messages per second, the backlog, or ms. */
+/**
+ * The figures of a period. `from` is in ms since 1970. The samples are messages per second, the
+ * backlog, or ms.
+ */
 export interface Chart {
   readonly from: number;
   readonly stepSeconds: number;
   readonly series: readonly { readonly name: Measure | TimeMeasure; readonly samples: Samples }[];
   readonly marks: readonly { readonly at: number; readonly text: string }[];
-  /** The figure beside the backlog's curve, if the pane has its own count. The last sample is up to a step older. */
+  /**
+   * The figure beside the backlog's curve, if the pane has its own count. The last sample is up to
+   * a step older.
+   */
   readonly waitingText?: string | undefined;
 }
 
-const tokens = { backlog: 'chart-backlog', in: 'chart-in', done: 'chart-out', failed: 'chart-failed' } as const;
+const tokens = {
+  backlog: 'chart-backlog',
+  in: 'chart-in',
+  done: 'chart-out',
+  failed: 'chart-failed',
+} as const;
 const timeLooks = {
   waitMs: { label: 'wait', token: 'chart-backlog' },
   runMs: { label: 'run', token: 'chart-out' },
 } as const;
 const timeUnits = [3_600_000, 60_000, 1_000, 1];
-/** The columns beside a curve: before it for its name and present value, and after it for its scale. */
+/**
+ * The columns beside a curve: before it for its name and present value, and after it for its scale.
+ */
 const labelWidth = 15;
 const scaleWidth = 8;
 
@@ -74,7 +112,10 @@ function mean(samples: Samples): number | null {
   return known.length === 0 ? null : known.reduce((sum, sample) => sum + sample) / known.length;
 }
 
-/** The period of a chart, cut into equal slots. Slots are fixed in time, so a curve keeps its shape while it moves. */
+/**
+ * The period of a chart, cut into equal slots. Slots are fixed in time, so a curve keeps its shape
+ * while it moves.
+ */
 function slotsOf({ from, stepSeconds, series }: Chart, count: number) {
   const periodMs = series[0]!.samples.length * stepSeconds * 1_000;
   const slotMs = periodMs / count;
@@ -82,23 +123,36 @@ function slotsOf({ from, stepSeconds, series }: Chart, count: number) {
   return { from: until - periodMs, until, slotMs };
 }
 
-/** Fits a series into `count` slots. A slot shows its highest sample. Between two samples, the curve is straight. */
+/**
+ * Fits a series into `count` slots. A slot shows its highest sample. Between two samples, the curve
+ * is straight.
+ */
 function fitted(chart: Chart, samples: Samples, count: number): Samples {
   const { from, slotMs } = slotsOf(chart, count);
-  const indexAt = (slot: number) => (from + slot * slotMs - chart.from) / (1_000 * chart.stepSeconds) - 0.5;
+  const indexAt = (slot: number) =>
+    (from + slot * slotMs - chart.from) / (1_000 * chart.stepSeconds) - 0.5;
   return Array.from({ length: count }, (_, slot) => {
-    const inside = samples.slice(Math.max(0, Math.ceil(indexAt(slot))), Math.ceil(indexAt(slot + 1)));
-    if (inside.length > 0) return mean(inside) === null ? null : highest(inside);
+    const inside = samples.slice(
+      Math.max(0, Math.ceil(indexAt(slot))),
+      Math.ceil(indexAt(slot + 1)),
+    );
+    if (inside.length > 0) {
+      return mean(inside) === null ? null : highest(inside);
+    }
     const index = clamp(indexAt(slot + 0.5), 0, samples.length - 1);
     const before = samples[Math.floor(index)] ?? null;
     const after = samples[Math.ceil(index)] ?? null;
-    return before === null || after === null ? samples[Math.round(index)]! : before + (after - before) * (index % 1);
+    return before === null || after === null
+      ? samples[Math.round(index)]!
+      : before + (after - before) * (index % 1);
   });
 }
 
 /** The name, the present value, the top and the colour of a series. */
 function describe({ stepSeconds, waitingText }: Chart, { name, samples }: Chart['series'][number]) {
-  if (name === 'waitMs' || name === 'runMs') return describeTimes(name, samples);
+  if (name === 'waitMs' || name === 'runMs') {
+    return describeTimes(name, samples);
+  }
   const isRate = name !== 'backlog';
   const unit = isRate ? '/s' : '';
   const now = mean(samples.slice(isRate && stepSeconds === 1 ? -5 : -1));
@@ -119,7 +173,12 @@ function describeTimes(name: TimeMeasure, samples: Samples) {
   const longest = Math.max(1, highest(samples));
   const unit = timeUnits.find((size) => longest >= size)!;
   const top = unit * roundUp(longest / unit);
-  return { ...timeLooks[name], now: latest === null ? '?' : runTimeWords(latest), top, topText: runTimeWords(top) };
+  return {
+    ...timeLooks[name],
+    now: latest === null ? '?' : runTimeWords(latest),
+    top,
+    topText: runTimeWords(top),
+  };
 }
 
 /** Rounds up to a round number, which keeps a scale steady. */
@@ -142,7 +201,10 @@ export function sparkLine(chart: Chart, width: number): Line {
   });
 }
 
-/** Draws the marks, a curve with its own scale for each series, and the time axis. A low chart has its marks on the axis. */
+/**
+ * Draws the marks, a curve with its own scale for each series, and the time axis. A low chart has
+ * its marks on the axis.
+ */
 export function chartLines(chart: Chart, { width, height }: Size): Line[] {
   const columns = Math.max(1, width - labelWidth - scaleWidth);
   const count = chart.series.length;
@@ -152,7 +214,8 @@ export function chartLines(chart: Chart, { width, height }: Size): Line[] {
     curveLines(chart, series, { width: columns, height: Math.ceil((rows - index) / count) }),
   );
   const { from, until } = slotsOf(chart, 2 * columns);
-  const columnOf = (at: number) => clamp(Math.floor(((at - from) / (until - from)) * columns), 0, columns - 1);
+  const columnOf = (at: number) =>
+    clamp(Math.floor(((at - from) / (until - from)) * columns), 0, columns - 1);
   const marks = markLabels(
     chart.marks.map(({ at, text }) => ({ column: labelWidth + columnOf(at), text })),
     width - 1,
@@ -160,21 +223,33 @@ export function chartLines(chart: Chart, { width, height }: Size): Line[] {
   const axis = [
     { text: span(`time ${zoneName(until)}`, 'muted'), column: 1 },
     { text: span('now', 'muted'), column: labelWidth + columns },
-    ...timeTicks(from, until, columns).map(({ text, column }) => ({ text, column: labelWidth + column })),
+    ...timeTicks(from, until, columns).map(({ text, column }) => ({
+      text,
+      column: labelWidth + column,
+    })),
   ];
-  if (!hasMarkRow) return [...curves, labelLine([...marks, ...axis], width)];
+  if (!hasMarkRow) {
+    return [...curves, labelLine([...marks, ...axis], width)];
+  }
   return [labelLine(marks, width), ...curves, labelLine(axis, width)];
 }
 
 /** Draws one series as a filled curve. `width` is that of the curve alone. */
-function curveLines(chart: Chart, series: Chart['series'][number], { width, height }: Size): Line[] {
+function curveLines(
+  chart: Chart,
+  series: Chart['series'][number],
+  { width, height }: Size,
+): Line[] {
   const { label, now, top, topText, token } = describe(chart, series);
   // The highest dots stay empty, as a gap to the curve above. A single row cannot spare them.
   const highestLevel = Math.max(3, 4 * height - 2);
   const strokes = fitted(chart, series.samples, 2 * width).map(
     (sample): Stroke => (sample === null ? null : [0, levelOf(sample, top, highestLevel)]),
   );
-  const name = [span(` ${label}`, token), span(`${now} `.padStart(labelWidth - label.length - 1), 'title')];
+  const name = [
+    span(` ${label}`, token),
+    span(`${now} `.padStart(labelWidth - label.length - 1), 'title'),
+  ];
   return curveRows(strokes, height).map((dots, row) => [
     ...(row === 0 ? name : [span(' '.repeat(labelWidth))]),
     { ...span(dots, token), shade: 1 - (row + 0.5) / height },
@@ -185,7 +260,10 @@ function curveLines(chart: Chart, series: Chart['series'][number], { width, heig
 /** The blanks between two marks, which show to which arrow the words belong. */
 const markGap = 3;
 
-/** Gives each arrow its words. A mark that lies under the words of a newer one joins that one's arrow. */
+/**
+ * Gives each arrow its words. A mark that lies under the words of a newer one joins that one's
+ * arrow.
+ */
 function markLabels(marks: readonly { column: number; text: string }[], width: number): Label[] {
   const older = marks.toSorted((a, b) => a.column - b.column);
   const labels: Label[] = [];
@@ -203,14 +281,20 @@ function markLabels(marks: readonly { column: number; text: string }[], width: n
   return labels;
 }
 
-/** An arrow at `column` with the words of its marks: after it if they end before `end`, else before it. */
+/**
+ * An arrow at `column` with the words of its marks: after it if they end before `end`, else before
+ * it.
+ */
 function markLabel(texts: readonly string[], column: number, end: number): Label {
   const room = Math.min(40, Math.max(end - column, column) - 2);
   const all = texts.join(', ');
   const more = texts.length > 1 ? ` +${texts.length - 1} more` : '';
-  const words = textWidth(all) <= room ? all : truncateText(texts.at(-1)!, room - more.length) + more;
+  const words =
+    textWidth(all) <= room ? all : truncateText(texts.at(-1)!, room - more.length) + more;
   const wide = textWidth(words);
-  if (column + 2 + wide <= end) return { text: span(`▼ ${words}`), column };
+  if (column + 2 + wide <= end) {
+    return { text: span(`▼ ${words}`), column };
+  }
   return { text: span(`${words} ▼`), column: column - wide - 1 };
 }
 
@@ -219,7 +303,10 @@ interface Rates {
   readonly outPerSecond: number;
 }
 
-export const inAndOut = (rates: Rates, traffic: Record<'in' | 'out', Samples> | undefined): ChartSeries[] => [
+export const inAndOut = (
+  rates: Rates,
+  traffic: Record<'in' | 'out', Samples> | undefined,
+): ChartSeries[] => [
   { name: 'in', perSecond: rates.inPerSecond, samples: traffic?.in ?? [] },
   { name: 'out', perSecond: rates.outPerSecond, samples: traffic?.out ?? [] },
 ];

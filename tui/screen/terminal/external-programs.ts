@@ -13,12 +13,15 @@ export const showInPager = (terminal: Terminal, bytes: Uint8Array): Promise<void
 const clearScreen = '\u001b[H\u001b[J';
 
 /**
- * Shows a text on an empty screen until the user presses Enter. The terminal wraps it, so a selection has no borders or
- * line breaks in it. The alternate screen keeps the text out of the scrollback.
+ * Shows a text on an empty screen until the user presses Enter. The terminal wraps it, so a
+ * selection has no borders or line breaks in it. The alternate screen keeps the text out of the
+ * scrollback.
  */
 export function showAlone(terminal: Terminal, text: string): Promise<void> {
   return terminal.lend(async () => {
-    process.stdout.write(`\u001b[?1049h${clearScreen}${safeLines(text)}\n\nSelect and copy it. Enter goes back. `);
+    process.stdout.write(
+      `\u001b[?1049h${clearScreen}${safeLines(text)}\n\nSelect and copy it. Enter goes back. `,
+    );
     try {
       await once(spawn('sh', ['-c', 'read line'], { stdio: 'inherit' }), 'close');
     } finally {
@@ -32,7 +35,9 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
   const file = join(folder, /^\s*([{[]|$)/.test(text) ? 'payload.json' : 'payload.txt');
   try {
     await writeFile(file, text, { mode: 0o600 });
-    await terminal.lend(() => runOnTerminal(process.env.VISUAL || process.env.EDITOR || 'vi', [file]));
+    await terminal.lend(() =>
+      runOnTerminal(process.env.VISUAL || process.env.EDITOR || 'vi', [file]),
+    );
     // Editors add a final newline.
     return exactTextOf(await readFile(file)).replace(/\r?\n$/, '');
   } finally {
@@ -41,16 +46,25 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
 }
 
 /** Runs a program through the shell, because $EDITOR and $PAGER may contain options. */
-async function runOnTerminal(command: string, args: readonly string[], input?: Uint8Array): Promise<void> {
+async function runOnTerminal(
+  command: string,
+  args: readonly string[],
+  input?: Uint8Array,
+): Promise<void> {
   const child = spawn('sh', ['-c', `${command} "$@"`, 'sh', ...args], {
     stdio: [input ? 'pipe' : 'inherit', 'inherit', 'inherit'],
   });
   // A program may exit before it has read all input.
   child.stdin?.on('error', () => {}).end(input);
   const [code] = await once(child, 'close');
-  if (code === 127)
-    throw new Error(`${command.split(' ')[0]} was not found. Set $PAGER or $EDITOR to another program.`);
-  if (code !== 0 && input === undefined) throw new Error(`${command} exited with ${code}. Nothing was changed.`);
+  if (code === 127) {
+    throw new Error(
+      `${command.split(' ')[0]} was not found. Set $PAGER or $EDITOR to another program.`,
+    );
+  }
+  if (code !== 0 && input === undefined) {
+    throw new Error(`${command} exited with ${code}. Nothing was changed.`);
+  }
 }
 
 const outputBytesMax = 4 * 1024 * 1024;
@@ -62,7 +76,10 @@ export interface PipeResult {
   stop(): void;
 }
 
-/** Starts a shell command with this input. It gets its own session, so it cannot draw on the terminal. */
+/**
+ * Starts a shell command with this input. It gets its own session, so it cannot draw on the
+ * terminal.
+ */
 export function startPipe(command: string, input: Uint8Array, onChange: () => void): PipeResult {
   const child = spawn('sh', ['-c', command], { detached: true });
   const end = (ending: string): void => {
@@ -70,8 +87,9 @@ export function startPipe(command: string, input: Uint8Array, onChange: () => vo
     onChange();
   };
   const stop = (): void => {
-    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) {
       process.kill(-child.pid, 'SIGKILL');
+    }
     child.stdout.destroy();
     child.stderr.destroy();
   };
@@ -79,18 +97,25 @@ export function startPipe(command: string, input: Uint8Array, onChange: () => vo
   const collect = (text: string): void => {
     result.output += text;
     onChange();
-    if (result.output.length <= outputBytesMax) return;
+    if (result.output.length <= outputBytesMax) {
+      return;
+    }
     end('stopped after 4 MiB');
     stop();
   };
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', collect);
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', collect);
+  }
   child.on('error', ({ message }) => end(message));
   child.on('exit', (code, signal) => end(code === 0 ? 'done' : `failed with ${code ?? signal}`));
   child.stdin.on('error', () => {}).end(input);
   return result;
 }
 
-/** Stops the whole process group, as Ctrl-Z does. Stopping only this process would leave the shell waiting for npm. */
+/**
+ * Stops the whole process group, as Ctrl-Z does. Stopping only this process would leave the shell
+ * waiting for npm.
+ */
 export async function suspend(): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   // The kernel does not stop a group that has no shell to continue it.

@@ -5,7 +5,10 @@ import { wrapWords } from './text-width.ts';
 export function hanging(start: Line, text: string, width: number, stem = ''): Line[] {
   const indent = lineWidth(start);
   const below = [span(stem.padEnd(indent), 'muted')];
-  return wrapWords(text, width - indent - 1).map((row, index) => [...(index === 0 ? start : below), span(row)]);
+  return wrapWords(text, width - indent - 1).map((row, index) => [
+    ...(index === 0 ? start : below),
+    span(row),
+  ]);
 }
 
 /** Values by their labels. A list takes a row for each item, and an empty value is left out. */

@@ -3,14 +3,22 @@ import * as assert from 'uvu/assert';
 import { withClock } from '../../../tui/client/test/with-clock.ts';
 import { FramePacer } from './frame-pacer.ts';
 
-/** A started pacer, with the names of the frames that it has drawn. A frame named `same` writes nothing. */
+/**
+ * A started pacer, with the names of the frames that it has drawn. A frame named `same` writes
+ * nothing.
+ */
 function startPacer() {
   const drawn: string[] = [];
   const output = { bytesWritten: 0, questions: 0, write: () => output.questions++ };
-  const pacer = new FramePacer<{ name: string; moment: string; isLoading: boolean }>(output, async ({ name }) => {
-    drawn.push(name);
-    if (name !== 'same') output.bytesWritten += 1_000;
-  });
+  const pacer = new FramePacer<{ name: string; moment: string; isLoading: boolean }>(
+    output,
+    async ({ name }) => {
+      drawn.push(name);
+      if (name !== 'same') {
+        output.bytesWritten += 1_000;
+      }
+    },
+  );
   pacer.start();
   return {
     pacer,
@@ -79,7 +87,9 @@ test('a terminal that has stopped answering gets every frame again', () =>
     pacer.confirm();
     for (const name of ['a', 'b', 'c', 'd']) {
       offer(name);
-      for (let second = 0; second < 11; second++) await pass(1_000);
+      for (let second = 0; second < 11; second++) {
+        await pass(1_000);
+      }
     }
     assert.equal(drawn, ['a', 'b', 'c', 'd']);
   }));

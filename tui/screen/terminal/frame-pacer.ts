@@ -10,10 +10,16 @@ const frameWaitMs = {
   newData: 35,
 };
 
-/** The number of frames on the line at which a frame is held back. Keys get more, so that typing far away is fluent. */
+/**
+ * The number of frames on the line at which a frame is held back. Keys get more, so that typing far
+ * away is fluent.
+ */
 const onLineMax = { key: 3, keyThatLoads: 3, newData: 1 };
 
-/** Asks for the terminal's status. The terminal answers when it has drawn everything before the question. */
+/**
+ * Asks for the terminal's status. The terminal answers when it has drawn everything before the
+ * question.
+ */
 const askForReceipt = '\u001b[5n';
 /** The time after which a receipt counts as lost. */
 const receiptLostMs = 10_000;
@@ -30,10 +36,10 @@ interface Output {
 /**
  * Decides when a frame is drawn, and skips the frames that a slow line cannot carry.
  *
- * Waiting until a write has finished does not help: ssh and the kernel accept megabytes at once, and the frame for a
- * key would queue behind them. Only the terminal knows what has arrived. So each frame is followed by a question, and
- * the answer is its receipt. While receipts are missing, only the latest frame is kept. A terminal that has never
- * answered gets every frame.
+ * Waiting until a write has finished does not help: ssh and the kernel accept megabytes at once,
+ * and the frame for a key would queue behind them. Only the terminal knows what has arrived. So
+ * each frame is followed by a question, and the answer is its receipt. While receipts are missing,
+ * only the latest frame is kept. A terminal that has never answered gets every frame.
  */
 export class FramePacer<T extends PacedFrame = Frame> {
   readonly #output: Output;
@@ -63,10 +69,15 @@ export class FramePacer<T extends PacedFrame = Frame> {
     this.#isRunning = true;
     this.#givesReceipts = false;
     this.#askAnew();
-    if (this.#latest !== undefined) this.offer(this.#latest);
+    if (this.#latest !== undefined) {
+      this.offer(this.#latest);
+    }
   }
 
-  /** Stops drawing. Resolves when no receipt is on its way, because the next program would read it as typed text. */
+  /**
+   * Stops drawing. Resolves when no receipt is on its way, because the next program would read it
+   * as typed text.
+   */
   async stop(): Promise<void> {
     this.#isRunning = false;
     if (this.#onLine > 0) {
@@ -87,7 +98,9 @@ export class FramePacer<T extends PacedFrame = Frame> {
     this.#leaveLine();
   }
 
-  /** Draws the frame after a moment, unless a newer one replaces it. Ink takes long for each one. */
+  /**
+   * Draws the frame after a moment, unless a newer one replaces it. Ink takes long for each one.
+   */
   offer(frame: T): void {
     const now = performance.now();
     this.#latest = frame;
@@ -103,43 +116,65 @@ export class FramePacer<T extends PacedFrame = Frame> {
   }
 
   #reasonFor(frame: T): keyof typeof frameWaitMs {
-    if (frame.moment === this.#shownMoment) return 'newData';
+    if (frame.moment === this.#shownMoment) {
+      return 'newData';
+    }
     return frame.isLoading ? 'keyThatLoads' : 'key';
   }
 
   async #drawLatest(): Promise<void> {
     const frame = this.#latest;
-    if (frame === undefined || !this.#isRunning) return;
-    if (this.#givesReceipts && this.#onLine >= onLineMax[this.#reasonFor(frame)]) return;
+    if (frame === undefined || !this.#isRunning) {
+      return;
+    }
+    if (this.#givesReceipts && this.#onLine >= onLineMax[this.#reasonFor(frame)]) {
+      return;
+    }
     this.#latest = undefined;
     this.#shownMoment = frame.moment;
     this.#dueAt = Infinity;
-    if (!this.#givesReceipts) return this.#draw(frame);
+    if (!this.#givesReceipts) {
+      return this.#draw(frame);
+    }
     this.#onLine += 1;
     const bytesBefore = this.#output.bytesWritten;
     await this.#draw(frame);
-    if (this.#output.bytesWritten === bytesBefore) this.#leaveLine();
-    else this.#ask();
+    if (this.#output.bytesWritten === bytesBefore) {
+      this.#leaveLine();
+    } else {
+      this.#ask();
+    }
   }
 
   #leaveLine(): void {
     this.#onLine = Math.max(0, this.#onLine - 1);
     if (this.#onLine === 0) {
       clearTimeout(this.#lostTimer);
-      for (const resolve of this.#stopping.splice(0)) resolve();
+      for (const resolve of this.#stopping.splice(0)) {
+        resolve();
+      }
     }
-    if (this.#latest !== undefined) this.offer(this.#latest);
+    if (this.#latest !== undefined) {
+      this.offer(this.#latest);
+    }
   }
 
   #ask(onLost = () => this.#askAnew()): void {
     this.#output.write(askForReceipt);
     clearTimeout(this.#lostTimer);
-    if (this.#givesReceipts) this.#lostTimer = setTimeout(onLost, receiptLostMs).unref();
+    if (this.#givesReceipts) {
+      this.#lostTimer = setTimeout(onLost, receiptLostMs).unref();
+    }
   }
 
-  /** Gives up on the missing receipts, and asks for one that stands for all of them. Without that one, pacing ends. */
+  /**
+   * Gives up on the missing receipts, and asks for one that stands for all of them. Without that
+   * one, pacing ends.
+   */
   #askAnew(): void {
-    if (!this.#isRunning) return;
+    if (!this.#isRunning) {
+      return;
+    }
     this.#onLine = 1;
     this.#ask(() => this.forgetTerminal());
   }

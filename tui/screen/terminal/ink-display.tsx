@@ -42,12 +42,19 @@ export class InkDisplay {
 
   /** Sets the brightness of the background for the next frames. */
   setBackground(background: number): void {
-    if (background !== this.#look.background) this.#look = { ...this.#look, background };
+    if (background !== this.#look.background) {
+      this.#look = { ...this.#look, background };
+    }
   }
 
-  /** Draws a frame, or an empty screen. Resolves when it is written, which a change of React's state would not tell. */
+  /**
+   * Draws a frame, or an empty screen. Resolves when it is written, which a change of React's state
+   * would not tell.
+   */
   async show(frame: Frame | undefined): Promise<void> {
-    if (this.#hasEnded) return;
+    if (this.#hasEnded) {
+      return;
+    }
     this.#instance.rerender(<App frame={frame} look={this.#look} parts={this.#parts} />);
     await this.#instance.waitUntilRenderFlush();
   }
@@ -72,9 +79,13 @@ function App({ frame, look, parts }: AppProps) {
   parts.suspend = useApp().suspendTerminal;
   parts.isSpoken = useIsScreenReaderEnabled();
   const spoken = useRef({ moment: '', text: '' });
-  if (frame === undefined) return null;
+  if (frame === undefined) {
+    return null;
+  }
   if (parts.isSpoken) {
-    if (spoken.current.moment !== frame.moment) spoken.current = { moment: frame.moment, text: frame.spoken() };
+    if (spoken.current.moment !== frame.moment) {
+      spoken.current = { moment: frame.moment, text: frame.spoken() };
+    }
     return <Text>{spoken.current.text}</Text>;
   }
   return (

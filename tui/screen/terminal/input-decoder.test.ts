@@ -15,15 +15,21 @@ function decode(chunks: readonly string[], gapMs = 300) {
   });
   for (const [index, chunk] of chunks.entries()) {
     decoder.write(chunk.replaceAll('^', '\u001b'), index * gapMs);
-    if (chunk.endsWith('^') || gapMs > 1_000) decoder.endWait(index * gapMs);
+    if (chunk.endsWith('^') || gapMs > 1_000) {
+      decoder.endWait(index * gapMs);
+    }
   }
   decoder.reset();
   return { inputs, answers, names: inputs.map(nameOf).join(' ') };
 }
 
 function nameOf(input: Input): string {
-  if ('name' in input) return input.name;
-  return 'mouse' in input ? `${input.mouse}@${input.column},${input.row}` : `pasted:${input.pasted}`;
+  if ('name' in input) {
+    return input.name;
+  }
+  return 'mouse' in input
+    ? `${input.mouse}@${input.column},${input.row}`
+    : `pasted:${input.pasted}`;
 }
 
 const names = (...chunks: string[]): string => decode(chunks).names;
@@ -110,7 +116,10 @@ test('a grapheme is one key that types itself, and a key with a modifier types n
 });
 
 test('the answers of the terminal are passed on', () => {
-  const { answers } = decode(['^]11;rgb:ffff/ffff/ffff^\\^[?1u^[0n', '^]11;rgba:00/00/00/dd\u0007']);
+  const { answers } = decode([
+    '^]11;rgb:ffff/ffff/ffff^\\^[?1u^[0n',
+    '^]11;rgba:00/00/00/dd\u0007',
+  ]);
   assert.equal(answers, ['background 255', 'protocol', 'receipt', 'background 0']);
 });
 

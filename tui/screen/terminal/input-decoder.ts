@@ -24,7 +24,10 @@ const startOfSequence = /^\u001b(?:\[\[|\[[ -?]{0,64}|O\d?|\](?:1|11|11;[\w:/#]{
 /** rxvt sends Alt with an arrow as Esc and the arrow. */
 const altArrow = /^\u001b\u001b\[[A-D]/;
 
-/** The starts of sequences that are also keys, and the time after which they count as those: Esc, and Alt-O. */
+/**
+ * The starts of sequences that are also keys, and the time after which they count as those: Esc,
+ * and Alt-O.
+ */
 const ambiguousWaitMs: Readonly<Record<string, number>> = { [esc]: 20, [`${esc}O`]: 1_000 };
 /** The time after Esc in which a lone `[` counts as the second byte of a sequence. */
 const bracketWaitMs = 1_000;
@@ -34,11 +37,12 @@ const pasteWaitMs = 10_000;
 /**
  * Turns a terminal's bytes into keys, clicks and pasted text.
  *
- * An arrow is three bytes, such as Esc [ D, and a slow line can deliver them apart. Read one by one, they would close a
- * form and open the dead letters. So the start of a sequence is kept until its rest arrives, however late.
+ * An arrow is three bytes, such as Esc [ D, and a slow line can deliver them apart. Read one by
+ * one, they would close a form and open the dead letters. So the start of a sequence is kept until
+ * its rest arrives, however late.
  *
- * Only a lone Esc cannot be kept, because it is also a key, and must act at once. It is passed on after 20 ms. If the
- * rest of a sequence follows after all, `undoEscape` takes the Esc back.
+ * Only a lone Esc cannot be kept, because it is also a key, and must act at once. It is passed on
+ * after 20 ms. If the rest of a sequence follows after all, `undoEscape` takes the Esc back.
  */
 export class InputDecoder {
   readonly #listener: InputListener;
@@ -57,8 +61,12 @@ export class InputDecoder {
 
   write(chunk: string, now = performance.now()): void {
     const inputs: Input[] = [];
-    if (this.#pasted !== undefined && now - this.#writtenAt > pasteWaitMs) this.#rest += pasteEnd;
-    if (chunk.replace(answers, '') !== '') this.#writtenAt = now;
+    if (this.#pasted !== undefined && now - this.#writtenAt > pasteWaitMs) {
+      this.#rest += pasteEnd;
+    }
+    if (chunk.replace(answers, '') !== '') {
+      this.#writtenAt = now;
+    }
     if (this.#continuesEscape(chunk, now)) {
       this.#escapeAt = undefined;
       this.#rest = esc;
@@ -66,18 +74,28 @@ export class InputDecoder {
     }
     // A multiplexer can put an answer between the parts of a key, so answers are taken out first.
     this.#rest = (this.#rest + chunk).replace(answers, (answer) => this.#hear(answer));
-    if (this.#rest !== '') this.#escapeAt = undefined;
-    for (let next = this.#take(); next !== undefined; next = this.#take()) inputs.push(...next);
+    if (this.#rest !== '') {
+      this.#escapeAt = undefined;
+    }
+    for (let next = this.#take(); next !== undefined; next = this.#take()) {
+      inputs.push(...next);
+    }
     this.#waitForRest();
-    if (inputs.length > 0) this.#listener.onInput(inputs);
+    if (inputs.length > 0) {
+      this.#listener.onInput(inputs);
+    }
   }
 
   /** Takes a waiting Esc or Alt-O as that key, because nothing has followed it. */
   endWait(now = performance.now()): void {
     const rest = this.#rest;
-    if (this.#pasted !== undefined || !Object.hasOwn(ambiguousWaitMs, rest)) return;
+    if (this.#pasted !== undefined || !Object.hasOwn(ambiguousWaitMs, rest)) {
+      return;
+    }
     this.#rest = '';
-    if (rest === esc) this.#escapeAt = now;
+    if (rest === esc) {
+      this.#escapeAt = now;
+    }
     this.#listener.onInput([rest === esc ? keyOf(esc) : keyOf('O', true)]);
   }
 
@@ -90,16 +108,23 @@ export class InputDecoder {
   }
 
   #continuesEscape(chunk: string, now: number): boolean {
-    if (this.#escapeAt === undefined) return false;
-    if (chunk === '[') return now - this.#escapeAt < bracketWaitMs;
+    if (this.#escapeAt === undefined) {
+      return false;
+    }
+    if (chunk === '[') {
+      return now - this.#escapeAt < bracketWaitMs;
+    }
     // Nobody types two characters at the same moment.
     return /^(\[.|O[A-FHMP-S]$|\]1)/.test(chunk);
   }
 
   #waitForRest(): void {
     clearTimeout(this.#timer);
-    if (!Object.hasOwn(ambiguousWaitMs, this.#rest)) return;
-    // After a stall of this process, timers run before the input that has arrived meanwhile is read.
+    if (!Object.hasOwn(ambiguousWaitMs, this.#rest)) {
+      return;
+    }
+    // After a stall of this process, timers run before the input that has arrived meanwhile is
+    // read.
     const afterReading = () => setImmediate(() => this.#timer === timer && this.endWait());
     const timer: NodeJS.Timeout = setTimeout(afterReading, ambiguousWaitMs[this.#rest]);
     this.#timer = timer;
@@ -107,11 +132,17 @@ export class InputDecoder {
 
   /** Passes an answer on. Returns the empty text that replaces it. */
   #hear(answer: string): string {
-    if (answer.endsWith('n')) this.#listener.onReceipt();
-    else if (answer.endsWith('u')) this.#listener.onKeyboardProtocol();
-    else {
-      const [red, green, blue] = (answer.match(/(?<=[:/])[\da-f]{2}/gi) ?? []).map((hex) => Number.parseInt(hex, 16));
-      if (blue !== undefined) this.#listener.onBackground(0.3 * red! + 0.6 * green! + 0.1 * blue);
+    if (answer.endsWith('n')) {
+      this.#listener.onReceipt();
+    } else if (answer.endsWith('u')) {
+      this.#listener.onKeyboardProtocol();
+    } else {
+      const [red, green, blue] = (answer.match(/(?<=[:/])[\da-f]{2}/gi) ?? []).map((hex) =>
+        Number.parseInt(hex, 16),
+      );
+      if (blue !== undefined) {
+        this.#listener.onBackground(0.3 * red! + 0.6 * green! + 0.1 * blue);
+      }
     }
     return '';
   }
@@ -119,9 +150,15 @@ export class InputDecoder {
   /** Decodes the first piece of the rest. Returns undefined if that needs more input. */
   #take(): Input[] | undefined {
     const rest = this.#rest;
-    if (this.#pasted !== undefined) return this.#takePaste(this.#pasted);
-    if (rest === '' || startOfSequence.test(rest)) return undefined;
-    if (!rest.startsWith(esc)) return graphemes(this.#cut(rest.split(esc, 1)[0]!)).map((each) => keyOf(each));
+    if (this.#pasted !== undefined) {
+      return this.#takePaste(this.#pasted);
+    }
+    if (rest === '' || startOfSequence.test(rest)) {
+      return undefined;
+    }
+    if (!rest.startsWith(esc)) {
+      return graphemes(this.#cut(rest.split(esc, 1)[0]!)).map((each) => keyOf(each));
+    }
     if (rest.startsWith(pasteStart)) {
       this.#cut(pasteStart);
       this.#pasted = '';
@@ -133,7 +170,9 @@ export class InputDecoder {
       return event === undefined ? [] : [event];
     }
     const arrow = altArrow.exec(rest);
-    if (arrow !== null) return [eventOf(`[1;3${this.#cut(arrow[0]).at(-1)}`)!];
+    if (arrow !== null) {
+      return [eventOf(`[1;3${this.#cut(arrow[0]).at(-1)}`)!];
+    }
     // A sequence that another key has interrupted is dropped.
     const broken = /^\u001b(?:\[[ -?]*|\]11;[\w:/#]*)/.exec(rest)?.[0];
     if (broken !== undefined) {
@@ -141,7 +180,9 @@ export class InputDecoder {
       return [];
     }
     const [, second = ''] = rest;
-    if (second === esc) return [keyOf(this.#cut(esc))];
+    if (second === esc) {
+      return [keyOf(this.#cut(esc))];
+    }
     this.#cut(esc + second);
     return [keyOf(second, true)];
   }

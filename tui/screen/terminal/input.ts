@@ -37,7 +37,9 @@ const glyphs: Readonly<Record<string, string>> = {
 /** A key's name for display: `Ctrl-C`, `Esc`, `↑`, `G`. */
 export function keyLabel(name: string): string {
   const parts = /^(ctrl-)?(alt-)?(shift-)?(.+)$/s.exec(name);
-  if (parts === null) return name;
+  if (parts === null) {
+    return name;
+  }
   const [, ctrl, alt, shift, key = ''] = parts;
   const modifiers = `${ctrl ? 'Ctrl-' : ''}${alt ? 'Alt-' : ''}${shift ? 'Shift-' : ''}`;
   return modifiers + (glyphs[key] ?? (modifiers === '' ? key : key.toUpperCase()));

@@ -1,4 +1,5 @@
-// The meaning of the characters and escape sequences that terminals send for keys and for the mouse.
+// The meaning of the characters and escape sequences that terminals send for keys and for the
+// mouse.
 import type { KeyEvent, MouseEvent } from './input.ts';
 
 const controls: Readonly<Record<string, string>> = {
@@ -15,13 +16,20 @@ const controls: Readonly<Record<string, string>> = {
 export function keyOf(grapheme: string, hasAlt = false): KeyEvent {
   const prefix = hasAlt ? 'alt-' : '';
   const control = controls[grapheme];
-  if (control !== undefined) return { name: prefix + control, text: '' };
+  if (control !== undefined) {
+    return { name: prefix + control, text: '' };
+  }
   const code = grapheme.charCodeAt(0);
-  if (code < 0x20) return { name: `ctrl-${prefix}${String.fromCharCode(code + 0x60)}`, text: '' };
+  if (code < 0x20) {
+    return { name: `ctrl-${prefix}${String.fromCharCode(code + 0x60)}`, text: '' };
+  }
   return { name: prefix + grapheme, text: hasAlt ? '' : grapheme };
 }
 
-/** The keys by the end of their sequence, without its modifiers. The long numbers are the keypad in kitty's protocol. */
+/**
+ * The keys by the end of their sequence, without its modifiers. The long numbers are the keypad in
+ * kitty's protocol.
+ */
 const names: Readonly<Record<string, string>> = {
   A: 'up',
   B: 'down',
@@ -49,8 +57,14 @@ const names: Readonly<Record<string, string>> = {
   '57426u': 'delete',
 };
 
-/** The sequences that only one terminal sends: Konsole's Shift-Enter, and rxvt's Ctrl with an arrow. */
-const oddNames: Readonly<Record<string, string>> = { OM: 'shift-enter', Oc: 'ctrl-right', Od: 'ctrl-left' };
+/**
+ * The sequences that only one terminal sends: Konsole's Shift-Enter, and rxvt's Ctrl with an arrow.
+ */
+const oddNames: Readonly<Record<string, string>> = {
+  OM: 'shift-enter',
+  Oc: 'ctrl-right',
+  Od: 'ctrl-left',
+};
 
 const buttons: Readonly<Record<string, MouseEvent['mouse']>> = { 0: 'click', 64: 'up', 65: 'down' };
 
@@ -60,23 +74,38 @@ interface Modifiers {
   readonly ctrl: boolean;
 }
 
-/** The event for a whole sequence, given without its Esc. It is undefined if the screen has no use for the sequence. */
+/**
+ * The event for a whole sequence, given without its Esc. It is undefined if the screen has no use
+ * for the sequence.
+ */
 export function eventOf(sequence: string): KeyEvent | MouseEvent | undefined {
   const odd = oddNames[sequence];
-  if (odd !== undefined) return { name: odd, text: '' };
-  if (sequence.startsWith('[<')) return mouseEventOf(sequence);
+  if (odd !== undefined) {
+    return { name: odd, text: '' };
+  }
+  if (sequence.startsWith('[<')) {
+    return mouseEventOf(sequence);
+  }
   const final = sequence.at(-1)!;
   const [first = '', second = '1', third = ''] = sequence.slice(1, -1).split(';');
   const bits = Number.parseInt(second, 10) - 1;
   // The bits of Super, Hyper and Meta. Such a key must not act as the plain one.
-  if ((bits & 0b111000) !== 0) return undefined;
+  if ((bits & 0b111000) !== 0) {
+    return undefined;
+  }
   const modifiers = { shift: (bits & 1) !== 0, alt: (bits & 2) !== 0, ctrl: (bits & 4) !== 0 };
   const isNumbered = final === '~' || final === 'u';
   // The Linux console sends `[[A` for F1, which is no arrow.
   const name = first === '[' ? undefined : names[isNumbered ? first + final : final];
-  if (name !== undefined) return { name: name === 'shift-tab' ? name : prefixOf(modifiers) + name, text: '' };
-  if (final === '~' && first === '27') return modifiedCharacter(Number(third), modifiers);
-  if (final !== 'u') return undefined;
+  if (name !== undefined) {
+    return { name: name === 'shift-tab' ? name : prefixOf(modifiers) + name, text: '' };
+  }
+  if (final === '~' && first === '27') {
+    return modifiedCharacter(Number(third), modifiers);
+  }
+  if (final !== 'u') {
+    return undefined;
+  }
   // On a layout such as the Russian one, Ctrl-C is known only by the key's place on a US keyboard.
   const [code = 0, , codeInUs] = first.split(':').map(Number);
   return modifiedCharacter(code < 0x80 ? code : (codeInUs ?? 0), modifiers);
@@ -86,13 +115,24 @@ function prefixOf({ ctrl, alt, shift }: Modifiers): string {
   return `${ctrl ? 'ctrl-' : ''}${alt ? 'alt-' : ''}${shift ? 'shift-' : ''}`;
 }
 
-/** The key for an ASCII code with modifiers. Except for Shift-Enter, it is the key that an older terminal would send. */
+/**
+ * The key for an ASCII code with modifiers. Except for Shift-Enter, it is the key that an older
+ * terminal would send.
+ */
 function modifiedCharacter(code: number, { shift, alt, ctrl }: Modifiers): KeyEvent | undefined {
-  if (!(code > 0 && code < 0x80)) return undefined;
+  if (!(code > 0 && code < 0x80)) {
+    return undefined;
+  }
   const character = String.fromCharCode(code);
-  if (shift && character === '\r') return { name: 'shift-enter', text: '' };
-  if (shift && character === '\t') return { name: 'shift-tab', text: '' };
-  if (ctrl && /[a-z[ ]/i.test(character)) return keyOf(String.fromCharCode(code & 0x1f), alt);
+  if (shift && character === '\r') {
+    return { name: 'shift-enter', text: '' };
+  }
+  if (shift && character === '\t') {
+    return { name: 'shift-tab', text: '' };
+  }
+  if (ctrl && /[a-z[ ]/i.test(character)) {
+    return keyOf(String.fromCharCode(code & 0x1f), alt);
+  }
   return keyOf(shift ? character.toUpperCase() : character, alt);
 }
 

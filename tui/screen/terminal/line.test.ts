@@ -2,7 +2,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineWidth, overlayLine, paintLine, span } from './line.ts';
 
-const textOf = (line: ReturnType<typeof overlayLine>): string => line.map(({ text }) => text).join('');
+const textOf = (line: ReturnType<typeof overlayLine>): string =>
+  line.map(({ text }) => text).join('');
 
 test('an overlay hides a part of a line and does not shift the rest', () => {
   const line = [span('abc', 'key'), span('def'), span('ghi', 'ok')];
@@ -28,7 +29,8 @@ test('a character that is cut through leaves blanks on both sides', () => {
 });
 
 test('blanks take no escape sequences, unless their style can be seen', () => {
-  const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 16 }).replaceAll('\u001b', '');
+  const painted = (...line: ReturnType<typeof span>[]) =>
+    paintLine(line, { colors: 16 }).replaceAll('\u001b', '');
   const zero = span('·', 'muted');
   const gap = span('  ');
   assert.is(painted(zero, gap, zero, gap), '[2m·  ·[22m  ');

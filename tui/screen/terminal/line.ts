@@ -41,14 +41,22 @@ export function fitLine(line: Line, width: number, padding?: Token): Line {
 
 /** Joins as many facts as fit. The most important one comes first, and is always shown. */
 export function joinFacts(facts: readonly Line[], width: number): Line {
-  const joined = facts.flatMap((fact, index) => (index === 0 ? fact : [span(' · ', 'muted'), ...fact]));
-  return facts.length > 1 && lineWidth(joined) > width ? joinFacts(facts.slice(0, -1), width) : joined;
+  const joined = facts.flatMap((fact, index) =>
+    index === 0 ? fact : [span(' · ', 'muted'), ...fact],
+  );
+  return facts.length > 1 && lineWidth(joined) > width
+    ? joinFacts(facts.slice(0, -1), width)
+    : joined;
 }
 
 /** Draws `over` on top of `line`, from column `left` on. */
 export function overlayLine(line: Line, left: number, over: Line): Line {
   const right = left + lineWidth(over);
-  return [...sliceLine(line, 0, left), ...over, ...sliceLine(line, right, Number.POSITIVE_INFINITY)];
+  return [
+    ...sliceLine(line, 0, left),
+    ...over,
+    ...sliceLine(line, right, Number.POSITIVE_INFINITY),
+  ];
 }
 
 /** The part of a line between two columns. */
@@ -58,7 +66,9 @@ export function sliceLine(line: Line, from: number, to: number): Span[] {
   for (const each of line) {
     const start = column;
     column += textWidth(each.text);
-    if (column <= from || start >= to) continue;
+    if (column <= from || start >= to) {
+      continue;
+    }
     const whole = start >= from && column <= to;
     kept.push(whole ? each : { ...each, text: sliceText(each.text, from - start, to - start) });
   }
@@ -72,21 +82,27 @@ function sliceText(text: string, from: number, to: number): string {
   for (const grapheme of graphemes(text)) {
     const start = column;
     column += textWidth(grapheme);
-    if (column <= from || start >= to) continue;
+    if (column <= from || start >= to) {
+      continue;
+    }
     const whole = start >= from && column <= to;
     sliced += whole ? grapheme : ' '.repeat(Math.min(column, to) - Math.max(start, from));
   }
   return sliced;
 }
 
-/** Converts a line to terminal output. All text passes through here, and no control character gets past. */
+/**
+ * Converts a line to terminal output. All text passes through here, and no control character gets
+ * past.
+ */
 export function paintLine(line: Line, look: Look): string {
   let painted = '';
   let blanks = '';
   let last: readonly string[] = [];
   for (const each of line.filter(({ text }) => text !== '')) {
     const style = styleOf(each, look);
-    // Ink is slow with escape sequences, so plain blanks keep the style around them if that cannot be seen.
+    // Ink is slow with escape sequences, so plain blanks keep the style around them if that cannot
+    // be seen.
     if (/^ +$/.test(each.text) && !showsOnBlanks(style)) {
       blanks += each.text;
       continue;
@@ -97,7 +113,8 @@ export function paintLine(line: Line, look: Look): string {
       last = between;
       blanks = '';
     }
-    painted += styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
+    painted +=
+      styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
     last = style;
   }
   return painted + styleChange(last, []) + blanks;
@@ -105,7 +122,8 @@ export function paintLine(line: Line, look: Look): string {
 
 export const lineText = (line: Line): string => line.map(({ text }) => text).join('');
 
-export const clickable = (line: Line, onClick: () => void): Line => line.map((each) => ({ ...each, onClick }));
+export const clickable = (line: Line, onClick: () => void): Line =>
+  line.map((each) => ({ ...each, onClick }));
 
 /** Wraps prose to `width` columns, with a margin of one column on both sides. */
 export const paragraph = (text: string, width: number, token?: Token): Line[] =>
@@ -122,8 +140,11 @@ export function wrapFacts(facts: readonly Line[], width: number): Line[] {
   const rows: Line[] = [];
   for (const fact of facts) {
     const joined = [...(rows.at(-1) ?? []), span(' · ', 'muted'), ...fact];
-    if (rows.length > 0 && lineWidth(joined) < width) rows[rows.length - 1] = joined;
-    else rows.push(...paragraph(lineText(fact), width, fact[0]?.token));
+    if (rows.length > 0 && lineWidth(joined) < width) {
+      rows[rows.length - 1] = joined;
+    } else {
+      rows.push(...paragraph(lineText(fact), width, fact[0]?.token));
+    }
   }
   return rows;
 }

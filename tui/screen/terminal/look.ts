@@ -6,16 +6,22 @@ export interface Look {
   readonly isAscii?: boolean;
 }
 
-/** The names of consoles, which have few characters and print the questions that they do not know. */
+/**
+ * The names of consoles, which have few characters and print the questions that they do not know.
+ */
 const consoleNames = /^(linux|vt\d+|dumb)\b/;
-/** The names that promise no more than 16 colours. This list is closed: every newer terminal has 256. */
-const oldNames = /^(|xterm|screen|tmux|rxvt|rxvt-unicode|putty|ansi|cons25|cygwin|eterm|sun)$|-(8|16|88)?color$/i;
+/**
+ * The names that promise no more than 16 colours. This list is closed: every newer terminal
+ * has 256.
+ */
+const oldNames =
+  /^(|xterm|screen|tmux|rxvt|rxvt-unicode|putty|ansi|cons25|cygwin|eterm|sun)$|-(8|16|88)?color$/i;
 
 export const isConsole = ({ TERM = '' }: NodeJS.ProcessEnv): boolean => consoleNames.test(TERM);
 
 /**
- * Reads the look from the environment. `colorBits` is Node's estimate. Without any locale, as in most containers,
- * Unicode is assumed.
+ * Reads the look from the environment. `colorBits` is Node's estimate. Without any locale, as in
+ * most containers, Unicode is assumed.
  */
 export function lookOf(env: NodeJS.ProcessEnv, colorBits: number): Look {
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || 'UTF-8';
@@ -27,9 +33,15 @@ export function lookOf(env: NodeJS.ProcessEnv, colorBits: number): Look {
 }
 
 function colorsOf(env: NodeJS.ProcessEnv, colorBits: number): Look['colors'] {
-  if (env.NO_COLOR) return 0;
-  if (colorBits >= 8) return 256;
-  if (env.FORCE_COLOR !== undefined) return 16;
+  if (env.NO_COLOR) {
+    return 0;
+  }
+  if (colorBits >= 8) {
+    return 256;
+  }
+  if (env.FORCE_COLOR !== undefined) {
+    return 16;
+  }
   // Node knows few terminals by name, and ssh passes on only the name.
   return isConsole(env) || oldNames.test(env.TERM ?? '') ? 16 : 256;
 }

@@ -47,7 +47,10 @@ export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'ke
   modes.set();
   pacer.start();
   const ink = new InkDisplay();
-  ink.ended.then(() => ending.reject(new CommandError('failure', 'The screen closed unexpectedly.')), ending.reject);
+  ink.ended.then(
+    () => ending.reject(new CommandError('failure', 'The screen closed unexpectedly.')),
+    ending.reject,
+  );
   session.screen.hasMotion = !ink.isSpoken;
   try {
     resize(session);
@@ -56,13 +59,18 @@ export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'ke
     closing.abort();
     const stopped = session.stop();
     await pacer.stop();
-    // Without an alternate screen, as in GNU screen, the last frame would stay, and the prompt would follow its last row.
+    // Without an alternate screen, as in GNU screen, the last frame would stay, and the prompt
+    // would follow its last row.
     await ink.show(undefined);
     mute.end();
     modes.reset();
     ink.close();
-    for (const undo of undos) undo();
-    for (const sentence of await stopped) options.note(sentence);
+    for (const undo of undos) {
+      undo();
+    }
+    for (const sentence of await stopped) {
+      options.note(sentence);
+    }
   }
 }
 
@@ -71,7 +79,10 @@ function resize(session: ScreenSession): void {
   session.update();
 }
 
-/** Makes Node read the size again. Only the program in the foreground gets the signal when the window changes. */
+/**
+ * Makes Node read the size again. Only the program in the foreground gets the signal when the
+ * window changes.
+ */
 function readSize(): void {
   process.kill(process.pid, 'SIGWINCH');
 }
@@ -85,10 +96,18 @@ interface TerminalParts {
   readonly closing: AbortSignal;
 }
 
-/** Leaves the keyboard to another program, including Ctrl-C, which the terminal sends to the whole process group. */
-async function lend({ ink, modes, mute, pacer, closing }: TerminalParts, work: () => Promise<void>): Promise<void> {
+/**
+ * Leaves the keyboard to another program, including Ctrl-C, which the terminal sends to the whole
+ * process group.
+ */
+async function lend(
+  { ink, modes, mute, pacer, closing }: TerminalParts,
+  work: () => Promise<void>,
+): Promise<void> {
   await pacer.stop();
-  if (closing.aborted) return;
+  if (closing.aborted) {
+    return;
+  }
   mute.begin();
   modes.reset();
   await ink.suspend(async () => {
@@ -106,16 +125,30 @@ async function lend({ ink, modes, mute, pacer, closing }: TerminalParts, work: (
   });
 }
 
-/** Listens for signals, resizing, a closed terminal and uncaught errors. Returns a function that stops listening. */
-function listen(session: ScreenSession, pacer: FramePacer, fail: (error: unknown) => void): () => void {
-  const signalled = (signal: string) => fail(new CommandError('interrupted', `${signal} ended the screen.`));
+/**
+ * Listens for signals, resizing, a closed terminal and uncaught errors. Returns a function that
+ * stops listening.
+ */
+function listen(
+  session: ScreenSession,
+  pacer: FramePacer,
+  fail: (error: unknown) => void,
+): () => void {
+  const signalled = (signal: string) =>
+    fail(new CommandError('interrupted', `${signal} ended the screen.`));
   const gone = (error?: Error) =>
-    fail(new CommandError('failure', `The terminal has gone: ${error?.message ?? 'its input has ended'}.`));
+    fail(
+      new CommandError(
+        'failure',
+        `The terminal has gone: ${error?.message ?? 'its input has ended'}.`,
+      ),
+    );
   const inputGone = (error?: Error) => {
     pacer.forgetTerminal();
     gone(error);
   };
-  const uncaught = (error: unknown) => fail(error ?? new CommandError('failure', 'An unknown error ended the screen.'));
+  const uncaught = (error: unknown) =>
+    fail(error ?? new CommandError('failure', 'An unknown error ended the screen.'));
   const listeners = [
     [process, 'SIGTERM', signalled],
     [process, 'SIGHUP', signalled],
@@ -128,15 +161,24 @@ function listen(session: ScreenSession, pacer: FramePacer, fail: (error: unknown
     [stdout, 'error', gone],
     [stdout, 'resize', () => resize(session)],
   ] as const;
-  for (const [emitter, event, listener] of listeners) emitter.on(event, listener);
+  for (const [emitter, event, listener] of listeners) {
+    emitter.on(event, listener);
+  }
   return () => {
-    for (const [emitter, event, listener] of listeners) emitter.off(event, listener);
+    for (const [emitter, event, listener] of listeners) {
+      emitter.off(event, listener);
+    }
   };
 }
 
-/** Shows this process's stderr in the status line and the log, because it would tear the screen. Returns the undo. */
+/**
+ * Shows this process's stderr in the status line and the log, because it would tear the screen.
+ * Returns the undo.
+ */
 function holdStderr({ screen: { activity } }: ScreenSession): () => void {
-  if (!stderr.isTTY) return () => {};
+  if (!stderr.isTTY) {
+    return () => {};
+  }
   const { write } = stderr;
   stderr.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
     const text = Buffer.from(chunk).toString().trim();
@@ -145,7 +187,9 @@ function holdStderr({ screen: { activity } }: ScreenSession): () => void {
       activity.notify(text);
       activity.record({ tone: 'note', text });
     }
-    if (typeof done === 'function') process.nextTick(done);
+    if (typeof done === 'function') {
+      process.nextTick(done);
+    }
     return true;
   };
   return () => {

@@ -17,12 +17,18 @@ const modes = {
 
 type Mode = keyof typeof modes;
 
-/** Asks for the background colour and for kitty's protocol. The screen does not wait, because many never answer. */
+/**
+ * Asks for the background colour and for kitty's protocol. The screen does not wait, because many
+ * never answer.
+ */
 const questions = '\u001b]11;?\u001b\\\u001b[?u';
 /** Erases keys that the terminal has echoed before the screen took it. */
 const eraseLine = '\r\u001b[K';
 
-/** Takes the terminal for the screen, and gives it back: its modes, its title and its input. Ink only draws. */
+/**
+ * Takes the terminal for the screen, and gives it back: its modes, its title and its input. Ink
+ * only draws.
+ */
 export class TerminalModes {
   readonly #title: WindowTitle;
   readonly #hasMouse: boolean;
@@ -30,26 +36,39 @@ export class TerminalModes {
   readonly #active = new Set<Mode>();
   readonly #read = (chunk: string): void => this.#decoder.write(chunk);
 
-  constructor(title: WindowTitle, hasMouse: boolean, listener: Omit<InputListener, 'onKeyboardProtocol'>) {
+  constructor(
+    title: WindowTitle,
+    hasMouse: boolean,
+    listener: Omit<InputListener, 'onKeyboardProtocol'>,
+  ) {
     this.#title = title;
     this.#hasMouse = hasMouse;
-    this.#decoder = new InputDecoder({ ...listener, onKeyboardProtocol: () => this.#switchOn('keyboard') });
+    this.#decoder = new InputDecoder({
+      ...listener,
+      onKeyboardProtocol: () => this.#switchOn('keyboard'),
+    });
   }
 
   set(): void {
     stdin.setRawMode(true);
     stdin.setEncoding('utf8').on('data', this.#read).resume();
-    if (!isConsole(process.env)) stdout.write(questions);
+    if (!isConsole(process.env)) {
+      stdout.write(questions);
+    }
     stdout.write(eraseLine);
     this.#switchOn('noWrap');
     this.#switchOn('paste');
-    if (this.#hasMouse) this.#switchOn('mouse');
+    if (this.#hasMouse) {
+      this.#switchOn('mouse');
+    }
     this.#title.take();
   }
 
   /** Must be called before the alternate screen is left, because that has its own keyboard mode. */
   reset(): void {
-    for (const mode of this.#active) stdout.write(modes[mode].off);
+    for (const mode of this.#active) {
+      stdout.write(modes[mode].off);
+    }
     this.#active.clear();
     this.#title.restore();
     this.#decoder.reset();
@@ -58,7 +77,9 @@ export class TerminalModes {
   }
 
   #switchOn(mode: Mode): void {
-    if (!this.#active.has(mode)) stdout.write(modes[mode].on);
+    if (!this.#active.has(mode)) {
+      stdout.write(modes[mode].on);
+    }
     this.#active.add(mode);
   }
 }

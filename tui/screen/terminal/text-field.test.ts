@@ -1,15 +1,25 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { editField, emptyField, type Motion, proposedField, type TextEdit, type TextField } from './text-field.ts';
+import {
+  editField,
+  emptyField,
+  type Motion,
+  proposedField,
+  type TextEdit,
+  type TextField,
+} from './text-field.ts';
 
 /** `a|b` is the text `ab` with the cursor between its letters. */
 function field(drawn: string): TextField {
   return { value: drawn.replace('|', ''), cursor: drawn.indexOf('|') };
 }
-const draw = ({ value, cursor }: TextField): string => `${value.slice(0, cursor)}|${value.slice(cursor)}`;
-const move = (drawn: string, by: Motion): string => draw(editField(field(drawn), { kind: 'move', by }));
-const remove = (drawn: string, span: Motion): string => draw(editField(field(drawn), { kind: 'delete', span }));
+const draw = ({ value, cursor }: TextField): string =>
+  `${value.slice(0, cursor)}|${value.slice(cursor)}`;
+const move = (drawn: string, by: Motion): string =>
+  draw(editField(field(drawn), { kind: 'move', by }));
+const remove = (drawn: string, span: Motion): string =>
+  draw(editField(field(drawn), { kind: 'delete', span }));
 
 test('text goes in at the cursor', () => {
   assert.is(draw(editField(field('ab|d'), { kind: 'insert', text: 'c' })), 'abc|d');

@@ -92,11 +92,15 @@ function lineEnd(value: string, cursor: number): number {
 
 /** The cursor's column in the line that contains `index`. Without such a line, the cursor stays. */
 function otherLine({ value, cursor }: TextField, index: number): number {
-  if (index < 0 || index > value.length) return cursor;
+  if (index < 0 || index > value.length) {
+    return cursor;
+  }
   const column = cursor - lineStart(value, cursor);
   const start = lineStart(value, index);
   const line = value.slice(start, lineEnd(value, index));
-  return start + (segmenter.segment(line).containing(column)?.index ?? Math.min(column, line.length));
+  return (
+    start + (segmenter.segment(line).containing(column)?.index ?? Math.min(column, line.length))
+  );
 }
 
 const inWord = /[\p{L}\p{M}\p{N}_]/u;
@@ -106,7 +110,9 @@ function skipBack(value: string, from: number, kind: RegExp): number {
   let at = from;
   while (at > 0) {
     const character = value.slice(previousCodePoint(value, at), at);
-    if (!kind.test(character)) break;
+    if (!kind.test(character)) {
+      break;
+    }
     at -= character.length;
   }
   return at;
@@ -116,7 +122,9 @@ function skipAhead(value: string, from: number, kind: RegExp): number {
   let at = from;
   while (at < value.length) {
     const character = String.fromCodePoint(value.codePointAt(at)!);
-    if (!kind.test(character)) break;
+    if (!kind.test(character)) {
+      break;
+    }
     at += character.length;
   }
   return at;
@@ -152,7 +160,11 @@ export interface FieldKey {
   readonly edit: TextEdit;
 }
 
-const move = (by: Motion, help: string, ...keys: string[]): FieldKey => ({ keys, help, edit: { kind: 'move', by } });
+const move = (by: Motion, help: string, ...keys: string[]): FieldKey => ({
+  keys,
+  help,
+  edit: { kind: 'move', by },
+});
 const remove = (span: Motion, help: string, ...keys: string[]): FieldKey => ({
   keys,
   help,
@@ -183,7 +195,8 @@ export function fieldLine({ value, cursor, isProposed }: TextField, width: numbe
 
 /** Draws a field in at most `height` rows, scrolled to its cursor. */
 export function fieldLines(field: TextField, width: number, height: number): Line[] {
-  // Only the text near the cursor is wrapped. That part moves in large steps, so the rows stay steady while typing.
+  // Only the text near the cursor is wrapped. That part moves in large steps, so the rows stay
+  // steady while typing.
   const step = 4 * (width - 1) * height;
   const from = graphemeStart(field.value, Math.max(0, Math.floor(field.cursor / step) - 1) * step);
   const value = field.value.slice(from, from + 3 * step);
@@ -194,7 +207,9 @@ export function fieldLines(field: TextField, width: number, height: number): Lin
   return rows
     .slice(top, top + height)
     .map(({ text, start, end }, index) =>
-      top + index === cursorRow ? withCursor(value.slice(start, cursor), value.slice(cursor, end)) : [span(text)],
+      top + index === cursorRow
+        ? withCursor(value.slice(start, cursor), value.slice(cursor, end))
+        : [span(text)],
     );
 }
 
@@ -205,4 +220,6 @@ function withCursor(before: string, after: string): Line {
 
 /** Adapts an edit to a field of one line: line breaks in pasted text become spaces. */
 export const oneLine = (edit: TextEdit): TextEdit =>
-  edit.kind === 'insert' ? { ...edit, text: edit.text.replace(/\n+$/, '').replace(/\p{Cc}+/gu, ' ') } : edit;
+  edit.kind === 'insert'
+    ? { ...edit, text: edit.text.replace(/\n+$/, '').replace(/\p{Cc}+/gu, ' ') }
+    : edit;

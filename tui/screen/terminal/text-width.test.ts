@@ -35,9 +35,13 @@ test('control characters are shown, and never obeyed', () => {
 
 test('whatever the text, the cell is exactly as wide as asked', () => {
   fc.assert(
-    fc.property(fc.string({ unit: anyCharacter }), fc.integer({ min: 0, max: 30 }), (text, width) => {
-      assert.is(textWidth(fitText(text, width)), width);
-    }),
+    fc.property(
+      fc.string({ unit: anyCharacter }),
+      fc.integer({ min: 0, max: 30 }),
+      (text, width) => {
+        assert.is(textWidth(fitText(text, width)), width);
+      },
+    ),
   );
   assert.is(textWidth(fitText('x'.repeat(2_000_000), 30)), 30);
 });
@@ -68,17 +72,26 @@ test('wide characters move to the next row whole', () => {
 
 test('wrapped rows cover the whole text, and no row is too wide', () => {
   fc.assert(
-    fc.property(fc.string({ unit: anyCharacter }), fc.integer({ min: 2, max: 20 }), (text, width) => {
-      const rows = wrapText(text, width);
-      let at = 0;
-      for (const row of rows) {
-        if (row.start !== at) assert.is(text.slice(at, row.start), '\n');
-        // A grapheme of several wide characters may be wider than a narrow column: it stands alone then.
-        if (row.text.length > 8) assert.ok(textWidth(row.text) <= width, JSON.stringify(row.text));
-        at = row.end;
-      }
-      assert.is(at, text.length);
-    }),
+    fc.property(
+      fc.string({ unit: anyCharacter }),
+      fc.integer({ min: 2, max: 20 }),
+      (text, width) => {
+        const rows = wrapText(text, width);
+        let at = 0;
+        for (const row of rows) {
+          if (row.start !== at) {
+            assert.is(text.slice(at, row.start), '\n');
+          }
+          // A grapheme of several wide characters may be wider than a narrow column: it stands
+          // alone then.
+          if (row.text.length > 8) {
+            assert.ok(textWidth(row.text) <= width, JSON.stringify(row.text));
+          }
+          at = row.end;
+        }
+        assert.is(at, text.length);
+      },
+    ),
   );
 });
 

@@ -18,10 +18,16 @@ const widths = new Map<string, number>();
 
 /** Measures text in terminal columns. */
 export function textWidth(text: string): number {
-  if (isPlain(text)) return text.length;
-  if (widths.size > 5_000) widths.clear();
+  if (isPlain(text)) {
+    return text.length;
+  }
+  if (widths.size > 5_000) {
+    widths.clear();
+  }
   // The key is a copy, because a slice would keep its whole payload in memory.
-  if (!widths.has(text)) widths.set(structuredClone(text), stringWidth(text));
+  if (!widths.has(text)) {
+    widths.set(structuredClone(text), stringWidth(text));
+  }
   return widths.get(text)!;
 }
 
@@ -30,8 +36,8 @@ const pictureParts =
   /[\ufe00-\ufe0f]|(?<=\p{Emoji_Modifier_Base}\ufe0f?)\p{Emoji_Modifier}|(?<=[\ufe0f\p{Emoji_Modifier}\p{Extended_Pictographic}])\u200d(?=\p{Extended_Pictographic})/gu;
 
 /**
- * Makes text safe for one row. Control characters become visible. Combined emoji are split, because terminals
- * disagree about their width.
+ * Makes text safe for one row. Control characters become visible. Combined emoji are split, because
+ * terminals disagree about their width.
  */
 export function rowText(text: string): string {
   return isPlain(text) ? text : safeText(text.replace(pictureParts, ''));
@@ -39,12 +45,16 @@ export function rowText(text: string): string {
 
 /** The longest beginning of `text` that takes at most `width` columns. */
 export function headOf(text: string, width: number): string {
-  if (isPlain(text)) return text.slice(0, Math.max(0, width));
+  if (isPlain(text)) {
+    return text.slice(0, Math.max(0, width));
+  }
   let head = '';
   let used = 0;
   for (const { segment: grapheme } of segmenter.segment(text)) {
     used += textWidth(grapheme);
-    if (used > width) break;
+    if (used > width) {
+      break;
+    }
     head += grapheme;
   }
   return head;
@@ -54,7 +64,9 @@ export function headOf(text: string, width: number): string {
 export function truncateText(text: string, width: number): string {
   // A payload may be a mebibyte long, so only its start is examined.
   const clean = rowText(text.length > 32 * (width + 1) ? text.slice(0, 32 * (width + 1)) : text);
-  if (headOf(clean, width) === clean) return clean;
+  if (headOf(clean, width) === clean) {
+    return clean;
+  }
   return width < 1 ? '' : `${headOf(clean, width - 1)}…`;
 }
 
@@ -69,7 +81,9 @@ export function fitText(text: string, width: number, align: 'left' | 'right' = '
 export function tailOf(text: string, width: number): string {
   let tail = '';
   for (const grapheme of graphemes(text).reverse()) {
-    if (textWidth(grapheme + tail) > width) break;
+    if (textWidth(grapheme + tail) > width) {
+      break;
+    }
     tail = grapheme + tail;
   }
   return tail;
@@ -78,7 +92,9 @@ export function tailOf(text: string, width: number): string {
 /** Cuts a name in the middle, because similar names usually differ at their start or their end. */
 export function truncateName(name: string, width: number): string {
   const clean = rowText(name);
-  if (textWidth(clean) <= width || width < 3) return truncateText(clean, width);
+  if (textWidth(clean) <= width || width < 3) {
+    return truncateText(clean, width);
+  }
   const head = headOf(clean, Math.floor((width - 1) / 2));
   return `${head}…${tailOf(clean, width - 1 - textWidth(head))}`;
 }
@@ -135,12 +151,16 @@ export function wrapWords(text: string, width: number): string[] {
   const rows: string[] = [];
   for (const paragraph of text.split('\n')) {
     let row = '';
-    for (const word of paragraph.split(' ').flatMap((each) => wrapText(each, width).map(({ text }) => text))) {
+    for (const word of paragraph
+      .split(' ')
+      .flatMap((each) => wrapText(each, width).map(({ text }) => text))) {
       const longer = row === '' ? word : `${row} ${word}`;
       if (row !== '' && textWidth(longer) > width) {
         rows.push(row);
         row = word;
-      } else row = longer;
+      } else {
+        row = longer;
+      }
     }
     rows.push(row);
   }

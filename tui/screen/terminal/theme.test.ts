@@ -31,13 +31,17 @@ const contrastMin = 3;
 const rgbOf = (hex: string): Rgb => [...Buffer.from(hex, 'hex')];
 
 function rgbOf256(index: number): Rgb {
-  if (index >= 232) return Array(3).fill(8 + 10 * (index - 232));
+  if (index >= 232) {
+    return Array(3).fill(8 + 10 * (index - 232));
+  }
   const levels = [0, 95, 135, 175, 215, 255];
   return [36, 6, 1].map((step) => levels[Math.floor((index - 16) / step) % 6]!);
 }
 
 function luminance(rgb: Rgb): number {
-  const linear = rgb.map((value) => (value <= 10 ? value / 255 / 12.92 : ((value / 255 + 0.055) / 1.055) ** 2.4));
+  const linear = rgb.map((value) =>
+    value <= 10 ? value / 255 / 12.92 : ((value / 255 + 0.055) / 1.055) ** 2.4,
+  );
   return 0.2126 * linear[0]! + 0.7152 * linear[1]! + 0.0722 * linear[2]!;
 }
 
@@ -66,20 +70,34 @@ const emulated: Emulated[] = Object.entries(terminals).flatMap(([name, colors]) 
   ),
 );
 
-/** The contrast with which a terminal draws a style. Dim text keeps two thirds of its distance from the background. */
-function contrastOf(style: readonly string[], { palette, background, foreground, isBoldBright }: Emulated): number {
+/**
+ * The contrast with which a terminal draws a style. Dim text keeps two thirds of its distance from
+ * the background.
+ */
+function contrastOf(
+  style: readonly string[],
+  { palette, background, foreground, isBoldBright }: Emulated,
+): number {
   const brightening = isBoldBright && style.includes('1') ? 8 : 0;
   let text = foreground;
   let ground = background;
   for (const parameter of style) {
     const [code = 0, , index = 0] = parameter.split(';').map(Number);
-    if (code === 38) text = rgbOf256(index);
-    else if (code === 48) ground = rgbOf256(index);
-    else if (code >= 90) text = palette[code - 90 + 8]!;
-    else if (code >= 40) ground = palette[code - 40]!;
-    else if (code >= 30) text = palette[code - 30 + brightening]!;
+    if (code === 38) {
+      text = rgbOf256(index);
+    } else if (code === 48) {
+      ground = rgbOf256(index);
+    } else if (code >= 90) {
+      text = palette[code - 90 + 8]!;
+    } else if (code >= 40) {
+      ground = palette[code - 40]!;
+    } else if (code >= 30) {
+      text = palette[code - 30 + brightening]!;
+    }
   }
-  if (style.includes('2')) text = text.map((value, at) => (2 * value + ground[at]!) / 3);
+  if (style.includes('2')) {
+    text = text.map((value, at) => (2 * value + ground[at]!) / 3);
+  }
   return contrast(text, ground);
 }
 
@@ -90,7 +108,7 @@ const everyText: Styled[] = tokens.flatMap((token) =>
   ]),
 );
 
-for (const colors of [0, 16, 256] as const)
+for (const colors of [0, 16, 256] as const) {
   test(`with ${colors} colours, every text can be read on dark and light, in common terminals`, () => {
     const faint = new Set<string>();
     for (const terminal of emulated) {
@@ -99,20 +117,24 @@ for (const colors of [0, 16, 256] as const)
       for (const styled of everyText) {
         const style = styleOf(styled, look);
         const ratio = contrastOf(style, terminal);
-        if (ratio < contrastMin) faint.add(`${styled.token} as ${style} in ${terminal.name}: ${ratio.toFixed(1)}`);
+        if (ratio < contrastMin) {
+          faint.add(`${styled.token} as ${style} in ${terminal.name}: ${ratio.toFixed(1)}`);
+        }
       }
     }
     assert.equal([...faint], []);
   });
+}
 
 test('danger, warning and health differ in every theme that has colours', () => {
-  for (const colors of [16, 256] as const)
+  for (const colors of [16, 256] as const) {
     for (const background of [0, 255]) {
       const looks = (['danger', 'warn', 'ok'] as const).map((token) =>
         styleOf({ token }, { colors, background }).join(),
       );
       assert.is(new Set(looks).size, 3, looks.join(' '));
     }
+  }
 });
 
 test.run();

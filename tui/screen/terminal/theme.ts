@@ -59,11 +59,16 @@ export interface Styled {
   readonly isMatch?: boolean;
   /** Whether the text is in the selected row. It keeps its colour, on a tinted background. */
   readonly isSelected?: boolean;
-  /** The height of the text in its chart, from 0 to below 1. It chooses a colour of the gradient. */
+  /**
+   * The height of the text in its chart, from 0 to below 1. It chooses a colour of the gradient.
+   */
   readonly shade?: number;
 }
 
-/** The SGR parameter that draws each hue. A hue that is missing is drawn in the colour of plain text. */
+/**
+ * The SGR parameter that draws each hue. A hue that is missing is drawn in the colour of plain
+ * text.
+ */
 type Palette = Readonly<Record<number, string>>;
 
 const palettes = {
@@ -77,12 +82,21 @@ const palettes = {
     [magenta]: '38;5;213',
     [cyan]: '38;5;80',
   },
-  light: { [red]: '38;5;160', [green]: '38;5;28', [yellow]: '38;5;130', [magenta]: '38;5;127', [cyan]: '38;5;24' },
+  light: {
+    [red]: '38;5;160',
+    [green]: '38;5;28',
+    [yellow]: '38;5;130',
+    [magenta]: '38;5;127',
+    [cyan]: '38;5;24',
+  },
   /** Of the terminal's own colours, only red, blue and magenta can be read on white. */
   light16: { [red]: '31', [yellow]: '35', [magenta]: '35', [cyan]: '34' },
 } satisfies Record<string, Palette>;
 
-/** The background and the text of an inverse hue. They are the same in all themes, because the user chose the hue. */
+/**
+ * The background and the text of an inverse hue. They are the same in all themes, because the user
+ * chose the hue.
+ */
 const badges: Readonly<Record<number, readonly string[]>> = {
   [red]: ['41', '97'],
   [green]: ['42', '30'],
@@ -108,39 +122,57 @@ const isHue = (parameter: number): boolean => parameter >= red;
 /** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
 export function styleOf(styled: Styled, look: Look): string[] {
   const { token = 'plain', isMatch, isSelected } = styled;
-  const style = isSelected || token === 'selected' ? selectedStyleOf(token, look) : usualStyleOf(styled, look);
+  const style =
+    isSelected || token === 'selected' ? selectedStyleOf(token, look) : usualStyleOf(styled, look);
   return isMatch ? [...style, String(underline)] : style;
 }
 
 function usualStyleOf({ token = 'plain', shade }: Styled, look: Look): string[] {
-  if (look.colors === 0) return inPalette(token, {});
+  if (look.colors === 0) {
+    return inPalette(token, {});
+  }
   const parameters: readonly number[] = styles[token];
   const hue = parameters.find(isHue);
-  if (hue !== undefined && parameters.includes(inverse)) return [...badges[hue]!];
+  if (hue !== undefined && parameters.includes(inverse)) {
+    return [...badges[hue]!];
+  }
   const theme = isLight(look) ? 'light' : 'dark';
   if (look.colors === 16) {
-    if (theme === 'dark') return inPalette(token, palettes.dark);
+    if (theme === 'dark') {
+      return inPalette(token, palettes.dark);
+    }
     // Many terminals draw bold text in the bright form of its colour, which is faint on white.
     const style = inPalette(token, palettes.light16);
     const hasColor = hue !== undefined && hue in palettes.light16;
     return hasColor ? style.filter((parameter) => parameter !== String(bold)) : style;
   }
   const gradient = gradients[token]?.[theme];
-  if (gradient && shade !== undefined) return [`38;5;${gradient[Math.floor(shade * gradient.length)]}`];
+  if (gradient && shade !== undefined) {
+    return [`38;5;${gradient[Math.floor(shade * gradient.length)]}`];
+  }
   // Labels get a grey, because dim text is too faint in some themes.
-  if (token === 'muted') return [theme === 'light' ? '38;5;242' : '38;5;246'];
+  if (token === 'muted') {
+    return [theme === 'light' ? '38;5;242' : '38;5;246'];
+  }
   return inPalette(token, palettes[theme]);
 }
 
-/** The style in the selected row: on a grey near the background, or inverse if the terminal has no such grey. */
+/**
+ * The style in the selected row: on a grey near the background, or inverse if the terminal has no
+ * such grey.
+ */
 function selectedStyleOf(token: Token, look: Look): string[] {
   // An inverse chart would look upside down.
-  if (look.colors !== 256) return token.startsWith('chart') ? usualStyleOf({ token }, look) : [String(inverse)];
+  if (look.colors !== 256) {
+    return token.startsWith('chart') ? usualStyleOf({ token }, look) : [String(inverse)];
+  }
   const { background = usualBackground } = look;
   const brightness = background + (isLight(look) ? -25 : 35);
   // The colours 232 to 255 are greys, in steps of 10.
   const tint = `48;5;${231 + Math.round(brightness / 10)}`;
-  if (isLight(look)) return [tint, ...inPalette(token, palettes.light)];
+  if (isLight(look)) {
+    return [tint, ...inPalette(token, palettes.light)];
+  }
   const style = inPalette(token, palettes.darkSelected);
   const hasColor = style.some((parameter) => endOf(parameter) === '39');
   // White text stays readable if a light background was not recognised.
@@ -148,21 +180,30 @@ function selectedStyleOf(token: Token, look: Look): string[] {
 }
 
 function inPalette(token: Token, palette: Palette): string[] {
-  return styles[token].flatMap((parameter) => (isHue(parameter) ? (palette[parameter] ?? []) : String(parameter)));
+  return styles[token].flatMap((parameter) =>
+    isHue(parameter) ? (palette[parameter] ?? []) : String(parameter),
+  );
 }
 
 /** Whether a style has a background, an underline or inverse colours. */
-export const showsOnBlanks = (style: readonly string[]): boolean => style.some((each) => '47'.includes(each[0]!));
+export const showsOnBlanks = (style: readonly string[]): boolean =>
+  style.some((each) => '47'.includes(each[0]!));
 
 /** The parameter that ends a style. */
 const endOf = (style: string): string =>
   style.length > 1 ? (style[0] === '4' ? '49' : '39') : isWeight(style) ? '22' : `2${style}`;
 const isWeight = (style: string): boolean => style === '1' || style === '2';
 
-/** The sequences that lead from one style to the next. Ink would write the same ones, which saves it a second parse. */
+/**
+ * The sequences that lead from one style to the next. Ink would write the same ones, which saves it
+ * a second parse.
+ */
 export function styleChange(from: readonly string[], to: readonly string[]): string {
-  if (from.join() === to.join()) return '';
-  const isReplaced = (style: string) => !isWeight(style) && to.some((next) => endOf(next) === endOf(style));
+  if (from.join() === to.join()) {
+    return '';
+  }
+  const isReplaced = (style: string) =>
+    !isWeight(style) && to.some((next) => endOf(next) === endOf(style));
   const ended = from.filter((style) => !to.includes(style) && !isReplaced(style));
   const ends = new Set(ended.map(endOf).reverse());
   const starts = to.filter((style) => !from.includes(style) || (isWeight(style) && ends.has('22')));

@@ -4,7 +4,10 @@ import { rowText, truncateText } from './text-width.ts';
 
 const titleWidthMax = 120;
 
-/** The title of the terminal's window. The terminal keeps the earlier title on its stack while the screen runs. */
+/**
+ * The title of the terminal's window. The terminal keeps the earlier title on its stack while the
+ * screen runs.
+ */
 export class WindowTitle {
   readonly #write: (sequence: string) => unknown;
   readonly #isAscii: boolean;
@@ -21,18 +24,28 @@ export class WindowTitle {
   take(): void {
     this.#isTaken = true;
     this.#write('\u001b[22;2t');
-    if (this.#text !== '') this.#show();
+    if (this.#text !== '') {
+      this.#show();
+    }
   }
 
   set(text: string): void {
-    if (text === this.#text) return;
+    if (text === this.#text) {
+      return;
+    }
     this.#text = text;
-    if (this.#isTaken) this.#show();
+    if (this.#isTaken) {
+      this.#show();
+    }
   }
 
-  /** Brings the earlier title back. A terminal without a stack of titles is left with an empty one. */
+  /**
+   * Brings the earlier title back. A terminal without a stack of titles is left with an empty one.
+   */
   restore(): void {
-    if (this.#isTaken) this.#write('\u001b]2;\u001b\\\u001b[23;2t');
+    if (this.#isTaken) {
+      this.#write('\u001b]2;\u001b\\\u001b[23;2t');
+    }
     this.#isTaken = false;
   }
 

@@ -22,9 +22,15 @@ const unshowable = Object.assign(new String('failing'), {
 
 const client = await connect({ nodes: url });
 const fail = failures[what];
-if (fail !== undefined) setTimeout(fail, 300);
+if (fail !== undefined) {
+  setTimeout(fail, 300);
+}
 try {
-  await runScreen({ client, contextName: what === 'drawing' ? (unshowable as never) : 'failing', note: () => {} });
+  await runScreen({
+    client,
+    contextName: what === 'drawing' ? (unshowable as never) : 'failing',
+    note: () => {},
+  });
   process.exit(0);
 } catch (error) {
   console.log(`the program hears: ${(error as Error).message}`);

@@ -4,8 +4,11 @@ export function inTimeZone(zone: string): Disposable {
   process.env.TZ = zone;
   return {
     [Symbol.dispose]: () => {
-      if (TZ === undefined) delete process.env.TZ;
-      else process.env.TZ = TZ;
+      if (TZ === undefined) {
+        delete process.env.TZ;
+      } else {
+        process.env.TZ = TZ;
+      }
     },
   };
 }

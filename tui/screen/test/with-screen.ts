@@ -22,11 +22,15 @@ export interface Setup extends Partial<ScreenOptions> {
 
 const framesFolder = resolve('tui/screen/test/frames');
 
-/** Removes the row of tabs and their keys, so that a new view does not change the frames of all others. */
+/**
+ * Removes the row of tabs and their keys, so that a new view does not change the frames of all
+ * others.
+ */
 const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace(/0-\d switch/, '');
 
 /** The text of the rows in which a click is looked up. */
-export const clickableText = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
+export const clickableText = ({ rows }: Frame): string =>
+  rows.map((line) => lineText(line).trimEnd()).join('\n');
 
 /** The words in home's details of the selected cause, without line breaks. */
 export function detailsOf({ frame }: TestScreen): string {
@@ -44,7 +48,10 @@ export class TestScreen implements AsyncDisposable {
   title = '';
   rings = 0;
   frame!: Frame;
-  /** The picture that Ink drew last, as JSON, and its text. Ink is slow, and most frames repeat the one before. */
+  /**
+   * The picture that Ink drew last, as JSON, and its text. Ink is slow, and most frames repeat the
+   * one before.
+   */
   #drawn = { content: '', text: '' };
 
   constructor(client: Chasqui, setup: Setup = {}) {
@@ -69,7 +76,9 @@ export class TestScreen implements AsyncDisposable {
       this.frame = frame;
     });
     this.screen = this.session.screen;
-    if (setup.isSteady) makeSteady(this.screen);
+    if (setup.isSteady) {
+      makeSteady(this.screen);
+    }
     this.screen.size = { width: 120, height: 40 };
     this.session.update();
   }
@@ -78,11 +87,16 @@ export class TestScreen implements AsyncDisposable {
   get text(): string {
     const { picture } = this.frame;
     const content = JSON.stringify(picture);
-    if (content !== this.#drawn.content) this.#drawn = { content, text: plainText(picture) };
+    if (content !== this.#drawn.content) {
+      this.#drawn = { content, text: plainText(picture) };
+    }
     return this.#drawn.text;
   }
 
-  /** Types keys at once, such as `corders<enter>` or `<ctrl-r>`. Returns the text once the screen has settled. */
+  /**
+   * Types keys at once, such as `corders<enter>` or `<ctrl-r>`. Returns the text once the screen
+   * has settled.
+   */
   press(keys: string): Promise<string> {
     this.session.input(keyEvents(keys));
     return this.until(/./);
@@ -101,12 +115,16 @@ export class TestScreen implements AsyncDisposable {
   until(pattern: RegExp): Promise<string> {
     const isSettled = () => this.session.isSettled || this.quitReason !== undefined;
     const check = (): string | false => {
-      if (!isSettled() || !pattern.test(this.text)) return false;
+      if (!isSettled() || !pattern.test(this.text)) {
+        return false;
+      }
       this.session.update();
       return isSettled() && this.text;
     };
     return waitUntil(`the screen shows ${pattern}`, check, { everyMs: 5 }).catch((error: Error) => {
-      throw new Error(`${error.message.split(': still false')[0]}:\n${this.text}`, { cause: error });
+      throw new Error(`${error.message.split(': still false')[0]}:\n${this.text}`, {
+        cause: error,
+      });
     });
   }
 
@@ -116,8 +134,8 @@ export class TestScreen implements AsyncDisposable {
   }
 
   /**
-   * Compares the screen with its recorded frames. UPDATE_FRAMES=1 records them anew. FRAME_PICTURES=FOLDER also writes
-   * them there with colours.
+   * Compares the screen with its recorded frames. UPDATE_FRAMES=1 records them anew.
+   * FRAME_PICTURES=FOLDER also writes them there with colours.
    */
   async expectFrames(name: string, sizes = ['80x24', '120x40', '200x60']): Promise<void> {
     const before = this.screen.size;
@@ -134,10 +152,18 @@ export class TestScreen implements AsyncDisposable {
         `a row has the wrong width in\n${text}`,
       );
       assert.snapshot(clickableText(frame), drawn, `clicks miss their text in ${name}-${size}`);
-      if (UPDATE_FRAMES) mkdirSync(framesFolder, { recursive: true });
-      if (UPDATE_FRAMES) writeFileSync(file, text);
-      if (FRAME_PICTURES)
-        writeFileSync(join(FRAME_PICTURES, `${name}-${size}.ansi`), styledText(frame.picture, { colors: 256 }));
+      if (UPDATE_FRAMES) {
+        mkdirSync(framesFolder, { recursive: true });
+      }
+      if (UPDATE_FRAMES) {
+        writeFileSync(file, text);
+      }
+      if (FRAME_PICTURES) {
+        writeFileSync(
+          join(FRAME_PICTURES, `${name}-${size}.ansi`),
+          styledText(frame.picture, { colors: 256 }),
+        );
+      }
       expectFrame(`${name}-${size}`, withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')));
     }
     await this.resize(before.width, before.height);
@@ -148,7 +174,10 @@ export class TestScreen implements AsyncDisposable {
   }
 }
 
-/** Runs a test with a real node, its admin's client and a screen. `given` runs before the screen opens. */
+/**
+ * Runs a test with a real node, its admin's client and a screen. `given` runs before the screen
+ * opens.
+ */
 export function withScreen(
   setup: Setup & { given?(client: Chasqui): Promise<unknown> },
   body: (ui: TestScreen, client: Chasqui, node: NodeUnderTest) => Promise<void>,
@@ -162,7 +191,9 @@ export function withScreen(
 }
 
 export const keyEvents = (keys: string): KeyEvent[] =>
-  [...keys.matchAll(/<([a-z-]+)>|./gsu)].map(([text, name]) => (name ? { name, text: '' } : { name: text, text }));
+  [...keys.matchAll(/<([a-z-]+)>|./gsu)].map(([text, name]) =>
+    name ? { name, text: '' } : { name: text, text },
+  );
 
 export const steadyNow = Date.parse('2030-01-01T12:00:00Z');
 
@@ -173,51 +204,95 @@ function makeSteady({ client, connection }: Screen): void {
   const status = client.messages.status.bind(client.messages);
   client.messages.status = async (...call) => steady(await status(...call)) as never;
   connection.now = () => steadyNow;
-  Object.defineProperty(client, 'answeringNode', { value: 'http://127.0.0.1:7470', configurable: true });
+  Object.defineProperty(client, 'answeringNode', {
+    value: 'http://127.0.0.1:7470',
+    configurable: true,
+  });
 }
 
-/** Copies an answer. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and traffic is a wave. */
+/**
+ * Copies an answer. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and traffic
+ * is a wave.
+ */
 function steady(value: unknown, key = ''): unknown {
   const wave = (shift: number, length = 100) =>
     Array.from({ length }, (_, second) => Math.round(5 + 3 * Math.sin((second + shift) / 4)));
-  if (key === 'traffic') return { in: wave(0), out: wave(-2) };
+  if (key === 'traffic') {
+    return { in: wave(0), out: wave(-2) };
+  }
   if (key === '' && value instanceof Object && 'backlog' in value) {
     const [from, until] = [steadyNow - 120_000, steadyNow].map((ms) => new Date(ms).toISOString());
-    const counts = { backlog: wave(6, 120), in: wave(0, 120), done: wave(-2, 120), failed: wave(0, 120).fill(0) };
+    const counts = {
+      backlog: wave(6, 120),
+      in: wave(0, 120),
+      done: wave(-2, 120),
+      failed: wave(0, 120).fill(0),
+    };
     const times = 'runMs' in value && { waitMs: wave(6, 120), runMs: wave(2, 120) };
     return { ...(steady(value, 'history') as object), from, until, ...counts, ...times, marks: [] };
   }
-  if (key === 'sendToAck') return { medianMs: 12, p99Ms: 340 };
-  if (key === 'meanRunMs') return 8;
+  if (key === 'sendToAck') {
+    return { medianMs: 12, p99Ms: 340 };
+  }
+  if (key === 'meanRunMs') {
+    return 8;
+  }
   // A worker counts as gone some seconds after its last call.
-  if (key === 'hasLeft') return false;
-  if (key === 'storage') return { ...(value as object), bytes: 2 ** 20, freeBytes: 2 ** 31 };
-  if (typeof value === 'string') return steadyText(value, key);
-  if (typeof value === 'number') return steadyNumber(value, key);
+  if (key === 'hasLeft') {
+    return false;
+  }
+  if (key === 'storage') {
+    return { ...(value as object), bytes: 2 ** 20, freeBytes: 2 ** 31 };
+  }
+  if (typeof value === 'string') {
+    return steadyText(value, key);
+  }
+  if (typeof value === 'number') {
+    return steadyNumber(value, key);
+  }
   // Whether a queue falls behind depends on its real rates.
-  if (Array.isArray(value))
-    return value.filter((each) => (each?.cause ?? each?.kind) !== 'falling_behind').map((each) => steady(each));
-  if (value?.constructor !== Object) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, steady(each, name)]));
+  if (Array.isArray(value)) {
+    return value
+      .filter((each) => (each?.cause ?? each?.kind) !== 'falling_behind')
+      .map((each) => steady(each));
+  }
+  if (value?.constructor !== Object) {
+    return value;
+  }
+  return Object.fromEntries(
+    Object.entries(value).map(([name, each]) => [name, steady(each, name)]),
+  );
 }
 
 const steadyTime = (ms: number): number =>
-  Math.abs(ms - steadyNow) < 3_600_000 ? ms : steadyNow + (ms > Date.now() + 1_000 ? 25_000 : -90_000);
+  Math.abs(ms - steadyNow) < 3_600_000
+    ? ms
+    : steadyNow + (ms > Date.now() + 1_000 ? 25_000 : -90_000);
 
 function steadyText(text: string, key: string): string {
-  if (/^\d{4}-\d\d-\d\dT/.test(text)) return new Date(steadyTime(Date.parse(text))).toISOString();
-  return key === 'sentence' ? text.replace(/\b\d+[sm]\b/g, '90s') : text.replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:7470');
+  if (/^\d{4}-\d\d-\d\dT/.test(text)) {
+    return new Date(steadyTime(Date.parse(text))).toISOString();
+  }
+  return key === 'sentence'
+    ? text.replace(/\b\d+[sm]\b/g, '90s')
+    : text.replace(/127\.0\.0\.1:\d+/g, '127.0.0.1:7470');
 }
 
 function steadyNumber(number: number, key: string): number {
-  if (key.endsWith('PerSecond')) return 5;
-  if (/^(rss|free|used|store)Bytes$/.test(key)) return 2 ** 31;
+  if (key.endsWith('PerSecond')) {
+    return 5;
+  }
+  if (/^(rss|free|used|store)Bytes$/.test(key)) {
+    return 2 ** 31;
+  }
   return /At$|Until$/.test(key) && number > 1e12 ? steadyTime(number) : number;
 }
 
 /** Fails with the first row in which a frame differs from its recording. */
 function expectFrame(name: string, drawn: string, recorded: string): void {
-  if (drawn === recorded) return;
+  if (drawn === recorded) {
+    return;
+  }
   const recordedRows = recorded.split('\n');
   const drawnRows = drawn.split('\n');
   const row = drawnRows.findIndex((line, index) => line !== recordedRows[index]);

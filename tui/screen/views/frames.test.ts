@@ -5,18 +5,20 @@ import { lineWidth } from '../terminal/line.ts';
 import { createShop } from '../test/shop.ts';
 import { steadyNow, withScreen } from '../test/with-screen.ts';
 
-const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map((code, index) => {
-  const facts = { peer: 'n3', partitions: 11, leaders: 'n1 17, n2 16', freeMiB: 48 };
-  return {
-    id: code,
-    at: new Date(steadyNow - 600_000 + 70_000 * index).toISOString(),
-    node: 'n1',
-    code,
-    level: eventTable[code].level,
-    text: eventText(code, facts),
-    facts,
-  };
-});
+const events = (['node_down', 'leaders_changed', 'disk_full', 'node_back'] as const).map(
+  (code, index) => {
+    const facts = { peer: 'n3', partitions: 11, leaders: 'n1 17, n2 16', freeMiB: 48 };
+    return {
+      id: code,
+      at: new Date(steadyNow - 600_000 + 70_000 * index).toISOString(),
+      node: 'n1',
+      code,
+      level: eventTable[code].level,
+      text: eventText(code, facts),
+      facts,
+    };
+  },
+);
 
 test('each view and dialog looks like its recorded frames, and fits from 60 to 300 columns', () =>
   withScreen({ given: createShop, isSteady: true }, async (ui, client) => {

@@ -1,6 +1,10 @@
 // The parts that the views of queues, subscriptions and topics share.
 
-import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/text/list-search.ts';
+import {
+  type ListSort,
+  parseListSearch,
+  trafficSecondsMax,
+} from '../../../proto/text/list-search.ts';
 import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
@@ -34,7 +38,9 @@ export async function fetchWindow<N extends Noun>(
   call: PollCall,
 ): Promise<ListWindow<Listed[N]>> {
   const { problem } = parseListSearch(query.search);
-  if (problem) throw new Error(problem);
+  if (problem) {
+    throw new Error(problem);
+  }
   const sort = (query.sort ?? (noun === 'topic' ? 'name' : 'severity')) as ListSort;
   const seconds = screen.size.width > 160 || screen.zoomed ? trafficSecondsMax : 60;
   const order = sort === 'name' ? 'asc' : 'desc';
@@ -42,7 +48,8 @@ export async function fetchWindow<N extends Noun>(
 }
 
 /** Lowers the bars of a sparkline, so that it does not melt into the one in the row above. */
-const lowered = (bars: string): string => bars.replace(/[▃-█]/g, (bar) => '▂▃▄▄▅▅'[bar.charCodeAt(0) - 0x2583]!);
+const lowered = (bars: string): string =>
+  bars.replace(/[▃-█]/g, (bar) => '▂▃▄▄▅▅'[bar.charCodeAt(0) - 0x2583]!);
 
 export const resourceColumns = {
   name: nameColumn<ListedResource>(({ name }) => name, { sort: 'name' }),
@@ -78,17 +85,30 @@ export const createAction = (screen: Screen, noun: Noun, values = {}): Action =>
     form: { values },
     onDone: (_, typed) => {
       const name = (typed[noun] ?? typed.name)?.trim();
-      if (screen.view?.name === 'home') screen.pages[0]!.select!(`${noun} ${name}`);
-      else showResource(screen, noun, name);
+      if (screen.view?.name === 'home') {
+        screen.pages[0]!.select!(`${noun} ${name}`);
+      } else {
+        showResource(screen, noun, name);
+      }
     },
   });
 
-/** The names that fit the text in `:`, after an optional noun. The exact name is among them if it exists. */
+/**
+ * The names that fit the text in `:`, after an optional noun. The exact name is among them if it
+ * exists.
+ */
 export function namesFor(screen: Screen, noun: Noun, typed: string): readonly string[] {
   const search = typed.replace(new RegExp(`^(${noun}|${words[noun]}) +`), '');
-  if (!/^[\w. -]+$/.test(search)) return [];
+  if (!/^[\w. -]+$/.test(search)) {
+    return [];
+  }
   const find = async (call: PollCall): Promise<string[]> => {
-    const { items, total } = await listWindow(screen.client, noun, { search, sort: 'name', limit: 20 }, call);
+    const { items, total } = await listWindow(
+      screen.client,
+      noun,
+      { search, sort: 'name', limit: 20 },
+      call,
+    );
     const exact =
       total > items.length
         ? await screen.client[`${words[noun]}s`].info(search, call).catch(() => undefined)
@@ -125,8 +145,13 @@ export function resourcePage<Row extends ListedResource>(
   );
   const layout = (area: Area): Placed[] => {
     const row = list.selected;
-    if (row === undefined) return [[list, area]];
-    const [upper, lower] = splitRows(area, clamp(Math.max(7, list.rows.length + 3), 5, Math.floor(area.height * 0.4)));
+    if (row === undefined) {
+      return [[list, area]];
+    }
+    const [upper, lower] = splitRows(
+      area,
+      clamp(Math.max(7, list.rows.length + 3), 5, Math.floor(area.height * 0.4)),
+    );
     const [first, second] =
       area.width >= 110
         ? splitColumns(lower, Math.min(trafficSecondsMax, Math.floor(area.width * 0.42)))
@@ -144,6 +169,9 @@ export function resourcePage<Row extends ListedResource>(
   return {
     layout,
     select: (name) => list.select(name),
-    actions: () => [...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []), ...parts.actions()],
+    actions: () => [
+      ...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []),
+      ...parts.actions(),
+    ],
   };
 }

@@ -7,7 +7,10 @@ import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { lineText } from '../terminal/line.ts';
 import { TestScreen } from '../test/with-screen.ts';
 
-/** The private queue, topic and subscription. Their payloads and errors begin with their names in capitals. */
+/**
+ * The private queue, topic and subscription. Their payloads and errors begin with their names in
+ * capitals.
+ */
 const things = ['vault', 'diary', 'spy'] as const;
 type Granted = Readonly<Record<(typeof things)[number], readonly Right[]>>;
 
@@ -16,14 +19,20 @@ async function fail(group: ReturnType<Chasqui['queue' | 'subscription']>): Promi
   const error = `${group.name.toUpperCase()}err`;
   const [first, ...others] = await group.receiveBatch({ max: 3, waitMs: 5_000 });
   await first!.reject(error);
-  for (const message of others) await message.nack({ error });
+  for (const message of others) {
+    await message.nack({ error });
+  }
 }
 
 async function createSecrets(admin: Chasqui): Promise<void> {
   const options = { private: true, retryDelayMs: 3_600_000 };
   await admin.queues.create({ name: 'open' });
   await admin.queues.create({ name: 'vault', ...options });
-  await admin.schedules.create('vault-cron', { queue: 'vault', cron: '0 0 29 2 *', message: { payload: 'VAULTpay' } });
+  await admin.schedules.create('vault-cron', {
+    queue: 'vault',
+    cron: '0 0 29 2 *',
+    message: { payload: 'VAULTpay' },
+  });
   await admin.topics.create({ name: 'diary', private: true, partitions: 1 });
   await admin.subscriptions.put('spy', { filter: 'diary/#', ...options });
   await admin.subscriptions.put('all', { filter: '#' });
@@ -34,10 +43,14 @@ async function createSecrets(admin: Chasqui): Promise<void> {
 
 async function sendSecrets(admin: Chasqui): Promise<void> {
   await admin.queue('vault').send(Array(3).fill({ payload: 'VAULTpay' }));
-  for (const path of ['a', 'b', 'c']) await admin.topic('diary').publish(path, { payload: 'DIARYpay' });
+  for (const path of ['a', 'b', 'c']) {
+    await admin.topic('diary').publish(path, { payload: 'DIARYpay' });
+  }
 }
 
-/** The texts that a user with these rights must not see. A subscription's filter names its topic. */
+/**
+ * The texts that a user with these rights must not see. A subscription's filter names its topic.
+ */
 function secretsFrom({ vault, diary, spy }: Granted): string[] {
   const mayRead = (given: readonly Right[]) => given.includes('consume') || given.includes('watch');
   const texts = {
@@ -52,7 +65,9 @@ function secretsFrom({ vault, diary, spy }: Granted): string[] {
   return Object.entries(texts).flatMap(([text, isSecret]) => (isSecret ? text : []));
 }
 
-/** Visits home and the map with the cursor in each pane, and returns all that was drawn or spoken. */
+/**
+ * Visits home and the map with the cursor in each pane, and returns all that was drawn or spoken.
+ */
 async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Promise<string> {
   await using ui = new TestScreen(client, { view: 'home' });
   const seen = new Set<string>();
@@ -64,8 +79,14 @@ async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Prom
   await ui.resize(200, 60);
   await meanwhile();
   await ui.press('<ctrl-r>');
-  for (const _ of ui.screen.focusable()) for (const key of ['j', 'j', '<tab>']) await ui.press(key);
-  for (const key of 'Fgjjj') await ui.press(key);
+  for (const _ of ui.screen.focusable()) {
+    for (const key of ['j', 'j', '<tab>']) {
+      await ui.press(key);
+    }
+  }
+  for (const key of 'Fgjjj') {
+    await ui.press(key);
+  }
   await ui.resize(80, 24);
   await ui.press('0');
   return [...seen].join('\n');
@@ -78,18 +99,35 @@ test('whatever rights a user has, home and the map show no name, payload or erro
     const none = { vault: [], diary: [], spy: [] };
     const byAdmin = await look(admin);
     // The admin sees the secrets, so the same keys would find them for another user.
-    for (const text of secretsFrom(none)) assert.match(byAdmin, text);
+    for (const text of secretsFrom(none)) {
+      assert.match(byAdmin, text);
+    }
     await using eve = await connect({ nodes: node.url, token: await node.tokenOf('eve') });
     const some = fc.subarray([...rights], { maxLength: 2 });
-    const property = fc.asyncProperty(fc.record({ vault: some, diary: some, spy: some }), async (granted: Granted) => {
-      const given = things.filter((name) => granted[name].length > 0);
-      for (const name of given) await admin.grants.put('eve', name, [...granted[name]]);
-      const seen = await look(eve);
-      for (const name of given) await admin.grants.remove('eve', name);
-      for (const name of ['open', ...given]) assert.ok(seen.includes(name), `${name} is missing`);
-      for (const text of secretsFrom(granted)) assert.not.ok(seen.includes(text), `${text} is shown`);
-    });
-    const blind = { vault: ['publish', 'admin'], diary: ['publish'], spy: ['admin'] } satisfies Granted;
+    const property = fc.asyncProperty(
+      fc.record({ vault: some, diary: some, spy: some }),
+      async (granted: Granted) => {
+        const given = things.filter((name) => granted[name].length > 0);
+        for (const name of given) {
+          await admin.grants.put('eve', name, [...granted[name]]);
+        }
+        const seen = await look(eve);
+        for (const name of given) {
+          await admin.grants.remove('eve', name);
+        }
+        for (const name of ['open', ...given]) {
+          assert.ok(seen.includes(name), `${name} is missing`);
+        }
+        for (const text of secretsFrom(granted)) {
+          assert.not.ok(seen.includes(text), `${text} is shown`);
+        }
+      },
+    );
+    const blind = {
+      vault: ['publish', 'admin'],
+      diary: ['publish'],
+      spy: ['admin'],
+    } satisfies Granted;
     await fc.assert(property, { numRuns: 6, examples: [[none], [blind]], endOnFailure: true });
   }));
 

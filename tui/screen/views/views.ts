@@ -9,7 +9,10 @@ import { schedulesView } from './schedules/schedules.ts';
 import { topicsView } from './topics/topics.ts';
 import { usersView } from './users/users.ts';
 
-/** The tabs. A view's position is its key. `--view` has its own list of their names, in tui/commands/ui/views.ts. */
+/**
+ * The tabs. A view's position is its key. `--view` has its own list of their names, in
+ * tui/commands/ui/views.ts.
+ */
 export const views: readonly ScreenView[] = [
   homeView,
   queuesView,

@@ -38,7 +38,9 @@ export function zxidOfConnect(sent: readonly Buffer[]): bigint {
 
 /** Replaces the error code of an answer; undefined for other frames. */
 export function withErrorCode(answer: Buffer, code: number): Buffer | undefined {
-  if (answer.length < 20 || answer.readInt32BE(4) <= 0) return undefined;
+  if (answer.length < 20 || answer.readInt32BE(4) <= 0) {
+    return undefined;
+  }
   const changed = Buffer.from(answer);
   changed.writeInt32BE(code, 16);
   return changed;
@@ -46,7 +48,9 @@ export function withErrorCode(answer: Buffer, code: number): Buffer | undefined 
 
 /** Replaces the type of a watch event; undefined for other frames. */
 export function withEventType(answer: Buffer, type: number): Buffer | undefined {
-  if (answer.length < 24 || answer.readInt32BE(4) !== -1) return undefined;
+  if (answer.length < 24 || answer.readInt32BE(4) !== -1) {
+    return undefined;
+  }
   const changed = Buffer.from(answer);
   changed.writeInt32BE(type, 20);
   return changed;

@@ -54,27 +54,37 @@ export class Coordinators {
     return coordinator;
   };
 
-  readonly start = (node: string): ContractProcess => new ContractProcess(node, this.connect(node), this.until).open();
+  readonly start = (node: string): ContractProcess =>
+    new ContractProcess(node, this.connect(node), this.until).open();
 
   readonly linksOf = (coordinator: Coordinator): readonly UnreliableLink[] =>
     this.#connected.find((each) => each.coordinator === coordinator)!.links;
 
   setLinks(coordinator: Coordinator, state: UnreliableLink['state']): void {
-    for (const link of this.linksOf(coordinator)) link.state = state;
+    for (const link of this.linksOf(coordinator)) {
+      link.state = state;
+    }
   }
 
   /** Cuts a coordinator off until the servers have expired its session. */
-  readonly expire = async (coordinator: Coordinator, between?: () => Promise<void>): Promise<void> => {
+  readonly expire = async (
+    coordinator: Coordinator,
+    between?: () => Promise<void>,
+  ): Promise<void> => {
     const living = await this.#living();
     this.setLinks(coordinator, 'refuse');
-    for (const link of this.linksOf(coordinator)) link.cutAll();
+    for (const link of this.linksOf(coordinator)) {
+      link.cutAll();
+    }
     await waitUntil('the session is over', async () => (await this.#living()) < living);
     await between?.();
     this.setLinks(coordinator, 'pass');
   };
 
   close(): void {
-    for (const { coordinator } of this.#connected) coordinator.close();
+    for (const { coordinator } of this.#connected) {
+      coordinator.close();
+    }
   }
 
   /** How many processes are registered, as the servers know it. */
@@ -115,7 +125,9 @@ export async function withCoordinatorsOf(
   const coordinators = new Coordinators(ensemble, path, links);
   try {
     await body(coordinators);
-    for (const failure of coordinators.failures) throw failure;
+    for (const failure of coordinators.failures) {
+      throw failure;
+    }
   } finally {
     coordinators.close();
     await Promise.all(links.map((link) => link.close()));

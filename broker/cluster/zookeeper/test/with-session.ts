@@ -6,7 +6,9 @@ import { withZooKeeper, type ZooKeeperEnsemble } from '../../../test/rig/with-zo
 import { ZooKeeperConnection } from '../zookeeper-connection.ts';
 import { type SessionNews, ZooKeeperSession } from '../zookeeper-session.ts';
 
-/** All tests share one server. A new JVM answers its first requests too slowly for short sessions. */
+/**
+ * All tests share one server. A new JVM answers its first requests too slowly for short sessions.
+ */
 export const zookeeper = new SharedServer<ZooKeeperEnsemble>((body) => withZooKeeper({}, body));
 
 /** Sessions with one server that is reached over two links, as if it were two. */
@@ -43,7 +45,9 @@ export class SessionRig {
     const session = this.start();
     await this.until('it is reachable', () => session.isReachable);
     await session.change([{ type: 'remove', path: '/test' }]);
-    await session.change([{ type: 'create', path: '/test', data: Buffer.from('0'), isEphemeral: false }]);
+    await session.change([
+      { type: 'create', path: '/test', data: Buffer.from('0'), isEphemeral: false },
+    ]);
     return session;
   }
 
@@ -73,11 +77,15 @@ export class SessionRig {
   }
 
   setLinks(state: UnreliableLink['state']): void {
-    for (const link of this.links) link.state = state;
+    for (const link of this.links) {
+      link.state = state;
+    }
   }
 
   cutAll(): void {
-    for (const link of this.links) link.cutAll();
+    for (const link of this.links) {
+      link.cutAll();
+    }
   }
 
   async until(what: string, condition: () => boolean): Promise<void> {
@@ -90,11 +98,16 @@ export class SessionRig {
   }
 
   close(): void {
-    for (const session of this.#sessions) session.close();
+    for (const session of this.#sessions) {
+      session.close();
+    }
   }
 }
 
-/** Runs `body` with a rig. Also fails at an uncaught exception, which the ZooKeeper client can cause. */
+/**
+ * Runs `body` with a rig. Also fails at an uncaught exception, which the ZooKeeper client can
+ * cause.
+ */
 export async function withSessionRig(body: (rig: SessionRig) => Promise<void>): Promise<void> {
   const thrown: Error[] = [];
   const remember = (error: Error) => thrown.push(error);
@@ -114,5 +127,7 @@ export async function withSessionRig(body: (rig: SessionRig) => Promise<void>): 
   } finally {
     process.off('uncaughtException', remember);
   }
-  for (const error of thrown) throw error;
+  for (const error of thrown) {
+    throw error;
+  }
 }

@@ -1,7 +1,11 @@
 import * as assert from 'uvu/assert';
 import { supportedFeatureLevel } from '../../../../proto/log/feature-level.ts';
 import { withCopies } from '../../replica/copy-settings.ts';
-import { isMember, type PartitionRecord, type VersionedRecord } from '../../replica/partition-record.ts';
+import {
+  isMember,
+  type PartitionRecord,
+  type VersionedRecord,
+} from '../../replica/partition-record.ts';
 import { Controller } from '../controller.ts';
 import { controllerSettings, type Decision, type NodeReport } from '../controller-view.ts';
 import type { LiveNode } from '../elect-leader.ts';
@@ -30,7 +34,12 @@ export class World {
   }
 
   live(name: string, changes: Partial<Node> = {}): void {
-    this.nodes.set(name, { incarnation: `${name}-1`, storageId: `${name}-store`, isDraining: false, ...changes });
+    this.nodes.set(name, {
+      incarnation: `${name}-1`,
+      storageId: `${name}-store`,
+      isDraining: false,
+      ...changes,
+    });
   }
 
   /** Replaces the controller with one that remembers nothing. */
@@ -45,13 +54,20 @@ export class World {
   }
 
   report(node: string, changes: Partial<NodeReport>): void {
-    const nothing = { at: this.now, unreachable: new Set<string>(), logs: new Map(), cannotCommit: new Set<number>() };
+    const nothing = {
+      at: this.now,
+      unreachable: new Set<string>(),
+      logs: new Map(),
+      cannotCommit: new Set<number>(),
+    };
     this.#controller.reported(node, { ...nothing, ...changes });
   }
 
   decide(): Decision[] {
     this.#controller.nodesRead(new Map(this.nodes), new Map(this.zones), this.now);
-    for (const [partition, versioned] of this.records) this.#controller.recordRead(partition, versioned, this.now);
+    for (const [partition, versioned] of this.records) {
+      this.#controller.recordRead(partition, versioned, this.now);
+    }
     return this.#controller.decide(this.now, this.featureLevel);
   }
 
@@ -59,8 +75,14 @@ export class World {
   round(passMs = 0): Decision[] {
     this.now += passMs;
     const decisions = this.decide();
-    assert.is(new Set(decisions.map(({ partition }) => partition)).size, decisions.length, 'one change a partition');
-    for (const decision of decisions) this.#apply(decision);
+    assert.is(
+      new Set(decisions.map(({ partition }) => partition)).size,
+      decisions.length,
+      'one change a partition',
+    );
+    for (const decision of decisions) {
+      this.#apply(decision);
+    }
     this.decided.push(...decisions);
     return decisions;
   }
@@ -81,8 +103,12 @@ export class World {
   /** Updates the in-sync sets as healthy leaders would. */
   catchUp(): void {
     for (const [partition, { version, record }] of this.records) {
-      if (record.leader === undefined || this.nodes.get(record.leader)?.incarnation !== record.leaderIncarnation)
+      if (
+        record.leader === undefined ||
+        this.nodes.get(record.leader)?.incarnation !== record.leaderIncarnation
+      ) {
         continue;
+      }
       const live = record.replicas.flatMap((node) => {
         const storageId = this.nodes.get(node)?.storageId;
         return storageId === undefined ? [] : [{ node, storageId }];
@@ -90,30 +116,49 @@ export class World {
       const gone = record.inSync.filter((member) => !isMember(live, member));
       const inSync = [...live, ...gone.slice(0, Math.max(0, record.minInSync - live.length))];
       const minInSync = Math.max(record.minInSync, Math.min(record.minInSyncWanted, inSync.length));
-      this.records.set(partition, { version: version + 1, record: { ...record, inSync, minInSync } });
+      this.records.set(partition, {
+        version: version + 1,
+        record: { ...record, inSync, minInSync },
+      });
     }
   }
 
   /** Moves a leader as `cluster lead` does. */
   choose(partition: number, node: string): void {
-    const { version, record } = chooseLeader(this.records.get(partition)!, node, this.nodes.get(node)!, 'wish')!;
+    const { version, record } = chooseLeader(
+      this.records.get(partition)!,
+      node,
+      this.nodes.get(node)!,
+      'wish',
+    )!;
     this.records.set(partition, { version: version + 1, record });
   }
 
   #apply({ partition, proposal, reason }: Decision): void {
     const before = this.records.get(partition);
     assert.is(proposal.version, before?.version ?? 0);
-    for (const { node, incarnation } of proposal.alive) assert.is(this.nodes.get(node)?.incarnation, incarnation);
+    for (const { node, incarnation } of proposal.alive) {
+      assert.is(this.nodes.get(node)?.incarnation, incarnation);
+    }
     const { record } = proposal;
-    assert.ok(record.inSync.length >= record.minInSync, `${partition}: too few in sync after ${reason}`);
+    assert.ok(
+      record.inSync.length >= record.minInSync,
+      `${partition}: too few in sync after ${reason}`,
+    );
     assert.ok(record.leaderEpoch >= (before?.record.leaderEpoch ?? 0));
-    if (before?.record.target !== undefined && record.target !== undefined && record.target !== before.record.target) {
+    if (
+      before?.record.target !== undefined &&
+      record.target !== undefined &&
+      record.target !== before.record.target
+    ) {
       assert.is(reason, 'redirect', 'two moves of one partition');
     }
     for (const member of before?.record.inSync ?? []) {
       const isDropped = !isMember(record.inSync, member);
       const isLive = this.nodes.get(member.node)?.storageId === member.storageId;
-      if (isDropped && isLive) assert.ok(reason === 'moved' || reason === 'suspicion', `${reason} drops a live member`);
+      if (isDropped && isLive) {
+        assert.ok(reason === 'moved' || reason === 'suspicion', `${reason} drops a live member`);
+      }
     }
     this.records.set(partition, { version: proposal.version + 1, record });
   }
@@ -121,7 +166,10 @@ export class World {
 
 export const names: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 
-export const recordOf = (replicas: readonly string[], changes: Partial<PartitionRecord> = {}): PartitionRecord => ({
+export const recordOf = (
+  replicas: readonly string[],
+  changes: Partial<PartitionRecord> = {},
+): PartitionRecord => ({
   leader: replicas[0],
   leaderIncarnation: `${replicas[0]}-1`,
   leaderEpoch: 3,
@@ -136,7 +184,9 @@ export const recordOf = (replicas: readonly string[], changes: Partial<Partition
 
 export const bornWorld = (nodes: readonly string[], of = cluster): World => {
   const world = new World(of);
-  for (const node of nodes) world.live(node);
+  for (const node of nodes) {
+    world.live(node);
+  }
   world.settle(0);
   return world;
 };

@@ -31,17 +31,29 @@ export function messageOf({ name, key, sender, headers, payload }: Job): IMessag
 }
 
 const sampled = (job: Job) => ({ ...finishAtOnce(traitsOf(messageOf(job))), sentAt: job.sentAt });
-const setOf = (jobs: readonly Job[]) => ({ messages: spreadOver(jobs, setLengthMax).map(sampled), total: jobs.length });
+const setOf = (jobs: readonly Job[]) => ({
+  messages: spreadOver(jobs, setLengthMax).map(sampled),
+  total: jobs.length,
+});
 const identityOf = ({ worker }: Attempt) => ({ user: 'u', consumer: worker });
 
 /** The leader's record of attempts, which has thinned the older ones. */
 function recordedAttempts({ events }: SimulatedQueue) {
   const record = new AttemptRecord();
   for (const event of events) {
-    if (event.type === 'failover') record.clear();
-    if (event.type !== 'finished') continue;
+    if (event.type === 'failover') {
+      record.clear();
+    }
+    if (event.type !== 'finished') {
+      continue;
+    }
     const { job, leasedAt } = event.attempt;
-    const lease = { ...identityOf(event.attempt), group: 1, offset: job.offset, grantedAt: leasedAt };
+    const lease = {
+      ...identityOf(event.attempt),
+      group: 1,
+      offset: job.offset,
+      grantedAt: leasedAt,
+    };
     record.addAcks(1, [lease as Lease], event.at);
   }
   return record.of(1);
@@ -50,7 +62,8 @@ function recordedAttempts({ events }: SimulatedQueue) {
 function sampleOf(queue: SimulatedQueue, question: WaitQuestion): WaitSample {
   const { jobs, now } = queue;
   const { arrivals, lacksPast } = question;
-  const sent = (from: number, until: number) => setOf(jobs.filter(({ sentAt }) => sentAt >= from && sentAt < until));
+  const sent = (from: number, until: number) =>
+    setOf(jobs.filter(({ sentAt }) => sentAt >= from && sentAt < until));
   const running = spreadOver(queue.running, setLengthMax).map((attempt) => ({
     ...sampled(attempt.job),
     worker: identityOf(attempt),

@@ -1,10 +1,19 @@
-// Plans for simulated queues: healthy ones, incidents that have no culprit, and incidents with a planted culprit.
+// Plans for simulated queues: healthy ones, incidents that have no culprit, and incidents with a
+// planted culprit.
 import { instantOf } from '../../../../proto/diagnosis/words.ts';
 import { between, type Random } from './random-queues.ts';
-import { type Content, type Job, type Plan, type PlannedWorker, sendTimes, start } from './simulated-queue.ts';
+import {
+  type Content,
+  type Job,
+  type Plan,
+  type PlannedWorker,
+  sendTimes,
+  start,
+} from './simulated-queue.ts';
 
 const minuteMs = 60_000;
-const pick = <T>(random: Random, values: readonly T[]): T => values[between(random, 0, values.length - 1)]!;
+const pick = <T>(random: Random, values: readonly T[]): T =>
+  values[between(random, 0, values.length - 1)]!;
 
 /** A factor around 1 with a long tail, as run times have it. */
 const spread = (random: Random, sigma: number): number =>
@@ -24,9 +33,21 @@ const withFields = (content: Content, fields: object): Content => ({
 });
 
 export const marks: readonly Mark[] = [
-  { search: 'name:Update', put: (content) => ({ ...content, name: 'Update' }), has: ({ name }) => name === 'Update' },
-  { search: 'key:big', put: (content) => ({ ...content, key: 'big' }), has: ({ key }) => key === 'big' },
-  { search: 'sender:ci', put: (content) => ({ ...content, sender: 'ci' }), has: ({ sender }) => sender === 'ci' },
+  {
+    search: 'name:Update',
+    put: (content) => ({ ...content, name: 'Update' }),
+    has: ({ name }) => name === 'Update',
+  },
+  {
+    search: 'key:big',
+    put: (content) => ({ ...content, key: 'big' }),
+    has: ({ key }) => key === 'big',
+  },
+  {
+    search: 'sender:ci',
+    put: (content) => ({ ...content, sender: 'ci' }),
+    has: ({ sender }) => sender === 'ci',
+  },
   {
     search: 'header.tenant:acme',
     put: (content) => ({ ...content, headers: { tenant: 'acme' } }),
@@ -44,7 +65,10 @@ export const marks: readonly Mark[] = [
   },
 ];
 
-/** An ordinary queue whose workers are busy for about half of their time. Each plan changes a part of it. */
+/**
+ * An ordinary queue whose workers are busy for about half of their time. Each plan changes a part
+ * of it.
+ */
 class Usual {
   readonly random: Random;
   readonly perSecond: number;
@@ -61,7 +85,10 @@ class Usual {
     this.random = random;
     this.perSecond = pick(random, [0.5, 1, 2, 5]);
     const places = between(random, 2, 4);
-    this.workers = Array.from({ length: between(random, 2, 5) }, (_, n) => ({ name: `web-${n}`, places }));
+    this.workers = Array.from({ length: between(random, 2, 5) }, (_, n) => ({
+      name: `web-${n}`,
+      places,
+    }));
     this.usualMs = (500 * this.places) / this.perSecond;
     this.changeAt = start + between(random, 8 * minuteMs, 12 * minuteMs);
     this.now = this.changeAt + between(random, 4 * minuteMs, 8 * minuteMs);
@@ -88,11 +115,25 @@ class Usual {
     };
     const name = pick(random, ['Build', 'Build', 'Build', 'Test', 'Test', 'Lint', 'Notify']);
     const sender = pick(random, ['api', 'api', 'cron']);
-    return { name, key: `k${between(random, 1, 500)}`, sender, headers: { tenant: `t${customer % 7}` }, payload };
+    return {
+      name,
+      key: `k${between(random, 1, 500)}`,
+      sender,
+      headers: { tenant: `t${customer % 7}` },
+      payload,
+    };
   }
 
-  /** Messages at `factor` times the usual rate. `partAt` says which part of that rate is reached at a time. */
-  sends(from = start, until = this.now, factor = 1, partAt?: (at: number) => number): Plan['sends'] {
+  /**
+   * Messages at `factor` times the usual rate. `partAt` says which part of that rate is reached at
+   * a time.
+   */
+  sends(
+    from = start,
+    until = this.now,
+    factor = 1,
+    partAt?: (at: number) => number,
+  ): Plan['sends'] {
     const bursts = (factor * this.perSecond * 2) / (1 + this.#burstMax);
     return sendTimes(this.random, from, until, bursts, partAt).flatMap((sentAt) => {
       const customer = Math.floor(40 * this.random() ** 2);
@@ -103,15 +144,26 @@ class Usual {
 
   /** Marks a share of the messages. */
   marked(sends: Plan['sends'], mark: Mark, share = 1): Plan['sends'] {
-    return sends.map((send) => (this.random() < share ? { ...mark.put(send), sentAt: send.sentAt } : send));
+    return sends.map((send) =>
+      this.random() < share ? { ...mark.put(send), sentAt: send.sentAt } : send,
+    );
   }
 
   /** `factorOf` says how many times longer than usual a job takes. */
-  plan(changes: Partial<Plan> = {}, factorOf = (_job: Job, _at: number, _worker: string) => 1): Plan {
+  plan(
+    changes: Partial<Plan> = {},
+    factorOf = (_job: Job, _at: number, _worker: string) => 1,
+  ): Plan {
     const meanFactor = Math.exp(this.#sigma ** 2 / 2);
     const runMs: Plan['runMs'] = (job, at, worker) =>
       (factorOf(job, at, worker) * this.usualMs * spread(this.random, this.#sigma)) / meanFactor;
-    return { now: this.now, workers: this.workers, runMs, ...changes, sends: changes.sends ?? this.sends() };
+    return {
+      now: this.now,
+      workers: this.workers,
+      runMs,
+      ...changes,
+      sends: changes.sends ?? this.sends(),
+    };
   }
 
   /** A factor that goes from 1 to `factor` at the change, at once or within three minutes. */
@@ -149,7 +201,9 @@ export const healthyQueues = plans({
   },
   'low priorities that wait': (usual, mark) => {
     const urgent = usual.sends().map((send) => ({ ...send, priority: 1 }));
-    return usual.plan({ sends: [...urgent, ...usual.marked(usual.sends(start, usual.now, 1.1), mark)] });
+    return usual.plan({
+      sends: [...urgent, ...usual.marked(usual.sends(start, usual.now, 1.1), mark)],
+    });
   },
   'a hot key': (usual) => {
     const sends = usual.marked(usual.sends(), marks[1]!, 2.5 / usual.places);
@@ -164,10 +218,16 @@ export const healthyQueues = plans({
   },
   'an autoscaler': (usual) => {
     const from = usual.changeAt + 90_000;
-    const added = [1, 2, 3].flatMap((n) => usual.workers.map((one) => ({ ...one, name: `${one.name}-${n}`, from })));
+    const added = [1, 2, 3].flatMap((n) =>
+      usual.workers.map((one) => ({ ...one, name: `${one.name}-${n}`, from })),
+    );
     const peak = usual.sends(usual.changeAt, usual.now, 3);
     const now = usual.changeAt + between(usual.random, 30_000, 4 * minuteMs);
-    return usual.plan({ now, workers: [...usual.workers, ...added], sends: [...usual.sends(), ...peak] });
+    return usual.plan({
+      now,
+      workers: [...usual.workers, ...added],
+      sends: [...usual.sends(), ...peak],
+    });
   },
   'a rolling deploy': (usual) => {
     const { changeAt, random } = usual;
@@ -176,14 +236,20 @@ export const healthyQueues = plans({
       { ...worker, name: `new-${n}`, from: changeAt + n * 30_000 + 40_000 },
     ]);
     const versionAt = (at: number) => (random() < (at - changeAt) / minuteMs ? 2 : 1);
-    const sends = usual.sends().map((send) => ({ ...send, ...withFields(send, { version: versionAt(send.sentAt) }) }));
+    const sends = usual
+      .sends()
+      .map((send) => ({ ...send, ...withFields(send, { version: versionAt(send.sentAt) }) }));
     return usual.plan({ now: changeAt + between(random, 30_000, 4 * minuteMs), workers, sends });
   },
   'a failover': (usual) => {
     const failoverAt = usual.now - between(usual.random, 1_000, 2 * minuteMs);
     // The senders wait for the new leader, and then send at once.
-    const delayed = (sentAt: number) => (sentAt > failoverAt - 20_000 ? Math.max(sentAt, failoverAt) : sentAt);
-    return usual.plan({ failoverAt, sends: usual.sends().map((send) => ({ ...send, sentAt: delayed(send.sentAt) })) });
+    const delayed = (sentAt: number) =>
+      sentAt > failoverAt - 20_000 ? Math.max(sentAt, failoverAt) : sentAt;
+    return usual.plan({
+      failoverAt,
+      sends: usual.sends().map((send) => ({ ...send, sentAt: delayed(send.sentAt) })),
+    });
   },
 });
 
@@ -207,12 +273,18 @@ export const incidentsWithoutCulprit = plans({
   'all jobs get slower, and one kind was always slow': (usual, mark) => {
     const factorAt = usual.rise(between(usual.random, 5, 20));
     const factorOf = usual.alwaysSlow(mark);
-    return usual.plan({ sends: usual.marked(usual.sends(), mark, 0.1) }, (job, at) => factorAt(at) * factorOf(job));
+    return usual.plan(
+      { sends: usual.marked(usual.sends(), mark, 0.1) },
+      (job, at) => factorAt(at) * factorOf(job),
+    );
   },
   'most workers leave, and one kind was always slow': (usual, mark) => {
     const leaving = usual.workers.map((worker) => ({ ...worker, until: usual.changeAt }));
     const workers = [...leaving, { name: 'last', places: 1 }];
-    return usual.plan({ workers, sends: usual.marked(usual.sends(), mark, 0.1) }, usual.alwaysSlow(mark));
+    return usual.plan(
+      { workers, sends: usual.marked(usual.sends(), mark, 0.1) },
+      usual.alwaysSlow(mark),
+    );
   },
   'one worker hangs': (usual) =>
     usual.plan({}, (_job, at, worker) => (worker === 'web-0' && at >= usual.changeAt ? 1e6 : 1)),
@@ -222,13 +294,17 @@ export const incidentsWithoutCulprit = plans({
 export const incidentsWithCulprit = plans({
   'a flood at once': (usual, mark) => {
     const flood = usual.sends(usual.changeAt, usual.changeAt + 5_000, 300);
-    return usual.plan({ sends: [...usual.marked(usual.sends(), mark, 0.02), ...usual.marked(flood, mark)] });
+    return usual.plan({
+      sends: [...usual.marked(usual.sends(), mark, 0.02), ...usual.marked(flood, mark)],
+    });
   },
   'a flood that goes on': (usual, mark) => {
     const factorAt = usual.rise(7);
     const flood = usual.sends(usual.changeAt, usual.now, 6, (at) => (factorAt(at) - 1) / 6);
     const usualShare = pick(usual.random, [0, 0.05, 0.3]);
-    return usual.plan({ sends: [...usual.marked(usual.sends(), mark, usualShare), ...usual.marked(flood, mark)] });
+    return usual.plan({
+      sends: [...usual.marked(usual.sends(), mark, usualShare), ...usual.marked(flood, mark)],
+    });
   },
   'one kind of job gets slow': (usual, mark) => {
     const factorAt = usual.rise(between(usual.random, 30, 300));
@@ -252,13 +328,19 @@ export const incidentsWithCulprit = plans({
   },
   'a new kind of job is slow': (usual, mark) => {
     const { changeAt } = usual;
-    const sends = [...usual.sends(start, changeAt), ...usual.marked(usual.sends(changeAt), mark, 0.15)];
+    const sends = [
+      ...usual.sends(start, changeAt),
+      ...usual.marked(usual.sends(changeAt), mark, 0.15),
+    ];
     return usual.plan({ sends }, (job) => (mark.has(job) ? 40 : 1));
   },
   'some jobs hang because of their input': (usual, mark) => {
     const { changeAt, places, perSecond } = usual;
     const share = places / (60 * perSecond);
-    const sends = [...usual.sends(start, changeAt), ...usual.marked(usual.sends(changeAt), mark, share)];
+    const sends = [
+      ...usual.sends(start, changeAt),
+      ...usual.marked(usual.sends(changeAt), mark, share),
+    ];
     return usual.plan({ sends }, (job) => (mark.has(job) ? 1e6 : 1));
   },
 });

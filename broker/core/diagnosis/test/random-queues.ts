@@ -2,7 +2,10 @@ import fc from 'fast-check';
 
 export type Random = () => number;
 
-/** Runs `test` with `runs` seeded sources of numbers in [0, 1). Returns the share of the runs in which it returned true. */
+/**
+ * Runs `test` with `runs` seeded sources of numbers in [0, 1). Returns the share of the runs in
+ * which it returned true.
+ */
 export function shareOf(runs: number, test: (random: Random) => boolean): number {
   const seeds = fc.sample(fc.noBias(fc.integer()), runs);
   return seeds.filter((seed) => test(randomFrom(seed))).length / runs;

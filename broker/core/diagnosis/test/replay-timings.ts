@@ -1,11 +1,19 @@
-// Feeds a simulated queue to a leader's timings, and asks at regular times whether it is late and what changed.
+// Feeds a simulated queue to a leader's timings, and asks at regular times whether it is late and
+// what changed.
 import type { Changes } from '../../../../proto/diagnosis/changes.ts';
 import { isSilent, type Lateness, latenessOf } from '../../../../proto/diagnosis/lateness.ts';
 import { Timings } from '../timings.ts';
 import { contactOf, waitingOf } from '../waiting.ts';
 import { whatChanged } from '../what-changed.ts';
 import type { GroupState, RunningJob } from '../work-log.ts';
-import { type Attempt, type Job, type Plan, type QueueEvent, simulate, start } from './simulated-queue.ts';
+import {
+  type Attempt,
+  type Job,
+  type Plan,
+  type QueueEvent,
+  simulate,
+  start,
+} from './simulated-queue.ts';
 
 export interface Look {
   readonly at: number;
@@ -18,7 +26,10 @@ export interface Look {
   readonly changes: Changes | undefined;
 }
 
-/** Whether a worker extends its leases at this time. The SDK does so every ten seconds, and SQS workers never do. */
+/**
+ * Whether a worker extends its leases at this time. The SDK does so every ten seconds, and SQS
+ * workers never do.
+ */
 export type Extends = (worker: string, at: number) => boolean;
 
 const group = 1;
@@ -27,15 +38,26 @@ const extendMs = 10_000;
 const identityOf = (consumer: string) => ({ user: 'u', consumer });
 
 /** Looks at the queue every `lookMs`, and at its end. */
-export function replay(plan: Plan, isExtending: Extends, lookMs = 30_000, { events } = simulate(plan)): Look[] {
+export function replay(
+  plan: Plan,
+  isExtending: Extends,
+  lookMs = 30_000,
+  { events } = simulate(plan),
+): Look[] {
   const leader = new Leader(plan);
   const looks: Look[] = [];
   let next = 0;
   for (let at = start + recordMs; at <= plan.now; at += recordMs) {
-    while (next < events.length && events[next]!.at <= at) leader.take(events[next++]!);
-    if (at % extendMs === 0) leader.extend(isExtending, at);
+    while (next < events.length && events[next]!.at <= at) {
+      leader.take(events[next++]!);
+    }
+    if (at % extendMs === 0) {
+      leader.extend(isExtending, at);
+    }
     leader.record(at);
-    if (at % lookMs === 0 || at + recordMs > plan.now) looks.push(leader.look(at));
+    if (at % lookMs === 0 || at + recordMs > plan.now) {
+      looks.push(leader.look(at));
+    }
   }
   return looks;
 }
@@ -70,18 +92,29 @@ class Leader implements GroupState {
     } else if (event.type === 'polled') {
       this.waiters.set(event.worker, identityOf(event.worker));
       timings?.heard(identityOf(event.worker), at);
-    } else if (event.type === 'failover') this.#failOver(at);
-    else if (event.type === 'leased') this.#lease(event.attempt, at);
-    else this.#finish(event.attempt, at);
+    } else if (event.type === 'failover') {
+      this.#failOver(at);
+    } else if (event.type === 'leased') {
+      this.#lease(event.attempt, at);
+    } else {
+      this.#finish(event.attempt, at);
+    }
   }
 
   extend(isExtending: Extends, at: number): void {
-    for (const lease of this.leases.values())
-      if (isExtending(lease.consumer, at)) this.#timings.open(group).heard(lease, at);
+    for (const lease of this.leases.values()) {
+      if (isExtending(lease.consumer, at)) {
+        this.#timings.open(group).heard(lease, at);
+      }
+    }
   }
 
   record(at: number): void {
-    for (const { name, until = at + 1 } of this.#plan.workers) if (until <= at) this.waiters.delete(name);
+    for (const { name, until = at + 1 } of this.#plan.workers) {
+      if (until <= at) {
+        this.waiters.delete(name);
+      }
+    }
     this.#timings.record(() => this, at);
   }
 
@@ -89,7 +122,10 @@ class Leader implements GroupState {
     const timings = this.#timings.of(group);
     const observed = { state: this, timings, leaderSince: this.#since, now: at };
     const since = this.#ready.values().next().value?.sentAt;
-    const waiting = since === undefined ? undefined : waitingOf(observed, since, this.#sentAt, this.#isFirstInFirstOut);
+    const waiting =
+      since === undefined
+        ? undefined
+        : waitingOf(observed, since, this.#sentAt, this.#isFirstInFirstOut);
     const areHoldersSilent = this.leases.size > 0 && isSilent(contactOf(observed), at);
     const isConsumed = !areHoldersSilent && this.leases.size + this.waiters.size > 0;
     const late = latenessOf(waiting, undefined, isConsumed, at);

@@ -7,7 +7,10 @@ import { simulate } from './simulated-queue.ts';
 test('each simulated job is ready, runs or has finished, also across a failover', () => {
   const addsUp = shareOf(5, (random) => {
     const { jobs, ready, running, events } = simulate(healthyQueues['a failover']!(random));
-    return jobs.length === ready.length + running.length + events.filter(({ type }) => type === 'finished').length;
+    return (
+      jobs.length ===
+      ready.length + running.length + events.filter(({ type }) => type === 'finished').length
+    );
   });
   assert.is(addsUp, 1);
 });

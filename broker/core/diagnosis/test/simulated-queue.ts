@@ -44,7 +44,10 @@ export interface Plan {
   runMs(job: Job, at: number, worker: string): number;
   /** Whether only one job of each key runs at a time. */
   readonly isOrdered?: boolean;
-  /** The time at which a new leader begins. It knows no leases, so the jobs that ran are delivered again. */
+  /**
+   * The time at which a new leader begins. It knows no leases, so the jobs that ran are delivered
+   * again.
+   */
   readonly failoverAt?: number;
 }
 
@@ -72,7 +75,10 @@ export const pollMs = 5_000;
 
 export const simulate = (plan: Plan): SimulatedQueue => new Simulation(plan).run();
 
-/** The times of sends that happen independently of each other, at a rate that may change but is at most `perSecondMax`. */
+/**
+ * The times of sends that happen independently of each other, at a rate that may change but is at
+ * most `perSecondMax`.
+ */
 export function sendTimes(
   random: Random,
   from: number,
@@ -83,8 +89,12 @@ export function sendTimes(
   const times: number[] = [];
   for (let at = from; ; ) {
     at -= (1_000 * Math.log(1 - random())) / perSecondMax;
-    if (at >= until) return times;
-    if (random() < partAt(at)) times.push(Math.floor(at));
+    if (at >= until) {
+      return times;
+    }
+    if (random() < partAt(at)) {
+      times.push(Math.floor(at));
+    }
   }
 }
 
@@ -109,7 +119,9 @@ class Simulation {
 
   constructor(plan: Plan) {
     this.#plan = plan;
-    const sends = plan.sends.filter(({ sentAt }) => sentAt <= plan.now).sort((a, b) => a.sentAt - b.sentAt);
+    const sends = plan.sends
+      .filter(({ sentAt }) => sentAt <= plan.now)
+      .sort((a, b) => a.sentAt - b.sentAt);
     this.#jobs = sends.map((send, offset) => ({ ...send, offset }));
     this.#workers = plan.workers.map((worker) => ({ ...worker, buffer: [], busy: 0 }));
   }
@@ -117,7 +129,9 @@ class Simulation {
   run(): SimulatedQueue {
     const { now, failoverAt } = this.#plan;
     this.#poll();
-    if (failoverAt !== undefined) this.#at(failoverAt, () => this.#failOver());
+    if (failoverAt !== undefined) {
+      this.#at(failoverAt, () => this.#failOver());
+    }
     for (const job of this.#jobs) {
       this.#advanceTo(job.sentAt);
       this.#events.push({ type: 'arrived', at: this.#now, job });
@@ -147,14 +161,24 @@ class Simulation {
     this.#now = time;
   }
 
-  #hasRoom({ from = start, until = Number.POSITIVE_INFINITY, places, prefetch = 0, busy, buffer }: Worker): boolean {
+  #hasRoom({
+    from = start,
+    until = Number.POSITIVE_INFINITY,
+    places,
+    prefetch = 0,
+    busy,
+    buffer,
+  }: Worker): boolean {
     return this.#now >= from && this.#now < until && busy + buffer.length < places + prefetch;
   }
 
   #poll(): void {
     this.#deliver();
-    for (const worker of this.#workers)
-      if (this.#hasRoom(worker)) this.#events.push({ type: 'polled', at: this.#now, worker: worker.name });
+    for (const worker of this.#workers) {
+      if (this.#hasRoom(worker)) {
+        this.#events.push({ type: 'polled', at: this.#now, worker: worker.name });
+      }
+    }
     this.#at(this.#now + pollMs, () => this.#poll());
   }
 
@@ -164,10 +188,14 @@ class Simulation {
       const worker = this.#workers[this.#turn % this.#workers.length]!;
       if (this.#hasRoom(worker)) {
         const job = this.#takeReady();
-        if (job === undefined) return;
+        if (job === undefined) {
+          return;
+        }
         this.#lease(job, worker);
         refusals = 0;
-      } else refusals += 1;
+      } else {
+        refusals += 1;
+      }
       this.#turn += 1;
     }
   }
@@ -175,7 +203,9 @@ class Simulation {
   #takeReady(): Job | undefined {
     for (const lane of this.#lanes) {
       const index = lane.findIndex(({ key }) => !this.#leasedKeys.has(key));
-      if (index >= 0) return index === 0 ? lane.shift() : lane.splice(index, 1)[0];
+      if (index >= 0) {
+        return index === 0 ? lane.shift() : lane.splice(index, 1)[0];
+      }
     }
     return undefined;
   }
@@ -183,14 +213,18 @@ class Simulation {
   #lease(job: Job, worker: Worker): void {
     const attempt = { job, worker: worker.name, leasedAt: this.#now };
     this.#leases.add(attempt);
-    if (this.#plan.isOrdered && job.key !== undefined) this.#leasedKeys.add(job.key);
+    if (this.#plan.isOrdered && job.key !== undefined) {
+      this.#leasedKeys.add(job.key);
+    }
     this.#events.push({ type: 'leased', at: this.#now, attempt });
     worker.buffer.push(attempt);
     this.#startNext(worker);
   }
 
   #startNext(worker: Worker): void {
-    if (worker.busy === worker.places || worker.buffer.length === 0) return;
+    if (worker.busy === worker.places || worker.buffer.length === 0) {
+      return;
+    }
     const attempt = worker.buffer.shift()!;
     worker.busy += 1;
     this.#at(this.#now + Math.ceil(this.#plan.runMs(attempt.job, this.#now, worker.name)), () => {
@@ -206,7 +240,9 @@ class Simulation {
 
   #failOver(): void {
     this.#events.push({ type: 'failover', at: this.#now });
-    for (const { job } of [...this.#leases].reverse()) this.#laneOf(job).unshift(job);
+    for (const { job } of [...this.#leases].reverse()) {
+      this.#laneOf(job).unshift(job);
+    }
     this.#leases.clear();
     this.#leasedKeys.clear();
   }

@@ -15,7 +15,16 @@ export class OneQueueLeader extends TestLeader {
   #definitions = 0;
 
   constructor(options: Partial<GroupOptions & PartitionSizes> = {}) {
-    const { deadMax = 10, sliceMax, dedupRule, senderRule, drawMark, postponedMax, featureLevel, ...rest } = options;
+    const {
+      deadMax = 10,
+      sliceMax,
+      dedupRule,
+      senderRule,
+      drawMark,
+      postponedMax,
+      featureLevel,
+      ...rest
+    } = options;
     super({
       deadMax,
       ...(sliceMax && { sliceMax }),
@@ -43,7 +52,14 @@ export class OneQueueLeader extends TestLeader {
 
   define(options: Partial<GroupOptions>): void {
     this.#definitions += 1;
-    const shape = { name: 'q', owner: 'o', ...defaultGroupOptions, leaseMs: 1_000, maxAttempts: 3, ...options };
+    const shape = {
+      name: 'q',
+      owner: 'o',
+      ...defaultGroupOptions,
+      leaseMs: 1_000,
+      maxAttempts: 3,
+      ...options,
+    };
     const definition = {
       ...shape,
       createdAt: 1,
@@ -67,10 +83,26 @@ export class OneQueueLeader extends TestLeader {
     })[]
   ): ReplyValue {
     const items = messages.map(
-      ({ dueAt = 0, dedupId = '', user = '', size = 10, key = '', priority = 0, retry = null, ...rest }) => {
+      ({
+        dueAt = 0,
+        dedupId = '',
+        user = '',
+        size = 10,
+        key = '',
+        priority = 0,
+        retry = null,
+        ...rest
+      }) => {
         const order = { key, keyHash: key === '' ? 0 : hashText(key), lane: priority, retry };
         return {
-          message: { stream: group, payload: new Uint8Array(size), dueAt, dedupId, publishedBy: user, ...order },
+          message: {
+            stream: group,
+            payload: new Uint8Array(size),
+            dueAt,
+            dedupId,
+            publishedBy: user,
+            ...order,
+          },
           sequence: 0,
           ...rest,
         };
@@ -113,11 +145,28 @@ export class OneQueueLeader extends TestLeader {
   /** Corrects a message as the router would. */
   correct(offset: number, { size = 10, dueAt = 0, ttlMs = 0 } = {}): ReplyValue {
     const { message: original, timestamp } = Entry.decode(this.rows[offset]!);
-    const replaces = { offset, from: this.matchFrom(offset), size: messageSize(original!), isCorrected: true };
-    const job = this.group.definition.dedupUntil && { dedupId: original!.dedupId!, jobOwner: jobOwnerOf(original!) };
-    const content = { stream: group, payload: new Uint8Array(size), dueAt, publishedBy: 'operator' };
+    const replaces = {
+      offset,
+      from: this.matchFrom(offset),
+      size: messageSize(original!),
+      isCorrected: true,
+    };
+    const job = this.group.definition.dedupUntil && {
+      dedupId: original!.dedupId!,
+      jobOwner: jobOwnerOf(original!),
+    };
+    const content = {
+      stream: group,
+      payload: new Uint8Array(size),
+      dueAt,
+      publishedBy: 'operator',
+    };
     const message = { ...content, ...job, replaces, ttlFrom: timestamp };
-    return this.ask({ type: 'publish', messages: [{ message, sequence: 0, ttlMs }], producer: undefined });
+    return this.ask({
+      type: 'publish',
+      messages: [{ message, sequence: 0, ttlMs }],
+      producer: undefined,
+    });
   }
 
   /** Delays writes until the next `store`, `refuse` or `failOver`. */
@@ -156,4 +205,5 @@ export class OneQueueLeader extends TestLeader {
   }
 }
 
-export const offsetsOf = (grants: readonly Grant[]): number[] => grants.map(({ lease }) => lease.offset);
+export const offsetsOf = (grants: readonly Grant[]): number[] =>
+  grants.map(({ lease }) => lease.offset);

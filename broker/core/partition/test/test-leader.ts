@@ -11,7 +11,11 @@ import type { PartitionSizes } from '../leader-state.ts';
 import type { EffectOf, PartitionEffect, PartitionInput, ReplyValue } from '../partition-input.ts';
 import { QueuePartition } from '../queue-partition.ts';
 
-type Request = PartitionInput extends infer I ? (I extends { readonly id: number } ? Omit<I, 'id'> : never) : never;
+type Request = PartitionInput extends infer I
+  ? I extends { readonly id: number }
+    ? Omit<I, 'id'>
+    : never
+  : never;
 
 interface Options extends Partial<PartitionSizes> {
   /** Writes and reads wait until the test performs them. */
@@ -22,7 +26,10 @@ interface Options extends Partial<PartitionSizes> {
   readonly onStore?: (offset: number, bytes: Uint8Array) => void;
 }
 
-/** Leads a partition with one replica over a store in memory. The test controls time, writes, reads and restarts. */
+/**
+ * Leads a partition with one replica over a store in memory. The test controls time, writes, reads
+ * and restarts.
+ */
 export class TestLeader {
   now = 1_000_000;
   partition!: QueuePartition;
@@ -75,7 +82,9 @@ export class TestLeader {
 
   /** Whether a store that prunes at once would still have the entry at this offset. */
   isKept(offset: number): boolean {
-    if (offset >= this.fold.trimmed) return true;
+    if (offset >= this.fold.trimmed) {
+      return true;
+    }
     const { stream, address } = Entry.decode(this.rows[offset]!).message ?? {};
     return this.fold.isRetained(offset, stream ?? 0, address ?? '') !== false;
   }
@@ -83,7 +92,9 @@ export class TestLeader {
   /** Sends a request and returns its id. */
   request(input: Request, callback?: (value: ReplyValue) => void): number {
     const id = this.answers.push(undefined) - 1;
-    if (callback) this.#callbacks.set(id, callback);
+    if (callback) {
+      this.#callbacks.set(id, callback);
+    }
     this.tell({ ...input, id } as PartitionInput);
     return id;
   }
@@ -106,7 +117,9 @@ export class TestLeader {
   /** Advances the time, with a tick at each deadline on the way. */
   pass(ms: number): void {
     const end = this.now + ms;
-    while (this.partition.nextDeadline <= end) this.tick(Math.max(0, this.partition.nextDeadline - this.now));
+    while (this.partition.nextDeadline <= end) {
+      this.tick(Math.max(0, this.partition.nextDeadline - this.now));
+    }
     this.now = end;
   }
 
@@ -122,45 +135,64 @@ export class TestLeader {
   }
 
   storeOne(): void {
-    if (this.writes.length > 0) this.store(1);
+    if (this.writes.length > 0) {
+      this.store(1);
+    }
   }
 
   /** Drops the waiting writes, as a full disk would. */
   refuse(): void {
-    if (this.writes.splice(0).length > 0)
+    if (this.writes.splice(0).length > 0) {
       this.tell({ type: 'notStored', from: this.rows.length, code: 'storage_full' });
+    }
   }
 
   /** Answers the waiting reads, each with at most `rowsMax` rows. */
   read(rowsMax?: number): void {
-    for (const effect of this.reads.splice(0)) this.tell(this.#resultOf(effect, rowsMax));
+    for (const effect of this.reads.splice(0)) {
+      this.tell(this.#resultOf(effect, rowsMax));
+    }
   }
 
   readOne(index = 0, rowsMax?: number): void {
-    for (const effect of this.reads.splice(index, 1)) this.tell(this.#resultOf(effect, rowsMax));
+    for (const effect of this.reads.splice(index, 1)) {
+      this.tell(this.#resultOf(effect, rowsMax));
+    }
   }
 
   checkpoint(): void {
     const { log } = this.partition;
-    if (log.highWatermark <= (this.#checkpoint?.offset ?? 0)) return;
+    if (log.highWatermark <= (this.#checkpoint?.offset ?? 0)) {
+      return;
+    }
     const flushed = log.fold.beginFlush();
     this.indexBlocks.push(...flushed);
-    this.#blocks.push(...flushed.map((block) => ({ ...block, offsets: unpackOffsets(block.offsets) })));
+    this.#blocks.push(
+      ...flushed.map((block) => ({ ...block, offsets: unpackOffsets(block.offsets) })),
+    );
     const storedUntil = new Map(flushed.map(({ group, lastOffset }) => [group, lastOffset + 1]));
     for (const { group, state } of log.fold.takeDirtyParts(storedUntil)) {
-      if (state === undefined) this.#parts.delete(group);
-      else this.#parts.set(group, { group, state });
+      if (state === undefined) {
+        this.#parts.delete(group);
+      } else {
+        this.#parts.set(group, { group, state });
+      }
     }
     this.#checkpoint = { offset: log.highWatermark, header: log.checkpointHeader() };
     log.fold.endFlush(flushed);
   }
 
-  /** The leader crashes, and a new one starts from the store. The first `kept` waiting entries survive. Nobody is answered. */
+  /**
+   * The leader crashes, and a new one starts from the store. The first `kept` waiting entries
+   * survive. Nobody is answered.
+   */
   restart(kept = 0): void {
     this.#write(this.writes.splice(0).flat().slice(0, kept));
     this.reads = [];
     const log = new PartitionLog(new GroupFold());
-    if (this.#checkpoint) log.restoreCheckpoint(this.#checkpoint.offset, this.#checkpoint.header, this.#parts.values());
+    if (this.#checkpoint) {
+      log.restoreCheckpoint(this.#checkpoint.offset, this.#checkpoint.header, this.#parts.values());
+    }
     const full = new PartitionLog(new GroupFold());
     assert(this.#replay(log) === this.#replay(full), 'the checkpoint and a full replay differ');
     log.beginLeaderEpoch((this.partition?.log.leaderEpoch ?? 0) + 1, this.now);
@@ -179,21 +211,32 @@ export class TestLeader {
 
   /** Performs all writes and reads that are not delayed. */
   work(): void {
-    if (this.#isWorking) return;
+    if (this.#isWorking) {
+      return;
+    }
     this.#isWorking = true;
     let turns = 0;
-    while ((!this.delaysWrites && this.writes.length > 0) || (!this.delaysReads && this.reads.length > 0)) {
+    while (
+      (!this.delaysWrites && this.writes.length > 0) ||
+      (!this.delaysReads && this.reads.length > 0)
+    ) {
       turns += 1;
       assert(turns < 100_000, 'the partition reads or writes without end');
-      if (!this.delaysWrites) this.storeOne();
-      if (!this.delaysReads) this.readOne();
+      if (!this.delaysWrites) {
+        this.storeOne();
+      }
+      if (!this.delaysReads) {
+        this.readOne();
+      }
     }
     this.#isWorking = false;
   }
 
   /** Folds the stored entries that the log lacks, and returns the hash of its fold. */
   #replay(log: PartitionLog<GroupFold>): number {
-    for (let offset = log.highWatermark; offset < this.rows.length; offset++) log.replay(offset, this.rows[offset]!);
+    for (let offset = log.highWatermark; offset < this.rows.length; offset++) {
+      log.replay(offset, this.rows[offset]!);
+    }
     return log.fold.hash();
   }
 
@@ -206,18 +249,28 @@ export class TestLeader {
 
   #perform(effects: readonly PartitionEffect[]): void {
     for (const effect of effects) {
-      if (effect.type === 'append') this.#append(effect);
-      else if (effect.type === 'reply') this.#reply(effect.id, effect.value);
-      else if (effect.type === 'undecided') this.#reply(effect.id, this.#decide(effect));
-      else if (effect.type !== 'accepted' && effect.type !== 'watchEnded') this.reads.push(effect);
+      if (effect.type === 'append') {
+        this.#append(effect);
+      } else if (effect.type === 'reply') {
+        this.#reply(effect.id, effect.value);
+      } else if (effect.type === 'undecided') {
+        this.#reply(effect.id, this.#decide(effect));
+      } else if (effect.type !== 'accepted' && effect.type !== 'watchEnded') {
+        this.reads.push(effect);
+      }
     }
     this.work();
   }
 
   #append({ batch: { baseOffset, entries } }: EffectOf<'append'>): void {
-    assert(baseOffset === this.rows.length + this.writes.flat().length, `a gap before offset ${baseOffset}`);
+    assert(
+      baseOffset === this.rows.length + this.writes.flat().length,
+      `a gap before offset ${baseOffset}`,
+    );
     this.writes.push([...entries]);
-    for (const bytes of entries) this.#options.onAppend?.(Entry.decode(bytes));
+    for (const bytes of entries) {
+      this.#options.onAppend?.(Entry.decode(bytes));
+    }
   }
 
   #reply(id: number, value: ReplyValue): void {
@@ -228,12 +281,16 @@ export class TestLeader {
 
   /** After a step-down, exactly the stored entries are committed. */
   #decide({ first, last, committed, lost, unknown }: EffectOf<'undecided'>): ReplyValue {
-    if (last < this.rows.length) return committed;
+    if (last < this.rows.length) {
+      return committed;
+    }
     return first < this.rows.length ? unknown : lost;
   }
 
   #resultOf(effect: (typeof this.reads)[number], rowsMax: number | undefined): PartitionInput {
-    if (effect.type === 'scan') return { ...effect, type: 'scanned', run: this.#scan(effect) };
+    if (effect.type === 'scan') {
+      return { ...effect, type: 'scanned', run: this.#scan(effect) };
+    }
     if (effect.type === 'rows') {
       const kept = effect.offsets.filter((offset) => this.isKept(offset));
       const rows = kept.slice(0, rowsMax).map((offset) => ({ offset, bytes: this.rows[offset]! }));
@@ -242,14 +299,18 @@ export class TestLeader {
     }
     const { group, from, until } = effect;
     const next = Math.min(until, from + (rowsMax ?? this.#options.logRowsMax ?? until));
-    const rows = this.rows.slice(from, next).map((bytes, index) => ({ offset: from + index, bytes }));
+    const rows = this.rows
+      .slice(from, next)
+      .map((bytes, index) => ({ offset: from + index, bytes }));
     return { type: 'logRead', group, rows, next };
   }
 
   /** Returns at most three matches, so that readers must scan again. */
   #scan({ group, from, limit }: EffectOf<'scan'>): MatchRun | undefined {
     const block = this.#blocks.find((one) => one.group === group && one.offsets.at(-1)! >= from);
-    if (block === undefined) return undefined;
+    if (block === undefined) {
+      return undefined;
+    }
     const start = block.offsets.findIndex((offset) => offset >= from);
     const offsets = block.offsets.slice(start, start + Math.min(limit, 3));
     return { from: start === 0 ? block.from : block.offsets[start - 1]! + 1, offsets };

@@ -17,12 +17,23 @@ export const timelineOf = (id: string, changes: Partial<Timeline> = {}): Timelin
 });
 
 /** A record of epoch 1 whose replicas are all in sync. The first one leads. */
-export function recordOn(nodes: string[], changes: Partial<PartitionRecord> = {}, version = 1): VersionedRecord {
-  return { version, record: record({ leader: nodes[0], replicas: nodes, inSync: nodes.map(member), ...changes }) };
+export function recordOn(
+  nodes: string[],
+  changes: Partial<PartitionRecord> = {},
+  version = 1,
+): VersionedRecord {
+  return {
+    version,
+    record: record({ leader: nodes[0], replicas: nodes, inSync: nodes.map(member), ...changes }),
+  };
 }
 
 /** Gives the catalog and both data partitions the same record, in the form that a note stores. */
-export const everywhere = (versioned: VersionedRecord) => ({ 0: versioned, 1: versioned, 2: versioned });
+export const everywhere = (versioned: VersionedRecord) => ({
+  0: versioned,
+  1: versioned,
+  2: versioned,
+});
 
 export const recordMap = (records: MemberNote['records']) =>
   new Map(Object.entries(records).map(([partition, versioned]) => [Number(partition), versioned]));
@@ -54,9 +65,21 @@ export function copyOf(
   starts: Readonly<Record<number, number>> = { 1: 0 },
   changes: Partial<CopyReport> = {},
 ): CopyReport {
-  const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({ leaderEpoch: Number(epoch), startOffset }));
+  const epochs = Object.entries(starts).map(([epoch, startOffset]) => ({
+    leaderEpoch: Number(epoch),
+    startOffset,
+  }));
   const lastEpoch = epochs.at(-1)?.leaderEpoch ?? 0;
-  return { partition, end, epochs, lastEpoch, currentEpoch: lastEpoch, committed: 0, content: contentOf(), ...changes };
+  return {
+    partition,
+    end,
+    epochs,
+    lastEpoch,
+    currentEpoch: lastEpoch,
+    committed: 0,
+    content: contentOf(),
+    ...changes,
+  };
 }
 
 /** The note of a member of a cluster of the nodes a, b and c. */
@@ -73,7 +96,11 @@ export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberN
 });
 
 /** The report of a member. Each partition that `copies` does not name has 10 entries of epoch 1. */
-export function reportOf(node: string, copies: CopyReport[] = [], note: Partial<MemberNote> = {}): StoreReport {
+export function reportOf(
+  node: string,
+  copies: CopyReport[] = [],
+  note: Partial<MemberNote> = {},
+): StoreReport {
   const all = [0, 1, 2].map(
     (partition) => copies.find((copy) => copy.partition === partition) ?? copyOf(partition, 10),
   );

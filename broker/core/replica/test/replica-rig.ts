@@ -40,8 +40,16 @@ export class ReplicaRig {
   #writes = 0;
   #version = 1;
 
-  constructor(node: string, stored: StoredLog = emptyLog, settings: ReplicaSettings = replicaSettings) {
-    this.machine = new ReplicaMachine({ ...member(node), incarnation: `${node}-1` }, logOf(stored), settings);
+  constructor(
+    node: string,
+    stored: StoredLog = emptyLog,
+    settings: ReplicaSettings = replicaSettings,
+  ) {
+    this.machine = new ReplicaMachine(
+      { ...member(node), incarnation: `${node}-1` },
+      logOf(stored),
+      settings,
+    );
   }
 
   tell(input: ReplicaInput): ReplicaEffect[] {
@@ -56,13 +64,23 @@ export class ReplicaRig {
 
   disk(): ReplicaEffect[] {
     const effects: ReplicaEffect[] = [];
-    for (; this.#writes > 0; this.#writes--) effects.push(...this.tell({ type: 'written' }));
+    for (; this.#writes > 0; this.#writes--) {
+      effects.push(...this.tell({ type: 'written' }));
+    }
     return effects;
   }
 
-  read(changes: Partial<PartitionRecord> = {}, version = ++this.#version, isCurrent = true): ReplicaEffect[] {
+  read(
+    changes: Partial<PartitionRecord> = {},
+    version = ++this.#version,
+    isCurrent = true,
+  ): ReplicaEffect[] {
     this.#version = version;
-    return this.tell({ type: 'record', versioned: { version, record: record(changes) }, isCurrent });
+    return this.tell({
+      type: 'record',
+      versioned: { version, record: record(changes) },
+      isCurrent,
+    });
   }
 
   hear(from: string, message: PeerMessage): ReplicaEffect[] {
@@ -75,8 +93,10 @@ export class ReplicaRig {
   }
 }
 
-export const of = <T extends ReplicaEffect['type']>(effects: readonly ReplicaEffect[], type: T): EffectOf<T>[] =>
-  effects.filter((effect): effect is EffectOf<T> => effect.type === type);
+export const of = <T extends ReplicaEffect['type']>(
+  effects: readonly ReplicaEffect[],
+  type: T,
+): EffectOf<T>[] => effects.filter((effect): effect is EffectOf<T> => effect.type === type);
 
 export const sent = (effects: readonly ReplicaEffect[]) =>
   of(effects, 'send').map(({ to, message }) => [to, message.type]);
@@ -128,7 +148,9 @@ export function followingRig(entries: number): ReplicaRig {
   return rig;
 }
 
-export function helloIn(effects: readonly ReplicaEffect[]): Extract<PeerMessage, { type: 'hello' }> {
+export function helloIn(
+  effects: readonly ReplicaEffect[],
+): Extract<PeerMessage, { type: 'hello' }> {
   const hello = of(effects, 'send').find(({ message }) => message.type === 'hello');
   return hello!.message as Extract<PeerMessage, { type: 'hello' }>;
 }

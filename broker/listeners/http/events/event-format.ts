@@ -5,17 +5,29 @@ import type { CallFailure } from '../error-responses.ts';
 import type { clientGone, PollEndReason } from '../waiting-calls.ts';
 
 /**
- * Response headers for server-sent events. They turn off proxy buffering, and connection reuse so that no request
- * queues behind the stream.
+ * Response headers for server-sent events. They turn off proxy buffering, and connection reuse so
+ * that no request queues behind the stream.
  */
-export const streamHeaders = { 'content-type': 'text/event-stream', connection: 'close', 'x-accel-buffering': 'no' };
+export const streamHeaders = {
+  'content-type': 'text/event-stream',
+  connection: 'close',
+  'x-accel-buffering': 'no',
+};
 
 export const heartbeat = ':\n\n';
 
-export const endEvent = (error: CallFailure): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;
+export const endEvent = (error: CallFailure): string =>
+  `event: end\ndata: ${JSON.stringify(error)}\n\n`;
 
-/** Converts the reason why a stream ended to an error for its reader. An unexpected error is logged with `source`. */
-export function failureOf(reason: unknown, log: ListenerContext['log'], source: object): CallFailure {
+/**
+ * Converts the reason why a stream ended to an error for its reader. An unexpected error is logged
+ * with `source`.
+ */
+export function failureOf(
+  reason: unknown,
+  log: ListenerContext['log'],
+  source: object,
+): CallFailure {
   if (reason instanceof BrokerError) {
     const { code, detail, retryAfterMs } = reason;
     return { code, detail: detail ?? errorCatalogue[code].sentence, retryAfterMs };

@@ -42,7 +42,9 @@ class Connection extends EventEmitter {
 
   write(bytes: Buffer | string, whenSent: () => void) {
     const id = /^id: (.*)$/m.exec(bytes.toString())?.[1];
-    if (id === undefined) return;
+    if (id === undefined) {
+      return;
+    }
     this.written.push(id);
     this.unsent.push(whenSent);
     this.writableNeedDrain = true;
@@ -50,7 +52,9 @@ class Connection extends EventEmitter {
 
   drain() {
     this.writableNeedDrain = false;
-    for (const sent of this.unsent.splice(0)) sent();
+    for (const sent of this.unsent.splice(0)) {
+      sent();
+    }
     this.emit('drain');
   }
 
@@ -91,7 +95,12 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
       return [];
     },
   };
-  const tools = { calls: calls as GroupCalls, log: {} as never, steady: () => now, stopping: gone.signal };
+  const tools = {
+    calls: calls as GroupCalls,
+    log: {} as never,
+    steady: () => now,
+    stopping: gone.signal,
+  };
   const source = new GroupConsumer(alice, 'q', tools);
   const options = {
     path: 'queues/q',
@@ -109,7 +118,13 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
     router: { memory: new NodeMemory() },
   };
   const sent = new SentEvents(new Map());
-  const stream = new EventStream({ edge, options, raw: connection as never, signal: gone.signal, sent });
+  const stream = new EventStream({
+    edge,
+    options,
+    raw: connection as never,
+    signal: gone.signal,
+    sent,
+  });
   const done = stream.run({}, [1, 2, 3].map(delivery));
   await settled();
   const vanish = async () => {

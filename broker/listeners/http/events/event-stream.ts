@@ -22,7 +22,9 @@ export interface StreamOptions {
   readonly source: GroupConsumer;
   /** The queue or subscription that is consumed, for example `queues/orders`. */
   readonly path: string;
-  /** Whether messages are acked automatically after they were written to the consumer's connection. */
+  /**
+   * Whether messages are acked automatically after they were written to the consumer's connection.
+   */
   readonly autoAck: boolean;
   readonly max: number;
   readonly leaseMs?: number | undefined;
@@ -47,9 +49,9 @@ interface StreamContext {
 const opening = 'retry: 1000\n\n';
 
 /**
- * Pushes the messages of a queue or subscription to one consumer as server-sent events, with backpressure. Messages
- * that cannot be written are released for redelivery. That requires knowing when an event was flushed, which
- * `@fastify/sse` does not report.
+ * Pushes the messages of a queue or subscription to one consumer as server-sent events, with
+ * backpressure. Messages that cannot be written are released for redelivery. That requires knowing
+ * when an event was flushed, which `@fastify/sse` does not report.
  */
 export class EventStream {
   readonly options: StreamOptions;
@@ -57,14 +59,20 @@ export class EventStream {
   readonly #edge: StreamContext['edge'];
   readonly #raw: ServerResponse;
   readonly #signal: AbortSignal;
-  /** Whether the consumer has reconnected, and its new connection has taken over the unacked messages. */
+  /**
+   * Whether the consumer has reconnected, and its new connection has taken over the unacked
+   * messages.
+   */
   #isHandedOver = false;
   /** The memory of the messages that are leased and not written yet. */
   readonly #room: Reservation;
   readonly #unsent: UnsentAnswers;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
-  /** When the consumer's socket was last seen to take bytes or to have room, to detect a stalled consumer. */
+  /**
+   * When the consumer's socket was last seen to take bytes or to have room, to detect a stalled
+   * consumer.
+   */
   #drainedAt: number;
   #taken = 0;
 
@@ -100,7 +108,13 @@ export class EventStream {
   /** Leases as many messages as the consumer's in-flight limit allows, waiting at most `waitMs`. */
   async receive(waitMs: number): Promise<Delivery[]> {
     const { source, leaseMs, consumer } = this.options;
-    return [...(await source.receive({ max: this.capacity, waitMs, leaseMs, consumer }, this.#signal, this.#room))];
+    return [
+      ...(await source.receive(
+        { max: this.capacity, waitMs, leaseMs, consumer },
+        this.#signal,
+        this.#room,
+      )),
+    ];
   }
 
   /** Gives back the memory of messages that were leased and never written. */
@@ -108,7 +122,10 @@ export class EventStream {
     this.#room[Symbol.dispose]();
   }
 
-  /** Streams messages as server-sent events, and takes the first ones out of `first`. An error ends the stream. */
+  /**
+   * Streams messages as server-sent events, and takes the first ones out of `first`. An error ends
+   * the stream.
+   */
   async run(headers: Record<string, unknown>, first: Delivery[]): Promise<void> {
     this.#raw.writeHead(200, headers as Record<string, string>);
     this.#write(opening);
@@ -122,17 +139,27 @@ export class EventStream {
     await this.#close(reason);
   }
 
-  /** Runs the periodic work of a consumer's stream: lease expiry, stall detection, heartbeats and automatic acks. */
+  /**
+   * Runs the periodic work of a consumer's stream: lease expiry, stall detection, heartbeats and
+   * automatic acks.
+   */
   tick(): void {
     const now = this.#edge.clock.steady();
     this.sent.endDue(now);
     const taken = bytesTaken(this.#raw.req.socket);
     const hasRead = taken > this.#taken;
     this.#taken = taken;
-    if (hasRead || !this.#raw.writableNeedDrain) this.#drainedAt = now;
-    else if (now - this.#drainedAt >= limits.streamStallMs) this.#raw.destroy();
-    if (now - this.#wroteAt >= limits.streamHeartbeatMs && !this.#raw.writableNeedDrain) this.#write(heartbeat);
-    if (this.options.autoAck && !this.#isHandedOver) this.#ackOld(now);
+    if (hasRead || !this.#raw.writableNeedDrain) {
+      this.#drainedAt = now;
+    } else if (now - this.#drainedAt >= limits.streamStallMs) {
+      this.#raw.destroy();
+    }
+    if (now - this.#wroteAt >= limits.streamHeartbeatMs && !this.#raw.writableNeedDrain) {
+      this.#write(heartbeat);
+    }
+    if (this.options.autoAck && !this.#isHandedOver) {
+      this.#ackOld(now);
+    }
     this.#wake();
   }
 
@@ -148,7 +175,9 @@ export class EventStream {
       await this.#writeAll(deliveries.splice(0));
       this.#room.resize(0);
       await this.#awaitCapacity();
-      if (this.#isOver) return;
+      if (this.#isOver) {
+        return;
+      }
       deliveries = await this.receive(limits.waitMsMax);
     }
     await this.options.source.release(deliveries);
@@ -156,16 +185,22 @@ export class EventStream {
 
   async #writeAll(deliveries: readonly Delivery[]): Promise<void> {
     for (const [index, delivery] of deliveries.entries()) {
-      if (!(await this.#isReady())) return this.options.source.release(deliveries.slice(index));
+      if (!(await this.#isReady())) {
+        return this.options.source.release(deliveries.slice(index));
+      }
       // Skip a message whose lease expired while it waited here. Another consumer may have it now.
-      if (leaseEnd(delivery, this.#edge.clock) > this.#edge.clock.steady()) this.#writeMessage(delivery);
+      if (leaseEnd(delivery, this.#edge.clock) > this.#edge.clock.steady()) {
+        this.#writeMessage(delivery);
+      }
     }
   }
 
   /** Waits briefly for the socket to drain. Returns whether more can be written. */
   async #isReady(): Promise<boolean> {
     const until = this.#edge.clock.steady() + limits.streamPatienceMs;
-    while (!this.#isOver && this.#raw.writableNeedDrain && this.#edge.clock.steady() < until) await this.#woken.promise;
+    while (!this.#isOver && this.#raw.writableNeedDrain && this.#edge.clock.steady() < until) {
+      await this.#woken.promise;
+    }
     return !this.#isOver && !this.#raw.writableNeedDrain;
   }
 
@@ -173,43 +208,59 @@ export class EventStream {
     const event = this.sent.add({ ...delivery, leaseUntil: leaseEnd(delivery, this.#edge.clock) });
     this.#write(deliveryEvent(delivery, this.options.payloadText), () => {
       event.sentAt = this.#edge.clock.steady();
-      if (this.options.autoAck) this.#wake();
+      if (this.options.autoAck) {
+        this.#wake();
+      }
     });
   }
 
   #write(bytes: Buffer | string, whenSent = () => {}): void {
     this.#wroteAt = this.#edge.clock.steady();
-    if (this.#raw.destroyed) return;
+    if (this.#raw.destroyed) {
+      return;
+    }
     const room = this.#room.another();
     this.#unsent.add(room, bytes.length);
     this.#raw.write(bytes, (error) => {
       this.#unsent.written(room);
-      if (!error) whenSent();
+      if (!error) {
+        whenSent();
+      }
     });
   }
 
-  /** Waits until the consumer's socket has drained and its in-flight limit allows another message. */
+  /**
+   * Waits until the consumer's socket has drained and its in-flight limit allows another message.
+   */
   async #awaitCapacity(): Promise<void> {
     while (!this.#isOver) {
-      if (this.options.autoAck) await this.#ackBeyondHalf();
-      if (this.capacity > 0 && !this.#raw.writableNeedDrain) return;
+      if (this.options.autoAck) {
+        await this.#ackBeyondHalf();
+      }
+      if (this.capacity > 0 && !this.#raw.writableNeedDrain) {
+        return;
+      }
       await this.#woken.promise;
     }
   }
 
   /**
-   * Acks a streaming consumer's oldest messages until only half of its in-flight limit is used. The rest stay leased,
-   * so they can be resent after a reconnect.
+   * Acks a streaming consumer's oldest messages until only half of its in-flight limit is used. The
+   * rest stay leased, so they can be resent after a reconnect.
    */
   async #ackBeyondHalf(): Promise<void> {
     const surplus = this.sent.open - Math.floor(this.options.max / 2);
-    if (surplus > 0) await this.#ack(this.sent.openWhere(isSent).slice(0, surplus));
+    if (surplus > 0) {
+      await this.#ack(this.sent.openWhere(isSent).slice(0, surplus));
+    }
   }
 
   #ackOld(now: number): void {
     void this.#ack(
       this.sent.openWhere(({ sentAt, leaseUntil }) => {
-        if (sentAt === undefined) return false;
+        if (sentAt === undefined) {
+          return false;
+        }
         return now - sentAt >= Math.min(limits.streamAckMs, (leaseUntil - sentAt) / 2);
       }),
     );
@@ -217,20 +268,33 @@ export class EventStream {
 
   async #ack(events: readonly SentEvent[]): Promise<void> {
     const leases = events.map(({ lease }) => lease);
-    for (const lease of leases) this.sent.end(lease);
+    for (const lease of leases) {
+      this.sent.end(lease);
+    }
     await this.options.source.settle({ ack: leases });
   }
 
   async #close(reason: unknown): Promise<void> {
     const raw = this.#raw;
     const { group } = this.options;
-    if (!raw.destroyed && reason !== clientGone) raw.end(endEvent(failureOf(reason, this.#edge.log, { group })));
-    if (!raw.closed) await new Promise((resolve) => raw.once('close', resolve));
-    if (this.#isHandedOver) return;
-    // After a clean end, ack everything: it was all flushed, and the consumer may never reconnect to this node.
-    if (this.options.autoAck && raw.writableFinished) await this.#ack(this.sent.openWhere(isSent));
+    if (!raw.destroyed && reason !== clientGone) {
+      raw.end(endEvent(failureOf(reason, this.#edge.log, { group })));
+    }
+    if (!raw.closed) {
+      await new Promise((resolve) => raw.once('close', resolve));
+    }
+    if (this.#isHandedOver) {
+      return;
+    }
+    // After a clean end, ack everything: it was all flushed, and the consumer may never reconnect
+    // to this node.
+    if (this.options.autoAck && raw.writableFinished) {
+      await this.#ack(this.sent.openWhere(isSent));
+    }
     const unsent = this.sent.openWhere((event) => !isSent(event));
-    for (const { lease } of unsent) this.sent.end(lease);
+    for (const { lease } of unsent) {
+      this.sent.end(lease);
+    }
     await this.options.source.release(unsent);
   }
 
@@ -240,8 +304,14 @@ export class EventStream {
   }
 }
 
-/** Converts the end of a lease from a date to the monotonic clock, because the date may jump during the lease. */
-export function leaseEnd({ leaseUntil }: { readonly leaseUntil: number }, { now, steady }: EdgeClock): number {
+/**
+ * Converts the end of a lease from a date to the monotonic clock, because the date may jump during
+ * the lease.
+ */
+export function leaseEnd(
+  { leaseUntil }: { readonly leaseUntil: number },
+  { now, steady }: EdgeClock,
+): number {
   return steady() + leaseUntil - now();
 }
 

@@ -9,10 +9,16 @@ const tickMs = 250;
 
 type StreamContext = Omit<ConstructorParameters<typeof EventStream>[0], 'sent'>;
 
-/** Tracks a listener's open streams of server-sent events, and disconnected ones whose consumers may reconnect. */
+/**
+ * Tracks a listener's open streams of server-sent events, and disconnected ones whose consumers may
+ * reconnect.
+ */
 export class EventStreams {
   readonly #open = new Set<EventStream>();
-  /** Disconnected consumer streams with unacked messages, oldest first. They are kept for a reconnect. */
+  /**
+   * Disconnected consumer streams with unacked messages, oldest first. They are kept for a
+   * reconnect.
+   */
   readonly #broken = new Set<EventStream>();
   readonly #byLease = new Map<string, SentEvents>();
   readonly #clock: EdgeClock;
@@ -32,49 +38,78 @@ export class EventStreams {
   }
 
   /**
-   * Opens a consumer's stream of server-sent events, or resumes the one that sent message `lastEventId`. On resuming,
-   * later messages are released for redelivery. With automatic acks, the others are acked.
+   * Opens a consumer's stream of server-sent events, or resumes the one that sent message
+   * `lastEventId`. On resuming, later messages are released for redelivery. With automatic acks,
+   * the others are acked.
    */
   async begin(context: StreamContext, lastEventId: string | undefined): Promise<EventStream> {
-    const earlier = lastEventId === undefined ? undefined : this.#find(context.options, lastEventId);
-    if (earlier === undefined) this.#checkLimits(context.options.identity.user);
-    else this.#handOver(earlier);
-    const stream = new EventStream({ ...context, sent: earlier?.sent ?? new SentEvents(this.#byLease) });
+    const earlier =
+      lastEventId === undefined ? undefined : this.#find(context.options, lastEventId);
+    if (earlier === undefined) {
+      this.#checkLimits(context.options.identity.user);
+    } else {
+      this.#handOver(earlier);
+    }
+    const stream = new EventStream({
+      ...context,
+      sent: earlier?.sent ?? new SentEvents(this.#byLease),
+    });
     this.#open.add(stream);
     this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
-    if (earlier !== undefined) await resume(stream, lastEventId!, this.#clock.steady());
-    else if (lastEventId !== undefined) stream.sent.beginAfter(lastEventId);
+    if (earlier !== undefined) {
+      await resume(stream, lastEventId!, this.#clock.steady());
+    } else if (lastEventId !== undefined) {
+      stream.sent.beginAfter(lastEventId);
+    }
     return stream;
   }
 
-  /** Marks a consumer's stream as disconnected. It can be resumed until the leases of its messages expire. */
+  /**
+   * Marks a consumer's stream as disconnected. It can be resumed until the leases of its messages
+   * expire.
+   */
   end(stream: EventStream): void {
-    if (!this.#open.delete(stream)) return;
-    if (stream.sent.open > 0) this.#remember(stream);
+    if (!this.#open.delete(stream)) {
+      return;
+    }
+    if (stream.sent.open > 0) {
+      this.#remember(stream);
+    }
     this.#stopTimerWhenIdle();
   }
 
   /**
-   * Updates streaming consumers' in-flight messages after an ack, nack or similar call, so that more can be pushed. A
-   * message settled through another listener stays in flight until its lease would have expired.
+   * Updates streaming consumers' in-flight messages after an ack, nack or similar call, so that
+   * more can be pushed. A message settled through another listener stays in flight until its lease
+   * would have expired.
    */
   settled(request: SettleRequest, results: readonly SettleResult[]): void {
-    if (this.#byLease.size === 0) return;
+    if (this.#byLease.size === 0) {
+      return;
+    }
     for (const [place, lease] of leasesOf(request).entries()) {
       const sent = this.#byLease.get(lease);
       const result = results[place];
-      if (sent !== undefined && result !== undefined) note(sent, lease, result, this.#clock);
+      if (sent !== undefined && result !== undefined) {
+        note(sent, lease, result, this.#clock);
+      }
     }
   }
 
-  /** Finds the stream that a reconnecting consumer resumes. `id` is the last message that it saw. */
+  /**
+   * Finds the stream that a reconnecting consumer resumes. `id` is the last message that it saw.
+   */
   #find(options: StreamOptions, id: string): EventStream | undefined {
     // A redelivered message may be in several streams. The one with the fewest later events wins.
     let found: EventStream | undefined;
     let least = Number.POSITIVE_INFINITY;
     for (const stream of [...this.#broken, ...this.#open]) {
-      const after = isSameConsumer(stream.options, options) ? stream.sent.countAfter(id) : undefined;
-      if (after === undefined || after >= least) continue;
+      const after = isSameConsumer(stream.options, options)
+        ? stream.sent.countAfter(id)
+        : undefined;
+      if (after === undefined || after >= least) {
+        continue;
+      }
       found = stream;
       least = after;
     }
@@ -91,7 +126,9 @@ export class EventStreams {
     this.#broken.add(stream);
     const { user } = stream.options.identity;
     const own = [...this.#broken].filter(({ options }) => options.identity.user === user);
-    if (own.length > limits.streamsPerUserMax) this.#forget(own[0]!);
+    if (own.length > limits.streamsPerUserMax) {
+      this.#forget(own[0]!);
+    }
   }
 
   #forget(stream: EventStream): void {
@@ -113,17 +150,23 @@ export class EventStreams {
   }
 
   #tick(): void {
-    for (const stream of this.#open) stream.tick();
+    for (const stream of this.#open) {
+      stream.tick();
+    }
     const now = this.#clock.steady();
     for (const stream of this.#broken) {
       stream.sent.endDue(now);
-      if (stream.sent.open === 0) this.#forget(stream);
+      if (stream.sent.open === 0) {
+        this.#forget(stream);
+      }
     }
     this.#stopTimerWhenIdle();
   }
 
   #stopTimerWhenIdle(): void {
-    if (this.#open.size + this.#broken.size > 0) return;
+    if (this.#open.size + this.#broken.size > 0) {
+      return;
+    }
     clearInterval(this.#timer);
     this.#timer = undefined;
   }
@@ -135,7 +178,9 @@ function isSameConsumer(a: StreamOptions, b: StreamOptions): boolean {
 
 function note(sent: SentEvents, lease: string, result: SettleResult, clock: EdgeClock): void {
   if ('error' in result) {
-    if (result.error.code === 'stale_lease') sent.end(lease);
+    if (result.error.code === 'stale_lease') {
+      sent.end(lease);
+    }
   } else if (result.outcome === 'extended') {
     sent.extend(lease, leaseEnd(result, clock));
   } else {
@@ -144,15 +189,19 @@ function note(sent: SentEvents, lease: string, result: SettleResult, clock: Edge
 }
 
 /**
- * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. With automatic acks, it
- * acks the messages up to the first delivery of `id`.
+ * Resumes a consumer's stream after message `id`, and releases later messages for redelivery. With
+ * automatic acks, it acks the messages up to the first delivery of `id`.
  */
 async function resume(stream: EventStream, id: string, now: number): Promise<void> {
   const { sent, options } = stream;
   const unseen = sent.takeAfter(id, options.autoAck ? 'first' : 'last').map(({ lease }) => lease);
   const seen = sent.openWhere(() => true);
-  for (const event of seen) event.sentAt ??= now;
+  for (const event of seen) {
+    event.sentAt ??= now;
+  }
   const ack = options.autoAck ? seen.map(({ lease }) => lease) : [];
-  for (const lease of ack) sent.end(lease);
+  for (const lease of ack) {
+    sent.end(lease);
+  }
   await options.source.settle({ ack, release: unseen });
 }

@@ -29,15 +29,19 @@ interface Served extends BrokerEdge {
 function withServed(body: (served: Served) => Promise<void>): Promise<void> {
   return withBrokerEdge(async (edge) => {
     const ann = await edge.as('ann');
-    const { accessToken: token } = (await edge.call('POST', '/v1/sessions', { json: { username: 'ann', password } }))
-      .body;
+    const { accessToken: token } = (
+      await edge.call('POST', '/v1/sessions', { json: { username: 'ann', password } })
+    ).body;
     await ann('POST', '/v1/queues', { json: { name: 'q' } });
     await edge.app.listen({ host: '127.0.0.1', port: 0 });
     const { port } = edge.app.server.address() as AddressInfo;
     const followers: Follower[] = [];
     const follow = async ({ query = '', lastEventId, path = 'queues/q' }: FollowOptions = {}) => {
       const url = `http://127.0.0.1:${port}/v1/${path}/events?${query}`;
-      const follower = await followEvents(url, { token, ...(lastEventId === undefined ? {} : { lastEventId }) });
+      const follower = await followEvents(url, {
+        token,
+        ...(lastEventId === undefined ? {} : { lastEventId }),
+      });
       followers.push(follower);
       return follower;
     };
@@ -56,7 +60,9 @@ function withServed(body: (served: Served) => Promise<void>): Promise<void> {
         settle: async (what) => void (await ann('POST', '/v1/queues/q/settle', { json: what })),
       });
     } finally {
-      for (const follower of followers) follower.vanish();
+      for (const follower of followers) {
+        follower.vanish();
+      }
     }
   });
 }
@@ -72,7 +78,10 @@ test('waiting and later messages arrive as events with their leases', () =>
     assert.ok(reader.headers['x-request-id']);
     await send({ n: 2 });
     const [one, two] = await reader.until(2);
-    assert.equal([one?.event, one?.id, one?.data.id, one?.data.payload], ['message', first, first, { n: 1 }]);
+    assert.equal(
+      [one?.event, one?.id, one?.data.id, one?.data.payload],
+      ['message', first, first, { n: 1 }],
+    );
     assert.equal(two?.data.payload, { n: 2 });
     await settle({ ack: [one?.data.lease, two?.data.lease] });
     const { leased, acked } = await counts();
@@ -95,7 +104,10 @@ test('a subscription is followed like a queue, and over all its partitions', () 
     assert.ok(new Set(events.map(({ id }) => id?.split('-')[0])).size > 1);
     const ack = events.map(({ data }) => data.lease);
     const { body } = await ann('POST', '/v1/subscriptions/s/settle', { json: { ack } });
-    assert.equal(new Set(body.results.map(({ outcome }: { outcome: string }) => outcome)), new Set(['acked']));
+    assert.equal(
+      new Set(body.results.map(({ outcome }: { outcome: string }) => outcome)),
+      new Set(['acked']),
+    );
   }));
 
 test('at most max messages are in flight, and any settlement or expired lease lets another one follow', () =>
@@ -131,7 +143,9 @@ test('a consumer that stops reading gets no more messages and is finally disconn
   withServed(async ({ follow, send, clock, counts, ann }) => {
     const reader = await follow({ query: 'max=500&leaseMs=3600000' });
     reader.pause();
-    for (let n = 0; n < 40; n++) await send(MiB);
+    for (let n = 0; n < 40; n++) {
+      await send(MiB);
+    }
     await waitUntil('it holds some, and leaves the others', async () => {
       const { leased, ready } = await counts();
       return leased > 0 && ready > 0;
@@ -148,7 +162,9 @@ test('a slow reader gets everything in the end, each message once', () =>
   withServed(async ({ follow, send, counts }) => {
     const reader = await follow({ query: 'ack=true&max=4' });
     reader.pause();
-    for (let n = 0; n < 20; n++) await send(`${n}${MiB}`);
+    for (let n = 0; n < 20; n++) {
+      await send(`${n}${MiB}`);
+    }
     await waitUntil('it is held up', async () => (await counts()).leased > 0);
     reader.resume();
     await reader.until(20);
@@ -284,7 +300,10 @@ test('a node that stops ends its streams, says so, and is not held up', () =>
     await app.close();
     for (const reader of [settled, leased]) {
       await waitUntil('it has ended', () => reader.hasEnded);
-      assert.equal([reader.events.at(-1)?.event, reader.events.at(-1)?.data.code], ['end', 'shutting_down']);
+      assert.equal(
+        [reader.events.at(-1)?.event, reader.events.at(-1)?.data.code],
+        ['end', 'shutting_down'],
+      );
     }
   }));
 
@@ -315,7 +334,10 @@ test('the end of the session and of the queue end a stream with their codes', ()
 test('line breaks in a stored payload do not break the event', () =>
   withServed(async ({ follow, ann }) => {
     const payloadBase64 = Buffer.from('{"a":\r\n "b\\nc",\n\n"d": 1}').toString('base64');
-    const messages = [{ payloadBase64, contentType: 'application/json', key: 'k\n' }, { payloadBase64 }];
+    const messages = [
+      { payloadBase64, contentType: 'application/json', key: 'k\n' },
+      { payloadBase64 },
+    ];
     await ann('POST', '/v1/queues/q/messages', { json: { messages } });
     const [event, bytes] = await (await follow()).until(2);
     assert.equal([event?.data.payload, event?.data.key], [{ a: 'b\nc', d: 1 }, 'k\n']);
@@ -334,14 +356,18 @@ test('an invalid stream request gets a normal error response', () =>
       [{ query: 'wait=1' }, 'invalid_request'],
       [{ lastEventId: 'x'.repeat(65) }, 'invalid_request'],
     ];
-    for (const [options, code] of refused) assert.is(await refusalOf(follow(options)), code, JSON.stringify(options));
+    for (const [options, code] of refused) {
+      assert.is(await refusalOf(follow(options)), code, JSON.stringify(options));
+    }
     assert.is((await call('GET', '/v1/queues/q/events')).body.code, 'unauthenticated');
     assert.is((await app.inject({ method: 'HEAD', url: '/v1/queues/q/events' })).statusCode, 405);
   }));
 
 test('the number of streams per user is limited, and ended streams do not count', () =>
   withServed(async ({ follow }) => {
-    const readers = await Promise.all(Array.from({ length: limits.streamsPerUserMax }, () => follow()));
+    const readers = await Promise.all(
+      Array.from({ length: limits.streamsPerUserMax }, () => follow()),
+    );
     assert.is(await refusalOf(follow()), 'limit_reached');
     readers[0]?.vanish();
     await waitUntil('there is room', async () => (await follow()) !== undefined);

@@ -14,7 +14,10 @@ interface Rig extends BrokerEdge {
   send(...payloads: unknown[]): Promise<unknown>;
   ticketOf(caller: Call): Promise<string>;
   /** Opens the stream of `q` with a new ticket of the caller, and waits for its first event. */
-  view(caller: Call, options?: { readonly lastEventId?: string; readonly query?: string }): Promise<Follower>;
+  view(
+    caller: Call,
+    options?: { readonly lastEventId?: string; readonly query?: string },
+  ): Promise<Follower>;
 }
 
 const withFeed = (body: (rig: Rig) => Promise<void>) =>
@@ -25,11 +28,16 @@ const withFeed = (body: (rig: Rig) => Promise<void>) =>
     await ann('PUT', '/v1/grants/bob/q', { json: { rights: ['watch'] } });
     const url = await edge.app.listen({ host: '127.0.0.1', port: 0 });
     const send: Rig['send'] = (...payloads) =>
-      ann('POST', '/v1/queues/q/messages', { json: { messages: payloads.map((payload) => ({ payload })) } });
+      ann('POST', '/v1/queues/q/messages', {
+        json: { messages: payloads.map((payload) => ({ payload })) },
+      });
     const ticketOf = async (call: Call) =>
       (await call('POST', '/v1/feed/tickets', { json: { queue: 'q' } })).body.ticket;
     const view: Rig['view'] = async (caller, { query = '', ...options } = {}) => {
-      const viewer = await followEvents(`${url}/v1/feed?queue=q&ticket=${await ticketOf(caller)}${query}`, options);
+      const viewer = await followEvents(
+        `${url}/v1/feed?queue=q&ticket=${await ticketOf(caller)}${query}`,
+        options,
+      );
       await viewer.until(1);
       return viewer;
     };
@@ -68,7 +76,10 @@ test('a stream resumes after any event, with no message lost or repeated', () =>
     await send(4);
     for (const [seen, id] of ids.entries()) {
       // The header wins over the cursor, because EventSource reconnects with its first URL.
-      for (const options of [{ lastEventId: id, query: `&cursor=${ids[0]}` }, { query: `&cursor=${id}` }]) {
+      for (const options of [
+        { lastEventId: id, query: `&cursor=${ids[0]}` },
+        { query: `&cursor=${id}` },
+      ]) {
         const again = await view(bob, options);
         await again.until(5 - seen);
         assert.equal(shown(again), ['position', ...[1, 2, 3, 4].slice(seen)]);
@@ -89,7 +100,9 @@ test('a viewer that fell behind is told how many messages it missed', () =>
   withFeed(async ({ bob, send, view }) => {
     const first = await view(bob);
     first.vanish();
-    for (let n = 0; n < 6; n++) await send(`${n}`.repeat(limits.feedBytesMax / 4 - 2));
+    for (let n = 0; n < 6; n++) {
+      await send(`${n}`.repeat(limits.feedBytesMax / 4 - 2));
+    }
     const again = await view(bob, { lastEventId: first.events[0]!.id! });
     const [, gap, next] = await again.until(5);
     assert.equal([gap!.event, gap!.data, next!.data.payload[0]], ['gap', { dropped: 3 }, '3']);
@@ -102,7 +115,9 @@ test('a viewer is told of a gap when its feed was forgotten, or its queue was de
     assert.is(await endOf(first), 'queue_not_found');
     await ann('POST', '/v1/queues', { json: { name: 'q' } });
     for (const isForgotten of [false, true]) {
-      if (isForgotten) runtime.feeds.closeAll();
+      if (isForgotten) {
+        runtime.feeds.closeAll();
+      }
       const again = await view(ann, { lastEventId: first.events[0]!.id! });
       await send(1);
       await again.until(3);
@@ -143,9 +158,18 @@ test('a ticket and its stream end with the session, and a ticket ends with the r
     await ann('DELETE', '/v1/grants/bob/q');
     await ann('DELETE', '/v1/sessions');
     assert.is(await endOf(viewer), 'invalid_token');
-    assert.is((await call('GET', `/v1/feed?queue=q&ticket=${ofAnn}`, asStream)).body.code, 'invalid_token');
-    assert.is((await call('GET', `/v1/feed?queue=q&ticket=${ofBob}`, asStream)).body.code, 'forbidden');
-    assert.is((await bob('POST', '/v1/feed/tickets', { json: { queue: 'q' } })).body.code, 'forbidden');
+    assert.is(
+      (await call('GET', `/v1/feed?queue=q&ticket=${ofAnn}`, asStream)).body.code,
+      'invalid_token',
+    );
+    assert.is(
+      (await call('GET', `/v1/feed?queue=q&ticket=${ofBob}`, asStream)).body.code,
+      'forbidden',
+    );
+    assert.is(
+      (await bob('POST', '/v1/feed/tickets', { json: { queue: 'q' } })).body.code,
+      'forbidden',
+    );
   }));
 
 test('a ticket expires after a minute or with its token, and an open stream outlasts its ticket', () =>
@@ -181,18 +205,22 @@ test('a ticket opens the stream of its feed and nothing else, and is never logge
       await call('POST', `/v1/feed/tickets?ticket=${ticket}`, { json: { queue: 'q' } }),
       await call('GET', '/v1/feed?queue=q', { token: ticket }),
     ];
-    for (const { status, text } of answers) assert.is(status, 401, text);
+    for (const { status, text } of answers) {
+      assert.is(status, 401, text);
+    }
     assert.not.match(JSON.stringify([logged, audited, answers]), ticket.slice(1));
   }));
 
 test('a wrong request for a stream or a ticket gets a normal error', () =>
   withFeed(async ({ ann }) => {
-    const codeOf = async (query: string) => (await ann('GET', `/v1/feed?${query}`, asStream)).body.code;
+    const codeOf = async (query: string) =>
+      (await ann('GET', `/v1/feed?${query}`, asStream)).body.code;
     assert.is(await codeOf('queue=missing'), 'queue_not_found');
     assert.is(await codeOf('queue=q&cursor=nonsense'), 'invalid_cursor');
     const { cursor } = (await ann('GET', '/v1/feed?queue=q')).body;
     assert.is(await codeOf(`queue=q&cursor=${cursor}.%0Adata:1`), 'invalid_cursor');
-    const ticketFor = async (json: object) => (await ann('POST', '/v1/feed/tickets', { json })).body.code;
+    const ticketFor = async (json: object) =>
+      (await ann('POST', '/v1/feed/tickets', { json })).body.code;
     assert.is(await ticketFor({ queue: 'missing' }), 'queue_not_found');
     assert.is(await ticketFor({ queue: 'q', topic: 'q' }), 'invalid_request');
   }));

@@ -16,32 +16,46 @@ import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts
 interface FeedStreamOptions {
   readonly identity: Identity;
   readonly feed: FeedOf;
-  /** The id of the last event that the viewer has, or the cursor of a long-poll. Without it, the stream starts now. */
+  /**
+   * The id of the last event that the viewer has, or the cursor of a long-poll. Without it, the
+   * stream starts now.
+   */
   readonly lastEventId: string | undefined;
   /** The stream ends after this time, and the viewer reconnects. Default: no limit. */
   readonly waitMs: number | undefined;
   readonly payloadText: boolean | undefined;
 }
 
-/** The pause before a browser reconnects. It is short, because a stream with `waitMs` ends often. */
+/**
+ * The pause before a browser reconnects. It is short, because a stream with `waitMs` ends often.
+ */
 const retryMs = 250;
 const messageOverheadBytes = 300;
 
-/** Streams a feed as server-sent events. Resolves when the stream ends. Rejects if the feed cannot be opened. */
-export async function streamFeed(edge: HttpEdge, reply: FastifyReply, options: FeedStreamOptions): Promise<void> {
+/**
+ * Streams a feed as server-sent events. Resolves when the stream ends. Rejects if the feed cannot
+ * be opened.
+ */
+export async function streamFeed(
+  edge: HttpEdge,
+  reply: FastifyReply,
+  options: FeedStreamOptions,
+): Promise<void> {
   using call = edge.waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);
   const stream = new FeedStream(edge, reply.raw, options, call.signal);
   await stream.open();
   reply.hijack();
   // The viewer may have disconnected while its ticket was checked, before the signal existed.
-  if (reply.raw.destroyed) return;
+  if (reply.raw.destroyed) {
+    return;
+  }
   reply.raw.writeHead(200, { ...reply.getHeaders(), ...streamHeaders } as Record<string, string>);
   await stream.run();
 }
 
 /**
- * Polls a feed for one viewer and writes its pages as events. The viewer's position is in the event ids alone, so any
- * node can resume the stream.
+ * Polls a feed for one viewer and writes its pages as events. The viewer's position is in the event
+ * ids alone, so any node can resume the stream.
  */
 class FeedStream {
   readonly #edge: HttpEdge;
@@ -51,10 +65,18 @@ class FeedStream {
   /** The id of the last event that was written. */
   #lastId = '';
   #wroteAt = 0;
-  /** The page to write next. Only this field refers to it, so that it can be dropped while the stream waits for room. */
+  /**
+   * The page to write next. Only this field refers to it, so that it can be dropped while the
+   * stream waits for room.
+   */
   #page: FeedView | undefined;
 
-  constructor(edge: HttpEdge, raw: ServerResponse, options: FeedStreamOptions, signal: AbortSignal) {
+  constructor(
+    edge: HttpEdge,
+    raw: ServerResponse,
+    options: FeedStreamOptions,
+    signal: AbortSignal,
+  ) {
     this.#edge = edge;
     this.#raw = raw;
     this.#options = options;
@@ -69,14 +91,20 @@ class FeedStream {
   async #firstPage(): Promise<FeedView> {
     const fromNow = { ...(await this.#poll(undefined, 0)), messages: [] };
     this.#lastId = this.#options.lastEventId ?? fromNow.cursor;
-    if (this.#lastId === fromNow.cursor) return fromNow;
+    if (this.#lastId === fromNow.cursor) {
+      return fromNow;
+    }
     // The id is written back to the viewer, so it must not contain a line break.
-    if (!/^[\w.-]+$/.test(this.#lastId)) throw new BrokerError('invalid_cursor');
+    if (!/^[\w.-]+$/.test(this.#lastId)) {
+      throw new BrokerError('invalid_cursor');
+    }
     try {
       return await this.#poll(cursorOf(this.#lastId), 0);
     } catch (error) {
       // The name was deleted and created again since the viewer's last event.
-      if (error instanceof BrokerError && error.code.endsWith('_not_found')) return { ...fromNow, gap: true };
+      if (error instanceof BrokerError && error.code.endsWith('_not_found')) {
+        return { ...fromNow, gap: true };
+      }
       throw error;
     }
   }
@@ -96,8 +124,11 @@ class FeedStream {
       reason = error;
     }
     reason = this.#signal.reason ?? reason;
-    if (reason === undefined || reason === clientGone) raw.end();
-    else raw.end(endEvent(failureOf(reason, this.#edge.log, this.#options.feed)));
+    if (reason === undefined || reason === clientGone) {
+      raw.end();
+    } else {
+      raw.end(endEvent(failureOf(reason, this.#edge.log, this.#options.feed)));
+    }
   }
 
   async #follow(): Promise<void> {
@@ -105,9 +136,12 @@ class FeedStream {
     const until = steady() + (this.#options.waitMs ?? Number.POSITIVE_INFINITY);
     while (!this.#signal.aborted) {
       await this.#writeWithRoom();
-      if (steady() >= until) return;
+      if (steady() >= until) {
+        return;
+      }
       if (steady() - this.#wroteAt >= limits.streamHeartbeatMs) {
-        // This poll checks the viewer's right. A poll with a cursor does that only when it finds messages.
+        // This poll checks the viewer's right. A poll with a cursor does that only when it finds
+        // messages.
         await this.#poll(undefined, 0);
         await this.#write(heartbeat);
       }
@@ -116,7 +150,10 @@ class FeedStream {
     }
   }
 
-  /** Writes the page, and counts it until then. Without room it drops the page, waits, and reads the page again. */
+  /**
+   * Writes the page, and counts it until then. Without room it drops the page, waits, and reads the
+   * page again.
+   */
   async #writeWithRoom(): Promise<void> {
     using room = this.#edge.router.memory.answers.open(this.#options.identity.user);
     const bytes = bytesOf(this.#page!);
@@ -140,7 +177,9 @@ class FeedStream {
     const seen = ids.indexOf(this.#lastId) + 1;
     if (seen === 0 && (gap || dropped > 0)) {
       const id = messages.length === 0 ? cursor : cursorOf(this.#lastId);
-      await this.#write(`event: gap\nid: ${id}\ndata: ${JSON.stringify(gap ? {} : { dropped })}\n\n`);
+      await this.#write(
+        `event: gap\nid: ${id}\ndata: ${JSON.stringify(gap ? {} : { dropped })}\n\n`,
+      );
     } else if (seen === messages.length && cursor !== this.#lastId) {
       await this.#write(positionEvent(cursor));
     }
@@ -166,7 +205,9 @@ class FeedStream {
   }
 
   async #write(bytes: Buffer | string): Promise<void> {
-    if (!this.#raw.write(bytes)) await once(this.#raw, 'drain', { signal: this.#signal });
+    if (!this.#raw.write(bytes)) {
+      await once(this.#raw, 'drain', { signal: this.#signal });
+    }
     this.#wroteAt = this.#edge.clock.steady();
   }
 
@@ -177,9 +218,9 @@ class FeedStream {
 }
 
 /**
- * Builds the event ids of a page's messages. An id has the poll's cursor, the message's index, and a checksum of the
- * page up to that message. In a cluster, the same cursor may return the messages in another order. Then no id matches,
- * and the viewer gets the whole page again.
+ * Builds the event ids of a page's messages. An id has the poll's cursor, the message's index, and
+ * a checksum of the page up to that message. In a cluster, the same cursor may return the messages
+ * in another order. Then no id matches, and the viewer gets the whole page again.
  */
 function eventIds(cursor: string, { messages, dropped, gap }: FeedView): string[] {
   let checksum = crc32(`${gap} ${dropped}`);

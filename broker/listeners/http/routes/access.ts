@@ -11,7 +11,8 @@ const route = routesOf('access');
 export const accessRoutes = [
   route('GET /v1/me/rights', 'myRights', {
     summary: 'List the actions that you may do',
-    description: 'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
+    description:
+      'With `kind` and `name`, the list includes the actions on that queue, subscription or topic.',
     querystring: RightsQuery,
     answers: { 200: { description: 'Your rights', schema: Rights } },
     errors: ['invalid_name', 'queue_not_found', 'subscription_not_found', 'topic_not_found'],
@@ -29,43 +30,56 @@ export const accessRoutes = [
 
   route('GET /v1/grants', 'listGrants', {
     summary: 'List grants',
-    description: 'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',
+    description:
+      'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',
     permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: schemas.ListGrantsQuery,
     answers: { 200: { description: 'A page', schema: schemas.GrantPage } },
     errors: ['invalid_name', 'invalid_cursor'],
     handle: ({ auth }, { identity, query: { username, ...query } }) =>
-      toListJson('grants', auth.grants.list(identity, username, { limit: limits.pageLimitDefault, ...query })),
+      toListJson(
+        'grants',
+        auth.grants.list(identity, username, { limit: limits.pageLimitDefault, ...query }),
+      ),
   }),
 
   route('PUT /v1/grants/:username/:pattern', 'grant', {
     summary: 'Grant a user rights to a name, a prefix or an address pattern',
     description:
       'The rights replace an earlier grant for the same pattern. A grant for an exact name is removed when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
-    permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
+    permission:
+      'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     body: schemas.GrantRequest,
     answers: { 200: { description: 'Granted', schema: schemas.Grant } },
     errors: ['user_not_found', 'limit_reached'],
     handle: async ({ auth }, { identity, params, body }) =>
-      withInstants(await auth.grants.put(identity, params.username, params.pattern, body.rights, body.owner)),
+      withInstants(
+        await auth.grants.put(identity, params.username, params.pattern, body.rights, body.owner),
+      ),
   }),
 
   route('DELETE /v1/grants/:username/:pattern', 'revoke', {
     summary: 'Revoke a grant',
     description:
       'The rights are revoked at once, also for open calls. Messages that the user leased under it become ready again.',
-    permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
+    permission:
+      'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     answers: { 204: { description: 'Revoked, or there was no such grant' } },
-    handle: ({ auth }, { identity, params }) => auth.grants.remove(identity, params.username, params.pattern),
+    handle: ({ auth }, { identity, params }) =>
+      auth.grants.remove(identity, params.username, params.pattern),
   }),
 
   route('GET /v1/tokens', 'listServiceTokens', {
     summary: 'List your service tokens',
     permission: 'any signed-in user, but not with a service token',
-    answers: { 200: { description: 'All your tokens, oldest first', schema: schemas.ServiceTokenList } },
-    handle: ({ auth }, { identity }) => ({ tokens: auth.serviceTokens.list(identity).map(withInstants) }),
+    answers: {
+      200: { description: 'All your tokens, oldest first', schema: schemas.ServiceTokenList },
+    },
+    handle: ({ auth }, { identity }) => ({
+      tokens: auth.serviceTokens.list(identity).map(withInstants),
+    }),
   }),
 
   route('POST /v1/tokens', 'createServiceToken', {
@@ -74,7 +88,9 @@ export const accessRoutes = [
       'The token acts as you, limited to its rights and its pattern. It is valid until it expires or is deleted. It is also revoked when an admin disables you or resets your password.',
     permission: 'any signed-in user, but not with a service token',
     body: schemas.CreateServiceToken,
-    answers: { 201: { description: 'The token. It is shown only once', schema: schemas.NewServiceToken } },
+    answers: {
+      201: { description: 'The token. It is shown only once', schema: schemas.NewServiceToken },
+    },
     errors: ['invalid_name', 'limit_reached'],
     handle: async ({ auth }, { identity, body }) => {
       const options = { pattern: '*', lifetimeMs: limits.serviceTokenMsDefault, ...body };

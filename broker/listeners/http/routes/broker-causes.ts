@@ -10,7 +10,13 @@ export const brokerCauseRoutes = [
     description:
       'The worst cause comes first, with its totals and the queues and subscriptions that it affects most. The answer covers what you may see, and names the errors only of messages that you may read. It also works while nodes are down.',
     querystring: BrokerCausesQuery,
-    answers: { 200: { description: 'The causes. The list is empty if nothing is wrong', schema: BrokerCauses } },
-    handle: ({ router }, { identity, query }, reply) => router.causes(identity, query, whenClientLeaves(reply)),
+    answers: {
+      200: {
+        description: 'The causes. The list is empty if nothing is wrong',
+        schema: BrokerCauses,
+      },
+    },
+    handle: ({ router }, { identity, query }, reply) =>
+      router.causes(identity, query, whenClientLeaves(reply)),
   }),
 ];

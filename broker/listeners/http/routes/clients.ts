@@ -11,19 +11,29 @@ const ofOne = {
   errors: ['client_not_found'],
 } as const;
 
-const toJson = (view: ClientView) => ({ ...withInstants(view), problems: view.problems.map(withInstants) });
+const toJson = (view: ClientView) => ({
+  ...withInstants(view),
+  problems: view.problems.map(withInstants),
+});
 
 /** The REST routes that show and manage the MQTT clients of all nodes. */
 export const clientRoutes = [
   route('GET /v1/clients', 'listClients', {
     summary: 'List the MQTT clients that are connected or have a session',
-    permission: 'any signed-in user for their own clients, an admin for all; not with a service token',
+    permission:
+      'any signed-in user for their own clients, an admin for all; not with a service token',
     querystring: schemas.ListClientsQuery,
     answers: { 200: { description: 'A page', schema: schemas.MqttClientPage } },
     errors: ['invalid_cursor'],
-    async handle({ router }, { identity, query: { client, connected, search, receives, ...query } }) {
+    async handle(
+      { router },
+      { identity, query: { client, connected, search, receives, ...query } },
+    ) {
       const filters = { client, connected, search, receives };
-      const page = await router.clients.list(identity, { ...toListQuery(query, identity), ...filters });
+      const page = await router.clients.list(identity, {
+        ...toListQuery(query, identity),
+        ...filters,
+      });
       return { ...toListJson('clients', page, toJson), downNodes: page.downNodes };
     },
   }),
@@ -31,7 +41,8 @@ export const clientRoutes = [
   route('GET /v1/clients/:username/:client', 'getClient', {
     ...ofOne,
     summary: 'An MQTT client: connection, filters, counts, and why it gets no messages',
-    description: 'Unlike in a list, `why` also compares the filters with the latest messages of their topics.',
+    description:
+      'Unlike in a list, `why` also compares the filters with the latest messages of their topics.',
     answers: { 200: { description: 'The client', schema: schemas.MqttClient } },
     handle: async ({ router }, { identity, params }) =>
       toJson(await router.clients.get(identity, params.username, params.client)),
@@ -40,7 +51,8 @@ export const clientRoutes = [
   route('POST /v1/clients/:username/:client/disconnect', 'disconnectClient', {
     ...ofOne,
     summary: 'Close the connection of an MQTT client',
-    description: 'Its will is published, and a persistent session stays. The client may connect again.',
+    description:
+      'Its will is published, and a persistent session stays. The client may connect again.',
     answers: { 200: { description: 'Whether it was connected', schema: schemas.DisconnectResult } },
     handle: async ({ router }, { identity, params }) => ({
       disconnected: await router.clients.disconnect(identity, params.username, params.client),
@@ -49,8 +61,10 @@ export const clientRoutes = [
 
   route('DELETE /v1/clients/:username/:client', 'deleteClient', {
     ...ofOne,
-    summary: 'Disconnect an MQTT client, and delete its session with its filters and waiting messages',
+    summary:
+      'Disconnect an MQTT client, and delete its session with its filters and waiting messages',
     answers: { 204: { description: 'Deleted' } },
-    handle: ({ router }, { identity, params }) => router.clients.remove(identity, params.username, params.client),
+    handle: ({ router }, { identity, params }) =>
+      router.clients.remove(identity, params.username, params.client),
   }),
 ];

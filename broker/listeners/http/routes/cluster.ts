@@ -60,12 +60,27 @@ export const clusterRoutes = [
     answers: { 200: { description: 'The current statistics', schema: Stats } },
     errors: ['invalid_name', 'invalid_cursor'],
     handle: async ({ router, waiting, programs, metrics }, request, reply) => {
-      const { names = [], seconds, cursor, limit = limits.pageLimitDefault, waitMs = 0 } = request.query;
+      const {
+        names = [],
+        seconds,
+        cursor,
+        limit = limits.pageLimitDefault,
+        waitMs = 0,
+      } = request.query;
       const scope = request.query.scope ?? (names.length === 0 ? 'top' : 'names');
-      if (scope === 'top' && names.length > 0) throw invalidField('/query/names', 'does not go with scope=top');
+      if (scope === 'top' && names.length > 0) {
+        throw invalidField('/query/names', 'does not go with scope=top');
+      }
       using call = waiting.begin(reply, request.identity, waitMs);
-      const view = await router.stats(request.identity, { scope, names, limit, cursor, waitMs, seconds }, call.signal);
-      const node = { ...view.node, programs: programs.countOthers(request) + (metrics.mqtt?.connections ?? 0) };
+      const view = await router.stats(
+        request.identity,
+        { scope, names, limit, cursor, waitMs, seconds },
+        call.signal,
+      );
+      const node = {
+        ...view.node,
+        programs: programs.countOthers(request) + (metrics.mqtt?.connections ?? 0),
+      };
       return { ...withInstants(view), node, queues: view.queues.map(withInstants) };
     },
   }),
@@ -105,12 +120,21 @@ export const clusterRoutes = [
     description:
       'The node needs an in-sync replica, and the current leader must be up. Leases stay valid, and the node becomes the preferred leader. The cluster keeps leaders balanced, so another partition may soon move the other way. If no other can, this one moves back. Partition 0 is the catalog.',
     permission: 'an admin',
-    params: exact({ partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }) }),
+    params: exact({
+      partition: Type.Integer({ minimum: 0, maximum: limits.partitionsMax, examples: [5] }),
+    }),
     body: LeaderWish,
     answers: { 204: { description: 'The node is the leader' } },
-    errors: ['partition_not_found', 'node_not_found', 'node_alone', 'not_in_sync', 'outcome_unknown'],
+    errors: [
+      'partition_not_found',
+      'node_not_found',
+      'node_alone',
+      'not_in_sync',
+      'outcome_unknown',
+    ],
     writes: false,
-    handle: ({ router }, { identity, params, body }) => router.moveLeader(identity, params.partition, body.node),
+    handle: ({ router }, { identity, params, body }) =>
+      router.moveLeader(identity, params.partition, body.node),
   }),
 
   route('POST /v1/cluster/signing-key/replace', 'replaceSigningKey', {
@@ -137,10 +161,16 @@ function toClusterJson({ nodes, partitions, storage, ...view }: ClusterView) {
 }
 
 function toPartitionJson({ replicas, inSync, lag, refusesSends: _, ...view }: PartitionView) {
-  const copies = replicas.map((node, index) => ({ node, inSync: inSync.includes(node), lag: lag[index] }));
+  const copies = replicas.map((node, index) => ({
+    node,
+    inSync: inSync.includes(node),
+    lag: lag[index],
+  }));
   return { ...view, replicas: copies };
 }
 
 function isUnderReplicated({ leader, replicas, inSync }: PartitionView, copies: number): boolean {
-  return leader === '' || replicas.length < copies || replicas.some((node) => !inSync.includes(node));
+  return (
+    leader === '' || replicas.length < copies || replicas.some((node) => !inSync.includes(node))
+  );
 }

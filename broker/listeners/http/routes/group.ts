@@ -5,7 +5,12 @@ import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
 import { pollHeader, takesProcessHeader } from '../../../../proto/http/paths.ts';
-import { ConsumerList, PurgeRequest, PurgeResult, WorkerList } from '../../../../proto/http/queues.ts';
+import {
+  ConsumerList,
+  PurgeRequest,
+  PurgeResult,
+  WorkerList,
+} from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
@@ -22,7 +27,9 @@ import { browsePageJson, finishedPageJson } from '../message-json.ts';
 import { answerBytesMax, countReserved, readWithRoom } from '../read-with-room.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
 
-/** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
+/**
+ * The names with which each shared REST route is generated twice: for queues and for subscriptions.
+ */
 export const groupKinds = [
   { noun: 'queue', Noun: 'Queue', tag: 'queues' },
   { noun: 'subscription', Noun: 'Subscription', tag: 'subscriptions' },
@@ -39,12 +46,14 @@ const streamDescription = [
 ].join('\n\n');
 
 const Events = Type.String({
-  examples: [`retry: 1000\n\nid: 7-1234\ndata: ${JSON.stringify(apiExamples.Deliveries.messages[0])}\n\n`],
+  examples: [
+    `retry: 1000\n\nid: 7-1234\ndata: ${JSON.stringify(apiExamples.Deliveries.messages[0])}\n\n`,
+  ],
 });
 
 /** The routes that queues and subscriptions have in common. */
-export const groupRoutes = [consumerRoutes, browseRoutes, messageRoutes, deliveryRoutes].flatMap((of) =>
-  groupKinds.flatMap(of),
+export const groupRoutes = [consumerRoutes, browseRoutes, messageRoutes, deliveryRoutes].flatMap(
+  (of) => groupKinds.flatMap(of),
 );
 
 /** The routes that consumers use. */
@@ -56,7 +65,12 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description:
         'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt. To stop without losing an answer that is on its way, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
-      answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: schemas.Deliveries } },
+      answers: {
+        200: {
+          description: 'At most `max` messages, leased to the caller',
+          schema: schemas.Deliveries,
+        },
+      },
       errors: ['limit_reached'],
       writes: false,
       handle: async (edge, { identity, params, headers, body }, reply) => {
@@ -65,7 +79,12 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId, room };
         announceProcess(edge.router[tag], reply);
         onUnsent(reply, () => call.onLeave?.());
-        return countReserved(edge, identity.user, reply, (await receive(edge, call)).body as Buffer);
+        return countReserved(
+          edge,
+          identity.user,
+          reply,
+          (await receive(edge, call)).body as Buffer,
+        );
       },
     }),
 
@@ -87,15 +106,33 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       querystring: EventsQuery,
       headers: EventsHeaders,
       answers: {
-        200: { description: 'An endless stream of events', schema: Events, contentType: 'text/event-stream' },
+        200: {
+          description: 'An endless stream of events',
+          schema: Events,
+          contentType: 'text/event-stream',
+        },
       },
       errors: ['limit_reached'],
       options: { exposeHeadRoute: false },
       handle: (edge, { identity, params, query, headers }, reply) => {
-        const { ack: autoAck = false, max = limits.streamInFlightDefault, consumer = identity.user } = query;
+        const {
+          ack: autoAck = false,
+          max = limits.streamInFlightDefault,
+          consumer = identity.user,
+        } = query;
         const group = params.name;
-        const from = { path: `${tag}/${group}`, identity, group, source: consumerOf(edge, tag, identity, group) };
-        return follow(edge, reply, { ...query, ...from, autoAck, max, consumer }, headers['last-event-id']);
+        const from = {
+          path: `${tag}/${group}`,
+          identity,
+          group,
+          source: consumerOf(edge, tag, identity, group),
+        };
+        return follow(
+          edge,
+          reply,
+          { ...query, ...from, autoAck, max, consumer },
+          headers['last-event-id'],
+        );
       },
     }),
   ];
@@ -111,10 +148,17 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       querystring: schemas.BrowseQuery,
       answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
-      handle: (edge, { identity, params, query: { state = 'ready', limit, payloadText, ...rest } }, reply) => {
+      handle: (
+        edge,
+        { identity, params, query: { state = 'ready', limit, payloadText, ...rest } },
+        reply,
+      ) => {
         const query = { ...rest, state, limit: messageLimit(limit), withErrors: true };
         const read = async (signal: AbortSignal) =>
-          browsePageJson(await edge.router[tag].browse(identity, params.name, query, signal), payloadText);
+          browsePageJson(
+            await edge.router[tag].browse(identity, params.name, query, signal),
+            payloadText,
+          );
         return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
       },
     }),
@@ -129,7 +173,10 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       handle: (edge, { identity, params, query: { limit, payloadText, ...rest } }, reply) => {
         const query = { ...rest, limit: messageLimit(limit) };
         const read = async (signal: AbortSignal) =>
-          finishedPageJson(await edge.router[tag].finished(identity, params.name, query, signal), payloadText);
+          finishedPageJson(
+            await edge.router[tag].finished(identity, params.name, query, signal),
+            payloadText,
+          );
         return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
       },
     }),
@@ -140,7 +187,8 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   const owner = `the owner of the ${noun} or an admin`;
-  const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
+  const busy: ErrorCode[] =
+    noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
   return [
     route(`POST /v1/${tag}/:name/messages/:id/take-back`, `takeBack${Noun}Message`, {
       summary: `Take a message of a ${noun} back from its consumer`,
@@ -150,7 +198,13 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       params: exact({ name: QueueName, id: MessageId }),
       body: schemas.TakeBackRequest,
       answers: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
-      errors: ['invalid_message_id', 'message_not_found', 'not_leased', 'limit_reached', 'upgrade_needed'],
+      errors: [
+        'invalid_message_id',
+        'message_not_found',
+        'not_leased',
+        'limit_reached',
+        'upgrade_needed',
+      ],
       handle: async ({ router }, { identity, params, body }) =>
         withInstants(await router[tag].takeBack(identity, params.name, params.id, body.attempt)),
     }),
@@ -161,7 +215,8 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       params: exact({ name: QueueName, id: MessageId }),
       answers: { 204: { description: 'Dropped' } },
       errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
-      handle: ({ router }, { identity, params }) => router[tag].deleteMessage(identity, params.name, params.id),
+      handle: ({ router }, { identity, params }) =>
+        router[tag].deleteMessage(identity, params.name, params.id),
     }),
 
     route(`POST /v1/${tag}/:name/redrive`, `redrive${Noun}`, {
@@ -172,17 +227,20 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       body: schemas.RedriveRequest,
       answers: { 200: { description: 'The number of messages', schema: schemas.RedriveResult } },
       errors: ['invalid_message_id', 'message_not_found', 'not_dead', ...busy],
-      handle: ({ router }, { identity, params, body }) => router[tag].redrive(identity, params.name, body.ids),
+      handle: ({ router }, { identity, params, body }) =>
+        router[tag].redrive(identity, params.name, body.ids),
     }),
 
     route(`POST /v1/${tag}/:name/retry`, `retry${Noun}`, {
       summary: `Make retrying messages of a ${noun} ready now`,
-      description: 'Takes the messages in `ids` that wait for a retry, or all. Key order and attempts are kept.',
+      description:
+        'Takes the messages in `ids` that wait for a retry, or all. Key order and attempts are kept.',
       permission: owner,
       body: schemas.RetryRequest,
       answers: { 200: { description: 'The number of messages', schema: schemas.RetryResult } },
       errors: ['invalid_message_id', 'message_not_found'],
-      handle: ({ router }, { identity, params, body }) => router[tag].retry(identity, params.name, body),
+      handle: ({ router }, { identity, params, body }) =>
+        router[tag].retry(identity, params.name, body),
     }),
 
     route(`POST /v1/${tag}/:name/purge`, `purge${Noun}`, {
@@ -206,7 +264,9 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description:
         'Also answers while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
       querystring: WhyQuery,
-      answers: { 200: { description: 'At least one finding, worst first', schema: ComparedVerdict } },
+      answers: {
+        200: { description: 'At least one finding, worst first', schema: ComparedVerdict },
+      },
       handle: ({ router }, { identity, params, query }, reply) =>
         router.overview.why(identity, noun, params.name, query, whenClientLeaves(reply)),
     }),
@@ -221,8 +281,11 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
 
     route(`GET /v1/${tag}/:name/workers`, `list${Noun}Workers`, {
       summary: `List the workers of a ${noun}, also those that have left`,
-      description: 'Each process of a consumer is one worker. The counts begin again after a change of leader.',
-      answers: { 200: { description: 'The workers, by falling number of failures', schema: WorkerList } },
+      description:
+        'Each process of a consumer is one worker. The counts begin again after a change of leader.',
+      answers: {
+        200: { description: 'The workers, by falling number of failures', schema: WorkerList },
+      },
       errors: ['upgrade_needed'],
       handle: async ({ router }, { identity, params }) => ({
         workers: (await router[tag].workers(identity, params.name)).map(withInstants),
@@ -246,9 +309,14 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   ];
 }
 
-/** Tells a worker that it may name its process. A worker asks for the options of its group before its first receive. */
+/**
+ * Tells a worker that it may name its process. A worker asks for the options of its group before
+ * its first receive.
+ */
 export function announceProcess({ takesProcess }: GroupCalls, reply: FastifyReply): void {
-  if (takesProcess === true) reply.header(takesProcessHeader.name, takesProcessHeader.value);
+  if (takesProcess === true) {
+    reply.header(takesProcessHeader.name, takesProcessHeader.value);
+  }
 }
 
 /** Calls `callback` if the connection closes before the whole HTTP response was flushed. */
@@ -256,13 +324,25 @@ function onUnsent({ raw }: FastifyReply, callback: () => void): void {
   raw.once('close', callback).once('finish', () => raw.off('close', callback));
 }
 
-/** Pushes messages to a consumer as server-sent events, resuming after `lastEventId`. Resolves when the stream ends. */
-async function follow(edge: HttpEdge, reply: FastifyReply, options: StreamOptions, lastEventId?: string) {
+/**
+ * Pushes messages to a consumer as server-sent events, resuming after `lastEventId`. Resolves when
+ * the stream ends.
+ */
+async function follow(
+  edge: HttpEdge,
+  reply: FastifyReply,
+  options: StreamOptions,
+  lastEventId?: string,
+) {
   const { waiting, streams } = edge;
   using call = waiting.begin(reply, options.identity, Number.POSITIVE_INFINITY);
-  const stream = await streams.begin({ edge, options, raw: reply.raw, signal: call.signal }, lastEventId);
+  const stream = await streams.begin(
+    { edge, options, raw: reply.raw, signal: call.signal },
+    lastEventId,
+  );
   try {
-    // Receive before the headers are sent, so that an unknown group still gets a normal error response.
+    // Receive before the headers are sent, so that an unknown group still gets a normal error
+    // response.
     const first = stream.capacity > 0 ? await stream.receive(0) : [];
     reply.hijack();
     await stream.run({ ...reply.getHeaders(), ...streamHeaders }, first);

@@ -18,14 +18,19 @@ export const jobRoutes = [
     errors: ['upgrade_needed'],
     handle: async ({ router }, { identity, params, query: { dedupId, base64 } }, reply) => {
       const job = await router.findJob(identity, params.name, dedupId, whenClientLeaves(reply));
-      if (job === undefined) return Buffer.from('{}');
-      return Buffer.from(`{"job":${'attempts' in job ? JSON.stringify(withInstants(job)) : endJson(job, base64)}}`);
+      if (job === undefined) {
+        return Buffer.from('{}');
+      }
+      return Buffer.from(
+        `{"job":${'attempts' in job ? JSON.stringify(withInstants(job)) : endJson(job, base64)}}`,
+      );
     },
   }),
 
   route('POST /v1/queues/:name/cancel', 'cancelJob', {
     summary: 'Cancel the unfinished jobs with a dedup id',
-    description: 'Drops them in one step, which frees the id. The queue must have `dedupUntil: end`.',
+    description:
+      'Drops them in one step, which frees the id. The queue must have `dedupUntil: end`.',
     permission: 'the sender of a waiting job, the owner of the queue or an admin',
     body: schemas.CancelRequest,
     answers: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },

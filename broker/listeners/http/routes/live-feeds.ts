@@ -44,7 +44,11 @@ export const feedRoutes = [
     querystring: FeedQuery,
     headers: FeedHeaders,
     answers: {
-      200: { description: 'The new messages', schema: FeedPage, others: { 'text/event-stream': { schema: Events } } },
+      200: {
+        description: 'The new messages',
+        schema: FeedPage,
+        others: { 'text/event-stream': { schema: Events } },
+      },
     },
     errors: ['invalid_name', 'invalid_filter', 'invalid_cursor', 'limit_reached', ...notFound],
     identifyByUrl: identifyByTicket,
@@ -54,10 +58,16 @@ export const feedRoutes = [
       const feed = exactlyOne(of, '/query');
       if (wantsEvents(request)) {
         const lastEventId = headers['last-event-id'] || cursor || undefined;
-        return streamFeed(edge, reply, { identity, feed, lastEventId, waitMs: requestedMs, payloadText });
+        return streamFeed(edge, reply, {
+          identity,
+          feed,
+          lastEventId,
+          waitMs: requestedMs,
+          payloadText,
+        });
       }
-      // The first call never waits. Browsers delay a GET while another tab waits for the same URL, so it would miss
-      // messages.
+      // The first call never waits. Browsers delay a GET while another tab waits for the same URL,
+      // so it would miss messages.
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
       using call = edge.waiting.begin(reply, identity, waitMs);
       return await pollWithRoom(
@@ -82,11 +92,18 @@ export const feedRoutes = [
     answers: { 200: { description: 'The latest messages', schema: LatestMessages } },
     errors: ['invalid_name', 'upgrade_needed', ...notFound],
     handle: (edge, { identity, query: { since, limit = 20, payloadText, ...of } }, reply) => {
-      if (Object.keys(of).length > 1) throw invalidField('/query', 'takes only one of queue, subscription and topic');
+      if (Object.keys(of).length > 1) {
+        throw invalidField('/query', 'takes only one of queue, subscription and topic');
+      }
       const from = since === undefined ? 0 : parseTime(since);
-      if (Number.isNaN(from)) throw invalidField('/query/since', 'is not a valid time');
+      if (Number.isNaN(from)) {
+        throw invalidField('/query/since', 'is not a valid time');
+      }
       const read = async (signal: AbortSignal) =>
-        latestMessagesJson(await edge.router.latest(identity, { ...of, since: from, limit }, signal), payloadText);
+        latestMessagesJson(
+          await edge.router.latest(identity, { ...of, since: from, limit }, signal),
+          payloadText,
+        );
       return readWithRoom({ edge, identity, reply }, answerBytesMax.message, read);
     },
   }),
@@ -101,7 +118,8 @@ export const feedRoutes = [
     handle: async ({ router, auth, waiting }, { identity, body }, reply) => {
       const feed = exactlyOne(body, '/body');
       using call = waiting.begin(reply, identity, 0);
-      // EventSource hides the errors of the stream's request, so a wrong name or a missing right is reported here.
+      // EventSource hides the errors of the stream's request, so a wrong name or a missing right is
+      // reported here.
       await router.feed(identity, { ...feed, cursor: undefined, waitMs: 0 }, call.signal);
       return withInstants(auth.feedTickets.issue(identity, feed));
     },
@@ -109,20 +127,32 @@ export const feedRoutes = [
 ];
 
 function exactlyOne(feed: FeedOf, path: string): FeedOf {
-  if (Object.keys(feed).length === 1) return feed;
+  if (Object.keys(feed).length === 1) {
+    return feed;
+  }
   throw invalidField(path, 'needs one of queue, subscription, topic and filter');
 }
 
 /** Whether the caller asks for server-sent events, and does not take JSON. */
-function wantsEvents({ method, headers: { accept = '' } }: Pick<FastifyRequest, 'method' | 'headers'>): boolean {
-  return method === 'GET' && /text\/event-stream/i.test(accept) && !/application\/json/i.test(accept);
+function wantsEvents({
+  method,
+  headers: { accept = '' },
+}: Pick<FastifyRequest, 'method' | 'headers'>): boolean {
+  return (
+    method === 'GET' && /text\/event-stream/i.test(accept) && !/application\/json/i.test(accept)
+  );
 }
 
 /** Identifies a caller without a token. The query is not validated yet. */
 async function identifyByTicket({ auth }: HttpEdge, request: FastifyRequest): Promise<Identity> {
   const { ticket, ...feed } = request.query as FeedOf & { readonly ticket?: unknown };
-  if (typeof ticket !== 'string') throw new BrokerError('unauthenticated');
-  if (wantsEvents(request)) return auth.feedTickets.verify(ticket, feed);
-  const detail = 'A ticket opens only a stream: send "Accept: text/event-stream", as EventSource does.';
+  if (typeof ticket !== 'string') {
+    throw new BrokerError('unauthenticated');
+  }
+  if (wantsEvents(request)) {
+    return auth.feedTickets.verify(ticket, feed);
+  }
+  const detail =
+    'A ticket opens only a stream: send "Accept: text/event-stream", as EventSource does.';
   throw new BrokerError('unauthenticated', { detail });
 }

@@ -5,7 +5,8 @@ import { routesOf } from '../describe-route.ts';
 import type { RestRoute } from '../request-handling.ts';
 import { type GroupKind, groupKinds } from './group.ts';
 
-const readingOwner = (noun: string) => `the owner of the ${noun} or an admin, with the right to read its messages`;
+const readingOwner = (noun: string) =>
+  `the owner of the ${noun} or an admin, with the right to read its messages`;
 
 /** The routes that list, delete and postpone the matches of a search. */
 export const matchRoutes = [deleteRoutes, postponeRoutes].flatMap((of) => groupKinds.flatMap(of));
@@ -28,9 +29,12 @@ function deleteRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       description: `Takes a page of \`GET /v1/${tag}/{name}/matches\`, so that only counted messages are deleted. A message stays if it has left the state, is leased, or no longer matches. An empty search is refused.`,
       permission: readingOwner(noun),
       body: schemas.DeleteMatchesRequest,
-      answers: { 200: { description: 'The number of messages', schema: schemas.DeleteMatchesResult } },
+      answers: {
+        200: { description: 'The number of messages', schema: schemas.DeleteMatchesResult },
+      },
       errors: ['invalid_search', 'invalid_message_id'],
-      handle: ({ router }, { identity, params, body }) => router[tag].matches.delete(identity, params.name, body),
+      handle: ({ router }, { identity, params, body }) =>
+        router[tag].matches.delete(identity, params.name, body),
     }),
   ];
 }
@@ -45,23 +49,34 @@ function postponeRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       body: schemas.PostponeRequest,
       answers: { 200: { description: 'The rule', schema: schemas.Postponement } },
       errors: ['invalid_search'],
-      handle: ({ router }, { identity, params, body }) => router[tag].matches.postpone(identity, params.name, body),
+      handle: ({ router }, { identity, params, body }) =>
+        router[tag].matches.postpone(identity, params.name, body),
     }),
 
     route(`GET /v1/${tag}/:name/postponement`, `get${Noun}Postponement`, {
       summary: `Get the rule by which a ${noun} postpones messages`,
-      description: 'The counts of matches that were left ready begin again after a change of leader.',
-      answers: { 200: { description: 'The counts, and the rule if there is one', schema: schemas.Postponement } },
+      description:
+        'The counts of matches that were left ready begin again after a change of leader.',
+      answers: {
+        200: {
+          description: 'The counts, and the rule if there is one',
+          schema: schemas.Postponement,
+        },
+      },
       errors: ['upgrade_needed'],
-      handle: ({ router }, { identity, params }) => router[tag].matches.postponement(identity, params.name),
+      handle: ({ router }, { identity, params }) =>
+        router[tag].matches.postponement(identity, params.name),
     }),
 
     route(`POST /v1/${tag}/:name/retry-postponed`, `retryPostponedOf${Noun}`, {
       summary: `End the postponement of a ${noun}, and make its postponed messages ready`,
       description: 'Delayed and retrying messages stay. Call again while the answer says `more`.',
       permission: readingOwner(noun),
-      answers: { 200: { description: 'The number of messages', schema: schemas.RetryPostponedResult } },
-      handle: ({ router }, { identity, params }) => router[tag].matches.retryPostponed(identity, params.name),
+      answers: {
+        200: { description: 'The number of messages', schema: schemas.RetryPostponedResult },
+      },
+      handle: ({ router }, { identity, params }) =>
+        router[tag].matches.retryPostponed(identity, params.name),
     }),
   ];
 }

@@ -26,23 +26,48 @@ export const messageRoutes = [
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
     handle: (edge, { identity, params, query: { history = false, payloadText } }, reply) =>
       readWithRoom({ edge, identity, reply }, answerBytesMax.message, async (signal) =>
-        messageStatusJson(await edge.router.messageStatus(identity, params.id, { history }, signal), payloadText),
+        messageStatusJson(
+          await edge.router.messageStatus(identity, params.id, { history }, signal),
+          payloadText,
+        ),
       ),
   }),
 
   route('GET /v1/messages/:id/end', 'waitForMessage', {
     summary: 'Wait until a message of a queue has ended, and get its result',
-    description: 'Waits up to `waitMs` until the message is acked, dead, expired or dropped. After a 204, ask again.',
+    description:
+      'Waits up to `waitMs` until the message is acked, dead, expired or dropped. After a 204, ask again.',
     permission: resultReaders,
     params: exact({ id: MessageId }),
     querystring: EndQuery,
-    answers: { 200: { description: 'It has ended', schema: MessageEnd }, 204: { description: 'It has not ended yet' } },
-    errors: ['invalid_message_id', 'message_not_found', 'result_gone', 'limit_reached', 'upgrade_needed'],
-    handle: async ({ router, waiting }, { identity, params, query: { waitMs = 0, base64 } }, reply) => {
+    answers: {
+      200: { description: 'It has ended', schema: MessageEnd },
+      204: { description: 'It has not ended yet' },
+    },
+    errors: [
+      'invalid_message_id',
+      'message_not_found',
+      'result_gone',
+      'limit_reached',
+      'upgrade_needed',
+    ],
+    handle: async (
+      { router, waiting },
+      { identity, params, query: { waitMs = 0, base64 } },
+      reply,
+    ) => {
       using call = waiting.begin(reply, identity, waitMs);
-      const { ends, refused } = await router.messageEnds(identity, { ids: [params.id], waitMs }, call.signal);
-      if (refused[0]) throw new BrokerError(refused[0].error.code, refused[0].error);
-      if (ends[0]) return Buffer.from(endJson(ends[0], base64));
+      const { ends, refused } = await router.messageEnds(
+        identity,
+        { ids: [params.id], waitMs },
+        call.signal,
+      );
+      if (refused[0]) {
+        throw new BrokerError(refused[0].error.code, refused[0].error);
+      }
+      if (ends[0]) {
+        return Buffer.from(endJson(ends[0], base64));
+      }
       reply.code(204);
       return undefined;
     },
@@ -64,7 +89,8 @@ export const messageRoutes = [
         {
           waitMs,
           poll: (ms) => edge.router.messageEnds(identity, { ...query, waitMs: ms }, call.signal),
-          bytesOf: ({ ends }) => ends.reduce((sum, { result }) => sum + (result?.payload.length ?? 0), 0),
+          bytesOf: ({ ends }) =>
+            ends.reduce((sum, { result }) => sum + (result?.payload.length ?? 0), 0),
           toJson: (ends) => Buffer.from(endsJson(ends, base64)),
         },
       );
@@ -77,12 +103,16 @@ export const messageRoutes = [
       'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its answer, and release the messages in it: they were already on their way.',
     permission: 'any signed-in user, for the calls of the same session or token',
     params: exact({ id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }) }),
-    answers: { 200: { description: 'Whether such a call was waiting at this node', schema: EndedPoll } },
+    answers: {
+      200: { description: 'Whether such a call was waiting at this node', schema: EndedPoll },
+    },
     writes: false,
     handle: ({ waiting }, { identity, params }, reply) => {
       const ended = waiting.end(identity, params.id);
       // Behind a load balancer, only a new connection can reach another node.
-      if (!ended) reply.header('connection', 'close');
+      if (!ended) {
+        reply.header('connection', 'close');
+      }
       return { ended };
     },
   }),

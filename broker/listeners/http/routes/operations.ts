@@ -29,7 +29,9 @@ export const operationRoutes = [
     },
     handle: ({ router, waiting }, _request, reply) => {
       const reason = waiting.ended ? 'the node is shutting down' : router.notReadyReason();
-      if (reason === undefined) return { status: 'ok', warning: router.warning() };
+      if (reason === undefined) {
+        return { status: 'ok', warning: router.warning() };
+      }
       reply.code(503);
       return { status: 'unavailable', reason };
     },
@@ -40,13 +42,16 @@ export const operationRoutes = [
     description:
       'A queue or subscription has its own metrics if it is among the busiest, or has waiting messages and no consumers. `match` adds others by name.',
     permission: 'anyone; private queues appear by name only for a token that may see them',
-    // No token is required, because Prometheus cannot refresh one. It may also send a password meant for a proxy.
+    // No token is required, because Prometheus cannot refresh one. It may also send a password
+    // meant for a proxy.
     token: 'ifBearer',
     querystring: exact({ match: ListQuery.match }),
     answers: {
       200: {
         description: 'The Prometheus text format; docs/codes.md#metrics lists all metrics',
-        schema: Type.String({ examples: ['chasqui_ready 1\nchasqui_messages_accepted_total 1240\n'] }),
+        schema: Type.String({
+          examples: ['chasqui_ready 1\nchasqui_messages_accepted_total 1240\n'],
+        }),
         contentType: 'text/plain',
       },
     },
@@ -64,7 +69,9 @@ export const operationRoutes = [
     token: 'none',
     answers: { 200: { description: 'OpenAPI 3.1', schema: OpenApi } },
     handle: (_edge, { server }) => {
-      if (!documents.has(server)) documents.set(server, Buffer.from(JSON.stringify(server.swagger())));
+      if (!documents.has(server)) {
+        documents.set(server, Buffer.from(JSON.stringify(server.swagger())));
+      }
       return documents.get(server);
     },
   }),

@@ -13,7 +13,14 @@ export const queueRoutes = [
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateQueue,
     answers: { 201: { description: 'Created', schema: schemas.Queue } },
-    errors: ['invalid_name', 'invalid_options', 'forbidden_address', 'queue_exists', 'limit_reached', 'quota_exceeded'],
+    errors: [
+      'invalid_name',
+      'invalid_options',
+      'forbidden_address',
+      'queue_exists',
+      'limit_reached',
+      'quota_exceeded',
+    ],
     handle: async ({ router }, { identity, body: { name, ...options } }) =>
       withInstants(await router.createQueue(identity, name, options)),
   }),
@@ -26,7 +33,10 @@ export const queueRoutes = [
     errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) => {
       const { sort = 'name', order = sort === 'name' ? 'asc' : 'desc' } = query;
-      return toListJson('queues', await router.listQueues(identity, { ...toListQuery(query, identity), sort, order }));
+      return toListJson(
+        'queues',
+        await router.listQueues(identity, { ...toListQuery(query, identity), sort, order }),
+      );
     },
   }),
 
@@ -51,7 +61,8 @@ export const queueRoutes = [
 
   route('DELETE /v1/queues/:name', 'deleteQueue', {
     summary: 'Delete a queue',
-    description: 'Its messages are dropped. With `ifEmpty=true`, a queue that has messages is not deleted.',
+    description:
+      'Its messages are dropped. With `ifEmpty=true`, a queue that has messages is not deleted.',
     permission: 'the owner of the queue or an admin',
     querystring: schemas.DeleteQueueQuery,
     answers: { 204: { description: 'Deleted' } },

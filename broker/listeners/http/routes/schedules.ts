@@ -11,7 +11,12 @@ import { type BodyMessage, toOutgoing } from '../outgoing-messages.ts';
 const route = routesOf('schedules');
 const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;
 const ofOne = ['invalid_name', 'schedule_not_found'] as const;
-const invalid = ['invalid_cron', 'invalid_timezone', 'invalid_options', 'expires_before_due'] as const;
+const invalid = [
+  'invalid_cron',
+  'invalid_timezone',
+  'invalid_options',
+  'expires_before_due',
+] as const;
 const definitionErrors = [...invalid, 'payload_too_large', 'queue_not_found'] as const;
 const operators = 'its owner, an admin, or a user with the `admin` right to its queue';
 /** Enough for the largest message in base64, with its headers. */
@@ -23,24 +28,39 @@ export const scheduleRoutes = [
     summary: 'Create a schedule',
     description:
       'Give `cron` or `everyMs`. Each due time sends the message to the queue once, in the name of the caller.',
-    permission: 'any user who may send to the queue; a token needs `publish` and `admin` for the queue',
+    permission:
+      'any user who may send to the queue; a token needs `publish` and `admin` for the queue',
     body: schemas.CreateSchedule,
     options,
     answers: { 201: { description: 'Created', schema: schemas.Schedule } },
-    errors: ['invalid_name', 'schedule_exists', 'limit_reached', 'quota_exceeded', ...definitionErrors],
+    errors: [
+      'invalid_name',
+      'schedule_exists',
+      'limit_reached',
+      'quota_exceeded',
+      ...definitionErrors,
+    ],
     handle: async ({ router }, { identity, body: { name, message, ...rest } }) =>
-      scheduleJson(await router.schedules.create(identity, name, { ...rest, message: toMessage(message) })),
+      scheduleJson(
+        await router.schedules.create(identity, name, { ...rest, message: toMessage(message) }),
+      ),
   }),
 
   route('GET /v1/schedules', 'listSchedules', {
     summary: 'List schedules',
-    permission: 'any signed-in user, for their own schedules and those of queues that they may read',
+    permission:
+      'any signed-in user, for their own schedules and those of queues that they may read',
     querystring: schemas.ListSchedulesQuery,
     answers: { 200: { description: 'A page', schema: schemas.SchedulePage } },
     errors: ['invalid_cursor'],
     async handle({ router }, { identity, query }) {
-      const { items, cursor, place } = await router.schedules.list(identity, toListQuery(query, identity));
-      return Buffer.from(withRawField({ cursor, ...place }, 'schedules', `[${items.map(scheduleText).join()}]`));
+      const { items, cursor, place } = await router.schedules.list(
+        identity,
+        toListQuery(query, identity),
+      );
+      return Buffer.from(
+        withRawField({ cursor, ...place }, 'schedules', `[${items.map(scheduleText).join()}]`),
+      );
     },
   }),
 
@@ -49,7 +69,9 @@ export const scheduleRoutes = [
     querystring: schemas.ScheduleTiming,
     answers: { 200: { description: 'The times', schema: schemas.ScheduleTimes } },
     errors: ['invalid_cron', 'invalid_timezone', 'invalid_options'],
-    handle: async ({ router }, { query }) => ({ nextTimes: router.schedules.firstTimes({ ...query }).map(toInstant) }),
+    handle: async ({ router }, { query }) => ({
+      nextTimes: router.schedules.firstTimes({ ...query }).map(toInstant),
+    }),
   }),
 
   route('GET /v1/schedules/:name', 'getSchedule', {
@@ -57,14 +79,16 @@ export const scheduleRoutes = [
     permission: 'its owner, an admin, or a user who may read its queue',
     answers: { 200: { description: 'The schedule', schema: schemas.Schedule } },
     errors: ofOne,
-    handle: async ({ router }, { identity, params }) => scheduleJson(await router.schedules.get(identity, params.name)),
+    handle: async ({ router }, { identity, params }) =>
+      scheduleJson(await router.schedules.get(identity, params.name)),
   }),
 
   route('PATCH /v1/schedules/:name', 'updateSchedule', {
     summary: 'Change, pause or resume a schedule',
     description:
       '`cron` and `everyMs` replace each other, and `message` is replaced as a whole. The next time is computed again only if the timing changes or the schedule is resumed.',
-    permission: 'its owner or an admin; for `paused` alone, also a user with the `admin` right to its queue',
+    permission:
+      'its owner or an admin; for `paused` alone, also a user with the `admin` right to its queue',
     body: schemas.SchedulePatch,
     options,
     answers: { 200: { description: 'The updated schedule', schema: schemas.Schedule } },
@@ -86,7 +110,8 @@ export const scheduleRoutes = [
 
   route('POST /v1/schedules/:name/run', 'runSchedule', {
     summary: 'Send the message of a schedule now',
-    description: 'This works while it is paused, and does not change its next time. Each call sends a message.',
+    description:
+      'This works while it is paused, and does not change its next time. Each call sends a message.',
     permission: `${operators}; the caller must be allowed to send to the queue`,
     answers: { 201: { description: 'The receipt of the message', schema: Receipt } },
     errors: [...ofOne, 'queue_not_found', ...fullErrors, 'payload_too_large', 'expires_before_due'],
@@ -102,8 +127,12 @@ function toMessage({ delayMs, ...json }: schemas.ScheduleMessage): ScheduleMessa
   try {
     return { ...toOutgoing([json as BodyMessage], { target: { queue: '' }, now: 0 })[0]!, delayMs };
   } catch (error) {
-    if (!(error instanceof InvalidFields)) throw error;
-    throw new InvalidFields(error.issues.map((one) => ({ ...one, path: one.path.replace('messages/0', 'message') })));
+    if (!(error instanceof InvalidFields)) {
+      throw error;
+    }
+    throw new InvalidFields(
+      error.issues.map((one) => ({ ...one, path: one.path.replace('messages/0', 'message') })),
+    );
   }
 }
 
@@ -116,9 +145,15 @@ function withRawField(fields: object, name: string, json: string): string {
 /** Serialises a message. A JSON payload is copied, because parsing it would round long numbers. */
 function messageText({ payload, key, headers, ...rest }: ScheduleMessage): string {
   const named = Object.fromEntries(headers.map(({ name, value }) => [name, value]));
-  const fields = { ...rest, key: key || undefined, headers: headers.length > 0 ? named : undefined };
+  const fields = {
+    ...rest,
+    key: key || undefined,
+    headers: headers.length > 0 ? named : undefined,
+  };
   const bytes = Buffer.from(payload);
-  if (isJsonContent(rest.contentType)) return withRawField(fields, 'payload', bytes.toString());
+  if (isJsonContent(rest.contentType)) {
+    return withRawField(fields, 'payload', bytes.toString());
+  }
   return JSON.stringify({ ...fields, payloadBase64: bytes.toString('base64') });
 }
 

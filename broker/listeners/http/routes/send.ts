@@ -27,7 +27,8 @@ export const SendHeaders = Type.Object({
       minLength: 1,
       maxLength: limits.idempotencyKeyLengthMax,
       pattern: '^[\\x20-\\x7e]*$',
-      description: 'A retry with the same key and body is answered with the receipts of the first. Not with producerId',
+      description:
+        'A retry with the same key and body is answered with the receipts of the first. Not with producerId',
     }),
   ),
   traceparent: Type.Optional(
@@ -36,8 +37,12 @@ export const SendHeaders = Type.Object({
         'W3C Trace Context. It is added to each message that has no traceparent header, and reaches the consumer',
     }),
   ),
-  tracestate: Type.Optional(Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' })),
-  baggage: Type.Optional(Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' })),
+  tracestate: Type.Optional(
+    Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' }),
+  ),
+  baggage: Type.Optional(
+    Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' }),
+  ),
 });
 
 interface SendRequest {
@@ -53,8 +58,19 @@ const description = [
   `The SDK sends a packed form of this body (\`${packedBatchType}\`), which docs/programs.md#packed-batches describes.`,
 ].join('\n\n');
 
-const destinationErrors = ['invalid_name', 'queue_not_found', 'topic_not_found', 'invalid_address'] as const;
-const limitErrors = ['payload_too_large', 'batch_too_large', 'limit_reached', 'queue_full', 'quota_exceeded'] as const;
+const destinationErrors = [
+  'invalid_name',
+  'queue_not_found',
+  'topic_not_found',
+  'invalid_address',
+] as const;
+const limitErrors = [
+  'payload_too_large',
+  'batch_too_large',
+  'limit_reached',
+  'queue_full',
+  'quota_exceeded',
+] as const;
 const retryErrors = [
   'idempotency_key_reused',
   'sequence_early',
@@ -76,9 +92,12 @@ const facts = {
   errors: [...destinationErrors, ...limitErrors, ...retryErrors, 'expires_before_due'],
 } as const;
 
-/** The REST routes that publish messages. They need a body parser that keeps payloads as raw bytes. */
+/**
+ * The REST routes that publish messages. They need a body parser that keeps payloads as raw bytes.
+ */
 export const sendRoutes = [
-  // One call serves many queues. With thousands of queues, a call per queue would mean one request per message.
+  // One call serves many queues. With thousands of queues, a call per queue would mean one request
+  // per message.
   route('POST /v1/messages', 'sendMessages', {
     ...facts,
     summary: 'Send a batch to any number of queues and topics',
@@ -90,14 +109,16 @@ export const sendRoutes = [
     ...facts,
     summary: 'Send a batch to a queue',
     body: SendToQueue,
-    handle: (edge, request, reply) => sendByRest(edge, request, reply, { queue: request.params.name }),
+    handle: (edge, request, reply) =>
+      sendByRest(edge, request, reply, { queue: request.params.name }),
   }),
 
   route('POST /v1/topics/:name/messages', 'publishToTopic', {
     ...facts,
     summary: 'Publish a batch to a topic',
     body: PublishToTopic,
-    handle: (edge, request, reply) => sendByRest(edge, request, reply, { topic: request.params.name }),
+    handle: (edge, request, reply) =>
+      sendByRest(edge, request, reply, { topic: request.params.name }),
   }),
 
   route('POST /v1/queues/:name/messages/:id/correct', 'correctQueueMessage', {
@@ -122,13 +143,24 @@ export const sendRoutes = [
       const target = { queue: params.name };
       const context = { target, now: clock.now(), earliest: clock.earliest() };
       const [message, other] = toOutgoing(body.messages as readonly BodyMessage[], context);
-      if (other !== undefined) throw invalidField('messages', 'has more than one message');
-      return router.correct(identity, { id: params.id, message: message!, idempotencyKey: headers['idempotency-key'] });
+      if (other !== undefined) {
+        throw invalidField('messages', 'has more than one message');
+      }
+      return router.correct(identity, {
+        id: params.id,
+        message: message!,
+        idempotencyKey: headers['idempotency-key'],
+      });
     },
   }),
 ];
 
-async function sendByRest(edge: HttpEdge, request: SendRequest, reply: FastifyReply, target?: BatchTarget) {
+async function sendByRest(
+  edge: HttpEdge,
+  request: SendRequest,
+  reply: FastifyReply,
+  target?: BatchTarget,
+) {
   const { identity, body, headers } = request;
   const answer = await send(edge, {
     identity,
@@ -137,7 +169,9 @@ async function sendByRest(edge: HttpEdge, request: SendRequest, reply: FastifyRe
     idempotencyKey: headers['idempotency-key'],
     trace: headers,
   });
-  if (isPacked(body)) reply.type(receiptRunsType);
+  if (isPacked(body)) {
+    reply.type(receiptRunsType);
+  }
   reply.code(answer.status);
   return answer.body;
 }

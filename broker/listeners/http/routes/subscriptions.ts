@@ -8,7 +8,12 @@ import { announceProcess } from './group.ts';
 
 const route = routesOf('subscriptions');
 const owner = 'the owner of the subscription or an admin';
-const inputErrors = ['invalid_filter', 'invalid_start', 'invalid_options', 'forbidden_address'] as const;
+const inputErrors = [
+  'invalid_filter',
+  'invalid_start',
+  'invalid_options',
+  'forbidden_address',
+] as const;
 
 /** The REST routes that create, list, change, seek and delete subscriptions. */
 export const subscriptionRoutes = [
@@ -19,14 +24,34 @@ export const subscriptionRoutes = [
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.PutSubscription,
     answers: {
-      200: { description: 'The subscription existed, and its options were updated', schema: schemas.Subscription },
+      200: {
+        description: 'The subscription existed, and its options were updated',
+        schema: schemas.Subscription,
+      },
       201: { description: 'Created', schema: schemas.Subscription },
     },
-    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached', 'quota_exceeded'],
-    handle: async ({ router }, { identity, params, body: { filter, start, ...options } }, reply) => {
+    errors: [
+      ...inputErrors,
+      'topic_not_found',
+      'subscription_exists',
+      'limit_reached',
+      'quota_exceeded',
+    ],
+    handle: async (
+      { router },
+      { identity, params, body: { filter, start, ...options } },
+      reply,
+    ) => {
       const reading = { filter, ...(start && { start: fromStartJson(start) }) };
-      const { isNew, view } = await router.subscriptions.put(identity, params.name, reading, options);
-      if (isNew) reply.code(201);
+      const { isNew, view } = await router.subscriptions.put(
+        identity,
+        params.name,
+        reading,
+        options,
+      );
+      if (isNew) {
+        reply.code(201);
+      }
       return toJson(view);
     },
   }),
@@ -37,7 +62,11 @@ export const subscriptionRoutes = [
     answers: { 200: { description: 'A page', schema: schemas.SubscriptionPage } },
     errors: ['invalid_search', 'invalid_cursor'],
     handle: async ({ router }, { identity, query }) =>
-      toListJson('subscriptions', await router.subscriptions.list(identity, toListQuery(query, identity)), toJson),
+      toListJson(
+        'subscriptions',
+        await router.subscriptions.list(identity, toListQuery(query, identity)),
+        toJson,
+      ),
   }),
 
   route('GET /v1/subscriptions/:name', 'getSubscription', {
@@ -65,7 +94,12 @@ export const subscriptionRoutes = [
       'Unsettled messages before the position are dropped with the reason `seek`, even leased ones. Settled messages after it are delivered again, ahead of later ones. Each counts as a new message: its attempts start again, and any deadline counts from its original publish time. Dead letters stay. The call returns when the seek is done. A partition that `offsets` does not name is not moved.',
     permission: owner,
     body: schemas.SeekRequest,
-    answers: { 200: { description: 'The number of dropped and redelivered messages', schema: schemas.SeekResult } },
+    answers: {
+      200: {
+        description: 'The number of dropped and redelivered messages',
+        schema: schemas.SeekResult,
+      },
+    },
     errors: ['invalid_start', 'seek_in_progress'],
     handle: ({ router }, { identity, params, body }) =>
       router.subscriptions.seek(identity, params.name, fromStartJson(body.to)),
@@ -76,11 +110,15 @@ export const subscriptionRoutes = [
     description: 'Its messages are dropped.',
     permission: owner,
     answers: { 204: { description: 'Cancelled' } },
-    handle: ({ router }, { identity, params }) => router.subscriptions.delete(identity, params.name),
+    handle: ({ router }, { identity, params }) =>
+      router.subscriptions.delete(identity, params.name),
   }),
 ];
 
-const toJson = (view: SubscriptionView) => ({ ...withInstants(view), start: toStartJson(view.start) });
+const toJson = (view: SubscriptionView) => ({
+  ...withInstants(view),
+  start: toStartJson(view.start),
+});
 
 const toStartJson = (start: SubscriptionView['start']): schemas.SubscriptionStart =>
   typeof start === 'object' && 'time' in start ? { time: toInstant(start.time) } : start;

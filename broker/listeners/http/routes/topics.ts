@@ -40,7 +40,8 @@ export const topicRoutes = [
   route('GET /v1/topics/:name', 'getTopic', {
     summary: 'A topic: options, partitions, rate',
     answers: { 200: { description: 'The topic', schema: schemas.Topic } },
-    handle: async ({ router }, { identity, params }) => withInstants(await router.topics.get(identity, params.name)),
+    handle: async ({ router }, { identity, params }) =>
+      withInstants(await router.topics.get(identity, params.name)),
   }),
 
   route('PATCH /v1/topics/:name', 'updateTopic', {
@@ -79,7 +80,12 @@ export const topicRoutes = [
     errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
     handle: (edge, { identity, params, query }, reply) =>
       readWithRoom({ edge, identity, reply }, answerBytesMax.page, async (signal) => {
-        const page = await edge.router.topics.read(identity, params.name, toReadTopic(query), signal);
+        const page = await edge.router.topics.read(
+          identity,
+          params.name,
+          toReadTopic(query),
+          signal,
+        );
         return topicMessagesJson(page, query.payloadText);
       }),
   }),
@@ -92,23 +98,30 @@ export const topicRoutes = [
     errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
     handle: (edge, { identity, query: { payloadText, ...query } }, reply) =>
       readWithRoom({ edge, identity, reply }, answerBytesMax.page, async () => {
-        const page = await edge.router.topics.latest(identity, { ...query, limit: messageLimit(query.limit) });
+        const page = await edge.router.topics.latest(identity, {
+          ...query,
+          limit: messageLimit(query.limit),
+        });
         return topicMessagesJson({ ...page, looked: undefined }, payloadText);
       }),
   }),
 
   route('GET /v1/addresses', 'listAddresses', {
     summary: 'List the addresses of all topics as a tree, with their latest messages',
-    description: 'Only addresses that the caller may read. While `incomplete` is `reading`, a later call finds more.',
+    description:
+      'Only addresses that the caller may read. While `incomplete` is `reading`, a later call finds more.',
     querystring: schemas.AddressesQuery,
-    answers: { 200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage } },
+    answers: {
+      200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage },
+    },
     errors: ['invalid_cursor', 'topic_not_found', 'upgrade_needed'],
     handle: ({ router }, { identity, query }) => router.topics.addresses(identity, query),
   }),
 
   route('GET /v1/route', 'explainRoute', {
     summary: 'Say who would get a message to an address, and who would not and why',
-    description: 'Nothing is published. Subscriptions and MQTT clients that the caller may not see are left out.',
+    description:
+      'Nothing is published. Subscriptions and MQTT clients that the caller may not see are left out.',
     querystring: ExplainQuery,
     answers: { 200: { description: 'The explanation', schema: RouteExplanation } },
     errors: ['invalid_address'],
@@ -116,16 +129,32 @@ export const topicRoutes = [
   }),
 ];
 
-function toReadTopic({ from, order = 'oldest', filter, payloadText: _, ...rest }: schemas.ReadTopicQuery): ReadTopic {
-  if (order === 'newest' && (from ?? rest.search ?? rest.cursor) !== undefined)
-    throw invalidField('/query/order', 'cannot be newest together with from, search or cursor: leave those out');
+function toReadTopic({
+  from,
+  order = 'oldest',
+  filter,
+  payloadText: _,
+  ...rest
+}: schemas.ReadTopicQuery): ReadTopic {
+  if (order === 'newest' && (from ?? rest.search ?? rest.cursor) !== undefined) {
+    throw invalidField(
+      '/query/order',
+      'cannot be newest together with from, search or cursor: leave those out',
+    );
+  }
   return { ...rest, order, from: toStart(from ?? '0'), filter, limit: messageLimit(rest.limit) };
 }
 
 function toStart(from: string): ReadTopic['from'] {
-  if (/^\d{1,15}$/.test(from)) return { offset: Number(from) };
+  if (/^\d{1,15}$/.test(from)) {
+    return { offset: Number(from) };
+  }
   const time = parseTime(from);
-  if (Number.isNaN(time))
-    throw invalidField('/query/from', 'is neither an offset nor a valid time: write one like 2030-01-31T12:00:00Z');
+  if (Number.isNaN(time)) {
+    throw invalidField(
+      '/query/from',
+      'is neither an offset nor a valid time: write one like 2030-01-31T12:00:00Z',
+    );
+  }
   return { time };
 }

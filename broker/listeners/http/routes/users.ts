@@ -28,7 +28,8 @@ export const userRoutes = [
 
   route('POST /v1/imported-users', 'importUser', {
     summary: 'Create a user with a password hash of Mosquitto',
-    description: 'An existing user is never changed. A password under 8 bytes works only over MQTT.',
+    description:
+      'An existing user is never changed. A password under 8 bytes works only over MQTT.',
     permission: 'an admin',
     body: schemas.ImportedUser,
     answers: { 201: { description: 'Created', schema: schemas.User } },
@@ -46,7 +47,8 @@ export const userRoutes = [
     answers: { 201: { description: 'A session', schema: schemas.Tokens } },
     errors: ['invalid_credentials'],
     options: smallBody,
-    handle: async ({ auth }, { body, ip }) => toTokensJson(await auth.logIn(body.username, body.password, ip)),
+    handle: async ({ auth }, { body, ip }) =>
+      toTokensJson(await auth.logIn(body.username, body.password, ip)),
   }),
 
   route('POST /v1/sessions/refresh', 'refresh', {
@@ -97,7 +99,10 @@ export const userRoutes = [
     errors: ['invalid_cursor'],
     handle: async ({ auth, router }, { identity, query: { used, deleted, ...query } }) => {
       const page = auth.listUsers(identity, toListQuery(query, identity), deleted);
-      return toListJson('users', used ? { ...page, items: await router.quotas.withUse(page.items) } : page);
+      return toListJson(
+        'users',
+        used ? { ...page, items: await router.quotas.withUse(page.items) } : page,
+      );
     },
   }),
 
@@ -108,16 +113,20 @@ export const userRoutes = [
     params: schemas.UserParams,
     answers: { 200: { description: 'The user', schema: schemas.User } },
     errors: ['user_not_found'],
-    handle: async ({ router }, { identity, params }) => withInstants(await router.quotas.user(identity, params.name)),
+    handle: async ({ router }, { identity, params }) =>
+      withInstants(await router.quotas.user(identity, params.name)),
   }),
 
   route('POST /v1/users/:name/handover', 'handOver', {
     summary: "Give a user's queues, topics and subscriptions to another user",
-    description: 'Messages, options and grants stay. After a failure, repeat the call to hand over the rest.',
+    description:
+      'Messages, options and grants stay. After a failure, repeat the call to hand over the rest.',
     permission: 'an admin',
     params: schemas.UserParams,
     body: schemas.Handover,
-    answers: { 200: { description: 'How many changed their owner', schema: schemas.HandoverCounts } },
+    answers: {
+      200: { description: 'How many changed their owner', schema: schemas.HandoverCounts },
+    },
     errors: ['user_not_found'],
     options: smallBody,
     handle: ({ auth }, { identity, params, body }) => auth.handOver(identity, params.name, body),
@@ -132,7 +141,9 @@ export const userRoutes = [
     answers: { 200: { description: 'What ended with the user', schema: schemas.RemovedUser } },
     errors: ['user_not_found', 'user_in_use', 'upgrade_needed'],
     handle: ({ auth, router }, { identity, params }) =>
-      auth.removeUser(identity, params.name, (user, client) => router.clients.remove(identity, user, client)),
+      auth.removeUser(identity, params.name, (user, client) =>
+        router.clients.remove(identity, user, client),
+      ),
   }),
 
   route('DELETE /v1/users/:name/reservation', 'freeUserName', {
@@ -158,7 +169,9 @@ export const userRoutes = [
     options: smallBody,
     handle: async ({ auth, router }, { identity, params, body }) => {
       const user = await auth.alterUser(identity, params.name, body);
-      if (body.maxBytes !== undefined) await router.quotas.countBytes();
+      if (body.maxBytes !== undefined) {
+        await router.quotas.countBytes();
+      }
       return withInstants(user);
     },
   }),

@@ -25,7 +25,9 @@ function integer(value: number, size: number): Buffer {
 const binary = (bytes: Buffer): Buffer => Buffer.concat([integer(bytes.length, 2), bytes]);
 const text = (value: string): Buffer => binary(Buffer.from(value));
 
-const encoders: { readonly [Type in keyof PropertyValues]: (value: PropertyValues[Type]) => Buffer } = {
+const encoders: {
+  readonly [Type in keyof PropertyValues]: (value: PropertyValues[Type]) => Buffer;
+} = {
   flag: (value) => integer(value, 1),
   uint16: (value) => integer(value, 2),
   uint32: (value) => integer(value, 4),
@@ -39,20 +41,29 @@ const noBytes = Buffer.alloc(0);
 const emptyProperties = Buffer.of(0);
 
 function encodeProperties(version: Version, properties: Properties): Buffer {
-  if (version < 5) return noBytes;
-  if (properties === noProperties) return emptyProperties;
+  if (version < 5) {
+    return noBytes;
+  }
+  if (properties === noProperties) {
+    return emptyProperties;
+  }
   const parts: Buffer[] = [];
   for (const [name, given] of Object.entries(properties)) {
-    if (given === undefined) continue;
+    if (given === undefined) {
+      continue;
+    }
     const { id, type } = propertyTable[name as keyof Properties];
-    for (const value of Array.isArray(given) ? given : [given])
+    for (const value of Array.isArray(given) ? given : [given]) {
       parts.push(integer(id, 1), encoders[type](value as never));
+    }
   }
   return Buffer.concat([encoders.varint(totalLength(parts)), ...parts]);
 }
 
-const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
-const firstByte = (type: PacketType): number => (packetTypes.indexOf(type) << 4) | (type === 'pubrel' ? 2 : 0);
+const totalLength = (parts: readonly Buffer[]): number =>
+  parts.reduce((sum, { length }) => sum + length, 0);
+const firstByte = (type: PacketType): number =>
+  (packetTypes.indexOf(type) << 4) | (type === 'pubrel' ? 2 : 0);
 
 function packet(type: PacketType, ...parts: Buffer[]): Buffer {
   return Buffer.concat([Buffer.from([firstByte(type), ...varint(totalLength(parts))]), ...parts]);
@@ -60,7 +71,10 @@ function packet(type: PacketType, ...parts: Buffer[]): Buffer {
 
 /** The last fields of an MQTT 5 ack or DISCONNECT. */
 function reasonFields(reason: ReasonName, reasonString: string | undefined): Buffer[] {
-  return [integer(reasons[reason], 1), reasonString === undefined ? noBytes : encodeProperties(5, { reasonString })];
+  return [
+    integer(reasons[reason], 1),
+    reasonString === undefined ? noBytes : encodeProperties(5, { reasonString }),
+  ];
 }
 
 /** The CONNACK return codes of MQTT 3. Every other reason becomes 3, "server unavailable". */
@@ -97,14 +111,22 @@ export function encodePublish(
   const topicBytes = Buffer.byteLength(topic);
   const length = 2 + topicBytes + (qos === 0 ? 0 : 2) + properties.length + payload.length;
   const lengthBytes = varint(length);
-  const bytes = Buffer.allocUnsafe(1 + lengthBytes.length + length - (omitsPayload ? payload.length : 0));
+  const bytes = Buffer.allocUnsafe(
+    1 + lengthBytes.length + length - (omitsPayload ? payload.length : 0),
+  );
   let at = bytes.writeUInt8(0x30 | (Number(dup) << 3) | (qos << 1) | Number(retain));
-  for (const byte of lengthBytes) bytes[at++] = byte;
+  for (const byte of lengthBytes) {
+    bytes[at++] = byte;
+  }
   at = bytes.writeUInt16BE(topicBytes, at);
   at += bytes.write(topic, at);
-  if (qos > 0) at = bytes.writeUInt16BE(packetId, at);
+  if (qos > 0) {
+    at = bytes.writeUInt16BE(packetId, at);
+  }
   bytes.set(properties, at);
-  if (!omitsPayload) bytes.set(payload, at + properties.length);
+  if (!omitsPayload) {
+    bytes.set(payload, at + properties.length);
+  }
   return bytes;
 }
 
@@ -118,7 +140,12 @@ export function encodeAck(type: Ack['type'], packetId: number): Buffer {
 }
 
 /** Encodes the ack of a refused PUBLISH. Only MQTT 5 has one. */
-export function encodeRefusal(type: Ack['type'], packetId: number, reason: ReasonName, reasonString?: string): Buffer {
+export function encodeRefusal(
+  type: Ack['type'],
+  packetId: number,
+  reason: ReasonName,
+  reasonString?: string,
+): Buffer {
   return packet(type, integer(packetId, 2), ...reasonFields(reason, reasonString));
 }
 
@@ -129,12 +156,26 @@ export function encodeSuback(
   codes: readonly number[],
   reasonString?: string,
 ): Buffer {
-  const known = version === 5 ? codes : codes.map((code) => Math.min(code, reasons.unspecifiedError));
-  return packet('suback', integer(packetId, 2), encodeProperties(version, { reasonString }), Buffer.from(known));
+  const known =
+    version === 5 ? codes : codes.map((code) => Math.min(code, reasons.unspecifiedError));
+  return packet(
+    'suback',
+    integer(packetId, 2),
+    encodeProperties(version, { reasonString }),
+    Buffer.from(known),
+  );
 }
 
-export function encodeUnsuback(version: Version, packetId: number, codes: readonly number[]): Buffer {
-  return packet('unsuback', integer(packetId, 2), ...(version === 5 ? [emptyProperties, Buffer.from(codes)] : []));
+export function encodeUnsuback(
+  version: Version,
+  packetId: number,
+  codes: readonly number[],
+): Buffer {
+  return packet(
+    'unsuback',
+    integer(packetId, 2),
+    ...(version === 5 ? [emptyProperties, Buffer.from(codes)] : []),
+  );
 }
 
 /** Encodes a DISCONNECT. Only MQTT 5 lets a server send one. */

@@ -1,8 +1,17 @@
 import { isUtf8 } from 'node:buffer';
-import { forbiddenCharacter, MqttError, malformed, packetTypes, type UserProperty } from './packet.ts';
+import {
+  forbiddenCharacter,
+  MqttError,
+  malformed,
+  packetTypes,
+  type UserProperty,
+} from './packet.ts';
 
 const noBytes: Buffer = Buffer.alloc(0);
-/** The bytes that are kept of an oversized MQTT 3 PUBLISH: enough for the longest topic, its length and a packet id. */
+/**
+ * The bytes that are kept of an oversized MQTT 3 PUBLISH: enough for the longest topic, its length
+ * and a packet id.
+ */
 const headBytes = 0xffff + 4;
 
 /** The most that one read from a socket returns. */
@@ -45,9 +54,13 @@ export class PacketReader {
     let value = 0;
     for (let shift = 0; shift < 28; shift += 7) {
       const byte = this.byte();
-      if (byte === 0 && shift > 0) throw malformed('A number uses more bytes than it needs.');
+      if (byte === 0 && shift > 0) {
+        throw malformed('A number uses more bytes than it needs.');
+      }
       value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return value;
+      if (byte < 0x80) {
+        return value;
+      }
     }
     throw malformed('A number has more than four bytes.');
   }
@@ -61,9 +74,12 @@ export class PacketReader {
     const start = this.#skip(this.uint16());
     const text = this.#bytes.toString('utf8', start, this.#at);
     // Decoding turns invalid bytes into U+FFFD, but a client may also send that character itself.
-    if (text.includes('\ufffd') && !isUtf8(this.#bytes.subarray(start, this.#at)))
+    if (text.includes('\ufffd') && !isUtf8(this.#bytes.subarray(start, this.#at))) {
       throw malformed('A text is not UTF-8.');
-    if (forbiddenCharacter.test(text)) throw malformed('A text contains a control character or a noncharacter.');
+    }
+    if (forbiddenCharacter.test(text)) {
+      throw malformed('A text contains a control character or a noncharacter.');
+    }
     return text;
   }
 
@@ -83,13 +99,18 @@ export class PacketReader {
 
   /** Moves on by `length` bytes, and returns the position where they begin. */
   #skip(length: number): number {
-    if (length > this.remaining) throw malformed('The packet ends in the middle of a field.');
+    if (length > this.remaining) {
+      throw malformed('The packet ends in the middle of a field.');
+    }
     this.#at += length;
     return this.#at - length;
   }
 }
 
-/** Cuts a byte stream into packets. Its memory grows with the bytes that arrived, never with the length that a packet claims. */
+/**
+ * Cuts a byte stream into packets. Its memory grows with the bytes that arrived, never with the
+ * length that a packet claims.
+ */
 export class PacketSplitter {
   #bytes = noBytes;
   #start = 0;
@@ -125,37 +146,52 @@ export class PacketSplitter {
   }
 
   /**
-   * Returns the next packet, or undefined if it is incomplete. Throws as soon as its header claims more than `bytesMax`.
-   * With `cutsPublish`, such a PUBLISH is read to its end instead, and only its beginning is kept.
+   * Returns the next packet, or undefined if it is incomplete. Throws as soon as its header claims
+   * more than `bytesMax`. With `cutsPublish`, such a PUBLISH is read to its end instead, and only
+   * its beginning is kept.
    */
   next(bytesMax: number, cutsPublish = false): PacketReader | undefined {
     const bytes = this.#bytes;
     let at = this.#start + 1;
     let length = 0;
     for (let shift = 0, byte = 0x80; byte >= 0x80; shift += 7) {
-      if (shift === 28) throw malformed('The packet length has more than four bytes.');
-      if (at >= this.#end) return undefined;
+      if (shift === 28) {
+        throw malformed('The packet length has more than four bytes.');
+      }
+      if (at >= this.#end) {
+        return undefined;
+      }
       byte = bytes[at++]!;
       length |= (byte & 0x7f) << shift;
     }
     const header = bytes[this.#start]!;
     const size = at + length - this.#start;
     if (size > bytesMax) {
-      if (!cutsPublish || packetTypes[header >> 4] !== 'publish')
-        throw new MqttError('packetTooLarge', `A packet has ${size} bytes. The limit is ${bytesMax}.`);
+      if (!cutsPublish || packetTypes[header >> 4] !== 'publish') {
+        throw new MqttError(
+          'packetTooLarge',
+          `A packet has ${size} bytes. The limit is ${bytesMax}.`,
+        );
+      }
       this.#drop(at + headBytes, length - headBytes - this.#dropped);
     }
     const end = at + length - this.#dropped;
     this.#claimed = end > this.#end ? size : 0;
-    if (end > this.#end) return undefined;
+    if (end > this.#end) {
+      return undefined;
+    }
     const packet = new PacketReader(header, bytes, at, end);
     packet.isCut = this.#dropped > 0;
     this.#dropped = 0;
-    if (end === this.#end) this.#use(noBytes, 0);
+    if (end === this.#end) {
+      this.#use(noBytes, 0);
+    }
     // A small rest must not keep the buffer of a large packet.
-    else if (size > chunkBytes && this.#end - end <= chunkBytes)
+    else if (size > chunkBytes && this.#end - end <= chunkBytes) {
       this.#use(Buffer.from(bytes.subarray(end, this.#end)), this.#end - end);
-    else this.#start = end;
+    } else {
+      this.#start = end;
+    }
     return packet;
   }
 

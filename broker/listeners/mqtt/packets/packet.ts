@@ -1,4 +1,5 @@
-// The packets of MQTT 3.1, 3.1.1 and 5.0. In this folder and its parent, § names a section of the 5.0 specification.
+// The packets of MQTT 3.1, 3.1.1 and 5.0. In this folder and its parent, § names a section of the
+// 5.0 specification.
 
 /** The protocol level: 3 is MQTT 3.1, 4 is 3.1.1, and 5 is 5.0. */
 export type Version = 3 | 4 | 5;
@@ -214,9 +215,18 @@ export interface Disconnect {
 }
 
 /** A packet that a client may send after its CONNECT. */
-export type Packet = Publish | Ack | Subscribe | Unsubscribe | Disconnect | { readonly type: 'pingreq' };
+export type Packet =
+  | Publish
+  | Ack
+  | Subscribe
+  | Unsubscribe
+  | Disconnect
+  | { readonly type: 'pingreq' };
 
-/** Matches the characters that MQTT text must not or should not contain (§1.5.4). Many clients disconnect if they get one. */
+/**
+ * Matches the characters that MQTT text must not or should not contain (§1.5.4). Many clients
+ * disconnect if they get one.
+ */
 export const forbiddenCharacter = /[\p{Cc}\p{Noncharacter_Code_Point}]/u;
 
 /** Replaces each character that MQTT forbids by a space. */

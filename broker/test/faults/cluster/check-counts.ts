@@ -4,22 +4,35 @@ import type { Anomaly } from './anomaly.ts';
 import { waitingOf } from './check-messages.ts';
 import type { FinalCounts, History } from './history.ts';
 
-/** Checks that the final message counts add up, agree between nodes, and match the deliveries that clients saw. */
+/**
+ * Checks that the final message counts add up, agree between nodes, and match the deliveries that
+ * clients saw.
+ */
 export function* checkCounts({ groups, deliveries, finalCounts }: History): Generator<Anomaly> {
   const seen = Map.groupBy(deliveries, ({ group }) => group);
   const said = Map.groupBy(finalCounts, ({ group }) => group);
   for (const { name } of groups) {
     const messages = new Set(seen.get(name)?.map(({ id }) => id)).size;
     const answers = said.get(name) ?? [];
-    if (answers.length === 0) yield { kind: 'miscounted', text: `no node says what ${name} counts` };
-    for (const answer of answers) yield* checkAnswer(answer, messages);
+    if (answers.length === 0) {
+      yield { kind: 'miscounted', text: `no node says what ${name} counts` };
+    }
+    for (const answer of answers) {
+      yield* checkAnswer(answer, messages);
+    }
     const different = new Set(answers.map(({ counts }) => JSON.stringify(counts)));
-    if (different.size > 1) yield { kind: 'miscounted', text: `${name} differs: ${answers.map(tell).join('; ')}` };
+    if (different.size > 1) {
+      yield { kind: 'miscounted', text: `${name} differs: ${answers.map(tell).join('; ')}` };
+    }
   }
 }
 
-/** The lines of a log that report a miscount. The final counts miss one that was made good when its queue ran empty. */
-export const miscountsIn = (log: string): string[] => log.match(/^.*"event":"counts_estimated".*$/gm) ?? [];
+/**
+ * The lines of a log that report a miscount. The final counts miss one that was made good when its
+ * queue ran empty.
+ */
+export const miscountsIn = (log: string): string[] =>
+  log.match(/^.*"event":"counts_estimated".*$/gm) ?? [];
 
 /** Finds the miscounts in the logs of a cluster's nodes. */
 export function loggedMiscounts(folder: string): Anomaly[] {
@@ -32,9 +45,12 @@ function* checkAnswer(answer: FinalCounts, messages: number): Generator<Anomaly>
   const { accepted, acked, dead, expired, dropped } = answer.counts;
   const waiting = waitingOf(answer.counts);
   const sum = waiting + acked + dead + expired + dropped;
-  if (accepted !== sum) yield { kind: 'miscounted', text: `${tell(answer)}: accepted is not the sum ${sum}` };
-  if (waiting > 0) yield { kind: 'undrained', text: tell(answer) };
-  else if (accepted !== messages || acked !== messages) {
+  if (accepted !== sum) {
+    yield { kind: 'miscounted', text: `${tell(answer)}: accepted is not the sum ${sum}` };
+  }
+  if (waiting > 0) {
+    yield { kind: 'undrained', text: tell(answer) };
+  } else if (accepted !== messages || acked !== messages) {
     yield { kind: 'miscounted', text: `${tell(answer)}: the clients saw ${messages} messages` };
   }
 }

@@ -8,7 +8,16 @@ import { checkHistory } from './check-history.ts';
 import { type Counts, type Delivery, History, type Send, type Settlement } from './history.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
 
-const nothing: Counts = { accepted: 0, ready: 0, leased: 0, scheduled: 0, acked: 0, dead: 0, expired: 0, dropped: 0 };
+const nothing: Counts = {
+  accepted: 0,
+  ready: 0,
+  leased: 0,
+  scheduled: 0,
+  acked: 0,
+  dead: 0,
+  expired: 0,
+  dropped: 0,
+};
 
 /** A scripted history of client calls on one queue, `q`. Each call advances the clock. */
 class Story extends History {
@@ -25,7 +34,14 @@ class Story extends History {
 
   sent(payload: string, changes: Partial<Send> = {}): this {
     const times = { askedAt: this.#tick(), answeredAt: this.#tick() };
-    this.sends.push({ payload, groups: ['q'], via: 'n1', outcome: 'confirmed', ...times, ...changes });
+    this.sends.push({
+      payload,
+      groups: ['q'],
+      via: 'n1',
+      outcome: 'confirmed',
+      ...times,
+      ...changes,
+    });
     return this;
   }
 
@@ -55,7 +71,15 @@ class Story extends History {
 
   settled({ id, lease }: Delivery, changes: Partial<Settlement> = {}): this {
     const times = { askedAt: this.#tick(), answeredAt: this.#tick() };
-    this.settlements.push({ group: 'q', id, lease, kind: 'ack', outcome: 'done', ...times, ...changes });
+    this.settlements.push({
+      group: 'q',
+      id,
+      lease,
+      kind: 'ack',
+      outcome: 'done',
+      ...times,
+      ...changes,
+    });
     return this;
   }
 
@@ -75,9 +99,14 @@ class Story extends History {
     return this;
   }
 
-  /** Records final counts with `messages` accepted and acked, and returns the anomalies found in the history. */
+  /**
+   * Records final counts with `messages` accepted and acked, and returns the anomalies found in the
+   * history.
+   */
   ended(messages: number): string[] {
-    for (const via of ['n1', 'n2']) this.counted(via, { accepted: messages, acked: messages });
+    for (const via of ['n1', 'n2']) {
+      this.counted(via, { accepted: messages, acked: messages });
+    }
     return this.found();
   }
 
@@ -92,7 +121,9 @@ function confirmedOne(): Story {
 }
 
 test('sent, repeated, delivered again after a lost lease, given back, acked by two calls: nothing to say', () => {
-  const story = new Story().sent('a-1', { outcome: 'open', code: 'outcome_unknown' }).sent('a-1', { id: '7-1' });
+  const story = new Story()
+    .sent('a-1', { outcome: 'open', code: 'outcome_unknown' })
+    .sent('a-1', { id: '7-1' });
   const first = story.came('a-1', 1, { forMs: 5 });
   story.settled(first, { outcome: 'refused' });
   const second = story.came('a-1', 1, { forMs: 10_000 });
@@ -125,13 +156,19 @@ test('a message that a group still holds is not lost, but the group is not drain
 });
 
 test('what nobody sent, was for another group, or was refused is a phantom', () => {
-  const story = new Story().sent('a-1', { groups: ['other'] }).sent('a-2', { outcome: 'refused', code: 'queue_full' });
-  for (const [offset, payload] of ['a-1', 'a-2', 'a-3'].entries()) story.settled(story.came(payload, offset));
+  const story = new Story()
+    .sent('a-1', { groups: ['other'] })
+    .sent('a-2', { outcome: 'refused', code: 'queue_full' });
+  for (const [offset, payload] of ['a-1', 'a-2', 'a-3'].entries()) {
+    story.settled(story.came(payload, offset));
+  }
   assert.equal(story.ended(3).filter((kind) => kind === 'phantom').length, 3);
 });
 
 test('a send that is refused for ever is told', () => {
-  assert.equal(new Story().sent('a-1', { outcome: 'refused', code: 'sequence_gap' }).ended(0), ['refusedForGood']);
+  assert.equal(new Story().sent('a-1', { outcome: 'refused', code: 'sequence_gap' }).ended(0), [
+    'refusedForGood',
+  ]);
 });
 
 test('a repeated send that became two messages is doubled, whether receipts or deliveries show it', () => {
@@ -208,11 +245,14 @@ test('leases that a change of leaders found good are counted, and those whose me
   for (const [payload, offset] of [
     ['a-2', 2],
     ['a-3', 3],
-  ] as const)
+  ] as const) {
     story.came(payload, offset, { forMs: 1_000 });
+  }
   story.came('a-4', 4, { forMs: 1 });
   story.settled(settled);
-  for (const offset of [2, 4]) story.came(`a-${offset}`, offset, { epoch: 2 });
+  for (const offset of [2, 4]) {
+    story.came(`a-${offset}`, offset, { epoch: 2 });
+  }
   assert.equal(leaseOverlaps(story), { inFlight: 2, duplicates: 1 });
   story.later().came('a-3', 3, { epoch: 2 });
   assert.equal(leaseOverlaps(story), { inFlight: 2, duplicates: 1 }, 'it had run out');
@@ -224,7 +264,8 @@ test('a first delivery that a later message has overtaken is told', () => {
 
 test('what a receive that failed may have been given is in no order, until its node has gone on for some time', () => {
   assert.equal(overtaken(new Story().failedReceive('n1')), []);
-  const late = (via: string) => new Story().failedReceive('n1').sent('a-0', { via, outcome: 'open' }).later();
+  const late = (via: string) =>
+    new Story().failedReceive('n1').sent('a-0', { via, outcome: 'open' }).later();
   assert.equal(overtaken(late('n1')), [], 'nobody knows whether it goes on');
   const answered = (via: string) => {
     const story = new Story().failedReceive('n1').sent('a-0', { via, id: '7-0' });
@@ -255,7 +296,10 @@ test('counts that break the law, differ between nodes, or are not what clients s
     const story = confirmedOne();
     return story.settled(story.came('a-1', 1));
   };
-  assert.equal(acked().counted('n1', { accepted: 2, acked: 1 }).found(), ['miscounted', 'miscounted']);
+  assert.equal(acked().counted('n1', { accepted: 2, acked: 1 }).found(), [
+    'miscounted',
+    'miscounted',
+  ]);
   assert.equal(acked().counted('n1', { accepted: 2, acked: 2 }).found(), ['miscounted']);
   const one = { accepted: 1, acked: 1 };
   assert.equal(acked().counted('n1', one).counted('n2', { accepted: 1, dead: 1 }).found(), [
@@ -268,12 +312,22 @@ test('counts that break the law, differ between nodes, or are not what clients s
 test('a due time that is sent twice, early or not at all is reported, unless a long outage explains the gap', () => {
   const found = (dueTimes: number[], lateMs = 5, sent = dueTimes.length) => {
     const history = new History([]);
-    const runs = dueTimes.map((dueAt, index) => ({ id: `1-${index}`, dueAt, publishedAt: dueAt + lateMs }));
+    const runs = dueTimes.map((dueAt, index) => ({
+      id: `1-${index}`,
+      dueAt,
+      publishedAt: dueAt + lateMs,
+    }));
     history.schedules.push({ everyMs: 1_000, sent, runs });
     return checkHistory(history).anomalies.map(({ kind }) => kind);
   };
   assert.equal([found([500, 1_500, 2_500]), found([500, 70_500], 69_500)], [[], []]);
-  for (const kinds of [found([500, 500]), found([500, 2_500]), found([500], -2_000), found([500], 5, 2), found([])]) {
+  for (const kinds of [
+    found([500, 500]),
+    found([500, 2_500]),
+    found([500], -2_000),
+    found([500], 5, 2),
+    found([]),
+  ]) {
     assert.equal(kinds, ['misscheduled']);
   }
 });
@@ -283,11 +337,18 @@ test('a result must be that of the ack that counted, and must not change', () =>
     const story = confirmedOne();
     const tries = [story.came('a-1', 1), story.later().came('a-1', 1)];
     story.settled(tries[0]!, { outcome: 'open' }).settled(tries[1]!, { outcome: second });
-    for (const index of results) story.ends.push({ id: '7-1', state: 'acked', result: tries[index!]?.lease });
+    for (const index of results) {
+      story.ends.push({ id: '7-1', state: 'acked', result: tries[index!]?.lease });
+    }
     return story.ended(1);
   };
   assert.equal([found('done', 1, 1), found('open', 0), found('open', 1)], [[], [], []]);
-  for (const kinds of [found('done', 0), found('refused', 1), found('open', 0, 1), found('done', undefined)]) {
+  for (const kinds of [
+    found('done', 0),
+    found('refused', 1),
+    found('open', 0, 1),
+    found('done', undefined),
+  ]) {
     assert.equal(kinds, ['wrongResult']);
   }
 });

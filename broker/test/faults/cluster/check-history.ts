@@ -9,11 +9,16 @@ import type { History } from './history.ts';
 
 export interface Verdict {
   readonly anomalies: readonly Anomaly[];
-  /** The number of messages whose delivery order could be checked from the clients' observations. */
+  /**
+   * The number of messages whose delivery order could be checked from the clients' observations.
+   */
   readonly judgedOrder: number;
 }
 
-/** Finds broken delivery guarantees in the recorded client calls alone. The queues must have been drained. */
+/**
+ * Finds broken delivery guarantees in the recorded client calls alone. The queues must have been
+ * drained.
+ */
 export function checkHistory(history: History): Verdict {
   const order = checkOrder(history);
   const checks = [checkMessages, checkLeases, checkCounts, checkSchedules, checkResults];

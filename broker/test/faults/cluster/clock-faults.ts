@@ -18,16 +18,23 @@ export const wrongClockAtStart =
   (where: 'ahead' | 'behind'): Fault =>
   async (storm, random) => {
     const nodes = storm.allFree;
-    if (nodes.length < storm.cluster.nodes.length || missingPackage('libfaketime') !== undefined) return false;
+    if (nodes.length < storm.cluster.nodes.length || missingPackage('libfaketime') !== undefined) {
+      return false;
+    }
     const wrong = random.pick(nodes);
     await storm.holding(nodes, async () => {
       const queue = `clock-${storm.faults.length}`;
       const sentAt = now();
-      if (!(await sendWatchers(storm, queue))) return;
+      if (!(await sendWatchers(storm, queue))) {
+        return;
+      }
       storm.strike(`a clock ${where} at a start`, wrong.name, storm.map.partitions);
       await Promise.all(nodes.map((node) => node.kill()));
       const aheadMs = where === 'ahead' ? wrongMs : -wrongMs;
-      const clock = new WrongClock(join(storm.cluster.folder, `${wrong.name}.clock`), aheadMs / 1_000);
+      const clock = new WrongClock(
+        join(storm.cluster.folder, `${wrong.name}.clock`),
+        aheadMs / 1_000,
+      );
       wrong.wrongClock = clock;
       for (const node of [wrong, ...nodes.filter((other) => other !== wrong)]) {
         node.start();
@@ -40,7 +47,10 @@ export const wrongClockAtStart =
     return true;
   };
 
-/** Sends one message that will expire and one that is delayed. Resolves with false if other faults prevent that. */
+/**
+ * Sends one message that will expire and one that is delayed. Resolves with false if other faults
+ * prevent that.
+ */
 async function sendWatchers({ cluster: { client } }: Storm, queue: string): Promise<boolean> {
   const messages = [
     { queue, payload: 'expires', dedupId: 'expires', ttlMs: lastingMs },
@@ -48,7 +58,12 @@ async function sendWatchers({ cluster: { client } }: Storm, queue: string): Prom
   ];
   try {
     await client.insist({ method: 'POST', path: queuePaths.all, body: { name: queue }, timeoutMs });
-    const { body } = await client.insist({ method: 'POST', path: messagePaths.all, body: { messages }, timeoutMs });
+    const { body } = await client.insist({
+      method: 'POST',
+      path: messagePaths.all,
+      body: { messages },
+      timeoutMs,
+    });
     return body.results.every(({ id }: { id?: string }) => id !== undefined);
   } catch {
     return false;
@@ -57,10 +72,14 @@ async function sendWatchers({ cluster: { client } }: Storm, queue: string): Prom
 
 /** Records an anomaly if one of the two messages has expired or come due before its time. */
 async function checkWatchers(storm: Storm, queue: string, sentAt: number): Promise<void> {
-  const read = () => storm.cluster.client.insist({ method: 'GET', path: queuePaths.one(queue), timeoutMs });
-  const { ready, scheduled, expired } = (await waitUntil(`${queue} is counted`, read, slowly)).body.counts;
+  const read = () =>
+    storm.cluster.client.insist({ method: 'GET', path: queuePaths.one(queue), timeoutMs });
+  const { ready, scheduled, expired } = (await waitUntil(`${queue} is counted`, read, slowly)).body
+    .counts;
   const earlyMs = Math.round(sentAt + lastingMs - now());
-  if (earlyMs <= agreeMs || (ready === 1 && scheduled === 1)) return;
+  if (earlyMs <= agreeMs || (ready === 1 && scheduled === 1)) {
+    return;
+  }
   const text = `${queue} has ${expired} expired, ${ready} ready and ${scheduled} delayed, ${earlyMs} ms before their time`;
   storm.anomalies.push({ kind: 'early', text });
 }

@@ -2,7 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { request as httpRequest } from 'undici';
 import type { NewServiceToken } from '../../../../proto/http/access.ts';
-import { accessPaths, clusterPaths, queuePaths, subscriptionPaths, userPaths } from '../../../../proto/http/paths.ts';
+import {
+  accessPaths,
+  clusterPaths,
+  queuePaths,
+  subscriptionPaths,
+  userPaths,
+} from '../../../../proto/http/paths.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { ServedNode } from './served-node.ts';
 
@@ -38,7 +44,10 @@ export function now(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/** A plain HTTP client for fault tests. It never retries by itself, so the checks of the data see every answer. */
+/**
+ * A plain HTTP client for fault tests. It never retries by itself, so the checks of the data see
+ * every answer.
+ */
 export class ClusterClient {
   readonly #nodes: () => readonly ServedNode[];
   readonly #avoidUntil = new Map<string, number>();
@@ -70,7 +79,10 @@ export class ClusterClient {
     await waitUntil('a node keeps a session of its admin', () => this.#adminToken());
   }
 
-  /** Picks a listening node round-robin. Avoids nodes that recently failed to answer, unless all did. */
+  /**
+   * Picks a listening node round-robin. Avoids nodes that recently failed to answer, unless all
+   * did.
+   */
   nodeFor(turn: number): ServedNode | undefined {
     const serving = this.#nodes().filter(({ address }) => address !== undefined);
     const good = serving.filter(({ name }) => (this.#avoidUntil.get(name) ?? 0) < now());
@@ -78,29 +90,44 @@ export class ClusterClient {
     return from[turn % from.length];
   }
 
-  /** Sends one request to one node as the test user, without retry. Rejects on a timeout or connection error. */
+  /**
+   * Sends one request to one node as the test user, without retry. Rejects on a timeout or
+   * connection error.
+   */
   async ask(node: ServedNode, ask: Ask, signal?: AbortSignal): Promise<Answer> {
     const { address } = node;
-    if (address === undefined) throw new Error(`${node.name} does not serve`);
-    if (this.#tokenUntil < now()) await this.#logInOnce();
+    if (address === undefined) {
+      throw new Error(`${node.name} does not serve`);
+    }
+    if (this.#tokenUntil < now()) {
+      await this.#logInOnce();
+    }
     try {
       const answer = await request(address, ask, this.#token, signal);
-      if (answer.status === 401) this.#tokenUntil = 0;
+      if (answer.status === 401) {
+        this.#tokenUntil = 0;
+      }
       return answer;
     } catch (error) {
-      if (!signal?.aborted) this.#avoidUntil.set(node.name, now() + avoidMs);
+      if (!signal?.aborted) {
+        this.#avoidUntil.set(node.name, now() + avoidMs);
+      }
       throw error;
     }
   }
 
-  /** Tries the request on one node after another until it succeeds. Rejects with the last failure. */
+  /**
+   * Tries the request on one node after another until it succeeds. Rejects with the last failure.
+   */
   insist(ask: Ask): Promise<Answer> {
     let tries = 0;
     return waitUntil(`${ask.method} ${ask.path} succeeds`, async () => {
       const node = this.#nodes()[tries++ % this.#nodes().length]!;
       const answer = await this.ask(node, ask);
       // An earlier try may have created the resource without an answer.
-      if (answer.status < 300 || (answer.status === 409 && tries > 1)) return answer;
+      if (answer.status < 300 || (answer.status === 409 && tries > 1)) {
+        return answer;
+      }
       throw new Error(`${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
     });
   }
@@ -108,7 +135,9 @@ export class ClusterClient {
   /** Creates a service token with which a program may send and receive. */
   async createToken(): Promise<NewServiceToken> {
     const body = { name: 'program', rights: ['publish', 'consume'] };
-    return (await this.insist({ method: 'POST', path: accessPaths.tokens, body, timeoutMs: patienceMs })).body;
+    return (
+      await this.insist({ method: 'POST', path: accessPaths.tokens, body, timeoutMs: patienceMs })
+    ).body;
   }
 
   /** Fetches one node's view of the cluster: nodes, partitions and leaders. */
@@ -139,24 +168,38 @@ export class ClusterClient {
   /** Tries the request as admin on each node until one succeeds. Returns false if all fail. */
   async #asAdmin(ask: Ask): Promise<boolean> {
     for (const { address } of this.#nodes()) {
-      if (address === undefined) continue;
+      if (address === undefined) {
+        continue;
+      }
       const answer = await this.#adminToken()
         .then((token) => request(address, ask, token))
         .catch(() => undefined);
-      if (answer?.status === 204) return true;
+      if (answer?.status === 204) {
+        return true;
+      }
     }
     return false;
   }
 
-  /** Returns an admin access token. The first comes from the single-use refresh token in a node's data folder. */
+  /**
+   * Returns an admin access token. The first comes from the single-use refresh token in a node's
+   * data folder.
+   */
   async #adminToken(): Promise<string> {
     const known = this.#admin;
-    if (known !== undefined && known.until > now()) return known.token;
+    if (known !== undefined && known.until > now()) {
+      return known.token;
+    }
     this.#admin = undefined;
     const { data } = this.#nodes()[this.#adminTurn++ % this.#nodes().length]!;
-    const refreshToken = known?.refreshToken ?? readFileSync(join(data, 'admin.token'), 'utf8').trim();
+    const refreshToken =
+      known?.refreshToken ?? readFileSync(join(data, 'admin.token'), 'utf8').trim();
     const { body } = await this.#post(userPaths.refresh, { refreshToken });
-    this.#admin = { token: body.accessToken, refreshToken: body.refreshToken, until: now() + tokenMs };
+    this.#admin = {
+      token: body.accessToken,
+      refreshToken: body.refreshToken,
+      until: now() + tokenMs,
+    };
     return body.accessToken;
   }
 
@@ -176,9 +219,18 @@ export class ClusterClient {
   async #post(path: string, body: unknown): Promise<Answer> {
     let failure = 'nobody serves';
     for (const { address } of this.#nodes()) {
-      if (address === undefined) continue;
-      const answer = await request(address, { method: 'POST', path, body, timeoutMs: patienceMs }).catch(String);
-      if (typeof answer !== 'string' && answer.status < 300) return answer;
+      if (address === undefined) {
+        continue;
+      }
+      const answer = await request(address, {
+        method: 'POST',
+        path,
+        body,
+        timeoutMs: patienceMs,
+      }).catch(String);
+      if (typeof answer !== 'string' && answer.status < 300) {
+        return answer;
+      }
       failure = typeof answer === 'string' ? answer : JSON.stringify(answer.body);
     }
     throw new Error(`POST ${path}: ${failure}`);
@@ -208,7 +260,10 @@ export async function request(
     status: response.statusCode,
     body: response.statusCode === 204 ? undefined : JSON.parse(text),
   };
-  // The first release sends this error on an idle connection, but still executes a request that is in flight.
-  if (answer.body?.detail === 'The request did not come in whole in time.') throw new Error('the connection timed out');
+  // The first release sends this error on an idle connection, but still executes a request that is
+  // in flight.
+  if (answer.body?.detail === 'The request did not come in whole in time.') {
+    throw new Error('the connection timed out');
+  }
   return answer;
 }

@@ -11,7 +11,9 @@ import { emptyDisk } from './disk-faults.ts';
 import { killLeader, pauseLeaderBriefly } from './process-faults.ts';
 import { stoppedForLong } from './zookeeper-faults.ts';
 
-const test = testUnless(missingPackage(...zookeeperPackages, ...postgresPackages, ...mariadbPackages));
+const test = testUnless(
+  missingPackage(...zookeeperPackages, ...postgresPackages, ...mariadbPackages),
+);
 
 test('with a node on each kind of store, killed and paused leaders and databases, no ZooKeeper and an empty disk cost nothing that was confirmed', async () => {
   const faults = [killLeader, pauseLeaderBriefly, stoppedForLong, databaseKilled, emptyDisk];
@@ -24,11 +26,14 @@ test('with a node on each kind of store, killed and paused leaders and databases
     databases: true,
     sharesMachine: true,
     plan: { faults },
-    // More than is asserted below: a receive that fails later takes some messages out of the judgement.
+    // More than is asserted below: a receive that fails later takes some messages out of the
+    // judgement.
     isEnough: (history) => history.deliveries.length > 500 && checkOrder(history).judged > 150,
     tell: (text) => told.push(text),
   });
-  for (const line of describeReport(report)) console.log(line);
+  for (const line of describeReport(report)) {
+    console.log(line);
+  }
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
   assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
   assert.is(report.faults.length, faults.length);

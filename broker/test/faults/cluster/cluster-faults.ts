@@ -30,15 +30,29 @@ export interface FaultSettings {
   readonly databases?: boolean;
   /** Adds MQTT clients of all QoS levels. */
   readonly mqtt?: boolean;
-  /** Whether other tests use the machine too. The clients then send less, and slowness is no anomaly. */
+  /**
+   * Whether other tests use the machine too. The clients then send less, and slowness is no
+   * anomaly.
+   */
   readonly sharesMachine?: boolean;
-  /** Runs few partitions, one ZooKeeper server and slow clients. The faults must not need the map of the leaders. */
+  /**
+   * Runs few partitions, one ZooKeeper server and slow clients. The faults must not need the map of
+   * the leaders.
+   */
   readonly isSmall?: boolean;
   /** An older release that the nodes start with. */
   readonly release?: Release;
-  /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
-  readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
-  /** Keeps the clients at work after the faults until this is true, because a busy machine does less in the same time. */
+  /**
+   * The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never
+   * overlap.
+   */
+  readonly plan:
+    | { readonly stormMs: number; readonly apart: boolean }
+    | { readonly faults: readonly Fault[] };
+  /**
+   * Keeps the clients at work after the faults until this is true, because a busy machine does less
+   * in the same time.
+   */
   readonly isEnough?: (history: History, devices: MqttWorkload | undefined) => boolean;
   /** Receives progress lines during the test. */
   readonly tell?: (text: string) => void;
@@ -53,11 +67,17 @@ export interface FaultReport {
   readonly judgedOrder: number;
   /** The time from the end of the last fault until all replicas were in sync. */
   readonly healedMs: number;
-  /** The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not on a shared machine. */
+  /**
+   * The send latency of a low-traffic producer on the busy cluster, measured after recovery. Not on
+   * a shared machine.
+   */
   readonly neighbour: SendFigures | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
-  /** The judgement of the programs' progress. Undefined in an upgrade, because older nodes let their clients stall. */
+  /**
+   * The judgement of the programs' progress. Undefined in an upgrade, because older nodes let their
+   * clients stall.
+   */
   readonly stalls: StallWatch | undefined;
   readonly seconds: number;
   /** The folder with the nodes' logs and data. It is kept only if the test found an anomaly. */
@@ -66,17 +86,33 @@ export interface FaultReport {
 
 /** The sizes of the cluster, and the pace of its clients. */
 const scales = {
-  usual: { partitions: 6, servers: 3, readPauseMs: undefined, devices: { pace: 5, cutEvery: 1_000 } },
-  small: { partitions: 3, servers: 1, readPauseMs: 3_000, devices: { pace: 1, roundMs: 500, cutEvery: 100 } },
+  usual: {
+    partitions: 6,
+    servers: 3,
+    readPauseMs: undefined,
+    devices: { pace: 5, cutEvery: 1_000 },
+  },
+  small: {
+    partitions: 3,
+    servers: 1,
+    readPauseMs: 3_000,
+    devices: { pace: 1, roundMs: 500, cutEvery: 100 },
+  },
 };
 const scaleOf = ({ isSmall }: FaultSettings) => (isSmall ? scales.small : scales.usual);
 /**
- * `healedMs`: the time for all copies to get in sync. `decidedMs`: the time for the last sends. `sendPauseMs`: the longest
- * pause between two sends of the REST client. `stallMs`: the longest time in which a program may have no success.
+ * `healedMs`: the time for all copies to get in sync. `decidedMs`: the time for the last sends.
+ * `sendPauseMs`: the longest pause between two sends of the REST client. `stallMs`: the longest
+ * time in which a program may have no success.
  */
 const timings = {
   ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendPauseMs: 40, stallMs: 20_000 },
-  sharedMachine: { healedMs: longPatienceMs, decidedMs: longPatienceMs, sendPauseMs: 160, stallMs: patienceMs },
+  sharedMachine: {
+    healedMs: longPatienceMs,
+    decidedMs: longPatienceMs,
+    sendPauseMs: 160,
+    stallMs: patienceMs,
+  },
 };
 
 function timingsOf({ sharesMachine, isSmall }: FaultSettings) {
@@ -92,8 +128,8 @@ const calmMs = 2_000;
 const squallMs: [min: number, max: number] = [20_000, 45_000];
 
 /**
- * Injects faults into a real cluster with ZooKeeper while producers and consumers use all nodes. Then lets it recover,
- * drains the queues and reports broken guarantees.
+ * Injects faults into a real cluster with ZooKeeper while producers and consumers use all nodes.
+ * Then lets it recover, drains the queues and reports broken guarantees.
  */
 export async function runClusterFaults(settings: FaultSettings): Promise<FaultReport> {
   const begunAt = performance.now();
@@ -101,7 +137,9 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
   let log = '';
   const tell = (text: string) => {
     const line = `${((performance.now() - begunAt) / 1000).toFixed(1).padStart(7)} s  ${text}`;
-    if (log !== '') appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
+    if (log !== '') {
+      appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
+    }
     settings.tell?.(line);
   };
   const rooted = { hasNetwork: isRoot, hasSmallDisk: isRoot && 'stormMs' in plan };
@@ -130,11 +168,15 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
       folder,
       ...rest,
     };
-    if (keeps) keepHistory(cluster.folder, report);
+    if (keeps) {
+      keepHistory(cluster.folder, report);
+    }
     return report;
   } finally {
     await cluster.close(keeps);
-    if (keeps) tell(`logs and data are in ${cluster.folder}`);
+    if (keeps) {
+      tell(`logs and data are in ${cluster.folder}`);
+    }
   }
 }
 
@@ -158,7 +200,12 @@ async function weather(
   const random = new Random(seed);
   const { healedMs, decidedMs, sendPauseMs, stallMs } = timingsOf(settings);
   await cluster.start();
-  const workload = new Workload(cluster.client, partitions, random.fork(), release?.featureLevel !== 1);
+  const workload = new Workload(
+    cluster.client,
+    partitions,
+    random.fork(),
+    release?.featureLevel !== 1,
+  );
   await workload.create();
   const devices = mqtt ? mqttWorkloadOf(cluster, settings) : undefined;
   await devices?.start();
@@ -170,8 +217,11 @@ async function weather(
   await storm.map.refresh();
   const watching = isSmall ? undefined : storm.watch();
   workload.start(sendPauseMs, readPauseMs);
-  if ('stormMs' in plan) await rage(storm, random, plan);
-  else await follow(storm, random, plan.faults);
+  if ('stormMs' in plan) {
+    await rage(storm, random, plan);
+  } else {
+    await follow(storm, random, plan.faults);
+  }
   storm.end();
   await watching;
   const healing: Anomaly[] = [...storm.anomalies];
@@ -182,12 +232,18 @@ async function weather(
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
   const hasDoneEnough = () => isEnough(workload.history, devices);
-  if (healing.length === 0) await waitUntil('the clients have done enough', hasDoneEnough, slowly);
-  if (healing.length === 0) await stalls?.expectProgress('after the last fault');
+  if (healing.length === 0) {
+    await waitUntil('the clients have done enough', hasDoneEnough, slowly);
+  }
+  if (healing.length === 0) {
+    await stalls?.expectProgress('after the last fault');
+  }
   healing.push(...(stalls?.anomalies ?? []), ...((await programs?.finish(healedMs)) ?? []));
   const neighbour = sharesMachine ? undefined : await measureNeighbour(cluster.client);
   const slow = neighbour && slownessOf(neighbour);
-  if (slow !== undefined) healing.push({ kind: 'slow', text: slow });
+  if (slow !== undefined) {
+    healing.push({ kind: 'slow', text: slow });
+  }
   for (const payload of await workload.endSending(decidedMs)) {
     healing.push({ kind: 'unanswered' as const, text: payload.split(' ', 1)[0]! });
   }
@@ -195,13 +251,22 @@ async function weather(
   await workload.drain();
   await workload.count();
   tell('drained and counted');
-  return { storm, history: workload.history, healing, healedMs: tookMs, neighbour, mqtt: devices?.summary, stalls };
+  return {
+    storm,
+    history: workload.history,
+    healing,
+    healedMs: tookMs,
+    neighbour,
+    mqtt: devices?.summary,
+    stalls,
+  };
 }
 
 function mqttWorkloadOf(cluster: FaultCluster, settings: FaultSettings): MqttWorkload {
   return new MqttWorkload({
     login: mqttLogin,
-    isOld: (url: string) => cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
+    isOld: (url: string) =>
+      cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
     urls: () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []),
     random: new Random(settings.seed + 1),
     levels: [0, 1, 2],
@@ -209,7 +274,10 @@ function mqttWorkloadOf(cluster: FaultCluster, settings: FaultSettings): MqttWor
   });
 }
 
-/** Creates programs with the SDK and mqtt.js. They use as many partitions as there are nodes, so each node leads some. */
+/**
+ * Creates programs with the SDK and mqtt.js. They use as many partitions as there are nodes, so
+ * each node leads some.
+ */
 async function programsOf({ client, nodes }: FaultCluster, partitions: number): Promise<Programs> {
   const used = nodes.map((_, index) => index + 1);
   return new Programs(nodes, await createResources(client, used, partitions), programPauseMs);
@@ -219,7 +287,9 @@ async function follow(storm: Storm, random: Random, faults: readonly Fault[]): P
   for (const fault of faults) {
     await storm.hold(calmMs);
     // Retry, because the leaders may not be known yet.
-    while (!(await storm.injectAlone(fault, random))) await storm.hold(calmMs / 10);
+    while (!(await storm.injectAlone(fault, random))) {
+      await storm.hold(calmMs / 10);
+    }
   }
   await storm.hold(calmMs);
 }
@@ -229,7 +299,9 @@ async function rage(
   random: Random,
   { stormMs, apart }: { readonly stormMs: number; readonly apart: boolean },
 ): Promise<void> {
-  const raging = apart ? [rageApart(storm, random.fork())] : lanes.map((lane) => rageIn(storm, lane, random.fork()));
+  const raging = apart
+    ? [rageApart(storm, random.fork())]
+    : lanes.map((lane) => rageIn(storm, lane, random.fork()));
   const lulls = apart ? undefined : comeAndGo(storm, random.fork());
   await storm.hold(stormMs);
   storm.tell('the storm ends');
@@ -240,7 +312,9 @@ async function rage(
 async function comeAndGo(storm: Storm, random: Random): Promise<void> {
   while (!storm.isOver) {
     await storm.hold(random.between(...squallMs));
-    if (storm.isOver) return;
+    if (storm.isOver) {
+      return;
+    }
     storm.tell('a lull');
     await storm.lull(anyOf(random.pick(lanes), random), random.fork());
   }
@@ -249,12 +323,17 @@ async function comeAndGo(storm: Storm, random: Random): Promise<void> {
 async function rageIn(storm: Storm, lane: Lane, random: Random): Promise<void> {
   for (;;) {
     await storm.holdBetweenLulls(random.between(...lane.gapMs));
-    if (storm.isOver) return;
+    if (storm.isOver) {
+      return;
+    }
     await storm.inject(anyOf(lane, random), random.fork());
   }
 }
 
-/** Injects random faults one at a time, with recovery in between, to measure the outage that each causes. */
+/**
+ * Injects random faults one at a time, with recovery in between, to measure the outage that each
+ * causes.
+ */
 async function rageApart(storm: Storm, random: Random): Promise<void> {
   while (!storm.isOver) {
     await storm.injectAlone(anyOf(random.pick(lanes), random), random.fork());
@@ -264,17 +343,31 @@ async function rageApart(storm: Storm, random: Random): Promise<void> {
 }
 
 function anyOf({ faults }: Lane, random: Random): Fault {
-  const weights = Object.fromEntries(Object.entries(faults).map(([name, [, weight]]) => [name, weight]));
+  const weights = Object.fromEntries(
+    Object.entries(faults).map(([name, [, weight]]) => [name, weight]),
+  );
   return faults[random.weighted(weights)]![0];
 }
 
 function keepHistory(folder: string, { history, faults, anomalies }: FaultReport): void {
   const { sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules } = history;
-  const parts = { anomalies, faults, sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules };
+  const parts = {
+    anomalies,
+    faults,
+    sends,
+    deliveries,
+    settlements,
+    failedReceives,
+    finalCounts,
+    ends,
+    schedules,
+  };
   for (const [name, rows] of Object.entries(parts)) {
     const file = openSync(join(folder, `${name}.jsonl`), 'w');
     // The rows of an hour do not fit into one string.
-    for (const row of rows) writeSync(file, `${JSON.stringify(row)}\n`);
+    for (const row of rows) {
+      writeSync(file, `${JSON.stringify(row)}\n`);
+    }
     closeSync(file);
   }
 }

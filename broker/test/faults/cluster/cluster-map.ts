@@ -6,7 +6,10 @@ interface PartitionJson {
   readonly replicas: readonly { readonly node: string; readonly inSync: boolean }[];
 }
 
-/** A cached view of the cluster's controller, partition leaders and replicas, used to pick targets for faults. */
+/**
+ * A cached view of the cluster's controller, partition leaders and replicas, used to pick targets
+ * for faults.
+ */
 export class ClusterMap {
   readonly #client: ClusterClient;
   #partitions: readonly PartitionJson[] = [];
@@ -17,12 +20,19 @@ export class ClusterMap {
     this.#client = client;
   }
 
-  /** Fetches the current leaders and replicas from a node. Keeps the cached ones if the request fails. */
+  /**
+   * Fetches the current leaders and replicas from a node. Keeps the cached ones if the request
+   * fails.
+   */
   async refresh(): Promise<void> {
     const node = this.#client.nodeFor(this.#turn++);
-    if (node === undefined) return;
+    if (node === undefined) {
+      return;
+    }
     const answer = await this.#client.cluster(node).catch(() => undefined);
-    if (answer?.status !== 200) return;
+    if (answer?.status !== 200) {
+      return;
+    }
     const { partitions, controller } = answer.body;
     const known = new Map(this.#partitions.map((one) => [one.partition, one]));
     // A leaderless partition keeps its last known leader.
@@ -54,7 +64,10 @@ export class ClusterMap {
     return this.partitions.filter((partition) => this.leaderOf(partition) === node);
   }
 
-  /** Whether the node holds a replica of any partition. Also true while a partition's replicas are unknown. */
+  /**
+   * Whether the node holds a replica of any partition. Also true while a partition's replicas are
+   * unknown.
+   */
   keepsAny(node: string): boolean {
     return this.#partitions.some(
       ({ replicas }) => replicas.length === 0 || replicas.some((replica) => replica.node === node),
@@ -62,7 +75,9 @@ export class ClusterMap {
   }
 
   keptBy(node: string): readonly number[] {
-    const kept = this.#partitions.filter(({ replicas }) => replicas.some((replica) => replica.node === node));
+    const kept = this.#partitions.filter(({ replicas }) =>
+      replicas.some((replica) => replica.node === node),
+    );
     return kept.map(({ partition }) => partition).filter((partition) => partition > 0);
   }
 }

@@ -11,8 +11,12 @@ export function describeReport(report: FaultReport): string[] {
   const confirmed = new Set(
     history.sends.filter(({ outcome }) => outcome === 'confirmed').map(({ payload }) => payload),
   );
-  const acked = history.settlements.filter(({ kind, outcome }) => kind === 'ack' && outcome === 'done');
-  const again = history.deliveries.length - new Set(history.deliveries.map(({ group, id }) => `${group} ${id}`)).size;
+  const acked = history.settlements.filter(
+    ({ kind, outcome }) => kind === 'ack' && outcome === 'done',
+  );
+  const again =
+    history.deliveries.length -
+    new Set(history.deliveries.map(({ group, id }) => `${group} ${id}`)).size;
   const results = history.ends.filter(({ result }) => result !== undefined).length;
   const { duplicates, inFlight } = leaseOverlaps(history);
   return [
@@ -34,12 +38,20 @@ function describeStalls({ judged, longestMs }: StallWatch): string {
 }
 
 function anomalyLines(found: readonly AnomalyKind[]): string[] {
-  const counts = Object.keys(anomalyKinds).map((kind) => `${kind} ${found.filter((one) => one === kind).length}`);
+  const counts = Object.keys(anomalyKinds).map(
+    (kind) => `${kind} ${found.filter((one) => one === kind).length}`,
+  );
   return [`  ${counts.slice(0, 8).join(', ')}`, `  ${counts.slice(8).join(', ')}`];
 }
 
-/** Formats a table with a row per kind of fault: its count, and how long affected partitions accepted no sends. */
-export function outageTable({ faults, outages }: Pick<FaultReport, 'faults' | 'outages'>): string[] {
+/**
+ * Formats a table with a row per kind of fault: its count, and how long affected partitions
+ * accepted no sends.
+ */
+export function outageTable({
+  faults,
+  outages,
+}: Pick<FaultReport, 'faults' | 'outages'>): string[] {
   const header = ['fault', 'times', 'partitions', 'p50 s', 'p99 s', 'max s', 'never'];
   const rows = [...Map.groupBy(faults, ({ kind }) => kind)].sort().map(([kind, done]) => {
     const own = outages.filter((outage) => outage.kind === kind);
@@ -50,7 +62,9 @@ export function outageTable({ faults, outages }: Pick<FaultReport, 'faults' | 'o
     );
     return [kind, `${done.length}`, `${own.length}`, ...seconds, `${own.length - known.length}`];
   });
-  const widths = header.map((_, column) => Math.max(...[header, ...rows].map((row) => row[column]!.length)));
+  const widths = header.map((_, column) =>
+    Math.max(...[header, ...rows].map((row) => row[column]!.length)),
+  );
   return [header, ...rows].map((row) =>
     `  ${row.map((cell, column) => (column === 0 ? cell.padEnd(widths[0]!) : cell.padStart(widths[column]!))).join('  ')}`.trimEnd(),
   );

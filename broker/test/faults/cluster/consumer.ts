@@ -23,7 +23,9 @@ const pauseMs = { taken: 30, failed: 60, nobody: 100 };
 const shares = { ack: 0.8, nack: 0.1 };
 const drainMax = 500;
 
-/** A test consumer that receives through any node, and randomly acks, nacks or ignores each message. */
+/**
+ * A test consumer that receives through any node, and randomly acks, nacks or ignores each message.
+ */
 export class Consumer {
   readonly #options: ConsumerOptions;
   #turn: number;
@@ -41,7 +43,10 @@ export class Consumer {
     this.#turn = options.random.between(0, 100);
   }
 
-  /** Receives until the drain has ended. Before the drain, it pauses for up to `receivePauseMs` after each call. */
+  /**
+   * Receives until the drain has ended. Before the drain, it pauses for up to `receivePauseMs`
+   * after each call.
+   */
   run(receivePauseMs = pauseMs.taken): Promise<void> {
     this.#running = this.#run(receivePauseMs);
     return this.#running;
@@ -62,13 +67,17 @@ export class Consumer {
     ) {
       const longestPauseMs = this.#patienceMs === undefined ? receivePauseMs : pauseMs.taken;
       const node = client.nodeFor(this.#turn);
-      if (node === undefined) await pause(pauseMs.nobody);
-      else if (await this.#receive(node)) await pause(random.between(1, longestPauseMs));
-      else {
+      if (node === undefined) {
+        await pause(pauseMs.nobody);
+      } else if (await this.#receive(node)) {
+        await pause(random.between(1, longestPauseMs));
+      } else {
         this.#turn += 1;
         await pause(pauseMs.failed);
       }
-      if (random.chance(0.05)) this.#turn += 1;
+      if (random.chance(0.05)) {
+        this.#turn += 1;
+      }
     }
   }
 
@@ -81,17 +90,24 @@ export class Consumer {
     const ask = { method: 'POST', path, body, timeoutMs: waitMs + receiveMarginMs } as const;
     const answer = await client.ask(node, ask).catch(() => undefined);
     const receivedAt = now();
-    // A node that stops answers with no messages, and releases those that the leader has leased to it meanwhile.
+    // A node that stops answers with no messages, and releases those that the leader has leased to
+    // it meanwhile.
     const isCutShort = answer?.body.messages?.length === 0 && node.address === undefined;
     if (answer?.status !== 200 || isCutShort) {
-      history.failedReceives.push({ group: group.name, via: node.name, askedAt, endedAt: receivedAt });
+      history.failedReceives.push({
+        group: group.name,
+        via: node.name,
+        askedAt,
+        endedAt: receivedAt,
+      });
       this.#busyAt = receivedAt;
       return false;
     }
     const deliveries = deliveriesOf(answer, group.name, { via: node.name, askedAt, receivedAt });
     history.deliveries.push(...deliveries);
-    if (deliveries.length === 0) this.#emptyAt = askedAt;
-    else {
+    if (deliveries.length === 0) {
+      this.#emptyAt = askedAt;
+    } else {
       await this.#settle(deliveries);
       this.#busyAt = now();
     }
@@ -104,34 +120,59 @@ export class Consumer {
     const nack: Delivery[] = [];
     for (const delivery of deliveries) {
       const draw = this.#patienceMs === undefined ? random.next() : 0;
-      if (draw < shares.ack) ack.push(delivery);
-      else if (draw < shares.ack + shares.nack) nack.push(delivery);
+      if (draw < shares.ack) {
+        ack.push(delivery);
+      } else if (draw < shares.ack + shares.nack) {
+        nack.push(delivery);
+      }
     }
     // Sometimes settle through a different node than the one that delivered.
-    if (random.chance(0.3)) this.#turn += 1;
+    if (random.chance(0.3)) {
+      this.#turn += 1;
+    }
     const node = client.nodeFor(this.#turn);
-    if (node !== undefined && ack.length + nack.length > 0) await this.#tell(node, ack, nack);
+    if (node !== undefined && ack.length + nack.length > 0) {
+      await this.#tell(node, ack, nack);
+    }
   }
 
-  async #tell(node: ServedNode, ack: readonly Delivery[], nack: readonly Delivery[]): Promise<void> {
+  async #tell(
+    node: ServedNode,
+    ack: readonly Delivery[],
+    nack: readonly Delivery[],
+  ): Promise<void> {
     const { client, history, group } = this.#options;
     const leases = ack.map(({ lease }) => lease);
     const body = {
-      ...(group.hasResults ? { ackWithResult: leases.map((lease) => ({ lease, result: lease })) } : { ack: leases }),
+      ...(group.hasResults
+        ? { ackWithResult: leases.map((lease) => ({ lease, result: lease })) }
+        : { ack: leases }),
       nack: nack.map(({ lease }) => ({ lease, delayMs: this.#options.random.between(0, 500) })),
     };
     const path = pathsOf(group).settle(group.name);
     const askedAt = now();
-    const answer = await client.ask(node, { method: 'POST', path, body, timeoutMs }).catch(() => undefined);
+    const answer = await client
+      .ask(node, { method: 'POST', path, body, timeoutMs })
+      .catch(() => undefined);
     const answeredAt = now();
     const inAnswerOrder = group.hasResults ? [...nack, ...ack] : [...ack, ...nack];
     for (const [index, delivery] of inAnswerOrder.entries()) {
       const { id, lease } = delivery;
       const kind = ack.includes(delivery) ? 'ack' : 'nack';
       const outcome = outcomeOf(answer, index);
-      history.settlements.push({ group: group.name, id, lease, kind, askedAt, answeredAt, outcome });
+      history.settlements.push({
+        group: group.name,
+        id,
+        lease,
+        kind,
+        askedAt,
+        answeredAt,
+        outcome,
+      });
     }
-    if (answer?.status !== 200) this.#turn += 1;
+    if (answer?.status !== 200) {
+      this.#turn += 1;
+    }
   }
 }
 
@@ -153,19 +194,29 @@ function deliveriesOf(
   group: string,
   call: Pick<Delivery, 'via' | 'askedAt' | 'receivedAt'>,
 ): Delivery[] {
-  return (body.messages as readonly DeliveryJson[]).map(({ id, key, payload, lease, attempt, leaseUntil }, place) => {
-    const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
-    // A leader whose clock is unconfirmed may tell a date that is too late. The lease then began no sooner than the call.
-    const told = Date.parse(leaseUntil);
-    const until = told > call.receivedAt + leaseMs ? call.askedAt + leaseMs : told;
-    return { group, id, key, payload: text, lease, attempt, leaseUntil: until, place, ...call };
-  });
+  return (body.messages as readonly DeliveryJson[]).map(
+    ({ id, key, payload, lease, attempt, leaseUntil }, place) => {
+      const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
+      // A leader whose clock is unconfirmed may tell a date that is too late. The lease then began
+      // no sooner than the call.
+      const told = Date.parse(leaseUntil);
+      const until = told > call.receivedAt + leaseMs ? call.askedAt + leaseMs : told;
+      return { group, id, key, payload: text, lease, attempt, leaseUntil: until, place, ...call };
+    },
+  );
 }
 
-/** Classifies the result of one ack or nack. Any failure but `stale_lease` is `open`: it may have taken effect. */
+/**
+ * Classifies the result of one ack or nack. Any failure but `stale_lease` is `open`: it may have
+ * taken effect.
+ */
 function outcomeOf(answer: Answer | undefined, index: number): Settlement['outcome'] {
   const result = answer?.status === 200 ? answer.body.results[index] : undefined;
-  if (result === undefined) return 'open';
-  if (result.outcome !== undefined) return 'done';
+  if (result === undefined) {
+    return 'open';
+  }
+  if (result.outcome !== undefined) {
+    return 'done';
+  }
   return result.error.code === 'stale_lease' ? 'refused' : 'open';
 }

@@ -10,7 +10,12 @@ import { cutLeader } from './network-faults.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages) ?? missingNetworkNamespaces());
 
-const names: CutName[] = ['from peers only', 'one link, one direction', 'peer port closed', 'machine lost'];
+const names: CutName[] = [
+  'from peers only',
+  'one link, one direction',
+  'peer port closed',
+  'machine lost',
+];
 
 test('the SDK, mqtt.js and REST clients work on while one link or machine is broken, and flipped bits lose nothing', async () => {
   // Each cut lasts until all clients have gone around it.
@@ -25,7 +30,9 @@ test('the SDK, mqtt.js and REST clients work on while one link or machine is bro
     plan: { faults },
     tell: (text) => told.push(text),
   });
-  for (const line of describeReport(report)) console.log(line);
+  for (const line of describeReport(report)) {
+    console.log(line);
+  }
   const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
   assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
   assert.is(report.faults.length, faults.length);

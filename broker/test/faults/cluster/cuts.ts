@@ -1,4 +1,5 @@
-// The ways in which one broken link or machine cuts a node off. The fault runs and the failover benchmark use them.
+// The ways in which one broken link or machine cuts a node off. The fault runs and the failover
+// benchmark use them.
 import { type NetworkNamespaces, outside } from '../../rig/network-namespaces.ts';
 import type { FaultCluster } from './fault-cluster.ts';
 import type { ServedNode } from './served-node.ts';
@@ -30,25 +31,37 @@ export function between(side: readonly string[], other: readonly string[]): Link
 
 /** Cuts links, and returns the function that mends them. */
 export function cutLinks(network: NetworkNamespaces, links: readonly Link[]): () => void {
-  for (const [from, to] of links) network.cut(from, to);
+  for (const [from, to] of links) {
+    network.cut(from, to);
+  }
   return () => {
-    for (const [from, to] of links) network.mend(from, to);
+    for (const [from, to] of links) {
+      network.mend(from, to);
+    }
   };
 }
 
 const ofLinks =
-  (linksOf: (node: string[], peers: readonly string[], servers: readonly string[]) => Link[]): Cut =>
+  (
+    linksOf: (node: string[], peers: readonly string[], servers: readonly string[]) => Link[],
+  ): Cut =>
   ({ cluster, network, node, peers }) =>
     cutLinks(network, linksOf([node.name], peers, cluster.serverNames));
 
 export const cuts = {
-  'from peers and ZooKeeper': ofLinks((node, peers, servers) => between(node, [...peers, ...servers])),
+  'from peers and ZooKeeper': ofLinks((node, peers, servers) =>
+    between(node, [...peers, ...servers]),
+  ),
   'from peers only': ofLinks((node, peers) => between(node, peers)),
   'from ZooKeeper only': ofLinks((node, _, servers) => between(node, servers)),
   'one link, leaving a bridge': ofLinks((node, peers) => between(node, peers.slice(0, 1))),
   'one link, one direction': ofLinks((node, peers) => linksFrom(node, peers.slice(0, 1))),
-  'all packets from a node': ofLinks((node, peers, servers) => linksFrom(node, [...peers, ...servers])),
-  'all packets to a node': ofLinks((node, peers, servers) => linksFrom([...peers, ...servers], node)),
+  'all packets from a node': ofLinks((node, peers, servers) =>
+    linksFrom(node, [...peers, ...servers]),
+  ),
+  'all packets to a node': ofLinks((node, peers, servers) =>
+    linksFrom([...peers, ...servers], node),
+  ),
   'peer port closed': ({ network, node }) => network.closePort(node.name, node.ports.peer),
   'machine lost': loseMachine,
 } as const satisfies Record<string, Cut>;
@@ -60,7 +73,10 @@ export function serverBeside({ zookeeper }: FaultCluster, node: ServedNode) {
   return zookeeper.servers.find(({ id }) => node.name === `n${id}`);
 }
 
-/** Kills a node and its ZooKeeper server. Their machine is silent, so no connection to them is closed or refused. */
+/**
+ * Kills a node and its ZooKeeper server. Their machine is silent, so no connection to them is
+ * closed or refused.
+ */
 function loseMachine({ cluster, network, node, peers }: Target): () => Promise<void> {
   const server = serverBeside(cluster, node);
   const lost = server === undefined ? [node.name] : [node.name, `zk${server.id}`];

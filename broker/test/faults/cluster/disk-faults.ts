@@ -7,8 +7,8 @@ import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
 /**
- * Kills a node, damages its data with `change`, and restarts it. First waits until all replicas are in sync, because a
- * `minInSync` of 2 tolerates only one lost disk.
+ * Kills a node, damages its data with `change`, and restarts it. First waits until all replicas are
+ * in sync, because a `minInSync` of 2 tolerates only one lost disk.
  */
 async function loseDisk(
   storm: Storm,
@@ -18,7 +18,9 @@ async function loseDisk(
   chosen?: ServedNode,
 ): Promise<boolean> {
   const node = chosen ?? storm.anyFree(random);
-  if (node === undefined || !(await storm.healthy())) return false;
+  if (node === undefined || !(await storm.healthy())) {
+    return false;
+  }
   await storm.holding([node], async () => {
     storm.strike(kind, node.name, storm.map.ledBy(node.name));
     await node.kill();
@@ -37,16 +39,22 @@ const loseAll = async ({ data, database }: ServedNode): Promise<void> => {
 
 /** Deletes a folder's contents but keeps the folder, which may be a mount point. */
 function empty(folder: string): void {
-  for (const entry of readdirSync(folder)) rmSync(join(folder, entry), { recursive: true });
+  for (const entry of readdirSync(folder)) {
+    rmSync(join(folder, entry), { recursive: true });
+  }
 }
 
 export const emptyDisk: Fault = (storm, random) => loseDisk(storm, random, 'disk: empty', loseAll);
 
 const hasFile = ({ database }: ServedNode): boolean => database === undefined;
 
-export const oldDisk: Fault = (storm, random) => revert(storm, random, storm.anyFree(random, hasFile));
+export const oldDisk: Fault = (storm, random) =>
+  revert(storm, random, storm.anyFree(random, hasFile));
 
-/** Restarts the controller on an old copy of its disk. The next controller has no reports from any node yet. */
+/**
+ * Restarts the controller on an old copy of its disk. The next controller has no reports from any
+ * node yet.
+ */
 export const oldDiskOfController: Fault = (storm, random) =>
   revert(
     storm,
@@ -54,9 +62,17 @@ export const oldDiskOfController: Fault = (storm, random) =>
     storm.anyFree(random, (node) => hasFile(node) && node.name === storm.map.controller),
   );
 
-/** Snapshots a node's data folder, and some seconds later restarts the node on that stale snapshot. */
-async function revert(storm: Storm, random: Random, node: ServedNode | undefined): Promise<boolean> {
-  if (node === undefined) return false;
+/**
+ * Snapshots a node's data folder, and some seconds later restarts the node on that stale snapshot.
+ */
+async function revert(
+  storm: Storm,
+  random: Random,
+  node: ServedNode | undefined,
+): Promise<boolean> {
+  if (node === undefined) {
+    return false;
+  }
   const copy = `${node.data}.old`;
   await storm.holding([node], async () => {
     node.pause();
@@ -69,24 +85,32 @@ async function revert(storm: Storm, random: Random, node: ServedNode | undefined
     empty(data);
     cpSync(copy, data, { recursive: true });
   };
-  return storm.allFree.includes(node) && loseDisk(storm, random, 'disk: an old copy', putBack, node);
+  return (
+    storm.allFree.includes(node) && loseDisk(storm, random, 'disk: an old copy', putBack, node)
+  );
 }
 
-/** The number of bits that one fault flips. Some fall into free pages, or into pages that the write-ahead log replaces. */
+/**
+ * The number of bits that one fault flips. Some fall into free pages, or into pages that the
+ * write-ahead log replaces.
+ */
 const flips = 16;
 
 /**
- * Flips bits anywhere in a store. The damage may stay unnoticed for long, so it always hits the same node. Otherwise all
- * copies of a message could be damaged.
+ * Flips bits anywhere in a store. The damage may stay unnoticed for long, so it always hits the
+ * same node. Otherwise all copies of a message could be damaged.
  */
 export const flippedBits: Fault = async (storm, random) => {
   const node = storm.cluster.nodes.find(({ name }) => name === 'n3');
-  if (node === undefined || !storm.allFree.includes(node)) return false;
+  if (node === undefined || !storm.allFree.includes(node)) {
+    return false;
+  }
   const flip = ({ data }: ServedNode) => {
     const file = join(data, 'chasqui.db');
     const bytes = readFileSync(file);
-    for (let count = 0; count < flips; count++)
+    for (let count = 0; count < flips; count++) {
       bytes[random.between(0, bytes.length - 1)]! ^= 1 << random.between(0, 7);
+    }
     writeFileSync(file, bytes);
   };
   return loseDisk(storm, random, 'disk: flipped bits', flip, node);
@@ -94,7 +118,9 @@ export const flippedBits: Fault = async (storm, random) => {
 
 export const diskFull: Fault = async (storm, random) => {
   const { smallDisk } = storm.cluster;
-  if (smallDisk === undefined) return false;
+  if (smallDisk === undefined) {
+    return false;
+  }
   const { node, folder } = smallDisk;
   const { blocks, bfree, bsize } = statfsSync(folder);
   const size = (blocks - bfree) * bsize + random.between(0, 1024 * 1024);

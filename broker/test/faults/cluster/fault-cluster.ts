@@ -7,7 +7,11 @@ import { missingNetworkNamespaces, NetworkNamespaces } from '../../rig/network-n
 import { SlowDisk } from '../../rig/slow-disk.ts';
 import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/small-disk.ts';
 import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
-import { ensembleInNamespaces, startEnsemble, type ZooKeeperEnsemble } from '../../rig/with-zookeeper.ts';
+import {
+  ensembleInNamespaces,
+  startEnsemble,
+  type ZooKeeperEnsemble,
+} from '../../rig/with-zookeeper.ts';
 import { ClusterClient } from './cluster-client.ts';
 import { NodeDatabases } from './node-databases.ts';
 import { ServedNode } from './served-node.ts';
@@ -17,14 +21,20 @@ export interface ClusterShape {
   readonly nodes: number;
   /** How many extra nodes may join the cluster later. */
   readonly more: number;
-  /** Gives each node and ZooKeeper server a network namespace, so that links can be cut. It needs root. */
+  /**
+   * Gives each node and ZooKeeper server a network namespace, so that links can be cut. It needs
+   * root.
+   */
   readonly hasNetwork: boolean;
   /** Gives the last node a small disk to fill. It needs root. */
   readonly hasSmallDisk: boolean;
   /** Gives each node a disk that can be slowed. */
   readonly hasSlowDisks?: boolean;
   readonly partitions: number;
-  /** The number of ZooKeeper servers. Default: 3. One is enough for a test that leaves ZooKeeper alone. */
+  /**
+   * The number of ZooKeeper servers. Default: 3. One is enough for a test that leaves ZooKeeper
+   * alone.
+   */
   readonly servers?: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
@@ -39,7 +49,10 @@ export const clusterPath = '/storm';
 /** The size of the disk that the disk-full fault fills. A node keeps 64 MiB of it free. */
 export const diskSize = '256m';
 
-/** A real cluster for fault tests: node processes, ZooKeeper, their network, and a folder for data and logs. */
+/**
+ * A real cluster for fault tests: node processes, ZooKeeper, their network, and a folder for data
+ * and logs.
+ */
 export class FaultCluster {
   readonly folder: string;
   readonly nodes: ServedNode[] = [];
@@ -64,7 +77,9 @@ export class FaultCluster {
     this.folder = mkdtempSync(join(tmpdir(), 'chasqui-faults-'));
     const { nodes, more, hasNetwork } = shape;
     const names = Array.from({ length: nodes + more }, (_, index) => `n${index + 1}`);
-    if (hasNetwork) this.network = new NetworkNamespaces([...names, ...this.serverNames]);
+    if (hasNetwork) {
+      this.network = new NetworkNamespaces([...names, ...this.serverNames]);
+    }
   }
 
   get serverNames(): readonly string[] {
@@ -72,7 +87,9 @@ export class FaultCluster {
   }
 
   get zookeeper(): ZooKeeperEnsemble {
-    if (this.#zookeeper === undefined) throw new Error('the ensemble has not been started');
+    if (this.#zookeeper === undefined) {
+      throw new Error('the ensemble has not been started');
+    }
     return this.#zookeeper;
   }
 
@@ -91,13 +108,23 @@ export class FaultCluster {
         ? await startEnsemble(folder, this.serverNames.length, 100)
         : ensembleInNamespaces(folder, this.network, this.serverNames);
     if (this.network !== undefined) {
-      for (const server of this.#zookeeper.servers) server.start();
+      for (const server of this.#zookeeper.servers) {
+        server.start();
+      }
       await this.#zookeeper.ready();
     }
-    if (this.#shape.databases) await this.#databases.open();
+    if (this.#shape.databases) {
+      await this.#databases.open();
+    }
     this.#ports = await freePorts(2 * this.more);
-    for (let index = 0; index < this.#shape.nodes; index++) this.addNode();
-    await waitUntil('every node serves', () => this.nodes.every(({ address }) => address !== undefined), slowly);
+    for (let index = 0; index < this.#shape.nodes; index++) {
+      this.addNode();
+    }
+    await waitUntil(
+      'every node serves',
+      () => this.nodes.every(({ address }) => address !== undefined),
+      slowly,
+    );
     await this.client.register();
     await this.healthy(longPatienceMs);
   }
@@ -114,7 +141,9 @@ export class FaultCluster {
       log: join(this.folder, `${name}.log`),
       secret: clusterSecret,
       host: this.network?.addressOf(name) ?? '127.0.0.1',
-      ports: this.network ? portsInNamespace : { http: this.#ports.pop()!, mqtt: this.#ports.pop()!, peer: 0 },
+      ports: this.network
+        ? portsInNamespace
+        : { http: this.#ports.pop()!, mqtt: this.#ports.pop()!, peer: 0 },
       command: this.network?.commandIn(name) ?? [],
       database: this.#databases.opened[this.#named - 1],
       options: [
@@ -139,7 +168,9 @@ export class FaultCluster {
       mountDisk(data, diskSize);
       this.smallDisk = { node, folder: data };
     }
-    if (this.#shape.hasSlowDisks) node.slowDisk = new SlowDisk(join(this.folder, `${name}.disk`));
+    if (this.#shape.hasSlowDisks) {
+      node.slowDisk = new SlowDisk(join(this.folder, `${name}.disk`));
+    }
     this.nodes.push(node);
     node.release = this.#shape.release;
     node.environment = this.environments.get(name) ?? {};
@@ -152,7 +183,10 @@ export class FaultCluster {
     this.nodes.splice(this.nodes.indexOf(node), 1);
   }
 
-  /** Waits until every node reports all nodes live and all replicas in sync. Rejects with the reason on timeout. */
+  /**
+   * Waits until every node reports all nodes live and all replicas in sync. Rejects with the reason
+   * on timeout.
+   */
   async healthy(deadlineMs: number): Promise<void> {
     let missing = '';
     const isHealthy = async () => {
@@ -168,13 +202,21 @@ export class FaultCluster {
     const reports = this.nodes.map(async (node) => {
       try {
         const { status, body } = await this.client.cluster(node);
-        if (status !== 200) return `${node.name} answers ${status} ${body.code}`;
+        if (status !== 200) {
+          return `${node.name} answers ${status} ${body.code}`;
+        }
         const gone = body.nodes
           .filter(({ live }: { live: boolean }) => !live)
           .map(({ name }: { name: string }) => name);
-        if (gone.length > 0) return `for ${node.name} these do not live: ${gone.join(', ')}`;
-        if (body.nodes.length < this.nodes.length) return `${node.name} knows ${body.nodes.length} nodes`;
-        return body.underReplicated === 0 ? '' : `for ${node.name} ${body.underReplicated} partitions lack a copy`;
+        if (gone.length > 0) {
+          return `for ${node.name} these do not live: ${gone.join(', ')}`;
+        }
+        if (body.nodes.length < this.nodes.length) {
+          return `${node.name} knows ${body.nodes.length} nodes`;
+        }
+        return body.underReplicated === 0
+          ? ''
+          : `for ${node.name} ${body.underReplicated} partitions lack a copy`;
       } catch (error) {
         return `${node.name} does not answer: ${(error as Error).message}`;
       }
@@ -182,16 +224,28 @@ export class FaultCluster {
     return (await Promise.all(reports)).filter((text) => text !== '').join('; ');
   }
 
-  /** Exit handler: kills the cluster's processes and removes its network and mount if `close` was never called. */
+  /**
+   * Exit handler: kills the cluster's processes and removes its network and mount if `close` was
+   * never called.
+   */
   readonly #abandon = (): void => {
-    for (const node of this.nodes) node.killNow();
-    for (const server of this.#zookeeper?.servers ?? []) server.killNow();
+    for (const node of this.nodes) {
+      node.killNow();
+    }
+    for (const server of this.#zookeeper?.servers ?? []) {
+      server.killNow();
+    }
     this.#databases.killNow();
     this.network?.close();
-    if (this.smallDisk !== undefined) unmountDisk(this.smallDisk.folder, false);
+    if (this.smallDisk !== undefined) {
+      unmountDisk(this.smallDisk.folder, false);
+    }
   };
 
-  /** Kills the cluster's processes and removes its network and mount. Deletes data and logs unless `keepFolder`. */
+  /**
+   * Kills the cluster's processes and removes its network and mount. Deletes data and logs unless
+   * `keepFolder`.
+   */
   async close(keepFolder: boolean): Promise<void> {
     process.off('exit', this.#abandon);
     await Promise.all(this.nodes.map((node) => node.kill()));
@@ -201,12 +255,18 @@ export class FaultCluster {
       writeFileSync(join(this.folder, `zk${id}.log`), output);
     }
     this.network?.close();
-    if (this.smallDisk !== undefined) unmountDisk(this.smallDisk.folder, keepFolder);
-    if (!keepFolder) rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
+    if (this.smallDisk !== undefined) {
+      unmountDisk(this.smallDisk.folder, keepFolder);
+    }
+    if (!keepFolder) {
+      rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
+    }
   }
 }
 
-/** The reason why this machine cannot inject network and disk-full faults, or undefined if it can. */
+/**
+ * The reason why this machine cannot inject network and disk-full faults, or undefined if it can.
+ */
 export async function missingRoot(): Promise<string | undefined> {
   return missingNetworkNamespaces() ?? (await missingSmallDisk());
 }

@@ -6,7 +6,13 @@ import { cutInHalves, cutLeader, cutToRing } from './network-faults.ts';
 import { killAll, killAny, killController, killLeader, pauseLeader } from './process-faults.ts';
 import { slowDisk, slowDiskInBursts } from './slow-disk-faults.ts';
 import type { Fault } from './storm.ts';
-import { allServersRestarted, oneServerDown, quorumLost, quorumLostForLong, serverPaused } from './zookeeper-faults.ts';
+import {
+  allServersRestarted,
+  oneServerDown,
+  quorumLost,
+  quorumLostForLong,
+  serverPaused,
+} from './zookeeper-faults.ts';
 
 /** A weighted set of faults that are injected one at a time. Different sets run concurrently. */
 export interface Lane {

@@ -2,7 +2,9 @@
 export interface Group {
   readonly name: string;
   readonly kind: 'queue' | 'subscription';
-  /** Whether first deliveries must follow publish order, which holds only within a single partition. */
+  /**
+   * Whether first deliveries must follow publish order, which holds only within a single partition.
+   */
   readonly isOrdered: boolean;
   /** Whether it delivers one message of a key at a time. */
   readonly isOrderedByKey?: true;
@@ -12,7 +14,9 @@ export interface Group {
 
 /** One attempt to send one message. All times are milliseconds on the test process's clock. */
 export interface Send {
-  /** `<producer>-<counter>` plus filler. It identifies the message across retries and deliveries. */
+  /**
+   * `<producer>-<counter>` plus filler. It identifies the message across retries and deliveries.
+   */
   readonly payload: string;
   /** The queues or subscriptions that should receive the message. */
   readonly groups: readonly string[];
@@ -20,7 +24,10 @@ export interface Send {
   readonly via: string;
   readonly askedAt: number;
   readonly answeredAt: number;
-  /** The result of the send. `open` is unknown, so the same message is retried. `refused` is permanent. */
+  /**
+   * The result of the send. `open` is unknown, so the same message is retried. `refused` is
+   * permanent.
+   */
   readonly outcome: 'confirmed' | 'open' | 'refused';
   /** The message id, if the send was confirmed. */
   readonly id?: string;
@@ -54,8 +61,8 @@ export interface Settlement {
 }
 
 /**
- * A receive call that timed out or failed. It may have leased messages that no client saw, even after it ended: a
- * paused node handles its pending requests when it resumes.
+ * A receive call that timed out or failed. It may have leased messages that no client saw, even
+ * after it ended: a paused node handles its pending requests when it resumes.
  */
 export interface FailedReceive {
   readonly group: string;
@@ -75,7 +82,9 @@ export interface Counts {
   readonly dropped: number;
 }
 
-/** The message counts of a queue or subscription, as one node reported them at the end of the test. */
+/**
+ * The message counts of a queue or subscription, as one node reported them at the end of the test.
+ */
 export interface FinalCounts {
   readonly group: string;
   readonly via: string;
@@ -105,7 +114,10 @@ export interface ScheduleOutcome {
   readonly runs: readonly Run[];
 }
 
-/** Every send, delivery and settlement of a fault test. One process records them, so their times are comparable. */
+/**
+ * Every send, delivery and settlement of a fault test. One process records them, so their times are
+ * comparable.
+ */
 export class History {
   readonly groups: readonly Group[];
   readonly sends: Send[] = [];
@@ -126,7 +138,10 @@ export class History {
   }
 }
 
-/** The readable fields of a lease token. They tell which leader issued the lease, and in which order. */
+/**
+ * The readable fields of a lease token. They tell which leader issued the lease, and in which
+ * order.
+ */
 export interface LeaseOrigin {
   readonly partition: number;
   readonly offset: number;

@@ -9,16 +9,23 @@ const againMs = 500;
 const moveMs = 600_000;
 
 export const nodeAdded: Fault = async (storm) => {
-  if (storm.cluster.more === 0) return false;
+  if (storm.cluster.more === 0) {
+    return false;
+  }
   const { name } = storm.cluster.addNode();
   storm.strike('node added', name, []);
   return true;
 };
 
-/** Drains a node briefly. Its leaderships and leases move at once, but the drain ends before its replicas move. */
+/**
+ * Drains a node briefly. Its leaderships and leases move at once, but the drain ends before its
+ * replicas move.
+ */
 export const nodeDrained: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   const ms = random.between(1_000, 15_000);
   return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.endure(ms));
 };
@@ -27,7 +34,9 @@ export const nodeDrained: Fault = async (storm, random) => {
 export const nodeReplaced: Fault = async (storm, random) => {
   const { cluster } = storm;
   const node = cluster.more === 0 ? undefined : anyOnCommonDisk(storm, random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   const { name } = cluster.addNode();
   return draining(storm, node, `${node.name}, replaced by ${name}`, async () => {
     // Keep waiting even after fault injection ends.
@@ -35,7 +44,10 @@ export const nodeReplaced: Fault = async (storm, random) => {
       await storm.map.refresh();
       return !storm.map.keepsAny(node.name);
     };
-    await waitUntil(`${node.name} keeps nothing`, hasGivenUp, { everyMs: againMs, deadlineMs: moveMs });
+    await waitUntil(`${node.name} keeps nothing`, hasGivenUp, {
+      everyMs: againMs,
+      deadlineMs: moveMs,
+    });
     await node.stop();
     cluster.remove(node);
     storm.tell(`${node.name} is gone for good`);
@@ -48,10 +60,15 @@ function anyOnCommonDisk(storm: Storm, random: Random): ServedNode | undefined {
 }
 
 /**
- * Drains a node while `work` runs, then cancels the drain unless the node was removed. Cancels even after a failed
- * drain request, which may have taken effect.
+ * Drains a node while `work` runs, then cancels the drain unless the node was removed. Cancels even
+ * after a failed drain request, which may have taken effect.
  */
-async function draining(storm: Storm, node: ServedNode, detail: string, work: () => Promise<void>): Promise<boolean> {
+async function draining(
+  storm: Storm,
+  node: ServedNode,
+  detail: string,
+  work: () => Promise<void>,
+): Promise<boolean> {
   const { client, nodes } = storm.cluster;
   await storm.holding([node], async () => {
     const isDraining = await client.setDraining(node.name, true);
@@ -59,7 +76,9 @@ async function draining(storm: Storm, node: ServedNode, detail: string, work: ()
       storm.strike('node drained', detail, storm.map.ledBy(node.name));
       await work();
     }
-    while (nodes.includes(node) && !(await client.setDraining(node.name, false))) await pause(againMs);
+    while (nodes.includes(node) && !(await client.setDraining(node.name, false))) {
+      await pause(againMs);
+    }
   });
   return true;
 }

@@ -22,7 +22,10 @@ interface Flow {
   readonly sent: string[];
 }
 
-/** The MQTT load of a fault test: for each QoS level a publisher, a persistent and a clean subscriber. All have wills. */
+/**
+ * The MQTT load of a fault test: for each QoS level a publisher, a persistent and a clean
+ * subscriber. All have wills.
+ */
 export class MqttWorkload {
   readonly flows: readonly Flow[];
   readonly shared: Roaming;
@@ -39,13 +42,20 @@ export class MqttWorkload {
       const filter = { topic: `qos${qos}`, qos };
       const persistent = new RoamingClient(`persistent${qos}`, shared, filter);
       const clean = new RoamingClient(`clean${qos}`, shared, filter, true);
-      return { ...filter, publisher: new RoamingClient(`publisher${qos}`, shared), persistent, clean, sent: [] };
+      return {
+        ...filter,
+        publisher: new RoamingClient(`publisher${qos}`, shared),
+        persistent,
+        clean,
+        sent: [],
+      };
     });
   }
 
   get summary(): string {
     const flows = this.flows.map(
-      ({ qos, sent, persistent }) => `QoS ${qos} sent ${sent.length}, received ${persistent.received.length}`,
+      ({ qos, sent, persistent }) =>
+        `QoS ${qos} sent ${sent.length}, received ${persistent.received.length}`,
     );
     return `MQTT: ${flows.join('; ')}; ${this.shared.cuts.length} handshakes cut, ${this.#wills.received.length} wills`;
   }
@@ -63,44 +73,64 @@ export class MqttWorkload {
   /** Stops publishing, waits for the outstanding messages, and returns the broken guarantees. */
   async finish(deadlineMs: number): Promise<Anomaly[]> {
     clearInterval(this.#timer);
-    const isComplete = () => this.#anomalies().every(({ kind }) => kind !== 'lost' && kind !== 'unanswered');
-    await waitUntil('all messages have arrived', isComplete, { deadlineMs, everyMs: 200 }).catch(() => undefined);
+    const isComplete = () =>
+      this.#anomalies().every(({ kind }) => kind !== 'lost' && kind !== 'unanswered');
+    await waitUntil('all messages have arrived', isComplete, { deadlineMs, everyMs: 200 }).catch(
+      () => undefined,
+    );
     this.stop();
     return this.#anomalies();
   }
 
   stop(): void {
     clearInterval(this.#timer);
-    for (const client of this.#clients) client.stop();
+    for (const client of this.#clients) {
+      client.stop();
+    }
   }
 
   get #clients(): RoamingClient[] {
-    return [this.#wills, ...this.flows.flatMap(({ persistent, clean, publisher }) => [persistent, clean, publisher])];
+    return [
+      this.#wills,
+      ...this.flows.flatMap(({ persistent, clean, publisher }) => [persistent, clean, publisher]),
+    ];
   }
 
   #publish(): void {
     const { pace, messages = Number.POSITIVE_INFINITY } = this.#load;
     for (const { topic, qos, publisher, sent } of this.flows) {
       const end = Math.min(sent.length + pace, messages);
-      while (sent.length < end && publisher.publish(topic, `${sent.length}`, qos)) sent.push(`${sent.length}`);
+      while (sent.length < end && publisher.publish(topic, `${sent.length}`, qos)) {
+        sent.push(`${sent.length}`);
+      }
     }
   }
 
   #anomalies(): Anomaly[] {
     const anomalies: Anomaly[] = [];
     const report = (kind: Anomaly['kind'], { id }: RoamingClient, texts: readonly string[]) => {
-      if (texts.length > 0)
-        anomalies.push({ kind, text: `MQTT client ${id}, ${texts.length} times: ${texts.slice(0, 5)}` });
+      if (texts.length > 0) {
+        anomalies.push({
+          kind,
+          text: `MQTT client ${id}, ${texts.length} times: ${texts.slice(0, 5)}`,
+        });
+      }
     };
     report('lost', this.#wills, without(this.shared.owedWills, this.#wills.received));
     // A stalled node of release 0.2.0 can record a CONNECT twice, and its will is then sent twice.
     const ownWills = this.#wills.received.filter((will) => !will.endsWith(oldNodeMark));
     report('doubled', this.#wills, repeated(ownWills));
     for (const client of this.#clients) {
-      if (client.hasLostSession) report('lost', client, ['its session']);
-      if (client.inFlight > 0) report('unanswered', client, ['its last messages']);
+      if (client.hasLostSession) {
+        report('lost', client, ['its session']);
+      }
+      if (client.inFlight > 0) {
+        report('unanswered', client, ['its last messages']);
+      }
     }
-    for (const flow of this.flows) checkFlow(flow, report);
+    for (const flow of this.flows) {
+      checkFlow(flow, report);
+    }
     return anomalies;
   }
 }
@@ -110,10 +140,16 @@ type Report = (kind: Anomaly['kind'], client: RoamingClient, texts: readonly str
 function checkFlow({ qos, sent, persistent, clean }: Flow, report: Report): void {
   for (const client of [persistent, clean]) {
     report('phantom', client, without(client.received, sent));
-    if (qos !== 1) report('doubled', client, repeated(client.received));
-    if (client.received.length === 0) report('lost', client, ['every message']);
+    if (qos !== 1) {
+      report('doubled', client, repeated(client.received));
+    }
+    if (client.received.length === 0) {
+      report('lost', client, ['every message']);
+    }
   }
-  if (qos === 0) return;
+  if (qos === 0) {
+    return;
+  }
   const firsts = [...new Set(persistent.received)];
   report('lost', persistent, without(sent, firsts));
   report(

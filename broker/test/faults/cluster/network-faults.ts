@@ -3,12 +3,21 @@ import { between, type CutName, cutLinks, cuts, type Link } from './cuts.ts';
 import type { Fault, Storm } from './storm.ts';
 import { served } from './zookeeper-faults.ts';
 
-const cutMs = (random: Random) => (random.chance(0.7) ? random.between(1_000, 10_000) : random.between(10_000, 30_000));
+const cutMs = (random: Random) =>
+  random.chance(0.7) ? random.between(1_000, 10_000) : random.between(10_000, 30_000);
 
 /** Cuts several links at once. No majority need be left. */
-async function split(storm: Storm, random: Random, kind: string, detail: string, links: Link[]): Promise<boolean> {
+async function split(
+  storm: Storm,
+  random: Random,
+  kind: string,
+  detail: string,
+  links: Link[],
+): Promise<boolean> {
   const { network } = storm.cluster;
-  if (network === undefined) return false;
+  if (network === undefined) {
+    return false;
+  }
   const ms = cutMs(random);
   storm.strike(kind, `${detail} for ${ms} ms`, storm.map.partitions);
   const mend = cutLinks(network, links);
@@ -17,7 +26,10 @@ async function split(storm: Storm, random: Random, kind: string, detail: string,
   return true;
 }
 
-function placesOf({ cluster }: Storm): { readonly nodes: readonly string[]; readonly servers: readonly string[] } {
+function placesOf({ cluster }: Storm): {
+  readonly nodes: readonly string[];
+  readonly servers: readonly string[];
+} {
   return { nodes: cluster.nodes.map(({ name }) => name), servers: cluster.serverNames };
 }
 
@@ -43,10 +55,19 @@ export const cutInHalves: Fault = (storm, random) => {
         [...one[0]!, ...other[1]!],
         [...other[0]!, ...one[1]!],
       ];
-  return split(storm, random, 'link cut in halves', `${side.join(', ')} | ${rest.join(', ')}`, between(side, rest));
+  return split(
+    storm,
+    random,
+    'link cut in halves',
+    `${side.join(', ')} | ${rest.join(', ')}`,
+    between(side, rest),
+  );
 };
 
-/** Cuts the network so that each node reaches only its neighbours in a ring. Three nodes form a chain instead. */
+/**
+ * Cuts the network so that each node reaches only its neighbours in a ring. Three nodes form a
+ * chain instead.
+ */
 export const cutToRing: Fault = (storm, random) => {
   const nodes = shuffled(random, placesOf(storm).nodes);
   const isNear = (a: number, b: number) =>
@@ -57,23 +78,31 @@ export const cutToRing: Fault = (storm, random) => {
   return split(storm, random, 'link cut to a ring', nodes.join(' - '), links);
 };
 
-/** Strikes a leader with one of the cuts that leave a healthy majority. `ms` replaces the random duration. */
+/**
+ * Strikes a leader with one of the cuts that leave a healthy majority. `ms` replaces the random
+ * duration.
+ */
 export function cutLeader(name: CutName, ms?: number): Fault {
   return async (storm, random) => {
     const { cluster } = storm;
     const node = storm.freeLeader(random) ?? storm.anyFree(random);
-    if (node === undefined || cluster.network === undefined) return false;
+    if (node === undefined || cluster.network === undefined) {
+      return false;
+    }
     const others = placesOf(storm).nodes.filter((other) => other !== node.name);
     const target = { cluster, network: cluster.network, node, peers: shuffled(random, others) };
     const lastsMs = ms ?? cutMs(random);
-    // A node with a cut link may suffer other faults too. A lost machine must not be started by them.
+    // A node with a cut link may suffer other faults too. A lost machine must not be started by
+    // them.
     await storm.holding(name === 'machine lost' ? [node] : [], async () => {
       storm.strike(`cut: ${name}`, `${node.name} for ${lastsMs} ms`, storm.map.ledBy(node.name));
       const mend = cuts[name](target);
       await storm.endure(lastsMs);
       await mend();
     });
-    if (name === 'machine lost') await served(storm);
+    if (name === 'machine lost') {
+      await served(storm);
+    }
     return true;
   };
 }

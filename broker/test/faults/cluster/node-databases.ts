@@ -6,7 +6,9 @@ import { withPostgres } from '../../rig/with-postgres.ts';
 
 /** A PostgreSQL or MariaDB database that holds one node's data. */
 export interface NodeDatabase {
-  /** The database URL. It names a Unix socket, which is reachable from inside a network namespace. */
+  /**
+   * The database URL. It names a Unix socket, which is reachable from inside a network namespace.
+   */
   readonly url: string;
   readonly server: DatabaseProcess;
   /** Drops the node's tables, to simulate a lost disk. */
@@ -34,15 +36,21 @@ export class NodeDatabases {
   }
 
   async open(): Promise<void> {
-    this.#opened = await Promise.all(this.#servers.map(async (server) => databaseIn(await server.get())));
+    this.#opened = await Promise.all(
+      this.#servers.map(async (server) => databaseIn(await server.get())),
+    );
   }
 
   killNow(): void {
-    for (const { server } of this.#opened) void server.stop('SIGKILL');
+    for (const { server } of this.#opened) {
+      void server.stop('SIGKILL');
+    }
   }
 
   async close(): Promise<void> {
-    for (const server of this.#servers) await server.end();
+    for (const server of this.#servers) {
+      await server.end();
+    }
   }
 }
 

@@ -5,7 +5,12 @@ import { type FaultRecord, figuresOf, outagesOf } from './outages.ts';
 
 const fault: FaultRecord = { kind: 'kill', detail: 'n1', at: 1_000, affected: [1, 2] };
 
-function send(id: string, askedAt: number, answeredAt: number, outcome: Send['outcome'] = 'confirmed'): Send {
+function send(
+  id: string,
+  askedAt: number,
+  answeredAt: number,
+  outcome: Send['outcome'] = 'confirmed',
+): Send {
   return { payload: 'a-1', groups: [], via: 'n1', id, askedAt, answeredAt, outcome };
 }
 

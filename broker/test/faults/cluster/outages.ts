@@ -12,7 +12,9 @@ export interface FaultRecord {
 export interface Outage {
   readonly kind: string;
   readonly partition: number;
-  /** The time from the fault until a send that began after it was confirmed. Undefined if none was. */
+  /**
+   * The time from the fault until a send that began after it was confirmed. Undefined if none was.
+   */
   readonly ms: number | undefined;
 }
 
@@ -23,7 +25,10 @@ export function outagesOf(faults: readonly FaultRecord[], sends: readonly Send[]
   return faults.flatMap(({ kind, at, affected }) =>
     affected.map((partition) => {
       const after = (byPartition.get(partition) ?? []).filter(({ askedAt }) => askedAt >= at);
-      const first = after.reduce((least, { answeredAt }) => Math.min(least, answeredAt), Number.POSITIVE_INFINITY);
+      const first = after.reduce(
+        (least, { answeredAt }) => Math.min(least, answeredAt),
+        Number.POSITIVE_INFINITY,
+      );
       return { kind, partition, ms: Number.isFinite(first) ? first - at : undefined };
     }),
   );
@@ -36,8 +41,11 @@ export interface OutageFigures {
 }
 
 export function figuresOf(durations: readonly number[]): OutageFigures | undefined {
-  if (durations.length === 0) return undefined;
+  if (durations.length === 0) {
+    return undefined;
+  }
   const sorted = durations.toSorted((a, b) => a - b);
-  const at = (share: number) => sorted[Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)]!;
+  const at = (share: number) =>
+    sorted[Math.min(sorted.length - 1, Math.ceil(share * sorted.length) - 1)]!;
   return { p50: at(0.5), p99: at(0.99), max: sorted.at(-1)! };
 }

@@ -3,12 +3,21 @@ import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
 /** Picks how long a killed node stays down. Sometimes it is back before the cluster notices. */
-const deadMs = (random: Random) => (random.chance(0.3) ? random.between(0, 800) : random.between(800, 12_000));
-/** Picks how long a node stays frozen: usually less than the ZooKeeper session timeout, sometimes much more. */
+const deadMs = (random: Random) =>
+  random.chance(0.3) ? random.between(0, 800) : random.between(800, 12_000);
+/**
+ * Picks how long a node stays frozen: usually less than the ZooKeeper session timeout, sometimes
+ * much more.
+ */
 const pausedMs = (random: Random) =>
   random.chance(0.75) ? random.between(1_000, 9_000) : random.between(9_000, 60_000);
 
-async function killFor(storm: Storm, kind: string, nodes: readonly ServedNode[], ms: number): Promise<void> {
+async function killFor(
+  storm: Storm,
+  kind: string,
+  nodes: readonly ServedNode[],
+  ms: number,
+): Promise<void> {
   const names = nodes.map(({ name }) => name);
   await storm.holding(nodes, async () => {
     storm.strike(
@@ -18,27 +27,35 @@ async function killFor(storm: Storm, kind: string, nodes: readonly ServedNode[],
     );
     await Promise.all(nodes.map((node) => node.kill()));
     await (nodes.length === 1 ? storm.endure(ms) : storm.hold(ms));
-    for (const node of nodes) node.start();
+    for (const node of nodes) {
+      node.start();
+    }
   });
 }
 
 export const killLeader: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   await killFor(storm, 'kill -9 of a leader', [node], deadMs(random));
   return true;
 };
 
 export const killController: Fault = async (storm, random) => {
   const node = storm.anyFree(random, ({ name }) => name === storm.map.controller);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   await killFor(storm, 'kill -9 of the controller', [node], deadMs(random));
   return true;
 };
 
 export const killAny: Fault = async (storm, random) => {
   const node = storm.anyFree(random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   await killFor(storm, 'kill -9 of a node', [node], deadMs(random));
   return true;
 };
@@ -60,15 +77,21 @@ async function pauseFor(storm: Storm, node: ServedNode, ms: number): Promise<voi
 
 export const pauseLeader: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   await pauseFor(storm, node, pausedMs(random));
   return true;
 };
 
-/** Freezes a leader long enough for a failover, but not long enough to expire its ZooKeeper session. */
+/**
+ * Freezes a leader long enough for a failover, but not long enough to expire its ZooKeeper session.
+ */
 export const pauseLeaderBriefly: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
-  if (node === undefined) return false;
+  if (node === undefined) {
+    return false;
+  }
   await pauseFor(storm, node, 6_000);
   return true;
 };

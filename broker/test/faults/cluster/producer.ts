@@ -6,7 +6,10 @@ import type { Random } from '../../simulation/random.ts';
 import { type Answer, type ClusterClient, now } from './cluster-client.ts';
 import type { History, Send } from './history.ts';
 
-/** The destination of a batch: its address fields, and the queues or subscriptions that should receive it. */
+/**
+ * The destination of a batch: its address fields, and the queues or subscriptions that should
+ * receive it.
+ */
 export interface Place {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly groups: readonly string[];
@@ -37,7 +40,10 @@ const timeoutMs = 2_500;
 const pauseMs = { failed: 60, nobody: 100 };
 let producers = 0;
 
-/** An idempotent test producer. It retries each batch unchanged, through any node, until the outcome is known. */
+/**
+ * An idempotent test producer. It retries each batch unchanged, through any node, until the outcome
+ * is known.
+ */
 export class Producer {
   readonly #options: ProducerOptions;
   readonly #name = `p${++producers}`;
@@ -71,11 +77,16 @@ export class Producer {
   async #run(sendPauseMs: number): Promise<void> {
     const { random } = this.#options;
     while (!this.#deadline?.aborted) {
-      if (this.#batch === undefined && this.#isEnding) return;
+      if (this.#batch === undefined && this.#isEnding) {
+        return;
+      }
       this.#batch ??= this.#newBatch();
       const isDecided = await this.#send(this.#batch);
-      if (isDecided) this.#batch = undefined;
-      else this.#turn += 1;
+      if (isDecided) {
+        this.#batch = undefined;
+      } else {
+        this.#turn += 1;
+      }
       await pause(isDecided ? random.between(1, sendPauseMs) : pauseMs.failed);
     }
   }
@@ -91,7 +102,10 @@ export class Producer {
     return { place, messages };
   }
 
-  /** Sends a batch once and records the results. Returns whether every message was confirmed or permanently refused. */
+  /**
+   * Sends a batch once and records the results. Returns whether every message was confirmed or
+   * permanently refused.
+   */
   async #send(batch: Batch): Promise<boolean> {
     const { client } = this.#options;
     const node = client.nodeFor(this.#turn);
@@ -100,16 +114,30 @@ export class Producer {
       return false;
     }
     const { place, messages } = batch;
-    const body = { producerId: this.#id, messages: messages.map((message) => ({ ...place.fields, ...message })) };
+    const body = {
+      producerId: this.#id,
+      messages: messages.map((message) => ({ ...place.fields, ...message })),
+    };
     const askedAt = now();
-    const answer = await client.ask(node, { method: 'POST', path: messagePaths.all, body, timeoutMs }).catch(codeOf);
+    const answer = await client
+      .ask(node, { method: 'POST', path: messagePaths.all, body, timeoutMs })
+      .catch(codeOf);
     const answeredAt = now();
     const sends = messages.map(({ payload }, index): Send => {
-      return { payload, groups: place.groups, via: node.name, askedAt, answeredAt, ...outcomeOf(answer, index) };
+      return {
+        payload,
+        groups: place.groups,
+        via: node.name,
+        askedAt,
+        answeredAt,
+        ...outcomeOf(answer, index),
+      };
     });
     this.#options.history.sends.push(...sends);
     // A refused message leaves a gap in the sequence numbers, so continue under a new producer id.
-    if (sends.some(({ outcome }) => outcome === 'refused')) this.#beginAnew();
+    if (sends.some(({ outcome }) => outcome === 'refused')) {
+      this.#beginAnew();
+    }
     return sends.every(({ outcome }) => outcome !== 'open');
   }
 
@@ -124,9 +152,13 @@ function codeOf(error: unknown): string {
 }
 
 function outcomeOf(answer: Answer | string, index: number): Pick<Send, 'outcome' | 'id' | 'code'> {
-  if (typeof answer === 'string') return { outcome: 'open', code: answer };
+  if (typeof answer === 'string') {
+    return { outcome: 'open', code: answer };
+  }
   const result = answer.body.results?.[index];
-  if (result?.id !== undefined) return { outcome: 'confirmed', id: result.id };
+  if (result?.id !== undefined) {
+    return { outcome: 'confirmed', id: result.id };
+  }
   const code = String(result?.error?.code ?? answer.body.code);
   const isPassing = answer.status === 401 || (isErrorCode(code) && errorCatalogue[code].retryable);
   return { outcome: isPassing ? 'open' : 'refused', code };

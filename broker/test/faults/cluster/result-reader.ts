@@ -6,7 +6,10 @@ import type { History } from './history.ts';
 
 const idsPerCall = 50;
 
-/** Reads the results of one queue's messages through all nodes: the newest ones under faults, and again at the end. */
+/**
+ * Reads the results of one queue's messages through all nodes: the newest ones under faults, and
+ * again at the end.
+ */
 export class ResultReader {
   readonly #client: ClusterClient;
   readonly #history: History;
@@ -38,21 +41,37 @@ export class ResultReader {
   async #run(pauseMs: number): Promise<void> {
     for (let turn = 0; !this.#isEnding; turn++) {
       await pause(pauseMs);
-      const recent = this.#history.deliveries.slice(-1_000).filter(({ group }) => group === this.#queue);
+      const recent = this.#history.deliveries
+        .slice(-1_000)
+        .filter(({ group }) => group === this.#queue);
       const ids = recent.slice(-idsPerCall).map(({ id }) => id);
       const node = this.#client.nodeFor(turn);
-      if (node === undefined || ids.length === 0) continue;
-      for (const id of ids) this.#asked.add(id);
+      if (node === undefined || ids.length === 0) {
+        continue;
+      }
+      for (const id of ids) {
+        this.#asked.add(id);
+      }
       const answer = await this.#client.ask(node, askFor(ids, 2_500)).catch(() => undefined);
-      if (answer?.status === 200) this.#record(answer.body);
+      if (answer?.status === 200) {
+        this.#record(answer.body);
+      }
     }
   }
 
   #record({ ends, refused }: MessageEnds): void {
-    this.#history.ends.push(...ends, ...refused.map(({ id, error }) => ({ id, state: error.code })));
+    this.#history.ends.push(
+      ...ends,
+      ...refused.map(({ id, error }) => ({ id, state: error.code })),
+    );
   }
 }
 
 function askFor(ids: readonly string[], timeoutMs: number) {
-  return { method: 'POST', path: messagePaths.ends, body: { ids, waitMs: 1_000 }, timeoutMs } as const;
+  return {
+    method: 'POST',
+    path: messagePaths.ends,
+    body: { ids, waitMs: 1_000 },
+    timeoutMs,
+  } as const;
 }

@@ -28,7 +28,10 @@ const windowMax = 100;
 /** A node counts as frozen after this silence. It may take longer to answer a CONNECT. */
 const silenceMs = { connected: 5_000, connecting: 20_000 };
 
-/** An MQTT 3.1.1 client that cuts its connection in the middle of handshakes, and goes on at a random node. */
+/**
+ * An MQTT 3.1.1 client that cuts its connection in the middle of handshakes, and goes on at a
+ * random node.
+ */
 export class RoamingClient {
   readonly id: string;
   readonly received: string[] = [];
@@ -49,7 +52,12 @@ export class RoamingClient {
   #isSubscribed = false;
   #isStopped = false;
 
-  constructor(id: string, shared: Roaming, subscription?: { topic: string; qos: Qos }, isClean = false) {
+  constructor(
+    id: string,
+    shared: Roaming,
+    subscription?: { topic: string; qos: Qos },
+    isClean = false,
+  ) {
     this.id = id;
     this.#shared = shared;
     this.#subscription = subscription;
@@ -63,7 +71,9 @@ export class RoamingClient {
   async run(): Promise<void> {
     while (!this.#isStopped) {
       const urls = this.#shared.urls();
-      if (urls.length > 0) await this.#connect(this.#shared.random.pick(urls));
+      if (urls.length > 0) {
+        await this.#connect(this.#shared.random.pick(urls));
+      }
       await pause(50);
     }
   }
@@ -73,13 +83,30 @@ export class RoamingClient {
     this.#cut();
   }
 
-  /** Starts to publish a message, with the lowest free packet id. Returns false if the client cannot send now. */
+  /**
+   * Starts to publish a message, with the lowest free packet id. Returns false if the client cannot
+   * send now.
+   */
   publish(topic: string, payload: string, qos: Qos): boolean {
-    if (!this.isReady || this.inFlight >= windowMax) return false;
+    if (!this.isReady || this.inFlight >= windowMax) {
+      return false;
+    }
     let messageId = 1;
-    while (this.#open.has(messageId)) messageId += 1;
-    const packet = { cmd: 'publish', topic, payload, qos, messageId, dup: false, retain: false } as const;
-    if (qos > 0) this.#open.set(messageId, { ...packet, dup: true });
+    while (this.#open.has(messageId)) {
+      messageId += 1;
+    }
+    const packet = {
+      cmd: 'publish',
+      topic,
+      payload,
+      qos,
+      messageId,
+      dup: false,
+      retain: false,
+    } as const;
+    if (qos > 0) {
+      this.#open.set(messageId, { ...packet, dup: true });
+    }
     this.#send(packet);
     return true;
   }
@@ -92,17 +119,32 @@ export class RoamingClient {
     let heardAt = performance.now();
     const parser = codec.parser().on('packet', (packet) => {
       heardAt = performance.now();
-      if (socket.destroyed || this.#cutsAt('received', packet)) return;
-      if (packet.cmd !== 'connack') this.#handle(packet);
-      else if (packet.returnCode === 0) this.#resume(packet.sessionPresent, text);
+      if (socket.destroyed || this.#cutsAt('received', packet)) {
+        return;
+      }
+      if (packet.cmd !== 'connack') {
+        this.#handle(packet);
+      } else if (packet.returnCode === 0) {
+        this.#resume(packet.sessionPresent, text);
+      }
     });
     const timer = setInterval(() => {
-      if (performance.now() - heardAt > silenceMs[this.isReady ? 'connected' : 'connecting']) this.#cut();
-      else if (this.isReady) this.#send({ cmd: 'pingreq' });
+      if (performance.now() - heardAt > silenceMs[this.isReady ? 'connected' : 'connecting']) {
+        this.#cut();
+      } else if (this.isReady) {
+        this.#send({ cmd: 'pingreq' });
+      }
     }, 1_000);
     this.#socket = socket.on('data', (bytes: Buffer) => parser.parse(bytes)).on('error', () => {});
     const will = { topic: willTopic, payload: Buffer.from(text), qos: 2 } as const;
-    this.#send({ cmd: 'connect', clientId: this.id, clean: this.#isClean, keepalive: 30, will, ...this.#shared.login });
+    this.#send({
+      cmd: 'connect',
+      clientId: this.id,
+      clean: this.#isClean,
+      keepalive: 30,
+      will,
+      ...this.#shared.login,
+    });
     await new Promise((resolve) => socket.once('close', resolve));
     this.isReady = false;
     clearInterval(timer);
@@ -114,18 +156,26 @@ export class RoamingClient {
       this.hasLostSession ||= !isPresent && !this.#isClean;
     }
     this.#will = will;
-    if (!isPresent) this.#unreleased.clear();
+    if (!isPresent) {
+      this.#unreleased.clear();
+    }
     this.#isSubscribed &&= isPresent;
     this.isReady = this.#subscription === undefined || this.#isSubscribed;
-    if (!this.isReady) this.#send({ cmd: 'subscribe', messageId: 1, subscriptions: [this.#subscription!] });
-    for (const packet of this.#open.values()) this.#send(packet);
+    if (!this.isReady) {
+      this.#send({ cmd: 'subscribe', messageId: 1, subscriptions: [this.#subscription!] });
+    }
+    for (const packet of this.#open.values()) {
+      this.#send(packet);
+    }
   }
 
   #handle(packet: Packet): void {
     const { cmd, messageId = 0 } = packet;
-    if (packet.cmd === 'publish') this.#take(packet);
-    else if (cmd === 'puback' || cmd === 'pubcomp') this.#open.delete(messageId);
-    else if (cmd === 'pubrec') {
+    if (packet.cmd === 'publish') {
+      this.#take(packet);
+    } else if (cmd === 'puback' || cmd === 'pubcomp') {
+      this.#open.delete(messageId);
+    } else if (cmd === 'pubrec') {
       this.#open.set(messageId, { cmd: 'pubrel', messageId });
       this.#send({ cmd: 'pubrel', messageId });
     } else if (cmd === 'pubrel') {
@@ -138,22 +188,34 @@ export class RoamingClient {
   }
 
   #take({ qos, payload, messageId = 0 }: IPublishPacket): void {
-    if (qos < 2 || !this.#unreleased.has(messageId)) this.received.push(String(payload));
-    if (qos === 2) this.#unreleased.add(messageId);
-    if (qos > 0) this.#send({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId });
+    if (qos < 2 || !this.#unreleased.has(messageId)) {
+      this.received.push(String(payload));
+    }
+    if (qos === 2) {
+      this.#unreleased.add(messageId);
+    }
+    if (qos > 0) {
+      this.#send({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId });
+    }
   }
 
   #send(packet: Packet): void {
-    if (this.#socket!.writable && !this.#cutsAt('sent', packet)) this.#socket!.write(codec.generate(packet));
+    if (this.#socket!.writable && !this.#cutsAt('sent', packet)) {
+      this.#socket!.write(codec.generate(packet));
+    }
   }
 
   #cutsAt(direction: 'sent' | 'received', { cmd }: Packet): boolean {
-    if (!cmd.startsWith('pub')) return false;
+    if (!cmd.startsWith('pub')) {
+      return false;
+    }
     const { random, cutEvery, cuts } = this.#shared;
     const step = `${direction} ${cmd}`;
     const left = (this.#untilCut.get(step) ?? random.between(1, cutEvery)) - 1;
     this.#untilCut.set(step, left || cutEvery);
-    if (left > 0) return false;
+    if (left > 0) {
+      return false;
+    }
     cuts.push(step);
     this.#cut();
     return true;

@@ -20,7 +20,10 @@ export interface StormOptions {
 
 const shown = 20;
 
-/** Runs one random fault test on a cluster per seed and prints the reports. Returns whether all passed. */
+/**
+ * Runs one random fault test on a cluster per seed and prints the reports. Returns whether all
+ * passed.
+ */
 export async function runClusterStorms(options: StormOptions): Promise<boolean> {
   const missing = missingPackage(
     ...zookeeperPackages,
@@ -31,9 +34,13 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
     return false;
   }
   const lacksRoot = await missingRoot();
-  if (lacksRoot !== undefined) console.log(`without faults of links and full disks: ${lacksRoot}`);
+  if (lacksRoot !== undefined) {
+    console.log(`without faults of links and full disks: ${lacksRoot}`);
+  }
   // Exit explicitly, so that the exit handlers kill the child processes.
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    process.once(signal, () => process.exit(1));
+  }
   const first = options.seed ?? randomInt(1_000_000);
   const reports: FaultReport[] = [];
   for (let seed = first; seed < first + options.seeds; seed++) {
@@ -54,20 +61,32 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
     reports.push(report);
     show(report, options);
   }
-  if (reports.length > 1) showAll(reports);
+  if (reports.length > 1) {
+    showAll(reports);
+  }
   return reports.every(({ anomalies }) => anomalies.length === 0);
 }
 
 function show(report: FaultReport, options: StormOptions): void {
   const { anomalies, settings, folder } = report;
-  for (const line of describeReport(report)) console.log(line);
-  for (const { kind, text } of anomalies.slice(0, shown)) console.log(`  ${kind}: ${text}`);
-  if (anomalies.length === 0) return;
+  for (const line of describeReport(report)) {
+    console.log(line);
+  }
+  for (const { kind, text } of anomalies.slice(0, shown)) {
+    console.log(`  ${kind}: ${text}`);
+  }
+  if (anomalies.length === 0) {
+    return;
+  }
   console.log(repeatLine(options, settings.seed, settings.nodes));
   console.log(`  logs, data and history are in ${folder}`);
 }
 
-function repeatLine({ minutes, apart, databases, mqtt }: StormOptions, seed: number, nodes: number): string {
+function repeatLine(
+  { minutes, apart, databases, mqtt }: StormOptions,
+  seed: number,
+  nodes: number,
+): string {
   const all = `--minutes ${minutes} --seed ${seed} --nodes ${nodes}${apart ? ' --apart' : ''}${databases ? ' --databases' : ''}`;
   return `  repeat with: npm run faults -- ${all}${mqtt ? ' --mqtt' : ''}`;
 }
@@ -76,5 +95,7 @@ function showAll(reports: readonly FaultReport[]): void {
   console.log(`all ${reports.length} storms:`);
   const faults = reports.flatMap((report) => report.faults);
   const outages = reports.flatMap((report) => report.outages);
-  for (const line of outageTable({ faults, outages })) console.log(line);
+  for (const line of outageTable({ faults, outages })) {
+    console.log(line);
+  }
 }

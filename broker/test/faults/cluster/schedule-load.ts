@@ -1,4 +1,5 @@
-// The schedule of a fault test. Its queue has no consumers, so all its messages can be read at the end.
+// The schedule of a fault test. Its queue has no consumers, so all its messages can be read at the
+// end.
 import { queuePaths, schedulePaths } from '../../../../proto/http/paths.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Ask, ClusterClient } from './cluster-client.ts';
@@ -13,7 +14,12 @@ async function call(client: ClusterClient, method: Ask['method'], path: string, 
 
 export async function createSchedule(client: ClusterClient): Promise<void> {
   await call(client, 'POST', queuePaths.all, { name });
-  await call(client, 'POST', schedulePaths.all, { name, queue: name, everyMs, message: { payload: 'tick' } });
+  await call(client, 'POST', schedulePaths.all, {
+    name,
+    queue: name,
+    everyMs,
+    message: { payload: 'tick' },
+  });
 }
 
 /** Pauses the schedule, and reads the messages that it has sent. */
@@ -27,9 +33,15 @@ export async function endSchedule(client: ClusterClient): Promise<ScheduleOutcom
   for (let query = ''; ; ) {
     const { messages, cursor } = await call(client, 'GET', queuePaths.messages(name) + query);
     for (const { id, headers, publishedAt } of messages) {
-      runs.push({ id, dueAt: Date.parse(headers['chasqui-due-at']), publishedAt: Date.parse(publishedAt) });
+      runs.push({
+        id,
+        dueAt: Date.parse(headers['chasqui-due-at']),
+        publishedAt: Date.parse(publishedAt),
+      });
     }
-    if (cursor === undefined) return { everyMs, sent, runs };
+    if (cursor === undefined) {
+      return { everyMs, sent, runs };
+    }
     query = `?cursor=${encodeURIComponent(cursor)}`;
   }
 }

@@ -12,7 +12,10 @@ const ownProgram = fileURLToPath(new URL('../../../../tui/main.js', import.meta.
 /** The delay before a crashed node is restarted, as a service supervisor would do. */
 const againMs = 1_000;
 
-/** The ports of a node. Those for clients stay the same through restarts. With 0, the system chooses one. */
+/**
+ * The ports of a node. Those for clients stay the same through restarts. With 0, the system chooses
+ * one.
+ */
 export type NodePorts = Readonly<Record<'http' | 'mqtt' | 'peer', number>>;
 
 export interface NodePlace {
@@ -68,7 +71,9 @@ export class ServedNode {
   }
 
   get runs(): boolean {
-    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
+    return (
+      this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null
+    );
   }
 
   get isPaused(): boolean {
@@ -90,25 +95,45 @@ export class ServedNode {
   }
 
   get #note(): { readonly address: string; readonly addresses?: readonly string[] } | undefined {
-    if (!this.runs) return undefined;
+    if (!this.runs) {
+      return undefined;
+    }
     try {
-      const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as { address: string; pid: number };
-      return note.pid === this.#child?.pid ? note : undefined; // A killed process leaves a stale file.
+      const note = JSON.parse(readFileSync(join(this.data, 'node.json'), 'utf8')) as {
+        address: string;
+        pid: number;
+      };
+      // A killed process leaves a stale file.
+      return note.pid === this.#child?.pid ? note : undefined;
     } catch {
       return undefined;
     }
   }
 
-  /** Spawns the node's process. Does not wait until it is ready, which may depend on other nodes. */
+  /**
+   * Spawns the node's process. Does not wait until it is ready, which may depend on other nodes.
+   */
   start(): void {
     this.#isWanted = true;
-    if (this.runs) return;
+    if (this.runs) {
+      return;
+    }
     clearTimeout(this.#again);
     const { name, host, ports, command, options, data, log, secret } = this.#place;
     const store = this.database === undefined ? [] : ['--store', this.database.url];
-    const places = ['--data', data, ...store, '--listen', this.url, '--peer-listen', `${host}:${ports.peer}`];
+    const places = [
+      '--data',
+      data,
+      ...store,
+      '--listen',
+      this.url,
+      '--peer-listen',
+      `${host}:${ports.peer}`,
+    ];
     // The first release has no MQTT.
-    if (this.release?.featureLevel !== 1) places.push('--listen', `mqtt://${host}:${ports.mqtt}`);
+    if (this.release?.featureLevel !== 1) {
+      places.push('--listen', `mqtt://${host}:${ports.mqtt}`);
+    }
     const program = this.release?.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');
@@ -156,7 +181,9 @@ export class ServedNode {
     this.#isWanted = false;
     clearTimeout(this.#again);
     const child = this.#child;
-    if (child === undefined || !this.runs) return;
+    if (child === undefined || !this.runs) {
+      return;
+    }
     const exit = once(child, 'exit');
     child.kill(signal);
     this.resume();
@@ -164,14 +191,18 @@ export class ServedNode {
   }
 
   #exited(child: ChildProcess, how: string): void {
-    if (!this.#isWanted || child !== this.#child) return;
+    if (!this.#isWanted || child !== this.#child) {
+      return;
+    }
     this.#place.ended(this.name, `${how}, ${lastWords(this.#place.log)}`);
     this.#again = setTimeout(() => this.start(), againMs);
   }
 }
 
 /** Merges the environments of rigs, each of which preloads a library. */
-function environmentOf(rigs: readonly (SlowDisk | WrongClock | undefined)[]): Record<string, string> {
+function environmentOf(
+  rigs: readonly (SlowDisk | WrongClock | undefined)[],
+): Record<string, string> {
   const environments = rigs.flatMap((rig) => (rig === undefined ? [] : [rig.environment]));
   const libraries = environments.map(({ LD_PRELOAD }) => LD_PRELOAD).join(':');
   return Object.assign({}, ...environments, libraries && { LD_PRELOAD: libraries });

@@ -31,8 +31,13 @@ async function slowOneDisk(
   kind: string,
   slow: (disk: SlowDisk, delayMs: number) => Promise<void>,
 ): Promise<boolean> {
-  const node = storm.anyFree(random, ({ slowDisk, database }) => slowDisk !== undefined && database === undefined);
-  if (node === undefined) return false;
+  const node = storm.anyFree(
+    random,
+    ({ slowDisk, database }) => slowDisk !== undefined && database === undefined,
+  );
+  if (node === undefined) {
+    return false;
+  }
   const delayMs = random.pick([250, 800, 6_000]);
   await storm.holding([node], async () => {
     storm.strike(kind, `${node.name}, ${delayMs} ms for a sync`, storm.map.keptBy(node.name));
@@ -42,21 +47,33 @@ async function slowOneDisk(
   // After some relapses the node waits longer than the end of a run allows for healing.
   const isBack = async () => {
     await storm.map.refresh();
-    return !storm.map.keepsAny(node.name) || storm.map.partitions.some((one) => storm.map.isInSync(one, node.name));
+    return (
+      !storm.map.keepsAny(node.name) ||
+      storm.map.partitions.some((one) => storm.map.isInSync(one, node.name))
+    );
   };
   const patience = { deadlineMs: paceSettings.returnAfterMsMax, everyMs: lookMs };
-  await waitUntil('the slow node is back', isBack, patience).catch(() => storm.tell(`${node.name} has not returned`));
+  await waitUntil('the slow node is back', isBack, patience).catch(() =>
+    storm.tell(`${node.name} has not returned`),
+  );
   return true;
 }
 
-/** Reports a node that comes and goes. Only a fault that is alone is judged, because others make the node stand in. */
+/**
+ * Reports a node that comes and goes. Only a fault that is alone is judged, because others make the
+ * node stand in.
+ */
 function watchReturns(storm: Storm, node: string): Disposable {
   const returns = new ReturnWatch();
   return setInterval(() => {
-    if (!storm.isAlone) return;
+    if (!storm.isAlone) {
+      return;
+    }
     for (const partition of storm.map.keptBy(node)) {
       const text = returns.saw(partition, node, storm.map.isInSync(partition, node), now());
-      if (text !== undefined) storm.anomalies.push({ kind: 'comesAndGoes', text });
+      if (text !== undefined) {
+        storm.anomalies.push({ kind: 'comesAndGoes', text });
+      }
     }
   }, lookMs);
 }

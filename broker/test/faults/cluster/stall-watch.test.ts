@@ -8,7 +8,9 @@ import { StallWatch } from './stall-watch.ts';
 async function judge(...secondsAgo: number[]): Promise<StallWatch> {
   const to = now();
   const worker = new Progress('workers', 'a worker');
-  for (const seconds of secondsAgo) worker.succeeded(to - seconds * 1_000);
+  for (const seconds of secondsAgo) {
+    worker.succeeded(to - seconds * 1_000);
+  }
   worker.failed('refused', to - 1_000);
   const watch = new StallWatch([worker], 20_000);
   await watch.expectProgress('a cut', to - 60_000);
@@ -26,7 +28,9 @@ test('a client that pauses for less than the limit has not stalled', async () =>
 
 test('a client that works again after too long a pause has stalled', async () => {
   const { anomalies } = await judge(55, 25, 10, 0, soon);
-  assert.equal(anomalies, [{ kind: 'stalled', text: 'a cut: no success in 30000 ms for a worker (refused)' }]);
+  assert.equal(anomalies, [
+    { kind: 'stalled', text: 'a cut: no success in 30000 ms for a worker (refused)' },
+  ]);
 });
 
 test('a client that never works again has stalled', async () => {

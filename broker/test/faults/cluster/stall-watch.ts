@@ -18,7 +18,10 @@ export class StallWatch {
     this.#limitMs = limitMs;
   }
 
-  /** Waits until each client has had a new success, or has stalled. Then judges the period since `from`. */
+  /**
+   * Waits until each client has had a new success, or has stalled. Then judges the period since
+   * `from`.
+   */
   async expectProgress(situation: string, from = now()): Promise<void> {
     const askedAt = now();
     const isDecided = (client: Progress) =>
@@ -30,7 +33,9 @@ export class StallWatch {
     for (const client of this.#clients) {
       const ms = this.#longestPauseMs(client, from);
       this.longestMs = Math.max(this.longestMs, ms);
-      if (ms <= this.#limitMs) continue;
+      if (ms <= this.#limitMs) {
+        continue;
+      }
       const text = `${situation}: no success in ${Math.round(ms)} ms for ${client.describe({ from, to: now() })}`;
       this.anomalies.push({ kind: 'stalled', text });
     }

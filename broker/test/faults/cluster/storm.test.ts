@@ -8,7 +8,9 @@ import { Storm } from './storm.ts';
 
 test('the clients are watched while a fault fails to end, and the next fault waits for it', async () => {
   const judged: string[] = [];
-  const stalls = { expectProgress: async (situation: string) => void judged.push(situation) } as unknown as StallWatch;
+  const stalls = {
+    expectProgress: async (situation: string) => void judged.push(situation),
+  } as unknown as StallWatch;
   const cluster = { healthy: async () => {} } as unknown as FaultCluster;
   const storm = new Storm(cluster, stalls, () => {}, 1);
   const stuck = Promise.withResolvers<boolean>();

@@ -11,7 +11,10 @@ import type { StallWatch } from './stall-watch.ts';
 const mapMs = 300;
 const healthyMs = 60_000;
 
-/** The context of one fault-injection run: the cluster, its current leaders, timers, and the faults so far. */
+/**
+ * The context of one fault-injection run: the cluster, its current leaders, timers, and the faults
+ * so far.
+ */
 export class Storm {
   readonly cluster: FaultCluster;
   readonly map: ClusterMap;
@@ -26,7 +29,9 @@ export class Storm {
   /** The faults that have begun, and are not undone yet. */
   readonly #active = new Set<Promise<boolean>>();
   readonly #stalls: StallWatch | undefined;
-  /** The time after which a fault should have ended, so that a majority of the nodes works again. */
+  /**
+   * The time after which a fault should have ended, so that a majority of the nodes works again.
+   */
   readonly #overdueMs: number;
   /** Whether the active fault has struck a healthy cluster, and no other fault can begin. */
   #isAlone = false;
@@ -71,7 +76,10 @@ export class Storm {
     await pause(ms, undefined, { signal: this.#end.signal }).catch(() => undefined);
   }
 
-  /** Waits until all replicas are in sync. Returns false after a minute, or when fault injection ends. */
+  /**
+   * Waits until all replicas are in sync. Returns false after a minute, or when fault injection
+   * ends.
+   */
   async healthy(): Promise<boolean> {
     const until = performance.now() + healthyMs;
     while (!this.isOver && performance.now() < until) {
@@ -79,7 +87,9 @@ export class Storm {
         () => true,
         () => false,
       );
-      if (isThere) return true;
+      if (isThere) {
+        return true;
+      }
     }
     return false;
   }
@@ -91,7 +101,10 @@ export class Storm {
     return injecting.finally(() => this.#active.delete(injecting));
   }
 
-  /** Waits until the cluster and its clients have recovered, and then injects a fault. No other may begin meanwhile. */
+  /**
+   * Waits until the cluster and its clients have recovered, and then injects a fault. No other may
+   * begin meanwhile.
+   */
   async injectAlone(fault: Fault, random: Random): Promise<boolean> {
     await this.#activeFaultsEnd();
     if (this.#stalls !== undefined && (await this.healthy())) {
@@ -103,7 +116,10 @@ export class Storm {
     });
   }
 
-  /** Waits for the active faults. One may wait for a node that never becomes ready, so the clients are watched meanwhile. */
+  /**
+   * Waits for the active faults. One may wait for a node that never becomes ready, so the clients
+   * are watched meanwhile.
+   */
   async #activeFaultsEnd(): Promise<void> {
     const ended = Promise.all(this.#active).then(() => true);
     while (!(await Promise.race([ended, this.hold(this.#overdueMs).then(() => this.isOver)]))) {
@@ -113,23 +129,31 @@ export class Storm {
   }
 
   /**
-   * Keeps the trouble of one machine or link for `ms`. If it is the only trouble, a majority is healthy. It then lasts
-   * until each client has worked around it, or has stalled.
+   * Keeps the trouble of one machine or link for `ms`. If it is the only trouble, a majority is
+   * healthy. It then lasts until each client has worked around it, or has stalled.
    */
   async endure(ms: number): Promise<void> {
     const { kind, detail, at } = this.faults.at(-1)!;
     await this.hold(ms);
-    if (this.#isAlone) await this.#stalls!.expectProgress(`${kind}: ${detail}`, at);
+    if (this.#isAlone) {
+      await this.#stalls!.expectProgress(`${kind}: ${detail}`, at);
+    }
   }
 
-  /** Holds back the overlapping faults, and injects one fault alone. That tells new failures from lasting ones. */
+  /**
+   * Holds back the overlapping faults, and injects one fault alone. That tells new failures from
+   * lasting ones.
+   */
   async lull(fault: Fault, random: Random): Promise<void> {
     this.#lull = this.injectAlone(fault, random).then(() => this.healthy());
     await this.#lull;
     this.#lull = undefined;
   }
 
-  /** Sleeps for `ms` before the next fault. If faults are paused for recovery, waits for that and sleeps again. */
+  /**
+   * Sleeps for `ms` before the next fault. If faults are paused for recovery, waits for that and
+   * sleeps again.
+   */
   async holdBetweenLulls(ms: number): Promise<void> {
     do {
       await this.#lull;
@@ -137,7 +161,10 @@ export class Storm {
     } while (this.#lull !== undefined);
   }
 
-  /** Records and logs the start of a fault. `affected` lists the partitions whose sends it may delay. */
+  /**
+   * Records and logs the start of a fault. `affected` lists the partitions whose sends it may
+   * delay.
+   */
   strike(kind: string, detail: string, affected: readonly number[]): void {
     this.faults.push({ kind, detail, at: now(), affected });
     this.#tell(`${kind}: ${detail}`);
@@ -148,7 +175,10 @@ export class Storm {
   }
 
   /** Picks a random running node that no active fault has reserved. */
-  anyFree(random: Random, wanted: (node: ServedNode) => boolean = () => true): ServedNode | undefined {
+  anyFree(
+    random: Random,
+    wanted: (node: ServedNode) => boolean = () => true,
+  ): ServedNode | undefined {
     const free = this.#free.filter(wanted);
     return free.length === 0 ? undefined : random.pick(free);
   }
@@ -164,21 +194,29 @@ export class Storm {
   /** The leader of a random partition. Undefined if it is down or reserved by an active fault. */
   freeLeader(random: Random): ServedNode | undefined {
     const { partitions } = this.map;
-    if (partitions.length === 0) return undefined;
+    if (partitions.length === 0) {
+      return undefined;
+    }
     const leader = this.map.leaderOf(random.pick(partitions));
     return this.#free.find(({ name }) => name === leader);
   }
 
   /** Reserves the nodes while `work` runs, so that other faults do not pick them. */
   async holding(nodes: readonly ServedNode[], work: () => Promise<void>): Promise<void> {
-    for (const { name } of nodes) this.#taken.add(name);
+    for (const { name } of nodes) {
+      this.#taken.add(name);
+    }
     try {
       await work();
     } finally {
-      for (const { name } of nodes) this.#taken.delete(name);
+      for (const { name } of nodes) {
+        this.#taken.delete(name);
+      }
     }
   }
 }
 
-/** Injects one fault into the cluster and undoes it. Returns false if the fault is not possible now. */
+/**
+ * Injects one fault into the cluster and undoes it. Returns false if the fault is not possible now.
+ */
 export type Fault = (storm: Storm, random: Random) => Promise<boolean>;

@@ -38,7 +38,10 @@ const deadlineMs = 30_000;
 const producersPerQueue = 2;
 const consumersPerGroup = 2;
 
-/** The load of a fault test: producers and consumers on a queue per partition and a topic with two subscriptions. */
+/**
+ * The load of a fault test: producers and consumers on a queue per partition and a topic with two
+ * subscriptions.
+ */
 export class Workload {
   readonly history: History;
   readonly #client: ClusterClient;
@@ -49,7 +52,10 @@ export class Workload {
   readonly #results: ResultReader | undefined;
   #running: Promise<unknown> = Promise.resolve();
 
-  /** `isCurrent` adds features that the first release lacks: delivery options, results and a schedule. */
+  /**
+   * `isCurrent` adds features that the first release lacks: delivery options, results and a
+   * schedule.
+   */
   constructor(client: ClusterClient, partitions: number, random: Random, isCurrent: boolean) {
     this.#isCurrent = isCurrent;
     this.#client = client;
@@ -57,57 +63,91 @@ export class Workload {
     this.history = new History([
       ...this.#queues.map((name) => ({ name, kind: 'queue', isOrdered: true }) as const),
       ...(isCurrent ? [keyedGroup] : []),
-      ...subscriptions.map(({ name }) => ({ name, kind: 'subscription', isOrdered: false }) as const),
+      ...subscriptions.map(
+        ({ name }) => ({ name, kind: 'subscription', isOrdered: false }) as const,
+      ),
     ]);
-    const streams = [...this.#queues.map(queueStream), ...(isCurrent ? [keyedStream] : []), topicStream(partitions)];
+    const streams = [
+      ...this.#queues.map(queueStream),
+      ...(isCurrent ? [keyedStream] : []),
+      topicStream(partitions),
+    ];
     const place = { client, history: this.history };
     this.#results = isCurrent ? new ResultReader(client, this.history, keyed.name) : undefined;
     this.#producers = streams.flatMap((stream) =>
-      Array.from({ length: producersPerQueue }, () => new Producer({ ...place, stream, random: random.fork() })),
+      Array.from(
+        { length: producersPerQueue },
+        () => new Producer({ ...place, stream, random: random.fork() }),
+      ),
     );
     this.#consumers = this.history.groups.flatMap((group) =>
-      Array.from({ length: consumersPerGroup }, () => new Consumer({ ...place, group, random: random.fork() })),
+      Array.from(
+        { length: consumersPerGroup },
+        () => new Consumer({ ...place, group, random: random.fork() }),
+      ),
     );
   }
 
   async create(): Promise<void> {
     const create = (path: string, body: unknown, method: 'POST' | 'PUT' = 'POST') =>
       this.#client.insist({ method, path, body, timeoutMs: deadlineMs });
-    for (const name of this.#queues) await create(queuePaths.all, { name, ...options });
-    if (this.#isCurrent) await create(queuePaths.all, { ...keyed, ...options });
-    if (this.#isCurrent) await createSchedule(this.#client);
+    for (const name of this.#queues) {
+      await create(queuePaths.all, { name, ...options });
+    }
+    if (this.#isCurrent) {
+      await create(queuePaths.all, { ...keyed, ...options });
+    }
+    if (this.#isCurrent) {
+      await createSchedule(this.#client);
+    }
     await create(topicPaths.all, topic);
     for (const { name, filter } of subscriptions) {
       await create(subscriptionPaths.one(name), { filter, ...options }, 'PUT');
     }
   }
 
-  /** Starts the clients. A producer pauses for up to `sendPauseMs` after each batch. `readPauseMs` slows the readers. */
+  /**
+   * Starts the clients. A producer pauses for up to `sendPauseMs` after each batch. `readPauseMs`
+   * slows the readers.
+   */
   start(sendPauseMs: number, readPauseMs?: number): void {
     const sending = this.#producers.map((producer) => producer.run(sendPauseMs));
-    this.#running = Promise.all([...sending, ...this.#consumers.map((consumer) => consumer.run(readPauseMs))]);
+    this.#running = Promise.all([
+      ...sending,
+      ...this.#consumers.map((consumer) => consumer.run(readPauseMs)),
+    ]);
     this.#results?.start(readPauseMs);
   }
 
-  /** Stops the producers after their pending retries. Returns the payloads with an unknown outcome at the deadline. */
+  /**
+   * Stops the producers after their pending retries. Returns the payloads with an unknown outcome
+   * at the deadline.
+   */
   async endSending(deadlineMs: number): Promise<string[]> {
     const deadline = AbortSignal.timeout(deadlineMs);
     return (await Promise.all(this.#producers.map((producer) => producer.end(deadline)))).flat();
   }
 
-  /** Makes the consumers ack every message, until none has arrived for two lease durations. Then ends the schedule. */
+  /**
+   * Makes the consumers ack every message, until none has arrived for two lease durations. Then
+   * ends the schedule.
+   */
   async drain(): Promise<void> {
     await Promise.all(this.#consumers.map((consumer) => consumer.drain(2 * options.leaseMs)));
     await this.#running;
     await this.#results?.end();
-    if (this.#isCurrent) this.history.schedules.push(await endSchedule(this.#client));
+    if (this.#isCurrent) {
+      this.history.schedules.push(await endSchedule(this.#client));
+    }
   }
 
   /** Records the final message counts of each queue and subscription, as each node reports them. */
   async count(): Promise<void> {
     for (const { node, group, answer } of await this.#askAll()) {
       const { finalCounts } = this.history;
-      if (answer?.status === 200) finalCounts.push({ group, via: node, counts: answer.body.counts });
+      if (answer?.status === 200) {
+        finalCounts.push({ group, via: node, counts: answer.body.counts });
+      }
     }
   }
 
@@ -132,7 +172,9 @@ function queueInEach(partitions: number): string[] {
   const names = new Map<number, string>();
   for (let n = 1; names.size < partitions; n++) {
     const partition = partitionOfQueue(`q${n}`, partitions);
-    if (!names.has(partition)) names.set(partition, `q${n}`);
+    if (!names.has(partition)) {
+      names.set(partition, `q${n}`);
+    }
   }
   return [...names.values()];
 }
@@ -144,14 +186,18 @@ function queueStream(name: string): Stream {
 const keyedStream: Stream = {
   name: keyed.name,
   place(random) {
-    const fields = { queue: keyed.name, key: `k${random.between(1, 300)}`, priority: random.pick([0, 0, 5, 9]) };
+    const fields = {
+      queue: keyed.name,
+      key: `k${random.between(1, 300)}`,
+      priority: random.pick([0, 0, 5, 9]),
+    };
     return { fields, groups: [keyed.name], counter: keyed.name };
   },
 };
 
 /**
- * Picks random destinations in the test topic. The key selects the partition and its sequence counter. The path selects
- * the subscriptions.
+ * Picks random destinations in the test topic. The key selects the partition and its sequence
+ * counter. The path selects the subscriptions.
  */
 function topicStream(partitions: number): Stream {
   const { name, partitions: count } = topic;

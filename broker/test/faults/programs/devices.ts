@@ -2,7 +2,10 @@ import { connect } from 'mqtt';
 import { mqttLogin } from '../cluster/cluster-client.ts';
 import type { ProgramContext } from './program.ts';
 
-/** mqtt.js would wait 90 s for a silent node, and 30 s for a new connection. Only a device can shorten that. */
+/**
+ * mqtt.js would wait 90 s for a silent node, and 30 s for a new connection. Only a device can
+ * shorten that.
+ */
 export const deviceTimes = { keepalive: 3, connectTimeout: 5_000 };
 
 function serversFrom(nodes: ProgramContext['nodes'], first: number) {
@@ -10,15 +13,24 @@ function serversFrom(nodes: ProgramContext['nodes'], first: number) {
   return [...all.slice(first), ...all.slice(0, first)];
 }
 
-/** Starts one mqtt.js device at each node. A device knows all nodes, and receives its own messages from each topic. */
+/**
+ * Starts one mqtt.js device at each node. A device knows all nodes, and receives its own messages
+ * from each topic.
+ */
 export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramContext): void {
   for (const [index, { name }] of nodes.entries()) {
     const servers = serversFrom(nodes, index);
     // By default, mqtt.js gives up for good when one node refuses its connection.
-    const device = connect({ servers, ...mqttLogin, ...deviceTimes, reconnectOnConnackError: true });
+    const device = connect({
+      servers,
+      ...mqttLogin,
+      ...deviceTimes,
+      reconnectOnConnackError: true,
+    });
     cleanup.defer(() => void device.end(true));
-    // After a reconnect, mqtt.js sends its unconfirmed messages again, one at a time. Only then does it emit `connect` and
-    // subscribe. So until then, a PUBACK is the only progress that a broker can give it.
+    // After a reconnect, mqtt.js sends its unconfirmed messages again, one at a time. Only then
+    // does it emit `connect` and subscribe. So until then, a PUBACK is the only progress that a
+    // broker can give it.
     let isResending = false;
     device.on('connect', () => (isResending = false));
     device.on('close', () => {
@@ -32,16 +44,20 @@ export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramC
       device.on('error', (error) => progress.failed(error));
       let hasReceived = false;
       device.on('message', (arrived) => {
-        if (arrived !== address) return;
+        if (arrived !== address) {
+          return;
+        }
         hasReceived = true;
         progress.succeeded();
       });
       const noteFailure = (error?: Error | null) => error && progress.failed(error);
-      // mqtt.js renews a subscription after a reconnect. One that fails at first must be asked for again.
+      // mqtt.js renews a subscription after a reconnect. One that fails at first must be asked for
+      // again.
       const subscribe = () => hasReceived || device.subscribe(address, { qos: 1 }, noteFailure);
       device.on('connect', subscribe);
       const notePuback = () => isResending && progress.succeeded();
-      const publish = () => device.publishAsync(address, 'reading', { qos: 1 }).then(notePuback, noteFailure);
+      const publish = () =>
+        device.publishAsync(address, 'reading', { qos: 1 }).then(notePuback, noteFailure);
       repeat(async () => device.connected && publish());
     }
   }

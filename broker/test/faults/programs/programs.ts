@@ -14,7 +14,9 @@ import { SdkPrograms } from './sdk-programs.ts';
 /** The queues and topics of the programs, and their token. */
 export type Resources = Pick<ProgramContext, 'queues' | 'topics' | 'token'>;
 
-/** The lease of a job. It is short, so that the jobs of a lost answer come again before a run ends. */
+/**
+ * The lease of a job. It is short, so that the jobs of a lost answer come again before a run ends.
+ */
 const leaseMs = 5_000;
 
 /** Creates a queue and a topic in each of the `wanted` partitions. */
@@ -23,23 +25,33 @@ export async function createResources(
   wanted: readonly number[],
   partitions: number,
 ): Promise<Resources> {
-  const create = (path: string, body: unknown) => client.insist({ method: 'POST', path, body, timeoutMs: 30_000 });
+  const create = (path: string, body: unknown) =>
+    client.insist({ method: 'POST', path, body, timeoutMs: 30_000 });
   // A topic with one partition is placed like a queue.
   const queues = wanted.map((partition) => nameIn(partition, partitions, 'jobs'));
   const topics = wanted.map((partition) => nameIn(partition, partitions, 'readings'));
-  for (const name of queues) await create(queuePaths.all, { name, leaseMs, maxAttempts: 1_000 });
-  for (const name of topics) await create(topicPaths.all, { name, partitions: 1 });
+  for (const name of queues) {
+    await create(queuePaths.all, { name, leaseMs, maxAttempts: 1_000 });
+  }
+  for (const name of topics) {
+    await create(topicPaths.all, { name, partitions: 1 });
+  }
   return { queues, topics, token: (await client.createToken()).token };
 }
 
 /** Finds a name that begins with `prefix`, and whose queue is in the given partition. */
 export function nameIn(partition: number, partitions: number, prefix: string): string {
   for (let number = 1; ; number++) {
-    if (partitionOfQueue(`${prefix}${number}`, partitions) === partition) return `${prefix}${number}`;
+    if (partitionOfQueue(`${prefix}${number}`, partitions) === partition) {
+      return `${prefix}${number}`;
+    }
   }
 }
 
-/** Programs as users write them: workers and senders with the SDK, devices with mqtt.js, and plain REST calls. */
+/**
+ * Programs as users write them: workers and senders with the SDK, devices with mqtt.js, and plain
+ * REST calls.
+ */
 export class Programs implements AsyncDisposable {
   readonly progress: Progress[] = [];
   readonly #cleanup = new AsyncDisposableStack();
@@ -68,8 +80,12 @@ export class Programs implements AsyncDisposable {
     await this.#sdk.start();
     startDevices(this.#context);
     startRestCalls(this.#context);
-    const seen = () => this.idleSince(startedAt).map((one) => one.describe({ from: startedAt, to: now() }));
-    await waitUntil('all programs work', () => this.idleSince(startedAt).length === 0, { deadlineMs, seen });
+    const seen = () =>
+      this.idleSince(startedAt).map((one) => one.describe({ from: startedAt, to: now() }));
+    await waitUntil('all programs work', () => this.idleSince(startedAt).length === 0, {
+      deadlineMs,
+      seen,
+    });
   }
 
   /** The clients that have had no success since `time`. */
@@ -77,11 +93,16 @@ export class Programs implements AsyncDisposable {
     return this.progress.filter((one) => !one.hasSucceededSince(time));
   }
 
-  /** Stops sending, waits until the workers have all confirmed messages, and returns the broken guarantees. */
+  /**
+   * Stops sending, waits until the workers have all confirmed messages, and returns the broken
+   * guarantees.
+   */
   async finish(deadlineMs: number): Promise<Anomaly[]> {
     this.#stopSending();
     const haveArrived = () => this.#sdk.anomalies().every(({ kind }) => kind !== 'lost');
-    await waitUntil('all messages have arrived', haveArrived, { deadlineMs }).catch(() => undefined);
+    await waitUntil('all messages have arrived', haveArrived, { deadlineMs }).catch(
+      () => undefined,
+    );
     return this.#sdk.anomalies();
   }
 
@@ -91,6 +112,8 @@ export class Programs implements AsyncDisposable {
   }
 
   #stopSending(): void {
-    for (const timer of this.#timers) clearInterval(timer);
+    for (const timer of this.#timers) {
+      clearInterval(timer);
+    }
   }
 }

@@ -15,22 +15,37 @@ export const sendTo = (queue: string): Ask => ({
 });
 
 /**
- * Sends to each queue, and lists the queues, through every node. Like the callers behind a load balancer, they need
- * nothing of a node that fails `/readyz`.
+ * Sends to each queue, and lists the queues, through every node. Like the callers behind a load
+ * balancer, they need nothing of a node that fails `/readyz`.
  */
 export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramContext): void {
   const asks: Ask[] = [...queues.map(sendTo), { method: 'GET', path: queuePaths.all, timeoutMs }];
   for (const { name, url } of nodes) {
-    const calls = asks.map((ask) => ({ ask, progress: track('REST', `${ask.method} ${ask.path} through ${name}`) }));
+    const calls = asks.map((ask) => ({
+      ask,
+      progress: track('REST', `${ask.method} ${ask.path} through ${name}`),
+    }));
     const call = async ({ ask, progress }: (typeof calls)[number]) => {
-      const answer = await request(url, ask, token).catch((error: unknown) => progress.failed(error));
-      if (answer === undefined) return;
-      if (answer.status < 300) progress.succeeded();
-      else progress.failed(`${answer.status} ${answer.body.code}`);
+      const answer = await request(url, ask, token).catch((error: unknown) =>
+        progress.failed(error),
+      );
+      if (answer === undefined) {
+        return;
+      }
+      if (answer.status < 300) {
+        progress.succeeded();
+      } else {
+        progress.failed(`${answer.status} ${answer.body.code}`);
+      }
     };
     repeat(async () => {
-      if (await isReady(url)) await Promise.all(calls.map(call));
-      else for (const { progress } of calls) progress.succeeded();
+      if (await isReady(url)) {
+        await Promise.all(calls.map(call));
+      } else {
+        for (const { progress } of calls) {
+          progress.succeeded();
+        }
+      }
     });
   }
 }
@@ -38,6 +53,9 @@ export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramC
 async function isReady(url: string): Promise<boolean> {
   const check = { method: 'GET', path: clusterPaths.readyz, timeoutMs: healthCheckMs } as const;
   // The request's own timeout does not end a connection attempt that gets no answer.
-  const answer = await Promise.race([request(url, check).catch(() => undefined), sleep(healthCheckMs)]);
+  const answer = await Promise.race([
+    request(url, check).catch(() => undefined),
+    sleep(healthCheckMs),
+  ]);
   return answer?.status === 200;
 }

@@ -7,7 +7,9 @@ import { sendTo } from './rest-calls.ts';
 export const revokedWithinMs = 10_000;
 const everyMs = 333;
 
-/** A program that keeps sending with its token through every node, also after the token is revoked. */
+/**
+ * A program that keeps sending with its token through every node, also after the token is revoked.
+ */
 export class RevokedToken implements Disposable {
   /** The time at which a node confirmed the revocation. */
   revokedAt: number | undefined;
@@ -25,9 +27,14 @@ export class RevokedToken implements Disposable {
     this.#queues = queues;
   }
 
-  /** How long the token has worked after its revocation. Undefined until the revocation is confirmed. */
+  /**
+   * How long the token has worked after its revocation. Undefined until the revocation is
+   * confirmed.
+   */
   get workedMs(): number | undefined {
-    return this.revokedAt === undefined ? undefined : Math.max(0, this.lastAccepted.at - this.revokedAt);
+    return this.revokedAt === undefined
+      ? undefined
+      : Math.max(0, this.lastAccepted.at - this.revokedAt);
   }
 
   /** Creates the token, and uses it once at each node. */
@@ -52,18 +59,28 @@ export class RevokedToken implements Disposable {
     const queue = this.#queues[this.#turn++ % this.#queues.length]!;
     const sendThrough = async (node: string, url: string) => {
       const answer = await request(url, sendTo(queue), token).catch(() => undefined);
-      if (answer?.status === 201 && at > this.lastAccepted.at) this.lastAccepted = { at, node };
+      if (answer?.status === 201 && at > this.lastAccepted.at) {
+        this.lastAccepted = { at, node };
+      }
     };
     await Promise.all(this.#client.nodes.map(({ name, url }) => sendThrough(name, url)));
   }
 
   async #tryToRevoke(): Promise<void> {
-    if (!this.#isRevoking || this.revokedAt !== undefined) return;
-    const removal = { method: 'DELETE', path: accessPaths.token(this.#id), timeoutMs: 5_000 } as const;
+    if (!this.#isRevoking || this.revokedAt !== undefined) {
+      return;
+    }
+    const removal = {
+      method: 'DELETE',
+      path: accessPaths.token(this.#id),
+      timeoutMs: 5_000,
+    } as const;
     const tries = this.#client.nodes.map(async (node) => {
       const answer = await this.#client.ask(node, removal).catch(() => undefined);
       // An earlier try may have removed the token without an answer.
-      if (answer?.status === 204 || answer?.body.code === 'token_not_found') this.revokedAt ??= now();
+      if (answer?.status === 204 || answer?.body.code === 'token_not_found') {
+        this.revokedAt ??= now();
+      }
     });
     await Promise.all(tries);
   }

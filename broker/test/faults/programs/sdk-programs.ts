@@ -20,20 +20,26 @@ export class SdkPrograms {
     const urls = nodes.map(({ url }) => url);
     // Without this hook, the SDK would print each outage.
     const onOutage = () => {};
-    const open = async (given: readonly string[]) => cleanup.use(await connect({ nodes: given, token, onOutage }));
+    const open = async (given: readonly string[]) =>
+      cleanup.use(await connect({ nodes: given, token, onOutage }));
     this.#work(await open(urls));
     this.#send(await open(urls), 'all addresses');
     this.#send(await open(urls.slice(0, 1)), `the address of ${nodes[0]!.name}`);
   }
 
-  /** The confirmed messages that have not reached a worker, and the messages that were stored twice. */
+  /**
+   * The confirmed messages that have not reached a worker, and the messages that were stored twice.
+   */
   anomalies(): Anomaly[] {
     const lost = [...this.#confirmed].filter((number) => !this.#ids.has(number));
     const doubled = [...this.#ids].filter(([, ids]) => ids.size > 1);
     return [
       ...lost.map((number): Anomaly => ({ kind: 'lost', text: `message ${number} of the SDK` })),
       ...doubled.map(
-        ([number, ids]): Anomaly => ({ kind: 'doubled', text: `message ${number} of the SDK: ${[...ids]}` }),
+        ([number, ids]): Anomaly => ({
+          kind: 'doubled',
+          text: `message ${number} of the SDK: ${[...ids]}`,
+        }),
       ),
     ];
   }
@@ -55,7 +61,9 @@ export class SdkPrograms {
 
   /** Records a job. The messages of other programs have no number. */
   #arrived(id: string, number: number | undefined): void {
-    if (number !== undefined) this.#ids.set(number, (this.#ids.get(number) ?? new Set<string>()).add(id));
+    if (number !== undefined) {
+      this.#ids.set(number, (this.#ids.get(number) ?? new Set<string>()).add(id));
+    }
   }
 
   /** Sends one message at a time to each queue. */
@@ -65,7 +73,9 @@ export class SdkPrograms {
       const progress = track('senders', `the sender to ${queue} that was given ${given}`);
       let isWaiting = false;
       repeat(async () => {
-        if (isWaiting) return;
+        if (isWaiting) {
+          return;
+        }
         isWaiting = true;
         const number = this.#sent++;
         try {

@@ -1,5 +1,5 @@
-// Rows that move messages to a queue in another partition. In a cluster the mishap spares that partition, so it
-// remembers the keys of the old copies.
+// Rows that move messages to a queue in another partition. In a cluster the mishap spares that
+// partition, so it remembers the keys of the old copies.
 import { type ReceivedMessage, Reject } from '../../../../tui/client/client.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Cell } from '../cell.ts';
@@ -13,7 +13,10 @@ async function openTarget(cell: Cell) {
   const onError = () => {}; // The mishap may make an ack fail.
   cell.inBackground(queue.work((message) => cell.arrived(message.json()), { leaseMs, onError }));
   const acked = (count: number) =>
-    waitUntil(`${count} messages have moved`, async () => (await queue.info()).counts.acked === count);
+    waitUntil(
+      `${count} messages have moved`,
+      async () => (await queue.info()).counts.acked === count,
+    );
   return { name: queue.name, acked };
 }
 
@@ -26,7 +29,9 @@ export const deadTo: Row = {
     // One call writes one entry, so the deaths of old and new letters have the same offset too.
     const rejectHalf = async () => {
       const reject = (await takeHalf()).map(({ lease }) => ({ lease }));
-      if (reject.length > 0) await source.settle({ reject });
+      if (reject.length > 0) {
+        await source.settle({ reject });
+      }
     };
     let held: ReceivedMessage[] = [];
     return {
@@ -39,9 +44,12 @@ export const deadTo: Row = {
       async letGo() {
         await Promise.all(held.map((message) => cell.settleOld(message.reject())));
         await rejectHalf();
-        cell.inBackground(source.work(() => Promise.reject(new Reject('unfit')), { leaseMs, onError: () => {} }));
+        cell.inBackground(
+          source.work(() => Promise.reject(new Reject('unfit')), { leaseMs, onError: () => {} }),
+        );
       },
-      deploy: ({ queues }) => queues.create({ name: source.name, deadTo: target.name }, { ifNotExists: true }),
+      deploy: ({ queues }) =>
+        queues.create({ name: source.name, deadTo: target.name }, { ifNotExists: true }),
       renew: () => source.update({ deadTo: target.name }),
     };
   },

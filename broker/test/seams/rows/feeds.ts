@@ -24,11 +24,16 @@ export const feed: Row = {
         const sendOnce = async () => {
           const gapsBefore = gaps;
           const receipts = await queue.send(messagesOf(payloads));
-          await waitUntil('the feed shows the messages, or reports a gap', () => hasSeenAll() || gaps > gapsBefore);
+          await waitUntil(
+            'the feed shows the messages, or reports a gap',
+            () => hasSeenAll() || gaps > gapsBefore,
+          );
           return idsOf(receipts);
         };
         const ids = await sendOnce();
-        while (!hasSeenAll()) await sendOnce();
+        while (!hasSeenAll()) {
+          await sendOnce();
+        }
         return ids;
       },
     };

@@ -14,8 +14,8 @@ const draft = (dedupId: string, replace = true) => ({
 });
 
 /**
- * Each message replaces a draft. Where leases outlast the mishap, the new messages have the ids of the leased old ones.
- * One more draft holds its id through the mishap.
+ * Each message replaces a draft. Where leases outlast the mishap, the new messages have the ids of
+ * the leased old ones. One more draft holds its id through the mishap.
  */
 export const uniqueIds: Row = {
   name: 'unique ids',
@@ -26,7 +26,11 @@ export const uniqueIds: Row = {
     return {
       async send(payloads) {
         const jobs = payloads.map((payload, at) => {
-          return { payload, dedupId: `id-${cell.keeps === 'leases' ? at : payload.n}`, replace: true };
+          return {
+            payload,
+            dedupId: `id-${cell.keeps === 'leases' ? at : payload.n}`,
+            replace: true,
+          };
         });
         await queue.send(jobs.map(({ dedupId }) => draft(dedupId)));
         return idsOf(await queue.send(jobs));
@@ -34,16 +38,24 @@ export const uniqueIds: Row = {
       async hold() {
         await worker.hold();
         const { id } = await queue.send(draft('keeper'));
-        if (cell.keeps !== 'nothing') keeper = id;
+        if (cell.keeps !== 'nothing') {
+          keeper = id;
+        }
       },
       async letGo() {
         const { ready } = (await queue.info()).counts;
-        if (cell.keeps === 'leases') assert.is(ready, 0, 'a message is ready while a leased one holds its id');
+        if (cell.keeps === 'leases') {
+          assert.is(ready, 0, 'a message is ready while a leased one holds its id');
+        }
         await worker.letGo();
       },
       async check() {
         const { id, duplicate } = await queue.send(draft('keeper', false));
-        assert.is(duplicate ? id : undefined, keeper, 'the id was not held by exactly the surviving message');
+        assert.is(
+          duplicate ? id : undefined,
+          keeper,
+          'the id was not held by exactly the surviving message',
+        );
         keeper = (await queue.send(draft('keeper'))).id;
         assert.equal(idsOf((await queue.browse({ state: 'scheduled' })).messages), [keeper]);
         assert.is((await queue.find('keeper'))?.id, keeper);
@@ -54,7 +66,10 @@ export const uniqueIds: Row = {
   },
 };
 
-/** Each message has a delay that only its longest wait ends. One more job is debounced through the mishap. */
+/**
+ * Each message has a delay that only its longest wait ends. One more job is debounced through the
+ * mishap.
+ */
 export const longestWait: Row = {
   name: 'longest wait',
   async open(cell) {
@@ -67,13 +82,19 @@ export const longestWait: Row = {
     let dueAt: string | undefined;
     return {
       send(payloads) {
-        const jobs = payloads.map((payload) => ({ ...draft(`id-${payload.n}`), payload, maxDelayMs: 1 }));
+        const jobs = payloads.map((payload) => ({
+          ...draft(`id-${payload.n}`),
+          payload,
+          maxDelayMs: 1,
+        }));
         return queue.send(jobs).then(idsOf);
       },
       async hold() {
         await worker.hold();
         const due = await debounce();
-        if (cell.keeps !== 'nothing') dueAt = due;
+        if (cell.keeps !== 'nothing') {
+          dueAt = due;
+        }
       },
       letGo: worker.letGo,
       async check() {
@@ -87,7 +108,9 @@ export const longestWait: Row = {
 
 const nameOf = (at: number) => (at % 2 === 0 ? 'resize' : 'mail');
 
-/** A worker runs jobs of two names, which report their progress. It is paused through the mishap. */
+/**
+ * A worker runs jobs of two names, which report their progress. It is paused through the mishap.
+ */
 export const namedJobs: Row = {
   name: 'named jobs',
   async open(cell) {
@@ -98,30 +121,46 @@ export const namedJobs: Row = {
     const handlerOf = (name: string) => async (message: ReceivedMessage<Payload>) => {
       assert.is(names.get(message.json().n), name, 'a job went to the handler of another name');
       message.progress(message.json().n);
-      if (held.length < roundSize) held.push(message);
+      if (held.length < roundSize) {
+        held.push(message);
+      }
       await gate.promise;
     };
     const onDone = (message: ReceivedMessage) => {
       const payload = message.json() as Payload;
-      if (cell.keeps !== 'nothing' || !cell.isOld(payload)) cell.arrived(payload);
-      else cell.inBackground(Promise.reject(new Error('onDone heard of a job that the mishap has lost')));
+      if (cell.keeps !== 'nothing' || !cell.isOld(payload)) {
+        cell.arrived(payload);
+      } else {
+        cell.inBackground(
+          Promise.reject(new Error('onDone heard of a job that the mishap has lost')),
+        );
+      }
     };
     const onError = (error: unknown) => {
-      if (cell.keeps === 'leases' || Object(error).code !== 'stale_lease') cell.inBackground(Promise.reject(error));
+      if (cell.keeps === 'leases' || Object(error).code !== 'stale_lease') {
+        cell.inBackground(Promise.reject(error));
+      }
     };
     const handlers = { resize: handlerOf('resize'), mail: handlerOf('mail') };
     const worker = queue.work(handlers, { concurrency: roundSize, leaseMs, onDone, onError });
     cell.inBackground(worker);
     cell.cleanup.defer(gate.resolve);
-    const progressOf = async ({ id }: ReceivedMessage) => (await cell.client.messages.status(id)).groups[0]?.progress;
+    const progressOf = async ({ id }: ReceivedMessage) =>
+      (await cell.client.messages.status(id)).groups[0]?.progress;
     const reportLate = async ({ lease }: ReceivedMessage) => {
       const [result] = await queue.settle({ extend: [{ lease, progress: 'late' }] });
-      if ('error' in result!) throw result.error;
+      if ('error' in result!) {
+        throw result.error;
+      }
     };
     return {
       send(payloads) {
-        for (const [at, { n }] of payloads.entries()) names.set(n, nameOf(at));
-        return queue.send(payloads.map((payload, at) => ({ payload, name: nameOf(at) }))).then(idsOf);
+        for (const [at, { n }] of payloads.entries()) {
+          names.set(n, nameOf(at));
+        }
+        return queue
+          .send(payloads.map((payload, at) => ({ payload, name: nameOf(at) })))
+          .then(idsOf);
       },
       async hold() {
         await waitUntil('the worker holds its jobs', () => worker.running === roundSize);
@@ -132,7 +171,9 @@ export const namedJobs: Row = {
         worker.pause();
       },
       async letGo() {
-        if (await cell.settleOld(reportLate(held[1]!))) assert.is(await progressOf(held[1]!), 'late');
+        if (await cell.settleOld(reportLate(held[1]!))) {
+          assert.is(await progressOf(held[1]!), 'late');
+        }
         gate.resolve();
         await waitUntil(
           'the paused worker has ended its jobs',

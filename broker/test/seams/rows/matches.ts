@@ -11,8 +11,9 @@ import { webhook } from './webhooks.ts';
 const search = 'text';
 
 /**
- * Builds a row whose messages are all postponed through the mishap. After it, a second rule lets them run at a rate.
- * With `holdsLater`, the clients first take the messages that they would have held through the mishap.
+ * Builds a row whose messages are all postponed through the mishap. After it, a second rule lets
+ * them run at a rate. With `holdsLater`, the clients first take the messages that they would have
+ * held through the mishap.
  */
 function postponed(row: Row, holdsLater = false): Row {
   return {
@@ -31,7 +32,9 @@ function postponed(row: Row, holdsLater = false): Row {
         ...clients,
         async send(payloads) {
           await clients.send(payloads);
-          if (!isWaiting) return [];
+          if (!isWaiting) {
+            return [];
+          }
           await waitUntil('all messages are postponed', allArePostponed);
           return idsOf((await group.browse({ state: 'scheduled' })).messages);
         },
@@ -39,7 +42,9 @@ function postponed(row: Row, holdsLater = false): Row {
         async letGo() {
           isWaiting = false;
           await group.postpone(search, { rate: '100/s' });
-          if (holdsLater) await clients.hold!();
+          if (holdsLater) {
+            await clients.hold!();
+          }
           await clients.letGo!();
         },
       };
@@ -49,7 +54,10 @@ function postponed(row: Row, holdsLater = false): Row {
 
 export const postponedRows = [postponed(webhook, true), postponed(sqs), postponed(mqttShare)];
 
-/** The messages are counted before the mishap, and deleted after it. Later ones match too, and may have their ids. */
+/**
+ * The messages are counted before the mishap, and deleted after it. Later ones match too, and may
+ * have their ids.
+ */
 export const deletedMatches: Row = {
   name: 'deleted matches',
   async open(cell) {
@@ -60,8 +68,11 @@ export const deletedMatches: Row = {
       async hold() {
         counted = await queue.countMatches(search);
         // A deleted message has reached the end of its way.
-        for await (const { payload } of queue.search(search))
-          if (cell.keeps !== 'nothing') cell.arrived(payload as never);
+        for await (const { payload } of queue.search(search)) {
+          if (cell.keeps !== 'nothing') {
+            cell.arrived(payload as never);
+          }
+        }
       },
       async letGo() {
         const { deleted } = await queue.deleteMatches(counted!);

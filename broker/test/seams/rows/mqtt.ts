@@ -6,8 +6,15 @@ import { type Clients, idsOf, roundSize } from '../clients.ts';
 import type { Row } from '../row.ts';
 import { urlOf } from '../stage.ts';
 
-/** Connects mqtt.js with a persistent session. It reconnects by itself, and relies on the session to keep its filter. */
-async function connectDevice(cell: Cell, clientId: string, login?: IClientOptions): Promise<MqttClient> {
+/**
+ * Connects mqtt.js with a persistent session. It reconnects by itself, and relies on the session to
+ * keep its filter.
+ */
+async function connectDevice(
+  cell: Cell,
+  clientId: string,
+  login?: IClientOptions,
+): Promise<MqttClient> {
   const device = await connectAsync(urlOf(cell.stage.ports, 'mqtt'), {
     protocolVersion: 5,
     clientId,
@@ -26,12 +33,16 @@ async function connectDevice(cell: Cell, clientId: string, login?: IClientOption
 }
 
 /**
- * Opens a publisher and a subscriber with QoS 1. The subscriber sends no PUBACK until after the mishap. `filterOf` gets
- * the name of the topic, which is also the second level of the address.
+ * Opens a publisher and a subscriber with QoS 1. The subscriber sends no PUBACK until after the
+ * mishap. `filterOf` gets the name of the topic, which is also the second level of the address.
  */
 async function openDevices(cell: Cell, filterOf: (name: string) => string, isPrivate = false) {
   const user = cell.cleanup.use(await cell.stage.connectAsUser());
-  const { name } = await user.topics.create({ name: cell.stage.newName(), partitions: 1, private: isPrivate });
+  const { name } = await user.topics.create({
+    name: cell.stage.newName(),
+    partitions: 1,
+    private: isPrivate,
+  });
   const topic = cell.client.topic(name);
   const address = `${name}/${name}`;
   const gate = Promise.withResolvers<void>();
@@ -45,8 +56,12 @@ async function openDevices(cell: Cell, filterOf: (name: string) => string, isPri
   let devices = await connectBoth();
   const countsOfSubscriber = () => user.clients.info('ana', `${name}-subscriber`);
   const useNewToken = async () => {
-    if (devices.publisher.options.username !== cell.stage.user) devices = await connectBoth();
-    for (const device of Object.values(devices)) device.options.password = cell.stage.token.token;
+    if (devices.publisher.options.username !== cell.stage.user) {
+      devices = await connectBoth();
+    }
+    for (const device of Object.values(devices)) {
+      device.options.password = cell.stage.token.token;
+    }
   };
   const clients: Clients = {
     async group() {
@@ -64,13 +79,20 @@ async function openDevices(cell: Cell, filterOf: (name: string) => string, isPri
           Array.from({ length: count }, () => ({ payload: 0 })),
         ),
       );
-      await Promise.all(payloads.map((one) => publisher.publishAsync(address, JSON.stringify(one), { qos: 1 })));
+      await Promise.all(
+        payloads.map((one) => publisher.publishAsync(address, JSON.stringify(one), { qos: 1 })),
+      );
       const stored = [];
-      for await (const message of topic.read({ filter: address })) stored.push(message);
+      for await (const message of topic.read({ filter: address })) {
+        stored.push(message);
+      }
       return idsOf(stored);
     },
     hold: () =>
-      waitUntil('all messages are in flight', async () => (await countsOfSubscriber()).inFlight === roundSize),
+      waitUntil(
+        'all messages are in flight',
+        async () => (await countsOfSubscriber()).inFlight === roundSize,
+      ),
     letGo: async () => gate.resolve(),
     deploy: useNewToken,
     renew: useNewToken,
@@ -96,7 +118,9 @@ export const wildcardShare: Row = {
     const { name, clients } = await openDevices(cell, filterOf, true);
     const password = await registerUser(urlOf(cell.stage.ports, 'http'), 'stranger');
     const stranger = await connectDevice(cell, 'stranger', { username: 'stranger', password });
-    stranger.on('message', () => cell.inBackground(Promise.reject(new Error('a stranger got a private message'))));
+    stranger.on('message', () =>
+      cell.inBackground(Promise.reject(new Error('a stranger got a private message'))),
+    );
     await stranger.subscribeAsync(filterOf(name), { qos: 1 });
     return clients;
   },

@@ -7,7 +7,10 @@ export const plainQueue: Row = {
   name: 'plain queue',
   async open(cell) {
     const queue = await cell.createQueue();
-    return { ...startHoldingWorker(cell, queue), send: (payloads) => queue.send(messagesOf(payloads)).then(idsOf) };
+    return {
+      ...startHoldingWorker(cell, queue),
+      send: (payloads) => queue.send(messagesOf(payloads)).then(idsOf),
+    };
   },
 };
 
@@ -23,11 +26,16 @@ export const orderedQueue: Row = {
         concurrency: keys,
         onDone: (message) => done.push({ key: message.key, n: message.json().n }),
       }),
-      send: (payloads) => queue.send(payloads.map((payload, at) => ({ payload, key: `k${at % keys}` }))).then(idsOf),
+      send: (payloads) =>
+        queue.send(payloads.map((payload, at) => ({ payload, key: `k${at % keys}` }))).then(idsOf),
       check() {
         for (const [key, jobs] of Map.groupBy(done, (job) => job.key)) {
           const numbers = jobs.map(({ n }) => n);
-          assert.equal(numbers, numbers.toSorted(), `the jobs of the key ${key} ran in the order ${numbers}`);
+          assert.equal(
+            numbers,
+            numbers.toSorted(),
+            `the jobs of the key ${key} ran in the order ${numbers}`,
+          );
         }
       },
     };
@@ -41,10 +49,13 @@ export const limitPerKey: Row = {
     const queue = await cell.createQueue({ maxLeasedPerKey: roundSize });
     const worker = startHoldingWorker(cell, queue);
     return {
-      send: (payloads) => queue.send(payloads.map((payload) => ({ payload, key: 'acme' }))).then(idsOf),
+      send: (payloads) =>
+        queue.send(payloads.map((payload) => ({ payload, key: 'acme' }))).then(idsOf),
       hold: worker.hold,
       async letGo() {
-        if (cell.keeps === 'leases') assert.equal(await queue.receiveBatch(), [], 'a full key got another lease');
+        if (cell.keeps === 'leases') {
+          assert.equal(await queue.receiveBatch(), [], 'a full key got another lease');
+        }
         await worker.letGo();
       },
     };

@@ -7,9 +7,14 @@ import { idsOf, type Payload } from '../clients.ts';
 import { startHoldingWorker } from '../holding-worker.ts';
 import type { Row } from '../row.ts';
 
-/** Stores a result before the mishap. Returns the check that it can still be read, unless the log has gone back. */
+/**
+ * Stores a result before the mishap. Returns the check that it can still be read, unless the log
+ * has gone back.
+ */
 async function storeEarlyResult(queue: QueueClient, cell: Cell): Promise<() => Promise<void>> {
-  if (cell.keeps === 'nothing') return async () => {};
+  if (cell.keeps === 'nothing') {
+    return async () => {};
+  }
   const { id } = await queue.send({ payload: 0 });
   const [message] = await queue.receiveBatch();
   await message!.ack({ result: 'early' });
@@ -17,8 +22,9 @@ async function storeEarlyResult(queue: QueueClient, cell: Cell): Promise<() => P
 }
 
 /**
- * Two senders wait for their results. The near one follows the leaders. The far one cannot reach the broker until the new
- * messages are stored, so it asks for ids that may belong to other messages by then.
+ * Two senders wait for their results. The near one follows the leaders. The far one cannot reach
+ * the broker until the new messages are stored, so it asks for ids that may belong to other
+ * messages by then.
  */
 export const results: Row = {
   name: 'results',
@@ -27,7 +33,9 @@ export const results: Row = {
     const link = new UnreliableLink(cell.stage.ports.http);
     await link.listen();
     cell.cleanup.defer(() => link.close());
-    const far = cell.cleanup.use(await cell.stage.connect({ nodes: `http://127.0.0.1:${link.port}` }));
+    const far = cell.cleanup.use(
+      await cell.stage.connect({ nodes: `http://127.0.0.1:${link.port}` }),
+    );
     const near = cell.cleanup.use(await cell.stage.connect({ learnNodes: true }));
     const expectEarlyResult = await storeEarlyResult(cell.client.queue(queue.name), cell);
     const worker = startHoldingWorker(cell, queue, { results: true });
@@ -38,7 +46,9 @@ export const results: Row = {
         .queue(queue.name)
         .send({ payload }, { wait: true })
         .catch((error) => {
-          if (!isGone) throw error;
+          if (!isGone) {
+            throw error;
+          }
         });
       const seen = `the sender of message ${payload.n} got ${JSON.stringify(end)}`;
       assert.equal(end?.result, isGone ? undefined : payload, seen);
@@ -47,21 +57,30 @@ export const results: Row = {
     return {
       async send(payloads) {
         const wanted = (await acceptedCount()) + payloads.length;
-        const sent = payloads.map((payload, at) => request(cell.isOld(payload) && at % 2 ? far : near, payload));
+        const sent = payloads.map((payload, at) =>
+          request(cell.isOld(payload) && at % 2 ? far : near, payload),
+        );
         let refusal: unknown;
         Promise.all(sent).catch((error) => (refusal = error));
         await waitUntil(
           'the requests are stored',
           async () => refusal !== undefined || (await acceptedCount()) >= wanted,
         );
-        if (refusal !== undefined) throw refusal;
+        if (refusal !== undefined) {
+          throw refusal;
+        }
         requests.push(...sent);
-        const pages = [await queue.browse({ state: 'ready' }), await queue.browse({ state: 'leased' })];
+        const pages = [
+          await queue.browse({ state: 'ready' }),
+          await queue.browse({ state: 'leased' }),
+        ];
         return [...new Set(pages.flatMap(({ messages }) => idsOf(messages)))];
       },
       async hold() {
         await worker.hold();
-        await waitUntil('the far sender waits', () => Buffer.concat(link.sent).includes('/v1/messages/ends'));
+        await waitUntil('the far sender waits', () =>
+          Buffer.concat(link.sent).includes('/v1/messages/ends'),
+        );
         link.state = 'refuse';
         link.cutAll();
       },

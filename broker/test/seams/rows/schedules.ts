@@ -6,7 +6,10 @@ import type { Row } from '../row.ts';
 
 const neverDue = { payload: 0, delayMs: 86_400_000 };
 
-/** Some schedules are run by hand, with the ledger's payloads. One more runs every second, unless its last job has not ended. */
+/**
+ * Some schedules are run by hand, with the ledger's payloads. One more runs every second, unless
+ * its last job has not ended.
+ */
 export const schedule: Row = {
   name: 'schedule',
   async open(cell) {
@@ -16,7 +19,12 @@ export const schedule: Row = {
     const names = Array.from({ length: roundSize }, (_, index) => `by-hand-${index}`);
     const yearly = { queue: jobs.name, cron: '@yearly', paused: true, message: { payload: 0 } };
     await Promise.all(names.map((name) => schedules.create(name, yearly)));
-    const timed = { queue: ticks.name, everyMs: 1_000, overlap: 'skip', message: { payload: 0 } } as const;
+    const timed = {
+      queue: ticks.name,
+      everyMs: 1_000,
+      overlap: 'skip',
+      message: { payload: 0 },
+    } as const;
     await schedules.create('timed', timed);
     /** Due time → the publish times of the messages that were sent for it. */
     const runs = new Map<string, Set<number>>();
@@ -30,13 +38,19 @@ export const schedule: Row = {
     cell.inBackground(working);
     const nextRun = () => {
       const now = Date.now();
-      return waitUntil('a timed run arrives', () => [...runs.keys()].some((dueAt) => Date.parse(dueAt) > now));
+      return waitUntil('a timed run arrives', () =>
+        [...runs.keys()].some((dueAt) => Date.parse(dueAt) > now),
+      );
     };
     const worker = startHoldingWorker(cell, jobs);
     return {
       async send(payloads) {
-        await Promise.all(names.map((name, at) => schedules.update(name, { message: { payload: payloads[at] } })));
-        await cell.padLog((count) => cell.client.queue(jobs.name).send(Array.from({ length: count }, () => neverDue)));
+        await Promise.all(
+          names.map((name, at) => schedules.update(name, { message: { payload: payloads[at] } })),
+        );
+        await cell.padLog((count) =>
+          cell.client.queue(jobs.name).send(Array.from({ length: count }, () => neverDue)),
+        );
         return idsOf(await Promise.all(names.map((name) => schedules.run(name))));
       },
       hold: () => Promise.all([worker.hold(), nextRun()]),
@@ -47,7 +61,10 @@ export const schedule: Row = {
         await nextRun();
         const repeated = [...runs].filter(([, sent]) => sent.size > 1).map(([dueAt]) => dueAt);
         // A log that has gone back does not know the runs that it has lost.
-        assert.ok(cell.keeps === 'nothing' || repeated.length === 0, `these runs were sent twice: ${repeated}`);
+        assert.ok(
+          cell.keeps === 'nothing' || repeated.length === 0,
+          `these runs were sent twice: ${repeated}`,
+        );
       },
     };
   },

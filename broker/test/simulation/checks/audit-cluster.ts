@@ -24,18 +24,29 @@ export async function auditCluster(simulation: AuditedCluster, random: Random): 
   const { ledger } = simulation;
   const nodes = [...simulation.nodes.values()];
   await auditReplicas(simulation);
-  if (ledger.anomalies.length > 0) return;
-  for (const node of nodes) await auditListing(asked(simulation, random, () => node));
+  if (ledger.anomalies.length > 0) {
+    return;
+  }
+  for (const node of nodes) {
+    await auditListing(asked(simulation, random, () => node));
+  }
   await auditContents(asked(simulation, random, () => random.pick(nodes)));
   await drain(asked(simulation, random, () => random.pick(nodes)));
-  if (ledger.anomalies.length === 0) ledger.checkLog();
+  if (ledger.anomalies.length === 0) {
+    ledger.checkLog();
+  }
 }
 
-/** Waits until all replicas are idle, then compares their folds and checkpoints with a full replay of the log. */
+/**
+ * Waits until all replicas are idle, then compares their folds and checkpoints with a full replay
+ * of the log.
+ */
 export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
   const waited = () => `idle replicas: ${unsettled(simulation)}`;
   await simulation.pass(waited, () => unsettled(simulation).length === 0);
-  if (simulation.ledger.anomalies.length > 0) return;
+  if (simulation.ledger.anomalies.length > 0) {
+    return;
+  }
   auditInboxes(simulation);
   await auditFolds(simulation);
 }
@@ -44,10 +55,16 @@ export async function auditReplicas(simulation: AuditedCluster): Promise<void> {
 function auditInboxes({ models, foldOf, ledger }: AuditedCluster): void {
   for (const [partition, { inboxes }] of models) {
     for (const { session, counts } of foldOf(partition)?.inboxes.bySession.values() ?? []) {
-      const [found, expected] = [counts, inboxes.countsOf(session)].map((one) => JSON.stringify(one));
+      const [found, expected] = [counts, inboxes.countsOf(session)].map((one) =>
+        JSON.stringify(one),
+      );
       ledger.checks += 1;
-      if (found !== expected)
-        ledger.report('miscounted', `session ${session} in ${partition}: ${found}, not ${expected}`);
+      if (found !== expected) {
+        ledger.report(
+          'miscounted',
+          `session ${session} in ${partition}: ${found}, not ${expected}`,
+        );
+      }
     }
   }
 }
@@ -56,16 +73,28 @@ function auditInboxes({ models, foldOf, ledger }: AuditedCluster): void {
 function unsettled(simulation: AuditedCluster): string[] {
   const { nodes, history } = simulation;
   return [...nodes.values()].flatMap(({ name, runtime }) => {
-    if (runtime === undefined || runtime.notServing !== undefined) return [`${name} does not serve`];
-    const replicas = runtime.queueRunners.filter(({ partition }) => simulation.isReplica(name, partition));
-    return [runtime.catalog, ...replicas].flatMap(({ partition, log: { fold, logEnd, highWatermark } }) => {
-      const who = `${name} has partition ${partition} up to ${highWatermark} of ${logEnd}`;
-      const { length } = history.log(partition);
-      if (logEnd !== highWatermark || length !== logEnd) return [`${who}, committed are ${length}`];
-      if (!(fold instanceof GroupFold) || isSettled(fold)) return [];
-      const { filling, seeking, sealed } = fold;
-      return [`${who}, fills ${filling.size}, moves ${seeking.size} and has sealed ${sealed.size}`];
-    });
+    if (runtime === undefined || runtime.notServing !== undefined) {
+      return [`${name} does not serve`];
+    }
+    const replicas = runtime.queueRunners.filter(({ partition }) =>
+      simulation.isReplica(name, partition),
+    );
+    return [runtime.catalog, ...replicas].flatMap(
+      ({ partition, log: { fold, logEnd, highWatermark } }) => {
+        const who = `${name} has partition ${partition} up to ${highWatermark} of ${logEnd}`;
+        const { length } = history.log(partition);
+        if (logEnd !== highWatermark || length !== logEnd) {
+          return [`${who}, committed are ${length}`];
+        }
+        if (!(fold instanceof GroupFold) || isSettled(fold)) {
+          return [];
+        }
+        const { filling, seeking, sealed } = fold;
+        return [
+          `${who}, fills ${filling.size}, moves ${seeking.size} and has sealed ${sealed.size}`,
+        ];
+      },
+    );
   });
 }
 
@@ -76,14 +105,20 @@ async function auditFolds({ nodes, history, ledger }: AuditedCluster): Promise<v
       try {
         await auditFold(ledger, name, runner, committed, disk.store);
       } catch (error) {
-        if (!(disk.isDamaged && error instanceof StorageError && error.code === 'corrupt')) throw error;
+        if (!(disk.isDamaged && error instanceof StorageError && error.code === 'corrupt')) {
+          throw error;
+        }
       }
     }
   }
 }
 
 /** Returns a view of the simulation whose calls go to `nodeToAsk` and retry transient errors. */
-function asked(simulation: AuditedCluster, random: Random, nodeToAsk: () => SimulatedNode): Audited {
+function asked(
+  simulation: AuditedCluster,
+  random: Random,
+  nodeToAsk: () => SimulatedNode,
+): Audited {
   const { world } = simulation;
   const call = async <T>(what: string, work: (router: Router) => Promise<T>): Promise<T> => {
     for (let times = 1; ; times++) {
@@ -91,7 +126,9 @@ function asked(simulation: AuditedCluster, random: Random, nodeToAsk: () => Simu
         return await simulation.clientCalls.call(what, work, random, nodeToAsk());
       } catch (error) {
         const isPassing = error instanceof AnswerLost || passing.has(codeOf(error) ?? '');
-        if (!isPassing || times >= timesMax) throw error;
+        if (!isPassing || times >= timesMax) {
+          throw error;
+        }
         await world.time.wait(askAgainMs);
       }
     }

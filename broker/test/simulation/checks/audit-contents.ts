@@ -10,7 +10,9 @@ export async function auditContents(simulation: Audited): Promise<void> {
   await auditListing(simulation);
   auditPlaces(simulation);
   auditRemovals(simulation);
-  for (const group of liveGroups(simulation)) await auditGroup(simulation, group);
+  for (const group of liveGroups(simulation)) {
+    await auditGroup(simulation, group);
+  }
   await auditTopics(simulation);
 }
 
@@ -32,9 +34,15 @@ export async function auditListing(simulation: Audited): Promise<void> {
   const listed = await simulation.wait(
     'a listing',
     world.call('audit', async (router) => [
-      ...(await router.listQueues(world.actor, byName)).items.map((view) => `queue ${nameOf(view)}`),
-      ...(await router.topics.list(world.actor, query)).items.map((view) => `topic ${nameOf(view)}`),
-      ...(await router.subscriptions.list(world.actor, query)).items.map((view) => `subscription ${nameOf(view)}`),
+      ...(await router.listQueues(world.actor, byName)).items.map(
+        (view) => `queue ${nameOf(view)}`,
+      ),
+      ...(await router.topics.list(world.actor, query)).items.map(
+        (view) => `topic ${nameOf(view)}`,
+      ),
+      ...(await router.subscriptions.list(world.actor, query)).items.map(
+        (view) => `subscription ${nameOf(view)}`,
+      ),
     ]),
   );
   const expected = catalog.definitions.map(({ kind, name, id }) => `${kind} ${name} ${id}`);
@@ -61,17 +69,23 @@ const isStanding = ({ isRemoved }: { readonly isRemoved: boolean }) => !isRemove
 /** Checks that every definition is in exactly its partitions, unchanged. */
 function auditPlaces({ catalog, models, ledger }: Audited): void {
   for (const [partition, { queues, topics }] of models) {
-    const isHere = (definition: NaiveDefinition) => catalog.placesOf(definition, models.size).includes(partition);
+    const isHere = (definition: NaiveDefinition) =>
+      catalog.placesOf(definition, models.size).includes(partition);
     const expected = catalog.definitions
       .filter(isHere)
       .map((one) => `${one.id} ${one.filter} ${catalog.fillOf(one, partition)}`);
     const found = [
-      ...[...queues.values()].filter(isStanding).map(({ id, filter, fill }) => `${id} ${filter} ${fill}`),
+      ...[...queues.values()]
+        .filter(isStanding)
+        .map(({ id, filter, fill }) => `${id} ${filter} ${fill}`),
       ...[...topics.values()].filter(isStanding).map(({ id }) => `${id}  nothing`),
     ];
     ledger.checks += 1;
     if (expected.sort().join() !== found.sort().join()) {
-      ledger.report('misplaced', `partition ${partition} has ${found.join()} and not ${expected.join()}`);
+      ledger.report(
+        'misplaced',
+        `partition ${partition} has ${found.join()} and not ${expected.join()}`,
+      );
     }
   }
 }
@@ -82,8 +96,12 @@ function auditRemovals({ catalog, models, ledger }: Audited): void {
     for (const [partition, { queues }] of models) {
       const held = queues.get(id)?.heldAtRemoval ?? 0;
       ledger.checks += 1;
-      if (held > 0)
-        ledger.report('lost', `queue ${id} of partition ${partition} was removed as empty with ${held} in it`);
+      if (held > 0) {
+        ledger.report(
+          'lost',
+          `queue ${id} of partition ${partition} was removed as empty with ${held} in it`,
+        );
+      }
     }
   }
 }

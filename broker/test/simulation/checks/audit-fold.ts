@@ -11,7 +11,10 @@ interface Running {
   readonly log: PartitionLog<Fold>;
 }
 
-/** Checks that the running replica, a full replay and a replay from each checkpoint give the same fold. */
+/**
+ * Checks that the running replica, a full replay and a replay from each checkpoint give the same
+ * fold.
+ */
 export async function auditFold(
   ledger: Ledger,
   who: string,
@@ -22,11 +25,16 @@ export async function auditFold(
   const expected = foldedHash(emptyLog(partition), rows);
   ledger.checks += 1;
   if (log.fold.hash() !== expected) {
-    ledger.report('fold differs', `partition ${partition}: ${who} and a full replay of ${rows.length} entries`);
+    ledger.report(
+      'fold differs',
+      `partition ${partition}: ${who} and a full replay of ${rows.length} entries`,
+    );
   }
   for (const which of ['newest', 'previous'] as const) {
     const checkpoint = await store.loadCheckpoint(partition, which);
-    if (checkpoint === undefined) continue;
+    if (checkpoint === undefined) {
+      continue;
+    }
     const restored = emptyLog(partition);
     restored.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
     const found = foldedHash(restored, rows.slice(checkpoint.offset));
@@ -45,7 +53,9 @@ function emptyLog(partition: number): PartitionLog<Fold> {
 /** Returns the fold's hash, or an error text if the entries cannot be applied. */
 function foldedHash(log: PartitionLog<Fold>, rows: readonly CommittedRow[]): number | string {
   try {
-    for (const { offset, bytes } of rows) log.replay(offset, bytes);
+    for (const { offset, bytes } of rows) {
+      log.replay(offset, bytes);
+    }
     return log.fold.hash();
   } catch (error) {
     return String(error);

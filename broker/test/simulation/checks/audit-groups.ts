@@ -4,7 +4,14 @@ import type { GroupView } from '../../../router/lists/view-types.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
 import type { BrowseState } from '../../../runtime/queries/partition-query.ts';
-import { countsOf, intervalsNeeded, isHeld, isLive, liveIn, type NaiveQueue } from '../naive-queue.ts';
+import {
+  countsOf,
+  intervalsNeeded,
+  isHeld,
+  isLive,
+  liveIn,
+  type NaiveQueue,
+} from '../naive-queue.ts';
 import { codeOf, isTransient } from '../world.ts';
 import type { Audited } from './audited.ts';
 import { compareStatus } from './compare-status.ts';
@@ -24,7 +31,9 @@ export interface LiveGroup {
 
 export function liveGroups(simulation: Audited): LiveGroup[] {
   const parts = [...simulation.models].flatMap(([partition, { queues }]) =>
-    [...queues.values()].filter(({ isRemoved }) => !isRemoved).map((queue) => ({ partition, queue })),
+    [...queues.values()]
+      .filter(({ isRemoved }) => !isRemoved)
+      .map((queue) => ({ partition, queue })),
   );
   return [...Map.groupBy(parts, ({ queue }) => queue.id).values()].map((places) => {
     const { name, filter } = places[0]!.queue;
@@ -36,8 +45,12 @@ export async function auditGroup(simulation: Audited, group: LiveGroup): Promise
   await auditCounts(simulation, group);
   for (const { partition, queue } of group.places) {
     auditIntervals(simulation, partition, queue);
-    if (group.isSubscription) auditLimit(simulation, queue);
-    if (!group.isSubscription) await auditMessages(simulation, partition, queue);
+    if (group.isSubscription) {
+      auditLimit(simulation, queue);
+    }
+    if (!group.isSubscription) {
+      await auditMessages(simulation, partition, queue);
+    }
   }
 }
 
@@ -46,7 +59,9 @@ function auditIntervals({ foldOf, ledger }: Audited, partition: number, queue: N
   const found = foldOf(partition)?.groups.get(queue.id)?.settled.count;
   const needed = intervalsNeeded(queue);
   ledger.checks += 1;
-  if (found !== needed) ledger.report('leaked', `${queue.name} keeps ${found} settled intervals and needs ${needed}`);
+  if (found !== needed) {
+    ledger.report('leaked', `${queue.name} keeps ${found} settled intervals and needs ${needed}`);
+  }
 }
 
 /** Checks that an idle group is within its limits. The newest message may always stay. */
@@ -56,7 +71,10 @@ function auditLimit({ ledger }: Audited, queue: NaiveQueue): void {
   ledger.checks += 1;
   if (count > 1 && (count > limit.count || bytes > limit.bytes)) {
     const most = `${limit.count} messages and ${limit.bytes} bytes`;
-    ledger.report('overfull', `${name} holds ${count} messages of ${bytes} bytes and may hold ${most}`);
+    ledger.report(
+      'overfull',
+      `${name} holds ${count} messages of ${bytes} bytes and may hold ${most}`,
+    );
   }
 }
 
@@ -64,9 +82,13 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
   const { world, ledger } = simulation;
   const { name, isSubscription, places } = group;
   const look = (router: Router): Promise<GroupView> =>
-    isSubscription ? router.subscriptions.get(world.actor, name) : router.getQueue(world.actor, name);
+    isSubscription
+      ? router.subscriptions.get(world.actor, name)
+      : router.getQueue(world.actor, name);
   const view = await simulation.wait('a look', world.call('audit', look));
-  if (view === undefined) return;
+  if (view === undefined) {
+    return;
+  }
   ledger.checks += 1;
   const messages = places.flatMap(({ queue }) => [...queue.former, ...queue.messages]);
   const live = messages.filter(isLive);
@@ -80,14 +102,21 @@ async function auditCounts(simulation: Audited, group: LiveGroup): Promise<void>
   }
   const expected = { ...rest, ready: waiting, leased: 0 };
   const bytes = live.reduce((sum, { size }) => sum + size, 0);
-  const oldestAt = live.length === 0 ? undefined : Math.min(...live.map(({ publishedAt }) => publishedAt));
+  const oldestAt =
+    live.length === 0 ? undefined : Math.min(...live.map(({ publishedAt }) => publishedAt));
   // With clock skew, the oldest message may not have the earliest timestamp.
-  const isNear = oldestAt !== undefined && Math.abs((view.oldestAt ?? 0) - oldestAt) <= 2 * world.skewMs;
+  const isNear =
+    oldestAt !== undefined && Math.abs((view.oldestAt ?? 0) - oldestAt) <= 2 * world.skewMs;
   const found = { ...view.counts, bytes: view.bytes, oldestAt: isNear ? oldestAt : view.oldestAt };
   if (sorted(found) !== sorted({ ...expected, bytes, oldestAt })) {
-    ledger.report('miscounted', `${name}: ${sorted(found)} and not ${sorted({ ...expected, bytes, oldestAt })}`);
+    ledger.report(
+      'miscounted',
+      `${name}: ${sorted(found)} and not ${sorted({ ...expected, bytes, oldestAt })}`,
+    );
   }
-  for (const state of ['ready', 'leased', 'scheduled', 'dead'] as const) await auditBrowsing(simulation, group, state);
+  for (const state of ['ready', 'leased', 'scheduled', 'dead'] as const) {
+    await auditBrowsing(simulation, group, state);
+  }
 }
 
 async function auditBrowsing(
@@ -96,11 +125,16 @@ async function auditBrowsing(
   state: BrowseState,
 ): Promise<void> {
   const { world, ledger } = simulation;
-  const modelState = { ready: 'waiting', leased: undefined, scheduled: 'scheduled', dead: 'dead' }[state];
+  const modelState = { ready: 'waiting', leased: undefined, scheduled: 'scheduled', dead: 'dead' }[
+    state
+  ];
   const wanted = places.flatMap(({ partition, queue }) =>
     queue.messages
       .filter((message) => message.state === modelState)
-      .map(({ offset, attempts, payload, reason }) => `${partition}-${offset} ${attempts} ${payload} ${reason}`),
+      .map(
+        ({ offset, attempts, payload, reason }) =>
+          `${partition}-${offset} ${attempts} ${payload} ${reason}`,
+      ),
   );
   const found: string[] = [];
   let cursor: string | undefined;
@@ -112,7 +146,9 @@ async function auditBrowsing(
         (isSubscription ? router.subscriptions : router.queues).browse(world.actor, name, query),
       ),
     );
-    if (page === undefined) return;
+    if (page === undefined) {
+      return;
+    }
     for (const { id, attempts, payload, reason = '' } of page.items) {
       found.push(`${id} ${attempts} ${Buffer.from(payload)} ${reason}`);
     }
@@ -125,10 +161,16 @@ async function auditBrowsing(
 }
 
 /** Checks the status of every message that is unsettled or still in the history. */
-async function auditMessages(simulation: Audited, partition: number, queue: NaiveQueue): Promise<void> {
+async function auditMessages(
+  simulation: Audited,
+  partition: number,
+  queue: NaiveQueue,
+): Promise<void> {
   const { world, ledger } = simulation;
   for (const message of queue.messages) {
-    if (ledger.anomalies.length > 0) return;
+    if (ledger.anomalies.length > 0) {
+      return;
+    }
     const id = `${partition}-${message.offset}`;
     const status = await simulation.wait(
       'a status',
@@ -137,20 +179,34 @@ async function auditMessages(simulation: Audited, partition: number, queue: Naiv
     ledger.checks += 1;
     if (typeof status === 'string') {
       // The history may be trimmed during the call, so its start is read afterwards.
-      const historyFrom = Math.max(simulation.models.get(partition)!.trimmed, simulation.movedAt.get(partition) ?? 0);
-      const isForgotten = status === 'message_gone' && !isHeld(message) && message.offset < historyFrom;
-      if (!isForgotten) ledger.report('lost', `the status of ${id}, ${message.state}, is ${status}`);
-    } else compareStatus(simulation, id, message, status?.groups[0]);
+      const historyFrom = Math.max(
+        simulation.models.get(partition)!.trimmed,
+        simulation.movedAt.get(partition) ?? 0,
+      );
+      const isForgotten =
+        status === 'message_gone' && !isHeld(message) && message.offset < historyFrom;
+      if (!isForgotten) {
+        ledger.report('lost', `the status of ${id}, ${message.state}, is ${status}`);
+      }
+    } else {
+      compareStatus(simulation, id, message, status?.groups[0]);
+    }
   }
 }
 
 /** Returns a message's status or an error code. Throws errors that a retry may resolve. */
-export async function statusOf(router: Router, actor: Actor, id: string): Promise<MessageStatus | ErrorCode> {
+export async function statusOf(
+  router: Router,
+  actor: Actor,
+  id: string,
+): Promise<MessageStatus | ErrorCode> {
   try {
     return await router.messageStatus(actor, id, { history: true });
   } catch (error) {
     const code = codeOf(error);
-    if (code === undefined || isTransient(code)) throw error;
+    if (code === undefined || isTransient(code)) {
+      throw error;
+    }
     return code;
   }
 }

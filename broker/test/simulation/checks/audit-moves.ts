@@ -22,36 +22,54 @@ interface Death {
 }
 
 /**
- * Compares the deaths in the committed logs with their copies, and tells the ledger about both. Each moved letter has
- * one copy, and the letters of a key keep their order. Returns the number of moved letters.
+ * Compares the deaths in the committed logs with their copies, and tells the ledger about both.
+ * Each moved letter has one copy, and the letters of a key keep their order. Returns the number of
+ * moved letters.
  */
 export function auditMoves(around: Surroundings): number {
   const { ledger, models } = around;
   const deaths = new Map([...models.keys()].flatMap((partition) => deathsIn(around, partition)));
-  for (const partition of models.keys()) findCopies(around, partition, deaths);
+  for (const partition of models.keys()) {
+    findCopies(around, partition, deaths);
+  }
   const moved = [...deaths.values()].filter(({ isMoved }) => isMoved);
   for (const { group, id, copy } of moved) {
-    if (copy === undefined) ledger.report('lost', `${id} of ${group} was deleted as moved and has no copy`);
-    else ledger.deleteAsked(group, id);
+    if (copy === undefined) {
+      ledger.report('lost', `${id} of ${group} was deleted as moved and has no copy`);
+    } else {
+      ledger.deleteAsked(group, id);
+    }
   }
   for (const one of moved) {
     const earlier = moved.find((other) => overtakes(one, other));
-    if (earlier) ledger.report('out of order', `${one.id} of ${one.group} arrives before ${earlier.id}`);
+    if (earlier) {
+      ledger.report('out of order', `${one.id} of ${one.group} arrives before ${earlier.id}`);
+    }
   }
   return moved.length;
 }
 
-function findCopies({ history, ledger }: Surroundings, partition: number, deaths: ReadonlyMap<string, Death>): void {
+function findCopies(
+  { history, ledger }: Surroundings,
+  partition: number,
+  deaths: ReadonlyMap<string, Death>,
+): void {
   for (const { offset, bytes } of history.log(partition)) {
     const { message } = Entry.decode(bytes);
-    if (!message?.headers?.some(({ name }) => name === 'chasqui-dead-id')) continue;
+    if (!message?.headers?.some(({ name }) => name === 'chasqui-dead-id')) {
+      continue;
+    }
     const id = `${partition}-${offset}`;
     const death = deaths.get(message.producer!);
     ledger.copies.add(id);
     ledger.checks += 1;
-    if (death === undefined || !isCopyOf(message, death)) ledger.report('phantom', `${id} copies no dead letter`);
-    else if (death.copy) ledger.report('doubled', `${death.id} of ${death.group} arrives again as ${id}`);
-    else death.copy = { target: message.stream!, offset };
+    if (death === undefined || !isCopyOf(message, death)) {
+      ledger.report('phantom', `${id} copies no dead letter`);
+    } else if (death.copy) {
+      ledger.report('doubled', `${death.id} of ${death.group} arrives again as ${id}`);
+    } else {
+      death.copy = { target: message.stream!, offset };
+    }
   }
 }
 
@@ -71,9 +89,13 @@ function deathsIn({ history, models }: Surroundings, partition: number): [string
       all.push([`$dead/${group}/${nameOf(id, original)}/${at}`, death]);
       latest.set(`${group}/${letter.offset}`, death);
     }
-    if (outcome !== Outcome.DROPPED_DELETED || by) continue;
+    if (outcome !== Outcome.DROPPED_DELETED || by) {
+      continue;
+    }
     // A message that never died is left to the ledger, which reports its deletion.
-    for (const death of exceptions!.flatMap((offset) => latest.get(`${group}/${offset}`) ?? [])) death.isMoved = true;
+    for (const death of exceptions!.flatMap((offset) => latest.get(`${group}/${offset}`) ?? [])) {
+      death.isMoved = true;
+    }
   }
   return all;
 }
@@ -81,14 +103,35 @@ function deathsIn({ history, models }: Surroundings, partition: number): [string
 const nameOf = (id: string, { mark }: IMessage) => (mark ? toMessageUuid(id, mark) : id);
 
 function isCopyOf(copy: IMessage, { group, id, letter, original }: Death): boolean {
-  const fact = (name: string) => copy.headers!.find((header) => header.name === `chasqui-dead-${name}`)?.value;
-  const content = (message: IMessage) => JSON.stringify([payloadOf(message), message.key, message.lane, message.retry]);
-  const found = [fact('queue') ?? fact('subscription'), fact('id'), fact('reason'), fact('attempts'), content(copy)];
+  const fact = (name: string) =>
+    copy.headers!.find((header) => header.name === `chasqui-dead-${name}`)?.value;
+  const content = (message: IMessage) =>
+    JSON.stringify([payloadOf(message), message.key, message.lane, message.retry]);
+  const found = [
+    fact('queue') ?? fact('subscription'),
+    fact('id'),
+    fact('reason'),
+    fact('attempts'),
+    content(copy),
+  ];
   return found.join() === [group, id, letter.reason, letter.attempts, content(original)].join();
 }
 
-/** Whether a letter arrives before another one of its key that was sent earlier and died no later. */
+/**
+ * Whether a letter arrives before another one of its key that was sent earlier and died no later.
+ */
 function overtakes(one: Death, other: Death): boolean {
-  if (one.line === '' || one.line !== other.line || !one.copy || one.copy.target !== other.copy?.target) return false;
-  return other.letter.offset! < one.letter.offset! && other.at <= one.at && other.copy.offset > one.copy.offset;
+  if (
+    one.line === '' ||
+    one.line !== other.line ||
+    !one.copy ||
+    one.copy.target !== other.copy?.target
+  ) {
+    return false;
+  }
+  return (
+    other.letter.offset! < one.letter.offset! &&
+    other.at <= one.at &&
+    other.copy.offset > one.copy.offset
+  );
 }

@@ -14,18 +14,21 @@ import type { Audited, AuditedCluster } from './audited.ts';
 import { drain } from './drain.ts';
 
 /**
- * Audits an idle standalone node, and again after restarts and after a move to a new store. Then checks that the store keeps no
- * garbage. Unlike the audit of a cluster, it retries no call.
+ * Audits an idle standalone node, and again after restarts and after a move to a new store. Then
+ * checks that the store keeps no garbage. Unlike the audit of a cluster, it retries no call.
  */
 export async function auditStandalone(simulation: AuditedCluster, random: Random): Promise<void> {
   const { ledger } = simulation;
   const node = simulation.nodes.get('n1')!;
   const audit = [() => auditReplicas(simulation), () => auditContents(simulation)];
   const start = async () => {
-    if (!(await simulation.wait('a start', node.start()))) ledger.report('stuck', 'the node does not start');
+    if (!(await simulation.wait('a start', node.start()))) {
+      ledger.report('stuck', 'the node does not start');
+    }
   };
   // A snapshot prunes all garbage first. A stop would leave it to the next run.
-  const prune = () => simulation.wait('pruning', takeFirstChunk(node.runtime!.snapshot(catalogPartition)));
+  const prune = () =>
+    simulation.wait('pruning', takeFirstChunk(node.runtime!.snapshot(catalogPartition)));
   const stop = [prune, () => stopAndAuditRows(simulation, node)];
   const move = () => {
     simulation.count('move');
@@ -38,7 +41,11 @@ export async function auditStandalone(simulation: AuditedCluster, random: Random
     [() => drain(simulation), ...stop, start, ...audit],
     [prune, () => auditStore(simulation, node), () => ledger.checkLog()],
   ];
-  for (const step of steps.flat()) if (ledger.anomalies.length === 0) await step();
+  for (const step of steps.flat()) {
+    if (ledger.anomalies.length === 0) {
+      await step();
+    }
+  }
 }
 
 async function takeFirstChunk(chunks: AsyncGenerator<unknown>): Promise<void> {
@@ -54,7 +61,10 @@ async function stopAndAuditRows(simulation: AuditedCluster, node: SimulatedNode)
   await node.disk.store.close();
 }
 
-/** Replaces the node's store with a snapshot of each partition and the entries after it. Leaves the node down. */
+/**
+ * Replaces the node's store with a snapshot of each partition and the entries after it. Leaves the
+ * node down.
+ */
 async function moveToNewStore(node: SimulatedNode): Promise<void> {
   const { disk } = node;
   const runtime = node.runtime!;
@@ -70,7 +80,9 @@ async function moveToNewStore(node: SimulatedNode): Promise<void> {
   for (const { partition, floor, end } of identity.partitions) {
     disk.installedAt.set(partition, floor);
     const rows = disk.log(partition).slice(end);
-    if (rows.length === 0) continue;
+    if (rows.length === 0) {
+      continue;
+    }
     await store.append([
       {
         partition,
@@ -86,27 +98,48 @@ async function moveToNewStore(node: SimulatedNode): Promise<void> {
   disk.store = store;
 }
 
-/** Returns the ids of the messages that a consumer must get now. Empty while a cap, pause, seek or bulk operation may hold them back. */
+/**
+ * Returns the ids of the messages that a consumer must get now. Empty while a cap, pause, seek or
+ * bulk operation may hold them back.
+ */
 export function readyNow(simulation: AuditedCluster, name: string): ReadonlySet<string> {
   const { runtime, isUp } = simulation.nodes.get('n1')!;
-  if (runtime === undefined || !isUp || Object.keys(simulation.profile.caps).length > 0) return new Set();
+  if (runtime === undefined || !isUp || Object.keys(simulation.profile.caps).length > 0) {
+    return new Set();
+  }
   const { queues, subscriptions, topics } = runtime.catalog.log.fold;
   const record = queues.get(name) ?? subscriptions.get(name);
-  if (record === undefined) return new Set();
+  if (record === undefined) {
+    return new Set();
+  }
   const partitions = placesOf(record, (topic) => topics.get(topic), simulation.profile.partitions);
-  return new Set(partitions.flatMap((partition) => readyIn(simulation, runtime.runner(partition)!, record.id)));
+  return new Set(
+    partitions.flatMap((partition) => readyIn(simulation, runtime.runner(partition)!, record.id)),
+  );
 }
 
-function readyIn({ models, time }: Audited, { partition, machine, log }: QueueRunner, id: number): string[] {
+function readyIn(
+  { models, time }: Audited,
+  { partition, machine, log }: QueueRunner,
+  id: number,
+): string[] {
   const group = log.fold.groups.get(id);
   const dispatcher = machine?.dispatcher(id);
-  if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) return [];
+  if (group === undefined || group.definition.paused || group.seek || dispatcher?.held) {
+    return [];
+  }
   const queue = models.get(partition)?.queues.get(id);
-  if (queue === undefined || queue.isThrottled) return [];
-  const isFree = (offset: number) => group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
+  if (queue === undefined || queue.isThrottled) {
+    return [];
+  }
+  const isFree = (offset: number) =>
+    group.stateOf(offset) === 'waiting' && !dispatcher?.isTaken(offset);
   // On a full disk an expired message cannot be removed, but it must not be delivered.
   return queue.messages
-    .filter(({ offset, publishedAt }) => isFree(offset) && group.deadlineOf(offset, publishedAt) > time.now)
+    .filter(
+      ({ offset, publishedAt }) =>
+        isFree(offset) && group.deadlineOf(offset, publishedAt) > time.now,
+    )
     .filter((message) => isBlocked(queue, message) === false)
     .map(({ offset }) => `${partition}-${offset}`);
 }

@@ -9,11 +9,17 @@ import type { AuditedCluster } from './audited.ts';
 
 /** Checks that a pruned store keeps only data that the fold needs. */
 export async function auditStore(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
-  if (simulation.ledger.anomalies.length > 0) return;
+  if (simulation.ledger.anomalies.length > 0) {
+    return;
+  }
   await auditRows(simulation, node);
   for (const [partition, { queues, topics }] of simulation.models) {
-    for (const queue of queues.values()) await auditBlocks(simulation, node, partition, queue);
-    for (const topic of topics.values()) await auditBlocks(simulation, node, partition, topic);
+    for (const queue of queues.values()) {
+      await auditBlocks(simulation, node, partition, queue);
+    }
+    for (const topic of topics.values()) {
+      await auditBlocks(simulation, node, partition, topic);
+    }
   }
 }
 
@@ -28,18 +34,29 @@ async function auditBlocks(
   const blocks = await disk.store.readBlocks(partition, id, 0, 0, 1_000_000);
   const needless = blocks.filter(({ lastOffset }) => lastOffset < first);
   ledger.checks += 1;
-  if (needless.length > 0) ledger.report('leaked', `${needless.length} index blocks of ${name} are passed`);
+  if (needless.length > 0) {
+    ledger.report('leaked', `${needless.length} index blocks of ${name} are passed`);
+  }
 }
 
 /** Checks that no unneeded row is kept below the floor. Topic rows are checked separately. */
-async function auditRows({ ledger }: AuditedCluster, { runtime, disk }: SimulatedNode): Promise<void> {
+async function auditRows(
+  { ledger }: AuditedCluster,
+  { runtime, disk }: SimulatedNode,
+): Promise<void> {
   for (const { partition, log } of runtime?.queueRunners ?? []) {
-    const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
+    const rows = await disk.store.readRetained(partition, 0, {
+      rows: 1_000_000,
+      bytes: Number.MAX_SAFE_INTEGER,
+    });
     const needless = rows.filter((row) => !isShared(row) && !isRowRetained(log.fold, row));
     ledger.checks += 1;
     if (needless.length > 0) {
       const offsets = needless.map(({ offset }) => offset).join(' ');
-      ledger.report('leaked', `partition ${partition} keeps ${offsets} below its floor ${log.floor}`);
+      ledger.report(
+        'leaked',
+        `partition ${partition} keeps ${offsets} below its floor ${log.floor}`,
+      );
     }
   }
 }
@@ -58,8 +75,8 @@ export function sharedRowCounts({ runtime }: SimulatedNode) {
 }
 
 /**
- * Checks the rows that topics and subscriptions share, after a clean stop. Unneeded rows must not outnumber the
- * messages that ended since the last sweep. No sweep may be overdue.
+ * Checks the rows that topics and subscriptions share, after a clean stop. Unneeded rows must not
+ * outnumber the messages that ended since the last sweep. No sweep may be overdue.
  */
 export async function auditSharedRows(
   { ledger, models, profile }: AuditedCluster,
@@ -67,36 +84,59 @@ export async function auditSharedRows(
   counted: ReturnType<typeof sharedRowCounts>,
 ): Promise<void> {
   for (const { partition, garbage, log } of counted) {
-    const rows = await disk.store.readRetained(partition, 0, { rows: 1_000_000, bytes: Number.MAX_SAFE_INTEGER });
+    const rows = await disk.store.readRetained(partition, 0, {
+      rows: 1_000_000,
+      bytes: Number.MAX_SAFE_INTEGER,
+    });
     const below = rows.filter((row) => row.offset < log.floor && isShared(row));
     const needless = below.filter(({ offset }) => !isNeeded(models.get(partition)!, offset));
     ledger.checks += 1;
     const { sharedEnded, sharedRows } = garbage;
     if (needless.length > sharedEnded) {
-      ledger.report('leaked', `partition ${partition} keeps ${needless.length} shared rows, ${sharedEnded} noted`);
+      ledger.report(
+        'leaked',
+        `partition ${partition} keeps ${needless.length} shared rows, ${sharedEnded} noted`,
+      );
     }
-    const missed = needless.filter(({ offset }) => Number.isFinite(sharedEnded) && !garbage.released.has(offset));
-    if (missed.length > 0) ledger.report('leaked', `partition ${partition}: no sweep will read ${missed[0]!.offset}`);
+    const missed = needless.filter(
+      ({ offset }) => Number.isFinite(sharedEnded) && !garbage.released.has(offset),
+    );
+    if (missed.length > 0) {
+      ledger.report('leaked', `partition ${partition}: no sweep will read ${missed[0]!.offset}`);
+    }
     // Without topics there are no shared rows, so no sweep is due.
     const due = profile.topics && Math.max(profile.topics.sweepOffsets, sharedRows);
-    if (due !== undefined && sharedEnded >= due)
+    if (due !== undefined && sharedEnded >= due) {
       ledger.report('leaked', `partition ${partition}: ${sharedEnded} ended, ${due} are due`);
+    }
   }
 }
 
 /**
- * Whether a topic or a subscription still needs the row. After a fill or a seek, a subscription cannot tell skipped
- * messages from its own. Their rows stay until its next message has ended.
+ * Whether a topic or a subscription still needs the row. After a fill or a seek, a subscription
+ * cannot tell skipped messages from its own. Their rows stay until its next message has ended.
  */
 function isNeeded(model: NaivePartition, offset: number): boolean {
   const published = model.publishedAt(offset);
-  if (published === undefined || model.inboxes.holds(offset)) return true;
+  if (published === undefined || model.inboxes.holds(offset)) {
+    return true;
+  }
   const { isRemoved, trimmed, retained } = published.topic;
-  if (!isRemoved && (offset >= trimmed || retained.get(published.address) === published)) return true;
+  if (!isRemoved && (offset >= trimmed || retained.get(published.address) === published)) {
+    return true;
+  }
   return [...model.queues.values()].some((queue) => {
-    if (queue.isRemoved || !reachesNaively(queue.filter, published)) return false;
+    if (queue.isRemoved || !reachesNaively(queue.filter, published)) {
+      return false;
+    }
     const next = queue.messages.find((message) => message.offset >= offset);
-    if (next?.offset === offset) return isHeld(next);
-    return (queue.fill !== 'nothing' || queue.moves > 0) && next?.state === 'waiting' && !next.isException;
+    if (next?.offset === offset) {
+      return isHeld(next);
+    }
+    return (
+      (queue.fill !== 'nothing' || queue.moves > 0) &&
+      next?.state === 'waiting' &&
+      !next.isException
+    );
   });
 }

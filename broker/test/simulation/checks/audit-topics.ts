@@ -15,20 +15,29 @@ const trimEveryMs = 2_000;
 /** Trimming is accurate to one such part of the retention. */
 const retentionParts = 64;
 
-/** Checks that exactly the kept messages can be read, and that their status names the right subscriptions. */
+/**
+ * Checks that exactly the kept messages can be read, and that their status names the right
+ * subscriptions.
+ */
 export async function auditTopics(simulation: Audited): Promise<void> {
   const { catalog, ledger, models } = simulation;
   for (const topic of catalog.definitions.filter(({ kind }) => kind === 'topic')) {
-    if (ledger.anomalies.length > 0) return;
+    if (ledger.anomalies.length > 0) {
+      return;
+    }
     await auditReading(simulation, topic);
     await auditRetained(simulation, topic);
     for (const { topics } of models.values()) {
       const here = topics.get(topic.id);
-      if (here !== undefined && !here.isRemoved) auditRetention(simulation, here);
+      if (here !== undefined && !here.isRemoved) {
+        auditRetention(simulation, here);
+      }
     }
   }
   for (const [partition, model] of models) {
-    for (const published of model.published) await auditStatus(simulation, partition, model, published);
+    for (const published of model.published) {
+      await auditStatus(simulation, partition, model, published);
+    }
   }
 }
 
@@ -43,8 +52,12 @@ async function auditReading(simulation: Audited, topic: NaiveDefinition): Promis
   const before = kept();
   const middle = before[Math.floor(before.length / 2)];
   const starts: ReadTopic['from'][] = [{ time: 0 }];
-  if (middle !== undefined) starts.push({ time: middle.publishedAt });
-  if (middle !== undefined && partitions.length === 1) starts.push({ offset: middle.offset });
+  if (middle !== undefined) {
+    starts.push({ time: middle.publishedAt });
+  }
+  if (middle !== undefined && partitions.length === 1) {
+    starts.push({ offset: middle.offset });
+  }
   for (const from of starts) {
     const read = await readAll(simulation, topic.name, from);
     const isWanted = ({ offset, publishedAt }: NaivePublished) =>
@@ -54,12 +67,17 @@ async function auditReading(simulation: Audited, topic: NaiveDefinition): Promis
     compare(simulation, topic.name, read, before.filter(isWanted), after);
   }
   const newest = await readPage(simulation, topic.name, { from: { time: 0 }, order: 'newest' });
-  if (before.length === kept().length) compareNewest(simulation, topic.name, newest?.items ?? [], before);
+  if (before.length === kept().length) {
+    compareNewest(simulation, topic.name, newest?.items ?? [], before);
+  }
 }
 
 const pageLimit = 7;
 
-/** Checks that the retained message of each address can be read. Messages that expire during the audit may be missing. */
+/**
+ * Checks that the retained message of each address can be read. Messages that expire during the
+ * audit may be missing.
+ */
 async function auditRetained(simulation: Audited, { id, name }: NaiveDefinition): Promise<void> {
   const { models, world, time } = simulation;
   const expected = [...models.values()].flatMap(({ topics }) =>
@@ -68,7 +86,11 @@ async function auditRetained(simulation: Audited, { id, name }: NaiveDefinition)
   const read: TopicMessage[] = [];
   let cursor: string | undefined;
   do {
-    const query = { filter: `${name}/#`, limit: pageLimit, ...(cursor !== undefined && { cursor }) };
+    const query = {
+      filter: `${name}/#`,
+      limit: pageLimit,
+      ...(cursor !== undefined && { cursor }),
+    };
     const page = await simulation.wait(
       'retained messages',
       world.call('audit', (router) => router.topics.latest(world.actor, query)),
@@ -76,11 +98,17 @@ async function auditRetained(simulation: Audited, { id, name }: NaiveDefinition)
     read.push(...(page?.items ?? []));
     cursor = page?.cursor;
   } while (cursor !== undefined);
-  const lasting = expected.filter(({ expiresAt }) => expiresAt === 0 || expiresAt > time.now + world.skewMs);
+  const lasting = expected.filter(
+    ({ expiresAt }) => expiresAt === 0 || expiresAt > time.now + world.skewMs,
+  );
   compare(simulation, `the retained messages of ${name}`, read, expected, new Set(lasting));
 }
 
-function readPage(simulation: Audited, name: string, query: Pick<ReadTopic, 'from' | 'order' | 'cursor'>) {
+function readPage(
+  simulation: Audited,
+  name: string,
+  query: Pick<ReadTopic, 'from' | 'order' | 'cursor'>,
+) {
   const { world } = simulation;
   const whole = { filter: undefined, limit: pageLimit, ...query };
   return simulation.wait(
@@ -89,7 +117,11 @@ function readPage(simulation: Audited, name: string, query: Pick<ReadTopic, 'fro
   );
 }
 
-async function readAll(simulation: Audited, name: string, from: ReadTopic['from']): Promise<TopicMessage[]> {
+async function readAll(
+  simulation: Audited,
+  name: string,
+  from: ReadTopic['from'],
+): Promise<TopicMessage[]> {
   const read: TopicMessage[] = [];
   let cursor: string | undefined;
   do {
@@ -104,7 +136,10 @@ async function readAll(simulation: Audited, name: string, from: ReadTopic['from'
   return read;
 }
 
-/** Checks a newest-first read. Messages with equal timestamps in different partitions may come in any order. */
+/**
+ * Checks a newest-first read. Messages with equal timestamps in different partitions may come in
+ * any order.
+ */
 function compareNewest(
   { ledger, world }: Audited,
   name: string,
@@ -132,7 +167,13 @@ function compare(
   ledger.checks += 1;
   let place = 0;
   for (const message of read) {
-    while (place < expected.length && !isSame(message, expected[place]!) && !after.has(expected[place]!)) place += 1;
+    while (
+      place < expected.length &&
+      !isSame(message, expected[place]!) &&
+      !after.has(expected[place]!)
+    ) {
+      place += 1;
+    }
     const next = expected[place];
     if (next === undefined || !isSame(message, next)) {
       const wanted = next === undefined ? 'the end' : next.offset;
@@ -142,7 +183,9 @@ function compare(
     place += 1;
   }
   const unread = expected.slice(place).filter((one) => after.has(one));
-  if (unread.length > 0) ledger.report('misread', `${unread.map(({ offset }) => offset)} of ${name} cannot be read`);
+  if (unread.length > 0) {
+    ledger.report('misread', `${unread.map(({ offset }) => offset)} of ${name} cannot be read`);
+  }
 }
 
 /** Checks that a topic exceeds its retention by at most one sampling interval. */
@@ -151,27 +194,41 @@ function auditRetention({ ledger, time }: Audited, topic: NaiveTopic): void {
   const kept = messages.filter(({ offset }) => offset >= trimmed);
   const newest = kept.at(-1);
   ledger.checks += 1;
-  if (newest === undefined) return;
+  if (newest === undefined) {
+    return;
+  }
   const isOld = ({ publishedAt }: NaivePublished) => time.now - trimEveryMs - publishedAt > mostMs;
   let bytes = 0;
   const isTooMuch = new Set<NaivePublished>();
   for (const message of kept.toReversed()) {
     bytes += message.size;
-    if (bytes - message.size > mostBytes) isTooMuch.add(message);
+    if (bytes - message.size > mostBytes) {
+      isTooMuch.add(message);
+    }
   }
   const beyond = kept.filter((message) => isOld(message) || isTooMuch.has(message));
   const first = beyond[0];
   const last = beyond.at(-1);
-  if (first === undefined || last === undefined) return;
+  if (first === undefined || last === undefined) {
+    return;
+  }
   const spanMs = last.publishedAt - first.publishedAt;
   const spanBytes = beyond.slice(1).reduce((sum, { size }) => sum + size, 0);
-  const isWithin = spanMs <= Math.ceil(mostMs / retentionParts) && spanBytes <= Math.ceil(mostBytes / retentionParts);
+  const isWithin =
+    spanMs <= Math.ceil(mostMs / retentionParts) &&
+    spanBytes <= Math.ceil(mostBytes / retentionParts);
   if (isOld(newest) || !isWithin) {
-    ledger.report('overstayed', `${beyond.length} messages of ${name}, ${spanMs} ms and ${spanBytes} bytes, stay`);
+    ledger.report(
+      'overstayed',
+      `${beyond.length} messages of ${name}, ${spanMs} ms and ${spanBytes} bytes, stay`,
+    );
   }
 }
 
-/** Checks that a message's status lists its subscriptions, and its outcomes while the history has them. */
+/**
+ * Checks that a message's status lists its subscriptions, and its outcomes while the history has
+ * them.
+ */
 async function auditStatus(
   simulation: Audited,
   partition: number,
@@ -179,36 +236,49 @@ async function auditStatus(
   published: NaivePublished,
 ): Promise<void> {
   const { world, ledger, movedAt } = simulation;
-  if (ledger.anomalies.length > 0) return;
+  if (ledger.anomalies.length > 0) {
+    return;
+  }
   const id = `${partition}-${published.offset}`;
   const status = await simulation.wait<MessageStatus | string>(
     'a status',
     world.call('audit', (router) => statusOf(router, world.actor, id)),
   );
-  if (status === undefined) return;
+  if (status === undefined) {
+    return;
+  }
   ledger.checks += 1;
   const isForgotten = published.offset < Math.max(model.trimmed, movedAt.get(partition) ?? 0);
   const isKept = !published.topic.isRemoved && published.offset >= published.topic.trimmed;
   if (typeof status === 'string' && (status !== 'message_gone' || !isForgotten || isKept)) {
     ledger.report('lost', `the status of ${id} is ${status}`);
   }
-  const shown = new Map(typeof status === 'string' ? [] : status.groups.map((one) => [one.name, one]));
+  const shown = new Map(
+    typeof status === 'string' ? [] : status.groups.map((one) => [one.name, one]),
+  );
   for (const [queue, message] of holdersOf(model, published)) {
-    // A filled subscription forgets a message's outcome when the topic trims the message. The same holds for a message
-    // that a seek brought back from before the subscription's start.
+    // A filled subscription forgets a message's outcome when the topic trims the message. The same
+    // holds for a message that a seek brought back from before the subscription's start.
     const isOwn = message.isOwn && !isForgotten;
     const isDue = isHeld(message) || (isOwn && (isKept || queue.fill === 'nothing'));
     compareStatus(simulation, id, message, shown.get(queue.name), isDue);
     shown.delete(queue.name);
   }
-  if (shown.size > 0) ledger.report('misdirected', `the status of ${id} names ${[...shown.keys()].join()}`);
+  if (shown.size > 0) {
+    ledger.report('misdirected', `the status of ${id} names ${[...shown.keys()].join()}`);
+  }
 }
 
-function holdersOf({ queues }: NaivePartition, { offset }: NaivePublished): [NaiveQueue, NaiveMessage][] {
+function holdersOf(
+  { queues }: NaivePartition,
+  { offset }: NaivePublished,
+): [NaiveQueue, NaiveMessage][] {
   const found: [NaiveQueue, NaiveMessage][] = [];
   for (const queue of queues.values()) {
     const message = queue.messages.find((one) => one.offset === offset);
-    if (message !== undefined && !queue.isRemoved) found.push([queue, message]);
+    if (message !== undefined && !queue.isRemoved) {
+      found.push([queue, message]);
+    }
   }
   return found;
 }

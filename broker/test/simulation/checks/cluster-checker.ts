@@ -48,29 +48,44 @@ export class ClusterChecker {
   /** Checks the entries that each node has committed since the last call. */
   look(): void {
     for (const { name, disk, runtime } of this.#nodes.values()) {
-      if (runtime === undefined) continue;
+      if (runtime === undefined) {
+        continue;
+      }
       this.#lookAt(name, disk, runtime.catalog);
-      for (const runner of runtime.queueRunners) this.#lookAt(name, disk, runner);
+      for (const runner of runtime.queueRunners) {
+        this.#lookAt(name, disk, runner);
+      }
     }
   }
 
   #lookAt(name: string, disk: SimulatedDisk, { partition, log }: Copy): void {
     const { highWatermark } = log;
     const seen = this.#seen.get(log) ?? 0;
-    if (highWatermark === seen) return;
+    if (highWatermark === seen) {
+      return;
+    }
     if (highWatermark < seen) {
-      this.#report('fell back', `${name}: partition ${partition} was committed up to ${seen}, now ${highWatermark}`);
+      this.#report(
+        'fell back',
+        `${name}: partition ${partition} was committed up to ${seen}, now ${highWatermark}`,
+      );
     }
     this.#seen.set(log, highWatermark);
     this.#history.reached(name, partition, seen, highWatermark, disk);
-    if (highWatermark % comparedEntries === 0) this.#compareFold(name, { partition, log });
+    if (highWatermark % comparedEntries === 0) {
+      this.#compareFold(name, { partition, log });
+    }
   }
 
   /** Checks that equal logs give equal folds. */
   compareFolds(): void {
     for (const { name, runtime } of this.#nodes.values()) {
-      if (runtime === undefined) continue;
-      for (const runner of [runtime.catalog, ...runtime.queueRunners]) this.#compareFold(name, runner);
+      if (runtime === undefined) {
+        continue;
+      }
+      for (const runner of [runtime.catalog, ...runtime.queueRunners]) {
+        this.#compareFold(name, runner);
+      }
     }
   }
 
@@ -79,31 +94,61 @@ export class ClusterChecker {
     const hash = log.fold.hash();
     const known = this.#hashes.get(place);
     this.checks += 1;
-    if (known === undefined) this.#hashes.set(place, { hash, node: name });
-    else if (known.hash !== hash) {
-      this.#report('fold differs', `partition ${place}: ${name} has ${hash}, ${known.node} had ${known.hash}`);
+    if (known === undefined) {
+      this.#hashes.set(place, { hash, node: name });
+    } else if (known.hash !== hash) {
+      this.#report(
+        'fold differs',
+        `partition ${place}: ${name} has ${hash}, ${known.node} had ${known.hash}`,
+      );
     }
   }
 
-  recordChanged(partition: number, before: VersionedRecord | undefined, after: VersionedRecord): void {
+  recordChanged(
+    partition: number,
+    before: VersionedRecord | undefined,
+    after: VersionedRecord,
+  ): void {
     const { record } = after;
     this.checks += 1;
     if (before !== undefined) {
-      const hasFallen = after.version <= before.version || record.leaderEpoch < before.record.leaderEpoch;
-      if (hasFallen) this.#report('fell back', `the record of partition ${partition} to version ${after.version}`);
+      const hasFallen =
+        after.version <= before.version || record.leaderEpoch < before.record.leaderEpoch;
+      if (hasFallen) {
+        this.#report(
+          'fell back',
+          `the record of partition ${partition} to version ${after.version}`,
+        );
+      }
     }
     // After a recovery, only the winner is in sync at first.
     const isShrinking = record.inSync.length < (before?.record.inSync.length ?? record.minInSync);
-    if (record.inSync.length < record.minInSync && isShrinking && !record.nonce.startsWith('recovery')) {
-      this.#report('too few in sync', `${record.inSync.length} of ${record.minInSync} in partition ${partition}`);
+    if (
+      record.inSync.length < record.minInSync &&
+      isShrinking &&
+      !record.nonce.startsWith('recovery')
+    ) {
+      this.#report(
+        'too few in sync',
+        `${record.inSync.length} of ${record.minInSync} in partition ${partition}`,
+      );
     }
-    if (record.leader !== undefined) this.#checkLeader(partition, record.leaderEpoch, record.leaderIncarnation!);
+    if (record.leader !== undefined) {
+      this.#checkLeader(partition, record.leaderEpoch, record.leaderIncarnation!);
+    }
     for (const { node, storageId } of record.inSync) {
       const { disk } = this.#nodes.get(node)!;
-      if (disk.storageId !== storageId || disk.hasLost) continue;
+      if (disk.storageId !== storageId || disk.hasLost) {
+        continue;
+      }
       const missing = this.#history.missing(partition, disk);
-      if (missing === undefined) continue;
-      this.#report('incomplete copy', `${node} is in sync in partition ${partition} and has not ${said(missing)}`);
+      if (missing === undefined) {
+        continue;
+      }
+      this.#report(
+        'incomplete copy',
+        `${node} is in sync in partition ${partition} and has not ${said(missing)}`,
+      );
     }
   }
 
@@ -112,7 +157,9 @@ export class ClusterChecker {
     for (const name of record.replicas) {
       const isInSync = record.inSync.some(({ node }) => node === name);
       const complaint = this.#returns.saw(partition, name, isInSync, now);
-      if (complaint !== undefined) this.#report('comes and goes', complaint);
+      if (complaint !== undefined) {
+        this.#report('comes and goes', complaint);
+      }
     }
   }
 
@@ -120,7 +167,9 @@ export class ClusterChecker {
     const place = `${partition} in ${leaderEpoch}`;
     const other = this.#leaders.get(place);
     this.#leaders.set(place, incarnation);
-    if (other === undefined || other === incarnation) return;
+    if (other === undefined || other === incarnation) {
+      return;
+    }
     this.#report('two leaders', `${other} and ${incarnation} lead partition ${place}`);
   }
 }

@@ -7,7 +7,10 @@ export interface HistoryWatch {
   committed(partition: number, rows: readonly CommittedRow[]): void;
 }
 
-/** All entries ever committed, by partition. The first replica to commit an offset defines its content. */
+/**
+ * All entries ever committed, by partition. The first replica to commit an offset defines its
+ * content.
+ */
 export class CommittedHistory {
   readonly #logs = new Map<number, CommittedRow[]>();
   readonly #watch: HistoryWatch;
@@ -26,7 +29,8 @@ export class CommittedHistory {
   }
 
   /**
-   * Records that a replica has committed [from, until). The rows must be on its disk, unless a snapshot omitted them.
+   * Records that a replica has committed [from, until). The rows must be on its disk, unless a
+   * snapshot omitted them.
    */
   reached(node: string, partition: number, from: number, until: number, disk: SimulatedDisk): void {
     const log = this.#logs.get(partition) ?? [];
@@ -37,9 +41,14 @@ export class CommittedHistory {
       const row = found[offset];
       const known = log[offset];
       this.checks += 1;
-      if (known !== undefined && row === undefined && disk.emptied.has(partition)) continue;
+      if (known !== undefined && row === undefined && disk.emptied.has(partition)) {
+        continue;
+      }
       if (row === undefined) {
-        this.#watch.report('diverged', `${node} commits ${offset} of partition ${partition}, which is not on its disk`);
+        this.#watch.report(
+          'diverged',
+          `${node} commits ${offset} of partition ${partition}, which is not on its disk`,
+        );
         return;
       }
       if (known === undefined) {
@@ -52,10 +61,14 @@ export class CommittedHistory {
         );
       }
     }
-    if (added.length > 0) this.#watch.committed(partition, added);
+    if (added.length > 0) {
+      this.#watch.committed(partition, added);
+    }
   }
 
-  /** Returns the first committed entry that this disk lacks. Ignores rows that a snapshot may omit. */
+  /**
+   * Returns the first committed entry that this disk lacks. Ignores rows that a snapshot may omit.
+   */
   missing(partition: number, disk: SimulatedDisk): CommittedRow | undefined {
     const found = disk.log(partition);
     const complete = disk.installedAt.get(partition) ?? 0;
@@ -67,7 +80,9 @@ export class CommittedHistory {
 }
 
 export function isSameRow(a: CommittedRow, b: CommittedRow): boolean {
-  if (a.leaderEpoch !== b.leaderEpoch || a.stream !== b.stream) return false;
+  if (a.leaderEpoch !== b.leaderEpoch || a.stream !== b.stream) {
+    return false;
+  }
   return a.bytes === b.bytes || Buffer.compare(a.bytes, b.bytes) === 0;
 }
 

@@ -5,7 +5,9 @@ import type { Audited } from './audited.ts';
 type Place = MessageStatus['groups'][number];
 
 const live = [undefined, 'returned', 'due', 'redriven', 'again'] as const;
-const ledBy: Readonly<Record<Place['state'], readonly (NonNullable<Place['events']>[number]['type'] | undefined)[]>> = {
+const ledBy: Readonly<
+  Record<Place['state'], readonly (NonNullable<Place['events']>[number]['type'] | undefined)[]>
+> = {
   ready: live,
   leased: live,
   scheduled: [undefined, 'returned', 'postponed', 'again'],
@@ -15,7 +17,9 @@ const ledBy: Readonly<Record<Place['state'], readonly (NonNullable<Place['events
   dropped: ['dropped'],
 };
 
-/** Checks a message's status in one group against the model. With `isDue`, the status must exist. */
+/**
+ * Checks a message's status in one group against the model. With `isDue`, the status must exist.
+ */
 export function compareStatus(
   { ledger }: Audited,
   id: string,
@@ -24,12 +28,19 @@ export function compareStatus(
   isDue = true,
 ): void {
   if (shown === undefined) {
-    if (isDue) ledger.report('missed', `the status of ${id} lacks a group where it is ${message.state}`);
+    if (isDue) {
+      ledger.report('missed', `the status of ${id} lacks a group where it is ${message.state}`);
+    }
     return;
   }
   const isRight = shown.state === shownAs(message) && (shown.reason ?? '') === message.reason;
-  if (isRight && leadsToState(shown)) return;
-  ledger.report('miscounted', `${id} is ${message.state} ${message.reason}, and told as ${JSON.stringify(shown)}`);
+  if (isRight && leadsToState(shown)) {
+    return;
+  }
+  ledger.report(
+    'miscounted',
+    `${id} is ${message.state} ${message.reason}, and told as ${JSON.stringify(shown)}`,
+  );
 }
 
 function shownAs({ state }: NaiveMessage): string {

@@ -4,7 +4,10 @@ import { isInPlace } from './audit-contents.ts';
 import { type LiveGroup, liveGroups } from './audit-groups.ts';
 import type { Audited } from './audited.ts';
 
-/** After this long without a delivery, the remaining messages count as lost. Forgotten leases have expired by then. */
+/**
+ * After this long without a delivery, the remaining messages count as lost. Forgotten leases have
+ * expired by then.
+ */
 const giveUpMs = 15_000;
 
 /** Receives and acks all messages. Reports any message that cannot be received. */
@@ -13,14 +16,22 @@ export async function drain(simulation: Audited): Promise<void> {
   while (simulation.time.now - gotAt < giveUpMs) {
     await simulation.pass('a move', () => isMoved(simulation));
     const open = liveGroups(simulation).filter((group) => leftIn(group).length > 0);
-    if (open.length === 0 || simulation.ledger.anomalies.length > 0) return;
-    for (const group of open) if ((await take(simulation, group)) > 0) gotAt = simulation.time.now;
+    if (open.length === 0 || simulation.ledger.anomalies.length > 0) {
+      return;
+    }
+    for (const group of open) {
+      if ((await take(simulation, group)) > 0) {
+        gotAt = simulation.time.now;
+      }
+    }
   }
   const groups = liveGroups(simulation);
   const report = (isSubscription: boolean) => {
     const left = groups.filter((group) => group.isSubscription === isSubscription).flatMap(leftIn);
     const kind = isSubscription ? 'missed' : 'lost';
-    if (left.length > 0) simulation.ledger.report(kind, `never delivered: ${left.join(', ')}`);
+    if (left.length > 0) {
+      simulation.ledger.report(kind, `never delivered: ${left.join(', ')}`);
+    }
   };
   report(false);
   report(true);
@@ -28,7 +39,9 @@ export async function drain(simulation: Audited): Promise<void> {
 
 function leftIn({ places }: LiveGroup): string[] {
   return places.flatMap(({ partition, queue }) =>
-    queue.messages.filter(isLive).map(({ offset, state }) => `${partition}-${offset} ${state} in ${queue.name}`),
+    queue.messages
+      .filter(isLive)
+      .map(({ offset, state }) => `${partition}-${offset} ${state} in ${queue.name}`),
   );
 }
 
@@ -40,11 +53,15 @@ function isMoved({ models, foldOf }: Audited): boolean {
 
 /** Resumes the subscription if it is paused. */
 async function resume(simulation: Audited, { name, places }: LiveGroup): Promise<void> {
-  if (!places.some(({ queue }) => queue.isPaused)) return;
+  if (!places.some(({ queue }) => queue.isPaused)) {
+    return;
+  }
   const { world } = simulation;
   await simulation.wait(
     'a last resumption',
-    world.call(`drain resumes ${name}`, (router) => router.subscriptions.pause(world.actor, name, false)),
+    world.call(`drain resumes ${name}`, (router) =>
+      router.subscriptions.pause(world.actor, name, false),
+    ),
   );
 }
 
@@ -59,19 +76,31 @@ async function take(simulation: Audited, group: LiveGroup): Promise<number> {
   const askedAt = ledger.tick();
   const deliveries = await simulation.wait(
     'a last receive',
-    world.call(`drain receives of ${name}`, (router) => callsOf(router).receive(world.actor, name, request, forever)),
+    world.call(`drain receives of ${name}`, (router) =>
+      callsOf(router).receive(world.actor, name, request, forever),
+    ),
   );
-  if (deliveries === undefined || deliveries.length === 0) return 0;
+  if (deliveries === undefined || deliveries.length === 0) {
+    return 0;
+  }
   ledger.delivered(name, deliveries, { askedAt, now: time.now, leaseMs: request.leaseMs });
-  for (const { lease } of deliveries) ledger.settleAsked(lease, 'ack');
+  for (const { lease } of deliveries) {
+    ledger.settleAsked(lease, 'ack');
+  }
   let left = deliveries.map(({ lease }) => lease);
   // A leader change refuses the acks without effect, so they are retried.
-  while (left.length > 0) left = await acknowledge(simulation, group, left);
+  while (left.length > 0) {
+    left = await acknowledge(simulation, group, left);
+  }
   return deliveries.length;
 }
 
 /** Acks the leases. Returns the leases that need a retry. */
-async function acknowledge(simulation: Audited, group: LiveGroup, ack: readonly string[]): Promise<string[]> {
+async function acknowledge(
+  simulation: Audited,
+  group: LiveGroup,
+  ack: readonly string[],
+): Promise<string[]> {
   const { name, isSubscription } = group;
   const { world, ledger, time } = simulation;
   const settling = { ack, nack: [], reject: [], extend: [], release: [] };
@@ -83,9 +112,13 @@ async function acknowledge(simulation: Audited, group: LiveGroup, ack: readonly 
   );
   const again: string[] = [];
   for (const [index, result] of (results ?? []).entries()) {
-    if (!('error' in result)) ledger.settleAnswered(ack[index]!, result, time.now);
-    else if (result.error.code === 'partition_unavailable') again.push(ack[index]!);
-    else ledger.report('settled wrongly', `a last ack is refused: ${result.error.code}`);
+    if (!('error' in result)) {
+      ledger.settleAnswered(ack[index]!, result, time.now);
+    } else if (result.error.code === 'partition_unavailable') {
+      again.push(ack[index]!);
+    } else {
+      ledger.report('settled wrongly', `a last ack is refused: ${result.error.code}`);
+    }
   }
   return again;
 }

@@ -1,6 +1,12 @@
 import type { Delivery, SettleResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
-import { deadlineOf, isBlocked, isHeld, type NaiveMessage, type NaiveQueue } from '../naive-queue.ts';
+import {
+  deadlineOf,
+  isBlocked,
+  isHeld,
+  type NaiveMessage,
+  type NaiveQueue,
+} from '../naive-queue.ts';
 import { scheduledPayload } from '../naive-schedules.ts';
 import { placeOf, type Send, SendLedger } from './send-ledger.ts';
 
@@ -53,7 +59,10 @@ interface MessageRecord {
 export interface LedgerRules {
   /** Largest difference between a leader's clock and the true time. */
   readonly skewMs: number;
-  /** The most by which a message may come due early. A clock that is wrong at a start does not raise it. */
+  /**
+   * The most by which a message may come due early. A clock that is wrong at a start does not raise
+   * it.
+   */
   readonly earlyMs: number;
   /** Returns a partition's current leader epoch. Leases of earlier epochs may be lost. */
   readonly leaderEpoch: (partition: number) => number;
@@ -70,7 +79,8 @@ export class Ledger extends SendLedger {
   /** Queues for which the answer to a receive was lost during this boot. */
   readonly #forgotten = new Set<string>();
   /**
-   * Queue name → tick of the boot before which a message may have had an unseen lease. Such a lease counts no attempt.
+   * Queue name → tick of the boot before which a message may have had an unseen lease. Such a lease
+   * counts no attempt.
    */
   readonly #unseenUntil = new Map<string, number>();
   /** Queues for which a receive was cancelled. */
@@ -91,11 +101,16 @@ export class Ledger extends SendLedger {
     this.#rules = rules;
   }
 
-  /** Records a start of a standalone node. Its earlier leases are gone, but their tokens may still be used. */
+  /**
+   * Records a start of a standalone node. Its earlier leases are gone, but their tokens may still
+   * be used.
+   */
   nodeStarted(boot: number): void {
     this.#boot = boot;
     this.#bootedAt = this.tick();
-    for (const queue of this.#forgotten) this.#unseenUntil.set(queue, this.#bootedAt);
+    for (const queue of this.#forgotten) {
+      this.#unseenUntil.set(queue, this.#bootedAt);
+    }
     this.#forgotten.clear();
   }
 
@@ -104,24 +119,35 @@ export class Ledger extends SendLedger {
     this.#allUnseenUntil = this.tick();
   }
 
-  /** Records a receive whose answer was lost. Its messages return as a second attempt or after a restart. */
+  /**
+   * Records a receive whose answer was lost. Its messages return as a second attempt or after a
+   * restart.
+   */
   receiveForgotten(queue: string, askedAt: number): void {
     this.#forgotten.add(queue);
     // The client may notice the loss only after the restart.
-    if (askedAt < this.#bootedAt) this.#unseenUntil.set(queue, this.#bootedAt);
+    if (askedAt < this.#bootedAt) {
+      this.#unseenUntil.set(queue, this.#bootedAt);
+    }
   }
 
   /** Records an empty receive. `ready` lists the messages that it should have returned. */
   receivedNothing(queue: string, ready: readonly string[]): void {
     this.checks += 1;
-    if (ready.length > 0) this.report('starved', `a receiver of ${queue} waited in vain for ${ready.join()}`);
+    if (ready.length > 0) {
+      this.report('starved', `a receiver of ${queue} waited in vain for ${ready.join()}`);
+    }
   }
 
   /** Checks the answer to a receive. Without `leaseMs`, the queue's lease time applies. */
   delivered(
     queue: string,
     deliveries: readonly Delivery[],
-    { askedAt, now, leaseMs }: { readonly askedAt: number; readonly now: number; readonly leaseMs: number | undefined },
+    {
+      askedAt,
+      now,
+      leaseMs,
+    }: { readonly askedAt: number; readonly now: number; readonly leaseMs: number | undefined },
   ): void {
     this.checkKeyLimit(deliveries);
     const lastFresh = new Map<number, number>();
@@ -134,16 +160,29 @@ export class Ledger extends SendLedger {
         this.#checkLeft(found, delivery, leasedAt);
         this.#checkPause(found.queue, delivery, askedAt, leaseMs);
       }
-      if (!this.#deliveredOne(queue, delivery, askedAt, now, leasedAt)) continue;
+      if (!this.#deliveredOne(queue, delivery, askedAt, now, leasedAt)) {
+        continue;
+      }
       const [partition, fresh] = placeOf(delivery.id);
       const last = lastFresh.get(partition) ?? -1;
-      if (fresh < last) this.report('out of order', `${fresh} of ${queue} comes after ${last} in one answer`);
+      if (fresh < last) {
+        this.report('out of order', `${fresh} of ${queue} comes after ${last} in one answer`);
+      }
       lastFresh.set(partition, fresh);
     }
   }
 
-  /** Checks one delivery. Returns whether it must be in order: a first delivery that no other consumer can have had. */
-  #deliveredOne(queue: string, delivery: Delivery, askedAt: number, now: number, leasedAt: number): boolean {
+  /**
+   * Checks one delivery. Returns whether it must be in order: a first delivery that no other
+   * consumer can have had.
+   */
+  #deliveredOne(
+    queue: string,
+    delivery: Delivery,
+    askedAt: number,
+    now: number,
+    leasedAt: number,
+  ): boolean {
     this.checks += 1;
     const { id, attempt, lease } = delivery;
     const text = new TextDecoder().decode(delivery.payload);
@@ -151,31 +190,50 @@ export class Ledger extends SendLedger {
     const send = this.#sendOf(text, found);
     if (send === undefined || found === undefined || found.message.payload !== text) {
       const isAnothers = send !== undefined && this.stored(id)?.payload === text;
-      this.report(isAnothers ? 'misdirected' : 'phantom', `${id} was delivered from ${queue} with the payload ${text}`);
+      this.report(
+        isAnothers ? 'misdirected' : 'phantom',
+        `${id} was delivered from ${queue} with the payload ${text}`,
+      );
       return false;
     }
     this.#checkEnded(found.queue, id, askedAt);
-    if (found.queue.name !== queue) this.report('phantom', `${id} of ${found.queue.name} was delivered from ${queue}`);
+    if (found.queue.name !== queue) {
+      this.report('phantom', `${id} of ${found.queue.name} was delivered from ${queue}`);
+    }
     this.#checkDue(found.message, send, id, now);
     const record = this.#record(found.message);
-    // A delayed answer may carry a lease that has expired or that a seek ended. Another consumer may then hold or have
-    // settled the message.
+    // A delayed answer may carry a lease that has expired or that a seek ended. Another consumer
+    // may then hold or have settled the message.
     const isLive = delivery.leaseUntil > now + this.skewMs && !isVoid(found.queue, leasedAt);
     if (isLive && this.#isResurrected(record, lease, askedAt)) {
       this.report('resurrected', `${id} was acked and is delivered as attempt ${attempt}`);
     }
-    if (isLive) this.#checkLeases(delivery, record, now);
+    if (isLive) {
+      this.#checkLeases(delivery, record, now);
+    }
     const told = { term: this.#termOf(lease), moves: found.queue.moves, leasedAt };
     const granted = { id, ...found, attempt, ...told, until: delivery.leaseUntil, isOver: false };
     record.leases.push(granted);
     this.#leases.set(lease, granted);
-    if (record.wasDelivered) return false;
-    record.wasDelivered = true;
-    const wasUnseen = attempt > 1 || found.message.deaths > 0 || send.startedAt < this.#unseenBefore(queue);
-    if (wasUnseen || send.dueAt > 0 || found.message.wasDelayed || mayComeLate(found.queue) || isReordered(found))
+    if (record.wasDelivered) {
       return false;
+    }
+    record.wasDelivered = true;
+    const wasUnseen =
+      attempt > 1 || found.message.deaths > 0 || send.startedAt < this.#unseenBefore(queue);
+    if (
+      wasUnseen ||
+      send.dueAt > 0 ||
+      found.message.wasDelayed ||
+      mayComeLate(found.queue) ||
+      isReordered(found)
+    ) {
+      return false;
+    }
     // A seek counts no attempt for the leases that it ends, and redelivers out of order.
-    if (found.message.offset < found.queue.movedAt) return false;
+    if (found.message.offset < found.queue.movedAt) {
+      return false;
+    }
     this.#checkOrder(found.queue, id, askedAt);
     return true;
   }
@@ -184,17 +242,29 @@ export class Ledger extends SendLedger {
     return this.sends.get(text) ?? (found && sendOfSchedule(found));
   }
 
-  /** Returns the earliest possible start of the lease. An answer may wait for other partitions or for the network. */
-  #leasedSince(queue: NaiveQueue, { leaseUntil }: Delivery, now: number, leaseMs = queue.mostLeaseMs): number {
+  /**
+   * Returns the earliest possible start of the lease. An answer may wait for other partitions or
+   * for the network.
+   */
+  #leasedSince(
+    queue: NaiveQueue,
+    { leaseUntil }: Delivery,
+    now: number,
+    leaseMs = queue.mostLeaseMs,
+  ): number {
     const isAtOnce = queue.filter === '' && this.#rules === undefined;
     return isAtOnce ? now : Math.min(now, leaseUntil - leaseMs);
   }
 
   /**
-   * Whether the delivery follows a confirmed ack. An old leader's answer may predate an ack that its successor
-   * accepted.
+   * Whether the delivery follows a confirmed ack. An old leader's answer may predate an ack that
+   * its successor accepted.
    */
-  #isResurrected({ ackConfirmed, ackedIn, ackedAt }: MessageRecord, lease: string, askedAt: number): boolean {
+  #isResurrected(
+    { ackConfirmed, ackedIn, ackedAt }: MessageRecord,
+    lease: string,
+    askedAt: number,
+  ): boolean {
     return ackConfirmed && (this.#termOf(lease) >= ackedIn || ackedAt < askedAt);
   }
 
@@ -216,36 +286,68 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Checks that a message is not delivered early. A redriven message is ready at once, even if it died before it was
-   * due.
+   * Checks that a message is not delivered early. A redriven message is ready at once, even if it
+   * died before it was due.
    */
-  #checkDue({ wasRedriven, wasHurried }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
-    if (wasRedriven || wasHurried || this.copies.has(id) || dueAt <= now + (this.#rules?.earlyMs ?? 0)) return;
+  #checkDue(
+    { wasRedriven, wasHurried }: NaiveMessage,
+    { dueAt }: Send,
+    id: string,
+    now: number,
+  ): void {
+    if (
+      wasRedriven ||
+      wasHurried ||
+      this.copies.has(id) ||
+      dueAt <= now + (this.#rules?.earlyMs ?? 0)
+    ) {
+      return;
+    }
     this.report('early', `${id} is due at ${dueAt} and was delivered at ${now}`);
   }
 
   #checkTime({ queue, message }: Found, { id }: Delivery, leasedAt: number): void {
     const deadline = deadlineOf(queue, message);
-    if (leasedAt - this.skewMs >= deadline)
+    if (leasedAt - this.skewMs >= deadline) {
       this.report('late', `${id} expires at ${deadline} and was leased at ${leasedAt}`);
+    }
   }
 
-  /** Checks key order. A late answer may predate a redrive or seek, which moves a message within its key. */
+  /**
+   * Checks key order. A late answer may predate a redrive or seek, which moves a message within its
+   * key.
+   */
   #checkKey({ queue, message }: Found, { id }: Delivery): void {
-    if (message.wasRedriven || queue.moves > 0 || !isBlocked(queue, message)) return;
+    if (message.wasRedriven || queue.moves > 0 || !isBlocked(queue, message)) {
+      return;
+    }
     this.report('out of order', `${id} of ${queue.name} is delivered while its key is blocked`);
   }
 
-  /** Checks that the next leader honours a lease that was handed over, unless the consumer gave the message back. */
+  /**
+   * Checks that the next leader honours a lease that was handed over, unless the consumer gave the
+   * message back.
+   */
   #checkLeft({ queue, message }: Found, { id, lease, attempt }: Delivery, leasedAt: number): void {
     const left = queue.adopted.get(message.offset);
     const isAnother = left !== undefined && this.#termOf(lease) > left.leaderEpoch;
-    if (!isAnother || attempt !== left.attempt || message.attempts !== attempt - 1) return;
-    const isGivenBack = this.#record(message).leases.some((one) => one.isOver || one.until < left.deadline);
-    if (isGivenBack || this.#cancelled.has(queue.name) || queue.moves > 0) return;
+    if (!isAnother || attempt !== left.attempt || message.attempts !== attempt - 1) {
+      return;
+    }
+    const isGivenBack = this.#record(message).leases.some(
+      (one) => one.isOver || one.until < left.deadline,
+    );
+    if (isGivenBack || this.#cancelled.has(queue.name) || queue.moves > 0) {
+      return;
+    }
     this.checks += 1;
-    if (leasedAt + this.skewMs >= left.deadline) return;
-    this.report('leased twice', `${id} was left to the next leader until ${left.deadline} and leased at ${leasedAt}`);
+    if (leasedAt + this.skewMs >= left.deadline) {
+      return;
+    }
+    this.report(
+      'leased twice',
+      `${id} was left to the next leader until ${left.deadline} and leased at ${leasedAt}`,
+    );
   }
 
   /** Checks that nothing is delivered after a confirmed pause, even to an earlier receive. */
@@ -256,7 +358,9 @@ export class Ledger extends SendLedger {
     leaseMs = Number.POSITIVE_INFINITY,
   ): void {
     const pause = this.#pauses.get(queue);
-    if (pause === undefined || pause.definedAt !== queue.definedAt) return;
+    if (pause === undefined || pause.definedAt !== queue.definedAt) {
+      return;
+    }
     if (pause.confirmedAt < askedAt || leaseUntil - leaseMs - this.skewMs > pause.at) {
       this.report('unpaused', `${id} of ${queue.name} was handed out after its pause`);
     }
@@ -264,7 +368,9 @@ export class Ledger extends SendLedger {
 
   /** Checks that nothing is delivered after the group's confirmed deletion. */
   #checkEnded(queue: NaiveQueue, id: string, askedAt: number): void {
-    if ((this.#endConfirmed.get(queue) ?? askedAt) >= askedAt) return;
+    if ((this.#endConfirmed.get(queue) ?? askedAt) >= askedAt) {
+      return;
+    }
     this.report('misdirected', `${id} of ${queue.name} was delivered after its end`);
   }
 
@@ -274,10 +380,16 @@ export class Ledger extends SendLedger {
     const known = this.#leases.get(lease)!;
     const record = this.#record(known.message);
     const { replacedAt } = known.message;
-    if (replacedAt && this.#isHeld(known, replacedAt)) this.report('lost', `${known.id} was replaced during its lease`);
+    if (replacedAt && this.#isHeld(known, replacedAt)) {
+      this.report('lost', `${known.id} was replaced during its lease`);
+    }
     known.isOver = true;
-    if (how === 'ack') record.ackAsked = true;
-    if (how === 'reject') record.rejectAsked = true;
+    if (how === 'ack') {
+      record.ackAsked = true;
+    }
+    if (how === 'reject') {
+      record.rejectAsked = true;
+    }
   }
 
   /** Records an extension, which may also shorten the lease. */
@@ -289,13 +401,19 @@ export class Ledger extends SendLedger {
   settleAnswered(lease: string, result: SettleResult, now: number): void {
     this.checks += 1;
     this.tick();
-    if ('error' in result) return;
+    if ('error' in result) {
+      return;
+    }
     const known = this.#leases.get(lease)!;
-    if (result.outcome === 'acked') this.#checkAcked(known, now);
-    else if (result.outcome === 'extended') known.until = result.leaseUntil;
-    else if (result.outcome === 'dead' && known.message.deaths === 0) {
+    if (result.outcome === 'acked') {
+      this.#checkAcked(known, now);
+    } else if (result.outcome === 'extended') {
+      known.until = result.leaseUntil;
+    } else if (result.outcome === 'dead' && known.message.deaths === 0) {
       this.report('settled wrongly', `${known.id} was called dead and never died`);
-    } else if (result.outcome === 'returned') this.#checkReturned(known);
+    } else if (result.outcome === 'returned') {
+      this.#checkReturned(known);
+    }
   }
 
   deleteAsked(queue: string, id: string): void {
@@ -318,22 +436,33 @@ export class Ledger extends SendLedger {
   shown(name: string, id: string, payload: string): void {
     this.checks += 1;
     const found = this.find(name, id);
-    if (found?.queue.name === name && found.message.payload === payload) return;
+    if (found?.queue.name === name && found.message.payload === payload) {
+      return;
+    }
     const kind = this.stored(id)?.payload === payload ? 'misdirected' : 'phantom';
     this.report(kind, `${id} was shown in ${name} with the payload ${payload}`);
   }
 
-  /** Records a pause in the partitions that are paused now. In the others a newer definition may apply. */
+  /**
+   * Records a pause in the partitions that are paused now. In the others a newer definition may
+   * apply.
+   */
   pauseConfirmed(name: string, at: number): void {
     const confirmedAt = this.tick();
     for (const queue of this.#groupsOf(name)) {
-      if (queue.isPaused) this.#pauses.set(queue, { definedAt: queue.definedAt, confirmedAt, at });
+      if (queue.isPaused) {
+        this.#pauses.set(queue, { definedAt: queue.definedAt, confirmedAt, at });
+      }
     }
   }
 
   removalConfirmed(name: string): void {
     const confirmedAt = this.tick();
-    for (const queue of this.#groupsOf(name)) if (queue.isRemoved) this.#endConfirmed.set(queue, confirmedAt);
+    for (const queue of this.#groupsOf(name)) {
+      if (queue.isRemoved) {
+        this.#endConfirmed.set(queue, confirmedAt);
+      }
+    }
   }
 
   /** Finds the message by the group id in the lease, because the name may have been reused. */
@@ -355,25 +484,36 @@ export class Ledger extends SendLedger {
     return all.filter((queue) => queue.name === name);
   }
 
-  /** The final check: a client sent every message in the log, and no message ended without a reason. */
+  /**
+   * The final check: a client sent every message in the log, and no message ended without a reason.
+   */
   checkLog(): void {
     const seen = new Map<string, string>();
     const look = (id: string, { payload }: { readonly payload: string }) => {
       // The model of schedules checks their messages, which repeat one payload.
-      if (payload.startsWith(scheduledPayload) || this.copies.has(id)) return;
+      if (payload.startsWith(scheduledPayload) || this.copies.has(id)) {
+        return;
+      }
       this.checks += 1;
       const other = seen.get(payload);
-      if (other !== undefined) this.report('doubled', `${payload} is in the log as ${other} and ${id}`);
+      if (other !== undefined) {
+        this.report('doubled', `${payload} is in the log as ${other} and ${id}`);
+      }
       seen.set(payload, id);
       this.checkWanted(id, payload);
     };
     for (const [partition, { queues, published }] of this.partitions) {
-      for (const message of published) look(`${partition}-${message.offset}`, message);
+      for (const message of published) {
+        look(`${partition}-${message.offset}`, message);
+      }
       for (const queue of queues.values()) {
         const isQueue = queue.filter === '';
-        for (const message of isQueue ? queue.messages : []) look(`${partition}-${message.offset}`, message);
-        for (const message of [...queue.former, ...queue.messages])
+        for (const message of isQueue ? queue.messages : []) {
+          look(`${partition}-${message.offset}`, message);
+        }
+        for (const message of [...queue.former, ...queue.messages]) {
           this.#checkEnd(`${partition}-${message.offset}`, queue, message);
+        }
       }
     }
     this.checkConfirmed(seen);
@@ -392,10 +532,15 @@ export class Ledger extends SendLedger {
       (message.reason === 'seek' && this.#seekAsked.has(queue.name)) ||
       (message.reason === 'deleted' &&
         (this.#deleteAsked.has(`${queue.name}/${id}`) || this.#removalAsked.has(queue.name)));
-    if (!wasAsked) this.report('lost', `${id} is ${message.state} ${message.reason} and nobody asked for that`);
-    if (message.reason === 'rejected' && !record.rejectAsked) this.report('lost', `${id} was rejected by nobody`);
-    if (record.ackConfirmed && message.state !== 'acked')
+    if (!wasAsked) {
+      this.report('lost', `${id} is ${message.state} ${message.reason} and nobody asked for that`);
+    }
+    if (message.reason === 'rejected' && !record.rejectAsked) {
+      this.report('lost', `${id} was rejected by nobody`);
+    }
+    if (record.ackConfirmed && message.state !== 'acked') {
       this.report('resurrected', `${id} was acked and is ${message.state}`);
+    }
   }
 
   #checkAcked(lease: Lease, now: number): void {
@@ -406,24 +551,45 @@ export class Ledger extends SendLedger {
     lease.message.ackHeardAt ??= this.clock;
     record.ackedIn = Math.min(record.ackedIn, this.#currentTerm(id));
     record.ackedAt = Math.min(record.ackedAt, this.clock);
-    if (lease.moves < moves) this.report('settled wrongly', `${id} was acked by a lease that a move had ended`);
-    if (state !== 'acked') this.report('settled wrongly', `${id} was acked and is ${state}`);
-    if (attempts + 1 !== attempt)
+    if (lease.moves < moves) {
+      this.report('settled wrongly', `${id} was acked by a lease that a move had ended`);
+    }
+    if (state !== 'acked') {
+      this.report('settled wrongly', `${id} was acked and is ${state}`);
+    }
+    if (attempts + 1 !== attempt) {
       this.report('settled wrongly', `${id} was acked by attempt ${attempt} after ${attempts}`);
+    }
     const isOvertaken =
-      lease.message.deaths + lease.queue.moves === 0 && record.leases.some((one) => one.attempt > attempt);
-    if (isOvertaken) this.report('settled wrongly', `${id} was acked by attempt ${attempt} after a later delivery`);
+      lease.message.deaths + lease.queue.moves === 0 &&
+      record.leases.some((one) => one.attempt > attempt);
+    if (isOvertaken) {
+      this.report(
+        'settled wrongly',
+        `${id} was acked by attempt ${attempt} after a later delivery`,
+      );
+    }
     const isHeldByAnother = record.leases.some((one) => one !== lease && this.#isHeld(one, now));
-    if (isHeldByAnother) this.report('leased twice', `${id} was acked by one lease while another held it`);
+    if (isHeldByAnother) {
+      this.report('leased twice', `${id} was acked by one lease while another held it`);
+    }
   }
 
   #isHeld({ id, isOver, term, until, leasedAt, queue }: Lease, now: number): boolean {
-    return !isOver && !isVoid(queue, leasedAt) && term === this.#currentTerm(id) && until > now + this.skewMs;
+    return (
+      !isOver &&
+      !isVoid(queue, leasedAt) &&
+      term === this.#currentTerm(id) &&
+      until > now + this.skewMs
+    );
   }
 
   #checkReturned({ id, attempt, message: { attempts, deaths } }: Lease): void {
     if (attempts < attempt && deaths === 0) {
-      this.report('settled wrongly', `${id} was given back by attempt ${attempt} and has ${attempts} attempts`);
+      this.report(
+        'settled wrongly',
+        `${id} was given back by attempt ${attempt} and has ${attempts} attempts`,
+      );
     }
   }
 
@@ -437,19 +603,26 @@ export class Ledger extends SendLedger {
   }
 
   /**
-   * Checks that first deliveries have ascending offsets. Skips groups in several partitions, where surplus messages are
-   * released unseen.
+   * Checks that first deliveries have ascending offsets. Skips groups in several partitions, where
+   * surplus messages are released unseen.
    */
   #checkOrder(queue: NaiveQueue, id: string, askedAt: number): void {
     const places = [...this.partitions.values()].filter(({ queues }) => queues.has(queue.id));
-    if (places.length > 1) return;
-    // In a cluster, messages granted to a cancelled receive are released through another node and count no attempt.
-    if (this.#rules !== undefined && this.#cancelled.has(queue.name)) return;
+    if (places.length > 1) {
+      return;
+    }
+    // In a cluster, messages granted to a cancelled receive are released through another node and
+    // count no attempt.
+    if (this.#rules !== undefined && this.#cancelled.has(queue.name)) {
+      return;
+    }
     const [, offset] = placeOf(id);
     const earlier = this.#firstDeliveries.get(queue) ?? [];
     this.#firstDeliveries.set(queue, earlier);
     const ahead = earlier.find((one) => one.answeredAt < askedAt && one.offset > offset);
-    if (ahead !== undefined) this.report('out of order', `${offset} of ${queue.name} comes after ${ahead.offset}`);
+    if (ahead !== undefined) {
+      this.report('out of order', `${offset} of ${queue.name} comes after ${ahead.offset}`);
+    }
     earlier.push({ offset, answeredAt: this.tick() });
   }
 
@@ -471,16 +644,34 @@ export class Ledger extends SendLedger {
   }
 }
 
-/** Describes a schedule's message as a send. Its start is unknown, so the order of its delivery is not checked. */
-function sendOfSchedule({ queue, message: { payload, dueAt, publishedAt, attempts } }: Found): Send | undefined {
-  if (!payload.startsWith(scheduledPayload)) return undefined;
-  const asked = { target: queue.name, dueAt: attempts === 0 ? dueAt : 0, dedupId: undefined, at: publishedAt };
+/**
+ * Describes a schedule's message as a send. Its start is unknown, so the order of its delivery is
+ * not checked.
+ */
+function sendOfSchedule({
+  queue,
+  message: { payload, dueAt, publishedAt, attempts },
+}: Found): Send | undefined {
+  if (!payload.startsWith(scheduledPayload)) {
+    return undefined;
+  }
+  const asked = {
+    target: queue.name,
+    dueAt: attempts === 0 ? dueAt : 0,
+    dedupId: undefined,
+    at: publishedAt,
+  };
   return { ...asked, startedAt: -1, state: 'confirmed', id: undefined };
 }
 
-/** Whether key order, fair turns, a priority or a postponement may deliver the message out of log order. */
+/**
+ * Whether key order, fair turns, a priority or a postponement may deliver the message out of log
+ * order.
+ */
 function isReordered({ queue, message }: Found): boolean {
-  if (message.wasPostponed) return true;
+  if (message.wasPostponed) {
+    return true;
+  }
   return message.priority > 0 || ((queue.isOrdered || queue.isFair) && message.key !== '');
 }
 
@@ -490,8 +681,8 @@ function isVoid({ moves, movedTime }: NaiveQueue, leasedAt: number): boolean {
 }
 
 /**
- * Whether a full disk can reorder this queue. A message that could not be dropped returns after others. So does an
- * expired message that could not be removed, if the time to live is raised.
+ * Whether a full disk can reorder this queue. A message that could not be dropped returns after
+ * others. So does an expired message that could not be removed, if the time to live is raised.
  */
 function mayComeLate({ dropsOldest, leastTtl, mostTtl }: NaiveQueue): boolean {
   return dropsOldest || leastTtl < mostTtl;

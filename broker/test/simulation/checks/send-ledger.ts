@@ -33,7 +33,9 @@ interface Stored {
   readonly holder?: NaiveMessage;
 }
 
-/** Collects the anomalies of a run, and checks the answers to sends against the model of the log. */
+/**
+ * Collects the anomalies of a run, and checks the answers to sends against the model of the log.
+ */
 export class SendLedger {
   readonly anomalies: Anomaly[] = [];
   /** Set once an operator has accepted a loss: the models of the log are wrong from then on. */
@@ -56,7 +58,9 @@ export class SendLedger {
   }
 
   report(kind: AnomalyClass, detail: string): void {
-    if (!this.isMuted) this.insist(kind, detail);
+    if (!this.isMuted) {
+      this.insist(kind, detail);
+    }
   }
 
   /** Reports an anomaly that no accepted loss can explain. */
@@ -78,7 +82,9 @@ export class SendLedger {
 
   sendUnknown(text: string): void {
     const send = this.sends.get(text)!;
-    if (send.state === 'under way') send.state = 'unknown';
+    if (send.state === 'under way') {
+      send.state = 'unknown';
+    }
   }
 
   sendAnswered(text: string, result: SendResult): void {
@@ -96,17 +102,27 @@ export class SendLedger {
     send.state = 'confirmed';
     send.id = id;
     const stored = this.stored(id);
-    if (stored === undefined) this.report('lost', `${text} was confirmed as ${id}, which is no message in the log`);
-    else if (stored.payload !== text) this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
-    else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
+    if (stored === undefined) {
+      this.report('lost', `${text} was confirmed as ${id}, which is no message in the log`);
+    } else if (stored.payload !== text) {
+      this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
+    } else if (stored.target !== send.target) {
+      this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
+    }
   }
 
-  /** Checks that no confirmed message is dated more than `earlyMs` before its send. It would expire that much early. */
+  /**
+   * Checks that no confirmed message is dated more than `earlyMs` before its send. It would expire
+   * that much early.
+   */
   checkDates(earlyMs: number): void {
     for (const [text, { id, at }] of this.sends) {
       const [partition, offset] = placeOf(id ?? '0-0');
-      const publishedAt = this.partitions.get(partition)?.messageAt(offset)?.message.publishedAt ?? at;
-      if (publishedAt < at - earlyMs) this.report('early', `${text} was sent at ${at}, and is dated ${publishedAt}`);
+      const publishedAt =
+        this.partitions.get(partition)?.messageAt(offset)?.message.publishedAt ?? at;
+      if (publishedAt < at - earlyMs) {
+        this.report('early', `${text} was sent at ${at}, and is dated ${publishedAt}`);
+      }
     }
   }
 
@@ -114,23 +130,41 @@ export class SendLedger {
   jobCancelled(id: string, dedupId: string): void {
     const job = this.stored(id)?.holder;
     this.checks += 1;
-    if (job?.dedupId === dedupId && job.reason === 'deleted') return;
-    this.report('resurrected', `${id} was cancelled as ${dedupId}, and is ${job?.state} ${job?.dedupId}`);
+    if (job?.dedupId === dedupId && job.reason === 'deleted') {
+      return;
+    }
+    this.report(
+      'resurrected',
+      `${id} was cancelled as ${dedupId}, and is ${job?.state} ${job?.dedupId}`,
+    );
   }
 
-  /** Checks that the answer to a receive has no more messages of one key than their queue allows. */
+  /**
+   * Checks that the answer to a receive has no more messages of one key than their queue allows.
+   */
   checkKeyLimit(deliveries: readonly Pick<Delivery, 'id' | 'key'>[]): void {
     for (const [key, own] of Map.groupBy(deliveries, ({ key }) => key)) {
       const [partition, offset] = placeOf(own[0]!.id);
       const max = this.partitions.get(partition)?.messageAt(offset)?.queue.maxLeasedPerKey;
-      if (key && max && own.length > max) this.report('doubled', `${own.length} messages of ${key} are leased at once`);
+      if (key && max && own.length > max) {
+        this.report('doubled', `${own.length} messages of ${key} are leased at once`);
+      }
     }
   }
 
-  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window or its life. */
-  #isDeduplicated({ target, dedupId, replace, at, startedAt }: Send, text: string, id: string): boolean {
+  /**
+   * Whether the receipt belongs to an earlier message with the same dedup id, within its window or
+   * its life.
+   */
+  #isDeduplicated(
+    { target, dedupId, replace, at, startedAt }: Send,
+    text: string,
+    id: string,
+  ): boolean {
     const stored = this.stored(id);
-    if (stored === undefined || dedupId === undefined || stored.payload === text) return false;
+    if (stored === undefined || dedupId === undefined || stored.payload === text) {
+      return false;
+    }
     const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
     const isHeld = stored.holder
       ? (stored.holder.ackHeardAt ?? startedAt) >= startedAt
@@ -144,10 +178,17 @@ export class SendLedger {
     const published = model?.publishedAt(offset);
     if (published !== undefined) {
       const { address, payload, dedupId, publishedAt } = published;
-      return { target: address, payload, dedupId, dedupUntil: publishedAt + limits.dedupWindowMsDefault };
+      return {
+        target: address,
+        payload,
+        dedupId,
+        dedupUntil: publishedAt + limits.dedupWindowMsDefault,
+      };
     }
     const found = model?.messageAt(offset);
-    if (found === undefined) return undefined;
+    if (found === undefined) {
+      return undefined;
+    }
     const { payload, dedupId, publishedAt } = found.message;
     return {
       target: found.queue.name,
@@ -160,8 +201,9 @@ export class SendLedger {
 
   protected checkConfirmed(seen: ReadonlyMap<string, string>): void {
     for (const [text, send] of this.sends) {
-      if (send.state === 'confirmed' && !seen.has(text))
+      if (send.state === 'confirmed' && !seen.has(text)) {
         this.report('lost', `${text}, confirmed as ${send.id}, is gone`);
+      }
     }
   }
 
@@ -169,7 +211,9 @@ export class SendLedger {
   confirmedIn(topic: string): string[] {
     const ids: string[] = [];
     for (const { target, state, id } of this.sends.values()) {
-      if (state === 'confirmed' && target.split('/')[0] === topic) ids.push(id!);
+      if (state === 'confirmed' && target.split('/')[0] === topic) {
+        ids.push(id!);
+      }
     }
     return ids;
   }
@@ -177,18 +221,25 @@ export class SendLedger {
   /** Counts the sends by outcome. */
   sendTotals(): Record<SendState, number> {
     const totals = { 'under way': 0, unknown: 0, confirmed: 0, refused: 0 };
-    for (const { state } of this.sends.values()) totals[state] += 1;
+    for (const { state } of this.sends.values()) {
+      totals[state] += 1;
+    }
     return totals;
   }
 
   protected checkWanted(id: string, payload: string): void {
     const send = this.sends.get(payload);
-    if (send === undefined) this.report('phantom', `${id} holds ${payload}, which nobody sent`);
-    else if (send.state === 'refused') this.report('phantom', `${payload} was refused and is in the log as ${id}`);
-    else if (send.state === 'confirmed' && send.id !== id) {
+    if (send === undefined) {
+      this.report('phantom', `${id} holds ${payload}, which nobody sent`);
+    } else if (send.state === 'refused') {
+      this.report('phantom', `${payload} was refused and is in the log as ${id}`);
+    } else if (send.state === 'confirmed' && send.id !== id) {
       this.report('doubled', `${payload} was confirmed as ${send.id} and is in the log as ${id}`);
     } else if (!send.replace && this.stored(id)?.holder?.unique?.metHolder) {
-      this.report('doubled', `${payload} is in the log as ${id}, although another message held its id`);
+      this.report(
+        'doubled',
+        `${payload} is in the log as ${id}, although another message held its id`,
+      );
     }
   }
 }

@@ -29,12 +29,17 @@ export class TopicLedger {
   /** Picks the id of any message ever published to a topic. */
   pickPublished(random: Random): string | undefined {
     const partitions = [...this.#models].filter(([, { published }]) => [...published].length > 0);
-    if (partitions.length === 0) return undefined;
+    if (partitions.length === 0) {
+      return undefined;
+    }
     const [partition, { published }] = random.pick(partitions);
     return `${partition}-${random.pick([...published]).offset}`;
   }
 
-  /** Checks that a confirmed subscription exists in all its partitions, so it gets every later message. */
+  /**
+   * Checks that a confirmed subscription exists in all its partitions, so it gets every later
+   * message.
+   */
   subscribed(name: string): void {
     this.#ledger.checks += 1;
     const definition = this.#catalog.named('subscription', name);
@@ -44,24 +49,30 @@ export class TopicLedger {
     }
     for (const partition of this.#catalog.placesOf(definition, this.#models.size)) {
       const group = this.#models.get(partition)!.queues.get(definition.id);
-      if (group === undefined) this.#ledger.report('misplaced', `${name} was subscribed and is not in ${partition}`);
+      if (group === undefined) {
+        this.#ledger.report('misplaced', `${name} was subscribed and is not in ${partition}`);
+      }
     }
   }
 
   /**
-   * Checks that a confirmed deletion is in the catalog. After two concurrent deletions, partitions may learn of it
-   * later.
+   * Checks that a confirmed deletion is in the catalog. After two concurrent deletions, partitions
+   * may learn of it later.
    */
   removed(kind: 'topic' | 'subscription', name: string, id: number | undefined): void {
     this.#ledger.checks += 1;
-    if (id === undefined || this.#catalog.named(kind, name)?.id !== id) return;
+    if (id === undefined || this.#catalog.named(kind, name)?.id !== id) {
+      return;
+    }
     this.#ledger.report('misplaced', `${name} was removed and is still in the catalog`);
   }
 
   /** Checks that the subscription had the message that was deleted from it. */
   deleted(name: string, id: string): void {
     this.#ledger.checks += 1;
-    if (this.#ledger.find(name, id)?.queue.name === name) return;
+    if (this.#ledger.find(name, id)?.queue.name === name) {
+      return;
+    }
     this.#ledger.report('misdirected', `${id} was deleted from ${name}, which never had it`);
   }
 
@@ -69,18 +80,29 @@ export class TopicLedger {
   statusShown({ id, groups }: MessageStatus): void {
     this.#ledger.checks += 1;
     for (const { name, kind, state } of groups) {
-      if (kind !== 'subscription') continue;
+      if (kind !== 'subscription') {
+        continue;
+      }
       const found = this.#ledger.find(name, id);
       const hasEnded = state === 'acked' || state === 'expired' || state === 'dropped';
-      if (found?.queue.name !== name) this.#ledger.report('misdirected', `${id} is shown as one of ${name}: ${state}`);
-      else if (hasEnded && isHeld(found.message) && !hadEndedSo(found, state)) {
-        this.#ledger.report('miscounted', `${id} is shown as ${state} in ${name} and is ${found.message.state}`);
+      if (found?.queue.name !== name) {
+        this.#ledger.report('misdirected', `${id} is shown as one of ${name}: ${state}`);
+      } else if (hasEnded && isHeld(found.message) && !hadEndedSo(found, state)) {
+        this.#ledger.report(
+          'miscounted',
+          `${id} is shown as ${state} in ${name} and is ${found.message.state}`,
+        );
       }
     }
   }
 
   /** Checks a topic read. `confirmed` lists the ids that were confirmed before the read began. */
-  topicRead(name: string, since: number, confirmed: readonly string[], read: readonly TopicMessage[]): void {
+  topicRead(
+    name: string,
+    since: number,
+    confirmed: readonly string[],
+    read: readonly TopicMessage[],
+  ): void {
     this.#ledger.checks += 1;
     const ids = new Set<string>();
     const last = new Map<number, number>();
@@ -88,22 +110,32 @@ export class TopicLedger {
       const { id, offset } = message;
       const partition = Number(id.split('-')[0]);
       const published = this.#published(id);
-      const isRight = published !== undefined && published.publishedAt >= since && isSame(message, published);
-      if (!isRight || published.topic.name !== name) this.#ledger.report('misread', `${id} was read from ${name}`);
-      if (offset <= (last.get(partition) ?? -1)) this.#ledger.report('misread', `${id} comes out of order`);
+      const isRight =
+        published !== undefined && published.publishedAt >= since && isSame(message, published);
+      if (!isRight || published.topic.name !== name) {
+        this.#ledger.report('misread', `${id} was read from ${name}`);
+      }
+      if (offset <= (last.get(partition) ?? -1)) {
+        this.#ledger.report('misread', `${id} comes out of order`);
+      }
       last.set(partition, offset);
       ids.add(id);
     }
     const unread = confirmed.filter((id) => !ids.has(id) && this.#mustBeRead(id, since));
-    if (unread.length > 0) this.#ledger.report('misread', `${unread.join(' ')} of ${name} cannot be read`);
+    if (unread.length > 0) {
+      this.#ledger.report('misread', `${unread.join(' ')} of ${name} cannot be read`);
+    }
   }
 
   #mustBeRead(id: string, since: number): boolean {
     const published = this.#published(id);
-    if (published === undefined) return true;
+    if (published === undefined) {
+      return true;
+    }
     const { topic, offset, publishedAt } = published;
     // The topic may have been recreated before this partition learned of its deletion.
-    const isStanding = !topic.isRemoved && this.#catalog.named('topic', topic.name)?.id === topic.id;
+    const isStanding =
+      !topic.isRemoved && this.#catalog.named('topic', topic.name)?.id === topic.id;
     return isStanding && offset >= topic.trimmed && publishedAt >= since;
   }
 
@@ -116,7 +148,11 @@ export class TopicLedger {
 export function isSame(read: TopicMessage, published: NaivePublished): boolean {
   const { offset, address, key, publishedAt } = published;
   const isPlace = read.offset === offset && read.address === address && read.key === key;
-  return isPlace && read.publishedAt === publishedAt && new TextDecoder().decode(read.payload) === published.payload;
+  return (
+    isPlace &&
+    read.publishedAt === publishedAt &&
+    new TextDecoder().decode(read.payload) === published.payload
+  );
 }
 
 /** Whether the message had this state before a seek brought it back. */

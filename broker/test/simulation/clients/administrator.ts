@@ -5,7 +5,16 @@ import { deadTargets } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
 import { queueKind } from './group-kind.ts';
 
-type Chore = 'create' | 'remove' | 'update' | 'purge' | 'redrive' | 'delete' | 'browse' | 'look' | 'list';
+type Chore =
+  | 'create'
+  | 'remove'
+  | 'update'
+  | 'purge'
+  | 'redrive'
+  | 'delete'
+  | 'browse'
+  | 'look'
+  | 'list';
 
 export interface AdministratorHabits extends Habits {
   readonly chores: Readonly<Record<Chore, number>>;
@@ -34,8 +43,12 @@ export class Administrator implements Participant {
       const { chores, hurries } = this.#habits;
       const queue = this.#random.pick(this.#world.queues.names);
       const both = [this.#random.weighted(chores), this.#random.weighted(chores)];
-      await Promise.all(both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore, queue)));
-      if (this.#world.hasUniqueIds) await Promise.all([this.#cancel(queue), this.#cancel(queue)]);
+      await Promise.all(
+        both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore, queue)),
+      );
+      if (this.#world.hasUniqueIds) {
+        await Promise.all([this.#cancel(queue), this.#cancel(queue)]);
+      }
       await pause(this.#world, this.#random, this.#habits.pauseMs);
     }
   }
@@ -63,11 +76,18 @@ export class Administrator implements Participant {
     const removals = queues.removals(queue);
     const outcome = await this.#attempt(`creates ${queue}`, ['queue_exists'], async (router) => {
       const { name, id } = await router.createQueue(actor, queue, options);
-      if (name !== queue || !(id >= 0)) this.#world.ledger.report('miscounted', `created ${queue}, got ${name} ${id}`);
+      if (name !== queue || !(id >= 0)) {
+        this.#world.ledger.report('miscounted', `created ${queue}, got ${name} ${id}`);
+      }
     });
-    if (queues.removals(queue) !== removals) return;
-    if (outcome === 'done') queues.set(queue, 'present');
-    else if (outcome === 'lost' && queues.existence(queue) === 'absent') queues.set(queue, 'unsure');
+    if (queues.removals(queue) !== removals) {
+      return;
+    }
+    if (outcome === 'done') {
+      queues.set(queue, 'present');
+    } else if (outcome === 'lost' && queues.existence(queue) === 'absent') {
+      queues.set(queue, 'unsure');
+    }
   }
 
   #uniqueOptions(): Partial<GroupOptions> {
@@ -81,14 +101,19 @@ export class Administrator implements Participant {
     ledger.cancelAsked.add(`${queue}/${dedupId}`);
     await this.#attempt(`cancels ${dedupId} of ${queue}`, ['queue_not_found'], async (router) => {
       const { cancelled } = await router.cancelJob(actor, queue, dedupId);
-      for (const { id } of cancelled) ledger.jobCancelled(id, dedupId);
+      for (const { id } of cancelled) {
+        ledger.jobCancelled(id, dedupId);
+      }
     });
   }
 
   #options(): Partial<GroupOptions> {
     const random = this.#random;
     const limits = random.chance(0.4)
-      ? { maxLength: random.between(2, 12), maxBytes: random.chance(0.5) ? random.between(60, 400) : 0 }
+      ? {
+          maxLength: random.between(2, 12),
+          maxBytes: random.chance(0.5) ? random.between(60, 400) : 0,
+        }
       : undefined;
     return {
       ...(limits
@@ -99,7 +124,9 @@ export class Administrator implements Participant {
       ttlMs: this.#random.chance(0.3) ? this.#random.between(200, 4_000) : 0,
       expiredTo: this.#random.pick(['drop', 'dead'] as const),
       dedupWindowMs: this.#random.pick([0, 300, 2_000, 300_000]),
-      ...(random.chance(0.2) ? { retryDelayMs: 100, retryMaxDelayMs: 500, retryJitter: 50 } : { retryDelayMs: 0 }),
+      ...(random.chance(0.2)
+        ? { retryDelayMs: 100, retryMaxDelayMs: 500, retryJitter: 50 }
+        : { retryDelayMs: 0 }),
       rate: random.chance(0.08) ? `${random.between(3, 20)}/s` : '',
       maxLeased: random.chance(0.08) ? random.between(1, 5) : 0,
     };
@@ -139,10 +166,14 @@ export class Administrator implements Participant {
     const forever = new AbortController().signal;
     await this.#attempt('lists', [], async (router) => {
       const { items } = await router.listQueues(actor, { sort: 'name', order: 'asc', limit: 10 });
-      if (items.some(({ name }) => !names.includes(name))) ledger.report('phantom', 'a queue nobody created');
+      if (items.some(({ name }) => !names.includes(name))) {
+        ledger.report('phantom', 'a queue nobody created');
+      }
       const query = { scope: 'top', names: [], limit: 10, cursor: undefined, waitMs: 0 } as const;
       const { queues, cursor } = await router.stats(actor, query, forever);
-      for (const { name, counts } of queues) this.#groups.checkCounts(name, counts);
+      for (const { name, counts } of queues) {
+        this.#groups.checkCounts(name, counts);
+      }
       await router.stats(actor, { ...query, cursor, waitMs: random.between(1, 300) }, forever);
     });
   }

@@ -18,8 +18,8 @@ export function aimAtQueues({ queues, partitions }: World): TakeAim {
 }
 
 /**
- * Picks random topic addresses. The partition, which sequenced producers need, is right only for topics with one
- * partition.
+ * Picks random topic addresses. The partition, which sequenced producers need, is right only for
+ * topics with one partition.
  */
 export function aimAtTopics({ topics, partitions }: World, plans: readonly TopicPlan[]): TakeAim {
   return (random) => {
@@ -27,7 +27,14 @@ export function aimAtTopics({ topics, partitions }: World, plans: readonly Topic
     const path = Array.from({ length: random.between(0, 3) }, () => random.pick(levels)).join('/');
     const target = path === '' ? name : `${name}/${path}`;
     const partition = partitionsOfTopic(name, 1, partitions)[0]!;
-    return { queue: '', topic: { name, path }, target, register: topics, missing: 'topic_not_found', partition };
+    return {
+      queue: '',
+      topic: { name, path },
+      target,
+      register: topics,
+      missing: 'topic_not_found',
+      partition,
+    };
   };
 }
 

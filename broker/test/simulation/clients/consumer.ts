@@ -20,14 +20,18 @@ export interface ConsumerHabits extends Habits {
   readonly vanishes: number;
   /** Probability that the consumer settles a lease twice. */
   readonly repeats: number;
-  /** The consumer often outlasts its leases and settles late. Its leases also outlast a clean restart. */
+  /**
+   * The consumer often outlasts its leases and settles late. Its leases also outlast a clean
+   * restart.
+   */
   readonly isSlow?: boolean;
   /** Returns the result with which the consumer acks a message, if any. */
   readonly resultOf?: (delivery: Delivery) => string | undefined;
 }
 
 /**
- * A client that receives from random queues or subscriptions, waits, and settles each message according to its habits.
+ * A client that receives from random queues or subscriptions, waits, and settles each message
+ * according to its habits.
  */
 export class Consumer implements Participant {
   readonly name: string;
@@ -51,10 +55,14 @@ export class Consumer implements Participant {
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
       await pause(this.#world, this.#random, this.#habits.pauseMs);
-      if (this.#world.isEnding) return;
+      if (this.#world.isEnding) {
+        return;
+      }
       const queue = this.#random.pick(this.#kind.register.names);
       const deliveries = await this.#receive(queue);
-      if (deliveries.length > 0) await this.#work(queue, deliveries);
+      if (deliveries.length > 0) {
+        await this.#work(queue, deliveries);
+      }
     }
   }
 
@@ -76,8 +84,12 @@ export class Consumer implements Participant {
       // A recreated queue owes nothing to consumers that waited on the deleted one.
       const isSame = register.removals(queue) === removals;
       const waited = isSame && request.waitMs > 0 && !controller.signal.aborted;
-      if (waited && deliveries.length === 0) ledger.receivedNothing(queue, wait.missed());
-      if (deliveries.length > request.max) ledger.report('unexpected error', `${what} and gets ${deliveries.length}`);
+      if (waited && deliveries.length === 0) {
+        ledger.receivedNothing(queue, wait.missed());
+      }
+      if (deliveries.length > request.max) {
+        ledger.report('unexpected error', `${what} and gets ${deliveries.length}`);
+      }
       return deliveries;
     } catch (error) {
       this.#hearFailure(queue, askedAt, error);
@@ -89,20 +101,28 @@ export class Consumer implements Participant {
   }
 
   /**
-   * Tracks the ready messages that a waiting consumer missed. Messages that arrive after `waitMs` do not count: each
-   * partition ends the wait separately, and the last one may still be reading.
+   * Tracks the ready messages that a waiting consumer missed. Messages that arrive after `waitMs`
+   * do not count: each partition ends the wait separately, and the last one may still be reading.
    */
-  #watchWait(queue: string, waitMs: number): { readonly missed: () => string[]; readonly end: () => void } {
+  #watchWait(
+    queue: string,
+    waitMs: number,
+  ): { readonly missed: () => string[]; readonly end: () => void } {
     let atItsEnd: ReadonlySet<string> | undefined;
     const end = this.#world.time.plan(waitMs, () => {
       atItsEnd = this.#world.readyNow(queue);
     });
-    return { missed: () => [...this.#world.readyNow(queue)].filter((id) => atItsEnd?.has(id) ?? true), end };
+    return {
+      missed: () => [...this.#world.readyNow(queue)].filter((id) => atItsEnd?.has(id) ?? true),
+      end,
+    };
   }
 
   /** May schedule a disconnect during the receive. Returns a function that cancels it. */
   #mayVanish(queue: string, controller: AbortController): () => void {
-    if (!this.#random.chance(this.#habits.vanishes)) return () => undefined;
+    if (!this.#random.chance(this.#habits.vanishes)) {
+      return () => undefined;
+    }
     return this.#world.time.plan(this.#random.between(0, 1_000), () => {
       controller.abort();
       this.#world.ledger.receiveCancelled(queue);
@@ -122,25 +142,45 @@ export class Consumer implements Participant {
 
   #hearFailure(queue: string, askedAt: number, error: unknown): void {
     const { ledger } = this.#world;
-    if (!(error instanceof AnswerLost && !error.wasHeard)) ledger.receiveForgotten(queue, askedAt);
+    if (!(error instanceof AnswerLost && !error.wasHeard)) {
+      ledger.receiveForgotten(queue, askedAt);
+    }
     const code = codeOf(error);
-    const isExpected = error instanceof AnswerLost || code === this.#kind.missing || (code && isTransient(code));
-    if (!isExpected) ledger.report('unexpected error', `receive: ${error instanceof Error ? error.stack : error}`);
+    const isExpected =
+      error instanceof AnswerLost || code === this.#kind.missing || (code && isTransient(code));
+    if (!isExpected) {
+      ledger.report('unexpected error', `receive: ${error instanceof Error ? error.stack : error}`);
+    }
   }
 
   async #work(queue: string, deliveries: readonly Delivery[]): Promise<void> {
     await pause(this.#world, this.#random, this.#habits.isSlow ? 4_000 : 800);
-    for (const delivery of deliveries) this.#results.set(delivery.lease, this.#habits.resultOf?.(delivery));
+    for (const delivery of deliveries) {
+      this.#results.set(delivery.lease, this.#habits.resultOf?.(delivery));
+    }
     const leases = deliveries.map(({ lease }) => lease);
-    if (this.#old.length > 0 && this.#random.chance(this.#habits.repeats)) leases.push(this.#random.pick(this.#old));
+    if (this.#old.length > 0 && this.#random.chance(this.#habits.repeats)) {
+      leases.push(this.#random.pick(this.#old));
+    }
     await this.#settle(queue, this.#decide(leases));
     this.#old.push(...leases);
-    if (this.#random.chance(this.#habits.repeats)) await this.#settle(queue, this.#decide(leases));
+    if (this.#random.chance(this.#habits.repeats)) {
+      await this.#settle(queue, this.#decide(leases));
+    }
   }
 
   #decide(leases: readonly string[]): SettleRequest {
-    const by: Record<Action, string[]> = { ack: [], nack: [], reject: [], extend: [], release: [], forget: [] };
-    for (const lease of leases) by[this.#random.weighted(this.#habits.actions)].push(lease);
+    const by: Record<Action, string[]> = {
+      ack: [],
+      nack: [],
+      reject: [],
+      extend: [],
+      release: [],
+      forget: [],
+    };
+    for (const lease of leases) {
+      by[this.#random.weighted(this.#habits.actions)].push(lease);
+    }
     const acks = by.ack.map((lease) => ({ lease, result: this.#results.get(lease) }));
     return {
       ack: acks.filter(({ result }) => result === undefined).map(({ lease }) => lease),
@@ -160,22 +200,41 @@ export class Consumer implements Participant {
   async #settle(queue: string, request: SettleRequest): Promise<void> {
     const { ledger, actor, time } = this.#world;
     const { ack, nack, reject, extend, release, ackWithResult = [] } = request;
-    const leasesOf = (items: readonly { readonly lease: string }[]) => items.map(({ lease }) => lease);
-    const asked = [...ack, ...leasesOf([...nack, ...reject, ...extend]), ...release, ...leasesOf(ackWithResult)];
-    if (asked.length === 0) return;
-    for (const lease of [...ack, ...leasesOf(ackWithResult)]) ledger.settleAsked(lease, 'ack');
-    for (const { lease } of nack) ledger.settleAsked(lease, 'nack');
-    for (const { lease } of reject) ledger.settleAsked(lease, 'reject');
-    for (const { lease, leaseMs = 0 } of extend) ledger.extensionAsked(lease, time.now + leaseMs);
-    for (const lease of release) ledger.settleAsked(lease, 'release');
+    const leasesOf = (items: readonly { readonly lease: string }[]) =>
+      items.map(({ lease }) => lease);
+    const asked = [
+      ...ack,
+      ...leasesOf([...nack, ...reject, ...extend]),
+      ...release,
+      ...leasesOf(ackWithResult),
+    ];
+    if (asked.length === 0) {
+      return;
+    }
+    for (const lease of [...ack, ...leasesOf(ackWithResult)]) {
+      ledger.settleAsked(lease, 'ack');
+    }
+    for (const { lease } of nack) {
+      ledger.settleAsked(lease, 'nack');
+    }
+    for (const { lease } of reject) {
+      ledger.settleAsked(lease, 'reject');
+    }
+    for (const { lease, leaseMs = 0 } of extend) {
+      ledger.extensionAsked(lease, time.now + leaseMs);
+    }
+    for (const lease of release) {
+      ledger.settleAsked(lease, 'release');
+    }
     await attempt(
       this.#world,
       `${this.name} settles ${asked.length} of ${queue}`,
       [this.#kind.missing],
       async (router) => {
         const results = await this.#kind.calls(router).settle(actor, queue, request);
-        if (results.length !== asked.length)
+        if (results.length !== asked.length) {
           ledger.report('unexpected error', `${asked.length} leases, ${results.length} results`);
+        }
         for (const [index, result] of results.entries()) {
           const code = 'error' in result ? result.error.code : undefined;
           if (code !== undefined && code !== 'stale_lease' && !isTransient(code)) {

@@ -33,7 +33,9 @@ export function createClients(
   for (const [index, habits] of administrators.entries()) {
     add(new Administrator(`admin-${index}`, world, ofQueues.fork(), habits));
   }
-  if (topics !== undefined) createTopicClients(world, topics, ofTopics, add);
+  if (topics !== undefined) {
+    createTopicClients(world, topics, ofTopics, add);
+  }
 }
 
 function createTopicClients(
@@ -43,7 +45,9 @@ function createTopicClients(
   add: (participant: Participant) => void,
 ): void {
   for (const [index, { style, habits }] of profile.producers.entries()) {
-    const plans = profile.topics.filter(({ partitions }) => style !== 'sequenced' || partitions === 1);
+    const plans = profile.topics.filter(
+      ({ partitions }) => style !== 'sequenced' || partitions === 1,
+    );
     const one = plans.length === 0 ? { habits, style: 'plain' as const } : { habits, style };
     const aim = aimAtTopics(world, plans.length === 0 ? profile.topics : plans);
     add(new Producer(`publisher-${index}`, world, aim, random.fork(), one));

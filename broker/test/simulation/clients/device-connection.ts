@@ -19,7 +19,10 @@ export interface Receiver {
 /** The QoS at which simulated devices get the message at an offset. */
 export const qosAt = (offset: number): Sending['qos'] => ([1, 2, 2, 1, 0] as const)[offset % 5]!;
 
-/** A simulated MQTT connection. It stands in for the listener and the socket, around the real session and its pump. */
+/**
+ * A simulated MQTT connection. It stands in for the listener and the socket, around the real
+ * session and its pump.
+ */
 export class DeviceConnection {
   readonly inFlightMax: number;
   session: ClientSession | undefined;
@@ -49,14 +52,20 @@ export class DeviceConnection {
     return !this.#isCut && this.#node.isUp && this.#node.boots === this.#boot;
   }
 
-  /** Runs `work` in the node's process. Resolves with undefined after a failure that faults explain. */
+  /**
+   * Runs `work` in the node's process. Resolves with undefined after a failure that faults explain.
+   */
   async call<T>(work: (router: NodeRouter) => Promise<T>): Promise<T | undefined> {
-    if (this.#node.boots !== this.#boot) return undefined;
+    if (this.#node.boots !== this.#boot) {
+      return undefined;
+    }
     try {
       return await this.#node.call((router) => work(router as NodeRouter));
     } catch (error) {
       const code = codeOf(error) ?? 'internal';
-      if (!(error instanceof AnswerLost || code === 'stale_lease' || isTransient(code))) throw error;
+      if (!(error instanceof AnswerLost || code === 'stale_lease' || isTransient(code))) {
+        throw error;
+      }
       return undefined;
     }
   }
@@ -70,7 +79,9 @@ export class DeviceConnection {
     });
     const close = () => void this.close(true);
     const isAccepted = await this.call(async ({ sessions, mqttTopics }) => {
-      if (!mqttTopics.isEnabled) return false;
+      if (!mqttTopics.isEnabled) {
+        return false;
+      }
       this.session = await sessions.attach(this.#world.actor, { ...settings, onEnded: close });
       this.#pump = new SessionPump(this.session, {
         outbox: this,
@@ -80,10 +91,14 @@ export class DeviceConnection {
         close,
       });
       await this.#pump.restore();
-      if (!this.#isClosed) this.#pump.start();
+      if (!this.#isClosed) {
+        this.#pump.start();
+      }
       return !this.#isClosed;
     });
-    if (!isAccepted) await this.close(false);
+    if (!isAccepted) {
+      await this.close(false);
+    }
     return isAccepted === true;
   }
 
@@ -94,7 +109,9 @@ export class DeviceConnection {
 
   async close(sendWill: boolean): Promise<void> {
     this.cut();
-    if (this.#isClosed) return;
+    if (this.#isClosed) {
+      return;
+    }
     this.#isClosed = true;
     await this.call(async () => {
       await this.#pump?.stop();
@@ -117,21 +134,29 @@ export class DeviceConnection {
   /** Takes the lowest free packet id, so that an id which is freed too early collides at once. */
   reserve(source: MessageSupplier, stored?: number): number {
     let packetId = stored ?? 1;
-    while (this.#owners.has(packetId)) packetId += 1;
-    if (stored && packetId !== stored) this.#world.ledger.report('doubled', `packet id ${stored} is stored twice`);
+    while (this.#owners.has(packetId)) {
+      packetId += 1;
+    }
+    if (stored && packetId !== stored) {
+      this.#world.ledger.report('doubled', `packet id ${stored} is stored twice`);
+    }
     this.#owners.set(packetId, source);
     return packetId;
   }
 
   free(packetId: number): void {
     this.#owners.delete(packetId);
-    for (const source of this.#sources) queueMicrotask(() => source.pump());
+    for (const source of this.#sources) {
+      queueMicrotask(() => source.pump());
+    }
   }
 
   publish({ message }: Publication, { qos }: Sending, packetId = 0): boolean {
     this.#transmit(() => {
       this.#receiver.onPublish((message as StoredMessage).id, qos, packetId);
-      if (qos > 0) this.#answer(packetId, qos === 1 ? 'puback' : 'pubrec');
+      if (qos > 0) {
+        this.#answer(packetId, qos === 1 ? 'puback' : 'pubrec');
+      }
     });
     return true;
   }
@@ -144,7 +169,8 @@ export class DeviceConnection {
   }
 
   #answer(packetId: number, step: AckStep): void {
-    const acknowledge = async () => this.#isClosed || this.#owners.get(packetId)!.acknowledged(packetId, step);
+    const acknowledge = async () =>
+      this.#isClosed || this.#owners.get(packetId)!.acknowledged(packetId, step);
     this.#transmit(() => this.call(acknowledge));
   }
 

@@ -23,8 +23,9 @@ interface Outgoing {
 const filters = ['#', '*/a', 'topic-0/#', 'topic-1/#', 'topic-2/*', 'meter-0/#', 'meter-1/#'];
 
 /**
- * An MQTT client with a persistent session and a will. It moves between nodes, changes its filters and publishes at QoS 2.
- * It must get each subscribed message in order and as often as its QoS says, unless the session counts it as dropped.
+ * An MQTT client with a persistent session and a will. It moves between nodes, changes its filters
+ * and publishes at QoS 2. It must get each subscribed message in order and as often as its QoS
+ * says, unless the session counts it as dropped.
  */
 export class Device implements Participant, Receiver {
   readonly name: string;
@@ -54,26 +55,40 @@ export class Device implements Participant, Receiver {
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
       const connection = await this.#connect();
-      for (let steps = this.#random.between(1, 15); steps > 0 && connection.isOpen; steps--)
+      for (let steps = this.#random.between(1, 15); steps > 0 && connection.isOpen; steps--) {
         await this.#act(connection);
+      }
       const ending = this.#random.pick(['disconnect', 'break', 'vanish']);
-      if (ending === 'disconnect') this.#owedWill = undefined;
-      if (ending === 'vanish') connection.cut();
-      else void connection.close(ending === 'break');
+      if (ending === 'disconnect') {
+        this.#owedWill = undefined;
+      }
+      if (ending === 'vanish') {
+        connection.cut();
+      } else {
+        void connection.close(ending === 'break');
+      }
     }
     await this.#finish();
   }
 
   onPublish(id: string, qos: number, packetId: number): void {
-    if (qos === 2 && this.#unreleased.has(packetId)) return;
-    if (qos === 2) this.#unreleased.add(packetId);
+    if (qos === 2 && this.#unreleased.has(packetId)) {
+      return;
+    }
+    if (qos === 2) {
+      this.#unreleased.add(packetId);
+    }
     const { ledger } = this.#world;
     const [partition, offset] = placeOf(id);
     const isDelayed = this.#cluster.models.get(partition)!.publishedAt(offset)!.dueAt > 0;
     ledger.checks += 1;
-    if (this.#received.has(id) && qos !== 1) ledger.report('doubled', `${this.name} got ${id} twice at QoS ${qos}`);
+    if (this.#received.has(id) && qos !== 1) {
+      ledger.report('doubled', `${this.name} got ${id} twice at QoS ${qos}`);
+    }
     if (!this.#received.has(id) && !isDelayed) {
-      if (offset < (this.#newest.get(partition) ?? 0)) ledger.report('out of order', `${this.name} got ${id} late`);
+      if (offset < (this.#newest.get(partition) ?? 0)) {
+        ledger.report('out of order', `${this.name} got ${id} late`);
+      }
       this.#newest.set(partition, offset);
     }
     this.#received.add(id);
@@ -95,13 +110,23 @@ export class Device implements Participant, Receiver {
       const { name, text } = this.#compose();
       const message = { name, payload: Buffer.from(text), qos: 1, retain: false } as const;
       const will = { message, delayMs: this.#random.pick([0, 0, 300]) };
-      const settings = { client: this.name, from: node.name, cleanStart: false, expiryMs: 3_600_000, will };
-      if (!(await connection.open(settings))) continue;
+      const settings = {
+        client: this.name,
+        from: node.name,
+        cleanStart: false,
+        expiryMs: 3_600_000,
+        will,
+      };
+      if (!(await connection.open(settings))) {
+        continue;
+      }
       // The model learns of a commit after the step in which it happens.
       await this.#world.time.wait(0);
       this.#checkResumed(connection.session!.id);
       this.#owedWill = will.delayMs === 0 ? text : undefined;
-      for (const packetId of this.#outgoing.keys()) void this.#publish(connection, packetId);
+      for (const packetId of this.#outgoing.keys()) {
+        void this.#publish(connection, packetId);
+      }
       return connection;
     }
   }
@@ -109,8 +134,15 @@ export class Device implements Participant, Receiver {
   #checkResumed(session: number): void {
     const { ledger } = this.#world;
     this.#session ||= session;
-    if (session !== this.#session) ledger.report('lost', `${this.name} lost its session`);
-    if (this.#owedWill === undefined || this.#published.some(({ payload }) => payload === this.#owedWill)) return;
+    if (session !== this.#session) {
+      ledger.report('lost', `${this.name} lost its session`);
+    }
+    if (
+      this.#owedWill === undefined ||
+      this.#published.some(({ payload }) => payload === this.#owedWill)
+    ) {
+      return;
+    }
     ledger.report('lost', `the will ${this.#owedWill} was not published before the next CONNACK`);
   }
 
@@ -126,8 +158,9 @@ export class Device implements Participant, Receiver {
 
   async #act(connection: DeviceConnection): Promise<void> {
     const packetId = this.#random.between(1, 3);
-    if (this.#filters.size === 0 || this.#random.chance(0.2)) await this.#toggleFilter(connection);
-    else if (!this.#outgoing.has(packetId)) {
+    if (this.#filters.size === 0 || this.#random.chance(0.2)) {
+      await this.#toggleFilter(connection);
+    } else if (!this.#outgoing.has(packetId)) {
       this.#outgoing.set(packetId, this.#compose());
       void this.#publish(connection, packetId);
     }
@@ -140,11 +173,18 @@ export class Device implements Participant, Receiver {
     const written = filter.replaceAll('*', '+');
     const removed = this.#filters.delete(filter) ? [written] : [];
     const added =
-      removed.length > 0 ? [] : [{ filter: written, qos: 2, flags: 0, subscriptionId: 0, routes: [filter] }];
-    const isDone = await connection.call(() => connection.session!.subscribe(added, removed).then(() => true));
+      removed.length > 0
+        ? []
+        : [{ filter: written, qos: 2, flags: 0, subscriptionId: 0, routes: [filter] }];
+    const isDone = await connection.call(() =>
+      connection.session!.subscribe(added, removed).then(() => true),
+    );
     await this.#world.time.wait(0);
-    if (!isDone) void connection.close(true);
-    else if (added.length > 0) this.#filters.set(filter, new Set(this.#published));
+    if (!isDone) {
+      void connection.close(true);
+    } else if (added.length > 0) {
+      this.#filters.set(filter, new Set(this.#published));
+    }
   }
 
   /** Runs the remaining steps of a QoS 2 publish, as far as the connection lasts. */
@@ -162,40 +202,68 @@ export class Device implements Participant, Receiver {
         exactlyOnce,
       } as const;
       const [result] =
-        (await connection.call(({ mqttTopics }) => mqttTopics.publish(this.#world.actor, [message]))) ?? [];
+        (await connection.call(({ mqttTopics }) =>
+          mqttTopics.publish(this.#world.actor, [message]),
+        )) ?? [];
       await pause(this.#world, this.#random, 50);
-      if (!connection.isOpen || result === undefined || 'error' in result) return;
+      if (!connection.isOpen || result === undefined || 'error' in result) {
+        return;
+      }
       this.#world.ledger.sendAnswered(outgoing.text, result);
       outgoing.isReceived = true;
       partition = result.partition;
     }
-    const isReleased = await connection.call(() => session.release(packetId, partition).then(() => true));
-    if (isReleased && connection.isOpen) this.#outgoing.delete(packetId);
+    const isReleased = await connection.call(() =>
+      session.release(packetId, partition).then(() => true),
+    );
+    if (isReleased && connection.isOpen) {
+      this.#outgoing.delete(packetId);
+    }
   }
 
-  /** Receives the backlog and leaves. In half of the runs the backlog stays, for the audit of the stores. */
+  /**
+   * Receives the backlog and leaves. In half of the runs the backlog stays, for the audit of the
+   * stores.
+   */
   async #finish(): Promise<void> {
     const drains = this.#random.chance(0.5);
-    const counts = () => [...this.#cluster.models.values()].map(({ inboxes }) => inboxes.countsOf(this.#session));
+    const counts = () =>
+      [...this.#cluster.models.values()].map(({ inboxes }) => inboxes.countsOf(this.#session));
     const hasBacklog = () =>
       this.#unreleased.size > 0 || counts().some(({ waiting, inFlight }) => waiting + inFlight > 0);
     let connection = await this.#connect();
     while (this.#outgoing.size > 0 || (drains && hasBacklog())) {
       await this.#world.time.wait(100);
-      if (!connection.isOpen) connection = await this.#connect();
+      if (!connection.isOpen) {
+        connection = await this.#connect();
+      }
     }
     await connection.close(false);
     this.#checkCollected();
-    for (const [partition, model] of this.#cluster.models) this.#checkAcked(partition, model);
+    for (const [partition, model] of this.#cluster.models) {
+      this.#checkAcked(partition, model);
+    }
   }
 
-  /** Checks that the session has collected each message that was published while a matching filter was confirmed. */
+  /**
+   * Checks that the session has collected each message that was published while a matching filter
+   * was confirmed.
+   */
   #checkCollected(): void {
     const isWanted = (one: NaivePublished) =>
-      [...this.#filters].some(([filter, earlier]) => !earlier.has(one) && reachesNaively(filter, one));
+      [...this.#filters].some(
+        ([filter, earlier]) => !earlier.has(one) && reachesNaively(filter, one),
+      );
     for (const [partition, { published, inboxes }] of this.#cluster.models) {
-      const missed = [...published].find((one) => !inboxes.get(this.#session)?.states.has(one.offset) && isWanted(one));
-      if (missed) this.#world.ledger.report('missed', `${this.name} did not collect ${partition}-${missed.offset}`);
+      const missed = [...published].find(
+        (one) => !inboxes.get(this.#session)?.states.has(one.offset) && isWanted(one),
+      );
+      if (missed) {
+        this.#world.ledger.report(
+          'missed',
+          `${this.name} did not collect ${partition}-${missed.offset}`,
+        );
+      }
     }
   }
 
@@ -204,8 +272,9 @@ export class Device implements Participant, Receiver {
       const { isPrivate, topic } = model.publishedAt(offset)!;
       const isOwed = state === 'acked' && qosAt(offset) > 0 && !(isPrivate && topic.isRemoved);
       const id = `${partition}-${offset}`;
-      if (isOwed && !this.#received.has(id))
+      if (isOwed && !this.#received.has(id)) {
         this.#world.ledger.report('lost', `${this.name} never got the acked ${id}`);
+      }
     }
   }
 }

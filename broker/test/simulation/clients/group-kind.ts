@@ -16,5 +16,9 @@ export function queueKind(register: NameRegister): GroupKind {
 }
 
 export function subscriptionKind(register: NameRegister): GroupKind {
-  return { register, calls: ({ subscriptions }) => subscriptions, missing: 'subscription_not_found' };
+  return {
+    register,
+    calls: ({ subscriptions }) => subscriptions,
+    missing: 'subscription_not_found',
+  };
 }

@@ -21,7 +21,10 @@ const pauseMs = 150;
 const stepMs = 0.01;
 const everything = { sort: 'name', order: 'asc', limit: 10 } as const;
 
-/** An ordinary user who owns nothing and tries to read everything. Checks that access matches the grants. */
+/**
+ * An ordinary user who owns nothing and tries to read everything. Checks that access matches the
+ * grants.
+ */
 export class Guest implements Participant {
   readonly name: string;
   readonly #world: World;
@@ -67,7 +70,11 @@ export class Guest implements Participant {
   }
 
   #look(queue: string): Promise<void> {
-    return this.#ask(undefined, async (router, actor) => [(await router.getQueue(actor, queue)).name], queue);
+    return this.#ask(
+      undefined,
+      async (router, actor) => [(await router.getQueue(actor, queue)).name],
+      queue,
+    );
   }
 
   #list(): Promise<void> {
@@ -77,7 +84,10 @@ export class Guest implements Participant {
     });
   }
 
-  /** Makes a call and checks its outcome against the rights. `wanted` names the queue or topic that may be refused. */
+  /**
+   * Makes a call and checks its outcome against the rights. `wanted` names the queue or topic that
+   * may be refused.
+   */
   async #ask(right: string | undefined, work: Work, wanted?: string): Promise<void> {
     const { rights, nodes } = this.#cluster;
     const { time, ledger } = this.#world;
@@ -99,12 +109,24 @@ export class Guest implements Participant {
     await time.wait(stepMs);
     const user = this.name;
     for (const name of shown) {
-      if (rights.between(known, rights.end, { user, right, name }).sometimes) continue;
-      ledger.report('overheard', `${node.name} shows ${name} to ${user}, from ${known} to ${rights.end}`);
+      if (rights.between(known, rights.end, { user, right, name }).sometimes) {
+        continue;
+      }
+      ledger.report(
+        'overheard',
+        `${node.name} shows ${name} to ${user}, from ${known} to ${rights.end}`,
+      );
     }
-    if (!isRefused || wanted === undefined) return;
-    if (!rights.between(confirmed, rights.end, { user, right, name: wanted }).always) return;
-    ledger.report('shut out', `${node.name} refuses ${wanted} to ${user}, from ${confirmed} to ${rights.end}`);
+    if (!isRefused || wanted === undefined) {
+      return;
+    }
+    if (!rights.between(confirmed, rights.end, { user, right, name: wanted }).always) {
+      return;
+    }
+    ledger.report(
+      'shut out',
+      `${node.name} refuses ${wanted} to ${user}, from ${confirmed} to ${rights.end}`,
+    );
   }
 }
 

@@ -10,8 +10,8 @@ const pauseMs = 400;
 const given = [['consume'], ['publish'], ['publish', 'consume']] as const;
 
 /**
- * An admin who makes queues private or public, and grants and revokes rights. The guest tries each changed grant at
- * once.
+ * An admin who makes queues private or public, and grants and revokes rights. The guest tries each
+ * changed grant at once.
  */
 export class Host implements Participant {
   readonly name = 'host';
@@ -30,8 +30,11 @@ export class Host implements Participant {
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
       const action = this.#random.weighted({ hide: 2, show: 1, grant: 3, revoke: 2 });
-      if (action === 'hide' || action === 'show') await this.#alter(action === 'hide');
-      else await this.#grant(action === 'grant' ? this.#random.pick(given) : undefined);
+      if (action === 'hide' || action === 'show') {
+        await this.#alter(action === 'hide');
+      } else {
+        await this.#grant(action === 'grant' ? this.#random.pick(given) : undefined);
+      }
       await pause(this.#world, this.#random, pauseMs);
     }
   }
@@ -39,8 +42,14 @@ export class Host implements Participant {
   async #alter(isPrivate: boolean): Promise<void> {
     const { queues, actor } = this.#world;
     const queue = this.#random.pick(queues.names);
-    const alter = async (router: Router) => void (await router.updateQueue(actor, queue, { private: isPrivate }));
-    await attempt(this.#world, `host makes ${queue} ${isPrivate ? 'private' : 'public'}`, ['queue_not_found'], alter);
+    const alter = async (router: Router) =>
+      void (await router.updateQueue(actor, queue, { private: isPrivate }));
+    await attempt(
+      this.#world,
+      `host makes ${queue} ${isPrivate ? 'private' : 'public'}`,
+      ['queue_not_found'],
+      alter,
+    );
   }
 
   /** Grants or revokes rights on one queue, one topic or all queues. */
@@ -54,12 +63,21 @@ export class Host implements Participant {
     const change = async () => {
       const runtime = node.runtime!;
       const grants = grantsAt(runtime);
-      if (rights === undefined) return grants.remove(actor, name, pattern);
-      if (runtime.catalog.log.fold.user(name) === undefined) await runtime.sharedCatalog.append(newUser(name));
+      if (rights === undefined) {
+        return grants.remove(actor, name, pattern);
+      }
+      if (runtime.catalog.log.fold.user(name) === undefined) {
+        await runtime.sharedCatalog.append(newUser(name));
+      }
       await grants.put(actor, name, pattern, rights);
     };
     const there: World = { ...this.#world, call: (_what, work) => node.call(work) };
-    await attempt(there, `host lets ${name} ${rights ?? 'nothing'} of ${pattern}`, ['user_exists'], change);
+    await attempt(
+      there,
+      `host lets ${name} ${rights ?? 'nothing'} of ${pattern}`,
+      ['user_exists'],
+      change,
+    );
     await guest.browse(queue);
   }
 }

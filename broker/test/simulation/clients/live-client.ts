@@ -13,8 +13,9 @@ interface Cluster {
 }
 
 /**
- * An MQTT client without a session. It publishes to automatic topics without waiting for receipts, and reads all topics
- * live. While its node lives, it must get every message once and in order, whatever happens to the leaders.
+ * An MQTT client without a session. It publishes to automatic topics without waiting for receipts,
+ * and reads all topics live. While its node lives, it must get every message once and in order,
+ * whatever happens to the leaders.
  */
 export class LiveClient implements Participant {
   readonly name = 'live client';
@@ -36,17 +37,27 @@ export class LiveClient implements Participant {
       const node = this.#random.pick([...nodes.values()]);
       const { runtime } = node;
       const isOpen = () => !world.isEnding && node.isUp && node.runtime === runtime;
-      await node.call((router) => this.#connect((router as NodeRouter).mqttTopics, node, isOpen)).catch(ignoreLost);
+      await node
+        .call((router) => this.#connect((router as NodeRouter).mqttTopics, node, isOpen))
+        .catch(ignoreLost);
     }
-    for (const { partition, offsets } of this.#runs) this.#check(partition, offsets);
+    for (const { partition, offsets } of this.#runs) {
+      this.#check(partition, offsets);
+    }
   }
 
   async #connect(topics: MqttTopics, node: SimulatedNode, isOpen: () => boolean): Promise<void> {
-    if (!topics.isEnabled) return;
+    if (!topics.isEnabled) {
+      return;
+    }
     const runs = new Map<number, number[]>();
     const note = ({ partition, offset, dueAt }: LiveMessage) => {
-      if (!runs.has(partition)) this.#runs.push({ partition, offsets: runs.set(partition, []).get(partition)! });
-      if (dueAt === 0) runs.get(partition)!.push(offset);
+      if (!runs.has(partition)) {
+        this.#runs.push({ partition, offsets: runs.set(partition, []).get(partition)! });
+      }
+      if (dueAt === 0) {
+        runs.get(partition)!.push(offset);
+      }
     };
     // The loss may lie within the page that is delivered next.
     const missed = () => {
@@ -66,7 +77,9 @@ export class LiveClient implements Participant {
       await pause(this.#cluster.world, this.#random, 400);
     }
     const offsets = (await Promise.all(publishing)).flatMap((stored) => stored ?? []);
-    if (!isAscending(offsets)) this.#cluster.world.ledger.report('misread', `${name} was stored at ${offsets}`);
+    if (!isAscending(offsets)) {
+      this.#cluster.world.ledger.report('misread', `${name} was stored at ${offsets}`);
+    }
     reader.close();
   }
 
@@ -76,25 +89,37 @@ export class LiveClient implements Participant {
     const text = `live/${this.#sent++}`;
     ledger.sendAsked(text, { target: name, dueAt: 0, dedupId: undefined, at: time.now });
     ledger.sendUnknown(text);
-    const result = (await topics.publish(actor, [{ name, payload: Buffer.from(text), qos: 1, retain: true }]))[0]!;
+    const result = (
+      await topics.publish(actor, [{ name, payload: Buffer.from(text), qos: 1, retain: true }])
+    )[0]!;
     // The model learns of a commit at the end of the step.
     await time.wait(1);
-    if (!('error' in result)) ledger.sendAnswered(text, result);
-    else if (result.error.code !== 'shutting_down') ledger.report('unexpected error', `${text}: ${result.error.code}`);
+    if (!('error' in result)) {
+      ledger.sendAnswered(text, result);
+    } else if (result.error.code !== 'shutting_down') {
+      ledger.report('unexpected error', `${text}: ${result.error.code}`);
+    }
     return 'error' in result ? [] : [result.offset];
   }
 
   #check(partition: number, offsets: readonly number[]): void {
     const { world, models } = this.#cluster;
     world.ledger.checks += 1;
-    if (!isAscending(offsets)) world.ledger.report('misread', `partition ${partition} was read live as ${offsets}`);
+    if (!isAscending(offsets)) {
+      world.ledger.report('misread', `partition ${partition} was read live as ${offsets}`);
+    }
     for (const { offset, dueAt, topic } of models.get(partition)!.published) {
-      const isDue = offset > offsets[0]! && offset < offsets.at(-1)! && dueAt === 0 && !topic.isRemoved;
-      if (isDue && !offsets.includes(offset)) world.ledger.report('missed', `${partition}-${offset} was not read live`);
+      const isDue =
+        offset > offsets[0]! && offset < offsets.at(-1)! && dueAt === 0 && !topic.isRemoved;
+      if (isDue && !offsets.includes(offset)) {
+        world.ledger.report('missed', `${partition}-${offset} was not read live`);
+      }
     }
   }
 }
 
 function ignoreLost(error: unknown): undefined {
-  if (!(error instanceof AnswerLost)) throw error;
+  if (!(error instanceof AnswerLost)) {
+    throw error;
+  }
 }

@@ -1,6 +1,10 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import type { Router } from '../../../router/router.ts';
-import type { ScheduleMessage, SchedulePatch, ScheduleView } from '../../../router/schedules/schedule-types.ts';
+import type {
+  ScheduleMessage,
+  SchedulePatch,
+  ScheduleView,
+} from '../../../router/schedules/schedule-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import { cronPeriods, type NaiveSchedule, scheduledPayload } from '../naive-schedules.ts';
 import type { Random } from '../random.ts';
@@ -20,7 +24,10 @@ const expected: readonly ErrorCode[] = [
   ...(['payload_too_large', 'expires_before_due'] as const),
 ];
 
-/** A client that manages schedules for the queues of other clients. The model of the log checks their runs. */
+/**
+ * A client that manages schedules for the queues of other clients. The model of the log checks
+ * their runs.
+ */
 export class Planner implements Participant {
   readonly name = 'planner';
   readonly #around: Surroundings;
@@ -39,24 +46,40 @@ export class Planner implements Participant {
     const pauseMs = this.#random.pick([200, 1_500]);
     while (!this.#world.isEnding) {
       const name = this.#random.pick(names);
-      await Promise.all(Array.from({ length: this.#random.chance(0.2) ? 2 : 1 }, () => this.#change(name)));
+      await Promise.all(
+        Array.from({ length: this.#random.chance(0.2) ? 2 : 1 }, () => this.#change(name)),
+      );
       await pause(this.#world, this.#random, pauseMs);
     }
     await this.#world.time.wait(Math.max(0, this.#unsureUntil - this.#world.time.now));
     await this.#awaitDueRuns();
     // The audits that follow need idle partitions.
-    for (const name of names) await this.#pauseAndCompare(name);
+    for (const name of names) {
+      await this.#pauseAndCompare(name);
+    }
   }
 
   #change(name: string): Promise<unknown> {
     const { actor, queues } = this.#world;
     const random = this.#random;
-    const definition = { ...this.#timing(), queue: random.pick(queues.names), message: this.#message(name) };
-    const patch = random.pick([this.#timing(), { message: definition.message }, { paused: random.chance(0.3) }]);
+    const definition = {
+      ...this.#timing(),
+      queue: random.pick(queues.names),
+      message: this.#message(name),
+    };
+    const patch = random.pick([
+      this.#timing(),
+      { message: definition.message },
+      { paused: random.chance(0.3) },
+    ]);
     const chore = random.weighted({ create: 6, update: 4, run: 1, delete: 1 });
     return this.#attempt(`${chore}s ${name}`, ({ schedules }) => {
-      if (chore === 'create') return schedules.create(actor, name, definition);
-      return chore === 'update' ? schedules.update(actor, name, patch) : schedules[chore](actor, name);
+      if (chore === 'create') {
+        return schedules.create(actor, name, definition);
+      }
+      return chore === 'update'
+        ? schedules.update(actor, name, patch)
+        : schedules[chore](actor, name);
     });
   }
 
@@ -75,12 +98,21 @@ export class Planner implements Participant {
       contentType: 'text/plain',
       headers: [],
       key: random.pick(['', name]),
-      ...random.pick([{}, {}, { delayMs: 300 }, { ttlMs: 800 }, { priority: 5 }, { maxAttempts: 1 }]),
+      ...random.pick([
+        {},
+        {},
+        { delayMs: 300 },
+        { ttlMs: 800 },
+        { priority: 5 },
+        { maxAttempts: 1 },
+      ]),
     };
   }
 
   #standing(): NaiveSchedule[] {
-    return [...this.#around.models.values()].flatMap(({ schedules }) => [...schedules.standing.values()]);
+    return [...this.#around.models.values()].flatMap(({ schedules }) => [
+      ...schedules.standing.values(),
+    ]);
   }
 
   /** Checks that no schedule has stalled: every time that is due now gets its run. */
@@ -88,9 +120,13 @@ export class Planner implements Participant {
     const { time, ledger } = this.#world;
     const begunAt = time.now;
     const overdue = () => this.#standing().filter(({ nextAt }) => nextAt > 0 && nextAt <= begunAt);
-    while (overdue().length > 0 && time.now < begunAt + patienceMs) await time.wait(200);
+    while (overdue().length > 0 && time.now < begunAt + patienceMs) {
+      await time.wait(200);
+    }
     ledger.checks += 1;
-    for (const { definition, nextAt } of overdue()) ledger.report('lost', `${definition.name} never ran for ${nextAt}`);
+    for (const { definition, nextAt } of overdue()) {
+      ledger.report('lost', `${definition.name} never ran for ${nextAt}`);
+    }
   }
 
   /** Pauses a schedule, and compares its counts with the model. */
@@ -101,16 +137,24 @@ export class Planner implements Participant {
       let view: ScheduleView | 'absent' | undefined;
       await this.#attempt(`pauses ${name}`, async ({ schedules }) => {
         view = await schedules.update(actor, name, { paused: true }).catch((error) => {
-          if (error.code === 'schedule_not_found') return 'absent' as const;
+          if (error.code === 'schedule_not_found') {
+            return 'absent' as const;
+          }
           throw error;
         });
       });
-      if (view === 'absent' && modelled() === undefined) return;
+      if (view === 'absent' && modelled() === undefined) {
+        return;
+      }
       if (typeof view === 'object' && !view.pending) {
         const { sent, skipped, dueTimes = [] } = modelled() ?? {};
         ledger.checks += 1;
-        for (const _ of dueTimes) this.#around.count('scheduled run');
-        if (view.sent === sent && view.skipped === skipped) return;
+        for (const _ of dueTimes) {
+          this.#around.count('scheduled run');
+        }
+        if (view.sent === sent && view.skipped === skipped) {
+          return;
+        }
         return ledger.report(
           'miscounted',
           `${name} shows ${view.sent} + ${view.skipped} runs, not ${sent} + ${skipped}`,
@@ -124,6 +168,8 @@ export class Planner implements Participant {
     const outcome = await attempt(this.#world, `${this.name} ${what}`, expected, async (router) => {
       await work(router);
     });
-    if (outcome === 'lost') this.#unsureUntil = this.#world.time.now + lostCallMs;
+    if (outcome === 'lost') {
+      this.#unsureUntil = this.#world.time.now + lostCallMs;
+    }
   }
 }

@@ -37,12 +37,18 @@ export class Postponer implements Participant {
     }
   }
 
-  async #do(chore: 'postpone' | 'undo' | 'delete', { calls, missing }: GroupKind, name: string): Promise<void> {
+  async #do(
+    chore: 'postpone' | 'undo' | 'delete',
+    { calls, missing }: GroupKind,
+    name: string,
+  ): Promise<void> {
     const search = this.#random.pick(searches);
     const expected = [missing, 'upgrade_needed'] as const;
     await attempt(this.#around.world, `postponer: ${chore} in ${name}`, expected, (router) => {
       const { matches } = calls(router);
-      if (chore === 'postpone') return this.#postpone(matches, name, search);
+      if (chore === 'postpone') {
+        return this.#postpone(matches, name, search);
+      }
       return chore === 'undo' ? this.#undo(matches, name) : this.#delete(matches, name, search);
     });
   }
@@ -50,22 +56,34 @@ export class Postponer implements Participant {
   async #postpone(matches: GroupCalls['matches'], name: string, search: string): Promise<void> {
     const random = this.#random;
     const rate = random.chance(0.5) && { rate: `${random.between(20, 50)}/s` };
-    await matches.postpone(this.#around.world.actor, name, { search, forMs: random.between(100, 2_000), ...rate });
+    await matches.postpone(this.#around.world.actor, name, {
+      search,
+      forMs: random.between(100, 2_000),
+      ...rate,
+    });
   }
 
   async #undo(matches: GroupCalls['matches'], name: string): Promise<void> {
     const { retried } = await matches.retryPostponed(this.#around.world.actor, name);
-    if (retried > 0) this.#around.count('undone postponement');
+    if (retried > 0) {
+      this.#around.count('undone postponement');
+    }
   }
 
   async #delete(matches: GroupCalls['matches'], name: string, search: string): Promise<void> {
     const { world } = this.#around;
     const state = this.#random.pick(['ready', 'scheduled', 'retrying', 'dead'] as const);
     const { ids, newestAt } = await matches.list(world.actor, name, { search, state, limit: 5 });
-    if (newestAt === undefined) return;
-    for (const id of ids) world.ledger.deleteAsked(name, id);
+    if (newestAt === undefined) {
+      return;
+    }
+    for (const id of ids) {
+      world.ledger.deleteAsked(name, id);
+    }
     await pause(world, this.#random, 100);
     const { deleted } = await matches.delete(world.actor, name, { search, state, ids, newestAt });
-    if (deleted > 0) this.#around.count('deleted matches');
+    if (deleted > 0) {
+      this.#around.count('deleted matches');
+    }
   }
 }

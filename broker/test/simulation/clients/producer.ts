@@ -1,5 +1,9 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { MessageToSend, SendIdentity, SendResult } from '../../../router/messages/message-types.ts';
+import type {
+  MessageToSend,
+  SendIdentity,
+  SendResult,
+} from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
   AnswerLost,
@@ -44,16 +48,21 @@ interface OpenRequest {
 
 const codeIn = (result: SendResult | undefined) => result && 'error' in result && result.error.code;
 
-/** The lowest sequence number in each partition among the open requests, which are in the order of their numbers. */
+/**
+ * The lowest sequence number in each partition among the open requests, which are in the order of
+ * their numbers.
+ */
 function decidedBelow(open: ReadonlySet<OpenRequest>): Record<number, number> {
   const below: Record<number, number> = {};
-  for (const { aim, message } of [...open].flatMap(({ batch }) => batch)) below[aim.partition] ??= message.sequence!;
+  for (const { aim, message } of [...open].flatMap(({ batch }) => batch)) {
+    below[aim.partition] ??= message.sequence!;
+  }
   return below;
 }
 
 /**
- * A client that sends batches to queues or topics. With sequence numbers or an Idempotency-Key, it retries a batch
- * until it gets an answer. Otherwise it never retries.
+ * A client that sends batches to queues or topics. With sequence numbers or an Idempotency-Key, it
+ * retries a batch until it gets an answer. Otherwise it never retries.
  */
 export class Producer implements Participant {
   readonly name: string;
@@ -91,7 +100,9 @@ export class Producer implements Participant {
   async run(): Promise<void> {
     while (!this.#world.isEnding) {
       await pause(this.#world, this.#random, this.#habits.pauseMs);
-      if (this.#world.isEnding) return;
+      if (this.#world.isEnding) {
+        return;
+      }
       const open = new Set(Array.from({ length: this.#openMax }, () => this.#composeBatch()));
       await Promise.all([...open].map((request) => this.#deliver(request, open)));
     }
@@ -100,28 +111,44 @@ export class Producer implements Participant {
   #composeBatch(): OpenRequest {
     const count = this.#random.between(1, this.#habits.batchMax);
     this.#batches += 1;
-    return { batch: Array.from({ length: count }, () => this.#compose()), identity: this.#identity() };
+    return {
+      batch: Array.from({ length: count }, () => this.#compose()),
+      identity: this.#identity(),
+    };
   }
 
   async #deliver(request: OpenRequest, open: Set<OpenRequest>): Promise<void> {
     const isOneOfMany = this.#openMax > 1;
-    if (isOneOfMany) await pause(this.#world, this.#random, this.#habits.pauseMs);
+    if (isOneOfMany) {
+      await pause(this.#world, this.#random, this.#habits.pauseMs);
+    }
     for (let wasLost = false; ; ) {
-      const identity = isOneOfMany ? { ...request.identity, decidedBelow: decidedBelow(open) } : request.identity;
+      const identity = isOneOfMany
+        ? { ...request.identity, decidedBelow: decidedBelow(open) }
+        : request.identity;
       const results = await this.#trySend(request.batch, identity);
       if (results === undefined && this.#style === 'plain') {
-        for (const { text } of request.batch) this.#world.ledger.sendUnknown(text);
+        for (const { text } of request.batch) {
+          this.#world.ledger.sendUnknown(text);
+        }
       }
       wasLost = results === undefined || !this.#hearAnswer(request, results, wasLost) || wasLost;
-      if (this.#style === 'plain' || request.batch.length === 0) return;
+      if (this.#style === 'plain' || request.batch.length === 0) {
+        return;
+      }
       await pause(this.#world, this.#random, this.#habits.pauseMs);
     }
   }
 
-  /** Records the results. If all are final, only the messages that came too early stay in the request. */
+  /**
+   * Records the results. If all are final, only the messages that came too early stay in the
+   * request.
+   */
   #hearAnswer(request: OpenRequest, results: readonly SendResult[], wasLost: boolean): boolean {
     const isAnswered = (_: unknown, index: number) => codeIn(results[index]) !== 'sequence_early';
-    if (!this.#hear(request.batch.filter(isAnswered), results.filter(isAnswered), wasLost)) return false;
+    if (!this.#hear(request.batch.filter(isAnswered), results.filter(isAnswered), wasLost)) {
+      return false;
+    }
     request.batch = request.batch.filter((one, index) => !isAnswered(one, index));
     return true;
   }
@@ -135,7 +162,9 @@ export class Producer implements Participant {
     const dueAt = this.#random.chance(0.15) ? time.now + this.#random.between(1, 3_000) : 0;
     const ttlMs = this.#random.chance(0.2) ? this.#random.between(1, 4_000) : 0;
     const sequence = this.#sequences.get(partition) ?? 0;
-    if (this.#style === 'sequenced') this.#sequences.set(partition, sequence + 1);
+    if (this.#style === 'sequenced') {
+      this.#sequences.set(partition, sequence + 1);
+    }
     const id = this.#drawId(aim);
     // A longest wait may make the message due at once.
     ledger.sendAsked(text, { target, dueAt: id.maxDelayMs ? 0 : dueAt, ...id, at: time.now });
@@ -157,9 +186,13 @@ export class Producer implements Participant {
         dueAt,
         ttlMs,
         ...id,
-        ...(this.#isPicky && this.#random.chance(0.4) && { priority: this.#random.pick([1, 5, 9]) }),
         ...(this.#isPicky &&
-          this.#random.chance(0.2) && { maxAttempts: this.#random.between(1, 5), retryDelayMs: 200 }),
+          this.#random.chance(0.4) && { priority: this.#random.pick([1, 5, 9]) }),
+        ...(this.#isPicky &&
+          this.#random.chance(0.2) && {
+            maxAttempts: this.#random.between(1, 5),
+            retryDelayMs: 200,
+          }),
         sequence: this.#style === 'sequenced' ? sequence : undefined,
       },
     };
@@ -167,28 +200,41 @@ export class Producer implements Participant {
 
   #drawId({ topic }: Aim): { dedupId: string | undefined; replace?: boolean; maxDelayMs?: number } {
     const isUnique = this.#world.hasUniqueIds && topic === undefined;
-    const dedupId = this.#random.chance(isUnique ? 0.7 : 0.15) ? `job-${this.#random.between(0, 4)}` : undefined;
-    if (!isUnique || !dedupId) return { dedupId };
+    const dedupId = this.#random.chance(isUnique ? 0.7 : 0.15)
+      ? `job-${this.#random.between(0, 4)}`
+      : undefined;
+    if (!isUnique || !dedupId) {
+      return { dedupId };
+    }
     const replace = this.#random.chance(0.6);
     return { dedupId, replace, ...(replace && this.#random.chance(0.2) && { maxDelayMs: 500 }) };
   }
 
   #identity(): SendIdentity {
-    if (this.#style === 'sequenced') return { producerId: `${this.name}-0123456789abcdef-${this.#lives}` };
+    if (this.#style === 'sequenced') {
+      return { producerId: `${this.name}-0123456789abcdef-${this.#lives}` };
+    }
     return this.#style === 'keyed' ? { idempotencyKey: `${this.name}#${this.#batches}` } : {};
   }
 
-  async #trySend(batch: readonly Outgoing[], identity: SendIdentity): Promise<readonly SendResult[] | undefined> {
+  async #trySend(
+    batch: readonly Outgoing[],
+    identity: SendIdentity,
+  ): Promise<readonly SendResult[] | undefined> {
     const { actor, ledger } = this.#world;
     const messages = batch.map(({ message }) => message);
     try {
-      return await this.#world.call(`${this.name} sends ${batch.map(({ text }) => text).join(' ')}`, (router) =>
-        router.send(actor, messages, identity),
+      return await this.#world.call(
+        `${this.name} sends ${batch.map(({ text }) => text).join(' ')}`,
+        (router) => router.send(actor, messages, identity),
       );
     } catch (error) {
       const code = codeOf(error);
       if (!(error instanceof AnswerLost) && !(code !== undefined && isTransient(code))) {
-        ledger.report('unexpected error', `send: ${error instanceof Error ? (error.stack ?? error) : error}`);
+        ledger.report(
+          'unexpected error',
+          `send: ${error instanceof Error ? (error.stack ?? error) : error}`,
+        );
       }
       return undefined;
     }
@@ -198,31 +244,46 @@ export class Producer implements Participant {
   #hear(batch: readonly Outgoing[], results: readonly SendResult[], wasLost: boolean): boolean {
     const { ledger } = this.#world;
     if (results.length !== batch.length) {
-      ledger.report('unexpected error', `${batch.length} messages were sent and ${results.length} answered`);
+      ledger.report(
+        'unexpected error',
+        `${batch.length} messages were sent and ${results.length} answered`,
+      );
       return true;
     }
     let isDecided = true;
     for (const [index, result] of results.entries()) {
       const outgoing = batch[index]!;
-      if (!('error' in result)) ledger.sendAnswered(outgoing.text, result);
-      else if (result.error.code === 'outcome_unknown') {
+      if (!('error' in result)) {
+        ledger.sendAnswered(outgoing.text, result);
+      } else if (result.error.code === 'outcome_unknown') {
         ledger.sendUnknown(outgoing.text);
         isDecided = false;
-      } else isDecided = this.#hearRefusal(outgoing, result, wasLost) && isDecided;
+      } else {
+        isDecided = this.#hearRefusal(outgoing, result, wasLost) && isDecided;
+      }
     }
     return isDecided;
   }
 
-  #hearRefusal(outgoing: Outgoing, result: Extract<SendResult, { error: unknown }>, wasLost: boolean): boolean {
+  #hearRefusal(
+    outgoing: Outgoing,
+    result: Extract<SendResult, { error: unknown }>,
+    wasLost: boolean,
+  ): boolean {
     const { ledger } = this.#world;
     const { code, detail } = result.error;
-    if (code === 'unknown_producer') this.#beginAnew();
+    if (code === 'unknown_producer') {
+      this.#beginAnew();
+    }
     if (!this.#isLegitimate(outgoing, code, wasLost)) {
       ledger.report('unexpected error', `${outgoing.text} was refused: ${code} ${detail ?? ''}`);
     }
     // A refused retry does not undo an earlier attempt whose answer was lost.
-    if (!wasLost) ledger.sendAnswered(outgoing.text, result);
-    else ledger.sendUnknown(outgoing.text);
+    if (!wasLost) {
+      ledger.sendAnswered(outgoing.text, result);
+    } else {
+      ledger.sendUnknown(outgoing.text);
+    }
     return !wasLost || !isTransient(code) || code === 'limit_reached';
   }
 
@@ -231,15 +292,29 @@ export class Producer implements Participant {
     this.#sequences.clear();
   }
 
-  #isLegitimate({ aim, message, removals, mustExist }: Outgoing, code: string, wasLost: boolean): boolean {
+  #isLegitimate(
+    { aim, message, removals, mustExist }: Outgoing,
+    code: string,
+    wasLost: boolean,
+  ): boolean {
     const name = message.topic?.name ?? message.queue;
-    if (code === aim.missing) return !mustExist || aim.register.removals(name) > removals;
-    if (code === 'expires_before_due') return message.dueAt > 0;
-    if (code === 'queue_full') return true;
+    if (code === aim.missing) {
+      return !mustExist || aim.register.removals(name) > removals;
+    }
+    if (code === 'expires_before_due') {
+      return message.dueAt > 0;
+    }
+    if (code === 'queue_full') {
+      return true;
+    }
     // In a retry, a message that was refused at first has a lower number than the accepted ones.
-    if (code === 'sequence_stale') return wasLost;
+    if (code === 'sequence_stale') {
+      return wasLost;
+    }
     // This partition has accepted nothing from the producer, and its numbers no longer start at 0.
-    if (code === 'unknown_producer') return true;
+    if (code === 'unknown_producer') {
+      return true;
+    }
     return isTransient(code as never);
   }
 }

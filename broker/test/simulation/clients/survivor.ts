@@ -14,8 +14,9 @@ export interface Losses {
 }
 
 /**
- * A client that lives through a restore. It holds leases from before, sends messages of the same size afterwards, and
- * then settles the old leases. No old lease may settle a new message, and every new message must arrive.
+ * A client that lives through a restore. It holds leases from before, sends messages of the same
+ * size afterwards, and then settles the old leases. No old lease may settle a new message, and
+ * every new message must arrive.
  */
 export class Survivor {
   readonly #world: World;
@@ -42,8 +43,12 @@ export class Survivor {
       this.#held.push(...(await this.#receive()));
       await time.wait(this.#random.between(50, 400));
     }
-    while (this.#disaster.losses === 0) await time.wait(100);
-    while (!this.#world.isEnding || this.#safeMessages().length === 0) await this.#meetOldLeases();
+    while (this.#disaster.losses === 0) {
+      await time.wait(100);
+    }
+    while (!this.#world.isEnding || this.#safeMessages().length === 0) {
+      await this.#meetOldLeases();
+    }
   }
 
   /** Receives all messages of an idle cluster, and reports the new ones that never came. */
@@ -53,9 +58,13 @@ export class Survivor {
       const ack = (await this.#receive()).map(({ lease }) => lease);
       await this.#settle({ ...noLeases, ack });
       emptyTurns = ack.length === 0 ? emptyTurns + 1 : 0;
-      if (ack.length === 0) await this.#world.time.wait(1_000);
+      if (ack.length === 0) {
+        await this.#world.time.wait(1_000);
+      }
     }
-    for (const [id] of missing()) this.#world.ledger.insist('lost', `${id} was sent after a restore, and never came`);
+    for (const [id] of missing()) {
+      this.#world.ledger.insist('lost', `${id} was sent after a restore, and never came`);
+    }
   }
 
   #safeMessages() {
@@ -66,9 +75,13 @@ export class Survivor {
     const random = this.#random;
     const isSent = this.#safeMessages().length >= 100 || (await this.#send(50));
     await this.#world.time.wait(isSent ? random.between(0, 1_500) : 100);
-    if (!isSent) return;
+    if (!isSent) {
+      return;
+    }
     // An old token then meets a running or an expired lease, instead of none.
-    if (random.chance(0.2)) await this.#receive();
+    if (random.chance(0.2)) {
+      await this.#receive();
+    }
     const leases = this.#held.map(({ lease }) => lease);
     const request = random.pick([
       { ack: leases },
@@ -79,14 +92,23 @@ export class Survivor {
     const newMessages = new Map(this.#safeMessages());
     const { losses } = this.#disaster;
     const results = await this.#settle({ ...noLeases, ...request });
-    if (results === undefined || losses !== this.#disaster.losses) return;
+    if (results === undefined || losses !== this.#disaster.losses) {
+      return;
+    }
     const met = this.#held.filter(
       ({ id, payload }) => (newMessages.get(id)?.text ?? textOf(payload)) !== textOf(payload),
     );
-    if (met.length > 0) this.#count('old leases meet new messages');
+    if (met.length > 0) {
+      this.#count('old leases meet new messages');
+    }
     for (const old of met) {
-      if ('error' in results[this.#held.indexOf(old)]!) continue;
-      this.#world.ledger.insist('settled wrongly', `a lease from before a restore settled the new message ${old.id}`);
+      if ('error' in results[this.#held.indexOf(old)]!) {
+        continue;
+      }
+      this.#world.ledger.insist(
+        'settled wrongly',
+        `a lease from before a restore settled the new message ${old.id}`,
+      );
     }
   }
 
@@ -94,14 +116,28 @@ export class Survivor {
   async #send(count: number): Promise<boolean> {
     const { actor } = this.#world;
     const { losses } = this.#disaster;
-    const texts = Array.from({ length: count }, () => `survivor ${String(this.#numbers++).padStart(6, '0')}`);
-    const plain = { queue, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence: undefined };
+    const texts = Array.from(
+      { length: count },
+      () => `survivor ${String(this.#numbers++).padStart(6, '0')}`,
+    );
+    const plain = {
+      queue,
+      contentType: 'text/plain',
+      headers: [],
+      key: '',
+      dueAt: 0,
+      sequence: undefined,
+    };
     const messages = texts.map((text) => ({ ...plain, payload: new TextEncoder().encode(text) }));
     const results = (await this.#try('sends', (router) => router.send(actor, messages, {}))) ?? [];
     for (const [index, result] of results.entries()) {
-      if ('id' in result && losses > 0) this.#sent.set(result.id, { text: texts[index]!, losses });
+      if ('id' in result && losses > 0) {
+        this.#sent.set(result.id, { text: texts[index]!, losses });
+      }
     }
-    if (results.some((result) => 'id' in result)) return true;
+    if (results.some((result) => 'id' in result)) {
+      return true;
+    }
     const options = { leaseMs: 5_000, maxAttempts: 1_000 };
     await this.#try('creates its queue', (router) => router.createQueue(actor, queue, options));
     return false;
@@ -110,14 +146,19 @@ export class Survivor {
   async #receive(): Promise<readonly Delivery[]> {
     const request = { max: 100, waitMs: 0, leaseMs: undefined, consumer: queue };
     const { signal } = new AbortController();
-    const receive = (router: Router) => router.queues.receive(this.#world.actor, queue, request, signal);
+    const receive = (router: Router) =>
+      router.queues.receive(this.#world.actor, queue, request, signal);
     const deliveries = (await this.#try('receives', receive)) ?? [];
-    for (const { payload } of deliveries) this.#arrived.add(textOf(payload));
+    for (const { payload } of deliveries) {
+      this.#arrived.add(textOf(payload));
+    }
     return deliveries;
   }
 
   #settle(request: SettleRequest) {
-    return this.#try('settles', (router) => router.queues.settle(this.#world.actor, queue, request));
+    return this.#try('settles', (router) =>
+      router.queues.settle(this.#world.actor, queue, request),
+    );
   }
 
   /** Makes a call, which may fail in any way while the cluster goes back. */

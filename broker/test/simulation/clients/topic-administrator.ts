@@ -8,9 +8,12 @@ import { levels, type TopicPlan } from './aims.ts';
 import { GroupChores } from './group-chores.ts';
 import { subscriptionKind } from './group-kind.ts';
 
-// A simulation is too short to reach the smallest retention that the router accepts, so it lowers those limits.
+// A simulation is too short to reach the smallest retention that the router accepts, so it lowers
+// those limits.
 for (const { properties } of [CreateTopic, TopicOptionsPatch]) {
-  for (const option of [properties.retentionMs, properties.retentionBytes]) Object.assign(option, { minimum: 1 });
+  for (const option of [properties.retentionMs, properties.retentionBytes]) {
+    Object.assign(option, { minimum: 1 });
+  }
 }
 
 type TopicChore = 'createTopic' | 'removeTopic' | 'updateTopic' | 'read';
@@ -59,11 +62,15 @@ export class TopicAdministrator implements Participant {
   }
 
   async run(): Promise<void> {
-    for (const plan of this.#plans) await this.#createTopic(plan);
+    for (const plan of this.#plans) {
+      await this.#createTopic(plan);
+    }
     while (!this.#world.isEnding) {
       const { chores, hurries } = this.#habits;
       const both = [this.#random.weighted(chores), this.#random.weighted(chores)];
-      await Promise.all(both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore)));
+      await Promise.all(
+        both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore)),
+      );
       await pause(this.#world, this.#random, this.#habits.pauseMs);
     }
   }
@@ -100,9 +107,14 @@ export class TopicAdministrator implements Participant {
     const outcome = await this.#attempt(`creates ${name}`, ['topic_exists'], async (router) => {
       await router.topics.create(actor, name, wish);
     });
-    if (topics.removals(name) !== removals) return;
-    if (outcome === 'done') topics.set(name, 'present');
-    else if (outcome === 'lost' && topics.existence(name) === 'absent') topics.set(name, 'unsure');
+    if (topics.removals(name) !== removals) {
+      return;
+    }
+    if (outcome === 'done') {
+      topics.set(name, 'present');
+    } else if (outcome === 'lost' && topics.existence(name) === 'absent') {
+      topics.set(name, 'unsure');
+    }
   }
 
   async #removeTopic(name: string): Promise<void> {
@@ -159,7 +171,8 @@ export class TopicAdministrator implements Participant {
     const { subscriptions, actor, topicLedger } = this.#world;
     const removals = subscriptions.removals(name);
     const reading = { filter: this.#filter(), start: this.#start() };
-    // Key order cannot be changed, and this call may update an existing subscription. So the name decides.
+    // Key order cannot be changed, and this call may update an existing subscription. So the name
+    // decides.
     const ordered = name === this.#world.subscriptions.names[1] ? 'key' : 'none';
     const options = { ...this.#options(), ordered } as const;
     const expected = ['subscription_exists', 'subscription_not_found', 'topic_not_found'] as const;
@@ -167,28 +180,45 @@ export class TopicAdministrator implements Participant {
     const outcome = await this.#attempt(what, expected, async (router) => {
       await router.subscriptions.put(actor, name, reading, options);
       const isStanding = subscriptions.removals(name) === removals && !subscriptions.mayGo(name);
-      if (isStanding) topicLedger.subscribed(name);
+      if (isStanding) {
+        topicLedger.subscribed(name);
+      }
     });
-    if (subscriptions.removals(name) !== removals) return;
-    if (outcome === 'done') subscriptions.set(name, 'present');
-    else if (outcome === 'lost' && subscriptions.existence(name) === 'absent') subscriptions.set(name, 'unsure');
+    if (subscriptions.removals(name) !== removals) {
+      return;
+    }
+    if (outcome === 'done') {
+      subscriptions.set(name, 'present');
+    } else if (outcome === 'lost' && subscriptions.existence(name) === 'absent') {
+      subscriptions.set(name, 'unsure');
+    }
   }
 
   #filter(): string {
-    const first = this.#random.chance(0.65) ? this.#random.pick(this.#plans).name : this.#random.pick(['*', '+', '#']);
+    const first = this.#random.chance(0.65)
+      ? this.#random.pick(this.#plans).name
+      : this.#random.pick(['*', '+', '#']);
     const wishes = [...levels, '*', '+', '#', '#'];
-    const others = Array.from({ length: this.#random.between(0, 3) }, () => this.#random.pick(wishes));
+    const others = Array.from({ length: this.#random.between(0, 3) }, () =>
+      this.#random.pick(wishes),
+    );
     return [first, ...others].join('/');
   }
 
   #start(): SubscriptionStart {
     const { time, partitions, topicLedger } = this.#world;
     const kind = this.#random.pick(['latest', 'latest', 'earliest', 'time', 'offsets'] as const);
-    if (kind === 'time') return { time: time.now - this.#world.skewMs - this.#random.between(0, 5_000) };
-    if (kind !== 'offsets') return kind;
+    if (kind === 'time') {
+      return { time: time.now - this.#world.skewMs - this.#random.between(0, 5_000) };
+    }
+    if (kind !== 'offsets') {
+      return kind;
+    }
     const offsets: Record<string, number> = {};
     for (let partition = 1; partition <= partitions; partition++) {
-      if (this.#random.chance(0.7)) offsets[partition] = this.#random.between(0, topicLedger.endOf(partition));
+      if (this.#random.chance(0.7)) {
+        offsets[partition] = this.#random.between(0, topicLedger.endOf(partition));
+      }
     }
     return { offsets };
   }
@@ -229,7 +259,9 @@ export class TopicAdministrator implements Participant {
     const expected = ['subscription_not_found', 'seek_in_progress'] as const;
     await this.#attempt(`moves ${name} to ${JSON.stringify(to)}`, expected, async (router) => {
       const { dropped, again } = await router.subscriptions.seek(actor, name, to);
-      if (dropped < 0 || again < 0) ledger.report('miscounted', `${name} was moved by ${dropped} and ${again}`);
+      if (dropped < 0 || again < 0) {
+        ledger.report('miscounted', `${name} was moved by ${dropped} and ${again}`);
+      }
     });
   }
 
@@ -242,18 +274,31 @@ export class TopicAdministrator implements Participant {
 
   async #pause(name: string, paused: boolean): Promise<void> {
     const { actor, ledger, time } = this.#world;
-    await this.#attempt(`${paused ? 'pauses' : 'resumes'} ${name}`, ['subscription_not_found'], async (router) => {
-      await router.subscriptions.pause(actor, name, paused);
-      if (paused) ledger.pauseConfirmed(name, time.now);
-    });
+    await this.#attempt(
+      `${paused ? 'pauses' : 'resumes'} ${name}`,
+      ['subscription_not_found'],
+      async (router) => {
+        await router.subscriptions.pause(actor, name, paused);
+        if (paused) {
+          ledger.pauseConfirmed(name, time.now);
+        }
+      },
+    );
   }
 
-  /** Deletes a held message or any published one. The call may succeed only for the subscription's own messages. */
+  /**
+   * Deletes a held message or any published one. The call may succeed only for the subscription's
+   * own messages.
+   */
   async #delete(name: string): Promise<void> {
     const { actor, ledger, topicLedger } = this.#world;
-    if (this.#random.chance(0.5)) return this.#groups.deleteOne(name);
+    if (this.#random.chance(0.5)) {
+      return this.#groups.deleteOne(name);
+    }
     const id = topicLedger.pickPublished(this.#random);
-    if (id === undefined) return;
+    if (id === undefined) {
+      return;
+    }
     ledger.deleteAsked(name, id);
     const expected = ['subscription_not_found', 'message_not_found', 'message_gone'] as const;
     await this.#attempt(`deletes ${id} of ${name}`, expected, async (router) => {
@@ -264,14 +309,19 @@ export class TopicAdministrator implements Participant {
 
   async #look(name: string): Promise<void> {
     await this.#attempt(`looks at ${name}`, ['subscription_not_found'], async (router) => {
-      this.#groups.checkCounts(name, (await router.subscriptions.get(this.#world.actor, name)).counts);
+      this.#groups.checkCounts(
+        name,
+        (await router.subscriptions.get(this.#world.actor, name)).counts,
+      );
     });
   }
 
   async #status(): Promise<void> {
     const { actor, topicLedger } = this.#world;
     const id = topicLedger.pickPublished(this.#random);
-    if (id === undefined) return;
+    if (id === undefined) {
+      return;
+    }
     await this.#attempt(`asks for ${id}`, ['message_not_found', 'message_gone'], async (router) => {
       topicLedger.statusShown(await router.messageStatus(actor, id));
     });
@@ -281,11 +331,18 @@ export class TopicAdministrator implements Participant {
     const { actor, ledger, topics, subscriptions } = this.#world;
     await this.#attempt('lists topics and subscriptions', [], async (router) => {
       const ofTopics = await router.topics.list(actor, { limit: 10 });
-      if (ofTopics.items.some(({ name, automatic }) => !automatic && !topics.names.includes(name)))
+      if (
+        ofTopics.items.some(({ name, automatic }) => !automatic && !topics.names.includes(name))
+      ) {
         ledger.report('phantom', 'a topic');
+      }
       const { items } = await router.subscriptions.list(actor, { limit: 10 });
-      if (items.some(({ name }) => !subscriptions.names.includes(name))) ledger.report('phantom', 'a subscription');
-      for (const { name, counts } of items) this.#groups.checkCounts(name, counts);
+      if (items.some(({ name }) => !subscriptions.names.includes(name))) {
+        ledger.report('phantom', 'a subscription');
+      }
+      for (const { name, counts } of items) {
+        this.#groups.checkCounts(name, counts);
+      }
     });
   }
 

@@ -14,11 +14,16 @@ const patienceMs = 60_000;
 /** The partition that holds the scenarios' queues. */
 const partition = 1;
 /** Selects the node events for a scenario's trace. Clients add their own lines. */
-const isShown = new RegExp(`^(record ${partition}:|n\\d+ (gives up|takes|reports|has partition ${partition}))`);
+const isShown = new RegExp(
+  `^(record ${partition}:|n\\d+ (gives up|takes|reports|has partition ${partition}))`,
+);
 
 type Run = (...given: string[]) => void | Promise<void>;
 
-/** Runs the commands of a cluster scenario. There are no random faults, and any anomaly fails the scenario. */
+/**
+ * Runs the commands of a cluster scenario. There are no random faults, and any anomaly fails the
+ * scenario.
+ */
 export class ClusterScenario implements ScenarioWorld {
   readonly trace: string[] = [];
   readonly rules: readonly CommandRule[];
@@ -57,7 +62,8 @@ export class ClusterScenario implements ScenarioWorld {
         run: (...shape) => this.#build(...shape),
       },
       {
-        pattern: 'cluster of COUNT and MORE to come, COPIES copies, MIN in sync, PARTITIONS partitions',
+        pattern:
+          'cluster of COUNT and MORE to come, COPIES copies, MIN in sync, PARTITIONS partitions',
         run: (...shape) => this.#build(...shape),
       },
       { pattern: 'power fails', run: () => this.#failPower() },
@@ -84,41 +90,62 @@ export class ClusterScenario implements ScenarioWorld {
       { pattern: 'resume NODE', run: (name) => this.#resume(this.#node(name)) },
       { pattern: 'set the clock of NODE by MINUTES min', run: this.#setClock },
       { pattern: 'wipe NODE', run: (name) => this.#downNode(name).disk.replace(emptyDisk()) },
-      { pattern: 'copy disk of NODE', run: (name) => void this.#copies.set(name!, this.#node(name).disk.copy()) },
+      {
+        pattern: 'copy disk of NODE',
+        run: (name) => void this.#copies.set(name!, this.#node(name).disk.copy()),
+      },
       {
         pattern: 'damage message NUMBER of QUEUE on NODE',
-        run: (number, queue, name) => this.#damage(this.#node(name), partition, `${queue} ${number}`),
+        run: (number, queue, name) =>
+          this.#damage(this.#node(name), partition, `${queue} ${number}`),
       },
-      { pattern: 'damage the catalog on NODE', run: (name) => this.#damage(this.#node(name), catalogPartition, '') },
+      {
+        pattern: 'damage the catalog on NODE',
+        run: (name) => this.#damage(this.#node(name), catalogPartition, ''),
+      },
       { pattern: 'NODE lies about the leader epoch', run: (name) => this.#lie(this.#node(name)) },
       { pattern: 'revert NODE to its copy', run: (name) => this.#revert(this.#node(name)) },
     ];
   }
 
-  /** Client commands. With the prefix `meanwhile`, the scenario continues without waiting for the answer. */
+  /**
+   * Client commands. With the prefix `meanwhile`, the scenario continues without waiting for the
+   * answer.
+   */
   #ofClients(): CommandRule[] {
     const rules: { pattern: string; run: (...given: string[]) => Promise<void> }[] = [
-      { pattern: 'create QUEUE through NODE', run: (queue, name) => this.#create(queue!, this.#node(name)) },
+      {
+        pattern: 'create QUEUE through NODE',
+        run: (queue, name) => this.#create(queue!, this.#node(name)),
+      },
       {
         pattern: 'NAME sends COUNT to QUEUE through NODE',
-        run: (who, count, queue, name) => this.#client(who).send(Number(count), queue!, this.#node(name)),
+        run: (who, count, queue, name) =>
+          this.#client(who).send(Number(count), queue!, this.#node(name)),
       },
       {
         pattern: 'NAME sends COUNT numbered to QUEUE through NODE',
-        run: (who, count, queue, name) => this.#client(who).send(Number(count), queue!, this.#node(name), true),
+        run: (who, count, queue, name) =>
+          this.#client(who).send(Number(count), queue!, this.#node(name), true),
       },
-      { pattern: 'NAME repeats that through NODE', run: (who, name) => this.#client(who).repeat(this.#node(name)) },
+      {
+        pattern: 'NAME repeats that through NODE',
+        run: (who, name) => this.#client(who).repeat(this.#node(name)),
+      },
       {
         pattern: 'NAME sends COUNT one by one to QUEUE through NODE',
-        run: (who, count, queue, name) => this.#client(who).sendOneByOne(Number(count), queue!, this.#node(name)),
+        run: (who, count, queue, name) =>
+          this.#client(who).sendOneByOne(Number(count), queue!, this.#node(name)),
       },
       {
         pattern: 'NAME receives COUNT of QUEUE at NODE',
-        run: (who, count, queue, name) => this.#client(who).receive(Number(count), queue!, this.#node(name)),
+        run: (who, count, queue, name) =>
+          this.#client(who).receive(Number(count), queue!, this.#node(name)),
       },
       {
         pattern: 'NAME takes COUNT of QUEUE at NODE',
-        run: (who, count, queue, name) => this.#client(who).take(Number(count), queue!, this.#node(name)),
+        run: (who, count, queue, name) =>
+          this.#client(who).take(Number(count), queue!, this.#node(name)),
       },
       {
         pattern: 'NAME browses QUEUE at NODE',
@@ -146,18 +173,34 @@ export class ClusterScenario implements ScenarioWorld {
   #ofWaiting(): CommandRule[] {
     return [
       { pattern: 'pass MS ms', run: (ms) => this.#pass(Number(ms)) },
-      { pattern: 'wait until everyone is answered', run: () => this.#wait(() => this.#underWay === 0) },
+      {
+        pattern: 'wait until everyone is answered',
+        run: () => this.#wait(() => this.#underWay === 0),
+      },
       { pattern: 'wait until all is in sync', run: () => this.#wait(() => this.#isWhole()) },
       { pattern: 'wait until NODE is up', run: (name) => this.#wait(() => this.#node(name).isUp) },
-      { pattern: 'wait until NODE is down', run: (name) => this.#wait(() => this.#node(name).isDown) },
+      {
+        pattern: 'wait until NODE is down',
+        run: (name) => this.#wait(() => this.#node(name).isDown),
+      },
       { pattern: 'wait until NODE serves', run: (name) => this.#wait(() => this.#servedBy(name!)) },
       {
         pattern: 'wait until NODE is elected',
-        run: (name) => this.#wait(() => this.#node(name).runtime?.runner(partition)?.leading !== undefined),
+        run: (name) =>
+          this.#wait(() => this.#node(name).runtime?.runner(partition)?.leading !== undefined),
       },
-      { pattern: 'wait until in sync MANY', run: (names) => this.#wait(() => this.#inSync === names) },
-      { pattern: 'wait until replicas MANY', run: (names) => this.#wait(() => this.#replicas === names) },
-      { pattern: 'wait until NODE has pruned', run: (name) => this.#wait(() => this.#floorOf(this.#node(name)) > 0) },
+      {
+        pattern: 'wait until in sync MANY',
+        run: (names) => this.#wait(() => this.#inSync === names),
+      },
+      {
+        pattern: 'wait until replicas MANY',
+        run: (names) => this.#wait(() => this.#replicas === names),
+      },
+      {
+        pattern: 'wait until NODE has pruned',
+        run: (name) => this.#wait(() => this.#floorOf(this.#node(name)) > 0),
+      },
       {
         pattern: 'expect quarantine',
         run: () => {
@@ -166,14 +209,20 @@ export class ClusterScenario implements ScenarioWorld {
       },
       {
         pattern: 'wait until NODE has stored COUNT',
-        run: (name, count) => this.#wait(() => this.#node(name).disk.log(partition).length >= Number(count)),
+        run: (name, count) =>
+          this.#wait(() => this.#node(name).disk.log(partition).length >= Number(count)),
       },
-      { pattern: 'expect minInSync COUNT', run: (count) => this.#expect(String(this.#record?.minInSync), count!) },
+      {
+        pattern: 'expect minInSync COUNT',
+        run: (count) => this.#expect(String(this.#record?.minInSync), count!),
+      },
     ];
   }
 
   get #built(): Simulation {
-    if (this.#simulation === undefined) throw new ScenarioFault('begin with `cluster of …`');
+    if (this.#simulation === undefined) {
+      throw new ScenarioFault('begin with `cluster of …`');
+    }
     return this.#simulation;
   }
 
@@ -193,11 +242,22 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   #build(...shape: readonly (string | undefined)[]): void {
-    const [founders, latecomers, copies, minInSync, partitions = 1] = shape.map(Number) as [number, ...number[]];
+    const [founders, latecomers, copies, minInSync, partitions = 1] = shape.map(Number) as [
+      number,
+      ...number[],
+    ];
     const nodes = founders + latecomers!;
-    const change = calmCluster({ nodes, latecomers: latecomers!, copies: copies!, minInSync: minInSync!, partitions });
+    const change = calmCluster({
+      nodes,
+      latecomers: latecomers!,
+      copies: copies!,
+      minInSync: minInSync!,
+      partitions,
+    });
     const hear = (line: string) => {
-      if (isShown.test(line)) this.trace.push(line);
+      if (isShown.test(line)) {
+        this.trace.push(line);
+      }
     };
     this.#simulation = new Simulation(1, { cluster: true, change, hear });
   }
@@ -208,13 +268,17 @@ export class ClusterScenario implements ScenarioWorld {
 
   #node(name: string | undefined): SimulatedNode {
     const node = this.#built.nodes.get(name!);
-    if (node === undefined) throw new ScenarioFault(`there is no node ${name}`);
+    if (node === undefined) {
+      throw new ScenarioFault(`there is no node ${name}`);
+    }
     return node;
   }
 
   #downNode(name: string | undefined): SimulatedNode {
     const node = this.#node(name);
-    if (!node.isDown) throw new ScenarioFault(`${name} runs`);
+    if (!node.isDown) {
+      throw new ScenarioFault(`${name} runs`);
+    }
     return node;
   }
 
@@ -230,7 +294,9 @@ export class ClusterScenario implements ScenarioWorld {
   async #watched(run: Run, given: string[]): Promise<void> {
     await run(...given);
     const found = this.#simulation?.ledger.anomalies ?? [];
-    if (found.length > 0) throw new ScenarioFault(found.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n'));
+    if (found.length > 0) {
+      throw new ScenarioFault(found.map(({ kind, detail }) => `${kind}: ${detail}`).join('\n'));
+    }
   }
 
   /** Applies `tell` to each node, with a pause in between to fix the order. */
@@ -248,7 +314,9 @@ export class ClusterScenario implements ScenarioWorld {
   #begin(work: Promise<void>): void {
     this.#underWay += 1;
     work
-      .catch((error) => this.#built.ledger.report('unexpected error', String(error?.stack ?? error)))
+      .catch((error) =>
+        this.#built.ledger.report('unexpected error', String(error?.stack ?? error)),
+      )
       .finally(() => {
         this.#underWay -= 1;
       });
@@ -276,8 +344,12 @@ export class ClusterScenario implements ScenarioWorld {
 
   /** Flips a bit in the newest entry that contains this text. */
   #damage({ disk }: SimulatedNode, damaged: number, text: string): void {
-    const row = disk.log(damaged).findLast(({ bytes }) => bytes.length > 0 && Buffer.from(bytes).includes(text));
-    if (row === undefined || !disk.damageBytes(row.bytes)) throw new ScenarioFault('it is not on the disk');
+    const row = disk
+      .log(damaged)
+      .findLast(({ bytes }) => bytes.length > 0 && Buffer.from(bytes).includes(text));
+    if (row === undefined || !disk.damageBytes(row.bytes)) {
+      throw new ScenarioFault('it is not on the disk');
+    }
   }
 
   /** Makes the node claim to all others that it leads in the highest possible epoch. */
@@ -286,13 +358,18 @@ export class ClusterScenario implements ScenarioWorld {
     const leaderEpoch = Number.MAX_SAFE_INTEGER;
     const append = { leaderEpoch, base: 0, previousEpoch: 0, batches: [], highWatermark: 0 };
     for (const other of nodes.keys()) {
-      if (other === name) continue;
+      if (other === name) {
+        continue;
+      }
       streams.send(name, other, { partition, message: { type: 'fenced', leaderEpoch } });
       streams.send(name, other, { partition, message: { type: 'append', append } });
     }
   }
 
-  /** Restarts the node on an old copy of its disk before any peer notices, like a restored VM snapshot. */
+  /**
+   * Restarts the node on an old copy of its disk before any peer notices, like a restored VM
+   * snapshot.
+   */
   #revert(node: SimulatedNode): void {
     node.crash(false);
     node.disk.replace(this.#copies.get(node.name)!);
@@ -301,7 +378,9 @@ export class ClusterScenario implements ScenarioWorld {
 
   /** Crashes all nodes at the same instant. */
   #failPower(): void {
-    for (const node of this.#built.nodes.values()) node.crash(false);
+    for (const node of this.#built.nodes.values()) {
+      node.crash(false);
+    }
   }
 
   /** Cuts the node off from its peers and the coordinator. Clients can still reach it. */
@@ -311,7 +390,9 @@ export class ClusterScenario implements ScenarioWorld {
     node.cutSession();
     const { streams, nodes } = this.#built;
     for (const other of nodes.keys()) {
-      if (other === name) continue;
+      if (other === name) {
+        continue;
+      }
       streams.cut(name, other);
       streams.cut(other, name);
     }
@@ -319,22 +400,29 @@ export class ClusterScenario implements ScenarioWorld {
 
   #resume(node: SimulatedNode): void {
     node.resume();
-    if (this.#isolated.has(node.name)) node.cutSession();
+    if (this.#isolated.has(node.name)) {
+      node.cutSession();
+    }
   }
 
   #heal(): void {
     this.#isolated.clear();
     this.#built.streams.mendAll();
-    for (const node of this.#built.nodes.values()) node.mendSession();
+    for (const node of this.#built.nodes.values()) {
+      node.mendSession();
+    }
   }
 
   /** Removes a stopped node that no partition needs any more. */
   #bury({ name, isDown }: SimulatedNode): void {
     const { nodes, coordinator } = this.#built;
-    const isNamed = [...coordinator.now.records.values()].some(({ record: { replicas, target, inSync } }) =>
-      [...replicas, ...(target ?? []), ...inSync.map(({ node }) => node)].includes(name),
+    const isNamed = [...coordinator.now.records.values()].some(
+      ({ record: { replicas, target, inSync } }) =>
+        [...replicas, ...(target ?? []), ...inSync.map(({ node }) => node)].includes(name),
     );
-    if (!isDown || isNamed) throw new ScenarioFault(`${name} is still needed`);
+    if (!isDown || isNamed) {
+      throw new ScenarioFault(`${name} is still needed`);
+    }
     nodes.delete(name);
   }
 
@@ -344,7 +432,10 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   #servedBy(name: string): boolean {
-    return this.#record?.leader === name && this.#node(name).runtime?.runner(partition)?.isServing === true;
+    return (
+      this.#record?.leader === name &&
+      this.#node(name).runtime?.runner(partition)?.isServing === true
+    );
   }
 
   #floorOf({ runtime }: SimulatedNode): number {
@@ -352,7 +443,9 @@ export class ClusterScenario implements ScenarioWorld {
   }
 
   #expect(is: string, expected: string): void {
-    if (is !== expected) throw new ScenarioFault(`it is ${is}`);
+    if (is !== expected) {
+      throw new ScenarioFault(`it is ${is}`);
+    }
   }
 
   async #end(): Promise<void> {

@@ -7,7 +7,10 @@ import { ClusterScenario } from './cluster-scenario.ts';
 /** Scenario files are read from the source folder, because the build does not copy them. */
 const folder = pathToFileURL('broker/test/simulation/scenarios/');
 const files = readdirSync(folder).filter((name) => name.endsWith('.scenario'));
-/** A change in timing may reorder node events. UPDATE_TRACES=1 rewrites the expected traces; review the diff afterwards. */
+/**
+ * A change in timing may reorder node events. UPDATE_TRACES=1 rewrites the expected traces; review
+ * the diff afterwards.
+ */
 const updatesTraces = process.env.UPDATE_TRACES === '1';
 
 for (const file of files.sort()) {
@@ -17,7 +20,9 @@ for (const file of files.sort()) {
     const scenario = parseScenario(text);
     const world = new ClusterScenario();
     await runScenario(updatesTraces ? { ...scenario, trace: world.trace } : scenario, world);
-    if (updatesTraces) writeFileSync(path, `${text.split(/^trace:$/m)[0]}trace:\n${world.trace.join('\n')}\n`);
+    if (updatesTraces) {
+      writeFileSync(path, `${text.split(/^trace:$/m)[0]}trace:\n${world.trace.join('\n')}\n`);
+    }
   });
 }
 

@@ -10,15 +10,20 @@ interface Cut {
   readonly commands: string;
 }
 
-// The controller is n1, which also leads the catalog. The replicas of the only data partition are n4, n5 and n1 among
-// five nodes, and n4, n5 and n6 among six. With zones they are n2, n4 and n5. The first of them leads.
+// The controller is n1, which also leads the catalog. The replicas of the only data partition are
+// n4, n5 and n1 among five nodes, and n4, n5 and n6 among six. With zones they are n2, n4 and n5.
+// The first of them leads.
 const cuts: readonly Cut[] = [
   {
     name: 'the controller leads a partition, and is cut from its followers',
     nodes: 5,
     commands: 'let n1 lead through n1\npass 2000 ms\ncut n1 from n4 n5',
   },
-  { name: 'a leader is cut from the controller and its other follower', nodes: 5, commands: 'cut n4 from n1 n5' },
+  {
+    name: 'a leader is cut from the controller and its other follower',
+    nodes: 5,
+    commands: 'cut n4 from n1 n5',
+  },
   {
     name: 'a leader and the controller are both cut from the followers',
     nodes: 6,
@@ -29,7 +34,12 @@ const cuts: readonly Cut[] = [
     nodes: 6,
     commands: 'cut n4 from n5 n6\ncut n1 from n4 n6',
   },
-  { name: 'the controller is cut from all other zones', nodes: 5, zones: 'a a a b c', commands: 'cut n1 from n4 n5' },
+  {
+    name: 'the controller is cut from all other zones',
+    nodes: 5,
+    zones: 'a a a b c',
+    commands: 'cut n1 from n4 n5',
+  },
   {
     name: 'the controller is cut from its followers in other zones',
     nodes: 5,
@@ -60,7 +70,10 @@ for (const { name, nodes, zones, commands } of cuts) {
     const world = new ClusterScenario();
     await runScenario({ ...scenario, trace: world.trace }, world);
     // A node without a replica may learn of the new leader only from the failure of its first send.
-    assert.ok(world.trace.includes('carol sends to orders through n2: 2 confirmed'), world.trace.join('\n'));
+    assert.ok(
+      world.trace.includes('carol sends to orders through n2: 2 confirmed'),
+      world.trace.join('\n'),
+    );
   });
 }
 

@@ -9,8 +9,14 @@ interface Shape {
   readonly minInSync?: number;
 }
 
-/** Starts a cluster whose catalog and controller are on n1, runs the commands, and returns the clients' lines. */
-async function run(commands: string, { nodes = 3, copies = nodes, minInSync = 2 }: Shape = {}): Promise<string[]> {
+/**
+ * Starts a cluster whose catalog and controller are on n1, runs the commands, and returns the
+ * clients' lines.
+ */
+async function run(
+  commands: string,
+  { nodes = 3, copies = nodes, minInSync = 2 }: Shape = {},
+): Promise<string[]> {
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const start = `
     cluster of ${nodes} and 0 to come, ${copies} copies, ${minInSync} in sync, ${nodes} partitions
@@ -20,11 +26,15 @@ async function run(commands: string, { nodes = 3, copies = nodes, minInSync = 2 
     create orders through n1
     pass 3000 ms`;
   const world = new ClusterScenario();
-  await runScenario({ ...parseScenario(`${start}\n${commands}\ntrace:`), trace: world.trace }, world);
+  await runScenario(
+    { ...parseScenario(`${start}\n${commands}\ntrace:`), trace: world.trace },
+    world,
+  );
   return world.trace.filter((line) => line.startsWith('carol'));
 }
 
-const confirmed = (node: string, numbers: string) => `carol sends to orders through ${node}: ${numbers} confirmed`;
+const confirmed = (node: string, numbers: string) =>
+  `carol sends to orders through ${node}: ${numbers} confirmed`;
 
 for (const from of ['n2 n3', 'n2 n3 ZooKeeper']) {
   test(`a node that is cut from ${from} refuses work within 5 s, and returns by itself`, async () => {
@@ -165,7 +175,10 @@ for (const catalogLeader of ['n1', 'n2']) {
 }
 
 test('the survivor of two nodes with one copy in sync takes everything over without being cut off', async () => {
-  await run('crash n1\nwithin 2 s leading is n2\nfor 20 s no change in ready', { nodes: 2, minInSync: 1 });
+  await run('crash n1\nwithin 2 s leading is n2\nfor 20 s no change in ready', {
+    nodes: 2,
+    minInSync: 1,
+  });
 });
 
 test('the survivor of three nodes with one copy in sync serves when the sessions of the others have ended', async () => {
@@ -179,7 +192,9 @@ test('the survivor of three nodes with one copy in sync serves when the sessions
 });
 
 test('two nodes that need each other hold no elections while their link is broken', async () => {
-  await run('cut n1 from n2\nfor 30 s no change in elections\nwithin 1 s ready is n1', { nodes: 2 });
+  await run('cut n1 from n2\nfor 30 s no change in elections\nwithin 1 s ready is n1', {
+    nodes: 2,
+  });
 });
 
 test.run();

@@ -12,8 +12,10 @@ function reportedDownBy(runtime: NodeRuntime | undefined): string[] {
 /** The commands of cluster scenarios about broken links and nodes that are cut off. */
 export function linkCommands(simulation: () => Simulation): CommandRule[] {
   const node = (name = '') => simulation().nodes.get(name)!;
-  const records = () => [...simulation().coordinator.now.records.values()].map(({ record }) => record);
-  const ready = () => [...simulation().nodes.values()].filter((one) => one.isUp && !one.runtime!.reach.isCutOff);
+  const records = () =>
+    [...simulation().coordinator.now.records.values()].map(({ record }) => record);
+  const ready = () =>
+    [...simulation().nodes.values()].filter((one) => one.isUp && !one.runtime!.reach.isCutOff);
   /** The leaders that cannot take a send in one of their partitions. */
   const refusing = () =>
     [...simulation().coordinator.now.records].flatMap(([partition, { record }]) => {
@@ -26,7 +28,8 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
     leading: () => namesOf(records().map(({ leader }) => leader ?? 'nobody')),
     refusing: () => namesOf(refusing()),
     elections: () => String(records().reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)),
-    accused: () => namesOf([...simulation().nodes.values()].flatMap(({ runtime }) => reportedDownBy(runtime))),
+    accused: () =>
+      namesOf([...simulation().nodes.values()].flatMap(({ runtime }) => reportedDownBy(runtime))),
     controller: () => JSON.stringify(ready()[0]!.runtime!.membership.clusterState?.seat),
   };
   const pass = (what: string, isSo: () => boolean, ms: number) => simulation().pass(what, isSo, ms);
@@ -36,26 +39,37 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
     const before = read();
     const until = simulation().time.now + ms;
     await pass('time itself', () => simulation().time.now >= until || read() !== before, 2 * ms);
-    if (read() !== before) throw new ScenarioFault(`${before} became ${read()}`);
+    if (read() !== before) {
+      throw new ScenarioFault(`${before} became ${read()}`);
+    }
   };
   const cut = (name = '', others = '') => {
     for (const other of others.split(' ')) {
-      if (other === 'ZooKeeper') node(name).cutSession();
-      else {
+      if (other === 'ZooKeeper') {
+        node(name).cutSession();
+      } else {
         simulation().streams.cut(name, other);
         simulation().streams.cut(other, name);
       }
     }
   };
   const leadCatalog = async (name = '') => {
-    const moved = node(name).call((router) => router.moveLeader(simulation().world.actor, catalogPartition, name));
+    const moved = node(name).call((router) =>
+      router.moveLeader(simulation().world.actor, catalogPartition, name),
+    );
     await simulation().wait('an answer', moved);
     await pass('the catalog is served', () => node(name).runtime!.catalog.isServing, 10_000);
   };
   return [
     { pattern: 'cut NODE from MANY', run: cut },
-    { pattern: 'cut the way from NODE to NODE', run: (from, to) => simulation().streams.cut(from!, to!) },
-    { pattern: 'close the port of NODE', run: (name) => void simulation().peers.closedPorts.add(name!) },
+    {
+      pattern: 'cut the way from NODE to NODE',
+      run: (from, to) => simulation().streams.cut(from!, to!),
+    },
+    {
+      pattern: 'close the port of NODE',
+      run: (name) => void simulation().peers.closedPorts.add(name!),
+    },
     { pattern: 'let NODE lead the catalog', run: leadCatalog },
     {
       pattern: 'within SECONDS s STATE is MANY',

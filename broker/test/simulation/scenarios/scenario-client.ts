@@ -1,4 +1,9 @@
-import type { MessageToSend, SendIdentity, SendResult, SettleResult } from '../../../router/messages/message-types.ts';
+import type {
+  MessageToSend,
+  SendIdentity,
+  SendResult,
+  SettleResult,
+} from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
@@ -36,7 +41,9 @@ export interface SharedState {
   tell(line: string): void;
 }
 
-/** A client that a scenario drives. It writes each answer to the trace and passes it to the ledger. */
+/**
+ * A client that a scenario drives. It writes each answer to the trace and passes it to the ledger.
+ */
 export class ScenarioClient {
   readonly #name: string;
   readonly #story: SharedState;
@@ -88,10 +95,14 @@ export class ScenarioClient {
       const said = await this.#receive(Math.min(7, count - taken.length), queue, node);
       const held = this.#held.splice(0);
       const answers = await this.#ack(held, node);
-      if (answers.some(({ said: outcome }) => outcome !== 'acked')) throw new Error(`${said}: ${inRuns(answers)}`);
+      if (answers.some(({ said: outcome }) => outcome !== 'acked')) {
+        throw new Error(`${said}: ${inRuns(answers)}`);
+      }
       taken.push(...held);
     }
-    const all = taken.map(({ number }) => ({ number, said: 'acked' })).sort((a, b) => a.number - b.number);
+    const all = taken
+      .map(({ number }) => ({ number, said: 'acked' }))
+      .sort((a, b) => a.number - b.number);
     this.#tell(`takes of ${queue} at ${node.name}`, inRuns(all));
   }
 
@@ -100,8 +111,13 @@ export class ScenarioClient {
     const what = `browses ${queue} at ${node.name}`;
     try {
       const query = { state: 'ready', limit: 100 } as const;
-      const { items } = await this.#call('browses', node, (router) => router.queues.browse(actor, queue, query));
-      this.#tell(what, inRuns(items.map(({ payload }) => ({ number: numberIn(payload), said: '' }))));
+      const { items } = await this.#call('browses', node, (router) =>
+        router.queues.browse(actor, queue, query),
+      );
+      this.#tell(
+        what,
+        inRuns(items.map(({ payload }) => ({ number: numberIn(payload), said: '' }))),
+      );
     } catch (error) {
       this.#tell(what, saidOfError(error));
     }
@@ -112,7 +128,9 @@ export class ScenarioClient {
     const { actor } = this.#story.simulation.world;
     const query = { queue, cursor: this.#feed, waitMs: this.#feed === undefined ? 0 : waitMs };
     const { signal } = new AbortController();
-    const { cursor, gap, messages } = await this.#call('watches', node, (router) => router.feed(actor, query, signal));
+    const { cursor, gap, messages } = await this.#call('watches', node, (router) =>
+      router.feed(actor, query, signal),
+    );
     this.#feed = cursor;
     const seen = inRuns(messages.map(({ payload }) => ({ number: numberIn(payload), said: '' })));
     this.#tell(
@@ -125,7 +143,9 @@ export class ScenarioClient {
     const { actor } = this.#story.simulation.world;
     const what = `deletes ${queue} through ${node.name}`;
     try {
-      await this.#call('deletes', node, (router) => router.deleteQueue(actor, queue, { ifEmpty: true }));
+      await this.#call('deletes', node, (router) =>
+        router.deleteQueue(actor, queue, { ifEmpty: true }),
+      );
       this.#tell(what, 'done');
     } catch (error) {
       this.#tell(what, saidOfError(error));
@@ -147,9 +167,17 @@ export class ScenarioClient {
       const number = first + index + 1;
       const text = `${queue} ${number}`;
       ledger.sendAsked(text, { target: queue, dueAt: 0, dedupId: undefined, at: time.now });
-      return { number, text, message: messageOf(queue, text, isNumbered ? this.#sequence++ : undefined) };
+      return {
+        number,
+        text,
+        message: messageOf(queue, text, isNumbered ? this.#sequence++ : undefined),
+      };
     });
-    return { queue, messages, identity: isNumbered ? { producerId: `${this.#name}-0123456789abcdef` } : {} };
+    return {
+      queue,
+      messages,
+      identity: isNumbered ? { producerId: `${this.#name}-0123456789abcdef` } : {},
+    };
   }
 
   async #sendBatch(batch: Batch, node: SimulatedNode): Promise<void> {
@@ -161,12 +189,21 @@ export class ScenarioClient {
     const { ledger, actor } = this.#story.simulation.world;
     const outgoing = messages.map(({ message }) => message);
     try {
-      const results = await this.#call('sends', node, (router) => router.send(actor, outgoing, identity));
-      for (const [index, result] of results.entries()) ledger.sendAnswered(messages[index]!.text, result);
-      return results.map((result, index) => ({ number: messages[index]!.number, said: saidOfSend(result) }));
+      const results = await this.#call('sends', node, (router) =>
+        router.send(actor, outgoing, identity),
+      );
+      for (const [index, result] of results.entries()) {
+        ledger.sendAnswered(messages[index]!.text, result);
+      }
+      return results.map((result, index) => ({
+        number: messages[index]!.number,
+        said: saidOfSend(result),
+      }));
     } catch (error) {
       const said = saidOfError(error);
-      for (const { text } of messages) ledger.sendUnknown(text);
+      for (const { text } of messages) {
+        ledger.sendUnknown(text);
+      }
       return messages.map(({ number }) => ({ number, said }));
     }
   }
@@ -189,23 +226,34 @@ export class ScenarioClient {
       });
       return said.length === 0 ? 'nothing' : inRuns(said);
     } catch (error) {
-      if (!(error instanceof AnswerLost && !error.wasHeard)) ledger.receiveForgotten(queue, askedAt);
+      if (!(error instanceof AnswerLost && !error.wasHeard)) {
+        ledger.receiveForgotten(queue, askedAt);
+      }
       return saidOfError(error);
     }
   }
 
   async #ack(held: readonly Held[], node: SimulatedNode) {
     const { ledger, actor, time } = this.#story.simulation.world;
-    if (held.length === 0) return [];
+    if (held.length === 0) {
+      return [];
+    }
     const ack = held.map(({ lease }) => lease);
-    for (const lease of ack) ledger.settleAsked(lease, 'ack');
+    for (const lease of ack) {
+      ledger.settleAsked(lease, 'ack');
+    }
     try {
       const { queue } = held[0]!;
       const results = await this.#call('acks', node, ({ queues }) =>
         queues.settle(actor, queue, { ack, nack: [], reject: [], extend: [], release: [] }),
       );
-      for (const [index, result] of results.entries()) ledger.settleAnswered(ack[index]!, result, time.now);
-      return results.map((result, index) => ({ number: held[index]!.number, said: saidOfSettling(result) }));
+      for (const [index, result] of results.entries()) {
+        ledger.settleAnswered(ack[index]!, result, time.now);
+      }
+      return results.map((result, index) => ({
+        number: held[index]!.number,
+        said: saidOfSettling(result),
+      }));
     } catch (error) {
       const said = saidOfError(error);
       return held.map(({ number }) => ({ number, said }));
@@ -213,7 +261,12 @@ export class ScenarioClient {
   }
 
   #call<T>(what: string, node: SimulatedNode, work: (router: Router) => Promise<T>): Promise<T> {
-    return this.#story.simulation.clientCalls.call(`${this.#name} ${what}`, work, this.#random, node);
+    return this.#story.simulation.clientCalls.call(
+      `${this.#name} ${what}`,
+      work,
+      this.#random,
+      node,
+    );
   }
 
   #tell(what: string, said: string): void {
@@ -231,7 +284,9 @@ function numberIn(payload: Uint8Array): number {
 }
 
 function saidOfSend(result: SendResult): string {
-  if ('error' in result) return result.error.code;
+  if ('error' in result) {
+    return result.error.code;
+  }
   return result.duplicate ? 'known already' : 'confirmed';
 }
 
@@ -241,7 +296,9 @@ function saidOfSettling(result: SettleResult): string {
 
 function saidOfError(error: unknown): string {
   const code = error instanceof AnswerLost ? 'no answer' : codeOf(error);
-  if (code === undefined) throw error;
+  if (code === undefined) {
+    throw error;
+  }
   return code;
 }
 
@@ -255,13 +312,24 @@ function inRuns(all: readonly SaidOf[]): string {
   const runs: { first: number; last: number; said: string }[] = [];
   for (const { number, said } of all) {
     const run = runs.at(-1);
-    if (run !== undefined && run.last + 1 === number && run.said === said) run.last = number;
-    else runs.push({ first: number, last: number, said });
+    if (run !== undefined && run.last + 1 === number && run.said === said) {
+      run.last = number;
+    } else {
+      runs.push({ first: number, last: number, said });
+    }
   }
   return runs.map(describeRun).join(', ');
 }
 
-function describeRun({ first, last, said }: { readonly first: number; readonly last: number; readonly said: string }) {
+function describeRun({
+  first,
+  last,
+  said,
+}: {
+  readonly first: number;
+  readonly last: number;
+  readonly said: string;
+}) {
   const numbers = first === last ? `${first}` : `${first}-${last}`;
   return said === '' ? numbers : `${numbers} ${said}`;
 }

@@ -14,7 +14,14 @@ class SlowCluster {
   load: 'none' | 'light' | 'heavy' = 'light';
 
   constructor(shape: Partial<CalmShape>) {
-    const change = calmCluster({ nodes: 3, latecomers: 0, copies: 3, minInSync: 2, partitions: 3, ...shape });
+    const change = calmCluster({
+      nodes: 3,
+      latecomers: 0,
+      copies: 3,
+      minInSync: 2,
+      partitions: 3,
+      ...shape,
+    });
     this.simulation = new Simulation(1, { cluster: true, change });
     this.simulation.hasOnlySlowDisks = true;
   }
@@ -24,9 +31,13 @@ class SlowCluster {
     const { simulation } = cluster;
     const { nodes, latecomers } = simulation.profile;
     const founders = [...simulation.nodes.values()].slice(0, nodes - latecomers);
-    for (const node of founders) void node.start();
+    for (const node of founders) {
+      void node.start();
+    }
     await cluster.within(60, 'the cluster serves', () => simulation.isServing(founders));
-    const created = cluster.node('n1').call((router) => router.createQueue(simulation.world.actor, 'orders', {}));
+    const created = cluster
+      .node('n1')
+      .call((router) => router.createQueue(simulation.world.actor, 'orders', {}));
     await simulation.wait('the queue', created);
     void cluster.#keepSending();
     await cluster.pass(1);
@@ -38,7 +49,9 @@ class SlowCluster {
   }
 
   slow(names: string, ms: number): void {
-    for (const name of names.split(' ')) this.node(name).disk.slowMs = ms;
+    for (const name of names.split(' ')) {
+      this.node(name).disk.slowMs = ms;
+    }
   }
 
   get records() {
@@ -61,7 +74,10 @@ class SlowCluster {
 
   /** The number of changes to all records so far. */
   get changes(): number {
-    return [...this.simulation.coordinator.now.records.values()].reduce((sum, { version }) => sum + version, 0);
+    return [...this.simulation.coordinator.now.records.values()].reduce(
+      (sum, { version }) => sum + version,
+      0,
+    );
   }
 
   /** The number of in-sync sets that have this node. */
@@ -96,8 +112,11 @@ class SlowCluster {
     };
     for (;;) {
       await simulation.time.wait(this.load === 'heavy' ? 70 : 200);
-      if (this.load === 'heavy') void send();
-      else if (this.load === 'light') await send();
+      if (this.load === 'heavy') {
+        void send();
+      } else if (this.load === 'light') {
+        await send();
+      }
     }
   }
 }
@@ -121,7 +140,8 @@ test('a slow replica keeps copying, and returns 20 s after its disk has healed, 
   for (const waitSeconds of [20, 40]) {
     cluster.slow('n3', 250);
     await cluster.within(10, 'it is out', () => cluster.isOut('n3'));
-    const stored = () => [1, 2, 3].reduce((sum, partition) => sum + cluster.node('n3').disk.log(partition).length, 0);
+    const stored = () =>
+      [1, 2, 3].reduce((sum, partition) => sum + cluster.node('n3').disk.log(partition).length, 0);
     const before = stored();
     await cluster.within(5, 'it copies', () => stored() > before + 10);
     cluster.slow('n3', 0);
@@ -195,7 +215,9 @@ for (const shape of [
     const cluster = await SlowCluster.start(shape);
     const slow = cluster.busyReplica;
     cluster.slow(slow, 250);
-    await cluster.pass(12, () => cluster.records.every(({ inSync }) => inSync.length === shape.copies));
+    await cluster.pass(12, () =>
+      cluster.records.every(({ inSync }) => inSync.length === shape.copies),
+    );
     assert.ok(cluster.records.every(({ leader }) => leader !== slow));
   });
 }
@@ -208,10 +230,18 @@ for (const minInSync of [1, 2]) {
     cluster.load = 'heavy';
     await cluster.pass(5);
     cluster.node('n2').crash(true);
-    await cluster.within(10, 'it stands in', () => cluster.setsOf('n3') === 4 && cluster.setsOf('n2') === 0);
+    await cluster.within(
+      10,
+      'it stands in',
+      () => cluster.setsOf('n3') === 4 && cluster.setsOf('n2') === 0,
+    );
     await cluster.within(5, 'a send waits for it', () => cluster.sendMs > 250);
     void cluster.node('n2').start();
-    await cluster.within(15, 'it is out again', () => cluster.isOut('n3') && cluster.setsOf('n2') === 4);
+    await cluster.within(
+      15,
+      'it is out again',
+      () => cluster.isOut('n3') && cluster.setsOf('n2') === 4,
+    );
   });
 }
 
@@ -224,7 +254,8 @@ test('under load, a move whose target has a slow node ends, and the node then le
   cluster.simulation.coordinator.drain(gone, true);
   await cluster.pass(55);
   cluster.load = 'heavy';
-  const hasMoved = () => cluster.records.every(({ replicas, target }) => !target && !replicas.includes(gone));
+  const hasMoved = () =>
+    cluster.records.every(({ replicas, target }) => !target && !replicas.includes(gone));
   await cluster.within(30, 'the moves end', hasMoved);
   await cluster.within(2, 'it is out again', () => cluster.isOut(slow));
 });

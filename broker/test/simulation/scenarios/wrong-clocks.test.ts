@@ -5,7 +5,10 @@ import { calmCluster } from './calm-cluster.ts';
 
 const hour = 3_600_000;
 
-/** A calm cluster of three with one queue, whose ledger fails on a message that expires or comes due early. */
+/**
+ * A calm cluster of three with one queue, whose ledger fails on a message that expires or comes due
+ * early.
+ */
 class ClockCluster {
   readonly simulation: Simulation;
 
@@ -17,9 +20,13 @@ class ClockCluster {
   static async start(minInSync = 2): Promise<ClockCluster> {
     const cluster = new ClockCluster(minInSync);
     const { simulation } = cluster;
-    for (const node of simulation.nodes.values()) void node.start();
+    for (const node of simulation.nodes.values()) {
+      void node.start();
+    }
     await simulation.pass('the cluster serves', () => simulation.isServing());
-    const created = cluster.node('n1').call((router) => router.createQueue(simulation.world.actor, 'orders', {}));
+    const created = cluster
+      .node('n1')
+      .call((router) => router.createQueue(simulation.world.actor, 'orders', {}));
     await simulation.wait('the queue', created);
     return cluster;
   }
@@ -37,7 +44,13 @@ class ClockCluster {
   /** Sends one message with this time to live, and one with this delay by the node's time. */
   async send(name: string, seconds: number): Promise<void> {
     const node = this.node(name);
-    const message = { queue: 'orders', payload: Buffer.from('x'), contentType: 'text/plain', headers: [], key: '' };
+    const message = {
+      queue: 'orders',
+      payload: Buffer.from('x'),
+      contentType: 'text/plain',
+      headers: [],
+      key: '',
+    };
     const messages = [
       { ...message, sequence: undefined, dueAt: 0, ttlMs: seconds * 1_000 },
       { ...message, sequence: undefined, dueAt: node.runtime!.now + seconds * 1_000 },
@@ -62,13 +75,18 @@ for (const [where, aheadMs] of [
     const cluster = await ClockCluster.start();
     const { simulation } = cluster;
     await cluster.send('n1', 45);
-    for (const node of simulation.nodes.values()) node.crash(true);
+    for (const node of simulation.nodes.values()) {
+      node.crash(true);
+    }
     cluster.node('n2').wrongAtStartMs = aheadMs;
     for (const name of ['n2', 'n1']) {
       void cluster.node(name).start();
       await cluster.pass(12);
     }
-    assert.equal(cluster.node('n1').runtime!.membership.clocks.dispute, { nodes: ['n1', 'n2'], byMs: hour });
+    assert.equal(cluster.node('n1').runtime!.membership.clocks.dispute, {
+      nodes: ['n1', 'n2'],
+      byMs: hour,
+    });
     assert.equal(cluster.counts, [0, 1]);
     void cluster.node('n3').start();
     await cluster.pass(10);
@@ -85,7 +103,9 @@ for (const [where, aheadMs] of [
 test('a node that commits alone lets no date pass for a minute, and then trusts its clock', async () => {
   const cluster = await ClockCluster.start(1);
   await cluster.send('n1', 10);
-  for (const node of cluster.simulation.nodes.values()) node.crash(true);
+  for (const node of cluster.simulation.nodes.values()) {
+    node.crash(true);
+  }
   void cluster.node('n1').start();
   await cluster.pass(55);
   assert.equal(cluster.counts, [0, 1]);

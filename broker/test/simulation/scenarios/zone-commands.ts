@@ -5,7 +5,8 @@ import type { Simulation } from '../simulation.ts';
 /** Whether every partition has all its copies in sync, each in another zone. */
 export function isSpread(simulation: Simulation, copies: number): boolean {
   const { records, zones } = simulation.coordinator.now;
-  const zoneCount = (replicas: readonly string[]) => new Set(replicas.map((node) => zones.get(node))).size;
+  const zoneCount = (replicas: readonly string[]) =>
+    new Set(replicas.map((node) => zones.get(node))).size;
   const running = [...simulation.nodes.values()].filter(({ isDown }) => !isDown);
   const areApart = [...records.values()].every(
     ({ record: { replicas } }) => replicas.length === copies && zoneCount(replicas) === copies,
@@ -16,7 +17,8 @@ export function isSpread(simulation: Simulation, copies: number): boolean {
 /** The commands of cluster scenarios about zones and the number of copies. */
 export function zoneCommands(simulation: () => Simulation): CommandRule[] {
   const node = (name = '') => simulation().nodes.get(name)!;
-  const nodesIn = (zone = '') => [...simulation().nodes.values()].filter((one) => one.zone === zone);
+  const nodesIn = (zone = '') =>
+    [...simulation().nodes.values()].filter((one) => one.zone === zone);
   /** Whether every partition has a serving leader, and no member in `zone`. */
   const servesWithout = (zone = '') =>
     [...simulation().coordinator.now.records].every(([partition, { record }]) => {
@@ -25,15 +27,21 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
       return runner?.isServing && record.inSync.every((member) => node(member.node).zone !== zone);
     });
   const giveZones = (zones = '') => {
-    for (const [index, zone] of zones.split(' ').entries()) node(`n${index + 1}`).zone = zone;
+    for (const [index, zone] of zones.split(' ').entries()) {
+      node(`n${index + 1}`).zone = zone;
+    }
   };
   const loseZone = (zone = '', isHeard = true) => {
-    for (const lost of nodesIn(zone)) lost.crash(isHeard);
+    for (const lost of nodesIn(zone)) {
+      lost.crash(isHeard);
+    }
   };
   const cutOff = (zone = '', from = '') => {
     const { nodes, streams } = simulation();
     for (const inside of nodesIn(zone)) {
-      if (from.includes('ZooKeeper')) inside.cutSession();
+      if (from.includes('ZooKeeper')) {
+        inside.cutSession();
+      }
       for (const outside of [...nodes.values()].filter((one) => one.zone !== zone)) {
         streams.cut(inside.name, outside.name);
         streams.cut(outside.name, inside.name);
@@ -42,7 +50,9 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
   };
   const raise = async (copies = '', name = '') => {
     const { actor } = simulation().world;
-    const raised = node(name).call((router) => router.updateSettings(actor, { copies: Number(copies) }));
+    const raised = node(name).call((router) =>
+      router.updateSettings(actor, { copies: Number(copies) }),
+    );
     await simulation().wait('an answer', raised);
   };
   return [
@@ -53,11 +63,13 @@ export function zoneCommands(simulation: () => Simulation): CommandRule[] {
     { pattern: 'raise the copies to COUNT through NODE', run: raise },
     {
       pattern: 'within MS ms all serve without zone ZONE',
-      run: (ms, zone) => simulation().pass('the other zones serve', () => servesWithout(zone), Number(ms)),
+      run: (ms, zone) =>
+        simulation().pass('the other zones serve', () => servesWithout(zone), Number(ms)),
     },
     {
       pattern: 'wait until COUNT zones have a copy of everything',
-      run: (count) => simulation().pass('the copies are spread', () => isSpread(simulation(), Number(count))),
+      run: (count) =>
+        simulation().pass('the copies are spread', () => isSpread(simulation(), Number(count))),
     },
   ];
 }

@@ -11,7 +11,8 @@ async function run(commands: string): Promise<string> {
   return world.trace.at(-1)!;
 }
 
-const allConfirmed = (count: number) => `all is drained: of what was sent ${count} are confirmed, 0 unknown, 0 refused`;
+const allConfirmed = (count: number) =>
+  `all is drained: of what was sent ${count} are confirmed, 0 unknown, 0 refused`;
 
 /** The commands that start a cluster in these zones. Zone a has the controller. */
 function clusterIn(zones: string): string {
@@ -26,7 +27,8 @@ function clusterIn(zones: string): string {
     pass 6000 ms`;
 }
 
-// The limits are those of a single lost node, which is the first layout. A session in ZooKeeper would end after 3 s.
+// The limits are those of a single lost node, which is the first layout. A session in ZooKeeper
+// would end after 3 s.
 for (const zones of ['a b c', 'a a b c', 'a a a b c']) {
   const lost = zones.split(' ').flatMap((zone, index) => (zone === 'a' ? `n${index + 1}` : []));
   const last = `n${zones.split(' ').length}`;

@@ -23,34 +23,58 @@ export interface HeldCluster extends ServingCluster {
 }
 
 /**
- * Waits for the cluster that runs on this data folder. If there is none, claims the folder for a new one.
+ * Waits for the cluster that runs on this data folder. If there is none, claims the folder for a
+ * new one.
  * @throws CommandError `data_in_use`
  */
-export async function attachOrClaim(data: string, context: CommandContext): Promise<HeldCluster | ClusterClaim> {
+export async function attachOrClaim(
+  data: string,
+  context: CommandContext,
+): Promise<HeldCluster | ClusterClaim> {
   const claimed = await claimCluster(data);
-  if (claimed.kind === 'held') return whenServing(data, claimed.note, context);
+  if (claimed.kind === 'held') {
+    return whenServing(data, claimed.note, context);
+  }
   // If leftover processes do not exit, cluster.json keeps listing them for the next `up`.
   await untilGone(claimed.leftBehind, context);
   await claimed.claim.beginAnew();
   return claimed.claim;
 }
 
-/** Finds the cluster that another process runs on this data folder. @throws CommandError `data_in_use` */
-export async function findRunningCluster(data: string, context: CommandContext): Promise<HeldCluster | undefined> {
+/**
+ * Finds the cluster that another process runs on this data folder. @throws CommandError
+ * `data_in_use`
+ */
+export async function findRunningCluster(
+  data: string,
+  context: CommandContext,
+): Promise<HeldCluster | undefined> {
   const note = await readHeldNote(data);
   return note && whenServing(data, note, context);
 }
 
-async function whenServing(data: string, held: ClusterNote, { signal, note }: CommandContext): Promise<HeldCluster> {
-  if (held.serving === undefined) note(`process ${held.pid} starts a cluster on this data folder: waiting for it`);
+async function whenServing(
+  data: string,
+  held: ClusterNote,
+  { signal, note }: CommandContext,
+): Promise<HeldCluster> {
+  if (held.serving === undefined) {
+    note(`process ${held.pid} starts a cluster on this data folder: waiting for it`);
+  }
   const isDecided = async (): Promise<HeldCluster | 'gone' | undefined> => {
     const now = await readHeldNote(data);
-    if (now === undefined) return 'gone';
-    const ready = await Promise.all((now.serving?.nodes ?? []).map(({ address }) => isReady(address)));
+    if (now === undefined) {
+      return 'gone';
+    }
+    const ready = await Promise.all(
+      (now.serving?.nodes ?? []).map(({ address }) => isReady(address)),
+    );
     return ready.includes(true) ? { pid: now.pid, ...now.serving! } : undefined;
   };
   const decided = await pollUntil(isDecided, { deadlineMs: startingMs, signal });
-  if (decided !== undefined && decided !== 'gone') return decided;
+  if (decided !== undefined && decided !== 'gone') {
+    return decided;
+  }
   const what =
     decided === 'gone'
       ? 'has just ended: try again'
@@ -59,15 +83,27 @@ async function whenServing(data: string, held: ClusterNote, { signal, note }: Co
 }
 
 /** Waits until the child processes of a killed `chasqui up` command have exited. */
-async function untilGone(processes: readonly ClusterProcess[], { signal, note }: CommandContext): Promise<void> {
+async function untilGone(
+  processes: readonly ClusterProcess[],
+  { signal, note }: CommandContext,
+): Promise<void> {
   const left = () => processes.filter(({ pid }) => isAlive(pid));
   const text = () =>
     left()
       .map(({ name, pid }) => `${name} (process ${pid})`)
       .join(', ');
-  if (left().length === 0) return;
+  if (left().length === 0) {
+    return;
+  }
   note(`waiting for processes of an earlier start to exit: ${text()}`);
-  const gone = await pollUntil(async () => left().length === 0 || undefined, { deadlineMs: endingMs, signal });
-  if (gone === undefined)
-    throw new CommandError('data_in_use', `Processes of an earlier start still run: ${text()}. Stop them first.`);
+  const gone = await pollUntil(async () => left().length === 0 || undefined, {
+    deadlineMs: endingMs,
+    signal,
+  });
+  if (gone === undefined) {
+    throw new CommandError(
+      'data_in_use',
+      `Processes of an earlier start still run: ${text()}. Stop them first.`,
+    );
+  }
 }

@@ -71,7 +71,8 @@ test('a node that runs is not started a second time', async () => {
 test('a node that the user stops is not reported as lost, and the last one is not stopped', async () => {
   const { members, told } = given('n1', 'n2');
   await members.end('n1', 'stop');
-  const refusalOf = (name: string) => members.end(name, 'stop').catch((error: Error) => error.message);
+  const refusalOf = (name: string) =>
+    members.end(name, 'stop').catch((error: Error) => error.message);
   assert.is(await refusalOf('n1'), 'n1 does not run.');
   assert.is(await refusalOf('n2'), 'n2 is the last node that runs. Quit to stop the cluster.');
   assert.equal([members.runs('n1'), members.runs('n2'), told], [false, true, []]);

@@ -22,7 +22,10 @@ interface MembersOptions {
   readonly serves: (name: string, pid: number) => Promise<void>;
 }
 
-/** The node processes of a local cluster. Reports their exits, and stops and restarts them on request. */
+/**
+ * The node processes of a local cluster. Reports their exits, and stops and restarts them on
+ * request.
+ */
 export class ClusterMembers implements NodesHere {
   readonly commands: NodesHere['commands'];
   /** Resolves with the reason when the last node has exited. */
@@ -47,14 +50,20 @@ export class ClusterMembers implements NodesHere {
     const { promise, resolve } = Promise.withResolvers<Error>();
     this.over = promise;
     this.#end = resolve;
-    for (const member of members) this.#watch(member);
+    for (const member of members) {
+      this.#watch(member);
+    }
   }
 
   /** Restarts a node. @throws CommandError `node_failed` if it is still running or cannot start */
   readonly start = (name: string): Promise<void> => {
     const begun = this.#starts.get(name);
-    if (begun !== undefined) return begun;
-    const start = this.#startAgain(this.#members.get(name)!).finally(() => this.#starts.delete(name));
+    if (begun !== undefined) {
+      return begun;
+    }
+    const start = this.#startAgain(this.#members.get(name)!).finally(() =>
+      this.#starts.delete(name),
+    );
     this.#starts.set(name, start);
     return start;
   };
@@ -66,12 +75,20 @@ export class ClusterMembers implements NodesHere {
 
   /** Ends a node. @throws CommandError `node_failed` if it does not run, or no other node does */
   readonly end = async (name: string, how: 'stop' | 'kill'): Promise<void> => {
-    if (!this.runs(name)) throw new CommandError('node_failed', `${name} does not run.`);
-    if ([...this.#members.keys()].filter(this.runs).length === 1)
-      throw new CommandError('node_failed', `${name} is the last node that runs. Quit to stop the cluster.`);
+    if (!this.runs(name)) {
+      throw new CommandError('node_failed', `${name} does not run.`);
+    }
+    if ([...this.#members.keys()].filter(this.runs).length === 1) {
+      throw new CommandError(
+        'node_failed',
+        `${name} is the last node that runs. Quit to stop the cluster.`,
+      );
+    }
     const { node } = this.#members.get(name)!;
     this.#ended.add(node);
-    if (how === 'kill') process.kill(node.pid, 'SIGKILL');
+    if (how === 'kill') {
+      process.kill(node.pid, 'SIGKILL');
+    }
     await node.stop();
   };
 
@@ -82,19 +99,30 @@ export class ClusterMembers implements NodesHere {
     await Promise.all([...this.#members.values()].map(({ node }) => node.stop()));
   }
 
-  /** Lets the nodes keep running after this process exits. Returns the process ids of the running nodes. */
+  /**
+   * Lets the nodes keep running after this process exits. Returns the process ids of the running
+   * nodes.
+   */
   async release(): Promise<number[]> {
     await Promise.allSettled(this.#starts.values());
-    const nodes = [...this.#members.values()].map(({ node }) => node).filter((node) => node.endReason() === undefined);
+    const nodes = [...this.#members.values()]
+      .map(({ node }) => node)
+      .filter((node) => node.endReason() === undefined);
     await Promise.all(nodes.map((node) => node.release()));
     return nodes.map(({ pid }) => pid);
   }
 
   async #startAgain({ node: ended, settings }: Member): Promise<void> {
     const { node: name } = settings;
-    if (this.#ended.has(ended)) await ended.ended;
-    if (ended.endReason() === undefined)
-      throw new CommandError('node_failed', `${name} still runs, as process ${ended.pid}, and may answer again.`);
+    if (this.#ended.has(ended)) {
+      await ended.ended;
+    }
+    if (ended.endReason() === undefined) {
+      throw new CommandError(
+        'node_failed',
+        `${name} still runs, as process ${ended.pid}, and may answer again.`,
+      );
+    }
     const again = atOldAddresses({ node: ended, settings });
     const node = await startChild(again, {
       signal: this.#stopping.signal,
@@ -109,30 +137,43 @@ export class ClusterMembers implements NodesHere {
   #watch({ node, settings }: Member): void {
     const { node: name } = settings;
     void node.ended.then(() => {
-      if (this.#stopping.signal.aborted) return;
+      if (this.#stopping.signal.aborted) {
+        return;
+      }
       const reason = node.endReason();
       if ([...this.#members.values()].some((member) => member.node.endReason() === undefined)) {
         const again = `to start it again: ${this.commands.get(name)}`;
-        if (!this.#ended.has(node)) this.#options.lost(`${name} is down, the others continue: ${reason}`, again);
+        if (!this.#ended.has(node)) {
+          this.#options.lost(`${name} is down, the others continue: ${reason}`, again);
+        }
       } else {
         this.#options.lost(`${name} is down, and no node is left: ${reason}`);
-        this.#end(new CommandError('node_failed', `No node is left; the last was ${name}: ${reason}`));
+        this.#end(
+          new CommandError('node_failed', `No node is left; the last was ${name}: ${reason}`),
+        );
       }
     });
   }
 }
 
-/** The settings that restart a node at its old addresses. Only MQTT moves if its port has been taken meanwhile. */
+/**
+ * The settings that restart a node at its old addresses. Only MQTT moves if its port has been taken
+ * meanwhile.
+ */
 function atOldAddresses({ settings, node: { addresses } }: Member): ServeSettings {
   return {
     ...settings,
-    listen: addresses.map((address) => (address.startsWith('mqtt:') ? `${address}?fallback` : address)),
+    listen: addresses.map((address) =>
+      address.startsWith('mqtt:') ? `${address}?fallback` : address,
+    ),
   };
 }
 
 /** The command line that starts a node with these settings. */
 function restartCommand(settings: ServeSettings, secret: ClusterSecret): string {
   const words = ['chasqui', ...serveArguments(settings)];
-  if ('file' in secret) return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
+  if ('file' in secret) {
+    return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
+  }
   return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
 }

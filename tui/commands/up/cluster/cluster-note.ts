@@ -23,7 +23,10 @@ export interface NodePlace {
 
 /** The content of cluster.json, which describes the local cluster in a data folder. */
 export interface ClusterNote {
-  /** Process id of the `chasqui up` command that runs the cluster, or of the script that runs it in the background. */
+  /**
+   * Process id of the `chasqui up` command that runs the cluster, or of the script that runs it in
+   * the background.
+   */
   readonly pid: number;
   /** When `chasqui up` started the local cluster, in ms since 1970. */
   readonly startedAt: number;
@@ -34,14 +37,18 @@ export interface ClusterNote {
 
 export interface ServingCluster {
   readonly coordinator: string;
-  /** The ZooKeeper server that was started for the local cluster. Absent if the cluster uses an external ZooKeeper. */
+  /**
+   * The ZooKeeper server that was started for the local cluster. Absent if the cluster uses an
+   * external ZooKeeper.
+   */
   readonly zookeeper?: { readonly address: string; readonly pid: number; readonly data: string };
   readonly nodes: readonly NodePlace[];
 }
 
 /**
- * The shell script that supervises a local cluster in the background. SIGTERM stops the nodes; after the last one it
- * stops ZooKeeper and frees the data folder. It forgets exited processes, because their ids may be reused.
+ * The shell script that supervises a local cluster in the background. SIGTERM stops the nodes;
+ * after the last one it stops ZooKeeper and frees the data folder. It forgets exited processes,
+ * because their ids may be reused.
  */
 const keeper = `
 file=$1 nodes=$2 zookeeper=$3
@@ -58,48 +65,60 @@ const bootedAt = (): number => Date.now() - uptime() * 1_000;
 const fileOf = (data: string): string => join(data, 'cluster.json');
 
 /**
- * Reads cluster.json, which lists a local cluster's processes. Ignores an incomplete file, and a file from before the
- * last boot, whose process ids may have been reused.
+ * Reads cluster.json, which lists a local cluster's processes. Ignores an incomplete file, and a
+ * file from before the last boot, whose process ids may have been reused.
  */
 export async function readClusterNote(data: string): Promise<ClusterNote | undefined> {
   try {
     const note = JSON.parse(await readFile(fileOf(data), 'utf8')) as Partial<ClusterNote>;
-    const isNote = typeof note.pid === 'number' && typeof note.startedAt === 'number' && Array.isArray(note.processes);
+    const isNote =
+      typeof note.pid === 'number' &&
+      typeof note.startedAt === 'number' &&
+      Array.isArray(note.processes);
     return isNote && note.startedAt! > bootedAt() ? (note as ClusterNote) : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Reads a local cluster's description (cluster.json), if the `chasqui up` process that wrote it is still running. */
+/**
+ * Reads a local cluster's description (cluster.json), if the `chasqui up` process that wrote it is
+ * still running.
+ */
 export async function readHeldNote(data: string): Promise<ClusterNote | undefined> {
   const note = await readClusterNote(data);
   return note !== undefined && isHeld(note) ? note : undefined;
 }
 
 /**
- * Whether the local cluster that cluster.json describes is run by another live process. If the file has our own process
- * id, an earlier run had the same id, as happens in containers.
+ * Whether the local cluster that cluster.json describes is run by another live process. If the file
+ * has our own process id, an earlier run had the same id, as happens in containers.
  */
 const isHeld = ({ pid }: ClusterNote): boolean => pid !== process.pid && isAlive(pid);
 
 export type Claimed =
   | { readonly kind: 'held'; readonly note: ClusterNote }
   /**
-   * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed `chasqui up`, which
-   * may still be running.
+   * This process now owns the cluster's data folder. `leftBehind` lists the children of a killed
+   * `chasqui up`, which may still be running.
    */
-  | { readonly kind: 'ours'; readonly claim: ClusterClaim; readonly leftBehind: readonly ClusterProcess[] };
+  | {
+      readonly kind: 'ours';
+      readonly claim: ClusterClaim;
+      readonly leftBehind: readonly ClusterProcess[];
+    };
 
 /**
- * Claims a local cluster's data folder for this process, unless a live process has it. This keeps two ZooKeeper servers
- * from using the same data.
+ * Claims a local cluster's data folder for this process, unless a live process has it. This keeps
+ * two ZooKeeper servers from using the same data.
  */
 export async function claimCluster(data: string): Promise<Claimed> {
   await mkdir(data, { recursive: true, mode: 0o700 });
   return withFileLock(`${fileOf(data)}.lock`, claimMs, async () => {
     const before = await readClusterNote(data);
-    if (before !== undefined && isHeld(before)) return { kind: 'held', note: before };
+    if (before !== undefined && isHeld(before)) {
+      return { kind: 'held', note: before };
+    }
     const claim = new ClusterClaim(data, before?.processes ?? []);
     await claim.write();
     return { kind: 'ours', claim, leftBehind: before?.processes ?? [] };
@@ -107,7 +126,8 @@ export async function claimCluster(data: string): Promise<Claimed> {
 }
 
 /**
- * Maintains cluster.json, which marks a data folder as owned by this process and lists its local cluster's processes.
+ * Maintains cluster.json, which marks a data folder as owned by this process and lists its local
+ * cluster's processes.
  */
 export class ClusterClaim {
   readonly #file: string;
@@ -122,13 +142,19 @@ export class ClusterClaim {
     this.#processes = processes;
   }
 
-  /** Clears the process list in cluster.json, after the children of an earlier `chasqui up` have exited. */
+  /**
+   * Clears the process list in cluster.json, after the children of an earlier `chasqui up` have
+   * exited.
+   */
   async beginAnew(): Promise<void> {
     this.#processes = [];
     await this.write();
   }
 
-  /** Records a child process in cluster.json. If we are killed, the next `chasqui up` waits for that child to exit. */
+  /**
+   * Records a child process in cluster.json. If we are killed, the next `chasqui up` waits for that
+   * child to exit.
+   */
   async add(name: string, pid: number): Promise<void> {
     this.#processes = [...this.#processes, { name, pid }];
     await this.write();
@@ -149,9 +175,19 @@ export class ClusterClaim {
     });
   }
 
-  /** Starts a background script that takes over the local cluster's data folder and processes, so this one can exit. */
+  /**
+   * Starts a background script that takes over the local cluster's data folder and processes, so
+   * this one can exit.
+   */
   async handOver(nodes: readonly number[], zookeeper: number | undefined): Promise<void> {
-    const words = ['-c', keeper, 'chasqui-cluster', this.#file, nodes.join(' '), String(zookeeper ?? '')];
+    const words = [
+      '-c',
+      keeper,
+      'chasqui-cluster',
+      this.#file,
+      nodes.join(' '),
+      String(zookeeper ?? ''),
+    ];
     const child = spawn('sh', words, { stdio: 'ignore', detached: true });
     await once(child, 'spawn');
     child.unref();
@@ -174,7 +210,10 @@ export class ClusterClaim {
     return this.#written;
   }
 
-  /** Frees the local cluster's data folder by removing cluster.json, after all its processes have exited. */
+  /**
+   * Frees the local cluster's data folder by removing cluster.json, after all its processes have
+   * exited.
+   */
   async release(): Promise<void> {
     await this.#written.catch(() => {});
     await rm(this.#file, { force: true });

@@ -55,7 +55,10 @@ test('missing packages are installed if that is allowed, and a note names them',
   withBareMachine(({ folder, asked, said, provide }) => {
     const jars = ['zookeeper.jar', 'slf4j-simple.jar'].map((name) => join(folder, name)).join(':');
     assert.equal(provide(), { java: 'java', classPath: jars });
-    assert.equal(asked, ['update', 'install --yes --no-install-recommends zookeeper default-jre-headless']);
+    assert.equal(asked, [
+      'update',
+      'install --yes --no-install-recommends zookeeper default-jre-headless',
+    ]);
     assert.match(said[0]!, /installing zookeeper and default-jre-headless with apt-get/);
     provide();
     assert.is(asked.length, 2);
@@ -64,8 +67,14 @@ test('missing packages are installed if that is allowed, and a note names them',
 test('otherwise nothing is installed, and the error says how to get them', () =>
   withBareMachine(({ asked, refusal }) => {
     const sentence = refusal({}, false);
-    assert.match(sentence, /not found: zookeeper and default-jre-headless. Install them \(Debian: apt-get install/);
-    assert.match(sentence, /CHASQUI_ZOOKEEPER, or use a running ZooKeeper with --coordinator zookeeper:/);
+    assert.match(
+      sentence,
+      /not found: zookeeper and default-jre-headless. Install them \(Debian: apt-get install/,
+    );
+    assert.match(
+      sentence,
+      /CHASQUI_ZOOKEEPER, or use a running ZooKeeper with --coordinator zookeeper:/,
+    );
     assert.equal(asked, []);
   }));
 
@@ -82,8 +91,14 @@ test('a release that was unpacked, or a jar of one, is used as it is', () =>
     const java = join(bin, 'java');
     const classPath = ['conf', 'lib/*', '*'].map((part) => join(release, part)).join(':');
     assert.equal(provide({ ...env, CHASQUI_ZOOKEEPER: release }), { java, classPath });
-    assert.equal(provide({ ...env, CHASQUI_ZOOKEEPER: jar }).classPath, `${jar}:${join(release, 'lib', '*')}`);
-    assert.match(refusal({ CHASQUI_ZOOKEEPER: '/nowhere' }), 'CHASQUI_ZOOKEEPER: there is neither a jar nor a folder');
+    assert.equal(
+      provide({ ...env, CHASQUI_ZOOKEEPER: jar }).classPath,
+      `${jar}:${join(release, 'lib', '*')}`,
+    );
+    assert.match(
+      refusal({ CHASQUI_ZOOKEEPER: '/nowhere' }),
+      'CHASQUI_ZOOKEEPER: there is neither a jar nor a folder',
+    );
     assert.equal(asked, []);
   }));
 
@@ -91,8 +106,12 @@ test("Homebrew's ZooKeeper and Java are found, and its Java wins over the one on
   withBareMachine(({ folder, asked, provide }) => {
     const release = join(folder, 'opt/zookeeper/libexec');
     const java = join(folder, 'opt/openjdk/bin/java');
-    for (const made of [release, dirname(java)]) mkdirSync(made, { recursive: true });
-    for (const program of [java, join(folder, 'java')]) writeFileSync(program, '', { mode: 0o755 });
+    for (const made of [release, dirname(java)]) {
+      mkdirSync(made, { recursive: true });
+    }
+    for (const program of [java, join(folder, 'java')]) {
+      writeFileSync(program, '', { mode: 0o755 });
+    }
     const program = provide();
     assert.is(program.java, java);
     assert.match(program.classPath, join(release, 'lib', '*'));
@@ -102,7 +121,9 @@ test("Homebrew's ZooKeeper and Java are found, and its Java wins over the one on
 test('packages are installed only when the user asks for it, also in CI', () => {
   const isDebianRoot = existsSync('/etc/debian_version') && process.getuid?.() === 0;
   assert.is(mayInstall({ CHASQUI_INSTALL: 'yes' }), isDebianRoot);
-  for (const env of [{}, { CI: 'true' }, { CHASQUI_INSTALL: 'no' }]) assert.not(mayInstall(env));
+  for (const env of [{}, { CI: 'true' }, { CHASQUI_INSTALL: 'no' }]) {
+    assert.not(mayInstall(env));
+  }
 });
 
 test.run();

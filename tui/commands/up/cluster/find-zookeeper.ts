@@ -27,8 +27,8 @@ interface Machine extends DebianMachine {
 const variable = 'CHASQUI_ZOOKEEPER';
 
 /**
- * Finds ZooKeeper and Java through $CHASQUI_ZOOKEEPER and $JAVA_HOME, or in the packages of Debian or Homebrew.
- * Installs missing Debian packages if that is allowed.
+ * Finds ZooKeeper and Java through $CHASQUI_ZOOKEEPER and $JAVA_HOME, or in the packages of Debian
+ * or Homebrew. Installs missing Debian packages if that is allowed.
  * @throws CommandError that says how to get them
  */
 export function provideZooKeeper(
@@ -36,12 +36,16 @@ export function provideZooKeeper(
   machine = thisMachine(shell.env, note),
 ): ZooKeeperProgram {
   const found = findZooKeeper(shell.env, machine.jar);
-  if (found.program !== undefined) return found.program;
+  if (found.program !== undefined) {
+    return found.program;
+  }
   if (machine.canInstall) {
     note(`installing ${found.missing.join(' and ')} with apt-get`);
     if (installDebianPackages(found.missing, machine)) {
       const { program } = findZooKeeper(shell.env, machine.jar);
-      if (program !== undefined) return program;
+      if (program !== undefined) {
+        return program;
+      }
     }
   }
   throw new CommandError(
@@ -56,7 +60,9 @@ const thisMachine = (env: Env, note: (sentence: string) => void): Machine => ({
   ...thisDebian(note),
 });
 
-/** Finds Java and the class path that run ZooKeeper, or lists the Debian packages that are missing. */
+/**
+ * Finds Java and the class path that run ZooKeeper, or lists the Debian packages that are missing.
+ */
 function findZooKeeper(env: Env, jar: string): { program?: ZooKeeperProgram; missing: string[] } {
   const java = findJava(env);
   const classPath = findClassPath(env, jar);
@@ -64,7 +70,9 @@ function findZooKeeper(env: Env, jar: string): { program?: ZooKeeperProgram; mis
     ...(classPath === undefined ? ['zookeeper'] : []),
     ...(java === undefined ? ['default-jre-headless'] : []),
   ];
-  return java === undefined || classPath === undefined ? { missing } : { program: { java, classPath }, missing };
+  return java === undefined || classPath === undefined
+    ? { missing }
+    : { program: { java, classPath }, missing };
 }
 
 /** Finds a file or folder of a Homebrew package. */
@@ -76,28 +84,39 @@ function findInHomebrew({ HOMEBREW_PREFIX }: Env, path: string): string | undefi
 function findJava(env: Env): string | undefined {
   const { JAVA_HOME, PATH } = env;
   const named = JAVA_HOME ? join(JAVA_HOME, 'bin', 'java') : undefined;
-  if (named !== undefined && isExecutable(named)) return named;
+  if (named !== undefined && isExecutable(named)) {
+    return named;
+  }
   // Homebrew comes first: macOS has a `java` on the PATH even when Java is not installed.
   return findInHomebrew(env, 'openjdk/bin/java') ?? (isOnPath('java', PATH) ? 'java' : undefined);
 }
 
 function findClassPath(env: Env, jar: string): string | undefined {
   const named = env[variable] || findInHomebrew(env, 'zookeeper/libexec');
-  if (!named) return existsSync(jar) ? classPathOfJar(jar) : undefined;
+  if (!named) {
+    return existsSync(jar) ? classPathOfJar(jar) : undefined;
+  }
   const kind = statSync(named, { throwIfNoEntry: false });
-  if (kind?.isDirectory() === true) return classPathOfRelease(named);
-  if (kind?.isFile() === true) return classPathOfJar(named);
+  if (kind?.isDirectory() === true) {
+    return classPathOfRelease(named);
+  }
+  if (kind?.isFile() === true) {
+    return classPathOfJar(named);
+  }
   throw usageError(`${variable}: there is neither a jar nor a folder at ${named}.`);
 }
 
 /** Builds the Java class path for a ZooKeeper jar and its dependencies. */
 function classPathOfJar(jar: string): string {
-  // Debian's jar names its dependencies in its manifest, except the logger. A release has them in the same folder.
+  // Debian's jar names its dependencies in its manifest, except the logger. A release has them in
+  // the same folder.
   const log = join(dirname(jar), 'slf4j-simple.jar');
   return [jar, existsSync(log) ? log : join(dirname(jar), '*')].join(delimiter);
 }
 
-/** The class path that a ZooKeeper release's `zkServer.sh` uses. Since 3.5 the jars are in `lib`. */
+/**
+ * The class path that a ZooKeeper release's `zkServer.sh` uses. Since 3.5 the jars are in `lib`.
+ */
 function classPathOfRelease(folder: string): string {
   return [join(folder, 'conf'), join(folder, 'lib', '*'), join(folder, '*')].join(delimiter);
 }

@@ -13,14 +13,24 @@ test('ZooKeeper is started again where the nodes look for it, and others take ov
     await n2.queues.create({ name: 'orders' });
     process.kill(row.zookeeper!.pid, 'SIGKILL');
     await waitUntil('it is told', () =>
-      up.err().includes('ZooKeeper is down and will restart; the nodes continue: SIGKILL ended it (see '),
+      up
+        .err()
+        .includes('ZooKeeper is down and will restart; the nodes continue: SIGKILL ended it (see '),
     );
-    await waitUntil('it serves', () => up.err().includes(`ZooKeeper serves again at ${row.zookeeper!.address}`));
-    await waitUntil('the nodes have found it', async () => (await n2.cluster()).coordinatorReachable);
+    await waitUntil('it serves', () =>
+      up.err().includes(`ZooKeeper serves again at ${row.zookeeper!.address}`),
+    );
+    await waitUntil(
+      'the nodes have found it',
+      async () => (await n2.cluster()).coordinatorReachable,
+    );
     process.kill(row.nodes[0]!.pid, 'SIGKILL');
     await waitUntil('all is led again', async () => {
       const { nodes, partitions } = await n2.cluster();
-      return nodes.some(({ live }) => !live) && partitions.every(({ leader }) => leader !== '' && leader !== 'n1');
+      return (
+        nodes.some(({ live }) => !live) &&
+        partitions.every(({ leader }) => leader !== '' && leader !== 'n1')
+      );
     });
     up.child.kill('SIGINT');
     assert.is(await up.ended, 0, up.err());

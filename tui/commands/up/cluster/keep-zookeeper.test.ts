@@ -29,7 +29,10 @@ function keep(startAgain?: () => Promise<LocalZooKeeper>) {
     servers.push(new Server());
     return servers.at(-1)!;
   };
-  const kept = keepZooKeeper(servers[0]!, { startAgain: startAgain ?? next, tell: (text) => void told.push(text) });
+  const kept = keepZooKeeper(servers[0]!, {
+    startAgain: startAgain ?? next,
+    tell: (text) => void told.push(text),
+  });
   return { kept, servers, told };
 }
 

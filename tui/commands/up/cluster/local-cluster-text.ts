@@ -13,14 +13,30 @@ export interface ClusterRow extends ServingCluster {
 }
 
 /** Describes the cluster's addresses and how to connect. */
-export function clusterText({ coordinator, zookeeper, nodes, data, pid, context, attached }: ClusterRow): string {
+export function clusterText({
+  coordinator,
+  zookeeper,
+  nodes,
+  data,
+  pid,
+  context,
+  attached,
+}: ClusterRow): string {
   const urls = nodes.map(({ address }) => address).join(',');
   return details([
     ['zookeeper', zookeeper?.address ?? coordinator],
     ...nodes.map(({ name, address }) => [`node ${name}`, address] as const),
     ['mqtt', nodes.flatMap(({ mqtt }) => mqtt ?? []).join(', ') || undefined],
     ['data', data],
-    ['context', context === undefined ? `chasqui login --url ${urls}` : `chasqui context use ${context}`],
-    ['stop', attached === true ? `Ctrl-C where it was started (process ${pid})` : 'Ctrl-C in the foreground'],
+    [
+      'context',
+      context === undefined ? `chasqui login --url ${urls}` : `chasqui context use ${context}`,
+    ],
+    [
+      'stop',
+      attached === true
+        ? `Ctrl-C where it was started (process ${pid})`
+        : 'Ctrl-C in the foreground',
+    ],
   ]);
 }

@@ -14,12 +14,18 @@ test('each node has a name, a folder and ports of its own, and a session for its
   const plan = planCluster(3, { ...none, data: '/d', partitions: 4 }, home);
   assert.equal(plan.names, ['n1', 'n2', 'n3']);
   const settings = plan.settings('n2', 'zookeeper://zk/c', secret);
-  assert.equal([settings.node, settings.data, settings.store], ['n2', '/d/n2', 'sqlite:/d/n2/chasqui.db']);
+  assert.equal(
+    [settings.node, settings.data, settings.store],
+    ['n2', '/d/n2', 'sqlite:/d/n2/chasqui.db'],
+  );
   assert.equal(
     [settings.listen, settings.cluster?.peerListen],
     [['http://127.0.0.1:0', 'mqtt://127.0.0.1:1884?fallback'], '127.0.0.1:0'],
   );
-  assert.equal([settings.partitions, settings.localAdmin, settings.cluster?.secret], [4, true, 'hush']);
+  assert.equal(
+    [settings.partitions, settings.localAdmin, settings.cluster?.secret],
+    [4, true, 'hush'],
+  );
   assert.is(settings.cluster?.expectNodes, 3);
 });
 
@@ -37,7 +43,12 @@ test('there are never more copies than nodes: with two both must have a message'
 });
 
 test('variables count as they do for one node, but for those that only one node can have', () => {
-  const env = { ...home, CHASQUI_NODE_DATA: '/v', CHASQUI_NODE_COPIES: '2', CHASQUI_NODE_LISTEN: 'http://127.0.0.1:1' };
+  const env = {
+    ...home,
+    CHASQUI_NODE_DATA: '/v',
+    CHASQUI_NODE_COPIES: '2',
+    CHASQUI_NODE_LISTEN: 'http://127.0.0.1:1',
+  };
   const plan = planCluster(3, none, { ...env, CHASQUI_NODE_CLUSTER_SECRET: 'hush' });
   assert.equal(plan.unused, ['CHASQUI_NODE_LISTEN']);
   assert.equal([plan.data, plan.secret, plan.secretFile], ['/v', 'hush', undefined]);

@@ -2,7 +2,12 @@ import { join } from 'node:path';
 import { optionName } from '../../../text/option-text.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
-import { type NodeOptions, nodeOptions, nodeSettings, type ServeSettings } from '../../serve/node-options.ts';
+import {
+  type NodeOptions,
+  nodeOptions,
+  nodeSettings,
+  type ServeSettings,
+} from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
 import type { Env } from '../../shell/shell.ts';
 import { localMqttAddress, localSqsAddresses } from '../plan-node.ts';
@@ -15,7 +20,10 @@ export interface ClusterPlan {
   readonly data: string;
   /** URL of an external ZooKeeper. If undefined, `up` starts one. */
   readonly coordinator: string | undefined;
-  /** The file with the secret that a cluster's nodes share. If the user configured no secret, one is generated. */
+  /**
+   * The file with the secret that a cluster's nodes share. If the user configured no secret, one is
+   * generated.
+   */
   readonly secretFile: string | undefined;
   readonly secret: string | undefined;
   /** Environment variables that are ignored because they apply to a single node. */
@@ -29,7 +37,8 @@ export type ClusterSecret = { readonly file: string } | { readonly value: string
 export const nodesMax = 7;
 
 /**
- * Single-node options that `chasqui up --nodes` refuses. Each node gets its own values and listens on loopback only.
+ * Single-node options that `chasqui up --nodes` refuses. Each node gets its own values and listens
+ * on loopback only.
  */
 const ofOneNode: readonly Key[] = [
   ...(['node', 'listen', 'store', 'insecure', 'expectNodes', 'zone'] as const),
@@ -37,13 +46,26 @@ const ofOneNode: readonly Key[] = [
 ];
 
 /**
- * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of `count` nodes.
+ * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of
+ * `count` nodes.
  * @throws CommandError `usage`
  */
-export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPort?: number, sqs = false): ClusterPlan {
-  if (count > nodesMax) throw usageError(`--nodes: 1 to ${nodesMax}.`);
-  const wrong = ofOneNode.find((key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent));
-  if (wrong !== undefined) throw usageError(`--${optionName(wrong)} is for one node; with --nodes each has its own.`);
+export function planCluster(
+  count: number,
+  typed: NodeOptions,
+  env: Env,
+  mqttPort?: number,
+  sqs = false,
+): ClusterPlan {
+  if (count > nodesMax) {
+    throw usageError(`--nodes: 1 to ${nodesMax}.`);
+  }
+  const wrong = ofOneNode.find(
+    (key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent),
+  );
+  if (wrong !== undefined) {
+    throw usageError(`--${optionName(wrong)} is for one node; with --nodes each has its own.`);
+  }
   const dropped = ofOneNode.map(variableName);
   const known = Object.fromEntries(Object.entries(env).filter(([name]) => !dropped.includes(name)));
   const own = (key: Key): string | undefined =>
@@ -75,12 +97,16 @@ export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPor
         true,
       ),
   };
-  if (plan.coordinator === 'standalone:')
+  if (plan.coordinator === 'standalone:') {
     throw usageError('--nodes needs a ZooKeeper: leave --coordinator out, or name one.');
+  }
   const anySecret = plan.secretFile === undefined ? { value: 'any' } : { file: plan.secretFile };
   // Validate the settings before any process starts.
   const { cluster } = plan.settings('n1', plan.coordinator ?? 'zookeeper://127.0.0.1', anySecret);
-  if (cluster!.copies > count)
-    throw usageError(`--copies ${cluster!.copies} with --nodes ${count}: each copy needs its own node.`);
+  if (cluster!.copies > count) {
+    throw usageError(
+      `--copies ${cluster!.copies} with --nodes ${count}: each copy needs its own node.`,
+    );
+  }
   return plan;
 }

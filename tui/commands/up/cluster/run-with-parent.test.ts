@@ -17,7 +17,10 @@ function withLog(body: (log: NodeLog) => Promise<void>): Promise<void> {
 
 test('a program writes to the log until it is stopped', () =>
   withLog(async (log) => {
-    const program = await runWithParent(['sh', '-c', 'echo out; echo err >&2; exec sleep 1000'], log);
+    const program = await runWithParent(
+      ['sh', '-c', 'echo out; echo err >&2; exec sleep 1000'],
+      log,
+    );
     assert.ok(processIsAlive(program.pid));
     await waitUntil('it has spoken', () => readFileSync(log.file, 'utf8') === 'out\nerr\n');
     await program.stop();

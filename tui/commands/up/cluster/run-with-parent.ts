@@ -20,9 +20,9 @@ export interface FollowingChild {
 }
 
 /**
- * A wrapper script for a program that has no IPC channel to us. It watches a pipe from this process, which closes even
- * after kill -9, and then stops the program. A line on the pipe releases the program instead. The
- * script's first output line is the program's pid.
+ * A wrapper script for a program that has no IPC channel to us. It watches a pipe from this
+ * process, which closes even after kill -9, and then stops the program. A line on the pipe releases
+ * the program instead. The script's first output line is the program's pid.
  */
 const follow = `
 exec 3<&0
@@ -46,10 +46,13 @@ exit "$status"
 `;
 
 /**
- * Starts a program that exits with this process. It gets its own process group, so Ctrl-C at the terminal does not
- * reach it.
+ * Starts a program that exits with this process. It gets its own process group, so Ctrl-C at the
+ * terminal does not reach it.
  */
-export async function runWithParent(command: readonly string[], log: NodeLog): Promise<FollowingChild> {
+export async function runWithParent(
+  command: readonly string[],
+  log: NodeLog,
+): Promise<FollowingChild> {
   const shell = spawn('sh', ['-c', follow, 'sh', ...command], {
     stdio: ['pipe', 'pipe', log.descriptor],
     detached: true,
@@ -85,7 +88,10 @@ export async function runWithParent(command: readonly string[], log: NodeLog): P
   };
 }
 
-/** Returns the name of the signal that killed a program, from its shell's exit status (128 plus the signal number). */
+/**
+ * Returns the name of the signal that killed a program, from its shell's exit status (128 plus the
+ * signal number).
+ */
 function signalIn(status: unknown): string | undefined {
   return Object.entries(constants.signals).find(([, number]) => status === 128 + number)?.[0];
 }

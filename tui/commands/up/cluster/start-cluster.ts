@@ -32,7 +32,10 @@ interface StartClusterOptions {
   readonly plan: ClusterPlan;
   readonly claim: ClusterClaim;
   readonly context: CommandContext;
-  /** Reports to the user that a node or ZooKeeper exited unexpectedly, and how a ZooKeeper restart went. */
+  /**
+   * Reports to the user that a node or ZooKeeper exited unexpectedly, and how a ZooKeeper restart
+   * went.
+   */
   readonly lost: (...sentences: readonly string[]) => void;
 }
 
@@ -60,11 +63,17 @@ export async function startCluster(options: StartClusterOptions): Promise<LocalC
 }
 
 async function secretOf({ secret, secretFile, data }: ClusterPlan): Promise<ClusterSecret> {
-  if (secretFile === undefined && secret !== undefined) return { value: secret };
+  if (secretFile === undefined && secret !== undefined) {
+    return { value: secret };
+  }
   return { file: secretFile ?? (await ensureClusterSecret(data)) };
 }
 
-async function startOwnZooKeeper({ plan, claim, context }: StartClusterOptions): Promise<LocalZooKeeper> {
+async function startOwnZooKeeper({
+  plan,
+  claim,
+  context,
+}: StartClusterOptions): Promise<LocalZooKeeper> {
   const program = provideZooKeeper(context);
   context.note('waiting for ZooKeeper');
   const zookeeper = await startZooKeeper({
@@ -86,7 +95,10 @@ function startingAgain(
     async startAgain(signal) {
       const port = Number(first.address.split(':')[1]);
       const place = { program: provideZooKeeper(context), data: first.data, port, signal };
-      const again = await startZooKeeper({ ...place, spawned: (pid) => claim.add('zookeeper', pid) });
+      const again = await startZooKeeper({
+        ...place,
+        spawned: (pid) => claim.add('zookeeper', pid),
+      });
       await claim.servesAgain('zookeeper', again.pid);
       return again;
     },
@@ -94,8 +106,8 @@ function startingAgain(
 }
 
 /**
- * Starts all nodes in parallel, because the first nodes of a cluster wait for each other. If one fails, all are
- * stopped.
+ * Starts all nodes in parallel, because the first nodes of a cluster wait for each other. If one
+ * fails, all are stopped.
  */
 async function startNodes(
   all: readonly ServeSettings[],
@@ -110,21 +122,34 @@ async function startNodes(
     // The operator needs time to act.
     clearTimeout(late);
     const secretOption = 'file' in secret ? ['--cluster-secret-file', secret.file] : [];
-    const recover = ['chasqui', 'cluster', 'recover', '--coordinator', all[0]!.cluster!.coordinator, ...secretOption];
+    const recover = [
+      'chasqui',
+      'cluster',
+      'recover',
+      '--coordinator',
+      all[0]!.cluster!.coordinator,
+      ...secretOption,
+    ];
     for (const line of [reason, `to recover, in another terminal: ${shellLine(recover)}`]) {
-      if (!said.has(line)) context.note(line);
+      if (!said.has(line)) {
+        context.note(line);
+      }
       said.add(line);
     }
   };
   const starts = all.map(async (settings): Promise<Member> => {
-    const spawned = (pid: number) => void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
+    const spawned = (pid: number) =>
+      void claim.add(settings.node, pid).catch((error) => givingUp.abort(error));
     try {
       const usual = await usualAddress(settings.data);
-      const node = await startChild(usual === undefined ? settings : withRestAddress(settings, usual), {
-        signal,
-        spawned,
-        waits,
-      });
+      const node = await startChild(
+        usual === undefined ? settings : withRestAddress(settings, usual),
+        {
+          signal,
+          spawned,
+          waits,
+        },
+      );
       await rememberAddress(settings.data, node.address);
       context.note(`${settings.node} serves at ${node.addresses.join(', ')}`);
       return { settings, node };
@@ -135,18 +160,29 @@ async function startNodes(
   });
   const outcomes = await Promise.allSettled(starts);
   clearTimeout(late);
-  const members = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
-  if (members.length === all.length) return members;
+  const members = outcomes.flatMap((outcome) =>
+    outcome.status === 'fulfilled' ? [outcome.value] : [],
+  );
+  if (members.length === all.length) {
+    return members;
+  }
   await Promise.all(members.map(({ node }) => node.stop()));
   throw signal.reason;
 }
 
 function tooLate(all: readonly ServeSettings[]): CommandError {
   const logs = all.map(({ data }) => join(data, 'node.log')).join(', ');
-  return new CommandError('node_failed', `The nodes do not all serve after ${startMs / 1_000} s; see ${logs}.`);
+  return new CommandError(
+    'node_failed',
+    `The nodes do not all serve after ${startMs / 1_000} s; see ${logs}.`,
+  );
 }
 
-function describe(coordinator: string, members: readonly Member[], zookeeper?: LocalZooKeeper): ServingCluster {
+function describe(
+  coordinator: string,
+  members: readonly Member[],
+  zookeeper?: LocalZooKeeper,
+): ServingCluster {
   const nodes = members.map(
     ({ settings: { node: name, data }, node: { address, addresses, pid } }): NodePlace => ({
       name,
@@ -156,7 +192,9 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
       data,
     }),
   );
-  if (zookeeper === undefined) return { coordinator, nodes };
+  if (zookeeper === undefined) {
+    return { coordinator, nodes };
+  }
   const { address, pid, data } = zookeeper;
   return { coordinator, zookeeper: { address, pid, data }, nodes };
 }
@@ -195,13 +233,21 @@ function keepAll(
 
 const secretBytes = 32;
 
-/** Returns the path of the cluster's secret file. Creates the file if needed, readable only by its owner. */
+/**
+ * Returns the path of the cluster's secret file. Creates the file if needed, readable only by its
+ * owner.
+ */
 async function ensureClusterSecret(data: string): Promise<string> {
   const file = join(data, 'cluster.secret');
   // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
-  if ((await contentOf(file))?.trim()) return file;
+  if ((await contentOf(file))?.trim()) {
+    return file;
+  }
   const draft = `${file}.${process.pid}`;
-  await writeFile(draft, `${randomBytes(secretBytes).toString('base64url')}\n`, { mode: 0o600, flush: true });
+  await writeFile(draft, `${randomBytes(secretBytes).toString('base64url')}\n`, {
+    mode: 0o600,
+    flush: true,
+  });
   await rename(draft, file);
   return file;
 }

@@ -30,15 +30,23 @@ interface ZooKeeperPlace {
 
 const startMs = 60_000;
 const answerMs = 2_000;
-/** Number of ports to try. ZooKeeper cannot pick a free port itself, and another program may take ours first. */
+/**
+ * Number of ports to try. ZooKeeper cannot pick a free port itself, and another program may take
+ * ours first.
+ */
 const startsMax = 3;
 
-/** Starts ZooKeeper and waits until it answers. @throws CommandError `node_failed`, or the reason of the signal */
+/**
+ * Starts ZooKeeper and waits until it answers. @throws CommandError `node_failed`, or the reason of
+ * the signal
+ */
 export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKeeper> {
   for (let start = 1; ; start++) {
     const server = await spawnZooKeeper(place);
     try {
-      if (await answers(server, place.signal)) return server;
+      if (await answers(server, place.signal)) {
+        return server;
+      }
     } catch (error) {
       await server.stop();
       throw error;
@@ -52,7 +60,12 @@ export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKee
   }
 }
 
-async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeeperPlace): Promise<LocalZooKeeper> {
+async function spawnZooKeeper({
+  program,
+  data,
+  port: wanted,
+  spawned,
+}: ZooKeeperPlace): Promise<LocalZooKeeper> {
   const log = new NodeLog(data, 'zookeeper.log');
   const port = wanted ?? (await freePort());
   const config = join(data, 'zoo.cfg');
@@ -70,7 +83,10 @@ async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeepe
   return Object.assign(process, { address: `127.0.0.1:${port}`, data, endReason });
 }
 
-/** The text of zoo.cfg. Nodes use sessions of ten seconds, which need a `tickTime` of at least 500 ms. */
+/**
+ * The text of zoo.cfg. Nodes use sessions of ten seconds, which need a `tickTime` of at least 500
+ * ms.
+ */
 function configuration(data: string, port: number): string {
   const lines = [
     `dataDir=${data}`,
@@ -86,10 +102,24 @@ function configuration(data: string, port: number): string {
 }
 
 /** The command that runs ZooKeeper. A small heap is enough for the few znodes. */
-function javaCommand({ java, classPath }: ZooKeeperProgram, logs: string, config: string): string[] {
+function javaCommand(
+  { java, classPath }: ZooKeeperProgram,
+  logs: string,
+  config: string,
+): string[] {
   const settings = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', `-Dzookeeper.log.dir=${logs}`];
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  return [java, '-Xms32m', '-Xmx256m', '-XX:+UseSerialGC', ...settings, '-cp', classPath, main, config];
+  return [
+    java,
+    '-Xms32m',
+    '-Xmx256m',
+    '-XX:+UseSerialGC',
+    ...settings,
+    '-cp',
+    classPath,
+    main,
+    config,
+  ];
 }
 
 async function freePort(): Promise<number> {
@@ -103,21 +133,28 @@ async function freePort(): Promise<number> {
 /** Waits until ZooKeeper answers. Returns false if it exits or times out. */
 async function answers(server: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
   const isDecided = async (): Promise<boolean | undefined> => {
-    if (server.hasEnded) return false;
+    if (server.hasEnded) {
+      return false;
+    }
     return /^Mode: /m.test(await ask(Number(server.address.split(':')[1]))) || undefined;
   };
   const decided = await pollUntil(isDecided, { deadlineMs: startMs, signal });
   return decided === true && !server.hasEnded;
 }
 
-/** Sends ZooKeeper the status command `srvr`. Returns its answer, or an empty text if it is not up yet. */
+/**
+ * Sends ZooKeeper the status command `srvr`. Returns its answer, or an empty text if it is not up
+ * yet.
+ */
 async function ask(port: number): Promise<string> {
   const socket = connect(port, '127.0.0.1');
   socket.setTimeout(answerMs, () => socket.destroy());
   let answer = '';
   try {
     socket.write('srvr');
-    for await (const chunk of socket.setEncoding('utf8')) answer += chunk;
+    for await (const chunk of socket.setEncoding('utf8')) {
+      answer += chunk;
+    }
   } catch {
     return '';
   } finally {
@@ -127,17 +164,23 @@ async function ask(port: number): Promise<string> {
 }
 
 interface ZooKeeperHooks {
-  /** Restarts ZooKeeper at the same address, the only one that the nodes know. Rejects on failure or abort. */
+  /**
+   * Restarts ZooKeeper at the same address, the only one that the nodes know. Rejects on failure or
+   * abort.
+   */
   readonly startAgain: (signal: AbortSignal) => Promise<LocalZooKeeper>;
   readonly tell: (sentence: string) => void;
 }
 
-/** Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders. */
+/**
+ * Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders.
+ */
 export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: ZooKeeperHooks) {
   return keepRunning(first, {
     startAgain,
     hasEnded: (why) => tell(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
     servesAgain: ({ address }) => tell(`ZooKeeper serves again at ${address}`),
-    isGivenUp: (why) => tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),
+    isGivenUp: (why) =>
+      tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),
   });
 }

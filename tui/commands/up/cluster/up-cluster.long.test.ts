@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
-import { withCoordinator, withZooKeeper, zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
+import {
+  withCoordinator,
+  withZooKeeper,
+  zookeeperPackages,
+} from '../../../../broker/test/rig/with-zookeeper.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
 import { closedUrl } from '../../test/with-commands.ts';
@@ -76,7 +80,10 @@ async function sayThatItRuns(rig: UpRig, { pid, nodes }: ClusterRow): Promise<vo
     const { up, row } = await rig.up(...options);
     assert.is(await up.ended, 0);
     assert.equal([row.attached, row.pid, row.nodes], [true, pid, nodes]);
-    assert.match(up.err(), `A cluster runs on this data folder already, started by process ${pid}.`);
+    assert.match(
+      up.err(),
+      `A cluster runs on this data folder already, started by process ${pid}.`,
+    );
   }
   const { up } = await rig.up('--nodes', '2');
   assert.match(up.err(), 'It has 3 nodes, not 2');
@@ -89,7 +96,10 @@ test('the printed command restarts a node at its old address', () =>
     await using n1 = await rig.client(row.nodes[0]!.address);
     await n1.queues.create({ name: 'orders' });
     process.kill(second.pid, 'SIGKILL');
-    const line = await waitUntil('it is told how', () => /to start it again: (.*)\n/.exec(up.err())?.[1]);
+    const line = await waitUntil(
+      'it is told how',
+      () => /to start it again: (.*)\n/.exec(up.err())?.[1],
+    );
     const started = spawnShell(line, { env: rig.env });
     try {
       const note = await waitUntil(
@@ -102,7 +112,10 @@ test('the printed command restarts a node at its old address', () =>
       );
       assert.is(note.address, second.address);
       await using n2 = await rig.client(second.address);
-      await waitUntil('both have every message', async () => (await n2.cluster()).underReplicated === 0);
+      await waitUntil(
+        'both have every message',
+        async () => (await n2.cluster()).underReplicated === 0,
+      );
       assert.is((await n2.queue('orders').send({ payload: 1 })).copies, 2);
       process.kill(note.pid, 'SIGTERM');
       assert.is(await started.ended, 0, started.err());
@@ -122,7 +135,9 @@ test('kill -9 of up leaves no process behind, and the next up waits for them and
     process.kill(frozen, 'SIGSTOP');
     first.up.child.kill('SIGKILL');
     const second = rig.launch('--nodes', '2');
-    await waitUntil('it waits', () => second.err().includes('waiting for processes of an earlier start to exit: '));
+    await waitUntil('it waits', () =>
+      second.err().includes('waiting for processes of an earlier start to exit: '),
+    );
     process.kill(frozen, 'SIGCONT');
     const { nodes } = await rig.rowOf(second);
     const earlier = [first.row.zookeeper!, ...first.row.nodes].map(({ pid }) => pid);
@@ -156,7 +171,9 @@ test('up uses an external ZooKeeper, and fails when no node is left', () =>
       const url = ensemble.url('/one');
       const { up, row } = await rig.up('--nodes', '2', '--coordinator', url);
       assert.equal([row.coordinator, row.zookeeper], [url, undefined]);
-      for (const { pid } of row.nodes) process.kill(pid, 'SIGKILL');
+      for (const { pid } of row.nodes) {
+        process.kill(pid, 'SIGKILL');
+      }
       assert.is(await up.ended, 1);
       assert.match(up.err(), /No node is left; the last was n[12]: [\s\S]*\(node_failed\)\n$/);
       assert.is(await ensemble.servers[0]!.mode(), 'standalone');

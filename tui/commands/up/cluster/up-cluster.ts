@@ -18,12 +18,24 @@ import { type LocalCluster, startCluster } from './start-cluster.ts';
 
 type Rows = AsyncGenerator<ClusterRow, void, undefined>;
 
-/** Starts a local cluster or attaches to a running one. Opens the terminal UI if there is a terminal. */
-export async function* upCluster(plan: ClusterPlan, context: CommandContext, shown: ScreenFlags): Rows {
-  for (const name of plan.unused) context.note(`${name} is for one node: it is not used here`);
+/**
+ * Starts a local cluster or attaches to a running one. Opens the terminal UI if there is a
+ * terminal.
+ */
+export async function* upCluster(
+  plan: ClusterPlan,
+  context: CommandContext,
+  shown: ScreenFlags,
+): Rows {
+  for (const name of plan.unused) {
+    context.note(`${name} is for one node: it is not used here`);
+  }
   const found = await attachOrClaim(plan.data, context);
-  if (found instanceof ClusterClaim) yield* upOwnCluster(plan, found, context, shown);
-  else yield* upAttached(found, plan, context, shown);
+  if (found instanceof ClusterClaim) {
+    yield* upOwnCluster(plan, found, context, shown);
+  } else {
+    yield* upAttached(found, plan, context, shown);
+  }
 }
 
 /** Attaches to a cluster that another process runs, and never stops it. */
@@ -35,11 +47,16 @@ export async function* upAttached(
 ): Rows {
   context.note(`A cluster runs on this data folder already, started by process ${held.pid}.`);
   if (names !== undefined && names.length !== held.nodes.length) {
-    context.note(`It has ${held.nodes.length} nodes, not ${names.length}: end it first to have another number.`);
+    context.note(
+      `It has ${held.nodes.length} nodes, not ${names.length}: end it first to have another number.`,
+    );
   }
   const row = await saveContext({ ...held, data, attached: true }, context);
-  if (hasScreen(context.shell)) await showScreen(row, { ...shown, nodeNote: `attached to ${nodesText(row)}` }, context);
-  else yield* announced(row, context);
+  if (hasScreen(context.shell)) {
+    await showScreen(row, { ...shown, nodeNote: `attached to ${nodesText(row)}` }, context);
+  } else {
+    yield* announced(row, context);
+  }
 }
 
 async function* upOwnCluster(
@@ -56,13 +73,17 @@ async function* upOwnCluster(
   try {
     const lost = (...sentences: readonly string[]) => {
       const isShown = onScreen && cluster !== undefined;
-      if (isShown) losses.push(...sentences);
+      if (isShown) {
+        losses.push(...sentences);
+      }
       // Reversed for the screen, which shows the last note and lists the newest first.
-      for (const sentence of isShown ? sentences.toReversed() : sentences) context.note(sentence);
+      for (const sentence of isShown ? sentences.toReversed() : sentences) {
+        context.note(sentence);
+      }
     };
     cluster = await startCluster({ plan, claim, context, lost });
     const row = await saveContext({ ...cluster.serving, data, pid: process.pid }, context);
-    if (onScreen)
+    if (onScreen) {
       isKept = await showScreen(
         row,
         {
@@ -73,39 +94,61 @@ async function* upOwnCluster(
         },
         context,
       );
-    else {
+    } else {
       yield* announced(row, context);
-      const failure = await unlessAborted(cluster.members.over, context.signal).catch(() => undefined);
-      if (failure !== undefined) throw failure;
+      const failure = await unlessAborted(cluster.members.over, context.signal).catch(
+        () => undefined,
+      );
+      if (failure !== undefined) {
+        throw failure;
+      }
     }
   } finally {
-    for (const sentence of losses) context.note(sentence);
-    if (cluster !== undefined) await (isKept ? keepCluster : stopCluster)(cluster, data, context);
-    if (!isKept) await claim.release();
+    for (const sentence of losses) {
+      context.note(sentence);
+    }
+    if (cluster !== undefined) {
+      await (isKept ? keepCluster : stopCluster)(cluster, data, context);
+    }
+    if (!isKept) {
+      await claim.release();
+    }
   }
 }
 
-async function keepCluster(cluster: LocalCluster, data: string, { note }: CommandContext): Promise<void> {
+async function keepCluster(
+  cluster: LocalCluster,
+  data: string,
+  { note }: CommandContext,
+): Promise<void> {
   await cluster.release();
   note(`The cluster keeps running, and its logs are ${join(data, '*', 'node.log')}.`);
   note(`To stop it: ${shellLine(['chasqui', 'down', '--data', data])}`);
 }
 
-async function stopCluster(cluster: LocalCluster, data: string, { note }: CommandContext): Promise<void> {
+async function stopCluster(
+  cluster: LocalCluster,
+  data: string,
+  { note }: CommandContext,
+): Promise<void> {
   const what = `${nodesText(cluster.serving)}${cluster.serving.zookeeper === undefined ? '' : ' and ZooKeeper'}`;
   note(`stopping ${what} …`);
   await cluster.stop();
   note(`${what} stopped, data kept in ${data}`);
 }
 
-/** Saves an admin connection to the cluster, and adds its name. The contexts of other brokers stay as they are. */
+/**
+ * Saves an admin connection to the cluster, and adds its name. The contexts of other brokers stay
+ * as they are.
+ */
 async function saveContext(row: ClusterRow, context: CommandContext): Promise<ClusterRow> {
   const { nodes, data } = row;
   const ready = await Promise.all(nodes.map(({ address }) => isReady(address)));
   const one = nodes[Math.max(0, ready.indexOf(true))]!;
   const addresses = nodes.map(({ address }) => address);
   const folder = join(data, one.name);
-  const name = row.context ?? (await localContextFor({ ...(await readNote(folder)), address: one.address }));
+  const name =
+    row.context ?? (await localContextFor({ ...(await readNote(folder)), address: one.address }));
   await saveLocalContext(addresses, folder, context, name);
   return { ...row, context: name };
 }
@@ -113,12 +156,19 @@ async function saveContext(row: ClusterRow, context: CommandContext): Promise<Cl
 /** Runs the screen. Returns whether the user wants the cluster to keep running. */
 async function showScreen(
   row: ClusterRow,
-  shown: ScreenFlags & { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
+  shown: ScreenFlags & {
+    readonly nodeNote: string;
+    readonly nodesHere?: NodesHere;
+    readonly startedHere?: 'cluster';
+  },
   context: CommandContext,
 ): Promise<boolean> {
   const logInAsOwner = async () => void (await saveContext(row, context));
   const mqttAddress = row.nodes[0]?.mqtt;
-  return openLocalScreen({ contextName: row.context!, logInAsOwner, mqttAddress, ...shown }, context);
+  return openLocalScreen(
+    { contextName: row.context!, logInAsOwner, mqttAddress, ...shown },
+    context,
+  );
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {

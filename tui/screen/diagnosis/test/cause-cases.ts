@@ -1,4 +1,5 @@
-// A case for each row in the tables of causes. every-cause.test.ts takes it through the commands and the screen.
+// A case for each row in the tables of causes. every-cause.test.ts takes it through the commands
+// and the screen.
 import type { ClusterHealth } from '../../../../proto/diagnosis/cause-row.ts';
 import type { Health } from '../../../../proto/diagnosis/health.ts';
 
@@ -43,7 +44,9 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: 'Full: 50 of 50, refuses new messages.',
   },
   quota_full: {
-    health: { symptoms: { quotaFull: { user: 'ana', max: 9, since, filler: undefined, dropped: 3 } } },
+    health: {
+      symptoms: { quotaFull: { user: 'ana', max: 9, since, filler: undefined, dropped: 3 } },
+    },
     says: 'Full quota: ana pays for this group, and no member has room. It drops its oldest messages: 3 so far.',
   },
   webhook_stopped: {
@@ -51,7 +54,10 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: 'Webhook stopped: the owner ana is disabled or may not read the messages.',
   },
   webhook_down: {
-    health: { counts, symptoms: { webhookDown: { host: 'shop.example', error: 'HTTP 503', since } } },
+    health: {
+      counts,
+      symptoms: { webhookDown: { host: 'shop.example', error: 'HTTP 503', since } },
+    },
     says: 'Webhook down: HTTP 503. 50 waiting for shop.example.',
   },
   dead_not_moved: {
@@ -68,7 +74,10 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: 'Jobs outlast their lease: they take up to 8s, and it ends after 5s. 6 acks came late.',
   },
   failing: {
-    health: { retrying: 20, symptoms: { tries: [{ failed: 5, acked: 5, isReturned: false, errors: [secret] }] } },
+    health: {
+      retrying: 20,
+      symptoms: { tries: [{ failed: 5, acked: 5, isReturned: false, errors: [secret] }] },
+    },
     says: `Failing: ${secret}. 50% of recent attempts failed, 20 waiting for a retry.`,
   },
   dead_letters: {
@@ -92,7 +101,10 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     health: { counts, consumers: 0, symptoms: { holdsDeadLetters: true } },
     says: 'Holds dead letters of other queues: 50 waiting.',
   },
-  no_consumers: { health: { counts, consumers: 0, oldestAt: since }, says: 'No consumers, 50 waiting, oldest 2m.' },
+  no_consumers: {
+    health: { counts, consumers: 0, oldestAt: since },
+    says: 'No consumers, 50 waiting, oldest 2m.',
+  },
   deadlock: {
     health: { symptoms: { awaited: { message: '1-2' }, held: { ...held, since: now - 9_000 } } },
     says: 'Possible deadlock: a caller waits for 1-2, while 1-1 has run for 9s.',
@@ -102,13 +114,17 @@ export const queueCases: Readonly<Record<string, QueueCase>> = {
     says: `${secret} has held 1-1 for 2m.`,
   },
   blocked_key: {
-    health: { symptoms: { blocked: { message: '1-1', attempts: 1, blocks: 7 }, keys: { '1-1': secret } } },
+    health: {
+      symptoms: { blocked: { message: '1-1', attempts: 1, blocks: 7 }, keys: { '1-1': secret } },
+    },
     says: `Blocked key "${secret}": 1-1 failed and is retried, 7 waiting behind it.`,
   },
   postponed: {
     health: {
       postponed: 9,
-      symptoms: { postponeRule: { search: secret, rate: '5/s', by: 'ana', since, until: now + 60_000 } },
+      symptoms: {
+        postponeRule: { search: secret, rate: '5/s', by: 'ana', since, until: now + 60_000 },
+      },
     },
     says: `9 postponed: matches of ${secret} run at 5/s. ana set this rule. It ends in 1m.`,
   },
@@ -147,14 +163,23 @@ export const nodeCases: Readonly<Record<string, NodeCase>> = {
   node_stopped: { n3: { live: false, stopped: true }, says: 'n3 is stopped' },
   disk_full: { n3: { freeBytes: 0 }, says: 'The disk of n3 is full' },
   link_broken: { n3: { unreachable: ['n2'] }, says: 'The link between n2 and n3 is broken' },
-  store_hung: { n3: { problems: [{ kind: 'store_hung', waitedMs: 9_000 }] }, says: 'The store of n3 hangs' },
+  store_hung: {
+    n3: { problems: [{ kind: 'store_hung', waitedMs: 9_000 }] },
+    says: 'The store of n3 hangs',
+  },
   node_pauses: { n3: { problems: [{ kind: 'node_pauses', ...series }] }, says: 'n3 keeps pausing' },
   link_flaps: {
     n3: { problems: [{ kind: 'link_flaps', peer: 'n2', ...series }] },
     says: 'The link between n2 and n3 comes and goes',
   },
-  store_slow: { n3: { problems: [{ kind: 'store_slow', writeMs: 250 }] }, says: 'The store of n3 is slow' },
-  clock_wrong: { n3: { problems: [{ kind: 'clock_wrong', aheadMs: 45_000 }] }, says: 'The clock of n3 is wrong' },
+  store_slow: {
+    n3: { problems: [{ kind: 'store_slow', writeMs: 250 }] },
+    says: 'The store of n3 is slow',
+  },
+  clock_wrong: {
+    n3: { problems: [{ kind: 'clock_wrong', aheadMs: 45_000 }] },
+    says: 'The clock of n3 is wrong',
+  },
   clocks_differ: {
     n3: { problems: [{ kind: 'clocks_differ', peer: 'n2', apartMs: 45_000 }] },
     says: 'The clocks of n2 and n3 differ',

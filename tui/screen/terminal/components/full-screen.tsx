@@ -7,9 +7,16 @@ import { Pane } from './pane.tsx';
 import { memoByContent, Row } from './row.tsx';
 
 /** The whole screen. If nothing in it has changed, Ink does no work. */
-export const FullScreen = memoByContent(function FullScreen({ size, header, panes, footer }: Picture) {
+export const FullScreen = memoByContent(function FullScreen({
+  size,
+  header,
+  panes,
+  footer,
+}: Picture) {
   const cursor = textCursorOf(panes);
-  const shown = panes.filter(({ area }, index) => !panes.slice(index + 1).some((over) => covers(over.area, area)));
+  const shown = panes.filter(
+    ({ area }, index) => !panes.slice(index + 1).some((over) => covers(over.area, area)),
+  );
   return (
     <Box {...size} flexShrink={0} flexDirection="column" justifyContent="space-between">
       <Bar lines={header} width={size.width} />
@@ -32,7 +39,13 @@ const covers = (over: Area, { left, top, width, height }: Area): boolean =>
   contains(over, left, top) && contains(over, left + width - 1, top + height - 1);
 
 /** The rows at the top or at the bottom. More than two of them reach into the panes. */
-const Bar = memoByContent(function Bar({ lines, width }: { readonly lines: readonly Line[]; readonly width: number }) {
+const Bar = memoByContent(function Bar({
+  lines,
+  width,
+}: {
+  readonly lines: readonly Line[];
+  readonly width: number;
+}) {
   return (
     <Box flexDirection="column">
       {lines.map((line, row) => (

@@ -8,22 +8,41 @@ import type { Look } from '../look.ts';
 import { styleChange, styleOf } from '../theme.ts';
 import { LookContext, memoByContent, Row } from './row.tsx';
 
-/** A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a text. */
-export const Pane = memoByContent(function Pane({ area, title, foot = [], lines, isFocused, isDialog }: DrawnPane) {
+/**
+ * A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a
+ * text.
+ */
+export const Pane = memoByContent(function Pane({
+  area,
+  title,
+  foot = [],
+  lines,
+  isFocused,
+  isDialog,
+}: DrawnPane) {
   const look = use(LookContext);
   const { width, height } = insideOf(area);
-  const rows = Array.from({ length: isDialog ? height : Math.min(height, lines.length) }, (_, row) => (
-    // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
-    <Row key={row} line={lines[row] ?? []} width={width} isOpaque={isDialog} />
-  ));
-  if (area.height === 1)
+  const rows = Array.from(
+    { length: isDialog ? height : Math.min(height, lines.length) },
+    (_, row) => (
+      // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
+      <Row key={row} line={lines[row] ?? []} width={width} isOpaque={isDialog} />
+    ),
+  );
+  if (area.height === 1) {
     return (
       <Box position="absolute" {...area}>
         {rows}
       </Box>
     );
+  }
   return (
-    <Box position="absolute" {...area} flexDirection="column" borderStyle={borderOf(look, isFocused)}>
+    <Box
+      position="absolute"
+      {...area}
+      flexDirection="column"
+      borderStyle={borderOf(look, isFocused)}
+    >
       {rows}
       <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
       <Label line={borderLabel(foot, width)} place={{ bottom: -1, right: 0 }} />
@@ -31,7 +50,10 @@ export const Pane = memoByContent(function Pane({ area, title, foot = [], lines,
   );
 });
 
-/** The characters of a border, in the theme's style. The style of an edge begins and ends in its corners. */
+/**
+ * The characters of a border, in the theme's style. The style of an edge begins and ends in its
+ * corners.
+ */
 function borderOf(look: Look, isFocused: boolean): NonNullable<BoxProps['borderStyle']> {
   const style = styleOf({ token: isFocused ? 'border-focused' : 'border' }, look);
   const sign = (text: string) => (look.isAscii ? toAscii(text) : text);

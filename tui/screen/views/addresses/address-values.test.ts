@@ -22,7 +22,13 @@ function drawAt(nowSecond: number, height: number, payloads: readonly Sent[]): s
   const values = payloads.map(([second, payload]) => {
     const bytes = Buffer.from(JSON.stringify(payload));
     const publishedAt = new Date(noon + 1_000 * second).toISOString();
-    return { publishedAt, bytes, size: bytes.length, contentType: '', isJson: false } as AddressValue;
+    return {
+      publishedAt,
+      bytes,
+      size: bytes.length,
+      contentType: '',
+      isJson: false,
+    } as AddressValue;
   });
   return valueLines(values.reverse(), { width: 60, height }, noon + 1_000 * nowSecond).map((line) =>
     lineText(line).trimEnd(),
@@ -30,18 +36,31 @@ function drawAt(nowSecond: number, height: number, payloads: readonly Sent[]): s
 }
 
 test('a value stands above its time, however irregular the messages are', () => {
-  const rows = draw(20, [0, { volts: 1 }], [30, { volts: 9 }], [31, { volts: 1 }], [120, { volts: 1 }]);
+  const rows = draw(
+    20,
+    [0, { volts: 1 }],
+    [30, { volts: 9 }],
+    [31, { volts: 1 }],
+    [120, { volts: 1 }],
+  );
   const axis = rows.find((row) => row.startsWith(' UTC'))!;
   assert.equal(axis.match(/└\S+/g), ['└12:00', '└12:01']);
   const peak = rows[1]!.search(/[⠁-⣿]+ +┌ 9$/);
-  assert.ok(Math.abs(peak - (axis.indexOf('└12:00') + axis.indexOf('└12:01')) / 2) <= 2, rows.join('\n'));
+  assert.ok(
+    Math.abs(peak - (axis.indexOf('└12:00') + axis.indexOf('└12:01')) / 2) <= 2,
+    rows.join('\n'),
+  );
 });
 
 test('plots do not touch: the highest dots of each stay empty', () => {
   for (const height of [9, 12, 30]) {
-    const rows = draw(height, [0, { a: 0, b: 5 }], [10, { a: 5, b: 0 }]).filter((row) => /^ [ab] /.test(row));
+    const rows = draw(height, [0, { a: 0, b: 5 }], [10, { a: 5, b: 0 }]).filter((row) =>
+      /^ [ab] /.test(row),
+    );
     assert.is(rows.length, 2);
-    assert.ok([...rows.join('').match(/[⠁-⣿]/g)!].every((cell) => (cell.charCodeAt(0) & 0x09) === 0));
+    assert.ok(
+      [...rows.join('').match(/[⠁-⣿]/g)!].every((cell) => (cell.charCodeAt(0) & 0x09) === 0),
+    );
   }
 });
 
@@ -59,7 +78,9 @@ test('a plot runs to now, and silence is a gap at its end or in its middle', () 
 
 test('an address is silent only if it had a rhythm, and has missed it three times', () => {
   const silence = (seconds: number[], now: number) => {
-    const values = seconds.map((second) => ({ publishedAt: new Date(noon + 1_000 * second).toISOString() }));
+    const values = seconds.map((second) => ({
+      publishedAt: new Date(noon + 1_000 * second).toISOString(),
+    }));
     return silenceText({ values } as AddressRow, noon + 1_000 * now);
   };
   assert.is(silence([0, 1, 2, 3, 4], 244), 'silent for 4m');
@@ -71,12 +92,22 @@ test('an address is silent only if it had a rhythm, and has missed it three time
 });
 
 test('switches and numbers in strings are plotted', () => {
-  const text = draw(40, [0, { relay: 'ON', ok: false, load: '7 kW' }], [9, { relay: 'OFF', ok: true, load: '9.5 kW' }]);
-  assert.match(text.join('\n'), /relay +OFF .*┌ ON\n.*└ OFF.*ok +true .*┌ true\n.*└ false.*┌ 9\.5\n.*└ 7\n/s);
+  const text = draw(
+    40,
+    [0, { relay: 'ON', ok: false, load: '7 kW' }],
+    [9, { relay: 'OFF', ok: true, load: '9.5 kW' }],
+  );
+  assert.match(
+    text.join('\n'),
+    /relay +OFF .*┌ ON\n.*└ OFF.*ok +true .*┌ true\n.*└ false.*┌ 9\.5\n.*└ 7\n/s,
+  );
 });
 
 test('one spike does not flatten a plot, and the scale names it', () => {
-  const rows = draw(20, ...everySecond(20, (second) => ({ volts: second === 9 ? 9_999 : 10 + (second % 4) })));
+  const rows = draw(
+    20,
+    ...everySecond(20, (second) => ({ volts: second === 9 ? 9_999 : 10 + (second % 4) })),
+  );
   assert.match(rows[1]!, /┌ 13, spike 9999$/);
   assert.ok(rows[2]!.match(/[⠁-⣿]/g)!.length > 8, rows.join('\n'));
 });

@@ -1,6 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ana, type MqttNode, numbers, replace, withMqttNode } from '../../../../broker/test/mqtt/mqtt-node.ts';
+import {
+  ana,
+  type MqttNode,
+  numbers,
+  replace,
+  withMqttNode,
+} from '../../../../broker/test/mqtt/mqtt-node.ts';
 import { ChasquiError } from '../../../client/chasqui-error.ts';
 import { connect } from '../../../client/client.ts';
 import { TestScreen } from '../../test/with-screen.ts';
@@ -8,7 +14,10 @@ import { TestScreen } from '../../test/with-screen.ts';
 /** Runs a test with a screen on view 8, two sensors that speak MQTT 3.1.1, and a subscriber. */
 function withHome(body: (ui: TestScreen, node: MqttNode) => Promise<void>): Promise<void> {
   return withMqttNode({ store: 'memory:' }, async (node) => {
-    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    const { accessToken } = await node.call('POST', '/sessions', {
+      ...ana,
+      password: String(ana.password),
+    });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await (await node.connect({ clientId: 'panel', keepalive: 600 })).subscribe('home/#');
     const sensor = await node.connect({ clientId: 'sensor', protocolVersion: 4, keepalive: 600 });
@@ -18,7 +27,9 @@ function withHome(body: (ui: TestScreen, node: MqttNode) => Promise<void>): Prom
     }
     await sensor.publish('home/kitchen/door', 'open\u001b[2J', { retain: true });
     await sensor.publish('home/state', 'online');
-    for (const number of numbers(60)) await sensor.publish(`plant/${number}`, number);
+    for (const number of numbers(60)) {
+      await sensor.publish(`plant/${number}`, number);
+    }
     await using ui = new TestScreen(client, { view: 'clients', isSteady: true });
     await ui.until(/\[addresses 63\] clients +─/);
     await body(ui, node);

@@ -24,14 +24,20 @@ import { rhythmMessages } from './value-plots.ts';
 
 /** A branch with more addresses starts closed. */
 const openUpTo = 50;
-/** The most characters of the branches that the user has opened or closed. They must fit in a URL. */
+/**
+ * The most characters of the branches that the user has opened or closed. They must fit in a URL.
+ */
 const choicesLengthMax = 8_000;
 
 const countText = ({ addresses }: AddressRow): string => `${thousandsText(addresses)} addresses`;
 
 /** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
-function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
-  const before = (row: AddressRow) => earlier.filter(({ address }) => address === row.address).flatMap(valuesOf)[0];
+function columnsOf(
+  { connection }: Screen,
+  earlier: readonly AddressRow[] = [],
+): Column<AddressRow>[] {
+  const before = (row: AddressRow) =>
+    earlier.filter(({ address }) => address === row.address).flatMap(valuesOf)[0];
   const silence = (row: AddressRow) => silenceText(row, connection.now());
   const sign = ({ open }: AddressRow) => (open === undefined ? ' ' : open ? '▾' : '▹');
   return [
@@ -59,7 +65,8 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
       title: 'age',
       align: 'right',
       minWidth: 4,
-      text: ({ lastAt }) => (lastAt ? shortDurationText(connection.now() - Date.parse(lastAt)) : ''),
+      text: ({ lastAt }) =>
+        lastAt ? shortDurationText(connection.now() - Date.parse(lastAt)) : '',
     },
     {
       title: 'rate',
@@ -68,16 +75,25 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
       text: (row) => silence(row) ?? (paceText(row.inPerSecond) || nothing),
       token: (row) => (silence(row) && 'warn') || undefined,
     },
-    { title: 'retained', drop: 1, text: ({ retained }) => (retained ? 'yes' : ''), token: () => 'muted' },
+    {
+      title: 'retained',
+      drop: 1,
+      text: ({ retained }) => (retained ? 'yes' : ''),
+      token: () => 'muted',
+    },
   ];
 }
 
 function readRows(screen: Screen, query: AddressesQuery): readonly AddressRow[] {
   const fetch = async (call: PollCall, tries = 1): Promise<AddressPage> => {
     const page = await screen.client.topics.addresses(query, call);
-    return page.total === 0 && page.incomplete === 'reading' && tries < 50 ? fetch(call, tries + 1) : page;
+    return page.total === 0 && page.incomplete === 'reading' && tries < 50
+      ? fetch(call, tries + 1)
+      : page;
   };
-  return screen.read(`addresses ${JSON.stringify(query)}`, fetch, { delayMs: 100 }).value?.rows ?? [];
+  return (
+    screen.read(`addresses ${JSON.stringify(query)}`, fetch, { delayMs: 100 }).value?.rows ?? []
+  );
 }
 
 /** Draws the first rows of a branch, without a cursor. */
@@ -93,7 +109,9 @@ export function addressCommands(screen: Screen, search: string): Action[] {
   const { value } = screen.read(`palette addresses ${search}`, fetch, { version: '', delayMs: 60 });
   return (value?.rows ?? []).map((row) => ({
     name: `address ${row.address}`,
-    label: ['Go to this address', silenceText(row, screen.connection.now())].filter(Boolean).join(': '),
+    label: ['Go to this address', silenceText(row, screen.connection.now())]
+      .filter(Boolean)
+      .join(': '),
     run: () => screen.show('clients', `address ${row.address}`),
   }));
 }
@@ -130,7 +148,9 @@ export class AddressesPage implements Page {
           ...(typeof at === 'string' ? { part: at } : at),
         };
         const answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
-          if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) onOldNode();
+          if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) {
+            onOldNode();
+          }
           throw error;
         });
         this.#earlier = this.answer?.rows;
@@ -152,11 +172,16 @@ export class AddressesPage implements Page {
   }
 
   layout(area: Area): Placed[] {
-    if (this.list.selected === undefined) return [[this.list, area]];
+    if (this.list.selected === undefined) {
+      return [[this.list, area]];
+    }
     const [first, second] =
       area.width >= 160
         ? splitColumns(area, Math.floor(area.width * 0.6))
-        : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
+        : splitRows(
+            area,
+            Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)),
+          );
     // A branch has no values of its own, so it shows the chart of its topic.
     const { address, values } = this.list.selected;
     const chart = chartPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
@@ -170,12 +195,25 @@ export class AddressesPage implements Page {
     const screen = this.#screen;
     const { address = '', retained = false, open } = this.list.selected ?? {};
     const values = { address, ...(retained && { retain: 'yes' }) };
-    const form = { title: 'Publish', values, focus: address === '' || open !== undefined ? 'address' : 'payload' };
+    const form = {
+      title: 'Publish',
+      values,
+      focus: address === '' || open !== undefined ? 'address' : 'payload',
+    };
     const refusal = !retained && 'The selected address has no retained message.';
     const clear = { verb: 'topic clear', label: 'clear retained', values: { address } } as const;
     return [
-      verbAction(screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form }),
-      { ...feedAction(screen, { filter: `${address}/#` }), refusal: address === '' && 'No address is selected.' },
+      verbAction(screen, {
+        verb: 'topic publish',
+        key: 'send',
+        label: 'publish',
+        inFooter: true,
+        form,
+      }),
+      {
+        ...feedAction(screen, { filter: `${address}/#` }),
+        refusal: address === '' && 'No address is selected.',
+      },
       verbAction(screen, { ...clear, key: 'delete', inFooter: true, refusal }),
       explainAction(screen, address),
     ];
@@ -192,16 +230,26 @@ export class AddressesPage implements Page {
     this.#choices.delete(address);
     this.#choices.set(address, isOpen);
     const length = () => encodeURIComponent([...this.#choices.keys()].join()).length;
-    for (const oldest of this.#choices.keys())
-      if (this.#choices.size > limits.pageLimitDefault || length() > choicesLengthMax) this.#choices.delete(oldest);
+    for (const oldest of this.#choices.keys()) {
+      if (this.#choices.size > limits.pageLimitDefault || length() > choicesLengthMax) {
+        this.#choices.delete(oldest);
+      }
+    }
   }
 
-  /** The query fields that say which rows the tree has. When a search ends, the branches above the cursor open. */
+  /**
+   * The query fields that say which rows the tree has. When a search ends, the branches above the
+   * cursor open.
+   */
   #shape(search: string, at: RowsQuery['at']) {
-    const levels = this.#opensBranches && search === '' && typeof at === 'object' ? at.around.split('/') : [];
-    for (let depth = 1; depth < levels.length; depth++) this.#choose(levels.slice(0, depth).join('/'), true);
+    const levels =
+      this.#opensBranches && search === '' && typeof at === 'object' ? at.around.split('/') : [];
+    for (let depth = 1; depth < levels.length; depth++) {
+      this.#choose(levels.slice(0, depth).join('/'), true);
+    }
     this.#opensBranches = search !== '';
-    const chosen = (isOpen: boolean) => [...this.#choices.keys()].filter((one) => this.#choices.get(one) === isOpen);
+    const chosen = (isOpen: boolean) =>
+      [...this.#choices.keys()].filter((one) => this.#choices.get(one) === isOpen);
     return search === '' ? { openUpTo, open: chosen(true), closed: chosen(false) } : { search };
   }
 
@@ -227,7 +275,12 @@ export class AddressesPage implements Page {
       },
       open
         ? { key: 'left', label: 'close', inFooter: true, run: choose(false) }
-        : { key: 'left', label: 'go to the branch', refusal: depth === 0 && 'This is a top row.', run: toParent },
+        : {
+            key: 'left',
+            label: 'go to the branch',
+            refusal: depth === 0 && 'This is a top row.',
+            run: toParent,
+          },
     ];
   }
 
@@ -242,7 +295,9 @@ export class AddressesPage implements Page {
       span(silence ? `  ${silence}` : '', 'warn'),
     ];
     const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
-    const known = valuesOf(rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed);
+    const known = valuesOf(
+      rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed,
+    );
     const life = lifeLines(screen, known[0]!, width, true);
     const lines = valueLines(known, { width, height: height - life.length }, now);
     return { title, lines: [...life, ...lines] };

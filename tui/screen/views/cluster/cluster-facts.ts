@@ -20,15 +20,31 @@ export const longName = ({ partition }: Partition): string =>
 export function nodeState(cluster: Cluster, node: ClusterNode) {
   const { partitions } = cluster;
   const sickness = sicknessOf(cluster, node.name);
-  if (sickness?.isSevere) return { text: `✖ ${sickness.state}`, token: 'danger' } as const;
-  if (sickness) return { text: `! ${sickness.state}`, token: 'warn' } as const;
-  if (node.waiting) return { text: '✖ waiting', token: 'danger' } as const;
-  if (node.stopped) return { text: '○ stopped', token: 'warn' } as const;
-  if (node.cutOff) return { text: '✖ cut off', token: 'danger' } as const;
-  if (!node.live && !node.intermittent) return { text: '✖ down', token: 'danger' } as const;
-  if (node.draining) return { text: '▼ draining', token: 'warn' } as const;
+  if (sickness?.isSevere) {
+    return { text: `✖ ${sickness.state}`, token: 'danger' } as const;
+  }
+  if (sickness) {
+    return { text: `! ${sickness.state}`, token: 'warn' } as const;
+  }
+  if (node.waiting) {
+    return { text: '✖ waiting', token: 'danger' } as const;
+  }
+  if (node.stopped) {
+    return { text: '○ stopped', token: 'warn' } as const;
+  }
+  if (node.cutOff) {
+    return { text: '✖ cut off', token: 'danger' } as const;
+  }
+  if (!node.live && !node.intermittent) {
+    return { text: '✖ down', token: 'danger' } as const;
+  }
+  if (node.draining) {
+    return { text: '▼ draining', token: 'warn' } as const;
+  }
   const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
-  return isBehind ? ({ text: '▲ catching up', token: 'warn' } as const) : ({ text: '● live', token: 'ok' } as const);
+  return isBehind
+    ? ({ text: '▲ catching up', token: 'warn' } as const)
+    : ({ text: '● live', token: 'ok' } as const);
 }
 
 export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
@@ -37,7 +53,9 @@ export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
 export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
   const { name, address, version, startedAt, freeBytes } = node;
   const listed = (...states: CopyState[]): string | false => {
-    const found = cluster.partitions.filter((partition) => states.includes(copyState(partition, node)));
+    const found = cluster.partitions.filter((partition) =>
+      states.includes(copyState(partition, node)),
+    );
     const names = found.map((partition) => partition.partition + lagText(partition, name));
     return found.length > 0 && `${found.length}: ${names.join(', ')}`;
   };
@@ -58,13 +76,17 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
     Cluster: clusterText(cluster),
-    ZooKeeper: cluster.coordinatorServers?.map(({ address = 'a server', up }) => `${address} is ${up ? 'up' : 'down'}`),
+    ZooKeeper: cluster.coordinatorServers?.map(
+      ({ address = 'a server', up }) => `${address} is ${up ? 'up' : 'down'}`,
+    ),
   };
 }
 
 function clusterText(cluster: Cluster): string {
   const { id, controller = 'none', coordinator, storage } = cluster;
-  if (isStandalone(cluster)) return `single node, store ${storage.kind}, ${bytesText(storage.bytes)} used`;
+  if (isStandalone(cluster)) {
+    return `single node, store ${storage.kind}, ${bytesText(storage.bytes)} used`;
+  }
   return `${id.slice(0, 8)}, controller ${controller}, coordinator ${coordinator}`;
 }
 
@@ -77,7 +99,9 @@ function lagText({ replicas }: Partition, name: string): string {
 function copyTexts({ nodes }: Cluster, partition: Partition): string[] {
   return nodes.flatMap((node) => {
     const state = copyState(partition, node);
-    return state === 'leader' || state === 'none' ? [] : `${node.name} ${state}${lagText(partition, node.name)}`;
+    return state === 'leader' || state === 'none'
+      ? []
+      : `${node.name} ${state}${lagText(partition, node.name)}`;
   });
 }
 
@@ -103,13 +127,18 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
     Followers: copyTexts(cluster, partition),
     'Moving to': target?.join(', '),
     Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. Too few answer, so it refuses messages.' : ''}`,
-    Log: leader !== '' && `ends at ${thousandsText(logEnd)}, committed up to ${thousandsText(highWatermark)}`,
+    Log:
+      leader !== '' &&
+      `ends at ${thousandsText(logEnd)}, committed up to ${thousandsText(highWatermark)}`,
   };
 }
 
 function electionText(cluster: Cluster, { replicas }: Partition): string {
   const candidates = replicas.filter(({ inSync }) => inSync).map(({ node }) => node);
-  if (!candidates.some((name) => isLive(cluster, name)))
+  if (!candidates.some((name) => isLive(cluster, name))) {
     return `Waiting for ${candidates.join(' or ') || 'a node'} to return with a complete copy.`;
-  return cluster.coordinatorReachable ? 'An election is under way.' : 'The election waits for the coordinator.';
+  }
+  return cluster.coordinatorReachable
+    ? 'An election is under way.'
+    : 'The election waits for the coordinator.';
 }

@@ -12,7 +12,11 @@ import { safetyOf } from './safety.ts';
 function clusterOf(nodeCount: number, partitionCount: number): Cluster {
   const names = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
   const partitions = Array.from({ length: partitionCount + 1 }, (_, partition) => {
-    const replicas = [0, 1, 2].map((copy) => ({ node: names[(partition + copy) % nodeCount]!, inSync: true, lag: 0 }));
+    const replicas = [0, 1, 2].map((copy) => ({
+      node: names[(partition + copy) % nodeCount]!,
+      inSync: true,
+      lag: 0,
+    }));
     return {
       partition,
       leader: replicas[0]!.node,
@@ -32,18 +36,31 @@ function clusterOf(nodeCount: number, partitionCount: number): Cluster {
     draining: false,
     freeBytes: 2 ** 35,
     leads: partitions.filter(({ leader }) => leader === name).length,
-    replicas: partitions.filter(({ replicas }) => replicas.some(({ node }) => node === name)).length,
+    replicas: partitions.filter(({ replicas }) => replicas.some(({ node }) => node === name))
+      .length,
   }));
   const storage = { full: false, kind: 'sqlite', bytes: 0, durability: {} };
-  const control = { id: '5d3f09ab', coordinator: 'zookeeper', coordinatorReachable: true, controller: 'n1' };
+  const control = {
+    id: '5d3f09ab',
+    coordinator: 'zookeeper',
+    coordinatorReachable: true,
+    controller: 'n1',
+  };
   return { ...control, partitionCount, underReplicated: 0, nodes, partitions, storage };
 }
 
 /** Marks a node as down, and lets the next copy lead its partitions. */
 function kill(cluster: Cluster, name: string): Cluster {
-  Object.assign(cluster.nodes.find((node) => node.name === name)!, { live: false, address: '', leads: 0 });
-  for (const partition of cluster.partitions)
-    if (partition.leader === name) partition.leader = partition.replicas[1]!.node;
+  Object.assign(cluster.nodes.find((node) => node.name === name)!, {
+    live: false,
+    address: '',
+    leads: 0,
+  });
+  for (const partition of cluster.partitions) {
+    if (partition.leader === name) {
+      partition.leader = partition.replicas[1]!.node;
+    }
+  }
   return cluster;
 }
 
@@ -73,21 +90,29 @@ function withStatus(
 
 test('the map shows the zones, and warns if the loss of one would stop partitions', () => {
   const cluster = { ...clusterOf(5, 32), copies: 3, featureLevel: 8 };
-  for (const [index, node] of cluster.nodes.entries()) node.zone = `eu-west-1${'aabbc'[index]}`;
+  for (const [index, node] of cluster.nodes.entries()) {
+    node.zone = `eu-west-1${'aabbc'[index]}`;
+  }
   return withStatus(cluster, (ui) => ui.expectFrames('cluster-zones', ['80x24']));
 });
 
 test('a healthy cluster looks as recorded', () =>
-  withStatus(clusterOf(3, 32), (ui) => ui.expectFrames('cluster', ['60x16', '80x24', '120x40', '200x60'])));
+  withStatus(clusterOf(3, 32), (ui) =>
+    ui.expectFrames('cluster', ['60x16', '80x24', '120x40', '200x60']),
+  ));
 
 test('partitions with fewer copies than the cluster asks for are missing a copy', () => {
-  const problemsWith = (copies: number) => clusterProblems({ ...clusterOf(3, 2), copies }).map(({ short }) => short);
+  const problemsWith = (copies: number) =>
+    clusterProblems({ ...clusterOf(3, 2), copies }).map(({ short }) => short);
   assert.equal([problemsWith(3), problemsWith(4)], [[], ['3 partitions missing a copy']]);
 });
 
 test('a troubled cluster looks as recorded, and explains each node and partition', () =>
   withStatus(troubled(), async (ui) => {
-    assert.match(await ui.press('j<enter>'), /Catching up +2: 7 \(3 behind\), 8 \(1,204,000 behind\)/);
+    assert.match(
+      await ui.press('j<enter>'),
+      /Catching up +2: 7 \(3 behind\), 8 \(1,204,000 behind\)/,
+    );
     await ui.press('<escape><tab>lll');
     await ui.expectFrames('cluster-troubled', ['60x16', '80x24', '120x40']);
     assert.match(await ui.press('<enter>'), 'Waiting for n4 to return');
@@ -118,7 +143,10 @@ test('a large map shows the part with the selected node and partition, and a cli
   withStatus(clusterOf(9, 256), async (ui) => {
     await ui.expectFrames('cluster-large', ['60x16', '80x24', '200x60']);
     await ui.resize(60, 16);
-    assert.match(await ui.press('G<tab>G'), /▾.*▸ n9 .*partitions 2\d\d to 256 of 257.*Partition 256: n5 leads/s);
+    assert.match(
+      await ui.press('G<tab>G'),
+      /▾.*▸ n9 .*partitions 2\d\d to 256 of 257.*Partition 256: n5 leads/s,
+    );
     assert.match(await ui.click('□■'), /Partition 2[45]\d: n8 leads/);
     assert.match(await ui.click('n8  '), '▸ n8');
   }));
@@ -126,7 +154,10 @@ test('a large map shows the part with the selected node and partition, and a cli
 test('each node has a row with a cell for each partition, and epochs are behind Enter', () =>
   withStatus(kill(clusterOf(3, 5), 'n2'), async (ui) => {
     const text = await ui.press('l');
-    assert.match(text, /n1 +● live +■ □ □ ■ □ □ .*\n.*n2 +✖ down +(✖ ){6}.*\n.*n3 +● live +□ ■ ■ □ ■ ■ /);
+    assert.match(
+      text,
+      /n1 +● live +■ □ □ ■ □ □ .*\n.*n2 +✖ down +(✖ ){6}.*\n.*n3 +● live +□ ■ ■ □ ■ ■ /,
+    );
     assert.match(text, '■ leader · □ copy in sync · ✖ missing');
     assert.not.match(text, 'Epoch');
     assert.match(await ui.press('<enter>'), /Partition 1 .*Epoch +3.*ends at 92/s);
@@ -146,14 +177,17 @@ test('one sentence says whether data is safe', () => {
   };
   const alone = (cluster: Cluster): void => {
     cluster.coordinator = 'standalone';
-    for (const each of cluster.partitions) Object.assign(each, { minInSync: 1, replicas: each.replicas.slice(0, 1) });
+    for (const each of cluster.partitions) {
+      Object.assign(each, { minInSync: 1, replicas: each.replicas.slice(0, 1) });
+    }
   };
   const fillDisk = (cluster: Cluster, refusingSends: number): void => {
     cluster.nodes[1]!.freeBytes = 0;
     cluster.refusingSends = refusingSends;
   };
   const safe = 'Your data is safe: every message is on';
-  const oneCopy = 'Your data is at risk: 6 partitions have only one complete copy on a running node';
+  const oneCopy =
+    'Your data is at risk: 6 partitions have only one complete copy on a running node';
   const cases: [string, string][] = [
     [after(() => {}), `✔ ${safe} 3 nodes.`],
     [after((it) => kill(it, 'n2')), `! ${safe} 2 nodes, but n2 is down.`],
@@ -178,17 +212,27 @@ test('one sentence says whether data is safe', () => {
       '✖ Data is out of reach for now: 1 partition has no leader.',
     ],
     [
-      after((it) => Object.assign(kill(it, 'n2').partitions[1]!, { replicas: [{ node: 'n2', inSync: true }] })),
+      after((it) =>
+        Object.assign(kill(it, 'n2').partitions[1]!, { replicas: [{ node: 'n2', inSync: true }] }),
+      ),
       '✖ Data is out of reach: 1 partition has no complete copy on a running node.',
     ],
-    [after((it) => Object.assign(it.storage, { kind: 'memory' })), '✖ Your data is at risk: it is only in memory.'],
-    [after(alone, 1), '! Your data has one copy: it survives a crash, but not the loss of the disk.'],
+    [
+      after((it) => Object.assign(it.storage, { kind: 'memory' })),
+      '✖ Your data is at risk: it is only in memory.',
+    ],
+    [
+      after(alone, 1),
+      '! Your data has one copy: it survives a crash, but not the loss of the disk.',
+    ],
     [
       after((it) => Object.assign(it.storage.durability, { weak: 'fsync is off' })),
       "✖ Your data is at risk: with the database's settings, a power cut can lose confirmed messages.",
     ],
   ];
-  for (const [actual, expected] of cases) assert.is(actual, expected);
+  for (const [actual, expected] of cases) {
+    assert.is(actual, expected);
+  }
 });
 
 test('a new leader is marked for ten seconds, and the last real leader is named', () => {
@@ -199,7 +243,13 @@ test('a new leader is marked for ten seconds, and the last real leader is named'
     changes.observe(cluster, now);
     return changes.recent(cluster.partitions[0]!, now)?.from;
   };
-  const seen = [observe('n1', 0), observe('', 1), observe('n2', 2), observe('n2', 10_002), observe('n3', 99_000)];
+  const seen = [
+    observe('n1', 0),
+    observe('', 1),
+    observe('n2', 2),
+    observe('n2', 10_002),
+    observe('n3', 99_000),
+  ];
   assert.equal(seen, [undefined, 'n1', 'n1', undefined, undefined]);
 });
 
@@ -250,7 +300,10 @@ test('z stops or kills a local node after a question, and Z starts it, unless th
 
 test('a single node cannot be drained, and its last map stays when it cannot be read', () =>
   withScreen({ view: 'cluster' }, async (ui, client) => {
-    assert.match(await ui.press('d'), /Your data .*all on this node.*chasqui up --nodes 3.*This is the only node/s);
+    assert.match(
+      await ui.press('d'),
+      /Your data .*all on this node.*chasqui up --nodes 3.*This is the only node/s,
+    );
     client.cluster = () => Promise.reject(new Error('No answer.'));
     assert.match(
       await ui.press('<ctrl-r>'),
@@ -260,12 +313,19 @@ test('a single node cannot be drained, and its last map stays when it cannot be 
 
 test('logged in at a node that is cut off, the screen shows the view of the others, and names that node', () => {
   const alone = { ...kill(kill(clusterOf(3, 5), 'n2'), 'n3'), node: 'n1' };
-  const others = ['n2', 'n3'].map((node) => ({ ...kill(clusterOf(3, 5), 'n1'), node, refusingSends: 0 }));
+  const others = ['n2', 'n3'].map((node) => ({
+    ...kill(clusterOf(3, 5), 'n1'),
+    node,
+    refusingSends: 0,
+  }));
   return withStatus(
     alone,
     async (ui) => {
       const text = await ui.press('');
-      assert.match(text, /✖ n1 cut off.*as n2 sees them.*n1 cannot reach n2 and n3; they serve all queues\./s);
+      assert.match(
+        text,
+        /✖ n1 cut off.*as n2 sees them.*n1 cannot reach n2 and n3; they serve all queues\./s,
+      );
       assert.match(text, /n1 +✖ cut off.*n2 +● live.*n3 +● live/s);
       assert.match(await ui.press('0'), 'n1 cannot reach n2 and n3');
     },

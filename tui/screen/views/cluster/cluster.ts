@@ -18,7 +18,9 @@ export const clusterView: ScreenView = {
   open: clusterPage,
   watch(screen) {
     const { value } = screen.connection.cluster();
-    if (value !== undefined) screen.keep(leaderChanges).observe(value, Date.now());
+    if (value !== undefined) {
+      screen.keep(leaderChanges).observe(value, Date.now());
+    }
   },
 };
 
@@ -38,7 +40,8 @@ function clusterPage(screen: Screen): Page {
   const nodes = new NodeMap(screen, partitions, (node) => nodeActions(screen, node));
   return {
     layout: (area) => {
-      // On a small screen the map needs the rows, and the selected partition gets one without a border.
+      // On a small screen the map needs the rows, and the selected partition gets one without a
+      // border.
       const rowsBelow = area.height < 16 ? 1 : partitionRows;
       const needed = nodes.rowsNeeded(area.width) + rowsBelow;
       const [both] = splitRows(area, area.height < needed + emptyRowsMin ? area.height : needed);
@@ -46,12 +49,22 @@ function clusterPage(screen: Screen): Page {
     },
     actions: () =>
       screen.focused() === nodes
-        ? [{ key: 'nextPane', label: 'partitions', inFooter: true, run: () => screen.focus(partitions) }]
+        ? [
+            {
+              key: 'nextPane',
+              label: 'partitions',
+              inFooter: true,
+              run: () => screen.focus(partitions),
+            },
+          ]
         : [],
     select: (name) => {
       const [, number] = name.split('partition ');
-      if (number === undefined) nodes.select(name);
-      else partitions.select(Number(number));
+      if (number === undefined) {
+        nodes.select(name);
+      } else {
+        partitions.select(Number(number));
+      }
     },
   };
 }
@@ -67,14 +80,18 @@ function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Act
       const command = !node?.live && nodesHere?.commands.get(name);
       return node && { ...nodeFacts(current, node, connection.now()), 'To start it': command };
     }),
-    (nodesHere?.runs(name) ?? (live && error === undefined)) ? stopAction(screen, name) : startAction(screen, name),
+    (nodesHere?.runs(name) ?? (live && error === undefined))
+      ? stopAction(screen, name)
+      : startAction(screen, name),
     verbAction(screen, {
       ...drain,
       key: 'delete',
       label: 'drain',
       values: { node: name },
       isProtected: connection.mark.protected === true,
-      refusal: isStandalone(cluster!) ? onlyNode : draining && `${name} is already draining. Z cancels.`,
+      refusal: isStandalone(cluster!)
+        ? onlyNode
+        : draining && `${name} is already draining. Z cancels.`,
     }),
     verbAction(screen, {
       ...drain,
@@ -97,13 +114,22 @@ function stopAction(screen: Screen, name: string): Action {
     connection.polls.refresh();
   };
   const answers = [
-    { label: 'Stop it', note: 'It first hands its partitions to the other nodes.', run: end('stop', 'Stopped') },
-    { label: 'Kill it', note: 'As in a crash: the other nodes notice it, and take over.', run: end('kill', 'Killed') },
+    {
+      label: 'Stop it',
+      note: 'It first hands its partitions to the other nodes.',
+      run: end('stop', 'Stopped'),
+    },
+    {
+      label: 'Kill it',
+      note: 'As in a crash: the other nodes notice it, and take over.',
+      run: end('kill', 'Killed'),
+    },
   ];
   const text = `Stop ${name}? Its data is kept. Messages flow while most nodes run.`;
   const refusal =
     (options.isReadOnly && 'This screen is read-only.') ||
-    (nodesHere === undefined && 'Only the screen that started a local cluster can stop its nodes.') ||
+    (nodesHere === undefined &&
+      'Only the screen that started a local cluster can stop its nodes.') ||
     (connection.mark.protected && 'This context is protected, so the screen stops no node.');
   const run = () => ask(screen, { title: `Node ${name}`, text, answers });
   return { key: 'pause', label: 'stop node', inFooter: true, refusal, run };
@@ -123,7 +149,13 @@ function startAction({ activity, connection, options }: Screen, name: string): A
   const refusal = options.isReadOnly
     ? 'This screen is read-only.'
     : command === undefined && `This screen did not start ${name}. Start it on its machine.`;
-  return { key: 'resume', label: 'start node', inFooter: true, refusal, run: () => activity.start(command!, 0, start) };
+  return {
+    key: 'resume',
+    label: 'start node',
+    inFooter: true,
+    refusal,
+    run: () => activity.start(command!, 0, start),
+  };
 }
 
 function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition): Action {
@@ -143,10 +175,17 @@ function moveLeaderAction(screen: Screen, cluster: Cluster, partition: Partition
 }
 
 /** The action that opens all facts about a node or a partition. They stay current. */
-function detailsAction(screen: Screen, title: string, facts: (cluster: Cluster) => Facts | undefined): Action {
+function detailsAction(
+  screen: Screen,
+  title: string,
+  facts: (cluster: Cluster) => Facts | undefined,
+): Action {
   const pane = new TextPane(({ width }) => ({
     title: [span(title, 'title')],
-    lines: factLines(facts(screen.connection.cluster().value!) ?? { State: 'no longer part of the cluster' }, width),
+    lines: factLines(
+      facts(screen.connection.cluster().value!) ?? { State: 'no longer part of the cluster' },
+      width,
+    ),
   }));
   return { key: 'open', label: 'details', inFooter: true, run: () => screen.open(pageOf(pane)) };
 }

@@ -11,31 +11,66 @@ export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && (node.live || node.intermittent));
 
 /** The free space of a node's store. An unknown amount is infinite. */
-export function diskOf(cluster: Cluster, node: ClusterNode): { readonly freeBytes: number; readonly full: boolean } {
+export function diskOf(
+  cluster: Cluster,
+  node: ClusterNode,
+): { readonly freeBytes: number; readonly full: boolean } {
   const { freeBytes = Infinity } = isStandalone(cluster) ? cluster.storage : node;
-  return { freeBytes, full: isStandalone(cluster) ? cluster.storage.full : freeBytes < limits.freeBytesReserve };
+  return {
+    freeBytes,
+    full: isStandalone(cluster) ? cluster.storage.full : freeBytes < limits.freeBytesReserve,
+  };
 }
 
-/** The state of a node's copy of a partition. While a partition moves, copies are `arriving` and `leaving`. */
-export type CopyState = 'leader' | 'in sync' | 'catching up' | 'down' | 'stopped' | 'arriving' | 'leaving' | 'none';
+/**
+ * The state of a node's copy of a partition. While a partition moves, copies are `arriving` and
+ * `leaving`.
+ */
+export type CopyState =
+  | 'leader'
+  | 'in sync'
+  | 'catching up'
+  | 'down'
+  | 'stopped'
+  | 'arriving'
+  | 'leaving'
+  | 'none';
 
 export function copyState({ leader, replicas, target }: Partition, node: ClusterNode): CopyState {
   const { name, live, intermittent, stopped } = node;
   const replica = replicas.find(({ node }) => node === name);
   const isWanted = target?.includes(name);
-  if (replica === undefined) return isWanted ? 'arriving' : 'none';
-  if (!live && !intermittent) return stopped ? 'stopped' : 'down';
-  if (leader === name) return 'leader';
-  if (isWanted === false) return 'leaving';
-  if (replica.inSync) return 'in sync';
+  if (replica === undefined) {
+    return isWanted ? 'arriving' : 'none';
+  }
+  if (!live && !intermittent) {
+    return stopped ? 'stopped' : 'down';
+  }
+  if (leader === name) {
+    return 'leader';
+  }
+  if (isWanted === false) {
+    return 'leaving';
+  }
+  if (replica.inSync) {
+    return 'in sync';
+  }
   return isWanted ? 'arriving' : 'catching up';
 }
 
 /** The problems that a partition can have, worst first. With the first two it refuses messages. */
-export const troubles = ['without a leader', 'with too few copies', 'missing a copy', 'moving'] as const;
+export const troubles = [
+  'without a leader',
+  'with too few copies',
+  'missing a copy',
+  'moving',
+] as const;
 export type Trouble = (typeof troubles)[number];
 
-/** Counts the copies that are in sync. A copy on a node that is down is missing before its leader has noticed. */
+/**
+ * Counts the copies that are in sync. A copy on a node that is down is missing before its leader
+ * has noticed.
+ */
 export const completeCopies = (cluster: Cluster, { replicas }: Partition): number =>
   replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
 
@@ -43,21 +78,31 @@ export const completeCopies = (cluster: Cluster, { replicas }: Partition): numbe
 export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
   const { leader, minInSync, replicas, target } = partition;
   const healthy = completeCopies(cluster, partition);
-  if (leader === '') return 'without a leader';
-  if (healthy < minInSync || partition.tooFewCopies) return 'with too few copies';
-  if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) return 'missing a copy';
+  if (leader === '') {
+    return 'without a leader';
+  }
+  if (healthy < minInSync || partition.tooFewCopies) {
+    return 'with too few copies';
+  }
+  if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) {
+    return 'missing a copy';
+  }
   return target === undefined ? undefined : 'moving';
 }
 
 /** Groups the partitions by their worst problem, worst first. Healthy partitions are left out. */
 export function partitionsByTrouble(cluster: Cluster): [Trouble, Partition[]][] {
   const groups = Map.groupBy(cluster.partitions, (partition) => troubleOf(cluster, partition));
-  return troubles.filter((trouble) => groups.has(trouble)).map((trouble) => [trouble, groups.get(trouble)!]);
+  return troubles
+    .filter((trouble) => groups.has(trouble))
+    .map((trouble) => [trouble, groups.get(trouble)!]);
 }
 
 /** The nodes that could take over as the leader of a partition. */
 export function possibleLeaders({ nodes }: Cluster, partition: Partition): string[] {
-  return nodes.filter((node) => !node.draining && copyState(partition, node) === 'in sync').map(({ name }) => name);
+  return nodes
+    .filter((node) => !node.draining && copyState(partition, node) === 'in sync')
+    .map(({ name }) => name);
 }
 
 /** How long the map marks a new leader. */
@@ -71,20 +116,30 @@ export class LeaderChanges {
   observedAt = 0;
 
   observe(cluster: Cluster, now: number): void {
-    if (cluster === this.#last) return;
+    if (cluster === this.#last) {
+      return;
+    }
     // After a long pause, the time of a change is unknown.
-    const before = this.#last?.id === cluster.id && now - this.observedAt < 60_000 ? this.#last.partitions : [];
+    const before =
+      this.#last?.id === cluster.id && now - this.observedAt < 60_000 ? this.#last.partitions : [];
     for (const [index, { partition, leader, leaderEpoch }] of before.entries()) {
       const after = cluster.partitions[index];
-      if (after?.leader !== leader || after.leaderEpoch !== leaderEpoch)
-        this.#changes.set(partition, { from: leader || (this.#changes.get(partition)?.from ?? ''), at: now });
+      if (after?.leader !== leader || after.leaderEpoch !== leaderEpoch) {
+        this.#changes.set(partition, {
+          from: leader || (this.#changes.get(partition)?.from ?? ''),
+          at: now,
+        });
+      }
     }
     this.#last = cluster;
     this.observedAt = now;
   }
 
   /** The previous leader of a partition and the time of the change, if it was recent. */
-  recent({ partition }: Partition, now: number): { readonly from: string; readonly at: number } | undefined {
+  recent(
+    { partition }: Partition,
+    now: number,
+  ): { readonly from: string; readonly at: number } | undefined {
     const change = this.#changes.get(partition);
     return change !== undefined && now - change.at < markedMs ? change : undefined;
   }

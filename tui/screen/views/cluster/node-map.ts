@@ -7,14 +7,25 @@ import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
-import { clickable, fitLine, type Line, paragraph, type Span, span, wrapFacts } from '../../terminal/line.ts';
+import {
+  clickable,
+  fitLine,
+  type Line,
+  paragraph,
+  type Span,
+  span,
+  wrapFacts,
+} from '../../terminal/line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { nodeState, uptime } from './cluster-facts.ts';
 import { type ClusterNode, copyState, isStandalone, type Partition, troubleOf } from './health.ts';
 import type { PartitionPane } from './partition-pane.ts';
 import { type Safety, safetyOf } from './safety.ts';
 
-/** The signs of the cells, in the order of the legend. They also differ without colours, and in ASCII. */
+/**
+ * The signs of the cells, in the order of the legend. They also differ without colours, and in
+ * ASCII.
+ */
 export const signs = {
   leader: span('■', 'ok'),
   'in sync': span('□', 'ok'),
@@ -31,9 +42,16 @@ const stateWidth = '▲ catching up'.length;
 /** The rows for the sentence about safety, and for the legend. A short text leaves one blank. */
 const textRows = 2;
 
-/** The layout of the cells. Partitions that do not fit beside a node continue below, in another block of rows. */
+/**
+ * The layout of the cells. Partitions that do not fit beside a node continue below, in another
+ * block of rows.
+ */
 function gridOf({ nodes, partitions }: Cluster, width: number) {
-  const nameWidth = clamp(Math.max(...nodes.map(({ name }) => name.length)), 4, Math.floor(width / 5));
+  const nameWidth = clamp(
+    Math.max(...nodes.map(({ name }) => name.length)),
+    4,
+    Math.floor(width / 5),
+  );
   const labelWidth = nameWidth + stateWidth + 6;
   const room = width - labelWidth - 1;
   const blocks = Math.ceil(partitions.length / room);
@@ -51,7 +69,11 @@ export class NodeMap extends List<ClusterNode> {
   /** The first visible node. */
   #top = 0;
 
-  constructor(screen: Screen, partitions: PartitionPane, actions: (node: ClusterNode) => readonly Action[]) {
+  constructor(
+    screen: Screen,
+    partitions: PartitionPane,
+    actions: (node: ClusterNode) => readonly Action[],
+  ) {
     const { connection } = screen;
     const state = (node: ClusterNode) => nodeState(connection.cluster().value!, node).text;
     super(screen, {
@@ -61,9 +83,14 @@ export class NodeMap extends List<ClusterNode> {
       id: ({ name }) => name,
       rows: () => ({ ...connection.cluster(), value: connection.cluster().value?.nodes }),
       searchText: (node) => `${node.name} ${node.address} ${node.zone ?? ''} ${state(node)}`,
-      columns: [nameColumn(({ name }) => name), { title: 'state', text: state }, ...factColumns(screen)],
+      columns: [
+        nameColumn(({ name }) => name),
+        { title: 'state', text: state },
+        ...factColumns(screen),
+      ],
       empty: () => ['No node is known.'],
-      actions: (node) => (node === undefined ? [] : [...actions(node), ...partitions.sideActions()]),
+      actions: (node) =>
+        node === undefined ? [] : [...actions(node), ...partitions.sideActions()],
     });
     this.#screen = screen;
     this.#partitions = partitions;
@@ -72,31 +99,49 @@ export class NodeMap extends List<ClusterNode> {
   /** The height, with the border, at which the whole map is visible. */
   rowsNeeded(width: number): number {
     const cluster = this.#screen.connection.cluster().value;
-    const mapRows = cluster === undefined ? 4 : gridOf(cluster, width - 2).blocks * (cluster.nodes.length + 1);
+    const mapRows =
+      cluster === undefined ? 4 : gridOf(cluster, width - 2).blocks * (cluster.nodes.length + 1);
     return 2 + 2 * textRows + mapRows + findingLines(cluster, width - 2).length;
   }
 
   override draw(size: Size, isFocused: boolean): Box {
     const list = super.draw(size, isFocused);
     const { value: cluster, error } = this.#screen.connection.cluster();
-    if (cluster === undefined || this.selected === undefined) return list;
+    if (cluster === undefined || this.selected === undefined) {
+      return list;
+    }
     const safety: Safety =
       error === undefined
         ? safetyOf(cluster)
-        : { text: `✖ It is unknown whether your data is safe. ${errorText(error)}`, token: 'danger' };
+        : {
+            text: `✖ It is unknown whether your data is safe. ${errorText(error)}`,
+            token: 'danger',
+          };
     const findings = error === undefined ? findingLines(cluster, size.width) : [];
-    const sentence = [...findings, ...paragraph(safety.text, size.width, safety.token).slice(0, textRows + 1)];
-    const cells = this.rows.map((node) => cluster.partitions.map((each) => this.#sign(cluster, each, node)));
+    const sentence = [
+      ...findings,
+      ...paragraph(safety.text, size.width, safety.token).slice(0, textRows + 1),
+    ];
+    const cells = this.rows.map((node) =>
+      cluster.partitions.map((each) => this.#sign(cluster, each, node)),
+    );
     const legend = legendLines(new Set(cells.flat()), size.width);
     const viewer = !isStandalone(cluster) && cluster.node;
     const above = sentence.length < textRows ? [...sentence, []] : sentence;
     const height = size.height - above.length - legend.length;
-    const { lines, foot } = this.#map(gridOf(cluster, size.width), cells, { width: size.width, height }, isFocused);
+    const { lines, foot } = this.#map(
+      gridOf(cluster, size.width),
+      cells,
+      { width: size.width, height },
+      isFocused,
+    );
     return {
       title: [...(list.title ?? []), span(viewer ? `  as ${viewer} sees them` : '', 'muted')],
       foot: [...foot, ...(list.foot ?? [])],
       lines: [...above, ...lines, ...(lines.length < height ? [[]] : []), ...legend],
-      spoken: [...(cluster.findings ?? []).map(({ text }) => text), safety.text, list.spoken].join(' '),
+      spoken: [...(cluster.findings ?? []).map(({ text }) => text), safety.text, list.spoken].join(
+        ' ',
+      ),
     };
   }
 
@@ -104,13 +149,22 @@ export class NodeMap extends List<ClusterNode> {
     const state = copyState(partition, node);
     const trouble = troubleOf(cluster, partition);
     const refuses = trouble === 'without a leader' || trouble === 'with too few copies';
-    if (refuses && (state === 'leader' || state === 'in sync')) return signs['refuses messages'];
-    if (state === 'leader' && this.#partitions.changeText(partition) !== '') return signs['new leader'];
-    if (state === 'down' || state === 'stopped') return signs.missing;
+    if (refuses && (state === 'leader' || state === 'in sync')) {
+      return signs['refuses messages'];
+    }
+    if (state === 'leader' && this.#partitions.changeText(partition) !== '') {
+      return signs['new leader'];
+    }
+    if (state === 'down' || state === 'stopped') {
+      return signs.missing;
+    }
     return signs[state];
   }
 
-  /** Draws the blocks and the nodes that fit, around the selected ones. The foot names a part of the partitions. */
+  /**
+   * Draws the blocks and the nodes that fit, around the selected ones. The foot names a part of the
+   * partitions.
+   */
   #map(grid: Grid, cells: readonly Line[], { width, height }: Size, isFocused: boolean) {
     const { perRow, factsWidth } = grid;
     const count = cells[0]!.length;
@@ -121,25 +175,35 @@ export class NodeMap extends List<ClusterNode> {
     const perPage = perRow * Math.max(1, Math.floor(height / (nodeRows + 1)));
     const from = this.#partitions.index - (this.#partitions.index % perPage);
     const to = Math.min(count, from + perPage);
-    const facts = factsWidth < 5 ? [] : tableLines(factColumns(this.#screen), this.rows, factsWidth);
+    const facts =
+      factsWidth < 5 ? [] : tableLines(factColumns(this.#screen), this.rows, factsWidth);
     const lines: Line[] = [];
     for (let first = from; first < to; first += perRow) {
-      const factsOf = (row: number): Line => (first === from && facts.length > 0 ? [span('  '), ...facts[row]!] : []);
+      const factsOf = (row: number): Line =>
+        first === from && facts.length > 0 ? [span('  '), ...facts[row]!] : [];
       lines.push([...this.#ruler(grid, first, count), ...factsOf(0)]);
       for (let row = this.#top; row < this.#top + nodeRows; row++) {
         const node = this.rows[row]!;
         const cellLine = this.#cells(grid, cells[row]!, first);
         const line = fitLine([...this.#label(grid, node), ...cellLine, ...factsOf(row + 1)], width);
-        lines.push(isFocused && row === cursor ? line.map((each) => ({ ...each, isSelected: true })) : line);
+        lines.push(
+          isFocused && row === cursor ? line.map((each) => ({ ...each, isSelected: true })) : line,
+        );
       }
     }
-    return { lines, foot: to - from < count ? [span(`partitions ${from} to ${to - 1} of ${count} · `, 'muted')] : [] };
+    return {
+      lines,
+      foot:
+        to - from < count ? [span(`partitions ${from} to ${to - 1} of ${count} · `, 'muted')] : [],
+    };
   }
 
   #label({ nameWidth }: Grid, node: ClusterNode): Line {
     const state = nodeState(this.#screen.connection.cluster().value!, node);
     const label = [
-      span(`${node === this.selected ? '▸' : ' '} ${fitText(truncateName(node.name, nameWidth), nameWidth)}  `),
+      span(
+        `${node === this.selected ? '▸' : ' '} ${fitText(truncateName(node.name, nameWidth), nameWidth)}  `,
+      ),
       span(fitText(state.text, stateWidth + 2), state.token),
     ];
     return clickable(label, () => this.select(node.name));
@@ -149,13 +213,18 @@ export class NodeMap extends List<ClusterNode> {
     const partitions = this.#partitions;
     const selected = this.#screen.focused() === partitions ? partitions.index : undefined;
     const cells = all.slice(first, first + perRow).flatMap((sign, at): Line => {
-      const cell = [{ ...sign, isSelected: first + at === selected }, span(' '.repeat(cellWidth - 1))];
+      const cell = [
+        { ...sign, isSelected: first + at === selected },
+        span(' '.repeat(cellWidth - 1)),
+      ];
       return clickable(cell, () => partitions.select(first + at));
     });
     return fitLine(cells, perRow * cellWidth);
   }
 
-  /** The heading of a block: the number of every fifth partition, and a mark above the selected one. */
+  /**
+   * The heading of a block: the number of every fifth partition, and a mark above the selected one.
+   */
   #ruler({ nameWidth, perRow, cellWidth }: Grid, first: number, count: number): Line {
     const width = perRow * cellWidth;
     const mark = (this.#partitions.index - first) * cellWidth;
@@ -163,12 +232,24 @@ export class NodeMap extends List<ClusterNode> {
     for (let at = 0; at < Math.min(perRow, count - first); at += 5) {
       const column = at * cellWidth;
       const end = column + String(first + at).length;
-      if (end <= width && (mark < column || mark >= end)) numbers = numbers.padEnd(column) + (first + at);
+      if (end <= width && (mark < column || mark >= end)) {
+        numbers = numbers.padEnd(column) + (first + at);
+      }
     }
     numbers = numbers.padEnd(width);
-    const heading = span(`  ${'node'.padEnd(nameWidth)}  ${'partition'.padStart(stateWidth)}  `, 'muted');
-    if (mark < 0 || mark >= width) return [heading, span(numbers, 'muted')];
-    return [heading, span(numbers.slice(0, mark), 'muted'), span('▾', 'key'), span(numbers.slice(mark + 1), 'muted')];
+    const heading = span(
+      `  ${'node'.padEnd(nameWidth)}  ${'partition'.padStart(stateWidth)}  `,
+      'muted',
+    );
+    if (mark < 0 || mark >= width) {
+      return [heading, span(numbers, 'muted')];
+    }
+    return [
+      heading,
+      span(numbers.slice(0, mark), 'muted'),
+      span('▾', 'key'),
+      span(numbers.slice(mark + 1), 'muted'),
+    ];
   }
 }
 
@@ -191,17 +272,33 @@ function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
 /** The columns to the right of the cells. */
 function factColumns({ connection }: Screen): Column<ClusterNode>[] {
   const hasZones = connection.cluster().value?.nodes.some(({ zone }) => zone !== undefined);
-  const zone: Column<ClusterNode> = { title: 'zone', cut: 'middle', minWidth: 4, text: (node) => node.zone ?? '' };
+  const zone: Column<ClusterNode> = {
+    title: 'zone',
+    cut: 'middle',
+    minWidth: 4,
+    text: (node) => node.zone ?? '',
+  };
   return [
     ...(hasZones ? [zone] : []),
     countColumn('leads', ({ leads }) => leads),
     countColumn('copies', ({ replicas }) => replicas, { drop: 3 }),
-    { title: 'up', align: 'right', minWidth: 4, drop: 2, text: (node) => uptime(node, connection.now()) },
+    {
+      title: 'up',
+      align: 'right',
+      minWidth: 4,
+      drop: 2,
+      text: (node) => uptime(node, connection.now()),
+    },
     countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
       minWidth: 7,
       drop: 1,
       text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
     }),
-    { title: 'address', drop: 4, text: ({ address }) => address.replace('http://', ''), token: () => 'muted' },
+    {
+      title: 'address',
+      drop: 4,
+      text: ({ address }) => address.replace('http://', ''),
+      token: () => 'muted',
+    },
   ];
 }

@@ -14,7 +14,8 @@ const troubleTokens = {
   moving: 'accent',
 } as const;
 
-const singleNodeHint = 'This node runs alone. chasqui up --nodes 3 starts a cluster on this machine.';
+const singleNodeHint =
+  'This node runs alone. chasqui up --nodes 3 starts a cluster on this machine.';
 const clusterHint = 'A partition is a part of the data. One node leads it, others keep copies.';
 
 export const leaderChanges = (): LeaderChanges => new LeaderChanges();
@@ -28,7 +29,10 @@ export class PartitionPane implements Pane {
   readonly #screen: Screen;
   readonly #actions: (cluster: Cluster, partition: Partition) => readonly Action[];
 
-  constructor(screen: Screen, actions: (cluster: Cluster, partition: Partition) => readonly Action[]) {
+  constructor(
+    screen: Screen,
+    actions: (cluster: Cluster, partition: Partition) => readonly Action[],
+  ) {
     this.#screen = screen;
     this.#actions = actions;
   }
@@ -56,7 +60,9 @@ export class PartitionPane implements Pane {
   actions(): Action[] {
     const cluster = this.#screen.connection.cluster().value;
     const selected = cluster?.partitions[this.index];
-    if (cluster === undefined || selected === undefined) return [];
+    if (cluster === undefined || selected === undefined) {
+      return [];
+    }
     return [
       ...this.#actions(cluster, selected),
       ...this.sideActions().map((action) => ({ ...action, inFooter: action.key === 'right' })),
@@ -68,13 +74,20 @@ export class PartitionPane implements Pane {
     const { value: cluster, error } = this.#screen.connection.cluster();
     const selected = cluster?.partitions[this.index];
     const title = span('Partitions', 'title');
-    if (cluster === undefined || selected === undefined) return { title: [title], lines: [] };
+    if (cluster === undefined || selected === undefined) {
+      return { title: [title], lines: [] };
+    }
     const age = shortDurationText(Date.now() - this.#screen.keep(leaderChanges).observedAt);
     const summary = partitionSummary(cluster, selected, this.changeText(selected));
     const lines = height === 1 ? [[span(` ${summary}`)]] : paragraph(summary, width);
     const hint = paragraph(isStandalone(cluster) ? singleNodeHint : clusterHint, width, 'muted');
     return {
-      title: [title, ...(error === undefined ? healthLine(cluster) : [span(`  ✖ as they were ${age} ago`, 'danger')])],
+      title: [
+        title,
+        ...(error === undefined
+          ? healthLine(cluster)
+          : [span(`  ✖ as they were ${age} ago`, 'danger')]),
+      ],
       lines: lines.length + hint.length <= height ? [...lines, ...hint] : lines,
       spoken: summary,
     };
@@ -83,8 +96,11 @@ export class PartitionPane implements Pane {
   /** Describes a recent change of a partition's leader. Empty if there was none. */
   changeText(partition: Partition): string {
     const change = this.#screen.keep(leaderChanges).recent(partition, Date.now());
-    if (change === undefined) return '';
-    const how = change.from && change.from !== partition.leader ? `took over from ${change.from}` : 'elected';
+    if (change === undefined) {
+      return '';
+    }
+    const how =
+      change.from && change.from !== partition.leader ? `took over from ${change.from}` : 'elected';
     return ` (${how} ${shortDurationText(Date.now() - change.at)} ago)`;
   }
 }

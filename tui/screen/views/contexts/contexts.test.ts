@@ -15,17 +15,30 @@ test('Enter connects only this screen, and U makes a context the default of shel
       await there.queues.create({ name: 'theirs' });
       await run('context mark bob --color red --protected yes');
       await using client = await connect({ context: 'ana' });
-      await using ui = new TestScreen(client, { contextName: 'ana', view: 'contexts', isSteady: true });
+      await using ui = new TestScreen(client, {
+        contextName: 'ana',
+        view: 'contexts',
+        isSteady: true,
+      });
       await ui.expectFrames('contexts');
       await using reader = new TestScreen(client, { view: 'contexts', isReadOnly: true });
       assert.match(await reader.press('jU'), 'This screen is read-only');
       assert.match(await ui.press('d'), 'This screen uses ana.');
       assert.match(await ui.press('jd<down><enter>'), 'Type bob to confirm.');
-      assert.match(await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`), 'Log in to other');
+      assert.match(
+        await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`),
+        'Log in to other',
+      );
       assert.match(await ui.press(`carla<tab>${password}<enter>`), /│ ✖ /);
-      assert.match(await ui.press(`<tab>${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);
+      assert.match(
+        await ui.press(`<tab>${password}<enter>1y`),
+        /^ chasqui carla@other .*▸ +theirs/s,
+      );
       assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
-      assert.match(await ui.press('@'), /login carla --context other.*register carla.*queue create ours/s);
+      assert.match(
+        await ui.press('@'),
+        /login carla --context other.*register carla.*queue create ours/s,
+      );
       assert.match(await ui.press('6GUOc<tab>y<enter>'), /^ chasqui {2}carla@other {2}protected/);
       assert.is(await shellContext(), 'other');
       assert.match(await ui.press(':context go ana<enter>1'), /^ chasqui ana .*▸ +ours/s);
@@ -40,14 +53,22 @@ test('a login as another user gets a context of its own, with the same protectio
     const logIn = (user: string) => ui.press(`:login<enter>${user}<tab>${password}<enter>`);
     assert.match(await logIn('bob'), 'connected to bob@ana as bob. Shells stay with ana.');
     assert.ok(ui.screen.connection.mark.protected);
-    assert.match(await ui.press(`:register<enter>eve@a.b<tab>${password}<enter>`), 'The two passwords differ.');
+    assert.match(
+      await ui.press(`:register<enter>eve@a.b<tab>${password}<enter>`),
+      'The two passwords differ.',
+    );
     assert.match(await ui.press(`${password}<enter>`), 'connected to eve@a.b@ana as eve@a.b.');
     assert.match(await logIn('bob'), 'connected to bob@ana as bob.');
     assert.is((await run('whoami')).rows[0].username, 'ana');
     await run('logout');
     assert.match(await logIn('eve@a.b'), 'connected to eve@a.b@ana as');
     assert.match(await logIn('ana'), 'connected to ana as ana.');
-    assert.equal(Object.keys((await new ContextStore().read()).contexts), ['bob', 'ana', 'bob@ana', 'eve@a.b@ana']);
+    assert.equal(Object.keys((await new ContextStore().read()).contexts), [
+      'bob',
+      'ana',
+      'bob@ana',
+      'eve@a.b@ana',
+    ]);
   }));
 
 test('a screen without a session opens with the login form, and saves its connection', () =>
@@ -83,7 +104,10 @@ test('the first admin can set a password before logging out, and is not logged i
     let ownerLogins = 0;
     const logInAsOwner = async () => void ownerLogins++;
     await using ui = new TestScreen(client, { logInAsOwner, startedHere: 'node' });
-    assert.match(await ui.press(':logout<enter>'), /first admin has no\W+password.*▸ Stay logged in/s);
+    assert.match(
+      await ui.press(':logout<enter>'),
+      /first admin has no\W+password.*▸ Stay logged in/s,
+    );
     await ui.press('<down><enter>a new password<tab>a new password<enter>');
     await ui.until(/✖ not logged in.*Log in to local/s);
     assert.is(ownerLogins, 0);

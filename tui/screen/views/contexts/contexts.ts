@@ -2,7 +2,11 @@ import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
 import { type LoggedIn, verbs } from '../../../commands/verbs.ts';
-import { type ListedContext, listContexts, markOfContext } from '../../../operations/saved-contexts.ts';
+import {
+  type ListedContext,
+  listContexts,
+  markOfContext,
+} from '../../../operations/saved-contexts.ts';
 import { asOwner, isLoggedOut } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { nameColumn } from '../../lists/columns.ts';
@@ -17,7 +21,8 @@ export const contextsView: ScreenView = {
   open: (screen) => {
     const list = contextList(screen);
     return {
-      layout: (area) => withSpare([[list, area]], Math.max(8, list.rows.length + 3), overviewPane(screen)),
+      layout: (area) =>
+        withSpare([[list, area]], Math.max(8, list.rows.length + 3), overviewPane(screen)),
       select: (name) => list.select(name),
     };
   },
@@ -25,16 +30,22 @@ export const contextsView: ScreenView = {
   commands: (screen, typed) => [
     addAction(screen),
     { name: 'login', label: 'log in', run: () => openLogin(screen, shownName(screen)) },
-    { name: 'register', label: 'create an account', run: () => openLogin(screen, shownName(screen), true) },
-    ...(typed === '' ? [] : (screen.read('palette contexts', saved).value ?? [])).flatMap((context) =>
-      contextActions(screen, context)
-        .filter(({ name }) => name === 'context go' || typed.startsWith(`${name} `))
-        .map((action) => ({ ...action, key: undefined, name: `${action.name} ${context.name}` })),
+    {
+      name: 'register',
+      label: 'create an account',
+      run: () => openLogin(screen, shownName(screen), true),
+    },
+    ...(typed === '' ? [] : (screen.read('palette contexts', saved).value ?? [])).flatMap(
+      (context) =>
+        contextActions(screen, context)
+          .filter(({ name }) => name === 'context go' || typed.startsWith(`${name} `))
+          .map((action) => ({ ...action, key: undefined, name: `${action.name} ${context.name}` })),
     ),
   ],
 };
 
-const saved = async () => (await listContexts(new ContextStore())).toSorted((a, b) => a.name.localeCompare(b.name));
+const saved = async () =>
+  (await listContexts(new ContextStore())).toSorted((a, b) => a.name.localeCompare(b.name));
 const shownName = ({ connection }: Screen): string => connection.broker.contextName;
 
 function contextList(screen: Screen): List<ListedContext> {
@@ -50,19 +61,33 @@ function contextList(screen: Screen): List<ListedContext> {
       nameColumn(({ name }) => name),
       {
         title: 'used by',
-        text: ({ name, current }) => joined(name === shownName(screen) && 'screen', current && 'shells'),
+        text: ({ name, current }) =>
+          joined(name === shownName(screen) && 'screen', current && 'shells'),
         token: () => 'ok',
       },
-      { title: 'user', drop: 1, text: ({ loggedIn, username = '' }) => (loggedIn ? username : 'logged out') },
+      {
+        title: 'user',
+        drop: 1,
+        text: ({ loggedIn, username = '' }) => (loggedIn ? username : 'logged out'),
+      },
       {
         title: 'mark',
         drop: 2,
         text: (context) => joined(context.color, context.protected && 'protected'),
         token: ({ color }) => color && `context-${color}`,
       },
-      { title: 'nodes', cut: 'end', text: ({ nodes }) => nodes.join(', ').replaceAll('http://', '') },
+      {
+        title: 'nodes',
+        cut: 'end',
+        text: ({ nodes }) => nodes.join(', ').replaceAll('http://', ''),
+      },
     ],
-    empty: () => ['No contexts yet.', 'A context is a saved connection to a broker.', '', 'c  add a context'],
+    empty: () => [
+      'No contexts yet.',
+      'A context is a saved connection to a broker.',
+      '',
+      'c  add a context',
+    ],
     actions: (context) => [
       ...(context ? contextActions(screen, context) : []),
       { ...addAction(screen), key: 'create' },
@@ -82,7 +107,10 @@ const addAction = (screen: Screen): Action =>
     onDone: (_, { context }) => screen.show('contexts', context?.trim()),
   });
 
-function contextActions(screen: Screen, { name, current, protected: isProtected = false }: ListedContext): Action[] {
+function contextActions(
+  screen: Screen,
+  { name, current, protected: isProtected = false }: ListedContext,
+): Action[] {
   const common = { ...local(screen), values: { context: name } };
   const go: Action['run'] = (signal) =>
     connectTo(screen, name, signal).catch((error: unknown) =>
@@ -114,7 +142,8 @@ function contextActions(screen: Screen, { name, current, protected: isProtected 
       key: 'delete',
       label: 'forget',
       isProtected,
-      refusal: name === shownName(screen) && `This screen uses ${name}. Connect to another context first.`,
+      refusal:
+        name === shownName(screen) && `This screen uses ${name}. Connect to another context first.`,
     }),
     { name: 'login', label: 'log in', run: () => openLogin(screen, name) },
   ];
@@ -132,9 +161,15 @@ async function connectTo(screen: Screen, contextName: string, signal: AbortSigna
       const { current = contextName } = await new ContextStore().read();
       signal.throwIfAborted();
       void screen.connect({ ...own, client, contextName, mark, close: () => client.close() });
-      if (screen.view === contextsView || screen.options.view === undefined) screen.view = undefined;
-      const shells = current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
-      screen.activity.tell('ok', `This screen is connected to ${contextName} as ${username}.${shells}`);
+      if (screen.view === contextsView || screen.options.view === undefined) {
+        screen.view = undefined;
+      }
+      const shells =
+        current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
+      screen.activity.tell(
+        'ok',
+        `This screen is connected to ${contextName} as ${username}.${shells}`,
+      );
     } catch (error) {
       await client.close();
       throw error;
@@ -142,15 +177,23 @@ async function connectTo(screen: Screen, contextName: string, signal: AbortSigna
   }, own?.logInAsOwner);
 }
 
-/** Returns a check that opens the login form once when the session ends, and closes it after a login from a shell. */
+/**
+ * Returns a check that opens the login form once when the session ends, and closes it after a login
+ * from a shell.
+ */
 function loginWatcher(screen: Screen): () => void {
   let form: Page | undefined;
   return () => {
     const { error } = screen.connection.totals();
-    if (isLoggedOut(error) && screen.view !== contextsView && !screen.page.isDialog)
+    if (isLoggedOut(error) && screen.view !== contextsView && !screen.page.isDialog) {
       form ??= openLogin(screen, shownName(screen));
-    if (error !== undefined || form === undefined) return;
-    if (!form.hasUnsentText?.()) screen.close(form);
+    }
+    if (error !== undefined || form === undefined) {
+      return;
+    }
+    if (!form.hasUnsentText?.()) {
+      screen.close(form);
+    }
     form = undefined;
   };
 }
@@ -160,23 +203,37 @@ function openLogin(screen: Screen, context: string, isNew = false): Page {
   const { unsaved } = screen.options;
   const opened = unsaved?.name === context ? unsaved.context : undefined;
   const submit = async ({ repeated, ...values }: Values, signal: AbortSignal): Promise<void> => {
-    if ((repeated || isNew) && repeated !== values.password)
+    if ((repeated || isNew) && repeated !== values.password) {
       throw new FieldError('repeated', 'The two passwords differ.');
+    }
     const isSaved = (await saved()).some(({ name }) => name === context);
-    const where = { signal, context, ...(!isSaved && { url: opened?.nodes.join(','), ca: opened?.ca }) };
+    const where = {
+      signal,
+      context,
+      ...(!isSaved && { url: opened?.nodes.join(','), ca: opened?.ca }),
+    };
     let used = context;
     for (const verb of repeated ? [verbs.register, verbs.login] : [verbs.login]) {
       const call = verb.prepare(values);
       const { sentence, rows } = await call.run(undefined, where);
-      if (verb === verbs.login) used = (rows[0] as LoggedIn).context;
-      screen.activity.record({ tone: 'ok', text: sentence, command: `${call.shellText} --context ${used}` });
+      if (verb === verbs.login) {
+        used = (rows[0] as LoggedIn).context;
+      }
+      screen.activity.record({
+        tone: 'ok',
+        text: sentence,
+        command: `${call.shellText} --context ${used}`,
+      });
     }
     await connectTo(screen, used, signal);
   };
   return openForm(screen, {
     title: isNew ? `Create an account on ${context}` : `Log in to ${context}`,
     text: isNew ? undefined : 'To create a new account, repeat the password.',
-    fields: [...verbs.login.fields, formField('repeated', 'Repeat', 'Only for a new account', { kind: 'secret' })],
+    fields: [
+      ...verbs.login.fields,
+      formField('repeated', 'Repeat', 'Only for a new account', { kind: 'secret' }),
+    ],
     values: { username: (!isNew && opened?.username) || '' },
     submit,
   });

@@ -3,7 +3,10 @@ import type { Action } from '../../page.ts';
 import { runVerb } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
-/** The user that a node creates at its first start. Its password is random, unless somebody has set one. */
+/**
+ * The user that a node creates at its first start. Its password is random, unless somebody has set
+ * one.
+ */
 const firstAdmin = 'admin';
 
 export function logOutAction(screen: Screen): Action {
@@ -20,11 +23,20 @@ async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
   const { users } = screen.client;
   const { contextName } = screen.connection.broker;
   screen.activity.mustBeIdle();
-  const [{ username }, { token }] = await Promise.all([users.me({ signal }), users.rights({}, { signal })]);
-  if (token !== undefined) throw new Error(`The token ${token} has no session to end. :login logs in a user.`);
+  const [{ username }, { token }] = await Promise.all([
+    users.me({ signal }),
+    users.rights({}, { signal }),
+  ]);
+  if (token !== undefined) {
+    throw new Error(`The token ${token} has no session to end. :login logs in a user.`);
+  }
   const run: Action['run'] = (confirmed) => logOut(screen, confirmed);
   const setPassword: Action['run'] = (confirmed) => {
-    const form = { title: `New password for ${username}`, text: 'Then you are logged out.', fields: ['password'] };
+    const form = {
+      title: `New password for ${username}`,
+      text: 'Then you are logged out.',
+      fields: ['password'],
+    };
     const use = { verb: 'user passwd', label: 'set password', values: { username }, form } as const;
     return runVerb(screen, { ...use, onDone: () => run(confirmed) }, confirmed);
   };
@@ -45,9 +57,17 @@ async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
 
 async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
   // Without `logInAsOwner`, the screen does not log in again by itself.
-  const broker = { ...screen.connection.broker, mark: screen.connection.mark, logInAsOwner: undefined };
+  const broker = {
+    ...screen.connection.broker,
+    mark: screen.connection.mark,
+    logInAsOwner: undefined,
+  };
   // Received messages and the demo's queues can be given back only while the session lasts.
   await screen.connect(broker);
   // The second connection has none of the user's data.
-  await runVerb(screen, { verb: 'logout', label: 'log out', onDone: () => screen.connect(broker) }, signal);
+  await runVerb(
+    screen,
+    { verb: 'logout', label: 'log out', onDone: () => screen.connect(broker) },
+    signal,
+  );
 }

@@ -42,9 +42,21 @@ function eventsPage(screen: Screen): Page {
         spoken: ({ level }) => level,
       },
       { title: `time${zoneSuffix()}`, text: ({ at }) => timeOfDayText(Date.parse(at)) },
-      { title: 'age', align: 'right', minWidth: 4, drop: 1, text: (event) => shortDurationText(ageOf(event)) },
+      {
+        title: 'age',
+        align: 'right',
+        minWidth: 4,
+        drop: 1,
+        text: (event) => shortDurationText(ageOf(event)),
+      },
       { title: 'node', drop: 2, text: ({ node }) => node, sort: ({ node }) => node },
-      { title: 'event', cut: 'end', minWidth: 44, text: ({ text }) => text, sort: ({ code }) => code },
+      {
+        title: 'event',
+        cut: 'end',
+        minWidth: 44,
+        text: ({ text }) => text,
+        sort: ({ code }) => code,
+      },
     ],
     empty: () => [
       'Nothing has happened in the last day.',
@@ -65,6 +77,8 @@ function eventsPage(screen: Screen): Page {
   };
   return {
     layout: (area) =>
-      list.selected === undefined ? [[list, area]] : place([list, details], splitRows(area, area.height - 5)),
+      list.selected === undefined
+        ? [[list, area]]
+        : place([list, details], splitRows(area, area.height - 5)),
   };
 }

@@ -8,7 +8,9 @@ async function rejectAll(client: Chasqui, name: string, errors: readonly string[
   const queue = client.queue(name);
   await queue.send(errors.map((payload) => ({ payload })));
   const messages = await queue.receiveBatch({ max: errors.length });
-  for (const [index, message] of messages.entries()) await message.reject(errors[index]!);
+  for (const [index, message] of messages.entries()) {
+    await message.reject(errors[index]!);
+  }
 }
 
 test('the map does not blame the last error for all dead letters', () => {
@@ -16,7 +18,10 @@ test('the map does not blame the last error for all dead letters', () => {
     await client.queues.create({ name: 'cards' });
     await rejectAll(client, 'cards', ['bad amount', 'bad amount', 'bad amount', 'card declined']);
   };
-  return withScreen({ given, view: 'flow' }, async (ui) => void (await ui.until(/4 dead letters, 75%: bad amount/)));
+  return withScreen(
+    { given, view: 'flow' },
+    async (ui) => void (await ui.until(/4 dead letters, 75%: bad amount/)),
+  );
 });
 
 test('home blames the queue that dead letters have left, and not their target', () => {
@@ -24,7 +29,10 @@ test('home blames the queue that dead letters have left, and not their target', 
     await client.queues.create({ name: 'graves' });
     await client.queues.create({ name: 'tasks', deadTo: 'graves' });
     await rejectAll(client, 'tasks', ['no IBAN', 'no IBAN']);
-    await waitUntil('the letters have moved', async () => (await client.queues.info('tasks')).counts.dropped === 2);
+    await waitUntil(
+      'the letters have moved',
+      async () => (await client.queues.info('tasks')).counts.dropped === 2,
+    );
   };
   return withScreen({ given, view: 'home' }, async (ui) => {
     const frame = await ui.until(/tasks: 2 dead letters moved to graves/);

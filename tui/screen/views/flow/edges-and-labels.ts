@@ -28,18 +28,25 @@ export interface Edge {
 /** Whether a rate is shown as more than 0. */
 export const flows = (rate = 0): boolean => rate >= 0.05;
 
-/** The distance between two dots. It halves as the rate grows, so a new rate adds dots and moves none. */
+/**
+ * The distance between two dots. It halves as the rate grows, so a new rate adds dots and moves
+ * none.
+ */
 const gapOf = (rate = 0): number => (rate < 1 ? 24 : rate < 5 ? 12 : rate < 25 ? 6 : 3);
 
 export const wireToken = ({ trouble }: Edge): Token => (trouble ? lookOf(trouble).token : 'border');
 
-/** Draws an edge that ends in an arrow. Its dots move one column to the right when `phase` grows by one. */
+/**
+ * Draws an edge that ends in an arrow. Its dots move one column to the right when `phase` grows by
+ * one.
+ */
 export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: number): Line {
   const look = trouble && lookOf(trouble).token;
   const stroke = look === 'danger' ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
   const gap = gapOf(rate);
   // The busiest edges have one colour throughout, because Ink is slow with many changes of colour.
-  const wire = (length: number) => span(stroke.repeat(length), look ?? (gap < 6 ? token : 'border'));
+  const wire = (length: number) =>
+    span(stroke.repeat(length), look ?? (gap < 6 ? token : 'border'));
   const line: Span[] = [];
   let drawn = 0;
   for (let at = phase % gap; flows(rate) && at < width - 1; at += gap) {
@@ -50,11 +57,16 @@ export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: n
 }
 
 export function rateLabel({ rate, token, group }: Edge): Span {
-  if (rate === undefined) return span('');
+  if (rate === undefined) {
+    return span('');
+  }
   return span(knownText(group, `${shortRateText(rate)}/s`), flows(rate) ? token : 'muted');
 }
 
-/** The backlog at which the bar of a queue without a limit is full. Each tenfold backlog fills a quarter more. */
+/**
+ * The backlog at which the bar of a queue without a limit is full. Each tenfold backlog fills a
+ * quarter more.
+ */
 const fullBacklog = 10_000;
 
 /** Draws the backlog as a bar and a count. */
@@ -73,10 +85,14 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   ];
 }
 
-/** The worst trouble of each edge of a lane. `worst` leaves out dead letters, because their branch names them. */
+/**
+ * The worst trouble of each edge of a lane. `worst` leaves out dead letters, because their branch
+ * names them.
+ */
 export function troublesByEdge(lane: Lane) {
   const troubles = troublesOf(lane);
-  const onEdge = (edge: string | undefined) => troubles.find(({ cause }) => rowOf(cause)?.edge === edge);
+  const onEdge = (edge: string | undefined) =>
+    troubles.find(({ cause }) => rowOf(cause)?.edge === edge);
   return {
     worst: troubles.find(({ cause }) => cause !== 'dead_letters'),
     in: onEdge('in'),
@@ -98,50 +114,97 @@ export function troubleLabel(reason: Reason, width: number): Span {
   return span(`${sign} ${fitting(texts, width - 2)}`, token);
 }
 
-/** The words for the known senders of a lane. `known` is empty if there are none. `kind` is a shorter word for it. */
-export function sendersOf({ schedules, devices }: Neighbours): { known: string; kind: string; details: string } {
+/**
+ * The words for the known senders of a lane. `known` is empty if there are none. `kind` is a
+ * shorter word for it.
+ */
+export function sendersOf({ schedules, devices }: Neighbours): {
+  known: string;
+  kind: string;
+  details: string;
+} {
   const [schedule] = schedules;
-  if (!schedule) return { known: devices.length > 0 ? 'devices' : '', kind: 'devices', details: devices.join(', ') };
-  if (schedules.length > 1) return { known: counted(schedules.length, 'schedule'), kind: 'schedule', details: '' };
+  if (!schedule) {
+    return {
+      known: devices.length > 0 ? 'devices' : '',
+      kind: 'devices',
+      details: devices.join(', '),
+    };
+  }
+  if (schedules.length > 1) {
+    return { known: counted(schedules.length, 'schedule'), kind: 'schedule', details: '' };
+  }
   const state = schedule.paused ? 'paused' : schedule.stopped && 'stopped';
   return { known: schedule.name, kind: 'schedule', details: state || timingText(schedule) };
 }
 
 export const webhookText = (url: string): string => `webhook ${URL.parse(url)?.hostname ?? ''}`;
 
-/** The names of senders or workers: all, or the first with the number of the others, or only their number. */
+/**
+ * The names of senders or workers: all, or the first with the number of the others, or only their
+ * number.
+ */
 export function namesText(names: readonly string[], noun: string, width: number): string {
   const [first] = names;
-  if (first === undefined) return `${noun}s`;
-  if (names.length === 1) return truncateName(first, width);
-  return fitting([names.join(', '), `${first} +${names.length - 1}`, counted(names.length, noun), `${noun}s`], width);
+  if (first === undefined) {
+    return `${noun}s`;
+  }
+  if (names.length === 1) {
+    return truncateName(first, width);
+  }
+  return fitting(
+    [names.join(', '), `${first} +${names.length - 1}`, counted(names.length, noun), `${noun}s`],
+    width,
+  );
 }
 
-/** The receivers of a queue or subscription. Without their names, a worker that polls is not counted between its calls. */
+/**
+ * The receivers of a queue or subscription. Without their names, a worker that polls is not counted
+ * between its calls.
+ */
 export function receiverLabel(group: ListedGroup, { names, sick }: Workers, width: number): Span {
   const { options, consumers, rates } = group;
-  if (options.webhook) return span(fitting([webhookText(options.webhook), 'webhook'], width));
+  if (options.webhook) {
+    return span(fitting([webhookText(options.webhook), 'webhook'], width));
+  }
   if (sick) {
     const { sign, token } = severityLooks[sick.isFailure ? 'failure' : 'warning'];
     return span(`${sign} ${truncateName(sick.name, width - 2)}`, token);
   }
-  if (names.length > 0) return span(namesText(names, 'consumer', width));
-  if (consumers > 0) return span(fitting([counted(consumers, 'consumer'), 'consumers'], width));
+  if (names.length > 0) {
+    return span(namesText(names, 'consumer', width));
+  }
+  if (consumers > 0) {
+    return span(fitting([counted(consumers, 'consumer'), 'consumers'], width));
+  }
   return flows(rates.outPerSecond) ? span('consumers') : span(knownText(group, 'none'), 'muted');
 }
 
-export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean => counts.dead > 0 || !!options.deadTo;
+export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean =>
+  counts.dead > 0 || !!options.deadTo;
 
-/** The dead letters with their latest error, or the queue that they move to. Undefined if there is neither. */
-export function deadLabel(group: ListedGroup, trouble: Reason | undefined, width: number): Span | undefined {
-  if (!hasDeadBranch(group)) return undefined;
+/**
+ * The dead letters with their latest error, or the queue that they move to. Undefined if there is
+ * neither.
+ */
+export function deadLabel(
+  group: ListedGroup,
+  trouble: Reason | undefined,
+  width: number,
+): Span | undefined {
+  if (!hasDeadBranch(group)) {
+    return undefined;
+  }
   const { dead } = group.counts;
   const { deadTo } = group.options;
   const { error, errorPercent, moved = 0 } = trouble?.facts ?? {};
   const all = dead + Number(moved);
   const counts = [counted(all, 'dead letter'), `${shortText(all)} dead`];
   const share = errorPercent ? `, ${errorPercent}%` : '';
-  const withError = error ? counts.map((count) => `${count}${share}: ${errorWords(String(error))}`) : [];
-  const texts = all > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
+  const withError = error
+    ? counts.map((count) => `${count}${share}: ${errorWords(String(error))}`)
+    : [];
+  const texts =
+    all > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
   return span(fitting(texts, width), trouble ? lookOf(trouble).token : 'muted');
 }

@@ -11,20 +11,34 @@ import { TestScreen, withScreen } from '../../test/with-screen.ts';
 import { flowPane } from './flow.ts';
 
 /** Creates a queue whose messages have all failed once, and wait an hour for their retry. */
-async function createFailing(client: Chasqui, name = 'payments', error = 'database is down'): Promise<void> {
+async function createFailing(
+  client: Chasqui,
+  name = 'payments',
+  error = 'database is down',
+): Promise<void> {
   await client.queues.create({ name, retryDelayMs: 3_600_000 });
   await client.queue(name).send(orders(12));
-  for (const message of await client.queue(name).receiveBatch({ max: 12, waitMs: 0 })) await message.nack({ error });
+  for (const message of await client.queue(name).receiveBatch({ max: 12, waitMs: 0 })) {
+    await message.nack({ error });
+  }
 }
 
 async function createAll(client: Chasqui): Promise<void> {
   await createShop(client);
   await createFailing(client);
-  await client.schedules.create('digest', { queue: 'mail.notify', cron: '0 0 29 2 *', message: { payload: 1 } });
+  await client.schedules.create('digest', {
+    queue: 'mail.notify',
+    cron: '0 0 29 2 *',
+    message: { payload: 1 },
+  });
 }
 
 /** Repeats some work until the screen matches, because a rate fades within seconds. */
-const whileDoing = (ui: TestScreen, work: () => Promise<unknown>, pattern: RegExp): Promise<string> =>
+const whileDoing = (
+  ui: TestScreen,
+  work: () => Promise<unknown>,
+  pattern: RegExp,
+): Promise<string> =>
   waitUntil(
     `the screen shows ${pattern}`,
     async () => {
@@ -57,7 +71,7 @@ test('the pane fits every size from 56×5 on, at each place of the cursor, also 
     await ui.press('');
     for (const keys of ['g', 'hh', 'jjjjjll', 'Gll', 'hh']) {
       await ui.press(keys);
-      for (const width of [56, 57, 71, 72, 95, 96, 99, 100, 159, 160, 400])
+      for (const width of [56, 57, 71, 72, 95, 96, 99, 100, 159, 160, 400]) {
         for (const height of [5, 12, 17, 26, 40, 70]) {
           const { lines } = pane.draw({ width, height }, true);
           assert.is(lines.length, height);
@@ -67,6 +81,7 @@ test('the pane fits every size from 56×5 on, at each place of the cursor, also 
             `no cursor at ${width}x${height} after ${keys}:\n${lines.map(lineText).join('\n')}`,
           );
         }
+      }
       await ui.press('');
     }
   }));
@@ -107,18 +122,27 @@ test('an edge ends in the host of its webhook, and a branch leads to the queue o
     const list = client.queues.list.bind(client.queues);
     client.queues.list = async (query, call) => {
       const page = await list(query, call);
-      for (const { options } of page.queues) if (options.deadTo) options.webhook = 'https://shop.test/in?key=secret';
+      for (const { options } of page.queues) {
+        if (options.deadTo) {
+          options.webhook = 'https://shop.test/in?key=secret';
+        }
+      }
       return page;
     };
     await ui.press('<ctrl-r>');
-    assert.not.match(await ui.until(/▶ webhook shop\.test .*\n.*╰─▶ dead letters to parked/), 'secret');
+    assert.not.match(
+      await ui.until(/▶ webhook shop\.test .*\n.*╰─▶ dead letters to parked/),
+      'secret',
+    );
     await ui.press('gl<enter>');
     await ui.until(/▸ +parked/);
   }));
 
 test('among many queues the map shows the troubled and the busiest, counts the rest, and keeps its rows', () =>
   withScreen({ view: 'flow' }, async (ui, client) => {
-    await Promise.all(Array.from({ length: 150 }, (_, index) => client.queues.create({ name: `q-${index + 100}` })));
+    await Promise.all(
+      Array.from({ length: 150 }, (_, index) => client.queues.create({ name: `q-${index + 100}` })),
+    );
     await createFailing(client, 'q-999');
     const busy = client.queue('q-222');
     const list = client.queues.list.bind(client.queues);
@@ -136,7 +160,10 @@ test('among many queues the map shows the troubled and the busiest, counts the r
     client.queues.list = async (query, call) => {
       const page = await list({ ...query, sort: 'name', order: 'desc' }, call);
       const idle = page.queues.filter(({ name }) => !laneNames(text).includes(name));
-      return { ...page, queues: idle.map((queue) => ({ ...queue, traffic: { until: '', in: [1], out: [0] } })) };
+      return {
+        ...page,
+        queues: idle.map((queue) => ({ ...queue, traffic: { until: '', in: [1], out: [0] } })),
+      };
     };
     assert.equal(laneNames(await ui.press('<ctrl-r>')), laneNames(text));
     client.queues.list = list;
@@ -146,7 +173,10 @@ test('among many queues the map shows the troubled and the busiest, counts the r
 
 test('the map names MQTT devices and subscribers, and other senders by their user', () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
-    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    const { accessToken } = await node.call('POST', '/sessions', {
+      ...ana,
+      password: String(ana.password),
+    });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await (await node.connect({ clientId: 'panel', keepalive: 600 })).subscribe('home/#');
     const lamp = await node.connect({ clientId: 'lamp', keepalive: 600 });
@@ -191,7 +221,10 @@ test('dots move only while messages flow and the map is drawn, and never for a s
     const edge = () => /senders .*/.exec(ui.text)![0];
     await ui.until(/senders .*●/);
     assert.not.ok(asksForFrame(ui));
-    assert.match(ui.frame.spoken(), 'The queue jobs gets 5.0 a second from senders. 0 waiting. 5.0 a second go to');
+    assert.match(
+      ui.frame.spoken(),
+      'The queue jobs gets 5.0 a second from senders. 0 waiting. 5.0 a second go to',
+    );
     const still = edge();
     ui.screen.hasMotion = true;
     assert.ok(asksForFrame(ui));
@@ -206,7 +239,12 @@ test('a snapshot shows the map, and an empty map says how to fill it', () =>
     await ui.until(/The map shows how messages flow.*T +start demo traffic/s);
     await createFailing(client);
     const options = { client, contextName: 'local', view: 'flow' };
-    const text = await takeSnapshot(options, { width: 80, height: 24 }, false, new AbortController().signal);
+    const text = await takeSnapshot(
+      options,
+      { width: 80, height: 24 },
+      false,
+      new AbortController().signal,
+    );
     assert.match(text, /payments.*✖ database is down/);
   }));
 
@@ -217,13 +255,16 @@ test('the map names the workers, and marks one that fails every job while the ot
     for (let turn = 0; turn < 90; turn += 1) {
       const consumer = `web-${turn % 3}`;
       const [message] = await client.queue('mail').receiveBatch({ max: 1, consumer });
-      await (consumer === 'web-2' ? message!.nack({ error: 'EROFS', delayMs: 600_000 }) : message!.ack());
+      await (consumer === 'web-2'
+        ? message!.nack({ error: 'EROFS', delayMs: 600_000 })
+        : message!.ack());
     }
     await client.queue('mail').receiveBatch({ max: 1, consumer: 'web-2', leaseMs: 600_000 });
     await client.queues.create({ name: 'reports' });
     await client.queue('reports').send(orders(2));
-    for (const consumer of ['a', 'b'])
+    for (const consumer of ['a', 'b']) {
       await client.queue('reports').receiveBatch({ max: 1, consumer, leaseMs: 600_000 });
+    }
   };
   await withScreen({ view: 'flow', given }, async (ui) => {
     await ui.until(/admin .*▶ ✖ web-2.*▶ a, b .*All 30 failures were on web-2/s);
@@ -231,15 +272,21 @@ test('the map names the workers, and marks one that fails every job while the ot
 });
 
 test('the map draws ? for the figures of a queue without a leader', () =>
-  withScreen({ view: 'flow', given: (client) => client.queues.create({ name: 'orders' }) }, async (ui, client) => {
-    const list = client.queues.list.bind(client.queues);
-    const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
-    client.queues.list = async (...call) => {
-      const page = await list(...call);
-      return { ...page, queues: page.queues.map((queue) => ({ ...queue, why })) };
-    };
-    assert.match(await ui.press('<ctrl-r>'), /· +\? .*▶ \?/);
-    assert.not.match(ui.text.slice(ui.text.indexOf('╭ Flow'), ui.text.indexOf('╭ Queue ')), /0\/s|▶ none/);
-  }));
+  withScreen(
+    { view: 'flow', given: (client) => client.queues.create({ name: 'orders' }) },
+    async (ui, client) => {
+      const list = client.queues.list.bind(client.queues);
+      const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+      client.queues.list = async (...call) => {
+        const page = await list(...call);
+        return { ...page, queues: page.queues.map((queue) => ({ ...queue, why })) };
+      };
+      assert.match(await ui.press('<ctrl-r>'), /· +\? .*▶ \?/);
+      assert.not.match(
+        ui.text.slice(ui.text.indexOf('╭ Flow'), ui.text.indexOf('╭ Queue ')),
+        /0\/s|▶ none/,
+      );
+    },
+  ));
 
 test.run();

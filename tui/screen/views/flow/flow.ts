@@ -2,7 +2,13 @@
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
-import { knownText, lookOf, reasonText, severityLooks, signedLines } from '../../diagnosis/verdict.ts';
+import {
+  knownText,
+  lookOf,
+  reasonText,
+  severityLooks,
+  signedLines,
+} from '../../diagnosis/verdict.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
@@ -38,11 +44,14 @@ const mapPages = new WeakSet<object>();
 
 /** Opens the map as a page of its own. Spare rows chart the selected lane. */
 export function openFlow(screen: Screen): void {
-  if (mapPages.has(screen.page)) return;
+  if (mapPages.has(screen.page)) {
+    return;
+  }
   const map = new FlowMap(screen);
   const chartOf = ({ noun, name }: Lane) => chartPane(screen, { kind: words[noun], name });
   screen.open({
-    layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
+    layout: (area) =>
+      withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
   });
   mapPages.add(screen.page);
 }
@@ -52,7 +61,10 @@ class FlowMap implements Pane {
   /** The lanes of the last frame. */
   #lanes: readonly DrawnLane[] = [];
   #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
-  /** Whether the user has moved the cursor or acted on its lane. Until then, it goes to the worst trouble. */
+  /**
+   * Whether the user has moved the cursor or acted on its lane. Until then, it goes to the worst
+   * trouble.
+   */
   #isHeld = false;
   #jumpedAt = -Infinity;
   #width = 0;
@@ -76,7 +88,9 @@ class FlowMap implements Pane {
   isLoading(): boolean {
     const { isLoading = false, error, value } = this.#read();
     // Keys act on the lanes that were drawn, so they also wait for the first frame.
-    return error === undefined && (isLoading || (this.#lanes.length === 0 && value!.lanes.length > 0));
+    return (
+      error === undefined && (isLoading || (this.#lanes.length === 0 && value!.lanes.length > 0))
+    );
   }
 
   holdCursor(): boolean {
@@ -109,13 +123,23 @@ class FlowMap implements Pane {
         this.#isHeld = true;
       },
     });
-    if (drawing.isMoving && error === undefined) this.#move();
-    const headings = [drawing.headings, []].slice(0, rows === height ? 0 : Math.max(1, rows - drawing.lines.length));
+    if (drawing.isMoving && error === undefined) {
+      this.#move();
+    }
+    const headings = [drawing.headings, []].slice(
+      0,
+      rows === height ? 0 : Math.max(1, rows - drawing.lines.length),
+    );
     const map = [...headings, ...drawing.lines];
-    const verdict = isFocused ? verdictLines(this.#screen, this.selected!, width).slice(0, height - map.length) : [];
+    const verdict = isFocused
+      ? verdictLines(this.#screen, this.selected!, width).slice(0, height - map.length)
+      : [];
     return {
       title,
-      foot: error === undefined ? [span(restText(value, this.#lanes), 'muted')] : [span('not current', 'warn')],
+      foot:
+        error === undefined
+          ? [span(restText(value, this.#lanes), 'muted')]
+          : [span('not current', 'warn')],
       lines: [...map, ...Array(height - map.length - verdict.length).fill([]), ...verdict],
       spoken: `${spokenLane(this.selected!)} ${restText(value, this.#lanes)}`,
     };
@@ -123,18 +147,26 @@ class FlowMap implements Pane {
 
   actions(): Action[] {
     const lane = this.selected;
-    if (lane === undefined) return [];
+    if (lane === undefined) {
+      return [];
+    }
     const stops = stopsOf(lane, this.#width);
     const step = (by: number) => () => {
       this.#cursor.stop = stops[clamp(stops.indexOf(this.#stop) + by, 0, stops.length - 1)]!;
     };
     return [
-      { key: 'open', label: 'go there', inFooter: true, run: () => goTo(this.#screen, lane, this.#stop) },
+      {
+        key: 'open',
+        label: 'go there',
+        inFooter: true,
+        run: () => goTo(this.#screen, lane, this.#stop),
+      },
       ...laneActions(this.#screen, lane),
       { key: 'left', label: 'left', isInstant: true, run: step(-1) },
       { key: 'right', label: 'right', isInstant: true, run: step(1) },
       ...moveActions(this.#lanes.length, (by) => {
-        this.#cursor.id = this.#lanes[clamp(this.#lanes.indexOf(lane) + by, 0, this.#lanes.length - 1)]!.id;
+        this.#cursor.id =
+          this.#lanes[clamp(this.#lanes.indexOf(lane) + by, 0, this.#lanes.length - 1)]!.id;
       }),
     ];
   }
@@ -142,7 +174,11 @@ class FlowMap implements Pane {
   /** The cursor's stop. If its lane lacks that one, the lane's own queue, subscription or topic. */
   get #stop(): Stop {
     const lane = this.selected!;
-    return stopsOf(lane, this.#width).includes(this.#cursor.stop) ? this.#cursor.stop : lane.group ? 'group' : 'topic';
+    return stopsOf(lane, this.#width).includes(this.#cursor.stop)
+      ? this.#cursor.stop
+      : lane.group
+        ? 'group'
+        : 'topic';
   }
 
   #read(): Reading<MapContent> {
@@ -153,29 +189,52 @@ class FlowMap implements Pane {
 
   /** Chooses the lanes of a frame. A cursor whose lane has gone moves to the worst one. */
   #choose({ lanes, totals }: MapContent, count: number, isFocused: boolean): void {
-    const chosen = chooseLanes(lanes, this.#lanes, count, isFocused && this.#isHeld ? this.#cursor.id : undefined);
+    const chosen = chooseLanes(
+      lanes,
+      this.#lanes,
+      count,
+      isFocused && this.#isHeld ? this.#cursor.id : undefined,
+    );
     this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
     this.#size = totals.queue + totals.topic + totals.sub;
     const worst = chosen.toSorted(byNeed)[0]!;
     const { selected } = this;
-    if (selected && (this.#isHeld || this.#screen.page.isDialog || urgencyOf(selected) >= urgencyOf(worst))) return;
-    if (this.#cursor.id !== '') this.#jumpedAt = performance.now();
+    if (
+      selected &&
+      (this.#isHeld || this.#screen.page.isDialog || urgencyOf(selected) >= urgencyOf(worst))
+    ) {
+      return;
+    }
+    if (this.#cursor.id !== '') {
+      this.#jumpedAt = performance.now();
+    }
     this.#cursor = { id: worst.id, stop: 'group' };
   }
 
-  /** Moves the dots, and asks for the next frame. So they stop with the first frame that does not draw them. */
+  /**
+   * Moves the dots, and asks for the next frame. So they stop with the first frame that does not
+   * draw them.
+   */
   #move(): void {
-    if (!this.#screen.hasMotion) return;
+    if (!this.#screen.hasMotion) {
+      return;
+    }
     this.#screen.redraw();
-    if (performance.now() - this.#steppedAt < stepMs) return;
+    if (performance.now() - this.#steppedAt < stepMs) {
+      return;
+    }
     this.#steppedAt = performance.now();
     this.#phase += 1;
   }
 }
 
 function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[] {
-  if (error !== undefined) return paragraph(errorText(error), width, 'danger');
-  if (value === undefined) return paragraph('Loading …', width, 'muted');
+  if (error !== undefined) {
+    return paragraph(errorText(error), width, 'danger');
+  }
+  if (value === undefined) {
+    return paragraph('Loading …', width, 'muted');
+  }
   return [
     [span(' senders ╌╌▶ queues and topics ╌╌▶ consumers', 'muted')],
     ...paragraph('The map shows how messages flow, and where they are stuck.', width),
@@ -183,7 +242,10 @@ function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[
   ];
 }
 
-function stopsOf({ schedules, devices, topicName = everyTopic, group }: DrawnLane, width: number): Stop[] {
+function stopsOf(
+  { schedules, devices, topicName = everyTopic, group }: DrawnLane,
+  width: number,
+): Stop[] {
   const stops: (Stop | false)[] = [
     schedules.length + devices.length > 0 && widthsAt(width).senders > 0 && 'senders',
     topicName !== everyTopic && 'topic',
@@ -193,12 +255,22 @@ function stopsOf({ schedules, devices, topicName = everyTopic, group }: DrawnLan
   return stops.filter((stop) => stop !== false);
 }
 
-function goTo(screen: Screen, { noun, name, topicName, group, schedules }: DrawnLane, stop: Stop): void {
-  if (stop === 'senders') screen.show(schedules.length > 0 ? 'schedules' : 'clients', schedules[0]?.name);
-  else if (stop === 'topic') showResource(screen, 'topic', topicName);
-  else if (stop === 'group') showResource(screen, noun, name);
-  else if (group!.counts.dead > 0) openDeadLetters(screen, nounOf(group!), name);
-  else showResource(screen, 'queue', group!.options.deadTo);
+function goTo(
+  screen: Screen,
+  { noun, name, topicName, group, schedules }: DrawnLane,
+  stop: Stop,
+): void {
+  if (stop === 'senders') {
+    screen.show(schedules.length > 0 ? 'schedules' : 'clients', schedules[0]?.name);
+  } else if (stop === 'topic') {
+    showResource(screen, 'topic', topicName);
+  } else if (stop === 'group') {
+    showResource(screen, noun, name);
+  } else if (group!.counts.dead > 0) {
+    openDeadLetters(screen, nounOf(group!), name);
+  } else {
+    showResource(screen, 'queue', group!.options.deadTo);
+  }
 }
 
 function laneActions(screen: Screen, { group, name }: Lane): Action[] {
@@ -210,7 +282,10 @@ function laneActions(screen: Screen, { group, name }: Lane): Action[] {
 function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
   const sick = lane.workers.sick?.sentence;
   const troubles = troublesOf(lane);
-  const compared = troubles.length > 0 ? readComparison(screen, { noun: nounOf(lane.group!), name: lane.name }) : [];
+  const compared =
+    troubles.length > 0
+      ? readComparison(screen, { noun: nounOf(lane.group!), name: lane.name })
+      : [];
   const lines = troubles.flatMap((reason) => {
     const text = reasonText(
       reason,
@@ -218,7 +293,9 @@ function verdictLines(screen: Screen, lane: DrawnLane, width: number): Line[] {
     );
     return signedLines(lookOf(reason), `${lane.name}: ${text}`, width);
   });
-  return sick === undefined ? lines : [...lines, ...signedLines(severityLooks.failure, `${lane.name}: ${sick}`, width)];
+  return sick === undefined
+    ? lines
+    : [...lines, ...signedLines(severityLooks.failure, `${lane.name}: ${sick}`, width)];
 }
 
 /** Counts the things that are not on the map. */
@@ -230,7 +307,9 @@ function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
     [totals.topic - topics, 'topic'],
     [totals.sub - count('sub'), 'subscription'],
   ] as const;
-  const texts = rest.filter(([number]) => number > 0).map(([number, noun]) => counted(number, noun));
+  const texts = rest
+    .filter(([number]) => number > 0)
+    .map(([number, noun]) => counted(number, noun));
   return texts.length === 0 ? '' : `not shown: ${texts.join(', ')}`;
 }
 
@@ -240,7 +319,9 @@ function spokenLane(lane: DrawnLane): string {
   const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
   const rate = shortRateText(group?.rates.inPerSecond ?? topic!.inPerSecond);
   const arrival = `The ${words[noun]} ${name} gets ${rate} a second from ${source}.`;
-  if (group === undefined) return arrival;
+  if (group === undefined) {
+    return arrival;
+  }
   const exit = `${shortRateText(group.rates.outPerSecond)} a second go to ${receiverLabel(group, lane.workers, 100).text}.`;
   return [
     arrival,

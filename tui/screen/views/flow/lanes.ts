@@ -33,10 +33,20 @@ export const everyTopic = '*';
 /** The most lanes on the map, and the most items that one list fetches. */
 export const lanesMax = 40;
 
-/** Fetches the troubled and the busiest of each kind, and the `shown` lanes even if they are neither. */
-export async function survey(client: Chasqui, shown: readonly Lane[], call: PollCall): Promise<MapContent> {
-  const namesOf = (noun: Noun) => shown.filter((lane) => lane.noun === noun).map(({ name }) => name);
-  const topicNames = shown.flatMap(({ topicName = everyTopic }) => (topicName === everyTopic ? [] : topicName));
+/**
+ * Fetches the troubled and the busiest of each kind, and the `shown` lanes even if they are
+ * neither.
+ */
+export async function survey(
+  client: Chasqui,
+  shown: readonly Lane[],
+  call: PollCall,
+): Promise<MapContent> {
+  const namesOf = (noun: Noun) =>
+    shown.filter((lane) => lane.noun === noun).map(({ name }) => name);
+  const topicNames = shown.flatMap(({ topicName = everyTopic }) =>
+    topicName === everyTopic ? [] : topicName,
+  );
   const [queues, subs, topics] = await Promise.all([
     fetchKind(client, 'queue', namesOf('queue'), call),
     fetchKind(client, 'sub', namesOf('sub'), call),
@@ -44,7 +54,9 @@ export async function survey(client: Chasqui, shown: readonly Lane[], call: Poll
   ]);
   const groups = [...queues.items.values(), ...subs.items.values()].map((group): Lane => {
     const lane = { ...identity(nounOf(group), group.name), group };
-    if (!('filter' in group)) return lane;
+    if (!('filter' in group)) {
+      return lane;
+    }
     const topicName = group.filter.replace(/\/.*/s, '').replace(/^[+#]$/, everyTopic);
     return { ...lane, topicName, topic: topics.items.get(topicName) };
   });
@@ -54,26 +66,43 @@ export async function survey(client: Chasqui, shown: readonly Lane[], call: Poll
   return {
     lanes: [...groups, ...alone],
     totals: { queue: queues.total, topic: topics.total, sub: subs.total },
-    hasAllSubscriptions: subs.items.size >= subs.total && groups.every(({ topicName }) => topicName !== everyTopic),
+    hasAllSubscriptions:
+      subs.items.size >= subs.total && groups.every(({ topicName }) => topicName !== everyTopic),
   };
 }
 
 const identity = (noun: Noun, name: string) => ({ id: `${noun} ${name}`, noun, name });
 
-async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readonly string[], call: PollCall) {
-  const list = (sort: ListSort) => listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
+async function fetchKind<N extends Noun>(
+  client: Chasqui,
+  noun: N,
+  shown: readonly string[],
+  call: PollCall,
+) {
+  const list = (sort: ListSort) =>
+    listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
   const { items: first, total } = await list(noun === 'topic' ? 'in' : 'trouble');
   const isCut = total > first.length;
   const busiest = isCut && noun !== 'topic' ? (await list('rate')).items : [];
   const items = new Map([...busiest, ...first].map((item) => [item.name, item]));
   const missing = isCut ? [...new Set(shown)].filter((name) => !items.has(name)) : [];
   // A lane that was deleted, or that the user may not see any more, leaves the map.
-  for (const answer of await Promise.allSettled(missing.map((name) => fetchOne(client, noun, name, call))))
-    if (answer.status === 'fulfilled') items.set(answer.value.name, answer.value as Listed[N]);
+  for (const answer of await Promise.allSettled(
+    missing.map((name) => fetchOne(client, noun, name, call)),
+  )) {
+    if (answer.status === 'fulfilled') {
+      items.set(answer.value.name, answer.value as Listed[N]);
+    }
+  }
   return { items, total };
 }
 
-const fetchOne = (client: Chasqui, noun: Noun, name: string, call: PollCall): Promise<Listed[Noun]> =>
+const fetchOne = (
+  client: Chasqui,
+  noun: Noun,
+  name: string,
+  call: PollCall,
+): Promise<Listed[Noun]> =>
   noun === 'topic' ? client.topics.info(name, call) : fetchGroup(client, { noun, name }, call);
 
 export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(group?.why ?? []);
@@ -90,23 +119,36 @@ const backlogOf = ({ group }: Lane): number => (group ? waitingIn(group) : 0);
 
 /** Sorts the worst lane first, then the busiest. */
 export const byNeed = (a: Lane, b: Lane): number =>
-  urgencyOf(b) - urgencyOf(a) || rateOf(b) - rateOf(a) || backlogOf(b) - backlogOf(a) || a.id.localeCompare(b.id);
+  urgencyOf(b) - urgencyOf(a) ||
+  rateOf(b) - rateOf(a) ||
+  backlogOf(b) - backlogOf(a) ||
+  a.id.localeCompare(b.id);
 
 /** Queues stand above topics, and a subscription stands with its topic. No live value has a say. */
 const placeOf = ({ topicName, name }: Lane): string =>
   topicName === undefined ? `0 ${name}` : `1 ${topicName} ${name}`;
 
 /**
- * Chooses `count` lanes, in the order of the map. A `shown` lane gives way only to a lane in worse trouble, or to a much
- * busier one, so that the rows stay where they are. The `pinned` lane always stays.
+ * Chooses `count` lanes, in the order of the map. A `shown` lane gives way only to a lane in worse
+ * trouble, or to a much busier one, so that the rows stay where they are. The `pinned` lane always
+ * stays.
  */
-export function chooseLanes(all: readonly Lane[], shown: readonly Lane[], count: number, pinned?: string): Lane[] {
+export function chooseLanes(
+  all: readonly Lane[],
+  shown: readonly Lane[],
+  count: number,
+  pinned?: string,
+): Lane[] {
   const ids = new Set(shown.map(({ id }) => id));
   const weight = (lane: Lane) => (ids.has(lane.id) ? 4 * rateOf(lane) + 2 : rateOf(lane));
   const isPinned = ({ id }: Lane) => Number(id === pinned);
   return all
     .toSorted(
-      (a, b) => isPinned(b) - isPinned(a) || urgencyOf(b) - urgencyOf(a) || weight(b) - weight(a) || byNeed(a, b),
+      (a, b) =>
+        isPinned(b) - isPinned(a) ||
+        urgencyOf(b) - urgencyOf(a) ||
+        weight(b) - weight(a) ||
+        byNeed(a, b),
     )
     .slice(0, count)
     .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));

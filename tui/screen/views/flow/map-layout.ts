@@ -1,4 +1,5 @@
-// The places of the map's rows and columns. The size and the names decide them, and no live value does.
+// The places of the map's rows and columns. The size and the names decide them, and no live value
+// does.
 import type { Size } from '../../terminal/box.ts';
 import { webhookText } from './edges-and-labels.ts';
 import type { Lane } from './lanes.ts';
@@ -6,7 +7,9 @@ import type { Lane } from './lanes.ts';
 /** The columns from `left` up to, but without, `right`. */
 export type ColumnRange = readonly [left: number, right: number];
 
-/** The widths of the fixed parts, for a map of at least `from` columns. `edge` is the shortest edge. */
+/**
+ * The widths of the fixed parts, for a map of at least `from` columns. `edge` is the shortest edge.
+ */
 const widths = [
   { from: 160, senders: 22, receivers: 36, edge: 12, bar: 16 },
   { from: 100, senders: 14, receivers: 16, edge: 11, bar: 10 },
@@ -19,13 +22,21 @@ export const widthsAt = (width: number) => widths.find(({ from }) => width >= fr
 /** The height, with the border, at which each of `count` lanes has all its rows. */
 export const mapRowsFor = (count: number): number => 4 * count + 5;
 
-/** The rows for the headings. They go if the map is low, or if their row would make all `count` lanes lower. */
+/**
+ * The rows for the headings. They go if the map is low, or if their row would make all `count`
+ * lanes lower.
+ */
 export const headingRowsFor = (count: number, height: number): number =>
   height < 12 || height === 2 * count || height === 3 * count ? 0 : 1;
 
-/** The rows of each lane, if there are `count` lanes. A tall map that cannot show all keeps a row for the errors. */
+/**
+ * The rows of each lane, if there are `count` lanes. A tall map that cannot show all keeps a row
+ * for the errors.
+ */
 export function laneRowsFor(count: number, { width, height }: Size): number {
-  if (count * 3 <= height && width >= 96) return count * 4 <= height ? 4 : 3;
+  if (count * 3 <= height && width >= 96) {
+    return count * 4 <= height ? 4 : 3;
+  }
   return count * 2 <= height || (count > height && height >= 16) ? 2 : 1;
 }
 
@@ -41,13 +52,23 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
   const webhooks = lanes.map(({ group }) =>
     group?.options.webhook ? webhookText(group.options.webhook).length + 2 : 0,
   );
-  const receivers = Math.max(fixed.receivers, ...webhooks.filter((length) => width >= 100 && length <= width / 4));
+  const receivers = Math.max(
+    fixed.receivers,
+    ...webhooks.filter((length) => width >= 100 && length <= width / 4),
+  );
   const room = width - fixed.senders - receivers;
   const namesRoom = room - edges * fixed.edge;
   const wanted = (names: readonly string[]) =>
-    Math.max(12, Math.floor(width / (isBoxed ? 6 : 7)), ...names.map(({ length }) => length + margin));
+    Math.max(
+      12,
+      Math.floor(width / (isBoxed ? 6 : 7)),
+      ...names.map(({ length }) => length + margin),
+    );
   const second = subNames.length > 0 ? Math.min(wanted(subNames), Math.floor(namesRoom / 2)) : 0;
-  const first = Math.min(wanted(lanes.map(({ topicName, name }) => topicName ?? name)), namesRoom - second);
+  const first = Math.min(
+    wanted(lanes.map(({ topicName, name }) => topicName ?? name)),
+    namesRoom - second,
+  );
   const edge = Math.min(22, Math.floor((room - first - second) / edges));
   const left = fixed.senders + edge;
   return {

@@ -1,4 +1,5 @@
-// The things outside the broker that the node knows of: senders, workers, schedules, MQTT devices and subscribers.
+// The things outside the broker that the node knows of: senders, workers, schedules, MQTT devices
+// and subscribers.
 import { topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { Schedule, Topic } from '../../../client/client.ts';
 import type { PollCall } from '../../polls.ts';
@@ -20,13 +21,21 @@ export interface Neighbours {
   readonly workers: Workers;
 }
 
-/** The names of the active workers. `sick` is one that hangs, or that fails far more often than the others. */
+/**
+ * The names of the active workers. `sick` is one that hangs, or that fails far more often than the
+ * others.
+ */
 export interface Workers {
   readonly names: readonly string[];
-  readonly sick?: { readonly name: string; readonly isFailure: boolean; readonly sentence?: string } | undefined;
+  readonly sick?:
+    | { readonly name: string; readonly isFailure: boolean; readonly sentence?: string }
+    | undefined;
 }
 
-/** The connected MQTT clients that receive from a topic, and the messages per second that go to them. */
+/**
+ * The connected MQTT clients that receive from a topic, and the messages per second that go to
+ * them.
+ */
 interface Listeners {
   readonly count: number;
   readonly rate?: number;
@@ -37,10 +46,16 @@ type Sample = Listeners & { readonly counters: ReadonlyMap<string, number>; read
 
 const noListeners = { count: 0 };
 const everyMs = 5_000;
-/** The number and the size of the messages that are read to find a topic's devices, and a queue's senders. */
+/**
+ * The number and the size of the messages that are read to find a topic's devices, and a queue's
+ * senders.
+ */
 const sampleMax = { ofQueue: 10, messages: 30, bytes: 100_000 };
 
-/** Reads the neighbours of a lane. A call that the user may not make, or that the node lacks, finds none. */
+/**
+ * Reads the neighbours of a lane. A call that the user may not make, or that the node lacks, finds
+ * none.
+ */
 export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lane): Neighbours {
   const workers = group ? readWorkers(screen, group) : { names: [] };
   if (noun === 'queue') {
@@ -48,7 +63,10 @@ export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lan
     const all = screen.read('flow schedules', fetch, { everyMs }).value?.schedules ?? [];
     const schedules = all.filter(({ queue }) => queue === name);
     // The schedules' counts are older than the queue's, so each may have sent a few more.
-    const sent = schedules.reduce((sum, each) => sum + each.sent + Math.ceil(everyMs / (each.everyMs ?? everyMs)), 0);
+    const sent = schedules.reduce(
+      (sum, each) => sum + each.sent + Math.ceil(everyMs / (each.everyMs ?? everyMs)),
+      0,
+    );
     const hasOthers = sent === 0 || group!.counts.accepted > sent;
     const users = hasOthers ? readSenders(screen, group!) : [];
     return { schedules, devices: [], hasOthers, users, listeners: noListeners, workers };
@@ -69,29 +87,46 @@ export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lan
 const distinct = (names: readonly (string | undefined)[]): string[] =>
   [...new Set(names.flatMap((name) => name || []))].sort();
 
-/** Reads the users who sent a queue's latest messages: once a minute, and whenever their number has doubled. */
+/**
+ * Reads the users who sent a queue's latest messages: once a minute, and whenever their number has
+ * doubled.
+ */
 function readSenders(screen: Screen, { name, counts: { accepted } }: ListedGroup): string[] {
-  if (accepted === 0) return [];
+  if (accepted === 0) {
+    return [];
+  }
   const fetch = async (call: PollCall) => {
-    const { messages } = await screen.client.latestMessages({ queue: name, limit: sampleMax.ofQueue }, call);
+    const { messages } = await screen.client.latestMessages(
+      { queue: name, limit: sampleMax.ofQueue },
+      call,
+    );
     return distinct(messages.map(({ publishedBy }) => publishedBy));
   };
   const version = `${Math.floor(Math.log2(accepted))} ${Math.floor(Date.now() / 60_000)}`;
   return screen.read(`flow senders ${name}`, fetch, { everyMs, version }).value ?? [];
 }
 
-/** Reads the workers of a queue or subscription. The node compares them only if one of several has failures. */
+/**
+ * Reads the workers of a queue or subscription. The node compares them only if one of several has
+ * failures.
+ */
 function readWorkers(screen: Screen, group: ListedGroup): Workers {
   const { name, consumers, counts, rates, why } = group;
-  if (consumers + counts.leased + rates.outPerSecond === 0) return { names: [] };
+  if (consumers + counts.leased + rates.outPerSecond === 0) {
+    return { names: [] };
+  }
   const noun = nounOf(group);
   const fetch = (call: PollCall) => screen.client[`${words[noun]}s`].workers(name, call);
   const all = screen.read(`flow workers ${noun} ${name}`, fetch, { everyMs }).value ?? [];
   const names = distinct(all.filter(({ hasLeft }) => !hasLeft).map((worker) => worker.name));
   const isSuspect = all.length > 1 && all.some(({ failures }) => failures > 0);
-  const compared = isSuspect ? readComparison(screen, { noun, name }).flatMap(({ causes = [] }) => causes) : [];
+  const compared = isSuspect
+    ? readComparison(screen, { noun, name }).flatMap(({ causes = [] }) => causes)
+    : [];
   const failing = compared.flatMap(({ workers }) => workers).find(({ isFailing }) => isFailing);
-  if (failing) return { names, sick: { ...failing, isFailure: true } };
+  if (failing) {
+    return { names, sick: { ...failing, isFailure: true } };
+  }
   const held = why.find(({ cause }) => cause === 'held_too_long')?.facts;
   return { names, sick: held && { name: String(held.worker ?? held.consumer), isFailure: false } };
 }
@@ -99,27 +134,46 @@ function readWorkers(screen: Screen, group: ListedGroup): Workers {
 /** Reads the user and the MQTT client of each of a topic's latest messages. */
 function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic) {
   const limit = Math.min(sampleMax.messages, Math.floor((sampleMax.bytes * kept) / bytes));
-  if (!(limit > 0)) return [];
+  if (!(limit > 0)) {
+    return [];
+  }
   const fetch = async (call: PollCall) =>
     (await screen.client.topics.read(name, { order: 'newest', limit }, call)).messages.map(
       ({ client, publishedBy }) => ({ client, publishedBy }),
     );
-  const { value = [], error } = screen.read(`flow devices ${name}`, fetch, { everyMs, version: String(accepted) });
+  const { value = [], error } = screen.read(`flow devices ${name}`, fetch, {
+    everyMs,
+    version: String(accepted),
+  });
   return error === undefined ? value : [];
 }
 
-/** Reads a topic's MQTT subscribers. Their counters give the rate only if all of them read this topic alone. */
+/**
+ * Reads a topic's MQTT subscribers. Their counters give the rate only if all of them read this
+ * topic alone.
+ */
 function readListeners(screen: Screen, { name }: Topic): Listeners {
   const query = { receives: `${name}/#`, connected: true, part: 'first', limit: 50 } as const;
   const fetch = async (call: PollCall) => {
     const { clients, total = 0 } = await screen.client.clients.list(query, call);
-    const counters = new Map(clients.map((each) => [`${each.name} ${each.connectedAt}`, each.sent ?? 0]));
+    const counters = new Map(
+      clients.map((each) => [`${each.name} ${each.connectedAt}`, each.sent ?? 0]),
+    );
     const at = performance.now();
-    const isOwn = clients.every(({ filters }) => filters.every(({ filter }) => topicOfMqttFilter(filter) === name));
-    if (last === undefined || !isOwn || total === 0 || total > clients.length) return { count: total, counters, at };
-    const sent = [...counters].reduce((sum, [id, count]) => sum + count - (last.counters.get(id) ?? count), 0);
+    const isOwn = clients.every(({ filters }) =>
+      filters.every(({ filter }) => topicOfMqttFilter(filter) === name),
+    );
+    if (last === undefined || !isOwn || total === 0 || total > clients.length) {
+      return { count: total, counters, at };
+    }
+    const sent = [...counters].reduce(
+      (sum, [id, count]) => sum + count - (last.counters.get(id) ?? count),
+      0,
+    );
     return { count: total, counters, at, rate: (1_000 * sent) / (at - last.at) };
   };
-  const last: Sample | undefined = screen.read<Sample>(`flow listeners ${name}`, fetch, { everyMs }).value;
+  const last: Sample | undefined = screen.read<Sample>(`flow listeners ${name}`, fetch, {
+    everyMs,
+  }).value;
   return last ?? noListeners;
 }

@@ -11,9 +11,11 @@ const areasOf = (width: number, height: number, totals = shop, isCalm = true) =>
   );
 
 test('the panes fill every size without a gap, and trouble does not move the lists or the feed', () => {
-  const brokers = [0, 1, 5, 40, 10_000].flatMap((queues) => [0, 3, 500].map((topics) => ({ ...shop, queues, topics })));
-  for (const totals of brokers)
-    for (const width of [60, 80, 109, 110, 200])
+  const brokers = [0, 1, 5, 40, 10_000].flatMap((queues) =>
+    [0, 3, 500].map((topics) => ({ ...shop, queues, topics })),
+  );
+  for (const totals of brokers) {
+    for (const width of [60, 80, 109, 110, 200]) {
       for (let height = 16; height <= 70; height++) {
         const where = `${width}x${height} ${JSON.stringify(totals)}`;
         const calm = areasOf(width, height, totals);
@@ -23,8 +25,12 @@ test('the panes fill every size without a gap, and trouble does not move the lis
           assert.is(cells, width * (height - 4), where);
           assert.ok(Math.min(...areas.map((area) => area.height)) >= 4, where);
         }
-        for (const pane of ['queues', 'topics', 'feed'] as const) assert.equal(troubled[pane], calm[pane], where);
+        for (const pane of ['queues', 'topics', 'feed'] as const) {
+          assert.equal(troubled[pane], calm[pane], where);
+        }
       }
+    }
+  }
 });
 
 test('in a large terminal the lists get the rows that they need, and the map stays below a cause', () => {

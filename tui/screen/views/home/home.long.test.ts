@@ -10,7 +10,9 @@ async function createTraffic(client: Chasqui): Promise<void> {
   for (const name of ['bills', 'orders']) {
     await client.queues.create({ name });
     await client.queue(name).send({ payload: `for ${name}` });
-    for (const message of await client.queue(name).receiveBatch({ max: 1 })) await message.ack();
+    for (const message of await client.queue(name).receiveBatch({ max: 1 })) {
+      await message.ack();
+    }
   }
   await client.topics.create({ name: 'shop' });
   await client.subscriptions.put('doors', { filter: 'shop/door' });
@@ -19,14 +21,20 @@ async function createTraffic(client: Chasqui): Promise<void> {
 
 test('the feed opens with the latest messages, the selection narrows it, and Esc shows all again', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
-    assert.match(feedOf(await ui.resize(80, 24)), /shop\/freezer +celsius -18.*orders +for orders.*bills +for bills/s);
+    assert.match(
+      feedOf(await ui.resize(80, 24)),
+      /shop\/freezer +celsius -18.*orders +for orders.*bills +for bills/s,
+    );
     assert.match(feedOf(await ui.press('j')), /queue orders.*for orders/s);
     assert.not.match(feedOf(ui.text), /bills|freezer/);
     assert.match(feedOf(await ui.press('<tab>')), /topic shop.*celsius.*-18/s);
     assert.match(feedOf(await ui.press('j')), /subscription doors.*Messages appear here/s);
     await client.topic('shop').publish('door', { payload: 'open' });
     assert.not.match(feedOf(await ui.until(/shop\/door +open/)), 'freezer');
-    assert.match(feedOf(await ui.press('<escape>')), /all queues and topics.*open.*celsius.*for orders/s);
+    assert.match(
+      feedOf(await ui.press('<escape>')),
+      /all queues and topics.*open.*celsius.*for orders/s,
+    );
   }));
 
 test('moving in the feed pauses it, Enter opens the message, and g follows again', () =>
@@ -58,10 +66,15 @@ test('a red cause stands above a yellow one, with its whole error, and R retries
       await client.queues.create({ name, retryDelayMs: 600_000 });
       await client.queue(name).send([{ payload: 1 }, { payload: 2 }]);
     }
-    for (const message of await client.queue('payments').receiveBatch({ max: 2 })) await message.nack({ error });
+    for (const message of await client.queue('payments').receiveBatch({ max: 2 })) {
+      await message.nack({ error });
+    }
   };
   await withScreen({ given }, async (ui, client) => {
-    assert.match(await ui.resize(80, 24), /▸ ✖ connect ECONN[^\n]* payments .*! No consumers +4 queues/s);
+    assert.match(
+      await ui.resize(80, 24),
+      /▸ ✖ connect ECONN[^\n]* payments .*! No consumers +4 queues/s,
+    );
     assert.match(detailsOf(ui), error);
     await ui.press('R');
     assert.is((await client.queues.info('payments')).counts.ready, 2);
@@ -123,7 +136,9 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
     await ui.press('<ctrl-r>');
     await ui.press('y<shift-tab>gy');
     assert.equal(ui.copied, ['calm', 'calm', 'No consumers']);
-    for (const name of ['one', 'two']) await client.queues.remove(name);
+    for (const name of ['one', 'two']) {
+      await client.queues.remove(name);
+    }
     await ui.press('<ctrl-r>z');
     assert.not.ok((await client.queues.info('calm')).paused);
     await ui.press('1');
@@ -131,22 +146,25 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
   }));
 
 test('a while after the last cause was repaired, the chart is back without a key', () =>
-  withScreen({ given: (client) => client.queues.create({ name: 'orders' }) }, async (ui, client) => {
-    await ui.resize(80, 24);
-    await client.queue('orders').send({ payload: 1 });
-    await ui.press('<ctrl-r>');
-    await ui.until(/▸ ! No consumers +orders/);
-    await ui.press('g');
-    await client.queues.purge('orders');
-    await ui.press('<ctrl-r>');
-    await ui.until(/Needs attention.*Nothing needs attention\./s);
-    const now = performance.now.bind(performance);
-    performance.now = () => now() + 11_000;
-    try {
-      await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
-    } finally {
-      Reflect.deleteProperty(performance, 'now');
-    }
-  }));
+  withScreen(
+    { given: (client) => client.queues.create({ name: 'orders' }) },
+    async (ui, client) => {
+      await ui.resize(80, 24);
+      await client.queue('orders').send({ payload: 1 });
+      await ui.press('<ctrl-r>');
+      await ui.until(/▸ ! No consumers +orders/);
+      await ui.press('g');
+      await client.queues.purge('orders');
+      await ui.press('<ctrl-r>');
+      await ui.until(/Needs attention.*Nothing needs attention\./s);
+      const now = performance.now.bind(performance);
+      performance.now = () => now() + 11_000;
+      try {
+        await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
+      } finally {
+        Reflect.deleteProperty(performance, 'now');
+      }
+    },
+  ));
 
 test.run();

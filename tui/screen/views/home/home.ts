@@ -17,7 +17,14 @@ import type { Area } from '../../terminal/box.ts';
 import { span } from '../../terminal/line.ts';
 import { flowPane } from '../flow/flow.ts';
 import { chartPane } from '../queues/chart-pane.ts';
-import { deleteActions, groupActions, groupColumns, type ListedGroup, nounOf, searchHint } from '../queues/queues.ts';
+import {
+  deleteActions,
+  groupActions,
+  groupColumns,
+  type ListedGroup,
+  nounOf,
+  searchHint,
+} from '../queues/queues.ts';
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
 import { announceCauses, bellAction } from './alerts.ts';
@@ -44,12 +51,29 @@ function queueColumns(screen: Screen): Column<ListedGroup>[] {
   const drops = { 'in/s': 0, 'out/s': 2, dead: 1, 'last 60 s': 3, oldest: 4 };
   return [
     ...['', 'name'].map(named),
-    { ...named('ready'), title: 'waiting', minWidth: 7, sort: 'depth', text, token: ({ why }) => waitingToken(why) },
+    {
+      ...named('ready'),
+      title: 'waiting',
+      minWidth: 7,
+      sort: 'depth',
+      text,
+      token: ({ why }) => waitingToken(why),
+    },
     ...Object.entries(drops).map(([title, drop]) => ({ ...named(title), drop })),
   ];
 }
 
-const footerKeys = ['ack', 'retry', 'resume', 'create', 'send', 'subscribe', 'nextPane', 'flow', 'receive'] as const;
+const footerKeys = [
+  'ack',
+  'retry',
+  'resume',
+  'create',
+  'send',
+  'subscribe',
+  'nextPane',
+  'flow',
+  'receive',
+] as const;
 
 class Home implements Page {
   readonly #screen: Screen;
@@ -61,17 +85,26 @@ class Home implements Page {
   readonly #map: Pane;
   readonly #chart: Pane;
   readonly #calmChart: Pane;
-  /** The last list with the focus. Its selection narrows the feed, and gets the keys that are pressed there. */
+  /**
+   * The last list with the focus. Its selection narrows the feed, and gets the keys that are
+   * pressed there.
+   */
   #chosen: Pane;
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
-  /** Whether the user has chosen a pane, or acted in one. Until then, the causes have the focus if there are any. */
+  /**
+   * Whether the user has chosen a pane, or acted in one. Until then, the causes have the focus if
+   * there are any.
+   */
   #isHeld = false;
   /** The time of the last key, or of the last frame with causes. */
   #busyAt = 0;
   /** The time at which the focus went to another pane by itself. */
   #jumpedAt = -Infinity;
-  /** Whether the causes have the focus. Their pane outlasts the last one, or the next key would hit a queue. */
+  /**
+   * Whether the causes have the focus. Their pane outlasts the last one, or the next key would hit
+   * a queue.
+   */
   #isOnCauses = true;
   /** Whether the last frame had causes. Undefined while they were loading. */
   #hadCauses: boolean | undefined;
@@ -113,10 +146,15 @@ class Home implements Page {
   layout(area: Area): Placed[] {
     const totals = this.#screen.connection.totals().value;
     const cause = this.#causes.selected;
-    const trouble = cause && { causes: this.#causes.rows.length, detailRows: this.#details.rowsNeeded };
-    const isEmpty = totals !== undefined && !totals.queues && !totals.topics && !totals.subscriptions;
+    const trouble = cause && {
+      causes: this.#causes.rows.length,
+      detailRows: this.#details.rowsNeeded,
+    };
+    const isEmpty =
+      totals !== undefined && !totals.queues && !totals.topics && !totals.subscriptions;
     // The empty list of causes stays while it has the focus, is loading or has failed.
-    const note = cause || this.#isOnCauses || this.#hasCauses ? this.#causes : isEmpty && welcomePane;
+    const note =
+      cause || this.#isOnCauses || this.#hasCauses ? this.#causes : isEmpty && welcomePane;
     const areas = homeAreas(area, { totals, trouble, hasNote: note !== false });
     const queue = areas.spare && this.#queues.selected;
     const panes: [Pane | false | undefined, Area | undefined][] = [
@@ -136,16 +174,25 @@ class Home implements Page {
     const screen = this.#screen;
     const focused = screen.focused(this);
     this.#isOnCauses = focused === this.#causes;
-    if (focused === this.#queues || focused === this.#topics || focused === this.#causes) this.#chosen = focused;
+    if (focused === this.#queues || focused === this.#topics || focused === this.#causes) {
+      this.#chosen = focused;
+    }
     const showAll = (): void => {
       this.#isNarrowed = false;
     };
     const isOnTopics = this.#chosen === this.#topics;
     const actions: (Action | false)[] = [
       { ...createAction(screen, isOnTopics ? 'topic' : 'queue'), key: 'create' },
-      this.#isNarrowed && { key: 'back', label: 'show all', inFooter: true, isInstant: true, run: showAll },
+      this.#isNarrowed && {
+        key: 'back',
+        label: 'show all',
+        inFooter: true,
+        isInstant: true,
+        run: showAll,
+      },
     ];
-    // The keys of the selected queue or topic also work in its feed, except the keys that delete it.
+    // The keys of the selected queue or topic also work in its feed, except the keys that delete
+    // it.
     const inFeed = focused === this.#feed.pane ? this.#chosen.actions!() : [];
     const isForFeed = ({ key }: Action) =>
       key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';
@@ -155,7 +202,9 @@ class Home implements Page {
   /** Selects something that the user has just created, such as `queue orders`. */
   select(nounAndName: string): void {
     const [noun, name = ''] = nounAndName.split(' ');
-    if (noun === 'sub') return;
+    if (noun === 'sub') {
+      return;
+    }
     const list = noun === 'queue' ? this.#queues : this.#topics;
     list.select(name);
     this.#isHeld = true;
@@ -171,15 +220,23 @@ class Home implements Page {
   }
 
   preferredPane(): Pane | undefined {
-    if (this.#screen.page !== this) return undefined;
+    if (this.#screen.page !== this) {
+      return undefined;
+    }
     const hasCauses = this.#hasCauses;
-    if (hasCauses) this.#busyAt = performance.now();
+    if (hasCauses) {
+      this.#busyAt = performance.now();
+    }
     if (this.#isOnCauses && performance.now() - this.#busyAt > emptyListMs) {
       this.#isHeld = false;
       this.#hadCauses = true;
     }
-    if (this.#isHeld) return undefined;
-    if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) this.#jumpedAt = performance.now();
+    if (this.#isHeld) {
+      return undefined;
+    }
+    if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) {
+      this.#jumpedAt = performance.now();
+    }
     this.#hadCauses = readCauses(this.#screen).value && hasCauses;
     this.#isOnCauses = hasCauses;
     return hasCauses ? this.#causes : this.#queues;
@@ -202,32 +259,50 @@ class Home implements Page {
   /** The selected queue, subscription or topic of the chosen list. */
   get #subject(): FeedSubject | undefined {
     const row = this.#chosen === this.#topics ? this.#topics.selected : undefined;
-    if (row !== undefined && row.sub === undefined) return { noun: 'topic', name: row.topic.name };
+    if (row !== undefined && row.sub === undefined) {
+      return { noun: 'topic', name: row.topic.name };
+    }
     const worst = this.#chosen === this.#causes ? this.#causes.selected?.affected[0] : undefined;
-    if (worst !== undefined) return groupNameOf(worst);
+    if (worst !== undefined) {
+      return groupNameOf(worst);
+    }
     const group = this.#chosen === this.#queues ? this.#queues.selected : row?.sub;
     return group && { noun: nounOf(group), name: group.name };
   }
 
   #goThere(group: ListedGroup): Action {
-    return { key: 'open', label: 'go there', run: () => showResource(this.#screen, nounOf(group), group.name) };
+    return {
+      key: 'open',
+      label: 'go there',
+      run: () => showResource(this.#screen, nounOf(group), group.name),
+    };
   }
 
   #rowActions(group: ListedGroup): Action[] {
     const screen = this.#screen;
     const noun = nounOf(group);
-    return [this.#goThere(group), ...groupActions(screen, noun, group), ...deleteActions(screen, noun, group, true)];
+    return [
+      this.#goThere(group),
+      ...groupActions(screen, noun, group),
+      ...deleteActions(screen, noun, group, true),
+    ];
   }
 
   #treeActions(row: TreeRow | undefined): Action[] {
     const screen = this.#screen;
-    if (row === undefined) return topicActions(screen, undefined, true);
+    if (row === undefined) {
+      return topicActions(screen, undefined, true);
+    }
     const { name } = row.topic;
     const ofTopic = topicActions(screen, name, row.sub === undefined);
     const own: Action[] = [
       { key: 'open', label: 'go there', run: () => showResource(screen, 'topic', name) },
       feedAction(screen, { filter: `${name}/#` }),
     ];
-    return [publishAction(screen, name), ...(row.sub ? this.#rowActions(row.sub) : own), ...ofTopic];
+    return [
+      publishAction(screen, name),
+      ...(row.sub ? this.#rowActions(row.sub) : own),
+      ...ofTopic,
+    ];
   }
 }

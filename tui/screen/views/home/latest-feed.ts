@@ -20,13 +20,21 @@ const rowsMax = 50;
 const uncutBytes = 256 * 1024;
 /** The interval at which the whole list is fetched, so that messages of deleted queues go. */
 const wholeEveryMs = 5_000;
-/** The time by which two polls overlap. A message can be committed after a newer one of another partition. */
+/**
+ * The time by which two polls overlap. A message can be committed after a newer one of another
+ * partition.
+ */
 const overlapMs = 2_000;
 
-const sourceOf = (message: Message): string => message.address ?? (message as Pick<FeedMessageJson, 'queue'>).queue!;
-const keyOf = (subject: FeedSubject | undefined): string => (subject ? `${words[subject.noun]} ${subject.name}` : '');
+const sourceOf = (message: Message): string =>
+  message.address ?? (message as Pick<FeedMessageJson, 'queue'>).queue!;
+const keyOf = (subject: FeedSubject | undefined): string =>
+  subject ? `${words[subject.noun]} ${subject.name}` : '';
 
-/** The feed of home: the latest messages of all queues and topics, or of one, newest first. Moving the cursor pauses it. */
+/**
+ * The feed of home: the latest messages of all queues and topics, or of one, newest first. Moving
+ * the cursor pauses it.
+ */
 export class LatestFeed {
   readonly pane: MessageList;
   readonly #screen: Screen;
@@ -43,7 +51,9 @@ export class LatestFeed {
       title: (width) => [
         span('Live feed', 'title'),
         span(' ── ', 'muted'),
-        subject() ? span(truncateName(keyOf(subject()), width - 14), 'accent') : span('all queues and topics', 'muted'),
+        subject()
+          ? span(truncateName(keyOf(subject()), width - 14), 'accent')
+          : span('all queues and topics', 'muted'),
       ],
       noun: 'message',
       isCompact: true,
@@ -53,9 +63,14 @@ export class LatestFeed {
       onMove: (by) => {
         this.#paused = by === -Infinity ? undefined : (this.#paused ?? this.#known.rows);
       },
-      streamNote: () => (this.#paused ? 'paused, g follows again' : subject() ? 'Esc shows all' : 'newest first'),
+      streamNote: () =>
+        this.#paused ? 'paused, g follows again' : subject() ? 'Esc shows all' : 'newest first',
       columns: () => [
-        { title: 'time', text: ({ publishedAt }) => timeOfDayText(Date.parse(publishedAt)), token: () => 'muted' },
+        {
+          title: 'time',
+          text: ({ publishedAt }) => timeOfDayText(Date.parse(publishedAt)),
+          token: () => 'muted',
+        },
         { title: 'sent to', cut: 'middle', minWidth: 20, text: sourceOf, token: () => 'accent' },
       ],
       empty: () => [
@@ -71,10 +86,16 @@ export class LatestFeed {
   #read(search: string): Reading<readonly Message[]> {
     const screen = this.#screen;
     const subject = this.#subject();
-    if (!this.pane.hasFocus) this.#paused = undefined;
+    if (!this.pane.hasFocus) {
+      this.#paused = undefined;
+    }
     const everyMs = screen.connection.totals().value?.inPerSecond ? 500 : 1_000;
     const options = { everyMs, delayMs: subject ? 60 : 0 };
-    const reading = screen.read(`latest ${keyOf(subject)}`, (call) => this.#fetch(subject, call), options);
+    const reading = screen.read(
+      `latest ${keyOf(subject)}`,
+      (call) => this.#fetch(subject, call),
+      options,
+    );
     const rows = this.#paused ?? reading.value;
     try {
       const matches = messageMatcher(search, screen.connection.now());
@@ -90,7 +111,8 @@ export class LatestFeed {
     const key = keyOf(subject);
     const known = this.#known;
     const at = connection.now();
-    const isWhole = known.key !== key || Math.floor(at / wholeEveryMs) !== Math.floor(known.at / wholeEveryMs);
+    const isWhole =
+      known.key !== key || Math.floor(at / wholeEveryMs) !== Math.floor(known.at / wholeEveryMs);
     const since = isWhole ? 0 : known.at - overlapMs;
     const of = subject && { [words[subject.noun]]: subject.name };
     const query = { ...of, since: new Date(since).toISOString(), limit: rowsMax };
@@ -98,7 +120,9 @@ export class LatestFeed {
     call.signal.throwIfAborted();
     // After a list that the node may have cut short, the known rows would follow a gap.
     const isCut = fresh.reduce((sum, { bytes }) => sum + bytes.length, 0) >= uncutBytes;
-    const older = isCut ? [] : known.rows.filter(({ publishedAt }) => Date.parse(publishedAt) < since);
+    const older = isCut
+      ? []
+      : known.rows.filter(({ publishedAt }) => Date.parse(publishedAt) < since);
     this.#known = { key, at, rows: [...fresh, ...older].slice(0, rowsMax) };
     return this.#known.rows;
   }

@@ -12,7 +12,9 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
   return {
     draw: ({ width, height }) => {
       const totals = connection.totals().value;
-      if (totals === undefined) return { title, lines: [] };
+      if (totals === undefined) {
+        return { title, lines: [] };
+      }
       const stored = connection.cluster().value?.storage.bytes;
       const facts = [
         ...(totals.missingPartitions
@@ -27,7 +29,10 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
       const chart = { ...readChart(screen, totals.traffic), waitingText };
       return {
         title: [...title, span('  '), ...joinFacts(facts, width - 4 - lineWidth(title))],
-        lines: height < 4 ? [[span(' '), ...sparkLine(chart, width - 2)]] : chartLines(chart, { width, height }),
+        lines:
+          height < 4
+            ? [[span(' '), ...sparkLine(chart, width - 2)]]
+            : chartLines(chart, { width, height }),
         foot: spanTabs(screen),
       };
     },
@@ -50,7 +55,10 @@ export const welcomePane: Pane = {
     const lines = firstSteps.map(([key, text], row): Line => {
       return [span(`${runner[row]}  `, 'accent'), span(key && `${key}  `, 'key'), span(text)];
     });
-    const margin = Array.from({ length: Math.max(0, Math.floor((height - lines.length) / 2)) }, () => []);
+    const margin = Array.from(
+      { length: Math.max(0, Math.floor((height - lines.length) / 2)) },
+      () => [],
+    );
     return { title: [span('Welcome to Chasqui', 'title')], lines: [...margin, ...lines] };
   },
 };

@@ -21,7 +21,11 @@ const idOf = ({ topic, sub }: TreeRow): string => (sub ? `${topic.name}/${sub.na
 const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0];
 
 /** The topics by name, each followed by the subscriptions whose filter names it. */
-export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly Action[], onMove: () => void) {
+export function topicTree(
+  screen: Screen,
+  actions: (row?: TreeRow) => readonly Action[],
+  onMove: () => void,
+) {
   const inPerSecond = ({ topic, sub }: TreeRow) => (sub?.rates ?? topic).inPerSecond;
   const rate = rateColumn('in/s', inPerSecond, { sort: 'in', drop: 2 });
   return new List<TreeRow>(screen, {
@@ -37,12 +41,22 @@ export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly A
         areFew ? fetchWindow(screen, 'sub', all, call) : { items: [] },
       ]);
       const byTopic = Map.groupBy(subs.items, ({ filter }) => filter.split('/', 1)[0]);
-      const below = (topic: Topic) => (byTopic.get(topic.name) ?? []).map((sub) => ({ topic, sub }));
+      const below = (topic: Topic) =>
+        (byTopic.get(topic.name) ?? []).map((sub) => ({ topic, sub }));
       const items = topics.items.flatMap((topic) => [{ topic }, ...below(topic)]);
-      return { items, start: topics.start, total: topics.total + items.length - topics.items.length };
+      return {
+        items,
+        start: topics.start,
+        total: topics.total + items.length - topics.items.length,
+      };
     },
     columns: [
-      { title: '', minWidth: 1, text: (row) => troubleOf(row)?.sign ?? '', token: (row) => troubleOf(row)?.token },
+      {
+        title: '',
+        minWidth: 1,
+        text: (row) => troubleOf(row)?.sign ?? '',
+        token: (row) => troubleOf(row)?.token,
+      },
       nameColumn(({ topic, sub }) => (sub ? `└ ${sub.name}` : topic.name), { sort: 'name' }),
       {
         title: 'waiting',
@@ -58,7 +72,10 @@ export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly A
         token: () => 'muted',
       },
     ],
-    empty: () => ['No topics yet. Each subscription gets every message.', 'Tab  then c creates one'],
+    empty: () => [
+      'No topics yet. Each subscription gets every message.',
+      'Tab  then c creates one',
+    ],
     copy: ({ topic, sub }) => [(sub ?? topic).name, (sub ?? topic).name],
     onMove,
     actions,

@@ -7,9 +7,16 @@ import { clientsView } from './clients.ts';
 
 test('the view lists clients, says why one gets nothing, disconnects it and deletes a session', () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
-    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    const { accessToken } = await node.call('POST', '/sessions', {
+      ...ana,
+      password: String(ana.password),
+    });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
-    await using ui = new TestScreen(client, { views: [clientsView], view: 'clients', isSteady: true });
+    await using ui = new TestScreen(client, {
+      views: [clientsView],
+      view: 'clients',
+      isSteady: true,
+    });
     await ui.until(/No addresses yet/);
     assert.match(await ui.press('<tab>'), /No MQTT clients/);
     const away = await node.connect({ clientId: 'thermostat', clean: false, protocolVersion: 4 });
@@ -34,8 +41,14 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
 test('dropped publishes need attention on home, and Enter opens the view', () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
     await node.call('POST', '/topics', { name: 'vault', private: true });
-    await (await node.connect({ clientId: 'lamp', protocolVersion: 4 })).publish('vault/door', 'open');
-    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    await (await node.connect({ clientId: 'lamp', protocolVersion: 4 })).publish(
+      'vault/door',
+      'open',
+    );
+    const { accessToken } = await node.call('POST', '/sessions', {
+      ...ana,
+      password: String(ana.password),
+    });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await using ui = new TestScreen(client, {});
     await ui.until(/Needs attention.*Dropped MQTT publishes +ana.*publishes: 1.*vault\/door/s);

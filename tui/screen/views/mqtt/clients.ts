@@ -18,15 +18,19 @@ export const clientsView: ScreenView = {
   open: mqttPage,
   commands: (screen, typed) => {
     const search = typed.replace(/^(address|client) +/, '');
-    // A search makes the node read the addresses of all topics, so the name of a command starts none.
-    if (!/^\S{3,200}$/.test(search) || isPartOfCommand(typed)) return [];
+    // A search makes the node read the addresses of all topics, so the name of a command starts
+    // none.
+    if (!/^\S{3,200}$/.test(search) || isPartOfCommand(typed)) {
+      return [];
+    }
     return [...addressCommands(screen, search), ...clientCommands(screen, search)];
   },
 };
 
 /** The entries of `:` that go to an MQTT client with the typed text in its name. */
 function clientCommands(screen: Screen, search: string): Action[] {
-  const fetch = (call: PollCall) => screen.client.clients.list({ search, limit: 10, part: 'first' }, call);
+  const fetch = (call: PollCall) =>
+    screen.client.clients.list({ search, limit: 10, part: 'first' }, call);
   const { value } = screen.read(`palette clients ${search}`, fetch, { version: '', delayMs: 60 });
   return (value?.clients ?? []).map((client) => ({
     name: `client ${client.name}`,
@@ -35,7 +39,9 @@ function clientCommands(screen: Screen, search: string): Action[] {
   }));
 }
 
-/** Two tabs: the address tree and the clients. A short tree leaves its spare rows to the clients. */
+/**
+ * Two tabs: the address tree and the clients. A short tree leaves its spare rows to the clients.
+ */
 function mqttPage(screen: Screen): Page {
   let tab: 'addresses' | 'clients' | undefined;
   const show = (chosen: typeof tab) => () => {
@@ -44,8 +50,13 @@ function mqttPage(screen: Screen): Page {
   const tabs = (open: typeof tab) => (): Line =>
     (['addresses', 'clients'] as const).flatMap((each) => {
       const text =
-        each === 'addresses' && each === open && tree.answer ? `${each} ${thousandsText(tree.answer.addresses)}` : each;
-      return clickable([each === open ? span(`[${text}]`, 'title') : span(` ${text} `, 'muted')], show(each));
+        each === 'addresses' && each === open && tree.answer
+          ? `${each} ${thousandsText(tree.answer.addresses)}`
+          : each;
+      return clickable(
+        [each === open ? span(`[${text}]`, 'title') : span(` ${text} `, 'muted')],
+        show(each),
+      );
     });
   // On an older node, the view opens with the clients.
   const tree: AddressesPage = new AddressesPage(screen, tabs('addresses'), () => {
@@ -57,7 +68,9 @@ function mqttPage(screen: Screen): Page {
   const glance = new List(screen, { ...clientList(screen, title), columns: glanceColumns });
   return {
     layout: (area) => {
-      if (tab === 'clients') return clients.layout(area);
+      if (tab === 'clients') {
+        return clients.layout(area);
+      }
       const [first, ...others] = tree.layout(area);
       const needed = Math.max(10, (tree.answer?.total ?? 0) + 3);
       const pane: Pane = { draw: (size) => glance.draw(size, false) };
@@ -74,13 +87,19 @@ function mqttPage(screen: Screen): Page {
       // The name of a client starts with a user's name, which has no space.
       const [, address] = /^address (.+)/s.exec(name) ?? [];
       tab = address === undefined ? 'clients' : 'addresses';
-      if (address === undefined) clients.select!(name);
-      else tree.select(address);
+      if (address === undefined) {
+        clients.select!(name);
+      } else {
+        tree.select(address);
+      }
     },
   };
 }
 
-function countOf(title: string, field: 'inFlight' | 'waiting' | 'dropped' | 'received' | 'sent'): Column<MqttClient> {
+function countOf(
+  title: string,
+  field: 'inFlight' | 'waiting' | 'dropped' | 'received' | 'sent',
+): Column<MqttClient> {
   return { title, align: 'right', text: (client) => countText(client[field] ?? 0) };
 }
 
@@ -100,7 +119,12 @@ const columns: readonly Column<MqttClient>[] = [
   { title: 'filters', cut: 'end', drop: 1, text: filtersText },
 ];
 
-const glanceColumns = [columns[0]!, countOf('published', 'received'), countOf('delivered', 'sent'), columns.at(-1)!];
+const glanceColumns = [
+  columns[0]!,
+  countOf('published', 'received'),
+  countOf('delivered', 'sent'),
+  columns.at(-1)!,
+];
 
 function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
   let down: readonly string[] = [];
@@ -112,7 +136,12 @@ function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
     columns,
     window: async ({ search, at, limit }, call) => {
       const query = { search, limit, ...(typeof at === 'string' ? { part: at } : at) };
-      const { clients, start = 0, total = 0, downNodes } = await screen.client.clients.list(query, call);
+      const {
+        clients,
+        start = 0,
+        total = 0,
+        downNodes,
+      } = await screen.client.clients.list(query, call);
       down = downNodes;
       return { items: clients, start, total };
     },
@@ -128,10 +157,14 @@ function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
 function clientDetails(screen: Screen, listed: MqttClient) {
   const { name, user, client } = listed;
   // Only the single client comes with the reasons that concern its filters.
-  const { value = listed } = screen.read(`client ${name}`, (call) => screen.client.clients.info(user, client, call), {
-    everyMs: 2_000,
-    delayMs: 100,
-  });
+  const { value = listed } = screen.read(
+    `client ${name}`,
+    (call) => screen.client.clients.info(user, client, call),
+    {
+      everyMs: 2_000,
+      delayMs: 100,
+    },
+  );
   return {
     title: [span(client, 'title'), span(`  of ${user}`, 'muted')],
     facts: clientFacts(value, (instant) => relativeText(instant, screen.connection.now())),
@@ -139,13 +172,18 @@ function clientDetails(screen: Screen, listed: MqttClient) {
 }
 
 function clientActions(screen: Screen, selected: MqttClient | undefined): Action[] {
-  if (selected === undefined) return [];
+  if (selected === undefined) {
+    return [];
+  }
   const { client, user, connected } = selected;
   const values = { client, user };
   const disconnect: VerbUse = { verb: 'client disconnect', label: 'disconnect', values };
   const remove: VerbUse = { verb: 'client rm', label: 'delete its session', values };
   const onKey = { key: 'delete', inFooter: true } as const;
   return connected
-    ? [verbAction(screen, { ...disconnect, ...onKey, alternatives: [remove] }), verbAction(screen, remove)]
+    ? [
+        verbAction(screen, { ...disconnect, ...onKey, alternatives: [remove] }),
+        verbAction(screen, remove),
+      ]
     : [verbAction(screen, { ...remove, ...onKey })];
 }

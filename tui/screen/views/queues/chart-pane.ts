@@ -1,5 +1,10 @@
 // The chart data of a queue, subscription, topic or the whole broker, as its pane shows it.
-import { type ChartSpan, measures, spanNames, timeMeasures } from '../../../../proto/diagnosis/chart-spans.ts';
+import {
+  type ChartSpan,
+  measures,
+  spanNames,
+  timeMeasures,
+} from '../../../../proto/diagnosis/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { shortText, timeOfDayText } from '../../../text/numbers.ts';
@@ -38,7 +43,10 @@ interface ChartSubject {
   readonly name: string;
 }
 
-/** Reads the chart and the errors. The seconds of `traffic` stand in if the node has no chart data or refuses it. */
+/**
+ * Reads the chart and the errors. The seconds of `traffic` stand in if the node has no chart data
+ * or refuses it.
+ */
 export function readChart(
   screen: Screen,
   traffic: Traffic | undefined,
@@ -47,14 +55,21 @@ export function readChart(
   const query = { ...screen.keep(chosen) };
   const key = `history ${query.span} ${of?.kind} ${of?.name}`;
   const fetch = async (call: PollCall): Promise<History | null> => {
-    const asked = of ? screen.client[`${of.kind}s`].history(of.name, query, call) : screen.client.history(query, call);
+    const asked = of
+      ? screen.client[`${of.kind}s`].history(of.name, query, call)
+      : screen.client.history(query, call);
     return asked.then(
       (next) => withEarlier(next, value),
       (error: unknown) =>
-        hasCode(error, 'route_not_found') || hasCode(error, 'forbidden') ? null : Promise.reject(error),
+        hasCode(error, 'route_not_found') || hasCode(error, 'forbidden')
+          ? null
+          : Promise.reject(error),
     );
   };
-  const { value } = screen.read(key, fetch, { delayMs: of ? 60 : 0, everyMs: query.span === '2m' ? 1_000 : 5_000 });
+  const { value } = screen.read(key, fetch, {
+    delayMs: of ? 60 : 0,
+    everyMs: query.span === '2m' ? 1_000 : 5_000,
+  });
   const isUnknown = !value?.in.some((count) => count !== null);
   const chartData =
     value && !(isUnknown && query.span === '2m')
@@ -63,19 +78,23 @@ export function readChart(
   const { stepSeconds, marks, errors } = chartData;
   const from = Date.parse(chartData.from);
   const until = Date.parse(chartData.until);
-  const secondsOf = (step: number) => Math.min(stepSeconds, (until - from) / 1000 - step * stepSeconds);
+  const secondsOf = (step: number) =>
+    Math.min(stepSeconds, (until - from) / 1000 - step * stepSeconds);
   const series = (of?.kind === 'topic' ? (['in'] as const) : measures).map((name) => ({
     name,
     samples: chartData[name].map((count, step) =>
       count === null || name === 'backlog' ? count : count / secondsOf(step),
     ),
   }));
-  const text = ({ name, kind, what }: History['marks'][number]) => (of && kind !== 'node' ? what : `${name} ${what}`);
+  const text = ({ name, kind, what }: History['marks'][number]) =>
+    of && kind !== 'node' ? what : `${name} ${what}`;
   return {
     from,
     stepSeconds,
     series,
-    times: timeMeasures.flatMap((name) => (chartData[name] ? [{ name, samples: chartData[name] }] : [])),
+    times: timeMeasures.flatMap((name) =>
+      chartData[name] ? [{ name, samples: chartData[name] }] : [],
+    ),
     errors,
     marks: marks.map((mark) => ({ at: Date.parse(mark.at), text: text(mark) })),
   };
@@ -90,7 +109,10 @@ export function timedChartLines(chart: ReturnType<typeof readChart>, size: Size)
 /** A pane with the chart of a queue or topic, for a view that is about something else. */
 export const chartPane = (screen: Screen, of: ChartSubject): Pane => ({
   draw: (size) => ({
-    title: [span(`${of.kind[0]!.toUpperCase()}${of.kind.slice(1)} `, 'title'), span(of.name, 'accent')],
+    title: [
+      span(`${of.kind[0]!.toUpperCase()}${of.kind.slice(1)} `, 'title'),
+      span(of.name, 'accent'),
+    ],
     lines: timedChartLines(readChart(screen, undefined, of), size),
     foot: spanTabs(screen),
   }),
@@ -101,27 +123,47 @@ function fromTraffic({ connection }: Screen, traffic: Traffic | undefined): Hist
   const from = new Date(Date.parse(until) - 120_000).toISOString();
   const padded = (counts: Traffic['in'] = []) =>
     Array.from({ length: 120 }, (_, step) => counts.at(step - 120) ?? null);
-  const counts = { backlog: padded(), in: padded(traffic?.in), done: padded(traffic?.out), failed: padded() };
+  const counts = {
+    backlog: padded(),
+    in: padded(traffic?.in),
+    done: padded(traffic?.out),
+    failed: padded(),
+  };
   return { from, until, stepSeconds: 1, ...counts, marks: [], errors: [], missingPartitions: 0 };
 }
 
 /** Keeps the steps that the screen has drawn, if the broker no longer knows them. */
 function withEarlier(next: History, earlier: History | null | undefined): History {
-  if (!earlier) return next;
+  if (!earlier) {
+    return next;
+  }
   const shift = (Date.parse(next.from) - Date.parse(earlier.from)) / 1000 / next.stepSeconds;
-  for (const name of measures)
+  for (const name of measures) {
     next[name] = next[name].map((count, step) => count ?? earlier[name][step + shift] ?? null);
+  }
   return next;
 }
 
-/** The failed attempts by cause, each with its first time. A cause that has ended also has its last time. */
-export function errorLines({ connection }: Screen, errors: History['errors'], width: number): Line[] {
+/**
+ * The failed attempts by cause, each with its first time. A cause that has ended also has its last
+ * time.
+ */
+export function errorLines(
+  { connection }: Screen,
+  errors: History['errors'],
+  width: number,
+): Line[] {
   return errors.flatMap(({ error, count, firstAt, lastAt }) => {
     const first = Date.parse(firstAt);
     const last = Date.parse(lastAt);
     const isOver = connection.now() - last > 60_000;
     const when = [
-      span(isOver ? `${timeOfDayText(first)} to ${timeOfDayText(last)}` : `since ${timeOfDayText(first)}`, 'muted'),
+      span(
+        isOver
+          ? `${timeOfDayText(first)} to ${timeOfDayText(last)}`
+          : `since ${timeOfDayText(first)}`,
+        'muted',
+      ),
     ];
     const times = `${shortText(count)}×`;
     const [line = [], ...more] = paragraph(`${times} ${error}`, width).slice(0, 2);

@@ -17,7 +17,12 @@ export interface Details {
 }
 
 /** Fits the details and the history into a box. The chart takes the rows that are left. */
-export function detailsBox(screen: Screen, row: Listed[keyof Listed], details: Details, { width, height }: Size): Box {
+export function detailsBox(
+  screen: Screen,
+  row: Listed[keyof Listed],
+  details: Details,
+  { width, height }: Size,
+): Box {
   const { verdict, counts, facts, table } = details;
   const kind = 'filter' in row ? 'subscription' : 'counts' in row ? 'queue' : 'topic';
   const chart = readChart(screen, row.traffic, { kind, name: row.name });
@@ -34,12 +39,21 @@ export function detailsBox(screen: Screen, row: Listed[keyof Listed], details: D
     span(`${value.padStart(cellWidth - label.length)} `),
   ]);
   const rows = Math.ceil(cells.length / columns);
-  const numbers = Array.from({ length: rows }, (_, line) => cells.filter((_, cell) => cell % rows === line).flat());
+  const numbers = Array.from({ length: rows }, (_, line) =>
+    cells.filter((_, cell) => cell % rows === line).flat(),
+  );
   const gap = height < 18 ? [] : [[]];
-  const upper = [...verdict, ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width)];
+  const upper = [
+    ...verdict,
+    ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width),
+  ];
   const lower = [...gap, ...numbers, ...wrapFacts(factLines, width), ...gap];
   const others = table();
-  const left = height - upper.length - lower.length - clamp(others.length, 2, Math.max(6, Math.floor(0.35 * height)));
+  const left =
+    height -
+    upper.length -
+    lower.length -
+    clamp(others.length, 2, Math.max(6, Math.floor(0.35 * height)));
   const lines = timedChartLines(chart, { width, height: Math.max(left, chart.series.length + 1) });
   return { title, lines: [...upper, ...lines, ...lower, ...others], foot: spanTabs(screen) };
 }

@@ -1,4 +1,5 @@
-// The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
+// The views of queues and of subscriptions. Both are called groups, and they differ in little more
+// than a filter.
 
 import type { Reason } from '../../../../proto/diagnosis/verdict.ts';
 import { runTimeWords } from '../../../../proto/diagnosis/words.ts';
@@ -16,7 +17,14 @@ import {
   timeLeftText,
 } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
-import { countToken, knownText, lookOf, reasonText, signedLines, troublesIn } from '../../diagnosis/verdict.ts';
+import {
+  countToken,
+  knownText,
+  lookOf,
+  reasonText,
+  signedLines,
+  troublesIn,
+} from '../../diagnosis/verdict.ts';
 import {
   type Column,
   countColumn,
@@ -28,10 +36,20 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { askToConsume } from '../../messages/consume.ts';
-import { GroupBrowser, receiveAction, retryAction, sendAction, watchActions } from '../../messages/group-browser.ts';
+import {
+  GroupBrowser,
+  receiveAction,
+  retryAction,
+  sendAction,
+  watchActions,
+} from '../../messages/group-browser.ts';
 import { leasesOf } from '../../messages/leases.ts';
 import { delayedIn, type GroupName, groupClient } from '../../messages/message.ts';
-import { postponeAction, postponementFacts, undoPostponeAction } from '../../messages/postpone-actions.ts';
+import {
+  postponeAction,
+  postponementFacts,
+  undoPostponeAction,
+} from '../../messages/postpone-actions.ts';
 import type { Action, Page } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
@@ -113,13 +131,20 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
 }
 
 /** Fetches one queue or subscription as a list shows it. */
-export async function fetchGroup(client: Chasqui, named: GroupName, call: PollCall): Promise<ListedGroup> {
+export async function fetchGroup(
+  client: Chasqui,
+  named: GroupName,
+  call: PollCall,
+): Promise<ListedGroup> {
   const group = groupClient({ client }, named);
   const [info, why] = await Promise.all([group.info(call), group.why(call)]);
   return { ...info, why };
 }
 
-/** Reads the node's comparison of a group's failed messages with its successes. An older node has none. */
+/**
+ * Reads the node's comparison of a group's failed messages with its successes. An older node has
+ * none.
+ */
 export function readComparison(screen: Screen, group: GroupName): readonly Reason[] {
   const fetch = (call: PollCall) => groupClient(screen, group).why({ ...call, compare: true });
   const options = { delayMs: 60, everyMs: 5_000 };
@@ -189,7 +214,8 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
       sort: 'oldest',
       align: 'right',
       drop: 5,
-      text: ({ oldestAt }) => (oldestAt ? shortDurationText(screen.connection.now() - Date.parse(oldestAt)) : nothing),
+      text: ({ oldestAt }) =>
+        oldestAt ? shortDurationText(screen.connection.now() - Date.parse(oldestAt)) : nothing,
     },
     countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 6 }),
     { ...resourceColumns.bytes, drop: 9 },
@@ -199,12 +225,17 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
   ];
   return columns.map((column) => ({
     ...column,
-    text: (group) => (column.align === 'right' ? knownText(group, column.text(group)) : column.text(group)),
+    text: (group) =>
+      column.align === 'right' ? knownText(group, column.text(group)) : column.text(group),
   }));
 }
 
 /** The actions on a group for a view without its list of messages, such as home or the map. */
-export function groupActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
+export function groupActions(
+  screen: Screen,
+  noun: GroupNoun,
+  group: ListedGroup | undefined,
+): Action[] {
   const leases = screen.keep(leasesOf);
   const named = { noun, name: group?.name ?? '' };
   return [
@@ -221,7 +252,8 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
   const { name = '', paused, options } = group ?? {};
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
-  const focus = group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
+  const focus =
+    group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
   return [
     {
       key: 'consume',
@@ -258,20 +290,41 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
     undoPostponeAction(screen, { noun, name }, group),
     ...takeBackActions(screen, noun, group),
     ...(noun === 'sub'
-      ? [verbAction(screen, { verb: 'sub seek', label: 'move', values, refusal, form: { title: `Move ${name}` } })]
+      ? [
+          verbAction(screen, {
+            verb: 'sub seek',
+            label: 'move',
+            values,
+            refusal,
+            form: { title: `Move ${name}` },
+          }),
+        ]
       : []),
   ];
 }
 
 /** The action that takes the message back from a worker that the verdict names as hung. */
-function takeBackActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
+function takeBackActions(
+  screen: Screen,
+  noun: GroupNoun,
+  group: ListedGroup | undefined,
+): Action[] {
   const id = group?.why.find(({ cause }) => cause === 'held_too_long')?.facts.message?.toString();
-  if (id === undefined) return [];
-  const use = { verb: `${noun} take-back`, label: `take back ${id}`, values: { name: group!.name, id } } as const;
+  if (id === undefined) {
+    return [];
+  }
+  const use = {
+    verb: `${noun} take-back`,
+    label: `take back ${id}`,
+    values: { name: group!.name, id },
+  } as const;
   return [verbAction(screen, { ...use, key: 'release', inFooter: true })];
 }
 
-/** Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on a message. */
+/**
+ * Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on
+ * a message.
+ */
 export function deleteActions(
   screen: Screen,
   noun: GroupNoun,
@@ -283,9 +336,18 @@ export function deleteActions(
   const purge = (scope: string, count: number, what: string): VerbUse[] =>
     count === 0
       ? []
-      : [{ verb: `${noun} purge`, label: `only purge ${counted(count, what)}`, values: { name, scope } }];
+      : [
+          {
+            verb: `${noun} purge`,
+            label: `only purge ${counted(count, what)}`,
+            values: { name, scope },
+          },
+        ];
   const purges = group
-    ? [...purge('waiting', waitingIn(group), 'message'), ...purge('dead', group.counts.dead, 'dead letter')]
+    ? [
+        ...purge('waiting', waitingIn(group), 'message'),
+        ...purge('dead', group.counts.dead, 'dead letter'),
+      ]
     : [];
   const [first, ...others] = purges;
   return [
@@ -311,16 +373,24 @@ export function deleteActions(
 function groupDetails(screen: Screen, group: ListedGroup, width: number): Details {
   const { why, counts, options, bytes, owner, sendToAck, readySince, meanRunMs } = group;
   const { ready, leased, dead, acked, expired, dropped, accepted } = counts;
-  const later = { ...(group.retrying !== undefined && { retrying: group.retrying }), scheduled: delayedIn(group) };
+  const later = {
+    ...(group.retrying !== undefined && { retrying: group.retrying }),
+    scheduled: delayedIn(group),
+  };
   const states = { ready, leased, ...later, dead, acked, expired, dropped, accepted };
   return {
     verdict: [...new Set([...troublesIn(why), ...why])].flatMap((reason) =>
       signedLines(lookOf(reason), reasonText(reason), width),
     ),
-    counts: Object.entries(states).map(([state, count]) => [state, knownText(group, thousandsText(count))]),
+    counts: Object.entries(states).map(([state, count]) => [
+      state,
+      knownText(group, thousandsText(count)),
+    ]),
     facts: [
       ...postponementFacts(screen, { noun: nounOf(group), name: group.name }, group),
-      ...(readySince ? [`waiting time ${shortDurationText(screen.connection.now() - Date.parse(readySince))}`] : []),
+      ...(readySince
+        ? [`waiting time ${shortDurationText(screen.connection.now() - Date.parse(readySince))}`]
+        : []),
       ...(meanRunMs === undefined ? [] : [`run time ${runTimeWords(meanRunMs)}`]),
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
@@ -333,7 +403,9 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
 }
 
 function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[] {
-  if (group.consumers + group.counts.leased === 0) return paragraph('No consumer is connected.', width, 'muted');
+  if (group.consumers + group.counts.leased === 0) {
+    return paragraph('No consumer is connected.', width, 'muted');
+  }
   const noun = nounOf(group);
   const { value = [] } = screen.read(
     `consumers ${noun} ${group.name}`,
@@ -341,12 +413,15 @@ function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[
     { delayMs: 60 },
   );
   const columns: Column<Consumer>[] = [
-    nameColumn(({ consumer, user }) => (consumer === user ? user : `${consumer} (${user})`), { title: 'consumer' }),
+    nameColumn(({ consumer, user }) => (consumer === user ? user : `${consumer} (${user})`), {
+      title: 'consumer',
+    }),
     countColumn('holds', ({ leased }) => leased),
     {
       title: 'lease left',
       align: 'right',
-      text: ({ leaseUntil }) => (leaseUntil ? timeLeftText(Date.parse(leaseUntil) - screen.connection.now()) : nothing),
+      text: ({ leaseUntil }) =>
+        leaseUntil ? timeLeftText(Date.parse(leaseUntil) - screen.connection.now()) : nothing,
     },
   ];
   const byName = value.toSorted((a, b) => a.consumer.localeCompare(b.consumer, 'en'));

@@ -6,7 +6,9 @@ test('the view creates a schedule, runs, pauses, edits and deletes it', () =>
   withScreen({ view: 'schedules', isSteady: true }, async (ui, client) => {
     await client.queues.create({ name: 'reports' });
     await ui.until(/No schedules/);
-    await ui.press('cnightly<tab>{"kind":"daily"}<tab>reports<tab>0 3 29 2 *<tab>America/Lima<enter>');
+    await ui.press(
+      'cnightly<tab>{"kind":"daily"}<tab>reports<tab>0 3 29 2 *<tab>America/Lima<enter>',
+    );
     await ui.until(/▸ nightly/);
     assert.match(await ui.press('p'), 'Send the message of schedule nightly now?');
     await ui.press('<enter>');

@@ -16,7 +16,10 @@ export const schedulesView: ScreenView = {
     const timeText = (instant: string) => relativeText(instant, screen.connection.now());
     return detailsPage(screen, {
       list: scheduleList(screen, timeText),
-      details: (_, schedule) => ({ title: [span(schedule.name, 'title')], facts: factsOf(screen, schedule, timeText) }),
+      details: (_, schedule) => ({
+        title: [span(schedule.name, 'title')],
+        facts: factsOf(screen, schedule, timeText),
+      }),
       spare: (_, { queue }) => chartPane(screen, { kind: 'queue', name: queue }),
       actions: scheduleActions,
     });
@@ -28,13 +31,20 @@ const notPast = (text: string): string => (text.endsWith(' ago') ? 'now' : text)
 
 function factsOf(screen: Screen, row: Schedule, timeText: (instant: string) => string) {
   const fetch = (call: CallOptions) => screen.client.schedules.get(row.name, call);
-  const { nextTimes = [] } = screen.read(`schedule ${row.name}`, fetch, { delayMs: 60 }).value ?? {};
+  const { nextTimes = [] } =
+    screen.read(`schedule ${row.name}`, fetch, { delayMs: 60 }).value ?? {};
   const localTime = (at: Date) => at.toLocaleString('sv') + zoneSuffix(at);
   const runs = nextTimes.map((at) => `${localTime(new Date(at))}, ${notPast(timeText(at))}`);
-  return { ...scheduleFacts(row, timeText), next: row.nextAt && runs[0] ? runs : notPast(nextText(row, timeText)) };
+  return {
+    ...scheduleFacts(row, timeText),
+    next: row.nextAt && runs[0] ? runs : notPast(nextText(row, timeText)),
+  };
 }
 
-const scheduleList = (screen: Screen, timeText: (instant: string) => string): ListSpec<Schedule> => ({
+const scheduleList = (
+  screen: Screen,
+  timeText: (instant: string) => string,
+): ListSpec<Schedule> => ({
   title: 'Schedules',
   noun: 'schedule',
   id: ({ name }) => name,
@@ -42,7 +52,11 @@ const scheduleList = (screen: Screen, timeText: (instant: string) => string): Li
     nameColumn(({ name }) => name),
     { title: 'queue', cut: 'middle', minWidth: 8, text: ({ queue }) => queue },
     { title: 'when', cut: 'end', minWidth: 10, drop: 1, text: timingText },
-    { title: 'next', text: (row) => notPast(nextText(row, timeText)), token: (row) => (row.paused ? 'warn' : 'plain') },
+    {
+      title: 'next',
+      text: (row) => notPast(nextText(row, timeText)),
+      token: (row) => (row.paused ? 'warn' : 'plain'),
+    },
     {
       title: 'last run',
       cut: 'end',
@@ -58,7 +72,12 @@ const scheduleList = (screen: Screen, timeText: (instant: string) => string): Li
     const { schedules, start = 0, total = 0 } = await screen.client.schedules.list(query, call);
     return { items: schedules, start, total };
   },
-  empty: () => ['No schedules.', 'A schedule sends a message to a queue again and again.', '', 'c  create a schedule'],
+  empty: () => [
+    'No schedules.',
+    'A schedule sends a message to a queue again and again.',
+    '',
+    'c  create a schedule',
+  ],
 });
 
 function scheduleActions(screen: Screen, selected: Schedule | undefined): Action[] {
@@ -70,7 +89,9 @@ function scheduleActions(screen: Screen, selected: Schedule | undefined): Action
     form: {},
     onDone: (_, { name }) => screen.show('schedules', name?.trim()),
   });
-  if (selected === undefined) return [create];
+  if (selected === undefined) {
+    return [create];
+  }
   const { name, paused } = selected;
   const common = { values: { name }, inFooter: true };
   const toggle = paused ? 'resume' : 'pause';

@@ -15,7 +15,8 @@ export function explainAction(screen: Screen, address: string): Action {
     label: 'who gets it',
     changes: false,
     form: { title: 'Who would get a message?', values: { address } },
-    onDone: ({ rows }, { key }) => openExplanation(screen, rows[0] as RouteExplanation, key?.trim()),
+    onDone: ({ rows }, { key }) =>
+      openExplanation(screen, rows[0] as RouteExplanation, key?.trim()),
   });
 }
 
@@ -24,7 +25,9 @@ function openExplanation(screen: Screen, first: RouteExplanation, key: string | 
   const query = { address: first.address, ...(key && { key }) };
   const fetch = (call: PollCall) => screen.client.topics.explain(query, call);
   const pane = new TextPane(({ width }) => {
-    const { value = first } = screen.read(`explain ${JSON.stringify(query)}`, fetch, { everyMs: 3_000 });
+    const { value = first } = screen.read(`explain ${JSON.stringify(query)}`, fetch, {
+      everyMs: 3_000,
+    });
     const lines = explanationLines(value).flatMap(({ text, indent, tone }) =>
       paragraph(text, width - indent, tone).map((line) => [span(' '.repeat(indent)), ...line]),
     );

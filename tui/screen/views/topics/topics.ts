@@ -5,7 +5,14 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
-import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
+import {
+  type Column,
+  countColumn,
+  countText,
+  nameColumn,
+  plainTable,
+  rateColumn,
+} from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';
 import { mqttReceivers } from '../../messages/message-events.ts';
@@ -30,7 +37,10 @@ import { explainAction } from './explain.ts';
 export const topicsView: ScreenView = {
   name: 'topics',
   count: ({ topics }) => topics,
-  commands: (screen, typed) => [...resourceCommands(screen, 'topic', typed), ...feedCommands(screen, typed)],
+  commands: (screen, typed) => [
+    ...resourceCommands(screen, 'topic', typed),
+    ...feedCommands(screen, typed),
+  ],
   open: topicPage,
 };
 
@@ -45,10 +55,25 @@ function topicPage(screen: Screen): Page {
       resourceColumns.name,
       countColumn('kept', ({ kept }) => kept, { sort: 'kept' }),
       { ...resourceColumns.bytes, drop: 3 },
-      { title: 'subs', align: 'right', drop: 2, text: ({ name }) => readerCount(readersOf(screen, name)) },
+      {
+        title: 'subs',
+        align: 'right',
+        drop: 2,
+        text: ({ name }) => readerCount(readersOf(screen, name)),
+      },
       rateColumn('in/s', ({ inPerSecond }) => inPerSecond, { sort: 'in', drop: 1 }),
-      { title: 'retention', align: 'right', drop: 4, text: ({ options }) => durationText(options.retentionMs) },
-      { title: 'partitions', align: 'right', drop: 9, text: ({ partitions }) => String(partitions.length) },
+      {
+        title: 'retention',
+        align: 'right',
+        drop: 4,
+        text: ({ options }) => durationText(options.retentionMs),
+      },
+      {
+        title: 'partitions',
+        align: 'right',
+        drop: 9,
+        text: ({ partitions }) => String(partitions.length),
+      },
       resourceColumns.lastMinute,
       resourceColumns.owner,
       resourceColumns.description,
@@ -73,7 +98,11 @@ function topicPage(screen: Screen): Page {
   });
 }
 
-export function topicActions(screen: Screen, name: string | undefined, isInList: boolean): Action[] {
+export function topicActions(
+  screen: Screen,
+  name: string | undefined,
+  isInList: boolean,
+): Action[] {
   const refusal = name === undefined && 'No topic is selected.';
   const values = { topic: name ?? '' };
   const purge: VerbUse = { verb: 'topic purge', label: 'only purge its messages', values };
@@ -111,14 +140,18 @@ export function topicActions(screen: Screen, name: string | undefined, isInList:
 /** The entries of `:feed TEXT`: the topics and queues that fit, and the text itself as a filter. */
 function feedCommands(screen: Screen, typed: string): Action[] {
   const [, text] = /^feed +'?(.+?)'?$/.exec(typed) ?? [];
-  if (text === undefined) return [];
+  if (text === undefined) {
+    return [];
+  }
   const watch = (name: string, of: Parameters<typeof openFeed>[1]): Action => ({
     name,
     label: 'Watch the live feed',
     run: () => openFeed(screen, of),
   });
   return [
-    ...namesFor(screen, 'topic', text).map((topic) => watch(`feed ${topic}`, { filter: `${topic}/#` })),
+    ...namesFor(screen, 'topic', text).map((topic) =>
+      watch(`feed ${topic}`, { filter: `${topic}/#` }),
+    ),
     ...namesFor(screen, 'queue', text).map((queue) => watch(`feed queue ${queue}`, { queue })),
     ...(/[/#*+']/.test(typed) ? [watch(typed, { filter: text })] : []),
   ];
@@ -131,7 +164,10 @@ interface Reader {
   readonly waiting: number;
 }
 
-/** The interval between two reads of all subscriptions. It grows with their number, so that the load stays the same. */
+/**
+ * The interval between two reads of all subscriptions. It grows with their number, so that the load
+ * stays the same.
+ */
 const readersEveryMs = ({ connection }: Screen): number =>
   3_000 * Math.ceil((connection.totals().value?.subscriptions || 1) / 1_000);
 
@@ -141,7 +177,11 @@ function readersOf(screen: Screen, topic: string): Reader[] | undefined {
     const all = await allPages('rows', async (page) => {
       const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
       return {
-        rows: subscriptions.map((sub) => ({ name: sub.name, filter: sub.filter, waiting: waitingIn(sub) })),
+        rows: subscriptions.map((sub) => ({
+          name: sub.name,
+          filter: sub.filter,
+          waiting: waitingIn(sub),
+        })),
         cursor,
       };
     });
@@ -151,7 +191,8 @@ function readersOf(screen: Screen, topic: string): Reader[] | undefined {
   return value && (value.get(topic) ?? []).concat(value.get('*') ?? []);
 }
 
-const readerCount = (readers: readonly Reader[] | undefined): string => (readers ? countText(readers.length) : '');
+const readerCount = (readers: readonly Reader[] | undefined): string =>
+  readers ? countText(readers.length) : '';
 
 const readerColumns: readonly Column<Reader>[] = [
   nameColumn(({ name }) => name, { title: 'subscription' }),
@@ -160,9 +201,12 @@ const readerColumns: readonly Column<Reader>[] = [
 ];
 
 function clientColumns(topic: string): Column<MqttClient>[] {
-  const isHere = (filter: string) => (topicOfMqttFilter(parseShare(filter)?.filter ?? filter) ?? topic) === topic;
+  const isHere = (filter: string) =>
+    (topicOfMqttFilter(parseShare(filter)?.filter ?? filter) ?? topic) === topic;
   return [
-    nameColumn(({ client, connected }) => (connected ? client : `${client} (away)`), { title: 'MQTT client' }),
+    nameColumn(({ client, connected }) => (connected ? client : `${client} (away)`), {
+      title: 'MQTT client',
+    }),
     {
       title: 'filter',
       cut: 'end',
@@ -180,9 +224,15 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
   const readers = readersOf(screen, name);
   const mqtt = mqttReceivers(screen, `${name}/#`, 50);
-  const counts = { subscription: readers?.length, 'MQTT client': mqtt && mqtt.clients.length + mqtt.more };
+  const counts = {
+    subscription: readers?.length,
+    'MQTT client': mqtt && mqtt.clients.length + mqtt.more,
+  };
   const to = Object.entries(counts).flatMap(([noun, count]) => (count ? counted(count, noun) : []));
-  const nobody = readers && mqtt ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.` : '…';
+  const nobody =
+    readers && mqtt
+      ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.`
+      : '…';
   return {
     verdict: paragraph(to.length > 0 ? `Goes to ${to.join(' and ')}.` : nobody, width),
     counts: [

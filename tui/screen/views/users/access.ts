@@ -10,7 +10,10 @@ import type { PollFetch, Reading } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
-const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ rights }) => rights.join(', ') };
+const rightsColumn: Column<Grant | ServiceToken> = {
+  title: 'rights',
+  text: ({ rights }) => rights.join(', '),
+};
 
 export function readGrants(screen: Screen, username: string): Reading<Grant[]> {
   const fetchGrants: PollFetch<Grant[]> = (call) =>
@@ -67,7 +70,8 @@ export function openTokens(screen: Screen): void {
     title: 'Your tokens for programs',
     noun: 'token',
     id: ({ id }) => id,
-    rows: () => screen.read('tokens', (call) => screen.client.tokens.list(call), { everyMs: 3_000 }),
+    rows: () =>
+      screen.read('tokens', (call) => screen.client.tokens.list(call), { everyMs: 3_000 }),
     searchText: ({ name, pattern, rights, id, accessKeyId = '' }) =>
       `${name} ${pattern} ${rights} ${id} ${accessKeyId}`,
     columns: [
@@ -79,7 +83,12 @@ export function openTokens(screen: Screen): void {
         align: 'right',
         text: ({ expiresAt }) => timeLeftText(Date.parse(expiresAt) - screen.connection.now()),
       },
-      { title: 'id', drop: 1, text: ({ id, accessKeyId }) => accessKeyId ?? id, token: () => 'muted' },
+      {
+        title: 'id',
+        drop: 1,
+        text: ({ id, accessKeyId }) => accessKeyId ?? id,
+        token: () => 'muted',
+      },
     ],
     empty: () => [
       'No tokens.',

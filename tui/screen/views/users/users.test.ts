@@ -5,7 +5,10 @@ import { TestScreen, withScreen } from '../../test/with-screen.ts';
 
 test('an admin creates a user, promotes her and changes her grants', () =>
   withScreen({ view: 'users' }, async (ui, client) => {
-    assert.match(await ui.press('cana<tab>long password<tab>long passwort<enter>'), 'The two passwords differ.');
+    assert.match(
+      await ui.press('cana<tab>long password<tab>long passwort<enter>'),
+      'The two passwords differ.',
+    );
     assert.not.match(ui.text, 'long pass');
     assert.match(await ui.press('<backspace>d<enter>'), /▸ ana +● user/);
     assert.match(await ui.press(':user demote'), /▸ user demote +ana is not an admin/);
@@ -50,7 +53,10 @@ test('a user who is no admin sees only herself', () =>
   withScreen({}, async (_, _admin, node) => {
     await using client = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
     await using ui = new TestScreen(client, { view: 'users' });
-    assert.match(await ui.press('c'), /Only admins see other users.*▸ ana.*1 of 1.*Only admins can do this/s);
+    assert.match(
+      await ui.press('c'),
+      /Only admins see other users.*▸ ana.*1 of 1.*Only admins can do this/s,
+    );
   }));
 
 test.run();

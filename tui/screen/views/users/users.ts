@@ -19,23 +19,33 @@ import { createToken, openGrants, openTokens, readGrants } from './access.ts';
 export const usersView: ScreenView = {
   name: 'users',
   open: (screen) =>
-    detailsPage(screen, { list: userList(screen), details: userDetails, actions: () => [], spare: ownedQueues }),
+    detailsPage(screen, {
+      list: userList(screen),
+      details: userDetails,
+      actions: () => [],
+      spare: ownedQueues,
+    }),
   commands: (screen) => [
     { name: 'tokens', label: 'List your tokens for programs', run: () => openTokens(screen) },
     {
       name: 'grants',
       label: 'List your grants',
-      run: async (signal) => openGrants(screen, (await screen.client.users.me({ signal })).username),
+      run: async (signal) =>
+        openGrants(screen, (await screen.client.users.me({ signal })).username),
     },
     createToken(screen),
   ],
 };
 
-const roleOf = ({ admin, disabled }: User): string => (disabled ? '✖ disabled' : admin ? '★ admin' : '● user');
+const roleOf = ({ admin, disabled }: User): string =>
+  disabled ? '✖ disabled' : admin ? '★ admin' : '● user';
 
 const quotaColumns = quotaNames.map(
   (name, index): Column<User> => ({
-    title: name === 'maxQueues' ? 'queues+topics+subs' : quotaOptions[name].label.replace(' requests', 's'),
+    title:
+      name === 'maxQueues'
+        ? 'queues+topics+subs'
+        : quotaOptions[name].label.replace(' requests', 's'),
     align: 'right',
     drop: index + 1,
     text: (user) => useText(user, name),
@@ -57,7 +67,10 @@ function userList(screen: Screen): ListSpec<User> {
   return {
     title: () => [
       span('Users', 'title'),
-      span(me?.admin === false ? ' (Only admins see other users)' : ' (:user lists more commands)', 'muted'),
+      span(
+        me?.admin === false ? ' (Only admins see other users)' : ' (:user lists more commands)',
+        'muted',
+      ),
     ],
     noun: 'user',
     order: 'name',
@@ -82,7 +95,8 @@ function userList(screen: Screen): ListSpec<User> {
       },
     ],
     empty: () => ['No users yet.'],
-    actions: (user) => (user === undefined || me === undefined ? [] : userActions(screen, user, me)),
+    actions: (user) =>
+      user === undefined || me === undefined ? [] : userActions(screen, user, me),
   };
 }
 
@@ -92,7 +106,12 @@ function userDetails(screen: Screen, user: User) {
   );
   const quotas = Object.fromEntries(quotaColumns.map(({ title, text }) => [title, text(user)]));
   const filledBy = isFull(user, 'maxBytes') && { 'full quota': fillerLines(user) };
-  const facts = { role: roleOf(user), ...filledBy, grants: grants?.length === 0 ? 'none' : grants, ...quotas };
+  const facts = {
+    role: roleOf(user),
+    ...filledBy,
+    grants: grants?.length === 0 ? 'none' : grants,
+    ...quotas,
+  };
   return { title: [span(user.username, 'accent')], facts };
 }
 
@@ -100,16 +119,32 @@ const ownedQueues = (screen: Screen, { username: owner }: User): Pane => ({
   draw: ({ width, height }) => {
     const query = { owner, search: '', sort: 'severity', at: 'first', limit: height - 1 } as const;
     const fetch = (call: PollCall) => fetchWindow(screen, 'queue', query, call);
-    const { items = [], total = 0 } = screen.read(`queues of ${owner} ${height}`, fetch, { delayMs: 60 }).value ?? {};
+    const { items = [], total = 0 } =
+      screen.read(`queues of ${owner} ${height}`, fetch, { delayMs: 60 }).value ?? {};
     const lines = items.length === 0 ? [] : plainTable(groupColumns(screen, false), items, width);
-    return { title: [span(`Queues of ${owner}`, 'title')], foot: [span(counted(total, 'queue'), 'muted')], lines };
+    return {
+      title: [span(`Queues of ${owner}`, 'title')],
+      foot: [span(counted(total, 'queue'), 'muted')],
+      lines,
+    };
   },
 });
 
 function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {
   const notAdmin = !me.admin && 'Only admins can do this.';
-  const change = (verb: VerbName, label: string, refusal: string | false, more: Partial<VerbUse> = {}) =>
-    verbAction(screen, { verb, label, values: { username }, refusal: notAdmin || refusal, ...more });
+  const change = (
+    verb: VerbName,
+    label: string,
+    refusal: string | false,
+    more: Partial<VerbUse> = {},
+  ) =>
+    verbAction(screen, {
+      verb,
+      label,
+      values: { username },
+      refusal: notAdmin || refusal,
+      ...more,
+    });
   const fields = me.admin ? ['password'] : ['currentPassword', 'password'];
   return [
     { key: 'open', label: 'grants', inFooter: true, run: () => openGrants(screen, username) },
@@ -134,6 +169,8 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
     change('user enable', 'enable', !disabled && `${username} is not disabled.`),
     change('user quota', 'set quotas', false, { form: { title: `Quotas of ${username}` } }),
     change('user handover', 'hand over', false, { form: {} }),
-    change('user rm', 'delete', username === me.username && 'Another admin must do this.', { key: 'delete' }),
+    change('user rm', 'delete', username === me.username && 'Another admin must do this.', {
+      key: 'delete',
+    }),
   ];
 }

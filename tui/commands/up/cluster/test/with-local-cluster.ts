@@ -25,7 +25,9 @@ export class UpRig {
   }
 
   /** Runs `up` until it is ready or exits, and returns its output. */
-  async up(...options: readonly string[]): Promise<{ readonly up: Spawned; readonly row: ClusterRow }> {
+  async up(
+    ...options: readonly string[]
+  ): Promise<{ readonly up: Spawned; readonly row: ClusterRow }> {
     const up = this.launch(...options);
     return { up, row: await this.rowOf(up) };
   }
@@ -45,11 +47,15 @@ export class UpRig {
     await Promise.race([
       waitUntil('it prints where it serves', () => up.out().endsWith('\n'), slowly),
       up.ended.then((how) => {
-        if (up.out() === '') throw new Error(`up ended with ${how}: ${up.err()}`);
+        if (up.out() === '') {
+          throw new Error(`up ended with ${how}: ${up.err()}`);
+        }
       }),
     ]);
     const row = JSON.parse(up.out()) as ClusterRow;
-    for (const { pid } of [...row.nodes, ...(row.zookeeper ? [row.zookeeper] : [])]) this.#pids.add(pid);
+    for (const { pid } of [...row.nodes, ...(row.zookeeper ? [row.zookeeper] : [])]) {
+      this.#pids.add(pid);
+    }
     return row;
   }
 
@@ -58,7 +64,12 @@ export class UpRig {
     const file = JSON.parse(readFileSync(join(this.folder, 'contexts.json'), 'utf8')) as {
       readonly contexts: { readonly local: { readonly accessToken: string } };
     };
-    return connect({ nodes: [address], token: file.contexts.local.accessToken, learnNodes: false, timeoutMs: 30_000 });
+    return connect({
+      nodes: [address],
+      token: file.contexts.local.accessToken,
+      learnNodes: false,
+      timeoutMs: 30_000,
+    });
   }
 
   /** The ids of the cluster's processes that still run. */
@@ -72,17 +83,24 @@ export class UpRig {
 
   /** Stops all processes, also after a failed test. */
   async end(): Promise<void> {
-    for (const { child } of this.#started) child.kill('SIGKILL');
+    for (const { child } of this.#started) {
+      child.kill('SIGKILL');
+    }
     await Promise.all(this.#started.map(({ ended }) => ended));
-    for (const { pid } of this.#noted()) this.#pids.add(pid);
-    for (const pid of this.left()) process.kill(pid, 'SIGKILL');
+    for (const { pid } of this.#noted()) {
+      this.#pids.add(pid);
+    }
+    for (const pid of this.left()) {
+      process.kill(pid, 'SIGKILL');
+    }
     await this.allGone();
   }
 
   /** The processes in cluster.json, including those that never became ready. */
   #noted(): ClusterNote['processes'] {
     try {
-      return (JSON.parse(readFileSync(join(this.data, 'cluster.json'), 'utf8')) as ClusterNote).processes;
+      return (JSON.parse(readFileSync(join(this.data, 'cluster.json'), 'utf8')) as ClusterNote)
+        .processes;
     } catch {
       return [];
     }
